@@ -51,7 +51,7 @@ KEEP = $(if $(TEST_BINARIES),-o '$(TEST_BINARIES)/')
 
 # NO_RACE are the packages that start no goroutines, and five that test programs which they build themselves.
 NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine \
-	generate slowest immutable radix objects bloom calendar collate decimal names readoptions shapes sqlstate workbook docs chaos history upgrade arm
+	generate slowest immutable radix objects bloom calendar sqltype decimal names readoptions shapes sqlstate workbook docs chaos history upgrade arm
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell command -v $$($(GO) env CXX))
@@ -67,7 +67,7 @@ ARM_TEST = GOARCH=arm64 $(GO) test -short -vet off -timeout 1h -exec 'qemu-aarch
 EMULATED = $(if $(EMULATOR),stage $(1),echo "== $(1) needs qemu-aarch64")
 # ARM_SHORT import little, so they compile quickly. ARM_LONG start no programs, which the emulator cannot follow.
 ARM_SHORT = $(addprefix ./internal/,kernel times)
-ARM_LONG  = $(KERNELS) $(addprefix ./internal/,bloom collate decimal match shapes) $(addprefix ./engine/internal/,parquet systest/oracles)
+ARM_LONG  = $(KERNELS) $(addprefix ./internal/,bloom sqltype decimal match shapes) $(addprefix ./engine/internal/,parquet systest/oracles)
 
 SAMPLE  = sample/files.sor
 COLUMNS = path,size,modified,kind

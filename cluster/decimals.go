@@ -6,8 +6,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A piece stores no text for the wide decimals, times of day and intervals that its leaves have:
@@ -15,7 +15,7 @@ import (
 
 // withDecimals adds to nested the kinds of the columns that w may store as column.Decimals. Those
 // of keys stay text, by which constraints find their rows.
-func (w *Writer) withDecimals(ctx context.Context, nested, found collate.Kinds, arrays []*column.Array) collate.Kinds {
+func (w *Writer) withDecimals(ctx context.Context, nested, found sqltype.Kinds, arrays []*column.Array) sqltype.Kinds {
 	all := slices.Clone(nested)
 	for col, k := range w.kindsBeside(found) {
 		gains := col < len(arrays) && shapes.TakesDecimals(k) && shapes.HasManyDigits(arrays[col])

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -22,7 +22,7 @@ func TestDecimalsLoseTheirTextOnlyWhenAllNodesReadThem(t *testing.T) {
 		name := fmt.Sprint("t", upgraded)
 		w, err := m.start(upgraded).Create(ctx, name)
 		must(t, err)
-		w.Declare([]collate.Declaration{{Kind: collate.Decimal(38, 18).Stored().Kind}})
+		w.Declare([]sqltype.Declaration{{Kind: sqltype.Decimal(38, 18).Stored().Kind}})
 		must(t, w.Write(ctx, 0, []*column.Array{shapes.OfWords(low, high, nil, 18)}))
 		table, err := w.Commit(ctx, []column.Field{{Name: "x", Type: column.String}}, []*column.Dict{nil})
 		must(t, err)

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // writesFields makes a table with a declared name, and reports whether that is in a tagged field.
@@ -16,7 +16,7 @@ func writesFields(t *testing.T, n *Node, name string) bool {
 	t.Helper()
 	w, err := n.Create(t.Context(), name)
 	must(t, err)
-	w.Declare([]collate.Declaration{{Name: "smallint"}})
+	w.Declare([]sqltype.Declaration{{Name: "smallint"}})
 	writeNumbers(t, t.Context(), w, 0, 4)
 	table, err := n.Table(t.Context(), name)
 	must(t, err)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func TestSetNestedPutsTheKindJSONIntoTheManifest(t *testing.T) {
@@ -29,7 +29,7 @@ func TestSetNestedPutsTheKindJSONIntoTheManifest(t *testing.T) {
 	}
 	defer table.Release()
 	m, err := storage.ReadManifest(table.content.manifest.Encode())
-	if err != nil || table.Nested(0) || !table.Nested(1) || m.Declaration(1).Kind != collate.JSON {
+	if err != nil || table.Nested(0) || !table.Nested(1) || m.Declaration(1).Kind != sqltype.JSON {
 		t.Errorf("kinds %v, manifest %+v, %v", table.Kinds(), m, err)
 	}
 }

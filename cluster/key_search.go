@@ -11,9 +11,9 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/bloom"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -257,7 +257,7 @@ func (s *keySearch) firstWait(chunk int) int {
 // timeUnit returns the unit of the numbers in an array of times, or 0 unless they stand for all its
 // values.
 func timeUnit(s column.Stats) int64 {
-	notes := collate.NotesOf(s)
+	notes := sqltype.NotesOf(s)
 	if notes == nil || slices.ContainsFunc(notes.Forms, times.Form.Verbatim) {
 		return 0
 	}

@@ -6,20 +6,20 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // Declare says what is known of the columns of a new table, by their positions. Call it
 // before Commit. Without it their values decide.
-func (w *Writer) Declare(columns []collate.Declaration) { w.declared = columns }
+func (w *Writer) Declare(columns []sqltype.Declaration) { w.declared = columns }
 
 // SetNested declares STRING columns to be of the kind column.JSON. Call it before Commit.
 //
 // Deprecated: Declare sets all kinds.
 func (w *Writer) SetNested(columns []bool) {
-	declared := make([]collate.Declaration, max(len(columns), len(w.declared)))
+	declared := make([]sqltype.Declaration, max(len(columns), len(w.declared)))
 	copy(declared, w.declared)
 	for i, nested := range columns {
 		if nested {
@@ -36,11 +36,11 @@ func (w *Writer) SetNested(columns []bool) {
 // Deprecated: Use Kinds.
 func (t *Table) Nested(col int) bool {
 	k := t.Kinds().At(col)
-	return k.Is(collate.JSON) || k.IsNested()
+	return k.Is(sqltype.JSON) || k.IsNested()
 }
 
 // Kinds returns the kinds of the table to which w appends, or those that were declared.
-func (w *Writer) Kinds() (kinds collate.Kinds) {
+func (w *Writer) Kinds() (kinds sqltype.Kinds) {
 	if w.fields != nil {
 		return w.kinds
 	}
@@ -51,7 +51,7 @@ func (w *Writer) Kinds() (kinds collate.Kinds) {
 }
 
 // Declared returns what the maker of the table to which w appends has said about a column.
-func (w *Writer) Declared(col int) collate.Declaration {
+func (w *Writer) Declared(col int) sqltype.Declaration {
 	return (&storage.Manifest{Declared: w.tableDeclared}).Declaration(col)
 }
 
@@ -59,8 +59,8 @@ func (w *Writer) Declared(col int) collate.Declaration {
 func (w *Writer) First() bool { return w.first }
 
 // Declared returns the declarations for a copy of t that has the same kinds.
-func (t *Table) Declared() []collate.Declaration {
-	all := collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Declarations()
+func (t *Table) Declared() []sqltype.Declaration {
+	all := sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Declarations()
 	for col := range all {
 		all[col].Name = t.Declaration(col).Name
 		if t.Rows() == 0 || all[col].Order != 0 && !t.content.manifest.Legacy { // later rows have a say
@@ -74,7 +74,7 @@ func (t *Table) Declared() []collate.Declaration {
 
 // Declaration returns what the maker of t has said about a column.
 // The integers of a table that a query has made are as wide as their values need by now.
-func (t *Table) Declaration(col int) collate.Declaration {
+func (t *Table) Declaration(col int) sqltype.Declaration {
 	d := t.storedDeclaration(col)
 	if d.Name == "" {
 		return d
@@ -89,7 +89,7 @@ func (t *Table) Declaration(col int) collate.Declaration {
 	return d.Widened(t.statsOf(len(t.pieces()), col))
 }
 
-func (t *Table) storedDeclaration(col int) collate.Declaration {
+func (t *Table) storedDeclaration(col int) sqltype.Declaration {
 	if state := t.state(); state != nil && col < len(state.Schema.Columns) {
 		return state.Schema.Columns[col].Declared
 	}
@@ -98,7 +98,7 @@ func (t *Table) storedDeclaration(col int) collate.Declaration {
 
 // Kinds returns the kinds of the columns. The rows with which the table was made decide
 // permanently, if they have values.
-func (t *Table) Kinds() collate.Kinds {
+func (t *Table) Kinds() sqltype.Kinds {
 	g := t.version
 	if t.state() != nil {
 		g.deciding.Do(func() { g.kinds = t.decideKinds(g.fields) })
@@ -107,12 +107,12 @@ func (t *Table) Kinds() collate.Kinds {
 	return t.decideKinds(t.content.manifest.Columns())
 }
 
-func (t *Table) decideKinds(fields []column.Field) (kinds collate.Kinds) {
+func (t *Table) decideKinds(fields []column.Field) (kinds sqltype.Kinds) {
 	pieces := t.pieces()
 	for col, f := range fields {
 		d := t.storedDeclaration(col)
 		if f.Type != column.String {
-			kinds.Set(col, collate.NewType(f.Type, d.Kind).Kind)
+			kinds.Set(col, sqltype.NewType(f.Type, d.Kind).Kind)
 			continue
 		}
 		first, all := t.statsOf(min(1, len(pieces)), col), t.statsOf(len(pieces), col)
@@ -120,7 +120,7 @@ func (t *Table) decideKinds(fields []column.Field) (kinds collate.Kinds) {
 		if !hasValues(first) && len(pieces) > 1 {
 			first, later = all, true
 			if !d.Given && !d.IsNested() {
-				d.Kind = collate.Kind{Order: d.Order} // NULLs alone do not make later strings JSON
+				d.Kind = sqltype.Kind{Order: d.Order} // NULLs alone do not make later strings JSON
 			}
 		}
 		for i := 0; t.version != nil && d.IsNested() && !d.Given && i < len(pieces); i++ {

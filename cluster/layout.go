@@ -12,8 +12,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // layout says where the chunks and columns of a table version are in its pieces. All Tables of the
@@ -37,7 +37,7 @@ type layout struct {
 	columns   []*layoutColumn // with the leaves
 
 	deciding sync.Once
-	kinds    collate.Kinds // if there is a state
+	kinds    sqltype.Kinds // if there is a state
 
 	shifting     sync.Once
 	shifted      *layout // see besideRowIDs
@@ -297,7 +297,7 @@ func (l *layout) fill(col int) *column.Array {
 		if c.fill = b.Finish(); storage.IsCoded(c.fill.Layout) {
 			c.fill.Dict = strings.Dict()
 		}
-		c.fill.Stats.Times = collate.NotesOf(c.fill.Stats)
+		c.fill.Stats.Times = sqltype.NotesOf(c.fill.Stats)
 	})
 	return c.fill
 }

@@ -9,9 +9,9 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A Writer stores the members of structs as leaves: further columns, which Fields does not list. So
@@ -35,7 +35,7 @@ func (t *Table) Leaves() []shapes.Leaf {
 func (t *Table) appendedLeaves() []shapes.Leaf {
 	leaves := slices.DeleteFunc(slices.Clone(t.firstLeaves()), shapes.Leaf.IsOfDigits)
 	inUse := func(l shapes.Leaf) bool { return slices.Contains(t.Leaves(), l) }
-	var declared collate.Kinds
+	var declared sqltype.Kinds
 	for col := range t.Fields() {
 		k := t.Declaration(col).Kind
 		declared.Set(col, k)
@@ -76,7 +76,7 @@ func (w *Writer) SkipLeaves() { w.skipsLeaves = true }
 // WriteNested is Write with what lets the table store children and leaves: the kinds of the columns
 // of a new table if they are not declared yet, and the dictionaries of the arrays that have codes
 // but no Dict. Both are by column, and may be shorter than arrays.
-func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Array, kinds collate.Kinds, dicts []*column.DictBuilder) error {
+func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Array, kinds sqltype.Kinds, dicts []*column.DictBuilder) error {
 	return w.write(ctx, seq, func() []*column.Array {
 		arrays = slices.Clone(arrays)
 		w.encodeUUIDs(ctx, arrays, kinds)
@@ -112,7 +112,7 @@ func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Arra
 }
 
 // nestedKinds returns the kinds of the columns that w may store as nested arrays.
-func (w *Writer) nestedKinds(found collate.Kinds, columns int) (nested collate.Kinds) {
+func (w *Writer) nestedKinds(found sqltype.Kinds, columns int) (nested sqltype.Kinds) {
 	if w.keepsText || AnyLacks(w.Members(), feature.Children) {
 		return nil
 	}
@@ -126,7 +126,7 @@ func (w *Writer) nestedKinds(found collate.Kinds, columns int) (nested collate.K
 
 // withStored returns arrays with those of stored in their place that are not nil. The other nested
 // columns become plain texts, so that they need no dictionary.
-func withStored(arrays, stored []*column.Array, nested collate.Kinds, texts func(col int) *column.Array) []*column.Array {
+func withStored(arrays, stored []*column.Array, nested sqltype.Kinds, texts func(col int) *column.Array) []*column.Array {
 	arrays = slices.Clone(arrays)
 	for col, a := range arrays {
 		switch {
@@ -145,7 +145,7 @@ func withStored(arrays, stored []*column.Array, nested collate.Kinds, texts func
 }
 
 // splitter chooses the leaves when it is first called, for a first chunk that may be nil.
-func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func(int) *column.Array) *shapes.Splitter {
+func (w *Writer) splitter(kinds sqltype.Kinds, first []*column.Array, texts func(int) *column.Array) *shapes.Splitter {
 	lw := w.leaves
 	lw.once.Do(func() {
 		leaves, isLarge := w.tableLeaves, len(first) > 0 && first[0].N >= manyRows
@@ -179,7 +179,7 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 }
 
 // kindsBeside returns the kinds that a reader has found, and else those that were declared.
-func (w *Writer) kindsBeside(found collate.Kinds) collate.Kinds {
+func (w *Writer) kindsBeside(found sqltype.Kinds) sqltype.Kinds {
 	kinds := slices.Clone(w.Kinds())
 	for col, k := range found {
 		if k.Of != column.NoKind {
@@ -236,7 +236,7 @@ var errNoRoom = errors.New("the leaves have used up their share of the memory")
 
 // splitBytes returns about the memory that it takes to make the leaves and the nested arrays of a
 // chunk.
-func splitBytes(leaves []shapes.Leaf, nested collate.Kinds, arrays []*column.Array) (size int64) {
+func splitBytes(leaves []shapes.Leaf, nested sqltype.Kinds, arrays []*column.Array) (size int64) {
 	counted := map[int]bool{}
 	for col, k := range nested {
 		if k.IsNested() {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -38,7 +38,7 @@ func newCopier(w *Writer, t *Table) *copier {
 	if w.fields == nil { // its first chunk may not show that it needs them
 		w.tableLeaves = slices.DeleteFunc(t.appendedLeaves(), func(l shapes.Leaf) bool { return !l.IsUnits() })
 	}
-	w.declared = make([]collate.Declaration, len(c.fields))
+	w.declared = make([]sqltype.Declaration, len(c.fields))
 	for col, f := range c.fields {
 		var strings *column.DictBuilder
 		if f.Type == column.String {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Schema is the definition of a table: its Columns and Keys, whether their constraints are Enforced
@@ -76,23 +76,23 @@ func columnsOf(defined []Column, fields []column.Field) []Column {
 	copy(all, defined)
 	for col, f := range fields {
 		c := &all[col]
-		c.ID, c.Field, c.Declared, c.Fill = col+1, f, collate.Declaration{}, column.Value{}
+		c.ID, c.Field, c.Declared, c.Fill = col+1, f, sqltype.Declaration{}, column.Value{}
 	}
 	return all
 }
 
 // decided returns a declaration that keeps the kind of a column when the rows that have decided it
 // are deleted.
-func (t *Table) decided(col int, k collate.Kind) collate.Declaration {
+func (t *Table) decided(col int, k sqltype.Kind) sqltype.Declaration {
 	d := t.Declaration(col)
 	switch {
 	case t.Fields()[col].Type != column.String:
 	case k.IsNested():
 		d.Kind = k
 	case hasValues(t.statsOf(len(t.pieces()), col)):
-		d = collate.Declaration{Kind: k, Given: true, Name: d.Name}
+		d = sqltype.Declaration{Kind: k, Given: true, Name: d.Name}
 	case !d.Given && t.state() == nil:
-		d.Kind = collate.Kind{Order: d.Order}
+		d.Kind = sqltype.Kind{Order: d.Order}
 	}
 	return d
 }

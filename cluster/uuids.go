@@ -6,16 +6,16 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // encodeUUIDs gives the plain strings of UUID columns the layout column.UUIDs where that is
 // possible. While a node may be too old for it, it does the opposite. It overwrites arrays.
-func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found collate.Kinds) {
+func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found sqltype.Kinds) {
 	declared := w.Kinds()
 	for col, a := range arrays {
-		hasUUIDs := declared.At(col).Sub == collate.UUID || found.At(col).Sub == collate.UUID
+		hasUUIDs := declared.At(col).Sub == sqltype.UUID || found.At(col).Sub == sqltype.UUID
 		if a.Layout == column.Plain && hasUUIDs {
 			b := column.NewBuilder(column.String, nil).FindUUIDs()
 			b.AppendArray(a, 0, a.N)

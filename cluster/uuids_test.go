@@ -6,8 +6,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -23,7 +23,7 @@ func TestListsHaveTheBytesOfUUIDsOnlyWhenAllNodesReadThem(t *testing.T) {
 		m.stop(upgraded)
 		w, err := m.start(upgraded).Create(ctx, fmt.Sprint("t", upgraded))
 		must(t, err)
-		w.Declare([]collate.Declaration{{Kind: collate.ListOf(collate.UUID.Type()).Kind}})
+		w.Declare([]sqltype.Declaration{{Kind: sqltype.ListOf(sqltype.UUID.Type()).Kind}})
 		must(t, w.Write(ctx, 0, []*column.Array{lists}))
 		table, err := w.Commit(ctx, []column.Field{{Name: "l", Type: column.String}}, []*column.Dict{nil})
 		must(t, err)
@@ -52,7 +52,7 @@ func TestUUIDsAreStoredAsBytesOnlyWhenAllNodesReadThem(t *testing.T) {
 		name := fmt.Sprint("t", upgraded)
 		w, err := m.start(upgraded).Create(ctx, name)
 		must(t, err)
-		w.Declare([]collate.Declaration{{Kind: collate.UUID.Type().Kind}})
+		w.Declare([]sqltype.Declaration{{Kind: sqltype.UUID.Type().Kind}})
 		must(t, w.Write(ctx, 0, []*column.Array{ids}))
 		must(t, w.Write(ctx, 1, []*column.Array{ids.Texts()}))
 		table, err := w.Commit(ctx, []column.Field{{Name: "u", Type: column.String}}, []*column.Dict{nil})

@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
@@ -28,9 +28,9 @@ type Writer struct {
 	replacement    *Replacement   // nil if it does not matter what the table replaces
 	superseded     string         // id of the table that Commit has superseded
 	sink           storage.Sink
-	declared       []collate.Declaration // see Declare
-	kinds          collate.Kinds         // of the table to which it appends
-	tableDeclared  []collate.Declaration // likewise
+	declared       []sqltype.Declaration // see Declare
+	kinds          sqltype.Kinds         // of the table to which it appends
+	tableDeclared  []sqltype.Declaration // likewise
 	first          bool                  // that table has no rows
 	size           *segmentSize          // of a merged segment
 	tableLeaves    []shapes.Leaf         // of the table to which it appends; for a new one, further ones

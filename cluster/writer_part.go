@@ -9,9 +9,9 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -146,15 +146,15 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 
 // Buffer returns a Writer that knows what the coordinator's knows of the table, given its columns,
 // and makes its leaves. It passes the chunks to add. It cannot commit, and must be aborted.
-func (p *Part) Buffer(fields []column.Field, kinds collate.Kinds, add func(seq int, arrays []*column.Array) error) *Writer {
+func (p *Part) Buffer(fields []column.Field, kinds sqltype.Kinds, add func(seq int, arrays []*column.Array) error) *Writer {
 	w := &Writer{node: p.w.node, name: p.w.name, sink: bufferSink{add: add}, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}
-	w.declared = (collate.Schema{Columns: fields, Kinds: kinds}).Declarations()
+	w.declared = (sqltype.Schema{Columns: fields, Kinds: kinds}).Declarations()
 	w.keepsText = AnyLacks(p.share.Members, feature.Children)
 	if p.share.Appends {
 		w.fields, w.kinds, w.first, w.tableLeaves = fields, kinds, p.share.First, p.share.Leaves
 	}
 	for col, given := range p.share.Given {
-		d := collate.Declaration{Given: given}
+		d := sqltype.Declaration{Given: given}
 		if col < len(p.share.DeclaredNames) {
 			d.Name = string(p.share.DeclaredNames[col])
 		}

@@ -89,12 +89,12 @@ func terms(n ast.Node) int {
 	return 1
 }
 
-// constantType matches the constants of collate.Type and collate.Kind, as the code names them.
-var constantType = regexp.MustCompile(`^\(?(collate\.(Type|Kind)\{.*|collate\.(ListOf|Decimal)\([^()]*\)|` +
-	`(collate\.(AnyJSON|Unknown|Numeric|JSON|Date|Timestamp|TimeOfDay|Interval)|` +
+// constantType matches the constants of sqltype.Type and sqltype.Kind, as the code names them.
+var constantType = regexp.MustCompile(`^\(?(sqltype\.(Type|Kind)\{.*|sqltype\.(ListOf|Decimal)\([^()]*\)|` +
+	`(sqltype\.(AnyJSON|Unknown|Numeric|JSON|Date|Timestamp|TimeOfDay|Interval)|` +
 	`(bool|int|float|string|wide|blob|uuid|zoned)Type)(\.Kind)?)$`)
 
-// A field that collate.Kind gains would silently change such a comparison.
+// A field that sqltype.Kind gains would silently change such a comparison.
 func TestNoTypeIsComparedWithAConstant(t *testing.T) {
 	eachGoFile(t, func(files *token.FileSet, file *ast.File, _ string) {
 		if strings.HasSuffix(files.File(file.Pos()).Name(), "_test.go") {
@@ -109,7 +109,7 @@ func TestNoTypeIsComparedWithAConstant(t *testing.T) {
 			}
 			for _, x := range operands {
 				if text := types.ExprString(x); constantType.MatchString(text) {
-					t.Errorf("%s: use a predicate of package collate for %s", files.Position(x.Pos()), text)
+					t.Errorf("%s: use a predicate of package sqltype for %s", files.Position(x.Pos()), text)
 				}
 			}
 		}

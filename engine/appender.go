@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Appender adds Go values to a table, and is the fastest way to do so. T is a struct, whose fields
@@ -108,7 +108,7 @@ func hasColumns(row reflect.Type) bool {
 }
 
 // appendedColumns returns the fields of a row, and their columns.
-func appendedColumns(row reflect.Type, t statement.AppendTarget) (used []govalue.Field, of collate.Schema, err error) {
+func appendedColumns(row reflect.Type, t statement.AppendTarget) (used []govalue.Field, of sqltype.Schema, err error) {
 	names := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
 		names[i] = c.Name
@@ -141,8 +141,8 @@ func appendedColumns(row reflect.Type, t statement.AppendTarget) (used []govalue
 }
 
 // describeAppended returns the columns of some fields, with what their Go types say of the values.
-func describeAppended(fields []govalue.Field, columns collate.Schema) statement.AppendColumns {
-	into := statement.AppendColumns{Columns: columns.Columns, Conformed: map[string]collate.Type{}}
+func describeAppended(fields []govalue.Field, columns sqltype.Schema) statement.AppendColumns {
+	into := statement.AppendColumns{Columns: columns.Columns, Conformed: map[string]sqltype.Type{}}
 	for i, f := range fields {
 		switch t := columns.Type(i); {
 		case f.IsString() && t.IsInstant():

@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -32,7 +32,7 @@ type Batch struct {
 
 // batchUse is what the accessors of a Batch share.
 type batchUse struct {
-	collate.Schema
+	sqltype.Schema
 	casts map[castColumn]*vector.Vec
 	err   error // of the first column that was read as the wrong type
 	// texts has the STRING columns whose strings can be read. It is nil if the caller of the user's
@@ -48,13 +48,13 @@ type castColumn struct {
 	as Type
 }
 
-func newBatch(s collate.Schema, b *vector.Batch) Batch {
+func newBatch(s sqltype.Schema, b *vector.Batch) Batch {
 	return Batch{b, &batchUse{Schema: s}}
 }
 
 // callBatch calls f, a user function, with a batch; in names it in errors. It returns an error if
 // f panics, or reads a column as a type that it does not have.
-func callBatch(in string, s collate.Schema, rows *vector.Batch, f func(Batch) error) error {
+func callBatch(in string, s sqltype.Schema, rows *vector.Batch, f func(Batch) error) error {
 	return newBatch(s, rows).call(in, f)
 }
 
@@ -237,7 +237,7 @@ func (d *DataFrame) ForEachBatch(ctx context.Context, f func(Batch) error) error
 // Reduce returns T's zero value and an error.
 func Reduce[T any](ctx context.Context, d *DataFrame, start func() T, step func(T, Batch) (T, error), merge func(a, b T) T) (total T, err error) {
 	fold := &foldRunner[T]{Fold: Fold[T]{Start: start, Step: step, Merge: func(a, b T) (T, error) { return merge(a, b), nil }}, in: "Reduce"}
-	err = d.fold(ctx, func(ctx context.Context, core *statement.Core, n plan.Node, kinds collate.Kinds) error {
+	err = d.fold(ctx, func(ctx context.Context, core *statement.Core, n plan.Node, kinds sqltype.Kinds) error {
 		fold.kinds = kinds
 		total, err = fold.rows(ctx, n, core.Runner.Options(ctx))
 		return err

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Collect runs the pipeline and returns its rows. Close them.
@@ -87,7 +87,7 @@ func (d *DataFrame) WriteFile(ctx context.Context, path string) (Result, error) 
 
 // fold calls f with the pipeline's optimized plan, which is not yet split into fragments.
 func (d *DataFrame) fold(
-	ctx context.Context, f func(context.Context, *statement.Core, plan.Node, collate.Kinds) error,
+	ctx context.Context, f func(context.Context, *statement.Core, plan.Node, sqltype.Kinds) error,
 ) error {
 	if _, session, err := d.session(ctx); session == nil && err == nil {
 		return asError(errors.New("a fold, Reduce or CollectSet needs an engine in this process: use ForEachBatch"))

@@ -14,7 +14,7 @@ import (
 
 	"github.com/mattn/go-runewidth"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // maxShownWidth is the width at which Show cuts a value.
@@ -56,8 +56,8 @@ func (d *DataFrame) Show(ctx context.Context, w io.Writer, rows int) error {
 // shown returns the text of column i of the current row.
 func (r *Rows) shown(i int) string {
 	v := r.Value(i)
-	if v.Valid && r.inside().Kinds.At(i).Sub == collate.Blob {
-		return collate.BlobText(v.Str)
+	if v.Valid && r.inside().Kinds.At(i).Sub == sqltype.Blob {
+		return sqltype.BlobText(v.Str)
 	}
 	return v.String()
 }

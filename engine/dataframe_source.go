@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Table is like FromTable, but a pipeline over such tables alone is always in the standard dialect.
@@ -56,7 +56,7 @@ func FromStructs[T any](q Querier, rows []T) *DataFrame {
 type structRows[T any] struct {
 	rows   []T
 	fields []govalue.Field
-	schema collate.Schema
+	schema sqltype.Schema
 }
 
 // scan is a plan.GoRows.

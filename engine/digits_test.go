@@ -16,7 +16,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const (
@@ -274,8 +274,8 @@ func TestNewTablesKeepTheDigitsOfLaterRows(t *testing.T) {
 
 func TestAWideDecimalThatStoresFloatsWarns(t *testing.T) {
 	e := OpenEngine(t, Options{})
-	var old collate.Schema
-	old.Add("x", collate.Decimal(38, 18))
+	var old sqltype.Schema
+	old.Add("x", sqltype.Decimal(38, 18))
 	w, err := Core(e).NewWriter(t.Context(), "t", "", old.Columns, old.OfResult()...)
 	if err == nil {
 		err = w.Commit(t.Context())

@@ -14,8 +14,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/tempfile"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
@@ -129,8 +129,8 @@ func init() {
 		return t, form != nil
 	}
 	statement.Inside.Error = asError
-	collate.TypeOfColumn = func(rows any, col int) collate.Type { return rows.(*Rows).inside().Type(col) }
-	collate.ShownScale = func(rows any, col int) int { return rows.(*Rows).inside().ShownScale(col) }
+	sqltype.TypeOfColumn = func(rows any, col int) sqltype.Type { return rows.(*Rows).inside().Type(col) }
+	sqltype.ShownScale = func(rows any, col int) int { return rows.(*Rows).inside().ShownScale(col) }
 	statement.Inside.Writer = func(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error)) (any, error) {
 		return newTableWriter(ctx, name, columns, open, func(int64, error) {})
 	}

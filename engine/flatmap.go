@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // RegisterFlatMap registers a function that produces any number of values from each row. It
@@ -29,7 +29,7 @@ import (
 // of the result keep the order of the calls. The function runs where the rows are, as one of
 // RegisterFunc1 does. All columns are copied for each value, so Select the ones you need first.
 func RegisterFlatMap[R Native](name string, f func(c Batch, emit func(row int, v R)) error) func(d *DataFrame, column string) *DataFrame {
-	fn := &function.Flat{Name: name, Result: nativeType[R](), New: func(s collate.Schema) function.FlatRun {
+	fn := &function.Flat{Name: name, Result: nativeType[R](), New: func(s sqltype.Schema) function.FlatRun {
 		return (&flatRun[R]{in: "FlatMap " + name, schema: s, f: f}).run
 	}}
 	if !function.Flats.Add(name, fn) {
@@ -43,7 +43,7 @@ func RegisterFlatMap[R Native](name string, f func(c Batch, emit func(row int, v
 // flatRun calls the function for one worker.
 type flatRun[R Native] struct {
 	in     string // for errors
-	schema collate.Schema
+	schema sqltype.Schema
 	f      func(c Batch, emit func(row int, v R)) error
 	rows   []int32
 	values []R

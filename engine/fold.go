@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Fold folds rows with Go functions. Each worker begins with Start and adds its rows with Step,
@@ -43,7 +43,7 @@ type namedFolding[A, T any] struct {
 // namedFold is a RegisteredFold for callers that know only its name.
 type namedFold interface {
 	// serve folds the rows of a plan for a serialized argument, and returns the serialized result.
-	serve(ctx context.Context, arg []byte, kinds collate.Kinds, n plan.Node, o exec.Options) ([]byte, error)
+	serve(ctx context.Context, arg []byte, kinds sqltype.Kinds, n plan.Node, o exec.Options) ([]byte, error)
 }
 
 var folds function.Registry[namedFold]
@@ -100,7 +100,7 @@ func (f *namedFolding[A, T]) run(
 	if f == nil {
 		return total, asError(errors.New("an empty Folding: RegisterFold makes one"))
 	}
-	err = d.fold(ctx, func(ctx context.Context, core *statement.Core, n plan.Node, kinds collate.Kinds) error {
+	err = d.fold(ctx, func(ctx context.Context, core *statement.Core, n plan.Node, kinds sqltype.Kinds) error {
 		arg, err := argFor(n)
 		if err != nil {
 			return err
@@ -120,7 +120,7 @@ func (f *namedFolding[A, T]) run(
 }
 
 // of makes the Fold for an argument.
-func (f *namedFolding[A, T]) of(arg A, kinds collate.Kinds) (_ *foldRunner[T], err error) {
+func (f *namedFolding[A, T]) of(arg A, kinds sqltype.Kinds) (_ *foldRunner[T], err error) {
 	defer function.Recover(&err, "fold "+f.name, vector.Place{})
 	fold, err := f.make(arg)
 	if err != nil {
@@ -143,7 +143,7 @@ func (f *namedFolding[A, T]) of(arg A, kinds collate.Kinds) (_ *foldRunner[T], e
 type foldRunner[T any] struct {
 	Fold[T]
 	in    string        // names the user's function in errors
-	kinds collate.Kinds // of the columns of its rows
+	kinds sqltype.Kinds // of the columns of its rows
 }
 
 // rows folds the rows of a plan.
@@ -155,7 +155,7 @@ func (f *foldRunner[T]) rows(ctx context.Context, n plan.Node, o exec.Options) (
 	workers := make([]worker, o.ThreadCount())
 	fields := n.Fields()
 	err = exec.Each(ctx, n, o, func(w int, b *vector.Batch) error {
-		return callBatch(f.in, collate.Schema{Columns: fields, Kinds: f.kinds}, b, func(c Batch) (err error) {
+		return callBatch(f.in, sqltype.Schema{Columns: fields, Kinds: f.kinds}, b, func(c Batch) (err error) {
 			s := &workers[w]
 			if !s.begun {
 				s.state, s.begun = f.Start(), true

@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // kindFold is the request to fold the rows of a fragment: the program, the name of the fold and its
@@ -106,7 +106,7 @@ func foldRequested(ctx context.Context, core *statement.Core, request []byte, ou
 		return err
 	}
 	defer release()
-	result, err := f.serve(ctx, q.arg, collate.OfBytes(q.kinds), n, o)
+	result, err := f.serve(ctx, q.arg, sqltype.OfBytes(q.kinds), n, o)
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func foldRequested(ctx context.Context, core *statement.Core, request []byte, ou
 }
 
 // serve implements namedFold.
-func (f *namedFolding[A, T]) serve(ctx context.Context, arg []byte, kinds collate.Kinds, n plan.Node, o exec.Options) ([]byte, error) {
+func (f *namedFolding[A, T]) serve(ctx context.Context, arg []byte, kinds sqltype.Kinds, n plan.Node, o exec.Options) ([]byte, error) {
 	a, err := decodeValue[A](arg)
 	if err != nil {
 		return nil, fmt.Errorf("fold %s: decode the argument: %w", f.name, err)

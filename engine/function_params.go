@@ -8,13 +8,13 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // params are the parameters of a Go function whose argument is an A.
 type params[A any] struct {
 	fields    []govalue.Field
-	types     []collate.Type
+	types     []sqltype.Type
 	takesNull []bool
 }
 
@@ -56,10 +56,10 @@ type argumentReader[A any] struct {
 }
 
 // newReader returns a reader of arguments that have the types of args, and some kinds.
-func (p *params[A]) newReader(args []*vector.Vec, kinds collate.Kinds) *argumentReader[A] {
+func (p *params[A]) newReader(args []*vector.Vec, kinds sqltype.Kinds) *argumentReader[A] {
 	r := &argumentReader[A]{params: p}
 	for i, f := range p.fields {
-		r.decoders = append(r.decoders, govalue.NewDecoder(f, "", collate.NewType(args[i].Type, kinds.At(i))))
+		r.decoders = append(r.decoders, govalue.NewDecoder(f, "", sqltype.NewType(args[i].Type, kinds.At(i))))
 	}
 	return r
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // RegisterFunc registers f as a scalar function for SQL, and returns it for DataFrames. If A is a
@@ -47,7 +47,7 @@ type scalarFunc[A, R any] struct {
 	name   string // may be ""
 	title  string // in errors
 	params *params[A]
-	result collate.Type
+	result sqltype.Type
 }
 
 func newScalarFunc[A, R any](name string) *scalarFunc[A, R] {
@@ -70,7 +70,7 @@ func (f *scalarFunc[A, R]) ofAnyTypes(call func(A) (R, error)) *function.Func {
 		k := &scalarKernel[A, R]{scalarFunc: f, call: call}
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			if k.reader == nil && out.Len() > 0 {
-				k.kinds = collate.OfBytes([]byte(args[0].Text(0)))
+				k.kinds = sqltype.OfBytes([]byte(args[0].Text(0)))
 			}
 			return k.eval(args[1:], out)
 		}
@@ -91,7 +91,7 @@ func (f *scalarFunc[A, R]) withOverload(o function.Overload) *function.Func {
 type scalarKernel[A, R any] struct {
 	*scalarFunc[A, R]
 	call    func(A) (R, error)
-	kinds   collate.Kinds      // of the arguments
+	kinds   sqltype.Kinds      // of the arguments
 	reader  *argumentReader[A] // nil before the first rows
 	encoder *govalue.Encoder   // likewise
 	results []R

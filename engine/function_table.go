@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -44,12 +44,12 @@ type tableFunc[A, T any] struct {
 	call    func(context.Context, A) iter.Seq2[T, error]
 	params  *params[A]
 	fields  []govalue.Field // of T, one for each column
-	columns collate.Schema
+	columns sqltype.Schema
 }
 
 // rowColumns returns the columns of rows of a Go type, and their fields. A type that is no struct
 // has one, with the name whole.
-func rowColumns(row reflect.Type, whole string) (fields []govalue.Field, columns collate.Schema, err error) {
+func rowColumns(row reflect.Type, whole string) (fields []govalue.Field, columns sqltype.Schema, err error) {
 	all := []govalue.Field{govalue.Whole(row)}
 	if hasColumns(row) {
 		all = govalue.Fields(row)
@@ -71,7 +71,7 @@ func rowColumns(row reflect.Type, whole string) (fields []govalue.Field, columns
 
 // rows is function.Table.Rows.
 func (t *tableFunc[A, T]) rows(
-	ctx context.Context, args []*vector.Vec, kinds collate.Kinds, emit func(*vector.Batch) error,
+	ctx context.Context, args []*vector.Vec, kinds sqltype.Kinds, emit func(*vector.Batch) error,
 ) (err error) {
 	defer function.Recover(&err, "function "+t.name, vector.Place{})
 	calls, err := t.params.newReader(args, kinds).read(args, 1)

@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -35,7 +35,7 @@ type Rows struct {
 // Rows. A row must have a value of the column's type, or NULL, for every column; Err reports one
 // that does not.
 func NewRows(columns []Column, rows ...[]Value) *Rows {
-	r := &Rows{result: &statement.Result{Schema: collate.Schema{Columns: columns}}}
+	r := &Rows{result: &statement.Result{Schema: sqltype.Schema{Columns: columns}}}
 	values := make([][]column.Value, len(rows))
 	for i, row := range rows {
 		if len(row) != len(columns) {

@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // TableWriter makes a table of rows, or appends them to one, in the order in which it gets them:
@@ -24,7 +24,7 @@ import (
 type TableWriter struct {
 	name    string
 	columns []Column
-	kinds   collate.Kinds
+	kinds   sqltype.Kinds
 	ctx     context.Context
 	end     func(rows int64, err error) // the engine need not wait for it any more
 	ended   func() bool                 // cancels the abort at the end of ctx
@@ -143,11 +143,11 @@ func (w *TableWriter) Row(values ...any) error {
 }
 
 // storedType returns the type in which the sink takes a column.
-func (w *TableWriter) storedType(col int) collate.Type {
+func (w *TableWriter) storedType(col int) sqltype.Type {
 	if k := w.kinds.At(col); k.StoresDigits() {
 		return k.Type()
 	}
-	return collate.NewType(w.columns[col].Type, w.kinds.At(col))
+	return sqltype.NewType(w.columns[col].Type, w.kinds.At(col))
 }
 
 // Slices adds rows: a slice for each column, in the order of the columns, with their names and

@@ -5,23 +5,23 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// Options.Logical may give a FLOAT column a type that stores digits: see collate.Type.Seen. Such a
+// Options.Logical may give a FLOAT column a type that stores digits: see sqltype.Type.Seen. Such a
 // column takes the fields that a FLOAT takes, and has their digits as strings.
 
 // storesDigits reports whether an encoded type is such a one.
 func storesDigits(encoded string) bool {
-	t, _ := collate.DecodeType(encoded)
+	t, _ := sqltype.DecodeType(encoded)
 	return t.StoresDigits()
 }
 
 // roundedKinds returns the kinds of the columns whose digits are rounded while they are read.
-func (s *Schema) roundedKinds() (kinds collate.Kinds) {
+func (s *Schema) roundedKinds() (kinds sqltype.Kinds) {
 	for j, encoded := range s.Logical {
-		if t, _ := collate.DecodeType(encoded); t.RoundsDigits() && j >= 0 && j < len(s.Fields) && s.Fields[j].Type == column.String {
+		if t, _ := sqltype.DecodeType(encoded); t.RoundsDigits() && j >= 0 && j < len(s.Fields) && s.Fields[j].Type == column.String {
 			kinds.Set(j, t.Kind)
 		}
 	}
@@ -67,7 +67,7 @@ func (w *worker) asDecimal(j int, text []byte, quoted bool) (column.Value, fit) 
 func (w *worker) allDigits(text []byte, x float64) string {
 	if len(text) > floatDigits {
 		number := csvText{comma: w.rd.layout.Comma}.number(trimBlanks(text))
-		amount, _ := collate.ParseAmount(string(text), w.point())
+		amount, _ := sqltype.ParseAmount(string(text), w.point())
 		for _, s := range [...]string{string(number), amount.Plain()} {
 			if _, _, ok := decimal.Parse(s); ok && parsesAs(s, x) {
 				return s

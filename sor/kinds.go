@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Postcodes and long ids look like numbers, but an INT would lose their leading zeros, and a FLOAT
@@ -130,7 +130,7 @@ func (w *worker) asDigits(j int, text []byte, quoted bool) (column.Value, fit) {
 // Its decimal separator must be that of the plain numbers.
 func (w *worker) asPlain(t column.Type, text []byte) (column.Value, fit) {
 	point := w.point()
-	a, _ := collate.ParseAmount(string(text), point)
+	a, _ := sqltype.ParseAmount(string(text), point)
 	if a.Point != 0 && a.Point != cmp.Or(point, '.') {
 		return column.Null(t), misfits
 	}

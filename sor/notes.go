@@ -7,7 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // notes say how the numbers of a column are written. Each value may add some, in any order, and
@@ -24,7 +24,7 @@ const (
 	hasShort                      // an integer that needs no separator
 	hasFraction                   // or an exponent
 	hasCode                       // 008.45 or 9535e6
-	hasAmount                     // a value that only collate.ParseAmount reads
+	hasAmount                     // a value that only sqltype.ParseAmount reads
 	hasDoubtful                   // the same, but it may be something else
 	hasUnit                       // a currency or %
 	hasPoint                      // a value that needs a decimal point, or the option says so
@@ -86,7 +86,7 @@ func (n notes) cover(number []byte) bool {
 
 // withAmount returns n with the notes on the separators in s. only says that s is no plain number.
 func (n notes) withAmount(s string, only bool) notes {
-	a, ok := collate.ParseAmount(s, 0)
+	a, ok := sqltype.ParseAmount(s, 0)
 	if !ok || a.Irregular {
 		return n | when(only, hasText)
 	}
@@ -110,26 +110,26 @@ func isWide(s string) bool {
 }
 
 // kind returns the kind that a column needs. It is the zero Kind for text and for plain numbers.
-func (n notes) kind() collate.Kind {
+func (n notes) kind() sqltype.Kind {
 	switch {
 	case n&hasDurations != 0:
-		return collate.Kind{Of: column.Interval}
+		return sqltype.Kind{Of: column.Interval}
 	case n&hasText != 0:
 	case n&(hasAmount|hasDoubtful) != 0:
 		if n&hasZero == 0 && n&(hasAmount|hasShort|hasFraction) != 0 && n&(hasPoint|hasComma|hasUnit) != hasPoint|hasComma {
 			return n.amount()
 		}
 	case n&hasFraction == 0 && n&hasLong != 0:
-		return collate.Kind{Of: column.LongDigits}
+		return sqltype.Kind{Of: column.LongDigits}
 	case n&hasFraction == 0 && (n&(hasZero|hasTextNumber) != 0 || n&(hasPlus|hasMinus) == hasPlus):
-		return collate.Kind{Of: column.Digits}
+		return sqltype.Kind{Of: column.Digits}
 	case n&hasFraction == 0 || n&readsCommas != 0:
 	case n&(hasZero|hasWide|hasCode|hasTextNumber) != 0:
-		return collate.Kind{Of: column.LongDigits}
+		return sqltype.Kind{Of: column.LongDigits}
 	case n.mayHaveThousands() && n&fileComma != 0:
 		return n.amount()
 	}
-	return collate.Kind{}
+	return sqltype.Kind{}
 }
 
 // mayHaveThousands reports whether all points in a column of FLOATs may separate thousands.
@@ -139,8 +139,8 @@ func (n notes) mayHaveThousands() bool {
 
 // amount returns the kind of amounts. The column decides on the decimal separator, or else the
 // file.
-func (n notes) amount() collate.Kind {
-	k := collate.Kind{Of: column.Amount}
+func (n notes) amount() sqltype.Kind {
+	k := sqltype.Kind{Of: column.Amount}
 	switch cmp.Or(n&(hasPoint|hasComma), n&(filePoint|fileComma)) {
 	case hasPoint, filePoint:
 		k.Point = '.'

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -300,7 +300,7 @@ func (rd *reader) head(ctx context.Context) error {
 				limit = 1 // the caller only takes it apart
 			}
 			if storesDigits(s.Logical[i]) {
-				limit = collate.DigitDictLimit
+				limit = sqltype.DigitDictLimit
 			}
 			rd.dicts[i] = column.NewDictBuilder(limit)
 			rd.dicts[i].Ask(func(bytes int64) error { return rd.growDictOf(i, bytes) })

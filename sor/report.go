@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Errors that concern an input as a whole.
@@ -76,7 +76,7 @@ type Report struct {
 }
 
 // SetType notes the logical type of a column.
-func (r *Report) SetType(col int, t collate.Type) {
+func (r *Report) SetType(col int, t sqltype.Type) {
 	if r.Types == nil {
 		r.Types = map[int]string{}
 	}
@@ -84,17 +84,17 @@ func (r *Report) SetType(col int, t collate.Type) {
 }
 
 // Declaration returns what the reader knows of a column.
-func (r *Report) Declaration(col int) collate.Declaration {
+func (r *Report) Declaration(col int) sqltype.Declaration {
 	_, given := r.Kinds[col]
 	if s, ok := r.Types[col]; ok {
-		if t, err := collate.DecodeType(s); err == nil {
-			return collate.Declaration{Kind: t.Kind, Given: given}
+		if t, err := sqltype.DecodeType(s); err == nil {
+			return sqltype.Declaration{Kind: t.Kind, Given: given}
 		}
 	}
 	if r.Kind(col) == column.Nested { // no value has shown a shape
-		return collate.Declaration{Kind: collate.JSON, Given: given}
+		return sqltype.Declaration{Kind: sqltype.JSON, Given: given}
 	}
-	return collate.Declaration{Kind: collate.Kind{Of: r.Kind(col)}, Given: given}
+	return sqltype.Declaration{Kind: sqltype.Kind{Of: r.Kind(col)}, Given: given}
 }
 
 // Kind returns the kind of a column as far as the reader knows it: that in Kinds, or else
@@ -256,7 +256,7 @@ type runningTotal struct {
 	report *Report
 	lines  int64 // line breaks so far
 	chunks int
-	shapes collate.Kinds // of the nested columns so far
+	shapes sqltype.Kinds // of the nested columns so far
 
 	causes map[int64]error // that of the reader, or nil
 }

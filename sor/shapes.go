@@ -5,8 +5,8 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // With Options.ForTable, a column of a JSON file whose values are objects and arrays gets the shape
@@ -73,7 +73,7 @@ func (t *tally) shape(col int) *shapes.Tree {
 func (s *runningTotal) addShapes(t *tally) {
 	r := s.report
 	for col, tree := range t.shapes {
-		old := collate.Unknown
+		old := sqltype.Unknown
 		if k := s.shapes.At(col); k.IsNested() {
 			old = k.Type()
 		}
@@ -82,7 +82,7 @@ func (s *runningTotal) addShapes(t *tally) {
 	}
 	for col, k := range s.shapes {
 		if k.IsNested() && !r.Nested[col] && r.Kinds[col] != column.Nested {
-			s.shapes[col] = collate.Kind{}
+			s.shapes[col] = sqltype.Kind{}
 			delete(r.Types, col)
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"runtime"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Defaults for Options.
@@ -161,7 +161,7 @@ type Chunk struct {
 
 	// These let a table store parts of nested values. They are by column, and may be shorter than
 	// Arrays.
-	Shapes collate.Kinds         // of the rows up to those of the chunk, with Options.ForTable
+	Shapes sqltype.Kinds         // of the rows up to those of the chunk, with Options.ForTable
 	Dicts  []*column.DictBuilder // of the Arrays with codes
 }
 

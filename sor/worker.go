@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // maxCells is the greatest number of values in a chunk, so that chunks of many columns have fewer
@@ -67,7 +67,7 @@ type worker struct {
 	most     int   // greatest number of rows in a chunk
 	types    []column.Type
 	kinds    []column.TextKind
-	rounded  collate.Kinds // see Schema.roundedKinds
+	rounded  sqltype.Kinds // see Schema.roundedKinds
 	unused   []bool        // see Use
 	builders []*column.Builder
 	files    []*column.Builder // of the columns whose values depend on the file
@@ -256,7 +256,7 @@ func (w *worker) cut(last bool) {
 			c.Arrays[i] = b.Finish()
 		}
 		if name := w.rd.schema.Logical[i]; name != "" && w.types[i] == column.Float {
-			if t, _ := collate.DecodeType(name); t.Coarse().Of == column.Decimal {
+			if t, _ := sqltype.DecodeType(name); t.Coarse().Of == column.Decimal {
 				w.tally.long += t.Round(c.Arrays[i])
 			}
 		}

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // qualifierPattern matches a name, perhaps in quotes and with subscripts, and the dot after it.
@@ -35,7 +35,7 @@ func cutQualifiers(text string) (before string, path []string) {
 
 // members returns the members of the struct that a path names in a statement. The path begins with
 // a column, or with the schema and table before it.
-func (sh *shell) members(ctx context.Context, tables []engine.TableInfo, path []string, text string) []collate.Member {
+func (sh *shell) members(ctx context.Context, tables []engine.TableInfo, path []string, text string) []sqltype.Member {
 	qualifier := ""
 	for i, name := range path {
 		for _, t := range mentioned(tables, qualifier, text) {
@@ -50,10 +50,10 @@ func (sh *shell) members(ctx context.Context, tables []engine.TableInfo, path []
 
 // typeOfColumn returns the type of a column of a table or file, or the zero type if it has no such
 // column or cannot be read.
-func (sh *shell) typeOfColumn(ctx context.Context, t engine.TableInfo, name string) collate.Type {
+func (sh *shell) typeOfColumn(ctx context.Context, t engine.TableInfo, name string) sqltype.Type {
 	i := slices.IndexFunc(t.Columns, func(c engine.Column) bool { return strings.EqualFold(c.Name, name) })
 	if i < 0 {
-		return collate.Type{}
+		return sqltype.Type{}
 	}
 	from := quoteName(names.Absolute(t.Name))
 	if sh.read[t.Name] {
@@ -61,18 +61,18 @@ func (sh *shell) typeOfColumn(ctx context.Context, t engine.TableInfo, name stri
 	}
 	rows, err := sh.session.Query(ctx, "SELECT * FROM "+from+" LIMIT 0")
 	if err != nil {
-		return collate.Type{}
+		return sqltype.Type{}
 	}
 	defer rows.Close()
 	if shown, ok := rows.(shownRows); ok && i < len(rows.Columns()) {
-		return collate.TypeOfColumn(shown.Rows, i)
+		return sqltype.TypeOfColumn(shown.Rows, i)
 	}
-	return collate.Type{}
+	return sqltype.Type{}
 }
 
 // membersBelow returns the members of the struct at a path within t. Lists and maps stand for their
 // elements.
-func membersBelow(t collate.Type, path []string) []collate.Member {
+func membersBelow(t sqltype.Type, path []string) []sqltype.Member {
 	for t.IsList() || t.IsMap() {
 		t = t.Elem()
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // session is what the shell needs from an engine. One goroutine calls its methods, but completion
@@ -117,10 +117,10 @@ func (r shownRows) LogicalType(i int) string { return display.TypeName(r.Rows, i
 
 func (r shownRows) Value(i int) engine.Value {
 	v := r.Rows.Value(i)
-	if v.Type == engine.String && collate.TypeOfColumn(r.Rows, i).Sub == collate.Blob {
-		v.Str = collate.BlobText(v.Str)
+	if v.Type == engine.String && sqltype.TypeOfColumn(r.Rows, i).Sub == sqltype.Blob {
+		v.Str = sqltype.BlobText(v.Str)
 	}
-	if scale := collate.ShownScale(r.Rows, i); scale >= 0 && v.Valid {
+	if scale := sqltype.ShownScale(r.Rows, i); scale >= 0 && v.Valid {
 		v.Str = decimal.WithScale(v.String(), scale)
 	}
 	return v

@@ -14,14 +14,14 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // rows are the result of a statement.
 type rows struct {
 	conn      *conn
 	from      *engine.Rows
-	converted collate.Kinds // of the columns that the option typed or times converts
+	converted sqltype.Kinds // of the columns that the option typed or times converts
 }
 
 func newRows(c *conn, from *engine.Rows) *rows {
@@ -96,7 +96,7 @@ func (r *rows) value(i int) (_ driver.Value, err error) {
 }
 
 // scanType returns the type for the values of a time of day, interval, list, struct or map.
-func scanType(k collate.Kind) reflect.Type {
+func scanType(k sqltype.Kind) reflect.Type {
 	switch {
 	case k.Of == engine.TimeOfDay:
 		return reflect.TypeFor[time.Time]()

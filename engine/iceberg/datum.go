@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/typetext"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -28,7 +28,7 @@ func datumOf(value any) (datum, error) {
 		return append(datum{}, v...), nil
 	case []byte:
 		return append(datum{}, v...), nil
-	case bool, int32, int64, float32, float64, [collate.UUIDBytes]byte:
+	case bool, int32, int64, float32, float64, [sqltype.UUIDBytes]byte:
 		return binary.Append(nil, binary.LittleEndian, v)
 	}
 	return nil, fmt.Errorf("a partition value is a %T", value)
@@ -93,9 +93,9 @@ func (d datum) bound(f *parquet.Field) column.Value {
 		if clock := (typetext.Times{Digits: 6}); isInt && clock.OfOneDay(n) {
 			return column.StringValue(string(clock.Clock(nil, n)))
 		}
-	case t.Sub == collate.UUID && len(d) == collate.UUIDBytes:
-		return column.StringValue(string(collate.AppendUUID(nil, d)))
-	case t.Sub != collate.UUID || collate.IsUsualUUID(string(d)):
+	case t.Sub == sqltype.UUID && len(d) == sqltype.UUIDBytes:
+		return column.StringValue(string(sqltype.AppendUUID(nil, d)))
+	case t.Sub != sqltype.UUID || sqltype.IsUsualUUID(string(d)):
 		return column.StringValue(string(d))
 	}
 	return column.Value{}
@@ -109,7 +109,7 @@ func (d datum) units() (n int64, ok bool) {
 	return n, ok && n > -1e15 && n < 1e15
 }
 
-func decimalBound(units int64, t collate.Type) column.Value {
+func decimalBound(units int64, t sqltype.Type) column.Value {
 	x, width := typetext.Decimal(binary.BigEndian.AppendUint64(nil, uint64(units)), int(t.Scale))
 	return column.Value{Type: column.Float, Float: x, Valid: width == typetext.Narrow}
 }

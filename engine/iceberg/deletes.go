@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -171,8 +171,8 @@ const pathID, positionID = 2147483546, 2147483545
 
 func (d *deleter) deletePositions(ctx context.Context, e *entry, s sor.Source) error {
 	f, _, err := parquet.OpenAs(s, s.Size(), []*parquet.Field{
-		{Name: "file_path", ID: pathID, HasID: true, Stored: []string{"file_path"}, Type: collate.Type{Storage: column.String}},
-		{Name: "pos", ID: positionID, HasID: true, Stored: []string{"pos"}, Type: collate.Type{Storage: column.Int}},
+		{Name: "file_path", ID: pathID, HasID: true, Stored: []string{"file_path"}, Type: sqltype.Type{Storage: column.String}},
+		{Name: "pos", ID: positionID, HasID: true, Stored: []string{"pos"}, Type: sqltype.Type{Storage: column.Int}},
 	})
 	if err != nil {
 		return err

@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -153,7 +153,7 @@ func timeText(millis int64) string {
 
 // currentAt returns the id of the snapshot that was the current one at a time.
 func (m *metadata) currentAt(text string) (json.Number, error) {
-	at, _ := collate.Timestamp.Time(text) // the parser has checked it
+	at, _ := sqltype.Timestamp.Time(text) // the parser has checked it
 	for _, e := range slices.Backward(m.Log) {
 		if e.Millis <= time.Unix(at.Sec, int64(at.Nano)).UnixMilli() {
 			return e.ID, nil
@@ -229,7 +229,7 @@ func newVersions(files []string) versions {
 		stem = strings.TrimSuffix(stem, ".gz")
 		names := []string{path.Base(file), stem}
 		digits, _, _ := strings.Cut(strings.TrimPrefix(stem, "v"), "-")
-		if n, err := strconv.Atoi(digits); err == nil && !collate.IsUsualUUID(stem) {
+		if n, err := strconv.Atoi(digits); err == nil && !sqltype.IsUsualUUID(stem) {
 			names, v.highest = append(names, strconv.Itoa(n)), max(v.highest, n)
 		}
 		for _, name := range slices.Compact(names) {

@@ -15,7 +15,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -95,7 +95,7 @@ func (t transform) bounds(f *parquet.Field, lo, hi datum) (least, most column.Va
 	switch t.name {
 	case "identity":
 		// Java has compared UUIDs as signed numbers.
-		if f.Type.Sub != collate.UUID || bytes.Equal(lo, hi) {
+		if f.Type.Sub != sqltype.UUID || bytes.Equal(lo, hi) {
 			return lo.bound(f), hi.bound(f)
 		}
 	case "truncate":
@@ -173,10 +173,10 @@ func hashOf(f *parquet.Field, v column.Value) (hash uint32, ok bool) {
 	case v.Type == column.Float && t.Of == column.Decimal:
 		units := math.Round(v.Float * math.Pow10(int(t.Scale)))
 		b, ok = shortest(binary.BigEndian.AppendUint64(nil, uint64(int64(units)))), math.Abs(units) < 1e15
-	case v.Type == column.String && t.Sub == collate.UUID:
-		id, isUUID := collate.ParseUUID(v.Str)
+	case v.Type == column.String && t.Sub == sqltype.UUID:
+		id, isUUID := sqltype.ParseUUID(v.Str)
 		b, ok = id[:], isUUID
-	case v.Type == column.String && (t.IsOnly(column.String) || t.Sub == collate.Blob):
+	case v.Type == column.String && (t.IsOnly(column.String) || t.Sub == sqltype.Blob):
 		b, ok = []byte(v.Str), true
 	}
 	return murmur3.Sum32(b), ok

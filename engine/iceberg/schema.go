@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -73,7 +73,7 @@ func (s schema) parse(names map[int32][]string) (c *columns, err error) {
 		return nil, errSchema
 	}
 	c = &columns{names: names, defaults: map[int32]column.Value{}, paths: map[int32][]*parquet.Field{}}
-	if c.fields, err = c.members(tree, collate.MaxDepth); err != nil {
+	if c.fields, err = c.members(tree, sqltype.MaxDepth); err != nil {
 		return nil, err
 	}
 	c.addPaths(nil, c.fields)
@@ -156,29 +156,29 @@ func setType(f *parquet.Field, name string) error {
 	case "int", "long":
 		f.Type.Storage = column.Int
 	case "float":
-		f.Type = collate.Float32.Type()
+		f.Type = sqltype.Float32.Type()
 	case "double":
 		f.Type.Storage = column.Float
 	case "string", "unknown":
 		f.Type.Storage = column.String
 	case "uuid":
-		f.Type = collate.UUID.Type()
+		f.Type = sqltype.UUID.Type()
 	case "binary", "fixed":
-		f.Type = collate.Blob.Type()
+		f.Type = sqltype.Blob.Type()
 	case "variant":
-		f.Type = collate.AnyJSON
+		f.Type = sqltype.AnyJSON
 	case "time":
-		f.Type = collate.TimeOfDay.Type()
+		f.Type = sqltype.TimeOfDay.Type()
 	case "date":
-		f.Type, f.Unit = collate.Date.Type(), times.Day
+		f.Type, f.Unit = sqltype.Date.Type(), times.Day
 	case "timestamp":
-		f.Type, f.Unit = collate.Timestamp.Type(), times.Micro
+		f.Type, f.Unit = sqltype.Timestamp.Type(), times.Micro
 	case "timestamp_ns":
-		f.Type, f.Unit = collate.Timestamp.Type(), times.Nano
+		f.Type, f.Unit = sqltype.Timestamp.Type(), times.Nano
 	case "timestamptz":
-		f.Type, f.Unit = collate.WithZone.Type(), times.Micro
+		f.Type, f.Unit = sqltype.WithZone.Type(), times.Micro
 	case "timestamptz_ns":
-		f.Type, f.Unit = collate.WithZone.Type(), times.Nano
+		f.Type, f.Unit = sqltype.WithZone.Type(), times.Nano
 	default:
 		var ok bool
 		if f.Type, ok = lakehouse.DecimalOf(name); !ok {
@@ -206,9 +206,9 @@ func (c *columns) setDefault(f *parquet.Field, value any) error {
 var errDefault = errors.New("it is no value of its type")
 
 // scalarDefault returns a value in the JSON single-value serialization as a constant.
-func scalarDefault(t collate.Type, value any) (v column.Value, err error) {
+func scalarDefault(t sqltype.Type, value any) (v column.Value, err error) {
 	switch text := fmt.Sprint(value); {
-	case t.Sub == collate.Blob:
+	case t.Sub == sqltype.Blob:
 		var b []byte
 		b, err = hex.DecodeString(text)
 		v = column.StringValue(string(b))
@@ -258,7 +258,7 @@ func withComma(b []byte, i int) []byte {
 	return b
 }
 
-func appendScalar(b []byte, t collate.Type, value any) ([]byte, error) {
+func appendScalar(b []byte, t sqltype.Type, value any) ([]byte, error) {
 	switch v, err := scalarDefault(t, value); {
 	case !v.Valid || err != nil:
 		return append(b, "null"...), err
@@ -266,8 +266,8 @@ func appendScalar(b []byte, t collate.Type, value any) ([]byte, error) {
 		return append(b, v.Str...), nil
 	case v.Type != column.String:
 		return v.Append(b), nil
-	case t.Sub == collate.Blob:
-		return jsontext.AppendBytes(b, collate.BlobText(v.Str)), nil
+	case t.Sub == sqltype.Blob:
+		return jsontext.AppendBytes(b, sqltype.BlobText(v.Str)), nil
 	default:
 		return jsontext.AppendBytes(b, v.Str), nil
 	}

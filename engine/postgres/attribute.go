@@ -9,16 +9,16 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/foreign"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // attribute is a column of a table.
 type attribute struct {
 	name          string
-	typ           collate.Type
+	typ           sqltype.Type
 	stored        pgtype.OID
 	sent          pgtype.Type // what the server is asked for
 	unit          times.Unit  // of a date or timestamp
@@ -57,12 +57,12 @@ func isText(oid pgtype.OID) bool {
 
 // numericType returns the type for a numeric. Its modifier, less 4, has the precision in the upper
 // half, and the scale in the lower, where a negative one looks large.
-func numericType(modifier int) collate.Type {
+func numericType(modifier int) sqltype.Type {
 	precision, scale := (modifier-4)>>16, (modifier-4)&0xffff
 	if modifier < 4 || scale > precision || precision > decimal.MaxDigits {
-		return collate.Numeric.Stored()
+		return sqltype.Numeric.Stored()
 	}
-	return collate.Decimal(precision, scale).Stored()
+	return sqltype.Decimal(precision, scale).Stored()
 }
 
 // sql returns the expression that is read. The cast costs nothing if the type is the same, and
@@ -139,7 +139,7 @@ func (a *attribute) timeLiteral(v column.Value) string {
 }
 
 func uuidLiteral(v column.Value) string {
-	if !collate.IsUsualUUID(v.Str) {
+	if !sqltype.IsUsualUUID(v.Str) {
 		return ""
 	}
 	return quoteString(v.Str)

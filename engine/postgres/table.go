@@ -9,8 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/foreign"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -39,7 +39,7 @@ func (t *table) quotedName() string {
 	return sqltext.DoubleQuote(t.name.Schema) + "." + sqltext.DoubleQuote(t.name.Table)
 }
 
-func (t *table) Schema() (s collate.Schema, rows int64) {
+func (t *table) Schema() (s sqltype.Schema, rows int64) {
 	for _, a := range t.columns {
 		s.Add(a.name, a.typ)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
@@ -66,7 +66,7 @@ func (d nodeDestination) AppendTarget(ctx context.Context, table string) (t stat
 	} else if err != nil {
 		return t, err
 	}
-	t.Kinds, t.Generated, t.Locks = collate.OfBytes(reply.Kinds), reply.Generated, reply.Locks
+	t.Kinds, t.Generated, t.Locks = sqltype.OfBytes(reply.Kinds), reply.Generated, reply.Locks
 	t.Absolute = string(reply.Absolute)
 	t.Columns, err = columnsOf(reply.Columns)
 	return t, err

@@ -15,13 +15,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // storedHeader is the first message of a table that is sent to a client. Then come the dictionary
 // of each column, which is empty if there is none, and the arrays of each chunk.
 type storedHeader struct {
-	Declared []collate.Declaration `json:"declared,omitempty"`
+	Declared []sqltype.Declaration `json:"declared,omitempty"`
 	View     []byte                `json:"view,omitempty"`
 	Columns  []newColumn           `json:"columns"`
 	Chunks   int                   `json:"chunks"`
@@ -334,7 +334,7 @@ func (t *storedTable) begin() error {
 	return err
 }
 
-func (t *storedTable) Declared() []collate.Declaration { return t.head.Declared }
+func (t *storedTable) Declared() []sqltype.Declaration { return t.head.Declared }
 func (t *storedTable) Schema() cluster.Schema          { return t.head.Schema }
 func (t *storedTable) Logged() bool                    { return t.head.Logged }
 func (t *storedTable) View() string                    { return string(t.head.View) }

@@ -19,9 +19,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // newTable is a table that a client makes, or appends rows to. Blocks follow, each with rows as
@@ -68,7 +68,7 @@ func (c *Client) Append(ctx context.Context, name string) (*engine.TableWriter, 
 	return c.write(ctx, newTable{Name: []byte(name), Append: true}, rows.Columns(), kinds)
 }
 
-func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column, kinds collate.Kinds) (*engine.TableWriter, error) {
+func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column, kinds sqltype.Kinds) (*engine.TableWriter, error) {
 	w, err := statement.Inside.Writer(ctx, string(t.Name), columns, func(columns []column.Field) (load.Sink, error) {
 		if c.conn == nil {
 			return nil, errNoClient
@@ -97,7 +97,7 @@ func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column,
 // tableSender sends the rows of a new table to a node. It is a load.Sink.
 type tableSender struct {
 	client   *Client
-	kinds    collate.Kinds
+	kinds    sqltype.Kinds
 	warnings []string
 	rounded  string // a decimal that was sent as a FLOAT, which does not hold it
 	put      *wire.Put
@@ -111,7 +111,7 @@ const (
 )
 
 // Kinds implements load.Sink.
-func (s *tableSender) Kinds() collate.Kinds { return s.kinds }
+func (s *tableSender) Kinds() sqltype.Kinds { return s.kinds }
 
 // Row implements load.Sink.
 func (s *tableSender) Row(ctx context.Context, row []column.Value) error {

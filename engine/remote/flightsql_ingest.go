@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // DoPutCommandStatementIngest makes a table of the rows of a client, or appends them to the columns
@@ -33,16 +33,16 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 			Create:  o.GetIfNotExist() == flightsql.TableDefinitionOptionsTableNotExistOptionCreate,
 			Append:  o.GetIfExists() == flightsql.TableDefinitionOptionsTableExistsOptionAppend,
 			Replace: o.GetIfExists() == flightsql.TableDefinitionOptionsTableExistsOptionReplace,
-			Open: func(ctx context.Context, _ collate.Schema) (func() (*vector.Batch, error), error) {
+			Open: func(ctx context.Context, _ sqltype.Schema) (func() (*vector.Batch, error), error) {
 				rows.Losses = loss.From(ctx)
 				return rows.Next, nil
 			},
 		}
-		types := make([]collate.Type, len(rows.Columns))
+		types := make([]sqltype.Type, len(rows.Columns))
 		for i, col := range rows.Columns {
 			types[i] = rows.Type(i)
 			if types[i].IsUnknown() {
-				st.New.Add(col.Name, collate.Type{Storage: col.Type})
+				st.New.Add(col.Name, sqltype.Type{Storage: col.Type})
 			} else {
 				st.New.Add(col.Name, types[i])
 			}

@@ -17,8 +17,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // paramBytes is the memory reserved for the message with the values of parameters: columns, a row,
@@ -101,7 +101,7 @@ func (p *paramRows) next() (args []syntax.Arg, err error) {
 		}
 		kind := format.KindOfArrow(a.DataType())
 		if id := a.DataType().ID(); v.Type == column.Float && (arrow.IsDecimal(id) || id == arrow.UINT64) {
-			kind = collate.Numeric.Kind
+			kind = sqltype.Numeric.Kind
 		}
 		args = append(args, syntax.Arg{Name: name, Value: v, Kind: kind})
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -87,9 +87,9 @@ const (
 type param struct {
 	Name    string      `json:"name,omitempty"`
 	Type    column.Type `json:"type"`
-	Kind    byte        `json:"kind,omitempty"`    // of a collate.Kind
+	Kind    byte        `json:"kind,omitempty"`    // of a sqltype.Kind
 	Logical string      `json:"logical,omitempty"` // the encoded type, if Kind does not have all of it
-	Details string      `json:"details,omitempty"` // see collate.Kind.Details
+	Details string      `json:"details,omitempty"` // see sqltype.Kind.Details
 	Null    bool        `json:"null,omitempty"`
 	Int     int64       `json:"int,omitempty"` // also for a BOOL
 	Float   float64     `json:"float,omitempty"`
@@ -129,7 +129,7 @@ func outcomeOf(r *statement.Result) *outcome {
 // apply copies the outcome to r.
 func (o *outcome) apply(r *statement.Result) {
 	own := r.Warnings // those of an earlier outcome, and of the client
-	r.Kinds, r.Affected, r.Loaded, r.Message = collate.OfBytes(o.Kinds), o.Affected, o.Loaded, string(o.Message)
+	r.Kinds, r.Affected, r.Loaded, r.Message = sqltype.OfBytes(o.Kinds), o.Affected, o.Loaded, string(o.Message)
 	r.LastInsertID = o.LastID
 	for _, w := range o.Warnings {
 		if !slices.Contains(own, string(w)) {
@@ -185,9 +185,9 @@ func encodeParams(args []syntax.Arg) (ps []param, err error) {
 
 func decodeParams(ps []param) (args []syntax.Arg, err error) {
 	for _, p := range ps {
-		a := syntax.Arg{Name: p.Name, Value: column.Null(p.Type), Kind: collate.OfByte(p.Kind)}
+		a := syntax.Arg{Name: p.Name, Value: column.Null(p.Type), Kind: sqltype.OfByte(p.Kind)}
 		if p.Logical != "" {
-			a.Kind = collate.OfArg(column.StringValue(p.Logical))
+			a.Kind = sqltype.OfArg(column.StringValue(p.Logical))
 		}
 		a.Kind = a.Kind.WithDetails(p.Details)
 		if a.Go, err = govalue.DecodeDatum(p.Go); err != nil {

@@ -9,20 +9,20 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 var (
-	textType  = collate.Type{Storage: column.String}
-	intType   = collate.Type{Storage: column.Int}
-	floatType = collate.Type{Storage: column.Float}
+	textType  = sqltype.Type{Storage: column.String}
+	intType   = sqltype.Type{Storage: column.Int}
+	floatType = sqltype.Type{Storage: column.Float}
 )
 
 // attribute is a column of a table.
 type attribute struct {
 	name      string
-	typ       collate.Type
+	typ       sqltype.Type
 	inferred  bool // its values decide its type
 	noNumbers bool // SQLite turns them into text
 }
@@ -41,15 +41,15 @@ func newAttribute(name, declared string) attribute {
 	case has("CHAR", "CLOB", "TEXT"):
 		a.noNumbers = true
 	case has("BLOB"):
-		a.typ = collate.Blob.Type()
+		a.typ = sqltype.Blob.Type()
 	case has("REAL", "FLOA", "DOUB"), has("DECIMAL", "NUMERIC") && has(",") && !has(",0", ", 0"):
 		a.typ = floatType
 	case has("BOOL"):
-		a.typ = collate.Type{Storage: column.Bool}
+		a.typ = sqltype.Type{Storage: column.Bool}
 	case has("DATETIME", "TIMESTAMP"):
-		a.typ, a.inferred = collate.Timestamp.Type(), true
+		a.typ, a.inferred = sqltype.Timestamp.Type(), true
 	case declared == "DATE":
-		a.typ, a.inferred = collate.Date.Type(), true
+		a.typ, a.inferred = sqltype.Date.Type(), true
 	case has("DECIMAL", "NUM"):
 		a.typ, a.inferred = floatType, true
 	default:
@@ -66,7 +66,7 @@ func (a *attribute) infer(widest sqlite3.Datatype) {
 	case widest == sqlite3.FLOAT:
 		a.typ = floatType
 	case widest == sqlite3.BLOB:
-		a.typ = collate.Blob.Type()
+		a.typ = sqltype.Blob.Type()
 	case widest == sqlite3.TEXT && a.typ.Storage != column.String:
 		a.typ = textType
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/foreign"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -91,7 +91,7 @@ func (t *table) inferTypes() error {
 	return err
 }
 
-func (t *table) Schema() (s collate.Schema, rows int64) {
+func (t *table) Schema() (s sqltype.Schema, rows int64) {
 	for _, a := range t.columns {
 		s.Add(a.name, a.typ)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -21,7 +21,7 @@ const (
 )
 
 // leastWidth returns the characters that a column needs for the format of its kind.
-func leastWidth(k collate.Kind) int {
+func leastWidth(k sqltype.Kind) int {
 	switch k.Of {
 	case column.Timestamp:
 		return len("2024-01-05 09:30:00.000")
@@ -82,7 +82,7 @@ func (w *writer) number(x float64, format string) {
 }
 
 // instant appends a date or timestamp. Other strings among them stay text.
-func (w *writer) instant(s string, k collate.Kind) {
+func (w *writer) instant(s string, k sqltype.Kind) {
 	t, ok := k.Time(s)
 	switch {
 	case !ok:
@@ -101,7 +101,7 @@ func (w *writer) instant(s string, k collate.Kind) {
 
 // hasOffset reports whether the text of t has a zone other than UTC. Only one without a zone is
 // moved by an offset after it.
-func hasOffset(s string, t times.Time, k collate.Kind) bool {
+func hasOffset(s string, t times.Time, k sqltype.Kind) bool {
 	for _, utc := range []string{"Z", "UTC", "GMT", "+00", "+0000", "+00:00"} {
 		if strings.HasSuffix(s, utc) {
 			return false
@@ -112,7 +112,7 @@ func hasOffset(s string, t times.Time, k collate.Kind) bool {
 }
 
 // duration appends a time of day or an interval.
-func (w *writer) duration(s string, k collate.Kind) {
+func (w *writer) duration(s string, k sqltype.Kind) {
 	if micros, ok := times.ParseTimeOfDay(s); ok && k.Of == column.Time && micros < times.DayMicros {
 		w.days(s, micros, "hh:mm:ss")
 		return
@@ -141,8 +141,8 @@ func (w *writer) days(s string, micros int64, format string) {
 }
 
 // amount appends an amount as a number, with its unit in the format.
-func (w *writer) amount(s string, k collate.Kind) {
-	a, ok := collate.ParseAmount(s, k.Point)
+func (w *writer) amount(s string, k sqltype.Kind) {
+	a, ok := sqltype.ParseAmount(s, k.Point)
 	x, finite := a.Float()
 	switch {
 	case !ok || !finite || a.Unclear && k.Point == 0 || len(strings.Trim(a.Plain(), "-0.")) > 15:

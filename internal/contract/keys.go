@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // KeyTable is a Table whose chunks can have Bloom filters.
@@ -25,9 +25,9 @@ type KeyCondition struct {
 	// TimeUnit is not 0 if the values are the numbers of times, as INTs in this times.Unit.
 	TimeUnit int64
 	// Collation is not zero if the values are the collation keys of strings of this kind.
-	Collation collate.Kind
+	Collation sqltype.Kind
 	// AppendKey appends such a key. If ok is false, the string must not be skipped.
-	AppendKey func(dst []byte, s string, k collate.Kind) (key []byte, ok bool)
+	AppendKey func(dst []byte, s string, k sqltype.Kind) (key []byte, ok bool)
 }
 
 // KeySearch finds the rows that may have some keys. Any number of goroutines may use it.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Table is the view that a scan has of a table. Any number of goroutines may use it.
@@ -14,7 +14,7 @@ type Table interface {
 	Name() string
 	Fields() []column.Field
 	// Kinds returns the kinds of the columns, or nil if all are plain. It may look at all chunks.
-	Kinds() collate.Kinds
+	Kinds() sqltype.Kinds
 	// Traits says what sort of table it is. It must be quick.
 	Traits() Traits
 	Rows() int64

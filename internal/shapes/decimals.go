@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -16,16 +16,16 @@ import (
 // are the paths of these. Parquet files give their decimals and times of day in this form, too.
 
 // TakesDecimals reports whether a column of the kind k may have such arrays.
-func TakesDecimals(k collate.Kind) bool { return hasFixedDigits(k) || lengthPaths(k.Of) != nil }
+func TakesDecimals(k sqltype.Kind) bool { return hasFixedDigits(k) || lengthPaths(k.Of) != nil }
 
-func hasFixedDigits(k collate.Kind) bool { return k.RoundsDigits() && !k.AnyScale }
+func hasFixedDigits(k sqltype.Kind) bool { return k.RoundsDigits() && !k.AnyScale }
 
 // keepsSpelling reports whether queries see the digits of a column as they were written. Those from
 // a file with typed decimals are Padded.
-func keepsSpelling(k collate.Kind) bool { return hasFixedDigits(k) && !k.StoresDigits() }
+func keepsSpelling(k sqltype.Kind) bool { return hasFixedDigits(k) && !k.StoresDigits() }
 
 // Suits reports whether a column of the kind k may have the nested array a.
-func Suits(a *column.Array, k collate.Kind) bool {
+func Suits(a *column.Array, k sqltype.Kind) bool {
 	switch {
 	case a.Layout == column.List && a.Children[0].JSON && k.Elem().IsAnyJSON():
 		return false // a Parser finds the structure of the elements, which takes less space

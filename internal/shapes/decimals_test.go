@@ -6,21 +6,21 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func TestStoredDecimalsGiveTheirTextsAgain(t *testing.T) {
 	for _, c := range []struct {
-		kind  collate.Kind
+		kind  sqltype.Kind
 		texts string
 	}{
-		{collate.Decimal(38, 9).Stored().Kind, "0,-1.5,0.000000001,100000000000000000000"},
-		{collate.Decimal(18, 4).Stored().Kind, "99999999999999.9999,-0.01,7"},
-		{collate.Decimal(38, 18).Stored().Kind, "-99999999999999999999.999999999999999999,9.223372036854775808,0"},
-		{collate.TimeOfDay, "00:00:00,23:59:59"},
-		{collate.Interval, "2 days 03:00:00,-00:00:01"},
+		{sqltype.Decimal(38, 9).Stored().Kind, "0,-1.5,0.000000001,100000000000000000000"},
+		{sqltype.Decimal(18, 4).Stored().Kind, "99999999999999.9999,-0.01,7"},
+		{sqltype.Decimal(38, 18).Stored().Kind, "-99999999999999999999.999999999999999999,9.223372036854775808,0"},
+		{sqltype.TimeOfDay, "00:00:00,23:59:59"},
+		{sqltype.Interval, "2 days 03:00:00,-00:00:01"},
 	} {
-		b, kinds := column.NewBuilder(column.String, nil), collate.Kinds{c.kind}
+		b, kinds := column.NewBuilder(column.String, nil), sqltype.Kinds{c.kind}
 		b.AppendNull()
 		for text := range strings.SplitSeq(c.texts, ",") {
 			b.AppendString(text)
@@ -36,7 +36,7 @@ func TestStoredDecimalsGiveTheirTextsAgain(t *testing.T) {
 }
 
 // throughLeaves returns a column after its way through a frame and its leaves.
-func throughLeaves(t *testing.T, a *column.Array, kinds collate.Kinds) *column.Array {
+func throughLeaves(t *testing.T, a *column.Array, kinds sqltype.Kinds) *column.Array {
 	t.Helper()
 	leaves := WithUnits(ValueLeaves(kinds, 1, nil), kinds, nil)
 	stored, arrays := NewSplitter(leaves, nil).Store(a.N, kinds, func(int) *column.Array { return a })

@@ -2,7 +2,7 @@ package shapes
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Leaf is a column with a part of each value of a nested column. It has exactly what the path gives
@@ -12,7 +12,7 @@ import (
 type Leaf struct {
 	Col    int          // the nested column
 	Path   string       // as jsontext.Path.String writes it
-	Type   collate.Type // not a nested one, except for Elements
+	Type   sqltype.Type // not a nested one, except for Elements
 	Length bool         // it has the number of elements of the list or map at Path, as an INT
 	Unused bool         // some value did not fit, so nothing may read it
 }

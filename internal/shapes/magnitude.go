@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A magnitude leaf is the value leaf of a column with nested wide numbers. It exists for its
@@ -28,10 +28,10 @@ func MagnitudeLeaf(col int) Leaf { return valueLeaf(col, magnitudePath) }
 // WithMagnitudes returns leaves with the magnitude leaves that some columns lack. If the first
 // chunk isLarge, lists of INTs and lists with DECIMALs get one, too: it shows that their sums and
 // products need only 64 bits.
-func WithMagnitudes(leaves []Leaf, kinds collate.Kinds, isLarge bool) []Leaf {
-	hasWideElements := func(k collate.Kind) bool { return !k.IsStruct() && k.HasWideParts() }
-	isDecimal := func(t collate.Type) bool { return t.Of == column.Decimal }
-	isWideDecimal := func(t collate.Type) bool { return isDecimal(t) && t.IsWide() && !t.AnyScale }
+func WithMagnitudes(leaves []Leaf, kinds sqltype.Kinds, isLarge bool) []Leaf {
+	hasWideElements := func(k sqltype.Kind) bool { return !k.IsStruct() && k.HasWideParts() }
+	isDecimal := func(t sqltype.Type) bool { return t.Of == column.Decimal }
+	isWideDecimal := func(t sqltype.Type) bool { return isDecimal(t) && t.IsWide() && !t.AnyScale }
 	for col, k := range kinds {
 		has := func(l Leaf) bool { return l.Col == col && l.IsMagnitude() }
 		hasNumbers := k.IsList() && (k.Elem().Storage == column.Int || k.Type().HasScalar(isDecimal))
@@ -45,18 +45,18 @@ func WithMagnitudes(leaves []Leaf, kinds collate.Kinds, isLarge bool) []Leaf {
 
 // HasNumberKeys reports whether a kind has numbers that a magnitude leaf does not see: the keys of
 // maps are strings.
-func HasNumberKeys(k collate.Kind) bool {
-	return anyNested(k, func(k collate.Kind) bool {
+func HasNumberKeys(k sqltype.Kind) bool {
+	return anyNested(k, func(k sqltype.Kind) bool {
 		return k.IsMap() && (k.KeyType().Storage != column.String || k.KeyType().IsNested())
 	})
 }
 
 // anyNested reports whether f is true for a list, struct or map that is k or within it.
-func anyNested(k collate.Kind, f func(collate.Kind) bool) bool {
+func anyNested(k sqltype.Kind, f func(sqltype.Kind) bool) bool {
 	if k.IsList() || k.IsMap() {
 		return f(k) || anyNested(k.Elem().Kind, f)
 	}
-	within := func(m collate.Member) bool { return anyNested(m.Type.Kind, f) }
+	within := func(m sqltype.Member) bool { return anyNested(m.Type.Kind, f) }
 	return k.IsStruct() && (f(k) || slices.ContainsFunc(k.Members(), within))
 }
 

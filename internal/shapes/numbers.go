@@ -2,10 +2,10 @@ package shapes
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// A number leaf is the value leaf of a column that stores digits: see collate.Type.Seen. It has the
+// A number leaf is the value leaf of a column that stores digits: see sqltype.Type.Seen. It has the
 // FLOATs or INTs that queries see, and is Unused as soon as one would lose a digit.
 
 const numberPath = valuePrefix + "number"
@@ -17,13 +17,13 @@ func (l Leaf) IsNumber() bool { return l.Path == numberPath }
 func (l Leaf) IsOfDigits() bool { return l.IsNumber() || l.IsUnits() }
 
 // NumberLeaf returns the leaf of a column whose kind StoresDigits.
-func NumberLeaf(col int, k collate.Kind) Leaf {
-	return Leaf{Col: col, Path: numberPath, Type: collate.Type{Storage: k.SeenAs}}
+func NumberLeaf(col int, k sqltype.Kind) Leaf {
+	return Leaf{Col: col, Path: numberPath, Type: sqltype.Type{Storage: k.SeenAs}}
 }
 
 // addNumbers is addValues for a number leaf.
 func (b *leafBuilder) addNumbers(a *column.Array) bool {
-	k := collate.Kind{SeenAs: b.Leaf.Type.Storage}
+	k := sqltype.Kind{SeenAs: b.Leaf.Type.Storage}
 	b.Reserve(a.N)
 	for row := range a.N {
 		if a.IsNull(row) {
@@ -31,7 +31,7 @@ func (b *leafBuilder) addNumbers(a *column.Array) bool {
 			continue
 		}
 		digits := textOf(a, row)
-		if x, ok := collate.ShortFloat(digits); ok && k.SeenAs == column.Float {
+		if x, ok := sqltype.ShortFloat(digits); ok && k.SeenAs == column.Float {
 			b.AppendFloat(x)
 			continue
 		}

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Parser turns JSON texts into a nested array, from which a column.Formatter gives the same texts
@@ -40,7 +40,7 @@ const (
 )
 
 // NewParser returns a Parser for values that mostly have the type t.
-func NewParser(t collate.Type) *Parser {
+func NewParser(t sqltype.Type) *Parser {
 	p := &Parser{}
 	p.expect(&p.root, t)
 	return p
@@ -48,7 +48,7 @@ func NewParser(t collate.Type) *Parser {
 
 // expect gives a new part what only a type can tell: which objects are maps, which numbers are
 // FLOATs, and the order of members.
-func (p *Parser) expect(b *part, t collate.Type) {
+func (p *Parser) expect(b *part, t sqltype.Type) {
 	switch {
 	case t.IsList():
 		p.become(b, lists)
@@ -337,7 +337,7 @@ func (p *Parser) nextMember(b *part, s string, i int, first bool) (m *part, end 
 	name := jsontext.Text(s[i:end])
 	switch m = b.named[name]; {
 	case m != nil:
-	case len(b.members) >= collate.MaxMembers || p.parts >= maxParts:
+	case len(b.members) >= sqltype.MaxMembers || p.parts >= maxParts:
 		p.become(b, maps)
 	default:
 		m = p.addMember(b, name)

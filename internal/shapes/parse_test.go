@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // looseValue returns JSON with various spellings. Values with the same plan mostly have one type.
@@ -88,7 +88,7 @@ func FuzzChildrenKeepTheText(f *testing.F) {
 			return
 		}
 		sameTexts(t, "parsed", a, lines)
-		types := collate.NewTree(typ)
+		types := sqltype.NewTree(typ)
 		keyer := types.RowKeyer(a)
 		for i, line := range lines {
 			if got, want := keyer.Append(nil, i), types.AppendKey(nil, line); !slices.Equal(got, want) {
@@ -107,7 +107,7 @@ func FuzzChildrenKeepTheText(f *testing.F) {
 		}
 		last := len(lines) - 1
 		sameTexts(t, "picked", Pick(a, []int32{int32(last), -1, 0}), []string{lines[last], "null", lines[0]})
-		if other := NewParser(collate.Unknown).Parse(texts.Slice(last, 1)); other != nil {
+		if other := NewParser(sqltype.Unknown).Parse(texts.Slice(last, 1)); other != nil {
 			sameTexts(t, "joined", Concat([]*column.Array{other, a.Slice(0, last)}), append(lines[last:], lines[:last]...))
 		}
 		sameTexts(t, "stored", storedAndRead(t, texts, typ), lines)
@@ -115,8 +115,8 @@ func FuzzChildrenKeepTheText(f *testing.F) {
 }
 
 // storedAndRead returns the texts of a column after their way through frames and leaves.
-func storedAndRead(t *testing.T, texts *column.Array, typ collate.Type) *column.Array {
-	kinds := collate.Kinds{typ.Kind}
+func storedAndRead(t *testing.T, texts *column.Array, typ sqltype.Type) *column.Array {
+	kinds := sqltype.Kinds{typ.Kind}
 	s := NewSplitter(LeavesOf(kinds), func(int64) error { return nil })
 	stored, leaves := s.Store(texts.N, kinds, func(int) *column.Array { return texts })
 	frame, err := stored[0].AppendBytes(nil)

@@ -10,9 +10,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // MaxLeaves is the greatest number of leaves of a table.
@@ -20,7 +20,7 @@ const MaxLeaves = 256
 
 // LeavesOf returns the leaves for columns of some kinds: the members of structs that are not
 // nested, and the lengths of lists. If there are too many, the deepest are left out.
-func LeavesOf(kinds collate.Kinds) (leaves []Leaf) {
+func LeavesOf(kinds sqltype.Kinds) (leaves []Leaf) {
 	var queue []Leaf
 	for col, k := range kinds {
 		if k.IsNested() {
@@ -30,8 +30,8 @@ func LeavesOf(kinds collate.Kinds) (leaves []Leaf) {
 	for ; len(queue) > 0 && len(leaves) < MaxLeaves; queue = queue[1:] {
 		switch l := queue[0]; {
 		case l.Type.IsList():
-			leaves = append(leaves, Leaf{Col: l.Col, Path: l.Path, Type: collate.Type{Storage: column.Int}, Length: true})
-		case l.Type.Sub == collate.Blob: // its child has texts, and not its bytes
+			leaves = append(leaves, Leaf{Col: l.Col, Path: l.Path, Type: sqltype.Type{Storage: column.Int}, Length: true})
+		case l.Type.Sub == sqltype.Blob: // its child has texts, and not its bytes
 		case !l.Type.IsNested():
 			l.Type = l.Type.Coarse()
 			leaves = append(leaves, l)
@@ -52,7 +52,7 @@ type Splitter struct {
 	dicts []leafDict // without a DictBuilder for leaves without strings
 	// For a stream: the kinds of the columns. A leaf is Unused as soon as the texts would widen a
 	// type on its path.
-	kinds collate.Kinds
+	kinds sqltype.Kinds
 
 	mu      sync.Mutex
 	leaves  []Leaf
@@ -68,7 +68,7 @@ func NewSplitter(leaves []Leaf, grow func(bytes int64) error) *Splitter {
 // NewStreamSplitter returns a Splitter whose arrays are consumed at once, and have dictionaries
 // that extend the earlier ones. The texts must have closed quotes and brackets, because it reads
 // each only up to its last leaf.
-func NewStreamSplitter(leaves []Leaf, kinds collate.Kinds) *Splitter {
+func NewStreamSplitter(leaves []Leaf, kinds sqltype.Kinds) *Splitter {
 	s := newSplitter(leaves, 1<<14, func(int64) error { return nil }) // more do not pay for one query
 	s.kinds = kinds
 	return s
@@ -116,7 +116,7 @@ func (s *Splitter) Split(n int, texts func(col int) *column.Array) []*column.Arr
 
 // Store is Split, and also returns what a table stores in place of the columns whose kinds are
 // nested, or take Decimals. It is nil for those that stay text.
-func (s *Splitter) Store(n int, kinds collate.Kinds, texts func(col int) *column.Array) (columns, leaves []*column.Array) {
+func (s *Splitter) Store(n int, kinds sqltype.Kinds, texts func(col int) *column.Array) (columns, leaves []*column.Array) {
 	all := s.builders()
 	byColumn := map[int][]*leafBuilder{}
 	for _, b := range all {
@@ -187,7 +187,7 @@ func textsOf(a *column.Array) *column.Array {
 
 // store returns the stored form of a nested column, or nil, and those of its leaves that are none
 // of its children, and so have no rows yet.
-func (s *Splitter) store(col int, t collate.Type, a *column.Array, leaves []*leafBuilder) (_ *column.Array, rest []*leafBuilder) {
+func (s *Splitter) store(col int, t sqltype.Type, a *column.Array, leaves []*leafBuilder) (_ *column.Array, rest []*leafBuilder) {
 	if a.Weight(0, a.N) < int64(MinStoredBytes) || a.HasNumbers() {
 		return nil, leaves
 	}
@@ -200,13 +200,13 @@ func (s *Splitter) store(col int, t collate.Type, a *column.Array, leaves []*lea
 		defer s.putParser(col, p)
 	}
 	to := storer{leaves: addMagnitude(parsed, leaves)}
-	r := to.stored(parsed, collate.NewTree(t), "$")
+	r := to.stored(parsed, sqltype.NewTree(t), "$")
 	r.Stats.Min, r.Stats.Max, r.Stats.Distinct = a.Stats.Min, a.Stats.Max, a.Stats.Distinct
 	r.Stats.Loose = a.Stats.Loose
 	return r, to.leaves
 }
 
-func (s *Splitter) takeParser(col int, t collate.Type) (p *Parser) {
+func (s *Splitter) takeParser(col int, t sqltype.Type) (p *Parser) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	last := len(s.parsers[col]) - 1

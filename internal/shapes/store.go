@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A table stores a nested column as a nested array. Those of its children that are leaves are
@@ -26,7 +26,7 @@ type storer struct {
 
 // stored returns a in narrow layouts and memory of its own. t is its type, and path where it is, or
 // "" within a list.
-func (s *storer) stored(a *column.Array, t *collate.Tree, path string) *column.Array {
+func (s *storer) stored(a *column.Array, t *sqltype.Tree, path string) *column.Array {
 	var r *column.Array
 	switch b := s.takeLeaf(a, path); {
 	case a.Layout.IsNested():
@@ -37,12 +37,12 @@ func (s *storer) stored(a *column.Array, t *collate.Tree, path string) *column.A
 			b.addLengths(a)
 		}
 	case b != nil:
-		if t.Sub == collate.UUID {
+		if t.Sub == sqltype.UUID {
 			b.FindUUIDs()
 		}
 		b.addArray(a)
 		r = &column.Array{Layout: column.Leaf, N: a.N}
-	case t.Sub == collate.UUID:
+	case t.Sub == sqltype.UUID:
 		r = compactUUIDs(a)
 	default:
 		r = Compact(a, t.Of)
@@ -53,7 +53,7 @@ func (s *storer) stored(a *column.Array, t *collate.Tree, path string) *column.A
 	return r
 }
 
-func (s *storer) storedChildren(a *column.Array, t *collate.Tree, path string) (children []*column.Array) {
+func (s *storer) storedChildren(a *column.Array, t *sqltype.Tree, path string) (children []*column.Array) {
 	for k, c := range a.Children {
 		of, at := t.Inner, ""
 		switch {
@@ -65,7 +65,7 @@ func (s *storer) storedChildren(a *column.Array, t *collate.Tree, path string) (
 				at = memberPath(path, a.Names[k])
 			}
 		case a.Layout == column.Map && k == 0:
-			of = collate.AnyTree
+			of = sqltype.AnyTree
 		}
 		children = append(children, s.stored(c, of, at))
 	}
@@ -213,7 +213,7 @@ func joinLeaves(a *column.Array, path string, read func(path string) (*column.Ar
 // Dense returns those of the leaves that the first rows of their columns have as children. The
 // others are so rare that their columns would be mostly NULL. texts returns an array of the column,
 // or nil.
-func Dense(leaves []Leaf, kinds collate.Kinds, texts func(col int) *column.Array) []Leaf {
+func Dense(leaves []Leaf, kinds sqltype.Kinds, texts func(col int) *column.Array) []Leaf {
 	const sampled = 1 << 12
 	parsed := map[int]*column.Array{}
 	return slices.DeleteFunc(leaves, func(l Leaf) bool {

@@ -2,8 +2,8 @@ package shapes
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -25,7 +25,7 @@ func (s *TimeSurvey) Add(a *column.Array) bool {
 		if !s.mayParse(a) {
 			return false
 		}
-		a = NewParser(collate.Unknown).Parse(a.Texts())
+		a = NewParser(sqltype.Unknown).Parse(a.Texts())
 	}
 	a = valuesAt(a, s.Path)
 	switch {
@@ -42,7 +42,7 @@ func (s *TimeSurvey) Add(a *column.Array) bool {
 	default:
 		a = Compact(a, column.Timestamp)
 	}
-	s.notes = append(s.notes, collate.NotesOf(a.Stats))
+	s.notes = append(s.notes, sqltype.NotesOf(a.Stats))
 	return a.HasNumbers()
 }
 

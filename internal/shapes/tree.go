@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Limits of inferred types. Deeper values are JSON, and once a Tree has maxNodes, an object with a
 // new member is a map.
 const (
-	maxDepth = collate.MaxDepth / 2 // a query may wrap the values further
+	maxDepth = sqltype.MaxDepth / 2 // a query may wrap the values further
 	maxNodes = 1 << 14
 )
 
@@ -35,9 +35,9 @@ const (
 )
 
 // scalars are the types of the classes from isBool to isText.
-var scalars = [...]collate.Type{
-	{Storage: column.Bool}, {Storage: column.Int}, collate.Kind{Of: column.LongDigits}.Type(), {Storage: column.Float},
-	collate.Date.Type(), collate.Timestamp.Type(), collate.Instant.Type(), {Storage: column.String},
+var scalars = [...]sqltype.Type{
+	{Storage: column.Bool}, {Storage: column.Int}, sqltype.Kind{Of: column.LongDigits}.Type(), {Storage: column.Float},
+	sqltype.Date.Type(), sqltype.Timestamp.Type(), sqltype.Instant.Type(), {Storage: column.String},
 }
 
 // Tree has the type of some JSON texts. The zero Tree has none. Only one goroutine may use it.
@@ -58,7 +58,7 @@ type Tree struct {
 // node has what was found at one path.
 type node struct {
 	seen    class
-	given   collate.Type // a type that no JSON text shows, such as DECIMAL; it stays
+	given   sqltype.Type // a type that no JSON text shows, such as DECIMAL; it stays
 	members []*node
 	named   map[string]*node
 	elem    *node // of a list
@@ -74,9 +74,9 @@ type node struct {
 	lo, hi, count int // its place in that text, and the number of its elements
 }
 
-// Widen returns the type of the values of both types. Unlike collate.Merge it gives what a Tree
+// Widen returns the type of the values of both types. Unlike sqltype.Merge it gives what a Tree
 // gives for their texts.
-func Widen(a, b collate.Type) collate.Type {
+func Widen(a, b sqltype.Type) sqltype.Type {
 	if a == b {
 		return a
 	}
@@ -86,9 +86,9 @@ func Widen(a, b collate.Type) collate.Type {
 	return t.Type()
 }
 
-// Type returns the type of all texts so far. Values of types that do not mix are collate.AnyJSON,
-// and those that were only null are collate.Unknown.
-func (t *Tree) Type() collate.Type { return t.root.typ() }
+// Type returns the type of all texts so far. Values of types that do not mix are sqltype.AnyJSON,
+// and those that were only null are sqltype.Unknown.
+func (t *Tree) Type() sqltype.Type { return t.root.typ() }
 
 // Equal reports whether both trees have found the same, so that they have one Type.
 func (t *Tree) Equal(o *Tree) bool { return t.root.equal(&o.root) }
@@ -102,28 +102,28 @@ func (n *node) equal(o *node) bool {
 }
 
 // Widen makes t as wide as values of a type would.
-func (t *Tree) Widen(by collate.Type) { t.widen(&t.root, by) }
+func (t *Tree) Widen(by sqltype.Type) { t.widen(&t.root, by) }
 
-func (n *node) typ() collate.Type {
+func (n *node) typ() sqltype.Type {
 	switch {
 	case !n.given.IsZero():
 		return n.given
 	case n.seen == 0:
-		return collate.Unknown
+		return sqltype.Unknown
 	case n.seen == isList:
-		return collate.ListOf(n.elem.typ())
+		return sqltype.ListOf(n.elem.typ())
 	case n.seen == isObject && n.values != nil:
-		return collate.MapOf(collate.Type{Storage: column.String}, n.values.typ())
+		return sqltype.MapOf(sqltype.Type{Storage: column.String}, n.values.typ())
 	case n.seen == isObject:
-		var members []collate.Member
+		var members []sqltype.Member
 		for _, m := range n.members {
 			if !m.skipped {
-				members = append(members, collate.Member{Name: m.name, Type: m.typ()})
+				members = append(members, sqltype.Member{Name: m.name, Type: m.typ()})
 			}
 		}
-		return collate.StructOf(members...)
+		return sqltype.StructOf(members...)
 	case n.seen&^isNumber == 0 && n.seen&isLong != 0: // a FLOAT would round it
-		return collate.Kind{Of: column.LongDigits}.Type()
+		return sqltype.Kind{Of: column.LongDigits}.Type()
 	case n.seen == isBool || n.seen&^isNumber == 0 || n.seen&^isString == 0:
 		widest := len(scalars) - 1
 		for n.seen>>widest == 0 {
@@ -131,10 +131,10 @@ func (n *node) typ() collate.Type {
 		}
 		return scalars[widest]
 	}
-	return collate.AnyJSON
+	return sqltype.AnyJSON
 }
 
-func (t *Tree) widen(n *node, by collate.Type) {
+func (t *Tree) widen(n *node, by sqltype.Type) {
 	switch {
 	case by.IsUnknown():
 	case by.IsAnyJSON():
@@ -178,7 +178,7 @@ func (t *Tree) member(n *node, name string) *node {
 	if m := n.named[name]; m != nil {
 		return m
 	}
-	if n.values != nil || len(n.members) >= collate.MaxMembers || t.nodes >= maxNodes {
+	if n.values != nil || len(n.members) >= sqltype.MaxMembers || t.nodes >= maxNodes {
 		if t.fixed {
 			return ignored
 		}

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-func typeOf(texts ...string) collate.Type {
+func typeOf(texts ...string) sqltype.Type {
 	var t Tree
 	for _, s := range texts {
 		t.Add(s)
@@ -19,7 +19,7 @@ func typeOf(texts ...string) collate.Type {
 
 func TestTypesWidenAlikeByTextsAndByTypes(t *testing.T) {
 	var keys []string
-	for i := range collate.MaxMembers + 1 {
+	for i := range sqltype.MaxMembers + 1 {
 		keys = append(keys, fmt.Sprintf(`{"k%d": {"n": %[1]d}}`, i))
 	}
 	for want, texts := range map[string][]string{
@@ -37,7 +37,7 @@ func TestTypesWidenAlikeByTextsAndByTypes(t *testing.T) {
 		"MAP(STRING, STRUCT(n INT))":      keys,
 		"JSON" + strings.Repeat("[]", 32): {strings.Repeat("[", 1e5) + strings.Repeat("]", 1e5)},
 	} {
-		widened := collate.Unknown
+		widened := sqltype.Unknown
 		for _, s := range texts {
 			widened = Widen(widened, typeOf(s))
 		}
@@ -48,7 +48,7 @@ func TestTypesWidenAlikeByTextsAndByTypes(t *testing.T) {
 }
 
 func TestGivenTypesStay(t *testing.T) {
-	given := collate.ListOf(collate.Decimal(9, 2))
+	given := sqltype.ListOf(sqltype.Decimal(9, 2))
 	if got := Widen(given, typeOf(`[1.5]`)); got != given {
 		t.Errorf("got %s", got)
 	}
@@ -63,7 +63,7 @@ func FuzzTree(f *testing.F) {
 		if first, second := tree.Add(s), tree.Add(s); first != second || !first && json.Valid([]byte(s)) {
 			t.Errorf("Add returns %v, then %v", first, second)
 		}
-		if _, err := collate.DecodeType(tree.Type().Encode()); err != nil {
+		if _, err := sqltype.DecodeType(tree.Type().Encode()); err != nil {
 			t.Error(err)
 		}
 	})

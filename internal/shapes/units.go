@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Units leaves are the value leaves of a column of digits with a fixed scale. They count its
@@ -63,7 +63,7 @@ func (l Leaf) IsUnits() bool {
 }
 
 // UnitsLeavesOf returns the UnitsLeaves for a table's column of any kind, or nil.
-func UnitsLeavesOf(col int, k collate.Kind) []Leaf {
+func UnitsLeavesOf(col int, k sqltype.Kind) []Leaf {
 	const wordDigits = 18
 	if !k.RoundsDigits() || k.AnyScale || k.Precision > decimal.MaxDigits {
 		return nil
@@ -73,7 +73,7 @@ func UnitsLeavesOf(col int, k collate.Kind) []Leaf {
 
 // WithUnits returns leaves with the units leaves that some columns lack. A column gets none if its
 // first chunk is large and suggests that the number leaf will do. For first, see ValueLeaves.
-func WithUnits(leaves []Leaf, kinds collate.Kinds, first func(col int) *column.Array) []Leaf {
+func WithUnits(leaves []Leaf, kinds sqltype.Kinds, first func(col int) *column.Array) []Leaf {
 	all := slices.Clip(leaves)
 	for col, k := range kinds {
 		own := UnitsLeavesOf(col, k)
@@ -89,7 +89,7 @@ func WithUnits(leaves []Leaf, kinds collate.Kinds, first func(col int) *column.A
 
 // hasManyShortNumbers reports whether a, which may be nil, has many values, of which a sample fits
 // the number leaf.
-func hasManyShortNumbers(a *column.Array, k collate.Kind) bool {
+func hasManyShortNumbers(a *column.Array, k sqltype.Kind) bool {
 	if a == nil || !k.StoresDigits() || a.N-int(a.Stats.Nulls) < manyValues {
 		return false
 	}

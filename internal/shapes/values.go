@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -26,7 +26,7 @@ const (
 var intervalPaths = []string{valuePrefix + "months", valuePrefix + "days", valuePrefix + "micros"}
 
 func valueLeaf(col int, path string) Leaf {
-	return Leaf{Col: col, Path: path, Type: collate.Type{Storage: column.Int}}
+	return Leaf{Col: col, Path: path, Type: sqltype.Type{Storage: column.Int}}
 }
 
 // DurationLeaf returns the leaf that has a column as the numbers of times.Durations.
@@ -88,7 +88,7 @@ const manyValues = 2048
 // ValueLeaves returns the value leaves for a table with some kinds, which may not be decided yet.
 // first returns the array of a STRING column in its first chunk, or nil. It is nil for a table
 // without rows.
-func ValueLeaves(kinds collate.Kinds, columns int, first func(col int) *column.Array) (leaves []Leaf) {
+func ValueLeaves(kinds sqltype.Kinds, columns int, first func(col int) *column.Array) (leaves []Leaf) {
 	for col := range max(columns, len(kinds)) {
 		var paths []string
 		if k := kinds.At(col); k.StoresDigits() {
@@ -125,7 +125,7 @@ func lengthPaths(of column.TextKind) []string {
 }
 
 // candidatePaths is lengthPaths for a column of which a chunk has notes, which may be nil.
-func candidatePaths(k collate.Kind, n *times.Notes) []string {
+func candidatePaths(k sqltype.Kind, n *times.Notes) []string {
 	switch {
 	case n == nil || k.Of != column.NoKind && !k.Of.IsTime():
 		return lengthPaths(k.Of)

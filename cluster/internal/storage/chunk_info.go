@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const MaxChunks = 999_999_999
@@ -40,7 +40,7 @@ func DescribeChunk(arrays []*column.Array) (*ChunkInfo, error) {
 		c.Bytes += a.Size()
 		s := a.Stats
 		s.Rows, s.Min, s.Max = int64(a.N), bound(s.Min), bound(s.Max)
-		s.Times = collate.NotesOf(s)
+		s.Times = sqltype.NotesOf(s)
 		c.columns[i] = columnInfo{typ: a.Type, coded: IsCoded(a.Layout), dict: a.Dict, stats: s}
 	}
 	return c, nil

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // From TaggedFormat on, a manifest or a record of the log may have a list of fields: their number,
@@ -26,8 +26,8 @@ const (
 
 // The value of each of these is a list of columns, each as its position and a text.
 const (
-	tagTypeDetails tag = 1<<1 | required  // see collate.Kind.Details
-	tagTypeNames   tag = 2<<1 | ignorable // see collate.Declaration.Name
+	tagTypeDetails tag = 1<<1 | required  // see sqltype.Kind.Details
+	tagTypeNames   tag = 2<<1 | ignorable // see sqltype.Declaration.Name
 )
 
 // tagBinary has no value, and is only for manifests: see Manifest.HasBinary.
@@ -185,7 +185,7 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 		part.read(value, schema)
 		return
 	}
-	declaration := func(col int) *collate.Declaration { return &schema.Columns[col].Declared }
+	declaration := func(col int) *sqltype.Declaration { return &schema.Columns[col].Declared }
 	readTypeField(value, t, len(schema.Columns), declaration)
 }
 

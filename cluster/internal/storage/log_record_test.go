@@ -13,18 +13,18 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func sampleSchema() *Schema {
-	money := collate.Decimal(30, 2)
-	list := collate.ListOf(money)
+	money := sqltype.Decimal(30, 2)
+	list := sqltype.ListOf(money)
 	return &Schema{
 		Columns: []Column{
 			{ID: 1, Field: column.Field{Name: "id", Type: column.Int}, NotNull: true, Identity: IdentityAlways, Fill: column.IntValue(math.MinInt64)},
-			{ID: 2, Field: column.Field{Name: "price", Type: money.Storage}, Declared: collate.Declaration{Kind: money.Kind, Given: true}, Default: "1.5"},
-			{ID: 4, Field: column.Field{Name: "é", Type: list.Storage}, Declared: collate.Declaration{Kind: list.Kind}, Fill: column.StringValue("\xff")},
+			{ID: 2, Field: column.Field{Name: "price", Type: money.Storage}, Declared: sqltype.Declaration{Kind: money.Kind, Given: true}, Default: "1.5"},
+			{ID: 4, Field: column.Field{Name: "é", Type: list.Storage}, Declared: sqltype.Declaration{Kind: list.Kind}, Fill: column.StringValue("\xff")},
 			{ID: 7, Field: column.Field{Name: "x", Type: column.Float}, Fill: column.FloatValue(math.Inf(-1))},
 			{ID: 8, Field: column.Field{Name: "b", Type: column.Bool}, Fill: column.Null(column.String)},
 		},
@@ -36,11 +36,11 @@ func sampleSchema() *Schema {
 func TestManifestKeepsItsSchema(t *testing.T) {
 	s := sampleSchema()
 	for b := range 256 {
-		s.Columns[4].Declared.Kind = collate.OfByte(byte(b))
+		s.Columns[4].Declared.Kind = sqltype.OfByte(byte(b))
 		m := sampleManifest(t)
 		m.Legacy = b%3 == 0
 		if b%2 == 0 {
-			m.Leaves = []shapes.Leaf{{Col: 1, Path: "a", Type: collate.Type{Storage: column.String}}}
+			m.Leaves = []shapes.Leaf{{Col: 1, Path: "a", Type: sqltype.Type{Storage: column.String}}}
 		}
 		m.Schema = s
 		got, err := ReadManifest(m.Encode())

@@ -11,8 +11,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Manifest says what a table consists of. It never changes. The name of the table is in the
@@ -29,7 +29,7 @@ type Manifest struct {
 	TotalRows   int64            // rows
 	Distributed bool             // over several nodes: this node need not have all chunks
 
-	Declared  []collate.Declaration // by column; may be nil
+	Declared  []sqltype.Declaration // by column; may be nil
 	Legacy    bool                  // it is written without kinds
 	Tagged    bool                  // it is written with fields; see TaggedFormat
 	HasBinary bool                  // it has column.UUIDs or column.Decimals; it must then be Tagged

@@ -5,21 +5,21 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
-func (m *Manifest) Declaration(col int) collate.Declaration {
+func (m *Manifest) Declaration(col int) sqltype.Declaration {
 	if col < len(m.Declared) {
 		return m.Declared[col]
 	}
-	return collate.Declaration{}
+	return sqltype.Declaration{}
 }
 
 // Typed reports whether m has what releases before format 7 cannot read.
 func (m *Manifest) Typed() bool {
 	for col, f := range m.Fields {
-		if !collate.NewType(f.Type, m.Declaration(col).Kind).FitsByte() {
+		if !sqltype.NewType(f.Type, m.Declaration(col).Kind).FitsByte() {
 			return true
 		}
 	}
@@ -40,7 +40,7 @@ func (m *Manifest) appendKinds(b []byte) []byte {
 		}
 	}
 	for col, f := range m.Fields {
-		if t := collate.NewType(f.Type, m.Declaration(col).Kind); !t.FitsByte() {
+		if t := sqltype.NewType(f.Type, m.Declaration(col).Kind); !t.FitsByte() {
 			b = codec.AppendText(binary.AppendUvarint(b, uint64(col)), t.Encode())
 		}
 	}
@@ -58,9 +58,9 @@ func (r *manifestReader) kinds(m *Manifest) {
 			return
 		}
 		if m.Declared == nil {
-			m.Declared = make([]collate.Declaration, len(m.Fields))
+			m.Declared = make([]sqltype.Declaration, len(m.Fields))
 		}
-		m.Declared[col] = collate.Declaration{Kind: collate.OfByte(r.Byte()), Given: r.Flag()}
+		m.Declared[col] = sqltype.Declaration{Kind: sqltype.OfByte(r.Byte()), Given: r.Flag()}
 		for i := range m.Stats[col] {
 			m.Stats[col][i].Times = times.ReadNotes(&r.Reader)
 		}
@@ -87,13 +87,13 @@ func (r *manifestReader) kinds(m *Manifest) {
 			next = col + 1
 			continue
 		}
-		t, err := collate.DecodeType(r.Text())
+		t, err := sqltype.DecodeType(r.Text())
 		if err != nil || col < next || t.FitsByte() || t.HasDetails() || t.Storage != m.Fields[col].Type {
 			r.Failf("column %d has a wrong type", col)
 			return
 		}
 		if m.Declared == nil {
-			m.Declared = make([]collate.Declaration, len(m.Fields))
+			m.Declared = make([]sqltype.Declaration, len(m.Fields))
 		}
 		m.Declared[col].Kind, next = t.Kind, col+1
 	}
@@ -110,6 +110,6 @@ func (m *Manifest) makeLegacy() {
 		for i := range m.Stats[col] {
 			m.Stats[col][i].Time, m.Stats[col][i].Times = form, nil
 		}
-		collate.NoteOld(m.Stats[col])
+		sqltype.NoteOld(m.Stats[col])
 	}
 }

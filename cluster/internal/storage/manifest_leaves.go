@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Columns returns the Fields without the leaves.
@@ -34,7 +34,7 @@ func (r *manifestReader) leaves(m *Manifest) {
 	first := len(m.Fields) - r.Count(len(m.Fields))
 	for col := first; col < len(m.Fields) && r.Err == nil; col++ {
 		l := shapes.Leaf{Col: r.Count(first), Path: r.Text()}
-		t, err := collate.DecodeType(r.Text())
+		t, err := sqltype.DecodeType(r.Text())
 		l.Type, l.Length, l.Unused = t, r.Flag(), r.Flag()
 		if err != nil || l.Col == first || l.Path == "" || t.Storage != m.Fields[col].Type {
 			r.Failf("column %d is a wrong leaf", col)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Schema is the definition of a table: its columns and constraints.
@@ -71,7 +71,7 @@ type Index struct {
 type Column struct {
 	ID int // from 1, and never used again in the table; 0 in a column that is being added
 	column.Field
-	Declared collate.Declaration
+	Declared sqltype.Declaration
 	NotNull  bool
 	Default  string // an expression in SQL, or ""
 	Identity Identity

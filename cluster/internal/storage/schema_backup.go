@@ -2,8 +2,8 @@ package storage
 
 import (
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/schemacodec"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func init() {
@@ -20,7 +20,7 @@ func encodeSchema(s *Schema) []byte {
 func decodeSchema(b []byte, s *Schema) error {
 	r := manifestReader{Reader: codec.Reader{B: b}}
 	*s = *r.schema()
-	declaration := func(col int) *collate.Declaration { return &s.Columns[col].Declared }
+	declaration := func(col int) *sqltype.Declaration { return &s.Columns[col].Declared }
 	for _, f := range readFields(&r.Reader) {
 		f.readValue(&r.Reader, func(value *codec.Reader) {
 			if part := schemaFieldOf(f.tag); part != nil {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // appendList appends the length of a list, and each element with f.
@@ -34,8 +34,8 @@ func appendSchema(b []byte, s *Schema) []byte {
 	b = appendList(b, s.Columns, func(b []byte, c Column) []byte {
 		b = codec.AppendText(codec.AppendText(appendCount(b, c.ID), c.Name), c.Type.String())
 		k, encoded := c.Declared.Coarse(), ""
-		if collate.OfByte(k.Byte()) != k {
-			k, encoded = collate.Kind{}, k.Type().Encode()
+		if sqltype.OfByte(k.Byte()) != k {
+			k, encoded = sqltype.Kind{}, k.Type().Encode()
 		}
 		b = codec.AppendFlag(codec.AppendText(append(b, k.Byte()), encoded), c.Declared.Given)
 		b = append(codec.AppendText(codec.AppendFlag(b, c.NotNull), c.Default), byte(c.Identity))
@@ -138,9 +138,9 @@ func (r *manifestReader) schema() *Schema {
 
 func (r *manifestReader) schemaColumn() Column {
 	c := Column{ID: r.number(), Field: column.Field{Name: r.Text(), Type: r.storageType()}}
-	c.Declared.Kind = collate.OfByte(r.Byte())
+	c.Declared.Kind = sqltype.OfByte(r.Byte())
 	if encoded := r.Text(); encoded != "" {
-		t, err := collate.DecodeType(encoded)
+		t, err := sqltype.DecodeType(encoded)
 		c.Declared.Kind = t.Kind
 		if err != nil {
 			r.Fail(err)

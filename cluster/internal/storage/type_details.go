@@ -5,12 +5,12 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// typeFields returns the fields for the details of types (see collate.Kind.Coarse) and for their
+// typeFields returns the fields for the details of types (see sqltype.Kind.Coarse) and for their
 // declared names, as far as the columns have some.
-func typeFields(columns []collate.Declaration) (fields []field) {
+func typeFields(columns []sqltype.Declaration) (fields []field) {
 	var details, names []byte
 	for col, d := range columns {
 		if d.HasDetails() {
@@ -30,7 +30,7 @@ func typeFields(columns []collate.Declaration) (fields []field) {
 }
 
 // readTypeField adds one of the typeFields to the declarations of n columns.
-func readTypeField(value *codec.Reader, t tag, n int, declaration func(col int) *collate.Declaration) {
+func readTypeField(value *codec.Reader, t tag, n int, declaration func(col int) *sqltype.Declaration) {
 	for len(value.B) > 0 {
 		col, text := value.Count(n), value.Text()
 		switch {
@@ -45,15 +45,15 @@ func readTypeField(value *codec.Reader, t tag, n int, declaration func(col int) 
 }
 
 // declarationAt returns the declaration of a column, for the reader of m to complete.
-func (m *Manifest) declarationAt(col int) *collate.Declaration {
+func (m *Manifest) declarationAt(col int) *sqltype.Declaration {
 	if m.Declared == nil {
-		m.Declared = make([]collate.Declaration, len(m.Fields))
+		m.Declared = make([]sqltype.Declaration, len(m.Fields))
 	}
 	return &m.Declared[col]
 }
 
-func declarationsOf(s *Schema) []collate.Declaration {
-	declared := make([]collate.Declaration, len(s.Columns))
+func declarationsOf(s *Schema) []sqltype.Declaration {
+	declared := make([]sqltype.Declaration, len(s.Columns))
 	for col, c := range s.Columns {
 		declared[col] = c.Declared
 	}
@@ -69,7 +69,7 @@ func declarationsOf(s *Schema) []collate.Declaration {
 const detailsMark = "\x00types\n"
 
 // encodeDetails returns the text for the declarations of some columns, or "" if they need none.
-func encodeDetails(columns []collate.Declaration) string {
+func encodeDetails(columns []sqltype.Declaration) string {
 	var lines strings.Builder
 	for col, d := range columns {
 		if d.HasDetails() || d.Name != "" {
@@ -84,7 +84,7 @@ func encodeDetails(columns []collate.Declaration) string {
 
 // addDetails adds the lines that follow detailsMark to the declarations of n columns. It passes
 // over what it does not know.
-func addDetails(lines string, n int, declaration func(col int) *collate.Declaration) {
+func addDetails(lines string, n int, declaration func(col int) *sqltype.Declaration) {
 	for line := range strings.Lines(lines) {
 		parts := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		col, err := strconv.Atoi(parts[0])
@@ -128,6 +128,6 @@ func (r *recordReader) schemaDetails(s *Schema) {
 	}
 	if lines, ok := strings.CutPrefix(ahead.piece().ID, detailsMark); ok {
 		*r = ahead
-		addDetails(lines, len(s.Columns), func(col int) *collate.Declaration { return &s.Columns[col].Declared })
+		addDetails(lines, len(s.Columns), func(col int) *sqltype.Declaration { return &s.Columns[col].Declared })
 	}
 }

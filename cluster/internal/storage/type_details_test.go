@@ -5,13 +5,13 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 var (
 	detailedFields = []column.Field{{Name: "f", Type: column.Float}, {Name: "n", Type: column.Int}, {Name: "at", Type: column.String}}
-	detailed       = []collate.Declaration{
-		{Kind: collate.Float32.Type().Kind}, {Name: "smallint"}, {Kind: collate.WithZone.Type().Kind, Given: true},
+	detailed       = []sqltype.Declaration{
+		{Kind: sqltype.Float32.Type().Kind}, {Name: "smallint"}, {Kind: sqltype.WithZone.Type().Kind, Given: true},
 	}
 )
 

@@ -6,8 +6,8 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Table is one version of a table or of another object, as it is stored; see cluster.Table. A
@@ -16,7 +16,7 @@ type Table interface {
 	View() string
 	Schema() cluster.Schema
 	Logged() bool
-	Declared() []collate.Declaration
+	Declared() []sqltype.Declaration
 	Fields() []column.Field
 	Chunks() int
 	Dict(ctx context.Context, col int) (*column.Dict, error)

@@ -7,9 +7,9 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // cast converts its argument to another type.
@@ -151,7 +151,7 @@ func castFromString(out, v *vector.Vec) {
 
 // plain returns the number in an amount, or "". It sets commas if that has a decimal comma.
 func plain(s string, commas *bool) string {
-	a, _ := collate.ParseAmount(s, 0)
+	a, _ := sqltype.ParseAmount(s, 0)
 	*commas = *commas || a.Point == ','
 	return a.Plain()
 }

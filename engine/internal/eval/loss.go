@@ -10,9 +10,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -233,7 +233,7 @@ func (r *reporter) describe(name string) loss.Loss {
 		}
 		var of column.TextKind
 		if kind, ok := e.Args[len(e.Args)-1].(*plan.Const); ok {
-			of = collate.OfArg(kind.Value).Of
+			of = sqltype.OfArg(kind.Value).Of
 		}
 		l.Effect, l.Advice = e.Check.Describe(x, s, of)
 	}

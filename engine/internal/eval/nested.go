@@ -7,9 +7,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Lists, structs and maps pass as children between the calls whose overloads are Nested. All other
@@ -116,7 +116,7 @@ func (n *nestedBranches) finish(out *vector.Vec) {
 	if texts.Len() == 0 {
 		parsed = column.NewNulls(0)
 	} else if texts.Len() <= n.count {
-		parsed = shapes.NewParser(collate.Unknown).Parse(texts.Child(false))
+		parsed = shapes.NewParser(sqltype.Unknown).Parse(texts.Child(false))
 	}
 	if parsed != nil {
 		if all := shapes.Concat(append(n.parts, parsed)); all.Layout.IsNested() {

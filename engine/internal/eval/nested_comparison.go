@@ -6,13 +6,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // nestedComparison compares the keys of two lists or structs. It makes these keys only for a batch
 // that has no nested.Order.
 type nestedComparison struct {
-	typ        *collate.Tree
+	typ        *sqltype.Tree
 	results    [3]bool // for less, equal and greater
 	keys       [2]*call
 	columnKeys [2]node // the keys of an operand that is a column, which may use its dictionary
@@ -33,7 +33,7 @@ func (c compiler) nestedComparison(e *plan.Call) *nestedComparison {
 	if !c.isComputedByRow(x) || !c.isComputedByRow(y) {
 		return nil
 	}
-	n := &nestedComparison{typ: collate.NewTree(kind.Type()), results: results}
+	n := &nestedComparison{typ: sqltype.NewTree(kind.Type()), results: results}
 	n.comparison = c.call(e, nil, e.Overload.Kernel())
 	n.comparison.args, n.comparison.forgets = make([]*vector.Vec, len(e.Args)), false
 	for i, arg := range e.Args {

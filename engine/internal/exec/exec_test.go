@@ -15,8 +15,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
@@ -32,7 +32,7 @@ func (t *memTable) Name() string                     { return "t" }
 func (t *memTable) Fields() []column.Field           { return t.fields }
 func (t *memTable) Chunks() int                      { return len(t.chunks) }
 func (t *memTable) ChunkStats(c, i int) column.Stats { return t.chunks[c][i].Stats }
-func (t *memTable) Kinds() collate.Kinds             { return nil }
+func (t *memTable) Kinds() sqltype.Kinds             { return nil }
 func (t *memTable) Traits() contract.Traits          { return contract.Traits{ID: "id"} }
 func (t *memTable) ChunkRows(c int) int              { return t.chunks[c][0].N }
 func (t *memTable) Column(_ context.Context, c, i int) (*column.Array, error) {

@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // flatSink computes the rows of a plan.FlatMap.
@@ -27,7 +27,7 @@ func (f *flatSink) worker(w int) (sinkWorker, error) { return f.kept.connected(w
 
 func (f *flatSink) newWorker() streamingWorker {
 	if n := f.node; n.Func != nil {
-		return &flatWorker{run: n.Func.New(collate.Schema{Columns: n.Input.Fields(), Kinds: n.Kinds})}
+		return &flatWorker{run: n.Func.New(sqltype.Schema{Columns: n.Input.Fields(), Kinds: n.Kinds})}
 	}
 	return newUnnestWorker(f)
 }

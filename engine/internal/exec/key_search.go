@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -78,15 +78,15 @@ func listedValues(cond plan.Expr, params []column.Value, limit int) (x plan.Expr
 }
 
 // withoutCollation returns the string and the kind of a collation key, and any other x as it is.
-func withoutCollation(x plan.Expr) (plan.Expr, collate.Kind) {
+func withoutCollation(x plan.Expr) (plan.Expr, sqltype.Kind) {
 	if call, ok := x.(*plan.Call); ok && call.Func == function.Key {
 		if arg, ok := call.Args[1].(*plan.Const); ok {
-			if kind := collate.OfArg(arg.Value); kind.Of != column.NoKind && !kind.IsNested() {
+			if kind := sqltype.OfArg(arg.Value); kind.Of != column.NoKind && !kind.IsNested() {
 				return call.Args[0], kind
 			}
 		}
 	}
-	return x, collate.Kind{}
+	return x, sqltype.Kind{}
 }
 
 // readSearched is scan.read for the rows of a chunk that have one of the keys. Unless it is done,

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Table is a temporary plan.Table with the materialized result of a query, for the statement that
@@ -128,7 +128,7 @@ func (t *Table) Release() error {
 
 func (t *Table) Name() string                           { return t.name }
 func (t *Table) Fields() []column.Field                 { return t.fields }
-func (t *Table) Kinds() collate.Kinds                   { return nil }
+func (t *Table) Kinds() sqltype.Kinds                   { return nil }
 func (t *Table) Traits() contract.Traits                { return contract.Traits{} }
 func (t *Table) Chunks() int                            { return len(t.chunks) }
 func (t *Table) ChunkRows(chunk int) int                { return int(t.chunks[chunk][0].stats.Rows) }

@@ -12,9 +12,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // unnestWorker returns the elements of lists, a batch at a time.
@@ -222,7 +222,7 @@ func (u *unnestWorker) fill(b *vector.Batch, v *vector.Vec, p *plan.Part, path j
 	case p.Of == plan.Length:
 		u.finder.LoadLengths(v)
 	case p.Of == plan.Text && l.Separator == "":
-		u.finder.Load(v, &collate.AnyJSON)
+		u.finder.Load(v, &sqltype.AnyJSON)
 		u.spellNulls(v, l)
 	default:
 		u.finder.Load(v, &p.Type)
@@ -231,7 +231,7 @@ func (u *unnestWorker) fill(b *vector.Batch, v *vector.Vec, p *plan.Part, path j
 		return
 	}
 	var texts vector.Vec
-	u.finder.Load(&texts, &collate.AnyJSON)
+	u.finder.Load(&texts, &sqltype.AnyJSON)
 	for _, i := range v.Lost {
 		if !texts.IsNull(int(i)) {
 			lose(b, p, p.Name, "UNNEST gave NULL for", texts.Text(int(i)), "it is not of the type "+p.Type.String())

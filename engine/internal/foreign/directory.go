@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // directory is the directory of another engine, which may be running.
@@ -62,7 +62,7 @@ func (s *snapshot) List(ctx context.Context) (all []Listed, _ error) {
 		}
 		l := Listed{Name: nameOf(stored)}
 		if t, err := s.now.Peek(ctx, stored); err == nil { // a query of it reports the error
-			l.Columns = collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns
+			l.Columns = sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns
 			t.Release()
 		}
 		all = append(all, l)
@@ -122,6 +122,6 @@ func (t *storedTable) Traits() contract.Traits {
 }
 
 // Declaration names an enum type with its database.
-func (t *storedTable) Declaration(col int) collate.Declaration {
+func (t *storedTable) Declaration(col int) sqltype.Declaration {
 	return t.Table.Declaration(col).RenameEnums(func(name string) string { return names.InDatabase(t.database, name) })
 }

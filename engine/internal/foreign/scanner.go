@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -19,7 +19,7 @@ import (
 // not wait for the Emit of another. All see the same rows.
 type Scanner interface {
 	// Schema returns the columns, and an estimate of the rows.
-	Schema() (_ collate.Schema, rows int64)
+	Schema() (_ sqltype.Schema, rows int64)
 	// TimeUnit returns 0, or what a column of dates or timestamps counts. Its arrays must then come
 	// from typetext.TimeArray.
 	TimeUnit(col int) times.Unit
@@ -78,14 +78,14 @@ func Scanned(ctx context.Context, name string, s Scanner) Table {
 type scanned struct {
 	plan.Pending
 	scanner Scanner
-	kinds   collate.Kinds
+	kinds   sqltype.Kinds
 	request Request     // without columns
 	losses  *loss.Tally // of the statement; some of its plans run without one
 }
 
 var _ plan.Foreign = (*scanned)(nil)
 
-func (t *scanned) Kinds() collate.Kinds { return t.kinds }
+func (t *scanned) Kinds() sqltype.Kinds { return t.kinds }
 func (t *scanned) Pushed() string       { return t.request.Clauses() }
 
 // ChunkStats promises only that times are numbers, so that plans need not format and parse them.

@@ -11,7 +11,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 
 	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // annotations are what a file says about its columns beyond their types in eau2.
@@ -20,7 +20,7 @@ type annotations struct {
 	// durations returns the units of the durations in each column, by its name.
 	durations func() map[string]units
 	// declared returns the type of a column with the widths of its integers.
-	declared func(col int) collate.Type
+	declared func(col int) sqltype.Type
 }
 
 // units has the unit of each duration in a column, by its place.
@@ -37,7 +37,7 @@ func (p place) element() place { return p + "\x01" }
 // annotationsOf returns those of a Reader of one file.
 func annotationsOf(r Reader) annotations {
 	a, schema := annotations{}, func() *arrow.Schema { return nil }
-	widths := func(t collate.Type, _ int) collate.Type { return t }
+	widths := func(t sqltype.Type, _ int) sqltype.Type { return t }
 	switch r := r.(type) {
 	case named:
 		return r.annotations
@@ -46,13 +46,13 @@ func annotationsOf(r Reader) annotations {
 		widths = r.WithWidths
 	case *arrowReader:
 		a.warnings, schema = unknownExtensions(r.schema), func() *arrow.Schema { return r.schema }
-		widths = func(t collate.Type, col int) collate.Type {
+		widths = func(t sqltype.Type, col int) sqltype.Type {
 			name, _ := r.schema.Field(col).Metadata.GetValue(declaredKey)
 			return withWidths(t, r.schema.Field(col).Type).AsDeclared(name)
 		}
 	}
 	kinds := sync.OnceValue(r.Kinds)
-	a.declared = func(col int) collate.Type { return widths(collate.NewType(r.Fields()[col].Type, kinds().At(col)), col) }
+	a.declared = func(col int) sqltype.Type { return widths(sqltype.NewType(r.Fields()[col].Type, kinds().At(col)), col) }
 	a.durations = sync.OnceValue(func() map[string]units { return durationsOf(schema()) })
 	return a
 }

@@ -11,13 +11,13 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // ArrowBatches is like an ArrowStream over batches in memory. All of them can widen a type, and
 // any number of goroutines may read them, any number of times.
 type ArrowBatches struct {
-	collate.Schema
+	sqltype.Schema
 	Rows int64
 
 	schema  *arrow.Schema
@@ -40,11 +40,11 @@ func NewArrowBatches(schema *arrow.Schema, batches []arrow.RecordBatch) (*ArrowB
 	}
 	return all, recovering(func() error {
 		for i, f := range schema.Fields() {
-			t := collate.NewType(typeOfArrow(f.Type), kindOfField(f))
+			t := sqltype.NewType(typeOfArrow(f.Type), kindOfField(f))
 			for _, b := range batches {
 				t = widened(t, b.Column(i))
 			}
-			all.Add(f.Name, collate.NewType(t.Storage, writtenType(f, t).Kind))
+			all.Add(f.Name, sqltype.NewType(t.Storage, writtenType(f, t).Kind))
 		}
 		all.Columns = withUniqueNames(all.Columns)
 		return nil

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // isNestedArrow reports whether the values of a type are lists, structs or maps.
@@ -166,7 +166,7 @@ func leafChild(f arrow.Field, a arrow.Array, lo, hi int) *column.Array {
 	appendArrow(b, f, a, lo, hi)
 	values := b.Finish()
 	values.Transient = true
-	if kindOfField(f).Sub != collate.Blob {
+	if kindOfField(f).Sub != sqltype.Blob {
 		return values
 	}
 	var bytes vector.Vec

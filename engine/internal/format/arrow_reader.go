@@ -20,8 +20,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // arrowReader reads an Arrow IPC stream, or a file, which has a stream after its magic. The columns
@@ -30,7 +30,7 @@ type arrowReader struct {
 	source  Source
 	schema  *arrow.Schema
 	fields  []column.Field
-	kinds   collate.Kinds
+	kinds   sqltype.Kinds
 	leaves  []shapes.Leaf
 	head    []byte         // the message with the schema
 	dicts   []arrowMessage // messages with dictionaries
@@ -78,7 +78,7 @@ func (r *arrowReader) widen() error {
 			return record.err
 		}
 		for col, a := range record.batch.Columns() {
-			t := widened(collate.NewType(r.fields[col].Type, r.kinds.At(col)), a)
+			t := widened(sqltype.NewType(r.fields[col].Type, r.kinds.At(col)), a)
 			r.fields[col].Type = t.Storage
 			r.kinds.Set(col, t.Kind)
 		}
@@ -319,9 +319,9 @@ func (r *arrowReader) Fields() []column.Field  { return r.fields }
 func (r *arrowReader) Chunks() int             { return len(r.chunks) }
 func (r *arrowReader) ChunkRows(chunk int) int { return r.chunks[chunk].n }
 
-func (r *arrowReader) Kinds() (kinds collate.Kinds) {
+func (r *arrowReader) Kinds() (kinds sqltype.Kinds) {
 	for i := range r.fields {
-		kinds.Set(i, writtenType(r.schema.Field(i), collate.NewType(r.fields[i].Type, r.kinds.At(i))).Kind)
+		kinds.Set(i, writtenType(r.schema.Field(i), sqltype.NewType(r.fields[i].Type, r.kinds.At(i))).Kind)
 	}
 	return kinds
 }

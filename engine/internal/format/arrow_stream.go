@@ -11,13 +11,13 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // ArrowStream has the rows of Arrow records, with the types that they would have in a file. Only
-// the first record can widen a type. A column of the type Null is collate.Unknown.
+// the first record can widen a type. A column of the type Null is sqltype.Unknown.
 type ArrowStream struct {
-	collate.Schema
+	sqltype.Schema
 	Losses *loss.Tally
 
 	records array.RecordReader
@@ -38,9 +38,9 @@ func NewArrowStream(records array.RecordReader) (*ArrowStream, error) {
 			return cmp.Or(records.Err(), fmt.Errorf("the rows have no columns"))
 		}
 		for _, f := range schema.Fields() {
-			s.Add(f.Name, collate.NewType(typeOfArrow(f.Type), kindOfField(f)))
+			s.Add(f.Name, sqltype.NewType(typeOfArrow(f.Type), kindOfField(f)))
 			if f.Type.ID() == arrow.NULL {
-				s.Kinds.Set(len(s.Columns)-1, collate.Unknown.Kind)
+				s.Kinds.Set(len(s.Columns)-1, sqltype.Unknown.Kind)
 			}
 		}
 		err := s.nextRecord(true)

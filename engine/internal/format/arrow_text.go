@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/calendar"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // stringBatchBytes is the number of bytes at which appendStrings flushes its strings.
@@ -76,7 +76,7 @@ func isUUID(f arrow.Field, width int) bool {
 	if t, ok := f.Type.(arrow.ExtensionType); ok {
 		name = t.ExtensionName()
 	}
-	return name == uuidExtension && width == collate.UUIDBytes
+	return name == uuidExtension && width == sqltype.UUIDBytes
 }
 
 // stringAppender returns a function that appends the value of a row as a string. The row must not
@@ -88,7 +88,7 @@ func stringAppender(f arrow.Field, a arrow.Array) func(b []byte, i int) []byte {
 		return func(b []byte, i int) []byte { return append(b, a.Value(i)...) }
 	case *array.FixedSizeBinary:
 		if isUUID(f, a.DataType().(*arrow.FixedSizeBinaryType).ByteWidth) {
-			return func(b []byte, i int) []byte { return collate.AppendUUID(b, a.Value(i)) }
+			return func(b []byte, i int) []byte { return sqltype.AppendUUID(b, a.Value(i)) }
 		}
 		return func(b []byte, i int) []byte { return append(b, a.Value(i)...) }
 	case interface{ Value(i int) []byte }: // the other types of bytes

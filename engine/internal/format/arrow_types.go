@@ -4,24 +4,24 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // KindOfArrow returns the kind of a column of Arrow.
-func KindOfArrow(t arrow.DataType) collate.Kind {
+func KindOfArrow(t arrow.DataType) sqltype.Kind {
 	if e, ok := t.(arrow.ExtensionType); ok && e.ExtensionName() == "arrow.json" {
-		return collate.AnyJSON.Kind
+		return sqltype.AnyJSON.Kind
 	}
 	if t = valuesOf(t); t.ID() == arrow.NULL || arrow.IsUnion(t.ID()) {
-		return collate.Kind{}
+		return sqltype.Kind{}
 	}
-	return shapeOfArrow(t, collate.MaxDepth).Kind
+	return shapeOfArrow(t, sqltype.MaxDepth).Kind
 }
 
 // kindOfField is KindOfArrow for a field, whose metadata may say that it has UUIDs.
-func kindOfField(f arrow.Field) collate.Kind {
+func kindOfField(f arrow.Field) sqltype.Kind {
 	if t, ok := valuesOf(f.Type).(*arrow.FixedSizeBinaryType); ok && isUUID(f, t.ByteWidth) {
-		return collate.UUID.Type().Kind
+		return sqltype.UUID.Type().Kind
 	}
 	return KindOfArrow(f.Type)
 }
@@ -40,59 +40,59 @@ func valuesOf(t arrow.DataType) arrow.DataType {
 }
 
 // leafOfArrow returns the logical type of the values of a flat column, or of a leaf.
-func leafOfArrow(t arrow.DataType) collate.Type {
-	var k collate.Kind
+func leafOfArrow(t arrow.DataType) sqltype.Type {
+	var k sqltype.Kind
 	switch t := t.(type) {
 	case *arrow.Date32Type, *arrow.Date64Type:
-		k = collate.Date
+		k = sqltype.Date
 	case *arrow.TimestampType:
-		k = collate.Timestamp
+		k = sqltype.Timestamp
 		if t.TimeZone != "" {
-			k.Sub = collate.WithZone
+			k.Sub = sqltype.WithZone
 		}
 	case *arrow.Float32Type:
-		k.Sub = collate.Float32
+		k.Sub = sqltype.Float32
 	case *arrow.BinaryType, *arrow.LargeBinaryType, *arrow.BinaryViewType, *arrow.FixedSizeBinaryType:
-		k.Sub = collate.Blob
+		k.Sub = sqltype.Blob
 	case *arrow.Time32Type, *arrow.Time64Type:
 		k.Of = column.Time
 	case *arrow.MonthIntervalType, *arrow.DayTimeIntervalType, *arrow.MonthDayNanoIntervalType:
 		k.Of = column.Interval
 	case arrow.DecimalType:
 		if p, s := int(t.GetPrecision()), int(t.GetScale()); s >= 0 && s <= p && p > 0 && p <= 76 {
-			k = collate.Decimal(p, s).Kind
+			k = sqltype.Decimal(p, s).Kind
 		}
 	}
-	return collate.NewType(typeOfArrow(t), k)
+	return sqltype.NewType(typeOfArrow(t), k)
 }
 
 // shapeOfField is shapeOfArrow for a field, whose metadata may say that it has UUIDs.
-func shapeOfField(f arrow.Field, depth int) collate.Type {
+func shapeOfField(f arrow.Field, depth int) sqltype.Type {
 	if t, ok := valuesOf(f.Type).(*arrow.FixedSizeBinaryType); ok && isUUID(f, t.ByteWidth) {
-		return collate.UUID.Type()
+		return sqltype.UUID.Type()
 	}
 	return shapeOfArrow(f.Type, depth)
 }
 
 // shapeOfArrow returns the type of a part of a nested value. What lies deeper than depth is JSON.
-func shapeOfArrow(t arrow.DataType, depth int) collate.Type {
+func shapeOfArrow(t arrow.DataType, depth int) sqltype.Type {
 	t = valuesOf(t)
 	if _, nested := t.(arrow.NestedType); nested && depth == 0 || arrow.IsUnion(t.ID()) {
-		return collate.AnyJSON
+		return sqltype.AnyJSON
 	}
 	switch t := t.(type) {
 	case *arrow.NullType:
-		return collate.Unknown
+		return sqltype.Unknown
 	case *arrow.MapType:
-		return collate.MapOf(shapeOfField(t.KeyField(), depth-1), shapeOfField(t.ItemField(), depth-1))
+		return sqltype.MapOf(shapeOfField(t.KeyField(), depth-1), shapeOfField(t.ItemField(), depth-1))
 	case arrow.ListLikeType:
-		return collate.ListOf(shapeOfField(t.ElemField(), depth-1))
+		return sqltype.ListOf(shapeOfField(t.ElemField(), depth-1))
 	case *arrow.StructType:
-		var members []collate.Member
+		var members []sqltype.Member
 		for _, f := range t.Fields() {
-			members = append(members, collate.Member{Name: f.Name, Type: shapeOfField(f, depth-1)})
+			members = append(members, sqltype.Member{Name: f.Name, Type: shapeOfField(f, depth-1)})
 		}
-		return collate.StructOf(members...)
+		return sqltype.StructOf(members...)
 	}
 	return leafOfArrow(t)
 }

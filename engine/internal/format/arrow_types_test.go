@@ -6,8 +6,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func TestShapesOfArrow(t *testing.T) {
@@ -31,11 +31,11 @@ func TestShapesOfArrow(t *testing.T) {
 // oneColumn is a file without rows.
 type oneColumn struct {
 	Reader
-	collate.Type
+	sqltype.Type
 }
 
 func (f oneColumn) Fields() []column.Field { return []column.Field{{Name: "a", Type: f.Storage}} }
-func (f oneColumn) Kinds() collate.Kinds   { return collate.Kinds{f.Kind} }
+func (f oneColumn) Kinds() sqltype.Kinds   { return sqltype.Kinds{f.Kind} }
 func (f oneColumn) Leaves() []shapes.Leaf  { return nil }
 func (f oneColumn) Chunks() int            { return 0 }
 
@@ -50,11 +50,11 @@ func TestTypesOfSeveralFilesAreMerged(t *testing.T) {
 	} {
 		var files []Reader
 		for _, name := range types {
-			typ, _ := collate.DecodeType(name)
+			typ, _ := sqltype.DecodeType(name)
 			files = append(files, oneColumn{Type: typ})
 		}
 		r := newMultiFile(types, files, "", nil)
-		if got := collate.NewType(r.Fields()[0].Type, r.Kinds().At(0)).String(); got != want {
+		if got := sqltype.NewType(r.Fields()[0].Type, r.Kinds().At(0)).String(); got != want {
 			t.Errorf("%q are %s, not %s", types, got, want)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // newCSV returns a Writer of CSV according to RFC 4180, but with \n as the end of a line. NULL is
@@ -75,7 +75,7 @@ func newDelimited(w io.Writer, columns []column.Field, o Options, separator byte
 
 // ShownScale returns the digits after the point that all numbers of a column have where scales are
 // shown, or -1 if that depends on the value.
-func ShownScale(t column.Type, k collate.Kind) int {
+func ShownScale(t column.Type, k sqltype.Kind) int {
 	if k.Of != column.Decimal || k.AnyScale || t != column.Float {
 		return -1
 	}

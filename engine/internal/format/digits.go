@@ -6,10 +6,10 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const keepDigits = "CAST(x AS STRING) keeps all digits"
@@ -52,14 +52,14 @@ func (c *Converter) NarrowBatch(columns []column.Field, b *vector.Batch) error {
 
 // isDecimal128 reports whether the values of a kind are numbers with a fixed scale that Arrow has a
 // type for. Without a fixed scale, no decimal128 is known to hold all of them.
-func isDecimal128(k collate.Kind) bool {
+func isDecimal128(k sqltype.Kind) bool {
 	declared := k.Of == column.LongDigits && k.Precision > 0 && k.Precision <= maxDigits
 	return !k.AnyScale && (k.Of == column.Decimal || declared)
 }
 
 // TakesWide reports whether the Writer of f takes wide decimals of a kind as a plan has computed
 // them, in place of FLOATs or INTs with Digits: as STRINGs with keys, or as column.Decimals.
-func (f *Format) TakesWide(y Typing, k collate.Kind) bool {
+func (f *Format) TakesWide(y Typing, k sqltype.Kind) bool {
 	return f.isText() || f.IsParallel() && y.Converts(k) && k.Of == column.Decimal
 }
 
@@ -107,7 +107,7 @@ const floatDigits, intDigits = 15, 18
 
 // decimals returns FLOATs, wide decimals, or the digits in STRINGs, in units of their scale. Those
 // with too many digits become NULL.
-func (c *Converter) decimals(name string, t collate.Type, v *vector.Vec) parquet.Typed {
+func (c *Converter) decimals(name string, t sqltype.Type, v *vector.Vec) parquet.Typed {
 	precision, scale := int(min(t.Precision, maxDigits)), int(min(t.Scale, maxDigits))
 	factor, limit := math.Pow10(scale), math.Pow10(min(precision, floatDigits))
 	if units := shortUnits(v, factor, limit); units != nil {
@@ -166,7 +166,7 @@ func shortUnits(v *vector.Vec, factor, limit float64) []int64 {
 
 // putUnits writes the two words of a number whose units a FLOAT cannot compute exactly. It returns
 // false if the value becomes NULL.
-func (c *Converter) putUnits(words *[2]uint64, name string, t collate.Type, v column.Value) bool {
+func (c *Converter) putUnits(words *[2]uint64, name string, t sqltype.Type, v column.Value) bool {
 	precision, scale := int(min(t.Precision, maxDigits)), int(min(t.Scale, maxDigits))
 	n, exact, ok := decimal.Number{}, true, v.Float-v.Float == 0
 	if v.Type == column.String || v.Str != "" {
@@ -181,7 +181,7 @@ func (c *Converter) putUnits(words *[2]uint64, name string, t collate.Type, v co
 	n, whole := n.Round(scale, decimal.HalfAway)
 	hi, lo, fits := n.Units(scale)
 	if !ok || !fits || n.Sign() != 0 && n.Magnitude() > precision-scale {
-		c.Lose(name, "numbers with more digits than "+collate.Decimal(int(t.Precision), int(t.Scale)).String()+" has became NULL", v.String())
+		c.Lose(name, "numbers with more digits than "+sqltype.Decimal(int(t.Precision), int(t.Scale)).String()+" has became NULL", v.String())
 		return false
 	}
 	if v.Str != "" && (!exact || !whole) {

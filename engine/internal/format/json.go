@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // newJSON returns a Writer of one array, with an object for each row.
@@ -24,14 +24,14 @@ func newJSONL(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 }
 
 // jsonFields returns the members of an object between two texts.
-func jsonFields(columns []column.Field, kinds collate.Kinds, before, after string) (fields []textField) {
+func jsonFields(columns []column.Field, kinds sqltype.Kinds, before, after string) (fields []textField) {
 	for i, name := range uniqueNames(columns) {
 		k := kinds.At(i)
 		f := newTextField(columns[i].Type, k, appendJSONString)
 		switch {
 		case k.IsAnyJSON():
 			f.appendString, f.nests, f.digitsMatter = appendJSON, true, true
-		case k.Is(collate.JSON) || k.IsNested():
+		case k.Is(sqltype.JSON) || k.IsNested():
 			f.appendString, f.nests = appendJSONIfNested, true
 		}
 		f.prefix, before = string(jsontext.AppendString([]byte(before), name))+":", ","

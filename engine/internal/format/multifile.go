@@ -9,8 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // multiFile reads several files as one. It has the columns of all of them, matched by name. A
@@ -24,7 +24,7 @@ type multiFile struct {
 	leafColumns   [][]int // by leaf: its number in each file, or -1
 	chunks        []fileChunk
 	constants     map[int][]column.Value // by column: the value in all rows of each file that lacks it
-	constantKinds collate.Kinds          // of the columns that come from directories or from a table
+	constantKinds sqltype.Kinds          // of the columns that come from directories or from a table
 	pruned        int                    // the number of files of a table that were not opened
 
 	aligned  map[int]map[int]alignedColumn // by column and file
@@ -78,7 +78,7 @@ func newMultiFile(names []string, readers []Reader, fileColumn string, p *Partit
 			}
 			t.fields[at].Type = f.Type
 			if f.Type == column.String {
-				t.constantKinds.Set(at, collate.Kind{Of: p.Kind(f.Name)})
+				t.constantKinds.Set(at, sqltype.Kind{Of: p.Kind(f.Name)})
 			}
 			for n, file := range names {
 				if ok {
@@ -216,7 +216,7 @@ func (t *multiFile) read(ctx context.Context, r Reader, chunk, col int, b *colum
 	return nil
 }
 
-func (t *multiFile) Kinds() collate.Kinds {
+func (t *multiFile) Kinds() sqltype.Kinds {
 	kinds, seen := slices.Clone(t.constantKinds), make([]bool, len(t.fields))
 	for file, r := range t.readers {
 		own, fields := r.Kinds(), r.Fields()
@@ -234,11 +234,11 @@ func (t *multiFile) Kinds() collate.Kinds {
 				kinds.Set(col, k)
 				seen[col] = true
 			case f.Type == column.Float && fields[from].Type != column.String:
-				typ := collate.NewType(fields[from].Type, own.At(from))
+				typ := sqltype.NewType(fields[from].Type, own.At(from))
 				if seen[col] {
-					typ = typ.With(collate.NewType(column.Float, kinds.At(col)))
+					typ = typ.With(sqltype.NewType(column.Float, kinds.At(col)))
 				} else if typ.Storage == column.Int {
-					typ = collate.Decimal(19, 0) // until a FLOAT comes
+					typ = sqltype.Decimal(19, 0) // until a FLOAT comes
 				}
 				kinds.Set(col, typ.Kind)
 				seen[col] = true

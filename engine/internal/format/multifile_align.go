@@ -10,9 +10,9 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Files may differ in how they write the same column: in the case of the members of structs, and in
@@ -33,7 +33,7 @@ type columnForm struct {
 func folded(p place) place { return place(strings.ToLower(string(p))) }
 
 // add notes the members in t.
-func (f *columnForm) add(at place, t collate.Type) {
+func (f *columnForm) add(at place, t sqltype.Type) {
 	if t.IsList() || t.IsMap() {
 		f.add(at.element(), t.Elem())
 	}
@@ -67,7 +67,7 @@ type memberRewrite struct {
 
 // rewriteOf returns the type that a part of the type t has in the form f, and how it gets there.
 // own has the units of the file.
-func (f *columnForm) rewriteOf(at place, t collate.Type, own units) (collate.Type, *rewrite) {
+func (f *columnForm) rewriteOf(at place, t sqltype.Type, own units) (sqltype.Type, *rewrite) {
 	switch {
 	case t.IsStruct():
 		return f.rewriteOfStruct(at, t, own)
@@ -76,9 +76,9 @@ func (f *columnForm) rewriteOf(at place, t collate.Type, own units) (collate.Typ
 		if inner == nil {
 			return t, nil
 		} else if t.IsMap() {
-			return collate.MapOf(t.KeyType(), elem), &rewrite{elem: inner}
+			return sqltype.MapOf(t.KeyType(), elem), &rewrite{elem: inner}
 		}
-		return collate.ListOf(elem), &rewrite{elem: inner}
+		return sqltype.ListOf(elem), &rewrite{elem: inner}
 	}
 	to, isDuration := f.units[folded(at)]
 	from, hasUnit := own[at]
@@ -93,9 +93,9 @@ func (f *columnForm) rewriteOf(at place, t collate.Type, own units) (collate.Typ
 	return t, nil
 }
 
-func (f *columnForm) rewriteOfStruct(at place, t collate.Type, own units) (collate.Type, *rewrite) {
+func (f *columnForm) rewriteOfStruct(at place, t sqltype.Type, own units) (sqltype.Type, *rewrite) {
 	r, changed := &rewrite{members: map[string]memberRewrite{}}, false
-	var members []collate.Member
+	var members []sqltype.Member
 	for _, m := range t.Members() {
 		inner := at.member(m.Name)
 		name := f.names[folded(inner)]
@@ -103,14 +103,14 @@ func (f *columnForm) rewriteOfStruct(at place, t collate.Type, own units) (colla
 			name = m.Name
 		}
 		typ, value := f.rewriteOf(inner, m.Type, own)
-		members = append(members, collate.Member{Name: name, Type: typ})
+		members = append(members, sqltype.Member{Name: name, Type: typ})
 		r.members[m.Name] = memberRewrite{string(jsontext.AppendString(nil, name)), value}
 		changed = changed || name != m.Name || value != nil
 	}
 	if !changed {
 		return t, nil
 	}
-	return collate.StructOf(members...), r
+	return sqltype.StructOf(members...), r
 }
 
 // scale returns a duration in the finer unit.
@@ -159,7 +159,7 @@ func (r *rewrite) append(b []byte, value string) (_ []byte, err error) {
 
 // alignedColumn is a column of a file whose values are rewritten.
 type alignedColumn struct {
-	kind    collate.Kind
+	kind    sqltype.Kind
 	rewrite *rewrite
 }
 
@@ -203,17 +203,17 @@ func (t *multiFile) warnOfNumbersAmongTimes(col int, files []fileTypes) {
 // fileTypes are the types of the columns of a file.
 type fileTypes struct {
 	fields    []column.Field
-	kinds     collate.Kinds
+	kinds     sqltype.Kinds
 	durations map[string]units
 }
 
-func (f fileTypes) at(col int) (collate.Type, units) {
-	return collate.NewType(f.fields[col].Type, f.kinds.At(col)), f.durations[f.fields[col].Name]
+func (f fileTypes) at(col int) (sqltype.Type, units) {
+	return sqltype.NewType(f.fields[col].Type, f.kinds.At(col)), f.durations[f.fields[col].Name]
 }
 
 func (t *multiFile) alignColumn(col int, files []fileTypes) {
 	form := &columnForm{names: map[place]string{}, ambiguous: map[place]bool{}, units: units{}}
-	seen := map[collate.Type]bool{} // most files have the same
+	seen := map[sqltype.Type]bool{} // most files have the same
 	for file, f := range files {
 		if from, _ := t.locate(file, col); from >= 0 {
 			typ, own := f.at(from)
@@ -229,7 +229,7 @@ func (t *multiFile) alignColumn(col int, files []fileTypes) {
 	if len(seen) == 0 && len(form.units) == 0 {
 		return
 	}
-	byType, byFile := map[collate.Type]alignedColumn{}, map[int]alignedColumn{}
+	byType, byFile := map[sqltype.Type]alignedColumn{}, map[int]alignedColumn{}
 	for file, f := range files {
 		if from, _ := t.locate(file, col); from >= 0 {
 			typ, own := f.at(from)

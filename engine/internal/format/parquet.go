@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func openParquet(s Source) (Reader, error) { return parquet.Open(s, s.Size()) }
@@ -22,7 +22,7 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 	o.file, o.parquet = true, true
 	columns := make([]parquet.Column, len(fields))
 	for i, f := range withUniqueNames(fields) {
-		t, typ := collate.NewType(f.Type, o.Kinds.At(i)), o.columnType(i, f.Type)
+		t, typ := sqltype.NewType(f.Type, o.Kinds.At(i)), o.columnType(i, f.Type)
 		columns[i] = parquet.Column{Name: f.Name, Type: typ}
 		columns[i].Logical, columns[i].Details = o.written(i)
 		columns[i].Declared = o.declaredName(i)
@@ -44,7 +44,7 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 }
 
 // jsonLeaves says for each leaf that a typed file has for t whether it holds JSON.
-func jsonLeaves(t collate.Type) (leaves []bool) {
+func jsonLeaves(t sqltype.Type) (leaves []bool) {
 	switch {
 	case t.IsList():
 		return jsonLeaves(t.Elem())

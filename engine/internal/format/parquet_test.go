@@ -10,29 +10,29 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func TestTypedParquetMarksValidJSON(t *testing.T) {
-	text := collate.Type{Storage: column.String}
-	record := collate.StructOf(
-		collate.Member{Name: "m", Type: collate.MapOf(text, collate.AnyJSON)},
-		collate.Member{Name: "s", Type: text},
-		collate.Member{Name: "l", Type: collate.ListOf(collate.AnyJSON)})
+	text := sqltype.Type{Storage: column.String}
+	record := sqltype.StructOf(
+		sqltype.Member{Name: "m", Type: sqltype.MapOf(text, sqltype.AnyJSON)},
+		sqltype.Member{Name: "s", Type: text},
+		sqltype.Member{Name: "l", Type: sqltype.ListOf(sqltype.AnyJSON)})
 	for _, c := range []struct {
 		typing Typing
-		typ    collate.Type
+		typ    sqltype.Type
 		values []string // one for each row group
 		want   string
 	}{
-		{Typed, collate.AnyJSON, []string{`{"a":1}`, `"x"`}, "JSON"},
-		{Typed, collate.AnyJSON, []string{"1", "oops", "2"}, "String"},
-		{Untyped, collate.AnyJSON, []string{"1"}, "String"},
+		{Typed, sqltype.AnyJSON, []string{`{"a":1}`, `"x"`}, "JSON"},
+		{Typed, sqltype.AnyJSON, []string{"1", "oops", "2"}, "String"},
+		{Untyped, sqltype.AnyJSON, []string{"1"}, "String"},
 		{Typed, text, []string{"1"}, "String"},
 		{Typed, record, []string{`{"m":{"1":[1]},"s":"1","l":[1,null,{}]}`}, "String JSON String JSON"},
 	} {
 		var out bytes.Buffer
-		o := Options{GroupRows: 1, Converter: Converter{Typing: c.typing, Kinds: collate.Kinds{c.typ.Kind}}}
+		o := Options{GroupRows: 1, Converter: Converter{Typing: c.typing, Kinds: sqltype.Kinds{c.typ.Kind}}}
 		w, err := newParquet(&out, []column.Field{{Name: "j", Type: column.String}}, o)
 		if err != nil {
 			t.Fatal(err)
@@ -57,7 +57,7 @@ func TestTypedParquetMarksValidJSON(t *testing.T) {
 
 func TestParquetWarnsOfTheFirstLostValue(t *testing.T) {
 	var warnings []string
-	o := Options{GroupRows: 1, Converter: Converter{Typing: Typed, Kinds: collate.Kinds{collate.Date}}}
+	o := Options{GroupRows: 1, Converter: Converter{Typing: Typed, Kinds: sqltype.Kinds{sqltype.Date}}}
 	o.Warn = func(text string) { warnings = append(warnings, text) }
 	days := strings.Fields("2024-01-31 first" + strings.Repeat(" later", 50))
 	rows := vector.NewBatch(len(days), []*vector.Vec{{Type: column.String, Str: days}})

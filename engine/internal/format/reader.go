@@ -10,10 +10,10 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
@@ -24,7 +24,7 @@ import (
 // loss.Tally of its context.
 type Reader interface {
 	Fields() []column.Field
-	Kinds() collate.Kinds
+	Kinds() sqltype.Kinds
 	// Leaves returns further columns for ChunkStats and Decode: see contract.LeafTable.
 	Leaves() []shapes.Leaf
 	Chunks() int

@@ -8,34 +8,34 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Converts reports whether values of a kind get a type of their own. Files never have a BLOB as a
 // string, because that need not be valid. Only files get UUIDs and floats of 32 bits.
-func (c *Converter) Converts(k collate.Kind) bool {
+func (c *Converter) Converts(k sqltype.Kind) bool {
 	switch k.Sub {
-	case collate.Blob:
+	case sqltype.Blob:
 		return c.file || c.Typing == Typed
-	case collate.UUID, collate.Float32:
+	case sqltype.UUID, sqltype.Float32:
 		return c.file && c.Typing == Typed
 	}
 	return c.Typing.Converts(k)
 }
 
 // subtypesInArrow has the types of the subtypes that differ from those of their coarse types.
-var subtypesInArrow = map[collate.Subtype]arrow.DataType{
-	collate.Float32: arrow.PrimitiveTypes.Float32,
-	collate.Blob:    arrow.BinaryTypes.Binary,
-	collate.UUID:    &arrow.FixedSizeBinaryType{ByteWidth: collate.UUIDBytes},
+var subtypesInArrow = map[sqltype.Subtype]arrow.DataType{
+	sqltype.Float32: arrow.PrimitiveTypes.Float32,
+	sqltype.Blob:    arrow.BinaryTypes.Binary,
+	sqltype.UUID:    &arrow.FixedSizeBinaryType{ByteWidth: sqltype.UUIDBytes},
 }
 
 // uuidRows returns a vector for uuids alone, which refers to the rows of an array as a
 // nested one does. It is nil unless the column has the bytes of UUIDs, and c writes these.
 func (c *Converter) uuidRows(b *vector.Batch, col int) *vector.Vec {
 	a, lo, sel, ok := b.UUIDs(col)
-	if k := c.Kinds.At(col); !ok || k.Sub != collate.UUID || !c.Converts(k) {
+	if k := c.Kinds.At(col); !ok || k.Sub != sqltype.UUID || !c.Converts(k) {
 		return nil
 	}
 	v := &vector.Vec{}
@@ -45,7 +45,7 @@ func (c *Converter) uuidRows(b *vector.Batch, col int) *vector.Vec {
 
 // uuids returns the bytes of UUIDs.
 func (c *Converter) uuids(name string, v *vector.Vec) parquet.Typed {
-	type uuid = [collate.UUIDBytes]byte
+	type uuid = [sqltype.UUIDBytes]byte
 	if v.IsNested() { // see uuidRows
 		t := parquet.Typed{N: v.Len(), Vec: &vector.Vec{Null: v.Null}, Words: make([][2]uint64, v.Len())}
 		ids := unsafe.Slice((*uuid)(unsafe.Pointer(unsafe.SliceData(t.Words))), t.N)
@@ -57,7 +57,7 @@ func (c *Converter) uuids(name string, v *vector.Vec) parquet.Typed {
 		if kernel.ParseUUID(id, text) {
 			return true
 		}
-		if *id, ok = collate.ParseUUID(text); !ok {
+		if *id, ok = sqltype.ParseUUID(text); !ok {
 			c.Lose(name, "texts that are no UUIDs became NULL", text)
 		}
 		return ok
@@ -67,7 +67,7 @@ func (c *Converter) uuids(name string, v *vector.Vec) parquet.Typed {
 // floats32 returns FLOATs that 32 bits hold, and warns if one had more digits.
 func (c *Converter) floats32(name string, v *vector.Vec) parquet.Typed {
 	rounded, null := convertRows(v, func(dst *float64, row int) bool {
-		x, fits := collate.ToFloat32(v.Float[row])
+		x, fits := sqltype.ToFloat32(v.Float[row])
 		if !fits {
 			c.Lose(name, "numbers were rounded to 32 bits", v.Value(row).String())
 		}
@@ -78,8 +78,8 @@ func (c *Converter) floats32(name string, v *vector.Vec) parquet.Typed {
 }
 
 // withBlobsAsText returns a function like next, whose batches have the text of each BLOB.
-func withBlobsAsText(next func() (*vector.Batch, error), kinds collate.Kinds) func() (*vector.Batch, error) {
-	if !slices.ContainsFunc(kinds, func(k collate.Kind) bool { return k.Sub == collate.Blob }) {
+func withBlobsAsText(next func() (*vector.Batch, error), kinds sqltype.Kinds) func() (*vector.Batch, error) {
+	if !slices.ContainsFunc(kinds, func(k sqltype.Kind) bool { return k.Sub == sqltype.Blob }) {
 		return next
 	}
 	return func() (*vector.Batch, error) {
@@ -89,7 +89,7 @@ func withBlobsAsText(next func() (*vector.Batch, error), kinds collate.Kinds) fu
 		}
 		columns := make([]*vector.Vec, b.Width())
 		for i := range columns {
-			if kinds.At(i).Sub == collate.Blob {
+			if kinds.At(i).Sub == sqltype.Blob {
 				columns[i] = blobTexts(b.Col(i))
 			} else {
 				columns[i] = b.Native(i)
@@ -103,7 +103,7 @@ func blobTexts(v *vector.Vec) *vector.Vec {
 	texts := &vector.Vec{Type: v.Type, Null: v.Null, Str: make([]string, v.Len())}
 	for row := range texts.Str {
 		if !v.IsNull(row) {
-			texts.Str[row] = collate.BlobText(v.Text(row))
+			texts.Str[row] = sqltype.BlobText(v.Text(row))
 		}
 	}
 	return texts

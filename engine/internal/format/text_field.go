@@ -10,8 +10,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -29,10 +29,10 @@ type textField struct {
 	nests        bool   // it appends compact JSON as it is
 }
 
-func newTextField(t column.Type, k collate.Kind, appendString func(b []byte, s string) []byte) textField {
+func newTextField(t column.Type, k sqltype.Kind, appendString func(b []byte, s string) []byte) textField {
 	f := textField{typ: t, scale: -1, appendString: appendString}
-	if k.Sub == collate.Blob {
-		f.appendString = func(b []byte, s string) []byte { return appendString(b, collate.BlobText(s)) }
+	if k.Sub == sqltype.Blob {
+		f.appendString = func(b []byte, s string) []byte { return appendString(b, sqltype.BlobText(s)) }
 	}
 	return f
 }

@@ -9,19 +9,19 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // convert returns the values of v, of the column called name, in the type typ that c gives to t.
 // They may share its memory.
-func (c *Converter) convert(name string, t collate.Type, typ arrow.DataType, v *vector.Vec) parquet.Typed {
+func (c *Converter) convert(name string, t sqltype.Type, typ arrow.DataType, v *vector.Vec) parquet.Typed {
 	switch {
-	case t.Sub == collate.Blob:
+	case t.Sub == sqltype.Blob:
 		return parquet.Plain(v)
-	case t.Sub == collate.UUID:
+	case t.Sub == sqltype.UUID:
 		return c.uuids(name, v)
-	case t.Sub == collate.Float32:
+	case t.Sub == sqltype.Float32:
 		return c.floats32(name, v)
 	case t.Of.IsTime():
 		return parquet.Plain(c.instants(name, t.Kind, unitOf(typ), v))

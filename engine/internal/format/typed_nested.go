@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const otherType = "values of another type became NULL"
@@ -24,7 +24,7 @@ type cursor struct {
 var cursors = sync.Pool{New: func() any { return new(cursor) }}
 
 // nestedValues is convert for lists, structs and maps.
-func (c *Converter) nestedValues(name string, t collate.Type, v *vector.Vec) parquet.Typed {
+func (c *Converter) nestedValues(name string, t sqltype.Type, v *vector.Vec) parquet.Typed {
 	r := parquet.Plain(vector.Make(column.Bool, v.Len())) // only its NULLs count
 	r.AddNulls(v.Null)
 	f := cursors.Get().(*cursor)
@@ -43,7 +43,7 @@ func (c *Converter) nestedValues(name string, t collate.Type, v *vector.Vec) par
 }
 
 // open sets l to the elements or entries of v. It makes the rows NULL whose values have none.
-func (c *Converter) open(name string, t collate.Type, v, rows *vector.Vec, l *nested.Lists) {
+func (c *Converter) open(name string, t sqltype.Type, v, rows *vector.Vec, l *nested.Lists) {
 	*l = nested.Lists{Start: l.Start, End: l.End}
 	open := (*nested.Lists).OpenMaps
 	if t.IsList() {
@@ -59,11 +59,11 @@ func (c *Converter) open(name string, t collate.Type, v, rows *vector.Vec, l *ne
 const otherMembers = "members that its type does not have are left out"
 
 // children returns the members of a vector of structs.
-func (c *Converter) children(name string, members []collate.Member, v *vector.Vec, f *cursor) []parquet.Typed {
+func (c *Converter) children(name string, members []sqltype.Member, v *vector.Vec, f *cursor) []parquet.Typed {
 	var children []parquet.Typed
 	a := v.Nested.Array
 	for k, own := range a.Names {
-		isOwn := func(m collate.Member) bool { return m.Name == own }
+		isOwn := func(m sqltype.Member) bool { return m.Name == own }
 		hasValue := func(row int32) bool { return !a.Children[k].IsNull(int(row)) }
 		if !slices.ContainsFunc(members, isOwn) && slices.ContainsFunc(v.Nested.Rows, hasValue) {
 			c.Lose(name, otherMembers, own)
@@ -78,7 +78,7 @@ func (c *Converter) children(name string, members []collate.Member, v *vector.Ve
 }
 
 // members is children for structs that are opened as maps.
-func (c *Converter) members(name string, members []collate.Member, f *cursor) (children []parquet.Typed) {
+func (c *Converter) members(name string, members []sqltype.Member, f *cursor) (children []parquet.Typed) {
 	l := &f.lists
 	type found struct {
 		places  []int32
@@ -105,7 +105,7 @@ func (c *Converter) members(name string, members []collate.Member, f *cursor) (c
 }
 
 // elements returns the offsets of lists and their elements, or those of maps and their entries.
-func (c *Converter) elements(name string, t collate.Type, f *cursor) (offsets []int32, _ []parquet.Typed) {
+func (c *Converter) elements(name string, t sqltype.Type, f *cursor) (offsets []int32, _ []parquet.Typed) {
 	l, places := &f.lists, f.places[:0]
 	offsets = make([]int32, len(l.Start)+1)
 	for row, start := range l.Start {
@@ -129,12 +129,12 @@ func (c *Converter) elements(name string, t collate.Type, f *cursor) (offsets []
 }
 
 // parts returns what f has found.
-func (c *Converter) parts(name string, t collate.Type, f *cursor) parquet.Typed {
+func (c *Converter) parts(name string, t sqltype.Type, f *cursor) parquet.Typed {
 	var v vector.Vec
 	f.Load(&v, &t)
 	if len(v.Lost) > 0 {
 		var texts vector.Vec
-		f.Load(&texts, &collate.AnyJSON)
+		f.Load(&texts, &sqltype.AnyJSON)
 		c.Lose(name, otherType, texts.Text(int(v.Lost[0])))
 	}
 	if t.Of == column.Decimal {

@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -41,7 +41,7 @@ func (c *Converter) Instants(name string, b *vector.Batch, col int) *vector.Vec 
 
 // instants returns dates or timestamps as INTs in a unit. v has their strings, the numbers of a
 // scale, or such INTs already.
-func (c *Converter) instants(name string, k collate.Kind, unit times.Unit, v *vector.Vec) *vector.Vec {
+func (c *Converter) instants(name string, k sqltype.Kind, unit times.Unit, v *vector.Vec) *vector.Vec {
 	if v.Type == column.Int && v.Times == nil {
 		return v
 	}
@@ -87,7 +87,7 @@ func (c *Converter) instants(name string, k collate.Kind, unit times.Unit, v *ve
 }
 
 // instant returns the number of a date or timestamp. It returns false if the value becomes NULL.
-func (c *Converter) instant(name string, k collate.Kind, unit times.Unit, text string) (n int64, ok bool) {
+func (c *Converter) instant(name string, k sqltype.Kind, unit times.Unit, text string) (n int64, ok bool) {
 	infinite := int64(math.MaxInt64) // as DuckDB writes it
 	if unit == times.Day {
 		infinite = math.MaxInt32

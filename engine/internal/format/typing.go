@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -36,7 +36,7 @@ func TypingOf(times, typed bool) Typing {
 }
 
 // Converts reports whether values of a kind get a type of their own.
-func (y Typing) Converts(k collate.Kind) bool {
+func (y Typing) Converts(k sqltype.Kind) bool {
 	switch k.Shown() {
 	case column.Date, column.Timestamp:
 		return y >= TypedTimes
@@ -52,7 +52,7 @@ func (y Typing) Converts(k collate.Kind) bool {
 // types. The zero value leaves all values as they are.
 type Converter struct {
 	Typing
-	Kinds collate.Kinds // of the columns
+	Kinds sqltype.Kinds // of the columns
 	// Nanos says for the first columns whether they are timestamps that get nanoseconds in place of
 	// microseconds.
 	Nanos []bool
@@ -114,7 +114,7 @@ func (c *Converter) warnOnce(name, what string, message func() string) {
 const maxDigits = 38
 
 // arrowType returns the type that values of t get.
-func (c *Converter) arrowType(t collate.Type) arrow.DataType {
+func (c *Converter) arrowType(t sqltype.Type) arrow.DataType {
 	switch {
 	case !c.Converts(t.Kind):
 		return ArrowType(t.Storage)
@@ -145,14 +145,14 @@ func (c *Converter) arrowType(t collate.Type) arrow.DataType {
 }
 
 // lacksZone reports whether timestamps of the kind k go out without a zone, and not in UTC.
-func (c *Converter) lacksZone(k collate.Kind) bool {
+func (c *Converter) lacksZone(k sqltype.Kind) bool {
 	isLocal := k.Local || c.file || c.LocalTimes
 	return isLocal && !k.IsInstant() && c.Typing == Typed
 }
 
 // columnType returns the type that a column gets.
 func (c *Converter) columnType(col int, storage column.Type) arrow.DataType {
-	typ := c.arrowType(collate.NewType(storage, c.Kinds.At(col)))
+	typ := c.arrowType(sqltype.NewType(storage, c.Kinds.At(col)))
 	if t, ok := typ.(*arrow.TimestampType); ok && col < len(c.Nanos) && c.Nanos[col] {
 		return &arrow.TimestampType{Unit: arrow.Nanosecond, TimeZone: t.TimeZone}
 	}
@@ -233,14 +233,14 @@ func (c *Converter) metadata(col int) arrow.Metadata {
 	if name := c.declaredName(col); name != "" {
 		keys, values = append(keys, declaredKey), append(values, name)
 	}
-	if k := c.Kinds.At(col); k.Sub == collate.UUID && c.Converts(k) {
+	if k := c.Kinds.At(col); k.Sub == sqltype.UUID && c.Converts(k) {
 		keys, values = append(keys, ipc.ExtensionTypeKeyName, ipc.ExtensionMetadataKeyName), append(values, uuidExtension, "")
 	}
 	return arrow.NewMetadata(keys, values)
 }
 
 // writtenType returns the type that the metadata of f has, or else t, which its schema says.
-func writtenType(f arrow.Field, t collate.Type) collate.Type {
+func writtenType(f arrow.Field, t sqltype.Type) sqltype.Type {
 	encoded, _ := f.Metadata.GetValue(typeKey)
 	details, _ := f.Metadata.GetValue(detailsKey)
 	return t.OrEncoded(encoded).OrEncoded(details)

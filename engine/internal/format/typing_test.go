@@ -16,28 +16,28 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // typedLeaves has values of each type as JSON, in the spelling that readers give them.
 var typedLeaves = []struct {
-	typ    collate.Type
+	typ    sqltype.Type
 	values []string
 }{
-	{collate.Type{Storage: column.Bool}, []string{"true", "false"}},
-	{collate.Type{Storage: column.Int}, []string{"0", "-7", "9007199254740993"}},
-	{collate.Type{Storage: column.Float}, []string{"1.5", "-0.25"}},
-	{collate.Type{Storage: column.String}, []string{`""`, `"a"`, `"q\"é"`}},
-	{collate.Date.Type(), []string{`"1969-12-31"`, `"2024-02-29"`}},
-	{collate.Timestamp.Type(), []string{`"2024-02-29 10:00:01"`}},
-	{collate.Kind{Of: column.Time}.Type(), []string{`"00:00:00"`, `"23:59:01"`}},
-	{collate.Decimal(10, 2), []string{"-0.01", "12345678.99"}},
-	{collate.Decimal(30, 4), []string{"-0.0625", "1.5"}},
+	{sqltype.Type{Storage: column.Bool}, []string{"true", "false"}},
+	{sqltype.Type{Storage: column.Int}, []string{"0", "-7", "9007199254740993"}},
+	{sqltype.Type{Storage: column.Float}, []string{"1.5", "-0.25"}},
+	{sqltype.Type{Storage: column.String}, []string{`""`, `"a"`, `"q\"é"`}},
+	{sqltype.Date.Type(), []string{`"1969-12-31"`, `"2024-02-29"`}},
+	{sqltype.Timestamp.Type(), []string{`"2024-02-29 10:00:01"`}},
+	{sqltype.Kind{Of: column.Time}.Type(), []string{`"00:00:00"`, `"23:59:01"`}},
+	{sqltype.Decimal(10, 2), []string{"-0.01", "12345678.99"}},
+	{sqltype.Decimal(30, 4), []string{"-0.0625", "1.5"}},
 }
 
 // randomTyped returns a type, and a function that returns its values as JSON.
-func randomTyped(r *rand.Rand, depth int) (t collate.Type, value func() string) {
+func randomTyped(r *rand.Rand, depth int) (t sqltype.Type, value func() string) {
 	leaf := typedLeaves[r.IntN(len(typedLeaves))]
 	t, some := leaf.typ, func() string { return leaf.values[r.IntN(len(leaf.values))] }
 	if depth > 0 {
@@ -51,11 +51,11 @@ func randomTyped(r *rand.Rand, depth int) (t collate.Type, value func() string) 
 		}
 		switch r.IntN(3) {
 		case 0:
-			t, some = collate.ListOf(b), func() string { return "[" + strings.Join(several(""), ",") + "]" }
+			t, some = sqltype.ListOf(b), func() string { return "[" + strings.Join(several(""), ",") + "]" }
 		case 1:
-			t, some = collate.MapOf(typedLeaves[1+2*r.IntN(2)].typ, b), func() string { return "{" + strings.Join(several(`"#":`), ",") + "}" }
+			t, some = sqltype.MapOf(typedLeaves[1+2*r.IntN(2)].typ, b), func() string { return "{" + strings.Join(several(`"#":`), ",") + "}" }
 		default:
-			t = collate.StructOf(collate.Member{Name: "a.b", Type: a}, collate.Member{Name: "c", Type: b})
+			t = sqltype.StructOf(sqltype.Member{Name: "a.b", Type: a}, sqltype.Member{Name: "c", Type: b})
 			some = func() string { return `{"a.b":` + first() + `,"c":` + second() + "}" }
 		}
 	}
@@ -68,11 +68,11 @@ func randomTyped(r *rand.Rand, depth int) (t collate.Type, value func() string) 
 }
 
 // typedFile returns a file with one column, and the warnings.
-func typedFile(t *testing.T, format string, y Typing, typ collate.Type, v *vector.Vec) (file []byte, warnings []string) {
+func typedFile(t *testing.T, format string, y Typing, typ sqltype.Type, v *vector.Vec) (file []byte, warnings []string) {
 	t.Helper()
 	f, _ := Named(format)
 	var b bytes.Buffer
-	o := Options{Converter: Converter{Typing: y, Kinds: collate.Kinds{typ.Kind}, Warn: func(w string) { warnings = append(warnings, w) }}}
+	o := Options{Converter: Converter{Typing: y, Kinds: sqltype.Kinds{typ.Kind}, Warn: func(w string) { warnings = append(warnings, w) }}}
 	w, err := f.NewWriter(&b, []column.Field{{Name: "c", Type: typ.Storage}}, o)
 	if err == nil {
 		err = w.Write(vector.NewBatch(v.Len(), []*vector.Vec{v}))
@@ -83,7 +83,7 @@ func typedFile(t *testing.T, format string, y Typing, typ collate.Type, v *vecto
 	return b.Bytes(), warnings
 }
 
-func readBack(t *testing.T, file []byte) (collate.Type, []column.Value) {
+func readBack(t *testing.T, file []byte) (sqltype.Type, []column.Value) {
 	t.Helper()
 	r, err := openReader("f", bytes.NewReader(file))
 	if err != nil {
@@ -96,7 +96,7 @@ func readBack(t *testing.T, file []byte) (collate.Type, []column.Value) {
 	var v vector.Vec
 	a := b.Finish().Texts()
 	vector.Load(&v, a, 0, a.N, nil)
-	return collate.NewType(a.Type, r.Kinds().At(0)), allValues(&v)
+	return sqltype.NewType(a.Type, r.Kinds().At(0)), allValues(&v)
 }
 
 func allValues(v *vector.Vec) (values []column.Value) {
@@ -140,17 +140,17 @@ func TestFilesKeepEveryLogicalType(t *testing.T) {
 				t.Fatalf("%s: %s is %s in Parquet, and %s in Arrow", typ, parts[i], a.ValueStr(i), record.Column(0).ValueStr(i))
 			}
 		}
-		if typ.Kind != (collate.Kind{}) && record.Column(0).DataType() == ArrowType(typ.Storage) {
+		if typ.Kind != (sqltype.Kind{}) && record.Column(0).DataType() == ArrowType(typ.Storage) {
 			t.Fatalf("%s is written as %s", typ, typ.Storage)
 		}
 	}
 }
 
 func TestTypedValuesThatDoNotFitGetAWarning(t *testing.T) {
-	interval, ints := collate.Kind{Of: column.Interval}.Type(), typedLeaves[1].typ
+	interval, ints := sqltype.Kind{Of: column.Interval}.Type(), typedLeaves[1].typ
 	for _, c := range []struct {
 		format     string
-		typ        collate.Type
+		typ        sqltype.Type
 		part, want string
 		warning    string
 	}{
@@ -161,11 +161,11 @@ func TestTypedValuesThatDoNotFitGetAWarning(t *testing.T) {
 		{"parquet", interval, `"00:00:01.000001"`, "00:00:01", "beyond milliseconds"},
 		{"arrow", interval, `"-1 day -00:00:01"`, "-1 day -00:00:01", ""},
 		{"arrow", interval, `"soon"`, "NULL", "no intervals"},
-		{"arrow", collate.Decimal(3, 2), "10", "NULL", "more digits"},
-		{"parquet", collate.Kind{Of: column.Date, Order: times.DayFirst}.Type(), `"01/02/2024"`, "2024-02-01", ""},
-		{"parquet", collate.ListOf(ints), `[1,"x"]`, "[1,null]", "another type"},
-		{"parquet", collate.ListOf(ints), `{"a":1}`, "NULL", "another type"},
-		{"arrow", collate.StructOf(collate.Member{Name: "a", Type: ints}), `{"b":1, "a":2}`, `{"a":2}`, "left out, as in 'b'"},
+		{"arrow", sqltype.Decimal(3, 2), "10", "NULL", "more digits"},
+		{"parquet", sqltype.Kind{Of: column.Date, Order: times.DayFirst}.Type(), `"01/02/2024"`, "2024-02-01", ""},
+		{"parquet", sqltype.ListOf(ints), `[1,"x"]`, "[1,null]", "another type"},
+		{"parquet", sqltype.ListOf(ints), `{"a":1}`, "NULL", "another type"},
+		{"arrow", sqltype.StructOf(sqltype.Member{Name: "a", Type: ints}), `{"b":1, "a":2}`, `{"a":2}`, "left out, as in 'b'"},
 	} {
 		var v vector.Vec
 		nested.Decode(&v, []string{c.part}, &c.typ)

@@ -10,14 +10,14 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/typetext"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Numbers that neither a FLOAT nor the INT of their column holds would become equal. Such a column
 // gets a wider type: see typetext.Width.
 
 // longDigits is the type of such a column, without the precision and the scale.
-var longDigits = collate.WideNumbers(0, 0)
+var longDigits = sqltype.WideNumbers(0, 0)
 
 // mayBeWide reports whether a column, or a part of it, may have such numbers.
 func mayBeWide(f arrow.Field) bool {
@@ -31,7 +31,7 @@ func mayBeWide(f arrow.Field) bool {
 }
 
 // widened returns t, the type of a, with the leaves that the numbers in a need.
-func widened(t collate.Type, a arrow.Array) collate.Type {
+func widened(t sqltype.Type, a arrow.Array) sqltype.Type {
 	if t.Coarse().Is(longDigits) || t.IsAnyJSON() || !mayBeWide(arrow.Field{Type: a.DataType()}) {
 		return t
 	}
@@ -43,9 +43,9 @@ func widened(t collate.Type, a arrow.Array) collate.Type {
 	case *array.RunEndEncoded:
 		return widened(t, a.Values())
 	case *array.Map:
-		return collate.MapOf(widened(t.KeyType(), a.Keys()), widened(t.Elem(), a.Items()))
+		return sqltype.MapOf(widened(t.KeyType(), a.Keys()), widened(t.Elem(), a.Items()))
 	case array.ListLike:
-		return collate.ListOf(widened(t.Elem(), a.ListValues()))
+		return sqltype.ListOf(widened(t.Elem(), a.ListValues()))
 	case *array.Struct:
 		members := t.Members()
 		if len(members) != a.NumField() {
@@ -55,7 +55,7 @@ func widened(t collate.Type, a arrow.Array) collate.Type {
 		for i := range members {
 			members[i].Type = widened(members[i].Type, a.Field(i))
 		}
-		return collate.StructOf(members...)
+		return sqltype.StructOf(members...)
 	}
 	width := typetext.Narrow
 	uints, _ := a.(*array.Uint64)
@@ -72,7 +72,7 @@ func widened(t collate.Type, a arrow.Array) collate.Type {
 	if d, ok := a.DataType().(arrow.DecimalType); ok && width == typetext.WideDigits {
 		t = longDigits
 		if d.GetScale() >= 0 && d.GetScale() <= d.GetPrecision() {
-			t = collate.Decimal(int(d.GetPrecision()), int(d.GetScale()))
+			t = sqltype.Decimal(int(d.GetPrecision()), int(d.GetScale()))
 		}
 	}
 	return width.Type(t)
@@ -92,7 +92,7 @@ func (t *multiFile) widen() {
 	t.constantKinds = slices.Clone(t.constantKinds)
 	for col, f := range t.fields {
 		wide, whole, numbers, mixed := false, true, f.Type != column.Bool, false
-		digits, declared := collate.Decimal(0, 0), true // the DECIMAL that holds those of all files
+		digits, declared := sqltype.Decimal(0, 0), true // the DECIMAL that holds those of all files
 		var ints []int                                  // the files in which it is INT
 		for file, r := range t.readers {
 			if from, _ := t.locate(file, col); from >= 0 && numbers {
@@ -105,8 +105,8 @@ func (t *multiFile) widen() {
 		}
 		for file, r := range t.readers {
 			if from, _ := t.locate(file, col); from >= 0 && numbers && mixed && r.Fields()[from].Type != column.Int {
-				own := collate.NewType(r.Fields()[from].Type, r.Kinds().At(from))
-				digits = digits.With(collate.Decimal(int(own.Precision), int(own.Scale)))
+				own := sqltype.NewType(r.Fields()[from].Type, r.Kinds().At(from))
+				digits = digits.With(sqltype.Decimal(int(own.Precision), int(own.Scale)))
 				declared = declared && own.Precision > 0
 				wide, whole = wide || own.Coarse().Is(longDigits), whole && own.Of == column.Decimal && own.Scale == 0
 				numbers = own.Storage == column.Float || own.Coarse().Is(longDigits)
@@ -115,13 +115,13 @@ func (t *multiFile) widen() {
 		if numbers && mixed && (wide || f.Type == column.Float && slices.ContainsFunc(ints, func(file int) bool { return hasWideInts(t.readers[file], t.columns[file][col]) })) {
 			to := longDigits
 			if ints != nil {
-				digits = digits.With(collate.Type{Storage: column.Int})
+				digits = digits.With(sqltype.Type{Storage: column.Int})
 			}
 			if declared {
 				to = typetext.WideDigits.Type(digits)
 			}
 			if whole {
-				to = collate.Type{Storage: column.Int}
+				to = sqltype.Type{Storage: column.Int}
 			}
 			t.fields[col].Type = to.Storage
 			t.constantKinds.Set(col, to.Kind)

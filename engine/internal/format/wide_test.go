@@ -14,7 +14,7 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/pqarrow"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // numbersIn returns a file with a column in each of the ways to store it.
@@ -56,7 +56,7 @@ func typedValues(t *testing.T, r Reader) string {
 			t.Fatal(err)
 		}
 	}
-	all := collate.NewType(b.Type(), r.Kinds().At(0)).String()
+	all := sqltype.NewType(b.Type(), r.Kinds().At(0)).String()
 	for a, i := b.Finish(), 0; i < a.N; i++ {
 		all += fmt.Sprint(" ", a.Value(i))
 	}

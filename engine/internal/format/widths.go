@@ -4,19 +4,19 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// DeclaredName returns the collate.Declaration.Name of a column: the widths of its integers.
+// DeclaredName returns the sqltype.Declaration.Name of a column: the widths of its integers.
 func DeclaredName(r Reader, col int) string {
 	files, several := r.(*multiFile)
 	if !several {
 		return withoutEnums(annotationsOf(r).declared(col).Kind).DeclaredName()
 	}
-	common := collate.Unknown
+	common := sqltype.Unknown
 	for file, own := range files.readers {
 		if from, constant := files.locate(file, col); from >= 0 {
-			common = collate.Merge(common, annotationsOf(own).declared(from))
+			common = sqltype.Merge(common, annotationsOf(own).declared(from))
 		} else if constant.Valid {
 			return ""
 		}
@@ -34,31 +34,31 @@ func (c *Converter) declaredName(col int) string {
 }
 
 // withoutEnums returns k with text for its enums, whose types belong to one database.
-func withoutEnums(k collate.Kind) collate.Kind {
-	return k.MapEnums(func(string) collate.Type { return collate.Type{Storage: column.String} })
+func withoutEnums(k sqltype.Kind) sqltype.Kind {
+	return k.MapEnums(func(string) sqltype.Type { return sqltype.Type{Storage: column.String} })
 }
 
 // withWidths returns t, the type of the values of an Arrow type, with the widths of its integers.
-func withWidths(t collate.Type, of arrow.DataType) collate.Type {
+func withWidths(t sqltype.Type, of arrow.DataType) sqltype.Type {
 	switch of := valuesOf(of).(type) {
 	case *arrow.MapType:
 		if t.IsMap() {
-			return collate.MapOf(withWidths(t.KeyType(), of.KeyType()), withWidths(t.Elem(), of.ItemType()))
+			return sqltype.MapOf(withWidths(t.KeyType(), of.KeyType()), withWidths(t.Elem(), of.ItemType()))
 		}
 	case arrow.ListLikeType:
 		if t.IsList() {
-			return collate.ListOf(withWidths(t.Elem(), of.Elem()))
+			return sqltype.ListOf(withWidths(t.Elem(), of.Elem()))
 		}
 	case *arrow.StructType:
 		if members := t.Members(); t.IsStruct() && len(members) == of.NumFields() {
 			for i, m := range members {
 				members[i].Type = withWidths(m.Type, of.Field(i).Type)
 			}
-			return collate.StructOf(members...)
+			return sqltype.StructOf(members...)
 		}
 	case arrow.FixedWidthDataType:
 		if arrow.IsInteger(of.ID()) {
-			return t.AsDeclared(collate.IntegerOf(of.BitWidth(), arrow.IsUnsignedInteger(of.ID())).Declared)
+			return t.AsDeclared(sqltype.IntegerOf(of.BitWidth(), arrow.IsUnsignedInteger(of.ID())).Declared)
 		}
 	}
 	return t

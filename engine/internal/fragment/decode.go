@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -77,7 +77,7 @@ func (d planDecoder) node() plan.Node {
 		if d.Err == nil && !ok {
 			d.Failf("FlatMap %q: %w", name, function.ErrUnknown)
 		}
-		f.Func, f.Name, f.Kinds = fn, d.shared(), collate.OfBytes([]byte(d.shared()))
+		f.Func, f.Name, f.Kinds = fn, d.shared(), sqltype.OfBytes([]byte(d.shared()))
 		n = f
 	case nodeUnnest:
 		n = d.unnest()

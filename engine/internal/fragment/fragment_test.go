@@ -18,8 +18,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -33,7 +33,7 @@ func (t table) Fields() []column.Field {
 }
 func (t table) Rows() int64             { return 4 * int64(t.ChunkRows(0)) }
 func (t table) Chunks() int             { return 4 }
-func (t table) Kinds() collate.Kinds    { return nil }
+func (t table) Kinds() sqltype.Kinds    { return nil }
 func (t table) Traits() contract.Traits { return contract.Traits{} }
 func (t table) ChunkRows(int) int {
 	if strings.HasPrefix(t.name, "big") {
@@ -147,7 +147,7 @@ func TestEveryFunctionSurvivesItsBytes(t *testing.T) {
 				c.Args = append(c.Args, &plan.Const{Value: column.Null(ty)})
 			}
 			if c.Overload.Lambda != nil {
-				ints := plan.TypeArg(collate.Type{Storage: column.Int})
+				ints := plan.TypeArg(sqltype.Type{Storage: column.Int})
 				c.Args[1], c.Args[2], c.Body = ints, ints, col(function.LambdaElement, column.Int)
 			}
 			b, err := encodeExpr(c)

@@ -3,7 +3,7 @@ package fragment
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func (e *encoder) unnest(n *plan.FlatMap) {
@@ -38,7 +38,7 @@ func (d planDecoder) unnest() plan.Node {
 	for i := d.count(); i > 0 && d.Err == nil; i-- {
 		p := plan.Part{Name: d.shared(), List: d.index(len(n.Lists)+1, "list") - 1, Of: plan.PartKind(d.index(int(plan.Text)+1, "kind of part")), Path: d.shared()}
 		var err error
-		p.Type, err = collate.DecodeType(d.shared())
+		p.Type, err = sqltype.DecodeType(d.shared())
 		want := []column.Type{p.Type.Storage, column.Int, column.Int, column.String, column.String}[p.Of]
 		if err != nil || p.Type.Storage != want || p.List < 0 && p.Of != plan.Position || p.Of == plan.Key && !n.Lists[p.List].Members {
 			d.Failf("a wrong part %s of a list", p.Name)

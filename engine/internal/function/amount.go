@@ -6,7 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 var (
@@ -16,7 +16,7 @@ var (
 	UnitOf = withKind("UNIT OF", Overload{Args: []column.Type{column.String}, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		out.Own()
 		for i, s := range args[0].Strings() {
-			if unit := collate.UnitOf(s); unit == "" {
+			if unit := sqltype.UnitOf(s); unit == "" {
 				out.SetNull(i)
 			} else {
 				out.SetTail(i, append(out.Tail(), unit...))
@@ -41,11 +41,11 @@ var (
 func init() { hide(AmountOf, UnitOf, OneUnit) }
 
 func amountsAs(result column.Type) Overload {
-	return Overload{Args: []column.Type{column.String, column.String}, Result: result, Prepare: WithType(1, func(t collate.Type) Kernel {
+	return Overload{Args: []column.Type{column.String, column.String}, Result: result, Prepare: WithType(1, func(t sqltype.Type) Kernel {
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			texts := args[0].Strings()
 			return eachRow(out, func(i int) error {
-				a, ok := collate.ParseAmount(texts[i], t.Point)
+				a, ok := sqltype.ParseAmount(texts[i], t.Point)
 				if ok && result == column.Int {
 					out.Int[i], ok = ParseInt(string(a.Append(nil)))
 				} else if ok {
@@ -68,7 +68,7 @@ func parseNumber(s, point string) (float64, error) {
 	if point != "." && point != "," {
 		return 0, fmt.Errorf("the decimal mark is '.' or ',', not '%s'", point)
 	}
-	if a, ok := collate.ParseAmount(s, point[0]); ok && (a.Point == 0 || a.Point == point[0]) {
+	if a, ok := sqltype.ParseAmount(s, point[0]); ok && (a.Point == 0 || a.Point == point[0]) {
 		if x, ok := a.Float(); ok {
 			return x, nil
 		}
@@ -79,13 +79,13 @@ func parseNumber(s, point string) (float64, error) {
 func allDigits(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 
 func isAmount(s string) bool {
-	_, ok := collate.ParseAmount(s, 0)
+	_, ok := sqltype.ParseAmount(s, 0)
 	return ok
 }
 
 // IsUnclearAmount reports whether s is one number with a decimal point, and another with a comma.
 func IsUnclearAmount(s string) bool {
-	a, ok := collate.ParseAmount(s, 0)
+	a, ok := sqltype.ParseAmount(s, 0)
 	return ok && a.Unclear
 }
 

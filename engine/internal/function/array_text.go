@@ -3,8 +3,8 @@ package function
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const arrayBlanks = " \t\n\r\v\f"
@@ -12,7 +12,7 @@ const arrayBlanks = " \t\n\r\v\f"
 // arrayJSON returns an array as PostgreSQL writes it, such as {1,NULL,"a b"} or {{1},{2}}, as JSON
 // for the list type to. Its elements are strings, unless to has JSON in their place. It returns ""
 // if s is no such array, or has more dimensions than to.
-func arrayJSON(s string, to *collate.Tree) string {
+func arrayJSON(s string, to *sqltype.Tree) string {
 	list, rest, ok := appendArray(nil, s, to)
 	if !ok || rest != "" {
 		return ""
@@ -21,7 +21,7 @@ func arrayJSON(s string, to *collate.Tree) string {
 }
 
 // appendArray appends the array that opens at the first byte of s, and returns the text after it.
-func appendArray(dst []byte, s string, to *collate.Tree) (_ []byte, rest string, ok bool) {
+func appendArray(dst []byte, s string, to *sqltype.Tree) (_ []byte, rest string, ok bool) {
 	if !to.IsList() {
 		return nil, "", false
 	}
@@ -47,7 +47,7 @@ func appendArray(dst []byte, s string, to *collate.Tree) (_ []byte, rest string,
 }
 
 // appendArrayElement appends the element at the beginning of s, and returns the text after it.
-func appendArrayElement(dst []byte, s string, to *collate.Tree) (_ []byte, rest string, ok bool) {
+func appendArrayElement(dst []byte, s string, to *sqltype.Tree) (_ []byte, rest string, ok bool) {
 	s, quoted := strings.CutPrefix(s, `"`)
 	ends := `,{}"`
 	if quoted {

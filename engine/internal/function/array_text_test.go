@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func FuzzArrayJSON(f *testing.F) {
@@ -13,8 +13,8 @@ func FuzzArrayJSON(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		for _, elem := range []collate.Type{{Storage: column.String}, collate.AnyJSON} {
-			if list := arrayJSON("{"+s, collate.NewTree(collate.ListOf(collate.ListOf(elem)))); list != "" && !jsontext.Valid(list) {
+		for _, elem := range []sqltype.Type{{Storage: column.String}, sqltype.AnyJSON} {
+			if list := arrayJSON("{"+s, sqltype.NewTree(sqltype.ListOf(sqltype.ListOf(elem)))); list != "" && !jsontext.Valid(list) {
 				t.Errorf("{%s becomes %s", s, list)
 			}
 		}

@@ -7,14 +7,14 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // RespellAmount takes an amount, its type, and that of another column. It returns the amount in a
 // spelling that is the same number there.
 var RespellAmount = withKind("AMOUNT FOR", Overload{Args: []column.Type{column.String, column.String, column.String}, Result: column.String,
-	Prepare: WithType(1, func(from collate.Type) Kernel {
-		return WithType(2, func(to collate.Type) Kernel {
+	Prepare: WithType(1, func(from sqltype.Type) Kernel {
+		return WithType(2, func(to sqltype.Type) Kernel {
 			return func(args []*vector.Vec, out *vector.Vec) error {
 				return eachString(out, func(dst []byte, i int) ([]byte, error) { return to.AppendAmount(dst, args[0].Text(i), from.Point), nil })
 			}

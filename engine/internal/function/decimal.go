@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // ParseFloat reads a number as SQL writes it. Strings such as nan, inf, 0x10 and 1_000 are not
@@ -89,7 +89,7 @@ func roundFloat(x float64, digits int64) (float64, error) {
 	if y, p, _ := scaled(math.Abs(x), digits); p > 0 && y < MaxUnits/10 {
 		return kernel.RoundOne(x, p), nil
 	}
-	return float(collate.CutDigits(x, digits, true))
+	return float(sqltype.CutDigits(x, digits, true))
 }
 
 // roundAll is roundFloat for a vector. It returns false unless the digits are a constant, and all
@@ -136,7 +136,7 @@ func truncateFloat(x float64, digits int64) (float64, error) {
 			return math.Trunc(y)/p + 0, nil
 		}
 	}
-	return float(collate.CutDigits(x, digits, false))
+	return float(sqltype.CutDigits(x, digits, false))
 }
 
 // scaled returns x times p, where p is 10 to the power of digits. ok is false if the product is not

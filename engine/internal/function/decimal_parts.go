@@ -2,8 +2,8 @@ package function
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // DecimalParts takes a nested value, its type, and the same type with DECIMALs for some parts. It
@@ -12,10 +12,10 @@ var DecimalParts = strict("DECIMAL PARTS", respelling(2, newDecimalReader))
 
 func newDecimalReader() respell {
 	var c caster
-	return func(dst []byte, s string, from, to *collate.Tree) []byte {
+	return func(dst []byte, s string, from, to *sqltype.Tree) []byte {
 		if from.Type != to.Type && s[0] == '"' {
 			c.lost = false
-			number := c.leaf(dst, jsontext.Text(s), collate.Type{Storage: column.String}, to.Type)
+			number := c.leaf(dst, jsontext.Text(s), sqltype.Type{Storage: column.String}, to.Type)
 			if !c.lost {
 				return number
 			}

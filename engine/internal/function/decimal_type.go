@@ -7,9 +7,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A DECIMAL is the FLOAT that is nearest to its digits. The functions of this class keep it so.
@@ -74,7 +74,7 @@ func ofUnits(args []*vector.Vec, out *vector.Vec) error {
 			digits = 12 - math.Floor(math.Log10(math.Abs(x))) // a large scale is seldom used up
 		}
 		if p >= 1e9 && digits > 0 {
-			if short := collate.CutDigits(x, int64(digits), true); math.Abs(short-x) <= math.Abs(x)*0x1p-51 {
+			if short := sqltype.CutDigits(x, int64(digits), true); math.Abs(short-x) <= math.Abs(x)*0x1p-51 {
 				out.Float[i], lost = short, false
 			}
 		}

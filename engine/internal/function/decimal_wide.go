@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/uninit"
 )
 
@@ -400,7 +400,7 @@ func ParseNumber(s string) (n decimal.Number, exact, ok bool) {
 	if n, exact, ok = decimal.Parse(s); !ok {
 		s = strings.Trim(s, " \t\r\n")
 		if n, exact, ok = decimal.Parse(s); !ok {
-			a, _ := collate.ParseAmount(s, 0)
+			a, _ := sqltype.ParseAmount(s, 0)
 			n, exact, ok = decimal.Parse(a.Plain())
 		}
 	}

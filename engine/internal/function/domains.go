@@ -6,12 +6,12 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// The functions that keep values in their collate.Domain.
+// The functions that keep values in their sqltype.Domain.
 var (
 	// InDomains returns an enum or a nested value, unless it is outside the domains of the type in
 	// the second argument. Such a part is NULL if the third one is true, and else an error.
@@ -27,8 +27,8 @@ var (
 
 func init() { hide(InDomains, CutPadding) }
 
-func inDomains(t collate.Type) Kernel {
-	tree, c := collate.NewTree(t), caster{respell: nullIfOutside}
+func inDomains(t sqltype.Type) Kernel {
+	tree, c := sqltype.NewTree(t), caster{respell: nullIfOutside}
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		texts, try := args[0].Strings(), args[2].Value(0).Int != 0
 		return eachString(out, func(dst []byte, i int) ([]byte, error) {
@@ -46,7 +46,7 @@ func inDomains(t collate.Type) Kernel {
 	}
 }
 
-func nullIfOutside(dst []byte, s string, t, _ *collate.Tree) []byte {
+func nullIfOutside(dst []byte, s string, t, _ *sqltype.Tree) []byte {
 	if _, _, outside := t.Outside(jsontext.Text(s)); outside {
 		s = "null"
 	}
@@ -54,7 +54,7 @@ func nullIfOutside(dst []byte, s string, t, _ *collate.Tree) []byte {
 }
 
 // OutsideDomain returns the error for a value that the domain of t does not have.
-func OutsideDomain(text string, t collate.Type) error {
+func OutsideDomain(text string, t sqltype.Type) error {
 	code := sqlstate.StringDataRightTruncation
 	if t.IsEnum() {
 		code = sqlstate.InvalidTextRepresentation

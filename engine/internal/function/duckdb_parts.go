@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // These conversions give the parts of nested values the spellings of DuckDB. Only plans name them.
@@ -23,9 +23,9 @@ var (
 func init() { PartsAsText.Protocol8, CanonicalJSON.Protocol8 = true, true }
 
 func newPartWriter() respell {
-	writers := map[*collate.Tree]*bareWriter{}
+	writers := map[*sqltype.Tree]*bareWriter{}
 	var text []byte
-	return func(dst []byte, s string, from, to *collate.Tree) []byte {
+	return func(dst []byte, s string, from, to *sqltype.Tree) []byte {
 		if from.Type == to.Type {
 			return append(dst, s...)
 		}
@@ -44,11 +44,11 @@ func newPartWriter() respell {
 }
 
 // appendCanonicalJSON writes a DECIMAL of more than 15 digits, or a key, with its scale.
-func appendCanonicalJSON(dst []byte, s string, t, _ *collate.Tree) []byte {
+func appendCanonicalJSON(dst []byte, s string, t, _ *sqltype.Tree) []byte {
 	isKey := s[0] == '"'
 	switch {
-	case t.Sub == collate.Blob:
-		escaped, _ := escapeBytes(nil, collate.BlobOfText(jsontext.Text(s)))
+	case t.Sub == sqltype.Blob:
+		escaped, _ := escapeBytes(nil, sqltype.BlobOfText(jsontext.Text(s)))
 		return jsontext.AppendBytes(dst, stringOf(escaped))
 	case t.Storage != column.Float || t.AnyScale:
 	case t.Of == column.Decimal && (t.IsWide() || isKey):

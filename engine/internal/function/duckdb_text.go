@@ -9,9 +9,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // These conversions have the texts of DuckDB. Only plans name them.
@@ -37,7 +37,7 @@ func init() {
 }
 
 func bareText(quotesBackslash bool) Overload {
-	prepare := WithType(1, func(t collate.Type) Kernel {
+	prepare := WithType(1, func(t sqltype.Type) Kernel {
 		w := newBareWriter(t, quotesBackslash)
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			if v := args[0]; v.IsNested() {
@@ -55,7 +55,7 @@ func bareText(quotesBackslash bool) Overload {
 
 // bareWriter writes the JSON values of one type for BareText.
 type bareWriter struct {
-	t         collate.Type
+	t         sqltype.Type
 	key, elem *bareWriter // of a map; of a list or a map
 	names     []string    // of the members of a struct
 	labels    []string    // the text before each member
@@ -66,7 +66,7 @@ type bareWriter struct {
 	quotesBackslash bool
 }
 
-func newBareWriter(t collate.Type, quotesBackslash bool) *bareWriter {
+func newBareWriter(t sqltype.Type, quotesBackslash bool) *bareWriter {
 	w := &bareWriter{t: t, quotesBackslash: quotesBackslash}
 	if t.IsList() || t.IsMap() {
 		w.key, w.elem = newBareWriter(t.KeyType(), quotesBackslash), newBareWriter(t.Elem(), quotesBackslash)
@@ -76,7 +76,7 @@ func newBareWriter(t collate.Type, quotesBackslash bool) *bareWriter {
 		w.names, w.members = append(w.names, m.Name), append(w.members, newBareWriter(m.Type, quotesBackslash))
 	}
 	w.values = make([]string, len(w.names))
-	w.unnamed = len(w.names) > 0 && w.names[0] == collate.RowMember(0)
+	w.unnamed = len(w.names) > 0 && w.names[0] == sqltype.RowMember(0)
 	return w
 }
 
@@ -88,7 +88,7 @@ func (w *bareWriter) append(dst []byte, value string) []byte {
 		return appendBare(dst, value, false)
 	case first == '"':
 		return w.appendString(dst, w.text(jsontext.Text(value)))
-	case w.t.Sub == collate.Float32:
+	case w.t.Sub == sqltype.Float32:
 		if x, ok := ParseFloat(value); ok {
 			return appendBareFloat(dst, shortDigits(x))
 		}
@@ -121,10 +121,10 @@ func (w *bareWriter) text(s string) string {
 		s = strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
 	}
 	switch {
-	case w.t.Sub == collate.Blob:
-		escaped, _ := escapeBytes(nil, collate.BlobOfText(s))
+	case w.t.Sub == sqltype.Blob:
+		escaped, _ := escapeBytes(nil, sqltype.BlobOfText(s))
 		return stringOf(escaped)
-	case w.t.Sub == collate.WithZone && len(s) > 10 && !strings.ContainsAny(s[10:], "+-Z"):
+	case w.t.Sub == sqltype.WithZone && len(s) > 10 && !strings.ContainsAny(s[10:], "+-Z"):
 		return s + "+00"
 	}
 	return s

@@ -5,14 +5,14 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // ReadBareText takes a text as BareText writes it, and a nested type. It returns JSON with strings
 // for the scalars, which NestedCast converts. JSON and malformed texts stay as they are.
-var ReadBareText = strict("READ BARE TEXT", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t collate.Type) Kernel {
-	tree := collate.NewTree(t)
+var ReadBareText = strict("READ BARE TEXT", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t sqltype.Type) Kernel {
+	tree := sqltype.NewTree(t)
 	var r bareReader
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		texts := args[0].Strings()
@@ -30,11 +30,11 @@ var BareCast = strict("BARE CAST", Overload{
 
 func init() { BareCast.Partial, BareCast.Protocol8 = true, true }
 
-func bareCast(t collate.Type) Kernel {
+func bareCast(t sqltype.Type) Kernel {
 	var c caster
 	var r bareReader
 	var json []byte
-	from, to := collate.NewTree(collate.Type{Storage: column.String}), collate.NewTree(t)
+	from, to := sqltype.NewTree(sqltype.Type{Storage: column.String}), sqltype.NewTree(t)
 	cast := c.textKernel(from, to, func(dst []byte, s string) []byte {
 		json = r.append(json[:0], s, to)
 		return c.text(dst, stringOf(json), to)
@@ -59,7 +59,7 @@ func bareCast(t collate.Type) Kernel {
 type bareReader struct{ scratch []byte }
 
 // append appends the result of ReadBareText.
-func (r *bareReader) append(dst []byte, s string, t *collate.Tree) []byte {
+func (r *bareReader) append(dst []byte, s string, t *sqltype.Tree) []byte {
 	if !jsontext.Valid(s) {
 		if read, ok := r.nested(dst, strings.TrimSpace(s), t); ok {
 			return read
@@ -69,7 +69,7 @@ func (r *bareReader) append(dst []byte, s string, t *collate.Tree) []byte {
 }
 
 // nested appends the list, struct, row or map s as JSON.
-func (r *bareReader) nested(dst []byte, s string, t *collate.Tree) (_ []byte, ok bool) {
+func (r *bareReader) nested(dst []byte, s string, t *sqltype.Tree) (_ []byte, ok bool) {
 	marks := "{}"
 	if t.IsList() {
 		marks = "[]"
@@ -117,7 +117,7 @@ func (r *bareReader) nested(dst []byte, s string, t *collate.Tree) (_ []byte, ok
 	return append(dst, marks[1]), true
 }
 
-func (r *bareReader) value(dst []byte, s string, t *collate.Tree) []byte {
+func (r *bareReader) value(dst []byte, s string, t *sqltype.Tree) []byte {
 	if strings.EqualFold(s, "null") {
 		return append(dst, "null"...)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // rowWriter appends the text of a row of an array.
@@ -36,8 +36,8 @@ func (w *bareWriter) directWriter(a *column.Array, formatter *column.Formatter) 
 	switch {
 	case a.Type == column.Int && w.t.IsOnly(column.Int):
 		return formatter.Append
-	case a.Layout == column.UUIDs && w.t.Sub == collate.UUID:
-		return func(dst []byte, row int) []byte { return collate.AppendUUID(dst, vector.UUIDAt(a, row)[:]) }
+	case a.Layout == column.UUIDs && w.t.Sub == sqltype.UUID:
+		return func(dst []byte, row int) []byte { return sqltype.AppendUUID(dst, vector.UUIDAt(a, row)[:]) }
 	case hasStrings && w.t.IsOnly(column.String):
 		return func(dst []byte, row int) []byte { return w.appendString(dst, a.Text(row)) }
 	case a.Layout == column.List && w.t.IsList() && !w.elem.t.IsAnyJSON():

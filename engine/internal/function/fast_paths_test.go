@@ -15,7 +15,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
@@ -230,7 +230,7 @@ func TestUUIDsAreOfVersion4AndDiffer(t *testing.T) {
 		out := vector.Make(column.String, 500)
 		err := k(nil, out)
 		for _, id := range out.Str {
-			if err != nil || seen[id] || !collate.IsUsualUUID(id) || id[14] != '4' || !strings.Contains("89ab", id[19:20]) {
+			if err != nil || seen[id] || !sqltype.IsUsualUUID(id) || id[14] != '4' || !strings.Contains("89ab", id[19:20]) {
 				t.Fatalf("%q: %v", id, err)
 			}
 			seen[id] = true

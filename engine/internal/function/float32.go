@@ -5,9 +5,9 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A FLOAT32 is a FLOAT with the exact value of its 32 bits, so 0.1 is 0.10000000149011612.
@@ -48,8 +48,8 @@ func shortDigits(x float64) float64 {
 	return short
 }
 
-func appendShortDigits(dst []byte, s string, t, _ *collate.Tree) []byte {
-	if t.Sub == collate.Float32 {
+func appendShortDigits(dst []byte, s string, t, _ *sqltype.Tree) []byte {
+	if t.Sub == sqltype.Float32 {
 		if x, ok := ParseFloat(jsontext.Text(s)); ok { // a key has quotes
 			return column.AppendFloat(dst, shortDigits(x))
 		}

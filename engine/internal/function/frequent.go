@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // These aggregates are computed from the number of rows of each value.
@@ -106,9 +106,9 @@ func (s *frequent) Grown() int64 {
 }
 
 func (s *frequent) Result(out *vector.Vec, i int) error {
-	var t collate.Type
+	var t sqltype.Type
 	if s.nested {
-		t = collate.AnyJSON
+		t = sqltype.AnyJSON
 	}
 	v := elementBuffers.Get().(*vector.Vec)
 	defer elementBuffers.Put(v)

@@ -8,8 +8,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -41,7 +41,7 @@ type Func struct {
 	Returns column.TextKind
 	kindOf  func(args []Known) (kind column.TextKind, oneForm bool)
 	// Shape is the type of a nested result, if it is always the same. Params is then not used.
-	Shape collate.Type
+	Shape sqltype.Type
 	// Partial says that the result is NULL for some values. Functions of dates, JSON and lists need
 	// not say so. A test in package eval tries all functions, and fails for one that lacks this.
 	Partial bool
@@ -279,7 +279,7 @@ func (f *Func) Resolve(types []column.Type, isNull []bool) (o *Overload, want []
 		}
 	}
 	if o == nil {
-		given := make([]collate.Type, len(types))
+		given := make([]sqltype.Type, len(types))
 		for i, t := range types {
 			given[i].Storage = t
 		}
@@ -324,7 +324,7 @@ func (o *Overload) cost(types []column.Type, isNull []bool) (cost int, ok bool) 
 }
 
 // Mismatch returns an error that explains why no overload takes the types.
-func (f *Func) Mismatch(types []collate.Type, isNull []bool) error {
+func (f *Func) Mismatch(types []sqltype.Type, isNull []bool) error {
 	counts := false
 	for i := range f.Overloads {
 		counts = counts || f.Overloads[i].takes(len(types))

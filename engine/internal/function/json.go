@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const classJSON = "json"
@@ -18,13 +18,13 @@ var jsonFunctions = []*Func{
 		Overloads: overloads(ofJSON(column.String, 0, jsonString))},
 	{Name: "JSON_ARRAY_LENGTH", Aliases: []string{"JSON_LENGTH"}, Class: classJSON, Usage: "JSON_ARRAY_LENGTH(json[, path])", Doc: "the number of members of an array or object",
 		Overloads: overloads(ofJSON(column.Int, 1, func(out *vector.Vec, i int, part string) error { out.Int[i] = jsontext.Len(part); return nil }))},
-	{Name: "JSON", Class: classJSON, Shape: collate.AnyJSON, Usage: "JSON(s)", Doc: "s as JSON without white space", Overloads: overloads(text1(compactJSON))},
+	{Name: "JSON", Class: classJSON, Shape: sqltype.AnyJSON, Usage: "JSON(s)", Doc: "s as JSON without white space", Overloads: overloads(text1(compactJSON))},
 	{Name: "JSON_CONTAINS", Class: classJSON, NoPath: true, Usage: "JSON_CONTAINS(json, part)", Doc: "whether some value in json equals the JSON part, or has all its members or elements",
 		Overloads: overloads(Overload{Args: []column.Type{column.String, column.String}, AsText: true, Result: column.Bool, Eval: jsonContains})},
 	{Name: "JSON_EXISTS", Class: classJSON, Usage: "JSON_EXISTS(json, path)", Doc: "whether there is a value at the path, even null",
 		Overloads: overloads(ofJSON(column.Bool, 0, func(out *vector.Vec, i int, _ string) error { out.Bool[i] = true; return nil }))},
-	{Name: "JSON_STRUCTURE", Class: classJSON, Shape: collate.AnyJSON, Usage: "JSON_STRUCTURE(json)", Doc: "the types in a value, as FROM_JSON takes them", Overloads: overloads(prepared(jsonStructure))},
-	{Name: "JSON_MERGE_PATCH", Class: classJSON, NoPath: true, Shape: collate.AnyJSON, Usage: "JSON_MERGE_PATCH(json, patch, ...)", Doc: "json with the members of each patch, at any depth; a null removes a member (RFC 7396)",
+	{Name: "JSON_STRUCTURE", Class: classJSON, Shape: sqltype.AnyJSON, Usage: "JSON_STRUCTURE(json)", Doc: "the types in a value, as FROM_JSON takes them", Overloads: overloads(prepared(jsonStructure))},
+	{Name: "JSON_MERGE_PATCH", Class: classJSON, NoPath: true, Shape: sqltype.AnyJSON, Usage: "JSON_MERGE_PATCH(json, patch, ...)", Doc: "json with the members of each patch, at any depth; a null removes a member (RFC 7396)",
 		Overloads: overloads(mergePatches)},
 	{Name: "JSON_PRETTY", Class: classJSON, Usage: "JSON_PRETTY(json)", Doc: "json with a line for each member and element, indented by four spaces",
 		Overloads: overloads(text1(prettyJSON))},

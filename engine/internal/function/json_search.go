@@ -8,9 +8,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // The binder writes these for constant paths that JSON_EXTRACT does not read.
@@ -59,7 +59,7 @@ func allMatches(args []*vector.Vec, out *vector.Vec) error {
 		paths = append(paths, pathToWildcard{path, of})
 		if err != nil {
 			return err
-		} else if len(paths) > collate.MaxDepth {
+		} else if len(paths) > sqltype.MaxDepth {
 			return errManyWildcards
 		}
 	}
@@ -139,7 +139,7 @@ func jsonStructure() Overload {
 }
 
 // appendStructure appends t as FROM_JSON takes it.
-func appendStructure(dst []byte, t collate.Type) []byte {
+func appendStructure(dst []byte, t sqltype.Type) []byte {
 	switch {
 	case t.IsList():
 		return append(appendStructure(append(dst, '['), t.Elem()), ']')
@@ -162,7 +162,7 @@ func jsonContains(args []*vector.Vec, out *vector.Vec) error {
 			return errNull
 		}
 		valid = part
-		out.Bool[i] = c.mayContain(s, part) && c.anywhere(s, part, collate.MaxDepth)
+		out.Bool[i] = c.mayContain(s, part) && c.anywhere(s, part, sqltype.MaxDepth)
 		return c.err
 	})
 }
@@ -184,8 +184,8 @@ func (c *containment) equalScalars(a, b string) bool {
 			return x == y
 		}
 	}
-	c.a = collate.AnyTree.AppendKey(c.a[:0], a)
-	c.b = collate.AnyTree.AppendKey(c.b[:0], b)
+	c.a = sqltype.AnyTree.AppendKey(c.a[:0], a)
+	c.b = sqltype.AnyTree.AppendKey(c.b[:0], b)
 	return bytes.Equal(c.a, c.b)
 }
 

@@ -7,12 +7,12 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // The binder puts these functions around strings that have a kind. Their second argument is a
-// constant from collate.Kind.Arg.
+// constant from sqltype.Kind.Arg.
 var (
 	// Key returns the collation key by which a string is compared.
 	Key = withRowKeys(ofKind("KEY OF", keys), keys, false)
@@ -24,7 +24,7 @@ var (
 		return text
 	}))
 	// ISO returns a time that needs an order of day and month as one that needs none.
-	ISO = ofKind("ISO TIME", func(k collate.Kind, texts []string, out *vector.Vec) error {
+	ISO = ofKind("ISO TIME", func(k sqltype.Kind, texts []string, out *vector.Vec) error {
 		return eachString(out, func(dst []byte, i int) ([]byte, error) {
 			if t, ok := k.Time(texts[i]); ok {
 				return dateTimeOf(t).append(dst), nil
@@ -42,25 +42,25 @@ func withKind(name string, os ...Overload) *Func {
 }
 
 // ofKind returns a function of a string and its kind.
-func ofKind(name string, f func(k collate.Kind, texts []string, out *vector.Vec) error) *Func {
+func ofKind(name string, f func(k sqltype.Kind, texts []string, out *vector.Vec) error) *Func {
 	return withKind(name,
 		Overload{Args: []column.Type{column.String, column.Int}, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 			if out.Len() == 0 {
 				return nil
 			}
-			return f(collate.OfArg(args[1].Value(0)), args[0].Strings(), out)
+			return f(sqltype.OfArg(args[1].Value(0)), args[0].Strings(), out)
 		}},
-		Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t collate.Type) Kernel {
+		Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t sqltype.Type) Kernel {
 			return func(args []*vector.Vec, out *vector.Vec) error { return f(t.Kind, args[0].Strings(), out) }
 		})})
 }
 
 // withRowKeys gives the overload of Key or Sortable for shapes a kernel that takes nested vectors.
 // ofTexts computes it for other vectors.
-func withRowKeys(f *Func, ofTexts func(collate.Kind, []string, *vector.Vec) error, sortable bool) *Func {
+func withRowKeys(f *Func, ofTexts func(sqltype.Kind, []string, *vector.Vec) error, sortable bool) *Func {
 	o := &f.Overloads[1]
-	o.Nested, o.Prepare = true, WithType(1, func(t collate.Type) Kernel {
-		tree := collate.NewTree(t)
+	o.Nested, o.Prepare = true, WithType(1, func(t sqltype.Type) Kernel {
+		tree := sqltype.NewTree(t)
 		var plain []byte
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			v := args[0]
@@ -85,7 +85,7 @@ func withRowKeys(f *Func, ofTexts func(collate.Kind, []string, *vector.Vec) erro
 }
 
 // rowKeys computes Key for some rows of a nested array.
-func rowKeys(k *collate.RowKeyer, rows []int32, out *vector.Vec) error {
+func rowKeys(k *sqltype.RowKeyer, rows []int32, out *vector.Vec) error {
 	if width := k.FixedWidth(); width > 0 {
 		out.Own()
 		if err := out.Take(width * len(rows)); err != nil {
@@ -124,7 +124,7 @@ func eachKey(out *vector.Vec, appendKey func(dst []byte, i int) []byte) error {
 }
 
 // enumKeys computes Key or Sortable for the values of an enum type.
-func enumKeys(enum *collate.Tree, texts []string, out *vector.Vec, sortable bool) error {
+func enumKeys(enum *sqltype.Tree, texts []string, out *vector.Vec, sortable bool) error {
 	var key []byte
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		if !sortable {
@@ -137,7 +137,7 @@ func enumKeys(enum *collate.Tree, texts []string, out *vector.Vec, sortable bool
 
 // WithType returns the Prepare of an overload whose argument at is a constant from plan.TypeArg.
 // prepare gets the type once.
-func WithType(at int, prepare func(t collate.Type) Kernel) func() Kernel {
+func WithType(at int, prepare func(t sqltype.Type) Kernel) func() Kernel {
 	return func() Kernel {
 		var kernel Kernel
 		return func(args []*vector.Vec, out *vector.Vec) error {
@@ -145,7 +145,7 @@ func WithType(at int, prepare func(t collate.Type) Kernel) func() Kernel {
 				return nil
 			}
 			if kernel == nil {
-				t, err := collate.DecodeType(strings.Clone(args[at].Text(0)))
+				t, err := sqltype.DecodeType(strings.Clone(args[at].Text(0)))
 				if err != nil {
 					return err
 				}
@@ -156,7 +156,7 @@ func WithType(at int, prepare func(t collate.Type) Kernel) func() Kernel {
 	}
 }
 
-func keys(k collate.Kind, texts []string, out *vector.Vec) error {
+func keys(k sqltype.Kind, texts []string, out *vector.Vec) error {
 	var r times.Reader
 	var w times.Writer
 	appendKey := keyer(k)
@@ -179,7 +179,7 @@ func keys(k collate.Kind, texts []string, out *vector.Vec) error {
 	return nil
 }
 
-func sortables(k collate.Kind, texts []string, out *vector.Vec) error {
+func sortables(k sqltype.Kind, texts []string, out *vector.Vec) error {
 	key, appendKey := make([]byte, 0, 40), keyer(k)
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		key = appendKey(key[:0], texts[i], k, out, i)
@@ -220,17 +220,17 @@ func CompareToSortable(key []byte, sortable string) int {
 }
 
 // keyer returns appendKey, or for nested values a function like it that has decoded their shape.
-func keyer(k collate.Kind) func(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []byte {
+func keyer(k sqltype.Kind) func(dst []byte, s string, k sqltype.Kind, out *vector.Vec, i int) []byte {
 	if !k.IsNested() {
 		return appendKey
 	}
-	tree := collate.NewTree(k.Type())
-	return func(dst []byte, s string, _ collate.Kind, _ *vector.Vec, _ int) []byte { return tree.AppendKey(dst, s) }
+	tree := sqltype.NewTree(k.Type())
+	return func(dst []byte, s string, _ sqltype.Kind, _ *vector.Vec, _ int) []byte { return tree.AppendKey(dst, s) }
 }
 
 // appendKey appends the key of s, which is for row i of out. It notes the row as lost if s is not a
 // valid value of its kind, so that its key is made of its bytes.
-func appendKey(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []byte {
+func appendKey(dst []byte, s string, k sqltype.Kind, out *vector.Vec, i int) []byte {
 	if k.Of.IsTime() {
 		if t, ok := k.Time(s); ok {
 			return times.Full.Append(dst, t)

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A function with a lambda evaluates an expression, its body, for the elements of a list. Besides
@@ -38,7 +38,7 @@ type Body struct {
 // vector.Size elements unless they are a single row.
 type lambda struct {
 	body        Body
-	elem, value collate.Type
+	elem, value sqltype.Type
 	cols        []*vector.Vec // of the body
 	needsRows   bool          // the body uses values of the row
 	needsIndex  bool
@@ -106,8 +106,8 @@ func (l *lambda) prepare(args []*vector.Vec) (err error) {
 	for range args {
 		l.cols = append(l.cols, new(vector.Vec))
 	}
-	if l.elem, err = collate.DecodeType(strings.Clone(args[1].Text(0))); err == nil {
-		l.value, err = collate.DecodeType(strings.Clone(args[2].Text(0)))
+	if l.elem, err = sqltype.DecodeType(strings.Clone(args[1].Text(0))); err == nil {
+		l.value, err = sqltype.DecodeType(strings.Clone(args[2].Text(0)))
 	}
 	return err
 }
@@ -380,7 +380,7 @@ func reduce(result column.Type) Overload {
 }
 
 // loadRound makes v element k of the lists in l.rows, as values of a type.
-func (l *lambda) loadRound(v *vector.Vec, k int, t *collate.Type) {
+func (l *lambda) loadRound(v *vector.Vec, k int, t *sqltype.Type) {
 	at, start := slices.Grow(l.at[:0], len(l.rows)+1)[:len(l.rows)], l.lists.Start
 	for i, row := range l.rows {
 		at[i] = start[row] + int32(k)

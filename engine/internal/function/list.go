@@ -6,8 +6,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // ClassList is the class of the functions of lists and maps. One that takes a lambda or a key for
@@ -71,7 +71,7 @@ func spaced(m *mover) error {
 	return nil
 }
 
-var listOfStrings = collate.ListOf(collate.Type{Storage: column.String})
+var listOfStrings = sqltype.ListOf(sqltype.Type{Storage: column.String})
 
 var seriesLists = overloads(seriesList(Series, column.Int, column.Int, column.Int, column.Bool),
 	seriesList(Dates, column.String, column.String, column.Int, column.Bool, column.String))

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // The functions in this file move elements without looking at them, and so need no types.
@@ -191,7 +191,7 @@ func flatten(m *mover) error {
 	}
 	var inner nested.Lists
 	var lists vector.Vec
-	nested.Load(&lists, outer.Elements, 0, outer.Elements.N, nil, &collate.AnyJSON)
+	nested.Load(&lists, outer.Elements, 0, outer.Elements.N, nil, &sqltype.AnyJSON)
 	if err := inner.Open(&lists, m.out); err != nil {
 		return err
 	}
@@ -238,7 +238,7 @@ func ZipMember(n int) string { return "list_" + strconv.Itoa(n) }
 
 func listZip(m *mover) error { return m.zip(func(i int) string { return ZipMember(i + 1) }) }
 
-func zipRows(m *mover) error { return m.zip(collate.RowMember) }
+func zipRows(m *mover) error { return m.zip(sqltype.RowMember) }
 
 // zip has a first argument that says whether it ends with the shortest list. name returns that of
 // the member for a list, from 0.

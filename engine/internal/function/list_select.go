@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 var (
@@ -28,7 +28,7 @@ func choosing(t column.Type, choose func(choices *vector.Vec, i int32, position 
 			return err
 		}
 		var choices vector.Vec
-		nested.Load(&choices, by.Elements, 0, by.Elements.N, nil, &collate.Type{Storage: t})
+		nested.Load(&choices, by.Elements, 0, by.Elements.N, nil, &sqltype.Type{Storage: t})
 		err := m.eachList(by.Len, func(row int) error {
 			for i := by.Start[row]; i < by.End[row]; i++ {
 				if choices.IsNull(int(i)) {

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // numberLists is an argument of a function of two lists of numbers.
@@ -32,7 +32,7 @@ func (l *numberLists) open(v, out *vector.Vec) error {
 	if err := l.Compact(out); err != nil {
 		return err
 	}
-	nested.Load(&l.loaded, l.Elements, 0, l.Elements.N, nil, &collate.Type{Storage: column.Float})
+	nested.Load(&l.loaded, l.Elements, 0, l.Elements.N, nil, &sqltype.Type{Storage: column.Float})
 	l.floats, l.null = l.loaded.Float, l.loaded.Null
 	return nil
 }

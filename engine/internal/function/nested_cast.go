@@ -8,21 +8,21 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // NestedCast converts a text or a nested value to a nested type. Its other arguments are the type
 // that it has, and the new one. A part that cannot be converted becomes NULL.
 // Of the entries of a map whose keys become equal, the first stays.
-var NestedCast = withKind("NESTED CAST", Overload{Args: []column.Type{column.String, column.String, column.String}, Result: column.String, Nested: true, Prepare: WithType(1, func(from collate.Type) Kernel {
-	return WithType(2, func(to collate.Type) Kernel { return castKernel(collate.NewTree(from), collate.NewTree(to)) })()
+var NestedCast = withKind("NESTED CAST", Overload{Args: []column.Type{column.String, column.String, column.String}, Result: column.String, Nested: true, Prepare: WithType(1, func(from sqltype.Type) Kernel {
+	return WithType(2, func(to sqltype.Type) Kernel { return castKernel(sqltype.NewTree(from), sqltype.NewTree(to)) })()
 })})
 
-func castKernel(from, to *collate.Tree) Kernel {
-	c := caster{scalars: map[*collate.Tree]*childBuilder{}}
+func castKernel(from, to *sqltype.Tree) Kernel {
+	c := caster{scalars: map[*sqltype.Tree]*childBuilder{}}
 	ofTexts := c.textKernel(from, to, func(dst []byte, s string) []byte {
 		if from.IsNested() && jsontext.IsValue(s) {
 			return c.value(dst, strings.TrimSpace(s), from, to)
@@ -41,7 +41,7 @@ func castKernel(from, to *collate.Tree) Kernel {
 
 // textKernel returns a kernel that casts the texts of its first argument. convert appends the JSON
 // for one of them.
-func (c *caster) textKernel(from, to *collate.Tree, convert func(dst []byte, s string) []byte) Kernel {
+func (c *caster) textKernel(from, to *sqltype.Tree, convert func(dst []byte, s string) []byte) Kernel {
 	untyped := !from.IsNested() || from.IsAnyJSON() || from.IsList() && from.Inner.IsAnyJSON()
 	if r := newTextReader(c, to); r != nil && untyped {
 		return func(args []*vector.Vec, out *vector.Vec) error { return r.readAll(args[0].Strings(), out, convert) }
@@ -80,7 +80,7 @@ type caster struct {
 	lost  bool     // a part has become NULL
 	stack []string // the values of the members of the structs that are being converted
 
-	scalars map[*collate.Tree]*childBuilder // memory for ofStrings
+	scalars map[*sqltype.Tree]*childBuilder // memory for ofStrings
 
 	respell respell // if set, it writes the parts that have no parts
 }
@@ -91,7 +91,7 @@ func (c *caster) lose(dst []byte) []byte {
 }
 
 // text appends what a string spells, as a value of the nested type to.
-func (c *caster) text(dst []byte, s string, to *collate.Tree) []byte {
+func (c *caster) text(dst []byte, s string, to *sqltype.Tree) []byte {
 	if to.IsAnyJSON() {
 		if !jsontext.Valid(s) {
 			return c.lose(dst)
@@ -101,9 +101,9 @@ func (c *caster) text(dst []byte, s string, to *collate.Tree) []byte {
 	s = strings.TrimSpace(s)
 	if to.IsStruct() && strings.HasPrefix(s, "{") { // the usual case needs only one pass
 		base, members := len(c.stack), jsontext.NewCursor(s)
-		c.pushMembers(members.NextValid, collate.AnyTree, to)
+		c.pushMembers(members.NextValid, sqltype.AnyTree, to)
 		if members.Complete() {
-			return c.popMembers(dst, base, collate.AnyTree, to)
+			return c.popMembers(dst, base, sqltype.AnyTree, to)
 		}
 		c.stack = c.stack[:base]
 	}
@@ -115,11 +115,11 @@ func (c *caster) text(dst []byte, s string, to *collate.Tree) []byte {
 	if s != "null" && !jsontext.BeginsNested(s) {
 		return c.lose(dst)
 	}
-	return c.value(dst, s, collate.AnyTree, to)
+	return c.value(dst, s, sqltype.AnyTree, to)
 }
 
 // value appends the JSON value s in the type to.
-func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
+func (c *caster) value(dst []byte, s string, from, to *sqltype.Tree) []byte {
 	switch {
 	case s == "" || s == "null":
 		return append(dst, "null"...)
@@ -127,7 +127,7 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 		return c.respell(dst, s, from, to)
 	case from.Type == to.Type && c.respell == nil, to.IsAnyJSON(), to.IsUnknown():
 		return append(dst, s...)
-	case from == collate.AnyTree && to.Sub != collate.Float32 && isUsualNumber(s, &to.Type):
+	case from == sqltype.AnyTree && to.Sub != sqltype.Float32 && isUsualNumber(s, &to.Type):
 		return append(dst, s...)
 	case !to.IsNested():
 		return c.leaf(dst, jsontext.Text(s), from.Type, to.Type)
@@ -173,7 +173,7 @@ func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
 }
 
 // isUsualNumber reports whether s is a number of at least 1, written as leaf writes it for a type.
-func isUsualNumber(s string, t *collate.Type) bool {
+func isUsualNumber(s string, t *sqltype.Type) bool {
 	if len(s) > 15 || s[0]-'1' > 8 {
 		return false
 	}
@@ -186,7 +186,7 @@ func isUsualNumber(s string, t *collate.Type) bool {
 }
 
 // memberIndex returns which member of to takes that of from with a name. It may be out of range.
-func memberIndex(name string, from, to *collate.Tree, byPosition bool) int {
+func memberIndex(name string, from, to *sqltype.Tree, byPosition bool) int {
 	if byPosition {
 		return from.Index(name)
 	}
@@ -194,7 +194,7 @@ func memberIndex(name string, from, to *collate.Tree, byPosition bool) int {
 }
 
 // pushMembers puts the members of an object on the stack, in the order of the struct to.
-func (c *caster) pushMembers(next func() (key, value string), from, to *collate.Tree) {
+func (c *caster) pushMembers(next func() (key, value string), from, to *sqltype.Tree) {
 	base, byPosition := len(c.stack), from.IsRowFor(to)
 	c.stack = append(c.stack, make([]string, 2*len(to.Names))...) // a name and a value for each
 	for key, part := next(); part != ""; key, part = next() {
@@ -207,7 +207,7 @@ func (c *caster) pushMembers(next func() (key, value string), from, to *collate.
 }
 
 // popMembers appends the members that are on the stack from base on, as a struct.
-func (c *caster) popMembers(dst []byte, base int, from, to *collate.Tree) []byte {
+func (c *caster) popMembers(dst []byte, base int, from, to *sqltype.Tree) []byte {
 	dst = append(dst, '{')
 	for i, name := range to.Names {
 		if i > 0 {
@@ -224,7 +224,7 @@ func (c *caster) popMembers(dst []byte, base int, from, to *collate.Tree) []byte
 }
 
 // leaf appends the text of a scalar as a CAST converts it.
-func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
+func (c *caster) leaf(dst []byte, s string, from, to sqltype.Type) []byte {
 	if to.Storage == column.String && (to.Shown() == column.NoKind || to.Of.IsNumber()) {
 		return c.string(dst, s, from, to)
 	}
@@ -235,7 +235,7 @@ func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
 		s = strconv.Itoa(i)
 	}
 	if _, plain := ParseFloat(s); to.Storage != column.String && (!plain || from.Of == column.Amount) {
-		a, _ := collate.ParseAmount(s, from.Point)
+		a, _ := sqltype.ParseAmount(s, from.Point)
 		s = cmp.Or(a.Plain(), s)
 	}
 	ok, before := false, len(dst)
@@ -254,7 +254,7 @@ func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
 		var f float64
 		if f, ok = ParseFloat(s); ok && to.Of == column.Decimal {
 			f, _ = roundFloat(f, int64(to.Scale))
-		} else if ok && to.Sub == collate.Float32 {
+		} else if ok && to.Sub == sqltype.Float32 {
 			f, ok = RoundFloat32(f)
 		}
 		dst = column.AppendFloat(dst, f)
@@ -269,7 +269,7 @@ func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
 }
 
 // appendWide appends the number s with the scale of a wide type.
-func appendWide(dst []byte, s string, to collate.Type) (_ []byte, ok bool) {
+func appendWide(dst []byte, s string, to sqltype.Type) (_ []byte, ok bool) {
 	n, _, ok := ParseNumber(s)
 	n, _ = to.Rounded(n)
 	if to.AnyScale {
@@ -282,18 +282,18 @@ func appendWide(dst []byte, s string, to collate.Type) (_ []byte, ok bool) {
 }
 
 // string is leaf for a STRING that is no time.
-func (c *caster) string(dst []byte, s string, from, to collate.Type) []byte {
-	if from.Sub == collate.Blob {
-		s = collate.BlobOfText(s)
+func (c *caster) string(dst []byte, s string, from, to sqltype.Type) []byte {
+	if from.Sub == sqltype.Blob {
+		s = sqltype.BlobOfText(s)
 	}
 	ok := true
 	switch {
 	case to.RoundsDigits():
 		s, _, ok = to.Fit(s)
-	case to.Sub == collate.UUID:
-		s, ok = collate.UsualUUID(s)
-	case to.Sub == collate.Blob && !from.IsNested(): // JSON has the text of a BLOB already
-		s = collate.BlobText(s)
+	case to.Sub == sqltype.UUID:
+		s, ok = sqltype.UsualUUID(s)
+	case to.Sub == sqltype.Blob && !from.IsNested(): // JSON has the text of a BLOB already
+		s = sqltype.BlobText(s)
 	}
 	if !ok {
 		return c.lose(dst)
@@ -302,7 +302,7 @@ func (c *caster) string(dst []byte, s string, from, to collate.Type) []byte {
 }
 
 // appendTimeAs appends s, which has the kind from, as a date, timestamp, time of day or interval.
-func appendTimeAs(dst []byte, s string, from collate.Kind, to column.TextKind) (_ []byte, ok bool) {
+func appendTimeAs(dst []byte, s string, from sqltype.Kind, to column.TextKind) (_ []byte, ok bool) {
 	if to == column.Interval {
 		iv, ok := times.ParseInterval(s)
 		return iv.Append(dst), ok

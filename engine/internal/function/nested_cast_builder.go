@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // childBuilder collects the results of a cast for one part of a nested type.
 type childBuilder struct {
-	t        *collate.Tree
+	t        *sqltype.Tree
 	plain    bool            // a cast only parses a number, or keeps a string
 	elements *childBuilder   // of a list
 	members  []*childBuilder // of a struct; they lack the NULLs after their last values
@@ -28,7 +28,7 @@ type childBuilder struct {
 }
 
 // newChildBuilder returns nil if t has maps, JSON or wide numbers, which need their texts.
-func newChildBuilder(t *collate.Tree) *childBuilder {
+func newChildBuilder(t *sqltype.Tree) *childBuilder {
 	b := &childBuilder{t: t, plain: t.IsPlain(), width: 1, off: []int32{0}}
 	switch {
 	case t.IsList():
@@ -50,8 +50,8 @@ func newChildBuilder(t *collate.Tree) *childBuilder {
 }
 
 // addCast adds the text of a scalar of the type from.
-func (b *childBuilder) addCast(c *caster, s string, from *collate.Tree) {
-	isOrdinary := from.Of != column.Amount && from.Sub != collate.Blob
+func (b *childBuilder) addCast(c *caster, s string, from *sqltype.Tree) {
+	isOrdinary := from.Of != column.Amount && from.Sub != sqltype.Blob
 	if !b.plain || !isOrdinary || !b.add(s) {
 		b.scratch = c.leaf(b.scratch[:0], s, from.Type, b.t.Type)
 		b.addJSON(stringOf(b.scratch))

@@ -4,12 +4,12 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // children converts a nested vector child by child. It leaves out as it is if a part would be lost,
 // since only the texts tell in which row.
-func (c *caster) children(v, out *vector.Vec, from, to *collate.Tree) (done bool, err error) {
+func (c *caster) children(v, out *vector.Vec, from, to *sqltype.Tree) (done bool, err error) {
 	if err := out.TakeElements(v.Weight()); err != nil {
 		return false, err
 	}
@@ -23,7 +23,7 @@ func (c *caster) children(v, out *vector.Vec, from, to *collate.Tree) (done bool
 }
 
 // child returns what value makes of each row of a.
-func (c *caster) child(a *column.Array, out *vector.Vec, from, to *collate.Tree) (_ *column.Array, err error) {
+func (c *caster) child(a *column.Array, out *vector.Vec, from, to *sqltype.Tree) (_ *column.Array, err error) {
 	var inner *column.Array
 	switch {
 	case from.Type == to.Type || to.IsAnyJSON() || to.IsUnknown() || a.AllNull():
@@ -55,7 +55,7 @@ func (c *caster) child(a *column.Array, out *vector.Vec, from, to *collate.Tree)
 }
 
 // ofStrings is child for strings that become scalars.
-func (c *caster) ofStrings(a *column.Array, from, to *collate.Tree) *column.Array {
+func (c *caster) ofStrings(a *column.Array, from, to *sqltype.Tree) *column.Array {
 	b := c.scalars[to]
 	if b == nil {
 		b = newChildBuilder(to)
@@ -74,7 +74,7 @@ func (c *caster) ofStrings(a *column.Array, from, to *collate.Tree) *column.Arra
 
 // membersFor returns for each member of to the child of a that it takes, or -1. It returns nil if
 // several match one.
-func membersFor(a *column.Array, from, to *collate.Tree) []int {
+func membersFor(a *column.Array, from, to *sqltype.Tree) []int {
 	members := make([]int, len(to.Names))
 	for i := range members {
 		members[i] = -1
@@ -93,7 +93,7 @@ func membersFor(a *column.Array, from, to *collate.Tree) []int {
 	return members
 }
 
-func (c *caster) structOf(a *column.Array, members []int, out *vector.Vec, from, to *collate.Tree) (_ *column.Array, err error) {
+func (c *caster) structOf(a *column.Array, members []int, out *vector.Vec, from, to *sqltype.Tree) (_ *column.Array, err error) {
 	children := make([]*column.Array, len(members))
 	for i, k := range members {
 		if err := out.TakeElements(int64((1 + len(to.Names[i])) * a.N)); err != nil {
@@ -115,7 +115,7 @@ func (c *caster) structOf(a *column.Array, members []int, out *vector.Vec, from,
 }
 
 // eachPart is child by way of the texts. It returns JSON texts.
-func (c *caster) eachPart(a *column.Array, out *vector.Vec, from, to *collate.Tree) (*column.Array, error) {
+func (c *caster) eachPart(a *column.Array, out *vector.Vec, from, to *sqltype.Tree) (*column.Array, error) {
 	var parts nested.Texts
 	var text, converted []byte
 	f := column.NewFormatter(a)

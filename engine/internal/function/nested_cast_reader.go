@@ -6,8 +6,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // textReader casts texts to lists or structs in one pass, straight into their children. It reads
@@ -26,7 +26,7 @@ type textReader struct {
 const unread = -1
 
 // newTextReader returns nil for a type with parts that have no childBuilder.
-func newTextReader(c *caster, to *collate.Tree) *textReader {
+func newTextReader(c *caster, to *sqltype.Tree) *textReader {
 	if to.IsList() && to.Inner.IsAnyJSON() {
 		elements := &childBuilder{t: to.Inner, off: []int32{0}}
 		return &textReader{caster: c, root: &childBuilder{t: to, elements: elements, off: []int32{0}}, keepsJSON: true}
@@ -127,7 +127,7 @@ func (r *textReader) value(b *childBuilder, s string, i int) int {
 	case b.elements != nil || b.members != nil:
 		return unread
 	default:
-		b.addCast(r.caster, text, collate.AnyTree)
+		b.addCast(r.caster, text, sqltype.AnyTree)
 	}
 	return end
 }

@@ -8,12 +8,12 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // sloppyText returns a text that mostly has the structure of a type, in any syntax.
-func sloppyText(r *rand.Rand, t *collate.Tree) string {
+func sloppyText(r *rand.Rand, t *sqltype.Tree) string {
 	oneOf := func(choices string) string {
 		all := strings.Split(choices, "|")
 		return all[r.IntN(len(all))]
@@ -39,18 +39,18 @@ func sloppyText(r *rand.Rand, t *collate.Tree) string {
 
 func TestTextReaderGivesWhatACastByWayOfJSONGives(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
-	for _, leaf := range []collate.Type{
+	for _, leaf := range []sqltype.Type{
 		{Storage: column.Bool}, {Storage: column.Int}, {Storage: column.Float}, {Storage: column.String},
-		collate.Date.Type(), collate.AnyJSON,
+		sqltype.Date.Type(), sqltype.AnyJSON,
 	} {
-		list := collate.ListOf(leaf)
-		pair := collate.StructOf(collate.Member{Name: "a", Type: leaf}, collate.Member{Name: "b", Type: list})
-		types := []collate.Type{list, pair, collate.ListOf(list), collate.ListOf(pair)}
+		list := sqltype.ListOf(leaf)
+		pair := sqltype.StructOf(sqltype.Member{Name: "a", Type: leaf}, sqltype.Member{Name: "b", Type: list})
+		types := []sqltype.Type{list, pair, sqltype.ListOf(list), sqltype.ListOf(pair)}
 		if leaf.IsAnyJSON() {
 			types = types[:1]
 		}
 		for _, to := range types {
-			tree, texts := collate.NewTree(to), make([]string, testsize.Of(100, 500, 20000))
+			tree, texts := sqltype.NewTree(to), make([]string, testsize.Of(100, 500, 20000))
 			for i := range texts {
 				texts[i] = sloppyText(r, tree)
 			}
@@ -61,7 +61,7 @@ func TestTextReaderGivesWhatACastByWayOfJSONGives(t *testing.T) {
 	}
 }
 
-func checkTextReader(t *testing.T, to *collate.Tree, texts []string, prepare func(string) string) {
+func checkTextReader(t *testing.T, to *sqltype.Tree, texts []string, prepare func(string) string) {
 	var c caster
 	convert := func(dst []byte, s string) []byte { return c.text(dst, prepare(s), to) }
 	out := vector.Make(column.String, len(texts))

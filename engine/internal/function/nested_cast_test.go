@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Whatever a text has, its cast is JSON that a second cast leaves as it is.
@@ -20,13 +20,13 @@ func FuzzNestedCast(f *testing.F) {
 		}
 		f.Add([]string{"[", "{"}[r.IntN(2)] + s.String() + []string{"]", "}"}[r.IntN(2)])
 	}
-	number, text := collate.Type{Storage: column.Int}, collate.Type{Storage: column.String}
-	types := []collate.Type{collate.ListOf(collate.ListOf(number)), collate.MapOf(number, collate.Date.Type()), collate.ListOf(text),
-		collate.StructOf(collate.Member{Name: "a", Type: collate.ListOf(collate.AnyJSON)})}
+	number, text := sqltype.Type{Storage: column.Int}, sqltype.Type{Storage: column.String}
+	types := []sqltype.Type{sqltype.ListOf(sqltype.ListOf(number)), sqltype.MapOf(number, sqltype.Date.Type()), sqltype.ListOf(text),
+		sqltype.StructOf(sqltype.Member{Name: "a", Type: sqltype.ListOf(sqltype.AnyJSON)})}
 	f.Fuzz(func(t *testing.T, s string) {
 		for _, to := range types {
 			var c caster
-			tree := collate.NewTree(to)
+			tree := sqltype.NewTree(to)
 			tree.AppendKey(nil, s)
 			once := string(c.text(nil, s, tree))
 			if twice := string(c.text(nil, once, tree)); !jsontext.Valid(once) || twice != once && strings.ToValidUTF8(s, "") == s {

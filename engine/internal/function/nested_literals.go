@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // The binder writes these for literals. Their arguments are the type of the result, and then its
@@ -22,11 +22,11 @@ var (
 
 func init() { hide(MakeList, MakeStruct) }
 
-func literal(prepare func(t collate.Type) Kernel) Overload {
+func literal(prepare func(t sqltype.Type) Kernel) Overload {
 	return Overload{Args: []column.Type{column.String}, Mixed: true, Result: column.String, NullSafe: true, Nested: true, Prepare: WithType(0, prepare)}
 }
 
-func makeList(t collate.Type) Kernel {
+func makeList(t sqltype.Type) Kernel {
 	elem := t.Elem()
 	var m nested.Maker
 	return func(args []*vector.Vec, out *vector.Vec) (err error) {
@@ -92,7 +92,7 @@ func interleave[T any](parts []*vector.Vec, values func(*vector.Vec) []T) []T {
 	return all
 }
 
-func makeStruct(t collate.Type) Kernel {
+func makeStruct(t sqltype.Type) Kernel {
 	var names []string
 	nameBytes, members := 0, t.Members()
 	for _, m := range members {

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // OpenEnd stands for a bound of a slice that is left out.
@@ -29,7 +29,7 @@ var (
 	AsPart = withKind("AS PART", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, NullSafe: true, Nested: true, Prepare: WithType(1, asPart)})
 )
 
-func asPart(t collate.Type) Kernel {
+func asPart(t sqltype.Type) Kernel {
 	var texts vector.Vec
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		v := args[0]
@@ -55,7 +55,7 @@ func init() {
 func elementOverloads() (all []Overload) {
 	for result := column.Bool; result <= column.String; result++ {
 		for _, by := range []column.Type{column.Int, column.String} {
-			all = append(all, Overload{Args: []column.Type{column.String, by, column.String}, Result: result, Nested: true, Prepare: WithType(2, func(t collate.Type) Kernel {
+			all = append(all, Overload{Args: []column.Type{column.String, by, column.String}, Result: result, Nested: true, Prepare: WithType(2, func(t sqltype.Type) Kernel {
 				t.Storage = result
 				return (&elementFinder{t: t}).find
 			})})
@@ -66,7 +66,7 @@ func elementOverloads() (all []Overload) {
 
 // elementFinder is the state of a kernel of Element.
 type elementFinder struct {
-	t      collate.Type
+	t      sqltype.Type
 	finder nested.Finder
 	lists  nested.Lists
 	parsed vector.Vec

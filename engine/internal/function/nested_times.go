@@ -7,9 +7,9 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -57,7 +57,7 @@ func (k *nestedTimes) atPath(v, out *vector.Vec) error {
 			k.parts[i], _, _ = k.path.Search(text)
 		}
 	}
-	nested.Decode(&k.texts, k.parts, &collate.Type{Storage: column.String})
+	nested.Decode(&k.texts, k.parts, &sqltype.Type{Storage: column.String})
 	return nested.ParseTimes(out, &k.texts, k.scale)
 }
 

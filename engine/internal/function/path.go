@@ -6,8 +6,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // The binder writes these for nested values, and a scan may read their results as columns.
@@ -23,7 +23,7 @@ var (
 )
 
 func pathOf(result column.Type) Overload {
-	return Overload{Args: []column.Type{column.String, column.String, column.String}, Result: result, Nested: true, Prepare: WithType(2, func(t collate.Type) Kernel {
+	return Overload{Args: []column.Type{column.String, column.String, column.String}, Result: result, Nested: true, Prepare: WithType(2, func(t sqltype.Type) Kernel {
 		var path jsontext.Path
 		var finder nested.Finder
 		t.Storage = result // a plan from another node may claim anything

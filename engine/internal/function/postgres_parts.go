@@ -4,9 +4,9 @@ import (
 	"encoding/hex"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // These conversions give values the spellings of PostgreSQL. Only plans name them.
@@ -22,11 +22,11 @@ var (
 
 func init() { ByteaText.Protocol8, ServerParts.Protocol8 = true, true }
 
-func appendServerPart(dst []byte, s string, from, to *collate.Tree) []byte {
+func appendServerPart(dst []byte, s string, from, to *sqltype.Tree) []byte {
 	switch {
 	case from.Type == to.Type:
-	case from.Sub == collate.Blob:
-		bytes := collate.BlobOfText(jsontext.Text(s))
+	case from.Sub == sqltype.Blob:
+		bytes := sqltype.BlobOfText(jsontext.Text(s))
 		return append(hex.AppendEncode(append(dst, `"\\x`...), []byte(bytes)), '"')
 	case from.Of == column.Decimal:
 		if n, _, ok := decimal.Parse(jsontext.Text(s)); ok { // a key has quotes

@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // MaxN and MinN return a list of the values in the n rows with the largest or smallest keys. Their
@@ -204,9 +204,9 @@ func (s *ranked) appendElement(b []byte, r *rankedRow) []byte {
 	if r.form == formattedValue {
 		return append(b, value.Str...)
 	}
-	var t collate.Type
+	var t sqltype.Type
 	if r.form == nestedValue {
-		t = collate.AnyJSON
+		t = sqltype.AnyJSON
 	}
 	v := elementBuffers.Get().(*vector.Vec)
 	defer elementBuffers.Put(v)

@@ -16,8 +16,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -100,19 +100,19 @@ func Register(f *Func) error {
 }
 
 // Signature has the SQL types that correspond to the Go types of a user-defined function. It takes
-// arguments of other types, too. Their kinds come before them, as a string of collate.Kinds.Bytes.
+// arguments of other types, too. Their kinds come before them, as a string of sqltype.Kinds.Bytes.
 type Signature struct {
-	Params []collate.Type
-	Result collate.Type
+	Params []sqltype.Type
+	Result sqltype.Type
 }
 
 // Table is a user-defined function for FROM.
 type Table struct {
 	Name, Usage string
-	Params      []collate.Type // as in a Signature
-	Columns     collate.Schema
+	Params      []sqltype.Type // as in a Signature
+	Columns     sqltype.Schema
 	// Rows passes the rows of a call to emit. Each argument has one row.
-	Rows func(ctx context.Context, args []*vector.Vec, kinds collate.Kinds, emit func(*vector.Batch) error) error
+	Rows func(ctx context.Context, args []*vector.Vec, kinds sqltype.Kinds, emit func(*vector.Batch) error) error
 }
 
 // Tables has the registered Tables, by their names in upper case.
@@ -134,7 +134,7 @@ type Flat struct {
 	Name   string
 	Result column.Type
 	// New returns a FlatRun for batches with these columns, for one goroutine.
-	New func(input collate.Schema) FlatRun
+	New func(input sqltype.Schema) FlatRun
 }
 
 // FlatRun calls a Flat for the rows of a batch. It passes the values to push, up to vector.Size at

@@ -3,12 +3,12 @@ package function
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Repeat returns a value for each time that a row should appear. The number of times is an INT in
 // the last column. INTERSECT ALL and EXCEPT ALL need it.
-var Repeat = &Flat{Name: "repeat rows", Result: column.Bool, New: func(collate.Schema) FlatRun { return repeatRows }}
+var Repeat = &Flat{Name: "repeat rows", Result: column.Bool, New: func(sqltype.Schema) FlatRun { return repeatRows }}
 
 func init() { Flats.Add(Repeat.Name, Repeat) }
 

@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -16,8 +16,8 @@ import (
 // is true, it leaves out the end. Dates does the same with dates, and has a unit in its fifth
 // column.
 var (
-	Series = &Flat{Name: "series", Result: column.Int, New: func(collate.Schema) FlatRun { return intSeries }}
-	Dates  = &Flat{Name: "dates", Result: column.String, New: func(collate.Schema) FlatRun { return dateSeries }}
+	Series = &Flat{Name: "series", Result: column.Int, New: func(sqltype.Schema) FlatRun { return intSeries }}
+	Dates  = &Flat{Name: "dates", Result: column.String, New: func(sqltype.Schema) FlatRun { return dateSeries }}
 )
 
 func init() {
@@ -46,7 +46,7 @@ func seriesList(f *Flat, args ...column.Type) Overload {
 		if f == Series && seriesBytes(args, out) > shapes.MaxWeight { // refuse it before it is made
 			return out.TakeElements(shapes.MaxWeight + 1)
 		}
-		err := f.New(collate.Schema{})(in, func(rows []int32, values *vector.Vec) error {
+		err := f.New(sqltype.Schema{})(in, func(rows []int32, values *vector.Vec) error {
 			err := out.TakeElements(8*int64(len(rows)) + values.TextLen())
 			if err == nil {
 				values.AppendTo(all, 0, len(rows))

@@ -3,7 +3,7 @@ package function
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -12,7 +12,7 @@ var (
 	// an interval, so January 31 leads to February 29 and March 29. The third column has that
 	// interval, and the fifth the zone in which months and days are added.
 	StepwiseDates = &Flat{Name: "stepwise dates", Result: column.String,
-		New: func(collate.Schema) FlatRun { return stepwiseSeries }}
+		New: func(sqltype.Schema) FlatRun { return stepwiseSeries }}
 	// StepwiseList returns these values as a list.
 	StepwiseList = withKind("STEPWISE SERIES",
 		seriesList(StepwiseDates, column.String, column.String, column.String, column.Bool, column.String))

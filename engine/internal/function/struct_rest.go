@@ -6,8 +6,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // StructRest has the arguments of Key. It tells apart the structs whose members are equal: it is ""
@@ -23,8 +23,8 @@ func init() {
 
 var noRest = column.NewDict([]string{""})
 
-func structRest(t collate.Type) Kernel {
-	tree := collate.NewTree(t)
+func structRest(t sqltype.Type) Kernel {
+	tree := sqltype.NewTree(t)
 	seen := make([]bool, len(tree.Names))
 	var last *column.Array
 	regular := false // last has only members
@@ -50,7 +50,7 @@ func structRest(t collate.Type) Kernel {
 }
 
 // rowsHaveOnlyMembers reports whether the layout of a shows that hasOnlyMembers holds for each row.
-func rowsHaveOnlyMembers(a *column.Array, t *collate.Tree) bool {
+func rowsHaveOnlyMembers(a *column.Array, t *sqltype.Tree) bool {
 	isUnknown := func(name string) bool { return t.Index(name) < 0 }
 	if a.Layout != column.Struct || slices.ContainsFunc(a.Names, isUnknown) {
 		return false
@@ -69,7 +69,7 @@ func rowsHaveOnlyMembers(a *column.Array, t *collate.Tree) bool {
 
 // hasOnlyMembers reports whether s is an object whose unknown and repeated members are all null.
 // seen is scratch memory for the members of t.
-func hasOnlyMembers(s string, t *collate.Tree, seen []bool) bool {
+func hasOnlyMembers(s string, t *sqltype.Tree, seen []bool) bool {
 	clear(seen)
 	members := jsontext.NewCursor(s)
 	for name, value := members.Next(); value != ""; name, value = members.Next() {

@@ -2,21 +2,21 @@ package function
 
 import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // The functions that convert text to the subtypes of STRING.
 var (
 	// ToUUID returns the usual text of a UUID, and NULL for other text.
 	ToUUID = withKind("CAST AS UUID", try1(func(s string) (string, error) {
-		if usual, ok := collate.UsualUUID(s); ok {
+		if usual, ok := sqltype.UsualUUID(s); ok {
 			return usual, nil
 		}
 		return "", errNull
 	}))
 	// StoredUUID is ToUUID for a column, which keeps other text.
 	StoredUUID = withKind("STORED UUID", fn1(func(s string) string {
-		usual, _ := collate.UsualUUID(s)
+		usual, _ := sqltype.UsualUUID(s)
 		return usual
 	}))
 	// ToBytea returns the bytes for a text of PostgreSQL's type bytea.

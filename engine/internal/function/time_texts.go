@@ -6,8 +6,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -53,12 +53,12 @@ func NewTimeTexts(zone string, style TimeStyle) (*TimeTexts, error) {
 
 // convertTime appends the new text of s, which has the kind k. If s stays as it is, it appends
 // nothing and returns false.
-type convertTime func(c *TimeTexts, dst []byte, s string, k *collate.Kind) (_ []byte, changed bool)
+type convertTime func(c *TimeTexts, dst []byte, s string, k *sqltype.Kind) (_ []byte, changed bool)
 
 func ofTimeTexts(name string, convert convertTime) *Func {
-	prepare := func(t collate.Type) Kernel {
+	prepare := func(t sqltype.Type) Kernel {
 		var c *TimeTexts
-		tree := collate.NewTree(t)
+		tree := sqltype.NewTree(t)
 		return func(args []*vector.Vec, out *vector.Vec) (err error) {
 			if c == nil {
 				if c, err = NewTimeTexts(args[2].Text(0), TimeStyle(args[3].Int[0])); err != nil {
@@ -90,18 +90,18 @@ func ofTimeTexts(name string, convert convertTime) *Func {
 }
 
 // appendParts appends a JSON value of the type t, with its times converted.
-func (c *TimeTexts) appendParts(dst []byte, value string, t *collate.Tree, convert convertTime) []byte {
+func (c *TimeTexts) appendParts(dst []byte, value string, t *sqltype.Tree, convert convertTime) []byte {
 	first := jsontext.First(value)
 	if first == '"' {
 		if text, changed := convert(c, append(dst, '"'), jsontext.Text(value), &t.Kind); changed {
 			return append(text, '"')
 		}
 	}
-	if first != '[' && first != '{' || t == collate.AnyTree {
+	if first != '[' && first != '{' || t == sqltype.AnyTree {
 		return append(dst, value...)
 	}
 	rest, n := value, 0
-	appendNext := func(part string, t *collate.Tree) { // after the marks and blanks before it
+	appendNext := func(part string, t *sqltype.Tree) { // after the marks and blanks before it
 		before, after, _ := strings.Cut(rest, part)
 		dst, rest = c.appendParts(append(dst, before...), part, t, convert), after
 	}
@@ -113,7 +113,7 @@ func (c *TimeTexts) appendParts(dst []byte, value string, t *collate.Tree, conve
 			appendNext(key, t.Key)
 			if at := t.Find(jsontext.Text(key)); at >= 0 {
 				inner = t.Parts[at]
-			} else if n < len(t.Parts) && jsontext.Text(key) == collate.RowMember(n) {
+			} else if n < len(t.Parts) && jsontext.Text(key) == sqltype.RowMember(n) {
 				inner = t.Parts[n]
 			}
 		}
@@ -135,7 +135,7 @@ func (c *TimeTexts) localForm(of column.TextKind) times.Form {
 
 // WrittenForm returns the form in which WriteTimes writes all times of a scale. ok is false if
 // there are several.
-func (c *TimeTexts) WrittenForm(s *times.Scale, k collate.Kind) (form times.Form, ok bool) {
+func (c *TimeTexts) WrittenForm(s *times.Scale, k sqltype.Kind) (form times.Form, ok bool) {
 	stays := func(f times.Form) bool { return f.Verbatim() && c.keeps(f.Tail, k.Order) }
 	if !k.Of.IsTime() || slices.ContainsFunc(s.Forms, stays) {
 		return form, false
@@ -150,7 +150,7 @@ func (c *TimeTexts) WrittenForm(s *times.Scale, k collate.Kind) (form times.Form
 	return form, c.zone.IsFixed() && form == last && int64(form.Ahead)*second == c.zone.Ahead(0)
 }
 
-func (c *TimeTexts) write(dst []byte, s string, k *collate.Kind) (_ []byte, changed bool) {
+func (c *TimeTexts) write(dst []byte, s string, k *sqltype.Kind) (_ []byte, changed bool) {
 	if k.Of == column.Time {
 		micros, ok := times.ParseTimeOfDay(s)
 		if !ok || c.style&KeepUnusual != 0 && hasMeridiem(s) {
@@ -205,14 +205,14 @@ func hasMeridiem(s string) bool {
 }
 
 // ReadsAsIs reports whether ReadTimes changes no time of a scale.
-func (c *TimeTexts) ReadsAsIs(s *times.Scale, k collate.Kind) bool {
+func (c *TimeTexts) ReadsAsIs(s *times.Scale, k sqltype.Kind) bool {
 	changes := func(f times.Form) bool { return c.changesZone(f.HasZone(), &k) }
 	return s.Unit%times.Micro == 0 && !slices.ContainsFunc(s.Forms, changes)
 }
 
 // changesZone reports whether a text with or without a zone means something else in the kind k
 // than to the rest of the engine.
-func (c *TimeTexts) changesZone(zoned bool, k *collate.Kind) bool {
+func (c *TimeTexts) changesZone(zoned bool, k *sqltype.Kind) bool {
 	if k.IsInstant() {
 		return !zoned && !c.inUTC
 	}
@@ -220,7 +220,7 @@ func (c *TimeTexts) changesZone(zoned bool, k *collate.Kind) bool {
 }
 
 // Read is ReadTimes for one value without parts. dropped says that it needs a warning.
-func (c *TimeTexts) Read(s string, k collate.Kind) (_ string, dropped bool) {
+func (c *TimeTexts) Read(s string, k sqltype.Kind) (_ string, dropped bool) {
 	c.dropped = false
 	if text, changed := c.read(nil, s, &k); changed {
 		return string(text), c.dropped
@@ -228,7 +228,7 @@ func (c *TimeTexts) Read(s string, k collate.Kind) (_ string, dropped bool) {
 	return s, false
 }
 
-func (c *TimeTexts) read(dst []byte, s string, k *collate.Kind) (_ []byte, changed bool) {
+func (c *TimeTexts) read(dst []byte, s string, k *sqltype.Kind) (_ []byte, changed bool) {
 	if k.Of == column.Time {
 		if micros, zoned, ok := times.ParseLocalTimeOfDay(s); ok && zoned {
 			inUTC, _ := times.ParseTimeOfDay(s)

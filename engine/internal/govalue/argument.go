@@ -6,7 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Argument is a Go value for a parameter of a statement. Value or List is what it means where no
@@ -14,7 +14,7 @@ import (
 type Argument struct {
 	Value column.Value
 	List  []column.Value // of a slice, which IN takes as several values; nil for all else
-	Kind  collate.Kind   // of Value, or of the values of List; Interval for the nanoseconds of a duration
+	Kind  sqltype.Kind   // of Value, or of the values of List; Interval for the nanoseconds of a duration
 	Datum *Datum         // nil if the other fields say all; it does not repeat the bytes in Value
 }
 
@@ -64,7 +64,7 @@ func listArgument(elem *goType, slice reflect.Value) (Argument, error) {
 	var d Datum
 	for i := range a.List {
 		d = Datum{}
-		var k collate.Kind
+		var k sqltype.Kind
 		err := reader{}.read(&d, elem, slice.Index(i), 1)
 		if err == nil {
 			a.List[i], k, err = d.natural()
@@ -93,7 +93,7 @@ func (d *Datum) isSimple() bool {
 	return !d.hasText && slices.Contains([]form{plainForm, bytesForm, durationForm}, d.form)
 }
 
-func simpleDatum(v column.Value, k collate.Kind) Datum {
+func simpleDatum(v column.Value, k sqltype.Kind) Datum {
 	if k.Of == column.Interval && v.Type == column.Int && v.Valid {
 		return Datum{form: durationForm, value: v}
 	}
@@ -101,12 +101,12 @@ func simpleDatum(v column.Value, k collate.Kind) Datum {
 }
 
 // natural returns d without a target.
-func (d *Datum) natural() (column.Value, collate.Kind, error) {
+func (d *Datum) natural() (column.Value, sqltype.Kind, error) {
 	switch d.form {
 	case plainForm:
-		return d.value, collate.Kind{}, nil
+		return d.value, sqltype.Kind{}, nil
 	case durationForm:
-		return d.value, collate.Interval, nil
+		return d.value, sqltype.Interval, nil
 	}
 	w := writer{typed: true}
 	return w.value(d, noTarget)
@@ -157,14 +157,14 @@ func (a Argument) IsDuration() bool {
 // As returns a in the form that suits a place of type t, and the kind of that form. SQL's own rules
 // then compare, cast or store it. ok is false if Value or List is that form, or if there is none.
 // warn is called if the form loses something.
-func (a Argument) As(t collate.Type, warn func(string)) (_ column.Value, _ collate.Kind, ok bool) {
+func (a Argument) As(t sqltype.Type, warn func(string)) (_ column.Value, _ sqltype.Kind, ok bool) {
 	adapts := a.Datum != nil || a.IsDuration()
 	if a.List != nil {
 		isSimple := a.Kind.IsPlain() || a.Kind.Of == column.Interval // else an older client sent no Datum
 		adapts = t.IsNested() && (adapts || isSimple)
 	}
 	if !adapts {
-		return column.Value{}, collate.Kind{}, false
+		return column.Value{}, sqltype.Kind{}, false
 	}
 	to, w := treeOf(t), writer{typed: true}
 	v, k, err := w.value(a.datum(), to)
@@ -173,7 +173,7 @@ func (a Argument) As(t collate.Type, warn func(string)) (_ column.Value, _ colla
 	for _, text := range losses.Warnings() {
 		warn(text)
 	}
-	if hasShape(to) && t.HasTimes() && collate.Merge(t, k.Type()).Is(t) { // a cast would cut nanoseconds
+	if hasShape(to) && t.HasTimes() && sqltype.Merge(t, k.Type()).Is(t) { // a cast would cut nanoseconds
 		k = t.Kind.Base()
 	}
 	differs := v != a.Value || k.IsNested() && k != a.Kind

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A Batcher begins with batches of firstRows, and then aims at vector.Size rows or batchText bytes.
@@ -41,7 +41,7 @@ type batchColumn struct {
 
 // NewBatcher returns a Batcher that converts each field to the column with its index. It reuses
 // the memory of a batch after that number of batches.
-func NewBatcher[T any](fields []Field, columns collate.Schema, batches int) (*Batcher[T], error) {
+func NewBatcher[T any](fields []Field, columns sqltype.Schema, batches int) (*Batcher[T], error) {
 	b := &Batcher[T]{ring: make([][]*vector.Vec, batches), limit: firstRows}
 	isPointer := reflect.TypeFor[T]().Kind() == reflect.Pointer
 	for i, f := range fields {

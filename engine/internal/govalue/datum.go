@@ -13,7 +13,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // form says what a Datum holds. The numbers travel in messages.
@@ -123,7 +123,7 @@ func (r reader) readAny(d *Datum, x any, depth int) error {
 
 // read sets d to v, which has the type g. A v that is not valid is NULL.
 func (r reader) read(d *Datum, g *goType, v reflect.Value, depth int) error {
-	for range collate.MaxDepth { // a pointer may point to itself
+	for range sqltype.MaxDepth { // a pointer may point to itself
 		switch {
 		case !v.IsValid() || r.isNull(g, v):
 			return r.readAny(d, nil, depth)
@@ -212,7 +212,7 @@ func (r reader) readByClass(d *Datum, g *goType, v reflect.Value, depth int) err
 	case jsonClass:
 		return r.readBytes(d, jsonForm, v)
 	case byteArrayClass:
-		if v.Len() == collate.UUIDBytes {
+		if v.Len() == sqltype.UUIDBytes {
 			return r.readBytes(d, uuidForm, addressable(v))
 		}
 		return r.readBytes(d, bytesForm, addressable(v))
@@ -257,7 +257,7 @@ func (d *Datum) setBigRat(x *big.Rat) error {
 
 func (r reader) readNested(d *Datum, g *goType, v reflect.Value, depth int) error {
 	switch {
-	case depth > collate.MaxDepth:
+	case depth > sqltype.MaxDepth:
 		return errTooDeep
 	case g.class == mapClass:
 		return r.readMap(d, g, v, depth)

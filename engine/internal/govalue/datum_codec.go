@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Encode returns d for a message. A nil d has no bytes.
@@ -100,13 +100,13 @@ func (r *datumReader) datum(d *Datum, depth int) {
 	}
 	d.value = r.value()
 	fits := d.form == plainForm || d.value.Valid && d.value.Type == formStorage[d.form]
-	if !fits || d.form == uuidForm && len(d.value.Str) != collate.UUIDBytes {
+	if !fits || d.form == uuidForm && len(d.value.Str) != sqltype.UUIDBytes {
 		r.Failf("a value does not fit its form")
 	}
 }
 
 func (r *datumReader) parts(d *Datum, depth int) {
-	if depth > collate.MaxDepth {
+	if depth > sqltype.MaxDepth {
 		r.Fail(errTooDeep)
 		return
 	}

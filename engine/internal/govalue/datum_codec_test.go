@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func FuzzDatumsOfMessages(f *testing.F) {
@@ -30,9 +30,9 @@ func FuzzDatumsOfMessages(f *testing.F) {
 			f.Add(slices.Concat(b[:i], []byte{b[i] + 1}, b[i+1:]))
 		}
 	}
-	record := collate.StructOf(collate.Member{Name: "label", Type: collate.Blob.Type()})
-	targets := []collate.Type{
-		collate.AnyJSON, collate.Date.Type(), record, collate.ListOf(collate.Numeric), collate.MapOf(textType, record),
+	record := sqltype.StructOf(sqltype.Member{Name: "label", Type: sqltype.Blob.Type()})
+	targets := []sqltype.Type{
+		sqltype.AnyJSON, sqltype.Date.Type(), record, sqltype.ListOf(sqltype.Numeric), sqltype.MapOf(textType, record),
 	}
 	f.Fuzz(func(_ *testing.T, b []byte) {
 		d, _ := DecodeDatum(b)

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Decoder converts a column to a field of Go values, as its Source does. It is for one goroutine.
@@ -22,7 +22,7 @@ type Decoder struct {
 }
 
 // NewDecoder returns the Decoder of a column with a name and a type, for f.
-func NewDecoder(f Field, name string, from collate.Type) *Decoder {
+func NewDecoder(f Field, name string, from sqltype.Type) *Decoder {
 	g := f.goType()
 	return &Decoder{
 		Source: NewSource(from), field: f, column: name, loop: decodeLoopFor(g, from),
@@ -63,7 +63,7 @@ func (d *Decoder) canLoop(v *vector.Vec) bool {
 // RowDecoders returns a Decoder for each column, for rows of type t. A struct or a pointer to one
 // needs a field for each. Any other type takes the only column, and so does a struct that has no
 // field for a nested column.
-func RowDecoders(t reflect.Type, s collate.Schema) ([]*Decoder, error) {
+func RowDecoders(t reflect.Type, s sqltype.Schema) ([]*Decoder, error) {
 	names := make([]string, len(s.Columns))
 	for i, c := range s.Columns {
 		names[i] = c.Name
@@ -96,7 +96,7 @@ func (g *goType) isRow() bool {
 }
 
 // takesColumn reports whether a row of type t is the value of the only column.
-func takesColumn(t reflect.Type, from collate.Type, hasField bool) bool {
+func takesColumn(t reflect.Type, from sqltype.Type, hasField bool) bool {
 	g, isPointer := goTypeOf(t).pointee(), t.Kind() == reflect.Pointer
 	isObject := isJSON(&from) && !from.IsList()
 	switch {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -18,7 +18,7 @@ import (
 type decodeLoop func(to cells, v *vector.Vec) bool
 
 // decodeLoopFor returns the loop for a pair of types, or nil.
-func decodeLoopFor(g *goType, from collate.Type) decodeLoop {
+func decodeLoopFor(g *goType, from sqltype.Type) decodeLoop {
 	if g.class != pointerClass && g.class != nullableClass {
 		return scalarDecodeLoop(g, from)
 	}
@@ -32,9 +32,9 @@ func decodeLoopFor(g *goType, from collate.Type) decodeLoop {
 	}
 }
 
-func scalarDecodeLoop(g *goType, from collate.Type) decodeLoop {
+func scalarDecodeLoop(g *goType, from sqltype.Type) decodeLoop {
 	switch {
-	case g.isUUID() && from.Sub == collate.UUID:
+	case g.isUUID() && from.Sub == sqltype.UUID:
 		return decodeUUIDs
 	case g.scanner:
 	case from.Storage == column.Bool && g.class == boolClass:
@@ -197,10 +197,10 @@ func decodeUUIDs(to cells, v *vector.Vec) bool {
 	ok := v.Times == nil
 	for i := 0; i < to.n && ok; i++ {
 		if !v.IsNull(i) {
-			*cell[[collate.UUIDBytes]byte](to, i), ok = collate.ParseUUID(v.Text(i))
+			*cell[[sqltype.UUIDBytes]byte](to, i), ok = sqltype.ParseUUID(v.Text(i))
 		}
 	}
-	clearNulls[[collate.UUIDBytes]byte](to, v)
+	clearNulls[[sqltype.UUIDBytes]byte](to, v)
 	return ok
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Options are those of an Encoder.
@@ -28,7 +28,7 @@ type Encoder struct {
 
 // NewEncoder returns the Encoder of f for a column with a name and a type. It returns an *Error if
 // no value of f can be converted to any type.
-func NewEncoder(f Field, name string, to collate.Type, o Options) (*Encoder, error) {
+func NewEncoder(f Field, name string, to sqltype.Type, o Options) (*Encoder, error) {
 	if g := f.goType().pointee(); g.class == otherClass && !g.valuer && !g.marshaler {
 		return nil, &Error{Field: f.GoName, Column: name, Err: fmt.Errorf("a %s has no SQL type", f.Type)}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -18,15 +18,15 @@ import (
 type encodeLoop func(out *vector.Vec, from cells) bool
 
 // encodeLoopFor returns the loop for a pair of types, or nil.
-func (w *writer) encodeLoopFor(g *goType, to collate.Type, o Options) encodeLoop {
+func (w *writer) encodeLoopFor(g *goType, to sqltype.Type, o Options) encodeLoop {
 	within := g
 	if g.class == pointerClass && !g.valuer || g.class == nullableClass {
 		within = g.elem()
 	}
 	isFloat := to.Storage == column.Float && !to.IsWide()
 	switch c := within.class; {
-	case within.isUUID() && to.Sub == collate.UUID:
-		return encodeWithNulls[[collate.UUIDBytes]byte](g, encodeUUIDs)
+	case within.isUUID() && to.Sub == sqltype.UUID:
+		return encodeWithNulls[[sqltype.UUIDBytes]byte](g, encodeUUIDs)
 	case within.valuer:
 	case c == boolClass && to.Storage == column.Bool:
 		return encodeWithNulls[bool](g, encodeBools)
@@ -38,7 +38,7 @@ func (w *writer) encodeLoopFor(g *goType, to collate.Type, o Options) encodeLoop
 		return encodeWithNulls[float32](g, encodeFloats[float32])
 	case within.Kind() == reflect.Uint64 && to.Of == column.LongDigits:
 		return encodeWithNulls[uint64](g, encodeDigits)
-	case c == stringClass && to.Seen().Storage == column.String && to.Sub != collate.UUID:
+	case c == stringClass && to.Seen().Storage == column.String && to.Sub != sqltype.UUID:
 		return encodeWithNulls[string](g, encodeStrings)
 	case c == timeClass && to.Of == column.Timestamp && o.TimeNumbers:
 		return encodeWithNulls[time.Time](g, encodeTimestamps)
@@ -48,7 +48,7 @@ func (w *writer) encodeLoopFor(g *goType, to collate.Type, o Options) encodeLoop
 		return encodeWithNulls[time.Duration](g, w.encodeDurations)
 	case within.Kind() == reflect.Float64 && to.StoresDigits():
 		return encodeWithNulls[float64](g, encodeFloatDigits)
-	case g.class == bytesClass && to.Sub == collate.Blob:
+	case g.class == bytesClass && to.Sub == sqltype.Blob:
 		return sliceEncoder(o, appendBytes)
 	}
 	return listLoopFor(g, to, o)
@@ -140,7 +140,7 @@ func encodeDigits(out *vector.Vec, from cells) bool {
 
 func encodeUUIDs(out *vector.Vec, from cells) bool {
 	for i := range out.Str {
-		out.SetTail(i, collate.AppendUUID(out.Tail(), cell[[collate.UUIDBytes]byte](from, i)[:]))
+		out.SetTail(i, sqltype.AppendUUID(out.Tail(), cell[[sqltype.UUIDBytes]byte](from, i)[:]))
 	}
 	vector.ZeroNulls(out.Str, out.Null)
 	return true

@@ -15,11 +15,11 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // checkLoops sends values through the column of a type: with the loops, and without them.
-func checkLoops[T any](t *testing.T, typ collate.Type, values ...T) {
+func checkLoops[T any](t *testing.T, typ sqltype.Type, values ...T) {
 	t.Helper()
 	f := Whole(reflect.TypeFor[T]())
 	var texts []string
@@ -51,28 +51,28 @@ func checkLoops[T any](t *testing.T, typ collate.Type, values ...T) {
 }
 
 func TestLoopsAgreeWithSingleValues(t *testing.T) {
-	ints, floats := collate.Type{Storage: column.Int}, collate.Type{Storage: column.Float}
+	ints, floats := sqltype.Type{Storage: column.Int}, sqltype.Type{Storage: column.Float}
 	day := time.Date(1969, 2, 28, 0, 0, 0, 0, time.UTC)
 	checkLoops[int8](t, ints, -128, 127)
 	checkLoops(t, ints, new(uint32(math.MaxUint32)), nil)
 	checkLoops(t, ints, sql.NullInt16{Int16: 3, Valid: true}, sql.NullInt16{})
 	checkLoops[uint64](t, digitsType, 0, math.MaxUint64)
-	checkLoops[uint64](t, ints.In(collate.HugeInt), 0, math.MaxUint64)
+	checkLoops[uint64](t, ints.In(sqltype.HugeInt), 0, math.MaxUint64)
 	checkLoops[float32](t, floats, 0.1, math.MaxFloat32)
-	checkLoops(t, collate.Type{Storage: column.Bool}, nil, new(true))
+	checkLoops(t, sqltype.Type{Storage: column.Bool}, nil, new(true))
 	checkLoops(t, textType, new(""), nil, new("a"), new(strings.Repeat("b", 2*blockSize)))
-	checkLoops(t, collate.Blob.Type(), []byte{}, nil, []byte{255})
-	checkLoops(t, collate.UUID.Type(), nil, &[16]byte{1, 15: 2})
-	checkLoops(t, collate.Kind{Of: column.Interval}.Type(), nil, new(-time.Microsecond), new(100*time.Hour))
-	checkLoops(t, collate.Numeric.Stored(), nil, new(0.0), new(-12.5), new(1e-9), new(1e20))
-	checkLoops(t, collate.ListOf(ints), nil, []int32{}, []int32{-1, 2})
-	checkLoops(t, collate.ListOf(textType), nil, []string{"", "\"\n"})
-	checkLoops(t, collate.Date.Type(), &day, nil, &time.Time{})
-	checkLoops[*time.Time](t, collate.Date.Type(), nil)
-	checkLoops(t, collate.Timestamp.Type(), []time.Time{}...)
+	checkLoops(t, sqltype.Blob.Type(), []byte{}, nil, []byte{255})
+	checkLoops(t, sqltype.UUID.Type(), nil, &[16]byte{1, 15: 2})
+	checkLoops(t, sqltype.Kind{Of: column.Interval}.Type(), nil, new(-time.Microsecond), new(100*time.Hour))
+	checkLoops(t, sqltype.Numeric.Stored(), nil, new(0.0), new(-12.5), new(1e-9), new(1e20))
+	checkLoops(t, sqltype.ListOf(ints), nil, []int32{}, []int32{-1, 2})
+	checkLoops(t, sqltype.ListOf(textType), nil, []string{"", "\"\n"})
+	checkLoops(t, sqltype.Date.Type(), &day, nil, &time.Time{})
+	checkLoops[*time.Time](t, sqltype.Date.Type(), nil)
+	checkLoops(t, sqltype.Timestamp.Type(), []time.Time{}...)
 	for _, step := range []time.Duration{time.Second, time.Millisecond, time.Microsecond, 1} {
-		checkLoops(t, collate.Timestamp.Type(), &day, nil, new(day.Add(step)))
-		checkLoops(t, collate.Timestamp.Type(), day.Add(step), time.Time{})
+		checkLoops(t, sqltype.Timestamp.Type(), &day, nil, new(day.Add(step)))
+		checkLoops(t, sqltype.Timestamp.Type(), day.Add(step), time.Time{})
 	}
 }
 
@@ -117,20 +117,20 @@ func TestErrorsOfEncodersNameFieldAndColumn(t *testing.T) {
 	itself = &itself
 	cycle := new(fork)
 	cycle.Left, cycle.Right = cycle, cycle
-	ints := collate.Type{Storage: column.Int}
-	record := collate.StructOf(collate.Member{Name: "a", Type: ints})
+	ints := sqltype.Type{Storage: column.Int}
+	record := sqltype.StructOf(sqltype.Member{Name: "a", Type: ints})
 	for _, c := range []struct {
 		value any
-		to    collate.Type
+		to    sqltype.Type
 		want  string
 	}{
 		{"x", ints, "STRING x is not INT"},
 		{uint64(1 << 63), ints, "9223372036854775808 is not INT"},
 		{math.NaN(), ints, "FLOAT has no NaN"},
-		{[]any{1, "x"}, collate.ListOf(ints), "[2]: STRING x is not INT"},
+		{[]any{1, "x"}, sqltype.ListOf(ints), "[2]: STRING x is not INT"},
 		{[]int{1}, record, "a list is not STRUCT(a INT)"},
 		{struct{ A, B int }{}, record, "has no member for B"},
-		{[]json.RawMessage{[]byte("1,2")}, collate.AnyJSON, "is not JSON"},
+		{[]json.RawMessage{[]byte("1,2")}, sqltype.AnyJSON, "is not JSON"},
 		{panicking{}, ints, "panic in the method Value"},
 		{cycle, ints, "nested more than 64 deep"},
 		{itself, ints, "nested more than 64 deep"},

@@ -8,9 +8,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // The loops of this file are for Go values that are no strings, but whose columns store them so.
@@ -58,12 +58,12 @@ func sliceEncoder[T any](o Options, write func([]byte, []T) []byte) encodeLoop {
 func appendBytes(text, b []byte) []byte { return append(text, b...) }
 
 // listLoopFor returns the loop for a slice of plain strings or integers, or nil.
-func listLoopFor(g *goType, to collate.Type, o Options) encodeLoop {
+func listLoopFor(g *goType, to sqltype.Type, o Options) encodeLoop {
 	hasMethods := g.valuer || g.marshaler
 	if g.Kind() != reflect.Slice || hasMethods || !to.IsList() {
 		return nil
 	}
-	inner := collate.NewTree(to).Inner
+	inner := sqltype.NewTree(to).Inner
 	switch elem := g.Elem(); {
 	case elem == reflect.TypeFor[string]() && inner.IsOnly(column.String):
 		return listEncoder(o, jsontext.AppendBytes)
@@ -97,7 +97,7 @@ func appendInt[T int | int32 | int64](text []byte, n T) []byte {
 
 // Conforms reports whether an Encoder writes each value of f exactly as a column of the type to
 // stores it, so that the table need not parse it again.
-func (f Field) Conforms(to collate.Type) bool {
+func (f Field) Conforms(to sqltype.Type) bool {
 	g := f.goType()
 	isInterval := g.pointee().class == durationClass && to.Of == column.Interval
 	return isInterval || listLoopFor(g, to, Options{}) != nil

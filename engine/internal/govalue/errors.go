@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-var errTooDeep = fmt.Errorf("a value is nested more than %d deep", collate.MaxDepth)
+var errTooDeep = fmt.Errorf("a value is nested more than %d deep", sqltype.MaxDepth)
 
 // Error is the error of an Encoder or Decoder.
 type Error struct {

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 	"unsafe"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Field is a field of a Go struct that stands for a column or a member.
@@ -186,11 +186,11 @@ type matchCache map[matchKey][]int
 
 type matchKey struct {
 	first *Field
-	tree  *collate.Tree
+	tree  *sqltype.Tree
 }
 
 // match returns the index of the field for each member of t.
-func (c *matchCache) match(fields []Field, t *collate.Tree) []int {
+func (c *matchCache) match(fields []Field, t *sqltype.Tree) []int {
 	key := matchKey{unsafe.SliceData(fields), t}
 	found, ok := (*c)[key]
 	if !ok {

@@ -13,7 +13,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // class says how the values of a Go type are converted, apart from their methods. database/sql
@@ -163,12 +163,12 @@ func (g *goType) isNested() bool { return g.class >= listClass }
 // name may mean something else by them.
 func (g *goType) isUUID() bool {
 	hasMethods := g.valuer || g.scanner || g.marshaler
-	return g.class == byteArrayClass && g.Len() == collate.UUIDBytes && (g.Name() == "UUID" || !hasMethods)
+	return g.class == byteArrayClass && g.Len() == sqltype.UUIDBytes && (g.Name() == "UUID" || !hasMethods)
 }
 
 // pointee returns the type behind all pointers.
 func (g *goType) pointee() *goType {
-	for i := 0; g.class == pointerClass && i < collate.MaxDepth; i++ {
+	for i := 0; g.class == pointerClass && i < sqltype.MaxDepth; i++ {
 		g = g.elem()
 	}
 	return g

@@ -9,9 +9,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -19,7 +19,7 @@ const daySeconds = 24 * 60 * 60
 
 // scalar returns d in the form that suits the type to, and the kind of that form. It need not be a
 // value of that type. A string is valid until the next call.
-func (w *writer) scalar(d *Datum, to *collate.Type) (column.Value, collate.Kind, error) {
+func (w *writer) scalar(d *Datum, to *sqltype.Type) (column.Value, sqltype.Kind, error) {
 	v, f := d.value, d.form
 	if d.usesText(to) {
 		v, f = column.StringValue(d.text), plainForm
@@ -29,22 +29,22 @@ func (w *writer) scalar(d *Datum, to *collate.Type) (column.Value, collate.Kind,
 		v, k := w.timeValue(d, to)
 		return v, k, nil
 	case f == durationForm && (to.Of == column.Interval || to.Of == column.Time):
-		return w.spelled(w.appendDuration(w.scratch[:0], time.Duration(v.Int))), collate.Kind{Of: to.Of}, nil
+		return w.spelled(w.appendDuration(w.scratch[:0], time.Duration(v.Int))), sqltype.Kind{Of: to.Of}, nil
 	case f == digitsForm:
 		return digitsValue(v.Str, to)
 	case f == float32Form && (to.Of == column.Decimal || to.Of.IsNumber()): // 0.1, and not 0.10000000149
 		w.scratch = strconv.AppendFloat(w.scratch[:0], v.Float, 'e', -1, 32)
 		v.Float, _ = strconv.ParseFloat(view(w.scratch), 64)
-	case f == uuidForm && to.Sub != collate.Blob:
-		v = w.spelled(collate.AppendUUID(w.scratch[:0], []byte(v.Str)))
+	case f == uuidForm && to.Sub != sqltype.Blob:
+		v = w.spelled(sqltype.AppendUUID(w.scratch[:0], []byte(v.Str)))
 	case f == jsonForm && isJSON(to) && v.Str == "":
 		v = column.Null(column.String)
 	case f == jsonForm && w.typed && to.IsAnyJSON():
 		if jsontext.Valid(v.Str) {
-			return v, collate.AnyJSON.Kind, nil
+			return v, sqltype.AnyJSON.Kind, nil
 		}
 	}
-	return v, collate.Kind{}, nil
+	return v, sqltype.Kind{}, nil
 }
 
 // appendDuration appends the text of an interval, and notes if that lacks nanoseconds.
@@ -61,15 +61,15 @@ func (w *writer) spelled(b []byte) column.Value {
 	return column.StringValue(view(b))
 }
 
-func isJSON(t *collate.Type) bool { return t.IsNested() || t.Of == column.JSON }
+func isJSON(t *sqltype.Type) bool { return t.IsNested() || t.Of == column.JSON }
 
 // usesText reports whether the type to gets the text from MarshalText in place of the value.
-func (d *Datum) usesText(to *collate.Type) bool {
+func (d *Datum) usesText(to *sqltype.Type) bool {
 	switch {
-	case !d.hasText || to.Sub == collate.Blob:
+	case !d.hasText || to.Sub == sqltype.Blob:
 		return false
 	case d.form == uuidForm:
-		return to.Sub != collate.UUID
+		return to.Sub != sqltype.UUID
 	case to.IsZero() || isJSON(to):
 		return false
 	case d.isNested(), d.form == bytesForm: // plain text holds their JSON or bytes
@@ -80,14 +80,14 @@ func (d *Datum) usesText(to *collate.Type) bool {
 
 // timeValue returns a time in UTC. For a DATE, midnight is its day. For a TIME, a time without a
 // date, as time.Parse and drivers make it, is its time of day.
-func (w *writer) timeValue(d *Datum, to *collate.Type) (column.Value, collate.Kind) {
+func (w *writer) timeValue(d *Datum, to *sqltype.Type) (column.Value, sqltype.Kind) {
 	t := time.Unix(d.value.Int, int64(d.nanos)).UTC()
-	layout, kind := time.DateTime+".999999999", collate.Timestamp
+	layout, kind := time.DateTime+".999999999", sqltype.Timestamp
 	switch day, isMidnight := dayOf(d.value.Int, int(d.nanos), int(d.offset)); {
 	case to.Of == column.Date && isMidnight:
-		t, layout, kind = time.Unix(day*daySeconds, 0).UTC(), time.DateOnly, collate.Date
+		t, layout, kind = time.Unix(day*daySeconds, 0).UTC(), time.DateOnly, sqltype.Date
 	case to.Of == column.Time && t.Year() <= 1:
-		layout, kind = time.TimeOnly+".999999", collate.TimeOfDay
+		layout, kind = time.TimeOnly+".999999", sqltype.TimeOfDay
 	}
 	return w.spelled(t.AppendFormat(w.scratch[:0], layout)), kind
 }
@@ -101,19 +101,19 @@ func dayOf(seconds int64, nanos, offset int) (day int64, isMidnight bool) {
 }
 
 // digitsValue returns a number as a DECIMAL. Only LONG_DIGITS take one that is too long for that.
-func digitsValue(digits string, to *collate.Type) (column.Value, collate.Kind, error) {
+func digitsValue(digits string, to *sqltype.Type) (column.Value, sqltype.Kind, error) {
 	if v, ok := nested.ParseDecimal(digits); ok {
-		return v, collate.Numeric.Kind, nil
+		return v, sqltype.Numeric.Kind, nil
 	}
 	if to.Of == column.LongDigits {
 		return column.StringValue(digits), digitsType.Kind, nil
 	}
 	const message = "%.100s is no DECIMAL of up to %d digits: pass it as a string for LONG_DIGITS"
-	return column.Value{}, collate.Kind{}, fmt.Errorf(message, digits, decimal.MaxDigits)
+	return column.Value{}, sqltype.Kind{}, fmt.Errorf(message, digits, decimal.MaxDigits)
 }
 
 // convert returns v as a value of the type to. A wide number may have its digits in Str.
-func convert(v column.Value, to *collate.Type) (column.Value, error) {
+func convert(v column.Value, to *sqltype.Type) (column.Value, error) {
 	isNumberOrBool := v.Valid && v.Type != column.String
 	switch {
 	case isNumberOrBool && to.IsAnyJSON():

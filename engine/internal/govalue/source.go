@@ -9,8 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Source assigns single values of a column to Go values. It is for one goroutine.
@@ -21,7 +21,7 @@ type Source struct {
 	// KeepDigits gives an any within a nested value the string of a DECIMAL that no float64 holds.
 	KeepDigits bool
 
-	tree    *collate.Tree
+	tree    *sqltype.Tree
 	last    *goType // of the last destination of Scan
 	matches matchCache
 	texts   block
@@ -29,7 +29,7 @@ type Source struct {
 }
 
 // NewSource returns the Source for a column of type t.
-func NewSource(t collate.Type) *Source { return &Source{tree: treeOf(t)} }
+func NewSource(t sqltype.Type) *Source { return &Source{tree: treeOf(t)} }
 
 // ScanPlain is Source.Scan where that is only a copy. It returns false for all other values.
 func ScanPlain(dest any, v *vector.Vec, row int) bool {
@@ -106,7 +106,7 @@ func (g *goType) keepsText() bool {
 
 // allocate returns d, or a new value to which it points from now on.
 func allocate(g *goType, d reflect.Value) (*goType, reflect.Value, error) {
-	for range collate.MaxDepth {
+	for range sqltype.MaxDepth {
 		if g.class != pointerClass {
 			return g, d, nil
 		}
@@ -117,7 +117,7 @@ func allocate(g *goType, d reflect.Value) (*goType, reflect.Value, error) {
 }
 
 // assign sets d, which has the type g, to v, which has the type t.
-func (s *Source) assign(g *goType, d reflect.Value, v column.Value, t *collate.Tree) (err error) {
+func (s *Source) assign(g *goType, d reflect.Value, v column.Value, t *sqltype.Tree) (err error) {
 	if v.Valid {
 		if g, d, err = allocate(g, d); err != nil {
 			return err
@@ -143,7 +143,7 @@ func (s *Source) assign(g *goType, d reflect.Value, v column.Value, t *collate.T
 }
 
 // assignNullable converts as database/sql does, for the types that it knows.
-func (s *Source) assignNullable(g *goType, d reflect.Value, v column.Value, t *collate.Tree) error {
+func (s *Source) assignNullable(g *goType, d reflect.Value, v column.Value, t *sqltype.Tree) error {
 	d.SetZero()
 	if !v.Valid {
 		return nil
@@ -160,7 +160,7 @@ func (s *Source) assignNullable(g *goType, d reflect.Value, v column.Value, t *c
 }
 
 // assignScanner offers v to a sql.Scanner in one form after the other, until it takes one.
-func (s *Source) assignScanner(d reflect.Value, v column.Value, k collate.Kind) error {
+func (s *Source) assignScanner(d reflect.Value, v column.Value, k sqltype.Kind) error {
 	takes := func(x any) bool { return callScan(d, x) == nil }
 	if hasDigits(v) {
 		if takes(v.Str) || takes([]byte(v.Str)) {
@@ -192,9 +192,9 @@ func (s *Source) assignScanner(d reflect.Value, v column.Value, k collate.Kind) 
 
 // assignUnmarshaler is the inverse of Datum.usesText: it calls UnmarshalText for a value that the
 // type cannot take otherwise. Bytes could take any text, so there the method comes first.
-func (s *Source) assignUnmarshaler(g *goType, d reflect.Value, v column.Value, t *collate.Tree) error {
+func (s *Source) assignUnmarshaler(g *goType, d reflect.Value, v column.Value, t *sqltype.Tree) error {
 	isBytes := g.class == bytesClass || g.class == byteArrayClass
-	if isBytes && t.Sub == collate.NoSubtype && callUnmarshalText(d, v.String()) == nil {
+	if isBytes && t.Sub == sqltype.NoSubtype && callUnmarshalText(d, v.String()) == nil {
 		return nil
 	}
 	err := s.assignByClass(g, d, v, t)
@@ -211,7 +211,7 @@ func (s *Source) assignUnmarshaler(g *goType, d reflect.Value, v column.Value, t
 	return err
 }
 
-func (s *Source) assignByClass(g *goType, d reflect.Value, v column.Value, t *collate.Tree) error {
+func (s *Source) assignByClass(g *goType, d reflect.Value, v column.Value, t *sqltype.Tree) error {
 	isLength := t.Of == column.Interval || t.Of == column.Time
 	switch c := g.class; {
 	case c == stringClass:
@@ -241,13 +241,13 @@ func (s *Source) assignByClass(g *goType, d reflect.Value, v column.Value, t *co
 	return nil
 }
 
-func assignByteArray(d reflect.Value, s string, k collate.Kind) error {
-	if len(s) == d.Len() && k.Sub != collate.UUID {
+func assignByteArray(d reflect.Value, s string, k sqltype.Kind) error {
+	if len(s) == d.Len() && k.Sub != sqltype.UUID {
 		copy(d.Bytes(), s)
 		return nil
 	}
-	id, ok := collate.ParseUUID(s)
-	if !ok || d.Len() != len(id) || k.Sub == collate.Blob {
+	id, ok := sqltype.ParseUUID(s)
+	if !ok || d.Len() != len(id) || k.Sub == sqltype.Blob {
 		return fmt.Errorf("a %s of %d bytes does not fit %s", k.Type().FullName(), len(s), d.Type())
 	}
 	copy(d.Bytes(), id[:])

@@ -9,12 +9,12 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // assignNested fills a slice, array, map or struct from the JSON text of a value of the type t.
-func (s *Source) assignNested(g *goType, d reflect.Value, text string, t *collate.Tree, depth int) error {
+func (s *Source) assignNested(g *goType, d reflect.Value, text string, t *sqltype.Tree, depth int) error {
 	opening := byte('{')
 	if g.class == listClass {
 		opening = '['
@@ -25,7 +25,7 @@ func (s *Source) assignNested(g *goType, d reflect.Value, text string, t *collat
 		return nil
 	case jsontext.First(text) != opening || !jsontext.IsValue(text):
 		return fmt.Errorf("%s %.100s does not fit %s", t.Type, text, g)
-	case depth > collate.MaxDepth:
+	case depth > sqltype.MaxDepth:
 		return errTooDeep
 	case g.class == listClass:
 		return s.assignList(g, d, text, t, depth+1)
@@ -35,7 +35,7 @@ func (s *Source) assignNested(g *goType, d reflect.Value, text string, t *collat
 	return s.assignStruct(g, d, text, t, depth+1)
 }
 
-func (s *Source) assignList(g *goType, d reflect.Value, text string, t *collate.Tree, depth int) error {
+func (s *Source) assignList(g *goType, d reflect.Value, text string, t *sqltype.Tree, depth int) error {
 	switch n := int(jsontext.Len(text)); {
 	case d.Kind() == reflect.Array && n != d.Len():
 		return fmt.Errorf("a list of %d elements does not fit %s", n, g)
@@ -58,14 +58,14 @@ func (s *Source) assignList(g *goType, d reflect.Value, text string, t *collate.
 }
 
 // memberType returns the type of a member of t, or of a value of a map.
-func memberType(t *collate.Tree, name string) *collate.Tree {
+func memberType(t *sqltype.Tree, name string) *sqltype.Tree {
 	if at := t.Index(name); at >= 0 {
 		return t.Parts[at]
 	}
 	return t.Inner
 }
 
-func (s *Source) assignMap(g *goType, d reflect.Value, text string, t *collate.Tree, depth int) error {
+func (s *Source) assignMap(g *goType, d reflect.Value, text string, t *sqltype.Tree, depth int) error {
 	d.Set(reflect.MakeMapWithSize(g.Type, int(jsontext.Len(text))))
 	keyType := goTypeOf(g.Key())
 	key, value := reflect.New(g.Key()).Elem(), reflect.New(g.Elem()).Elem()
@@ -86,14 +86,14 @@ func (s *Source) assignMap(g *goType, d reflect.Value, text string, t *collate.T
 }
 
 // assignKey assigns the key of a map, which is written as a string whatever its type.
-func (s *Source) assignKey(g *goType, d reflect.Value, name string, t *collate.Tree) error {
+func (s *Source) assignKey(g *goType, d reflect.Value, name string, t *sqltype.Tree) error {
 	wantsNumber := g.Kind() <= reflect.Float64 || g.scanner && t.Storage != column.String
 	isNumber := jsontext.IsNumber(name) || storageOf(name) <= column.Int
 	if wantsNumber && isNumber {
-		return s.assignPart(g, d, name, collate.AnyTree, 0)
+		return s.assignPart(g, d, name, sqltype.AnyTree, 0)
 	}
-	if t.Sub == collate.Blob {
-		name = collate.BlobOfText(name)
+	if t.Sub == sqltype.Blob {
+		name = sqltype.BlobOfText(name)
 	}
 	if err := s.assign(g, d, column.StringValue(name), t); err != nil || d.Comparable() {
 		return err
@@ -102,7 +102,7 @@ func (s *Source) assignKey(g *goType, d reflect.Value, name string, t *collate.T
 }
 
 // assignStruct passes over the members that have no field.
-func (s *Source) assignStruct(g *goType, d reflect.Value, text string, t *collate.Tree, depth int) error {
+func (s *Source) assignStruct(g *goType, d reflect.Value, text string, t *sqltype.Tree, depth int) error {
 	d.SetZero()
 	names, found := t.Names, s.matches.match(g.fields, t)
 	if !t.IsStruct() {
@@ -138,7 +138,7 @@ func (s *Source) assignStruct(g *goType, d reflect.Value, text string, t *collat
 
 // assignPart assigns a part of a nested value. In an any, a list is a []any, and a struct or map is
 // a map[string]any.
-func (s *Source) assignPart(g *goType, d reflect.Value, part string, t *collate.Tree, depth int) (err error) {
+func (s *Source) assignPart(g *goType, d reflect.Value, part string, t *sqltype.Tree, depth int) (err error) {
 	first := jsontext.First(part)
 	isRaw := t.IsAnyJSON() && g.pointee().class == jsonClass && part != "null"
 	if first != '[' && first != '{' && !isRaw {
@@ -168,16 +168,16 @@ func (s *Source) assignPart(g *goType, d reflect.Value, part string, t *collate.
 
 // The types of leaves whose text decides: by their storage type, and of long whole numbers.
 var (
-	plainTrees = [...]*collate.Tree{
-		column.Bool:   treeOf(collate.Type{Storage: column.Bool}),
-		column.Int:    treeOf(collate.Type{Storage: column.Int}),
-		column.Float:  treeOf(collate.Type{Storage: column.Float}),
+	plainTrees = [...]*sqltype.Tree{
+		column.Bool:   treeOf(sqltype.Type{Storage: column.Bool}),
+		column.Int:    treeOf(sqltype.Type{Storage: column.Int}),
+		column.Float:  treeOf(sqltype.Type{Storage: column.Float}),
 		column.String: treeOf(textType),
 	}
 	digitsTree = treeOf(digitsType)
 )
 
-func (s *Source) assignLeaf(g *goType, d reflect.Value, part string, t *collate.Tree) error {
+func (s *Source) assignLeaf(g *goType, d reflect.Value, part string, t *sqltype.Tree) error {
 	if t.Storage == column.String {
 		storage := storageOf(part)
 		switch keepsDigits := storage == column.String || g.pointee().class == bigRatClass; {

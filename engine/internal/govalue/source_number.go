@@ -9,8 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -34,7 +34,7 @@ func misfit(v column.Value, g *goType) error {
 }
 
 // assignNumber sets d to a number, or to a string whose kind stands for one.
-func (s *Source) assignNumber(g *goType, d reflect.Value, v column.Value, k collate.Kind) error {
+func (s *Source) assignNumber(g *goType, d reflect.Value, v column.Value, k sqltype.Kind) error {
 	switch {
 	case g.class == bigIntClass, g.class == bigRatClass:
 		return assignBig(g, d, v, k)
@@ -58,7 +58,7 @@ func (s *Source) assignNumber(g *goType, d reflect.Value, v column.Value, k coll
 }
 
 // assignInteger takes any number that is whole, and fits.
-func (s *Source) assignInteger(g *goType, d reflect.Value, v column.Value, k collate.Kind) error {
+func (s *Source) assignInteger(g *goType, d reflect.Value, v column.Value, k sqltype.Kind) error {
 	if v.Type == column.String && !k.Of.IsNumber() {
 		return misfit(v, g)
 	}
@@ -105,7 +105,7 @@ func longUint(v column.Value) (uint64, bool) {
 }
 
 // assignBig sets a big.Int or big.Rat. A FLOAT has the digits that it prints.
-func assignBig(g *goType, d reflect.Value, v column.Value, k collate.Kind) error {
+func assignBig(g *goType, d reflect.Value, v column.Value, k sqltype.Kind) error {
 	if k.Of == column.Amount {
 		v = numberOf(v, k)
 	}
@@ -126,7 +126,7 @@ func assignBig(g *goType, d reflect.Value, v column.Value, k collate.Kind) error
 }
 
 // WithNumber returns v with its number in Int or Float, if it is a string of digits or an amount.
-func WithNumber(v column.Value, k collate.Kind) column.Value {
+func WithNumber(v column.Value, k sqltype.Kind) column.Value {
 	if k.Of.IsNumber() && v.Str != "" {
 		n := numberOf(v, k)
 		v.Int, v.Float = n.Int, n.Float
@@ -135,7 +135,7 @@ func WithNumber(v column.Value, k collate.Kind) column.Value {
 }
 
 // numberOf returns the number for a string of digits, or v if it is none.
-func numberOf(v column.Value, k collate.Kind) column.Value {
+func numberOf(v column.Value, k sqltype.Kind) column.Value {
 	if k.Of == column.Interval {
 		if iv, ok := times.ParseInterval(v.Str); ok {
 			return column.FloatValue(iv.InDays())
@@ -143,7 +143,7 @@ func numberOf(v column.Value, k collate.Kind) column.Value {
 		return v
 	}
 	if k.Of == column.Amount {
-		a, valid := collate.ParseAmount(v.Str, k.Point)
+		a, valid := sqltype.ParseAmount(v.Str, k.Point)
 		if n, ok := function.ParseInt(string(a.Append(nil))); valid && ok && k.Whole && !a.HasFraction() {
 			return column.IntValue(n)
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -25,7 +25,7 @@ func setInstant(t *time.Time, v *vector.Vec, row int) bool {
 
 // assignTime reads a time. One that is written as in RFC 3339 keeps its offset. A time of day is on
 // the day of the zero Time.
-func assignTime(t *time.Time, s string, k collate.Kind) (err error) {
+func assignTime(t *time.Time, s string, k sqltype.Kind) (err error) {
 	if len(s) > 10 && s[10] == 'T' {
 		if *t, err = time.Parse(time.RFC3339, s); err == nil {
 			return nil
@@ -44,7 +44,7 @@ func assignTime(t *time.Time, s string, k collate.Kind) (err error) {
 }
 
 // ParseTime returns a value of the kind k as an instant in UTC.
-func ParseTime(s string, k collate.Kind) (time.Time, error) {
+func ParseTime(s string, k sqltype.Kind) (time.Time, error) {
 	if t, ok := k.Time(s); ok {
 		return t.UTC(), nil
 	}
@@ -52,7 +52,7 @@ func ParseTime(s string, k collate.Kind) (time.Time, error) {
 }
 
 // assignDuration reads a time of day or an interval.
-func assignDuration(d *time.Duration, s string, k collate.Kind) error {
+func assignDuration(d *time.Duration, s string, k sqltype.Kind) error {
 	var iv times.Interval
 	var ok bool
 	if k.Of == column.Time {

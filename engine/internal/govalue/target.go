@@ -3,20 +3,20 @@ package govalue
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Target converts single Go values for a column. It is for one goroutine. It leaves to the table
 // what that does to all new values, such as rounding a DECIMAL or casting to a shape.
 type Target struct {
-	tree   *collate.Tree
+	tree   *sqltype.Tree
 	reader reader
 	writer writer
 	datum  Datum
 }
 
 // NewTarget returns the Target for a column of type t.
-func NewTarget(t collate.Type) *Target { return &Target{tree: treeOf(t)} }
+func NewTarget(t sqltype.Type) *Target { return &Target{tree: treeOf(t)} }
 
 // Convert returns x as a value of the column.
 func (t *Target) Convert(x any) (column.Value, error) {

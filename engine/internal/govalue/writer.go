@@ -10,8 +10,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // writer makes SQL values of Datums. Nested values become JSON text: see package nested.
@@ -36,18 +36,18 @@ func (w *writer) report(to *loss.Tally, name string) {
 }
 
 // noTarget stands for the type of a place that says nothing about its value.
-var noTarget = &collate.Tree{}
+var noTarget = &sqltype.Tree{}
 
-// treeOf is collate.NewTree, and cheaper for a type without parts.
-func treeOf(t collate.Type) *collate.Tree {
+// treeOf is sqltype.NewTree, and cheaper for a type without parts.
+func treeOf(t sqltype.Type) *sqltype.Tree {
 	if !t.IsNested() {
-		return &collate.Tree{Type: t, Inner: collate.AnyTree, Key: collate.AnyTree.Key}
+		return &sqltype.Tree{Type: t, Inner: sqltype.AnyTree, Key: sqltype.AnyTree.Key}
 	}
-	return collate.NewTree(t)
+	return sqltype.NewTree(t)
 }
 
 // value is scalar for any Datum.
-func (w *writer) value(d *Datum, to *collate.Tree) (column.Value, collate.Kind, error) {
+func (w *writer) value(d *Datum, to *sqltype.Tree) (column.Value, sqltype.Kind, error) {
 	if !d.isNested() || d.usesText(&to.Type) {
 		return w.scalar(d, &to.Type)
 	}
@@ -55,7 +55,7 @@ func (w *writer) value(d *Datum, to *collate.Tree) (column.Value, collate.Kind, 
 }
 
 // document returns the JSON text of d, which is valid until the next call.
-func (w *writer) document(d *Datum, to *collate.Tree) (column.Value, collate.Kind, error) {
+func (w *writer) document(d *Datum, to *sqltype.Tree) (column.Value, sqltype.Kind, error) {
 	w.text = w.text[:0]
 	t, err := w.part(d, to)
 	return column.StringValue(view(w.text)), t.Kind, cmp.Or(err, column.CheckString(len(w.text)))
@@ -70,7 +70,7 @@ func (w *writer) owned(v column.Value) column.Value {
 }
 
 // part appends d, and returns its type.
-func (w *writer) part(d *Datum, to *collate.Tree) (collate.Type, error) {
+func (w *writer) part(d *Datum, to *sqltype.Tree) (sqltype.Type, error) {
 	if !d.isNested() || d.usesText(&to.Type) {
 		return w.leaf(d, to)
 	}
@@ -79,20 +79,20 @@ func (w *writer) part(d *Datum, to *collate.Tree) (collate.Type, error) {
 	}
 	if w.checks(to) && !to.IsOnly(column.String) {
 		name := map[form]string{listForm: "list", mapForm: "map", structForm: "struct"}[d.form]
-		return collate.Type{}, fmt.Errorf("a %s is not %s", name, to.FullName())
+		return sqltype.Type{}, fmt.Errorf("a %s is not %s", name, to.FullName())
 	}
 	return w.parts(d, noTarget)
 }
 
-func hasShape(t *collate.Tree) bool { return t.IsNested() && !t.IsAnyJSON() && !t.IsUnknown() }
+func hasShape(t *sqltype.Tree) bool { return t.IsNested() && !t.IsAnyJSON() && !t.IsUnknown() }
 
 // checks reports whether a part must fit the type to.
-func (w *writer) checks(to *collate.Tree) bool {
+func (w *writer) checks(to *sqltype.Tree) bool {
 	takesAll := to == noTarget || isJSON(&to.Type) && !hasShape(to)
 	return w.strict && !takesAll
 }
 
-func (w *writer) parts(d *Datum, to *collate.Tree) (collate.Type, error) {
+func (w *writer) parts(d *Datum, to *sqltype.Tree) (sqltype.Type, error) {
 	switch {
 	case d.form == listForm:
 		return w.list(d, cmp.Or(to.Inner, noTarget))
@@ -116,14 +116,14 @@ func (w *writer) key(i int, name string) {
 	w.text = append(jsontext.AppendBytes(w.text, name), ':')
 }
 
-func (w *writer) merge(all *collate.Type, t collate.Type) {
+func (w *writer) merge(all *sqltype.Type, t sqltype.Type) {
 	if w.typed {
-		*all = collate.Merge(*all, t)
+		*all = sqltype.Merge(*all, t)
 	}
 }
 
-func (w *writer) list(d *Datum, elem *collate.Tree) (collate.Type, error) {
-	all := collate.Unknown
+func (w *writer) list(d *Datum, elem *sqltype.Tree) (sqltype.Type, error) {
+	all := sqltype.Unknown
 	w.text = append(w.text, '[')
 	for i := range d.parts {
 		w.comma(i)
@@ -135,13 +135,13 @@ func (w *writer) list(d *Datum, elem *collate.Tree) (collate.Type, error) {
 	}
 	w.text = append(w.text, ']')
 	if !w.typed {
-		return collate.Unknown, nil
+		return sqltype.Unknown, nil
 	}
-	return collate.ListOf(all), nil
+	return sqltype.ListOf(all), nil
 }
 
-func (w *writer) entries(d *Datum, keys, values *collate.Tree) (collate.Type, error) {
-	allKeys, allValues := collate.Unknown, collate.Unknown
+func (w *writer) entries(d *Datum, keys, values *sqltype.Tree) (sqltype.Type, error) {
+	allKeys, allValues := sqltype.Unknown, sqltype.Unknown
 	w.text = append(w.text, '{')
 	entries := d.entries()
 	for i := range entries {
@@ -159,17 +159,17 @@ func (w *writer) entries(d *Datum, keys, values *collate.Tree) (collate.Type, er
 	w.text = append(w.text, '}')
 	switch {
 	case !w.typed:
-		return collate.Unknown, nil
+		return sqltype.Unknown, nil
 	case len(entries) == 0 && keys == noTarget:
 		allKeys = textType
 	case len(entries) == 0:
 		allKeys = keys.Type
 	}
-	return collate.MapOf(allKeys, allValues), nil
+	return sqltype.MapOf(allKeys, allValues), nil
 }
 
 // members appends a struct, or a map for a STRUCT, with the names that the type to has.
-func (w *writer) members(d *Datum, to *collate.Tree) (collate.Type, error) {
+func (w *writer) members(d *Datum, to *sqltype.Tree) (sqltype.Type, error) {
 	fields, parts := d.fields, d.parts
 	var found []int
 	if d.form == mapForm {
@@ -178,14 +178,14 @@ func (w *writer) members(d *Datum, to *collate.Tree) (collate.Type, error) {
 	} else if to.IsStruct() {
 		found = w.matches.match(fields, to)
 	}
-	var members []collate.Member
+	var members []sqltype.Member
 	w.text = append(w.text, '{')
 	for i := range fields {
 		name, target := fields[i].Name, cmp.Or(to.Inner, noTarget)
 		if at := slices.Index(found, i); at >= 0 {
 			name, target = to.Names[at], to.Parts[at]
 		} else if w.strict && to.IsStruct() {
-			return collate.Type{}, fmt.Errorf("%s has no member for %s", to.FullName(), fields[i].GoName)
+			return sqltype.Type{}, fmt.Errorf("%s has no member for %s", to.FullName(), fields[i].GoName)
 		}
 		w.key(i, name)
 		t, err := w.part(&parts[i], target)
@@ -193,14 +193,14 @@ func (w *writer) members(d *Datum, to *collate.Tree) (collate.Type, error) {
 			return t, inPart(fields[i].GoName, err)
 		}
 		if w.typed {
-			members = append(members, collate.Member{Name: name, Type: t})
+			members = append(members, sqltype.Member{Name: name, Type: t})
 		}
 	}
 	w.text = append(w.text, '}')
 	if !w.typed {
-		return collate.Unknown, nil
+		return sqltype.Unknown, nil
 	}
-	return collate.StructOf(members...), nil
+	return sqltype.StructOf(members...), nil
 }
 
 // asStruct returns a field for each key of a map, and the values.
@@ -212,17 +212,17 @@ func (d *Datum) asStruct() (fields []Field, values []Datum) {
 	return fields, values
 }
 
-func (w *writer) leaf(d *Datum, to *collate.Tree) (collate.Type, error) {
+func (w *writer) leaf(d *Datum, to *sqltype.Tree) (sqltype.Type, error) {
 	v, t, err := w.leafValue(d, to)
 	switch {
 	case err != nil:
 	case !v.Valid:
-		w.text, t = append(w.text, "null"...), collate.Unknown
+		w.text, t = append(w.text, "null"...), sqltype.Unknown
 	case d.form == jsonForm && to.IsNested():
 		if !jsontext.Valid(v.Str) {
 			return t, fmt.Errorf("%.100q is not JSON", v.Str)
 		}
-		w.text, t = append(w.text, jsontext.Trim(v.Str)...), collate.AnyJSON
+		w.text, t = append(w.text, jsontext.Trim(v.Str)...), sqltype.AnyJSON
 	case hasShape(to) && w.strict:
 		err = fmt.Errorf("%s %.100s is not %s", v.Type, v, to.FullName())
 	case v.Type == column.String:
@@ -235,9 +235,9 @@ func (w *writer) leaf(d *Datum, to *collate.Tree) (collate.Type, error) {
 
 // leafValue is scalar for a part of a nested value. No cast follows that would read a string as a
 // number, so it converts to the type to what it can.
-func (w *writer) leafValue(d *Datum, to *collate.Tree) (column.Value, collate.Type, error) {
+func (w *writer) leafValue(d *Datum, to *sqltype.Tree) (column.Value, sqltype.Type, error) {
 	v, k, err := w.scalar(d, &to.Type)
-	own := collate.Type{Storage: v.Type, Kind: k}
+	own := sqltype.Type{Storage: v.Type, Kind: k}
 	hasType := to != noTarget && !to.IsNested()
 	if err != nil || !v.Valid || !hasType {
 		return v, own, err
@@ -248,15 +248,15 @@ func (w *writer) leafValue(d *Datum, to *collate.Tree) (column.Value, collate.Ty
 		return v, own, err
 	case err != nil:
 		return v, own, nil
-	case to.Sub == collate.Blob:
-		return column.StringValue(collate.BlobText(v.Str)), to.Type, nil
+	case to.Sub == sqltype.Blob:
+		return column.StringValue(sqltype.BlobText(v.Str)), to.Type, nil
 	case to.Of == column.Decimal && w.typed: // it is not rounded yet
 		if n, _ := exactNumber(converted); n.Scale() > int(to.Scale) {
-			return converted, collate.Numeric, nil
+			return converted, sqltype.Numeric, nil
 		}
 		return converted, to.Type, nil
-	case to.Of == column.Decimal, to.Of.IsNumber(), to.IsHuge(), to.Sub == collate.UUID,
-		d.form == float32Form && to.Sub == collate.Float32, d.form == timeForm && to.IsInstant():
+	case to.Of == column.Decimal, to.Of.IsNumber(), to.IsHuge(), to.Sub == sqltype.UUID,
+		d.form == float32Form && to.Sub == sqltype.Float32, d.form == timeForm && to.IsInstant():
 		return converted, to.Type, nil
 	}
 	return v, own, nil

@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // readDelta returns a version of the table in root, given the files of its log.
@@ -100,12 +100,12 @@ func (v *deletionVector) apply(ctx context.Context, root string, f *OpenFile) er
 	case "i":
 		return InFile(f.Path, f.deleteBitmap(decodeZ85(name), v.Cardinality))
 	case "u":
-		prefix := max(len(name)-collate.UUIDBytes/4*5, 0)
+		prefix := max(len(name)-sqltype.UUIDBytes/4*5, 0)
 		id := decodeZ85(name[prefix:])
-		if len(id) != collate.UUIDBytes {
+		if len(id) != sqltype.UUIDBytes {
 			return InFile(f.Path, errVector)
 		}
-		name = path.Join(name[:prefix], "deletion_vector_"+string(collate.AppendUUID(nil, id))+".bin")
+		name = path.Join(name[:prefix], "deletion_vector_"+string(sqltype.AppendUUID(nil, id))+".bin")
 	case "p":
 		name = unescaped(name)
 	default:

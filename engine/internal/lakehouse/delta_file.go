@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -91,7 +91,7 @@ func intBound(text string) column.Value {
 
 // timeNumber returns the number of a date or a timestamp in a unit, or NULL.
 func timeNumber(text string, unit times.Unit) column.Value {
-	t, isTime := collate.Timestamp.Time(text)
+	t, isTime := sqltype.Timestamp.Time(text)
 	n, ok := unit.Number(t)
 	return column.Value{Type: column.Int, Int: n, Valid: isTime && ok}
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -28,7 +28,7 @@ func parseSchema(m *metadata, mode string) (*deltaSchema, error) {
 	if json.Unmarshal([]byte(m.SchemaString), &tree) != nil {
 		return nil, errSchema
 	}
-	fields, physical, err := deltaMembers(tree, mode, collate.MaxDepth)
+	fields, physical, err := deltaMembers(tree, mode, sqltype.MaxDepth)
 	if err != nil {
 		return nil, err
 	} else if len(fields) == 0 {
@@ -116,17 +116,17 @@ func setDeltaType(f *parquet.Field, name string) error {
 	case "double", "decimal":
 		f.Type.Storage = column.Float
 	case "float":
-		f.Type = collate.Float32.Type()
+		f.Type = sqltype.Float32.Type()
 	case "boolean":
 		f.Type.Storage = column.Bool
 	case "binary":
-		f.Type = collate.Blob.Type()
+		f.Type = sqltype.Blob.Type()
 	case "date":
-		f.Type, f.Unit = collate.Date.Type(), times.Day
+		f.Type, f.Unit = sqltype.Date.Type(), times.Day
 	case "timestamp":
-		f.Type, f.Unit = collate.WithZone.Type(), times.Micro
+		f.Type, f.Unit = sqltype.WithZone.Type(), times.Micro
 	case "timestamp_ntz":
-		f.Type, f.Unit = collate.Timestamp.Type(), times.Micro
+		f.Type, f.Unit = sqltype.Timestamp.Type(), times.Micro
 	case "variant":
 		return Unsupported("a column of variants (variantType)")
 	default:

@@ -9,39 +9,39 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // ErrTooDeep is the error for a schema with too many types within each other.
-var ErrTooDeep = fmt.Errorf("its columns are nested more than %d deep", collate.MaxDepth)
+var ErrTooDeep = fmt.Errorf("its columns are nested more than %d deep", sqltype.MaxDepth)
 
 // StructOf returns the type of a struct.
-func StructOf(fields []*parquet.Field) collate.Type {
-	members := make([]collate.Member, len(fields))
+func StructOf(fields []*parquet.Field) sqltype.Type {
+	members := make([]sqltype.Member, len(fields))
 	for i, f := range fields {
-		members[i] = collate.Member{Name: f.Name, Type: f.Type}
+		members[i] = sqltype.Member{Name: f.Name, Type: f.Type}
 	}
-	return collate.StructOf(members...)
+	return sqltype.StructOf(members...)
 }
 
 // CollectionOf returns the type of a list for an element, and that of a map for a key and a value.
-func CollectionOf(children []*parquet.Field) collate.Type {
+func CollectionOf(children []*parquet.Field) sqltype.Type {
 	if len(children) == 1 {
-		return collate.ListOf(children[0].Type)
+		return sqltype.ListOf(children[0].Type)
 	}
-	return collate.MapOf(children[0].Type, children[1].Type)
+	return sqltype.MapOf(children[0].Type, children[1].Type)
 }
 
 // DecimalOf returns the type with a name such as decimal(9, 2).
-func DecimalOf(name string) (_ collate.Type, ok bool) {
+func DecimalOf(name string) (_ sqltype.Type, ok bool) {
 	var p, s uint8
 	_, err := fmt.Sscanf(strings.ReplaceAll(name, " ", ""), "decimal(%d,%d)", &p, &s)
-	return collate.Decimal(int(p), int(s)), err == nil && s <= p && p > 0
+	return sqltype.Decimal(int(p), int(s)), err == nil && s <= p && p > 0
 }
 
 // ParseValue returns a value in metadata as one of the Constants of a File.
-func ParseValue(text string, t collate.Type) (column.Value, error) {
+func ParseValue(text string, t sqltype.Type) (column.Value, error) {
 	switch {
 	case t.Of == column.Decimal:
 		n, _, ok := decimal.Parse(text)
@@ -57,7 +57,7 @@ func ParseValue(text string, t collate.Type) (column.Value, error) {
 		return column.BoolValue(b), err
 	case t.Storage == column.Float:
 		x, err := strconv.ParseFloat(text, 64)
-		if t.Sub == collate.Float32 {
+		if t.Sub == sqltype.Float32 {
 			x = float64(float32(x))
 		}
 		if math.IsNaN(x) || math.IsInf(x, 0) {
@@ -65,7 +65,7 @@ func ParseValue(text string, t collate.Type) (column.Value, error) {
 		}
 		return column.FloatValue(x), err
 	case t.Of == column.Timestamp:
-		at, ok := collate.Timestamp.Time(text)
+		at, ok := sqltype.Timestamp.Time(text)
 		if !ok {
 			return column.Value{}, strconv.ErrSyntax
 		}

@@ -12,9 +12,9 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -31,7 +31,7 @@ type ColumnFile struct {
 
 	name        string
 	typed       bool     // see contract.Traits
-	declared    sync.Map // the collate.Declaration of each column, once it is asked for
+	declared    sync.Map // the sqltype.Declaration of each column, once it is asked for
 	in          *sor.Input
 	rows        int64
 	memory      *exec.Memory                 // for the cache
@@ -301,14 +301,14 @@ func (c *fileColumn) complete(a *column.Array, chunks int) *column.Array {
 
 // Declaration returns the widths of the integers of a column. The files of a table may have
 // narrower ones than the table, so these do not count.
-func (f *ColumnFile) Declaration(col int) collate.Declaration {
+func (f *ColumnFile) Declaration(col int) sqltype.Declaration {
 	if f.typed {
-		return collate.Declaration{}
+		return sqltype.Declaration{}
 	}
 	d, ok := f.declared.Load(col)
 	if !ok {
-		d = collate.Declaration{Name: format.DeclaredName(f.Reader, col)}
+		d = sqltype.Declaration{Name: format.DeclaredName(f.Reader, col)}
 		f.declared.Store(col, d)
 	}
-	return d.(collate.Declaration)
+	return d.(sqltype.Declaration)
 }

@@ -17,9 +17,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -46,29 +46,29 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	c.kinds, report.Sheets = report.Kinds, format.Warnings(r)
 	declared := r.Kinds()
 	isNewTable := o.conformer != nil && !o.Append
-	var schema collate.Schema
-	var fileKinds collate.Kinds
+	var schema sqltype.Schema
+	var fileKinds sqltype.Kinds
 	for i, col := range cols {
 		f := r.Fields()[col]
 		report.Fields = append(report.Fields, f)
-		own := collate.NewType(f.Type, declared.At(col))
+		own := sqltype.NewType(f.Type, declared.At(col))
 		if !own.FitsByte() || own.HasDetails() || own.Order != 0 {
 			report.SetType(i, own)
 		}
 		if f.Type == column.String {
-			c.dicts[i], c.kinds[i] = column.NewDictBuilder(0), collate.OfByte(own.Byte()).Of
+			c.dicts[i], c.kinds[i] = column.NewDictBuilder(0), sqltype.OfByte(own.Byte()).Of
 		}
-		to, isGiven := collate.Type{Storage: f.Type}, false
+		to, isGiven := sqltype.Type{Storage: f.Type}, false
 		for _, given := range slices.Concat(o.Columns, o.Types) {
 			if !given.Typed || !strings.EqualFold(given.Name, f.Name) {
 				continue
 			}
 			if to = givenType(given, o); to.Storage == column.String {
-				c.kinds[i] = collate.OfByte(to.Byte()).Of
+				c.kinds[i] = sqltype.OfByte(to.Byte()).Of
 			}
 			if _, err := plan.Assign(plan.NewColumn(0, f.Name, own), to); err != nil && to.Storage != f.Type {
 				if !slices.Contains(o.Columns, given) {
-					to = collate.Type{Storage: f.Type}
+					to = sqltype.Type{Storage: f.Type}
 					continue
 				}
 				return fail(fmt.Errorf("column %s is %s: CREATE TABLE … AS SELECT CAST(%s AS …) FROM 'file' makes it %s", given.Name, f.Type, given.Name, given.Type))
@@ -85,7 +85,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 			report.Fields[i].Type, c.kinds[i] = to.Storage, to.Of
 		}
 		if to.FitsByte() && to.Storage == f.Type { // such a kind changes no value
-			to.Kind = collate.Kind{}
+			to.Kind = sqltype.Kind{}
 		}
 		schema.Add(f.Name, to)
 		fileKinds.Set(i, own.Kind)
@@ -131,11 +131,11 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 }
 
 // givenType returns the type that the options give to a column.
-func givenType(c sor.Column, o Options) collate.Type {
-	if t, err := collate.DecodeType(o.Logical[c.Name]); err == nil && t.StoresDigits() {
+func givenType(c sor.Column, o Options) sqltype.Type {
+	if t, err := sqltype.DecodeType(o.Logical[c.Name]); err == nil && t.StoresDigits() {
 		return t
 	}
-	return collate.NewType(c.Type, collate.Kind{Of: o.Kinds[c.Name]}).OrEncoded(o.Logical[c.Name])
+	return sqltype.NewType(c.Type, sqltype.Kind{Of: o.Kinds[c.Name]}).OrEncoded(o.Logical[c.Name])
 }
 
 func threads(n int) int {
@@ -174,7 +174,7 @@ type columnCopy struct {
 	r         format.Reader
 	cols      []int
 	kinds     map[int]column.TextKind
-	shapes    collate.Kinds
+	shapes    sqltype.Kinds
 	isNested  []bool                // the file has lists, structs or maps there, and the table keeps them
 	numbers   []*numberColumn       // nil for columns without one
 	dicts     []*column.DictBuilder // nil for columns without strings
@@ -243,7 +243,7 @@ func (c *columnCopy) read(ctx context.Context, chunk, i int, storesTimes bool, b
 			b.AppendArray(a, 0, a.N)
 			return b.Finish(), err
 		}
-	case c.conformer.from.At(i).Sub == collate.UUID:
+	case c.conformer.from.At(i).Sub == sqltype.UUID:
 		d.KeepsUUIDs = true
 		if a, err = decode(col); a != nil && a.Layout == column.UUIDs {
 			b.AppendArray(a, 0, a.N)

@@ -5,9 +5,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -22,7 +22,7 @@ type numberColumn struct {
 
 // newNumberColumn returns the numberColumn that gives a column of r, which has the kind from, the
 // texts of the kind to. It returns nil if there is none.
-func newNumberColumn(r format.Reader, col int, from, to collate.Kind) *numberColumn {
+func newNumberColumn(r format.Reader, col int, from, to sqltype.Kind) *numberColumn {
 	n := &numberColumn{scale: int(to.Scale)}
 	finds := func(leaves ...shapes.Leaf) bool {
 		n.children = nil

@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -23,9 +23,9 @@ import (
 // nested value gets the declared shape, or widens one that came from values. A spelling that has
 // this meaning already stays. A nil conformer changes nothing. Several goroutines may call chunk.
 type conformer struct {
-	collate.Schema
+	sqltype.Schema
 	w      *cluster.Writer
-	from   collate.Kinds // of the new rows, as far as a file or the user has said it
+	from   sqltype.Kinds // of the new rows, as far as a file or the user has said it
 	casts  bool          // numbers may have another storage type
 	losses loss.Tally
 
@@ -33,7 +33,7 @@ type conformer struct {
 	zone     Zone
 
 	unchanged map[int]bool          // see Writer.Unchanged
-	widths    map[int]*collate.Tree // the full types of the nested columns that a query has made
+	widths    map[int]*sqltype.Tree // the full types of the nested columns that a query has made
 
 	mu      sync.Mutex
 	shapes  map[int]*shapes.Tree // of the new rows, for the columns whose shape is not declared
@@ -48,16 +48,16 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 	if w.Fields() == nil || len(w.Kinds()) == 0 {
 		return nil
 	}
-	c := &conformer{Schema: collate.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w, unchanged: map[int]bool{}, foreign: map[int]bool{}, guessed: map[int]bool{}, shapes: map[int]*shapes.Tree{}}
-	c.wider, c.widths = map[int]bool{}, map[int]*collate.Tree{}
+	c := &conformer{Schema: sqltype.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w, unchanged: map[int]bool{}, foreign: map[int]bool{}, guessed: map[int]bool{}, shapes: map[int]*shapes.Tree{}}
+	c.wider, c.widths = map[int]bool{}, map[int]*sqltype.Tree{}
 	order, _ := times.ParseOrder(dates) // commit reports the error
 	for col, k := range c.Kinds {
 		if k.Of.IsTime() && order != 0 {
-			c.from.Set(col, collate.Kind{Of: k.Of, Order: order})
+			c.from.Set(col, sqltype.Kind{Of: k.Of, Order: order})
 		} else if k.IsNested() && !w.Declared(col).Given {
 			c.shapes[col] = &shapes.Tree{}
 			if name := w.Declared(col).Name; name != "" {
-				c.widths[col] = collate.NewTree(c.Type(col).AsDeclared(name))
+				c.widths[col] = sqltype.NewTree(c.Type(col).AsDeclared(name))
 			}
 		}
 	}
@@ -67,11 +67,11 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 // needsAllRows reports whether the new rows must pass this node. Only timestamps in ISO form and
 // digits are cheap enough to go without.
 func (c *conformer) needsAllRows() bool {
-	return c != nil && slices.ContainsFunc(c.Kinds, func(k collate.Kind) bool {
+	return c != nil && slices.ContainsFunc(c.Kinds, func(k sqltype.Kind) bool {
 		if k.Of.IsTime() && c.zone.Name != "" {
 			return true
 		}
-		return k.Of > column.JSON || k.Sub == collate.Float32 || k.RoundsDigits() || k.Of == column.Date || k.Order != 0 || c.respells(k)
+		return k.Of > column.JSON || k.Sub == sqltype.Float32 || k.RoundsDigits() || k.Of == column.Date || k.Order != 0 || c.respells(k)
 	})
 }
 
@@ -83,7 +83,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 	}
 	arrays = slices.Clone(arrays)
 	for col := 0; col < len(c.Columns) && err == nil; col++ {
-		a, t, from := *arrays[col], c.Type(col), collate.NewType(arrays[col].Type, c.from.At(col))
+		a, t, from := *arrays[col], c.Type(col), sqltype.NewType(arrays[col].Type, c.from.At(col))
 		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind && !c.respells(t.Kind) || c.unchanged[col]) || a.Type != t.Storage && !c.casts { // Commit refuses another type
 			continue
 		}
@@ -148,12 +148,12 @@ func addDict(a *column.Array, col int, dicts []*column.DictBuilder) bool {
 
 // openColumn notes the shape of nested values for a column that declares none. It returns nil if
 // they can stay. Quoted numbers in the place of DECIMALs cannot, since these parts do not widen.
-func (c *conformer) openColumn(col int, a *column.Array, from collate.Type) (*column.Array, error) {
+func (c *conformer) openColumn(col int, a *column.Array, from sqltype.Type) (*column.Array, error) {
 	own := shapeOf(a, from, c.Type(col), func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
 	if c.shapes[col] == nil {
 		return nil, nil
 	}
-	to := own.ZipParts(c.Type(col), func(part, stored collate.Type) collate.Type {
+	to := own.ZipParts(c.Type(col), func(part, stored sqltype.Type) sqltype.Type {
 		if (part.IsOnly(column.String) || part.IsAnyJSON()) && stored.Of == column.Decimal {
 			return stored
 		}
@@ -195,14 +195,14 @@ func areRounded(values []float64, scale int) bool {
 
 // otherSeparator returns the kind of amounts if some show another decimal separator than point, and
 // none shows that. Otherwise it returns the zero Kind.
-func otherSeparator(a *column.Array, point byte) (k collate.Kind) {
+func otherSeparator(a *column.Array, point byte) (k sqltype.Kind) {
 	for row := range a.N {
-		switch amount, _ := collate.ParseAmount(a.Value(row).Str, point); amount.Point {
+		switch amount, _ := sqltype.ParseAmount(a.Value(row).Str, point); amount.Point {
 		case 0:
 		case point:
-			return collate.Kind{}
+			return sqltype.Kind{}
 		default:
-			k = collate.Kind{Of: column.Amount, Point: amount.Point}
+			k = sqltype.Kind{Of: column.Amount, Point: amount.Point}
 		}
 	}
 	return k
@@ -210,7 +210,7 @@ func otherSeparator(a *column.Array, point byte) (k collate.Kind) {
 
 // shapeOf returns the type of nested values, which have the type from or are plain text. It passes
 // those to wrong that are no JSON. to is the type of their column.
-func shapeOf(a *column.Array, from, to collate.Type, wrong func(column.Value)) collate.Type {
+func shapeOf(a *column.Array, from, to sqltype.Type, wrong func(column.Value)) sqltype.Type {
 	if from.IsNested() && !from.IsAnyJSON() {
 		return from
 	}
@@ -225,7 +225,7 @@ func shapeOf(a *column.Array, from, to collate.Type, wrong func(column.Value)) c
 }
 
 // rebuild returns the array that f makes of the vectors of a.
-func rebuild(a *column.Array, t collate.Type, f func(v *vector.Vec, to *column.Builder) error) (*column.Array, error) {
+func rebuild(a *column.Array, t sqltype.Type, f func(v *vector.Vec, to *column.Builder) error) (*column.Array, error) {
 	to, v := t.NewBuilder(t.Storage, nil), &vector.Vec{}
 	a = a.Texts()
 	for lo := 0; lo < a.N; lo += vector.Size {
@@ -243,8 +243,8 @@ func (c *conformer) note(col int, effect, advice string, v column.Value) {
 }
 
 // typeName returns the type of a column as its maker has written it.
-func typeName(t collate.Type) string {
-	if t.Sub == collate.UUID || t.Sub == collate.Float32 {
+func typeName(t sqltype.Type) string {
+	if t.Sub == sqltype.UUID || t.Sub == sqltype.Float32 {
 		return t.FullName()
 	}
 	if t.RoundsDigits() && !t.StoresDigits() {
@@ -254,7 +254,7 @@ func typeName(t collate.Type) string {
 }
 
 // converted returns a column of the type from in that of the table.
-func (c *conformer) converted(col int, a *column.Array, from collate.Type) (_ *column.Array, err error) {
+func (c *conformer) converted(col int, a *column.Array, from sqltype.Type) (_ *column.Array, err error) {
 	t, x := c.Type(col), plan.Expr(plan.NewColumn(0, c.Columns[col].Name, from))
 	switch {
 	case t.Of == column.Decimal:
@@ -317,11 +317,11 @@ func (c *conformer) unreadable(col int, v column.Value) column.Value {
 
 // dateColumn returns a column of dates or timestamps, or nil if its notes show that it can stay.
 func (c *conformer) dateColumn(col int, a *column.Array) (*column.Array, error) {
-	to, given, n := c.Kinds[col], c.from.At(col).Order, collate.NotesOf(a.Stats)
+	to, given, n := c.Kinds[col], c.from.At(col).Order, sqltype.NotesOf(a.Stats)
 	if n == nil {
 		return nil, nil
 	}
-	from := collate.Kind{Order: to.Order | n.Orders&times.ShortYears}
+	from := sqltype.Kind{Order: to.Order | n.Orders&times.ShortYears}
 	open := to.Unclear() || to.Order == 0 && c.w.First() && given == 0 // the new rows decide the order
 	c.mu.Lock()
 	switch {
@@ -371,11 +371,11 @@ func (c *conformer) dateColumn(col int, a *column.Array) (*column.Array, error) 
 
 // declare gives the segment the shapes of its rows, and of those of others that commit with it. It
 // returns an error if its chunks may have been read in different orders.
-func (c *conformer) declare(declared []collate.Declaration, others ...*conformer) ([]collate.Declaration, error) {
+func (c *conformer) declare(declared []sqltype.Declaration, others ...*conformer) ([]sqltype.Declaration, error) {
 	if c == nil {
 		return declared, nil
 	}
-	declared = append(declared, make([]collate.Declaration, max(0, len(c.Columns)-len(declared)))...)
+	declared = append(declared, make([]sqltype.Declaration, max(0, len(c.Columns)-len(declared)))...)
 	for col, f := range c.Columns {
 		if c.foreign[col] && c.guessed[col] {
 			return nil, fmt.Errorf("column %s: only some of the new rows show that day and month have another order than in the table; %s", f.Name, plan.OrderHint)
@@ -427,7 +427,7 @@ func (c *conformer) add(r *conformed) error {
 		c.foreign[col], c.guessed[col] = c.foreign[col] || r.Foreign[col], c.guessed[col] || r.Guessed[col]
 	}
 	for col, shape := range c.shapes {
-		t, err := collate.DecodeType(string(r.Shapes[col]))
+		t, err := sqltype.DecodeType(string(r.Shapes[col]))
 		if err != nil {
 			return err
 		}

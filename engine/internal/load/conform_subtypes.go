@@ -4,12 +4,12 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // respells reports whether a column of the kind k may store another string than it is given.
-func (c *conformer) respells(k collate.Kind) bool {
-	return k.Sub == collate.UUID || k.Sub == collate.Blob && c.fromFile && !c.casts
+func (c *conformer) respells(k sqltype.Kind) bool {
+	return k.Sub == sqltype.UUID || k.Sub == sqltype.Blob && c.fromFile && !c.casts
 }
 
 // respelled returns a column for which respells holds, or nil if it can stay. UUIDs get their usual
@@ -19,9 +19,9 @@ func (c *conformer) respelled(col int, a *column.Array) (*column.Array, error) {
 		return nil, nil
 	}
 	t := c.Type(col)
-	stays := collate.IsUsualUUID
-	if t.Sub == collate.Blob {
-		stays = func(s string) bool { return collate.BlobOfText(s) == s }
+	stays := sqltype.IsUsualUUID
+	if t.Sub == sqltype.Blob {
+		stays = func(s string) bool { return sqltype.BlobOfText(s) == s }
 	}
 	if allStrings(a, stays) {
 		return nil, nil
@@ -29,10 +29,10 @@ func (c *conformer) respelled(col int, a *column.Array) (*column.Array, error) {
 	return rebuild(a, t, func(v *vector.Vec, to *column.Builder) error {
 		for i := range v.Len() {
 			x, ok := v.Value(i), true
-			if t.Sub == collate.Blob {
-				x.Str = collate.BlobOfText(x.Str)
+			if t.Sub == sqltype.Blob {
+				x.Str = sqltype.BlobOfText(x.Str)
 			} else {
-				x.Str, ok = collate.UsualUUID(x.Str)
+				x.Str, ok = sqltype.UsualUUID(x.Str)
 			}
 			if x.Valid && !ok {
 				c.note(col, "cannot read", "they stay as they are", x)
@@ -67,10 +67,10 @@ func allStrings(a *column.Array, ok func(string) bool) bool {
 // takes any FLOAT.
 func (c *conformer) isFloat32(col int) bool {
 	t := c.Type(col)
-	if t.Sub == collate.Float32 {
+	if t.Sub == sqltype.Float32 {
 		t = t.AsDeclared(c.w.Declared(col).Name)
 	}
-	return t.Sub == collate.Float32 && t.Domain == collate.Real
+	return t.Sub == sqltype.Float32 && t.Domain == sqltype.Real
 }
 
 // float32Column returns FLOATs rounded to 32 bits. Those beyond their range stay.
@@ -79,7 +79,7 @@ func (c *conformer) float32Column(col int, a *column.Array) (*column.Array, erro
 		for i := range v.Len() {
 			x := v.Value(i)
 			if short, _ := function.RoundFloat32(x.Float); short != x.Float {
-				if _, fits := collate.ToFloat32(x.Float); !fits {
+				if _, fits := sqltype.ToFloat32(x.Float); !fits {
 					c.note(col, "has rounded", "CAST(… AS FLOAT) does so without a warning, and DOUBLE has more digits", x)
 				}
 				x.Float = short

@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -52,7 +52,7 @@ func (c *conformer) inZone(col int, a *column.Array) (*column.Array, error) {
 	if c.hasTypedTimes(col) {
 		return c.acrossZone(col, a)
 	}
-	to, n := c.Kinds[col], collate.NotesOf(a.Stats)
+	to, n := c.Kinds[col], sqltype.NotesOf(a.Stats)
 	texts, err := function.NewTimeTexts(c.zone.Name, c.zone.Style)
 	if err != nil || n == nil {
 		return a, err

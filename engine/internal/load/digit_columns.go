@@ -13,10 +13,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -27,7 +27,7 @@ func (l *Loader) storesDigits() bool {
 }
 
 // Stored returns the type of a new column that is declared as t.
-func (l *Loader) Stored(t collate.Type) collate.Type {
+func (l *Loader) Stored(t sqltype.Type) sqltype.Type {
 	if !t.Stored().StoresDigits() || l.storesDigits() {
 		return t.Stored()
 	}
@@ -35,7 +35,7 @@ func (l *Loader) Stored(t collate.Type) collate.Type {
 }
 
 // StoredColumns returns the columns of a new table that are declared as s.
-func (l *Loader) StoredColumns(s collate.Schema) (stored collate.Schema) {
+func (l *Loader) StoredColumns(s sqltype.Schema) (stored sqltype.Schema) {
 	for i, f := range s.Columns {
 		stored.Add(f.Name, l.Stored(s.Type(i)))
 	}
@@ -43,7 +43,7 @@ func (l *Loader) StoredColumns(s collate.Schema) (stored collate.Schema) {
 }
 
 // ForTable is lower.ForTable, if all nodes can read such a table.
-func (l *Loader) ForTable(n plan.Node) (plan.Node, collate.Schema) {
+func (l *Loader) ForTable(n plan.Node) (plan.Node, sqltype.Schema) {
 	if !l.storesDigits() {
 		return n, plan.SchemaOf(n)
 	}
@@ -51,9 +51,9 @@ func (l *Loader) ForTable(n plan.Node) (plan.Node, collate.Schema) {
 }
 
 // ForTableOfInts is lower.ForTableOfInts, but the plan is nil if no table can have digits anyway.
-func (l *Loader) ForTableOfInts(n plan.Node) (plan.Node, collate.Schema) {
+func (l *Loader) ForTableOfInts(n plan.Node) (plan.Node, sqltype.Schema) {
 	if !l.storesDigits() {
-		return nil, collate.Schema{}
+		return nil, sqltype.Schema{}
 	}
 	return lower.ForTableOfInts(n)
 }
@@ -67,7 +67,7 @@ func WithAllDigits(o *sor.Options) *sor.Options {
 	own := *o
 	own.Logical = maps.Clone(o.Logical)
 	for name, encoded := range o.Logical {
-		if t, err := collate.DecodeType(encoded); err == nil && t.Stored().StoresDigits() {
+		if t, err := sqltype.DecodeType(encoded); err == nil && t.Stored().StoresDigits() {
 			own.Logical[name] = t.Stored().EncodeFull()
 		}
 	}
@@ -80,7 +80,7 @@ func (l *Loader) keepDigits(w *cluster.Writer, o *Options) {
 	logical := map[string]string{}
 	maps.Copy(logical, o.Logical)
 	for name, encoded := range o.Logical {
-		t, err := collate.DecodeType(encoded)
+		t, err := sqltype.DecodeType(encoded)
 		if err == nil && !o.Append {
 			logical[name] = l.Stored(t).EncodeFull()
 		}
@@ -90,7 +90,7 @@ func (l *Loader) keepDigits(w *cluster.Writer, o *Options) {
 		k := w.Kinds().At(i)
 		if o.Append && k.StoresDigits() && (!c.Typed || c.Type != column.Bool) {
 			o.Columns[i].Type, o.Columns[i].Typed = column.Float, true
-			logical[c.Name] = collate.Numeric.AsDigits().EncodeFull()
+			logical[c.Name] = sqltype.Numeric.AsDigits().EncodeFull()
 		}
 	}
 	if len(logical) > 0 {
@@ -99,12 +99,12 @@ func (l *Loader) keepDigits(w *cluster.Writer, o *Options) {
 }
 
 // seenReport returns r with the types that queries see in the table t.
-func seenReport(r *sor.Report, t *cluster.Table, kinds collate.Kinds) *sor.Report {
-	if !slices.ContainsFunc(kinds, collate.Kind.StoresDigits) {
+func seenReport(r *sor.Report, t *cluster.Table, kinds sqltype.Kinds) *sor.Report {
+	if !slices.ContainsFunc(kinds, sqltype.Kind.StoresDigits) {
 		return r
 	}
 	seen := *r
-	seen.Fields = collate.Schema{Columns: t.Fields(), Kinds: kinds}.Seen().Columns
+	seen.Fields = sqltype.Schema{Columns: t.Fields(), Kinds: kinds}.Seen().Columns
 	seen.Kinds, seen.Types = maps.Clone(r.Kinds), maps.Clone(r.Types)
 	for col, k := range kinds {
 		if k.StoresDigits() {
@@ -181,7 +181,7 @@ func (c *conformer) appendFitted(dst []byte, col int, v *vector.Vec, row int) (_
 		return dst, false
 	}
 	if !exact {
-		given, _ := collate.Numeric.AsDigits().NumberOf(v.Value(row).Str)
+		given, _ := sqltype.Numeric.AsDigits().NumberOf(v.Value(row).Str)
 		c.noteRounded(col, given)
 	}
 	return append(dst, digits...), true
@@ -230,7 +230,7 @@ func (c *conformer) noteIfLong(col int, v column.Value) {
 }
 
 // allFit reports whether a column of the kind k stores the strings of a as they are.
-func allFit(a *column.Array, k collate.Kind) bool {
+func allFit(a *column.Array, k sqltype.Kind) bool {
 	if a.Layout == column.Decimals && shapes.Suits(a, k) {
 		return true
 	}

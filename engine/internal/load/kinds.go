@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
 )
@@ -21,7 +21,7 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	if err != nil {
 		return nil, err
 	}
-	declared := make([]collate.Declaration, len(r.Fields))
+	declared := make([]sqltype.Declaration, len(r.Fields))
 	for i := range declared {
 		declared[i] = r.Declaration(i)
 		declared[i].Order = cmp.Or(order, declared[i].Order)

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -50,9 +50,9 @@ func (t *Writer) Consume(ctx context.Context, shares []distribute.Share, dicts [
 	}
 	defer s.close()
 	q := rowsRequest{partRequest: s.request, ChunkText: t.chunkText, Seeds: s.offer(dicts, shares)}
-	for _, kinds := range []collate.Kinds{t.Kinds(), cmp.Or(t.conformer, &conformer{}).from} {
+	for _, kinds := range []sqltype.Kinds{t.Kinds(), cmp.Or(t.conformer, &conformer{}).from} {
 		for col, f := range t.fields {
-			typ := collate.NewType(f.Type, kinds.At(col))
+			typ := sqltype.NewType(f.Type, kinds.At(col))
 			q.Types, q.Details = append(q.Types, []byte(typ.Encode())), append(q.Details, typ.Details())
 		}
 	}
@@ -90,14 +90,14 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 	if err := cluster.Decode(request, &q); err != nil {
 		return err
 	}
-	var all collate.Schema
+	var all sqltype.Schema
 	for i, text := range q.Types {
-		t, err := collate.DecodeType(string(text))
+		t, err := sqltype.DecodeType(string(text))
 		if err != nil || len(q.Types) != 2*len(q.Names) {
 			return cluster.ErrGarbled
 		}
 		if i < len(q.Details) {
-			t = collate.NewType(t.Storage, t.WithDetails(q.Details[i]))
+			t = sqltype.NewType(t.Storage, t.WithDetails(q.Details[i]))
 		}
 		all.Add(q.Names[i%len(q.Names)], t)
 	}

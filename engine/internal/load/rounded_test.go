@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func TestRoundedValuesAreThoseThatRoundingKeeps(t *testing.T) {
@@ -17,7 +17,7 @@ func TestRoundedValuesAreThoseThatRoundingKeeps(t *testing.T) {
 		}
 		if areRounded([]float64{0, x}, scale) {
 			kept++
-			if collate.CutDigits(x, int64(scale), true) != x {
+			if sqltype.CutDigits(x, int64(scale), true) != x {
 				t.Fatalf("%v has more than %d digits after the point", x, scale)
 			}
 		}

@@ -6,9 +6,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // overlay is an array of n rows, of which some have new values.
@@ -134,7 +134,7 @@ func alike(a, b *column.Array) []*column.Array {
 }
 
 // parseChildren returns texts of the kind k as a nested array, or nil.
-func parseChildren(a *column.Array, k collate.Kind) *column.Array {
+func parseChildren(a *column.Array, k sqltype.Kind) *column.Array {
 	switch {
 	case a.HasNumbers():
 		return nil

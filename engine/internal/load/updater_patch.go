@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -137,7 +137,7 @@ func (p *patchWriter) declare() error {
 	if err != nil {
 		return err
 	}
-	var own []collate.Declaration
+	var own []sqltype.Declaration
 	for _, col := range p.cols {
 		own = append(own, all[col])
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -21,7 +21,7 @@ const dictLimit = 1 << 20
 // one goroutine may use it.
 type Sink interface {
 	// Kinds returns the kinds of the columns, as far as they are known.
-	Kinds() collate.Kinds
+	Kinds() sqltype.Kinds
 	// Row adds a row.
 	Row(ctx context.Context, row []column.Value) error
 	// Rows adds n rows. texts are the strings of the STRING columns, and put appends the rows lo to
@@ -43,7 +43,7 @@ type Writer struct {
 	conformer *conformer
 	conformed atomic.Bool // the rows have passed it already: see Conform
 	fields    []column.Field
-	kinds     collate.Kinds
+	kinds     sqltype.Kinds
 	builders  []*columnBuilder // of the current chunk
 	dicts     []*column.DictBuilder
 	packed    map[int]packedSeed // by column, after Consume
@@ -61,7 +61,7 @@ type Writer struct {
 }
 
 // NewWriter starts a table. If home is not "", the node with that id stores a replica.
-func (l *Loader) NewWriter(ctx context.Context, name, home string, fields []column.Field, declared ...collate.Declaration) (*Writer, error) {
+func (l *Loader) NewWriter(ctx context.Context, name, home string, fields []column.Field, declared ...sqltype.Declaration) (*Writer, error) {
 	w, err := l.Runner.Node.CreateAt(ctx, name, home)
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func (l *Loader) NewWriter(ctx context.Context, name, home string, fields []colu
 }
 
 // Replace starts the table of a Replacement.
-func (l *Loader) Replace(ctx context.Context, r *cluster.Replacement, fields []column.Field, declared ...collate.Declaration) (*Writer, error) {
+func (l *Loader) Replace(ctx context.Context, r *cluster.Replacement, fields []column.Field, declared ...sqltype.Declaration) (*Writer, error) {
 	w, err := r.Create(ctx)
 	if err != nil {
 		return nil, err
@@ -117,7 +117,7 @@ func (t *Writer) Fields() []column.Field { return t.fields }
 
 // Seen returns the columns as programs see them. Batch takes these types, too.
 func (t *Writer) Seen() []column.Field {
-	return collate.Schema{Columns: t.fields, Kinds: t.Kinds()}.Seen().Columns
+	return sqltype.Schema{Columns: t.fields, Kinds: t.Kinds()}.Seen().Columns
 }
 
 // Schema returns the definition of the table to which t appends, or nil: see cluster.Writer.
@@ -138,13 +138,13 @@ func (t *Writer) Len() int64 {
 }
 
 // Kinds implements Sink.
-func (t *Writer) Kinds() collate.Kinds { return t.kinds }
+func (t *Writer) Kinds() sqltype.Kinds { return t.kinds }
 
 // Warnings implements Sink.
 func (t *Writer) Warnings() []string { return t.warnings }
 
 // From says that the values of a column have a kind, and are not plain text.
-func (t *Writer) From(col int, k collate.Kind) {
+func (t *Writer) From(col int, k sqltype.Kind) {
 	if t.conformer != nil {
 		t.conformer.from.Set(col, k.Base())
 	}

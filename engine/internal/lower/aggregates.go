@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func (w *widener) aggregate(n *plan.Aggregate, in relation) relation {
@@ -35,7 +35,7 @@ func (w *widener) aggregate(n *plan.Aggregate, in relation) relation {
 				}
 				at, a.Aggs, a.Names = len(a.Aggs), append(a.Aggs, g), append(a.Names, name)
 			}
-			return plan.NewColumn(len(a.Keys)+at, a.Names[len(a.Keys)+at], collate.NewType(g.T, g.Kind()))
+			return plan.NewColumn(len(a.Keys)+at, a.Names[len(a.Keys)+at], sqltype.NewType(g.T, g.Kind()))
 		}
 		cols = append(cols, aggregator{s, rowsOf(n.Input), add}.result(written))
 	}
@@ -62,7 +62,7 @@ type aggregator struct {
 
 // of computes f of x in place of g.
 func (a aggregator) of(g plan.Agg, f *function.Aggregate, x plan.Expr) plan.Expr {
-	g.Func, g.Args, g.T, g.As = f, []plan.Expr{x}, f.Types[x.Type()], collate.Kind{}
+	g.Func, g.Args, g.T, g.As = f, []plan.Expr{x}, f.Types[x.Type()], sqltype.Kind{}
 	return a.add(g)
 }
 
@@ -162,7 +162,7 @@ func (a aggregator) total(g plan.Agg, x number) number {
 
 // mayOverflow reports whether the sum of the INTs x, of the kind k, needs more than 64 bits. Where
 // statistics tell nothing of their values, it trusts a declared width.
-func (a aggregator) mayOverflow(x number, k collate.Kind) bool {
+func (a aggregator) mayOverflow(x number, k sqltype.Kind) bool {
 	most := x.most()
 	if _, greatest, narrow := k.Type().Definition().Range(); narrow && x.bound == nil {
 		most = float64(greatest)
@@ -211,7 +211,7 @@ func (a aggregator) quantile(g plan.Agg, x number) number {
 
 // declaredBound returns the bound that the precision of a DECIMAL of up to 15 digits gives, or nil.
 // Nothing guarantees it, but function.Units warns of values that are too long for it.
-func declaredBound(k collate.Kind) func() float64 {
+func declaredBound(k sqltype.Kind) func() float64 {
 	if !hasScale(k) || k.IsWide() {
 		return nil
 	}

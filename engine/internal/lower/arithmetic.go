@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // fixedScale returns the scale in which e is computed, if it is arithmetic on DECIMALs that have
@@ -22,7 +22,7 @@ func fixedScale(e *plan.Call) (scale int, ok bool) {
 }
 
 // hasScale reports whether k is that of a DECIMAL with a fixed scale.
-func hasScale(k collate.Kind) bool { return k.Of == column.Decimal && !k.AnyScale }
+func hasScale(k sqltype.Kind) bool { return k.Of == column.Decimal && !k.AnyScale }
 
 // arithmetic returns e, which has a fixedScale, for the operands a and b.
 func arithmetic(e *plan.Call, scale int, a, b number) number {
@@ -187,7 +187,7 @@ func onBits(e *plan.Call, n number, args []number) (_ number, ok bool) {
 		return n.with(mustCall(f, args[0].unshifted(), args[1].unshifted(), integer(0)), 0), true
 	case name == "~":
 		ones := integer(-1)
-		if e.Kind.Domain == collate.UBigInt {
+		if e.Kind.Domain == sqltype.UBigInt {
 			greatest, _ := decimal.OfUnits(0, math.MaxUint64, 0)
 			ones = keyConst(plan.LiteralValue(greatest))
 		}
@@ -226,7 +226,7 @@ func boundOfCall(e *plan.Call, args []number) func() float64 {
 
 // withoutRoundingError returns x, the lowered form of e, corrected if it is arithmetic on quotients.
 func withoutRoundingError(e *plan.Call, args []number, x plan.Expr) plan.Expr {
-	if e.Kind.Domain != collate.Quotient {
+	if e.Kind.Domain != sqltype.Quotient {
 		return x
 	}
 	switch e.Operator() {

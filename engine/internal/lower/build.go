@@ -6,14 +6,14 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func integer(n int64) plan.Expr { return &plan.Const{Value: column.IntValue(n)} }
 func float(x float64) plan.Expr { return &plan.Const{Value: column.FloatValue(x)} }
 func text(s string) plan.Expr   { return &plan.Const{Value: column.StringValue(s)} }
 
-func kindOf(e plan.Expr) collate.Kind { return plan.TypeOf(e).Kind }
+func kindOf(e plan.Expr) sqltype.Kind { return plan.TypeOf(e).Kind }
 
 func widthOf(n plan.Node) int { return len(n.Fields()) }
 

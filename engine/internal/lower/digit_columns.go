@@ -6,10 +6,10 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// A table may store the digits of its numbers as strings: see collate.Type.Seen. A bound plan has
+// A table may store the digits of its numbers as strings: see sqltype.Type.Seen. A bound plan has
 // only the numbers. This file chooses what its scans read, and what a new table gets.
 
 // hidesDigits reports whether n reads a table with such columns.
@@ -34,7 +34,7 @@ func withStoredColumns(n plan.Node) plan.Node {
 	same := true
 	for i, f := range p.Input.Fields() {
 		if seen.HidesDigits(i) && f.Type != column.Float {
-			stored := plan.NewColumn(i, f.Name, collate.Type{Storage: f.Type})
+			stored := plan.NewColumn(i, f.Name, sqltype.Type{Storage: f.Type})
 			p.Exprs[i], same = plan.OfDigits(stored, plan.TypeOf(p.Exprs[i])), false
 		}
 	}
@@ -82,7 +82,7 @@ func tableColumn(n *plan.Scan, i int) int {
 // ForTable returns a bound plan for a new table of the rows of n, and the columns of that. A
 // DECIMAL or a HUGEINT stores its digits as a declared one does, since later rows may need them,
 // and also if these rows may exceed its storage type.
-func ForTable(n plan.Node) (_ plan.Node, stored collate.Schema) { return forTable(n, formsOf(n)) }
+func ForTable(n plan.Node) (_ plan.Node, stored sqltype.Schema) { return forTable(n, formsOf(n)) }
 
 // manyRows is the size of a table from which it matters that digits are slower to write than INTs.
 const manyRows = 1 << 13
@@ -90,7 +90,7 @@ const manyRows = 1 << 13
 // ForTableOfInts is ForTable with INTs for the sums that may pass 64 bits, as they rarely do. The
 // plan fails if one does, and the caller must start again with ForTable. It is nil if that is not
 // possible, or if nothing is gained.
-func ForTableOfInts(n plan.Node) (_ plan.Node, stored collate.Schema) {
+func ForTableOfInts(n plan.Node) (_ plan.Node, stored sqltype.Schema) {
 	forms, gains := slices.Clone(formsOf(n)), false
 	for i, x := range forms {
 		if x.wide && x.storage == column.Int && x.huge == derivedHuge {
@@ -124,7 +124,7 @@ func formsOf(n plan.Node) []number {
 	return newWidener().node(useDisplayScales(n)).cols
 }
 
-func forTable(n plan.Node, forms []number) (_ plan.Node, stored collate.Schema) {
+func forTable(n plan.Node, forms []number) (_ plan.Node, stored sqltype.Schema) {
 	seen := plan.SchemaOf(n)
 	for i, x := range forms {
 		t := seen.Type(i)
@@ -137,8 +137,8 @@ func forTable(n plan.Node, forms []number) (_ plan.Node, stored collate.Schema) 
 }
 
 // ForColumns returns the rows of a bound plan with digits where a kind stores them.
-func ForColumns(n plan.Node, kinds collate.Kinds) plan.Node {
-	if !slices.ContainsFunc(kinds, collate.Kind.StoresDigits) {
+func ForColumns(n plan.Node, kinds sqltype.Kinds) plan.Node {
+	if !slices.ContainsFunc(kinds, sqltype.Kind.StoresDigits) {
 		return n
 	}
 	p := &plan.Project{Input: n, Names: plan.NamesOf(n)}
@@ -150,11 +150,11 @@ func ForColumns(n plan.Node, kinds collate.Kinds) plan.Node {
 
 // ForEquality returns the kinds for a scan that only looks for equal rows of a table. Digits with a
 // fixed scale are plain strings there, since equal numbers have equal digits.
-func ForEquality(stored collate.Kinds) collate.Kinds {
+func ForEquality(stored sqltype.Kinds) sqltype.Kinds {
 	kinds := slices.Clone(stored)
 	for col, k := range kinds {
 		if k.StoresDigits() && !k.AnyScale {
-			kinds[col] = collate.Kind{}
+			kinds[col] = sqltype.Kind{}
 		}
 	}
 	return kinds

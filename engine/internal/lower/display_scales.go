@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Each value of a NUMERIC without a declared scale has a display scale: 0.1 and 0.10 are equal, but
@@ -212,7 +212,7 @@ func withSpelledSubqueries(n plan.Node) plan.Node {
 	for i, e := range p.Exprs {
 		if isNumeric(e) {
 			texts.Exprs[i] = plan.Spelled(e)
-			numbers.Exprs[i] = plan.OfDigits(plan.NewColumn(i, p.Names[i], textType), collate.Numeric)
+			numbers.Exprs[i] = plan.OfDigits(plan.NewColumn(i, p.Names[i], textType), sqltype.Numeric)
 		}
 	}
 	return numbers

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // rowScope gives the expressions of one operator their forms.
@@ -123,7 +123,7 @@ func (s rowScope) cast(e *plan.Cast) number {
 	if x.storage == column.Bool || x.storage == column.Int {
 		n.bound = x.most
 	}
-	if n.isHuge() && e.Kind.Domain == collate.HugeInt {
+	if n.isHuge() && e.Kind.Domain == sqltype.HugeInt {
 		n.huge = cmp.Or(x.huge, declaredHuge)
 	}
 	switch {
@@ -315,7 +315,7 @@ func withoutRounding(n plan.Node) plan.Node {
 	if _, exact := plan.ExactType(c.X); !exact {
 		return n
 	}
-	return &plan.Project{Input: p.Input, Exprs: []plan.Expr{plan.OfDigits(c.X, collate.Numeric)}, Names: p.Names}
+	return &plan.Project{Input: p.Input, Exprs: []plan.Expr{plan.OfDigits(c.X, sqltype.Numeric)}, Names: p.Names}
 }
 
 func (s rowScope) call(e *plan.Call) number {

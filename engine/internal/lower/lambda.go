@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // The arguments of a call with a lambda that have the types of the elements and of the body.
@@ -50,7 +50,7 @@ func (s rowScope) lambda(e *plan.Call, args []number) number {
 	case e.Func.Name == "LIST_REDUCE" && result.IsWide():
 		return ofDigits(withBody(&c, body.asPart(result), textType, column.String), result)
 	case e.Func.Name == "LIST_TRANSFORM" && body.needsDigits(result):
-		return plain(withBody(&c, body.asPart(result), collate.AnyJSON, column.String))
+		return plain(withBody(&c, body.asPart(result), sqltype.AnyJSON, column.String))
 	case e.Func.Name == "LIST_TRANSFORM", e.Func.Name == "LIST_REDUCE", !body.wide:
 		c.Body = body.narrowed()
 	default: // the function only compares its values
@@ -129,9 +129,9 @@ func parameter(body plan.Expr, index int, short bool) (n number) {
 }
 
 // withBody returns c with a body of the type t, and with a result of a storage type.
-func withBody(c *plan.Call, body plan.Expr, t collate.Type, result column.Type) *plan.Call {
+func withBody(c *plan.Call, body plan.Expr, t sqltype.Type, result column.Type) *plan.Call {
 	r := *c
-	r.Overload = plan.TypedCall(c.Func, collate.Type{Storage: result}, c.Args[:len(c.Overload.Args)]...).Overload
+	r.Overload = plan.TypedCall(c.Func, sqltype.Type{Storage: result}, c.Args[:len(c.Overload.Args)]...).Overload
 	r.Args, r.Body = slices.Clone(c.Args), body
 	r.Args[bodyTypeArg] = plan.TypeArg(t)
 	return &r
@@ -148,8 +148,8 @@ func (s rowScope) ofElements(c *plan.Call, list number) number {
 		return plain(c)
 	}
 	add := func(g plan.Agg) plan.Expr {
-		r := withBody(c, g.Args[0], collate.Type{Storage: g.Args[0].Type()}, g.T)
-		r.Args[name], r.Kind = text(g.Func.Name), collate.Kind{}
+		r := withBody(c, g.Args[0], sqltype.Type{Storage: g.Args[0].Type()}, g.T)
+		r.Args[name], r.Kind = text(g.Func.Name), sqltype.Kind{}
 		return r
 	}
 	if list.lengthBound != nil {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Plan lowers a bound plan. Its columns keep their storage types, so they are rounded, with a
@@ -73,7 +73,7 @@ func isDecimal(e plan.Expr) bool {
 	switch e := e.(type) {
 	case *plan.Call:
 		inBody := e.Body != nil && anySubexpr(e.Body, isDecimal)
-		return inBody || e.Func.WritesDigits() || e.Kind.Domain == collate.Quotient || hasDecimalType(e)
+		return inBody || e.Func.WritesDigits() || e.Kind.Domain == sqltype.Quotient || hasDecimalType(e)
 	}
 	return hasDecimalType(e)
 }
@@ -89,11 +89,11 @@ func hasDecimalType(e plan.Expr) bool {
 	return false
 }
 
-func isExact(k collate.Kind) bool { return k.Of == column.Decimal || k.IsHuge() }
+func isExact(k sqltype.Kind) bool { return k.Of == column.Decimal || k.IsHuge() }
 
 // keepsDigits reports whether a result of the kind k has all digits of n. A FLOAT that only has
 // long literals does not.
-func (n number) keepsDigits(k collate.Kind) bool { return k.Of == column.Decimal || n.isHuge() }
+func (n number) keepsDigits(k sqltype.Kind) bool { return k.Of == column.Decimal || n.isHuge() }
 
 // hasDecimals reports whether lowering has anything to look at.
 func hasDecimals(n plan.Node) bool {

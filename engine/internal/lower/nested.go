@@ -7,18 +7,18 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A list, a struct or a map has all digits of a wide number in its text, as a number of JSON. So a
 // wide number enters it as a part of the type JSON, and leaves it as a STRING.
 
-var textType = collate.Type{Storage: column.String}
+var textType = sqltype.Type{Storage: column.String}
 
 // asPart returns the text that n, a value of the type t, has within a nested value.
-func (n number) asPart(t collate.Type) plan.Expr {
+func (n number) asPart(t sqltype.Type) plan.Expr {
 	scale := int64(function.AsFloat)
 	if n.storage == column.Int || plan.IsLongWhole(t) {
 		scale = 0
@@ -27,17 +27,17 @@ func (n number) asPart(t collate.Type) plan.Expr {
 }
 
 // asJSON is asPart with null for NULL.
-func (n number) asJSON(t collate.Type) plan.Expr {
+func (n number) asJSON(t sqltype.Type) plan.Expr {
 	return operator("COALESCE", n.asPart(t), text("null"))
 }
 
 // needsDigits reports whether n, a value of the type t, must enter a nested value by asPart.
-func (n number) needsDigits(t collate.Type) bool {
+func (n number) needsDigits(t sqltype.Type) bool {
 	return t.IsWide() && n.mayBeLong() || plan.IsLongWhole(t)
 }
 
 // ofDigits returns the numbers of the type t whose digits are in the STRING x.
-func ofDigits(x plan.Expr, t collate.Type) number {
+func ofDigits(x plan.Expr, t sqltype.Type) number {
 	n := plain(plan.NewColumn(0, "", t)).with(mustCall(function.WideOfText, x), 0)
 	if t.Storage == column.Float {
 		n.asFloat = &plan.Cast{X: x, To: column.Float}
@@ -66,7 +66,7 @@ func (n number) ofScannedParts(s *plan.Scan, i int) number {
 		return n
 	}
 	n.short, n.partBound = true, once(func() float64 { return math.Pow(10, s.LargestIn(magnitude)) })
-	lengths := shapes.Leaf{Col: s.Cols[i], Path: "$", Type: collate.Type{Storage: column.Int}, Length: true}
+	lengths := shapes.Leaf{Col: s.Cols[i], Path: "$", Type: sqltype.Type{Storage: column.Int}, Length: true}
 	if at := slices.Index(leaves, lengths); at >= 0 {
 		n.lengthBound = once(func() float64 { return min(s.LargestIn(at), math.MaxInt32) })
 	}
@@ -74,7 +74,7 @@ func (n number) ofScannedParts(s *plan.Scan, i int) number {
 }
 
 // partOf returns n, a value of the type t, with what is known of the parts of a nested value.
-func (n number) partOf(whole number, t collate.Type) number {
+func (n number) partOf(whole number, t sqltype.Type) number {
 	n.short, n.partBound = whole.short, whole.partBound
 	if t.IsWide() || t.Of == column.Decimal {
 		n.bound = whole.partBound
@@ -84,9 +84,9 @@ func (n number) partOf(whole number, t collate.Type) number {
 
 // hasShortLeaves reports whether a table has a leaf of FLOATs with all digits for each wide part of
 // a column.
-func hasShortLeaves(s *plan.Scan, col int, k collate.Kind) bool {
-	var covers func(path string, k collate.Kind) bool
-	covers = func(path string, k collate.Kind) bool {
+func hasShortLeaves(s *plan.Scan, col int, k sqltype.Kind) bool {
+	var covers func(path string, k sqltype.Kind) bool
+	covers = func(path string, k sqltype.Kind) bool {
 		switch {
 		case !k.HasWideParts():
 			return true
@@ -95,7 +95,7 @@ func hasShortLeaves(s *plan.Scan, col int, k collate.Kind) bool {
 		case k.IsList():
 			return covers(path+shapes.Elements, k.Elem().Kind)
 		case k.IsStruct():
-			return !slices.ContainsFunc(k.Members(), func(m collate.Member) bool {
+			return !slices.ContainsFunc(k.Members(), func(m sqltype.Member) bool {
 				return !covers(path+jsontext.Path{{Key: m.Name}}.String()[1:], m.Type.Kind)
 			})
 		}
@@ -111,7 +111,7 @@ func hasShortLeaves(s *plan.Scan, col int, k collate.Kind) bool {
 
 // hasAllDigits reports whether a leaf has the exact numbers of a wide part of the kind k. Files have
 // no other leaves. But a table stores the nearest FLOAT there, and the digits in the column.
-func hasAllDigits(s *plan.Scan, leaf int, k collate.Kind) bool {
+func hasAllDigits(s *plan.Scan, leaf int, k sqltype.Kind) bool {
 	if t := s.Table.Traits(); t.ReadsFile || t.Sample || k.IsHuge() {
 		return true
 	}
@@ -119,8 +119,8 @@ func hasAllDigits(s *plan.Scan, leaf int, k collate.Kind) bool {
 }
 
 // typeAt returns the type in an argument of a call.
-func typeAt(e *plan.Call, arg int) collate.Type {
-	t, _ := collate.DecodeType(e.Args[arg].(*plan.Const).Value.Str)
+func typeAt(e *plan.Call, arg int) sqltype.Type {
+	t, _ := sqltype.DecodeType(e.Args[arg].(*plan.Const).Value.Str)
 	return t
 }
 
@@ -174,15 +174,15 @@ func literal(e *plan.Call, parts []number) number {
 		case asDigits:
 			xs[i] = x.asPart(t.Elem())
 		case members != nil && x.needsDigits(members[i].Type):
-			xs[i], members[i].Type = x.asPart(members[i].Type), collate.AnyJSON
+			xs[i], members[i].Type = x.asPart(members[i].Type), sqltype.AnyJSON
 		default:
 			xs[i] = x.narrowed()
 		}
 	}
 	if members != nil {
-		t = collate.StructOf(members...)
+		t = sqltype.StructOf(members...)
 	} else if asDigits {
-		t = collate.ListOf(collate.AnyJSON)
+		t = sqltype.ListOf(sqltype.AnyJSON)
 	}
 	return plain(rebuilt(e, slices.Insert(xs, 0, plan.TypeArg(t))...))
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // widener is the state of the lowering of one plan.
@@ -209,21 +209,21 @@ func literalRows(n *plan.Values) relation {
 		for _, row := range n.Rows {
 			most, long = max(most, math.Abs(row[i].Float+float64(row[i].Int))), long || isLong(row[i], cols[i].storage)
 		}
-		cols[i].bound, cols[i].exact = func() float64 { return most }, cols[i].exact || n.Kinds.At(i).Domain == collate.Literal
-		if n.Kinds.At(i).Domain == collate.HugeInt && cols[i].isHuge() {
+		cols[i].bound, cols[i].exact = func() float64 { return most }, cols[i].exact || n.Kinds.At(i).Domain == sqltype.Literal
+		if n.Kinds.At(i).Domain == sqltype.HugeInt && cols[i].isHuge() {
 			cols[i].huge = declaredHuge
 		}
 		if !long || !cols[i].exact {
 			continue
 		}
 		if v == n {
-			v = &plan.Values{Schema: collate.Schema{Columns: slices.Clone(n.Columns), Kinds: slices.Clone(n.Kinds)}}
+			v = &plan.Values{Schema: sqltype.Schema{Columns: slices.Clone(n.Columns), Kinds: slices.Clone(n.Kinds)}}
 			for _, row := range n.Rows {
 				v.Rows = append(v.Rows, slices.Clone(row))
 			}
 		}
 		v.Columns[i].Type = column.String
-		v.Kinds.Set(i, collate.Kind{})
+		v.Kinds.Set(i, sqltype.Kind{})
 		for _, row := range v.Rows {
 			row[i] = keyConst(row[i]).Value
 		}
@@ -286,10 +286,10 @@ func (w *widener) recursion(n *plan.Recursion) relation {
 			continue
 		}
 		if working == n.Working {
-			working = &plan.Working{Name: n.Working.Name, Schema: collate.Schema{Columns: slices.Clone(n.Working.Columns), Kinds: slices.Clone(n.Working.Kinds)}}
+			working = &plan.Working{Name: n.Working.Name, Schema: sqltype.Schema{Columns: slices.Clone(n.Working.Columns), Kinds: slices.Clone(n.Working.Kinds)}}
 		}
 		working.Columns[i].Type = column.String
-		working.Kinds.Set(i, collate.Kind{})
+		working.Kinds.Set(i, sqltype.Kind{})
 		cols[i].huge = c.huge
 		cols[i] = cols[i].keyColumn()
 	}

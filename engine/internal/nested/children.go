@@ -5,14 +5,14 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Load makes out the rows lo+sel[k] of a child, or the n rows from lo on if sel is nil, as values
 // of the type t. It gives what Decode gives for their texts, but out may have the nested form.
-func Load(out *vector.Vec, a *column.Array, lo, n int, sel []int32, t *collate.Type) {
+func Load(out *vector.Vec, a *column.Array, lo, n int, sel []int32, t *sqltype.Type) {
 	if sel != nil {
 		n = len(sel)
 	}
@@ -20,7 +20,7 @@ func Load(out *vector.Vec, a *column.Array, lo, n int, sel []int32, t *collate.T
 	switch {
 	case t.IsNested() && a.Layout.IsNested():
 		out.SetNested(a, lo, n, sel)
-	case a.Layout.IsNested() || t.Sub == collate.Blob:
+	case a.Layout.IsNested() || t.Sub == sqltype.Blob:
 		Decode(out, partsOf(a, lo, n, sel), t)
 	case a.HasNumbers() && t.Storage == column.String && !t.IsNested():
 		vector.Load(out, pick(a, lo, n, sel).Texts(), 0, n, nil)
@@ -67,7 +67,7 @@ func partsOf(a *column.Array, lo, n int, sel []int32) []string {
 // Child returns a copy of the values of v, which have the type t, as a child. It is the inverse of
 // Load, and has the texts that Append gives. It takes its memory from the room of out. v may
 // have Times.
-func Child(out, v *vector.Vec, t *collate.Type) (*column.Array, error) {
+func Child(out, v *vector.Vec, t *sqltype.Type) (*column.Array, error) {
 	if err := out.TakeElements(weightOf(v)); err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ func Child(out, v *vector.Vec, t *collate.Type) (*column.Array, error) {
 		a.JSON = true
 	case t.IsNested() || t.Of == column.JSON:
 		return jsonChild(v, t), nil
-	case t.Sub == collate.Blob:
+	case t.Sub == sqltype.Blob:
 		a = BlobChild(v)
 	case v.Dict != nil:
 		a = column.NarrowCodes(vector.ZeroNulls(slices.Clone(v.Code), v.Null), valid, v.Dict)
@@ -108,7 +108,7 @@ func Child(out, v *vector.Vec, t *collate.Type) (*column.Array, error) {
 
 // hasDictOfValues reports whether v has a small dictionary whose texts a child can have as they
 // are, such as that of a CASE with constant lists.
-func hasDictOfValues(v *vector.Vec, t *collate.Type) bool {
+func hasDictOfValues(v *vector.Vec, t *sqltype.Type) bool {
 	needsChange := func(s string) bool { return s == "null" || !isValue(s, t.Kind) }
 	if v.Dict == nil || v.Dict.Len() == 0 || v.Dict.Len() > v.Len()/2 {
 		return false
@@ -153,7 +153,7 @@ func textChild(v *vector.Vec, appendText func(dst []byte, s string) []byte) *col
 
 // BlobChild returns the texts of some BLOBs as a child.
 func BlobChild(v *vector.Vec) *column.Array {
-	a := textChild(v, func(dst []byte, s string) []byte { return append(dst, collate.BlobText(s)...) })
+	a := textChild(v, func(dst []byte, s string) []byte { return append(dst, sqltype.BlobText(s)...) })
 	a.Transient = true
 	return a
 }
@@ -189,7 +189,7 @@ func UnquotedKeys(keys *column.Array, rows []int32) *column.Array {
 }
 
 // jsonChild is Child for the texts of nested values.
-func jsonChild(v *vector.Vec, t *collate.Type) *column.Array {
+func jsonChild(v *vector.Vec, t *sqltype.Type) *column.Array {
 	parts := Texts{ends: make([]int32, 1, v.Len()+1), text: make([]byte, 0, v.TextLen())}
 	var buf []byte
 	for i, s := range v.Strings() {
@@ -206,7 +206,7 @@ func jsonChild(v *vector.Vec, t *collate.Type) *column.Array {
 }
 
 // repeatedChild is jsonChild for a constant, whose text it has only once.
-func repeatedChild(v *vector.Vec, t *collate.Type) *column.Array {
+func repeatedChild(v *vector.Vec, t *sqltype.Type) *column.Array {
 	text := string(Append(nil, v, 0, t))
 	if text == "null" {
 		return column.NewNulls(v.Len())

@@ -3,8 +3,8 @@
 // A nested value is a STRING, so operators, keys, spill files and messages need no further type.
 // Its text is JSON: a list is an array, and a struct or map is an object. Within them a NULL is
 // null, BOOL, INT, FLOAT and DECIMAL are JSON's words and numbers, a nested value is itself, a BLOB
-// is the string of its collate.BlobText, and every other STRING is a JSON string. The shape in the
-// [collate.Type] says what these stand for.
+// is the string of its sqltype.BlobText, and every other STRING is a JSON string. The shape in the
+// [sqltype.Type] says what these stand for.
 //
 // The text is seldom there. Tables, files and functions have nested arrays with offsets and
 // children instead (see column.Layout.IsNested), and a vector refers to rows of one

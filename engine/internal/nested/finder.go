@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Finder follows a path from some rows of a nested array, or of a child of one, to their parts.
@@ -118,7 +118,7 @@ func (f *Finder) found(i int, row int32, ok bool) {
 
 // Load makes out the parts, as values of the type t. out.Lost has the parts of another type, and
 // those in broken JSON.
-func (f *Finder) Load(out *vector.Vec, t *collate.Type) {
+func (f *Finder) Load(out *vector.Vec, t *sqltype.Type) {
 	if f.rest == nil {
 		Load(out, f.a, 0, 0, nonNil(f.rows), t)
 	} else {
@@ -138,7 +138,7 @@ func nonNil(rows []int32) []int32 {
 }
 
 // search is Load for parts of JSON texts.
-func (f *Finder) search(out *vector.Vec, t *collate.Type) {
+func (f *Finder) search(out *vector.Vec, t *sqltype.Type) {
 	out.Reset(t.Storage, len(f.rows))
 	out.Borrowed = t.Storage == column.String
 	for i, row := range f.rows {
@@ -158,7 +158,7 @@ func (f *Finder) Texts(out *vector.Vec) ([]string, error) {
 	if err := out.Take(int(vector.WeightOf(f.a, f.rows))); err != nil {
 		return nil, err
 	}
-	f.Load(&f.part, &collate.AnyJSON)
+	f.Load(&f.part, &sqltype.AnyJSON)
 	texts := f.part.Strings()
 	for i, null := range f.part.Null {
 		if null {
@@ -173,7 +173,7 @@ func (f *Finder) LoadDigits(v *vector.Vec) {
 	if f.a.Type == column.Float && f.a.Spelling == nil {
 		return
 	}
-	f.Load(&f.part, &collate.AnyJSON)
+	f.Load(&f.part, &sqltype.AnyJSON)
 	for i, text := range f.part.Strings() {
 		if x, ok := ParseDecimal(text); ok && x.Str != "" && !v.IsNull(i) {
 			v.SetDigits(i, x.Str)
@@ -183,7 +183,7 @@ func (f *Finder) LoadDigits(v *vector.Vec) {
 
 // LoadLengths makes out the number of elements or entries of each part, or NULL if it has none.
 func (f *Finder) LoadLengths(out *vector.Vec) {
-	f.Load(&f.part, &collate.AnyJSON)
+	f.Load(&f.part, &sqltype.AnyJSON)
 	out.Reset(column.Int, len(f.rows))
 	out.AddNulls(f.part.Null)
 	Lengths(out, &f.part)

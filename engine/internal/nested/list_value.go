@@ -3,17 +3,17 @@ package nested
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // ListOf returns values as one list. k is the kind of the strings among them.
-func ListOf(values []column.Value, k collate.Kind) (column.Value, collate.Kind) {
-	b, elem, one := []byte{'['}, collate.Unknown, &vector.Vec{}
+func ListOf(values []column.Value, k sqltype.Kind) (column.Value, sqltype.Kind) {
+	b, elem, one := []byte{'['}, sqltype.Unknown, &vector.Vec{}
 	for i, v := range values {
-		t := collate.NewType(v.Type, k)
+		t := sqltype.NewType(v.Type, k)
 		one.Fill(v, 1)
 		if v.Valid {
-			elem = collate.Merge(elem, t)
+			elem = sqltype.Merge(elem, t)
 		}
 		if i > 0 {
 			b = append(b, ',')
@@ -24,5 +24,5 @@ func ListOf(values []column.Value, k collate.Kind) (column.Value, collate.Kind) 
 			b = Append(b, one, 0, &t)
 		}
 	}
-	return column.StringValue(string(append(b, ']'))), collate.ListOf(elem).Kind
+	return column.StringValue(string(append(b, ']'))), sqltype.ListOf(elem).Kind
 }

@@ -7,10 +7,10 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Lists says where the elements of a vector of lists are, or the entries of one of maps, whatever
@@ -153,9 +153,9 @@ func (l *Lists) parse(v, out *vector.Vec, layout column.Layout) error {
 
 // parseAs returns texts as lists or maps, or nil if some are none.
 func parseAs(texts *column.Array, layout column.Layout) *column.Array {
-	hint := collate.ListOf(collate.AnyJSON)
+	hint := sqltype.ListOf(sqltype.AnyJSON)
 	if layout == column.Map {
-		hint = collate.MapOf(textType, collate.AnyJSON)
+		hint = sqltype.MapOf(textType, sqltype.AnyJSON)
 	}
 	if a := shapes.NewParser(hint).Parse(texts); a != nil && a.Layout == layout {
 		return a

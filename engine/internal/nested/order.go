@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // An Order compares row i of one array with row j of another, and returns -1, 0 or 1.
@@ -15,7 +15,7 @@ type Order func(i, j int32) int
 // OrderOf returns the order that the collation keys of two arrays of the type t have. It makes no
 // keys, and stops at the first difference. It returns nil unless the arrays consist of lists,
 // structs, numbers and plain strings, in the layouts of t.
-func OrderOf(t *collate.Tree, a, b *column.Array) Order {
+func OrderOf(t *sqltype.Tree, a, b *column.Array) Order {
 	order := orderOfValues(t, a, b)
 	if order == nil || a.Valid == nil && b.Valid == nil {
 		return order
@@ -34,7 +34,7 @@ func OrderOf(t *collate.Tree, a, b *column.Array) Order {
 }
 
 // orderOfValues is OrderOf for rows that are not NULL.
-func orderOfValues(t *collate.Tree, a, b *column.Array) Order {
+func orderOfValues(t *sqltype.Tree, a, b *column.Array) Order {
 	switch {
 	case !isComparable(t, a) || !isComparable(t, b):
 		return nil
@@ -51,7 +51,7 @@ func orderOfValues(t *collate.Tree, a, b *column.Array) Order {
 }
 
 // isComparable reports whether orderOfValues can read the root of a.
-func isComparable(t *collate.Tree, a *column.Array) bool {
+func isComparable(t *sqltype.Tree, a *column.Array) bool {
 	switch {
 	case a.JSON || a.Spelling != nil && !hasOneTemplate(a):
 		return false
@@ -72,7 +72,7 @@ func hasOneTemplate(a *column.Array) bool {
 	return isConstant && a.N > 0 && a.HasGaps(0)
 }
 
-func orderOfLists(t *collate.Tree, a, b *column.Array) Order {
+func orderOfLists(t *sqltype.Tree, a, b *column.Array) Order {
 	elements := OrderOf(t.Inner, a.Children[0], b.Children[0])
 	if elements == nil {
 		return nil
@@ -89,7 +89,7 @@ func orderOfLists(t *collate.Tree, a, b *column.Array) Order {
 	}
 }
 
-func orderOfStructs(t *collate.Tree, a, b *column.Array) Order {
+func orderOfStructs(t *sqltype.Tree, a, b *column.Array) Order {
 	members := make([]Order, len(t.Parts))
 	for k, part := range t.Parts {
 		if members[k] = OrderOf(part, a.Children[k], b.Children[k]); members[k] == nil {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func TestOrderIsThatOfKeys(t *testing.T) {
@@ -29,7 +29,7 @@ func TestOrderIsThatOfKeys(t *testing.T) {
 			texts.Add(s)
 			shape.Add(s)
 		}
-		typ, a := collate.NewTree(shape.Type()), shapes.NewParser(shape.Type()).Parse(texts.Child(false))
+		typ, a := sqltype.NewTree(shape.Type()), shapes.NewParser(shape.Type()).Parse(texts.Child(false))
 		order := OrderOf(typ, a, a.Slice(1, a.N-1))
 		if (order != nil) != c.hasOrder {
 			t.Errorf("%s as %s: has an order: %t", c.values, typ.Type, order != nil)

@@ -6,11 +6,11 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
-var textType = collate.Type{Storage: column.String}
+var textType = sqltype.Type{Storage: column.String}
 
 // LoadTimes makes out the parts as the packed numbers of a scale: see times.Scale.Pack.
 func (f *Finder) LoadTimes(out *vector.Vec, s *times.Scale) error {
@@ -27,7 +27,7 @@ func (f *Finder) LoadTimes(out *vector.Vec, s *times.Scale) error {
 // LoadTimes is Load for these numbers. It returns false unless the child has numbers in the forms
 // of s.
 func LoadTimes(out *vector.Vec, a *column.Array, lo, n int, sel []int32, s *times.Scale) bool {
-	notes := collate.NotesOf(a.Stats)
+	notes := sqltype.NotesOf(a.Stats)
 	if !a.HasNumbers() || notes == nil || notes.Unit%s.Unit != 0 {
 		return false
 	}
@@ -68,7 +68,7 @@ func AsNumbers(a *column.Array, s *times.Scale) *column.Array {
 	if a == nil || !a.HasNumbers() || len(s.Forms) > 1 {
 		return nil
 	}
-	if n := collate.NotesOf(a.Stats); n == nil || n.Unit != s.Unit || !slices.Equal(n.Forms, s.Forms) {
+	if n := sqltype.NotesOf(a.Stats); n == nil || n.Unit != s.Unit || !slices.Equal(n.Forms, s.Forms) {
 		return nil
 	}
 	ints, none := *a, column.Null(column.Int)

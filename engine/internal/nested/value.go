@@ -6,15 +6,15 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Set makes row i of out the value of a part of a JSON text. out has the storage type of t, and its
 // strings may be substrings of part. null and "" are NULL. So is a part of another type, and then
 // Set returns false.
-func Set(out *vector.Vec, i int, part string, t *collate.Type) bool {
+func Set(out *vector.Vec, i int, part string, t *sqltype.Type) bool {
 	ok := part != "" && part != "null"
 	absent := !ok
 	switch t.Storage {
@@ -32,8 +32,8 @@ func Set(out *vector.Vec, i int, part string, t *collate.Type) bool {
 		} else if ok {
 			out.Str[i] = jsontext.Text(part)
 		}
-		if t.Sub == collate.Blob {
-			out.Str[i] = collate.BlobOfText(out.Str[i])
+		if t.Sub == sqltype.Blob {
+			out.Str[i] = sqltype.BlobOfText(out.Str[i])
 		}
 	}
 	if !ok {
@@ -44,7 +44,7 @@ func Set(out *vector.Vec, i int, part string, t *collate.Type) bool {
 
 // SetExact is Set for a value that goes to a user: a wide number has its Digits, and a NUMERIC its
 // display scale.
-func SetExact(out *vector.Vec, i int, part string, t *collate.Type) bool {
+func SetExact(out *vector.Vec, i int, part string, t *sqltype.Type) bool {
 	if !t.IsWide() || part == "" {
 		return Set(out, i, part, t)
 	}
@@ -64,7 +64,7 @@ func SetExact(out *vector.Vec, i int, part string, t *collate.Type) bool {
 }
 
 // Decode makes out the values of parts, which have the type t. Those that do not are in out.Lost.
-func Decode(out *vector.Vec, parts []string, t *collate.Type) {
+func Decode(out *vector.Vec, parts []string, t *sqltype.Type) {
 	out.Reset(t.Storage, len(parts))
 	for i, part := range parts {
 		if !Set(out, i, part, t) {
@@ -98,7 +98,7 @@ func parseFloat(s string) (float64, bool) {
 }
 
 // Append appends row i of v, which has the type t, as JSON text.
-func Append(dst []byte, v *vector.Vec, i int, t *collate.Type) []byte {
+func Append(dst []byte, v *vector.Vec, i int, t *sqltype.Type) []byte {
 	switch {
 	case v.IsNull(i):
 		return append(dst, "null"...)
@@ -106,8 +106,8 @@ func Append(dst []byte, v *vector.Vec, i int, t *collate.Type) []byte {
 		return strconv.AppendInt(dst, v.Int[i], 10)
 	case v.Type != column.String:
 		return v.Value(i).Append(dst)
-	case t.Sub == collate.Blob:
-		return jsontext.AppendBytes(dst, collate.BlobText(v.Text(i)))
+	case t.Sub == sqltype.Blob:
+		return jsontext.AppendBytes(dst, sqltype.BlobText(v.Text(i)))
 	}
 	s := v.Text(i)
 	if (t.IsNested() || t.Of == column.JSON) && isValue(s, t.Kind) {
@@ -118,6 +118,6 @@ func Append(dst []byte, v *vector.Vec, i int, t *collate.Type) []byte {
 
 // isValue reports whether s is one JSON value of a kind. Any other text becomes a string, so that
 // it cannot add members to the value around it.
-func isValue(s string, k collate.Kind) bool {
+func isValue(s string, k sqltype.Kind) bool {
 	return jsontext.IsValue(s) && (k.IsAnyJSON() || jsontext.BeginsNested(s))
 }

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/eau2db/eau2/engine/internal/typetext"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -41,7 +41,7 @@ func (n *node) convert(v *values) error {
 			v.floats = append(v.floats, half(binary.LittleEndian.Uint16(v.text[at:])))
 		}
 	case n.logical == uuid:
-		v.formatBytes(36, collate.AppendUUID)
+		v.formatBytes(36, sqltype.AppendUUID)
 	case n.logical == interval:
 		v.intervals()
 	case n.unsigned && n.kind == int32s:

@@ -8,9 +8,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // access says what is read of a leaf of a nested column.
@@ -42,12 +42,12 @@ func (f *File) addLeaves(col int, path string, p *part, a access) {
 	add := func(path string, leaf *node, a access) {
 		n := new(*leaf)
 		n.access, n.name = a, f.fields[col].Name+path[1:]
-		l := shapes.Leaf{Col: col, Path: path, Type: collate.Type{Storage: column.Int}, Length: a.take == lengths}
+		l := shapes.Leaf{Col: col, Path: path, Type: sqltype.Type{Storage: column.Int}, Length: a.take == lengths}
 		if a.take < lengths {
 			l.Type = leaf.value().shape(0)
 		}
 		if a.take == listed {
-			l.Type = collate.ListOf(l.Type)
+			l.Type = sqltype.ListOf(l.Type)
 		}
 		f.columns, f.parts = append(f.columns, n), append(f.parts, l)
 	}
@@ -62,7 +62,7 @@ func (f *File) addLeaves(col int, path string, p *part, a access) {
 			seen[m.name] = true
 		}
 	case p.items == nil: // ->> gives neither the bytes of a BLOB nor the quotes of JSON
-		differs := p.leafType().Sub == collate.Blob || p.logical == jsonType
+		differs := p.leafType().Sub == sqltype.Blob || p.logical == jsonType
 		if p.logical != nullType && (a.take == listed || !differs) {
 			add(path, p.node, a)
 		}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // ErrDamaged is the error for a file that does not follow the format.
@@ -327,7 +327,7 @@ func (t *thrift) keyValues() (types, declared map[string]string, arrowSchema str
 		}
 	})
 	for name, full := range details {
-		if _, err := collate.DecodeType(full); err == nil { // else a later release has written it
+		if _, err := sqltype.DecodeType(full); err == nil { // else a later release has written it
 			types[name] = full
 		}
 	}

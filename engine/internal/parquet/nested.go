@@ -12,9 +12,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // maxText is the greatest length of the text of a column of a chunk.
@@ -214,7 +214,7 @@ func (r *nestedReader) decode(ctx context.Context, leaf *node, in slots) (*colum
 	a := d.ownArray()
 	r.lost = d.lost
 	a.JSON = a.Type == column.String && (n.mayBeWide() || n.logical == jsonType && isJSON(a))
-	if n.leafType().Sub == collate.Blob && !isText(a) {
+	if n.leafType().Sub == sqltype.Blob && !isText(a) {
 		var bytes vector.Vec
 		vector.Load(&bytes, a, 0, a.N, nil)
 		return nested.BlobChild(&bytes), nil
@@ -242,7 +242,7 @@ func isJSON(a *column.Array) bool {
 	return true
 }
 
-// isText reports whether all strings of a are their own collate.BlobText.
+// isText reports whether all strings of a are their own sqltype.BlobText.
 func isText(a *column.Array) bool {
 	text := a.Data
 	if a.Dict != nil {

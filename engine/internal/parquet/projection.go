@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -16,7 +16,7 @@ import (
 // than its name and its type, or than the field itself.
 type Field struct {
 	Name string
-	Type collate.Type
+	Type sqltype.Type
 	Unit times.Unit // in which the table counts dates or timestamps; else 0
 	// ID is the field id under which files have it, if HasID is set.
 	ID    int32
@@ -127,17 +127,17 @@ func (n *node) projectMembers(fields []*Field) error {
 }
 
 // adapt gives a leaf the logical type t, if its values can have that.
-func (n *node) adapt(t collate.Type) {
+func (n *node) adapt(t sqltype.Type) {
 	switch {
 	case t.Of == column.Timestamp:
 		if n.logical == date {
 			n.logical, n.unit, n.promoted = timestamp, 3, true
 		}
-		n.inUTC = t.Sub == collate.WithZone
+		n.inUTC = t.Sub == sqltype.WithZone
 	case t.Of == column.Decimal && n.logical == decimal && n.scale == int(t.Scale):
 		n.promotedPrecision = int(t.Precision)
 	case n.logical != noLogical:
-	case t.Sub == collate.UUID && n.kind == fixedArrays && n.length == collate.UUIDBytes:
+	case t.Sub == sqltype.UUID && n.kind == fixedArrays && n.length == sqltype.UUIDBytes:
 		n.logical = uuid
 	case t.IsOnly(column.String):
 		n.isText = true
@@ -148,19 +148,19 @@ func (n *node) adapt(t collate.Type) {
 
 // canBe reports whether the values of a leaf keep their meaning in the type t. Plain numbers are
 // no times, since they have no unit.
-func (n *node) canBe(t collate.Type) bool {
+func (n *node) canBe(t sqltype.Type) bool {
 	isTime := t.Of.IsTime() || t.Of == column.Time
 	return !isTime || n.logical == nullType || n.scalar() == column.String
 }
 
 // wantedTypes returns the members that the table has for a struct, given those of the file.
-func (p *projection) wantedTypes(own []collate.Member) []collate.Member {
+func (p *projection) wantedTypes(own []sqltype.Member) []sqltype.Member {
 	if p.wanted == nil {
 		return own
 	}
-	members := make([]collate.Member, len(p.wanted))
+	members := make([]sqltype.Member, len(p.wanted))
 	for i, f := range p.wanted {
-		members[i] = collate.Member{Name: f.Name, Type: f.Type}
+		members[i] = sqltype.Member{Name: f.Name, Type: f.Type}
 		if at := p.found[i]; at >= 0 {
 			members[i] = own[at]
 		}

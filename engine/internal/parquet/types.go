@@ -5,76 +5,76 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/typetext"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Kinds returns the kinds that the schema gives to the columns.
-func (f *File) Kinds() (kinds collate.Kinds) {
+func (f *File) Kinds() (kinds sqltype.Kinds) {
 	for i, n := range f.columns[:len(f.fields)] {
 		if n.flat() {
 			kinds.Set(i, n.leafType().OrEncoded(f.types[n.name]).Kind)
 		} else {
-			kinds.Set(i, n.part().shape(collate.MaxDepth).OrEncoded(f.types[n.name]).Kind)
+			kinds.Set(i, n.part().shape(sqltype.MaxDepth).OrEncoded(f.types[n.name]).Kind)
 		}
 	}
 	return kinds
 }
 
 // WithWidths returns t, the type of a column, with the widths of its integers.
-func (f *File) WithWidths(t collate.Type, col int) collate.Type {
+func (f *File) WithWidths(t sqltype.Type, col int) sqltype.Type {
 	return f.columns[col].part().withWidths(t).AsDeclared(f.declared[f.columns[col].name])
 }
 
-func (p *part) withWidths(t collate.Type) collate.Type {
+func (p *part) withWidths(t sqltype.Type) sqltype.Type {
 	isInteger := p.logical == integer || p.logical == noLogical && p.kind == int32s
 	switch members := t.Members(); {
 	case t.IsMap() && p.key != nil:
-		return collate.MapOf(p.key.withWidths(t.KeyType()), p.elem.withWidths(t.Elem()))
+		return sqltype.MapOf(p.key.withWidths(t.KeyType()), p.elem.withWidths(t.Elem()))
 	case t.IsList() && p.elem != nil:
-		return collate.ListOf(p.elem.withWidths(t.Elem()))
+		return sqltype.ListOf(p.elem.withWidths(t.Elem()))
 	case t.IsStruct() && len(members) == len(p.members):
 		for i, m := range members {
 			members[i].Type = p.members[i].withWidths(m.Type)
 		}
-		return collate.StructOf(members...)
+		return sqltype.StructOf(members...)
 	case isInteger && p.kind == int32s:
-		return t.AsDeclared(collate.IntegerOf(cmp.Or(p.bits, 32), p.unsigned).Declared)
+		return t.AsDeclared(sqltype.IntegerOf(cmp.Or(p.bits, 32), p.unsigned).Declared)
 	case isInteger:
-		return t.AsDeclared(collate.IntegerOf(64, p.unsigned).Declared)
+		return t.AsDeclared(sqltype.IntegerOf(64, p.unsigned).Declared)
 	}
 	return t
 }
 
 // leafType returns the logical type of the values of a flat column, or of a leaf.
-func (n *node) leafType() collate.Type {
-	var k collate.Kind
+func (n *node) leafType() sqltype.Type {
+	var k sqltype.Kind
 	switch {
 	case n.logical == date:
-		k = collate.Date
+		k = sqltype.Date
 	case (n.logical == timestamp || n.kind == int96s) && n.inUTC:
-		k = collate.WithZone.Type().Kind
+		k = sqltype.WithZone.Type().Kind
 	case n.logical == timestamp, n.kind == int96s:
-		k = collate.Timestamp
+		k = sqltype.Timestamp
 	case n.logical == timeOfDay:
 		k.Of = column.Time
 	case n.logical == interval:
 		k.Of = column.Interval
 	case n.logical == uuid:
-		k.Sub = collate.UUID
+		k.Sub = sqltype.UUID
 	case n.logical == noLogical && n.kind == floats && !n.promoted:
-		k.Sub = collate.Float32
+		k.Sub = sqltype.Float32
 	case n.logical == noLogical && n.kind >= byteArrays && !n.isText:
-		k.Sub = collate.Blob
+		k.Sub = sqltype.Blob
 	case n.logical == jsonType:
-		k = collate.AnyJSON.Kind
+		k = sqltype.AnyJSON.Kind
 	case n.logical == decimal && n.scale <= n.precision && n.precision > 0 && n.precision <= 76:
-		k = collate.Decimal(max(n.precision, n.promotedPrecision), n.scale).Kind
+		k = sqltype.Decimal(max(n.precision, n.promotedPrecision), n.scale).Kind
 	}
 	switch {
 	case n.width == typetext.Narrow:
-		return collate.NewType(n.scalar(), k)
+		return sqltype.NewType(n.scalar(), k)
 	case n.unsigned:
-		return n.width.Type(collate.Type{Storage: column.Int})
+		return n.width.Type(sqltype.Type{Storage: column.Int})
 	}
 	return n.width.Type(k.Type())
 }
@@ -138,22 +138,22 @@ func (n *node) wraps(list *node) bool {
 }
 
 // shape returns the type of p within a nested value. What lies deeper than depth is JSON.
-func (p *part) shape(depth int) collate.Type {
+func (p *part) shape(depth int) sqltype.Type {
 	switch leaf := p.items == nil && p.members == nil; {
 	case leaf && p.logical == nullType:
-		return collate.Unknown
+		return sqltype.Unknown
 	case leaf:
 		return p.leafType()
 	case depth == 0, p.variant != nil:
-		return collate.AnyJSON
+		return sqltype.AnyJSON
 	case p.key != nil:
-		return collate.MapOf(p.key.shape(depth-1), p.elem.shape(depth-1))
+		return sqltype.MapOf(p.key.shape(depth-1), p.elem.shape(depth-1))
 	case p.items != nil:
-		return collate.ListOf(p.elem.shape(depth - 1))
+		return sqltype.ListOf(p.elem.shape(depth - 1))
 	}
-	members := make([]collate.Member, len(p.members))
+	members := make([]sqltype.Member, len(p.members))
 	for i, m := range p.members {
-		members[i] = collate.Member{Name: m.name, Type: m.shape(depth - 1)}
+		members[i] = sqltype.Member{Name: m.name, Type: m.shape(depth - 1)}
 	}
-	return collate.StructOf(p.wantedTypes(members)...)
+	return sqltype.StructOf(p.wantedTypes(members)...)
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func TestShapesOfColumns(t *testing.T) {
@@ -17,7 +17,7 @@ func TestShapesOfColumns(t *testing.T) {
 		"optional group a (MAP) { repeated group map { required int32 key optional int32 value (DATE) } }": "MAP(INT, DATE)",
 		"optional group a (MAP) { repeated group map { required binary key (UTF8) } }":                     "STRING[]",
 		"optional group a { optional boolean b optional group c (LIST) { repeated int64 array } }":         "STRUCT(b BOOL, c INT[])",
-		deep: strings.Repeat("STRUCT(a ", collate.MaxDepth) + "JSON" + strings.Repeat(")", collate.MaxDepth),
+		deep: strings.Repeat("STRUCT(a ", sqltype.MaxDepth) + "JSON" + strings.Repeat(")", sqltype.MaxDepth),
 	} {
 		leaves := strings.Count(schema, "optional ") + strings.Count(schema, "required ") + strings.Count(schema, "repeated ") - strings.Count(schema, "group ")
 		file := made{schema: schema, columns: make([]madeColumn, leaves)}.file(t)
@@ -26,7 +26,7 @@ func TestShapesOfColumns(t *testing.T) {
 			t.Fatalf("%s: %v", schema, err)
 		}
 		got := f.Kinds().At(0).Type()
-		if _, err := collate.DecodeType(got.Encode()); err != nil || got.String() != want {
+		if _, err := sqltype.DecodeType(got.Encode()); err != nil || got.String() != want {
 			t.Errorf("%s: %v, not %s; %v", schema, got, want, err)
 		}
 	}

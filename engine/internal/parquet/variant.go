@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/typetext"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // maxVariantDepth limits the objects and arrays within each other in a variant.
@@ -57,7 +57,7 @@ var variantSizes = [...]int{
 	variantInt8: 1, variantInt16: 2, variantInt32: 4, variantInt64: 8, variantFloat: 4, variantDouble: 8,
 	variantDecimal4: 5, variantDecimal8: 9, variantDecimal16: 17, variantDate: 4, variantTime: 8,
 	variantMicros: 8, variantLocalMicros: 8, variantNanos: 8, variantLocalNanos: 8,
-	variantBinary: 4, variantString: 4, variantUUID: collate.UUIDBytes,
+	variantBinary: 4, variantString: 4, variantUUID: sqltype.UUIDBytes,
 }
 
 const maxVariantScale = 38
@@ -275,7 +275,7 @@ func (d *variantDecoder) appendPrimitive(b []byte, id int, value []byte) []byte 
 		content, _ := d.take(rest, int64(binary.LittleEndian.Uint32(data)))
 		return appendBase64(b, content)
 	case variantUUID:
-		return append(collate.AppendUUID(append(b, '"'), data), '"')
+		return append(sqltype.AppendUUID(append(b, '"'), data), '"')
 	}
 	return append(d.appendTime(append(b, '"'), id, signed(data)), '"')
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // keysABC is the metadata of a variant with the keys a, b and c.
@@ -183,7 +183,7 @@ func TestColumnsOfVariants(t *testing.T) {
 		if got, err := texts(f, 0); err != nil || !slices.Equal(got, test.want) {
 			t.Errorf("%s: %q, not %q; %v", test.schema, got, test.want, err)
 		}
-		if k := f.Kinds().At(0); k != collate.AnyJSON.Kind && k != collate.ListOf(collate.AnyJSON).Kind || f.Warnings() != nil {
+		if k := f.Kinds().At(0); k != sqltype.AnyJSON.Kind && k != sqltype.ListOf(sqltype.AnyJSON).Kind || f.Warnings() != nil {
 			t.Errorf("%s: the type is %s; %q", test.schema, k.Type(), f.Warnings())
 		}
 	}

@@ -19,7 +19,7 @@ type Column struct {
 
 	Logical  string // the encoded logical type for the metadata, or ""
 	Details  string // the same with its details, or ""
-	Declared string // its collate.Declaration.Name, or ""
+	Declared string // its sqltype.Declaration.Name, or ""
 	// JSON is nil, or says for each leaf whether its strings are JSON. The file marks such a leaf only
 	// if all its values are valid, because other programs refuse to read it otherwise.
 	JSON []bool

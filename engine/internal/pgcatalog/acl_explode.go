@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // explodedItem is a row of aclexplode.
@@ -22,11 +22,11 @@ type explodedItem struct {
 	Grantable bool           `json:"is_grantable"`
 }
 
-var explodedType = collate.StructOf(
-	collate.Member{Name: "grantor", Type: collate.Type{Storage: column.Int}},
-	collate.Member{Name: "grantee", Type: collate.Type{Storage: column.Int}},
-	collate.Member{Name: "privilege_type", Type: collate.Type{Storage: column.String}},
-	collate.Member{Name: "is_grantable", Type: collate.Type{Storage: column.Bool}},
+var explodedType = sqltype.StructOf(
+	sqltype.Member{Name: "grantor", Type: sqltype.Type{Storage: column.Int}},
+	sqltype.Member{Name: "grantee", Type: sqltype.Type{Storage: column.Int}},
+	sqltype.Member{Name: "privilege_type", Type: sqltype.Type{Storage: column.String}},
+	sqltype.Member{Name: "is_grantable", Type: sqltype.Type{Storage: column.Bool}},
 )
 
 var aclItem = sync.OnceValue(func() *regexp.Regexp {

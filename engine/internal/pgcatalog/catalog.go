@@ -14,8 +14,8 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Source is what a Catalog describes.
@@ -39,14 +39,14 @@ type Source struct {
 	// Settings returns the name and the value of each setting.
 	Settings func() [][2]string
 	// View returns the columns of a stored view if they can be bound.
-	View func(stored string) collate.Schema
+	View func(stored string) sqltype.Schema
 	// Query returns the query of a stored view, and Uses the stored names of its tables.
 	Query func(stored string) string
 	Uses  func(stored string) []string
 	// Attached returns the names of the tables of attached databases, and AttachedColumns the columns
 	// of one.
 	Attached        func() []string
-	AttachedColumns func(name string) collate.Schema
+	AttachedColumns func(name string) sqltype.Schema
 	// Sequence returns the sequence with a stored name.
 	Sequence func(name string) catalog.Sequence
 	// LastValue returns what any sequence has given to the session last.
@@ -232,7 +232,7 @@ func (c *Catalog) named(own string) (all []*relation) {
 type definition struct {
 	cluster.Schema
 	version     string
-	columns     collate.Schema
+	columns     sqltype.Schema
 	rows, bytes int64
 }
 
@@ -321,7 +321,7 @@ func (r *relation) open() *definition {
 	}
 	defer t.Release()
 	d.Schema, d.rows, d.bytes = catalog.Shown(t.Schema()), t.Rows(), t.Bytes()
-	d.columns = collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen()
+	d.columns = sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen()
 	return d
 }
 

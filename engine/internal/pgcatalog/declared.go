@@ -7,8 +7,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Programs that read a table in binary take its types from pg_attribute. So that has the declared
@@ -23,8 +23,8 @@ type columnType struct {
 }
 
 // typesOf returns the type of a column for pg_attribute, and the one that was declared. name is a
-// collate.Declaration.Name.
-func typesOf(t collate.Type, name string) (sent, declared columnType) {
+// sqltype.Declaration.Name.
+func typesOf(t sqltype.Type, name string) (sent, declared columnType) {
 	oid, modifier := pgtype.Of(t)
 	sent.Type, _ = pgtype.ByOID(oid)
 	sent.modifier = modifier
@@ -54,7 +54,7 @@ func typesOf(t collate.Type, name string) (sent, declared columnType) {
 
 // sentStrictly returns the type of a column for pg_attribute in a strict session, which gets most
 // declared types. For the others it is usual.
-func sentStrictly(t collate.Type, name string, usual columnType) columnType {
+func sentStrictly(t sqltype.Type, name string, usual columnType) columnType {
 	if oid, modifier, ok := pgtype.Declared(t.AsDeclared(name)); ok {
 		usual.Type, _ = pgtype.ByOID(oid)
 		usual.modifier = modifier

@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // arguments are those of a call, and NULL where it has none.
@@ -264,12 +264,12 @@ func Functions() iter.Seq2[string, string] {
 }
 
 // resultTypes has the functions whose STRING has a logical type.
-var resultTypes = map[string]collate.Type{
-	"acldefault":               collate.ListOf(collate.Type{Storage: column.String}),
-	"aclexplode":               collate.ListOf(explodedType),
-	"current_schemas":          collate.ListOf(collate.Type{Storage: column.String}),
-	"pg_blocking_pids":         collate.ListOf(collate.Type{Storage: column.Int}),
-	"pg_postmaster_start_time": collate.WithZone.Type(),
+var resultTypes = map[string]sqltype.Type{
+	"acldefault":               sqltype.ListOf(sqltype.Type{Storage: column.String}),
+	"aclexplode":               sqltype.ListOf(explodedType),
+	"current_schemas":          sqltype.ListOf(sqltype.Type{Storage: column.String}),
+	"pg_blocking_pids":         sqltype.ListOf(sqltype.Type{Storage: column.Int}),
+	"pg_postmaster_start_time": sqltype.WithZone.Type(),
 }
 
 // Call returns a call of a function that Functions lists.

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has the short lists of tables and columns that need no Catalog, for the dialects that
@@ -49,7 +49,7 @@ func TableList(name string, tables []string) *plan.Values {
 	columns := tableList(name)
 	v := &plan.Values{}
 	for _, c := range columns {
-		v.Add(c.name, collate.Type{Storage: column.String})
+		v.Add(c.name, sqltype.Type{Storage: column.String})
 	}
 	for _, table := range slices.Sorted(slices.Values(tables)) {
 		row := make([]column.Value, len(columns))
@@ -66,9 +66,9 @@ func TableList(name string, tables []string) *plan.Values {
 func ColumnList(tables []string, open func(name string) (plan.Table, error)) (*plan.Values, error) {
 	v := &plan.Values{}
 	for _, name := range []string{"table_schema", "table_name", "column_name", "data_type", "is_nullable"} {
-		v.Add(name, collate.Type{Storage: column.String})
+		v.Add(name, sqltype.Type{Storage: column.String})
 	}
-	v.Add("ordinal_position", collate.Type{Storage: column.Int})
+	v.Add("ordinal_position", sqltype.Type{Storage: column.Int})
 	for _, name := range slices.Sorted(slices.Values(tables)) {
 		t, err := open(name)
 		if err != nil {
@@ -81,7 +81,7 @@ func ColumnList(tables []string, open func(name string) (plan.Table, error)) (*p
 		if stored, ok := t.(*cluster.Table); ok {
 			defined = catalog.Shown(stored.Schema())
 		}
-		for i, f := range (collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}).Seen().Columns {
+		for i, f := range (sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}).Seen().Columns {
 			notNull := i < len(defined.Columns) && defined.Columns[i].NotNull
 			var row []column.Value
 			for _, text := range []string{listedSchema(name), names.Own(name), f.Name, f.Type.String(), choose(notNull, "NO", "YES")} {

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has the rows for sequences, enum types, dependencies, comments and connections.
@@ -45,7 +45,7 @@ func (r *relation) sequence() *sequence {
 		q := &sequence{relation: r, Sequence: catalog.NewSequence(), oid: r.oid + identityOffset,
 			name: catalog.IdentitySequence(r.own, c.Name), table: r, column: i + 1}
 		q.Start, q.Last, q.Called = max(c.IdentityStart, 1), d.NextIdentity-1, d.NextIdentity > max(c.IdentityStart, 1)
-		named, _ := collate.Lookup(c.Declared.Name, 0)
+		named, _ := sqltype.Lookup(c.Declared.Name, 0)
 		if _, most, narrow := named.Range(); narrow && named.Postgres != "" {
 			q.Type, q.Max = c.Declared.Name, most
 		}

@@ -10,15 +10,15 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Table is one use of a virtual table in a statement. It is a plan.Table.
 type Table struct {
 	*layout
 	c        *Catalog
-	schema   collate.Schema
+	schema   sqltype.Schema
 	defaults []column.Value
 	Reader   access.Reader
 
@@ -51,7 +51,7 @@ const SystemColumns = 2
 func (c *Catalog) Table(schema, name string) *Table {
 	t := &Table{layout: layoutOf(schema, name), c: c}
 	for word := range strings.FieldsSeq(t.columns + " xmin#1 tableoid#" + strconv.FormatInt(t.oid, 10)) {
-		at, kind, v := strings.IndexAny(word+" ", "=#~?%@+$[{ "), collate.Kind{}, column.Null(column.String)
+		at, kind, v := strings.IndexAny(word+" ", "=#~?%@+$[{ "), sqltype.Kind{}, column.Null(column.String)
 		switch sign, text := (word + " ")[at], word[min(at+1, len(word)):]; sign {
 		case '=':
 			v = column.StringValue(text)
@@ -65,15 +65,15 @@ func (c *Catalog) Table(schema, name string) *Table {
 		case '%':
 			v = column.FloatValue(0)
 		case '@':
-			kind = collate.Timestamp
+			kind = sqltype.Timestamp
 		case '+':
-			kind, v = collate.Interval, column.StringValue("00:00:00")
+			kind, v = sqltype.Interval, column.StringValue("00:00:00")
 		case '$':
-			kind = collate.Blob.Type().Kind
+			kind = sqltype.Blob.Type().Kind
 		case '[', '{':
-			kind = collate.ListOf(collate.Type{Storage: choose(sign == '[', column.String, column.Int)}).Kind
+			kind = sqltype.ListOf(sqltype.Type{Storage: choose(sign == '[', column.String, column.Int)}).Kind
 		}
-		t.schema.Add(word[:at], collate.Type{Storage: v.Type, Kind: kind})
+		t.schema.Add(word[:at], sqltype.Type{Storage: v.Type, Kind: kind})
 		t.defaults = append(t.defaults, v)
 	}
 	return t
@@ -81,7 +81,7 @@ func (c *Catalog) Table(schema, name string) *Table {
 
 func (t *Table) Name() string            { return t.name }
 func (t *Table) Fields() []column.Field  { return t.schema.Columns }
-func (t *Table) Kinds() collate.Kinds    { return t.schema.Kinds }
+func (t *Table) Kinds() sqltype.Kinds    { return t.schema.Kinds }
 func (t *Table) Traits() contract.Traits { return contract.Traits{} }
 func (t *Table) Chunks() int             { return int(t.Rows()+column.ChunkRows-1) / column.ChunkRows }
 
@@ -136,19 +136,19 @@ func valueOf(x any, otherwise column.Value) column.Value {
 }
 
 // Declaration returns the type that a column has in PostgreSQL, where clients depend on it.
-func (t *Table) Declaration(col int) collate.Declaration {
+func (t *Table) Declaration(col int) sqltype.Declaration {
 	field := t.schema.Columns[col]
 	endsIn := func(suffixes ...string) bool {
 		return slices.ContainsFunc(suffixes, func(s string) bool { return strings.HasSuffix(field.Name, s) })
 	}
 	switch {
 	case field.Type == column.String && endsIn("name", "enumlabel") && !endsIn("application_name", "hostname"):
-		return collate.Declaration{Name: "name"}
+		return sqltype.Declaration{Name: "name"}
 	case field.Type != column.Int, field.Name == "n_live_tup":
 	case endsIn("id", "namespace", "owner", "type", "typarray", "typelem", "collation", "class", "node") && field.Name != "pid" && !endsIn("_pid", "subid"):
-		return collate.Declaration{Name: "oid"}
+		return sqltype.Declaration{Name: "oid"}
 	case t.rows != sequenceRows || strings.HasPrefix(field.Name, "numeric_"): // the limits of sequences are bigints
-		return collate.Declaration{Name: "integer"}
+		return sqltype.Declaration{Name: "integer"}
 	}
-	return collate.Declaration{}
+	return sqltype.Declaration{}
 }

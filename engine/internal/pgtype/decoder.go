@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/typetext"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -27,12 +27,12 @@ func (e *Error) SQLState() string { return e.Code }
 
 // Decode returns the value of a parameter, of the type that Engine gives. nil is NULL. The other
 // arguments are those of NewDecoder.
-func Decode(oid OID, binary bool, data []byte, name string, losses *loss.Tally) (column.Value, collate.Kind, error) {
+func Decode(oid OID, binary bool, data []byte, name string, losses *loss.Tally) (column.Value, sqltype.Kind, error) {
 	return NewDecoder(oid, binary, name, losses).Decode(data)
 }
 
 // Decode is Value with the kind, and with a string that stays valid.
-func (d *Decoder) Decode(data []byte) (column.Value, collate.Kind, error) {
+func (d *Decoder) Decode(data []byte) (column.Value, sqltype.Kind, error) {
 	v, err := d.Value(data)
 	v.Str = strings.Clone(v.Str)
 	return v, d.engine.Kind, err
@@ -42,7 +42,7 @@ func (d *Decoder) Decode(data []byte) (column.Value, collate.Kind, error) {
 type Decoder struct {
 	reporter
 	typ    Type
-	engine collate.Type
+	engine sqltype.Type
 	binary bool
 	elem   *Decoder    // of an array
 	zone   *times.Zone // of a timestamptz without an offset; nil for UTC
@@ -113,8 +113,8 @@ func (d *Decoder) ofText(s string) (column.Value, error) {
 	case Bytea:
 		return d.bytea(s)
 	case UUID:
-		if id, ok := collate.ParseUUID(s); ok {
-			return d.made(collate.AppendUUID(d.buf[:0], id[:]))
+		if id, ok := sqltype.ParseUUID(s); ok {
+			return d.made(sqltype.AppendUUID(d.buf[:0], id[:]))
 		}
 		return d.invalid(s)
 	case JSON, JSONB:
@@ -179,7 +179,7 @@ func (d *Decoder) ofBinary(data []byte) (column.Value, error) {
 	case Bytea:
 		return column.StringValue(view(data)), nil
 	case UUID:
-		return d.made(collate.AppendUUID(d.buf[:0], data))
+		return d.made(sqltype.AppendUUID(d.buf[:0], data))
 	case JSONB:
 		if len(data) == 0 || data[0] != 1 { // the version
 			return d.malformed()

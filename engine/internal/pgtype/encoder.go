@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -28,7 +28,7 @@ type Encoder struct {
 
 // NewEncoder returns an Encoder. As in a Bind message, binary is empty if all columns are text, or
 // has one format for all of them, or one for each.
-func NewEncoder(s collate.Schema, binary []bool) *Encoder {
+func NewEncoder(s sqltype.Schema, binary []bool) *Encoder {
 	e := &Encoder{columns: make([]writer, len(s.Columns))}
 	for i, f := range s.Columns {
 		e.columns[i] = newWriter(s.Type(i), len(binary) > 0 && binary[min(i, len(binary)-1)], reporter{f.Name, &e.losses})
@@ -159,7 +159,7 @@ type writer struct {
 	reporter
 	oid    OID
 	binary bool
-	typ    collate.Type
+	typ    sqltype.Type
 	reader times.Reader
 	clock  times.Writer
 	zone   *times.Zone // of a timestamptz; nil for UTC
@@ -172,7 +172,7 @@ type writer struct {
 	fetched byte // keeps the loads of prefetch
 }
 
-func newWriter(t collate.Type, binary bool, r reporter) writer {
+func newWriter(t sqltype.Type, binary bool, r reporter) writer {
 	w := writer{reporter: r, binary: binary, typ: t, zoned: times.Full}
 	w.zoned.Tail = "+00"
 	if w.oid, _ = Of(t); t.IsList() && w.oid != JSON {

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // appendFloat appends the shortest digits that read back to x.
@@ -63,7 +63,7 @@ func appendDecimal(dst []byte, x float64, scale int) []byte {
 	dst = appendPlain(dst, x+0) // no -0
 	_, fraction, point := strings.Cut(view(dst[at:]), ".")
 	if len(fraction) > scale {
-		return appendDecimal(dst[:at], collate.CutDigits(x, int64(scale), true), scale)
+		return appendDecimal(dst[:at], sqltype.CutDigits(x, int64(scale), true), scale)
 	}
 	if !point && scale > 0 {
 		dst = append(dst, '.')
@@ -182,7 +182,7 @@ func WithDisplayScale(v column.Value, binary bool, data []byte) column.Value {
 }
 
 // Store is Set for a vector that the writer of a table gets for a column of the type t.
-func (d *Decoder) Store(v *vector.Vec, row int, data []byte, t *collate.Type) error {
+func (d *Decoder) Store(v *vector.Vec, row int, data []byte, t *sqltype.Type) error {
 	if !t.StoresDigits() {
 		return d.Set(v, row, data)
 	}

@@ -5,14 +5,14 @@ import (
 	"math"
 	"strconv"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // ofSubtype has the types that clients see for subtypes.
-var ofSubtype = [...]OID{collate.Float32: Float4, collate.Blob: Bytea, collate.UUID: UUID, collate.WithZone: Timestamptz}
+var ofSubtype = [...]OID{sqltype.Float32: Float4, sqltype.Blob: Bytea, sqltype.UUID: UUID, sqltype.WithZone: Timestamptz}
 
 func (w *writer) float4(dst []byte, x float64) []byte {
-	short, fits := collate.ToFloat32(x)
+	short, fits := sqltype.ToFloat32(x)
 	if !fits {
 		w.lose("digits beyond 32 bits were left out in", strconv.FormatFloat(x, 'g', -1, 64), "a cast to double precision keeps them")
 	}
@@ -33,15 +33,15 @@ func (w *writer) bytea(dst []byte, s string) []byte {
 }
 
 func (w *writer) uuid(dst []byte, s string) (_ []byte, ok bool) {
-	if !w.binary && collate.IsUsualUUID(s) {
+	if !w.binary && sqltype.IsUsualUUID(s) {
 		return append(dst, s...), true
 	}
-	id, ok := collate.ParseUUID(s)
+	id, ok := sqltype.ParseUUID(s)
 	switch {
 	case !ok:
 		return w.null(dst, s)
 	case w.binary:
 		return append(dst, id[:]...), true
 	}
-	return collate.AppendUUID(dst, id[:]), true
+	return sqltype.AppendUUID(dst, id[:]), true
 }

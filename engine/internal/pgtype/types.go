@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // OID is the number of a type.
@@ -106,9 +106,9 @@ func ByName(name string) (Type, bool) {
 
 // Of returns the type that clients see for a column. modifier has the precision and the scale of a
 // numeric, and is -1 for other types.
-func Of(t collate.Type) (oid OID, modifier int32) {
+func Of(t sqltype.Type) (oid OID, modifier int32) {
 	switch {
-	case t.Sub != collate.NoSubtype && !t.Unclear():
+	case t.Sub != sqltype.NoSubtype && !t.Unclear():
 		return ofSubtype[t.Sub], -1
 	case t.AnyScale:
 		return Numeric, -1
@@ -131,17 +131,17 @@ func Of(t collate.Type) (oid OID, modifier int32) {
 
 // Declared is Of with regard to the domain of t, or of its elements. If that makes no difference,
 // ok is false.
-func Declared(t collate.Type) (oid OID, modifier int32, ok bool) {
+func Declared(t sqltype.Type) (oid OID, modifier int32, ok bool) {
 	oid, modifier = Of(t)
 	if t.IsList() && oid != JSON {
 		of, modifier, ok := Declared(t.Elem())
 		typ, _ := ByOID(of)
 		return typ.Array, modifier, ok
 	}
-	if t.Domain == collate.TinyInt {
+	if t.Domain == sqltype.TinyInt {
 		return Int2, modifier, true
 	}
-	if t.Domain == collate.NoDomain || t.Definition().Exact {
+	if t.Domain == sqltype.NoDomain || t.Definition().Exact {
 		return oid, modifier, false
 	}
 	declared, ok := ByName(t.Definition().Postgres)
@@ -158,27 +158,27 @@ var ofKind = map[column.TextKind]OID{column.Date: Date, column.Timestamp: Timest
 
 // Engine returns the type that a Decoder gives to the values of a type. An array is a list. If ok
 // is false the type is not known, and its text is taken as a STRING.
-func Engine(oid OID) (_ collate.Type, ok bool) {
+func Engine(oid OID) (_ sqltype.Type, ok bool) {
 	t, ok := ByOID(oid)
 	switch {
 	case t.Elem != 0:
 		elem, _ := Engine(t.Elem)
-		return collate.ListOf(elem), true
+		return sqltype.ListOf(elem), true
 	case oid == Bool:
-		return collate.Type{Storage: column.Bool}, true
+		return sqltype.Type{Storage: column.Bool}, true
 	case oid == Int2 || oid == Int4 || oid == Int8 || oid == Oid:
-		return collate.Type{Storage: column.Int}, true
+		return sqltype.Type{Storage: column.Int}, true
 	case oid == Numeric:
-		return collate.Numeric, true
+		return sqltype.Numeric, true
 	case oid == Float4 || oid == Float8:
-		return collate.Type{Storage: column.Float}, true
+		return sqltype.Type{Storage: column.Float}, true
 	case strings.HasPrefix(t.Name, "json"):
-		return collate.AnyJSON, true
+		return sqltype.AnyJSON, true
 	}
 	return kinds[oid].Type(), ok
 }
 
-var kinds = map[OID]collate.Kind{
-	Date: collate.Date, Timestamp: collate.Timestamp, Time: collate.TimeOfDay, Interval: collate.Interval,
-	Timestamptz: collate.WithZone.Type().Kind, Bytea: collate.Blob.Type().Kind, UUID: collate.UUID.Type().Kind,
+var kinds = map[OID]sqltype.Kind{
+	Date: sqltype.Date, Timestamp: sqltype.Timestamp, Time: sqltype.TimeOfDay, Interval: sqltype.Interval,
+	Timestamptz: sqltype.WithZone.Type().Kind, Bytea: sqltype.Blob.Type().Kind, UUID: sqltype.UUID.Type().Kind,
 }

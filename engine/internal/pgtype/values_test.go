@@ -15,14 +15,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
-var text = collate.Type{Storage: column.String}
+var text = sqltype.Type{Storage: column.String}
 
-func batchOf(t collate.Type, values ...column.Value) (s collate.Schema, b *vector.Batch) {
+func batchOf(t sqltype.Type, values ...column.Value) (s sqltype.Schema, b *vector.Batch) {
 	v := vector.Make(t.Storage, len(values))
 	for i, x := range values {
 		v.Set(i, x)
@@ -32,7 +32,7 @@ func batchOf(t collate.Type, values ...column.Value) (s collate.Schema, b *vecto
 }
 
 // encode returns the bytes of a value, which are nil for NULL, and the warnings.
-func encode(t collate.Type, binary bool, v column.Value) ([]byte, string) {
+func encode(t sqltype.Type, binary bool, v column.Value) ([]byte, string) {
 	s, b := batchOf(t, v)
 	e := NewEncoder(s, []bool{binary})
 	data, ok := e.AppendValue([]byte{}, b, 0, 0)
@@ -73,9 +73,9 @@ func TestAnswersOfPostgreSQL(t *testing.T) {
 		typ, _ := ByName(name)
 		result, _ := Engine(typ.OID)
 		if scale, err := strconv.Atoi(digits); err == nil {
-			result = collate.Decimal(38, scale)
+			result = sqltype.Decimal(38, scale)
 			if typ.Elem != 0 {
-				result = collate.ListOf(result)
+				result = sqltype.ListOf(result)
 			}
 		}
 		v, _, err := Decode(typ.OID, false, []byte(line[1]), "$1", nil)
@@ -98,11 +98,11 @@ func TestAnswersOfPostgreSQL(t *testing.T) {
 }
 
 func TestResultsOfAnySpelling(t *testing.T) {
-	dayFirst := collate.Kind{Of: column.Date, Order: times.DayFirst}.Type()
-	unclear := collate.Kind{Of: column.Date, Order: times.Unclear}.Type()
-	ints := collate.ListOf(collate.Type{Storage: column.Int})
+	dayFirst := sqltype.Kind{Of: column.Date, Order: times.DayFirst}.Type()
+	unclear := sqltype.Kind{Of: column.Date, Order: times.Unclear}.Type()
+	ints := sqltype.ListOf(sqltype.Type{Storage: column.Int})
 	for _, c := range []struct {
-		typ                  collate.Type
+		typ                  sqltype.Type
 		oid                  OID
 		value, want, warning string
 	}{
@@ -110,24 +110,24 @@ func TestResultsOfAnySpelling(t *testing.T) {
 		{dayFirst, Date, "n/a", "NULL", "c: NULL was sent for 1 value, 'n/a'"},
 		{dayFirst, Date, "2024-02-01 10:00", "2024-02-01", "left out"},
 		{unclear, Text, "01/02/2024", "01/02/2024", ""},
-		{collate.Timestamp.Type(), Timestamp, "2024-03-31T01:30:00.50+02:00", "2024-03-30 23:30:00.5", ""},
-		{collate.Timestamp.Type(), Timestamp, "1969-12-31 23:59:59.9999999", "1969-12-31 23:59:59.999999", "left out"},
-		{collate.Timestamp.Type(), Timestamp, "2024-03-31 01:30:00.500000", "2024-03-31 01:30:00.5", ""},
-		{collate.Timestamp.Type(), Timestamp, "2024/03/31 01:30", "2024-03-31 01:30:00", ""},
-		{collate.TimeOfDay.Type(), Time, "9:30 PM", "21:30:00", ""},
-		{collate.TimeOfDay.Type(), Time, "noon", "NULL", "'noon'"},
-		{collate.Interval.Type(), Interval, "\xff\x00", "NULL", "'\ufffd\ufffd'"},
-		{collate.Kind{Of: column.Digits}.Type(), Text, "007", "007", ""},
+		{sqltype.Timestamp.Type(), Timestamp, "2024-03-31T01:30:00.50+02:00", "2024-03-30 23:30:00.5", ""},
+		{sqltype.Timestamp.Type(), Timestamp, "1969-12-31 23:59:59.9999999", "1969-12-31 23:59:59.999999", "left out"},
+		{sqltype.Timestamp.Type(), Timestamp, "2024-03-31 01:30:00.500000", "2024-03-31 01:30:00.5", ""},
+		{sqltype.Timestamp.Type(), Timestamp, "2024/03/31 01:30", "2024-03-31 01:30:00", ""},
+		{sqltype.TimeOfDay.Type(), Time, "9:30 PM", "21:30:00", ""},
+		{sqltype.TimeOfDay.Type(), Time, "noon", "NULL", "'noon'"},
+		{sqltype.Interval.Type(), Interval, "\xff\x00", "NULL", "'\ufffd\ufffd'"},
+		{sqltype.Kind{Of: column.Digits}.Type(), Text, "007", "007", ""},
 		{text, Text, "12345678a\x00b\xffé", "12345678a\ufffdb\ufffdé", "replaced"},
 		{text, Text, "123\x005678", "123\ufffd5678", "replaced"},
 		{ints, 1016, `[1, "x", null]`, "{1,NULL,NULL}", `'"x"'`},
 		{ints, 1016, `{"a": 1}`, "NULL", "NULL was sent"},
 		{ints, 1016, `[1, 2`, "NULL", "NULL was sent"},
-		{collate.ListOf(text), 1009, `["\u0000"]`, "{\ufffd}", "replaced"},
-		{collate.ListOf(collate.Unknown), 1009, `[null]`, "{NULL}", ""},
-		{collate.ListOf(ints), JSON, `[[1], []]`, `[[1], []]`, ""},
-		{collate.MapOf(text, text), JSON, `none`, `"none"`, "JSON"},
-		{collate.AnyJSON, JSON, `[NaN]`, `[null]`, "JSON"},
+		{sqltype.ListOf(text), 1009, `["\u0000"]`, "{\ufffd}", "replaced"},
+		{sqltype.ListOf(sqltype.Unknown), 1009, `[null]`, "{NULL}", ""},
+		{sqltype.ListOf(ints), JSON, `[[1], []]`, `[[1], []]`, ""},
+		{sqltype.MapOf(text, text), JSON, `none`, `"none"`, "JSON"},
+		{sqltype.AnyJSON, JSON, `[NaN]`, `[null]`, "JSON"},
 	} {
 		data, warning := encode(c.typ, false, column.StringValue(c.value))
 		inBinary, same := encode(c.typ, true, column.StringValue(c.value))
@@ -175,7 +175,7 @@ func TestValuesThatTheEngineLacks(t *testing.T) {
 }
 
 // randomValues returns a value of each type, as a Decoder spells it.
-func randomValues(r *rand.Rand) map[collate.Type]column.Value {
+func randomValues(r *rand.Rand) map[sqltype.Type]column.Value {
 	upTo := func(digits int) int64 { n := int64(math.Pow10(r.IntN(digits + 1))); return r.Int64N(2*n-1) - n + 1 }
 	day, scale := calendar.First+r.Int64N(calendar.Last-calendar.First+1), r.IntN(20)
 	word := func() (s string) {
@@ -184,22 +184,22 @@ func randomValues(r *rand.Rand) map[collate.Type]column.Value {
 		}
 		return s
 	}
-	return map[collate.Type]column.Value{
+	return map[sqltype.Type]column.Value{
 		{Storage: column.Bool}:     column.BoolValue(r.IntN(2) == 0),
 		{Storage: column.Int}:      column.IntValue(int64(r.Uint64()) >> r.IntN(64)),
 		{Storage: column.Float}:    column.FloatValue(float64(upTo(17)) * math.Pow10(r.IntN(50)-30)),
-		collate.Decimal(38, scale): column.FloatValue(float64(upTo(15)) / math.Pow10(scale)),
+		sqltype.Decimal(38, scale): column.FloatValue(float64(upTo(15)) / math.Pow10(scale)),
 		text:                       column.StringValue(word()),
-		collate.Date.Type():        column.StringValue(string(calendar.Append(nil, int(day)))),
-		collate.Timestamp.Type():   column.StringValue(string(times.Full.Append(nil, times.Micro.Time(day*times.DayMicros+r.Int64N(times.DayMicros))))),
-		collate.TimeOfDay.Type():   column.StringValue(string(times.AppendTimeOfDay(nil, r.Int64N(times.DayMicros)))),
-		collate.Interval.Type():    column.StringValue(times.Interval{Months: int32(upTo(4)), Days: int32(upTo(4)), Micros: upTo(18)}.String()),
+		sqltype.Date.Type():        column.StringValue(string(calendar.Append(nil, int(day)))),
+		sqltype.Timestamp.Type():   column.StringValue(string(times.Full.Append(nil, times.Micro.Time(day*times.DayMicros+r.Int64N(times.DayMicros))))),
+		sqltype.TimeOfDay.Type():   column.StringValue(string(times.AppendTimeOfDay(nil, r.Int64N(times.DayMicros)))),
+		sqltype.Interval.Type():    column.StringValue(times.Interval{Months: int32(upTo(4)), Days: int32(upTo(4)), Micros: upTo(18)}.String()),
 	}
 }
 
 func TestRoundTrip(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	check := func(typ collate.Type, v column.Value) {
+	check := func(typ sqltype.Type, v column.Value) {
 		for _, binary := range []bool{false, true} {
 			var losses loss.Tally
 			oid, _ := Of(typ)
@@ -217,14 +217,14 @@ func TestRoundTrip(t *testing.T) {
 			if v.Type == column.String {
 				elem = string(jsontext.AppendString(nil, v.Str))
 			}
-			check(collate.ListOf(typ), column.StringValue("["+strings.Join([]string{elem, elem, "null", elem}[:r.IntN(5)], ",")+"]"))
+			check(sqltype.ListOf(typ), column.StringValue("["+strings.Join([]string{elem, elem, "null", elem}[:r.IntN(5)], ",")+"]"))
 		}
 	}
 }
 
 func TestValuesTakeNoAllocation(t *testing.T) {
 	values := randomValues(rand.New(rand.NewPCG(3, 4)))
-	values[collate.ListOf(text)] = column.StringValue(`["a b",null]`)
+	values[sqltype.ListOf(text)] = column.StringValue(`["a b",null]`)
 	for typ, v := range values {
 		for _, binary := range []bool{false, true} {
 			s, b := batchOf(typ, v)

@@ -15,7 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // copy runs the statement of p if it is a COPY, and reports whether it is. If p is nil, it only
@@ -58,7 +58,7 @@ func (r *reservation) growTo(bytes int64) error {
 func (r *reservation) release() { r.budget.Shrink(r.held) }
 
 // copyFormats returns the format of a COPY, and that of each column.
-func copyFormats(st *syntax.CopyStream, s collate.Schema) (all byte, each []uint16) {
+func copyFormats(st *syntax.CopyStream, s sqltype.Schema) (all byte, each []uint16) {
 	if st.Binary {
 		all = 1
 	}
@@ -68,7 +68,7 @@ func copyFormats(st *syntax.CopyStream, s collate.Schema) (all byte, each []uint
 // copyIn appends the rows that the client sends. After an error, serve skips the rest of them.
 func (c *conn) copyIn(ctx context.Context, p *portal, st *syntax.CopyStream, last func() bool, reserve func(int64) error) (int64, error) {
 	ingest := &statement.Ingest{CopyStream: st, Append: true}
-	ingest.Open = func(ctx context.Context, s collate.Schema) (func() (*vector.Batch, error), error) {
+	ingest.Open = func(ctx context.Context, s sqltype.Schema) (func() (*vector.Batch, error), error) {
 		r, begun, ended := &copyReader{CopyStream: st, reserve: reserve, zone: c.Settings().Zone()}, false, error(nil)
 		r.receive = func() (data []byte, _ error) {
 			if !begun { // only now, because from here on the client counts on a Sync to be skipped

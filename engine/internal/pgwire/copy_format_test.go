@@ -14,14 +14,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 var copyOptions = []string{
 	"", "CSV", "BINARY", "CSV HEADER NULL 'NULL' DELIMITER ';'", `(FORMAT csv, QUOTE '''', ESCAPE '\', HEADER)`, "(DELIMITER '|', NULL '')", `CSV DELIMITER '\'`,
 }
 
-func copyColumns(types ...collate.Type) (s collate.Schema) {
+func copyColumns(types ...sqltype.Type) (s sqltype.Schema) {
 	for i, t := range types {
 		s.Add(string(rune('a'+i)), t)
 	}
@@ -29,8 +29,8 @@ func copyColumns(types ...collate.Type) (s collate.Schema) {
 }
 
 var (
-	copyString = collate.Type{Storage: column.String}
-	copyTypes  = copyColumns(copyString, collate.Type{Storage: column.Int}, collate.Type{Storage: column.Float}, collate.Type{Storage: column.Bool}, collate.Timestamp.Type(), copyString)
+	copyString = sqltype.Type{Storage: column.String}
+	copyTypes  = copyColumns(copyString, sqltype.Type{Storage: column.Int}, sqltype.Type{Storage: column.Float}, sqltype.Type{Storage: column.Bool}, sqltype.Timestamp.Type(), copyString)
 )
 
 func parseCopy(t testing.TB, text string) *syntax.CopyStream {
@@ -43,7 +43,7 @@ func parseCopy(t testing.TB, text string) *syntax.CopyStream {
 }
 
 // readCopy returns the rows of data, which arrives in pieces of the given size.
-func readCopy(st *syntax.CopyStream, s collate.Schema, data string, piece int) (rows [][]column.Value, err error) {
+func readCopy(st *syntax.CopyStream, s sqltype.Schema, data string, piece int) (rows [][]column.Value, err error) {
 	r := &copyReader{CopyStream: st, reserve: func(int64) error { return nil }, receive: func() (next []byte, _ error) {
 		if data == "" {
 			return nil, io.EOF
@@ -71,7 +71,7 @@ func readCopy(st *syntax.CopyStream, s collate.Schema, data string, piece int) (
 }
 
 // writeCopy returns the data of some rows.
-func writeCopy(t testing.TB, st *syntax.CopyStream, s collate.Schema, rows [][]column.Value) string {
+func writeCopy(t testing.TB, st *syntax.CopyStream, s sqltype.Schema, rows [][]column.Value) string {
 	w, err := newCopyWriter(st, s)
 	if err != nil {
 		t.Fatal(err)
@@ -164,7 +164,7 @@ func TestCopyReadsTheSpellingsOfPostgreSQL(t *testing.T) {
 		{"BINARY", "a text that is long enough", "22P04"},
 	} {
 		for _, piece := range []int{1, 1000} {
-			rows, err := readCopy(parseCopy(t, "COPY t FROM STDIN "+c.options), copyColumns(copyString, collate.Type{Storage: column.Int}), c.data, piece)
+			rows, err := readCopy(parseCopy(t, "COPY t FROM STDIN "+c.options), copyColumns(copyString, sqltype.Type{Storage: column.Int}), c.data, piece)
 			var words []string
 			for _, v := range slices.Concat(rows...) {
 				switch {

@@ -16,7 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const (
@@ -52,12 +52,12 @@ type copyColumn struct {
 	*pgtype.Decoder
 	name               string
 	narrow             map[int]*pgtype.Decoder // by size: ADBC sends the types of its CREATE TABLE
-	stored             collate.Type
+	stored             sqltype.Type
 	neverNull, mayNull bool // FORCE_NOT_NULL and FORCE_NULL
 }
 
 // open prepares r for some columns, and reads the header.
-func (r *copyReader) open(s collate.Schema, losses *loss.Tally) error {
+func (r *copyReader) open(s sqltype.Schema, losses *loss.Tally) error {
 	r.special[r.Quote], r.special['\\'] = r.CSV, !r.CSV || r.Quote == '\\'
 	r.special[r.Delimiter], r.special['\r'], r.special['\n'] = true, true, true
 	neverNull, err1 := forced(r.ForceNotNull, s)
@@ -85,7 +85,7 @@ func (r *copyReader) open(s collate.Schema, losses *loss.Tally) error {
 }
 
 // forced says for each column whether an option such as FORCE_NULL names it.
-func forced(names []string, s collate.Schema) (is []bool, err error) {
+func forced(names []string, s sqltype.Schema) (is []bool, err error) {
 	is = slices.Repeat([]bool{slices.Contains(names, "")}, len(s.Columns))
 	for _, name := range names {
 		if i := slices.IndexFunc(s.Columns, func(f column.Field) bool { return strings.EqualFold(f.Name, name) }); i >= 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // copyWriter makes the CopyData messages of a COPY TO. They are divided as PostgreSQL divides them,
@@ -24,7 +24,7 @@ type copyWriter struct {
 	scratch []byte
 }
 
-func newCopyWriter(st *syntax.CopyStream, s collate.Schema) (w *copyWriter, err error) {
+func newCopyWriter(st *syntax.CopyStream, s sqltype.Schema) (w *copyWriter, err error) {
 	w = &copyWriter{CopyStream: st, Encoder: pgtype.NewEncoder(s, []bool{st.Binary})}
 	special := escapedBytes + `\`
 	if st.CSV {

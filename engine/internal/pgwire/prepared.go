@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Limits of a connection.
@@ -89,11 +89,11 @@ func (c *conn) prepare(ctx context.Context, p *prepared, text string) error {
 	} else if ok && cursor.Op == syntax.Fetch {
 		p.cursor = cursor.Name
 	}
-	declared := make([]collate.Type, len(p.oids))
+	declared := make([]sqltype.Type, len(p.oids))
 	for i, oid := range p.oids {
 		declared[i], _ = pgtype.Engine(pgtype.OID(oid))
 		if oid == 0 || pgtype.OID(oid) == pgtype.Unknown {
-			p.oids[i], declared[i] = 0, collate.Unknown
+			p.oids[i], declared[i] = 0, sqltype.Unknown
 		}
 	}
 	if p.Description, err = c.Describe(ctx, st, text, declared); err != nil {
@@ -225,7 +225,7 @@ func (c *conn) sendColumns(d *statement.Description, codes []int16) error {
 }
 
 // sameColumns reports whether a client sees the same names and types in two schemas.
-func sameColumns(a, b collate.Schema) bool {
+func sameColumns(a, b sqltype.Schema) bool {
 	same := len(a.Columns) == len(b.Columns)
 	for i := 0; same && i < len(a.Columns); i++ {
 		x, _ := pgtype.Of(a.Type(i))

@@ -7,8 +7,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Agg is one aggregate of an Aggregate. Make it with NewAgg.
@@ -21,7 +21,7 @@ type Agg struct {
 	Separator string
 	OrderBy   []SortKey // for GROUP_CONCAT, FIRST_VALUE and the like; over the operator's input
 	T         column.Type
-	As        collate.Kind // of the result, where a dialect gives it more digits than the function does
+	As        sqltype.Kind // of the result, where a dialect gives it more digits than the function does
 }
 
 // NewAgg returns a with its arguments cast to the types that the function takes, and with the type

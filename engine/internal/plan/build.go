@@ -8,9 +8,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/set"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -32,7 +32,7 @@ func NewCallOf(f *function.Func, args ...Expr) (Expr, error) {
 	}
 	o, want, err := f.Resolve(types, null)
 	if err != nil {
-		given := make([]collate.Type, len(args))
+		given := make([]sqltype.Type, len(args))
 		for i, a := range args {
 			given[i] = reportedType(a)
 		}
@@ -63,7 +63,7 @@ func Convert(e Expr, t column.Type) Expr {
 		return e
 	}
 	if isRaise(e) {
-		return TypedCall(function.Raise, collate.Type{Storage: t}, e.(*Call).Args...)
+		return TypedCall(function.Raise, sqltype.Type{Storage: t}, e.(*Call).Args...)
 	}
 	if KindOf(e).Of == column.Amount {
 		return fromAmount(e, t)
@@ -90,7 +90,7 @@ func Convert(e Expr, t column.Type) Expr {
 		}
 	}
 	if from := TypeOf(e); t == column.String && from.Of == column.Decimal && from.Scale == 0 && !from.AnyScale {
-		return TypedCall(function.ToText, collate.Type{Storage: t}, e, integer(0)) // 7, and not 7.0
+		return TypedCall(function.ToText, sqltype.Type{Storage: t}, e, integer(0)) // 7, and not 7.0
 	}
 	return &Cast{X: e, To: t}
 }

@@ -4,7 +4,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/set"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -21,13 +21,13 @@ type Column struct {
 	Name  string
 	T     column.Type
 	Null  bool         // it is always NULL, and fits any type; only for the binder
-	Kind  collate.Kind // see KindOf
+	Kind  sqltype.Kind // see KindOf
 }
 
 // Const is a literal, the value of a parameter, or the value of a constant expression.
 type Const struct {
 	Value column.Value
-	Kind  collate.Kind
+	Kind  sqltype.Kind
 	Shown string // for EXPLAIN, if Value is the key or the number of what was written
 	// Adapts says that it is an integer that takes the width of those beside it, if it fits.
 	Adapts bool
@@ -38,7 +38,7 @@ type Call struct {
 	Func     *function.Func
 	Overload *function.Overload
 	Args     []Expr
-	Kind     collate.Kind
+	Kind     sqltype.Kind
 	Body     Expr // of a function with a lambda, which uses the row only through Args: see Lambda
 
 	Implicit bool // the planner has added it, so String shows only Args[0]
@@ -56,7 +56,7 @@ type Call struct {
 type Cast struct {
 	X    Expr
 	To   column.Type
-	Kind collate.Kind
+	Kind sqltype.Kind
 	Try  bool // it gives NULL without a warning
 }
 
@@ -149,7 +149,7 @@ type Param struct {
 	Index int
 	Name  string
 	T     column.Type
-	Kind  collate.Kind
+	Kind  sqltype.Kind
 }
 
 func (e *Column) Type() column.Type   { return e.T }

@@ -8,8 +8,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // exprGraph has expressions with one vertex for equal subexpressions (hash consing). It has no
@@ -163,7 +163,7 @@ func memberAt(literal *vertex, step jsontext.Step) *vertex {
 		return nil
 	}
 	members, _ := structParts(literal.op)
-	i := slices.IndexFunc(members, func(m collate.Member) bool { return m.Name == step.Key })
+	i := slices.IndexFunc(members, func(m sqltype.Member) bool { return m.Name == step.Key })
 	if i < 0 || !isScalar(members[i].Type) && !members[i].Type.IsStruct() {
 		return nil
 	}

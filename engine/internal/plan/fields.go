@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Fields returns the scanned columns.
@@ -30,7 +30,7 @@ func (n *Scan) Field(i int) column.Field {
 // Seen returns n with the types that queries see.
 func (n *Scan) Seen() *Scan {
 	s := *n
-	s.AsNumbers = slices.ContainsFunc(n.Kinds, collate.Kind.StoresDigits)
+	s.AsNumbers = slices.ContainsFunc(n.Kinds, sqltype.Kind.StoresDigits)
 	return &s
 }
 

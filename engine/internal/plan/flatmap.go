@@ -6,8 +6,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // FlatMap returns any number of rows for each row of Input, with its columns and then further ones.
@@ -20,7 +20,7 @@ import (
 // of the elements at that position.
 type FlatMap struct {
 	Input Node
-	Kinds collate.Kinds // of Input, for Func
+	Kinds sqltype.Kinds // of Input, for Func
 	Func  *function.Flat
 	Name  string
 
@@ -45,7 +45,7 @@ type Part struct {
 	List int // -1 for the Position in the longest list
 	Of   PartKind
 	Path string // of a Value or Length in the element, as jsontext.Path.String writes it
-	Type collate.Type
+	Type sqltype.Type
 }
 
 // PartKind says what a Part has of an element.

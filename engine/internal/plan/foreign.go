@@ -3,7 +3,7 @@ package plan
 import (
 	"math"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Foreign is a table of another system. It has no sample, so only a Read can read it.
@@ -20,7 +20,7 @@ type Foreign interface {
 func AllOf(t Table) Node { return RowsOf(t, t.Kinds()) }
 
 // RowsOf is AllOf for columns with some kinds, whose Base is that of the table.
-func RowsOf(t Table, kinds collate.Kinds) Node {
+func RowsOf(t Table, kinds sqltype.Kinds) Node {
 	n := (&Scan{Table: t, Kinds: kinds, Cols: identity(len(t.Fields()))}).Seen()
 	if f, ok := t.(Foreign); ok {
 		return ReadInstead(n, t, f, t.Rows())

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // GoRows passes all rows of a table to emit, in their order. Columns that are not among the needed
@@ -15,19 +15,19 @@ type GoRows func(ctx context.Context, needed []int, emit func(*vector.Batch) err
 
 // NewGoTable returns a table whose rows Go code makes while a plan reads them, in this process.
 // Read it with AllOf. The schema has the types as a table stores them.
-func NewGoTable(name string, schema collate.Schema, estimate int64, rows GoRows) Table {
+func NewGoTable(name string, schema sqltype.Schema, estimate int64, rows GoRows) Table {
 	return &goTable{Pending{Title: name, Schema: schema.Columns, Estimate: max(estimate, 1)}, schema.Kinds, rows}
 }
 
 type goTable struct {
 	Pending
-	kinds collate.Kinds
+	kinds sqltype.Kinds
 	rows  GoRows
 }
 
 var _ Foreign = (*goTable)(nil)
 
-func (t *goTable) Kinds() collate.Kinds            { return t.kinds }
+func (t *goTable) Kinds() sqltype.Kinds            { return t.kinds }
 func (t *goTable) Push(*Scan, Expr, int64) Foreign { return t }
 func (t *goTable) Pushed() string                  { return "" }
 

@@ -7,13 +7,13 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Lambda makes a Call with a Body. The body is first written over its Params and the columns of the
 // row. Call then moves all that it uses of the row to Args, so rules need to know nothing about it.
 type Lambda struct {
-	elem collate.Type
+	elem sqltype.Type
 	once bool // the body evaluates even RAND() once for each row
 	args []Expr
 	err  error
@@ -26,15 +26,15 @@ type variable struct {
 }
 
 func (v *variable) Type() column.Type  { return v.column.T }
-func (v *variable) Kind() collate.Kind { return v.column.Kind }
+func (v *variable) Kind() sqltype.Kind { return v.column.Kind }
 func (v *variable) String() string     { return v.column.Name }
 
 // NewLambda returns a lambda for elements of a type. once says that the user has not written it, so
 // that only what depends on the element is evaluated for each.
-func NewLambda(elem collate.Type, once bool) *Lambda { return &Lambda{elem: elem, once: once} }
+func NewLambda(elem sqltype.Type, once bool) *Lambda { return &Lambda{elem: elem, once: once} }
 
 // Param returns a parameter, such as function.LambdaIndex, with a name and a type.
-func (l *Lambda) Param(index int, name string, t collate.Type) Expr {
+func (l *Lambda) Param(index int, name string, t sqltype.Type) Expr {
 	if t.IsUnknown() {
 		return &Const{Value: column.Null(column.Bool)}
 	}
@@ -62,7 +62,7 @@ func (l *Lambda) UsedBy(e Expr) bool {
 }
 
 // Call returns a call of f for a list and a body. more are the further arguments of the overload.
-func (l *Lambda) Call(f *function.Func, result collate.Type, list, body Expr, more ...Expr) (Expr, error) {
+func (l *Lambda) Call(f *function.Func, result sqltype.Type, list, body Expr, more ...Expr) (Expr, error) {
 	l.args = append([]Expr{Convert(list, column.String), TypeArg(l.elem), TypeArg(TypeOf(body))}, more...)
 	c := TypedCall(f, result, l.args...)
 	body = rewrite(body, func(e Expr) Expr { return checkComparison(nil, e) })
@@ -131,7 +131,7 @@ func BodyFields(args []Expr) ([]column.Field, error) {
 	}
 	fields[function.LambdaIndex].Type = column.Int
 	for i, param := range []int{function.LambdaElement, function.LambdaResult} {
-		t, err := collate.DecodeType(constAt(&Call{Args: args}, 1+i).Str)
+		t, err := sqltype.DecodeType(constAt(&Call{Args: args}, 1+i).Str)
 		if err != nil {
 			return nil, err
 		}

@@ -5,10 +5,10 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // LeavesOf returns the leaves of t, if it has any.
@@ -320,19 +320,19 @@ func (leaves leafColumns) compute(e Expr) Expr {
 	if !ok || leaf == nil {
 		return nil
 	}
-	has, want := TypeOf(leaf), collate.Type{Storage: e.Type()}
+	has, want := TypeOf(leaf), sqltype.Type{Storage: e.Type()}
 	if _, _, t, typed := PathOf(e); typed {
 		want = t
 	}
-	isText := func(t collate.Type) bool { return t.Storage == column.String && t.Of <= column.LongDigits }
+	isText := func(t sqltype.Type) bool { return t.Storage == column.String && t.Of <= column.LongDigits }
 	switch {
 	case cast != nil:
 		if isText(want) && cast.Kind.Of == column.NoKind && (has.Storage == cast.To && cast.To != column.String || has.Storage == column.Int && cast.To == column.Float) {
 			return Convert(leaf, cast.To)
 		}
-	case has.Coarse() == want.Coarse() && (has.Sub == collate.Blob) == (want.Sub == collate.Blob):
+	case has.Coarse() == want.Coarse() && (has.Sub == sqltype.Blob) == (want.Sub == sqltype.Blob):
 		return ColumnFor(e, leaf.Index, leaf.Name)
-	case has.Sub == collate.Blob || want.Sub == collate.Blob:
+	case has.Sub == sqltype.Blob || want.Sub == sqltype.Blob:
 	case isText(want) && has.Storage == column.String:
 		return ColumnFor(e, leaf.Index, leaf.Name)
 	case isText(want) && has.Storage == column.Int:

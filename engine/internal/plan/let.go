@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // IsLet reports whether e is a call of function.Let.
@@ -18,7 +18,7 @@ func IsLet(e Expr) bool {
 
 // NewLet returns a call of function.Let. Column function.LambdaParams+i of body is values[i].
 func NewLet(values []Expr, body Expr) *Call {
-	result := TypeArg(collate.Type{Storage: body.Type()})
+	result := TypeArg(sqltype.Type{Storage: body.Type()})
 	c := TypedCall(function.Let, TypeOf(body), text("[]"), result, result)
 	c.Args, c.Body = append(c.Args, values...), body
 	return c

@@ -8,23 +8,23 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 var (
-	boolType  = collate.Type{Storage: column.Bool}
-	intType   = collate.Type{Storage: column.Int}
-	floatType = collate.Type{Storage: column.Float}
+	boolType  = sqltype.Type{Storage: column.Bool}
+	intType   = sqltype.Type{Storage: column.Int}
+	floatType = sqltype.Type{Storage: column.Float}
 )
 
 // ElementType returns the type of the elements of a list. A plain STRING counts as a JSON array,
 // whose elements are read as the type beside them, unless that is AnyJSON.
-func ElementType(list Expr, beside collate.Type) collate.Type {
+func ElementType(list Expr, beside sqltype.Type) sqltype.Type {
 	switch t := TypeOf(list).Elem(); {
 	case IsAlwaysNull(list):
-		return collate.Unknown
+		return sqltype.Unknown
 	case !t.IsAnyJSON() || beside.IsUnknown():
 		return t
 	}
@@ -74,17 +74,17 @@ func (c *listCall) byFields() Expr {
 	if c.f.Aggregate != "" {
 		return c.aggregate(c.f.Aggregate, nil)
 	}
-	var t collate.Type
+	var t sqltype.Type
 	if c.f.KeepsElements {
 		t = c.listType(0)
 		for i := 1; i < len(c.args); i++ {
-			t = collate.Merge(t, c.listType(i))
+			t = sqltype.Merge(t, c.listType(i))
 		}
 	}
 	return c.typed(t, c.args...)
 }
 
-var emptyList = collate.ListOf(collate.Unknown).Kind
+var emptyList = sqltype.ListOf(sqltype.Unknown).Kind
 
 func (c *listCall) result(x Expr) (Expr, error) {
 	if c.err != nil {
@@ -109,7 +109,7 @@ func (c *listCall) byRule(shortest Expr) Expr {
 	case "LIST_HAS_ALL":
 		return c.ofTwo(boolType)
 	case "LIST_INTERSECT":
-		return c.ofTwo(collate.ListOf(ElementType(args[0], c.elem(1))))
+		return c.ofTwo(sqltype.ListOf(ElementType(args[0], c.elem(1))))
 	case "LIST_DISTINCT":
 		return c.byKeys(f, c.listType(0), args[0], c.elem(0), false)
 	case "LIST_UNIQUE":
@@ -131,11 +131,11 @@ func (c *listCall) byRule(shortest Expr) Expr {
 	case "FLATTEN":
 		return c.flatten()
 	case "LIST_ZIP":
-		members := make([]collate.Member, len(args))
+		members := make([]sqltype.Member, len(args))
 		for i := range args {
-			members[i] = collate.Member{Name: function.ZipMember(i + 1), Type: c.elem(i)}
+			members[i] = sqltype.Member{Name: function.ZipMember(i + 1), Type: c.elem(i)}
 		}
-		return c.typed(collate.ListOf(collate.StructOf(members...)), append([]Expr{shortest}, args...)...)
+		return c.typed(sqltype.ListOf(sqltype.StructOf(members...)), append([]Expr{shortest}, args...)...)
 	case "ARRAY_TO_STRING":
 		l := NewLambda(ElementType(args[0], stringType), true)
 		return c.check(l.Call(f, stringType, args[0], Convert(l.Element("x"), column.String), Convert(args[1], column.String)))
@@ -161,8 +161,8 @@ func (c *listCall) byRule(shortest Expr) Expr {
 	case "MAP_VALUES":
 		return c.ofEntries(c.elem(0))
 	case "MAP_ENTRIES":
-		key := collate.Member{Name: "key", Type: TypeOf(args[0]).KeyType()}
-		return c.ofEntries(collate.StructOf(key, collate.Member{Name: "value", Type: c.elem(0)}))
+		key := sqltype.Member{Name: "key", Type: TypeOf(args[0]).KeyType()}
+		return c.ofEntries(sqltype.StructOf(key, sqltype.Member{Name: "value", Type: c.elem(0)}))
 	}
 	return nil
 }
@@ -185,20 +185,20 @@ func (c *listCall) fromEntries() Expr {
 
 // concatMaps returns a call whose type holds the entries of all its arguments.
 func (c *listCall) concatMaps() Expr {
-	t := collate.MapOf(collate.Unknown, collate.Unknown)
+	t := sqltype.MapOf(sqltype.Unknown, sqltype.Unknown)
 	for i, m := range c.args {
 		if !IsAlwaysNull(m) {
-			t = collate.Merge(t, collate.MapOf(TypeOf(m).KeyType(), c.elem(i)))
+			t = sqltype.Merge(t, sqltype.MapOf(TypeOf(m).KeyType(), c.elem(i)))
 		}
 	}
 	return c.typed(t, c.args...)
 }
 
 // ofEntries returns a call that makes an element of a list of each entry of a map.
-func (c *listCall) ofEntries(elem collate.Type) Expr {
+func (c *listCall) ofEntries(elem sqltype.Type) Expr {
 	key := TypeOf(c.args[0]).KeyType()
 	quoted := key.Storage == column.String && (!key.IsNested() || key.IsAnyJSON())
-	return c.typed(collate.ListOf(elem), c.args[0], boolean(quoted))
+	return c.typed(sqltype.ListOf(elem), c.args[0], boolean(quoted))
 }
 
 // checkArgs compares the arguments with the Params of the function.
@@ -241,11 +241,11 @@ func (c *listCall) apply(name string, args ...Expr) Expr {
 	return c.check(Apply(lookup(name), args...))
 }
 
-func (c *listCall) elem(arg int) collate.Type     { return ElementType(c.args[arg], collate.AnyJSON) }
-func (c *listCall) listType(arg int) collate.Type { return collate.ListOf(c.elem(arg)) }
+func (c *listCall) elem(arg int) sqltype.Type     { return ElementType(c.args[arg], sqltype.AnyJSON) }
+func (c *listCall) listType(arg int) sqltype.Type { return sqltype.ListOf(c.elem(arg)) }
 
 // typed returns a call of the function's own overload for lists or maps.
-func (c *listCall) typed(result collate.Type, args ...Expr) Expr {
+func (c *listCall) typed(result sqltype.Type, args ...Expr) Expr {
 	return WithKind(c.check(NewCallOf(c.f, args...)), result.Kind)
 }
 
@@ -264,7 +264,7 @@ func (c *listCall) choice(arg int, first, second string) Expr {
 }
 
 // search returns a call whose body compares the elements with the second argument.
-func (c *listCall) search(result collate.Type, op string, more ...Expr) Expr {
+func (c *listCall) search(result sqltype.Type, op string, more ...Expr) Expr {
 	l, x := NewLambda(ElementType(c.args[0], PartType(c.args[1])), true), c.args[1]
 	elem := l.ElementOf(c.args[0])
 	if _, _, ok := Unify(elem, x); !ok {
@@ -274,7 +274,7 @@ func (c *listCall) search(result collate.Type, op string, more ...Expr) Expr {
 }
 
 // byKeys returns a call whose body has the keys of the elements. ordered is as for Keys.
-func (c *listCall) byKeys(f *function.Func, result collate.Type, list Expr, elem collate.Type, ordered bool, more ...Expr) Expr {
+func (c *listCall) byKeys(f *function.Func, result sqltype.Type, list Expr, elem sqltype.Type, ordered bool, more ...Expr) Expr {
 	l := NewLambda(elem, true)
 	key := KeyOf(l.ElementOf(c.args[0]))
 	if ordered {
@@ -303,11 +303,11 @@ func (c *listCall) hasAnyConstant() Expr {
 }
 
 // ofTwo returns a call that compares the elements of two lists.
-func (c *listCall) ofTwo(result collate.Type) Expr {
+func (c *listCall) ofTwo(result sqltype.Type) Expr {
 	a, b := ElementType(c.args[0], c.elem(1)), ElementType(c.args[1], c.elem(0))
 	switch {
 	case a.IsUnknown() || b.IsUnknown():
-		a = collate.Merge(a, b)
+		a = sqltype.Merge(a, b)
 	case (a.Storage == column.String) == (b.Storage == column.String):
 		a = a.With(b)
 	case b.Of.IsNumber():
@@ -323,7 +323,7 @@ func (c *listCall) flatten() Expr {
 	if !t.IsList() && !t.IsAnyJSON() && !t.IsUnknown() {
 		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "FLATTEN takes a list of lists, but %s is %s", c.args[0], TypeOf(c.args[0])))
 	} else if !t.IsList() {
-		t = collate.ListOf(t)
+		t = sqltype.ListOf(t)
 	}
 	return c.typed(t, c.args...)
 }
@@ -347,7 +347,7 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	case f == function.ArrayAgg:
 		return list
 	}
-	g, beside := Agg{Func: f}, collate.AnyJSON
+	g, beside := Agg{Func: f}, sqltype.AnyJSON
 	if f.Is != nil {
 		g.Func, g.Param = f.Is, f.At
 	} else if len(more) > 0 {
@@ -375,7 +375,7 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	if err != nil {
 		return c.check(nil, err)
 	}
-	result := collate.NewType(g.T, g.Kind())
+	result := sqltype.NewType(g.T, g.Kind())
 	g, sortable := keyed(g)
 	x, err := l.Call(lookup("LIST_AGGREGATE"), result, list, checkAgg(nil, g).Args[0], text(g.Func.Name), &Const{Value: column.FloatValue(g.Param)})
 	if sortable {
@@ -386,12 +386,12 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 
 // Transform returns LIST_TRANSFORM of a list and a body.
 func (l *Lambda) Transform(list, body Expr) (Expr, error) {
-	return l.Call(lookup("LIST_TRANSFORM"), collate.ListOf(PartType(body)), list, AsJSON(body))
+	return l.Call(lookup("LIST_TRANSFORM"), sqltype.ListOf(PartType(body)), list, AsJSON(body))
 }
 
 // singleton returns the list of one element. A plain string takes the kind of the elements beside
 // it.
-func (c *listCall) singleton(x Expr, beside collate.Type) Expr {
+func (c *listCall) singleton(x Expr, beside sqltype.Type) Expr {
 	if _, constant := x.(*Const); constant && TypeOf(x).Is(stringType) && beside.Storage == column.String && !beside.IsNested() {
 		x = WithKind(x, beside.Kind)
 	}
@@ -407,9 +407,9 @@ func ValueAt(m, key Expr) (Expr, error) {
 // NewMap returns the map of two lists. Unless the keys must be unique, it is only some JSON object.
 func NewMap(keys, values Expr, unique bool) (Expr, error) {
 	c := &listCall{args: []Expr{keys, values}}
-	key, t := ElementType(keys, stringType), collate.AnyJSON
+	key, t := ElementType(keys, stringType), sqltype.AnyJSON
 	if unique {
-		t = collate.MapOf(key, c.elem(1))
+		t = sqltype.MapOf(key, c.elem(1))
 	}
 	x := c.byKeys(lookup("MAP"), t, keys, key, false, Convert(values, column.String), boolean(unique))
 	return x, c.err

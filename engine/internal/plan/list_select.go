@@ -2,12 +2,12 @@ package plan
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // choose returns LIST_SELECT or LIST_WHERE, whose second list has elements of the type want.
-func (c *listCall) choose(want collate.Type) Expr {
+func (c *listCall) choose(want sqltype.Type) Expr {
 	if t := ElementType(c.args[1], want); !t.IsUnknown() && t.Storage != want.Storage {
 		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "the second list of %s must be %s[], not %s", c.f.Name, want.Storage, TypeOf(c.args[1]).Brief()))
 	}
@@ -24,7 +24,7 @@ func (c *listCall) resize() Expr {
 	t, filler := c.listType(0), text("[]")
 	if len(c.args) > 2 {
 		filler = c.singleton(c.args[2], c.elem(0))
-		t = collate.Merge(t, TypeOf(filler))
+		t = sqltype.Merge(t, TypeOf(filler))
 	}
 	return c.typed(t, c.args[0], filler, c.apply("COALESCE", Convert(size, column.Int), integer(0)))
 }

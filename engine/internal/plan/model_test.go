@@ -17,8 +17,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -34,7 +34,7 @@ type table struct {
 func (t *table) Name() string            { return t.name }
 func (t *table) Fields() []column.Field  { return t.fields }
 func (t *table) Chunks() int             { return len(t.chunks) }
-func (t *table) Kinds() collate.Kinds    { return nil }
+func (t *table) Kinds() sqltype.Kinds    { return nil }
 func (t *table) Traits() contract.Traits { return contract.Traits{ID: "id of " + t.name} }
 func (t *table) ChunkRows(c int) int     { return len(t.chunks[c]) }
 func (t *table) Rows() (n int64) {

@@ -2,8 +2,8 @@ package plan
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Table is what a Scan reads. Package contract declares it, and what only some tables can do.
@@ -27,7 +27,7 @@ type Scan struct {
 	Filter Expr // nil if there is none
 	Chunks []int
 	Views  []View        // how each of Cols is read; nil reads all as they are
-	Kinds  collate.Kinds // of the columns of Table; see KindOf
+	Kinds  sqltype.Kinds // of the columns of Table; see KindOf
 
 	// AsNumbers says that the columns that store digits have the types that queries see. Only a
 	// bound plan has such a scan: package lower chooses what it reads.
@@ -45,13 +45,13 @@ type Scan struct {
 
 // Values returns literal rows. SELECT without FROM reads one row without columns.
 type Values struct {
-	collate.Schema
+	sqltype.Schema
 	Rows [][]column.Value
 }
 
 // NewValues returns rows whose columns have no kinds.
 func NewValues(columns []column.Field, rows ...[]column.Value) *Values {
-	return &Values{Schema: collate.Schema{Columns: columns}, Rows: rows}
+	return &Values{Schema: sqltype.Schema{Columns: columns}, Rows: rows}
 }
 
 // Filter returns the rows for which Cond is true.

@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // NewPath returns the part of a nested value x at a path, which has the type t. A path of a path is
 // one call.
-func NewPath(x Expr, path jsontext.Path, t collate.Type) Expr {
+func NewPath(x Expr, path jsontext.Path, t sqltype.Type) Expr {
 	if of, before, _, ok := PathOf(x); ok {
 		x, path = of, slices.Concat(before, path)
 	}
@@ -34,14 +34,14 @@ func lengthOfSplit(c *Call) Expr {
 }
 
 // PathOf returns the arguments of the NewPath that made e. Unlike TypeOf, it works after rules.
-func PathOf(e Expr) (x Expr, path jsontext.Path, t collate.Type, ok bool) {
+func PathOf(e Expr) (x Expr, path jsontext.Path, t sqltype.Type, ok bool) {
 	c, ok := e.(*Call)
 	if !ok || c.Func != function.Path {
 		return nil, nil, t, false
 	}
 	path, err := jsontext.ParsePath(constAt(c, 1).Str)
 	if err == nil {
-		t, err = collate.DecodeType(constAt(c, 2).Str)
+		t, err = sqltype.DecodeType(constAt(c, 2).Str)
 	}
 	return c.Args[0], path, t, err == nil
 }

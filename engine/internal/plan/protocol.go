@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // NeedsProtocol6 reports whether n has functions or types that older nodes lack, and that
@@ -31,7 +31,7 @@ func isTypeWithDetails(e Expr) bool {
 	if !ok || c.Value.Type != column.String {
 		return false
 	}
-	t, err := collate.DecodeType(c.Value.Str)
+	t, err := sqltype.DecodeType(c.Value.Str)
 	return err == nil && t.HasDetails()
 }
 
@@ -51,7 +51,7 @@ func isOfProtocol8(c *Call) bool {
 		return true
 	}
 	isKey := c.Func == function.Key || c.Func == function.Sortable
-	if c.Func.Protocol8 || isKey && collate.OfArg(constAt(c, 1)).HasDomains() {
+	if c.Func.Protocol8 || isKey && sqltype.OfArg(constAt(c, 1)).HasDomains() {
 		return true
 	}
 	return c.Body != nil && anyCall(&Project{Exprs: []Expr{c.Body}}, isOfProtocol8)
@@ -106,7 +106,7 @@ func UsesWideDecimals(n Node) bool {
 // refuse or round.
 func NeedsExactDecimals(n Node) bool {
 	isNew := func(g Agg) bool { return g.Func.IsWide() && g.Func != function.WideSum }
-	isMarked := func(p Part) bool { return collate.HasWideMarks(p.Type.Shape) }
+	isMarked := func(p Part) bool { return sqltype.HasWideMarks(p.Type.Shape) }
 	isKey := func(b Bound) bool { return b.Value != nil && b.Value.Type() == column.String }
 	hasKeys := func(c WindowCall) bool { return isKey(c.Frame.From) || isKey(c.Frame.To) }
 	return anyNode(n, func(n Node) bool {
@@ -121,13 +121,13 @@ func NeedsExactDecimals(n Node) bool {
 // keepsAllDigits is NeedsExactDecimals for a call.
 func keepsAllDigits(c *Call) bool {
 	for i := range c.Args {
-		if collate.HasWideMarks(constAt(c, i).Str) {
+		if sqltype.HasWideMarks(constAt(c, i).Str) {
 			return true
 		}
 	}
 	switch c.Func {
 	case function.NestedCast, function.BareCast, function.BareText, function.Key, function.Sortable:
-		k := collate.OfArg(constAt(c, len(c.Args)-1))
+		k := sqltype.OfArg(constAt(c, len(c.Args)-1))
 		return k.IsNested() && k.HasWideParts()
 	}
 	return c.Body != nil && anySubexpr(c.Body, func(e Expr) bool {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Recursion is a recursive CTE. It returns the rows of First, and then those of Next, repeatedly,
@@ -31,7 +31,7 @@ type RoundTable struct {
 // those of one of its Tables.
 type Working struct {
 	Name string
-	collate.Schema
+	sqltype.Schema
 	Number   int     // of a RoundTable, from 1
 	Estimate float64 // of the rows of a RoundTable
 }

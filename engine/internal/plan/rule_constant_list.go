@@ -5,7 +5,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // searchAsIn returns LIST_CONTAINS(list, x) or x = ANY(list) as an In if the list is a constant.
@@ -63,7 +63,7 @@ func isNullOf(test, x Expr) bool {
 // that is a constant whose elements have their type.
 func constantElements(c *Call) *vector.Vec {
 	list := constAt(c, 0)
-	t, err := collate.DecodeType(constAt(c, 1).Str)
+	t, err := sqltype.DecodeType(constAt(c, 1).Str)
 	if !list.Valid || err != nil || !isScalar(t) {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // PruneChunks removes the chunks from a scan in which no row passes the filter, according to the
@@ -242,7 +242,7 @@ func (p *pruner) onlyValue(e Expr) (valueRange, bool) {
 	}
 	r, ok := p.rangeOf(args[0])
 	if r.bounded = r.bounded && r.lo == r.hi; r.bounded {
-		r.lo.Str = string(collate.OfArg(constAt(e.(*Call), 1)).AppendKey(nil, r.lo.Str))
+		r.lo.Str = string(sqltype.OfArg(constAt(e.(*Call), 1)).AppendKey(nil, r.lo.Str))
 		r.hi = r.lo
 	}
 	return r, ok

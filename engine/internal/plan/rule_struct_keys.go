@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // splitStructKeys lets GROUP BY and COUNT(DISTINCT) compare the leaves of a struct, which have
@@ -63,7 +63,7 @@ func memberKeys(in Node, e Expr) (keys []Expr, nonNull bool) {
 }
 
 // hasSameEqualityAsLeaf reports whether members of a type are equal exactly if their leaves are.
-func hasSameEqualityAsLeaf(t collate.Type) bool {
+func hasSameEqualityAsLeaf(t sqltype.Type) bool {
 	isSimple := t.Of == column.NoKind || t.Of == column.Decimal || t.Of.IsTime()
 	return isSimple && isScalar(t) && !t.IsWide()
 }
@@ -111,14 +111,14 @@ func withoutKind(e Expr) Expr {
 
 // GroupedNested returns x and its kind if it is a list, struct or map by which keys group the rows.
 // Otherwise it returns nil.
-func GroupedNested(keys []Expr, x Expr) (Expr, collate.Kind) {
+func GroupedNested(keys []Expr, x Expr) (Expr, sqltype.Kind) {
 	for _, k := range keys {
 		for _, f := range []*function.Func{function.Key, function.StructRest} {
 			of, kind := NestedIn(f, k)
-			if of != nil && (Equal(of, withoutKind(x)) || Equal(WithKind(of, collate.Kind{}), x)) {
+			if of != nil && (Equal(of, withoutKind(x)) || Equal(WithKind(of, sqltype.Kind{}), x)) {
 				return of, kind
 			}
 		}
 	}
-	return nil, collate.Kind{}
+	return nil, sqltype.Kind{}
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Shared returns an operator of n that is used in several places, and should be materialized once,
@@ -88,7 +88,7 @@ func (s *sharing) visit(n Node) *use {
 		u.correlated = true
 	case *Recursion: // not costly, because it may need the LIMIT of its reader to end
 		u.correlated, u.costly = ReadsWorking(n) || HasParams(n), false
-		u.recursive = !slices.ContainsFunc(Kinds(n), collate.Kind.IsNested) || Has[*Aggregate](n.Inputs()[1])
+		u.recursive = !slices.ContainsFunc(Kinds(n), sqltype.Kind.IsNested) || Has[*Aggregate](n.Inputs()[1])
 	}
 	s.uses[n], s.order = u, append(s.order, n)
 	return u
@@ -214,7 +214,7 @@ type Pending struct {
 
 func (t *Pending) Name() string                     { return t.Title }
 func (t *Pending) Fields() []column.Field           { return t.Schema }
-func (t *Pending) Kinds() collate.Kinds             { return nil }
+func (t *Pending) Kinds() sqltype.Kinds             { return nil }
 func (t *Pending) Traits() contract.Traits          { return contract.Traits{} }
 func (t *Pending) Rows() int64                      { return t.Estimate }
 func (t *Pending) Chunks() int                      { return 1 }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // sizedTable has statistics, but no rows.
@@ -29,7 +29,7 @@ func (t *sizedTable) Name() string            { return t.name }
 func (t *sizedTable) Fields() []column.Field  { return t.fields }
 func (t *sizedTable) Rows() int64             { return int64(t.rows) }
 func (t *sizedTable) Chunks() int             { return (t.rows + chunkRows - 1) / chunkRows }
-func (t *sizedTable) Kinds() collate.Kinds    { return nil }
+func (t *sizedTable) Kinds() sqltype.Kinds    { return nil }
 func (t *sizedTable) Traits() contract.Traits { return contract.Traits{} }
 func (t *sizedTable) ChunkRows(c int) int     { return min(chunkRows, t.rows-c*chunkRows) }
 

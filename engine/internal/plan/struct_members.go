@@ -5,20 +5,20 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // The members of a struct can pass operators as columns of their own, as the leaves of a table do.
 // The struct is then made only if something else needs it.
 
 // structParts returns the members of a struct literal and their expressions, or nil.
-func structParts(e Expr) ([]collate.Member, []Expr) {
+func structParts(e Expr) ([]sqltype.Member, []Expr) {
 	c, ok := withoutKind(e).(*Call)
 	if !ok || c.Func != function.MakeStruct {
 		return nil, nil
 	}
-	t, err := collate.DecodeType(constAt(c, 0).Str)
+	t, err := sqltype.DecodeType(constAt(c, 0).Str)
 	if err != nil || len(t.Members()) != len(c.Args)-1 {
 		return nil, nil
 	}
@@ -31,18 +31,18 @@ func isStructLiteral(e Expr) bool {
 }
 
 // isScalar reports whether a member of the type t is read as it was written.
-func isScalar(t collate.Type) bool { return !t.IsNested() && t.Of != column.JSON }
+func isScalar(t sqltype.Type) bool { return !t.IsNested() && t.Of != column.JSON }
 
 // literalMember returns the member of a struct literal that is a wanted part, and its type. It
 // returns nil if there is none, or if it matters how often that is computed.
-func literalMember(e Expr, p part) (x Expr, t collate.Type) {
+func literalMember(e Expr, p part) (x Expr, t sqltype.Type) {
 	path, err := jsontext.ParsePath(p.path)
 	if err != nil || p.length || len(path) == 0 {
 		return nil, t
 	}
 	for _, step := range path {
 		members, parts := structParts(e)
-		i := slices.IndexFunc(members, func(m collate.Member) bool { return m.Name == step.Key })
+		i := slices.IndexFunc(members, func(m sqltype.Member) bool { return m.Name == step.Key })
 		if i < 0 || step.Array {
 			return nil, t
 		}
@@ -109,9 +109,9 @@ func isUnrepeatable(e Expr) bool { return VariesPerRow(e) || CallsUser(e) || Rep
 func scalarParts(e Expr) []Expr {
 	members, parts := structParts(e)
 	if list := callOf(function.MakeList, e); list != nil {
-		members, parts = []collate.Member{{Type: TypeOf(e).Elem()}}, list[1:]
+		members, parts = []sqltype.Member{{Type: TypeOf(e).Elem()}}, list[1:]
 	}
-	if slices.ContainsFunc(members, func(m collate.Member) bool { return !isScalar(m.Type) }) ||
+	if slices.ContainsFunc(members, func(m sqltype.Member) bool { return !isScalar(m.Type) }) ||
 		slices.ContainsFunc(parts, func(x Expr) bool { _, constant := x.(*Const); return constant }) {
 		return nil
 	}

@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -51,9 +51,9 @@ func instantsIn(c *Call, i int) []part {
 	if !ok || col.T != column.String {
 		return nil
 	}
-	var k collate.Kind
+	var k sqltype.Kind
 	if c.Func == function.Key || c.Func == function.ISO {
-		k = collate.OfArg(constAt(c, 1))
+		k = sqltype.OfArg(constAt(c, 1))
 		ok = k.Of.IsTime()
 	} else {
 		_, native := c.Func.Native(c.Overload)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A list that a query makes of times is a list of their numbers, with a LIST_TRANSFORM around it
@@ -80,8 +80,8 @@ func simplifyListOfTimes(c *Call) Expr {
 }
 
 // typeAt returns the type of a TypeArg of c.
-func typeAt(c *Call, arg int) collate.Type {
-	t, _ := collate.DecodeType(constAt(c, arg).Str)
+func typeAt(c *Call, arg int) sqltype.Type {
+	t, _ := sqltype.DecodeType(constAt(c, arg).Str)
 	return t
 }
 
@@ -91,7 +91,7 @@ func literalOfTimes(c *Call) Expr {
 	if ts == nil || !typeAt(c, 0).Elem().Of.IsTime() {
 		return nil
 	}
-	args := []Expr{TypeArg(collate.ListOf(intType))}
+	args := []Expr{TypeArg(sqltype.ListOf(intType))}
 	for _, t := range ts {
 		if t.listable() == nil {
 			return nil
@@ -112,7 +112,7 @@ func (l scaledList) inLambda(old *Call) Expr {
 		return e
 	}))
 	setBody := func(body Expr) {
-		c.Body, c.Args[2] = body, TypeArg(collate.Type{Storage: body.Type()})
+		c.Body, c.Args[2] = body, TypeArg(sqltype.Type{Storage: body.Type()})
 	}
 	switch c.Func {
 	case lookup("LIST_FILTER"), lookup("LIST_SORT"), lookup("LIST_DISTINCT"):

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -250,7 +250,7 @@ func extremeOfTimes(c *Call) Expr {
 // are alike.
 func isTimeKind(arg Expr) bool {
 	c, ok := arg.(*Const)
-	return ok && collate.OfArg(c.Value).Of.IsTime()
+	return ok && sqltype.OfArg(c.Value).Of.IsTime()
 }
 
 // textOfSortable returns the string of which e is the result of function.Sortable for a kind. It

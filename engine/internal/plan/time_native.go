@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -207,7 +207,7 @@ func ConvertsTimes(c *Call) bool {
 	case function.TimeText, function.LengthText, function.ISO, function.WriteTimes, function.ReadTimes:
 		return true
 	case function.Key, function.Sortable:
-		k := collate.OfArg(constAt(c, 1))
+		k := sqltype.OfArg(constAt(c, 1))
 		return k.HasTimes() || k.Of == column.Interval
 	default:
 		isText := func(x Expr) bool { return x.Type() == column.String && isVariable(x) }

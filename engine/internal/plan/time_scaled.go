@@ -8,8 +8,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -24,7 +24,7 @@ type scaled struct {
 func scaledOf(e Expr) (t scaled, ok bool) {
 	if args := callOf(function.LengthText, e); args != nil {
 		t.n, t.Scale = args[0], times.LengthScale(constAt(e.(*Call), 1).Int)
-		if form, ok := args[1].(*Const); ok && form.Kind.Is(collate.TimeOfDay) {
+		if form, ok := args[1].(*Const); ok && form.Kind.Is(sqltype.TimeOfDay) {
 			t.Scale = times.ShortDurations
 		}
 		return t, t.Scale != nil
@@ -54,7 +54,7 @@ func (t scaled) text() Expr {
 	if t.OfLengths() {
 		form := &Const{Value: column.IntValue(int64(t.Forms[0].Len))}
 		if t.Scale == times.ShortDurations { // only rules tell them from other durations
-			form.Kind = collate.TimeOfDay
+			form.Kind = sqltype.TimeOfDay
 		}
 		return mustCall(function.LengthText, t.n, form)
 	}
@@ -86,7 +86,7 @@ func (t scaled) hasKeys(kind Expr) bool {
 	if !ok {
 		return false
 	}
-	of := collate.OfArg(k.Value).Of
+	of := sqltype.OfArg(k.Value).Of
 	return of.IsTime() && t.Whole() || of == column.Interval && t.Scale == times.Durations || of == column.Time && t.isTimeOfDay()
 }
 
@@ -419,7 +419,7 @@ func scaledString(c *Call) string {
 	case function.IntervalPart, function.PartOfLeaves:
 		return "EXTRACT(" + constAt(c, len(c.Args)-1).Str + " FROM " + c.Args[0].String() + ")"
 	case function.Key, function.Sortable:
-		k := collate.OfArg(constAt(c, 1))
+		k := sqltype.OfArg(constAt(c, 1))
 		return c.Args[0].String() + " AS " + cmp.Or(names.Show(k.EnumName()), k.Of.String())
 	case function.TimeStart:
 		return "DATE_TRUNC(" + list([]Expr{c.Args[2], c.Args[0]}) + ")"

@@ -5,12 +5,12 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // fromAmount returns the numbers of amounts as a type other than STRING.
 func fromAmount(e Expr, to column.Type) Expr {
-	number := collate.Type{Storage: column.Float}
+	number := sqltype.Type{Storage: column.Float}
 	if to == column.Int {
 		number.Storage = to
 	}
@@ -20,11 +20,11 @@ func fromAmount(e Expr, to column.Type) Expr {
 // equalityKinds returns the kinds by which es are tested for equality, given those for their order.
 // Next to a number only the numbers count. Else codes are equal if their texts are, and a text
 // next to an amount needs the same currency, unless it is a constant without one.
-func equalityKinds(kinds []collate.Kind, es []Expr) []collate.Kind {
+func equalityKinds(kinds []sqltype.Kind, es []Expr) []sqltype.Kind {
 	if slices.ContainsFunc(es, func(e Expr) bool { return e.Type() != column.String && !IsAlwaysNull(e) }) {
 		return kinds
 	}
-	if !slices.ContainsFunc(kinds, func(k collate.Kind) bool { return !k.IsCode() }) {
+	if !slices.ContainsFunc(kinds, func(k sqltype.Kind) bool { return !k.IsCode() }) {
 		return nil
 	}
 	amounts, bare := 0, false
@@ -33,7 +33,7 @@ func equalityKinds(kinds []collate.Kind, es []Expr) []collate.Kind {
 		if KindOf(e).Of != column.NoKind {
 			amounts++
 		} else if ok {
-			a, ok := collate.ParseAmount(c.Value.Str, 0)
+			a, ok := sqltype.ParseAmount(c.Value.Str, 0)
 			bare = bare || ok && a.Unit == ""
 		}
 	}

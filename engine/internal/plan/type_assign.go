@@ -5,15 +5,15 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Assign returns x for a column of a table that has the type to. It converts what needs the type of
 // x. The writer of the table does the rest, as it does for values without a type: it rounds
 // decimals, and drops the time of day for a DATE, and the day for a TIME.
-func Assign(x Expr, to collate.Type) (Expr, error) {
+func Assign(x Expr, to sqltype.Type) (Expr, error) {
 	if to.StoresDigits() {
 		return assignDigits(x, to)
 	}
@@ -36,19 +36,19 @@ func Assign(x Expr, to collate.Type) (Expr, error) {
 	case from.Storage == column.Float && to.Of == column.LongDigits && (from.Of == column.Decimal || to.RoundsDigits()):
 		return DigitsOf(x), nil
 	case from.Storage == column.Float && (to.Of == column.Amount || to.Of == column.LongDigits):
-		return Respell(WithKind(Convert(x, column.String), collate.Kind{Of: column.Amount, Point: '.'}), to.Kind), nil
+		return Respell(WithKind(Convert(x, column.String), sqltype.Kind{Of: column.Amount, Point: '.'}), to.Kind), nil
 	case from.Storage != to.Storage:
 		return nil, sqlstate.Errorf(sqlstate.DatatypeMismatch, "is %s, and the query returns %s for it; CAST(… AS %[1]s) converts it", to.Brief(), from.Brief())
-	case to.Sub == collate.UUID:
+	case to.Sub == sqltype.UUID:
 		return storedUUID(x), nil
 	case to.Of == column.Time && from.Of == column.Timestamp:
-		return Respell(x, collate.Timestamp), nil
+		return Respell(x, sqltype.Timestamp), nil
 	}
 	return Respell(x, to.Kind), nil
 }
 
 // Respell returns x in spellings that keep their meaning in a column of another kind.
-func Respell(x Expr, to collate.Kind) Expr {
+func Respell(x Expr, to sqltype.Kind) Expr {
 	switch from := KindOf(x); {
 	case from.Of.IsTime() && to.Of.IsTime() && from.Order.Known() && !to.Unclear() && from.Order|to.Order != to.Order:
 		iso := kindOf(x)
@@ -70,7 +70,7 @@ func ConvertID(e Expr, t column.Type) Expr {
 		of != column.Digits && of != column.LongDigits && (!isColumn || e.Type() != column.Int) {
 		return x
 	}
-	return TypedCall(function.SameID, collate.Type{Storage: t}, e, x)
+	return TypedCall(function.SameID, sqltype.Type{Storage: t}, e, x)
 }
 
 // CodeAsNumber is ConvertID for digits that enter a column of DECIMALs. Any other e stays.
@@ -86,9 +86,9 @@ func CodeAsNumber(e Expr) Expr {
 func ConvertAll(es []Expr, t column.Type) []Expr {
 	es = slices.Clone(es)
 	if t == column.Float {
-		asDecimals(es, collate.Kind.RoundsDigits)
+		asDecimals(es, sqltype.Kind.RoundsDigits)
 	}
-	var common collate.Kind
+	var common sqltype.Kind
 	for i, e := range es {
 		if e = ConvertID(e, t); common.Clashes(KindOf(e)) {
 			e = Respell(e, common)
@@ -100,7 +100,7 @@ func ConvertAll(es []Expr, t column.Type) []Expr {
 
 // AsStored returns x, which has the type that is seen in a column of the type t, as the column
 // stores it.
-func AsStored(x Expr, t collate.Type) Expr {
+func AsStored(x Expr, t sqltype.Type) Expr {
 	if !t.StoresDigits() || x.Type() == column.String {
 		return x
 	}
@@ -109,19 +109,19 @@ func AsStored(x Expr, t collate.Type) Expr {
 
 // AsSeen returns the numbers that queries will see if a column of the type t, whose numbers are
 // wide, gets x from Assign.
-func AsSeen(x Expr, t collate.Type) Expr {
+func AsSeen(x Expr, t sqltype.Type) Expr {
 	if t.StoresDigits() {
-		x = OfDigits(WithKind(x, collate.Kind{}), collate.Numeric)
+		x = OfDigits(WithKind(x, sqltype.Kind{}), sqltype.Numeric)
 	}
 	if t.Seen().IsHuge() {
-		return Huge(ToDecimal(x, collate.Decimal(decimal.MaxDigits, 0)))
+		return Huge(ToDecimal(x, sqltype.Decimal(decimal.MaxDigits, 0)))
 	}
 	return ToDecimal(x, t.Seen())
 }
 
 // AssignText returns the text x for a column of wide numbers. number is its conversion to a FLOAT,
 // which says whether it is valid.
-func AssignText(x, number Expr, to collate.Type) Expr {
+func AssignText(x, number Expr, to sqltype.Type) Expr {
 	c, constant := x.(*Const)
 	switch {
 	case !to.StoresDigits():
@@ -136,7 +136,7 @@ func AssignText(x, number Expr, to collate.Type) Expr {
 }
 
 // digitsFor returns the text of the number x for a column that stores digits.
-func digitsFor(x Expr, t collate.Type) Expr {
+func digitsFor(x Expr, t sqltype.Type) Expr {
 	if t.AnyScale {
 		return Spelled(x)
 	}
@@ -148,7 +148,7 @@ func digitsFor(x Expr, t collate.Type) Expr {
 
 // assignDigits is Assign for a column that stores digits. It takes what the type that is seen
 // takes, but no value passes a FLOAT.
-func assignDigits(x Expr, to collate.Type) (Expr, error) {
+func assignDigits(x Expr, to sqltype.Type) (Expr, error) {
 	from := TypeOf(x)
 	switch {
 	case IsAlwaysNull(x):
@@ -175,5 +175,5 @@ func assignDigits(x Expr, to collate.Type) (Expr, error) {
 func ifNumber(x, number Expr) Expr {
 	null := &Const{Value: column.Null(column.String)}
 	digits := &Case{Whens: []When{{&IsNull{X: number, Negate: true}, x}}, Else: null, T: column.String}
-	return WithKind(digits, collate.WideNumbers(0, 0).Kind)
+	return WithKind(digits, sqltype.WideNumbers(0, 0).Kind)
 }

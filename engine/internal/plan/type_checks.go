@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -116,7 +116,7 @@ func checkComparison(in Node, e Expr) Expr {
 func isTime(v column.Value) bool { return function.IsTime(v.Str) }
 
 func checkEquality(e Expr) Expr {
-	if args := callOf(function.Key, e); args != nil && collate.OfArg(constAt(e.(*Call), 1)).Of.IsTime() {
+	if args := callOf(function.Key, e); args != nil && sqltype.OfArg(constAt(e.(*Call), 1)).Of.IsTime() {
 		return withCheck(e.(*Call), function.CheckEquality)
 	}
 	return e

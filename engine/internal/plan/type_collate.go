@@ -6,8 +6,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -18,7 +18,7 @@ import (
 // Apply is NewCallOf for what a user has written: it respects the kinds of args, and gives the
 // result its own.
 func Apply(f *function.Func, args ...Expr) (Expr, error) {
-	if !slices.ContainsFunc(args, func(x Expr) bool { return SubtypeOf(x) != collate.NoSubtype }) {
+	if !slices.ContainsFunc(args, func(x Expr) bool { return SubtypeOf(x) != sqltype.NoSubtype }) {
 		return applyToKinds(f, args)
 	}
 	if x := applyToSubtypes(f, args); x != nil {
@@ -90,7 +90,7 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 		equal, err := ApplyNamed("=", args...)
 		return &Case{Whens: []When{{equal, &Const{Value: column.Null(column.String)}}}, Else: args[0], T: column.String}, err
 	}
-	var kinds []collate.Kind
+	var kinds []sqltype.Kind
 	var err error
 	if f.Orders {
 		if kinds, err = comparisonKinds(true, values); err != nil {
@@ -119,7 +119,7 @@ func unified(es []Expr) []Expr {
 	}
 	es = slices.Clone(es)
 	if t == column.Float {
-		asDecimals(es, func(collate.Kind) bool { return true })
+		asDecimals(es, func(sqltype.Kind) bool { return true })
 	}
 	for i := range es {
 		es[i] = Convert(es[i], t)
@@ -177,7 +177,7 @@ func InISO(args []Expr) []Expr {
 			}
 		}
 		if x.Type() == column.String && k.Order.Known() {
-			args[i] = WithKind(wrap(function.ISO, x, k), collate.Kind{Of: k.Of}.WithZoneOf(kindOf(x)))
+			args[i] = WithKind(wrap(function.ISO, x, k), sqltype.Kind{Of: k.Of}.WithZoneOf(kindOf(x)))
 		}
 	}
 	return args
@@ -211,7 +211,7 @@ func Unclear(e Expr) string {
 
 // comparisonKinds returns the kind in which each of es is read next to the others, or nil if they
 // are compared as they are.
-func comparisonKinds(ordered bool, es []Expr) ([]collate.Kind, error) {
+func comparisonKinds(ordered bool, es []Expr) ([]sqltype.Kind, error) {
 	if err := checkIntervals(ordered, es); err != nil {
 		return nil, err
 	}
@@ -226,7 +226,7 @@ func comparisonKinds(ordered bool, es []Expr) ([]collate.Kind, error) {
 	case all.IsNested():
 		return nestedKinds(all, es)
 	}
-	kinds := make([]collate.Kind, len(es))
+	kinds := make([]sqltype.Kind, len(es))
 	var unclear, time Expr
 	for i, e := range es {
 		kinds[i] = KindOf(e).Beside(all)
@@ -279,7 +279,7 @@ func orderOf(s string) (times.Order, error) {
 	return 0, sqlstate.Errorf(sqlstate.InvalidDatetimeFormat, "'%s' can be %s or %s; write the year first", s, times.Date.Append(nil, a), times.Date.Append(nil, b))
 }
 
-func key(e Expr, k collate.Kind) Expr {
+func key(e Expr, k sqltype.Kind) Expr {
 	c, ok := e.(*Const)
 	switch {
 	case !ok:
@@ -300,7 +300,7 @@ func KeyOf(e Expr) Expr {
 
 // ownKey returns the key that tells the values of one column apart, also codes with the same
 // number.
-func ownKey(e Expr, k collate.Kind) Expr {
+func ownKey(e Expr, k sqltype.Kind) Expr {
 	if k.IsCode() {
 		return wrap(function.Sortable, e, k)
 	}
@@ -350,7 +350,7 @@ func Grouped(a *Aggregate) Node {
 		}
 		shown := wrap(function.Sortable, x, KindOf(x))
 		if KindOf(x).IsNested() { // its long key need not be made twice
-			shown, p.Exprs[i] = WithKind(x, collate.Kind{}), NewColumn(len(g.Names), a.Names[i], TypeOf(x))
+			shown, p.Exprs[i] = WithKind(x, sqltype.Kind{}), NewColumn(len(g.Names), a.Names[i], TypeOf(x))
 		} else {
 			written(i, len(g.Names))
 		}
@@ -390,7 +390,7 @@ func DistinctRows(n Node) Node {
 	return Grouped(&Aggregate{Input: n, Keys: ColumnsOf(n), Names: NamesOf(n)})
 }
 
-func wrap(f *function.Func, e Expr, k collate.Kind) Expr {
+func wrap(f *function.Func, e Expr, k sqltype.Kind) Expr {
 	k.Local = false // no key depends on it, and older nodes do not know it
 	return mustCall(f, e, &Const{Value: k.Arg()})
 }
@@ -423,11 +423,11 @@ func text(s string) Expr   { return &Const{Value: column.StringValue(s)} }
 
 // NestedIn returns the list, struct or map to which e applies function.Key or function.Sortable,
 // and its kind. It returns nil if e is anything else.
-func NestedIn(f *function.Func, e Expr) (Expr, collate.Kind) {
+func NestedIn(f *function.Func, e Expr) (Expr, sqltype.Kind) {
 	if args := callOf(f, e); args != nil {
-		if k := collate.OfArg(constAt(e.(*Call), 1)); k.IsNested() {
+		if k := sqltype.OfArg(constAt(e.(*Call), 1)); k.IsNested() {
 			return args[0], k
 		}
 	}
-	return nil, collate.Kind{}
+	return nil, sqltype.Kind{}
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -47,7 +47,7 @@ func isSurelyTime(e Expr) bool {
 func AsDate(e Expr) Expr {
 	date, _ := function.Lookup("DATE")
 	if mayBeDate(e) {
-		return WithKind(mustCall(date, Convert(e, column.String)), collate.Date)
+		return WithKind(mustCall(date, Convert(e, column.String)), sqltype.Date)
 	}
 	return e
 }

@@ -8,13 +8,13 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // ToDecimal returns x, a number or a string, as a value of the DECIMAL type t. It rounds half away
 // from zero, as the digits are written.
-func ToDecimal(x Expr, t collate.Type) Expr {
+func ToDecimal(x Expr, t sqltype.Type) Expr {
 	switch from := TypeOf(x); {
 	case from.Of == column.Decimal && (t.AnyScale || !from.AnyScale && from.Scale <= t.Scale):
 		return WithKind(x, t.Kind)
@@ -42,7 +42,7 @@ func WholeOf(x Expr) Expr {
 }
 
 // ExactType returns the type that e has next to a DECIMAL. ok is false unless its values are exact.
-func ExactType(e Expr) (_ collate.Type, ok bool) { return decimalOf(e, TypeOf(e)) }
+func ExactType(e Expr) (_ sqltype.Type, ok bool) { return decimalOf(e, TypeOf(e)) }
 
 // isArithmetic reports whether the function with a name is an operator that is exact for DECIMALs.
 func isArithmetic(name string) bool { return slices.Contains([]string{"+", "-", "*", "%"}, name) }
@@ -52,7 +52,7 @@ func (e *Call) Operator() string { return strings.TrimPrefix(e.Func.Name, "STRIC
 
 // IsExact reports whether e is arithmetic whose type says with which scale it is computed.
 func (e *Call) IsExact() bool {
-	return (e.Kind.Of == column.Decimal || e.Kind.Domain == collate.Literal) && isArithmetic(e.Operator())
+	return (e.Kind.Of == column.Decimal || e.Kind.Domain == sqltype.Literal) && isArithmetic(e.Operator())
 }
 
 // Inexact returns the FLOAT x as one that is neither a DECIMAL nor a literal.
@@ -65,21 +65,21 @@ func Inexact(x Expr) Expr {
 
 // decimalOf returns the type that e, of type t, has next to a DECIMAL. ok is false unless its
 // values are exact: those of a DECIMAL, whole numbers, LONG_DIGITS and literals.
-func decimalOf(e Expr, t collate.Type) (_ collate.Type, ok bool) {
+func decimalOf(e Expr, t sqltype.Type) (_ sqltype.Type, ok bool) {
 	switch c, _ := e.(*Case); {
 	case t.Of == column.Decimal:
 		return t, true
 	case FitsAnyType(e):
-		return collate.Decimal(1, 0), true
+		return sqltype.Decimal(1, 0), true
 	case t.Of == column.LongDigits && t.Precision > 0:
-		return collate.Decimal(int(t.Precision), int(t.Scale)), true
+		return sqltype.Decimal(int(t.Precision), int(t.Scale)), true
 	case t.Of == column.LongDigits:
-		return collate.Numeric, true
+		return sqltype.Numeric, true
 	case t.Storage == column.String:
-		return collate.Decimal(19, 0), t.Of == column.Digits
-	case t.Storage == column.Float && c == nil && kindOf(e).Domain == collate.Literal:
+		return sqltype.Decimal(19, 0), t.Of == column.Digits
+	case t.Storage == column.Float && c == nil && kindOf(e).Domain == sqltype.Literal:
 		return TypeOf(e).AsDecimal(), true
-	case t.Domain == collate.Literal:
+	case t.Domain == sqltype.Literal:
 		return t.AsDecimal(), true
 	case c != nil && t.Storage == column.Float:
 		results := []Expr{c.Else}
@@ -97,27 +97,27 @@ func decimalOf(e Expr, t collate.Type) (_ collate.Type, ok bool) {
 		}
 		whole, fraction, _ := strings.Cut(strings.TrimLeft(digits, "-0"), ".")
 		n := len(whole) + len(fraction)
-		return collate.Decimal(max(1, n), len(fraction)), n <= 15 && !math.IsInf(c.Value.Float, 0) || t.Storage != column.Float || c.Value.Str != "" && n <= 2*maxScale
+		return sqltype.Decimal(max(1, n), len(fraction)), n <= 15 && !math.IsInf(c.Value.Float, 0) || t.Storage != column.Float || c.Value.Str != "" && n <= 2*maxScale
 	}
-	return collate.Decimal(19, 0), t.Storage != column.Float
+	return sqltype.Decimal(19, 0), t.Storage != column.Float
 }
 
 // FloatType returns the type of a column of FLOATs, no DECIMALs, with the values of es. It is that
 // of literals if all were written as such, or are whole numbers.
-func FloatType(es ...Expr) collate.Type {
+func FloatType(es ...Expr) sqltype.Type {
 	if t, ok := commonDecimal(es, nil); ok && !t.AnyScale {
-		return collate.LiteralOf(t)
+		return sqltype.LiteralOf(t)
 	}
 	return floatType
 }
 
 // columnKind returns the kind of a column with the values of e. A constant has the type of a
 // literal by its value.
-func columnKind(e Expr) collate.Kind {
+func columnKind(e Expr) sqltype.Kind {
 	k := kindOf(e)
 	switch e.(type) {
 	case *Const, *Case:
-		if e.Type() == column.Float && k.IsPlain() && k.Domain == collate.NoDomain {
+		if e.Type() == column.Float && k.IsPlain() && k.Domain == sqltype.NoDomain {
 			return FloatType(e).Kind
 		}
 	}
@@ -126,10 +126,10 @@ func columnKind(e Expr) collate.Kind {
 
 // commonDecimal returns the DECIMAL that holds the values of all es, if there is one. types has
 // their types, unless it is nil.
-func commonDecimal(es []Expr, types []collate.Type) (common collate.Type, ok bool) {
-	common = collate.Decimal(0, 0)
+func commonDecimal(es []Expr, types []sqltype.Type) (common sqltype.Type, ok bool) {
+	common = sqltype.Decimal(0, 0)
 	for i, e := range es {
-		t := collate.Type{Storage: e.Type()}
+		t := sqltype.Type{Storage: e.Type()}
 		if args := callOf(function.SameID, e); args != nil {
 			e = args[1]
 		}
@@ -140,7 +140,7 @@ func commonDecimal(es []Expr, types []collate.Type) (common collate.Type, ok boo
 			t = types[i]
 		}
 		if t, ok = decimalOf(e, t); !ok {
-			return collate.Type{Storage: column.Float}, false
+			return sqltype.Type{Storage: column.Float}, false
 		}
 		common = common.With(t)
 	}
@@ -149,7 +149,7 @@ func commonDecimal(es []Expr, types []collate.Type) (common collate.Type, ok boo
 
 // asDecimals replaces the LONG_DIGITS among es whose kind is chosen by their DECIMALs, if all of es
 // are exact.
-func asDecimals(es []Expr, chosen func(collate.Kind) bool) {
+func asDecimals(es []Expr, chosen func(sqltype.Kind) bool) {
 	isChosen := func(e Expr) bool { return KindOf(e).Of == column.LongDigits && chosen(KindOf(e)) }
 	isInexact := func(e Expr) bool {
 		_, ok := decimalOf(e, TypeOf(e))
@@ -170,8 +170,8 @@ func asDecimals(es []Expr, chosen func(collate.Kind) bool) {
 const maxScale = 38
 
 // decimalType returns the type with a number of digits before and after the point.
-func decimalType(whole, scale int) collate.Type {
-	return collate.Decimal(max(1, scale, min(whole+scale, maxScale)), scale)
+func decimalType(whole, scale int) sqltype.Type {
+	return sqltype.Decimal(max(1, scale, min(whole+scale, maxScale)), scale)
 }
 
 // applyDecimal is Apply for a function that must know the scales of its arguments, or gives its
@@ -183,13 +183,13 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 	if f.IsUser() || f.IsComparison() || !slices.ContainsFunc(args, func(x Expr) bool { return x.Type() == column.Float || isLong(x) }) {
 		return nil
 	}
-	types, literals, constants, some := make([]collate.Type, len(args)), true, true, false
+	types, literals, constants, some := make([]sqltype.Type, len(args)), true, true, false
 	for i, x := range args {
 		c, _ := x.(*Const)
 		constant := c != nil && c.Value.Valid
 		types[i] = TypeOf(x)
 		some, constants = some || types[i].Of == column.Decimal || isLong(x), constants && constant
-		literals = literals && (constant || types[i].Domain == collate.Literal)
+		literals = literals && (constant || types[i].Domain == sqltype.Literal)
 	}
 	if !some && !literals {
 		return nil
@@ -219,7 +219,7 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 	case !some && (len(args) != 2 || !isArithmetic(f.Name) || scale > 15):
 		return nil
 	case !some:
-		return WithKind(plain, collate.LiteralOf(decimalType(maxScale, scale)).Kind)
+		return WithKind(plain, sqltype.LiteralOf(decimalType(maxScale, scale)).Kind)
 	case a.AnyScale || b.AnyScale || scale > maxScale:
 		return anyScale(f, plain)
 	}
@@ -228,7 +228,7 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 
 // fixedScale returns plain, a call of f on FLOATs, for DECIMALs, or nil if its result is none.
 // first is the type of the first argument, and t that of a product, or else the common one.
-func fixedScale(f *function.Func, plain Expr, first, t collate.Type) Expr {
+func fixedScale(f *function.Func, plain Expr, first, t sqltype.Type) Expr {
 	xs, whole, scale := plain.(*Call).Args, int(t.Precision-t.Scale), int(t.Scale)
 	switch f.Name {
 	case "*", "%":
@@ -252,12 +252,12 @@ func fixedScale(f *function.Func, plain Expr, first, t collate.Type) Expr {
 func anyScale(f *function.Func, plain Expr) Expr {
 	switch f.Name {
 	case "+", "-", "*", "%", "NEG", "ABS":
-		return WithKind(plain, collate.Numeric.Kind)
+		return WithKind(plain, sqltype.Numeric.Kind)
 	case "ROUND", "TRUNCATE", "FLOOR", "CEIL":
 		if digits, ok := roundedScale(plain.(*Call).Args); ok && digits < maxScale {
 			return WithKind(plain, decimalType(maxScale, digits).Kind)
 		}
-		return WithKind(plain, collate.Numeric.Kind)
+		return WithKind(plain, sqltype.Numeric.Kind)
 	}
 	return nil
 }
@@ -308,20 +308,20 @@ func LiteralValue(n decimal.Number) column.Value {
 }
 
 // decimalKind returns the kind of the result of a if that is a DECIMAL or huge, as its argument is.
-func (a Agg) decimalKind() collate.Kind {
+func (a Agg) decimalKind() sqltype.Kind {
 	if function.WideBitwise[a.Func.Name] != nil && !a.Func.User && isHuge(a.Args[0]) {
 		return kindOf(a.Args[0])
 	}
 	isWideMad := a.Func == function.Mad && kindOf(a.Args[0]).IsWide()
 	isMedian := isWideMad || a.Func == function.Quantile && a.Param == 0.5
 	if a.Func != function.Sum && !isMedian {
-		return collate.Kind{}
+		return sqltype.Kind{}
 	}
 	switch k := kindOf(a.Args[0]); {
 	case k.IsHuge() && !isMedian:
 		return HugeInt.Kind
 	case k.Of != column.Decimal, k.AnyScale && isMedian:
-		return collate.Kind{}
+		return sqltype.Kind{}
 	case k.AnyScale:
 		return k
 	case isMedian: // it may lie between two values
@@ -355,17 +355,17 @@ func mean(sum, count Expr) Expr {
 }
 
 // HugeInt is the type HUGEINT: an INT whose arithmetic has 38 digits.
-var HugeInt = intType.In(collate.HugeInt)
+var HugeInt = intType.In(sqltype.HugeInt)
 
 // Huge returns the number x as a HUGEINT.
 func Huge(x Expr) Expr { return OfDigits(x, HugeInt) }
 
 // OfDigits returns the number of type t, a DECIMAL or a huge INT, that x has the digits of. They
 // must have no more than the scale of t.
-func OfDigits(x Expr, t collate.Type) Expr { return &Cast{X: x, To: t.Storage, Kind: t.Kind} }
+func OfDigits(x Expr, t sqltype.Type) Expr { return &Cast{X: x, To: t.Storage, Kind: t.Kind} }
 
 // IsLongWhole reports whether t is a DECIMAL of more than 15 digits without a fraction.
-func IsLongWhole(t collate.Type) bool {
+func IsLongWhole(t sqltype.Type) bool {
 	hasFraction := t.AnyScale || t.Scale > 0
 	return t.Of == column.Decimal && t.IsWide() && !hasFraction
 }

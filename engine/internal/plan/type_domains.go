@@ -5,16 +5,16 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// A collate.Domain stays with the values that an expression chooses among others. Only an enum puts
+// A sqltype.Domain stays with the values that an expression chooses among others. Only an enum puts
 // something into the plan: the keys of its order.
 
 // InDomain returns an expression with the values of e, in the domains of k as far as they fit.
-func InDomain(e Expr, k collate.Kind) Expr {
+func InDomain(e Expr, k sqltype.Kind) Expr {
 	was := kindOf(e)
-	k = collate.NewType(e.Type(), was.InDomainOf(k)).Kind
+	k = sqltype.NewType(e.Type(), was.InDomainOf(k)).Kind
 	if k == was {
 		return e
 	}
@@ -40,7 +40,7 @@ func InDomain(e Expr, k collate.Kind) Expr {
 
 // CheckDomains returns x, a STRING, as a value of t. One that is outside its domains is an error,
 // or with try NULL.
-func CheckDomains(x Expr, t collate.Type, try bool) Expr {
+func CheckDomains(x Expr, t sqltype.Type, try bool) Expr {
 	c := TypedCall(function.InDomains, t, x, &Const{Value: column.StringValue(t.EncodeDomains()), Shown: t.Brief()}, boolean(try))
 	c.Try = true
 	return c
@@ -48,8 +48,8 @@ func CheckDomains(x Expr, t collate.Type, try bool) Expr {
 
 // CommonDomain returns a kind that has only the domain of a column with the values of all es. A
 // plain NULL has no say, nor has a literal that the domain of the others holds.
-func CommonDomain(es ...Expr) collate.Kind {
-	types := make([]collate.Type, len(es))
+func CommonDomain(es ...Expr) sqltype.Kind {
+	types := make([]sqltype.Type, len(es))
 	for i, e := range es {
 		types[i] = TypeOf(e)
 	}
@@ -57,33 +57,33 @@ func CommonDomain(es ...Expr) collate.Kind {
 }
 
 // commonDomain is CommonDomain for expressions whose types are known.
-func commonDomain(es []Expr, types []collate.Type) collate.Kind {
-	if !slices.ContainsFunc(types, func(t collate.Type) bool { return t.Domain != collate.NoDomain }) {
-		return collate.Kind{}
+func commonDomain(es []Expr, types []sqltype.Type) sqltype.Kind {
+	if !slices.ContainsFunc(types, func(t sqltype.Type) bool { return t.Domain != sqltype.NoDomain }) {
+		return sqltype.Kind{}
 	}
-	var common collate.Type // a BOOL has no say
+	var common sqltype.Type // a BOOL has no say
 	for _, literals := range [...]bool{false, true} {
 		for i, e := range es {
 			c := openLiteral(e, types[i])
 			switch {
-			case (c != nil) != literals, types[i].Domain == collate.NoDomain && FitsAnyType(e):
+			case (c != nil) != literals, types[i].Domain == sqltype.NoDomain && FitsAnyType(e):
 			case c == nil || !holds(common, c.Value):
-				common = collate.CommonDomain(common, types[i])
+				common = sqltype.CommonDomain(common, types[i])
 			case c.Type() == column.String:
 				common.Length = 0
 			}
 		}
 	}
-	return collate.Kind{}.InDomainOf(common.Kind)
+	return sqltype.Kind{}.InDomainOf(common.Kind)
 }
 
 // openLiteral returns e, of type t, if it is a constant that may take the domain beside it, and
 // else nil. A parameter with a type is in a Cast.
-func openLiteral(e Expr, t collate.Type) *Const {
+func openLiteral(e Expr, t sqltype.Type) *Const {
 	if cast, ok := e.(*Cast); ok && cast.To == column.String {
 		e = cast.X
 	}
-	isText := t.IsOnly(column.String) && t.Domain == collate.NoDomain
+	isText := t.IsOnly(column.String) && t.Domain == sqltype.NoDomain
 	if c, ok := e.(*Const); ok && (c.Adapts || isText) && c.Type() == t.Storage {
 		return c
 	}
@@ -91,7 +91,7 @@ func openLiteral(e Expr, t collate.Type) *Const {
 }
 
 // holds reports whether a literal can have the type t.
-func holds(t collate.Type, v column.Value) bool {
+func holds(t sqltype.Type, v column.Value) bool {
 	if v.Type == column.Int {
 		return t.Definition().Bits > 0 && t.Holds(v.Int)
 	}
@@ -100,7 +100,7 @@ func holds(t collate.Type, v column.Value) bool {
 
 // enumKinds is comparisonKinds for the order of texts. It returns nil unless they are values of one
 // enum type, or literals. These must be labels.
-func enumKinds(es []Expr) ([]collate.Kind, error) {
+func enumKinds(es []Expr) ([]sqltype.Kind, error) {
 	at := slices.IndexFunc(es, func(e Expr) bool { return kindOf(e).IsEnum() })
 	if at < 0 {
 		return nil, nil
@@ -114,7 +114,7 @@ func enumKinds(es []Expr) ([]collate.Kind, error) {
 	if !CommonDomain(es...).IsEnum() {
 		return nil, nil
 	}
-	return slices.Repeat([]collate.Kind{enum.Kind}, len(es)), nil
+	return slices.Repeat([]sqltype.Kind{enum.Kind}, len(es)), nil
 }
 
 // OrderKeyOf returns the collation key by which the values of e are sorted.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -43,7 +43,7 @@ func applyToLengths(f *function.Func, args []Expr) Expr {
 		return multiple(x, operator("/", integer(1), AsNumber(y)))
 	case x.Type() != column.String:
 	case f.Truncates == function.ByUnit && isInterval(y):
-		return TypedCall(function.TruncateInterval, collate.Interval.Type(), x, y)
+		return TypedCall(function.TruncateInterval, sqltype.Interval.Type(), x, y)
 	case KindOf(y).Of == column.Time && f.Truncates != function.NoPeriod:
 		width := LengthOf(x)
 		if c, ok := x.(*Const); ok && f.Truncates == function.ByUnit {
@@ -72,14 +72,14 @@ func IntervalPart(e Expr, name string) Expr { return mustCall(function.IntervalP
 // LengthOf returns the microseconds of an interval or a time of day.
 func LengthOf(e Expr) Expr { return IntervalPart(e, function.LengthPart) }
 
-// Duration returns the interval of some microseconds. days is collate.Kind.Days.
+// Duration returns the interval of some microseconds. days is sqltype.Kind.Days.
 func Duration(micros Expr, days bool) Expr {
-	return WithKind(scaled{Scale: times.Durations, n: Convert(micros, column.Int)}.text(), collate.Kind{Of: column.Interval, Days: days})
+	return WithKind(scaled{Scale: times.Durations, n: Convert(micros, column.Int)}.text(), sqltype.Kind{Of: column.Interval, Days: days})
 }
 
 // Clock returns the time of day that is some microseconds after a midnight.
 func Clock(micros Expr) Expr {
-	return WithKind(scaled{Scale: times.Clocks, n: IntervalPart(Convert(micros, column.Int), function.ClockPart)}.text(), collate.TimeOfDay)
+	return WithKind(scaled{Scale: times.Clocks, n: IntervalPart(Convert(micros, column.Int), function.ClockPart)}.text(), sqltype.TimeOfDay)
 }
 
 // IntervalOf returns the interval of n units. function.IsUnit must know their name.
@@ -87,7 +87,7 @@ func IntervalOf(n Expr, unit string) Expr {
 	if u, ok := times.IntervalUnit(unit); ok {
 		return multiple(text(u.String()), Convert(n, column.Float))
 	}
-	return TypedCall(function.ToInterval, collate.Interval.Type(), Convert(n, column.String), text(unit))
+	return TypedCall(function.ToInterval, sqltype.Interval.Type(), Convert(n, column.String), text(unit))
 }
 
 // inDays returns microseconds as days.
@@ -117,7 +117,7 @@ func multiple(e, by Expr) Expr {
 	if KindOf(e).Days {
 		return inDays(operator("*", LengthOf(e), by))
 	}
-	return TypedCall(function.ScaleInterval, collate.Interval.Type(), e, by)
+	return TypedCall(function.ScaleInterval, sqltype.Interval.Type(), e, by)
 }
 
 // ofLength is applyToLengths for one argument.
@@ -190,7 +190,7 @@ func addLengths(minus bool, x, y Expr) Expr {
 		kind := KindOf(x).With(KindOf(y))
 		kind.Of = a
 		if minus {
-			y = TypedCall(function.ScaleInterval, collate.Interval.Type(), y, Convert(integer(-1), column.Float))
+			y = TypedCall(function.ScaleInterval, sqltype.Interval.Type(), y, Convert(integer(-1), column.Float))
 		}
 		return TypedCall(function.AddIntervals, kind.Type(), x, y)
 	case a == column.Time && b == column.Interval:
@@ -285,7 +285,7 @@ func (t scaled) isTimeOfDay() bool { return t.Scale == times.Clocks || t.Scale =
 func simplifyLength(c *Call) Expr {
 	switch t, ok := scaledOf(c.Args[0]); {
 	case !ok:
-	case c.Func == function.Key && t.hasKeys(c.Args[1]) && collate.OfArg(constAt(c, 1)).Of == column.Interval:
+	case c.Func == function.Key && t.hasKeys(c.Args[1]) && sqltype.OfArg(constAt(c, 1)).Of == column.Interval:
 		return scaled{Scale: times.DurationKeys, n: t.n}.text()
 	case c.Func == function.Key && t.hasKeys(c.Args[1]), c.Func.Name == "TIME" && t.isTimeOfDay():
 		return WithKind(scaled{Scale: times.Clocks, n: t.n}.text(), c.Kind)

@@ -7,29 +7,29 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // TypeOf returns the logical type of an expression. Kinds are for the binder, which writes into the
 // plan what follows from them: see type_collate.go. Rules neither keep nor need them.
-func TypeOf(e Expr) collate.Type { return collate.Type{Storage: e.Type(), Kind: kindOf(e)} }
+func TypeOf(e Expr) sqltype.Type { return sqltype.Type{Storage: e.Type(), Kind: kindOf(e)} }
 
 // KindOf returns the collation of an expression: the kind of a STRING, by which it is compared.
-func KindOf(e Expr) collate.Kind {
+func KindOf(e Expr) sqltype.Kind {
 	if e.Type() != column.String {
-		return collate.Kind{}
+		return sqltype.Kind{}
 	}
 	return kindOf(e).Collation()
 }
 
-func kindOf(e Expr) collate.Kind {
+func kindOf(e Expr) sqltype.Kind {
 	if t := e.Type(); t != column.Bool {
-		return collate.NewType(t, ownKind(e)).Kind
+		return sqltype.NewType(t, ownKind(e)).Kind
 	}
-	return collate.Kind{}
+	return sqltype.Kind{}
 }
 
-func ownKind(e Expr) collate.Kind {
+func ownKind(e Expr) sqltype.Kind {
 	switch e := e.(type) {
 	case *Column:
 		return e.Kind
@@ -52,14 +52,14 @@ func ownKind(e Expr) collate.Kind {
 			return Kinds(e.Plan).At(0).Computed()
 		}
 		return Kinds(e.Plan).At(0)
-	case interface{ Kind() collate.Kind }:
+	case interface{ Kind() sqltype.Kind }:
 		return e.Kind()
 	}
-	return collate.Kind{}
+	return sqltype.Kind{}
 }
 
 // CommonKind returns the kind of a column with the values of all es.
-func CommonKind(es ...Expr) (k collate.Kind) {
+func CommonKind(es ...Expr) (k sqltype.Kind) {
 	for _, e := range es {
 		k = k.With(KindOf(e))
 	}
@@ -67,37 +67,37 @@ func CommonKind(es ...Expr) (k collate.Kind) {
 }
 
 // CommonType is Unify with the kind: it returns the type of a column with the values of all es.
-func CommonType(es ...Expr) (_ collate.Type, at int, ok bool) {
+func CommonType(es ...Expr) (_ sqltype.Type, at int, ok bool) {
 	storage, at, ok := Unify(es...)
-	return collate.NewType(storage, commonKind(es)), at, ok
+	return sqltype.NewType(storage, commonKind(es)), at, ok
 }
 
 // commonKind returns the kind of a column with the values of all es. A plain NULL has no say.
-func commonKind(es []Expr) collate.Kind {
-	types := make([]collate.Type, len(es))
+func commonKind(es []Expr) sqltype.Kind {
+	types := make([]sqltype.Type, len(es))
 	for i, e := range es {
 		types[i] = TypeOf(e)
 	}
 	domain := commonDomain(es, types)
 	for i, t := range types {
-		types[i] = t.In(collate.NoDomain)
+		types[i] = t.In(sqltype.NoDomain)
 	}
 	return commonBase(es, types).InDomainOf(domain)
 }
 
 // commonBase is commonKind for types without domains of their own.
-func commonBase(es []Expr, types []collate.Type) collate.Kind {
-	var common collate.Type
+func commonBase(es []Expr, types []sqltype.Type) sqltype.Kind {
+	var common sqltype.Type
 	first := true
-	if slices.ContainsFunc(types, func(t collate.Type) bool { return t.Of == column.Decimal }) {
+	if slices.ContainsFunc(types, func(t sqltype.Type) bool { return t.Of == column.Decimal }) {
 		common, _ = commonDecimal(es, types)
 		return common.Kind
 	}
 	for i, e := range es {
 		switch t := types[i]; {
 		case t.Of == column.NoKind && FitsAnyType(e):
-		case t.Coarse().IsPlain() && t.Storage == column.String && !isConst(e) && slices.ContainsFunc(types, func(t collate.Type) bool { return t.IsNested() }):
-			return collate.Kind{} // it may have any text
+		case t.Coarse().IsPlain() && t.Storage == column.String && !isConst(e) && slices.ContainsFunc(types, func(t sqltype.Type) bool { return t.IsNested() }):
+			return sqltype.Kind{} // it may have any text
 		case first:
 			common, first = t, false
 		default:
@@ -108,21 +108,21 @@ func commonBase(es []Expr, types []collate.Type) collate.Kind {
 }
 
 // SchemaOf returns the columns of a plan that no rule has changed yet.
-func SchemaOf(n Node) collate.Schema { return collate.Schema{Columns: n.Fields(), Kinds: Kinds(n)} }
+func SchemaOf(n Node) sqltype.Schema { return sqltype.Schema{Columns: n.Fields(), Kinds: Kinds(n)} }
 
 // Kind returns the kind of the result.
-func (a Agg) Kind() collate.Kind {
+func (a Agg) Kind() sqltype.Kind {
 	if a.Func.Picks() || a.Func.KeepsWidth {
 		return kindOf(a.Args[0]).Computed()
 	}
 	if a.Func == function.Histogram {
-		return collate.MapOf(TypeOf(a.Args[0]), intType.In(collate.UBigInt)).Kind
+		return sqltype.MapOf(TypeOf(a.Args[0]), intType.In(sqltype.UBigInt)).Kind
 	}
 	return cmp.Or(a.As, a.decimalKind())
 }
 
 // Kinds returns the kinds of the columns of a plan that no rule has changed yet.
-func Kinds(n Node) (kinds collate.Kinds) {
+func Kinds(n Node) (kinds sqltype.Kinds) {
 	switch n := n.(type) {
 	case *Scan:
 		for i, c := range n.Cols {
@@ -187,12 +187,12 @@ func Kinds(n Node) (kinds collate.Kinds) {
 func ColumnFor(e Expr, index int, name string) *Column { return NewColumn(index, name, TypeOf(e)) }
 
 // NewColumn returns the column of a type at an index of an operator's result.
-func NewColumn(index int, name string, t collate.Type) *Column {
+func NewColumn(index int, name string, t sqltype.Type) *Column {
 	return &Column{Index: index, Name: name, T: t.Storage, Kind: t.Kind}
 }
 
 // WithKind returns an expression with the values of e and another kind, which must fit its type.
-func WithKind(e Expr, k collate.Kind) Expr {
+func WithKind(e Expr, k sqltype.Kind) Expr {
 	switch e := e.(type) {
 	case *Const:
 		return &Const{Value: e.Value, Kind: k}
@@ -209,7 +209,7 @@ func WithKind(e Expr, k collate.Kind) Expr {
 
 // TypedCall returns a call of a function whose result has a type that the binder derives. It takes
 // the overload with that storage type and the types of args, which must exist.
-func TypedCall(f *function.Func, result collate.Type, args ...Expr) *Call {
+func TypedCall(f *function.Func, result sqltype.Type, args ...Expr) *Call {
 	types := make([]column.Type, len(args))
 	for i, x := range args {
 		types[i] = x.Type()
@@ -223,7 +223,7 @@ func TypedCall(f *function.Func, result collate.Type, args ...Expr) *Call {
 }
 
 // TypeArg returns t as an argument of a call. The kernel decodes it with function.WithType.
-func TypeArg(t collate.Type) Expr { return text(t.EncodeForParts()) }
+func TypeArg(t sqltype.Type) Expr { return text(t.EncodeForParts()) }
 
 // KnownOf returns what is known of the STRING arguments of a function.
 func KnownOf(args []Expr) (known []function.Known) {

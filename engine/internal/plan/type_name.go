@@ -2,7 +2,7 @@ package plan
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // TypeName returns the name of the type of e for an error, such as DATE or DECIMAL(10, 2).
@@ -19,9 +19,9 @@ func CommonTypeName(es []Expr) string {
 
 // reportedType returns the type of e for an error. The precision of a constant such as 1.5 is left
 // out, since nobody has declared it.
-func reportedType(e Expr) collate.Type {
+func reportedType(e Expr) sqltype.Type {
 	if _, constant := e.(*Const); constant && e.Type() != column.String {
-		return collate.Type{Storage: e.Type()}
+		return sqltype.Type{Storage: e.Type()}
 	}
 	return TypeOf(e)
 }

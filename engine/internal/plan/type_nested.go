@@ -8,17 +8,17 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-var stringType = collate.Type{Storage: column.String}
+var stringType = sqltype.Type{Storage: column.String}
 
 // AsJSON returns x with the type JSON if its strings are JSON of no shape: those of a column of an
 // old table, and the results of JSON_EXTRACT on a plain string.
 func AsJSON(x Expr) Expr {
-	if kindOf(x).Is(collate.JSON) || isExtract(x) {
-		return WithKind(x, collate.AnyJSON.Kind)
+	if kindOf(x).Is(sqltype.JSON) || isExtract(x) {
+		return WithKind(x, sqltype.AnyJSON.Kind)
 	}
 	return x
 }
@@ -30,28 +30,28 @@ func isExtract(x Expr) bool {
 
 // ToJSON returns x as JSON text, which is null for NULL. A nested value is not quoted again.
 func ToJSON(x Expr) Expr {
-	if t := TypeOf(x); t.IsNested() || t.Sub == collate.Blob {
-		return TypedCall(function.AsPart, collate.AnyJSON, x, TypeArg(t))
+	if t := TypeOf(x); t.IsNested() || t.Sub == sqltype.Blob {
+		return TypedCall(function.AsPart, sqltype.AnyJSON, x, TypeArg(t))
 	} else if t.Of == column.Decimal && t.AnyScale {
-		return WithKind(operator("COALESCE", Spelled(x), text("null")), collate.AnyJSON.Kind)
+		return WithKind(operator("COALESCE", Spelled(x), text("null")), sqltype.AnyJSON.Kind)
 	} else if isExtract(x) {
 		return ToJSON(AsJSON(x))
 	}
 	f, _ := function.Lookup("TO_JSON")
-	return TypedCall(f, collate.AnyJSON, x)
+	return TypedCall(f, sqltype.AnyJSON, x)
 }
 
 // PartType returns the type that x has within a nested value.
-func PartType(x Expr) collate.Type {
+func PartType(x Expr) sqltype.Type {
 	if _, constant := x.(*Const); IsAlwaysNull(x) && (constant || x.Type() != column.String) {
-		return collate.Unknown
+		return sqltype.Unknown
 	}
 	return TypeOf(AsJSON(x)).WithoutLiteral()
 }
 
 // ListLiteral returns the list of elems, which have the same storage type.
 func ListLiteral(elems []Expr) (Expr, error) {
-	elem := collate.Unknown
+	elem := sqltype.Unknown
 	elems = slices.Clone(elems)
 	for i, x := range elems {
 		elems[i] = AsJSON(x)
@@ -70,29 +70,29 @@ func ListLiteral(elems []Expr) (Expr, error) {
 		}
 		elems[i] = x
 	}
-	return literalOf(function.MakeList, collate.ListOf(elem), elems)
+	return literalOf(function.MakeList, sqltype.ListOf(elem), elems)
 }
 
 // StructLiteral returns the struct with these members.
 func StructLiteral(names []string, values []Expr) (Expr, error) {
-	members, seen := make([]collate.Member, len(names)), map[string]bool{}
+	members, seen := make([]sqltype.Member, len(names)), map[string]bool{}
 	for i, name := range names {
 		if seen[name] {
 			return nil, fmt.Errorf("two members are called %s", name)
 		}
-		members[i], seen[name] = collate.Member{Name: name, Type: PartType(values[i])}, true
+		members[i], seen[name] = sqltype.Member{Name: name, Type: PartType(values[i])}, true
 	}
-	return literalOf(function.MakeStruct, collate.StructOf(members...), values)
+	return literalOf(function.MakeStruct, sqltype.StructOf(members...), values)
 }
 
 // maxShape limits the encoded type of a literal, which may double in each subquery.
 const maxShape = 1 << 20
 
 // literalOf returns the value of type t that f makes of its parts.
-func literalOf(f *function.Func, t collate.Type, parts []Expr) (Expr, error) {
+func literalOf(f *function.Func, t sqltype.Type, parts []Expr) (Expr, error) {
 	args := append([]Expr{TypeArg(t)}, parts...)
 	if t.Elem().AnyScale { // its text has the display scales
-		args[0] = TypeArg(collate.ListOf(collate.AnyJSON))
+		args[0] = TypeArg(sqltype.ListOf(sqltype.AnyJSON))
 		for i, x := range parts {
 			args[1+i] = Spelled(Convert(x, column.Float))
 		}
@@ -100,8 +100,8 @@ func literalOf(f *function.Func, t collate.Type, parts []Expr) (Expr, error) {
 	members := t.Members()
 	for i, m := range members {
 		if m.Type.AnyScale {
-			members[i].Type, args[1+i] = collate.AnyJSON, Spelled(parts[i])
-			args[0] = TypeArg(collate.StructOf(members...))
+			members[i].Type, args[1+i] = sqltype.AnyJSON, Spelled(parts[i])
+			args[0] = TypeArg(sqltype.StructOf(members...))
 		}
 	}
 	return TypedCall(f, t, args...), checkShape(t)
@@ -113,7 +113,7 @@ func literalString(c *Call) string {
 	case function.MakeList:
 		return "[" + list(c.Args[1:]) + "]"
 	case function.MakeStruct:
-		t, _ := collate.DecodeType(constAt(c, 0).Str)
+		t, _ := sqltype.DecodeType(constAt(c, 0).Str)
 		var members []string
 		for i, m := range t.Members() {
 			members = append(members, text(m.Name).String()+": "+c.Args[min(1+i, len(c.Args)-1)].String())
@@ -126,7 +126,7 @@ func literalString(c *Call) string {
 // Collected returns the aggregate LIST(x) with a separator.
 func Collected(x Expr, separator string) Agg {
 	g := Agg{Func: function.Collect, Args: []Expr{boolean(true), x}, Separator: separator, T: column.String}
-	if t := TypeOf(AsJSON(x)); t.IsNested() || t.AnyScale || t.Sub == collate.Blob {
+	if t := TypeOf(AsJSON(x)); t.IsNested() || t.AnyScale || t.Sub == sqltype.Blob {
 		g.Func, g.Args[1] = function.CollectJSON, ToJSON(x)
 	}
 	return g
@@ -141,9 +141,9 @@ func DistinctByValue(list, x Expr) (Expr, error) {
 	return l.Call(function.DistinctElements, TypeOf(list), list, KeyOf(l.ElementOf(list)))
 }
 
-func checkShape(t collate.Type) error {
-	if len(t.Shape) > maxShape || t.Depth() > collate.MaxDepth {
-		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the type is too large: the limits are %d levels and %d MiB of names", collate.MaxDepth, maxShape>>20)
+func checkShape(t sqltype.Type) error {
+	if len(t.Shape) > maxShape || t.Depth() > sqltype.MaxDepth {
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the type is too large: the limits are %d levels and %d MiB of names", sqltype.MaxDepth, maxShape>>20)
 	}
 	return nil
 }
@@ -151,7 +151,7 @@ func checkShape(t collate.Type) error {
 // ConvertNested returns x as a value of the nested type to, as CAST does. A string is read as JSON,
 // or as DuckDB prints such values. Members are matched by name, and those of a ROW by position; one
 // that to lacks is dropped. A part that does not convert becomes NULL, with a warning.
-func ConvertNested(x Expr, to collate.Type) (Expr, error) {
+func ConvertNested(x Expr, to sqltype.Type) (Expr, error) {
 	from := TypeOf(x)
 	switch {
 	case IsAlwaysNull(x):
@@ -161,16 +161,16 @@ func ConvertNested(x Expr, to collate.Type) (Expr, error) {
 	case to.IsAnyJSON() && from.IsNested():
 		return WithKind(x, to.Kind), nil
 	case to.IsAnyJSON() && (from.Storage != column.String || from.Shown() != column.NoKind):
-		return TypedCall(function.NestedCast, to, ToJSON(x), TypeArg(to), TypeArg(collate.Unknown)), nil // null is NULL again
-	case !castable(collate.NewTree(from), collate.NewTree(to)):
+		return TypedCall(function.NestedCast, to, ToJSON(x), TypeArg(to), TypeArg(sqltype.Unknown)), nil // null is NULL again
+	case !castable(sqltype.NewTree(from), sqltype.NewTree(to)):
 		return nil, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "cannot convert %s to %s", from.Brief(), to.Brief())
 	}
 	return TypedCall(function.NestedCast, to, x, TypeArg(from), TypeArg(to)), nil
 }
 
 // castable reports whether values of one type may convert to another.
-func castable(from, to *collate.Tree) bool {
-	open := func(t *collate.Tree) bool {
+func castable(from, to *sqltype.Tree) bool {
+	open := func(t *sqltype.Tree) bool {
 		return t.IsAnyJSON() || t.IsUnknown() || t.Storage == column.String && t.Shown() == column.NoKind
 	}
 	switch {
@@ -206,10 +206,10 @@ func Unquoted(x Expr) Expr {
 
 // nestedKinds is comparisonKinds for values whose common kind is nested. Beside a plain string they
 // are compared as text.
-func nestedKinds(all collate.Kind, es []Expr) ([]collate.Kind, error) {
+func nestedKinds(all sqltype.Kind, es []Expr) ([]sqltype.Kind, error) {
 	plain := slices.IndexFunc(es, func(e Expr) bool { return !IsAlwaysNull(e) && !KindOf(AsJSON(e)).IsNested() })
 	if plain < 0 {
-		return slices.Repeat([]collate.Kind{all}, len(es)), nil
+		return slices.Repeat([]sqltype.Kind{all}, len(es)), nil
 	}
 	for _, e := range es {
 		c, constant := es[plain].(*Const)
@@ -233,11 +233,11 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 	}
 	switch _, _, wildcard := function.CutWildcard(path); {
 	case wildcard != 0 && f.Extracts != function.NoPart:
-		all := TypedCall(function.AllMatches, collate.ListOf(collate.AnyJSON), args...)
+		all := TypedCall(function.AllMatches, sqltype.ListOf(sqltype.AnyJSON), args...)
 		if f.Extracts == function.PartAsJSON {
 			return all, nil
 		}
-		return ConvertNested(all, collate.ListOf(stringType))
+		return ConvertNested(all, sqltype.ListOf(stringType))
 	case strings.HasPrefix(path, "/"):
 		part := TypedCall(function.Pointer, stringType, args...)
 		if f.Name == "JSON_EXISTS" {
@@ -251,7 +251,7 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 	case f.HasShape():
 		return WithKind(x, f.Shape.Kind), nil
 	case f.Extracts == function.PartAsJSON && KindOf(args[0]).IsNested(): // parts of plain strings compare as text
-		return WithKind(x, collate.AnyJSON.InDomainOf(kindOf(args[0]))), nil
+		return WithKind(x, sqltype.AnyJSON.InDomainOf(kindOf(args[0]))), nil
 	}
 	return x, nil
 }

@@ -6,18 +6,18 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A subtype has no collation key. It changes only the constants that are compared with a value, and
 // it is passed on by the few functions whose result is of the same sort.
 
 // SubtypeOf returns the subtype of an expression.
-func SubtypeOf(e Expr) collate.Subtype { return kindOf(e).Sub }
+func SubtypeOf(e Expr) sqltype.Subtype { return kindOf(e).Sub }
 
 // withSubtype returns x, which is f of args, with the subtype that follows from theirs.
 func withSubtype(x Expr, f *function.Func, args []Expr) Expr {
-	has := func(s collate.Subtype) bool {
+	has := func(s sqltype.Subtype) bool {
 		return slices.ContainsFunc(args, func(x Expr) bool { return SubtypeOf(x) == s })
 	}
 	k := kindOf(x)
@@ -26,8 +26,8 @@ func withSubtype(x Expr, f *function.Func, args []Expr) Expr {
 		return x
 	case f.Class == "conditional":
 		k.Sub = commonKind(args[min(f.Conditions, len(args)):]).Sub
-	case slices.Contains(keepBytes, f.Name) && has(collate.Blob):
-		k.Sub = collate.Blob
+	case slices.Contains(keepBytes, f.Name) && has(sqltype.Blob):
+		k.Sub = sqltype.Blob
 	case f.Zone == function.KeepsZone:
 		return WithZoneOf(x, args...)
 	}
@@ -45,12 +45,12 @@ var keepBytes = []string{"CONCAT", "SUBSTRING", "LEFT", "RIGHT", "REPEAT", "REPL
 func applyToSubtypes(f *function.Func, args []Expr) Expr {
 	switch {
 	case f.IsUser():
-	case f.Name == "LENGTH" && len(args) == 1 && SubtypeOf(args[0]) == collate.Blob:
+	case f.Name == "LENGTH" && len(args) == 1 && SubtypeOf(args[0]) == sqltype.Blob:
 		return mustCall(function.BuiltIn("OCTET_LENGTH"), args[0])
 	case !f.IsComparison() || len(args) != 2:
-	case SubtypeOf(args[0]) == collate.Float32:
+	case SubtypeOf(args[0]) == sqltype.Float32:
 		return compareFloat32(f.Name, args[0], args[1])
-	case SubtypeOf(args[1]) == collate.Float32:
+	case SubtypeOf(args[1]) == sqltype.Float32:
 		return compareFloat32(f.Flipped, args[1], args[0])
 	}
 	return nil
@@ -111,7 +111,7 @@ func nearestFloat32(x float64) float64 {
 
 // ListFor returns the constants that stand for a list in x IN (list): see compareFloat32.
 func ListFor(x Expr, list []column.Value) []column.Value {
-	if SubtypeOf(x) != collate.Float32 {
+	if SubtypeOf(x) != sqltype.Float32 {
 		return list
 	}
 	for _, v := range list {
@@ -125,7 +125,7 @@ func ListFor(x Expr, list []column.Value) []column.Value {
 // withUsualUUIDs returns the operands of a comparison. If one is a UUID, the texts that are UUIDs
 // get their usual spelling.
 func withUsualUUIDs(es []Expr) []Expr {
-	if !slices.ContainsFunc(es, func(e Expr) bool { return SubtypeOf(e) == collate.UUID }) {
+	if !slices.ContainsFunc(es, func(e Expr) bool { return SubtypeOf(e) == sqltype.UUID }) {
 		return es
 	}
 	es = slices.Clone(es)
@@ -142,12 +142,12 @@ func withUsualUUIDs(es []Expr) []Expr {
 func storedUUID(x Expr) Expr {
 	c, ok := x.(*Const)
 	switch {
-	case SubtypeOf(x) == collate.UUID || x.Type() != column.String:
+	case SubtypeOf(x) == sqltype.UUID || x.Type() != column.String:
 		return x
 	case !ok:
-		return TypedCall(function.StoredUUID, collate.UUID.Type(), x)
+		return TypedCall(function.StoredUUID, sqltype.UUID.Type(), x)
 	}
-	if usual, _ := collate.UsualUUID(c.Value.Str); usual != c.Value.Str {
+	if usual, _ := sqltype.UsualUUID(c.Value.Str); usual != c.Value.Str {
 		return text(usual)
 	}
 	return x
@@ -155,12 +155,12 @@ func storedUUID(x Expr) Expr {
 
 // ToUUID returns CAST(x AS UUID). With strict, a text that is no UUID is an error.
 func ToUUID(x Expr, strict bool) Expr {
-	if SubtypeOf(x) == collate.UUID {
+	if SubtypeOf(x) == sqltype.UUID {
 		return x
 	}
-	t := collate.UUID.Type()
+	t := sqltype.UUID.Type()
 	if c, ok := x.(*Const); ok {
-		if usual, ok := collate.UsualUUID(c.Value.Str); ok {
+		if usual, ok := sqltype.UsualUUID(c.Value.Str); ok {
 			return &Const{Value: column.StringValue(usual), Kind: t.Kind}
 		}
 	}

@@ -3,7 +3,7 @@ package plan
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -23,12 +23,12 @@ func WithZoneOf(e Expr, others ...Expr) Expr {
 }
 
 // LocalTime returns the TIMESTAMP that clocks in a zone show at the instant e.
-func LocalTime(e Expr, zone string) Expr { return convertZone(e, "UTC", zone, collate.Timestamp) }
+func LocalTime(e Expr, zone string) Expr { return convertZone(e, "UTC", zone, sqltype.Timestamp) }
 
 // InstantOf is the inverse of LocalTime. A date stands for its midnight.
-func InstantOf(e Expr, zone string) Expr { return convertZone(e, zone, "UTC", collate.Instant) }
+func InstantOf(e Expr, zone string) Expr { return convertZone(e, zone, "UTC", sqltype.Instant) }
 
-func convertZone(e Expr, from, to string, k collate.Kind) Expr {
+func convertZone(e Expr, from, to string, k sqltype.Kind) Expr {
 	e = InISO([]Expr{e})[0]
 	if from == to {
 		return TypedCall(function.BuiltIn("TIMESTAMP"), k.Type(), e)
@@ -40,7 +40,7 @@ func convertZone(e Expr, from, to string, k collate.Kind) Expr {
 // -1. Months and days keep the local time in a zone.
 func MovedInZone(e, interval Expr, direction int, zone string) Expr {
 	part := func(name string) Expr { return operator("*", IntervalPart(interval, name), integer(int64(direction))) }
-	t := collate.Instant.Type()
+	t := sqltype.Instant.Type()
 	e = InISO([]Expr{e})[0]
 	e = TypedCall(function.MoveInZone, t, e, part(function.MonthsPart), part(function.DaysPart), text(zone))
 	return TypedCall(function.BuiltIn("DATE_ADD"), t, e, part(function.MicrosPart), text("MICROSECOND"))
@@ -48,7 +48,7 @@ func MovedInZone(e, interval Expr, direction int, zone string) Expr {
 
 // MovedBy returns the timestamp e moved by the time between two others, with the kind k. It stays
 // where it is if these are not finite.
-func MovedBy(e, from, to Expr, k collate.Kind) Expr {
+func MovedBy(e, from, to Expr, k sqltype.Kind) Expr {
 	all, unit := InISO([]Expr{e, from, to}), text("MICROSECOND")
 	by := mustCall(function.Coalesce, silent(mustCall(function.BuiltIn("DATEDIFF"), unit, all[1], all[2])), integer(0))
 	return TypedCall(function.BuiltIn("DATE_ADD"), k.Type(), all[0], by, unit)
@@ -70,11 +70,11 @@ func WriteTimes(e Expr, zone string, style function.TimeStyle) Expr {
 }
 
 // ReadTimes returns a call of function.ReadTimes for the type to. It has the type of e.
-func ReadTimes(e Expr, to collate.Type, zone string, style function.TimeStyle) Expr {
+func ReadTimes(e Expr, to sqltype.Type, zone string, style function.TimeStyle) Expr {
 	return timeTexts(function.ReadTimes, e, to, zone, style)
 }
 
-func timeTexts(f *function.Func, e Expr, t collate.Type, zone string, style function.TimeStyle) Expr {
+func timeTexts(f *function.Func, e Expr, t sqltype.Type, zone string, style function.TimeStyle) Expr {
 	return TypedCall(f, TypeOf(e), e, text(t.EncodeFull()), text(zone), integer(int64(style)))
 }
 
@@ -82,7 +82,7 @@ func timeTexts(f *function.Func, e Expr, t collate.Type, zone string, style func
 // its times are numbers.
 func simplifyTimeTexts(c *Call) Expr {
 	t, ok := scaledOf(c.Args[0])
-	of, _ := collate.DecodeType(constAt(c, 1).Str)
+	of, _ := sqltype.DecodeType(constAt(c, 1).Str)
 	texts, err := function.NewTimeTexts(constAt(c, 2).Str, function.TimeStyle(constAt(c, 3).Int))
 	if !ok || err != nil || !t.Whole() {
 		return c

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // UNNEST returns the members of its elements that operators above use as Parts of their own. A file
@@ -28,7 +28,7 @@ func (n *FlatMap) wantedMembers(wanted []part, first int) (leaves []part) {
 	}
 	for _, p := range n.Parts {
 		members := p.Type.Members()
-		i := slices.IndexFunc(members, func(m collate.Member) bool { return !m.Type.IsNested() })
+		i := slices.IndexFunc(members, func(m sqltype.Member) bool { return !m.Type.IsNested() })
 		if i < 0 || leaves != nil {
 			continue
 		}
@@ -63,7 +63,7 @@ func (n *FlatMap) addPaths(wanted []part, first int, found leafColumns, listOf f
 		p := n.Parts[w.col-first]
 		for _, step := range steps {
 			members := p.Type.Members()
-			if i := slices.IndexFunc(members, func(m collate.Member) bool { return m.Name == step.Key && !step.Array }); i >= 0 {
+			if i := slices.IndexFunc(members, func(m sqltype.Member) bool { return m.Name == step.Key && !step.Array }); i >= 0 {
 				p.Type = members[i].Type
 			} else {
 				p.Type = p.Type.Elem()
@@ -72,9 +72,9 @@ func (n *FlatMap) addPaths(wanted []part, first int, found leafColumns, listOf f
 		p.Name, p.Path = p.Name+w.path[1:], w.path
 		switch list := listOf(w.path); {
 		case w.length:
-			p.Name, p.Of, p.Type = "length of "+p.Name, Length, collate.Type{Storage: column.Int}
+			p.Name, p.Of, p.Type = "length of "+p.Name, Length, sqltype.Type{Storage: column.Int}
 		case p.Type.IsNested(): // as ->> returns it
-			p.Type = collate.Type{Storage: column.String}
+			p.Type = sqltype.Type{Storage: column.String}
 		case list > 0:
 			p.List, p.Path = list, "$"
 		}

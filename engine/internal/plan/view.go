@@ -9,7 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -43,7 +43,7 @@ func (v View) stats(s column.Stats) column.Stats {
 	if v.Scale == nil {
 		return s
 	}
-	n := collate.NotesOf(s)
+	n := sqltype.NotesOf(s)
 	s.Min, s.Max, s.Time, s.Times = column.Null(column.Int), column.Null(column.Int), 0, nil
 	switch {
 	case v.Codes:
@@ -63,7 +63,7 @@ func (v View) array(a *column.Array) (*column.Array, error) {
 	if v.Scale == nil {
 		return a.Texts(), nil
 	}
-	n := collate.NotesOf(a.Stats)
+	n := sqltype.NotesOf(a.Stats)
 	r := &column.Array{Type: column.Int, Layout: column.Int8, N: a.N, Valid: a.Valid, Stats: v.stats(a.Stats), Transient: a.Transient, Reused: a.Reused}
 	switch {
 	case a.Stats.Nulls == int64(a.N):
@@ -99,7 +99,7 @@ func (v View) array(a *column.Array) (*column.Array, error) {
 // withVerbatim sets the numbers of those rows of a whose form is verbatim.
 func withVerbatim[T int16 | int32 | int64](numbers []T, a *column.Array, s *times.Scale) []T {
 	codes := unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(a.Forms))), len(a.Forms))
-	for code, f := range collate.NotesOf(a.Stats).Forms {
+	for code, f := range sqltype.NotesOf(a.Stats).Forms {
 		n, _ := s.Number(f.Tail)
 		for row := 0; row < a.N && f.Verbatim(); row++ {
 			skipped := bytes.IndexByte(codes[min(row, len(codes)):], byte(code))

@@ -7,8 +7,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // words are INTs with the numbers of a STRING expression, as the decimal.Split of their units.
@@ -65,7 +65,7 @@ func numberOfKey(e Expr, form numberForm) (_ decimal.Number, ok bool) {
 		return decimal.OfKey(c.Value.Str), c.Type() == column.String && !function.IsRoundedSum(c.Value.Str)
 	}
 	n, _, _ := decimal.Parse(strings.Trim(c.Shown, "'"))
-	return n, string(collate.WideNumbers(0, 0).AppendKey(nil, n.String())) == c.Value.Str
+	return n, string(sqltype.WideNumbers(0, 0).AppendKey(nil, n.String())) == c.Value.Str
 }
 
 func (w *words) has(form numberForm) bool { return w != nil && w.form == form }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // expr returns e over the new columns, with words where these serve better, and its own words or
@@ -47,7 +47,7 @@ func (in wordColumns) rewritten(e Expr) Expr {
 // call is expr for a call whose arguments are rewritten. Some of them have words.
 func (in wordColumns) call(c *Call, args []*words) (Expr, *words) {
 	switch f, x := c.Func, args[0]; {
-	case f == function.Key && x.has(asDigits) && collate.OfArg(constAt(c, 1)).Of == column.LongDigits:
+	case f == function.Key && x.has(asDigits) && sqltype.OfArg(constAt(c, 1)).Of == column.LongDigits:
 		return c, x.inForm(asCollationKey)
 	case f == function.WideOfText && x.has(asDigits):
 		return x.as(function.WideOfUnits), x.inForm(asWide)

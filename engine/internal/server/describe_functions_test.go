@@ -7,17 +7,17 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 var registerDescribed = sync.OnceValue(func() error {
-	params := []collate.Type{{Storage: column.Int}, collate.Timestamp.Type()}
+	params := []sqltype.Type{{Storage: column.Int}, sqltype.Timestamp.Type()}
 	scalar := &function.Func{
 		Name: "described", Class: function.User, Signature: &function.Signature{Params: params},
 		Overloads: []function.Overload{{Args: []column.Type{column.String}, Mixed: true}},
 	}
 	table := &function.Table{Name: "described_rows", Params: params}
-	table.Columns.Add("x", collate.Type{Storage: column.Float})
+	table.Columns.Add("x", sqltype.Type{Storage: column.Float})
 	return errors.Join(function.Register(scalar), function.RegisterTable(table))
 })
 

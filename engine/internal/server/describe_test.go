@@ -20,7 +20,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // client is a session in the dialect postgres.
@@ -43,7 +43,7 @@ func newClients(t *testing.T) (a, b client) {
 	return open(), open()
 }
 
-func (c client) describe(text string, declared ...collate.Type) (*statement.Description, error) {
+func (c client) describe(text string, declared ...sqltype.Type) (*statement.Description, error) {
 	st, release, err := c.Prepare(c.Context(), text)
 	defer release()
 	if err != nil {
@@ -53,15 +53,15 @@ func (c client) describe(text string, declared ...collate.Type) (*statement.Desc
 }
 
 // run returns the columns of a statement, and the values of the first.
-func (c client) run(text string, args ...syntax.Arg) (_ collate.Schema, values []string, _ error) {
+func (c client) run(text string, args ...syntax.Arg) (_ sqltype.Schema, values []string, _ error) {
 	st, release, err := c.Parse(c.Context(), text, args)
 	defer release()
 	if err != nil {
-		return collate.Schema{}, nil, err
+		return sqltype.Schema{}, nil, err
 	}
 	r, err := c.Session.Run(c.Context(), st, text, args)
 	if err != nil {
-		return collate.Schema{}, nil, err
+		return sqltype.Schema{}, nil, err
 	}
 	for b := r.Next(); b != nil; b = r.Next() {
 		for i := range b.Len() {
@@ -80,7 +80,7 @@ func (c client) must(texts ...string) {
 	}
 }
 
-func typesOf(s collate.Schema) (types []collate.Type) {
+func typesOf(s sqltype.Schema) (types []sqltype.Type) {
 	for i := range s.Columns {
 		types = append(types, s.Type(i))
 	}
@@ -105,7 +105,7 @@ func signature(d *statement.Description) string {
 }
 
 // sample returns one of four values of a type. The last is NULL.
-func sample(t collate.Type, i int) column.Value {
+func sample(t sqltype.Type, i int) column.Value {
 	switch {
 	case i == 3:
 		return column.Value{}
@@ -177,11 +177,11 @@ func TestDeclaredTypesWinAndNeedNotBeUsed(t *testing.T) {
 	c, _ := newClients(t)
 	c.must("CREATE TABLE t (id BIGINT)", "INSERT INTO t VALUES (1), (2)")
 	const text = "SELECT id + $3 FROM t WHERE id > $1"
-	float := collate.Type{Storage: column.Float}
-	for want, declared := range map[string][]collate.Type{
+	float := sqltype.Type{Storage: column.Float}
+	for want, declared := range map[string][]sqltype.Type{
 		"int8 text int8 -> int8":          nil,
-		"float8 date int8 -> int8":        {float, collate.Date.Type()},
-		"int8 text float8 bool -> float8": {collate.Unknown, collate.Unknown, float, {}},
+		"float8 date int8 -> int8":        {float, sqltype.Date.Type()},
+		"int8 text float8 bool -> float8": {sqltype.Unknown, sqltype.Unknown, float, {}},
 	} {
 		d, err := c.describe(text, declared...)
 		if err != nil || signature(d) != want {
@@ -301,7 +301,7 @@ func TestTypedValuesMeanWhatLiteralsMean(t *testing.T) {
 		{"INSERT INTO t (s) VALUES ($1) RETURNING s", column.FloatValue(2.5), "2.5"},
 		{"INSERT INTO t (i) VALUES ($1) RETURNING i", column.StringValue("12"), "12"},
 	} {
-		arg := sql.TypedArg(x.value, collate.Type{Storage: x.value.Type})
+		arg := sql.TypedArg(x.value, sqltype.Type{Storage: x.value.Type})
 		if _, rows, err := c.run(x.text, arg); err != nil || !slices.Equal(rows, []string{x.want}) {
 			t.Errorf("%s: %v, %v, want %s", x.text, rows, err, x.want)
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -49,7 +49,7 @@ type file struct {
 	table           Table         // nil until the binder asks for it, or asks again
 	found, warnings []string      // about the choice of the files, and about their rows
 	state           state         // how it may still be read
-	shapes          collate.Kinds // that a stream has found in all rows; they outlast its sample
+	shapes          sqltype.Kinds // that a stream has found in all rows; they outlast its sample
 	snapshot        *snapshot     // nil for plain files
 }
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -64,7 +64,7 @@ func (r *leafReader) split(rows int, arrays []*column.Array) error {
 }
 
 // Kinds returns the kinds of the sample, with the shapes of all rows where a stream has found them.
-func (s *sample) Kinds() collate.Kinds {
+func (s *sample) Kinds() sqltype.Kinds {
 	kinds := s.Table.Kinds()
 	for col, k := range s.shapes {
 		if kinds.At(col).IsNested() && k.IsNested() {

@@ -9,9 +9,9 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -31,7 +31,7 @@ var errSchemaChanged = errors.New("the first rows of the file are not like the o
 type sample struct {
 	*cluster.Table
 	*sampled
-	shapes   collate.Kinds // see checkShapes
+	shapes   sqltype.Kinds // see checkShapes
 	warnings []string      // about the sheet of a workbook
 }
 
@@ -48,7 +48,7 @@ type sampled struct {
 	fileSet
 	loader    *load.Loader
 	fields    []column.Field
-	declared  []collate.Declaration
+	declared  []sqltype.Declaration
 	first     int64 // rows of the sample
 	rowBytes  int64 // their mean length
 	size      int64 // of the files
@@ -100,9 +100,9 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 
 // sameKind reports whether a reader's kinds are the same. The order of dates is not up to it, and
 // shapes may differ.
-func sameKind(a, b collate.Kind) bool {
+func sameKind(a, b sqltype.Kind) bool {
 	a.Order = b.Order
-	return a == b || b.IsNested() && (a.IsNested() || a.Is(collate.JSON))
+	return a == b || b.IsNested() && (a.IsNested() || a.Is(sqltype.JSON))
 }
 
 // readOptions returns the options that convert only some columns of the files.
@@ -151,7 +151,7 @@ func pick[T any](all []T, at []int) []T {
 type projection struct {
 	*sampled
 	cols  []int
-	kinds collate.Kinds // of all columns
+	kinds sqltype.Kinds // of all columns
 }
 
 // load reads the columns into w, and commits the table.
@@ -185,7 +185,7 @@ type projected struct {
 }
 
 func (t *projected) Fields() []column.Field { return t.some.fields }
-func (t *projected) Kinds() collate.Kinds   { return t.some.kinds }
+func (t *projected) Kinds() sqltype.Kinds   { return t.some.kinds }
 
 // Traits has nothing of the loaded table, whose columns have other numbers.
 func (t *projected) Traits() contract.Traits { return contract.Traits{Files: t.countFiles} }

@@ -20,11 +20,11 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -95,9 +95,9 @@ func markOf(t Table) uint64 {
 	return 0
 }
 
-func hasListOrBlob(k collate.Kind) bool {
+func hasListOrBlob(k sqltype.Kind) bool {
 	return k.IsList() || k.IsMap() || k.IsStruct() &&
-		slices.ContainsFunc(k.Members(), func(m collate.Member) bool { return m.Type.Sub == collate.Blob || hasListOrBlob(m.Type.Kind) })
+		slices.ContainsFunc(k.Members(), func(m sqltype.Member) bool { return m.Type.Sub == sqltype.Blob || hasListOrBlob(m.Type.Kind) })
 }
 
 // mayShare reports whether other nodes may be asked to read an address: it has no secrets.

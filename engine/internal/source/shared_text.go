@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
@@ -238,7 +238,7 @@ func (t *textTable) decideKinds(s *sample, report *sor.Report) {
 		if t.fields[col].Type == column.String {
 			t.kinds.Set(col, d.Decide(all, all))
 		} else {
-			t.kinds.Set(col, collate.NewType(t.fields[col].Type, d.Kind).Kind)
+			t.kinds.Set(col, sqltype.NewType(t.fields[col].Type, d.Kind).Kind)
 		}
 	}
 }

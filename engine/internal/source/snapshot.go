@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // snapshot is an Iceberg or Delta table in a statement. A query is first bound to its schema alone.
@@ -123,7 +123,7 @@ func (f scanFilter) Files(_ int, files []*lakehouse.File) (needed []int) {
 type summaryTable struct {
 	name     string
 	snapshot *lakehouse.Snapshot
-	schema   collate.Schema
+	schema   sqltype.Schema
 	files    []*lakehouse.File // nil stands for any rows
 }
 
@@ -133,14 +133,14 @@ func newSummaryTable(f *file) *summaryTable {
 		t.schema.Add(field.Name, field.Type)
 	}
 	if name := f.loadOptions().FileColumn; name != "" {
-		t.schema.Add(name, collate.Type{Storage: column.String})
+		t.schema.Add(name, sqltype.Type{Storage: column.String})
 	}
 	return t
 }
 
 func (t *summaryTable) Name() string            { return t.name }
 func (t *summaryTable) Fields() []column.Field  { return t.schema.Columns }
-func (t *summaryTable) Kinds() collate.Kinds    { return slices.Clone(t.schema.Kinds) }
+func (t *summaryTable) Kinds() sqltype.Kinds    { return slices.Clone(t.schema.Kinds) }
 func (t *summaryTable) Traits() contract.Traits { return contract.Traits{Typed: true} }
 func (t *summaryTable) Chunks() int             { return len(t.files) }
 func (t *summaryTable) ChunkRows(int) int       { return column.ChunkRows }

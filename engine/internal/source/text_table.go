@@ -12,9 +12,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -64,7 +64,7 @@ type textTable struct {
 	parsed *parsedRanges
 	stats  [][]column.Stats // by range, for each of cols; nil before the survey
 
-	kinds   collate.Kinds    // only on the coordinator
+	kinds   sqltype.Kinds    // only on the coordinator
 	readers []cluster.Member // likewise
 }
 
@@ -180,7 +180,7 @@ func (t *textTable) read(ctx context.Context, r int, values bool) ([]parsedColum
 
 func (t *textTable) Name() string           { return t.name() }
 func (t *textTable) Fields() []column.Field { return t.fields }
-func (t *textTable) Kinds() collate.Kinds   { return t.kinds }
+func (t *textTable) Kinds() sqltype.Kinds   { return t.kinds }
 func (t *textTable) Chunks() int            { return len(t.cuts) }
 func (t *textTable) ChunkRows(r int) int    { return int(t.stats[r][0].Rows) }
 func (t *textTable) Rows() int64            { return (&plan.Scan{Table: t}).Rows() }

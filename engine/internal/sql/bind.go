@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Bound is a query with resolved names and types.
@@ -105,7 +105,7 @@ func (b *binder) hasEmpty() bool {
 	for _, t := range b.tables {
 		kinds := t.Kinds()
 		for i, f := range t.Fields() {
-			if collate.NewType(f.Type, kinds.At(i)).Seen().Storage == column.String && isEmpty(t, i) {
+			if sqltype.NewType(f.Type, kinds.At(i)).Seen().Storage == column.String && isEmpty(t, i) {
 				return true
 			}
 		}
@@ -221,7 +221,7 @@ type binder struct {
 	macro       *expansion        // whose text is being bound, or nil
 	budget      int               // remainder of maxSize; a CTE counts each time it is used
 	changes     *Changes          // see Bound
-	targetKinds collate.Kinds     // the declaredKinds of the table of a Change that reads it
+	targetKinds sqltype.Kinds     // the declaredKinds of the table of a Change that reads it
 	losses      *loss.Tally       // of the values that a Change computes while it is bound
 
 	fallback *fallback

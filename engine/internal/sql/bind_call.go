@@ -13,15 +13,15 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // call binds a call of a program's function, or else of a macro, or else of a built-in function.
 func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	x, err := b.callOfBase(e, sc)
-	if d := callsOf(b.Dialect)[writtenName(e)].domain; d != collate.NoDomain && err == nil && !b.callsMacro(e) {
-		x = plan.InDomain(x, collate.Kind{Domain: d})
+	if d := callsOf(b.Dialect)[writtenName(e)].domain; d != sqltype.NoDomain && err == nil && !b.callsMacro(e) {
+		x = plan.InDomain(x, sqltype.Kind{Domain: d})
 	}
 	return x, err
 }

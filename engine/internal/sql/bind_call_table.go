@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // callTable has all built-in functions by their names and aliases in upper case. Each dialect has
@@ -33,7 +33,7 @@ type binding struct {
 
 	early  []bindCall     // come first, and see every call, also with OVER, FILTER or DISTINCT
 	infer  inferCall      // in place of the types that the overloads ask for
-	domain collate.Domain // of the result, if that can be in it
+	domain sqltype.Domain // of the result, if that can be in it
 
 	// These stand under the name of a function, and not under its aliases.
 	scalar    bindScalar
@@ -114,7 +114,7 @@ func newCallTable(rules *syntax.Rules) callTable {
 		t.result(centuriesFromOne, "DATE_TRUNC")
 		t.early(ifPlain((*binder).inNormalOrder), "JSON_EACH_TEXT", "JSON_OBJECT_KEYS", "JSON_PRETTY")
 		t.early(ifPlain((*binder).objectOfArrays), "JSON_OBJECT")
-		t.domain(collate.Integer, "LENGTH", "CHAR_LENGTH", "OCTET_LENGTH", "STRPOS", "ASCII", "ARRAY_LENGTH", "CARDINALITY")
+		t.domain(sqltype.Integer, "LENGTH", "CHAR_LENGTH", "OCTET_LENGTH", "STRPOS", "ASCII", "ARRAY_LENGTH", "CARDINALITY")
 	}
 	if rules.SessionZones {
 		t.scalar((*binder).zoneCall, "TIMEZONE")
@@ -153,7 +153,7 @@ func newCallTable(rules *syntax.Rules) callTable {
 	)
 	for name := range t {
 		if strings.HasPrefix(name, "JSONB_") || name == "TO_JSONB" {
-			t.domain(collate.JSONB, name)
+			t.domain(sqltype.JSONB, name)
 		}
 	}
 	return t
@@ -214,7 +214,7 @@ func (t callTable) result(adjust adjustResult, names ...string) {
 	t.update(names, func(to *binding) { to.result = adjust })
 }
 
-func (t callTable) domain(d collate.Domain, names ...string) {
+func (t callTable) domain(d sqltype.Domain, names ...string) {
 	t.update(names, func(to *binding) { to.domain = d })
 }
 

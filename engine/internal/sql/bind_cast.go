@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
@@ -38,7 +38,7 @@ func alwaysFails(x plan.Expr) bool {
 }
 
 // castTo returns x in t, which is the resolved type of e.
-func (b *binder) castTo(x plan.Expr, t collate.Type, e *ast.Cast) (_ plan.Expr, err error) {
+func (b *binder) castTo(x plan.Expr, t sqltype.Type, e *ast.Cast) (_ plan.Expr, err error) {
 	try := b.trying || e.Try
 	if x, err = b.castToBase(b.castArg(x, t), e, try); err != nil {
 		return nil, err
@@ -49,7 +49,7 @@ func (b *binder) castTo(x plan.Expr, t collate.Type, e *ast.Cast) (_ plan.Expr, 
 
 // castToBase returns x in the Base of the type of e.
 func (b *binder) castToBase(x plan.Expr, e *ast.Cast, try bool) (plan.Expr, error) {
-	if e.Type.Sub == collate.Float32 {
+	if e.Type.Sub == sqltype.Float32 {
 		wide, double := *e, *e.Type
 		wide.Type, double.Type = &double, floatType
 		x, err := b.castToBase(x, &wide, try)
@@ -105,9 +105,9 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 		return y, err
 	}
 	switch c.Sub {
-	case collate.UUID:
+	case sqltype.UUID:
 		return plan.ToUUID(x, false), nil
-	case collate.Blob:
+	case sqltype.Blob:
 		return toBlob(x), nil
 	}
 	if c.IsExact() {
@@ -128,7 +128,7 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	case from == column.Amount && c.Of.IsNumber():
 		x = plan.AsNumber(x)
 	}
-	if x = plan.Convert(x, c.Storage); plan.KindOf(x).Of != c.Of || plan.SubtypeOf(x) != collate.NoSubtype {
+	if x = plan.Convert(x, c.Storage); plan.KindOf(x).Of != c.Of || plan.SubtypeOf(x) != sqltype.NoSubtype {
 		x = plan.WithKind(x, c.Kind)
 	}
 	if c.Is(floatType) {

@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Changes describes the plan of a Change. Each of its rows deletes a row of the table, writes a new
@@ -27,7 +27,7 @@ type Changes struct {
 	Writes    int           // the BOOL column that says whether a row is written; -1 if Width decides
 	Repeats   bool          // an id may come twice, and counts once; otherwise that is an error
 	Unchanged []bool        // by column of the table: all new rows have stored values in it; may be nil
-	Kinds     collate.Kinds // by column of the table: those of the new rows
+	Kinds     sqltype.Kinds // by column of the table: those of the new rows
 	// Patched is nil, or has the columns of the table for which Target.Patches has returned true. Rows
 	// with an id then need no values in the others. If no row does, Width counts only these columns.
 	Patched []int
@@ -48,7 +48,7 @@ type Changes struct {
 	// with the values as they are stored, and as Scan.Seen shows those of the ReturnedKinds.
 	Returning     plan.Node
 	Returned      []int
-	ReturnedKinds collate.Kinds
+	ReturnedKinds sqltype.Kinds
 }
 
 // changedRows is what the body of a Change binds to. Its expressions refer to from.
@@ -321,7 +321,7 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 		v, err := t.Convert(c.Value) // outside the dialect postgres, the constant has no scale
 		return &plan.Const{Value: withWrittenScale(v, t, written), Kind: t.Kind}, err
 	}
-	if k := plan.KindOf(x); t.IsStruct() && k.IsStruct() && k.Members()[0].Name == collate.RowMember(0) { // a ROW has no names
+	if k := plan.KindOf(x); t.IsStruct() && k.IsStruct() && k.Members()[0].Name == sqltype.RowMember(0) { // a ROW has no names
 		if x, err = plan.ConvertNested(x, t); err != nil {
 			return nil, b.Wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
 		}
@@ -365,7 +365,7 @@ func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
 // that varies from row to row. It must not use macros, which may change, so it gets only the types
 // and the time zone from cat.
 func BindDefault(
-	ctx context.Context, d syntax.Dialect, text, name string, t collate.Type, cat Catalogue,
+	ctx context.Context, d syntax.Dialect, text, name string, t sqltype.Type, cat Catalogue,
 ) (v column.Value, varies bool, err error) {
 	target := &syntax.Target{Defaults: []string{text}}
 	target.Add(name, t)

@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // chosenColumn is the column that a COLUMNS(…) stands for while its expression is bound.
@@ -121,14 +121,14 @@ func (b *binder) wrongColumns(call *ast.Call) error {
 
 // columnsArgument computes the argument of COLUMNS: a pattern or a list of names. A lambda gives
 // the list of those of all for which it is true.
-func (b *binder) columnsArgument(call *ast.Call, all []item) (v column.Value, t collate.Type, err error) {
+func (b *binder) columnsArgument(call *ast.Call, all []item) (v column.Value, t sqltype.Type, err error) {
 	arg := call.Args[0]
 	if _, ok := arg.(*ast.Lambda); ok {
 		text, err := json.Marshal(itemNames(all))
 		if err != nil {
 			return v, t, err
 		}
-		names := &plan.Const{Value: column.StringValue(string(text)), Kind: collate.ListOf(stringType).Kind}
+		names := &plan.Const{Value: column.StringValue(string(text)), Kind: sqltype.ListOf(stringType).Kind}
 		arg = &ast.Call{Span: call.Span, Name: "LIST_FILTER", Args: []ast.Expr{&bound{call.Span, names}, arg}}
 	}
 	for i := call.Lo; i < call.Hi; i++ { // the plan is one for these values of the parameters

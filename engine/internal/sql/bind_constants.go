@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // valueOf returns the value of a literal or parameter.
@@ -56,7 +56,7 @@ func (b *binder) stringOf(l *ast.Literal) (text string, ok bool) {
 type constantList struct {
 	consts []plan.Const
 	toks   []int
-	left   collate.Type // that of the left side
+	left   sqltype.Type // that of the left side
 }
 
 // inConstants returns the values of the right side of IN, and the token of each, if it has a long
@@ -130,21 +130,21 @@ func (b *binder) addLiteral(to *constantList, l *ast.Literal) (err error) {
 
 // convertInList converts c, value i of a parameter, for the left side of IN. A list may be long, so
 // its constants are not in fromArgs, and later count as literals.
-func (b *binder) convertInList(c *plan.Const, a syntax.Arg, i int, left collate.Type) {
+func (b *binder) convertInList(c *plan.Const, a syntax.Arg, i int, left sqltype.Type) {
 	if v, k, ok := a.Argument().Element(i).As(left, b.warnOfArg); ok {
 		*c = plan.Const{Value: v, Kind: k}
 	}
 	switch {
 	case c.Value.Type != column.String:
-	case left.Sub == collate.Blob: // it has no escapes
+	case left.Sub == sqltype.Blob: // it has no escapes
 		c.Kind = blobType.Kind
 	case left.IsInstant() && isGoTime(a):
-		c.Kind = collate.Instant
+		c.Kind = sqltype.Instant
 	}
 }
 
 // row sets values to a row of constants, which opens at token i, for the given columns.
-func (b *binder) row(values []column.Value, i int, into collate.Schema) error {
+func (b *binder) row(values []column.Value, i int, into sqltype.Schema) error {
 	n, columns := 0, into.Columns
 	for l := range b.Constants(i) {
 		if n < len(columns) {
@@ -162,7 +162,7 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) error {
 }
 
 // storeLiteral sets v to what a column with a name and a type stores for l.
-func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t collate.Type) (err error) {
+func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t sqltype.Type) (err error) {
 	b.longNumbers = t.Of.IsNumber()
 	*v, err = b.valueOf(l)
 	b.longNumbers = false

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -41,7 +41,7 @@ func (b *binder) numberConst(v column.Value, digits string) *plan.Const {
 		n = min(n+1, decimal.MaxDigits)
 	}
 	adapts := sized && !strings.Contains(digits, ".") && math.Abs(v.Float) >= 1<<63
-	return &plan.Const{Value: v, Kind: collate.Decimal(max(n, 1), len(fraction)).Kind, Adapts: adapts}
+	return &plan.Const{Value: v, Kind: sqltype.Decimal(max(n, 1), len(fraction)).Kind, Adapts: adapts}
 }
 
 func isText(x plan.Expr) bool { return plan.TypeOf(x).Coarse().Is(stringType) && !plan.IsAlwaysNull(x) }
@@ -49,7 +49,7 @@ func isText(x plan.Expr) bool { return plan.TypeOf(x).Coarse().Is(stringType) &&
 // quoted returns the text of x if it is a literal in quotes whose type is open.
 func (b *binder) quoted(x plan.Expr) (string, bool) {
 	c, ok := x.(*plan.Const)
-	if !ok || !b.Dialect.Rules().UntypedLiterals || !isText(c) || c.Kind.Sub != collate.NoSubtype || c.Kind.IsEnum() {
+	if !ok || !b.Dialect.Rules().UntypedLiterals || !isText(c) || c.Kind.Sub != sqltype.NoSubtype || c.Kind.IsEnum() {
 		return "", false
 	}
 	_, parameter := b.fromArgs[c]
@@ -136,7 +136,7 @@ func (b *binder) comparable(at int, xs []plan.Expr, readsTimes bool) (err error)
 }
 
 // timeLiteral returns x as a value of the kind k if that is one of times and x a literal in quotes.
-func (b *binder) timeLiteral(x plan.Expr, k collate.Kind) (plan.Expr, error) {
+func (b *binder) timeLiteral(x plan.Expr, k sqltype.Kind) (plan.Expr, error) {
 	s, ok := b.quoted(x)
 	if !ok || !k.Of.IsTime() || times.OrdersOf(s) != 0 || times.Infinity(s) != "" {
 		return x, nil
@@ -174,7 +174,7 @@ func (b *binder) asText(x plan.Expr) plan.Expr {
 	case t.Storage == column.Float:
 		return plan.TypedCall(function.ToText, stringType, x, intConst(-1))
 	case b.zone.exists() && (t.Shown() == column.Timestamp || t.HasInstants()):
-		return plan.WithKind(b.zone.written(x), collate.Kind{})
+		return plan.WithKind(b.zone.written(x), sqltype.Kind{})
 	case t.Of == column.Timestamp && !t.Unclear():
 		if y, err := plan.ApplyNamed("TIMESTAMP", x); err == nil {
 			return plan.TypedCall(function.ToText, stringType, y)
@@ -208,7 +208,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 	number := strings.HasPrefix(name, "int") || strings.HasPrefix(name, "float") || name == "numeric" || name == "bool"
 	switch {
 	case plan.IsAlwaysNull(x) && b.IsBareNumeric(c):
-		return &plan.Const{Value: column.Null(column.Float), Kind: collate.Numeric.Kind}, nil
+		return &plan.Const{Value: column.Null(column.Float), Kind: sqltype.Numeric.Kind}, nil
 	case plan.IsAlwaysNull(x):
 		return b.converted(x, e)
 	case c.Is(uuidType):
@@ -260,7 +260,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 }
 
 // stored returns x as the dialect converts it for a column of the type t.
-func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
+func (b *binder) stored(x plan.Expr, t sqltype.Type) (plan.Expr, error) {
 	x, err := b.storedInUTC(x, t)
 	if err != nil {
 		return nil, err
@@ -269,7 +269,7 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 }
 
 // storedInUTC is stored without regard to zones.
-func (b *binder) storedInUTC(x plan.Expr, t collate.Type) (plan.Expr, error) {
+func (b *binder) storedInUTC(x plan.Expr, t sqltype.Type) (plan.Expr, error) {
 	switch {
 	case !b.strictCasts() || plan.IsAlwaysNull(x):
 	case isText(x) && t.Seen().IsWide():

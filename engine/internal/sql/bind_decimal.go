@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // toDecimal binds a CAST to DECIMAL(p, s), HUGEINT and the like. The type is that of such a column,
@@ -21,7 +21,7 @@ func toDecimal(x plan.Expr, c *ast.Type) plan.Expr {
 	case c.Of == column.Decimal:
 		return plan.ToDecimal(x, c.Type)
 	case short && c.Size > 0:
-		return plan.ToDecimal(x, collate.Decimal(c.Size, 0))
+		return plan.ToDecimal(x, sqltype.Decimal(c.Size, 0))
 	case constant && x.Type() == column.String:
 		if _, fits := function.ParseInt(strings.TrimSpace(k.Value.Str)); fits || short {
 			return plan.Huge(plan.Convert(x, column.Int))
@@ -88,7 +88,7 @@ func (b *binder) withAllDigits(g plan.Agg) plan.Agg {
 	if g.Func == function.Quantile && b.Dialect.Rules().QuantilesKeepScale {
 		g.Args = []plan.Expr{plan.ExactArgument(g.Func, g.Args[0])}
 		if isDecimal(g.Args[0]) && g.Kind().Of != column.Decimal {
-			g.As = collate.Numeric.Kind
+			g.As = sqltype.Numeric.Kind
 		}
 	}
 	if g.Func == function.Sum && b.sumIsHuge(g.Args[0]) {
@@ -126,7 +126,7 @@ func (b *binder) hugeLiteral(x plan.Expr, xs []plan.Expr) plan.Expr {
 
 // withWrittenScale returns v, the value of l for a column of the type t. A NUMERIC keeps the zeros
 // that l ends with.
-func withWrittenScale(v column.Value, t collate.Type, l *ast.Literal) column.Value {
+func withWrittenScale(v column.Value, t sqltype.Type, l *ast.Literal) column.Value {
 	if t.AnyScale && v.Str != "" && l.Kind == ast.Number {
 		v.Str = string(decimal.AppendPadded(nil, v.Str, decimal.DisplayScale(l.Value())))
 	}

@@ -7,17 +7,17 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // decimalConst returns the value of a decimal parameter as a DECIMAL with its own scale.
 func decimalConst(v column.Value) *plan.Const {
 	n, _, _ := decimal.Parse(v.String())
-	c := &plan.Const{Value: nested.DecimalValue(n), Kind: collate.Numeric.Kind}
+	c := &plan.Const{Value: nested.DecimalValue(n), Kind: sqltype.Numeric.Kind}
 	scale := max(n.Scale(), decimal.DisplayScale(v.Str))
 	if precision := max(0, n.Magnitude()) + scale; precision <= decimal.MaxDigits {
-		c.Kind = collate.Decimal(max(1, precision), scale).Kind
+		c.Kind = sqltype.Decimal(max(1, precision), scale).Kind
 	}
 	return c
 }

@@ -8,16 +8,16 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// Tables, literals and casts give values their collate.Domain, and package plan passes it on. This
+// Tables, literals and casts give values their sqltype.Domain, and package plan passes it on. This
 // file has what depends on the dialect.
 
 // declaredKinds returns the kinds of the columns of a table, with their domains.
-func (b *binder) declaredKinds(t plan.Table) (collate.Kinds, error) {
+func (b *binder) declaredKinds(t plan.Table) (sqltype.Kinds, error) {
 	stored, ok := t.(interface {
-		Declaration(col int) collate.Declaration
+		Declaration(col int) sqltype.Declaration
 	})
 	if !ok {
 		return t.Kinds(), nil
@@ -25,7 +25,7 @@ func (b *binder) declaredKinds(t plan.Table) (collate.Kinds, error) {
 	kinds := slices.Clone(t.Kinds())
 	for col, f := range t.Fields() {
 		if name := stored.Declaration(col).Name; name != "" {
-			k, err := b.withLabels(collate.Type{Storage: f.Type, Kind: kinds.At(col)}.AsDeclared(name).Kind)
+			k, err := b.withLabels(sqltype.Type{Storage: f.Type, Kind: kinds.At(col)}.AsDeclared(name).Kind)
 			if err != nil {
 				return nil, err
 			}
@@ -38,7 +38,7 @@ func (b *binder) declaredKinds(t plan.Table) (collate.Kinds, error) {
 // integerLiteral returns the constant for a number without a point, which has 32 bits if it fits.
 func (b *binder) integerLiteral(v column.Value) *plan.Const {
 	c := &plan.Const{Value: v, Adapts: b.Dialect.Rules().LiteralsAdapt}
-	if narrow := intType.In(collate.Integer); narrow.Holds(v.Int) {
+	if narrow := intType.In(sqltype.Integer); narrow.Holds(v.Int) {
 		c.Kind = narrow.Kind
 	}
 	return c
@@ -51,31 +51,31 @@ func (b *binder) withResultWidth(x plan.Expr, f *function.Func, args ...plan.Exp
 	if f.WidthOfFirst == 0 || least == 0 || !isNumber {
 		return x
 	}
-	t := collate.NewType(x.Type(), plan.CommonDomain(args[:min(f.WidthOfFirst, len(args))]...))
-	if bits := t.Definition().Bits; bits == 0 || t.Domain == collate.NoDomain {
+	t := sqltype.NewType(x.Type(), plan.CommonDomain(args[:min(f.WidthOfFirst, len(args))]...))
+	if bits := t.Definition().Bits; bits == 0 || t.Domain == sqltype.NoDomain {
 		return x
 	} else if bits < least {
-		t = collate.IntegerOf(least, false).Type
+		t = sqltype.IntegerOf(least, false).Type
 	}
 	return plan.InDomain(x, t.Kind)
 }
 
 // inCastDomain returns x, the result of a cast to the Base of t, in the domains of t. It leaves out
 // those that the cast does not check, since a client could not get the other values.
-func (b *binder) inCastDomain(x plan.Expr, t collate.Type, try bool) (plan.Expr, error) {
+func (b *binder) inCastDomain(x plan.Expr, t sqltype.Type, try bool) (plan.Expr, error) {
 	rules := b.Dialect.Rules()
 	narrow := t.IsNarrow()
-	hasNarrowParts := t.IsNested() && t.HasScalar(collate.Type.IsNarrow)
+	hasNarrowParts := t.IsNested() && t.HasScalar(sqltype.Type.IsNarrow)
 	switch {
 	case t.HasEnums(), try && rules.SizedCasts && hasNarrowParts:
 		return b.checkedDomains(x, t, try)
 	case b.isArg(x): // the plan cache must find it
 		return x, nil
-	case t.Domain == collate.OtherNumeric && isDecimal(x):
+	case t.Domain == sqltype.OtherNumeric && isDecimal(x):
 		t = t.Base()
-	case t.Domain == collate.OtherNumeric && plan.TypeOf(x).IsHuge(): // see toDecimal
+	case t.Domain == sqltype.OtherNumeric && plan.TypeOf(x).IsHuge(): // see toDecimal
 		return x, nil
-	case rules.SizedCasts, t.Domain == collate.JSONB, t.Definition().Exact:
+	case rules.SizedCasts, t.Domain == sqltype.JSONB, t.Definition().Exact:
 	case try, !b.strictCasts(), narrow && t.Definition().Postgres == "", !narrow && !rules.CatalogTypes:
 		t = t.Base()
 	}
@@ -83,7 +83,7 @@ func (b *binder) inCastDomain(x plan.Expr, t collate.Type, try bool) (plan.Expr,
 }
 
 // checkedDomains returns x in the domains of t. A part outside is an error, or with try NULL.
-func (b *binder) checkedDomains(x plan.Expr, t collate.Type, try bool) (plan.Expr, error) {
+func (b *binder) checkedDomains(x plan.Expr, t sqltype.Type, try bool) (plan.Expr, error) {
 	checked := plan.CheckDomains(x, t, try)
 	if c, ok := x.(*plan.Const); ok && c.Value.Valid {
 		v, err := eval.Constant(checked)

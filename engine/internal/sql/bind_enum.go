@@ -11,25 +11,25 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // enum returns the enum type with a name of the kind names.Type, with its present labels.
-func (b *binder) enum(name string) (collate.Type, error) {
+func (b *binder) enum(name string) (sqltype.Type, error) {
 	t, err := b.findTable(name)
 	if err != nil {
 		return stringType, err
 	}
 	e, _ := catalog.DecodeEnum(t.Traits().View)
-	return collate.EnumOf(t.Name(), e.Labels), nil
+	return sqltype.EnumOf(t.Name(), e.Labels), nil
 }
 
 // withLabels returns the kind of a stored column with the labels of its enums. A table that is not
 // strict may outlive such a type, and then has text.
-func (b *binder) withLabels(k collate.Kind) (_ collate.Kind, err error) {
-	k = k.MapEnums(func(name string) collate.Type {
+func (b *binder) withLabels(k sqltype.Kind) (_ sqltype.Kind, err error) {
+	k = k.MapEnums(func(name string) sqltype.Type {
 		t, failed := b.enum(names.Absolute(name))
 		if !errors.Is(failed, ErrNoTable) {
 			err = cmp.Or(err, failed)
@@ -40,7 +40,7 @@ func (b *binder) withLabels(k collate.Kind) (_ collate.Kind, err error) {
 }
 
 // resolved returns a written type with the stored names and the labels of its enums.
-func (b *binder) resolved(t *ast.Type) (collate.Type, error) {
+func (b *binder) resolved(t *ast.Type) (sqltype.Type, error) {
 	for _, n := range t.Enums {
 		if _, err := b.enum(names.Type.Of(n.Name)); errors.Is(err, ErrNoTable) {
 			return t.Type, UnknownType(b.Source, syntax.Ref{Name: n.Name, Pos: b.Pos(n.Hi)})
@@ -48,7 +48,7 @@ func (b *binder) resolved(t *ast.Type) (collate.Type, error) {
 			return t.Type, b.Wrap(n.Lo, "", err)
 		}
 	}
-	return collate.Type{Storage: t.Storage, Kind: t.MapEnums(func(name string) collate.Type {
+	return sqltype.Type{Storage: t.Storage, Kind: t.MapEnums(func(name string) sqltype.Type {
 		enum, _ := b.enum(name)
 		return enum
 	})}, nil
@@ -70,7 +70,7 @@ func (b *binder) textBesideEnums(xs []plan.Expr) {
 	}
 	for i, x := range xs {
 		if b.isQuoted(x) {
-			xs[i] = plan.InDomain(x, stringType.In(collate.Varchar).Kind)
+			xs[i] = plan.InDomain(x, stringType.In(sqltype.Varchar).Kind)
 		}
 	}
 }

@@ -15,11 +15,11 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
 	address "github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // from binds the FROM clause or a part of it.
@@ -223,7 +223,7 @@ func inDeclaredShapes(r *rel, declared map[string]string) *rel {
 		if c.t.Depth() > 0 && hasName(names, c.name) {
 			p.Exprs[i], _ = plan.ConvertNested(plan.NewColumn(i, c.name, stringType), c.t) // a string always fits
 			same = false
-		} else if c.t.Sub == collate.Float32 && hasName(names, c.name) {
+		} else if c.t.Sub == sqltype.Float32 && hasName(names, c.name) {
 			p.Exprs[i], same = toFloat32(p.Exprs[i], false), false
 		}
 	}
@@ -308,7 +308,7 @@ func (b *binder) find(key string, ask func() (plan.Table, error)) (plan.Table, e
 }
 
 // scanOf returns a scan of all columns of a table, which have some kinds.
-func scanOf(t plan.Table, kinds collate.Kinds) *rel { return relOf(plan.RowsOf(t, kinds)) }
+func scanOf(t plan.Table, kinds sqltype.Kinds) *rel { return relOf(plan.RowsOf(t, kinds)) }
 
 // declaredScan is scanOf with the declaredKinds.
 func (b *binder) declaredScan(t plan.Table) (*rel, error) {

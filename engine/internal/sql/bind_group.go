@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // aggregates collects the keys and aggregates of a SELECT while its expressions are bound.
@@ -32,7 +32,7 @@ type aggRef struct {
 func (r *aggRef) Type() column.Type { return r.agg.T }
 
 // Kind returns the kind of the aggregate's result.
-func (r *aggRef) Kind() collate.Kind { return r.agg.Kind() }
+func (r *aggRef) Kind() sqltype.Kind { return r.agg.Kind() }
 
 // String returns the aggregate as SQL.
 func (r *aggRef) String() string { return r.agg.String() }

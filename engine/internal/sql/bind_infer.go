@@ -8,41 +8,41 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // inference gives parameters the types of their contexts while a query is bound. A parameter is
 // open until it has a type, and so is an expression whose type depends only on open parameters. The
 // first context decides.
 type inference struct {
-	types []collate.Type // by parameter; collate.Unknown while it is open
+	types []sqltype.Type // by parameter; sqltype.Unknown while it is open
 	seen  map[ast.Expr]bool
 }
 
-var boolType = collate.Type{Storage: column.Bool}
+var boolType = sqltype.Type{Storage: column.Bool}
 
 // paramType returns the type of a parameter that stands beside values of type t. It is plain: how a
 // column spells its dates or numbers does not concern a client.
-func paramType(t collate.Type) collate.Type {
+func paramType(t sqltype.Type) sqltype.Type {
 	switch of := t.Shown(); {
 	case t.IsUnknown():
 		return stringType
 	case t.IsList() && (!t.Elem().IsNested() || t.Elem().IsUnknown()):
-		return collate.ListOf(paramType(t.Elem()))
+		return sqltype.ListOf(paramType(t.Elem()))
 	case t.IsNested():
-		return collate.AnyJSON
-	case t.Storage == column.String && t.Sub != collate.NoSubtype && !t.Unclear():
+		return sqltype.AnyJSON
+	case t.Storage == column.String && t.Sub != sqltype.NoSubtype && !t.Unclear():
 		return t.Sub.Type()
 	case of.IsTime(), of == column.Time, of == column.Interval:
 		return kindType(of)
 	case of == column.Decimal:
 		return t
 	}
-	return collate.Type{Storage: t.Storage}
+	return sqltype.Type{Storage: t.Storage}
 }
 
 // wantAt gives a type to token i, if that is an open parameter.
-func (b *binder) wantAt(i int, t collate.Type) {
+func (b *binder) wantAt(i int, t sqltype.Type) {
 	if b.isOpenAt(i) {
 		b.inference.types[b.params[i].Index] = paramType(t.Base())
 	}
@@ -53,7 +53,7 @@ func (b *binder) isOpenAt(i int) bool {
 }
 
 // want gives a type to those of es that are open.
-func (b *binder) want(t collate.Type, es ...ast.Expr) {
+func (b *binder) want(t sqltype.Type, es ...ast.Expr) {
 	t = t.Seen()
 	for _, e := range es {
 		if !b.isOpen(e) {
@@ -124,7 +124,7 @@ func alike(e ast.Expr) []ast.Expr {
 }
 
 // typeOf returns the common type of those of es that have one.
-func (b *binder) typeOf(sc *scope, es ...ast.Expr) (_ collate.Type, ok bool) {
+func (b *binder) typeOf(sc *scope, es ...ast.Expr) (_ sqltype.Type, ok bool) {
 	defer func(budget int) { b.budget = budget }(b.budget)
 	var xs []plan.Expr
 	for _, e := range es {
@@ -232,7 +232,7 @@ func (b *binder) infer(e ast.Expr, sc *scope) {
 		if b.aliasType(e) != "" { // a name
 			t = stringType
 		} else if b.IsBareNumeric(e.Type) {
-			t = collate.Numeric
+			t = sqltype.Numeric
 		}
 		b.want(t, e.X)
 	case *ast.Interval:
@@ -286,7 +286,7 @@ func (b *binder) inferElement(sc *scope, list, elem ast.Expr) {
 		if !ok {
 			t = stringType
 		}
-		b.want(collate.ListOf(t), list)
+		b.want(sqltype.ListOf(t), list)
 	}
 	if b.isOpen(elem) {
 		if t, _ := b.typeOf(sc, list); t.IsList() {
@@ -301,7 +301,7 @@ func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 		b.want(zonedType, e.Left)
 		return
 	case e.Op == "->" || e.Op == "->>":
-		b.want(collate.AnyJSON, e.Left)
+		b.want(sqltype.AnyJSON, e.Left)
 		return
 	case isPathOperator(e), isTypedOperator(e), !b.isOpen(e.Left) && !b.isOpen(e.Right):
 		return
@@ -319,9 +319,9 @@ func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 	case of == column.Date && e.Op == "+":
 		t = intType
 	case e.Op == "+" && (of.IsTime() || of == column.Time):
-		t = collate.Interval.Type()
+		t = sqltype.Interval.Type()
 	case of.IsNumber():
-		t = collate.Type{Storage: t.NumberType()}
+		t = sqltype.Type{Storage: t.NumberType()}
 	}
 	b.want(t, e.Left, e.Right)
 }
@@ -365,7 +365,7 @@ func (b *binder) inferArguments(e *ast.Call, sc *scope) {
 
 // inferTimeAfterUnit takes the second argument as a timestamp.
 func (b *binder) inferTimeAfterUnit(args []ast.Expr) {
-	b.want(collate.Timestamp.Type(), args[1:min(2, len(args))]...)
+	b.want(sqltype.Timestamp.Type(), args[1:min(2, len(args))]...)
 }
 
 // inferByOverload gives open arguments the types of the overload that takes the others best. If
@@ -390,7 +390,7 @@ func (b *binder) inferByOverload(f *function.Func, args []ast.Expr, sc *scope) {
 	}
 	for i, t := range want {
 		if t != column.String || !o.AsText { // else any type will do, and another context may have one
-			b.want(collate.Type{Storage: t}, args[i])
+			b.want(sqltype.Type{Storage: t}, args[i])
 		}
 	}
 }
@@ -402,8 +402,8 @@ func (b *binder) inferSeries(args []ast.Expr, sc *scope) {
 	}
 	ends, step := args[:min(2, len(args))], intType
 	if t, _ := b.typeOf(sc, args...); t.Storage == column.String || slices.ContainsFunc(args, isInterval) {
-		b.want(collate.Timestamp.Type(), ends...)
-		step = collate.Interval.Type()
+		b.want(sqltype.Timestamp.Type(), ends...)
+		step = sqltype.Interval.Type()
 	}
 	b.want(step, args...)
 }

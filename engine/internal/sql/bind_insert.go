@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // insertSource binds the rows that in inserts. of has the column of the table for each of their
@@ -128,7 +128,7 @@ func (b *binder) addDefaults(values []plan.Expr) (err error) {
 // insertedRows computes the rows of VALUES, for the columns of of the table. They are plain text
 // and numbers, to which the writer of the table gives their meaning.
 func (b *binder) insertedRows(in *ast.Insert, of []int) (*rel, error) {
-	v, into := &plan.Values{Rows: make([][]column.Value, len(in.Rows))}, collate.Schema{}
+	v, into := &plan.Values{Rows: make([][]column.Value, len(in.Rows))}, sqltype.Schema{}
 	for _, col := range of {
 		into.Add(b.Target.Columns[col].Name, b.Target.Type(col))
 	}
@@ -186,7 +186,7 @@ func (b *binder) copyIn(st *syntax.CopyStream) (*changedRows, error) {
 	sent, values := &plan.Values{}, make([]plan.Expr, len(b.Target.Columns))
 	for i := 0; i < len(of) && err == nil; i++ {
 		f := b.Target.Columns[of[i]]
-		t := collate.Type{Storage: f.Type}
+		t := sqltype.Type{Storage: f.Type}
 		if st.Types != nil {
 			t = st.Types[i]
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -33,7 +33,7 @@ func (b *binder) interval(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 	x := plan.IntervalOf(b.unitCount(n, iv.Text), iv.Text)
 	if _, constant := n.(*plan.Const); constant {
 		if v, err := eval.Constant(x); err == nil && v.Valid {
-			return &plan.Const{Value: v, Kind: collate.Interval}, nil
+			return &plan.Const{Value: v, Kind: sqltype.Interval}, nil
 		}
 	}
 	return x, nil
@@ -46,7 +46,7 @@ func (b *binder) intervalAt(text string, tok int) (plan.Expr, error) {
 		return nil, b.CodedErrorf(sqlstate.InvalidDatetimeFormat, tok, syntax.UnitsHint, "'%s' is not an interval",
 			text)
 	}
-	return &plan.Const{Value: column.StringValue(iv.String()), Kind: collate.Interval}, nil
+	return &plan.Const{Value: column.StringValue(iv.String()), Kind: sqltype.Interval}, nil
 }
 
 // shiftDate binds date + INTERVAL n unit. The operator or function is token at.
@@ -60,7 +60,7 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 			"INTERVAL needs a date such as '2020-12-31', not %s", plan.TypeName(d))
 	}
 	if b.Dialect.Rules().TimesPassMidnight && plan.IsLength(d) { // its times go on after midnight
-		d = plan.WithKind(d, collate.Interval)
+		d = plan.WithKind(d, sqltype.Interval)
 	}
 	unit := iv.Hi
 	if iv.X == nil {
@@ -177,7 +177,7 @@ func takesInstant(f *function.Aggregate, x plan.Expr) bool {
 // aggregateInstants is addAggregate for the functions of takesInstant. Their result is a timestamp,
 // also between dates.
 func (b *binder) aggregateInstants(g plan.Agg, tok int, sc *scope) (plan.Expr, error) {
-	kind := collate.Kind{Of: column.Timestamp, Local: plan.KindOf(g.Args[0]).Local}
+	kind := sqltype.Kind{Of: column.Timestamp, Local: plan.KindOf(g.Args[0]).Local}
 	kind = kind.WithZoneOf(plan.TypeOf(g.Args[0]).Kind)
 	micros, err := plan.Apply(function.BuiltIn("EPOCH_US"), g.Args[0])
 	if err != nil {

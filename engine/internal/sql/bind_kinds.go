@@ -9,32 +9,32 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // kindOf returns the kind of a literal or parameter whose value is a STRING.
-func (b *binder) kindOf(l *ast.Literal) collate.Kind {
+func (b *binder) kindOf(l *ast.Literal) sqltype.Kind {
 	switch {
 	case l.Kind == ast.Param:
 		return b.params[l.Lo].Kind
 	case l.Kind == ast.Number && l.Prefix == "":
-		return collate.Kind{Of: column.LongDigits, Point: '.'}
+		return sqltype.Kind{Of: column.LongDigits, Point: '.'}
 	case l.Kind == ast.Hex:
 		return b.hexKind(l)
 	case l.Kind == ast.Time:
-		named, _ := collate.Lookup(l.Prefix, 0)
+		named, _ := sqltype.Lookup(l.Prefix, 0)
 		return named.Kind
 	}
-	return collate.Kind{}
+	return sqltype.Kind{}
 }
 
 // withoutJSON returns cols as an operator gives them that computes its rows. Only those stay JSON
 // that are so in passed.
-func withoutJSON(cols []scopeCol, passed collate.Kinds) []scopeCol {
+func withoutJSON(cols []scopeCol, passed sqltype.Kinds) []scopeCol {
 	cols = slices.Clone(cols)
 	for i := range cols {
-		if !passed.At(i).Is(collate.JSON) {
+		if !passed.At(i).Is(sqltype.JSON) {
 			cols[i].t.Kind = cols[i].t.Computed()
 		}
 	}
@@ -123,12 +123,12 @@ func (b *binder) width(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 
 // The types without a kind, and that of numbers with any number of digits.
 var (
-	intType    = collate.Type{Storage: column.Int}
-	floatType  = collate.Type{Storage: column.Float}
-	stringType = collate.Type{Storage: column.String}
-	wideType   = collate.Kind{Of: column.LongDigits, Point: '.'}.Type()
+	intType    = sqltype.Type{Storage: column.Int}
+	floatType  = sqltype.Type{Storage: column.Float}
+	stringType = sqltype.Type{Storage: column.String}
+	wideType   = sqltype.Kind{Of: column.LongDigits, Point: '.'}.Type()
 )
 
-func kindType(of column.TextKind) collate.Type {
-	return collate.NewType(column.String, collate.Kind{Of: of})
+func kindType(of column.TextKind) sqltype.Type {
+	return sqltype.NewType(column.String, sqltype.Kind{Of: of})
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // lambdaParam returns the parameter of the innermost lambda that has a name, or nil.
@@ -51,7 +51,7 @@ func (b *binder) namedGroups(f *function.Func, e *ast.Call, sc *scope) (plan.Exp
 	if len(args) == 2 {
 		args = append(args, &plan.Const{Value: column.StringValue("")})
 	}
-	var members []collate.Member
+	var members []sqltype.Member
 	seen := map[string]bool{}
 	for _, written := range names.Items {
 		name, err := b.constant(written, sc)
@@ -62,11 +62,11 @@ func (b *binder) namedGroups(f *function.Func, e *ast.Call, sc *scope) (plan.Exp
 			return nil, b.Errorf(start(written), "", "the names of the groups must be different strings")
 		}
 		seen[name.Str] = true
-		members, args = append(members, collate.Member{Name: name.Str, Type: stringType}), append(args, &plan.Const{Value: name})
+		members, args = append(members, sqltype.Member{Name: name.Str, Type: stringType}), append(args, &plan.Const{Value: name})
 	}
-	groups, t := function.RegexpStruct, collate.StructOf(members...)
+	groups, t := function.RegexpStruct, sqltype.StructOf(members...)
 	if f.Name == "REGEXP_EXTRACT_ALL" {
-		groups, t = function.RegexpStructs, collate.ListOf(t)
+		groups, t = function.RegexpStructs, sqltype.ListOf(t)
 		if b.Dialect.Rules().AbsentGroupsAreNull {
 			groups = function.RegexpStructsWithNulls
 		}
@@ -105,7 +105,7 @@ func (b *binder) listFilter(f *function.Func, call *ast.Call, sc *scope) (plan.E
 	if body, err = b.asCondition(body, e.Body); err != nil {
 		return nil, err
 	}
-	x, err := l.Call(f, collate.ListOf(plan.ElementType(xs[0], collate.AnyJSON)), xs[0], body)
+	x, err := l.Call(f, sqltype.ListOf(plan.ElementType(xs[0], sqltype.AnyJSON)), xs[0], body)
 	return x, b.at(e.Lo, err)
 }
 
@@ -141,7 +141,7 @@ func (b *binder) lambdaArgs(f *function.Func, call *ast.Call, most int, sc *scop
 	if err := plan.CheckList(f.Name, list); err != nil {
 		return nil, nil, b.callError(start(args[0]), err)
 	}
-	if plan.ElementType(list, collate.AnyJSON).IsAnyJSON() && !plan.KindOf(list).IsNested() {
+	if plan.ElementType(list, sqltype.AnyJSON).IsAnyJSON() && !plan.KindOf(list).IsNested() {
 		b.warn(f.Name + " takes the elements of a string as JSON, whose strings have quotes; CAST it to a list, as in l::STRING[] or l::INT[]")
 	}
 	return e, xs, nil
@@ -149,7 +149,7 @@ func (b *binder) lambdaArgs(f *function.Func, call *ast.Call, most int, sc *scop
 
 // perElement binds a lambda of an element of list and its index, and returns it with its body.
 func (b *binder) perElement(e *ast.Lambda, list plan.Expr, sc *scope) (*plan.Lambda, plan.Expr, error) {
-	l := plan.NewLambda(plan.ElementType(list, collate.AnyJSON), false)
+	l := plan.NewLambda(plan.ElementType(list, sqltype.AnyJSON), false)
 	body, err := b.lambdaBody(l, e, sc, l.Element(e.Params[0].Name), indexParam(l, e))
 	return l, body, err
 }
@@ -191,7 +191,7 @@ func (b *binder) lambdaBody(l *plan.Lambda, e *ast.Lambda, sc *scope, params ...
 // reduce binds LIST_REDUCE. first has its first value, if there is one. The result has a type that
 // holds this and the values of the body, so the body is bound again while that type grows.
 func (b *binder) reduce(f *function.Func, e *ast.Lambda, list plan.Expr, first []plan.Expr, sc *scope) (plan.Expr, error) {
-	elem := plan.ElementType(list, collate.AnyJSON)
+	elem := plan.ElementType(list, sqltype.AnyJSON)
 	t := elem
 	if len(first) > 0 {
 		t = plan.PartType(first[0])
@@ -211,7 +211,7 @@ func (b *binder) reduce(f *function.Func, e *ast.Lambda, list plan.Expr, first [
 		if err != nil {
 			return nil, err
 		}
-		wider := collate.Merge(t, plan.PartType(body))
+		wider := sqltype.Merge(t, plan.PartType(body))
 		switch {
 		case wider.IsAnyJSON() && !t.Is(wider) && !t.IsNested() || t.IsAnyJSON():
 			wider = plan.TypeOf(body)
@@ -260,7 +260,7 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 		return nil, err
 	}
 	xs[1], xs[0] = b.argsOfList(xs[1], xs[0])
-	if xs[1], err = b.arrayLiteral(xs[1], collate.ListOf(plan.PartType(xs[0]))); err != nil {
+	if xs[1], err = b.arrayLiteral(xs[1], sqltype.ListOf(plan.PartType(xs[0]))); err != nil {
 		return nil, b.Wrap(elements.Lo, "", err)
 	}
 	if err := plan.CheckList(q.Word, xs[1]); err != nil {
@@ -291,7 +291,7 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 }
 
 // constantElements returns the elements of a literal or short constant list, and else nil.
-func constantElements(list plan.Expr, t collate.Type) (values []plan.Expr) {
+func constantElements(list plan.Expr, t sqltype.Type) (values []plan.Expr) {
 	if !isConstant(list) {
 		return nil
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // listAggregate binds the calls of aggregates that are written with others, or that have a further
@@ -87,7 +87,7 @@ func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Exp
 	x, key := plan.AsJSON(args[0]), args[f.Args-1]
 	b.warnIfUnclear(key)
 	part := x
-	if plan.SubtypeOf(x) == collate.Blob {
+	if plan.SubtypeOf(x) == sqltype.Blob {
 		part = onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(x))
 	}
 	isJSON := &plan.Const{Value: column.BoolValue(plan.TypeOf(part).IsNested())}
@@ -96,7 +96,7 @@ func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Exp
 	if err != nil {
 		return nil, err
 	}
-	return plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind), nil
+	return plan.WithKind(list, sqltype.ListOf(plan.PartType(x)).Kind), nil
 }
 
 // collected binds LIST(x), whose arguments have the scope inner. A window collects only scalars in
@@ -122,7 +122,7 @@ func (b *binder) collected(e *ast.Call, tok int, x plan.Expr, inner, sc *scope) 
 	if err != nil {
 		return nil, err
 	}
-	list = plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind)
+	list = plan.WithKind(list, sqltype.ListOf(plan.PartType(x)).Kind)
 	if g.Distinct {
 		return plan.DistinctByValue(list, x)
 	}
@@ -142,7 +142,7 @@ func (b *binder) array(e *ast.Subquery, q *plan.Subquery) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind), nil
+	return plan.WithKind(list, sqltype.ListOf(plan.PartType(x)).Kind), nil
 }
 
 // listMad binds LIST_MAD. A formula would not give it the scale of the dialect.

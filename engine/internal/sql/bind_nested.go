@@ -8,9 +8,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // nestedExpr binds the paths and literals of nested values.
@@ -82,7 +82,7 @@ func (b *binder) structLiteral(e *ast.Struct, names []string, values []plan.Expr
 func (b *binder) rowLiteral(e *ast.Row, sc *scope) (plan.Expr, error) {
 	s := &ast.Struct{Span: e.Span, Values: e.Items}
 	for i := range e.Items {
-		s.Keys = append(s.Keys, &ast.Name{Name: collate.RowMember(i)})
+		s.Keys = append(s.Keys, &ast.Name{Name: sqltype.RowMember(i)})
 	}
 	return b.structLiteral(s, nil, nil, sc)
 }
@@ -175,7 +175,7 @@ func (b *binder) fromJSON(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	t, err := b.structureType(strings.TrimSpace(structure.Str), collate.MaxDepth)
+	t, err := b.structureType(strings.TrimSpace(structure.Str), sqltype.MaxDepth)
 	if err == nil && !t.IsNested() {
 		err = errStructure
 	} else if err == nil {
@@ -187,14 +187,14 @@ func (b *binder) fromJSON(e *ast.Call, sc *scope) (plan.Expr, error) {
 var errStructure = errors.New(`a structure is JSON such as {"a": "INT", "b": ["DATE"]}`)
 
 // structureType returns the type that a structure of FROM_JSON stands for.
-func (b *binder) structureType(s string, depth int) (t collate.Type, err error) {
+func (b *binder) structureType(s string, depth int) (t sqltype.Type, err error) {
 	if !jsontext.IsValue(s) || depth < 0 {
 		return t, errStructure
 	}
 	if s[0] == '"' {
 		name := jsontext.Text(s)
 		if strings.EqualFold(strings.TrimSpace(name), "null") {
-			return collate.AnyJSON, nil
+			return sqltype.AnyJSON, nil
 		}
 		written, err := b.Dialect.ParseType(name)
 		if err != nil || written.Depth() > depth {
@@ -202,18 +202,18 @@ func (b *binder) structureType(s string, depth int) (t collate.Type, err error) 
 		}
 		return written.Type, nil
 	}
-	var members []collate.Member
+	var members []sqltype.Member
 	for key, part := range jsontext.Members(s) {
 		if t, err = b.structureType(part, depth-1); err != nil {
 			return t, err
 		}
-		members = append(members, collate.Member{Name: jsontext.Text(key), Type: t})
+		members = append(members, sqltype.Member{Name: jsontext.Text(key), Type: t})
 	}
 	switch {
 	case s[0] == '{' && members != nil:
-		return collate.StructOf(members...), nil
+		return sqltype.StructOf(members...), nil
 	case len(members) == 1:
-		return collate.ListOf(t), nil
+		return sqltype.ListOf(t), nil
 	}
 	return t, errStructure
 }

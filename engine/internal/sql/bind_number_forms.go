@@ -6,14 +6,14 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A table or a file may have a DECIMAL or a UBIGINT in another form, which programs see: as
 // LONG_DIGITS, or as an INT. Under the rule DeclaredNumbers, every expression is the number that
 // was declared. What only passes, groups, sorts or compares such a column takes it as it is.
 
-// asDeclared returns x in the type that collate.Type.AsNumber gives it.
+// asDeclared returns x in the type that sqltype.Type.AsNumber gives it.
 func (b *binder) asDeclared(x plan.Expr) plan.Expr {
 	_, isChoice := x.(*plan.Case) // its results have been converted
 	if isChoice || !b.Dialect.Rules().DeclaredNumbers {
@@ -25,7 +25,7 @@ func (b *binder) asDeclared(x plan.Expr) plan.Expr {
 	case to == from, b.fallback.applies(storedNumbers):
 		return x
 	case !to.IsNested():
-		b.hasUBigInts = b.hasUBigInts || to.Domain == collate.UBigInt
+		b.hasUBigInts = b.hasUBigInts || to.Domain == sqltype.UBigInt
 		return plan.OfDigits(x, to)
 	case isColumn: // so that its paths still find their leaves
 		c := *col
@@ -87,14 +87,14 @@ func (b *binder) passed(e ast.Expr, sc *scope) (plan.Expr, error) {
 // A UBIGINT stays an INT unless the statement has read one as digits.
 func (b *binder) asResult(x plan.Expr) plan.Expr {
 	t := plan.TypeOf(x)
-	isWhole := t.Of == column.Decimal && t.Domain == collate.OtherNumeric
+	isWhole := t.Of == column.Decimal && t.Domain == sqltype.OtherNumeric
 	switch {
 	case isWhole && t.Length <= wordDigits:
 		return &plan.Cast{X: x, To: column.Int, Kind: intType.InDomainOf(t.Kind)}
 	case isWhole:
-		return plan.WithKind(plan.DigitsOf(x), collate.WideNumbers(int(t.Length), 0).InDomainOf(t.Kind))
-	case t.IsHuge() && t.Domain == collate.UBigInt && b.hasUBigInts:
-		return plan.WithKind(plan.DigitsOf(x), collate.WideNumbers(20, 0).InDomainOf(t.Kind))
+		return plan.WithKind(plan.DigitsOf(x), sqltype.WideNumbers(int(t.Length), 0).InDomainOf(t.Kind))
+	case t.IsHuge() && t.Domain == sqltype.UBigInt && b.hasUBigInts:
+		return plan.WithKind(plan.DigitsOf(x), sqltype.WideNumbers(20, 0).InDomainOf(t.Kind))
 	}
 	return x
 }
@@ -109,7 +109,7 @@ func comparedAsInts(xs []plan.Expr) {
 
 // toDeclared returns the cast e, but to a DECIMAL in place of another form of it.
 func (b *binder) toDeclared(e *ast.Cast) *ast.Cast {
-	if !b.Dialect.Rules().DeclaredNumbers || e.Type.Domain != collate.OtherNumeric {
+	if !b.Dialect.Rules().DeclaredNumbers || e.Type.Domain != sqltype.OtherNumeric {
 		return e
 	}
 	cast, t := *e, *e.Type

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -123,7 +123,7 @@ func (b *binder) concat(at int, l, r plan.Expr) (plan.Expr, error) {
 		lists := []plan.Expr{l, r}
 		b.inCommonParts(lists)
 		b.inOneZone(lists)
-		common := collate.Merge(plan.TypeOf(lists[0]), plan.TypeOf(lists[1]))
+		common := sqltype.Merge(plan.TypeOf(lists[0]), plan.TypeOf(lists[1]))
 		return plan.TypedCall(function.JoinedLists, common, lists...), nil
 	}
 	return b.apply(at, "CONCAT", l, r)

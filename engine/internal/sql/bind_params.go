@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // bindParams assigns the values to the parameters of the query.
@@ -66,7 +66,7 @@ func (b *binder) isOpenArg(x plan.Expr) bool {
 }
 
 // argAs returns x in the form that suits the type t if it is a Go value, and else as it is.
-func (b *binder) argAs(x plan.Expr, t collate.Type) plan.Expr {
+func (b *binder) argAs(x plan.Expr, t sqltype.Type) plan.Expr {
 	a, ok := b.openArg(x)
 	if !ok {
 		return x
@@ -92,7 +92,7 @@ func (b *binder) warnOfArg(text string) {
 }
 
 // castArg is argAs for the operand of a cast, which no later place converts again.
-func (b *binder) castArg(x plan.Expr, t collate.Type) plan.Expr {
+func (b *binder) castArg(x plan.Expr, t sqltype.Type) plan.Expr {
 	a, _ := b.openArg(x)
 	x = b.argAs(x, t)
 	if a.IsBytes() && t.Is(blobType) { // they have no escapes
@@ -153,7 +153,7 @@ func (b *binder) argsOfList(list, elem plan.Expr) (_, _ plan.Expr) {
 			elem = parsedDecimal(elem.(*plan.Const))
 		}
 	case !b.isOpenArg(elem):
-		list = b.argAs(list, collate.ListOf(plan.TypeOf(elem).WithoutLiteral()))
+		list = b.argAs(list, sqltype.ListOf(plan.TypeOf(elem).WithoutLiteral()))
 	}
 	return list, elem
 }
@@ -162,7 +162,7 @@ func (b *binder) argsOfList(list, elem plan.Expr) (_, _ plan.Expr) {
 func (b *binder) argsBesideTimes(xs []plan.Expr) {
 	for i, x := range xs {
 		if a, ok := b.openArg(x); ok && a.IsDuration() && slices.ContainsFunc(xs, isTimeOrLength) {
-			xs[i] = b.argAs(x, collate.Interval.Type())
+			xs[i] = b.argAs(x, sqltype.Interval.Type())
 		}
 	}
 }
@@ -174,7 +174,7 @@ func (b *binder) asInterval(e ast.Expr) ast.Expr {
 	case *ast.Literal:
 		if b.params[x.Lo].Argument().IsDuration() {
 			c, _ := b.literal(x) // only a set fails
-			return &bound{x.Span, b.argAs(c, collate.Interval.Type())}
+			return &bound{x.Span, b.argAs(c, sqltype.Interval.Type())}
 		}
 	case *ast.Unary:
 		if operand := b.asInterval(x.X); operand != x.X {
@@ -210,7 +210,7 @@ func (b *binder) operandsBesideTimes(xs []plan.Expr, sc *scope, written ...ast.E
 
 // selectedArgAs returns column i of n for a column of the type t. That is x, unless n selects a Go
 // value or a literal there which t takes in another form.
-func (b *binder) selectedArgAs(x plan.Expr, n plan.Node, i int, t collate.Type) plan.Expr {
+func (b *binder) selectedArgAs(x plan.Expr, n plan.Node, i int, t sqltype.Type) plan.Expr {
 	switch n := n.(type) {
 	case *plan.Limit, *plan.Sort, *plan.Filter:
 		return b.selectedArgAs(x, n.Inputs()[0], i, t)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // The directory month=01 gives an INT, but people compare it with the text that they see there, and
@@ -34,7 +34,7 @@ func (b *binder) stringsAsNumbers(xs []plan.Expr) {
 				xs[i] = intConst(n)
 			}
 		case partition:
-			xs[i] = plan.WithKind(x, collate.Kind{Of: column.Digits})
+			xs[i] = plan.WithKind(x, sqltype.Kind{Of: column.Digits})
 		}
 	}
 }

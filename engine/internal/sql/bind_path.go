@@ -10,9 +10,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // dotted binds names with dots between them: a column, with or without its table, and its members.
@@ -90,14 +90,14 @@ func hasParts(x plan.Expr) bool {
 	return plan.IsAlwaysNull(x) || x.Type() == column.String && (k.IsNested() || k.Of == column.NoKind)
 }
 
-func newPath(x plan.Expr, step jsontext.Step, t collate.Type) plan.Expr {
+func newPath(x plan.Expr, step jsontext.Step, t sqltype.Type) plan.Expr {
 	return plan.NewPath(plan.Convert(x, column.String), jsontext.Path{step}, t)
 }
 
 // findMember returns the member of a struct. It ignores case, but prefers an exact match.
-func (b *binder) findMember(t collate.Type, name string, at int) (collate.Member, error) {
+func (b *binder) findMember(t sqltype.Type, name string, at int) (sqltype.Member, error) {
 	var names []string
-	var found []collate.Member
+	var found []sqltype.Member
 	for _, m := range t.Members() {
 		if m.Name == name {
 			return m, nil
@@ -113,7 +113,7 @@ func (b *binder) findMember(t collate.Type, name string, at int) (collate.Member
 		if hint == "" {
 			hint = syntax.Listing("members", names)
 		}
-		return collate.Member{}, b.CodedErrorf(sqlstate.UndefinedColumn, at, hint, "unknown member %s", name)
+		return sqltype.Member{}, b.CodedErrorf(sqlstate.UndefinedColumn, at, hint, "unknown member %s", name)
 	case 1:
 		return found[0], nil
 	}
@@ -204,13 +204,13 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 
 // hasOtherTexts reports whether a map with keys of type t may have a key in another text than its
 // own.
-func hasOtherTexts(t collate.Type, key plan.Expr) bool {
+func hasOtherTexts(t sqltype.Type, key plan.Expr) bool {
 	isConverted := t.Storage == column.Int && key.Type() == column.Float
-	return isConverted || t.Collation().Shown() != column.NoKind || t.Sub != collate.NoSubtype
+	return isConverted || t.Collation().Shown() != column.NoKind || t.Sub != sqltype.NoSubtype
 }
 
 // mapKey returns the text that key has in a map whose keys have the type t.
-func mapKey(key plan.Expr, t collate.Type) plan.Expr {
+func mapKey(key plan.Expr, t sqltype.Type) plan.Expr {
 	if key.Type() < t.Storage && t.Storage != column.String {
 		key = plan.Convert(key, t.Storage)
 	}
@@ -240,7 +240,7 @@ func (b *binder) slice(e *ast.Slice, sc *scope) (plan.Expr, error) {
 	case !t.IsNested():
 		f, t = function.TextSlice, stringType
 	}
-	bytes := plan.SubtypeOf(x) == collate.Blob && e.Step == nil && b.Dialect.Rules().EscapedBytes
+	bytes := plan.SubtypeOf(x) == sqltype.Blob && e.Step == nil && b.Dialect.Rules().EscapedBytes
 	args := []plan.Expr{plan.Convert(x, column.String), intConst(function.OpenEnd), intConst(function.OpenEnd), intConst(1)}
 	for i, bound := range []ast.Expr{e.From, e.To, e.Step} {
 		if bound == nil {

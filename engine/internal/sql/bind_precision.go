@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has the rule SizedDecimals.
@@ -20,7 +20,7 @@ import (
 const wordDigits = 18
 
 // digitsOfWidth returns the precision that an integer has as a DECIMAL.
-func digitsOfWidth(t collate.Type) int {
+func digitsOfWidth(t sqltype.Type) int {
 	d := t.Definition()
 	bits := cmp.Or(d.Bits, 64)
 	if !d.Unsigned {
@@ -45,7 +45,7 @@ func (b *binder) sizeDecimals(xs []plan.Expr) {
 			xs[i] = plan.Inexact(x)
 		case onlyIntegers || x.Type() != column.Int:
 		default:
-			t := collate.Decimal(digitsOfWidth(plan.TypeOf(x)), 0)
+			t := sqltype.Decimal(digitsOfWidth(plan.TypeOf(x)), 0)
 			xs[i] = plan.OfDigits(x, t)
 			if c, ok := plan.Convert(x, column.Float).(*plan.Const); ok {
 				xs[i] = plan.WithKind(c, t.Kind)
@@ -67,13 +67,13 @@ func (b *binder) sizedOperands(f *function.Func, args []plan.Expr) []plan.Expr {
 	}
 	args = slices.Clone(args)
 	for i, x := range args {
-		if f.WidthOfFirst > 0 && x.Type() == column.String && plan.TypeOf(x).Domain == collate.UHugeInt {
-			args[i] = plan.OfDigits(x, intType.In(collate.UHugeInt))
+		if f.WidthOfFirst > 0 && x.Type() == column.String && plan.TypeOf(x).Domain == sqltype.UHugeInt {
+			args[i] = plan.OfDigits(x, intType.In(sqltype.UHugeInt))
 		}
 	}
 	if f.RoundsUp && len(args) > 0 {
 		if d := plan.TypeOf(args[0]).Definition(); d.Unsigned && d.Bits <= 64 {
-			args[0] = plan.InDomain(args[0], collate.IntegerOf(max(64, d.Bits+1), false).Kind)
+			args[0] = plan.InDomain(args[0], sqltype.IntegerOf(max(64, d.Bits+1), false).Kind)
 		}
 	}
 	if f.WidthOfFirst == 2 || f.Class == "conditional" && f.Name != "NULLIF" {
@@ -106,7 +106,7 @@ func (b *binder) withPrecision(x plan.Expr, f *function.Func, args []plan.Expr) 
 		if c, ok := args[len(args)-1].(*plan.Const); ok && c.Value.Int < 0 && first.Scale == 0 {
 			first.Precision++ // 95 becomes 100
 		}
-		return plan.WithKind(x, collate.Decimal(int(first.Precision), int(min(first.Scale, t.Scale))).Kind)
+		return plan.WithKind(x, sqltype.Decimal(int(first.Precision), int(min(first.Scale, t.Scale))).Kind)
 	}
 	inOneWord := max(first.Precision, last.Precision) <= wordDigits && t.Scale < wordDigits
 	if c, ok := x.(*plan.Call); ok && inOneWord && f.Name == "*" {

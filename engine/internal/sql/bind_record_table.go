@@ -8,9 +8,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // structTables has the functions that are an UNNEST of structs. In FROM, the members are columns.
@@ -62,7 +62,7 @@ func (b *binder) recordTable(e *ast.Source, call *ast.Call, outer *scope) (*rel,
 	if !isSet { // NULL gives a row, too
 		json, _ = plan.NewCall("COALESCE", json, stringConst("{}"))
 	}
-	p, object := recordsOf(plan.TypedCall(function.OfPostgres("JSON_RECORDS"), collate.ListOf(collate.AnyJSON),
+	p, object := recordsOf(plan.TypedCall(function.OfPostgres("JSON_RECORDS"), sqltype.ListOf(sqltype.AnyJSON),
 		json, &plan.Const{Value: column.BoolValue(isSet)}))
 	for _, definition := range definitions {
 		x, err := b.recordColumn(object, *definition, call, sc)
@@ -87,7 +87,7 @@ func (b *binder) recordDefinitions(e *ast.Source) (all []*ast.Cast, _ error) {
 		c, at := table.cols[i], e.RowType.Span
 		typ := &ast.Type{Span: at, Type: c.t, Named: c.t.Definition()}
 		if c.t.Of == column.Decimal {
-			typ.Named, _ = collate.Lookup("NUMERIC", b.Vocabulary())
+			typ.Named, _ = sqltype.Lookup("NUMERIC", b.Vocabulary())
 		}
 		all = append(all, &ast.Cast{Span: at, At: at.Lo, X: &ast.Name{Span: at, Name: c.name}, Type: typ})
 	}

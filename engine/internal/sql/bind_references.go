@@ -8,14 +8,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Resolution says which columns the binder has found in the text of a query, and where. It leaves
 // out those in the views and macros that the query uses.
 type Resolution struct {
 	query   *syntax.Query
-	result  collate.Schema
+	result  sqltype.Schema
 	tables  map[string]plan.Table  // also those of views
 	sources map[*ast.Source]string // the stored names of the tables and views in FROM
 	columns []columnUse            // in the order of the text

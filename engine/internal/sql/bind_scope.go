@@ -9,9 +9,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // scope has the names that an expression can use.
@@ -52,7 +52,7 @@ const (
 type scopeCol struct {
 	table, name string
 	schema      string // of the table, if that is stored; else ""
-	t           collate.Type
+	t           sqltype.Type
 	null        bool // it is the constant NULL, which fits any type
 	system      bool // table.* leaves it out
 	hidden      bool // USING or NATURAL merged it: its name alone means the other column

@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // sequencePrivileges has those of which a function needs one.
@@ -71,7 +71,7 @@ func (b *binder) sequenceCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 // setvalArgs binds the INT and the BOOL of SETVAL.
 func (b *binder) setvalArgs(written []ast.Expr, sc *scope) (args []plan.Expr, err error) {
 	for i, e := range written {
-		t := []collate.Type{intType, boolType}[i]
+		t := []sqltype.Type{intType, boolType}[i]
 		b.want(t, e)
 		x, err := b.expr(e, sc)
 		if err == nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -44,7 +44,7 @@ func (b *binder) seriesList(f *function.Func, call *ast.Call, sc *scope) (plan.E
 	if err != nil {
 		return nil, b.callError(call.Lo, err)
 	}
-	return plan.WithKind(list, collate.ListOf(t).Kind), nil
+	return plan.WithKind(list, sqltype.ListOf(t).Kind), nil
 }
 
 // isStepwise reports whether the results of seriesArgs are for function.StepwiseDates.
@@ -52,7 +52,7 @@ func isStepwise(args []plan.Expr) bool { return plan.IsLength(args[2]) }
 
 // makeStepwise changes the arguments of function.Dates to those of StepwiseDates, if the dialect
 // computes series in that way and the values may differ. written is the last argument of the call.
-func (b *binder) makeStepwise(args []plan.Expr, values collate.Type, written ast.Expr, sc *scope) {
+func (b *binder) makeStepwise(args []plan.Expr, values sqltype.Type, written ast.Expr, sc *scope) {
 	unit, zone := textOfConst(args[4]), syntax.Utc
 	if !b.zone.exists() || !function.IsUnit(unit) {
 		return
@@ -65,7 +65,7 @@ func (b *binder) makeStepwise(args []plan.Expr, values collate.Type, written ast
 	if unit == "MICROSECOND" { // step has counted the days of '1 day 6 hours' in them
 		v, _ := b.constant(written, sc)
 		parts, _ = times.ParseInterval(v.Str)
-		step = &plan.Const{Value: v, Kind: collate.Interval}
+		step = &plan.Const{Value: v, Kind: sqltype.Interval}
 	}
 	if parts.Months != 0 || parts.Days != 0 && zone != syntax.Utc {
 		args[2], args[4] = step, stringConst(zone)
@@ -86,7 +86,7 @@ func (b *binder) seriesBound(x plan.Expr, ofInstants bool) plan.Expr {
 
 // seriesArgs returns the columns that function.Series, Dates or StepwiseDates takes, and the type
 // of its values.
-func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values collate.Type, err error) {
+func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values sqltype.Type, err error) {
 	f, tok := call.Name, call.Lo
 	usage := f + "(from, to[, step])"
 	written, err := b.callArgs(call.Args, f, tok)

@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // concatForm binds CONCAT, which leaves out NULLs, except in the dialect of MySQL.
@@ -98,7 +98,7 @@ func dateForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
 			return nil, err
 		}
 	}
-	return b.apply(tok, name, b.inZone(x, collate.Timestamp.Type()))
+	return b.apply(tok, name, b.inZone(x, sqltype.Timestamp.Type()))
 }
 
 // jsonForm binds JSON_OBJECT(name, value, …) and JSON_ARRAY(value, …).
@@ -124,7 +124,7 @@ func jsonForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
 			if b.Dialect.Rules().TextsOfServer {
 				x = b.serverJSON(x)
 			}
-			x = plan.WithKind(plan.Convert(x, column.String), collate.Kind{})
+			x = plan.WithKind(plan.Convert(x, column.String), sqltype.Kind{})
 		}
 		if i > 0 {
 			parts = append(parts, &plan.Const{Value: column.StringValue(between[(i-1)%len(between)])})
@@ -141,5 +141,5 @@ func jsonForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return plan.WithKind(x, collate.AnyJSON.Kind), nil
+	return plan.WithKind(x, sqltype.AnyJSON.Kind), nil
 }

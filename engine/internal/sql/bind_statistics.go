@@ -5,7 +5,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // formula writes a function with others. After an error, its methods return NULL. Only aggregates
@@ -127,5 +127,5 @@ func (b *binder) mostFrequent(x, k plan.Expr, tok int, sc *scope) (plan.Expr, er
 	if err != nil {
 		return nil, err
 	}
-	return plan.WithKind(list, collate.ListOf(plan.PartType(element)).Kind), nil
+	return plan.WithKind(list, sqltype.ListOf(plan.PartType(element)).Kind), nil
 }

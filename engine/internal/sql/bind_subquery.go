@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // forSubquery returns the scope for a subquery in sc. It collects what the subquery uses of sc in
@@ -36,7 +36,7 @@ func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 	if e.Array {
 		return b.array(e, q)
 	}
-	if t := r.cols[0].t; t.Domain == collate.Quotient {
+	if t := r.cols[0].t; t.Domain == sqltype.Quotient {
 		return plan.InDomain(q, t.Kind), nil
 	}
 	return q, nil

@@ -9,27 +9,27 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // The types with a subtype that have names in SQL.
 var (
-	blobType  = collate.Blob.Type()
-	uuidType  = collate.UUID.Type()
-	zonedType = collate.WithZone.Type()
+	blobType  = sqltype.Blob.Type()
+	uuidType  = sqltype.UUID.Type()
+	zonedType = sqltype.WithZone.Type()
 )
 
 // hexKind returns the kind of the literal x'…'. It is a BLOB if it cannot be text.
-func (b *binder) hexKind(l *ast.Literal) collate.Kind {
+func (b *binder) hexKind(l *ast.Literal) sqltype.Kind {
 	if v, err := b.valueOf(l); err == nil && !utf8.ValidString(v.Str) {
 		return blobType.Kind
 	}
-	return collate.Kind{}
+	return sqltype.Kind{}
 }
 
 // toBlob returns CAST(x AS BLOB), which has the bytes of the text of x.
 func toBlob(x plan.Expr) plan.Expr {
-	if plan.SubtypeOf(x) == collate.Blob {
+	if plan.SubtypeOf(x) == sqltype.Blob {
 		return x
 	}
 	return plan.WithKind(plan.Convert(x, column.String), blobType.Kind)
@@ -38,7 +38,7 @@ func toBlob(x plan.Expr) plan.Expr {
 // toBytea is toBlob in the dialect Postgres, where a text may have \x and digits, or escapes.
 // A built-in function that casts its result has the bytes already.
 func (b *binder) toBytea(x plan.Expr) (plan.Expr, error) {
-	if b.inFormula() || !isText(x) || plan.SubtypeOf(x) == collate.Blob {
+	if b.inFormula() || !isText(x) || plan.SubtypeOf(x) == sqltype.Blob {
 		return toBlob(x), nil
 	}
 	call := plan.TypedCall(function.ToBytea, blobType, x)
@@ -55,7 +55,7 @@ func (b *binder) toBytea(x plan.Expr) (plan.Expr, error) {
 // byteaLiterals makes BLOBs of the literals in quotes among xs, if another is one. Errors refer to
 // token at.
 func (b *binder) byteaLiterals(at int, xs []plan.Expr) (err error) {
-	if !slices.ContainsFunc(xs, func(x plan.Expr) bool { return plan.SubtypeOf(x) == collate.Blob }) {
+	if !slices.ContainsFunc(xs, func(x plan.Expr) bool { return plan.SubtypeOf(x) == sqltype.Blob }) {
 		return nil
 	}
 	for i := 0; i < len(xs) && err == nil; i++ {
@@ -68,12 +68,12 @@ func (b *binder) byteaLiterals(at int, xs []plan.Expr) (err error) {
 
 // uuidLiterals makes UUIDs of the literals in quotes among xs that spell one, if another is one.
 func (b *binder) uuidLiterals(xs []plan.Expr) {
-	if !slices.ContainsFunc(xs, func(x plan.Expr) bool { return plan.SubtypeOf(x) == collate.UUID }) {
+	if !slices.ContainsFunc(xs, func(x plan.Expr) bool { return plan.SubtypeOf(x) == sqltype.UUID }) {
 		return
 	}
 	for i, x := range xs {
 		if s, quoted := b.quoted(x); quoted {
-			if _, ok := collate.ParseUUID(s); ok {
+			if _, ok := sqltype.ParseUUID(s); ok {
 				xs[i] = plan.ToUUID(x, false)
 			}
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const tableFunctionsHint = "a file is read with FROM 'file'; functions in FROM include READ_SOR, READ_CSV, READ_JSON, " +
@@ -42,7 +42,7 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 	case call.Name == "PG_GET_KEYWORDS":
 		r = relOf(keywordRows())
 	case emptyFunctions[call.Name] != nil:
-		r = relOf(&plan.Values{Schema: collate.Schema{Columns: emptyFunctions[call.Name]}})
+		r = relOf(&plan.Values{Schema: sqltype.Schema{Columns: emptyFunctions[call.Name]}})
 	case catalogFunctions[f] != "" && b.hasCatalog():
 		r, err = b.catalogTable(&ast.Source{Of: &ast.Name{Span: call.Span, Name: catalogFunctions[f]}})
 	case structTables[f]:

@@ -4,13 +4,13 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // castWithUnit binds a cast to a time with a precision, such as TIMESTAMP(0) or TIMESTAMP_NS.
 func (b *binder) castWithUnit(x plan.Expr, e *ast.Cast, try bool) (plan.Expr, error) {
 	call, micros := &ast.Call{Span: e.Span, Name: "CAST"}, e.Type.Unit/1000
-	if micros == 0 && (isText(x) || plan.KindOf(x).Is(collate.Timestamp)) {
+	if micros == 0 && (isText(x) || plan.KindOf(x).Is(sqltype.Timestamp)) {
 		return b.withNanoseconds(x, call, try)
 	}
 	usual, t := *e, *e.Type
@@ -32,6 +32,6 @@ func (b *binder) withNanoseconds(x plan.Expr, call *ast.Call, try bool) (plan.Ex
 	if !try {
 		invalid = "`STRICT REFUSAL`(" + invalid + ", a::STRING || ' is not a timestamp')"
 	}
-	x = plan.WithKind(b.inZoneWith(x, collate.Timestamp.Type(), 0), collate.Timestamp)
+	x = plan.WithKind(b.inZoneWith(x, sqltype.Timestamp.Type(), 0), sqltype.Timestamp)
 	return b.formula("IF("+invalid+", NULL, a)", call, &scope{}, x)
 }

@@ -5,8 +5,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // toNumber binds TO_NUMBER(s, format).
@@ -16,7 +16,7 @@ func (b *binder) toNumber(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if digits == nil {
 		return nil, err
 	}
-	return plan.ToDecimal(digits, collate.Numeric), nil
+	return plan.ToDecimal(digits, sqltype.Numeric), nil
 }
 
 // toChar binds TO_CHAR of numbers and intervals, and in the dialect postgres that of all times.
@@ -33,7 +33,7 @@ func (b *binder) toChar(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, er
 			return b.numberOrDateToChar(f, e.Lo, x, plan.Convert(args[1], column.String))
 		}
 	case kind.Of == column.Interval, kind.Of == column.Time && b.Dialect.Rules().TextsOfServer:
-		f, x = function.IntervalToChar, plan.WithKind(b.canonicalTime(x), collate.Kind{})
+		f, x = function.IntervalToChar, plan.WithKind(b.canonicalTime(x), sqltype.Kind{})
 	case !b.Dialect.Rules().TextsOfServer:
 	case kind.Of == column.Date || plan.IsInstant(x): // PostgreSQL takes a date as an instant
 		f, x = function.InstantToChar, b.inZone(x, zonedType)
@@ -72,7 +72,7 @@ func numberToChar(x, format plan.Expr) plan.Expr {
 		x = plan.AsNumber(x)
 	}
 	switch t := plan.TypeOf(x); {
-	case t.Sub == collate.Float32, t.Definition().Postgres == "float4":
+	case t.Sub == sqltype.Float32, t.Definition().Postgres == "float4":
 		return plan.TypedCall(f, stringType, toFloat32(x, false), format, intConst(6))
 	case isDouble(x):
 		return plan.TypedCall(f, stringType, x, format, intConst(15))

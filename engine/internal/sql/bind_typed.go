@@ -8,25 +8,25 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // TypedArg returns v, which is NULL or a value of type t, as the value of a parameter of that type.
 // A DECIMAL has no fixed scale, so that it is not rounded to that of its context.
-func TypedArg(v column.Value, t collate.Type) syntax.Arg {
+func TypedArg(v column.Value, t sqltype.Type) syntax.Arg {
 	if !v.Valid {
 		v = column.Null(t.Storage)
 	}
 	if t.Of == column.Decimal {
-		t = collate.Numeric
+		t = sqltype.Numeric
 	} else if t.IsList() && t.Elem().Of == column.Decimal {
-		t = collate.ListOf(floatType)
+		t = sqltype.ListOf(floatType)
 	}
 	return syntax.Arg{Value: v, Kind: t.Kind, Typed: true}
 }
 
 // NullArgs returns a typed NULL for each type.
-func NullArgs(types []collate.Type) []syntax.Arg {
+func NullArgs(types []sqltype.Type) []syntax.Arg {
 	args := make([]syntax.Arg, len(types))
 	for i, t := range types {
 		args[i] = TypedArg(column.Value{}, t)
@@ -35,9 +35,9 @@ func NullArgs(types []collate.Type) []syntax.Arg {
 }
 
 // BindTypes is Bind without the values of the parameters, for a plan that will not run. types has
-// one for each parameter. BindTypes replaces collate.Unknown by the type of the context, or text.
-func BindTypes(ctx context.Context, q *syntax.Query, cat Catalogue, types []collate.Type) (*Bound, error) {
-	if slices.Contains(types, collate.Unknown) {
+// one for each parameter. BindTypes replaces sqltype.Unknown by the type of the context, or text.
+func BindTypes(ctx context.Context, q *syntax.Query, cat Catalogue, types []sqltype.Type) (*Bound, error) {
+	if slices.Contains(types, sqltype.Unknown) {
 		// An error comes again below, unless an open parameter caused it.
 		inferring := purpose{noValues: true, inference: &inference{types: types, seen: map[ast.Expr]bool{}}}
 		_, _ = inferring.bindQuery(ctx, q, cat, NullArgs(types))
@@ -46,8 +46,8 @@ func BindTypes(ctx context.Context, q *syntax.Query, cat Catalogue, types []coll
 	return purpose{noValues: true}.bindQuery(ctx, q, cat, NullArgs(types))
 }
 
-// TextForUnknown replaces collate.Unknown by text.
-func TextForUnknown(types []collate.Type) {
+// TextForUnknown replaces sqltype.Unknown by text.
+func TextForUnknown(types []sqltype.Type) {
 	for i, t := range types {
 		if t.IsUnknown() {
 			types[i] = stringType

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // typedFunction is a function that is declared as in PostgreSQL: its parameters have types, which
@@ -17,18 +17,18 @@ import (
 type typedFunction struct {
 	kernel string // for function.OfPostgres
 	params []parameter
-	result collate.Type // of the kernel
+	result sqltype.Type // of the kernel
 	then   string       // "", or a formula of that result, which it calls a
 }
 
 type parameter struct {
-	typ       collate.Type
+	typ       sqltype.Type
 	name      string
 	byDefault column.Value // NULL if a call must give it
 }
 
 // takes returns parameters without names and defaults.
-func takes(types ...collate.Type) (params []parameter) {
+func takes(types ...sqltype.Type) (params []parameter) {
 	for _, t := range types {
 		params = append(params, parameter{typ: t})
 	}
@@ -87,7 +87,7 @@ func (f typedFunction) inOrder(b *binder, e *ast.Call) ([]ast.Expr, error) {
 }
 
 // typedArgument binds e as a value of type t. It returns nil if e has another type.
-func (b *binder) typedArgument(e ast.Expr, t collate.Type, sc *scope) (plan.Expr, error) {
+func (b *binder) typedArgument(e ast.Expr, t sqltype.Type, sc *scope) (plan.Expr, error) {
 	b.want(t, e)
 	x, err := b.expr(e, sc)
 	switch {
@@ -101,7 +101,7 @@ func (b *binder) typedArgument(e ast.Expr, t collate.Type, sc *scope) (plan.Expr
 		return b.bytesArgument(x, e)
 	case t.Of == column.Interval:
 		x = plan.AsInterval(x)
-	case t.Sub == collate.Float32 && x.Type() != column.String:
+	case t.Sub == sqltype.Float32 && x.Type() != column.String:
 		x = toFloat32(x, false)
 	case t.Storage == column.Float && x.Type() == column.Int:
 		x = plan.Convert(x, column.Float)
@@ -129,7 +129,7 @@ func (b *binder) bytesArgument(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	case b.isQuoted(x):
 		x, err := b.toBytea(x)
 		return x, b.at(start(e), err)
-	case plan.SubtypeOf(x) == collate.Blob, b.isArg(x):
+	case plan.SubtypeOf(x) == sqltype.Blob, b.isArg(x):
 		return x, nil
 	}
 	return nil, nil

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // typeForm binds TYPEOF(x), which does not depend on the value.
@@ -27,13 +27,13 @@ func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 	case !b.Dialect.Rules().FullTypeOf:
 		return stringConst(x.Type().String()), nil
 	case plan.IsAlwaysNull(x) && x.Type() == column.Bool:
-		return stringConst(nameInDuckDB(collate.Unknown)), nil
+		return stringConst(nameInDuckDB(sqltype.Unknown)), nil
 	}
 	return stringConst(nameInDuckDB(plan.TypeOf(x))), nil
 }
 
 // nameInDuckDB returns TYPEOF of a value under the rule FullTypeOf.
-func nameInDuckDB(t collate.Type) string {
+func nameInDuckDB(t sqltype.Type) string {
 	switch {
 	case t.IsList():
 		return nameInDuckDB(t.Elem()) + "[]"
@@ -49,16 +49,16 @@ func nameInDuckDB(t collate.Type) string {
 			labels[i] = syntax.QuoteString(labels[i])
 		}
 		return "ENUM(" + strings.Join(labels, ", ") + ")"
-	case t.Domain == collate.OtherNumeric && t.Length > 0:
+	case t.Domain == sqltype.OtherNumeric && t.Length > 0:
 		return fmt.Sprintf("DECIMAL(%d,0)", t.Length)
-	case t.Of == column.Decimal && t.Domain == collate.NoDomain:
+	case t.Of == column.Decimal && t.Domain == sqltype.NoDomain:
 		t.Precision = max(t.Scale, min(t.Precision, decimal.MaxDigits))
 		return strings.ReplaceAll(t.String(), " ", "")
 	}
 	return cmp.Or(t.Definition().DuckDB, stringType.Definition().DuckDB)
 }
 
-func structInDuckDB(t collate.Type) string {
+func structInDuckDB(t sqltype.Type) string {
 	var members []string
 	row := isRow(t)
 	for i, m := range t.Members() {

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // union binds queries with UNION, INTERSECT or EXCEPT between them.
@@ -82,7 +82,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		}
 	}
 	for i := range types {
-		t := collate.NewType(types[i], l.cols[i].t.Kind.With(r.cols[i].t.Kind))
+		t := sqltype.NewType(types[i], l.cols[i].t.Kind.With(r.cols[i].t.Kind))
 		if types[i] == column.Float && uniteAsQuotients(l, r, i) {
 			t = quotientType
 		}
@@ -112,7 +112,7 @@ func respelled(r, l *rel, how int) *rel {
 	for i, c := range l.cols[:min(len(l.cols), len(r.cols))] {
 		switch own := r.cols[i].t; {
 		case own.IsNested() && c.t.Coarse().Is(stringType) && !c.null && !isLiteralColumn(l.node, i):
-			exprs[i] = plan.WithKind(exprs[i], collate.Kind{})
+			exprs[i] = plan.WithKind(exprs[i], sqltype.Kind{})
 		case r.cols[i].null && !c.null && c.t != c.t.Coarse():
 			exprs[i] = &plan.Const{Value: column.Null(c.t.Storage), Kind: c.t.Kind}
 		case how != textOnly && c.t.Clashes(own.Kind):

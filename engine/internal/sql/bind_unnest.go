@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // While a SELECT is bound, UNNEST and GENERATE_SUBSCRIPTS are calls of these functions, so that
@@ -54,7 +54,7 @@ func (b *binder) isUnnest(e *ast.Call) bool {
 func (b *binder) asList(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	switch t := plan.TypeOf(x); {
 	case plan.IsAlwaysNull(x):
-		return &plan.Const{Value: column.Null(column.String), Kind: collate.ListOf(collate.Unknown).Kind}, nil
+		return &plan.Const{Value: column.Null(column.String), Kind: sqltype.ListOf(sqltype.Unknown).Kind}, nil
 	case t.IsStruct():
 		return nil, b.Errorf(start(e), "UNNEST of a struct stands alone in the SELECT list; JSON_EACH makes rows of its members", "%s is a struct, not a list", b.TextOf(e))
 	case t.IsMap():
@@ -131,9 +131,9 @@ func (b *binder) unnestDepth(e *ast.Call) (int, error) {
 		switch {
 		case b.noValues && b.hasTyped(arg):
 		case name == "recursive" && v.Valid:
-			recursive = map[bool]int{true: collate.MaxDepth, false: 1}[v.Int != 0]
+			recursive = map[bool]int{true: sqltype.MaxDepth, false: 1}[v.Int != 0]
 		case name == "max_depth" && v.Int > 0:
-			depth = int(min(v.Int, collate.MaxDepth))
+			depth = int(min(v.Int, sqltype.MaxDepth))
 		case name == keepParents && v.Valid:
 		case name != subscriptsFunc.Name || v.Int != 1:
 			return 0, b.Errorf(start(arg), "write "+usage, "wrong argument of %s", e.Name)

@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // listTables has the functions in FROM that make rows of nested values.
@@ -93,12 +93,12 @@ func (b *binder) jsonEach(f *plan.FlatMap, call *ast.Call, numbered bool, sc *sc
 			return nil, err
 		}
 	}
-	ofServer, valueType := b.Dialect.Rules().JsonOperators, collate.AnyJSON
+	ofServer, valueType := b.Dialect.Rules().JsonOperators, sqltype.AnyJSON
 	if ofServer && call.Synonym == "JSONB_EACH" {
 		x, valueType = normalJSONB(x), jsonbType
 	}
 	l := plan.List{X: x, Members: true}
-	key := f.Add(l, plan.Part{Name: "key", Of: plan.Key, Type: collate.Type{Storage: column.String}})
+	key := f.Add(l, plan.Part{Name: "key", Of: plan.Key, Type: sqltype.Type{Storage: column.String}})
 	value := f.Add(l, plan.Part{Name: "value", Of: plan.Text, Type: valueType})
 	typ, err := b.apply(call.Lo, "JSON_TYPE", value)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // conflictKeys returns the indexes of the keys of the table that u regards. values are those of a
@@ -194,12 +194,12 @@ func (b *binder) excluded(given *changedRows) (_ plan.Node, written []int) {
 }
 
 // asStored returns the value that a query will see if a column of the type t stores x.
-func asStored(x plan.Expr, t collate.Type) plan.Expr {
+func asStored(x plan.Expr, t sqltype.Type) plan.Expr {
 	y, err, from := x, error(nil), plan.TypeOf(x)
 	switch {
 	case t.Seen().IsWide():
 		y = plan.AsSeen(x, t)
-	case t.Sub == collate.Float32 && t.Domain == collate.Real:
+	case t.Sub == sqltype.Float32 && t.Domain == sqltype.Real:
 		y = toFloat32(x, true)
 	case from.Is(t):
 	case t.Of == column.Decimal:
@@ -209,7 +209,7 @@ func asStored(x plan.Expr, t collate.Type) plan.Expr {
 	case (t.Of == column.Date || t.Of == column.Time) && from.Of != t.Of:
 		read := x
 		if from.Of == column.NoKind {
-			read = plan.WithKind(x, collate.Kind{Of: column.Timestamp, Order: t.Order})
+			read = plan.WithKind(x, sqltype.Kind{Of: column.Timestamp, Order: t.Order})
 		}
 		if y, err = plan.ApplyNamed(t.Brief(), read); err == nil {
 			y, err = plan.NewCall("COALESCE", plan.Try(y, x), x) // other text stays as it is

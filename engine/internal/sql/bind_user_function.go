@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // userCall binds a call of a function that has a Signature.
@@ -30,7 +30,7 @@ func (b *binder) userCall(f *function.Func, tok int, args []plan.Expr) (plan.Exp
 
 // userArgs returns the arguments for Go parameters of some types, and their kinds. A wide number
 // becomes its digits, since a kernel would get only the nearest INT or FLOAT.
-func (b *binder) userArgs(given []plan.Expr, params []collate.Type) (args []plan.Expr, kinds collate.Kinds) {
+func (b *binder) userArgs(given []plan.Expr, params []sqltype.Type) (args []plan.Expr, kinds sqltype.Kinds) {
 	for i, x := range given {
 		x = b.argAs(x, params[i])
 		if typed, err := b.literalAs(x, params[i].Storage); err == nil { // else the function refuses it
@@ -39,7 +39,7 @@ func (b *binder) userArgs(given []plan.Expr, params []collate.Type) (args []plan
 		k := plan.TypeOf(x).Kind
 		wantsDigits := x.Type() == column.Int && params[i].Of == column.LongDigits // a sum may pass 64 bits
 		if wantsDigits || k.IsWide() && params[i].Storage != column.Float {
-			x, k = plan.DigitsOf(x), collate.Kind{Of: column.LongDigits, Point: '.'}
+			x, k = plan.DigitsOf(x), sqltype.Kind{Of: column.LongDigits, Point: '.'}
 		}
 		args = append(args, x)
 		kinds.Set(i, k)
@@ -48,7 +48,7 @@ func (b *binder) userArgs(given []plan.Expr, params []collate.Type) (args []plan
 }
 
 // wantParams gives the open arguments of a Go function the types of its parameters.
-func (b *binder) wantParams(params []collate.Type, args []ast.Expr) {
+func (b *binder) wantParams(params []sqltype.Type, args []ast.Expr) {
 	for i := range min(len(params), len(args)) {
 		b.want(params[i], args[i])
 	}

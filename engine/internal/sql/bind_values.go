@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // values binds VALUES (a, b), … as a table with the columns col0, col1, …. A column that has more
@@ -70,7 +70,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		} else {
 			v.Add("col"+strconv.Itoa(i), common)
 		}
-		if common.Is(floatType) && common.Domain == collate.NoDomain {
+		if common.Is(floatType) && common.Domain == sqltype.NoDomain {
 			v.Kinds.Set(i, plan.FloatType(all...).Kind)
 		}
 		if slices.ContainsFunc(all, b.isComputedCell) {
@@ -135,7 +135,7 @@ func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, 
 		return plan.OfDigits(&plan.Const{Value: v}, plan.TypeOf(x)), nil
 	}
 	c := &plan.Const{Value: v, Kind: plan.TypeOf(x).Computed()}
-	if plan.TypeOf(x).Is(floatType) && v.Valid && plan.FloatType(x).Domain != collate.Literal {
+	if plan.TypeOf(x).Is(floatType) && v.Valid && plan.FloatType(x).Domain != sqltype.Literal {
 		return plan.Inexact(c), nil
 	}
 	return c, nil

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -42,7 +42,7 @@ func (z sessionZone) shifts() bool { return z.exists() && z.name != syntax.Utc }
 
 // readTime returns the constant s as a value of the kind k. Of the constants that lose something,
 // only the first one gets a warning.
-func (b *binder) readTime(s string, k collate.Kind, style function.TimeStyle) string {
+func (b *binder) readTime(s string, k sqltype.Kind, style function.TimeStyle) string {
 	texts, err := function.NewTimeTexts(b.zone.name, style)
 	if err != nil { // SET has checked the zone
 		return s
@@ -86,14 +86,14 @@ func (z sessionZone) forJSON(x plan.Expr) plan.Expr {
 
 // inZone returns x so that it has the dialect's meaning as a value of the type to. It does only
 // what depends on zones, and leaves the rest to the cast or to the writer of the table.
-func (b *binder) inZone(x plan.Expr, to collate.Type) plan.Expr {
+func (b *binder) inZone(x plan.Expr, to sqltype.Type) plan.Expr {
 	if !b.zone.exists() {
 		return x
 	}
 	return b.inZoneWith(x, to, b.zone.rules.TimeStyle)
 }
 
-func (b *binder) inZoneWith(x plan.Expr, to collate.Type, style function.TimeStyle) plan.Expr {
+func (b *binder) inZoneWith(x plan.Expr, to sqltype.Type, style function.TimeStyle) plan.Expr {
 	z, from := b.zone, plan.TypeOf(x)
 	c, constant := x.(*plan.Const)
 	switch {
@@ -109,7 +109,7 @@ func (b *binder) inZoneWith(x plan.Expr, to collate.Type, style function.TimeSty
 		return plan.ReadTimes(x, to, z.name, style)
 	case !z.shifts() || !from.Shown().IsTime() || from.IsInstant() == to.IsInstant():
 	case b.isGoTime(x): // to is an instant
-		return plan.WithKind(x, collate.Instant)
+		return plan.WithKind(x, sqltype.Instant)
 	case to.IsInstant():
 		return constantIf(constant, plan.InstantOf(x, z.name))
 	default:
@@ -120,7 +120,7 @@ func (b *binder) inZoneWith(x plan.Expr, to collate.Type, style function.TimeSty
 
 // partsInZone is inZone for a nested type. Instants become texts with offsets, which the new types
 // of the parts then read.
-func (z sessionZone) partsInZone(x plan.Expr, to collate.Type) plan.Expr {
+func (z sessionZone) partsInZone(x plan.Expr, to sqltype.Type) plan.Expr {
 	from := plan.TypeOf(x)
 	switch {
 	case from.Shape == to.Shape:
@@ -153,7 +153,7 @@ func isGoTime(a syntax.Arg) bool {
 }
 
 // paramInZone is inZone for the value of the parameter at token at, which keeps all its digits.
-func (b *binder) paramInZone(at int, to collate.Type) column.Value {
+func (b *binder) paramInZone(at int, to sqltype.Type) column.Value {
 	a := b.params[at]
 	if isGoTime(a) {
 		return a.Value
@@ -188,7 +188,7 @@ func (b *binder) inOneZone(xs []plan.Expr) {
 
 // besideTimes is inOneZone for one value. A text that it reads gets the common type, so that it is
 // not read again.
-func (b *binder) besideTimes(x plan.Expr, common collate.Type) plan.Expr {
+func (b *binder) besideTimes(x plan.Expr, common sqltype.Type) plan.Expr {
 	c, constant := x.(*plan.Const)
 	if !constant && !(b.zone.shifts() && common.HasInstants()) {
 		return x
@@ -204,7 +204,7 @@ func (b *binder) besideTimes(x plan.Expr, common collate.Type) plan.Expr {
 	case common.IsNested():
 		return plan.WithKind(y, common.Kind)
 	case common.IsInstant():
-		return plan.WithKind(y, collate.Instant)
+		return plan.WithKind(y, sqltype.Instant)
 	}
 	return y
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -31,7 +31,7 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 			args[1-list] = b.besideTimes(args[1-list], elem)
 		} else if x := plan.TypeOf(args[1-list]); elem.HasTimes() && x.HasInstants() {
 			args = slices.Clone(args)
-			args[list] = b.besideTimes(args[list], collate.ListOf(x))
+			args[list] = b.besideTimes(args[list], sqltype.ListOf(x))
 		}
 	case joinsElements(f, args):
 		args = append([]plan.Expr{b.serverElements(b.zone.withOffsets(args[0]))}, args[1:]...)
@@ -70,7 +70,7 @@ func (b *binder) madeInstant(f *function.Func, at int, args []plan.Expr) (plan.E
 	case len(args) == 2 && !f.ReadsZone(textOfConst(args[1])):
 		return plan.InstantOf(x, b.zone.name), nil
 	}
-	return plan.WithKind(x, collate.Instant), nil
+	return plan.WithKind(x, sqltype.Instant), nil
 }
 
 // appliedToInstants is applied outside UTC, if an argument is an instant. It changes args.
@@ -80,7 +80,7 @@ func (b *binder) appliedToInstants(f *function.Func, at int, args []plan.Expr) (
 	for i, x := range args {
 		if plan.KindOf(x).Shown().IsTime() || function.IsTime(textOfConst(x)) {
 			if !plan.IsInstant(x) {
-				args[i] = plan.WithKind(b.inZone(plan.InISO(args)[i], zonedType), collate.Instant)
+				args[i] = plan.WithKind(b.inZone(plan.InISO(args)[i], zonedType), sqltype.Instant)
 			}
 			local[i], instants = plan.LocalTime(args[i], zone), append(instants, args[i])
 		}
@@ -98,7 +98,7 @@ func (b *binder) appliedToInstants(f *function.Func, at int, args []plan.Expr) (
 	case f.ZoneInFormat() != nil:
 		b.putZoneInFormat(f, instants[0], local)
 	case len(instants) == 2 && len(args) == 3 && isShort(args[0]): // both get the offset of the first
-		local[2] = plan.MovedBy(args[2], args[1], local[1], collate.Timestamp)
+		local[2] = plan.MovedBy(args[2], args[1], local[1], sqltype.Timestamp)
 	case f.Truncates == function.ByUnit, len(args) == 3 && slices.ContainsFunc(args, isShort):
 		return inUTC, nil
 	case f.Zone == function.OfOffset:
@@ -150,7 +150,7 @@ func (b *binder) truncatedInZone(f *function.Func, at int, unit, x plan.Expr) (p
 	if err != nil {
 		return nil, err
 	}
-	short, long := plan.MovedBy(x, local, start, collate.Instant), plan.InstantOf(start, b.zone.name)
+	short, long := plan.MovedBy(x, local, start, sqltype.Instant), plan.InstantOf(start, b.zone.name)
 	switch name := textOfConst(b.revealed(unit)); {
 	case name == "" && unit.Type() == column.String:
 		isShort := plan.Convert(plan.TypedCall(function.UnitHasClock, intType, unit), column.Bool)
@@ -189,7 +189,7 @@ func (b *binder) currentTime(f *function.Func, name string, at int) (plan.Expr, 
 	case name == "LOCALTIME":
 		cast = timeCasts[column.Time]
 	case f.Zone == function.MakesInstant && name != "LOCALTIMESTAMP":
-		return plan.WithKind(now, collate.Instant), nil
+		return plan.WithKind(now, sqltype.Instant), nil
 	}
 	x, err := plan.Apply(function.BuiltIn(cast), plan.LocalTime(now, b.zone.name))
 	return constantIf(err == nil, x), err
@@ -210,11 +210,11 @@ func (b *binder) zoneCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, 
 // acrossZones binds x AT TIME ZONE zone. An instant becomes a local time, and a local time an
 // instant.
 func (b *binder) acrossZones(tok int, zone, x plan.Expr) (plan.Expr, error) {
-	from, to, kind := b.zoneArgument(zone), plan.Expr(stringConst(syntax.Utc)), collate.Instant
+	from, to, kind := b.zoneArgument(zone), plan.Expr(stringConst(syntax.Utc)), sqltype.Instant
 	x = b.now(x)
 	isOpen := plan.KindOf(x).Of != column.Timestamp || b.isGoTime(x)
 	if plan.IsInstant(x) || isOpen && b.zone.rules.PrefersInstants {
-		x, from, to, kind = b.inZone(x, zonedType), to, from, collate.Timestamp
+		x, from, to, kind = b.inZone(x, zonedType), to, from, sqltype.Timestamp
 	}
 	y, err := b.applyFunc(function.BuiltIn("CONVERT_TZ"), tok, []plan.Expr{x, from, to})
 	if err != nil {

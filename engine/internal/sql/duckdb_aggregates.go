@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has the aggregates of DuckDB that are written with others.
@@ -95,7 +95,7 @@ func (b *binder) binnedHistogram(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if otherBin(x) == "" {
 		return nil, b.noBins(e, x)
 	}
-	bins, err := plan.ConvertNested(args[1], collate.ListOf(plan.TypeOf(x)))
+	bins, err := plan.ConvertNested(args[1], sqltype.ListOf(plan.TypeOf(x)))
 	if err != nil {
 		return nil, b.at(e.Lo, err)
 	}

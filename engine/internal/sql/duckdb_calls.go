@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has the rules for calls and operators that the dialect DuckDB has brought.
@@ -192,7 +192,7 @@ func (b *binder) structValues(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	names := make([]string, len(members))
 	for i := range names {
-		names[i] = collate.RowMember(i)
+		names[i] = sqltype.RowMember(i)
 	}
 	row, err := plan.StructLiteral(names, members)
 	if err != nil {
@@ -293,17 +293,17 @@ func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
 }
 
 // inScaleOf is scaled for x, a quantile of values of the type t.
-func (b *binder) inScaleOf(t collate.Type, x plan.Expr) plan.Expr {
+func (b *binder) inScaleOf(t sqltype.Type, x plan.Expr) plan.Expr {
 	switch {
 	case !b.Dialect.Rules().QuantilesKeepScale:
 		return x
-	case t.Sub == collate.Float32:
+	case t.Sub == sqltype.Float32:
 		return toFloat32(x, false)
 	case t.Of != column.Decimal || t.AnyScale:
 		return x
 	}
 	// The further digits keep the error of a FLOAT from being cut to the number below.
-	exact := plan.ToDecimal(x, collate.Decimal(38, min(int(t.Scale)+4, 38)))
+	exact := plan.ToDecimal(x, sqltype.Decimal(38, min(int(t.Scale)+4, 38)))
 	cut, _ := plan.Apply(function.BuiltIn("TRUNCATE"), exact, intConst(int64(t.Scale)))
 	return plan.ToDecimal(cut, t.Base())
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has the conversions of the rules SizedCasts, canonicalText and WholeIntervals.
@@ -25,7 +25,7 @@ func (b *binder) readText(x plan.Expr, t column.Type) plan.Expr {
 	if t == column.Int && b.Dialect.Rules().SizedCasts {
 		return plan.TypedCall(function.RoundedInt, intType, x)
 	}
-	return plan.TypedCall(function.FromText, collate.Type{Storage: t}, x)
+	return plan.TypedCall(function.FromText, sqltype.Type{Storage: t}, x)
 }
 
 // sizedCast binds CAST or TRY_CAST under the rule SizedCasts.
@@ -40,16 +40,16 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	case c.Depth() > 0 && plan.TypeOf(x).Depth() > 0:
 		x = b.partsAsText(x, c.Type)
 	case c.IsAnyJSON() && hasOwnJSON(plan.TypeOf(x)):
-		return plan.WithKind(b.forJSON(x), collate.AnyJSON.Kind), nil
-	case c.IsAnyJSON() && (isEnum(x) || plan.SubtypeOf(x) == collate.UUID):
+		return plan.WithKind(b.forJSON(x), sqltype.AnyJSON.Kind), nil
+	case c.IsAnyJSON() && (isEnum(x) || plan.SubtypeOf(x) == sqltype.UUID):
 		return b.apply(e.At, "TO_JSON", x)
 	case c.Is(stringType):
 		return b.converted(b.canonicalText(x), e)
 	case c.Depth() > 0 && isText(x):
 		x = plan.TypedCall(function.ReadBareText, stringType, x, plan.TypeArg(c.Type))
-	case c.Is(blobType) && plan.SubtypeOf(x) == collate.UUID:
+	case c.Is(blobType) && plan.SubtypeOf(x) == sqltype.UUID:
 		return b.formula("UNHEX(REPLACE(a::STRING, '-', ''))::BLOB", &ast.Call{Span: e.Span, Name: "CAST"}, &scope{}, x)
-	case c.Is(uuidType) && plan.SubtypeOf(x) == collate.Blob:
+	case c.Is(uuidType) && plan.SubtypeOf(x) == sqltype.Blob:
 		x, _ = plan.NewCallOf(function.BuiltIn("HEX"), x)
 	case c.Of == column.Interval && try && isText(x):
 		if s, ok := b.quoted(x); ok {
@@ -66,7 +66,7 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		x = b.asInt(x)
 	case (whole || isWideInteger(c)) && b.roundsToEven(x):
 		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
-	case c.Is(blobType) && try && isText(x) && plan.SubtypeOf(x) != collate.Blob:
+	case c.Is(blobType) && try && isText(x) && plan.SubtypeOf(x) != sqltype.Blob:
 		return plan.Try(plan.TypedCall(function.UnescapeBytes, blobType, x), x), nil
 	case c.Of.IsTime() && b.isQuoted(x) && strings.EqualFold(x.(*plan.Const).Value.Str, "epoch"):
 		x = stringConst("1970-01-01 00:00:00+00")
@@ -114,7 +114,7 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 
 // isWideInteger reports whether c is a type of integers that INT cannot hold.
 func isWideInteger(c *ast.Type) bool {
-	return c.Domain == collate.UBigInt || c.Domain == collate.HugeInt || c.Domain == collate.UHugeInt
+	return c.Domain == sqltype.UBigInt || c.Domain == sqltype.HugeInt || c.Domain == sqltype.UHugeInt
 }
 
 // wideRange returns the test for the range of the type c, if a FLOAT cannot tell it and
@@ -129,19 +129,19 @@ func (b *binder) wideRange(c *ast.Type, x plan.Expr, try bool) string {
 		}
 		greatest := strings.TrimSuffix(nines(c.Size-scale)+"."+nines(scale), ".")
 		return "BETWEEN -" + greatest + " AND " + greatest
-	case c.Domain == collate.UBigInt:
+	case c.Domain == sqltype.UBigInt:
 		return "BETWEEN 0 AND 18446744073709551615"
-	case c.Domain == collate.UHugeInt && isText(x):
+	case c.Domain == sqltype.UHugeInt && isText(x):
 		return digitsBetween("0", "340282366920938463463374607431768211455")
-	case c.Domain == collate.HugeInt && isText(x) && try:
+	case c.Domain == sqltype.HugeInt && isText(x) && try:
 		return digitsBetween("-170141183460469231731687303715884105728", "170141183460469231731687303715884105727")
-	case c.Domain == collate.HugeInt && isDouble(x):
+	case c.Domain == sqltype.HugeInt && isDouble(x):
 		return "BETWEEN -1.7014118346046921e38 AND 1.7014118346046921e38"
-	case c.Domain == collate.UHugeInt && isDouble(x):
+	case c.Domain == sqltype.UHugeInt && isDouble(x):
 		return "BETWEEN 0 AND 3.4028236692093843e38"
-	case c.Domain == collate.UHugeInt:
+	case c.Domain == sqltype.UHugeInt:
 		return ">= 0"
-	case c.Domain == collate.HugeInt && isText(x) && !try: // calculations would round a 39th digit
+	case c.Domain == sqltype.HugeInt && isText(x) && !try: // calculations would round a 39th digit
 		return "BETWEEN -" + nines(decimal.MaxDigits) + " AND " + nines(decimal.MaxDigits)
 	}
 	return ""
@@ -224,8 +224,8 @@ func hasRows(x plan.Expr) bool {
 }
 
 // isRow reports whether t is a struct without names.
-func isRow(t collate.Type) bool {
-	return len(t.Members()) > 0 && t.Members()[0].Name == collate.RowMember(0)
+func isRow(t sqltype.Type) bool {
+	return len(t.Members()) > 0 && t.Members()[0].Name == sqltype.RowMember(0)
 }
 
 // within returns x, which fails outside the limits, or with try is NULL there.
@@ -264,13 +264,13 @@ func (b *binder) canonicalText(x plan.Expr) plan.Expr {
 		return x
 	case t.Of == column.Decimal:
 		return b.asText(x)
-	case t.Sub == collate.Blob:
+	case t.Sub == sqltype.Blob:
 		return plan.TypedCall(function.EscapeBytes, stringType, x)
 	case t.IsList() || t.IsStruct() || t.IsMap():
 		return plan.TypedCall(function.BareText, stringType, b.zone.written(x), plan.TypeArg(t))
 	case timeCasts[t.Shown()] != "":
-		return plan.WithKind(b.canonicalTime(x), collate.Kind{})
-	case t.Storage == column.Float && t.Domain != collate.Literal:
+		return plan.WithKind(b.canonicalTime(x), sqltype.Kind{})
+	case t.Storage == column.Float && t.Domain != sqltype.Literal:
 		return plan.TypedCall(function.FloatText, stringType, withShortDigits(x))
 	}
 	return plan.Convert(x, column.String)
@@ -316,18 +316,18 @@ func (b *binder) signedParts(s string) string {
 }
 
 // withNamesOf returns t with names for its rows, where other has a struct of as many members.
-func withNamesOf(t, other collate.Type) collate.Type {
+func withNamesOf(t, other sqltype.Type) sqltype.Type {
 	if t.IsList() && other.IsList() {
-		return collate.ListOf(withNamesOf(t.Elem(), other.Elem()))
+		return sqltype.ListOf(withNamesOf(t.Elem(), other.Elem()))
 	}
 	members, named := t.Members(), other.Members()
 	if !isRow(t) || len(members) != len(named) {
 		return t
 	}
 	for i, m := range named {
-		members[i] = collate.Member{Name: m.Name, Type: withNamesOf(members[i].Type, m.Type)}
+		members[i] = sqltype.Member{Name: m.Name, Type: withNamesOf(members[i].Type, m.Type)}
 	}
-	return collate.StructOf(members...)
+	return sqltype.StructOf(members...)
 }
 
 func digitsBetween(least, greatest string) string {

@@ -6,14 +6,14 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has the rule ShortFloats: a FLOAT32 stays one beside all numbers but other FLOATs.
 
-var float32Type = collate.Float32.Type()
+var float32Type = sqltype.Float32.Type()
 
-func isFloat32(x plan.Expr) bool { return plan.SubtypeOf(x) == collate.Float32 }
+func isFloat32(x plan.Expr) bool { return plan.SubtypeOf(x) == sqltype.Float32 }
 
 // toFloat32 returns the number x rounded to 32 bits. Beyond their range it fails, or with try is
 // NULL.
@@ -79,9 +79,9 @@ func (r *rel) withColumn(i int, x plan.Expr) *rel {
 // withShortDigits returns x as it is shown: its FLOAT32s have no more digits than they need.
 func withShortDigits(x plan.Expr) plan.Expr {
 	switch t := plan.TypeOf(x); {
-	case t.Sub == collate.Float32:
+	case t.Sub == sqltype.Float32:
 		return plan.TypedCall(function.ShortDigits, t, x)
-	case t.HasPart(collate.Float32):
+	case t.HasPart(sqltype.Float32):
 		return plan.TypedCall(function.ShortDigits, t, x, plan.TypeArg(t))
 	}
 	return x

@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // addForms adds the variants of the rule Formulas that a line of SQL cannot express.
@@ -42,10 +42,10 @@ func (t callTable) addForms() {
 	t.arguments(commonElements, "LIST_CONCAT", "LIST_HAS_ANY", "LIST_HAS_ALL", "LIST_INTERSECT", "MAP_CONCAT")
 	t.arguments(addedElement(1), "LIST_APPEND")
 	t.arguments(addedElement(0), "LIST_PREPEND")
-	t.domain(collate.UBigInt, withAliases("LIST_UNIQUE")...)
-	t.domain(collate.UBigInt, "CARDINALITY")
-	t.domain(collate.TinyInt, "SIGN", "BIT_COUNT")
-	t.domain(collate.Integer, withAliases("ASCII", "UNICODE", "LIST_POSITION")...)
+	t.domain(sqltype.UBigInt, withAliases("LIST_UNIQUE")...)
+	t.domain(sqltype.UBigInt, "CARDINALITY")
+	t.domain(sqltype.TinyInt, "SIGN", "BIT_COUNT")
+	t.domain(sqltype.Integer, withAliases("ASCII", "UNICODE", "LIST_POSITION")...)
 }
 
 // wholeAsDouble converts the argument of a function that DuckDB does not have for integers.
@@ -165,7 +165,7 @@ func formatArguments(b *binder, at int, args []plan.Expr) ([]plan.Expr, error) {
 // formattedTexts gives BLOBs, lists, structs and maps their canonicalText.
 func formattedTexts(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
-		if plan.SubtypeOf(x) == collate.Blob || plan.TypeOf(x).Depth() > 0 {
+		if plan.SubtypeOf(x) == sqltype.Blob || plan.TypeOf(x).Depth() > 0 {
 			args[i] = b.canonicalText(x)
 		}
 	}
@@ -176,13 +176,13 @@ func formattedTexts(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 func zippedRows(_ *function.Func, _ []plan.Expr, x plan.Expr) (plan.Expr, error) {
 	members := slices.Clone(plan.TypeOf(x).Elem().Members())
 	for i := range members {
-		members[i].Name = collate.RowMember(i)
+		members[i].Name = sqltype.RowMember(i)
 	}
 	zip, ok := x.(*plan.Call)
 	if !ok {
 		return x, nil
 	}
-	return plan.TypedCall(function.ZipRows, collate.ListOf(collate.StructOf(members...)), zip.Args...), nil
+	return plan.TypedCall(function.ZipRows, sqltype.ListOf(sqltype.StructOf(members...)), zip.Args...), nil
 }
 
 // invoke binds INVOKE(lambda, arguments…).
@@ -230,7 +230,7 @@ func (b *binder) structConcat(e *ast.Call, sc *scope) (plan.Expr, error) {
 		}
 		for _, m := range plan.KindOf(s).Members() {
 			if isRow(plan.TypeOf(s)) {
-				m.Name = collate.RowMember(len(keys))
+				m.Name = sqltype.RowMember(len(keys))
 			}
 			keys = append(keys, m.Name)
 		}
@@ -258,12 +258,12 @@ func (b *binder) enumCall(e *ast.Call, n int, body string, sc *scope) (plan.Expr
 	}
 	labels := plan.TypeOf(args[at]).Labels()
 	text, _ := json.Marshal(labels)
-	list := &plan.Const{Value: column.StringValue(string(text)), Kind: collate.ListOf(stringType).Kind}
+	list := &plan.Const{Value: column.StringValue(string(text)), Kind: sqltype.ListOf(stringType).Kind}
 	x, err := b.formula(body, e, sc, append([]plan.Expr{list}, args...)...)
 	if err != nil {
 		return nil, err
 	}
-	return plan.InDomain(x, collate.IntegerOf(bits.Len(uint(len(labels))|1), true).Kind), nil // if it is a code
+	return plan.InDomain(x, sqltype.IntegerOf(bits.Len(uint(len(labels))|1), true).Kind), nil // if it is a code
 }
 
 func allMatches(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {

@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // duckDBFormulas returns what functions mean under the rule Formulas, where that differs.
@@ -140,8 +140,8 @@ func ofTimeOfDay(_ *ast.Call, args []plan.Expr) bool {
 }
 
 func ofBoolsAndInts(_ *ast.Call, args []plan.Expr) bool {
-	has := func(elem collate.Type) bool {
-		return slices.ContainsFunc(args, func(x plan.Expr) bool { return plan.TypeOf(x).Is(collate.ListOf(elem)) })
+	has := func(elem sqltype.Type) bool {
+		return slices.ContainsFunc(args, func(x plan.Expr) bool { return plan.TypeOf(x).Is(sqltype.ListOf(elem)) })
 	}
 	return has(boolType) && has(intType)
 }

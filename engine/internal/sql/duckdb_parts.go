@@ -6,8 +6,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file makes the parts of lists, structs and maps follow the rules that the dialect DuckDB has
@@ -28,7 +28,7 @@ func (b *binder) inCommonParts(xs []plan.Expr) {
 	}
 	for i := 0; i < len(xs) && differ; i++ {
 		x := b.asDeclared(xs[i])
-		to := plan.TypeOf(x).ZipParts(common, func(own, all collate.Type) collate.Type {
+		to := plan.TypeOf(x).ZipParts(common, func(own, all sqltype.Type) sqltype.Type {
 			if isNumberType(own) && all.Storage == column.Float {
 				return all
 			}
@@ -40,10 +40,10 @@ func (b *binder) inCommonParts(xs []plan.Expr) {
 	}
 }
 
-func isNumberType(t collate.Type) bool { return t.Storage == column.Int || t.Storage == column.Float }
+func isNumberType(t sqltype.Type) bool { return t.Storage == column.Int || t.Storage == column.Float }
 
 // commonPart returns the type that two parts are converted to. For numbers it is that of a CASE.
-func (b *binder) commonPart(first, second collate.Type) collate.Type {
+func (b *binder) commonPart(first, second sqltype.Type) sqltype.Type {
 	if first.IsUnknown() {
 		return second
 	} else if !isNumberType(first) || !isNumberType(second) {
@@ -84,9 +84,9 @@ func addedElement(at int) adjustArguments {
 
 // partsAsText returns the nested value x with the canonicalText of the parts that are texts in the
 // type to.
-func (b *binder) partsAsText(x plan.Expr, to collate.Type) plan.Expr {
+func (b *binder) partsAsText(x plan.Expr, to sqltype.Type) plan.Expr {
 	from := plan.TypeOf(x)
-	texts := from.ZipParts(to, func(own, other collate.Type) collate.Type {
+	texts := from.ZipParts(to, func(own, other sqltype.Type) sqltype.Type {
 		if other.Is(stringType) && hasOwnText(own) {
 			return stringType
 		}
@@ -104,7 +104,7 @@ func (b *binder) besideTextParts(xs []plan.Expr) {
 	if !b.Dialect.Rules().CanonicalText {
 		return
 	}
-	seen := map[collate.Type]bool{}
+	seen := map[sqltype.Type]bool{}
 	for _, other := range xs {
 		t := plan.TypeOf(other)
 		if !t.IsNested() || seen[t] {
@@ -120,8 +120,8 @@ func (b *binder) besideTextParts(xs []plan.Expr) {
 }
 
 // withTextParts returns t with text for its scalars where the nested type o has plain text.
-func withTextParts(t, o collate.Type) collate.Type {
-	return t.ZipParts(o, func(own, other collate.Type) collate.Type {
+func withTextParts(t, o sqltype.Type) sqltype.Type {
+	return t.ZipParts(o, func(own, other sqltype.Type) sqltype.Type {
 		if other.Is(stringType) && !own.IsNested() && !own.IsEnum() {
 			return stringType
 		}
@@ -130,25 +130,25 @@ func withTextParts(t, o collate.Type) collate.Type {
 }
 
 // hasOwnText reports whether canonicalText of a part may differ from its text in JSON.
-func hasOwnText(t collate.Type) bool { return t.Depth() > 0 || t.HasTimes() || hasOwnJSON(t) }
+func hasOwnText(t sqltype.Type) bool { return t.Depth() > 0 || t.HasTimes() || hasOwnJSON(t) }
 
 // hasOwnJSON reports whether the rule CompactJSON has its own spelling for t or a part of it.
-func hasOwnJSON(t collate.Type) bool {
-	return t.HasScalar(func(part collate.Type) bool { return part.Storage == column.Float || part.Sub == collate.Blob })
+func hasOwnJSON(t sqltype.Type) bool {
+	return t.HasScalar(func(part sqltype.Type) bool { return part.Storage == column.Float || part.Sub == sqltype.Blob })
 }
 
 // forJSON returns x with the spellings that its parts have in the JSON of the dialect. A list stays
 // one, and a scalar may become JSON.
 func (b *binder) forJSON(x plan.Expr) plan.Expr {
 	x = b.zone.forJSON(x)
-	t, to := plan.TypeOf(x), collate.AnyJSON
+	t, to := plan.TypeOf(x), sqltype.AnyJSON
 	switch {
 	case b.Dialect.Rules().TextsOfServer:
 		return b.serverJSON(x)
 	case !b.Dialect.Rules().CompactJSON || plan.IsAlwaysNull(x) || !hasOwnJSON(t):
 		return x
 	case t.IsList():
-		to = collate.ListOf(to)
+		to = sqltype.ListOf(to)
 	case !t.IsNested():
 		x, _ = plan.NewCall("NULLIF", plan.ToJSON(x), stringConst("null"))
 	}

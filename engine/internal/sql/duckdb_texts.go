@@ -6,10 +6,10 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-func isPlainText(x plan.Expr) bool { return isText(x) && plan.SubtypeOf(x) == collate.NoSubtype }
+func isPlainText(x plan.Expr) bool { return isText(x) && plan.SubtypeOf(x) == sqltype.NoSubtype }
 
 func isNumberOrBool(x plan.Expr) bool { return x.Type() != column.String && !plan.FitsAnyType(x) }
 
@@ -31,14 +31,14 @@ func (b *binder) textsAsNumbers(at int, xs []plan.Expr) (err error) {
 			continue
 		}
 		xs[i] = b.readText(x, t.Storage)
-		if t.Sub == collate.Float32 {
+		if t.Sub == sqltype.Float32 {
 			xs[i] = toFloat32(xs[i], false)
 		}
 		if t.Of != column.Decimal {
 			continue
 		}
 		digits := onlyIf(&plan.IsNull{X: xs[i], Negate: true}, x) // a FLOAT may not hold them
-		to := &ast.Type{Type: t, Named: new(collate.Definition)}
+		to := &ast.Type{Type: t, Named: new(sqltype.Definition)}
 		if xs[i], err = b.converted(digits, &ast.Cast{At: at, Type: to}); err != nil {
 			return err
 		}

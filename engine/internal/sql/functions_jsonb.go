@@ -7,16 +7,16 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has the functions and operators that change a jsonb, or search it with a path.
 
 var (
-	jsonbType = collate.AnyJSON.In(collate.JSONB)
-	textsType = collate.ListOf(stringType)
+	jsonbType = sqltype.AnyJSON.In(sqltype.JSONB)
+	textsType = sqltype.ListOf(stringType)
 )
 
 func (d *definer) addJSONB() {
@@ -31,12 +31,12 @@ func (d *definer) addJSONB() {
 	d.typed("JSONB_INSERT(j, steps, value[, insert_after])", "j with a further member or element",
 		editing("insert_after", false))
 	d.typed("JSON_STRIP_NULLS(j)", "j without the members that are null, at any depth",
-		typedFunction{params: takes(jsonbType), result: collate.AnyJSON, then: "JSON(a)"})
+		typedFunction{params: takes(jsonbType), result: sqltype.AnyJSON, then: "JSON(a)"})
 
-	member := collate.StructOf(collate.Member{Name: "key", Type: stringType},
-		collate.Member{Name: "value", Type: stringType})
+	member := sqltype.StructOf(sqltype.Member{Name: "key", Type: stringType},
+		sqltype.Member{Name: "value", Type: stringType})
 	d.typed("JSON_EACH_TEXT(j)", "a row for each member of an object, with its key and its value as text",
-		typedFunction{"JSON_MEMBERS", takes(jsonbType), collate.ListOf(member), "UNNEST(a)"})
+		typedFunction{"JSON_MEMBERS", takes(jsonbType), sqltype.ListOf(member), "UNNEST(a)"})
 
 	const ofPath, query = "(j, path[, vars, silent])", "JSONB_PATH_QUERY_ARRAY"
 	params := pathParameters(false)
@@ -73,7 +73,7 @@ func (b *binder) typedOperator(e *ast.Binary, sc *scope) (plan.Expr, error) {
 }
 
 // deletesFrom reports whether a minus after a value of type t deletes a part of it.
-func (b *binder) deletesFrom(t collate.Type) bool {
+func (b *binder) deletesFrom(t sqltype.Type) bool {
 	return b.Dialect.Rules().JsonOperators && (t.IsAnyJSON() || t.IsStruct())
 }
 
@@ -94,7 +94,7 @@ func withoutPart(json, part plan.Expr) plan.Expr {
 // isServerJSONB reports whether x is a jsonb in the dialect postgres.
 func (b *binder) isServerJSONB(x plan.Expr) bool {
 	t := plan.TypeOf(x)
-	return b.Dialect.Rules().JsonOperators && t.IsAnyJSON() && t.Domain == collate.JSONB
+	return b.Dialect.Rules().JsonOperators && t.IsAnyJSON() && t.Domain == sqltype.JSONB
 }
 
 // normalJSONB returns x as PostgreSQL prints a jsonb.
@@ -116,7 +116,7 @@ func (b *binder) inNormalOrder(e *ast.Call, sc *scope) (plan.Expr, error) {
 
 // partAtSteps returns the part of json at a list of steps that is computed.
 func (b *binder) partAtSteps(at int, json, steps plan.Expr, asText bool) (plan.Expr, error) {
-	result := collate.AnyJSON
+	result := sqltype.AnyJSON
 	if b.isServerJSONB(json) {
 		result = jsonbType
 	}

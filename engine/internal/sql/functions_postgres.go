@@ -4,7 +4,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has functions that come from PostgreSQL, and that all dialects have.
@@ -42,7 +42,7 @@ func (b *binder) decodeCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 
 func (d *definer) addHashes() {
 	d.class = "system"
-	add := func(t collate.Type, names ...string) {
+	add := func(t sqltype.Type, names ...string) {
 		for _, name := range names {
 			d.typed("HASH"+name+"EXTENDED(x, seed)", "PostgreSQL's hash of 64 bits",
 				typedFunction{kernel: "HASH", params: takes(t, intType), result: intType})
@@ -58,7 +58,7 @@ func (d *definer) addHashes() {
 
 func (d *definer) addIntervals() {
 	d.class = "date"
-	interval := collate.Interval.Type()
+	interval := sqltype.Interval.Type()
 	var parts []parameter
 	for _, name := range []string{"years", "months", "weeks", "days", "hours", "mins"} {
 		parts = append(parts, parameter{intType, name, column.IntValue(0)})
@@ -83,6 +83,6 @@ func countingNulls(negate bool) binding {
 		}
 		return sum, err
 	})
-	as.domain = collate.Integer
+	as.domain = sqltype.Integer
 	return as
 }

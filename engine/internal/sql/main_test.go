@@ -10,8 +10,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -27,7 +27,7 @@ func (t *fakeTable) Name() string                           { return t.name }
 func (t *fakeTable) Fields() []column.Field                 { return t.fields }
 func (t *fakeTable) Rows() int64                            { return int64(t.Chunks()) }
 func (t *fakeTable) ChunkStats(chunk, col int) column.Stats { return column.Stats{Rows: 1} }
-func (t *fakeTable) Kinds() collate.Kinds                   { return nil }
+func (t *fakeTable) Kinds() sqltype.Kinds                   { return nil }
 func (t *fakeTable) Traits() contract.Traits                { return contract.Traits{} }
 func (t *fakeTable) ChunkRows(chunk int) int                { return 1 }
 func (t *fakeTable) Chunks() int {

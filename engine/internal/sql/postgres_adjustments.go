@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has the adjustArguments and adjustResult that the callTable of the dialect Postgres
@@ -32,7 +32,7 @@ func (b *binder) factors(at int, args []plan.Expr) ([]plan.Expr, error) {
 	}
 	for i, x := range args {
 		if plan.KindOf(x).Days {
-			args[i] = plan.WithKind(x, collate.Interval)
+			args[i] = plan.WithKind(x, sqltype.Interval)
 		}
 	}
 	return args, nil
@@ -89,7 +89,7 @@ func roundedType(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, er
 	digits, _ := args[len(args)-1].(*plan.Const)
 	switch double := isDouble(args[0]); {
 	case len(args) == 2 && digits != nil && digits.Value.Int >= 0 && digits.Value.Int <= 15:
-		return plan.ToDecimal(x, collate.Decimal(38, int(digits.Value.Int))), nil
+		return plan.ToDecimal(x, sqltype.Decimal(38, int(digits.Value.Int))), nil
 	case x.Type() == column.Int && !double:
 		return plan.Numeric(x), nil
 	case x.Type() == column.Int:

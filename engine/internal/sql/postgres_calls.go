@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file gives calls the meaning that they have in the dialect Postgres, and names their
@@ -131,7 +131,7 @@ func strictly(f *function.Func, x plan.Expr) plan.Expr {
 // rounds their halves differently. A plain FLOAT column counts as double precision.
 func isDouble(x plan.Expr) bool {
 	t := plan.TypeOf(x)
-	if t.Storage != column.Float || t.Of == column.Decimal || t.Domain == collate.Quotient {
+	if t.Storage != column.Float || t.Of == column.Decimal || t.Domain == sqltype.Quotient {
 		return false
 	}
 	switch x := x.(type) {
@@ -163,7 +163,7 @@ func asNumeric(x plan.Expr) plan.Expr {
 	case plan.TypeOf(x).Of == column.Decimal:
 		return x
 	}
-	return plan.ToDecimal(x, collate.Numeric)
+	return plan.ToDecimal(x, sqltype.Numeric)
 }
 
 // summed returns the result x of g. In the dialect Postgres, a sum of bigints is numeric.
@@ -206,7 +206,7 @@ func (b *binder) numericPart(tok int, unit string, x, whole plan.Expr) (plan.Exp
 		}
 		whole, _ = plan.NewCall("/", micros, intConst(int64(math.Pow10(scale))))
 	}
-	return plan.WithKind(plan.Convert(whole, column.Float), collate.Decimal(15, scale).Kind), nil
+	return plan.WithKind(plan.Convert(whole, column.Float), sqltype.Decimal(15, scale).Kind), nil
 }
 
 // leadingName returns the column or function with which an expression such as doc #> path begins,
@@ -281,6 +281,6 @@ func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
 
 // typeName returns PostgreSQL's name of the type that a word names.
 func (b *binder) typeName(word string) string {
-	named, _ := collate.Lookup(word, b.Vocabulary())
+	named, _ := sqltype.Lookup(word, b.Vocabulary())
 	return cmp.Or(named.Postgres, syntax.Folded(word))
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // hasCatalog reports whether the query can use the catalogue of PostgreSQL.
@@ -301,7 +301,7 @@ func (s *selectBinder) shown(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 		return x, nil
 	case s.asOID[e]:
 		return pgcatalog.Unwrap(x), nil
-	case s.depth == 1 && isVector(e) && plan.TypeOf(x).Is(collate.ListOf(intType)):
+	case s.depth == 1 && isVector(e) && plan.TypeOf(x).Is(sqltype.ListOf(intType)):
 		return s.apply(start(e), "ARRAY_TO_STRING", x, &plan.Const{Value: column.StringValue(" ")})
 	}
 	return s.printed(x), nil

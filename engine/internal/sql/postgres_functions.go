@@ -12,10 +12,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // serverSplit is the list of the parts of a between the separators b, as PostgreSQL has them.
@@ -171,7 +171,7 @@ func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, e
 
 // arrayLiteral returns x as a list if it is a constant such as '{a,b}' in the dialect of
 // PostgreSQL and t is the type of a list, and else as it is.
-func (b *binder) arrayLiteral(x plan.Expr, t collate.Type) (plan.Expr, error) {
+func (b *binder) arrayLiteral(x plan.Expr, t sqltype.Type) (plan.Expr, error) {
 	if !b.Dialect.Rules().Arrays {
 		return x, nil
 	}
@@ -179,7 +179,7 @@ func (b *binder) arrayLiteral(x plan.Expr, t collate.Type) (plan.Expr, error) {
 }
 
 // arrayInText is arrayLiteral for all dialects.
-func (b *binder) arrayInText(x plan.Expr, t collate.Type) (plan.Expr, error) {
+func (b *binder) arrayInText(x plan.Expr, t sqltype.Type) (plan.Expr, error) {
 	c, ok := x.(*plan.Const)
 	isString := ok && plan.TypeOf(c).Is(stringType) && c.Value.Valid
 	if !isString || strings.HasPrefix(c.Value.Str, "[") || !t.IsList() {
@@ -194,7 +194,7 @@ func (b *binder) arrayInText(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	var losses loss.Tally
 	v, kind, err := pgtype.NewDecoder(oid, false, "an array", &losses).InZone(b.zone.name).Decode([]byte(c.Value.Str))
 	if err == nil && t.Elem().Of == column.Decimal && t.Elem().IsWide() { // with all digits
-		return plan.ConvertNested(x, collate.ListOf(collate.Numeric))
+		return plan.ConvertNested(x, sqltype.ListOf(sqltype.Numeric))
 	}
 	b.warnings = append(b.warnings, losses.Warnings()...)
 	return &plan.Const{Value: v, Kind: kind}, err
@@ -228,12 +228,12 @@ func (b *binder) joinedArrays(at int, xs ...plan.Expr) (_ plan.Expr, err error) 
 // jsonPath binds json #> path, or with text json #>> path. The path is a list of names, or of
 // indexes of arrays.
 func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr, error) {
-	b.want(collate.ListOf(stringType), steps)
+	b.want(sqltype.ListOf(stringType), steps)
 	xs, err := b.exprs([]ast.Expr{json, steps}, sc)
 	if err != nil {
 		return nil, err
 	}
-	list, err := b.arrayLiteral(xs[1], collate.ListOf(stringType))
+	list, err := b.arrayLiteral(xs[1], sqltype.ListOf(stringType))
 	if err != nil || !plan.KindOf(list).IsList() && !plan.IsAlwaysNull(list) {
 		return nil, b.Errorf(start(steps), "", "a path is an array, such as '{list,0,name}'")
 	}

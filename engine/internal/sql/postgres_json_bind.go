@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // jsonbOperators has the operators of jsonb, by the names of their functions.
@@ -69,10 +69,10 @@ func (b *binder) jsonb(sign string, at int, l, r plan.Expr) (x plan.Expr, err er
 	case "?":
 		name = "JSONB_EXISTS"
 	case "||":
-		name, result = "JSONB_CONCAT", collate.AnyJSON.In(collate.JSONB)
+		name, result = "JSONB_CONCAT", sqltype.AnyJSON.In(sqltype.JSONB)
 	default:
 		name = map[string]string{"?|": "JSONB_EXISTS_ANY", "?&": "JSONB_EXISTS_ALL"}[sign]
-		if r, err = b.arrayLiteral(r, collate.ListOf(stringType)); err != nil {
+		if r, err = b.arrayLiteral(r, sqltype.ListOf(stringType)); err != nil {
 			return nil, b.Wrap(at, "", err)
 		}
 		if !plan.KindOf(r).IsList() && !plan.IsAlwaysNull(r) {
@@ -103,13 +103,13 @@ func (b *binder) jsonbOperands(sign string, at int, l, r ast.Expr, sc *scope) (p
 
 // wantJSONB gives types to the open operands of one of jsonbOperators.
 func (b *binder) wantJSONB(sign string, l, r ast.Expr) {
-	b.want(collate.AnyJSON, l)
+	b.want(sqltype.AnyJSON, l)
 	switch sign {
 	case "?":
 		b.want(stringType, r)
 	case "?|", "?&":
-		b.want(collate.ListOf(stringType), r)
+		b.want(sqltype.ListOf(stringType), r)
 	default:
-		b.want(collate.AnyJSON, r)
+		b.want(sqltype.AnyJSON, r)
 	}
 }

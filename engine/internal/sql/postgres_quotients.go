@@ -5,13 +5,13 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // In PostgreSQL, a quotient or an average of exact numbers is a numeric. Here it is a FLOAT in the
-// domain collate.Quotient, which keeps it apart from a double precision in outer queries, too.
+// domain sqltype.Quotient, which keeps it apart from a double precision in outer queries, too.
 
-var quotientType = floatType.In(collate.Quotient)
+var quotientType = floatType.In(sqltype.Quotient)
 
 // These functions and aggregates return a numeric for numerics. So do those that pick an argument.
 var (
@@ -40,7 +40,7 @@ func (b *binder) withQuotient(x plan.Expr) plan.Expr {
 
 // isNumeric reports whether PostgreSQL would surely have x as a numeric or an integer.
 func isNumeric(x plan.Expr) bool {
-	if _, exact := plan.ExactType(x); exact || plan.TypeOf(x).Domain == collate.Quotient {
+	if _, exact := plan.ExactType(x); exact || plan.TypeOf(x).Domain == sqltype.Quotient {
 		return true
 	}
 	var operands []plan.Expr
@@ -66,6 +66,6 @@ func isNumeric(x plan.Expr) bool {
 // uniteAsQuotients reports whether a column of a set operation has quotients, and else only numerics.
 func uniteAsQuotients(l, r *rel, col int) bool {
 	hasNumerics := func(side *rel) bool { return side.cols[col].null || isNumeric(columnOf(side.cols, col)) }
-	hasQuotients := l.cols[col].t.Domain == collate.Quotient || r.cols[col].t.Domain == collate.Quotient
+	hasQuotients := l.cols[col].t.Domain == sqltype.Quotient || r.cols[col].t.Domain == sqltype.Quotient
 	return hasQuotients && hasNumerics(l) && hasNumerics(r)
 }

@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // parseExpr parses a stored expression. The tokens of the query are only those of x.
@@ -37,7 +37,7 @@ type RowExpr struct {
 // An index that is not unique is never computed, and may call functions that do not exist. In an
 // expression that cannot be bound, each name of a column in the syntax tree counts, and in one that
 // cannot be parsed, each that looks like an operand.
-func ResolveRow(ctx context.Context, d syntax.Dialect, text, table string, columns collate.Schema,
+func ResolveRow(ctx context.Context, d syntax.Dialect, text, table string, columns sqltype.Schema,
 	cat Catalogue) RowExpr {
 	q, x, ok := parseExpr(d, text)
 	var candidates []*ast.Name

@@ -18,10 +18,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // alter runs ALTER TABLE, one part after the other.
@@ -246,7 +246,7 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 }
 
 // isRounded reports whether to, of type t, is another number or time than from.
-func isRounded(from, to column.Value, t collate.Type) bool {
+func isRounded(from, to column.Value, t sqltype.Type) bool {
 	if from.Type == column.String && t.Of == column.Date {
 		was, ok := t.Time(from.Str)
 		is, _ := t.Time(to.Str)

@@ -12,9 +12,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
@@ -36,7 +36,7 @@ type AppendColumns struct {
 	Columns    []column.Field
 	LocalTimes []int                   // see syntax.CopyStream
 	Yields     bool                    // see Ingest
-	Conformed  map[string]collate.Type // see Ingest; a node does not take a client's word for it
+	Conformed  map[string]sqltype.Type // see Ingest; a node does not take a client's word for it
 }
 
 // Types returns the storage types of the columns.
@@ -54,7 +54,7 @@ type NextRows func(ctx context.Context) (*vector.Batch, error)
 
 // AppendTarget is a table as an appender needs to know it.
 type AppendTarget struct {
-	collate.Schema        // as it is stored
+	sqltype.Schema        // as it is stored
 	Absolute       string // its name in any search path
 	Generated      int    // the column that is GENERATED ALWAYS, or -1
 	Locks          bool   // other writers wait for an append
@@ -108,7 +108,7 @@ func (s *statement) appendTarget(table string) (AppendTarget, error) {
 	}
 	isGenerated := func(c cluster.Column) bool { return c.Identity == cluster.IdentityAlways }
 	return AppendTarget{
-		Schema:    collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()},
+		Schema:    sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()},
 		Absolute:  names.Absolute(name),
 		Generated: slices.IndexFunc(schema.Columns, isGenerated),
 		Locks:     schema.Enforced || t.AppendsNeedTx(),
@@ -134,7 +134,7 @@ func (s *Session) ParseAppend(into AppendColumns, next NextRows) (*Ingest, strin
 	}
 	parsed.Into.Verb, parsed.LocalTimes = "appended", into.LocalTimes
 	parsed.Into.Table.Pos = -1 // the user has not written the text
-	open := func(ctx context.Context, now collate.Schema) (func() (*vector.Batch, error), error) {
+	open := func(ctx context.Context, now sqltype.Schema) (func() (*vector.Batch, error), error) {
 		if !slices.Equal(now.Columns, into.Columns) {
 			return nil, fmt.Errorf("the columns of %s have changed since the appender was made", into.Table)
 		}

@@ -11,10 +11,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -151,15 +151,15 @@ func (s *Tables) AttachedNames(ctx context.Context, near string) (all []string) 
 }
 
 // describeAttached returns the columns of one of AttachedNames. Any goroutine may call it.
-func (s *Tables) describeAttached(ctx context.Context, listed string) collate.Schema {
+func (s *Tables) describeAttached(ctx context.Context, listed string) sqltype.Schema {
 	for _, name := range s.session.inAttached(s.snapshot(), listed) {
 		t, err := s.openAttached(ctx, name)
 		if err == nil {
-			return collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen()
+			return sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen()
 		}
 		Warn(ctx, fmt.Sprintf("the columns of %s cannot be listed: %v", listed, err))
 	}
-	return collate.Schema{}
+	return sqltype.Schema{}
 }
 
 // readOnce makes steps of the Reads in the recursions of an optimized plan, so that no iteration

@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -151,7 +151,7 @@ func warningsOfBackup(x *backup.Index) (all []string) {
 
 // choiceOf returns what the AT of a statement means in the time zone of s.
 func (s *Session) choiceOf(ref syntax.BackupRef) backup.Choice {
-	at, isTime := collate.Timestamp.Time(ref.Time)
+	at, isTime := sqltype.Timestamp.Time(ref.Time)
 	if !isTime {
 		return backup.Choice{Name: ref.Version}
 	}

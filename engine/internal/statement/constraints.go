@@ -12,10 +12,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // This file has the parts of a definition that only a strict table stores: CHECK, foreign keys and
@@ -136,9 +136,9 @@ func (d *definition) nameFor(a syntax.Alteration, columns []string, suffix strin
 
 // rowExpr binds an expression to the present columns of d.
 func (d *definition) rowExpr(dialect, expr string) sql.RowExpr {
-	var columns collate.Schema
+	var columns sqltype.Schema
 	for _, c := range d.Columns {
-		columns.Add(c.Name, collate.NewType(c.Type, c.Declared.Kind))
+		columns.Add(c.Name, sqltype.NewType(c.Type, c.Declared.Kind))
 	}
 	tables := d.s.definitionTables()
 	defer tables.release()

@@ -11,9 +11,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // createAs makes a table of the rows of a query.
@@ -52,7 +52,7 @@ func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
 }
 
 // tableForms returns a bound plan for a new table of the rows of another, and the columns of that.
-type tableForms func(plan.Node) (plan.Node, collate.Schema)
+type tableForms func(plan.Node) (plan.Node, sqltype.Schema)
 
 // fillTable writes and commits the table of st, and returns its name and the number of its rows.
 // It tries to store sums as INTs first.
@@ -69,7 +69,7 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 		return name, n, err
 	}
 	triedInts, warnings := false, s.warnings
-	made, n, err := try(func(n plan.Node) (plan.Node, collate.Schema) {
+	made, n, err := try(func(n plan.Node) (plan.Node, sqltype.Schema) {
 		if rows, schema := s.core.Loader.ForTableOfInts(n); rows != nil {
 			triedInts = true
 			return rows, schema
@@ -84,7 +84,7 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 }
 
 // save makes a new table of the rows of an optimized plan, and returns their number.
-func (c *Core) save(ctx context.Context, name string, n plan.Node, schema collate.Schema) (int64, error) {
+func (c *Core) save(ctx context.Context, name string, n plan.Node, schema sqltype.Schema) (int64, error) {
 	w, err := c.Loader.NewWriter(ctx, name, "", schema.Columns, schema.OfResult()...)
 	if err != nil {
 		return 0, err
@@ -98,16 +98,16 @@ func (c *Core) save(ctx context.Context, name string, n plan.Node, schema collat
 }
 
 // rowsForTable is bindForTable for the query of st. With NO DATA, no part of that runs.
-func (s *statement) rowsForTable(st *syntax.CreateTableAs, forms tableForms) (plan.Node, collate.Schema, error) {
+func (s *statement) rowsForTable(st *syntax.CreateTableAs, forms tableForms) (plan.Node, sqltype.Schema, error) {
 	if !st.NoData {
 		return s.bindForTable(st.Query, forms)
 	}
 	columns, err := s.columnsForTable(st.Query)
-	return &plan.Values{Schema: collate.Schema{Columns: columns.Columns}}, columns, err
+	return &plan.Values{Schema: sqltype.Schema{Columns: columns.Columns}}, columns, err
 }
 
 // columnsForTable returns the columns that a table of the rows of a query would have.
-func (s *statement) columnsForTable(q *syntax.Query) (columns collate.Schema, err error) {
+func (s *statement) columnsForTable(q *syntax.Query) (columns sqltype.Schema, err error) {
 	s.tables.dry = true
 	_, err = s.tables.files.Describe(func() error {
 		b, err := s.tables.bind(s.ctx, q, s.args)
@@ -121,7 +121,7 @@ func (s *statement) columnsForTable(q *syntax.Query) (columns collate.Schema, er
 }
 
 // bindForTable returns the optimized plan of a query, and its columns.
-func (s *statement) bindForTable(q *syntax.Query, forms tableForms) (n plan.Node, schema collate.Schema, err error) {
+func (s *statement) bindForTable(q *syntax.Query, forms tableForms) (n plan.Node, schema sqltype.Schema, err error) {
 	if n, err = s.boundPlan(q); err != nil {
 		return nil, schema, err
 	}
@@ -133,7 +133,7 @@ func (s *statement) bindForTable(q *syntax.Query, forms tableForms) (n plan.Node
 
 // domainsForTable returns the columns of a query with the domains that a table of its rows keeps:
 // all in a strict session, except for the enum types of other databases.
-func (s *statement) domainsForTable(schema collate.Schema) collate.Schema {
+func (s *statement) domainsForTable(schema sqltype.Schema) sqltype.Schema {
 	if !s.tables.strict {
 		return schema.Base()
 	}
@@ -141,14 +141,14 @@ func (s *statement) domainsForTable(schema collate.Schema) collate.Schema {
 }
 
 // withOwnEnums returns some columns with text for the enum types that this database lacks.
-func (s *statement) withOwnEnums(schema collate.Schema) collate.Schema {
+func (s *statement) withOwnEnums(schema sqltype.Schema) sqltype.Schema {
 	schema.Kinds = slices.Clone(schema.Kinds)
 	for i, k := range schema.Kinds {
-		schema.Kinds[i] = k.MapEnums(func(name string) collate.Type {
+		schema.Kinds[i] = k.MapEnums(func(name string) sqltype.Type {
 			if !s.now().Has(name) {
-				return collate.Type{Storage: column.String}
+				return sqltype.Type{Storage: column.String}
 			}
-			return collate.EnumOf(name, nil)
+			return sqltype.EnumOf(name, nil)
 		})
 	}
 	return schema

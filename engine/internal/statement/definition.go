@@ -14,10 +14,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -119,7 +119,7 @@ func (d *definition) create(ctx context.Context) error {
 }
 
 // columns returns the names and types of the columns.
-func (d *definition) columns() (columns collate.Schema) {
+func (d *definition) columns() (columns sqltype.Schema) {
 	for i, c := range d.Columns {
 		columns.Add(c.Name, d.typeOf(i))
 	}
@@ -127,7 +127,7 @@ func (d *definition) columns() (columns collate.Schema) {
 }
 
 // declarations returns those of the columns.
-func (d *definition) declarations() []collate.Declaration {
+func (d *definition) declarations() []sqltype.Declaration {
 	all := d.columns().Declarations()
 	for i, c := range d.Columns {
 		all[i].Name = c.Declared.Name
@@ -224,12 +224,12 @@ func (d *definition) column(ref syntax.Ref) (int, error) {
 }
 
 // typeOf returns the type of a column.
-func (d *definition) typeOf(col int) collate.Type {
+func (d *definition) typeOf(col int) sqltype.Type {
 	c := d.Columns[col]
 	if c.ID == 0 {
-		return collate.NewType(c.Type, c.Declared.Kind)
+		return sqltype.NewType(c.Type, c.Declared.Kind)
 	}
-	return collate.NewType(c.Type, d.old.Kinds().At(col))
+	return sqltype.NewType(c.Type, d.old.Kinds().At(col))
 }
 
 // apply changes the schema. It reads no rows.
@@ -314,7 +314,7 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 }
 
 // bindDefault is sql.BindDefault for a column of the type t.
-func (d *definition) bindDefault(c *cluster.Column, t collate.Type) (v column.Value, varies bool, err error) {
+func (d *definition) bindDefault(c *cluster.Column, t sqltype.Type) (v column.Value, varies bool, err error) {
 	tables := d.s.definitionTables()
 	defer tables.release()
 	err = tables.lookUp(func() (err error) {

@@ -13,20 +13,20 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
 // Description is what is known of a statement before it has the values of its parameters. It may be
 // shared, so nobody may change it.
 type Description struct {
-	Params         []collate.Type
-	collate.Schema          // no columns if the statement returns no rows
+	Params         []sqltype.Type
+	sqltype.Schema          // no columns if the statement returns no rows
 	Origins        []Origin // by column
 
 	strict   bool
-	declared []collate.Type
+	declared []sqltype.Type
 	tables   []tableVersion // for which it holds
 }
 
@@ -57,9 +57,9 @@ func (s *Session) Prepare(ctx context.Context, text string) (st syntax.Statement
 }
 
 // Describe returns the types of the parameters and columns of a statement from Prepare. declared
-// has the types that the client has given, and collate.Unknown for the others; it may be short.
+// has the types that the client has given, and sqltype.Unknown for the others; it may be short.
 // Describe takes no lock, and reads rows only for the columns of a PIVOT or a file.
-func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string, declared []collate.Type) (d *Description, err error) {
+func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string, declared []sqltype.Type) (d *Description, err error) {
 	if _, ok := st.(*syntax.Prepare); ok { // its parameters are those of EXECUTE
 		return new(Description), nil
 	}
@@ -77,7 +77,7 @@ func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string
 			return err
 		}
 		d = &Description{strict: tables.strict, declared: slices.Clone(declared)}
-		d.Params = slices.Concat(declared, slices.Repeat([]collate.Type{collate.Unknown}, max(0, len(names)-len(declared))))
+		d.Params = slices.Concat(declared, slices.Repeat([]sqltype.Type{sqltype.Unknown}, max(0, len(names)-len(declared))))
 		b, err := tables.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) { return sql.BindTypes(ctx, q, tables, d.Params) })
 		sql.TextForUnknown(d.Params)
 		if err != nil || !d.setColumns(st, b) || cached == nil || b.Varies || tables.uncacheable {
@@ -208,19 +208,19 @@ func originOf(n plan.Node, col int) Origin {
 }
 
 // fixedColumns returns the columns of a statement that has none of its own.
-func (s *Session) fixedColumns(ctx context.Context, st syntax.Statement, text string, args []syntax.Arg) (collate.Schema, error) {
+func (s *Session) fixedColumns(ctx context.Context, st syntax.Statement, text string, args []syntax.Arg) (sqltype.Schema, error) {
 	switch st := st.(type) {
 	case *syntax.Summarize:
-		return collate.Schema{Columns: summaryFields()}, nil
+		return sqltype.Schema{Columns: summaryFields()}, nil
 	case *syntax.Explain:
 		return explainColumns(st), nil
 	}
 	if p := st.Properties(); !p.ReturnsRows || p.Access == syntax.Writes {
-		return collate.Schema{}, nil
+		return sqltype.Schema{}, nil
 	}
 	r, err := s.core.run(ctx, s, st, text, args) // SHOW and DESCRIBE are cheap
 	if err != nil {
-		return collate.Schema{}, err
+		return sqltype.Schema{}, err
 	}
 	r.Close() // its error is of rows that nobody reads
 	return r.Schema, nil

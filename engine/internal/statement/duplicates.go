@@ -9,14 +9,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // applyOnce applies the rows of n, the optimized form of bound, and returns an error if two have
 // the same InsertedKey.
 func (m *modifier) applyOnce(n, bound plan.Node) error {
-	var schema collate.Schema
+	var schema sqltype.Schema
 	var all []int
 	for i, col := range m.InsertedKey {
 		schema.Add("key", plan.SchemaOf(bound).Type(col))

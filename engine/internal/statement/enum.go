@@ -11,9 +11,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // defineType makes an enum type, or adds a label to one.
@@ -55,7 +55,7 @@ func (s *statement) addLabel(st *syntax.DefineType, name string) (*Result, error
 	label, at := st.Labels[0], len(e.Labels)
 	if beside := cmp.Or(st.Before, st.After); beside != nil && ok {
 		if at = slices.Index(e.Labels, *beside); at < 0 {
-			return nil, s.at(st.Name, function.OutsideDomain(*beside, collate.EnumOf(name, nil)))
+			return nil, s.at(st.Name, function.OutsideDomain(*beside, sqltype.EnumOf(name, nil)))
 		} else if st.After != nil {
 			at++
 		}
@@ -77,7 +77,7 @@ func (s *statement) addLabel(st *syntax.DefineType, name string) (*Result, error
 
 // withUserType returns a with the stored names of its enum types. These make the table strict.
 func (d *definition) withUserType(a syntax.Alteration) (syntax.Alteration, error) {
-	if a.Type.Domain == collate.Inet || a.Type.Domain == collate.Cidr {
+	if a.Type.Domain == sqltype.Inet || a.Type.Domain == sqltype.Cidr {
 		d.s.warnings = append(d.s.warnings, "column "+a.Name.Name+" is text: there is no type "+a.Type.DeclaredName())
 	}
 	stored := map[string]string{}
@@ -89,12 +89,12 @@ func (d *definition) withUserType(a syntax.Alteration) (syntax.Alteration, error
 		stored[names.Type.Of(written.Name)], d.Strict, d.strict = name, true, true
 		d.needs = append(d.needs, name)
 	}
-	a.Type.Kind = a.Type.MapEnums(func(name string) collate.Type { return collate.EnumOf(cmp.Or(stored[name], name), nil) })
+	a.Type.Kind = a.Type.MapEnums(func(name string) sqltype.Type { return sqltype.EnumOf(cmp.Or(stored[name], name), nil) })
 	a.Enums = nil
 	return a, nil
 }
 
 // declaredType returns the type of a column with its domains. Its enums have no labels.
-func declaredType(c cluster.Column) collate.Type {
-	return collate.NewType(c.Type, c.Declared.Kind).AsDeclared(c.Declared.Name)
+func declaredType(c cluster.Column) sqltype.Type {
+	return sqltype.NewType(c.Type, c.Declared.Kind).AsDeclared(c.Declared.Name)
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // explain returns the plan of a query, with a row for each operator and its inputs below it. With
@@ -128,10 +128,10 @@ func (s *statement) operatorTable(st *syntax.Explain, steps []*operator) *Result
 }
 
 // explainColumns returns the columns of the result of st.
-func explainColumns(st *syntax.Explain) (columns collate.Schema) {
+func explainColumns(st *syntax.Explain) (columns sqltype.Schema) {
 	switch {
 	case st.Format == syntax.PostgresJSON:
-		columns.Add("QUERY PLAN", collate.AnyJSON)
+		columns.Add("QUERY PLAN", sqltype.AnyJSON)
 	case st.Format == syntax.PostgresText:
 		columns.Columns = []column.Field{{Name: "QUERY PLAN", Type: column.String}}
 	case st.Analyze:

@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -95,10 +95,10 @@ func (s *statement) restarting(run func() (*Result, error)) (*Result, error) {
 // materializedResult is a table with the rows of a plan, and what the binder knows of them.
 type materializedResult struct {
 	*exec.Table
-	kinds collate.Kinds
+	kinds sqltype.Kinds
 }
 
-func (r materializedResult) Kinds() collate.Kinds { return r.kinds }
+func (r materializedResult) Kinds() sqltype.Kinds { return r.kinds }
 
 // materializeResult runs n as a step, and returns a scan of its rows. If it fails, EXPLAIN does not
 // show its steps.
@@ -144,7 +144,7 @@ func (s *statement) sampleSuffices(n plan.Node, warned bool) (suffices, early bo
 			if !at.Table.Traits().Sample {
 				return false, false
 			}
-			if (filtered || warned) && slices.ContainsFunc(at.Kinds, collate.Kind.Unclear) {
+			if (filtered || warned) && slices.ContainsFunc(at.Kinds, sqltype.Kind.Unclear) {
 				return false, false // later rows may show the order of day and month
 			}
 			if s.planOnly || limit == nil || limit.Limit < 0 {

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // What SHOW QUERIES and the Watcher show for a DataFrame.
@@ -182,7 +182,7 @@ func (s *Tables) Materialize(ctx context.Context, n plan.Node) (plan.Node, error
 // Fold is a statement that leaves the optimized plan of a query to Go code.
 type Fold struct {
 	Query *syntax.Query
-	Run   func(ctx context.Context, c *Core, n plan.Node, kinds collate.Kinds) error
+	Run   func(ctx context.Context, c *Core, n plan.Node, kinds sqltype.Kinds) error
 }
 
 // Properties implements syntax.Statement.

@@ -14,9 +14,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
 
@@ -157,7 +157,7 @@ func (s *statement) showHistory(st *syntax.ShowHistory) (*Result, error) {
 		{Name: "time", Type: column.String}, {Name: "until", Type: column.String},
 		{Name: "rows", Type: column.Int}, {Name: "deleted", Type: column.Int}, {Name: "dropped", Type: column.Bool},
 	}, rows...)
-	r.Kinds.Set(2, collate.Instant)
-	r.Kinds.Set(3, collate.Instant)
+	r.Kinds.Set(2, sqltype.Instant)
+	r.Kinds.Set(3, sqltype.Instant)
 	return r, nil
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Ingest is a statement whose rows come from a client while it runs. The table gets all of them or
@@ -27,12 +27,12 @@ type Ingest struct {
 	*syntax.CopyStream
 	// Open is called once, with the types that the table has for the columns of the rows. It returns
 	// a function for the next rows, which ends with io.EOF. The table keeps none of their memory.
-	Open func(ctx context.Context, columns collate.Schema) (next func() (*vector.Batch, error), err error)
+	Open func(ctx context.Context, columns sqltype.Schema) (next func() (*vector.Batch, error), err error)
 
 	// If the table is missing and Create is set, or exists and Append is not, the rows become a new
 	// table with the columns New. It takes the place of another only if Replace is set.
 	Create, Append, Replace bool
-	New                     collate.Schema
+	New                     sqltype.Schema
 
 	// Absolute is "", or names the table in any search path, in case that has changed meanwhile.
 	Absolute string
@@ -40,7 +40,7 @@ type Ingest struct {
 	// it. The Ingest fails if its rows no longer fit.
 	Yields bool
 	// Conformed has the columns whose values come exactly as a type stores them, by name.
-	Conformed map[string]collate.Type
+	Conformed map[string]sqltype.Type
 }
 
 // Properties implements syntax.Statement.
@@ -93,7 +93,7 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 }
 
 // each passes the rows to f.
-func (st *Ingest) each(s *statement, columns collate.Schema, f func(*vector.Batch) error) error {
+func (st *Ingest) each(s *statement, columns sqltype.Schema, f func(*vector.Batch) error) error {
 	s.consumes = true
 	next, err := st.Open(s.ctx, columns)
 	for err == nil {
@@ -110,7 +110,7 @@ func (st *Ingest) each(s *statement, columns collate.Schema, f func(*vector.Batc
 
 // append computes the query n of st.Into for the rows, and writes the results.
 func (st *Ingest) append(m *modifier, n plan.Node) error {
-	var columns collate.Schema
+	var columns sqltype.Schema
 	p := n.(*plan.Project)
 	for _, f := range p.Input.Fields() {
 		columns.Add(f.Name, m.target.Type(slices.IndexFunc(m.target.Columns, func(c column.Field) bool { return c.Name == f.Name })))

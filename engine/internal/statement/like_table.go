@@ -5,9 +5,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // expandLike returns the parts of a new table with those that each LIKE stands for, as if they were
@@ -48,7 +48,7 @@ func (d *definition) checkDistinct(parts []syntax.Alteration) error {
 // likeSource is the table or view of a LIKE.
 type likeSource struct {
 	cluster.Schema
-	types     collate.Schema // of the columns, with their domains
+	types     sqltype.Schema // of the columns, with their domains
 	including syntax.Including
 	pos       int // of its name in the statement
 }
@@ -88,10 +88,10 @@ func (l *likeSource) ref(name string) syntax.Ref { return syntax.Ref{Name: name,
 func (l *likeSource) column(col int) syntax.Alteration {
 	c := l.Columns[col]
 	a := syntax.Alteration{Action: syntax.AddColumn, Name: l.ref(c.Name), Type: l.types.Type(col)}
-	a.Type.MapEnums(func(stored string) collate.Type {
+	a.Type.MapEnums(func(stored string) sqltype.Type {
 		_, written := names.KindOf(names.Absolute(stored))
 		a.Enums = append(a.Enums, l.ref(written))
-		return collate.EnumOf(stored, nil)
+		return sqltype.EnumOf(stored, nil)
 	})
 	if l.including.Has(syntax.IncludingComments) {
 		a.Text = c.Comment

@@ -8,10 +8,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -54,16 +54,16 @@ func (c *Core) withListTimes(ctx context.Context, n, optimized plan.Node) plan.N
 
 // mayHaveNumbers reports whether a cheap pass may find the numbers of times in a nested column of
 // the kind k. The dates of a file have a dictionary instead.
-func mayHaveNumbers(ctx context.Context, t plan.Table, k collate.Kind) bool {
+func mayHaveNumbers(ctx context.Context, t plan.Table, k sqltype.Kind) bool {
 	if f := load.FileOf(t); f != nil {
-		isTimestamp := func(part collate.Type) bool { return part.Of == column.Timestamp }
+		isTimestamp := func(part sqltype.Type) bool { return part.Of == column.Timestamp }
 		return k.Type().HasScalar(isTimestamp) && f.AllowsPass(ctx)
 	}
 	return k.HasTimes() && t.Traits().BaseID != "" && !t.Traits().OnlyTexts
 }
 
 // kindIn returns the kind that the column has in a scan of its table.
-func (c tableColumn) kindIn(s *plan.Scan) collate.Kind {
+func (c tableColumn) kindIn(s *plan.Scan) sqltype.Kind {
 	if leaf := c.col - len(c.table.Fields()); leaf >= 0 {
 		return plan.LeavesOf(c.table)[leaf].Type.Kind
 	}

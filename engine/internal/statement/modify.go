@@ -18,9 +18,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // errNotPlain says that an INSERT needs a transaction. It has done nothing yet.
@@ -178,8 +178,8 @@ func targetOf(t *cluster.Table) *syntax.Target {
 }
 
 // newTarget returns a target without rows. schema may be nil.
-func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schema) *syntax.Target {
-	t := &syntax.Target{Schema: collate.Schema{Columns: fields, Kinds: kinds}, Identity: -1}
+func newTarget(fields []column.Field, kinds sqltype.Kinds, schema *cluster.Schema) *syntax.Target {
+	t := &syntax.Target{Schema: sqltype.Schema{Columns: fields, Kinds: kinds}, Identity: -1}
 	if schema == nil {
 		return t
 	}

@@ -9,17 +9,17 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
 // ParquetMetadata implements sql.Catalogue.
 func (s *Tables) ParquetMetadata(ctx context.Context, patterns []string) (*plan.Values, error) {
 	v := &plan.Values{}
-	v.Add("file_name", collate.Type{Storage: column.String})
+	v.Add("file_name", sqltype.Type{Storage: column.String})
 	for _, f := range parquet.MetadataFields {
-		v.Add(f.Name, collate.Type{Storage: f.Type})
+		v.Add(f.Name, sqltype.Type{Storage: f.Type})
 	}
 	s.uncacheable = true
 	for _, pattern := range patterns {

@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // PGCatalog returns PostgreSQL's catalogue of the statement's snapshot.
@@ -39,7 +39,7 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 			}
 			return all
 		},
-		View:  func(stored string) collate.Schema { return s.describeView(ctx, stored) },
+		View:  func(stored string) sqltype.Schema { return s.describeView(ctx, stored) },
 		Query: func(stored string) string { return s.viewQuery(ctx, stored) },
 		Uses:  func(stored string) []string { return s.core.catalog(s.snapshot()).Needs(catalog.Object{Text: stored}) },
 		Sequence: func(name string) catalog.Sequence {
@@ -55,7 +55,7 @@ func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 			}
 			return s.AttachedNames(ctx, "")
 		},
-		AttachedColumns: func(name string) collate.Schema { return s.describeAttached(ctx, name) },
+		AttachedColumns: func(name string) sqltype.Schema { return s.describeAttached(ctx, name) },
 		LastValue:       s.lastValue,
 		Locks:           sessionLocks{ctx, s.session, s.dry},
 		Activity:        func() []pgcatalog.Activity { return s.core.activity(ctx, s.session) },
@@ -100,7 +100,7 @@ func (s *Tables) viewQuery(ctx context.Context, stored string) string {
 
 // describeView returns the columns of a stored view, unless that needs a file or another view's
 // columns.
-func (s *Tables) describeView(ctx context.Context, stored string) (columns collate.Schema) {
+func (s *Tables) describeView(ctx context.Context, stored string) (columns sqltype.Schema) {
 	q, err := sql.ParseView(stored)
 	if err != nil {
 		return columns
@@ -109,7 +109,7 @@ func (s *Tables) describeView(ctx context.Context, stored string) (columns colla
 	defer own.release()
 	own.taken, own.noFiles, own.noNodeFiles, own.dry, own.strict = &now, errOnlyTables, errOnlyTables, true, s.strict
 	own.onlyDefinitions(s.core.Roles(ctx).Any()) // all sessions share the result
-	own.PGCatalog(ctx).View = func(string) collate.Schema { return collate.Schema{} }
+	own.PGCatalog(ctx).View = func(string) sqltype.Schema { return sqltype.Schema{} }
 	if b, err := sql.Bind(ctx, q, own, nil); err == nil {
 		return plan.SchemaOf(b.Plan)
 	}

@@ -18,8 +18,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -141,17 +141,17 @@ type argType struct {
 
 	isCode    bool
 	goForm    int // see govalue.Datum.Form
-	sub       collate.Subtype
+	sub       sqltype.Subtype
 	otherUUID bool // it is a UUID in another text than the usual, so the binder may replace it
 }
 
 func typeOf(a syntax.Arg) argType {
-	usual, _ := collate.UsualUUID(a.Value.Str)
+	usual, _ := sqltype.UsualUUID(a.Value.Str)
 	one := a.Value.Valid && a.Set == nil && a.List == nil && !hasDigits(a)
 	return argType{
 		name: a.Name, typ: a.Value.Type, typed: a.Typed, goForm: a.Go.Form(), isCode: a.Code != nil,
-		plain: one && a.Kind.Is(collate.Kind{Sub: a.Kind.Sub}),
-		exact: one && a.Kind.Is(collate.Numeric.Kind),
+		plain: one && a.Kind.Is(sqltype.Kind{Sub: a.Kind.Sub}),
+		exact: one && a.Kind.Is(sqltype.Numeric.Kind),
 		sub:   a.Kind.Sub, otherUUID: usual != a.Value.Str,
 	}
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // refresh replaces the rows of a materialized view in one transaction. So readers never wait, and
@@ -92,7 +92,7 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 
 // adoptColumns marks an emptied materialized view as populated, and gives it the columns that its
 // query has now. A PIVOT, a file or a replaced table may have changed these.
-func (s *statement) adoptColumns(tx *cluster.Tx, name string, schema cluster.Schema, columns collate.Schema) error {
+func (s *statement) adoptColumns(tx *cluster.Tx, name string, schema cluster.Schema, columns sqltype.Schema) error {
 	old, next := schema.Columns, columnsInPlaceOf(schema.Columns, columns)
 	if slices.Equal(old, next) && !schema.Materialized.Unpopulated {
 		return nil
@@ -111,7 +111,7 @@ func (s *statement) adoptColumns(tx *cluster.Tx, name string, schema cluster.Sch
 
 // columnsInPlaceOf returns the columns of a query for Tx.Alter. Each keeps the comment of the old
 // one with its name, and is that column if it has the same type.
-func columnsInPlaceOf(old []cluster.Column, columns collate.Schema) (next []cluster.Column) {
+func columnsInPlaceOf(old []cluster.Column, columns sqltype.Schema) (next []cluster.Column) {
 	byName := map[string]cluster.Column{}
 	for _, c := range old {
 		byName[c.Name] = c

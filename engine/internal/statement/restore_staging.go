@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // stage writes the rows of all tables to new ones in a temporary schema.
@@ -63,7 +63,7 @@ type stagingTable struct {
 func newStagingTable(w *cluster.Writer, schema *cluster.Schema, memory *exec.Memory) *stagingTable {
 	t := &stagingTable{w: w, memory: memory, dicts: make([]*column.DictBuilder, len(schema.Columns))}
 	keys := cluster.Schema{Keys: schema.Keys, Enforced: schema.Enforced}
-	var declared []collate.Declaration
+	var declared []sqltype.Declaration
 	for col, c := range schema.Columns {
 		keys.Columns, declared = append(keys.Columns, cluster.Column{Field: c.Field}), append(declared, c.Declared)
 		if c.Type == column.String {

@@ -13,7 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -22,7 +22,7 @@ import (
 // are read. Only one goroutine may use it.
 type Result struct {
 	// Schema has no columns if the statement returns no rows, and domains only in a strict session.
-	collate.Schema
+	sqltype.Schema
 
 	Typing   format.Typing // of the session, for Arrow
 	Message  string        // of a statement that is no query, such as "t: 1,000 rows loaded"
@@ -172,7 +172,7 @@ func orError(r *Result, err error) (*Result, error) {
 
 // Values returns a Result with the given rows.
 func Values(columns []column.Field, rows [][]column.Value) *Result {
-	return &Result{Schema: collate.Schema{Columns: columns}, Batches: batchesOf(columns, rows)}
+	return &Result{Schema: sqltype.Schema{Columns: columns}, Batches: batchesOf(columns, rows)}
 }
 
 // table does what Values does, with rows of Go values.

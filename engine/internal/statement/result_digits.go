@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -20,7 +20,7 @@ import (
 // numbers.
 type resultPlan struct {
 	root   plan.Node
-	schema collate.Schema // as users see it
+	schema sqltype.Schema // as users see it
 	wide   []bool         // the columns that root has as the keys of wide decimals; may be nil
 	highs  map[int]int    // for those that it has as words instead: see plan.WithWordColumns
 	// numerics are the columns whose display scales root has as further columns.
@@ -32,7 +32,7 @@ type resultPlan struct {
 
 // newResultPlan returns the resultPlan for root, which is the optimized form of bound.
 func newResultPlan(bound, root plan.Node, wide []bool) resultPlan {
-	p := resultPlan{root: root, schema: collate.Schema{Columns: root.Fields(), Kinds: plan.Kinds(bound)}}
+	p := resultPlan{root: root, schema: sqltype.Schema{Columns: root.Fields(), Kinds: plan.Kinds(bound)}}
 	if !slices.Contains(wide, true) {
 		return p
 	}
@@ -81,7 +81,7 @@ func (p resultPlan) result(rows Batches) *Result {
 	if p.wide != nil || p.numerics != nil {
 		rows = &wideBatches{rows, p}
 	}
-	return &Result{Schema: collate.Schema{Columns: slices.Clone(p.schema.Columns), Kinds: p.schema.Kinds}, Batches: rows}
+	return &Result{Schema: sqltype.Schema{Columns: slices.Clone(p.schema.Columns), Kinds: p.schema.Kinds}, Batches: rows}
 }
 
 // wideBatches turns the keys of wide decimals into the types that their columns have for users.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -26,7 +26,7 @@ type retention struct {
 	age    string // "" if the table keeps all rows
 	column string
 	zone   string       // "" is UTC
-	kind   collate.Kind // of the column
+	kind   sqltype.Kind // of the column
 }
 
 // retentionOf returns the options in s, which may be nil.

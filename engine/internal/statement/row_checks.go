@@ -15,10 +15,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A strict table is checked by queries. Each looks for one row that violates something, among the
@@ -138,12 +138,12 @@ func fromGiven(table string) string {
 func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema, cols []int) []violation {
 	var items, conditions []string
 	var errs []func(value string) error
-	columns := collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}
+	columns := sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}
 	for col, c := range schema.Columns {
 		name, typ := sqltext.QuoteName(c.Name), columns.Type(col).AsDeclared(c.Declared.Name)
-		typ.Kind = typ.MapEnums(func(name string) collate.Type {
+		typ.Kind = typ.MapEnums(func(name string) sqltype.Type {
 			e, _ := now.Enum(name)
-			return collate.EnumOf(name, e.Labels)
+			return sqltype.EnumOf(name, e.Labels)
 		})
 		condition, code := misfit(name, typ)
 		if condition == "" || cols != nil && !slices.Contains(cols, col) {
@@ -170,13 +170,13 @@ func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema
 
 // misfit returns the condition for a value of a column that is not of its type, and the SQLSTATE
 // for it. The condition is "" if there can be none.
-func misfit(name string, t collate.Type) (condition, code string) {
+func misfit(name string, t sqltype.Type) (condition, code string) {
 	size, scale := int(t.Precision), int(t.Scale)
-	if t.Domain == collate.OtherNumeric {
+	if t.Domain == sqltype.OtherNumeric {
 		size = int(t.Length)
 	}
 	switch least, greatest, narrow := t.Definition().Range(); {
-	case t.IsEnum(), t.HasDomains() && t.Domain == collate.NoDomain:
+	case t.IsEnum(), t.HasDomains() && t.Domain == sqltype.NoDomain:
 		checked := "`" + function.InDomains.Name + "`(" + name + ", " + syntax.QuoteString(t.EncodeDomains()) + ", TRUE)"
 		return checked + " IS DISTINCT FROM " + name, sqlstate.InvalidTextRepresentation
 	case narrow:
@@ -192,7 +192,7 @@ func misfit(name string, t collate.Type) (condition, code string) {
 		return name + " IS NOT NULL AND TRY_CAST(" + name + " || '' AS INTERVAL) IS NULL", sqlstate.InvalidDatetimeFormat
 	case t.Of.IsTime() || t.Of == column.Time:
 		return name + " IS NOT NULL AND TRY_CAST(" + name + " AS " + t.Of.String() + ") IS NULL", sqlstate.InvalidDatetimeFormat
-	case t.Sub == collate.UUID:
+	case t.Sub == sqltype.UUID:
 		return name + " IS NOT NULL AND TRY_CAST(CAST(" + name + " AS STRING) AS UUID) IS NULL", sqlstate.InvalidTextRepresentation
 	case t.IsAnyJSON():
 		return "NOT JSON_VALID(CAST(" + name + " AS STRING))", sqlstate.InvalidTextRepresentation

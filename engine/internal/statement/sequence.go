@@ -12,9 +12,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -85,7 +85,7 @@ func (s *statement) alterSequence(st *syntax.DefineSequence) (*Result, error) {
 
 // greatestOf returns the greatest value of the type of a sequence.
 func greatestOf(q *catalog.Sequence) int64 {
-	named, _ := collate.Lookup(q.Type, 0)
+	named, _ := sqltype.Lookup(q.Type, 0)
 	_, greatest, _ := named.Range()
 	return greatest
 }

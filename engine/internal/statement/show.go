@@ -20,10 +20,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -64,7 +64,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 	}
 	source, _ := n.(*plan.Scan)
 	scan := source != nil && source.Table == t
-	var scanned collate.Kinds
+	var scanned sqltype.Kinds
 	if scan {
 		source = lower.StoredScan(source)
 		scanned = plan.Kinds(source)
@@ -115,8 +115,8 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 		if counted && scan { // nobody knows what is in a view
 			rows[i][2] = nulls
 		}
-		if kinds.At(i).Sub == collate.Blob {
-			lo.Str, hi.Str = collate.BlobText(lo.Str), collate.BlobText(hi.Str)
+		if kinds.At(i).Sub == sqltype.Blob {
+			lo.Str, hi.Str = sqltype.BlobText(lo.Str), sqltype.BlobText(hi.Str)
 		}
 		if least && lo.Valid {
 			rows[i][3] = lo.String()
@@ -129,8 +129,8 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 }
 
 // kindName returns a kind as DESCRIBE shows it.
-func kindName(k collate.Kind) any {
-	if k.Of == column.NoKind && k.Sub != collate.NoSubtype {
+func kindName(k sqltype.Kind) any {
+	if k.Of == column.NoKind && k.Sub != sqltype.NoSubtype {
 		return k.Sub.String()
 	}
 	if k.Shown() == column.NoKind {
@@ -141,13 +141,13 @@ func kindName(k collate.Kind) any {
 
 // minMax returns MIN and MAX of a column whose statistics do not tell them. The scan of
 // n has it with the kind k.
-func (s *statement) minMax(n plan.Node, col int, k collate.Kind) (lo, hi column.Value, err error) {
+func (s *statement) minMax(n plan.Node, col int, k sqltype.Kind) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
 	ctx := loss.With(s.ctx, nil) // they are not the user's, and give no warnings
 	both := plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
 	}})
-	both, err = s.core.optimize(ctx, lower.ForColumns(both, collate.Kinds{k, k}), s.tables)
+	both, err = s.core.optimize(ctx, lower.ForColumns(both, sqltype.Kinds{k, k}), s.tables)
 	if err == nil {
 		err = exec.InOrder(ctx, both, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
 			lo, hi = k.SeenValue(b.Col(0).Value(0)), k.SeenValue(b.Col(1).Value(0))
@@ -429,7 +429,7 @@ func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableI
 			infos = append(infos, TableInfo{Name: name, Problem: err.Error()})
 			continue
 		}
-		info := TableInfo{Name: name, Columns: collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns, Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes()}
+		info := TableInfo{Name: name, Columns: sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns, Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes()}
 		info.View = sqltext.Unmarked(catalog.DecodeView(t.View()).Query)
 		if err := t.Damage(); err != nil {
 			info.Problem = err.Error()

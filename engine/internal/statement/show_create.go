@@ -11,13 +11,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // showCreate returns the statement that makes a table or a view like t.
-func showCreate(now cluster.Snapshot, t plan.Table, columns collate.Schema) *Result {
+func showCreate(now cluster.Snapshot, t plan.Table, columns sqltype.Schema) *Result {
 	s, view := cluster.Schema{Columns: make([]cluster.Column, len(columns.Columns))}, ""
 	comments := ""
 	if stored, ok := t.(*cluster.Table); ok {
@@ -48,15 +48,15 @@ func showCreate(now cluster.Snapshot, t plan.Table, columns collate.Schema) *Res
 }
 
 // typeText returns the name of t in CREATE TABLE. Only files make floats of 32 bits.
-func typeText(t collate.Type) string {
-	if t.Sub == collate.Float32 {
+func typeText(t sqltype.Type) string {
+	if t.Sub == sqltype.Float32 {
 		return t.String()
 	}
 	return t.FullName()
 }
 
 // definitionText returns what follows the name in CREATE TABLE.
-func definitionText(columns collate.Schema, s cluster.Schema) string {
+func definitionText(columns sqltype.Schema, s cluster.Schema) string {
 	var parts, options []string
 	for i, c := range s.Columns {
 		t := columns.Type(i).AsDeclared(c.Declared.Name)

@@ -17,11 +17,11 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -414,7 +414,7 @@ func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
 
 // resultPlanOf is optimizedResult, but faster for a whole table.
 func (s *statement) resultPlanOf(bound plan.Node) (resultPlan, error) {
-	isRewritten := func(k collate.Kind) bool { return k.Of.IsTime() || k.AnyScale }
+	isRewritten := func(k sqltype.Kind) bool { return k.Of.IsTime() || k.AnyScale }
 	scan, whole := bound.(*plan.Scan)
 	if whole && !scan.AsNumbers && !slices.ContainsFunc(plan.Kinds(bound), isRewritten) { // the optimizer would change nothing
 		return newResultPlan(bound, bound, nil), nil

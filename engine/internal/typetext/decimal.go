@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Width says which type holds a number. A column has the greatest Width of its values.
@@ -24,16 +24,16 @@ const (
 
 // Type returns the type of a column of width w, which by its schema has the type t: a DECIMAL, or
 // INT for unsigned numbers.
-func (w Width) Type(t collate.Type) collate.Type {
+func (w Width) Type(t sqltype.Type) sqltype.Type {
 	switch {
 	case w == Narrow:
 		return t
 	case w == WideInt:
-		return collate.Kind{Domain: collate.OtherNumeric, Length: uint32(max(1, t.Precision))}.Type()
+		return sqltype.Kind{Domain: sqltype.OtherNumeric, Length: uint32(max(1, t.Precision))}.Type()
 	case t.Storage == column.Int:
-		return collate.WideNumbers(unsignedDigits, 0).In(collate.UBigInt)
+		return sqltype.WideNumbers(unsignedDigits, 0).In(sqltype.UBigInt)
 	}
-	return collate.WideNumbers(int(t.Precision), int(t.Scale))
+	return sqltype.WideNumbers(int(t.Precision), int(t.Scale))
 }
 
 // unsignedDigits is the number of digits of the greatest number of 64 bits.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Rows is the part of *engine.Rows that Description reads.
@@ -126,7 +126,7 @@ func formatSummary(columns []engine.Column, row []engine.Value) {
 		if digits := summaryDigits[c.Name]; digits > 0 {
 			row[i].Float = rounded(row[i].Float, digits)
 		} else if isBound && row[typeColumn].Str == Blob {
-			row[i].Str = collate.BlobText(row[i].Str)
+			row[i].Str = sqltype.BlobText(row[i].Str)
 		}
 	}
 }

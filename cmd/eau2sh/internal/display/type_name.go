@@ -2,7 +2,7 @@ package display
 
 import (
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Blob is the TypeName of a column of bytes.
@@ -13,5 +13,5 @@ func TypeName(rows *engine.Rows, i int) string {
 	if rows.Kind(i) != engine.NoKind {
 		return rows.LogicalType(i) // which is never cut
 	}
-	return collate.TypeOfColumn(rows, i).DisplayName()
+	return sqltype.TypeOfColumn(rows, i).DisplayName()
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // arrangeRequest asks for the rows of a query in another order, or for some of them. It gives
@@ -143,7 +143,7 @@ func (f filter) condition(columns []profile.Column) (string, error) {
 func (f filter) operand(c profile.Column) (string, error) {
 	word := strings.ToLower(strings.TrimSpace(f.Text))
 	if c.Type == display.Blob { // in hex as the grid has it, or else as text
-		return fmt.Sprintf("UNHEX('%x')", collate.BlobOfText(f.Text)), nil
+		return fmt.Sprintf("UNHEX('%x')", sqltype.BlobOfText(f.Text)), nil
 	}
 	switch c.Role {
 	case profile.RoleNumber:

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // hexPrefix begins the text of a BLOB.
@@ -18,7 +18,7 @@ func (r shownRows) LogicalType(i int) string { return display.TypeName(r.Rows, i
 
 func (r shownRows) Value(i int) engine.Value {
 	v := r.Rows.Value(i)
-	if v.Valid && collate.TypeOfColumn(r.Rows, i).Sub == collate.Blob {
+	if v.Valid && sqltype.TypeOfColumn(r.Rows, i).Sub == sqltype.Blob {
 		shown := v.Str[:min(len(v.Str), maxCellSize)] // the rest would be cut anyway
 		v.Str = hexPrefix + hex.EncodeToString([]byte(shown))
 	}

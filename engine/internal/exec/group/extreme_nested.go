@@ -9,13 +9,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // extremeNested is an extremeString that formats only the lists, structs and maps that may win.
 type extremeNested struct {
 	extremeString
-	kind collate.Kind
+	kind sqltype.Kind
 	// If isKey is set, the operand is a key of the group, and the result is its least spelling.
 	// Otherwise the strings are those that function.Sortable makes of the operand.
 	isKey bool
@@ -38,7 +38,7 @@ func (p *program) extremeNested(ph int, a *plan.Agg) *extremeNested {
 
 // nestedKeyer makes the keys of the values of an extremeNested, for one worker.
 type nestedKeyer struct {
-	tree *collate.Tree
+	tree *sqltype.Tree
 	key  []byte
 	// spelling is that of all values so far, unless they are mixed: see RowKeyer.Spelling.
 	spelling []byte
@@ -48,7 +48,7 @@ type nestedKeyer struct {
 
 // isUniform reports whether equal values have had equal texts so far, and have in the next batch.
 // rows is nil unless that is nested, and has rows of a.
-func (k *nestedKeyer) isUniform(rows *collate.RowKeyer, a *column.Array) bool {
+func (k *nestedKeyer) isUniform(rows *sqltype.RowKeyer, a *column.Array) bool {
 	if k.mixed || rows == nil {
 		k.mixed = true
 		return false
@@ -69,11 +69,11 @@ func (f *extremeNested) update(w *Worker, state []uint64, off []uint32) (err err
 	}
 	k := w.keyers[f]
 	if k == nil {
-		k = &nestedKeyer{tree: collate.NewTree(f.kind.Type())}
+		k = &nestedKeyer{tree: sqltype.NewTree(f.kind.Type())}
 		w.keyers[f] = k
 	}
 	p, v, strs := state[f.at:], vs[0], w.strings(f.args[0])
-	var rows *collate.RowKeyer
+	var rows *sqltype.RowKeyer
 	text := func(i int) string { return strs.nested.format(v.Array, v.I32[i]) }
 	if v.Form == key.Nested {
 		rows = k.tree.RowKeyer(v.Array)

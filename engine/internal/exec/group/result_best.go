@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // maxBest is the largest n of MAX(x, n) and the like for which the rows are in the record.
@@ -16,7 +16,7 @@ const maxBest = 10
 // bestListResult is the result of function.MinN and function.MaxN.
 type bestListResult struct {
 	of      *best
-	element collate.Type
+	element sqltype.Type
 }
 
 // bestList returns the result of a, or nil if it needs a function.State.
@@ -28,7 +28,7 @@ func (p *program) bestList(ph int, a *plan.Agg) result {
 	}
 	s := &bestListResult{of: p.best(ph, a, int(n.Value.Int))}
 	if isNested.Value.Int != 0 {
-		s.element = collate.AnyJSON
+		s.element = sqltype.AnyJSON
 	}
 	return s
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -28,7 +28,7 @@ type fakeTable struct {
 func (t *fakeTable) Name() string            { return "t" }
 func (t *fakeTable) Fields() []column.Field  { return t.fields }
 func (t *fakeTable) Chunks() int             { return len(t.chunks) }
-func (t *fakeTable) Kinds() collate.Kinds    { return nil }
+func (t *fakeTable) Kinds() sqltype.Kinds    { return nil }
 func (t *fakeTable) Traits() contract.Traits { return contract.Traits{} }
 func (t *fakeTable) ChunkRows(c int) int     { return t.chunks[c][0].N }
 func (t *fakeTable) Rows() int64             { return 0 }

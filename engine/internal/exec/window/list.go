@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // frameLists is the result of LIST. It has only the frames, and Read makes the lists of a few rows
@@ -113,7 +113,7 @@ func (l *listReader) read(w *Window, c *plan.WindowCall, n int, out *vector.Vec)
 	}
 	w.load(&l.elements, c.Args[1], l.picks)
 	out.Reset(column.String, 0)
-	elements, err := nested.Child(out, &l.elements, &collate.Type{Storage: l.elements.Type})
+	elements, err := nested.Child(out, &l.elements, &sqltype.Type{Storage: l.elements.Type})
 	if err != nil {
 		return err
 	}

@@ -2,14 +2,14 @@ package ast
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Type is a type as a statement writes it. Its enums have their written names, and no labels.
 type Type struct {
 	Span
-	collate.Type
-	Named   *collate.Definition // what its word means; empty for lists, structs, maps and enums
+	sqltype.Type
+	Named   *sqltype.Definition // what its word means; empty for lists, structs, maps and enums
 	Word    string              // that word, or the one of the elements of a list
 	Size    int                 // the n of CHAR(n) or the p of DECIMAL(p, s); 0 if there is no limit
 	Unit    int64               // in nanoseconds, to which a cast rounds a time; 0 for the usual one

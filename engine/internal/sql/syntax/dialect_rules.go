@@ -2,7 +2,7 @@ package syntax
 
 import (
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Rules are all that dialects differ in. A field is named for its rule, so that any dialect can
@@ -108,7 +108,7 @@ type Rules struct {
 	WeeksFromSunday     bool // WEEK and YEARWEEK have the mode 0, and do not count ISO weeks
 	FractionalSeconds   bool // EXTRACT returns a DECIMAL, and seconds with their fraction
 	NumericSums         bool // the SUM of 64-bit integers is numeric
-	NumericQuotients    bool // a quotient or an average of exact numbers is a collate.Quotient
+	NumericQuotients    bool // a quotient or an average of exact numbers is a sqltype.Quotient
 	CountsOwnRows       bool // COUNT(t.*) leaves out the rows that an outer join adds for t
 	SubqueriesDrawOnce  bool // as a value, (SELECT random()) is the same in all rounds of a recursion
 	HugeSums            bool // the SUM of integers is a HUGEINT
@@ -145,7 +145,7 @@ type Rules struct {
 	// UncheckedKeys lets a cluster accept a key that it cannot enforce, with a warning.
 	UncheckedKeys bool
 
-	typeNames collate.Vocabulary
+	typeNames sqltype.Vocabulary
 	// LeastResultBits is not 0 if arithmetic has the width of its integers, but at least this one.
 	LeastResultBits int
 }
@@ -222,7 +222,7 @@ var dialects = [...]Rules{
 		StrictCasts:        true,
 		Arrays:             true,
 		CatalogTypes:       true,
-		typeNames:          collate.OfPostgres,
+		typeNames:          sqltype.OfPostgres,
 		LeastResultBits:    32,
 		charIsOneCharacter: true,
 
@@ -303,7 +303,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		LiteralsAdapt:   true,
 		ShortFloats:     true,
 		LabelsNeedCasts: true,
-		typeNames:       collate.OfDuckDB,
+		typeNames:       sqltype.OfDuckDB,
 		LeastResultBits: 8,
 		CanonicalText:   true,
 		WholeIntervals:  true,

@@ -4,7 +4,7 @@ import (
 	"iter"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Long lists of constants get no nodes in the syntax tree, which would take many times their
@@ -111,6 +111,6 @@ func (s *Tokens) isCastExactly(i int) bool {
 	if !inCast && !s.isOp(i+1, "::") {
 		return false
 	}
-	named, _ := collate.Lookup(s.value(i+2), s.Vocabulary())
+	named, _ := sqltype.Lookup(s.value(i+2), s.Vocabulary())
 	return named.Exact || named.Of.IsNumber()
 }

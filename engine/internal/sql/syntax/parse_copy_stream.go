@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const copyStreamUsage = "COPY t [(column, …)] FROM STDIN [(option, …)], or COPY {t [(column, …)] | (SELECT …)} TO STDOUT [(option, …)]"
@@ -19,8 +19,8 @@ type CopyStream struct {
 	Query string  // of TO STDOUT
 	Into  *Change // of FROM STDIN; its query is a plan.Project of the columns that the client sends
 	// Types is nil, or has the types of these columns. Without it they have the storage types of the
-	// table, whose writer gives them their meaning. collate.Unknown has only NULLs.
-	Types []collate.Type
+	// table, whose writer gives them their meaning. sqltype.Unknown has only NULLs.
+	Types []sqltype.Type
 	// LocalTimes has the indexes of those columns without Types whose texts are times in the zone of
 	// the session, unless they have an offset.
 	LocalTimes []int

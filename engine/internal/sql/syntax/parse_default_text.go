@@ -8,8 +8,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // checkExpr returns an error unless the tokens from lo up to the next one are an expression.
@@ -79,7 +79,7 @@ var PlainNumber = match.Regexp(`^-?\d+(\.\d+)?$`)
 
 // DefaultFor returns the text of a default for a column of type t. Other databases write 1 for
 // TRUE, TRUE for 1, and numbers with or without quotes.
-func DefaultFor(text string, t collate.Type) string {
+func DefaultFor(text string, t sqltype.Type) string {
 	t = t.Seen()
 	bare := strings.TrimSuffix(strings.TrimPrefix(text, "'"), "'")
 	switch on, err := strconv.ParseBool(strings.ToLower(bare)); {

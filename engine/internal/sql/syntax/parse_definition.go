@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
 
@@ -18,7 +18,7 @@ type Alteration struct {
 	Optional bool // IF EXISTS, or IF NOT EXISTS
 	Cascade  bool // what depends on a dropped column or key is dropped, too
 	Text     string
-	Type     collate.Type
+	Type     sqltype.Type
 	Enums    []Ref // the enum types in Type, which has their names as they are written
 	Columns  []Ref
 	Primary  bool
@@ -63,8 +63,8 @@ const (
 
 // columnType reads the type of a column into a.
 func (p *parser) columnType(a *Alteration) error {
-	named, known := collate.Lookup(p.raw(p.i), p.Vocabulary()|collate.OfColumns)
-	inCasts, _ := collate.Lookup(p.raw(p.i), p.Vocabulary())
+	named, known := sqltype.Lookup(p.raw(p.i), p.Vocabulary()|sqltype.OfColumns)
+	inCasts, _ := sqltype.Lookup(p.raw(p.i), p.Vocabulary())
 	switch isInt := named.Bits > 0 && !named.Exact; {
 	case known && named != inCasts:
 		a.Type, p.i = named.Type, p.i+1
@@ -100,7 +100,7 @@ func (p *parser) newColumn(usage string) (c Alteration, err error) {
 	if !p.isName(p.i) {
 		return c, p.Errorf(p.i-1, "write "+c.Name.Name+" INT; "+TypesHint, "column %s needs a type", c.Name.Name)
 	}
-	if named, _ := collate.Lookup(p.raw(p.i), collate.OfColumns); named.Serial {
+	if named, _ := sqltype.Lookup(p.raw(p.i), sqltype.OfColumns); named.Serial {
 		c.Parts = []Alteration{{Action: AddIdentity, Name: c.Name, Start: 1}}
 	}
 	for err = p.columnType(&c); err == nil && p.i < p.end && p.startsPart(p.i); {

@@ -2,8 +2,8 @@ package syntax
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -66,7 +66,7 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 			}
 			t := p.ofColumn(written).Seen()
 			c.Type, c.Typed, p.i = t.Storage, true, written.Hi+1
-			isRounded := t.Of == column.Decimal || t.RoundsDigits() || t.Sub == collate.Float32
+			isRounded := t.Of == column.Decimal || t.RoundsDigits() || t.Sub == sqltype.Float32
 			if isRounded || t.IsNested() || t.IsInstant() {
 				if o.Logical == nil {
 					o.Logical = map[string]string{}

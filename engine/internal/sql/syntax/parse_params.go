@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/set"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // paramNumber returns the number of a parameter such as $1, or 0 for ? and :name.
@@ -210,7 +210,7 @@ const maxParams = 65535
 type Arg struct {
 	Name  string
 	Value column.Value
-	Kind  collate.Kind   // of Value, or of the values of List
+	Kind  sqltype.Kind   // of Value, or of the values of List
 	Set   *set.Set       // the right side of IN; used instead of Value
 	List  []column.Value // values in the right side of IN; not nil means that it is used instead of Value
 	Go    *govalue.Datum // the Go value, if Value or List does not say all of it
@@ -238,5 +238,5 @@ type GoCode struct {
 
 // IsDecimal reports whether a is a decimal number, and not the nearest FLOAT of some number.
 func (a Arg) IsDecimal() bool {
-	return a.Value.Valid && a.Value.Type != column.String && (a.Kind.Is(collate.Numeric.Kind) || a.Value.Str != "")
+	return a.Value.Valid && a.Value.Type != column.String && (a.Kind.Is(sqltype.Numeric.Kind) || a.Value.Str != "")
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // sqlparser has the precedence of MySQL, and takes no predicate as an operand, as in a IS NULL = b.
@@ -203,7 +203,7 @@ func (g *grouper) group(start int) {
 // result, as in j -> 'a' ->> 'n'::int or t AT TIME ZONE 'UTC'::date. PostgreSQL casts the string,
 // and fails.
 func (p *queryParser) castsResult(at int) bool {
-	for range collate.MaxDepth {
+	for range sqltype.MaxDepth {
 		switch {
 		case p.isOp(at, "->"), p.isOp(at, "->>"):
 			at += 2
@@ -213,7 +213,7 @@ func (p *queryParser) castsResult(at int) bool {
 			return false
 		}
 		if p.isOp(at, "::") && p.isString(at-1) {
-			to, known := collate.Lookup(p.value(at+1), p.Vocabulary())
+			to, known := sqltype.Lookup(p.value(at+1), p.Vocabulary())
 			_, notIndex := strconv.Atoi(p.value(at - 1))
 			mayBeOperand := notIndex == nil || to.IsOnly(column.String) || to.Of == column.Interval
 			return known && !mayBeOperand

@@ -6,7 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // parseScalarType is parseType for a row of the table of types.
@@ -20,7 +20,7 @@ func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
 	}
 	written := s.typeWord(at)
 	name, next := s.furtherTypeWords(written, at+1)
-	named, ok := collate.Lookup(name, s.Vocabulary())
+	named, ok := sqltype.Lookup(name, s.Vocabulary())
 	if !ok {
 		return nil, s.unknownType(at)
 	}
@@ -31,7 +31,7 @@ func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
 	if s.Dialect.Rules().charIsOneCharacter && (name == "CHAR" || name == "CHARACTER") {
 		t.Size = 1
 	}
-	if t.Domain == collate.OtherNumeric {
+	if t.Domain == sqltype.OtherNumeric {
 		if next, ok = s.decimalSizes(t, next); !ok {
 			return nil, s.Errorf(next, "write DECIMAL(p, s): p digits, up to 65, and s of them after the point",
 				"malformed %s", written)
@@ -44,7 +44,7 @@ func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
 			return nil, s.Errorf(next, "", "%s takes no length", written)
 		}
 		t.Size, next = n, next+3
-		if t.Domain == collate.Varchar || t.Domain == collate.Char {
+		if t.Domain == sqltype.Varchar || t.Domain == sqltype.Char {
 			t.Length = uint32(min(n, math.MaxInt32))
 		}
 	}
@@ -72,7 +72,7 @@ func (s *Tokens) isSize(i int) bool {
 // furtherTypeWords reads what belongs to the first word of a type, from token i on. It returns one
 // word for all of that, and the next token.
 func (s *Tokens) furtherTypeWords(first string, i int) (name string, next int) {
-	named, _ := collate.Lookup(first, s.Vocabulary())
+	named, _ := sqltype.Lookup(first, s.Vocabulary())
 	hasFraction := named.Of == column.Timestamp || named.Of == column.Time || named.Of == column.Interval
 	if first == "FLOAT" && s.isSize(i) {
 		return "DOUBLE", i + 3
@@ -118,13 +118,13 @@ func (s *Tokens) decimalSizes(t *ast.Type, i int) (next int, ok bool) {
 	case !s.Dialect.Rules().decimalIsWhole: // the others keep all digits
 		return i, true
 	}
-	t.Type, t.Size = collate.Decimal(numbers[0], numbers[1]), numbers[0]
+	t.Type, t.Size = sqltype.Decimal(numbers[0], numbers[1]), numbers[0]
 	if t.Scale == 0 && t.Size > 15 {
-		t.Type = collate.Type{Storage: column.Int}
+		t.Type = sqltype.Type{Storage: column.Int}
 		if t.Size > 18 {
-			t.Type = collate.WideNumbers(0, 0)
+			t.Type = sqltype.WideNumbers(0, 0)
 		}
-		t.Domain, t.Length = collate.OtherNumeric, uint32(t.Size)
+		t.Domain, t.Length = sqltype.OtherNumeric, uint32(t.Size)
 	}
 	return i, true
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strconv"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // DefineSequence is CREATE SEQUENCE or ALTER SEQUENCE. An option that is nil was not given.
@@ -48,7 +48,7 @@ func (p *parser) sequenceOptions(st *DefineSequence) (_ Statement, err error) {
 	for p.i < p.end && err == nil {
 		switch {
 		case p.accept("as"):
-			named, _ := collate.Lookup(p.value(p.i), collate.OfPostgres)
+			named, _ := sqltype.Lookup(p.value(p.i), sqltype.OfPostgres)
 			st.Type = cmp.Or(named.Declared, "bigint")
 			if named.Bits == 0 || named.Postgres == "" {
 				return nil, p.expected("SMALLINT, INTEGER or BIGINT", sequenceUsage)

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -61,7 +61,7 @@ func (p *parser) setSnapshot(o *readoptions.Table, given option, byTime bool) er
 		given.value, given.of = p.value(p.i), p.i
 		p.i++
 	}
-	switch _, isTime := collate.Timestamp.Time(given.value); {
+	switch _, isTime := sqltype.Timestamp.Time(given.value); {
 	case byTime && !isTime:
 		return p.bad(given, "a literal such as '2024-01-31 12:00:00'", "")
 	case byTime:

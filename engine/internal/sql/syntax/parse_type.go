@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const (
@@ -17,7 +17,7 @@ const (
 )
 
 // Vocabulary returns the further names of types that the dialect has.
-func (s *Tokens) Vocabulary() collate.Vocabulary { return s.Dialect.Rules().typeNames }
+func (s *Tokens) Vocabulary() sqltype.Vocabulary { return s.Dialect.Rules().typeNames }
 
 // parseType reads the type that starts at token lo.
 func (s *Tokens) parseType(lo int) (t *ast.Type, err error) {
@@ -32,7 +32,7 @@ func (s *Tokens) parseType(lo int) (t *ast.Type, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for depth := t.Depth(); depth <= collate.MaxDepth; depth++ {
+	for depth := t.Depth(); depth <= sqltype.MaxDepth; depth++ {
 		next, length := t.Hi+1, -1
 		if s.is(next, "array") {
 			next++
@@ -48,10 +48,10 @@ func (s *Tokens) parseType(lo int) (t *ast.Type, err error) {
 		} else if err := s.notOnlyInCasts(t); err != nil {
 			return nil, err
 		}
-		t.Type, t.Named, t.Size = collate.ListOf(s.ofPart(t)), &collate.Definition{}, 0
+		t.Type, t.Named, t.Size = sqltype.ListOf(s.ofPart(t)), &sqltype.Definition{}, 0
 		t.Hi, t.Lengths = next-1, append(t.Lengths, length)
 	}
-	return nil, s.CodedErrorf(sqlstate.ProgramLimitExceeded, lo, "", tooDeep, collate.MaxDepth)
+	return nil, s.CodedErrorf(sqlstate.ProgramLimitExceeded, lo, "", tooDeep, sqltype.MaxDepth)
 }
 
 // ParseType parses a text that is one type without enums.
@@ -96,7 +96,7 @@ func (s *Tokens) isUserType(i int) bool {
 	if !isFree || s.isSchema(i, "pg_catalog") || s.kind(i+1) == openToken {
 		return false
 	}
-	_, builtIn := collate.Lookup(s.typeWord(i), s.Vocabulary())
+	_, builtIn := sqltype.Lookup(s.typeWord(i), s.Vocabulary())
 	return s.kind(i+1) == dotToken || !s.isTypeWord(i) || !builtIn
 }
 
@@ -112,15 +112,15 @@ func (s *Tokens) parseEnumType(lo int) (*ast.Type, error) {
 		err = s.unknownType(lo)
 	}
 	name := ast.Name{Span: ast.Span{Lo: lo, Hi: p.i - 1}, Name: ref.Name}
-	enum := collate.EnumOf(names.Type.Of(ref.Name), nil)
-	return &ast.Type{Span: name.Span, Type: enum, Named: &collate.Definition{}, Word: s.value(name.Hi),
+	enum := sqltype.EnumOf(names.Type.Of(ref.Name), nil)
+	return &ast.Type{Span: name.Span, Type: enum, Named: &sqltype.Definition{}, Word: s.value(name.Hi),
 		Enums: []ast.Name{name}}, err
 }
 
 // parseMembers reads STRUCT(name type, …) or MAP(type, type), which starts at token lo.
 func (s *Tokens) parseMembers(lo int) (*ast.Type, error) {
-	var members []collate.Member
-	t := &ast.Type{Span: ast.Span{Lo: lo, Hi: s.mate(lo + 1)}, Named: &collate.Definition{}, Word: s.value(lo)}
+	var members []sqltype.Member
+	t := &ast.Type{Span: ast.Span{Lo: lo, Hi: s.mate(lo + 1)}, Named: &sqltype.Definition{}, Word: s.value(lo)}
 	isMap, seen := s.is(lo, "map"), map[string]bool{}
 	for next := lo + 1; next < t.Hi; {
 		name := ""
@@ -143,18 +143,18 @@ func (s *Tokens) parseMembers(lo int) (*ast.Type, error) {
 		if err != nil {
 			return nil, err
 		}
-		members, t.Enums = append(members, collate.Member{Name: name, Type: s.ofPart(member)}), append(t.Enums, member.Enums...)
+		members, t.Enums = append(members, sqltype.Member{Name: name, Type: s.ofPart(member)}), append(t.Enums, member.Enums...)
 		if next = member.Hi + 1; next < t.Hi && s.kind(next) != commaToken {
 			return nil, s.Errorf(next, "", "expected , or ) in %s, not %s", strings.ToUpper(s.raw(lo)), s.raw(next))
 		}
 	}
 	switch {
 	case !isMap:
-		t.Type = collate.StructOf(members...)
+		t.Type = sqltype.StructOf(members...)
 	case len(members) != 2 || members[0].Type.IsNested():
 		return nil, s.Errorf(lo, "", "a MAP has a type of keys, which is not nested, and a type of values")
 	default:
-		t.Type = collate.MapOf(members[0].Type, members[1].Type)
+		t.Type = sqltype.MapOf(members[0].Type, members[1].Type)
 	}
 	return t, nil
 }
@@ -170,19 +170,19 @@ func (s *Tokens) castsToList(i int) bool {
 
 // ofColumn returns the type of a column that is declared as t. A column remembers more of a type of
 // numbers than a cast does.
-func (s *Tokens) ofColumn(t *ast.Type) collate.Type {
-	var own collate.Type
+func (s *Tokens) ofColumn(t *ast.Type) sqltype.Type {
+	var own sqltype.Type
 	switch {
-	case t.Domain == collate.UBigInt:
-		own = collate.WideNumbers(20, 0)
-	case t.Domain == collate.UHugeInt:
-		own = collate.WideNumbers(39, 0)
-	case t.Domain == collate.HugeInt:
+	case t.Domain == sqltype.UBigInt:
+		own = sqltype.WideNumbers(20, 0)
+	case t.Domain == sqltype.UHugeInt:
+		own = sqltype.WideNumbers(39, 0)
+	case t.Domain == sqltype.HugeInt:
 		return t.AsDigits()
-	case t.Is(collate.WideNumbers(0, 0)):
-		own = collate.WideNumbers(t.Size, 0)
+	case t.Is(sqltype.WideNumbers(0, 0)):
+		own = sqltype.WideNumbers(t.Size, 0)
 	case s.IsBareNumeric(t):
-		return collate.Numeric
+		return sqltype.Numeric
 	default:
 		return t.Type
 	}
@@ -195,7 +195,7 @@ func (s *Tokens) IsBareNumeric(t *ast.Type) bool {
 }
 
 // ofPart returns the type of a part of a nested value that is declared as t.
-func (s *Tokens) ofPart(t *ast.Type) collate.Type {
+func (s *Tokens) ofPart(t *ast.Type) sqltype.Type {
 	own := s.ofColumn(t).Seen()
 	if s.Dialect.Rules().DeclaredNumbers {
 		return own.AsNumber()

@@ -4,8 +4,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Change is a statement that changes the rows of a table, such as INSERT, UPDATE or DELETE. It
@@ -36,11 +36,11 @@ func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.Returni
 
 // Target is the table of a Change.
 type Target struct {
-	collate.Schema        // as it is stored
+	sqltype.Schema        // as it is stored
 	Name           string // likewise
 
 	Defaults []string // by column: an expression, or ""; may be nil
-	Declared []string // by column: a collate.Declaration.Name; may be nil
+	Declared []string // by column: a sqltype.Declaration.Name; may be nil
 	Strict   bool
 	Identity int  // the identity column, or -1
 	Always   bool // it refuses given values
@@ -52,7 +52,7 @@ type Target struct {
 }
 
 // DeclaredType returns the type of a column with its domains. Its enums have no labels.
-func (t *Target) DeclaredType(col int) collate.Type {
+func (t *Target) DeclaredType(col int) sqltype.Type {
 	if t.Declared == nil {
 		return t.Type(col)
 	}

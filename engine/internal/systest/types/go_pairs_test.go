@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 type (
@@ -42,10 +42,10 @@ func (m *mood) UnmarshalText(b []byte) error {
 	return nil
 }
 
-func (u UUID) Value() (driver.Value, error) { return string(collate.AppendUUID(nil, u[:])), nil }
+func (u UUID) Value() (driver.Value, error) { return string(sqltype.AppendUUID(nil, u[:])), nil }
 
 func (u *UUID) Scan(x any) error {
-	*u, _ = collate.ParseUUID(x.(string))
+	*u, _ = sqltype.ParseUUID(x.(string))
 	return nil
 }
 

@@ -1,0 +1,53 @@
+package sqltype
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// Instant is the kind of TIMESTAMPTZ. A value without an offset is in UTC.
+var Instant = Kind{Of: column.Timestamp, Sub: WithZone}
+
+// IsInstant reports whether k is a TIMESTAMPTZ.
+func (k Kind) IsInstant() bool { return k.Sub == WithZone }
+
+// WithZoneOf returns k as a TIMESTAMPTZ if it is a timestamp, and one of the others is an instant.
+// A timestamp that is known to be Local stays that.
+func (k Kind) WithZoneOf(others ...Kind) Kind {
+	if k.Of == column.Timestamp && !k.Local && slices.ContainsFunc(others, Kind.IsInstant) {
+		k.Sub = WithZone
+	}
+	return k
+}
+
+// HasInstants reports whether k or a part of it is a TIMESTAMPTZ.
+func (k Kind) HasInstants() bool { return k.anyLeaf(Kind.IsInstant) }
+
+// HasTimes reports whether k or a part of it is a date, a timestamp or a time of day.
+func (k Kind) HasTimes() bool {
+	return k.anyLeaf(func(k Kind) bool { return k.Shown().IsTime() || k.Of == column.Time })
+}
+
+// anyLeaf reports whether f is true for k, or for a part of it that has no parts.
+func (k Kind) anyLeaf(f func(Kind) bool) bool {
+	switch {
+	case k.IsList(), k.IsMap():
+		return k.Elem().anyLeaf(f) || k.IsMap() && k.KeyType().anyLeaf(f)
+	case k.IsStruct():
+		return slices.ContainsFunc(k.Members(), func(m Member) bool { return m.Type.anyLeaf(f) })
+	}
+	return f(k)
+}
+
+// hasZones reports whether the statistics of a chunk show a time with an offset or a zone.
+func hasZones(s column.Stats) bool {
+	if s.Times == nil || !s.Times.Clock {
+		return false
+	}
+	if s.Times.Unit != 0 {
+		return slices.ContainsFunc(s.Times.Forms, times.Form.HasZone)
+	}
+	return times.HasZone(s.Min.Str) || times.HasZone(s.Max.Str)
+}
