@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/optionerr"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -34,7 +34,7 @@ var (
 // the name of a field of Options, remote.ServeOptions or remote.ClusterOptions, such as "Memory",
 // or "Args" for the arguments of a statement. errors.As finds it, also if the error comes from a
 // node.
-type OptionError = config.Option
+type OptionError = optionerr.Option
 
 // Error is an error of a statement, or of a pipeline.
 type Error struct {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/optionerr"
 )
 
 // reply is the answer of a seed at one of its addresses.
@@ -219,7 +219,7 @@ func belongs(own string, o Options, seed reply) error {
 	if len(names) > 0 {
 		with = " (of " + strings.Join(names, ", ") + ")"
 	}
-	return config.With(fmt.Errorf("%s %w, %s, and the directory of this node to cluster %s%s; without seeds it returns to that one, and with an empty directory it can join",
+	return optionerr.With(fmt.Errorf("%s %w, %s, and the directory of this node to cluster %s%s; without seeds it returns to that one, and with an empty directory it can join",
 		seed.seed, ErrOtherCluster, seed.cluster, own, with), "Join")
 }
 

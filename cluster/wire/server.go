@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/keepalive"
 
-	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/optionerr"
 )
 
 // Options are the options of a Server.
@@ -163,10 +163,10 @@ func checkAddr(addr net.Addr, o Options) error {
 		return nil
 	}
 	if o.TLS == nil {
-		return config.With(fmt.Errorf("serve %v: %w: it needs TLS, or to be told that it may be insecure", addr, ErrNotLocal), "Insecure")
+		return optionerr.With(fmt.Errorf("serve %v: %w: it needs TLS, or to be told that it may be insecure", addr, ErrNotLocal), "Insecure")
 	}
 	if o.Token == "" && o.TokenFile == "" && o.TLS.ClientAuth < tls.RequireAndVerifyClientCert {
-		return config.With(fmt.Errorf("serve %v: %w: clients need a token, or it has to be told that it may be insecure", addr, ErrNotLocal), "Insecure")
+		return optionerr.With(fmt.Errorf("serve %v: %w: clients need a token, or it has to be told that it may be insecure", addr, ErrNotLocal), "Insecure")
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/optionerr"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -35,8 +35,8 @@ func init() {
 		func(e *exec.ErrMemory) []byte { b, _ := json.Marshal(e); return b },
 		func(b []byte) (*exec.ErrMemory, error) { e := &exec.ErrMemory{}; return e, json.Unmarshal(b, e) })
 	cluster.RegisterErrorType("option",
-		func(e config.Option) []byte { return []byte(e) },
-		func(b []byte) (config.Option, error) { return config.Option(b), nil })
+		func(e optionerr.Option) []byte { return []byte(e) },
+		func(b []byte) (optionerr.Option, error) { return optionerr.Option(b), nil })
 	cluster.RegisterErrorType("row",
 		func(e *sor.RowError) []byte { b, _ := json.Marshal(e); return b },
 		func(b []byte) (*sor.RowError, error) { e := &sor.RowError{}; return e, json.Unmarshal(b, e) })

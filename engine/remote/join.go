@@ -25,7 +25,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/asynclog"
-	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/optionerr"
 )
 
 // ClusterOptions says how an Engine joins a cluster, which is a group of nodes that act as one. The
@@ -287,7 +287,7 @@ func (c *ClusterOptions) newServer(log *slog.Logger) (load.Folders, *wire.Server
 	// Strangers must stay out, and without a key nothing distinguishes them from nodes.
 	if c.GossipKey == nil && c.keys == nil && (o.TLS != nil || o.TokenFile != "") {
 		if len(c.Join) > 0 {
-			return files, nil, config.With(errors.New("a node with TLS or tokens needs the key of the cluster to join other nodes"), "GossipKey")
+			return files, nil, optionerr.With(errors.New("a node with TLS or tokens needs the key of the cluster to join other nodes"), "GossipKey")
 		}
 		log.Info("no other node can join this one, because it has no key of a cluster")
 		c.GossipKey = make([]byte, 32)
@@ -328,7 +328,7 @@ func (c *ClusterOptions) checkPublic() error {
 	for _, addr := range []string{c.Listener.Addr().String(), c.Gossip} {
 		host, _, err := net.SplitHostPort(addr)
 		if ip := net.ParseIP(host); err == nil && ip != nil && !ip.IsLoopback() {
-			return config.With(fmt.Errorf("serve %s: %w: it needs %s", addr, wire.ErrNotLocal, strings.Join(missing, ", ")), "Insecure")
+			return optionerr.With(fmt.Errorf("serve %s: %w: it needs %s", addr, wire.ErrNotLocal, strings.Join(missing, ", ")), "Insecure")
 		}
 	}
 	return nil

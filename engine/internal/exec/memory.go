@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/optionerr"
 )
 
 // Memory is a budget that the queries of an engine share.
@@ -87,7 +87,7 @@ func (e *ErrMemory) Unwrap() error {
 	if e.OfUser {
 		return nil
 	}
-	return config.Option("Memory")
+	return optionerr.Option("Memory")
 }
 
 // Error returns a message that names the operator.

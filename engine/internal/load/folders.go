@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/config"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/optionerr"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -53,7 +53,7 @@ func (f Folders) String() string {
 	return strings.Join(names, ", ")
 }
 
-var errNoFolders = config.With(errors.New("this node reads none of its files for clients and other nodes"), "Files")
+var errNoFolders = optionerr.With(errors.New("this node reads none of its files for clients and other nodes"), "Files")
 
 // Open opens a file below one of the Folders. It looks for a relative path in each directory in
 // turn. It refuses every path that leads out of the directory, also through a link, and even if
@@ -133,7 +133,7 @@ func (f Folders) refuse(path string) error {
 			return fmt.Errorf("open %s: there is no such file below %s: %w", path, f, fs.ErrNotExist)
 		}
 	}
-	return config.With(fmt.Errorf("open %s: it is not below a folder from which this node reads files: %s",
+	return optionerr.With(fmt.Errorf("open %s: it is not below a folder from which this node reads files: %s",
 		path, f), "Files")
 }
 

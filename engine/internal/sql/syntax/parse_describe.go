@@ -3,7 +3,7 @@ package syntax
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/optionerr"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -53,7 +53,7 @@ func (p *parser) pragma() (Statement, error) {
 const atStart = "memory and threads are given when the engine is opened"
 
 // options maps to the program options that do what other databases do by a statement or setting.
-var options = map[string]config.Option{
+var options = map[string]optionerr.Option{
 	"memory_limit": "Memory", "max_memory": "Memory", "threads": "Threads", "variables": "Memory", "settings": "Memory", "status": "Memory",
 	"grant": "TokenFile", "revoke": "TokenFile",
 	"database": "Dir",

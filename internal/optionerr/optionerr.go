@@ -1,4 +1,4 @@
-package config
+package optionerr
 
 // Option is the name of an option, as the cause of an error. errors.As finds it, and errors.Is
 // compares it.

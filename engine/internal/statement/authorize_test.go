@@ -38,10 +38,10 @@ func matches(t *testing.T, pattern string, globs ...string) (all []string) {
 }
 
 func TestEachStatementHasARule(t *testing.T) {
-	ruled := matches(t, `\*(?:syntax\.)?(\w+)[,:]`, "rules.go")
+	ruled := matches(t, `\*(?:syntax\.)?(\w+)[,:]`, "authorize.go")
 	for _, name := range matches(t, `func \((?:\w+ )?\*?(\w+)\) Properties\(\)`, "*.go", "../sql/syntax/*.go") {
 		if !slices.Contains(ruled, name) {
-			t.Errorf("the statement %s has no case in rules.go", name)
+			t.Errorf("the statement %s has no case in authorize.go", name)
 		}
 	}
 }

@@ -1,3 +1,0 @@
-// Package config lets an error name the option of the program that would have prevented it. The
-// message stays generic: a program that has flags for its options can add the flag.
-package config
