@@ -67,7 +67,7 @@ ARM_TEST = GOARCH=arm64 $(GO) test -short -vet off -timeout 1h -exec 'qemu-aarch
 EMULATED = $(if $(EMULATOR),stage $(1),echo "== $(1) needs qemu-aarch64")
 # ARM_SHORT import little, so they compile quickly. ARM_LONG start no programs, which the emulator cannot follow.
 ARM_SHORT = $(addprefix ./internal/,kernel times)
-ARM_LONG  = $(KERNELS) $(addprefix ./internal/,bloom sqltype decimal match shapes) $(addprefix ./engine/internal/,parquet systest/oracles)
+ARM_LONG  = $(KERNELS) ./cluster/internal/bloom $(addprefix ./internal/,sqltype decimal match shapes) $(addprefix ./engine/internal/,parquet systest/oracles)
 
 SAMPLE  = sample/files.sor
 COLUMNS = path,size,modified,kind

@@ -3,8 +3,8 @@ package cluster
 import (
 	"sync"
 
+	"github.com/eau2db/eau2/cluster/internal/bloom"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/bloom"
 )
 
 // keyFilters has the Bloom filters of a node. A filter covers all stored rows of a chunk, which

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/eau2db/eau2/cluster/internal/bloom"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/bloom"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/shapes"

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/bloom"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/bloom"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/task"
 )

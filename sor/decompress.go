@@ -14,7 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/eau2db/eau2/internal/fileformat"
-	"github.com/eau2db/eau2/internal/gunzip"
+	"github.com/eau2db/eau2/sor/internal/gunzip"
 )
 
 // magicBytes is the length of the beginning of a file that tells its compression and encoding.
