@@ -144,7 +144,7 @@ check: ## check what `make test` leaves out: lint, wasm, race, processors, arm, 
 # The tests of chaos and history have time limits, so they do not run beside the others.
 long: ## run all tests at their long sizes, s3, upgrade, repeat, guided fuzzing, and the full forms of processors, modules, arm, stress, chaos and history
 	$(SLOWEST) $(GO) $(TEST) -timeout 1h -skip '^TestS3$$' $(call EXCEPT,chaos history)
-	$(GO) test -short -vet off ./internal/tools/systest/chaos ./internal/tools/systest/history
+	$(GO) test -short -vet off ./engine/internal/systest/chaos ./engine/internal/systest/history
 	@$(STAGE); stage s3 && stage processors SIZES= && stage modules SIZES= && $(call EMULATED,arm-long) && stage stress && stage chaos && stage history
 	@$(STAGE); stage upgrade && stage fuzz && stage repeat
 
@@ -188,7 +188,7 @@ arm-packages:
 
 arm-long: arm ## also test their callers and the SQL suite, count instructions, and look for fused multiply-add
 	GOARCH=arm64 $(GO) vet ./internal/kernel
-	$(GO) test -vet off -count 1 -timeout 1h ./internal/tools/systest/arm -arm
+	$(GO) test -vet off -count 1 -timeout 1h ./engine/internal/systest/arm -arm
 	$(ARM_TEST) $(ARM_LONG)
 	$(ARM_TEST) ./engine -run 'Suite$$|SuiteOnNodes'
 
@@ -209,12 +209,12 @@ TEST_MODULE = cd $(1) && $(2) list -deps -test . >/dev/null && work=$$(mktemp -d
 	export GOWORK="$$work/go.work" && $(GO) work init "$$(pwd)" "$(CURDIR)" && $(2) vet . && $(2) test $(SIZES) -vet off -timeout 1h .
 
 modules: ## test the modules of their own: benchmarks, other clients, sqllogictest
-	$(if $(COMPILER),$(call TEST_MODULE,internal/tools/bench,$(CGO)))
-	$(call TEST_MODULE,internal/tools/systest/clients,$(GO))
-	$(call TEST_MODULE,internal/tools/systest/sqllogictest,$(GO))
+	$(if $(COMPILER),$(call TEST_MODULE,engine/internal/bench,$(CGO)))
+	$(call TEST_MODULE,engine/internal/systest/clients,$(GO))
+	$(call TEST_MODULE,engine/internal/systest/sqllogictest,$(GO))
 
 web: build ## lint and type-check the page of --web, and test it in headless Chromium
-	sh internal/tools/systest/browser/run.sh bin/eau2sh
+	sh engine/internal/systest/browser/run.sh bin/eau2sh
 
 lint: ## gofmt, go vet, staticcheck, go.mod
 	@unformatted=$$(gofmt -l .) && if [ -n "$$unformatted" ]; then echo "not gofmt'ed:" $$unformatted; exit 1; fi
@@ -225,13 +225,13 @@ lint: ## gofmt, go vet, staticcheck, go.mod
 	$(GO) vet -C internal/kernel/gen ./...
 
 chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries with known answers; SEED=n repeats faults
-	$(GO) test -v -vet off -timeout 0 ./internal/tools/systest/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
+	$(GO) test -v -vet off -timeout 0 ./engine/internal/systest/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
 
 history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, then 3), and check what they saw; SEED=n
-	$(GO) test -v -vet off -timeout 0 ./internal/tools/systest/history -run TestHistory -minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)"
+	$(GO) test -v -vet off -timeout 0 ./engine/internal/systest/history -run TestHistory -minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)"
 
 upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade three nodes one by one under writes, and compare stored SQL, from each of RELEASES
-	$(GO) test -v -vet off -count 1 -timeout 30m ./internal/tools/systest/upgrade $(^:%=-from "$(CURDIR)/%")
+	$(GO) test -v -vet off -count 1 -timeout 30m ./engine/internal/systest/upgrade $(^:%=-from "$(CURDIR)/%")
 
 # The program of a commit never changes, so it is built once. A shallow clone lacks the commit.
 bin/releases/eau2sh-%:
@@ -257,14 +257,14 @@ fuzz: ## run every fuzz target for FUZZTIME (20000x) inputs, or FUZZLIMIT (20) s
 		done; \
 	done
 
-bench: build ## the comparison with DuckDB at N rows (10000000); internal/tools/bench/doc.go lists FLAGS
-	cd internal/tools/bench && $(CGO) run . -n $(N) $(FLAGS)
+bench: build ## the comparison with DuckDB at N rows (10000000); engine/internal/bench/doc.go lists FLAGS
+	cd engine/internal/bench && $(CGO) run . -n $(N) $(FLAGS)
 
 bench-threads: ## how much more work 16 threads do than one for each core, and the serial share of each suite
-	cd internal/tools/bench && $(CGO) run . -threads 16 -n $(N) $(FLAGS)
+	cd engine/internal/bench && $(CGO) run . -threads 16 -n $(N) $(FLAGS)
 
 bench-cluster: build ## how much faster eight nodes can be than one, at N rows and TPC-H of SCALE (10)
-	cd internal/tools/bench && $(CGO) run . -nodes 8 -n $(N) -scale $(SCALE) $(FLAGS)
+	cd engine/internal/bench && $(CGO) run . -nodes 8 -n $(N) -scale $(SCALE) $(FLAGS)
 
 cover: ## tests with coverage, summed up by function
 	$(GO) test -coverprofile coverage.out -coverpkg ./... ./...

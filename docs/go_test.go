@@ -26,7 +26,7 @@ func TestGoBlocksAreFromPrograms(t *testing.T) {
 	}
 	examples, _ := filepath.Glob("../engine/example_*_test.go") // the pattern is valid
 	files = append(files, examples...)
-	for _, path := range append(files, "../internal/tools/systest/clients/trace_test.go") {
+	for _, path := range append(files, "../engine/internal/systest/clients/trace_test.go") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/tools/tpch"
+	"github.com/eau2db/eau2/engine/internal/tpch"
 )
 
 func TestFramesOfTPCHAnswerAsItsSQL(t *testing.T) {

@@ -193,7 +193,7 @@ func TestKernelsStayInTheirSlices(t *testing.T) {
 	}
 }
 
-var traced = flag.Bool("traced", false, "make the calls whose instructions internal/tools/systest/arm counts")
+var traced = flag.Bool("traced", false, "make the calls whose instructions engine/internal/systest/arm counts")
 
 // traceMark shows in an emulator's trace where a call begins and ends.
 //

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
-// The calls themselves are made in the module internal/tools/bench, which has the peers.
+// The calls themselves are made in the module engine/internal/bench, which has the peers.
 func TestEveryFunctionIsComparedWithThePeerOrHasAReason(t *testing.T) {
 	entry := regexp.MustCompile(`(?m)^(?:call|rows|absent|skip) ([^:]+):\s+\S`)
 	isWord := regexp.MustCompile(`^\w+$`).MatchString

@@ -1,4 +1,4 @@
-module github.com/eau2db/eau2/internal/tools/systest/clients
+module github.com/eau2db/eau2/engine/internal/systest/clients
 
 go 1.26.0
 

@@ -2,7 +2,7 @@
 // `make history` runs it for MINUTES (2), half on one node and half on three, and prints the seed:
 //
 //	make history MINUTES=60 SEED=7 NODES=5
-//	go test ./internal/tools/systest/history -v -nodes 3 -mixes alter,vacuum -program /usr/bin/eau2sh
+//	go test ./engine/internal/systest/history -v -nodes 3 -mixes alter,vacuum -program /usr/bin/eau2sh
 //
 // A run is a series of rounds. Each starts processes of eau2sh serve with empty directories, lets
 // sessions run one mix of statements over PostgreSQL's protocol, may inject faults, and
@@ -41,7 +41,7 @@
 // and a folder with history.txt and the directories and logs of the nodes. Since the seed does not
 // fix the timing, repeat the mix of the finding for some time:
 //
-//	go test ./internal/tools/systest/history -v -run TestHistory \
+//	go test ./engine/internal/systest/history -v -run TestHistory \
 //		-nodes 3 -mixes alter -minutes 5 -seed 7
 //
 // Most findings have their usual names, such as lost write, dirty read or dependency cycle. The

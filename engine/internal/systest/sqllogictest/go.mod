@@ -1,4 +1,4 @@
-module github.com/eau2db/eau2/internal/tools/systest/sqllogictest
+module github.com/eau2db/eau2/engine/internal/systest/sqllogictest
 
 go 1.26.0
 

@@ -1,4 +1,4 @@
-module github.com/eau2db/eau2/internal/tools/bench
+module github.com/eau2db/eau2/engine/internal/bench
 
 go 1.26.0
 

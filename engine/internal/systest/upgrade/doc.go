@@ -2,7 +2,7 @@
 // which skip unless they are given these programs:
 //
 //	make upgrade
-//	go test ./internal/tools/systest/upgrade -from /path/to/old/eau2sh
+//	go test ./engine/internal/systest/upgrade -from /path/to/old/eau2sh
 //
 // Three nodes of the old release start on loopback, and are replaced one by one while a client of
 // each inserts rows. Before and after each step, every node makes and changes tables as the

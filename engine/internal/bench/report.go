@@ -144,7 +144,7 @@ func (r *report) summary(ctx context.Context, out io.Writer) error {
 	fmt.Fprintln(r.out)
 	fmt.Fprintf(out, "# eau2 and DuckDB, %d rows\n\n%s: eau2 %s, %s, DuckDB %s, on %s, with %s.\n", o.rows,
 		time.Now().Format(time.DateOnly), version(), runtime.Version(), duck, machine(), kernel.Instructions())
-	fmt.Fprintf(out, "%s time with %d threads, the best of up to %d runs; internal/tools/bench/doc.go describes the method.\n",
+	fmt.Fprintf(out, "%s time with %d threads, the best of up to %d runs; engine/internal/bench/doc.go describes the method.\n",
 		clock, runtime.GOMAXPROCS(0), o.runs)
 	fmt.Fprint(out, "Ratios are DuckDB's figure divided by eau2's: **below 1, eau2 is slower**, or takes more memory.\n",
 		"Queries marked † can be answered from statistics, and are in none of the means.\n\n")

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/tools/tpch"
+	"github.com/eau2db/eau2/engine/internal/tpch"
 )
 
 // tpchWithParameters returns the queries of TPC-H with the parameters that -parameters chooses.

@@ -46,7 +46,7 @@ func (o options) benchNodes(ctx context.Context, out io.Writer, earlier string) 
 	}
 	fmt.Fprintf(&summary, "# eau2 on %d nodes and on one\n\nAll nodes are processes with one thread, on one machine: %s.\n", o.nodes, machine())
 	fmt.Fprint(&summary, "Each chunk has two replicas. The **ceiling** is the CPU time of one node alone divided by that of the busiest of all:\n",
-		"it is the upper bound for the speed-up on separate machines. internal/tools/bench/doc.go describes the method.\n\n")
+		"it is the upper bound for the speed-up on separate machines. engine/internal/bench/doc.go describes the method.\n\n")
 	for line := range strings.Lines(sections.String()) {
 		if strings.HasPrefix(line, "- ") {
 			summary.WriteString(line)
