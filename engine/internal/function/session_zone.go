@@ -9,7 +9,7 @@ import (
 )
 
 // ZoneUse says what a function does with a TIMESTAMPTZ. Kernels compute in UTC, and the binder puts
-// the session's zone around them: see sql/bind_zone_calls.go.
+// the session's zone around them: see sql/call_zone.go.
 type ZoneUse uint8
 
 // The uses of a zone.

@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// The binder writes these aggregates with others: see sql/bind_statistics.go.
+// The binder writes these aggregates with others: see sql/call_statistics.go.
 var (
 	GeoMean = &Aggregate{Name: "GEOMEAN", Aliases: []string{"GEOMETRIC_MEAN"}, Usage: "GEOMEAN([DISTINCT] x)", Doc: "geometric mean; NULL if a value is negative",
 		Args: 1, Types: floatResult, Rewritten: true}

@@ -2,12 +2,12 @@
 // [ParserOf] returns a parser that knows its functions.
 //
 // [Bind] (bind_*.go) resolves the names of a query with a [Catalogue], and returns a [plan.Node]
-// with typed expressions. It binds a SELECT clause by clause (bind_select.go), over the columns of
-// FROM (bind_from.go, bind_join.go), and collects the aggregates (bind_aggregate.go). Then it
-// changes the expressions so that they refer to the results of the Aggregate (bind_group.go), or of
-// several (bind_grouping_sets.go). Calls with OVER are collected and replaced in the same way
-// (bind_window.go). One table leads from the name of a call to the code that binds it
-// (bind_call_table.go). What only the dialect postgres has is in postgres_*.go.
+// with typed expressions. It binds a SELECT clause by clause (select.go), over the columns of
+// FROM (from.go, from_join.go), and collects the aggregates (select_aggregate.go). Then it
+// changes the expressions so that they refer to the results of the Aggregate (select_group.go), or of
+// several (select_grouping_sets.go). Calls with OVER are collected and replaced in the same way
+// (select_window.go). One table leads from the name of a call to the code that binds it
+// (call_table.go). What only the dialect postgres has is in postgres_*.go.
 //
 //	st, err := sql.Parse("SELECT author, COUNT(*) n FROM commits GROUP BY author ORDER BY n DESC")
 //	bound, err := sql.Bind(ctx, st.(*syntax.Select).Query, catalogue, nil)
@@ -16,13 +16,13 @@
 // The binder reads the tree of package ast. To it, a token is only a position: for errors, for the
 // names of columns, for the values of parameters, and for edits of stored SQL (stored_*.go).
 //
-// SQL that was written for earlier rules is bound by those (bind_former.go).
+// SQL that was written for earlier rules is bound by those (stored_former_rules.go).
 //
 // A hint that proposes SQL needs an example in engine/testdata/advice, which runs what the hint
 // says. A test finds hints without one.
 //
 // A [syntax.Change], such as INSERT or UPDATE, binds to a query that returns what it changes
-// (bind_change.go).
+// (change.go).
 //
 // To add a function or an aggregate, see package function.
 //
