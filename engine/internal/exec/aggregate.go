@@ -14,7 +14,7 @@ import (
 // aggregate is the breaker of a plan.Aggregate.
 type aggregate struct {
 	*group.Aggregation
-	memory *Memory // also has the values that expressions cache for dictionaries
+	memory *Memory // the budget, also for the values that expressions cache for dictionaries
 	top    *sorter // takes all rows of the result; may be nil
 	column int     // the first key of top
 }

@@ -15,7 +15,7 @@ import (
 
 const (
 	minRangeGroups = 1 << 22 // fewer groups are not worth it
-	rangeChunks    = 8       // of a range, for each worker
+	rangeChunks    = 8       // chunks in a range, for each worker
 )
 
 // byKeyRanges returns the union of n over ranges of a key, or nil if n should run as it is.
@@ -63,7 +63,7 @@ func scansOnly(n plan.Node) bool {
 // splitScan returns scans of about step chunks each, which have disjoint ranges of an INT column
 // without NULLs. It returns nil if too many chunks would be read more than once.
 func splitScan(scan *plan.Scan, col int, ranges []plan.ChunkRange, step int) (parts []*plan.Scan) {
-	var starts []int64 // of all parts but the first
+	var starts []int64 // the smallest key of each part but the first
 	for i := step; i < len(ranges); i += step {
 		starts = append(starts, ranges[i].From)
 	}

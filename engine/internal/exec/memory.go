@@ -14,11 +14,11 @@ import (
 type Memory struct {
 	limit  int64
 	used   atomic.Int64
-	parent *Memory // also counts the bytes of this budget; may be nil
+	parent *Memory // the enclosing budget, which counts these bytes too; may be nil
 	evict  func() bool
 	peak   *atomic.Int64 // the high-water mark of used; may be nil
-	query  bool          // it is the budget of one query; see grow
-	user   int64         // it is the budget of this Quota.User, unless that is 0
+	query  bool          // the budget belongs to one query; see grow
+	user   int64         // the Quota.User who owns the budget, or 0
 	users  *userBudgets  // root budget only
 
 	// headroom is above 0 for an operator that can spill. It must then leave 1/headroom of its own

@@ -85,7 +85,7 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, 
 	own, _ := src.(numbered)
 	keep := own != nil && own.numbered()
 	var part *vector.Batch
-	if s, ok := plainSource(src).(*scan); ok { // its filter sees the rows first
+	if s, ok := plainSource(src).(*scan); ok { // the scan's filter sees the rows first
 		s.workers[w].batch.Losses = lost
 	}
 	err := src.read(ctx, w, m, func(b *vector.Batch) error {

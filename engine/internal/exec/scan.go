@@ -21,7 +21,7 @@ const morselRows = 16 * vector.Size
 type scan struct {
 	node    *plan.Scan
 	step    int     // rows of a batch
-	memory  *Memory // for strings that the filter computes
+	memory  *Memory // the budget for strings that the filter computes
 	parts   []scanMorsel
 	pruner  *pruner     // skips chunks for a top-k; may be nil
 	bound   *lowerBound // may be nil
@@ -54,18 +54,18 @@ type scanMorsel struct {
 	chunk, lo, n int
 	seq          uint64
 	staged       *stagedChunk // nil if the chunk is cached
-	searched     bool         // it is a whole chunk, whose Bloom filter chooses the rows
+	searched     bool         // the morsel is a whole chunk, whose Bloom filter chooses the rows
 }
 
 type scanWorker struct {
 	filter *eval.Evaluator
-	cutoff *eval.Evaluator // of a top-k, which comes before the filter; may be nil
+	cutoff *eval.Evaluator // a top-k's threshold, tested before the filter; may be nil
 	room   *vector.Room
 	push   func(*vector.Batch) error // takes the rows that pass the filter
 	batch  vector.Batch
 	arrays []*column.Array
-	chunk  int     // of arrays, or -1
-	few    int     // if fewer rows of a batch pass the filter, they wait in passed
+	chunk  int     // the chunk that arrays belong to, or -1
+	few    int     // batches with fewer matching rows are collected in passed
 	passed []int32 // rows of the arrays
 }
 
@@ -96,7 +96,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 		}
 	}
 	if q.opt.GlobalSeq && q.opt.Chunks[node] != nil {
-		seqs := src.globalSeqs(node.WithRuntimeFilter()) // not by the filters that only this node has
+		seqs := src.globalSeqs(node.WithRuntimeFilter()) // Seqs must not depend on this node's own filters
 		q.globalSeq = func(m uint64) uint64 { return seqs[m] }
 	}
 	if q.pruner != nil && q.pruner.scan == node {

@@ -24,7 +24,7 @@ const rangeBytes = 256 << 10
 type stagedChunk struct {
 	mu      sync.Mutex
 	reader  *chunkReader // nil until it has been read
-	morsels int          // that have not ended
+	morsels int          // the number of unfinished morsels
 }
 
 // readRanges is scan.read for a morsel that has a reader to itself. If limit is not 0, the budget
@@ -221,7 +221,7 @@ type lending uint8
 
 const (
 	lendNothing lending = iota
-	lendNumbers         // and codes
+	lendNumbers         // includes dictionary codes
 	lendAll
 )
 
@@ -234,7 +234,7 @@ func lendingTo(s sink) lending {
 	case nil:
 		return lendNothing
 	case *flatSink:
-		if s.node.Func != nil { // it is the user's
+		if s.node.Func != nil { // a user's function may keep its arguments
 			return lendNothing
 		}
 	}

@@ -12,10 +12,10 @@ import (
 
 const (
 	chunkDivisor = 8                        // 1/8 of the budget is for the chunks that a scan has unpacked at one time
-	chunkWorkers = 4                        // that share a chunk, with a morsel each
+	chunkWorkers = 4                        // workers that share a chunk, with a morsel each
 	smallChunk   = 1 << 20                  // bytes that are not worth reserving
-	blockBytes   = 8 << 10                  // of the numbers in a column that are unpacked together anyway
-	unpackedRows = "the columns of a chunk" // in out-of-memory errors
+	blockBytes   = 8 << 10                  // bytes of a column's numbers that are unpacked together anyway
+	unpackedRows = "the columns of a chunk" // the label in out-of-memory errors
 )
 
 // unpackedSize returns the memory for some columns of the table of n in one chunk.

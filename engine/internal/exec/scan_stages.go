@@ -65,36 +65,36 @@ const (
 // chunkReader reads one range after the other.
 type chunkReader struct {
 	scan    *scan
-	cursors []column.Cursor      // for goroutines that read different columns
+	cursors []column.Cursor      // one for each goroutine that reads columns
 	ranges  contract.RangeCursor // the first of these, or nil
 	filters map[*stage]*eval.Evaluator
 	room    *vector.Room
 	batch   vector.Batch
 	losses  loss.Tally
-	stage   *stage // that runs
+	stage   *stage // the running stage
 	filter  *eval.Evaluator
 	passed  []int32 // the rows that it has kept
 
 	morsel scanMorsel
 	shared bool   // the range is the whole chunk, which all cursors read
-	cached []bool // by column
+	cached []bool // indexed by column
 	stages []*stage
-	cutoff *stage // of a top-k, which is the first of stages; may be nil
+	cutoff *stage // a top-k's threshold, the first of stages; may be nil
 
 	lo, size int             // the range
 	unpacked int64           // bytes that were read for it
 	arrays   []*column.Array // nil if not read yet
 	n        int             // rows of each array
-	rows     []int32         // of the chunk that the arrays have; nil for the whole range
+	rows     []int32         // the chunk's rows that the arrays have; nil for the whole range
 	form     rowsForm
-	mask     []uint64 // of maskedRows
-	masked   int      // its set bits
-	sel      []int32  // of listedRows
+	mask     []uint64 // the selection, in the form maskedRows
+	masked   int      // the number of set bits in mask
+	sel      []int32  // the selection, in the form listedRows
 	filtered bool     // all of the filter has been applied
 	enough   bool     // no later row of the chunk is needed
 
 	// Memory that is used again.
-	sieves  [2]column.Sieve // which take turns
+	sieves  [2]column.Sieve // used alternately
 	gathers int             // how often they were used
 	rowList []int32
 	ids     []int64

@@ -24,7 +24,7 @@ import (
 
 const (
 	maxSpillDepth  = 4        // maximum depth of recursive partitioning
-	maxPartitions  = 128      // at each level
+	maxPartitions  = 128      // the fan-out at each level
 	blockSize      = 1 << 17  // bytes that a worker should collect for each partition
 	maxWriteBuffer = 64 << 20 // bytes of a spool.Writer
 )
@@ -32,7 +32,7 @@ const (
 // spillState is what a query knows about its spilled rows. Only the goroutine that calls feed uses
 // it.
 type spillState struct {
-	memory  *Memory                  // of the query
+	memory  *Memory                  // the query's budget
 	refused map[plan.Node]*ErrMemory // the operators that did not fit
 	parts   map[*plan.Exchange]*partition
 	writing int // spools whose Writers have memory while the operators below them run
@@ -182,7 +182,7 @@ type spiller struct {
 	parts   int
 	prefix  int64 // rows of the result whose order matters
 	spools  []*spool.Spool
-	rows    []int64 // of each spool
+	rows    []int64 // the row count of each spool
 }
 
 // spill runs n, which did not fit in memory, into s.
@@ -273,7 +273,7 @@ func (p *spiller) byHash(n plan.Node, ordered bool) (plan.Node, error) {
 		if j, ok := one.(*plan.Join); ok && buildsLargerSide(j) { // many of its rows may have one key
 			j.BuildLeft = !j.BuildLeft
 		} else if p.prefix > 0 && p.prefix < allRows && !groups {
-			one = &plan.Limit{Input: one, Limit: p.prefix} // its later rows are not among the first of all
+			one = &plan.Limit{Input: one, Limit: p.prefix} // a partition's later rows are not among the first of all
 		}
 		all.Ins = append(all.Ins, one)
 	}
@@ -315,7 +315,7 @@ type partitionUnion struct{ *plan.Union }
 
 func (n partitionUnion) feed(q *query, s sink) error { return q.union(n.Union, s, false) }
 
-const onDisk = "writing rows to disk" // in out-of-memory errors
+const onDisk = "writing rows to disk" // the label in out-of-memory errors
 
 // router sets the partition of each row from its keys.
 type router func(keys []*vector.Vec, parts []uint8) error

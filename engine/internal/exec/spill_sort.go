@@ -61,7 +61,7 @@ func (p *spiller) splitters(in plan.Node, keys []plan.SortKey) (splitters [][]co
 	const sampleRows = 1 << 12
 	var mu sync.Mutex
 	var sample [][]column.Value
-	skip, step := 0, 1 // on average, one row in step is in the sample
+	skip, step := 0, 1 // the sample takes one row in step, on average
 	take := eachSink(func(_ int, b *vector.Batch) error {
 		mu.Lock()
 		defer mu.Unlock()

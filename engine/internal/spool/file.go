@@ -36,7 +36,7 @@ func (f *File) Close() { _ = f.storage.Close() } // nothing in it is needed any 
 type Block struct {
 	at    int64
 	size  int
-	dicts []*column.Dict // by column; nil if there are none
+	dicts []*column.Dict // indexed by column; nil if no column has a dictionary
 }
 
 // Write adds a block. It uses the memory of *buffer, and leaves it there for the next call.

@@ -15,11 +15,11 @@ type Spool struct {
 	types []column.Type
 
 	mu      sync.Mutex
-	blocks  [][]Block // by partition
-	ends    [][]int64 // by partition and block: the rows up to its end
+	blocks  [][]Block // indexed by partition
+	ends    [][]int64 // cumulative row counts, indexed by partition and block
 	rows    []int64
-	dicts   map[*column.Dict]bool // those that blocks may refer to
-	codings []coding              // by column
+	dicts   map[*column.Dict]bool // the dictionaries that blocks may refer to
+	codings []coding              // indexed by column
 }
 
 // coding says whether all blocks of a column have codes of one dictionary.
@@ -103,7 +103,7 @@ type Writer struct {
 	spare       vector.Vec
 	frame       []byte
 	arena       arena    // has the buffered strings
-	texts       [][]byte // by column: memory for the strings of a block
+	texts       [][]byte // each column's buffer for the strings of a block
 }
 
 // Writer returns a Writer that takes about the given memory.

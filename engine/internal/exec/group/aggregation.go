@@ -24,18 +24,18 @@ type Aggregation struct {
 	budget    column.Budget
 	used      atomic.Int64
 	workers   []*Worker
-	baseDicts []baseDict     // by operand
-	kept      []keptRows     // by operand
-	strings   []*key.Strings // by operand; a child shares those of its parent's keys
-	asIDs     []bool         // of a child: the keys that its parent reads as ids
+	baseDicts []baseDict     // indexed by operand
+	kept      []keptRows     // indexed by operand
+	strings   []*key.Strings // indexed by operand; a child shares those of its parent's keys
+	asIDs     []bool         // a child's keys that its parent reads as ids
 
-	stores     []*store // by number, with room for those that shards may need
+	stores     []*store // indexed by store number, with room for the stores of shards
 	storeCount atomic.Int32
 
-	once    sync.Once // of layouts
+	once    sync.Once // chooses the layouts
 	layouts [2]*layout
 	active  []accumulator // the accumulators in the records
-	words   int           // of the state in a record
+	words   int           // words of state in a record
 
 	tableWords   int // usually the constant tableWords
 	openSlots    int // the most slots of an open layout; only tests lower it
@@ -45,7 +45,7 @@ type Aggregation struct {
 	readers      []*reader
 
 	formOnce sync.Once
-	form     *stateForm  // of batches with state
+	form     *stateForm  // the columns of batches with partial state
 	merging  atomic.Bool // batches with state have been pushed
 	partial  bool        // Read returns state instead of results
 }
@@ -135,7 +135,7 @@ func (a *Aggregation) arrange(w *Worker) {
 	for _, l := range a.layouts {
 		l.sharing = a.newSharing(w, l)
 	}
-	if first.Slots >= first.sharing.minGroups { // there will be one array for all workers
+	if first.Slots >= first.sharing.minGroups { // all workers will share one array
 		first.fewRows /= len(a.workers)
 	}
 }

@@ -97,7 +97,7 @@ func (f *best) rowWords() int { return len(f.criteria) + 1 }
 // scores has a criterion for some rows.
 type scores struct {
 	words []uint64
-	texts []string // for byText
+	texts []string // the values of a byText criterion
 }
 
 // scoresFor returns the memory for the criteria of f in n rows.
@@ -183,7 +183,7 @@ func (f *best) update(w *Worker, state []uint64, off []uint32) error {
 		n += int(worse ^ 1)
 	}
 	rows = rows[:n]
-	if lead[0] < lead[len(lead)-1] { // if the keys rise, each row would replace the one before
+	if lead[0] < lead[len(lead)-1] { // rising keys would make each row replace the one before
 		slices.Reverse(rows)
 	}
 	value := &w.operands[f.args[0]].All

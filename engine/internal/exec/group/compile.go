@@ -22,9 +22,9 @@ type program struct {
 	keyExprs     []plan.Expr
 	rows         int64           // upper bound of input rows
 	exprs        []plan.Expr     // the operands
-	index        plan.Index      // of exprs
-	programs     []*eval.Program // of each operand, for all workers
-	bounds       []plan.Bounds   // of each operand
+	index        plan.Index      // finds an expression in exprs
+	programs     []*eval.Program // the compiled operands, which all workers share
+	bounds       []plan.Bounds   // the value range of each operand
 	keys         []int           // operands of the keys
 	formatted    map[int]bool    // operands that some accumulator needs as texts; see carry
 	accumulators []accumulator

@@ -20,8 +20,8 @@ type custom struct {
 	args  []int
 	agg   *function.Aggregate
 	param float64
-	size  int64               // of a state
-	batch function.BatchState // or nil
+	size  int64               // bytes of one state
+	batch function.BatchState // may be nil
 }
 
 func (f *custom) newState() function.PortableState {

@@ -8,7 +8,7 @@ import (
 // Cutoff is what a top-k above an aggregation knows about the groups that it still needs. The other
 // columns of a group are computed only if it passes.
 type Cutoff struct {
-	Column int             // of the result
+	Column int             // an index into the result's columns
 	Passes *eval.Evaluator // a condition on a batch with only this column; nil is true
 }
 

@@ -10,8 +10,8 @@ import (
 
 // entryOrder is the memory in which a reader sorts the entries of a concat.
 type entryOrder struct {
-	runs    [][]uint64 // of the list
-	pieces  [][]uint64 // of runs; each stays together
+	runs    [][]uint64 // the runs of the list
+	pieces  [][]uint64 // slices of runs whose entries stay together
 	sorted  []radix.Entry
 	keys    []radix.Key
 	buffers []radix.Key // memory for keys

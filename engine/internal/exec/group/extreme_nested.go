@@ -42,7 +42,7 @@ type nestedKeyer struct {
 	key  []byte
 	// spelling is that of all values so far, unless they are mixed: see RowKeyer.Spelling.
 	spelling []byte
-	last     *column.Array // whose spelling was compared
+	last     *column.Array // the last array whose spelling was compared
 	mixed    bool
 }
 

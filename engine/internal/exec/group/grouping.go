@@ -42,7 +42,7 @@ type grouping struct {
 	sparse     bool // most rows were groups of their own, and a large table would not help
 	turn       int  // partition that took the last records of a Partial
 	off        []uint32
-	run        []uint32 // for each row, the number of its run of equal keys
+	run        []uint32 // the run of equal keys that each row belongs to
 	noRuns     int      // number of batches in which runs are not looked for
 }
 
@@ -260,7 +260,7 @@ func (g *grouping) review(a *Aggregation) {
 	}
 	slices.Sort(hashes)
 	groups := len(slices.Compact(hashes))
-	reduces := 2*p.count < g.rows // then it is cheaper to pass on records than rows
+	reduces := 2*p.count < g.rows // records are then cheaper to pass on than rows
 	shared := g.sharing != nil && !reduces && g.sharing.review(hashes[:groups], p.count-g.reviewed)
 	g.reviewed = p.count
 	if shared || 3*groups >= 2*len(hashes) || groups*partitions*g.stride > a.tableWords {

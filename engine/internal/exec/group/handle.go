@@ -29,7 +29,7 @@ type baseDict struct {
 	atomic.Pointer[column.Dict]
 	rows   atomic.Int64 // see isMuchUsed
 	hashed sync.Once
-	hashes []uint64 // by code, for sketches
+	hashes []uint64 // the hash of each code, for sketches
 }
 
 // isMuchUsed counts some rows with codes of d. It reports whether all workers have had enough of
@@ -43,7 +43,7 @@ func (d *baseDict) isMuchUsed(rows int) bool {
 type stringHandles struct {
 	baseDict *baseDict
 	store    int
-	pool     [][]string // in blocks of poolStrings, so that it grows without copying
+	pool     [][]string // blocks of poolStrings strings, so that growing copies nothing
 	loaded   byte       // keeps the compiler from dropping the loads of prefetch
 	memory   *key.Account
 	nested   nestedValues
@@ -113,7 +113,7 @@ func (s *stringHandles) value(h uint64) string {
 // prefetch loads the pooled strings with the handles p[o]. Its loop is so short that many cache
 // misses overlap.
 func (s *stringHandles) prefetch(p []uint64, off []uint32) {
-	if len(s.pool) <= 1 { // they are in the cache
+	if len(s.pool) <= 1 { // one block fits in the CPU cache
 		return
 	}
 	sum := byte(0)

@@ -25,7 +25,7 @@ type hotPlan struct {
 	lanes  int
 	rows   int // number of rows after which the hot records are added to the full ones
 	fields []hotField
-	consts []uint64 // by word: the sum of what every row adds
+	consts []uint64 // the constant that every row adds to each word
 	// sparse has the counts of values of which few are NULL. Only the NULLs are counted, beside the
 	// records, and subtracted from the rows.
 	sparse []*countValues
@@ -33,7 +33,7 @@ type hotPlan struct {
 	// which just these are NULL.
 	byNulls bool
 	floats  []*sumFloat
-	pairs   []*sumFloat   // with their rounding errors; four of them share eight words
+	pairs   []*sumFloat   // compensated sums; four of them share eight words
 	rest    []accumulator // accumulators without a compact form
 }
 
@@ -59,9 +59,9 @@ const (
 	hotLaneWords = 1 << 10 // largest size of the records with several lanes
 	hotLanes     = 4
 	hotNullWords = 1 << 11 // largest size of all copies of the records with byNulls
-	hotPairSlots = 32      // with more, few rows have the key of the row before
+	hotPairSlots = 32      // more slots leave few rows with the key of the row before
 	hotQuadSlots = 1 << 10 // up to this number, it pays to add several pairs at a time
-	hotMinRows   = 1 << 12 // at least the rows of a batch
+	hotMinRows   = 1 << 12 // must be at least the batch size
 )
 
 // planHot returns the compact form for the accumulators of phase 0. It takes at least minRows rows

@@ -22,7 +22,7 @@ type layout struct {
 const (
 	maxDenseWords   = 1 << 21
 	maxGuessedSlots = 1 << 16
-	maxGuessedWords = 64 // of one record; most slots of a guessed range stay unused
+	maxGuessedWords = 64 // words of one record; most slots of a guessed range stay unused
 	// maxOpenWords is the limit for the records of all workers in an open layout, which has few unused
 	// slots.
 	maxOpenWords = 1 << 25

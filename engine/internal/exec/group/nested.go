@@ -23,10 +23,10 @@ type nestedValues struct {
 	rows   int
 	weight int64
 
-	array     *column.Array // of formatter
+	array     *column.Array // the array that formatter reads
 	formatter *column.Formatter
 	row       int32
-	text      string // of row
+	text      string // the formatted value of row
 	buffer    []byte
 }
 

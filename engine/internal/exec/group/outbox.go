@@ -21,13 +21,13 @@ const (
 type outbox struct {
 	from   *grouping
 	format *parcelFormat
-	rows   [shardCount]uint32 // in each bin
-	words  []uint64           // by column, bin and row
-	texts  []outboxTexts      // for each column of strings
+	rows   [shardCount]uint32 // the row count of each bin
+	words  []uint64           // indexed by column, bin and row
+	texts  []outboxTexts      // one for each string column
 
-	columns [][]uint64 // of the batch
+	columns [][]uint64 // the current batch, as words
 	buffers [][]uint64 // memory for columns
-	places  []uint32   // of its rows, in a column of words
+	places  []uint32   // the position of each of its rows in a column of words
 }
 
 // outboxTexts has the strings of a column.
@@ -147,7 +147,7 @@ func (o *outbox) loadValues(w *Worker) {
 
 func (o *outbox) loadTexts(v *key.Values) {
 	n := len(o.texts)
-	o.texts = slices.Grow(o.texts, 1)[:n+1] // with the bins of the batch before
+	o.texts = slices.Grow(o.texts, 1)[:n+1] // reuses the bins of the previous batch
 	t, lengths := &o.texts[n], o.newColumn(v.N)
 	t.batch = v.Texts(&t.buffer)
 	for i := range lengths {

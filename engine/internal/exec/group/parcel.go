@@ -129,7 +129,7 @@ type receiver struct {
 	Worker
 	off     []uint32
 	columns [][]uint64
-	buffers []parcelBuffers // by operand
+	buffers []parcelBuffers // indexed by operand
 }
 
 // parcelBuffers is the memory for an operand whose form is not that of words.

@@ -6,7 +6,7 @@ import "slices"
 type partitioned struct {
 	stride int
 	slabs  slabs
-	count  int // of the records that add and addTo have copied
+	count  int // the number of records that add and addTo have copied
 	first  int // records of a first block, if more than firstBlock are expected
 	hashes []uint64
 	last   [partitions][]uint64   // the blocks that are being filled

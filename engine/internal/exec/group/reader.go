@@ -73,7 +73,7 @@ func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 		if len(a.keys) > 0 {
 			return
 		}
-		groups = []*grouping{{layout: l}} // without keys, no rows give one row, too
+		groups = []*grouping{{layout: l}} // an aggregate without keys returns one row for an empty input
 	}
 	slots := l.Slots
 	for _, g := range groups {
@@ -264,17 +264,17 @@ type reader struct {
 	scratch []uint64      // memory for the records of a morsel
 	blocks  [][]uint64    // memory for its blocks
 	table   table         // merges packed records
-	keys    [][]uint64    // of those, by word
-	hashes  []uint64      // of those
+	keys    [][]uint64    // the keys of those records, indexed by word
+	hashes  []uint64      // the hashes of keys
 	seen    []uint64      // a filter for the hashes
 	unique  bool          // nearly all records of the last morsel were groups of their own
 	some    []uint32      // the records of off that have rows in the result
 	many    []uint32      // off, with each record repeated for each of its rows
-	manyNth []int         // for each of many: the number of the row in its record
+	manyNth []int         // the number within its record of each row in many
 	nth     []int         // manyth for the rows that are being pushed
-	manyOf  []int32       // for each of many: the index of its record in some
+	manyOf  []int32       // the index in some of the record of each row in many
 	groups  []int32       // manyOf for the rows that are being pushed
-	single  []*vector.Vec // by result: results with one row for each group, if others have several
+	single  []*vector.Vec // the results with one row per group, if others have several
 	turn    int           // counts the sets of records whose results are computed together
 	dec     key.Decoder
 	vecs    []*vector.Vec
@@ -294,9 +294,9 @@ type reader struct {
 	registers *[registers / 8]uint64
 
 	listed map[*listResults]*listValues
-	tops   map[*topListResult]*topValues // for the last record of each
+	tops   map[*topListResult]*topValues // the values of each result's last record
 
-	lists map[*listState]*listWalk // for the records whose pieces are being written
+	lists map[*listState]*listWalk // the positions in the lists that are partly written
 }
 
 // cancelled returns the error of the context. It checks the context only now and then.

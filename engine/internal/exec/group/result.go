@@ -64,7 +64,7 @@ type sumResult struct {
 	sum  sum
 	n    *slot
 	of   function.Summands
-	unit float64 // as in sumFloat; the result is then a number of units
+	unit float64 // see sumFloat.unit; the result is then a number of units
 }
 
 func (s *sumResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Vec) error {

@@ -18,7 +18,7 @@ import (
 type listResults struct {
 	list *list
 	aggs []*plan.Agg
-	of   []function.Summands // for each of aggs
+	of   []function.Summands // the summands of each of aggs
 }
 
 // listResult is the result of one of these aggregates.

@@ -90,7 +90,7 @@ func (r *replica) addAll(w *Worker, parcels []parcel, stop func() error) error {
 }
 
 func (r *replica) addParcel(w *receiver, p parcel) error {
-	for i := 0; i < len(p.words); i += 8 { // so that the cache misses overlap
+	for i := 0; i < len(p.words); i += 8 { // prefetch, so that the cache misses overlap
 		atomic.LoadUint64(&p.words[i])
 	}
 	keys := w.open(p)

@@ -16,13 +16,13 @@ type sharing struct {
 	spare  atomic.Int64 // bytes that are reserved for parcels, and not in use
 
 	rows      float64     // estimated, of the input
-	minGroups int         // from which on shards pay
+	minGroups int         // the group count from which shards pay off
 	maxGroups int         // packed: with more, the tables of shards are slower than partitions
 	on        atomic.Bool // regardless of the number of slots
 
 	mu      sync.Mutex          // guards the fields below
 	sample  map[uint64]struct{} // packed: the hashes in the first partitions of all workers
-	records int                 // in all partitions, when the workers last reported them
+	records int                 // the total of all partitions, as the workers last reported it
 }
 
 // With fewer workers, rows or groups than these, the records of the workers cost little.
@@ -30,13 +30,13 @@ const minSharers, minSharedRows, minSharedGroups = 3, 1 << 18, 2 * shardCount * 
 
 // Rough times, by which the two ways are compared.
 const (
-	routeCost  = 24   // to send the key of a row to its shard
-	valueCost  = 8    // to send another word, or to update one of a full record instead of a hot one
-	textCost   = 64   // to send a string
-	byteCost   = 2    // to clear, load and merge a byte of a record
-	hashedCost = 192  // to make and merge a record of a hash table
-	handleCost = 1024 // to keep and merge a string
-	storedCost = 4096 // to make and merge a list or a sketch
+	routeCost  = 24   // sending the key of a row to its shard
+	valueCost  = 8    // sending another word, or updating one of a full record instead of a hot one
+	textCost   = 64   // sending a string
+	byteCost   = 2    // clearing, loading and merging a byte of a record
+	hashedCost = 192  // making and merging a record of a hash table
+	handleCost = 1024 // keeping and merging a string
+	storedCost = 4096 // making and merging a list or a sketch
 )
 
 // mayShare reports whether the layouts get shards. w has loaded the first batch.

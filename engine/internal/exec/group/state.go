@@ -20,7 +20,7 @@ import (
 
 // stateForm says which columns of a batch have the state of the groups of a program.
 type stateForm struct {
-	fields       []column.Field // of the batches
+	fields       []column.Field // the schema of the batches
 	number       int            // number of the phase
 	keys         []int          // column of each key
 	grouped      int            // the first grouped keys are the keys of the whole aggregate

@@ -19,7 +19,7 @@ const pieceWords = 1 << 14
 type listState struct {
 	of       accumulator
 	slot     *slot
-	operands []int // for each word of an entry: the operand if it is a string, else -1
+	operands []int // the operand of each word of an entry if it is a string, else -1
 	plain    bool  // no word is a string
 }
 
@@ -61,7 +61,7 @@ func (s *listState) write(r *reader, state []uint64, off []uint32, out []*vector
 			words += n
 		}
 	}
-	buf := make([]byte, 0, 8*words+64) // not reused, because the strings of the batch are in it
+	buf := make([]byte, 0, 8*words+64) // the batch's strings point into buf, so it is never reused
 	ends := make([]int, len(off))
 	for i, o := range off {
 		if r.nth == nil || r.nth[i] == 0 {

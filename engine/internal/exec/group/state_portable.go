@@ -19,7 +19,7 @@ type portable interface {
 // portableState serializes a portable accumulator. An empty one is NULL.
 type portableState struct {
 	of   portable
-	name string // of the function
+	name string // the function's name
 }
 
 func (portableState) types() []column.Type { return []column.Type{column.String} }

@@ -11,9 +11,9 @@ type store struct {
 	number int
 	memory key.Account
 	pool   pool
-	strs   []*stringHandles // by operand
+	strs   []*stringHandles // indexed by operand
 	keyers map[*extremeNested]*nestedKeyer
-	states []function.PortableState // for accumulators with their own state type
+	states []function.PortableState // the states of accumulators with their own state type
 }
 
 // maxStores is the number of stores that handles can tell apart.

@@ -146,7 +146,7 @@ func (f *sumWide) merge(_ *Aggregation, dst, src []uint64) {
 type sumFloat struct {
 	slot
 	args []int
-	unit float64 // if not 0, the values are DECIMALs, and whole numbers when multiplied by it
+	unit float64 // the factor that makes DECIMALs whole numbers; 0 for other values
 }
 
 func (*sumFloat) words() int { return 2 }

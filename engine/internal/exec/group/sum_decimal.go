@@ -117,8 +117,8 @@ func (f *sumNumbers) merge(_ *Aggregation, dst, src []uint64) {
 // decimalSumResult returns a sum of INTs or whole FLOATs, or else of numbers, as a wide number.
 type decimalSumResult struct {
 	ints    sum
-	highs   *sum // if not nil, ints is that of the low words
-	scale   int  // of INTs
+	highs   *sum // the sum of the high words, if ints has only the low ones; may be nil
+	scale   int  // the decimal scale of INT inputs
 	numbers *sumNumbers
 	n       *slot
 }

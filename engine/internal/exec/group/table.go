@@ -10,15 +10,15 @@ import (
 // table is a hash table of records, by packed key. The records are one after the other, in the
 // order in which they were made.
 type table struct {
-	words  int // of a key
-	stride int // of a record
+	words  int // words in a key
+	stride int // words in a record
 	recs   []uint64
 	// An entry of index has the number of a record plus 1 in the bits that number the entries, and
 	// part of its hash in the others. It is 0 if it is free.
 	index   []uint32
 	count   int
 	finding bool // most of the last keys had records
-	cold    bool // it is seldom in the cache, however small
+	cold    bool // the table is seldom in the CPU cache, however small
 	hashes  []uint64
 	memory  *key.Account
 }

@@ -17,11 +17,11 @@ type Worker struct {
 	current  *phase         // the phase with that number, or the one of batches with state
 	operands []*key.Operand // nil if the phase does not need the operand
 	enc      key.Encoder
-	groups   [2]*grouping // by layout; nil until needed
-	children []*Worker    // by phase - 1
+	groups   [2]*grouping // indexed by layout; nil until needed
+	children []*Worker    // indexed by phase - 1
 	receiver *receiver    // adds rows to shards; nil until needed
 
-	rows  int    // of the current batch
+	rows  int    // the length of the current batch
 	seq   uint64 // morsel of the current batch
 	done  uint64 // rows of the morsel before the current batch
 	sel   []int32
@@ -34,7 +34,7 @@ type Worker struct {
 	argRow    []int32       // rows of the last args; nil for all
 	batch     *vector.Batch // the batch that is being added
 	room      *vector.Room
-	stateOps  []*key.Operand // for batches with state
+	stateOps  []*key.Operand // readers of batches with partial state
 	stateSub  vector.Batch
 
 	vals     []*key.Values
@@ -151,8 +151,8 @@ func (w *Worker) add(b *vector.Batch) error {
 			continue
 		}
 		w.sub.Sub(b, sel)
-		w.sub.Within(nil)  // there was room for all of b
-		w.sub.Losses = nil // they have been counted
+		w.sub.Within(nil)  // the budget had room for all of b
+		w.sub.Losses = nil // the losses have been counted
 		w.begin(len(sel), sel)
 		if err := w.load(&w.sub, w.a.keys); err != nil {
 			return err

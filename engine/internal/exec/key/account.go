@@ -15,9 +15,9 @@ const firstGrant, MaxGrant = 1 << 13, 1 << 18
 type Account struct {
 	budget   column.Budget
 	operator string
-	total    *atomic.Int64 // of all goroutines
+	total    *atomic.Int64 // the bytes of all goroutines
 	grant    int64         // taken from the budget, but not used yet
-	taken    int64         // from the budget, in all
+	taken    int64         // all bytes taken from the budget
 }
 
 // NewAccount returns an account for one goroutine of an operator. The errors of budget, which may

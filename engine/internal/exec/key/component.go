@@ -15,11 +15,11 @@ import (
 type Component struct {
 	typ      column.Type
 	operand  int    // index of its operand in an Encoder
-	lo       int64  // for INT and BOOL
+	lo       int64  // the smallest value of an INT or BOOL
 	span     uint64 // number of values, 0 for all 2^64
 	nullable bool
 	guessed  bool       // lo and span may be too narrow
-	ids      *stringIDs // for STRING
+	ids      *stringIDs // the ids of a STRING
 
 	word  int // packed: position of the code
 	shift uint

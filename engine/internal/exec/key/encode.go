@@ -11,10 +11,10 @@ import (
 // Encoder turns the keys of batches into indexes or packed keys, for one worker. Its results are
 // valid until the next batch.
 type Encoder struct {
-	Operands    []*Operand // that the components of layouts read
-	Memory      *Account   // for the interned strings
+	Operands    []*Operand // the inputs of the layouts' components
+	Memory      *Account   // the budget for interned strings
 	CopyStrings bool       // the strings of the batch must be copied when they are interned
-	Surveyed    [][]uint32 // if not nil, what IDs has returned for the next batch
+	Surveyed    [][]uint32 // the result of IDs for the next batch; may be nil
 
 	Off        []uint32   // dense: the index of each row, times stride
 	Keys       [][]uint64 // packed: the words of the keys, by word and row
@@ -215,7 +215,7 @@ func (e *Encoder) Index(l *Layout, n, stride int) {
 		e.t32 = target32{e.Off, c.mult * uint32(stride), i > 0}
 		if null != nil && c.nullable && !c.split && e.Operands[c.operand].nullsAreZero() && e.numbersOf(i) == nil {
 			e.component(c, i, &e.t32, false)
-			if back := uint32(c.lo-1) * c.mult * uint32(stride); back != 0 { // from the code of 0 to that of NULL
+			if back := uint32(c.lo-1) * c.mult * uint32(stride); back != 0 { // the code of 0 minus that of NULL
 				affine(&target32{e.Off, back, true}, vector.BoolBytes(null), 0)
 			}
 			continue

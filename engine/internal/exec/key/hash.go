@@ -65,9 +65,9 @@ func (h *Hasher) Release() {
 // keyHashes computes hashes of keys that are the same in every process.
 type keyHashes struct {
 	h       []uint64
-	dicts   map[*column.Dict][]uint64 // by code; 0 if not computed yet
+	dicts   map[*column.Dict][]uint64 // the hash of each code; 0 if not computed yet
 	filled  int                       // calls of fill
-	refused bool                      // there is no memory for further dicts
+	refused bool                      // the budget has no room for further dicts
 }
 
 // of returns the hashes of the keys of n rows. They are valid until the next call.

@@ -41,7 +41,7 @@ type stringIDs struct {
 	complete bool
 	// These are set when the table is seeded: see uuids.go.
 	binary      bool
-	binaryCodes []string // for the strings of the base dictionary
+	binaryCodes []string // the binary forms of the base dictionary's strings
 
 	// growing is held for reading while a batch is looked up and inserted, and for writing to
 	// replace slots and pages.
@@ -51,10 +51,10 @@ type stringIDs struct {
 	// at its strings.
 	slots []uint64
 	pages []*[pageIDs]string // the strings with the ids from codes on
-	uuids []*[pageIDs]UUID   // in place of the pages that are nil, in a binary table
+	uuids []*[pageIDs]UUID   // a binary table's pages where pages has nil
 	taken atomic.Int64       // pages that workers have taken; changed under mu
 
-	workers  atomic.Int32   // that have called seed
+	workers  atomic.Int32   // the number of calls of seed
 	nextCode atomic.Int64   // the first code of latest that no worker has begun to insert
 	seeding  sync.WaitGroup // counts the codes that are not inserted yet
 

@@ -17,12 +17,12 @@ type internWorker struct {
 	seeded    bool
 	sieve     sieve
 	next, end uint32    // the unused ids of its page
-	inline    bool      // that page has UUIDs
+	inline    bool      // the current page has UUIDs
 	other     [2]uint32 // next and end of its page of the other sort
 	arena     []byte    // free memory for copies of strings
 	copied    int       // bytes of all copies
 
-	dict  *column.Dict // of the last batch with codes
+	dict  *column.Dict // the dictionary of the last batch with codes
 	trans []uint32     // the ids of its translation
 
 	whole, subset []uint32 // the ids of a batch, and of some of its rows: see Encoder.Subset
@@ -35,7 +35,7 @@ type internWorker struct {
 	some       []int32
 	missing    []int32
 	strs       []string
-	touched    byte // so that the compiler keeps the loads that prefetch strings
+	touched    byte // keeps the compiler from dropping the loads that prefetch strings
 }
 
 // numbers returns the id of each value, or nil if these are the codes of v. Rows that are NULL have

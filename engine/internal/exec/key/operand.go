@@ -17,7 +17,7 @@ import (
 type Operand struct {
 	Type column.Type
 
-	All  Values // of all rows; undefined for rows that are NULL
+	All  Values // the values of all rows; undefined for NULLs
 	Null []bool // nil if no row is NULL
 	// Compact sets Some to the values that are not NULL, and Rows to their rows. Rows is nil if
 	// these are all rows.

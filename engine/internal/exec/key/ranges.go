@@ -79,7 +79,7 @@ func (r *Ranges) Same(v *vector.Vec) (uint32, bool) {
 // Find returns the range of each value of v. It uses the memory of buf.
 func (r *Ranges) Find(buf []uint32, v *vector.Vec) []uint32 {
 	buf = Resize(buf, len(v.Int))
-	var clamped [vector.Size]int64 // in a loop of its own, which has no branches
+	var clamped [vector.Size]int64 // clamping gets a separate loop without branches
 	lo, hi, shift, parts := r.lo, r.hi, r.shift&63, r.parts
 	for i, x := range v.Int {
 		clamped[i] = min(max(x, lo), hi)

@@ -29,7 +29,7 @@ type wordTable struct {
 	table    []uint64
 	slots, n int
 	words    [][]uint64 // the keys to insert
-	rows     []int32    // their rows, and then those of the new keys
+	rows     []int32    // the rows of the keys; after insert, those of the new keys
 	hashes   []uint64
 }
 
@@ -133,7 +133,7 @@ func (s *wordTable) insert() {
 	rows := s.rows
 	s.hashes, s.rows = Resize(s.hashes, len(rows)), rows[:0]
 	HashKeys(s.hashes, s.words)
-	for _, h := range s.hashes { // so that the cache misses overlap
+	for _, h := range s.hashes { // prefetch, so that the cache misses overlap
 		atomic.LoadUint64(&s.table[int(h>>shift)*width+width-1])
 	}
 	for i, h := range s.hashes {

@@ -15,7 +15,7 @@ type Survey struct {
 	once sync.Once // runs setBaseDicts
 
 	mu   sync.Mutex // guards the fields below
-	seen []surveyed // by key
+	seen []surveyed // indexed by key
 }
 
 // surveyed is what is known about the values of a key.
@@ -105,7 +105,7 @@ func (s *Survey) Components() []Component {
 		case column.Int:
 			c.lo, c.span = seen.lo, uint64(seen.hi-seen.lo)+1
 		case column.String:
-			if c.ids == nil { // there were no rows
+			if c.ids == nil { // the input was empty
 				c.ids = newStringIDs(nil)
 			}
 			c.ids.complete = true
