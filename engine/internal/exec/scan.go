@@ -89,7 +89,8 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	if len(src.parts) < 8*q.threads && q.threads > 1 && !q.opt.GlobalSeq && multiplies(s) {
 		src.split(32 * q.threads)
 	}
-	aggregates := src.lends == lendAll && !endsOnDisk(s)
+	_, spills := consumerOf(s).(spillSink)
+	aggregates := src.lends == lendAll && !spills
 	for i := 0; aggregates && src.sharers > 0 && i < len(node.Cols); i++ {
 		if src.filter == nil || !slices.Contains(src.filter.cols, i) {
 			src.aggregated = append(src.aggregated, node.Cols[i])

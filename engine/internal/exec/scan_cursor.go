@@ -226,19 +226,23 @@ const (
 )
 
 func lendingTo(s sink) lending {
-	switch s := s.(type) {
+	switch consumerOf(s).(type) {
 	case aggregate, partial, spillSink:
 		return lendAll
 	case buildSink:
 		return lendNumbers
-	case nil:
-		return lendNothing
-	case *flatSink:
-		if s.node.Func != nil { // a user's function may keep its arguments
-			return lendNothing
-		}
 	}
-	return lendingTo(downstream(s))
+	return lendNothing
+}
+
+// consumerOf returns the first sink from s on that may keep rows: the end of the pipeline, or a
+// user's function.
+func consumerOf(s sink) sink {
+	flat, ok := s.(*flatSink)
+	if next := downstream(s); next != nil && !(ok && flat.node.Func != nil) {
+		return consumerOf(next)
+	}
+	return s
 }
 
 // covers reports whether an array like a may be Reused.

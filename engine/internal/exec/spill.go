@@ -407,12 +407,6 @@ func (p *spiller) writeRows(q *query, rows *spool.Spool, in plan.Node, keys []pl
 // spillSink copies rows to the buffers of a spool as they come.
 type spillSink struct{ anyOrder }
 
-// endsOnDisk reports whether the rows of s go to a spillSink.
-func endsOnDisk(s sink) bool {
-	_, spills := s.(spillSink)
-	return spills || s != nil && endsOnDisk(downstream(s))
-}
-
 // noDisk turns a disk error into the operator's error. It returns nil for nil.
 func (p *spiller) noDisk(err error) error {
 	if err == nil {
