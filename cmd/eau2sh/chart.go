@@ -34,16 +34,16 @@ type chart struct {
 	height  int // the most lines of bars, or 0
 	plain   bool
 	columns []engine.Column
-	names   []string // of the series
-	indexes []int    // of the series among the columns
+	names   []string // the name of each series
+	indexes []int    // the result column of each series
 	label   int      // the column that labels the rows, or -1
 	by      int      // the column with the names of the lines, or -1
 	numeric bool     // the labels are numbers
 	rows    int64
 	mapped  bool  // the bars are the entries of maps
-	bars    int64 // that the rows would give for each series
+	bars    int64 // bars in each series if no row were left out
 
-	labels []string // of the rows of bars
+	labels []string // the label of each row of bars
 	series [][]float64
 	cut    string // barsCut, if there were more than height
 
@@ -56,8 +56,8 @@ type axis struct {
 	traces      []*trace
 	x           span
 	left, right string // the labels of the least and the greatest x
-	rows        int64  // with an x
-	others      int64  // of them, with a name for which no mark is left
+	rows        int64  // rows that have an x
+	others      int64  // rows of series for which no mark is left
 	last        float64
 	up, down    int64 // steps of x from row to row
 }

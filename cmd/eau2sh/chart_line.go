@@ -18,7 +18,7 @@ func (c *chart) drawLine(b []byte, a *axis) []byte {
 	least, most, own := scales(spans, c.by >= 0)
 	top, bottom := shortNumber(most[0]), shortNumber(least[0])
 	if own {
-		top, bottom = "", "" // they are beside the names
+		top, bottom = "", "" // the legend shows each series' own scale
 	}
 	margin := max(len(top), len(bottom))
 	width := max(1, c.width-margin-2)

@@ -121,7 +121,7 @@ func (sh *shell) candidates(text, after string) (word string, found []candidate)
 		if beforeFile().MatchString(text[:start-1]) {
 			found = fileCandidates(word, string(quote), sh.env.getenv)
 		}
-		if quote == '\'' || sh.splitter.Dialect == "mysql" { // it begins a string
+		if quote == '\'' || sh.splitter.Dialect == "mysql" { // the quote begins a string
 			return word, found
 		}
 	}
@@ -142,7 +142,7 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 	head, path := cutQualifiers(strings.TrimSuffix(text, quote+word))
 	ctx, cancel := context.WithTimeout(context.Background(), completionTime)
 	defer cancel()
-	tables, _ := sh.session.Tables(ctx) // if this fails, there are still the keywords
+	tables, _ := sh.session.Tables(ctx) // keywords are still offered after an error
 	c := collector{word: word, quote: quote}
 	files := sh.filesRead(ctx, text+word+after)
 	clause, previous := lastClause(head)
@@ -213,7 +213,7 @@ func (sh *shell) filesRead(ctx context.Context, text string) []engine.TableInfo 
 // collector gathers the candidates for a word.
 type collector struct {
 	word  string
-	quote string // that is open before it, or ""
+	quote string // the open quote before the word, or ""
 	found []candidate
 }
 

@@ -57,7 +57,7 @@ func (sh *shell) typeOfColumn(ctx context.Context, t engine.TableInfo, name stri
 	}
 	from := quoteName(names.Absolute(t.Name))
 	if sh.read[t.Name] {
-		from = "'" + t.Name + "'" // as the statement has it
+		from = "'" + t.Name + "'" // a file is named by a string literal
 	}
 	rows, err := sh.session.Query(ctx, "SELECT * FROM "+from+" LIMIT 0")
 	if err != nil {
@@ -108,7 +108,7 @@ func (sh *shell) addAfterDot(ctx context.Context, c *collector, tables []engine.
 		return
 	}
 	c.addBelow(tables, last)
-	if c.found == nil { // it may be the alias of a subquery, or one that is not written yet
+	if c.found == nil { // the qualifier may be a subquery's alias, or one that is not typed yet
 		c.addColumns(inScope)
 	}
 }

@@ -64,7 +64,7 @@ func lastClause(text string) (clause, previous string) {
 		}
 		plain = append(plain, c)
 	})
-	clauses := []string{""} // of each open parenthesis
+	clauses := []string{""} // the current clause at each depth of parentheses
 	word := func(w string) {
 		if w = strings.ToUpper(w); continuing[w] != "" {
 			clauses[len(clauses)-1] = w
@@ -146,7 +146,8 @@ func openQuote(text string, each func(c, quote byte)) (quote byte, start int) {
 			comment = i + commentLength(text[i:])
 		case quote == c:
 			quote = 0
-		case quote != '`' && c == '\\' && i+2 < len(text) && text[i+1] == quote && isWordRune(rune(text[i+2])): // it\'s
+		case quote != '`' && c == '\\' && i+2 < len(text) && text[i+1] == quote && isWordRune(rune(text[i+2])):
+			// A backslash escapes a quote within a word, as in 'it\'s'.
 			i++
 		}
 	}

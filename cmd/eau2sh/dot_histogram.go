@@ -90,7 +90,7 @@ func (sh *shell) histogram(ctx context.Context, source string) (*list, error) {
 		bars.add(stringOf(label), intOf(b.Count))
 		others -= b.Count
 	}
-	if others > 0 && err == nil { // their bar would dwarf the rest
+	if others > 0 && err == nil { // a bar for the other values would dwarf the rest
 		sh.note("other values are in " + thousands(others) + " of " + thousands(st.Rows) + " rows")
 	}
 	if st.Nulls > 0 {

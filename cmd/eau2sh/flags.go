@@ -46,8 +46,8 @@ type options struct {
 
 // step is one -e or -f. Steps run in the order given.
 type step struct {
-	text string // of -e
-	file string // of -f; "-" is standard input
+	text string // the argument of -e
+	file string // the argument of -f; "-" is standard input
 }
 
 // usageError is a mistake on the command line.

@@ -11,10 +11,10 @@ type shown struct {
 	rows    int64
 	total   int64 // rows of the result; if more is set, there are more
 	more    bool
-	columns int       // of the result
+	columns int       // columns of the result
 	hidden  []string  // the names of the columns that were left out
 	cut     string    // what else was shortened, or ""
-	paged   time.Time // when the pager opened, if it did
+	paged   time.Time // the time the pager opened, or zero
 }
 
 // all reports whether nothing was left out.
@@ -28,7 +28,7 @@ func (sh *shell) footer(st statement, seen shown, out *output) string {
 		more = "more than "
 	}
 	switch {
-	case seen.all() && (!out.terminal || st.dot || sh.settings.timing): // which tells the rows, too
+	case seen.all() && (!out.terminal || st.dot || sh.settings.timing): // the timer prints the row count
 		return ""
 	case seen.all():
 		return plural(seen.rows, "row")

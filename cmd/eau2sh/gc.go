@@ -76,7 +76,7 @@ func metric(name string) uint64 {
 	s := []gauges.Sample{{Name: name}}
 	gauges.Read(s)
 	if s[0].Value.Kind() != gauges.KindUint64 {
-		return 0 // not in this version of Go
+		return 0 // the running version of Go lacks the metric
 	}
 	return s[0].Value.Uint64()
 }

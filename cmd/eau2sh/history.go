@@ -30,7 +30,7 @@ const historyFile = ".eau2_history"
 type history struct {
 	path    string // "" if nothing is kept
 	entries []string
-	changed bool // since the editor got the entries
+	changed bool // the editor's copy of entries is stale
 }
 
 // historyPath returns the path of the file, or "" if there is none.

@@ -65,10 +65,10 @@ type keyState uint8
 
 const (
 	keyPlain    keyState = iota
-	keyEscape            // after ESC
-	keyCSI               // after ESC[
-	keySS3               // after ESC O
-	keyFunction          // after ESC[[, of the Linux console
+	keyEscape            // ESC was read
+	keyCSI               // ESC[ was read
+	keySS3               // ESC O was read
+	keyFunction          // ESC[[ was read, which the Linux console sends
 	keyPasting
 )
 

@@ -14,9 +14,9 @@ import (
 // traits is what the words of a statement with a result say about it. A view or a macro may hide
 // more.
 type traits struct {
-	listing  bool // it describes plans or tables, so all of it is meant to be read
-	changes  bool // it changes data, or moves a cursor
-	volatile bool // it has another result each time
+	listing  bool // the statement describes plans or tables, so all of it is meant to be read
+	changes  bool // the statement changes data, or moves a cursor
+	volatile bool // each run may give another result
 }
 
 func (t traits) repeatable() bool { return !t.changes && !t.volatile }
@@ -45,7 +45,7 @@ func traitsOf(st statement) traits {
 			t.listing = false
 		}
 		t.changes = t.changes || word == "RETURNING" || previous == "" && (word == "FETCH" || word == "EXECUTE")
-		t.changes = t.changes || t.listing && slices.Contains(changeWords, word) // as in EXPLAIN ANALYZE
+		t.changes = t.changes || t.listing && slices.Contains(changeWords, word) // EXPLAIN ANALYZE makes the change
 		t.volatile = t.volatile || slices.Contains(volatileWords, word) || previous == "USING" && word == "SAMPLE" ||
 			word == "(" && slices.Contains(volatileCalls, previous)
 		previous = word
@@ -63,7 +63,7 @@ const (
 
 // retained is what the prompt knows about the result of the last statement.
 type retained struct {
-	list           // its first rows; no columns if the rows were not recorded
+	list           // the first rows; no columns if the rows were not recorded
 	types []string // the logical ones
 	room  int      // bytes that more rows may take
 
@@ -71,7 +71,7 @@ type retained struct {
 	repeatable bool
 	complete   bool        // list has all rows
 	cut        bool        // the terminal did not show all of it
-	mode       *outputMode // as it was set then
+	mode       *outputMode // the output mode when the statement ran
 }
 
 // record returns rows that add themselves to k as they are read.
@@ -144,7 +144,8 @@ func (sh *shell) dotLast(ctx context.Context, args string) error {
 	case k.columns == nil:
 		return errors.New("there is no result to show again: .last run repeats the statement")
 	}
-	vertical := sh.last.vertical || k.cut && len(k.rows) == 1 && sh.drawsTable() // which is easier to read
+	// A single row that was cut is easier to read vertically.
+	vertical := sh.last.vertical || k.cut && len(k.rows) == 1 && sh.drawsTable()
 	_, err := sh.show(ctx, func() {}, replay{k.list.result(), k.types}, statement{vertical: vertical}, &progressBar{})
 	if err == nil && !k.complete {
 		sh.note("these are only the first rows: .last run repeats the statement and shows all")

@@ -26,7 +26,7 @@ type readlineEditor struct {
 	in       *terminalInput
 	view     *view
 	complete func(line []rune, pos int) completion
-	recalls  bool // there is a history
+	recalls  bool // the history has entries
 	resized  chan os.Signal
 	watching chan struct{} // closed when nobody waits for resized any more
 }
@@ -112,7 +112,7 @@ func (e *readlineEditor) close() error {
 	signal.Stop(e.resized)
 	close(e.resized)
 	<-e.watching
-	e.in.Close() // before closing readline, which waits for its reader
+	e.in.Close() // must come first: closing readline waits for its reader
 	err := e.rl.Close()
 	return errors.Join(err, e.in.release())
 }
@@ -136,7 +136,7 @@ func (e *readlineEditor) filter(r rune) (rune, bool) {
 		if isComplete(fromLine(string(line))) {
 			return r, true
 		}
-		e.rl.Terminal.KickRead() // it waits after Enter
+		e.rl.Terminal.KickRead() // readline pauses its reader after Enter
 		if searching {
 			return readline.CharLineEnd, true // ends the search
 		}
@@ -200,7 +200,7 @@ func (e *readlineEditor) OnChange(line []rune, pos int, key rune) (newLine []run
 			return cutPasted(fromLine(string(before)), text)
 		}))
 		newLine, newPos = slices.Concat(before, pasted, after), newPos+len(pasted)
-	case readline.CharInterrupt: // it has ended a search, and readline keeps what was found
+	case readline.CharInterrupt: // Ctrl-C has ended a search, and readline keeps what was found
 		newLine, newPos, ok = nil, 0, len(line) > 0
 	case readline.CharTab:
 		c := e.complete(line, pos)

@@ -104,7 +104,7 @@ func (nopCloser) Close() error { return nil }
 // mcpServer handles the requests of MCP clients.
 type mcpServer struct {
 	session
-	timeout time.Duration // of a query
+	timeout time.Duration // the time limit of each query
 	dialect string
 }
 
@@ -159,7 +159,7 @@ func (m mcpServer) query(ctx context.Context, _ *mcp.CallToolRequest, q queryArg
 	defer cancel()
 	rows, err := m.Query(ctx, q.SQL)
 	if e := (*engine.Error)(nil); errors.As(err, &e) {
-		return nil, nil, errors.New(e.Detail()) // with the position and the hint
+		return nil, nil, errors.New(e.Detail()) // Detail adds the position and the hint
 	}
 	if err != nil {
 		return nil, nil, err

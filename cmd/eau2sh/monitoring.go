@@ -32,7 +32,7 @@ type web struct {
 	server *http.Server // nil without --http
 	ended  chan struct{}
 
-	lostLines *atomic.Int64 // of the query log
+	lostLines *atomic.Int64 // lines that the query log could not write
 }
 
 // maxHTTPConns is the greatest number of connections at a time. Further ones wait, so that
@@ -208,7 +208,7 @@ func (w *web) metrics(e *engine.Engine, node *remote.Member, stats *remote.Serve
 	gauge("tables_short_of_copies", "Tables and segments made by such statements that still have too few copies.", func() int64 {
 		ctx, cancel := context.WithTimeout(context.Background(), readyTime)
 		defer cancel()
-		tables, _ := node.ShortTables(ctx) // without an answer they count
+		tables, _ := node.ShortTables(ctx) // a table that cannot be checked counts as short
 		return int64(tables)
 	})
 	gauge("repair_chunks_to_copy", "Chunks that the current repair still has to copy.", func() int64 {

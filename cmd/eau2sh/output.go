@@ -30,10 +30,10 @@ type output struct {
 	terminal bool   // limits rows and width
 	people   bool   // read by people, not by programs
 	mode     string // mode of results, unless another one was chosen
-	file     bool   // not standard output: if it is closed, only the current result ends
+	file     bool   // w is not standard output, so a closed pipe ends only the current result
 	of       any    // the stream that terminalSize asks
 	turn     chan struct{}
-	name     string // as given to .output
+	name     string // the argument of .output
 	close    func() error
 	abort    func() // closes the output after a failure, so that a file stays as it was; may be nil
 }
@@ -148,7 +148,7 @@ func (o *output) write(ctx context.Context, b []byte) error {
 		return fmt.Errorf("cannot write the result: %w", err)
 	case <-ctx.Done():
 		select {
-		case <-done: // so that no output comes after the next prompt
+		case <-done: // waiting keeps output from following the next prompt
 		case <-time.After(writeGrace):
 		}
 		return context.Cause(ctx)
@@ -160,10 +160,10 @@ type page struct {
 	ctx    context.Context
 	out    *output
 	text   []byte
-	size   int       // of the pieces
+	size   int       // bytes to collect before a write
 	before func()    // called before anything is written, if not nil
 	pager  *pager    // replaces the terminal if the text is too large for it; nil if nothing does
-	opened time.Time // when it did
+	opened time.Time // the time the pager opened, or zero
 }
 
 // newPage returns an empty page. A terminal gets every row at once, and in small pieces, so that an

@@ -14,7 +14,7 @@ import (
 type pager struct {
 	env           environment
 	command       string
-	width, height int  // of the terminal
+	width, height int  // the size of the terminal
 	chops         bool // long lines are cut and can be scrolled, instead of wrapping
 }
 

@@ -17,7 +17,7 @@ import (
 // a ?, from 1.
 type param struct {
 	name string
-	text string // as the user wrote it
+	text string // the value as the user wrote it
 }
 
 // value returns the value with the type that its text has. Quoted text is always a STRING.

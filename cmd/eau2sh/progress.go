@@ -19,7 +19,7 @@ const (
 // progressBar shows on the last line of a terminal how far a statement is. It is drawn when the
 // engine reports, from any goroutine, and never after close.
 type progressBar struct {
-	w     io.Writer // if nil, there is no terminal, and nothing is drawn
+	w     io.Writer // nil without a terminal: nothing is drawn
 	width func() int
 
 	mu     sync.Mutex

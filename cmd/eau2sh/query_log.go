@@ -53,7 +53,7 @@ func (l *queryLog) prepare() error {
 		_, err := l.file.WriteString("\n")
 		l.torn = err != nil
 	}
-	opened, _ := l.file.Stat() // after an error, SameFile is false
+	opened, _ := l.file.Stat() // SameFile is false after an error
 	named, _ := os.Stat(l.path)
 	if os.SameFile(opened, named) && (opened.Size() < l.limit || !l.rotate()) {
 		return nil
@@ -72,7 +72,7 @@ func (l *queryLog) rotate() bool {
 		return false
 	}
 	for i := oldQueryLogs; i > 0; i-- {
-		_ = os.Rename(old(i-1), old(i)) // it may not exist yet
+		_ = os.Rename(old(i-1), old(i)) // the file may not exist yet
 	}
 	return true
 }

@@ -29,13 +29,13 @@ type renderOptions struct {
 	width  int      // columns of the terminal, 0 if there is no limit
 	height int      // lines of the terminal for the rows of a result, 0 if there is no limit
 	wraps  bool     // a table wraps long values instead of cutting them
-	types  []string // to show below the names of a table's columns, or nil
+	types  []string // type names to show below the column names, or nil
 	wide   bool     // a table may be wider than the terminal, because a pager shows it
 	color  bool     // the reader understands the escape sequences of styles
 	arg    string   // what follows the mode's name: the table of insert, the kind of a chart
 	plain  bool     // the terminal shows ASCII only
 	null   string   // how to show NULL to people
-	widths []int    // of the first columns of a table; 0 is what they need
+	widths []int    // fixed widths of the first columns; 0 fits the content
 
 	preferred []string // the columns that a narrow table keeps, the most useful first; may be nil
 }

@@ -13,7 +13,7 @@ type lines struct {
 	null      string
 	numbered  bool
 	width     int
-	names     []string // with visible characters, aligned to the right
+	names     []string // column names, escaped and right-aligned
 	rows      int64
 }
 

@@ -165,7 +165,7 @@ func (s *insert) end(b []byte) []byte { return b }
 func quoteString(s string) string {
 	text := "'" + strings.NewReplacer("'", "''", `\`, `\\`, "\x00", `\0`).Replace(string(appendValid(nil, s))) + "'"
 	if strings.ContainsAny(s, "\\\x00") {
-		text = "E" + text // where a backslash begins an escape in every dialect
+		text = "E" + text // every dialect reads backslash escapes in an E string
 	}
 	return text
 }

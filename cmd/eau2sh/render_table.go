@@ -36,11 +36,11 @@ type grid struct {
 	columns []engine.Column
 	shown   []gridColumn // nil before the first batch
 	batch   [][]cell
-	bytes   int    // of the cells in the batch
+	bytes   int    // the size of the text in batch
 	bottom  string // the line that closes the table
 	cut     bool   // a value or a name was cut
 
-	formatters []func(engine.Value) string // for each of types
+	formatters []func(engine.Value) string // one for each entry of types
 }
 
 // gridColumn is a column that is shown.
@@ -248,7 +248,7 @@ func (g *grid) choose() []gridColumn {
 	if g.width <= 0 || need <= g.width {
 		return all
 	}
-	room := g.width - frameWidth(2) - all[0].width - 1 // after the first column and the gap
+	room := g.width - frameWidth(2) - all[0].width - 1 // the width left beside the first column and the gap
 	if room < 0 {
 		return []gridColumn{{0, max(1, min(all[0].width, g.width-frameWidth(1)))}}
 	}

@@ -78,7 +78,7 @@ func (sh *shell) repl() error {
 		stmts := []statement{{text: ".edit", dot: true}}
 		if draft, found := cutEdit(entry.String()); found {
 			s, sh.last = sh.newScript(), statement{text: draft}
-			sh.remember(draft) // in case the editor fails
+			sh.remember(draft) // the draft must survive a failing editor
 			entry.Reset()
 		} else {
 			stmts = s.feed(line)

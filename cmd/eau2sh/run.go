@@ -34,7 +34,7 @@ func run(args []string, env environment, open opener) int {
 		return nil
 	})
 	c.PersistentPreRunE = func(chosen *cobra.Command, _ []string) error { return resolveDialect(chosen, env.getenv) }
-	c.SetArgs(append([]string{}, longFlags(args, c.Flags())...)) // for nil, cobra takes those of the process
+	c.SetArgs(append([]string{}, longFlags(args, c.Flags())...)) // cobra would replace nil by os.Args
 	c.SetIn(env.stdin)
 	c.SetOut(env.stdout)
 	c.SetErr(env.stderr)
@@ -245,7 +245,7 @@ func (sh *shell) watchSignals() (stop func()) {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		for wait := time.Duration(0); ; { // until the writers are woken again
+		for wait := time.Duration(0); ; { // the delay before the writers are woken again
 			var again <-chan time.Time
 			if wait > 0 {
 				again = time.After(wait)

@@ -10,11 +10,11 @@ import (
 // statement is one statement or dot command of a script.
 type statement struct {
 	text     string
-	at       position  // of its first character
+	at       position  // the position of the first character
 	vertical bool      // ended with \G or \gx: shown with a line for each value
 	dot      bool      // a dot command
 	final    bool      // the shell ends after it
-	result   *retained // for .last; nil unless it runs at the prompt
+	result   *retained // the result kept for .last; nil outside the prompt
 }
 
 // position is the position of a character in a script: line and column, counted from 1 in
@@ -35,9 +35,9 @@ func (p position) after(text string) position {
 type script struct {
 	pending strings.Builder  // the unfinished statement; it ends with a line break
 	cut     engine.Splitter  // has read pending
-	shared  *engine.Splitter // as the last statement has left it, in any script; may be nil
+	shared  *engine.Splitter // the state after the last statement of any script; may be nil
 	line    int              // lines fed so far
-	start   position         // of pending
+	start   position         // the position of pending
 }
 
 // newScript returns a script whose statements are for the session.
@@ -94,7 +94,7 @@ func (s *script) take(last bool) (done []statement) {
 		if s.shared != nil {
 			*s.shared = s.cut
 		}
-		stmt, word := rest[:n-1], "" // without the semicolon
+		stmt, word := rest[:n-1], "" // drops the semicolon
 		if i := strings.LastIndexByte(rest[:n], '\\'); i >= 0 && rest[n-1] != ';' {
 			stmt, word = rest[:i], rest[i:n]
 		}

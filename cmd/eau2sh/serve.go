@@ -27,8 +27,8 @@ import (
 
 // Default addresses of a node.
 const (
-	defaultAddr = "127.0.0.1:3282" // for clients
-	defaultBind = "127.0.0.1:3283" // for gossip with other nodes
+	defaultAddr = "127.0.0.1:3282" // clients connect here
+	defaultBind = "127.0.0.1:3283" // other nodes gossip here
 )
 
 // serveGrace is how long statements may continue after a signal to end the process. Docker kills
@@ -44,7 +44,7 @@ type serveOptions struct {
 	tables    []string // files
 	bind      string
 	advertise string
-	keyPath   string // of the gossip key
+	keyPath   string // the file with the gossip key
 	http      string
 	pprof     bool
 	certFile  string
@@ -99,11 +99,11 @@ On loopback you can omit them all: every user of this machine can then do everyt
 				return err
 			}
 			if o.engine.Dialect == "duckdb" && !c.Flags().Changed("strict") {
-				o.engine.Strict = true // for the clients that speak another dialect
+				o.engine.Strict = true // clients of other dialects get strict sessions, too
 			}
 			ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 			defer stop()
-			defer context.AfterFunc(ctx, stop)() // so that a second signal ends the process
+			defer context.AfterFunc(ctx, stop)() // a second signal then ends the process
 			if err := o.run(ctx, c.OutOrStdout(), c.ErrOrStderr()); err != nil {
 				return commandError{err}
 			}
@@ -171,7 +171,7 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 	log, flush := asynclog.Start(slog.New(slog.NewTextHandler(stderr, nil)))
 	defer flush()
 	o.engine.Logger = log
-	slog.SetDefault(log)                               // for what has no logger of its own
+	slog.SetDefault(log)                               // some code has no logger of its own
 	if os.Getenv("GRPC_GO_LOG_SEVERITY_LEVEL") == "" { // otherwise gRPC writes errors to standard error
 		grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, slog.NewLogLogger(log.Handler(), slog.LevelWarn).Writer()))
 	}

@@ -90,7 +90,7 @@ var errUncommitted = errors.New("the open transaction was rolled back, because i
 // openEngine opens the session of an engine in this process. It is an opener.
 func openEngine(ctx context.Context, o engine.Options) (session, error) {
 	if dir, err := filepath.Abs(o.Dir); err == nil && o.Dir != "" {
-		o.Dir = dir // so that .cd does not move it
+		o.Dir = dir // .cd would change the meaning of a relative path
 	}
 	e, err := engine.Open(ctx, o)
 	if err != nil {

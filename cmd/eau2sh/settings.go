@@ -16,9 +16,9 @@ type settings struct {
 	// separator stands between the values of csv and tsv. 0 is that of the mode.
 	separator byte
 	pager     paging
-	vertical  bool   // as if every statement ended with \G
+	vertical  bool   // every result is shown as with \G
 	null      string // how people see NULL
-	widths    []int  // of the first columns of a table; 0 is what they need
+	widths    []int  // fixed widths of the first columns; 0 fits the content
 	params    []param
 	// maxRows is the number of rows to show. 0 means all. A negative number means the default:
 	// what fits a terminal, and all elsewhere.
@@ -31,7 +31,7 @@ type settings struct {
 type paging uint8
 
 const (
-	pageLast paging = iota // those of .last; the others are cut to fit
+	pageLast paging = iota // only .last uses the pager; other results are cut to fit
 	pageAlways
 	pageNever
 )

@@ -34,13 +34,13 @@ func (e reportedError) Unwrap() error { return e.error }
 type shell struct {
 	env         environment
 	session     session
-	node        node // of the session, with its files for others
+	node        node // the session's address and credentials, which .connect reuses
 	settings    settings
 	interactive bool
-	history     *history // of the prompt, nil without one
+	history     *history // nil without a prompt
 
 	output   *output // standard output, or what .output names
-	once     string  // where the next result goes, as given to .once, or ""
+	once     string  // the argument of .once, which gets the next result, or ""
 	whole    bool    // show all of the next result, whatever its size
 	last     statement
 	splitter engine.Splitter // has the dialect of the next statement
@@ -51,7 +51,7 @@ type shell struct {
 
 	mu         sync.Mutex              // guards what signals change
 	cancel     context.CancelCauseFunc // ends what runs; nil if nothing does
-	editor     lineEditor              // of the prompt, nil without one
+	editor     lineEditor              // nil without a prompt
 	terminated bool                    // the process was told to end
 }
 
@@ -98,7 +98,7 @@ func (sh *shell) runScript(ctx context.Context, r io.Reader, name string, last b
 	in := bufio.NewReaderSize(r, 1<<16)
 	for {
 		line, err := in.ReadString('\n')
-		if s.blank() && isData(line) { // it may be endless
+		if s.blank() && isData(line) { // stop at once: the data may be endless
 			err := fmt.Errorf("this is data, not a statement: eau2sh %s opens it as a table", name)
 			if name == "stdin" {
 				err = errors.New(`this is data, not a statement: eau2sh -e "SELECT * FROM '-'" reads it as a table`)
@@ -305,7 +305,7 @@ func (sh *shell) reportIn(name string, st statement, err error) {
 	if errors.As(err, &e) {
 		message = e.Error()
 		if e.Line > 0 {
-			if e.Statement == st.text { // not a statement that a dot command made or repeated
+			if e.Statement == st.text { // the texts differ if a dot command made or repeated the statement
 				at := st.at.after(e.Statement[:e.Pos])
 				message = fmt.Sprintf("line %d, column %d: %s", at.line, at.column, e.Msg)
 				if name != "" {
@@ -318,7 +318,7 @@ func (sh *shell) reportIn(name string, st statement, err error) {
 		if e.Hint != "" {
 			message += "\n" + e.Hint
 		}
-		if callsHistogramTable(e) { // as DuckDB has it
+		if callsHistogramTable(e) { // DuckDB has such a table function
 			message += "\n.histogram TABLE COLUMN draws it"
 		}
 	}

@@ -88,7 +88,7 @@ func (sh *shell) write(p *page, rows result, st statement, stop func()) (seen sh
 	}
 	o := renderOptions{header: set.header, null: set.null, widths: set.widths, plain: !hasUTF8(sh.env.getenv), arg: m.arg}
 	limit, counting := max(0, set.maxRows), deadline{countingTime, stop}
-	if sh.inTransaction() { // which may fail if a statement is cancelled instead of closed
+	if sh.inTransaction() { // cancelling a statement, unlike closing it, may abort the transaction
 		counting.stop = func() {}
 	}
 	if sh.whole {
@@ -105,7 +105,7 @@ func (sh *shell) write(p *page, rows result, st statement, stop func()) (seen sh
 		}
 		width, height := terminalSize(p.out.of)
 		o.width, o.color, o.wide, o.wraps = width, sh.colored(p.out.of), sh.whole || p.pager != nil, t.listing
-		if t.changes && !sh.interactive { // there is no second look
+		if t.changes && !sh.interactive { // a script has no .last to show what was cut
 			o.wide = true
 		}
 		if !st.dot {
@@ -140,7 +140,7 @@ func (sh *shell) write(p *page, rows result, st statement, stop func()) (seen sh
 	if more := rows.More(); rows.Err() != nil || !more {
 		return seen, rows.Err()
 	}
-	err = p.flush() // before counting
+	err = p.flush() // the user sees these rows while the rest is counted
 	left, more := counting.skim(rows, func() {})
 	seen.total, seen.more = seen.rows+left, more || rows.Err() != nil
 	return seen, err

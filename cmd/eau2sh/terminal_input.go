@@ -23,7 +23,7 @@ type terminalInput struct {
 	changed sync.Cond // opened or closed
 	keys    keys
 	opened  bool
-	closed  bool // by close, or by the terminal itself
+	closed  bool // Close was called, or reading the terminal failed
 	reading bool // a Read is going on
 }
 

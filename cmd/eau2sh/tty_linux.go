@@ -34,7 +34,7 @@ func wakeWriters(stream any) {
 		return
 	}
 	if group, err := unix.IoctlGetInt(fd, unix.TIOCGPGRP); err != nil || group != unix.Getpgrp() {
-		return // in the background, the next calls would stop the process
+		return // the next calls would stop a background process
 	}
 	if unix.IoctlSetInt(fd, unix.TCXONC, unix.TCOOFF) == nil {
 		unix.IoctlSetInt(fd, unix.TCXONC, unix.TCOON)

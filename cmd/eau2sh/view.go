@@ -27,7 +27,7 @@ type view struct {
 	prompt string
 	line   []rune
 	pos    int
-	status string // of a search, below the line
+	status string // the search status, shown below the line
 	row    int    // row of the cursor, counted from the first painted row
 }
 
@@ -199,7 +199,7 @@ type viewRow struct {
 func (v *view) rows() (rows []viewRow, row, column int) {
 	width, _ := v.size()
 	var b []byte        // the text of the current row
-	var current viewRow // without its text
+	var current viewRow // the current row, apart from its text
 	painted := ""       // the style at the end of b
 	setStyle := func(style string) {
 		if style != painted && v.color {
@@ -229,7 +229,7 @@ func (v *view) rows() (rows []viewRow, row, column int) {
 	// A character for each of the line.
 	source := strings.NewReplacer(string(runeNewline), "\n", string(runeTab), "\t").Replace(string(v.line))
 	styles := highlight(source)
-	var prompts []string // of the other lines
+	var prompts []string // the prompts of the continuation lines
 	if slices.Contains(v.line, runeNewline) {
 		openQuote(source, func(c, quote byte) {
 			if c == '\n' {

@@ -162,7 +162,7 @@ func (w *webShell) Open(ctx context.Context, path string) (script, table string)
 	if w.readOnly {
 		return "SELECT * FROM " + quoteString(filepath.ToSlash(path)), ""
 	}
-	tables, _ := w.sh.session.Tables(ctx) // if this fails, so does the script
+	tables, _ := w.sh.session.Tables(ctx) // the script will meet the same error
 	taken := make([]load, len(tables))
 	for i, t := range tables {
 		_, taken[i].table = engine.SplitName(t.Name) // the search path may begin with any schema

@@ -11,7 +11,7 @@ const Blob = "BLOB"
 // TypeName returns the type of column i. Unlike LogicalType, it also knows BLOB, UUID and FLOAT32.
 func TypeName(rows *engine.Rows, i int) string {
 	if rows.Kind(i) != engine.NoKind {
-		return rows.LogicalType(i) // which is never cut
+		return rows.LogicalType(i) // LogicalType is never cut
 	}
 	return sqltype.TypeOfColumn(rows, i).DisplayName()
 }

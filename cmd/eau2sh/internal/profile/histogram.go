@@ -15,7 +15,7 @@ type binning struct {
 	values      string // a query that returns the numbers, and how often each occurs
 	from, width float64
 	n           int
-	label       func(float64) string // of the edge of a bin
+	label       func(float64) string // formats the edge of a bin
 }
 
 const day = 24 * 60 * 60
@@ -69,7 +69,8 @@ func (p *Profiler) binning(s Statistics, maxBins float64) (b binning, ok bool) {
 	}
 	b.from = origin + math.Floor((least-origin)/b.width+nudge)*b.width
 	b.n = int(math.Floor((most-b.from)/b.width+nudge)) + 1
-	return b, b.width > 1e-12*max(math.Abs(least), math.Abs(most)) && b.width > 1e-300 // or else rounding blurs the edges
+	// Rounding would blur the edges of narrower bins.
+	return b, b.width > 1e-12*max(math.Abs(least), math.Abs(most)) && b.width > 1e-300
 }
 
 // nudge puts a value on an edge into the bin that begins there, although 0.3 / 0.1 is below 3.
@@ -117,7 +118,7 @@ func (p *Profiler) histogram(ctx context.Context, b binning) (Distribution, erro
 	rows, err := p.query(ctx, fmt.Sprintf(
 		"SELECT GREATEST(-1, LEAST(%d, FLOOR((v - (%.17e)) / %.17e + %e))) AS bin, SUM(n) FROM (%s) AS b (v, n) WHERE v IS NOT NULL GROUP BY bin",
 		b.n, b.from, b.width, nudge, b.values))
-	edge := func(i int) string { // from the number of widths, so that 0 is not 1e-17
+	edge := func(i int) string { // counts in whole widths, so that 0 is not shown as 1e-17
 		steps := b.from / b.width
 		if p.role == RoleNumber {
 			return b.label((math.Round(steps) + float64(i)) * b.width)

@@ -33,7 +33,7 @@ type Statistics struct {
 	Distinct int64       `json:"distinct"` // an estimate
 	Values   [][2]string `json:"values"`   // names and texts
 
-	least, q1, q3, most float64 // of the values as numbers; NaN if they are none
+	least, q1, q3, most float64 // extremes and quartiles; NaN if the values are not numeric
 }
 
 // Distribution counts values that are not NULL. Its Kind is one of these:

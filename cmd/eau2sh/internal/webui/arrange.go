@@ -29,7 +29,7 @@ type sortKey struct {
 }
 
 type filter struct {
-	Column   int    // or anyColumn
+	Column   int    // a column index, or anyColumn
 	Operator string // contains, null, not null, or one of comparisons
 	Text     string
 }
@@ -142,7 +142,7 @@ func (f filter) condition(columns []profile.Column) (string, error) {
 // operand returns the text of the filter as a literal that can be compared with a column.
 func (f filter) operand(c profile.Column) (string, error) {
 	word := strings.ToLower(strings.TrimSpace(f.Text))
-	if c.Type == display.Blob { // in hex as the grid has it, or else as text
+	if c.Type == display.Blob { // the text is hex, as the grid shows it, or else the bytes themselves
 		return fmt.Sprintf("UNHEX('%x')", sqltype.BlobOfText(f.Text)), nil
 	}
 	switch c.Role {

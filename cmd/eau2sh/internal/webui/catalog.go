@@ -33,7 +33,7 @@ type table struct {
 	SQL     string   `json:"sql"`
 	View    bool     `json:"view"`
 	Rows    int64    `json:"rows"`
-	Columns []string `json:"columns"` // their names, for searching
+	Columns []string `json:"columns"` // column names, for searching
 	Problem string   `json:"problem"`
 	Label   string   `json:"label"` // the name as people write it
 }
@@ -41,7 +41,7 @@ type table struct {
 // tables lists the tables, and says whether a transaction is open.
 func (s *Server) tables(ctx context.Context, _ nothing) (any, error) {
 	infos, err := s.o.Conn.Tables(ctx)
-	if err != nil && !s.o.Conn.InTransaction() { // after an error, a transaction may refuse everything
+	if err != nil && !s.o.Conn.InTransaction() { // an aborted transaction may refuse everything
 		return nil, err
 	}
 	tables := make([]table, len(infos))

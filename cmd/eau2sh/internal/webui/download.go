@@ -37,7 +37,7 @@ type transfer struct {
 	ctx      context.Context
 	name     string
 	announce func()                   // sends the ticket
-	arrived  chan http.ResponseWriter // from the request with the ticket
+	arrived  chan http.ResponseWriter // receives the writer of the request with the ticket
 	ended    chan struct{}
 	failed   bool // is set before ended is closed
 	w        http.ResponseWriter

@@ -15,7 +15,7 @@ import (
 const maxBins = 40
 
 type profileRequest struct {
-	Table  string // or else
+	Table  string // the table to profile, unless SQL is set
 	SQL    string // a query
 	Column int
 }

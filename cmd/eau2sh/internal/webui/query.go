@@ -38,10 +38,10 @@ func columnsOf(rows *engine.Rows) []profile.Column {
 // outcome is the last event of a statement.
 type outcome struct {
 	SQL      string   `json:"sql"`
-	More     bool     `json:"more"`     // it has more rows than were sent
+	More     bool     `json:"more"`     // the result has more rows than were sent
 	Cut      int      `json:"cut"`      // values that were shortened
-	Query    bool     `json:"query"`    // it changes nothing, so a download may run it again
-	Subquery bool     `json:"subquery"` // it can be profiled, sorted and filtered
+	Query    bool     `json:"query"`    // the statement changes nothing, so a download may run it again
+	Subquery bool     `json:"subquery"` // the result can be profiled, sorted and filtered
 	Message  string   `json:"message"`
 	Warnings []string `json:"warnings"`
 	Seconds  float64  `json:"seconds"`
@@ -58,7 +58,7 @@ func (e scriptError) Unwrap() error { return e.error }
 
 type queryRequest struct {
 	SQL      string
-	Cursor   *int // if it is set, only the statement at this position runs; in UTF-16 code units
+	Cursor   *int // a position in UTF-16 code units; if set, only the statement there runs
 	Remember bool // the user has written it, so it belongs in the history
 }
 

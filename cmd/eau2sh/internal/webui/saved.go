@@ -29,7 +29,7 @@ type savedQuery struct {
 	Revision string `json:"revision"`
 	Name     string `json:"name"`
 	SQL      string `json:"sql"`
-	Created  int64  `json:"created"` // in milliseconds since 1970; orders the tabs
+	Created  int64  `json:"created"` // Unix milliseconds; orders the tabs
 	Changed  int64  `json:"changed"`
 }
 

@@ -10,9 +10,9 @@ import (
 
 // part is a statement of a script. Its positions count bytes.
 type part struct {
-	text  string // with the comments above it, and without its semicolon
-	start int    // of text
-	end   int    // after the semicolon, and after the rest of its line if nothing there can run
+	text  string // includes the comments above it, but not its semicolon
+	start int    // the offset of text in the script
+	end   int    // the offset after the semicolon, or after its line if no statement follows there
 }
 
 // split returns the statements of a script that begins in a dialect, as the engine reads them.

@@ -22,15 +22,15 @@ var static embed.FS
 
 // Options say what a Server serves. DB, Conn and Shell are required.
 type Options struct {
-	DB      engine.DB     // for what must not wait for the user's transaction
-	Conn    *engine.Conn  // of DB, for the statements of all tabs
+	DB      engine.DB     // runs queries that must not wait for the user's transaction
+	Conn    *engine.Conn  // the connection to DB that all tabs share
 	Shell   Shell         // what the page shares with the prompt
-	Port    int           // on loopback; 0 takes a free one
-	Title   string        // where the tables are
+	Port    int           // the loopback port; 0 takes a free one
+	Title   string        // tells the user where the tables are stored
 	Cluster bool          // DB is a client of a node
-	Dialect string        // of the first statement
-	Timeout time.Duration // of a statement; 0 is none
-	TempDir string        // for dropped files; "" is the system's
+	Dialect string        // the initial dialect
+	Timeout time.Duration // the statement timeout; 0 is none
+	TempDir string        // holds uploaded files; "" is the system's default
 	Queries string        // the directory for the queries of the editor's tabs; "" saves none
 	// NextLink gets a new link when the previous one has been used. It may be nil.
 	NextLink func(link string)
@@ -87,7 +87,7 @@ type Server struct {
 	slots     chan struct{} // one for each open request of the API
 
 	mu      sync.Mutex
-	dialect string // of the next statement
+	dialect string // the dialect of the next statement
 }
 
 // maxRequests is the number of requests to the API that may be open at once.

@@ -30,7 +30,7 @@ func (e statusError) Error() string { return e.message }
 type problem struct {
 	Message string `json:"message"`
 	Hint    string `json:"hint,omitempty"`
-	At      *int   `json:"at,omitempty"` // in the script, counted as JavaScript does
+	At      *int   `json:"at,omitempty"` // the offset in the script, in UTF-16 code units
 }
 
 func refuse(w http.ResponseWriter, status int, message string) {
@@ -40,7 +40,7 @@ func refuse(w http.ResponseWriter, status int, message string) {
 func reply(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	json.NewEncoder(w).Encode(v) // if it fails, the page has gone
+	json.NewEncoder(w).Encode(v) // fails only if the browser has disconnected
 }
 
 // decode reads the JSON of a request, or refuses it. A form cannot send this content type.
