@@ -52,15 +52,15 @@ type Array struct {
 	Off  []int32 // N+1 offsets into Data, or into the rows of Children
 	Data []byte
 
-	Dict  *Dict // for the Code layouts; has at least one string
+	Dict  *Dict // set for the Code layouts; has at least one string
 	Stats Stats
 
-	Forms []int8 // with the numbers of times in several forms: the code of each row's form
+	Forms []int8 // each row's form code, if the values are times in several forms
 
 	// These are for nested arrays and their children, which a table returns only to the engine.
 	Children []*Array
 	Names    []string
-	Scale    uint8        // of Decimals
+	Scale    uint8        // digits after the point of Decimals
 	Padded   bool         // Decimals have Scale digits after the point, also if these are zeros
 	Lengths  *times.Scale // writes Decimals as times of day or intervals; nil for digits
 	JSON     bool         // the strings of this child are JSON texts, and not the contents of JSON strings

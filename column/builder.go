@@ -34,12 +34,12 @@ type Builder struct {
 	bools  []bool
 	ints   []int64
 	floats []float64
-	room   int // for floats, if an Array has taken over their memory
+	room   int // the capacity that floats had before an Array took it over
 
 	times       timeRows
 	uuids       uuidRows
 	plain       bool // STRING values go to off and data, not to codes
-	onTrial     bool // they do so until Finish decides: see dictTrial
+	onTrial     bool // plain is provisional until Finish decides: see dictTrial
 	codes       []uint32
 	dictEncoder dictEncoder
 	recoder     recoder

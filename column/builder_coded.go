@@ -3,12 +3,12 @@ package column
 // recoder translates the codes of another dictionary into those of a Builder.
 type recoder struct {
 	from *Dict
-	rows int // that have come from it
+	rows int // rows appended from that dictionary
 	// known has the own code plus one for each code of from, or 0. It is empty until there have been
 	// enough rows to pay for it.
 	known []uint32
-	count int   // of the codes in known
-	seed  *Dict // its codes are the Builder's own; may be nil
+	count int   // nonzero entries in known
+	seed  *Dict // a dictionary whose codes need no translation; may be nil
 
 	start, end, missing, found []uint32 // scratch for a batch
 }
@@ -109,7 +109,7 @@ func (b *Builder) extendKnown(codes []uint32, null []bool) bool {
 	for i, c := range codes {
 		own[i] = known[c] - 1
 	}
-	b.dictEncoder.rows -= len(r.missing) // their look-up has counted them
+	b.dictEncoder.rows -= len(r.missing) // the look-up has already counted these rows
 	b.endCodes(len(codes), null)
 	return true
 }

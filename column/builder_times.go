@@ -73,7 +73,7 @@ func (b *Builder) timesToStrings() {
 	starts, ends := make([]uint32, hi-lo), make([]uint32, hi-lo)
 	for i := range starts {
 		if b.isNull(lo + i) {
-			starts[i] = 1 // and ends before that
+			starts[i] = 1 // a start after the end marks a NULL
 			continue
 		}
 		starts[i] = uint32(len(text))

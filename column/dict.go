@@ -12,8 +12,8 @@ import (
 type Dict struct {
 	n    int
 	more int        // strings that later dictionaries of the same column may have in addition
-	from *tableSeed // of the DictBuilder that gave the codes; may be nil
-	strs []string   // by code; nil if off and data are set instead
+	from *tableSeed // identifies the DictBuilder that gave the codes; may be nil
+	strs []string   // strings by code; nil if off and data are set instead
 	off  []int32    // string i is data[off[i]:off[i+1]]
 	data []byte
 

@@ -47,7 +47,7 @@ type DictBuilder struct {
 	checks    []float64 // limits of the checks to come
 	used      bool      // a chunk has codes
 	unindexed bool      // the slots are empty: see Seed and dictEncoder.newCodes
-	seedRanks []uint32  // of the strings of Seed; may be nil
+	seedRanks []uint32  // the sort ranks of the strings given to Seed; may be nil
 
 	// The first strings came from origin, where they have these ranks.
 	origin      weak.Pointer[Dict]

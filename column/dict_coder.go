@@ -7,7 +7,7 @@ const batchRows = 512
 // dictEncoder finds the codes for the strings of one Builder.
 type dictEncoder struct {
 	dict  *DictBuilder
-	table dictTable // as it was when the lock was last taken
+	table dictTable // a snapshot from when the lock was last taken
 	rows  int       // rows looked up since then
 	added int       // new strings in this chunk
 

@@ -32,7 +32,7 @@ func (g *DictGrower) Dict() *Dict {
 
 // Bytes returns about the memory that the later strings take, with copies of the first ones.
 func (g *DictGrower) Bytes() int64 {
-	const entry = 64 // of added
+	const entry = 64 // bytes for each entry of g.added
 	return int64(4*cap(g.off) + cap(g.text) + entry*len(g.added))
 }
 
@@ -47,7 +47,7 @@ func (g *DictGrower) Add(dicts ...*Dict) (codes [][]uint32) {
 			more += d.Len()
 		}
 	}
-	if more > g.few() { // then it pays to make a new table
+	if more > g.few() { // a new hash table pays off for so many strings
 		m := NewDictMerger()
 		m.Add(g.dict)
 		for i, d := range dicts {

@@ -7,7 +7,7 @@ import (
 
 const (
 	trialStrings = 1 << 13 // a trial begins if hardly any of this many first strings repeat
-	trialSample  = 32      // it looks at one in this many distinct strings
+	trialSample  = 32      // a trial samples one in this many distinct strings
 
 	// mostUseful is the number of equally frequent strings above which a dictionary fails its checks.
 	mostUseful = 3 * firstCheck
@@ -77,7 +77,7 @@ func (d *DictBuilder) repeats(sample []uint64, rows int) bool {
 	}
 	// A sample that is far too small has missed frequent strings.
 	fresh := float64(len(t.seen)-before) / float64(max(len(sample), rows/trialSample*3/4, 1))
-	known := float64((before + len(t.seen)) / 2 * trialSample) // in the middle of the chunk
+	known := float64((before + len(t.seen)) / 2 * trialSample) // distinct strings up to the middle of the chunk
 	pays := fresh <= plainFraction && known <= (1-fresh)*mostUseful
 	if rows < minPlainRows && (before == 0 || len(sample) < 64) { // too few to judge by
 		pays = before == 0

@@ -155,7 +155,7 @@ const sampleRows = 4096
 // of classes in a finite population" (1998). NULL rows should repeat the value of another row.
 func estimate(rows int, nulls int64, hash func(row int) uint64) int64 {
 	const again = 1
-	if rows == 1 { // as of most INSERTs
+	if rows == 1 { // most INSERTs have one row
 		return 1
 	}
 	// seen is a hash table with open addressing. An entry identifies a hash, and its lowest bit

@@ -67,10 +67,10 @@ func (k Kind) String() string {
 const (
 	FrameHeader   = 64 // bytes before the payload
 	frameVersion  = 1
-	packedVersion = 2 // of arrays and dictionaries; see AppendPacked
+	packedVersion = 2 // packed arrays and dictionaries; see AppendPacked
 	pagedVersion  = 3 // the same; see AppendPaged
-	typedVersion  = 4 // of manifests; see AppendTypedManifest
-	nestedVersion = 5 // of nested arrays; see nested_bytes.go
+	typedVersion  = 4 // typed manifests; see AppendTypedManifest
+	nestedVersion = 5 // nested arrays; see nested_bytes.go
 	frameMagic    = "EAU2"
 )
 

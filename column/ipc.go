@@ -15,7 +15,7 @@ import (
 type batch struct {
 	rows    int
 	columns []batchColumn
-	meta    []string // of the schema: key, value, key, value, …
+	meta    []string // schema metadata: key, value, key, value, …
 }
 
 // batchColumn is a column of a batch. Its buffers are the validity, and then the values, or the

@@ -174,7 +174,7 @@ func singlesOfInts(a *Array, digits int) *Array {
 
 // nestedReader reads what a nestedWriter wrote. After an error it returns any arrays.
 type nestedReader struct {
-	codec.Reader // of the description
+	codec.Reader // reads the description
 	frames       []byte
 }
 

@@ -31,7 +31,7 @@ const (
 	minPagedBytes  = 128 << 10
 	mostPackedRows = 1 << 21 // older releases read no more; a child may have more
 	mostPackedText = 256 << 20
-	textWindow     = 1 << 20 // of zstd
+	textWindow     = 1 << 20 // zstd's window size
 )
 
 var errNotPacked = errors.New("the values cannot be packed")

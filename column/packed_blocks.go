@@ -41,12 +41,12 @@ func (s span) list() []int32 {
 
 // blockRows is a block of a column, with the rows that a read wants of it.
 type blockRows struct {
-	codec.Reader         // of the block
-	index, n     int     // its position, and its number of rows
+	codec.Reader         // reads the block
+	index, n     int     // the block's number and row count
 	rows         []int32 // nil for the first ones
 	at, wanted   int     // the position of the first of them in the result, and their number
 
-	block  numberBlock // for the caller
+	block  numberBlock // scratch for the caller
 	narrow [2][packedBlock + kernel.Padding/4]uint32
 	wide   [2][packedBlock + kernel.Padding/8]int64
 	padded []byte

@@ -23,7 +23,7 @@ const (
 	runsBlock   = 0x7f
 	packedBlock = 1024
 	deltaBlock  = 0x80
-	widestBits  = 56 // that one load of eight bytes gets wherever they begin; wider values take 64
+	widestBits  = 56 // the most that one 8-byte load gets at any bit offset; wider values take 64
 )
 
 // numberBlock has the values of a block.

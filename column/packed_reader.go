@@ -21,14 +21,14 @@ type Packed struct {
 	rows    int
 	meta    []string
 	columns []packedColumn
-	starts  []int64 // where the text of each block begins, and the last one ends; nil without text
+	starts  []int64 // the text offset of each block, and then the end; nil without text
 	paged   bool
 	pages   *pages       // nil if the whole frame was checked
 	symbols *symbolTable // nil unless a paged frame with text is open
 
 	stream *zstd.Decoder // nil until ReadAt, and after Close
 	block  []byte        // the same for a paged frame: the text of a block
-	at     int64         // of stream or block, in the text
+	at     int64         // the text offset of stream or block
 }
 
 // packedColumn says where the parts of a column are.
@@ -38,8 +38,8 @@ type packedColumn struct {
 	nulls  int
 	valid  []byte
 	body   []byte  // begins with the blocks of its numbers, or of the lengths of its strings
-	blocks []int32 // where each begins in body, and where the last one ends
-	digits int     // of FLOATs
+	blocks []int32 // the offset of each block in body, and then the end
+	digits int     // the decimal scale of FLOATs
 	odd    exceptions
 	zipped []byte // the compressed string data; in a paged frame the symbol table
 }
@@ -191,7 +191,7 @@ type checks uint8
 
 const (
 	checkFrame checks = iota
-	checkPages        // those that are read, or the frame if it has no pages
+	checkPages        // only the pages that are read, or the frame if it has no pages
 	checkNothing
 )
 
@@ -328,7 +328,7 @@ func (p *Packed) readBlocksAt(b []byte, at int64) (n int, err error) {
 // Close frees the memory of ReadAt. A later ReadAt must unpack the text from its beginning.
 func (p *Packed) Close() {
 	if p.stream != nil {
-		_ = p.stream.Reset(nil) // it must not keep the frame
+		_ = p.stream.Reset(nil) // a pooled decoder must not keep the frame
 		textStreams.Put(p.stream)
 	}
 	p.stream, p.block, p.at = nil, nil, 0

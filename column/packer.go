@@ -18,7 +18,7 @@ type Packer struct {
 	// If it is nil, the caller's goroutine does all work.
 	Each func(n int, f func(i int) error) error
 
-	symbols atomic.Pointer[symbolIndex] // of the latest large text
+	symbols atomic.Pointer[symbolIndex] // the symbol table of the latest large text
 	first   sync.Once                   // learns the first, for which the other goroutines wait
 }
 
@@ -139,7 +139,7 @@ func (p *Packer) symbolsFor(off []int32, text []byte) *symbolIndex {
 
 // appendSymbols appends the symbol table of some strings, and then their blocks.
 func (p *Packer) appendSymbols(dst []byte, off []int32, text []byte) ([]byte, error) {
-	const pieceBytes = 256 << 10 // of text that a goroutine takes at a time
+	const pieceBytes = 256 << 10 // the text that a goroutine takes at a time
 	x := p.symbolsFor(off, text)
 	var table []byte
 	for _, s := range x.table[256:x.n] {

@@ -19,7 +19,7 @@ const pageBytes = 4 << 10
 // appendIndex ends the payload of a paged frame, which begins at a position in dst.
 func appendIndex(dst []byte, at int) []byte {
 	p, size := &Packed{paged: true}, len(dst)-at
-	_ = p.parse(dst[at:], nil) // it was just written
+	_ = p.parse(dst[at:], nil) // cannot fail: the payload was just written
 	for _, c := range p.columns {
 		for i, end := range c.blocks[1:] {
 			dst = binary.AppendUvarint(dst, uint64(end-c.blocks[i]))

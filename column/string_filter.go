@@ -13,10 +13,10 @@ import (
 type stringFilter struct {
 	values  []string
 	affixes map[symbol]uint8 // isPrefix and isSuffix
-	lengths [256]bool        // by their lowest byte
+	lengths [256]bool        // the set of the values' lengths, modulo 256
 
 	frame *Packed
-	roles [maxSymbols]uint8 // of the symbols of frame: 0, or isKnown and their entries in affixes
+	roles [maxSymbols]uint8 // each symbol of frame has 0, or isKnown and its entry in affixes
 }
 
 const (
@@ -66,7 +66,7 @@ func (u *Unpacker) Narrow(candidates []uint64, lo int, values []string) error {
 // narrow is Unpacker.Narrow for a block.
 func (f *stringFilter) narrow(candidates []uint64, b *blockRows) {
 	var lengths [packedBlock]uint8
-	var starts [packedBlock + 1]uint32 // of the symbols of each string
+	var starts [packedBlock + 1]uint32 // the index of each string's first symbol
 	readWanted(b, lengths[:])
 	readWanted(b, starts[1:])
 	kernel.PrefixSums(starts[1 : b.wanted+1])

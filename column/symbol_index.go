@@ -26,7 +26,7 @@ const slotBits = 14
 // and knows only one symbol for each prefix. So a look-up has no branches.
 type symbolIndex struct {
 	table symbolTable
-	pairs [1 << 16]match // by two bytes: their symbol, or that of the first
+	pairs [1 << 16]match // the symbol for each pair of bytes, or else for its first byte
 	// By the hash of a prefix. A word has a match, and above that the bytes of its symbol.
 	short, middle [1 << slotBits]uint64
 	long          [1 << slotBits]match

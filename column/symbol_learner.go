@@ -12,7 +12,7 @@ const often = 3
 // often seen side by side.
 type symbolLearner struct {
 	*symbolIndex
-	seen [1 << 18]uint8 // by the hash of two matches
+	seen [1 << 18]uint8 // counts of adjacent matches, by the hash of the pair
 	uses [maxSymbols]int32
 }
 
@@ -64,7 +64,7 @@ func (w *symbolWindow) sample(random *rand.Rand, off []int32, text []byte) (boun
 		picked[i] = text[off[row]:off[row+1]]
 	}
 	for i, s := range picked {
-		if len(s) > piece { // its ends get their share
+		if len(s) > piece { // a piece may overhang, so that the ends are sampled as often
 			at := random.IntN(len(s)+piece) - piece
 			s = s[max(at, 0):min(at+piece, len(s))]
 		}

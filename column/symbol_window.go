@@ -23,7 +23,7 @@ type symbolWindow struct {
 	text    [windowBytes + overrun]byte
 	starts  [windowBytes + overrun]byte // barrier where a string begins, and else 0
 	matches [lanes][laneMatches]match
-	counts  [lanes]int // of the matches; -1 while a lane has not ended
+	counts  [lanes]int // matches in each lane; -1 until the lane ends
 	block   []match    // scratch for appendBlock
 }
 

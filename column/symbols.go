@@ -60,9 +60,9 @@ func (t *symbolTable) decode(dst, codes []byte, from, n int) (size int) {
 	return size
 }
 
-// decodeQuads is decode for n times four symbols, whose first code begins at bit shift. dst must have
-// room for the longest symbols, and two more bytes must follow the codes. With indexes or checks of
-// bounds the loop takes twice as long.
+// decodeQuads is decode for n times four symbols, whose first code begins at bit shift. dst must
+// have room for the longest symbols, and two more bytes must follow the codes. With indexes or
+// checks of bounds the loop takes twice as long.
 func (t *symbolTable) decodeQuads(dst, codes *byte, shift, n int) (size int) {
 	const offsets = (maxSymbols - 1) << 4
 	table, out, in := unsafe.Pointer(t), unsafe.Pointer(dst), unsafe.Pointer(codes)

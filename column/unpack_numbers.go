@@ -84,7 +84,7 @@ func zeroNulls[T number](v []T, valid []byte) {
 // exceptions are the rows and the bits of the FLOATs of a column that are not decimals.
 type exceptions struct {
 	all  []byte
-	rest []byte // those from row next on
+	rest []byte // the exceptions from row next on
 	next int
 }
 

@@ -88,7 +88,7 @@ func (u *Unpacker) inParallel(n int, f func(lo, hi int) error) error {
 
 // someStrings is readStrings for single rows.
 func (u *Unpacker) someStrings(p *Packed, rows []int32, from io.ReaderAt) (off []int32, text []byte, err error) {
-	const slack = 4 * len(symbol{}) // with which symbols are decoded faster
+	const slack = 4 * len(symbol{}) // spare capacity lets symbols be decoded faster
 	var plain []byte                // the text from the first to the last row, if there are no symbols
 	var first int64
 	if !p.paged && len(rows) > 0 {
@@ -102,7 +102,7 @@ func (u *Unpacker) someStrings(p *Packed, rows []int32, from io.ReaderAt) (off [
 	off, _ = values[int32](u.buffer(0, 4*(len(rows)+1)), len(rows)+1)
 	off[0], text = 0, u.buffer(textBuffer, slack+int(p.textLen()*int64(len(rows))/int64(p.rows)*9/8))[:0]
 	var lengths [packedBlock]uint32
-	var starts [packedBlock + 1]uint32 // of the strings of a block: in its text, or in its codes
+	var starts [packedBlock + 1]uint32 // each string's offset in the block's text or codes
 	err = p.eachBlock(&p.columns[0], spanOf(rows), func(b *blockRows) {
 		sizes := b.next()
 		kernel.PickInts(lengths[:], sizes, b.n, b.rows, int32(b.index*packedBlock))

@@ -26,10 +26,10 @@ type Unpacker struct {
 	dictAt  *byte   // the first of its frame
 
 	open    *Packed      // see Open
-	symbols *symbolTable // its memory
+	symbols *symbolTable // reused memory for the symbol table of open
 	filter  *stringFilter
 	head    *Array // the type and the statistics of open; nil before its first Read
-	result  *Array // of the last Read
+	result  *Array // the result of the last Read
 }
 
 // Open begins to read an array in parts. IsPacked must be true for its frame, and IsNestedFrame

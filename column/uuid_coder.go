@@ -5,7 +5,7 @@ import "github.com/eau2db/eau2/internal/kernel"
 // uuidCoder finds the codes of UUIDs by their bytes, so that only new ones are formatted.
 type uuidCoder struct {
 	known kernel.UUIDSet
-	codes []uint32 // by the numbers of known
+	codes []uint32 // the dictionary code of each UUID in known
 	paid  int      // the number of UUIDs for which memory is reserved
 
 	// For a batch.
@@ -77,7 +77,7 @@ func (b *Builder) codesUUIDs(ids []uuid, null []bool) bool {
 			b.codes, c.known, c.codes = b.codes[:b.n], kernel.UUIDSet{}, nil
 			return false
 		}
-		e.rows -= len(added) // their look-up has counted them
+		e.rows -= len(added) // the look-up has already counted these rows
 	}
 	for i := 0; i < len(codes) && len(c.codes) > 0; i++ {
 		codes[i] = c.codes[codes[i]]

@@ -30,7 +30,7 @@ func (u *uuidRows) repeatOften(distinct float64) bool {
 // repeatInShortRuns reports whether ids, with some distinct values, repeat only as a few equal
 // neighbours. A dictionary would then grow with the table, and take more room than their bytes.
 func repeatInShortRuns(ids []uuid, distinct float64) bool {
-	const longest = 3.5 // on average
+	const longest = 3.5 // the greatest mean length of short runs
 	return longest*distinct >= float64(len(ids)) && distinct >= 0.85*float64(countRuns(ids))
 }
 

@@ -26,7 +26,7 @@ type Sieve struct {
 	deleted *uint64 // the first word of the last bitmap
 	of      int     // the rows of its array
 	chosen  selection
-	last    map[int]Array // by column
+	last    map[int]Array // the previous result for each column
 }
 
 // Without is Array.Without, but its result is Reused by the next call for the same column. deleted
