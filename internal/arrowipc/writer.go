@@ -22,7 +22,7 @@ type Writer struct {
 	meta    *flatbuffers.Builder
 	file    bool
 	written int64
-	blocks  []int64 // of each batch: its position, and the bytes of its metadata and body
+	blocks  []int64 // three numbers for each batch: offset, metadata size and body size
 	err     error
 }
 
@@ -99,7 +99,7 @@ func appendBuffers(body [][]byte, c arrow.ArrayData, nulls int) [][]byte {
 	switch nulls {
 	case 0:
 		body = append(body, nil)
-	case n: // it needs no bitmap in memory
+	case n: // a column of only NULLs may have no bitmap in memory
 		body = append(body, make([]byte, (n+511)/512*64))
 	default:
 		body = append(body, part(0, 0, (n+7)/8))

@@ -88,7 +88,7 @@ func (q *queue) write() {
 		}
 		q.mu.Unlock()
 		for _, r := range records {
-			_ = r.to.Handle(context.Background(), r.Record) // there is nowhere to report the error
+			_ = r.to.Handle(context.Background(), r.Record) // the error cannot be reported anywhere
 		}
 		if lost > 0 {
 			q.log.Warn("lines are missing here, because the log could not be written for a while", "lines", lost)

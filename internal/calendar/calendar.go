@@ -10,7 +10,7 @@ const (
 // negative numbers. The algorithms are from Neri and Schneider, "Euclidean affine functions and
 // their application to calendar algorithms", 2022.
 const (
-	erasBefore  = 1 << 12 // of 400 years, before the year 0
+	erasBefore  = 1 << 12 // 400-year cycles before the year 0
 	yearsBefore = 400 * erasBefore
 	daysBefore  = 146097*erasBefore + 719468 // up to 1970-01-01
 )

@@ -25,7 +25,7 @@ func AppendFlag(b []byte, flag bool) []byte {
 // Reader reads values from the front of B. It keeps its first error. After an error B is empty, and
 // all methods return zeros.
 type Reader struct {
-	B   []byte // not read yet
+	B   []byte // the unread input
 	Err error
 }
 

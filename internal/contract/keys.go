@@ -21,7 +21,7 @@ type KeyTable interface {
 // KeyCondition says that a column has one of some values. Strings are equal if their bytes are.
 type KeyCondition struct {
 	Col    int
-	Values []column.Value // of the type of the column, unless there is a TimeUnit
+	Values []column.Value // have the column's type, unless TimeUnit is set
 	// TimeUnit is not 0 if the values are the numbers of times, as INTs in this times.Unit.
 	TimeUnit int64
 	// Collation is not zero if the values are the collation keys of strings of this kind.
@@ -50,7 +50,7 @@ type KeyProbe uint8
 // The results of KeySearch.Probe.
 const (
 	NoFilter     KeyProbe = iota // the chunk must be scanned
-	KeysAbsent                   // it has none of the keys
+	KeysAbsent                   // the chunk has none of the keys
 	KeysPossible                 // Rows is quick
 	FilterDue                    // Rows first reads the columns of the key, to build the filter
 )

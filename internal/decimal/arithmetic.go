@@ -83,7 +83,7 @@ type Rounding uint8
 
 // The directions.
 const (
-	HalfAway Rounding = iota // to the nearest, and a half away from zero
+	HalfAway Rounding = iota // rounds to the nearest, and a half away from zero
 	ToZero
 	Floor
 	Ceiling

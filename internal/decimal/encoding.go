@@ -17,7 +17,7 @@ const (
 // digits, each as a word. All bits of a negative number are inverted.
 const (
 	zeroHead = 0x8000
-	oneHead  = 0xc000 // of the magnitude 0
+	oneHead  = 0xc000 // the head of a positive number of magnitude 0
 )
 
 // AppendKey appends the key of n, whose Magnitude must be within ±16,000. Equal values have equal
@@ -99,7 +99,7 @@ func UnpackInt(s string) (n int64, ok bool) {
 func KeyOfInt(dst *[KeySize]byte, n int64, shift int) {
 	sign := uint64(n >> 63)
 	size := (uint64(n) ^ sign) - sign
-	digits := bits.Len64(size) * 1233 >> 12 // as in uint128.digits, but without a branch
+	digits := bits.Len64(size) * 1233 >> 12 // uint128.digits without its branch
 	_, isBelow := bits.Sub64(size, powers[digits].lo, 0)
 	digits += 1 - int(isBelow)
 	head := uint16(oneHead + digits + shift)

@@ -47,7 +47,7 @@ func OfFloat(x float64) Number {
 		return Number{}
 	}
 	// Two numbers of at most 15 digits are never the same float64.
-	whole := (int(math.Float64bits(size)>>52)-1022)*1233>>12 + 1 // at least the digits before the point
+	whole := (int(math.Float64bits(size)>>52)-1022)*1233>>12 + 1 // an upper bound on the digits before the point
 	if scale := 15 - whole; uint(scale) < uint(len(floatPowers)) {
 		p := floatPowers[scale]
 		if units := math.RoundToEven(size * p); units/p == size {

@@ -184,7 +184,7 @@ func follow(path string) (end string, fd int, err error) {
 		}
 		path = filepath.Join(dir, name)
 		link, err := os.Readlink(path)
-		if err != nil { // not a link
+		if err != nil { // path is not a link
 			return path, -1, nil
 		}
 		path = link

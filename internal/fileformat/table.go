@@ -65,7 +65,7 @@ var table = []*Format{
 	unsupported("lz4", "a file compressed with LZ4", "lz4 -dc FILE unpacks it to standard output", magic("\x04\x22\x4d\x18"), ".lz4"),
 	unsupported("7z", "a 7z archive", "7z x FILE unpacks it", magic("7z\xbc\xaf\x27\x1c"), ".7z"),
 	unsupported("rar", "a RAR archive", "unrar x FILE unpacks it", magic("Rar!\x1a\x07"), ".rar"),
-	XML, // after Stata, which has tags, too
+	XML, // must follow Stata, which has tags, too
 }
 
 const (

@@ -159,7 +159,7 @@ func diff[V any](a, b *node[V], yield func(string) bool) bool {
 	if a == nil || b != nil && b.isAbove(a.item) {
 		a, b = b, a
 	}
-	if b == nil || b.key != a.key { // if b had the key of a, that would be its root
+	if b == nil || b.key != a.key { // b lacks a's key, which would be at its root
 		left, right := b.split(a.key)
 		b = &node[V]{nil, left, right}
 	}

@@ -2,7 +2,7 @@ package jsontext
 
 // Cursor returns the Members of an object or array one at a time. The zero Cursor has none.
 type Cursor struct {
-	rest   string // from the bracket or comma before the next member, or what follows the last
+	rest   string // the text from the bracket or comma before the next member, or after the last
 	object bool
 	more   bool
 	plain  bool // the last key has no escapes

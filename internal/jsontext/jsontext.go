@@ -166,7 +166,7 @@ func skipBlanks(s string, i int) int {
 
 // The kinds of bytes outside strings.
 const (
-	letter = iota // of a word, such as a number
+	letter = iota // part of a word, such as a number
 	blank
 	separator
 	quote

@@ -37,8 +37,8 @@ type Path []Step
 
 // Step leads to a member of an object, or to an element of an array.
 type Step struct {
-	Key   string // of an object
-	Index int64  // in an array: from 0, or from its end if negative
+	Key   string // an object's key
+	Index int64  // an array index: from 0, or from the end if negative
 	Array bool
 }
 

@@ -18,12 +18,12 @@ func Scan[T string | []byte](s T, token func(lo, hi int) bool) (end int, state S
 	const (
 		value  = iota
 		member // a value, or the end of an array
-		name   // of a member
+		name   // the name of a member
 		first  // the name of the first member, or the end of an object
 		colon
 		next // a comma or the end of the object or array
 	)
-	var brackets []byte // that are open
+	var brackets []byte // the stack of open brackets
 	expected := value
 	for i := 0; i < len(s); {
 		lo, c := i, s[i]

@@ -123,7 +123,7 @@ func AppendCompact(b []byte, s string) []byte {
 	if !hasBlank(s) {
 		return append(b, s...)
 	}
-	start := 0 // of the part that is not appended yet
+	start := 0 // the offset of the part that is not appended yet
 	for i := 0; i < len(s); {
 		switch kinds[s[i]] {
 		case quote:

@@ -4,8 +4,8 @@ import "encoding/binary"
 
 // Masks say which of 64 bytes of text matter for its layout. Bit i stands for byte i.
 type Masks struct {
-	Open  uint64 // in SoR <, in CSV the delimiter
-	Close uint64 // in SoR >, in CSV a carriage return
+	Open  uint64 // < in SoR, the delimiter in CSV
+	Close uint64 // > in SoR, a carriage return in CSV
 	Quote uint64 // "
 	Line  uint64 // line break
 	Blank uint64 // space and all lower bytes, including the line break

@@ -37,7 +37,7 @@ func Snappy(dst, src []byte, wanted int) bool {
 	if !fast || !cpu.X86.HasBMI2 || in <= 0 || size != uint64(len(dst)) {
 		return false
 	}
-	const window = 1024 // as in gen
+	const window = 1024 // must match gen/snappy.go
 	var notes [5 * (window + 64)]byte
 	out, to, from := 0, dst[:len(dst)+Padding], src[:len(src)+Padding]
 	for out < len(dst) && in < len(src) {

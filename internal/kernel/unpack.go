@@ -10,7 +10,7 @@ import (
 // BitPacked is a sequence of numbers in frame-of-reference encoding. Each is Base plus Size bits,
 // of which the least significant comes first.
 type BitPacked struct {
-	Bits []byte // with Padding
+	Bits []byte // must be followed by Padding
 	Size int    // up to 56, or 64
 	Base int64
 }
@@ -54,8 +54,8 @@ var unpackTables = func() [][64]uint32 {
 	return all
 }()
 
-// longTables is unpackTables for the sizes from 33 on, and only for amd64. It has the first two words
-// of eight numbers, and their shifts. The last four are loaded from the byte of the fifth.
+// longTables is unpackTables for the sizes from 33 on, and only for amd64. It has the first two
+// words of eight numbers, and their shifts. The last four are loaded from the byte of the fifth.
 var longTables = func() (all [24][32]uint32) {
 	for k := range all {
 		for i := range 8 {
@@ -73,7 +73,7 @@ func laneOfBytes(first uint32) uint32 { return first*0x01010101 + 0x03020100 }
 // UnpackInts sets dst to the first numbers of p, cut to the size of T.
 func UnpackInts[T Integer](dst []T, p BitPacked) {
 	src, mask, n, variant := p.first(len(dst)), p.mask(), blocks(len(dst)), width|sizeOf[T]()
-	if fast && sizeOf[T]() == 4 && len(dst)%64 >= 8 { // as in the short runs of Parquet
+	if fast && sizeOf[T]() == 4 && len(dst)%64 >= 8 { // Parquet has many such short runs
 		n, variant = min(len(dst)&^7, longest), 4
 	}
 	switch {

@@ -41,7 +41,7 @@ var pairFaults = func() (tables [3][64]byte) {
 		{1 << 0xe, 1, 0b11 << 8},         // three where two are
 		{1 << 0xe, 1 << 0xd, 0b11 << 10}, // a surrogate
 		{1 << 0xf, 0xfff0, 0b111 << 9},   // beyond U+10FFFF
-		{1 << 0xf, 0xffe1, 1 << 8},       // that, or four bytes where three are enough
+		{1 << 0xf, 0xffe1, 1 << 8},       // beyond U+10FFFF, or four bytes where three are enough
 		{next, all, next},                // a fault unless a character of three or four bytes needs it
 	} {
 		for t, set := range halves {

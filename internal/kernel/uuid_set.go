@@ -9,7 +9,7 @@ import (
 
 // UUIDSet numbers UUIDs in the order in which they are added. The zero value is empty.
 type UUIDSet struct {
-	All [][UUIDBytes]byte // by number
+	All [][UUIDBytes]byte // indexed by number
 	// slots is a hash table with linear probing. A slot has the upper half of a hash, and the number
 	// plus 1. Its first bits are its place, so the table grows sequentially.
 	slots []uint64
@@ -40,7 +40,7 @@ func (s *UUIDSet) Has(id *[UUIDBytes]byte) bool { return *s.slotOf(id, hashOfUUI
 // Add adds ids, and sets numbers to theirs. Those that are null, which may be empty, get 0.
 func (s *UUIDSet) Add(numbers []uint32, ids [][UUIDBytes]byte, null []bool) {
 	s.Grow(len(ids))
-	for i := range ids { // these two loops only load, so that the cache misses overlap
+	for i := range ids { // two loops only prefetch, so that the cache misses overlap
 		numbers[i] = uint32(s.slots[hashOfUUID(&ids[i])>>(s.shift&63)])
 	}
 	for i, all := 0, s.All[:cap(s.All)]; i < len(ids); i++ {

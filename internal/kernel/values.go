@@ -59,7 +59,7 @@ func SortFunc[T any](s []T, stop func() error, cmp func(a, b T) int) error {
 			err = stop()
 		}
 		if err != nil {
-			return 0 // with equal values, the sort ends quickly
+			return 0 // the sort ends quickly if all values are equal
 		}
 		return cmp(a, b)
 	})

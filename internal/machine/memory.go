@@ -53,7 +53,7 @@ func limit(root fs.FS, own []group) int64 {
 			for _, name := range g.files {
 				for line := range lines(root, path.Join(dir, name)) {
 					smallest = min(smallest, number(line))
-					outermost = outermost || strings.HasPrefix(line, hierarchicalLimit) // it covers the others
+					outermost = outermost || strings.HasPrefix(line, hierarchicalLimit) // includes the ancestors' limits
 				}
 			}
 			if outermost {
@@ -66,7 +66,7 @@ func limit(root fs.FS, own []group) int64 {
 
 // group is a control group of this process that may limit memory.
 type group struct {
-	dir, top string // its directory, and that of the outermost group that can be seen
+	dir, top string // the directories of the group and of its outermost visible ancestor
 	files    []string
 }
 
@@ -83,7 +83,7 @@ var (
 // groups returns the groups that limit the memory of this process. It looks for their directories
 // where the system has mounted them, because a container may see only a part.
 func groups(root fs.FS) (all []group) {
-	paths := map[string]string{} // by the name of the controller, "" for version 2
+	paths := map[string]string{} // keyed by controller; "" for cgroup v2
 	for line := range lines(root, "proc/self/cgroup") {
 		if part := strings.SplitN(line, ":", 3); len(part) == 3 {
 			for _, controller := range strings.Split(part[1], ",") {
@@ -111,7 +111,7 @@ func groups(root fs.FS) (all []group) {
 		g.top = strings.TrimPrefix(path.Clean(unescape(mount[4])), "/")
 		g.dir = g.top
 		if below, ok := strings.CutPrefix(own+"/", strings.TrimSuffix(unescape(mount[3]), "/")+"/"); ok {
-			g.dir = path.Join(g.top, path.Join("/", below)) // it may begin with .., and cannot be seen then
+			g.dir = path.Join(g.top, path.Join("/", below)) // a leading .. would leave the visible groups
 		}
 		all = append(all, g)
 	}

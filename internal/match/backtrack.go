@@ -18,7 +18,7 @@ type backtracker struct {
 	first    *firstSet
 
 	s      string
-	groups []int // as in regexp.FindStringSubmatchIndex
+	groups []int // submatch offsets, as in regexp.FindStringSubmatchIndex
 	steps  int   // left; negative if the result is void
 	stack  []choice
 }
@@ -37,12 +37,12 @@ type op struct {
 	kind        opKind
 	next, other *op // what follows; other is the second choice of a branch
 	pc          int
-	lit         string    // of several InstRune1, which Out follows
+	lit         string    // the text of consecutive InstRune1; Out follows them
 	word, mask  uint64    // the first eight bytes of lit
-	class       *class    // of the other instructions for one character
-	run         *class    // of an InstAlt that repeats one character greedily; Arg follows the run
-	after       *firstSet // of next, for a run or a branch
-	final       bool      // of a run or a branch: where after allows next, no other choice can match
+	class       *class    // what any other one-character instruction matches
+	run         *class    // what an InstAlt repeats greedily; Arg follows the run
+	after       *firstSet // how next can begin, for a run or a branch
+	final       bool      // no other choice of the run or branch can match where after allows next
 }
 
 type opKind uint8
@@ -65,7 +65,7 @@ const (
 // firstSet says how a match of a program can begin.
 type firstSet struct {
 	bytes [256]bool
-	empty bool // it may have no bytes
+	empty bool // the match may be empty
 }
 
 // allows reports whether a match can begin at a position.
@@ -90,8 +90,8 @@ type class struct {
 }
 
 const (
-	maxOps   = 500  // of a program that a backtracker runs
-	maxDepth = 1000 // of the stack
+	maxOps   = 500  // the largest program that a backtracker runs
+	maxDepth = 1000 // the most entries on the stack
 )
 
 // newBacktracker returns nil if the program is large or odd.

@@ -16,15 +16,15 @@ type dfa struct {
 	assertions bool // the program looks at the characters around a position
 
 	// Characters that the program does not tell apart form a class.
-	classOf  [256]uint8  // by byte; multibyte for those beyond ASCII
-	starts   []rune      // of the ranges within which the class does not change
-	classes  []uint8     // of these ranges
+	classOf  [256]uint8  // each byte's class; multibyte beyond ASCII
+	starts   []rune      // the first character of each range with a single class
+	classes  []uint8     // the class of each range
 	examples []rune      // a member of each class
-	recent   [256]uint32 // by the last byte of a character: the character, and then its class
+	recent   [256]uint32 // caches a character and its class, by the character's low byte
 
 	// A state is known by the index of its row in next, which has a column for each class.
 	next   []int32
-	states []dfaState // by row
+	states []dfaState // the state of each row of next
 	known  map[dfaState]int32
 }
 
@@ -61,11 +61,11 @@ func newDFA(prog *syntax.Prog) *dfa {
 		return nil
 	}
 	d := &dfa{prog: prog, anchored: prog.StartCond()&syntax.EmptyBeginText != 0, known: map[dfaState]int32{}}
-	var sets []*syntax.Inst // those that take different characters
+	var sets []*syntax.Inst // one instruction for each distinct character set
 	for pc := range prog.Inst {
 		in := &prog.Inst[pc]
 		if len(in.Rune) == 1 && !utf8.ValidRune(in.Rune[0]) {
-			return nil // as in newBacktracker
+			return nil // package regexp takes it for U+FFFD in some places
 		}
 		d.assertions = d.assertions || in.Op == syntax.InstEmptyWidth
 		same := func(other *syntax.Inst) bool { return other.Arg == in.Arg && slices.Equal(other.Rune, in.Rune) }

@@ -13,7 +13,7 @@ import (
 // at its end; they are empty if the pattern begins or ends with %.
 type Pattern struct {
 	shape    shape
-	lit      string // for shapes other than general
+	lit      string // the literal, unless the shape is general
 	segments []segment
 
 	source       []byte // the escape character and the pattern

@@ -23,7 +23,7 @@ func HasSuffix(s, lit string) bool {
 func Index(s, lit string) int {
 	const ones, highs = 0x0101010101010101, 0x8080808080808080
 	last := len(lit) - 1
-	end := len(s) - last - 8 // where the last eight places begin
+	end := len(s) - last - 8 // the offset of the last eight places
 	if last < 1 || end < 0 || len(s) > 64 {
 		return strings.Index(s, lit)
 	}

@@ -140,7 +140,7 @@ type Kind string
 
 // The kinds. Only tables, sequences and types are in a schema.
 const (
-	Table    Kind = ""               // also a view
+	Table    Kind = ""               // includes views
 	Dropped  Kind = "dropped" + mark // a table that stays for its history
 	Macro    Kind = "macro" + mark
 	Role     Kind = "role" + mark

@@ -94,7 +94,7 @@ func (a Address) Below(top Address) bool {
 			return false
 		}
 		rest = percentEscape().ReplaceAllStringFunc(rest, func(escape string) string {
-			decoded, _ := url.PathUnescape(escape) // it is well formed
+			decoded, _ := url.PathUnescape(escape) // the pattern matches only valid escapes
 			return decoded
 		})
 	}

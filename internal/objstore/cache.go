@@ -25,12 +25,12 @@ type cache struct {
 	space *tempfile.Space
 
 	mu      sync.Mutex
-	extents map[string][]extent // by file: all of a small one, or the ends of a large one; nil if closed
+	extents map[string][]extent // small files whole, and the ends of large ones; nil if closed
 	memory  int64               // bytes of them
-	file    *tempfile.File      // for the others, or nil
+	file    *tempfile.File      // holds the extents that are not in memory; may be nil
 	noDisk  bool                // the file cannot be written
 	blocks  []*block            // the last is the one used last
-	failed  map[string]error    // by file, so that the retries of a request are not repeated
+	failed  map[string]error    // each file's error, so that a request's retries are not repeated
 }
 
 // extent is a part of a file that begins at an offset.

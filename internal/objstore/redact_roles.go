@@ -9,7 +9,7 @@ import (
 )
 
 var (
-	passwordWord = match.Regexp(`(?i)^pas+w[ord]+$`) // also misspelt
+	passwordWord = match.Regexp(`(?i)^pas+w[ord]+$`) // matches misspellings, too
 	// noPassword matches what may follow that word without being a secret.
 	noPassword = match.Regexp(`(?i)^(?:'\*\*\*'|\*\*\*|(?:null|\?|\$\d+|:\w+)(?:\s|;|$))`)
 	// plainPassword matches a string whose end is beyond doubt, and the rest of its statement.
@@ -25,7 +25,7 @@ func findInRoles(text string, hide func(from, to int)) {
 	previous, inRole, inBlock := "", false, false
 	for at := 0; at < len(text); {
 		token := firstToken(text[at:])
-		if strings.HasPrefix(token, "$$") && (inBlock || isOneOf(previous, "do")) { // it has statements
+		if strings.HasPrefix(token, "$$") && (inBlock || isOneOf(previous, "do")) { // a DO block holds statements
 			token, inBlock = "$$", !inBlock
 		}
 		at += len(token)

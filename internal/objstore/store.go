@@ -26,17 +26,17 @@ type Store interface {
 
 // Object is one version of a file.
 type Object struct {
-	Address string // without secrets: see [Address.Path]
+	Address string // has no secrets: see [Address.Path]
 	Size    int64
 	Version string // "" if changes cannot be seen
-	Start   []byte // its first bytes, if List has got them
+	Start   []byte // the first bytes, if List has fetched them
 	// Read fills p from an offset. It fails if the bytes are not of the same content as earlier ones.
 	Read func(ctx context.Context, p []byte, offset int64) error
 	// Release frees what Read has on disk. Read still works afterwards.
 	Release func()
 
 	cache *cache // nil for a Local file
-	key   string // in a cache
+	key   string // the cache key
 }
 
 // ErrChanged is the error of Object.Read for a file that is no longer of its version.
@@ -87,7 +87,7 @@ func useCache(ctx context.Context, objects []Object) {
 	for i := range objects {
 		o := &objects[i]
 		if o.Version == "" {
-			o.Version = rand.Text() // so that no later statement uses what was read
+			o.Version = rand.Text() // no later statement may reuse what was read
 		}
 		o.key = o.Address + "\n" + o.Version
 		c.put(o.key, 0, o.Start)
@@ -97,7 +97,7 @@ func useCache(ctx context.Context, objects []Object) {
 
 // listing is the listing of a path, shared by running statements.
 type listing struct {
-	users  []*user         // in the order in which they came; the last has the current objects
+	users  []*user         // oldest first; the last has the current objects
 	ctx    context.Context // ends with the last user
 	cancel context.CancelFunc
 }

@@ -80,7 +80,7 @@ func concatValid(parts []*column.Array, n int) []byte {
 // concatenation has the parts of a call of Concat.
 type concatenation struct {
 	parts []*column.Array
-	null  []bool // for each: it has only NULLs, and may have any layout
+	null  []bool // whether each part is all NULL, and so may have any layout
 	n     int
 	valid []byte
 }
@@ -189,7 +189,7 @@ func (c concatenation) strings(model *column.Array) *column.Array {
 }
 
 func (c concatenation) uuids() *column.Array {
-	r := column.NewStruct(c.n, c.valid, nil, nil) // for its statistics
+	r := column.NewStruct(c.n, c.valid, nil, nil) // NewStruct sets the statistics
 	r.Layout, r.Data = column.UUIDs, column.MakeHuge[byte](c.n*kernel.UUIDBytes)
 	c.each(func(a *column.Array, at int) { copy(r.Data[at*kernel.UUIDBytes:], a.Data) })
 	return r

@@ -11,9 +11,9 @@ import (
 // columns.
 type Leaf struct {
 	Col    int          // the nested column
-	Path   string       // as jsontext.Path.String writes it
-	Type   sqltype.Type // not a nested one, except for Elements
-	Length bool         // it has the number of elements of the list or map at Path, as an INT
+	Path   string       // formatted by jsontext.Path.String
+	Type   sqltype.Type // nested only for Elements
+	Length bool         // the leaf is an INT: the length of the list or map at Path
 	Unused bool         // some value did not fit, so nothing may read it
 }
 

@@ -105,7 +105,7 @@ func largest[T int8 | int16 | int32 | int64 | float64](values []T) float64 {
 
 // magnitudeOfText returns the greatest magnitude in a JSON text.
 func magnitudeOfText(s string) (most int) {
-	digits, isFraction := 0, false // of the current number
+	digits, isFraction := 0, false // the state of the current number
 	for i := 0; i < len(s); i++ {
 		switch c := s[i]; {
 		case c-'0' <= 9:

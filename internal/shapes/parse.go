@@ -13,7 +13,7 @@ import (
 // may use it.
 type Parser struct {
 	root    part
-	parts   int  // in the tree
+	parts   int  // the number of parts in the tree
 	changed bool // a part has got another form, so the rows so far must be parsed again
 }
 
@@ -296,7 +296,7 @@ func (p *Parser) object(b *part, s string, lo, depth int) int {
 			m.prefix.set(s[i:end])
 		}
 		i += len(m.prefix.text)
-		if m.n > b.n { // of duplicate keys, a path takes the first
+		if m.n > b.n { // a duplicate key: paths take the first
 			i, unique = jsontext.End(s, i), false
 		} else {
 			if m.n < b.n {

@@ -17,7 +17,7 @@ type part struct {
 	n     int
 	nulls []int32 // the rows that are NULL
 
-	ints   []int64 // also for BOOLs
+	ints   []int64 // INTs and BOOLs
 	floats []float64
 	off    []int32 // into text, or into the rows of elem
 	text   []byte
@@ -40,8 +40,8 @@ type part struct {
 // spellings has the rows of a part that are written in a way of their own.
 type spellings struct {
 	rows  []int32
-	codes []uint32 // for each of rows
-	all   []string // by code
+	codes []uint32 // the spelling code of each of rows
+	all   []string // spellings by code
 	known map[string]uint32
 	last  lastObject
 }

@@ -31,7 +31,7 @@ func LeavesOf(kinds sqltype.Kinds) (leaves []Leaf) {
 		switch l := queue[0]; {
 		case l.Type.IsList():
 			leaves = append(leaves, Leaf{Col: l.Col, Path: l.Path, Type: sqltype.Type{Storage: column.Int}, Length: true})
-		case l.Type.Sub == sqltype.Blob: // its child has texts, and not its bytes
+		case l.Type.Sub == sqltype.Blob: // the child holds a BLOB's text, not its bytes
 		case !l.Type.IsNested():
 			l.Type = l.Type.Coarse()
 			leaves = append(leaves, l)
@@ -49,7 +49,7 @@ func LeavesOf(kinds sqltype.Kinds) (leaves []Leaf) {
 // Splitter makes the arrays of some leaves, and the stored form of nested columns. Any number of
 // goroutines may use it.
 type Splitter struct {
-	dicts []leafDict // without a DictBuilder for leaves without strings
+	dicts []leafDict // one for each leaf; only those with strings have a DictBuilder
 	// For a stream: the kinds of the columns. A leaf is Unused as soon as the texts would widen a
 	// type on its path.
 	kinds sqltype.Kinds
@@ -57,7 +57,7 @@ type Splitter struct {
 	mu      sync.Mutex
 	leaves  []Leaf
 	idle    [][]*leafBuilder
-	parsers map[int][]*Parser // that are idle, by column
+	parsers map[int][]*Parser // idle parsers, by column
 }
 
 // NewSplitter returns a Splitter for the chunks of a table. grow reserves memory for dictionaries.
@@ -250,7 +250,7 @@ func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
 	if leaves = addMagnitude(a, leaves); len(leaves) == 0 {
 		return true
 	}
-	if leaves[0].IsNumber() { // it fails apart from the units leaves that follow it
+	if leaves[0].IsNumber() { // a number leaf fails independently of the units leaves after it
 		leaves[0].Unused = !leaves[0].addNumbers(a)
 		if len(leaves) > 1 && !addUnits(a, leaves[1:]) {
 			markUnused(leaves[1:])
@@ -281,7 +281,7 @@ func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
 		}
 		b.node.leaf = true
 		if s.kinds == nil {
-			b.node.seen = isText // so that no string is tried as a date
+			b.node.seen = isText // keeps strings from being tried as dates
 		}
 	}
 	t.fixed = true
@@ -318,9 +318,9 @@ func textOf(a *column.Array, row int) string {
 // repeat, because nested values often have many unique ids.
 type leafDict struct {
 	*column.DictBuilder
-	rows   atomic.Int64 // that are not NULL
+	rows   atomic.Int64 // rows that are not NULL
 	unique atomic.Bool
-	latest *column.Dict // for a stream
+	latest *column.Dict // the latest snapshot of the dictionary, for a stream
 }
 
 var errUnique = errors.New("the strings do not repeat")
@@ -343,8 +343,8 @@ type leafBuilder struct {
 	*column.Builder
 	dict         *leafDict
 	node         *node
-	finished     *column.Array // of the last chunk
-	strings      int           // in text
+	finished     *column.Array // the array of the last chunk
+	strings      int           // the number of strings in text
 	text         []byte
 	starts, ends []uint32
 }

@@ -21,7 +21,7 @@ const childDictLimit = 1 << 15
 
 // storer makes the stored form of one column of a chunk.
 type storer struct {
-	leaves []*leafBuilder // of the column, that have no rows yet
+	leaves []*leafBuilder // the column's leaves that have no rows yet
 }
 
 // stored returns a in narrow layouts and memory of its own. t is its type, and path where it is, or

@@ -11,7 +11,7 @@ import (
 // literal is a text that is often looked for, such as a key.
 type literal struct {
 	text       []byte
-	head, mask [2]uint64 // its first 16 bytes, and ones in their place
+	head, mask [2]uint64 // the first 16 bytes of text, and a mask for those that exist
 }
 
 func (l *literal) set(text string) {
@@ -45,7 +45,7 @@ func shortDigits(s string, lo int) (n uint64, hi int) {
 	w := wordAt(s, lo) ^ '0'*ones
 	digits := uint(bits.TrailingZeros64((w|(w+0x76*ones))&(0x80*ones))) / 8
 	w <<= 64 - 8*digits
-	w = w*10 + w>>8 // as in kernel.EightDigits
+	w = w*10 + w>>8 // the method of kernel.EightDigits
 	w = (w&0xff_0000_00ff)*0xf4240_0000_0064 + (w>>16&0xff_0000_00ff)*0x2710_0000_0001
 	return w >> 32, lo + int(digits)
 }

@@ -50,7 +50,7 @@ type Tree struct {
 	nodes int
 
 	// For a Splitter.
-	fixed bool // it skips the members that it does not have
+	fixed bool // unknown members are skipped instead of added
 	row   int  // the number of the current text, from 1
 	left  int  // the number of further leaves after which it stops
 }
@@ -61,8 +61,8 @@ type node struct {
 	given   sqltype.Type // a type that no JSON text shows, such as DECIMAL; it stays
 	members []*node
 	named   map[string]*node
-	elem    *node // of a list
-	values  *node // of a map, which has no members
+	elem    *node // the elements of a list
+	values  *node // the values of a map, which has no members
 
 	name        string
 	key         literal // the name as it was first written, from its quote to the colon
@@ -70,8 +70,8 @@ type node struct {
 
 	// For a Splitter.
 	skipped, leaf bool
-	row           int // in which it was last found
-	lo, hi, count int // its place in that text, and the number of its elements
+	row           int // the last row that had this path
+	lo, hi, count int // the value's range in that row's text, and its number of elements
 }
 
 // Widen returns the type of the values of both types. Unlike sqltype.Merge it gives what a Tree

@@ -110,7 +110,7 @@ func addUnits(a *column.Array, leaves []*leafBuilder) bool {
 		return false
 	}
 	low := leaves[len(leaves)-1].ExtendInts(a.N)
-	high := low // which then overwrites it
+	high := low // low words overwrite the high ones unless these have a leaf
 	if w == HighWord {
 		high = leaves[0].ExtendInts(a.N)
 	}

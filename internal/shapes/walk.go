@@ -34,7 +34,7 @@ func (t *Tree) value(n *node, s string, lo, depth int) (hi int) {
 	switch {
 	case lo >= len(s):
 		return broken
-	case n.skipped || t.fixed && n.row == t.row: // of duplicate keys, a path takes the first
+	case n.skipped || t.fixed && n.row == t.row: // paths take the first of duplicate keys
 		return jsontext.End(s, lo)
 	}
 	switch c := s[lo]; {
@@ -164,7 +164,7 @@ func (n *node) word(s string) bool {
 		n.seen |= isInt
 	case s == "true" || s == "false":
 		n.seen |= isBool
-	case jsontext.IsNumber(s) || s == "NaN" || digits == "Infinity": // as Python writes them
+	case jsontext.IsNumber(s) || s == "NaN" || digits == "Infinity": // Python writes NaN and Infinity
 		n.seen |= isFloat
 	default:
 		return s == "null"

@@ -10,8 +10,9 @@ import (
 type Version uint8
 
 const (
-	// NoVersion is the version of texts without that comment. Release 4e2b92c8 wrote them by version 2.
-	// Earlier ones had version 1, with another precedence in the dialects postgres and duckdb.
+	// NoVersion is the version of texts without that comment. Release 4e2b92c8 wrote them by
+	// version 2. Earlier ones had version 1, with another precedence in the dialects postgres and
+	// duckdb.
 	NoVersion Version = 0
 	// PostgresPrecedence is the version that gave these dialects the precedence of their databases.
 	PostgresPrecedence Version = 2

@@ -12,7 +12,7 @@ import (
 // Declaration is what the maker of a table has said about a column. With the zero value the
 // values decide.
 type Declaration struct {
-	Kind       // its Order counts in any case
+	Kind       // Kind.Order applies even without Given
 	Given bool // Of counts even if the values are times
 	// Name has the domains of the type, of which Kind is the Base: see Kind.DeclaredName.
 	Name string

@@ -89,7 +89,7 @@ func (t Type) AsDecimal() Type {
 	return Decimal(int(t.Length>>8), int(t.Length&0xff))
 }
 
-// WithoutLiteral returns FLOAT for the types of literals and quotients, and any other type as it is.
+// WithoutLiteral returns FLOAT for the types of literals and quotients, and other types unchanged.
 func (t Type) WithoutLiteral() Type {
 	if t.Domain == Literal || t.Domain == Quotient {
 		return t.Base()

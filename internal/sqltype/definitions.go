@@ -12,14 +12,14 @@ import (
 // Definition is a row of the table of types: a type without parts, as SQL names it.
 type Definition struct {
 	Type
-	Postgres string // its name in pg_type, if PostgreSQL has it
+	Postgres string // the name in pg_type, if PostgreSQL has it
 	DuckDB   string // what TYPEOF returns in DuckDB's dialect
 	// Declared is the name of the Domain, which tables store. It is that of PostgreSQL's catalogue.
 	Declared string
 
-	Bits     int  // of an integer
-	Unsigned bool // it is an integer that cannot be negative
-	Exact    bool // it is a DECIMAL, or an integer that may be beyond INT
+	Bits     int  // the width of an integer
+	Unsigned bool // the type is an integer that cannot be negative
+	Exact    bool // the type is a DECIMAL, or an integer that may be beyond INT
 	Serial   bool // a column of it is an identity column
 	// Unit is that of a timestamp that only casts know, in nanoseconds.
 	Unit int64
@@ -35,7 +35,7 @@ type Vocabulary uint8
 const (
 	OfPostgres Vocabulary = 1 << iota
 	OfDuckDB
-	OfColumns // in the definition of a column
+	OfColumns // the words of column definitions
 )
 
 func intIn(d Domain) Type    { return Type{column.Int, Kind{Domain: d}} }

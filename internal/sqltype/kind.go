@@ -11,7 +11,7 @@ import (
 // storage type.
 type Kind struct {
 	Of    column.TextKind
-	Order times.Order // of day and month in 01/02/2024
+	Order times.Order // the order of day and month in 01/02/2024
 	Local bool        // a timestamp is the local time of some zone, and not in UTC
 	Days  bool        // an interval is a difference of timestamps, and counts days beside numbers
 	Point byte        // the decimal separator of amounts: '.' or ',', or 0 if it is not known
@@ -31,7 +31,7 @@ type Kind struct {
 	Length uint32 // the most characters or digits in the Domain, or 0
 	enum   string // see enum.go
 
-	Shape string // of nested values: see shape.go
+	Shape string // the structure of nested values: see shape.go
 }
 
 // The kinds of ISO times, of intervals, and of nested JSON.
@@ -167,7 +167,7 @@ func (k Kind) AppendKey(dst []byte, s string) []byte {
 			return iv.AppendKey(dst)
 		}
 		return append(append(dst, 't'), s...)
-	case k.IsNested(): // for many values, keep the Tree
+	case k.IsNested(): // callers with many values should keep the Tree
 		return NewTree(k.Type()).AppendKey(dst, s)
 	case k.Of > column.JSON:
 		return append(dst, s...)

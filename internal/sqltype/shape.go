@@ -17,8 +17,8 @@ const (
 
 // Limits of shapes.
 const (
-	MaxDepth   = 64  // of lists, structs and maps within each other
-	MaxMembers = 200 // of a struct that is inferred from values; more make a map
+	MaxDepth   = 64  // the deepest nesting of lists, structs and maps
+	MaxMembers = 200 // an inferred struct with more members becomes a map
 )
 
 var (

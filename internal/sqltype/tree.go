@@ -16,15 +16,15 @@ import (
 // Tree is a type whose shape is decoded, for code that walks many values. It is for one goroutine.
 type Tree struct {
 	Type
-	Inner *Tree    // of the elements of a list, the values of a map, and else of any JSON
-	Key   *Tree    // of the keys of a map, and else of a STRING
-	Names []string // of the members of a struct
-	Parts []*Tree  // of the same
+	Inner *Tree    // the type of a list's elements or a map's values; else any JSON
+	Key   *Tree    // the type of a map's keys; else STRING
+	Names []string // a struct's member names
+	Parts []*Tree  // a struct's member types
 
-	at, folded map[string]int // by name or label, and by name in lower case
+	at, folded map[string]int // indexes by name or label, and by name in lower case
 	row        bool           // the members are v1, v2 and so on
 	upper      bool           // some name may differ from its lower case
-	values     []string       // of the members, while a key is made
+	values     []string       // scratch for the members' values while a key is made
 }
 
 // AnyTree is the Tree of AnyJSON. Any number of goroutines may use it.
@@ -107,7 +107,7 @@ func (t Type) Brief() string {
 
 // The key of each part begins with one of these bytes, and no such key begins with another one.
 const (
-	keyEnd = 'a' + iota // of a list or an object
+	keyEnd = 'a' + iota // ends a list or an object
 	keyFalse
 	keyTrue
 	keyNumber

@@ -125,7 +125,7 @@ func (k *RowKeyer) Spelling(dst []byte) (_ []byte, ok bool) {
 	}
 	if !a.Layout.IsNested() {
 		isUsual := k.direct && a.Spelling == nil && a.Type == k.t.Storage
-		isNegativeZero := func(x float64) bool { return math.Float64bits(x) == 1<<63 } // it equals 0.0
+		isNegativeZero := func(x float64) bool { return math.Float64bits(x) == 1<<63 } // -0.0 equals 0.0
 		return dst, a.AllNull() || isUsual && !slices.ContainsFunc(a.F64, isNegativeZero)
 	}
 	if s := a.Spelling; s != nil {
@@ -134,7 +134,7 @@ func (k *RowKeyer) Spelling(dst []byte) (_ []byte, ok bool) {
 		}
 		dst = strconv.AppendQuote(dst, s.Dict.Value(0))
 	}
-	dst, ok = append(dst, '('), k.direct && a.Layout != column.Map // its entries may come in any order
+	dst, ok = append(dst, '('), k.direct && a.Layout != column.Map // a map's entries may come in any order
 	for _, name := range a.Names {
 		dst = strconv.AppendQuote(dst, name)
 	}

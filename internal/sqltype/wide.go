@@ -63,7 +63,7 @@ func (t Type) AsNumber() Type {
 const (
 	hugeMark    = subtypeMark + "wh"
 	numericMark = subtypeMark + "wn"
-	digitsMark  = subtypeMark + "w%d.%d" // with the precision and the scale of LONG_DIGITS
+	digitsMark  = subtypeMark + "w%d.%d" // takes the precision and the scale of LONG_DIGITS
 	anyWideMark = subtypeMark + "w"
 )
 

@@ -11,10 +11,10 @@ import (
 type File struct {
 	space   *Space
 	storage Storage
-	name    string // if it still has one
+	name    string // "" if the file is already unlinked
 
 	mu       sync.Mutex
-	size     int64 // which the Space counts
+	size     int64 // bytes charged to space
 	closed   bool
 	mappings int
 }

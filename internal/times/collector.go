@@ -13,8 +13,8 @@ type Collector struct {
 
 	unit   Unit
 	forms  []Form
-	padded []bool // by form: a fraction ended with a zero
-	some   bool   // not all forms are verbatim
+	padded []bool // whether each form had a fraction with a trailing zero
+	some   bool   // some form is not verbatim
 	last   int    // the form of the last time
 	reader Reader
 }
@@ -138,7 +138,7 @@ func (c *Collector) AddNumbers(u Unit, forms []Form, numbers []int64, codes []in
 		if codes != nil {
 			f = forms[codes[n]]
 		}
-		isSix := f.Digits == SixOrNone && u == Micro // as long as the times have fractions
+		isSix := f.Digits == SixOrNone && u == Micro // the same as six digits while the times have fractions
 		if isSix {
 			f.Digits = 6
 		}
@@ -284,7 +284,7 @@ func (c *Collector) Notes(isNull func(row int) bool) (n *Notes, iso int) {
 		}
 		n.Lo, n.Hi = min(n.Lo, c.Numbers[row]), max(n.Hi, c.Numbers[row])
 	}
-	slices.SortStableFunc(n.Forms, compareForms) // as in a Scale, so that most chunks have its codes
+	slices.SortStableFunc(n.Forms, compareForms) // a Scale's order, so that most chunks share its codes
 	var renamed [256]int8
 	for code, f := range c.forms {
 		renamed[code] = int8(slices.Index(n.Forms, f))

@@ -12,18 +12,18 @@ import (
 // Form is a way to write times: 2006-01-02 15:04:05 up to some length, a fraction, and a zone. A
 // text that is written in any other way is a Form of its own, which has nothing but a Tail.
 type Form struct {
-	Len    uint8  // of what stands before the fraction; 0 if Tail is the whole text
+	Len    uint8  // bytes before the fraction; 0 if Tail is the whole text
 	Slash  bool   // the date has / in place of -
 	T      bool   // T stands between date and time, in place of a blank
-	Digits uint8  // of the fraction: 0 to 9, Trimmed or SixOrNone
+	Digits uint8  // digits of the fraction: 0 to 9, Trimmed or SixOrNone
 	Ahead  int32  // UTC offset in seconds
 	Tail   string // the zone as written
 }
 
 // Fractions whose length depends on the value.
 const (
-	Trimmed   = 10 + iota // without trailing zeros, as Go writes them
-	SixOrNone             // as date functions write them
+	Trimmed   = 10 + iota // no trailing zeros, as Go writes fractions
+	SixOrNone             // six digits unless all are zero, as date functions write fractions
 )
 
 const (
@@ -136,10 +136,10 @@ func putFraction(b *[10]byte, nano uint32, digits int) int {
 // Reader reads times that often have the date and the zone of the one before. The zero value is
 // ready.
 type Reader struct {
-	Form Form // of the last time
+	Form Form // the form of the last time read
 
 	yearMonth, day uint64 // the bytes of the last date
-	sec            int64  // its midnight
+	sec            int64  // midnight of that date, in Unix seconds
 	zones          []Form // some with the tails that were seen
 }
 
@@ -233,7 +233,7 @@ func (r *Reader) readZone(tail []byte) bool {
 }
 
 const (
-	maxForms = 127 // of a chunk or a Scale, so that a code fits an int8
+	maxForms = 127 // the limit for a chunk or a Scale, so that a code fits an int8
 	maxTail  = 64  // bytes
 )
 

@@ -22,13 +22,13 @@ type Notes struct {
 	OfDay int
 
 	Clock  bool   // a value has a time of day
-	Orders Order  // those that some value needs: DayFirst for 31/12/2023, ShortYears for 1/2/24
+	Orders Order  // the orders that some value needs: DayFirst for 31/12/2023, ShortYears for 1/2/24
 	Odd    string // a value that is not a time in any order, in quotes; "" if there is none
 
 	// The rest is for a chunk that has numbers in place of strings.
 	Unit   Unit   // 0 if it has strings
 	Lo, Hi int64  // bounds of the rows whose form is not verbatim; Lo > Hi if there are none
-	Forms  []Form // by code
+	Forms  []Form // indexed by code
 }
 
 // Sample counts the next value of the chunk, and reports whether more are wanted.

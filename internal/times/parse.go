@@ -9,7 +9,7 @@ import (
 
 // Time is an instant from the year 0 to the year 9999.
 type Time struct {
-	Sec   int64 // since 1970-01-01 in UTC
+	Sec   int64 // seconds since 1970-01-01 in UTC
 	Nano  int32
 	Clock bool // the text has a time of day
 }
@@ -64,7 +64,7 @@ type parser struct {
 	shown  int64          // the seconds of the date and time, as they are written
 	zoned  bool           // an offset or a zone was read
 	ahead  int            // the seconds that it is ahead of UTC
-	place  *time.Location // its zone, if the offset depends on the date
+	place  *time.Location // the zone, if the offset depends on the date
 }
 
 func (p *parser) need(ok bool) { p.bad = p.bad || !ok }

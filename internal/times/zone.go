@@ -191,7 +191,7 @@ func (p *parser) zone() (ahead int) {
 		}
 		p.need(hours < 24 && minutes < 60)
 		ahead = hours*3600 + minutes*60
-		if p.eat(':') { // of the mean time of a place, before it had a zone
+		if p.eat(':') { // offsets of local mean time have seconds
 			seconds := p.number(2, 2)
 			p.need(seconds < 60)
 			ahead += seconds
@@ -202,7 +202,7 @@ func (p *parser) zone() (ahead int) {
 		if p.blanks() && !named && len(p.s) <= 5 { // Go adds the zone's name: +0100 CET
 			p.s = strings.TrimLeft(p.s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ")
 		}
-		if p.eatAny("([") { // and so do JavaScript and Java
+		if p.eatAny("([") { // JavaScript and Java add the name in brackets
 			p.s = p.s[strings.IndexAny(p.s, ")]")+1:]
 		}
 	} else if name := ZoneName(p.s); !named && name != "" {

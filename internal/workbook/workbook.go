@@ -28,7 +28,7 @@ type Request struct {
 	// Sheet is a name, or a number from 1. "" is the first visible sheet that has values.
 	Sheet  string
 	Memory column.Budget   // nil means no limit
-	Temp   *tempfile.Space // for strings beyond some megabytes
+	Temp   *tempfile.Space // spill space for strings beyond some megabytes
 }
 
 // Sheet is what Read has found besides the rows.
@@ -40,16 +40,16 @@ type Sheet struct {
 
 // Row has the cells of a row that have a value or a formula, from left to right.
 type Row struct {
-	Number int // from 1
+	Number int // 1-based
 	Cells  []Cell
 }
 
 // Cell is a value of a sheet.
 type Cell struct {
-	Column  int // from 1
+	Column  int // 1-based
 	Type    Type
 	Formula bool
-	Terms   Terms // of a formula that adds up other rows of its column
+	Terms   Terms // set for a formula that adds up other rows of its column
 	Text    []byte
 	Unit    string // the currency or other text that the format of a number shows
 }

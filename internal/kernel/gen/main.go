@@ -40,7 +40,7 @@ type variant struct {
 	name         string
 	size, option int
 	signed, wide bool
-	bytes        int           // of a register
+	bytes        int           // the size of a register
 	i            reg.GPVirtual // index of the first value of this turn
 }
 

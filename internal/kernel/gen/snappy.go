@@ -11,7 +11,7 @@ import (
 const (
 	noteSize = iota * (1024 + 64)
 	noteSizeOfTwo
-	noteLength // with rare
+	noteLength // may have the bit rare set
 	noteOffset
 
 	rare = 128
@@ -136,7 +136,7 @@ func snappy() {
 	LEAQ(Mem{Base: at, Disp: 1}, from)
 	when(length, U8(60), JLS, "sized")
 	LEAQ(Mem{Base: length, Disp: -60}, kind)
-	SHLQ(U8(3), length) // to 8*(length-60) bits, modulo 256
+	SHLQ(U8(3), length) // the next line makes this 8*(length-60) bits, modulo 256
 	ADDQ(U8(32), length)
 	BZHIQ(length, place(src, from, 0), length)
 	INCQ(length)

@@ -16,10 +16,10 @@ var (
 	sub   = sameSize("sub", 0x6e208400)
 	mul   = sameSize("mul", 0x4e209c00)
 	mla   = sameSize("mla", 0x4e209400)   // d += a * b
-	sqadd = sameSize("sqadd", 0x4e200c00) // these three saturate
+	sqadd = sameSize("sqadd", 0x4e200c00) // sqadd, sqsub and uqsub saturate
 	sqsub = sameSize("sqsub", 0x4e202c00)
 	uqsub = sameSize("uqsub", 0x6e202c00)
-	ushl  = sameSize("ushl", 0x6e204400) // to the right if the lowest byte of b is negative
+	ushl  = sameSize("ushl", 0x6e204400) // shifts right if the lowest byte of b is negative
 	smin  = sameSize("smin", 0x4e206c00)
 	smax  = sameSize("smax", 0x4e206400)
 	umin  = sameSize("umin", 0x6e206c00)
@@ -29,7 +29,7 @@ var (
 	cmhi  = sameSize("cmhi", 0x6e203400)  // a > b, unsigned
 	cmhs  = sameSize("cmhs", 0x6e203c00)  // a >= b, unsigned
 	cmtst = sameSize("cmtst", 0x4e208c00) // a & b != 0
-	addp  = sameSize("addp", 0x4e20bc00)  // of adjacent lanes: those of a, then those of b
+	addp  = sameSize("addp", 0x4e20bc00)  // adds adjacent lanes: those of a, then those of b
 	umaxp = sameSize("umaxp", 0x6e20a400)
 	uzp1  = sameSize("uzp1", 0x4e001800) // the even lanes of a, then those of b
 	uzp2  = sameSize("uzp2", 0x4e005800) // the odd ones
@@ -56,11 +56,11 @@ var (
 	fabs   = oneSource("fabs", 0x4ee0f800, 8)
 	frintm = oneSource("frintm", 0x4e619800, 8) // rounds down
 	fcvtms = oneSource("fcvtms", 0x4e61b800, 8) // rounds down, to an integer
-	scvtf  = oneSource("scvtf", 0x4e61d800, 8)  // from an integer
+	scvtf  = oneSource("scvtf", 0x4e61d800, 8)  // converts a signed integer to a float
 
 	saddlp = pairwiseLong("saddlp", 0x4e202800)
 	uaddlp = pairwiseLong("uaddlp", 0x6e202800)
-	sadalp = pairwiseLong("sadalp", 0x4e206800) // these two add to d
+	sadalp = pairwiseLong("sadalp", 0x4e206800) // sadalp and uadalp add to d
 	uadalp = pairwiseLong("uadalp", 0x6e206800)
 
 	sxtl  = extension("sxtl", 0x0f00a400)

@@ -25,7 +25,7 @@ var assembly, stubs bytes.Buffer
 
 // The state of the function that is being written.
 var (
-	frame                            []string // its arguments and results, of eight bytes each
+	frame                            []string // the names of its arguments and results, of eight bytes each
 	usedVectors, usedScalars, labels int
 )
 

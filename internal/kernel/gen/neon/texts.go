@@ -108,7 +108,7 @@ func utf8(variant) {
 // digitReader has the constants for reading eight strings at a time.
 type digitReader struct {
 	ones, zeros, nines, tens, powers group
-	factors                          map[int][2]group // by the size of a lane: see join
+	factors                          map[int][2]group // keyed by lane size: see join
 }
 
 func newDigitReader() digitReader {
