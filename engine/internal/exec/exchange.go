@@ -102,7 +102,7 @@ func narrowTo(b *plan.Bounds, in Input, col int) {
 type exchanged struct {
 	in       Input
 	repeated bool           // other nodes read the same rows
-	batches  []vector.Batch // by worker
+	batches  []vector.Batch // one for each worker
 }
 
 func (x *exchanged) morsels() int { return x.in.Morsels() }
@@ -154,7 +154,7 @@ type ownerSink struct {
 	down   sink
 	column int
 	ranges *key.Ranges
-	passes []bool // by range
+	passes []bool // whether the rows of each range pass
 }
 
 func (k *ownerSink) worker(w int) (sinkWorker, error) {

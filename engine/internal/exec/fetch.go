@@ -39,7 +39,7 @@ type fetchSink struct {
 	down sink
 	q    *query
 	scan *plan.Scan
-	from []int // by column: its index in the rows of the top-k, or -1
+	from []int // each output column's index in the top-k's rows, or -1
 	late []int // the columns of the scan for those that have -1
 }
 
@@ -131,7 +131,7 @@ func (f fetchWorker) push(b *vector.Batch) error {
 // fetchPart has the rows to fetch from one chunk.
 type fetchPart struct {
 	chunk    int
-	rows, at []int32 // in the chunk, and in the batch
+	rows, at []int32 // row positions in the chunk, and in the batch
 }
 
 // fetch returns the values of the late columns in some rows. It reads them in parallel, by column

@@ -24,9 +24,9 @@ import (
 type Lookup struct {
 	scan    *plan.Scan
 	key     int         // a column of the scan
-	value   plan.Expr   // that it must equal: a Const or a Param
+	value   plan.Expr   // the key's value: a Const or a Param
 	rest    plan.Expr   // the residual filter, or nil
-	exprs   []plan.Expr // of the result
+	exprs   []plan.Expr // the projection
 	limit   int64
 	workers sync.Pool
 }
@@ -125,7 +125,7 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 		}
 		candidates++
 		if candidates == 2 && scansAll && l.searchesTooMuch(&scan, key) {
-			return nil, ErrNoLookup // before it unpacks chunks in vain
+			return nil, ErrNoLookup // giving up early saves unpacking chunks
 		}
 		probe := probeKeys(ctx, search, chunk)
 		if probe == contract.NoFilter || probe == contract.FilterDue {
@@ -356,7 +356,7 @@ func equalIn[U kernel.Unsigned, T kernel.Integer](rows []int32, a *column.Array,
 		m := mask[:(len(block)+63)/64]
 		copy(m, fullMask)
 		kernel.Within(m, block, U(x), 0, true)
-		if mask == none { // as for most blocks; this compares many words at once
+		if mask == none { // most blocks have no match, and this compares many words at once
 			continue
 		}
 		for i, word := range m {

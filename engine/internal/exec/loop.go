@@ -9,22 +9,22 @@ import (
 // the goroutine that calls feed uses it.
 type loop struct {
 	tables    map[*plan.Working]*workingTable
-	operators map[plan.Node]*loopOperator // of the plan; a round may make others for itself
+	operators map[plan.Node]*loopOperator // the plan's operators, without those that a round creates
 }
 
 // loopOperator is what is kept of an operator.
 type loopOperator struct {
-	varies bool          // its rows depend on the round
-	sink   sink          // of a streaming operator, with its compiled expressions and their vectors
-	join   *join.Join    // of the last round
+	varies bool          // the operator's rows depend on the round
+	sink   sink          // a streaming operator, with its compiled expressions and their vectors
+	join   *join.Join    // the join of the last round
 	built  bool          // join has build rows that are the same in all rounds
-	keys   *plan.Project // of a DISTINCT
+	keys   *plan.Project // projects the keys of a DISTINCT
 }
 
 // workingTable has the rows of a plan.Working.
 type workingTable struct {
 	rows    source                       // nil until a round reads a plan.RoundTable
-	compute func(*query) (source, error) // of a plan.RoundTable
+	compute func(*query) (source, error) // computes the rows of a plan.RoundTable
 }
 
 func newLoop(n *plan.Recursion) *loop {

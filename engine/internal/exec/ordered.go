@@ -15,7 +15,7 @@ import (
 // worker 0 of the downstream sink. It skips the first offset rows, and ends the pipeline after
 // limit more.
 type ordered struct {
-	ctx           context.Context // its end also ends waiting
+	ctx           context.Context // cancellation wakes the waiting workers
 	down          sink
 	detach        func(*vector.Batch) *vector.Batch
 	window        uint64 // number of morsels that a worker may be ahead
@@ -30,16 +30,16 @@ type ordered struct {
 	busy    bool            // a worker is draining
 	err     error
 
-	bytes  atomic.Int64 // of all waiting batches
-	most   int64        // if bytes is more than this, workers wait for their turn
-	memory *Memory      // if it is exhausted, workers wait for their turn, too
+	bytes  atomic.Int64 // the size of all waiting batches
+	most   int64        // workers wait for their turn while bytes exceeds this
+	memory *Memory      // workers also wait for their turn if this is exhausted
 }
 
 // held has the rows of a morsel that wait for their turn.
 type held struct {
 	batches []*vector.Batch
 	bytes   int64
-	taken   int64 // from the memory budget
+	taken   int64 // bytes reserved from the memory budget
 }
 
 // newOrdered returns an ordered sink. A negative limit means all rows.

@@ -13,7 +13,7 @@ type Progress struct {
 	Total     int64         // bytes that a LOAD will read, 0 if unknown
 	Rows      int64         // rows that have been read or scanned
 	TotalRows int64         // rows that will be scanned, 0 if unknown
-	Elapsed   time.Duration // since the statement began
+	Elapsed   time.Duration // time since the statement began
 }
 
 type progressKey struct{}

@@ -27,13 +27,13 @@ type query struct {
 	background *sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 
 	globalSeq      func(m uint64) uint64          // maps a morsel's number to that in a run over all chunks; nil if this is such a run
-	lowerBounds    map[*plan.Scan]*lowerBound     // of the scans for strays
-	runtimeFilters map[*plan.Scan][]runtimeFilter // from the joins that are built
+	lowerBounds    map[*plan.Scan]*lowerBound     // set for the scans of plan.Colocated.Strays
+	runtimeFilters map[*plan.Scan][]runtimeFilter // filters from finished join builds
 	pruner         *pruner                        // prunes the next scan for a top-k
 	disk           *spillState                    // nil without a budget
 
 	result plan.Node   // the operator whose rows go to a Stream, or nil
-	losses *loss.Tally // of the pipelines that end next; nil if nobody counts
+	losses *loss.Tally // counts for the pipelines that end next; may be nil
 
 	loop *loop // nil unless a recursion runs
 }
@@ -260,7 +260,7 @@ var (
 type Options struct {
 	Threads int           // 0 means one for each core
 	Memory  *Memory       // nil means no limit
-	Space   *spool.Space  // for rows that do not fit in Memory; nil makes that an error
+	Space   *spool.Space  // spill space; if nil, exceeding Memory is an error
 	Stats   *Stats        // filled for EXPLAIN ANALYZE; may be nil
 	Rows    *atomic.Int64 // counts the scanned rows, for progress; may be nil
 	Remote  Distributor   // runs parts of the plan on other nodes; nil runs all here

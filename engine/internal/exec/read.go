@@ -20,7 +20,7 @@ var errNoMorsel = errors.New("exec: no more morsels")
 // waits until a worker is done with it. So the two take turns on one core, whose cache has the
 // chunk, and few chunks are in memory.
 type reading struct {
-	done []chan struct{} // by worker: that of its last chunk
+	done []chan struct{} // the done channel of each worker's last chunk
 
 	mu     sync.Mutex
 	chunks map[int]chan readChunk

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-const recursive = "WITH RECURSIVE" // in out-of-memory errors
+const recursive = "WITH RECURSIVE" // names the operator in out-of-memory errors
 
 // recursion runs the rounds (iterations) of a recursive CTE. It passes on their rows as it goes, so
 // a LIMIT ends it.
@@ -33,10 +33,10 @@ type iteration struct {
 	node    *plan.Recursion
 	memory  *Memory
 	seen    *key.Set                       // nil for UNION ALL
-	filters map[*plan.Scan][]runtimeFilter // from outside; those of a round are of no use in the next
+	filters map[*plan.Scan][]runtimeFilter // the outer query's filters; a round's own do not outlast it
 
 	working  workingTable
-	perRound []*workingTable // of the plan.RoundTables that each round computes anew
+	perRound []*workingTable // the plan.RoundTables that each round recomputes
 
 	last, next *round
 	rounds     int
@@ -168,7 +168,7 @@ func (r *round) read(_ context.Context, _, m int, push func(*vector.Batch) error
 			cols[i] = r.batches[m].Col(i)
 		}
 	}
-	var b vector.Batch // which the sink may change
+	var b vector.Batch // a copy, since the sink may change it
 	b.SetCols(r.batches[m].Len(), cols)
 	return push(&b)
 }

@@ -95,8 +95,8 @@ type remote struct {
 	own   bool // the batches have their own Seq
 	ahead int  // see unitsAhead
 
-	batches []vector.Batch // by worker
-	losses  loss.Tally     // of all units
+	batches []vector.Batch // one for each worker
+	losses  loss.Tally     // shared by all units
 
 	mu      sync.Mutex
 	started int
@@ -197,7 +197,7 @@ func (r *remote) read(ctx context.Context, w, m int, push func(*vector.Batch) er
 		if err := all[i].readInto(&r.batches[w], push); err != nil {
 			return err
 		}
-		all[i] = Run{} // its memory is no longer needed
+		all[i] = Run{} // lets the garbage collector free the run
 	}
 	return nil
 }

@@ -33,8 +33,8 @@ type Stream struct {
 // waiting is a batch that is buffered for the reader of a Stream.
 type waiting struct {
 	*vector.Batch
-	bytes int64 // in Stream.bytes
-	taken int64 // from the memory budget
+	bytes int64 // the share acquired from Stream.bytes
+	taken int64 // bytes reserved from the memory budget
 }
 
 // These limits are for the batches that are buffered in a Stream.

@@ -10,7 +10,7 @@ import (
 // their text: see vector.Nested. From then on the workers make the texts.
 type nestedResult struct {
 	sink
-	formatted []atomic.Bool // by column
+	formatted []atomic.Bool // whether the reader has asked for each column's text
 }
 
 func (r *nestedResult) worker(w int) (sinkWorker, error) {

@@ -16,7 +16,7 @@ import (
 type timeColumn struct {
 	scale          *times.Scale
 	numbers, codes *eval.Program // codes is nil if the scale has only one form
-	text           *eval.Program // of a batch with the numbers and the codes
+	text           *eval.Program // formats a batch of numbers and codes
 	formatted      atomic.Bool
 }
 
@@ -47,7 +47,7 @@ type timeEvaluator struct {
 	numbers, codes *eval.Evaluator
 	out            vector.Vec
 	args           [2]*vector.Vec
-	batch          vector.Batch // of args, for text
+	batch          vector.Batch // wraps args as the input of text
 }
 
 func (c *timeColumn) evaluator() *timeEvaluator {

@@ -43,7 +43,7 @@ type runtimeFilter struct {
 // of j, which are those of from. It leaves out those that do not fit in memory.
 func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *Memory) {
 	build, by := j.Needed()
-	share := 1.0 // of all build rows; the probe rows of this node have a like share of the keys
+	share := 1.0 // the fraction of all build rows, and so of all keys, that this node has
 	if plan.IsPartition(from) {
 		share = float64(build.Len()+1) / float64(plan.MaxRows(from)+1)
 	}
@@ -122,7 +122,7 @@ func (q *query) filterBy(n *plan.Join, s sink) error {
 // filterLimits say which forms of a runtime filter pay.
 type filterLimits struct {
 	values     float64
-	sparseRows int // of a build side with sparse keys, unless their bitmap has at most cheapBytes
+	sparseRows int // the most build rows with sparse keys, unless their bitmap fits in cheapBytes
 	cheapBytes int64
 	inRanges   bool // the node has some ranges of the keys, by which the scan is sorted
 }

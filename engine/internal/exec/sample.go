@@ -51,7 +51,7 @@ func Sample(s *plan.Scan, count func(*plan.Scan) (rows, passed int)) (part float
 // CountSample runs the filter of s over the rows of its sample that are in own, some of its chunks,
 // if these fit in memory.
 func CountSample(ctx context.Context, s *plan.Scan, own []int) (rows, passed int, err error) {
-	var read, cols []int // of the scan, and of its table
+	var read, cols []int // the filter's columns, as indexes in the scan and in the table
 	plan.Walk(s.Filter, func(e plan.Expr) bool {
 		if x, is := e.(*plan.Column); is && !slices.Contains(read, x.Index) {
 			read, cols = append(read, x.Index), append(cols, s.Cols[x.Index])

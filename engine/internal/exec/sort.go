@@ -26,7 +26,7 @@ type sorter struct {
 	node    *plan.Sort
 	keep    int64 // number of rows that can be needed, negative for all
 	trimAt  int64 // number of rows beyond keep at which trimming is worthwhile
-	copies  bool  // its input may have Reused arrays
+	copies  bool  // rows must be copied, since the input may have Reused arrays
 	threads int
 	mem     *Memory
 	workers []*sortWorker

@@ -178,9 +178,9 @@ func (r *sortedRows) joined(i int) sortedColumn {
 			rows[k] = first[e.Row/sortStride] + int32(e.Row%sortStride)
 		}
 		if all.Layout.IsNested() {
-			v.SetNested(all.Gather(rows), 0, len(rows), nil) // so that only this pass misses the cache
+			v.SetNested(all.Gather(rows), 0, len(rows), nil) // later passes then read sequentially
 		} else {
-			v.Fill(column.Null(column.String), len(rows)) // all rows are
+			v.Fill(column.Null(column.String), len(rows)) // all rows are NULL
 		}
 	}}
 }

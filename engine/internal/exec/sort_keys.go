@@ -19,8 +19,8 @@ type comparer struct {
 	rows   *sortedRows
 	keys   []plan.SortKey
 	exact  []bool
-	words  [][][]uint64    // by key and part
-	vecs   [][]*vector.Vec // by key and part, for keys that are not exact
+	words  [][][]uint64    // indexed by key and part
+	vecs   [][]*vector.Vec // likewise, for keys that are not exact
 	text   []bool          // the words are the first bytes of strings
 	packed bool            // the first key stands for several: see pack
 }

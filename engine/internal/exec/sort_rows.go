@@ -32,7 +32,7 @@ type sortPart struct {
 	n, lo  int
 	arrays []*column.Array // nil if the column is a vector
 	vecs   []*vector.Vec
-	own    []*column.Array // by column: children or UUIDs, with just the rows of the part; may be nil
+	own    []*column.Array // nested and UUID columns, cut to the part's rows; may be nil
 	keys   []*vector.Vec   // nil if the key is a plain column
 }
 
@@ -175,7 +175,7 @@ func (p *sortPart) pick(sel []int32) sortPart {
 		if a != nil && (!a.Transient || a.Layout != column.Plain) {
 			vector.Load(out.vecs[i], a, p.lo, p.n, sel)
 		} else if a != nil {
-			var b vector.Batch // whose Take lets go of the other strings of a
+			var b vector.Batch // Take copies the chosen strings, so that a can be freed
 			b.SetWindow([]*column.Array{a}, p.lo, p.n)
 			b.Select(sel)
 			out.vecs[i] = b.Take(0)

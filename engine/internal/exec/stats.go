@@ -45,7 +45,7 @@ func (s *Stats) Node(n plan.Node) *NodeStats {
 	return s.nodes[n]
 }
 
-// same attributes the statistics of part to n.
+// alias attributes the statistics of part to n.
 func (s *Stats) alias(part, n plan.Node) {
 	if s != nil {
 		figures := s.Node(n)

@@ -183,7 +183,7 @@ func (c *countSink) note(err error) error {
 type seqSink struct {
 	down    sink
 	base    uint64
-	workers []sinkWorker // of down, which must be asked only once for each
+	workers []sinkWorker // cached, since down may be asked only once for each worker
 }
 
 func (u *seqSink) worker(w int) (sinkWorker, error) {

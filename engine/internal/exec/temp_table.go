@@ -19,11 +19,11 @@ type Table struct {
 	fields []column.Field
 	memory *Memory
 	space  *spool.Space
-	file   *spool.File // for the chunks beyond a quarter of the budget, or nil
+	file   *spool.File // holds the chunks beyond a quarter of the budget; may be nil
 	chunks [][]tableColumn
 
 	waiting           []*vector.Batch
-	rows, bytes, held int64 // of these, and the bytes of all
+	rows, bytes, held int64 // rows and bytes in waiting; bytes reserved in all
 }
 
 // tableColumn is a column of a chunk, in memory or in the file.
@@ -36,7 +36,7 @@ type tableColumn struct {
 // A chunk of a Table ends with the batch that passes one of these limits.
 const tableChunkRows, tableChunkBytes = 1 << 17, 64 << 20
 
-const sharedRows = "a query that is used several times" // in out-of-memory errors
+const sharedRows = "a query that is used several times" // names the operator in out-of-memory errors
 
 // NewTable returns a table without rows. It must have a column.
 func NewTable(name string, fields []column.Field, o Options) *Table {

@@ -17,7 +17,7 @@ import (
 // threshold is the cutoff of a top-k. It finds the rows that can still be among the first rows of
 // an ORDER BY with a limit. It compares them with the last row that was kept.
 type threshold struct {
-	*mark // of the last row
+	*mark // the last row that was kept
 	// later is for rows that come after the last row in the input. It is true if they come before
 	// it in the order. earlier is for all other rows, and is also true for equal keys.
 	later, earlier *eval.Evaluator
@@ -83,7 +83,7 @@ func keyBefore(key plan.SortKey, v column.Value) plan.Expr {
 }
 
 func ties(key plan.Expr, v column.Value) plan.Expr {
-	if null, ok := key.(*plan.IsNull); ok { // without a comparison, it works on encoded data
+	if null, ok := key.(*plan.IsNull); ok { // IS NULL, unlike a comparison, works on encoded data
 		return &plan.IsNull{X: null.X, Negate: null.Negate == v.Bool()}
 	}
 	if !v.Valid {
@@ -118,7 +118,7 @@ func keysOver(c *plan.Column, keys []plan.SortKey) []plan.SortKey {
 // dictionary has ranks, one string also decides for all that come after it.
 type textCutoff struct {
 	dict  *column.Dict
-	after []bool // by code; only without ranks
+	after []bool // whether each code is after the threshold; only without ranks
 	bound uint32 // greater ranks are after the threshold; they are inverted for DESC
 	rows  []int32
 }
@@ -313,7 +313,7 @@ func (b *pruner) stage(p scanMorsel) plan.Expr {
 // input.
 type top struct {
 	*sorter
-	parts      [][]sortPart // by morsel
+	parts      [][]sortPart // the parts of each morsel
 	globalSeqs []uint64     // the global Seq of each of parts
 	memory     int64
 }

@@ -19,10 +19,10 @@ import (
 // A worker sorts a short run of new rows, and reports every n-th of them as a mark. So at least
 // m*n rows come no later than the m-th mark of all workers.
 type marks struct {
-	rows atomic.Int64 // that the workers have stored
+	rows atomic.Int64 // rows that the workers have stored
 
 	mu    sync.Mutex
-	first []mark // in order; no more than stand for k rows
+	first []mark // the smallest marks, sorted; just enough to stand for k rows
 }
 
 // mark is a row of a sort.
@@ -54,7 +54,7 @@ func (r *sortedRows) marks(order []key.Entry, step int) (all []mark) {
 		m := mark{make([]column.Value, len(r.by)), r.parts[at].seq}
 		for k, v := range loaded[at] {
 			m.keys[k] = v.Value(row)
-			m.keys[k].Str = strings.Clone(m.keys[k].Str) // so that it keeps no batch alive
+			m.keys[k].Str = strings.Clone(m.keys[k].Str) // a mark must not keep its batch alive
 		}
 		all = append(all, m)
 	}

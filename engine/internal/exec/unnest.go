@@ -25,11 +25,11 @@ type unnestWorker struct {
 	step   int // rows of a batch
 	lists  []listReader
 	parts  []*vector.Vec
-	paths  []jsontext.Path // of the parts
+	paths  []jsontext.Path // the path of each part
 	finder nested.Finder
 
-	rows    []int32 // of the input, for each row of the next batch
-	indexes []int32 // of its elements, from 0; -1 for a row that has none
+	rows    []int32 // the input row of each row of the next batch
+	indexes []int32 // each row's element index, from 0; -1 if it has no element
 	// dense says that the output has all elements of each list's array from some row on, in their
 	// order. passed of these have been passed on.
 	dense  bool
@@ -46,7 +46,7 @@ type listReader struct {
 	// For the next batch: where the elements are, and which rows have none.
 	places  []int32
 	absent  []bool
-	located bool // these are set
+	located bool // places and absent are up to date
 }
 
 func newUnnestWorker(f *flatSink) *unnestWorker {
@@ -123,7 +123,7 @@ func (u *unnestWorker) runDense(b *vector.Batch) error {
 		clear(rows)
 		rows[0] = int32(row)
 		for r := row; r < len(starts) && starts[r] < lo+int32(n); r++ {
-			rows[max(starts[r]-lo, 0)], row = int32(r), r // of rows with one start, only the last has elements
+			rows[max(starts[r]-lo, 0)], row = int32(r), r // the last row with a start wins: the others are empty
 		}
 		at := int32(0)
 		for i, marked := range rows {

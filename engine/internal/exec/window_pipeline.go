@@ -37,7 +37,7 @@ func (q *query) pipelinedWindow(n *plan.Window, down sink) error {
 type windowSink struct {
 	ctx     context.Context
 	fail    context.CancelCauseFunc // ends ctx
-	tallies []pipelineWorker        // for the losses downstream, since rows may outlast the pipeline that they came from
+	tallies []pipelineWorker        // count the losses downstream, since rows may outlast their pipeline
 	down    sink
 	memory  *Memory
 	most    int64 // a worker with more bytes waits for its turn before its morsel ends
@@ -45,7 +45,7 @@ type windowSink struct {
 	mu       sync.Mutex
 	turn     sync.Cond
 	pipeline *window.Pipeline
-	taken    int64         // from memory, for pipeline
+	taken    int64         // bytes reserved for pipeline
 	next     uint64        // the first morsel that is not complete
 	last     *windowWorker // had the morsel before
 }
@@ -106,7 +106,7 @@ type windowWorker struct {
 	losses *loss.Tally
 	reader *window.Reader
 	pieces []window.Piece
-	taken  int64 // from memory, for pieces
+	taken  int64 // bytes reserved for pieces
 	final  bool  // no rows follow
 }
 

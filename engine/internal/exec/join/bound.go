@@ -22,11 +22,11 @@ import (
 type bound struct {
 	plan.Inequality // Left is the build side
 	probe           *eval.Program
-	strings         []string // of the build rows: by row, and then sorted and distinct
-	words           []uint64 // by row, and then by position in the index
+	strings         []string // build values: first by row, later sorted and distinct
+	words           []uint64 // build words: first by row, later by position in the index
 
 	// These serve all bounds but the one by which the index is sorted.
-	least []uint64 // by position: the smallest word of its slot up to there
+	least []uint64 // the running minimum of words within each slot
 	tree  minTree  // nil if the words of each slot descend, so that least decides
 }
 

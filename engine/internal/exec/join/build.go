@@ -18,7 +18,7 @@ type builder struct {
 	narrow  int64 // the sum of their vector.NarrowBytes
 	enc     key.Encoder
 	memory  key.Account
-	room    *vector.Room // for strings in the keys
+	room    *vector.Room // memory for strings in the keys
 }
 
 // Build stores the rows of b, a batch of worker w.

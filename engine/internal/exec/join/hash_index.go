@@ -19,7 +19,7 @@ type hashIndex struct {
 	layout *key.Layout
 	ranks  *ranks  // dense: if not nil, the slot of a key is the rank of its index
 	direct bool    // dense: the slot of a row is its number, so there is no table
-	unique []int32 // if no two rows share a key, this replaces the table: see newUnique
+	unique []int32 // replaces table if no two rows share a key: see newUnique
 	table  table
 	keys   [][]uint64 // packed: the words of the keys, by word and position in the table
 	tags   []uint8    // packed: by slot, a bit for three more bits of the hash of each of its rows
@@ -63,7 +63,7 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 	x := &hashIndex{probe: j.probeKeys}
 	slots, _ := key.Slots(comps)
 	total := n
-	if build, _ := Sides(j.node); plan.IsPartition(build) { // its keys lie in parts of the range of all
+	if build, _ := Sides(j.node); plan.IsPartition(build) { // a partition has only parts of the key range
 		total = int(min(plan.MaxRows(build), math.MaxInt32))
 	}
 	if slots != 0 && slots <= min(uint64(sparseRanks*total+1<<18), math.MaxUint32-64) {

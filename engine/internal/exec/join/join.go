@@ -29,18 +29,18 @@ type Join struct {
 	threads     int
 	memory      column.Budget
 	taken       atomic.Int64 // bytes of memory
-	builders    []builder    // by worker
-	probers     []*Prober    // by worker; those of an earlier round of a recursion, or nil
+	builders    []builder    // one for each worker
+	probers     []*Prober    // each worker's from an earlier round of a recursion, or nil
 	build       *vector.Batch
 	index       index
 	on, test    *eval.Program // residual conditions for candidates; nil if there are none
 	beyondRange *eval.Program // the part of on that a rangeIndex does not decide; may be nil
 	onlyGuards  bool          // see plan.Join.ResidualOnlyGuards
 	missing     [2]*vector.Batch
-	matched     []bitmap // by worker: build rows that had a match; nil if nobody needs them
+	matched     []bitmap // each worker's matched build rows; nil if nobody needs them
 
-	survey               *key.Survey // of the keys; nil if there are none
-	stringIDs            sync.Map    // by build batch: see key.Encoder.IDs
+	survey               *key.Survey // statistics of the keys; nil without keys
+	stringIDs            sync.Map    // the key.Encoder.IDs of each build batch
 	buildKeys, probeKeys *operands
 	equal                []KeyColumns
 }

@@ -15,8 +15,8 @@ import (
 type partition struct {
 	lo, hi uint32   // the range
 	first  int      // number of rows in the partitions before
-	slots  []uint32 // by row; only a single partition may have noSlot
-	rows   []int32  // their numbers; nil if these count from first on
+	slots  []uint32 // each row's slot; may be noSlot only if this is the only partition
+	rows   []int32  // row numbers; nil if they are consecutive from first
 }
 
 // row returns the number of row i.
@@ -31,7 +31,7 @@ func (p *partition) row(i int) int32 {
 type partitions struct {
 	parts   []partition
 	slots   int     // the end of the last range
-	rows    []int32 // those of all parts, or nil
+	rows    []int32 // the row numbers of all parts, or nil
 	sorted  bool    // each row has a slot, and no earlier one than the row before
 	ascends bool    // nor the same
 	threads int
@@ -115,7 +115,7 @@ func (ps *partitions) findOrder(ctx context.Context, at []uint32) error {
 
 // scatter copies each row with a slot s to partition s>>shift.
 func (ps *partitions) scatter(ctx context.Context, at []uint32, shift uint) error {
-	places := make([][256]uint32, len(at)/pieceRows+1) // by piece and partition; first their counts
+	places := make([][256]uint32, len(at)/pieceRows+1) // row counts, then offsets, by piece and partition
 	err := inPieces(ctx, ps.threads, len(at), func(lo, hi int) {
 		counts := &places[lo/pieceRows]
 		for _, s := range at[lo:hi] {

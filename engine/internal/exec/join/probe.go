@@ -16,18 +16,18 @@ type Prober struct {
 	j                     *Join
 	push                  func(*vector.Batch) error
 	search                search
-	on, test              *eval.Evaluator // for the candidates of this batch
+	on, test              *eval.Evaluator // the conditions for this batch's candidates
 	residual, beyondRange *eval.Evaluator // what on may be
 	matched               bitmap          // build rows that had a match; nil if nobody needs them
-	room                  *vector.Room    // for strings in the keys
-	pairRoom              *vector.Room    // for strings in the conditions
+	room                  *vector.Room    // memory for strings in the keys
+	pairRoom              *vector.Room    // memory for strings in the conditions
 
 	p, k  []int32      // candidates, and then matches: numbers of probe and of build rows
 	at    int          // the next candidate to look at
 	found []bool       // probe rows that had a match
 	null  []bool       // mark join: probe rows with a match for which Test is NULL
 	pairs vector.Batch // candidates with the columns of both sides
-	part  vector.Batch // those for which on is true
+	part  vector.Batch // the pairs for which on is true
 	out   vector.Batch
 	rows  []int32
 	mark  vector.Vec
@@ -189,7 +189,7 @@ func (p *Prober) match(pairs *vector.Batch) error {
 			return err
 		}
 	}
-	p.at += len(rows) // from here on, ErrRoom cannot occur
+	p.at += len(rows) // ErrRoom can no longer cause a retry
 	if p.on != nil {
 		for i, s := range sel {
 			rows[i], build[i] = rows[s], build[s]

@@ -18,14 +18,14 @@ import (
 // inequalities, a probe takes logarithmic time for each match. Bands in two dimensions need strips.
 type rangeIndex struct {
 	keys    *hashIndex // nil if the join has none
-	table   table      // that of keys, or a single slot
+	table   table      // the hash table of keys, or a single slot
 	bounds  []*bound
 	strips  *strips // nil without a second dimension
 	nearest bool    // see plan.Join.KeepsNearest
 }
 
 const (
-	minSortedRows = 8 // in a slot; fewer are tested one by one
+	minSortedRows = 8 // the rows of smaller slots are tested one by one
 	maxBounds     = 8
 )
 

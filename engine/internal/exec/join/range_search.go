@@ -26,13 +26,13 @@ type rangeSearch struct {
 	// could not be computed.
 	narrowed bool
 
-	values   []*eval.Evaluator // by bound
-	limits   [][]uint64        // by bound and probe row
+	values   []*eval.Evaluator // the probe expression of each bound
+	limits   [][]uint64        // indexed by bound and probe row
 	checked  []int             // the bounds that have trees
-	excluded []bool            // by probe row
+	excluded []bool            // probe rows that cannot match
 	stop     func() error
 
-	strips  *strips // those of the index, once they pay
+	strips  *strips // index.strips once they pay off, else nil
 	scanned scanCounts
 
 	passing []int32  // see findPassing

@@ -29,7 +29,7 @@ type strip struct {
 }
 
 const (
-	stripBytes = 24 // for each row
+	stripBytes = 24 // memory for each build row
 	// minStripRows is the number of positions up to which a scan is faster.
 	minStripRows = 4 * leafWords
 	// minScannedSpans is the number of spans after which a search considers strips.

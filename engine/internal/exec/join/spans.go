@@ -9,8 +9,8 @@ import (
 
 // spans has a range of positions in an index for some probe rows.
 type spans struct {
-	rows     []int32  // those that may have a match
-	from, to []uint32 // for each of them; from says how many there are
+	rows     []int32  // probe rows that may have a match
+	from, to []uint32 // each row's range; len(from) is the number of spans
 	row      int      // the index of the next one to look at
 	end      []uint32 // see untilFound
 }
@@ -48,7 +48,7 @@ const slack = 4
 
 // positions is search.next for all positions of the spans.
 func (s *spans) positions(p, k []int32) (n int) {
-	const long = 32 // from this length on, kernels are faster
+	const long = 32 // kernels are faster from this length on
 	i := s.row
 	for ; i < len(s.from) && n < len(p); i++ {
 		row, from, count := s.rows[i], int32(s.from[i]), int(s.to[i]-s.from[i])

@@ -12,8 +12,8 @@ import (
 // few, and otherwise the first bits of a hash of the key. The rows of a slot are contiguous, in
 // their order.
 type table struct {
-	start []uint32 // by slot: the first position in rows; an empty slot follows the last
-	rows  []int32  // by position; nil if every row is at the position of its number
+	start []uint32 // each slot's first position in rows; an empty slot follows the last
+	rows  []int32  // the row number at each position; nil if the two are always equal
 }
 
 // noSlot is the slot of rows that match nothing.
@@ -68,7 +68,7 @@ func (t *table) fill(p *partition) {
 		own[i], n = n, n+count
 	}
 	from, rows := *p, t.rows
-	from.rows = slices.Clone(p.rows) // they lie in t.rows
+	from.rows = slices.Clone(p.rows) // p.rows aliases t.rows
 	for i, s := range slots {
 		if s != noSlot {
 			rows[ends[s]] = from.row(i)

@@ -43,7 +43,7 @@ func newUnique(ctx context.Context, ps *partitions) ([]int32, error) {
 type uniqueSearch struct {
 	*hashIndex
 	enc   key.Encoder
-	slots []uint32 // of the rows to look at
+	slots []uint32 // the slots of the remaining probe rows
 }
 
 func (s *uniqueSearch) begin(b *vector.Batch) error {

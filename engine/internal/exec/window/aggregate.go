@@ -115,7 +115,7 @@ func (r *run) sumSmallInts(v []int64, counts counter) {
 func (r *run) sumNumbers(args []*vector.Vec, counts counter) {
 	add := func(s function.NumberSum, i int32) function.NumberSum {
 		if !args[0].IsNull(int(i)) {
-			_ = s.Add(args, int(i)) // it never fails
+			_ = s.Add(args, int(i)) // cannot fail
 		}
 		return s
 	}

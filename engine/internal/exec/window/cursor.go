@@ -166,7 +166,7 @@ func (e *edge) search() int64 {
 		if !x.Valid {
 			return i < s.i
 		}
-		if !limit.Valid && e.Offset != 0 { // it lies beyond all values
+		if !limit.Valid && e.Offset != 0 { // a NULL limit lies beyond all values
 			return e.Offset > 0
 		}
 		if order := x.Compare(limit); order != 0 && limit.Valid {

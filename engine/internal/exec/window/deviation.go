@@ -36,7 +36,7 @@ func (r *run) medianDeviations(args []*vector.Vec, counts counter) {
 type deviation struct {
 	n     int
 	find  func(k int) float64 // returns value k
-	first int                 // of the nearest half in the last frame
+	first int                 // the start of the nearest half in the previous frame
 }
 
 func (d *deviation) median() float64 {

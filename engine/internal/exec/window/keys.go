@@ -19,7 +19,7 @@ import (
 type field struct {
 	words func(c *coder, batch int, dst []uint64)
 	least uint64 // is subtracted from the words
-	bits  int    // of the greatest difference
+	bits  int    // the bit width of the greatest word minus least
 	flip  uint64 // all bits for DESC
 }
 
@@ -96,7 +96,7 @@ func (w *Window) eachCoded(ctx context.Context, partition, order code, f func(wo
 // codeOf returns a code of at most width bits with the order of keys. With anyOrder, it only
 // tells different keys apart.
 func (w *Window) codeOf(ctx context.Context, keys []plan.SortKey, width int, anyOrder bool) (code, error) {
-	var high, low code // of up to 32 and 64 bits
+	var high, low code // high has up to 32 bits, and low up to 64
 	for _, k := range keys {
 		fields, err := w.fieldsOf(ctx, k, anyOrder)
 		for _, f := range fields {

@@ -14,7 +14,7 @@ import (
 // frameLists is the result of LIST. It has only the frames, and Read makes the lists of a few rows
 // at a time.
 type frameLists struct {
-	frames []listFrame // by row
+	frames []listFrame // one for each row
 
 	mu       sync.Mutex
 	sections [][]int32 // the rows that FILTER leaves of each section, in their order
@@ -28,8 +28,8 @@ type listFrame struct {
 }
 
 const (
-	listRowBytes = 24      // of a frameLists
-	listCopies   = 3       // of the elements, while a list is made
+	listRowBytes = 24      // the memory of a frameLists for each row
+	listCopies   = 3       // copies of the elements that exist while a list is made
 	listsAtOnce  = 1 << 20 // the weight of the lists that Read makes at a time, apart from one
 )
 
@@ -70,9 +70,9 @@ func (r *run) collect(to *frameLists) {
 type listReader struct {
 	*frameLists
 	distinct []listFrame
-	lists    []int32             // for each row, its frame among the distinct ones
+	lists    []int32             // the index in distinct of each row's frame
 	long     map[listFrame]int32 // the same for long frames, so that rows share their lists
-	weight   int                 // of distinct
+	weight   int                 // the total weight of distinct
 	picks    []int32
 	elements vector.Vec
 }

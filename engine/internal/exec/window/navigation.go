@@ -11,7 +11,7 @@ func picks(c *plan.WindowCall) bool { return c.Func.WindowOnly() && c.Func.Picks
 
 // pick sets from to the rows whose values LAG, FIRST_VALUE and the like return.
 func (r *run) pick() {
-	c, rows := r.call, r.numbers // those that count
+	c, rows := r.call, r.numbers // the rows that may be picked
 	var counts counter
 	if c.Only != nil {
 		counts, rows = r.counterOf(r.values(c.Only)), make([]int32, 0, len(rows))

@@ -30,18 +30,18 @@ func Pipelines(n *plan.Window) bool {
 // Pipeline computes a window while its rows pass. Workers collect pieces, and take turns to call
 // Advance, which only numbers and adds them. Then each computes its own Stretch.
 type Pipeline struct {
-	node          *plan.Window // its expressions are constants, or columns of the batches
+	node          *plan.Window // rewritten so that all expressions are constants or batch columns
 	width         int          // columns of the input, which come first
 	behind, ahead int64        // how many rows before and after a row the calls read
 
-	written  []plan.WindowCall   // for errors
-	summands []function.Summands // by call, for running totals
+	written  []plan.WindowCall   // the original calls, for error messages
+	summands []function.Summands // one for each call; used by running totals
 
 	rows   int64
-	totals []runningTotal // by call
-	firsts []column.Value // by call: the argument in the first row
-	kept   []Piece        // those that later stretches need
-	passed int            // of kept, how many have been in a Stretch
+	totals []runningTotal // one for each call
+	firsts []column.Value // each call's argument in the first row
+	kept   []Piece        // pieces that later stretches need
+	passed int            // how many of kept have been in a Stretch
 	buffer vector.Vec
 }
 
@@ -66,7 +66,7 @@ type Piece struct {
 	Bytes  int64
 	extent // among all rows
 	batch  *vector.Batch
-	args   []argument // by call; unlike the batch, several workers may read them
+	args   []argument // one for each call; unlike batch, safe for concurrent reads
 }
 
 // argument is a range of an array from row lo on, a vector, or a constant.
@@ -74,7 +74,7 @@ type argument struct {
 	wholeColumn
 	lo       int
 	constant *plan.Const
-	before   runningTotal // of the rows before the piece
+	before   runningTotal // the total of the rows before the piece
 }
 
 // Retain returns the rows of b, which must not be empty. Workers may call it at the same time.

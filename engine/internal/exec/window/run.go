@@ -21,9 +21,9 @@ type run struct {
 	*Window
 	section
 	ctx     context.Context
-	numbers []int32 // of the rows in the input
-	ends    []int32 // of the partitions
-	peers   []int32 // where each group of peers begins, and then the end; empty until needed
+	numbers []int32 // each row's number in the input
+	ends    []int32 // the end index of each partition
+	peers   []int32 // the start of each peer group, and then the end; empty until needed
 
 	call    *plan.WindowCall
 	lo, hi  []int32 // the frames, before any exclusion

@@ -65,7 +65,7 @@ func merger(fresh func() function.State) func(a, b function.State) function.Stat
 // recompute computes any aggregate. It adds rows to a state as long as the frames only grow, and
 // otherwise begins with a new one.
 func (r *run) recompute(args []*vector.Vec, counts counter) {
-	var ids, seen []int32 // for DISTINCT: the last state that got each value
+	var ids, seen []int32 // DISTINCT only: each row's value id, and the last state that got each id
 	if r.call.Distinct {
 		ids, _ = r.identify(args)
 		seen = make([]int32, len(r.entries))

@@ -38,12 +38,12 @@ type stream struct {
 	order  []plan.Expr
 	rows   *spool.Spool
 	memory column.Budget
-	blocks map[int64]*block // by their ends
+	blocks map[int64]*block // loaded blocks, keyed by their ends
 	err    error
 
-	row              cursor // at i
+	row              cursor // positioned at row i
 	i                int64
-	partition, peers extent // of i
+	partition, peers extent // the partition and the peer group of row i
 	group            int64  // the number of the peer group in its partition, from 0
 }
 

@@ -20,23 +20,23 @@ const what = "a window function"
 
 // Window is a running plan.Window.
 type Window struct {
-	node    *plan.Window // its expressions are constants, or columns of the batches
+	node    *plan.Window // rewritten so that all expressions are constants or batch columns
 	width   int          // columns of the input, which come first
 	threads int
 	memory  column.Budget
 	taken   atomic.Int64
 
-	kept    [][]*vector.Batch   // by worker
+	kept    [][]*vector.Batch   // each worker's input batches
 	batches []*vector.Batch     // all, in the order of the input
 	first   []int               // the number of the first row of each, and then the number of all rows
-	columns map[int]wholeColumn // those that the calls read
-	results []result            // by call
+	columns map[int]wholeColumn // the columns that the calls read
+	results []result            // one for each call
 }
 
 // wholeColumn is a column of all rows.
 type wholeColumn struct {
 	array *column.Array
-	vec   *vector.Vec // if there is no array
+	vec   *vector.Vec // set if array is nil
 }
 
 // result has the values of a call by row, or for a call that picks, the rows to take them from.
@@ -221,7 +221,7 @@ type resultReader struct {
 	cols      []*vector.Vec
 	from      []int
 	rows      []int32
-	lists     []*listReader // by call; nil unless that is a LIST
+	lists     []*listReader // one for each call; nil unless it is a LIST
 	part, out vector.Batch
 	push      func(*vector.Batch) error
 }
