@@ -21,7 +21,7 @@ type target struct {
 	*entry
 	open      *lakehouse.OpenFile
 	scope     string // the key of its partition
-	hasVector bool   // which replaces its position deletes
+	hasVector bool   // a deletion vector replaces the file's position deletes
 }
 
 // deleter marks the deleted rows in the data files of a query, by the rules of "Scan Planning" in
@@ -29,7 +29,7 @@ type target struct {
 type deleter struct {
 	*table
 	reserve     func(bytes int64) error
-	byPath      map[string]*target   // as the metadata has it
+	byPath      map[string]*target   // keyed by the path as the metadata spells it
 	byPartition map[string][]*target // all are also in allPartitions
 	older       []*columns           // the other schemas, as far as they were needed
 }

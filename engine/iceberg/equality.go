@@ -25,12 +25,12 @@ import (
 type keySet struct {
 	scope   string
 	columns []keyColumn
-	fields  []*parquet.Field // to read them: the structs have only the members that lead to them
+	fields  []*parquet.Field // the projection: structs have only the members that lead to columns
 	latest  int64            // the highest sequence number
 
 	mu     sync.Mutex       // guards keys and hashes while they are added
 	keys   map[string]int64 // the highest sequence number that deletes each
-	hashes []uint64         // of the keys
+	hashes []uint64         // the hash of each key
 	filter []uint64         // a Bloom filter of them, which spares most rows their keys
 }
 
@@ -43,7 +43,7 @@ type keyColumn struct {
 
 const (
 	maxKeyColumns = 1024
-	maxKeyText    = 64 << 20 // of a default in all rows of a chunk
+	maxKeyText    = 64 << 20 // bytes of a default value, summed over the rows of a chunk
 	keyBytes      = 80       // about the memory of an entry of keySet.keys, without its bytes
 )
 

@@ -21,7 +21,7 @@ type layout struct {
 	movedPaths                bool
 
 	named  string           // the directory that the user or the catalogue has named
-	permit lakehouse.Permit // for files outside of it; nil without a catalogue
+	permit lakehouse.Permit // allows files outside of named; nil without a catalogue
 }
 
 // newLayout returns the layout of the table that was found in the directory named, and whose
@@ -32,7 +32,7 @@ func newLayout(ctx context.Context, m *metadata, named, file string, o readoptio
 		root: named, named: named, movedPaths: o.MovedPaths, permit: lakehouse.PermitOf(ctx),
 	}
 	if !objstore.Is(file) {
-		file, _ = filepath.Abs(file) // without a working directory there would be no metadata
+		file, _ = filepath.Abs(file) // cannot fail: the metadata was read from this path
 	}
 	if dir, name := path.Split(filepath.ToSlash(file)); name == o.Metadata {
 		l.findRoot(strings.TrimSuffix(dir, "/"))

@@ -51,7 +51,7 @@ type entry struct {
 
 	table     *table
 	spec      *partitionSpec
-	partition []datum // for the fields of spec
+	partition []datum // a value for each field of spec
 }
 
 type dataFile struct {

@@ -57,7 +57,7 @@ type snapshot struct {
 	ID           json.Number `json:"snapshot-id"`
 	Schema       *int        `json:"schema-id"`
 	ManifestList string      `json:"manifest-list"`
-	Manifests    []string    // in place of the list, in version 1
+	Manifests    []string    // version 1 may have these in place of ManifestList
 	KeyID        string      `json:"key-id"`
 }
 
@@ -109,7 +109,7 @@ func readMetadata(s sor.Source) (_ *metadata, err error) {
 func (m *metadata) choose(o readoptions.Table) (_ *snapshot, schemaID int, err error) {
 	id := json.Number(o.Snapshot)
 	ref, isRef := m.Refs[o.Snapshot]
-	past := true // it has the columns of its time
+	past := true // time travel uses the snapshot's own schema
 	switch {
 	case o.Time != "":
 		if id, err = m.currentAt(o.Time); err != nil {
@@ -215,7 +215,7 @@ func readHint(ctx context.Context, root string) (hint string, err error) {
 
 // versions has the metadata files of a table, such as v7.metadata.json or 00007-UUID.metadata.json.
 type versions struct {
-	byName  map[string][]string // by the name with and without its extensions, and by the number
+	byName  map[string][]string // files by name, with and without extensions, and by version number
 	highest int
 }
 

@@ -35,7 +35,7 @@ func (p partitionField) isOf(id int32) bool { return p.Source != nil && *p.Sourc
 // transform makes a partition value of a column. One that is unknown prunes nothing.
 type transform struct {
 	name  string
-	width int64 // of bucket and truncate
+	width int64 // the parameter of bucket and truncate
 }
 
 func (t *transform) UnmarshalText(text []byte) error {
@@ -127,7 +127,7 @@ func (t transform) endOfTruncated(f *parquet.Field, d datum) column.Value {
 		units, _ := d.units()
 		v = decimalBound(units+t.width-1, f.Type)
 	case f.Type.IsOnly(column.String):
-		v.Str += "\xff" // which no UTF-8 has
+		v.Str += "\xff" // sorts after every byte of UTF-8
 	default:
 		v.Valid = false
 	}

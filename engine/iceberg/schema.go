@@ -30,7 +30,7 @@ type columns struct {
 	defaults map[int32]column.Value // the initial ones, other than NULL
 	// paths has for the fields that are in no list or map the structs around them, and themselves.
 	paths map[int32][]*parquet.Field
-	count int // of all fields
+	count int // the number of fields, including nested ones
 }
 
 const (

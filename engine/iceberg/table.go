@@ -18,7 +18,7 @@ type table struct {
 	*layout
 	deletes []*manifest
 
-	entries, bytes atomic.Int64 // of the manifests so far: see charge
+	entries, bytes atomic.Int64 // totals of the manifests read so far: see charge
 }
 
 // read is lakehouse.ReadIceberg.

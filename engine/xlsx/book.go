@@ -23,15 +23,15 @@ import (
 type book struct {
 	ctx context.Context
 	workbook.Request
-	parts      map[string]*zip.File // by their names in lower case
+	parts      map[string]*zip.File // keyed by lower-case name
 	unpacked   int64                // bytes of the parts that were read
 	used, held int64                // bytes of memory, and those of them that are reserved
 
-	related  []relationship // of the main part
+	related  []relationship // the relationships of the main part
 	sheets   []tab
 	date1904 bool           // days count from 1904
 	stale    bool           // the writer asks to compute all formulas
-	formats  []numberFormat // by the number of a style
+	formats  []numberFormat // indexed by style
 	strings  sharedStrings
 }
 

@@ -195,7 +195,7 @@ func (w *writer) styledText(s string, style int) {
 func appendEscaped(b []byte, s string) []byte {
 	for i, c := range s {
 		looksEscaped := false
-		if c == '_' && len(s)-i >= escapeBytes { // its last byte may come from the next escape
+		if c == '_' && len(s)-i >= escapeBytes { // the closing _ may come from the next escape
 			_, looksEscaped = escaped(s[i:i+escapeBytes-1] + "_")
 		}
 		switch {

@@ -14,12 +14,12 @@ import (
 // numberFormat is what the format of a cell makes of its number. Only the format tells dates from
 // amounts.
 type numberFormat struct {
-	date, clock bool   // it shows these parts of a time
-	elapsed     bool   // it shows a duration, as [h]:mm does
+	date, clock bool   // the format shows these parts of a time
+	elapsed     bool   // the format shows a duration, as [h]:mm does
 	code        string // a pattern such as 00000 or INV-000, with a zero byte for each digit
 	unit        string // the text around a number, such as € or kg
 
-	sections []section // of a format that shows times on some condition
+	sections []section // set if the format shows times only on some condition
 }
 
 func (f *numberFormat) isTime() bool { return f.date || f.clock || f.elapsed }
@@ -34,7 +34,7 @@ func builtIn(id int) (f numberFormat) {
 	return f
 }
 
-const maxFormat = 255 // as in Excel
+const maxFormat = 255 // Excel's limit on the length of a format
 
 // parseSection reads the first section of a format. more says that a semicolon and others follow.
 func parseSection(s string) (f section, others string, more bool) {
@@ -179,7 +179,7 @@ func (f *numberFormat) appendTime(b []byte, ms int64, date1904 bool) (workbook.T
 		return workbook.Time, times.AppendTimeOfDay(b, 1000*ms)
 	case date1904:
 		ms += days1904 * dayMillis
-	case ms == 0: // as Excel shows a reference to an empty cell
+	case ms == 0: // Excel shows a reference to an empty cell like this
 		return workbook.Time, append(b, "1900-01-00"...)
 	case day == leapDay:
 		return workbook.Time, f.appendClock(append(b, "1900-02-29"...), ms%dayMillis)

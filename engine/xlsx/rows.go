@@ -13,9 +13,9 @@ type rowReader struct {
 	*book
 	x       *scanner
 	row     workbook.Row
-	text    []byte // of the cells of the row
-	value   []byte // of the current cell, as the file has it
-	formula []byte // of the same
+	text    []byte // the text of the row's cells
+	value   []byte // the current cell's raw value
+	formula []byte // the current cell's formula
 	total   int64  // bytes of the text of all rows
 }
 

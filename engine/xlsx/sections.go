@@ -17,8 +17,8 @@ type section struct {
 	numberFormat
 	operator string // <, <=, =, >=, > or <>; "" for any number
 	operand  float64
-	literal  bool // it shows text in place of the number
-	forText  bool // it is for cells with text, which may come in place of the third
+	literal  bool // the section shows text in place of the number
+	forText  bool // the section formats text; it may come in place of the third
 }
 
 // parseFormat reads a format.

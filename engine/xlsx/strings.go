@@ -13,7 +13,7 @@ const heldText = 4 << 20
 
 // sharedStrings has the strings to which cells refer by their numbers.
 type sharedStrings struct {
-	ends []uint32 // of each string in the text of all; the limit of a workbook keeps them in 32 bits
+	ends []uint32 // each string's end offset; the size limit of a workbook keeps it in 32 bits
 	held []byte   // the first strings
 	rest *tempfile.File
 
@@ -41,7 +41,7 @@ func (b *book) readStrings(x *scanner) {
 			continue
 		}
 		s.window = x.richText(s.window)
-		b.use(x, 8)                                                       // with the room of a slice that grows
+		b.use(x, 8)                                                       // an entry of s.ends, with room to grow
 		if int64(s.from+len(s.window)) >= workbook.Limit(b.File.Size()) { // UTF-8 may be longer than UTF-16
 			x.fail(workbook.TooLarge(b.File.Size()))
 		}

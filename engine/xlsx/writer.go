@@ -26,12 +26,12 @@ type writer struct {
 	zip     *zip.Writer
 	sheet   io.Writer // nil before the first rows
 	columns []column.Field
-	letters []string // of the columns
+	letters []string // the column names A, B, …
 	formats []string // the number formats of the styles from firstStyle on
 
 	b      []byte // XML that is not written yet
 	row    int
-	digits string // of row
+	digits string // row, formatted
 	col    int
 }
 

@@ -27,13 +27,13 @@ type scanner struct {
 	ctx  context.Context
 	r    io.Reader
 	buf  []byte
-	rest []byte // of buf, after the current tag
+	rest []byte // the part of buf after the current tag
 	eof  bool
 	err  error // ends the scan
 
 	depth int    // elements that are open
-	text  []byte // before the tag, with its references
-	cdata []byte // if the tag is a CDATA section
+	text  []byte // the text before the tag, with its entities undecoded
+	cdata []byte // the content, if the tag is a CDATA section
 	name  []byte // nil unless the tag begins an element
 	attrs []attr
 	empty bool // the tag also ends its element
@@ -182,7 +182,7 @@ func (x *scanner) tag(b []byte) int {
 	case '!':
 		return x.declaration(b)
 	}
-	start := 1 // of the current name, after its prefix
+	start := 1 // the offset of the current name, after its prefix
 	for i := 1; i < len(b); i++ {
 		c := b[i]
 		if c > '>' {

@@ -52,7 +52,7 @@ func (f *OpenFile) Delete(positions []int64) error {
 type Vector struct {
 	Path        string
 	Offset      int64
-	Size        int64 // with the size and the checksum
+	Size        int64 // includes the size field and the checksum
 	Cardinality int64
 }
 

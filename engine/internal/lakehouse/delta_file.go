@@ -60,7 +60,7 @@ func (f *deltaFile) Bounds(col int) Bounds {
 	case field.Unit != 0:
 		b.Min, b.Max = timeNumber(jsontext.Text(lo), field.Unit), timeNumber(jsontext.Text(hi), field.Unit)
 		b.Min.Int -= int64(60 * times.Second / field.Unit) // the offsets of old time zones lack their seconds
-		b.Max.Int += int64(60 * times.Second / field.Unit) // and timestamps are cut to milliseconds
+		b.Max.Int += int64(60 * times.Second / field.Unit) // timestamps are also truncated to milliseconds
 	case field.Type.IsOnly(column.String):
 		b.Min, b.Max = column.StringValue(safePrefix(jsontext.Text(lo))), column.StringValue(safePrefix(jsontext.Text(hi))+"\xff")
 	}

@@ -24,10 +24,10 @@ import (
 type deltaLog struct {
 	commits     map[int64]string
 	checkpoints map[checkpoint][]string // the parts that exist
-	version     int64                   // to read, at first the latest; -1 if there is none
+	version     int64                   // the version to read, at first the latest; -1 if there is none
 	newest      string                  // a file of the latest version
 	pointer     string                  // _last_checkpoint, or ""
-	v2          bool                    // it has a checkpoint that is named by a UUID
+	v2          bool                    // some checkpoint is named by a UUID
 }
 
 // checkpoint is the state of a table at a version, in Parquet files.

@@ -16,7 +16,7 @@ import (
 // deltaSchema has the columns of a Delta table.
 type deltaSchema struct {
 	fields     []*parquet.Field
-	physical   []string // their names in partition values and statistics
+	physical   []string // the columns' names in partition values and statistics
 	partitions []int
 }
 

@@ -106,7 +106,7 @@ func (f *addFile) key() fileKey {
 	k := fileKey{path: unescaped(f.Path)}
 	if f.DeletionVector != nil {
 		k.vector = *f.DeletionVector
-		k.vector.SizeInBytes, k.vector.Cardinality = 0, 0 // these are not part of the id
+		k.vector.SizeInBytes, k.vector.Cardinality = 0, 0 // the sizes are not part of a vector's id
 	}
 	return k
 }

@@ -201,7 +201,7 @@ func parentDirs(file string) (dirs []string) {
 		}
 		return dirs
 	}
-	file, _ = filepath.Abs(file) // without a working directory there would be no file
+	file, _ = filepath.Abs(file) // fails only without a working directory, where no file is found
 	for dir := filepath.Dir(file); dir != file; file, dir = dir, filepath.Dir(dir) {
 		dirs = append(dirs, dir)
 	}

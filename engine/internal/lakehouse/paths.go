@@ -22,7 +22,7 @@ func Below(root, file string) (string, bool) {
 	if IsAbsolute(file) {
 		top := objstore.Name(root)
 		if !objstore.Is(top) {
-			top, _ = filepath.Abs(top) // without a working directory there would be no metadata
+			top, _ = filepath.Abs(top) // fails only without a working directory, where no metadata is found
 		}
 		var ok bool
 		if file, ok = Relative(filepath.ToSlash(top), file); !ok {

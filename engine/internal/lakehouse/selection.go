@@ -25,7 +25,7 @@ type Selection struct {
 	Choice Choice
 	files  []*File
 
-	ctx     context.Context // in which the files were found
+	ctx     context.Context // the context in which the files were found
 	assumed []string        // the files that were found without a request
 }
 

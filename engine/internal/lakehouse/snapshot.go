@@ -33,7 +33,7 @@ type Snapshot struct {
 // Manifest is a list of data files.
 type Manifest struct {
 	Summary Summary // nil if nothing is known
-	Count   int     // of its files; 0 if it is not known
+	Count   int     // the number of files; 0 if unknown
 	// Read returns the files, always in the same order. Several manifests are read at a time.
 	Read func(context.Context) ([]*File, error)
 }
@@ -41,7 +41,7 @@ type Manifest struct {
 // File is a data file.
 type File struct {
 	Path    string
-	Size    int64 // in bytes; 0 if it is not known
+	Size    int64 // bytes; 0 if unknown
 	Summary Summary
 	// Constants has partition values and defaults: see format.TableFile.
 	Constants map[int]column.Value

@@ -11,7 +11,7 @@ import (
 // values are some values of a column without its NULLs. Integers and booleans are in ints,
 // floating-point numbers in floats, and strings in text[start[i]:end[i]].
 type values struct {
-	ints       []int64 // in own, or in the page, which must not change
+	ints       []int64 // aliases own or the page; the page must not be changed
 	own        []int64
 	floats     []float64
 	text       []byte
@@ -193,7 +193,7 @@ func (v *values) strings(b []byte, skip, n int) bool {
 // deltas appends the numbers of the encoding DELTA_BINARY_PACKED to dst, and returns what follows
 // them.
 func deltas(dst []int64, b []byte, narrow bool) (all []int64, rest []byte, ok bool) {
-	t := thrift{b: b} // it has the same varints
+	t := thrift{b: b} // the header uses Thrift's varints
 	block, parts, n, last := t.uint(), t.uint(), t.uint(), t.int()
 	if t.bad || parts == 0 || block%parts != 0 || block/parts%32 != 0 || block > 1<<20 || n > maxValues {
 		return nil, nil, false
@@ -271,7 +271,7 @@ func (v *values) prefixes(b []byte) bool {
 		return false
 	}
 	var text []byte
-	last := 0 // where the last string begins
+	last := 0 // the offset of the previous string
 	for i, n := range same {
 		at := len(text)
 		if n < 0 || int(n) > at-last || at > math.MaxInt32 {

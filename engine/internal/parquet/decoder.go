@@ -35,14 +35,14 @@ type Decoder struct {
 
 	reader
 	place    place
-	own      *column.Dict // of the strings in dict; may be nil
-	mapping  []uint32     // their codes in Shared; may be empty
+	own      *column.Dict // dict as a column.Dict; may be nil
+	mapping  []uint32     // the code in Shared of each string of dict; may be empty
 	ownTried bool
 	guesses  bool // the end of a page may be left compressed
 
 	// The rows so far. Those that are not NULL have the values below, and then the codes.
 	n      int
-	plain  bool // there are values
+	plain  bool // some rows are not dictionary-encoded
 	ints   []int64
 	floats []float64
 	off    []int32
@@ -240,7 +240,7 @@ func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last
 		}
 	default:
 		wanted := h.size
-		if h.encoding == plain && picks != nil && d.guesses { // where the last row ends
+		if h.encoding == plain && picks != nil && d.guesses { // estimate where the last wanted row ends
 			wanted = h.size*hi/h.values + h.size/16
 		}
 		d.body, err = d.data(h, d.body[:0], wanted)

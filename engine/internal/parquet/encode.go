@@ -14,9 +14,9 @@ const pageBytes = 256 << 10
 // encoder makes the pages of a column chunk, from one vector after the other. Its buffers are used
 // again for another chunk of the same physical type.
 type encoder struct {
-	chunk  columnChunk // its offsets are relative to the first page
+	chunk  columnChunk // metadata, with offsets relative to the first page
 	leaf   *leaf
-	pages  []byte // so far
+	pages  []byte // the finished pages
 	isJSON bool   // the strings should be JSON, and have been so far
 	stored int    // the next pages that are not worth compressing
 
@@ -28,14 +28,14 @@ type encoder struct {
 	ints    []int64
 	floats  []float64
 	plain   []byte
-	numbers int // of 64 bits, with which its body ends
+	numbers int // how many 64-bit numbers end the page's body
 
 	dict    stringDict
 	isPlain bool // further strings do not go to dict
 	bounds  stringBounds
 	units   unitBounds
 
-	*workspace // of the current stripe
+	*workspace // scratch for the current stripe
 }
 
 // workspace is the memory that an encoder needs only while it runs.
@@ -47,7 +47,7 @@ type workspace struct {
 }
 
 var (
-	encoders   [fixedArrays + 1]sync.Pool // by physical type
+	encoders   [fixedArrays + 1]sync.Pool // a pool for each physical type
 	workspaces = sync.Pool{New: func() any { return new(workspace) }}
 )
 

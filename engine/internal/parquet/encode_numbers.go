@@ -15,7 +15,7 @@ func (e *encoder) finishBools() {
 		lo, hi := kernel.MinMax(e.plain)
 		e.chunk.stats.min, e.chunk.stats.max = []byte{lo}, []byte{hi}
 		e.packed = appendPacked(e.packed[:0], e.plain, 1)
-		e.body = append(e.body, e.packed[len(e.packed)-(len(e.plain)+7)/8:]...) // without the header
+		e.body = append(e.body, e.packed[len(e.packed)-(len(e.plain)+7)/8:]...) // drops the run header
 	}
 	e.endPage(plain)
 }
@@ -151,7 +151,7 @@ func appendUnits(b []byte, words ...[2]uint64) []byte {
 // unitBounds has the minimum and the maximum of wide decimals.
 type unitBounds struct {
 	lo, hi [2]uint64
-	some   bool // they are set
+	some   bool // lo and hi are set
 }
 
 func (b *unitBounds) widen(words [][2]uint64) {

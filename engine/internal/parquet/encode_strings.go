@@ -116,7 +116,7 @@ func (e *encoder) finishStrings() {
 // stringBounds has the minimum and the maximum of strings.
 type stringBounds struct {
 	lo, hi string
-	some   bool // they are set
+	some   bool // lo and hi are set
 }
 
 func (b *stringBounds) widen(strings []string) {

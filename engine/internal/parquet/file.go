@@ -14,7 +14,7 @@ import (
 // File is an open file. Any number of goroutines may use it.
 type File struct {
 	r        io.ReaderAt
-	columns  []*node // those of fields, and then those of parts
+	columns  []*node // the nodes of fields, and then those of parts
 	fields   []column.Field
 	leaves   []*node
 	parts    []shapes.Leaf
@@ -29,7 +29,7 @@ type File struct {
 	begun sync.Map // the number of rows that begin in a page of a list, by its offset, once known
 
 	mu     sync.Mutex            // guards shared
-	shared map[int64]*sharedPage // those in use, by offset
+	shared map[int64]*sharedPage // pages in use, by offset
 }
 
 // chunk is a range of the rows of a row group.
@@ -142,7 +142,7 @@ func (f *File) cut(size int64) error {
 		if len(group.columns) != len(f.leaves) || group.rows < 0 || group.rows > math.MaxInt32 {
 			return damaged("row group %d has %d columns instead of %d, and %d rows", g, len(group.columns), len(f.leaves), group.rows)
 		}
-		text := int64(0) // of the column that has most
+		text := int64(0) // uncompressed bytes of the largest string column
 		for i := range group.columns {
 			c := &group.columns[i]
 			if c.kind == byteArrays {

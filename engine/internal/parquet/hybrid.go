@@ -13,10 +13,10 @@ const padding = kernel.Padding
 // hybrid reads the RLE/bit-packing hybrid encoding: runs of equal numbers, and runs of bit-packed
 // numbers with width bits each.
 type hybrid struct {
-	b         []byte // with padding
+	b         []byte // the unread input, with padding
 	width     uint
 	left      int    // numbers left in the run
-	value     uint32 // of a run of equal numbers
+	value     uint32 // the value of an RLE run
 	bitPacked bool   // the run is bit-packed
 	bit       int    // bit offset in b of its next number
 }

@@ -16,7 +16,7 @@ import (
 // access says what is read of a leaf of a nested column.
 type access struct {
 	take take
-	list *part // that no other list contains
+	list *part // the outermost list
 }
 
 type take uint8
@@ -24,7 +24,7 @@ type take uint8
 const (
 	each      take = iota + 1 // a row for each of its slots; see nestedReader
 	listed                    // the list with only this leaf of each element
-	lengths                   // of the list, which need only the levels
+	lengths                   // the list's lengths, which need only the levels
 	magnitude                 // nothing: see addMagnitudeLeaf
 )
 

@@ -52,7 +52,7 @@ const (
 	variantType logical = 16
 	geometry    logical = 17
 	geography   logical = 18
-	interval    logical = 100 // it has no number
+	interval    logical = 100 // our own number: LogicalType has none for it
 )
 
 const (
@@ -67,18 +67,18 @@ type element struct {
 	id         int32 // the field id, if hasID is set
 	hasID      bool
 	kind       physical
-	group      bool // it has no values itself
-	length     int  // of fixedArrays
+	group      bool // the element has children instead of values
+	length     int  // bytes in each value of fixedArrays
 	repetition int
 	children   int
 	logical    logical
-	precision  int // of decimal
-	scale      int // of decimal
-	unit       int // of times: the number of digits of fractional seconds
+	precision  int // decimals only
+	scale      int // decimals only
+	unit       int // digits of fractional seconds in a time
 	unsigned   bool
-	bits       int    // of an integer, if the file says it
+	bits       int    // an integer's width, if the file states it
 	isText     bool   // only its ConvertedType says so
-	inUTC      bool   // of timestamps: they are instants
+	inUTC      bool   // timestamps are instants (isAdjustedToUTC)
 	unread     string // the name of its logical type, if that is unknown or does not fit its values
 }
 
@@ -219,7 +219,7 @@ type footer struct {
 	quirks    quirks
 	orders    []int // how the statistics of each column are ordered; empty if not known
 	encrypted bool
-	types     map[string]string // by the name of the column: see typeKey
+	types     map[string]string // encoded types by column name: see typeKey
 	declared  map[string]string // likewise: see declaredKey
 	arrow     string            // see File.ArrowSchema
 }
@@ -235,9 +235,9 @@ type columnChunk struct {
 	codec      codec
 	values     int64
 	size       int64  // compressed
-	plain      int64  // not compressed
+	plain      int64  // uncompressed
 	data, dict int64  // offsets of the first data page, and of the dictionary page; dict may be 0
-	external   bool   // in another file
+	external   bool   // the pages are in another file
 	encodings  uint32 // a bit for each that the pages use
 	stats      statistics
 }
@@ -248,7 +248,7 @@ type statistics struct {
 	distinct           int64 // 0 if not known
 	min, max           []byte
 	minExact, maxExact exactness
-	oldMin, oldMax     []byte // by an order that is not defined for all types
+	oldMin, oldMax     []byte // deprecated bounds, whose order is not defined for all types
 }
 
 // exactness says whether a bound is one of the values, and not a truncated one outside their range.

@@ -28,7 +28,7 @@ type nestedReader struct {
 	file    *File
 	chunk   chunk
 	scratch *scratch
-	levels  levelRuns // of the last leaf
+	levels  levelRuns // the levels of the last leaf
 	lost    loss.NonFinite
 }
 

@@ -28,7 +28,7 @@ func (e encoding) coded() bool { return e == plainDictionary || e == rleDictiona
 
 // pageHeader is a PageHeader.
 type pageHeader struct {
-	at           int64 // its offset in the file
+	at           int64 // the offset in the file
 	kind         pageKind
 	size, packed int // bytes of the page, and of its compressed form in the file
 	values       int

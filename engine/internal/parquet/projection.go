@@ -17,7 +17,7 @@ import (
 type Field struct {
 	Name string
 	Type sqltype.Type
-	Unit times.Unit // in which the table counts dates or timestamps; else 0
+	Unit times.Unit // the table's unit for dates or timestamps; else 0
 	// ID is the field id under which files have it, if HasID is set.
 	ID    int32
 	HasID bool
@@ -32,11 +32,11 @@ type Field struct {
 // projection is what OpenAs changes in a node.
 type projection struct {
 	wanted []*Field // the members of a struct; nil for those that the file has
-	found  []int    // for each of them the index of its child, or -1
+	found  []int    // the index of each wanted member's child, or -1
 	hidden bool     // the table lacks it, and only its levels are needed
 	// promoted says that dates are read as timestamps, or that 32-bit floats count as doubles.
 	promoted          bool
-	promotedPrecision int // of a decimal in the table
+	promotedPrecision int // a decimal's precision in the table's schema
 }
 
 // OpenAs is Open for a file of a table. The File has only columns among the fields, with their
@@ -69,7 +69,7 @@ func project(nodes []*node, fields []*Field) (kept []*node, found []int, err err
 		}
 		n := nodes[i]
 		nodes[i] = nodes[0]
-		nodes = nodes[1:] // in most files the next field is then the first
+		nodes = nodes[1:] // the next field is then first in most files
 		if err := n.part().project(f); err != nil {
 			return nil, nil, err
 		}
@@ -97,7 +97,7 @@ func (p *part) project(f *Field) error {
 		if p.canBe(t) {
 			return nil
 		}
-	case t.IsAnyJSON() && p.variant == nil && p.members != nil: // not all writers mark variants
+	case t.IsAnyJSON() && p.variant == nil && p.members != nil: // some writers do not mark variants
 		p.logical = variantType
 		p.findVariants()
 		return nil
@@ -107,7 +107,7 @@ func (p *part) project(f *Field) error {
 		return errors.Join(p.key.project(f.Children[0]), p.elem.project(f.Children[1]))
 	case t.IsList() && p.items != nil && p.key == nil:
 		if p.elem.node == p.items {
-			p.items.name = "array" // so that other names and members do not change what wraps says
+			p.items.name = "array" // keeps the result of wraps independent of renamed or dropped members
 		}
 		return p.elem.project(f.Children[0])
 	case t.IsStruct() && p.members != nil && p.variant == nil:

@@ -10,11 +10,11 @@ import (
 // format.
 type quirks struct {
 	ordered    bool // min_value and max_value have the order of their types, although the file does not say so
-	exact      bool // so they are the least and the greatest value
+	exact      bool // the bounds of strings are the true minimum and maximum
 	distinct   bool // a dictionary has each value once
-	loose      bool // they can be values that are in no row
+	loose      bool // the bounds can be values that are in no row
 	miscounts  bool // the number of NULLs can be wrong
-	badBounds  bool // there can be values outside the bounds
+	badBounds  bool // values can lie outside the bounds
 	badStrings bool // the same for byte arrays, whose number of NULLs can be wrong, too
 	shortSize  bool // the size of a column lacks the header of its dictionary
 }
@@ -23,9 +23,9 @@ type quirks struct {
 func quirksOf(createdBy string) (a quirks) {
 	name, number, _ := strings.Cut(strings.ToLower(createdBy), " version ")
 	version := make([]int, 3)
-	_, _ = fmt.Sscanf(number, "%d.%d.%d", &version[0], &version[1], &version[2]) // without a number it is 0
+	_, _ = fmt.Sscanf(number, "%d.%d.%d", &version[0], &version[1], &version[2]) // missing parts stay 0
 	before := func(fixed ...int) bool { return slices.Compare(version, fixed) < 0 }
-	if strings.HasPrefix(name, "polars") { // it may name the language, too
+	if strings.HasPrefix(name, "polars") { // the writer may name the language, too
 		name = "polars"
 	}
 	a.distinct = slices.Contains([]string{"eau2", "duckdb", "parquet-cpp-arrow", "parquet-mr"}, name)
@@ -33,7 +33,7 @@ func quirksOf(createdBy string) (a quirks) {
 	case "eau2":
 		a.exact = true
 	case "duckdb":
-		a.ordered = true // it writes column orders from 1.5 on
+		a.ordered = true // DuckDB writes column orders from 1.5 on
 	case "parquet-cpp": // pyarrow up to 3
 		a.loose, a.miscounts, a.badStrings = true, true, true
 	case "parquet-cpp-arrow":
@@ -51,7 +51,7 @@ func quirksOf(createdBy string) (a quirks) {
 	case "polars":
 		a.miscounts = true // once for each page (polars issue 29321)
 	case "arrow2 - native rust implementation of arrow": // older Polars; it gives no version
-		a.miscounts = true // those of a dictionary (arrow2 issue 1414)
+		a.miscounts = true // dictionary columns are affected (arrow2 issue 1414)
 		a.badBounds = true // the maximum can be too small (polars issue 7842)
 	}
 	return a

@@ -21,12 +21,12 @@ type reader struct {
 	node *node
 	codec
 	at, end int64 // the next page, and the end of the chunk
-	row     int   // of the row group: the next that begins in the next page
+	row     int   // the first row that begins in the next page, within the row group
 	left    int64 // values in the pages that were not read, for columns that are not flat
 
 	dict     values
 	dictPage []byte
-	entries  int // of dict; -1 if there is none
+	entries  int // the length of dict; -1 without a dictionary
 
 	checks bool // stream only converts the values, and keeps none
 
@@ -46,8 +46,8 @@ type scratch struct {
 	body     []byte // the current page, uncompressed
 	page     values
 
-	codes, defs   []uint32 // of the rows so far; defs is empty until there is a NULL
-	levels, picks []uint32 // of a page
+	codes, defs   []uint32 // cover all rows so far; defs is empty until there is a NULL
+	levels, picks []uint32 // cover one page
 	wide          []int64
 	table         []uint64
 }

@@ -41,9 +41,9 @@ type node struct {
 type bytesForm uint8
 
 const (
-	quotedBytes bytesForm = iota // as JSON strings
+	quotedBytes bytesForm = iota // JSON strings
 	rawBytes                     // unchanged: they are in the encoding of variants
-	base64Bytes                  // as JSON strings in base64
+	base64Bytes                  // JSON strings in base64
 )
 
 const maxSchemaDepth = 100

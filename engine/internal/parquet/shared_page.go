@@ -5,7 +5,7 @@ import "sync"
 // sharedPage is a page with rows of several chunks, which may be all of a large row group. It is
 // decompressed once for the Decoders that read it at the same time.
 type sharedPage struct {
-	at    int64 // its offset in the file
+	at    int64 // the offset in the file
 	users int   // guarded by the mu of the File
 
 	mu    sync.Mutex // guards the fields below

@@ -20,7 +20,7 @@ type Typed struct {
 	// Words has UUIDs, intervals or decimals, as the 16 bytes that each has in Arrow. Intervals must
 	// not be negative in Parquet.
 	Words    [][2]uint64
-	Offsets  []int32 // of lists or maps in their child, from 0 to its N
+	Offsets  []int32 // the start of each list or map in the child, from 0 to the child's N
 	Children []Typed // the members of structs, the elements of lists, or the entries of maps
 }
 

@@ -65,7 +65,7 @@ func (f *File) nulls(n *node, s *statistics, rows int64) int64 {
 // The orders of values, by the numbers of the fields of ColumnOrder.
 const (
 	typeOrder  = 1
-	totalOrder = 2 // of floats, with NaN
+	totalOrder = 2 // IEEE 754's order of floats, which includes NaN
 )
 
 // ordered reports whether min_value and max_value of a column have the order of its type. Without

@@ -11,10 +11,10 @@ import (
 // stringDict is the dictionary of a column chunk that is written. The zero value is empty.
 type stringDict struct {
 	page  []byte     // the body of the dictionary page
-	spans [][2]int   // of each string in it
+	spans [][2]int   // the start and end of each string in page
 	slots []dictSlot // a hash table with linear probing
 
-	source      *column.Dict // of the latest vectors
+	source      *column.Dict // the dictionary of the latest vectors
 	translation []uint32     // the code plus one, by the code in source
 }
 

@@ -27,7 +27,7 @@ const maxThriftDepth = 32
 // thrift reads values in the compact protocol of Thrift, without trusting them. After an error bad
 // is set, and all values are zero.
 type thrift struct {
-	b     []byte // not read yet
+	b     []byte // the unread input
 	depth int
 	bad   bool
 }

@@ -88,7 +88,7 @@ type part struct {
 	items     *node // what repeats
 	key, elem *part // key is nil for a list
 	members   []*part
-	variant   *shredded // if it is a variant, whose fields are in members
+	variant   *shredded // set for a variant, whose fields are in members
 
 	// In a variant: the streams of its leaves, and its name as that of a member.
 	streams []*stream

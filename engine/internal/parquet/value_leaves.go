@@ -75,7 +75,7 @@ const storedBytes times.Unit = -1
 type Intervals struct {
 	file        *File
 	chunk, leaf int
-	stored      []byte // of the rows that are not NULL
+	stored      []byte // the bytes of the rows that are not NULL
 	defs        []uint32
 }
 

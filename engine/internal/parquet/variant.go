@@ -65,7 +65,7 @@ const maxVariantScale = 38
 // variantDecoder makes JSON of values in the binary encoding of variants, which VariantEncoding.md
 // of the format describes. After an error its text means nothing.
 type variantDecoder struct {
-	keyOffsets packedInts // of the keys of objects, in keys
+	keyOffsets packedInts // the offset in keys of each object key
 	keys       []byte
 
 	// unread is the number of bytes of the current value that no part has used yet. Parts that
@@ -162,8 +162,8 @@ func (d *variantDecoder) key(id int64) []byte {
 // variantParts are the members of an object, or the elements of an array.
 type variantParts struct {
 	n       int
-	ids     packedInts // of the keys of an object
-	offsets packedInts // in values
+	ids     packedInts // the key id of each member of an object
+	offsets packedInts // the offset of each part in values
 	values  []byte
 }
 

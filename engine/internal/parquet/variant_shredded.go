@@ -18,8 +18,8 @@ type shredded struct {
 	encoded  *part // the field value; may be nil
 	typed    *part // the field typed_value; may be nil
 
-	elem    *shredded   // if typed is an array
-	members []*shredded // if typed is an object, in the order of their names
+	elem    *shredded   // set if typed is an array
+	members []*shredded // set if typed is an object; sorted by name
 }
 
 // findVariants prepares the variants in n for reading. A group that is not laid out as one stays a

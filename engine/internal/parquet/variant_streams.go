@@ -59,7 +59,7 @@ func (r *nestedReader) variants(ctx context.Context, p *part, in slots) (*column
 type stream struct {
 	levelRuns
 	text       []byte
-	start, end []uint32 // of the text of each value that is not NULL
+	start, end []uint32 // the range in text of each value that is not NULL
 	most       uint8
 	at, value  int // the next levels, and the next value
 }
@@ -140,7 +140,7 @@ func appendFloat(b []byte, x float64) []byte {
 
 // appendJSON appends a JSON string.
 func appendJSON(b, s []byte) []byte {
-	return jsontext.AppendString(b, unsafe.String(unsafe.SliceData(s), len(s))) // which keeps nothing
+	return jsontext.AppendString(b, unsafe.String(unsafe.SliceData(s), len(s))) // AppendString does not retain s
 }
 
 // def returns the next definition level, or 0 after the last.

@@ -20,8 +20,8 @@ const groupBytes = 128 << 20
 
 // These limits are for each thread. One stripe or row group may be larger.
 const (
-	waitingBytes = 8 << 20  // of the stripes that are not encoded yet
-	pendingBytes = 32 << 20 // of the values of the row groups that are complete, but not written
+	waitingBytes = 8 << 20  // limits the stripes that are not encoded yet
+	pendingBytes = 32 << 20 // limits the values of the row groups that are complete, but not written
 )
 
 // Writer writes a file. Each column of each row group is converted and encoded by a goroutine of
@@ -32,13 +32,13 @@ type Writer struct {
 	groupRows int
 	columns   []Column
 	leaves    []leaf
-	firstLeaf []int // by column, and then the number of leaves
+	firstLeaf []int // each column's first index in leaves, and then len(leaves)
 
 	current *pendingGroup   // takes rows; nil before its first
-	pending []*pendingGroup // that have all their rows
+	pending []*pendingGroup // complete row groups that are not written yet
 	begun   int             // row groups
 	threads int
-	room    *semaphore.Weighted // for the bytes of stripes
+	room    *semaphore.Weighted // limits the bytes of waiting stripes
 	tasks   *task.Group
 	ctx     context.Context // ends when a task fails
 	cancel  context.CancelFunc
@@ -47,8 +47,8 @@ type Writer struct {
 	w      io.Writer
 	at     int64
 	json   map[int]bool // the leaves of Column.JSON whose values have all been valid
-	groups []rowGroup   // that are written
-	rows   int64        // of these
+	groups []rowGroup   // the row groups written so far
+	rows   int64        // the total rows of groups
 }
 
 // NewWriter returns a Writer of a file with the given columns.

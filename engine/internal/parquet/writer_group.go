@@ -28,8 +28,8 @@ type pendingGroup struct {
 	w           *Writer
 	rows, bytes int
 	stripe      *stripe        // collects rows
-	queues      []chan *stripe // by column
-	encoders    []*encoder     // by leaf
+	queues      []chan *stripe // one for each column
+	encoders    []*encoder     // one for each leaf
 	encoded     chan struct{}  // gets an element for each column
 	written     chan struct{}  // is closed
 }
@@ -47,7 +47,7 @@ func (w *Writer) beginGroup(rows int) *pendingGroup {
 		if c.NewConverter != nil {
 			convert = c.NewConverter()
 		}
-		queue := make(chan *stripe, groupBytes/stripeBytes+1) // so it is never full
+		queue := make(chan *stripe, groupBytes/stripeBytes+1) // large enough that a send never blocks
 		g.queues = append(g.queues, queue)
 		w.tasks.Go(func() error {
 			g.encode(col, queue, convert)

@@ -19,7 +19,7 @@ type Column struct {
 
 	Logical  string // the encoded logical type for the metadata, or ""
 	Details  string // the same with its details, or ""
-	Declared string // its sqltype.Declaration.Name, or ""
+	Declared string // the column's sqltype.Declaration.Name, or ""
 	// JSON is nil, or says for each leaf whether its strings are JSON. The file marks such a leaf only
 	// if all its values are valid, because other programs refuse to read it otherwise.
 	JSON []bool
@@ -160,7 +160,7 @@ func (s *schemaWriter) value(name string, typ arrow.DataType, repetition int) ph
 		if t.TimeZone == "" {
 			inUTC = kindFalse
 		}
-		if t.Unit == arrow.Nanosecond { // it has no ConvertedType
+		if t.Unit == arrow.Nanosecond { // the unit has no ConvertedType
 			s.annotate(-1, timestamp, inUnit(nanos, inUTC))
 		} else {
 			s.annotate(10, timestamp, inUnit(micros, inUTC))
