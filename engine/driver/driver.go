@@ -90,7 +90,7 @@ func NewTypedConnector(db engine.DB) driver.Connector {
 
 // connector makes the connections of one sql.DB.
 type connector struct {
-	db     engine.DB    // of all connections; nil if source has nodes: each connection is a client then
+	db     engine.DB    // shared by all connections; nil if source has nodes: each is then its own client
 	source source       // may be zero
 	own    io.Closer    // closes with the connector; may be nil
 	losses atomic.Int64 // how often a node did not answer any more

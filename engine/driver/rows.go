@@ -21,7 +21,7 @@ import (
 type rows struct {
 	conn      *conn
 	from      *engine.Rows
-	converted sqltype.Kinds // of the columns that the option typed or times converts
+	converted sqltype.Kinds // the kinds of the columns that the option typed or times converts
 }
 
 func newRows(c *conn, from *engine.Rows) *rows {
@@ -73,12 +73,13 @@ func (r *rows) value(i int) (_ driver.Value, err error) {
 	}
 	v := r.from.Value(i)
 	switch {
-	case v.Type == engine.Float && v.Str != "" && r.conn.from.source.typed && k.Of == engine.NoKind: // it has no fixed scale
+	case v.Type == engine.Float && v.Str != "" && r.conn.from.source.typed && k.Of == engine.NoKind:
+		// A decimal without a fixed scale.
 		return v.Str, nil
 	case !v.Valid || k.Of == engine.NoKind:
 	case k.Of.IsTime():
 		return r.from.Time(i)
-	case k.Of == engine.Decimal: // as other drivers give them, so that no digit is lost
+	case k.Of == engine.Decimal: // a string loses no digit, and other drivers return one, too
 		digits := v.Str
 		if digits == "" {
 			digits = strconv.FormatFloat(v.Float, 'f', -1, 64)

@@ -22,7 +22,7 @@ type source struct {
 	times, typed bool                  // see format.TypingOf
 	scripts      bool                  // Exec takes several statements
 	sessions     bool                  // each connection has its own
-	login        statement.Credentials // for nodes
+	login        statement.Credentials // used only with nodes
 }
 
 // setters are functions by the names of options. Each one stores the value of its option.

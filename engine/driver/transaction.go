@@ -40,7 +40,7 @@ func (t tx) Commit() error {
 // Rollback undoes the changes.
 func (t tx) Rollback() error {
 	if t.db.InTransaction() {
-		_, _ = t.db.Exec(context.Background(), "ROLLBACK") // if it fails, IsValid has the connection closed
+		_, _ = t.db.Exec(context.Background(), "ROLLBACK") // IsValid discards the connection if this fails
 	}
 	return nil
 }

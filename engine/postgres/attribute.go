@@ -21,8 +21,8 @@ type attribute struct {
 	typ           sqltype.Type
 	stored        pgtype.OID
 	sent          pgtype.Type // what the server is asked for
-	unit          times.Unit  // of a date or timestamp
-	deterministic bool        // its collation finds strings equal only if their bytes are
+	unit          times.Unit  // set for a date or timestamp
+	deterministic bool        // the collation finds strings equal only if their bytes are
 }
 
 // newAttribute returns a column whose type has an OID and a modifier.

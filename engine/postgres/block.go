@@ -20,7 +20,7 @@ type block struct {
 // If its reader stalls while another query waits for the connection, it spills the remaining
 // blocks, since the reader may be waiting for that query.
 type blockWriter struct {
-	ctx  context.Context // of the reader
+	ctx  context.Context // the reader's context
 	to   chan<- block
 	free <-chan []byte // the data of earlier blocks
 

@@ -21,7 +21,7 @@ type catalog struct {
 	snapshot snapshot
 	pooled   bool                    // the connection is to a pooler
 	utf8     bool                    // the server's strings have the bytes that ours have
-	known    map[foreign.Name]*table // by the names that find them
+	known    map[foreign.Name]*table // tables by the names that resolve to them
 }
 
 func (d *database) Begin(ctx context.Context) (foreign.Catalog, error) {

@@ -20,7 +20,7 @@ type connection struct {
 	turn    chan struct{} // full while a query runs
 	waiters chan struct{} // each query that waits for its turn tries to send
 
-	lifetime context.Context // of all queries
+	lifetime context.Context // the context of all queries
 	stop     context.CancelFunc
 	running  sync.WaitGroup
 }
@@ -70,7 +70,7 @@ func (c *connection) use(ctx context.Context, query queryFunc) error {
 		return nil
 	}
 	if c.pg.TxStatus() == 'E' {
-		_, _ = c.exec("ROLLBACK TO " + savepoint) // if it fails, so does the next query
+		_, _ = c.exec("ROLLBACK TO " + savepoint) // the next query reports a failure
 	}
 	return describe(err)
 }
@@ -91,7 +91,7 @@ func (c *connection) cancellable(ctx context.Context, query queryFunc) error {
 		}
 		close(contended)
 		for due := receives(ctx.Done(), done); due; due = receives(time.After(cancelPause), done) {
-			_ = c.pg.CancelRequest(c.lifetime) // at worst the query runs to its end
+			_ = c.pg.CancelRequest(c.lifetime) // a failure only lets the query run to its end
 		}
 	})
 	return query(contended)

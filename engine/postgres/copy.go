@@ -97,7 +97,7 @@ func (f *field) add(data []byte) error {
 		f.out.AppendInt(int64(int32(binary.BigEndian.Uint32(data))))
 	case oid == pgtype.Bool && len(data) == 1:
 		f.out.AppendBool(data[0] != 0)
-	case oid == pgtype.Float8 && len(data) == 8 && data[0]&0x7f != 0x7f: // it is finite
+	case oid == pgtype.Float8 && len(data) == 8 && data[0]&0x7f != 0x7f: // the number is finite
 		f.out.AppendFloat(math.Float64frombits(binary.BigEndian.Uint64(data)))
 	case f.unit == times.Day && len(data) == 4:
 		f.addTime(int64(int32(binary.BigEndian.Uint32(data))), epochDay, math.MaxInt32)

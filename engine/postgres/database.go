@@ -34,7 +34,7 @@ type database struct {
 
 	mu      sync.Mutex
 	idle    []*pgconn.PgConn
-	closing []*pgconn.PgConn // they may still be cancelling their queries
+	closing []*pgconn.PgConn // discarded connections that may still be cancelling their queries
 }
 
 func open(ctx context.Context, c foreign.Config) (foreign.Database, error) {
@@ -141,7 +141,7 @@ func (d *database) end(conn *pgconn.PgConn, pooled bool) {
 func (d *database) discard(conn *pgconn.PgConn) {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
 	defer cancel()
-	_ = conn.Close(ctx)     // it has written nothing
+	_ = conn.Close(ctx)     // an error loses nothing: the connection only read
 	_ = conn.Conn().Close() // else pgconn reads the rest of an abandoned COPY
 	d.mu.Lock()
 	defer d.mu.Unlock()

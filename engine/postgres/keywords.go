@@ -94,7 +94,8 @@ func (k keywords) setAddresses(c *pgconn.Config) error {
 	if list == "" {
 		return nil
 	}
-	hosts := slices.CompactFunc(targets(c), func(a, b *pgconn.FallbackConfig) bool { // with and without TLS
+	// pgconn may list each host twice, with and without TLS.
+	hosts := slices.CompactFunc(targets(c), func(a, b *pgconn.FallbackConfig) bool {
 		return a.Host == b.Host && a.Port == b.Port
 	})
 	addresses, byHost := strings.Split(list, ","), map[string][]string{}

@@ -14,7 +14,7 @@ import (
 // table looks empty to earlier snapshots.
 type snapshot struct {
 	mu     sync.Mutex
-	tables []*table // that the statement has looked up
+	tables []*table // the tables that the statement has looked up
 
 	// These need the turn of the connection.
 	begun  bool
@@ -34,7 +34,7 @@ const (
 		AND (c.oid IS NULL OR c.relkind = 'r' AND c.relfilenode NOT IN (0, pg_relation_filenode(c.oid)))`
 
 	insufficientPrivilege = "42501"
-	maxSnapshots          = 20 // that a statement tries
+	maxSnapshots          = 20 // attempts of a statement to get a snapshot
 )
 
 var errReplaced = errors.New("a table was truncated or replaced after the snapshot was taken: run the statement again")
@@ -71,7 +71,7 @@ func beginWithRetries(c *connection, tables []*table) (err error) {
 		if err = begin(c, tables, mayLock); err == nil {
 			return nil
 		}
-		_, _ = c.exec("ROLLBACK") // if it fails, so does the next query
+		_, _ = c.exec("ROLLBACK") // the next query reports a failure
 		if e, ok := errors.AsType[*pgconn.PgError](err); ok && e.Code == insufficientPrivilege && mayLock {
 			mayLock = false // the owner of a view may read only some columns of its table
 		} else if !errors.Is(err, errReplaced) {

@@ -22,8 +22,8 @@ type table struct {
 	rows    int64
 	columns []attribute
 
-	visible     bool // its name finds it without a schema
-	truncatable bool // it is a table or a plain view; a materialized one never looks empty
+	visible     bool // the search path finds the table
+	truncatable bool // true for tables and plain views; a materialized view never looks empty
 	lockable    bool // the user may read all of it, as LOCK TABLE demands
 }
 

@@ -23,7 +23,7 @@ var (
 type attribute struct {
 	name      string
 	typ       sqltype.Type
-	inferred  bool // its values decide its type
+	inferred  bool // the type is inferred from the values
 	noNumbers bool // SQLite turns them into text
 }
 

@@ -92,7 +92,7 @@ func (c *catalog) begin() error {
 	})
 }
 
-func (c *catalog) Close() { _ = c.do(context.Background(), c.conn.Close) } // it has written nothing
+func (c *catalog) Close() { _ = c.do(context.Background(), c.conn.Close) } // the connection only read
 
 // do calls f, which may use the connection until ctx ends. The library panics if it lacks memory.
 func (c *catalog) do(ctx context.Context, f func() error) error {

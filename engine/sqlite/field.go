@@ -51,7 +51,7 @@ func textOf(row *sqlite3.Stmt, i int, class sqlite3.Datatype) string {
 		return foreign.View(row.ColumnRawBlob(i))
 	}
 	if class == sqlite3.FLOAT && !math.IsInf(row.ColumnFloat(i), 0) {
-		return column.FormatFloat(row.ColumnFloat(i)) // with all digits
+		return column.FormatFloat(row.ColumnFloat(i)) // keeps all digits
 	}
 	return foreign.View(row.ColumnRawText(i))
 }

@@ -19,7 +19,7 @@ import (
 type table struct {
 	catalog *catalog
 	name    string
-	stored  bool // it is neither a view nor virtual
+	stored  bool // the table is neither a view nor virtual
 	columns []attribute
 	rows    int64 // an estimate; 0 until it is open
 }
@@ -107,7 +107,7 @@ func (t *table) Condition(c foreign.Cond) (sql string, exact bool) {
 func (t *table) query(r foreign.Request) string {
 	list := make([]string, len(r.Cols))
 	for i, col := range r.Cols {
-		list[i] = "t." + sqltext.DoubleQuote(t.columns[col].name) // so that it is never taken for a string
+		list[i] = "t." + sqltext.DoubleQuote(t.columns[col].name) // SQLite never takes a qualified name for a string
 	}
 	return "SELECT " + strings.Join(list, ", ") + " FROM " + sqltext.DoubleQuote(t.name) + " t" + r.Clauses()
 }

@@ -26,8 +26,8 @@ func init() {
 type warehouse struct {
 	*restClient
 	config     properties
-	namespaces string // their path
-	separator  string // of the levels of a namespace
+	namespaces string // the URL path of the namespaces
+	separator  string // joins the levels of a namespace
 }
 
 // properties are settings that a catalogue sends. They may have secrets.
@@ -60,7 +60,7 @@ func openWarehouse(ctx context.Context, c foreign.Config) (foreign.Database, err
 	client.moveTo(ctx, answer.Overrides["uri"])
 	w.namespaces = strings.TrimSuffix("/v1/"+strings.Trim(w.config["prefix"], "/"), "/") + "/namespaces"
 	w.separator, _ = url.PathUnescape(w.config["namespace-separator"])
-	w.separator = cmp.Or(w.separator, "\x1f") // which all servers know
+	w.separator = cmp.Or(w.separator, "\x1f") // all servers know this default
 	return w, nil
 }
 
@@ -74,7 +74,7 @@ func (w *warehouse) Begin(context.Context) (foreign.Catalog, error) {
 type restCatalog struct {
 	*warehouse
 	tables        map[foreign.Name]foreign.Table
-	listed, pages int // so far
+	listed, pages int // names and pages received so far
 }
 
 // Limits of the lists of one statement.

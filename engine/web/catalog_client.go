@@ -21,10 +21,10 @@ import (
 // restClient sends requests to a REST catalogue of Iceberg. It follows no redirects, and its errors
 // have no text of the server, which could repeat a secret. Any number of goroutines may use it.
 type restClient struct {
-	endpoint string // without a slash at its end
+	endpoint string // has no trailing slash
 	// login is the form that asks tokenURL for a token, by OAuth2's client credentials; or "".
 	login, tokenURL string
-	vended          bool // it asks for the credentials of tables
+	vended          bool // requests ask for the tables' storage credentials
 	token           atomic.Pointer[accessToken]
 }
 
@@ -133,7 +133,7 @@ func (c *restClient) logIn(ctx context.Context) (*accessToken, error) {
 	if err == nil && answer.Token == "" {
 		err = errors.New("the answer has no token")
 	}
-	if err != nil { // not wrapped, since its 404 is not that of a table
+	if err != nil { // err is not wrapped, since its 404 does not mean a missing table
 		return nil, cmp.Or(ctx.Err(), fmt.Errorf("no token for CLIENT_ID, CLIENT_SECRET and OAUTH2_SCOPE: %v", err))
 	}
 	token := &accessToken{text: answer.Token}

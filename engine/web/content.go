@@ -111,7 +111,7 @@ func decoder(encoding string, start []byte, r io.Reader) (io.ReadCloser, error) 
 		return gzip.NewReader(r)
 	case "br":
 		return io.NopCloser(brotli.NewReader(r)), nil
-	case "deflate": // with the header of zlib, which some servers leave out (RFC 9110, 8.4.1.2)
+	case "deflate": // some servers omit the zlib header (RFC 9110, 8.4.1.2)
 		if len(start) > 1 && start[0]&0x0f == 8 && (int(start[0])<<8|int(start[1]))%31 == 0 {
 			return zlib.NewReader(r)
 		}

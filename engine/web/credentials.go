@@ -106,7 +106,7 @@ const refreshInterval = 5 * time.Minute
 type expiring struct {
 	name     string
 	provider credentials.Provider
-	optional bool // it may be absent: requests are anonymous if it has never given keys
+	optional bool // requests are anonymous if the provider has never given keys
 	until    time.Time
 }
 

@@ -35,7 +35,7 @@ type span struct{ at, n int64 }
 // a plain GET makes a copy, which must have all the bytes that were read before. So readers see
 // one content, even if the version differs between responses.
 type file struct {
-	name    string // without secrets
+	name    string // the address without secrets
 	size    int64
 	version string
 	strict  bool // other nodes may read it too, so another version is an error
@@ -47,7 +47,7 @@ type file struct {
 	seen     map[span]uint64 // the hash of each part that was read
 	noRanges bool
 	encoding string      // the Content-Encoding of all ranges
-	copy     io.ReaderAt // or nil
+	copy     io.ReaderAt // the local copy, or nil
 }
 
 func newFile(ctx context.Context, name string) *file {

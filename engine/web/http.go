@@ -25,8 +25,8 @@ var (
 		return http.ErrUseLastResponse
 	}}
 	followingClient = &http.Client{Transport: transport, CheckRedirect: func(next *http.Request, via []*http.Request) error {
-		next.Header.Del("Referer")
-		if len(via) >= maxRedirects { // it would have the query
+		next.Header.Del("Referer") // the header would reveal the query string
+		if len(via) >= maxRedirects {
 			return permanentError{fmt.Errorf("the server redirects more than %d times", maxRedirects)}
 		}
 		return nil

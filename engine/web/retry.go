@@ -21,7 +21,7 @@ const (
 	tries          = 5                      // over 1.5 s, after a connection has failed
 	busyTries      = 10                     // over 51 s, if the server says that it is overloaded or failing
 	silentTries    = 2
-	maxWait        = 5 * time.Minute // for all pauses of a request, if the server asks for them
+	maxWait        = 5 * time.Minute // limits the total pause that a server may ask of a request
 )
 
 // permanentError is an error that a retry would not fix.
@@ -35,7 +35,7 @@ func isPermanent(err error) bool { return errors.As(err, new(permanentError)) }
 type statusError struct {
 	error
 	status int
-	code   string        // of an error of S3
+	code   string        // S3's error code
 	after  time.Duration // the pause that the server asks for, or 0
 }
 

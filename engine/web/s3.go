@@ -35,7 +35,7 @@ func (buckets) List(ctx context.Context, address objstore.Address, _ bool) ([]ob
 	}
 	if strings.ContainsAny(key, fileset.Wildcards) {
 		objects, err := b.list(ctx, key[:strings.IndexAny(key, fileset.Wildcards+`\`)], key)
-		if statusOf(err) == http.StatusForbidden || errors.Is(err, errTooMany) { // it may be a key
+		if statusOf(err) == http.StatusForbidden || errors.Is(err, errTooMany) { // the pattern may be a literal key
 			if itself, err := b.stat(ctx, key); err == nil {
 				return itself, nil
 			}
@@ -43,7 +43,7 @@ func (buckets) List(ctx context.Context, address objstore.Address, _ bool) ([]ob
 		return objects, err
 	}
 	objects, err := b.stat(ctx, key)
-	if statusOf(err) == http.StatusNotFound { // it may be a directory
+	if statusOf(err) == http.StatusNotFound { // the key may be a directory
 		if objects, err := b.list(ctx, key+"/", key); len(objects) > 0 || errors.Is(err, errNoData) || errors.Is(err, errTooMany) {
 			return objects, err
 		}

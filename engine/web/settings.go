@@ -24,7 +24,7 @@ type settings struct {
 	region   string // "" if the server must tell
 	lookup   minio.BucketLookupType
 	keys     *credentials.Credentials
-	source   string // where the keys are from, for messages
+	source   string // the origin of the keys, for messages
 	vended   string // a digest of the credentials of a table; "" for those of the process
 }
 
@@ -132,7 +132,7 @@ func readINI(path string) (*ini.File, error) {
 		return nil, err
 	}
 	f, err := ini.LoadSources(ini.LoadOptions{AllowNestedValues: true, SpaceBeforeInlineComment: true, InsensitiveKeys: true}, text)
-	if err != nil { // it quotes a line, which may have a key
+	if err != nil { // err quotes a line, which may hold a secret
 		return nil, fmt.Errorf("%s has a line that is neither [a section] nor name = value", path)
 	}
 	return f, nil
