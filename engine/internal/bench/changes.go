@@ -41,9 +41,9 @@ type change struct {
 	name, title string
 	sql         []string // is timed
 	each        bool     // the figures are those of one statement
-	key         tableKey // of the table
+	key         tableKey // the table's primary key
 	warmUp      []string // runs first, and is not timed
-	before      []string // if set, it makes the change, and sql is a query
+	before      []string // makes the change if sql is a query
 	check       string   // the query whose answers are compared, if not changedSums
 }
 

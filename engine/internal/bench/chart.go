@@ -10,7 +10,7 @@ import (
 // The layout of a chart, in pixels.
 const (
 	chartWidth  = 880
-	chartLabels = 470 // where the titles end
+	chartLabels = 470 // the right edge of the titles
 	chartTop    = 46
 	chartRow    = 18
 	chartOctave = 60 // a factor of two

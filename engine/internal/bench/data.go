@@ -19,7 +19,7 @@ import (
 // statement that makes it.
 type dataset struct {
 	Table    string
-	Columns  []field // of the text
+	Columns  []field // the columns of the text files
 	Rows     int
 	SoR      string // path
 	CSV      string

@@ -70,7 +70,7 @@ type goAPI interface {
 // goCase is a line of the suite.
 type goCase struct {
 	name, title string
-	count       int64 // of its rows or queries
+	count       int64 // rows or queries in one run
 	run         func(goAPI) (answer int64, err error)
 	want        int64
 }
@@ -102,7 +102,7 @@ func goCases(ctx context.Context, rows int64) []goCase {
 			return sum, err
 		}, ofCalls},
 		{"point", "a prepared point query", int64(len(keys)), func(a goAPI) (int64, error) {
-			if err := a.indexSales(ctx); err != nil { // in the run that warms up
+			if err := a.indexSales(ctx); err != nil { // only the warm-up run builds the index
 				return 0, err
 			}
 			return findSales(a.DB(), keys)

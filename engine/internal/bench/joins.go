@@ -34,7 +34,7 @@ func joinTables(_ context.Context, o options) (all []dataset, err error) {
 	for _, t := range []struct {
 		table, value string
 		rows         int
-		keys         [][]int // of id1, id2 and id3
+		keys         [][]int // the values of id1, id2 and id3
 	}{
 		{"small", "v2", sizes[0], right[:1]},
 		{"medium", "v2", sizes[1], right[:2]},

@@ -9,7 +9,7 @@ import (
 type tableKey struct {
 	name       string
 	definition string   // follows the other columns
-	values     []string // of its own columns k0, k1, …, with # for the id of the row
+	values     []string // expressions for the key columns k0, k1, …, with # for the row's id
 }
 
 // scattered has another value for each id.

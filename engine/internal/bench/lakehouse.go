@@ -20,7 +20,7 @@ import (
 
 const (
 	lakehouseName = "lakehouse/file"
-	lakeFiles     = 4 // of the table with deleted rows
+	lakeFiles     = 4 // data files in the table with deleted rows
 	// lakeRows has the ids in a range. Those with an amount below 10 are deleted.
 	lakeRows = `SELECT i AS id, DATE '2024-01-01' + i // 10000 AS day, 'kind ' || h %% 8 AS kind, 'name ' || h // 8 %% 100000 AS name,
 		h // 11 %% 1000 AS amount, h // 13 %% 100000 / 100 AS price FROM (SELECT i, i * i %% 2147483647 * 48271 %% 2147483647 AS h FROM RANGE(%d, %d) r(i))`

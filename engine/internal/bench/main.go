@@ -102,7 +102,7 @@ func (o options) main(ctx context.Context) error {
 		return err
 	}
 	var head, text bytes.Buffer
-	earlier, _ := os.ReadFile(o.results) // if there are any
+	earlier, _ := os.ReadFile(o.results) // the file may not exist yet
 	switch {
 	case o.nodes > 0:
 		var all string

@@ -24,7 +24,7 @@ type nodeChange struct {
 
 const (
 	deleteFew      = "delete_few" // the case around which a query is measured
-	slowdownTarget = 1.2          // of that query
+	slowdownTarget = 1.2          // the acceptable slowdown of that query
 )
 
 // nodeChanges returns the cases in the order in which they run. file is the one to load.
@@ -193,7 +193,7 @@ func (w *writers) run(ctx context.Context, turns ...[]string) error {
 
 // A changeCost is the mean cost of a turn.
 type changeCost struct {
-	cpu, took time.Duration // of all nodes together; by the clock
+	cpu, took time.Duration // CPU time of all nodes; wall time
 	slowdown  float64       // a query's processor time after the change, divided by that before it
 }
 

@@ -182,7 +182,7 @@ func (r *nodesReport) ceilings(ctx context.Context) error {
 		return nil
 	})
 	fmt.Fprintln(r.out)
-	if r.name != "points" { // which cannot gain from more nodes
+	if r.name != "points" { // point queries cannot gain from more nodes
 		r.mean("ceiling", all)
 	}
 	if r.name == "tpch" && len(heavy) > 0 {

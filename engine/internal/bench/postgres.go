@@ -29,7 +29,7 @@ const (
 type pgServer struct {
 	*pgconn.PgConn
 	url string
-	pid int // of the process that serves the connection
+	pid int // the process that serves the connection
 }
 
 func (s *pgServer) run(ctx context.Context, sql string) error { return s.Exec(ctx, sql).Close() }

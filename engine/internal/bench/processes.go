@@ -22,13 +22,13 @@ type nodes struct {
 	name   string
 	list   []*process
 	client *remote.Client
-	files  []dataset // that queries read in place
+	files  []dataset // files that queries read in place
 }
 
 // process is one node.
 type process struct {
 	process *exec.Cmd
-	addr    string // for clients
+	addr    string // clients connect here
 	log     bytes.Buffer
 }
 

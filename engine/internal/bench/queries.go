@@ -4,7 +4,7 @@ package main
 type query struct {
 	Name   string
 	SQL    string
-	DuckDB string // if its SQL differs
+	DuckDB string // DuckDB's SQL, if it differs
 	// Load is set in place of a statement, for the load of these tables.
 	Load *source
 	// Check gives the answer of a statement that makes a table, or a file in the folder $dir. Its

@@ -23,7 +23,7 @@ import (
 type service struct {
 	*sql.DB
 	point *sql.Stmt
-	while time.Duration // of a measurement with all users
+	while time.Duration // the duration of a measurement with all users
 }
 
 const (

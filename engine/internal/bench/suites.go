@@ -12,7 +12,7 @@ import (
 type side struct {
 	Name         string
 	Duck, Stored bool
-	Threads      int // of eau2; 0 is one for each core
+	Threads      int // eau2's threads; 0 is one for each core
 }
 
 var (
@@ -50,7 +50,7 @@ type source struct {
 	name    string // differs for each size
 	tables  func(context.Context, options) ([]dataset, error)
 	memory  int    // the limit of both systems in bytes, or 0 for their defaults
-	dialect string // of eau2
+	dialect string // applies only to eau2
 }
 
 // A suite is a group of queries in one mode, and a line of the summary.

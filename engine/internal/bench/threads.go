@@ -13,7 +13,7 @@ import (
 
 // A scaling sums up lines whose sides are eau2 with the usual threads and with many.
 type scaling struct {
-	mean   // of the work ratios
+	mean   // the mean of the work ratios
 	most   line
 	serial time.Duration
 }

@@ -38,7 +38,7 @@ type transition struct {
 
 // An execution is what serialTime needs of a trace.
 type execution struct {
-	begin, end  trace.Time // of its region
+	begin, end  trace.Time // the bounds of the traced region
 	transitions []transition
 	ofRuntime   map[trace.GoID]bool
 }

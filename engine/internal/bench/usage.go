@@ -14,7 +14,7 @@ import (
 
 // A usage is what a statement costs a group of nodes.
 type usage struct {
-	took, busiest, all time.Duration // by the clock; CPU of the node that used most, and of all
+	took, busiest, all time.Duration // wall time; CPU time of the busiest node, and of all
 	sent               int64         // bytes over loopback, by any process
 	answer             *answer
 }
@@ -47,9 +47,9 @@ func (n *nodes) use(f func() error) (u usage, err error) {
 func (p *process) cpu() time.Duration { return cpuOf(p.process.Process.Pid) }
 
 func cpuOf(pid int) time.Duration {
-	const exact = 2 // with the inverted id, Linux's clock of a process: see clock_getcpuclockid(3)
+	const exact = 2 // selects the scheduler's CPU clock of a process: see clock_getcpuclockid(3)
 	var t unix.Timespec
-	_ = unix.ClockGettime(int32(^pid<<3|exact), &t) // if it has died, the query shows that
+	_ = unix.ClockGettime(int32(^pid<<3|exact), &t) // the query fails anyway if the process has died
 	return time.Duration(t.Nano())
 }
 
@@ -83,7 +83,7 @@ func measureInTurns(ctx context.Context, q query, runs int, above time.Duration,
 			}
 		}
 		if run == 0 && best[0].all < 20*time.Millisecond {
-			runs *= 20 // so that one of them is undisturbed
+			runs *= 20 // a short query needs many runs for one to be undisturbed
 		}
 	}
 	return best, nil
@@ -114,7 +114,7 @@ func (n *nodes) runOnce(ctx context.Context, q query, first bool) (u usage, err 
 type analysis struct {
 	stages  time.Duration // the sum of the times of each stage's busiest node
 	spilled float64       // MB
-	memory  int64         // of the operator that took most
+	memory  int64         // the most that any operator took
 }
 
 var (

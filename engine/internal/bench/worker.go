@@ -18,13 +18,13 @@ import (
 // A setup says how a side is opened.
 type setup struct {
 	Side    side
-	Path    string // of eau2's directory or DuckDB's file, if the side is stored
+	Path    string // eau2's directory or DuckDB's file, if the side is stored
 	Writes  bool
 	Once    bool // the engine is for one job, which the shell also tells eau2
 	Driver  bool // eau2 runs through database/sql, as DuckDB does, whose connection is a session
 	Memory  int
 	Temp    string // the folder for rows that spill
-	Dialect string // of eau2
+	Dialect string // applies only to eau2
 }
 
 // A job is statements that are timed together. The first job of a worker also opens its side.
@@ -44,7 +44,7 @@ type sample struct {
 	Serial    time.Duration // see serialTime
 	Peak      int64         // resident bytes of the process
 	Answer    *answer
-	Error     string // on its way from a child process
+	Error     string // carries the error of a child process
 }
 
 // A worker runs the jobs of one side. It does so in a child process, whose memory is that of this

@@ -67,7 +67,7 @@ type encoder struct {
 	err     error
 	depth   int
 	targets []target
-	numbers []uint32 // of the targets, from 1: a hash table with linear probing
+	numbers []uint32 // indexes into targets, plus 1: a hash table with linear probing
 }
 
 // nested encodes a part of a slice, map or interface.
@@ -87,7 +87,7 @@ type decoder struct {
 	codec.Reader
 	depth     int
 	targets   []target
-	addresses []unsafe.Pointer // for the targets, in a second pass
+	addresses []unsafe.Pointer // the targets' addresses, in a second pass
 }
 
 // nested decodes a part of a slice, map or interface.

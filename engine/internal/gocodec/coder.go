@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// coder encodes and decodes the values of one type at their addresses. Each value takes at least one
-// byte, so the size of a message bounds the lengths in it.
+// coder encodes and decodes the values of one type at their addresses. Each value takes at least
+// one byte, so the size of a message bounds the lengths in it.
 type coder struct {
 	encode      func(*encoder, unsafe.Pointer)
 	decode      func(*decoder, unsafe.Pointer)
@@ -22,13 +22,13 @@ type coder struct {
 // site is a type, and where it occurs in the whole value.
 type site struct {
 	typ      reflect.Type
-	isPart   bool   // it is not the whole value, nor what that points to
+	isPart   bool   // the site is neither the root value nor what that points to
 	hiddenBy string // the package of the nearest unexported field on the way to it, if any
 }
 
 func (s site) part(t reflect.Type) site { return site{t, true, s.hiddenBy} }
 
-var coders sync.Map // by site
+var coders sync.Map // caches the coder of each site
 
 func coderOf(s site) *coder {
 	c, ok := coders.Load(s)

@@ -5,9 +5,9 @@
 //	b, err := gocodec.Append(nil, state)
 //	state, err = gocodec.Decode[State](b)
 //
-// A value arrives as it was, with its unexported fields, its pointers to zero, and its empty and nil
-// slices and maps. Pointers and maps that were the same stay the same, also in cycles. Each slice
-// gets an array of its own.
+// A value arrives as it was, with its unexported fields, its pointers to zero, and its empty and
+// nil slices and maps. Pointers and maps that were the same stay the same, also in cycles. Each
+// slice gets an array of its own.
 //
 // A type is compiled once into a coder (coder.go). Some types encode themselves (methods.go), and
 // some stay behind (resource.go). A message has the value, then the targets of its pointers in the

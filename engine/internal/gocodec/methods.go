@@ -105,8 +105,8 @@ func (all compiler) byMethods(s site, m *methods) coder {
 }
 
 // withFields returns the coder of a struct whose methods may be those of an embedded field, such as
-// a time.Time, and then ignore the other fields. Reflection cannot tell, so the fields are sent too,
-// and fill in what the methods have left zero.
+// a time.Time, and then ignore the other fields. Reflection cannot tell, so the fields are sent
+// too, and fill in what the methods have left zero.
 func (all compiler) withFields(s site, own coder, embedded reflect.StructField) coder {
 	fields, structure := all.fields(s), all.structure(s)
 	return coder{

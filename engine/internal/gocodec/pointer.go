@@ -12,7 +12,7 @@ import (
 // target is a map, or what a pointer points to.
 type target struct {
 	address unsafe.Pointer
-	typ     reflect.Type // of the map or pointer
+	typ     reflect.Type // the type of the map or pointer
 	coder   *coder       // nil for a map
 }
 

@@ -22,7 +22,8 @@ func (all compiler) standardType(s site) (_ coder, ok bool) {
 		return all.location(), true
 	case t == reflect.TypeFor[sync.Map]():
 		return all.syncMap(s), true
-	case t.PkgPath() == "sync/atomic" && strings.HasPrefix(t.Name(), "Pointer["): // it has a [0]*T, and then the pointer
+	case t.PkgPath() == "sync/atomic" && strings.HasPrefix(t.Name(), "Pointer["):
+		// The fields of an atomic.Pointer[T] begin with a [0]*T, and only the pointer takes space.
 		return all.byKind(s.part(t.Field(0).Type.Elem())), true
 	}
 	return coder{}, false

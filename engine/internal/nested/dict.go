@@ -10,7 +10,7 @@ import (
 type parsedDict struct {
 	dict   *column.Dict
 	wait   int           // the rows that must still come before parsing is worth it
-	values *column.Array // by code, with NULL for an empty string; nil if they are not parsed
+	values *column.Array // a row for each code, NULL for an empty string; nil until parsed
 }
 
 // maxDictText limits the dictionaries that are parsed, since no budget counts their memory.

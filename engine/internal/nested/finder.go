@@ -11,8 +11,8 @@ import (
 
 // Finder follows a path from some rows of a nested array, or of a child of one, to their parts.
 type Finder struct {
-	a       *column.Array // that has the parts so far
-	rows    []int32       // of a; any for those that are missing
+	a       *column.Array // the array that the path has reached
+	rows    []int32       // positions in a; undefined where missing is set
 	missing []bool
 	rest    jsontext.Path // the steps within the texts of a
 	part    vector.Vec

@@ -23,7 +23,7 @@ type Lists struct {
 	Wrong []int32
 
 	of   *column.Array // the parent of Elements
-	rows []int32       // in it
+	rows []int32       // the vector's rows in that parent
 	last string        // the only text that was parsed for it, or ""
 	dict parsedDict
 

@@ -33,7 +33,7 @@ type Verifier struct {
 	Iterations int
 	Salt       []byte
 
-	storedKey, serverKey []byte // without them, no password matches
+	storedKey, serverKey []byte // no password matches if these are nil
 }
 
 // New returns the verifier of a password, with a random salt.
@@ -90,7 +90,7 @@ func Parse(text string) (v Verifier, err error) {
 	if len(parts) != 5 {
 		return Verifier{}, errMalformed
 	}
-	v.Iterations, _ = strconv.Atoi(parts[1]) // after any error, String differs from text
+	v.Iterations, _ = strconv.Atoi(parts[1]) // any error makes v.String differ from text
 	for i, field := range []*[]byte{&v.Salt, &v.storedKey, &v.serverKey} {
 		*field, _ = base64.StdEncoding.DecodeString(parts[2+i])
 	}

@@ -14,7 +14,7 @@ type Collector struct {
 	dense   bitset
 	rest    *roaring64.Bitmap // numbers outside of the bitset
 	pending []uint64          // numbers to be added to rest
-	bytes   int64             // of rest
+	bytes   int64             // the size of rest
 	flushAt int               // length at which pending is added
 }
 

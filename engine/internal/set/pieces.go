@@ -24,7 +24,7 @@ func InPieces[T integer](xs []T) *Set {
 		return nil
 	}
 	base := uint64(lo) &^ (1<<pageBits - 1)
-	first := make([]uint32, (uint64(hi)-base)>>pageBits+1) // by page: its first word plus 1, or 0
+	first := make([]uint32, (uint64(hi)-base)>>pageBits+1) // each page's first word plus 1, or 0
 	for _, x := range xs {
 		first[(uint64(int64(x))-base)>>pageBits] = 1
 	}

@@ -144,7 +144,7 @@ func (s *Set) bounds() (lo, hi int64, ok bool) {
 		return 0, 0, false
 	}
 	lo, hi = int64(s.sparse.Minimum()), int64(s.sparse.Maximum())
-	if hi < 0 && lo >= 0 { // there are members of both signs
+	if hi < 0 && lo >= 0 { // the members have both signs
 		it := s.sparse.Iterator()
 		it.AdvanceIfNeeded(1 << 63)
 		lo = int64(it.Next())
@@ -225,7 +225,7 @@ func (s *Set) Clone() *Set {
 	if s.sparse != nil {
 		return &Set{sparse: s.sparse.Clone()}
 	}
-	return &Set{dense: bitset{s.dense.base, slices.Clone(s.dense.words)}, pieces: s.pieces} // which never change
+	return &Set{dense: bitset{s.dense.base, slices.Clone(s.dense.words)}, pieces: s.pieces} // pieces are immutable
 }
 
 // makeSparse makes the set sparse.

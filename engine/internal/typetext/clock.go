@@ -12,10 +12,10 @@ import (
 // Times formats dates and times. It caches the string of the last date, because the next is often
 // the same.
 type Times struct {
-	Digits int // of fractional seconds: times are numbers of 10^-Digits seconds
+	Digits int // the precision: times count units of 10^-Digits seconds
 
 	day  int64
-	text []byte // of day
+	text []byte // day, formatted
 }
 
 // durationDigits is the number of digits of fractional seconds that times of day and intervals
@@ -100,7 +100,7 @@ func (t *Times) clock(b []byte, n uint64) []byte {
 	}
 	point := len(b)
 	b = strconv.AppendUint(b, second+fraction, 10)
-	b[point] = '.' // in place of the 1 that has kept the leading zeros
+	b[point] = '.' // overwrites the 1 that kept the leading zeros
 	return bytes.TrimRight(b, "0")
 }
 

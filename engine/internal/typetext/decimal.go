@@ -71,7 +71,7 @@ func Decimal(b []byte, scale int) (float64, Width) {
 		return float64(n/1e4) / math.Pow10(scale-4), Narrow
 	}
 	number, ok := numberOf(b, scale)
-	if !ok { // it has more than 38 digits, most of which may be zeros
+	if !ok { // the number has more than 38 digits, most of which may be zeros
 		number, ok, _ = decimal.Parse(string(appendLong(nil, b, scale)))
 	}
 	x, exact := number.Float64()

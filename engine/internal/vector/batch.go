@@ -28,19 +28,19 @@ type Batch struct {
 	// Expected is the number of rows that would get here from the whole scan if all batches were as
 	// selective as this one. It is 0 if that is not known.
 	Expected int64
-	room     *Room // for strings
+	room     *Room // memory for strings
 
 	n    int
 	cols []*Vec // nil if not loaded yet
 	mine []*Vec // backing memory of cols
 	own  []*Vec // backing memory of loaded columns; see vecAt
 
-	gathered []*Vec // by column: what Native has returned for a selection; may be nil
-	nested   []*Vec // by column: what Nested has returned, if it IsNested
+	gathered []*Vec // each column's result of Native for a selection; may be nil
+	nested   []*Vec // each column's result of Nested, if it IsNested
 
-	arrays []*column.Array // by column; nil for computed ones, and if all are computed
-	vecs   []*Vec          // by column; nil for those of arrays, and if all are
-	source []uint8         // by column: the index of its rows in rows; nil if all have the same
+	arrays []*column.Array // each column's array, or nil; a nil slice if all are computed
+	vecs   []*Vec          // each column's computed vector, or nil; a nil slice if none has one
+	source []uint8         // each column's index in rows; nil if all share one selection
 	rows   []selection     // never empty
 	fresh  bool            // nobody else uses the vectors
 
@@ -487,7 +487,7 @@ func isGatheredFast(a *column.Array) bool {
 // KeptBytes returns the memory that a reference to a range of n rows of a keeps from being freed.
 func KeptBytes(a *column.Array, n int) int64 {
 	if !a.Transient {
-		return 0 // its table has it anyway
+		return 0 // the table keeps the array alive anyway
 	}
 	return a.Size() * int64(n) / int64(a.N)
 }
@@ -504,9 +504,9 @@ func (b *Batch) Take(i int) *Vec {
 	if !v.Borrowed {
 		return v
 	}
-	const maxCopied = 1 << 20 // of computed strings, which may all be the same long one
+	const maxCopied = 1 << 20 // bytes of computed strings, which may all alias one long string
 	stored := b.arrays != nil && b.arrays[i] != nil
-	if stored && b.arrays[i].Layout == column.UUIDs { // their text has only these rows
+	if stored && b.arrays[i].Layout == column.UUIDs { // the text was formatted for just these rows
 		return v
 	}
 	if stored && b.rows[b.sourceOf(i)].rows != nil || !stored && !v.Const && v.TextLen() <= maxCopied {
@@ -564,7 +564,7 @@ func (s *selection) compose(o *selection, sel []int32) {
 	}
 	buf := s.buf[:0]
 	if buf == nil {
-		buf = make([]int32, 0, min(4*len(sel), Size)) // not nil, even for no rows
+		buf = make([]int32, 0, min(4*len(sel), Size)) // must not be nil, even for no rows
 	}
 	if old == nil {
 		buf = append(buf, sel...)

@@ -8,7 +8,7 @@ import (
 // Interner numbers distinct strings from 0, for a dictionary that a query makes. It hashes each
 // once, which a map cannot. The zero value is empty.
 type Interner struct {
-	Strings []string // by code; the caller may replace one by a copy
+	Strings []string // indexed by code; the caller may replace one by a copy
 
 	slots []uint64 // the high half of a hash, and a code plus 1; 0 if free
 }

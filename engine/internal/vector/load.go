@@ -100,7 +100,7 @@ func loadStrings(dst []string, a *column.Array, lo int, sel []int32) {
 		for i, end := range off[1:][:len(dst)] {
 			s := text[start:end]
 			if start == end {
-				s = "" // it would keep the text from being freed
+				s = "" // an empty substring would keep the text from being freed
 			}
 			dst[i], start = s, end
 		}

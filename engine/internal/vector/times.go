@@ -13,7 +13,7 @@ import (
 // a plan has such columns. Batch.Col formats them, so only the callers of Batch.Native see them.
 type Times struct {
 	*times.Scale
-	Codes []int8 // of each row's form; nil if the scale has only one
+	Codes []int8 // each row's form code; nil if the scale has only one form
 	// Formatted, unless it is nil, is set when Batch.Col formats the column. The workers of the query
 	// then format the later batches, in parallel.
 	Formatted *atomic.Bool
@@ -35,7 +35,7 @@ func (v *Vec) SetTimes(s *times.Scale, numbers, codes *Vec) {
 		v.AddNulls(codes.Null)
 		v.Times.Codes = make([]int8, v.Len())
 		for i, code := range codes.Int {
-			if uint64(code) < uint64(len(s.Forms)) { // that of a NULL is undefined
+			if uint64(code) < uint64(len(s.Forms)) { // the code of a NULL is undefined
 				v.Times.Codes[i] = int8(code)
 			}
 		}

@@ -23,8 +23,8 @@ type Vec struct {
 	Float []float64
 	Str   []string
 	Code  []uint32
-	Dict  *column.Dict // if not nil, the values are Dict.Value(Code[i])
-	Times *Times       // if not nil, the INTs stand for strings: see Batch.Native
+	Dict  *column.Dict // may be nil; else the values are Dict.Value(Code[i])
+	Times *Times       // may be nil; else the INTs stand for strings: see Batch.Native
 
 	Nested Nested // see IsNested
 	// Digits has all digits of the numbers that Float or Int holds only the nearest value of, and ""
@@ -40,10 +40,10 @@ type Vec struct {
 	// them would keep all of it from being freed, so whoever keeps some must copy them.
 	Borrowed bool
 
-	Stop   func() error // from the batch for which a function computes this vector
+	Stop   func() error // copied from the batch for which a function computes this vector
 	Losses *loss.Tally  // likewise, for what is lost in a result, and not in an argument
 
-	room *Room // for strings
+	room *Room // memory for strings
 	// made is the number of bytes that functions allocated for the strings. The strings may be
 	// substrings of them.
 	made int
@@ -53,7 +53,7 @@ type Vec struct {
 	extra int    // space beyond minTail that a block needs, because a string has outgrown one
 
 	recycles bool         // blocks come from the pool
-	pooled   []*textBlock // those taken since the last Reset
+	pooled   []*textBlock // blocks taken since the last Reset
 	owned    bool         // see Own
 }
 
@@ -70,7 +70,7 @@ func (v *Vec) Reset(t column.Type, n int) {
 	v.Type, v.Const, v.Dict, v.Null, v.made, v.Borrowed = t, false, nil, nil, 0, false
 	v.Code, v.Lost, v.Times, v.Digits, v.Scales = v.Code[:0], v.Lost[:0], nil, nil, nil
 	v.Nested.Array, v.Nested.Formatted, v.owned = nil, nil, false
-	if len(v.pooled) > 0 { // their strings may be in use
+	if len(v.pooled) > 0 { // strings in these blocks may still be in use
 		v.recycles, v.pooled = false, nil
 	}
 	switch t {
