@@ -296,7 +296,7 @@ func newKeygenCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			key, text := make([]byte, 32), "/"
-			for strings.ContainsAny(text, "+/") { // a URL can hold it, and older nodes read it as a key
+			for strings.ContainsAny(text, "+/") { // the secret must need no escaping in a URL
 				rand.Read(key) // cannot fail
 				text = base64.StdEncoding.EncodeToString(key)
 			}

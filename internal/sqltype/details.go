@@ -7,9 +7,9 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// The details of a kind are what releases before protocol 6 do not know of it. They refuse an
-// encoded type that has more, so manifests, messages and files hold the coarse type where they look
-// for it, and the full encoding in a place that they pass over.
+// The details of a kind are what the first encoding of types lacks. Old clients refuse an encoded
+// type that has more, and old directories and files have none. So manifests, messages and files
+// hold the coarse type in its original place, and the full encoding apart from it.
 
 // Coarse returns the Base of k without its details.
 func (k Kind) Coarse() Kind {
@@ -47,7 +47,7 @@ func (t Type) EncodeFull() string {
 }
 
 // EncodeForParts is Encode with the details that decide how the parts of nested values are read and
-// written. Older nodes refuse these.
+// written.
 func (t Type) EncodeForParts() string {
 	if t.IsNested() || t.Sub == Blob {
 		return t.EncodeFull()

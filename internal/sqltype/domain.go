@@ -246,7 +246,7 @@ func (t Type) AsDeclared(name string) Type {
 	return t.inNamedDomain(name)
 }
 
-// EncodeDomains is EncodeForParts with the domains. Nodes before protocol 8 refuse these.
+// EncodeDomains is EncodeForParts with the domains.
 func (t Type) EncodeDomains() string {
 	if !t.HasDomains() {
 		return t.EncodeForParts()

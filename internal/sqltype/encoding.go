@@ -249,8 +249,8 @@ func OfBytes(b []byte) (ks Kinds) {
 }
 
 // Arg returns k, without most details, as a constant argument of a function in a plan: its Byte as
-// an INT if that has all of it, because older nodes know only that, and else its encoding as a
-// STRING. It has domains only if an enum needs them for its order.
+// an INT if that has all of it, and else its encoding as a STRING. It has domains only if
+// an enum needs them for its order.
 func (k Kind) Arg() column.Value {
 	if k.HasEnums() {
 		return column.StringValue(k.Type().EncodeDomains())

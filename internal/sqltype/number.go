@@ -11,7 +11,7 @@ import (
 
 // IsCode reports whether the values are postcodes, ids or the like, where two texts are different
 // even if their numbers are equal. LONG_DIGITS that are only wide numbers, so that 1.5 equals 1.50,
-// have the Point '.'. That also keeps their keys away from older nodes, which know no fractions.
+// have the Point '.'.
 func (k Kind) IsCode() bool {
 	return (k.Of == column.Digits || k.Of == column.LongDigits) && k.Point == 0
 }
@@ -20,7 +20,7 @@ func (k Kind) IsCode() bool {
 const maxPadded = 1000
 
 // appendNumberKey appends the sign of a number, the count of its digits before the point, and all
-// its digits. Other texts come after all numbers. Older nodes make the same keys of whole numbers.
+// its digits. Other texts come after all numbers.
 func appendNumberKey(dst []byte, s string) []byte {
 	number := s
 	if s != "" && (s[0] <= ' ' || s[len(s)-1] <= ' ') {

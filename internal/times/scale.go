@@ -248,7 +248,7 @@ func (s *Scale) Number(text string) (n int64, ok bool) {
 		return s.First() + int64(i), true
 	}
 	i, ok := slices.BinarySearch(s.Above, text)
-	if t, isTime := Parse(text, 0); isTime && !ok { // an older node may have taken a time for none
+	if t, isTime := Parse(text, 0); isTime && !ok { // an earlier release may have stored a time as a non-time
 		n, ok = s.Unit.Number(t)
 		return n, ok && n >= s.Lo && n <= s.Hi
 	}
