@@ -166,10 +166,10 @@ func (e *edge) search() int64 {
 		if !x.Valid {
 			return i < s.i
 		}
-		if !limit.Valid && e.Offset != 0 { // a NULL limit lies beyond all values
+		if !limit.Valid { // a NULL limit lies beyond all values
 			return e.Offset > 0
 		}
-		if order := x.Compare(limit); order != 0 && limit.Valid {
+		if order := x.Compare(limit); order != 0 {
 			return order < 0 != k.Desc
 		}
 		return e.after == 1

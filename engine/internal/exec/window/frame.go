@@ -76,10 +76,8 @@ func search[T cmp.Ordered](dst []int32, all span, keys, limits []T, k, l *vector
 	for _, nulls := range []span{{all.lo, s.lo}, {s.hi, all.hi}} {
 		fill(dst[nulls.lo:nulls.hi], edge(nulls))
 	}
-	beyond := edge(s) // older nodes send no side
-	if side < 0 {
-		beyond = s.lo
-	} else if side > 0 {
+	beyond := s.lo // the bound for a NULL limit
+	if side > 0 {
 		beyond = s.hi
 	}
 	passed := func(x, limit T) bool { return x == limit && after || x != limit && x < limit != desc }
