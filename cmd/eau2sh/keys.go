@@ -109,14 +109,14 @@ func (k *keys) writeByte(c byte) {
 			k.state = keyFunction
 		case c >= 0x40 && c <= 0x7e:
 			k.state = keyPlain
-			k.csi(string(k.sequence))
+			k.handleCSI(string(k.sequence))
 		case c < 0x20 || len(k.sequence) > maxSequence:
 			k.state = keyPlain
 		}
 	case keySS3:
 		k.state = keyPlain
 		if strings.IndexByte("ABCDHF", c) >= 0 {
-			k.arrow(c)
+			k.handleArrow(c)
 		} else if c == 'M' {
 			k.out = append(k.out, '\r')
 		}
@@ -148,8 +148,8 @@ func (k *keys) escape(c byte) {
 	}
 }
 
-// arrow handles an arrow, Home or End, given as the last byte of its sequence.
-func (k *keys) arrow(c byte) {
+// handleArrow handles an arrow, Home or End, given as the last byte of its sequence.
+func (k *keys) handleArrow(c byte) {
 	switch c {
 	case 'A':
 		k.out = utf8.AppendRune(k.out, runeUp)
@@ -160,8 +160,8 @@ func (k *keys) arrow(c byte) {
 	}
 }
 
-// csi handles a complete sequence after ESC[.
-func (k *keys) csi(sequence string) {
+// handleCSI handles a complete sequence after ESC[.
+func (k *keys) handleCSI(sequence string) {
 	parameters, final := sequence[:len(sequence)-1], sequence[len(sequence)-1]
 	_, modifier, modified := strings.Cut(parameters, ";")
 	modified = modified && modifier != "" && modifier != "1"
@@ -173,7 +173,7 @@ func (k *keys) csi(sequence string) {
 	case final == 'D' && modified:
 		k.out = append(k.out, 0x1b, 'b')
 	case strings.IndexByte("ABCDHF", final) >= 0:
-		k.arrow(final)
+		k.handleArrow(final)
 	case sequence == "1~" || sequence == "7~":
 		k.out = append(k.out, 1)
 	case sequence == "4~" || sequence == "8~":

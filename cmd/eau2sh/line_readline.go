@@ -258,7 +258,7 @@ func (e *readlineEditor) suspend() {
 		}
 	}
 	e.rl.Terminal.EnterRawMode()
-	e.view.again()
+	e.view.restore()
 }
 
 // noCompleter prevents completion by readline, because OnChange does it.

@@ -68,7 +68,7 @@ func (sh *shell) repl() error {
 			entry.Reset()
 			continue
 		case err == io.EOF:
-			return sh.left()
+			return sh.checkTerminated()
 		case err != nil:
 			err = fmt.Errorf("cannot read from the terminal: %w", err)
 			sh.report(err)
@@ -92,7 +92,7 @@ func (sh *shell) repl() error {
 			sh.runEntered(stmts)
 		}
 	}
-	return sh.left()
+	return sh.checkTerminated()
 }
 
 // remember adds an entry to the history.
@@ -174,8 +174,8 @@ func (sh *shell) hangUp() {
 	}
 }
 
-// left returns errTerminated if a signal ended the prompt, and nil otherwise.
-func (sh *shell) left() error {
+// checkTerminated returns errTerminated if a signal ended the prompt, and nil otherwise.
+func (sh *shell) checkTerminated() error {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	if sh.terminated {

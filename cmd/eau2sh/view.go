@@ -87,8 +87,8 @@ func (v *view) printAbove(text string) {
 	v.paint()
 }
 
-// again paints the line after another program used the screen.
-func (v *view) again() {
+// restore paints the line after another program used the screen.
+func (v *view) restore() {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.row = 0

@@ -65,7 +65,7 @@ func (c *connection) use(ctx context.Context, query queryFunc) error {
 		}
 	}
 	defer func() { <-c.turn }()
-	err := c.cancellable(ctx, query)
+	err := c.runCancellable(ctx, query)
 	if err == nil {
 		return nil
 	}
@@ -78,9 +78,9 @@ func (c *connection) use(ctx context.Context, query queryFunc) error {
 // cancelPause is the time between requests to cancel. The server ignores one that comes too early.
 const cancelPause = 200 * time.Millisecond
 
-// cancellable calls query, and asks the server to cancel it if ctx has ended and another one waits.
-// No request is under way when it returns.
-func (c *connection) cancellable(ctx context.Context, query queryFunc) error {
+// runCancellable calls query, and asks the server to cancel it if ctx has ended and another one
+// waits. No request is under way when it returns.
+func (c *connection) runCancellable(ctx context.Context, query queryFunc) error {
 	contended, done := make(chan struct{}), make(chan struct{})
 	var watching sync.WaitGroup
 	defer watching.Wait()

@@ -40,7 +40,7 @@ func (w *writer) value(v *vector.Vec, i int) {
 	case v.Type == column.Bool:
 		w.cell(plainStyle, `" t="b"><v>0</v></c>`)
 	case v.Type == column.Int && (v.Int[i] >= maxWhole || v.Int[i] <= -maxWhole):
-		w.asText(v.Value(i).String(), "numbers of more than 15 digits are text, since Excel would round them")
+		w.appendAsText(v.Value(i).String(), "numbers of more than 15 digits are text, since Excel would round them")
 	case v.Type == column.Int:
 		w.number(float64(v.Int[i]), "0") // General shows 12 digits with an exponent
 	case v.Type == column.Float && (math.IsNaN(v.Float[i]) || math.IsInf(v.Float[i], 0)):
@@ -55,7 +55,7 @@ func (w *writer) value(v *vector.Vec, i int) {
 	case k.Of == column.Time || k.Of == column.Interval:
 		w.duration(v.Text(i), k)
 	case k.Of == column.Amount:
-		w.amount(v.Text(i), k)
+		w.appendAmount(v.Text(i), k)
 	default:
 		w.text(v.Text(i))
 	}
@@ -88,7 +88,7 @@ func (w *writer) instant(s string, k sqltype.Kind) {
 	case !ok:
 		w.text(s)
 	case t.Sec*1000 < (leapDay+1-unixDay)*dayMillis:
-		w.asText(s, "dates before March 1900 are text, since spreadsheets lack them or disagree on them")
+		w.appendAsText(s, "dates before March 1900 are text, since spreadsheets lack them or disagree on them")
 	case !t.Clock:
 		w.number(float64(t.Sec*1000/dayMillis+unixDay), "yyyy-mm-dd")
 	default:
@@ -122,7 +122,7 @@ func (w *writer) duration(s string, k sqltype.Kind) {
 	case !ok:
 		w.text(s)
 	case iv.Months != 0 || days < 0 || micros < 0 || float64(days+1) > lastDay:
-		w.asText(s, "intervals that are negative or have months are text, since Excel has no such durations")
+		w.appendAsText(s, "intervals that are negative or have months are text, since Excel has no such durations")
 	default:
 		w.days(s, days*times.DayMicros+micros, "[h]:mm:ss")
 	}
@@ -140,13 +140,13 @@ func (w *writer) days(s string, micros int64, format string) {
 	w.number(float64(ms)/dayMillis, format)
 }
 
-// amount appends an amount as a number, with its unit in the format.
-func (w *writer) amount(s string, k sqltype.Kind) {
+// appendAmount appends an amount as a number, with its unit in the format.
+func (w *writer) appendAmount(s string, k sqltype.Kind) {
 	a, ok := sqltype.ParseAmount(s, k.Point)
 	x, finite := a.Float()
 	switch {
 	case !ok || !finite || a.Unclear && k.Point == 0 || len(strings.Trim(a.Plain(), "-0.")) > 15:
-		w.asText(s, "amounts that are unclear or have more than 15 digits are text")
+		w.appendAsText(s, "amounts that are unclear or have more than 15 digits are text")
 	case a.Unit == "":
 		w.number(x, "")
 	default:
@@ -154,8 +154,8 @@ func (w *writer) amount(s string, k sqltype.Kind) {
 	}
 }
 
-// asText appends a value for which a sheet has no type, and says why.
-func (w *writer) asText(s, why string) {
+// appendAsText appends a value for which a sheet has no type, and says why.
+func (w *writer) appendAsText(s, why string) {
 	w.warn(why, s)
 	w.text(s)
 }

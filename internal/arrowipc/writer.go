@@ -77,7 +77,7 @@ func (w *Writer) Write(columns []arrow.Array) error {
 // Close writes the end. It must be called once, and does not close the io.Writer.
 func (w *Writer) Close() error {
 	w.start()
-	w.prefix(0)
+	w.writePrefix(0)
 	if w.file && w.err == nil {
 		w.meta.Finish(w.footerTable())
 		footer := w.meta.FinishedBytes()
@@ -141,13 +141,13 @@ func (w *Writer) start() {
 func (w *Writer) message(kind byte, header offset, bodySize int64) {
 	w.meta.Finish(messageTable(w.meta, kind, header, bodySize))
 	b := w.meta.FinishedBytes()
-	w.prefix(len(b) + -len(b)&7)
+	w.writePrefix(len(b) + -len(b)&7)
 	w.writePadded(b)
 	w.meta.Reset()
 }
 
-// prefix writes the continuation mark and the size of the metadata. Size 0 ends a stream.
-func (w *Writer) prefix(size int) {
+// writePrefix writes the continuation mark and the size of the metadata. Size 0 ends a stream.
+func (w *Writer) writePrefix(size int) {
 	w.write(binary.LittleEndian.AppendUint64(nil, uint64(size)<<32|math.MaxUint32))
 }
 

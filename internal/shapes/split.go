@@ -325,8 +325,8 @@ type leafDict struct {
 
 var errUnique = errors.New("the strings do not repeat")
 
-// added notes that further strings were looked up.
-func (d *leafDict) added(n int) {
+// countLookups notes that further strings were looked up.
+func (d *leafDict) countLookups(n int) {
 	const enough = 1 << 15
 	if d.DictBuilder == nil {
 		return
@@ -412,6 +412,6 @@ func nullsOf(t column.Type, n int) *column.Array {
 
 func (b *leafBuilder) flush() {
 	b.ExtendStrings(b.text, b.starts, b.ends)
-	b.dict.added(b.strings)
+	b.dict.countLookups(b.strings)
 	b.text, b.starts, b.ends, b.strings = b.text[:0], b.starts[:0], b.ends[:0], 0
 }

@@ -155,7 +155,7 @@ func appendInSteps(b *column.Builder, a *column.Array, added func(values int)) {
 
 func (b *leafBuilder) addArray(a *column.Array) {
 	if a.Type == b.Leaf.Type.Storage {
-		appendInSteps(b.Builder, a, b.dict.added)
+		appendInSteps(b.Builder, a, b.dict.countLookups)
 		return
 	}
 	for range a.N {

@@ -167,8 +167,8 @@ func (p *parser) year(short bool) int {
 	return 1969 + (p.number(2, 2)+31)%100
 }
 
-// gap skips what stands between the parts of a date with the name of its month.
-func (p *parser) gap() {
+// skipGap skips what stands between the parts of a date with the name of its month.
+func (p *parser) skipGap() {
 	mark := p.eatAny("-/,.")
 	p.need(p.blanks() || mark)
 }
@@ -193,7 +193,7 @@ func (p *parser) date(o Order) (y, m, d int) {
 	}
 	for day := time.Sunday; day <= time.Saturday && !p.atDigit(); day++ {
 		if p.name(day.String()) {
-			p.gap()
+			p.skipGap()
 			break
 		}
 	}
@@ -201,12 +201,12 @@ func (p *parser) date(o Order) (y, m, d int) {
 	switch {
 	case digits == 0:
 		m = p.month()
-		p.gap()
+		p.skipGap()
 		if p.digits() == 4 && len(p.s) == 4 {
 			return p.year(false), m, 1
 		}
 		d = p.day()
-		p.gap()
+		p.skipGap()
 		return p.lastYear(), m, d
 	case digits == 8 || digits == 14:
 		return p.compact()
@@ -226,9 +226,9 @@ func (p *parser) date(o Order) (y, m, d int) {
 		return p.year(true), m, first
 	}
 	if p.peek(1)-'0' > 9 && (p.peek(0) != '.' || p.peek(2)-'0' > 9) {
-		p.gap()
+		p.skipGap()
 		m = p.month()
-		p.gap()
+		p.skipGap()
 		return p.lastYear(), m, first
 	}
 	between := p.s[0]

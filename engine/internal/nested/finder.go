@@ -91,7 +91,7 @@ func (f *Finder) key(key string) {
 	off := f.a.Off
 	for i, row := range f.rows {
 		at := slices.Index(keys.C8[off[row]:off[row+1]], uint8(code))
-		f.found(i, off[row]+int32(at), at >= 0)
+		f.moveTo(i, off[row]+int32(at), at >= 0)
 	}
 	f.enter(f.a.Children[1])
 }
@@ -104,12 +104,12 @@ func (f *Finder) Key(key func(i int) string) {
 		for at < off[row+1] && keys.Text(int(at)) != wanted {
 			at++
 		}
-		f.found(i, at, at < off[row+1])
+		f.moveTo(i, at, at < off[row+1])
 	}
 	f.enter(f.a.Children[1])
 }
 
-func (f *Finder) found(i int, row int32, ok bool) {
+func (f *Finder) moveTo(i int, row int32, ok bool) {
 	f.rows[i] = row
 	if !ok {
 		f.rows[i], f.missing[i] = 0, true

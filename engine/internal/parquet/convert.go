@@ -28,13 +28,13 @@ func (n *node) convert(v *values) error {
 	case n.logical == timeOfDay:
 		v.clockMicros(n.unit)
 	case n.isIntervalPart():
-		v.partOfIntervals(n.intervalPart)
+		v.extractIntervalPart(n.intervalPart)
 	case n.kind == int96s && n.numbers != 0:
 		return v.countInt96s(n.numbers)
 	case n.kind == int96s:
-		v.int96s()
+		v.formatInt96s()
 	case n.logical == decimal:
-		return v.decimals(n)
+		return v.convertDecimals(n)
 	case n.logical == float16:
 		v.floats = v.floats[:0]
 		for _, at := range v.start {
@@ -43,7 +43,7 @@ func (n *node) convert(v *values) error {
 	case n.logical == uuid:
 		v.formatBytes(36, sqltype.AppendUUID)
 	case n.logical == interval:
-		v.intervals()
+		v.formatIntervals()
 	case n.unsigned && n.kind == int32s:
 		for i, x := range v.ints {
 			v.ints[i] = int64(uint32(x))
@@ -77,8 +77,8 @@ func (v *values) formatBytes(size int, f func(b, value []byte) []byte) {
 	v.text = text
 }
 
-// int96s makes strings of the timestamps that int96 reads.
-func (v *values) int96s() {
+// formatInt96s makes strings of the timestamps that int96 reads.
+func (v *values) formatInt96s() {
 	v.ints = v.ints[:0]
 	t := typetext.Times{Digits: 9}
 	v.formatBytes(30, func(b, value []byte) []byte {
@@ -87,8 +87,8 @@ func (v *values) int96s() {
 	})
 }
 
-// intervals makes strings of numbers of months, days and milliseconds.
-func (v *values) intervals() {
+// formatIntervals makes strings of numbers of months, days and milliseconds.
+func (v *values) formatIntervals() {
 	t := typetext.Times{Digits: 3}
 	v.formatBytes(32, func(b, value []byte) []byte {
 		part := func(i int) int64 { return int64(binary.LittleEndian.Uint32(value[4*i:])) }

@@ -89,7 +89,7 @@ func (e *encoder) add(t Typed, at entries) {
 		e.ints = appendPresent(reserve(e.ints, e.expected), t.Int, t.Null)
 	}
 	if len(e.plain) >= pageBytes && e.chunk.kind != boolean {
-		e.plainPage()
+		e.writePlainPage()
 	}
 }
 
@@ -139,14 +139,14 @@ func (e *encoder) beginPage() { e.body = e.levels.appendTo(e.body[:0], e.leaf) }
 
 // endPage writes the current page, whose body is complete.
 func (e *encoder) endPage(as encoding) {
-	e.page(dataPage, as, e.levels.n, e.body)
+	e.writePage(dataPage, as, e.levels.n, e.body)
 	e.chunk.values += int64(e.levels.n)
 	e.chunk.stats.nulls += int64(e.levels.nulls(uint8(e.leaf.def)))
 	e.levels.reset()
 }
 
-// plainPage writes a page with e.plain, unless it would have no entries.
-func (e *encoder) plainPage() {
+// writePlainPage writes a page with e.plain, unless it would have no entries.
+func (e *encoder) writePlainPage() {
 	if e.levels.n > 0 {
 		e.beginPage()
 		e.body, e.plain = append(e.body, e.plain...), e.plain[:0]
@@ -154,9 +154,9 @@ func (e *encoder) plainPage() {
 	}
 }
 
-// dictionaryPages writes a dictionary of n values, and one page with codes.
-func (e *encoder) dictionaryPages(dict []byte, n int, codes []uint32) {
-	e.page(dictionaryPage, plain, n, dict)
+// writeDictionaryPages writes a dictionary of n values, and one page with codes.
+func (e *encoder) writeDictionaryPages(dict []byte, n int, codes []uint32) {
+	e.writePage(dictionaryPage, plain, n, dict)
 	e.chunk.dict, e.chunk.data = 0, int64(len(e.pages))
 	width := max(bitsOf(n-1), 1)
 	e.beginPage()
@@ -195,8 +195,8 @@ func (e *encoder) numbersPackWell(body []byte) bool {
 	return len(packNumbers(e.packed, sample, sampled)) <= len(e.packed)+len(e.packed)/16
 }
 
-// page compresses body, and writes it after its header.
-func (e *encoder) page(kind pageKind, as encoding, values int, body []byte) {
+// writePage compresses body, and writes it after its header.
+func (e *encoder) writePage(kind pageKind, as encoding, values int, body []byte) {
 	e.compress(body)
 	t := thriftWriter{b: e.pages}
 	t.begin()

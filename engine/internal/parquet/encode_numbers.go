@@ -32,14 +32,14 @@ func (e *encoder) finishFloats() {
 
 func (e *encoder) finishInts() {
 	if len(e.ints) == 0 {
-		e.plainPage()
+		e.writePlainPage()
 		return
 	}
 	lo, hi := kernel.MinMax(e.ints)
 	e.chunk.stats.min, e.chunk.stats.max = e.appendInts(nil, lo), e.appendInts(nil, hi)
 	if dict := e.codeInts(lo, uint64(hi-lo)); dict != nil {
 		e.plain = e.appendInts(e.plain, dict...)
-		e.dictionaryPages(e.plain, len(dict), e.numberCodes)
+		e.writeDictionaryPages(e.plain, len(dict), e.numberCodes)
 		return
 	}
 	e.beginPage()
@@ -125,7 +125,7 @@ func (e *encoder) addFixed(t Typed) {
 }
 
 func (e *encoder) finishFixed() {
-	e.plainPage()
+	e.writePlainPage()
 	if u := &e.units; u.some {
 		e.chunk.stats.min, e.chunk.stats.max = appendUnits(nil, u.lo), appendUnits(nil, u.hi)
 	}

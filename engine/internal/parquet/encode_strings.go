@@ -92,7 +92,7 @@ func (e *encoder) endDictionary(pays bool) {
 			e.strings = append(e.strings, d.value(uint32(code)))
 		}
 		e.observe(e.strings)
-		e.dictionaryPages(d.page, d.len(), e.codes)
+		e.writeDictionaryPages(d.page, d.len(), e.codes)
 	} else {
 		for _, code := range e.codes {
 			e.strings = append(e.strings, d.value(code))
@@ -106,7 +106,7 @@ func (e *encoder) finishStrings() {
 	if !e.isPlain {
 		e.endDictionary(e.dict.len() < len(e.codes))
 	}
-	e.plainPage()
+	e.writePlainPage()
 	if b := &e.bounds; b.some && max(len(b.lo), len(b.hi)) <= maxStatBytes {
 		e.chunk.stats.min, e.chunk.stats.max = append([]byte{}, b.lo...), append([]byte{}, b.hi...)
 	}

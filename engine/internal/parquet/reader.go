@@ -100,7 +100,7 @@ func (r *reader) next(ctx context.Context) (pageHeader, error) {
 			return h, err
 		}
 		if h.kind == dictionaryPage && r.node.take < lengths {
-			err = r.dictionary(h)
+			err = r.readDictionary(h)
 		}
 		if err != nil {
 			return h, err
@@ -190,8 +190,8 @@ func (r *reader) data(h pageHeader, dst []byte, wanted int) ([]byte, error) {
 // These are far above what pages have: about a million bytes.
 const maxPage, maxValues = 1 << 30, 1 << 26
 
-// dictionary reads a dictionary page.
-func (r *reader) dictionary(h pageHeader) error {
+// readDictionary reads a dictionary page.
+func (r *reader) readDictionary(h pageHeader) error {
 	if r.row > 0 && r.readsUUIDs() {
 		return damaged("its dictionary comes after its values")
 	}

@@ -25,8 +25,8 @@ func (f *File) addUnitsLeaves(col int) {
 	}
 }
 
-// units makes INTs of one word of the stored decimals.
-func (v *values) units(n *node) {
+// convertToUnits makes INTs of one word of the stored decimals.
+func (v *values) convertToUnits(n *node) {
 	if n.kind == int64s {
 		return
 	}

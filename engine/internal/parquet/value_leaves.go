@@ -53,9 +53,9 @@ func (v *values) clockMicros(digits int) {
 	}
 }
 
-// partOfIntervals makes numbers of intervals: their months, days or microseconds, for the part 0, 1
-// or 2.
-func (v *values) partOfIntervals(part int) {
+// extractIntervalPart makes numbers of intervals: their months, days or microseconds, for the part
+// 0, 1 or 2.
+func (v *values) extractIntervalPart(part int) {
 	numbers, factor := v.makeInts(len(v.start)), intervalFactors[part]
 	for i, at := range v.start {
 		numbers[i] = factor * int64(binary.LittleEndian.Uint32(v.text[int(at)+4*part:]))

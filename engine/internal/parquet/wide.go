@@ -93,10 +93,10 @@ func (v *values) uint64s(width typetext.Width) error {
 	return nil
 }
 
-// decimals converts whole numbers of units, which are stored as such or as big-endian bytes.
-func (v *values) decimals(n *node) error {
+// convertDecimals converts whole numbers of units, which are stored as such or as big-endian bytes.
+func (v *values) convertDecimals(n *node) error {
 	if n.word != shapes.NoWord {
-		v.units(n)
+		v.convertToUnits(n)
 		return nil
 	}
 	var buf [8]byte

@@ -48,7 +48,7 @@ func Collect[T integer](c *Collector, xs []T) {
 			words[at>>6] |= 1 << (at & 63)
 			continue
 		}
-		c.outside(uint64(int64(x)))
+		c.addSparse(uint64(int64(x)))
 	}
 }
 
@@ -62,11 +62,11 @@ func CollectRows[T integer](c *Collector, xs []T, rows []int32) {
 			words[at>>6] |= 1 << (at & 63)
 			continue
 		}
-		c.outside(uint64(int64(x)))
+		c.addSparse(uint64(int64(x)))
 	}
 }
 
-func (c *Collector) outside(x uint64) {
+func (c *Collector) addSparse(x uint64) {
 	if c.pending = append(c.pending, x); len(c.pending) >= max(c.flushAt, minFlush) {
 		c.flush()
 	}

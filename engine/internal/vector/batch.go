@@ -78,19 +78,19 @@ func NewBatchWith(n int, cols []*Vec, arrays []*column.Array) *Batch {
 // SetWindow makes b the rows lo to lo+n of a chunk's arrays. Row 0 of the window is row lo.
 func (b *Batch) SetWindow(arrays []*column.Array, lo, n int) {
 	b.arrays, b.vecs, b.n, b.fresh, b.Place, b.Expected = arrays, nil, n, false, Place{}, 0
-	b.oneSource(lo)
+	b.setSingleSource(lo)
 	b.unload(len(arrays))
 }
 
 // SetCols makes b a batch of computed vectors with n rows each.
 func (b *Batch) SetCols(n int, cols []*Vec) {
 	b.arrays, b.vecs, b.n, b.cols, b.fresh, b.Place, b.Expected = nil, cols, n, cols, false, Place{}, 0
-	b.oneSource(0)
+	b.setSingleSource(0)
 	b.unloadTexts()
 }
 
-// oneSource gives all columns the rows from lo on.
-func (b *Batch) oneSource(lo int) {
+// setSingleSource gives all columns the rows from lo on.
+func (b *Batch) setSingleSource(lo int) {
 	b.source, b.rows, b.textBounds = nil, resize(b.rows, 1), nil
 	b.rows[0].share(&selection{lo: lo})
 }

@@ -144,7 +144,7 @@ func (b *Batch) SetColumn(src *Batch, i, lo, hi int) {
 	b.unload(1)
 	b.arrays, b.vecs = append(b.arrays[:0], nil), append(b.vecs[:0], nil)
 	from := &src.rows[src.sourceOf(i)]
-	b.oneSource(from.lo + lo)
+	b.setSingleSource(from.lo + lo)
 	to := &b.rows[0]
 	if from.rows != nil {
 		to.lo, to.rows = from.lo, from.rows[lo:hi]

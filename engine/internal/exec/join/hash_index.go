@@ -107,7 +107,7 @@ func (j *Join) encodeKeys(ctx context.Context, x *hashIndex, all []*vector.Batch
 			if err := enc.Encode(x.layout, b); err != nil {
 				return err
 			}
-			x.slots(enc, at[row:row+b.Len()])
+			x.findSlots(enc, at[row:row+b.Len()])
 			for w := range words {
 				copy(words[w][row:], enc.Keys[w])
 			}
@@ -165,8 +165,8 @@ func (x *hashIndex) setTags(p *partition) {
 	}
 }
 
-// slots sets at to the slots of the rows that enc has encoded.
-func (x *hashIndex) slots(enc *key.Encoder, at []uint32) {
+// findSlots sets at to the slots of the rows that enc has encoded.
+func (x *hashIndex) findSlots(enc *key.Encoder, at []uint32) {
 	if x.layout.Dense {
 		copy(at, enc.Off)
 	} else {

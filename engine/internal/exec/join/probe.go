@@ -139,21 +139,21 @@ func (p *Prober) drain(b *vector.Batch) error {
 			return nil
 		}
 		p.p, p.k = p.p[:n], p.k[:n]
-		if err := p.candidates(b); err != nil {
+		if err := p.matchCandidates(b); err != nil {
 			return err
 		}
 	}
 }
 
-// candidates finds out which candidates match, and passes on the rows of an Inner or a Single.
-func (p *Prober) candidates(b *vector.Batch) error {
+// matchCandidates finds out which candidates match, and passes on the rows of an Inner or a Single.
+func (p *Prober) matchCandidates(b *vector.Batch) error {
 	if b.Stop != nil {
 		if err := b.Stop(); err != nil {
 			return err
 		}
 	}
 	if !p.inner() && p.on == nil && p.test == nil {
-		return p.matches(p.p, p.k, nil)
+		return p.recordMatches(p.p, p.k, nil)
 	}
 	probe := p.p
 	if isEach(probe, b.Len()) {
@@ -200,7 +200,7 @@ func (p *Prober) match(pairs *vector.Batch) error {
 		return nil
 	}
 	if test == nil {
-		return p.matches(rows, build, pairs)
+		return p.recordMatches(rows, build, pairs)
 	}
 	for i, r := range rows {
 		null := test.IsNull(i)
@@ -210,8 +210,8 @@ func (p *Prober) match(pairs *vector.Batch) error {
 	return nil
 }
 
-// matches notes that rows match, and passes on their pairs if the result has them.
-func (p *Prober) matches(rows, build []int32, pairs *vector.Batch) error {
+// recordMatches notes that rows match, and passes on their pairs if the result has them.
+func (p *Prober) recordMatches(rows, build []int32, pairs *vector.Batch) error {
 	kind := p.j.node.Kind
 	_, unique := p.search.(*uniqueSearch)
 	if kind != plan.Inner && (kind != plan.Single || !unique) || p.j.node.PreservesProbe() {
@@ -252,7 +252,7 @@ func (p *Prober) emitByMatch(b *vector.Batch) error {
 	n := p.j.node
 	switch {
 	case n.Kind == plan.Mark:
-		return p.marked(b)
+		return p.emitMarked(b)
 	case (n.Kind == plan.Semi || n.Kind == plan.Anti) && !n.BuildLeft:
 		if p.rows = rowsWhere(p.rows, p.found, n.Kind == plan.Semi); len(p.rows) == 0 {
 			return nil
@@ -271,8 +271,8 @@ func (p *Prober) emitByMatch(b *vector.Batch) error {
 	return p.push(&p.out)
 }
 
-// marked passes on the rows of b with the result of a mark join.
-func (p *Prober) marked(b *vector.Batch) error {
+// emitMarked passes on the rows of b with the result of a mark join.
+func (p *Prober) emitMarked(b *vector.Batch) error {
 	p.mark.Reset(column.Bool, b.Len())
 	copy(p.mark.Bool, p.found)
 	for i, null := range p.null {

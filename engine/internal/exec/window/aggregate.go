@@ -21,13 +21,13 @@ func (r *run) aggregate() {
 	case f == function.Count && c.Distinct, f == function.ApproxCountDistinct:
 		r.countDistinct(args, counts)
 	case f == function.Mode:
-		r.modes(args, counts)
+		r.computeModes(args, counts)
 	case f == function.Quantile || f == function.QuantileDisc || f == function.WideQuantile:
-		r.quantiles(args, counts)
+		r.computeQuantiles(args, counts)
 	case f == function.Mad:
-		r.medianDeviations(args, counts)
+		r.computeMAD(args, counts)
 	case r.picking:
-		r.best(args, counts)
+		r.pickBest(args, counts)
 	case f == function.Count:
 		for i, frame := range r.pieces {
 			r.out.Int[i] = int64(counts.in(frame))
@@ -41,7 +41,7 @@ func (r *run) aggregate() {
 	case f == function.BoolAnd || f == function.BoolOr:
 		r.logical(args[0].Bool, counts)
 	case f.OfMoments():
-		r.moments(args, counts)
+		r.computeMoments(args, counts)
 	case f == function.GroupConcat && !c.Distinct && len(c.OrderBy) == 0 && c.Frame.Exclude == plan.NoOthers:
 		r.concatenate(args[0].Strings(), counts)
 	case f.Grows || f.User || f == function.GroupConcat || c.Distinct || len(c.OrderBy) > 0:
@@ -137,7 +137,7 @@ func (r *run) sumFloats(v []float64, counts counter) {
 	})
 }
 
-func (r *run) moments(args []*vector.Vec, counts counter) {
+func (r *run) computeMoments(args []*vector.Vec, counts counter) {
 	add := func(s function.Moments, i int32) function.Moments {
 		if !counts.has(i) {
 			return s
@@ -206,9 +206,9 @@ func (r *run) concatenate(v []string, counts counter) {
 	r.fail(r.grow(max(bytes-all.Len(), 0))) // the operators above may copy each result
 }
 
-// best computes the aggregates that return the value of the row with the best key: MIN, ARG_MAX,
-// LAST and the like.
-func (r *run) best(args []*vector.Vec, counts counter) {
+// pickBest computes the aggregates that return the value of the row with the best key: MIN,
+// ARG_MAX, LAST and the like.
+func (r *run) pickBest(args []*vector.Vec, counts counter) {
 	f, keys := r.call.Func, args[len(args)-1]
 	least := f == function.Min || f == function.ArgMin || f == function.AnyValue
 	switch {

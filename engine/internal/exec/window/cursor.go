@@ -125,7 +125,7 @@ func (t *countingCursor) nth(n int64) int64 {
 	return t.at - 1
 }
 
-// edge finds a bound of the frame of each row, as run.bounds does.
+// edge finds a bound of the frame of each row, as run.findBounds does.
 type edge struct {
 	plan.Bound
 	unit          plan.FrameUnit

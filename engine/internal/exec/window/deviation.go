@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// medianDeviations computes MAD from the ranks of the values of the frame.
-func (r *run) medianDeviations(args []*vector.Vec, counts counter) {
+// computeMAD computes MAD from the ranks of the values of the frame.
+func (r *run) computeMAD(args []*vector.Vec, counts counter) {
 	ids, examples := r.identify(args)
 	inFrame := make(rankSet, len(examples)+1)
 	d := deviation{find: func(k int) float64 { return args[0].Float[examples[inFrame.nth(k)]] }}

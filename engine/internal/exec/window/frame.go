@@ -15,8 +15,8 @@ type span struct{ lo, hi int32 }
 // frames sets lo and hi for the frame of the call.
 func (r *run) frames() {
 	r.lo, r.hi = r.sized(r.lo), r.sized(r.hi)
-	r.bounds(r.lo, r.call.Frame.From, 0)
-	r.bounds(r.hi, r.call.Frame.To, 1)
+	r.findBounds(r.lo, r.call.Frame.From, 0)
+	r.findBounds(r.hi, r.call.Frame.To, 1)
 	for i, lo := range r.lo {
 		r.hi[i] = max(lo, r.hi[i])
 	}
@@ -25,8 +25,8 @@ func (r *run) frames() {
 	copy(r.hi[r.own.hi:], r.lo[r.own.hi:])
 }
 
-// bounds sets dst to the first index at a bound, or if after is 1, to the first one after it.
-func (r *run) bounds(dst []int32, b plan.Bound, after int64) {
+// findBounds sets dst to the first index at a bound, or if after is 1, to the first one after it.
+func (r *run) findBounds(dst []int32, b plan.Bound, after int64) {
 	by := b.Offset + after
 	switch {
 	case b.Value != nil:
@@ -57,8 +57,8 @@ func (r *run) bounds(dst []int32, b plan.Bound, after int64) {
 	}
 }
 
-// search is bounds for a RANGE in one partition. k and l have the NULLs of keys and limits. side
-// is the Offset of the bound.
+// search is findBounds for a RANGE in one partition. k and l have the NULLs of keys and limits.
+// side is the Offset of the bound.
 func search[T cmp.Ordered](dst []int32, all span, keys, limits []T, k, l *vector.Vec, side int64, desc, after bool) {
 	edge := func(s span) int32 {
 		if after {

@@ -114,9 +114,9 @@ func slideDistinct[T comparable](r *run, counts counter, m monoid[T], result fun
 	}
 }
 
-// modes computes MODE with a tournament. The score of a value has its count, and below that its
-// inverted id, so that the smallest wins a tie.
-func (r *run) modes(args []*vector.Vec, counts counter) {
+// computeModes computes MODE with a tournament. The score of a value has its count, and below that
+// its inverted id, so that the smallest wins a tie.
+func (r *run) computeModes(args []*vector.Vec, counts counter) {
 	ids, examples := r.identify(args)
 	rows := make([]int32, len(examples))
 	scores := newTree(len(examples), func(a, b uint64) uint64 { return max(a, b) })
@@ -130,8 +130,8 @@ func (r *run) modes(args []*vector.Vec, counts counter) {
 	}
 }
 
-// quantiles computes QUANTILE and QUANTILE_DISC from the ranks of the values of the frame.
-func (r *run) quantiles(args []*vector.Vec, counts counter) {
+// computeQuantiles computes QUANTILE and QUANTILE_DISC from the ranks of the values of the frame.
+func (r *run) computeQuantiles(args []*vector.Vec, counts counter) {
 	ids, examples := r.identify(args)
 	v, inFrame := args[0], make(rankSet, len(examples)+1)
 	nth := func(k int) float64 {

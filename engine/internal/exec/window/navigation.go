@@ -30,7 +30,7 @@ func (r *run) pick() {
 		return
 	}
 	if !c.Func.Framed() {
-		r.neighbours(n, counts, rows)
+		r.pickNeighbours(n, counts, rows)
 		return
 	}
 	for i, frame := range r.pieces {
@@ -52,8 +52,8 @@ func (r *run) pick() {
 	}
 }
 
-// neighbours is pick for LAG and LEAD.
-func (r *run) neighbours(n *vector.Vec, counts counter, rows []int32) {
+// pickNeighbours is pick for LAG and LEAD.
+func (r *run) pickNeighbours(n *vector.Vec, counts counter, rows []int32) {
 	sign := int64(1)
 	if r.call.Func == function.Lag {
 		sign = -1

@@ -19,7 +19,7 @@ func (r *run) rank() {
 		}
 		return
 	case function.Ntile:
-		r.tiles(r.values(r.call.Args[0]))
+		r.computeTiles(r.values(r.call.Args[0]))
 		return
 	}
 	for starts := range r.groups {
@@ -39,8 +39,8 @@ func (r *run) rank() {
 	}
 }
 
-// tiles computes NTILE.
-func (r *run) tiles(tiles *vector.Vec) {
+// computeTiles computes NTILE.
+func (r *run) computeTiles(tiles *vector.Vec) {
 	for lo, hi := range r.partitions {
 		for i, n := int(lo), int64(hi-lo); i < int(hi); i++ {
 			switch k, at := tiles.Int[i], int64(i)-int64(lo); {

@@ -246,7 +246,7 @@ func (w *Window) readBatch(r *resultReader, i, lo int) (hi int, err error) {
 				return 0, err
 			}
 		case result.from != nil:
-			w.picked(v, c.Args[0], result.from[lo:hi], r.rows[:hi-lo])
+			w.gatherPicked(v, c.Args[0], result.from[lo:hi], r.rows[:hi-lo])
 		default:
 			v.Slice(result.values, lo, hi)
 		}
@@ -271,8 +271,8 @@ func resultColumns(width, calls int) (cols []*vector.Vec, from []int) {
 	return cols, from
 }
 
-// picked sets v to the values of e in the rows from. rows is as long, and is overwritten.
-func (w *Window) picked(v *vector.Vec, e plan.Expr, from, rows []int32) {
+// gatherPicked sets v to the values of e in the rows from. rows is as long, and is overwritten.
+func (w *Window) gatherPicked(v *vector.Vec, e plan.Expr, from, rows []int32) {
 	for i, row := range from {
 		rows[i] = max(row, 0)
 	}
