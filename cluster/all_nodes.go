@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/eau2db/eau2/internal/legacy"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -29,8 +28,7 @@ func errMissing(m Member, err error) error {
 	return fmt.Errorf("in a cluster this needs every node: %w", atMember(m, err))
 }
 
-// askAll sends a request to members, and calls f with each answer. It skips nodes of earlier
-// releases, which do not know the request.
+// askAll sends a request to members, and calls f with each answer.
 func (n *Node) askAll(ctx context.Context, members []Member, kind string, request []byte, f func(reply []byte) error) error {
 	var g task.Group
 	for _, m := range members {
@@ -38,8 +36,6 @@ func (n *Node) askAll(ctx context.Context, members []Member, kind string, reques
 			b, err := n.call(ctx, m, kind, request)
 			if err == nil {
 				return atMember(m, f(b))
-			} else if legacy.IsUnknownRequest(err, kind) {
-				return nil
 			} else if errors.Is(err, ErrUnavailable) {
 				return errMissing(m, err)
 			}

@@ -14,7 +14,7 @@ import (
 func TestDecimalsLoseTheirTextOnlyWhenAllNodesReadThem(t *testing.T) {
 	low, high := make([]int64, 1100), make([]int64, 1100)
 	low[7], high[7] = 4, 1
-	ctx, first := t.Context(), firstProtocol[feature.BinaryValues]
+	ctx, first := t.Context(), firstProtocol[feature.TaggedFields]
 	m := startMeshOf(t, first-1, 2, 2, true)
 	m.protocol = first
 	for upgraded, want := range []column.Layout{column.Plain, column.Decimals} {

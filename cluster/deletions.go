@@ -7,7 +7,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/feature"
 )
 
 // withoutRows returns a chunk of the piece p without some of its live rows, which ascend. It counts
@@ -91,7 +90,7 @@ func (t *Table) countNullsAtHome(ctx context.Context, chunk int, rows []int32) (
 		request, last = binary.AppendUvarint(request, uint64(row-last-1)), row
 	}
 	for _, m := range n.preferenceList(t.ID(), t.content.manifest.Chunks[chunk], n.Members()) {
-		if m.ID == n.id || m.lacks(feature.Log) {
+		if m.ID == n.id {
 			continue
 		}
 		if b, err := n.exchange(ctx, m.ID, kindNulls, request); err == nil && Decode(b, &nulls) == nil {

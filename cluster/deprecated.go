@@ -3,8 +3,6 @@ package cluster
 import (
 	"context"
 	"slices"
-
-	"github.com/eau2db/eau2/internal/feature"
 )
 
 // Moment is the old name of Snapshot.
@@ -51,24 +49,24 @@ func (m Member) LacksTypes() bool { return m.isBefore(5) }
 // LacksNativeParsers reports whether the node runs a release whose STRPTIME returns only strings.
 //
 // Deprecated: compare Member.Protocol.
-func (m Member) LacksNativeParsers() bool { return m.lacks(feature.NativeParsers) }
+func (m Member) LacksNativeParsers() bool { return m.isBefore(7) }
 
 // LacksBlockDicts reports whether the node runs a release in whose stages strings travel as codes
 // only if they are those of a table.
 //
 // Deprecated: compare Member.Protocol.
-func (m Member) LacksBlockDicts() bool { return m.lacks(feature.BlockDicts) }
+func (m Member) LacksBlockDicts() bool { return m.isBefore(7) }
 
 // LacksEvenParts reports whether the node runs a release that assigns the chunks of a local data
 // frame by their numbers.
 //
 // Deprecated: compare Member.Protocol.
-func (m Member) LacksEvenParts() bool { return m.lacks(feature.EvenParts) }
+func (m Member) LacksEvenParts() bool { return m.isBefore(7) }
 
 // LacksNativeTimes reports whether the node runs a release whose date functions take only strings.
 //
 // Deprecated: compare Member.Protocol.
-func (m Member) LacksNativeTimes() bool { return m.lacks(feature.NativeTimes) }
+func (m Member) LacksNativeTimes() bool { return m.isBefore(6) }
 
 // OnlyTexts reports whether plans must read times as strings, because a node knows no scales.
 //

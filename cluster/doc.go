@@ -259,8 +259,6 @@
 // Their rows are copied to the table NAME@recovered, by the node that made them as soon as it hears
 // of the supersession, or if it is away, by one other at its next repair. The superseded table is
 // dropped when all nodes have said that they have no late segments, usually before Commit returns.
-// To nodes of earlier releases a superseded table is a view called NAME@replaced, whose segments
-// they retain.
 //
 // Two nodes that do not see each other can give two tables the same name. The names of tables
 // follow from the set of entries alone. Among live entries with the same name, the one that has it
@@ -322,19 +320,13 @@
 //
 // # Protocols
 //
-// Nodes work together if their versions of the [Protocol] overlap. Each version added:
+// Nodes work together if their versions of the [Protocol] overlap. This release speaks version 9,
+// and works with version 8, that of the last release. features.go lists what that lacks. A feature
+// is used only when no member lacks it. Until then the nodes use the older form, or the coordinator
+// runs the query alone.
 //
-//	5  decimals, intervals, amounts, lists and structs; queries in stages
-//	6  date functions on numbers; decimals of 38 digits; nested values as children
-//	7  the replicated commit log; STRPTIME returns numbers; dictionaries in exchanged blocks
-//	8  time zones of sessions; enums in plans; wide numbers in nested values; format 12
-//	9  nodes report sick disks and compare their clocks; corrected functions
-//
-// A feature is used only when no member lacks it. Until then the nodes use the older form, or the
-// coordinator runs the query alone. The log starts when all nodes have protocol 7 and are up at
-// once, and tagged fields likewise with protocol 8. While a table is in the log, nodes before
-// protocol 7 are refused, because they would show deleted rows. A node whose directory has format
-// 12 neither admits nor joins nodes before protocol 8.
+// A cluster of an earlier release is upgraded through the last one, or with all nodes stopped. If
+// it has no log yet, that starts when all nodes are up at once.
 //
 // # Guarantees
 //

@@ -64,7 +64,7 @@ var (
 )
 
 // ErrStandalone means that two nodes cannot join, because one has a commit log and cannot replicate
-// it: it runs an older release, or its program does not import package cluster/replicate.
+// it, since its program does not import package cluster/replicate.
 var ErrStandalone = errors.New("has changes that only a single node can store: before it forms a cluster, end its transactions, turn off retention, and run VACUUM")
 
 // ErrClosed is returned for an object that was closed, committed, aborted or released, and for a

@@ -7,18 +7,16 @@ import (
 )
 
 // firstProtocol has the protocol with which each feature came. When oldestProtocol reaches that,
-// remove the feature, and the code for the nodes that lack it.
+// remove the feature, and the code for the nodes that lack it. Log and TaggedFields stay, because
+// they start only once all nodes have been up together, and a Mesh may never have a log.
 var firstProtocol = [feature.Count]byte{
 	feature.NativeTimes:   6,
-	feature.WideDecimals:  6,
-	feature.Children:      6,
 	feature.Log:           7,
 	feature.NativeParsers: 7,
 	feature.BlockDicts:    7,
 	feature.EvenParts:     7,
 	feature.TaggedFields:  8,
 	feature.FullTypes:     8,
-	feature.BinaryValues:  8,
 	feature.KeptOrigins:   9,
 	feature.Vitals:        9,
 	feature.RetainZone:    9,

@@ -14,19 +14,20 @@ func TestEachFeatureIsLackedOnlyByOlderNodes(t *testing.T) {
 		if AnyLacks(current, f) {
 			t.Errorf("this release lacks feature %d", f)
 		}
-		if !AnyLacks(append(current, Member{Protocol: oldestProtocol}), f) {
+		older := Member{Protocol: min(oldestProtocol, firstProtocol[f]-1)}
+		if !AnyLacks(append(current, older), f) {
 			t.Errorf("feature %d has no row in firstProtocol, or all nodes have it and it can go", f)
 		}
 	}
 }
 
 func TestATooOldNodeIsToldThroughWhichReleaseToUpgrade(t *testing.T) {
-	err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 4, Oldest: 2})
-	const advice = "upgrade b and all other old nodes to release 376bff11 first"
+	err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 7, Oldest: 2})
+	const advice = "upgrade b and all other old nodes to release 4e2b92c8 first"
 	if !errors.Is(err, ErrProtocol) || !strings.Contains(err.Error(), advice) {
-		t.Errorf("protocol 4: %v", err)
+		t.Errorf("protocol 7: %v", err)
 	}
-	if err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 5, Oldest: 2}); err != nil {
-		t.Errorf("protocol 5: %v", err)
+	if err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 8, Oldest: 5}); err != nil {
+		t.Errorf("protocol 8: %v", err)
 	}
 }

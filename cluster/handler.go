@@ -41,7 +41,7 @@ const (
 	kindRelay    = "relay"    // Call: entries, which this node announces; see Node.relay
 	kindProtocol = "protocol" // Call: a version; see Node.confirmProtocol
 
-	// Since feature.Log. All but the first have one block as their answer; see Node.exchange.
+	// For the commit log. All but the first have one block as their answer; see Node.exchange.
 	kindWriteLock = "write lock" // Fetch: the name of a lock; see Node.serveWriteLock
 	kindLog       = "log"        // Fetch, or Send if it is large: a request to a consensus.Group
 	kindLogIndex  = "log index"  // Fetch: nothing; LogStatus.Applied

@@ -195,7 +195,7 @@ func (n *Node) askHealth(ctx context.Context, m Member) report {
 		return report{err: atNode(m.ID, err)}
 	}
 	r, err := parseReport(b)
-	if err == nil && !m.lacks(feature.Log) {
+	if err == nil {
 		err = n.ask(ctx, m.ID, kindLogIndex, &r.applied)
 	}
 	if err == nil && !m.lacks(feature.Vitals) {

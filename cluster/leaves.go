@@ -9,7 +9,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -105,17 +104,14 @@ func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Arra
 		}
 		defer w.node.memory.Shrink(size)
 		stored, leaves := s.Store(arrays[0].N, w.withDecimals(ctx, nested, kinds, arrays), texts)
-		w.spellUUIDsForOlder(ctx, stored)
-		w.spellUUIDsForOlder(ctx, leaves)
+		w.spellUUIDsIfUntagged(ctx, stored)
+		w.spellUUIDsIfUntagged(ctx, leaves)
 		return append(withStored(w.withDigitTexts(arrays, stored, dicts), stored, nested, texts), leaves...)
 	})
 }
 
 // nestedKinds returns the kinds of the columns that w may store as nested arrays.
 func (w *Writer) nestedKinds(found sqltype.Kinds, columns int) (nested sqltype.Kinds) {
-	if w.keepsText || AnyLacks(w.Members(), feature.Children) {
-		return nil
-	}
 	for col, k := range w.kindsBeside(found) {
 		if k.IsNested() && col < columns {
 			nested.Set(col, k)
@@ -159,13 +155,8 @@ func (w *Writer) splitter(kinds sqltype.Kinds, first []*column.Array, texts func
 			}
 			leaves = slices.Concat(leaves, shapes.ValueLeaves(w.kindsBeside(kinds), len(first), texts), w.tableLeaves)
 		}
-		if AnyLacks(w.Members(), feature.FullTypes) { // it would give up all leaves of their columns
-			isNew := func(l shapes.Leaf) bool { return l.IsUnits() || l.IsMagnitude() }
-			leaves = slices.DeleteFunc(slices.Clone(leaves), isNew)
-		} else {
-			all := w.kindsBeside(kinds)
-			leaves = shapes.WithMagnitudes(shapes.WithUnits(leaves, all, texts), all, isLarge)
-		}
+		all := w.kindsBeside(kinds)
+		leaves = shapes.WithMagnitudes(shapes.WithUnits(leaves, all, texts), all, isLarge)
 		nested := w.nestedKinds(kinds, len(first))
 		if leaves == nil && nested == nil || w.skipsLeaves {
 			return

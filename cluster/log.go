@@ -16,7 +16,7 @@ type logMode int
 const (
 	localLog      logMode = iota + 1 // it has no peers, so its own disk is a majority
 	replicatedLog                    // by the group; see package cluster/replicate
-	noLog                            // beside older nodes; see tx_legacy.go
+	noLog                            // the cluster has not started one; see tx_legacy.go
 )
 
 func (n *Node) logMode() logMode {
@@ -100,7 +100,7 @@ var errNoGroup = fmt.Errorf("%w: the directory belongs to one of several nodes, 
 	"so serve it, and connect to the cluster", ErrNoMajority)
 
 // CanCommit reports whether a transaction can change any tables now. It cannot without a majority,
-// or beside a node of an older release.
+// or in a cluster that has not started its commit log.
 func (n *Node) CanCommit(ctx context.Context) bool {
 	if mode := n.logMode(); mode != replicatedLog {
 		return mode == localLog

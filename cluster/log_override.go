@@ -10,9 +10,9 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// A table may enter the log while entries replace or rename it, and older releases send such
-// entries for any table if they have no majority. These override the log at once, on each node that
-// gets them. A later record says the same.
+// A table may enter the log while entries replace or rename it, and entries drop it if full disks
+// stall the log. These override the log at once, on each node that gets them. A later record says
+// the same.
 
 // applyOverrides removes the tables of the log that an entry has dropped. n.change must be held.
 func (n *Node) applyOverrides() {

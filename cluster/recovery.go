@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/feature"
-	"github.com/eau2db/eau2/internal/legacy"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -184,7 +183,7 @@ func seenRows(ctx context.Context, t *Table, e Entry, r *storage.Supersession) (
 		}
 		return rows, nil
 	}
-	end, err := seenPrefix(ctx, t, e, r) // an older release has made the segment, or replaced the table
+	end, err := seenPrefix(ctx, t, e, r) // the segment or the mark lacks the numbers of rows
 	return rowsBefore(end), err
 }
 
@@ -309,9 +308,8 @@ func (n *Node) dropSuperseded(ctx context.Context, id string, expected func(node
 		all.Go(func() error {
 			var r lateReport
 			b, err := n.call(asking, m, kindLate, []byte(id))
-			// A node of an earlier release cannot tell, but it has sent its entries when it joined.
-			done[i] = legacy.IsUnknownRequest(err, kindLate) ||
-				err == nil && Decode(b, &r) == nil && r.Done && !slices.ContainsFunc(r.Nodes, unasked)
+			answered := err == nil && Decode(b, &r) == nil
+			done[i] = answered && r.Done && !slices.ContainsFunc(r.Nodes, unasked)
 			return nil
 		})
 	}

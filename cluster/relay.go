@@ -32,7 +32,7 @@ func (n *Node) relay(ctx context.Context, entries []Entry) (asked bool) {
 			continue
 		}
 		asked = true
-		if _, err := n.call(ctx, m, kindRelay, Encode(entries)); err == nil { // older nodes refuse it
+		if _, err := n.call(ctx, m, kindRelay, Encode(entries)); err == nil {
 			break
 		}
 	}

@@ -108,7 +108,7 @@ func (n *Node) collect() error {
 }
 
 // askInUse reports for each id whether a member says that it uses the table. The error is that of a
-// member that does not say, such as a node of an earlier release.
+// member that does not say.
 func (n *Node) askInUse(ids []string) (used []bool, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
 	defer cancel()

@@ -168,7 +168,7 @@ func isConstrained(s *Schema) bool {
 }
 
 // staysInLog reports whether a table must be in the log from the start. There it is found without
-// being opened, and keeps older releases away.
+// being opened.
 func staysInLog(s *Schema) bool {
 	return s.Retain != "" || storage.IsExtended(s) || storage.NeedsLog(s)
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// A transaction that cannot use the log, because there is no majority or an older node, may still
+// A transaction that cannot use the log, because there is none or it has no majority, may still
 // do what one announcement of entries can: append to a table, or make, drop or rename one. One
 // that only appends goes this way in any case (tx_deferred.go).
 
@@ -141,7 +141,7 @@ func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
 		}
 	}
 	exclusive := tx.isExclusive(t.name)
-	if exclusive { // only beside older nodes
+	if exclusive { // there is no log
 		release, _, err := tx.validate(ctx, t.name)
 		if err != nil {
 			return err

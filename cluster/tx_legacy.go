@@ -11,10 +11,10 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// This file serves the nodes that cannot replicate the log: those that lack feature.Log, and those
-// of a program without package cluster/replicate. Beside them a transaction changes one table and
-// commits by entries (tx_entries.go).
-// To change rows it writes a table that replaces the old one.
+// This file serves clusters without a replicated log: those of a program without package
+// cluster/replicate, and those whose nodes have not yet been up together to start one. There a
+// transaction changes one table and commits by entries (tx_entries.go). To change rows it writes a
+// table that replaces the old one.
 //
 // For a replacement it holds the locks of the table on all nodes. But a lock on another node ends
 // with its connection, so safety rests on this: a node takes lockCommitting, and then asks all
@@ -185,7 +185,7 @@ func (tx *Tx) readNames(first string) []string {
 type tableReport struct {
 	Pieces     []string // ids of the table, which is "" if there is none, and of its segments
 	Committing string   // the id of the node if a transaction there is committing a change of the table
-	Commit     uint64   // see nameIndex.commits; nodes of earlier releases say 0
+	Commit     uint64   // see nameIndex.commits
 }
 
 func (n *Node) reportVersions(ctx context.Context, request []byte) ([]byte, error) {

@@ -6,12 +6,11 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // encodeUUIDs gives the plain strings of UUID columns the layout column.UUIDs where that is
-// possible. While a node may be too old for it, it does the opposite. It overwrites arrays.
+// possible. Until tagged fields are enabled, it does the opposite. It overwrites arrays.
 func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found sqltype.Kinds) {
 	declared := w.Kinds()
 	for col, a := range arrays {
@@ -24,12 +23,12 @@ func (w *Writer) encodeUUIDs(ctx context.Context, arrays []*column.Array, found 
 			}
 		}
 	}
-	w.spellUUIDsForOlder(ctx, arrays)
+	w.spellUUIDsIfUntagged(ctx, arrays)
 }
 
-// spellUUIDsForOlder overwrites the arrays with bytes of UUIDs by ones with texts, while a node may
-// be too old for those. Some arrays may be nil.
-func (w *Writer) spellUUIDsForOlder(ctx context.Context, arrays []*column.Array) {
+// spellUUIDsIfUntagged overwrites the arrays with bytes of UUIDs by ones with texts, until
+// tagged fields are enabled. Some arrays may be nil.
+func (w *Writer) spellUUIDsIfUntagged(ctx context.Context, arrays []*column.Array) {
 	for i, a := range arrays {
 		switch {
 		case a == nil || !storage.HasUUIDBytes(a) || w.mayStoreBinary(ctx):
@@ -39,15 +38,13 @@ func (w *Writer) spellUUIDsForOlder(ctx context.Context, arrays []*column.Array)
 		default:
 			arrays[i] = new(*a)
 			arrays[i].Children = slices.Clone(a.Children)
-			w.spellUUIDsForOlder(ctx, arrays[i].Children)
+			w.spellUUIDsIfUntagged(ctx, arrays[i].Children)
 		}
 	}
 }
 
 // mayStoreBinary asks the other nodes once.
 func (w *Writer) mayStoreBinary(ctx context.Context) bool {
-	w.asksForBinary.Do(func() {
-		w.storesBinary = !AnyLacks(w.node.Members(), feature.BinaryValues) && w.node.enableFields(ctx)
-	})
+	w.asksForBinary.Do(func() { w.storesBinary = w.node.enableFields(ctx) })
 	return w.storesBinary
 }

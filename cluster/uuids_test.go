@@ -16,7 +16,7 @@ func TestListsHaveTheBytesOfUUIDsOnlyWhenAllNodesReadThem(t *testing.T) {
 	for i := range 600 {
 		b.AppendString(fmt.Sprintf(`["123e4567-e89b-12d3-a456-%012x"]`, i))
 	}
-	lists, ctx, first := b.Finish(), t.Context(), firstProtocol[feature.BinaryValues]
+	lists, ctx, first := b.Finish(), t.Context(), firstProtocol[feature.TaggedFields]
 	m := startMeshOf(t, first-1, 2, 2, true)
 	m.protocol = first
 	for upgraded, want := range []bool{false, true} {
@@ -44,7 +44,7 @@ func TestUUIDsAreStoredAsBytesOnlyWhenAllNodesReadThem(t *testing.T) {
 	for i := range 300 {
 		b.AppendString(fmt.Sprintf("123e4567-e89b-12d3-a456-%012x", i))
 	}
-	ids, ctx, first := b.Finish(), t.Context(), firstProtocol[feature.BinaryValues]
+	ids, ctx, first := b.Finish(), t.Context(), firstProtocol[feature.TaggedFields]
 	m := startMeshOf(t, first-1, 2, 2, true)
 	m.protocol = first
 	for upgraded, want := range []column.Layout{column.Plain, column.UUIDs} {

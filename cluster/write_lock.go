@@ -132,9 +132,7 @@ func (n nameIndex) digest(name string) uint64 {
 // entryRequest asks for the entries of the table with a name, and of the one that the sender has
 // under it.
 type entryRequest struct {
-	Name, ID string
-
-	// Older releases ignore these:
+	Name, ID  string
 	More      []string `json:",omitempty"` // further ids
 	AllTables bool     `json:",omitempty"` // also the entries of all tables that have a name
 }

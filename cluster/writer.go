@@ -35,7 +35,6 @@ type Writer struct {
 	size           *segmentSize          // of a merged segment
 	tableLeaves    []shapes.Leaf         // of the table to which it appends; for a new one, further ones
 	skipsLeaves    bool
-	keepsText      bool // of nested columns, for older nodes
 	asksForBinary  sync.Once
 	storesBinary   bool // see mayStoreBinary
 	leaves         *leafWriter

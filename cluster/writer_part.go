@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
@@ -20,12 +18,11 @@ type sharedLoad struct {
 	ID, Name string   // of the table
 	Members  []Member // over which the chunks are spread
 	Replicas int
-	Protocol byte // of the coordinator
 
 	// For Part.Buffer: see the fields of Writer.
 	Appends, First bool
 	Given          []bool
-	DeclaredNames  [][]byte `json:",omitempty"` // since protocol 8
+	DeclaredNames  [][]byte `json:",omitempty"`
 	Leaves         []shapes.Leaf
 }
 
@@ -67,7 +64,7 @@ func (w *Writer) Share(ctx context.Context) ([]byte, error) {
 		return nil, failTable("share the load of", w.name, err)
 	}
 	sh := sharedLoad{
-		ID: w.id, Name: w.name, Members: s.members, Replicas: s.placed.copies, Protocol: protocolVersion,
+		ID: w.id, Name: w.name, Members: s.members, Replicas: s.placed.copies,
 		Appends: w.fields != nil, First: w.first, Leaves: w.tableLeaves,
 	}
 	for _, d := range w.tableDeclared {
@@ -135,9 +132,6 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	if err != nil {
 		return nil, failTable("load a part of", sh.Name, err)
 	}
-	for i := range sh.Members {
-		sh.Members[i].Protocol = cmp.Or(sh.Members[i].Protocol, sh.Protocol)
-	}
 	s := &replicatingSink{node: n, id: sh.ID, kind: kindPart, members: sh.Members, placed: newPlacement(sh.ID, sh.Members, sh.Replicas), local: local}
 	s.packs = n.onDisk()
 	s.begin(ctx)
@@ -149,7 +143,6 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 func (p *Part) Buffer(fields []column.Field, kinds sqltype.Kinds, add func(seq int, arrays []*column.Array) error) *Writer {
 	w := &Writer{node: p.w.node, name: p.w.name, sink: bufferSink{add: add}, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}
 	w.declared = (sqltype.Schema{Columns: fields, Kinds: kinds}).Declarations()
-	w.keepsText = AnyLacks(p.share.Members, feature.Children)
 	if p.share.Appends {
 		w.fields, w.kinds, w.first, w.tableLeaves = fields, kinds, p.share.First, p.share.Leaves
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -193,7 +192,7 @@ func packedEndBlocks(m *storage.Manifest, dicts []*column.Dict) (head, tail []by
 func (s *replicatingSink) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Values, error) {
 	m.Distributed = true
 	end := endBlocks
-	if s.node.onDisk() && !AnyLacks(s.members, feature.Log) {
+	if s.node.onDisk() {
 		end, dicts = packedEndBlocks, slices.Clone(dicts)
 	}
 	head, tail, err := end(m, dicts)

@@ -70,8 +70,8 @@ type Report struct {
 	// Kinds has the kind of each STRING column that was given its type, or that has numbers, by its
 	// position. The values of the others decide whether they are times.
 	Kinds map[int]column.TextKind `json:",omitempty"`
-	// Types has the logical types that a kind alone does not describe, or that older nodes do not
-	// know, by the position of the column: decimals, amounts and the shapes of nested values.
+	// Types has the logical types that a kind alone does not describe, by the position of the
+	// column: decimals, amounts and the shapes of nested values.
 	Types map[int]string `json:",omitempty"`
 }
 
@@ -98,8 +98,7 @@ func (r *Report) Declaration(col int) sqltype.Declaration {
 }
 
 // Kind returns the kind of a column as far as the reader knows it: that in Kinds, or else
-// column.JSON if its values are all objects and arrays, or NULL. Kinds itself has no column.JSON,
-// because older nodes receive it, and would compare such values as times.
+// column.JSON if its values are all objects and arrays, or NULL. Kinds itself has no column.JSON.
 func (r *Report) Kind(col int) column.TextKind {
 	if r.Kinds[col] == column.NoKind && col < len(r.Nested) && r.Nested[col] {
 		return column.JSON

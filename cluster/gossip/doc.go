@@ -102,8 +102,7 @@
 //
 // # Standalone nodes
 //
-// A single node of an older release refuses all members while it has a commit log, as one does
-// after the deprecated [Gossip.Isolate]. Its metadata says
+// A single node refuses all members after the deprecated [Gossip.Isolate]. Its metadata says
 // so, because a node that joins gets the state of its seed before the seed can refuse it. Isolate
 // fails from the first exchange with a new node until that is a member, or has had time enough.
 //

@@ -182,7 +182,7 @@ func (m *manager) verify(leader string) error {
 	}
 	m.mu.Lock()
 	defer m.unlock()
-	if diverged || theirs.Digest != 0 && theirs.Digest != own.Digest {
+	if diverged || theirs.Digest != own.Digest {
 		m.diverge()
 	}
 	m.verified = theirs.LastTerm

@@ -4,13 +4,13 @@
 //
 //	import _ "github.com/eau2db/eau2/cluster/replicate"
 //
-// Without it, a change rewrites its table and needs every node, as beside an older release.
+// Without it, a change rewrites its table and needs every node.
 //
 // # The group
 //
 // Gossip says which nodes are alive, and only the log says which vote: each change of the
 // configuration carries the whole roster (roster.go). A single node has no group. When there are
-// several, all are present and none is older, one of them founds the group with its log as the
+// several, and all of them are present, one of them founds the group with its log as the
 // first snapshot. Any other node imports the tables of its own log, takes a snapshot from a member,
 // and chooses a random Raft id. It takes a new id if it finds that it has lost entries
 // (founding.go). The leader adds it as a learner, and changes one voter at a time (membership.go).

@@ -23,7 +23,7 @@ type report struct {
 
 	Applied, AppliedTerm uint64
 	Last, LastTerm       uint64
-	Digest               uint64 `json:",omitempty"` // of its state, if that was asked for and its release has one
+	Digest               uint64 `json:",omitempty"` // see withDigest
 	Diverged             bool   `json:",omitempty"` // it has commits that its leader lacks
 	Stalled              bool   `json:",omitempty"` // it has just failed to store its log
 	Sick                 bool   `json:",omitempty"` // see Host.DiskHasFailed

@@ -41,8 +41,8 @@
 // node to another share a link (ClientOptions.Link): a second connection to the same port, with the
 // same TLS. The caller gets a one-time ticket for it from a call that only nodes may make. The link
 // lasts as long as this call, so gRPC still authenticates the node and notices its failure. Each
-// stream has its own window. gRPC carries them while there is no link that can, as with nodes of
-// earlier releases, and those with requests of more than 1 MiB.
+// stream has its own window. gRPC carries them while there is no link that can, and those
+// with requests of more than 1 MiB.
 //
 // On Linux, busy sockets bypass Go's scheduler (socket_linux.go).
 //

@@ -12,8 +12,7 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// SupersededSuffix ends the name of a superseded table. Only nodes that do not know supersessions
-// show it.
+// SupersededSuffix ends the name of a superseded table, which no list of tables shows.
 const SupersededSuffix = "@replaced"
 
 // SupersededName returns the name that the entry of a table gets when it is superseded.
@@ -69,7 +68,7 @@ func (r *Supersession) saw(e Entry) bool {
 
 const (
 	// rowsKey takes the place of a node's id before Supersession.Rows. Each range has four numbers,
-	// so that older releases read it as a span of a node without segments.
+	// so that nodes of protocol 8 read it as a span of a node without segments.
 	rowsKey       = "\x00rows"
 	maxSeenRanges = 1024
 )

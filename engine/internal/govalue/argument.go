@@ -10,7 +10,7 @@ import (
 )
 
 // Argument is a Go value for a parameter of a statement. Value or List is what it means where no
-// type is asked for, and all that nodes before protocol 8 read.
+// type is asked for.
 type Argument struct {
 	Value column.Value
 	List  []column.Value // of a slice, which IN takes as several values; nil for all else

@@ -79,8 +79,8 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 			}
 			report.Fields[i].Type, isGiven = to.Storage, true
 		}
-		if isNewTable && !isGiven && l.Stored(own).StoresDigits() { // later rows may need all digits
-			to = l.Stored(own)
+		if isNewTable && !isGiven && own.Stored().StoresDigits() { // later rows may need all digits
+			to = own.Stored()
 			report.SetType(i, to)
 			report.Fields[i].Type, c.kinds[i] = to.Storage, to.Of
 		}

@@ -10,52 +10,19 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/lower"
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
-// storesDigits reports whether new columns may store the digits of decimals. An older node would
-// show them as strings.
-func (l *Loader) storesDigits() bool {
-	return !cluster.AnyLacks(l.Runner.Node.Members(), feature.WideDecimals)
-}
-
-// Stored returns the type of a new column that is declared as t.
-func (l *Loader) Stored(t sqltype.Type) sqltype.Type {
-	if !t.Stored().StoresDigits() || l.storesDigits() {
-		return t.Stored()
-	}
-	return t.Seen().Coarse()
-}
-
 // StoredColumns returns the columns of a new table that are declared as s.
-func (l *Loader) StoredColumns(s sqltype.Schema) (stored sqltype.Schema) {
+func StoredColumns(s sqltype.Schema) (stored sqltype.Schema) {
 	for i, f := range s.Columns {
-		stored.Add(f.Name, l.Stored(s.Type(i)))
+		stored.Add(f.Name, s.Type(i).Stored())
 	}
 	return stored
-}
-
-// ForTable is lower.ForTable, if all nodes can read such a table.
-func (l *Loader) ForTable(n plan.Node) (plan.Node, sqltype.Schema) {
-	if !l.storesDigits() {
-		return n, plan.SchemaOf(n)
-	}
-	return lower.ForTable(n)
-}
-
-// ForTableOfInts is lower.ForTableOfInts, but the plan is nil if no table can have digits anyway.
-func (l *Loader) ForTableOfInts(n plan.Node) (plan.Node, sqltype.Schema) {
-	if !l.storesDigits() {
-		return nil, sqltype.Schema{}
-	}
-	return lower.ForTableOfInts(n)
 }
 
 // WithAllDigits returns the options for a query of a file, so that its DECIMALs are read as a table
@@ -76,13 +43,13 @@ func WithAllDigits(o *sor.Options) *sor.Options {
 
 // keepDigits makes a reader keep all digits for the columns of w that store them. It rounds those
 // of a new table, and leaves the others to the conformer, which warns.
-func (l *Loader) keepDigits(w *cluster.Writer, o *Options) {
+func keepDigits(w *cluster.Writer, o *Options) {
 	logical := map[string]string{}
 	maps.Copy(logical, o.Logical)
 	for name, encoded := range o.Logical {
 		t, err := sqltype.DecodeType(encoded)
 		if err == nil && !o.Append {
-			logical[name] = l.Stored(t).EncodeFull()
+			logical[name] = t.Stored().EncodeFull()
 		}
 	}
 	o.Columns = slices.Clone(o.Columns)

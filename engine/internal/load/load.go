@@ -126,7 +126,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	}
 	defer w.Abort()
 	ctx = task.WithTeam(ctx, task.NewTeam(threads(l.Runner.Threads)))
-	l.keepDigits(w, &o)
+	keepDigits(w, &o)
 	in = in.With(&o.Options)
 	var t *cluster.Table
 	o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w})

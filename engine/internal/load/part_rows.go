@@ -20,7 +20,7 @@ type rowsRequest struct {
 	Rows      []byte // for distribute.Runner.ReadShare
 	Names     []string
 	Types     [][]byte // of the columns, and then of the new rows; see Writer.From
-	Details   []string // of each of the Types; older nodes send none
+	Details   []string // the details of each of the Types
 	ChunkText int
 	// Expected is about the number of rows. It is 0 if the coordinator ignores partResult.Unused.
 	Expected int64 `json:",omitempty"`
@@ -93,13 +93,10 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 	var all sqltype.Schema
 	for i, text := range q.Types {
 		t, err := sqltype.DecodeType(string(text))
-		if err != nil || len(q.Types) != 2*len(q.Names) {
+		if err != nil || len(q.Types) != 2*len(q.Names) || i >= len(q.Details) {
 			return cluster.ErrGarbled
 		}
-		if i < len(q.Details) {
-			t = sqltype.NewType(t.Storage, t.WithDetails(q.Details[i]))
-		}
-		all.Add(q.Names[i%len(q.Names)], t)
+		all.Add(q.Names[i%len(q.Names)], sqltype.NewType(t.Storage, t.WithDetails(q.Details[i])))
 	}
 	p, err := l.newPartWriter(ctx, q.partRequest)
 	if err != nil {

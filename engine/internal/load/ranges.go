@@ -149,7 +149,7 @@ func (l *rangeLoad) prepare(ctx context.Context, loader *Loader, w *cluster.Writ
 	}
 	nodes := append([]cluster.Member{self}, slices.DeleteFunc(l.w.Members(), func(m cluster.Member) bool { return m.ID == self.ID })...)
 	for i, c := range cuts {
-		if end := l.o.Schema.End; c.Len == 0 && c.From < end-1 { // older nodes do not know End
+		if end := l.o.Schema.End; c.Len == 0 && c.From < end-1 { // the last range ends with the table
 			c.Len = end - 1 - c.From
 		}
 		l.ranges = append(l.ranges, &fileRange{Slice: c, index: i, node: nodes[i]})
