@@ -12,7 +12,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/legacy"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -179,7 +178,7 @@ type encodedError struct {
 	Is      []string          `json:"is,omitempty"` // registered errors
 	As      map[string][]byte `json:"as,omitempty"` // errors of registered types
 
-	// Coded says that the error has its SQLSTATE in As, if it has one. Older nodes do not set it.
+	// Coded is always set. Without it, release 4e2b92c8 would guess the SQLSTATE from the message.
 	Coded bool `json:"coded,omitempty"`
 }
 
@@ -193,8 +192,7 @@ const (
 func EncodeError(err error) []byte {
 	registry.RLock()
 	defer registry.RUnlock()
-	w := encodedError{Message: []byte(truncate(err.Error(), maxMessage)), As: map[string][]byte{}}
-	w.Coded = !errors.Is(err, legacy.ErrUncoded)
+	w := encodedError{Message: []byte(truncate(err.Error(), maxMessage)), As: map[string][]byte{}, Coded: true}
 	for name, value := range registry.values {
 		if errors.Is(err, value) {
 			w.Is = append(w.Is, name)
@@ -223,9 +221,6 @@ func DecodeError(b []byte) error {
 	registry.RLock()
 	defer registry.RUnlock()
 	e := &remoteError{message: string(w.Message)}
-	if !w.Coded {
-		e.causes = append(e.causes, legacy.ErrUncoded)
-	}
 	for name, data := range w.As {
 		if t := registry.types[name]; t.decode != nil {
 			if typed, err := t.decode(data); err == nil {

@@ -1,4 +1,3 @@
-// Package legacy reads the errors of nodes of older releases, which say some things only in their
-// messages. The patterns here describe what those releases wrote, so they never change. No other
+// Package legacy recognizes the answer of a node that does not know a kind of request. No other
 // package decides anything on the text of an error that eau2 has made.
 package legacy
