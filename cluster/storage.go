@@ -46,4 +46,4 @@ type Scratch = storage.Scratch
 
 // Once returns a context for a single scan of tables from beginning to end. The node does not cache
 // the arrays that are read with it.
-func Once(ctx context.Context) context.Context { return storage.Once(ctx) }
+func Once(ctx context.Context) context.Context { return storage.BypassCache(ctx) }

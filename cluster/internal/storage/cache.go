@@ -58,11 +58,13 @@ func NewCache(limit int64, b column.Budget) *Cache {
 
 var errFetch = errors.New("the array was not fetched")
 
-type onceKey struct{}
+type bypassCacheKey struct{}
 
-// Once returns a context for a single scan of tables from beginning to end, which bypasses the
-// cache.
-func Once(ctx context.Context) context.Context { return context.WithValue(ctx, onceKey{}, true) }
+// BypassCache returns a context with which a Cache neither finds nor keeps anything. task.Once is
+// weaker: it still uses what is cached, and caches dictionaries and the arrays of other nodes.
+func BypassCache(ctx context.Context) context.Context {
+	return context.WithValue(ctx, bypassCacheKey{}, true)
+}
 
 // Get returns an array from the cache. If it is not there, Get calls fetch, which returns the array
 // and its size.
@@ -73,7 +75,7 @@ func (c *Cache) Get(ctx context.Context, key CacheKey, fetch func() (*column.Arr
 // GetVersion is Get for an array that has several versions, which must be comparable. The cache has
 // only the last one that was asked for.
 func (c *Cache) GetVersion(ctx context.Context, key CacheKey, version any, fetch func() (*column.Array, int64, error)) (*column.Array, error) {
-	if ctx.Value(onceKey{}) != nil {
+	if ctx.Value(bypassCacheKey{}) != nil {
 		a, _, err := fetch()
 		return a, err
 	}
