@@ -38,7 +38,7 @@ func (l *latecomer) RequireProtocol(oldest byte) { l.oldest.Store(uint32(oldest)
 
 func TestFieldsAreWrittenOnlyWhenAllNodesReadThem(t *testing.T) {
 	first := firstProtocol[feature.TaggedFields]
-	m := startMeshOf(t, first-1, 2, 2, true)
+	m := startOlderMesh(t, 2, 2, true) // a replicated log would have fields
 	m.protocol = first
 	m.stop(0)
 	if writesFields(t, m.start(0), "beside") {
@@ -70,7 +70,7 @@ func TestFieldsAreWrittenOnlyWhenAllNodesReadThem(t *testing.T) {
 
 func TestRequiredFieldsAreRefusedUntilAllNodesReadThem(t *testing.T) {
 	first := firstProtocol[feature.TaggedFields]
-	m := startMeshOf(t, first-1, 2, 2, true)
+	m := startOlderMesh(t, 2, 2, true) // a replicated log would have fields
 	m.protocol = first
 	m.stop(0)
 	n, s := m.start(0), &Schema{Materialized: storage.Materialized{Query: "FROM t"}}

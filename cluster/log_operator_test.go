@@ -187,6 +187,56 @@ func TestASnapshotDoesNotReplaceCommitsOfAnEarlierTerm(t *testing.T) {
 	})
 }
 
+// Both sides begin the same term at the same index, and the others change the table more often.
+func TestLogsThatDivergeInTheSameTermAreFound(t *testing.T) {
+	for _, bySnapshot := range []bool{false, true} {
+		t.Run(fmt.Sprint("by a snapshot: ", bySnapshot), func(t *testing.T) {
+			inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+				w.crashAll()
+				images := []*vfstest.Disk{m[0].disk, m[1].disk, m[2].disk}
+				term := w.electOnce(images, 0, 1)
+				m[0].delete(0)
+				w.crashAll()
+				if other := w.electOnce(images, 1, 2); other != term {
+					t.Fatalf("the sides have the terms %d and %d", term, other)
+				}
+				m[1].delete(2)
+				m[1].delete(3)
+				if bySnapshot {
+					w.crashAll()
+					must(t, errors.Join(m[1].start(), m[2].start()))
+					w.wantVoters(3, 2)
+				}
+				must(t, m[0].start())
+				time.Sleep(time.Minute)
+				m[0].wantRead("diverged from that of the leader", 1, 2, 3)
+				m[1].wantRead("diverged from that of n0", 0, 1)
+			})
+		})
+	}
+}
+
+func (w *world) crashAll() {
+	for _, m := range w.running() {
+		m.crashWith(vfstest.Keep)
+	}
+}
+
+// electOnce starts two of three nodes from copies of their images, again if their votes are split.
+// It returns their term.
+func (w *world) electOnce(images []*vfstest.Disk, a, b int) uint64 {
+	for {
+		w.hosts[a].restartWith(images[a].Clone())
+		before := w.hosts[a].node.LogStatus().Term
+		w.hosts[b].restartWith(images[b].Clone())
+		w.wantVoters(3, 2)
+		if term := w.hosts[a].node.LogStatus().Term; term == before+1 {
+			return term
+		}
+		w.crashAll()
+	}
+}
+
 func TestAForgottenNodeChangesNothing(t *testing.T) {
 	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
 		w.isolate(m[0])

@@ -148,23 +148,23 @@ func (g *group) contradicts(m *raftpb.Message) bool {
 		return err == nil && g.snapshotContradicts(r, s)
 	}
 	own := g.store.Replica()
+	// A leader of protocol 8 sends no terms.
+	if leader, err := storage.DecodeTerms(m.GetContext()); err == nil && own.DivergesFrom(leader) {
+		return true
+	}
 	conflicts := func(e *raftpb.Entry) bool { return own.ConflictsWith(e.GetIndex(), e.GetTerm()) }
 	return own.ConflictsWith(m.GetIndex(), m.GetLogTerm()) || slices.ContainsFunc(m.GetEntries(), conflicts)
 }
 
-// snapshotContradicts is contradicts for a snapshot. If the logs differ within a term that was
-// begun twice, only the tables can tell.
+// snapshotContradicts is contradicts for a snapshot. The tables can tell where the terms are too
+// old to be remembered, or have no ids.
 func (g *group) snapshotContradicts(r storage.Replica, s *storage.State) bool {
 	own := g.store.Replica()
-	conflicts := func(c storage.TermChange) bool {
-		return own.ConflictsWith(c.Index-1, c.From) || own.ConflictsWith(c.Index, c.To)
-	}
-	return own.ConflictsWith(r.Applied, r.AppliedTerm) || slices.ContainsFunc(r.TermChanges, conflicts) ||
-		r.Applied > own.Applied && g.store.State().Contradicts(s)
+	return own.DivergesFrom(&r) || r.Applied > own.Applied && g.store.State().Contradicts(s)
 }
 
 // verify compares the state of this node with that of a leader, once in each term. That also finds
-// logs that differ within one term, which voters that have forgotten can begin twice.
+// a leader whose log is too short for its messages to contradict this one.
 func (m *manager) verify(leader string) error {
 	ask := func(node string) report {
 		r, _ := m.askReport(m.ctx, node, envelope{op: opReport, body: withDigest})

@@ -108,6 +108,9 @@ func (g *group) drive(replyTo uint64, f func()) (replies []*raftpb.Message, err 
 				return err
 			}
 			for _, m := range ready.Messages {
+				if m.GetType() == raftpb.MsgApp { // Raft leaves its Context unused; see contradicts
+					m.Context = g.store.Replica().EncodeTerms()
+				}
 				if m.GetTo() == replyTo && m.GetType() != raftpb.MsgSnap {
 					replies = append(replies, m)
 				} else if p := g.peerOf(m.GetTo()); p != nil {

@@ -230,6 +230,11 @@ func (d *Directory) recoverLog() (err error) {
 	case l.half == 0:
 		return nil
 	case !reopens:
+		if l.replica != nil && len(l.replica.TermChanges) > 0 { // the snapshot will have tagTerms
+			if err := d.raiseFormat(); err != nil {
+				return err
+			}
+		}
 		return d.rewriteLog(d.logReserve(l.state))
 	}
 	if l.file, err = r.Reopen(d.file(logFile)); err != nil {

@@ -3,7 +3,6 @@ package storage
 import (
 	"errors"
 	"fmt"
-	"slices"
 )
 
 func (d *Directory) Replica() *Replica { return d.log.currentReplica.Load() }
@@ -15,10 +14,8 @@ func (d *Directory) Restore(r Replica, s *State) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
-	if s.tagged || slices.ContainsFunc(r.Tail, LogEntry.isTagged) {
-		if err := d.raiseFormat(); err != nil {
-			return err
-		}
+	if err := d.raiseFormat(); err != nil { // snapshots have tagTerms
+		return err
 	}
 	old := l.logContent
 	l.closeFile()
@@ -61,10 +58,8 @@ func (d *Directory) save(b Batch) ([]Outcome, error) {
 	if err := l.replica.check(b); err != nil {
 		return nil, err
 	}
-	if slices.ContainsFunc(b.Entries, LogEntry.isTagged) {
-		if err := d.raiseFormat(); err != nil {
-			return nil, err
-		}
+	if err := d.raiseFormat(); err != nil { // the log may have format 11 so far
+		return nil, err
 	}
 	if len(b.Entries) > 0 || b.Term != l.replica.Term || b.Vote != l.replica.Vote {
 		if err := d.appendToLog(appendBatch(nil, b), 0); err != nil {

@@ -39,6 +39,7 @@ const tagPatches tag = 4<<1 | required
 // tagRoles marks an edit of the roles, which a node must enforce, and not show. It has no value.
 const tagRoles tag = 9<<1 | required
 
+// isKnown reports whether t is a field of a table.
 func (t tag) isKnown() bool {
 	own := []tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagVersions, tagRoles}
 	return slices.Contains(own, t) || schemaFieldOf(t) != nil
@@ -56,10 +57,10 @@ func appendFields(b []byte, fields []field) []byte {
 }
 
 // readFields reads what appendFields wrote, and returns the known fields. They point into r.B.
-func readFields(r *codec.Reader) (known []field) {
+func readFields(r *codec.Reader, isKnown func(tag) bool) (known []field) {
 	for n := r.Count(len(r.B)); n > 0 && r.Err == nil; n-- {
 		f := field{tag(r.Uvarint()), r.Bytes()}
-		if f.tag.isKnown() {
+		if isKnown(f.tag) {
 			known = append(known, f)
 		} else if f.tag&required != 0 {
 			r.Fail(fmt.Errorf("%w: it needs field %d, which this program does not know", ErrVersion, f.tag>>1))
@@ -99,7 +100,7 @@ func (m *Manifest) taggedFields() []field {
 // fields reads the fields at the end of a manifest.
 func (r *manifestReader) fields(m *Manifest) {
 	m.Tagged = true
-	for _, f := range readFields(&r.Reader) {
+	for _, f := range readFields(&r.Reader, tag.isKnown) {
 		f.readValue(&r.Reader, func(value *codec.Reader) {
 			if f.tag == tagBinary {
 				m.HasBinary = true
@@ -140,9 +141,9 @@ func (e Edit) taggedFields(old *TableState) (fields []field) {
 
 // appendRecordFields begins a tagged record: with a zero, which alone is a record without edits,
 // and the fields. Each value begins with the position of its edit. So a node can tell without a
-// State whether it understands the record.
-func appendRecordFields(b []byte, s *State, edits []Edit) []byte {
-	var all []field
+// State whether it understands the record. The fields in ofLog belong to no edit.
+func appendRecordFields(b []byte, s *State, edits []Edit, ofLog ...field) []byte {
+	all := slices.Clone(ofLog)
 	for i, e := range edits {
 		for _, f := range e.taggedFields(s.Tables.Get(e.ID)) {
 			all = append(all, field{f.tag, append(appendCount(nil, i), f.value...)})
@@ -159,7 +160,7 @@ func readRecordFields(r *codec.Reader) []field {
 		return nil
 	}
 	r.Byte()
-	return readFields(r)
+	return readFields(r, func(t tag) bool { return t.isKnown() || t == tagTerms })
 }
 
 // readEditField adds a field to one of the edits that were just read for s.
@@ -197,8 +198,6 @@ func (e LogEntry) record() []byte {
 	p, _ := decodeProposal(e.Data) // all nodes reject a garbled one alike
 	return p.Record
 }
-
-func (e LogEntry) isTagged() bool { return isTaggedRecord(e.record()) }
 
 // checkFields returns ErrVersion if e has a required field that is unknown. The node must then stop
 // following the log: if it only rejected the proposal, its state would differ from that of others.

@@ -64,7 +64,7 @@ func (c *logContent) advance(next *State, edits []Edit, size int) {
 }
 
 // snapshotRecord returns a record that makes s of an empty state, and drops some tables.
-func snapshotRecord(s *State, dropped map[string]bool) []byte {
+func snapshotRecord(s *State, dropped map[string]bool, ofLog ...field) []byte {
 	var edits []Edit
 	for id, t := range s.Tables.All() {
 		edits = append(edits, Edit{ID: id, New: t})
@@ -72,7 +72,7 @@ func snapshotRecord(s *State, dropped map[string]bool) []byte {
 	for _, id := range slices.Sorted(maps.Keys(dropped)) {
 		edits = append(edits, Edit{ID: id})
 	}
-	return appendEdits(nil, &State{}, edits, s.tagged)
+	return appendEdits(nil, &State{}, edits, s.tagged || len(ofLog) > 0, ofLog...)
 }
 
 // begin makes c the content of a new file with some room, and returns the first bytes of a half.

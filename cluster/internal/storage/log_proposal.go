@@ -85,31 +85,34 @@ func DecodeState(b []byte) (*State, error) {
 	return s, err
 }
 
-// appendState appends the epochs with the TermChanges of a replica, and then the snapshotRecord.
+// appendState appends the epochs, and then the snapshotRecord with the TermChanges of a replica.
 func appendState(b []byte, of *Replica, s *State, dropped map[string]bool) []byte {
-	numbers := maps.Collect(maps.All(s.Epochs))
-	for _, c := range of.TermChanges {
-		numbers[c.key()] = c.Index
-	}
-	b = appendList(b, slices.Sorted(maps.Keys(numbers)), func(b []byte, key string) []byte {
-		return appendNumbers(codec.AppendText(b, key), numbers[key])
+	b = appendList(b, slices.Sorted(maps.Keys(s.Epochs)), func(b []byte, node string) []byte {
+		return appendNumbers(codec.AppendText(b, node), s.Epochs[node])
 	})
-	return append(b, snapshotRecord(s, dropped)...)
+	var fields []field
+	if len(of.TermChanges) > 0 {
+		fields = []field{{tagTerms, appendTermChanges(nil, of.TermChanges)}}
+	}
+	return append(b, snapshotRecord(s, dropped, fields...)...)
 }
 
 // readState undoes appendState, and gives a replica its TermChanges.
 func readState(r *codec.Reader, of *Replica) (*State, []Edit, error) {
 	s := &State{Epochs: map[string]uint64{}}
 	for left := r.Count(len(r.B)); left > 0 && r.Err == nil; left-- {
-		key, n := r.Text(), r.Uvarint()
-		if c, ok := parseTermChange(key, n); ok {
-			of.addTermChange(c)
-		} else {
-			s.Epochs[key] = n
+		node := r.Text()
+		s.Epochs[node] = r.Uvarint()
+	}
+	of.TermChanges = takeTermKeys(s.Epochs)
+	record := r.B
+	for _, f := range readRecordFields(r) {
+		if f.tag == tagTerms {
+			f.readValue(r, func(value *codec.Reader) { of.TermChanges = readTermChanges(value) })
 		}
 	}
 	if r.Err != nil {
 		return nil, nil, undecodable(r.Err)
 	}
-	return apply(s, r.B)
+	return apply(s, record)
 }

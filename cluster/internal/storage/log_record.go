@@ -85,9 +85,9 @@ func appendRecord(b []byte, s *State, edits []Edit) []byte {
 	return appendEdits(b, s, edits, slices.ContainsFunc(edits, func(e Edit) bool { return e.Tagged }))
 }
 
-func appendEdits(b []byte, s *State, edits []Edit, tagged bool) []byte {
+func appendEdits(b []byte, s *State, edits []Edit, tagged bool, ofLog ...field) []byte {
 	if tagged {
-		b = appendRecordFields(b, s, edits)
+		b = appendRecordFields(b, s, edits, ofLog...)
 	}
 	return appendList(b, edits, func(b []byte, e Edit) []byte {
 		old, t := cmp.Or(s.Tables.Get(e.ID), &TableState{}), e.New
@@ -247,7 +247,9 @@ func apply(s *State, record []byte) (*State, []Edit, error) {
 	fields := readRecordFields(&r.Reader)
 	edits := readList(&r.Reader, func() Edit { return r.edit(s) })
 	for _, f := range fields {
-		f.readValue(&r.Reader, func(value *codec.Reader) { readEditField(value, f.tag, s, edits) })
+		if f.tag != tagTerms { // readState reads that field
+			f.readValue(&r.Reader, func(value *codec.Reader) { readEditField(value, f.tag, s, edits) })
+		}
 	}
 	if r.missing {
 		return nil, nil, fmt.Errorf("%w: a chunk that the commit changes is gone", ErrConflict)

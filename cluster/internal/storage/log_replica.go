@@ -33,7 +33,7 @@ type Replica struct {
 	Config               LogEntry   // the last configuration among these entries
 	Tail                 []LogEntry // the later entries, which may yet be replaced
 
-	TermChanges []TermChange // the last ones up to Applied, but for those that older releases applied
+	TermChanges []TermChange // the last changes up to Applied; an old log may lack some
 }
 
 // LogEntry is an entry of a replicated log.
@@ -123,7 +123,7 @@ func (c *logContent) accept(b Batch) (outcomes []Outcome) {
 		}
 		o.State = c.state
 		outcomes = append(outcomes, o)
-		r.noteTerm(e)
+		r.noteTerm(e, o.Proposal)
 		r.Applied, r.AppliedTerm, r.Tail = e.Index, e.Term, r.Tail[1:]
 	}
 	if len(r.Tail) == 0 {
@@ -181,7 +181,7 @@ func readReplica(in *codec.Reader) *Replica {
 // EncodeSnapshot returns what another node needs to continue a log after the applied entries of r.
 func EncodeSnapshot(r *Replica, s *State) []byte {
 	applied := &Replica{Term: r.AppliedTerm, Applied: r.Applied, AppliedTerm: r.AppliedTerm, Config: r.Config}
-	return appendState(appendReplica(nil, applied), r, s, nil)
+	return appendState(appendReplica(nil, applied), r, withTermKeys(s, r.TermChanges), nil)
 }
 
 // DecodeSnapshot reads what EncodeSnapshot wrote. The Replica has no ID.

@@ -21,7 +21,7 @@ func decodeSchema(b []byte, s *Schema) error {
 	r := manifestReader{Reader: codec.Reader{B: b}}
 	*s = *r.schema()
 	declaration := func(col int) *sqltype.Declaration { return &s.Columns[col].Declared }
-	for _, f := range readFields(&r.Reader) {
+	for _, f := range readFields(&r.Reader, tag.isKnown) {
 		f.readValue(&r.Reader, func(value *codec.Reader) {
 			if part := schemaFieldOf(f.tag); part != nil {
 				part.read(value, s)
