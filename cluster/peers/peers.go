@@ -463,6 +463,8 @@ type knownJSON struct {
 	Gossip  string `json:"gossip"`
 	Session uint64 `json:"session"`
 	Left    bool   `json:"left,omitzero"` // the member has said that it leaves
+
+	Protocol byte `json:"protocol,omitzero"` // stored since protocol 9
 }
 
 // encodeKnown encodes the members, without those that have been decommissioned. One of them is
@@ -473,7 +475,7 @@ func encodeKnown(members []gossip.Member) []byte {
 		if m.State == gossip.Left && m.Departing {
 			continue
 		}
-		all = append(all, knownJSON{m.ID, m.Name, m.Data, m.Gossip, m.Session, m.State == gossip.Left})
+		all = append(all, knownJSON{m.ID, m.Name, m.Data, m.Gossip, m.Session, m.State == gossip.Left, m.Protocol.Version})
 	}
 	b, _ := json.Marshal(all) // cannot fail for these types
 	return b
@@ -489,6 +491,8 @@ func parseKnown(b []byte) []gossip.Member {
 	members := make([]gossip.Member, len(all))
 	for i, k := range all {
 		members[i] = gossip.Member{ID: k.ID, Name: k.Name, Data: k.Data, Gossip: k.Gossip, Session: k.Session, State: gossip.Dead}
+		// No node can come back with less than the oldest protocol.
+		members[i].Protocol.Version = max(k.Protocol, cluster.OwnProtocol().Oldest)
 		if k.Left {
 			members[i].State = gossip.Left
 		}

@@ -334,7 +334,9 @@ func TestKnownMembersAreReadAsTheyWere(t *testing.T) {
 		{ID: "a", Name: "τ", Data: "h:1", Gossip: "10.0.0.1:2", Session: 1 << 60, State: gossip.Dead},
 		{ID: "b", State: gossip.Left},
 	}
+	want[0].Protocol.Version = cluster.OwnProtocol().Version
 	alive := slices.Clone(want)
+	want[1].Protocol.Version = cluster.OwnProtocol().Oldest // earlier releases stored none
 	alive[0].State = gossip.Alive
 	if got := parseKnown(encodeKnown(alive)); !slices.Equal(got, want) {
 		t.Errorf("known are %v, want %v", got, want)
