@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -111,7 +112,11 @@ func (n *Node) provisionally(ctx context.Context, next Entry, successor string) 
 		p := storage.Provisional{Next: next, Name: n.nameOf(next.ID), Named: n.effective(next.ID).Named}
 		p.Successor = successor
 		p.Views = n.dependentsOf(ctx, p.Name)
-		entries = append(entries, p.Entry(n.tableID(ctx), n.nextStamp()))
+		e := p.Entry(n.tableID(ctx), n.nextStamp())
+		if !n.allHave(feature.TaggedProvisional) {
+			e.View = p.JSON()
+		}
+		entries = append(entries, e)
 	}
 	return entries
 }
