@@ -54,12 +54,16 @@ func (p *peers) unpack(request []byte) (kind string, body []byte, err error) {
 
 // conn returns the connection to a node.
 func (p *peers) conn(node string) (*wire.Conn, error) {
-	changed := p.Changed()
-	for _, m := range p.Members() {
-		if m.ID != node {
+	g := p.gossip.Load()
+	if g == nil {
+		return nil, errNotJoined
+	}
+	members, changed := g.WatchMembers()
+	for _, m := range members {
+		if m.ID != node || !p.isMember(m) {
 			continue
 		}
-		c, err := p.pool.Get(m.Addr)
+		c, err := p.pool.Get(m.Data)
 		select {
 		case <-changed: // if the node has just stalled, watch may have missed this connection
 			return p.conn(node)

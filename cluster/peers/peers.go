@@ -122,6 +122,11 @@ func (p *peers) takesPart(m gossip.Member) bool {
 	return m.State == gossip.Alive && (!m.Stalled || m.ID == p.local.ID)
 }
 
+// isMember reports whether m takes part, and was not forgotten.
+func (p *peers) isMember(m gossip.Member) bool {
+	return p.takesPart(m) && (p.node == nil || !p.node.Bans(m.ID))
+}
+
 func (p *peers) Members() []cluster.Member {
 	g := p.gossip.Load()
 	if g == nil {
@@ -130,7 +135,7 @@ func (p *peers) Members() []cluster.Member {
 	known := g.Members()
 	all := make([]cluster.Member, 0, len(known))
 	for _, m := range known {
-		if p.takesPart(m) && (p.node == nil || !p.node.Bans(m.ID)) {
+		if p.isMember(m) {
 			all = append(all, memberOf(m))
 		}
 	}
