@@ -91,7 +91,6 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 
 // mergeInputs returns the table with the id of, or nil, and the segments that this node has made.
 func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all []mergeInput) {
-	knowsMerges := n.learnEarlierMerges(ctx, of)
 	n.mu.RLock()
 	table, state, stream := n.tables[of], n.catalogue.logged.Get(of), n.streams[of].Stream
 	for _, id := range n.catalogue.segments.Get(of) {
@@ -100,13 +99,19 @@ func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all [
 		}
 	}
 	n.mu.RUnlock()
-	if len(all) < compactionFanIn {
+	if table == nil || len(all) < compactionFanIn {
 		return table, nil
+	}
+	knowsMerges := table.knowsMerges.Load() || !n.hasPeers() || !n.marksSegments()
+	mustWait := func(s mergeInput) bool { return !knowsMerges && isInherited(s.origin, stream) }
+	if slices.ContainsFunc(all, mustWait) && n.learnEarlierMerges(ctx, of) {
+		table.knowsMerges.Store(true)
+		return n.mergeInputs(ctx, of) // some segments may be obsolete now
 	}
 	for i := range all {
 		s := &all[i]
 		size := s.stored.size.Load()
-		if !mayMerge(state, s.origin) || !knowsMerges && isInherited(s.origin, stream) {
+		if !mayMerge(state, s.origin) || mustWait(*s) {
 			size = &segmentSize{bytes: math.MaxInt64}
 		} else if size == nil {
 			var err error

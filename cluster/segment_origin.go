@@ -157,18 +157,8 @@ func isInherited(o *storage.Origin, stream uint64) bool {
 // earlier process may have merged them already, without a trace in this directory, and two merges
 // with a common input would show its rows twice. So the node first gets the entries of all others.
 func (n *Node) learnEarlierMerges(ctx context.Context, of string) bool {
-	n.mu.RLock()
-	table, stream := n.tables[of], n.streams[of].Stream
-	segments := n.catalogue.segments.Get(of)
-	needed := len(segments) >= compactionFanIn && slices.ContainsFunc(segments, func(id string) bool {
-		return n.catalogue.live()[id].Made.Node == n.id && isInherited(n.catalogue.origins.Get(id), stream)
-	})
-	n.mu.RUnlock()
-	if table == nil || table.knowsMerges.Load() || !n.hasPeers() || !n.marksSegments() {
-		return true
-	}
 	members := n.Members()
-	if !needed || len(members) < 2 || len(n.missing()) > 0 {
+	if len(members) < 2 || len(n.missing()) > 0 {
 		return false
 	}
 	for _, m := range members {
@@ -176,7 +166,6 @@ func (n *Node) learnEarlierMerges(ctx context.Context, of string) bool {
 			return false
 		}
 	}
-	table.knowsMerges.Store(true)
 	return true
 }
 
