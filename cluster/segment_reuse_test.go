@@ -99,7 +99,7 @@ func TestSegmentsOfEarlierProcessesAreMergedWhenAllNodesAreUp(t *testing.T) {
 		m[2].leave()
 		w.startStopped()
 		m[2].appendEach(14, 4+compactionFanIn)
-		segments := m[2].node.segmentEntries(m[2].node.Snapshot().ids.Get("t"))
+		segments, _ := m[2].node.seenSegments(m[2].node.Snapshot().ids.Get("t"), nil)
 		if slices.ContainsFunc(segments, func(e Entry) bool { return e.From == 0 }) {
 			t.Errorf("%d segments are left", len(segments))
 		}

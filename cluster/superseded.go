@@ -26,18 +26,10 @@ func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement)
 	} else if replacement != nil {
 		r.Version = replacement.version
 	}
-	segments := n.segmentEntries(e.ID)
-	if replacement != nil && replacement.seen != "" { // others may have arrived since checkCommit has looked
-		read := map[string]bool{}
-		for id := range strings.SplitSeq(replacement.seen, idSeparator) {
-			read[pieceID(id)] = true
-		}
-		segments = slices.DeleteFunc(segments, func(s Entry) bool { return !read[s.ID] })
-	}
+	var segments []Entry
+	segments, r.Rows = n.seenSegments(e.ID, replacement)
 	hashed := map[string]int64{} // rows, by node
-	var rows []storage.RowRange
 	for _, s := range slices.Backward(segments) {
-		rows = append(rows, storage.ParseMark(s.View).Origin().Ranges(s.ID, math.MaxInt64)...)
 		node, seen := s.Made.Node, storage.SpanOf(s)
 		// A member may miss the announcement, and then the deleted rows must not count as late.
 		if hashed[node] < maxMergedRows && (!n.isMember(node) || replacement != nil && replacement.check != nil && node != n.id) {
@@ -46,7 +38,6 @@ func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement)
 		}
 		r.Seen[node] = append(r.Seen[node], seen)
 	}
-	r.Rows = r.Rows.With(rows...)
 	for _, spans := range r.Seen {
 		slices.Reverse(spans)
 	}
@@ -54,14 +45,23 @@ func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement)
 	return e
 }
 
-// segmentEntries returns the entries of the segments of a table, in their order.
-func (n *Node) segmentEntries(of string) (entries []Entry) {
+// seenSegments returns the entries and the rows of the segments of a table that a replacement has
+// read. If that is nil or has read nothing, they are all segments.
+func (n *Node) seenSegments(of string, by *Replacement) (entries []Entry, rows storage.RowRanges) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	for _, id := range n.catalogue.segments.Get(of) {
+	ids := n.catalogue.segments.Get(of)
+	if by != nil && by.seen != "" { // others may have arrived since checkCommit has looked
+		read := map[string]bool{}
+		for id := range strings.SplitSeq(by.seen, idSeparator) {
+			read[pieceID(id)] = true
+		}
+		ids = slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !read[id] })
+	}
+	for _, id := range ids {
 		entries = append(entries, n.catalogue.live()[id])
 	}
-	return entries
+	return entries, n.catalogue.adopting(nil, ids)
 }
 
 // hashSegment returns the number of rows of a segment and their hash, or zeros if there are more
