@@ -17,14 +17,9 @@ import (
 
 func (g *group) Forget(ctx context.Context, names []string) (forced bool, err error) {
 	view, _ := g.host.View()
-	all := g.survey(ctx, idsOf(view.Live), opReport, nil)
+	all := g.survey(ctx, idsOf(view.Live), envelope{op: opReport, body: withDigest}, nil)
 	silent := slices.DeleteFunc(slices.Clone(view.Live), func(n consensus.Node) bool { return all[n.ID].Node.ID != "" })
 	if all[g.self.ID].Diverged {
-		for node := range all {
-			if r, err := g.askReport(ctx, node, envelope{op: opReport, body: withDigest}); err == nil {
-				all[node] = r
-			}
-		}
 		all = all.sideOf(g.self.ID, names)
 	} else {
 		all.removeDiverged(g.self.ID)

@@ -47,7 +47,7 @@ func (g *group) foundFirst(ctx context.Context, all reports) error {
 	}
 	setFounding(true)
 	defer setFounding(false)
-	all = g.survey(ctx, nodes, opReport, nil)
+	all = g.survey(ctx, nodes, envelope{op: opReport}, nil)
 	for _, node := range nodes {
 		if r := all[node]; !slices.Equal(r.Sees, nodes) || r.Founding && node != g.self.ID {
 			return errUnsettled

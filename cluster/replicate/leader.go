@@ -104,7 +104,7 @@ func (g *group) probe(ctx context.Context) error {
 	}
 	voters := r.voterIDs()
 	enough := func(all reports) bool { return all.newest().Roster.compare(r) > 0 || r.hasMajority(all.occupies) }
-	all := g.survey(ctx, voters, opDoubt, enough)
+	all := g.survey(ctx, voters, envelope{op: opDoubt}, enough)
 	if enough(all) || ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -119,7 +119,7 @@ func (g *group) probe(ctx context.Context) error {
 
 func (g *group) IsStalled(ctx context.Context) bool {
 	r := g.roster.Load()
-	all := g.survey(ctx, append(r.voterIDs(), g.self.ID), opReport, nil)
+	all := g.survey(ctx, append(r.voterIDs(), g.self.ID), envelope{op: opReport}, nil)
 	stalled := r.countVoters(func(s seat) bool { return all.occupies(s) && all[s.ID].Stalled })
 	return stalled > 0 && 2*stalled >= r.voters() && all.latest().Applied == all[g.self.ID].Applied
 }

@@ -68,7 +68,7 @@ func (m *manager) round() error {
 		return nil
 	}
 
-	all := m.survey(m.ctx, idsOf(view.Live), op, nil)
+	all := m.survey(m.ctx, idsOf(view.Live), envelope{op: op}, nil)
 	maps.DeleteFunc(all, func(node string, _ report) bool { return node != m.self.ID && m.IsBanned(node) })
 	if all.ban(m.self.ID) {
 		m.expel()

@@ -104,7 +104,7 @@ func (g *group) askReport(ctx context.Context, node string, request envelope) (r
 
 // survey asks nodes for their reports, until all have answered or failed, or it has enough. enough
 // may be nil.
-func (g *group) survey(ctx context.Context, nodes []string, op operation, enough func(reports) bool) reports {
+func (g *group) survey(ctx context.Context, nodes []string, request envelope, enough func(reports) bool) reports {
 	var asking task.Group
 	defer asking.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -114,7 +114,7 @@ func (g *group) survey(ctx context.Context, nodes []string, op operation, enough
 		asking.Go(func() error {
 			var r *report
 			defer func() { answers <- r }()
-			if answer, err := g.askReport(ctx, node, envelope{op: op}); err == nil {
+			if answer, err := g.askReport(ctx, node, request); err == nil {
 				r = &answer
 			}
 			return nil

@@ -20,7 +20,7 @@ func (g *group) IsGone(node string) bool {
 
 func (g *group) CheckResign(ctx context.Context) error {
 	view, _ := g.host.View()
-	all := g.survey(ctx, idsOf(view.Live), opReport, nil)
+	all := g.survey(ctx, idsOf(view.Live), envelope{op: opReport}, nil)
 	r := g.roster.Load()
 	if !slices.Contains(r.voterIDs(), g.self.ID) || !r.hasMajority(all.occupies) {
 		return nil
@@ -52,7 +52,7 @@ func (g *group) Resign(ctx context.Context) error {
 	if done {
 		return nil
 	}
-	g.survey(ctx, live, opResign, func(all reports) bool { return len(all) > 1 })
+	g.survey(ctx, live, envelope{op: opResign}, func(all reports) bool { return len(all) > 1 })
 	return g.AtLeader(ctx, func(ctx context.Context, leader string) error {
 		if _, err := g.call(ctx, leader, envelope{op: opResign}); err != nil {
 			return err

@@ -77,7 +77,7 @@ func (g *group) endCheck(err error) {
 // compareWithVoters returns nil when this node shows all commits that were acknowledged before.
 func (g *group) compareWithVoters(r *roster, needed int) error {
 	enough := func(all reports) bool { return r.countVoters(all.occupies) >= needed }
-	all := g.survey(g.ctx, r.voterIDs(), opReport, enough)
+	all := g.survey(g.ctx, r.voterIDs(), envelope{op: opReport}, enough)
 	if !enough(all) {
 		return fmt.Errorf("it reaches only %d of the %d voters", r.countVoters(all.occupies), r.voters())
 	}
@@ -93,7 +93,7 @@ func (g *group) compareWithVoters(r *roster, needed int) error {
 	g.mu.Lock()
 	g.due, g.hasNews = true, true // another follower may have them
 	g.unlock()
-	g.survey(g.ctx, r.voterIDs(), opDoubt, enough) // the last entries may wait for an election
+	g.survey(g.ctx, r.voterIDs(), envelope{op: opDoubt}, enough) // the last entries may wait for an election
 	if !g.awaitFor(g.ctx, peerTimeout, shown) {
 		return errBehind
 	}
@@ -102,7 +102,7 @@ func (g *group) compareWithVoters(r *roster, needed int) error {
 
 func (g *group) CatchUpWithLive(ctx context.Context) {
 	view, _ := g.host.View()
-	all := g.survey(ctx, idsOf(view.Live), opReport, nil)
+	all := g.survey(ctx, idsOf(view.Live), envelope{op: opReport}, nil)
 	all.removeDiverged(g.self.ID)
 	latest := all.latest()
 	_ = g.await(ctx, func() bool { // manage gets the commits
