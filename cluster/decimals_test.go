@@ -1,11 +1,9 @@
 package cluster
 
 import (
-	"fmt"
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
@@ -14,13 +12,13 @@ import (
 func TestDecimalsLoseTheirTextOnlyWhenAllNodesReadThem(t *testing.T) {
 	low, high := make([]int64, 1100), make([]int64, 1100)
 	low[7], high[7] = 4, 1
-	ctx, first := t.Context(), firstProtocol[feature.TaggedFields]
-	m := startMeshOf(t, first-1, 2, 2, true)
-	m.protocol = first
-	for upgraded, want := range []column.Layout{column.Plain, column.Decimals} {
-		m.stop(upgraded)
-		name := fmt.Sprint("t", upgraded)
-		w, err := m.start(upgraded).Create(ctx, name)
+	ctx := t.Context()
+	duringUpgrade(t, func(writer, other *Node, name string, tagged bool) {
+		want := column.Plain
+		if tagged {
+			want = column.Decimals
+		}
+		w, err := writer.Create(ctx, name)
 		must(t, err)
 		w.Declare([]sqltype.Declaration{{Kind: sqltype.Decimal(38, 18).Stored().Kind}})
 		must(t, w.Write(ctx, 0, []*column.Array{shapes.OfWords(low, high, nil, 18)}))
@@ -28,7 +26,7 @@ func TestDecimalsLoseTheirTextOnlyWhenAllNodesReadThem(t *testing.T) {
 		must(t, err)
 		must(t, table.Release())
 
-		table, err = m.nodes[1-upgraded].Table(ctx, name)
+		table, err = other.Table(ctx, name)
 		must(t, err)
 		stored, err := table.Column(task.WithChildren(ctx), 0, 0)
 		must(t, err)
@@ -41,5 +39,5 @@ func TestDecimalsLoseTheirTextOnlyWhenAllNodesReadThem(t *testing.T) {
 			t.Errorf("programs see %v in the layout %d", seen.Value(7), seen.Layout)
 		}
 		must(t, table.Release())
-	}
+	})
 }

@@ -87,3 +87,14 @@ func TestRequiredFieldsAreRefusedUntilAllNodesReadThem(t *testing.T) {
 	m.start(1)
 	check("after the upgrade", nil)
 }
+
+// duringUpgrade calls test with a new node beside one without tagged fields, and again when both
+// are new. Each call gets another name for a table.
+func duringUpgrade(t *testing.T, test func(writer, other *Node, name string, tagged bool)) {
+	m := startMeshOf(t, firstProtocol[feature.TaggedFields]-1, 2, 2, true)
+	m.protocol = 0
+	for i, name := range []string{"before", "after"} {
+		m.stop(i)
+		test(m.start(i), m.nodes[1-i], name, i == 1)
+	}
+}

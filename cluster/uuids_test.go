@@ -6,7 +6,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -16,12 +15,9 @@ func TestListsHaveTheBytesOfUUIDsOnlyWhenAllNodesReadThem(t *testing.T) {
 	for i := range 600 {
 		b.AppendString(fmt.Sprintf(`["123e4567-e89b-12d3-a456-%012x"]`, i))
 	}
-	lists, ctx, first := b.Finish(), t.Context(), firstProtocol[feature.TaggedFields]
-	m := startMeshOf(t, first-1, 2, 2, true)
-	m.protocol = first
-	for upgraded, want := range []bool{false, true} {
-		m.stop(upgraded)
-		w, err := m.start(upgraded).Create(ctx, fmt.Sprint("t", upgraded))
+	lists, ctx := b.Finish(), t.Context()
+	duringUpgrade(t, func(writer, _ *Node, name string, want bool) {
+		w, err := writer.Create(ctx, name)
 		must(t, err)
 		w.Declare([]sqltype.Declaration{{Kind: sqltype.ListOf(sqltype.UUID.Type()).Kind}})
 		must(t, w.Write(ctx, 0, []*column.Array{lists}))
@@ -36,7 +32,7 @@ func TestListsHaveTheBytesOfUUIDsOnlyWhenAllNodesReadThem(t *testing.T) {
 			t.Errorf("bytes: %v, in the manifest: %v", storage.HasUUIDBytes(stored), table.content.manifest.HasBinary)
 		}
 		must(t, table.Release())
-	}
+	})
 }
 
 func TestUUIDsAreStoredAsBytesOnlyWhenAllNodesReadThem(t *testing.T) {
@@ -44,13 +40,13 @@ func TestUUIDsAreStoredAsBytesOnlyWhenAllNodesReadThem(t *testing.T) {
 	for i := range 300 {
 		b.AppendString(fmt.Sprintf("123e4567-e89b-12d3-a456-%012x", i))
 	}
-	ids, ctx, first := b.Finish(), t.Context(), firstProtocol[feature.TaggedFields]
-	m := startMeshOf(t, first-1, 2, 2, true)
-	m.protocol = first
-	for upgraded, want := range []column.Layout{column.Plain, column.UUIDs} {
-		m.stop(upgraded)
-		name := fmt.Sprint("t", upgraded)
-		w, err := m.start(upgraded).Create(ctx, name)
+	ids, ctx := b.Finish(), t.Context()
+	duringUpgrade(t, func(writer, other *Node, name string, tagged bool) {
+		want := column.Plain
+		if tagged {
+			want = column.UUIDs
+		}
+		w, err := writer.Create(ctx, name)
 		must(t, err)
 		w.Declare([]sqltype.Declaration{{Kind: sqltype.UUID.Type().Kind}})
 		must(t, w.Write(ctx, 0, []*column.Array{ids}))
@@ -59,7 +55,7 @@ func TestUUIDsAreStoredAsBytesOnlyWhenAllNodesReadThem(t *testing.T) {
 		must(t, err)
 		must(t, table.Release())
 
-		table, err = m.nodes[1-upgraded].Table(ctx, name)
+		table, err = other.Table(ctx, name)
 		must(t, err)
 		if table.content.manifest.HasBinary != (want == column.UUIDs) {
 			t.Errorf("the manifest of %s does not tell its layout", name)
@@ -74,5 +70,5 @@ func TestUUIDsAreStoredAsBytesOnlyWhenAllNodesReadThem(t *testing.T) {
 			}
 		}
 		must(t, table.Release())
-	}
+	})
 }
