@@ -69,6 +69,13 @@ func (n *node) start(t *testing.T, program string) {
 	}
 }
 
+// wantRefusal checks that a program ends with some advice, because its protocol does not fit.
+func (n *node) wantRefusal(t *testing.T, program, advice string) {
+	if n.tryStart(t, program) || !strings.Contains(strings.Join(n.Logged("do not work together"), "\n"), advice) {
+		t.Fatalf("node %s with %s is not told %q", n.name, program, advice)
+	}
+}
+
 func (n *node) stop(t *testing.T) {
 	n.Signal(syscall.SIGTERM)
 	await(t, "the end of "+n.name, n.HasEnded)

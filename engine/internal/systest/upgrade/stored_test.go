@@ -35,7 +35,7 @@ func compareStored(t *testing.T, old, current, dialect string, all []expression)
 	if len(want) < len(all) {
 		t.Fatalf("the old release gives only %d values:\n%.2000s", len(want), messages)
 	}
-	release, counts := strings.TrimPrefix(filepath.Base(old), "eau2sh-"), map[string]int{}
+	release, counts := releaseOf(old), map[string]int{}
 	for place, dir := range map[string]string{"directory": dir, "backup": backup} {
 		got, messages := runScript(t, current, dialect, dir, readScript(all, 2))
 		for i, e := range all {

@@ -20,7 +20,13 @@ func init() {
 	})
 }
 
-func TestRollingUpgrade(t *testing.T) {
+// lastRelease is the only one whose nodes work with those of the current program.
+const lastRelease = "4e2b92c8"
+
+// releaseOf returns the commit of an old program.
+func releaseOf(program string) string { return strings.TrimPrefix(filepath.Base(program), "eau2sh-") }
+
+func TestUpgradeOfACluster(t *testing.T) {
 	fromEachRelease(t, func(t *testing.T, old, current string) {
 		u := &upgrade{t: t, old: old, current: current, drawn: map[string]bool{}}
 		u.run()
@@ -48,7 +54,6 @@ type upgrade struct {
 	nodes        []*node
 	writers      *writers
 
-	oldFormat  int // The old program writes this one.
 	tables     int
 	answers    []answer
 	hasSchemas bool            // all nodes have sequences, strict tables and the details of types
@@ -74,14 +79,10 @@ func (u *upgrade) run() {
 	u.hasSchemas = proctest.Command(t, u.old, "-e", "CREATE SEQUENCE s").Run() == nil
 	u.makeLargeTable()
 	u.work()
-	u.oldFormat = u.nodes[0].format(t)
-	for i, n := range u.nodes {
-		u.replace(n)
-		if i == len(u.nodes)-1 {
-			u.awaitLog()
-			u.hasSchemas = true
-		}
-		u.work()
+	if releaseOf(u.old) == lastRelease {
+		u.upgradeOneByOne()
+	} else {
+		u.upgradeAllStopped()
 	}
 	u.writers.stop()
 	u.restartAll()
@@ -89,6 +90,65 @@ func (u *upgrade) run() {
 	u.check()
 	t.Logf("%d answers, %d acknowledged rows, %d values of a sequence",
 		len(u.answers), len(u.writers.ids()), len(u.drawn))
+}
+
+func (u *upgrade) upgradeOneByOne() {
+	a, b, c := u.nodes[0], u.nodes[1], u.nodes[2]
+	u.replace(a)
+	u.work()
+	u.renameAlone(a, b, c)
+	u.replace(b)
+	u.work()
+	u.renameAlone(c, a, b)
+	u.replace(c)
+	u.work()
+	u.renameAlone(b, a, c)
+}
+
+// renameAlone makes a provisional change at a node that has restarted without the others. These
+// must keep it, whichever release they run.
+func (u *upgrade) renameAlone(lone *node, others ...*node) {
+	lone.run(u.t, u.numbered("CREATE TABLE former# AS FROM range(3) r (i); DELETE FROM former# WHERE i = 1"))
+	u.writers.setRestarting(true)
+	for _, n := range append(others, lone) {
+		n.stop(u.t)
+	}
+	lone.start(u.t, lone.Args[0])
+	lone.run(u.t, u.numbered("ALTER TABLE former# RENAME TO renamed#"))
+	for _, n := range others {
+		n.start(u.t, n.Args[0])
+	}
+	u.awaitMembers()
+	u.awaitLog()
+	u.writers.setRestarting(false)
+	others[0].run(u.t, u.numbered("DELETE FROM renamed# WHERE i = 0"))
+	u.expect(u.numbered("SELECT i FROM renamed#"), "2")
+}
+
+// upgradeAllStopped first tries to upgrade a single node, as an operator might.
+func (u *upgrade) upgradeAllStopped() {
+	t, a, b, c := u.t, u.nodes[0], u.nodes[1], u.nodes[2]
+	u.writers.setRestarting(true)
+	c.stop(t)
+	c.wantRefusal(t, u.current, "to release "+lastRelease+" first, or stop all nodes")
+	if c.format(t) == latestFormat {
+		t.Error("with this format, the refused node cannot join as one of the last release")
+	}
+	b.stop(t)
+	a.stop(t)
+	a.start(t, u.current)
+	a.run(t, "CREATE TABLE meanwhile (n SMALLINT, u UUID); INSERT INTO meanwhile VALUES (7, NULL)")
+	u.expect("SELECT n FROM meanwhile", "7")
+	b.wantRefusal(t, u.old, "or stop all nodes")
+	for _, n := range []*node{b, c} {
+		u.writers.awaitProgress(t)
+		n.start(t, u.current)
+	}
+	u.awaitMembers()
+	u.awaitLog()
+	u.writers.setRestarting(false)
+	u.hasSchemas = true
+	u.work()
 }
 
 // replace stops a node, and starts the current program in its place.
@@ -120,20 +180,12 @@ func (u *upgrade) returnAsOld(n *node) {
 
 const latestFormat = 12
 
-// checkFormat checks that the nodes have begun to write the latest format, and refuse a release that
-// cannot read it.
+// checkFormat checks that the nodes have begun to write the latest format.
 func (u *upgrade) checkFormat() {
 	for _, n := range u.nodes {
 		if format := n.format(u.t); format != latestFormat {
 			u.t.Errorf("node %s has format %d", n.name, format)
 		}
-	}
-	if u.oldFormat == latestFormat {
-		return
-	}
-	late := newNode(u.t, "late", u.nodes[0].gossip)
-	if late.tryStart(u.t, u.old) || late.Logged("do not work together") == nil {
-		u.t.Error("an old node is not told that it cannot join")
 	}
 }
 
