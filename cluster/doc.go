@@ -136,6 +136,42 @@
 // A commit that a majority has acknowledged is undone only by a statement that has seen it, or by
 // [Node.Forget]. A node that may miss such commits warns; see [Node.CheckStale].
 //
+// # Locks
+//
+// A goroutine takes locks from the top of this table to its bottom. Those above Node.commits, and
+// lockNaming, are keys in the lockTable of the node that manages them. A node alone manages all.
+//
+//	lock            of        managed by  held
+//	lockRecovering  segment   this node   while its late rows are copied
+//	lockRecovering  table     one member  likewise
+//	lockRewriting   table     leader      by Vacuum, and by the compaction of a table in the log
+//	lockChanging    name      each node   by its transactions; by Drop and Rename on all nodes
+//	lockReplacing   name      leader      by a transaction or a Replacement: the write lock
+//	lockCompacting  name      each node   by its merges; by a Replacement on all nodes
+//	lockSchema      name      each node   shared by its appends; by a new definition on all nodes
+//	lockAppending   name      each node   to publish a segment; to stop appends on all nodes
+//	lockCommitting  name      this node   during a commit without a log
+//	the bare name   name      one member  while the name is given or freed (Node.lock)
+//	lockGuarding    cluster   leader      from the check of a Guard to the commit
+//	Node.commits    node                  while a new table, segment or name is announced
+//	lockNaming      name, ""  leader      to catch up with a table; to confirm provisional changes
+//	Node.change     node                  while the catalogue changes, on disk and in memory
+//	Node.mu         node                  for the catalogue and the tables in memory
+//	Tx.mu, retention.mu                   for the fields of their structs
+//
+// Without a majority, one member or this node manages lockReplacing. Without a log, lockEverywhere
+// stands for it and lockCompacting on all nodes. Locks on all nodes are taken in the order of the
+// members. There are three exceptions to the order:
+//
+//   - A transaction locks tables as its statements come, and gives up after deadlockTimeout.
+//   - On a node alone it waits for lockCompacting last. A merge takes no other named lock.
+//   - Without a log it takes lockCommitting before lockAppending to publish a segment. Its write
+//     lock on all nodes keeps out those who take them in the other order.
+//
+// A storage.Directory has its own locks, which come after Node.change: that of the log, of the
+// reserve, and of the Directory. Package replicate holds its group.mu while it writes the log.
+// Other mutexes guard only their own structs.
+//
 // # Values and keys
 //
 // Everything in the [Store] is a value under a [Key], which is a name and a home node. The names of
