@@ -154,7 +154,7 @@ type constraints struct {
 	strict   bool
 	history  bool
 	keys     []UniqueKey
-	columns  []Column // those with a constraint or a default
+	columns  []Column // the columns with a constraint or a default
 }
 
 // constraintsOf returns the constraints of s, which may be nil.

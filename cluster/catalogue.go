@@ -14,7 +14,7 @@ import (
 // if other nodes know of the table. The other fields follow from these two; see resolve.
 type catalogue struct {
 	entries Entries         // changed only by putEntry and deleteEntry
-	state   *storage.State  // as far as it is installed
+	state   *storage.State  // the last installed state
 	touched map[string]bool // ids whose entries, segments or states have changed since resolve
 
 	nameIndex
@@ -24,12 +24,12 @@ type catalogue struct {
 	overridden map[string]bool        // ids of the tables of state whose entries say something else
 	hidden     map[string][]string    // ids of the early and late segments of each table
 	obsolete   map[string]bool        // ids of obsolete entries
-	targets    map[*appendTarget]bool // of the running appends
+	targets    map[*appendTarget]bool // the targets of the running appends
 	clock      uint64                 // the greatest counter of all stamps so far
 
 	lastVersion int64 // the latest time of a version so far, in microseconds
 
-	provisional []provisionalChange // in their order; the slice never changes
+	provisional []provisionalChange // oldest first; the slice never changes
 	overlay     map[string]Entry    // what these make of the entries of tables, by id
 }
 
@@ -49,7 +49,7 @@ func newCatalogue(state *storage.State) catalogue {
 // its plain maps and its slices instead of changing them.
 type nameIndex struct {
 	serial   uint64                  // counts the calls of resolve
-	ids      immutable.Map[string]   // of live tables, by name
+	ids      immutable.Map[string]   // the ids of live tables, by name
 	claimed  immutable.Map[string]   // the names in their entries, by id
 	renamed  map[string]string       // names that differ from the name in the entry, by id
 	segments immutable.Map[[]string] // ids of the segments of each table, in their order
@@ -60,7 +60,7 @@ type nameIndex struct {
 	logged    immutable.Map[*storage.TableState] // the tables of the log, by id
 	versioned immutable.Map[bool]                // the ids of those with a history
 	children  immutable.Map[string]              // ids of the tables with foreign keys, by childKey
-	origins   immutable.Map[*storage.Origin]     // of the segments that have one, by id
+	origins   immutable.Map[*storage.Origin]     // keyed by segment id; some segments have none
 
 	recovering  map[string]bool // the names of the replaced tables that have late segments
 	unconfirmed map[string]bool // the names that provisional changes have given or freed
@@ -198,7 +198,7 @@ func (n *Node) damageByName(ctx context.Context, name string) error {
 	for id, d := range n.damages() {
 		t, err := n.TableOf(ctx, id)
 		if err != nil {
-			continue // its name is unknown
+			continue // the table's name is unknown
 		}
 		damage, had := t.Damage(), name == d.Name || name == t.content.manifest.Name
 		_ = t.Release() // others hold the table too, so that this closes nothing

@@ -18,7 +18,7 @@ func (c *catalogue) resolve() {
 	c.touched = map[string]bool{}
 	for id := range touched {
 		if e := c.live()[id]; e.Of == "" {
-			c.origins.Delete(id) // it may have been a segment
+			c.origins.Delete(id) // the entry may have been a segment
 			c.resolveSegments(id)
 			setMember(c.superseded, id, storage.IsSuperseded(e) && !c.obsolete[id])
 			setMember(c.overridden, id, c.disagreesWithLog(id))

@@ -29,10 +29,10 @@ const (
 type clocks struct {
 	skew     atomic.Int64              // nanoseconds that tests add to the clock of this node
 	isWrong  atomic.Bool               // the last comparison has found that of this node wrong
-	compared atomic.Pointer[time.Time] // when it ended
+	compared atomic.Pointer[time.Time] // the end of the last comparison
 
 	mu       sync.Mutex
-	readings map[string]clockReading // by the id of the node, which may be absent by now
+	readings map[string]clockReading // keyed by node id; a node may be absent by now
 }
 
 // clockReading is the time of another node at a moment of this node's monotonic clock. So it stays
@@ -45,7 +45,7 @@ func (c *clocks) wall() time.Time { return time.Now().Round(0).Add(time.Duration
 // clockComparison is the clocks of a cluster at one moment.
 type clockComparison struct {
 	own    time.Time
-	times  map[string]time.Time // by the id of the node
+	times  map[string]time.Time // keyed by node id
 	voters []time.Time          // the known times of the voters, the earliest first
 	quorum int
 }
@@ -161,7 +161,7 @@ func (n *Node) compareClocks(ctx context.Context, needsAll bool) clockComparison
 			return nil
 		})
 	}
-	_ = asking.Wait() // after a panic a reading is missing
+	_ = asking.Wait() // a panic only leaves out a reading
 	n.clocks.compared.Store(new(time.Now()))
 	n.clocks.mu.Lock()
 	maps.DeleteFunc(n.clocks.readings, func(_ string, r clockReading) bool { return began.Sub(r.at) > readingTime })

@@ -23,14 +23,14 @@ const (
 	compactionFanIn = 16
 	maxMergeInputs  = 1024     // segments in one merge
 	maxMergedRows   = 1 << 17  // most rows of a merged segment
-	maxMergedBytes  = 32 << 20 // and most bytes, or less if the budget is small
-	mergeCopies     = 4        // of the values in memory: as read, in a builder, as an array, as bytes
+	maxMergedBytes  = 32 << 20 // most bytes of one, or less if the budget is small
+	mergeCopies     = 4        // a value is in memory as read, in a builder, as an array and as bytes
 )
 
 // mergeInput is a segment, as compaction sees it.
 type mergeInput struct {
 	entry       Entry
-	stored      *stored // without a reference
+	stored      *stored // the input holds no reference
 	origin      *storage.Origin
 	rows, bytes int64
 }
@@ -76,7 +76,7 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 		if err = n.memory.Grow(mergeCopies*bytes, "the compaction of a table"); err != nil {
 			continue
 		}
-		n.memory.Shrink(mergeCopies * bytes) // there is room, and the copier takes what it needs
+		n.memory.Shrink(mergeCopies * bytes) // the copier reserves what it needs
 		if err := n.mergeSegments(ctx, run, bytes); err != nil {
 			for _, s := range run {
 				s.stored.size.Store(nil) // one that has become unreadable must not hold up the others
@@ -302,8 +302,8 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 }
 
 const (
-	compactionTimeout      = time.Minute // for one merge
-	finalCompactionTimeout = time.Second // for the merges that are due when the node closes
+	compactionTimeout      = time.Minute // the limit for one merge
+	finalCompactionTimeout = time.Second // the limit for the merges that are due when the node closes
 
 	// If more than maxBacklog segments of a table wait for compaction, a commit waits for it, too:
 	// at most stallStep for each further one, because a Replacement may keep compaction off.

@@ -38,7 +38,7 @@ type cursor struct {
 	query    uint64
 	columns  map[int]*cursorColumn
 	sieve    *column.Sieve // nil until a chunk has deletions
-	leaves   *cursor       // of the piece of the last nested array
+	leaves   *cursor       // reads the piece of the last nested array
 	ownCodes bool          // arrays have the dictionaries of their pieces, so that none is merged
 	copies   bool          // see ExpectCopies
 	streams  int           // see storage.ColumnReader
@@ -51,7 +51,7 @@ type cursorColumn struct {
 
 	// An array that had to be read whole serves the further ranges of its chunk.
 	chunk        int
-	live, stored *column.Array // that of the table, and that of its piece
+	live, stored *column.Array // the array of the table, and that of its piece
 }
 
 // column returns the state of a column, for a read of a chunk.
@@ -107,7 +107,7 @@ func (c *cursor) Narrow(chunk, col, lo int, values []string, candidates []uint64
 
 func (c *cursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
 	if chunk < 0 || chunk >= c.table.Chunks() {
-		return c.table.Column(ctx, chunk, col) // for its error
+		return c.table.Column(ctx, chunk, col) // Column makes the error
 	}
 	return c.ReadRange(ctx, chunk, col, 0, c.table.ChunkRows(chunk), rows)
 }
@@ -115,7 +115,7 @@ func (c *cursor) Read(ctx context.Context, chunk, col int, rows []int32) (*colum
 func (c *cursor) ReadRange(ctx context.Context, chunk, col, lo, n int, rows []int32) (_ *column.Array, err error) {
 	t, p := c.table, storage.Part{Chunk: chunk, Col: col, Lo: lo, N: n, Rows: rows}
 	if t.check(ctx, col) != nil {
-		return t.Column(ctx, chunk, col) // for its error
+		return t.Column(ctx, chunk, col) // Column makes the error
 	}
 	k := c.column(chunk, col)
 	if k.live == nil {
@@ -182,7 +182,7 @@ func (c *cursor) readStored(ctx context.Context, k *cursorColumn, at location, p
 		return p.Of(k.stored)
 	}
 	a, err := k.Read(ctx, at.piece.content.values, p)
-	fewLive := p.Rows != nil && at.deleted != nil // they are not worth a copy of all live rows
+	fewLive := p.Rows != nil && at.deleted != nil // a few rows are not worth a copy of all live rows
 	merges := !c.ownCodes && c.table.version != nil
 	switch {
 	case err != nil:

@@ -44,8 +44,8 @@ type stallNetwork interface {
 type disk struct {
 	monitor   *diskhealth.Monitor
 	directory *storage.Directory // nil if the node writes to none
-	path      string             // of that directory, if the operating system has it
-	requests  chan struct{}      // for probeOnRequest; it has a buffer of one
+	path      string             // the directory's path, if the operating system has it
+	requests  chan struct{}      // wakes probeOnRequest; the buffer holds one
 	watchers  sync.WaitGroup
 
 	mu        sync.Mutex

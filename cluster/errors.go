@@ -18,7 +18,7 @@ import (
 
 // Errors of Open.
 var (
-	ErrLocked  = storage.ErrLocked // by another process, or another Node of this one
+	ErrLocked  = storage.ErrLocked // another process or another Node has the directory
 	ErrForeign = storage.ErrForeign
 )
 
@@ -58,7 +58,7 @@ var (
 
 // Errors of other nodes.
 var (
-	ErrUnavailable = errors.New("the node cannot be reached") // or the connection broke
+	ErrUnavailable = errors.New("the node cannot be reached") // a broken connection counts, too
 	ErrGarbled     = errors.New("garbled message")            // the bytes are not what a node sends
 )
 

@@ -75,7 +75,7 @@ func (n *Node) readManifest(frame []byte) (*storage.Manifest, error) {
 
 // How long a write waits for allConfirm.
 const (
-	confirmTimeout         = time.Second // if it can do without the answers
+	confirmTimeout         = time.Second // the write can do without the answers
 	requiredConfirmTimeout = 10 * time.Second
 )
 
@@ -88,7 +88,7 @@ func (n *Node) enableFieldsWithin(ctx context.Context, timeout time.Duration) bo
 	if !n.usesFields() && !n.allConfirm(ctx, feature.TaggedFields, timeout) {
 		return false
 	}
-	n.requireFields() // before looking at the members again
+	n.requireFields() // no older node must join after the next check
 	return !AnyLacks(n.Members(), feature.TaggedFields)
 }
 

@@ -19,8 +19,8 @@ import (
 
 // Health is the state of a cluster, from the reports of all nodes.
 type Health struct {
-	Nodes  []NodeHealth  // by id
-	Tables []TableHealth // by name
+	Nodes  []NodeHealth  // sorted by id
+	Tables []TableHealth // sorted by name
 
 	// FewestReplicas is the least number of live nodes that have a chunk. Without chunks it is the
 	// number that a new one would get.
@@ -32,11 +32,11 @@ type Health struct {
 // NodeHealth is the state of a node.
 type NodeHealth struct {
 	Member
-	Chunks int    // that the node has
+	Chunks int    // the chunks that the node has
 	Lacks  int    // chunks that it should have but does not have yet
 	Repair Repair // how far it is with copying them
 	Err    error  // why there is no report
-	Role   Role   // in the replication of the commit log
+	Role   Role   // the node's part in the replication of the commit log
 	Lag    int64  // entries of that log which another node shows, and this one does not
 
 	Problem string // what is wrong with its disk or its clock, or ""
@@ -46,7 +46,7 @@ type NodeHealth struct {
 type TableHealth struct {
 	Name    string
 	Chunks  int
-	Copies  int   // that there should be of each chunk
+	Copies  int   // the wanted number of replicas of each chunk
 	Few     int   // chunks with fewer replicas, or none
 	None    int   // chunks that no live node has
 	Surplus int   // replicas beyond those that there should be
@@ -178,7 +178,7 @@ func (n *Node) Lacks(ctx context.Context) (int, error) {
 // report is what a node says about itself.
 type report struct {
 	repair  Repair
-	have    map[string]chunkBits // by table
+	have    map[string]chunkBits // keyed by table id
 	applied uint64               // see LogStatus; it is not among the bytes
 	disk    string               // see Node.diskProblem; likewise
 	err     error
@@ -210,7 +210,7 @@ func (n *Node) askHealth(ctx context.Context, m Member) report {
 func (n *Node) report() report {
 	r := report{repair: n.Progress(), applied: n.LogStatus().Applied, have: map[string]chunkBits{}}
 	for _, e := range n.livePieces() {
-		if b, err := n.localChunks(e.ID); err == nil { // without an answer the node has no chunk
+		if b, err := n.localChunks(e.ID); err == nil { // an error counts as no chunks
 			r.have[e.ID] = b
 		}
 	}

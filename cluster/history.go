@@ -100,7 +100,7 @@ func (tx *Tx) restore(ctx context.Context, v timetravel.Version, name string, s 
 		next.NextIdentity, s.NextIdentity = max(next.NextIdentity, s.NextIdentity), 0
 		next.Name, next.Schema, next.Chunks = name, &s, slices.Clone(old.Chunks)
 		next.SchemaVersion++
-		next.OldestSchema = next.SchemaVersion // so a running compaction starts again
+		next.OldestSchema = next.SchemaVersion // a running compaction must start again
 		return nil
 	})
 }

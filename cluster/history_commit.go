@@ -14,7 +14,7 @@ import (
 // versionNotes are what a transaction knows of the versions that it makes and ends, by table id.
 type versionNotes struct {
 	made    map[string]timetravel.Version  // only Rows and Deleted
-	objects map[string][]timetravel.Object // of the versions that end
+	objects map[string][]timetravel.Object // the objects of the versions that end
 }
 
 // addVersions gives the new states of r their histories. The log checks the revisions of the old

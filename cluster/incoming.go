@@ -298,8 +298,8 @@ const prepareTimeout = time.Minute
 type prepared struct {
 	node    *Node
 	timer   *time.Timer
-	awaited bool          // its entry may still come
-	orphan  bool          // it was found when the node was opened
+	awaited bool          // the table's entry may still come
+	orphan  bool          // the table was found when the node was opened
 	ttl     time.Duration // how long it is retained
 
 	mu     sync.Mutex
@@ -313,7 +313,7 @@ func (n *Node) prepare(s *stored, ttl time.Duration) error {
 	if n.tables == nil {
 		return ErrClosed
 	}
-	if n.pieces[s.id] != nil { // its coordinator has given up on this node
+	if n.pieces[s.id] != nil { // the coordinator has given up on this node
 		return errLoadEnded
 	}
 	n.retain(s, ttl, true)
@@ -358,7 +358,7 @@ func (p *prepared) expire() error {
 		needed = used[0]
 	}
 	if !needed {
-		return p.discard() // after an error the next Open does it
+		return p.discard() // the next Open makes up for an error
 	}
 	p.node.mu.RLock()
 	defer p.node.mu.RUnlock()

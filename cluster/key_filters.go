@@ -13,7 +13,7 @@ type keyFilters struct {
 	budget column.Budget
 	limit  int64
 
-	mu     sync.Mutex // also guards the slots
+	mu     sync.Mutex // guards the slots, too
 	used   int64
 	pieces map[*content]map[filterID]*filterSlot
 }
@@ -30,7 +30,7 @@ type filterSlot struct {
 	filter   *bloom.Filter
 	size     int64
 	wait     int // searches that scan the chunk before the filter is due, or never
-	failures int // to build it; each lengthens the wait
+	failures int // failed builds; each lengthens the wait
 }
 
 const (

@@ -22,12 +22,12 @@ import (
 // been changed, other columns get one after several searches, because updated rows collect in
 // chunks whose bounds exclude nothing.
 const (
-	minSearchedRows = 4096 // of a table
+	minSearchedRows = 4096 // a smaller table is scanned
 	maxSearchedKeys = 4096
-	maxFoundRows    = column.ChunkRows / 8 // of a chunk; more are scanned
-	rowsPerKey      = 256                  // that a table must have for each key of a search
+	maxFoundRows    = column.ChunkRows / 8 // a chunk with more matches is scanned
+	rowsPerKey      = 256                  // the rows that a table must have for each key of a search
 	undeclaredWait  = 16                   // searches of a chunk before a column outside the keys gets a filter
-	maxRowsPerValue = 16                   // on average, in a chunk that gets a filter
+	maxRowsPerValue = 16                   // the highest average in a chunk that gets a filter
 )
 
 // MaxSearchedKeys tells the engine for how many keys it may call SearchKeys.
@@ -141,10 +141,10 @@ func hashesOf(conditions []contract.KeyCondition) []uint64 {
 type keySearch struct {
 	table      *Table
 	conditions []contract.KeyCondition // one for each column of the filters
-	declared   bool                    // these columns belong to a key
-	unique     bool                    // they are all of it
-	hashes     []uint64                // of the keys, in ascending order
-	hashers    sync.Pool               // of *rowHasher, to build one filter after the other
+	declared   bool                    // the searched columns belong to a key
+	unique     bool                    // the columns are the whole key
+	hashes     []uint64                // the hashes of the keys, in ascending order
+	hashers    sync.Pool               // holds *rowHasher, to build one filter after the other
 }
 
 func (s *keySearch) Selectivity() (fraction float64, ok bool) {

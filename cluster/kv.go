@@ -78,7 +78,7 @@ func (s *store) Put(ctx context.Context, key Key, value []byte) error {
 		if err := s.node.backend.Put(k, value); err != nil {
 			return err
 		}
-		s.wake(func(w Key) bool { return w == k }) // it can be read, even if copying fails
+		s.wake(func(w Key) bool { return w == k }) // the value can be read, even if copying fails
 		return s.replicate(ctx, k, value)
 	}))
 }
@@ -199,7 +199,7 @@ func (s *store) getAndWait(ctx context.Context, key Key) ([]byte, error) {
 		return s.waitRemote(ctx, k)
 	}
 	for {
-		put := s.await(k) // before the search, so that no Put is missed
+		put := s.await(k) // waiting begins before the search, so that no Put is missed
 		v, err := s.get(ctx, k)
 		if !errors.Is(err, ErrNoValue) {
 			s.leave(k, put)
@@ -247,7 +247,7 @@ func (s *store) leave(k Key, put <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w := s.waiters[k]
-	if w == nil || w.put != put { // it was woken
+	if w == nil || w.put != put { // the waiter was woken
 		return
 	}
 	if w.waiting--; w.waiting == 0 {

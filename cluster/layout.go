@@ -21,23 +21,23 @@ import (
 type layout struct {
 	id       string              // see Table.ID
 	state    *storage.TableState // nil unless the table is in the log, or a Tx has changed it
-	contents []*content          // of the pieces
+	contents []*content          // one for each piece
 	listed   []*storage.Piece    // the first of the pieces: those of the state
 	chunks   []chunkRef
 	rows     int64
 	shared   bool // other nodes may read the pieces, so codes must be the same there
 
-	irregular map[int]irregularSegment // by the position of the piece
+	irregular map[int]irregularSegment // keyed by the position of the piece
 
 	fields []column.Field
 	leaves []shapes.Leaf
 	// positions has the position in each piece of each column and leaf, or -1 if the piece is older
 	// than the column, or a patch of others.
 	positions [][]int
-	columns   []*layoutColumn // with the leaves
+	columns   []*layoutColumn // the leaves are included
 
 	deciding sync.Once
-	kinds    sqltype.Kinds // if there is a state
+	kinds    sqltype.Kinds // set if there is a state
 
 	shifting     sync.Once
 	shifted      *layout // see besideRowIDs

@@ -23,7 +23,7 @@ type lockTable struct {
 // namedLock is a lock in a lockTable.
 type namedLock struct {
 	mu    ctxMutex
-	users int // that hold the lock or wait for it
+	users int // the callers that hold the lock or wait for it
 	// sharers has a channel for each holder of the shared lock, which is closed at its release.
 	sharers map[chan struct{}]bool
 }
@@ -140,7 +140,7 @@ const lockTimeout = time.Second
 // returns anyway: then two tables may get the name, and one of them is renamed. The caller must
 // call release.
 func (n *Node) lock(ctx context.Context, name string) (release func(), err error) {
-	manager := n.Self() // also of a node that is leaving, which has no members
+	manager := n.Self() // a node that is leaving has no members
 	if managers := Rank(n.Members(), name); len(managers) > 0 {
 		manager = managers[0]
 	}
@@ -179,7 +179,7 @@ func (n *Node) lockAt(ctx context.Context, m Member, name string) (release func(
 type claim struct {
 	answers chan []byte
 	done    chan struct{} // closed when the request has ended, also by a panic
-	err     error         // of the request then
+	err     error         // the request's result, once done is closed
 	cancel  context.CancelFunc
 }
 

@@ -14,8 +14,8 @@ import (
 type logMode int
 
 const (
-	localLog      logMode = iota + 1 // it has no peers, so its own disk is a majority
-	replicatedLog                    // by the group; see package cluster/replicate
+	localLog      logMode = iota + 1 // the node has no peers, so its own disk is a majority
+	replicatedLog                    // the group commits; see package cluster/replicate
 	noLog                            // the cluster has not started one; see tx_legacy.go
 )
 
@@ -46,7 +46,7 @@ func (n *Node) Clustered() bool { return n.hasPeers() }
 // hasPeers reports whether other nodes have the tables of this one, or may come back with them.
 func (n *Node) hasPeers() bool {
 	r := n.backend.Replica()
-	if n.net != nil { // after a full disk, only the log may remember them
+	if n.net != nil { // only the log may remember the peers after a full disk
 		return !n.servesAlone() || r != nil && !r.IsSole()
 	} else if r != nil {
 		return !r.IsSole()
@@ -131,16 +131,16 @@ type Role string
 const (
 	RoleLeader  Role = "leader"  // the voter that orders the commits; also a node without others
 	RoleVoter   Role = "voter"   // a commit needs a majority of these
-	RoleLearner Role = "learner" // it gets the commits, and does not count for a majority
+	RoleLearner Role = "learner" // the node gets the commits, and does not count for a majority
 )
 
 // LogStatus is what a node knows of the replication of the commit log.
 type LogStatus struct {
 	Role   Role
 	Leader string          // the name of that node, or "" if there is none
-	Roles  map[string]Role // of all nodes, dead ones too, by id
+	Roles  map[string]Role // the roles of all nodes, dead ones too, by id
 
-	Voters, LiveVoters int    // with the leader
+	Voters, LiveVoters int    // both include the leader
 	Term               uint64 // grows with each election
 	Applied            uint64 // the index of the last entry that this node shows
 	Lag                int64  // further entries of which it has heard

@@ -15,7 +15,7 @@ import (
 // record is a commit to the log.
 type record struct {
 	edits []storage.Edit
-	reads []storage.Read // of other tables
+	reads []storage.Read // the versions of other tables
 	notes versionNotes
 	trims bool // the edits only remove earlier versions
 }
@@ -25,9 +25,9 @@ type record struct {
 // pieces are the new ones, by id. For a replicated log, withReplicas must have prepared them.
 func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string]*stored, build func() (record, error)) error {
 	if mode == replicatedLog && n.Snapshot().versioned.Len() > 0 {
-		n.refreshClocks(ctx) // for commitTime
+		n.refreshClocks(ctx) // commitTime needs the clocks
 	}
-	n.change.Lock() // which orders a local commit among the changes of entries
+	n.change.Lock() // the lock orders a local commit among the changes of entries
 	r, err := n.buildRecord(ctx, mode, build)
 	if err == nil && mode == localLog {
 		if err = n.tagEdits(ctx, r.edits); err == nil {
@@ -52,7 +52,7 @@ func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string
 }
 
 func (n *Node) buildRecord(ctx context.Context, mode logMode, build func() (record, error)) (record, error) {
-	n.requireLog(true) // before looking at the members
+	n.requireLog(true) // no node without a log must join after logMode has looked
 	switch {
 	case n.tables == nil:
 		return record{}, ErrClosed

@@ -17,7 +17,7 @@ const (
 	// Chunks that are a quarter deleted wait until this part of the table is. So the oldest one, which
 	// loses more rows each time that old ones are deleted, is not rewritten again and again.
 	garbageShare     = 16
-	maxRewriteChunks = 8 // of one commit, unless they are small
+	maxRewriteChunks = 8 // the limit for one commit, unless the chunks are small
 )
 
 // compactLogged rewrites some chunks of the table with an id, if it is in the log and that is due.

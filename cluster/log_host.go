@@ -20,7 +20,7 @@ func (n *Node) startLog(ctx context.Context) error {
 	if err := g.Start(ctx); err != nil {
 		return err
 	}
-	if n.backend.Replica() != nil && n.needsStartingMember(ctx) { // its gossip may be ahead of this log
+	if n.backend.Replica() != nil && n.needsStartingMember(ctx) { // that member's gossip may be ahead of this log
 		n.awaitStartingMembers(ctx)
 	}
 	return nil

@@ -81,7 +81,7 @@ func (in *installation) compare(state *storage.State) (edits []storage.Edit) {
 		own, _ := c.entries.Get(id)
 		edit, changed := storage.Edit{ID: id, Old: old}, old != nil
 		switch {
-		case t == nil: // if a snapshot has skipped its end, gossip brings the tombstone
+		case t == nil: // gossip brings the tombstone if a snapshot has skipped the table's end
 			edit.Release = in.replicated && old != nil && !old.HasEnded()
 		case t.EntryWith(own).Dropped || c.obsolete[id]:
 			changed = changed || !own.Dropped

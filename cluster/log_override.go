@@ -34,7 +34,7 @@ func (n *Node) applyOverrides() {
 type loggedEntry struct {
 	*storage.TableState
 	entry Entry
-	name  string // that the table has now
+	name  string // the name that the table has now
 }
 
 // findLogged returns the tables of the log that f accepts, dropped ones too.
@@ -110,7 +110,7 @@ func (n *Node) appendReconciling(ctx context.Context, edits []storage.Edit, mode
 		return edits
 	}
 	schema, first := storage.CloneSchema(*t.Schema), storage.WithSuffix(next.Name, recoveredSuffix)
-	schema.Enforced, schema.Retain, schema.RetainBy = false, "", "" // so that it takes late rows, and keeps all
+	schema.Enforced, schema.Retain, schema.RetainBy = false, "", "" // the table must take late rows, and keep all
 	schema.Strict, schema.Checks, schema.ForeignKeys, schema.Indexes = false, nil, nil, nil
 	schema.History = ""
 	for col := range schema.Columns {

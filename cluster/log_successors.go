@@ -69,7 +69,7 @@ func (n *Node) awaitSuccessors(ctx context.Context) {
 		return
 	}
 	for errors.Is(n.catchUpWithLog(ctx), ErrNoMajority) && n.LogStatus().HasMajority() {
-		if !briefPause(ctx) { // after a pause of the process, connections take a moment to come back
+		if !briefPause(ctx) { // connections take a moment to come back after a pause of the process
 			return
 		}
 	}

@@ -42,7 +42,7 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 	})
 	for _, s := range pieces {
 		if !mayHaveCommitted(err) {
-			_ = tx.keep(s) // or it removes the files
+			_ = tx.keep(s) // keep removes the files if it fails
 		}
 		_ = s.release() // the node or tx has its own reference
 	}
@@ -163,7 +163,7 @@ func (tx *Tx) checkCommit(mode logMode) (now nameIndex, _ changes, reads []stora
 		}
 	}
 	if mode == localLog {
-		delete(n.transactions, tx) // it need not retain what it replaces
+		delete(n.transactions, tx) // tx need not retain what it replaces
 	}
 	for _, v := range tx.read {
 		if v.id != "" {

@@ -109,7 +109,7 @@ func (n *meshNode) Members() []Member {
 			all = append(all, o.self)
 		}
 	}
-	if n.ctx.Err() != nil { // it is cut off and sees only itself
+	if n.ctx.Err() != nil { // the node is cut off and sees only itself
 		all = []Member{n.self}
 	}
 	slices.SortFunc(all, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })

@@ -13,9 +13,9 @@ import (
 // Member is a live node of the cluster.
 type Member struct {
 	ID     string
-	Name   string // for people
-	Addr   string // of its data plane, HOST:PORT
-	Gossip string // where others join it, HOST:PORT
+	Name   string // a label for people
+	Addr   string // the address of the data plane, HOST:PORT
+	Gossip string // the address at which others join the node, HOST:PORT
 
 	// Departing means that the node will go permanently: the others take over what it has.
 	Departing bool
@@ -206,7 +206,7 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 	}
 	n.compactor.pause() // a merge that began on a lone node must not end in a cluster
 	defer n.compactor.resume(n)
-	n.backend.Reserve() // from now on a DROP leaves a tombstone
+	n.backend.Reserve() // a DROP leaves a tombstone from now on
 	if err := n.connect(net); err != nil {
 		return err
 	}

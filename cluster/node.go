@@ -87,15 +87,15 @@ type Node struct {
 	compactor     compactor
 	retention     retention
 	commits       ctxMutex   // serializes commits and renames in a cluster
-	locks         lockTable  // that this node manages, for other nodes too
+	locks         lockTable  // the locks that this node manages, for other nodes too
 	change        sync.Mutex // held while the catalogue is changed, on disk and in memory
 	mu            sync.RWMutex
 	catalogue     catalogue
 	streams       map[string]storage.RowRange // the last rows that it has appended, by the id of the table
 	tablesChanged chan struct{}               // closed when there is a new table or a new name
-	tables        map[string]*stored          // by id; nil once closed
-	pieces        map[string]*stored          // of the tables in the log, by id
-	transactions  map[*Tx]bool                // that have a snapshot
+	tables        map[string]*stored          // keyed by id; nil once closed
+	pieces        map[string]*stored          // the pieces of the tables in the log, by id
+	transactions  map[*Tx]bool                // the transactions that have a snapshot
 	handlers      map[string]fetchHandler
 	prepared      map[string]*prepared // tables that are not in the catalogue yet, by id
 	repair        *repairer
@@ -448,7 +448,7 @@ func (n *Node) checkCommit(e *Entry, w *Writer) error {
 			return ErrClosed
 		}
 		e.Replaces = n.catalogue.ids.Get(e.Name)
-		if n.catalogue.hasHistory(e.Name) { // it has got it since w began
+		if n.catalogue.hasHistory(e.Name) { // the table has got a history since w began
 			return ErrReplaced
 		}
 		if r := w.replacement; r != nil && r.seen != "" && r.seen != n.catalogue.versionID(e.Name) {
@@ -478,7 +478,7 @@ func (n *Node) install(e Entry, s *stored, others ...Entry) {
 // setTable makes s the table of an entry. n.mu must be held.
 func (n *Node) setTable(e Entry, s *stored) {
 	n.tables[e.ID] = s
-	if s.view != storage.ViewQuery(e) { // it never changes once others see the table
+	if s.view != storage.ViewQuery(e) { // the view never changes once others see the table
 		s.view = storage.ViewQuery(e)
 	}
 }

@@ -42,7 +42,7 @@ func (n *Node) stampLocalTables() error {
 		nameless := e.Name == e.ID // see the type damage
 		e = n.stampEntry(e)
 		if nameless {
-			e.Named, e.Made = Stamp{}, Stamp{} // so that the entries of other nodes win
+			e.Named, e.Made = Stamp{}, Stamp{} // the entries of other nodes must win
 		} else {
 			publish = append(publish, e)
 		}
@@ -93,7 +93,7 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	}
 	e = n.stampEntry(e)
 	final := e.From > 0 || e.Replaces != ""
-	s.acquire() // for the catalogue; the reference of the caller ends when the table is announced
+	s.acquire() // the catalogue's reference; the caller's ends when the table is announced
 	if err := n.prepare(s, prepareTimeout); err != nil {
 		return nil, storage.WithCleanup(err, s.release())
 	}
@@ -370,7 +370,7 @@ func (n *Node) installEntries(entries []Entry) (late bool) {
 func (n *Node) applyTombstones(entries []Entry) error {
 	n.mu.Lock()
 	n.catalogue.put(entries...)
-	n.notifyWaiters() // their names may belong to other tables now
+	n.notifyWaiters() // the freed names may belong to other tables now
 	loads := make([]*prepared, len(entries))
 	for i, e := range entries {
 		if p := n.prepared[e.ID]; p != nil && p.awaited { // else it is superseded, and queries may read it

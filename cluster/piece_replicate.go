@@ -54,7 +54,7 @@ func (n *Node) withReplicas(ctx context.Context, mode logMode, pieces map[string
 type replication struct {
 	node    *Node
 	piece   *stored
-	members []Member // that may have it
+	members []Member // the nodes that may have the piece
 
 	manifest storage.Manifest
 	values   storage.Values

@@ -36,10 +36,10 @@ import (
 // number leaves little room. TestFewChunksMove has the figures.
 type placement struct {
 	id       string
-	copies   int      // at most the number of members
+	copies   int      // never more than the members
 	home     *Member  // stores a replica of every chunk; nil if there is no such node
 	members  []Member // the others, by id
-	replicas int      // that the others store
+	replicas int      // the replicas that the others store
 
 	mu     sync.Mutex
 	blocks map[int]*block
@@ -51,8 +51,8 @@ const blockChunks = 1 << 11
 
 // block has the homes of some chunks of a table, as far as they have been computed.
 type block struct {
-	turns []int64 // by member: the order in which they get an odd replica
-	loads []int64 // by member: number of replicas
+	turns []int64 // the order in which members get an odd replica, by member
+	loads []int64 // the number of replicas, by member
 	homes []int32 // positions in members, for each chunk as many as there are replicas
 }
 
@@ -183,7 +183,7 @@ func log2(v uint64) int64 {
 type placements struct {
 	mu      sync.Mutex
 	members []Member
-	all     map[string]*placement // by table
+	all     map[string]*placement // keyed by table id
 }
 
 // maxPlacements is the number of tables in the cache.

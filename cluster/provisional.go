@@ -90,7 +90,7 @@ func (n *Node) effective(id string) Entry {
 // provisionalEnd returns the entries that drop or replace the table with an id provisionally.
 // successor and replacement may be empty.
 func (n *Node) provisionalEnd(ctx context.Context, id, successor string, replacement *Replacement) []Entry {
-	if e := n.effective(id); storage.IsSupersedable(e) { // it may have rows that this node has not seen
+	if e := n.effective(id); storage.IsSupersedable(e) { // the table may have rows that this node has not seen
 		return n.provisionally(ctx, n.supersede(ctx, e, replacement), successor)
 	}
 	return n.provisionally(ctx, Entry{ID: id, Dropped: true}, successor)
@@ -107,7 +107,7 @@ func (n *Node) provisionally(ctx context.Context, next Entry, successor string) 
 	n.warn(ctx, text)
 	for _, next := range append(n.pinRenamed(n.effective(next.ID)), next) {
 		if !storage.IsSuperseded(next) {
-			next.View = "" // it stays, and may be too long
+			next.View = "" // the view stays, and may be too long
 		}
 		p := storage.Provisional{Next: next, Name: n.nameOf(next.ID), Named: n.effective(next.ID).Named}
 		p.Successor = successor

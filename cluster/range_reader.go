@@ -16,7 +16,7 @@ func (t *Table) UnpackedSize(chunk, col int) int64 {
 	if at.col >= 0 {
 		size += at.piece.content.values.ArraySize(at.chunk, at.col)
 	}
-	if at.deleted != nil { // for the live rows
+	if at.deleted != nil { // the live rows are copied
 		size += max(size-t.MergedDictSize(col), 8*int64(t.ChunkRows(chunk)))
 	}
 	return size
@@ -37,7 +37,7 @@ func (t *Table) MergedDictSize(col int) int64 {
 	}
 	m := t.version.columns[col]
 	m.sizing.Do(func() {
-		const copies, mostText = 2, 64 << 20 // it grows by appending, up to the limit of a dictionary
+		const copies, mostText = 2, 64 << 20 // the text grows by appending, up to a dictionary's limit
 		size, grows := int64(0), false
 		for i, p := range t.version.pieces {
 			at := t.version.positions[i][col]
@@ -69,7 +69,7 @@ type RangeReader struct {
 // memory bytes, but at least column.PackedStreamBytes.
 func (t *Table) ReadRanges(chunk, end int, memory int64) *RangeReader {
 	c := t.newCursor()
-	c.Expect(math.MaxInt32) // so that codes are those of the whole dictionary
+	c.Expect(math.MaxInt32) // the codes must be those of the whole dictionary
 	c.Limit(max(memory, 1))
 	return &RangeReader{c, chunk}
 }

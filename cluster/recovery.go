@@ -105,7 +105,7 @@ func (r *repairer) recoverOwn() {
 // recoverLate copies the rows of late segments to tables that users see: of those that this node
 // has made, and unless own is set, of those that it inherits.
 func (n *Node) recoverLate(ctx context.Context, own bool) error {
-	_ = n.reconcile(ctx) // so that a table with missed commits gets the rows; else they go to another
+	_ = n.reconcile(ctx) // a table with missed commits should get the rows; else they go to another
 	var errs []error
 	for _, table := range n.mayHaveLateSegments() {
 		for _, e := range n.lateSegments(table.ID) {
@@ -132,12 +132,12 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 		return err
 	}
 	defer unlock()
-	release, err := n.lock(ctx, lockRecovering+table.ID) // so that only one node makes the table
+	release, err := n.lock(ctx, lockRecovering+table.ID) // only one node may make the table
 	if err != nil {
 		return err
 	}
 	defer release()
-	if now, _ := n.entry(e.ID); now != e { // it was recovered meanwhile
+	if now, _ := n.entry(e.ID); now != e { // the segment was recovered meanwhile
 		return nil
 	}
 	t, err := n.TableOf(ctx, e.ID)
@@ -159,7 +159,7 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 			skip[row] = true
 		}
 	}
-	if !storage.IsSuperseded(table) { // it lives on, so a marked entry would stay for ever
+	if !storage.IsSuperseded(table) { // the table lives on, so a marked entry would stay for ever
 		done = Entry{ID: e.ID, Dropped: true}
 	}
 	if int64(len(skip)) < t.Rows() {
@@ -269,14 +269,14 @@ func (n *Node) copyLate(ctx context.Context, t *Table, skip map[int]bool, name s
 
 // lateReport is a node's answer to kindLate.
 type lateReport struct {
-	Done  bool     // it has no late segments of the table, and will make none
+	Done  bool     // the node has no late segments of the table, and will make none
 	Nodes []string // ids of all nodes that it knows, live or absent
 }
 
 func (n *Node) reportLate(ctx context.Context, id string) ([]byte, error) {
 	n.mu.RLock()
 	e, _ := n.catalogue.entries.Get(id)
-	state := n.catalogue.logged.Get(id) // until it has ended, it may have commits that must be kept
+	state := n.catalogue.logged.Get(id) // a table that has not ended may have commits that must be kept
 	done := !storage.HasValues(e) && !n.dirty[id] && (state == nil || state.HasEnded())
 	n.mu.RUnlock()
 	if err := n.awaitCommits(ctx); err != nil {

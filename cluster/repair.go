@@ -35,7 +35,7 @@ type repairer struct {
 
 	// Only one goroutine uses these:
 	attendance attendance
-	members    []Member        // for which healthy and valuesHealthy hold
+	members    []Member        // the members for which healthy and valuesHealthy hold
 	healthy    map[string]bool // ids of tables that need no repair
 
 	valuesHealthy bool // the values that do not belong to tables need no repair
@@ -235,7 +235,7 @@ type tableRepair struct {
 	missing []int // chunks that this node should have and does not have
 	surplus []int // chunks that it has and should not have
 	damage  error // what is damaged here, or nil
-	empty   bool  // there are no chunks, but manifest and dictionaries to store here
+	empty   bool  // only the manifest and the dictionaries belong here
 	leaves  bool  // the same, but they are here, and this node is leaving
 }
 

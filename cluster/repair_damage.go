@@ -17,7 +17,7 @@ import (
 type damageState struct {
 	mu     sync.Mutex
 	err    error         // the first error
-	others *remoteValues // in place of dictionaries that are damaged here
+	others *remoteValues // stands in for dictionaries that are damaged here
 }
 
 // markDamaged notes that c is damaged, and wakes the repairer.
@@ -75,7 +75,7 @@ func (r *repairer) restore(t *tableRepair) error {
 		return ErrNoTable
 	}
 	if e, known := r.node.entry(t.ID()); known && r.node.logged(e.ID) == nil {
-		if err := r.node.backend.PutEntry(e); err != nil { // it may be in one of the files
+		if err := r.node.backend.PutEntry(e); err != nil { // the entry may be in one of the files
 			return err
 		}
 	}

@@ -15,7 +15,7 @@ import (
 // until it decides to keep the chunk. The package documentation says why no chunk is lost.
 type withdrawals struct {
 	mu     sync.Mutex
-	chunks map[string]map[int]bool // by table and number
+	chunks map[string]map[int]bool // keyed by table and number
 }
 
 // add withdraws a chunk, and returns false if it was withdrawn already.

@@ -26,9 +26,9 @@ type Replacement struct {
 	node    *Node
 	name    string
 	seen    string // the version whose rows the new table has; "" if it is not made from the old one
-	version uint64 // of that in the log
+	version uint64 // the number of that version in the log
 	holds   bool   // others wait before they append
-	inTx    bool   // which has the locks, and checks for appends at its commit
+	inTx    bool   // a transaction holds the locks, and checks for appends at its commit
 	ownTx   *Tx    // nil unless r has begun it; see Node.touchesHistory
 	locks   heldLocks
 
@@ -41,12 +41,12 @@ type Replacement struct {
 // Prefixes of locks. They cannot clash with names of tables, which are UTF-8.
 const (
 	lockReplacing  = "\xffreplacing " // the write lock of the table with the name
-	lockCompacting = "\xffmerging "   // of small segments
-	lockAppending  = "\xffappending " // while a segment is published
+	lockCompacting = "\xffmerging "   // held while small segments are merged
+	lockAppending  = "\xffappending " // held while a segment is published
 	lockSchema     = "\xffschema "    // shared by the statements that append; see Node.ShareSchema
 
-	lockChanging   = "\xffchanging "   // while a transaction of this node has the write lock
-	lockNaming     = "\xffnaming "     // for catching up with a table; without one, for confirmProvisional
+	lockChanging   = "\xffchanging "   // held while a transaction of this node has the write lock
+	lockNaming     = "\xffnaming "     // held to catch up with a table, or by confirmProvisional
 	lockRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
 	lockRewriting  = "\xffrewriting "  // chunks of a table in the log, whose id follows
 )

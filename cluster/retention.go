@@ -27,7 +27,7 @@ type retention struct {
 	// all has those that are retained or that a query holds, by id. A query may hold one that the node
 	// no longer retains.
 	all        map[string]retired
-	count      int // of all retirements
+	count      int // the number of all retirements
 	collected  int // count when the last collection began
 	running    bool
 	closed     bool

@@ -15,7 +15,7 @@ import (
 // its state, so a worker that is ahead or behind can get it from there.
 type revisions struct {
 	mu     sync.Mutex
-	all    map[string]weak.Pointer[storage.TableState] // by revisionID
+	all    map[string]weak.Pointer[storage.TableState] // keyed by revisionID
 	recent [16]*storage.TableState                     // stay even if no query holds them
 	added  int
 }
@@ -105,7 +105,7 @@ func (n *Node) TableOf(ctx context.Context, id string) (*Table, error) {
 	version, withRowIDs := strings.CutSuffix(id, rowIDSuffix)
 	t, err := n.openVersion(ctx, version)
 	if err == nil && withRowIDs {
-		t = t.WithRowIDs() // its Release is that of the pieces
+		t = t.WithRowIDs() // the result's Release releases the pieces
 	}
 	return t, err
 }

@@ -18,9 +18,9 @@ type copier struct {
 	fields   []column.Field
 	builders []*column.Builder
 	dicts    []*column.DictBuilder
-	chunks   int   // that are written
+	chunks   int   // the chunks written so far
 	limit    int64 // bytes in the builders at which a chunk is full
-	held     int64 // of the budget
+	held     int64 // the bytes reserved in the budget
 	reserved int64 // the part of held for the builders
 }
 
@@ -35,7 +35,7 @@ func newCopier(w *Writer, t *Table) *copier {
 	}
 	s, kinds := t.Schema(), t.Kinds()
 	w.Define(s)
-	if w.fields == nil { // its first chunk may not show that it needs them
+	if w.fields == nil { // the first chunk may not show that the table needs these leaves
 		w.tableLeaves = slices.DeleteFunc(t.appendedLeaves(), func(l shapes.Leaf) bool { return !l.IsUnits() })
 	}
 	w.declared = make([]sqltype.Declaration, len(c.fields))
@@ -183,13 +183,13 @@ func addChunk(runs []chunkRange, chunk int) []chunkRange {
 type rewritten struct {
 	piece        *Table // has no entry
 	runs         []rewrittenRun
-	oldestSchema uint64 // of the table then; Tx.Restore raises it
+	oldestSchema uint64 // the table's OldestSchema when it was read; Tx.Restore raises it
 }
 
 // rewrittenRun has neighbouring chunks as they were read, and those that take their place.
 type rewrittenRun struct {
 	from []storage.Chunk
-	rows []int // of each of from, with the deleted ones
+	rows []int // the rows of each chunk in from, deleted ones included
 	to   []storage.Chunk
 }
 

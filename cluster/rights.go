@@ -97,6 +97,6 @@ func (w *Writer) askCreator(ctx context.Context) error {
 
 // withRightsOf returns a context in which a new table gets the rights of the one with a name.
 func (n *Node) withRightsOf(ctx context.Context, name string) context.Context {
-	r, _ := n.Snapshot().Rights(ctx, name) // after an error, only superusers can read it
+	r, _ := n.Snapshot().Rights(ctx, name) // an error leaves the table to superusers
 	return access.WithRights(ctx, r)
 }

@@ -36,7 +36,7 @@ type standing int
 const (
 	privateTable standing = iota // no other node can have committed to it, or it does not exist
 	sharedTable                  // other nodes have its entry
-	loggedTable                  // it is in the log
+	loggedTable                  // the table is in the log
 )
 
 // quorum is what an attempt to use the log has shown. Before that, a node assumes hasMajority.
@@ -45,7 +45,7 @@ type quorum int
 const (
 	hasMajority quorum = iota
 	noMajority
-	stalledMajority // it answers and this node has all its commits, but its disks are full
+	stalledMajority // the majority answers and this node has all its commits, but its disks are full
 )
 
 // situation is all that decides on a route.

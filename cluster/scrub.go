@@ -24,7 +24,7 @@ const (
 
 // scrubPace slows scrubbing down while there are queries.
 type scrubPace struct {
-	queried   atomic.Bool // since the last pause
+	queried   atomic.Bool // a query has come since the last pause
 	busyUntil time.Time
 }
 
@@ -62,7 +62,7 @@ func (r *repairer) scrubTable(id string) error {
 		return r.ctx.Err()
 	})
 	if errors.Is(err, ErrCorrupt) && t.content.damageOf() == nil { // otherwise the table may be new by now
-		t.stored.markDamaged(err) // it may have other chunks by now
+		t.stored.markDamaged(err) // the table may have other chunks by now
 	}
 	return err
 }

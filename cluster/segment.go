@@ -90,7 +90,7 @@ func (n *Node) sweep() {
 	n.catalogue.obsolete = map[string]bool{}
 	var superseded []*stored
 	gone, kept := map[string]*stored{}, map[string]bool{}
-	for id := range n.catalogue.superseded { // its entry stays
+	for id := range n.catalogue.superseded { // the table's entry stays
 		if s := n.tables[id]; s != nil && !s.head {
 			delete(n.tables, id)
 			n.handOver(s)
@@ -101,7 +101,7 @@ func (n *Node) sweep() {
 			}
 		}
 	}
-	for _, segments := range []bool{false, true} { // they are retained with their table
+	for _, segments := range []bool{false, true} { // segments are retained with their table
 		for id := range obsolete {
 			e := n.catalogue.live()[id]
 			if segments != (e.Of != "") {

@@ -102,7 +102,7 @@ func pieceID(ref string) string {
 type irregularSegment struct {
 	ref    string
 	piece  *storage.Piece
-	chunks []storage.Chunk // without the adopted rows
+	chunks []storage.Chunk // the adopted rows are left out
 }
 
 // describeSegments returns the irregular segments among some pieces, by their positions.

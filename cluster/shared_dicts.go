@@ -23,15 +23,15 @@ type sharedDicts struct {
 
 // dictKey names a column in all versions of a table with the same first piece.
 type dictKey struct {
-	position int    // in that piece, or -1
-	added    Column // if the piece lacks it
+	position int    // the column's position in that piece, or -1
+	added    Column // set if the piece lacks the column
 }
 
 type growingDict struct {
 	mu      ctxMutex // held by whoever uses the fields below
 	strings *column.DictGrower
 	first   int                    // strings of the first piece
-	codes   map[*content]*recoding // of segments
+	codes   map[*content]*recoding // one for each segment
 	size    int64                  // bytes of strings that the budget counts
 }
 

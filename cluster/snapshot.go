@@ -16,7 +16,7 @@ type Snapshot struct {
 	node *Node
 	nameIndex
 	tx      *Tx     // may be nil
-	changed changes // by tx
+	changed changes // the changes of tx
 	preview bool    // see Tx.Preview
 }
 

@@ -43,7 +43,7 @@ func (e fullError) Is(target error) bool { return target == ErrUnavailable }
 // and gossip has not found out yet.
 type suspects struct {
 	mu       sync.Mutex
-	failedAt map[string]time.Time // when they failed to store something, by id; zero if they must be asked
+	failedAt map[string]time.Time // the last failure to store, by node id; zero if the node must be asked
 	errs     map[string]error     // why they failed, by id
 }
 
@@ -109,7 +109,7 @@ func (n *Node) writableMembers(ctx context.Context) []Member {
 		for _, m := range members {
 			asking.Go(func() error { n.probeSpace(ctx, m); return nil })
 		}
-		_ = asking.Wait() // after a panic the member stays suspected
+		_ = asking.Wait() // the member stays suspected after a panic
 	}
 	n.suspects.mu.Lock()
 	defer n.suspects.mu.Unlock()

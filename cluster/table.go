@@ -95,7 +95,7 @@ func (t *Table) pieces() []*Table {
 // location is where a column of a chunk is stored.
 type location struct {
 	piece      *Table
-	chunk, col int // in the piece; col is -1 for row ids, and if the piece is older than the column
+	chunk, col int // positions in the piece; col is -1 for row ids and later columns
 	deleted    *storage.Deletions
 }
 
@@ -319,11 +319,11 @@ type stored struct {
 
 	isPatch atomic.Bool // see storage.Piece
 
-	layout  atomic.Pointer[layout] // of the version of the table that was opened last
+	layout  atomic.Pointer[layout] // the layout of the version that was opened last
 	holders atomic.Pointer[knownHolders]
 
-	backlog atomic.Int64                // of a table: its new segments that wait for compaction
-	size    atomic.Pointer[segmentSize] // of a segment; nil if it is not known yet
+	backlog atomic.Int64                // a table's new segments that wait for compaction
+	size    atomic.Pointer[segmentSize] // a segment's size; nil if it is not known yet
 
 	knowsMerges atomic.Bool // see Node.learnEarlierMerges
 

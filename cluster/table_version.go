@@ -160,7 +160,7 @@ type mergedDict struct {
 	mu    ctxMutex // held while the dictionaries are fetched and merged
 	done  bool
 	dict  *column.Dict
-	codes []*recoding // by piece; nil for the first, whose codes stay the same
+	codes []*recoding // indexed by piece; nil for the first, whose codes stay the same
 
 	sizing sync.Once
 	size   int64 // see Table.MergedDictSize
@@ -215,7 +215,7 @@ func (t *Table) asVersion() *tableVersion {
 	if t.version != nil {
 		return t.version
 	}
-	l, _ := t.stored.layoutOf([]*Table{t}) // it has its own columns
+	l, _ := t.stored.layoutOf([]*Table{t}) // a single piece always fits its own columns
 	return &tableVersion{layout: l, pieces: []*Table{t}}
 }
 

@@ -17,21 +17,21 @@ type Tx struct {
 	node  *Node
 	guard guard
 
-	mu         sync.Mutex // after Node.mu
+	mu         sync.Mutex // comes after Node.mu
 	ended      bool
-	mode       logMode                // of the node at the first lock
+	mode       logMode                // the mode of the node at the first lock
 	bypass     error                  // why it cannot use the log; see tx_entries.go
 	deferred   string                 // the name whose write lock it has deferred; see tx_deferred.go
 	base       *nameIndex             // the snapshot; nil before the first read
-	births     uint64                 // of the node when the snapshot was taken
-	read       map[string]readVersion // by name: the tables that were read or locked
+	births     uint64                 // Node.births when the snapshot was taken
+	read       map[string]readVersion // the tables that were read or locked, by name
 	newlyRead  []string               // the names in read that Refresh has yet to look at
 	exclusive  map[string]bool        // the names that it has locked with more than LockLocal
 	changed    changes
-	locks      map[string]func() // their releases
+	locks      map[string]func() // the release of each held lock
 	savepoints map[*Savepoint]bool
 	pending    map[string]*stored // the pieces that it has written, by id
-	committing map[string]*stored // those that Commit has taken
+	committing map[string]*stored // the pieces that Commit has taken
 	collected  int                // pending pieces after the last collection
 	retained   map[string]*stored // the pieces of the snapshot that have left the catalogue since
 	pinned     map[string]bool    // the pieces whose rows must keep their addresses
@@ -46,7 +46,7 @@ type change struct {
 	// segments has the ids of the table's segments whose rows the state accounts for. The snapshot
 	// may have later ones.
 	segments []string
-	rewrites bool // it does more than to append or rename
+	rewrites bool // the change is more than an append or a rename
 }
 
 // Begin starts a transaction. It takes its snapshot at the first read.

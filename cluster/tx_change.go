@@ -122,7 +122,7 @@ func (s *RowSet) Add(ids []int64) (repeated bool) {
 	for len(ids) > 0 {
 		chunk := ids[0] >> 32
 		set := s.chunks[int(chunk)]
-		if len(set) > 64 { // it grows with each batch
+		if len(set) > 64 { // the set grows with each batch
 			set = slices.Grow(set, max(column.ChunkRows/64-len(set), 0))
 		}
 		for ; len(ids) > 0 && ids[0]>>32 == chunk; ids = ids[1:] {
@@ -269,7 +269,7 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 	}
 	hasOwners := access.CreatorOf(ctx) != nil
 	if hasOwners && tx.Preview(false).Has(name) && tx.Preview(true).Has(name) {
-		return ErrTableExists // without the lock of a table that may be another role's
+		return ErrTableExists // no lock is taken, as the table may be another role's
 	}
 	err := tx.lockOrBypass(ctx, name)
 	if err == nil && tx.snapshot().Has(name) {

@@ -30,7 +30,7 @@ func (tx *Tx) deferLock(ctx context.Context, name string) (deferred bool, err er
 	tx.mu.Lock()
 	tx.deferred = name
 	tx.mu.Unlock()
-	return tx.takesPlainAppends(ctx, name), nil // it may have waited for an ALTER
+	return tx.takesPlainAppends(ctx, name), nil // acquire may have waited for an ALTER
 }
 
 func (tx *Tx) takesPlainAppends(ctx context.Context, name string) bool {

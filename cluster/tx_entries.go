@@ -32,7 +32,7 @@ type singleChange struct {
 	op       operation
 	from, to string  // the name before and after; "" if there is no table then
 	state    *change // nil if to is ""
-	appends  bool    // it has new rows
+	appends  bool    // the table has new rows
 	replaces bool    // the old rows or the schema do not stay
 }
 
@@ -141,7 +141,7 @@ func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
 		}
 	}
 	exclusive := tx.isExclusive(t.name)
-	if exclusive { // there is no log
+	if exclusive { // the cluster has no log
 		release, _, err := tx.validate(ctx, t.name)
 		if err != nil {
 			return err

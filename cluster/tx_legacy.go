@@ -28,7 +28,7 @@ import (
 
 const (
 	lockEverywhere = "\xffeverywhere " // stands for lockReplacing and lockCompacting on all nodes
-	lockCommitting = "\xffcommitting " // while a transaction of this node commits; see Tx.validate
+	lockCommitting = "\xffcommitting " // held while a transaction of this node commits; see Tx.validate
 )
 
 const untilUpgraded = "until all nodes are upgraded and have been up together"
@@ -162,7 +162,7 @@ func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 		}
 		return nil
 	})
-	if err != nil { // without %w, so that nobody retries
+	if err != nil { // no %w, so that nobody retries
 		return fmt.Errorf("%w: table %s has changed on this node, but not all others have confirmed that: %v", ErrUnknownOutcome, name, err)
 	}
 	return nil
@@ -194,7 +194,7 @@ func (n *Node) reportVersions(ctx context.Context, request []byte) ([]byte, erro
 		return nil, cmp.Or(err, ErrGarbled)
 	}
 	reports := make([]tableReport, len(names))
-	for i, name := range names { // before the versions, so that no commit falls between the two
+	for i, name := range names { // locks are read before versions, so that no commit falls between
 		if n.locks.isHeld(lockCommitting + name) {
 			reports[i].Committing = n.id
 		}

@@ -23,7 +23,7 @@ type bufferedSink struct {
 	mu     sync.Mutex
 	sink   storage.Sink // nil until it is decided
 	chunk  int
-	arrays []*column.Array // of that chunk
+	arrays []*column.Array // the arrays of that chunk
 	team   *task.Team
 }
 
@@ -116,7 +116,7 @@ func (tx *Tx) keep(s *stored) error {
 		garbage = append(garbage, s)
 		return errTxEnded
 	}
-	if len(tx.pending) > 2*tx.collected+compactionFanIn+tx.changed.Len()/2 { // it visits all changes
+	if len(tx.pending) > 2*tx.collected+compactionFanIn+tx.changed.Len()/2 { // a collection visits all changes
 		used := map[string]bool{}
 		notePieces(used, tx.changed)
 		for p := range tx.savepoints {

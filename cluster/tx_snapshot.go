@@ -55,7 +55,7 @@ func (tx *Tx) snapshot() Snapshot {
 	case ended:
 		return tx.node.Snapshot()
 	case base == nil:
-		_ = tx.advance("") // it has read nothing that could conflict
+		_ = tx.advance("") // tx has read nothing that could conflict
 		return tx.snapshot()
 	}
 	return Snapshot{node: tx.node, nameIndex: *base, tx: tx, changed: changed}

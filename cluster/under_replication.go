@@ -14,8 +14,8 @@ import (
 // live. The statement has succeeded anyway, and the other nodes copy the rows when they can.
 type UnderReplication struct {
 	Table  string
-	Copies int   // that there are of each chunk
-	Wanted int   // that there should be
+	Copies int   // the actual replicas of each chunk
+	Wanted int   // the replicas that each chunk should have
 	Err    error // why a node stores nothing
 }
 

@@ -125,7 +125,7 @@ func (n *Node) purge(ctx context.Context) error {
 	all := slices.Collect(maps.Values(n.prepared))
 	n.mu.RUnlock()
 	for _, p := range all {
-		if p.orphan { // it may have been retired when the process ended
+		if p.orphan { // the table may have been retired when the process ended
 			_ = p.expire()
 		}
 	}

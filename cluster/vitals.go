@@ -9,14 +9,14 @@ import (
 // Vitals is the state of a node's disk, clock and compaction, for monitoring.
 type Vitals struct {
 	Problems  []string // why the node is sick, such as "its disk hangs"; nil if it is well
-	DiskHangs bool     // its answers may be stale
+	DiskHangs bool     // the node's answers may be stale
 
-	FreeBytes   int64         // on its disk; -1 if that is not known
-	ClockOffset time.Duration // by which its clock is ahead of the median of the voters
+	FreeBytes   int64         // the room on the disk; -1 if that is not known
+	ClockOffset time.Duration // the clock's lead over the median of the voters
 
 	// Since the node was opened:
 	Syncs             int64
-	SyncTime          time.Duration // of all Syncs
+	SyncTime          time.Duration // the duration of all Syncs
 	Compactions       int64
 	FailedCompactions int64
 }
@@ -45,7 +45,7 @@ func (n *Node) diskProblem(probe diskProbe) string {
 		return ""
 	}
 	for _, cause := range diskErrors {
-		if errors.Is(probe.err, cause) { // without the name of the probe's file
+		if errors.Is(probe.err, cause) { // the name of the probe's file would only confuse
 			probe.err = cause
 		}
 	}

@@ -71,7 +71,7 @@ func (n *Node) settleNames(ctx context.Context) error {
 	if err == nil {
 		err = n.confirmProvisional(ctx)
 	}
-	if errors.Is(err, ErrUnknownOutcome) { // that is not the caller's change
+	if errors.Is(err, ErrUnknownOutcome) { // the outcome is not that of the caller's change
 		return fmt.Errorf("%w: the leader was lost", ErrNoMajority)
 	}
 	return err
@@ -134,7 +134,7 @@ func (n nameIndex) digest(name string) uint64 {
 type entryRequest struct {
 	Name, ID  string
 	More      []string `json:",omitempty"` // further ids
-	AllTables bool     `json:",omitempty"` // also the entries of all tables that have a name
+	AllTables bool     `json:",omitempty"` // adds the entries of all tables that have a name
 }
 
 // pullEntries gets the entries of a table from another node, sooner than gossip would bring them.

@@ -24,33 +24,33 @@ type Writer struct {
 	node           *Node
 	name, home, id string
 	entry          Entry          // what the catalogue will say, apart from what publish adds
-	fields         []column.Field // that the rows must have; nil if any will do
+	fields         []column.Field // the columns that the rows must have; nil if any will do
 	replacement    *Replacement   // nil if it does not matter what the table replaces
 	superseded     string         // id of the table that Commit has superseded
 	sink           storage.Sink
 	declared       []sqltype.Declaration // see Declare
-	kinds          sqltype.Kinds         // of the table to which it appends
+	kinds          sqltype.Kinds         // the kinds of the target of an append
 	tableDeclared  []sqltype.Declaration // likewise
-	first          bool                  // that table has no rows
-	size           *segmentSize          // of a merged segment
-	tableLeaves    []shapes.Leaf         // of the table to which it appends; for a new one, further ones
+	first          bool                  // the target table has no rows
+	size           *segmentSize          // set for a merged segment
+	tableLeaves    []shapes.Leaf         // the target's leaves; for a new table, further ones
 	skipsLeaves    bool
 	asksForBinary  sync.Once
 	storesBinary   bool // see mayStoreBinary
 	leaves         *leafWriter
 
-	rights        *access.Rights     // of a new table, whatever Define gets; may be nil
+	rights        *access.Rights     // a new table's rights, whatever Define gets; may be nil
 	schema        *Schema            // see Schema
-	history       timetravel.Option  // of a new table
-	schemaVersion uint64             // of the table to which it appends
+	history       timetravel.Option  // the option of a new table
+	schemaVersion uint64             // taken from the target of an append
 	columnIDs     []int              // likewise; see storage.Origin
-	mergedRows    []storage.RowRange // of a merged segment
+	mergedRows    []storage.RowRange // the rows of a merged segment
 	target        *appendTarget      // nil unless the rows follow their table when it is replaced
-	keys          []UniqueKey        // that Commit checks
+	keys          []UniqueKey        // the keys that Commit checks
 	// deliver takes the piece if it gets no entry, and stays on this node. If it needs the piece
 	// later, it adds a reference, and is responsible for the files.
 	deliver  func(context.Context, *Writer, *Table) error
-	buffered bool // that piece may stay in memory
+	buffered bool // the piece may stay in memory
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
 	done bool
@@ -88,7 +88,7 @@ func (w *Writer) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	w.node.noteLoad(w.id, false) // of an earlier attempt
+	w.node.noteLoad(w.id, false) // forgets an earlier attempt
 	w.id, w.sink, w.chunks, w.err = id, s, map[int]*storage.ChunkInfo{}, nil
 	w.node.noteLoad(id, true)
 	w.resetLeaves()
@@ -207,7 +207,7 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 		w.node.stall(ctx, w.entry.Of)
 	}
 	s, err := w.finish(ctx, fields, dicts)
-	if errors.Is(err, ErrConstraint) { // it names the table
+	if errors.Is(err, ErrConstraint) { // the error names the table
 		return nil, storage.WithCleanup(err, w.sink.Abort())
 	} else if err != nil {
 		return nil, failTable("load", w.name, storage.WithCleanup(err, w.sink.Abort()))

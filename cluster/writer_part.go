@@ -15,7 +15,7 @@ import (
 
 // sharedLoad is what other nodes must know to write chunks of a table.
 type sharedLoad struct {
-	ID, Name string   // of the table
+	ID, Name string   // the table's id and name
 	Members  []Member // over which the chunks are spread
 	Replicas int
 

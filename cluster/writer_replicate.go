@@ -23,15 +23,15 @@ import (
 type replicatingSink struct {
 	node    *Node
 	id      string
-	kind    string // of the streams
+	kind    string // the kind of request that opens the streams
 	ctx     context.Context
 	cancel  context.CancelFunc
 	members []Member
 	placed  *placement
 	local   storage.Sink
-	streams map[string]*replicaStream // by id of the member
+	streams map[string]*replicaStream // keyed by member id
 
-	packs     bool // it compresses a chunk once for all replicas; a coordinator leaves that to them
+	packs     bool // the sink compresses a chunk once for all replicas, unlike a coordinator
 	committed bool // members may have stored the table
 }
 

@@ -70,7 +70,7 @@ func significantDigits(buf, number []byte) []byte {
 // unroundedFloat reads a number that is too long for text.float. ok is false unless arithmetic
 // proves that it is not rounded, which is much faster than parse and isRounded.
 func unroundedFloat(text []byte) (x float64, ok bool) {
-	const exactPowers = 22 // of ten, as a float64
+	const exactPowers = 22 // a float64 holds the powers of ten up to this one
 	number, negative := bytes.CutPrefix(text, []byte{'-'})
 	units, scale, ok := unitsOf(number)
 	if !ok || scale < 0 || scale > exactPowers || scale == 0 && units >= 1e15 {

@@ -20,7 +20,7 @@ import (
 type archiveMember struct {
 	name   string
 	size   int64
-	source Source                                       // if it is stored uncompressed
+	source Source                                       // set if the file is stored uncompressed
 	open   func(context.Context) (io.ReadCloser, error) // otherwise
 	err    error                                        // why it cannot be read
 }
@@ -125,7 +125,7 @@ func (in *Input) contents(ctx context.Context, o *Options) ([]*Input, error) {
 	format, err := in.archive(ctx)
 	if format == nil {
 		if in.source != nil || in.again {
-			err = nil // it recurs when the text is read, with its position
+			err = nil // the error recurs when the text is read, with its position
 		}
 		return []*Input{in}, cmp.Or(err, in.checkNoWorkbook(ctx, o))
 	}

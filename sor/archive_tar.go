@@ -17,7 +17,7 @@ import (
 
 const (
 	tarBlock     = 512
-	maxTarHeader = 1 << 20 // with a long name or attributes
+	maxTarHeader = 1 << 20 // allows for a long name or attributes
 )
 
 var errTar = errors.New("it is a tar archive that is damaged or cut short")
@@ -191,7 +191,7 @@ func (t *tarFile) open(ctx context.Context, at, size int64) (io.ReadCloser, erro
 		if c != nil {
 			c.Close()
 		}
-		r, err := t.stream(context.WithoutCancel(ctx), new(atomic.Int64)) // it serves later readers, too
+		r, err := t.stream(context.WithoutCancel(ctx), new(atomic.Int64)) // the stream serves later readers, too
 		if err != nil {
 			return nil, err
 		}

@@ -37,7 +37,7 @@ func zipMembers(s Source) ([]archiveMember, error) {
 	var members []archiveMember
 	for _, f := range z.File {
 		m := archiveMember{name: f.Name, size: int64(f.UncompressedSize64)}
-		m.open = func(context.Context) (io.ReadCloser, error) { return f.Open() } // it verifies the checksum
+		m.open = func(context.Context) (io.ReadCloser, error) { return f.Open() } // the reader verifies the checksum
 		switch {
 		case f.Mode().IsDir():
 			continue

@@ -17,7 +17,7 @@ import (
 
 // csvUnion has the columns of several CSV files with different headers, matched by their names.
 type csvUnion struct {
-	files []*reader // that have detected their layouts
+	files []*reader // each has detected its layout
 	names []string
 	at    map[string]int // the position among names, by key
 	key   func(name string) string

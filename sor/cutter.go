@@ -13,7 +13,7 @@ import (
 type cutter struct {
 	scanner scanner
 	lines   *lineReader
-	ahead   []byte // for guess; nil if a wrong guess could not be undone
+	ahead   []byte // the text for guess; nil if a wrong guess could not be undone
 }
 
 func newCutter(rd *reader) *cutter {

@@ -38,7 +38,7 @@ func packing(name string, start []byte) string {
 // checkText returns an error if the beginning of a file is not that of rows of text.
 func (rd *reader) checkText(start []byte) error {
 	f := fileformat.OfContent(start)
-	if f == fileformat.XML || f == fileformat.HTML { // they are text, and a CSV may begin with a tag
+	if f == fileformat.XML || f == fileformat.HTML { // both are text, and a CSV may begin with a tag
 		document := bytes.HasPrefix(start, []byte("<?")) || bytes.HasPrefix(start, []byte("<!"))
 		if rd.o.Format != Any || rd.layout.Format != Any && !document {
 			return nil
@@ -96,7 +96,7 @@ func plainText(r *bufio.Reader, c io.Closer) io.ReadCloser {
 		start, _ = r.Peek(len(byteOrderMark))
 	}
 	if bytes.Equal(start, byteOrderMark) {
-		_, _ = r.Discard(len(byteOrderMark)) // it is in the buffer
+		_, _ = r.Discard(len(byteOrderMark)) // the mark is in the buffer
 	}
 	return readCloser{r, c}
 }
@@ -106,7 +106,7 @@ type utf16Reader struct {
 	r     *bufio.Reader
 	order binary.ByteOrder
 	last  [utf8.UTFMax]byte
-	rest  []byte // of the last character
+	rest  []byte // the unread bytes of the last character
 }
 
 func (u *utf16Reader) Read(p []byte) (n int, err error) {

@@ -12,7 +12,7 @@ import (
 type fileColumns struct {
 	o      *Options
 	fields []column.Field
-	places []int                 // of each among the columns of a chunk; equal to their number to append it
+	places []int                 // each field's position in a chunk; the number of columns appends it
 	dicts  []*column.DictBuilder // nil for columns without strings
 }
 

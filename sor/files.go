@@ -20,14 +20,14 @@ type joined struct {
 	skips          []int64           // lengths of their headers
 	latin          bool              // see Layout.Latin
 	headerWarnings []Problem         // about the header of a file
-	totals         []func() []Totals // of each file of a CSV, when it has been read
+	totals         []func() []Totals // the totals of each file of a CSV, when it has been read
 
 	// shifts has for each file of a csvUnion the lines that it has more than its text here.
 	shifts []int64
 
-	mu     sync.Mutex // for a stream, whose starts become known while it is read
+	mu     sync.Mutex // a stream's starts become known while it is read
 	starts []int64    // offsets of the files
-	size   int64      // of a Source, without the line break that may be missing at its end
+	size   int64      // the size of a Source, without the line break that may be missing at its end
 }
 
 // concatenate returns an Input for the text of all files of in, and removes the options from o

@@ -14,7 +14,7 @@ import (
 // Fingerprint count as the same file.
 type Fingerprint struct {
 	Size int64
-	Sum  uint64 // of blocks spread over the file, or of a whole small file
+	Sum  uint64 // a hash of blocks spread over the file, or of a whole small file
 }
 
 // Number and size of the blocks that a Fingerprint looks at.
@@ -33,7 +33,7 @@ func (in *Input) Fingerprint(ctx context.Context) (f Fingerprint, sliced bool, e
 	f.Size = in.source.Size()
 	h := xxh3.New()
 	buf := make([]byte, fingerprintBytes)
-	last := max(f.Size-fingerprintBytes, 0) // where the last block begins
+	last := max(f.Size-fingerprintBytes, 0) // the start of the last block
 	blocks := min((f.Size+fingerprintBytes-1)/fingerprintBytes, printBlocks)
 	for i := range blocks {
 		if err := ctx.Err(); err != nil {
@@ -58,7 +58,7 @@ type Stamp struct {
 	Regular           bool   // the file can be read again, unlike a pipe
 	device, inode     uint64 // 0 if the system has none
 	size              int64
-	modified, changed int64 // in nanoseconds
+	modified, changed int64 // times in nanoseconds
 }
 
 // StampOf returns the Stamp of the file that Open would read. It returns the same errors as Open.

@@ -69,8 +69,8 @@ func isPlainRow(row []headField, width int) bool {
 // ending has the last rows of a CSV.
 type ending struct {
 	head
-	table  summaries // of the rows that are plainly no notes
-	spaced bool      // these have blanks after their delimiters
+	table  summaries // describes the rows that are plainly no notes
+	spaced bool      // the rows have blanks after their delimiters
 }
 
 // firstNote returns the number of the row with which the notes begin, or -1. sure is false if they

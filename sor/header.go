@@ -17,7 +17,7 @@ const headRows = 100
 type head struct {
 	text  []byte
 	rows  [][]headField
-	lines []span // of the rows in text, with their line breaks
+	lines []span // the bounds of the rows in text, with their line breaks
 	width int    // fields in most rows
 	// returns says that some of their lines end with \r.
 	returns bool
@@ -29,8 +29,8 @@ type headField struct {
 	text    string
 	value   column.Value
 	missing bool // the text is a NULL marker for numbers, such as n/a
-	torn    bool // it begins or ends within quotes
-	loose   bool // it begins with a quote, but is not in quotes
+	torn    bool // the value begins or ends within quotes
+	loose   bool // the value begins with a quote, but is not in quotes
 
 	indented bool // a blank stands before it
 }
@@ -250,7 +250,7 @@ func (h *head) titles() int {
 // they differ from it in having fewer values, or in an empty row below them. It returns 0 if there
 // is no such row.
 func (h *head) belowPreamble() int {
-	const fullRows = 10 // at most, in a preamble
+	const fullRows = 10 // the most that a preamble has
 	most, full := 0, 0  // values in a row above; rows without padding
 	named := false      // one of the rows may have the names
 	for i, r := range h.rows {
@@ -341,7 +341,7 @@ func (h *head) names(l *Layout, given Header) (start int) {
 		l.Header = bytes.Clone(bytes.TrimRight(h.text[line.lo:line.hi], "\r\n"))
 	}
 	l.Names = append(l.Names, uniqueNames(names)...)
-	if rival == row+1 { // it has its warning
+	if rival == row+1 { // the rival has its warning
 		return line.hi
 	}
 	last, doubts := h.endOfHeader(row, given)

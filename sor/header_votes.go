@@ -57,7 +57,7 @@ func judge(rows [][]headField) verdict {
 // ballot collects the votes on the first of some rows.
 type ballot struct {
 	rows     [][]headField
-	series   []series // by column
+	series   []series // indexed by column
 	labelled bool     // some field of the row is no number
 
 	name, value  int  // sums of the votes
@@ -171,7 +171,7 @@ func (b *ballot) voteNumber(i int, below columnValues) {
 // columnValues describes the values of a column below its first row.
 type columnValues struct {
 	all                     int
-	numbers, figures, words int // by their valueShape
+	numbers, figures, words int // the counts of each valueShape
 	fractions, periods      int // among the numbers
 	numeric                 int // values that begin like a number
 	alike                   int // values with the pattern of the first row

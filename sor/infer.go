@@ -18,7 +18,7 @@ type survey struct {
 	scanner scanner
 	block   *block
 	ctx     context.Context
-	types   []column.Type // of the vector's columns
+	types   []column.Type // the types of the vector's columns
 }
 
 // newSurvey returns a survey of rows that are mostly as wide as those of head, which are among

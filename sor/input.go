@@ -19,14 +19,14 @@ type Input struct {
 	name   string
 	source Source   // nil for a stream
 	stream opener   // nil for a Source
-	size   int64    // of the stream's underlying file, 0 if not known
+	size   int64    // the size of the stream's underlying file, 0 if not known
 	again  bool     // the stream can be opened more than once
 	first  bool     // see FromFirstReading
-	files  []*Input // if there are several; see concatenate
+	files  []*Input // set if there are several; see concatenate
 	joined *joined  // the text of several files
 	part   bool     // the text continues after its last row; see Head
 	limit  int      // see Shorten
-	sheet  *sheet   // that the text was made from, if the file is a workbook
+	sheet  *sheet   // the source of the text, if the file is a workbook
 	close  func() error
 
 	unpacked bool // Unpack has nothing more to do

@@ -26,13 +26,13 @@ import (
 type jsonText struct {
 	brackets brackets
 
-	names  []string       // of the columns
-	places map[string]int // of the names
+	names  []string       // the names of the columns
+	places map[string]int // the position of each name
 	found  []bool         // columns for which split has found a value or null
 	grow   bool           // a new key becomes a column
 	only   bool           // a new key is ignored; otherwise, it is a field beyond the columns
 
-	expected []jsonKey // by scan
+	expected []jsonKey // the keys that scan expects
 	gap      uint32    // 1 if scan expects a blank after a comma
 }
 
@@ -95,7 +95,7 @@ func hasOpenObjects(text []byte, first, all bool) bool {
 		case state != jsontext.Wrong && end > len(line) && len(trimStart(rest)) > 0:
 			return true
 		case state == jsontext.Wrong && first && end > len(line) && text[end] != '{':
-			return true // it has a syntax error, but no other object begins there
+			return true // the object has a syntax error, but no other object begins there
 		case state == jsontext.Whole && first && bytes.HasPrefix(bytes.TrimLeft(text[end:len(line)], " \t\r"), []byte{','}):
 			return true // a list without its brackets
 		case state == jsontext.Whole && first && bytes.HasPrefix(bytes.TrimLeft(text[end:len(line)], " \t"), []byte{'{'}):
@@ -200,7 +200,7 @@ func (f *jsonText) split(line []byte, fields []field) ([]field, error) {
 		fields = append(fields, m.value)
 		return nil
 	})
-	if err != nil { // its new keys do not count
+	if err != nil { // the row's new keys do not count
 		for _, name := range f.names[known:] {
 			delete(f.places, name)
 		}

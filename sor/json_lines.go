@@ -22,7 +22,7 @@ import (
 // after it, which is an error.
 type objectReader struct {
 	r    io.Reader
-	err  error // of r
+	err  error // the error of r
 	part bool  // the text may end within an object
 	buf  []byte
 	out  []byte // text that has not been read
@@ -30,8 +30,8 @@ type objectReader struct {
 
 	ended  int    // number of objects that have ended
 	begun  []byte // the beginning of an object that continues after buf; nil if there is none
-	lines  bool   // it has a line break
-	others bool   // it has another opening bracket
+	lines  bool   // begun has a line break
+	others bool   // begun has another opening bracket
 	depth  int    // open brackets of objects
 	other  bool   // the line being written is text outside of objects
 	inside uint64 // all ones if the next byte is in quotes
@@ -113,7 +113,7 @@ func (o *objectReader) add(n int) error {
 	if slashes || returns {
 		kernel.FindMasks(o.slash[:words], o.buf, '\\', '\r')
 	}
-	from := 0 // of the text that is not written yet
+	from := 0 // the start of the text that is not written yet
 	for i := range words {
 		m := &o.masks[i]
 		quote := m.Quote

@@ -10,9 +10,9 @@ import (
 
 // jsonKey is a key that scan expects.
 type jsonKey struct {
-	text   []byte // with its quotes, the colon, and the blanks around that
+	text   []byte // the key with its quotes, the colon, and the blanks around that
 	head   [2]uint64
-	masks  [2]uint64 // of the bytes of head that text has
+	masks  [2]uint64 // select the bytes of head that text has
 	column int       // -1 if it has none
 }
 
@@ -86,7 +86,7 @@ func (f *jsonText) expect(text []byte, width int) {
 		}
 		text := append([]byte(`"`+name+`"`), colon...)
 		if strings.IndexFunc(name, func(r rune) bool { return r < ' ' || r == '"' || r == '\\' }) >= 0 {
-			text = []byte{'\n'} // its rows are odd
+			text = []byte{'\n'} // never matches, so rows with this key are odd
 		}
 		f.expected = append(f.expected, newJSONKey(text, j))
 	}
@@ -221,7 +221,7 @@ func (b *brackets) end(buf []byte, start, stop int) int {
 			slash = b.slash[i].Open & live
 		}
 		in := prefixXor(curly.Quote&live&^escaped(slash, &escape)) ^ inside
-		if slash&^in != 0 { // it escapes nothing there
+		if slash&^in != 0 { // a backslash escapes nothing outside a string
 			return nestedEnd(buf[:stop], start)
 		}
 		base, open := at-int(skipped), curly.Open|square.Open

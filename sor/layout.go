@@ -41,10 +41,10 @@ func ParseFormat(name string) (Format, error) {
 // Layout is what a read detects about a text before it looks at the values.
 type Layout struct {
 	Format    Format
-	Delimiter byte     // of a CSV
-	Names     []string // of the columns, from the header of a CSV or the keys of JSON; nil if there are none
+	Delimiter byte     // set for a CSV
+	Names     []string // the columns in the header of a CSV or the keys of JSON; nil if there are none
 	Chosen    bool     // the caller chose the keys that are columns
-	Absent    []string // those that the first objects do not have
+	Absent    []string // the chosen keys that the first objects do not have
 	Start     int64    // offset of the first row after the header
 	Lines     int64    // line breaks before it
 	Width     int      // fields in most rows
@@ -283,7 +283,7 @@ type Header uint8
 
 // The values of Header.
 const (
-	AnyHeader  Header = iota // it does if it looks like names above values
-	WithHeader               // it does
-	NoHeader                 // it does not
+	AnyHeader  Header = iota // the first row is a header if it looks like names above values
+	WithHeader               // the first row is a header
+	NoHeader                 // the first row has values
 )

@@ -18,11 +18,11 @@ const (
 // block is a piece of the input that consists of whole lines.
 type block struct {
 	buf     []byte // the text is buf[lo:hi]; every line ends with a line break, also the last
-	lo, hi  int    // at least pad bytes from either end of buf
-	offset  int64  // of the first byte in the input
+	lo, hi  int    // both are at least pad bytes from either end of buf
+	offset  int64  // the position of the first byte in the input
 	size    int64  // bytes of the input that it stands for
 	long    bool   // a single line over the limit, without its text
-	open    bool   // its last line has no line break in the input
+	open    bool   // the last line has no line break in the input
 	last    bool   // the text after it belongs to none of its rows
 	partEnd int    // end of the part in buf, if the text continues after it as lookahead for quotes; or 0
 	blind   bool   // no row may continue after partEnd
@@ -260,7 +260,7 @@ func (l *lineReader) fill() error {
 	if left := l.end - l.pos - int64(l.have) + 1; left < int64(want) {
 		want = int(max(left, overshoot))
 	}
-	want = max(want, l.held)     // so that no text is searched too often
+	want = max(want, l.held)     // no text must be searched too often
 	if l.have >= l.targetBytes { // a long line: double the block, so that it is not searched too often
 		want = max(want, min(l.have, l.max-l.have+1))
 	}

@@ -22,7 +22,7 @@ const (
 	hasLong                       // an integer beyond 64 bits
 	hasWide                       // an integer whose digits a FLOAT would change
 	hasShort                      // an integer that needs no separator
-	hasFraction                   // or an exponent
+	hasFraction                   // an exponent counts, too
 	hasCode                       // 008.45 or 9535e6
 	hasAmount                     // a value that only sqltype.ParseAmount reads
 	hasDoubtful                   // the same, but it may be something else
@@ -35,8 +35,8 @@ const (
 
 	// The others are about the file.
 	filePoint    // some column has a decimal point
-	fileComma    // or comma
-	allowsCommas // it is a CSV with another delimiter
+	fileComma    // some column has a decimal comma
+	allowsCommas // the file is a CSV with another delimiter
 	readsCommas  // see Layout.Comma
 
 	// These are about a column of a workbook.

@@ -119,7 +119,7 @@ func (r *ranges) count() int64 { return (r.end - r.pos + r.step - 1) / max(r.ste
 // cut sets the length of the ranges: about chunk bytes each. If there are few, every worker gets
 // the same number of them.
 func (r *ranges) cut(chunk int64, threads int) {
-	const small = 1 << 20 // not worth splitting
+	const small = 1 << 20 // less is not worth splitting
 	total := r.end - r.pos
 	n := max((total+chunk-1)/chunk, 1)
 	if t := int64(threads); n < 4*t && total > small {
@@ -257,7 +257,7 @@ func (p *pieces) back(n int) (more bool) {
 }
 
 func (p *pieces) next(ctx context.Context) (block, error) {
-	b, least := p.rest, 2*p.held+p.targetBytes // so that no text is searched too often
+	b, least := p.rest, 2*p.held+p.targetBytes // no text must be searched too often
 	p.held = 0
 	switch {
 	case b.size == 0:

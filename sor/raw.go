@@ -11,10 +11,10 @@ import (
 
 // Raw is a file whose bytes are sent elsewhere as they are, compressed or not.
 type Raw struct {
-	Name string // for FromReader and messages
-	Size int64  // in bytes, 0 if not known
+	Name string // the name for FromReader and messages
+	Size int64  // the size in bytes, 0 if not known
 	file *os.File
-	text Source // of a regular file
+	text Source // set for a regular file
 	own  bool
 }
 

@@ -162,15 +162,15 @@ type reader struct {
 	spread     bool // JSON objects span lines, as only a pass over all lines shows
 	returns    bool // lines of SoR end with \r alone
 
-	causes map[int64]error // of the malformed lines of JSON in the report, by their offsets
+	causes map[int64]error // the errors of the report's malformed lines of JSON, by offset
 
-	totals footer // of a stream, it is known at the end
+	totals footer // a stream's totals are known only at its end
 	end    int64  // see Schema.End
 
 	dictBytes atomic.Int64 // taken from the budget
 
-	decode  encoding                  // of the text; nil if it is UTF-8
-	rewrite func(io.Reader) io.Reader // of a text that its format cannot read; see rewriter
+	decode  encoding                  // nil if the text is UTF-8
+	rewrite func(io.Reader) io.Reader // set if the format cannot read the text; see rewriter
 
 	text  io.Closer // the open stream, if any
 	spool *spool    // the same, if the input can be opened only once
@@ -291,10 +291,10 @@ func (rd *reader) head(ctx context.Context) error {
 		if f.Type == column.String {
 			limit := 0
 			if rd.o.streams() {
-				limit = 1 << 14 // it is copied whenever it has grown, and a larger one does not pay for one query
+				limit = 1 << 14 // each growth copies the dictionary; a larger one does not pay for one query
 			}
 			if rd.o.isQuerySlice() {
-				limit = 1 << 12 // it serves only one chunk
+				limit = 1 << 12 // the dictionary serves only one chunk
 			}
 			if rd.o.shapeless(i) {
 				limit = 1 // the caller only takes it apart

@@ -69,7 +69,7 @@ func (a *rearranger) fill() error {
 			return err
 		}
 		if isHeader(text[:n], a.from.Header) && a.to.Header != nil {
-			a.out.Write(a.to.Header) // it is counted and left out later
+			a.out.Write(a.to.Header) // the header is counted and left out later
 		} else if len(a.fields) > 0 {
 			a.row(text[:n])
 		}
@@ -86,7 +86,7 @@ func (a *rearranger) row(line []byte) {
 		fields = fields[:n-1]
 	}
 	order, width := a.order, a.width
-	if len(fields) < width && !a.padded { // it stays short, and is reported later
+	if len(fields) < width && !a.padded { // the row stays short, and is reported later
 		order, width = nil, 0
 	}
 	for i := range len(order) + max(len(fields)-width, 0) {

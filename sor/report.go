@@ -31,7 +31,7 @@ const maxProblems = 20
 type Report struct {
 	Fields []column.Field
 	Rows   int64
-	Bytes  int64 // of text, after decompression
+	Bytes  int64 // the size of the text, after decompression
 	Lines  int64 // line breaks in what was read
 
 	Dropped     int64     // malformed or skipped rows
@@ -42,7 +42,7 @@ type Report struct {
 	Latin       bool      // the text is not UTF-8, and was read as Windows-1252
 	Headers     int64     // lines of a CSV that repeat the header, and were skipped
 	Loose       int64     // values of a CSV that begin with a quote and are not in quotes
-	LooseLine   int64     // of the first of these, from 1
+	LooseLine   int64     // the line of the first of these, from 1
 
 	// Nested has the columns of a JSON whose values are all objects and arrays, or NULL.
 	//
@@ -54,9 +54,9 @@ type Report struct {
 	Doubts      []string `json:",omitempty"` // warnings about the header of a CSV
 	Long        int64    `json:",omitempty"` // DECIMALs of Options.Logical with more than 15 digits
 	Invalid     int64    `json:",omitempty"` // rows of a CSV or JSON with bytes that are not of its encoding
-	InvalidLine int64    `json:",omitempty"` // of the first of these, from 1
-	InvalidFile string   `json:",omitempty"` // in place of the line, if there are several files
-	Repaired    bool     `json:",omitempty"` // their values were read as Windows-1252
+	InvalidLine int64    `json:",omitempty"` // the line of the first of these, from 1
+	InvalidFile string   `json:",omitempty"` // replaces the line, if there are several files
+	Repaired    bool     `json:",omitempty"` // the invalid values were read as Windows-1252
 
 	// Altered has the first number of each column of SoR that has lost leading zeros or was rounded,
 	// by the position of the column. It needs Options.ForTable, and only inferred types count.
@@ -65,7 +65,7 @@ type Report struct {
 	invalidAt int64    // offset of InvalidLine
 	typed     []bool   // columns whose type the caller gave
 	unclear   []string // names of the FLOATs whose points may separate thousands
-	options   string   // where a statement names options, if it is not csvOptions
+	options   string   // the place where a statement names options, if it is not csvOptions
 	all       bool     // the schema is that of all rows
 	// Kinds has the kind of each STRING column that was given its type, or that has numbers, by its
 	// position. The values of the others decide whether they are times.
@@ -109,9 +109,9 @@ func (r *Report) Kind(col int) column.TextKind {
 // Problem is a dropped row, a value that became NULL, or a row with more fields than the table has
 // columns.
 type Problem struct {
-	File   string // if there are several
-	Line   int64  // from 1
-	Offset int64  // of the row's first byte in the text, after decompression
+	File   string // set if there are several
+	Line   int64  // counts from 1
+	Offset int64  // the position of the row's first byte in the text, after decompression
 	Column string
 	Reason string
 }
@@ -235,7 +235,7 @@ type tally struct {
 	plain                                         []bool // columns with a value that is not an object or array
 	shapes                                        map[int]*shapes.Tree
 
-	causes  []causedProblem // of the malformed lines of JSON among problems
+	causes  []causedProblem // the causes of the malformed lines of JSON among problems
 	altered map[int]string  // see Report.Altered
 }
 
@@ -255,9 +255,9 @@ type runningTotal struct {
 	report *Report
 	lines  int64 // line breaks so far
 	chunks int
-	shapes sqltype.Kinds // of the nested columns so far
+	shapes sqltype.Kinds // the shapes of the nested columns so far
 
-	causes map[int64]error // that of the reader, or nil
+	causes map[int64]error // the reader's causes, or nil
 }
 
 // add adds the next part. If a problem ends the read, add returns it as an error.

@@ -16,7 +16,7 @@ type CSVOptions struct {
 	Comment   string // lines that begin with it are skipped
 	Null      string // a string that stands for NULL in all columns, if it is not in quotes
 	Decimal   string // "," if numbers have a decimal comma, "." for a point; with "" the values decide
-	Encoding  string // of the text; see Encodings
+	Encoding  string // see Encodings
 	Skip      int    // lines to skip before the first row
 	// Totals says what becomes of a last row with a label such as Total, and of notes below the table:
 	// "keep" or "skip". With "" the values decide, and the Report says how.
@@ -58,7 +58,7 @@ func (o *CSVOptions) rewrites() bool {
 type rewriter struct {
 	r         io.Reader
 	o         CSVOptions
-	delimiter byte // of the new text
+	delimiter byte // the delimiter of the new text
 	most      int  // longest value in quotes
 
 	buf   []byte

@@ -17,8 +17,8 @@ type scanner struct {
 	format  format
 	rowSink rowSink
 	maxRow  int
-	masks   [32]kernel.Masks // of the text ahead
-	fields  []field          // of the last odd row
+	masks   [32]kernel.Masks // describe the text ahead
+	fields  []field          // the fields of the last odd row
 
 	openRows bool // a row had several lines
 
@@ -136,7 +136,7 @@ func (s *scanner) block(b *block, source blocks) (more bool, err error) {
 func (sorText) scan(s *scanner, buf []byte, lo, hi int) bool {
 	s.begin(buf, lo)
 	var c carry
-	start := lo              // of the row where the scan begins, or continues after an odd row
+	start := lo              // the start of the row where the scan begins, or continues after an odd row
 	first, maskEnd := lo, lo // range of the masks
 	for base := lo; base < hi; base += 64 {
 		if base >= maskEnd {

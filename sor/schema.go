@@ -21,7 +21,7 @@ type sample struct {
 	format    format
 	rows      int64 // lines that are not blank
 	malformed int64
-	bytes     int64          // of the rows that are not malformed
+	bytes     int64          // the size of the rows that are not malformed
 	types     []column.Type  // the widest type of each column so far
 	first     *causedProblem // the first malformed row; its line is counted from the sample's first
 	lines     int64
@@ -30,9 +30,9 @@ type sample struct {
 	huge []bool // columns with numbers beyond FLOAT; rows with them were not used
 	text []bool // columns where such numbers are text, as an earlier pass has shown
 
-	notes    []notes // of each column of a CSV or JSON
+	notes    []notes // one for each column of a CSV or JSON
 	words    []bool  // columns with true or false in words
-	offsets  []int64 // of the row in which each column came first
+	offsets  []int64 // the offset of the row in which each column came first
 	openRows bool    // some rows have several lines
 	header   []byte  // see Layout.Header
 

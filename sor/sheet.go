@@ -17,7 +17,7 @@ type sheet struct {
 	workbook.Sheet
 	file   string
 	o      *Options
-	area   workbook.Range // that the caller has chosen
+	area   workbook.Range // the range that the caller has chosen
 	text   io.Closer      // the temporary file
 	out    *bufio.Writer
 	packed int64 // size of the workbook
@@ -29,11 +29,11 @@ type sheet struct {
 
 	names    []string // nil until the table is found
 	columns  []sheetColumn
-	places   []int          // by column of the sheet: 1 + its index in columns, or 0
+	places   []int          // 1 + the index in columns, or 0, by column of the sheet
 	table    workbook.Range // up to the last row written
 	header   int            // number of the row with the names, or of that above the first
 	firstRow int            // number of the first row with values
-	rows     int64          // with values, so far
+	rows     int64          // the rows with values, so far
 	bytes    int64
 	lines    int64
 	shifts   []lineShift
@@ -132,7 +132,7 @@ func (s *sheet) mayBeTotals(r workbook.Row) bool {
 	if s.area.Bottom > 0 || s.o.CSV.Totals == keepTotals || s.table.Bottom == s.header || !slices.ContainsFunc(r.Cells, workbook.Cell.Sums) {
 		return false
 	}
-	end := r.Number // of the table
+	end := r.Number // the end of the table
 	if len(s.held) > 0 {
 		end = s.held[0].Number
 	}

@@ -18,7 +18,7 @@ import (
 // blanksAmongTimes returns, for each column of each sheet, whether it has blank cells that must be
 // NULL.
 func (all sheets) blanksAmongTimes() [][]bool {
-	lead := make([]int64, len(all[0].names)) // of times over text
+	lead := make([]int64, len(all[0].names)) // the lead of times over text
 	for _, s := range all {
 		for i, at := range positions(all[0].names, s.names) {
 			c := &s.columns[at]

@@ -15,7 +15,7 @@ import (
 // begin finds the table in the first rows, and writes them.
 func (s *sheet) begin() error {
 	rows := s.release()
-	var upper []workbook.Row // of a header of several rows
+	var upper []workbook.Row // the upper rows of a header of several rows
 	rival := 0
 	if s.area.Top == 0 && s.o.Header != NoHeader {
 		var first int

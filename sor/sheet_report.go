@@ -58,7 +58,7 @@ type sheetColumn struct {
 	sums    bool  // some formula adds up other rows of the column
 	notes   notes
 
-	unit  string   // of the first number that has one
+	unit  string   // the unit of the first number that has one
 	units [2]cells // the numbers with that unit, and those with others
 }
 
@@ -194,7 +194,7 @@ type columnWarning struct {
 // cause is the same for the warnings of several columns that one can stand for.
 type cause struct {
 	format string
-	row    int // of the first text in the column; 0 if any row is the same cause
+	row    int // the row of the first text in the column; 0 if any row is the same cause
 }
 
 // joinColumns returns one warning for each cause. It names all columns, and describes the first.

@@ -12,9 +12,9 @@ import (
 // all rows, and formulas.
 type subtotals struct {
 	cells
-	sums   []runningSum // by column of the sheet
+	sums   []runningSum // indexed by column of the sheet
 	filled int          // cells in the previous row
-	texts  bool         // it has text
+	texts  bool         // the previous row has text
 
 	// A label and its row count only if more numbers follow: a last one is for totalsFinder.
 	label    workbook.Cell
@@ -28,7 +28,7 @@ type subtotals struct {
 // runningSum adds up the numbers of a column, without those in rows of totals.
 type runningSum struct {
 	all, recent float64 // the second since the last row of totals
-	terms       int     // of recent, without zeros
+	terms       int     // the count of numbers in recent, without zeros
 }
 
 func (s *runningSum) is(n float64) bool {

@@ -17,7 +17,7 @@ import (
 type Schema struct {
 	Fields []column.Field
 	Typed  []bool // columns whose type the caller gave
-	All    bool   // it should hold for all rows, not only for a sample
+	All    bool   // the schema should hold for all rows, not only for a sample
 	// First says that only the first rows were looked at so far. A Read that finds a value that
 	// does not fit ends with ErrWider.
 	First    bool
@@ -25,12 +25,12 @@ type Schema struct {
 	Named    bool   // the caller named the columns, which fixes their number
 	RowBytes int64  // mean length of the rows it was inferred from
 	Layout   Layout
-	Kinds    map[int]column.TextKind // as Report.Kinds; nil without Options.ForTable
-	Notes    []uint32                `json:",omitempty"` // on the spelling of the numbers in each column, if Kinds is set
-	Logical  map[int]string          `json:",omitempty"` // as Options.Logical, by the numbers of the columns
+	Kinds    map[int]column.TextKind // see Report.Kinds; nil without Options.ForTable
+	Notes    []uint32                `json:",omitempty"` // the spelling of the numbers in each column, if Kinds is set
+	Logical  map[int]string          `json:",omitempty"` // Options.Logical, by the numbers of the columns
 	// End, if not 0, is the offset of a row of totals or of notes. No rows follow it.
 	End    int64    `json:",omitempty"`
-	Totals []Totals `json:",omitempty"` // as Report.Totals
+	Totals []Totals `json:",omitempty"` // see Report.Totals
 }
 
 // Schema infers the columns of the whole input, as Read does. If o has no Sample and is not for a
@@ -144,7 +144,7 @@ func Cut(size int64, o Options, n int, least int64) []Slice {
 	}
 	last := &slices[n-1]
 	if o.Len == 0 {
-		last.Len = 0 // to the end
+		last.Len = 0 // the slice reaches to the end
 	} else {
 		last.Len = o.From + o.Len - last.From
 	}
@@ -228,7 +228,7 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 				t.shape(i).Widen(k.Type())
 			}
 		}
-		_ = state.add(t) // it can only return t.failure, and there is none
+		_ = state.add(t) // add can only return t.failure, and there is none
 	}
 	r := state.report
 	r.Lines = state.lines

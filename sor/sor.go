@@ -33,7 +33,7 @@ type Column struct {
 type Options struct {
 	Format    Format // the zero value detects it
 	Delimiter byte   // between the fields of a CSV; 0 detects it
-	Header    Header // of a CSV
+	Header    Header // applies to a CSV
 	CSV       CSVOptions
 	// Rows, if not "", is a key of the outermost objects of a JSON. The rows are the elements of its
 	// array, such as the features of GeoJSON.
@@ -121,7 +121,7 @@ type Options struct {
 	partial  bool    // the text may end within a row, which does not count
 	comments bool    // see Layout.Comments
 	headOnly bool    // Unpack is called for Head
-	notes    []notes // on the columns of a workbook, from the types of their cells
+	notes    []notes // describe the columns of a workbook, from the types of their cells
 
 	block  int // bytes read at a time, for tests
 	part   int // bytes of a part, for tests
@@ -157,19 +157,19 @@ type Progress struct{ Bytes, Total, Rows int64 }
 // of their rows.
 type Chunk struct {
 	Seq    int
-	Arrays []*column.Array // those with codes have no Dict until Read returns, except with a Use
+	Arrays []*column.Array // arrays with codes have no Dict until Read returns, except with a Use
 
 	// These let a table store parts of nested values. They are by column, and may be shorter than
 	// Arrays.
-	Shapes sqltype.Kinds         // of the rows up to those of the chunk, with Options.ForTable
-	Dicts  []*column.DictBuilder // of the Arrays with codes
+	Shapes sqltype.Kinds         // the shapes of the rows so far, with Options.ForTable
+	Dicts  []*column.DictBuilder // the dictionaries of the Arrays with codes
 }
 
 // Budget limits the memory for data. A Read reserves memory before it allocates it, and releases
 // it afterwards.
 type Budget interface {
 	column.Budget
-	Limit() int64 // in bytes, for all who share the budget
+	Limit() int64 // the bytes for all who share the budget
 }
 
 // Source is an input of known size. Any number of goroutines may read from it at any offset.

@@ -18,10 +18,10 @@ var ErrNotKept = errors.New("the text must be sent again")
 // It keeps the first bytes in memory and the others in a temporary file.
 type spool struct {
 	rest   io.ReadCloser
-	last   bool            // this is the last time: new text is not kept
-	space  *tempfile.Space // of the file
+	last   bool            // no further read follows, so new text is not kept
+	space  *tempfile.Space // the file counts against this space
 	noFile bool            // text beyond the memory is not kept
-	limit  int             // of the memory, for tests; 0 is spoolMemory
+	limit  int             // the most bytes in memory, for tests; 0 is spoolMemory
 	memory []byte
 	file   *tempfile.File // the text after that in memory
 	size   int64          // bytes kept, in memory and in the file

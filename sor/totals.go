@@ -19,12 +19,12 @@ import (
 // Totals describes a row at the end of a CSV that has a label such as Total or Summe, or notes
 // below the table.
 type Totals struct {
-	File   string // if there are several
-	Row    string // its text, shortened and in quotes
+	File   string // set if there are several
+	Row    string // the row's text, shortened and in quotes
 	Kept   bool   // the values do not prove that it has totals, so it was read as a row
 	Footer int    // lines below it that belong to it, such as notes
-	Among  bool   // it was kept, and other such rows stand above it, or rows with values below it
-	Notes  bool   `json:",omitempty"` // it is the first of some notes, and has no totals
+	Among  bool   // the row was kept, since such rows stand above it, or rows with values below
+	Notes  bool   `json:",omitempty"` // the row is the first of some notes, and has no totals
 }
 
 // The values of CSVOptions.Totals.
@@ -141,7 +141,7 @@ type totalsReader struct {
 	found  *footer // set at the end of the text
 	ahead  bytes.Buffer
 	pos    int64 // bytes returned
-	err    error // of r
+	err    error // the error of r
 }
 
 func (t *totalsReader) Read(p []byte) (int, error) {
@@ -260,7 +260,7 @@ func hasTotalsWord(text []byte) bool { return hasWordOf(text, totalsWords) }
 
 // hasWordOf reports whether a text has one of some words, which are in lower case.
 func hasWordOf(text []byte, words map[string]bool) bool {
-	word := make([]byte, 0, 64) // it runs for each cell of a sheet, so it allocates nothing
+	word := make([]byte, 0, 64) // no allocation, since this runs for each cell of a sheet
 	for _, c := range unsafe.String(unsafe.SliceData(text), len(text)) {
 		switch {
 		case c >= 'a' && c <= 'z':
@@ -289,7 +289,7 @@ func totalsLabel(row []headField) int {
 type valueShape uint8
 
 const (
-	aNumber valueShape = 1 << iota // or an amount
+	aNumber valueShape = 1 << iota // an amount counts, too
 	aFigure                        // any other, such as a date
 	aWord
 )
@@ -333,7 +333,7 @@ func (f *headField) amount() (n float64, ok bool) {
 type columnSummary struct {
 	values    int
 	shapes    valueShape
-	sum, size float64 // of the numbers, and of their absolute values
+	sum, size float64 // the sums of the numbers, and of their absolute values
 	only      string  // the text of all values, if they have the same
 	gaps      bool    // some are missing
 	labels    bool    // some are labels of totals

@@ -14,7 +14,7 @@ type shape uint8
 const (
 	shapeText  shape = iota
 	shapeInt         // digits with an optional sign
-	shapeFloat       // with a decimal point, an exponent or both
+	shapeFloat       // a number with a decimal point, an exponent or both
 )
 
 // shapeOf returns the shape of text, which it reads a byte at a time.
@@ -71,7 +71,7 @@ func parse(text []byte) column.Value {
 		}
 		fallthrough // outside of 64 bits
 	case shapeFloat:
-		f, _ := strconv.ParseFloat(s, 64) // it is a number: the only error is an infinite result
+		f, _ := strconv.ParseFloat(s, 64) // s is a number: the only error is an infinite result
 		return column.FloatValue(f)
 	}
 	return column.StringValue(s)

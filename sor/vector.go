@@ -36,9 +36,9 @@ type vector struct {
 	limit   int // rows to collect before they are converted
 	n       int // rows
 	slots   []uint64
-	lines   []span    // of the rows
+	lines   []span    // the bounds of the rows
 	start   int       // first byte of the row being read
-	row     int       // its slot 0
+	row     int       // the first slot of that row
 	next    int       // first free slot
 	quotes  bool      // some fields may have quotes
 	escapes bool      // some fields may have two quotes that stand for one
@@ -82,7 +82,7 @@ func (v *vector) column(j int) []uint32 { return v.places(2*j + 1) }
 func (v *vector) begin(buf []byte, lo int) {
 	v.buf, v.n, v.start, v.row, v.next = buf, 0, lo, 0, 1
 	v.quotes, v.escapes, v.returns, v.loose = false, false, false, false
-	if buf[lo-1] == '"' { // it is of an older text
+	if buf[lo-1] == '"' { // the quote is left from an earlier text
 		buf[lo-1] = '\n'
 	}
 	v.slots[0] = v.mark(lo - 1)

@@ -42,12 +42,12 @@ func (rd *reader) decoded(text, below []byte) ([]byte, error) {
 		name, rd.layout.Latin = "windows-1252", true
 	}
 	decode, err := encodingOf(name)
-	if err != nil || decode == nil || strings.HasPrefix(simpleName(name), "utf16") && bytes.IndexByte(text, 0) < 0 { // its byte order mark has decided
+	if err != nil || decode == nil || strings.HasPrefix(simpleName(name), "utf16") && bytes.IndexByte(text, 0) < 0 { // the byte order mark has decided
 		return text, err
 	}
 	rd.decode, rd.layout.Stream = decode, true
 	rd.toStream()
-	text, _ = io.ReadAll(decode(bytes.NewReader(text))) // it may be cut within a character
+	text, _ = io.ReadAll(decode(bytes.NewReader(text))) // the text may be cut within a character
 	return text, nil
 }
 
@@ -90,13 +90,13 @@ func repaired(value string) string {
 	if utf8.ValidString(value) {
 		return value
 	}
-	all, text := isLatin([]byte(value+"    ")), make([]byte, 0, 2*len(value)) // it is not cut within a character
+	all, text := isLatin([]byte(value+"    ")), make([]byte, 0, 2*len(value)) // the value is not cut within a character
 	for len(value) > 0 {
 		c, n := utf8.DecodeRuneInString(value)
 		if all || n == 1 {
 			c, n = charmap.Windows1252.DecodeByte(value[0]), 1
 			if c == utf8.RuneError {
-				c = rune(value[0]) // as in Latin-1, so that different values stay different
+				c = rune(value[0]) // Latin-1 keeps different values different
 			}
 		}
 		text, value = utf8.AppendRune(text, c), value[n:]

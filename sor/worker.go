@@ -58,7 +58,7 @@ func (a *account) close() {
 type worker struct {
 	rd       *reader
 	o        *Options
-	ctx      context.Context // of the part
+	ctx      context.Context // the context of the part
 	err      error           // ends the read
 	memory   account
 	made     int64 // bytes of the part's chunks
@@ -70,10 +70,10 @@ type worker struct {
 	rounded  sqltype.Kinds // see Schema.roundedKinds
 	unused   []bool        // see Use
 	builders []*column.Builder
-	files    []*column.Builder // of the columns whose values depend on the file
+	files    []*column.Builder // build the columns whose values depend on the file
 	lines    *lineReader
 	tally    tally
-	chunks   []Chunk // of the part, without their numbers
+	chunks   []Chunk // the chunks of the part, without their numbers
 	base     int64   // line breaks of the part before the block
 	block    *block
 
@@ -83,12 +83,12 @@ type worker struct {
 	tail     bool           // each row ends with a delimiter, after the last column
 	checks   bool           // the text has strings that may not be valid; see checkBytes
 	repair   bool           // some of the vector's are not
-	values   []column.Value // of the last row read alone
+	values   []column.Value // the values of the last row read alone
 	text     []byte         // values without escapes
 
 	// The rest describes the vector being converted.
 	starts, ends []uint32
-	mismatches   []int64 // their number before this vector
+	mismatches   []int64 // the number before this vector
 	misfits      []misfit
 	giveUp       bool
 	nulls        []int // NULL rows of the column
@@ -110,7 +110,7 @@ func newWorker(rd *reader) *worker {
 			b.FindTimes(rd.schema.Kinds[i])
 		}
 		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String || w.skips(i) {
-			b = column.NewBuilder(column.Bool, nil) // it only counts the rows
+			b = column.NewBuilder(column.Bool, nil) // the builder only counts the rows
 		}
 		if o := &rd.o; o.isQuerySlice() { // growing would take as long as parsing
 			rows := int(min(o.total(rd.in.source.Size())/max(o.Schema.RowBytes, 1), int64(o.ChunkRows))) * 9 / 8
@@ -212,7 +212,7 @@ func (w *worker) finish(ctx context.Context, p part) error {
 		w.chunks[i].Seq, w.chunks[i].Shapes, w.chunks[i].Dicts = s.chunks, slices.Clone(s.shapes), w.rd.dicts
 		s.chunks++
 		for j, k := range w.rounded {
-			if k.StoresDigits() { // so that the table gets their numbers as a leaf
+			if k.StoresDigits() { // the table must get the numbers as a leaf
 				w.chunks[i].Shapes.Set(j, k)
 			}
 		}
@@ -442,7 +442,7 @@ func (w *worker) keep(at int, line []byte) bool {
 		_, fit := w.value(i, line[f.start:f.end], f.quoted)
 		return fit != fits // else it is NULL
 	}
-	for i := range fields { // also if another value drops the row
+	for i := range fields { // misfits count even if another value drops the row
 		if w.open(i) && misfit(i) {
 			w.err = ErrWider
 			return false

@@ -24,7 +24,7 @@ type Writer struct {
 	buf    []byte
 	rows   int64
 	ints   []firstInt // nil once the first 500 rows are written
-	err    error      // of w
+	err    error      // the error of w
 }
 
 // firstInt describes the first rows of an INT column.

@@ -26,10 +26,10 @@ type silence struct {
 
 type pendingRequest struct {
 	seq      uint64
-	sessions map[string]uint64 // of those that have acknowledged, by id
-	ended    map[string]uint64 // of those whose machine refuses connections, by id
+	sessions map[string]uint64 // the sessions that have acknowledged, by node id
+	ended    map[string]uint64 // the sessions whose machine refuses connections, by node id
 	news     chan struct{}     // has a buffer of one
-	parts    int               // of the response, so far
+	parts    int               // the parts of the response so far
 }
 
 func (a *asked) begin() *pendingRequest {

@@ -123,7 +123,7 @@ func (d delegate) checkStandalone(m Member) error {
 // side knows. An error prevents the join.
 func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
 	own, found := d.Cluster(), ""
-	var live []Member // on the other side
+	var live []Member // the members on the other side
 	for _, n := range nodes {
 		alive := n.State == memberlist.StateAlive || n.State == memberlist.StateSuspect
 		m, theirs, err := parseNode(n, d.protocol())
@@ -173,12 +173,12 @@ func (d delegate) NotifyConflict(has, other *memberlist.Node) {
 
 // refusal is the reason why another node was refused.
 type refusal struct {
-	cluster string // of the other node, "" if it has none
+	cluster string // the other node's cluster, or ""
 	from    Member // the other node, if it or this node has no cluster
 	err     error
 
 	starting bool     // the other node does not know itself yet
-	live     []Member // on the other side, if some of them cannot work with some on this one
+	live     []Member // the other side's members, if the protocols of the sides do not fit
 }
 
 // refusals keeps the last refusals. memberlist turns errors into text, so each text contains a

@@ -38,7 +38,7 @@ var (
 // Gossip is the connection of this node to its cluster. Its methods may be called concurrently.
 type Gossip struct {
 	options   Options
-	self      Member // without State and Gossip
+	self      Member // State and Gossip are not set
 	log       *slog.Logger
 	warnings  *warnings
 	transport *transport
@@ -53,7 +53,7 @@ type Gossip struct {
 	other     atomic.Pointer[otherCluster]
 
 	keys       *memberlist.Keyring // nil if the cluster has no secret
-	address    netip.AddrPort      // by which others reach the gossip of this node
+	address    netip.AddrPort      // others reach the gossip of this node here
 	everywhere uint16              // port where the node listens at all addresses of the machine; 0 if it does not
 
 	ctx       context.Context // ends when g stops; its cause is the reason
@@ -249,7 +249,7 @@ func (g *Gossip) addressOf(name, bound string) (string, error) {
 		return bound, nil
 	case len(here) > 0:
 		return here[0], nil
-	case len(away) > 0: // of a router that passes everything on
+	case len(away) > 0: // the address of a router that passes everything on
 		return away[0], nil
 	case err != nil && g.options.Transport == nil:
 		return "", fmt.Errorf("advertise: %w; give an IP address to listen on", err)
@@ -274,7 +274,7 @@ func (g *Gossip) Self() Member {
 	if m, ok := g.members.session(g.self.ID, g.self.Session); ok {
 		return m
 	}
-	return g.self // it has not started yet, or another process has its id now
+	return g.self // the node has not started yet, or another process has its id now
 }
 
 // Cluster returns the id of the cluster. After Start it never changes. Keep it for the next start,
@@ -312,7 +312,7 @@ func (g *Gossip) Depart(ctx context.Context) {
 	if end, ok := ctx.Deadline(); ok {
 		wait = min(wait, time.Until(end))
 	}
-	if err := g.publishMetadata(wait); err != nil { // it keeps sending, and members ask each other
+	if err := g.publishMetadata(wait); err != nil { // memberlist keeps sending, and members ask each other
 		g.log.Debug("not every member may know yet that this node leaves", "err", err)
 	}
 }
@@ -322,7 +322,7 @@ func (g *Gossip) Depart(ctx context.Context) {
 func (g *Gossip) RequireProtocol(oldest byte) {
 	g.oldest.Store(uint32(oldest))
 	if !g.left.Load() && g.Err() == nil {
-		_ = g.publishMetadata(time.Nanosecond) // it keeps sending
+		_ = g.publishMetadata(time.Nanosecond) // memberlist keeps sending
 	}
 }
 

@@ -16,13 +16,13 @@ import (
 
 // reply is the answer of a seed at one of its addresses.
 type reply struct {
-	seed    string         // as it was given
-	address netip.AddrPort // where it was asked, or what it advertises if it is known; the zero value if the host has none
-	known   bool           // it is not a seed, but a member of earlier sessions
+	seed    string         // the seed as it was given
+	address netip.AddrPort // the advertised address if known, else the asked one; zero if the host has none
+	known   bool           // the node is not a seed, but a member of earlier sessions
 	is      replyKind
-	cluster string   // for replyOther
+	cluster string   // set for replyOther
 	node    string   // id, for replyNone
-	live    []Member // for replyProtocol: the live nodes that the seed knows
+	live    []Member // the live nodes that the seed knows, for replyProtocol
 	err     error    // why the node was not joined
 }
 
@@ -99,9 +99,9 @@ func (g *Gossip) enter(ctx context.Context) error {
 			return fmt.Errorf("join: %w", err)
 		}
 		level, until := slog.LevelInfo, "the others are there"
-		if waiting != nil { // it has been logged before
+		if waiting != nil { // the wait has been logged before
 			level = slog.LevelDebug
-		} else if g.options.WaitTime <= 0 { // there may never be an error that says why
+		} else if g.options.WaitTime <= 0 { // no error may ever say why
 			level = slog.LevelWarn
 		}
 		if end, ok := patience.Deadline(); ok {

@@ -38,19 +38,19 @@ func (s State) String() string {
 // Member is a node as this one sees it.
 type Member struct {
 	ID      string // never changes
-	Name    string // for display; need not be unique
+	Name    string // a label for display; need not be unique
 	Data    string // address of its data plane, host:port
 	Gossip  string // address of its gossip, ip:port
 	Session uint64 // greater after each start
 	State   State
-	Since   time.Time // when this node noticed the state
+	Since   time.Time // the time when this node noticed the state
 
-	Protocol cluster.Protocol // of the program
+	Protocol cluster.Protocol // the versions that the node's program speaks
 
-	Departing bool // it is being decommissioned; see Depart
-	Stalled   bool // it is alive, but the others go on without it; see ReportStall
+	Departing bool // the node is being decommissioned; see Depart
+	Stalled   bool // the node is alive, but the others go on without it; see ReportStall
 
-	standalone bool // it admits no members; see Isolate
+	standalone bool // the node admits no members; see Isolate
 }
 
 // sessionName returns the name by which memberlist knows a session.
@@ -123,9 +123,9 @@ type members struct {
 	sorted  []Member             // the values of byID, or nil after a change
 	changed chan struct{}        // closed at the next change
 	doubted map[string]*Member   // reports of deaths that are being checked, by id
-	stalls  map[string]time.Time // until when the notices of hanging disks count, by id
+	stalls  map[string]time.Time // the expiry of each notice of a hanging disk, by id
 
-	joining    map[string]time.Time // when nodes were admitted that are not in byID yet, by id
+	joining    map[string]time.Time // the admission times of nodes not yet in byID, by id
 	standalone atomic.Bool          // set with mu held
 }
 

@@ -48,18 +48,18 @@ const (
 	flagAsked   = 1 // kindDigest: the sender waits for kindEntries with the same seq
 	flagBack    = 2 // kindDigest: it answers another digest
 	flagLast    = 1 // kindEntries: the last message with this seq
-	flagDropped = 1 // of an entry
-	flagMore    = 2 // of an entry: one of the last fields is not empty
+	flagDropped = 1 // the entry is a tombstone
+	flagMore    = 2 // one of the entry's last fields is not empty
 )
 
 type message struct {
-	protocol cluster.Protocol // of the sender
+	protocol cluster.Protocol // the sender's protocol
 
 	kind    kind
 	flags   byte
 	cluster string
 	from    string // id of the sender
-	session uint64 // of the sender
+	session uint64 // the sender's session
 	seq     uint64
 	digest  digest
 	entries []cluster.Entry

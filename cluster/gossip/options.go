@@ -17,8 +17,8 @@ import (
 // Options describe a node, where it listens, and how it finds others. ID is required, and Bind or
 // Transport.
 type Options struct {
-	ID      string // of the node; never changes
-	Name    string // for display; "" means ID
+	ID      string // the node's id, which never changes
+	Name    string // a label for display; "" means ID
 	Data    string // address of the data plane, which the others get
 	Session uint64 // the last session of this node, or a greater number
 	Cluster string // id of the cluster; "" if the node does not belong to one yet
@@ -30,9 +30,9 @@ type Options struct {
 	Label     string   // nodes ignore clusters with another label; "" means "eau2"
 
 	Seeds    []string      // host:port of nodes to ask, perhaps also of this one
-	Wait     bool          // if no seed answers, ask again
+	Wait     bool          // the node asks again if no seed answers
 	WaitTime time.Duration // how long Start waits for others; 0 means until its context ends
-	Rejoin   bool          // if the node finds nobody it starts alone, and keeps trying
+	Rejoin   bool          // a node that finds nobody starts alone, and keeps trying
 	Known    []Member      // members of earlier sessions, which are asked too
 
 	// Standalone makes the node start as after Gossip.Isolate.

@@ -26,7 +26,7 @@ func (g *Gossip) OtherCluster() []Member {
 	if o == nil || time.Since(o.at) >= otherClusterTime*g.options.Timing.RejoinMax {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(o.live), func(other Member) bool { // it may have joined since
+	return slices.DeleteFunc(slices.Clone(o.live), func(other Member) bool { // a node may have joined since
 		return slices.ContainsFunc(g.Members(), func(m Member) bool { return m.State == Alive && m.Gossip == other.Gossip })
 	})
 }

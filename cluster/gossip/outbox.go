@@ -25,7 +25,7 @@ type outbox struct {
 
 	sending sync.WaitGroup
 	mu      sync.Mutex
-	queues  map[string][]outgoing // by id; each queue has a goroutine
+	queues  map[string][]outgoing // keyed by id; each queue has a goroutine
 	closed  bool
 }
 

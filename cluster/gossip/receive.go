@@ -11,7 +11,7 @@ const maxEvents = 1024
 
 // event is a message or a new member. Events are handled one after the other.
 type event struct {
-	message []byte // from another node
+	message []byte
 	greet   Member // a member that is newly alive
 }
 

@@ -47,7 +47,7 @@ func founds(replies []reply) bool {
 		switch {
 		case len(quiet) == 0 || len(nodes) == 1 && !nodes[""]:
 			continue
-		case len(nodes) == 0: // it will advertise one of them
+		case len(nodes) == 0: // the seed will advertise one of its addresses
 			quiet = []netip.AddrPort{slices.MinFunc(quiet, netip.AddrPort.Compare)}
 		}
 		for _, a := range quiet {
@@ -68,7 +68,7 @@ func founds(replies []reply) bool {
 type strangers struct {
 	mu   sync.Mutex
 	ids  map[string]bool
-	come bool // since news was last called
+	come bool // a stranger has come since news was last called
 }
 
 func (s *strangers) met(id string) {
@@ -129,7 +129,7 @@ func (g *Gossip) recognize(replies []reply) []reply {
 			host = r.seed
 		}
 		if _, err := netip.ParseAddr(strings.Trim(host, "[]")); err == nil || host == "localhost" {
-			continue // it may mean another node on this machine
+			continue // the address may mean another node on this machine
 		}
 		if r.is == replySilent && r.address.Addr().IsLoopback() && r.address.Port() == own.Port() && !own.Addr().IsLoopback() {
 			replies[i].is, replies[i].address = replySelf, own
@@ -211,7 +211,7 @@ func (g *Gossip) resolve(ctx context.Context, seed string) ([]netip.AddrPort, er
 	if h, p, err := splitAddress(seed); err == nil {
 		host, port = h, p
 	} else if _, _, split := net.SplitHostPort(seed); split == nil {
-		return nil, err // there is a port, but it is not a number
+		return nil, err // the port is not a number
 	}
 	host = strings.Trim(host, "[]")
 	if ip, err := netip.ParseAddr(host); err == nil {
@@ -272,7 +272,7 @@ func (g *Gossip) contact(address netip.AddrPort) reply {
 	switch {
 	case isKeyError(r.err):
 		r.is = replyKey
-	case isHangUp(r.err): // as a node with another label does
+	case isHangUp(r.err): // a node with another label hangs up
 		r.is, r.err = replyKey, errors.New("the node has closed the connection")
 	}
 	return r

@@ -16,7 +16,7 @@ func (g *Gossip) Isolate() bool {
 	if !g.members.isolate(g.self.ID, g.options.Timing.Stream) {
 		return false
 	}
-	_ = g.publishMetadata(g.options.Timing.Stream) // there is nobody to wait for
+	_ = g.publishMetadata(g.options.Timing.Stream) // no member needs to be waited for
 	return true
 }
 
@@ -29,7 +29,7 @@ func (g *Gossip) Admit(entries []cluster.Entry) error {
 		return err
 	}
 	g.members.standalone.Store(false)
-	_ = g.publishMetadata(g.options.Timing.Stream) // those who join get the metadata anyway
+	_ = g.publishMetadata(g.options.Timing.Stream) // joining nodes get the metadata anyway
 	return nil
 }
 

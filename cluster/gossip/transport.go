@@ -22,7 +22,7 @@ type transport struct {
 
 	ctx     context.Context // ends at interrupt
 	cancel  context.CancelFunc
-	closed  chan struct{} // after Shutdown of the inner transport, which may wait for accept
+	closed  chan struct{} // closed after Shutdown of the inner transport, which may wait for accept
 	forward sync.WaitGroup
 
 	mu    sync.Mutex

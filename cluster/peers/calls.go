@@ -65,7 +65,7 @@ func (p *peers) conn(node string) (*wire.Conn, error) {
 		}
 		c, err := p.pool.Get(m.Data)
 		select {
-		case <-changed: // if the node has just stalled, watch may have missed this connection
+		case <-changed: // watch may have missed this connection if the node has just stalled
 			return p.conn(node)
 		default:
 			return c, translateError(err)

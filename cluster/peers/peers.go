@@ -75,7 +75,7 @@ type peers struct {
 	local  cluster.Local
 	pool   *wire.Pool
 	log    *slog.Logger
-	room   *semaphore.Weighted           // for opt.Memory bytes
+	room   *semaphore.Weighted           // holds opt.Memory bytes
 	gossip atomic.Pointer[gossip.Gossip] // nil while starting, when requests may arrive already
 	tasks  sync.WaitGroup                // the goroutines that serve, and that watch the members
 	ended  chan struct{}
@@ -179,7 +179,7 @@ func (p *peers) Stall() {
 func (p *peers) Resume(ctx context.Context) {
 	p.hangs.Store(false)
 	if g := p.gossip.Load(); g != nil {
-		_ = g.Resume(ctx) // it fails only if the node ends
+		_ = g.Resume(ctx) // Resume fails only if the node ends
 	}
 }
 
@@ -380,7 +380,7 @@ func (p *peers) watch() {
 			}
 			if p.takesPart(m) {
 				alive[m.ID] = m
-			} else if m.Stalled && !known { // its connections would never time out
+			} else if m.Stalled && !known { // the node's connections would never time out
 				p.pool.Gone(m.Data)
 			}
 		}
@@ -388,7 +388,7 @@ func (p *peers) watch() {
 			if !errors.Is(ended, gossip.ErrClosed) && p.opt.Ended != nil {
 				p.opt.Ended(ended)
 			}
-			if p.node != nil { // it hears of no changes any more, so it must commit none
+			if p.node != nil { // the node hears of no changes any more, so it must commit none
 				p.node.Leaving()
 			}
 			return

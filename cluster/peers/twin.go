@@ -29,7 +29,7 @@ type twin struct {
 
 const (
 	kindTwin     = "twin"           // a call of the process itself, and not of its handler: returns its secret
-	twinTime     = 4 * time.Second  // to wait for the answer
+	twinTime     = 4 * time.Second  // the time to wait for the answer
 	twinInterval = 10 * time.Second // between two probes, at least
 )
 

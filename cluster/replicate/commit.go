@@ -142,7 +142,7 @@ func (g *group) propose(ctx context.Context, p storage.Proposal) error {
 	switch {
 	case waiting.decided:
 		return waiting.err
-	case unanswered != nil: // without %w, so that nobody retries
+	case unanswered != nil: // no %w, so that nobody retries
 		g.abandoned++
 		return fmt.Errorf("%w: %v", storage.ErrUnknownOutcome, unanswered)
 	case waiting.skipped:

@@ -131,7 +131,7 @@ func (g *group) diverge() {
 	if !g.diverged {
 		g.diverged, g.due = true, true
 		g.logger.Error(g.divergence().Error())
-		if _, err := g.store.Archive(); err != nil { // after a restart, a later snapshot may replace the log
+		if _, err := g.store.Archive(); err != nil { // a later snapshot may replace the log after a restart
 			g.logger.Error("no copy of the commit log is kept", "error", err)
 		}
 	}

@@ -133,7 +133,7 @@ func (g *group) join(ctx context.Context, to *report) error {
 	g.mu.Lock()
 	defer g.unlock()
 	if own := g.report(); own.Roster.Group != to.Roster.Group && !own.canJoin(&to.Roster) {
-		return errUnsettled // it has committed more since the survey
+		return errUnsettled // the node has committed more since the survey
 	}
 	if file, err := g.store.Archive(); err != nil {
 		return err

@@ -53,15 +53,15 @@ type group struct {
 	// See raft.go.
 	raw         *raft.RawNode // nil without a group
 	log         *memoryLog
-	id          uint64 // of this node in Raft
+	id          uint64 // the id of this node in Raft
 	leader      uint64
 	term        uint64
 	commit      uint64
-	heard       time.Time // from a leader
-	heardFrom   uint64    // that leader, unless it has handed over
-	doubts      bool      // that the leader is there
+	heard       time.Time // the time of the last message from a leader
+	heardFrom   uint64    // the sender of that message, unless it has handed over
+	doubts      bool      // the leader may be gone
 	activeUntil time.Time // a leader ticks at least until then
-	failedAt    time.Time // of the disk
+	failedAt    time.Time // the last failure of the disk
 	failure     error
 
 	// See transport.go.
@@ -69,9 +69,9 @@ type group struct {
 	transfers int // large requests that are running
 
 	// See commit.go.
-	committed []storage.Outcome // that wait for Host.Install
+	committed []storage.Outcome // the outcomes that wait for Host.Install
 	installed uint64
-	proposals map[uint64]*proposal // of this node, by id
+	proposals map[uint64]*proposal // the open proposals of this node, by id
 	reads     map[string]uint64    // results of ReadIndex by its context; 0 while it runs
 	leaseFrom time.Time            // a majority has followed this leader since
 	abandoned int                  // proposals with an unknown outcome; those of earlier processes count as one
@@ -80,9 +80,9 @@ type group struct {
 
 	// See membership.go.
 	due      bool // another round of manage
-	hasNews  bool // that round must ask all nodes
+	hasNews  bool // the next round must ask all nodes
 	founding bool
-	founded  time.Time // or joined
+	founded  time.Time // the time when the node founded or joined the group
 	resigns  bool
 	resigned map[string]bool // ids of the nodes that have told this one, until the roster has them
 	stranded bool            // the last round found that this node cannot get a leader now
@@ -92,7 +92,7 @@ type group struct {
 	// See divergence.go and staleness.go.
 	diverged      bool     // the leader lacks commits of this node
 	divergedNodes []string // names of the live nodes with another log
-	hadLeader     bool     // since the start
+	hadLeader     bool     // the node has known a leader since the start
 }
 
 func newGroup(host consensus.Host, store storage.ReplicatedLog) consensus.Group {
@@ -122,7 +122,7 @@ func (g *group) Start(ctx context.Context) error {
 	if seated {
 		_ = g.CatchUp(ctx) // else it shows older rows for now
 		if index, err := g.ReadIndex(ctx); err == nil {
-			g.awaitPeers(ctx, electionTimeout, index) // it leads, so only it may know its seat yet
+			g.awaitPeers(ctx, electionTimeout, index) // the node leads, so only it may know its seat yet
 		}
 	}
 	g.mu.Lock()
@@ -261,7 +261,7 @@ func (g *group) IsBanned(node string) bool { return slices.Contains(g.roster.Loa
 func (g *group) Close() {
 	ctx, cancel := context.WithTimeout(g.ctx, electionTimeout)
 	defer cancel()
-	if !g.self.Durable { // it has another id at its next start
+	if !g.self.Durable { // the node has another id at its next start
 		_ = g.Resign(ctx) // else it counts as dead
 	}
 	g.transferLeadership(ctx, nil)

@@ -36,7 +36,7 @@ func (g *group) AtLeader(ctx context.Context, f func(ctx context.Context, leader
 		if err := g.probe(ctx); err != nil {
 			return err
 		}
-		if time.Since(failed) > leaderTimeout { // without %w, so that nobody retries
+		if time.Since(failed) > leaderTimeout { // no %w, so that nobody retries
 			return fmt.Errorf("%w: %v", cluster.ErrNoMajority, err)
 		}
 		g.awaitFor(ctx, 2*tickInterval, func() bool { return g.leader != 0 && g.leaderNode() != leader })

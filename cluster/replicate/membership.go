@@ -27,7 +27,7 @@ type manager struct {
 	told      *news                // nil if the others need news in any case
 	settled   bool                 // the last round had no error
 	verified  uint64               // the last term in which this node has had the state of the leader
-	deadSince map[uint64]time.Time // by Raft id
+	deadSince map[uint64]time.Time // keyed by Raft id
 
 	hasFollowed bool // another node has led since the last Host.TakeOver
 }
@@ -116,7 +116,7 @@ func (g *group) follows() bool {
 func (g *group) isOutdated(other *report) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	own := g.report() // that of the survey may be older than the other
+	own := g.report() // the report of the survey may be older than the other
 	return slices.Equal(own.Roster.voterIDs(), []string{g.self.ID}) && !other.Diverged && other.knowsMore(&own)
 }
 

@@ -204,7 +204,7 @@ func (g *group) learn(ready raft.Ready) error {
 // step passes a message of another node to Raft.
 func (g *group) step(m *raftpb.Message) {
 	switch m.GetType() {
-	case raftpb.MsgProp, raftpb.MsgReadIndex, raftpb.MsgTransferLeader: // these are never sent
+	case raftpb.MsgProp, raftpb.MsgReadIndex, raftpb.MsgTransferLeader: // no node sends these
 		return
 	case raftpb.MsgTimeoutNow:
 		g.heardFrom = 0
@@ -221,7 +221,7 @@ func (g *group) step(m *raftpb.Message) {
 	if g.lostTail || g.diverged {
 		return
 	}
-	_ = g.raw.Step(m) // it refuses those of nodes that were removed
+	_ = g.raw.Step(m) // Raft refuses the messages of removed nodes
 	if m.GetTerm() >= g.term && (m.GetType() == raftpb.MsgApp || m.GetType() == raftpb.MsgHeartbeat) {
 		g.doubts, g.heard, g.heardFrom = false, time.Now(), m.GetFrom()
 	}

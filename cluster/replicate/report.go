@@ -24,14 +24,14 @@ type report struct {
 	Applied, AppliedTerm uint64
 	Last, LastTerm       uint64
 	Digest               uint64 `json:",omitempty"` // see withDigest
-	Diverged             bool   `json:",omitempty"` // it has commits that its leader lacks
-	Stalled              bool   `json:",omitempty"` // it has just failed to store its log
+	Diverged             bool   `json:",omitempty"` // the node has commits that its leader lacks
+	Stalled              bool   `json:",omitempty"` // the node has just failed to store its log
 	Sick                 bool   `json:",omitempty"` // see Host.DiskHasFailed
 
 	// For the founding of a group:
 	Founding bool
 	Sees     []string // ids of all nodes; nil unless all are live, and can replicate the log
-	Tables   int      // in its log
+	Tables   int      // the number of tables in the node's log
 	Began    time.Time
 }
 

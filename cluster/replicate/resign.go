@@ -27,7 +27,7 @@ func (g *group) CheckResign(ctx context.Context) error {
 	}
 	var away []string
 	for _, s := range r.Seats {
-		if !s.Votes && all.occupies(s) && !all[s.ID].Resigns { // it takes over the vote
+		if !s.Votes && all.occupies(s) && !all[s.ID].Resigns { // the learner takes over the vote
 			return nil
 		} else if s.Votes && !all.occupies(s) {
 			away = append(away, s.Name)

@@ -121,17 +121,17 @@ func rosterOf(data []byte) (*roster, error) {
 type fitness int
 
 const (
-	gone      fitness = iota // its seat will never be used again
-	resigning                // it is about to leave for good
-	dead                     // for replaceAfter
-	volatile                 // it has no directory
+	gone      fitness = iota // the seat will never be used again
+	resigning                // the node is about to leave for good
+	dead                     // the node has been dead for replaceAfter
+	volatile                 // the node has no directory
 	durable
 )
 
 // standing is what the leader knows of the node in a seat.
 type standing struct {
 	fitness
-	ready bool // it answers, and has caught up
+	ready bool // the node answers, and has caught up
 }
 
 // next returns the next step to the voters that the group should have. A voter is replaced by

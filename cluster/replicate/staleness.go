@@ -24,7 +24,7 @@ var errBehind = errors.New("it does not get the commits of the leader")
 type stalenessCheck struct {
 	running chan struct{} // closed at its end; nil if none is running
 	ended   time.Time
-	err     error // of the last one that has ended
+	err     error // the result of the last finished check
 }
 
 func (g *group) CheckStale(ctx context.Context, diskHangs <-chan struct{}) {

@@ -40,7 +40,7 @@ type envelope struct {
 	op    operation
 	from  string // id of the node
 	group uint64
-	index uint64 // for opStep, what the node has installed
+	index uint64 // the node's installed index, for opStep
 	body  []byte
 }
 
@@ -145,7 +145,7 @@ type peer struct {
 
 	installed uint64
 	failed    bool // the last request has
-	slow      bool // it was too late for a commit, and has not caught up since
+	slow      bool // the peer was too late for a commit, and has not caught up since
 }
 
 // peerOf returns the peer with a Raft id, or nil if its node is unknown.

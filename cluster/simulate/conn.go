@@ -112,7 +112,7 @@ type half struct {
 	size     int
 	done     bool  // nothing more is written
 	gone     bool  // nobody reads
-	err      error // it was reset
+	err      error // the stream was reset
 	changed  chan struct{}
 }
 

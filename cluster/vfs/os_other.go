@@ -34,6 +34,6 @@ func (osFS) Lock(name, note string) (io.Closer, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, _ = f.WriteString(note) // for people only
+	_, _ = f.WriteString(note) // only people read the note
 	return f, nil
 }

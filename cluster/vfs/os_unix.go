@@ -66,7 +66,7 @@ func (osFS) Map(name string) (Mapping, error) {
 type mapping struct {
 	b    []byte
 	name string
-	info os.FileInfo // from when it was mapped
+	info os.FileInfo // the file's state when it was mapped
 }
 
 func (m *mapping) Bytes() []byte { return m.b }

@@ -17,7 +17,7 @@ var userID = uint32(os.Geteuid())
 // Resident reports whether a range is known to be in the page cache.
 func (m *mapping) Resident(off, n int64) bool {
 	if stat, ok := m.info.Sys().(*syscall.Stat_t); !ok || userID != 0 && userID != stat.Uid {
-		return false // of the files of other users, mincore may call all pages resident
+		return false // mincore may call all pages of another user's file resident
 	}
 	var states [512]byte
 	page := os.Getpagesize()
@@ -34,7 +34,7 @@ func (m *mapping) Resident(off, n int64) bool {
 func (m *mapping) ReadAhead(off, n int64) {
 	const step = 128 << 10 // Linux may read no more for one call
 	for b := range slices.Chunk(m.pagesOf(off, n), step) {
-		_ = unix.Madvise(b, unix.MADV_WILLNEED) // it is a hint
+		_ = unix.Madvise(b, unix.MADV_WILLNEED) // the call is a hint
 	}
 }
 

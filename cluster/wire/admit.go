@@ -178,7 +178,7 @@ type answer struct {
 const (
 	maxReceiving = 128              // requests at the same time; others wait
 	maxWaiting   = 1024             // waiting requests; others are refused
-	requestTime  = 30 * time.Second // for each message of a request; then the connection is closed
+	requestTime  = 30 * time.Second // a slower message of a request closes the connection
 )
 
 // requests are those that a server receives.

@@ -82,7 +82,7 @@ type certificates struct {
 
 	mu     sync.Mutex
 	texts  [][]byte    // the contents of the files, when they were last read
-	latest *tls.Config // from the last contents that could be used
+	latest *tls.Config // made from the last contents that could be used
 }
 
 // fromFiles returns the configuration that parse makes of files.

@@ -62,7 +62,7 @@ func checkArray(a arrow.Array) error {
 	case *arrow.StringType, *arrow.BinaryType:
 		if err := need(1, (rows+1)*arrow.Int32SizeBytes); err != nil {
 			if d.Len() == 0 {
-				return nil // without rows there may be no offsets
+				return nil // an array without rows may have no offsets
 			}
 			return fmt.Errorf("offsets: %w", err)
 		}

@@ -31,7 +31,7 @@ type ClientOptions struct {
 	Token string // the token of a client, or "Basic …" with a name and a password (RFC 7617)
 	// Key is the secret of the cluster, for nodes. It is never sent.
 	Key  []byte
-	Keys *Keys // in place of Key, if the cluster has no key of its own
+	Keys *Keys // used in place of Key, if the cluster has no key of its own
 	// Dial connects to a node. nil means TCP.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	// Patience is the timeout: how long the node may be silent when it should answer: to a sent
@@ -260,7 +260,7 @@ const (
 // call is a running call of a method.
 type call struct {
 	conn   *Conn
-	ctx    context.Context // that of the caller
+	ctx    context.Context // the caller's context
 	stream grpc.ClientStream
 	end    context.CancelFunc // ends the call and releases its resources
 }

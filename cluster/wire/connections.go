@@ -27,7 +27,7 @@ type connection struct {
 	net.Conn
 	all   *connections
 	calls int       // number of running calls
-	since time.Time // when the last call began or ended, or the connection was opened
+	since time.Time // the time when the last call began or ended, or the connection was opened
 
 	settings sync.Map
 	open     context.Context // ends with Close

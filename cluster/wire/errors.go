@@ -21,7 +21,7 @@ var (
 	// connection broke, or there is no node. The request may have had its effect. See [ConnError].
 	ErrUnavailable = errors.New("unavailable")
 	ErrDenied      = access.ErrDenied                // the token or certificate is missing or wrong
-	ErrTooLarge    = errors.New("larger than limit") // for messages
+	ErrTooLarge    = errors.New("larger than limit") // a message is too large
 	ErrNoHandler   = errors.New("the other node does not know this call")
 	ErrClosed      = errors.New("closed") // this side has closed the connection, stream or pool
 	ErrNotLocal    = errors.New("not a loopback address")
@@ -51,7 +51,7 @@ func (e *ConnError) Unwrap() error { return e.Err }
 // unavailable returns an ErrUnavailable with the cause.
 func unavailable(addr string, cause error) error {
 	if errors.Is(cause, context.DeadlineExceeded) || errors.Is(cause, context.Canceled) {
-		cause = errors.New(cause.Error()) // that context was the dialler's, not the caller's
+		cause = errors.New(cause.Error()) // the context was the dialler's, not the caller's
 	}
 	return &ConnError{Addr: addr, Err: fmt.Errorf("%w: %w", ErrUnavailable, cause)}
 }

@@ -16,7 +16,7 @@ import (
 // frame is a FlightData message. Sending does not copy its body. Receiving copies the body once,
 // into memory that is aligned as Arrow needs it.
 type frame struct {
-	command  []byte   // of the FlightDescriptor, in the first frame of a request
+	command  []byte   // the command of the FlightDescriptor, in the first frame of a request
 	header   []byte   // an Arrow IPC message without its body
 	metadata []byte   // app_metadata
 	body     [][]byte // sent one after the other; a received body is one piece

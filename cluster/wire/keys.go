@@ -11,11 +11,11 @@ import (
 // that may write. Nodes present the first and accept all, so that the first token can be replaced
 // while they run: all nodes learn a new one before any of them presents it.
 type Keys struct {
-	path string // of the tokens; "" if they cannot change
+	path string // the file of the tokens; "" if they cannot change
 
 	mu      sync.Mutex
 	all     [][]byte
-	secrets map[string][]string // by address of the node that is called, in the order of all
+	secrets map[string][]string // keyed by the called node's address; each is in the order of all
 }
 
 // ClusterKeys returns the keys for a cluster without a key of its own, or nil if there is no token

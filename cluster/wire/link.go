@@ -23,18 +23,18 @@ import (
 
 // The kinds of packets on a link. Each has the number of a stream, and a frame.
 const (
-	packetRequest = iota // to the server, with an address as metadata
+	packetRequest = iota // goes to the server, with an address as metadata
 	packetCredit         // creditUnits of the window are free again
 	packetCancel
-	packetMessage // to the client, or in a put also to the server
-	packetEnd     // of the messages, with the error of the handler as metadata, if there is one
+	packetMessage // goes to the client, or in a put also to the server
+	packetEnd     // ends the messages; the metadata is the handler's error, if any
 	packetClose   // the server shuts down, and its streams have ended
 	packetPing    // the server answers with the same
 	packetPut     // like packetRequest
 )
 
 const (
-	linkName       = "link" // of the call that opens a link, and lasts as long as the link
+	linkName       = "link" // names the call that opens a link, and lasts as long as the link
 	ticketBytes    = 32     // the first is 0, with which HTTP/2 does not begin
 	maxLinkStreams = 1 << 14
 	maxUnanswered  = 12 // pings
@@ -195,7 +195,7 @@ func (l *link) deliver(p *packet) error {
 	if p.kind == packetClose {
 		return errors.New("the node is closing")
 	}
-	if s, ok := l.streams.Load(p.stream); ok { // or it was cancelled
+	if s, ok := l.streams.Load(p.stream); ok { // a missing stream was cancelled
 		return s.(*linkStream).take(p)
 	}
 	return nil
@@ -266,7 +266,7 @@ func (s *Server) serveLink(ctx context.Context, _ []byte, out *Sender) error {
 			close(accepted)
 		}
 	})()
-	_ = out.Block(binary.AppendUvarint(nil, uint64(s.opt.MaxMessage)), ticket[:]) // after an error ctx ends
+	_ = out.Block(binary.AppendUvarint(nil, uint64(s.opt.MaxMessage)), ticket[:]) // an error ends ctx
 	conn := <-accepted
 	if conn == nil {
 		return ctx.Err()
@@ -321,7 +321,7 @@ func (s *Server) start(l *link, p *packet, tasks *sync.WaitGroup) {
 	}, func(err error) {
 		if err == nil {
 			stream.end(nil)
-		} else if s.ctx.Err() == nil { // or the caller learns that the link broke
+		} else if s.ctx.Err() == nil { // otherwise the caller learns that the link broke
 			stream.end(cluster.EncodeError(err))
 		}
 		stream.cancel()

@@ -14,8 +14,8 @@ import (
 
 // Message is a message of a stream. The receiver may retain it.
 type Message struct {
-	Schema   *arrow.Schema     // if not nil: the columns of the records that follow
-	Record   arrow.RecordBatch // if not nil: a record, checked so that reading its values is safe
+	Schema   *arrow.Schema     // the columns of the records that follow, or nil
+	Record   arrow.RecordBatch // a record whose values are checked and safe to read, or nil
 	Block    []byte            // other bytes; the memory is aligned to 64
 	Metadata []byte
 }

@@ -29,8 +29,8 @@ type token struct {
 type tokens struct {
 	anybody Right // the right of callers without a secret
 	fixed   []token
-	keys    *Keys  // of nodes; may be nil
-	addr    string // of this node, for keys
+	keys    *Keys  // the keys of nodes; may be nil
+	addr    string // the address of this node, for keys
 	path    string // "" if there is no file, or it can be read only once
 	log     *slog.Logger
 	lines   *rate.Limiter // rate-limits the log lines about wrong secrets

@@ -16,13 +16,13 @@ const copyBelow = 1 << 10
 // Sender is the sending end of a stream. Its methods may be called by several goroutines, and
 // return an error when the stream has ended. They block while the receiver is behind.
 type Sender struct {
-	limit int // of a message
+	limit int // the most bytes of a message
 	mu    sync.Mutex
 	send  func(*frame) error
 	ipc   *ipc.Writer // nil before Start
 	skip  bool        // the schema has been sent already
 
-	metadata []byte // for the next record
+	metadata []byte // sent with the next record
 }
 
 func newSender(send func(*frame) error, limit int) *Sender { return &Sender{send: send, limit: limit} }

@@ -34,7 +34,7 @@ type Options struct {
 	// of the cluster. Without Key and tokens anybody may call everything.
 	Nodes   []string
 	Key     []byte
-	Keys    *Keys  // in place of Key, if the cluster has no key of its own
+	Keys    *Keys  // used in place of Key, if the cluster has no key of its own
 	Address string // HOST:PORT by which other nodes call this one
 
 	MaxMessage int          // size of received messages in bytes; 0 means a little more than 1 MiB
@@ -57,9 +57,9 @@ const (
 	// small buffers.
 	unauthenticatedBytes = 64 << 10
 
-	connectTime   = 10 * time.Second // from opening a connection to the first call
-	keepaliveTime = 10 * time.Second // after this time without data, the other end must answer
-	keepaliveWait = 5 * time.Second  // and if it does not, the connection is closed
+	connectTime   = 10 * time.Second // the limit from opening a connection to the first call
+	keepaliveTime = 10 * time.Second // the other end is pinged after this time without data
+	keepaliveWait = 5 * time.Second  // a later answer closes the connection
 )
 
 // Server answers calls. Register all handlers before you call Serve.
@@ -71,14 +71,14 @@ type Server struct {
 	streams map[string]StreamFunc
 	puts    map[string]PutFunc
 	tokens  *tokens
-	flight  flight.FlightServer // for calls of other programs
+	flight  flight.FlightServer // answers the calls of other programs
 	status  func(error) error   // returns a gRPC status for its errors
 
 	clients, nodes requests     // separate, so that clients do not starve nodes
 	unread         atomic.Int64 // bytes of responses that other programs have not read yet
 	conns          *connections
 	links          atomic.Int64 // number of open ones
-	tickets        sync.Map     // of links that wait for their connections; see serveLink
+	tickets        sync.Map     // the tickets of links that wait for their connections; see serveLink
 
 	ctx      context.Context // ends when the server closes
 	cancel   context.CancelFunc

@@ -273,7 +273,7 @@ func (p *externalPut) Recv() (*flight.FlightData, error) {
 // less memory than protobuf messages.
 type externalGet struct {
 	flight.FlightService_DoGetServer
-	last gone // for the last long message
+	last gone // tracks the last long message
 }
 
 // Send sends a message.
@@ -383,7 +383,7 @@ const (
 
 // hello says which versions a program works with.
 type hello struct {
-	Protocol int `json:"protocol"`         // that it speaks
+	Protocol int `json:"protocol"`         // the version that the program speaks
 	Oldest   int `json:"oldest,omitempty"` // 0 is Protocol
 }
 

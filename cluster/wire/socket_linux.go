@@ -22,14 +22,14 @@ import (
 
 const (
 	monitorPeriod = 10 * time.Millisecond
-	quietPeriods  = 20        // without traffic, after which the timer ends
+	quietPeriods  = 20        // the timer ends after so many periods without traffic
 	burstCalls    = 8         // within a monitorPeriod, from which it starts; pings are fewer
-	maxRawBytes   = 512 << 10 // of one call, which cannot be preempted
+	maxRawBytes   = 512 << 10 // the limit of one call, which cannot be preempted
 )
 
 // traffic is the state of all sockets of the process.
 var traffic struct {
-	calls   atomic.Int64 // in the current period
+	calls   atomic.Int64 // the calls in the current period
 	ticking atomic.Bool
 	raw     atomic.Bool
 }

@@ -87,7 +87,7 @@ func (r *run) agree(ctx context.Context) error {
 			}
 			r.log.Log(ctx, level, notYet, "error", err)
 			r.mu.Lock()
-			over := r.started || r.refused != nil || r.acknowledged != nil // while propose ran
+			over := r.started || r.refused != nil || r.acknowledged != nil // the run may have moved on during propose
 			// Ignore the changes that the failed proposal made.
 			again = r.changed
 			r.mu.Unlock()
@@ -141,7 +141,7 @@ func waitsFor(members []cluster.Member, n int) string {
 func (r *run) propose(ctx context.Context, members []cluster.Member) error {
 	p := &proposal{run: rand.Text(), proposer: r.self, program: r.program, members: members}
 	r.mu.Lock()
-	if r.started || r.acknowledged != nil { // while agree decided
+	if r.started || r.acknowledged != nil { // the run has moved on while agree decided
 		r.mu.Unlock()
 		return nil
 	}
@@ -318,7 +318,7 @@ func (r *run) refuseStart(err error) {
 
 // resolve finds out whether another node has begun a run whose proposer is gone.
 func (r *run) resolve(ctx context.Context, p *proposal) {
-	if r.hasStarted(p.run) == nil { // if it has not begun, it now ignores the proposer
+	if r.hasStarted(p.run) == nil { // a node that has not begun now ignores the proposer
 		return
 	}
 	for _, m := range p.members {

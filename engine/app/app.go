@@ -53,7 +53,7 @@ var ErrNodeGone = errors.New("is gone")
 // On the other nodes, errors.Is still finds errors of eau2, but only the text remains of errors of
 // the application.
 type NodeError struct {
-	Name  string // of the node
+	Name  string // the node's name
 	Index int
 	Err   error
 }
@@ -74,7 +74,7 @@ func (e *NodeError) Unwrap() error { return e.Err }
 
 // RunOptions says how an application runs in this process.
 type RunOptions struct {
-	engine.Options // of the engine in this process
+	engine.Options // the options of the engine in this process
 
 	Nodes   int                    // number of processes that take part, the same in all; 0 means 1
 	Cluster *remote.ClusterOptions // how this process joins the others; nil if there are none
@@ -164,7 +164,7 @@ func runMesh(ctx context.Context, n, replicas int, app Application, o engine.Opt
 			continue
 		}
 		nodes.Go(func() {
-			at := i // if it has no index yet
+			at := i // stands in until the node has an index
 			var ran error
 			if err == nil {
 				ran = r.run(ctx)

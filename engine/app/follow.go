@@ -26,9 +26,9 @@ type runRequest struct {
 	Run   string         `json:"run,omitempty"`
 	From  string         `json:"from,omitempty"` // id of the calling node
 	At    int            `json:"at,omitempty"`
-	Nodes []proposedNode `json:"nodes,omitempty"` // in the order of their indexes
+	Nodes []proposedNode `json:"nodes,omitempty"` // sorted by index
 
-	Program string `json:"program,omitempty"` // of the proposer; see function.Program
+	Program string `json:"program,omitempty"` // the proposer's program; see function.Program
 }
 
 type proposedNode struct {
@@ -145,7 +145,7 @@ func (r *run) follow(ctx context.Context, i int) {
 		}
 		r.mu.Lock()
 		over := r.settled || r.peers[i].lost
-		if over { // it has left, or has been given up
+		if over { // the node has left, or has been given up
 			r.peers[i].bye = true
 			r.notify()
 		} else if !errors.Is(err, cluster.ErrUnavailable) || tries >= followTries || !r.isMember(to.ID) {

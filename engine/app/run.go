@@ -32,8 +32,8 @@ type run struct {
 	log     *slog.Logger
 	node    *cluster.Node
 	self    string // id of this node
-	program string // of this node
-	own     *Node  // for the application
+	program string // the program that this node runs
+	own     *Node  // the application's view of this node
 
 	member *remote.Member // nil if all nodes are in this process
 
@@ -47,11 +47,11 @@ type run struct {
 
 	started bool
 	id      string
-	members []cluster.Member // by index
-	index   int              // of this node
-	peers   []peer           // by index
-	events  [][]byte         // of this node
-	closed  bool             // there will be no more events
+	members []cluster.Member // ordered by index
+	index   int              // the index of this node
+	peers   []peer           // ordered by index
+	events  [][]byte         // the events of this node
+	closed  bool             // no more events will come
 	lost    []int            // nodes for the next call of Recover
 	losses  int              // number of lost nodes
 	settled bool             // all living nodes have ended, so a node that leaves now is not lost
@@ -64,9 +64,9 @@ type peer struct {
 	arrived   map[string]int // how often it has reached each barrier
 	recovered map[int]bool   // nodes whose loss it has recovered from
 	ended     bool           // Run has returned
-	bye       bool           // it knows that all nodes have ended
+	bye       bool           // the node knows that all nodes have ended
 	lost      bool
-	err       error // of its Run or Recover
+	err       error // the result of the node's Run or Recover
 }
 
 // open opens an engine for an application on n nodes. The engine answers the other nodes of the run
@@ -90,10 +90,10 @@ func open(ctx context.Context, o engine.Options, n int, app Application) (*run, 
 const (
 	eventArrive    = "arrive"    // the node has reached the barrier Name
 	eventFail      = "fail"      // Run or Recover has returned Err on the node Index
-	eventEnd       = "end"       // its Run has returned
+	eventEnd       = "end"       // the node's Run has returned
 	eventLost      = "lost"      // the node has lost the node Index
-	eventRecovered = "recovered" // its Recover has returned for the node Index
-	eventBye       = "bye"       // it knows that all nodes have ended
+	eventRecovered = "recovered" // the node's Recover has returned for the node Index
+	eventBye       = "bye"       // the node knows that all nodes have ended
 )
 
 type event struct {
@@ -135,7 +135,7 @@ func (r *run) apply(i int, e event) {
 		switch {
 		case i == r.index: // lose has done it
 		case e.Index == r.index:
-			if r.cause == nil { // it will not recover any more, and node i may die before all know
+			if r.cause == nil { // the run will not recover any more, and node i may die before all know
 				r.emit(e)
 			}
 			r.end(&NodeError{Name: r.members[r.index].Name, Index: r.index, Err: errConsideredDead})

@@ -23,8 +23,8 @@ type Key = cluster.Key
 
 // Errors of a Store.
 var (
-	ErrNoValue     = cluster.ErrNoValue     // there is no value under the key
-	ErrValueExists = cluster.ErrValueExists // there is another value under the key
+	ErrNoValue     = cluster.ErrNoValue     // the key has no value
+	ErrValueExists = cluster.ErrValueExists // the key has another value
 )
 
 func newStore(r *run) *Store { return &Store{run: r} }

@@ -186,7 +186,7 @@ type receivedRows struct {
 	stream  *spool.StreamReader // nil before the first rows
 	types   []column.Type
 	memory  *exec.Memory
-	held    int64 // for the current block
+	held    int64 // the bytes reserved for the current block
 }
 
 func (r *receivedRows) next(ctx context.Context) (*vector.Batch, error) {

@@ -280,7 +280,7 @@ type separateTables struct {
 // separateTables is a statement.Source.
 func (c *Client) separateTables(ctx context.Context) (statement.StoredTables, error) {
 	s := &separateTables{client: c}
-	return s, c.call(ctx, nameTables, &s.list, 1) // with the macros
+	return s, c.call(ctx, nameTables, &s.list, 1) // 1 asks for the macros, too
 }
 
 func (s *separateTables) List() []statement.TableInfo { return s.list }

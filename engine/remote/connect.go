@@ -80,12 +80,12 @@ func init() {
 type Client struct {
 	conn    *wire.Conn
 	session *statement.Session // has the settings; SET runs here, not on the node
-	addr    string             // of the node that has answered
+	addr    string             // the address of the node that has answered
 	options ConnectOptions
 	closed  atomic.Bool
 
 	mu        sync.Mutex
-	functions []engine.FunctionInfo // of the node; nil before the first call
+	functions []engine.FunctionInfo // the node's functions; nil before the first call
 }
 
 // Connect connects to a node at addr, HOST:PORT. addr may list several nodes, separated by commas.

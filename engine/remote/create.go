@@ -101,7 +101,7 @@ type tableSender struct {
 	warnings []string
 	rounded  string // a decimal that was sent as a FLOAT, which does not hold it
 	put      *wire.Put
-	builders []*column.Builder // of the buffered rows
+	builders []*column.Builder // hold the buffered rows
 }
 
 // A block is sent when sendRows rows are buffered, or a column has sendText bytes of strings.
@@ -305,7 +305,7 @@ func (s *service) writer(ctx context.Context, t newTable, fields []column.Field)
 		return s.Core.Loader.NewWriter(session.WithHistory(ctx), string(t.Name), "", fields)
 	}
 	w, err := s.Core.Loader.Append(ctx, string(t.Name))
-	if err == nil && !slices.Equal(w.Seen(), fields) && !slices.Equal(w.Fields(), fields) { // it was replaced
+	if err == nil && !slices.Equal(w.Seen(), fields) && !slices.Equal(w.Fields(), fields) { // the table was replaced
 		return nil, errors.Join(fmt.Errorf("append to table %s: it has other columns now", t.Name), w.Abort())
 	}
 	return w, err

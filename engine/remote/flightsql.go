@@ -220,7 +220,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []syntax.Arg, c
 		}
 	}
 	free := func() {}
-	task.Go(&f.feeding, func() (err error) { // it ends with ctx; the server of Flight SQL reads ch to its end
+	task.Go(&f.feeding, func() (err error) { // the task ends with ctx; the server of Flight SQL reads ch to its end
 		free, err = f.sendRecords(ctx, rows, &converter, false, func(r arrow.RecordBatch, _ [][]string) error { return give(flight.StreamChunk{Data: r}) })
 		return err
 	}, func(err error) {

@@ -59,7 +59,7 @@ func (f *flightSQL) readParams(ctx context.Context, p *statement.Prepared, r fli
 type paramRows struct {
 	names     []string
 	records   flight.MessageReader
-	row, rows int64 // of the current record
+	row, rows int64 // the position in the current record, and its length
 }
 
 // more reports whether there is another row.

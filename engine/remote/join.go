@@ -36,10 +36,10 @@ import (
 // of Serve that may write are used instead. Addresses other than loopback need GossipKey, TLS
 // with an authority, and a token, or else Serve.Insecure.
 type ClusterOptions struct {
-	Name      string       // of the node, shown to people; "" means the name of the host
-	Listener  net.Listener // for nodes and clients; closed with the Engine
+	Name      string       // the node's name, shown to people; "" means the name of the host
+	Listener  net.Listener // accepts nodes and clients; closed with the Engine
 	Advertise string       // HOST:PORT at which other nodes reach Listener; "" means its address
-	Serve     ServeOptions // for clients; Files is also for other nodes
+	Serve     ServeOptions // applies to clients, and Files to other nodes, too
 	// NodeTLS is for calls to other nodes. nil uses the certificate and authority of Serve.TLS, if
 	// there is one.
 	NodeTLS *tls.Config

@@ -32,20 +32,20 @@ const (
 	nameTables    = "sql/tables"    // call: returns the tables
 	nameFunctions = "sql/functions" // call: returns the functions
 
-	inTransaction = "/transaction" // after nameQuery, nameLoad, nameAppend and nameRestore
+	inTransaction = "/transaction" // follows nameQuery, nameLoad, nameAppend and nameRestore
 )
 
 // query is a statement as it is sent to a node.
 type query struct {
 	Text      []byte  `json:"text"`
 	Params    []param `json:"params,omitempty"`
-	Variables []param `json:"variables,omitempty"`  // of the client's session
+	Variables []param `json:"variables,omitempty"`  // the variables of the client's session
 	Progress  bool    `json:"progress,omitempty"`   // send the progress
 	MySQL     bool    `json:"mysql,omitempty"`      // the statement is in the dialect of MySQL
 	Postgres  []byte  `json:"postgres,omitempty"`   // Text, if it is in that dialect
 	Dialect   string  `json:"dialect,omitempty"`    // the name of any other dialect but the standard one
 	InDialect []byte  `json:"in_dialect,omitempty"` // Text, if there is such a name
-	Size      int64   `json:"size,omitempty"`       // of the file of a LOAD, or 0 if not known
+	Size      int64   `json:"size,omitempty"`       // the size of the file of a LOAD, or 0 if not known
 	File      []byte  `json:"file,omitempty"`       // name of the file
 	Sending   int     `json:"sending,omitempty"`    // firstUpload or secondUpload, or 0 if the file comes only once
 
@@ -56,9 +56,9 @@ type query struct {
 	ReadOnly    bool   `json:"read_only,omitempty"`   // the node must not let the statement write
 	Digits      bool   `json:"digits,omitempty"`      // the client reads note.Digits
 	Private     bool   `json:"private,omitempty"`     // see statement.Session; older nodes warn of TEMPORARY
-	suffix      string // of the name of the call; see Client.forward
+	suffix      string // ends the name of the call; see Client.forward
 
-	session *statement.Session // of the client, with the settings of its transaction
+	session *statement.Session // the session of the client, with the settings of its transaction
 }
 
 // zoneMark stands in Dialect before the setting TimeZone, unless that is UTC. So an older node
@@ -87,11 +87,11 @@ const (
 type param struct {
 	Name    string      `json:"name,omitempty"`
 	Type    column.Type `json:"type"`
-	Kind    byte        `json:"kind,omitempty"`    // of a sqltype.Kind
+	Kind    byte        `json:"kind,omitempty"`    // the byte of a sqltype.Kind
 	Logical string      `json:"logical,omitempty"` // the encoded type, if Kind does not have all of it
 	Details string      `json:"details,omitempty"` // see sqltype.Kind.Details
 	Null    bool        `json:"null,omitempty"`
-	Int     int64       `json:"int,omitempty"` // also for a BOOL
+	Int     int64       `json:"int,omitempty"` // holds a BOOL, too
 	Float   float64     `json:"float,omitempty"`
 	Str     []byte      `json:"str,omitempty"`
 	Set     []byte      `json:"set,omitempty"`  // instead of a value
@@ -103,14 +103,14 @@ type param struct {
 type note struct {
 	Progress *exec.Progress `json:"progress,omitempty"`
 	Outcome  *outcome       `json:"outcome,omitempty"` // complete in the last note
-	Done     bool           `json:"done,omitempty"`    // there are no more rows
+	Done     bool           `json:"done,omitempty"`    // no more rows follow
 	// Digits has the vector.Vec.Digits of each column of the record that the note comes with.
 	Digits [][]string `json:"digits,omitempty"`
 }
 
 // outcome is the result of a statement except for its rows.
 type outcome struct {
-	Kinds    []byte      `json:"kinds,omitempty"` // of the columns
+	Kinds    []byte      `json:"kinds,omitempty"` // the kinds of the columns
 	Affected int64       `json:"affected,omitempty"`
 	LastID   int64       `json:"last_id,omitempty"`
 	Loaded   *sor.Report `json:"loaded,omitempty"`
@@ -128,7 +128,7 @@ func outcomeOf(r *statement.Result) *outcome {
 
 // apply copies the outcome to r.
 func (o *outcome) apply(r *statement.Result) {
-	own := r.Warnings // those of an earlier outcome, and of the client
+	own := r.Warnings // the warnings of an earlier outcome, and of the client
 	r.Kinds, r.Affected, r.Loaded, r.Message = sqltype.OfBytes(o.Kinds), o.Affected, o.Loaded, string(o.Message)
 	r.LastInsertID = o.LastID
 	for _, w := range o.Warnings {

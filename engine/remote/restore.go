@@ -38,7 +38,7 @@ func (c *Client) restore(ctx context.Context, st *syntax.RestoreBackup, q query)
 		return nil
 	})
 	if err != nil && err != errNotRead {
-		_, _ = put.Finish() // it fails for the missing files, after the node has removed the others
+		_, _ = put.Finish() // Finish fails for the missing files, after the node has removed the others
 		return nil, atPlace(ctx, text, st.Place, err)
 	}
 	r, err := c.finishUpload(ctx, put, text)

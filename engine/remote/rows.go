@@ -31,7 +31,7 @@ type recordFunc func(r arrow.RecordBatch, digits [][]string) error
 // rowSender collects the rows of batches and sends them as records.
 type rowSender struct {
 	out       recordFunc
-	schema    *arrow.Schema           // of cols
+	schema    *arrow.Schema           // describes cols
 	converter *format.Converter       // gives the records their types; guarded by mu
 	sent      func(rows, bytes int64) // called with the size of each record that was sent
 	memory    *exec.Memory

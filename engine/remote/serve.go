@@ -25,7 +25,7 @@ import (
 // certificate.
 type ServeOptions struct {
 	TLS      *tls.Config // see ServerTLS; nil serves without TLS
-	Token    string      // of clients; "" lets everybody in, unless there is a TokenFile
+	Token    string      // the secret of clients; "" lets everybody in, unless there is a TokenFile
 	Insecure bool        // allow an address other than loopback without TLS or without a token
 
 	// TokenFile is a file with the tokens of clients, one on each line. The lines TOKEN and write
@@ -70,14 +70,14 @@ type ServeStats struct {
 	Statements atomic.Int64 // started
 	Failed     atomic.Int64 // ended with an error, or cancelled
 	Running    atomic.Int64 // running now
-	Clients    atomic.Int64 // with running statements now
+	Clients    atomic.Int64 // the clients with running statements
 	Rows       atomic.Int64 // sent
 	RowBytes   atomic.Int64 // bytes of the rows sent
 	LoadBytes  atomic.Int64 // bytes of files received
 
-	FailedLogins  atomic.Int64 // with tokens and passwords, in all protocols
-	Backups       atomic.Int64 // that clients have reported as complete
-	FailedBackups atomic.Int64 // that clients have reported as failed
+	FailedLogins  atomic.Int64 // counts tokens and passwords, in all protocols
+	Backups       atomic.Int64 // the backups that clients have reported as complete
+	FailedBackups atomic.Int64 // the backups that clients have reported as failed
 	LastBackup    atomic.Int64 // the Unix time in seconds of the last of Backups, or 0
 }
 

@@ -246,7 +246,7 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 func (s *service) file(ctx context.Context, in *wire.Receiver) io.Reader {
 	r, w := io.Pipe()
 	context.AfterFunc(ctx, func() { r.CloseWithError(context.Cause(ctx)) })
-	task.Go(&s.feeding, func() error { // it ends when the client has been answered, at the latest
+	task.Go(&s.feeding, func() error { // the task ends when the client has been answered, at the latest
 		_, err := io.Copy(w, in.Reader())
 		return err
 	}, func(err error) { w.CloseWithError(err) })

@@ -51,7 +51,7 @@ func (c *Client) forward(ctx context.Context, st syntax.Statement, run func(ctx 
 	}, func(id string) {
 		ctx, cancel := context.WithTimeout(metadata.AppendToOutgoingContext(context.Background(), resumeHeader, id), rollbackTime)
 		defer cancel()
-		_, _ = c.stream(ctx, query{Text: []byte(syntax.Rollback)}) // if it fails, the node rolls back by itself
+		_, _ = c.stream(ctx, query{Text: []byte(syntax.Rollback)}) // the node rolls back by itself if this fails
 	})
 }
 

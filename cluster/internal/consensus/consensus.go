@@ -17,13 +17,13 @@ var Banned func(*storage.Replica) []string
 // Node is a node of the cluster.
 type Node struct {
 	ID, Name, Addr string
-	Durable        bool // it has a directory; only a node itself knows that
+	Durable        bool // the node has a directory; only a node itself knows that
 }
 
 // View is the cluster as gossip shows it.
 type View struct {
-	Live    []Node // those that can replicate the log, this one included
-	Missing []Node // those that are expected back
+	Live    []Node // the nodes that can replicate the log, this one included
+	Missing []Node // the nodes that are expected back
 	Older   bool   // a live node cannot replicate the log
 }
 

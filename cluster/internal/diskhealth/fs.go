@@ -56,7 +56,7 @@ func (fs reopeningFS) Reopen(name string) (vfs.File, error) { return fs.open(fs.
 type observedFile struct {
 	file     vfs.File
 	monitor  *Monitor
-	unsynced atomic.Int64 // its part of Monitor.unsynced
+	unsynced atomic.Int64 // the file's part of Monitor.unsynced
 }
 
 func (f *observedFile) WriteAt(b []byte, off int64) (n int, err error) {

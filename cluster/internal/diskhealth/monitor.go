@@ -21,7 +21,7 @@ type Monitor struct {
 	unsynced  atomic.Int64 // bytes of open files
 
 	mu      sync.Mutex
-	running map[uint64]time.Time // when each operation becomes late, by its number
+	running map[uint64]time.Time // the time when each operation becomes late, by its number
 	last    uint64
 	status  Status
 }
@@ -31,9 +31,9 @@ type Status struct {
 	Busy bool // an operation is running
 	Late bool // one of them takes too long
 
-	Syncs       int64         // that have ended
-	TimelySyncs int64         // those that were not late
-	SyncTime    time.Duration // of all Syncs
+	Syncs       int64         // the syncs that have ended
+	TimelySyncs int64         // the syncs that were not late
+	SyncTime    time.Duration // the duration of all Syncs
 
 	Failure  error // the last one, or nil
 	FailedAt time.Time
@@ -68,7 +68,7 @@ func (m *Monitor) observeSync(sync func() error) error { return m.run(sync, true
 func (m *Monitor) run(operation func() error, isSync bool) (err error) {
 	began := time.Now()
 	number := m.begin(began)
-	defer func() { m.end(number, began, isSync, err) }() // after a panic it must not seem to hang
+	defer func() { m.end(number, began, isSync, err) }() // a panic must not look like a hang
 	return operation()
 }
 

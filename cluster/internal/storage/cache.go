@@ -96,7 +96,7 @@ func (c *Cache) GetVersion(ctx context.Context, key CacheKey, version any, fetch
 		c.mu.Unlock()
 		if !known {
 			defer c.fetched(e)
-			e.err = errFetch // if fetch panics
+			e.err = errFetch // the error stays if fetch panics
 			e.array, e.size, e.err = fetch()
 			return e.array, e.err
 		}

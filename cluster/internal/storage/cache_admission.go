@@ -47,7 +47,7 @@ func (v *DirectoryValues) admits(r *ColumnReader, p Part, dictSize int64) bool {
 	if credit < fullCredit {
 		return false
 	}
-	l.credit.Store(0) // if it is refused or evicted, it must earn its place again
+	l.credit.Store(0) // a refused or evicted array must earn its place again
 	return all <= limit && v.unpacked.hasRoom(size, l.firstRead.Load())
 }
 

@@ -14,7 +14,7 @@ const MaxChunks = 999_999_999
 // ChunkInfo is what the manifest will say about a chunk.
 type ChunkInfo struct {
 	Rows    int
-	Bytes   int64 // of its arrays; 0 if another node wrote it
+	Bytes   int64 // the size of the arrays; 0 if another node wrote the chunk
 	columns []columnInfo
 
 	hasBinary bool

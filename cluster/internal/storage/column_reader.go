@@ -20,7 +20,7 @@ const (
 type Part struct {
 	Chunk, Col int
 	Lo, N      int
-	Rows       []int32 // of the chunk; they ascend
+	Rows       []int32 // ascending positions in the chunk
 }
 
 // Len returns the number of rows.
@@ -69,12 +69,12 @@ type ColumnReader struct {
 	counted   *lazy[column.Array] // the array of the last read
 	dict      *column.Dict        // stays unpacked, whatever the cache does
 	dictOf    *lazy[column.Array]
-	opened    *lazy[column.Array] // by unpacker
-	packed    *column.Packed      // of that array
+	opened    *lazy[column.Array] // the array that unpacker has open
+	packed    *column.Packed      // the packed form of that array
 	verified  bool                // all of it
 
 	scanned       *DirectoryValues // see readAhead
-	last, ascents int              // its last chunk, and how often the chunks have ascended since they did not
+	last, ascents int              // the last chunk read, and the ascending steps in a row
 	cold          bool             // an array was not in the page cache
 	unmodified    *pack            // see isUnmodified
 	unmodifiedAt  int64            // an uptime
@@ -115,7 +115,7 @@ func (r *ColumnReader) Read(ctx context.Context, values Values, p Part) (a *colu
 	case a.Reused || a.Layout.IsNested():
 		return a, nil
 	}
-	return nil, nil // it is used in place, and need not be checked again
+	return nil, nil // the array is used in place, and need not be checked again
 }
 
 // unpack returns a part of an array of n rows.

@@ -9,7 +9,7 @@ import (
 // Deletions is a deletion vector: the rows that were deleted from a chunk. It never changes.
 type Deletions struct {
 	Bits  []uint64 // bit i%64 of word i/64 is set if row i is deleted; later rows are live
-	Count int      // of the set bits
+	Count int      // the number of the set bits
 	// Nulls has the number of NULLs in the deleted rows, by column of the piece. It is exact for the
 	// columns in use that have both NULLs and values in the chunk. Missing numbers are 0.
 	Nulls []int

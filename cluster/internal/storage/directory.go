@@ -32,20 +32,20 @@ type Directory struct {
 	unmapping unmapping
 
 	tagged        atomic.Bool // the node file is written with TaggedFormat
-	taggedDurably atomic.Bool // it and its copy have that
+	taggedDurably atomic.Bool // the node file and its copy have that format on disk
 
-	entries  []Entry                // of the catalogue, when the directory was opened
+	entries  []Entry                // the catalogue, when the directory was opened
 	damaged  map[string]EntryDamage // tables, by id, when the directory was opened
 	obsolete map[string]bool        // ids whose entries were obsolete when the directory was opened
 	orphans  []string               // ids of tables whose entries had not come, when the directory was opened
-	changed  time.Time              // of the directory; a node that only reads need not read these two again until it changes
+	changed  time.Time              // the directory's time; a read-only node reloads when it changes
 
 	warnings   []string
 	unfinished []Entry // supersessions that only the entries of the replacements had, when the directory was opened
 
 	reserve    spaceReserve
 	log        commitLog
-	overridden []Entry // by the log, when the directory was opened
+	overridden []Entry // the entries that the log overrode at the opening
 	ended      []Edit  // drops of tables that were replaced, which the log had not heard of then
 
 	mu           sync.Mutex
@@ -54,7 +54,7 @@ type Directory struct {
 	hasEntryFile map[string]bool        // ids with a file for their entry, also of dropped tables
 	tombstones   map[string]bool        // ids of dropped tables in tombstoneFile
 	leftovers    map[string]bool        // packs that could not be removed; RemoveDamaged and Open try again
-	broken       error                  // of a change that ended half way: the state of the files is unknown
+	broken       error                  // a change ended half way, so the state of the files is unknown
 }
 
 const (
@@ -173,7 +173,7 @@ func (d *Directory) recover() error {
 		return err
 	}
 	if unread && nodeErr == nil {
-		_ = d.fs.Remove(d.file(logFile)) // it says nothing
+		_ = d.fs.Remove(d.file(logFile)) // the log says nothing
 	}
 	d.forgetDrops(slices.Collect(maps.Keys(d.log.dropped))...)
 	return d.removeLeftovers(files)
@@ -185,7 +185,7 @@ func (d *Directory) recover() error {
 func (d *Directory) readEntries(files []string) (all bool) {
 	all = true
 	replaced, pieces := map[string]bool{}, d.loggedPieces()
-	superseded := map[string]Entry{} // by id
+	superseded := map[string]Entry{} // keyed by id
 	d.readTombstones()
 	for _, f := range files {
 		if kind, id := Classify(f); kind == entrySuffix && !d.tombstones[id] {
@@ -509,7 +509,7 @@ func (d *Directory) probe(size int) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
-	file := d.file(NewID() + firstPack + tempSuffix) // its own, because several nodes may ask
+	file := d.file(NewID() + firstPack + tempSuffix) // a new name, because several nodes may ask
 	return InFile(file, WithCleanup(d.writeTemporary(file, make([]byte, size)), d.fs.Remove(file)))
 }
 

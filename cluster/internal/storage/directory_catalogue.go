@@ -77,8 +77,8 @@ func (e Entry) frame(supersedes ...Entry) []byte {
 // EntryDamage says why a table cannot have its name. Such a table has its id as its name, so that
 // its rows can be read. Rename and Drop repair it.
 type EntryDamage struct {
-	Name string // also the name of another table; "" if the entry cannot be read
-	File string // of the entry
+	Name string // the name that another table has, too; "" if the entry cannot be read
+	File string // the file of the entry
 	Err  error
 }
 
@@ -159,7 +159,7 @@ func (d *Directory) PutEntries(entries []Entry) error {
 // findReplacement returns the position of a new table among entries, and those of the entries that
 // it supersedes. The position is -1 if there is no such table.
 func (d *Directory) findReplacement(entries []Entry) (at int, old []Entry) {
-	superseded := map[string][]Entry{} // by name
+	superseded := map[string][]Entry{} // keyed by name
 	for _, e := range entries {
 		if IsSuperseded(e) && d.hasFile(e.ID) {
 			superseded[e.Name] = append(superseded[e.Name], e)

@@ -15,7 +15,7 @@ import (
 
 // commitLog is the log of a directory.
 type commitLog struct {
-	current        atomic.Pointer[State]   // for readers, who need not wait for a sync
+	current        atomic.Pointer[State]   // readers use this, and need not wait for a sync
 	currentReplica atomic.Pointer[Replica] // likewise
 	unsynced       atomic.Bool             // the commit index is not durable
 
@@ -243,7 +243,7 @@ func (d *Directory) recoverLog() (err error) {
 	if err := d.mapLog(func(file []byte) error { return l.repair(file, l.file) }); err != nil {
 		return err
 	}
-	return InFile(d.path, d.fs.SyncDir(d.path)) // its name may not be durable yet
+	return InFile(d.path, d.fs.SyncDir(d.path)) // the log's name may not be durable yet
 }
 
 // checkLogEnd notes a warning if the records of the log are followed by one that is bad in both
@@ -317,7 +317,7 @@ func (d *Directory) overrideEntries() {
 		case gone[table] || l.dropped[table] || of != nil && of.StatusOf(e, ParseMark(e.View).Origin()) == SegmentAdopted:
 			d.overridden = append(d.overridden, e)
 		case l.state.Tables.Get(e.ID) != nil:
-		case e.Name == "" && e.Of == "": // of a piece, and damaged
+		case e.Name == "" && e.Of == "": // the damaged entry of a piece
 			d.overridden = append(d.overridden, e)
 		default:
 			d.entries = append(d.entries, e)

@@ -44,7 +44,7 @@ func (u *unmapping) close(p *pack) error {
 	u.busy.Lock()
 	go func() {
 		defer u.busy.Unlock()
-		_ = p.close() // it was only read, so nothing is lost
+		_ = p.close() // the pack was only read, so nothing is lost
 	}()
 	return nil
 }

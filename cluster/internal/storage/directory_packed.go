@@ -90,7 +90,7 @@ func (v *DirectoryValues) unpackedArray(ctx context.Context, p ValueID, at Locat
 type unpackedDict struct {
 	mu   sync.Mutex
 	dict weak.Pointer[column.Dict]
-	text *tempfile.Mapping // until the values are closed; nil if the text is in memory
+	text *tempfile.Mapping // mapped until the values are closed; nil for a text in memory
 
 	waiting atomic.Int64 // callers that have nothing else to do while it is unpacked
 }
@@ -151,7 +151,7 @@ func (v *DirectoryValues) readDict(ctx context.Context, col int) (d *column.Dict
 				return err
 			}
 			if u.text == nil {
-				u.text, _ = mapText(p, space) // without room on the disk, memory must do
+				u.text, _ = mapText(p, space) // memory must do if the disk has no room
 			}
 			if u.text != nil {
 				d, err = p.Dict(u.text.Bytes())

@@ -50,7 +50,7 @@ func (d *Directory) Reload() (read bool, err error) {
 		if d.log.half == 0 {
 			return false, nil
 		}
-		if grown, err := d.readLog(); !grown && err == nil { // that leaves the time of the directory
+		if grown, err := d.readLog(); !grown && err == nil { // a commit leaves the directory's time as it is
 			return false, nil
 		}
 		d.changed = time.Time{}
@@ -75,7 +75,7 @@ func (d *Directory) Reload() (read bool, err error) {
 				return false, InFile(d.path, err)
 			}
 			if slices.ContainsFunc(again, d.isNewEntry) {
-				continue // it may have the rows of a table that has left the log
+				continue // a new entry may have the rows of a table that has left the log
 			}
 		}
 		if maps.EqualFunc(d.damaged, before, func(a, b EntryDamage) bool { return a.Name == b.Name }) {

@@ -27,13 +27,13 @@ type directorySink struct {
 	id    string
 	first int  // the number of the first pack
 	grows bool // the directory already has values of the table
-	small bool // if the table stays small, PutEntry finishes its pack
+	small bool // PutEntry finishes the pack, if the table stays small
 
 	teamOnce sync.Once
 	team     *task.Team // may be nil
 
 	mu        sync.Mutex
-	packers   []*column.Packer // by column
+	packers   []*column.Packer // indexed by column
 	packs     []*packWriter    // the last one is being filled, unless it is full
 	finishing task.Group
 	failure   atomic.Pointer[error] // the error of finishing
@@ -146,7 +146,7 @@ func (s *directorySink) WriteFrames(chunk int, sizes []int64, frames []byte) err
 		packed = packed || column.IsPacked(frame) && !column.IsNestedFrame(frame)
 		entries[col], at = packEntry{ValueID{Chunk: chunk, Col: col}.Name(s.id), size}, at+Aligned(size)
 	}
-	if packed { // then the sender has tried to pack each frame
+	if packed { // the sender has tried to pack each frame
 		return s.store(entries, frames[:at])
 	}
 	return s.writePacked(chunk, len(sizes), at, func(dst []byte, col int) ([]byte, error) {
@@ -339,7 +339,7 @@ func (s *directorySink) storeOne(p ValueID, b []byte) error {
 
 // Abort removes the packs, unless the table may be in the catalogue.
 func (s *directorySink) Abort() error {
-	_ = s.finishing.Wait() // its error no longer matters
+	_ = s.finishing.Wait() // the error no longer matters
 	s.d.mu.Lock()
 	keep := s.d.broken != nil
 	delete(s.d.pending, s.id)

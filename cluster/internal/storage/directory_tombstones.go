@@ -38,7 +38,7 @@ func (d *Directory) compactTombstones() {
 	_, dropped := SplitTombstones(d.entries)
 	dropped = slices.DeleteFunc(dropped, func(e Entry) bool { return !d.hasEntryFile[e.ID] })
 	if len(dropped) >= TombstoneBatch {
-		_ = d.appendTombstones(dropped) // after an error they still have their files
+		_ = d.appendTombstones(dropped) // the tombstones keep their files after an error
 	}
 }
 

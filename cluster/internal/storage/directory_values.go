@@ -17,9 +17,9 @@ import (
 type DirectoryValues struct {
 	manifest *Manifest
 	packs    []*pack
-	at       Location             // of the manifest
-	arrays   []lazy[column.Array] // by chunk, then column
-	dicts    []lazy[column.Dict]  // by column
+	at       Location             // the location of the manifest
+	arrays   []lazy[column.Array] // indexed by chunk, then column
+	dicts    []lazy[column.Dict]  // indexed by column
 
 	unmapping     *unmapping
 	unpacked      *Cache
@@ -34,10 +34,10 @@ type lazy[T any] struct {
 	value     atomic.Pointer[T]
 	recheck   atomic.Bool // the next reader must check the bytes again
 	packed    atomic.Bool
-	nested    atomic.Bool   // it is set before packed
+	nested    atomic.Bool   // set before packed
 	seekable  atomic.Bool   // the same
 	size      atomic.Int64  // see unpackedSize; 1 more, and 0 if it is not known yet
-	credit    atomic.Int64  // from the reads of ColumnReaders: see fullCredit
+	credit    atomic.Int64  // earned by the reads of ColumnReaders: see fullCredit
 	firstRead atomic.Int64  // the uptime of the first of these
 	lastQuery atomic.Uint64 // the ColumnReader.Query of the last of these
 	verified  atomic.Int64  // the uptime when a scan verified its checksum, or 0

@@ -24,7 +24,7 @@ func (v *DirectoryValues) Verify(read func(bytes int64) error) error {
 // verify is DirectoryValues.Verify for one pack. If p is a copy, it checks the file.
 func (p *pack) verify(read func(bytes int64) error) error {
 	check := func(name string, at Location) error {
-		_, which, _ := ParseValueID(name) // as when the pack was opened
+		_, which, _ := ParseValueID(name) // the name was parsed when the pack was opened
 		err := at.Read(func(b []byte) error {
 			_, err := column.ReadFrame(b, which.frame())
 			return err
@@ -47,7 +47,7 @@ func (p *pack) verify(read func(bytes int64) error) error {
 // PackFile is an open pack, for tests that damage it.
 type PackFile struct {
 	Name  string
-	Bytes []byte // in place
+	Bytes []byte // the pack's own bytes, not a copy
 }
 
 // Packs returns the packs of the table, for tests that damage them.

@@ -8,7 +8,7 @@ import (
 // Entries is a set of entries, one for each table. There may be very many tombstones, because the
 // nodes retain them for ever, so these take little time and memory. The zero value is an empty set.
 type Entries struct {
-	live    map[string]Entry    // by id
+	live    map[string]Entry    // keyed by id
 	dropped map[string]struct{} // ids
 
 	segments map[string]map[string]struct{} // the ids of the live entries, by their Of

@@ -22,14 +22,14 @@ func (s Stamp) Compare(t Stamp) int {
 
 // Entry is what the catalogue knows of a table.
 type Entry struct {
-	ID      string // of the table; ids are never used again
-	Dropped bool   // if so, the entry is a tombstone, and the fields below are zero
+	ID      string // the table's id, which is never used again
+	Dropped bool   // the entry is a tombstone, and the fields below are zero
 
-	Name  string // as it was given; the table may have another name, see the package documentation
+	Name  string // the given name; the table may have another, see the package documentation
 	Named Stamp  // the version of the name
 
 	// These fields are the same in all versions.
-	Made     Stamp  // when the table was made; the oldest table keeps its name
+	Made     Stamp  // the time of creation; the oldest table keeps its name
 	Home     string // id of the node that stores the manifest
 	Maker    string // name of the node that made the table, for NAME@MAKER
 	Replicas int
@@ -52,7 +52,7 @@ const (
 	MaxMaker    = 128 // bytes of the name of a node
 	MaxName     = 4096
 	MaxView     = 1 << 17
-	maxCount    = 1 << 62 // of a stamp; there must always be a greater one
+	maxCount    = 1 << 62 // a stamp must always have a greater one
 	maxReplicas = 1 << 20
 )
 

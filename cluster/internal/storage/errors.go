@@ -30,7 +30,7 @@ var (
 // Error says what failed, on what, and why. Fields that do not apply are empty.
 type Error struct {
 	Op     string // open, load, read, drop, rename, put, get, delete, …
-	Table  string // its name, or its id if the name is not known
+	Table  string // the table's name, or its id if the name is not known
 	Chunk  int    // -1 if there is none
 	Column string
 	Key    Key
@@ -84,7 +84,7 @@ func Wrap(place Error, cause error) error {
 	if cause == nil {
 		return nil
 	}
-	e := place // on the heap only now
+	e := place // only this copy escapes to the heap
 	e.Err = cause
 	if inner, ok := cause.(*Error); ok {
 		e.Err = inner.Err

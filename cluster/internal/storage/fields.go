@@ -20,8 +20,8 @@ type tag uint64
 
 // The lowest bit of a tag says what a release does that does not know it.
 const (
-	ignorable = 0 // it skips the field, and loses it if it writes the table again
-	required  = 1 // it returns ErrVersion
+	ignorable = 0 // the release skips the field, and loses it if it writes the table again
+	required  = 1 // the release returns ErrVersion
 )
 
 // The value of each of these is a list of columns, each as its position and a text.
@@ -178,7 +178,7 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 		edits[i].New.History = readVersions(value, HistoryOf(old))
 		return
 	}
-	if schema == nil || old != nil && old.Schema == schema { // that of s must not change
+	if schema == nil || old != nil && old.Schema == schema { // the schema of s must not change
 		value.Failf("edit %d has no schema", i)
 		return
 	}

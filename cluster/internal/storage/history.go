@@ -17,10 +17,10 @@ import (
 // An earlier version is stored as a reverse delta: the record that makes it of its successor. So it
 // takes about as much room as the commit that ended it. To read it, all later ones are undone.
 type History struct {
-	Present timetravel.Version // that of the TableState. For a dropped table it only has the DROP
+	Present timetravel.Version // the TableState's version; only the DROP for a dropped table
 
-	earlier immutable.Map[*delta]    // by versionKey
-	pieces  immutable.Map[pieceUses] // of the deltas, by id
+	earlier immutable.Map[*delta]    // keyed by versionKey
+	pieces  immutable.Map[pieceUses] // the pieces of the deltas, by id
 	names   immutable.Map[int]       // counts the earlier versions with each name
 }
 
@@ -31,7 +31,7 @@ type delta struct {
 	lost     int64  // the Deleted of the commit that ended it
 	objects  []timetravel.Object
 	record   []byte
-	pieces   []Piece // those that its successor lacks, without their Columns
+	pieces   []Piece // the pieces that the successor lacks, without their Columns
 }
 
 type pieceUses struct {

@@ -28,7 +28,7 @@ func (h *History) Since(start time.Time) *History {
 func (t *TableState) Thinned(limit, spared int) (_ *History, err error) {
 	next, surplus := *t.History, t.History.surplus(limit, spared)
 	state, successor := t, t
-	var objects []timetravel.Object // of the gap before successor
+	var objects []timetravel.Object // the objects of the gap before successor
 	for key, d := range t.History.earlier.All() {
 		endsAtGap := state != successor
 		if state, err = d.undo(state); err != nil {

@@ -15,7 +15,7 @@ import (
 type Proposal struct {
 	ID    uint64 // random, so that the proposer finds its outcome
 	Node  string // id of the proposer
-	Epoch uint64 // of that node; see State.Epochs
+	Epoch uint64 // the proposer's epoch; see State.Epochs
 
 	// Fence means that the proposal only raises the epoch of Node. Earlier proposals of that node
 	// have then been applied, or never will be.

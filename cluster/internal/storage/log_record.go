@@ -14,7 +14,7 @@ import (
 // Edit is what a commit does to one table.
 type Edit struct {
 	ID  string
-	Old *TableState // from which the edit was made; nil if the table is not in the log
+	Old *TableState // the state before the edit; nil if the table is not in the log
 	New *TableState // nil if the table is dropped
 	// Release, with a nil New, means that the table stays. The log forgets it, because an entry now
 	// says the same.
@@ -44,7 +44,7 @@ func (s *State) with(edits []Edit) (*State, error) {
 			next.ids.Delete(now.Name)
 		}
 	}
-	for _, e := range edits { // after all names are freed, because tables may swap them
+	for _, e := range edits { // all names are freed first, because tables may swap them
 		if !e.New.hasName() {
 			continue
 		}
@@ -122,7 +122,7 @@ func appendEdits(b []byte, s *State, edits []Edit, tagged bool, ofLog ...field) 
 const (
 	noState = iota
 	plainState
-	clusterState // since format 11
+	clusterState // written since format 11
 )
 
 // appendClusterFields appends the kind of a state, and what only a node with a network changes.
@@ -166,7 +166,7 @@ func appendSteps(b []byte, old, chunks []Chunk) []byte {
 		piece string
 		index int
 	}
-	var positions map[key]int // in old; most edits do without
+	var positions map[key]int // the chunks' indexes in old; most edits do without
 	var piece *Piece
 	at, kept := 0, 0
 	step := func(kind, n int) {

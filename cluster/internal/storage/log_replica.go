@@ -26,10 +26,10 @@ type ReplicatedLog interface {
 
 // Replica is a node's copy of a replicated log, apart from the State. It never changes.
 type Replica struct {
-	ID         uint64 // of this copy; one that has lost entries needs another
+	ID         uint64 // a copy that has lost entries needs another id
 	Term, Vote uint64
 
-	Applied, AppliedTerm uint64     // of the last entry in the State
+	Applied, AppliedTerm uint64     // the index and term of the last entry in the State
 	Config               LogEntry   // the last configuration among these entries
 	Tail                 []LogEntry // the later entries, which may yet be replaced
 
@@ -54,8 +54,8 @@ type Batch struct {
 // Outcome is the result of applying an entry.
 type Outcome struct {
 	Index    uint64
-	State    *State // after the entry
-	Proposal uint64 // its ID, or 0
+	State    *State // the state after the entry
+	Proposal uint64 // the proposal's ID, or 0
 	Err      error  // why the proposal was rejected
 }
 

@@ -13,10 +13,10 @@ import (
 // State is what the commit log says of the tables that it has changed. It overrides their entries.
 // A State and all that it points to never change.
 type State struct {
-	Tables immutable.Map[*TableState] // by id
+	Tables immutable.Map[*TableState] // keyed by id
 	Epochs map[string]uint64          // how often each node was fenced, by its id; see Proposal
 
-	ids    immutable.Map[string] // of the tables that have not ended, by name
+	ids    immutable.Map[string] // the ids of the tables that have not ended, by name
 	tagged bool                  // a record was, so snapshots are, too
 }
 
@@ -35,7 +35,7 @@ type TableState struct {
 	Version  uint64 // counts the commits that changed the table, from 1
 	Revision uint64 // counts these and the compactions
 
-	Schema        *Schema // its NextIdentity is 0
+	Schema        *Schema // Schema.NextIdentity is 0
 	SchemaVersion uint64  // counts the ALTERs
 	LastColumn    int     // the greatest id that a column has had
 	NextIdentity  int64
@@ -49,7 +49,7 @@ type TableState struct {
 	History *History // nil unless the Schema has one
 
 	// For a cluster:
-	Entry        Entry  // without Name and View; zero if the table has never been served
+	Entry        Entry  // Name and View are empty; zero if the table has never been served
 	OldestSchema uint64 // segments of an earlier SchemaVersion no longer fit the table
 	Vacuumed     uint64 // the last Version that has no deleted values in its pieces
 }
@@ -59,13 +59,13 @@ type TableState struct {
 type Piece struct {
 	ID      string
 	Columns []int // the id of each of its columns, without leaves
-	IsPatch bool  // its chunks are Patches of others
+	IsPatch bool  // the piece's chunks are Patches of others
 }
 
 // Chunk is a chunk with live rows.
 type Chunk struct {
 	Piece   *Piece
-	Index   int        // in the manifest of the piece
+	Index   int        // the position in the manifest of the piece
 	Deleted *Deletions // nil if all rows are live
 	// Patches have later values of some columns for the same live rows. The last one with a column
 	// counts. They need TaggedFormat.

@@ -20,21 +20,21 @@ import (
 type Manifest struct {
 	ID          string
 	Home        string // home of the values: the id of the node that made the table
-	Name        string // when the table was made; helps people if the catalogue is damaged
+	Name        string // the table's first name; helps people if the catalogue is damaged
 	Fields      []column.Field
-	HasDict     []bool           // which columns have a dictionary
+	HasDict     []bool           // indexed by column
 	Chunks      []int            // the numbers in the keys of the chunks
-	Rows        []int            // of each chunk, never 0
-	Stats       [][]column.Stats // by column, then chunk
+	Rows        []int            // the rows of each chunk, never 0
+	Stats       [][]column.Stats // indexed by column, then chunk
 	TotalRows   int64            // rows
 	Distributed bool             // over several nodes: this node need not have all chunks
 
-	Declared  []sqltype.Declaration // by column; may be nil
-	Legacy    bool                  // it is written without kinds
-	Tagged    bool                  // it is written with fields; see TaggedFormat
-	HasBinary bool                  // it has column.UUIDs or column.Decimals; it must then be Tagged
+	Declared  []sqltype.Declaration // indexed by column; may be nil
+	Legacy    bool                  // the manifest is written without kinds
+	Tagged    bool                  // the manifest is written with fields; see TaggedFormat
+	HasBinary bool                  // an array is column.UUIDs or column.Decimals, which needs Tagged
 	Leaves    []shapes.Leaf         // what the last of the Fields are
-	Schema    *Schema               // with which the table was made; nil if it has no constraints or defaults
+	Schema    *Schema               // the table's first schema; nil without constraints or defaults
 }
 
 // MaxBoundLen is the length up to which strings are stored as the minimum or maximum of a chunk.

@@ -13,7 +13,7 @@ import (
 
 // memory stores everything in memory. Arrays stay as they are.
 type memory struct {
-	budget column.Budget // of the tables
+	budget column.Budget // the tables count against this budget
 	mu     sync.Mutex
 	pairs  map[Key][]byte
 	logContent
@@ -144,7 +144,7 @@ func (m *memory) Delete(k Key) error {
 type memorySink struct {
 	budget column.Budget
 	mu     sync.Mutex
-	taken  int64 // of the budget
+	taken  int64 // the bytes reserved in the budget
 	chunks map[int][]*column.Array
 	frames map[int]frames // chunks that arrived as bytes
 	grows  *memoryValues  // the values that commit adds to; nil for a new table
@@ -274,7 +274,7 @@ func dictBytes(d *column.Dict) int64 {
 	if d == nil {
 		return 0
 	}
-	const header = 16 // of a Go string
+	const header = 16 // the size of a Go string
 	n := int64(0)
 	for _, s := range d.Strings() {
 		n += header + int64(len(s))
@@ -285,9 +285,9 @@ func dictBytes(d *column.Dict) int64 {
 // memoryValues are the values of a table in memory. They never change.
 type memoryValues struct {
 	NoPacks
-	budget   column.Budget // from which they have taken size bytes
+	budget   column.Budget // the values have reserved size bytes here
 	manifest *Manifest
-	arrays   [][]*column.Array // by chunk and column; nil if other nodes have the chunk
+	arrays   [][]*column.Array // indexed by chunk and column; nil if other nodes have the chunk
 	dicts    []*column.Dict
 	size     int64
 }

@@ -13,7 +13,7 @@ import (
 // of a segment carries it as a mark if the node that made it may have peers. A nil Origin is that
 // of a segment without a mark, which is a stream of its own and has the present schema.
 type Origin struct {
-	Rows          []RowRange // in the order of the segment
+	Rows          []RowRange // the ranges in the order of the segment
 	SchemaVersion uint64
 	Columns       []int // the id of each column; nil means 1, 2, …
 	Final         bool  // the segment is too large to be merged, so the log may refer to its files
@@ -71,10 +71,10 @@ type SegmentStatus int
 
 // The statuses of a segment.
 const (
-	SegmentVisible SegmentStatus = iota // its rows that are not adopted follow those of the log
+	SegmentVisible SegmentStatus = iota // the rows that are not adopted follow those of the log
 	SegmentAdopted                      // the log accounts for all its rows, so it is obsolete
-	SegmentEarly                        // it has a schema that this node has not heard of yet
-	SegmentLate                         // its rows no longer fit the table, and must be recovered
+	SegmentEarly                        // the segment has a schema that this node has not heard of yet
+	SegmentLate                         // the rows no longer fit the table, and must be recovered
 )
 
 // StatusOf returns the status of the segment with an entry and its origin. t is nil if the table is

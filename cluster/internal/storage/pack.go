@@ -195,9 +195,9 @@ func (l Location) Read(f func([]byte) error) error {
 // write.
 type packWriter struct {
 	fs      vfs.FS
-	file    string // its name when it is finished
+	file    string // the name of the finished pack
 	f       vfs.File
-	size    int64 // of all reservations
+	size    int64 // the sum of all reservations
 	entries []packEntry
 	writing int  // reservations that are not written yet
 	full    bool // no more reservations
@@ -233,7 +233,7 @@ func (p *packWriter) write(b []byte, off int64) error {
 	if _, err := p.f.WriteAt(b, off); err != nil {
 		return InFile(p.file, err)
 	}
-	if len(b) < minSyncBytes { // for more the hint may block, and a sync follows
+	if len(b) < minSyncBytes { // the hint may block for more, and a sync follows
 		p.f.StartWriteBack(off, int64(len(b)))
 	}
 	return nil

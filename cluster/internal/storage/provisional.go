@@ -10,7 +10,7 @@ import (
 // an entry of its own and leaves that of the table alone, so its tombstone undoes it.
 type Provisional struct {
 	Next  Entry  // what the entry of the table becomes
-	Name  string // that the table had
+	Name  string // the name that the table had
 	Named Stamp  // the version of that name
 
 	Successor string   // the id of the table that replaces it, if there is one

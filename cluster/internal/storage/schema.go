@@ -33,13 +33,13 @@ type Schema struct {
 	Materialized Materialized
 	// History is an interval such as "7 days" for which earlier versions are kept, or "".
 	History string
-	Rights  access.Rights `json:",omitzero"` // also of a view
+	Rights  access.Rights `json:",omitzero"` // a view has rights, too
 }
 
 // Materialized makes a table a materialized view, unless it is the zero value.
 type Materialized struct {
-	Query       string // as the text of a view
-	Unpopulated bool   // it cannot be read until it is refreshed
+	Query       string // stored as the text of a view
+	Unpopulated bool   // the view cannot be read until it is refreshed
 }
 
 // Check is a CHECK constraint.
@@ -52,7 +52,7 @@ type Check struct {
 type ForeignKey struct {
 	Name                 string
 	Columns              []string
-	Table                string   // to which it refers
+	Table                string   // the referenced table
 	Referenced           []string // the columns of a key there
 	OnDelete, OnUpdate   string   // such as CASCADE, or "" for NO ACTION
 	Deferrable, Deferred bool
@@ -64,12 +64,12 @@ type Index struct {
 	Keys          []string // expressions in SQL
 	Where         string   // a condition, or ""
 	Unique        bool
-	Method        string // of USING, such as "hash"; "" for btree
+	Method        string // the word after USING, such as "hash"; "" for btree
 }
 
 // Column is a column of a Schema.
 type Column struct {
-	ID int // from 1, and never used again in the table; 0 in a column that is being added
+	ID int // ids count from 1 and are never reused; 0 in a column being added
 	column.Field
 	Declared sqltype.Declaration
 	NotNull  bool
@@ -98,7 +98,7 @@ type UniqueKey struct {
 	Name      string // may be ""
 	Columns   []string
 	Primary   bool
-	Unchecked bool // it is only declared, even if the schema is Enforced
+	Unchecked bool // the key is only declared, even if the schema is Enforced
 	IsIndex   bool // CREATE UNIQUE INDEX has made it; only a Strict table remembers that
 }
 

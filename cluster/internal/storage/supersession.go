@@ -28,11 +28,11 @@ func WithSuffix(name, suffix string) string {
 type Supersession struct {
 	At     time.Time
 	Absent []string          // ids of the nodes that were missing then
-	Seen   map[string][]Span // by the node that made the segments, in order
+	Seen   map[string][]Span // the segments in order, by the node that made them
 	// Rows has the rows of these segments. A mark lacks them before protocol 9, or if they do not fit.
 	Rows RowRanges
 
-	Version uint64 // of the table in the commit log, or 0. Later commits were missed
+	Version uint64 // the table's version in the commit log, or 0. Later commits were missed
 }
 
 // Span stands for a segment, by the counters of the first and the last append in it.
@@ -80,7 +80,7 @@ func (r *Supersession) Mark() Mark {
 	for _, id := range r.Absent {
 		b = codec.AppendText(b, id)
 	}
-	if r.Version > 0 { // in the place of a node without an id
+	if r.Version > 0 { // the version stands in the place of a node without an id
 		b = codec.AppendText(codec.AppendText(b, ""), string(binary.AppendUvarint(nil, r.Version)))
 	}
 	if r.Rows != nil && len(r.Rows) <= maxSeenRanges {

@@ -14,7 +14,7 @@ type Loss int
 
 // The kinds of loss.
 const (
-	Keep   Loss = iota // it is kept: only the process died; the data is still not synced
+	Keep   Loss = iota // only the process died; the data is kept, but still not synced
 	Forget             // all of it is lost: the power failed before the system wrote any
 	Some               // any part of it is lost, in any order
 )

@@ -29,12 +29,12 @@ type Disk struct {
 
 // Op is an operation on a Disk.
 type Op struct {
-	Seq  int    // from 0, over all operations of the Disk
+	Seq  int    // counts from 0, over all operations of the Disk
 	Kind string // mkdir, list, create, reopen, read, map, rename, remove, syncdir, lock, write, sync
 	Name string
-	To   string // of rename
-	Off  int64  // of write
-	N    int    // of write, bytes
+	To   string // the target of a rename
+	Off  int64  // the offset of a write
+	N    int    // the bytes of a write
 }
 
 // String returns the kind of the operation, its names and its range.
@@ -76,7 +76,7 @@ type node struct {
 	between map[string][]*node
 
 	data, synced []byte
-	pending      []write // since the last sync
+	pending      []write // the writes since the last sync
 }
 
 type write struct {

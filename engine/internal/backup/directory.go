@@ -82,5 +82,5 @@ func (d *directory) Close() {
 	for _, t := range d.tables {
 		t.Release()
 	}
-	_ = d.node.Close() // it has written nothing
+	_ = d.node.Close() // the node has written nothing
 }

@@ -18,7 +18,7 @@ const (
 	magic  = "eau2 backup\n"
 	format = 1
 
-	maxFileBytes = math.MaxInt32 // of an index or a column
+	maxFileBytes = math.MaxInt32 // the limit of an index or a column
 )
 
 // Index says what one backup has.
@@ -31,7 +31,7 @@ type Index struct {
 // Totals are the sums of an Index.
 type Totals struct {
 	Tables, Views, Macros, Rows int64
-	Bytes                       int64 // of its columns, also of those that it shares
+	Bytes                       int64 // the size of all columns, shared ones included
 }
 
 // Totals adds up the objects of x.

@@ -36,7 +36,7 @@ type Object struct {
 // Chunk is some rows of a table.
 type Chunk struct {
 	Rows  int
-	files []file // by column
+	files []file // indexed by column
 }
 
 func newObject(name, text string) Object {

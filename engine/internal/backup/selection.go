@@ -54,7 +54,7 @@ func (s objectStore) OpenSchema(_ context.Context, name string) *cluster.Schema 
 }
 
 func (s objectStore) Changed(other catalog.Store) []string {
-	if other != nil { // there is only one version
+	if other != nil { // a backup has only one version
 		return nil
 	}
 	return slices.Collect(maps.Keys(s))

@@ -23,7 +23,7 @@ func isNestedArrow(t arrow.DataType) bool {
 // arrowChildren makes nested arrays and children of the arrays of one column. It panics for those
 // of a damaged file, as Arrow does.
 type arrowChildren struct {
-	bytes uint64 // of the column
+	bytes uint64 // the size of the column
 }
 
 // childOfArrow returns the rows lo to hi of a as a nested array, or as a child of one.

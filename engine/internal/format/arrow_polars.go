@@ -13,7 +13,7 @@ import (
 const (
 	footerDictionaries, footerRecords = 8, 10 // the offsets of these fields in its table
 
-	footerBlockSize = 24                // of an element of both, which begins with a message's offset
+	footerBlockSize = 24                // an element of either field; it begins with a message's offset
 	footerEnd       = 4 + len("ARROW1") // the length of the footer and the magic follow it
 )
 

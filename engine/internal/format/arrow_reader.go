@@ -39,7 +39,7 @@ type arrowReader struct {
 	chunks  []arrowChunk
 
 	mu     sync.Mutex
-	recent map[int]weak.Pointer[arrowRecord] // those that are read now, by number
+	recent map[int]weak.Pointer[arrowRecord] // the records that are read now, by number
 }
 
 // arrowMessage is the location of a message in the file.
@@ -256,7 +256,7 @@ func (r *arrowReader) message(source Source, at int64) (kind byte, rows int, m a
 		return 0, 0, m, err
 	}
 	prefix, n := int64(4), int64(binary.LittleEndian.Uint32(b))
-	if n == math.MaxUint32 { // not in old files
+	if n == math.MaxUint32 { // old files lack this marker
 		prefix, n = 8, int64(binary.LittleEndian.Uint32(b[4:]))
 	}
 	if n == 0 {

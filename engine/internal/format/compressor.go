@@ -36,8 +36,8 @@ type compressor struct {
 	isGzip  bool
 	current *compressedBlock
 	pending []*compressedBlock
-	size    int64  // of the text before current
-	sum     uint32 // its CRC-32
+	size    int64  // the length of the text before current
+	sum     uint32 // the CRC-32 of that text
 	err     error
 }
 
@@ -68,7 +68,7 @@ func (c *compressor) Write(b []byte) (n int, _ error) {
 
 // endBlock starts to compress the current block.
 func (c *compressor) endBlock(isLast bool) {
-	const gzipHeader = "\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\xff" // without a name and a time
+	const gzipHeader = "\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\xff" // no name and no time
 	b := c.current
 	c.pending = append(c.pending, b)
 	if !c.isGzip {

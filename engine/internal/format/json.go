@@ -61,7 +61,7 @@ func appendJSON(b []byte, s string) []byte {
 			b, from = append(b, s[from:i]...), i+1
 		} else if s[i] == '"' {
 			for i = jsontext.PlainEnd(s, i+1); s[i] != '"'; {
-				i = jsontext.PlainEnd(s, i+2) // after an escape
+				i = jsontext.PlainEnd(s, i+2) // skips the escape
 			}
 		}
 	}

@@ -16,11 +16,11 @@ import (
 // knows of them.
 type liveRows struct {
 	Reader
-	chunks []liveChunk // those that have rows left
+	chunks []liveChunk // the chunks that have rows left
 }
 
 type liveChunk struct {
-	stored, rows int      // its number in the file, and that of its live rows
+	stored, rows int      // the chunk's number in the file, and its count of live rows
 	deleted      []uint64 // nil if all rows are live
 }
 
@@ -101,7 +101,7 @@ func (r *liveRows) Decode(ctx context.Context, d *parquet.Decoder, chunk, col in
 		if err != nil || lost.Empty() {
 			return c.sift(d, a), err
 		}
-		rows = nested.AppendRange(nil, 0, int32(c.rows)) // so that deleted values give no warning
+		rows = nested.AppendRange(nil, 0, int32(c.rows)) // deleted values must give no warning
 	}
 	a, err := r.Reader.Decode(ctx, d, c.stored, col, c.storedRows(d, rows))
 	return c.sift(d, a), err

@@ -16,18 +16,18 @@ import (
 // multiFile reads several files as one. It has the columns of all of them, matched by name. A
 // column that a file does not have is NULL there.
 type multiFile struct {
-	names         []string // of the files
+	names         []string // the names of the files
 	readers       []Reader
-	columns       [][]int // by file: the number of each column there, or -1
+	columns       [][]int // each column's number in a file, or -1, by file
 	fields        []column.Field
 	leaves        []shapes.Leaf
-	leafColumns   [][]int // by leaf: its number in each file, or -1
+	leafColumns   [][]int // a leaf's number in each file, or -1, by leaf
 	chunks        []fileChunk
-	constants     map[int][]column.Value // by column: the value in all rows of each file that lacks it
-	constantKinds sqltype.Kinds          // of the columns that come from directories or from a table
+	constants     map[int][]column.Value // a column's value in each file that lacks it, by column
+	constantKinds sqltype.Kinds          // the kinds of columns from directories or from a table
 	pruned        int                    // the number of files of a table that were not opened
 
-	aligned  map[int]map[int]alignedColumn // by column and file
+	aligned  map[int]map[int]alignedColumn // keyed by column and file
 	warnings []string                      // about columns whose values mean different things
 }
 
@@ -238,7 +238,7 @@ func (t *multiFile) Kinds() sqltype.Kinds {
 				if seen[col] {
 					typ = typ.With(sqltype.NewType(column.Float, kinds.At(col)))
 				} else if typ.Storage == column.Int {
-					typ = sqltype.Decimal(19, 0) // until a FLOAT comes
+					typ = sqltype.Decimal(19, 0) // the type holds until a FLOAT comes
 				}
 				kinds.Set(col, typ.Kind)
 				seen[col] = true

@@ -21,7 +21,7 @@ import (
 // columnForm is how the values of a column are written in all files together. Its maps have places
 // in lower case.
 type columnForm struct {
-	names     map[place]string // of members, as first seen
+	names     map[place]string // the names of members, as first seen
 	ambiguous map[place]bool   // members whose names differ only in case within one struct
 	units     units            // the finest
 
@@ -55,9 +55,9 @@ func (f *columnForm) add(at place, t sqltype.Type) {
 // rewrite turns a part of the values of one file into its columnForm. A nil rewrite changes
 // nothing.
 type rewrite struct {
-	factor  int64 // for a duration
+	factor  int64 // scales a duration
 	elem    *rewrite
-	members map[string]memberRewrite // by their names in the file; one that is absent is left out
+	members map[string]memberRewrite // keyed by the names in the file; an absent member is left out
 }
 
 type memberRewrite struct {

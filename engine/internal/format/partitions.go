@@ -16,7 +16,7 @@ import (
 type Partitions struct {
 	Fields []column.Field
 
-	kinds map[string]column.TextKind // by the names of Fields
+	kinds map[string]column.TextKind // keyed by the names of Fields
 	texts map[string]bool            // the columns with a value that is not an integer
 }
 

@@ -90,7 +90,7 @@ func withColumnsOf(first, r Reader) (Reader, error) {
 		}
 		extra[strings.ToLower(f.Name)] = false
 	}
-	n := r.(named) // as from openReader
+	n := r.(named) // openReader returns this type
 	n.extra = extra
 	return n, nil
 }

@@ -26,7 +26,7 @@ type text struct {
 	// between is the text between two rows. The first field has it in its prefix.
 	between string
 	end     string // text after the rows
-	begun   bool   // there was a row
+	begun   bool   // a row has been written
 }
 
 // isText reports whether the Writer of f is a text.
@@ -80,8 +80,8 @@ func (t *text) flush() error {
 type textPart struct {
 	columns []*vector.Vec
 	rows    int
-	bytes   int64   // of the batch, taken from the room for all
-	b       *[]byte // from partBuffers
+	bytes   int64   // the size of the batch, taken from the room for all
+	b       *[]byte // taken from partBuffers
 	made    int     // rows in b; the others would take much memory
 	err     error
 	done    chan struct{} // closed when b is complete

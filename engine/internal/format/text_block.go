@@ -13,8 +13,8 @@ import (
 // is a tight loop, and then copies the cells into the order of the rows.
 type textBlock struct {
 	cells        []byte
-	starts, ends []uint32 // of the cells, row by row
-	offsets      []int32  // for kernel.Concat
+	starts, ends []uint32 // the bounds of the cells, row by row
+	offsets      []int32  // a buffer for kernel.Concat
 }
 
 // A block stays in the processor's cache.
@@ -36,7 +36,7 @@ func appendRows(b []byte, fields []textField, columns []*vector.Vec, lo, hi, eno
 		for i, v := range columns {
 			k.addColumn(i, len(columns), &fields[i], appenders[i], v, lo)
 		}
-		if n == 1 { // it may be too long for offsets
+		if n == 1 { // the row may be too long for offsets
 			b = append(b, k.cells...)
 		} else {
 			b = k.appendCells(b)
@@ -57,7 +57,7 @@ func (k *textBlock) reset(cells int) {
 // addColumn makes the cells of one of width columns, from a row of v on. Those with the same code
 // in a small dictionary share their text.
 func (k *textBlock) addColumn(col, width int, f *textField, value appender, v *vector.Vec, row int) {
-	var known [blockRows]struct{ start, end uint32 } // by code
+	var known [blockRows]struct{ start, end uint32 } // indexed by code
 	b, starts, ends := k.cells, k.starts, k.ends
 	isCoded := v.Dict != nil && v.Dict.Len() <= len(known)
 	for i := col; i < len(starts); i, row = i+width, row+1 {

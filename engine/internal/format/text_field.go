@@ -25,8 +25,8 @@ type textField struct {
 
 	appendString func(b []byte, s string) []byte
 	quote        string // what it puts around a plain string
-	digitsMatter bool   // it may treat strings differently that differ only in digits
-	nests        bool   // it appends compact JSON as it is
+	digitsMatter bool   // appendString may tell apart strings that differ only in digits
+	nests        bool   // appendString appends compact JSON as it is
 }
 
 func newTextField(t column.Type, k sqltype.Kind, appendString func(b []byte, s string) []byte) textField {

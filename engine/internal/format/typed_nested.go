@@ -49,7 +49,7 @@ func (c *Converter) open(name string, t sqltype.Type, v, rows *vector.Vec, l *ne
 	if t.IsList() {
 		open = (*nested.Lists).Open
 	}
-	_ = open(l, v, nil) // without a room it does not fail
+	_ = open(l, v, nil) // open cannot fail without a room
 	if len(l.Wrong) > 0 {
 		c.Lose(name, otherType, v.Text(int(l.Wrong[0])))
 	}

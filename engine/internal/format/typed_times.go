@@ -88,7 +88,7 @@ func (c *Converter) instants(name string, k sqltype.Kind, unit times.Unit, v *ve
 
 // instant returns the number of a date or timestamp. It returns false if the value becomes NULL.
 func (c *Converter) instant(name string, k sqltype.Kind, unit times.Unit, text string) (n int64, ok bool) {
-	infinite := int64(math.MaxInt64) // as DuckDB writes it
+	infinite := int64(math.MaxInt64) // DuckDB writes infinity so
 	if unit == times.Day {
 		infinite = math.MaxInt32
 	}

@@ -52,7 +52,7 @@ func (y Typing) Converts(k sqltype.Kind) bool {
 // types. The zero value leaves all values as they are.
 type Converter struct {
 	Typing
-	Kinds sqltype.Kinds // of the columns
+	Kinds sqltype.Kinds // one for each column
 	// Nanos says for the first columns whether they are timestamps that get nanoseconds in place of
 	// microseconds.
 	Nanos []bool
@@ -64,7 +64,7 @@ type Converter struct {
 	file    bool // the rows go into a file
 	parquet bool // intervals are limited to what Parquet can store
 	warned  map[[2]string]bool
-	kept    *[]warning // in place of calls of Warn: see Fork
+	kept    *[]warning // collects warnings in place of Warn: see Fork
 	forks   []*[]warning
 }
 

@@ -13,8 +13,8 @@ import (
 // type is asked for.
 type Argument struct {
 	Value column.Value
-	List  []column.Value // of a slice, which IN takes as several values; nil for all else
-	Kind  sqltype.Kind   // of Value, or of the values of List; Interval for the nanoseconds of a duration
+	List  []column.Value // the elements of a slice, which IN takes as several values; nil for all else
+	Kind  sqltype.Kind   // the kind of Value or of List's values; Interval for a duration's nanoseconds
 	Datum *Datum         // nil if the other fields say all; it does not repeat the bytes in Value
 }
 

@@ -30,7 +30,7 @@ type Batcher[T any] struct {
 
 	ring  [][]*vector.Vec // the columns of the last batches
 	turn  int             // the index of the current one
-	limit int             // of its rows
+	limit int             // the most rows of the current batch
 	taken int64           // rows of earlier batches
 }
 
@@ -128,7 +128,7 @@ func isSelfContained(t reflect.Type) bool {
 // Add adds as many of rows as the batch has room for, and returns their number.
 func (b *Batcher[T]) Add(rows []T) (int, error) {
 	at := len(b.rows)
-	if len(rows) == 1 { // without a call of memmove
+	if len(rows) == 1 { // spares a call of memmove
 		b.rows = append(b.rows, rows[0])
 	} else {
 		b.rows = append(b.rows, rows[:min(len(rows), b.limit-at)]...)
@@ -178,7 +178,7 @@ func (b *Batcher[T]) Take() (*vector.Batch, error) {
 	text := int64(1)
 	for _, v := range cols {
 		text += v.TextLen()
-		v.Borrowed = v.Type == column.String // they may be parts of longer strings of the program
+		v.Borrowed = v.Type == column.String // the values may be parts of longer strings of the program
 	}
 	b.limit = int(min(1+int64(n)*batchText/text, vector.Size))
 	b.rows, b.taken, b.turn = b.rows[:0], b.taken+int64(n), (b.turn+1)%len(b.ring)

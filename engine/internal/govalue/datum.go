@@ -39,9 +39,9 @@ type Datum struct {
 	form    form
 	hasText bool
 	nanos   int32
-	offset  int32 // of a time from UTC, in seconds
+	offset  int32 // the offset of a time from UTC, in seconds
 	value   column.Value
-	text    string // from MarshalText, for the targets that cannot take the value itself
+	text    string // the result of MarshalText, for targets that cannot take the value itself
 	parts   []Datum
 	fields  []Field
 }

@@ -65,7 +65,7 @@ func DecodeDatum(b []byte) (*Datum, error) {
 	if len(b) == 0 {
 		return nil, nil
 	}
-	const leastBytes = 3 // of a Datum
+	const leastBytes = 3 // the size of the smallest Datum
 	d, r := new(Datum), datumReader{Reader: codec.Reader{B: b}, partsLeft: len(b) / leastBytes}
 	r.datum(d, 0)
 	if err := r.End(); err != nil {
@@ -77,7 +77,7 @@ func DecodeDatum(b []byte) (*Datum, error) {
 type datumReader struct {
 	codec.Reader
 	structs   [][]Field
-	partsLeft int // that the message can have
+	partsLeft int // the further parts that the message can have
 }
 
 // formStorage has the type of the value of each form without parts, but the plain one.

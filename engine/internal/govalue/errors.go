@@ -37,7 +37,7 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // inPart adds the position, key or name of a part to its error.
 func inPart(part any, err error) error {
-	if errors.Is(err, errTooDeep) { // its path would fill a screen
+	if errors.Is(err, errTooDeep) { // the path would fill a screen
 		return err
 	}
 	return fmt.Errorf("[%v]: %w", part, err)

@@ -14,16 +14,16 @@ import (
 
 // Field is a field of a Go struct that stands for a column or a member.
 type Field struct {
-	Name   string // from its tag db or json, or else GoName
+	Name   string // the name in the tag db or json, or else GoName
 	GoName string
 	Type   reflect.Type
-	Hidden bool // it has the tag json:"-", and counts only where a column has its name
+	Hidden bool // the field has the tag json:"-", and counts only where a column has its name
 
 	tagged   bool // Name comes from the tag db
 	goType   func() *goType
 	index    []int
-	offset   uintptr // in the struct, unless the field is indirect
-	indirect bool    // it is in a struct that is embedded by a pointer
+	offset   uintptr // the position in the struct, unless the field is indirect
+	indirect bool    // the field is in a struct that is embedded by a pointer
 }
 
 // Fields returns the exported fields of a struct or a pointer to one, and those of the structs that

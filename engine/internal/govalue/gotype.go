@@ -53,10 +53,10 @@ type goType struct {
 	members []Field // the fields that are not Hidden
 
 	valuer, scanner        bool
-	marshaler, unmarshaler bool // of text
+	marshaler, unmarshaler bool // the type has MarshalText, or UnmarshalText
 }
 
-var goTypes sync.Map // of *goType, by reflect.Type
+var goTypes sync.Map // holds *goType, by reflect.Type
 
 func goTypeOf(t reflect.Type) *goType {
 	if known, ok := goTypes.Load(t); ok {

@@ -122,7 +122,7 @@ func convert(v column.Value, to *sqltype.Type) (column.Value, error) {
 		if n, ok := exactNumber(v); ok && (to.Storage == column.Float || n.Scale() == 0) {
 			return nested.NumberValue(n, to.Storage), nil
 		}
-	case isNumberOrBool && v.Str != "" && to.Storage == column.Int: // its FLOAT may be a whole number
+	case isNumberOrBool && v.Str != "" && to.Storage == column.Int: // the FLOAT may be a whole number
 		n, ok := wholeNumber(v)
 		if !ok {
 			return v, fmt.Errorf("%s %s is not %s", v.Type, v, to.Storage)

@@ -22,7 +22,7 @@ type Source struct {
 	KeepDigits bool
 
 	tree    *sqltype.Tree
-	last    *goType // of the last destination of Scan
+	last    *goType // the type of the last destination of Scan
 	matches matchCache
 	texts   block
 	part    *vector.Vec // holds one part of a nested value

@@ -110,7 +110,7 @@ func assignBig(g *goType, d reflect.Value, v column.Value, k sqltype.Kind) error
 		v = numberOf(v, k)
 	}
 	text := v.String()
-	_, _, ok := decimal.Parse(text) // it refuses exponents that would take much memory
+	_, _, ok := decimal.Parse(text) // Parse refuses exponents that would take much memory
 	if !ok || v.Type == column.String && !k.Of.IsNumber() {
 		return misfit(v, g)
 	}

@@ -16,7 +16,7 @@ import (
 
 // writer makes SQL values of Datums. Nested values become JSON text: see package nested.
 type writer struct {
-	typed  bool // it finds the types of nested values, which allocates
+	typed  bool // the writer finds the types of nested values, which allocates
 	strict bool // a part that does not fit its type is an error, and not left to a later cast
 
 	text, scratch []byte
@@ -250,7 +250,7 @@ func (w *writer) leafValue(d *Datum, to *sqltype.Tree) (column.Value, sqltype.Ty
 		return v, own, nil
 	case to.Sub == sqltype.Blob:
 		return column.StringValue(sqltype.BlobText(v.Str)), to.Type, nil
-	case to.Of == column.Decimal && w.typed: // it is not rounded yet
+	case to.Of == column.Decimal && w.typed: // the value is not rounded yet
 		if n, _ := exactNumber(converted); n.Scale() > int(to.Scale) {
 			return converted, sqltype.Numeric, nil
 		}

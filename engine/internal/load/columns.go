@@ -34,10 +34,10 @@ type ColumnFile struct {
 	declared    sync.Map // the sqltype.Declaration of each column, once it is asked for
 	in          *sor.Input
 	rows        int64
-	memory      *exec.Memory                 // for the cache
+	memory      *exec.Memory                 // the budget for the cache
 	columns     []atomic.Pointer[fileColumn] // the fields, the leaves, and the fields as numbers of times
 	width       int                          // the number of fields and leaves
-	numbers     func() map[int]*numberColumn // of the wide decimals, by column
+	numbers     func() map[int]*numberColumn // the numbers of the wide decimals, by column
 	measured    sync.Map                     // the []column.Stats of the chunks, by column: see WithTimes
 	cachedBytes atomic.Int64                 // bytes reserved from memory
 	refs        atomic.Int64
@@ -55,7 +55,7 @@ type fileColumn struct {
 	typ      column.Type
 	dict     *column.DictBuilder // nil unless the column has strings
 	builders sync.Pool
-	slabs    *slabs   // of all columns
+	slabs    *slabs   // shared by all columns
 	asked    sync.Map // the chunks that were read, but not cached
 	lost     sync.Map // the []loss.Loss of the cached chunks that have some
 	judged   sync.Once
@@ -64,7 +64,7 @@ type fileColumn struct {
 	repeats  atomic.Bool // all strings should go to dict, as judged by one chunk
 
 	latestMu sync.Mutex   // guards latest; locked before the others
-	latest   *column.Dict // of all strings so far
+	latest   *column.Dict // has all strings so far
 	last     bool         // latest has all strings of the file
 
 	mu      sync.Mutex // guards the fields below

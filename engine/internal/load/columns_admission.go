@@ -23,9 +23,9 @@ const (
 type chunkReads struct {
 	count int
 	query uint64        // the number of the query that made the last
-	since time.Time     // of the first, or of the last attempt to evict
-	spent time.Duration // to decode it
-	size  int64         // of all its rows, as estimated by the last read
+	since time.Time     // the time of the first read, or of the last attempt to evict
+	spent time.Duration // the time spent decoding
+	size  int64         // the bytes of all rows, as estimated by the last read
 }
 
 // admits counts a read of a chunk, and reports whether the cache should take it now.

@@ -22,9 +22,9 @@ type fileCursor struct {
 	policy   CachePolicy
 	query    uint64
 	caches   bool                     // the current read
-	decoders map[int]*parquet.Decoder // by column
+	decoders map[int]*parquet.Decoder // keyed by column
 	coded    []int                    // see PreferCodes
-	lost     loss.Tally               // of the current read
+	lost     loss.Tally               // the losses of the current read
 
 	intervals parquet.Intervals
 }

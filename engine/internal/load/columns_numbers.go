@@ -37,7 +37,7 @@ func newNumberColumn(r format.Reader, col int, from, to sqltype.Kind) *numberCol
 	}
 	switch {
 	case from.Of == column.Time && to.Of == column.Time && finds(shapes.DurationLeaf(col)):
-		n.lengths = times.Durations // as the file's texts, without zeros at the end
+		n.lengths = times.Durations // the file's texts have no zeros at the end either
 	case !to.RoundsDigits() || to.AnyScale || from.Scale != to.Scale:
 		return nil
 	case finds(shapes.UnitsLeaves(col, n.scale, true)...), finds(shapes.UnitsLeaves(col, n.scale, false)...):

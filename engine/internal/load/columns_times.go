@@ -18,7 +18,7 @@ import (
 // has no bounds, have the statistics that a first pass has found, and are read as numbers.
 type timedFile struct {
 	*ColumnFile
-	stats map[int][]column.Stats // by column and chunk
+	stats map[int][]column.Stats // indexed by column and chunk
 }
 
 var (

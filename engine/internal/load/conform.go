@@ -25,7 +25,7 @@ import (
 type conformer struct {
 	sqltype.Schema
 	w      *cluster.Writer
-	from   sqltype.Kinds // of the new rows, as far as a file or the user has said it
+	from   sqltype.Kinds // the new rows' kinds, as far as a file or the user has said
 	casts  bool          // numbers may have another storage type
 	losses loss.Tally
 
@@ -36,9 +36,9 @@ type conformer struct {
 	widths    map[int]*sqltype.Tree // the full types of the nested columns that a query has made
 
 	mu      sync.Mutex
-	shapes  map[int]*shapes.Tree // of the new rows, for the columns whose shape is not declared
-	wider   map[int]bool         // of the same columns: an integer is beyond its width
-	foreign map[int]bool         // by column: some chunk has shown another order of day and month
+	shapes  map[int]*shapes.Tree // the new rows' shapes, for columns that declare none
+	wider   map[int]bool         // an integer is beyond its width, by column
+	foreign map[int]bool         // some chunk has shown another order of day and month, by column
 	guessed map[int]bool         // some chunk has shown none, and was read in that of the table
 }
 

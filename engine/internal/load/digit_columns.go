@@ -172,7 +172,7 @@ func appendShort(dst []byte, x float64, scale int) (_ []byte, ok bool) {
 	if fraction := int64(units) - whole*one; fraction > 0 {
 		point := len(dst)
 		dst = bytes.TrimRight(strconv.AppendInt(dst, one+fraction, 10), "0")
-		dst[point] = '.' // in place of the 1 that has kept the leading zeros
+		dst[point] = '.' // replaces the 1 that has kept the leading zeros
 	}
 	return dst, true
 }

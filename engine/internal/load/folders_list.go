@@ -59,7 +59,7 @@ func listBelow(folder, path, space string) (objects []objstore.Object, err error
 		if err != nil {
 			return nil, err
 		}
-		stamp, err := sor.StampOf(filepath.Join(folder, name)) // after info, so that it is not older
+		stamp, err := sor.StampOf(filepath.Join(folder, name)) // the stamp must not be older than info
 		if err != nil {
 			return nil, err
 		} else if !info.Mode().IsRegular() {
@@ -93,7 +93,7 @@ func readBelow(folder, name string, want fs.FileInfo, p []byte, at int64) error 
 type tree struct {
 	folder string
 	root   *os.Root
-	err    error // of a file that exists but may not be read, such as a link that leads out
+	err    error // a file exists but may not be read, such as a link that leads out
 }
 
 func (t *tree) is(path string, dir bool) bool {

@@ -15,7 +15,7 @@ import (
 
 // Limits of the appends in a group commit.
 const (
-	smallRows    = 2048    // of each
+	smallRows    = 2048    // the most rows of one append
 	smallText    = 1 << 20 // bytes of each
 	maxGroupSize = 256
 )
@@ -69,7 +69,7 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 			if q.remove(table, me) {
 				return ctx.Err()
 			}
-			<-me.woken // its rows are on their way
+			<-me.woken // the rows are on their way
 		}
 	}
 	if me.leads {
@@ -81,7 +81,7 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 		}
 		q.pass(table)
 	}
-	_ = t.w.Abort() // of a Writer that has not led: it has stored nothing
+	_ = t.w.Abort() // a Writer that has not led has stored nothing
 	if me.err == nil {
 		t.warnings = t.warningsOf(1, func(_, col int) column.Stats { return me.arrays[col].Stats })
 	}

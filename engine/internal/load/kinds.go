@@ -65,7 +65,7 @@ func invalidTimes(w *cluster.Writer, fields []column.Field, chunks int, stats fu
 func withTimeStats(a *column.Array) *column.Array {
 	numbers, b, known := *a, column.NewBuilder(column.Int, nil), a.Stats.Times
 	numbers.Type = column.Int
-	v := vector.Vec{Int: b.ExtendInts(a.N)} // so that it is loaded into b
+	v := vector.Vec{Int: b.ExtendInts(a.N)} // loading v fills b
 	vector.Load(&v, &numbers, 0, a.N, nil)
 	unit := typetext.Coarsen(v.Int, known.Unit)
 	for row, isNull := range v.Null {

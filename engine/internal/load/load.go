@@ -27,7 +27,7 @@ import (
 type Loader struct {
 	Runner  *distribute.Runner
 	Dir     string  // directory of the engine, also for temporary files; "" if it has none
-	Folders Folders // from which it reads files for other nodes
+	Folders Folders // the folders whose files are read for other nodes
 
 	// Tests set these to small values. 0 means the constant of the same name, or column.ChunkRows.
 	ChunkRows  int   // rows at which a chunk of a new table is full
@@ -58,16 +58,16 @@ type Options struct {
 	Home    string // id of a node that must store a replica of all rows; "" if any nodes may
 	FromAll bool   // all nodes read the file together
 	Append  bool   // add the rows to an existing table
-	Zone    Zone   // of the session
+	Zone    Zone   // the session's time zone
 
 	conformer *conformer // nil except in Load
 }
 
 // Input is a file that LOAD reads.
 type Input struct {
-	Name string            // for messages
+	Name string            // messages show this name
 	Path *objstore.Address // under which other nodes find the file; nil means the absolute path of Name
-	Size int64             // in bytes, if Open does not tell; or 0
+	Size int64             // the size in bytes, if Open does not tell; or 0
 	Open func() (*sor.Input, error)
 	// Partitions are the columns that come from the directories of the files, or nil.
 	Partitions *format.Partitions
@@ -75,7 +75,7 @@ type Input struct {
 	Table *lakehouse.Selection
 
 	warnings []string     // about the choice of the files
-	path     string       // of the files, if they have been looked up
+	path     string       // the path of the files, if they have been looked up
 	how      *sor.Options // see With; may be nil
 }
 

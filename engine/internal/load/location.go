@@ -14,7 +14,7 @@ type Location struct {
 	Path     string              // under which package sor finds plain files
 	Snapshot *lakehouse.Snapshot // nil for plain files
 	Warnings []string            // about the choice of the files
-	Context  context.Context     // in which the files of the snapshot are found
+	Context  context.Context     // the context in which the files of the snapshot are found
 }
 
 // Locate resolves an address for FROM, LOAD, a catalogue or another node. All files must be below
@@ -39,7 +39,7 @@ func (at Location) Select(filter lakehouse.Filter) (*lakehouse.Selection, error)
 // Input returns all rows at a location, for LOAD. folders is as in Locate.
 func (l *Loader) Input(ctx context.Context, folders *Folders, written string) (Input, error) {
 	address := objstore.Parse(written)
-	if folders != nil && folders.isOneFile(address) { // it is opened only once, so it may be a pipe
+	if folders != nil && folders.isOneFile(address) { // the file is opened only once, so it may be a pipe
 		open := func() (*sor.Input, error) { return folders.Open(ctx, address) }
 		return Input{Name: address.String(), Path: &address, Open: open}, nil
 	}

@@ -124,7 +124,7 @@ func recode(a *column.Array, codes []uint32) *column.Array {
 // tableSeed is the dictionary with which that of a column of the new table begins.
 type tableSeed struct {
 	digest string
-	codes  []uint32 // in the table, or column.NoCode; nil if they are the same
+	codes  []uint32 // the codes in the table, or column.NoCode; nil if they are the same
 }
 
 // seedTable seeds the dictionaries of the table, after all parts have reported.

@@ -21,13 +21,13 @@ const (
 // codesRequest asks for the numbers of the chunks of a part, and for the codes of its strings.
 type codesRequest struct {
 	Load  string `json:"load"`  // id of the table
-	Index int    `json:"index"` // of the part
+	Index int    `json:"index"` // the number of the part
 }
 
 // partRequest is what the requests for all kinds of parts have in common.
 type partRequest struct {
 	codesRequest
-	Share     []byte `json:"share"` // for cluster.Node.Part
+	Share     []byte `json:"share"` // the argument for cluster.Node.Part
 	From      string `json:"from"`  // id of the coordinator
 	ChunkRows int    `json:"chunkRows"`
 }
@@ -35,9 +35,9 @@ type partRequest struct {
 // rangeRequest asks a node to read its range of a file and to write the chunks.
 type rangeRequest struct {
 	partRequest
-	Name       string          `json:"name"` // of the coordinator
+	Name       string          `json:"name"` // the name of the coordinator
 	Path       []byte          `json:"path"`
-	Print      sor.Fingerprint `json:"print"` // of the file as that node sees it
+	Print      sor.Fingerprint `json:"print"` // the file as the coordinator sees it
 	Slice      sor.Slice       `json:"slice"`
 	Schema     *sor.Schema     `json:"schema"`
 	OnError    sor.OnError     `json:"onError"`
@@ -48,7 +48,7 @@ type rangeRequest struct {
 // partNote is a message of a worker about its part.
 type partNote struct {
 	Progress *sor.Progress `json:"progress,omitempty"`
-	Read     *partResult   `json:"read,omitempty"` // in the last note
+	Read     *partResult   `json:"read,omitempty"` // set in the last note
 }
 
 // partResult describes the chunks that a worker has made.
@@ -60,15 +60,15 @@ type partResult struct {
 	Dicts  []int         `json:"dicts,omitempty"`  // columns whose dictionaries follow
 
 	// For the rows of a query:
-	Unused    map[int][]byte `json:"unused,omitempty"` // by column: a bit for each code that no row has
-	Seeds     map[int]string `json:"seeds,omitempty"`  // by column: the digest that stands for its dictionary
+	Unused    map[int][]byte `json:"unused,omitempty"` // a bit for each code that no row has, by column
+	Seeds     map[int]string `json:"seeds,omitempty"`  // the digest that stands for a dictionary, by column
 	Losses    []loss.Loss    `json:"losses,omitempty"`
 	Conformed *conformed     `json:"conformed,omitempty"`
 
 	// For a range of a file:
 	Report *sor.Report  `json:"report,omitempty"`
 	Failed *sor.Problem `json:"failed,omitempty"` // the row that ends the load, instead of a report
-	Wider  bool         `json:"wider,omitempty"`  // or a row does not fit the schema: sor.ErrWider
+	Wider  bool         `json:"wider,omitempty"`  // a row does not fit the schema: sor.ErrWider
 }
 
 // chunkRun is a number of chunks of a part that are consecutive in the table. The table has the

@@ -17,9 +17,9 @@ import (
 // rowsRequest asks a node to write its share of the result of a query.
 type rowsRequest struct {
 	partRequest
-	Rows      []byte // for distribute.Runner.ReadShare
+	Rows      []byte // the argument for distribute.Runner.ReadShare
 	Names     []string
-	Types     [][]byte // of the columns, and then of the new rows; see Writer.From
+	Types     [][]byte // the types of the columns, and then of the new rows; see Writer.From
 	Details   []string // the details of each of the Types
 	ChunkText int
 	// Expected is about the number of rows. It is 0 if the coordinator ignores partResult.Unused.

@@ -22,14 +22,14 @@ type partWriter struct {
 	loader  *Loader
 	request partRequest
 	kept    cluster.Scratch
-	memory  *exec.Memory // for chunks that wait outside kept; nil if none may
+	memory  *exec.Memory // the budget for chunks that wait outside kept; nil if none may
 
 	mu     sync.Mutex
 	chunks int
-	bytes  int64                   // of all chunks
+	bytes  int64                   // the size of all chunks
 	held   map[int][]*column.Array // the chunks that memory counts
-	plain  map[int]bool            // by column: the latest chunk has plain strings
-	used   map[int][]bool          // by column and code of a seeded dictionary: a row has it
+	plain  map[int]bool            // the latest chunk has plain strings, by column
+	used   map[int][]bool          // the codes of a seeded dictionary that rows have, by column
 }
 
 // newPartWriter begins a part. The caller must call close.
@@ -54,7 +54,7 @@ func (p *partWriter) close(err *error) {
 func (p *partWriter) add(seq int, arrays []*column.Array) error {
 	p.mu.Lock()
 	for col, a := range arrays {
-		p.plain[col] = len(a.Data) > 0 // of strings or UUIDs
+		p.plain[col] = len(a.Data) > 0 // Data holds strings or UUIDs
 	}
 	p.noteUsed(arrays)
 	p.chunks, p.bytes = p.chunks+1, p.bytes+sizeOf(arrays)

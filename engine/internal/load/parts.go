@@ -36,15 +36,15 @@ type parts struct {
 	// The part whose turn it is uses these. They are nil for columns without strings.
 	dicts     []*column.DictBuilder
 	leafDicts map[shapes.Leaf]*column.DictBuilder // none of the keys is Unused
-	seeded    map[int]tableSeed                   // by column
-	offered   map[string]distribute.SourceDict    // by digest
+	seeded    map[int]tableSeed                   // keyed by column
+	offered   map[string]distribute.SourceDict    // keyed by digest
 }
 
 // part is what the coordinator knows of a part.
 type part struct {
 	result *partResult
 	place  []byte        // see serveCodes
-	codes  [][]uint32    // for each of its dictionaries; nil if they stay the same
+	codes  [][]uint32    // the new codes of each dictionary; nil if they stay the same
 	merged chan struct{} // closed when codes is set; then it is the next part's turn
 }
 
@@ -110,7 +110,7 @@ func (s *parts) receive(ctx context.Context, index int, node cluster.Member, kin
 		err = s.w.Add(chunks)
 	}
 	if kind == kindRows && !errors.Is(err, cluster.ErrUnavailable) && !cluster.IsDiskError(err) {
-		return err // of the query, on whichever node it occurs
+		return err // an error of the query, on whichever node it occurs
 	}
 	return s.w.PartError(node, err)
 }

@@ -31,7 +31,7 @@ import (
 type rangeLoad struct {
 	*parts
 	in      *sor.Input
-	o       sor.Options // of the whole, with the schema
+	o       sor.Options // the options for the whole file, with the schema
 	request rangeRequest
 	ranges  []*fileRange
 

@@ -179,7 +179,7 @@ func (u *Updater) flush(ctx context.Context, except int) error {
 
 // threads returns the number of chunks that are written at a time.
 func (u *Updater) threads() int {
-	const valueBytes = 128 // for all copies of a short string
+	const valueBytes = 128 // enough for all copies of a short string
 	fitting := u.moved.memory.Limit() / 4 / int64(column.ChunkRows*len(u.cols)*valueBytes)
 	return int(max(1, min(fitting, int64(threads(u.moved.loader.Runner.Threads)))))
 }

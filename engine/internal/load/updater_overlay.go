@@ -15,7 +15,7 @@ import (
 type overlay struct {
 	old    *column.Array // nil if all rows have new values
 	values *column.Array
-	rows   []int32 // for each of values
+	rows   []int32 // the row of each of values
 	n      int
 }
 
@@ -96,7 +96,7 @@ func (p *patchWriter) concat(i int, first, second *column.Array) *column.Array {
 	}
 	hasNoText := func(a *column.Array) bool { return a.Layout.IsNested() || a.Type == column.String && a.AllNull() }
 	parsed := first
-	if second.Layout.IsNested() && !hasNoText(first) { // so the old values need no text
+	if second.Layout.IsNested() && !hasNoText(first) { // the old values then need no text
 		parsed = cmp.Or(parseChildren(first, p.w.Kinds().At(i)), first)
 	}
 	if hasNoText(parsed) && hasNoText(second) {

@@ -17,9 +17,9 @@ type patchWriter struct {
 	w     *cluster.Writer
 	table *cluster.Table
 	cols  []int
-	rows  *Writer // of the same table; its conformer sees the new values, too
+	rows  *Writer // writes the same table; its conformer sees the new values, too
 	dicts []*column.DictBuilder
-	stats [][]column.Stats // of the new values, by chunk and column
+	stats [][]column.Stats // the statistics of the new values, by chunk and column
 }
 
 func newPatchWriter(w *cluster.Writer, t *cluster.Table, cols []int, rows *Writer) *patchWriter {

@@ -44,9 +44,9 @@ type Writer struct {
 	conformed atomic.Bool // the rows have passed it already: see Conform
 	fields    []column.Field
 	kinds     sqltype.Kinds
-	builders  []*columnBuilder // of the current chunk
+	builders  []*columnBuilder // the columns of the current chunk
 	dicts     []*column.DictBuilder
-	packed    map[int]packedSeed // by column, after Consume
+	packed    map[int]packedSeed // keyed by column; Consume sets it
 	chunk     int
 	chunkRows int // most rows of a chunk, or 0
 	chunkText int // bytes of plain strings in a column at which a chunk is full, or 0

@@ -53,7 +53,7 @@ func (c *columnBuilder) putPlain(a *column.Array, first int, sel []int32, lo, hi
 			row = first + int(sel[k])
 		}
 		start, end := uint32(a.Off[row]), uint32(a.Off[row+1])
-		if a.IsNull(row) { // it ends before it starts
+		if a.IsNull(row) { // a NULL ends before it starts
 			start = end + 1
 		}
 		starts, ends = append(starts, start), append(ends, end)

@@ -10,7 +10,7 @@ import (
 // the column has the others.
 type nestedRows struct {
 	parts  []*column.Array
-	firsts []int // for each: the number of rows that the builder had before it
+	firsts []int // the number of rows that the builder had before each
 	rows   int
 	weight int64
 }
@@ -18,7 +18,7 @@ type nestedRows struct {
 // takesChildren reports whether column i of b goes to a column of the table without its text. That
 // has the rows in earlier.
 func (t *Writer) takesChildren(b *vector.Batch, i, col int, earlier *nestedRows) bool {
-	const manyRows = 16 // in a batch: further ones are likely to follow
+	const manyRows = 16 // further batches are likely to follow one of this size
 	if !b.IsNested(i) || t.chunkText > 0 {
 		return false
 	}

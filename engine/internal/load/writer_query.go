@@ -29,7 +29,7 @@ func (t *Writer) QueryWith(ctx context.Context, n plan.Node, o exec.Options, see
 	})
 	switch {
 	case err != nil || q.open == nil:
-	case t.chunk == 0 && q.open.rows <= smallRows: // they may join a group commit
+	case t.chunk == 0 && q.open.rows <= smallRows: // the rows may join a group commit
 		err = q.copyNow(ctx)
 	default:
 		err = q.send(ctx)
@@ -52,8 +52,8 @@ type queryWriter struct {
 type queuedChunk struct {
 	parts []batchPart
 	rows  int
-	text  []int64 // by column: an upper bound of its length
-	bytes int64   // that are reserved for it
+	text  []int64 // an upper bound of each column's length
+	bytes int64   // the memory reserved for the chunk
 
 	// turns has a channel for each column, which is closed when the next chunk may use its builder.
 	turns []chan struct{}

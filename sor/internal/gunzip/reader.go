@@ -29,10 +29,10 @@ type Reader struct {
 	stored    int  // bytes that are left of a block without compression
 	coded     bool // within a block with codes
 	lit, dist table
-	sum, size uint32 // of the member's text so far
+	sum, size uint32 // the checksum and length of the member's text so far
 
-	out               [outEnd + 512]byte // with room for the longest match
-	first, read, used int                // in out: the member's first byte, the next to return, and the end
+	out               [outEnd + 512]byte // has room for the longest match
+	first, read, used int                // positions in out: the member's first byte, the next to return, and the end
 }
 
 // NewReader reads the header of the first member.
@@ -87,7 +87,7 @@ func (z *Reader) step() error {
 		z.used = before // the zeros after the end are no text
 		return io.ErrUnexpectedEOF
 	}
-	n, _ := z.in.Discard(int(b.at / 8)) // they are in the buffer
+	n, _ := z.in.Discard(int(b.at / 8)) // the bytes are in the buffer
 	z.bit, z.offset = b.at%8, z.offset+int64(n)
 	if !ok {
 		return flate.CorruptInputError(z.offset)

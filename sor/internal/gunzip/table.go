@@ -51,9 +51,9 @@ const shortBits, shortCodes, maxBits = 11, 1 << 11, 15
 
 // table is a canonical Huffman code.
 type table struct {
-	short  [shortCodes]entry // by the next bits
-	counts [maxBits + 1]int  // of the codes of each length
-	sorted [288]entry        // by their codes
+	short  [shortCodes]entry // indexed by the next bits
+	counts [maxBits + 1]int  // the number of the codes of each length
+	sorted [288]entry        // the entries in the order of their codes
 }
 
 // build makes t the code with these lengths for its symbols, and reports whether it is valid.
@@ -96,7 +96,7 @@ func (t *table) find(w uint64) entry {
 }
 
 func (t *table) search(w uint64) entry {
-	code, place := 0, 0 // after the first code of the length, and in sorted
+	code, place := 0, 0 // offsets after the first code of the length, and in sorted
 	for _, count := range t.counts[1:] {
 		code, w = 2*code+int(w&1), w>>1
 		if code < count {
