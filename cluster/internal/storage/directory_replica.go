@@ -19,7 +19,7 @@ func (d *Directory) Restore(r Replica, s *State) error {
 	}
 	old := l.logContent
 	l.closeFile()
-	l.replica, l.state = &r, s.sharing(l.state)
+	l.restore(r, s)
 	if err := d.withReserve(func() error { return d.prepareLog(0) }); err != nil {
 		l.closeFile() // either file may be there, so the next commit writes a new one
 		l.logContent = old

@@ -106,6 +106,13 @@ func (r *Replica) committing(index uint64) Batch {
 	return Batch{Term: r.Term, Vote: r.Vote, Commit: index}
 }
 
+// restore replaces the replica and the state. A snapshot with tagTerms makes its state tagged, so
+// all replicas begin like that, and encode equal states alike.
+func (c *logContent) restore(r Replica, s *State) {
+	c.replica, c.state = &r, s.sharing(c.state)
+	c.state.tagged = true
+}
+
 // accept adds a batch that Replica.check allows, and applies what is committed.
 func (c *logContent) accept(b Batch) (outcomes []Outcome) {
 	r := *c.replica

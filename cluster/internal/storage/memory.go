@@ -50,7 +50,7 @@ func (m *memory) Replica() *Replica {
 func (m *memory) Restore(r Replica, s *State) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.replica, m.state = &r, s.sharing(m.state)
+	m.restore(r, s)
 	return nil
 }
 
