@@ -230,7 +230,7 @@ chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries wi
 history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, then 3), and check what they saw; SEED=n
 	$(GO) test -v -vet off -timeout 0 ./engine/internal/systest/history -run TestHistory -minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)"
 
-upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade three nodes one by one under writes, and compare stored SQL, from each of RELEASES
+upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade three nodes under writes, and compare stored SQL, from each of RELEASES
 	$(GO) test -v -vet off -count 1 -timeout 30m ./engine/internal/systest/upgrade $(^:%=-from "$(CURDIR)/%")
 
 # The program of a commit never changes, so it is built once. A shallow clone lacks the commit.

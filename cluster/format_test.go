@@ -38,7 +38,7 @@ func (l *latecomer) RequireProtocol(oldest byte) { l.oldest.Store(uint32(oldest)
 
 func TestFieldsAreWrittenOnlyWhenAllNodesReadThem(t *testing.T) {
 	first := firstProtocol[feature.TaggedFields]
-	m := startMeshOf(t, first-1, 2, 2, true)
+	m := startOlderMesh(t, 2, 2, true) // a replicated log would have fields
 	m.protocol = first
 	m.stop(0)
 	if writesFields(t, m.start(0), "beside") {
@@ -70,7 +70,7 @@ func TestFieldsAreWrittenOnlyWhenAllNodesReadThem(t *testing.T) {
 
 func TestRequiredFieldsAreRefusedUntilAllNodesReadThem(t *testing.T) {
 	first := firstProtocol[feature.TaggedFields]
-	m := startMeshOf(t, first-1, 2, 2, true)
+	m := startOlderMesh(t, 2, 2, true) // a replicated log would have fields
 	m.protocol = first
 	m.stop(0)
 	n, s := m.start(0), &Schema{Materialized: storage.Materialized{Query: "FROM t"}}
@@ -86,4 +86,15 @@ func TestRequiredFieldsAreRefusedUntilAllNodesReadThem(t *testing.T) {
 	check("while it is absent", errNeedsFields)
 	m.start(1)
 	check("after the upgrade", nil)
+}
+
+// duringUpgrade calls test with a new node beside one without tagged fields, and again when both
+// are new. Each call gets another name for a table.
+func duringUpgrade(t *testing.T, test func(writer, other *Node, name string, tagged bool)) {
+	m := startMeshOf(t, firstProtocol[feature.TaggedFields]-1, 2, 2, true)
+	m.protocol = 0
+	for i, name := range []string{"before", "after"} {
+		m.stop(i)
+		test(m.start(i), m.nodes[1-i], name, i == 1)
+	}
 }

@@ -14,9 +14,9 @@ import (
 type logMode int
 
 const (
-	localLog      logMode = iota + 1 // it has no peers, so its own disk is a majority
-	replicatedLog                    // by the group; see package cluster/replicate
-	noLog                            // beside older nodes; see tx_legacy.go
+	localLog      logMode = iota + 1 // the node has no peers, so its own disk is a majority
+	replicatedLog                    // the group commits; see package cluster/replicate
+	noLog                            // the cluster has not started one; see tx_legacy.go
 )
 
 func (n *Node) logMode() logMode {
@@ -31,7 +31,7 @@ func (n *Node) logMode() logMode {
 		return localLog
 	case n.hasLog():
 		return replicatedLog
-	case n.group.Load() == nil, n.knowsOlder(), !replicated && len(n.missing()) > 0:
+	case n.group.Load() == nil, !n.allHave(feature.Log), !replicated && len(n.missing()) > 0:
 		return noLog
 	}
 	return replicatedLog
@@ -40,18 +40,13 @@ func (n *Node) logMode() logMode {
 // hasLog reports whether the log has a table.
 func (n *Node) hasLog() bool { return n.backend.State().Tables.Len() > 0 }
 
-// knowsOlder reports whether a node that cannot replicate the log is a member, or is expected back.
-func (n *Node) knowsOlder() bool {
-	return AnyLacks(n.Members(), feature.Log) || AnyLacks(n.missing(), feature.Log)
-}
-
 // Clustered reports whether the node is one of several.
 func (n *Node) Clustered() bool { return n.hasPeers() }
 
 // hasPeers reports whether other nodes have the tables of this one, or may come back with them.
 func (n *Node) hasPeers() bool {
 	r := n.backend.Replica()
-	if n.net != nil { // after a full disk, only the log may remember them
+	if n.net != nil { // only the log may remember the peers after a full disk
 		return !n.servesAlone() || r != nil && !r.IsSole()
 	} else if r != nil {
 		return !r.IsSole()
@@ -100,7 +95,7 @@ var errNoGroup = fmt.Errorf("%w: the directory belongs to one of several nodes, 
 	"so serve it, and connect to the cluster", ErrNoMajority)
 
 // CanCommit reports whether a transaction can change any tables now. It cannot without a majority,
-// or beside a node of an older release.
+// or in a cluster that has not started its commit log.
 func (n *Node) CanCommit(ctx context.Context) bool {
 	if mode := n.logMode(); mode != replicatedLog {
 		return mode == localLog
@@ -136,16 +131,16 @@ type Role string
 const (
 	RoleLeader  Role = "leader"  // the voter that orders the commits; also a node without others
 	RoleVoter   Role = "voter"   // a commit needs a majority of these
-	RoleLearner Role = "learner" // it gets the commits, and does not count for a majority
+	RoleLearner Role = "learner" // the node gets the commits, and does not count for a majority
 )
 
 // LogStatus is what a node knows of the replication of the commit log.
 type LogStatus struct {
 	Role   Role
 	Leader string          // the name of that node, or "" if there is none
-	Roles  map[string]Role // of all nodes, dead ones too, by id
+	Roles  map[string]Role // the roles of all nodes, dead ones too, by id
 
-	Voters, LiveVoters int    // with the leader
+	Voters, LiveVoters int    // both include the leader
 	Term               uint64 // grows with each election
 	Applied            uint64 // the index of the last entry that this node shows
 	Lag                int64  // further entries of which it has heard

@@ -10,9 +10,9 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// A table may enter the log while entries replace or rename it, and older releases send such
-// entries for any table if they have no majority. These override the log at once, on each node that
-// gets them. A later record says the same.
+// A table may enter the log while entries replace or rename it, and entries drop it if full disks
+// stall the log. These override the log at once, on each node that gets them. A later record says
+// the same.
 
 // applyOverrides removes the tables of the log that an entry has dropped. n.change must be held.
 func (n *Node) applyOverrides() {
@@ -34,7 +34,7 @@ func (n *Node) applyOverrides() {
 type loggedEntry struct {
 	*storage.TableState
 	entry Entry
-	name  string // that the table has now
+	name  string // the name that the table has now
 }
 
 // findLogged returns the tables of the log that f accepts, dropped ones too.
@@ -110,7 +110,7 @@ func (n *Node) appendReconciling(ctx context.Context, edits []storage.Edit, mode
 		return edits
 	}
 	schema, first := storage.CloneSchema(*t.Schema), storage.WithSuffix(next.Name, recoveredSuffix)
-	schema.Enforced, schema.Retain, schema.RetainBy = false, "", "" // so that it takes late rows, and keeps all
+	schema.Enforced, schema.Retain, schema.RetainBy = false, "", "" // the table must take late rows, and keep all
 	schema.Strict, schema.Checks, schema.ForeignKeys, schema.Indexes = false, nil, nil, nil
 	schema.History = ""
 	for col := range schema.Columns {

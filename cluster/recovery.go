@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/feature"
-	"github.com/eau2db/eau2/internal/legacy"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -106,7 +105,7 @@ func (r *repairer) recoverOwn() {
 // recoverLate copies the rows of late segments to tables that users see: of those that this node
 // has made, and unless own is set, of those that it inherits.
 func (n *Node) recoverLate(ctx context.Context, own bool) error {
-	_ = n.reconcile(ctx) // so that a table with missed commits gets the rows; else they go to another
+	_ = n.reconcile(ctx) // a table with missed commits should get the rows; else they go to another
 	var errs []error
 	for _, table := range n.mayHaveLateSegments() {
 		for _, e := range n.lateSegments(table.ID) {
@@ -133,12 +132,12 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 		return err
 	}
 	defer unlock()
-	release, err := n.lock(ctx, lockRecovering+table.ID) // so that only one node makes the table
+	release, err := n.lock(ctx, lockRecovering+table.ID) // only one node may make the table
 	if err != nil {
 		return err
 	}
 	defer release()
-	if now, _ := n.entry(e.ID); now != e { // it was recovered meanwhile
+	if now, _ := n.entry(e.ID); now != e { // the segment was recovered meanwhile
 		return nil
 	}
 	t, err := n.TableOf(ctx, e.ID)
@@ -152,7 +151,7 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 	}
 	done := e
 	done.View = storage.ParseMark(e.View).Recovered().String()
-	if AnyLacks(slices.Concat(n.Members(), n.missing()), feature.KeptOrigins) {
+	if !n.allHave(feature.KeptOrigins) {
 		done.View = string(storage.MarkRecovered)
 	}
 	if state := n.logged(table.ID); state != nil {
@@ -160,7 +159,7 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 			skip[row] = true
 		}
 	}
-	if !storage.IsSuperseded(table) { // it lives on, so a marked entry would stay for ever
+	if !storage.IsSuperseded(table) { // the table lives on, so a marked entry would stay for ever
 		done = Entry{ID: e.ID, Dropped: true}
 	}
 	if int64(len(skip)) < t.Rows() {
@@ -184,7 +183,7 @@ func seenRows(ctx context.Context, t *Table, e Entry, r *storage.Supersession) (
 		}
 		return rows, nil
 	}
-	end, err := seenPrefix(ctx, t, e, r) // an older release has made the segment, or replaced the table
+	end, err := seenPrefix(ctx, t, e, r) // the segment or the mark lacks the numbers of rows
 	return rowsBefore(end), err
 }
 
@@ -270,14 +269,14 @@ func (n *Node) copyLate(ctx context.Context, t *Table, skip map[int]bool, name s
 
 // lateReport is a node's answer to kindLate.
 type lateReport struct {
-	Done  bool     // it has no late segments of the table, and will make none
+	Done  bool     // the node has no late segments of the table, and will make none
 	Nodes []string // ids of all nodes that it knows, live or absent
 }
 
 func (n *Node) reportLate(ctx context.Context, id string) ([]byte, error) {
 	n.mu.RLock()
 	e, _ := n.catalogue.entries.Get(id)
-	state := n.catalogue.logged.Get(id) // until it has ended, it may have commits that must be kept
+	state := n.catalogue.logged.Get(id) // a table that has not ended may have commits that must be kept
 	done := !storage.HasValues(e) && !n.dirty[id] && (state == nil || state.HasEnded())
 	n.mu.RUnlock()
 	if err := n.awaitCommits(ctx); err != nil {
@@ -309,9 +308,8 @@ func (n *Node) dropSuperseded(ctx context.Context, id string, expected func(node
 		all.Go(func() error {
 			var r lateReport
 			b, err := n.call(asking, m, kindLate, []byte(id))
-			// A node of an earlier release cannot tell, but it has sent its entries when it joined.
-			done[i] = legacy.IsUnknownRequest(err, kindLate) ||
-				err == nil && Decode(b, &r) == nil && r.Done && !slices.ContainsFunc(r.Nodes, unasked)
+			answered := err == nil && Decode(b, &r) == nil
+			done[i] = answered && r.Done && !slices.ContainsFunc(r.Nodes, unasked)
 			return nil
 		})
 	}

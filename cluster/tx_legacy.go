@@ -11,10 +11,10 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// This file serves the nodes that cannot replicate the log: those that lack feature.Log, and those
-// of a program without package cluster/replicate. Beside them a transaction changes one table and
-// commits by entries (tx_entries.go).
-// To change rows it writes a table that replaces the old one.
+// This file serves clusters without a replicated log: those of a program without package
+// cluster/replicate, and those whose nodes have not yet been up together to start one. There a
+// transaction changes one table and commits by entries (tx_entries.go). To change rows it writes a
+// table that replaces the old one.
 //
 // For a replacement it holds the locks of the table on all nodes. But a lock on another node ends
 // with its connection, so safety rests on this: a node takes lockCommitting, and then asks all
@@ -28,7 +28,7 @@ import (
 
 const (
 	lockEverywhere = "\xffeverywhere " // stands for lockReplacing and lockCompacting on all nodes
-	lockCommitting = "\xffcommitting " // while a transaction of this node commits; see Tx.validate
+	lockCommitting = "\xffcommitting " // held while a transaction of this node commits; see Tx.validate
 )
 
 const untilUpgraded = "until all nodes are upgraded and have been up together"
@@ -162,7 +162,7 @@ func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 		}
 		return nil
 	})
-	if err != nil { // without %w, so that nobody retries
+	if err != nil { // no %w, so that nobody retries
 		return fmt.Errorf("%w: table %s has changed on this node, but not all others have confirmed that: %v", ErrUnknownOutcome, name, err)
 	}
 	return nil
@@ -185,7 +185,7 @@ func (tx *Tx) readNames(first string) []string {
 type tableReport struct {
 	Pieces     []string // ids of the table, which is "" if there is none, and of its segments
 	Committing string   // the id of the node if a transaction there is committing a change of the table
-	Commit     uint64   // see nameIndex.commits; nodes of earlier releases say 0
+	Commit     uint64   // see nameIndex.commits
 }
 
 func (n *Node) reportVersions(ctx context.Context, request []byte) ([]byte, error) {
@@ -194,7 +194,7 @@ func (n *Node) reportVersions(ctx context.Context, request []byte) ([]byte, erro
 		return nil, cmp.Or(err, ErrGarbled)
 	}
 	reports := make([]tableReport, len(names))
-	for i, name := range names { // before the versions, so that no commit falls between the two
+	for i, name := range names { // locks are read before versions, so that no commit falls between
 		if n.locks.isHeld(lockCommitting + name) {
 			reports[i].Committing = n.id
 		}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -24,15 +23,15 @@ import (
 type replicatingSink struct {
 	node    *Node
 	id      string
-	kind    string // of the streams
+	kind    string // the kind of request that opens the streams
 	ctx     context.Context
 	cancel  context.CancelFunc
 	members []Member
 	placed  *placement
 	local   storage.Sink
-	streams map[string]*replicaStream // by id of the member
+	streams map[string]*replicaStream // keyed by member id
 
-	packs     bool // it compresses a chunk once for all replicas; a coordinator leaves that to them
+	packs     bool // the sink compresses a chunk once for all replicas, unlike a coordinator
 	committed bool // members may have stored the table
 }
 
@@ -193,7 +192,7 @@ func packedEndBlocks(m *storage.Manifest, dicts []*column.Dict) (head, tail []by
 func (s *replicatingSink) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Values, error) {
 	m.Distributed = true
 	end := endBlocks
-	if s.node.onDisk() && !AnyLacks(s.members, feature.Log) {
+	if s.node.onDisk() {
 		end, dicts = packedEndBlocks, slices.Clone(dicts)
 	}
 	head, tail, err := end(m, dicts)

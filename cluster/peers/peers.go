@@ -75,7 +75,7 @@ type peers struct {
 	local  cluster.Local
 	pool   *wire.Pool
 	log    *slog.Logger
-	room   *semaphore.Weighted           // for opt.Memory bytes
+	room   *semaphore.Weighted           // holds opt.Memory bytes
 	gossip atomic.Pointer[gossip.Gossip] // nil while starting, when requests may arrive already
 	tasks  sync.WaitGroup                // the goroutines that serve, and that watch the members
 	ended  chan struct{}
@@ -122,6 +122,11 @@ func (p *peers) takesPart(m gossip.Member) bool {
 	return m.State == gossip.Alive && (!m.Stalled || m.ID == p.local.ID)
 }
 
+// isMember reports whether m takes part, and was not forgotten.
+func (p *peers) isMember(m gossip.Member) bool {
+	return p.takesPart(m) && (p.node == nil || !p.node.Bans(m.ID))
+}
+
 func (p *peers) Members() []cluster.Member {
 	g := p.gossip.Load()
 	if g == nil {
@@ -130,7 +135,7 @@ func (p *peers) Members() []cluster.Member {
 	known := g.Members()
 	all := make([]cluster.Member, 0, len(known))
 	for _, m := range known {
-		if p.takesPart(m) && (p.node == nil || !p.node.Bans(m.ID)) {
+		if p.isMember(m) {
 			all = append(all, memberOf(m))
 		}
 	}
@@ -174,7 +179,7 @@ func (p *peers) Stall() {
 func (p *peers) Resume(ctx context.Context) {
 	p.hangs.Store(false)
 	if g := p.gossip.Load(); g != nil {
-		_ = g.Resume(ctx) // it fails only if the node ends
+		_ = g.Resume(ctx) // Resume fails only if the node ends
 	}
 }
 
@@ -375,7 +380,7 @@ func (p *peers) watch() {
 			}
 			if p.takesPart(m) {
 				alive[m.ID] = m
-			} else if m.Stalled && !known { // its connections would never time out
+			} else if m.Stalled && !known { // the node's connections would never time out
 				p.pool.Gone(m.Data)
 			}
 		}
@@ -383,7 +388,7 @@ func (p *peers) watch() {
 			if !errors.Is(ended, gossip.ErrClosed) && p.opt.Ended != nil {
 				p.opt.Ended(ended)
 			}
-			if p.node != nil { // it hears of no changes any more, so it must commit none
+			if p.node != nil { // the node hears of no changes any more, so it must commit none
 				p.node.Leaving()
 			}
 			return
@@ -463,6 +468,8 @@ type knownJSON struct {
 	Gossip  string `json:"gossip"`
 	Session uint64 `json:"session"`
 	Left    bool   `json:"left,omitzero"` // the member has said that it leaves
+
+	Protocol byte `json:"protocol,omitzero"` // stored since protocol 9
 }
 
 // encodeKnown encodes the members, without those that have been decommissioned. One of them is
@@ -473,7 +480,7 @@ func encodeKnown(members []gossip.Member) []byte {
 		if m.State == gossip.Left && m.Departing {
 			continue
 		}
-		all = append(all, knownJSON{m.ID, m.Name, m.Data, m.Gossip, m.Session, m.State == gossip.Left})
+		all = append(all, knownJSON{m.ID, m.Name, m.Data, m.Gossip, m.Session, m.State == gossip.Left, m.Protocol.Version})
 	}
 	b, _ := json.Marshal(all) // cannot fail for these types
 	return b
@@ -489,6 +496,8 @@ func parseKnown(b []byte) []gossip.Member {
 	members := make([]gossip.Member, len(all))
 	for i, k := range all {
 		members[i] = gossip.Member{ID: k.ID, Name: k.Name, Data: k.Data, Gossip: k.Gossip, Session: k.Session, State: gossip.Dead}
+		// No node can come back with less than the oldest protocol.
+		members[i].Protocol.Version = max(k.Protocol, cluster.OwnProtocol().Oldest)
 		if k.Left {
 			members[i].State = gossip.Left
 		}

@@ -47,7 +47,7 @@ func (g *group) foundFirst(ctx context.Context, all reports) error {
 	}
 	setFounding(true)
 	defer setFounding(false)
-	all = g.survey(ctx, nodes, opReport, nil)
+	all = g.survey(ctx, nodes, envelope{op: opReport}, nil)
 	for _, node := range nodes {
 		if r := all[node]; !slices.Equal(r.Sees, nodes) || r.Founding && node != g.self.ID {
 			return errUnsettled
@@ -133,7 +133,7 @@ func (g *group) join(ctx context.Context, to *report) error {
 	g.mu.Lock()
 	defer g.unlock()
 	if own := g.report(); own.Roster.Group != to.Roster.Group && !own.canJoin(&to.Roster) {
-		return errUnsettled // it has committed more since the survey
+		return errUnsettled // the node has committed more since the survey
 	}
 	if file, err := g.store.Archive(); err != nil {
 		return err

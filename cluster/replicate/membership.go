@@ -27,7 +27,7 @@ type manager struct {
 	told      *news                // nil if the others need news in any case
 	settled   bool                 // the last round had no error
 	verified  uint64               // the last term in which this node has had the state of the leader
-	deadSince map[uint64]time.Time // by Raft id
+	deadSince map[uint64]time.Time // keyed by Raft id
 
 	hasFollowed bool // another node has led since the last Host.TakeOver
 }
@@ -68,7 +68,7 @@ func (m *manager) round() error {
 		return nil
 	}
 
-	all := m.survey(m.ctx, idsOf(view.Live), op, nil)
+	all := m.survey(m.ctx, idsOf(view.Live), envelope{op: op}, nil)
 	maps.DeleteFunc(all, func(node string, _ report) bool { return node != m.self.ID && m.IsBanned(node) })
 	if all.ban(m.self.ID) {
 		m.expel()
@@ -116,7 +116,7 @@ func (g *group) follows() bool {
 func (g *group) isOutdated(other *report) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	own := g.report() // that of the survey may be older than the other
+	own := g.report() // the report of the survey may be older than the other
 	return slices.Equal(own.Roster.voterIDs(), []string{g.self.ID}) && !other.Diverged && other.knowsMore(&own)
 }
 

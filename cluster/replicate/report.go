@@ -23,15 +23,15 @@ type report struct {
 
 	Applied, AppliedTerm uint64
 	Last, LastTerm       uint64
-	Digest               uint64 `json:",omitempty"` // of its state, if that was asked for and its release has one
-	Diverged             bool   `json:",omitempty"` // it has commits that its leader lacks
-	Stalled              bool   `json:",omitempty"` // it has just failed to store its log
+	Digest               uint64 `json:",omitempty"` // see withDigest
+	Diverged             bool   `json:",omitempty"` // the node has commits that its leader lacks
+	Stalled              bool   `json:",omitempty"` // the node has just failed to store its log
 	Sick                 bool   `json:",omitempty"` // see Host.DiskHasFailed
 
 	// For the founding of a group:
 	Founding bool
 	Sees     []string // ids of all nodes; nil unless all are live, and can replicate the log
-	Tables   int      // in its log
+	Tables   int      // the number of tables in the node's log
 	Began    time.Time
 }
 
@@ -104,7 +104,7 @@ func (g *group) askReport(ctx context.Context, node string, request envelope) (r
 
 // survey asks nodes for their reports, until all have answered or failed, or it has enough. enough
 // may be nil.
-func (g *group) survey(ctx context.Context, nodes []string, op operation, enough func(reports) bool) reports {
+func (g *group) survey(ctx context.Context, nodes []string, request envelope, enough func(reports) bool) reports {
 	var asking task.Group
 	defer asking.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -114,7 +114,7 @@ func (g *group) survey(ctx context.Context, nodes []string, op operation, enough
 		asking.Go(func() error {
 			var r *report
 			defer func() { answers <- r }()
-			if answer, err := g.askReport(ctx, node, envelope{op: op}); err == nil {
+			if answer, err := g.askReport(ctx, node, request); err == nil {
 				r = &answer
 			}
 			return nil

@@ -14,7 +14,7 @@ import (
 // Edit is what a commit does to one table.
 type Edit struct {
 	ID  string
-	Old *TableState // from which the edit was made; nil if the table is not in the log
+	Old *TableState // the state before the edit; nil if the table is not in the log
 	New *TableState // nil if the table is dropped
 	// Release, with a nil New, means that the table stays. The log forgets it, because an entry now
 	// says the same.
@@ -44,7 +44,7 @@ func (s *State) with(edits []Edit) (*State, error) {
 			next.ids.Delete(now.Name)
 		}
 	}
-	for _, e := range edits { // after all names are freed, because tables may swap them
+	for _, e := range edits { // all names are freed first, because tables may swap them
 		if !e.New.hasName() {
 			continue
 		}
@@ -85,9 +85,9 @@ func appendRecord(b []byte, s *State, edits []Edit) []byte {
 	return appendEdits(b, s, edits, slices.ContainsFunc(edits, func(e Edit) bool { return e.Tagged }))
 }
 
-func appendEdits(b []byte, s *State, edits []Edit, tagged bool) []byte {
+func appendEdits(b []byte, s *State, edits []Edit, tagged bool, ofLog ...field) []byte {
 	if tagged {
-		b = appendRecordFields(b, s, edits)
+		b = appendRecordFields(b, s, edits, ofLog...)
 	}
 	return appendList(b, edits, func(b []byte, e Edit) []byte {
 		old, t := cmp.Or(s.Tables.Get(e.ID), &TableState{}), e.New
@@ -122,7 +122,7 @@ func appendEdits(b []byte, s *State, edits []Edit, tagged bool) []byte {
 const (
 	noState = iota
 	plainState
-	clusterState // since format 11
+	clusterState // written since format 11
 )
 
 // appendClusterFields appends the kind of a state, and what only a node with a network changes.
@@ -133,7 +133,11 @@ func appendClusterFields(b []byte, old, t *TableState) []byte {
 		return append(b, plainState)
 	}
 	b = appendRanges(appendNumbers(append(b, clusterState), t.OldestSchema, t.Vacuumed), added)
-	e := t.Entry
+	return appendTableEntry(b, t.Entry)
+}
+
+// appendTableEntry appends the entry of a live table, without Name and View.
+func appendTableEntry(b []byte, e Entry) []byte {
 	for _, text := range []string{e.ID, e.Named.Node, e.Made.Node, e.Home, e.Maker, e.Replaces} {
 		b = codec.AppendText(b, text)
 	}
@@ -143,9 +147,14 @@ func appendClusterFields(b []byte, old, t *TableState) []byte {
 func (r *recordReader) clusterFields(t *TableState) {
 	t.OldestSchema, t.Vacuumed = r.Uvarint(), r.Uvarint()
 	t.AdoptedRows = t.AdoptedRows.With(readRanges(&r.Reader)...)
-	e := &t.Entry
-	e.ID, e.Named.Node, e.Made.Node, e.Home, e.Maker, e.Replaces = r.Text(), r.Text(), r.Text(), r.Text(), r.Text(), r.Text()
+	t.Entry = readTableEntry(&r.Reader)
+}
+
+func readTableEntry(r *codec.Reader) (e Entry) {
+	e.ID, e.Named.Node, e.Made.Node = r.Text(), r.Text(), r.Text()
+	e.Home, e.Maker, e.Replaces = r.Text(), r.Text(), r.Text()
 	e.Named.Count, e.Made.Count, e.Replicas = r.Uvarint(), r.Uvarint(), r.Count(maxReplicas)
+	return e
 }
 
 func samePiece(p, q *Piece) bool {
@@ -157,7 +166,7 @@ func appendSteps(b []byte, old, chunks []Chunk) []byte {
 		piece string
 		index int
 	}
-	var positions map[key]int // in old; most edits do without
+	var positions map[key]int // the chunks' indexes in old; most edits do without
 	var piece *Piece
 	at, kept := 0, 0
 	step := func(kind, n int) {
@@ -247,7 +256,9 @@ func apply(s *State, record []byte) (*State, []Edit, error) {
 	fields := readRecordFields(&r.Reader)
 	edits := readList(&r.Reader, func() Edit { return r.edit(s) })
 	for _, f := range fields {
-		f.readValue(&r.Reader, func(value *codec.Reader) { readEditField(value, f.tag, s, edits) })
+		if f.tag != tagTerms { // readState reads that field
+			f.readValue(&r.Reader, func(value *codec.Reader) { readEditField(value, f.tag, s, edits) })
+		}
 	}
 	if r.missing {
 		return nil, nil, fmt.Errorf("%w: a chunk that the commit changes is gone", ErrConflict)

@@ -26,14 +26,14 @@ type ReplicatedLog interface {
 
 // Replica is a node's copy of a replicated log, apart from the State. It never changes.
 type Replica struct {
-	ID         uint64 // of this copy; one that has lost entries needs another
+	ID         uint64 // a copy that has lost entries needs another id
 	Term, Vote uint64
 
-	Applied, AppliedTerm uint64     // of the last entry in the State
+	Applied, AppliedTerm uint64     // the index and term of the last entry in the State
 	Config               LogEntry   // the last configuration among these entries
 	Tail                 []LogEntry // the later entries, which may yet be replaced
 
-	TermChanges []TermChange // the last ones up to Applied, but for those that older releases applied
+	TermChanges []TermChange // the last changes up to Applied; an old log may lack some
 }
 
 // LogEntry is an entry of a replicated log.
@@ -54,8 +54,8 @@ type Batch struct {
 // Outcome is the result of applying an entry.
 type Outcome struct {
 	Index    uint64
-	State    *State // after the entry
-	Proposal uint64 // its ID, or 0
+	State    *State // the state after the entry
+	Proposal uint64 // the proposal's ID, or 0
 	Err      error  // why the proposal was rejected
 }
 
@@ -106,6 +106,13 @@ func (r *Replica) committing(index uint64) Batch {
 	return Batch{Term: r.Term, Vote: r.Vote, Commit: index}
 }
 
+// restore replaces the replica and the state. A snapshot with tagTerms makes its state tagged, so
+// all replicas begin like that, and encode equal states alike.
+func (c *logContent) restore(r Replica, s *State) {
+	c.replica, c.state = &r, s.sharing(c.state)
+	c.state.tagged = true
+}
+
 // accept adds a batch that Replica.check allows, and applies what is committed.
 func (c *logContent) accept(b Batch) (outcomes []Outcome) {
 	r := *c.replica
@@ -123,7 +130,7 @@ func (c *logContent) accept(b Batch) (outcomes []Outcome) {
 		}
 		o.State = c.state
 		outcomes = append(outcomes, o)
-		r.noteTerm(e)
+		r.noteTerm(e, o.Proposal)
 		r.Applied, r.AppliedTerm, r.Tail = e.Index, e.Term, r.Tail[1:]
 	}
 	if len(r.Tail) == 0 {
@@ -181,7 +188,7 @@ func readReplica(in *codec.Reader) *Replica {
 // EncodeSnapshot returns what another node needs to continue a log after the applied entries of r.
 func EncodeSnapshot(r *Replica, s *State) []byte {
 	applied := &Replica{Term: r.AppliedTerm, Applied: r.Applied, AppliedTerm: r.AppliedTerm, Config: r.Config}
-	return appendState(appendReplica(nil, applied), r, s, nil)
+	return appendState(appendReplica(nil, applied), r, withTermKeys(s, r.TermChanges), nil)
 }
 
 // DecodeSnapshot reads what EncodeSnapshot wrote. The Replica has no ID.

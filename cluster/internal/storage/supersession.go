@@ -12,8 +12,7 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// SupersededSuffix ends the name of a superseded table. Only nodes that do not know supersessions
-// show it.
+// SupersededSuffix ends the name of a superseded table, which no list of tables shows.
 const SupersededSuffix = "@replaced"
 
 // SupersededName returns the name that the entry of a table gets when it is superseded.
@@ -29,11 +28,11 @@ func WithSuffix(name, suffix string) string {
 type Supersession struct {
 	At     time.Time
 	Absent []string          // ids of the nodes that were missing then
-	Seen   map[string][]Span // by the node that made the segments, in order
+	Seen   map[string][]Span // the segments in order, by the node that made them
 	// Rows has the rows of these segments. A mark lacks them before protocol 9, or if they do not fit.
 	Rows RowRanges
 
-	Version uint64 // of the table in the commit log, or 0. Later commits were missed
+	Version uint64 // the table's version in the commit log, or 0. Later commits were missed
 }
 
 // Span stands for a segment, by the counters of the first and the last append in it.
@@ -69,7 +68,7 @@ func (r *Supersession) saw(e Entry) bool {
 
 const (
 	// rowsKey takes the place of a node's id before Supersession.Rows. Each range has four numbers,
-	// so that older releases read it as a span of a node without segments.
+	// so that nodes of protocol 8 read it as a span of a node without segments.
 	rowsKey       = "\x00rows"
 	maxSeenRanges = 1024
 )
@@ -81,7 +80,7 @@ func (r *Supersession) Mark() Mark {
 	for _, id := range r.Absent {
 		b = codec.AppendText(b, id)
 	}
-	if r.Version > 0 { // in the place of a node without an id
+	if r.Version > 0 { // the version stands in the place of a node without an id
 		b = codec.AppendText(codec.AppendText(b, ""), string(binary.AppendUvarint(nil, r.Version)))
 	}
 	if r.Rows != nil && len(r.Rows) <= maxSeenRanges {

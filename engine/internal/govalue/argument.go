@@ -10,11 +10,11 @@ import (
 )
 
 // Argument is a Go value for a parameter of a statement. Value or List is what it means where no
-// type is asked for, and all that nodes before protocol 8 read.
+// type is asked for.
 type Argument struct {
 	Value column.Value
-	List  []column.Value // of a slice, which IN takes as several values; nil for all else
-	Kind  sqltype.Kind   // of Value, or of the values of List; Interval for the nanoseconds of a duration
+	List  []column.Value // the elements of a slice, which IN takes as several values; nil for all else
+	Kind  sqltype.Kind   // the kind of Value or of List's values; Interval for a duration's nanoseconds
 	Datum *Datum         // nil if the other fields say all; it does not repeat the bytes in Value
 }
 

@@ -8,7 +8,6 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/legacy"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
@@ -18,28 +17,20 @@ var classStates = [...]string{Canceled: "57014", Timeout: "57014", Exhausted: "5
 	Corrupt: "XX001", NotFound: "42P01", Exists: "42P07", Conflict: "40001", Constraint: "23505", Unknown: "40003", NoMajority: "57P03"}
 
 // SQLState returns PostgreSQL's code for an error. Any error in the chain may have its own: see
-// package sqlstate. Otherwise the code follows from the cause, and for an error of an older node
-// from the message.
+// package sqlstate. Otherwise the code follows from the cause.
 func SQLState(err error) string {
 	class := ClassOf(err)
-	msg := err.Error()
 	other := "22000" // a statement has failed on its data
-	if e := (*syntax.Error)(nil); errors.As(err, &e) {
-		msg = e.Msg
-		if e.Pos >= 0 {
-			other = "42000" // the statement is wrong
-		}
+	if e := (*syntax.Error)(nil); errors.As(err, &e) && e.Pos >= 0 {
+		other = "42000" // the statement is wrong
 	}
 	own := sqlstate.Of(err)
-	older := errors.Is(err, legacy.ErrUncoded)
 	switch {
 	case class == Unknown, class == Conflict, class == NoMajority:
 	case errors.Is(err, cluster.ErrReplaced): // the name may have a table again
 		return classStates[Conflict]
 	case own != "" && class != Corrupt: // damage can look like any other error
 		return own
-	case older && class == Constraint && legacy.IsNotNull(msg):
-		return sqlstate.NotNullViolation
 	case errors.Is(err, ErrTooMany):
 		return "53300"
 	case errors.Is(err, ErrEnding), errors.Is(err, distribute.ErrClosed):
@@ -52,8 +43,6 @@ func SQLState(err error) string {
 		return "58P01"
 	case errors.As(err, new(*task.Panic)):
 		return "XX000"
-	case older:
-		return cmp.Or(classStates[class], legacy.SQLState(msg), other)
 	}
 	return cmp.Or(classStates[class], other)
 }

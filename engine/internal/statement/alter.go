@@ -87,7 +87,7 @@ func (d *definition) step(tx *cluster.Tx, parts, all []syntax.Alteration) (chang
 			return false, err
 		}
 	}
-	if col := d.find(a.Name.Name); a.Action == syntax.SetType && a.Text == "" && col >= 0 && d.typeOf(col).Is(s.core.Loader.Stored(a.Type)) {
+	if col := d.find(a.Name.Name); a.Action == syntax.SetType && a.Text == "" && col >= 0 && d.typeOf(col).Is(a.Type.Stored()) {
 		if d.Columns[col].Declared.Name == a.Type.DeclaredName() {
 			return false, nil
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
@@ -70,15 +71,15 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 	}
 	triedInts, warnings := false, s.warnings
 	made, n, err := try(func(n plan.Node) (plan.Node, sqltype.Schema) {
-		if rows, schema := s.core.Loader.ForTableOfInts(n); rows != nil {
+		if rows, schema := lower.ForTableOfInts(n); rows != nil {
 			triedInts = true
 			return rows, schema
 		}
-		return s.core.Loader.ForTable(n)
+		return lower.ForTable(n)
 	})
 	if triedInts && sqlstate.Of(err) == sqlstate.NumericValueOutOfRange {
 		s.warnings = warnings
-		return try(s.core.Loader.ForTable)
+		return try(lower.ForTable)
 	}
 	return made, n, err
 }
@@ -112,7 +113,7 @@ func (s *statement) columnsForTable(q *syntax.Query) (columns sqltype.Schema, er
 	_, err = s.tables.files.Describe(func() error {
 		b, err := s.tables.bind(s.ctx, q, s.args)
 		if err == nil {
-			_, columns = s.core.Loader.ForTable(b.Plan)
+			_, columns = lower.ForTable(b.Plan)
 		}
 		return err
 	})

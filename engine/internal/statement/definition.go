@@ -289,7 +289,7 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 		}
 		return d.codedErrorf(sqlstate.DuplicateColumn, a.Name, "", "%s has a column %s already", d.table, d.Columns[col].Name)
 	}
-	a.Type = d.s.core.Loader.Stored(a.Type)
+	a.Type = a.Type.Stored()
 	if slices.ContainsFunc(a.Parts, func(p syntax.Alteration) bool { return p.Action == syntax.AddIdentity }) {
 		a.Type = a.Type.Seen() // it counts in an INT
 	}
@@ -354,7 +354,7 @@ func (d *definition) alterColumn(col int, a syntax.Alteration) (err error) {
 	case syntax.RenameColumn:
 		return d.renameColumn(col, a)
 	case syntax.SetType:
-		a.Type = d.s.core.Loader.Stored(a.Type)
+		a.Type = a.Type.Stored()
 		typed := newColumn(c.Name, a)
 		typed.NotNull, typed.Identity, typed.Default = c.NotNull, c.Identity, c.Default
 		typed.IdentityStart, typed.Comment = c.IdentityStart, c.Comment

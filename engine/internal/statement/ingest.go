@@ -64,7 +64,7 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 	} else if err == nil {
 		name, err = s.nameOf(absolute.Name)
 	}
-	stored := s.core.Loader.StoredColumns(st.New)
+	stored := load.StoredColumns(st.New)
 	var w *load.Writer
 	var old *cluster.Replacement
 	if err == nil && !st.Replace {

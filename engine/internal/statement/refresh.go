@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -69,7 +70,7 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 	s.renewTables(false)
 	s.tables.strict = schema.Strict
 	s.tables.peeks = true // or a source that others keep changing would make every attempt conflict
-	rows, columns, err := s.bindForTable(q, s.core.Loader.ForTable)
+	rows, columns, err := s.bindForTable(q, lower.ForTable)
 	if err != nil {
 		return nil, inStoredSQL("materialized view "+name, err)
 	} else if _, err := tx.Truncate(s.ctx, name); err != nil {
