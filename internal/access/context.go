@@ -31,20 +31,5 @@ type Reader struct {
 	Owner  RoleID // of that view, as in Rights
 }
 
-type readerKey struct{}
-
-// WithReader returns a context in which r looks up tables.
-func WithReader(ctx context.Context, r Reader) context.Context {
-	return context.WithValue(ctx, readerKey{}, r)
-}
-
-// ReaderOf returns that of WithReader, or the zero value.
-func ReaderOf(ctx context.Context) Reader {
-	r, _ := ctx.Value(readerKey{}).(Reader)
-	return r
-}
-
-// ForDefinitions returns a context for looking up a table only for its columns, which are public.
-func ForDefinitions(ctx context.Context) context.Context {
-	return WithReader(ctx, Reader{InView: true})
-}
+// DefinitionsOnly looks up a table only for its columns, which are public. It passes all checks.
+var DefinitionsOnly = Reader{InView: true}

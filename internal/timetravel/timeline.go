@@ -1,7 +1,6 @@
 package timetravel
 
 import (
-	"context"
 	"fmt"
 	"strconv"
 	"strings"
@@ -12,21 +11,9 @@ import (
 
 // Point is the value of AT (…). The zero value stands for the last version.
 type Point struct {
-	Version string
-	Time    *time.Time
-}
-
-type pointKey struct{}
-
-// WithPoint returns a context in which a table that is looked up by its name is read as it was.
-func WithPoint(ctx context.Context, p Point) context.Context {
-	return context.WithValue(ctx, pointKey{}, p)
-}
-
-// PointOf returns what WithPoint has added to ctx.
-func PointOf(ctx context.Context) (p Point, ok bool) {
-	p, ok = ctx.Value(pointKey{}).(Point)
-	return p, ok
+	Version  string
+	Time     *time.Time
+	TimeText string // Time as the query has it; Iceberg and Delta parse it themselves
 }
 
 // place reports whether v comes before p, or after it. If it does neither, it is the version at p.

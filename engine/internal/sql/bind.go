@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -55,17 +56,22 @@ type purpose struct {
 }
 
 func (p purpose) bindQuery(ctx context.Context, q *syntax.Query, cat Catalogue, args []syntax.Arg) (*Bound, error) {
-	first := newBinder(ctx, q, cat)
-	first.purpose = p
+	b := newBinder(ctx, q, cat)
+	b.purpose = p
+	return b.bindStatement(args)
+}
+
+// bindStatement binds the query of a new binder, in as many attempts as that takes.
+func (b *binder) bindStatement(args []syntax.Arg) (*Bound, error) {
 	attempts := 0
-	o, err := first.fallback.readStatement(q, func(reading syntax.Reading) (outcome, error) {
-		b := first
+	o, err := b.fallback.readStatement(b.Query, func(reading syntax.Reading) (outcome, error) {
+		next := b
 		if attempts > 0 {
-			b = first.again()
+			next = b.again()
 		}
 		attempts++
-		b.reading = reading
-		return b.bindOrRelax(args)
+		next.reading = reading
+		return next.bindOrRelax(args)
 	})
 	if err != nil {
 		return nil, err
@@ -77,6 +83,7 @@ func (p purpose) bindQuery(ctx context.Context, q *syntax.Query, cat Catalogue, 
 func (b *binder) again() *binder {
 	v := newBinder(b.ctx, b.Query, b.cat)
 	v.purpose, v.tables, v.allowed, v.fallback, v.reading = b.purpose, b.tables, b.allowed, b.fallback, b.reading
+	v.reader = b.reader
 	return v
 }
 
@@ -188,6 +195,7 @@ type binder struct {
 	purpose
 	ctx         context.Context
 	cat         Catalogue
+	reader      access.Reader
 	zone        sessionZone
 	params      map[int]syntax.Arg           // by token
 	tables      map[string]plan.Table        // the tables found so far; a file has the key '+name

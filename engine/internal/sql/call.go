@@ -159,8 +159,8 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	} else if f == function.BuiltIn("NOW") && (b.isStrict() || b.hasVersions()) { // with microseconds
 		v.Str = time.Now().UTC().Format(time.DateTime + ".999999")
 	}
-	if r, ok := b.cat.(rebinder); ok {
-		v = r.FirstValue(x.String(), v)
+	if session := b.cat.Session(); session != nil {
+		v = session.FirstValue(x.String(), v)
 	}
 	c := &plan.Const{Value: v, Kind: plan.KindOf(x)}
 	if len(args) == 0 {

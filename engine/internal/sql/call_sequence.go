@@ -96,8 +96,8 @@ func (b *binder) sequence(e ast.Expr, anyOf access.Privilege, sc *scope) (Sequen
 	if err != nil || !name.Valid || b.cat.Session() == nil || b.noValues {
 		return nil, err
 	}
-	asCaller := access.WithReader(b.ctx, access.Reader{})
-	q, err := b.cat.Session().Sequence(asCaller, b.inPath(pgcatalog.ParseName(name.String())), anyOf)
+	var caller access.Reader // the owner of a view lends no rights on sequences
+	q, err := b.cat.Session().Sequence(b.ctx, caller, b.inPath(pgcatalog.ParseName(name.String())), anyOf)
 	if errors.Is(err, ErrNoTable) {
 		return nil, b.CodedErrorf(sqlstate.UndefinedTable, start(e), "CREATE SEQUENCE makes one", "unknown sequence %.100s", name)
 	}
@@ -109,7 +109,7 @@ func (b *binder) sequenceTable(name string) (*rel, error) {
 	if b.cat.Session() == nil {
 		return nil, nil
 	}
-	q, err := b.cat.Session().Sequence(b.ctx, b.inPath(name), access.Select)
+	q, err := b.cat.Session().Sequence(b.ctx, b.reader, b.inPath(name), access.Select)
 	if errors.Is(err, access.ErrDenied) {
 		return nil, err
 	} else if err != nil {

@@ -69,7 +69,7 @@ func (b *binder) userTableCall(f *function.Table, call *ast.Call, outer *scope) 
 	if b.cat.Session() == nil {
 		return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, call.Lo, "", "%s needs a session", f.Name)
 	}
-	if err := b.cat.Session().CheckTableFunc(b.ctx); err != nil {
+	if err := b.cat.Session().CheckTableFunc(b.ctx, b.reader); err != nil {
 		return nil, b.Wrap(call.Lo, "", err)
 	}
 	if err := b.wantArgs(call.Lo, len(f.Params), len(f.Params), call.Args, f.Usage); err != nil {

@@ -11,34 +11,46 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/timetravel"
 	"github.com/eau2db/eau2/sor"
 )
 
 // ErrNoTable is wrapped by the error of a Catalogue that has no table of the given name.
 var ErrNoTable = errors.New("no such table")
 
+// TableRef names a table, a view, a macro or a type.
+type TableRef struct {
+	Name   string // the name as it is written; see package names
+	Reader access.Reader
+	At     *timetravel.Point // nil without AT (…)
+}
+
+// FileRef names a file, as in SELECT … FROM 'commits.sor'.
+type FileRef struct {
+	Path     string
+	Options  *sor.Options // may be nil
+	FromNode bool         // the file is the node's, and not the client's
+	Reader   access.Reader
+}
+
 // Catalogue is all that the binder knows beyond the text of a query: its tables, its files and its
 // session.
 type Catalogue interface {
-	// Table returns the table with a name as it is written; see package names. The error wraps
-	// ErrNoTable if there is none. It checks the rights of the access.Reader of ctx.
-	Table(ctx context.Context, name string) (plan.Table, error)
+	// Table returns a table if the reader may use it. The error wraps ErrNoTable if there is none.
+	Table(ctx context.Context, ref TableRef) (plan.Table, error)
 	// Names returns the names of all tables, for suggestions.
 	Names() []string
 	// AttachedNames returns those of the attached database to which a written name belongs, or of all
 	// attached databases if it is "".
 	AttachedNames(ctx context.Context, near string) []string
 
-	// File returns a table with the rows of a file, as for SELECT … FROM 'commits.sor'. The options
-	// say how to read it, and may be nil.
-	File(ctx context.Context, path string, o *sor.Options) (plan.Table, error)
-	// NodeFile is File for a file of the node, where File has those of a client.
-	NodeFile(ctx context.Context, path string, o *sor.Options) (plan.Table, error)
+	// File returns a table with the rows of a file.
+	File(ctx context.Context, ref FileRef) (plan.Table, error)
 	// ListFiles returns a row for each file of a pattern: its name, and with content its text and
 	// size.
-	ListFiles(ctx context.Context, pattern string, content bool) ([][]column.Value, error)
+	ListFiles(ctx context.Context, reader access.Reader, pattern string, content bool) ([][]column.Value, error)
 	// ParquetMetadata returns a row for each column chunk of the Parquet files of some patterns.
-	ParquetMetadata(ctx context.Context, patterns []string) (*plan.Values, error)
+	ParquetMetadata(ctx context.Context, reader access.Reader, patterns []string) (*plan.Values, error)
 	// HasPartitionColumn reports whether directories give a file of the statement such a column.
 	HasPartitionColumn(name string) bool
 
@@ -64,12 +76,17 @@ type Session interface {
 	// EncodesTimes reports whether the protocol of the client writes instants in that zone itself.
 	EncodesTimes() bool
 	// Sequence returns the sequence with a name as it is written. The error wraps ErrNoTable if there
-	// is none. The access.Reader of ctx needs one of some privileges on it.
-	Sequence(ctx context.Context, name string, anyOf access.Privilege) (Sequence, error)
+	// is none. The reader needs one of some privileges on it.
+	Sequence(ctx context.Context, reader access.Reader, name string, anyOf access.Privilege) (Sequence, error)
 	// Generator returns the random numbers of SETSEED. It is nil until a call asks to create it.
 	Generator(create bool) *function.Generator
-	// CheckTableFunc returns an error unless the statement may call a user-defined table function.
-	CheckTableFunc(ctx context.Context) error
+	// CheckTableFunc returns an error unless the reader may call a user-defined table function.
+	CheckTableFunc(ctx context.Context, reader access.Reader) error
+	// HasVersions reports whether any table has a history.
+	HasVersions() bool
+	// FirstValue returns the value that a call such as NOW() has had first in the statement. That is
+	// v, unless the statement is bound again, as it is after choosing the files of a table.
+	FirstValue(call string, v column.Value) column.Value
 	// ProcessID returns the number of the client's connection, or 0.
 	ProcessID() int64
 	// PGCatalog returns the catalogue of PostgreSQL as the session sees it.
@@ -99,25 +116,21 @@ var (
 	errCannotRun = errors.New("queries cannot run here")
 )
 
-func (EmptyCatalogue) Table(context.Context, string) (plan.Table, error) { return nil, ErrNoTable }
-func (EmptyCatalogue) Names() []string                                   { return nil }
-func (EmptyCatalogue) AttachedNames(context.Context, string) []string    { return nil }
-func (EmptyCatalogue) HasPartitionColumn(string) bool                    { return false }
-func (EmptyCatalogue) Session() Session                                  { return nil }
+func (EmptyCatalogue) Table(context.Context, TableRef) (plan.Table, error) { return nil, ErrNoTable }
+func (EmptyCatalogue) Names() []string                                     { return nil }
+func (EmptyCatalogue) AttachedNames(context.Context, string) []string      { return nil }
+func (EmptyCatalogue) HasPartitionColumn(string) bool                      { return false }
+func (EmptyCatalogue) Session() Session                                    { return nil }
 
-func (EmptyCatalogue) File(context.Context, string, *sor.Options) (plan.Table, error) {
+func (EmptyCatalogue) File(context.Context, FileRef) (plan.Table, error) {
 	return nil, errNoFiles
 }
 
-func (EmptyCatalogue) NodeFile(context.Context, string, *sor.Options) (plan.Table, error) {
+func (EmptyCatalogue) ListFiles(context.Context, access.Reader, string, bool) ([][]column.Value, error) {
 	return nil, errNoFiles
 }
 
-func (EmptyCatalogue) ListFiles(context.Context, string, bool) ([][]column.Value, error) {
-	return nil, errNoFiles
-}
-
-func (EmptyCatalogue) ParquetMetadata(context.Context, []string) (*plan.Values, error) {
+func (EmptyCatalogue) ParquetMetadata(context.Context, access.Reader, []string) (*plan.Values, error) {
 	return nil, errNoFiles
 }
 
@@ -131,9 +144,9 @@ type typeCatalogue struct {
 	of Catalogue
 }
 
-func (c typeCatalogue) Table(ctx context.Context, name string) (plan.Table, error) {
-	if !names.Type.Has(name) {
+func (c typeCatalogue) Table(ctx context.Context, ref TableRef) (plan.Table, error) {
+	if !names.Type.Has(ref.Name) {
 		return nil, ErrNoTable
 	}
-	return c.of.Table(ctx, name)
+	return c.of.Table(ctx, ref)
 }

@@ -14,11 +14,14 @@ import (
 // Tables, literals and casts give values their sqltype.Domain, and package plan passes it on. This
 // file has what depends on the dialect.
 
+// declaredTable is a table that knows how its columns were declared.
+type declaredTable interface {
+	Declaration(col int) sqltype.Declaration
+}
+
 // declaredKinds returns the kinds of the columns of a table, with their domains.
 func (b *binder) declaredKinds(t plan.Table) (sqltype.Kinds, error) {
-	stored, ok := t.(interface {
-		Declaration(col int) sqltype.Declaration
-	})
+	stored, ok := t.(declaredTable)
 	if !ok {
 		return t.Kinds(), nil
 	}

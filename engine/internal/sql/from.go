@@ -178,17 +178,20 @@ func (b *binder) inPath(written string) string {
 
 // findTable returns the table with a name as the query has it.
 func (b *binder) findTable(written string) (plan.Table, error) {
-	written = b.inPath(written)
-	return b.find(written, func() (plan.Table, error) { return b.cat.Table(b.ctx, written) })
+	return b.findObject(b.inPath(written))
+}
+
+// findObject returns a table, a macro or a type of the catalogue.
+func (b *binder) findObject(name string) (plan.Table, error) {
+	ref := TableRef{Name: name, Reader: b.reader}
+	return b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, ref) })
 }
 
 // file binds the file with a name, which is at token at.
 func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
-	open := b.cat.File
-	if e.FromNode {
-		open = b.cat.NodeFile
-	}
-	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) { return open(b.ctx, name, e.Options) })
+	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) {
+		return b.cat.File(b.ctx, FileRef{Path: name, Options: e.Options, FromNode: e.FromNode, Reader: b.reader})
+	})
 	if err != nil {
 		return nil, b.Wrap(at, "", err)
 	}
@@ -294,7 +297,7 @@ type tableUse struct {
 
 // find calls ask for a table, but only once in a statement for each access.Reader.
 func (b *binder) find(key string, ask func() (plan.Table, error)) (plan.Table, error) {
-	use := tableUse{key, access.ReaderOf(b.ctx)}
+	use := tableUse{key, b.reader}
 	if b.tables[key] == nil || !b.allowed[use] {
 		t, err := ask()
 		if err != nil {

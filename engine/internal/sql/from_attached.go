@@ -8,9 +8,9 @@ import (
 	"github.com/eau2db/eau2/internal/names"
 )
 
-// Within returns the catalogue in which the query of a view is bound. That of an attached database
+// inDatabase returns the catalogue in which the query of a view is bound. That of an attached database
 // sees only the objects of this database, and no files.
-func Within(c Catalogue, database string) Catalogue {
+func inDatabase(c Catalogue, database string) Catalogue {
 	if database != "" {
 		return attachedCatalogue{outer: c, database: database}
 	}
@@ -23,8 +23,9 @@ type attachedCatalogue struct {
 	database string
 }
 
-func (c attachedCatalogue) Table(ctx context.Context, name string) (plan.Table, error) {
-	return c.outer.Table(ctx, names.InDatabase(c.database, name))
+func (c attachedCatalogue) Table(ctx context.Context, ref TableRef) (plan.Table, error) {
+	ref.Name = names.InDatabase(c.database, ref.Name)
+	return c.outer.Table(ctx, ref)
 }
 
 func (c attachedCatalogue) Values(ctx context.Context, n plan.Node) ([]column.Value, error) {

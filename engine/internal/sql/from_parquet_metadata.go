@@ -26,7 +26,7 @@ func (b *binder) parquetMetadata(call *ast.Call) (*rel, error) {
 		patterns = []string{path.Str}
 	}
 	var v *plan.Values
-	if v, err = b.cat.ParquetMetadata(b.ctx, patterns); err != nil {
+	if v, err = b.cat.ParquetMetadata(b.ctx, b.reader, patterns); err != nil {
 		return nil, b.Wrap(at, "", err)
 	}
 	return relOf(v), nil

@@ -96,7 +96,7 @@ func (b *binder) fileFunction(e *ast.Source, call *ast.Call) (*rel, error) {
 		v.Add("size", intType)
 	}
 	for _, pattern := range patterns {
-		rows, err := b.cat.ListFiles(b.ctx, pattern, call.Name != "GLOB")
+		rows, err := b.cat.ListFiles(b.ctx, b.reader, pattern, call.Name != "GLOB")
 		if err != nil {
 			return nil, b.Wrap(at, "", err)
 		}

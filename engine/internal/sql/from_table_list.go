@@ -32,7 +32,7 @@ func (b *binder) schemaTable(name string, at int) (*rel, error) {
 // columnList returns information_schema.columns. Its name is token at.
 func (b *binder) columnList(at int) (*rel, error) {
 	v, err := pgcatalog.ColumnList(b.allNames(), func(name string) (plan.Table, error) {
-		t, err := b.cat.Table(access.ForDefinitions(b.ctx), names.Absolute(name))
+		t, err := b.cat.Table(b.ctx, TableRef{Name: names.Absolute(name), Reader: access.DefinitionsOnly})
 		if errors.Is(err, ErrNoTable) {
 			return nil, nil // dropped meanwhile
 		}

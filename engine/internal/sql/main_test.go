@@ -6,13 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"go.uber.org/goleak"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/sor"
+	"go.uber.org/goleak"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -65,18 +63,18 @@ func newCatalogue(spec string) fakeCatalogue {
 	return c
 }
 
-func (c fakeCatalogue) Table(ctx context.Context, name string) (plan.Table, error) {
-	if t, ok := c.tables[name]; ok {
+func (c fakeCatalogue) Table(ctx context.Context, ref TableRef) (plan.Table, error) {
+	if t, ok := c.tables[ref.Name]; ok {
 		return t, nil
 	}
-	return nil, fmt.Errorf("%w: %s", ErrNoTable, name)
+	return nil, fmt.Errorf("%w: %s", ErrNoTable, ref.Name)
 }
 
-func (c fakeCatalogue) File(ctx context.Context, path string, _ *sor.Options) (plan.Table, error) {
-	if t, ok := c.tables[path]; ok {
+func (c fakeCatalogue) File(ctx context.Context, ref FileRef) (plan.Table, error) {
+	if t, ok := c.tables[ref.Path]; ok {
 		return t, nil
 	}
-	return nil, fmt.Errorf("open %s: no such file", path)
+	return nil, fmt.Errorf("open %s: no such file", ref.Path)
 }
 
 func (c fakeCatalogue) Names() []string {

@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -71,7 +70,7 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 		return nil, nil
 	}
 	t := b.catalog().Table(schema, n.Name)
-	t.Reader = access.ReaderOf(b.ctx)
+	t.Reader = b.reader
 	r, err := b.declaredScan(t)
 	if err != nil {
 		return nil, err

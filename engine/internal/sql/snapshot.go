@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"context"
 	"errors"
 
 	"github.com/eau2db/eau2/column"
@@ -9,31 +8,24 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
 
-// rebinder is a Catalogue that chooses the files of a table by one binding of a query, and runs the
-// next. Calls such as NOW() must have the same value in both.
-type rebinder interface {
-	FirstValue(call string, v column.Value) column.Value
-}
-
 // hasVersions reports whether any table has a history. NOW() must then tell its versions apart.
 func (b *binder) hasVersions() bool {
-	c, ok := b.cat.(interface{ HasVersions() bool })
-	return ok && c.HasVersions()
+	session := b.cat.Session()
+	return session != nil && session.HasVersions()
 }
 
 // tableAt binds a table with AT (…): one with a history, or one of an attached catalogue.
 func (b *binder) tableAt(e *ast.Source, n *ast.Name, written string) (*rel, error) {
 	at := n.Hi
-	ctx, err := b.contextAt(e.At)
+	point, err := b.pointAt(e.At)
 	if err != nil {
 		return nil, err
 	}
-	t, err := b.cat.Table(ctx, b.inPath(written))
+	t, err := b.cat.Table(b.ctx, TableRef{Name: b.inPath(written), Reader: b.reader, At: point})
 	if errors.Is(err, ErrNoTable) {
 		unknown := b.CodedErrorf(sqlstate.UndefinedTable, at, syntax.AtIsFor, "unknown table %s", written)
 		unknown.Err = err
@@ -48,20 +40,19 @@ func (b *binder) tableAt(e *ast.Source, n *ast.Name, written string) (*rel, erro
 	return r.as(aliasOf(e, n.Name)).ofTable(t), b.charge(at, len(t.Fields()))
 }
 
-// contextAt returns a context in which the catalogue opens the version that AT (…) chooses. Without
-// the values of its parameters, that is the last one.
-func (b *binder) contextAt(at *ast.At) (context.Context, error) {
+// pointAt returns the version that AT (…) chooses. Without the values of its parameters, that is
+// the last one.
+func (b *binder) pointAt(at *ast.At) (*timetravel.Point, error) {
 	x, v, err := b.valueAt(at)
 	switch {
 	case err != nil:
 		return nil, err
 	case b.noValues && b.hasTyped(at.X):
-		return timetravel.WithPoint(b.ctx, timetravel.Point{}), nil
+		return &timetravel.Point{}, nil
 	case !v.Valid || v.String() == "":
 		return nil, b.CodedErrorf(sqlstate.InvalidParameterValue, start(at.X), "", "the value of AT is NULL or empty")
 	case !at.ByTime:
-		ctx := readoptions.WithTable(b.ctx, readoptions.Table{Snapshot: v.String()})
-		return timetravel.WithPoint(ctx, timetravel.Point{Version: v.String()}), nil
+		return &timetravel.Point{Version: v.String()}, nil
 	}
 	instant, err := eval.Constant(b.inZone(x, zonedType))
 	t, isTime := plan.KindOf(x).Time(instant.Str)
@@ -69,8 +60,7 @@ func (b *binder) contextAt(at *ast.At) (context.Context, error) {
 		return nil, b.CodedErrorf(sqlstate.InvalidDatetimeFormat, start(at.X), "",
 			"AT needs a time such as '2024-01-31 12:00:00', not %.100s", v)
 	}
-	ctx := readoptions.WithTable(b.ctx, readoptions.Table{Time: v.Str})
-	return timetravel.WithPoint(ctx, timetravel.Point{Time: new(t.UTC())}), nil
+	return &timetravel.Point{Time: new(t.UTC()), TimeText: v.Str}, nil
 }
 
 // valueAt binds and computes the expression of AT (…).

@@ -92,7 +92,7 @@ type bindBody func(v *binder) (outcome, error)
 // macro's text. It returns false if there is no macro of that name.
 func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o outcome, found bool, err error) {
 	key, name := syntax.MacroName(writtenName(e)), strings.ToLower(writtenName(e))
-	t, err := b.find(key, func() (plan.Table, error) { return b.cat.Table(b.ctx, key) })
+	t, err := b.findObject(key)
 	switch {
 	case errors.Is(err, ErrNoTable), err == nil && t.Traits().View == "":
 		return o, false, nil
@@ -116,7 +116,7 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o ou
 	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
 	o, err = b.readNested(m.Query, len(m.Params), func(reading syntax.Reading) (outcome, error) {
 		v := b.nested(m.Query, key)
-		v.ctx = access.WithReader(b.ctx, access.Reader{}) // also in a view, it has the rights of the caller
+		v.reader = access.Reader{} // also in a view, it has the rights of the caller
 		v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: slices.Clone(args)}, b.sizes, b.depth
 		v.inExpr, v.reading = true, reading
 		if err := v.completeArgs(sc); err != nil {

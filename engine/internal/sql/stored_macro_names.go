@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
@@ -30,7 +29,7 @@ func (b *binder) hasMacro(name string, table bool) bool {
 	if slices.Contains(b.views, key) && !closesCycle {
 		return false
 	}
-	t, err := b.find(key, func() (plan.Table, error) { return b.cat.Table(b.ctx, key) })
+	t, err := b.findObject(key)
 	if err != nil {
 		return !errors.Is(err, ErrNoTable) // the call of the macro reports it
 	}

@@ -71,11 +71,11 @@ func (b *binder) view(at int, name string, view contract.Traits, columns []colum
 	q.Stored.Name, q.Stored.Columns = "view "+name, columns
 	cat, tables := b.cat, b.tables
 	if view.Database != "" {
-		cat, tables = Within(b.cat, view.Database), map[string]plan.Table{}
+		cat, tables = inDatabase(b.cat, view.Database), map[string]plan.Table{}
 	}
 	o, err := b.readNested(q, 0, func(reading syntax.Reading) (outcome, error) {
 		v := b.nested(q, name)
-		v.ctx, v.cat, v.tables, v.reading = InView(b.ctx, view), cat, tables, reading
+		v.reader, v.cat, v.tables, v.reading = b.readerIn(view), cat, tables, reading
 		return v.bind(nil)
 	})
 	if err != nil {
@@ -85,13 +85,24 @@ func (b *binder) view(at int, name string, view contract.Traits, columns []colum
 	return o.rel, b.charge(at, b.budget-o.binder.budget)
 }
 
-// InView returns the context in which the query of a view is bound. If the engine stores the view,
-// its owner reads the tables.
-func InView(ctx context.Context, view contract.Traits) context.Context {
-	if view.BaseID == "" || view.Database != "" {
-		return ctx
+// BindView is Bind for the query of a view.
+func BindView(ctx context.Context, view plan.Table, cat Catalogue) (*Bound, error) {
+	q, err := ParseView(view.Traits().View)
+	if err != nil {
+		return nil, err
 	}
-	return access.WithReader(ctx, access.Reader{InView: true, Owner: view.Owner})
+	q.Stored.Name, q.Stored.Columns = "view "+view.Name(), view.Fields()
+	b := newBinder(ctx, q, inDatabase(cat, view.Traits().Database))
+	b.reader = b.readerIn(view.Traits())
+	return b.bindStatement(nil)
+}
+
+// readerIn returns whose rights count in a view: those of its owner, if the engine stores it.
+func (b *binder) readerIn(view contract.Traits) access.Reader {
+	if view.BaseID == "" || view.Database != "" {
+		return b.reader
+	}
+	return access.Reader{InView: true, Owner: view.Owner}
 }
 
 // nested returns the binder for the text of a view or macro that b uses.
@@ -100,6 +111,7 @@ func (b *binder) nested(q *syntax.Query, name string) *binder {
 	v.tables, v.once, v.budget, v.views = b.tables, b.once, b.budget, append(slices.Clone(b.views), name)
 	v.defining, v.runsCTEs, v.allowed, v.fallback, v.inBranch = b.defining, b.runsCTEs, b.allowed, b.fallback, b.inBranch
 	v.untyped, v.varies, v.showsTypes, v.allMembers = b.untyped, b.varies, b.showsTypes, b.allMembers
+	v.reader = b.reader
 	return v
 }
 

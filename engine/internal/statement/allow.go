@@ -138,10 +138,13 @@ func (s *statement) allow(anyOf access.Privilege, name string) error {
 	return s.session.Allow(s.ctx, anyOf, name)
 }
 
-// allow is Session.Allow in the snapshot of s, for the access.Reader of ctx. As in PostgreSQL, the
+// caller is the reader outside views: the current role of the session.
+var caller access.Reader
+
+// allow is Session.Allow for a reader, in the snapshot of the statement. As in PostgreSQL, the
 // owner of a view needs no privilege on schemas.
-func (s *Tables) allow(ctx context.Context, anyOf access.Privilege, name string) (err error) {
-	switch reader := access.ReaderOf(ctx); {
+func (s *Tables) allow(ctx context.Context, reader access.Reader, anyOf access.Privilege, name string) (err error) {
+	switch {
 	case s.unchecked:
 	case reader.InView:
 		err = s.core.allow(ctx, s.snapshot(), catalog.OwnerOf(reader.Owner), anyOf, name)
@@ -158,13 +161,13 @@ func (s *Tables) allow(ctx context.Context, anyOf access.Privilege, name string)
 }
 
 // allowRead is allow for an object that a query names. All roles may use macros and types.
-func (s *Tables) allowRead(ctx context.Context, name string) error {
+func (s *Tables) allowRead(ctx context.Context, reader access.Reader, name string) error {
 	if names.Macro.Has(name) || names.Type.Has(name) {
 		return nil
-	} else if err := s.allow(ctx, access.Select, name); err != nil || !s.forUpdate {
+	} else if err := s.allow(ctx, reader, access.Select, name); err != nil || !s.forUpdate {
 		return err
 	}
-	return s.allow(ctx, access.Update, name)
+	return s.allow(ctx, reader, access.Update, name)
 }
 
 // allowChange is allow for the table of a change, once that is locked and the statement is bound.
@@ -174,18 +177,18 @@ func (s *Tables) allowChange(ctx context.Context, q *syntax.Query, bound *sql.Ch
 		needed = append(needed, access.Select)
 	}
 	for _, p := range needed {
-		if err := s.allow(ctx, p, q.Target.Name); err != nil {
+		if err := s.allow(ctx, caller, p, q.Target.Name); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// allowExternal returns an error unless the access.Reader of ctx may read something that has no
-// privileges, such as a file.
-func (s *Tables) allowExternal(ctx context.Context, what string) error {
+// allowExternal returns an error unless the reader may read something that has no privileges,
+// such as a file.
+func (s *Tables) allowExternal(ctx context.Context, reader access.Reader, what string) error {
 	limited := s.limited
-	if reader := access.ReaderOf(ctx); reader.InView {
+	if reader.InView {
 		limited = !s.core.Roles(ctx).IsSuper(catalog.OwnerOf(reader.Owner))
 	}
 	if limited {

@@ -11,10 +11,11 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/timetravel"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -56,25 +57,27 @@ func (s *Tables) closeAttached() {
 
 // attachedTable returns the table of an attached database that a written name means, and its name
 // with a schema. It returns nil if the name can only be that of an object of the engine.
-func (s *Tables) attachedTable(ctx context.Context, written string) (_ plan.Table, absolute string, _ error) {
-	for _, name := range s.session.inAttached(s.snapshot(), written) {
+func (s *Tables) attachedTable(ctx context.Context, ref sql.TableRef) (_ plan.Table, absolute string, _ error) {
+	for _, name := range s.session.inAttached(s.snapshot(), ref.Name) {
 		s.uncacheable = true
-		t, err := s.openAttached(ctx, name)
+		t, err := s.openAttached(ctx, name, ref.Reader, ref.At)
 		switch {
 		case err == nil:
 			return t, name.In(name.database), nil
 		case !errors.Is(err, foreign.ErrNoTable):
 			s.stale = s.stale || errors.Is(err, cluster.ErrStaleSnapshot)
 			return nil, "", fmt.Errorf("%s: %w", name.database, err)
-		case written != name.Table:
+		case ref.Name != name.Table:
 			return nil, "", fmt.Errorf("%w: %w", sql.ErrNoTable, cluster.ErrNoTable)
 		}
 	}
 	return nil, "", nil
 }
 
-func (s *Tables) openAttached(ctx context.Context, name attachedName) (plan.Table, error) {
-	if err := s.allowExternal(ctx, "an attached database"); err != nil {
+func (s *Tables) openAttached(
+	ctx context.Context, name attachedName, reader access.Reader, at *timetravel.Point,
+) (plan.Table, error) {
+	if err := s.allowExternal(ctx, reader, "an attached database"); err != nil {
 		return nil, err
 	}
 	s.attachedMu.Lock()
@@ -95,8 +98,11 @@ func (s *Tables) openAttached(ctx context.Context, name attachedName) (plan.Tabl
 	if t.Context != nil {
 		ctx = t.Context(ctx)
 	}
-	o := &sor.Options{SQL: readoptions.Options{Table: readoptions.TableOf(ctx)}}
+	o := new(sor.Options)
 	o.SQL.Table.Format = t.Format
+	if at != nil {
+		o.SQL.Table.Snapshot, o.SQL.Table.Time = at.Version, at.TimeText
+	}
 	return s.files.Table(lakehouse.FromCatalog(ctx, s.permitFile), t.Location, o)
 }
 
@@ -153,7 +159,7 @@ func (s *Tables) AttachedNames(ctx context.Context, near string) (all []string) 
 // describeAttached returns the columns of one of AttachedNames. Any goroutine may call it.
 func (s *Tables) describeAttached(ctx context.Context, listed string) sqltype.Schema {
 	for _, name := range s.session.inAttached(s.snapshot(), listed) {
-		t, err := s.openAttached(ctx, name)
+		t, err := s.openAttached(ctx, name, caller, nil)
 		if err == nil {
 			return sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen()
 		}

@@ -149,7 +149,7 @@ func (s *Tables) bindStatement(ctx context.Context, st syntax.Statement, text st
 			if _, err := s.session.resolve(s.snapshot(), change.Table.Name); err != nil {
 				return err
 			}
-			t, err := s.Table(access.ForDefinitions(ctx), change.Table.Name)
+			t, err := s.Table(ctx, sql.TableRef{Name: change.Table.Name, Reader: access.DefinitionsOnly})
 			target, ok := t.(*cluster.Table)
 			if err == nil && (!ok || target.View() != "") {
 				err = sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a view, and only a table can be changed", t.Name())

@@ -16,7 +16,7 @@
 //
 // Core.allow (allow.go) makes every check. A statement is checked before it takes locks, by its
 // case in authorize.go, and again when it has them (requirement.go). Reads are checked where names are
-// resolved, in [Tables.Table], which a cached plan also calls at each use. There the context says
+// resolved, in [Tables.Table], which a cached plan also calls at each use. There a reader says
 // whether the caller reads, or the owner of a view. Tokens and superusers skip all this, except in
 // the views of other roles.
 //

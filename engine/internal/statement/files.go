@@ -55,8 +55,7 @@ func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, erro
 	return b, err
 }
 
-// FirstValue returns the value that a call such as NOW() has had first in the statement. That is v,
-// unless the statement is bound again.
+// FirstValue implements sql.Session.
 func (s *Tables) FirstValue(call string, v column.Value) column.Value {
 	s.mu.Lock()
 	defer s.mu.Unlock()

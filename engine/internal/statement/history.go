@@ -73,10 +73,10 @@ func (s *Session) timeline(now cluster.Snapshot, written string) (string, timetr
 	return "", nil, fmt.Errorf("%w: %w", sql.ErrNoTable, cluster.ErrNoTable)
 }
 
-// tableAt returns the table that had a written name at p, as it was.
-func (s *Tables) tableAt(ctx context.Context, written string, p timetravel.Point) (plan.Table, error) {
-	s.uncacheable, s.point = true, &p
-	v, err := s.versionAt(ctx, written, p)
+// tableAt returns the table that had the name at ref.At, as it was.
+func (s *Tables) tableAt(ctx context.Context, ref sql.TableRef) (plan.Table, error) {
+	s.uncacheable, s.point = true, ref.At
+	v, err := s.versionAt(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
@@ -86,21 +86,21 @@ func (s *Tables) tableAt(ctx context.Context, written string, p timetravel.Point
 // HasVersions reports whether any table has a history.
 func (s *Tables) HasVersions() bool { return s.core.Node.Snapshot().HasVersions() }
 
-func (s *Tables) versionAt(ctx context.Context, written string, p timetravel.Point) (*openVersion, error) {
-	name, versions, err := s.session.timeline(s.snapshot(), written)
+func (s *Tables) versionAt(ctx context.Context, ref sql.TableRef) (*openVersion, error) {
+	name, versions, err := s.session.timeline(s.snapshot(), ref.Name)
 	if err != nil {
 		return nil, err
 	} else if versions == nil {
 		return nil, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState,
 			"%s has no history: %s", name, syntax.AtIsFor)
 	}
-	v, err := versions.Find(p)
+	v, err := versions.Find(*ref.At)
 	if err != nil { // it tells of other versions
-		return nil, cmp.Or(s.allowVersion(ctx, name, versions[len(versions)-1]), err)
-	} else if err := s.allowVersion(ctx, name, v); err != nil {
+		return nil, cmp.Or(s.allowVersion(ctx, ref.Reader, name, versions[len(versions)-1]), err)
+	} else if err := s.allowVersion(ctx, ref.Reader, name, v); err != nil {
 		return nil, err
 	}
-	if p.Time != nil && v.Until.Truncate(time.Second).Equal(*p.Time) {
+	if ref.At.Time != nil && v.Until.Truncate(time.Second).Equal(*ref.At.Time) {
 		Warn(ctx, fmt.Sprintf("the time has whole seconds, and %s changed later in that second: this is version %d, "+
 			"and SHOW HISTORY lists the others", name, v.Number))
 	}

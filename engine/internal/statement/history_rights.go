@@ -12,8 +12,8 @@ import (
 // allowVersion returns an error unless the reader may read a version under a stored name. It needs
 // SELECT on the table that has the name now, and on that of the version. Nobody can revoke a grant
 // on a dropped table, so that counts only beside one on a successor with the same owner.
-func (s *Tables) allowVersion(ctx context.Context, name string, v timetravel.Version) error {
-	if s.allowExternal(ctx, "") == nil { // a superuser
+func (s *Tables) allowVersion(ctx context.Context, reader access.Reader, name string, v timetravel.Version) error {
+	if s.allowExternal(ctx, reader, "") == nil { // a superuser
 		return nil
 	}
 	now, needed := s.snapshot(), access.Select
@@ -23,7 +23,7 @@ func (s *Tables) allowVersion(ctx context.Context, name string, v timetravel.Ver
 			needed = access.Own
 		}
 	}
-	return cmp.Or(checkCommitted(now, v), s.allow(ctx, access.Select, name), s.allow(ctx, needed, v.Table))
+	return cmp.Or(checkCommitted(now, v), s.allow(ctx, reader, access.Select, name), s.allow(ctx, reader, needed, v.Table))
 }
 
 // readableVersions returns those that s may read under a stored name, or for "" under their own.
@@ -31,7 +31,7 @@ func (s *statement) readableVersions(
 	name string, all timetravel.Timeline,
 ) (readable timetravel.Timeline, denied error) {
 	for _, v := range all {
-		if err := s.tables.allowVersion(s.ctx, cmp.Or(name, v.Name), v); err != nil {
+		if err := s.tables.allowVersion(s.ctx, caller, cmp.Or(name, v.Name), v); err != nil {
 			denied = err
 		} else {
 			readable = append(readable, v)

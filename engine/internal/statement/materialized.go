@@ -72,10 +72,13 @@ func (s *statement) storeMaterializedView(st *syntax.CreateMaterializedView, nam
 	return w.Commit(s.ctx)
 }
 
+// definedTable is a table of the engine, or of an attached directory.
+type definedTable interface{ Schema() cluster.Schema }
+
 // checkPopulated returns an error if t is a materialized view that cannot be read yet. A statement
 // that only binds its query may use one.
 func (s *Tables) checkPopulated(t plan.Table) error {
-	stored, ok := t.(interface{ Schema() cluster.Schema }) // also in an attached directory
+	stored, ok := t.(definedTable)
 	mayBeUnpopulated := ok && t.Chunks() == 0 && t.Traits().View == ""
 	if s.dry || !mayBeUnpopulated || !stored.Schema().Materialized.Unpopulated {
 		return nil

@@ -9,13 +9,14 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
 // ParquetMetadata implements sql.Catalogue.
-func (s *Tables) ParquetMetadata(ctx context.Context, patterns []string) (*plan.Values, error) {
+func (s *Tables) ParquetMetadata(ctx context.Context, reader access.Reader, patterns []string) (*plan.Values, error) {
 	v := &plan.Values{}
 	v.Add("file_name", sqltype.Type{Storage: column.String})
 	for _, f := range parquet.MetadataFields {
@@ -24,7 +25,7 @@ func (s *Tables) ParquetMetadata(ctx context.Context, patterns []string) (*plan.
 	s.uncacheable = true
 	for _, pattern := range patterns {
 		address := objstore.Parse(pattern)
-		if err := cmp.Or(s.noFiles, s.allowExternal(ctx, nodeFile)); err != nil {
+		if err := cmp.Or(s.noFiles, s.allowExternal(ctx, reader, nodeFile)); err != nil {
 			return nil, fmt.Errorf("file %s: %w", address, err)
 		}
 		found, err := objstore.Find(ctx, address)

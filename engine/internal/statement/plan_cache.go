@@ -262,7 +262,7 @@ func (s *statement) tablesOf(t *template) []plan.Table {
 func (s *statement) permittedTables(t *template) []plan.Table {
 	wanted, last := permit{s.session.CurrentRole(s.ctx), s.tables.snapshot().Serial()}, t.allowed.Load()
 	if last != nil && *last == wanted {
-		return s.tables.versions(s.ctx, t.tables, func(context.Context, string) error { return nil })
+		return s.tables.versions(s.ctx, t.tables, func(context.Context, access.Reader, string) error { return nil })
 	}
 	tables := s.tables.versions(s.ctx, t.tables, s.tables.allowRead)
 	// Another call on the session may have set a role meanwhile.
@@ -276,11 +276,7 @@ func (s *statement) permittedTables(t *template) []plan.Table {
 func (s *Tables) versions(ctx context.Context, of []tableVersion, allow readCheck) []plan.Table {
 	tables := make([]plan.Table, 0, len(of))
 	for _, v := range of {
-		reading := ctx
-		if v.reader.InView {
-			reading = access.WithReader(ctx, v.reader)
-		}
-		table, err := s.tableIf(reading, v.name, allow)
+		table, err := s.tableIf(ctx, sql.TableRef{Name: v.name, Reader: v.reader}, allow)
 		if v.absent && errors.Is(err, sql.ErrNoTable) {
 			continue
 		}

@@ -88,7 +88,7 @@ func (c *Core) closeSequences() {
 }
 
 // Sequence implements sql.Session.
-func (s *Tables) Sequence(ctx context.Context, written string, anyOf access.Privilege) (sql.Sequence, error) {
+func (s *Tables) Sequence(ctx context.Context, reader access.Reader, written string, anyOf access.Privilege) (sql.Sequence, error) {
 	s.uncacheable = true
 	now := s.snapshot()
 	name, err := s.session.resolve(now, names.Sequence.Of(written))
@@ -99,8 +99,8 @@ func (s *Tables) Sequence(ctx context.Context, written string, anyOf access.Priv
 		if err != nil {
 			return nil, err
 		}
-		return q, s.allow(ctx, anyOf, q.table)
-	} else if err := s.allow(ctx, anyOf, name); err != nil {
+		return q, s.allow(ctx, reader, anyOf, q.table)
+	} else if err := s.allow(ctx, reader, anyOf, name); err != nil {
 		return nil, err
 	}
 	q := &sequence{sequenceUse: s.sequenceUse(ctx), name: name}

@@ -532,9 +532,9 @@ func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {
 func (s *statement) scan(ref syntax.Ref) (t plan.Table, n plan.Node, err error) {
 	err = s.tables.lookUp(func() error {
 		if ref.File {
-			t, err = s.tables.File(s.ctx, ref.Name, nil)
+			t, err = s.tables.File(s.ctx, sql.FileRef{Path: ref.Name})
 		} else {
-			t, err = s.tables.Table(s.ctx, ref.Name)
+			t, err = s.tables.Table(s.ctx, sql.TableRef{Name: ref.Name})
 		}
 		if err == nil {
 			n, err = s.tables.Scan(s.ctx, t)

@@ -22,7 +22,6 @@ import (
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/timetravel"
-	"github.com/eau2db/eau2/sor"
 )
 
 // Tables holds the tables of one statement, for the binder. All tables of the engine are those of
@@ -92,36 +91,35 @@ func (c *Core) newTables() *Tables {
 }
 
 // Table returns a table of the engine, or of an attached database.
-func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
-	return s.tableIf(ctx, name, s.allowRead)
+func (s *Tables) Table(ctx context.Context, ref sql.TableRef) (plan.Table, error) {
+	return s.tableIf(ctx, ref, s.allowRead)
 }
 
 // readCheck returns an error if the object with a stored name may not be read.
-type readCheck func(ctx context.Context, name string) error
+type readCheck func(ctx context.Context, reader access.Reader, name string) error
 
 // tableIf is Table with another check for the present tables of the engine.
-func (s *Tables) tableIf(ctx context.Context, name string, allow readCheck) (plan.Table, error) {
-	if given := s.session.given; given != nil && name == givenTable {
+func (s *Tables) tableIf(ctx context.Context, ref sql.TableRef, allow readCheck) (plan.Table, error) {
+	if given := s.session.given; given != nil && ref.Name == givenTable {
 		return given, nil
 	}
-	point, isEarlier := timetravel.PointOf(ctx)
-	switch t, _, err := s.attachedTable(ctx, name); {
-	case t != nil && isEarlier && !t.Traits().Typed:
+	switch t, _, err := s.attachedTable(ctx, ref); {
+	case t != nil && ref.At != nil && !t.Traits().Typed:
 		return nil, errors.New("in an attached database, AT is for Iceberg and Delta tables")
 	case t != nil || err != nil:
 		return t, cmp.Or(err, s.checkPopulated(t))
-	case isEarlier:
-		return s.tableAt(ctx, name, point)
+	case ref.At != nil:
+		return s.tableAt(ctx, ref)
 	}
-	t, err := s.table(ctx, name, allow)
+	t, err := s.table(ctx, ref, allow)
 	if err == nil {
 		err = s.checkPopulated(t)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case errors.Is(err, sql.ErrNoTable) && names.Macro.Has(name): // a built-in function is called
-		if absent := (askedTable{name: name}); !slices.Contains(s.asked, absent) {
+	case errors.Is(err, sql.ErrNoTable) && names.Macro.Has(ref.Name): // a built-in function is called
+		if absent := (askedTable{name: ref.Name}); !slices.Contains(s.asked, absent) {
 			s.asked = append(s.asked, absent)
 		}
 		return nil, err
@@ -129,7 +127,7 @@ func (s *Tables) tableIf(ctx context.Context, name string, allow readCheck) (pla
 		s.uncacheable = true
 		return nil, err
 	}
-	s.asked = append(s.asked, askedTable{name, t.(*cluster.Table), access.ReaderOf(ctx)})
+	s.asked = append(s.asked, askedTable{ref.Name, t.(*cluster.Table), ref.Reader})
 	warnOfRecovered(ctx, *s.taken, t.Name())
 	return t, nil
 }
@@ -146,13 +144,13 @@ func warnOfRecovered(ctx context.Context, now cluster.Snapshot, table string) {
 	}
 }
 
-func (s *Tables) table(ctx context.Context, name string, allow readCheck) (plan.Table, error) {
-	name, err := s.session.resolveOwn(s.snapshot(), name)
+func (s *Tables) table(ctx context.Context, ref sql.TableRef, allow readCheck) (plan.Table, error) {
+	name, err := s.session.resolveOwn(s.snapshot(), ref.Name)
 	if err == nil {
-		err = allow(ctx, name)
+		err = allow(ctx, ref.Reader, name)
 	}
 	if err == nil && s.locks { // the lock moves the snapshot
-		err = cmp.Or(s.lock(ctx, name), allow(ctx, name))
+		err = cmp.Or(s.lock(ctx, name), allow(ctx, ref.Reader, name))
 	}
 	if err != nil {
 		return nil, err
@@ -238,12 +236,7 @@ func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 	if t.Traits().View == "" {
 		return plan.AllOf(t), nil
 	}
-	q, err := sql.ParseView(t.Traits().View)
-	if err != nil {
-		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
-	}
-	q.Stored.Name, q.Stored.Columns = "view "+t.Name(), t.Fields()
-	b, err := sql.Bind(sql.InView(ctx, t.Traits()), q, sql.Within(s, t.Traits().Database), nil)
+	b, err := sql.BindView(ctx, t, s)
 	if err != nil {
 		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
 	}
@@ -253,25 +246,20 @@ func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 	return b.Plan, nil
 }
 
-// File returns a file as a table. o says how to read it, and may be nil.
-func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (plan.Table, error) {
-	return s.file(ctx, objstore.Parse(written), o, s.noFiles)
-}
-
-// NodeFile is File for a file of the node. A client needs the right that LOAD needs.
-func (s *Tables) NodeFile(ctx context.Context, written string, o *sor.Options) (plan.Table, error) {
-	return s.file(ctx, objstore.Parse(written), o, s.noNodeFiles)
-}
-
 // HasPartitionColumn reports whether directories give a file of the statement such a column.
 func (s *Tables) HasPartitionColumn(name string) bool { return s.files.HasPartitionColumn(name) }
 
-func (s *Tables) file(ctx context.Context, address objstore.Address, o *sor.Options, refusal error) (plan.Table, error) {
-	if refusal = cmp.Or(refusal, s.allowExternal(ctx, nodeFile)); refusal != nil {
+// File returns a file as a table. For a file of the node, a client needs the right that LOAD needs.
+func (s *Tables) File(ctx context.Context, ref sql.FileRef) (plan.Table, error) {
+	address, refusal := objstore.Parse(ref.Path), s.noFiles
+	if ref.FromNode {
+		refusal = s.noNodeFiles
+	}
+	if refusal = cmp.Or(refusal, s.allowExternal(ctx, ref.Reader, nodeFile)); refusal != nil {
 		return nil, fmt.Errorf("file %s: %w", address, refusal)
 	}
 	s.uncacheable = true
-	t, err := s.files.Table(ctx, address, load.WithAllDigits(o))
+	t, err := s.files.Table(ctx, address, load.WithAllDigits(ref.Options))
 	if err != nil { // after a cancel, a file that was listed is no longer found
 		return nil, cmp.Or(ctx.Err(), err)
 	}

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
@@ -18,9 +19,9 @@ import (
 const maxTextBytes = 1 << 30
 
 // ListFiles returns the rows of GLOB, or with content those of READ_TEXT.
-func (s *Tables) ListFiles(ctx context.Context, pattern string, content bool) (rows [][]column.Value, err error) {
+func (s *Tables) ListFiles(ctx context.Context, reader access.Reader, pattern string, content bool) (rows [][]column.Value, err error) {
 	address := objstore.Parse(pattern)
-	if err := cmp.Or(s.noFiles, s.allowExternal(ctx, nodeFile)); err != nil {
+	if err := cmp.Or(s.noFiles, s.allowExternal(ctx, reader, nodeFile)); err != nil {
 		return nil, fmt.Errorf("file %s: %w", address, err)
 	}
 	s.uncacheable = true

@@ -58,7 +58,7 @@ func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p timetravel.Point
 	} else if err := tx.LockSchema(s.ctx, name); err != nil {
 		return nil, err
 	}
-	from, err := s.tables.versionAt(s.ctx, ref.Name, p)
+	from, err := s.tables.versionAt(s.ctx, sql.TableRef{Name: ref.Name, At: &p})
 	if err != nil {
 		return nil, err
 	} else if err := cmp.Or(s.allow(access.Own, name), s.allow(access.Own, from.Table)); err != nil {

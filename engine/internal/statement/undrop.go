@@ -79,7 +79,7 @@ func (s *statement) undropTable(tx *cluster.Tx, ref, as syntax.Ref) (*undo, erro
 	if !ok {
 		return nil, syntax.NewCodedError(sqlstate.UndefinedTable, s.text, ref.Pos,
 			"no dropped table is called "+ref.Name, onlyWithHistory, cluster.ErrNoTable)
-	} else if err := s.tables.allow(s.ctx, access.Own, v.Table); err != nil {
+	} else if err := s.tables.allow(s.ctx, caller, access.Own, v.Table); err != nil {
 		return nil, err
 	}
 	from, err := s.tables.openVersion(s.ctx, v)

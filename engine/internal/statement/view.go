@@ -116,7 +116,7 @@ func (s *statement) viewText(q *syntax.Query) (text string, temporary bool) {
 	text = sql.ViewTextWith(q, func(written string) string {
 		if names.Macro.Has(written) {
 			return ""
-		} else if t, absolute, _ := s.tables.attachedTable(s.ctx, written); t != nil {
+		} else if t, absolute, _ := s.tables.attachedTable(s.ctx, sql.TableRef{Name: written}); t != nil {
 			return absolute
 		}
 		name, _ := s.session.resolveOwn(s.tables.snapshot(), written) // the query is bound
