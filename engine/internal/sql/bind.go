@@ -150,7 +150,7 @@ func (b *binder) finish(r *rel) (*Bound, error) {
 	isPart := q.Change != nil || b.steps != nil && b.steps.IsArgument
 	if b.zone.exists() && !isPart && !q.UniqueNames {
 		r.node = b.withShownValues(r.node)
-		if b.infinite {
+		if b.infinite && b.Dialect.Rules().FiniteResults {
 			r.node = withFiniteFloats(r.node)
 		}
 	}
@@ -158,16 +158,28 @@ func (b *binder) finish(r *rel) (*Bound, error) {
 	for i, c := range r.cols {
 		nulls[i] = c.null
 	}
-	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings, Varies: *b.varies, ShowsTypes: *b.showsTypes, AllMembers: *b.allMembers, Args: b.argConstants(),
-		Changes: b.changes, Ambiguities: b.fallback.ambiguities}, nil
+	return &Bound{
+		Plan: r.node, Nulls: nulls, Warnings: b.warnings, Ambiguities: b.fallback.ambiguities, Changes: b.changes,
+		Varies: b.varies, ShowsTypes: b.showsTypes, AllMembers: b.allMembers, Args: b.argConstants(),
+	}, nil
 }
 
+// newBinder returns the binder for the text of a statement.
 func newBinder(ctx context.Context, q *syntax.Query, cat Catalogue) *binder {
-	return &binder{Query: q, ctx: ctx, cat: cat, tokenOf: map[plan.Expr]int{}, tables: map[string]plan.Table{},
-		zone: zoneOf(q.Dialect, cat), allowed: map[tableUse]bool{}, fallback: &fallback{},
-		once: map[*function.Func]plan.Expr{}, params: map[int]syntax.Arg{}, ctes: map[*ast.With]boundCTE{}, sizes: map[plan.Expr]int{}, budget: maxSize,
-		cteScopes: map[*ast.With]*scope{}, varies: new(bool), showsTypes: new(bool), allMembers: new(bool), fromArgs: map[*plan.Const]int{},
-		settledArgs: map[*plan.Const]bool{}}
+	all := &shared{
+		ctx: ctx, zoneName: zoneNameOf(cat), budget: maxSize, fallback: &fallback{},
+		allowed: map[tableUse]bool{}, once: map[*function.Func]plan.Expr{}, sizes: map[plan.Expr]int{},
+	}
+	return all.binderFor(q, inherited{cat: cat, tables: map[string]plan.Table{}, zone: all.zoneIn(q.Dialect)})
+}
+
+// binderFor returns a binder for one of the texts of the statement.
+func (s *shared) binderFor(q *syntax.Query, around inherited) *binder {
+	return &binder{
+		Query: q, shared: s, inherited: around,
+		tokenOf: map[plan.Expr]int{}, ctes: map[*ast.With]boundCTE{}, cteScopes: map[*ast.With]*scope{},
+		params: map[int]syntax.Arg{}, fromArgs: map[*plan.Const]int{}, settledArgs: map[*plan.Const]bool{},
+	}
 }
 
 // unique checks that all columns have distinct names, as a new table requires.
@@ -189,52 +201,65 @@ const (
 	tableSize  = 125     // size of a table besides its columns
 )
 
-// binder binds one query.
+// shared is the state of a whole statement. The binders of all its texts point to the same one.
+type shared struct {
+	ctx      context.Context
+	zoneName string // the session's time zone, as package times names it
+	fallback *fallback
+	allowed  map[tableUse]bool            // see find
+	once     map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
+	sizes    map[plan.Expr]int            // sizes of bound expressions
+	budget   int                          // remainder of maxSize; a CTE counts each time it is used
+
+	defining bool // the first of views is a macro that is being created
+	untyped  bool // STRING columns of tables that have no values fit any type
+	runsCTEs bool // see isWorthRunning
+
+	warnings    []string
+	losses      *loss.Tally // counts what a Change loses of the values that it computes while it is bound
+	varies      bool        // see Bound
+	showsTypes  bool        // see Bound
+	allMembers  bool        // see Bound
+	infinite    bool        // the statement has an infinite FLOAT; see the rule FiniteResults
+	hasUBigInts bool        // the statement reads a UBIGINT as digits; see asResult
+}
+
+// inherited is the state of a place in a statement. Stored SQL starts with a copy of it.
+type inherited struct {
+	cat      Catalogue
+	tables   map[string]plan.Table // the tables found in cat so far; a file has the key '+name
+	reader   access.Reader
+	zone     sessionZone
+	views    []string // the views and macros around the place, the innermost last
+	depth    int
+	trying   bool // the place is within TRY(…)
+	inBranch bool // the place may never be evaluated
+	inRound  bool // see round
+}
+
+// binder binds one text: a statement, or stored SQL that the statement uses.
 type binder struct {
 	*syntax.Query
+	*shared
+	inherited
 	purpose
-	ctx         context.Context
-	cat         Catalogue
-	reader      access.Reader
-	zone        sessionZone
-	params      map[int]syntax.Arg           // by token
-	tables      map[string]plan.Table        // the tables found so far; a file has the key '+name
-	allowed     map[tableUse]bool            // see find
-	tokenOf     map[plan.Expr]int            // the token of each column in an expression
-	once        map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
-	showsTypes  *bool                        // see Bound
-	allMembers  *bool                        // see Bound
-	defining    bool                         // the first of views is a macro that is being created
-	trying      bool                         // within TRY(…)
-	infinite    bool                         // the query has an infinite FLOAT, under the rule FiniteResults
-	varies      *bool                        // see Bound
-	asOID       map[ast.Expr]bool            // see keepOIDs; may be nil
-	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become
-	settledArgs map[*plan.Const]bool         // those of them that have been converted for a type
-	warnings    []string
-	ctes        map[*ast.With]boundCTE // bound CTEs
-	cteScopes   map[*ast.With]*scope   // the enclosing scope of each WITH in a subquery
-	cteOuter    *scope                 // that of the CTE that is being bound, or nil
-	column      chosenColumn           // what COLUMNS(…) stands for; zero outside its expression
-	depth       int
-	untyped     bool              // STRING columns of tables that have no values fit any type
-	runsCTEs    bool              // see isWorthRunning
-	longNumbers bool              // see allowLongNumbers
-	hasUBigInts bool              // as digits: see asResult
-	inRound     bool              // see round
-	counted     []string          // the countedTables of the SELECT whose FROM is being bound
-	inExpr      bool              // the expression to bind is part of another one
-	sizes       map[plan.Expr]int // sizes of bound expressions
-	views       []string          // whose queries are being bound, the innermost last
-	macro       *expansion        // whose text is being bound, or nil
-	budget      int               // remainder of maxSize; a CTE counts each time it is used
-	changes     *Changes          // see Bound
-	targetKinds sqltype.Kinds     // the declaredKinds of the table of a Change that reads it
-	losses      *loss.Tally       // of the values that a Change computes while it is bound
 
-	fallback *fallback
-	reading  syntax.Reading // It is nil unless the text has the former precedence.
-	inBranch bool           // The expression to bind may never be evaluated.
+	reading     syntax.Reading       // nil unless the text has the former precedence
+	macro       *expansion           // nil unless the text is that of a macro or a formula
+	params      map[int]syntax.Arg   // the value at the token of each parameter
+	fromArgs    map[*plan.Const]int  // the token of each constant that a parameter has become
+	settledArgs map[*plan.Const]bool // the constants of fromArgs that have been converted for a type
+	tokenOf     map[plan.Expr]int    // the token of each column in an expression
+	asOID       map[ast.Expr]bool    // see keepOIDs; may be nil
+	ctes        map[*ast.With]boundCTE
+	cteScopes   map[*ast.With]*scope // the enclosing scope of each WITH in a subquery
+	cteOuter    *scope               // the enclosing scope of the CTE that is being bound, or nil
+	column      chosenColumn         // what COLUMNS(…) stands for; zero outside its expression
+	longNumbers bool                 // see allowLongNumbers
+	counted     []string             // the countedTables of the SELECT whose FROM is being bound
+	inExpr      bool                 // the expression to bind is part of another one
+	changes     *Changes             // see Bound
+	targetKinds sqltype.Kinds        // the declaredKinds of the table of a Change that reads it
 }
 
 func (b *binder) isStrict() bool {

@@ -129,7 +129,7 @@ func (b *binder) withMode(f *function.Func, args []plan.Expr) []plan.Expr {
 // applyFunc returns a call of f. If f has one value in a statement, such as NOW(), it returns this
 // value instead.
 func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Expr, error) {
-	*b.varies = *b.varies || f.Varies != function.Never || f.IsUser()
+	b.varies = b.varies || f.Varies != function.Never || f.IsUser()
 	if f.Signature != nil {
 		return b.userCall(f, tok, args)
 	}
@@ -274,7 +274,7 @@ func (b *binder) unitIn(e ast.Expr, sc *scope) string {
 			return b.unitIn(e.X, sc)
 		}
 	case *ast.Binary: // 'day' || 's'
-		*b.varies = *b.varies || len(b.params) > 0
+		b.varies = b.varies || len(b.params) > 0
 		v, _ := b.constant(e, sc)
 		return v.Str
 	}
@@ -467,7 +467,7 @@ func FreeName(name string) error {
 	if _, own := function.Registered(upper); own != nil || function.IsReserved(upper) {
 		return fmt.Errorf("%s is a function of SQL", upper)
 	}
-	if _, err := Parse("SELECT " + name + "(1)"); err != nil {
+	if _, err := ParserOf(syntax.Standard).ParseExpr(name + "(1)"); err != nil {
 		return fmt.Errorf("%q cannot be the name of a function: use letters, digits and _, and no keyword of SQL", name)
 	}
 	return nil

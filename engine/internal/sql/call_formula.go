@@ -25,9 +25,10 @@ func (f sqlFormula) arity() int {
 	return strings.Count(f.call, ",") + 1
 }
 
-// macro returns the statement that creates f as a macro.
-func (f sqlFormula) macro() string {
-	return "CREATE MACRO m" + f.call[len(nameIn(f.call)):] + " AS " + f.body
+// bind binds f for the call e.
+func (f sqlFormula) bind(b *binder, e *ast.Call, sc *scope, args []plan.Expr) (plan.Expr, error) {
+	params := strings.FieldsFunc(f.call, func(r rune) bool { return strings.ContainsRune("(, )", r) })[1:]
+	return b.formulaIn(syntax.Standard, f.body, params, e, sc, args...)
 }
 
 // inFormula reports whether b binds the body of a formula. There, all names are those of built-in
@@ -44,9 +45,9 @@ func (b *binder) byFormula(name string, e *ast.Call, args []plan.Expr, sc *scope
 		name = "TRY_" + name
 	}
 	for _, f := range callsOf(b.Dialect)[name].formulas {
-		*b.varies = *b.varies || slices.ContainsFunc(args, b.isArg) // applies may look at its value
+		b.varies = b.varies || slices.ContainsFunc(args, b.isArg) // applies may look at its value
 		if f.arity() == len(args) && (f.applies == nil || f.applies(e, args)) {
-			return b.builtInMacro(f.macro(), e, args, sc)
+			return f.bind(b, e, sc, args)
 		}
 	}
 	return nil, nil
@@ -88,8 +89,7 @@ var formulaParams = []string{"a", "b", "c"}
 
 // formula binds a body in the standard dialect for the call e. It calls the arguments a, b and c.
 func (b *binder) formula(body string, e *ast.Call, sc *scope, args ...plan.Expr) (plan.Expr, error) {
-	params := strings.Join(formulaParams[:len(args)], ", ")
-	return b.builtInMacro("CREATE MACRO m("+params+") AS "+body, e, args, sc)
+	return b.formulaIn(syntax.Standard, body, formulaParams, e, sc, args...)
 }
 
 // callIn binds e as a call of the function that has a name in the dialect d.
@@ -98,25 +98,29 @@ func (b *binder) callIn(d syntax.Dialect, name string, e *ast.Call, sc *scope) (
 	if err != nil || len(args) > len(formulaParams) {
 		return nil, err
 	}
-	params := "(" + strings.Join(formulaParams[:len(args)], ", ") + ")"
-	return b.builtInMacro(d.String()+" CREATE MACRO m"+params+" AS "+name+params, e, args, sc)
+	body := name + "(" + strings.Join(formulaParams[:len(args)], ", ") + ")"
+	return b.formulaIn(d, body, formulaParams, e, sc, args...)
 }
 
-// builtInMacro binds e as a call of the macro that a statement creates.
-func (b *binder) builtInMacro(macro string, e *ast.Call, args []plan.Expr, sc *scope) (plan.Expr, error) {
-	m, err := ParseMacro(macro)
+// formulaIn is formula for a body in the dialect d. The first of params name the arguments.
+func (b *binder) formulaIn(
+	d syntax.Dialect, body string, params []string, e *ast.Call, sc *scope, args ...plan.Expr,
+) (plan.Expr, error) {
+	q, err := ParserOf(d).ParseExpr(body)
 	if err != nil {
 		return nil, err
 	}
-	v := b.nested(m.Query, e.Name)
-	v.macro = &expansion{CreateMacro: m, args: args, builtIn: true}
-	v.zone = b.zone
-	v.sizes, v.depth, v.inExpr = b.sizes, b.depth, true
-	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
-	inner := &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter}
-	x, err := v.expr(m.Expr, inner)
-	if err != nil {
-		return nil, b.within(e.Lo, "function", strings.ToLower(b.NameAt(e.Lo)), err)
+	b.varies = b.varies || len(b.params) > 0 // the formula may look at their values
+	text := storedText{
+		Query: q, kind: "function", name: strings.ToLower(b.NameAt(e.Lo)), reader: b.reader, keepsZone: true,
+		macro: &expansion{params: params[:len(args)], args: args, builtIn: true},
 	}
-	return b.compacted(x), nil
+	o, err := b.bindStored(e.Lo, text, func(v *binder) (outcome, error) {
+		x, err := v.expr(q.Expr, sc.forBody())
+		return outcome{expr: x}, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return b.compacted(o.expr), nil
 }

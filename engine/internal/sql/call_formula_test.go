@@ -13,7 +13,7 @@ func TestFormulasParseAndStandUnderTheNamesOfTheirFunctions(t *testing.T) {
 		all = append(all, entry.formulas...)
 	}
 	for _, f := range append(postgresFormulas(), all...) {
-		if _, err := ParseMacro(f.macro()); err != nil {
+		if _, err := ParserOf(syntax.Standard).ParseExpr(f.body); err != nil {
 			t.Errorf("%s: %v", f.call, err)
 		}
 	}

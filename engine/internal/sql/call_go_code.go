@@ -52,7 +52,7 @@ func (b *binder) goCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	if f, ok := b.goCode(e).(*function.Func); ok {
-		*b.varies = true
+		b.varies = true
 		return b.applyFunc(f, e.Lo, args)
 	}
 	x := args[0]
@@ -69,7 +69,7 @@ func (b *binder) goCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 
 // goTable binds a GoTable.
 func (b *binder) goTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, error) {
-	*b.varies = true
+	b.varies = true
 	if t, ok := b.goCode(call).(plan.Table); ok {
 		return relOf(plan.AllOf(t)), nil
 	}
@@ -95,8 +95,8 @@ func (b *binder) frameArgument(e *ast.Source, at int) (*rel, error) {
 	if err != nil {
 		return nil, err
 	}
-	*b.varies, b.warnings = true, append(b.warnings, rows.Warnings...)
-	*b.showsTypes, *b.allMembers = *b.showsTypes || rows.ShowsTypes, *b.allMembers || rows.AllMembers
+	b.varies, b.warnings = true, append(b.warnings, rows.Warnings...)
+	b.showsTypes, b.allMembers = b.showsTypes || rows.ShowsTypes, b.allMembers || rows.AllMembers
 	r := relOf(rows.Plan)
 	for i, isNull := range rows.Nulls {
 		r.cols[i].null = isNull

@@ -37,7 +37,7 @@ func (b *binder) sequenceCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	*b.varies = true
+	b.varies = true
 	q, err := b.sequence(e.Args[0], sequencePrivileges[e.Name], sc)
 	if err != nil {
 		return nil, err
@@ -115,7 +115,7 @@ func (b *binder) sequenceTable(name string) (*rel, error) {
 	} else if err != nil {
 		return nil, nil
 	}
-	*b.varies = true
+	b.varies = true
 	last, called := q.State()
 	v := &plan.Values{Rows: [][]column.Value{{column.IntValue(last), column.IntValue(0), column.BoolValue(called)}}}
 	v.Add("last_value", intType)

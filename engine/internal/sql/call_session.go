@@ -37,7 +37,7 @@ func (b *binder) sessionCall(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
 		}
 	}
 	isOn := func(v column.Value) bool { return v.Valid && (v.String() == "true" || v.String() == "t") }
-	*b.varies = true
+	b.varies = true
 	null := &plan.Const{Value: column.Null(column.String)}
 	if e.Name == "PG_BACKEND_PID" {
 		return &plan.Const{Value: column.IntValue(session.ProcessID())}, nil

@@ -19,7 +19,7 @@ func (b *binder) structUpdate(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if !plan.KindOf(s).IsStruct() {
 		return nil, b.Errorf(e.Lo, "", "STRUCT_UPDATE needs a STRUCT, not %s", plan.TypeOf(s).Brief())
 	}
-	*b.allMembers = true
+	b.allMembers = true
 	var names []string
 	var values []plan.Expr
 	for _, m := range plan.KindOf(s).Members() {

@@ -22,7 +22,7 @@ func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 	if err != nil {
 		return nil, err
 	}
-	*b.showsTypes = true
+	b.showsTypes = true
 	switch {
 	case !b.Dialect.Rules().FullTypeOf:
 		return stringConst(x.Type().String()), nil

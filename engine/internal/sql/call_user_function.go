@@ -65,7 +65,7 @@ const userTableRows = 100_000
 
 // userTableCall binds a call of a user-defined table function.
 func (b *binder) userTableCall(f *function.Table, call *ast.Call, outer *scope) (*rel, error) {
-	*b.varies = true
+	b.varies = true
 	if b.cat.Session() == nil {
 		return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, call.Lo, "", "%s needs a session", f.Name)
 	}

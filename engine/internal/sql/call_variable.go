@@ -14,7 +14,7 @@ func (b *binder) variable(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	name, err := b.constant(e.Args[0], sc)
-	*b.varies = true
+	b.varies = true
 	if session := b.cat.Session(); session != nil {
 		for _, v := range session.Variables() {
 			if strings.EqualFold(v.Name, name.Str) {

@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -271,17 +270,24 @@ func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
 // isDefault reports whether e is the word DEFAULT.
 func isDefault(e ast.Expr) bool { return ast.IsKeyword(e, "default") }
 
-// assigned binds the value of a column of the table, and converts it. An expression without columns
-// becomes a constant, and then only its value must fit. For e, see valueFor.
+// assigned binds the value of a column of the table, and converts it. If e is nil or DEFAULT, it
+// binds the column's default.
 func (b *binder) assigned(e ast.Expr, col int, sc *scope) (plan.Expr, error) {
+	if e == nil {
+		return b.columnDefault(col, b.Change.At)
+	} else if isDefault(e) {
+		return b.columnDefault(col, start(e))
+	}
 	x, err := b.valueFor(e, col, sc)
 	if err != nil {
 		return nil, err
 	}
-	at := b.Change.At
-	if e != nil {
-		at = start(e)
-	}
+	return b.fitColumn(x, col, start(e))
+}
+
+// fitColumn converts x for a column of the table. An expression without columns becomes a constant,
+// and then only its value must fit. Errors refer to token at.
+func (b *binder) fitColumn(x plan.Expr, col, at int) (plan.Expr, error) {
 	if plan.ColumnsIn(x) != nil || needsRows(x) || plan.VariesPerRow(x) {
 		return b.assignable(x, col, at)
 	}
@@ -289,25 +295,9 @@ func (b *binder) assigned(e ast.Expr, col int, sc *scope) (plan.Expr, error) {
 	return &plan.Const{Value: v}, err
 }
 
-// valueFor binds e for a column of the table. If e is nil or DEFAULT, it binds the column's
-// default.
+// valueFor binds e for a column of the table.
 func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err error) {
 	name, t := b.Target.Columns[col].Name, b.Target.Type(col)
-	if e == nil || isDefault(e) {
-		if b.Target.Defaults == nil || b.Target.Defaults[col] == "" {
-			return &plan.Const{Value: column.Null(t.Storage)}, nil
-		}
-		q, err := ParseView("SELECT " + b.Target.Defaults[col])
-		if err == nil {
-			inner := b.nested(q, "")
-			inner.Target, inner.zone = b.Target, b.zone
-			x, err = inner.valueFor(&ast.Paren{X: q.Body.Body.(*ast.Select).Items[0].X}, col, &scope{clause: inDefault})
-		}
-		if err != nil {
-			return nil, b.within(b.Change.At, defaultOf, name, err)
-		}
-		return x, nil
-	}
 	b.want(t, e)
 	written, literal := ast.Bare(e).(*ast.Literal)
 	b.longNumbers = literal && t.Of.IsNumber()
@@ -339,6 +329,12 @@ func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
 	if y, err := plan.Assign(x, t); err == nil && (plan.KindOf(x).Of != column.NoKind || t.AnyScale && isDecimal(x)) { // else Convert says what is wrong
 		x = y
 	}
+	return b.evalCell(x, col, at)
+}
+
+// evalCell is computed for an expression that is converted already.
+func (b *binder) evalCell(x plan.Expr, col, at int) (column.Value, error) {
+	name, t := b.Target.Columns[col].Name, b.Target.Type(col)
 	v, err := eval.Cell(x, name, b.losses)
 	if err == nil {
 		v, err = t.Convert(v)
@@ -359,25 +355,4 @@ func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
 		return nil, b.callError(at, fmt.Errorf("column %s %w", b.Target.Columns[col].Name, err))
 	}
 	return b.withoutPadding(x, col), nil
-}
-
-// BindDefault binds the default of a column as INSERT does, and returns its present value unless
-// that varies from row to row. It must not use macros, which may change, so it gets only the types
-// and the time zone from cat.
-func BindDefault(
-	ctx context.Context, d syntax.Dialect, text, name string, t sqltype.Type, cat Catalogue,
-) (v column.Value, varies bool, err error) {
-	target := &syntax.Target{Defaults: []string{text}}
-	target.Add(name, t)
-	b := newBinder(ctx, &syntax.Query{Tokens: &syntax.Tokens{}, Change: &syntax.Change{}, Target: target},
-		typeCatalogue{of: cat})
-	if d.Rules().SessionZones {
-		b.zone = sessionZone{cat.Session().Zone(), d.Rules()}
-	}
-	x, err := b.assigned(nil, 0, nil)
-	if c, ok := x.(*plan.Const); ok && err == nil {
-		loss.From(ctx).Merge(b.losses.Take()...)
-		return c.Value, false, nil
-	}
-	return v, true, err
 }

@@ -161,6 +161,9 @@ func (b *binder) insertedRows(in *ast.Insert, of []int) (*rel, error) {
 // insertedValue computes a value of a column. Only if it mayRead tables does it run subqueries:
 // other statements may be batched, and would not see the rows of the earlier ones.
 func (b *binder) insertedValue(e ast.Expr, col int, mayRead bool) (column.Value, error) {
+	if isDefault(e) {
+		return b.defaultValue(col, start(e))
+	}
 	x, err := b.valueFor(e, col, &scope{clause: inValues})
 	if err != nil {
 		return column.Value{}, err

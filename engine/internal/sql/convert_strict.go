@@ -67,7 +67,7 @@ func (b *binder) literalAs(x plan.Expr, t column.Type) (plan.Expr, error) {
 	if !ok || t == column.String {
 		return x, nil
 	} else if t == column.Float && times.Infinity(s) != "" {
-		b.infinite = b.Dialect.Rules().FiniteResults
+		b.infinite = true
 		return plan.Convert(x, t), nil
 	}
 	v, err := eval.Constant(b.readText(x, t))

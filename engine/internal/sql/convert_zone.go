@@ -24,14 +24,19 @@ type sessionZone struct {
 	rules *syntax.Rules
 }
 
-func zoneOf(d syntax.Dialect, cat Catalogue) sessionZone {
-	switch {
-	case !d.Rules().SessionZones:
-		return sessionZone{}
-	case cat == nil || cat.Session() == nil:
-		return sessionZone{syntax.Utc, d.Rules()}
+func zoneNameOf(cat Catalogue) string {
+	if cat == nil || cat.Session() == nil {
+		return syntax.Utc
 	}
-	return sessionZone{cat.Session().Zone(), d.Rules()}
+	return cat.Session().Zone()
+}
+
+// zoneIn returns the zone for a text of the dialect d.
+func (s *shared) zoneIn(d syntax.Dialect) sessionZone {
+	if !d.Rules().SessionZones {
+		return sessionZone{}
+	}
+	return sessionZone{s.zoneName, d.Rules()}
 }
 
 // exists reports whether the dialect tells local times from instants.

@@ -177,7 +177,7 @@ func (b *binder) structMembers(e *ast.Call, n int, usage string, sc *scope) (s p
 	if !plan.KindOf(s).IsStruct() {
 		return nil, nil, b.Errorf(e.Lo, "", "%s needs a STRUCT, not %s", e.Name, plan.TypeOf(s).Brief())
 	}
-	*b.allMembers = true
+	b.allMembers = true
 	for _, m := range plan.KindOf(s).Members() {
 		members = append(members, newPath(s, jsontext.Step{Key: m.Name}, m.Type))
 	}

@@ -31,7 +31,7 @@ func (b *binder) readText(x plan.Expr, t column.Type) plan.Expr {
 // sizedCast binds CAST or TRY_CAST under the rule SizedCasts.
 func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err error) {
 	c, from := e.Type, x
-	*b.varies = *b.varies || b.isArg(x) // the check of its range depends on its value
+	b.varies = b.varies || b.isArg(x) // the check of its range depends on its value
 	switch whole := c.Is(intType) && !c.IsExact(); {
 	case plan.IsAlwaysNull(x):
 		return b.converted(x, e)
@@ -100,7 +100,8 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 		return within(y, column.FloatValue(-limit), column.FloatValue(limit), try), nil
 	}
 	if test := b.wideRange(c, from, try); test != "" {
-		fits, err := b.builtInMacro("CREATE MACRO m(x) AS x "+test, &ast.Call{Span: e.Span, Name: "CAST"}, []plan.Expr{y}, &scope{})
+		call := &ast.Call{Span: e.Span, Name: "CAST"}
+		fits, err := b.formulaIn(syntax.Standard, "x "+test, []string{"x"}, call, &scope{}, y)
 		if err != nil {
 			return nil, err
 		}
@@ -373,7 +374,8 @@ func withFiniteFloats(n plan.Node) plan.Node {
 
 // isInfinite reports whether x is a constant infinity under the rule FiniteResults.
 func (b *binder) isInfinite(x plan.Expr) bool {
-	if !b.infinite || x.Type() != column.Float || !isConstant(x) {
+	applies := b.infinite && b.Dialect.Rules().FiniteResults
+	if !applies || x.Type() != column.Float || !isConstant(x) {
 		return false
 	}
 	v, err := eval.Constant(x)

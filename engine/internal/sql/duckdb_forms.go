@@ -89,7 +89,7 @@ func (b *binder) dateParts(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	*b.varies = *b.varies || len(b.params) > 0
+	b.varies = b.varies || len(b.params) > 0
 	part := func(unit string) (plan.Expr, error) {
 		return b.partOf(e.Lo, unit, []ast.Expr{e.Args[0], &bound{e.Args[1].Place(), xs[1]}}, sc)
 	}
@@ -306,7 +306,7 @@ func (b *binder) currentSchema(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if len(e.Args) > 0 || b.cat.Session() == nil {
 		return nil, nil
 	}
-	return b.builtInMacro(syntax.Postgres.String()+" CREATE MACRO m() AS COALESCE(NULLIF(current_schema(), 'public'), 'main')", e, nil, sc)
+	return b.formulaIn(syntax.Postgres, "COALESCE(NULLIF(current_schema(), 'public'), 'main')", nil, e, sc)
 }
 
 // bucketType gives the result of TIME_BUCKET the type of its time, whatever the width is.

@@ -45,7 +45,8 @@ func catalogView(d syntax.Dialect, name string) string {
 
 func (b *binder) catalogViewTable(e *ast.Source, name string) (*rel, error) {
 	text := syntax.Postgres.String() + " " + catalogViews[strings.ToUpper(name)]
-	r, err := b.view(e.Lo, name, contract.Traits{View: sqltext.CurrentVersion.Mark(text)}, nil)
+	text = sqltext.Marker{Version: sqltext.CurrentVersion}.Mark(text)
+	r, err := b.view(e.Lo, name, contract.Traits{View: text}, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -228,7 +228,7 @@ func (b *binder) compareWithStruct(name string, e *ast.Compare, sc *scope) (_ pl
 	}
 	s := &ast.Struct{Span: e.Span}
 	if k := plan.KindOf(xs[1-row]); k.IsStruct() {
-		*b.allMembers = true
+		b.allMembers = true
 		for _, m := range k.Members() {
 			s.Keys = append(s.Keys, &ast.Name{Name: m.Name})
 		}

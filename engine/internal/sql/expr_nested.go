@@ -101,7 +101,7 @@ func (b *binder) packed(e *ast.Call, sc *scope) (plan.Expr, error) {
 		if !plan.KindOf(x).IsStruct() {
 			return nil, b.Errorf(e.Lo, "", "STRUCT_INSERT needs a STRUCT, not %s", plan.TypeOf(x).Brief())
 		}
-		*b.allMembers = true
+		b.allMembers = true
 		for _, m := range plan.KindOf(x).Members() {
 			names, values = append(names, m.Name), append(values, newPath(x, jsontext.Step{Key: m.Name}, m.Type))
 		}

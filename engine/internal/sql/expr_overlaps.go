@@ -4,6 +4,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -12,7 +13,7 @@ import (
 const (
 	periodStart = "CASE WHEN a IS NULL OR a > b THEN b ELSE a END"
 	periodEnd   = "CASE WHEN a > b THEN a WHEN a <= b THEN b END"
-	overlapping = `CREATE MACRO m(s1, e1, s2, e2) AS CASE WHEN s1 > s2 THEN s1 < e2 OR e1 < e2
+	overlapping = `CASE WHEN s1 > s2 THEN s1 < e2 OR e1 < e2
 		WHEN s1 < s2 THEN s2 < e1 OR e2 < e1 WHEN s1 = s2 THEN e1 = e2 OR e1 <> e2 END`
 )
 
@@ -49,5 +50,5 @@ func (b *binder) overlaps(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.builtInMacro(overlapping, call, ordered, sc)
+	return b.formulaIn(syntax.Standard, overlapping, []string{"s1", "e1", "s2", "e2"}, call, sc, ordered...)
 }

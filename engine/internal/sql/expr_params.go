@@ -35,7 +35,7 @@ func (b *binder) writtenList(e ast.Expr) (*ast.List, bool) {
 		list, ok := e.(*ast.List)
 		return list, ok
 	}
-	*b.varies = true
+	b.varies = true
 	list := &ast.List{Span: e.Place()}
 	for _, v := range values {
 		list.Items = append(list.Items, &ast.Value{Span: list.Span, Value: v})
@@ -72,7 +72,7 @@ func (b *binder) argAs(x plan.Expr, t sqltype.Type) plan.Expr {
 		return x
 	}
 	if a.Datum != nil && t.Of != column.NoKind { // another value might change, even if this one does not
-		*b.varies = true
+		b.varies = true
 	}
 	v, k, ok := a.As(t, b.warnOfArg)
 	if !ok {

@@ -141,7 +141,7 @@ func (s *selectBinder) starOf(e *ast.Star, sc *scope) (items []item, err error) 
 	if !t.IsStruct() {
 		return nil, s.Errorf(e.Lo, "CAST it to a STRUCT that names the members; JSON_KEYS lists those of a value", "%s.* needs a STRUCT, not %s", s.TextOf(e.Of), t.Brief())
 	}
-	*s.allMembers = true
+	s.allMembers = true
 	for _, m := range t.Members() {
 		items = append(items, item{name: m.Name, expr: newPath(x, jsontext.Step{Key: m.Name}, m.Type), tok: e.Lo})
 	}

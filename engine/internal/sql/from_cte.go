@@ -163,11 +163,12 @@ func (b *binder) likeAnchor(w *ast.With, next, anchor *rel) (*rel, error) {
 		if !isWhole || next.cols[i].t.Storage != column.Float || !b.Dialect.Rules().RoundsKeepInts {
 			continue
 		}
-		cast := b.Dialect.String() + " CREATE MACRO m(a) AS a::BIGINT"
+		cast := "a::BIGINT"
 		if c.t.IsHuge() {
-			cast = b.Dialect.String() + " CREATE MACRO m(a) AS a::HUGEINT"
+			cast = "a::HUGEINT"
 		}
-		x, err := b.builtInMacro(cast, &ast.Call{Span: w.Name.Span}, []plan.Expr{columnOf(next.cols, i)}, &scope{})
+		call := &ast.Call{Span: w.Name.Span}
+		x, err := b.formulaIn(b.Dialect, cast, formulaParams, call, &scope{}, columnOf(next.cols, i))
 		if err != nil {
 			return nil, err
 		}

@@ -66,7 +66,7 @@ func (b *binder) cellValues(cells []pivoted, sc *scope) (keys []plan.Expr, rows 
 		}
 		rows = append(rows, row)
 	}
-	*b.varies = *b.varies || len(b.params) > 0
+	b.varies = b.varies || len(b.params) > 0
 	return keys, rows, nil
 }
 

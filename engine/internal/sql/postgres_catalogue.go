@@ -20,7 +20,7 @@ func (b *binder) hasCatalog() bool {
 }
 
 func (b *binder) catalog() *pgcatalog.Catalog {
-	*b.varies = true
+	b.varies = true
 	return b.cat.Session().PGCatalog(b.ctx)
 }
 

@@ -24,7 +24,7 @@ func (b *binder) scanWithCTID(t plan.Table, width int) (*rel, error) {
 	if err != nil {
 		return nil, err
 	}
-	*b.varies = true // the plan cache knows only stored tables
+	b.varies = true // the plan cache knows only stored tables
 	scan, err := b.declaredScan(addressed)
 	if err != nil {
 		return nil, err

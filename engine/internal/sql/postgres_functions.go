@@ -51,7 +51,7 @@ func (f sqlFormula) postgresCall(b *binder, e *ast.Call, sc *scope) (plan.Expr, 
 	if err != nil {
 		return nil, err
 	}
-	return b.builtInMacro(f.macro(), e, args, sc)
+	return f.bind(b, e, sc, args)
 }
 
 // ofText defines a function of the text of a value, which its body calls a.
@@ -76,7 +76,7 @@ func (b *binder) strictResult(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if !b.isStrict() || len(e.Args) > 0 {
 		return nil, nil
 	}
-	return b.builtInMacro("CREATE MACRO m() AS "+strictResults[e.Name], e, nil, sc)
+	return b.formula(strictResults[e.Name], e, sc)
 }
 
 // jsonbCall binds a call of one of jsonbOperators.
@@ -124,7 +124,7 @@ func (b *binder) postgresTypeOf(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	oid, _, _ := pgtype.Declared(t)
 	named, _ := pgtype.ByOID(oid)
-	*b.showsTypes = true
+	b.showsTypes = true
 	switch {
 	case t.IsEnum():
 		return stringConst(names.Show(t.EnumName())), nil
@@ -186,7 +186,7 @@ func (b *binder) arrayInText(x plan.Expr, t sqltype.Type) (plan.Expr, error) {
 		return x, nil
 	}
 	_, parameter := b.fromArgs[c]
-	*b.varies = *b.varies || parameter
+	b.varies = b.varies || parameter
 	if t.Elem().IsNested() && !t.Elem().IsUnknown() {
 		return nil, &pgtype.Error{Code: "0A000", Message: "an array of nested values is written ARRAY[a, b]"}
 	}
@@ -267,7 +267,7 @@ func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr
 			return nil, err
 		}
 	}
-	*b.varies = *b.varies || len(b.params) > 0
+	b.varies = b.varies || len(b.params) > 0
 	if len(parts) == 1 {
 		return parts[0], nil
 	}

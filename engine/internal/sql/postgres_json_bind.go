@@ -52,7 +52,7 @@ func (b *binder) concatsJSON(x, other plan.Expr) bool {
 	}
 	if c, ok := other.(*plan.Const); ok && isText(c) {
 		_, parameter := b.fromArgs[c]
-		*b.varies = *b.varies || parameter
+		b.varies = b.varies || parameter
 		return json.Valid([]byte(c.Value.Str))
 	}
 	return plan.TypeOf(other).IsAnyJSON() || plan.TypeOf(other).IsStruct() || plan.IsAlwaysNull(other)

@@ -132,7 +132,7 @@ func (b *binder) columnsArgument(call *ast.Call, all []item) (v column.Value, t 
 		arg = &ast.Call{Span: call.Span, Name: "LIST_FILTER", Args: []ast.Expr{&bound{call.Span, names}, arg}}
 	}
 	for i := call.Lo; i < call.Hi; i++ { // the plan is one for these values of the parameters
-		*b.varies = *b.varies || b.isParam(i)
+		b.varies = b.varies || b.isParam(i)
 	}
 	x, err := b.expr(arg, &scope{clause: inColumns})
 	if err != nil {

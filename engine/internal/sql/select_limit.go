@@ -77,7 +77,7 @@ func (b *binder) countValue(e ast.Expr, clause clause) (column.Value, error) {
 
 // runNow returns the value of the expression at a token, which has subqueries but no columns.
 func (b *binder) runNow(x plan.Expr, at int) (column.Value, error) {
-	*b.varies = true
+	b.varies = true
 	oneRow := &plan.Values{Rows: [][]column.Value{{}}}
 	values, err := b.cat.Values(b.ctx, &plan.Project{Input: oneRow, Exprs: []plan.Expr{x}, Names: []string{"value"}})
 	if errors.As(err, new(*syntax.Error)) { // it has a position

@@ -162,7 +162,7 @@ func (s *selectBinder) unnestItems(a *ast.Item, e *ast.Call, sc *scope) ([]item,
 		}
 		return ast.LiteralOf(named.X, ast.False) == nil && !ast.IsZero(named.X)
 	}))
-	*s.allMembers = *s.allMembers || depth > 0 && plan.KindOf(x).IsStruct()
+	s.allMembers = s.allMembers || depth > 0 && plan.KindOf(x).IsStruct()
 	if items == nil {
 		return nil, s.Errorf(e.Lo, "", "%s has no members", s.TextOf(e.Args[0]))
 	}

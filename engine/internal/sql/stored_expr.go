@@ -9,22 +9,6 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// parseExpr parses a stored expression. The tokens of the query are only those of x.
-func parseExpr(d syntax.Dialect, text string) (q *syntax.Query, x ast.Expr, ok bool) {
-	st, err := ParserOf(d).ParseStored("SELECT (" + text + "\n)")
-	s, ok := st.(*syntax.Select)
-	if err != nil || !ok {
-		return nil, nil, false
-	}
-	q = s.Query
-	body, ok := q.Body.Body.(*ast.Select)
-	if !ok {
-		return nil, nil, false
-	}
-	q.Lo, q.Hi, q.IsView = q.Lo+2, q.Hi-1, true
-	return q, body.Items[0].X, true
-}
-
 // RowExpr is the expression of a CHECK or an index, with the columns that it uses.
 type RowExpr struct {
 	text  string
@@ -39,23 +23,24 @@ type RowExpr struct {
 // cannot be parsed, each that looks like an operand.
 func ResolveRow(ctx context.Context, d syntax.Dialect, text, table string, columns sqltype.Schema,
 	cat Catalogue) RowExpr {
-	q, x, ok := parseExpr(d, text)
+	q, err := ParserOf(d).ParseExpr(text)
 	var candidates []*ast.Name
-	if !ok {
+	if err != nil {
 		q, candidates = d.GuessColumns(text)
 	}
 	if q == nil {
 		return RowExpr{text: text}
 	}
+	q.IsView = true
 	r, b, sc := newResolution(q), newBinder(ctx, q, cat), &scope{clause: inWhere}
 	b.resolution = r
 	for i, f := range columns.Columns {
 		stored := &storedColumn{name: f.Name, position: i}
 		sc.cols = append(sc.cols, scopeCol{table: table, name: f.Name, t: columns.Type(i).Seen(), stored: stored})
 	}
-	if ok {
-		if _, err := b.expr(x, sc); err != nil {
-			ast.Walk(x, func(n ast.Node) {
+	if err == nil {
+		if _, err := b.expr(q.Expr, sc); err != nil {
+			ast.Walk(q.Expr, func(n ast.Node) {
 				if name, ok := n.(*ast.Name); ok {
 					candidates = append(candidates, name)
 				}
@@ -103,6 +88,6 @@ func (e RowExpr) with(edits []syntax.Edit) string {
 	if edits == nil {
 		return e.text
 	}
-	_, version := sqltext.CutVersion(e.text)
-	return version.Mark(e.query.Edited(edits))
+	_, marker := sqltext.CutMarker(e.text)
+	return marker.Mark(e.query.Edited(edits))
 }

@@ -94,8 +94,12 @@ func (e argumentError) Unwrap() error { return e.error }
 // outcome is a text that is bound in one of its readings.
 type outcome struct {
 	binder *binder
-	rel    *rel      // This is the result of a query,
-	expr   plan.Expr // and this that of a scalar macro.
+	rel    *rel      // the result of a query
+	expr   plan.Expr // the result of an expression
+
+	// These fields have the state of the statement after stored SQL.
+	budget   int
+	warnings []string
 }
 
 func (o outcome) equals(other outcome) bool {
@@ -131,16 +135,19 @@ func (f *fallback) readStatement(q *syntax.Query, bind bindReading) (outcome, er
 	return o, nil
 }
 
-// readNested is read for a view or macro that b uses. params is the number of its parameters.
-func (b *binder) readNested(q *syntax.Query, params int, bind bindReading) (outcome, error) {
-	f, key := b.fallback, attempt{q.Source, params, b.fallback.active, b.untyped}
+// readNested is read for stored SQL that b uses.
+func (b *binder) readNested(q storedText, bind bindReading) (outcome, error) {
+	f, key := b.fallback, attempt{text: q.Source, types: b.fallback.active, untyped: b.untyped}
+	if q.macro != nil {
+		key.params = len(q.macro.params)
+	}
 	isFormer, known := f.chosen[key]
 	if isFormer {
 		return bind(q.FormerReading())
 	} else if known {
 		return bind(nil)
 	}
-	o, err := f.read(q, bind)
+	o, err := f.read(q.Query, bind)
 	if f.chosen == nil {
 		f.chosen = map[attempt]bool{}
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -25,13 +24,13 @@ func CheckMacro(ctx context.Context, m *syntax.CreateMacro, cat Catalogue) error
 	usesArgs, f := false, &fallback{}
 	bind := func(reading syntax.Reading) (_ outcome, err error) {
 		v := newBinder(ctx, m.Query, cat)
-		v.views, v.macro = []string{syntax.MacroName(m.Name.Name)}, &expansion{CreateMacro: m}
+		v.views, v.macro = []string{syntax.MacroName(m.Name.Name)}, &expansion{params: m.ParamNames()}
 		v.defining, v.reading, v.fallback = true, reading, f
 		for range m.Params {
 			v.macro.args = append(v.macro.args, &plan.Const{})
 		}
-		if m.Expr != nil {
-			_, err = v.expr(m.Expr, &scope{aggs: &aggregates{}, windows: &windows{}})
+		if m.Query.Expr != nil {
+			_, err = v.expr(m.Query.Expr, &scope{aggs: &aggregates{}, windows: &windows{}})
 		} else {
 			_, err = v.query(m.Query.Body, nil)
 		}
@@ -48,14 +47,18 @@ func CheckMacro(ctx context.Context, m *syntax.CreateMacro, cat Catalogue) error
 	return ctx.Err()
 }
 
-// expansion is a call of a macro.
+// expansion is a call of a macro or a formula.
 type expansion struct {
-	*syntax.CreateMacro
-	args  []plan.Expr // by parameter
-	used  bool        // one of them
-	depth int         // of the scopes to which they belong
+	params  []string
+	args    []plan.Expr // one argument for each parameter
+	used    bool        // the text has used an argument
+	depth   int         // the depth of the scope of the arguments
+	builtIn bool        // the text is the formula of a built-in function
+}
 
-	builtIn bool // it is the formula of a built-in function
+// forBody returns the scope of a macro or formula that is called in sc. It has no columns.
+func (sc *scope) forBody() *scope {
+	return &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter}
 }
 
 func (sc *scope) depth() (n int) {
@@ -67,10 +70,14 @@ func (sc *scope) depth() (n int) {
 
 // macroArg returns the argument for a parameter of the macro that b binds, as sc sees it, or nil.
 func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
-	if b.macro == nil || b.macro.Param(name) < 0 {
+	if b.macro == nil {
 		return nil, nil
 	}
-	x := b.macro.args[b.macro.Param(name)]
+	i := slices.IndexFunc(b.macro.params, func(p string) bool { return strings.EqualFold(p, name) })
+	if i < 0 {
+		return nil, nil
+	}
+	x := b.macro.args[i]
 	b.macro.used = true
 	if x != nil && sc.depth() > b.macro.depth {
 		x, err := b.macroArg(sc.outer, name, at)
@@ -84,9 +91,6 @@ func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
 	}
 	return x, nil
 }
-
-// bindBody binds the body of a macro with the binder of its text.
-type bindBody func(v *binder) (outcome, error)
 
 // expand binds the arguments of a call of a macro in sc, and calls body with a binder for the
 // macro's text. It returns false if there is no macro of that name.
@@ -105,7 +109,7 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o ou
 	switch {
 	case err != nil:
 		return o, true, b.within(e.Lo, "macro", name, err)
-	case table != (m.Expr == nil):
+	case table != (m.Query.Expr == nil):
 		return o, true, b.Errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name).Because(errMacroCall)
 	}
 	m = m.Overload(len(e.Args))
@@ -113,24 +117,17 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o ou
 	if err != nil {
 		return o, true, err
 	}
-	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
-	o, err = b.readNested(m.Query, len(m.Params), func(reading syntax.Reading) (outcome, error) {
-		v := b.nested(m.Query, key)
-		v.reader = access.Reader{} // also in a view, it has the rights of the caller
-		v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: slices.Clone(args)}, b.sizes, b.depth
-		v.inExpr, v.reading = true, reading
-		if err := v.completeArgs(sc); err != nil {
+	b.varies = b.varies || len(b.params) > 0 // the macro may look at their values
+	// The text has no reader: even in a view, a macro has the rights of the caller.
+	text := storedText{Query: m.Query, kind: "macro", name: name, key: key, macro: &expansion{params: m.ParamNames()}}
+	o, err = b.bindStored(e.Lo, text, func(v *binder) (outcome, error) {
+		v.macro.args = slices.Clone(args)
+		if err := v.completeArgs(m, sc); err != nil {
 			return outcome{}, err
 		}
 		return body(v)
 	})
-	if err != nil {
-		return o, true, b.within(e.Lo, "macro", name, err)
-	}
-	for _, w := range o.binder.warnings {
-		b.warn(w)
-	}
-	return o, true, b.charge(e.Lo, b.budget-o.binder.budget)
+	return o, true, err
 }
 
 // macroArgs binds the arguments of a call of m, by parameter. Those that are left out are nil.
@@ -157,15 +154,15 @@ func (b *binder) macroArgs(m *syntax.CreateMacro, e *ast.Call, sc *scope) (args 
 }
 
 // completeArgs gives the arguments of the macro that b binds their defaults and their types.
-func (b *binder) completeArgs(sc *scope) error {
-	m := b.macro
+func (b *binder) completeArgs(m *syntax.CreateMacro, sc *scope) error {
+	args := b.macro.args
 	err := b.charge(0, tableSize/4+m.Query.Len())
 	for i, p := range m.Params {
-		if m.args[i] == nil && err == nil {
-			m.args[i], err = b.expr(p.X, &scope{clause: inMacroDefault})
+		if args[i] == nil && err == nil {
+			args[i], err = b.expr(p.X, &scope{clause: inMacroDefault})
 		}
 		if t, typed := m.Types[i]; typed && err == nil {
-			m.args[i], err = b.cast(&ast.Cast{Span: t.Span, X: &bound{t.Span, m.args[i]}, Type: t, At: t.Lo}, sc)
+			args[i], err = b.cast(&ast.Cast{Span: t.Span, X: &bound{t.Span, args[i]}, Type: t, At: t.Lo}, sc)
 		}
 	}
 	return err
@@ -180,8 +177,8 @@ func (b *binder) macroCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 				return outcome{}, err
 			}
 		}
-		x, err := v.expr(v.macro.Expr, &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter})
-		return outcome{binder: v, expr: x}, err
+		x, err := v.expr(v.Expr, sc.forBody())
+		return outcome{expr: x}, err
 	})
 	if !found {
 		return nil, b.unknownFunction(e.Name, e.Lo)
@@ -201,7 +198,7 @@ func (b *binder) compacted(x plan.Expr) plan.Expr {
 	if b.size(x) <= maxRepeating {
 		return x
 	}
-	*b.varies = *b.varies || len(b.params) > 0 // the plan cache would not find them
+	b.varies = b.varies || len(b.params) > 0 // the plan cache would not find them
 	return plan.WithLets(x)
 }
 
@@ -211,7 +208,7 @@ func (b *binder) macroTable(e *ast.Call, outer *scope) (*rel, error) {
 	o, found, err := b.expand(e, sc, true, func(v *binder) (outcome, error) {
 		v.macro.depth = sc.depth()
 		r, err := v.query(v.Body, outer)
-		return outcome{binder: v, rel: r}, err
+		return outcome{rel: r}, err
 	})
 	if !found {
 		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, e.Lo, cmp.Or(syntax.ForeignFunctions[e.Name],

@@ -34,7 +34,7 @@ func (b *binder) hasMacro(name string, table bool) bool {
 		return !errors.Is(err, ErrNoTable) // the call of the macro reports it
 	}
 	m, err := parseStored[*syntax.CreateMacro](t.Traits().View)
-	return err == nil && table == (m.Expr == nil)
+	return err == nil && table == (m.Query.Expr == nil)
 }
 
 // callsMacro reports whether e, which has the name of a built-in function, is a call of a macro.

@@ -1,6 +1,8 @@
 package sql
 
 import (
+	"cmp"
+	"context"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
@@ -9,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // This file finds and changes the names of objects in SQL that is stored.
@@ -36,14 +39,15 @@ func RewriteNames(stored catalog.SQL, rename func(written string) string) string
 		if m, err := ParseMacro(stored.Text); err == nil {
 			var bodies []ast.Node
 			for o := m; o != nil; o = o.Next {
-				bodies = append(bodies, o.Expr, o.Query.Body)
+				bodies = append(bodies, o.Query.Expr, o.Query.Body)
 			}
 			return m.Query.EditedViewText(nameEdits(m.Query, rename, bodies...))
 		}
 	default:
-		d, _ := syntax.ParseDialect(stored.Dialect)
-		if q, x, ok := parseExpr(d, stored.Text); ok {
-			return RowExpr{text: stored.Text, query: q}.with(nameEdits(q, rename, x))
+		_, marker := sqltext.CutMarker(stored.Text)
+		d, _ := syntax.ParseDialect(cmp.Or(stored.Dialect, marker.Dialect))
+		if q, err := ParserOf(d).ParseExpr(stored.Text); err == nil {
+			return RowExpr{text: stored.Text, query: q}.with(nameEdits(q, rename, q.Expr))
 		}
 	}
 	return stored.Text
@@ -102,11 +106,16 @@ func (r *renamer) keepName(it *ast.Item) {
 	if !changed || it.Alias != nil || it.Columns != nil {
 		return
 	}
-	q, x, _ := parseExpr(r.Dialect, text)
-	name := (&binder{Query: r.Query}).exprName(it.X)
-	if now, ok := x.(*ast.Paren); !ok || (&binder{Query: q}).exprName(now.X) != name {
+	q, err := ParserOf(r.Dialect).ParseExpr(text)
+	name := columnName(r.Query, it.X)
+	if err != nil || columnName(q, q.Expr) != name {
 		r.edits = append(r.edits, r.After(it.X.Place().Hi, " AS "+r.Dialect.QuoteName(name)))
 	}
+}
+
+// columnName returns the name of the column that x, an expression of q, makes without an alias.
+func columnName(q *syntax.Query, x ast.Expr) string {
+	return newBinder(context.Background(), q, EmptyCatalogue{}).exprName(x)
 }
 
 func (r *renamer) replace(first, last int, name string) {

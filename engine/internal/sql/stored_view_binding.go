@@ -2,7 +2,6 @@ package sql
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,23 +18,23 @@ import (
 
 // ParseView parses the text of a view. Its names without a schema are those of public.
 func ParseView(text string) (*syntax.Query, error) {
-	text, version := sqltext.CutVersion(catalog.DecodeView(text).Query)
+	text, marker := sqltext.CutMarker(catalog.DecodeView(text).Query)
 	s, err := parseStored[*syntax.Select](text)
 	if err != nil {
 		return nil, err
 	}
-	s.Query.IsView, s.Query.Stored = true, &syntax.Stored{Version: version}
+	s.Query.IsView, s.Query.Stored = true, &syntax.Stored{Version: marker.Version}
 	return s.Query, nil
 }
 
 // ParseMacro parses the text of a macro.
 func ParseMacro(text string) (*syntax.CreateMacro, error) {
-	text, version := sqltext.CutVersion(text)
+	text, marker := sqltext.CutMarker(text)
 	m, err := parseStored[*syntax.CreateMacro](text)
 	if err != nil {
 		return nil, err
 	}
-	m.Query.Stored = &syntax.Stored{Version: version, Name: "macro " + m.Name.Name}
+	m.Query.Stored = &syntax.Stored{Version: marker.Version, Name: "macro " + m.Name.Name}
 	return m, nil
 }
 
@@ -69,20 +68,12 @@ func (b *binder) view(at int, name string, view contract.Traits, columns []colum
 		return nil, b.within(at, "view", name, err)
 	}
 	q.Stored.Name, q.Stored.Columns = "view "+name, columns
-	cat, tables := b.cat, b.tables
-	if view.Database != "" {
-		cat, tables = inDatabase(b.cat, view.Database), map[string]plan.Table{}
-	}
-	o, err := b.readNested(q, 0, func(reading syntax.Reading) (outcome, error) {
-		v := b.nested(q, name)
-		v.reader, v.cat, v.tables, v.reading = b.readerIn(view), cat, tables, reading
+	text := storedText{Query: q, kind: "view", name: name, key: name, reader: b.readerIn(view), database: view.Database}
+	o, err := b.bindStored(at, text, func(v *binder) (outcome, error) {
+		v.depth = 0 // maxViews limits the nesting of views
 		return v.bind(nil)
 	})
-	if err != nil {
-		return nil, b.within(at, "view", name, err)
-	}
-	b.warnings = append(b.warnings, o.binder.warnings...)
-	return o.rel, b.charge(at, b.budget-o.binder.budget)
+	return o.rel, err
 }
 
 // BindView is Bind for the query of a view.
@@ -103,34 +94,4 @@ func (b *binder) readerIn(view contract.Traits) access.Reader {
 		return b.reader
 	}
 	return access.Reader{InView: true, Owner: view.Owner}
-}
-
-// nested returns the binder for the text of a view or macro that b uses.
-func (b *binder) nested(q *syntax.Query, name string) *binder {
-	v := newBinder(b.ctx, q, b.cat)
-	v.tables, v.once, v.budget, v.views = b.tables, b.once, b.budget, append(slices.Clone(b.views), name)
-	v.defining, v.runsCTEs, v.allowed, v.fallback, v.inBranch = b.defining, b.runsCTEs, b.allowed, b.fallback, b.inBranch
-	v.untyped, v.varies, v.showsTypes, v.allMembers = b.untyped, b.varies, b.showsTypes, b.allMembers
-	v.reader = b.reader
-	return v
-}
-
-// defaultOf is what within calls the default of a column.
-const defaultOf = "the default of"
-
-// within returns an error in the text of a view, a macro or a default at its name.
-func (b *binder) within(at int, what, name string, err error) error {
-	msg, hint := err.Error(), ""
-	if e := (*syntax.Error)(nil); errors.As(err, &e) {
-		msg, hint = e.Msg, e.Hint
-	}
-	if !errors.As(err, new(namedError)) { // the name of one that this one uses says more
-		msg = what + " " + name + ": " + msg
-	}
-	e := b.Errorf(at, hint, "%s", msg)
-	e.Err = syntax.NestedCause(err)
-	if what != defaultOf {
-		e.Err = Named(e.Err)
-	}
-	return e
 }

@@ -158,7 +158,7 @@ func withVersion(a syntax.Alteration, expr string) string {
 	if a.IsCopy {
 		return expr
 	}
-	return sqltext.CurrentVersion.Mark(expr)
+	return sqltext.Marker{Version: sqltext.CurrentVersion}.Mark(expr)
 }
 
 // columnsIn returns the columns that some expressions use.

@@ -299,29 +299,30 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 		return err
 	}
 	c := &d.Columns[len(d.Columns)-1]
-	fill, varies, err := d.bindDefault(c, a.Type.Base())
+	initial, err := d.bindDefault(c, a.Type.Base())
 	switch {
 	case err != nil:
 		return err
 	case c.Identity != cluster.NoIdentity:
 		return d.errorf(a.Name, "make a new table with it, and insert the rows there", "an identity column cannot be added to a table with rows")
-	case varies:
+	case initial.Varies:
 		return d.errorf(a.Name, "add the column without it, UPDATE the rows, and then use ALTER COLUMN … SET DEFAULT", "the default of %s varies, so it cannot be given to the existing rows", c.Name)
 	}
-	fill, warnings, err := load.Conform(c.Name, a.Type, fill)
-	c.Fill, d.s.warnings = fill, append(d.s.warnings, warnings...)
+	fill, warnings, err := load.Conform(c.Name, a.Type, initial.Value)
+	c.Fill = fill
+	d.s.warnings = append(d.s.warnings, append(initial.Warnings, warnings...)...)
 	return err
 }
 
 // bindDefault is sql.BindDefault for a column of the type t.
-func (d *definition) bindDefault(c *cluster.Column, t sqltype.Type) (v column.Value, varies bool, err error) {
+func (d *definition) bindDefault(c *cluster.Column, t sqltype.Type) (v sql.Default, err error) {
 	tables := d.s.definitionTables()
 	defer tables.release()
 	err = tables.lookUp(func() (err error) {
-		v, varies, err = sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, tables)
+		v, err = sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, tables)
 		return err
 	})
-	return v, varies, err
+	return v, err
 }
 
 // newColumn returns a column of the type that a gives.
@@ -430,7 +431,7 @@ func identityStart(s cluster.Schema) int64 {
 // checkValues returns an error if the default or the identity of a column does not fit its type.
 func (d *definition) checkValues(col int, at syntax.Ref) error {
 	c, t := &d.Columns[col], d.typeOf(col)
-	text, version := sqltext.CutVersion(c.Default)
+	text, marker := sqltext.CutMarker(c.Default)
 	if strings.EqualFold(text, "NULL") {
 		c.Default = ""
 	}
@@ -440,11 +441,12 @@ func (d *definition) checkValues(col int, at syntax.Ref) error {
 		return nil
 	}
 	text = syntax.DefaultFor(text, t)
-	c.Default = version.Mark(text)
-	v, _, err := d.bindDefault(c, t)
+	c.Default = marker.Mark(text)
+	bound, err := d.bindDefault(c, t)
 	if e := (*syntax.Error)(nil); errors.As(err, &e) {
 		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", text, e.Reason())
 	}
+	v := bound.Value
 	if _, ok := times.Parse(v.Str, times.OrdersOf(v.Str)); v.Valid && (t.Of.IsTime() && !ok || !t.Has(v.Str)) {
 		return d.codedErrorf(sqlstate.InvalidTextRepresentation, at, "", "DEFAULT %s is not clearly a value of the type %s", text, t)
 	}

@@ -206,8 +206,8 @@ func dialectOf(name string) syntax.Dialect {
 }
 
 func checkViolation(table string, c cluster.Check) violation {
-	condition, version := sqltext.CutVersion(c.Condition)
-	stored := &syntax.Stored{Version: version, Name: "the constraint " + c.Name + " of " + table}
+	condition, marker := sqltext.CutMarker(c.Condition)
+	stored := &syntax.Stored{Version: marker.Version, Name: "the constraint " + c.Name + " of " + table}
 	query := "SELECT *" + fromGiven(table) + " WHERE NOT (" + condition + ")"
 	return violation{dialect: dialectOf(c.Dialect), query: query, stored: stored, err: func(row []column.Value) error {
 		return sqlstate.Errorf(sqlstate.CheckViolation, "%w: %s CHECK (%s) of %s does not hold for the row %s", cluster.ErrConstraint, c.Name, condition, table, keyText(row[:min(len(row), 20)]))
@@ -216,9 +216,9 @@ func checkViolation(table string, c cluster.Check) violation {
 
 func indexViolation(table string, x cluster.Index) violation {
 	conditions, positions := []string{"(" + cmp.Or(x.Where, "TRUE") + ")"}, []string(nil)
-	stored := &syntax.Stored{Name: "the index " + x.Name + " of " + table}
+	_, marker := sqltext.CutMarker(x.Keys[0])
+	stored := &syntax.Stored{Version: marker.Version, Name: "the index " + x.Name + " of " + table}
 	for i, key := range x.Keys {
-		_, stored.Version = sqltext.CutVersion(key)
 		conditions, positions = append(conditions, "("+key+") IS NOT NULL"), append(positions, strconv.Itoa(i+1))
 	}
 	query := "SELECT " + strings.Join(x.Keys, ", ") + fromGiven(table) + " WHERE " + strings.Join(conditions, " AND ") + " GROUP BY " + strings.Join(positions, ", ") + " HAVING COUNT(*) > 1"

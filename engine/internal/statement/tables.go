@@ -240,7 +240,7 @@ func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 	if err != nil {
 		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
 	}
-	for _, w := range b.Ambiguities {
+	for _, w := range b.Warnings {
 		Warn(ctx, w)
 	}
 	return b.Plan, nil

@@ -49,7 +49,7 @@ func NewCodedError(code, statement string, pos int, msg, hint string, cause erro
 }
 
 // syntaxError gives an error of the parser the code for syntax, unless it has a code or a cause.
-func syntaxError(st Statement, err error) (Statement, error) {
+func syntaxError[T any](st T, err error) (T, error) {
 	if e, ok := err.(*Error); ok && e.Code == "" && e.Err == nil {
 		e.Code = sqlstate.SyntaxError
 	}

@@ -37,8 +37,20 @@ func (noFunctions) CheckTimeFormat(string) error { return nil }
 
 // Parse parses one statement, which may end with a semicolon. Errors are *Error.
 func (p Parser) Parse(text string) (Statement, error) {
-	p.Limits.functions = p.Functions
-	return syntaxError(parse(text, p.Limits, p.Dialect))
+	return syntaxError(parse(p, text, (*Tokens).statement))
+}
+
+// ParseExpr parses a stored expression. The result has an Expr in place of a Body.
+func (p Parser) ParseExpr(text string) (*Query, error) {
+	p.Limits.args = new([]Arg)
+	return syntaxError(parse(p, text, func(s *Tokens) (*Query, error) {
+		defer func() { s.parsed = true }()
+		q := &Query{Tokens: s, Hi: len(s.all) - 1}
+		return parseTokens(s, q.Lo, q.Hi, func(p *queryParser) *Query {
+			p.expr(&q.Expr)
+			return q
+		})
+	}))
 }
 
 // ParseWithin is like Parse, but knows the values of the parameters, which may be names of files.
@@ -59,15 +71,18 @@ func (p Parser) ParseAlone(text string, check func(bytes int64) error) (Statemen
 	return p.Parse(text)
 }
 
-func parse(text string, limits Limits, d Dialect) (st Statement, err error) {
+// parse scans a text, and calls read for its tokens.
+func parse[T any](p Parser, text string, read func(*Tokens) (T, error)) (st T, err error) {
+	limits, d := p.Limits, p.Dialect
+	limits.functions = p.Functions
 	err = task.Run(func() error {
 		escapes, err := usesEscapes(text, d)
 		if err == nil {
-			st, err = parseAs(text, limits, d, escapes)
+			st, err = parseAs(text, limits, d, escapes, read)
 		}
 		if errors.Is(err, errOperators) && d.Rules().postgresPrecedence { // a = b && c = d
 			limits.formerPrecedence = true
-			if former, failed := parseAs(text, limits, d, escapes); failed == nil {
+			if former, failed := parseAs(text, limits, d, escapes, read); failed == nil {
 				st, err = former, nil
 			}
 		}
@@ -80,12 +95,14 @@ func parse(text string, limits Limits, d Dialect) (st Statement, err error) {
 }
 
 // parseAs is like parse, with a given escape mode for strings.
-func parseAs(text string, limits Limits, d Dialect, escapes bool) (Statement, error) {
+func parseAs[T any](
+	text string, limits Limits, d Dialect, escapes bool, read func(*Tokens) (T, error),
+) (none T, _ error) {
 	s, err := scan(text, limits, d, escapes)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
-	return s.statement()
+	return read(s)
 }
 
 // statement parses the tokens, which must be one statement.

@@ -53,7 +53,7 @@ func (d Dialect) ParseCopy(text string, check func(bytes int64) error) (*CopyStr
 		end--
 	}
 	st, err := parseTokens(s, 1, end, (*queryParser).copyStream)
-	_, err = syntaxError(nil, err)
+	_, err = syntaxError[Statement](nil, err)
 	return st, err
 }
 

@@ -13,12 +13,11 @@ import (
 type CreateMacro struct {
 	Name                            Ref
 	Replace, IfNotExists, Temporary bool
-	Query                           *Query // all of the statement; it has a body if the macro is a table
+	Query                           *Query // the whole statement, with a Body for a table and else an Expr
 
 	Params []*ast.Named      // X is the default, or nil
 	Types  map[int]*ast.Type // the type of each parameter that has one
-	Expr   ast.Expr
-	Next   *CreateMacro // an overload with another number of parameters, or nil
+	Next   *CreateMacro      // an overload with another number of parameters, or nil
 }
 
 // Properties implements Statement.
@@ -44,7 +43,7 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 	for last := m; p.Dialect.Rules().shorthands && p.kind(p.i+1) == openToken && p.acceptKind(commaToken); last = last.Next {
 		at, o := p.i, &CreateMacro{Name: m.Name, Query: &Query{Tokens: p.Tokens, Hi: p.end}}
 		p.macroOverload(o)
-		if counts[len(o.Params)] || (o.Expr == nil) != (m.Expr == nil) {
+		if counts[len(o.Params)] || (o.Query.Expr == nil) != (m.Query.Expr == nil) {
 			p.fail(at, "", "the overloads of a macro need different numbers of parameters, and all or none are tables")
 		}
 		counts[len(o.Params)], last.Next = true, o
@@ -90,13 +89,21 @@ func (p *queryParser) macroOverload(m *CreateMacro) {
 	if p.acceptWords("table") {
 		m.Query.Body = p.query()
 	} else {
-		p.expr(&m.Expr)
+		p.expr(&m.Query.Expr)
 	}
 }
 
 // Param returns the position of the parameter with a name, or -1.
 func (m *CreateMacro) Param(name string) int {
 	return slices.IndexFunc(m.Params, func(p *ast.Named) bool { return strings.EqualFold(p.Name, name) })
+}
+
+// ParamNames returns the names of the parameters.
+func (m *CreateMacro) ParamNames() (all []string) {
+	for _, p := range m.Params {
+		all = append(all, p.Name)
+	}
+	return all
 }
 
 // Usage returns the name and the parameters of m as they were written.

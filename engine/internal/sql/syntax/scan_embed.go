@@ -48,7 +48,7 @@ func (d Dialect) scanPiece(text string, args []Arg) (s *Tokens, end int, err err
 		s, err = scan(text, Limits{args: &args}, d, escapes)
 	}
 	if err != nil {
-		_, err = syntaxError(nil, err)
+		_, err = syntaxError[Statement](nil, err)
 		return nil, 0, err
 	}
 	for i := range len(s.all) - 1 {

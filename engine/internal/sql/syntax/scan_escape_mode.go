@@ -65,7 +65,7 @@ func (s *Splitter) read(text string, last bool) escapeMode {
 		}
 	case !complete(p): // more lines may close the string
 	case complete(e):
-		if _, err := parseAs(text[:e.pos], Limits{}, s.Dialect, true); err == nil && e.fits(lines) {
+		if _, err := parseAs(text[:e.pos], Limits{}, s.Dialect, true, (*Tokens).statement); err == nil && e.fits(lines) {
 			return escapeMode{end: max(p.pos, e.pos), ambiguous: true}
 		}
 	}
@@ -85,7 +85,7 @@ func (s *Splitter) refute(text string, last bool) bool {
 	}
 	// The values of the strings must not matter.
 	before := text[:p.doubt.start] + "'1'"
-	_, failed := parseAs(before+after, Limits{}, s.Dialect, false)
+	_, failed := parseAs(before+after, Limits{}, s.Dialect, false, (*Tokens).statement)
 	var at *Error
 	s.asked = true
 	s.refuted = errors.As(failed, &at) && at.Pos >= len(before) && at.Pos < len(before)+suspect

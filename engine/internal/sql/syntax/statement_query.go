@@ -17,7 +17,8 @@ import (
 type Query struct {
 	*Tokens
 	Body   *ast.Query
-	Lo, Hi int // tokens of the query
+	Expr   ast.Expr // a stored expression or a scalar macro has this, and no Body
+	Lo, Hi int      // tokens of the query
 
 	IsView       bool // no search path applies
 	UniqueNames  bool // the result becomes a table, so its columns need distinct names
@@ -109,7 +110,7 @@ func (q *Query) EditedViewText(edits []Edit) string {
 		columns := q.between(t.Columns[0].Lo, t.Columns[len(t.Columns)-1].Hi+1)
 		text = fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", text, q.raw(t.Alias.Lo), columns)
 	}
-	text = q.Version().Mark(text)
+	text = sqltext.Marker{Version: q.Version()}.Mark(text)
 	if q.Dialect == Standard {
 		return text
 	}

@@ -1,0 +1,45 @@
+package functions
+
+import (
+	"testing"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/enginetest"
+)
+
+func expectInDuckDB(t *testing.T, script string) {
+	t.Helper()
+	enginetest.Expect(t, enginetest.OpenEngine(t, engine.Options{Dialect: "duckdb"}), script)
+}
+
+func TestTryReachesIntoMacros(t *testing.T) {
+	expectInDuckDB(t, `
+		CREATE MACRO whole(x) AS x::INT
+		CREATE MACRO twice(x) AS 2 * whole(x)
+		CREATE MACRO typed(x INT) AS x
+		CREATE MACRO day_of(s) AS strptime(s, '%Y-%m-%d')
+		SELECT sum(TRY(whole(v))), sum(TRY(twice(v))), sum(TRY(typed(v))) FROM (VALUES ('n/a'), ('7')) t(v) => 7 14 7
+		SELECT TRY(day_of('soon')) => NULL
+		SELECT TRY(whole('a')), whole('b') => error: macro whole`)
+}
+
+func TestInfinityIsNoResultOfStoredSQL(t *testing.T) {
+	expectInDuckDB(t, `
+		CREATE VIEW v AS SELECT 'infinity'::DOUBLE AS x
+		CREATE MACRO m() AS 'infinity'::DOUBLE
+		CREATE MACRO tm() AS TABLE FROM v
+		SELECT x FROM v => error: infinite
+		SELECT m() => error: infinite
+		FROM tm() => error: infinite
+		SELECT 1 < x, 1 < m() FROM v => true true`)
+}
+
+func TestViewOfAttachedDirectoryHasTheZoneOfTheSession(t *testing.T) {
+	dir := t.TempDir()
+	other := enginetest.OpenEngine(t, engine.Options{Dialect: "duckdb", Dir: dir})
+	enginetest.Expect(t, other, "CREATE VIEW v AS SELECT hour(TIMESTAMPTZ '2024-01-01 01:00:00+00') AS h")
+	expectInDuckDB(t, `
+		ATTACH '`+dir+`' AS other
+		SET TimeZone = 'Asia/Tokyo'
+		FROM other.v => 10`)
+}
