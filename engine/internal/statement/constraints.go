@@ -150,15 +150,19 @@ func (d *definition) rowExpr(dialect, expr string) sql.RowExpr {
 func (d *definition) storedExpr(a syntax.Alteration, dialect, expr string) string {
 	// The only error is an unknown sequence, and checkRowExpr allows none.
 	expr, _ = d.withStoredNames(catalog.SQL{Part: catalog.Check, Dialect: dialect, Text: expr}, syntax.Ref{})
-	return withVersion(a, d.rowExpr(dialect, expr).Unqualified())
+	return d.withMarker(a, d.rowExpr(dialect, expr).Unqualified())
 }
 
-// withVersion returns an expression of a with the version of its rules.
-func withVersion(a syntax.Alteration, expr string) string {
-	if a.IsCopy {
+// withMarker returns an expression of a with all that decides how it is read later.
+func (d *definition) withMarker(a syntax.Alteration, expr string) string {
+	marker, settings := sqltext.Marker{Version: sqltext.CurrentVersion}, d.s.session.Settings()
+	switch {
+	case a.IsCopy:
 		return expr
+	case a.Action == syntax.SetDefault && settings.Dialect.Rules().OwnDefaults:
+		marker.Dialect = settings.Dialect.String()
 	}
-	return sqltext.Marker{Version: sqltext.CurrentVersion}.Mark(expr)
+	return marker.Mark(expr)
 }
 
 // columnsIn returns the columns that some expressions use.

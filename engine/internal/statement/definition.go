@@ -361,8 +361,8 @@ func (d *definition) alterColumn(col int, a syntax.Alteration) (err error) {
 		typed.IdentityStart, typed.Comment = c.IdentityStart, c.Comment
 		*c = typed
 	case syntax.SetDefault:
-		c.Default, err = d.withStoredNames(catalog.SQL{Part: catalog.Default, Text: withVersion(a, a.Text)}, a.Name)
-		if err != nil {
+		text := d.withMarker(a, a.Text)
+		if c.Default, err = d.withStoredNames(catalog.SQL{Part: catalog.Default, Text: text}, a.Name); err != nil {
 			return err
 		}
 	case syntax.DropIdentity:
@@ -442,6 +442,18 @@ func (d *definition) checkValues(col int, at syntax.Ref) error {
 	}
 	text = syntax.DefaultFor(text, t)
 	c.Default = marker.Mark(text)
+	err := d.checkDefault(c, t, at)
+	if err != nil && marker.Dialect != "" { // a default that binds only in the standard dialect is valid
+		marker.Dialect = ""
+		c.Default = marker.Mark(text)
+		err = d.checkDefault(c, t, at)
+	}
+	return err
+}
+
+// checkDefault returns an error unless the default of c is a value of the type t.
+func (d *definition) checkDefault(c *cluster.Column, t sqltype.Type, at syntax.Ref) error {
+	text := sqltext.Unmarked(c.Default)
 	bound, err := d.bindDefault(c, t)
 	if e := (*syntax.Error)(nil); errors.As(err, &e) {
 		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", text, e.Reason())

@@ -142,6 +142,8 @@ type Rules struct {
 	Constraints bool
 	// Strict makes a session strict unless SET strict says otherwise.
 	Strict bool
+	// OwnDefaults computes the defaults of new columns in the dialect, and not in the standard one.
+	OwnDefaults bool
 	// UncheckedKeys lets a cluster accept a key that it cannot enforce, with a warning.
 	UncheckedKeys bool
 
@@ -243,6 +245,7 @@ var dialects = [...]Rules{
 		serverSettings:        true,
 		TransactionalSettings: true,
 		Constraints:           true,
+		OwnDefaults:           true,
 		UncheckedKeys:         true,
 	},
 
@@ -334,6 +337,7 @@ func duckDB(name string, nullsFirst bool) Rules {
 		CanonicalNames: true,
 
 		nullOrderSetting: true,
+		OwnDefaults:      true,
 		Strict:           true,
 	}
 }

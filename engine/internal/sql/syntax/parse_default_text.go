@@ -18,8 +18,8 @@ func (p *parser) checkExpr(lo int) error {
 	return err
 }
 
-// defaultText reads the expression after DEFAULT, and returns it in the standard dialect. It has no
-// columns, so "…" is a string, as SQLite's clients write it.
+// defaultText reads the expression after DEFAULT, and returns it with strings and names that all
+// dialects read. It has no columns, so "…" is a string, as SQLite's clients write it.
 func (p *parser) defaultText(usage string) (string, error) {
 	lo := p.i
 	for cases := 0; p.i < p.end && p.kind(p.i) != commaToken && p.kind(p.i) != closeToken; p.i = p.skip(p.i) {

@@ -43,7 +43,7 @@ const (
 	DropColumn                 //
 	RenameColumn               // Text is the new name
 	SetType                    // Type; Query returns all columns, the new values, and their sources
-	SetDefault                 // Text is in the standard dialect, or "" for none
+	SetDefault                 // Text is that of defaultText, or "" for none
 	AddIdentity                // Always and Start
 	SetNotNull
 	DropNotNull

@@ -43,3 +43,27 @@ func TestViewOfAttachedDirectoryHasTheZoneOfTheSession(t *testing.T) {
 		SET TimeZone = 'Asia/Tokyo'
 		FROM other.v => 10`)
 }
+
+func TestDefaultKeepsItsDialect(t *testing.T) {
+	expectEverywhere(t, "postgres", `
+		CREATE SEQUENCE s START 7 INCREMENT 2
+		CREATE TABLE t (id INT, half FLOAT8 DEFAULT 7 / 2, drawn FLOAT8 DEFAULT nextval('s') / 2)
+		INSERT INTO t (id) VALUES (1)
+		ALTER TABLE t ADD ms BIGINT DEFAULT extract(epoch FROM TIMESTAMP '1970-01-01 00:00:01.5') * 1000
+		ALTER SEQUENCE s RENAME TO renamed
+		SET dialect = 'standard'
+		INSERT INTO t VALUES (2, DEFAULT, DEFAULT, DEFAULT)
+		SELECT * FROM t ORDER BY id => 1 3.0 3.0 1500; 2 3.0 4.0 1500
+		CREATE TABLE copied (LIKE t INCLUDING DEFAULTS)
+		INSERT INTO copied (id) VALUES (3) RETURNING half => 3.0
+		SELECT DISTINCT column_default FROM information_schema.columns WHERE column_name = 'half' => 7 / 2
+		ALTER TABLE t ALTER half SET DEFAULT 7 / 2
+		SET dialect = 'postgres'
+		UPDATE t SET half = DEFAULT WHERE id = 1 RETURNING half => 3.5`)
+}
+
+func TestDefaultThatBindsOnlyInTheStandardDialectIsTaken(t *testing.T) {
+	expectInDuckDB(t, `
+		CREATE TABLE t (id INT, n INT DEFAULT 300::TINYINT)
+		INSERT INTO t (id) VALUES (1) RETURNING n => 300`)
+}
