@@ -65,11 +65,11 @@ func (s *Session) ReleaseAdvisoryLocks() {
 type sessionLocks struct {
 	ctx     context.Context
 	session *Session
-	dry     bool // the statement is only described
+	mode    mode
 }
 
 func (s sessionLocks) Lock(key string, wait bool) (bool, error) {
-	if s.dry {
+	if !s.mode.hasEffects() {
 		return false, nil
 	} else if s.session.Principal.ReadOnly {
 		return false, fmt.Errorf("%w: an advisory lock needs the right to write", access.ErrDenied)
@@ -92,7 +92,7 @@ func (s sessionLocks) Unlock(key string) bool {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	l := all.held[key]
-	if l == nil || l.owner != s.session.set || s.dry {
+	if l == nil || l.owner != s.session.set || !s.mode.hasEffects() {
 		return false
 	}
 	if l.count--; l.count == 0 {
@@ -103,7 +103,7 @@ func (s sessionLocks) Unlock(key string) bool {
 }
 
 func (s sessionLocks) UnlockAll() {
-	if !s.dry {
+	if s.mode.hasEffects() {
 		s.session.ReleaseAdvisoryLocks()
 	}
 }

@@ -143,41 +143,41 @@ var caller access.Reader
 
 // allow is Session.Allow for a reader, in the snapshot of the statement. As in PostgreSQL, the
 // owner of a view needs no privilege on schemas.
-func (s *Tables) allow(ctx context.Context, reader access.Reader, anyOf access.Privilege, name string) (err error) {
+func (pl *planner) allow(ctx context.Context, reader access.Reader, anyOf access.Privilege, name string) (err error) {
 	switch {
-	case s.unchecked:
+	case pl.unchecked:
 	case reader.InView:
-		err = s.core.allow(ctx, s.snapshot(), catalog.OwnerOf(reader.Owner), anyOf, name)
-	case s.limited:
-		err = s.session.allowIn(ctx, s.snapshot(), anyOf, name)
+		err = pl.core.allow(ctx, pl.tables.snapshot(), catalog.OwnerOf(reader.Owner), anyOf, name)
+	case pl.limited:
+		err = pl.session.allowIn(ctx, pl.tables.snapshot(), anyOf, name)
 	}
 	if errors.Is(err, cluster.ErrStaleSnapshot) {
-		if s.tx != nil {
+		if pl.tables.tx != nil {
 			return fmt.Errorf("%w: %v", cluster.ErrConflict, err)
 		}
-		s.stale = true
+		pl.tables.stale = true
 	}
 	return err
 }
 
 // allowRead is allow for an object that a query names. All roles may use macros and types.
-func (s *Tables) allowRead(ctx context.Context, reader access.Reader, name string) error {
+func (pl *planner) allowRead(ctx context.Context, reader access.Reader, name string) error {
 	if names.Macro.Has(name) || names.Type.Has(name) {
 		return nil
-	} else if err := s.allow(ctx, reader, access.Select, name); err != nil || !s.forUpdate {
+	} else if err := pl.allow(ctx, reader, access.Select, name); err != nil || !pl.forUpdate {
 		return err
 	}
-	return s.allow(ctx, reader, access.Update, name)
+	return pl.allow(ctx, reader, access.Update, name)
 }
 
 // allowChange is allow for the table of a change, once that is locked and the statement is bound.
-func (s *Tables) allowChange(ctx context.Context, q *syntax.Query, bound *sql.Changes) error {
+func (pl *planner) allowChange(ctx context.Context, q *syntax.Query, bound *sql.Changes) error {
 	needed := q.Change.Privileges()
 	if bound.Reads {
 		needed = append(needed, access.Select)
 	}
 	for _, p := range needed {
-		if err := s.allow(ctx, caller, p, q.Target.Name); err != nil {
+		if err := pl.allow(ctx, caller, p, q.Target.Name); err != nil {
 			return err
 		}
 	}
@@ -186,10 +186,10 @@ func (s *Tables) allowChange(ctx context.Context, q *syntax.Query, bound *sql.Ch
 
 // allowExternal returns an error unless the reader may read something that has no privileges,
 // such as a file.
-func (s *Tables) allowExternal(ctx context.Context, reader access.Reader, what string) error {
-	limited := s.limited
+func (pl *planner) allowExternal(ctx context.Context, reader access.Reader, what string) error {
+	limited := pl.limited
 	if reader.InView {
-		limited = !s.core.Roles(ctx).IsSuper(catalog.OwnerOf(reader.Owner))
+		limited = !pl.core.Roles(ctx).IsSuper(catalog.OwnerOf(reader.Owner))
 	}
 	if limited {
 		return errNoSuperuser(what)
@@ -197,9 +197,9 @@ func (s *Tables) allowExternal(ctx context.Context, reader access.Reader, what s
 	return nil
 }
 
-// onlyDefinitions lets s bind any query for its columns, which are public. In return it refuses the
+// onlyDefinitions lets pl bind any query for its columns, which are public. In return it refuses the
 // rows that a PIVOT needs for that, if hidesRows is set.
-func (s *Tables) onlyDefinitions(hidesRows bool) { s.unchecked, s.hidesRows = true, hidesRows }
+func (pl *planner) onlyDefinitions(hidesRows bool) { pl.unchecked, pl.hidesRows = true, hidesRows }
 
 // withoutStatistics removes the sizes from the tables of a list that s cannot read.
 func (s *Session) withoutStatistics(ctx context.Context, all []TableInfo) []TableInfo {

@@ -79,7 +79,7 @@ func (d *definition) step(tx *cluster.Tx, parts, all []syntax.Alteration) (chang
 	}
 	if first { // the setting counts for the first constraint of a table
 		d.enforce = d.Enforced || !constrained(before) && s.session.Settings().Constraints
-		d.strict = d.Strict || s.tables.strict
+		d.strict = d.Strict || s.planner.strict
 		d.decide(all)
 	}
 	if a.Action == syntax.SetType {
@@ -171,7 +171,7 @@ func (d *definition) checkRows(before cluster.Schema) error {
 func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 	s, losses := d.s, new(loss.Tally)
 	col := d.find(a.Name.Name)
-	s.renewTables(s.tables.locks)
+	s.renewPlanner(s.planner.tables.locks)
 	n, err := s.boundPlan(a.Query)
 	if err != nil {
 		return err

@@ -76,8 +76,8 @@ func (s *Session) AppendTarget(ctx context.Context, table string) (target Append
 		if err := s.checkWrite(ctx, "an append"); err != nil {
 			return err
 		}
-		st := &statement{core: s.core, ctx: ctx, session: s, tables: s.newTables(ctx)}
-		defer st.tables.release()
+		st := &statement{core: s.core, ctx: ctx, session: s, planner: s.newPlanner(ctx)}
+		defer st.planner.tables.release()
 		if target, err = st.appendTarget(table); err != nil {
 			return st.noTable(syntax.Ref{Name: table, Pos: -1}, err)
 		}

@@ -57,15 +57,15 @@ func (s *Tables) closeAttached() {
 
 // attachedTable returns the table of an attached database that a written name means, and its name
 // with a schema. It returns nil if the name can only be that of an object of the engine.
-func (s *Tables) attachedTable(ctx context.Context, ref sql.TableRef) (_ plan.Table, absolute string, _ error) {
-	for _, name := range s.session.inAttached(s.snapshot(), ref.Name) {
-		s.uncacheable = true
-		t, err := s.openAttached(ctx, name, ref.Reader, ref.At)
+func (pl *planner) attachedTable(ctx context.Context, ref sql.TableRef) (_ plan.Table, absolute string, _ error) {
+	for _, name := range pl.session.inAttached(pl.tables.snapshot(), ref.Name) {
+		pl.uncacheable = true
+		t, err := pl.openAttached(ctx, name, ref.Reader, ref.At)
 		switch {
 		case err == nil:
 			return t, name.In(name.database), nil
 		case !errors.Is(err, foreign.ErrNoTable):
-			s.stale = s.stale || errors.Is(err, cluster.ErrStaleSnapshot)
+			pl.tables.stale = pl.tables.stale || errors.Is(err, cluster.ErrStaleSnapshot)
 			return nil, "", fmt.Errorf("%s: %w", name.database, err)
 		case ref.Name != name.Table:
 			return nil, "", fmt.Errorf("%w: %w", sql.ErrNoTable, cluster.ErrNoTable)
@@ -74,15 +74,15 @@ func (s *Tables) attachedTable(ctx context.Context, ref sql.TableRef) (_ plan.Ta
 	return nil, "", nil
 }
 
-func (s *Tables) openAttached(
+func (pl *planner) openAttached(
 	ctx context.Context, name attachedName, reader access.Reader, at *timetravel.Point,
 ) (plan.Table, error) {
-	if err := s.allowExternal(ctx, reader, "an attached database"); err != nil {
+	if err := pl.allowExternal(ctx, reader, "an attached database"); err != nil {
 		return nil, err
 	}
-	s.attachedMu.Lock()
-	defer s.attachedMu.Unlock()
-	c, err := s.attachedCatalog(ctx, name.database)
+	pl.tables.attachedMu.Lock()
+	defer pl.tables.attachedMu.Unlock()
+	c, err := pl.tables.attachedCatalog(ctx, name.database)
 	if err != nil {
 		return nil, err
 	}
@@ -103,12 +103,12 @@ func (s *Tables) openAttached(
 	if at != nil {
 		o.SQL.Table.Snapshot, o.SQL.Table.Time = at.Version, at.TimeText
 	}
-	return s.files.Table(lakehouse.FromCatalog(ctx, s.permitFile), t.Location, o)
+	return pl.tables.files.Table(lakehouse.FromCatalog(ctx, pl.permitFile), t.Location, o)
 }
 
 // permitFile is the lakehouse.Permit of the statement.
-func (s *Tables) permitFile(file objstore.Address) error {
-	if client := s.session.Client; client != nil {
+func (pl *planner) permitFile(file objstore.Address) error {
+	if client := pl.session.Client; client != nil {
 		return client.Folders.Permit(file)
 	}
 	return nil
@@ -116,15 +116,15 @@ func (s *Tables) permitFile(file objstore.Address) error {
 
 // listAttached returns the tables of some attached databases. A database that cannot be read has
 // one entry with a Problem.
-func (s *Tables) listAttached(ctx context.Context, databases []string) (all []TableInfo) {
-	if s.limited {
+func (pl *planner) listAttached(ctx context.Context, databases []string) (all []TableInfo) {
+	if pl.limited {
 		return nil
 	}
-	s.attachedMu.Lock()
-	defer s.attachedMu.Unlock()
+	pl.tables.attachedMu.Lock()
+	defer pl.tables.attachedMu.Unlock()
 	for _, database := range databases {
 		var tables []foreign.Listed
-		c, err := s.attachedCatalog(ctx, database)
+		c, err := pl.tables.attachedCatalog(ctx, database)
 		if err == nil {
 			tables, err = c.List(ctx)
 		}
@@ -139,14 +139,14 @@ func (s *Tables) listAttached(ctx context.Context, databases []string) (all []Ta
 }
 
 // AttachedNames implements sql.Catalogue.
-func (s *Tables) AttachedNames(ctx context.Context, near string) (all []string) {
+func (pl *planner) AttachedNames(ctx context.Context, near string) (all []string) {
 	var databases []string
 	if near == "" {
-		databases = s.core.attached.names()
-	} else if meant := s.session.inAttached(s.snapshot(), near); meant != nil {
+		databases = pl.core.attached.names()
+	} else if meant := pl.session.inAttached(pl.tables.snapshot(), near); meant != nil {
 		databases = []string{meant[0].database}
 	}
-	for _, t := range s.listAttached(ctx, databases) {
+	for _, t := range pl.listAttached(ctx, databases) {
 		if t.Problem != "" {
 			Warn(ctx, t.Problem)
 		} else {
@@ -157,9 +157,9 @@ func (s *Tables) AttachedNames(ctx context.Context, near string) (all []string) 
 }
 
 // describeAttached returns the columns of one of AttachedNames. Any goroutine may call it.
-func (s *Tables) describeAttached(ctx context.Context, listed string) sqltype.Schema {
-	for _, name := range s.session.inAttached(s.snapshot(), listed) {
-		t, err := s.openAttached(ctx, name, caller, nil)
+func (pl *planner) describeAttached(ctx context.Context, listed string) sqltype.Schema {
+	for _, name := range pl.session.inAttached(pl.tables.snapshot(), listed) {
+		t, err := pl.openAttached(ctx, name, caller, nil)
 		if err == nil {
 			return sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen()
 		}
@@ -170,15 +170,15 @@ func (s *Tables) describeAttached(ctx context.Context, listed string) sqltype.Sc
 
 // readOnce makes steps of the Reads in the recursions of an optimized plan, so that no iteration
 // asks another system again. repeated says that n is in one.
-func (c *Core) readOnce(ctx context.Context, n plan.Node, repeated bool, tables *Tables) (_ plan.Node, err error) {
+func (pl *planner) readOnce(ctx context.Context, n plan.Node, repeated bool) (_ plan.Node, err error) {
 	switch n := n.(type) {
 	case *plan.Recursion:
 		repeated = true
 	case *plan.Read:
-		if !repeated || tables.planOnly || len(n.Fields()) == 0 {
+		if !repeated || pl.mode == planning || len(n.Fields()) == 0 {
 			return n, nil
 		}
-		t, err := c.fill(ctx, tables.addStep(n), tables)
+		t, err := pl.fill(ctx, pl.addStep(n))
 		if err != nil {
 			return nil, err
 		}
@@ -189,7 +189,7 @@ func (c *Core) readOnce(ctx context.Context, n plan.Node, repeated bool, tables 
 	}
 	inputs := make([]plan.Node, len(n.Inputs()))
 	for i, in := range n.Inputs() {
-		if inputs[i], err = c.readOnce(ctx, in, repeated, tables); err != nil {
+		if inputs[i], err = pl.readOnce(ctx, in, repeated); err != nil {
 			return nil, err
 		}
 	}

@@ -11,8 +11,8 @@ import (
 )
 
 // authorize returns an error unless the current role may run a statement. It comes before all
-// locks. Three checks are made elsewhere, for all statements alike: Tables.Table needs SELECT,
-// Tables.Sequence the privilege of its function, and newName CREATE.
+// locks. Three checks are made elsewhere, for all statements alike: planner.Table needs SELECT,
+// planner.Sequence the privilege of its function, and newName CREATE.
 //
 // A statement without a case here needs a superuser.
 func (s *statement) authorize(st syntax.Statement) error {
@@ -26,7 +26,7 @@ func (s *statement) authorize(st syntax.Statement) error {
 	case *syntax.ChangeRights, *syntax.CreateSchema, *syntax.DropIndex, *syntax.RenameIndex, *syntax.Vacuum,
 		*syntax.Kill, *syntax.DefineRole, *syntax.DropRole, *syntax.GrantRole: // they check the objects that they find
 	case *syntax.Select:
-		s.tables.forUpdate = st.Locks()
+		s.planner.forUpdate = st.Locks()
 	case *syntax.Explain:
 		if st.Change != nil {
 			return s.authorize(st.Change)

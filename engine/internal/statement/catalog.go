@@ -43,11 +43,11 @@ func (c *Core) define(ctx context.Context, name string, d catalog.Definition, re
 	return c.Node.CreateView(ctx, name, text, columns, replace)
 }
 
-// definitionTables returns Tables for binding stored SQL as of now. The transaction does not come
-// to depend on their rows. The caller must release them.
-func (s *statement) definitionTables() *Tables {
-	tables := s.session.newTables(s.ctx)
-	tables.peeks, tables.dry = true, true
-	tables.onlyDefinitions(tables.limited)
-	return tables
+// definitionPlanner returns a planner for binding stored SQL as of now. The transaction does not
+// come to depend on the rows of its tables. The caller must release these.
+func (s *statement) definitionPlanner() *planner {
+	pl := s.session.newPlanner(s.ctx)
+	pl.tables.peeks, pl.mode = true, describing
+	pl.onlyDefinitions(pl.limited)
+	return pl
 }

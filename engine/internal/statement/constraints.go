@@ -140,9 +140,9 @@ func (d *definition) rowExpr(dialect, expr string) sql.RowExpr {
 	for _, c := range d.Columns {
 		columns.Add(c.Name, sqltype.NewType(c.Type, c.Declared.Kind))
 	}
-	tables := d.s.definitionTables()
-	defer tables.release()
-	return sql.ResolveRow(d.s.ctx, dialectOf(dialect), expr, names.Own(d.table), columns, tables)
+	pl := d.s.definitionPlanner()
+	defer pl.tables.release()
+	return sql.ResolveRow(d.s.ctx, dialectOf(dialect), expr, names.Own(d.table), columns, pl)
 }
 
 // storedExpr returns the expression of a new CHECK or index in a form that depends neither on the

@@ -108,15 +108,15 @@ func (s *statement) rowsForTable(st *syntax.CreateTableAs, forms tableForms) (pl
 
 // columnsForTable returns the columns that a table of the rows of a query would have.
 func (s *statement) columnsForTable(q *syntax.Query) (columns sqltype.Schema, err error) {
-	s.tables.dry = true
-	_, err = s.tables.files.Describe(func() error {
-		b, err := s.tables.bind(s.ctx, q, s.args)
+	s.planner.mode = describing
+	_, err = s.planner.tables.files.Describe(func() error {
+		b, err := s.planner.bind(s.ctx, q, s.args)
 		if err == nil {
 			_, columns = s.core.Loader.ForTable(b.Plan)
 		}
 		return err
 	})
-	s.tables.assigned = nil
+	s.planner.assigned = nil
 	return s.domainsForTable(columns), err
 }
 
@@ -134,7 +134,7 @@ func (s *statement) bindForTable(q *syntax.Query, forms tableForms) (n plan.Node
 // domainsForTable returns the columns of a query with the domains that a table of its rows keeps:
 // all in a strict session, except for the enum types of other databases.
 func (s *statement) domainsForTable(schema sqltype.Schema) sqltype.Schema {
-	if !s.tables.strict {
+	if !s.planner.strict {
 		return schema.Base()
 	}
 	return s.withOwnEnums(schema)
@@ -188,7 +188,7 @@ func (s *statement) replaceTable(
 	if err != nil {
 		return "", 0, err
 	}
-	old := s.tables.reads(name)
+	old := s.planner.tables.reads(name)
 	if old != nil {
 		r.Read(old)
 	}

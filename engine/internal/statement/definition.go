@@ -52,7 +52,7 @@ func (s *statement) createEmpty(st *syntax.CreateTable) (*Result, error) {
 	} else if st.IfNotExists && s.exists(ref.Name) {
 		return done("%s exists already", name), nil
 	}
-	d := &definition{s: s, table: name, added: map[string]int{}, enforce: s.session.Settings().Constraints, strict: s.tables.strict}
+	d := &definition{s: s, table: name, added: map[string]int{}, enforce: s.session.Settings().Constraints, strict: s.planner.strict}
 	parts, err := d.expandLike(st.Parts)
 	if err != nil {
 		return nil, err
@@ -316,10 +316,10 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 
 // bindDefault is sql.BindDefault for a column of the type t.
 func (d *definition) bindDefault(c *cluster.Column, t sqltype.Type) (v sql.Default, err error) {
-	tables := d.s.definitionTables()
-	defer tables.release()
-	err = tables.lookUp(func() (err error) {
-		v, err = sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, tables)
+	pl := d.s.definitionPlanner()
+	defer pl.tables.release()
+	err = pl.lookUp(func() (err error) {
+		v, err = sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, pl)
 		return err
 	})
 	return v, err

@@ -173,7 +173,7 @@ func (s *statement) editSchema(name string, edit func(*cluster.Schema)) error {
 
 // nested calls f with a statement of its own in the session of s, which does a part of the work.
 func (s *statement) nested(ctx context.Context, f func(*statement) (*Result, error)) (*Result, error) {
-	inner := &statement{core: s.core, ctx: ctx, session: s.session, tables: s.session.newTables(ctx)}
-	defer func() { inner.tables.release() }()
+	inner := &statement{core: s.core, ctx: ctx, session: s.session, planner: s.session.newPlanner(ctx)}
+	defer func() { inner.planner.tables.release() }()
 	return f(inner)
 }

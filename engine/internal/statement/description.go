@@ -65,25 +65,25 @@ func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string
 	}
 	dialect := s.Settings().Dialect
 	cached := s.core.plans.find(statementKey{dialect: dialect, text: text})
-	err = s.preview(ctx, st, func(ctx context.Context, tables *Tables) error {
+	err = s.preview(ctx, st, func(ctx context.Context, pl *planner) error {
 		if cached != nil {
-			if d = cached.description.Load(); d != nil && d.strict == tables.strict && slices.Equal(d.declared, declared) && tables.versions(ctx, d.tables, tables.allowRead) != nil {
+			if d = cached.description.Load(); d != nil && d.strict == pl.strict && slices.Equal(d.declared, declared) && pl.versions(ctx, d.tables, pl.allowRead) != nil {
 				return nil
 			}
-			tables.asked = nil
+			pl.asked = nil
 		}
 		names, err := dialect.Params(text)
 		if err != nil {
 			return err
 		}
-		d = &Description{strict: tables.strict, declared: slices.Clone(declared)}
+		d = &Description{strict: pl.strict, declared: slices.Clone(declared)}
 		d.Params = slices.Concat(declared, slices.Repeat([]sqltype.Type{sqltype.Unknown}, max(0, len(names)-len(declared))))
-		b, err := tables.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) { return sql.BindTypes(ctx, q, tables, d.Params) })
+		b, err := pl.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) { return sql.BindTypes(ctx, q, pl, d.Params) })
 		sql.TextForUnknown(d.Params)
-		if err != nil || !d.setColumns(st, b) || cached == nil || b.Varies || tables.uncacheable {
+		if err != nil || !d.setColumns(st, b) || cached == nil || b.Varies || pl.uncacheable {
 			return err
 		}
-		for _, a := range tables.asked {
+		for _, a := range pl.asked {
 			d.tables = append(d.tables, a.version())
 		}
 		cached.description.Store(d)
@@ -104,8 +104,8 @@ func (s *Session) Fields(ctx context.Context, text string, args []syntax.Arg) (*
 	switch {
 	case err != nil || !st.Properties().ReturnsRows:
 	case hasOwnColumns(st):
-		err = s.preview(ctx, st, func(ctx context.Context, tables *Tables) error {
-			b, err := tables.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) { return sql.Bind(ctx, q, tables, args) })
+		err = s.preview(ctx, st, func(ctx context.Context, pl *planner) error {
+			b, err := pl.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) { return sql.Bind(ctx, q, pl, args) })
 			if err == nil {
 				d.setColumns(st, b)
 			}
@@ -118,44 +118,44 @@ func (s *Session) Fields(ctx context.Context, text string, args []syntax.Arg) (*
 	return &Result{Schema: d.Schema, Typing: now.Typing, LocalTimes: now.Dialect.Rules().SessionZones}, err
 }
 
-// preview calls f with the tables that st would see. A transaction does not come to depend on them.
-func (s *Session) preview(ctx context.Context, st syntax.Statement, f func(context.Context, *Tables) error) error {
+// preview calls f with a planner for st. A transaction does not come to depend on its tables.
+func (s *Session) preview(ctx context.Context, st syntax.Statement, f func(context.Context, *planner) error) error {
 	ctx, end, err := s.core.Begin(ctx)
 	if err != nil {
 		return err
 	}
 	ctx, end = s.limitTime(ctx, end)
 	defer end()
-	tables := s.newTables(ctx)
-	defer tables.release()
-	tables.dry = true
+	pl := s.newPlanner(ctx)
+	defer pl.tables.release()
+	pl.mode = describing
 	tx := s.Tx
 	if _, ok := st.(*syntax.Transaction); ok { // it may end one that has failed
 		tx = nil
 	}
 	return Refine(ctx, tx.Do(ctx, func(within context.Context) error {
 		if tx := cluster.TxOf(within); tx != nil {
-			tables.taken = new(tx.Preview(st.Properties().Access == syntax.Writes))
+			pl.tables.taken = new(tx.Preview(st.Properties().Access == syntax.Writes))
 		}
-		return task.Run(func() error { return f(ctx, tables) })
+		return task.Run(func() error { return f(ctx, pl) })
 	}))
 }
 
 // bindStatement binds the query in a statement that does not run. It returns nil if there is none.
-func (s *Tables) bindStatement(ctx context.Context, st syntax.Statement, text string, bind func(*syntax.Query) (*sql.Bound, error)) (b *sql.Bound, err error) {
+func (pl *planner) bindStatement(ctx context.Context, st syntax.Statement, text string, bind func(*syntax.Query) (*sql.Bound, error)) (b *sql.Bound, err error) {
 	q, change := sql.QueryIn(st)
-	err = s.lookUp(func() error {
+	err = pl.lookUp(func() error {
 		if change != nil {
-			if _, err := s.session.resolve(s.snapshot(), change.Table.Name); err != nil {
+			if _, err := pl.session.resolve(pl.tables.snapshot(), change.Table.Name); err != nil {
 				return err
 			}
-			t, err := s.Table(ctx, sql.TableRef{Name: change.Table.Name, Reader: access.DefinitionsOnly})
+			t, err := pl.Table(ctx, sql.TableRef{Name: change.Table.Name, Reader: access.DefinitionsOnly})
 			target, ok := t.(*cluster.Table)
 			if err == nil && (!ok || target.View() != "") {
 				err = sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a view, and only a table can be changed", t.Name())
 			}
 			if err != nil {
-				return (&statement{ctx: ctx, text: text, tables: s}).noTable(change.Table, err)
+				return (&statement{ctx: ctx, text: text, planner: pl}).noTable(change.Table, err)
 			}
 			q = change.For(targetOf(target))
 		}

@@ -7,6 +7,8 @@
 //
 // # Queries
 //
+// Each attempt of a statement has a planner (planner.go), whose [Tables] hold its snapshot.
+//
 // The plan cache (plan_cache.go) spares a repeated statement its parsing. It stores a plan as a
 // template without tables and values, and each use compares the versions of the tables. Some parts
 // of a plan run first, as steps (step.go): an uncorrelated subquery becomes a constant, and a part
@@ -16,7 +18,7 @@
 //
 // Core.allow (allow.go) makes every check. A statement is checked before it takes locks, by its
 // case in authorize.go, and again when it has them (requirement.go). Reads are checked where names are
-// resolved, in [Tables.Table], which a cached plan also calls at each use. There a reader says
+// resolved, in planner.Table, which a cached plan also calls at each use. There a reader says
 // whether the caller reads, or the owner of a view. Tokens and superusers skip all this, except in
 // the views of other roles.
 //

@@ -85,7 +85,7 @@ func (s *statement) planDrop(st *syntax.Drop) (*dropPlan, error) {
 
 // planDependents adds to p what cannot stay without its objects.
 func (s *statement) planDependents(st *syntax.Drop, p *dropPlan) error {
-	all := st.Cascade || s.tables.strict
+	all := st.Cascade || s.planner.strict
 	for queue := slices.Sorted(maps.Keys(p.objects)); len(queue) > 0; queue = queue[1:] {
 		ref, seen := p.objects[queue[0]], s.dependentsOf(queue[0], all)
 		p.seen[queue[0]] = seen

@@ -23,7 +23,7 @@ func (m *modifier) applyOnce(n, bound plan.Node) error {
 		all = append(all, i)
 	}
 	keys := exec.NewTable("keys", schema.Columns, m.core.Runner.Options(m.ctx))
-	m.tables.hold(keys)
+	m.planner.tables.hold(keys)
 	err := m.applyAll(n, func(b *vector.Batch) error {
 		var cols []*vector.Vec
 		for _, col := range m.InsertedKey {
@@ -64,7 +64,7 @@ func (m *modifier) changedTwice(detail string) error {
 func (m *modifier) applyFirst(n plan.Node) error {
 	seen, memory, held := map[string]bool{}, exec.MemoryOf(m.ctx, m.core.Memory), int64(0)
 	defer func() { memory.Shrink(held) }()
-	rows := m.tables.addStep(n)
+	rows := m.planner.addStep(n)
 	rows.exact = true
 	return m.core.runStep(m.ctx, rows, func(b *vector.Batch) error {
 		var kept []int32

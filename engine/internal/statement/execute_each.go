@@ -41,7 +41,7 @@ func (s *statement) eachValue(query string, f func(column.Value) error) error {
 	if !ok {
 		return sqlstate.New(sqlstate.FeatureNotSupported, "a DO block can only EXECUTE queries")
 	}
-	s.renewTables(false)
+	s.renewPlanner(false)
 	rows, err := s.query(q.Query)
 	if err != nil {
 		return err

@@ -24,13 +24,16 @@ func (s *statement) explain(st *syntax.Explain) (*Result, error) {
 	if st.Analyze && st.Change != nil {
 		return s.analyzeChange(st)
 	}
-	s.planOnly, s.tables.planOnly, s.tables.explains = !st.Analyze, !st.Analyze, true
+	s.planner.mode = planning
+	if st.Analyze {
+		s.planner.mode = analyzing
+	}
 	start := time.Now()
 	root, err := s.explainedPlan(st)
 	if err != nil {
 		return nil, err
 	}
-	last, planning, total := s.tables.addStep(root), time.Since(start), int64(0)
+	last, planTime, total := s.planner.addStep(root), time.Since(start), int64(0)
 	if st.Analyze {
 		err = s.core.runStep(s.ctx, last, func(b *vector.Batch) error {
 			total += int64(b.Len())
@@ -40,7 +43,7 @@ func (s *statement) explain(st *syntax.Explain) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.explainSteps(st, total, planning, time.Since(start))
+	return s.explainSteps(st, total, planTime, time.Since(start))
 }
 
 // analyzeChange makes a change, and returns the plan that has computed its rows. The times end
@@ -49,10 +52,10 @@ func (s *statement) analyzeChange(st *syntax.Explain) (r *Result, _ error) {
 	start, change := time.Now(), *st.Change
 	change.All = false // or it would have no plan
 	changed, err := s.modifyWith(&change, func(m *modifier, n plan.Node) (err error) {
-		planning := time.Since(start)
-		m.tables.explains = true
+		planTime := time.Since(start)
+		m.planner.mode = analyzing
 		if err = m.stream(n); err == nil {
-			r, err = s.explainSteps(st, m.inserted+m.matched.Len(), planning, time.Since(start))
+			r, err = s.explainSteps(st, m.inserted+m.matched.Len(), planTime, time.Since(start))
 		}
 		return err
 	})
@@ -66,16 +69,16 @@ func (s *statement) analyzeChange(st *syntax.Explain) (r *Result, _ error) {
 
 // explainSteps returns the result of st. The last step of s has given total rows, if it has run.
 func (s *statement) explainSteps(
-	st *syntax.Explain, total int64, planning, elapsed time.Duration,
+	st *syntax.Explain, total int64, planTime, elapsed time.Duration,
 ) (_ *Result, err error) {
-	steps := make([]*operator, len(s.tables.steps))
+	steps := make([]*operator, len(s.planner.steps))
 	for i := 0; i < len(steps) && err == nil; i++ {
-		steps[i], err = s.tables.steps[i].operators(s.ctx, st.Analyze)
+		steps[i], err = s.planner.steps[i].operators(s.ctx, st.Analyze)
 	}
 	if err != nil {
 		return nil, err
 	} else if st.Format != syntax.OperatorTable {
-		return newPostgresPlan(st, steps, planning, elapsed-planning).result(st)
+		return newPostgresPlan(st, steps, planTime, elapsed-planTime).result(st)
 	}
 	r := s.operatorTable(st, steps)
 	if st.Analyze {
@@ -92,7 +95,7 @@ func (s *statement) explainSteps(
 func (s *statement) explainedPlan(st *syntax.Explain) (plan.Node, error) {
 	q := st.Query
 	if st.Change != nil {
-		t, err := s.tables.changed(s.ctx, st.Change.Table)
+		t, err := s.planner.changed(s.ctx, st.Change.Table)
 		if err != nil {
 			return nil, s.at(st.Change.Table, err)
 		}
@@ -116,7 +119,7 @@ func (s *statement) operatorTable(st *syntax.Explain, steps []*operator) *Result
 	}
 	last := steps[len(steps)-1]
 	rows = last.appendRows(rows, 0)
-	forPostgres := s.tables.strict && s.session.set.login != nil
+	forPostgres := s.planner.strict && s.session.set.login != nil
 	if forPostgres && !st.Analyze {
 		rows[0][0] = fmt.Sprintf("%s  %s", rows[0][0], estimateOf(last.step.plan))
 	}

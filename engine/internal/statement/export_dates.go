@@ -13,7 +13,7 @@ import (
 // zoneOfFiles returns how the session reads and writes the times of text files.
 func (s *statement) zoneOfFiles() load.Zone {
 	if rules := s.session.Settings().Dialect.Rules(); rules.SessionZones {
-		return load.Zone{Name: s.tables.Zone(), Style: rules.TimeStyle}
+		return load.Zone{Name: s.planner.Zone(), Style: rules.TimeStyle}
 	}
 	return load.Zone{}
 }

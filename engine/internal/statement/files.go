@@ -18,7 +18,7 @@ import (
 
 // bindTables binds q, and reads of its files only what it needs.
 func (s *statement) bindTables(q *syntax.Query) (*sql.Bound, error) {
-	return s.bindFiles(func() (*sql.Bound, error) { return s.tables.bind(s.ctx, q, s.args) })
+	return s.bindFiles(func() (*sql.Bound, error) { return s.planner.bind(s.ctx, q, s.args) })
 }
 
 // boundScan is boundPlan for all rows of a table or file.
@@ -27,7 +27,7 @@ func (s *statement) boundScan(ref syntax.Ref) (plan.Node, error) {
 		_, n, err := s.scan(ref)
 		return &sql.Bound{Plan: n}, err
 	})
-	s.warnings = append(s.warnings, s.tables.files.Warnings()...)
+	s.warnings = append(s.warnings, s.planner.tables.files.Warnings()...)
 	return b.Plan, err
 }
 
@@ -40,10 +40,10 @@ func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, erro
 		Fold:           func(n plan.Node) plan.Node { return fold(s.ctx, lower.Plan(n)) },
 		Restarts:       s.restarts,
 	}
-	if !s.restarts && !s.planOnly {
-		run.Materialize = func(n plan.Node) (plan.Node, error) { return s.tables.materializeResult(s.ctx, n) }
+	if !s.restarts && s.planner.mode != planning {
+		run.Materialize = func(n plan.Node) (plan.Node, error) { return s.planner.materializeResult(s.ctx, n) }
 	}
-	n, err := s.tables.files.Bind(s.ctx, func() (_ source.Binding, err error) {
+	n, err := s.planner.tables.files.Bind(s.ctx, func() (_ source.Binding, err error) {
 		if b, err = bind(); err != nil {
 			return source.Binding{}, err
 		}
@@ -56,16 +56,14 @@ func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, erro
 }
 
 // FirstValue implements sql.Session.
-func (s *Tables) FirstValue(call string, v column.Value) column.Value {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if first, ok := s.calls[call]; ok {
+func (pl *planner) FirstValue(call string, v column.Value) column.Value {
+	if first, ok := pl.calls[call]; ok {
 		return first
 	}
-	if s.calls == nil {
-		s.calls = map[string]column.Value{}
+	if pl.calls == nil {
+		pl.calls = map[string]column.Value{}
 	}
-	s.calls[call] = v
+	pl.calls[call] = v
 	return v
 }
 
@@ -76,13 +74,13 @@ func (s *statement) restarting(run func() (*Result, error)) (*Result, error) {
 	var limit task.RestartLimit
 	for warnings := s.warnings; ; s.warnings = warnings {
 		r, err := run()
-		if s.tables.files.Ended(err) {
+		if s.planner.tables.files.Ended(err) {
 			if err := limit.Check(err); err != nil {
 				return nil, err
 			}
 			continue
 		}
-		for _, w := range s.tables.files.Warnings() {
+		for _, w := range s.planner.tables.files.Warnings() {
 			if !slices.Contains(s.warnings, w) {
 				s.warnings = append(s.warnings, w)
 			}
@@ -101,21 +99,21 @@ func (r materializedResult) Kinds() sqltype.Kinds { return r.kinds }
 
 // materializeResult runs n as a step, and returns a scan of its rows. If it fails, EXPLAIN does not
 // show its steps.
-func (s *Tables) materializeResult(ctx context.Context, n plan.Node) (_ plan.Node, err error) {
-	steps := s.steps
+func (pl *planner) materializeResult(ctx context.Context, n plan.Node) (_ plan.Node, err error) {
+	steps := pl.steps
 	defer func() {
 		if err != nil {
-			s.steps = steps
+			pl.steps = steps
 		}
 	}()
 	n, stored := lower.ForTable(n) // so that it keeps all digits
-	st, err := s.core.newStep(ctx, lower.Plan(n), s)
+	st, err := pl.newStep(ctx, lower.Plan(n))
 	if err != nil {
 		return nil, err
-	} else if s.planOnly {
+	} else if pl.mode == planning {
 		return plan.RowsOf(st.pending(), stored.Kinds), nil
 	}
-	t, err := s.core.fill(ctx, st, s)
+	t, err := pl.fill(ctx, st)
 	if err != nil {
 		return nil, err
 	}
@@ -146,13 +144,13 @@ func (s *statement) sampleSuffices(n plan.Node, warned bool) (suffices, early bo
 			if (filtered || warned) && slices.ContainsFunc(at.Kinds, sqltype.Kind.Unclear) {
 				return false, false // later rows may show the order of day and month
 			}
-			if s.planOnly || limit == nil || limit.Limit < 0 {
-				return s.planOnly, false
+			if s.planner.mode == planning || limit == nil || limit.Limit < 0 {
+				return s.planner.mode == planning, false
 			}
 			suffices = at.Table.Rows()-limit.Offset >= limit.Limit && (!filtered || s.returnsExactly(n, limit.Limit))
 			return suffices, !suffices
 		default:
-			if len(at.Inputs()) != 1 || !s.planOnly {
+			if len(at.Inputs()) != 1 || s.planner.mode != planning {
 				return false, false
 			}
 		}
@@ -161,7 +159,7 @@ func (s *statement) sampleSuffices(n plan.Node, warned bool) (suffices, early bo
 
 // returnsExactly reports whether n returns the given number of rows.
 func (s *statement) returnsExactly(n plan.Node, rows int64) bool {
-	st, err := s.core.newStep(s.ctx, lower.Plan(n), s.tables)
+	st, err := s.planner.newStep(s.ctx, lower.Plan(n))
 	if err == nil {
 		err = s.core.runStep(s.ctx, st, func(b *vector.Batch) error {
 			rows -= int64(b.Len())

@@ -69,7 +69,7 @@ func (s *statement) collectFrame(q *syntax.Query) (*Result, error) {
 				tables = s.tablesOf(t)
 			}
 		}
-		s.tables.asked = nil
+		s.planner.asked = nil
 		return tables != nil
 	}
 	b, err := s.bindWithWarnings(q)
@@ -89,7 +89,7 @@ func (s *statement) collectFrame(q *syntax.Query) (*Result, error) {
 // the next time, where that is possible.
 func (s *statement) cachedFrame(q *frame.Query) *cachedStatement {
 	key := statementKey{q.Dialect, q.Key(maxCachedText), true}
-	if key.text == "" || s.tables.uncacheable || s.tables.catalog != nil {
+	if key.text == "" || s.planner.uncacheable || s.planner.catalog != nil {
 		return nil
 	}
 	cached := s.core.plans.find(key)
@@ -101,9 +101,9 @@ func (s *statement) cachedFrame(q *frame.Query) *cachedStatement {
 
 // bindFrame writes the SQL of a DataFrame and binds it, both with the same tables. That is repeated
 // for the whole of a file, which may have more columns than its sample.
-func (s *Tables) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound, err error) {
+func (pl *planner) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound, err error) {
 	f := q.Frame.(*frameQuery)
-	if f.generated, err = s.generate(ctx, f.last, s.session.Settings().Dialect); err != nil {
+	if f.generated, err = pl.generate(ctx, f.last, pl.session.Settings().Dialect); err != nil {
 		return nil, err
 	}
 	if f.stores && len(f.generated.Steps.Names) == 0 {
@@ -112,7 +112,7 @@ func (s *Tables) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound, 
 	if f.hasPlan != nil && f.hasPlan() {
 		return new(sql.Bound), nil
 	}
-	return s.bindSteps(ctx, f.generated, q.UniqueNames)
+	return pl.bindSteps(ctx, f.generated, q.UniqueNames)
 }
 
 // FrameArgument is a DataFrame as an argument of a statement, in whose session it then runs.
@@ -123,25 +123,25 @@ type FrameArgument struct {
 }
 
 // BindFrame implements sql.Runner.
-func (s *Tables) BindFrame(ctx context.Context, argument any) (*sql.Bound, error) {
-	a, dialect := argument.(FrameArgument), s.session.Settings().Dialect
-	if a.Session == nil || a.Session.core != s.core {
+func (pl *planner) BindFrame(ctx context.Context, argument any) (*sql.Bound, error) {
+	a, dialect := argument.(FrameArgument), pl.session.Settings().Dialect
+	if a.Session == nil || a.Session.core != pl.core {
 		return nil, errors.New("the DataFrame in the arguments is not one of this engine")
 	} else if a.Standard {
 		dialect = syntax.Standard
 	}
-	generated, err := s.generate(ctx, a.Last, dialect)
+	generated, err := pl.generate(ctx, a.Last, dialect)
 	if err != nil {
 		return nil, err
 	}
 	generated.Steps.IsArgument = true
-	b, err := s.bindSteps(ctx, generated, false)
+	b, err := pl.bindSteps(ctx, generated, false)
 	return b, generated.Locate(err)
 }
 
-func (s *Tables) generate(ctx context.Context, last *frame.Step, d syntax.Dialect) (*frame.Query, error) {
+func (pl *planner) generate(ctx context.Context, last *frame.Step, d syntax.Dialect) (*frame.Query, error) {
 	columns := func(source *frame.Query) ([]string, error) {
-		b, err := s.bindSteps(ctx, source, false)
+		b, err := pl.bindSteps(ctx, source, false)
 		if err != nil {
 			return nil, err
 		}
@@ -150,8 +150,8 @@ func (s *Tables) generate(ctx context.Context, last *frame.Step, d syntax.Dialec
 	return frame.Generate(last, frame.Target{Dialect: d, Local: true, Arg: Arg, Columns: columns})
 }
 
-func (s *Tables) bindSteps(ctx context.Context, generated *frame.Query, uniqueNames bool) (*sql.Bound, error) {
-	st, release, err := parseWithin(ctx, s.memory, func(check func(int64) error) (syntax.Statement, error) {
+func (pl *planner) bindSteps(ctx context.Context, generated *frame.Query, uniqueNames bool) (*sql.Bound, error) {
+	st, release, err := parseWithin(ctx, pl.memory, func(check func(int64) error) (syntax.Statement, error) {
 		return sql.StepParser(generated.Dialect).ParseWithin(generated.Text, generated.Args, check)
 	})
 	defer release()
@@ -163,20 +163,20 @@ func (s *Tables) bindSteps(ctx context.Context, generated *frame.Query, uniqueNa
 		return nil, sqlstate.Errorf(sqlstate.FeatureNotSupported, "a DataFrame cannot have %s", st.Properties().Kind)
 	}
 	q.Query.UniqueNames, q.Query.ExtraColumns = uniqueNames, math.MaxInt16
-	return sql.BindSteps(ctx, q.Query, s, generated.Steps)
+	return sql.BindSteps(ctx, q.Query, pl, generated.Steps)
 }
 
 // Local implements sql.Runner.
-func (s *Tables) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
-	return s.core.Runner.Local(ctx, n)
+func (pl *planner) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
+	return pl.core.Runner.Local(ctx, n)
 }
 
 // Materialize implements sql.Runner.
-func (s *Tables) Materialize(ctx context.Context, n plan.Node) (plan.Node, error) {
-	if s.files.Provisional() {
+func (pl *planner) Materialize(ctx context.Context, n plan.Node) (plan.Node, error) {
+	if pl.tables.files.Provisional() {
 		return nil, errProvisional
 	}
-	return s.materializeResult(ctx, n)
+	return pl.materializeResult(ctx, n)
 }
 
 // Fold is a statement that leaves the optimized plan of a query to Go code.
@@ -207,10 +207,10 @@ type Columns struct{ Query *syntax.Query }
 func (*Columns) Properties() syntax.Properties { return new(syntax.Select).Properties() }
 
 func (s *statement) columnsOf(st *Columns) (*Result, error) {
-	s.tables.dry, s.tables.planOnly = true, true
+	s.planner.mode = planning
 	var b *sql.Bound
-	_, err := s.tables.files.Describe(func() (err error) {
-		b, err = s.tables.bind(s.ctx, st.Query, nil)
+	_, err := s.planner.tables.files.Describe(func() (err error) {
+		b, err = s.planner.bind(s.ctx, st.Query, nil)
 		return err
 	})
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 )
 
 // Generator implements sql.Session.
-func (s *Tables) Generator(create bool) *function.Generator {
-	own := &s.session.set.generator
+func (pl *planner) Generator(create bool) *function.Generator {
+	own := &pl.session.set.generator
 	if create && own.Load() == nil {
 		own.CompareAndSwap(nil, function.NewGenerator(rand.Uint64()))
 	}

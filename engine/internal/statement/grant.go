@@ -211,7 +211,7 @@ func (s *statement) objectOfClass(class access.Class, ref syntax.Ref) (string, e
 	name, err := s.objectIn(s.now(), kind, ref)
 	if err == cluster.ErrNoTable && (class == access.Table || class == access.Sequence) {
 		if name, err = s.objectIn(s.now(), names.Sequence, ref); err != nil {
-			if _, missing := s.tables.identitySequence(s.ctx, ref.Name); missing == nil {
+			if _, missing := s.planner.identitySequence(s.ctx, ref.Name); missing == nil {
 				return "", errOfIdentity
 			}
 		}

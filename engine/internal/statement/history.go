@@ -74,9 +74,9 @@ func (s *Session) timeline(now cluster.Snapshot, written string) (string, timetr
 }
 
 // tableAt returns the table that had the name at ref.At, as it was.
-func (s *Tables) tableAt(ctx context.Context, ref sql.TableRef) (plan.Table, error) {
-	s.uncacheable, s.point = true, ref.At
-	v, err := s.versionAt(ctx, ref)
+func (pl *planner) tableAt(ctx context.Context, ref sql.TableRef) (plan.Table, error) {
+	pl.uncacheable, pl.point = true, ref.At
+	v, err := pl.versionAt(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
@@ -84,10 +84,10 @@ func (s *Tables) tableAt(ctx context.Context, ref sql.TableRef) (plan.Table, err
 }
 
 // HasVersions reports whether any table has a history.
-func (s *Tables) HasVersions() bool { return s.core.Node.Snapshot().HasVersions() }
+func (pl *planner) HasVersions() bool { return pl.core.Node.Snapshot().HasVersions() }
 
-func (s *Tables) versionAt(ctx context.Context, ref sql.TableRef) (*openVersion, error) {
-	name, versions, err := s.session.timeline(s.snapshot(), ref.Name)
+func (pl *planner) versionAt(ctx context.Context, ref sql.TableRef) (*openVersion, error) {
+	name, versions, err := pl.session.timeline(pl.tables.snapshot(), ref.Name)
 	if err != nil {
 		return nil, err
 	} else if versions == nil {
@@ -96,15 +96,15 @@ func (s *Tables) versionAt(ctx context.Context, ref sql.TableRef) (*openVersion,
 	}
 	v, err := versions.Find(*ref.At)
 	if err != nil { // it tells of other versions
-		return nil, cmp.Or(s.allowVersion(ctx, ref.Reader, name, versions[len(versions)-1]), err)
-	} else if err := s.allowVersion(ctx, ref.Reader, name, v); err != nil {
+		return nil, cmp.Or(pl.allowVersion(ctx, ref.Reader, name, versions[len(versions)-1]), err)
+	} else if err := pl.allowVersion(ctx, ref.Reader, name, v); err != nil {
 		return nil, err
 	}
 	if ref.At.Time != nil && v.Until.Truncate(time.Second).Equal(*ref.At.Time) {
 		Warn(ctx, fmt.Sprintf("the time has whole seconds, and %s changed later in that second: this is version %d, "+
 			"and SHOW HISTORY lists the others", name, v.Number))
 	}
-	return s.openVersion(ctx, v)
+	return pl.tables.openVersion(ctx, v)
 }
 
 func (s *Tables) openVersion(ctx context.Context, v timetravel.Version) (*openVersion, error) {
@@ -119,7 +119,7 @@ func (s *Tables) openVersion(ctx context.Context, v timetravel.Version) (*openVe
 
 // shownVersions returns the versions that SHOW HISTORY lists for a written name, which may be "".
 func (s *statement) shownVersions(written string) (timetravel.Timeline, error) {
-	now := s.tables.snapshot()
+	now := s.planner.tables.snapshot()
 	if written == "" {
 		all := now.Versions("")
 		slices.SortStableFunc(all, func(a, b timetravel.Version) int { return cmp.Compare(a.Name, b.Name) })

@@ -12,18 +12,18 @@ import (
 // allowVersion returns an error unless the reader may read a version under a stored name. It needs
 // SELECT on the table that has the name now, and on that of the version. Nobody can revoke a grant
 // on a dropped table, so that counts only beside one on a successor with the same owner.
-func (s *Tables) allowVersion(ctx context.Context, reader access.Reader, name string, v timetravel.Version) error {
-	if s.allowExternal(ctx, reader, "") == nil { // a superuser
+func (pl *planner) allowVersion(ctx context.Context, reader access.Reader, name string, v timetravel.Version) error {
+	if pl.allowExternal(ctx, reader, "") == nil { // a superuser
 		return nil
 	}
-	now, needed := s.snapshot(), access.Select
+	now, needed := pl.tables.snapshot(), access.Select
 	if v.IsDropped() {
 		successor, err := now.Rights(ctx, name)
 		if dropped, _ := now.Rights(ctx, v.Table); err != nil || successor.Owner != dropped.Owner {
 			needed = access.Own
 		}
 	}
-	return cmp.Or(checkCommitted(now, v), s.allow(ctx, reader, access.Select, name), s.allow(ctx, reader, needed, v.Table))
+	return cmp.Or(checkCommitted(now, v), pl.allow(ctx, reader, access.Select, name), pl.allow(ctx, reader, needed, v.Table))
 }
 
 // readableVersions returns those that s may read under a stored name, or for "" under their own.
@@ -31,7 +31,7 @@ func (s *statement) readableVersions(
 	name string, all timetravel.Timeline,
 ) (readable timetravel.Timeline, denied error) {
 	for _, v := range all {
-		if err := s.tables.allowVersion(s.ctx, caller, cmp.Or(name, v.Name), v); err != nil {
+		if err := s.planner.allowVersion(s.ctx, caller, cmp.Or(name, v.Name), v); err != nil {
 			denied = err
 		} else {
 			readable = append(readable, v)

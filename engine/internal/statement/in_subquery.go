@@ -9,8 +9,8 @@ import (
 
 // inByJoin returns q, an IN whose subquery has more rows than fit in memory, as an expression that
 // plan.Unnest turns into a join. That can spill.
-func (c *Core) inByJoin(ctx context.Context, q *plan.Subquery, tables *Tables) (plan.Expr, error) {
-	rows, err := c.runWithin(ctx, q.Plan, tables)
+func (pl *planner) inByJoin(ctx context.Context, q *plan.Subquery) (plan.Expr, error) {
+	rows, err := pl.runWithin(ctx, q.Plan)
 	if err != nil {
 		return nil, err
 	}
@@ -18,7 +18,7 @@ func (c *Core) inByJoin(ctx context.Context, q *plan.Subquery, tables *Tables) (
 		return &plan.Subquery{Kind: plan.Exists, Plan: &plan.Filter{Input: rows, Cond: cond}, Args: args, T: column.Bool, At: q.At}
 	}
 	value := plan.ColumnsOf(rows)[0]
-	hasNull, err := c.runSubquery(ctx, exists(&plan.IsNull{X: value}), tables)
+	hasNull, err := pl.runSubquery(ctx, exists(&plan.IsNull{X: value}))
 	if err != nil {
 		return nil, err
 	}
@@ -28,12 +28,12 @@ func (c *Core) inByJoin(ctx context.Context, q *plan.Subquery, tables *Tables) (
 }
 
 // runWithin runs the steps within n, the plan of a subquery that becomes a join.
-func (c *Core) runWithin(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
-	n, err := c.countPercent(ctx, n, tables)
+func (pl *planner) runWithin(ctx context.Context, n plan.Node) (plan.Node, error) {
+	n, err := pl.countPercent(ctx, n)
 	if err != nil {
 		return nil, err
 	}
-	return c.runSubqueries(ctx, n, false, tables)
+	return pl.runSubqueries(ctx, n, false)
 }
 
 // An IN is large from this estimate of its values on. INTs may fit in a bitmap.
@@ -42,65 +42,65 @@ const minJoinedValues, minJoinedInts = 1 << 15, 1 << 18
 // planSubquery is runSubquery, but makes no long list for a large IN. That becomes a join, in a
 // cluster only if the outer rows may come in anyOrder, or else its step returns distinct values.
 // filters says that only the rows for which it is true are needed.
-func (c *Core) planSubquery(ctx context.Context, q *plan.Subquery, anyOrder, filters bool, tables *Tables) (plan.Expr, error) {
-	forced := c.Runner.Force%4 == 3
-	if q.Kind == plan.InRows && !c.Runner.Spreads(q.Plan) {
-		return c.localIn(ctx, q, filters, tables)
+func (pl *planner) planSubquery(ctx context.Context, q *plan.Subquery, anyOrder, filters bool) (plan.Expr, error) {
+	forced := pl.core.Runner.Force%4 == 3
+	if q.Kind == plan.InRows && !pl.core.Runner.Spreads(q.Plan) {
+		return pl.localIn(ctx, q, filters)
 	}
 	if q.Kind != plan.InRows || !forced && plan.MaxRows(q.Plan) < minJoinedValues {
-		return c.runSubquery(ctx, q, tables)
+		return pl.runSubquery(ctx, q)
 	}
-	rows, values, repeatable := plan.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return c.Runner.Sample(ctx, s) })
+	rows, values, repeatable := plan.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return pl.core.Runner.Sample(ctx, s) })
 	_, plain := q.X.(*plan.Column)
 	large := anyOrder && plain && rows > 0 && (forced || values >= minJoinedInts || values >= minJoinedValues && q.X.Type() != column.Int)
 	spread := *q
 	switch {
 	case large && (filters || repeatable):
-		return c.joinedIn(ctx, q, filters, tables)
+		return pl.joinedIn(ctx, q, filters)
 	case rows >= minJoinedValues && rows > 8*values:
 		spread.Plan = &plan.Aggregate{Input: q.Plan, Keys: plan.ColumnsOf(q.Plan), Names: plan.NamesOf(q.Plan)}
 	}
-	return c.runSubquery(ctx, &spread, tables)
+	return pl.runSubquery(ctx, &spread)
 }
 
 // joinedIn returns an IN as an expression that becomes a join. Unless it only filters, its subquery
 // runs several times.
-func (c *Core) joinedIn(ctx context.Context, q *plan.Subquery, filters bool, tables *Tables) (plan.Expr, error) {
+func (pl *planner) joinedIn(ctx context.Context, q *plan.Subquery, filters bool) (plan.Expr, error) {
 	if filters {
 		semi := *q
 		semi.Args = []plan.Expr{q.X}
 		return &semi, nil
 	}
-	some, err := c.runSubquery(ctx, &plan.Subquery{Kind: plan.Exists, Plan: q.Plan, T: column.Bool, At: q.At}, tables)
+	some, err := pl.runSubquery(ctx, &plan.Subquery{Kind: plan.Exists, Plan: q.Plan, T: column.Bool, At: q.At})
 	if err != nil {
 		return nil, err
 	}
-	in, err := c.inByJoin(ctx, q, tables)
+	in, err := pl.inByJoin(ctx, q)
 	return plan.And(some, in), err
 }
 
 // localIn is planSubquery for an IN on one node, where a join keeps the order of the rows. If
 // estimates cannot tell whether it is large, its rows are materialized first.
-func (c *Core) localIn(ctx context.Context, q *plan.Subquery, filters bool, tables *Tables) (_ plan.Expr, err error) {
+func (pl *planner) localIn(ctx context.Context, q *plan.Subquery, filters bool) (_ plan.Expr, err error) {
 	in := *q
 	isShort := func() bool { return plan.MaxRows(in.Plan) < minJoinedValues || plan.FitsBitmap(in.Plan) }
 	if isShort() || plan.VariesPerRow(q.X) {
-		return c.runSubquery(ctx, q, tables)
+		return pl.runSubquery(ctx, q)
 	}
-	rows, values, repeatable := plan.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return c.Runner.Sample(ctx, s) })
+	rows, values, repeatable := plan.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return pl.core.Runner.Sample(ctx, s) })
 	switch {
 	case rows > 0 && rows < minJoinedValues:
-		return c.runSubquery(ctx, q, tables)
+		return pl.runSubquery(ctx, q)
 	case rows > 0 && values < minJoinedValues && plan.CountsValues(q.Plan):
 		in.Plan = &plan.Aggregate{Input: q.Plan, Keys: plan.ColumnsOf(q.Plan), Names: plan.NamesOf(q.Plan)}
-		return c.runSubquery(ctx, &in, tables)
+		return pl.runSubquery(ctx, &in)
 	case rows == 0 || !filters && !(repeatable && plan.Rescannable(q.Plan)):
-		if in.Plan, err = c.materialize(ctx, q.Plan, false, true, tables); err != nil {
+		if in.Plan, err = pl.materialize(ctx, q.Plan, false, true); err != nil {
 			return nil, err
 		}
 		if isShort() {
-			return c.runSubquery(ctx, &in, tables)
+			return pl.runSubquery(ctx, &in)
 		}
 	}
-	return c.joinedIn(ctx, &in, filters, tables)
+	return pl.joinedIn(ctx, &in, filters)
 }

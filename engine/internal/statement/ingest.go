@@ -188,7 +188,7 @@ const maxRepeatedWarnings = 20
 func (st *Repeated) each(s *statement, f func(*syntax.Change) error) error {
 	s.consumes = true
 	for row := 1; s.args != nil; row++ {
-		parsed, release, err := Parse(s.ctx, s.tables.memory, s.session.Settings().Dialect, s.text, s.args)
+		parsed, release, err := Parse(s.ctx, s.planner.memory, s.session.Settings().Dialect, s.text, s.args)
 		if err == nil {
 			err = f(parsed.(*syntax.Change))
 		}

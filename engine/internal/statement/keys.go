@@ -59,9 +59,9 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 
 // firstRow returns the first row of a bound plan, or nil. It makes no warnings.
 func (c *Core) firstRow(ctx context.Context, n plan.Node) (row []column.Value, err error) {
-	ctx, tables := loss.With(ctx, nil), c.newTables()
-	defer tables.release()
-	if n, err = c.optimize(ctx, &plan.Limit{Input: n, Limit: 1}, tables); err != nil {
+	ctx, pl := loss.With(ctx, nil), c.newPlanner()
+	defer pl.tables.release()
+	if n, err = pl.optimize(ctx, &plan.Limit{Input: n, Limit: 1}); err != nil {
 		return nil, err
 	}
 	err = exec.InOrder(ctx, n, c.Runner.Options(ctx), func(b *vector.Batch) error {

@@ -54,10 +54,10 @@ type likeSource struct {
 }
 
 func (s *statement) likeSource(like syntax.Alteration) (*likeSource, error) {
-	s.tables.dry, s.tables.peeks = true, true
+	s.planner.mode, s.planner.tables.peeks = describing, true
 	var t plan.Table
 	var n plan.Node
-	_, err := s.tables.files.Describe(func() (err error) {
+	_, err := s.planner.tables.files.Describe(func() (err error) {
 		t, n, err = s.scan(like.Name)
 		return err
 	})

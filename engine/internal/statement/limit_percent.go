@@ -12,11 +12,11 @@ import (
 
 // countPercent replaces each LIMIT 10% in n by a number of rows. For that it counts the rows of its
 // input.
-func (c *Core) countPercent(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
+func (pl *planner) countPercent(ctx context.Context, n plan.Node) (plan.Node, error) {
 	in, changed := slices.Clone(n.Inputs()), false
 	for i, from := range in {
 		var err error
-		if in[i], err = c.countPercent(ctx, from, tables); err != nil {
+		if in[i], err = pl.countPercent(ctx, from); err != nil {
 			return nil, err
 		}
 		changed = changed || in[i] != from
@@ -29,16 +29,16 @@ func (c *Core) countPercent(ctx context.Context, n plan.Node, tables *Tables) (p
 		return n, nil
 	}
 	count := &plan.Aggregate{Input: l.Input, Aggs: []plan.Agg{{Func: function.Count, T: column.Int}}, Names: []string{"rows"}}
-	s, err := c.newStep(ctx, count, tables)
+	s, err := pl.newStep(ctx, count)
 	if err != nil {
 		return nil, err
 	}
 	limit := &plan.Limit{Input: l.Input, Offset: l.Offset}
-	if tables.planOnly {
+	if pl.mode == planning {
 		limit.Limit = int64(min(1+plan.Rows(l.Input)*l.Percent/100, 1e15))
 		return limit, nil
 	}
-	return limit, c.runStep(ctx, s, func(b *vector.Batch) error {
+	return limit, pl.core.runStep(ctx, s, func(b *vector.Batch) error {
 		limit.Limit = int64(float64(b.Col(0).Value(0).Int) * l.Percent / 100)
 		return nil
 	})

@@ -12,8 +12,8 @@ import (
 )
 
 func (s *statement) createMacro(st *syntax.CreateMacro) (*Result, error) {
-	_, err := s.tables.files.Describe(func() error {
-		return s.tables.lookUp(func() error { return sql.CheckMacro(s.ctx, st, s.tables) })
+	_, err := s.planner.tables.files.Describe(func() error {
+		return s.planner.lookUp(func() error { return sql.CheckMacro(s.ctx, st, s.planner) })
 	})
 	name := syntax.MacroName(st.Name.Name)
 	replaces := st.Replace && !s.needsPlainCreate(name)

@@ -49,7 +49,7 @@ func (s *statement) createMaterializedView(st *syntax.CreateMaterializedView) (*
 
 // storeMaterializedView makes the view of st, without rows.
 func (s *statement) storeMaterializedView(st *syntax.CreateMaterializedView, name string) error {
-	s.tables.locks, s.tables.peeks = false, true
+	s.planner.tables.locks, s.planner.tables.peeks = false, true
 	columns, err := s.columnsForTable(st.Query)
 	if err != nil {
 		return err
@@ -58,7 +58,7 @@ func (s *statement) storeMaterializedView(st *syntax.CreateMaterializedView, nam
 	if temporary {
 		return sqlstate.New(sqlstate.FeatureNotSupported, "a materialized view cannot use a temporary table")
 	}
-	schema := cluster.Schema{Strict: s.tables.strict}
+	schema := cluster.Schema{Strict: s.planner.strict}
 	schema.Materialized.Query, schema.Materialized.Unpopulated = s.withoutStars(query), true
 	if err := s.core.need(s.ctx, s.catalog().Needs(catalog.Object{Schema: &schema})...); err != nil {
 		return err
@@ -77,10 +77,10 @@ type definedTable interface{ Schema() cluster.Schema }
 
 // checkPopulated returns an error if t is a materialized view that cannot be read yet. A statement
 // that only binds its query may use one.
-func (s *Tables) checkPopulated(t plan.Table) error {
+func (pl *planner) checkPopulated(t plan.Table) error {
 	stored, ok := t.(definedTable)
 	mayBeUnpopulated := ok && t.Chunks() == 0 && t.Traits().View == ""
-	if s.dry || !mayBeUnpopulated || !stored.Schema().Materialized.Unpopulated {
+	if !pl.mode.hasEffects() || !mayBeUnpopulated || !stored.Schema().Materialized.Unpopulated {
 		return nil
 	}
 	return sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState,

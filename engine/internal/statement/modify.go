@@ -85,9 +85,9 @@ func (s *statement) truncate(
 		var before []*cluster.Table
 		var written []string
 		r := &Result{}
-		s.tables.locks = true
+		s.planner.tables.locks = true
 		for refs := slices.Clone(st.Tables); len(refs) > 0; refs = refs[1:] {
-			t, err := s.tables.changed(s.ctx, refs[0])
+			t, err := s.planner.changed(s.ctx, refs[0])
 			if err == nil {
 				err = s.allow(needed, t.Name())
 			}
@@ -140,25 +140,25 @@ func (s *statement) empty(tx *cluster.Tx, t *cluster.Table, restart bool) (err e
 }
 
 // changed returns a table that the statement changes.
-func (s *Tables) changed(ctx context.Context, ref syntax.Ref) (*cluster.Table, error) {
-	name, err := s.session.resolve(s.snapshot(), ref.Name)
+func (pl *planner) changed(ctx context.Context, ref syntax.Ref) (*cluster.Table, error) {
+	name, err := pl.session.resolve(pl.tables.snapshot(), ref.Name)
 	if err == nil {
-		err = s.lock(ctx, name)
+		err = pl.tables.lock(ctx, name)
 	}
 	if err != nil {
 		return nil, err
 	}
-	t, err := s.core.Node.Table(ctx, name)
+	t, err := pl.core.Node.Table(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	s.hold(t)
+	pl.tables.hold(t)
 	if t.View() != "" {
 		return nil, errViewChanged(name)
-	} else if err := catalog.CheckWritable(name, s.snapshot().LoggedSchema(name)); err != nil {
+	} else if err := catalog.CheckWritable(name, pl.tables.snapshot().LoggedSchema(name)); err != nil {
 		return nil, err
 	}
-	warnOfRecovered(ctx, s.snapshot(), name)
+	warnOfRecovered(ctx, pl.tables.snapshot(), name)
 	return t, nil
 }
 
@@ -241,7 +241,7 @@ func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) 
 		return nil, m.at(m.st.Table, err)
 	}
 	if m.generated != 0 {
-		m.session.noteNextValue(m.tables.generatesFor, m.generated)
+		m.session.noteNextValue(m.planner.generatesFor, m.generated)
 	}
 	return r, nil
 }
@@ -286,7 +286,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		}
 		m.target = newTarget(m.w.Fields(), m.w.Kinds(), m.w.Schema())
 		m.target.Name = m.name
-	} else if m.table, err = m.tables.changed(m.ctx, m.st.Table); err != nil {
+	} else if m.table, err = m.planner.changed(m.ctx, m.st.Table); err != nil {
 		return nil, m.at(m.st.Table, err)
 	} else {
 		m.target = targetOf(m.table)
@@ -295,13 +295,13 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		}
 	}
 	if m.target.Identity >= 0 && slices.Contains(m.st.Privileges(), access.Insert) {
-		m.tables.generatesFor = m.now().Lookup(m.name).BaseID
+		m.planner.generatesFor = m.now().Lookup(m.name).BaseID
 	}
 	b, err := m.bindChange(m.st.For(m.target))
 	if err != nil {
 		return nil, err
 	}
-	m.warnings = append(append(m.warnings, b.Warnings...), m.tables.files.Warnings()...)
+	m.warnings = append(append(m.warnings, b.Warnings...), m.planner.tables.files.Warnings()...)
 	m.Changes = b.Changes
 	if m.w == nil && m.Width > 0 {
 		if err := m.openWriter(); err != nil {
@@ -329,10 +329,10 @@ func (m *modifier) openWriter() (err error) {
 // bindChange binds the query of a syntax.Change.
 func (s *statement) bindChange(q *syntax.Query) (*sql.Bound, error) {
 	return s.bindFiles(func() (*sql.Bound, error) {
-		b, err := s.tables.bind(s.ctx, q, s.args)
+		b, err := s.planner.bind(s.ctx, q, s.args)
 		if err == nil && b.Changes.Returning != nil && plan.Subqueries(b.Changes.Returning) != nil {
-			s.tables.files.ReadWhole() // the plan does not show what these read of them
-			return s.tables.bind(s.ctx, q, s.args)
+			s.planner.tables.files.ReadWhole() // the plan does not show what these read of them
+			return s.planner.bind(s.ctx, q, s.args)
 		}
 		return b, err
 	})
@@ -373,8 +373,8 @@ func (m *modifier) stream(bound plan.Node) error {
 			kept = append(kept, fields[col])
 		}
 		m.returned = exec.NewTable("RETURNING", kept, m.core.Runner.Options(m.ctx))
-		m.tables.hold(m.returned)
-	} else if m.Width == 0 && !m.tables.explains { // its plan should count all rows
+		m.planner.tables.hold(m.returned)
+	} else if m.Width == 0 && m.planner.mode != analyzing { // its plan should count all rows
 		n = m.deleteChunks(n)
 	}
 	if m.InsertedKey != nil {
@@ -388,9 +388,9 @@ func (m *modifier) stream(bound plan.Node) error {
 // applyAll applies the rows of an optimized query, and first shows each batch to see.
 func (m *modifier) applyAll(n plan.Node, see func(*vector.Batch) error) error {
 	writesAll := m.Width > 0 && m.Writes < 0 && m.updater == nil
-	if !writesAll || m.Returning != nil || m.target.Identity >= 0 || m.tables.explains {
+	if !writesAll || m.Returning != nil || m.target.Identity >= 0 || m.planner.mode == analyzing {
 		apply := func(b *vector.Batch) error { return cmp.Or(see(b), m.apply(b)) }
-		return m.core.runStep(m.ctx, m.tables.addStep(n), apply)
+		return m.core.runStep(m.ctx, m.planner.addStep(n), apply)
 	}
 	o := m.core.Runner.Options(m.ctx)
 	ctx, stop := m.core.report(m.ctx, n, &o)

@@ -16,16 +16,16 @@ import (
 )
 
 // ParquetMetadata implements sql.Catalogue.
-func (s *Tables) ParquetMetadata(ctx context.Context, reader access.Reader, patterns []string) (*plan.Values, error) {
+func (pl *planner) ParquetMetadata(ctx context.Context, reader access.Reader, patterns []string) (*plan.Values, error) {
 	v := &plan.Values{}
 	v.Add("file_name", sqltype.Type{Storage: column.String})
 	for _, f := range parquet.MetadataFields {
 		v.Add(f.Name, sqltype.Type{Storage: f.Type})
 	}
-	s.uncacheable = true
+	pl.uncacheable = true
 	for _, pattern := range patterns {
 		address := objstore.Parse(pattern)
-		if err := cmp.Or(s.noFiles, s.allowExternal(ctx, reader, nodeFile)); err != nil {
+		if err := cmp.Or(pl.noFiles, pl.allowExternal(ctx, reader, nodeFile)); err != nil {
 			return nil, fmt.Errorf("file %s: %w", address, err)
 		}
 		found, err := objstore.Find(ctx, address)
@@ -37,7 +37,7 @@ func (s *Tables) ParquetMetadata(ctx context.Context, reader access.Reader, patt
 			return nil, fmt.Errorf("no file matches %s", address)
 		}
 		for _, path := range paths {
-			if err := s.addMetadata(ctx, v, path); err != nil {
+			if err := pl.tables.texts.addMetadata(ctx, v, path); err != nil {
 				return nil, err
 			}
 		}
@@ -46,7 +46,7 @@ func (s *Tables) ParquetMetadata(ctx context.Context, reader access.Reader, patt
 }
 
 // addMetadata adds the rows for one file to v.
-func (s *Tables) addMetadata(ctx context.Context, v *plan.Values, path string) error {
+func (s *textFiles) addMetadata(ctx context.Context, v *plan.Values, path string) error {
 	in, err := sor.Open(path)
 	if err != nil {
 		return err
@@ -69,7 +69,7 @@ func (s *Tables) addMetadata(ctx context.Context, v *plan.Values, path string) e
 		if err := s.memory.Grow(size, "PARQUET_METADATA"); err != nil {
 			return err
 		}
-		s.textBytes += size
+		s.reserved += size
 		v.Rows = append(v.Rows, row)
 	}
 	return ctx.Err()

@@ -17,67 +17,69 @@ import (
 )
 
 // PGCatalog returns PostgreSQL's catalogue of the statement's snapshot.
-func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
-	s.uncacheable = true
-	if s.catalog != nil {
-		return s.catalog
+func (pl *planner) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
+	pl.uncacheable = true
+	if pl.catalog != nil {
+		return pl.catalog
 	}
-	login, roles := s.session.set.login, s.core.Roles(ctx)
-	path := s.session.lookupPath()
-	isSkipped := func(schema string) bool { return s.session.skips(s.snapshot(), path, schema) }
-	s.catalog = pgcatalog.New(ctx, pgcatalog.Source{
-		Node: s.core.Node, Snapshot: s.snapshot(), Sees: s.session.sees, Cache: &s.core.definitions,
-		Path: slices.DeleteFunc(slices.Clone(path), isSkipped), Explicit: s.session.searchPath(), Strict: s.strict,
-		Database: cmp.Or(login["database"], "eau2"), User: s.session.superuserName(roles),
-		Roles: roles, CurrentRole: s.session.CurrentRole(ctx), SessionRole: s.session.sessionRole(ctx),
-		SeesVerifiers: s.session.IsSuperuser(ctx) && !s.session.Principal.ReadOnly && !IsReadOnly(ctx),
-		MayWrite:      !s.session.Principal.ReadOnly,
+	login, roles := pl.session.set.login, pl.core.Roles(ctx)
+	path := pl.session.lookupPath()
+	isSkipped := func(schema string) bool { return pl.session.skips(pl.tables.snapshot(), path, schema) }
+	pl.catalog = pgcatalog.New(ctx, pgcatalog.Source{
+		Node: pl.core.Node, Snapshot: pl.tables.snapshot(), Sees: pl.session.sees, Cache: &pl.core.definitions,
+		Path: slices.DeleteFunc(slices.Clone(path), isSkipped), Explicit: pl.session.searchPath(), Strict: pl.strict,
+		Database: cmp.Or(login["database"], "eau2"), User: pl.session.superuserName(roles),
+		Roles: roles, CurrentRole: pl.session.CurrentRole(ctx), SessionRole: pl.session.sessionRole(ctx),
+		SeesVerifiers: pl.session.IsSuperuser(ctx) && !pl.session.Principal.ReadOnly && !IsReadOnly(ctx),
+		MayWrite:      !pl.session.Principal.ReadOnly,
 		Settings: func() (all [][2]string) {
 			for _, setting := range syntax.Settings {
-				value, _ := s.session.Setting(setting.Name)
+				value, _ := pl.session.Setting(setting.Name)
 				all = append(all, [2]string{setting.Name, value})
 			}
 			return all
 		},
-		View:  func(stored string) sqltype.Schema { return s.describeView(ctx, stored) },
-		Query: func(stored string) string { return s.viewQuery(ctx, stored) },
-		Uses:  func(stored string) []string { return s.core.catalog(s.snapshot()).Needs(catalog.Object{Text: stored}) },
+		View:  func(stored string) sqltype.Schema { return pl.describeView(ctx, stored) },
+		Query: func(stored string) string { return pl.viewQuery(ctx, stored) },
+		Uses: func(stored string) []string {
+			return pl.core.catalog(pl.tables.snapshot()).Needs(catalog.Object{Text: stored})
+		},
 		Sequence: func(name string) catalog.Sequence {
-			q, ok := s.core.catalog(s.core.Node.Snapshot()).Sequence(name)
+			q, ok := pl.core.catalog(pl.core.Node.Snapshot()).Sequence(name)
 			if !ok { // it is not committed yet
-				q, _ = s.core.catalog(s.snapshot()).Sequence(name)
+				q, _ = pl.core.catalog(pl.tables.snapshot()).Sequence(name)
 			}
-			return s.core.sequences.state(name, q)
+			return pl.core.sequences.state(name, q)
 		},
 		Attached: func() []string {
 			if login["application_name"] == "pg_dump" { // a dump is of this database alone
 				return nil
 			}
-			return s.AttachedNames(ctx, "")
+			return pl.AttachedNames(ctx, "")
 		},
-		AttachedColumns: func(name string) sqltype.Schema { return s.describeAttached(ctx, name) },
-		LastValue:       s.lastValue,
-		Locks:           sessionLocks{ctx, s.session, s.dry},
-		Activity:        func() []pgcatalog.Activity { return s.core.activity(ctx, s.session) },
+		AttachedColumns: func(name string) sqltype.Schema { return pl.describeAttached(ctx, name) },
+		LastValue:       pl.lastValue,
+		Locks:           sessionLocks{ctx, pl.session, pl.mode},
+		Activity:        func() []pgcatalog.Activity { return pl.core.activity(ctx, pl.session) },
 		Signal: func(pid int64, terminate bool) (bool, error) {
-			if s.dry {
+			if !pl.mode.hasEffects() {
 				return false, nil
-			} else if IsReadOnly(ctx) || s.session.Principal.ReadOnly {
+			} else if IsReadOnly(ctx) || pl.session.Principal.ReadOnly {
 				return false, fmt.Errorf("%w: ending the work of a connection needs the right to write", access.ErrDenied)
 			}
-			return s.session.signal(ctx, pid, terminate)
+			return pl.session.signal(ctx, pid, terminate)
 		},
 	})
-	if client := s.session.Client; client != nil && client.NodeAddr != "" {
-		s.catalog.ClientAddr, s.catalog.ServerAddr = client.Addr, client.NodeAddr
+	if client := pl.session.Client; client != nil && client.NodeAddr != "" {
+		pl.catalog.ClientAddr, pl.catalog.ServerAddr = client.Addr, client.NodeAddr
 	}
-	return s.catalog
+	return pl.catalog
 }
 
 // viewQuery returns the query of a stored view, with the schemas of those objects that the search
 // path would not find.
-func (s *Tables) viewQuery(ctx context.Context, stored string) string {
-	shown := redact(s.snapshot(), stored)
+func (pl *planner) viewQuery(ctx context.Context, stored string) string {
+	shown := redact(pl.tables.snapshot(), stored)
 	if shown != stored {
 		Warn(ctx, redactedWarning)
 	}
@@ -85,13 +87,13 @@ func (s *Tables) viewQuery(ctx context.Context, stored string) string {
 	if err != nil {
 		return ""
 	}
-	now, hasPublic := s.snapshot(), slices.ContainsFunc(s.session.searchPath(), names.IsPublic)
+	now, hasPublic := pl.tables.snapshot(), slices.ContainsFunc(pl.session.searchPath(), names.IsPublic)
 	return sql.TextWith(q, func(written string) string {
 		if names.Macro.Has(written) {
 			return ""
 		}
-		name, _ := s.core.nameIn(now, catalog.StoredName(written))
-		if found, _ := s.session.resolve(now, written); now.Has(name) && (found != name || !hasPublic) {
+		name, _ := pl.core.nameIn(now, catalog.StoredName(written))
+		if found, _ := pl.session.resolve(now, written); now.Has(name) && (found != name || !hasPublic) {
 			return names.Absolute(name)
 		}
 		return ""
@@ -100,15 +102,16 @@ func (s *Tables) viewQuery(ctx context.Context, stored string) string {
 
 // describeView returns the columns of a stored view, unless that needs a file or another view's
 // columns.
-func (s *Tables) describeView(ctx context.Context, stored string) (columns sqltype.Schema) {
+func (pl *planner) describeView(ctx context.Context, stored string) (columns sqltype.Schema) {
 	q, err := sql.ParseView(stored)
 	if err != nil {
 		return columns
 	}
-	own, now := s.core.newTables(), s.snapshot()
-	defer own.release()
-	own.taken, own.noFiles, own.noNodeFiles, own.dry, own.strict = &now, errOnlyTables, errOnlyTables, true, s.strict
-	own.onlyDefinitions(s.core.Roles(ctx).Any()) // all sessions share the result
+	own, now := pl.core.newPlanner(), pl.tables.snapshot()
+	defer own.tables.release()
+	own.tables.taken, own.mode, own.strict = &now, describing, pl.strict
+	own.noFiles, own.noNodeFiles = errOnlyTables, errOnlyTables
+	own.onlyDefinitions(pl.core.Roles(ctx).Any()) // all sessions share the result
 	own.PGCatalog(ctx).View = func(string) sqltype.Schema { return sqltype.Schema{} }
 	if b, err := sql.Bind(ctx, q, own, nil); err == nil {
 		return plan.SchemaOf(b.Plan)

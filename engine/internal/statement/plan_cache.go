@@ -165,7 +165,7 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 		if tables := s.tablesOf(t); tables != nil {
 			return s.runTemplate(t, tables)
 		}
-		s.tables.asked = nil
+		s.planner.asked = nil
 	}
 	st, err := k.With(s.args)
 	if err != nil {
@@ -182,13 +182,13 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 func (s *statement) runAndCache(k *cachedStatement, b *sql.Bound) (_ *Result, err error) {
 	var p resultPlan
 	switch _, whole := b.Plan.(*plan.Scan); {
-	case whole, b.Varies, b.Args == nil, s.tables.uncacheable, s.core.Optimize != nil:
+	case whole, b.Varies, b.Args == nil, s.planner.uncacheable, s.core.Optimize != nil:
 	case len(s.args) == 0:
 		if p, err = s.optimizedResult(b.Plan); err != nil {
 			return nil, err
 		}
-		if s.tables.uncacheable { // it has the results of steps
-			return s.core.start(s.ctx, p, s.tables, s.end), nil
+		if s.planner.uncacheable { // it has the results of steps
+			return s.planner.start(s.ctx, p, s.end), nil
 		}
 	default:
 		if s.needsDigitsOfArgs(b.Plan) {
@@ -227,9 +227,9 @@ func (s *statement) needsDigitsOfArgs(bound plan.Node) bool {
 // newTemplate returns an optimized plan of s as a template, and its tables. It takes over the
 // warnings of s.
 func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table) {
-	t = &template{plan: p, warnings: s.warnings, strict: s.tables.strict, zone: s.tables.zone}
+	t = &template{plan: p, warnings: s.warnings, strict: s.planner.strict, zone: s.planner.zone}
 	s.warnings = nil
-	for _, a := range s.tables.asked {
+	for _, a := range s.planner.asked {
 		t.tables = append(t.tables, a.version())
 		if a.table != nil {
 			tables = append(tables, a.table)
@@ -248,23 +248,23 @@ func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table)
 
 // tablesOf returns the tables for a template, or nil if it is not right for s.
 func (s *statement) tablesOf(t *template) []plan.Table {
-	sameSettings := t.strict == s.tables.strict && t.zone == s.tables.zone
+	sameSettings := t.strict == s.planner.strict && t.zone == s.planner.zone
 	if !sameSettings || !slices.EqualFunc(t.args, s.args, func(t argType, a syntax.Arg) bool { return t == typeOf(a) }) {
 		return nil
 	}
-	if !s.tables.limited || s.tables.tx != nil {
-		return s.tables.versions(s.ctx, t.tables, s.tables.allowRead)
+	if !s.planner.limited || s.planner.tables.tx != nil {
+		return s.planner.versions(s.ctx, t.tables, s.planner.allowRead)
 	}
 	return s.permittedTables(t)
 }
 
-// permittedTables is Tables.versions, but repeats no checks of privileges while nothing changes.
+// permittedTables is planner.versions, but repeats no checks of privileges while nothing changes.
 func (s *statement) permittedTables(t *template) []plan.Table {
-	wanted, last := permit{s.session.CurrentRole(s.ctx), s.tables.snapshot().Serial()}, t.allowed.Load()
+	wanted, last := permit{s.session.CurrentRole(s.ctx), s.planner.tables.snapshot().Serial()}, t.allowed.Load()
 	if last != nil && *last == wanted {
-		return s.tables.versions(s.ctx, t.tables, func(context.Context, access.Reader, string) error { return nil })
+		return s.planner.versions(s.ctx, t.tables, func(context.Context, access.Reader, string) error { return nil })
 	}
-	tables := s.tables.versions(s.ctx, t.tables, s.tables.allowRead)
+	tables := s.planner.versions(s.ctx, t.tables, s.planner.allowRead)
 	// Another call on the session may have set a role meanwhile.
 	if tables != nil && s.session.CurrentRole(s.ctx) == wanted.role {
 		t.allowed.Store(new(wanted))
@@ -273,10 +273,10 @@ func (s *statement) permittedTables(t *template) []plan.Table {
 }
 
 // versions returns some tables, or nil if one has another version by now, or may not be read.
-func (s *Tables) versions(ctx context.Context, of []tableVersion, allow readCheck) []plan.Table {
+func (pl *planner) versions(ctx context.Context, of []tableVersion, allow readCheck) []plan.Table {
 	tables := make([]plan.Table, 0, len(of))
 	for _, v := range of {
-		table, err := s.tableIf(ctx, sql.TableRef{Name: v.name, Reader: v.reader}, allow)
+		table, err := pl.tableIf(ctx, sql.TableRef{Name: v.name, Reader: v.reader}, allow)
 		if v.absent && errors.Is(err, sql.ErrNoTable) {
 			continue
 		}
@@ -304,13 +304,13 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 		if err == nil {
 			s.end()
 			r := t.plan.result((*batchList)(&found))
-			r.End = s.tables.release
+			r.End = s.planner.tables.release
 			return r, nil
 		}
 	}
 	p := t.plan
 	p.root = plan.Fill(p.root, tables, values)
-	return s.core.start(s.ctx, p, s.tables, s.end), nil
+	return s.planner.start(s.ctx, p, s.end), nil
 }
 
 // batchList is a Batches whose rows are already computed.

@@ -30,14 +30,14 @@ func CheckReadOnly(ctx context.Context, st syntax.Statement) error {
 }
 
 // CheckTableFunc implements sql.Session. Such a function may read anything, even local files.
-func (s *Tables) CheckTableFunc(ctx context.Context, reader access.Reader) error {
+func (pl *planner) CheckTableFunc(ctx context.Context, reader access.Reader) error {
 	switch {
 	case IsReadOnly(ctx):
 		return errors.New("a table function is not allowed here: statements can only read tables")
-	case s.session.Principal.ReadOnly:
+	case pl.session.Principal.ReadOnly:
 		return fmt.Errorf("%w: a table function needs a token that may write", access.ErrDenied)
 	}
-	return s.allowExternal(ctx, reader, "a table function")
+	return pl.allowExternal(ctx, reader, "a table function")
 }
 
 // IsReadOnly reports whether ReadOnly has made ctx.

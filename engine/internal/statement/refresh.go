@@ -66,9 +66,9 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 	q.Stored.Version = max(q.Stored.Version, sqltext.PostgresPrecedence) // No materialized view is older.
 	defer func(caller *Session) { s.session = caller }(s.session)
 	s.session = s.session.asOwner(schema.Rights.Owner)
-	s.renewTables(false)
-	s.tables.strict = schema.Strict
-	s.tables.peeks = true // or a source that others keep changing would make every attempt conflict
+	s.renewPlanner(false)
+	s.planner.strict = schema.Strict
+	s.planner.tables.peeks = true // or a source that others keep changing would make every attempt conflict
 	rows, columns, err := s.bindForTable(q, s.core.Loader.ForTable)
 	if err != nil {
 		return nil, inStoredSQL("materialized view "+name, err)

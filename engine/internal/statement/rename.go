@@ -65,7 +65,7 @@ func (s *statement) planRename(st *syntax.Rename, ref syntax.Ref) (p renamePlan,
 	}
 	p.seen = map[string]dependents{}
 	for name := range p.renamed {
-		p.seen[name] = s.dependentsOf(name, s.tables.strict)
+		p.seen[name] = s.dependentsOf(name, s.planner.strict)
 	}
 	return p, err
 }

@@ -103,8 +103,8 @@ func (c *Core) expiryFailed(ctx context.Context, msg string, args ...any) {
 // age.
 func (c *Core) expireRows(ctx context.Context, name string, now time.Time) error {
 	s := &statement{core: c, ctx: ctx, session: NewSession(c)}
-	s.tables = s.session.newTables(ctx)
-	defer func() { s.tables.release() }()
+	s.planner = s.session.newPlanner(ctx)
+	defer func() { s.planner.tables.release() }()
 	var policy retention
 	var cutoff string
 	r, err := s.change(syntax.Ref{Name: names.Absolute(name)}, false, func(_ *cluster.Tx, name string) (*Result, error) {

@@ -139,7 +139,7 @@ func (c *Core) lacksRetentionZones() bool {
 // chooseRetentionZone gives a table the zone of the session, if that is behind UTC. A zone ahead of
 // UTC must be asked for, because it would delete the fresh rows of writers that have set no zone.
 func (d *definition) chooseRetentionZone(r retention) {
-	switch zone := d.s.tables.Zone(); {
+	switch zone := d.s.planner.Zone(); {
 	case isBehind("UTC", zone):
 		d.s.warnOfZone(d.table, r, "late")
 	case !isBehind(zone, "UTC"):
@@ -169,7 +169,7 @@ func isBehind(zone, other string) bool {
 
 // warnOfEarlyExpiry warns if the local times that s writes to a table look older than they are.
 func (s *statement) warnOfEarlyExpiry(table string, schema *cluster.Schema) {
-	if r := retentionOf(schema); r.age != "" && !r.kind.IsInstant() && isBehind(s.tables.Zone(), r.columnZone()) {
+	if r := retentionOf(schema); r.age != "" && !r.kind.IsInstant() && isBehind(s.planner.Zone(), r.columnZone()) {
 		s.warnOfZone(table, r, "early")
 	}
 }
@@ -177,7 +177,7 @@ func (s *statement) warnOfEarlyExpiry(table string, schema *cluster.Schema) {
 func (s *statement) warnOfZone(table string, r retention, when string) {
 	Warn(s.ctx, fmt.Sprintf("the retention of %s reads %s in %s, so it deletes local times of this session too %s: "+
 		"ALTER TABLE %s SET (retain_zone = %s) corrects that",
-		table, r.column, r.columnZone(), when, syntax.Name(table), syntax.QuoteString(s.tables.Zone())))
+		table, r.column, r.columnZone(), when, syntax.Name(table), syntax.QuoteString(s.planner.Zone())))
 }
 
 // warnOfLostRetention warns if a table is about to be replaced by one that lacks its retention, or

@@ -91,15 +91,15 @@ func (c *Core) findAny(ctx context.Context, all []violation, t *cluster.Table, c
 func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks []int) error {
 	session := NewSession(c).asOwner(t.Traits().Owner)
 	session.given, session.unchecked = t, v.ofKey
-	tables := session.newTables(ReadOnly(ctx))
-	defer tables.release()
-	tables.peeks = true // the locks of foreign keys keep their tables consistent; see foreign_keys.go
+	pl := session.newPlanner(ReadOnly(ctx))
+	defer pl.tables.release()
+	pl.tables.peeks = true // the locks of foreign keys keep their tables consistent; see foreign_keys.go
 	st, err := sql.ParserOf(v.dialect).ParseStored(v.query)
 	var b *sql.Bound
 	if err == nil {
 		q := st.(*syntax.Select).Query
 		q.Stored = v.stored
-		b, err = tables.bind(ctx, q, nil)
+		b, err = pl.bind(ctx, q, nil)
 	}
 	if err != nil {
 		return inStoredSQL("a constraint of "+t.Name(), err)

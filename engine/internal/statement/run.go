@@ -24,25 +24,25 @@ import (
 
 // start runs an optimized plan. It calls end when the plan has stopped. The tables are released
 // when the Result is closed.
-func (c *Core) start(ctx context.Context, p resultPlan, tables *Tables, end func()) *Result {
-	o := c.Runner.Options(ctx)
-	ctx, stop := c.report(ctx, p.root, &o)
+func (pl *planner) start(ctx context.Context, p resultPlan, end func()) *Result {
+	o := pl.core.Runner.Options(ctx)
+	ctx, stop := pl.core.report(ctx, p.root, &o)
 	o.Done, o.HoldArrays = func() { stop(); end() }, p.holdsArrays
 	r := p.result(exec.Start(ctx, p.root, o))
-	r.Refine = func(err error) error { return c.refine(ctx, err) }
-	r.End, r.nanos = tables.release, plan.NanoColumns(p.root)
+	r.Refine = func(err error) error { return pl.core.refine(ctx, err) }
+	r.End, r.nanos = pl.tables.release, plan.NanoColumns(p.root)
 	return r
 }
 
 // optimize makes a bound plan ready to run. The wide decimals of its columns are rounded.
-func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
-	return c.rewrite(ctx, lower.Plan(n), tables)
+func (pl *planner) optimize(ctx context.Context, n plan.Node) (plan.Node, error) {
+	return pl.rewrite(ctx, lower.Plan(n))
 }
 
 // optimizeResult is optimize for a plan whose rows go to a user or a file, with all digits.
-func (c *Core) optimizeResult(ctx context.Context, bound plan.Node, tables *Tables) (resultPlan, error) {
+func (pl *planner) optimizeResult(ctx context.Context, bound plan.Node) (resultPlan, error) {
 	n, wide := lower.Results(bound)
-	n, err := c.rewrite(ctx, n, tables)
+	n, err := pl.rewrite(ctx, n)
 	if err != nil {
 		return resultPlan{}, err
 	}
@@ -51,19 +51,19 @@ func (c *Core) optimizeResult(ctx context.Context, bound plan.Node, tables *Tabl
 
 // rewrite replaces the subqueries of a lowered plan by their results or by joins, folds constants,
 // and applies the rules.
-func (c *Core) rewrite(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
-	n, err := c.countPercent(ctx, n, tables)
+func (pl *planner) rewrite(ctx context.Context, n plan.Node) (plan.Node, error) {
+	n, err := pl.countPercent(ctx, n)
 	if err == nil {
-		n, err = c.runShared(ctx, plan.ShareInRounds(n), true, tables)
+		n, err = pl.runShared(ctx, plan.ShareInRounds(n), true)
 	}
 	if err == nil {
-		n, err = c.runSubqueries(ctx, n, false, tables)
+		n, err = pl.runSubqueries(ctx, n, false)
 	}
 	if err == nil {
 		n, err = plan.Unnest(n)
 	}
 	if err == nil {
-		n, err = c.runShared(ctx, plan.ShareInRounds(n), false, tables) // Unnest writes operators twice
+		n, err = pl.runShared(ctx, plan.ShareInRounds(n), false) // Unnest writes operators twice
 	}
 	if err != nil {
 		return nil, err
@@ -75,19 +75,19 @@ func (c *Core) rewrite(ctx context.Context, n plan.Node, tables *Tables) (plan.N
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	sample := func(s *plan.Scan) (float64, bool) { return c.Runner.Sample(ctx, s) }
-	if c.Optimize != nil {
-		return c.Optimize(n), ctx.Err()
+	sample := func(s *plan.Scan) (float64, bool) { return pl.core.Runner.Sample(ctx, s) }
+	if pl.core.Optimize != nil {
+		return pl.core.Optimize(n), ctx.Err()
 	}
 	optimized := plan.OptimizeWith(n, sample)
-	if timed := c.withFileTimes(ctx, n, optimized); timed != nil {
+	if timed := pl.core.withFileTimes(ctx, n, optimized); timed != nil {
 		n, optimized = timed, plan.OptimizeWith(timed, sample)
 	}
-	if timed := c.withListTimes(ctx, n, optimized); timed != nil {
+	if timed := pl.core.withListTimes(ctx, n, optimized); timed != nil {
 		optimized = plan.OptimizeWith(timed, sample)
 	}
 	if plan.Has[*plan.Read](optimized) && ctx.Err() == nil {
-		return c.readOnce(ctx, plan.PushToForeign(optimized), false, tables)
+		return pl.readOnce(ctx, plan.PushToForeign(optimized), false)
 	}
 	return optimized, ctx.Err()
 }
@@ -109,12 +109,12 @@ func fold(ctx context.Context, n plan.Node) plan.Node {
 
 // runSubqueries replaces the subqueries in the expressions of n by their results, except for those
 // that plan.Unnest replaces. anyOrder says that the order of the rows of n does not matter.
-func (c *Core) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool, tables *Tables) (plan.Node, error) {
+func (pl *planner) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool) (plan.Node, error) {
 	in, anyOrder := n.Inputs(), plan.TakesAnyOrder(n, anyOrder)
 	done := make([]plan.Node, len(in))
 	changed := false
 	for i, from := range in {
-		d, err := c.runSubqueries(ctx, from, anyOrder, tables)
+		d, err := pl.runSubqueries(ctx, from, anyOrder)
 		if err != nil {
 			return nil, err
 		}
@@ -140,13 +140,13 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool, ta
 			}
 			if !q.Nested() {
 				f, _ := n.(*plan.Filter)
-				result, err := c.planSubquery(ctx, q, anyOrder, f != nil && slices.Contains(plan.Conjuncts(f.Cond), x), tables)
+				result, err := pl.planSubquery(ctx, q, anyOrder, f != nil && slices.Contains(plan.Conjuncts(f.Cond), x))
 				if err != nil {
 					return postponed(whole, q, err)
 				}
 				return result, nil
 			}
-			within, err := c.runWithin(ctx, q.Plan, tables)
+			within, err := pl.runWithin(ctx, q.Plan)
 			if err != nil {
 				return postponed(whole, q, err)
 			} else if within == q.Plan {
@@ -168,7 +168,7 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool, ta
 }
 
 // runSubquery runs q and returns its result as an expression.
-func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables) (plan.Expr, error) {
+func (pl *planner) runSubquery(ctx context.Context, q *plan.Subquery) (plan.Expr, error) {
 	n := q.Plan
 	switch q.Kind {
 	case plan.Exists:
@@ -176,16 +176,16 @@ func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables
 	case plan.Scalar:
 		n = &plan.Limit{Input: n, Limit: 2}
 	}
-	s, err := c.newStep(ctx, n, tables)
+	s, err := pl.newStep(ctx, n)
 	if err != nil {
 		return nil, err
 	}
-	if tables.planOnly {
+	if pl.mode == planning {
 		planned := *q
 		planned.Step, planned.Plan = s.name, plan.NewScan(&plan.Pending{Schema: n.Fields()})
 		return &planned, nil
 	}
-	o := c.Runner.Options(ctx)
+	o := pl.core.Runner.Options(ctx)
 	var values []column.Value
 	held := int64(0) // bytes of memory for values
 	release := func() { o.Memory.Shrink(held); held = 0 }
@@ -206,7 +206,7 @@ func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables
 		numbers, s.transient = set.NewCollector(lo, hi), true
 	}
 	hasNull, hasRows, window := false, false, held
-	err = c.runStep(ctx, s, func(b *vector.Batch) error {
+	err = pl.core.runStep(ctx, s, func(b *vector.Batch) error {
 		hasRows = true
 		if numbers != nil {
 			exec.CollectInts(numbers, b, 0)
@@ -228,7 +228,7 @@ func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables
 	if q.Kind == plan.InRows && hasRows && errors.Is(err, exec.ErrOutOfMemory) {
 		values, numbers = nil, nil
 		release()
-		return c.inByJoin(ctx, q, tables)
+		return pl.inByJoin(ctx, q)
 	}
 	if err != nil {
 		return nil, err

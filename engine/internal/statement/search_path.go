@@ -150,7 +150,7 @@ func (s *statement) newName(kind names.Kind, ref syntax.Ref, temporary bool) (st
 		return "", ref, s.at(ref, errAttached(database, own))
 	}
 	path := []string{schema}
-	temporary = temporary && (s.tables.strict || s.session.Private || s.tables.limited)
+	temporary = temporary && (s.planner.strict || s.session.Private || s.planner.limited)
 	if schema == names.Temp || temporary && schema == "" {
 		return s.temporaryName(kind, ref)
 	} else if schema == "" {

@@ -59,7 +59,7 @@ func (s *statement) alterSequence(st *syntax.DefineSequence) (*Result, error) {
 	name, err := s.nameOf(ref.Name)
 	if err == nil && !s.now().Has(name) {
 		var q *identitySequence
-		if q, err = s.tables.identitySequence(s.ctx, st.Name.Name); err == nil {
+		if q, err = s.planner.identitySequence(s.ctx, st.Name.Name); err == nil {
 			err = s.allow(access.Own, q.table)
 		}
 		if err == nil {

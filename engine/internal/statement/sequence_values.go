@@ -88,38 +88,38 @@ func (c *Core) closeSequences() {
 }
 
 // Sequence implements sql.Session.
-func (s *Tables) Sequence(ctx context.Context, reader access.Reader, written string, anyOf access.Privilege) (sql.Sequence, error) {
-	s.uncacheable = true
-	now := s.snapshot()
-	name, err := s.session.resolve(now, names.Sequence.Of(written))
+func (pl *planner) Sequence(ctx context.Context, reader access.Reader, written string, anyOf access.Privilege) (sql.Sequence, error) {
+	pl.uncacheable = true
+	now := pl.tables.snapshot()
+	name, err := pl.session.resolve(now, names.Sequence.Of(written))
 	if err != nil {
 		return nil, err
 	} else if !now.Has(name) {
-		q, err := s.identitySequence(ctx, written)
+		q, err := pl.identitySequence(ctx, written)
 		if err != nil {
 			return nil, err
 		}
-		return q, s.allow(ctx, reader, anyOf, q.table)
-	} else if err := s.allow(ctx, reader, anyOf, name); err != nil {
+		return q, pl.allow(ctx, reader, anyOf, q.table)
+	} else if err := pl.allow(ctx, reader, anyOf, name); err != nil {
 		return nil, err
 	}
-	q := &sequence{sequenceUse: s.sequenceUse(ctx), name: name}
-	if t := s.session.Tx; cluster.TxOf(ctx) != nil && t.Open() {
+	q := &sequence{sequenceUse: pl.sequenceUse(ctx), name: name}
+	if t := pl.session.Tx; cluster.TxOf(ctx) != nil && t.Open() {
 		q.inTx = slices.Contains(t.sequences, name)
 	}
-	s.usesTx = s.usesTx || q.inTx
+	pl.usesTx = pl.usesTx || q.inTx
 	return q, nil
 }
 
 // sequenceUse is what a sequence knows of the statement that uses it.
 type sequenceUse struct {
 	ctx     context.Context
-	tables  *Tables
+	planner *planner
 	refusal error // why the statement may not change anything, or nil
 }
 
-func (s *Tables) sequenceUse(ctx context.Context) sequenceUse {
-	return sequenceUse{ctx, s, s.session.checkWrite(ctx, "a change of a sequence")}
+func (pl *planner) sequenceUse(ctx context.Context) sequenceUse {
+	return sequenceUse{ctx, pl, pl.session.checkWrite(ctx, "a change of a sequence")}
 }
 
 // sequence is a stored sequence in a statement.
@@ -131,31 +131,31 @@ type sequence struct {
 
 // current returns the sequence as it is stored now.
 func (q *sequence) current() catalog.Sequence {
-	now := q.tables.core.Node.Snapshot()
+	now := q.planner.core.Node.Snapshot()
 	if q.inTx {
-		now = q.tables.core.Node.SnapshotOf(q.ctx)
+		now = q.planner.core.Node.SnapshotOf(q.ctx)
 	}
-	stored, _ := q.tables.core.catalog(now).Sequence(q.name)
+	stored, _ := q.planner.core.catalog(now).Sequence(q.name)
 	return stored
 }
 
 func (q *sequence) edit(f func(*catalog.Sequence) error) (catalog.Sequence, error) {
 	if !q.inTx {
-		return q.tables.core.editSequenceAlone(q.ctx, q.name, f)
+		return q.planner.core.editSequenceAlone(q.ctx, q.name, f)
 	}
-	q.tables.txUse.Lock()
-	defer q.tables.txUse.Unlock()
-	return q.tables.core.editSequence(q.ctx, q.name, f)
+	q.planner.txUse.Lock()
+	defer q.planner.txUse.Unlock()
+	return q.planner.core.editSequence(q.ctx, q.name, f)
 }
 
 func (q *sequence) Next(values []int64) error {
-	if q.tables.dry || len(values) == 0 {
+	if !q.planner.mode.hasEffects() || len(values) == 0 {
 		clear(values)
 		return nil
 	} else if q.refusal != nil {
 		return q.refusal
 	}
-	b := q.tables.core.sequences.of(q.name)
+	b := q.planner.core.sequences.of(q.name)
 	if q.inTx { // a rollback would take its values back
 		b = &block{turn: make(chan struct{}, 1)}
 	}
@@ -181,7 +181,7 @@ func (q *sequence) Next(values []int64) error {
 		b.mu.Unlock()
 		rest = b.take(stored.Epoch, rest)
 	}
-	q.tables.session.noteNextValue(q.name, values[len(values)-1])
+	q.planner.session.noteNextValue(q.name, values[len(values)-1])
 	return nil
 }
 
@@ -193,28 +193,28 @@ func (s *Session) noteNextValue(key string, value int64) {
 }
 
 // lastValue is LASTVAL.
-func (s *Tables) lastValue() (int64, error) {
-	key := cmp.Or(s.session.set.lastSequence.Load(), new(string))
-	return s.currentValue(cmp.Or(s.generatesFor, *key), "any sequence")
+func (pl *planner) lastValue() (int64, error) {
+	key := cmp.Or(pl.session.set.lastSequence.Load(), new(string))
+	return pl.currentValue(cmp.Or(pl.generatesFor, *key), "any sequence")
 }
 
-func (q *sequence) Current() (int64, error) { return q.tables.currentValue(q.name, q.name) }
+func (q *sequence) Current() (int64, error) { return q.planner.currentValue(q.name, q.name) }
 
 // currentValue is CURRVAL for a key of noteNextValue.
-func (s *Tables) currentValue(key, name string) (int64, error) {
-	if key == s.generatesFor && key != "" { // its rows get their values later
+func (pl *planner) currentValue(key, name string) (int64, error) {
+	if key == pl.generatesFor && key != "" { // its rows get their values later
 		return 0, errIdentitySequence
 	}
-	if value, ok := s.session.set.sequences.Load(key); ok {
+	if value, ok := pl.session.set.sequences.Load(key); ok {
 		return value.(int64), nil
-	} else if s.dry {
+	} else if !pl.mode.hasEffects() {
 		return 0, nil
 	}
 	return 0, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState, "this session has not called NEXTVAL of %s yet", name)
 }
 
 func (q *sequence) Set(value int64, called bool) error {
-	if q.tables.dry {
+	if !q.planner.mode.hasEffects() {
 		return nil
 	} else if q.refusal != nil {
 		return q.refusal
@@ -224,13 +224,13 @@ func (q *sequence) Set(value int64, called bool) error {
 		return checkInRange(stored, value)
 	})
 	if err == nil && called {
-		q.tables.session.set.sequences.Store(q.name, value)
+		q.planner.session.set.sequences.Store(q.name, value)
 	}
 	return err
 }
 
 func (q *sequence) State() (int64, bool) {
-	stored := q.tables.core.sequences.state(q.name, q.current())
+	stored := q.planner.core.sequences.state(q.name, q.current())
 	return stored.Last, stored.Called
 }
 
@@ -250,13 +250,13 @@ type identitySequence struct {
 }
 
 // identitySequence returns the one with a name as it is written, such as t_id_seq.
-func (s *Tables) identitySequence(ctx context.Context, written string) (*identitySequence, error) {
-	now, own := s.snapshot(), names.Own(written)
+func (pl *planner) identitySequence(ctx context.Context, written string) (*identitySequence, error) {
+	now, own := pl.tables.snapshot(), names.Own(written)
 	for at := 0; at < len(own) && strings.HasSuffix(strings.ToLower(own), "_seq"); at++ {
 		if own[at] != '_' {
 			continue
 		}
-		name, _ := s.session.resolve(now, written[:len(written)-len(own)+at])
+		name, _ := pl.session.resolve(now, written[:len(written)-len(own)+at])
 		if !now.Has(name) {
 			continue
 		}
@@ -268,8 +268,8 @@ func (s *Tables) identitySequence(ctx context.Context, written string) (*identit
 		t.Release()
 		col := slices.IndexFunc(schema.Columns, isIdentity)
 		if col >= 0 && strings.EqualFold(own, catalog.IdentitySequence(own[:at], schema.Columns[col].Name)) {
-			s.usesTx = s.usesTx || cluster.TxOf(ctx) != nil
-			return &identitySequence{s.sequenceUse(ctx), name, now.Lookup(name).BaseID, schema}, nil
+			pl.usesTx = pl.usesTx || cluster.TxOf(ctx) != nil
+			return &identitySequence{pl.sequenceUse(ctx), name, now.Lookup(name).BaseID, schema}, nil
 		}
 	}
 	return nil, fmt.Errorf("%w: %w", sql.ErrNoTable, cluster.ErrNoTable)
@@ -278,7 +278,7 @@ func (s *Tables) identitySequence(ctx context.Context, written string) (*identit
 var errIdentitySequence = sqlstate.New(sqlstate.FeatureNotSupported, "only INSERT takes values from the sequence of an identity column, and RETURNING shows them; SETVAL and RESTART move it")
 
 func (*identitySequence) Next([]int64) error        { return errIdentitySequence }
-func (q *identitySequence) Current() (int64, error) { return q.tables.currentValue(q.id, q.table) }
+func (q *identitySequence) Current() (int64, error) { return q.planner.currentValue(q.id, q.table) }
 
 func (q *identitySequence) State() (int64, bool) {
 	if next := q.schema.NextIdentity; next > identityStart(q.schema) {
@@ -289,17 +289,17 @@ func (q *identitySequence) State() (int64, bool) {
 
 // Set cannot go below the values that the column has.
 func (q *identitySequence) Set(value int64, called bool) error {
-	if q.tables.dry {
+	if !q.planner.mode.hasEffects() {
 		return nil
 	} else if q.refusal != nil {
 		return q.refusal
 	} else if called && value < math.MaxInt64 {
-		q.tables.session.set.sequences.Store(q.id, value)
+		q.planner.session.set.sequences.Store(q.id, value)
 		value++
 	}
-	q.tables.txUse.Lock()
-	defer q.tables.txUse.Unlock()
-	s := &statement{core: q.tables.core, ctx: q.ctx, session: q.tables.session}
+	q.planner.txUse.Lock()
+	defer q.planner.txUse.Unlock()
+	s := &statement{core: q.planner.core, ctx: q.ctx, session: q.planner.session}
 	return s.editSchema(q.table, func(schema *cluster.Schema) { schema.NextIdentity = max(value, 1) })
 }
 

@@ -133,25 +133,6 @@ func (s *Session) SetVariable(name string, rows *Result) (*Result, error) {
 	return nil, rows.Err()
 }
 
-// newTables returns the Tables of a statement of s, which refuse files if it may not read any.
-func (s *Session) newTables(ctx context.Context) *Tables {
-	t := s.core.newTables()
-	settings := s.Settings()
-	t.session, t.strict = s, settings.Strict
-	t.limited, t.unchecked = s.isLimited(ctx), s.unchecked
-	t.zone = zoneSettings{settings.Zone(), s.set.login != nil}
-	t.variables, t.memory, t.tx = settings.Variables, exec.MemoryOf(ctx, s.Memory), cluster.TxOf(ctx)
-	if IsReadOnly(ctx) {
-		t.noFiles, t.noNodeFiles = errOnlyTables, errOnlyTables
-	} else if s.Client != nil {
-		t.noFiles, t.files.Folders = ErrClientFile, &s.Client.Folders
-		if s.Principal.ReadOnly {
-			t.noNodeFiles = fmt.Errorf("%w: a file of the node needs a token that may write", access.ErrDenied)
-		}
-	}
-	return t
-}
-
 // checkWrite returns an error unless a statement of s may change something, although it is a query.
 // It must be called while the statement is bound.
 func (s *Session) checkWrite(ctx context.Context, what string) error {

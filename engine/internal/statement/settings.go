@@ -373,10 +373,10 @@ func (s *Session) limitTime(ctx context.Context, end func()) (context.Context, f
 }
 
 // Setting implements sql.Session.
-func (s *Tables) Setting(name string) (string, bool) { return s.session.Setting(name) }
+func (pl *planner) Setting(name string) (string, bool) { return pl.session.Setting(name) }
 
 // Strict implements sql.Session.
-func (s *Tables) Strict() bool { return s.strict }
+func (pl *planner) Strict() bool { return pl.strict }
 
 // zoneSettings are all that a plan assumes about the time zone of its session.
 type zoneSettings struct {
@@ -385,16 +385,16 @@ type zoneSettings struct {
 }
 
 // Zone implements sql.Session.
-func (s *Tables) Zone() string { return cmp.Or(s.zone.name, "UTC") }
+func (pl *planner) Zone() string { return cmp.Or(pl.zone.name, "UTC") }
 
 // EncodesTimes implements sql.Session.
-func (s *Tables) EncodesTimes() bool { return s.zone.encoded }
+func (pl *planner) EncodesTimes() bool { return pl.zone.encoded }
 
 // SetLater implements sql.Session.
-func (s *Tables) SetLater(a syntax.Assignment) { s.assigned = append(s.assigned, a) }
+func (pl *planner) SetLater(a syntax.Assignment) { pl.assigned = append(pl.assigned, a) }
 
 // ProcessID implements sql.Session.
-func (s *Tables) ProcessID() int64 { return int64(cmp.Or(s.session.Client, &Client{}).ProcessID) }
+func (pl *planner) ProcessID() int64 { return int64(cmp.Or(pl.session.Client, &Client{}).ProcessID) }
 
 // setConfig makes the changes that the calls of set_config in a statement have asked for.
 func (s *statement) setConfig(st syntax.Statement, r *Result) error {
@@ -404,12 +404,12 @@ func (s *statement) setConfig(st syntax.Statement, r *Result) error {
 	case *syntax.Refresh, *syntax.CreateMaterializedView: // the query is the owner's, and not the session's
 		return nil
 	}
-	if s.tables.assigned == nil {
+	if s.planner.assigned == nil {
 		return nil
 	} else if err := CheckReadOnly(s.ctx, &syntax.Set{Kind: "set_config"}); err != nil {
 		return err
-	} else if err := s.session.checkAssignments(s.ctx, s.tables.assigned...); err != nil {
+	} else if err := s.session.checkAssignments(s.ctx, s.planner.assigned...); err != nil {
 		return err
 	}
-	return s.session.assign(r, s.tables.assigned)
+	return s.session.assign(r, s.planner.assigned)
 }

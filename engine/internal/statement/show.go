@@ -30,15 +30,15 @@ import (
 func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 	if st.Query != nil {
 		var b *sql.Bound
-		_, err := s.tables.files.Describe(func() (err error) {
-			b, err = s.tables.bind(s.ctx, st.Query, s.args)
+		_, err := s.planner.tables.files.Describe(func() (err error) {
+			b, err = s.planner.bind(s.ctx, st.Query, s.args)
 			return err
 		})
 		if err != nil {
 			return nil, err
 		}
 		n := b.Plan
-		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
+		s.warnings = append(append(s.warnings, b.Warnings...), s.planner.tables.files.Warnings()...)
 		var rows [][]any
 		kinds := plan.Kinds(n)
 		for i, f := range n.Fields() {
@@ -48,11 +48,11 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 	}
 	isHidden := !st.Table.File && s.require(access.Select, names.Table, st.Table) != nil
 	if isHidden || st.Create {
-		s.tables.onlyDefinitions(s.tables.limited)
+		s.planner.onlyDefinitions(s.planner.limited)
 	}
 	var t plan.Table
 	var n plan.Node
-	estimated, err := s.tables.files.Describe(func() (err error) {
+	estimated, err := s.planner.tables.files.Describe(func() (err error) {
 		t, n, err = s.scan(st.Table)
 		return err
 	})
@@ -60,7 +60,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 		return nil, err
 	}
 	if estimated {
-		s.warnings = append(s.warnings, s.tables.files.Warnings()...)
+		s.warnings = append(s.warnings, s.planner.tables.files.Warnings()...)
 	}
 	source, _ := n.(*plan.Scan)
 	scan := source != nil && source.Table == t
@@ -147,7 +147,7 @@ func (s *statement) minMax(n plan.Node, col int, k sqltype.Kind) (lo, hi column.
 	both := plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
 	}})
-	both, err = s.core.optimize(ctx, lower.ForColumns(both, sqltype.Kinds{k, k}), s.tables)
+	both, err = s.planner.optimize(ctx, lower.ForColumns(both, sqltype.Kinds{k, k}))
 	if err == nil {
 		err = exec.InOrder(ctx, both, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
 			lo, hi = k.SeenValue(b.Col(0).Value(0)), k.SeenValue(b.Col(1).Value(0))
@@ -197,9 +197,9 @@ func (s *statement) tablesFrom(from syntax.Ref) ([]TableInfo, error) {
 	case from.Name == "":
 		return s.session.Tables(s.ctx), nil
 	case s.core.attached.has(from.Name):
-		return s.tables.listAttached(s.ctx, []string{from.Name}), nil
+		return s.planner.listAttached(s.ctx, []string{from.Name}), nil
 	case s.core.attached.has(database):
-		return slices.DeleteFunc(s.tables.listAttached(s.ctx, []string{database}), func(t TableInfo) bool {
+		return slices.DeleteFunc(s.planner.listAttached(s.ctx, []string{database}), func(t TableInfo) bool {
 			_, own, _ := strings.Cut(names.SchemaOf(t.Name), ".")
 			return t.Problem == "" && !names.SameSchema(own, schema)
 		}), nil
@@ -406,9 +406,9 @@ func (s *Session) Tables(ctx context.Context) []TableInfo {
 	if task.SkipsAttached(ctx) || s.isLimited(ctx) {
 		return own
 	}
-	tables := s.core.newTables()
-	defer tables.release()
-	return append(own, tables.listAttached(ctx, s.core.attached.names())...)
+	pl := s.core.newPlanner()
+	defer pl.tables.release()
+	return append(own, pl.listAttached(ctx, s.core.attached.names())...)
 }
 
 // Stored is Tables for the names in the catalogue that keep accepts. If it is nil, these are all,

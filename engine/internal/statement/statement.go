@@ -47,10 +47,10 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	if mayUseTables(st) {
 		c.Node.CheckStale(ctx)
 	}
-	s := &statement{core: c, ctx: ctx, text: text, args: args, tables: session.newTables(ctx), end: end, session: session}
+	s := &statement{core: c, ctx: ctx, text: text, args: args, planner: session.newPlanner(ctx), end: end, session: session}
 	defer func() {
 		if result == nil { // also after a panic
-			s.tables.release()
+			s.planner.tables.release()
 			end()
 		}
 	}()
@@ -76,7 +76,7 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	for i, w := range result.Warnings {
 		result.Warnings[i] = names.Show(w)
 	}
-	if !s.tables.strict {
+	if !s.planner.strict {
 		result.Schema = result.Schema.Base()
 	}
 	settings := session.Settings()
@@ -132,12 +132,11 @@ type statement struct {
 	ctx     context.Context
 	text    string
 	args    []syntax.Arg
-	tables  *Tables
+	planner *planner
 	end     func()
 	session *Session
 
 	warnings []string
-	planOnly bool // the plan does not run
 	restarts bool // see restarting
 	consumes bool // it has read rows of its client, and so cannot be retried
 	yields   bool // see Ingest.Yields
@@ -148,7 +147,7 @@ type statement struct {
 }
 
 func (s *statement) run(st syntax.Statement) (*Result, error) {
-	if s.tables.limited {
+	if s.planner.limited {
 		if err := s.authorize(st); err != nil {
 			return nil, err
 		}
@@ -184,7 +183,7 @@ func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 	for failed := (time.Time{}); ; {
 		changed := s.core.Node.Changed()
 		r, err := s.dispatch(st)
-		s.tables.release()
+		s.planner.tables.release()
 		if s.session.Tx.Open() {
 			return r, err
 		}
@@ -203,7 +202,7 @@ func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 		if err := limit.Check(err); err != nil {
 			return nil, err
 		}
-		s.tables, s.warnings = s.session.newTables(s.ctx), warnings
+		s.planner, s.warnings = s.session.newPlanner(s.ctx), warnings
 	}
 }
 
@@ -223,10 +222,10 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	case *syntax.Refresh:
 		return s.refresh(st)
 	case *syntax.CreateView:
-		s.tables.dry = true
+		s.planner.mode = describing
 		return s.createView(st)
 	case *syntax.CreateMacro:
-		s.tables.dry = true
+		s.planner.mode = describing
 		return s.createMacro(st)
 	case *syntax.SetVariable:
 		rows, err := s.query(st.Query)
@@ -254,7 +253,6 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	case syntax.BackupStatement:
 		return s.runBackup(st)
 	case *syntax.Explain:
-		s.tables.dry = !st.Analyze
 		return s.explain(st)
 	case *syntax.Drop:
 		return s.drop(st)
@@ -312,7 +310,7 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	case *syntax.Vacuum:
 		return s.vacuum(st)
 	case *syntax.Describe:
-		s.tables.dry = true
+		s.planner.mode = describing
 		return s.describe(st)
 	case *syntax.Summarize:
 		return s.summarize(st)
@@ -364,14 +362,14 @@ func (s *statement) boundPlan(q *syntax.Query) (plan.Node, error) {
 func (s *statement) bindWithWarnings(q *syntax.Query) (*sql.Bound, error) {
 	b, err := s.bindTables(q)
 	if err == nil {
-		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
+		s.warnings = append(append(s.warnings, b.Warnings...), s.planner.tables.files.Warnings()...)
 	}
 	return b, err
 }
 
 // optimized makes a bound plan ready to run.
 func (s *statement) optimized(n plan.Node) (plan.Node, error) {
-	n, err := s.core.optimize(s.ctx, n, s.tables)
+	n, err := s.planner.optimize(s.ctx, n)
 	if err != nil {
 		return nil, err
 	}
@@ -381,7 +379,7 @@ func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 
 // optimizedResult is optimized for a plan whose rows go to a user or a file.
 func (s *statement) optimizedResult(bound plan.Node) (resultPlan, error) {
-	p, err := s.withDisplayScales(bound, func(n plan.Node) (resultPlan, error) { return s.core.optimizeResult(s.ctx, n, s.tables) })
+	p, err := s.withDisplayScales(bound, func(n plan.Node) (resultPlan, error) { return s.planner.optimizeResult(s.ctx, n) })
 	if err == nil {
 		s.warnOfCrossJoins(p.root)
 	}
@@ -409,7 +407,7 @@ func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.core.start(s.ctx, p, s.tables, end), nil
+	return s.planner.start(s.ctx, p, end), nil
 }
 
 // resultPlanOf is optimizedResult, but faster for a whole table.
@@ -511,7 +509,7 @@ func (s *statement) copyRows(st *syntax.Copy, end func()) (*Result, error) {
 	if s.session.Client == nil && st.Format.IsParallel() {
 		p = p.forCopy(s.session.CopyOf(st))
 	}
-	return s.core.start(load.Copying(s.ctx), p, s.tables, end), nil
+	return s.planner.start(load.Copying(s.ctx), p, end), nil
 }
 
 func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {
@@ -530,14 +528,14 @@ func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {
 
 // scan returns a table, and a plan that reads it.
 func (s *statement) scan(ref syntax.Ref) (t plan.Table, n plan.Node, err error) {
-	err = s.tables.lookUp(func() error {
+	err = s.planner.lookUp(func() error {
 		if ref.File {
-			t, err = s.tables.File(s.ctx, sql.FileRef{Path: ref.Name})
+			t, err = s.planner.File(s.ctx, sql.FileRef{Path: ref.Name})
 		} else {
-			t, err = s.tables.Table(s.ctx, sql.TableRef{Name: ref.Name})
+			t, err = s.planner.Table(s.ctx, sql.TableRef{Name: ref.Name})
 		}
 		if err == nil {
-			n, err = s.tables.Scan(s.ctx, t)
+			n, err = s.planner.Scan(s.ctx, t)
 		}
 		return err
 	})
@@ -564,7 +562,7 @@ func (s *statement) at(ref syntax.Ref, err error) error {
 	if errors.Is(err, cluster.ErrNoTable) && !ref.File {
 		code, hint := map[names.Kind]string{names.Schema: sqlstate.InvalidSchemaName, names.Type: sqlstate.UndefinedObject}[kind], ""
 		if kind == names.Table {
-			hint = sql.NoTableHint(ref.Name, append(s.tables.AttachedNames(s.ctx, ref.Name), s.tables.Names()...))
+			hint = sql.NoTableHint(ref.Name, append(s.planner.AttachedNames(s.ctx, ref.Name), s.planner.Names()...))
 		} else if kind == names.Macro {
 			hint = "SHOW FUNCTIONS lists the macros, too"
 		}

@@ -30,20 +30,20 @@ type step struct {
 }
 
 // newStep prepares a lowered plan as the next step of a statement.
-func (c *Core) newStep(ctx context.Context, n plan.Node, tables *Tables) (*step, error) {
-	n, err := c.rewrite(ctx, n, tables)
+func (pl *planner) newStep(ctx context.Context, n plan.Node) (*step, error) {
+	n, err := pl.rewrite(ctx, n)
 	if err != nil {
 		return nil, err
 	}
-	return tables.addStep(n), nil
+	return pl.addStep(n), nil
 }
 
 // addStep returns the step for an optimized plan.
-func (s *Tables) addStep(n plan.Node) *step {
-	s.uncacheable = true
-	st := &step{name: fmt.Sprint("step ", len(s.steps)+1), plan: n}
-	if s.explains {
-		st.stats, st.trace, s.steps = &exec.Stats{}, s.core.Runner.Trace(), append(s.steps, st)
+func (pl *planner) addStep(n plan.Node) *step {
+	pl.uncacheable = true
+	st := &step{name: fmt.Sprint("step ", len(pl.steps)+1), plan: n}
+	if pl.mode != executing {
+		st.stats, st.trace, pl.steps = &exec.Stats{}, pl.core.Runner.Trace(), append(pl.steps, st)
 	}
 	return st
 }
@@ -78,20 +78,22 @@ func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) er
 var errProvisional = errors.New("the files have not been read")
 
 // Values runs a plan for the binder, and returns its first column.
-func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value, err error) {
-	if s.hidesRows {
+func (pl *planner) Values(ctx context.Context, n plan.Node) (values []column.Value, err error) {
+	if pl.hidesRows {
 		return nil, access.Deniedf("permission denied: the columns of this query depend on rows")
-	} else if s.files.Provisional() {
+	} else if pl.tables.files.Provisional() {
 		return nil, errProvisional
 	}
-	defer func(was bool) { s.planOnly = was }(s.planOnly)
-	s.planOnly = false
+	if pl.mode == planning { // the columns of the plan depend on these rows
+		pl.mode = describing
+		defer func() { pl.mode = planning }()
+	}
 	lowered, wide := lower.Results(n)
-	st, err := s.core.newStep(ctx, lowered, s)
+	st, err := pl.newStep(ctx, lowered)
 	if err != nil {
 		return nil, err
 	}
-	err = s.core.runStep(ctx, st, func(b *vector.Batch) error {
+	err = pl.core.runStep(ctx, st, func(b *vector.Batch) error {
 		for row := range b.Len() {
 			v := b.Col(0).Value(row)
 			if wide != nil && wide[0] && v.Valid {
@@ -110,7 +112,7 @@ const maxSharedRows = 1 << 20
 
 // runShared materializes the common subplans of n that plan.Shared names. Their rows stay in memory
 // until the statement ends.
-func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *Tables) (plan.Node, error) {
+func (pl *planner) runShared(ctx context.Context, n plan.Node, costly bool) (plan.Node, error) {
 	var skip []plan.Node
 	for {
 		part, must := plan.Shared(n, costly, skip)
@@ -125,7 +127,7 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 		if !must && !plan.OnlyGroups(part) && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)), nil)) > maxSharedRows {
 			continue
 		}
-		if rows, err := c.materialize(ctx, needed, plan.OrderMatters(n, part), plan.ReadBySteps(n, part), tables); err == nil {
+		if rows, err := pl.materialize(ctx, needed, plan.OrderMatters(n, part), plan.ReadBySteps(n, part)); err == nil {
 			n = plan.Replace(n, part, as(rows))
 		} else if must || !errors.Is(err, exec.ErrOutOfMemory) {
 			return nil, err
@@ -134,23 +136,23 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 }
 
 // materialize runs n as a step unless it is deferred, and returns a plan that reads its rows.
-func (c *Core) materialize(ctx context.Context, n plan.Node, exact, readBySteps bool, tables *Tables) (plan.Node, error) {
+func (pl *planner) materialize(ctx context.Context, n plan.Node, exact, readBySteps bool) (plan.Node, error) {
 	rows := &plan.Project{Names: plan.NamesOf(n)}
-	n, err := c.rewrite(ctx, n, tables)
+	n, err := pl.rewrite(ctx, n)
 	if err != nil {
 		return nil, err
 	}
 	n, rows.Exprs = plan.Stored(n)
 	n, ties := plan.Tiebreakers(n, nil)
 	var t plan.Table
-	if c.defers(n, readBySteps) {
-		t, tables.uncacheable = plan.Defer(n, exact), true
+	if pl.core.defers(n, readBySteps) {
+		t, pl.uncacheable = plan.Defer(n, exact), true
 	} else {
-		s := tables.addStep(n)
+		s := pl.addStep(n)
 		s.exact = exact
-		if tables.planOnly {
+		if pl.mode == planning {
 			t = s.pending()
-		} else if t, err = c.fill(ctx, s, tables); err != nil {
+		} else if t, err = pl.fill(ctx, s); err != nil {
 			return nil, err
 		}
 	}
@@ -173,10 +175,10 @@ func (c *Core) defers(n plan.Node, readBySteps bool) bool {
 }
 
 // fill runs a step, and returns a table with its rows, until the statement ends.
-func (c *Core) fill(ctx context.Context, s *step, tables *Tables) (*exec.Table, error) {
-	t := exec.NewTable(s.name, s.plan.Fields(), c.Runner.Options(ctx))
-	tables.hold(t)
-	err := c.runStep(ctx, s, t.Add)
+func (pl *planner) fill(ctx context.Context, s *step) (*exec.Table, error) {
+	t := exec.NewTable(s.name, s.plan.Fields(), pl.core.Runner.Options(ctx))
+	pl.tables.hold(t)
+	err := pl.core.runStep(ctx, s, t.Add)
 	if err == nil {
 		err = t.Flush()
 	}

@@ -61,11 +61,11 @@ func (s *statement) summarize(st *syntax.Summarize) (*Result, error) {
 	}
 	// Its MIN and MAX are not the user's, and get no checks.
 	ctx := loss.With(s.ctx, nil)
-	p, err := s.core.optimizeResult(ctx, plan.Grouped(all), s.tables)
+	p, err := s.planner.optimizeResult(ctx, plan.Grouped(all))
 	if err != nil {
 		return nil, err
 	}
-	r := s.core.start(ctx, p, s.tables, func() {})
+	r := s.planner.start(ctx, p, func() {})
 	defer r.Close()
 	b := r.Next()
 	if b == nil {

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
@@ -19,19 +20,19 @@ import (
 const maxTextBytes = 1 << 30
 
 // ListFiles returns the rows of GLOB, or with content those of READ_TEXT.
-func (s *Tables) ListFiles(ctx context.Context, reader access.Reader, pattern string, content bool) (rows [][]column.Value, err error) {
+func (pl *planner) ListFiles(ctx context.Context, reader access.Reader, pattern string, content bool) (rows [][]column.Value, err error) {
 	address := objstore.Parse(pattern)
-	if err := cmp.Or(s.noFiles, s.allowExternal(ctx, reader, nodeFile)); err != nil {
+	if err := cmp.Or(pl.noFiles, pl.allowExternal(ctx, reader, nodeFile)); err != nil {
 		return nil, fmt.Errorf("file %s: %w", address, err)
 	}
-	s.uncacheable = true
+	pl.uncacheable = true
 	if pattern, err = objstore.Find(ctx, address); err != nil {
 		return nil, err
 	}
 	for _, path := range sor.Files(pattern) {
 		row := []column.Value{column.StringValue(objstore.Name(path))}
 		if content {
-			text, err := s.text(ctx, path)
+			text, err := pl.tables.texts.read(ctx, path)
 			if err != nil {
 				return nil, err
 			}
@@ -44,9 +45,21 @@ func (s *Tables) ListFiles(ctx context.Context, reader access.Reader, pattern st
 	return rows, nil
 }
 
-// text returns the content of a file. It reads it once, however often the statement is bound.
-func (s *Tables) text(ctx context.Context, path string) (string, error) {
-	if text, ok := s.texts[path]; ok {
+// textFiles holds what a statement has read of files that are no tables.
+type textFiles struct {
+	memory   *exec.Memory
+	reserved int64
+	byPath   map[string]string // may be nil
+}
+
+func (s *textFiles) release() {
+	s.memory.Shrink(s.reserved)
+	s.byPath, s.reserved = nil, 0
+}
+
+// read returns the content of a file. It reads it once, however often the statement is bound.
+func (s *textFiles) read(ctx context.Context, path string) (string, error) {
+	if text, ok := s.byPath[path]; ok {
 		return text, nil
 	}
 	in, err := sor.Open(path)
@@ -58,13 +71,13 @@ func (s *Tables) text(ctx context.Context, path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if s.textBytes+from.Size() > maxTextBytes {
+	if s.reserved+from.Size() > maxTextBytes {
 		return "", fmt.Errorf("%s: READ_TEXT reads up to 1 GiB in a statement", in.Name())
 	}
 	if err := s.memory.Grow(from.Size(), "READ_TEXT"); err != nil {
 		return "", err
 	}
-	s.textBytes += from.Size()
+	s.reserved += from.Size()
 	var text strings.Builder
 	text.Grow(int(from.Size()))
 	if _, err := io.Copy(&text, io.NewSectionReader(from, 0, from.Size())); err != nil {
@@ -73,9 +86,9 @@ func (s *Tables) text(ctx context.Context, path string) (string, error) {
 	if !utf8.ValidString(text.String()) {
 		return "", fmt.Errorf("%s is not text in UTF-8", in.Name())
 	}
-	if s.texts == nil {
-		s.texts = map[string]string{}
+	if s.byPath == nil {
+		s.byPath = map[string]string{}
 	}
-	s.texts[path] = text.String()
+	s.byPath[path] = text.String()
 	return text.String(), ctx.Err()
 }

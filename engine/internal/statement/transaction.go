@@ -195,16 +195,16 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 				tx.Release(before)
 			}()
 			q, ok := st.(*syntax.Select)
-			s.tables.locks = ok && q.Locks()
+			s.planner.tables.locks = ok && q.Locks()
 		}
 		if p.Access == syntax.Writes {
 			ctx = s.session.Writing(ctx)
 		}
-		s.ctx, s.tables.tx = ctx, tx
+		s.ctx, s.planner.tables.tx = ctx, tx
 		if tx != nil { // it may have changed the roles
-			s.tables.limited = s.session.isLimited(ctx)
+			s.planner.limited = s.session.isLimited(ctx)
 		}
-		if r, err = s.run(st); err == nil && s.tables.usesTx && r.Batches != nil {
+		if r, err = s.run(st); err == nil && s.planner.usesTx && r.Batches != nil {
 			if err = r.computeNow(); err != nil {
 				r = nil
 			}
@@ -350,7 +350,7 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 			err = lock(tx, s.ctx, name)
 		}
 		for i := 0; err == nil && i < len(s.lockFirst); i++ { // after a read, the snapshot may have to stay
-			err = s.tables.lock(s.ctx, s.lockFirst[i])
+			err = s.planner.tables.lock(s.ctx, s.lockFirst[i])
 		}
 		if err = cmp.Or(err, s.recheck()); err != nil {
 			return nil, s.at(table, err)
@@ -362,7 +362,7 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 // transact is change for a function that takes its own locks. Errors of the commit point at table.
 func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result, error)) (*Result, error) {
 	if tx := cluster.TxOf(s.ctx); tx != nil {
-		s.renewTables(s.tables.locks)
+		s.renewPlanner(s.planner.tables.locks)
 		return locked(tx)
 	}
 	ctx, warnings := s.ctx, s.warnings
@@ -370,7 +370,7 @@ func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result
 		tx := s.core.Node.Begin()
 		defer func() { tx.Rollback(); s.ctx = ctx }()
 		s.ctx, s.warnings = tx.Context(ctx), warnings
-		s.renewTables(again) // or a table that it reads, and others keep changing, could starve it
+		s.renewPlanner(again) // or a table that it reads, and others keep changing, could starve it
 		r, err := locked(tx)
 		if err != nil {
 			return nil, err
@@ -393,16 +393,16 @@ func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result
 	}
 }
 
-// renewTables makes s look up its tables again, and lock them if locks is set.
-func (s *statement) renewTables(locks bool) {
-	for _, name := range s.tables.locked {
+// renewPlanner makes s look up its tables again, and lock them if locks is set.
+func (s *statement) renewPlanner(locks bool) {
+	for _, name := range s.planner.tables.locked {
 		if !slices.Contains(s.lockFirst, name) {
 			s.lockFirst = append(s.lockFirst, name)
 		}
 	}
-	s.tables.release()
-	s.tables = s.session.newTables(s.ctx)
-	s.tables.locks = locks
+	s.planner.tables.release()
+	s.planner = s.session.newPlanner(s.ctx)
+	s.planner.tables.locks = locks
 }
 
 // lock takes the write lock of a table that exists. That moves the snapshot forward.

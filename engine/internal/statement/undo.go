@@ -31,7 +31,7 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 	return s.change(st.Tables[0], true, func(tx *cluster.Tx, _ string) (*Result, error) {
 		if _, err := s.bindWithWarnings(st.Query); err != nil {
 			return nil, err
-		} else if s.tables.point == nil { // it is not a table of the engine
+		} else if s.planner.point == nil { // it is not a table of the engine
 			return nil, s.at(st.Tables[len(st.Tables)-1], errors.New("only a table with a history can be restored"))
 		}
 		var together []string
@@ -41,7 +41,7 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 		}
 		var all []*undo
 		for _, ref := range st.Tables {
-			u, err := s.restoreAt(tx, ref, *s.tables.point, together)
+			u, err := s.restoreAt(tx, ref, *s.planner.point, together)
 			if err != nil {
 				return nil, s.at(ref, err)
 			}
@@ -58,7 +58,7 @@ func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p timetravel.Point
 	} else if err := tx.LockSchema(s.ctx, name); err != nil {
 		return nil, err
 	}
-	from, err := s.tables.versionAt(s.ctx, sql.TableRef{Name: ref.Name, At: &p})
+	from, err := s.planner.versionAt(s.ctx, sql.TableRef{Name: ref.Name, At: &p})
 	if err != nil {
 		return nil, err
 	} else if err := cmp.Or(s.allow(access.Own, name), s.allow(access.Own, from.Table)); err != nil {

@@ -75,14 +75,14 @@ func (s *statement) undropTable(tx *cluster.Tx, ref, as syntax.Ref) (*undo, erro
 			return nil, err
 		}
 	}
-	v, ok := s.session.lastDropped(s.tables.snapshot(), ref.Name)
+	v, ok := s.session.lastDropped(s.planner.tables.snapshot(), ref.Name)
 	if !ok {
 		return nil, syntax.NewCodedError(sqlstate.UndefinedTable, s.text, ref.Pos,
 			"no dropped table is called "+ref.Name, onlyWithHistory, cluster.ErrNoTable)
-	} else if err := s.tables.allow(s.ctx, caller, access.Own, v.Table); err != nil {
+	} else if err := s.planner.allow(s.ctx, caller, access.Own, v.Table); err != nil {
 		return nil, err
 	}
-	from, err := s.tables.openVersion(s.ctx, v)
+	from, err := s.planner.tables.openVersion(s.ctx, v)
 	if err != nil {
 		return nil, err
 	}

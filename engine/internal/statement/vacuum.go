@@ -48,7 +48,7 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 		s.expireHistory(histories)
 	}
 	if len(names) == 0 {
-		if mayWrite && !s.tables.limited {
+		if mayWrite && !s.planner.limited {
 			if err := s.core.Node.Purge(s.ctx); errors.Is(err, cluster.ErrUnavailable) {
 				s.warnings = append(s.warnings, stillOnDisk+err.Error())
 			} else if err != nil && !errors.Is(err, cluster.ErrReadOnly) {

@@ -21,11 +21,11 @@ func (s *statement) createView(st *syntax.CreateView) (*Result, error) {
 		return done("%s exists already", name), nil
 	}
 	keepsGrants := st.Replace && s.core.Roles(s.ctx).Any() // no REVOKE may come in between
-	if !s.tables.strict && !keepsGrants || cluster.TxOf(s.ctx) != nil {
+	if !s.planner.strict && !keepsGrants || cluster.TxOf(s.ctx) != nil {
 		return s.storeView(st, name, ref)
 	}
 	return s.atomically(ref, func() (*Result, error) {
-		s.tables.dry, s.tables.peeks = true, true
+		s.planner.mode, s.planner.tables.peeks = describing, true
 		return s.storeView(st, name, ref)
 	})
 }
@@ -33,8 +33,8 @@ func (s *statement) createView(st *syntax.CreateView) (*Result, error) {
 // storeView is createView with the results of newName.
 func (s *statement) storeView(st *syntax.CreateView, name string, ref syntax.Ref) (*Result, error) {
 	var b *sql.Bound
-	_, err := s.tables.files.Describe(func() (err error) { // each query binds the view again, to all rows
-		b, err = s.tables.bind(s.ctx, st.Query, nil)
+	_, err := s.planner.tables.files.Describe(func() (err error) { // each query binds the view again, to all rows
+		b, err = s.planner.bind(s.ctx, st.Query, nil)
 		return err
 	})
 	if err != nil {
@@ -53,7 +53,7 @@ func (s *statement) storeView(st *syntax.CreateView, name string, ref syntax.Ref
 			return nil, err
 		}
 	}
-	if s.tables.reads(name) != nil {
+	if s.planner.tables.reads(name) != nil {
 		return nil, syntax.NewError(s.text, st.Name.Pos, fmt.Sprintf("view %s would use itself", name), "", nil)
 	}
 	text, temporary := s.viewText(st.Query)
@@ -94,7 +94,7 @@ func (s *statement) withoutStars(query string) string {
 
 // defineView stores a view. In a strict session, the views on one that it replaces follow it.
 func (s *statement) defineView(name string, view catalog.View, st *syntax.CreateView) (err error) {
-	if s.tables.strict {
+	if s.planner.strict {
 		err = s.core.need(s.ctx, s.catalog().Needs(catalog.Object{Text: view.Query})...)
 	}
 	var views []boundView
@@ -116,11 +116,11 @@ func (s *statement) viewText(q *syntax.Query) (text string, temporary bool) {
 	text = sql.ViewTextWith(q, func(written string) string {
 		if names.Macro.Has(written) {
 			return ""
-		} else if t, absolute, _ := s.tables.attachedTable(s.ctx, sql.TableRef{Name: written}); t != nil {
+		} else if t, absolute, _ := s.planner.attachedTable(s.ctx, sql.TableRef{Name: written}); t != nil {
 			return absolute
 		}
-		name, _ := s.session.resolveOwn(s.tables.snapshot(), written) // the query is bound
-		if schema := names.SchemaOf(name); schema != names.Public && s.tables.snapshot().Has(name) {
+		name, _ := s.session.resolveOwn(s.planner.tables.snapshot(), written) // the query is bound
+		if schema := names.SchemaOf(name); schema != names.Public && s.planner.tables.snapshot().Has(name) {
 			temporary = temporary || names.IsTemp(schema)
 			return name
 		}

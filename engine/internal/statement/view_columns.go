@@ -17,16 +17,16 @@ import (
 // keepsViewColumns reports whether views keep their columns when s changes those of a table. The
 // dialect duckdb is strict, but like DuckDB it looks up the columns of a view at each use.
 func (s *statement) keepsViewColumns() bool {
-	return s.tables.strict && !s.session.Settings().Dialect.Rules().Strict
+	return s.planner.strict && !s.session.Settings().Dialect.Rules().Strict
 }
 
 // resolveView is a sql.Resolver.
 func (s *statement) resolveView(view string) (r *sql.Resolution, err error) {
-	tables := s.definitionTables()
-	defer tables.release()
-	_, err = tables.files.Describe(func() error {
-		return tables.lookUp(func() (err error) {
-			r, err = sql.Resolve(s.ctx, view, tables)
+	pl := s.definitionPlanner()
+	defer pl.tables.release()
+	_, err = pl.tables.files.Describe(func() error {
+		return pl.lookUp(func() (err error) {
+			r, err = sql.Resolve(s.ctx, view, pl)
 			return err
 		})
 	})
