@@ -235,13 +235,13 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 		if strings.Contains(l.Effect, "NULL") {
 			return lost(l.Example)
 		}
-		s.warnings = append(s.warnings, l.String())
+		Warn(s.ctx, l.String())
 	}
 	if rounded.Rows > 0 {
-		s.warnings = append(s.warnings, rounded.String())
+		Warn(s.ctx, rounded.String())
 	}
 	err = w.Commit(s.ctx)
-	s.warnings = append(s.warnings, w.Warnings()...)
+	Warn(s.ctx, w.Warnings()...)
 	return err
 }
 
@@ -336,7 +336,7 @@ func (s *statement) tablesWithIndex(ref, on syntax.Ref) (tables []string, _ erro
 		}
 		t, err := s.core.Node.Table(s.ctx, name)
 		if err != nil {
-			s.warnings = append(s.warnings, err.Error())
+			Warn(s.ctx, err.Error())
 			continue
 		}
 		defined := t.Schema()

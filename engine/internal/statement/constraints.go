@@ -333,7 +333,7 @@ func (d *definition) dropStrictOf(column string) {
 	}
 	for _, name := range uses {
 		d.dropStrict(name)
-		d.s.warnings = append(d.s.warnings, name+" was dropped with the column")
+		Warn(d.s.ctx, name+" was dropped with the column")
 	}
 }
 
@@ -383,10 +383,10 @@ func (d *definition) keepChildren(a syntax.Alteration, before cluster.Schema) er
 		case hasKey(d.Schema, k.Referenced):
 		case a.Cascade:
 			part := catalog.Dependency{Object: k.child, Part: catalog.ForeignKey, Name: k.Name}
-			d.s.warnings = append(d.s.warnings, part.String()+" was dropped with the key of "+d.table)
+			Warn(d.s.ctx, part.String()+" was dropped with the key of "+d.table)
 			if own {
 				d.dropStrict(k.Name)
-			} else if _, err := d.s.dropPart(part); err != nil {
+			} else if err := d.s.dropPart(part); err != nil {
 				return err
 			}
 		default:

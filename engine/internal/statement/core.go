@@ -119,7 +119,8 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.serveQueries()
-	c.Node.SetHooks(cluster.Hooks{Warn: Warn, Retention: c.startRetention, Needs: c.objectsOf})
+	warn := func(ctx context.Context, text string) { Warn(ctx, text) }
+	c.Node.SetHooks(cluster.Hooks{Warn: warn, Retention: c.startRetention, Needs: c.objectsOf})
 	if !o.ReadOnly && (c.retaining() != nil || len(c.periods()) > 0) {
 		c.startRetention()
 	}

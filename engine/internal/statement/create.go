@@ -46,7 +46,8 @@ func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
 		return nil, err
 	}
 	r := done("%s: %s", name, plan.Plural(n, "row"))
-	r.Affected, r.Warnings = n, s.underReplicated(name)
+	r.Affected = n
+	s.warnOfFewReplicas(name)
 	s.warnNotTemporary("table", name, st.Temporary)
 	return r, nil
 }
@@ -68,7 +69,7 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 		n, err := s.core.save(s.ctx, name, rows, schema)
 		return name, n, err
 	}
-	triedInts, warnings := false, s.warnings
+	triedInts, warned := false, s.countWarnings()
 	made, n, err := try(func(n plan.Node) (plan.Node, sqltype.Schema) {
 		if rows, schema := s.core.Loader.ForTableOfInts(n); rows != nil {
 			triedInts = true
@@ -77,7 +78,7 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 		return s.core.Loader.ForTable(n)
 	})
 	if triedInts && sqlstate.Of(err) == sqlstate.NumericValueOutOfRange {
-		s.warnings = warnings
+		s.keepWarnings(warned)
 		return try(s.core.Loader.ForTable)
 	}
 	return made, n, err

@@ -180,7 +180,7 @@ func (d *definition) warn(advice string) {
 	if d.needsStrict {
 		text += "; SET strict = true enforces all"
 	}
-	d.s.warnings = append(d.s.warnings, text)
+	Warn(d.s.ctx, text)
 }
 
 func (d *definition) errorf(at syntax.Ref, hint, format string, args ...any) error {
@@ -310,7 +310,7 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 	}
 	fill, warnings, err := load.Conform(c.Name, a.Type, initial.Value)
 	c.Fill = fill
-	d.s.warnings = append(d.s.warnings, append(initial.Warnings, warnings...)...)
+	Warn(d.s.ctx, append(initial.Warnings, warnings...)...)
 	return err
 }
 
@@ -341,11 +341,12 @@ func (d *definition) alterColumn(col int, a syntax.Alteration) (err error) {
 			return d.errorf(a.Name, "DROP TABLE removes the table", "%s is the last column of %s", c.Name, d.table)
 		}
 		if c.Name == d.RetainBy {
-			d.Retain, d.RetainBy, d.s.warnings = "", "", append(d.s.warnings, "the retention of "+d.table+" ends with the column")
+			d.Retain, d.RetainBy = "", ""
+			Warn(d.s.ctx, "the retention of "+d.table+" ends with the column")
 		}
 		for _, k := range d.Keys {
 			if has(k) {
-				d.s.warnings = append(d.s.warnings, keyName(k)+" was dropped with the column")
+				Warn(d.s.ctx, keyName(k)+" was dropped with the column")
 			}
 		}
 		d.Keys = slices.DeleteFunc(d.Keys, has)
@@ -515,7 +516,7 @@ func (d *definition) addKey(a syntax.Alteration) (err error) {
 	_, asked := d.s.session.changed("constraints")
 	if d.enforce && !d.insists && !d.strict && !asked && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.core.Node.Clustered() {
 		k.Unchecked = true
-		d.s.warnings = append(d.s.warnings, keyName(k)+" is not checked, so that INSERT needs no majority of the cluster: it accepts duplicates, unless it has ON CONFLICT; WITH (constraints = true) enforces the key")
+		Warn(d.s.ctx, keyName(k)+" is not checked, so that INSERT needs no majority of the cluster: it accepts duplicates, unless it has ON CONFLICT; WITH (constraints = true) enforces the key")
 	}
 	d.Keys = append(d.Keys, k)
 	d.constrain(a.Text)
@@ -543,7 +544,7 @@ func (d *definition) dropKey(a syntax.Alteration) error {
 	case d.Strict:
 		return d.codedErrorf(sqlstate.UndefinedObject, a.Name, "SHOW CREATE TABLE lists them", "%s has no such constraint", d.table)
 	default:
-		d.s.warnings = append(d.s.warnings, "nothing was dropped: "+d.table+" has no such key, and other constraints are not stored")
+		Warn(d.s.ctx, "nothing was dropped: "+d.table+" has no such key, and other constraints are not stored")
 	}
 	return nil
 }

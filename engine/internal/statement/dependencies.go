@@ -78,7 +78,7 @@ func (s *statement) replanning(f func() (*Result, error)) (*Result, error) {
 		undo = func() { tx.RollbackTo(before) }
 	}
 	var limit task.RestartLimit
-	for {
+	for warned := s.countWarnings(); ; s.keepWarnings(warned) {
 		r, err := f()
 		if !errors.Is(err, errNewDependent) || s.ctx.Err() != nil {
 			return r, err

@@ -114,8 +114,8 @@ func (s *statement) isStrictTable(name string) bool {
 	return schema != nil && schema.Strict
 }
 
-// dropPart drops a dependent part of a table, and returns the warnings for what went with it.
-func (s *statement) dropPart(d catalog.Dependency) (warnings []string, err error) {
+// dropPart drops a dependent part of a table.
+func (s *statement) dropPart(d catalog.Dependency) error {
 	part := syntax.Alteration{Action: syntax.DropKey, Name: syntax.Ref{Name: d.Name}, Optional: true, Cascade: true}
 	switch d.Part {
 	case catalog.ColumnType:
@@ -123,12 +123,11 @@ func (s *statement) dropPart(d catalog.Dependency) (warnings []string, err error
 	case catalog.Default:
 		part.Action = syntax.SetDefault
 	}
-	_, err = s.nested(s.ctx, func(s *statement) (*Result, error) {
-		defer func() { warnings = s.warnings }()
+	_, err := s.nested(s.ctx, func(s *statement) (*Result, error) {
 		return s.alter(&syntax.AlterTable{Table: syntax.Ref{Name: names.Absolute(d.Object)},
 			Parts: []syntax.Alteration{part}})
 	})
-	return warnings, err
+	return err
 }
 
 func (s *statement) stillNeeded(ref syntax.Ref, why string) error {
@@ -143,12 +142,11 @@ func (s *statement) dropInTurn(st *syntax.Drop, p *dropPlan) (*Result, error) {
 			return nil, err
 		}
 	}
+	Warn(s.ctx, p.warnings...)
 	for _, d := range p.altered {
-		warnings, err := s.dropPart(d)
-		if err != nil {
+		if err := s.dropPart(d); err != nil {
 			return nil, err
 		}
-		p.warnings = append(p.warnings, warnings...)
 	}
 	var dropped []string
 	for _, name := range slices.Sorted(maps.Keys(p.objects)) {
@@ -178,7 +176,7 @@ func (s *statement) dropInTurn(st *syntax.Drop, p *dropPlan) (*Result, error) {
 	if p.missing != nil {
 		parts = append(parts, "there was no "+strings.Join(p.missing, ", "))
 	}
-	return &Result{Message: strings.Join(parts, "; "), Warnings: p.warnings}, nil
+	return &Result{Message: strings.Join(parts, "; ")}, nil
 }
 
 // nameToDrop returns the name in the catalogue of what ref stands for in st.

@@ -78,7 +78,7 @@ func (s *statement) addLabel(st *syntax.DefineType, name string) (*Result, error
 // withUserType returns a with the stored names of its enum types. These make the table strict.
 func (d *definition) withUserType(a syntax.Alteration) (syntax.Alteration, error) {
 	if a.Type.Domain == sqltype.Inet || a.Type.Domain == sqltype.Cidr {
-		d.s.warnings = append(d.s.warnings, "column "+a.Name.Name+" is text: there is no type "+a.Type.DeclaredName())
+		Warn(d.s.ctx, "column "+a.Name.Name+" is text: there is no type "+a.Type.DeclaredName())
 	}
 	stored := map[string]string{}
 	for _, written := range a.Enums {

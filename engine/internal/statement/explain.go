@@ -63,7 +63,7 @@ func (s *statement) analyzeChange(st *syntax.Explain) (r *Result, _ error) {
 		return nil, err
 	}
 	changed.Close() // nobody reads the rows of RETURNING
-	r.Affected, r.Warnings = changed.Affected, changed.Warnings
+	r.Affected = changed.Affected
 	return r, nil
 }
 

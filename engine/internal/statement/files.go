@@ -27,7 +27,7 @@ func (s *statement) boundScan(ref syntax.Ref) (plan.Node, error) {
 		_, n, err := s.scan(ref)
 		return &sql.Bound{Plan: n}, err
 	})
-	s.warnings = append(s.warnings, s.planner.tables.files.Warnings()...)
+	Warn(s.ctx, s.planner.tables.files.Warnings()...)
 	return b.Plan, err
 }
 
@@ -72,7 +72,7 @@ func (pl *planner) FirstValue(call string, v column.Value) column.Value {
 func (s *statement) restarting(run func() (*Result, error)) (*Result, error) {
 	s.restarts = true
 	var limit task.RestartLimit
-	for warnings := s.warnings; ; s.warnings = warnings {
+	for warned := s.countWarnings(); ; s.keepWarnings(warned) {
 		r, err := run()
 		if s.planner.tables.files.Ended(err) {
 			if err := limit.Check(err); err != nil {
@@ -80,11 +80,7 @@ func (s *statement) restarting(run func() (*Result, error)) (*Result, error) {
 			}
 			continue
 		}
-		for _, w := range s.planner.tables.files.Warnings() {
-			if !slices.Contains(s.warnings, w) {
-				s.warnings = append(s.warnings, w)
-			}
-		}
+		Warn(s.ctx, s.planner.tables.files.Warnings()...)
 		return r, err
 	}
 }

@@ -136,7 +136,8 @@ func (t *Transaction) checkPending(s *statement) error {
 func (s *statement) setConstraints(st *syntax.SetConstraints) (*Result, error) {
 	t := s.session.Tx
 	if !t.Open() {
-		return &Result{Warnings: []string{NoTransaction}}, nil
+		Warn(s.ctx, NoTransaction)
+		return new(Result), nil
 	}
 	if !st.Deferred {
 		if err := t.checkPending(s); err != nil {

@@ -18,7 +18,8 @@ func (s *statement) forgetNodes(st *syntax.ForgetNodes) (*Result, error) {
 	}
 	r := done("the cluster has forgotten %s", strings.Join(st.Names, ", "))
 	if forced {
-		r.Warnings = []string{"there was no majority, so the commit log has restarted from the longest surviving copy: the last commits may be lost"}
+		Warn(s.ctx, "there was no majority, so the commit log has restarted from the longest surviving copy: "+
+			"the last commits may be lost")
 	}
 	return r, nil
 }

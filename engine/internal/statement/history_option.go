@@ -44,9 +44,9 @@ func checkHistory(table, period string) error {
 
 func (d *definition) setHistory(period string) error {
 	if period == "" && d.History != "" {
-		d.s.warnings = append(d.s.warnings, "the earlier versions of "+d.table+" are erased with the option history")
+		Warn(d.s.ctx, "the earlier versions of "+d.table+" are erased with the option history")
 		if slices.ContainsFunc(d.s.now().Versions(d.table), timetravel.Version.IsDropped) {
-			d.s.warnings = append(d.s.warnings,
+			Warn(d.s.ctx,
 				"the history of "+d.table+" keeps the tables that it has replaced: VACUUM (HISTORY) erases it")
 		}
 	}

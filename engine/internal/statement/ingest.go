@@ -85,7 +85,8 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Result{Affected: w.Len(), Warnings: s.underReplicated(name)}
+	r := &Result{Affected: w.Len()}
+	s.warnOfFewReplicas(name)
 	if err := w.Commit(s.ctx); err != nil {
 		return nil, s.at(ref, err)
 	}
@@ -160,7 +161,7 @@ func (s *statement) repeat(st *Repeated) (*Result, error) {
 				if err != nil {
 					return err
 				}
-				s.warnings = append(s.warnings, b.Warnings...)
+				Warn(s.ctx, b.Warnings...)
 				return m.write(b.Plan)
 			})
 		})
@@ -175,7 +176,7 @@ func (s *statement) repeat(st *Repeated) (*Result, error) {
 			if err != nil {
 				return err
 			}
-			all.Affected, s.warnings = all.Affected+r.Affected, append(s.warnings, r.Warnings...)
+			all.Affected += r.Affected
 			return r.Close()
 		})
 	})
@@ -201,9 +202,7 @@ func (st *Repeated) each(s *statement, f func(*syntax.Change) error) error {
 		if err = cmp.Or(err, s.ctx.Err()); err != nil {
 			return err
 		}
-		slices.Sort(s.warnings)
-		s.warnings = slices.Compact(s.warnings)
-		s.warnings = s.warnings[:min(len(s.warnings), maxRepeatedWarnings)]
+		s.keepWarnings(maxRepeatedWarnings)
 	}
 	return nil
 }

@@ -33,7 +33,7 @@ func (s *statement) createMacro(st *syntax.CreateMacro) (*Result, error) {
 	case err != nil:
 		return nil, s.at(st.Name, err)
 	case st.Temporary:
-		s.warnings = append(s.warnings, "there are no temporary macros: "+st.Name.Name+" stays until you drop it")
+		Warn(s.ctx, "there are no temporary macros: "+st.Name.Name+" stays until you drop it")
 	}
 	return done("macro %s created", st.Name.Name), nil
 }

@@ -42,7 +42,8 @@ func (s *statement) createMaterializedView(st *syntax.CreateMaterializedView) (*
 		if err != nil {
 			return nil, s.at(st.Name, err)
 		}
-		r.kind, r.Warnings = newTableRows, s.underReplicated(name)
+		r.kind = newTableRows
+		s.warnOfFewReplicas(name)
 		return r, nil
 	})
 }

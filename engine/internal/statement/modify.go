@@ -236,7 +236,7 @@ func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) 
 			return nil, err
 		}
 	}
-	if r.Warnings, err = m.commit(); err != nil {
+	if err := m.commit(); err != nil {
 		r.Close()
 		return nil, m.at(m.st.Table, err)
 	}
@@ -247,7 +247,8 @@ func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) 
 }
 
 // commit changes the table, in the transaction if there is one.
-func (m *modifier) commit() (warnings []string, err error) {
+func (m *modifier) commit() (err error) {
+	var warnings []string
 	deleted := &m.matched
 	if m.updater != nil {
 		deleted, err = &m.updater.Deleted, m.commitPatch()
@@ -262,10 +263,11 @@ func (m *modifier) commit() (warnings []string, err error) {
 	if err == nil && m.updater != nil {
 		warnings = m.updater.Warnings()
 	}
+	Warn(m.ctx, warnings...)
 	if err == nil && m.matched.Len() > 0 {
 		err = m.keepReferences(m.action, m.table)
 	}
-	return warnings, err
+	return err
 }
 
 // write applies the rows of a bound query.
@@ -301,7 +303,8 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 	if err != nil {
 		return nil, err
 	}
-	m.warnings = append(append(m.warnings, b.Warnings...), m.planner.tables.files.Warnings()...)
+	Warn(m.ctx, b.Warnings...)
+	Warn(m.ctx, m.planner.tables.files.Warnings()...)
 	m.Changes = b.Changes
 	if m.w == nil && m.Width > 0 {
 		if err := m.openWriter(); err != nil {

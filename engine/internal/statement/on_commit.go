@@ -35,7 +35,7 @@ func (s *statement) creatingWith(
 	case cluster.TxOf(s.ctx) != nil:
 		s.session.Tx.dropped = append(s.session.Tx.dropped, id)
 	default:
-		s.warnings = append(s.warnings, NoTransaction+", so ON COMMIT DROP has dropped the table at once")
+		Warn(s.ctx, NoTransaction+", so ON COMMIT DROP has dropped the table at once")
 		err = s.runCommitActions(s.ctx, []string{id})
 	}
 	return orError(r, err)
@@ -76,7 +76,7 @@ func (s *statement) afterAutocommit() {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.ctx), cleanupTime)
 	defer cancel()
 	if err := s.runCommitActions(ctx, nil); err != nil {
-		s.warnings = append(s.warnings, "ON COMMIT DELETE ROWS has failed: "+err.Error())
+		Warn(s.ctx, "ON COMMIT DELETE ROWS has failed: "+err.Error())
 	}
 }
 

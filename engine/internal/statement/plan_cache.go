@@ -190,6 +190,7 @@ func (s *statement) runAndCache(k *cachedStatement, b *sql.Bound) (_ *Result, er
 		if s.planner.uncacheable { // it has the results of steps
 			return s.planner.start(s.ctx, p, s.end), nil
 		}
+		b.Warnings = append(b.Warnings, crossJoinWarnings(p.root)...)
 	default:
 		if s.needsDigitsOfArgs(b.Plan) {
 			break
@@ -207,6 +208,7 @@ func (s *statement) runAndCache(k *cachedStatement, b *sql.Bound) (_ *Result, er
 		return s.rowsOf(b.Plan, s.end)
 	}
 	t, tables := s.newTemplate(p)
+	t.warnings = b.Warnings
 	k.template.Store(t)
 	return s.runTemplate(t, tables)
 }
@@ -224,11 +226,9 @@ func (s *statement) needsDigitsOfArgs(bound plan.Node) bool {
 	return plan.UsesWideDecimals(n)
 }
 
-// newTemplate returns an optimized plan of s as a template, and its tables. It takes over the
-// warnings of s.
+// newTemplate returns an optimized plan of s as a template, and its tables.
 func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table) {
-	t = &template{plan: p, warnings: s.warnings, strict: s.planner.strict, zone: s.planner.zone}
-	s.warnings = nil
+	t = &template{plan: p, strict: s.planner.strict, zone: s.planner.zone}
 	for _, a := range s.planner.asked {
 		t.tables = append(t.tables, a.version())
 		if a.table != nil {
@@ -290,7 +290,7 @@ func (pl *planner) versions(ctx context.Context, of []tableVersion, allow readCh
 
 // runTemplate runs a template with the values of s.
 func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, error) {
-	s.warnings = append(s.warnings, t.warnings...)
+	Warn(s.ctx, t.warnings...)
 	values := make([]column.Value, len(s.args))
 	for i, a := range s.args {
 		values[i] = a.Value

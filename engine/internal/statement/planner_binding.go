@@ -137,9 +137,7 @@ func (pl *planner) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 	if err != nil {
 		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
 	}
-	for _, w := range b.Warnings {
-		Warn(ctx, w)
-	}
+	Warn(ctx, b.Warnings...)
 	return b.Plan, nil
 }
 

@@ -239,10 +239,9 @@ func (s *statement) showQueries() (*Result, error) {
 		return nil, err
 	}
 	var rows [][]any
-	var warnings []string
 	for i, m := range members {
 		if errs[i] != nil {
-			warnings = append(warnings, fmt.Sprintf("node %s (%s) does not answer, so its statements are missing", m, m.Addr))
+			Warn(s.ctx, fmt.Sprintf("node %s (%s) does not answer, so its statements are missing", m, m.Addr))
 		}
 		for _, q := range lists[i] {
 			if !s.session.seesWorkOf(s.ctx, q.User) {
@@ -259,7 +258,6 @@ func (s *statement) showQueries() (*Result, error) {
 		{Name: "id", Type: column.String}, {Name: "node", Type: column.String}, {Name: "client", Type: column.String},
 		{Name: "seconds", Type: column.Float}, {Name: "memory", Type: column.Int}, {Name: "statement", Type: column.String},
 	}, rows...)
-	r.Warnings = warnings
 	return r, nil
 }
 

@@ -102,7 +102,7 @@ func (s *statement) adoptColumns(tx *cluster.Tx, name string, schema cluster.Sch
 		if len(schema.Keys)+len(schema.Indexes) > 0 {
 			return sqlstate.New(sqlstate.DependentObjectsStillExist, why+": drop its indexes first")
 		} else if !schema.Materialized.Unpopulated {
-			s.warnings = append(s.warnings, why)
+			Warn(s.ctx, why)
 		}
 	}
 	schema.Columns, schema.Materialized.Unpopulated = next, false

@@ -57,7 +57,8 @@ func (s *statement) restoreBackup(st *syntax.RestoreBackup) (*Result, error) {
 	if !from.Time.IsZero() {
 		result.Message += " from the backup of " + from.Time.Format(backupTime)
 	}
-	result.Affected, result.Warnings = totals.Rows, warningsOfBackup(&from.Index)
+	result.Affected = totals.Rows
+	Warn(s.ctx, warningsOfBackup(&from.Index)...)
 	return s.transact(syntax.Ref{File: true, Pos: st.Place.Pos}, func(tx *cluster.Tx) (*Result, error) {
 		return orError(new(*result), r.install(tx))
 	})

@@ -38,7 +38,7 @@ func (r *restorer) warnOfLogins(before, after *catalog.Roles) {
 		}
 	}
 	if users != nil && before.Version() > 0 {
-		r.s.warnings = append(r.s.warnings,
+		Warn(r.s.ctx,
 			"these users now log in with their passwords from the backup: "+strings.Join(users, ", "))
 	}
 }

@@ -84,7 +84,7 @@ func (d *definition) continueIdentity() {
 // warnOfRetention is for those who restore a table to get back what retention has deleted.
 func (d *definition) warnOfRetention() {
 	if d.Retain != "" {
-		d.s.warnings = append(d.s.warnings, fmt.Sprintf("retention soon deletes the restored rows of %s that are "+
+		Warn(d.s.ctx, fmt.Sprintf("retention soon deletes the restored rows of %s that are "+
 			"older than %s: ALTER TABLE … RESET (retain) stops it", d.table, retentionOf(&d.Schema).age))
 	}
 }

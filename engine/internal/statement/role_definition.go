@@ -39,7 +39,7 @@ func (s *statement) defineRole(st *syntax.DefineRole) (*Result, error) {
 		return orError(done("role %s exists already", st.Role.Name), err)
 	}
 	if client := s.session.Client; client != nil && client.NoTokens && st.Flags["login"] {
-		s.warnings = append(s.warnings,
+		Warn(s.ctx,
 			"this node has no tokens, so anybody who connects under another name is a superuser: give it a token file")
 	}
 	if st.Alters {

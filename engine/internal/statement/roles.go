@@ -66,7 +66,7 @@ func (s *statement) editRoles(edit func(*roleEdit) error) error {
 	}
 	err := s.changeRoles(change)
 	s.limitRolesLock(e.by)
-	s.warnings = append(s.warnings, e.warnings...)
+	Warn(s.ctx, e.warnings...)
 	return err
 }
 

@@ -104,9 +104,7 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 	if err != nil {
 		return inStoredSQL("a constraint of "+t.Name(), err)
 	}
-	for _, w := range b.Ambiguities {
-		Warn(ctx, w)
-	}
+	Warn(ctx, b.Ambiguities...)
 	n := b.Plan
 	if len(chunks) == 0 {
 		return nil

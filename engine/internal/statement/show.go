@@ -38,7 +38,8 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 			return nil, err
 		}
 		n := b.Plan
-		s.warnings = append(append(s.warnings, b.Warnings...), s.planner.tables.files.Warnings()...)
+		Warn(s.ctx, b.Warnings...)
+		Warn(s.ctx, s.planner.tables.files.Warnings()...)
 		var rows [][]any
 		kinds := plan.Kinds(n)
 		for i, f := range n.Fields() {
@@ -60,7 +61,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 		return nil, err
 	}
 	if estimated {
-		s.warnings = append(s.warnings, s.planner.tables.files.Warnings()...)
+		Warn(s.ctx, s.planner.tables.files.Warnings()...)
 	}
 	source, _ := n.(*plan.Scan)
 	scan := source != nil && source.Table == t
@@ -71,7 +72,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 	}
 	fields, kinds := n.Fields(), plan.Kinds(n)
 	if st.Create {
-		return showCreate(s.now(), t, plan.SchemaOf(n)), nil
+		return showCreate(s.ctx, s.now(), t, plan.SchemaOf(n)), nil
 	}
 	rows := make([][]any, len(fields))
 	for i, f := range fields {
@@ -159,7 +160,6 @@ func (s *statement) minMax(n plan.Node, col int, k sqltype.Kind) (lo, hi column.
 
 func (s *statement) showTables(st *syntax.ShowTables) (*Result, error) {
 	var rows [][]any
-	var warnings []string
 	tables, err := s.tablesFrom(st.From)
 	if err != nil {
 		return nil, err
@@ -181,12 +181,11 @@ func (s *statement) showTables(st *syntax.ShowTables) (*Result, error) {
 			}
 		}
 		if t.Problem != "" {
-			warnings = append(warnings, t.Problem)
+			Warn(s.ctx, t.Problem)
 		}
 		rows = append(rows, row)
 	}
 	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "rows", Type: column.Int}, {Name: "columns", Type: column.Int}, {Name: "chunks", Type: column.Int}, {Name: "bytes", Type: column.Int}}, rows...)
-	r.Warnings = warnings
 	return r, nil
 }
 
@@ -252,9 +251,9 @@ func (s *statement) showNodes() (*Result, error) {
 		return nil, err
 	}
 	log := s.core.Node.LogStatus()
-	warnings := append(logWarnings(log), h.Warnings...)
+	Warn(s.ctx, append(logWarnings(log), h.Warnings...)...)
 	warnOfSick := func(m cluster.Member, problem string) {
-		warnings = append(warnings, fmt.Sprintf("node %s is sick: %s", m, problem))
+		Warn(s.ctx, fmt.Sprintf("node %s is sick: %s", m, problem))
 	}
 	var rows [][]any
 	for _, n := range h.Nodes {
@@ -285,7 +284,6 @@ func (s *statement) showNodes() (*Result, error) {
 		{Name: "chunks", Type: column.Int}, {Name: "lacks", Type: column.Int}, {Name: "repair", Type: column.String},
 		{Name: "state", Type: column.String}, {Name: "role", Type: column.String}, {Name: "lag", Type: column.Int},
 	}, rows...)
-	r.Warnings = warnings
 	return r, nil
 }
 
@@ -350,12 +348,11 @@ func (s *statement) showReplicas() (*Result, error) {
 		return nil, err
 	}
 	var rows [][]any
-	var warnings []string
 	for _, t := range h.Tables {
 		if names.Role.Has(t.Name) && t.Err == nil {
 			continue
 		} else if t.Err != nil {
-			warnings = append(warnings, t.Err.Error())
+			Warn(s.ctx, t.Err.Error())
 			rows = append(rows, []any{names.Show(t.Name), nil, nil, nil, nil, nil})
 			continue
 		}
@@ -365,7 +362,6 @@ func (s *statement) showReplicas() (*Result, error) {
 		{Name: "table", Type: column.String}, {Name: "chunks", Type: column.Int}, {Name: "copies", Type: column.Int},
 		{Name: "few", Type: column.Int}, {Name: "none", Type: column.Int}, {Name: "surplus", Type: column.Int},
 	}, rows...)
-	r.Warnings = warnings
 	if s.core.Node.Clustered() {
 		r.Message = faultTolerance(s.core.Node.LogStatus(), h.FewestReplicas)
 	}

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,7 +18,7 @@ import (
 )
 
 // showCreate returns the statement that makes a table or a view like t.
-func showCreate(now cluster.Snapshot, t plan.Table, columns sqltype.Schema) *Result {
+func showCreate(ctx context.Context, now cluster.Snapshot, t plan.Table, columns sqltype.Schema) *Result {
 	s, view := cluster.Schema{Columns: make([]cluster.Column, len(columns.Columns))}, ""
 	comments := ""
 	if stored, ok := t.(*cluster.Table); ok {
@@ -28,7 +29,6 @@ func showCreate(now cluster.Snapshot, t plan.Table, columns sqltype.Schema) *Res
 		}
 	}
 	text := "CREATE TABLE " + syntax.Name(t.Name()) + " " + definitionText(columns, s)
-	var warnings []string
 	if view != "" {
 		query := redact(now, view)
 		text = "CREATE VIEW " + syntax.Name(t.Name()) + " AS " + query
@@ -36,15 +36,14 @@ func showCreate(now cluster.Snapshot, t plan.Table, columns sqltype.Schema) *Res
 			text = materializedText(t.Name(), query, s)
 		}
 		if query != view {
-			warnings = []string{redactedWarning}
+			Warn(ctx, redactedWarning)
 		}
 	}
 	for _, x := range s.Indexes {
 		text += ";\n" + pgcatalog.IndexText(x, syntax.Name(x.Name), syntax.Name(t.Name()))
 	}
-	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}, []any{names.Show(t.Name()), text + comments})
-	r.Warnings = warnings
-	return r
+	fields := []column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}
+	return table(fields, []any{names.Show(t.Name()), text + comments})
 }
 
 // typeText returns the name of t in CREATE TABLE. Only files make floats of 32 bits.

@@ -42,8 +42,8 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 		return nil, err
 	}
 	ctx, end = session.limitTime(ctx, end)
-	late := new(warnings)
-	ctx = session.withHistoryOf(late.attach(ctx), st)
+	warned := new(warnings)
+	ctx = session.withHistoryOf(warned.attach(ctx), st)
 	if mayUseTables(st) {
 		c.Node.CheckStale(ctx)
 	}
@@ -66,7 +66,7 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 		return nil, asError(err)
 	}
 	result.kind = cmp.Or(result.kind, kindOf(st))
-	result.Warnings = append(append(result.Warnings, s.warnings...), late.all()...)
+	result.Warnings = append(result.Warnings, warned.all()...)
 	if c.unreported.Load() != nil {
 		if warnings := c.unreported.Swap(nil); warnings != nil {
 			result.Warnings = append(*warnings, result.Warnings...)
@@ -83,7 +83,7 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	result.Typing = settings.Typing
 	result.ShowsScales = settings.Dialect.Rules().ShowsScales
 	result.LocalTimes = settings.Dialect.Rules().SessionZones
-	result.warnOf(&late.losses)
+	result.warnOf(&warned.losses)
 	return result, nil
 }
 
@@ -136,7 +136,6 @@ type statement struct {
 	end     func()
 	session *Session
 
-	warnings []string
 	restarts bool // see restarting
 	consumes bool // it has read rows of its client, and so cannot be retried
 	yields   bool // see Ingest.Yields
@@ -177,7 +176,7 @@ const retryTime = 6 * time.Second
 // runWithRetries runs a statement. It retries it if it failed because a node was lost while it
 // changed tables, or because others replaced its table. It has changed nothing then.
 func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
-	warnings, p := s.warnings, st.Properties()
+	warned, p := s.countWarnings(), st.Properties()
 	retryable := p.Retryable && (s.session.Client == nil || !p.Uploads)
 	var limit task.RestartLimit
 	for failed := (time.Time{}); ; {
@@ -202,7 +201,8 @@ func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 		if err := limit.Check(err); err != nil {
 			return nil, err
 		}
-		s.planner, s.warnings = s.session.newPlanner(s.ctx), warnings
+		s.planner = s.session.newPlanner(s.ctx)
+		s.keepWarnings(warned)
 	}
 }
 
@@ -316,7 +316,7 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 		return s.summarize(st)
 	case *syntax.NoOp:
 		if st.Warns {
-			s.warnings = append(s.warnings, st.What+" has no effect: "+st.Why)
+			Warn(s.ctx, st.What+" has no effect: "+st.Why)
 		}
 		return done("nothing to do: %s", st.Why), nil
 	case *syntax.ShowSchemas:
@@ -362,7 +362,8 @@ func (s *statement) boundPlan(q *syntax.Query) (plan.Node, error) {
 func (s *statement) bindWithWarnings(q *syntax.Query) (*sql.Bound, error) {
 	b, err := s.bindTables(q)
 	if err == nil {
-		s.warnings = append(append(s.warnings, b.Warnings...), s.planner.tables.files.Warnings()...)
+		Warn(s.ctx, b.Warnings...)
+		Warn(s.ctx, s.planner.tables.files.Warnings()...)
 	}
 	return b, err
 }
@@ -373,7 +374,7 @@ func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.warnOfCrossJoins(n)
+	Warn(s.ctx, crossJoinWarnings(n)...)
 	return n, nil
 }
 
@@ -381,15 +382,16 @@ func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 func (s *statement) optimizedResult(bound plan.Node) (resultPlan, error) {
 	p, err := s.withDisplayScales(bound, func(n plan.Node) (resultPlan, error) { return s.planner.optimizeResult(s.ctx, n) })
 	if err == nil {
-		s.warnOfCrossJoins(p.root)
+		Warn(s.ctx, crossJoinWarnings(p.root)...)
 	}
 	return p, err
 }
 
-func (s *statement) warnOfCrossJoins(n plan.Node) {
+func crossJoinWarnings(n plan.Node) []string {
 	if rows := plan.CrossRows(n); rows > manyPairs {
-		s.warnings = append(s.warnings, fmt.Sprintf("a join without a condition makes about %.2g rows: is an ON missing?", rows))
+		return []string{fmt.Sprintf("a join without a condition makes about %.2g rows: is an ON missing?", rows)}
 	}
+	return nil
 }
 
 // query runs q for a statement that uses its rows.
@@ -477,7 +479,9 @@ func (s *statement) loadInput(st *syntax.Load, name string, in load.Input) (*Res
 	}
 	r := done("%s: %s loaded", st.Table.Name, plan.Plural(report.Rows, "row"))
 	r.Affected, r.Loaded = report.Rows, report
-	r.Warnings = append(append(s.underReplicated(st.Table.Name), warnings...), load.Warnings(objstore.Name(st.Path.Name), report)...)
+	s.warnOfFewReplicas(st.Table.Name)
+	Warn(s.ctx, warnings...)
+	Warn(s.ctx, load.Warnings(objstore.Name(st.Path.Name), report)...)
 	return r, nil
 }
 
@@ -585,12 +589,12 @@ func inStoredSQL(object string, err error) error {
 	return err
 }
 
-// underReplicated returns a warning if a new table has fewer replicas than it should have. A node
-// without peers is meant to have one.
-func (s *statement) underReplicated(table string) []string {
+// warnOfFewReplicas warns if a new table has fewer replicas than it should have. A node without
+// peers is meant to have one.
+func (s *statement) warnOfFewReplicas(table string) {
 	want, live := s.core.Node.Replicas(), len(s.core.Node.Members())
-	if live >= want || !s.core.Node.Clustered() || task.IsStarting(s.ctx) {
-		return nil
+	if live < want && s.core.Node.Clustered() && !task.IsStarting(s.ctx) {
+		Warn(s.ctx, fmt.Sprintf("%s has copies on %s instead of %d: there are no more nodes",
+			table, plan.Plural(int64(live), "node"), want))
 	}
-	return []string{fmt.Sprintf("%s has copies on %s instead of %d: there are no more nodes", table, plan.Plural(int64(live), "node"), want)}
 }

@@ -35,7 +35,7 @@ func (s *statement) temporaryName(kind names.Kind, ref syntax.Ref) (string, synt
 // warnNotTemporary warns that an object will not be dropped, although the statement says TEMPORARY.
 func (s *statement) warnNotTemporary(what, stored string, temporary bool) {
 	if temporary && !names.IsTemp(names.SchemaOf(stored)) {
-		s.warnings = append(s.warnings, fmt.Sprintf("there are no temporary %ss: %s stays until you drop it; after SET strict = true it would end with the session", what, stored))
+		Warn(s.ctx, fmt.Sprintf("there are no temporary %ss: %s stays until you drop it; after SET strict = true it would end with the session", what, stored))
 	}
 }
 

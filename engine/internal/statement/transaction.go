@@ -240,12 +240,14 @@ func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 	case t.aborted.Load() && st.Op != syntax.Rollback && st.Op != syntax.RollbackTo:
 		return nil, errAborted
 	case open && st.Op == syntax.Begin:
-		return &Result{Warnings: []string{"a transaction is open already"}}, nil
+		Warn(s.ctx, "a transaction is open already")
+		return new(Result), nil
 	case !open && st.Savepoint.Name != "":
 		return nil, syntax.NewCodedError(sqlstate.NoActiveTransaction, s.text, 0, st.Op+" needs a transaction",
 			"BEGIN starts one", nil)
 	case !open && st.Op != syntax.Begin:
-		return &Result{Warnings: []string{NoTransaction}}, nil
+		Warn(s.ctx, NoTransaction)
+		return new(Result), nil
 	}
 	switch st.Op {
 	case syntax.Begin:
@@ -365,11 +367,11 @@ func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result
 		s.renewPlanner(s.planner.tables.locks)
 		return locked(tx)
 	}
-	ctx, warnings := s.ctx, s.warnings
+	ctx, warned := s.ctx, s.countWarnings()
 	attempt := func(again bool) (*Result, error) {
 		tx := s.core.Node.Begin()
 		defer func() { tx.Rollback(); s.ctx = ctx }()
-		s.ctx, s.warnings = tx.Context(ctx), warnings
+		s.ctx = tx.Context(ctx)
 		s.renewPlanner(again) // or a table that it reads, and others keep changing, could starve it
 		r, err := locked(tx)
 		if err != nil {
@@ -390,6 +392,7 @@ func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result
 		if err := limit.Check(err); err != nil {
 			return nil, err
 		}
+		s.keepWarnings(warned)
 	}
 }
 

@@ -176,7 +176,7 @@ func (u *undo) recreate(o timetravel.Object, d catalog.Definition) (string, erro
 	if err != nil {
 		return "", err
 	} else if name != o.Name {
-		u.s.warnings = append(u.s.warnings, kind.String()+" "+o.Name+" is restored as "+name)
+		Warn(u.s.ctx, kind.String()+" "+o.Name+" is restored as "+name)
 	}
 	u.s.noteSequence(name)
 	return name, u.s.core.define(access.WithRights(u.s.ctx, u.s.restoredRights(name, o.Rights)), name, d, false)

@@ -35,7 +35,7 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 		if name, _ := s.nameOf(ref.Name); logged[name] != nil {
 			names = append(names, name)
 		} else if _, _, err := s.session.timeline(s.now(), ref.Name); errors.Is(err, cluster.ErrNoTable) {
-			s.warnings = append(s.warnings, "there is no table "+ref.Name)
+			Warn(s.ctx, "there is no table "+ref.Name)
 		}
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return !s.core.Node.NeedsVacuum(name) || s.skips(name) })
@@ -50,7 +50,7 @@ func (s *statement) vacuum(st *syntax.Vacuum) (*Result, error) {
 	if len(names) == 0 {
 		if mayWrite && !s.planner.limited {
 			if err := s.core.Node.Purge(s.ctx); errors.Is(err, cluster.ErrUnavailable) {
-				s.warnings = append(s.warnings, stillOnDisk+err.Error())
+				Warn(s.ctx, stillOnDisk+err.Error())
 			} else if err != nil && !errors.Is(err, cluster.ErrReadOnly) {
 				return nil, err
 			}

@@ -65,7 +65,7 @@ func (s *statement) viewsOn(table string) (all []boundView, _ error) {
 		case s.isTransient(err):
 			return nil, err
 		case err != nil:
-			s.warnings = append(s.warnings, d.String()+" cannot be read now, so it does not follow the change")
+			Warn(s.ctx, d.String()+" cannot be read now, so it does not follow the change")
 		default:
 			all = append(all, boundView{d.Object, query, d.String(), r})
 		}
@@ -118,19 +118,15 @@ func (s *statement) dropWith(name string, ref syntax.Ref, cascade bool) error {
 	st.Materialized = catalog.IsMaterialized(s.now().LoggedSchema(name))
 	st.View = kind == names.Table && !st.Materialized
 	st.Names = []syntax.Ref{{Name: written, Pos: ref.Pos}}
-	r, err := s.nested(s.ctx, func(inner *statement) (*Result, error) {
+	if kind == names.Table {
+		with := cmp.Or(ref.Name, "the key")
+		Warn(s.ctx, fmt.Sprintf("%s %s was dropped with %s", droppedKind(st), name, with))
+	}
+	_, err := s.nested(s.ctx, func(inner *statement) (*Result, error) {
 		inner.text = s.text
 		return inner.drop(st)
 	})
-	if err != nil {
-		return err
-	}
-	if kind == names.Table {
-		with := cmp.Or(ref.Name, "the key")
-		s.warnings = append(s.warnings, fmt.Sprintf("%s %s was dropped with %s", droppedKind(st), name, with))
-	}
-	s.warnings = append(s.warnings, r.Warnings...)
-	return nil
+	return err
 }
 
 // keepDependents is called when d is stored with some parts of one action. The views and the owned

@@ -11,8 +11,8 @@ import (
 // warningsKey is the key of a context's *warnings.
 type warningsKey struct{}
 
-// warnings collects what parts of a statement that return no warnings have to say. Any number of
-// goroutines may use it.
+// warnings collects the warnings of a statement in their order, each once. Any number of goroutines
+// may use it.
 type warnings struct {
 	mu   sync.Mutex
 	list []string
@@ -25,15 +25,39 @@ func (w *warnings) attach(ctx context.Context) context.Context {
 	return loss.With(context.WithValue(ctx, warningsKey{}, w), &w.losses)
 }
 
-// Warn adds a warning to the statement that runs with ctx, if there is one.
-func Warn(ctx context.Context, text string) {
+// warningsOf returns the warnings of the statement that runs with ctx. Without a statement, nobody
+// reads them.
+func warningsOf(ctx context.Context) *warnings {
 	if w, ok := ctx.Value(warningsKey{}).(*warnings); ok {
-		w.mu.Lock()
-		defer w.mu.Unlock()
+		return w
+	}
+	return new(warnings)
+}
+
+// Warn adds warnings to the statement that runs with ctx, if there is one.
+func Warn(ctx context.Context, texts ...string) {
+	if len(texts) == 0 {
+		return
+	}
+	w := warningsOf(ctx)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, text := range texts {
 		if !slices.Contains(w.list, text) {
 			w.list = append(w.list, text)
 		}
 	}
+}
+
+// countWarnings returns how many warnings s has so far.
+func (s *statement) countWarnings() int { return len(warningsOf(s.ctx).all()) }
+
+// keepWarnings drops all but the first n warnings, such as those of an attempt that has failed.
+func (s *statement) keepWarnings(n int) {
+	w := warningsOf(s.ctx)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.list = slices.Clip(w.list[:min(n, len(w.list))])
 }
 
 // all returns the warnings.
