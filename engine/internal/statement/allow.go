@@ -211,13 +211,10 @@ func (s *Session) withoutStatistics(ctx context.Context, all []TableInfo) []Tabl
 	return all
 }
 
-// writerKey is the key of the *Session in the context of a change, once there are roles.
-type writerKey struct{}
-
 // shownRow returns values of a table for the error of a constraint. They may be those of stored
 // rows, so it masks them for a role without SELECT.
 func shownRow(ctx context.Context, table string, row []column.Value) []column.Value {
-	if s, ok := ctx.Value(writerKey{}).(*Session); ok && s.Allow(ctx, access.Select, table) != nil {
+	if s := writerOf(ctx).session; s != nil && s.Allow(ctx, access.Select, table) != nil {
 		for i, v := range row {
 			if v.Valid {
 				row[i] = column.StringValue("***")

@@ -161,6 +161,8 @@ func (d *definition) withMarker(a syntax.Alteration, expr string) string {
 		return expr
 	case a.Action == syntax.SetDefault && settings.Dialect.Rules().OwnDefaults:
 		marker.Dialect = settings.Dialect.String()
+	case a.Index != nil && a.Index.Unique && settings.Zone() != syntax.Utc:
+		marker.Zone = settings.Zone()
 	}
 	return marker.Mark(expr)
 }

@@ -11,14 +11,31 @@ import (
 	"github.com/eau2db/eau2/internal/names"
 )
 
-// Writing returns the context for the changes of s. New objects then belong to its current role,
-// and get the default privileges of that.
-func (s *Session) Writing(ctx context.Context) context.Context {
-	if !s.core.Roles(ctx).Any() {
+// writer is who makes a change. The checks of constraints need it, which package cluster calls.
+type writer struct {
+	session   *Session
+	statement *statement // nil outside a statement
+}
+
+type writerKey struct{}
+
+func (w writer) attach(ctx context.Context) context.Context {
+	ctx = context.WithValue(ctx, writerKey{}, w)
+	if !w.session.core.Roles(ctx).Any() {
 		return ctx
 	}
-	return access.WithCreator(context.WithValue(ctx, writerKey{}, s), s.newRights)
+	return access.WithCreator(ctx, w.session.newRights)
 }
+
+// writerOf returns the writer of ctx, or the zero value.
+func writerOf(ctx context.Context) writer {
+	w, _ := ctx.Value(writerKey{}).(writer)
+	return w
+}
+
+// Writing returns the context for the changes of s. New objects then belong to its current role,
+// and get the default privileges of that.
+func (s *Session) Writing(ctx context.Context) context.Context { return writer{session: s}.attach(ctx) }
 
 // Creating returns the context for a table that s makes outside a statement.
 func (s *Session) Creating(ctx context.Context) context.Context { return s.Writing(s.WithHistory(ctx)) }

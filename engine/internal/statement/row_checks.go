@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -29,12 +30,13 @@ var givenTable = names.Macro.Of("the rows")
 
 // violation is a query for the values of a row that violates a rule, and the error for them.
 type violation struct {
-	dialect syntax.Dialect
-	query   string
-	stored  *syntax.Stored // It describes the CHECK or index in the query, if there is one.
-	ofKey   bool           // it reads the parent of a foreign key, which needs no privilege
-	whole   bool           // it must see the older rows, too
-	err     func(row []column.Value) error
+	dialect  syntax.Dialect
+	query    string
+	settings Settings
+	stored   *syntax.Stored // the CHECK or index in the query, or nil
+	ofKey    bool           // the query reads the parent of a foreign key, which needs no privilege
+	whole    bool           // the query must see the older rows, too
+	err      func(row []column.Value) error
 }
 
 // checkRows returns an error if a row of t from the chunk firstChunk on violates its declared
@@ -71,7 +73,7 @@ func (c *Core) valueViolations(ctx context.Context, t *cluster.Table, schema clu
 	}
 	all := typeViolations(c.catalog(c.Node.SnapshotOf(ctx)), t, schema, cols)
 	for _, check := range schema.Checks {
-		all = append(all, checkViolation(t.Name(), check))
+		all = append(all, checkViolation(t.Name(), check, cmp.Or(writerOf(ctx).session, c.local).Settings()))
 	}
 	return all
 }
@@ -90,10 +92,13 @@ func (c *Core) findAny(ctx context.Context, all []violation, t *cluster.Table, c
 // its first row.
 func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks []int) error {
 	session := NewSession(c).asOwner(t.Traits().Owner)
-	session.given, session.unchecked = t, v.ofKey
+	session.Defaults, session.given, session.unchecked = v.settings, t, v.ofKey
 	pl := session.newPlanner(ReadOnly(ctx))
 	defer pl.tables.release()
-	pl.tables.peeks = true // the locks of foreign keys keep their tables consistent; see foreign_keys.go
+	pl.tables.peeks = true                      // the locks of foreign keys keep their tables consistent; see foreign_keys.go
+	if s := writerOf(ctx).statement; s != nil { // NOW() must be that of the new rows
+		pl.calls = maps.Clone(s.planner.calls)
+	}
 	st, err := sql.ParserOf(v.dialect).ParseStored(v.query)
 	var b *sql.Bound
 	if err == nil {
@@ -104,7 +109,9 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 	if err != nil {
 		return inStoredSQL("a constraint of "+t.Name(), err)
 	}
-	Warn(ctx, b.Ambiguities...)
+	if v.stored != nil {
+		Warn(ctx, b.Warnings...)
+	}
 	n := b.Plan
 	if len(chunks) == 0 {
 		return nil
@@ -203,24 +210,43 @@ func dialectOf(name string) syntax.Dialect {
 	return d
 }
 
-func checkViolation(table string, c cluster.Check) violation {
+// checkViolation computes a CHECK with the time zone and the types of the writer.
+func checkViolation(table string, c cluster.Check, writer Settings) violation {
 	condition, marker := sqltext.CutMarker(c.Condition)
-	stored := &syntax.Stored{Version: marker.Version, Name: "the constraint " + c.Name + " of " + table}
-	query := "SELECT *" + fromGiven(table) + " WHERE NOT (" + condition + ")"
-	return violation{dialect: dialectOf(c.Dialect), query: query, stored: stored, err: func(row []column.Value) error {
-		return sqlstate.Errorf(sqlstate.CheckViolation, "%w: %s CHECK (%s) of %s does not hold for the row %s", cluster.ErrConstraint, c.Name, condition, table, keyText(row[:min(len(row), 20)]))
-	}}
+	dialect := dialectOf(c.Dialect)
+	strict := writer.Strict && dialect.Rules().StrictCasts // other CHECKs may count on NULL from a cast
+	return violation{
+		dialect:  dialect,
+		query:    "SELECT *" + fromGiven(table) + " WHERE NOT (" + condition + ")",
+		settings: Settings{Dialect: writer.Dialect, TimeZone: writer.TimeZone, Strict: strict, Lenient: !strict},
+		stored:   &syntax.Stored{Version: marker.Version, Name: "the constraint " + c.Name + " of " + table},
+		err: func(row []column.Value) error {
+			return sqlstate.Errorf(sqlstate.CheckViolation, "%w: %s CHECK (%s) of %s does not hold for the row %s",
+				cluster.ErrConstraint, c.Name, condition, table, keyText(row[:min(len(row), 20)]))
+		},
+	}
 }
 
+// indexViolation computes a unique index in the time zone in which it was made. In that of each
+// writer, the stored rows could have duplicates.
 func indexViolation(table string, x cluster.Index) violation {
 	conditions, positions := []string{"(" + cmp.Or(x.Where, "TRUE") + ")"}, []string(nil)
-	_, marker := sqltext.CutMarker(x.Keys[0])
-	stored := &syntax.Stored{Version: marker.Version, Name: "the index " + x.Name + " of " + table}
 	for i, key := range x.Keys {
 		conditions, positions = append(conditions, "("+key+") IS NOT NULL"), append(positions, strconv.Itoa(i+1))
 	}
-	query := "SELECT " + strings.Join(x.Keys, ", ") + fromGiven(table) + " WHERE " + strings.Join(conditions, " AND ") + " GROUP BY " + strings.Join(positions, ", ") + " HAVING COUNT(*) > 1"
-	return violation{dialect: dialectOf(x.Dialect), query: query, stored: stored, whole: true, err: func(row []column.Value) error {
-		return fmt.Errorf("%w: the unique index %s of %s would have %s twice", cluster.ErrConstraint, x.Name, table, keyText(row))
-	}}
+	_, marker := sqltext.CutMarker(x.Keys[0])
+	return violation{
+		dialect: dialectOf(x.Dialect),
+		query: "SELECT " + strings.Join(x.Keys, ", ") + fromGiven(table) +
+			" WHERE " + strings.Join(conditions, " AND ") +
+			" GROUP BY " + strings.Join(positions, ", ") + " HAVING COUNT(*) > 1",
+		// The dialect duckdb names zones as the marker does.
+		settings: Settings{Dialect: syntax.DuckDB, TimeZone: marker.Zone, Lenient: true},
+		stored:   &syntax.Stored{Version: marker.Version, Name: "the index " + x.Name + " of " + table},
+		whole:    true,
+		err: func(row []column.Value) error {
+			return fmt.Errorf("%w: the unique index %s of %s would have %s twice",
+				cluster.ErrConstraint, x.Name, table, keyText(row))
+		},
+	}
 }

@@ -198,7 +198,7 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 			s.planner.tables.locks = ok && q.Locks()
 		}
 		if p.Access == syntax.Writes {
-			ctx = s.session.Writing(ctx)
+			ctx = writer{s.session, s}.attach(ctx)
 		}
 		s.ctx, s.planner.tables.tx = ctx, tx
 		if tx != nil { // it may have changed the roles

@@ -67,3 +67,32 @@ func TestDefaultThatBindsOnlyInTheStandardDialectIsTaken(t *testing.T) {
 		CREATE TABLE t (id INT, n INT DEFAULT 300::TINYINT)
 		INSERT INTO t (id) VALUES (1) RETURNING n => 300`)
 }
+
+func TestCheckHasTheZoneAndTheTimeOfTheWriter(t *testing.T) {
+	file := enginetest.WriteFile(t, "starts.csv", "starts\n2024-01-01 11:00:00\n")
+	expectEverywhere(t, "duckdb", `
+		SET TimeZone = 'Asia/Tokyo'
+		CREATE TABLE t (starts TIMESTAMPTZ CHECK (hour(starts) BETWEEN 9 AND 17))
+		INSERT INTO t VALUES ('2024-01-01 10:00:00')
+		INSERT INTO t VALUES ('2024-01-01 20:00:00') => error: does not hold
+		COPY t FROM '`+file+`'
+		UPDATE t SET starts = starts + INTERVAL 1 HOUR
+		ALTER TABLE t ADD CHECK (hour(starts) > 10)
+		CREATE TABLE log (id INT, made TIMESTAMPTZ DEFAULT now() CHECK (made = now()))
+		INSERT INTO log (id) VALUES (1)`)
+}
+
+func TestUniqueIndexKeepsItsZone(t *testing.T) {
+	for dialect, zone := range map[string]string{"duckdb": "Asia/Tokyo", "postgres": "UTC-9"} {
+		expectEverywhere(t, dialect, `
+			SET strict = true
+			SET TimeZone = '`+zone+`'
+			CREATE TABLE t (made TIMESTAMPTZ)
+			CREATE UNIQUE INDEX daily ON t ((made::DATE))
+			INSERT INTO t VALUES ('2024-01-01 23:00:00'), ('2024-01-02 01:00:00')
+			ALTER TABLE t RENAME made TO seen
+			SET TimeZone = 'UTC'
+			INSERT INTO t VALUES ('2024-01-05 00:00:00')
+			INSERT INTO t VALUES ('2024-01-02 01:00:00') => error: twice`)
+	}
+}
