@@ -168,7 +168,7 @@ func (u *userState[A, S, R]) Merge(other function.State) {
 		u.s, u.begun = o.s, true
 	default:
 		if err := u.merge(o.s); err != nil {
-			panic(err) // it is the error of the statement
+			panic(err) // the statement recovers this as its error
 		}
 	}
 }

@@ -34,7 +34,7 @@ type Appender[T any] struct {
 	feed    statement.Feed // nil after the end
 	batcher *govalue.Batcher[T]
 	losses  *loss.Tally
-	err     error // of all further calls
+	err     error // all further calls return this error
 }
 
 // NewAppender returns an Appender for a table of q: an Engine, Conn, Tx or remote.Client. The end

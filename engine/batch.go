@@ -34,7 +34,7 @@ type Batch struct {
 type batchUse struct {
 	sqltype.Schema
 	casts map[castColumn]*vector.Vec
-	err   error // of the first column that was read as the wrong type
+	err   error // the error of the first column that was read as the wrong type
 	// texts has the STRING columns whose strings can be read. It is nil if the caller of the user's
 	// function recovers from a memory fault.
 	texts []bool
@@ -135,7 +135,7 @@ func (b Batch) Floats(i int) []float64 { return b.column(i, Float).Float }
 // Strings returns the values of column i, a STRING column. Clone a string to keep it.
 func (b Batch) Strings(i int) []string {
 	v := b.rows.Col(i)
-	if v.Type != String { // as in column, whose call BatchRow.String would notice
+	if v.Type != String { // this repeats column, whose call would slow down BatchRow.String
 		v = b.cast(i, String)
 	}
 	if b.use.texts != nil && !b.use.texts[i] {

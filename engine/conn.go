@@ -109,8 +109,8 @@ func (c *Conn) InTransaction() bool { return c.tx.Open() }
 // fail with ErrClosed. It leaves the Engine or Client open.
 func (c *Conn) Close() error {
 	if c.tx.Open() {
-		c.tx.Abort(ErrTxDone)                           // also if the Engine is closed, and runs no statements
-		_, _ = c.Exec(context.Background(), "ROLLBACK") // if it fails, the node rolls back by itself
+		c.tx.Abort(ErrTxDone)                           // Abort works even if the Engine is closed
+		_, _ = c.Exec(context.Background(), "ROLLBACK") // the node rolls back by itself if this fails
 	}
 	if c.endSession == nil || c.closed.Swap(true) {
 		return nil

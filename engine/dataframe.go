@@ -18,8 +18,8 @@ import (
 //
 //	eng.Exec(ctx, "INSERT INTO archive FROM ?", old)
 type DataFrame struct {
-	last     *frame.Step // its owner is a Querier
-	standard bool        // it comes from Engine.Table alone, and ignores the dialect of the session
+	last     *frame.Step // the step's owner is a Querier
+	standard bool        // the frame comes from Engine.Table, and ignores the session's dialect
 }
 
 // step returns the last step of d, or nil for an empty DataFrame.

@@ -22,7 +22,7 @@ func (d *DataFrame) Collect(ctx context.Context) (*Rows, error) {
 // ColumnInfo describes a column of a DataFrame.
 type ColumnInfo struct {
 	Name    string
-	SQLType string // as Cast takes it; widths and enums only in a strict session of an Engine
+	SQLType string // the type for Cast; widths and enums only in a strict session of an Engine
 }
 
 // Schema returns the columns of d without running it, or its mistake. Those of a large text file
@@ -71,7 +71,7 @@ func (d *DataFrame) Save(ctx context.Context, name string) (*DataFrame, error) {
 func (d *DataFrame) WriteFile(ctx context.Context, path string) (Result, error) {
 	to := " TO " + syntax.QuoteString(path)
 	parsed, err := sql.Parse("COPY t" + to)
-	if err == nil && parsed.(*syntax.Copy).Format.Open != nil { // it has types
+	if err == nil && parsed.(*syntax.Copy).Format.Open != nil { // the format has types
 		to += " (TYPED true)"
 		parsed, err = sql.Parse("COPY t" + to)
 	}
@@ -100,8 +100,8 @@ func (d *DataFrame) fold(
 
 // action is a statement around the query of a DataFrame.
 type action struct {
-	before, after string                               // as text
-	around        func(*syntax.Query) syntax.Statement // for an engine in this process
+	before, after string                               // the SQL around the query
+	around        func(*syntax.Query) syntax.Statement // the same statement for an engine in this process
 }
 
 // run runs an action. An engine in this process writes the query within the statement, and so with

@@ -215,7 +215,7 @@ type TableInfo struct {
 	Columns []Column
 	Rows    int64 // -1 in an attached database, whose rows are not counted, and without SELECT
 	Chunks  int
-	Bytes   int64  // of its chunks and dictionaries, as stored
+	Bytes   int64  // the stored size of the chunks and dictionaries
 	View    string // the query, if it is a view, which has no rows of its own; else ""
 	Problem string // describes any damage, or is ""; the fields above omit what could not be read
 }

@@ -16,14 +16,14 @@ import (
 // Errors that a program may have to tell apart. errors.Is finds them.
 var (
 	ErrClosed      = distribute.ErrClosed   // the Engine was closed
-	ErrNoTable     = cluster.ErrNoTable     // there is no table of that name
+	ErrNoTable     = cluster.ErrNoTable     // no table has that name
 	ErrTableExists = cluster.ErrTableExists // the name is taken
 	ErrLocked      = cluster.ErrLocked      // another process has the directory open; see Options.ReadOnly
 	ErrReadOnly    = cluster.ErrReadOnly    // the engine was opened with Options.ReadOnly
 	ErrOutOfMemory = exec.ErrOutOfMemory    // a statement needs more memory than Options.Memory leaves
 	ErrKilled      = statement.ErrKilled    // KILL has ended the statement
 
-	ErrConflict       = cluster.ErrConflict       // with another transaction: roll back, and run it again
+	ErrConflict       = cluster.ErrConflict       // another transaction interfered: roll back, and run this one again
 	ErrConstraint     = cluster.ErrConstraint     // a row violates a key or NOT NULL
 	ErrUnknownOutcome = cluster.ErrUnknownOutcome // a commit may have taken effect, or not
 	ErrNoMajority     = cluster.ErrNoMajority     // too few voters of the cluster are up; nothing has changed
@@ -38,9 +38,9 @@ type OptionError = optionerr.Option
 
 // Error is an error of a statement, or of a pipeline.
 type Error struct {
-	Statement string // its text
+	Statement string // the text of the statement
 	Pos       int    // the position in Statement, in bytes; -1 when it is not known
-	Line, Col int    // of that position, from 1, in characters; 0 when it is not known
+	Line, Col int    // the same position in characters, from 1; 0 if it is unknown
 	Msg       string
 	Hint      string // "did you mean `author`?", or ""
 	Err       error  // the cause; may be nil

@@ -42,7 +42,7 @@ func RegisterFlatMap[R Native](name string, f func(c Batch, emit func(row int, v
 
 // flatRun calls the function for one worker.
 type flatRun[R Native] struct {
-	in     string // for errors
+	in     string // errors name this place
 	schema sqltype.Schema
 	f      func(c Batch, emit func(row int, v R)) error
 	rows   []int32
@@ -53,7 +53,7 @@ type flatRun[R Native] struct {
 func (r *flatRun[R]) run(b *vector.Batch, push func(rows []int32, values *vector.Vec) error) error {
 	r.rows, r.values = r.rows[:0], r.values[:0]
 	last, n := 0, b.Len()
-	var failed error // of push: what is emitted after it does not matter
+	var failed error // the first error of push; later rows do not matter
 	err := callBatch(r.in, r.schema, b, func(c Batch) error {
 		err := r.f(c, func(row int, v R) {
 			if row < last || row >= n {

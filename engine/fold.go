@@ -143,7 +143,7 @@ func (f *namedFolding[A, T]) of(arg A, kinds sqltype.Kinds) (_ *foldRunner[T], e
 type foldRunner[T any] struct {
 	Fold[T]
 	in    string        // names the user's function in errors
-	kinds sqltype.Kinds // of the columns of its rows
+	kinds sqltype.Kinds // the kinds of the input columns
 }
 
 // rows folds the rows of a plan.

@@ -82,7 +82,7 @@ func (r *argumentReader[A]) read(args []*vector.Vec, n int) ([]A, error) {
 		}
 	}
 	r.values = slices.Grow(r.values[:0], calls)[:calls]
-	clear(r.values) // of embedded pointers, which the function may have kept
+	clear(r.values) // the function may have kept embedded pointers
 	for i, v := range args {
 		if calls < n {
 			r.gathered.Gather(v, r.called)

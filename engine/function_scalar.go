@@ -45,7 +45,7 @@ func checkRegistration(name string, err error) {
 // scalarFunc has the types of a scalar function in Go.
 type scalarFunc[A, R any] struct {
 	name   string // may be ""
-	title  string // in errors
+	title  string // the function's name in errors
 	params *params[A]
 	result sqltype.Type
 }
@@ -91,7 +91,7 @@ func (f *scalarFunc[A, R]) withOverload(o function.Overload) *function.Func {
 type scalarKernel[A, R any] struct {
 	*scalarFunc[A, R]
 	call    func(A) (R, error)
-	kinds   sqltype.Kinds      // of the arguments
+	kinds   sqltype.Kinds      // the kinds of the arguments
 	reader  *argumentReader[A] // nil before the first rows
 	encoder *govalue.Encoder   // likewise
 	results []R

@@ -43,7 +43,7 @@ type tableFunc[A, T any] struct {
 	name    string
 	call    func(context.Context, A) iter.Seq2[T, error]
 	params  *params[A]
-	fields  []govalue.Field // of T, one for each column
+	fields  []govalue.Field // one field of T for each column
 	columns sqltype.Schema
 }
 

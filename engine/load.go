@@ -33,7 +33,7 @@ const (
 	JSON       = sor.JSON       // objects: one per line, in an array, or one after the other
 	XLSX       = sor.XLSX       // an Excel workbook; the program must import engine/xlsx
 	WithHeader = sor.WithHeader // the first row has the column names
-	NoHeader   = sor.NoHeader   // it has values
+	NoHeader   = sor.NoHeader   // the first line has values
 )
 
 // CSVOptions describe the dialect of a CSV, such as its quotes.
@@ -87,7 +87,7 @@ type LoadOptions struct {
 type LoadReport struct {
 	Columns     []Column
 	Rows        int64
-	Bytes       int64         // after decompression
+	Bytes       int64         // the size after decompression
 	Dropped     int64         // rows
 	Mismatches  []int64       // values that became NULL, by column
 	ExtraFields int64         // rows with more fields than the table has columns
@@ -97,9 +97,9 @@ type LoadReport struct {
 
 // LoadProblem is a dropped row, a value that became NULL, or a row with too many fields.
 type LoadProblem struct {
-	File   string // if there are several
-	Line   int64  // from 1
-	Offset int64  // of the row's first byte in the file, or in its text when it is compressed
+	File   string // set if there are several files
+	Line   int64  // lines count from 1
+	Offset int64  // the position of the row's first byte in the file, or in its text when it is compressed
 	Column string
 	Reason string
 }

@@ -181,8 +181,8 @@ type Progress struct {
 	Bytes     int64         // read by a LOAD
 	Total     int64         // bytes that a LOAD reads, 0 when not known
 	Rows      int64         // read or scanned
-	TotalRows int64         // to scan, 0 when not known
-	Elapsed   time.Duration // since the statement began
+	TotalRows int64         // the rows to scan, 0 when not known
+	Elapsed   time.Duration // the time since the statement began
 }
 
 // WithProgress returns a context whose statements report their progress to f, at most 10 times a

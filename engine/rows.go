@@ -27,7 +27,7 @@ type Rows struct {
 	batch  *vector.Batch
 	row    int // the current one of batch: -1 before the first, Len after the last
 
-	sources  *[]*govalue.Source // by column, as Scan needs them; a pointer keeps Rows comparable
+	sources  *[]*govalue.Source // each column as Scan needs it; a pointer keeps Rows comparable
 	narrower *format.Converter  // see narrow; nil before its first call
 }
 

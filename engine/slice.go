@@ -14,10 +14,10 @@ type ColumnSlice struct {
 	column Column
 	n      int
 	nulls  []bool
-	text   []string // of a STRING column
+	text   []string // the values of a STRING column
 	add    func(b *column.Builder, lo, hi int)
 	check  func() error
-	asText func() ColumnSlice // of numbers, for a column of digits
+	asText func() ColumnSlice // converts numbers for a column of digits
 }
 
 // Slice returns values as those of the column called name. They must not change while they are

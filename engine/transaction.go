@@ -11,7 +11,7 @@ import (
 // Rollback, and run it again. In the dialect postgres, that follows any error. Goroutines may share
 // a Tx; its statements take turns.
 type Tx struct {
-	*Conn // of this transaction alone: after its end, statements fail with ErrTxDone
+	*Conn // serves only this transaction: after its end, statements fail with ErrTxDone
 	ctx   context.Context
 	stop  func() bool // cancels the rollback at the end of ctx
 }

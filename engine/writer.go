@@ -32,7 +32,7 @@ type TableWriter struct {
 	mu      sync.Mutex
 	w       load.Sink
 	row     []column.Value    // the next
-	targets []*govalue.Target // by column, from the first call of Row on
+	targets []*govalue.Target // one for each column, from the first call of Row on
 	lost    []string          // the warnings of targets, after Commit
 	rows    int64
 	err     error // the first, which is that of Commit, too

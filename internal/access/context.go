@@ -28,7 +28,7 @@ func CreatorOf(ctx context.Context) Creator {
 // current role of the session.
 type Reader struct {
 	InView bool
-	Owner  RoleID // of that view, as in Rights
+	Owner  RoleID // the owner of that view, as in Rights
 }
 
 // DefinitionsOnly looks up a table only for its columns, which are public. It passes all checks.

@@ -80,7 +80,7 @@ type Class byte
 
 // The classes.
 const (
-	Table    Class = 'r' // also a view
+	Table    Class = 'r' // a table or a view
 	Sequence Class = 'S'
 	Schema   Class = 'n'
 	Database Class = 'd'

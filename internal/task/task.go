@@ -58,9 +58,9 @@ var ErrExit = sqlstate.New(sqlstate.FeatureNotSupported, "a Go function ended it
 
 // Panic is the error for a panic, or for a function that has ended its goroutine.
 type Panic struct {
-	Value any    // of the panic; or ErrExit
+	Value any    // the argument of panic, or ErrExit
 	Place string // the file and line
-	Stack []byte // of the goroutine
+	Stack []byte // the stack of the goroutine
 }
 
 // Error returns the value and the place in one line.

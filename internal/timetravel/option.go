@@ -38,7 +38,7 @@ func Start(period string, end time.Time) time.Time {
 // Option is the history of a new table.
 type Option struct {
 	Period string
-	Given  bool // by the statement. Otherwise the period of a replaced table comes first
+	Given  bool // the statement names the period; otherwise that of a replaced table comes first
 }
 
 type optionKey struct{}

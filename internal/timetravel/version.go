@@ -11,7 +11,7 @@ import (
 type Version struct {
 	Number      uint64    // ascends in a table, and among the tables that have a name in turn
 	Name        string    // the stored name that the table had
-	Time, Until time.Time // of the two commits, in UTC; Until is zero for the present version
+	Time, Until time.Time // the times of the two commits, in UTC; Until is zero for the present version
 	Rows        int64
 	Deleted     int64 // rows of the version before that lost values; a patch counts whole chunks
 
@@ -26,7 +26,7 @@ func (v Version) IsDropped() bool { return names.Dropped.Has(v.Table) }
 // Object is a sequence, type or schema as a version had it. It is kept if the commit that ends the
 // version also drops or changes the object.
 type Object struct {
-	Name, Text string // as they are stored
+	Name, Text string // both are as they are stored
 	Rights     access.Rights
 }
 

@@ -36,7 +36,7 @@ func ClassOf(name string) access.Class {
 
 // ACL is the rights of an object, with the rules of PostgreSQL for what is not stored.
 type ACL struct {
-	Name   string // as it is stored
+	Name   string // the object's stored name
 	Stored access.Rights
 }
 
@@ -81,7 +81,7 @@ func (a ACL) Grants() access.Grants {
 
 // WithGrants returns a with other grants.
 func (a ACL) WithGrants(all access.Grants) ACL {
-	if len(all) == 0 { // it would be stored like the initial ones
+	if len(all) == 0 { // an empty list would be stored like the initial grants
 		all = access.Grants{{}}
 	}
 	a.Stored.Grants = all

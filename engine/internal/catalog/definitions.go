@@ -40,7 +40,7 @@ func DecodeEnum(text string) (e Enum, ok bool) { return decode[Enum](text) }
 
 // Macro is a function in SQL.
 type Macro struct {
-	Statement string // its CREATE MACRO, after the name of its dialect unless that is the standard one
+	Statement string // the CREATE MACRO, after the name of its dialect unless that is the standard one
 }
 
 // Encode implements Definition.
@@ -48,9 +48,9 @@ func (m Macro) Encode() (string, []column.Field) { return m.Statement, []column.
 
 // View is a named query.
 type View struct {
-	Query    string // after the name of its dialect, unless that is the standard one
+	Query    string // the SQL, after the name of its dialect, unless that is the standard one
 	Comments Comments
-	Columns  []column.Field // for Encode; they are not in the text
+	Columns  []column.Field // Encode returns the columns beside the text
 }
 
 // Comments are those of a view.

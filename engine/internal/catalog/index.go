@@ -20,12 +20,12 @@ type Index struct {
 	byName   groups
 	bySchema groups
 	byTarget groups                  // the objects that refer to a name, by targetKey
-	refers   map[string][]Dependency // of the objects that were read
+	refers   map[string][]Dependency // the dependencies of the objects that were read
 	byIndex  groups                  // tables, by the folded names of their keys and indexes
-	indexes  map[string][]string     // those names, by table
+	indexes  map[string][]string     // the names of each table's indexes
 
 	// The objects that were not read yet:
-	unread   set // those that were not looked at
+	unread   set // the objects that were not looked at
 	unparsed set // views
 	unopened set // tables without a Store.Schema
 }

@@ -14,7 +14,7 @@ import (
 type Object struct {
 	Name   string
 	Text   string          // "" for a table
-	Schema *cluster.Schema // of a table; may be nil
+	Schema *cluster.Schema // nil unless the object is a table with a schema
 }
 
 // Part is the part of an object that refers to another.
@@ -22,15 +22,15 @@ type Part uint8
 
 // The parts.
 const (
-	Query      Part = iota // of a view
-	Body                   // of a macro
-	Owner                  // of a sequence
-	ColumnType             // of a table, as are all below
+	Query      Part = iota // the query of a view
+	Body                   // the body of a macro
+	Owner                  // the owning column of a sequence
+	ColumnType             // the type of a column; the parts below belong to tables, too
 	Default
 	ForeignKey
 	Check
 	IndexExpr
-	MaterializedQuery // it also stands for the types of the view's columns
+	MaterializedQuery // the query, which also stands for the types of the view's columns
 )
 
 // IsQuery reports whether p is the query of a view, materialized or not.
@@ -40,7 +40,7 @@ func (p Part) IsQuery() bool { return p == Query || p == MaterializedQuery }
 type Dependency struct {
 	Object string // a stored name
 	Part   Part
-	Name   string // of the column, constraint or index; for Owner, of the column that owns
+	Name   string // the column, constraint or index; for Owner, the owning column
 	On     string // a stored name
 }
 
@@ -75,7 +75,7 @@ func (d Dependency) means(name string, exists func(string) bool) bool {
 // SQL is the text of a part. Unless that is a query or Body, it is an expression.
 type SQL struct {
 	Part    Part
-	Dialect string // of an expression
+	Dialect string // only an expression has this
 	Text    string
 }
 

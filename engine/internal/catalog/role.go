@@ -11,7 +11,7 @@ type RoleID uint32
 // The roles that always exist. They have PostgreSQL's OIDs.
 const (
 	Public        RoleID = 0    // stands for all roles, and has no Role
-	Superuser     RoleID = 10   // of the local process and of write tokens
+	Superuser     RoleID = 10   // the role of the local process and of write tokens
 	ReadAllData   RoleID = 6181 // reads all tables; also the role of read tokens
 	WriteAllData  RoleID = 6182 // changes the rows of all tables
 	ReadAllStats  RoleID = 3375 // sees the statements of all users
@@ -47,17 +47,17 @@ type Role struct {
 	Super      bool `json:",omitzero"`
 	Login      bool `json:",omitzero"`
 	CreateRole bool `json:",omitzero"`
-	NoInherit  bool `json:",omitzero"` // it has the rights of its groups only after SET ROLE
+	NoInherit  bool `json:",omitzero"` // the role has its groups' rights only after SET ROLE
 
 	// These are only shown: there is one database, and neither WAL nor row policies.
 	CreateDB, Replication, BypassRLS bool `json:",omitzero"`
 
-	Verifier        string    `json:",omitzero"` // of the password, for SCRAM; "" if there is none
-	ValidUntil      time.Time `json:",omitzero"` // of the password; zero is for ever
-	ConnectionLimit *int      `json:",omitzero"` // on each node; nil if there is none
+	Verifier        string    `json:",omitzero"` // SCRAM's verifier of the password, or ""
+	ValidUntil      time.Time `json:",omitzero"` // the password's expiry; zero means never
+	ConnectionLimit *int      `json:",omitzero"` // the limit on each node, or nil
 
 	MemberOf []Membership      `json:",omitempty"`
-	Settings map[string]string `json:",omitempty"` // of ALTER ROLE … SET
+	Settings map[string]string `json:",omitempty"` // the values of ALTER ROLE … SET
 }
 
 // Membership makes a role a direct member of another.

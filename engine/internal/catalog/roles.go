@@ -23,7 +23,7 @@ type Roles struct {
 type storedRoles struct {
 	Version int64  // rises with each change
 	LastID  RoleID // the greatest that was ever given
-	Roles   []Role // without the built-in ones
+	Roles   []Role // the built-in roles are not stored
 }
 
 // NoRoles has only the built-in roles.

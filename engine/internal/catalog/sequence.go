@@ -11,7 +11,7 @@ type Sequence struct {
 	Type                       string // smallint, integer or bigint
 	Start, Increment, Min, Max int64
 	Cycle                      bool
-	Table, Column              string // that own it, or ""; Table is a stored name
+	Table, Column              string // the owning column, or ""; Table is a stored name
 
 	// Last is the last value that was reserved. Unless Called is set it is the next one instead.
 	Last   int64

@@ -34,7 +34,7 @@ func openDirectory(ctx context.Context, c Config) (Database, error) {
 }
 
 func (d *directory) Evict() bool { return d.node.Evict() }
-func (d *directory) Close()      { _ = d.node.Close() } // it has written nothing
+func (d *directory) Close()      { _ = d.node.Close() } // the node has written nothing
 
 func (d *directory) Begin(context.Context) (Catalog, error) {
 	if err := d.node.Refresh(); err != nil {
@@ -108,7 +108,7 @@ type storedTable struct {
 
 func (t *storedTable) Name() string {
 	kind, name := names.KindOf(t.Table.Name())
-	if kind != names.Table { // as in Declaration
+	if kind != names.Table { // Declaration uses the same name
 		return names.InDatabase(t.database, t.Table.Name())
 	}
 	return nameOf(name).In(t.database)

@@ -12,15 +12,15 @@ import (
 
 // Config is what ATTACH says of a database.
 type Config struct {
-	Name     string            // after AS
+	Name     string            // the name after AS
 	Location string            // may have secrets
-	Options  map[string]string // by lower-case name, without TYPE and READ_ONLY; may have secrets
-	Memory   column.Budget     // for what is cached between statements
+	Options  map[string]string // the keys are in lower case, without TYPE and READ_ONLY; may have secrets
+	Memory   column.Budget     // the budget for what is cached between statements
 }
 
 // Driver opens the databases of one TYPE.
 type Driver struct {
-	Options []string // that it knows, in lower case; Open refuses all others
+	Options []string // the known options, in lower case; Open refuses all others
 	// Open fails unless the database can be read now. ctx ends with the ATTACH.
 	Open func(ctx context.Context, c Config) (Database, error)
 }
@@ -82,7 +82,7 @@ type Table struct {
 
 	// Location is read like a file in FROM, but needs no right to read files.
 	Location objstore.Address
-	Format   string // of the table there: see readoptions.Table
+	Format   string // the format at Location; see readoptions.Table
 	// Context, unless it is nil, adds what opening the Location needs, such as its credentials.
 	Context func(context.Context) context.Context
 }

@@ -55,7 +55,7 @@ func QuoteString(s string) string {
 const (
 	maxConditions = 200
 	maxDepth      = 16
-	maxValues     = 10_000 // of an IN
+	maxValues     = 10_000 // the longest list of an IN
 	maxBytes      = 1 << 20
 )
 
@@ -190,7 +190,7 @@ func (p *pushdown) operand(x plan.Expr) (col *plan.Column, text func(column.Valu
 	if !ok || p.scan.Views == nil || p.scan.Views[col.Index].Scale == nil {
 		return col, nil
 	}
-	scale := p.scan.Views[col.Index].Scale // it has one form, and so no codes
+	scale := p.scan.Views[col.Index].Scale // the scale has one form, and so no codes
 	return col, func(n column.Value) string {
 		if n.Int < scale.First() || n.Int > scale.Last() {
 			return ""

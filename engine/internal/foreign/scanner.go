@@ -79,8 +79,8 @@ type scanned struct {
 	plan.Pending
 	scanner Scanner
 	kinds   sqltype.Kinds
-	request Request     // without columns
-	losses  *loss.Tally // of the statement; some of its plans run without one
+	request Request     // the request has no columns
+	losses  *loss.Tally // the statement's tally; some of its plans run without one
 }
 
 var _ plan.Foreign = (*scanned)(nil)

@@ -11,7 +11,7 @@ import (
 
 // Agg is a call of an aggregate or a window function. The zero Agg is a mistake.
 type Agg struct {
-	Name        string // of its column
+	Name        string // the name of the result column
 	Func        string
 	Args        []Expr
 	Distinct    bool

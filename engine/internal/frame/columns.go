@@ -13,8 +13,8 @@ import (
 
 // columns are the columns of a step.
 type columns struct {
-	names []string       // as the user knows them
-	ids   []string       // as SQL does: distinct, and in quotes
+	names []string       // the names that the user knows
+	ids   []string       // the names in SQL: distinct, and in quotes
 	first map[string]int // the first column of each name
 }
 

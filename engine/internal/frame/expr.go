@@ -10,12 +10,12 @@ import (
 
 // Expr is an expression over the columns of a step. The zero Expr is a mistake.
 type Expr struct {
-	Name string // of its column
+	Name string // the name of the result column
 
 	write  func(*writer)
 	form   form
 	isBool bool  // whatever its operands are
-	whens  *Expr // of a CASE: all between CASE and END
+	whens  *Expr // the text between CASE and END
 }
 
 // form says where an expression needs parentheses.
@@ -32,8 +32,8 @@ const (
 	isSum
 	isProduct
 
-	isOperation // as an operand
-	isText      // also as a whole expression, but not as an argument, which may be a lambda
+	isOperation // needs parentheses as an operand
+	isText      // needs them as a whole expression too, but not as an argument, which may be a lambda
 )
 
 // As returns e with a name.
@@ -152,7 +152,7 @@ func Subquery(s *Step) Expr {
 
 // Argument is what a parameter of the user's SQL stands for.
 type Argument struct {
-	Name string // of :name, or ""
+	Name string // the name in :name, or ""
 	Expr Expr
 }
 

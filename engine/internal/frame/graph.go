@@ -10,14 +10,14 @@ type graph struct {
 
 // node says how a query uses a CTE.
 type node struct {
-	number       int // from 1
+	number       int // numbers start at 1
 	inputs       []*node
 	readers      int
 	belowLocal   bool
 	materialized bool
 
 	forks int // the most CTEs with several readers on a path from it to a source
-	size  int // of its plan in CTEs, counting each use
+	size  int // the number of CTEs in the node's plan, counting each use
 }
 
 func (g *graph) visit(c *cte) *node {

@@ -35,7 +35,7 @@ func (s *Step) Join(method string, kind JoinKind, o *Step, keys []string, conds 
 			w.fail(err)
 			return
 		}
-		if len(keys) == 0 && min(width, len(right.names)) > 0 { // so a long chain has a short text
+		if len(keys) == 0 && min(width, len(right.names)) > 0 { // a star keeps the text of a long chain short
 			w.print("SELECT * FROM ", left)
 			w.columns = columnsCalled(namesOf(items))
 		} else {

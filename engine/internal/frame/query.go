@@ -17,11 +17,11 @@ import (
 type Query struct {
 	Dialect syntax.Dialect
 	Text    string
-	Values  []any        // of its parameters
+	Values  []any        // the values of the parameters
 	Args    []syntax.Arg // the same, converted
 	Steps   sql.Steps
 
-	places []place // in the order of Text
+	places []place // sorted in the order of Text
 }
 
 // place says where a piece is in the text of a query.
@@ -59,7 +59,7 @@ type renderer struct {
 	Query
 	graph
 	text   strings.Builder
-	prefix string // of the names of CTEs
+	prefix string // the names of all CTEs start with this
 }
 
 func (r *renderer) nameOf(c *cte) string { return r.prefix + strconv.Itoa(r.nodes[c].number) }

@@ -12,7 +12,7 @@ import (
 // engine.DataFrame. A nil Step is a mistake.
 type Step struct {
 	owner  any
-	method string // for errors
+	method string // errors name this method
 	write  func(*writer)
 }
 

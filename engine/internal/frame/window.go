@@ -8,9 +8,9 @@ import (
 // Window is what follows OVER.
 type Window struct {
 	Partition []Expr
-	Order     []Expr // from SortKey
+	Order     []Expr // SortKey makes these
 	Unit      string // ROWS, GROUPS or RANGE; "" for the default frame
-	From, To  int64  // from the current row
+	From, To  int64  // offsets from the current row
 }
 
 // unbounded is the distance to the end of a partition.

@@ -50,8 +50,8 @@ func Generate(last *Step, t Target) (*Query, error) {
 
 // Limits that keep the stack and the memory of the planner within bounds.
 const (
-	maxDepth      = 10_000  // of steps, and of operations, each of which nests up to three Exprs
-	maxOperations = 1 << 17 // of one step, counting each use of an expression
+	maxDepth      = 10_000  // the nesting of steps, and of operations, each of which nests up to three Exprs
+	maxOperations = 1 << 17 // the operations of one step, counting each use of an expression
 )
 
 // generator is what the writers of a query share.
@@ -59,17 +59,17 @@ type generator struct {
 	Target
 	owner any
 	done  map[*Step]*cte
-	depth int   // of steps
+	depth int   // the nesting of steps
 	err   error // the first one; nothing is written after it
 }
 
 // cte is the query of a step.
 type cte struct {
 	columns
-	method  string // for errors
+	method  string // errors name this method
 	body    []piece
-	renames bool // it needs a list of its ids
-	isLocal bool // it is a Local, and so must see the scans of its input
+	renames bool // the CTE needs a list of its ids
+	isLocal bool // the CTE is a Local, and so must see the scans of its input
 }
 
 // piece is a part of a query: a text, a parameter or the name of a CTE.
@@ -80,7 +80,7 @@ type piece struct {
 
 	operands *[]string // the columns among the operands of the call that it belongs to; may be nil
 	source   string    // the user's SQL that has the text, or ""
-	offset   int       // in source
+	offset   int       // the position in source
 }
 
 // param is the value of a parameter.
@@ -93,11 +93,11 @@ type param struct {
 type writer struct {
 	*generator
 	*cte
-	scope      columns   // that expressions can use
-	used       []int     // those that they have used
-	hasSQL     bool      // they may have used others, in SQL text
+	scope      columns   // the columns that expressions can use
+	used       []int     // the columns that expressions have used
+	hasSQL     bool      // SQL text may have used other columns
 	operands   *[]string // see piece
-	nesting    int       // of expressions
+	nesting    int       // the depth of the current expression
 	operations int
 }
 

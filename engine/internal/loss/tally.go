@@ -12,12 +12,12 @@ import (
 
 // Loss describes the values of one column that were not converted. It is sent between nodes.
 type Loss struct {
-	Column  string // or the expression that has the values
+	Column  string // the column, or the expression that has the values
 	Effect  string // the words before the count, such as "YEAR gave NULL for"
-	Example string // as an SQL literal
+	Example string // one value, as an SQL literal
 	Advice  string
 	Rows    int64
-	AtLeast bool // there may be more rows
+	AtLeast bool // Rows is a lower bound
 	// Repeated means that other workers or nodes see the same values: a constant, or the rows of a
 	// table that is broadcast.
 	Repeated bool

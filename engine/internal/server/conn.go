@@ -15,13 +15,13 @@ import (
 type Conn struct {
 	statement.Session
 	server *Server
-	all    *transactions // of the connection
+	all    *transactions // the transactions of the connection
 	tx     *transaction  // has Session.Tx; may be nil
 
 	// These are set by LogIn.
 	account    *account
 	userName   string
-	userMemory *exec.Memory // of which Session.Memory is a part
+	userMemory *exec.Memory // Session.Memory is a part of this budget
 }
 
 // NewConn returns the session of a new connection from addr. It may not write until the protocol

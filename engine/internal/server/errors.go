@@ -25,15 +25,15 @@ type Class uint8
 // The classes of errors.
 const (
 	Invalid     Class = iota // the statement is wrong, or failed on its data
-	Canceled                 // by the client, or by KILL
-	Timeout                  // its deadline has passed
+	Canceled                 // the client or KILL has ended the statement
+	Timeout                  // the statement's deadline has passed
 	Exhausted                // memory, or the limit of statements
 	Denied                   // the client lacks the right
 	Unavailable              // another node, or a later attempt, may succeed
 	Corrupt                  // stored data is damaged
 	NotFound                 // a table or file
 	Exists                   // a table
-	Conflict                 // with another transaction; a new attempt may succeed
+	Conflict                 // another transaction interfered; a new attempt may succeed
 	Constraint               // a row violates one
 	Unknown                  // whether a commit has taken effect
 	NoMajority               // too few voters are up; the connection is sound, and nothing has changed

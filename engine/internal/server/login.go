@@ -48,7 +48,7 @@ func (s *Server) WrongPassword(name string) error {
 	switch {
 	case s.roles().Any():
 		return loginError(sqlstate.InvalidPassword, "password authentication failed for user %.100q", name)
-	case !s.isReady(): // it may not have heard of the user yet
+	case !s.isReady(): // the node may not have heard of the user yet
 		return ErrStarting
 	}
 	return loginError(sqlstate.InvalidPassword,
@@ -142,7 +142,7 @@ func (s *Server) bearer(user catalog.Role, expires int64) string {
 func (s *Server) UserOfBearer(token string) (catalog.RoleID, error) {
 	var id catalog.RoleID
 	var expires int64
-	_, _ = fmt.Sscanf(token, bearerFormat, &id, &expires) // after an error the signature is wrong
+	_, _ = fmt.Sscanf(token, bearerFormat, &id, &expires) // a malformed token fails the check of the signature
 	user, _ := s.roles().ByID(id)
 	isSigned := hmac.Equal([]byte(token), []byte(s.bearer(user, expires)))
 	if !isSigned || time.Now().Unix() > expires || hasExpired(user) {

@@ -16,7 +16,7 @@ import (
 // The kinds of lines in the query log that are no kinds of statements.
 const (
 	KindLogin   = "login"
-	KindRequest = "request" // it was not admitted, or could not be parsed or described
+	KindRequest = "request" // a request that was not admitted, or could not be parsed or described
 	KindUpload  = "upload"
 	KindBackup  = "backup"
 )
@@ -30,7 +30,7 @@ type logLine struct {
 	Kind     string  `json:"kind"`
 	Text     string  `json:"text,omitempty"`
 	Rows     int64   `json:"rows"`
-	Duration float64 `json:"duration"` // in seconds
+	Duration float64 `json:"duration"` // seconds
 	SQLState string  `json:"sqlstate"`
 	Error    string  `json:"error,omitempty"`
 }

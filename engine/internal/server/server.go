@@ -17,9 +17,9 @@ import (
 
 // Options are the options of a Server. The zero value works.
 type Options struct {
-	MaxStatements int          // that run at the same time, of all clients; 0 means 256
+	MaxStatements int          // the limit on running statements of all clients; 0 means 256
 	ClientMemory  int64        // bytes for the statements of a connection; 0 means 3/4 of all
-	Folders       load.Folders // from which clients may load files of the node
+	Folders       load.Folders // clients may load files from these folders of the node
 	Stats         *Stats       // may be nil
 	QueryLog      io.Writer    // may be nil
 	NoTokens      bool         // a client that is no user needs no password, and is a superuser
@@ -52,7 +52,7 @@ type Server struct {
 	mu           sync.Mutex
 	clients      map[string]int // running statements, by the address of their connection
 	running      int
-	transactions int // that are open
+	transactions int // the number of open transactions
 	draining     bool
 	idle         chan struct{} // closed when it is draining and no statement runs
 }
@@ -75,7 +75,7 @@ func (s *Server) WaitReady(ctx context.Context) error {
 		return nil
 	}
 	select {
-	case <-s.Ready: // as it nearly always is, which needs no timer
+	case <-s.Ready: // the usual case needs no timer
 		return nil
 	default:
 	}

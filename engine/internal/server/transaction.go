@@ -12,8 +12,8 @@ import (
 
 // Limits of the transactions of clients.
 const (
-	maxTransactions = 1000             // that are open on a node
-	IdleTime        = 60 * time.Second // after which one is rolled back
+	maxTransactions = 1000             // the limit on the open transactions of a node
+	IdleTime        = 60 * time.Second // a transaction that is idle for this long is rolled back
 )
 
 var errLost = statement.MustRollBack("the transaction has ended: a node rolls it back when its connection is lost, and after 60 idle seconds", statement.ErrTxDone)
@@ -21,7 +21,7 @@ var errLost = statement.MustRollBack("the transaction has ended: a node rolls it
 // transaction is a transaction of a client. Server.mu guards its own fields.
 type transaction struct {
 	statement.Transaction
-	key     [sha256.Size]byte // of its id, which may be long and secret
+	key     [sha256.Size]byte // a hash of the id, which may be long and secret
 	running int               // admitted statements
 	idle    *time.Timer       // nil while a statement runs, and before the first has ended
 }

@@ -12,8 +12,8 @@ import (
 // Binding is a query as it was bound to the tables that its files have so far.
 type Binding struct {
 	Plan       plan.Node
-	ShowsTypes bool // its result shows types, also of columns that the plan does not read
-	AllMembers bool // it depends on all members of a struct, also on those that the first rows lack
+	ShowsTypes bool // the result shows types, also of columns that the plan does not read
+	AllMembers bool // the plan depends on all members of a struct, also on those that the first rows lack
 }
 
 // Runner is what Bind needs of the statement that runs a query.
@@ -112,7 +112,7 @@ func (s *Files) prune(n plan.Node, run Runner) (again bool) {
 // consumer describes what happens to the rows of a plan.
 type consumer struct {
 	early      bool // a LIMIT may end it before its file ends
-	restarts   bool // it takes any number of rows, and can discard them
+	restarts   bool // the consumer takes any number of rows, and can discard them
 	allMembers bool // see Binding
 }
 
@@ -218,7 +218,7 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to consumer) *stream {
 	case !load.CachePolicyOf(ctx).KeepTables:
 	case st.size > s.Cache.budget.Limit() && (s.Cache.loader.Runner.Space == nil || !s.entry(st).streamed.Load()):
 		// The second query gets a table on disk.
-	case to.early: // if the rows are far from the start, later queries should have a table
+	case to.early: // later queries should have a table if the rows are far from the start
 		st.maxRows = max(st.size/16, smallSample) / st.rowBytes
 	default:
 		return nil

@@ -57,15 +57,15 @@ type entry struct {
 // cached is the table of a text file, or an open Parquet or Arrow file.
 type cached struct {
 	table   *cluster.Table
-	columns *load.ColumnFile // in place of table
+	columns *load.ColumnFile // a columnar file, in place of table
 	some    *projection      // nil if table has all columns
 	set     fileSet
 	pending bool // the other columns should be loaded when the engine is idle
 
 	warnings []string      // what was lost when the file was read
-	stamp    sor.Stamp     // of the file, before it was read
+	stamp    sor.Stamp     // the file's stamp before it was read
 	settled  bool          // the file was old enough for its stamp to show every later change
-	disk     *cluster.Node // that caches its unpacked columns; nil if the table is in memory
+	disk     *cluster.Node // caches the unpacked columns; nil if the table is in memory
 	used     int           // number of its last use
 	usedAt   time.Time
 }
@@ -98,7 +98,7 @@ func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table,
 	}
 	k := &cached{set: set, some: some, stamp: stamp, settled: stamp.Settled()}
 	once, alike := !stamp.Regular && !namedPipe(path), set
-	if once { // it cannot be read again in another way
+	if once { // the input cannot be read again in another way
 		alike.how = nil
 	}
 	key, err := alike.key()

@@ -80,7 +80,7 @@ func columnsOf(t Table) *load.ColumnFile {
 // the tables of a statement, such as those of read_parquet(['a', 'b']).
 func (s *Files) unitWarnings() (warnings []string) {
 	type origin struct{ unit, file string }
-	first, warned := map[string]origin{}, map[string]bool{} // by the name in lower case
+	first, warned := map[string]origin{}, map[string]bool{} // the keys are names in lower case
 	for _, f := range s.files {
 		columns := columnsOf(f.table)
 		if columns == nil || len(s.files) < 2 {

@@ -20,7 +20,7 @@ type fileSet struct {
 	some       []string     // nil for all files
 	among      []string     // all files, if those beyond some count for the types; see openSampled
 	all        int          // the number of files, if it is known
-	how        *sor.Options // to read them with; may be nil
+	how        *sor.Options // the options for reading the files; may be nil
 	sheet      *sheetText   // nil unless a statement has unpacked the file
 	selection  uint64       // the digest of the files of a snapshot, in the cache
 }

@@ -27,16 +27,16 @@ type Files struct {
 
 	files   []*file
 	purpose purpose
-	stream  *stream // that the last plan reads, or nil
+	stream  *stream // the stream that the last plan reads, or nil
 }
 
 // purpose says what a statement does with its files.
 type purpose uint8
 
 const (
-	forAllRows purpose = iota // it needs all rows and columns
-	forQuery                  // it tells what it needs by a plan; see Files.Bind
-	forSchema                 // it needs only the schema, and may estimate that of a large file
+	forAllRows purpose = iota // the statement needs all rows and columns
+	forQuery                  // a plan tells what the statement needs; see Files.Bind
+	forSchema                 // the statement needs only the schema, and may estimate that of a large file
 )
 
 // largeText is the size of text files above which reading less than all saves noticeable time.
@@ -49,7 +49,7 @@ type file struct {
 	table           Table         // nil until the binder asks for it, or asks again
 	found, warnings []string      // about the choice of the files, and about their rows
 	state           state         // how it may still be read
-	shapes          sqltype.Kinds // that a stream has found in all rows; they outlast its sample
+	shapes          sqltype.Kinds // the kinds that a stream has found in all rows; they outlast its sample
 	snapshot        *snapshot     // nil for plain files
 }
 

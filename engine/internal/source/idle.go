@@ -16,7 +16,7 @@ import (
 type idleLoad struct {
 	wanted  atomic.Bool
 	loading atomic.Bool
-	delay   time.Duration // for which the engine must be idle; doubles with each interrupted load
+	delay   time.Duration // the engine must be idle this long; doubles with each interrupted load
 	cancel  func()        // nil unless it waits or runs
 	running sync.WaitGroup
 }
@@ -64,7 +64,7 @@ func (c *Cache) loadPending(ctx context.Context) {
 	}
 	for _, f := range c.localColumnFiles() {
 		f.Complete(ctx)
-		_ = f.Release() // it was only read
+		_ = f.Release() // the file was only read
 	}
 	c.idle.wanted.Store(ctx.Err() != nil)
 }

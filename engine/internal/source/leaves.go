@@ -17,9 +17,9 @@ var errShape = errors.New("the first nested values of the file are not like the 
 
 // leafReader makes the leaves among some columns of a stream.
 type leafReader struct {
-	read      []int // for each of the columns, itself or the column of the leaf
-	shapeless []int // those that are only read for leaves
-	leaf      []int // for each of the columns, its number for the splitter, or -1
+	read      []int // the column to read for each column: itself, or that of its leaf
+	shapeless []int // the columns that are only read for leaves
+	leaf      []int // each column's number for the splitter, or -1
 	splitter  *shapes.Splitter
 }
 

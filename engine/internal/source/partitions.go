@@ -77,7 +77,7 @@ func (s *pruningTable) needed(n plan.Node) fileSet {
 		return f
 	}
 	if chunks := plan.ReadChunks(n, s); len(chunks) < f.all {
-		f.among, f.some = s.files, s.files[:1] // for the columns, if no file is needed
+		f.among, f.some = s.files, s.files[:1] // the first file gives the columns if no file is needed
 		for i, c := range chunks {
 			f.some = append(f.some[:i:i], s.files[c])
 		}

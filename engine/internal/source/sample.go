@@ -50,8 +50,8 @@ type sampled struct {
 	fields    []column.Field
 	declared  []sqltype.Declaration
 	first     int64 // rows of the sample
-	rowBytes  int64 // their mean length
-	size      int64 // of the files
+	rowBytes  int64 // the mean length of a row
+	size      int64 // the total size of the files
 	textBytes int64 // the same after decompression, estimated
 }
 
@@ -151,7 +151,7 @@ func pick[T any](all []T, at []int) []T {
 type projection struct {
 	*sampled
 	cols  []int
-	kinds sqltype.Kinds // of all columns
+	kinds sqltype.Kinds // the kinds of all columns
 }
 
 // load reads the columns into w, and commits the table.

@@ -34,16 +34,16 @@ import (
 const kindOpen = "open files"
 
 const (
-	minSharedBytes = 8 << 20          // of a scan for which it pays to ask other nodes
-	valueBytes     = 4                // of a typical value in such a scan
-	openTime       = 10 * time.Second // for other nodes; then the coordinator reads the files
+	minSharedBytes = 8 << 20          // the smallest scan for which it pays to ask other nodes
+	valueBytes     = 4                // the size of a typical value in such a scan
+	openTime       = 10 * time.Second // the wait for other nodes; then the coordinator reads the files
 	chunkRun       = 8                // consecutive chunks that prefer one node, as those of a row group
 )
 
 // description is what another node needs to open the same table. It has no secrets.
 type description struct {
-	ID      string // of the table in one statement
-	Path    string // which the node looks for below its own folders
+	ID      string // identifies the table in one statement
+	Path    string // the node looks for this below its own folders
 	Version uint64 // see versionOf and markOf
 	Text    *textDescription
 	// These are for a snapshot. Older releases find another Version for it, and so refuse.
@@ -211,7 +211,7 @@ func (c *Cache) Shared(id string) distribute.OpenFile {
 // sharedColumns is a Parquet or Arrow file as a distribute.File.
 type sharedColumns struct {
 	*load.ColumnFile
-	ctx   context.Context // of the statement
+	ctx   context.Context // the context of the statement
 	cache *Cache
 	id    string
 	share func() ([]cluster.Member, error) // runs once, when a scan needs it

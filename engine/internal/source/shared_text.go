@@ -30,11 +30,11 @@ const kindSurvey = "survey files"
 type surveyRequest struct {
 	ID     string
 	Ranges []int
-	Stats  []byte // of all ranges, once they are known
+	Stats  []byte // the statistics of all ranges, once they are known
 }
 
 const (
-	rangeBytes = 8 << 20 // at most
+	rangeBytes = 8 << 20 // the largest size of a range
 	rangeUnit  = 48      // divides the number of ranges, so that most clusters get equal shares
 )
 
@@ -43,7 +43,7 @@ type textLayout struct {
 	version uint64
 	size    int64
 	schema  *sor.Schema
-	report  *sor.Report // of no rows: it has the columns, and the warnings about the whole
+	report  *sor.Report // has no rows, but the columns and the warnings about the whole
 }
 
 // layoutOf infers the schema from the rows of a sample, or from all. It returns nil if the files
@@ -62,7 +62,7 @@ func (c *Cache) layoutOf(ctx context.Context, s *sample, version uint64, all boo
 	if err != nil || l.schema.Layout.Absent != nil || l.schema.Layout.OpenRows && l.schema.First {
 		return nil
 	}
-	l.schema.Layout.OpenRows = false // if it is only a guess; a range fails if its last row does not end
+	l.schema.Layout.OpenRows = false // a guess does not count; a range fails if its last row does not end
 	o.Schema, o.From = l.schema, l.size
 	if l.report, _, err = in.Read(ctx, o, nil); err != nil {
 		return nil

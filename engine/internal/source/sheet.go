@@ -12,7 +12,7 @@ import (
 // sheetText is the text of a sheet of a workbook, while a statement holds it. A sample and a stream
 // can then read it like a CSV, and the workbook is unpacked only once.
 type sheetText struct {
-	stamp sor.Stamp // of the workbook
+	stamp sor.Stamp // the stamp of the workbook
 	in    atomic.Pointer[sor.Input]
 }
 

@@ -16,12 +16,12 @@ import (
 // The filters of that plan choose the files, and the query is bound again to these.
 type snapshot struct {
 	*lakehouse.Snapshot
-	ctx context.Context // in which its files are found
+	ctx context.Context // the files are found in this context
 
 	planned bool             // filter and limit are known
 	filter  lakehouse.Filter // nil for all files
 	limit   int64            // the number of rows that suffice, or 0
-	earlier []Table          // with the files of earlier queries of the statement
+	earlier []Table          // the tables with the files of earlier queries of the statement
 }
 
 // describedFiles is the number of files up to which DESCRIBE reads their statistics.

@@ -10,8 +10,8 @@ const (
 	withLargerSample                     // bind to more rows, once the first were not like the others
 	asShared                             // let all nodes read it
 	asStream                             // run the plan while it is parsed
-	withTimesAsNumbers                   // in that stream
-	withSampleShapes                     // in that stream, expect the nested types of the sample
+	withTimesAsNumbers                   // read the times of that stream as numbers
+	withSampleShapes                     // expect the nested types of the sample in that stream
 	asProjection                         // load only the columns in use, or take those that the cache has
 
 	// whole is the last state: load all rows and columns.
@@ -35,7 +35,7 @@ const (
 	otherShapes                     // the stream has found other shapes, which the file now has
 	otherTimes                      // the stream has found times that the scale of the sample has no numbers for
 	otherTypesEarly                 // the stream has found other types, in rows that a larger sample would have
-	streamFailed                    // in any other way
+	streamFailed                    // the stream failed in any other way
 )
 
 // after returns the state after an event, and whether the file's table is of no more use.

@@ -30,13 +30,13 @@ type stream struct {
 	file    *file
 	used    []int // the columns that the bound plan uses
 	maxRows int64 // rows to read, about; 0 for all
-	strings bool  // its times are not read as numbers
+	strings bool  // times are not read as numbers
 
 	mu     sync.Mutex
-	stats  map[int][]column.Stats // of the chunks so far, by their numbers, for each column that is read
-	rows   int64                  // of these
-	report *sor.Report            // of the last read, or of its rows so far if the query ended it
-	err    error                  // of the last read
+	stats  map[int][]column.Stats // the statistics of the read columns, by the numbers of the chunks so far
+	rows   int64                  // the rows in those chunks
+	report *sor.Report            // the report of the last read, or of its rows so far if the query ended it
+	err    error                  // the error of the last read
 }
 
 var (
@@ -79,7 +79,7 @@ func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, 
 	o.Use.Shapeless = leaves.shapeless
 	o.ChunkRows, o.Use.Borrows = streamRows, true
 	if s.maxRows > 0 {
-		o.Threads = 1 // so the query has seen all rows before the limit is reached
+		o.Threads = 1 // one thread shows the query all rows before the limit is reached
 	}
 	o.Use.Stopped = func(r *sor.Report) { s.report = r }
 	s.stats, s.rows = map[int][]column.Stats{}, 0

@@ -24,10 +24,10 @@ type textDescription struct {
 	Some    []int // the numbers of the files that are read, or nil for all; see fileSet
 	Among   bool
 	Schema  *sor.Schema
-	Fields  []column.Field // with those from directories
-	Size    int64          // of the text of all files
+	Fields  []column.Field // includes the columns from directories
+	Size    int64          // the size of the text of all files
 	Ranges  int
-	Cols    []int // those of Fields that the query uses
+	Cols    []int // the Fields that the query uses
 }
 
 // textOptions hides the fields of sor.Options that JSON cannot express, and that a query never
@@ -62,7 +62,7 @@ type textTable struct {
 	cuts   []sor.Slice
 	text   func() (*text, error) // opens the files once
 	parsed *parsedRanges
-	stats  [][]column.Stats // by range, for each of cols; nil before the survey
+	stats  [][]column.Stats // the statistics by range, for each of cols; nil before the survey
 
 	kinds   sqltype.Kinds    // only on the coordinator
 	readers []cluster.Member // likewise
@@ -238,11 +238,11 @@ func (c *textCursor) Read(ctx context.Context, r, col int, rows []int32) (a *col
 // parsedRanges is the cache of the ranges of some text files that this node has parsed.
 type parsedRanges struct {
 	key   string
-	cache *Cache // whose mu guards the fields below
+	cache *Cache // the cache's mu guards the fields below
 
-	columns map[[2]int]parsedColumn // by range and column; nil if it has left the Cache
+	columns map[[2]int]parsedColumn // the key is a range and a column; nil after eviction
 	bytes   int64
-	used    int // as in cached
+	used    int // see cached.used
 }
 
 type parsedColumn struct {

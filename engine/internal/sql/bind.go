@@ -34,7 +34,7 @@ type Bound struct {
 	// value. It is nil if a value was used in another way.
 	Args map[*plan.Const]int
 
-	Changes *Changes // of the query of a Change
+	Changes *Changes // nil unless the query is that of a Change
 }
 
 // Bind resolves the names of a query with a catalogue, and returns its typed plan. The plan is not

@@ -156,7 +156,7 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	v, err := eval.Constant(x)
 	if err != nil {
 		return nil, b.Wrap(tok, "", err)
-	} else if f == function.BuiltIn("NOW") && (b.isStrict() || b.hasVersions()) { // with microseconds
+	} else if f == function.BuiltIn("NOW") && (b.isStrict() || b.hasVersions()) { // NOW() has microseconds then
 		v.Str = time.Now().UTC().Format(time.DateTime + ".999999")
 	}
 	if session := b.cat.Session(); session != nil {
@@ -335,14 +335,14 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 		return r
 	}
 	sum := call(parts[0], x)
-	for _, p := range parts[1:] { // as one number: DAY_HOUR is 3112
+	for _, p := range parts[1:] { // the parts form one number: DAY_HOUR is 3112
 		scale := int64(100)
 		if p == "MICROSECOND" {
 			scale = 1_000_000
 		}
 		sum = call("+", call("*", sum, &plan.Const{Value: column.IntValue(scale)}), call(p, x))
 	}
-	if unit == "TIMEZONE" { // in seconds
+	if unit == "TIMEZONE" { // the offset counts seconds
 		sum = call("+", call("*", sum, intConst(3600)), call("*", call("TIMEZONE_MINUTE", x), intConst(60)))
 	}
 	if unit == "DOW" { // 0 for Sunday, but DAYOFWEEK counts from 1

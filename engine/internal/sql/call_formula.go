@@ -13,7 +13,7 @@ import (
 // sqlFormula is a function, or its variant in a dialect, that is written with other functions.
 type sqlFormula struct {
 	call string // the name of the function, and not an alias, with the parameters
-	body string // in the standard dialect
+	body string // an expression in the standard dialect
 	// applies is nil, or tells the calls that the formula stands for.
 	applies func(e *ast.Call, args []plan.Expr) bool
 }

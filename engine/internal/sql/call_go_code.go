@@ -27,7 +27,7 @@ type Condition struct {
 // FlatMap adds a column with the values that Func makes of each row.
 type FlatMap struct {
 	Func    *function.Flat
-	Columns []string // of its input
+	Columns []string // the names of the input columns
 	Name    string
 }
 

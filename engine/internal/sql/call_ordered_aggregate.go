@@ -209,7 +209,7 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	if e.Separator != nil {
 		g.Separator, _ = b.stringOf(e.Separator)
 	} else if len(args) == 2 && f == function.GroupConcat {
-		isSeparator := !strings.EqualFold(e.Written, "group_concat") // which also joins several values
+		isSeparator := !strings.EqualFold(e.Written, "group_concat") // GROUP_CONCAT also joins several values
 		if isConstant(args[1]) && (isSeparator || b.hasTyped(written[1])) {
 			v, _ := b.constant(written[1], inner)
 			args[1] = &plan.Const{Value: v}

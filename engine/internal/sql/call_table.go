@@ -26,14 +26,14 @@ type binding struct {
 	function  *function.Func
 	aggregate *function.Aggregate
 	window    *function.Aggregate
-	bind      bindCall // for plain calls; it returns nil if it does not take the arguments
+	bind      bindCall // binds plain calls; returns nil if it does not take the arguments
 	same      string   // the parser puts this name in place of the written one
 
 	native string // see sameIn
 
 	early  []bindCall     // come first, and see every call, also with OVER, FILTER or DISTINCT
-	infer  inferCall      // in place of the types that the overloads ask for
-	domain sqltype.Domain // of the result, if that can be in it
+	infer  inferCall      // replaces the types that the overloads ask for
+	domain sqltype.Domain // the domain of the result, if that can be in it
 
 	// These stand under the name of a function, and not under its aliases.
 	scalar    bindScalar

@@ -15,9 +15,9 @@ import (
 // typedFunction is a function that is declared as in PostgreSQL: its parameters have types, which
 // literals in quotes take, and may have names and defaults.
 type typedFunction struct {
-	kernel string // for function.OfPostgres
+	kernel string // the name for function.OfPostgres
 	params []parameter
-	result sqltype.Type // of the kernel
+	result sqltype.Type // the result type of the kernel
 	then   string       // "", or a formula of that result, which it calls a
 }
 
@@ -124,7 +124,7 @@ func (b *binder) bytesArgument(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 		return nil, nil
 	case !b.Dialect.Rules().TextsOfServer:
 		return x, nil
-	case call != nil && call.Func.Name == "SHA256": // in PostgreSQL, it returns bytes
+	case call != nil && call.Func.Name == "SHA256": // PostgreSQL's SHA256 returns bytes
 		return plan.NewCallOf(function.BuiltIn("UNHEX"), x)
 	case b.isQuoted(x):
 		x, err := b.toBytea(x)

@@ -25,8 +25,8 @@ type Changes struct {
 	ID        int           // the column with the id of the row to delete, or NULL; -1 if none is deleted
 	Writes    int           // the BOOL column that says whether a row is written; -1 if Width decides
 	Repeats   bool          // an id may come twice, and counts once; otherwise that is an error
-	Unchanged []bool        // by column of the table: all new rows have stored values in it; may be nil
-	Kinds     sqltype.Kinds // by column of the table: those of the new rows
+	Unchanged []bool        // marks the columns in which all new rows have stored values; may be nil
+	Kinds     sqltype.Kinds // the kinds of the new rows, by column of the table
 	// Patched is nil, or has the columns of the table for which Target.Patches has returned true. Rows
 	// with an id then need no values in the others. If no row does, Width counts only these columns.
 	Patched []int
@@ -34,7 +34,7 @@ type Changes struct {
 	// Reads means that an UPDATE, a DELETE or RETURNING uses columns of the table.
 	Reads bool
 
-	Guaranteed []bool // by key of the table: the new rows cannot violate it; may be nil
+	Guaranteed []bool // marks the keys that the new rows cannot violate; may be nil
 	// InsertedKey is nil, or the columns with a key of the inserted rows, and NULLs in the others. It
 	// is an error if two have the same.
 	InsertedKey []int
@@ -53,7 +53,7 @@ type Changes struct {
 // changedRows is what the body of a Change binds to. Its expressions refer to from.
 type changedRows struct {
 	from        *rel
-	values      []plan.Expr // by column of the table: the new value, or the old one if none is written
+	values      []plan.Expr // each column's new value, or the old one if none is written
 	given       []int       // the columns for which an INSERT has values; nil for DEFAULT VALUES
 	id          plan.Expr   // nil if no row is deleted
 	writes      plan.Expr   // nil if onlyDeletes decides
@@ -68,7 +68,7 @@ type changedRows struct {
 	keys        [][]plan.Expr
 	candidate   plan.Expr
 	others      []int // the columns of from that RETURNING sees besides those of the table
-	tableFirst  bool  // in RETURNING, * and the names of its columns mean the table alone
+	tableFirst  bool  // RETURNING's * and column names mean the table alone
 }
 
 // changeBody binds what a Change does to its rows. An upsert is bound as a MERGE.

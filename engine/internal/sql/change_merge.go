@@ -14,8 +14,8 @@ import (
 type action struct {
 	when   ast.Matching
 	cond   plan.Expr   // may be nil
-	values []plan.Expr // of the row that it writes, or nil
-	acts   bool        // it is not DO NOTHING
+	values []plan.Expr // the row that the action writes, or nil
+	acts   bool        // the action is not DO NOTHING
 }
 
 func (b *binder) mergeInto(m *ast.Merge) (*changedRows, error) {

@@ -37,7 +37,7 @@ func (b *binder) withSourceColumns(w ast.Branch, cols []scopeCol, source *rel, k
 		i += width + 1
 		isKey := func(p pair) bool { return p.left == of[k] && p.right == i }
 		if w.Set != nil && of[k] == b.Target.Identity && slices.ContainsFunc(keys, isKey) {
-			continue // it has that value already, and may refuse to be set
+			continue // the column has that value already, and may refuse to be set
 		}
 		var x plan.Expr = columnOf(cols, i)
 		if cols[i].null {

@@ -56,7 +56,7 @@ func (b *binder) update(u *ast.Update) (_ *changedRows, err error) {
 	r = b.asTarget(r)
 	rows := &changedRows{id: columnOf(r.cols, width), onlyDeletes: u.Set == nil, repeats: u.Set == nil && u.Join != nil}
 	if u.Join == nil && len(r.cols) == width+1 {
-		r.cols = r.cols[:width] // so that messages name columns without their table
+		r.cols = r.cols[:width] // messages then name columns without their table
 	} else if u.Join != nil {
 		join := *u.Join
 		join.Left = boundFrom{rel: r}

@@ -15,7 +15,7 @@ import (
 
 // asDeclared returns x in the type that sqltype.Type.AsNumber gives it.
 func (b *binder) asDeclared(x plan.Expr) plan.Expr {
-	_, isChoice := x.(*plan.Case) // its results have been converted
+	_, isChoice := x.(*plan.Case) // the results of a CASE are converted already
 	if isChoice || !b.Dialect.Rules().DeclaredNumbers {
 		return x
 	}
@@ -27,7 +27,7 @@ func (b *binder) asDeclared(x plan.Expr) plan.Expr {
 	case !to.IsNested():
 		b.hasUBigInts = b.hasUBigInts || to.Domain == sqltype.UBigInt
 		return plan.OfDigits(x, to)
-	case isColumn: // so that its paths still find their leaves
+	case isColumn: // paths find their leaves only in a column
 		c := *col
 		c.Kind = to.Kind
 		return &c
@@ -116,7 +116,7 @@ func (b *binder) toDeclared(e *ast.Cast) *ast.Cast {
 	if t.AsNumber().Of == column.Decimal {
 		t.Type, cast.Type = t.AsNumber().Base(), &t
 	}
-	if !b.isStrict() && !b.Dialect.Rules().SizedCasts { // its precision sets no limit
+	if !b.isStrict() && !b.Dialect.Rules().SizedCasts { // the precision sets no limit
 		t.Size = 0
 	}
 	return &cast

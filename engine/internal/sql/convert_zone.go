@@ -20,7 +20,7 @@ import (
 // sessionZone is the zone in which a statement is bound. It is zero without the rule SessionZones.
 // The body of a formula has that of its call.
 type sessionZone struct {
-	name  string // as package times has it
+	name  string // the name in package times
 	rules *syntax.Rules
 }
 
@@ -113,7 +113,7 @@ func (b *binder) inZoneWith(x plan.Expr, to sqltype.Type, style function.TimeSty
 	case isText(x):
 		return plan.ReadTimes(x, to, z.name, style)
 	case !z.shifts() || !from.Shown().IsTime() || from.IsInstant() == to.IsInstant():
-	case b.isGoTime(x): // to is an instant
+	case b.isGoTime(x): // the target is an instant
 		return plan.WithKind(x, sqltype.Instant)
 	case to.IsInstant():
 		return constantIf(constant, plan.InstantOf(x, z.name))
@@ -139,7 +139,7 @@ func (z sessionZone) partsInZone(x plan.Expr, to sqltype.Type) plan.Expr {
 	}
 	texts := z.withOffsets(x)
 	read := plan.ReadTimes(texts, to, z.name, z.rules.TimeStyle)
-	if texts != x { // their offsets are those of the zone, so nothing is lost
+	if texts != x { // the offsets are those of the zone, so nothing is lost
 		return plan.Try(read, texts)
 	}
 	return read

@@ -120,7 +120,7 @@ func (b *binder) writtenRows(name string, l, r []plan.Expr, at int) (plan.Expr, 
 	case name[0] == '>':
 		l, r = r, l
 	}
-	var before plan.Expr = &plan.Const{Value: column.BoolValue(len(name) == 2)} // of equal rows
+	var before plan.Expr = &plan.Const{Value: column.BoolValue(len(name) == 2)} // the result for equal rows
 	for i := range slices.Backward(l) {
 		less, err := b.compare("<", l[i], r[i], at)
 		if err != nil {

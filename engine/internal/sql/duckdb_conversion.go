@@ -86,7 +86,8 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	}
 	if try {
 		y = plan.Try(cmp.Or(bareCast(y, from, ""), y), from)
-	} else if (c.IsNested() || c.IsExact() && c.Of != column.Decimal) && isText(from) { // these have no strict variants
+	} else if (c.IsNested() || c.IsExact() && c.Of != column.Decimal) && isText(from) {
+		// Such casts have no strict variants.
 		y = orFailure(y, from, b.TextOf(c))
 	}
 	if c.IsList() {

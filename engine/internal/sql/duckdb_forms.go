@@ -263,7 +263,8 @@ func (b *binder) enumCall(e *ast.Call, n int, body string, sc *scope) (plan.Expr
 	if err != nil {
 		return nil, err
 	}
-	return plan.InDomain(x, sqltype.IntegerOf(bits.Len(uint(len(labels))|1), true).Kind), nil // if it is a code
+	// Only a code gets the domain.
+	return plan.InDomain(x, sqltype.IntegerOf(bits.Len(uint(len(labels))|1), true).Kind), nil
 }
 
 func allMatches(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {

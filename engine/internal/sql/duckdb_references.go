@@ -178,7 +178,7 @@ func (b *binder) itemPositions(text string, n ast.Node) (at []int) {
 		for i, it := range n.Items {
 			_, star := it.X.(*ast.Star)
 			if call, ok := ast.Bare(it.X).(*ast.Call); star || it.Columns != nil || ok && b.isUnnest(call) {
-				break // it may be several columns
+				break // the item may be several columns
 			}
 			if strings.EqualFold(b.TextOf(it.X), text) || it.Alias != nil && strings.EqualFold(it.Alias.Name, text) {
 				return []int{i}

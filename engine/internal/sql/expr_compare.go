@@ -381,7 +381,7 @@ func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 			b.decimalsInList(list, toks)
 		}
 		return b.inList(x, list, func(i int) int { return toks[i] }, at)
-	case list != nil: // of an empty slice
+	case list != nil: // the parameter is an empty slice
 		return &plan.Const{Value: column.BoolValue(false)}, nil
 	}
 	list, err := b.exprs(items, sc)

@@ -56,7 +56,7 @@ func (b *binder) stringOf(l *ast.Literal) (text string, ok bool) {
 type constantList struct {
 	consts []plan.Const
 	toks   []int
-	left   sqltype.Type // that of the left side
+	left   sqltype.Type // the type of the left side
 }
 
 // inConstants returns the values of the right side of IN, and the token of each, if it has a long
@@ -136,7 +136,7 @@ func (b *binder) convertInList(c *plan.Const, a syntax.Arg, i int, left sqltype.
 	}
 	switch {
 	case c.Value.Type != column.String:
-	case left.Sub == sqltype.Blob: // it has no escapes
+	case left.Sub == sqltype.Blob: // the value has no escapes
 		c.Kind = blobType.Kind
 	case left.IsInstant() && isGoTime(a):
 		c.Kind = sqltype.Instant

@@ -15,7 +15,7 @@ import (
 // open until it has a type, and so is an expression whose type depends only on open parameters. The
 // first context decides.
 type inference struct {
-	types []sqltype.Type // by parameter; sqltype.Unknown while it is open
+	types []sqltype.Type // each parameter's type; sqltype.Unknown while it is open
 	seen  map[ast.Expr]bool
 }
 

@@ -59,7 +59,7 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(date), "",
 			"INTERVAL needs a date such as '2020-12-31', not %s", plan.TypeName(d))
 	}
-	if b.Dialect.Rules().TimesPassMidnight && plan.IsLength(d) { // its times go on after midnight
+	if b.Dialect.Rules().TimesPassMidnight && plan.IsLength(d) { // such times go on after midnight
 		d = plan.WithKind(d, sqltype.Interval)
 	}
 	unit := iv.Hi

@@ -100,7 +100,7 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 			return nil, b.Errorf(tok, fmt.Sprintf("write CONVERT_TZ(%s, %s, %s)", first.Args[1], first.Args[0], zone), "AT TIME ZONE takes a time in UTC, and this is one in %s", first.Args[0])
 		}
 	}
-	if _, ok := zone.(*plan.Const); ok { // so that the error has a position
+	if _, ok := zone.(*plan.Const); ok { // a trial gives the error a position
 		trial, err := plan.NewCallOf(function.InZone, zone, &plan.Const{Value: column.StringValue("2000-01-01")})
 		if err == nil {
 			_, err = eval.Constant(trial)

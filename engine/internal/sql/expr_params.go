@@ -95,7 +95,7 @@ func (b *binder) warnOfArg(text string) {
 func (b *binder) castArg(x plan.Expr, t sqltype.Type) plan.Expr {
 	a, _ := b.openArg(x)
 	x = b.argAs(x, t)
-	if a.IsBytes() && t.Is(blobType) { // they have no escapes
+	if a.IsBytes() && t.Is(blobType) { // bytes have no escapes
 		return plan.WithKind(x, blobType.Kind)
 	}
 	if b.isOpenArg(x) {

@@ -45,7 +45,7 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 		if sc.hasTable(names[1]) {
 			used = len(names)
 		}
-		x, err = first(used) // its error
+		x, err = first(used) // the call repeats the error
 	}
 	for i := used; i < len(names) && err == nil; i++ {
 		x, err = b.member(x, names[i], n.Lo+2*i)
@@ -133,7 +133,7 @@ func (s *selectBinder) starOf(e *ast.Star, sc *scope) (items []item, err error) 
 	}
 	x, err := s.expr(e.Of, sc)
 	if err != nil && e.Table != "" {
-		return s.star(e) // its error
+		return s.star(e) // star reports the error
 	} else if err != nil {
 		return nil, err
 	}

@@ -75,7 +75,7 @@ func (b *binder) typedParam(i int, sc *scope) plan.Expr {
 		a = TypedArg(a.Value, b.inference.types[a.Index])
 	}
 	c := &plan.Const{Value: a.Value, Kind: a.Kind}
-	if a.Kind.AnyScale && a.Value.Str != "" { // its digits may only state a display scale
+	if a.Kind.AnyScale && a.Value.Str != "" { // the digits may only state a display scale
 		c = decimalConst(a.Value)
 	}
 	b.fromArgs[c] = i

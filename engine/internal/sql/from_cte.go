@@ -122,7 +122,7 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 		return b.keyedRecursion(w, first, last, outer)
 	}
 	known := maps.Clone(b.ctes)
-	for all := first; ; b.ctes = maps.Clone(known) { // until the types of the columns stay the same
+	for all := first; ; b.ctes = maps.Clone(known) { // repeat until the types of the columns stay the same
 		working := &plan.Working{Name: w.Name.Name, Schema: plan.SchemaOf(all.node)}
 		self, err := b.rename(&rel{node: working, cols: all.cols}, w.Name, w.Columns)
 		if err != nil {

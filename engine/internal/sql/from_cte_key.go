@@ -30,7 +30,7 @@ func (b *binder) keyedRecursion(w *ast.With, first *rel, step ast.SetOperand, ou
 		return nil, err
 	}
 	known := maps.Clone(b.ctes)
-	for ; ; b.ctes = maps.Clone(known) { // until the types of the columns stay the same
+	for ; ; b.ctes = maps.Clone(known) { // repeat until the types of the columns stay the same
 		cols := all.cols
 		working := &plan.Working{Name: w.Name.Name, Schema: plan.SchemaOf(withRole(all.node, roleNew))}
 		self, err := b.keyedTables(w, working, cols, step)

@@ -20,7 +20,7 @@ func (b *binder) round(q ast.Node, working *plan.Working, outer *scope) (*rel, e
 	d := redrawer{working: working, inSubqueries: !b.Dialect.Rules().SubqueriesDrawOnce, done: map[plan.Node]plan.Node{}}
 	for w, cte := range b.ctes {
 		isOutside := w.Name.Lo < q.Place().Lo || w.Name.Lo > q.Place().Hi
-		if isOutside && cte.rel != nil { // it is one table for all rounds
+		if isOutside && cte.rel != nil { // the CTE is one table for all rounds
 			d.done[cte.rel.node] = cte.rel.node
 		}
 	}

@@ -111,7 +111,7 @@ func lacksFrom(n ast.Node) bool {
 // are indexes in the columns of the join.
 type pair struct {
 	left, right, tok int
-	isLast           bool // in USING
+	isLast           bool // the pair is the last in USING
 }
 
 // pairs returns the columns that the join e of l and r merges, in the order of l. tok is the word
@@ -139,7 +139,7 @@ func (b *binder) pairs(l, r *rel, e *ast.Join, tok int) ([]pair, error) {
 		}
 	}
 	if len(ps) > 0 {
-		rank := make([]int, len(l.cols)) // in *, from 1
+		rank := make([]int, len(l.cols)) // each column's position in *, from 1
 		for at, i := range l.starIndexes() {
 			rank[i] = at + 1
 		}

@@ -34,7 +34,7 @@ type boundFrom struct {
 type pivotCell struct {
 	ast.Span
 	x, cond ast.Expr
-	number  *plan.Column // as in pivoted
+	number  *plan.Column // see pivoted
 }
 
 // pivot binds a PIVOT as a SELECT with a pivotCell for each column.
@@ -182,7 +182,7 @@ func (b *binder) hasValue(key, value ast.Expr, sc *scope) (conds []ast.Expr, err
 		}
 		equal := &ast.Compare{Span: keys[i].Place(), Op: "<=>", Left: keys[i], Right: v}
 		if _, known := v.(*ast.Value); known || ast.LiteralOf(v, ast.String) != nil {
-			equal.Op = "=" // it is not NULL, and this is faster
+			equal.Op = "=" // the value is not NULL, and this is faster
 		}
 		conds = append(conds, equal)
 	}

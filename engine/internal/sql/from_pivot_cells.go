@@ -83,7 +83,7 @@ func numberedValues(keys []plan.Expr, rows [][]column.Value) (values *plan.Value
 		var text []byte
 		for _, v := range row {
 			if v.Float == 0 {
-				v.Float = 0 // not -0
+				v.Float = 0 // -0 becomes 0
 			}
 			text = fmt.Appendf(text, "%t %d %b %q", v.Valid, v.Int, v.Float, v.Str)
 		}

@@ -36,7 +36,7 @@ func (b *binder) columnList(at int) (*rel, error) {
 		if errors.Is(err, ErrNoTable) {
 			return nil, nil // dropped meanwhile
 		}
-		if err != nil && b.ctx.Err() == nil && !slices.Contains(b.cat.Names(), name) { // it is attached
+		if err != nil && b.ctx.Err() == nil && !slices.Contains(b.cat.Names(), name) { // the table is attached
 			b.warnings = append(b.warnings, "the columns of "+name+" cannot be listed: "+err.Error())
 			return nil, nil
 		}

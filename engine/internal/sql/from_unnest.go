@@ -25,7 +25,7 @@ func (b *binder) listTable(e *ast.Source, call *ast.Call, name string, outer *sc
 		written, _ = call.Args[0].(*ast.List)
 	}
 	switch {
-	case written != nil && written.Items != nil: // its values need not become JSON, and may be rows
+	case written != nil && written.Items != nil: // the values need not become JSON, and may be rows
 		if r, err = b.values(written.Items, outer); err == nil {
 			r.cols[0].name = name
 		}

@@ -39,7 +39,7 @@ func (b *binder) unpivot(u *ast.Unpivot, outer *scope) (*rel, error) {
 	out := &rel{}
 	var kept []plan.Expr
 	for _, i := range s.starCols {
-		b.noteColumn(&in.cols[i], u.Lo, false) // its name may become a value
+		b.noteColumn(&in.cols[i], u.Lo, false) // the column's name may become a value
 		c := in.cols[i]
 		if !used[i] {
 			c.table, c.stored = "", nil
@@ -62,7 +62,7 @@ func (b *binder) unpivot(u *ast.Unpivot, outer *scope) (*rel, error) {
 	all := &plan.Union{}
 	for _, row := range rows {
 		p := &plan.Project{Input: in.node, Exprs: slices.Concat(kept, []plan.Expr{&plan.Const{Value: column.StringValue(row.name)}}, row.values), Names: names}
-		if _, ok := in.node.(*plan.Scan); ok { // so that the plan for a wide table stays small
+		if _, ok := in.node.(*plan.Scan); ok { // a narrow scan keeps the plan of a wide table small
 			p, size = narrowScan(p), tableSize
 		}
 		if err := b.charge(row.tok, size+len(names)); err != nil {
@@ -150,7 +150,7 @@ func (s *selectBinder) unpivotRow(items []item, alias *ast.Name) (unpivoted, err
 		switch cols := columnsIn(it.expr); {
 		case alias != nil:
 			names = []string{alias.Name}
-		case it.alias: // of * RENAME
+		case it.alias: // * RENAME has given the name
 			names = append(names, it.name)
 		case len(cols) > 1, len(cols) == 0 && len(items) == 1 && !has[*plan.Param](it.expr):
 			return row, s.Errorf(it.tok, "", "a value of UNPIVOT needs exactly one column, or a name after AS")

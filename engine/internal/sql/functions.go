@@ -55,7 +55,7 @@ func Functions() []FunctionInfo {
 	var fs []FunctionInfo
 	for _, f := range allFunctions() {
 		if f.name == "NEG" {
-			f.name = "-" // as it is written in SQL
+			f.name = "-" // SQL writes it so
 		}
 		fs = append(fs, FunctionInfo{f.name, f.class, f.usage, f.doc})
 	}
@@ -80,7 +80,7 @@ func nameIn(usage string) string {
 // definer collects the entries of functions_derived.go.
 type definer struct {
 	all   []builtIn
-	class string // of the next entries
+	class string // the class of the next entries
 }
 
 // add adds the function whose name begins usage.

@@ -74,7 +74,7 @@ func (d *definer) addIntervals() {
 
 // countingNulls defines NUM_NULLS, or with negate NUM_NONNULLS.
 func countingNulls(negate bool) binding {
-	const mostArguments = 100 // as in PostgreSQL
+	const mostArguments = 100 // PostgreSQL has the same limit
 	as := withArgs(1, mostArguments, func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
 		args, err := b.exprs(e.Args, sc)
 		var sum plan.Expr = intConst(0)

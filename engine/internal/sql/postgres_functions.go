@@ -43,7 +43,7 @@ func postgresFormulas() []sqlFormula {
 
 // postgresCall binds a call by one of postgresFormulas, or returns nil.
 func (f sqlFormula) postgresCall(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
-	isCondition := e.Name == "REGEXP_MATCHES" && !sc.mayUnnest() // as in the other dialects
+	isCondition := e.Name == "REGEXP_MATCHES" && !sc.mayUnnest() // the other dialects mean this
 	if f.arity() != len(e.Args) || isCondition {
 		return nil, nil
 	}
@@ -162,7 +162,7 @@ func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, e
 	hasValue := strings.HasPrefix(call.Name, "JSON_ARRAY_ELEMENTS") && e.Columns == nil
 	r, err := b.query(&ast.Select{Span: call.Span, Items: []*ast.Item{item}}, outer)
 	if err == nil && hasValue && item.Alias.Name != "value" {
-		x := plan.ColumnsOf(r.node)[0] // it is called value, and the name of the table stands for it
+		x := plan.ColumnsOf(r.node)[0] // the column is called value, and the name of the table stands for it
 		r = relOf(&plan.Project{Input: r.node, Exprs: []plan.Expr{x, x}, Names: []string{"value", item.Alias.Name}})
 		r.star = []int{0}
 	}
@@ -193,7 +193,7 @@ func (b *binder) arrayInText(x plan.Expr, t sqltype.Type) (plan.Expr, error) {
 	oid, _ := pgtype.Of(t)
 	var losses loss.Tally
 	v, kind, err := pgtype.NewDecoder(oid, false, "an array", &losses).InZone(b.zone.name).Decode([]byte(c.Value.Str))
-	if err == nil && t.Elem().Of == column.Decimal && t.Elem().IsWide() { // with all digits
+	if err == nil && t.Elem().Of == column.Decimal && t.Elem().IsWide() { // NUMERIC keeps all digits
 		return plan.ConvertNested(x, sqltype.ListOf(sqltype.Numeric))
 	}
 	b.warnings = append(b.warnings, losses.Warnings()...)

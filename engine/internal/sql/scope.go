@@ -16,23 +16,23 @@ import (
 
 // scope has the names that an expression can use.
 type scope struct {
-	outer  *scope // for a subquery: the enclosing scope
+	outer  *scope // the scope around a subquery
 	cols   []scopeCol
-	index  columnIndex // of cols
-	clause clause      // in which the expression stands
+	index  columnIndex // an index of cols
+	clause clause      // the clause in which the expression stands
 
 	aggs    *aggregates // collects the aggregates; nil if they are not allowed
 	windows *windows    // collects the calls with OVER; nil if they are not allowed
-	over    *over       // of the aggregate that is being bound, or nil
+	over    *over       // the OVER of the aggregate that is being bound, or nil
 	inAgg   bool        // inside the arguments of an aggregate
 	filter  plan.Expr   // the condition of FILTER, for the aggregate that it follows, or nil
-	cell    ast.Expr    // in PIVOT: the condition for the rows that all aggregates see, or nil
-	used    []bool      // in PIVOT: marks the columns that were referenced, or is nil
+	cell    ast.Expr    // PIVOT's condition for the rows that all aggregates see, or nil
+	used    []bool      // marks the columns that a PIVOT has referenced; may be nil
 	aliases []item      // items of the SELECT list that can be used
 	// order decides between a column and an alias of the same name.
 	order        aliasOrder
 	named        []item // items of the SELECT list whose aliases stand for them if nothing else has the name
-	lambdaParams []item // of the lambdas around the expression, the innermost last
+	lambdaParams []item // the parameters of the lambdas around the expression, the innermost last
 	// args collects the expressions of this scope that the subquery in it uses. Each subquery has
 	// a copy of the scope.
 	args      []plan.Expr
@@ -51,9 +51,9 @@ const (
 // scopeCol is a column that can be used. Its index in the scope is that in the operator's input.
 type scopeCol struct {
 	table, name string
-	schema      string // of the table, if that is stored; else ""
+	schema      string // the schema of a stored table, or ""
 	t           sqltype.Type
-	null        bool // it is the constant NULL, which fits any type
+	null        bool // the column is the constant NULL, which fits any type
 	system      bool // table.* leaves it out
 	hidden      bool // USING or NATURAL merged it: its name alone means the other column
 
@@ -200,7 +200,7 @@ func (b *binder) namedItem(sc *scope, name string, at int) (plan.Expr, error) {
 			}
 		}
 		x = b.compacted(x)
-		if it.expr != nil || sc.lambdaParams == nil { // for the next use
+		if it.expr != nil || sc.lambdaParams == nil { // the next use need not bind it
 			sc.named[i].expr = x
 		}
 		switch {

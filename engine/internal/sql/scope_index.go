@@ -11,9 +11,9 @@ import (
 // all columns would take quadratic time.
 type columnIndex struct {
 	of       []scopeCol       // the columns that the maps describe
-	columns  map[string][]int // by foldKey
+	columns  map[string][]int // the keys come from foldKey
 	tables   map[string]bool  // likewise
-	searches int              // so far
+	searches int              // the number of searches so far
 }
 
 // An index pays from this many columns and searches on.

@@ -49,7 +49,7 @@ type selectBinder struct {
 	at        int // the token SELECT
 	before    int // the remainder of maxSize before this SELECT
 
-	source    plan.Node // that of FROM
+	source    plan.Node // the plan of FROM
 	node      plan.Node // the plan so far
 	cols      []scopeCol
 	starCols  []int // the columns of *

@@ -243,7 +243,7 @@ func (b *binder) aggScope(sc *scope, name string, tok int) (*scope, error) {
 	inner := *sc
 	inner.over, inner.filter, inner.windows = nil, nil, nil
 	switch {
-	case sc.over != nil: // its arguments may be aggregates
+	case sc.over != nil: // the arguments of a window function may be aggregates
 		return &inner, nil
 	case sc.inAgg:
 		return nil, b.CodedErrorf(sqlstate.GroupingError, tok, "use a derived table: SELECT MAX(n) FROM (SELECT COUNT(*) n …) x", "aggregates cannot be nested")

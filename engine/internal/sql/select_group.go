@@ -16,7 +16,7 @@ type aggregates struct {
 	names   []string // names of the keys
 	sets    [][]int  // the keys of each grouping set; nil if there is only one
 	list    []plan.Agg
-	cell    *plan.Column // in a PIVOT: see numberCells; may be nil
+	cell    *plan.Column // nil outside a PIVOT; see numberCells
 
 	keyIndex, listIndex plan.Index
 }
@@ -111,7 +111,7 @@ func (s *selectBinder) overGroups(e plan.Expr, a *aggregates) (plan.Expr, error)
 	if x := belowKey(e, a); x != nil {
 		return x, nil
 	}
-	if plan.IsLet(e) && len(a.keys) > 0 { // its body may have keys
+	if plan.IsLet(e) && len(a.keys) > 0 { // the body may have keys
 		if e = plan.Exposing(e, a.keys); !plan.IsLet(e) {
 			return s.overGroups(e, a)
 		}

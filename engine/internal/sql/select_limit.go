@@ -80,7 +80,7 @@ func (b *binder) runNow(x plan.Expr, at int) (column.Value, error) {
 	b.varies = true
 	oneRow := &plan.Values{Rows: [][]column.Value{{}}}
 	values, err := b.cat.Values(b.ctx, &plan.Project{Input: oneRow, Exprs: []plan.Expr{x}, Names: []string{"value"}})
-	if errors.As(err, new(*syntax.Error)) { // it has a position
+	if errors.As(err, new(*syntax.Error)) { // the error has a position
 		return column.Value{}, err
 	} else if err != nil {
 		return column.Value{}, b.at(at, err)

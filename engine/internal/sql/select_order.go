@@ -70,7 +70,7 @@ func (s *selectBinder) orderKey(k orderKey, e ast.Expr, clause clause, sc *scope
 		return err
 	}
 	if k.item < 0 {
-		if _, name := ast.Bare(e).(*ast.Name); !name { // as in GROUP BY and HAVING, columns come before aliases
+		if _, name := ast.Bare(e).(*ast.Name); !name { // columns come before aliases, as in GROUP BY and HAVING
 			defer func(o aliasOrder) { sc.order = o }(sc.order)
 			sc.order = columnFirst
 			if s.aggs.grouped {

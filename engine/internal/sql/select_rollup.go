@@ -13,7 +13,7 @@ import (
 func (a *aggregates) allSets(in plan.Node) plan.Node {
 	parts, again, results := a.twoPhase()
 	u := &plan.Union{Ins: make([]plan.Node, len(a.sets))}
-	var order []int // of the sets, the largest first
+	var order []int // the indexes of the sets, the largest first
 	for i, set := range a.sets {
 		order, a.sets[i] = append(order, i), slices.Compact(slices.Sorted(slices.Values(set)))
 	}

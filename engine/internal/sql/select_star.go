@@ -46,7 +46,7 @@ func (s *selectBinder) changeStar(items []item, a ast.Change, sc *scope) ([]item
 	switch word {
 	case "REPLACE":
 		items[i].expr, err = s.expr(a.X, sc)
-		items[i].alias = true // so that ORDER BY means the new column
+		items[i].alias = true // ORDER BY then means the new column
 	case "RENAME":
 		items[i].name, items[i].alias = a.Alias.Name, true
 	default:

@@ -95,7 +95,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 const (
 	textOnly = iota // nested values become text beside a column of text
 	asFirst         // dates and amounts get spellings that mean the same in the other column
-	asAnchor        // in a recursion, numbers are rounded to its DECIMALs, whose scale would grow
+	asAnchor        // a recursion rounds numbers to the anchor's DECIMALs, whose scale would grow
 )
 
 // isLiteralColumn reports whether a column of n is a literal.

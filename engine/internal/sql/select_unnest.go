@@ -94,7 +94,8 @@ func (b *binder) unnested(e *ast.Call, sc *scope) (x plan.Expr, depth int, err e
 	if x, err = b.asList(x, e.Args[0]); err != nil {
 		return nil, 0, err
 	}
-	if e.Name == subscriptsFunc.Name && len(e.Args) == 2 && b.hasCatalog() && isVector(e.Args[0]) { // not of expandArray
+	if e.Name == subscriptsFunc.Name && len(e.Args) == 2 && b.hasCatalog() && isVector(e.Args[0]) {
+		// The call does not come from expandArray.
 		x, err = b.apply(e.Lo, "-", plan.TypedCall(subscriptsFunc, intType, x), intConst(1))
 		return x, 0, err
 	} else if e.Name == subscriptsFunc.Name {
@@ -153,7 +154,7 @@ func (s *selectBinder) unnestItems(a *ast.Item, e *ast.Call, sc *scope) ([]item,
 	if a.Alias != nil {
 		it.name, it.alias = a.Alias.Name, true
 	} else if written && s.stmt.From == nil && len(s.stmt.Items) == 1 {
-		it.name = strings.ToLower(e.Name) // as in SELECT * FROM UNNEST([1, 2])
+		it.name = strings.ToLower(e.Name) // SELECT * FROM UNNEST([1, 2]) has the same name
 	}
 	items := appendMembers(nil, it, depth, "", slices.ContainsFunc(e.Args, func(arg ast.Expr) bool {
 		named, ok := arg.(*ast.Named)
@@ -189,7 +190,7 @@ func appendMembers(items []item, it item, depth int, prefix string, dotted bool)
 // unnest adds the rows that UNNEST makes in the list and in ORDER BY.
 func (s *selectBinder) unnest() error {
 	var results []plan.Expr
-	s.qualified = nil // it has been applied
+	s.qualified = nil // QUALIFY has been applied
 	s.mapResults(func(e plan.Expr) plan.Expr { results = append(results, e); return e })
 	for n := s.node; n != s.source && len(n.Inputs()) > 0; n = n.Inputs()[0] {
 		if c := outermostUnnests(plan.Exprs(n)); c != nil {

@@ -15,7 +15,7 @@ import (
 // windows collects the calls with OVER of a SELECT while its expressions are bound.
 type windows struct {
 	named []*ast.Window
-	list  []*plan.Window // without inputs
+	list  []*plan.Window // the windows have no inputs yet
 }
 
 // windowRef is a reference to a call, until addWindows replaces it by a column.

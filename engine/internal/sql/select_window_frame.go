@@ -26,7 +26,7 @@ func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 		o.frame.Unit = plan.ByRows
 	}
 	bounds := []*plan.Bound{&o.frame.From, &o.frame.To}
-	var key plan.Expr // of a RANGE with a distance
+	var key plan.Expr // the key of a RANGE with a distance
 	for i, written := range []ast.Bound{f.From, f.To} {
 		n, err := int64(plan.Unbounded), error(nil)
 		switch {
@@ -116,7 +116,7 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 		value, err = b.moved(k.X, key, sign, bound.X, interval, sc)
 	}
 	if err == nil {
-		value = plan.Try(value, key) // its NULL needs no warning
+		value = plan.Try(value, key) // a NULL needs no warning
 	}
 	for _, x := range []*plan.Expr{&key, &value} {
 		if err == nil && (*x).Type() == column.String {
@@ -161,7 +161,7 @@ func (b *binder) moved(written ast.Expr, key plan.Expr, sign string, by ast.Expr
 		return nil, err
 	case !d.Valid || d.Int < 0 || d.Float < 0 || d.Str < zero.Str:
 		return nil, b.Errorf(at.Lo, "", negativeRange)
-	case key.Type() == column.Int && d.Float >= math.MaxUint64: // as FLOATs, the keys would be rounded
+	case key.Type() == column.Int && d.Float >= math.MaxUint64: // FLOATs would round the keys
 		return &plan.Const{Value: column.Null(column.Int)}, nil
 	}
 	value, err := b.expr(&ast.Binary{Span: at, Op: sign, Left: written, Right: by}, sc)

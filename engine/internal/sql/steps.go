@@ -11,13 +11,13 @@ import (
 
 // Steps has what SQL cannot say about the query of a DataFrame, which has a CTE for each step.
 type Steps struct {
-	Materialized []bool // by CTE: it runs while the query is bound
+	Materialized []bool // marks the CTEs that run while the query is bound
 
 	// If Renames is set, the result has columns with exactly these Names, which may be none.
 	Renames bool
 	Names   []string
 
-	IsArgument bool // its rows go to another statement, and are no result
+	IsArgument bool // the rows go to another statement, and are no result
 }
 
 // Runner is a Catalogue that knows how plans run.

@@ -48,7 +48,7 @@ func ResolveRow(ctx context.Context, d syntax.Dialect, text, table string, colum
 		}
 	}
 	for _, name := range candidates {
-		_, _ = b.dotted(sc, name) // it notes the column, if it is one
+		_, _ = b.dotted(sc, name) // dotted notes the column, if it is one
 	}
 	r.sortColumns()
 	return RowExpr{text, q, r.columns}

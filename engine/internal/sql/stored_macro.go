@@ -173,7 +173,7 @@ func (b *binder) macroCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	o, found, err := b.expand(e, sc, false, func(v *binder) (_ outcome, err error) {
 		sc := sc
 		if !sc.inAgg {
-			if sc, err = b.filtered(e, sc); err != nil { // for PIVOT
+			if sc, err = b.filtered(e, sc); err != nil { // a PIVOT filters the aggregates of the macro
 				return outcome{}, err
 			}
 		}

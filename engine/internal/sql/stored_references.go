@@ -16,9 +16,9 @@ import (
 type Resolution struct {
 	query   *syntax.Query
 	result  sqltype.Schema
-	tables  map[string]plan.Table  // also those of views
+	tables  map[string]plan.Table  // includes the tables of views
 	sources map[*ast.Source]string // the stored names of the tables and views in FROM
-	columns []columnUse            // in the order of the text
+	columns []columnUse            // sorted in the order of the text
 	stars   map[ast.Span][]string  // the columns of each plain *, in SQL
 	unnamed map[ast.Span]string    // the names of the items of SELECT lists that have no alias
 }
@@ -26,7 +26,7 @@ type Resolution struct {
 // storedColumn is a column of a table or view in FROM.
 type storedColumn struct {
 	source   *ast.Source
-	name     string // in the table
+	name     string // the name in the table
 	position int
 }
 

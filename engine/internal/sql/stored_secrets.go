@@ -78,7 +78,7 @@ func (f *fileFinder) takesFiles(name string, inFrom bool) bool {
 		return inFrom && !makesRows && !isScalar
 	}
 	if _, known := f.reads[name]; !known {
-		f.reads[name] = true // if it uses itself
+		f.reads[name] = true // the macro may use itself
 		q, files := f.find(text)
 		f.reads[name] = q == nil || len(files) > 0
 	}

@@ -98,7 +98,7 @@ func (r *renamer) keepName(it *ast.Item) {
 	case *ast.Star, *ast.Name:
 		return
 	case *ast.Call:
-		if x.Name == "UNNEST" { // it may make several columns
+		if x.Name == "UNNEST" { // UNNEST may make several columns
 			return
 		}
 	}
@@ -184,7 +184,7 @@ func (r *renamer) sequence(c *ast.Call) {
 		return
 	}
 	literal := syntax.QuoteString(names.Quote(name, function.QuoteIdent))
-	if c.Name == "NEXTVAL" && at > c.Lo { // as PostgreSQL's clients expect it in a default
+	if c.Name == "NEXTVAL" && at > c.Lo { // PostgreSQL's clients expect this form in a default
 		r.edits = append(r.edits, r.Replacing(c.Lo, c.Hi, "nextval("+literal+")"))
 	} else {
 		r.edits = append(r.edits, r.Replacing(at, at, literal))

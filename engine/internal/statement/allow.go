@@ -116,7 +116,7 @@ func (c *Core) inPresent(ctx context.Context, f func(cluster.Snapshot) error) er
 	for {
 		if err := f(c.Node.SnapshotOf(ctx)); !errors.Is(err, cluster.ErrStaleSnapshot) {
 			return err
-		} else if cluster.TxOf(ctx) != nil { // its snapshot stays
+		} else if cluster.TxOf(ctx) != nil { // a transaction keeps its snapshot
 			return fmt.Errorf("%w: %v", cluster.ErrConflict, err)
 		} else if err := limit.Check(err); err != nil {
 			return err

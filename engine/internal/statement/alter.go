@@ -231,7 +231,7 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 	if err != nil {
 		return err
 	}
-	for _, l := range losses.Take() { // of USING
+	for _, l := range losses.Take() { // USING has lost these values
 		if strings.Contains(l.Effect, "NULL") {
 			return lost(l.Example)
 		}

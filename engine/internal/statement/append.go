@@ -31,7 +31,7 @@ type Destination interface {
 
 // AppendColumns are the columns that an appender fills.
 type AppendColumns struct {
-	Table      string // as the user has written it
+	Table      string // the name as the user has written it
 	Absolute   string // see AppendTarget
 	Columns    []column.Field
 	LocalTimes []int                   // see syntax.CopyStream
@@ -54,8 +54,8 @@ type NextRows func(ctx context.Context) (*vector.Batch, error)
 
 // AppendTarget is a table as an appender needs to know it.
 type AppendTarget struct {
-	sqltype.Schema        // as it is stored
-	Absolute       string // its name in any search path
+	sqltype.Schema        // the columns as they are stored
+	Absolute       string // the table's name in any search path
 	Generated      int    // the column that is GENERATED ALWAYS, or -1
 	Locks          bool   // other writers wait for an append
 }

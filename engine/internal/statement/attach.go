@@ -32,7 +32,7 @@ func (a *attachment) release() {
 // attachments are the attached databases of an engine.
 type attachments struct {
 	memory column.Budget
-	used   atomic.Bool // there has been one; until then, names are resolved without the lock
+	used   atomic.Bool // a database was attached once; until then, names are resolved without the lock
 
 	mu  sync.RWMutex
 	all []*attachment

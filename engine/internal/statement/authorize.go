@@ -18,13 +18,13 @@ import (
 func (s *statement) authorize(st syntax.Statement) error {
 	switch st := st.(type) {
 	case *syntax.Summarize, *syntax.ShowChunks, *syntax.SetVariable, *syntax.ExecuteEach,
-		*Fold, *Columns: // they only read
+		*Fold, *Columns: // such statements only read
 	case *syntax.Transaction, *syntax.SetConstraints, *syntax.Set, *syntax.ShowSetting, *syntax.NoOp,
-		*syntax.Prepare, *syntax.Execute, *syntax.Cursor: // they concern only the session
+		*syntax.Prepare, *syntax.Execute, *syntax.Cursor: // such statements concern only the session
 	case *syntax.Describe, *syntax.ShowTables, *syntax.ShowSchemas, *syntax.ShowFunctions, *syntax.ShowDatabases,
-		*syntax.ShowNodes, *syntax.ShowQueries: // they leave out what the role may not see
+		*syntax.ShowNodes, *syntax.ShowQueries: // such statements leave out what the role may not see
 	case *syntax.ChangeRights, *syntax.CreateSchema, *syntax.DropIndex, *syntax.RenameIndex, *syntax.Vacuum,
-		*syntax.Kill, *syntax.DefineRole, *syntax.DropRole, *syntax.GrantRole: // they check the objects that they find
+		*syntax.Kill, *syntax.DefineRole, *syntax.DropRole, *syntax.GrantRole: // all check the objects that they find
 	case *syntax.Select:
 		s.planner.forUpdate = st.Locks()
 	case *syntax.Explain:
@@ -95,7 +95,7 @@ func (s *statement) authorizeDefinition(st syntax.Statement) (err error) {
 	case *syntax.CreateTable, *syntax.CreateTableAs, *syntax.CreateView,
 		*syntax.CreateMaterializedView: // newName and allowReplace check them
 	case *syntax.CreateMacro:
-		if sql.IsBuiltIn(st.Name.Name) { // it would run in the queries of all roles
+		if sql.IsBuiltIn(st.Name.Name) { // the macro would run in the queries of all roles
 			return errNoSuperuser("a macro with the name of a function")
 		}
 		return s.session.AllowCreate(s.ctx, names.Macro, syntax.MacroName(st.Name.Name))
@@ -112,7 +112,7 @@ func (s *statement) authorizeDefinition(st syntax.Statement) (err error) {
 		}
 	case *syntax.RestoreVersion:
 		return s.require(access.Own, names.Table, st.Tables...)
-	case *syntax.Undrop, *syntax.ShowHistory: // they check the tables that they find
+	case *syntax.Undrop, *syntax.ShowHistory: // both check the tables that they find
 	case *syntax.AlterTable:
 		return s.require(access.Own, names.Table, st.Table)
 	case *syntax.Comment:

@@ -41,7 +41,7 @@ type StoredTables interface {
 // HeldTables is the StoredTables of this engine.
 type HeldTables struct {
 	list   []TableInfo
-	tables map[string]*cluster.Table // by name; those that were not handed over
+	tables map[string]*cluster.Table // the tables that were not handed over, by name
 
 	now      cluster.Snapshot
 	warnings []string
@@ -49,7 +49,7 @@ type HeldTables struct {
 
 // HoldAll opens all tables of one snapshot: that of the transaction of ctx, if there is one.
 func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
-	_ = c.Node.Refresh() // after an error, the tables of the last statement are still readable
+	_ = c.Node.Refresh() // the tables of the last statement stay readable after an error
 	stale := new(warnings)
 	ctx = stale.attach(ctx)
 	if err := c.Node.CatchUp(ctx); err != nil {
@@ -223,7 +223,7 @@ func totalRows(snapshot StoredTables) (rows int64) {
 
 // fullBackup is a running BACKUP TO.
 type fullBackup struct {
-	backup.Totals // of what it has copied
+	backup.Totals // counts what is copied
 
 	to       *cluster.Node
 	progress backup.Progress

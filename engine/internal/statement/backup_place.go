@@ -49,7 +49,7 @@ func tryBackupInto(ctx context.Context, place string, from Source) (*Result, err
 		return nil, err
 	}
 	defer snapshot.Release()
-	taken := time.Now() // so that the backup has nothing later than its time
+	taken := time.Now() // the backup must have nothing later than its time
 	p, err := backup.Create(ctx, place)
 	if err != nil {
 		return nil, err

@@ -15,10 +15,10 @@ import (
 // it uploads the file of a LOAD, and COPY returns its rows for the client to write.
 type Client struct {
 	Addr      string
-	NodeAddr  string       // for inet_server_addr()
-	ProcessID uint32       // for pg_backend_pid()
-	TLS       bool         // for pg_stat_ssl
-	Folders   load.Folders // of the node, from which a statement may read if it says so
+	NodeAddr  string       // the value of inet_server_addr()
+	ProcessID uint32       // the value of pg_backend_pid()
+	TLS       bool         // pg_stat_ssl shows this
+	Folders   load.Folders // the folders of the node, from which a statement may read if it says so
 	Upload    *Upload      // nil if the client has not sent a file
 	// Backup is nil, or returns the stream of its RESTORE. Reading fails when ctx ends.
 	Backup func(ctx context.Context) io.Reader

@@ -12,7 +12,7 @@ import (
 
 // Connection is that of a client of PostgreSQL's protocol, as pg_stat_activity shows it.
 type Connection struct {
-	Session           *Session // after its Login
+	Session           *Session // the session has logged in
 	Cancel, Terminate func()   // end its running statement, or all of it
 
 	begun time.Time

@@ -89,7 +89,7 @@ func (d *definition) addStrict(a syntax.Alteration) (err error) {
 		return d.codedErrorf(sqlstate.DuplicateObject, a.Name, "", "%s has a constraint or an index %s already", d.table, a.Name.Name)
 	case len(d.Keys)+len(d.Checks)+len(d.ForeignKeys)+len(d.Indexes) >= maxConstraints:
 		return d.codedErrorf(sqlstate.ProgramLimitExceeded, a.Name, "", "a table can have %d keys, indexes and constraints", maxConstraints)
-	case a.Action == syntax.AddIndex && !d.Strict: // it would have no effect but to make the table strict
+	case a.Action == syntax.AddIndex && !d.Strict: // the index would have no effect but to make the table strict
 		return nil
 	}
 	d.Strict = true

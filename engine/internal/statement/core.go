@@ -31,7 +31,7 @@ type Options struct {
 	Memory   int64        // bytes for all statements together, and for tables in memory
 	Threads  int          // workers a statement; 0 is one per core
 	Logger   *slog.Logger
-	Settings Settings // of the local session, until SET changes them
+	Settings Settings // the settings of the local session, until SET changes them
 }
 
 // Core is an engine without its public API.
@@ -43,7 +43,7 @@ type Core struct {
 
 	Logger  *slog.Logger
 	Watcher Watcher         // may be nil
-	temp    *tempfile.Space // in the context of each statement
+	temp    *tempfile.Space // the context of each statement has this space
 
 	// Optimize replaces plan.OptimizeWith, for tests that run a query by many plans.
 	Optimize func(plan.Node) plan.Node
@@ -55,14 +55,14 @@ type Core struct {
 	unreported atomic.Pointer[[]string] // the warnings of Open, until a statement has shown them
 
 	local        *Session
-	transactions sync.Map // its keys are the *Transaction that have something to roll back
-	connections  sync.Map // its keys are *Connection
-	temporary    sync.Map // its keys are the temporary schemas of the sessions that have not ended
+	transactions sync.Map // the keys are the *Transaction that have something to roll back
+	connections  sync.Map // the keys are *Connection
+	temporary    sync.Map // the keys are the temporary schemas of the sessions that have not ended
 	sequences    blocks
 	advisory     advisoryLocks
 	attached     attachments
 	latestRoles  rolesCache
-	txRoles      rolesCache // in the snapshots of transactions
+	txRoles      rolesCache // the roles in the snapshots of transactions
 
 	mu          sync.Mutex
 	closed      bool
@@ -187,9 +187,9 @@ var errNoEngine = errors.New("this Engine is empty: make one with engine.Open")
 // Inside gives engine/remote and engine/app access to the internals of the types of package engine,
 // and back. Package engine sets it, because it imports this package.
 var Inside struct {
-	Core   func(engine any) *Core   // of an *engine.Engine; nil if it is empty
+	Core   func(engine any) *Core   // returns the Core of an *engine.Engine; nil if it is empty
 	Rows   func(result *Result) any // returns an *engine.Rows
-	Result func(rows any) *Result   // of an *engine.Rows
+	Result func(rows any) *Result   // returns the Result of an *engine.Rows
 	Error  func(err error) error    // returns err as an *engine.Error
 	// Writer returns an *engine.TableWriter for the Sink that open returns.
 	Writer func(ctx context.Context, name string, columns []column.Field, open func([]column.Field) (load.Sink, error)) (any, error)

@@ -68,7 +68,7 @@ func (s *Session) AllowCreate(ctx context.Context, kind names.Kind, name string)
 		return access.Deniedf("permission denied: the session has lost its role")
 	case !names.IsValid(own) || name != kind.Of(names.Join(schema, own)):
 		return errNoSuperuser("a name with the control character 0x1F")
-	case strings.Contains(own, "@recovered"): // it would get late rows of another table
+	case strings.Contains(own, "@recovered"): // such a table would get late rows of another table
 		return errNoSuperuser("a name with @recovered")
 	case kind == names.Schema:
 		return s.Allow(ctx, access.Create, catalog.DatabaseName)

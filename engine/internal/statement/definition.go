@@ -31,7 +31,7 @@ type definition struct {
 
 	enforce     bool     // a constraint makes the table enforce all of its constraints
 	strict      bool     // a CHECK or foreign key makes the table strict
-	parents     []string // of the new foreign keys; see checkStrict
+	parents     []string // the parents of the new foreign keys; see checkStrict
 	needs       []string // the types and sequences that the new parts use
 	needsStrict bool     // some of unchecked would have an effect in a strict table
 	insists     bool     // the statement has the option constraints
@@ -244,7 +244,7 @@ func (d *definition) apply(parts ...syntax.Alteration) (err error) {
 		switch a.Action {
 		case syntax.AddCheck, syntax.AddForeignKey, syntax.AddIndex:
 			err = d.addStrict(a)
-		case syntax.ValidateConstraint: // it was checked when it was added
+		case syntax.ValidateConstraint: // a constraint was checked when it was added
 		case syntax.AddColumn:
 			err = d.addColumn(a)
 		case syntax.AddKey:
@@ -291,7 +291,7 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 	}
 	a.Type = d.s.core.Loader.Stored(a.Type)
 	if slices.ContainsFunc(a.Parts, func(p syntax.Alteration) bool { return p.Action == syntax.AddIdentity }) {
-		a.Type = a.Type.Seen() // it counts in an INT
+		a.Type = a.Type.Seen() // an identity column counts in an INT
 	}
 	d.Columns = append(d.Columns, newColumn(a.Name.Name, a))
 	d.Columns[len(d.Columns)-1].Comment = a.Text

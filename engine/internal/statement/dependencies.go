@@ -62,7 +62,7 @@ func (s *statement) guarded(seen dependents, change func(context.Context) error)
 		return err
 	} else if err := change(s.ctx); err != nil {
 		return err
-	} else if err := seen.check(s.ctx, s.now()); err != nil { // it may have waited for a lock
+	} else if err := seen.check(s.ctx, s.now()); err != nil { // change may have waited for a lock
 		return err
 	}
 	s.core.Node.Guard(s.ctx, seen.check)

@@ -23,17 +23,17 @@ import (
 type Description struct {
 	Params         []sqltype.Type
 	sqltype.Schema          // no columns if the statement returns no rows
-	Origins        []Origin // by column
+	Origins        []Origin // one for each column
 
 	strict   bool
 	declared []sqltype.Type
-	tables   []tableVersion // for which it holds
+	tables   []tableVersion // the description holds for these versions
 }
 
 // Origin is the column of a table that a column of a result shows, or zero.
 type Origin struct {
-	Table  uint32 // its OID
-	Column int16  // from 1
+	Table  uint32 // the table's OID
+	Column int16  // columns count from 1
 }
 
 // Arg returns v, which is NULL or a value of its type, as the value of parameter i. A run with such
@@ -60,7 +60,7 @@ func (s *Session) Prepare(ctx context.Context, text string) (st syntax.Statement
 // has the types that the client has given, and sqltype.Unknown for the others; it may be short.
 // Describe takes no lock, and reads rows only for the columns of a PIVOT or a file.
 func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string, declared []sqltype.Type) (d *Description, err error) {
-	if _, ok := st.(*syntax.Prepare); ok { // its parameters are those of EXECUTE
+	if _, ok := st.(*syntax.Prepare); ok { // the parameters are those of EXECUTE
 		return new(Description), nil
 	}
 	dialect := s.Settings().Dialect
@@ -130,7 +130,7 @@ func (s *Session) preview(ctx context.Context, st syntax.Statement, f func(conte
 	defer pl.tables.release()
 	pl.mode = describing
 	tx := s.Tx
-	if _, ok := st.(*syntax.Transaction); ok { // it may end one that has failed
+	if _, ok := st.(*syntax.Transaction); ok { // the statement may end a failed transaction
 		tx = nil
 	}
 	return Refine(ctx, tx.Do(ctx, func(within context.Context) error {
@@ -222,6 +222,6 @@ func (s *Session) fixedColumns(ctx context.Context, st syntax.Statement, text st
 	if err != nil {
 		return sqltype.Schema{}, err
 	}
-	r.Close() // its error is of rows that nobody reads
+	r.Close() // an error would concern rows that nobody reads
 	return r.Schema, nil
 }

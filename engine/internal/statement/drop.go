@@ -39,10 +39,10 @@ func (s *statement) tryDrop(st *syntax.Drop) (*Result, error) {
 
 // dropPlan is what a DROP does.
 type dropPlan struct {
-	objects  map[string]syntax.Ref // by stored name; an implied one has the Ref of another
-	named    map[string]bool       // those that the statement names
+	objects  map[string]syntax.Ref // the keys are stored names; an implied object has the Ref of another
+	named    map[string]bool       // the objects that the statement names
 	altered  []catalog.Dependency  // the parts that other tables lose
-	seen     map[string]dependents // of objects
+	seen     map[string]dependents // the dependents of objects
 	missing  []string
 	warnings []string
 }

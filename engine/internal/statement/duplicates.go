@@ -103,7 +103,7 @@ func encodeKey(b *vector.Batch, row int, cols []int) (_ string, ok bool) {
 		if !v.Valid {
 			return "", false
 		} else if v.Float == 0 {
-			v.Float = 0 // not -0
+			v.Float = 0 // -0 becomes 0
 		}
 		key = fmt.Appendf(key, "%d%q", col, v.String())
 	}

@@ -50,7 +50,7 @@ func (s *statement) explain(st *syntax.Explain) (*Result, error) {
 // before the commit.
 func (s *statement) analyzeChange(st *syntax.Explain) (r *Result, _ error) {
 	start, change := time.Now(), *st.Change
-	change.All = false // or it would have no plan
+	change.All = false // a truncation has no plan
 	changed, err := s.modifyWith(&change, func(m *modifier, n plan.Node) (err error) {
 		planTime := time.Since(start)
 		m.planner.mode = analyzing
@@ -160,7 +160,7 @@ type operator struct {
 
 	// If it has run:
 	rows, memory int64
-	busy         time.Duration // without its inputs
+	busy         time.Duration // excludes the time of the inputs
 }
 
 // operators returns the root of those of s.

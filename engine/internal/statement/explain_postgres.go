@@ -41,7 +41,7 @@ type postgresNode struct {
 	HashCond   string          `json:"Hash Cond,omitempty"`
 	JoinFilter string          `json:"Join Filter,omitempty"`
 	Filter     string          `json:",omitempty"`
-	Operator   string          // its line in eau2's own format
+	Operator   string          // the node's line in eau2's own format
 	Plans      []*postgresNode `json:",omitempty"`
 }
 

@@ -102,7 +102,7 @@ func (pl *planner) materializeResult(ctx context.Context, n plan.Node) (_ plan.N
 			pl.steps = steps
 		}
 	}()
-	n, stored := lower.ForTable(n) // so that it keeps all digits
+	n, stored := lower.ForTable(n) // the forms of a table keep all digits
 	st, err := pl.newStep(ctx, lower.Plan(n))
 	if err != nil {
 		return nil, err

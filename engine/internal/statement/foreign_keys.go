@@ -79,7 +79,7 @@ func keyViolation(child string, k cluster.ForeignKey) violation {
 // statement whose actions change further tables, or those that are deferred at COMMIT.
 type pendingKeys struct {
 	keys     []childKey
-	depth    int   // of the actions of a statement; 0 in those of a transaction
+	depth    int   // the nesting of a statement's actions; 0 for the keys of a transaction
 	deferred *bool // what SET CONSTRAINTS has said, or nil
 }
 

@@ -26,8 +26,8 @@ func (s *Session) Standard() *Session {
 // frameQuery is the Frame of a syntax.Query.
 type frameQuery struct {
 	last      *frame.Step
-	stores    bool         // its rows go to a table or a file
-	generated *frame.Query // when it was last bound; may be nil
+	stores    bool         // the rows go to a table or a file
+	generated *frame.Query // the SQL of the last binding; may be nil
 	// hasPlan reports whether generated need not be bound. It may be nil.
 	hasPlan func() bool
 }
@@ -60,7 +60,7 @@ func (s *Session) RunFrame(
 func (s *statement) collectFrame(q *syntax.Query) (*Result, error) {
 	var cached *cachedStatement
 	var t *template
-	var tables []plan.Table // of t, if that is up to date
+	var tables []plan.Table // the tables of t, if that is up to date
 	f := q.Frame.(*frameQuery)
 	f.hasPlan = func() bool {
 		cached, tables = s.cachedFrame(f.generated), nil
@@ -119,7 +119,7 @@ func (pl *planner) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound
 type FrameArgument struct {
 	Last     *frame.Step
 	Standard bool     // see Session.Standard
-	Session  *Session // its own; nil if that is not in this process
+	Session  *Session // the frame's own session; nil if that is not in this process
 }
 
 // BindFrame implements sql.Runner.

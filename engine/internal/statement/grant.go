@@ -26,7 +26,7 @@ func (s *statement) changeRights(st *syntax.ChangeRights) (*Result, error) {
 	case st.Err != nil:
 		return nil, st.Err
 	}
-	if err := s.core.Node.CatchUp(s.ctx); err != nil { // or a REVOKE might find nothing to do
+	if err := s.core.Node.CatchUp(s.ctx); err != nil { // a stale REVOKE might find nothing to do
 		return nil, err
 	}
 	return s.transact(syntax.Ref{Pos: -1}, func(*cluster.Tx) (*Result, error) {
@@ -73,7 +73,7 @@ func (s *statement) editACL(name string, edit func(catalog.ACL) (catalog.ACL, er
 	} else if err := tx.Lock(s.ctx, name); err != nil {
 		return err
 	}
-	if name == catalog.DatabaseName { // its rights are stored with the roles
+	if name == catalog.DatabaseName { // the database's rights are stored with the roles
 		by, _ := s.core.Roles(s.ctx).ByID(s.session.sessionRole(s.ctx))
 		s.limitRolesLock(by)
 	}

@@ -95,7 +95,7 @@ func (pl *planner) versionAt(ctx context.Context, ref sql.TableRef) (*openVersio
 			"%s has no history: %s", name, syntax.AtIsFor)
 	}
 	v, err := versions.Find(*ref.At)
-	if err != nil { // it tells of other versions
+	if err != nil { // the error tells of other versions
 		return nil, cmp.Or(pl.allowVersion(ctx, ref.Reader, name, versions[len(versions)-1]), err)
 	} else if err := pl.allowVersion(ctx, ref.Reader, name, v); err != nil {
 		return nil, err
@@ -140,7 +140,7 @@ func (s *statement) showHistory(st *syntax.ShowHistory) (*Result, error) {
 		return nil, s.at(st.Table, err)
 	}
 	offset := ""
-	if s.session.Settings().Dialect.Rules().SessionZones { // or AT would read the times in its zone
+	if s.session.Settings().Dialect.Rules().SessionZones { // AT would read times without an offset in the zone
 		offset = "+00"
 	}
 	var rows [][]any

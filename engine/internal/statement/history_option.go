@@ -17,7 +17,7 @@ import (
 
 // WithHistory returns a context in which new tables follow the setting history.
 func (s *Session) WithHistory(ctx context.Context) context.Context {
-	period, _ := timetravel.ParsePeriod(s.Settings().History) // it was checked when it was set
+	period, _ := timetravel.ParsePeriod(s.Settings().History) // SET has checked the period
 	return timetravel.WithOption(ctx, timetravel.Option{Period: period})
 }
 
@@ -135,7 +135,7 @@ func (s *statement) expireHistory(tables []string) {
 	now, err := s.core.Node.MajorityTime(s.ctx)
 	for _, name := range tables {
 		if err == nil {
-			_ = s.core.expireVersions(s.ctx, name, now) // they stay then
+			_ = s.core.expireVersions(s.ctx, name, now) // the versions stay after an error
 		}
 		versions := s.now().Versions(name)
 		isEarlier := func(v timetravel.Version) bool { return v.Table == name && !v.Until.IsZero() }

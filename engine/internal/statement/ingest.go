@@ -154,7 +154,7 @@ func (s *statement) repeat(st *Repeated) (*Result, error) {
 	if !ok {
 		return nil, errors.New("only INSERT, UPDATE, DELETE and MERGE take several rows of parameters")
 	}
-	if first.OnlyValues() { // they become one append
+	if first.OnlyValues() { // all rows become one append
 		return s.modifyWith(first, func(m *modifier, _ plan.Node) error {
 			return st.each(s, func(c *syntax.Change) error {
 				b, err := s.bindChange(c.For(m.target))

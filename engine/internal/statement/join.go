@@ -37,8 +37,8 @@ func (c *Core) Join(ctx context.Context, join func(context.Context, cluster.Loca
 
 // joinSide is what either a joining node or its cluster had before they met.
 type joinSide struct {
-	objects []string          // their present names
-	had     map[string]bool   // their earlier names
+	objects []string          // the present names of the objects
+	had     map[string]bool   // the earlier names of the objects
 	renamed map[string]string // the present names that differ, by the earlier ones
 }
 

@@ -48,9 +48,9 @@ func (d *definition) checkDistinct(parts []syntax.Alteration) error {
 // likeSource is the table or view of a LIKE.
 type likeSource struct {
 	cluster.Schema
-	types     sqltype.Schema // of the columns, with their domains
+	types     sqltype.Schema // the types of the columns, with their domains
 	including syntax.Including
-	pos       int // of its name in the statement
+	pos       int // the position of the source's name in the statement
 }
 
 func (s *statement) likeSource(like syntax.Alteration) (*likeSource, error) {
@@ -104,7 +104,7 @@ func (l *likeSource) column(col int) syntax.Alteration {
 	case defaults && c.Default != "":
 		value.Action, value.Text, value.IsCopy = syntax.SetDefault, c.Default, true
 	case defaults && c.Identity == cluster.IdentityByDefault:
-		value.Start = l.NextIdentity // it may be a SERIAL, whose sequence PostgreSQL shares
+		value.Start = l.NextIdentity // the column may be a SERIAL, whose sequence PostgreSQL shares
 	case l.including.Has(syntax.IncludingIdentity) && isIdentity(c):
 		value.Start = identityStart(l.Schema)
 	default:

@@ -25,7 +25,7 @@ type tableColumn struct {
 // withListTimes is withFileTimes for the times within the lists of tables and files. In a cluster,
 // the pass would fetch the chunks of other nodes.
 func (c *Core) withListTimes(ctx context.Context, n, optimized plan.Node) plan.Node {
-	var scales map[tableColumn]map[string]*times.Scale // by path
+	var scales map[tableColumn]map[string]*times.Scale // the inner key is a path
 	eachWholeScan(optimized, false, func(s *plan.Scan) {
 		for i, col := range s.Cols {
 			at := tableColumn{s.Table, col}

@@ -25,9 +25,9 @@ func (s *statement) createMaterializedView(st *syntax.CreateMaterializedView) (*
 	if err != nil {
 		return nil, err
 	}
-	if st.IfNotExists && s.exists(ref.Name) { // without waiting for a refresh
+	if st.IfNotExists && s.exists(ref.Name) { // the statement must not wait for a refresh
 		return done("%s exists already", name), nil
-	} else if errors.Is(s.allow(access.Own, name), access.ErrDenied) { // without locking another's table
+	} else if errors.Is(s.allow(access.Own, name), access.ErrDenied) { // no role may lock another's table
 		return nil, s.at(st.Name, cluster.ErrTableExists)
 	}
 	return s.change(ref, false, func(tx *cluster.Tx, _ string) (*Result, error) {

@@ -102,7 +102,7 @@ func (s *statement) truncate(
 			before, written, r.Affected = append(before, t), append(written, t.Name()), r.Affected+t.Rows()
 			for _, k := range s.referringTo(t.Name()) {
 				if st.Cascade {
-					if err := s.allow(needed, k.child); err != nil { // before its lock
+					if err := s.allow(needed, k.child); err != nil { // the check precedes the lock
 						return nil, err
 					}
 					refs = append(refs, syntax.Ref{Name: names.Absolute(k.child), Pos: refs[0].Pos})
@@ -208,8 +208,8 @@ type modifier struct {
 	updater   *load.Updater  // nil unless there are Patched columns
 	w         *load.Writer   // nil if no row can be written
 	inserted  int64          // rows without an id
-	next      int64          // of the identity column
-	last      int64          // its value in the last inserted row
+	next      int64          // the next value of the identity column
+	last      int64          // the identity value in the last inserted row
 	generated int64          // the last value that it was not given, or 0
 	returned  *exec.Table    // the input of RETURNING, or nil
 }
@@ -377,7 +377,7 @@ func (m *modifier) stream(bound plan.Node) error {
 		}
 		m.returned = exec.NewTable("RETURNING", kept, m.core.Runner.Options(m.ctx))
 		m.planner.tables.hold(m.returned)
-	} else if m.Width == 0 && m.planner.mode != analyzing { // its plan should count all rows
+	} else if m.Width == 0 && m.planner.mode != analyzing { // EXPLAIN ANALYZE should count all rows
 		n = m.deleteChunks(n)
 	}
 	if m.InsertedKey != nil {

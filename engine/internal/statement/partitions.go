@@ -80,7 +80,7 @@ type partitions struct {
 	copy    *syntax.Copy
 	options format.Options
 	create  createFile
-	rest    *vector.Batch // of the last batch: it begins another partition
+	rest    *vector.Batch // the rows of the last batch that begin another partition
 }
 
 // write writes all partitions. While the rows of one are read, earlier ones are completed, up to a
@@ -127,7 +127,7 @@ func (p *partitions) writeOne(o format.Options, read chan<- struct{}) (err error
 		}
 		return b, err
 	})
-	return errors.Join(err, f.Close()) // to sync thousands of files would take long, and replaces nothing
+	return errors.Join(err, f.Close()) // syncing thousands of files would take long, and none replaces another
 }
 
 // next returns the next rows with these values in the columns of PARTITION_BY, without those

@@ -46,7 +46,7 @@ func (pl *planner) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 		},
 		Sequence: func(name string) catalog.Sequence {
 			q, ok := pl.core.catalog(pl.core.Node.Snapshot()).Sequence(name)
-			if !ok { // it is not committed yet
+			if !ok { // the sequence is not committed yet
 				q, _ = pl.core.catalog(pl.tables.snapshot()).Sequence(name)
 			}
 			return pl.core.sequences.state(name, q)

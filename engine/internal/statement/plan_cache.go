@@ -30,7 +30,7 @@ import (
 const (
 	maxCachedText  = 32 << 10
 	planCacheBytes = 256 << 10
-	minCachedText  = 256 // that a statement counts for
+	minCachedText  = 256 // a shorter statement counts as this long
 )
 
 // planCache holds recently parsed statements and their plans.
@@ -136,13 +136,13 @@ type argType struct {
 	name  string
 	typ   column.Type
 	typed bool
-	plain bool // it is one value without a kind, and not NULL
-	exact bool // it is a decimal number that a FLOAT holds
+	plain bool // the argument is one value without a kind, and not NULL
+	exact bool // the argument is a decimal number that a FLOAT holds
 
 	isCode    bool
 	goForm    int // see govalue.Datum.Form
 	sub       sqltype.Subtype
-	otherUUID bool // it is a UUID in another text than the usual, so the binder may replace it
+	otherUUID bool // the argument is a UUID in an unusual text, which the binder may replace
 }
 
 func typeOf(a syntax.Arg) argType {
@@ -187,7 +187,7 @@ func (s *statement) runAndCache(k *cachedStatement, b *sql.Bound) (_ *Result, er
 		if p, err = s.optimizedResult(b.Plan); err != nil {
 			return nil, err
 		}
-		if s.planner.uncacheable { // it has the results of steps
+		if s.planner.uncacheable { // the plan has the results of steps
 			return s.planner.start(s.ctx, p, s.end), nil
 		}
 		b.Warnings = append(b.Warnings, crossJoinWarnings(p.root)...)

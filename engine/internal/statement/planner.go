@@ -50,7 +50,7 @@ type planner struct {
 	// These fields serve the functions of sequences.
 	generatesFor string     // the id of the table whose identity column the statement may fill, or ""
 	usesTx       bool       // functions use the transaction, so the plan must end with the statement
-	txUse        sync.Mutex // these functions take turns
+	txUse        sync.Mutex // lets such functions take turns
 }
 
 var _ sql.Runner = (*planner)(nil)

@@ -157,7 +157,7 @@ func (pl *planner) File(ctx context.Context, ref sql.FileRef) (plan.Table, error
 	}
 	pl.uncacheable = true
 	t, err := pl.tables.files.Table(ctx, address, load.WithAllDigits(ref.Options))
-	if err != nil { // after a cancel, a file that was listed is no longer found
+	if err != nil { // a cancel makes a listed file seem missing
 		return nil, cmp.Or(ctx.Err(), err)
 	}
 	return t, nil

@@ -12,7 +12,7 @@ import (
 // Prepared is a prepared statement and the values of its parameters.
 type Prepared struct {
 	Text        string
-	Names       []string // of the parameters, "" for ?
+	Names       []string // the names of the parameters, "" for ?
 	Args        []syntax.Arg
 	Transaction string // the id of the one in which it runs, or ""
 }

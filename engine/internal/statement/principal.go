@@ -15,7 +15,7 @@ import (
 // Principal is who has logged in. The zero value has only the rights of PUBLIC.
 type Principal struct {
 	Role     catalog.RoleID
-	ReadOnly bool // it changes nothing, whatever its role may do
+	ReadOnly bool // the principal changes nothing, whatever its role may do
 }
 
 // The principals without a password of their own.
@@ -144,7 +144,7 @@ type rolesCache struct{ last atomic.Pointer[decodedRoles] }
 type decodedRoles struct {
 	text   string
 	roles  *catalog.Roles
-	serial atomic.Uint64 // of a snapshot that has them
+	serial atomic.Uint64 // the Serial of a snapshot with these roles
 }
 
 func (c *rolesCache) of(now cluster.Snapshot) *catalog.Roles {

@@ -33,11 +33,11 @@ type running struct {
 	cancel context.CancelCauseFunc
 
 	text   string         // "" if SHOW QUERIES does not list the statement; then nothing below is set
-	client string         // its address, or "local"
+	client string         // the client's address, or "local"
 	user   catalog.RoleID // see Client.User
 	begun  time.Time
 	memory *exec.Memory
-	number int // of the id; 0 until SHOW QUERIES first lists the statement, so that ids stay short
+	number int // a part of the id; 0 until SHOW QUERIES first lists the statement, so that ids stay short
 }
 
 // yieldAbove is the number of running statements above which a new one yields the processor.
@@ -131,7 +131,7 @@ func (c *Core) serveQueries() {
 type query struct {
 	Number  int
 	Client  string
-	Seconds float64 // since it began
+	Seconds float64 // the time since the statement began
 	Memory  int64   // bytes that it has taken
 	Text    string
 	User    catalog.RoleID `json:",omitzero"` // see Client.User

@@ -68,7 +68,7 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 	s.session = s.session.asOwner(schema.Rights.Owner)
 	s.renewPlanner(false)
 	s.planner.strict = schema.Strict
-	s.planner.tables.peeks = true // or a source that others keep changing would make every attempt conflict
+	s.planner.tables.peeks = true // a source that others keep changing must not make every attempt conflict
 	rows, columns, err := s.bindForTable(q, s.core.Loader.ForTable)
 	if err != nil {
 		return nil, inStoredSQL("materialized view "+name, err)

@@ -33,7 +33,7 @@ func (s *statement) rename(st *syntax.Rename) (*Result, error) {
 		} else if names.Table.Has(p.from) && p.seen[p.from].all == nil {
 			return s.runRename(st, ref, p)
 		}
-		if err := s.core.Node.CatchUp(s.ctx); err != nil { // without a majority, nothing could follow
+		if err := s.core.Node.CatchUp(s.ctx); err != nil { // no dependent could follow without a majority
 			return nil, s.at(ref, err)
 		}
 		return s.atomically(ref, func() (*Result, error) {
@@ -49,7 +49,7 @@ func (s *statement) rename(st *syntax.Rename) (*Result, error) {
 type renamePlan struct {
 	from, to string
 	renamed  map[string]string     // the new names by the old ones; a schema has several
-	seen     map[string]dependents // by the old names
+	seen     map[string]dependents // the keys are the old names
 }
 
 func (s *statement) planRename(st *syntax.Rename, ref syntax.Ref) (p renamePlan, err error) {
@@ -80,7 +80,7 @@ func (s *statement) renamedName(from string, target syntax.Ref) (string, error) 
 		target.Name = names.Qualified(cmp.Or(schema, names.SchemaOf(from)), cmp.Or(own, names.Own(from)))
 	}
 	to, _, err := s.newName(kind, target, false)
-	if !s.now().Has(from) { // which is the first mistake
+	if !s.now().Has(from) { // the missing object is the error to report
 		return to, nil
 	}
 	return to, cmp.Or(err, s.checkTypeName(to, target))
@@ -114,7 +114,7 @@ func (s *statement) renamedMembers(st *syntax.Rename) (map[string]string, error)
 }
 
 func (s *statement) runRename(st *syntax.Rename, ref syntax.Ref, p renamePlan) (*Result, error) {
-	if err := s.session.Tx.checkPending(s); err != nil { // they name tables
+	if err := s.session.Tx.checkPending(s); err != nil { // pending keys name tables
 		return nil, err
 	}
 	existed, following := s.now().Has, map[string]catalog.Dependency{}
@@ -145,7 +145,7 @@ func (s *statement) runRename(st *syntax.Rename, ref syntax.Ref, p renamePlan) (
 		default:
 			err = s.editSchema(name, func(t *cluster.Schema) { *t = *follow(catalog.Object{Schema: t}).Schema })
 		}
-		if errors.Is(err, cluster.ErrNoTable) && cluster.TxOf(s.ctx) != nil { // it may have another name now
+		if errors.Is(err, cluster.ErrNoTable) && cluster.TxOf(s.ctx) != nil { // the object may have another name now
 			return nil, fmt.Errorf("%w: %s was dropped or renamed meanwhile", cluster.ErrConflict, name)
 		} else if err != nil {
 			return nil, s.at(ref, err)
@@ -155,7 +155,7 @@ func (s *statement) runRename(st *syntax.Rename, ref syntax.Ref, p renamePlan) (
 }
 
 func (s *statement) renameObject(from, to string, seen dependents) error {
-	if names.Sequence.Has(from) { // so that its reserved values leave no gap
+	if names.Sequence.Has(from) { // the reserved values must leave no gap
 		s.noteSequence(from)
 		s.noteSequence(to)
 		_, err := s.core.editSequence(s.ctx, from, func(q *catalog.Sequence) error {

@@ -18,7 +18,7 @@ type requirement struct {
 	anyOf access.Privilege
 	kind  names.Kind
 	ref   syntax.Ref
-	drops bool // it is enough to own the schema
+	drops bool // the owner of the schema has the right, too
 
 	lockedBy *cluster.Tx // see lockRequired
 }

@@ -24,7 +24,7 @@ type restorer struct {
 	s       *statement
 	st      *syntax.RestoreBackup
 	objects []restoredObject
-	has     map[string]bool // their names
+	has     map[string]bool // the names of the restored objects
 	kept    map[string]bool // the enum types that keep their present labels
 }
 
@@ -200,7 +200,7 @@ func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
 		d.continueIdentity()
 		s.core.warnOfLostRetention(s.ctx, o.Name, o.Schema)
 		if old := s.now().LoggedSchema(o.Name); old != nil && !catalog.IsMaterialized(o.Schema) {
-			d.History = cmp.Or(old.History, d.History) // so the RESTORE can be undone
+			d.History = cmp.Or(old.History, d.History) // a history lets the RESTORE be undone
 		}
 		if err := s.core.Node.Drop(s.ctx, o.Name); err != nil {
 			return err

@@ -126,7 +126,7 @@ func (r *restorer) checkSchema(schema string) error {
 
 // checkForeignKeys checks the foreign keys from and to the objects, when all are stored.
 func (r *restorer) checkForeignKeys() error {
-	var tables []*definition // also views, which may replace the parent of a foreign key
+	var tables []*definition // includes views, which may replace the parent of a foreign key
 	for _, o := range r.objects {
 		if !names.Table.Has(o.Name) {
 			continue

@@ -56,7 +56,7 @@ type stagingTable struct {
 	w      *cluster.Writer
 	dicts  []*column.DictBuilder
 	memory *exec.Memory
-	held   int64 // for the dictionaries
+	held   int64 // the memory for the dictionaries
 }
 
 // newStagingTable gives w only the types and keys of a schema, which decide how rows are stored.

@@ -24,10 +24,10 @@ type Result struct {
 	// Schema has no columns if the statement returns no rows, and domains only in a strict session.
 	sqltype.Schema
 
-	Typing   format.Typing // of the session, for Arrow
-	Message  string        // of a statement that is no query, such as "t: 1,000 rows loaded"
+	Typing   format.Typing // the typing of the session, for Arrow
+	Message  string        // the outcome of a statement that is no query, such as "t: 1,000 rows loaded"
 	Affected int64         // rows that such a statement loaded, saved, wrote or changed
-	Loaded   *sor.Report   // of a LOAD
+	Loaded   *sor.Report   // the report of a LOAD
 	Warnings []string      // about dropped rows and lost values; complete after the last row
 
 	ShowsScales bool // see ShownScale

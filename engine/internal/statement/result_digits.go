@@ -20,9 +20,9 @@ import (
 // numbers.
 type resultPlan struct {
 	root   plan.Node
-	schema sqltype.Schema // as users see it
+	schema sqltype.Schema // the columns as users see them
 	wide   []bool         // the columns that root has as the keys of wide decimals; may be nil
-	highs  map[int]int    // for those that it has as words instead: see plan.WithWordColumns
+	highs  map[int]int    // the columns that the plan has as words instead; see plan.WithWordColumns
 	// numerics are the columns whose display scales root has as further columns.
 	numerics    []int
 	holdsArrays bool // see exec.Options

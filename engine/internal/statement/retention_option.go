@@ -26,7 +26,7 @@ type retention struct {
 	age    string // "" if the table keeps all rows
 	column string
 	zone   string       // "" is UTC
-	kind   sqltype.Kind // of the column
+	kind   sqltype.Kind // the kind of the column
 }
 
 // retentionOf returns the options in s, which may be nil.

@@ -26,7 +26,7 @@ func (m *modifier) computeReturning(r *Result) error {
 	err = m.core.runStep(m.ctx, &step{plan: p.root}, func(b *vector.Batch) error {
 		cols := make([]*vector.Vec, b.Width())
 		for i := range cols {
-			if cols[i] = b.Col(i); cols[i].Dict != nil { // it may belong to a table
+			if cols[i] = b.Col(i); cols[i].Dict != nil { // the dictionary may belong to a table
 				cols[i] = &vector.Vec{Type: column.String, Str: cols[i].Strings(), Null: cols[i].Null}
 			}
 		}

@@ -49,7 +49,7 @@ func (e *roleEdit) grantOne(spec syntax.RoleSpec, st syntax.GrantRole) error {
 		switch member, err := e.find(spec); {
 		case err != nil:
 			return err
-		case member.ID == catalog.Superuser: // it counts as a member of all
+		case member.ID == catalog.Superuser: // the superuser counts as a member of all roles
 		case member.ID.IsBuiltIn():
 			return e.errorf(sqlstate.ReservedName, spec, "role %q is built in, and cannot be altered", member.Name)
 		case st.Revokes:

@@ -44,7 +44,7 @@ func (s *Session) Identity() Identity {
 // LogInAs makes s the session of a user, before its first statement.
 func (s *Session) LogInAs(user catalog.Role) {
 	s.Principal, s.set.ofRole, s.Client.User = Principal{Role: user.ID}, user.Settings, user.ID
-	if s.CurrentRole(context.Background()) == catalog.Public { // its default role is revoked or gone
+	if s.CurrentRole(context.Background()) == catalog.Public { // the user's default role is revoked or gone
 		s.set.ofRole = maps.Clone(user.Settings)
 		delete(s.set.ofRole, syntax.RoleSetting)
 	}
@@ -87,7 +87,7 @@ func (s *Session) roleSetting(name string) (value string, ok bool) {
 
 // Limits are those of a user on each node. Zero means no limit.
 type Limits struct {
-	Statements int   // that run at the same time
+	Statements int   // the limit on running statements
 	Memory     int64 // bytes for all of them
 	Time       time.Duration
 }

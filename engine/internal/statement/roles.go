@@ -61,7 +61,7 @@ func (s *statement) editRoles(edit func(*roleEdit) error) error {
 		err := edit(e)
 		return e.Roles, err
 	}
-	if _, err := change(s.core.Roles(s.ctx)); errors.Is(err, access.ErrDenied) { // before it takes the lock
+	if _, err := change(s.core.Roles(s.ctx)); errors.Is(err, access.ErrDenied) { // refuse before taking the lock
 		return err
 	}
 	err := s.changeRoles(change)

@@ -68,7 +68,7 @@ func (c *Core) checkPatch(ctx context.Context, t *cluster.Table, chunks, cols []
 
 // valueViolations returns those of the CHECKs, and of the types of cols, or of all if that is nil.
 func (c *Core) valueViolations(ctx context.Context, t *cluster.Table, schema cluster.Schema, cols []int) []violation {
-	if catalog.IsMaterialized(&schema) { // its types are those of its query
+	if catalog.IsMaterialized(&schema) { // the view's types are those of its query
 		return nil
 	}
 	all := typeViolations(c.catalog(c.Node.SnapshotOf(ctx)), t, schema, cols)

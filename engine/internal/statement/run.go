@@ -264,7 +264,7 @@ func (pl *planner) runSubquery(ctx context.Context, q *plan.Subquery) (plan.Expr
 		}
 	}
 	if len(in.List) == 0 && !in.HasNull {
-		return &plan.Const{Value: column.BoolValue(false)}, nil // also if X is NULL
+		return &plan.Const{Value: column.BoolValue(false)}, nil // a NULL in X changes nothing
 	}
 	return in, nil
 }

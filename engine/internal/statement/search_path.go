@@ -80,7 +80,7 @@ func (s *Session) resolve(now cluster.Snapshot, written string) (string, error) 
 // resolveOwn is resolve as if no database were attached.
 func (s *Session) resolveOwn(now cluster.Snapshot, written string) (string, error) {
 	stored, err := s.findInPath(now, written)
-	if names.Role.Has(stored) { // it has the verifiers of passwords
+	if names.Role.Has(stored) { // the object has the verifiers of passwords
 		return "", cluster.ErrNoTable
 	}
 	return stored, err

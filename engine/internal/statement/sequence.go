@@ -24,7 +24,7 @@ func (s *statement) defineSequence(st *syntax.DefineSequence) (*Result, error) {
 		return s.storeSequence(st)
 	}
 	ref := syntax.Ref{Name: names.Sequence.Of(st.Name.Name), Pos: st.Name.Pos}
-	return s.atomically(ref, func() (*Result, error) { return s.storeSequence(st) }) // it needs its owner
+	return s.atomically(ref, func() (*Result, error) { return s.storeSequence(st) }) // the owning table must stay
 }
 
 func (s *statement) storeSequence(st *syntax.DefineSequence) (*Result, error) {

@@ -28,7 +28,7 @@ const maxBlock = 1024
 // block is the values of a sequence that a node has reserved.
 type block struct {
 	turn   chan struct{} // has an element while a goroutine gives out values
-	mu     sync.Mutex    // for the fields below
+	mu     sync.Mutex    // guards the fields below
 	stored catalog.Sequence
 	left   int64 // the last values up to stored.Last, which are not given out yet
 	size   int64
@@ -78,7 +78,7 @@ func (c *Core) closeSequences() {
 	ctx, cancel := context.WithTimeout(context.Background(), cleanupTime)
 	defer cancel()
 	for name, b := range c.sequences.all.Range {
-		if b.(*block).left > 0 && !c.Node.Clustered() { // after an error they stay unused
+		if b.(*block).left > 0 && !c.Node.Clustered() { // the values stay unused after an error
 			_, _ = c.editSequenceAlone(ctx, name.(string), func(q *catalog.Sequence) error {
 				c.sequences.giveBack(name.(string), q)
 				return nil
@@ -202,7 +202,7 @@ func (q *sequence) Current() (int64, error) { return q.planner.currentValue(q.na
 
 // currentValue is CURRVAL for a key of noteNextValue.
 func (pl *planner) currentValue(key, name string) (int64, error) {
-	if key == pl.generatesFor && key != "" { // its rows get their values later
+	if key == pl.generatesFor && key != "" { // the new rows get their values later
 		return 0, errIdentitySequence
 	}
 	if value, ok := pl.session.set.sequences.Load(key); ok {

@@ -29,7 +29,7 @@ type Settings struct {
 	// TEMPORARY mean what it says. It changes the defaults of Constraints and Typing.
 	Strict     bool
 	Lenient    bool   // the client has turned Strict off, so the dialect does not imply it
-	SearchPath string // as in SET search_path; "" is its first value
+	SearchPath string // the value of SET search_path; "" is the initial one
 	TimeZone   string // likewise
 	History    string // likewise
 
@@ -50,7 +50,7 @@ type Session struct {
 	Memory   *exec.Memory        // budget of all its statements together
 	Prepared *PreparedStatements // nil if the client cannot prepare statements
 	Tx       *Transaction        // nil if the session is shared, and so cannot BEGIN
-	Private  bool                // it comes from Fork, and has TEMPORARY objects also unless it is strict
+	Private  bool                // the session comes from Fork, and has TEMPORARY objects also unless it is strict
 
 	Principal Principal // see also CurrentRole
 
@@ -60,7 +60,7 @@ type Session struct {
 
 	standard  bool           // see Standard
 	owner     catalog.RoleID // see asOwner; 0 in other sessions
-	unchecked bool           // it keeps a foreign key, which needs no privileges on tables
+	unchecked bool           // the session keeps a foreign key, which needs no privileges on tables
 }
 
 // overrides are what SET, the login and other statements have changed.

@@ -399,7 +399,7 @@ func (pl *planner) ProcessID() int64 { return int64(cmp.Or(pl.session.Client, &C
 // setConfig makes the changes that the calls of set_config in a statement have asked for.
 func (s *statement) setConfig(st syntax.Statement, r *Result) error {
 	switch st.(type) {
-	case *syntax.Explain, *syntax.Describe, *syntax.CreateView, *syntax.CreateMacro: // they only bind their queries
+	case *syntax.Explain, *syntax.Describe, *syntax.CreateView, *syntax.CreateMacro: // all only bind their queries
 		return nil
 	case *syntax.Refresh, *syntax.CreateMaterializedView: // the query is the owner's, and not the session's
 		return nil

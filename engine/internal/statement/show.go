@@ -144,7 +144,7 @@ func kindName(k sqltype.Kind) any {
 // n has it with the kind k.
 func (s *statement) minMax(n plan.Node, col int, k sqltype.Kind) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
-	ctx := loss.With(s.ctx, nil) // they are not the user's, and give no warnings
+	ctx := loss.With(s.ctx, nil) // the queries are not the user's, and give no warnings
 	both := plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
 	}})
@@ -205,7 +205,7 @@ func (s *statement) tablesFrom(from syntax.Ref) ([]TableInfo, error) {
 	case s.catalog().FindSchema(schema) == "":
 		return nil, s.noSchema(from)
 	}
-	all := strings.EqualFold(from.Name, names.Main) // it is also the name of the database
+	all := strings.EqualFold(from.Name, names.Main) // main is also the name of the database
 	return s.session.withoutStatistics(s.ctx, s.core.Stored(s.ctx, func(name string) bool {
 		return s.session.lists(name) && (all || names.SameSchema(names.SchemaOf(name), schema))
 	})), nil
@@ -411,7 +411,7 @@ func (s *Session) Tables(ctx context.Context) []TableInfo {
 // with those of other kinds of objects.
 func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableInfo {
 	var infos []TableInfo
-	_ = c.Node.Refresh() // after an error, the tables of the last statement are still readable
+	_ = c.Node.Refresh() // the tables of the last statement stay readable after an error
 	for _, name := range c.Node.SnapshotOf(ctx).Tables() {
 		if names.Role.Has(name) || keep != nil && !keep(name) {
 			continue

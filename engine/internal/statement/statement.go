@@ -49,7 +49,7 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	}
 	s := &statement{core: c, ctx: ctx, text: text, args: args, planner: session.newPlanner(ctx), end: end, session: session}
 	defer func() {
-		if result == nil { // also after a panic
+		if result == nil { // the statement has failed or panicked
 			s.planner.tables.release()
 			end()
 		}
@@ -137,9 +137,9 @@ type statement struct {
 	session *Session
 
 	restarts bool // see restarting
-	consumes bool // it has read rows of its client, and so cannot be retried
+	consumes bool // the statement has read rows of its client, and so cannot be retried
 	yields   bool // see Ingest.Yields
-	retrying bool // it is retried because others replaced its table
+	retrying bool // the statement is retried because others replaced its table
 
 	required  []requirement
 	lockFirst []string // tables that an earlier attempt has locked in order to read them

@@ -24,8 +24,8 @@ type step struct {
 	name      string
 	plan      plan.Node
 	exact     bool        // see exec.Options.ExactOrder
-	transient bool        // its batches may come in any order, and are not kept
-	stats     *exec.Stats // for EXPLAIN ANALYZE, or nil
+	transient bool        // the batches may come in any order, and are not kept
+	stats     *exec.Stats // the counters for EXPLAIN ANALYZE, or nil
 	trace     *distribute.Trace
 }
 

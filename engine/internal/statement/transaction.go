@@ -27,14 +27,14 @@ var ErrTxDone = sqlstate.New(sqlstate.NoActiveTransaction, "the transaction has 
 // A transaction that has failed as a whole is rolled back at once, to free its locks. But it stays
 // open and refuses all statements until the session ends it, so that none takes effect on its own.
 type Transaction struct {
-	Single bool // there is no next one: after the end, statements fail with ErrTxDone
+	Single bool // no transaction follows: after the end, statements fail with ErrTxDone
 	// Session is nil, or takes the place of the engine's own session: see Detach.
 	Session *Session
 
 	mu         sync.Mutex
 	open       atomic.Bool
 	begun      atomic.Int64 // see Number
-	failed     error        // of all further statements
+	failed     error        // all further statements return this error
 	core       *Core
 	tx         *cluster.Tx // nil if it has failed or is not open
 	readOnly   bool
@@ -42,9 +42,9 @@ type Transaction struct {
 	pending    pendingKeys
 	sequences  []string // see noteSequence
 	dropped    []string // the ids of the tables with ON COMMIT DROP
-	id         string   // on the node, if the session is a client's; see Forward
+	id         string   // the id on the node, if the session is a client's; see Forward
 
-	settings atomic.Pointer[assignments] // that end with it; see assigned
+	settings atomic.Pointer[assignments] // the settings that end with the transaction; see assigned
 
 	// In the dialect postgres, every SET is part of a transaction, and an error aborts it.
 	isolation atomic.Pointer[string] // nil in other dialects, and if none is open
@@ -189,7 +189,7 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 		} else if p.Access == syntax.Writes && tx != nil {
 			before := tx.Savepoint()
 			defer func() {
-				if r == nil { // also after a panic
+				if r == nil { // the statement has failed or panicked
 					tx.RollbackTo(before)
 				}
 				tx.Release(before)
@@ -201,7 +201,7 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 			ctx = writer{s.session, s}.attach(ctx)
 		}
 		s.ctx, s.planner.tables.tx = ctx, tx
-		if tx != nil { // it may have changed the roles
+		if tx != nil { // the transaction may have changed the roles
 			s.planner.limited = s.session.isLimited(ctx)
 		}
 		if r, err = s.run(st); err == nil && s.planner.usesTx && r.Batches != nil {
@@ -229,7 +229,8 @@ func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch open := t.Open(); {
-	case t.aborted.Load() && st.Op == syntax.Commit && s.session.set.login != nil: // its driver looks at the tag
+	case t.aborted.Load() && st.Op == syntax.Commit && s.session.set.login != nil:
+		// The client's driver looks at the tag.
 		t.end()
 		return &Result{kind: syntax.Rollback}, nil
 	case t.aborted.Load() && st.Op == syntax.Commit:
@@ -351,7 +352,7 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 		if err == nil {
 			err = lock(tx, s.ctx, name)
 		}
-		for i := 0; err == nil && i < len(s.lockFirst); i++ { // after a read, the snapshot may have to stay
+		for i := 0; err == nil && i < len(s.lockFirst); i++ { // a read may pin the snapshot, so locks come first
 			err = s.planner.tables.lock(s.ctx, s.lockFirst[i])
 		}
 		if err = cmp.Or(err, s.recheck()); err != nil {
@@ -372,7 +373,7 @@ func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result
 		tx := s.core.Node.Begin()
 		defer func() { tx.Rollback(); s.ctx = ctx }()
 		s.ctx = tx.Context(ctx)
-		s.renewPlanner(again) // or a table that it reads, and others keep changing, could starve it
+		s.renewPlanner(again) // a retry locks what it reads, or busy writers could starve it
 		r, err := locked(tx)
 		if err != nil {
 			return nil, err

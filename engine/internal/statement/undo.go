@@ -31,7 +31,7 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 	return s.change(st.Tables[0], true, func(tx *cluster.Tx, _ string) (*Result, error) {
 		if _, err := s.bindWithWarnings(st.Query); err != nil {
 			return nil, err
-		} else if s.planner.point == nil { // it is not a table of the engine
+		} else if s.planner.point == nil { // the table is not one of the engine
 			return nil, s.at(st.Tables[len(st.Tables)-1], errors.New("only a table with a history can be restored"))
 		}
 		var together []string

@@ -42,7 +42,7 @@ func (s *statement) isTransient(err error) bool {
 // boundView is a view as it was before a change of columns.
 type boundView struct {
 	name, query string
-	title       string // for messages
+	title       string // the view's name in messages
 	*sql.Resolution
 }
 

@@ -2,7 +2,7 @@ package ast
 
 // Insert is an INSERT. With neither Rows nor a Query, it has DEFAULT VALUES.
 type Insert struct {
-	Columns    []*Name // to which the values belong; none means all columns of the table
+	Columns    []*Name // the columns that get the values; none means all
 	ByName     bool    // the columns are those that have the names of the query's
 	Overriding bool    // OVERRIDING SYSTEM VALUE
 	Rows       []InsertedRow
@@ -20,17 +20,17 @@ type InsertedRow struct {
 type Upsert struct {
 	Insert     *Insert
 	At         int     // the token that makes it an upsert
-	Columns    []*Name // of the key, or nil
-	Constraint *Name   // or its name, or nil
-	Update     Branch  // for rows that match
+	Columns    []*Name // the columns of the key, or nil
+	Constraint *Name   // the name of the key, or nil
+	Update     Branch  // the action for rows that match
 	Replaces   bool
-	HasOr      bool // it begins with INSERT OR
+	HasOr      bool // the statement begins with INSERT OR
 }
 
 // Update is an UPDATE, or without Set a DELETE.
 type Update struct {
 	Set   *Assignments
-	Join  *Join // with the tables of FROM or USING on its right side, or nil
+	Join  *Join // the right side has the tables of FROM or USING; may be nil
 	Where Expr
 	Order []*Key
 	Limit *Limit

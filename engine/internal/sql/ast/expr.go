@@ -14,7 +14,7 @@ type Name struct {
 	Span
 	Qualifiers []string
 	Name       string
-	Spelling   Spelling // of Name
+	Spelling   Spelling // how Name is written
 }
 
 // Spelling says how a Name is written.
@@ -25,9 +25,9 @@ const (
 	Implied Spelling = iota // the text does not have it
 	Unquoted
 	InBackticks
-	InDoubleQuotes // in some dialects it is a string, unless a column has the name
-	AsString       // of a file or an alias
-	AsParam        // of a file
+	InDoubleQuotes // some dialects take this as a string, unless a column has the name
+	AsString       // the name of a file or an alias
+	AsParam        // the name of a file
 	AsStar         // the * of ORDER BY *
 )
 
@@ -71,7 +71,7 @@ type Star struct {
 	Of      Expr   // what stands before the dot, or nil
 	Table   string // Of, if that is one name: of a table, or else of a struct
 	Changes []Change
-	Written bool // it is not implied, as in FROM t without SELECT
+	Written bool // the star is not implied, as in FROM t without SELECT
 }
 
 // Change is one element of EXCLUDE, EXCEPT, REPLACE or RENAME, which is Op. Without Op, it
@@ -124,7 +124,7 @@ type Compare struct {
 	Not         bool
 	Fold        bool // upper and lower case are the same
 	Left, Right Expr
-	Escape      Expr // of LIKE, or nil
+	Escape      Expr // the escape character of LIKE, or nil
 }
 
 // Quantified is the right side of a comparison with ANY, SOME or ALL, which is Word.
@@ -163,13 +163,13 @@ type Case struct {
 // a Paren around f(x, y), which begins at f. A comprehension is calls that begin at its bracket.
 type Call struct {
 	Span
-	Name      string // in upper case
+	Name      string // the name in upper case
 	Synonym   string // the name that is written, if that stands for Name; else ""
 	Written   string // the name with the case that it has in the text; "" if the call is implied
 	Distinct  bool
 	Args      []Expr
-	Side      string // of TRIM with FROM: BOTH, LEADING or TRAILING
-	Order     []*Key // in the parentheses, or WITHIN GROUP
+	Side      string // BOTH, LEADING or TRAILING, for TRIM with FROM
+	Order     []*Key // the ORDER BY in the parentheses, or WITHIN GROUP
 	Separator *Literal
 	Nulls     string // IGNORE or RESPECT before NULLS, or ""
 	Filter    Expr

@@ -26,7 +26,7 @@ const (
 	String
 	Hex   // x'4142'
 	Time  // DATE '…', TIME '…' or TIMESTAMP '…'
-	Param // its value is found by its position, so that one tree serves for all values
+	Param // the value is found by its position, so that one tree serves for all values
 )
 
 // Value is Text without the underscores of a Number.

@@ -34,7 +34,7 @@ type With struct {
 // Set is a chain of queries with UNION, INTERSECT or EXCEPT between them, from left to right.
 type Set struct {
 	Span
-	First Node // as the Body of a Query
+	First Node // see Query.Body
 	Rest  []SetOperand
 }
 
@@ -82,7 +82,7 @@ type Source struct {
 	Of         Node         // *Name, also of a file; *Call or *Query
 	With       *With        // the innermost one that a Name may refer to, or nil
 	Options    *sor.Options // how to read a file, or nil
-	At         *At          // after the name of a table, or nil. That of a file is in Options
+	At         *At          // the AT after a table's name, or nil; that of a file is in Options
 	FromNode   bool         // the file is one of the node, not of the client
 	Lateral    bool
 	Ordinality bool // WITH ORDINALITY follows a *Call
@@ -90,7 +90,7 @@ type Source struct {
 	Columns    []*Name
 	Sample     *Sample
 
-	Definitions []*Cast // in place of Columns, if they have types; each X is a *Name
+	Definitions []*Cast // replaces Columns if they have types; each X is a *Name
 	RowType     *Source // the t of json_populate_record(NULL::t, json), or nil
 
 	// AsCall is READ_SOR(…) as a call of what the user has given that name, or nil. NoReader is its
@@ -118,7 +118,7 @@ type Join struct {
 // Pivot has a column for each aggregate and each combination of the values of its keys.
 type Pivot struct {
 	Span
-	From       Node // as that of a Select
+	From       Node // see Select.From
 	Keys       []*PivotKey
 	Aggregates []*Item
 	Group      []Expr // nil means all columns that the keys and aggregates do not use
@@ -135,10 +135,10 @@ type PivotKey struct {
 // Unpivot has a row for each of Columns and each row of From.
 type Unpivot struct {
 	Span
-	From         Node    // as that of a Select
+	From         Node    // see Select.From
 	Columns      []*Item // a *Row has an expression for each of Values
-	Name         *Name   // of the column with the names
-	Values       []*Name // of the columns with the values
+	Name         *Name   // the column that gets the names
+	Values       []*Name // the columns that get the values
 	IncludeNulls bool
 }
 
@@ -165,7 +165,7 @@ type Limit struct {
 // Window is what follows OVER, or an element of the clause WINDOW.
 type Window struct {
 	Span
-	Name      *Name // in the clause WINDOW
+	Name      *Name // the name in the clause WINDOW
 	Base      *Name // the window that this one continues, or nil
 	Partition []Expr
 	Order     []*Key

@@ -10,10 +10,10 @@ type Type struct {
 	Span
 	sqltype.Type
 	Named   *sqltype.Definition // what its word means; empty for lists, structs, maps and enums
-	Word    string              // that word, or the one of the elements of a list
+	Word    string              // the word that names the type, or the elements of a list
 	Size    int                 // the n of CHAR(n) or the p of DECIMAL(p, s); 0 if there is no limit
-	Unit    int64               // in nanoseconds, to which a cast rounds a time; 0 for the usual one
-	Lengths []int               // of the lists, the innermost first; -1 where none is written
+	Unit    int64               // the nanoseconds to which a cast rounds a time; 0 for the usual unit
+	Lengths []int               // the lengths of the lists, the innermost first; -1 where none is written
 	Enums   []Name              // the enum types in it
 }
 

@@ -8,14 +8,14 @@ import (
 // Rules are all that dialects differ in. A field is named for its rule, so that any dialect can
 // have it. In the standard dialect, each has its zero value.
 type Rules struct {
-	name string // as in SET dialect
+	name string // the value for SET dialect
 
 	// Names, strings and comments.
 	foldsNames          bool // a name without quotes is read in lower case
 	DoubleQuotedStrings bool // "x" is a string, unless a column has that name
 	dollarStrings       bool // $$x$$ and $tag$x$tag$ are strings
 	backslash           backslashRule
-	cEscapes            bool // in E'…', \f is a form feed, \012 is octal, and \% is %
+	cEscapes            bool // E'…' reads \f as a form feed, \012 as octal, and \% as %
 	nestedComments      bool // /* /* */ */ is one comment
 	plainComments       bool // 1--1 and /*! … */ have comments, and are not refused
 	hashIsOperator      bool // # begins no comment
@@ -45,7 +45,7 @@ type Rules struct {
 
 	// Precedence; see type level.
 	postgresPrecedence bool // ||, ->, ~ and & have one level, and a IS NULL = b needs no parentheses
-	duckDBLevels       bool // with it, ~, -> and the operators of bits have levels of their own
+	duckDBLevels       bool // ~, -> and the operators of bits have levels of their own beside that
 
 	// Operators and order.
 	pipesMeanOr     bool // a || b is a OR b, and does not join strings
@@ -55,9 +55,9 @@ type Rules struct {
 	nullsAreLargest bool // NULLs sort last in ascending order, and first in descending order
 	nullsComeLast   bool // NULLs sort last in both directions
 	nullsComeFirst  bool // NULLs sort first in both directions
-	UsingKeepsPlace bool // in *, a column of USING stays where the left side has it
+	UsingKeepsPlace bool // * has a column of USING where the left side has it
 	CheckedShifts   bool // a << n fails unless n is from 0 to 62
-	RowsAreValues   bool // in comparisons of rows, NULL equals NULL and is the largest value
+	RowsAreValues   bool // rows compare as if NULL equalled NULL and were the largest value
 	LikeHasNoEscape bool // a backslash in the pattern of LIKE is an ordinary character
 	QuietFloats     bool // 1 / 0 and LN(0) are NULL despite StrictFunctions, and 7.5 // 2 is 3.75
 
@@ -98,7 +98,7 @@ type Rules struct {
 	PrefersInstants     bool               // AT TIME ZONE takes a date or a text as an instant
 	OffsetsCountWest    bool               // the zones UTC+3 and +03:00 are behind UTC, and CET is an offset
 	CalendarDifferences bool               // the days between two instants may have 23 or 25 hours
-	TimeStyle           function.TimeStyle // of texts; WithT counts only in JSON
+	TimeStyle           function.TimeStyle // the style of texts; WithT counts only in JSON
 
 	// Functions. See also newCallTable.
 	StrictFunctions     bool // functions fail where they would return NULL; see binder.applied
@@ -110,7 +110,7 @@ type Rules struct {
 	NumericSums         bool // the SUM of 64-bit integers is numeric
 	NumericQuotients    bool // a quotient or an average of exact numbers is a sqltype.Quotient
 	CountsOwnRows       bool // COUNT(t.*) leaves out the rows that an outer join adds for t
-	SubqueriesDrawOnce  bool // as a value, (SELECT random()) is the same in all rounds of a recursion
+	SubqueriesDrawOnce  bool // the value (SELECT random()) is the same in all rounds of a recursion
 	HugeSums            bool // the SUM of integers is a HUGEINT
 	TextsOfServer       bool // PostgreSQL's texts, patterns and formats, and its rounding of numbers and dates
 	Formulas            bool // the variants of duckdb_formulas.go and duckdb_forms.go
@@ -124,13 +124,13 @@ type Rules struct {
 	seriesIsList        bool // SELECT GENERATE_SERIES(1, 3) is a list, also as the whole statement
 	AnyOrderedAggregate bool // SUM(x ORDER BY y) is SUM(x), and no error
 	FullTypeOf          bool // TYPEOF returns VARCHAR or DATE, and not STRING
-	AbsentGroupsAreNull bool // in the structs of REGEXP_EXTRACT_ALL, and not empty
+	AbsentGroupsAreNull bool // REGEXP_EXTRACT_ALL's structs have NULL for them, and not ''
 	// SummaryCountsRows makes the count of SUMMARIZE that of all rows, and not of the values.
 	SummaryCountsRows bool
 
 	// Names of result columns.
-	ShortColumnNames bool // without an alias: its function, its type or ?column?, and not its text
-	CanonicalNames   bool // without an alias: count_star(), sum(x) or (a + 1), however it is written
+	ShortColumnNames bool // a column is named for its function, its type or ?column?, and not its text
+	CanonicalNames   bool // a column is named count_star(), sum(x) or (a + 1), however it is written
 	ValuesFromOne    bool // VALUES has column1, column2, …, and not col0, col1, …
 
 	// Sessions.

@@ -20,7 +20,7 @@ import (
 type Error struct {
 	Statement string // the text
 	Pos       int    // byte offset in Statement, or -1 if unknown
-	Line, Col int    // from 1, in characters; 0 if unknown
+	Line, Col int    // both count from 1, in characters; 0 if unknown
 	Msg       string
 	Hint      string // "did you mean `author`?", or empty
 	Err       error  // cause, may be nil
@@ -111,7 +111,7 @@ func (e *Error) Excerpt(width int) string {
 	const indent = "  "
 	width = max(width, leastExcerpt) - len(indent)
 	before, after := clean(text[start:pos]), clean(strings.TrimRight(text[pos:end], " \t\r"))
-	room := max(width*2/3, width-max(1, columns(after))) // for the text before the caret
+	room := max(width*2/3, width-max(1, columns(after))) // the room for the text before the caret
 	if columns(before) > room {
 		before = "…" + lastColumns(before, room-1)
 	}

@@ -360,7 +360,7 @@ const showUsage = "SHOW TABLES [LIKE '…'], SHOW FUNCTIONS [LIKE '…'], SHOW S
 
 func (p *parser) show() (Statement, error) {
 	if p.is(p.i+1, "processlist", "columns", "fields") {
-		p.accept("full") // of MySQL
+		p.accept("full") // MySQL has this word
 	}
 	switch {
 	case p.accept("tables"):

@@ -12,7 +12,7 @@ type AlterTable struct {
 	IfExists bool
 	Parts    []Alteration
 
-	Materialized bool // it is ALTER MATERIALIZED VIEW
+	Materialized bool // the statement is ALTER MATERIALIZED VIEW
 }
 
 // Properties implements Statement.

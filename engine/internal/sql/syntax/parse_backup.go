@@ -44,7 +44,7 @@ func (*ShowBackups) Properties() Properties {
 // BackupRef is 'place' [AT (VERSION => 'name') | AT (TIMESTAMP => 'time')].
 type BackupRef struct {
 	InPlace
-	Version, Time string // at most one is not ""
+	Version, Time string // one or both are ""
 }
 
 // VerifyBackup is VERIFY BACKUP 'place' [AT (…)].

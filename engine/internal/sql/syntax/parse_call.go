@@ -61,7 +61,7 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	if !aggregate && KeywordIn(c.Name, plainCalls...) && (c.Distinct || c.Nulls != "" || c.Filter != nil || c.Over != nil) {
 		p.fail(lo, "", "%s takes no DISTINCT, FILTER, OVER, IGNORE NULLS or RESPECT NULLS", c.Name)
 	}
-	if aggregate && p.Dialect.Rules().Formulas && p.peekWord("export_state") { // it would pass for an alias
+	if aggregate && p.Dialect.Rules().Formulas && p.peekWord("export_state") { // the word would pass for an alias
 		p.failWith(sqlstate.FeatureNotSupported, p.i, "", "EXPORT_STATE is not supported")
 	}
 	c.Span = p.span(lo)

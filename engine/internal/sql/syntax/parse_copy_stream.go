@@ -16,8 +16,8 @@ const copyStreamUsage = "COPY t [(column, …)] FROM STDIN [(option, …)], or C
 
 // CopyStream is a COPY whose rows pass through the connection of a client, as in PostgreSQL.
 type CopyStream struct {
-	Query string  // of TO STDOUT
-	Into  *Change // of FROM STDIN; its query is a plan.Project of the columns that the client sends
+	Query string  // the query of TO STDOUT
+	Into  *Change // FROM STDIN; the query is a plan.Project of the columns that the client sends
 	// Types is nil, or has the types of these columns. Without it they have the storage types of the
 	// table, whose writer gives them their meaning. sqltype.Unknown has only NULLs.
 	Types []sqltype.Type

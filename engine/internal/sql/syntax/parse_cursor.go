@@ -10,7 +10,7 @@ import (
 // PostgreSQL's protocol runs it, except for DEALLOCATE.
 type Cursor struct {
 	Op, Name     string
-	Query        string // of DECLARE: the end of the statement's text
+	Query        string // the query of DECLARE: the end of the statement's text
 	Hold, Binary bool
 	Count        int64 // rows of FETCH and MOVE
 }

@@ -14,7 +14,7 @@ import (
 // without columns. The comments of the actions say which fields they have.
 type Alteration struct {
 	Action   Action
-	Name     Ref  // of the column or the key; a key need not have one
+	Name     Ref  // the name of the column or the key; a key need not have one
 	Optional bool // IF EXISTS, or IF NOT EXISTS
 	Cascade  bool // what depends on a dropped column or key is dropped, too
 	Text     string
@@ -48,7 +48,7 @@ const (
 	SetNotNull
 	DropNotNull
 	AddKey        // Primary and Columns, or none if it has expressions or a condition; Index if it is one
-	DropKey       // or another constraint or index; Primary means DROP PRIMARY KEY
+	DropKey       // drops a key, constraint or index; Primary means DROP PRIMARY KEY
 	AddUnchecked  // a constraint that is NOT ENFORCED, or is not understood
 	SetOption     // Text is the value, or "" for RESET
 	AddCheck      // Check, and Columns if it is written with a column
@@ -56,7 +56,7 @@ const (
 	AddIndex      // Index
 	ValidateConstraint
 	DropIdentity
-	RenameKey     // or another constraint or index; Text is the new name
+	RenameKey     // renames a key, constraint or index; Text is the new name
 	LikeTable     // only in CREATE TABLE; Name is that of the other table; Including
 	AddKeyOfIndex // Primary; Text is the name of the unique index that becomes the key
 )
@@ -136,7 +136,7 @@ func (p *parser) identity(a *Alteration) error {
 		return nil
 	}
 	for !p.acceptKind(closeToken) {
-		if p.acceptWords("sequence", "name") { // it is always named as PostgreSQL would name it
+		if p.acceptWords("sequence", "name") { // the sequence is always named as PostgreSQL would name it
 			if _, err := p.table(identityUsage); err != nil {
 				return err
 			}
@@ -228,7 +228,7 @@ type Check struct{ Name, Dialect, Condition string }
 type References struct {
 	Table                Ref
 	Columns              []Ref  // none for the primary key
-	OnDelete, OnUpdate   string // in upper case; "" is NO ACTION
+	OnDelete, OnUpdate   string // the actions in upper case; "" is NO ACTION
 	Deferrable, Deferred bool
 }
 
@@ -304,7 +304,7 @@ func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err e
 	}
 	err = p.options(usage, func(o option) error {
 		switch {
-		case KeywordIn(o.name, "fillfactor", "autovacuum_enabled"): // of PostgreSQL's storage
+		case KeywordIn(o.name, "fillfactor", "autovacuum_enabled"): // options of PostgreSQL's storage
 			return nil
 		case !KeywordIn(o.name, "constraints", "strict", "history", "retain", "retain_by", "retain_zone"):
 			return p.Errorf(o.at, "", "a table has no option %s, only %s", o.name, tableOptions)

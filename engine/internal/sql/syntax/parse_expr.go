@@ -137,7 +137,7 @@ func (p *queryParser) sign() {
 		p.operator("not", 1)
 	}
 	switch sign := p.raw(p.i); {
-	case sign == "~": // of PostgreSQL. A * after it ignores upper and lower case.
+	case sign == "~": // PostgreSQL's match; a * after it ignores case
 		if p.isOp(p.i+1, "~") && p.token(p.i+1).pos == p.token(p.i).end {
 			p.operator("like", 2)
 		} else {

@@ -20,7 +20,7 @@ var jsonLayouts = map[string]readoptions.Choice{
 // fileOptions collects the options that say how to read a file.
 type fileOptions struct {
 	*sor.Options
-	given map[string]option // by their names
+	given map[string]option // the options by their names
 }
 
 // duckDBOption is fileOption for the options that only SQL has.

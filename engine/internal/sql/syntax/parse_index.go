@@ -54,7 +54,7 @@ func (p *parser) createIndex(unique bool) (_ Statement, err error) {
 		a.Action, a.Text, a.Columns = AddKey, "UNIQUE "+p.rest(p.i), p.keyColumns(p.i)
 	}
 	p.i = p.skip(p.i)
-	for p.is(p.i, "include", "with") && p.kind(p.i+1) == openToken { // they change no answer
+	for p.is(p.i, "include", "with") && p.kind(p.i+1) == openToken { // both clauses change no answer
 		p.i = p.skip(p.i + 1)
 	}
 	if p.accept("where") {

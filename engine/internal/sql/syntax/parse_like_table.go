@@ -10,7 +10,7 @@ const (
 	IncludingDefaults Including = 1 << iota
 	IncludingIdentity
 	IncludingConstraints // CHECK
-	IncludingIndexes     // also keys
+	IncludingIndexes     // includes keys
 	IncludingComments
 	includingAll Including = 1<<iota - 1
 )

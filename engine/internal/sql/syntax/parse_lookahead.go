@@ -58,7 +58,7 @@ func (s *Tokens) isSetOperator(i int) bool {
 		return s.is(i, "union")
 	}
 	if s.is(i+1, "from") {
-		return s.afterFrom(i) // not in SELECT a except FROM t
+		return s.afterFrom(i) // the word is an alias in SELECT a except FROM t
 	}
 	if i++; s.is(i, "all", "distinct") {
 		i++
@@ -131,7 +131,7 @@ func (s *Tokens) startsInterval(i int) bool {
 		if signed || s.followsOperand(j) || s.is(j, "not") {
 			return false
 		}
-		next := s.kind(j + 1) // in SELECT interval n FROM t, n is an alias
+		next := s.kind(j + 1) // n is an alias in SELECT interval n FROM t
 		return next != commaToken && next != closeToken && next != semiToken && next != eofToken && !s.startsClause(j+1) && !s.is(j+1, "as")
 	}
 	return false

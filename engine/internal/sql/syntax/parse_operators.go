@@ -17,11 +17,11 @@ import (
 // gets all of them in one call, with a parameter for each operand: select :n0 + :n1, …. No other
 // file knows sqlparser.
 type pending struct {
-	parts []part // of the expressions that are being read, the innermost last
+	parts []part // the parts of the expressions that are being read, the innermost last
 	out   []byte // the complete ones
 	marks []mark
-	slots []slot      // where they belong
-	nodes []ast.Expr  // their operands
+	slots []slot      // the places where the expressions belong
+	nodes []ast.Expr  // the operands of the expressions
 	noted []movedExpr // None of these includes another.
 }
 
@@ -134,7 +134,7 @@ func (p *queryParser) convert(e sqlparser.Expr) ast.Expr {
 
 func (p *queryParser) node(number []byte) ast.Expr {
 	i, _ := strconv.Atoi(string(number))
-	if g, ok := p.nodes[i].(*group); ok { // its slot comes earlier
+	if g, ok := p.nodes[i].(*group); ok { // a group's slot comes earlier
 		return g.x
 	}
 	return p.nodes[i]

@@ -8,7 +8,7 @@ import (
 
 // option is one of the options of a LOAD or COPY.
 type option struct {
-	name  string // in lower case
+	name  string // the name in lower case
 	value string // "true" if there is none
 	at    int    // token of the name
 	of    int    // token of the value, or else of the name

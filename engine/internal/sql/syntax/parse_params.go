@@ -210,7 +210,7 @@ const maxParams = 65535
 type Arg struct {
 	Name  string
 	Value column.Value
-	Kind  sqltype.Kind   // of Value, or of the values of List
+	Kind  sqltype.Kind   // the kind of Value, or of the values of List
 	Set   *set.Set       // the right side of IN; used instead of Value
 	List  []column.Value // values in the right side of IN; not nil means that it is used instead of Value
 	Go    *govalue.Datum // the Go value, if Value or List does not say all of it
@@ -231,9 +231,9 @@ func (a Arg) Argument() govalue.Argument {
 
 // GoCode is an argument that cannot leave its process: Go code, or rows in Go.
 type GoCode struct {
-	What    string // for errors
+	What    string // errors call the code so
 	Value   any    // see sql.GoCall
-	IsFrame bool   // it is a whole DataFrame, which stands for a table
+	IsFrame bool   // the code is a whole DataFrame, which stands for a table
 }
 
 // IsDecimal reports whether a is a decimal number, and not the nearest FLOAT of some number.

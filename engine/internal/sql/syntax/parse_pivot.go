@@ -148,7 +148,7 @@ func (p *queryParser) unpivotOf(table ast.Node) *ast.Query {
 	}
 	need(p.acceptWords("in") && p.acceptKind(openToken) && p.kind(p.i) != closeToken)
 	v.Columns = p.items()
-	need(p.acceptKind(closeToken)) // of IN
+	need(p.acceptKind(closeToken)) // the list of IN ends
 	need(p.acceptKind(closeToken))
 	v.Span = p.span(lo)
 	return &ast.Query{Span: v.Span, Body: v}

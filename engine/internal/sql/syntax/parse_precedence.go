@@ -22,14 +22,14 @@ const (
 	ofNot
 	ofIs
 	ofComparison
-	ofPattern // also IN and BETWEEN
+	ofPattern // IN and BETWEEN have this level, too
 	ofTilde   // ~ and ~~ in DuckDB
 	ofArrow   // -> in DuckDB. There it is even below OR, which only makes j -> 'a' IS NULL fail.
 	ofSymbol  // all other signs, such as ||, ->> and @>
 	ofBits    // |, &, << and >> in DuckDB
 	ofValue   // arithmetic, and an operand alone
 	ofZone
-	ofCast // of a predicate; operand reads the others
+	ofCast // the cast of a predicate; operand reads the others
 )
 
 // group is an operand that is an expression of its own. The tree gets only x.
@@ -42,7 +42,7 @@ type group struct {
 type grouper struct {
 	*queryParser
 	rest   []part
-	inPath bool // on the right side of an operator with the level ofArrow
+	inPath bool // the grouper is on the right side of an operator with the level ofArrow
 }
 
 // groupOperands groups those of the expression whose parts begin at start.

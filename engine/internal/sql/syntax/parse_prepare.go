@@ -13,7 +13,7 @@ type Prepare struct {
 	Name   string
 	types  []string
 	pieces []string // the text before, between and after the parameters
-	params []int    // which value each of them takes, from 0
+	params []int    // the value that each parameter takes, from 0
 }
 
 // Properties implements Statement.

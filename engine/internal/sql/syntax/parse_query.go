@@ -56,7 +56,7 @@ func (p *queryParser) withClause() (all []*ast.With) {
 		}
 		at := p.i
 		as := p.acceptWords("as")
-		for p.accept("not", "materialized") { // this changes no result
+		for p.accept("not", "materialized") { // the hint changes no result
 		}
 		if !as || p.kind(p.i) != openToken {
 			p.fail(at, "", "expected AS (SELECT …) after the name %s", w.Name.Name)

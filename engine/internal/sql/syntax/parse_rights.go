@@ -182,7 +182,7 @@ func (p *parser) grantees(g *Grant, usage string) (err error) {
 		return p.noGrantOption()
 	}
 	if g.Revokes {
-		p.cascade() // without grant options, no grant depends on another
+		p.cascade() // no grant depends on another, since there are no grant options
 	}
 	return p.atEnd(err, usage)
 }

@@ -55,7 +55,7 @@ func (s *Tokens) parseScalarType(lo int) (*ast.Type, error) {
 // timeUnit returns the ast.Type.Unit for the p of TIMESTAMP(p), which is token i.
 func (s *Tokens) timeUnit(i int) int64 {
 	digits, err := strconv.Atoi(s.raw(i))
-	if s.Dialect.Rules().SizedCasts { // it has only seconds, milliseconds and microseconds
+	if s.Dialect.Rules().SizedCasts { // DuckDB has only seconds, milliseconds and microseconds
 		digits = (min(digits, 6) + 2) / 3 * 3
 	}
 	if err != nil || digits >= 6 || !s.Dialect.Rules().SessionZones {

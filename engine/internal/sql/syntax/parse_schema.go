@@ -11,7 +11,7 @@ import (
 
 // CreateSchema is CREATE SCHEMA [IF NOT EXISTS] name.
 type CreateSchema struct {
-	Owner       *RoleSpec // of AUTHORIZATION, or nil; without a Name, the schema is called like it
+	Owner       *RoleSpec // the role of AUTHORIZATION, or nil; without a Name, the schema is called like it
 	Name        Ref
 	IfNotExists bool
 }

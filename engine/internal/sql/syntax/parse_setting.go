@@ -19,14 +19,14 @@ type Setting struct {
 	Reported      bool // a client of PostgreSQL's protocol is told of each change
 
 	kind   settingKind
-	values string // of oneOf, or those that mean Default: in lower case, with | between them
+	values string // the values of oneOf, or those that mean Default: in lower case, with bars between
 }
 
 type settingKind uint8
 
 const (
-	anyText  settingKind = iota // it changes no answer
-	onOrOff                     // it is shown as on or off
+	anyText  settingKind = iota // the value changes no answer
+	onOrOff                     // the value is shown as on or off
 	duration                    // see ParseTimeout
 	period                      // see timetravel.ParsePeriod
 	oneOf                       // one of values
@@ -135,10 +135,10 @@ func SettingError(code, format string, args ...any) error {
 
 // Assignment is a valid value for a setting.
 type Assignment struct {
-	Name, Value string // as SHOW has them
-	Warning     string // if Value is not what was asked for
+	Name, Value string // both are as SHOW has them
+	Warning     string // set if Value is not what was asked for
 	Reset       bool   // instead of Value, the setting gets its first value
-	Local       bool   // it holds until the transaction ends
+	Local       bool   // the value holds until the transaction ends
 }
 
 // Assign checks a value for s.
@@ -224,7 +224,7 @@ func ParseTimeout(value string) (time.Duration, bool) {
 type Set struct {
 	Kind        string       // SET or RESET
 	Assignments []Assignment // none for RESET ALL
-	Dialect     Dialect      // of the statements after a SET
+	Dialect     Dialect      // the dialect of the statements after a SET
 	Uses        Ref          // the schema of USE, which must exist
 	OnlyChecks  bool         // the client keeps the settings, and sends them with each request
 }

@@ -12,7 +12,7 @@ type Transaction struct {
 	Op        string // one of the constants below
 	Savepoint Ref
 	ReadOnly  *bool  // nil if the statement says neither READ ONLY nor READ WRITE
-	Isolation string // in lower case, such as "read committed"; "" if it names none
+	Isolation string // the level in lower case, such as "read committed", or ""
 }
 
 // The operations of a Transaction, which are their first words.
@@ -47,7 +47,7 @@ func (p *parser) transaction(first string) (Statement, error) {
 		}
 		return p.transactionModes(Begin)
 	case "begin":
-		p.accept("deferred", "immediate", "exclusive") // of SQLite
+		p.accept("deferred", "immediate", "exclusive") // SQLite has these words
 		p.accept("transaction", "work")
 		return p.transactionModes(Begin)
 	}

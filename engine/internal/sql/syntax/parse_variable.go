@@ -4,7 +4,7 @@ import "strings"
 
 // SetVariable is SET VARIABLE name = expression, or RESET VARIABLE name.
 type SetVariable struct {
-	Name  string // in lower case
+	Name  string // the name in lower case
 	Query *Query // has one row with the value
 }
 

@@ -73,7 +73,7 @@ func (s *Tokens) redundant(i int) int {
 		if s.isName(i+1) && !s.isReserved(i+1) && s.is(i-1, "from", "join", "update", "table", "truncate", "on", "exists") {
 			return 1
 		}
-	case s.is(i, "operator"): // not arithmetic, which has another precedence in this form
+	case s.is(i, "operator"): // arithmetic stays, since it has another precedence in this form
 		last := s.mate(i+1) - 1
 		if s.kind(i+1) == openToken && s.kind(last) == opToken && (strings.ContainsAny(s.raw(last), "<=>~") || s.isOp(last-1, "~") || s.isOp(last, "||")) {
 			return 2

@@ -10,7 +10,7 @@ import (
 // Segment is a parameter of a piece of SQL, or some of its text.
 type Segment struct {
 	Text string
-	Pos  int // in the piece
+	Pos  int // the position in the piece
 	Arg  int // the index of the parameter's value; -1 for a text
 }
 

@@ -8,9 +8,9 @@ import (
 
 // escapeMode says where a statement ends, and whether backslashes escape in its strings.
 type escapeMode struct {
-	end       int  // of the statement; that of the text if the semicolon is missing
+	end       int  // the end of the statement; that of the text if the semicolon is missing
 	escapes   bool // a backslash escapes the quote after it
-	ambiguous bool // it parses in both modes
+	ambiguous bool // the statement parses in both modes
 }
 
 // usesEscapes says whether a backslash escapes the quote after it in the strings of a statement.

@@ -26,7 +26,7 @@ const (
 	bracketToken                // [
 	braceToken                  // {
 	closeToken                  // ), ] or }
-	colonToken                  // in slices, structs and lambdas
+	colonToken                  // the colon in slices, structs and lambdas
 	assignToken                 // := or =>
 	commaToken
 	dotToken

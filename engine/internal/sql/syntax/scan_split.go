@@ -102,7 +102,7 @@ func Split(script string) (stmts []string, rest string) {
 // Part is a statement of a script, without its semicolon.
 type Part struct {
 	Text   string
-	Offset int // of Text in the script, in bytes
+	Offset int // the position of Text in the script, in bytes
 }
 
 // Split splits a whole script, which begins in this dialect, into statements. The last one needs no
@@ -134,14 +134,14 @@ type stmtScanner struct {
 	dialect  Dialect
 	escapes  bool // a backslash in a string escapes the next character
 	pos      int  // what it has read
-	first    int  // where the statement begins, after white space and comments
+	first    int  // the start of the statement, after white space and comments
 	quote    byte // the open quote, / in a comment, or 0
 	comments int  // how many are open
-	start    int  // of the open string
+	start    int  // the start of the open string
 	parens   int  // open parentheses
-	nonBlank bool // it has seen more than white space and comments
+	nonBlank bool // the scanner has seen more than white space and comments
 	ended    bool // the semicolon is at pos
-	invalid  bool // this is not SQL, whatever the strings contain
+	invalid  bool // the text is not SQL, whatever the strings contain
 	// ambiguous means that a backslash stands before a quote in a string. doubt is the first such
 	// string, without an end if it is open, and depth the number of parentheses around it.
 	ambiguous bool

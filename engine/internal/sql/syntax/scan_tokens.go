@@ -22,7 +22,7 @@ type Tokens struct {
 	Dialect     Dialect
 	functions   FunctionSet
 	escapes     bool        // how strings are read; see escapeMode
-	Args        map[int]Arg // of the parameters, by token; nil while they are unknown
+	Args        map[int]Arg // the values of the parameters, by token; nil while they are unknown
 	given       *[]Arg      // the same in their order
 
 	sources     []*ast.Source // the names in FROM, without files in single quotes
@@ -33,10 +33,10 @@ type Tokens struct {
 	moved               []movedExpr // See FormerReading.
 
 	NamesCTID  bool // a name in it is ctid, the hidden column of PostgreSQL
-	locks      bool // it has FOR UPDATE
+	locks      bool // the statement has FOR UPDATE
 	parsed     bool
 	parsedArgs bool // the parser has looked at the value of a parameter
-	namedIndex bool // it has x[:n] with a parameter: see mayEndSlice
+	namedIndex bool // the statement has x[:n] with a parameter: see mayEndSlice
 }
 
 // Limits limit a statement, so that hostile or generated text fails fast. A field that is 0 has its
@@ -160,7 +160,7 @@ func KeywordIn(s string, words ...string) bool {
 }
 
 const (
-	longestWord = 1 << 16 // of names and numbers, in bytes
+	longestWord = 1 << 16 // the limit on names and numbers, in bytes
 	checked     = 1 << 14 // number of tokens after which Limits.check is called
 	tokenBytes  = 64      // about what a token takes, with the value that it becomes
 )

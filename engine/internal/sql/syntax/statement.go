@@ -20,8 +20,8 @@ type Properties struct {
 	Access      Access
 	ReturnsRows bool // the result has columns
 
-	Retryable       bool // it may run again after the loss of a node has made it fail
-	RetryOnConflict bool // it runs again if its table was replaced meanwhile
+	Retryable       bool // the statement may run again after the loss of a node has made it fail
+	RetryOnConflict bool // the statement runs again if its table was replaced meanwhile
 	Uploads         bool // a remote client sends a file with it, and does so only once
 }
 
@@ -48,7 +48,7 @@ func writer(kind string) Properties { return Properties{Kind: kind, Retryable: t
 
 // Ref is the name of a table or file in a statement, with its position.
 type Ref struct {
-	Name string // that of a table may have a schema: see package names
+	Name string // the name of a table may have a schema: see package names
 	File bool   // the name of a file in quotes, not a table
 	Pos  int    // byte offset in the statement
 }
@@ -71,7 +71,7 @@ func (s *Select) Properties() Properties {
 type Load struct {
 	Path    Ref
 	Table   Ref
-	Options sor.Options // with Columns, OnError, OnMismatch, Sample, From and Len
+	Options sor.Options // includes Columns, OnError, OnMismatch, Sample, From and Len
 	// FromNode means that the file is on the coordinator, not on the client. FromAll implies it.
 	FromNode bool
 	FromAll  bool // all nodes have the file, and each reads a part
@@ -108,7 +108,7 @@ func (*Copy) Properties() Properties { return Properties{Kind: "COPY", Access: N
 type Explain struct {
 	Analyze bool
 	Query   *Query  // nil if Change is set
-	Change  *Change // it runs only with Analyze
+	Change  *Change // the change runs only with Analyze
 
 	Format ExplainFormat
 	// The options of PostgreSQL's formats:
@@ -274,7 +274,7 @@ type Rename struct {
 	Of       names.Kind
 	IfExists bool
 
-	Materialized bool // it is ALTER MATERIALIZED VIEW
+	Materialized bool // the statement is ALTER MATERIALIZED VIEW
 }
 
 // Properties implements Statement.

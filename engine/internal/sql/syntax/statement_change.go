@@ -11,18 +11,18 @@ import (
 // Change is a statement that changes the rows of a table, such as INSERT, UPDATE or DELETE. It
 // binds to one query, which returns the changes: see Changes.
 type Change struct {
-	Kind    string // its first word
+	Kind    string // the statement's first word
 	Verb    string // what it has done to its rows, such as "updated"
 	Table   Ref
-	Appends bool // it only adds rows, and so needs no Target.Rows
-	All     bool // it deletes all rows, and returns none
+	Appends bool // the change only adds rows, and so needs no Target.Rows
+	All     bool // the change deletes all rows, and returns none
 
 	query     *Query // has the tokens, and no body
 	At        int    // the token of Table
-	Alias     string // of the table, or its name
+	Alias     string // the alias of the table, or its name
 	Body      any    // *ast.Insert, *ast.Upsert, *ast.Update, *ast.Merge or *CopyStream
 	Returning []*ast.Item
-	constant  bool // it is INSERT … VALUES
+	constant  bool // the change is INSERT … VALUES
 }
 
 // Properties implements Statement. An INSERT of a query may take long, so if its table was
@@ -36,14 +36,14 @@ func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.Returni
 
 // Target is the table of a Change.
 type Target struct {
-	sqltype.Schema        // as it is stored
+	sqltype.Schema        // the columns as they are stored
 	Name           string // likewise
 
-	Defaults []string // by column: an expression, or ""; may be nil
-	Declared []string // by column: a sqltype.Declaration.Name; may be nil
+	Defaults []string // each column's expression, or ""; may be nil
+	Declared []string // each column's sqltype.Declaration.Name; may be nil
 	Strict   bool
 	Identity int  // the identity column, or -1
-	Always   bool // it refuses given values
+	Always   bool // the identity column refuses given values
 	Keys     []Key
 	Rows     contract.Table // the table, with the ids of its rows as a last column
 	// Patches reports whether an update of some columns in about this many rows can do without the

@@ -22,16 +22,16 @@ type Query struct {
 
 	IsView       bool // no search path applies
 	UniqueNames  bool // the result becomes a table, so its columns need distinct names
-	ExtraColumns int  // that the user has not written, and that do not count towards the limit
+	ExtraColumns int  // columns that the user has not written, and that do not count towards the limit
 
 	// renamed is the query as a derived table with the column list of CREATE VIEW v (a, b), or nil.
 	// Then body selects all of its columns.
 	renamed *ast.Source
 
-	Change *Change // if it is set, the query has no body: see Change.For
+	Change *Change // a query with a Change has no body; see Change.For
 	Target *Target
 
-	Frame any // if it is set, the query has no text: see RunFrame of package statement
+	Frame any // a query with a Frame has no text; see RunFrame of package statement
 }
 
 // Stored describes the object that a text belongs to.

@@ -7,7 +7,7 @@ type ChangeRights struct {
 	Kind string // see Properties
 	// Body is a *Grant, *DefaultPrivileges, *SetOwner, *ReassignOwned or *DropOwned.
 	Body any
-	Err  error // of parsing the Body
+	Err  error // the error of parsing the Body
 
 	// Until a role exists, one of these takes the place of both, unless it is nil. So a dump of
 	// PostgreSQL can be restored without its roles.
@@ -22,7 +22,7 @@ func (s *ChangeRights) Properties() Properties { return writer(s.Kind) }
 type Grant struct {
 	Revokes    bool
 	Privileges access.Privilege
-	All        bool         // it says ALL, whatever the class of an object is
+	All        bool         // the statement says ALL, whatever the class of an object is
 	Class      access.Class // access.Table also takes sequences, unless InSchemas is set
 	Objects    []Ref
 	InSchemas  bool // Objects are schemas, and stand for all that they have of the Class
@@ -31,7 +31,7 @@ type Grant struct {
 
 // DefaultPrivileges is ALTER DEFAULT PRIVILEGES [FOR ROLE …] [IN SCHEMA …] GRANT or REVOKE.
 type DefaultPrivileges struct {
-	Grant    // its Objects are the schemas
+	Grant    // the Objects are the schemas
 	Creators []RoleSpec
 }
 

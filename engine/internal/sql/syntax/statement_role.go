@@ -14,11 +14,11 @@ type DefineRole struct {
 	Alters      bool
 	IfNotExists bool
 
-	Flags           map[string]bool // by their words without NO, in lower case
+	Flags           map[string]bool // the keys are the words without NO, in lower case
 	Password        *string         // "" for none
 	ValidUntil      *time.Time      // zero for ever
 	ConnectionLimit *int            // -1 for none
-	Grants          []GrantRole     // of IN ROLE, ROLE, ADMIN, ADD USER and DROP USER
+	Grants          []GrantRole     // the memberships of IN ROLE, ROLE, ADMIN, ADD USER and DROP USER
 	NewName         *RoleSpec
 	Set             *Set
 }
@@ -45,7 +45,7 @@ type GrantRole struct {
 	Roles, Members []RoleSpec
 	Revokes        bool
 	Admin          bool      // WITH ADMIN OPTION, or ADMIN OPTION FOR
-	Grantor        *RoleSpec // of GRANTED BY
+	Grantor        *RoleSpec // the role of GRANTED BY
 	Ignored        *NoOp     // see ChangeRights
 }
 
