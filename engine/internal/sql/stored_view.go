@@ -1,166 +1,97 @@
 package sql
 
 import (
-	"cmp"
-	"errors"
-	"maps"
-	"reflect"
+	"context"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
-// This file rewrites a view so that it keeps its meaning when the columns of a table change. It
-// trusts no edit: the new text is bound, and must resolve to the same columns.
-
-// Resolver is Resolve with its catalogue.
-type Resolver func(view string) (*Resolution, error)
-
-// ColumnChange says that the table or view with a stored name has other columns now. If one of them
-// was renamed, From and To are its exact names.
-type ColumnChange struct{ Table, From, To string }
-
-// WithoutStars returns the view with the columns in the place of each plain *, or "" if it has none
-// or the columns cannot be named.
-func (r *Resolution) WithoutStars(resolve Resolver) string {
-	if len(r.stars) == 0 {
-		return ""
+// ParseView parses the text of a view. Its names without a schema are those of public.
+func ParseView(text string) (*syntax.Query, error) {
+	text, marker := sqltext.CutMarker(catalog.DecodeView(text).Query)
+	s, err := parseStored[*syntax.Select](text)
+	if err != nil {
+		return nil, err
 	}
-	text := r.query.EditedViewText(r.starEdits())
-	if now, err := resolve(text); err != nil || !r.agrees(now, ColumnChange{}) {
-		return ""
-	}
-	return text
+	s.Query.IsView, s.Query.Stored = true, &syntax.Stored{Version: marker.Version}
+	return s.Query, nil
 }
 
-var errOtherColumns = errors.New("it would have other columns")
-
-// Follow returns a text of the view that means after a change what r meant before, or "" if the
-// present one does. resolve must see the change.
-func (r *Resolution) Follow(c ColumnChange, resolve Resolver) (string, error) {
-	if edits, ok := r.renameEdits(c); ok {
-		for i, more := range [][]syntax.Edit{nil, r.starEdits(), r.qualifierEdits()} { // the least that works
-			if i > 0 && more == nil {
-				continue
-			}
-			edits = append(more, edits...)
-			text := r.query.EditedViewText(edits)
-			if now, err := resolve(text); err != nil || !r.agrees(now, c) {
-				continue
-			} else if edits == nil {
-				return "", nil
-			}
-			return text, nil
-		}
+// ParseMacro parses the text of a macro.
+func ParseMacro(text string) (*syntax.CreateMacro, error) {
+	text, marker := sqltext.CutMarker(text)
+	m, err := parseStored[*syntax.CreateMacro](text)
+	if err != nil {
+		return nil, err
 	}
-	text := r.query.EditedViewText(r.derivedTableEdits(c))
-	now, err := resolve(text)
-	if err == nil && !r.hasNamesOf(now) {
-		err = errOtherColumns
+	m.Query.Stored = &syntax.Stored{Version: marker.Version, Name: "macro " + m.Name.Name}
+	return m, nil
+}
+
+func parseStored[S syntax.Statement](text string) (s S, err error) {
+	word, rest, _ := strings.Cut(text, " ")
+	d, ok := syntax.ParseDialect(word)
+	if ok {
+		text = rest
 	}
-	return text, err
-}
-
-// agrees reports whether now uses the same columns after a change as r, for the same result.
-func (r *Resolution) agrees(now *Resolution, c ColumnChange) bool {
-	// The name of a column may become that of a member of a struct.
-	keepsTypes := c.From == "" || reflect.DeepEqual(r.result, now.result)
-	return keepsTypes && r.hasNamesOf(now) && slices.Equal(r.targets(c), now.targets(ColumnChange{}))
-}
-
-func (r *Resolution) hasNamesOf(other *Resolution) bool {
-	sameName := func(a, b column.Field) bool { return a.Name == b.Name }
-	return slices.EqualFunc(r.result.Columns, other.result.Columns, sameName)
-}
-
-// columnTarget is a storedColumn in a form that does not depend on the tokens.
-type columnTarget struct {
-	source int // among the tables of the query
-	name   string
-}
-
-// targets returns the stored columns that the query uses, in order, with their names after c.
-func (r *Resolution) targets(c ColumnChange) (all []columnTarget) {
-	sources := r.query.TableSources()
-	for _, u := range r.columns {
-		if r.isOf(u, c.Table, c.From) {
-			u.name = c.To
-		}
-		if u.source != nil {
-			all = append(all, columnTarget{slices.Index(sources, u.source), u.name})
-		}
+	st, err := ParserOf(d).ParseStored(text)
+	if s, ok = st.(S); err == nil && !ok {
+		err = fmt.Errorf("%s is not a query", st.Properties().Kind)
 	}
-	return all
+	return s, err
 }
 
-// renameEdits puts in the new name of a column. The items that have it keep their own names. ok is
-// false if the query also uses the column without naming it.
-func (r *Resolution) renameEdits(c ColumnChange) (edits []syntax.Edit, ok bool) {
-	q, unnamed := r.query, maps.Clone(r.unnamed)
-	for _, u := range r.columns {
-		if !r.isOf(u, c.Table, c.From) || u.hasAlias() {
-			continue
-		} else if !u.named {
-			return nil, false
-		}
-		edits = append(edits, q.Replacing(u.at, u.at, q.Dialect.QuoteName(c.To)))
-		for item, name := range unnamed {
-			if item.Lo <= u.at && u.at <= item.Hi {
-				edits = append(edits, q.After(item.Hi, " AS "+q.Dialect.QuoteName(name)))
-				delete(unnamed, item)
-			}
-		}
+// maxViews is how many views may be between a query and a table.
+const maxViews = 200
+
+// view binds the query of a view, whose name is at token at. It was made with some columns.
+func (b *binder) view(at int, name string, view contract.Traits, columns []column.Field) (*rel, error) {
+	if slices.Contains(b.views, name) {
+		return nil, b.Errorf(at, "", "view %s uses itself", name).Because(errUsesItself)
 	}
-	return edits, true
+	if len(b.views) >= maxViews {
+		return nil, b.CodedErrorf(sqlstate.ProgramLimitExceeded, at, syntax.MaterializeHint,
+			"more than %d views, each of which uses the next", maxViews)
+	}
+	q, err := ParseView(view.View)
+	if err != nil {
+		return nil, b.within(at, "view", name, err)
+	}
+	q.Stored.Name, q.Stored.Columns = "view "+name, columns
+	text := storedText{Query: q, kind: "view", name: name, key: name, reader: b.readerIn(view), database: view.Database}
+	o, err := b.bindStored(at, text, func(v *binder) (outcome, error) {
+		v.depth = 0 // maxViews limits the nesting of views
+		return v.bind(nil)
+	})
+	return o.rel, err
 }
 
-func (r *Resolution) starEdits() (edits []syntax.Edit) {
-	for star, columns := range r.stars {
-		edits = append(edits, r.query.Expanding(star, columns))
+// BindView is Bind for the query of a view.
+func BindView(ctx context.Context, view plan.Table, cat Catalogue) (*Bound, error) {
+	q, err := ParseView(view.Traits().View)
+	if err != nil {
+		return nil, err
 	}
-	return edits
+	q.Stored.Name, q.Stored.Columns = "view "+view.Name(), view.Fields()
+	b := newBinder(ctx, q, inDatabase(cat, view.Traits().Database))
+	b.reader = b.readerIn(view.Traits())
+	return b.bindStatement(nil)
 }
 
-// qualifierEdits writes each column with its table.
-func (r *Resolution) qualifierEdits() (edits []syntax.Edit) {
-	q := r.query
-	for _, u := range r.columns {
-		if u.named && u.table != "" {
-			edits = append(edits, q.Qualifying(u.at, u.table)...)
-		}
+// readerIn returns whose rights count in a view: those of its owner, if the engine stores it.
+func (b *binder) readerIn(view contract.Traits) access.Reader {
+	if view.BaseID == "" || view.Database != "" {
+		return b.reader
 	}
-	return edits
-}
-
-// derivedTableEdits replaces the changed table by a query for the columns that the view uses, under
-// their old names. That also works for USING, NATURAL, COLUMNS and PIVOT.
-func (r *Resolution) derivedTableEdits(c ColumnChange) (edits []syntax.Edit) {
-	q, quote := r.query, r.query.Dialect.QuoteName
-	for source, table := range r.sources {
-		if table != c.Table {
-			continue
-		}
-		used := map[int]string{}
-		for _, u := range r.columns {
-			if u.source == source && u.name == c.From {
-				used[u.position] = quote(c.To) + " AS " + quote(u.name)
-			} else if u.source == source {
-				used[u.position] = quote(u.name)
-			}
-		}
-		var items []string
-		for _, position := range slices.Sorted(maps.Keys(used)) {
-			items = append(items, used[position])
-		}
-		name := source.Of.Place()
-		text := "(SELECT " + cmp.Or(strings.Join(items, ", "), "1") + " FROM " + q.TextOf(name) + ")"
-		if source.Alias == nil {
-			text += " AS " + q.TextOf(ast.Span{Lo: name.Hi, Hi: name.Hi})
-		}
-		edits = append(edits, q.Replacing(name.Lo, name.Hi, text))
-	}
-	return edits
+	return access.Reader{InView: true, Owner: view.Owner}
 }
