@@ -46,7 +46,7 @@ type description struct {
 	Path    string // the node looks for this below its own folders
 	Version uint64 // see versionOf and markOf
 	Text    *textDescription
-	// These are for a snapshot. Older releases find another Version for it, and so refuse.
+	// These are for a snapshot.
 	Table readoptions.Table `json:",omitzero"`
 	Files lakehouse.Choice  `json:",omitzero"`
 }
@@ -73,12 +73,11 @@ func versionOf(path string, table *lakehouse.Selection) uint64 {
 	return h.Sum64()
 }
 
-// releaseMark changes the version of files that older releases read in another way, so that they do
-// not share them with this one: they cut nanoseconds to microseconds, and number the leaves of
-// lists and of binary values differently.
+// releaseMark is part of the version of files with nanoseconds, lists or binary values. Nodes
+// compare versions, so the marks belong to the protocol.
 const releaseMark = 1
 
-// valueLeavesMark is the same for the releases that have no value leaves in files.
+// valueLeavesMark is the same for files with value leaves.
 const valueLeavesMark = 4
 
 // allMarks are the bits of a version that are not known before the files are open.

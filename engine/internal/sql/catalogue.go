@@ -84,8 +84,8 @@ type Session interface {
 	CheckTableFunc(ctx context.Context, reader access.Reader) error
 	// HasVersions reports whether any table has a history.
 	HasVersions() bool
-	// FirstValue returns the value that a call such as NOW() has had first in the statement. That is
-	// v, unless the statement is bound again, as it is after choosing the files of a table.
+	// FirstValue returns the value that a call such as NOW() has had first in the statement.
+	// That is v, unless the statement is bound again, as after choosing the files of a table.
 	FirstValue(call string, v column.Value) column.Value
 	// ProcessID returns the number of the client's connection, or 0.
 	ProcessID() int64

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/internal/names"
 )
 
-// inDatabase returns the catalogue in which the query of a view is bound. That of an attached database
-// sees only the objects of this database, and no files.
+// inDatabase returns the catalogue in which the query of a view is bound. That of an attached
+// database sees only the objects of this database, and no files.
 func inDatabase(c Catalogue, database string) Catalogue {
 	if database != "" {
 		return attachedCatalogue{outer: c, database: database}

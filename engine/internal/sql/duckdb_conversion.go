@@ -87,8 +87,7 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	if try {
 		y = plan.Try(cmp.Or(bareCast(y, from, ""), y), from)
 	} else if (c.IsNested() || c.IsExact() && c.Of != column.Decimal) && isText(from) {
-		// Such casts have no strict variants.
-		y = orFailure(y, from, b.TextOf(c))
+		y = orFailure(y, from, b.TextOf(c)) // such casts have no strict variants
 	}
 	if c.IsList() {
 		return b.withLengths(y, e, try)

@@ -197,8 +197,8 @@ func (pl *planner) allowExternal(ctx context.Context, reader access.Reader, what
 	return nil
 }
 
-// onlyDefinitions lets pl bind any query for its columns, which are public. In return it refuses the
-// rows that a PIVOT needs for that, if hidesRows is set.
+// onlyDefinitions lets pl bind any query for its columns, which are public. In return it refuses
+// the rows that a PIVOT needs for that, if hidesRows is set.
 func (pl *planner) onlyDefinitions(hidesRows bool) { pl.unchecked, pl.hidesRows = true, hidesRows }
 
 // withoutStatistics removes the sizes from the tables of a list that s cannot read.

@@ -9,7 +9,7 @@ import (
 // comment stores the comment of a table, a view or a column.
 func (s *statement) comment(st *syntax.Comment) (*Result, error) {
 	if cluster.TxOf(s.ctx) == nil && !s.core.Node.CanCommit(s.ctx) {
-		Warn(s.ctx, "the comment is not stored: that needs a majority of the cluster, and no node of an older release")
+		Warn(s.ctx, "the comment is not stored: that needs a majority of the cluster")
 		return done("nothing to do"), nil
 	}
 	return s.change(st.Table, false, func(_ *cluster.Tx, name string) (*Result, error) {

@@ -78,7 +78,9 @@ func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string
 		}
 		d = &Description{strict: pl.strict, declared: slices.Clone(declared)}
 		d.Params = slices.Concat(declared, slices.Repeat([]sqltype.Type{sqltype.Unknown}, max(0, len(names)-len(declared))))
-		b, err := pl.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) { return sql.BindTypes(ctx, q, pl, d.Params) })
+		b, err := pl.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) {
+			return sql.BindTypes(ctx, q, pl, d.Params)
+		})
 		sql.TextForUnknown(d.Params)
 		if err != nil || !d.setColumns(st, b) || cached == nil || b.Varies || pl.uncacheable {
 			return err
@@ -105,7 +107,9 @@ func (s *Session) Fields(ctx context.Context, text string, args []syntax.Arg) (*
 	case err != nil || !st.Properties().ReturnsRows:
 	case hasOwnColumns(st):
 		err = s.preview(ctx, st, func(ctx context.Context, pl *planner) error {
-			b, err := pl.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) { return sql.Bind(ctx, q, pl, args) })
+			b, err := pl.bindStatement(ctx, st, text, func(q *syntax.Query) (*sql.Bound, error) {
+				return sql.Bind(ctx, q, pl, args)
+			})
 			if err == nil {
 				d.setColumns(st, b)
 			}
@@ -142,7 +146,9 @@ func (s *Session) preview(ctx context.Context, st syntax.Statement, f func(conte
 }
 
 // bindStatement binds the query in a statement that does not run. It returns nil if there is none.
-func (pl *planner) bindStatement(ctx context.Context, st syntax.Statement, text string, bind func(*syntax.Query) (*sql.Bound, error)) (b *sql.Bound, err error) {
+func (pl *planner) bindStatement(
+	ctx context.Context, st syntax.Statement, text string, bind func(*syntax.Query) (*sql.Bound, error),
+) (b *sql.Bound, err error) {
 	q, change := sql.QueryIn(st)
 	err = pl.lookUp(func() error {
 		if change != nil {

@@ -23,7 +23,8 @@ func (pl *planner) allowVersion(ctx context.Context, reader access.Reader, name 
 			needed = access.Own
 		}
 	}
-	return cmp.Or(checkCommitted(now, v), pl.allow(ctx, reader, access.Select, name), pl.allow(ctx, reader, needed, v.Table))
+	return cmp.Or(checkCommitted(now, v), pl.allow(ctx, reader, access.Select, name),
+		pl.allow(ctx, reader, needed, v.Table))
 }
 
 // readableVersions returns those that s may read under a stored name, or for "" under their own.

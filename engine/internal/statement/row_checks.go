@@ -95,7 +95,8 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 	session.Defaults, session.given, session.unchecked = v.settings, t, v.ofKey
 	pl := session.newPlanner(ReadOnly(ctx))
 	defer pl.tables.release()
-	pl.tables.peeks = true                      // the locks of foreign keys keep their tables consistent; see foreign_keys.go
+	// The locks of foreign keys keep their tables consistent; see foreign_keys.go.
+	pl.tables.peeks = true
 	if s := writerOf(ctx).statement; s != nil { // NOW() must be that of the new rows
 		pl.calls = maps.Clone(s.planner.calls)
 	}

@@ -88,7 +88,9 @@ func (c *Core) closeSequences() {
 }
 
 // Sequence implements sql.Session.
-func (pl *planner) Sequence(ctx context.Context, reader access.Reader, written string, anyOf access.Privilege) (sql.Sequence, error) {
+func (pl *planner) Sequence(
+	ctx context.Context, reader access.Reader, written string, anyOf access.Privilege,
+) (sql.Sequence, error) {
 	pl.uncacheable = true
 	now := pl.tables.snapshot()
 	name, err := pl.session.resolve(now, names.Sequence.Of(written))

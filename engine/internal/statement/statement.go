@@ -47,7 +47,8 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	if mayUseTables(st) {
 		c.Node.CheckStale(ctx)
 	}
-	s := &statement{core: c, ctx: ctx, text: text, args: args, planner: session.newPlanner(ctx), end: end, session: session}
+	s := &statement{core: c, ctx: ctx, text: text, args: args, end: end, session: session}
+	s.planner = session.newPlanner(ctx)
 	defer func() {
 		if result == nil { // the statement has failed or panicked
 			s.planner.tables.release()
@@ -380,7 +381,9 @@ func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 
 // optimizedResult is optimized for a plan whose rows go to a user or a file.
 func (s *statement) optimizedResult(bound plan.Node) (resultPlan, error) {
-	p, err := s.withDisplayScales(bound, func(n plan.Node) (resultPlan, error) { return s.planner.optimizeResult(s.ctx, n) })
+	p, err := s.withDisplayScales(bound, func(n plan.Node) (resultPlan, error) {
+		return s.planner.optimizeResult(s.ctx, n)
+	})
 	if err == nil {
 		Warn(s.ctx, crossJoinWarnings(p.root)...)
 	}

@@ -20,7 +20,9 @@ import (
 const maxTextBytes = 1 << 30
 
 // ListFiles returns the rows of GLOB, or with content those of READ_TEXT.
-func (pl *planner) ListFiles(ctx context.Context, reader access.Reader, pattern string, content bool) (rows [][]column.Value, err error) {
+func (pl *planner) ListFiles(
+	ctx context.Context, reader access.Reader, pattern string, content bool,
+) (rows [][]column.Value, err error) {
 	address := objstore.Parse(pattern)
 	if err := cmp.Or(pl.noFiles, pl.allowExternal(ctx, reader, nodeFile)); err != nil {
 		return nil, fmt.Errorf("file %s: %w", address, err)

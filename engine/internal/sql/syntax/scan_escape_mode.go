@@ -65,7 +65,8 @@ func (s *Splitter) read(text string, last bool) escapeMode {
 		}
 	case !complete(p): // more lines may close the string
 	case complete(e):
-		if _, err := parseAs(text[:e.pos], Limits{}, s.Dialect, true, (*Tokens).statement); err == nil && e.fits(lines) {
+		_, err := parseAs(text[:e.pos], Limits{}, s.Dialect, true, (*Tokens).statement)
+		if err == nil && e.fits(lines) {
 			return escapeMode{end: max(p.pos, e.pos), ambiguous: true}
 		}
 	}
