@@ -1,13 +1,13 @@
 // Package sql is the binder: it turns a query of package syntax into a typed logical plan.
 // [ParserOf] returns a parser that knows its functions.
 //
-// [Bind] (bind_*.go) resolves the names of a query with a [Catalogue], and returns a [plan.Node]
+// [Bind] (bind.go) resolves the names of a query with a [Catalogue], and returns a [plan.Node]
 // with typed expressions. It binds a SELECT clause by clause (select.go), over the columns of
 // FROM (from.go, from_join.go), and collects the aggregates (select_aggregate.go). Then it
 // changes the expressions so that they refer to the results of the Aggregate (select_group.go), or of
 // several (select_grouping_sets.go). Calls with OVER are collected and replaced in the same way
 // (select_window.go). One table leads from the name of a call to the code that binds it
-// (call_table.go). What only the dialect postgres has is in postgres_*.go.
+// (call_table.go).
 //
 //	st, err := sql.Parse("SELECT author, COUNT(*) n FROM commits GROUP BY author ORDER BY n DESC")
 //	bound, err := sql.Bind(ctx, st.(*syntax.Select).Query, catalogue, nil)
@@ -16,7 +16,10 @@
 // The binder reads the tree of package ast. To it, a token is only a position: for errors, for the
 // names of columns, for the values of parameters, and for edits of stored SQL (stored_*.go).
 //
-// SQL that was written for earlier rules is bound by those (stored_former_rules.go).
+// Each text has its own binder. One method, bindStored, enters a view, a macro, a formula or a
+// default. A new field belongs in type shared if it holds for the whole statement, and in type
+// inherited if it holds within a part. SQL that was written for earlier rules is bound by those
+// (stored_former_rules.go).
 //
 // A hint that proposes SQL needs an example in engine/testdata/advice, which runs what the hint
 // says. A test finds hints without one.
@@ -25,6 +28,19 @@
 // (change.go).
 //
 // To add a function or an aggregate, see package function.
+//
+// # Files
+//
+//	from_       tables, joins, CTEs and table functions
+//	select_     the other clauses of a query, and set operations
+//	expr_       operators, literals, parameters and subqueries
+//	call_       calls of functions
+//	functions_  the list of the functions that the binder defines
+//	change_     INSERT, UPDATE, DELETE and MERGE
+//	convert_    casts, and conversions for columns
+//	stored_     views, macros, defaults and CHECKs
+//	duckdb_     what only the dialect duckdb has
+//	postgres_   what only the dialect postgres has
 //
 // # Calls in a dialect
 //
