@@ -141,8 +141,11 @@ func (EmptyCatalogue) Values(context.Context, plan.Node) ([]column.Value, error)
 // typeCatalogue has only the enum types of another Catalogue.
 type typeCatalogue struct {
 	EmptyCatalogue
-	of Catalogue
+	of      Catalogue
+	session Session // may be nil
 }
+
+func (c typeCatalogue) Session() Session { return c.session }
 
 func (c typeCatalogue) Table(ctx context.Context, ref TableRef) (plan.Table, error) {
 	if !names.Type.Has(ref.Name) {

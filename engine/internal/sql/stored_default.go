@@ -57,18 +57,26 @@ type Default struct {
 }
 
 // BindDefault binds the default of a column as an INSERT in the dialect d does. It must not use
-// macros, which may change, so it gets only the types and the time zone from cat.
+// macros, which may change, so types are the only objects that it gets from cat.
 func BindDefault(
 	ctx context.Context, d syntax.Dialect, text, name string, t sqltype.Type, cat Catalogue,
 ) (Default, error) {
 	q := &syntax.Query{Tokens: &syntax.Tokens{}, Change: &syntax.Change{}}
 	q.Target = &syntax.Target{Defaults: []string{text}}
 	q.Target.Add(name, t)
-	b := newBinder(ctx, q, cat)
-	b.cat, b.zone = typeCatalogue{of: cat}, b.zoneIn(d)
-	x, err := b.columnDefault(0, 0)
-	if c, ok := x.(*plan.Const); ok && err == nil {
-		return Default{Value: c.Value, Warnings: b.warnings}, nil
+	bind := func(session Session) (Default, error) {
+		b := newBinder(ctx, q, cat)
+		b.cat, b.zone = typeCatalogue{of: cat, session: session}, b.zoneIn(d)
+		x, err := b.columnDefault(0, 0)
+		if c, ok := x.(*plan.Const); ok && err == nil {
+			return Default{Value: c.Value, Warnings: b.warnings}, nil
+		}
+		return Default{Varies: true}, err
 	}
-	return Default{Varies: true}, err
+	// Binding without a session refuses the functions that would act on that of each writer.
+	v, err := bind(nil)
+	if _, marker := sqltext.CutMarker(text); v.Varies || marker.Dialect == "" {
+		return v, err
+	}
+	return bind(cat.Session())
 }

@@ -20,7 +20,7 @@ func TestTryReachesIntoMacros(t *testing.T) {
 		CREATE MACRO day_of(s) AS strptime(s, '%Y-%m-%d')
 		SELECT sum(TRY(whole(v))), sum(TRY(twice(v))), sum(TRY(typed(v))) FROM (VALUES ('n/a'), ('7')) t(v) => 7 14 7
 		SELECT TRY(day_of('soon')) => NULL
-		SELECT TRY(whole('a')), whole('b') => error: macro whole`)
+		SELECT TRY(whole('a')), whole('b') => error: 'b' is not an INT`)
 }
 
 func TestInfinityIsNoResultOfStoredSQL(t *testing.T) {
@@ -56,10 +56,12 @@ func TestDefaultKeepsItsDialect(t *testing.T) {
 		SELECT * FROM t ORDER BY id => 1 3.0 3.0 1500; 2 3.0 4.0 1500
 		CREATE TABLE copied (LIKE t INCLUDING DEFAULTS)
 		INSERT INTO copied (id) VALUES (3) RETURNING half => 3.0
-		SELECT DISTINCT column_default FROM information_schema.columns WHERE column_name = 'half' => 7 / 2
 		ALTER TABLE t ALTER half SET DEFAULT 7 / 2
 		SET dialect = 'postgres'
-		UPDATE t SET half = DEFAULT WHERE id = 1 RETURNING half => 3.5`)
+		SELECT DISTINCT column_default FROM information_schema.columns WHERE column_name = 'half' => 7 / 2
+		UPDATE t SET half = DEFAULT WHERE id = 1 RETURNING half => 3.5
+		ALTER TABLE t ADD home TEXT DEFAULT current_schema()
+		SELECT DISTINCT home FROM t => public`)
 }
 
 func TestDefaultThatBindsOnlyInTheStandardDialectIsTaken(t *testing.T) {
