@@ -30,7 +30,7 @@ func CheckMacro(ctx context.Context, m *syntax.CreateMacro, cat Catalogue) error
 			v.macro.args = append(v.macro.args, &plan.Const{})
 		}
 		if m.Query.Expr != nil {
-			_, err = v.expr(m.Query.Expr, &scope{aggs: &aggregates{}, windows: &windows{}})
+			_, err = v.expr(m.Query.Expr, &scope{clause: inSelect, aggs: &aggregates{}, windows: &windows{}})
 		} else {
 			_, err = v.query(m.Query.Body, nil)
 		}
