@@ -347,9 +347,6 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	return nil, sqlstate.Errorf(sqlstate.FeatureNotSupported, "%s is not possible here", st.Properties().Kind)
 }
 
-// manyPairs is the number of rows above which a join without a condition is probably a mistake.
-const manyPairs = 1e10
-
 // boundPlan returns the bound plan of a query, not yet optimized.
 func (s *statement) boundPlan(q *syntax.Query) (plan.Node, error) {
 	b, err := s.bindWithWarnings(q)
@@ -388,13 +385,6 @@ func (s *statement) optimizedResult(bound plan.Node) (resultPlan, error) {
 		Warn(s.ctx, crossJoinWarnings(p.root)...)
 	}
 	return p, err
-}
-
-func crossJoinWarnings(n plan.Node) []string {
-	if rows := plan.CrossRows(n); rows > manyPairs {
-		return []string{fmt.Sprintf("a join without a condition makes about %.2g rows: is an ON missing?", rows)}
-	}
-	return nil
 }
 
 // query runs q for a statement that uses its rows.
@@ -590,14 +580,4 @@ func inStoredSQL(object string, err error) error {
 		return syntax.NewCodedError(sqlstate.Of(err), "", -1, object+": "+e.Msg, e.Hint, e.Err)
 	}
 	return err
-}
-
-// warnOfFewReplicas warns if a new table has fewer replicas than it should have. A node without
-// peers is meant to have one.
-func (s *statement) warnOfFewReplicas(table string) {
-	want, live := s.core.Node.Replicas(), len(s.core.Node.Members())
-	if live < want && s.core.Node.Clustered() && !task.IsStarting(s.ctx) {
-		Warn(s.ctx, fmt.Sprintf("%s has copies on %s instead of %d: there are no more nodes",
-			table, plan.Plural(int64(live), "node"), want))
-	}
 }

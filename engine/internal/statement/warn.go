@@ -2,10 +2,13 @@ package statement
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // warningsKey is the key of a context's *warnings.
@@ -65,4 +68,24 @@ func (w *warnings) all() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.list
+}
+
+// manyPairs is the number of rows above which a join without a condition is probably a mistake.
+const manyPairs = 1e10
+
+func crossJoinWarnings(n plan.Node) []string {
+	if rows := plan.CrossRows(n); rows > manyPairs {
+		return []string{fmt.Sprintf("a join without a condition makes about %.2g rows: is an ON missing?", rows)}
+	}
+	return nil
+}
+
+// warnOfFewReplicas warns if a new table has fewer replicas than it should have. A node without
+// peers is meant to have one.
+func (s *statement) warnOfFewReplicas(table string) {
+	want, live := s.core.Node.Replicas(), len(s.core.Node.Members())
+	if live < want && s.core.Node.Clustered() && !task.IsStarting(s.ctx) {
+		Warn(s.ctx, fmt.Sprintf("%s has copies on %s instead of %d: there are no more nodes",
+			table, plan.Plural(int64(live), "node"), want))
+	}
 }
