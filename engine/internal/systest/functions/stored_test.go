@@ -98,3 +98,14 @@ func TestUniqueIndexKeepsItsZone(t *testing.T) {
 			INSERT INTO t VALUES ('2024-01-02 01:00:00') => error: twice`)
 	}
 }
+
+func TestStoredSQLWarns(t *testing.T) {
+	expectInDuckDB(t, `
+		CREATE TABLE t (id INT, j TEXT DEFAULT ('[1]'::JSON)[1])
+		INSERT INTO t (id) VALUES (1) => warning: counts from 1
+		ALTER TABLE t ADD k TEXT DEFAULT ('[1]'::JSON)[1] => warning: counts from 1
+		CREATE TABLE checked (j JSON CHECK (j[1] IS NOT NULL))
+		INSERT INTO checked VALUES ('[1]') => warning: counts from 1
+		CREATE VIEW v AS SELECT j[1] AS x FROM checked
+		COPY v TO '`+t.TempDir()+`/v.csv' => warning: counts from 1`)
+}
