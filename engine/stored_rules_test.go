@@ -112,8 +112,8 @@ func TestStoredSQLKeepsAndHidesItsVersion(t *testing.T) {
 	for _, stored := range []string{
 		s.Checks[0].Condition, s.Columns[1].Default, s.Indexes[0].Keys[0], now.LoggedSchema("mv").Materialized.Query,
 	} {
-		if _, version := sqltext.CutVersion(stored); version != sqltext.CurrentVersion {
-			t.Errorf("%s has version %d", stored, version)
+		if _, marker := sqltext.CutMarker(stored); marker.Version != sqltext.CurrentVersion {
+			t.Errorf("%s has version %d", stored, marker.Version)
 		}
 	}
 	shown := fmt.Sprint(enginetest.TablesOf(t, e))

@@ -20,33 +20,49 @@ const (
 	CurrentVersion = PostgresPrecedence
 )
 
-const versionStart, versionEnd = " /* rules ", " */"
-
-// Mark returns a text as it is stored. The text must end with a token, or be empty.
-func (v Version) Mark(text string) string {
-	if v == NoVersion || text == "" {
-		return text
-	}
-	return text + versionStart + strconv.Itoa(int(v)) + versionEnd
+// Marker is the comment at the end of stored SQL.
+type Marker struct {
+	Version Version
+	Dialect string // the dialect of a default; "" for the standard one
+	Zone    string // the time zone of a unique index; "" for UTC
 }
 
-// CutVersion undoes Mark.
-func CutVersion(stored string) (text string, v Version) {
-	rest, hasEnd := strings.CutSuffix(stored, versionEnd)
-	digits := strings.LastIndexByte(rest, ' ') + 1
-	text, hasStart := strings.CutSuffix(rest[:digits], versionStart)
-	if !hasEnd || !hasStart {
-		return stored, NoVersion
+const markerStart, dialectTag, zoneTag, markerEnd = " /* rules ", " dialect ", " zone ", " */"
+
+// Mark returns a text as it is stored. The text must end with a token, or be empty.
+func (m Marker) Mark(text string) string {
+	if m.Version == NoVersion || text == "" {
+		return text
 	}
-	n, err := strconv.ParseUint(rest[digits:], 10, 8)
+	text += markerStart + strconv.Itoa(int(m.Version))
+	if m.Dialect != "" {
+		text += dialectTag + m.Dialect
+	}
+	if m.Zone != "" {
+		text += zoneTag + m.Zone
+	}
+	return text + markerEnd
+}
+
+// CutMarker undoes Mark.
+func CutMarker(stored string) (text string, m Marker) {
+	rest, hasEnd := strings.CutSuffix(stored, markerEnd)
+	start := strings.LastIndex(rest, markerStart)
+	if !hasEnd || start < 0 {
+		return stored, Marker{}
+	}
+	rest, m.Zone, _ = strings.Cut(rest[start+len(markerStart):], zoneTag)
+	rest, m.Dialect, _ = strings.Cut(rest, dialectTag)
+	n, err := strconv.ParseUint(rest, 10, 8)
 	if err != nil {
-		return stored, NoVersion
+		return stored, Marker{}
 	}
-	return text, Version(n)
+	m.Version = Version(n)
+	return stored[:start], m
 }
 
 // Unmarked returns stored SQL as users see it.
 func Unmarked(stored string) string {
-	text, _ := CutVersion(stored)
+	text, _ := CutMarker(stored)
 	return text
 }

@@ -24,8 +24,8 @@ type catalogue struct {
 	t *memTable
 }
 
-func (c catalogue) Table(context.Context, string) (plan.Table, error) { return c.t, nil }
-func (c catalogue) Names() []string                                   { return []string{"t"} }
+func (c catalogue) Table(context.Context, sql.TableRef) (plan.Table, error) { return c.t, nil }
+func (c catalogue) Names() []string                                         { return []string{"t"} }
 
 func optimised(t *testing.T, query string, tab *memTable) plan.Node {
 	t.Helper()

@@ -61,12 +61,12 @@ func resolve(ref TableRef) (plan.Table, error) {
 // catalogue has the stored tables t, u, big and big2, and table m in memory.
 type catalogue struct{ sql.EmptyCatalogue }
 
-func (catalogue) Table(_ context.Context, name string) (plan.Table, error) {
-	switch name {
+func (catalogue) Table(_ context.Context, ref sql.TableRef) (plan.Table, error) {
+	switch ref.Name {
 	case "t", "u", "big", "big2":
-		return stored{table{name}}, nil
+		return stored{table{ref.Name}}, nil
 	case "m":
-		return table{name}, nil
+		return table{ref.Name}, nil
 	}
 	return nil, sql.ErrNoTable
 }

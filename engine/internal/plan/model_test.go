@@ -81,9 +81,9 @@ type catalogue struct {
 	tables []plan.Table
 }
 
-func (c catalogue) Table(_ context.Context, name string) (plan.Table, error) {
+func (c catalogue) Table(_ context.Context, ref sql.TableRef) (plan.Table, error) {
 	for _, t := range c.tables {
-		if strings.EqualFold(name, t.Name()) {
+		if strings.EqualFold(ref.Name, t.Name()) {
 			return t, nil
 		}
 	}

@@ -34,19 +34,19 @@ import (
 const kindOpen = "open files"
 
 const (
-	minSharedBytes = 8 << 20          // of a scan for which it pays to ask other nodes
-	valueBytes     = 4                // of a typical value in such a scan
-	openTime       = 10 * time.Second // for other nodes; then the coordinator reads the files
+	minSharedBytes = 8 << 20          // the smallest scan for which it pays to ask other nodes
+	valueBytes     = 4                // the size of a typical value in such a scan
+	openTime       = 10 * time.Second // the wait for other nodes; then the coordinator reads the files
 	chunkRun       = 8                // consecutive chunks that prefer one node, as those of a row group
 )
 
 // description is what another node needs to open the same table. It has no secrets.
 type description struct {
-	ID      string // of the table in one statement
-	Path    string // which the node looks for below its own folders
+	ID      string // identifies the table in one statement
+	Path    string // the node looks for this below its own folders
 	Version uint64 // see versionOf and markOf
 	Text    *textDescription
-	// These are for a snapshot. Older releases find another Version for it, and so refuse.
+	// These are for a snapshot.
 	Table readoptions.Table `json:",omitzero"`
 	Files lakehouse.Choice  `json:",omitzero"`
 }
@@ -73,12 +73,11 @@ func versionOf(path string, table *lakehouse.Selection) uint64 {
 	return h.Sum64()
 }
 
-// releaseMark changes the version of files that older releases read in another way, so that they do
-// not share them with this one: they cut nanoseconds to microseconds, and number the leaves of
-// lists and of binary values differently.
+// releaseMark is part of the version of files with nanoseconds, lists or binary values. Nodes
+// compare versions, so the marks belong to the protocol.
 const releaseMark = 1
 
-// valueLeavesMark is the same for the releases that have no value leaves in files.
+// valueLeavesMark is the same for files with value leaves.
 const valueLeavesMark = 4
 
 // allMarks are the bits of a version that are not known before the files are open.
@@ -211,7 +210,7 @@ func (c *Cache) Shared(id string) distribute.OpenFile {
 // sharedColumns is a Parquet or Arrow file as a distribute.File.
 type sharedColumns struct {
 	*load.ColumnFile
-	ctx   context.Context // of the statement
+	ctx   context.Context // the context of the statement
 	cache *Cache
 	id    string
 	share func() ([]cluster.Member, error) // runs once, when a scan needs it

@@ -129,7 +129,7 @@ func (b *binder) withMode(f *function.Func, args []plan.Expr) []plan.Expr {
 // applyFunc returns a call of f. If f has one value in a statement, such as NOW(), it returns this
 // value instead.
 func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Expr, error) {
-	*b.varies = *b.varies || f.Varies != function.Never || f.IsUser()
+	b.varies = b.varies || f.Varies != function.Never || f.IsUser()
 	if f.Signature != nil {
 		return b.userCall(f, tok, args)
 	}
@@ -156,11 +156,11 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	v, err := eval.Constant(x)
 	if err != nil {
 		return nil, b.Wrap(tok, "", err)
-	} else if f == function.BuiltIn("NOW") && (b.isStrict() || b.hasVersions()) { // with microseconds
+	} else if f == function.BuiltIn("NOW") && (b.isStrict() || b.hasVersions()) { // NOW() has microseconds then
 		v.Str = time.Now().UTC().Format(time.DateTime + ".999999")
 	}
-	if r, ok := b.cat.(rebinder); ok {
-		v = r.FirstValue(x.String(), v)
+	if session := b.cat.Session(); session != nil {
+		v = session.FirstValue(x.String(), v)
 	}
 	c := &plan.Const{Value: v, Kind: plan.KindOf(x)}
 	if len(args) == 0 {
@@ -274,7 +274,7 @@ func (b *binder) unitIn(e ast.Expr, sc *scope) string {
 			return b.unitIn(e.X, sc)
 		}
 	case *ast.Binary: // 'day' || 's'
-		*b.varies = *b.varies || len(b.params) > 0
+		b.varies = b.varies || len(b.params) > 0
 		v, _ := b.constant(e, sc)
 		return v.Str
 	}
@@ -335,14 +335,14 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 		return r
 	}
 	sum := call(parts[0], x)
-	for _, p := range parts[1:] { // as one number: DAY_HOUR is 3112
+	for _, p := range parts[1:] { // the parts form one number: DAY_HOUR is 3112
 		scale := int64(100)
 		if p == "MICROSECOND" {
 			scale = 1_000_000
 		}
 		sum = call("+", call("*", sum, &plan.Const{Value: column.IntValue(scale)}), call(p, x))
 	}
-	if unit == "TIMEZONE" { // in seconds
+	if unit == "TIMEZONE" { // the offset counts seconds
 		sum = call("+", call("*", sum, intConst(3600)), call("*", call("TIMEZONE_MINUTE", x), intConst(60)))
 	}
 	if unit == "DOW" { // 0 for Sunday, but DAYOFWEEK counts from 1
@@ -467,7 +467,7 @@ func FreeName(name string) error {
 	if _, own := function.Registered(upper); own != nil || function.IsReserved(upper) {
 		return fmt.Errorf("%s is a function of SQL", upper)
 	}
-	if _, err := Parse("SELECT " + name + "(1)"); err != nil {
+	if _, err := ParserOf(syntax.Standard).ParseExpr(name + "(1)"); err != nil {
 		return fmt.Errorf("%q cannot be the name of a function: use letters, digits and _, and no keyword of SQL", name)
 	}
 	return nil

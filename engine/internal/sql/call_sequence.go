@@ -37,7 +37,7 @@ func (b *binder) sequenceCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	*b.varies = true
+	b.varies = true
 	q, err := b.sequence(e.Args[0], sequencePrivileges[e.Name], sc)
 	if err != nil {
 		return nil, err
@@ -96,8 +96,8 @@ func (b *binder) sequence(e ast.Expr, anyOf access.Privilege, sc *scope) (Sequen
 	if err != nil || !name.Valid || b.cat.Session() == nil || b.noValues {
 		return nil, err
 	}
-	asCaller := access.WithReader(b.ctx, access.Reader{})
-	q, err := b.cat.Session().Sequence(asCaller, b.inPath(pgcatalog.ParseName(name.String())), anyOf)
+	var caller access.Reader // the owner of a view lends no rights on sequences
+	q, err := b.cat.Session().Sequence(b.ctx, caller, b.inPath(pgcatalog.ParseName(name.String())), anyOf)
 	if errors.Is(err, ErrNoTable) {
 		return nil, b.CodedErrorf(sqlstate.UndefinedTable, start(e), "CREATE SEQUENCE makes one", "unknown sequence %.100s", name)
 	}
@@ -109,13 +109,13 @@ func (b *binder) sequenceTable(name string) (*rel, error) {
 	if b.cat.Session() == nil {
 		return nil, nil
 	}
-	q, err := b.cat.Session().Sequence(b.ctx, b.inPath(name), access.Select)
+	q, err := b.cat.Session().Sequence(b.ctx, b.reader, b.inPath(name), access.Select)
 	if errors.Is(err, access.ErrDenied) {
 		return nil, err
 	} else if err != nil {
 		return nil, nil
 	}
-	*b.varies = true
+	b.varies = true
 	last, called := q.State()
 	v := &plan.Values{Rows: [][]column.Value{{column.IntValue(last), column.IntValue(0), column.BoolValue(called)}}}
 	v.Add("last_value", intType)

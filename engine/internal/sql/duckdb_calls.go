@@ -120,7 +120,7 @@ func (b *binder) writtenRows(name string, l, r []plan.Expr, at int) (plan.Expr, 
 	case name[0] == '>':
 		l, r = r, l
 	}
-	var before plan.Expr = &plan.Const{Value: column.BoolValue(len(name) == 2)} // of equal rows
+	var before plan.Expr = &plan.Const{Value: column.BoolValue(len(name) == 2)} // the result for equal rows
 	for i := range slices.Backward(l) {
 		less, err := b.compare("<", l[i], r[i], at)
 		if err != nil {
@@ -177,7 +177,7 @@ func (b *binder) structMembers(e *ast.Call, n int, usage string, sc *scope) (s p
 	if !plan.KindOf(s).IsStruct() {
 		return nil, nil, b.Errorf(e.Lo, "", "%s needs a STRUCT, not %s", e.Name, plan.TypeOf(s).Brief())
 	}
-	*b.allMembers = true
+	b.allMembers = true
 	for _, m := range plan.KindOf(s).Members() {
 		members = append(members, newPath(s, jsontext.Step{Key: m.Name}, m.Type))
 	}

@@ -228,7 +228,7 @@ func (b *binder) compareWithStruct(name string, e *ast.Compare, sc *scope) (_ pl
 	}
 	s := &ast.Struct{Span: e.Span}
 	if k := plan.KindOf(xs[1-row]); k.IsStruct() {
-		*b.allMembers = true
+		b.allMembers = true
 		for _, m := range k.Members() {
 			s.Keys = append(s.Keys, &ast.Name{Name: m.Name})
 		}
@@ -381,7 +381,7 @@ func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 			b.decimalsInList(list, toks)
 		}
 		return b.inList(x, list, func(i int) int { return toks[i] }, at)
-	case list != nil: // of an empty slice
+	case list != nil: // the parameter is an empty slice
 		return &plan.Const{Value: column.BoolValue(false)}, nil
 	}
 	list, err := b.exprs(items, sc)

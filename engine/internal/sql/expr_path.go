@@ -45,7 +45,7 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 		if sc.hasTable(names[1]) {
 			used = len(names)
 		}
-		x, err = first(used) // its error
+		x, err = first(used) // the call repeats the error
 	}
 	for i := used; i < len(names) && err == nil; i++ {
 		x, err = b.member(x, names[i], n.Lo+2*i)
@@ -133,7 +133,7 @@ func (s *selectBinder) starOf(e *ast.Star, sc *scope) (items []item, err error) 
 	}
 	x, err := s.expr(e.Of, sc)
 	if err != nil && e.Table != "" {
-		return s.star(e) // its error
+		return s.star(e) // star reports the error
 	} else if err != nil {
 		return nil, err
 	}
@@ -141,7 +141,7 @@ func (s *selectBinder) starOf(e *ast.Star, sc *scope) (items []item, err error) 
 	if !t.IsStruct() {
 		return nil, s.Errorf(e.Lo, "CAST it to a STRUCT that names the members; JSON_KEYS lists those of a value", "%s.* needs a STRUCT, not %s", s.TextOf(e.Of), t.Brief())
 	}
-	*s.allMembers = true
+	s.allMembers = true
 	for _, m := range t.Members() {
 		items = append(items, item{name: m.Name, expr: newPath(x, jsontext.Step{Key: m.Name}, m.Type), tok: e.Lo})
 	}

@@ -66,7 +66,7 @@ func (b *binder) cellValues(cells []pivoted, sc *scope) (keys []plan.Expr, rows 
 		}
 		rows = append(rows, row)
 	}
-	*b.varies = *b.varies || len(b.params) > 0
+	b.varies = b.varies || len(b.params) > 0
 	return keys, rows, nil
 }
 
@@ -83,7 +83,7 @@ func numberedValues(keys []plan.Expr, rows [][]column.Value) (values *plan.Value
 		var text []byte
 		for _, v := range row {
 			if v.Float == 0 {
-				v.Float = 0 // not -0
+				v.Float = 0 // -0 becomes 0
 			}
 			text = fmt.Appendf(text, "%t %d %b %q", v.Valid, v.Int, v.Float, v.Str)
 		}

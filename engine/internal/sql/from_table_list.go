@@ -32,11 +32,11 @@ func (b *binder) schemaTable(name string, at int) (*rel, error) {
 // columnList returns information_schema.columns. Its name is token at.
 func (b *binder) columnList(at int) (*rel, error) {
 	v, err := pgcatalog.ColumnList(b.allNames(), func(name string) (plan.Table, error) {
-		t, err := b.cat.Table(access.ForDefinitions(b.ctx), names.Absolute(name))
+		t, err := b.cat.Table(b.ctx, TableRef{Name: names.Absolute(name), Reader: access.DefinitionsOnly})
 		if errors.Is(err, ErrNoTable) {
 			return nil, nil // dropped meanwhile
 		}
-		if err != nil && b.ctx.Err() == nil && !slices.Contains(b.cat.Names(), name) { // it is attached
+		if err != nil && b.ctx.Err() == nil && !slices.Contains(b.cat.Names(), name) { // the table is attached
 			b.warnings = append(b.warnings, "the columns of "+name+" cannot be listed: "+err.Error())
 			return nil, nil
 		}

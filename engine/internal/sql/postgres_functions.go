@@ -43,7 +43,7 @@ func postgresFormulas() []sqlFormula {
 
 // postgresCall binds a call by one of postgresFormulas, or returns nil.
 func (f sqlFormula) postgresCall(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
-	isCondition := e.Name == "REGEXP_MATCHES" && !sc.mayUnnest() // as in the other dialects
+	isCondition := e.Name == "REGEXP_MATCHES" && !sc.mayUnnest() // the other dialects mean this
 	if f.arity() != len(e.Args) || isCondition {
 		return nil, nil
 	}
@@ -51,7 +51,7 @@ func (f sqlFormula) postgresCall(b *binder, e *ast.Call, sc *scope) (plan.Expr, 
 	if err != nil {
 		return nil, err
 	}
-	return b.builtInMacro(f.macro(), e, args, sc)
+	return f.bind(b, e, sc, args)
 }
 
 // ofText defines a function of the text of a value, which its body calls a.
@@ -76,7 +76,7 @@ func (b *binder) strictResult(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if !b.isStrict() || len(e.Args) > 0 {
 		return nil, nil
 	}
-	return b.builtInMacro("CREATE MACRO m() AS "+strictResults[e.Name], e, nil, sc)
+	return b.formula(strictResults[e.Name], e, sc)
 }
 
 // jsonbCall binds a call of one of jsonbOperators.
@@ -124,7 +124,7 @@ func (b *binder) postgresTypeOf(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	oid, _, _ := pgtype.Declared(t)
 	named, _ := pgtype.ByOID(oid)
-	*b.showsTypes = true
+	b.showsTypes = true
 	switch {
 	case t.IsEnum():
 		return stringConst(names.Show(t.EnumName())), nil
@@ -162,7 +162,7 @@ func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, e
 	hasValue := strings.HasPrefix(call.Name, "JSON_ARRAY_ELEMENTS") && e.Columns == nil
 	r, err := b.query(&ast.Select{Span: call.Span, Items: []*ast.Item{item}}, outer)
 	if err == nil && hasValue && item.Alias.Name != "value" {
-		x := plan.ColumnsOf(r.node)[0] // it is called value, and the name of the table stands for it
+		x := plan.ColumnsOf(r.node)[0] // the column is called value, and the name of the table stands for it
 		r = relOf(&plan.Project{Input: r.node, Exprs: []plan.Expr{x, x}, Names: []string{"value", item.Alias.Name}})
 		r.star = []int{0}
 	}
@@ -186,14 +186,14 @@ func (b *binder) arrayInText(x plan.Expr, t sqltype.Type) (plan.Expr, error) {
 		return x, nil
 	}
 	_, parameter := b.fromArgs[c]
-	*b.varies = *b.varies || parameter
+	b.varies = b.varies || parameter
 	if t.Elem().IsNested() && !t.Elem().IsUnknown() {
 		return nil, &pgtype.Error{Code: "0A000", Message: "an array of nested values is written ARRAY[a, b]"}
 	}
 	oid, _ := pgtype.Of(t)
 	var losses loss.Tally
 	v, kind, err := pgtype.NewDecoder(oid, false, "an array", &losses).InZone(b.zone.name).Decode([]byte(c.Value.Str))
-	if err == nil && t.Elem().Of == column.Decimal && t.Elem().IsWide() { // with all digits
+	if err == nil && t.Elem().Of == column.Decimal && t.Elem().IsWide() { // NUMERIC keeps all digits
 		return plan.ConvertNested(x, sqltype.ListOf(sqltype.Numeric))
 	}
 	b.warnings = append(b.warnings, losses.Warnings()...)
@@ -267,7 +267,7 @@ func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr
 			return nil, err
 		}
 	}
-	*b.varies = *b.varies || len(b.params) > 0
+	b.varies = b.varies || len(b.params) > 0
 	if len(parts) == 1 {
 		return parts[0], nil
 	}

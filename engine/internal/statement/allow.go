@@ -116,7 +116,7 @@ func (c *Core) inPresent(ctx context.Context, f func(cluster.Snapshot) error) er
 	for {
 		if err := f(c.Node.SnapshotOf(ctx)); !errors.Is(err, cluster.ErrStaleSnapshot) {
 			return err
-		} else if cluster.TxOf(ctx) != nil { // its snapshot stays
+		} else if cluster.TxOf(ctx) != nil { // a transaction keeps its snapshot
 			return fmt.Errorf("%w: %v", cluster.ErrConflict, err)
 		} else if err := limit.Check(err); err != nil {
 			return err
@@ -138,55 +138,58 @@ func (s *statement) allow(anyOf access.Privilege, name string) error {
 	return s.session.Allow(s.ctx, anyOf, name)
 }
 
-// allow is Session.Allow in the snapshot of s, for the access.Reader of ctx. As in PostgreSQL, the
+// caller is the reader outside views: the current role of the session.
+var caller access.Reader
+
+// allow is Session.Allow for a reader, in the snapshot of the statement. As in PostgreSQL, the
 // owner of a view needs no privilege on schemas.
-func (s *Tables) allow(ctx context.Context, anyOf access.Privilege, name string) (err error) {
-	switch reader := access.ReaderOf(ctx); {
-	case s.unchecked:
+func (pl *planner) allow(ctx context.Context, reader access.Reader, anyOf access.Privilege, name string) (err error) {
+	switch {
+	case pl.unchecked:
 	case reader.InView:
-		err = s.core.allow(ctx, s.snapshot(), catalog.OwnerOf(reader.Owner), anyOf, name)
-	case s.limited:
-		err = s.session.allowIn(ctx, s.snapshot(), anyOf, name)
+		err = pl.core.allow(ctx, pl.tables.snapshot(), catalog.OwnerOf(reader.Owner), anyOf, name)
+	case pl.limited:
+		err = pl.session.allowIn(ctx, pl.tables.snapshot(), anyOf, name)
 	}
 	if errors.Is(err, cluster.ErrStaleSnapshot) {
-		if s.tx != nil {
+		if pl.tables.tx != nil {
 			return fmt.Errorf("%w: %v", cluster.ErrConflict, err)
 		}
-		s.stale = true
+		pl.tables.stale = true
 	}
 	return err
 }
 
 // allowRead is allow for an object that a query names. All roles may use macros and types.
-func (s *Tables) allowRead(ctx context.Context, name string) error {
+func (pl *planner) allowRead(ctx context.Context, reader access.Reader, name string) error {
 	if names.Macro.Has(name) || names.Type.Has(name) {
 		return nil
-	} else if err := s.allow(ctx, access.Select, name); err != nil || !s.forUpdate {
+	} else if err := pl.allow(ctx, reader, access.Select, name); err != nil || !pl.forUpdate {
 		return err
 	}
-	return s.allow(ctx, access.Update, name)
+	return pl.allow(ctx, reader, access.Update, name)
 }
 
 // allowChange is allow for the table of a change, once that is locked and the statement is bound.
-func (s *Tables) allowChange(ctx context.Context, q *syntax.Query, bound *sql.Changes) error {
+func (pl *planner) allowChange(ctx context.Context, q *syntax.Query, bound *sql.Changes) error {
 	needed := q.Change.Privileges()
 	if bound.Reads {
 		needed = append(needed, access.Select)
 	}
 	for _, p := range needed {
-		if err := s.allow(ctx, p, q.Target.Name); err != nil {
+		if err := pl.allow(ctx, caller, p, q.Target.Name); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// allowExternal returns an error unless the access.Reader of ctx may read something that has no
-// privileges, such as a file.
-func (s *Tables) allowExternal(ctx context.Context, what string) error {
-	limited := s.limited
-	if reader := access.ReaderOf(ctx); reader.InView {
-		limited = !s.core.Roles(ctx).IsSuper(catalog.OwnerOf(reader.Owner))
+// allowExternal returns an error unless the reader may read something that has no privileges,
+// such as a file.
+func (pl *planner) allowExternal(ctx context.Context, reader access.Reader, what string) error {
+	limited := pl.limited
+	if reader.InView {
+		limited = !pl.core.Roles(ctx).IsSuper(catalog.OwnerOf(reader.Owner))
 	}
 	if limited {
 		return errNoSuperuser(what)
@@ -194,9 +197,9 @@ func (s *Tables) allowExternal(ctx context.Context, what string) error {
 	return nil
 }
 
-// onlyDefinitions lets s bind any query for its columns, which are public. In return it refuses the
-// rows that a PIVOT needs for that, if hidesRows is set.
-func (s *Tables) onlyDefinitions(hidesRows bool) { s.unchecked, s.hidesRows = true, hidesRows }
+// onlyDefinitions lets pl bind any query for its columns, which are public. In return it refuses
+// the rows that a PIVOT needs for that, if hidesRows is set.
+func (pl *planner) onlyDefinitions(hidesRows bool) { pl.unchecked, pl.hidesRows = true, hidesRows }
 
 // withoutStatistics removes the sizes from the tables of a list that s cannot read.
 func (s *Session) withoutStatistics(ctx context.Context, all []TableInfo) []TableInfo {
@@ -208,13 +211,10 @@ func (s *Session) withoutStatistics(ctx context.Context, all []TableInfo) []Tabl
 	return all
 }
 
-// writerKey is the key of the *Session in the context of a change, once there are roles.
-type writerKey struct{}
-
 // shownRow returns values of a table for the error of a constraint. They may be those of stored
 // rows, so it masks them for a role without SELECT.
 func shownRow(ctx context.Context, table string, row []column.Value) []column.Value {
-	if s, ok := ctx.Value(writerKey{}).(*Session); ok && s.Allow(ctx, access.Select, table) != nil {
+	if s := writerOf(ctx).session; s != nil && s.Allow(ctx, access.Select, table) != nil {
 		for i, v := range row {
 			if v.Valid {
 				row[i] = column.StringValue("***")

@@ -79,7 +79,7 @@ func (d *definition) step(tx *cluster.Tx, parts, all []syntax.Alteration) (chang
 	}
 	if first { // the setting counts for the first constraint of a table
 		d.enforce = d.Enforced || !constrained(before) && s.session.Settings().Constraints
-		d.strict = d.Strict || s.tables.strict
+		d.strict = d.Strict || s.planner.strict
 		d.decide(all)
 	}
 	if a.Action == syntax.SetType {
@@ -171,7 +171,7 @@ func (d *definition) checkRows(before cluster.Schema) error {
 func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 	s, losses := d.s, new(loss.Tally)
 	col := d.find(a.Name.Name)
-	s.renewTables(s.tables.locks)
+	s.renewPlanner(s.planner.tables.locks)
 	n, err := s.boundPlan(a.Query)
 	if err != nil {
 		return err
@@ -231,17 +231,17 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 	if err != nil {
 		return err
 	}
-	for _, l := range losses.Take() { // of USING
+	for _, l := range losses.Take() { // USING has lost these values
 		if strings.Contains(l.Effect, "NULL") {
 			return lost(l.Example)
 		}
-		s.warnings = append(s.warnings, l.String())
+		Warn(s.ctx, l.String())
 	}
 	if rounded.Rows > 0 {
-		s.warnings = append(s.warnings, rounded.String())
+		Warn(s.ctx, rounded.String())
 	}
 	err = w.Commit(s.ctx)
-	s.warnings = append(s.warnings, w.Warnings()...)
+	Warn(s.ctx, w.Warnings()...)
 	return err
 }
 
@@ -336,7 +336,7 @@ func (s *statement) tablesWithIndex(ref, on syntax.Ref) (tables []string, _ erro
 		}
 		t, err := s.core.Node.Table(s.ctx, name)
 		if err != nil {
-			s.warnings = append(s.warnings, err.Error())
+			Warn(s.ctx, err.Error())
 			continue
 		}
 		defined := t.Schema()

@@ -31,7 +31,7 @@ type Destination interface {
 
 // AppendColumns are the columns that an appender fills.
 type AppendColumns struct {
-	Table      string // as the user has written it
+	Table      string // the name as the user has written it
 	Absolute   string // see AppendTarget
 	Columns    []column.Field
 	LocalTimes []int                   // see syntax.CopyStream
@@ -54,8 +54,8 @@ type NextRows func(ctx context.Context) (*vector.Batch, error)
 
 // AppendTarget is a table as an appender needs to know it.
 type AppendTarget struct {
-	sqltype.Schema        // as it is stored
-	Absolute       string // its name in any search path
+	sqltype.Schema        // the columns as they are stored
+	Absolute       string // the table's name in any search path
 	Generated      int    // the column that is GENERATED ALWAYS, or -1
 	Locks          bool   // other writers wait for an append
 }
@@ -76,8 +76,8 @@ func (s *Session) AppendTarget(ctx context.Context, table string) (target Append
 		if err := s.checkWrite(ctx, "an append"); err != nil {
 			return err
 		}
-		st := &statement{core: s.core, ctx: ctx, session: s, tables: s.newTables(ctx)}
-		defer st.tables.release()
+		st := &statement{core: s.core, ctx: ctx, session: s, planner: s.newPlanner(ctx)}
+		defer st.planner.tables.release()
 		if target, err = st.appendTarget(table); err != nil {
 			return st.noTable(syntax.Ref{Name: table, Pos: -1}, err)
 		}

@@ -89,7 +89,7 @@ func (d *definition) addStrict(a syntax.Alteration) (err error) {
 		return d.codedErrorf(sqlstate.DuplicateObject, a.Name, "", "%s has a constraint or an index %s already", d.table, a.Name.Name)
 	case len(d.Keys)+len(d.Checks)+len(d.ForeignKeys)+len(d.Indexes) >= maxConstraints:
 		return d.codedErrorf(sqlstate.ProgramLimitExceeded, a.Name, "", "a table can have %d keys, indexes and constraints", maxConstraints)
-	case a.Action == syntax.AddIndex && !d.Strict: // it would have no effect but to make the table strict
+	case a.Action == syntax.AddIndex && !d.Strict: // the index would have no effect but to make the table strict
 		return nil
 	}
 	d.Strict = true
@@ -140,9 +140,9 @@ func (d *definition) rowExpr(dialect, expr string) sql.RowExpr {
 	for _, c := range d.Columns {
 		columns.Add(c.Name, sqltype.NewType(c.Type, c.Declared.Kind))
 	}
-	tables := d.s.definitionTables()
-	defer tables.release()
-	return sql.ResolveRow(d.s.ctx, dialectOf(dialect), expr, names.Own(d.table), columns, tables)
+	pl := d.s.definitionPlanner()
+	defer pl.tables.release()
+	return sql.ResolveRow(d.s.ctx, dialectOf(dialect), expr, names.Own(d.table), columns, pl)
 }
 
 // storedExpr returns the expression of a new CHECK or index in a form that depends neither on the
@@ -150,15 +150,21 @@ func (d *definition) rowExpr(dialect, expr string) sql.RowExpr {
 func (d *definition) storedExpr(a syntax.Alteration, dialect, expr string) string {
 	// The only error is an unknown sequence, and checkRowExpr allows none.
 	expr, _ = d.withStoredNames(catalog.SQL{Part: catalog.Check, Dialect: dialect, Text: expr}, syntax.Ref{})
-	return withVersion(a, d.rowExpr(dialect, expr).Unqualified())
+	return d.withMarker(a, d.rowExpr(dialect, expr).Unqualified())
 }
 
-// withVersion returns an expression of a with the version of its rules.
-func withVersion(a syntax.Alteration, expr string) string {
-	if a.IsCopy {
+// withMarker returns an expression of a with all that decides how it is read later.
+func (d *definition) withMarker(a syntax.Alteration, expr string) string {
+	marker, settings := sqltext.Marker{Version: sqltext.CurrentVersion}, d.s.session.Settings()
+	switch {
+	case a.IsCopy:
 		return expr
+	case a.Action == syntax.SetDefault && settings.Dialect.Rules().OwnDefaults:
+		marker.Dialect = settings.Dialect.String()
+	case a.Index != nil && a.Index.Unique && settings.Zone() != syntax.Utc:
+		marker.Zone = settings.Zone()
 	}
-	return sqltext.CurrentVersion.Mark(expr)
+	return marker.Mark(expr)
 }
 
 // columnsIn returns the columns that some expressions use.
@@ -329,7 +335,7 @@ func (d *definition) dropStrictOf(column string) {
 	}
 	for _, name := range uses {
 		d.dropStrict(name)
-		d.s.warnings = append(d.s.warnings, name+" was dropped with the column")
+		Warn(d.s.ctx, name+" was dropped with the column")
 	}
 }
 
@@ -379,10 +385,10 @@ func (d *definition) keepChildren(a syntax.Alteration, before cluster.Schema) er
 		case hasKey(d.Schema, k.Referenced):
 		case a.Cascade:
 			part := catalog.Dependency{Object: k.child, Part: catalog.ForeignKey, Name: k.Name}
-			d.s.warnings = append(d.s.warnings, part.String()+" was dropped with the key of "+d.table)
+			Warn(d.s.ctx, part.String()+" was dropped with the key of "+d.table)
 			if own {
 				d.dropStrict(k.Name)
-			} else if _, err := d.s.dropPart(part); err != nil {
+			} else if err := d.s.dropPart(part); err != nil {
 				return err
 			}
 		default:

@@ -47,7 +47,8 @@ func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
 		return nil, err
 	}
 	r := done("%s: %s", name, plan.Plural(n, "row"))
-	r.Affected, r.Warnings = n, s.underReplicated(name)
+	r.Affected = n
+	s.warnOfFewReplicas(name)
 	s.warnNotTemporary("table", name, st.Temporary)
 	return r, nil
 }
@@ -69,7 +70,7 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 		n, err := s.core.save(s.ctx, name, rows, schema)
 		return name, n, err
 	}
-	triedInts, warnings := false, s.warnings
+	triedInts, warned := false, s.countWarnings()
 	made, n, err := try(func(n plan.Node) (plan.Node, sqltype.Schema) {
 		if rows, schema := lower.ForTableOfInts(n); rows != nil {
 			triedInts = true
@@ -78,7 +79,7 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 		return lower.ForTable(n)
 	})
 	if triedInts && sqlstate.Of(err) == sqlstate.NumericValueOutOfRange {
-		s.warnings = warnings
+		s.keepWarnings(warned)
 		return try(lower.ForTable)
 	}
 	return made, n, err
@@ -109,15 +110,15 @@ func (s *statement) rowsForTable(st *syntax.CreateTableAs, forms tableForms) (pl
 
 // columnsForTable returns the columns that a table of the rows of a query would have.
 func (s *statement) columnsForTable(q *syntax.Query) (columns sqltype.Schema, err error) {
-	s.tables.dry = true
-	_, err = s.tables.files.Describe(func() error {
-		b, err := s.tables.bind(s.ctx, q, s.args)
+	s.planner.mode = describing
+	_, err = s.planner.tables.files.Describe(func() error {
+		b, err := s.planner.bind(s.ctx, q, s.args)
 		if err == nil {
 			_, columns = lower.ForTable(b.Plan)
 		}
 		return err
 	})
-	s.tables.assigned = nil
+	s.planner.assigned = nil
 	return s.domainsForTable(columns), err
 }
 
@@ -135,7 +136,7 @@ func (s *statement) bindForTable(q *syntax.Query, forms tableForms) (n plan.Node
 // domainsForTable returns the columns of a query with the domains that a table of its rows keeps:
 // all in a strict session, except for the enum types of other databases.
 func (s *statement) domainsForTable(schema sqltype.Schema) sqltype.Schema {
-	if !s.tables.strict {
+	if !s.planner.strict {
 		return schema.Base()
 	}
 	return s.withOwnEnums(schema)
@@ -189,7 +190,7 @@ func (s *statement) replaceTable(
 	if err != nil {
 		return "", 0, err
 	}
-	old := s.tables.reads(name)
+	old := s.planner.tables.reads(name)
 	if old != nil {
 		r.Read(old)
 	}

@@ -31,7 +31,7 @@ type definition struct {
 
 	enforce     bool     // a constraint makes the table enforce all of its constraints
 	strict      bool     // a CHECK or foreign key makes the table strict
-	parents     []string // of the new foreign keys; see checkStrict
+	parents     []string // the parents of the new foreign keys; see checkStrict
 	needs       []string // the types and sequences that the new parts use
 	needsStrict bool     // some of unchecked would have an effect in a strict table
 	insists     bool     // the statement has the option constraints
@@ -52,7 +52,7 @@ func (s *statement) createEmpty(st *syntax.CreateTable) (*Result, error) {
 	} else if st.IfNotExists && s.exists(ref.Name) {
 		return done("%s exists already", name), nil
 	}
-	d := &definition{s: s, table: name, added: map[string]int{}, enforce: s.session.Settings().Constraints, strict: s.tables.strict}
+	d := &definition{s: s, table: name, added: map[string]int{}, enforce: s.session.Settings().Constraints, strict: s.planner.strict}
 	parts, err := d.expandLike(st.Parts)
 	if err != nil {
 		return nil, err
@@ -180,7 +180,7 @@ func (d *definition) warn(advice string) {
 	if d.needsStrict {
 		text += "; SET strict = true enforces all"
 	}
-	d.s.warnings = append(d.s.warnings, text)
+	Warn(d.s.ctx, text)
 }
 
 func (d *definition) errorf(at syntax.Ref, hint, format string, args ...any) error {
@@ -244,7 +244,7 @@ func (d *definition) apply(parts ...syntax.Alteration) (err error) {
 		switch a.Action {
 		case syntax.AddCheck, syntax.AddForeignKey, syntax.AddIndex:
 			err = d.addStrict(a)
-		case syntax.ValidateConstraint: // it was checked when it was added
+		case syntax.ValidateConstraint: // a constraint was checked when it was added
 		case syntax.AddColumn:
 			err = d.addColumn(a)
 		case syntax.AddKey:
@@ -291,7 +291,7 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 	}
 	a.Type = a.Type.Stored()
 	if slices.ContainsFunc(a.Parts, func(p syntax.Alteration) bool { return p.Action == syntax.AddIdentity }) {
-		a.Type = a.Type.Seen() // it counts in an INT
+		a.Type = a.Type.Seen() // an identity column counts in an INT
 	}
 	d.Columns = append(d.Columns, newColumn(a.Name.Name, a))
 	d.Columns[len(d.Columns)-1].Comment = a.Text
@@ -299,29 +299,30 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 		return err
 	}
 	c := &d.Columns[len(d.Columns)-1]
-	fill, varies, err := d.bindDefault(c, a.Type.Base())
+	initial, err := d.bindDefault(c, a.Type.Base())
 	switch {
 	case err != nil:
 		return err
 	case c.Identity != cluster.NoIdentity:
 		return d.errorf(a.Name, "make a new table with it, and insert the rows there", "an identity column cannot be added to a table with rows")
-	case varies:
+	case initial.Varies:
 		return d.errorf(a.Name, "add the column without it, UPDATE the rows, and then use ALTER COLUMN … SET DEFAULT", "the default of %s varies, so it cannot be given to the existing rows", c.Name)
 	}
-	fill, warnings, err := load.Conform(c.Name, a.Type, fill)
-	c.Fill, d.s.warnings = fill, append(d.s.warnings, warnings...)
+	fill, warnings, err := load.Conform(c.Name, a.Type, initial.Value)
+	c.Fill = fill
+	Warn(d.s.ctx, append(initial.Warnings, warnings...)...)
 	return err
 }
 
 // bindDefault is sql.BindDefault for a column of the type t.
-func (d *definition) bindDefault(c *cluster.Column, t sqltype.Type) (v column.Value, varies bool, err error) {
-	tables := d.s.definitionTables()
-	defer tables.release()
-	err = tables.lookUp(func() (err error) {
-		v, varies, err = sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, tables)
+func (d *definition) bindDefault(c *cluster.Column, t sqltype.Type) (v sql.Default, err error) {
+	pl := d.s.definitionPlanner()
+	defer pl.tables.release()
+	err = pl.lookUp(func() (err error) {
+		v, err = sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, pl)
 		return err
 	})
-	return v, varies, err
+	return v, err
 }
 
 // newColumn returns a column of the type that a gives.
@@ -340,11 +341,12 @@ func (d *definition) alterColumn(col int, a syntax.Alteration) (err error) {
 			return d.errorf(a.Name, "DROP TABLE removes the table", "%s is the last column of %s", c.Name, d.table)
 		}
 		if c.Name == d.RetainBy {
-			d.Retain, d.RetainBy, d.s.warnings = "", "", append(d.s.warnings, "the retention of "+d.table+" ends with the column")
+			d.Retain, d.RetainBy = "", ""
+			Warn(d.s.ctx, "the retention of "+d.table+" ends with the column")
 		}
 		for _, k := range d.Keys {
 			if has(k) {
-				d.s.warnings = append(d.s.warnings, keyName(k)+" was dropped with the column")
+				Warn(d.s.ctx, keyName(k)+" was dropped with the column")
 			}
 		}
 		d.Keys = slices.DeleteFunc(d.Keys, has)
@@ -360,8 +362,8 @@ func (d *definition) alterColumn(col int, a syntax.Alteration) (err error) {
 		typed.IdentityStart, typed.Comment = c.IdentityStart, c.Comment
 		*c = typed
 	case syntax.SetDefault:
-		c.Default, err = d.withStoredNames(catalog.SQL{Part: catalog.Default, Text: withVersion(a, a.Text)}, a.Name)
-		if err != nil {
+		text := d.withMarker(a, a.Text)
+		if c.Default, err = d.withStoredNames(catalog.SQL{Part: catalog.Default, Text: text}, a.Name); err != nil {
 			return err
 		}
 	case syntax.DropIdentity:
@@ -430,7 +432,7 @@ func identityStart(s cluster.Schema) int64 {
 // checkValues returns an error if the default or the identity of a column does not fit its type.
 func (d *definition) checkValues(col int, at syntax.Ref) error {
 	c, t := &d.Columns[col], d.typeOf(col)
-	text, version := sqltext.CutVersion(c.Default)
+	text, marker := sqltext.CutMarker(c.Default)
 	if strings.EqualFold(text, "NULL") {
 		c.Default = ""
 	}
@@ -440,11 +442,24 @@ func (d *definition) checkValues(col int, at syntax.Ref) error {
 		return nil
 	}
 	text = syntax.DefaultFor(text, t)
-	c.Default = version.Mark(text)
-	v, _, err := d.bindDefault(c, t)
+	c.Default = marker.Mark(text)
+	err := d.checkDefault(c, t, at)
+	if err != nil && marker.Dialect != "" { // a default that binds only in the standard dialect is valid
+		marker.Dialect = ""
+		c.Default = marker.Mark(text)
+		err = d.checkDefault(c, t, at)
+	}
+	return err
+}
+
+// checkDefault returns an error unless the default of c is a value of the type t.
+func (d *definition) checkDefault(c *cluster.Column, t sqltype.Type, at syntax.Ref) error {
+	text := sqltext.Unmarked(c.Default)
+	bound, err := d.bindDefault(c, t)
 	if e := (*syntax.Error)(nil); errors.As(err, &e) {
 		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", text, e.Reason())
 	}
+	v := bound.Value
 	if _, ok := times.Parse(v.Str, times.OrdersOf(v.Str)); v.Valid && (t.Of.IsTime() && !ok || !t.Has(v.Str)) {
 		return d.codedErrorf(sqlstate.InvalidTextRepresentation, at, "", "DEFAULT %s is not clearly a value of the type %s", text, t)
 	}
@@ -501,7 +516,7 @@ func (d *definition) addKey(a syntax.Alteration) (err error) {
 	_, asked := d.s.session.changed("constraints")
 	if d.enforce && !d.insists && !d.strict && !asked && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.core.Node.Clustered() {
 		k.Unchecked = true
-		d.s.warnings = append(d.s.warnings, keyName(k)+" is not checked, so that INSERT needs no majority of the cluster: it accepts duplicates, unless it has ON CONFLICT; WITH (constraints = true) enforces the key")
+		Warn(d.s.ctx, keyName(k)+" is not checked, so that INSERT needs no majority of the cluster: it accepts duplicates, unless it has ON CONFLICT; WITH (constraints = true) enforces the key")
 	}
 	d.Keys = append(d.Keys, k)
 	d.constrain(a.Text)
@@ -529,7 +544,7 @@ func (d *definition) dropKey(a syntax.Alteration) error {
 	case d.Strict:
 		return d.codedErrorf(sqlstate.UndefinedObject, a.Name, "SHOW CREATE TABLE lists them", "%s has no such constraint", d.table)
 	default:
-		d.s.warnings = append(d.s.warnings, "nothing was dropped: "+d.table+" has no such key, and other constraints are not stored")
+		Warn(d.s.ctx, "nothing was dropped: "+d.table+" has no such key, and other constraints are not stored")
 	}
 	return nil
 }

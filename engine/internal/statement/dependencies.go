@@ -62,7 +62,7 @@ func (s *statement) guarded(seen dependents, change func(context.Context) error)
 		return err
 	} else if err := change(s.ctx); err != nil {
 		return err
-	} else if err := seen.check(s.ctx, s.now()); err != nil { // it may have waited for a lock
+	} else if err := seen.check(s.ctx, s.now()); err != nil { // change may have waited for a lock
 		return err
 	}
 	s.core.Node.Guard(s.ctx, seen.check)
@@ -78,7 +78,7 @@ func (s *statement) replanning(f func() (*Result, error)) (*Result, error) {
 		undo = func() { tx.RollbackTo(before) }
 	}
 	var limit task.RestartLimit
-	for {
+	for warned := s.countWarnings(); ; s.keepWarnings(warned) {
 		r, err := f()
 		if !errors.Is(err, errNewDependent) || s.ctx.Err() != nil {
 			return r, err
@@ -173,7 +173,7 @@ func (s *statement) editSchema(name string, edit func(*cluster.Schema)) error {
 
 // nested calls f with a statement of its own in the session of s, which does a part of the work.
 func (s *statement) nested(ctx context.Context, f func(*statement) (*Result, error)) (*Result, error) {
-	inner := &statement{core: s.core, ctx: ctx, session: s.session, tables: s.session.newTables(ctx)}
-	defer func() { inner.tables.release() }()
+	inner := &statement{core: s.core, ctx: ctx, session: s.session, planner: s.session.newPlanner(ctx)}
+	defer func() { inner.planner.tables.release() }()
 	return f(inner)
 }

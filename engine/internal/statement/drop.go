@@ -39,10 +39,10 @@ func (s *statement) tryDrop(st *syntax.Drop) (*Result, error) {
 
 // dropPlan is what a DROP does.
 type dropPlan struct {
-	objects  map[string]syntax.Ref // by stored name; an implied one has the Ref of another
-	named    map[string]bool       // those that the statement names
+	objects  map[string]syntax.Ref // the keys are stored names; an implied object has the Ref of another
+	named    map[string]bool       // the objects that the statement names
 	altered  []catalog.Dependency  // the parts that other tables lose
-	seen     map[string]dependents // of objects
+	seen     map[string]dependents // the dependents of objects
 	missing  []string
 	warnings []string
 }
@@ -85,7 +85,7 @@ func (s *statement) planDrop(st *syntax.Drop) (*dropPlan, error) {
 
 // planDependents adds to p what cannot stay without its objects.
 func (s *statement) planDependents(st *syntax.Drop, p *dropPlan) error {
-	all := st.Cascade || s.tables.strict
+	all := st.Cascade || s.planner.strict
 	for queue := slices.Sorted(maps.Keys(p.objects)); len(queue) > 0; queue = queue[1:] {
 		ref, seen := p.objects[queue[0]], s.dependentsOf(queue[0], all)
 		p.seen[queue[0]] = seen
@@ -114,8 +114,8 @@ func (s *statement) isStrictTable(name string) bool {
 	return schema != nil && schema.Strict
 }
 
-// dropPart drops a dependent part of a table, and returns the warnings for what went with it.
-func (s *statement) dropPart(d catalog.Dependency) (warnings []string, err error) {
+// dropPart drops a dependent part of a table.
+func (s *statement) dropPart(d catalog.Dependency) error {
 	part := syntax.Alteration{Action: syntax.DropKey, Name: syntax.Ref{Name: d.Name}, Optional: true, Cascade: true}
 	switch d.Part {
 	case catalog.ColumnType:
@@ -123,12 +123,11 @@ func (s *statement) dropPart(d catalog.Dependency) (warnings []string, err error
 	case catalog.Default:
 		part.Action = syntax.SetDefault
 	}
-	_, err = s.nested(s.ctx, func(s *statement) (*Result, error) {
-		defer func() { warnings = s.warnings }()
+	_, err := s.nested(s.ctx, func(s *statement) (*Result, error) {
 		return s.alter(&syntax.AlterTable{Table: syntax.Ref{Name: names.Absolute(d.Object)},
 			Parts: []syntax.Alteration{part}})
 	})
-	return warnings, err
+	return err
 }
 
 func (s *statement) stillNeeded(ref syntax.Ref, why string) error {
@@ -143,12 +142,11 @@ func (s *statement) dropInTurn(st *syntax.Drop, p *dropPlan) (*Result, error) {
 			return nil, err
 		}
 	}
+	Warn(s.ctx, p.warnings...)
 	for _, d := range p.altered {
-		warnings, err := s.dropPart(d)
-		if err != nil {
+		if err := s.dropPart(d); err != nil {
 			return nil, err
 		}
-		p.warnings = append(p.warnings, warnings...)
 	}
 	var dropped []string
 	for _, name := range slices.Sorted(maps.Keys(p.objects)) {
@@ -178,7 +176,7 @@ func (s *statement) dropInTurn(st *syntax.Drop, p *dropPlan) (*Result, error) {
 	if p.missing != nil {
 		parts = append(parts, "there was no "+strings.Join(p.missing, ", "))
 	}
-	return &Result{Message: strings.Join(parts, "; "), Warnings: p.warnings}, nil
+	return &Result{Message: strings.Join(parts, "; ")}, nil
 }
 
 // nameToDrop returns the name in the catalogue of what ref stands for in st.

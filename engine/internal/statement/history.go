@@ -73,10 +73,10 @@ func (s *Session) timeline(now cluster.Snapshot, written string) (string, timetr
 	return "", nil, fmt.Errorf("%w: %w", sql.ErrNoTable, cluster.ErrNoTable)
 }
 
-// tableAt returns the table that had a written name at p, as it was.
-func (s *Tables) tableAt(ctx context.Context, written string, p timetravel.Point) (plan.Table, error) {
-	s.uncacheable, s.point = true, &p
-	v, err := s.versionAt(ctx, written, p)
+// tableAt returns the table that had the name at ref.At, as it was.
+func (pl *planner) tableAt(ctx context.Context, ref sql.TableRef) (plan.Table, error) {
+	pl.uncacheable, pl.point = true, ref.At
+	v, err := pl.versionAt(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
@@ -84,27 +84,27 @@ func (s *Tables) tableAt(ctx context.Context, written string, p timetravel.Point
 }
 
 // HasVersions reports whether any table has a history.
-func (s *Tables) HasVersions() bool { return s.core.Node.Snapshot().HasVersions() }
+func (pl *planner) HasVersions() bool { return pl.core.Node.Snapshot().HasVersions() }
 
-func (s *Tables) versionAt(ctx context.Context, written string, p timetravel.Point) (*openVersion, error) {
-	name, versions, err := s.session.timeline(s.snapshot(), written)
+func (pl *planner) versionAt(ctx context.Context, ref sql.TableRef) (*openVersion, error) {
+	name, versions, err := pl.session.timeline(pl.tables.snapshot(), ref.Name)
 	if err != nil {
 		return nil, err
 	} else if versions == nil {
 		return nil, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState,
 			"%s has no history: %s", name, syntax.AtIsFor)
 	}
-	v, err := versions.Find(p)
-	if err != nil { // it tells of other versions
-		return nil, cmp.Or(s.allowVersion(ctx, name, versions[len(versions)-1]), err)
-	} else if err := s.allowVersion(ctx, name, v); err != nil {
+	v, err := versions.Find(*ref.At)
+	if err != nil { // the error tells of other versions
+		return nil, cmp.Or(pl.allowVersion(ctx, ref.Reader, name, versions[len(versions)-1]), err)
+	} else if err := pl.allowVersion(ctx, ref.Reader, name, v); err != nil {
 		return nil, err
 	}
-	if p.Time != nil && v.Until.Truncate(time.Second).Equal(*p.Time) {
+	if ref.At.Time != nil && v.Until.Truncate(time.Second).Equal(*ref.At.Time) {
 		Warn(ctx, fmt.Sprintf("the time has whole seconds, and %s changed later in that second: this is version %d, "+
 			"and SHOW HISTORY lists the others", name, v.Number))
 	}
-	return s.openVersion(ctx, v)
+	return pl.tables.openVersion(ctx, v)
 }
 
 func (s *Tables) openVersion(ctx context.Context, v timetravel.Version) (*openVersion, error) {
@@ -119,7 +119,7 @@ func (s *Tables) openVersion(ctx context.Context, v timetravel.Version) (*openVe
 
 // shownVersions returns the versions that SHOW HISTORY lists for a written name, which may be "".
 func (s *statement) shownVersions(written string) (timetravel.Timeline, error) {
-	now := s.tables.snapshot()
+	now := s.planner.tables.snapshot()
 	if written == "" {
 		all := now.Versions("")
 		slices.SortStableFunc(all, func(a, b timetravel.Version) int { return cmp.Compare(a.Name, b.Name) })
@@ -140,7 +140,7 @@ func (s *statement) showHistory(st *syntax.ShowHistory) (*Result, error) {
 		return nil, s.at(st.Table, err)
 	}
 	offset := ""
-	if s.session.Settings().Dialect.Rules().SessionZones { // or AT would read the times in its zone
+	if s.session.Settings().Dialect.Rules().SessionZones { // AT would read times without an offset in the zone
 		offset = "+00"
 	}
 	var rows [][]any

@@ -17,7 +17,7 @@ import (
 
 // WithHistory returns a context in which new tables follow the setting history.
 func (s *Session) WithHistory(ctx context.Context) context.Context {
-	period, _ := timetravel.ParsePeriod(s.Settings().History) // it was checked when it was set
+	period, _ := timetravel.ParsePeriod(s.Settings().History) // SET has checked the period
 	return timetravel.WithOption(ctx, timetravel.Option{Period: period})
 }
 
@@ -44,9 +44,9 @@ func checkHistory(table, period string) error {
 
 func (d *definition) setHistory(period string) error {
 	if period == "" && d.History != "" {
-		d.s.warnings = append(d.s.warnings, "the earlier versions of "+d.table+" are erased with the option history")
+		Warn(d.s.ctx, "the earlier versions of "+d.table+" are erased with the option history")
 		if slices.ContainsFunc(d.s.now().Versions(d.table), timetravel.Version.IsDropped) {
-			d.s.warnings = append(d.s.warnings,
+			Warn(d.s.ctx,
 				"the history of "+d.table+" keeps the tables that it has replaced: VACUUM (HISTORY) erases it")
 		}
 	}
@@ -135,7 +135,7 @@ func (s *statement) expireHistory(tables []string) {
 	now, err := s.core.Node.MajorityTime(s.ctx)
 	for _, name := range tables {
 		if err == nil {
-			_ = s.core.expireVersions(s.ctx, name, now) // they stay then
+			_ = s.core.expireVersions(s.ctx, name, now) // the versions stay after an error
 		}
 		versions := s.now().Versions(name)
 		isEarlier := func(v timetravel.Version) bool { return v.Table == name && !v.Until.IsZero() }

@@ -85,7 +85,8 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Result{Affected: w.Len(), Warnings: s.underReplicated(name)}
+	r := &Result{Affected: w.Len()}
+	s.warnOfFewReplicas(name)
 	if err := w.Commit(s.ctx); err != nil {
 		return nil, s.at(ref, err)
 	}
@@ -153,14 +154,14 @@ func (s *statement) repeat(st *Repeated) (*Result, error) {
 	if !ok {
 		return nil, errors.New("only INSERT, UPDATE, DELETE and MERGE take several rows of parameters")
 	}
-	if first.OnlyValues() { // they become one append
+	if first.OnlyValues() { // all rows become one append
 		return s.modifyWith(first, func(m *modifier, _ plan.Node) error {
 			return st.each(s, func(c *syntax.Change) error {
 				b, err := s.bindChange(c.For(m.target))
 				if err != nil {
 					return err
 				}
-				s.warnings = append(s.warnings, b.Warnings...)
+				Warn(s.ctx, b.Warnings...)
 				return m.write(b.Plan)
 			})
 		})
@@ -175,7 +176,7 @@ func (s *statement) repeat(st *Repeated) (*Result, error) {
 			if err != nil {
 				return err
 			}
-			all.Affected, s.warnings = all.Affected+r.Affected, append(s.warnings, r.Warnings...)
+			all.Affected += r.Affected
 			return r.Close()
 		})
 	})
@@ -188,7 +189,7 @@ const maxRepeatedWarnings = 20
 func (st *Repeated) each(s *statement, f func(*syntax.Change) error) error {
 	s.consumes = true
 	for row := 1; s.args != nil; row++ {
-		parsed, release, err := Parse(s.ctx, s.tables.memory, s.session.Settings().Dialect, s.text, s.args)
+		parsed, release, err := Parse(s.ctx, s.planner.memory, s.session.Settings().Dialect, s.text, s.args)
 		if err == nil {
 			err = f(parsed.(*syntax.Change))
 		}
@@ -201,9 +202,7 @@ func (st *Repeated) each(s *statement, f func(*syntax.Change) error) error {
 		if err = cmp.Or(err, s.ctx.Err()); err != nil {
 			return err
 		}
-		slices.Sort(s.warnings)
-		s.warnings = slices.Compact(s.warnings)
-		s.warnings = s.warnings[:min(len(s.warnings), maxRepeatedWarnings)]
+		s.keepWarnings(maxRepeatedWarnings)
 	}
 	return nil
 }

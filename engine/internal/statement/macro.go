@@ -12,8 +12,8 @@ import (
 )
 
 func (s *statement) createMacro(st *syntax.CreateMacro) (*Result, error) {
-	_, err := s.tables.files.Describe(func() error {
-		return s.tables.lookUp(func() error { return sql.CheckMacro(s.ctx, st, s.tables) })
+	_, err := s.planner.tables.files.Describe(func() error {
+		return s.planner.lookUp(func() error { return sql.CheckMacro(s.ctx, st, s.planner) })
 	})
 	name := syntax.MacroName(st.Name.Name)
 	replaces := st.Replace && !s.needsPlainCreate(name)
@@ -33,7 +33,7 @@ func (s *statement) createMacro(st *syntax.CreateMacro) (*Result, error) {
 	case err != nil:
 		return nil, s.at(st.Name, err)
 	case st.Temporary:
-		s.warnings = append(s.warnings, "there are no temporary macros: "+st.Name.Name+" stays until you drop it")
+		Warn(s.ctx, "there are no temporary macros: "+st.Name.Name+" stays until you drop it")
 	}
 	return done("macro %s created", st.Name.Name), nil
 }

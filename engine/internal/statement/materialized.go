@@ -25,9 +25,9 @@ func (s *statement) createMaterializedView(st *syntax.CreateMaterializedView) (*
 	if err != nil {
 		return nil, err
 	}
-	if st.IfNotExists && s.exists(ref.Name) { // without waiting for a refresh
+	if st.IfNotExists && s.exists(ref.Name) { // the statement must not wait for a refresh
 		return done("%s exists already", name), nil
-	} else if errors.Is(s.allow(access.Own, name), access.ErrDenied) { // without locking another's table
+	} else if errors.Is(s.allow(access.Own, name), access.ErrDenied) { // no role may lock another's table
 		return nil, s.at(st.Name, cluster.ErrTableExists)
 	}
 	return s.change(ref, false, func(tx *cluster.Tx, _ string) (*Result, error) {
@@ -42,14 +42,15 @@ func (s *statement) createMaterializedView(st *syntax.CreateMaterializedView) (*
 		if err != nil {
 			return nil, s.at(st.Name, err)
 		}
-		r.kind, r.Warnings = newTableRows, s.underReplicated(name)
+		r.kind = newTableRows
+		s.warnOfFewReplicas(name)
 		return r, nil
 	})
 }
 
 // storeMaterializedView makes the view of st, without rows.
 func (s *statement) storeMaterializedView(st *syntax.CreateMaterializedView, name string) error {
-	s.tables.locks, s.tables.peeks = false, true
+	s.planner.tables.locks, s.planner.tables.peeks = false, true
 	columns, err := s.columnsForTable(st.Query)
 	if err != nil {
 		return err
@@ -58,7 +59,7 @@ func (s *statement) storeMaterializedView(st *syntax.CreateMaterializedView, nam
 	if temporary {
 		return sqlstate.New(sqlstate.FeatureNotSupported, "a materialized view cannot use a temporary table")
 	}
-	schema := cluster.Schema{Strict: s.tables.strict}
+	schema := cluster.Schema{Strict: s.planner.strict}
 	schema.Materialized.Query, schema.Materialized.Unpopulated = s.withoutStars(query), true
 	if err := s.core.need(s.ctx, s.catalog().Needs(catalog.Object{Schema: &schema})...); err != nil {
 		return err
@@ -72,12 +73,15 @@ func (s *statement) storeMaterializedView(st *syntax.CreateMaterializedView, nam
 	return w.Commit(s.ctx)
 }
 
+// definedTable is a table of the engine, or of an attached directory.
+type definedTable interface{ Schema() cluster.Schema }
+
 // checkPopulated returns an error if t is a materialized view that cannot be read yet. A statement
 // that only binds its query may use one.
-func (s *Tables) checkPopulated(t plan.Table) error {
-	stored, ok := t.(interface{ Schema() cluster.Schema }) // also in an attached directory
+func (pl *planner) checkPopulated(t plan.Table) error {
+	stored, ok := t.(definedTable)
 	mayBeUnpopulated := ok && t.Chunks() == 0 && t.Traits().View == ""
-	if s.dry || !mayBeUnpopulated || !stored.Schema().Materialized.Unpopulated {
+	if !pl.mode.hasEffects() || !mayBeUnpopulated || !stored.Schema().Materialized.Unpopulated {
 		return nil
 	}
 	return sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState,

@@ -33,11 +33,11 @@ type running struct {
 	cancel context.CancelCauseFunc
 
 	text   string         // "" if SHOW QUERIES does not list the statement; then nothing below is set
-	client string         // its address, or "local"
+	client string         // the client's address, or "local"
 	user   catalog.RoleID // see Client.User
 	begun  time.Time
 	memory *exec.Memory
-	number int // of the id; 0 until SHOW QUERIES first lists the statement, so that ids stay short
+	number int // a part of the id; 0 until SHOW QUERIES first lists the statement, so that ids stay short
 }
 
 // yieldAbove is the number of running statements above which a new one yields the processor.
@@ -131,7 +131,7 @@ func (c *Core) serveQueries() {
 type query struct {
 	Number  int
 	Client  string
-	Seconds float64 // since it began
+	Seconds float64 // the time since the statement began
 	Memory  int64   // bytes that it has taken
 	Text    string
 	User    catalog.RoleID `json:",omitzero"` // see Client.User
@@ -239,10 +239,9 @@ func (s *statement) showQueries() (*Result, error) {
 		return nil, err
 	}
 	var rows [][]any
-	var warnings []string
 	for i, m := range members {
 		if errs[i] != nil {
-			warnings = append(warnings, fmt.Sprintf("node %s (%s) does not answer, so its statements are missing", m, m.Addr))
+			Warn(s.ctx, fmt.Sprintf("node %s (%s) does not answer, so its statements are missing", m, m.Addr))
 		}
 		for _, q := range lists[i] {
 			if !s.session.seesWorkOf(s.ctx, q.User) {
@@ -259,7 +258,6 @@ func (s *statement) showQueries() (*Result, error) {
 		{Name: "id", Type: column.String}, {Name: "node", Type: column.String}, {Name: "client", Type: column.String},
 		{Name: "seconds", Type: column.Float}, {Name: "memory", Type: column.Int}, {Name: "statement", Type: column.String},
 	}, rows...)
-	r.Warnings = warnings
 	return r, nil
 }
 

@@ -67,9 +67,9 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 	q.Stored.Version = max(q.Stored.Version, sqltext.PostgresPrecedence) // No materialized view is older.
 	defer func(caller *Session) { s.session = caller }(s.session)
 	s.session = s.session.asOwner(schema.Rights.Owner)
-	s.renewTables(false)
-	s.tables.strict = schema.Strict
-	s.tables.peeks = true // or a source that others keep changing would make every attempt conflict
+	s.renewPlanner(false)
+	s.planner.strict = schema.Strict
+	s.planner.tables.peeks = true // a source that others keep changing must not make every attempt conflict
 	rows, columns, err := s.bindForTable(q, lower.ForTable)
 	if err != nil {
 		return nil, inStoredSQL("materialized view "+name, err)
@@ -103,7 +103,7 @@ func (s *statement) adoptColumns(tx *cluster.Tx, name string, schema cluster.Sch
 		if len(schema.Keys)+len(schema.Indexes) > 0 {
 			return sqlstate.New(sqlstate.DependentObjectsStillExist, why+": drop its indexes first")
 		} else if !schema.Materialized.Unpopulated {
-			s.warnings = append(s.warnings, why)
+			Warn(s.ctx, why)
 		}
 	}
 	schema.Columns, schema.Materialized.Unpopulated = next, false

@@ -24,7 +24,7 @@ type restorer struct {
 	s       *statement
 	st      *syntax.RestoreBackup
 	objects []restoredObject
-	has     map[string]bool // their names
+	has     map[string]bool // the names of the restored objects
 	kept    map[string]bool // the enum types that keep their present labels
 }
 
@@ -57,7 +57,8 @@ func (s *statement) restoreBackup(st *syntax.RestoreBackup) (*Result, error) {
 	if !from.Time.IsZero() {
 		result.Message += " from the backup of " + from.Time.Format(backupTime)
 	}
-	result.Affected, result.Warnings = totals.Rows, warningsOfBackup(&from.Index)
+	result.Affected = totals.Rows
+	Warn(s.ctx, warningsOfBackup(&from.Index)...)
 	return s.transact(syntax.Ref{File: true, Pos: st.Place.Pos}, func(tx *cluster.Tx) (*Result, error) {
 		return orError(new(*result), r.install(tx))
 	})
@@ -199,7 +200,7 @@ func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
 		d.continueIdentity()
 		s.core.warnOfLostRetention(s.ctx, o.Name, o.Schema)
 		if old := s.now().LoggedSchema(o.Name); old != nil && !catalog.IsMaterialized(o.Schema) {
-			d.History = cmp.Or(old.History, d.History) // so the RESTORE can be undone
+			d.History = cmp.Or(old.History, d.History) // a history lets the RESTORE be undone
 		}
 		if err := s.core.Node.Drop(s.ctx, o.Name); err != nil {
 			return err

@@ -80,7 +80,7 @@ func (s *Session) resolve(now cluster.Snapshot, written string) (string, error) 
 // resolveOwn is resolve as if no database were attached.
 func (s *Session) resolveOwn(now cluster.Snapshot, written string) (string, error) {
 	stored, err := s.findInPath(now, written)
-	if names.Role.Has(stored) { // it has the verifiers of passwords
+	if names.Role.Has(stored) { // the object has the verifiers of passwords
 		return "", cluster.ErrNoTable
 	}
 	return stored, err
@@ -150,7 +150,7 @@ func (s *statement) newName(kind names.Kind, ref syntax.Ref, temporary bool) (st
 		return "", ref, s.at(ref, errAttached(database, own))
 	}
 	path := []string{schema}
-	temporary = temporary && (s.tables.strict || s.session.Private || s.tables.limited)
+	temporary = temporary && (s.planner.strict || s.session.Private || s.planner.limited)
 	if schema == names.Temp || temporary && schema == "" {
 		return s.temporaryName(kind, ref)
 	} else if schema == "" {

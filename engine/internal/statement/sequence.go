@@ -24,7 +24,7 @@ func (s *statement) defineSequence(st *syntax.DefineSequence) (*Result, error) {
 		return s.storeSequence(st)
 	}
 	ref := syntax.Ref{Name: names.Sequence.Of(st.Name.Name), Pos: st.Name.Pos}
-	return s.atomically(ref, func() (*Result, error) { return s.storeSequence(st) }) // it needs its owner
+	return s.atomically(ref, func() (*Result, error) { return s.storeSequence(st) }) // the owning table must stay
 }
 
 func (s *statement) storeSequence(st *syntax.DefineSequence) (*Result, error) {
@@ -59,7 +59,7 @@ func (s *statement) alterSequence(st *syntax.DefineSequence) (*Result, error) {
 	name, err := s.nameOf(ref.Name)
 	if err == nil && !s.now().Has(name) {
 		var q *identitySequence
-		if q, err = s.tables.identitySequence(s.ctx, st.Name.Name); err == nil {
+		if q, err = s.planner.identitySequence(s.ctx, st.Name.Name); err == nil {
 			err = s.allow(access.Own, q.table)
 		}
 		if err == nil {

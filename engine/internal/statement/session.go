@@ -29,7 +29,7 @@ type Settings struct {
 	// TEMPORARY mean what it says. It changes the defaults of Constraints and Typing.
 	Strict     bool
 	Lenient    bool   // the client has turned Strict off, so the dialect does not imply it
-	SearchPath string // as in SET search_path; "" is its first value
+	SearchPath string // the value of SET search_path; "" is the initial one
 	TimeZone   string // likewise
 	History    string // likewise
 
@@ -50,7 +50,7 @@ type Session struct {
 	Memory   *exec.Memory        // budget of all its statements together
 	Prepared *PreparedStatements // nil if the client cannot prepare statements
 	Tx       *Transaction        // nil if the session is shared, and so cannot BEGIN
-	Private  bool                // it comes from Fork, and has TEMPORARY objects also unless it is strict
+	Private  bool                // the session comes from Fork, and has TEMPORARY objects also unless it is strict
 
 	Principal Principal // see also CurrentRole
 
@@ -60,7 +60,7 @@ type Session struct {
 
 	standard  bool           // see Standard
 	owner     catalog.RoleID // see asOwner; 0 in other sessions
-	unchecked bool           // it keeps a foreign key, which needs no privileges on tables
+	unchecked bool           // the session keeps a foreign key, which needs no privileges on tables
 }
 
 // overrides are what SET, the login and other statements have changed.
@@ -131,25 +131,6 @@ func (s *Session) SetVariable(name string, rows *Result) (*Result, error) {
 		}
 	}
 	return nil, rows.Err()
-}
-
-// newTables returns the Tables of a statement of s, which refuse files if it may not read any.
-func (s *Session) newTables(ctx context.Context) *Tables {
-	t := s.core.newTables()
-	settings := s.Settings()
-	t.session, t.strict = s, settings.Strict
-	t.limited, t.unchecked = s.isLimited(ctx), s.unchecked
-	t.zone = zoneSettings{settings.Zone(), s.set.login != nil}
-	t.variables, t.memory, t.tx = settings.Variables, exec.MemoryOf(ctx, s.Memory), cluster.TxOf(ctx)
-	if IsReadOnly(ctx) {
-		t.noFiles, t.noNodeFiles = errOnlyTables, errOnlyTables
-	} else if s.Client != nil {
-		t.noFiles, t.files.Folders = ErrClientFile, &s.Client.Folders
-		if s.Principal.ReadOnly {
-			t.noNodeFiles = fmt.Errorf("%w: a file of the node needs a token that may write", access.ErrDenied)
-		}
-	}
-	return t
 }
 
 // checkWrite returns an error unless a statement of s may change something, although it is a query.

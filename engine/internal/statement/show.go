@@ -30,15 +30,16 @@ import (
 func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 	if st.Query != nil {
 		var b *sql.Bound
-		_, err := s.tables.files.Describe(func() (err error) {
-			b, err = s.tables.bind(s.ctx, st.Query, s.args)
+		_, err := s.planner.tables.files.Describe(func() (err error) {
+			b, err = s.planner.bind(s.ctx, st.Query, s.args)
 			return err
 		})
 		if err != nil {
 			return nil, err
 		}
 		n := b.Plan
-		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
+		Warn(s.ctx, b.Warnings...)
+		Warn(s.ctx, s.planner.tables.files.Warnings()...)
 		var rows [][]any
 		kinds := plan.Kinds(n)
 		for i, f := range n.Fields() {
@@ -48,11 +49,11 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 	}
 	isHidden := !st.Table.File && s.require(access.Select, names.Table, st.Table) != nil
 	if isHidden || st.Create {
-		s.tables.onlyDefinitions(s.tables.limited)
+		s.planner.onlyDefinitions(s.planner.limited)
 	}
 	var t plan.Table
 	var n plan.Node
-	estimated, err := s.tables.files.Describe(func() (err error) {
+	estimated, err := s.planner.tables.files.Describe(func() (err error) {
 		t, n, err = s.scan(st.Table)
 		return err
 	})
@@ -60,7 +61,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 		return nil, err
 	}
 	if estimated {
-		s.warnings = append(s.warnings, s.tables.files.Warnings()...)
+		Warn(s.ctx, s.planner.tables.files.Warnings()...)
 	}
 	source, _ := n.(*plan.Scan)
 	scan := source != nil && source.Table == t
@@ -71,7 +72,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 	}
 	fields, kinds := n.Fields(), plan.Kinds(n)
 	if st.Create {
-		return showCreate(s.now(), t, plan.SchemaOf(n)), nil
+		return showCreate(s.ctx, s.now(), t, plan.SchemaOf(n)), nil
 	}
 	rows := make([][]any, len(fields))
 	for i, f := range fields {
@@ -143,11 +144,11 @@ func kindName(k sqltype.Kind) any {
 // n has it with the kind k.
 func (s *statement) minMax(n plan.Node, col int, k sqltype.Kind) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
-	ctx := loss.With(s.ctx, nil) // they are not the user's, and give no warnings
+	ctx := loss.With(s.ctx, nil) // the queries are not the user's, and give no warnings
 	both := plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
 	}})
-	both, err = s.core.optimize(ctx, lower.ForColumns(both, sqltype.Kinds{k, k}), s.tables)
+	both, err = s.planner.optimize(ctx, lower.ForColumns(both, sqltype.Kinds{k, k}))
 	if err == nil {
 		err = exec.InOrder(ctx, both, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
 			lo, hi = k.SeenValue(b.Col(0).Value(0)), k.SeenValue(b.Col(1).Value(0))
@@ -159,7 +160,6 @@ func (s *statement) minMax(n plan.Node, col int, k sqltype.Kind) (lo, hi column.
 
 func (s *statement) showTables(st *syntax.ShowTables) (*Result, error) {
 	var rows [][]any
-	var warnings []string
 	tables, err := s.tablesFrom(st.From)
 	if err != nil {
 		return nil, err
@@ -181,12 +181,11 @@ func (s *statement) showTables(st *syntax.ShowTables) (*Result, error) {
 			}
 		}
 		if t.Problem != "" {
-			warnings = append(warnings, t.Problem)
+			Warn(s.ctx, t.Problem)
 		}
 		rows = append(rows, row)
 	}
 	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "rows", Type: column.Int}, {Name: "columns", Type: column.Int}, {Name: "chunks", Type: column.Int}, {Name: "bytes", Type: column.Int}}, rows...)
-	r.Warnings = warnings
 	return r, nil
 }
 
@@ -197,16 +196,16 @@ func (s *statement) tablesFrom(from syntax.Ref) ([]TableInfo, error) {
 	case from.Name == "":
 		return s.session.Tables(s.ctx), nil
 	case s.core.attached.has(from.Name):
-		return s.tables.listAttached(s.ctx, []string{from.Name}), nil
+		return s.planner.listAttached(s.ctx, []string{from.Name}), nil
 	case s.core.attached.has(database):
-		return slices.DeleteFunc(s.tables.listAttached(s.ctx, []string{database}), func(t TableInfo) bool {
+		return slices.DeleteFunc(s.planner.listAttached(s.ctx, []string{database}), func(t TableInfo) bool {
 			_, own, _ := strings.Cut(names.SchemaOf(t.Name), ".")
 			return t.Problem == "" && !names.SameSchema(own, schema)
 		}), nil
 	case s.catalog().FindSchema(schema) == "":
 		return nil, s.noSchema(from)
 	}
-	all := strings.EqualFold(from.Name, names.Main) // it is also the name of the database
+	all := strings.EqualFold(from.Name, names.Main) // main is also the name of the database
 	return s.session.withoutStatistics(s.ctx, s.core.Stored(s.ctx, func(name string) bool {
 		return s.session.lists(name) && (all || names.SameSchema(names.SchemaOf(name), schema))
 	})), nil
@@ -252,9 +251,9 @@ func (s *statement) showNodes() (*Result, error) {
 		return nil, err
 	}
 	log := s.core.Node.LogStatus()
-	warnings := append(logWarnings(log), h.Warnings...)
+	Warn(s.ctx, append(logWarnings(log), h.Warnings...)...)
 	warnOfSick := func(m cluster.Member, problem string) {
-		warnings = append(warnings, fmt.Sprintf("node %s is sick: %s", m, problem))
+		Warn(s.ctx, fmt.Sprintf("node %s is sick: %s", m, problem))
 	}
 	var rows [][]any
 	for _, n := range h.Nodes {
@@ -285,7 +284,6 @@ func (s *statement) showNodes() (*Result, error) {
 		{Name: "chunks", Type: column.Int}, {Name: "lacks", Type: column.Int}, {Name: "repair", Type: column.String},
 		{Name: "state", Type: column.String}, {Name: "role", Type: column.String}, {Name: "lag", Type: column.Int},
 	}, rows...)
-	r.Warnings = warnings
 	return r, nil
 }
 
@@ -350,12 +348,11 @@ func (s *statement) showReplicas() (*Result, error) {
 		return nil, err
 	}
 	var rows [][]any
-	var warnings []string
 	for _, t := range h.Tables {
 		if names.Role.Has(t.Name) && t.Err == nil {
 			continue
 		} else if t.Err != nil {
-			warnings = append(warnings, t.Err.Error())
+			Warn(s.ctx, t.Err.Error())
 			rows = append(rows, []any{names.Show(t.Name), nil, nil, nil, nil, nil})
 			continue
 		}
@@ -365,7 +362,6 @@ func (s *statement) showReplicas() (*Result, error) {
 		{Name: "table", Type: column.String}, {Name: "chunks", Type: column.Int}, {Name: "copies", Type: column.Int},
 		{Name: "few", Type: column.Int}, {Name: "none", Type: column.Int}, {Name: "surplus", Type: column.Int},
 	}, rows...)
-	r.Warnings = warnings
 	if s.core.Node.Clustered() {
 		r.Message = faultTolerance(s.core.Node.LogStatus(), h.FewestReplicas)
 	}
@@ -406,16 +402,16 @@ func (s *Session) Tables(ctx context.Context) []TableInfo {
 	if task.SkipsAttached(ctx) || s.isLimited(ctx) {
 		return own
 	}
-	tables := s.core.newTables()
-	defer tables.release()
-	return append(own, tables.listAttached(ctx, s.core.attached.names())...)
+	pl := s.core.newPlanner()
+	defer pl.tables.release()
+	return append(own, pl.listAttached(ctx, s.core.attached.names())...)
 }
 
 // Stored is Tables for the names in the catalogue that keep accepts. If it is nil, these are all,
 // with those of other kinds of objects.
 func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableInfo {
 	var infos []TableInfo
-	_ = c.Node.Refresh() // after an error, the tables of the last statement are still readable
+	_ = c.Node.Refresh() // the tables of the last statement stay readable after an error
 	for _, name := range c.Node.SnapshotOf(ctx).Tables() {
 		if names.Role.Has(name) || keep != nil && !keep(name) {
 			continue

@@ -42,15 +42,16 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 		return nil, err
 	}
 	ctx, end = session.limitTime(ctx, end)
-	late := new(warnings)
-	ctx = session.withHistoryOf(late.attach(ctx), st)
+	warned := new(warnings)
+	ctx = session.withHistoryOf(warned.attach(ctx), st)
 	if mayUseTables(st) {
 		c.Node.CheckStale(ctx)
 	}
-	s := &statement{core: c, ctx: ctx, text: text, args: args, tables: session.newTables(ctx), end: end, session: session}
+	s := &statement{core: c, ctx: ctx, text: text, args: args, end: end, session: session}
+	s.planner = session.newPlanner(ctx)
 	defer func() {
-		if result == nil { // also after a panic
-			s.tables.release()
+		if result == nil { // the statement has failed or panicked
+			s.planner.tables.release()
 			end()
 		}
 	}()
@@ -66,7 +67,7 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 		return nil, asError(err)
 	}
 	result.kind = cmp.Or(result.kind, kindOf(st))
-	result.Warnings = append(append(result.Warnings, s.warnings...), late.all()...)
+	result.Warnings = append(result.Warnings, warned.all()...)
 	if c.unreported.Load() != nil {
 		if warnings := c.unreported.Swap(nil); warnings != nil {
 			result.Warnings = append(*warnings, result.Warnings...)
@@ -76,14 +77,14 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	for i, w := range result.Warnings {
 		result.Warnings[i] = names.Show(w)
 	}
-	if !s.tables.strict {
+	if !s.planner.strict {
 		result.Schema = result.Schema.Base()
 	}
 	settings := session.Settings()
 	result.Typing = settings.Typing
 	result.ShowsScales = settings.Dialect.Rules().ShowsScales
 	result.LocalTimes = settings.Dialect.Rules().SessionZones
-	result.warnOf(&late.losses)
+	result.warnOf(&warned.losses)
 	return result, nil
 }
 
@@ -132,23 +133,21 @@ type statement struct {
 	ctx     context.Context
 	text    string
 	args    []syntax.Arg
-	tables  *Tables
+	planner *planner
 	end     func()
 	session *Session
 
-	warnings []string
-	planOnly bool // the plan does not run
 	restarts bool // see restarting
-	consumes bool // it has read rows of its client, and so cannot be retried
+	consumes bool // the statement has read rows of its client, and so cannot be retried
 	yields   bool // see Ingest.Yields
-	retrying bool // it is retried because others replaced its table
+	retrying bool // the statement is retried because others replaced its table
 
 	required  []requirement
 	lockFirst []string // tables that an earlier attempt has locked in order to read them
 }
 
 func (s *statement) run(st syntax.Statement) (*Result, error) {
-	if s.tables.limited {
+	if s.planner.limited {
 		if err := s.authorize(st); err != nil {
 			return nil, err
 		}
@@ -178,13 +177,13 @@ const retryTime = 6 * time.Second
 // runWithRetries runs a statement. It retries it if it failed because a node was lost while it
 // changed tables, or because others replaced its table. It has changed nothing then.
 func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
-	warnings, p := s.warnings, st.Properties()
+	warned, p := s.countWarnings(), st.Properties()
 	retryable := p.Retryable && (s.session.Client == nil || !p.Uploads)
 	var limit task.RestartLimit
 	for failed := (time.Time{}); ; {
 		changed := s.core.Node.Changed()
 		r, err := s.dispatch(st)
-		s.tables.release()
+		s.planner.tables.release()
 		if s.session.Tx.Open() {
 			return r, err
 		}
@@ -203,7 +202,8 @@ func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 		if err := limit.Check(err); err != nil {
 			return nil, err
 		}
-		s.tables, s.warnings = s.session.newTables(s.ctx), warnings
+		s.planner = s.session.newPlanner(s.ctx)
+		s.keepWarnings(warned)
 	}
 }
 
@@ -223,10 +223,10 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	case *syntax.Refresh:
 		return s.refresh(st)
 	case *syntax.CreateView:
-		s.tables.dry = true
+		s.planner.mode = describing
 		return s.createView(st)
 	case *syntax.CreateMacro:
-		s.tables.dry = true
+		s.planner.mode = describing
 		return s.createMacro(st)
 	case *syntax.SetVariable:
 		rows, err := s.query(st.Query)
@@ -254,7 +254,6 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	case syntax.BackupStatement:
 		return s.runBackup(st)
 	case *syntax.Explain:
-		s.tables.dry = !st.Analyze
 		return s.explain(st)
 	case *syntax.Drop:
 		return s.drop(st)
@@ -312,13 +311,13 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	case *syntax.Vacuum:
 		return s.vacuum(st)
 	case *syntax.Describe:
-		s.tables.dry = true
+		s.planner.mode = describing
 		return s.describe(st)
 	case *syntax.Summarize:
 		return s.summarize(st)
 	case *syntax.NoOp:
 		if st.Warns {
-			s.warnings = append(s.warnings, st.What+" has no effect: "+st.Why)
+			Warn(s.ctx, st.What+" has no effect: "+st.Why)
 		}
 		return done("nothing to do: %s", st.Why), nil
 	case *syntax.ShowSchemas:
@@ -348,9 +347,6 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	return nil, sqlstate.Errorf(sqlstate.FeatureNotSupported, "%s is not possible here", st.Properties().Kind)
 }
 
-// manyPairs is the number of rows above which a join without a condition is probably a mistake.
-const manyPairs = 1e10
-
 // boundPlan returns the bound plan of a query, not yet optimized.
 func (s *statement) boundPlan(q *syntax.Query) (plan.Node, error) {
 	b, err := s.bindWithWarnings(q)
@@ -364,34 +360,31 @@ func (s *statement) boundPlan(q *syntax.Query) (plan.Node, error) {
 func (s *statement) bindWithWarnings(q *syntax.Query) (*sql.Bound, error) {
 	b, err := s.bindTables(q)
 	if err == nil {
-		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
+		Warn(s.ctx, b.Warnings...)
+		Warn(s.ctx, s.planner.tables.files.Warnings()...)
 	}
 	return b, err
 }
 
 // optimized makes a bound plan ready to run.
 func (s *statement) optimized(n plan.Node) (plan.Node, error) {
-	n, err := s.core.optimize(s.ctx, n, s.tables)
+	n, err := s.planner.optimize(s.ctx, n)
 	if err != nil {
 		return nil, err
 	}
-	s.warnOfCrossJoins(n)
+	Warn(s.ctx, crossJoinWarnings(n)...)
 	return n, nil
 }
 
 // optimizedResult is optimized for a plan whose rows go to a user or a file.
 func (s *statement) optimizedResult(bound plan.Node) (resultPlan, error) {
-	p, err := s.withDisplayScales(bound, func(n plan.Node) (resultPlan, error) { return s.core.optimizeResult(s.ctx, n, s.tables) })
+	p, err := s.withDisplayScales(bound, func(n plan.Node) (resultPlan, error) {
+		return s.planner.optimizeResult(s.ctx, n)
+	})
 	if err == nil {
-		s.warnOfCrossJoins(p.root)
+		Warn(s.ctx, crossJoinWarnings(p.root)...)
 	}
 	return p, err
-}
-
-func (s *statement) warnOfCrossJoins(n plan.Node) {
-	if rows := plan.CrossRows(n); rows > manyPairs {
-		s.warnings = append(s.warnings, fmt.Sprintf("a join without a condition makes about %.2g rows: is an ON missing?", rows))
-	}
 }
 
 // query runs q for a statement that uses its rows.
@@ -409,7 +402,7 @@ func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.core.start(s.ctx, p, s.tables, end), nil
+	return s.planner.start(s.ctx, p, end), nil
 }
 
 // resultPlanOf is optimizedResult, but faster for a whole table.
@@ -479,7 +472,9 @@ func (s *statement) loadInput(st *syntax.Load, name string, in load.Input) (*Res
 	}
 	r := done("%s: %s loaded", st.Table.Name, plan.Plural(report.Rows, "row"))
 	r.Affected, r.Loaded = report.Rows, report
-	r.Warnings = append(append(s.underReplicated(st.Table.Name), warnings...), load.Warnings(objstore.Name(st.Path.Name), report)...)
+	s.warnOfFewReplicas(st.Table.Name)
+	Warn(s.ctx, warnings...)
+	Warn(s.ctx, load.Warnings(objstore.Name(st.Path.Name), report)...)
 	return r, nil
 }
 
@@ -511,7 +506,7 @@ func (s *statement) copyRows(st *syntax.Copy, end func()) (*Result, error) {
 	if s.session.Client == nil && st.Format.IsParallel() {
 		p = p.forCopy(s.session.CopyOf(st))
 	}
-	return s.core.start(load.Copying(s.ctx), p, s.tables, end), nil
+	return s.planner.start(load.Copying(s.ctx), p, end), nil
 }
 
 func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {
@@ -530,14 +525,14 @@ func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {
 
 // scan returns a table, and a plan that reads it.
 func (s *statement) scan(ref syntax.Ref) (t plan.Table, n plan.Node, err error) {
-	err = s.tables.lookUp(func() error {
+	err = s.planner.lookUp(func() error {
 		if ref.File {
-			t, err = s.tables.File(s.ctx, ref.Name, nil)
+			t, err = s.planner.File(s.ctx, sql.FileRef{Path: ref.Name})
 		} else {
-			t, err = s.tables.Table(s.ctx, ref.Name)
+			t, err = s.planner.Table(s.ctx, sql.TableRef{Name: ref.Name})
 		}
 		if err == nil {
-			n, err = s.tables.Scan(s.ctx, t)
+			n, err = s.planner.Scan(s.ctx, t)
 		}
 		return err
 	})
@@ -564,7 +559,7 @@ func (s *statement) at(ref syntax.Ref, err error) error {
 	if errors.Is(err, cluster.ErrNoTable) && !ref.File {
 		code, hint := map[names.Kind]string{names.Schema: sqlstate.InvalidSchemaName, names.Type: sqlstate.UndefinedObject}[kind], ""
 		if kind == names.Table {
-			hint = sql.NoTableHint(ref.Name, append(s.tables.AttachedNames(s.ctx, ref.Name), s.tables.Names()...))
+			hint = sql.NoTableHint(ref.Name, append(s.planner.AttachedNames(s.ctx, ref.Name), s.planner.Names()...))
 		} else if kind == names.Macro {
 			hint = "SHOW FUNCTIONS lists the macros, too"
 		}
@@ -585,14 +580,4 @@ func inStoredSQL(object string, err error) error {
 		return syntax.NewCodedError(sqlstate.Of(err), "", -1, object+": "+e.Msg, e.Hint, e.Err)
 	}
 	return err
-}
-
-// underReplicated returns a warning if a new table has fewer replicas than it should have. A node
-// without peers is meant to have one.
-func (s *statement) underReplicated(table string) []string {
-	want, live := s.core.Node.Replicas(), len(s.core.Node.Members())
-	if live >= want || !s.core.Node.Clustered() || task.IsStarting(s.ctx) {
-		return nil
-	}
-	return []string{fmt.Sprintf("%s has copies on %s instead of %d: there are no more nodes", table, plan.Plural(int64(live), "node"), want)}
 }

@@ -27,14 +27,14 @@ var ErrTxDone = sqlstate.New(sqlstate.NoActiveTransaction, "the transaction has 
 // A transaction that has failed as a whole is rolled back at once, to free its locks. But it stays
 // open and refuses all statements until the session ends it, so that none takes effect on its own.
 type Transaction struct {
-	Single bool // there is no next one: after the end, statements fail with ErrTxDone
+	Single bool // no transaction follows: after the end, statements fail with ErrTxDone
 	// Session is nil, or takes the place of the engine's own session: see Detach.
 	Session *Session
 
 	mu         sync.Mutex
 	open       atomic.Bool
 	begun      atomic.Int64 // see Number
-	failed     error        // of all further statements
+	failed     error        // all further statements return this error
 	core       *Core
 	tx         *cluster.Tx // nil if it has failed or is not open
 	readOnly   bool
@@ -42,9 +42,9 @@ type Transaction struct {
 	pending    pendingKeys
 	sequences  []string // see noteSequence
 	dropped    []string // the ids of the tables with ON COMMIT DROP
-	id         string   // on the node, if the session is a client's; see Forward
+	id         string   // the id on the node, if the session is a client's; see Forward
 
-	settings atomic.Pointer[assignments] // that end with it; see assigned
+	settings atomic.Pointer[assignments] // the settings that end with the transaction; see assigned
 
 	// In the dialect postgres, every SET is part of a transaction, and an error aborts it.
 	isolation atomic.Pointer[string] // nil in other dialects, and if none is open
@@ -189,22 +189,22 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 		} else if p.Access == syntax.Writes && tx != nil {
 			before := tx.Savepoint()
 			defer func() {
-				if r == nil { // also after a panic
+				if r == nil { // the statement has failed or panicked
 					tx.RollbackTo(before)
 				}
 				tx.Release(before)
 			}()
 			q, ok := st.(*syntax.Select)
-			s.tables.locks = ok && q.Locks()
+			s.planner.tables.locks = ok && q.Locks()
 		}
 		if p.Access == syntax.Writes {
-			ctx = s.session.Writing(ctx)
+			ctx = writer{s.session, s}.attach(ctx)
 		}
-		s.ctx, s.tables.tx = ctx, tx
-		if tx != nil { // it may have changed the roles
-			s.tables.limited = s.session.isLimited(ctx)
+		s.ctx, s.planner.tables.tx = ctx, tx
+		if tx != nil { // the transaction may have changed the roles
+			s.planner.limited = s.session.isLimited(ctx)
 		}
-		if r, err = s.run(st); err == nil && s.tables.usesTx && r.Batches != nil {
+		if r, err = s.run(st); err == nil && s.planner.usesTx && r.Batches != nil {
 			if err = r.computeNow(); err != nil {
 				r = nil
 			}
@@ -229,7 +229,8 @@ func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch open := t.Open(); {
-	case t.aborted.Load() && st.Op == syntax.Commit && s.session.set.login != nil: // its driver looks at the tag
+	case t.aborted.Load() && st.Op == syntax.Commit && s.session.set.login != nil:
+		// The client's driver looks at the tag.
 		t.end()
 		return &Result{kind: syntax.Rollback}, nil
 	case t.aborted.Load() && st.Op == syntax.Commit:
@@ -240,12 +241,14 @@ func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 	case t.aborted.Load() && st.Op != syntax.Rollback && st.Op != syntax.RollbackTo:
 		return nil, errAborted
 	case open && st.Op == syntax.Begin:
-		return &Result{Warnings: []string{"a transaction is open already"}}, nil
+		Warn(s.ctx, "a transaction is open already")
+		return new(Result), nil
 	case !open && st.Savepoint.Name != "":
 		return nil, syntax.NewCodedError(sqlstate.NoActiveTransaction, s.text, 0, st.Op+" needs a transaction",
 			"BEGIN starts one", nil)
 	case !open && st.Op != syntax.Begin:
-		return &Result{Warnings: []string{NoTransaction}}, nil
+		Warn(s.ctx, NoTransaction)
+		return new(Result), nil
 	}
 	switch st.Op {
 	case syntax.Begin:
@@ -349,8 +352,8 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 		if err == nil {
 			err = lock(tx, s.ctx, name)
 		}
-		for i := 0; err == nil && i < len(s.lockFirst); i++ { // after a read, the snapshot may have to stay
-			err = s.tables.lock(s.ctx, s.lockFirst[i])
+		for i := 0; err == nil && i < len(s.lockFirst); i++ { // a read may pin the snapshot, so locks come first
+			err = s.planner.tables.lock(s.ctx, s.lockFirst[i])
 		}
 		if err = cmp.Or(err, s.recheck()); err != nil {
 			return nil, s.at(table, err)
@@ -362,15 +365,15 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 // transact is change for a function that takes its own locks. Errors of the commit point at table.
 func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result, error)) (*Result, error) {
 	if tx := cluster.TxOf(s.ctx); tx != nil {
-		s.renewTables(s.tables.locks)
+		s.renewPlanner(s.planner.tables.locks)
 		return locked(tx)
 	}
-	ctx, warnings := s.ctx, s.warnings
+	ctx, warned := s.ctx, s.countWarnings()
 	attempt := func(again bool) (*Result, error) {
 		tx := s.core.Node.Begin()
 		defer func() { tx.Rollback(); s.ctx = ctx }()
-		s.ctx, s.warnings = tx.Context(ctx), warnings
-		s.renewTables(again) // or a table that it reads, and others keep changing, could starve it
+		s.ctx = tx.Context(ctx)
+		s.renewPlanner(again) // a retry locks what it reads, or busy writers could starve it
 		r, err := locked(tx)
 		if err != nil {
 			return nil, err
@@ -390,19 +393,20 @@ func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result
 		if err := limit.Check(err); err != nil {
 			return nil, err
 		}
+		s.keepWarnings(warned)
 	}
 }
 
-// renewTables makes s look up its tables again, and lock them if locks is set.
-func (s *statement) renewTables(locks bool) {
-	for _, name := range s.tables.locked {
+// renewPlanner makes s look up its tables again, and lock them if locks is set.
+func (s *statement) renewPlanner(locks bool) {
+	for _, name := range s.planner.tables.locked {
 		if !slices.Contains(s.lockFirst, name) {
 			s.lockFirst = append(s.lockFirst, name)
 		}
 	}
-	s.tables.release()
-	s.tables = s.session.newTables(s.ctx)
-	s.tables.locks = locks
+	s.planner.tables.release()
+	s.planner = s.session.newPlanner(s.ctx)
+	s.planner.tables.locks = locks
 }
 
 // lock takes the write lock of a table that exists. That moves the snapshot forward.

@@ -17,16 +17,16 @@ import (
 // keepsViewColumns reports whether views keep their columns when s changes those of a table. The
 // dialect duckdb is strict, but like DuckDB it looks up the columns of a view at each use.
 func (s *statement) keepsViewColumns() bool {
-	return s.tables.strict && !s.session.Settings().Dialect.Rules().Strict
+	return s.planner.strict && !s.session.Settings().Dialect.Rules().Strict
 }
 
 // resolveView is a sql.Resolver.
 func (s *statement) resolveView(view string) (r *sql.Resolution, err error) {
-	tables := s.definitionTables()
-	defer tables.release()
-	_, err = tables.files.Describe(func() error {
-		return tables.lookUp(func() (err error) {
-			r, err = sql.Resolve(s.ctx, view, tables)
+	pl := s.definitionPlanner()
+	defer pl.tables.release()
+	_, err = pl.tables.files.Describe(func() error {
+		return pl.lookUp(func() (err error) {
+			r, err = sql.Resolve(s.ctx, view, pl)
 			return err
 		})
 	})
@@ -42,7 +42,7 @@ func (s *statement) isTransient(err error) bool {
 // boundView is a view as it was before a change of columns.
 type boundView struct {
 	name, query string
-	title       string // for messages
+	title       string // the view's name in messages
 	*sql.Resolution
 }
 
@@ -65,7 +65,7 @@ func (s *statement) viewsOn(table string) (all []boundView, _ error) {
 		case s.isTransient(err):
 			return nil, err
 		case err != nil:
-			s.warnings = append(s.warnings, d.String()+" cannot be read now, so it does not follow the change")
+			Warn(s.ctx, d.String()+" cannot be read now, so it does not follow the change")
 		default:
 			all = append(all, boundView{d.Object, query, d.String(), r})
 		}
@@ -118,19 +118,15 @@ func (s *statement) dropWith(name string, ref syntax.Ref, cascade bool) error {
 	st.Materialized = catalog.IsMaterialized(s.now().LoggedSchema(name))
 	st.View = kind == names.Table && !st.Materialized
 	st.Names = []syntax.Ref{{Name: written, Pos: ref.Pos}}
-	r, err := s.nested(s.ctx, func(inner *statement) (*Result, error) {
+	if kind == names.Table {
+		with := cmp.Or(ref.Name, "the key")
+		Warn(s.ctx, fmt.Sprintf("%s %s was dropped with %s", droppedKind(st), name, with))
+	}
+	_, err := s.nested(s.ctx, func(inner *statement) (*Result, error) {
 		inner.text = s.text
 		return inner.drop(st)
 	})
-	if err != nil {
-		return err
-	}
-	if kind == names.Table {
-		with := cmp.Or(ref.Name, "the key")
-		s.warnings = append(s.warnings, fmt.Sprintf("%s %s was dropped with %s", droppedKind(st), name, with))
-	}
-	s.warnings = append(s.warnings, r.Warnings...)
-	return nil
+	return err
 }
 
 // keepDependents is called when d is stored with some parts of one action. The views and the owned

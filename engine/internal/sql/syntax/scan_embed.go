@@ -10,7 +10,7 @@ import (
 // Segment is a parameter of a piece of SQL, or some of its text.
 type Segment struct {
 	Text string
-	Pos  int // in the piece
+	Pos  int // the position in the piece
 	Arg  int // the index of the parameter's value; -1 for a text
 }
 
@@ -48,7 +48,7 @@ func (d Dialect) scanPiece(text string, args []Arg) (s *Tokens, end int, err err
 		s, err = scan(text, Limits{args: &args}, d, escapes)
 	}
 	if err != nil {
-		_, err = syntaxError(nil, err)
+		_, err = syntaxError[Statement](nil, err)
 		return nil, 0, err
 	}
 	for i := range len(s.all) - 1 {

@@ -8,9 +8,9 @@ import (
 
 // escapeMode says where a statement ends, and whether backslashes escape in its strings.
 type escapeMode struct {
-	end       int  // of the statement; that of the text if the semicolon is missing
+	end       int  // the end of the statement; that of the text if the semicolon is missing
 	escapes   bool // a backslash escapes the quote after it
-	ambiguous bool // it parses in both modes
+	ambiguous bool // the statement parses in both modes
 }
 
 // usesEscapes says whether a backslash escapes the quote after it in the strings of a statement.
@@ -65,7 +65,8 @@ func (s *Splitter) read(text string, last bool) escapeMode {
 		}
 	case !complete(p): // more lines may close the string
 	case complete(e):
-		if _, err := parseAs(text[:e.pos], Limits{}, s.Dialect, true); err == nil && e.fits(lines) {
+		_, err := parseAs(text[:e.pos], Limits{}, s.Dialect, true, (*Tokens).statement)
+		if err == nil && e.fits(lines) {
 			return escapeMode{end: max(p.pos, e.pos), ambiguous: true}
 		}
 	}
@@ -85,7 +86,7 @@ func (s *Splitter) refute(text string, last bool) bool {
 	}
 	// The values of the strings must not matter.
 	before := text[:p.doubt.start] + "'1'"
-	_, failed := parseAs(before+after, Limits{}, s.Dialect, false)
+	_, failed := parseAs(before+after, Limits{}, s.Dialect, false, (*Tokens).statement)
 	var at *Error
 	s.asked = true
 	s.refuted = errors.As(failed, &at) && at.Pos >= len(before) && at.Pos < len(before)+suspect

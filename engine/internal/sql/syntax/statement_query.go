@@ -17,20 +17,21 @@ import (
 type Query struct {
 	*Tokens
 	Body   *ast.Query
-	Lo, Hi int // tokens of the query
+	Expr   ast.Expr // a stored expression or a scalar macro has this, and no Body
+	Lo, Hi int      // tokens of the query
 
 	IsView       bool // no search path applies
 	UniqueNames  bool // the result becomes a table, so its columns need distinct names
-	ExtraColumns int  // that the user has not written, and that do not count towards the limit
+	ExtraColumns int  // columns that the user has not written, and that do not count towards the limit
 
 	// renamed is the query as a derived table with the column list of CREATE VIEW v (a, b), or nil.
 	// Then body selects all of its columns.
 	renamed *ast.Source
 
-	Change *Change // if it is set, the query has no body: see Change.For
+	Change *Change // a query with a Change has no body; see Change.For
 	Target *Target
 
-	Frame any // if it is set, the query has no text: see RunFrame of package statement
+	Frame any // a query with a Frame has no text; see RunFrame of package statement
 }
 
 // Stored describes the object that a text belongs to.
@@ -109,7 +110,7 @@ func (q *Query) EditedViewText(edits []Edit) string {
 		columns := q.between(t.Columns[0].Lo, t.Columns[len(t.Columns)-1].Hi+1)
 		text = fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", text, q.raw(t.Alias.Lo), columns)
 	}
-	text = q.Version().Mark(text)
+	text = sqltext.Marker{Version: q.Version()}.Mark(text)
 	if q.Dialect == Standard {
 		return text
 	}
