@@ -8,8 +8,7 @@
 // start again on the others (query.go).
 //
 // The rows of a plan.Remote stream to the coordinator instead, and the part of a node that fails is
-// retried on other replicas (units.go and fragments.go). legacy.go serves the shuffles of older
-// coordinators.
+// retried on other replicas (units.go and fragments.go).
 //
 // An output lives as long as its request, so a coordinator that dies leaves nothing behind. Outputs
 // of a few kilobytes travel in the reply and the next request instead. The coordinator has the

@@ -7,7 +7,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/feature"
 )
 
 // Local changes a plan so that it runs on this node alone, over this node's part of the tables.
@@ -57,7 +56,7 @@ func (r *Runner) local(ctx context.Context, s *plan.Scan) (*plan.Scan, error) {
 	}
 	local := *s
 	local.Table, local.Chunks = localTable{t}, []int{}
-	owners := ownersOf(holders, t.Home(), cluster.AnyLacks(r.Node.Members(), feature.EvenParts))
+	owners := ownersOf(holders, t.Home())
 	for _, c := range s.ChunkList() {
 		if len(holders[c]) == 0 {
 			return nil, errNoReplica(t, c)
@@ -70,9 +69,8 @@ func (r *Runner) local(ctx context.Context, s *plan.Scan) (*plan.Scan, error) {
 }
 
 // ownersOf returns one of the holders of each chunk: home, or else the one with the fewest of the
-// chunks before it. So appended chunks change no owner. With byNumber the number of a chunk
-// chooses, as on older nodes.
-func ownersOf(holders [][]cluster.Member, home string, byNumber bool) []string {
+// chunks before it. So appended chunks change no owner.
+func ownersOf(holders [][]cluster.Member, home string) []string {
 	owners, owned := make([]string, len(holders)), map[string]int{}
 	for c, members := range holders {
 		var ids []string
@@ -84,8 +82,6 @@ func ownersOf(holders [][]cluster.Member, home string, byNumber bool) []string {
 		case len(ids) == 0:
 		case slices.Contains(ids, home):
 			owners[c] = home
-		case byNumber:
-			owners[c] = ids[c%len(ids)]
 		default:
 			owners[c] = slices.MinFunc(ids, func(a, b string) int { return owned[a] - owned[b] })
 		}

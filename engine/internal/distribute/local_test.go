@@ -13,12 +13,11 @@ func TestLocalPartsAreEvenIfThePlacementAlternates(t *testing.T) {
 		holders = append(holders, []cluster.Member{{ID: "b"}, {ID: "a"}}, []cluster.Member{{ID: "c"}, {ID: "d"}})
 	}
 	for _, c := range []struct {
-		home     string
-		byNumber bool
-		want     string
-	}{{"", false, "acbdacbd"}, {"b", false, "bcbdbcbd"}, {"", true, "adadadad"}} {
+		home string
+		want string
+	}{{"", "acbdacbd"}, {"b", "bcbdbcbd"}} {
 		for n := range len(holders) + 1 {
-			if got := strings.Join(ownersOf(holders[:n], c.home, c.byNumber), ""); got != c.want[:n] {
+			if got := strings.Join(ownersOf(holders[:n], c.home), ""); got != c.want[:n] {
 				t.Errorf("%+v: %d chunks belong to %s", c, n, got)
 			}
 		}

@@ -9,19 +9,16 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/legacy"
 )
 
 // A request with fragment.Marks asks for the losses of its fragment. They follow the last block of
-// rows, so they count only if the rows do. Older nodes ignore the marks, or do not know the request
-// and get the plain one. They send no losses, and the counts of the others say "at least".
+// rows, so they count only if the rows do.
 
 // kindMarkedFragment is kindFragment preceded by a fragmentHeader.
 const kindMarkedFragment = "marked fragment"
 
 type fragmentHeader struct {
 	fragment.Marks
-	// Only users have these, and so they reach no older node.
 	Quota    exec.Quota `json:",omitzero"`
 	NoLosses bool       `json:",omitempty"`
 }
@@ -46,10 +43,7 @@ func (r *Runner) fetchFragment(ctx context.Context, node cluster.Member, request
 	if quota := exec.MemoryOf(ctx, nil).Quota(); marks != nil || quota.Bytes > 0 {
 		header := fragmentHeader{*cmp.Or(marks, &fragment.Marks{}), quota, marks == nil}
 		marked := append(codec.AppendText(nil, string(cluster.Encode(header))), request...)
-		err := r.Node.Fetch(ctx, node, kindMarkedFragment, marked, out)
-		if !legacy.IsUnknownRequest(err, kindMarkedFragment) {
-			return err
-		}
+		return r.Node.Fetch(ctx, node, kindMarkedFragment, marked, out)
 	}
 	return r.Node.Fetch(ctx, node, kindFragment, request, out)
 }
@@ -69,12 +63,4 @@ func counting(ctx context.Context, marks *fragment.Marks, out func([]byte) error
 
 func lossBlock(losses []loss.Loss) []byte {
 	return withTail(cluster.Encode(losses), []byte{blockLosses})
-}
-
-// sumLosses adds the losses of a complete response to t. The request must have had marks.
-func (r *batchReader) sumLosses(t *loss.Tally) {
-	t.Sum(r.losses...)
-	if !r.counted {
-		t.SetPartial()
-	}
 }

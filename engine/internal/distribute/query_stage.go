@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -136,7 +135,7 @@ func (s *stageRun) failure(node int, err error) error {
 func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
 	r := &stageRequest{Output: s.id, Node: node, Nodes: len(q.nodes), Dicts: s.dicts, Deliver: s.Deliver, Analyze: q.opt.Stats != nil}
 	r.Quota = q.opt.Memory.Quota()
-	r.BlockDicts = !cluster.AnyLacks(q.nodes, feature.BlockDicts)
+	r.BlockDicts = true
 	works := slices.ContainsFunc(plan.Leaves[*plan.Exchange](s.Plan), func(x *plan.Exchange) bool {
 		from := q.stages[x.Stage-1]
 		return !x.All && from.Parts[node] > 0 || x.Own && from.replies[node].Held

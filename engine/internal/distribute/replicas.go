@@ -345,14 +345,10 @@ func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(contex
 }
 
 // Streams reports whether AtData can run a plan: there must be several nodes, none of which lacks
-// types or a function of the plan, and the plan may only select rows and compute columns.
+// a function of the plan, and the plan may only select rows and compute columns.
 func (r *Runner) Streams(n plan.Node) bool {
 	o := r.places()
-	if o.ParseToText && plan.WithoutNativeParsers(n) != n {
-		return false
-	}
-	allCanRun := (!o.OnText || plan.WithoutNative(n) == n) && !o.IsTooNew(n)
-	return len(r.Node.Members()) > 1 && allCanRun && fragment.Streams(n, shared)
+	return len(r.Node.Members()) > 1 && !o.IsTooNew(n) && fragment.Streams(n, shared)
 }
 
 // runPart runs a part with try. If the node fails, it splits the part among other replicas and

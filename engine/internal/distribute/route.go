@@ -18,9 +18,8 @@ import (
 const scatterRows = 128 << 10
 
 // scatter runs the plan of a stage, and adds each row to its partitions of an output. dicts has the
-// numbers of the dictionaries that readers have, and blockDicts says that they read block
-// dictionaries.
-func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*column.Dict]int, blockDicts bool, to *output) error {
+// numbers of the dictionaries that readers have.
+func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*column.Dict]int, to *output) error {
 	o.AnyOrder, o.GlobalSeq = !s.Ordered, s.GlobalSeq()
 	fields, routers := s.Plan.Fields()[:s.Width], make([]*router, o.ThreadCount())
 	for w := range routers {
@@ -34,9 +33,7 @@ func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*
 			if s.HasKeys() {
 				writer.rows = min(blockRows, max(vector.Size, scatterRows/len(to.parts)))
 			}
-			if blockDicts {
-				writer.compactor = &r.compactor
-			}
+			writer.compactor = &r.compactor
 			r.parts = append(r.parts, writer)
 		}
 		routers[w] = r

@@ -1,6 +1,7 @@
 package distribute
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +12,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -93,14 +93,13 @@ func (r *Runner) partOptions(ctx context.Context, n plan.Node, chunks []int) exe
 
 // places returns what other nodes can do.
 func (r *Runner) places() fragment.Options {
-	members := r.Node.Members()
-	return fragment.Options{
-		Remote:      sharedOrFile,
-		OnText:      cluster.AnyLacks(members, feature.NativeTimes),
-		ParseToText: cluster.AnyLacks(members, feature.NativeParsers),
-		BaseTypes:   cluster.AnyLacks(members, feature.FullTypes),
-		NoQuotients: cluster.AnyLacks(members, feature.Quotients),
+	o := fragment.Options{Remote: sharedOrFile}
+	for _, m := range r.Node.Members() {
+		if m.Protocol != 0 && m.Protocol < cmp.Or(o.Protocol, cluster.OwnProtocol().Version) {
+			o.Protocol = m.Protocol
+		}
 	}
+	return o
 }
 
 // shared reports whether a scan may read chunks of other nodes.

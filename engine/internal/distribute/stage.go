@@ -36,7 +36,7 @@ type stageRequest struct {
 	Dicts       []dictRef       `json:",omitempty"`
 	Marks       *fragment.Marks `json:",omitempty"`
 	Deliver     bool            `json:",omitempty"`
-	BlockDicts  bool            `json:",omitempty"` // all nodes read block dictionaries
+	BlockDicts  bool            `json:",omitempty"` // always true; protocol 8 writes none without it
 	Analyze     bool            `json:",omitempty"`
 	Quota       exec.Quota      `json:",omitzero"`
 
@@ -159,7 +159,7 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 	if q.consume != nil {
 		err = q.consume(counting, o)
 	} else {
-		err = scatter(counting, s, o, dicts, q.BlockDicts, rows)
+		err = scatter(counting, s, o, dicts, rows)
 	}
 	if err != nil {
 		return rows, reply, err

@@ -177,7 +177,7 @@ func (r *fragmentRun) ask(ctx context.Context, p part, fetch func(ctx context.Co
 		err = in.close()
 	}
 	if err == nil && r.marks != nil {
-		in.sumLosses(loss.From(ctx))
+		loss.From(ctx).Sum(in.losses...)
 	}
 	d.rows, d.failed = rowsOf(runs), err != nil
 	r.mu.Lock()

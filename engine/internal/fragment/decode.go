@@ -153,23 +153,20 @@ func (d planDecoder) scan() plan.Node {
 	return s.Memoized()
 }
 
-// viewOfScale precedes the scale of a column. Older nodes send the number of a column.TimeForm
-// instead, and refuse this one.
+// viewOfScale precedes the scale of a column. A column without one has a 0 in its place.
 const viewOfScale = 255
 
 // views reads how a scan reads each column.
 func (d planDecoder) views(columns int) []plan.View {
 	views := make([]plan.View, columns)
 	for i := 0; i < columns && d.Err == nil; i++ {
-		switch f := column.TimeForm(d.Byte()); {
+		switch f := d.Byte(); {
 		case f == viewOfScale:
 			s, err := times.DecodeScale(d.shared())
-			views[i] = (plan.View{Scale: s, Codes: d.Flag()})
+			views[i] = plan.View{Scale: s, Codes: d.Flag()}
 			if err != nil {
 				d.Fail(err)
 			}
-		case f.Valid():
-			views[i].Scale = f.Scale()
 		case f != 0:
 			d.Failf("no time has the form %d", f)
 		}

@@ -20,8 +20,8 @@
 // If a join's probe side has too few chunks to spread evenly, their replicas share them by key.
 //
 // A scan whose rows go straight to the coordinator is no stage, but a plan.Remote: its rows stream,
-// and each part can be retried on any node that has its chunks. Beside a node that lacks the native
-// date functions, fragments call those on text in their place: see Options.OnText.
+// and each part can be retried on any node that has its chunks. Beside a node that lacks a
+// function of the plan, the coordinator reads all chunks itself: see Options.Protocol.
 //
 // A plan.Deferred, such as a large WITH with several readers, runs first, once for each attempt.
 // Its output keeps its partitioning.

@@ -36,10 +36,10 @@ const (
 	nodeUnion
 	nodeMerge
 	nodeRemote
-	_ // a shuffle, before protocol 5
+	_
 	nodeFlatMap
 	nodeJoin
-	_ // a broadcast, before protocol 5
+	_
 	nodeWindow
 	nodeUnnest
 	nodeExchange
@@ -86,7 +86,7 @@ func encode(write func(*encoder)) ([]byte, *Marks, error) {
 // encoder appends to b. Numbers are varints. A string is written only once: after that, its number
 // is written.
 type encoder struct {
-	staged bool // it writes a Stage, which no older node reads
+	staged bool // the plan is that of a Stage, whose sorts and windows have more fields
 	b      []byte
 	texts  map[string]int
 	depth  int

@@ -7,7 +7,7 @@ import (
 )
 
 // Marks says which expressions of a fragment report conversion losses. It travels beside the
-// encoded plan, which therefore stays readable for older nodes.
+// encoded plan.
 type Marks struct {
 	// ByExpr has the marks by the number of their Cast or Call, in the order of the encoding.
 	ByExpr map[int]Mark `json:",omitempty"`

@@ -15,10 +15,7 @@ type Options struct {
 	Remote      func(*plan.Scan) bool // reports whether the chunks of a scan are on other nodes
 	Cluster     Cluster               // nil allows no stages, only plan.Remote
 	Coordinator Cluster               // runs the Local stages of deferred tables if Cluster is nil
-	OnText      bool                  // a node lacks native date functions, so fragments call those on text
-	ParseToText bool                  // the same for only the functions that parse times
-	BaseTypes   bool                  // a node lacks what plan.NeedsProtocol8 looks for
-	NoQuotients bool                  // a node lacks what plan.CorrectsQuotients looks for
+	Protocol    byte                  // the oldest protocol of a node; 0 if none is older than this program
 	Frugal      bool                  // workers may run only operators that can spill
 	Exact       bool                  // the order of the result must be that of one node, also after a join
 	Memory      int64                 // bytes that the query may use on a node; 0 if there is no limit
@@ -29,12 +26,9 @@ type Options struct {
 	ChunkRows int
 }
 
-// IsTooNew reports whether a node lacks a function or a type of n for which there is no older form.
+// IsTooNew reports whether a node lacks a function of n.
 func (o *Options) IsTooNew(n plan.Node) bool {
-	if o.OnText && plan.NeedsProtocol6(n) {
-		return true
-	}
-	return o.BaseTypes && plan.NeedsProtocol8(n) || o.NoQuotients && plan.CorrectsQuotients(n)
+	return o.Protocol != 0 && plan.IsNewerThan(n, o.Protocol)
 }
 
 // Split runs the stages of n, an optimised plan, and returns the plan that is left for the
@@ -54,7 +48,7 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 	if o.ChunkRows > 0 {
 		last = p.consume
 	}
-	n = last(p.place(memoized(plan.Unshare(p.forAllNodes(n))), all), all).node
+	n = last(p.place(memoized(plan.Unshare(n)), all), all).node
 	return n, p.err
 }
 
@@ -67,17 +61,6 @@ func memoized(n plan.Node) plan.Node {
 		}
 		return n
 	})
-}
-
-// forAllNodes returns n with only the functions that all nodes have.
-func (p *planner) forAllNodes(n plan.Node) plan.Node {
-	if p.opt.OnText {
-		return plan.WithoutNative(n)
-	}
-	if p.opt.ParseToText {
-		return plan.WithoutNativeParsers(n)
-	}
-	return n
 }
 
 // Streams reports whether all of n can run on the data nodes, row by row. n must not be split yet.

@@ -15,8 +15,8 @@ import (
 // everywhere treats every scan as one of chunks on other nodes.
 var everywhere = Options{Remote: func(*plan.Scan) bool { return true }}
 
-// TestSplit runs the scripts in testdata. The command split cuts the plan of a query as beside an
-// older node, without stages; m is on this node, and the other tables are not. The command stages
+// TestSplit runs the scripts in testdata. The command split cuts the plan of a query without
+// stages; m is on this node, and the other tables are not. The command stages
 // cuts it for three nodes. -rewrite updates the scripts.
 func TestSplit(t *testing.T) {
 	datadriven.RunTest(t, "testdata/split", func(t *testing.T, d *datadriven.TestData) string {
@@ -121,48 +121,18 @@ Distinct by mine(c)
 	}
 }
 
-func TestOlderNodesGetNoNativeFunctions(t *testing.T) {
-	n := optimised(t, "SELECT LAST_DAY(MAKE_TIMESTAMP(a)) AS d, COUNT(*) FROM t WHERE YEAR(FROM_DAYS(a)) > 1 GROUP BY d")
-	for _, onText := range []bool{false, true} {
-		o, nodes := everywhere, &threeNodes{t: t}
-		o.Cluster, o.OnText = nodes, onText
-		if _, err := Split(n, o); err != nil {
-			t.Fatal(err)
-		}
-		sent := string(bytes.Join(nodes.encoded, nil))
-		if !strings.Contains(sent, "LAST_DAY") || strings.Contains(sent, "NATIVE") == onText {
-			t.Errorf("with OnText %v, the nodes get %q", onText, sent)
-		}
-	}
-}
-
-func TestOlderNodesGetNoFunctionsOfProtocol8(t *testing.T) {
-	for _, call := range []string{"`ZONE IN CODES`(s, a, 'UTC')", "LIST_TRANSFORM([s], x -> `ZONE IN CODES`(x, a, 'UTC'))"} {
+func TestOlderNodesGetNoNewerFunctions(t *testing.T) {
+	for _, call := range []string{"`NEAR SUM`(f, a)", "LIST_TRANSFORM([f], x -> `NEAR SUM`(x, a))"} {
 		n := optimised(t, "SELECT "+call+" AS d, COUNT(*) FROM t GROUP BY d")
-		for _, old := range []bool{false, true} {
+		for _, protocol := range []byte{0, 8, 9} {
 			o, nodes := everywhere, &threeNodes{t: t}
-			o.Cluster, o.BaseTypes = nodes, old
+			o.Cluster, o.Protocol = nodes, protocol
 			if _, err := Split(n, o); err != nil {
 				t.Fatal(err)
 			}
-			if sent := string(bytes.Join(nodes.encoded, nil)); strings.Contains(sent, "ZONE IN CODES") == old {
-				t.Errorf("with BaseTypes %v, the nodes get %q", old, sent)
+			if sent := string(bytes.Join(nodes.encoded, nil)); strings.Contains(sent, "NEAR SUM") == (protocol == 8) {
+				t.Errorf("with protocol %d, the nodes get %q", protocol, sent)
 			}
-		}
-	}
-}
-
-func TestOlderNodesParseTimesToText(t *testing.T) {
-	n := optimised(t, "SELECT LAST_DAY(STRPTIME(s, '%d.%m.%Y')) AS d, COUNT(*) FROM t GROUP BY d")
-	for _, toText := range []bool{false, true} {
-		o, nodes := everywhere, &threeNodes{t: t}
-		o.Cluster, o.ParseToText = nodes, toText
-		if _, err := Split(n, o); err != nil {
-			t.Fatal(err)
-		}
-		sent := string(bytes.Join(nodes.encoded, nil))
-		if !strings.Contains(sent, "NATIVE LAST_DAY") || strings.Contains(sent, "NATIVE STRPTIME") == toText {
-			t.Errorf("with ParseToText %v, the nodes get %q", toText, sent)
 		}
 	}
 }

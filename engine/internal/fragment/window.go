@@ -5,8 +5,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// ownOrder follows the name of a function such as FIRST_VALUE if it has an ORDER BY. So older
-// nodes, which would ignore the order, refuse the name.
+// ownOrder follows the name of a function such as FIRST_VALUE if it has an ORDER BY.
 const ownOrder = " with ORDER BY"
 
 func (e *encoder) window(n *plan.Window) {

@@ -62,9 +62,6 @@ var AgePart = &Func{Name: "PART OF AGE", Class: classDate, Usage: "PART OF AGE(a
 	})))}
 
 func partOfAge(name string) (func(times.Interval) int64, error) {
-	if name == "UNIX_TIMESTAMP" { // only the plans of older nodes have it
-		return func(iv times.Interval) int64 { return intervalParts[EpochPart](iv) / second }, nil
-	}
 	if part := intervalParts[name]; part != nil {
 		return part, nil
 	}

@@ -40,7 +40,7 @@ const (
 	CheckEquality       // times are tested for equality: those that do not parse, but have digits
 	CheckNull           // a date function takes the numbers of times: the values that are not times
 	CheckText           // numbers or times are ordered as strings: the values with digits
-	_                   // older nodes send these two for AGE and for times of day, which have kinds now
+	_                   // two unused numbers; nodes send the others
 	_
 	CheckPlaced  // see SkipUnplaced
 	CheckPresent // see SkipMissing

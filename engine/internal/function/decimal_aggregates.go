@@ -2,7 +2,6 @@ package function
 
 import (
 	"math/big"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -95,6 +94,3 @@ func wideHistogram(s *frequencies) (column.Value, error) {
 func hugeHistogram(s *frequencies) (column.Value, error) {
 	return s.histogramOf(func(key column.Value) string { return decimal.OfKey(key.Str).String() })
 }
-
-// IsWide reports whether f takes wide numbers.
-func (f *Aggregate) IsWide() bool { return strings.HasPrefix(f.Name, "DECIMAL ") }

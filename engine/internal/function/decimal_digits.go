@@ -30,7 +30,6 @@ var (
 func (f *Func) WritesDigits() bool { return f == WideText || f == WideDigits || f == DigitsOfWords }
 
 func forTables(f *Func) *Func {
-	f.Protocol8 = true
 	for i := range f.Overloads {
 		f.Overloads[i].Nested = true
 	}

@@ -45,7 +45,7 @@ func ofWords(name string, args int, result column.Type, k Kernel) *Func {
 		o.Args = append(o.Args, column.Int)
 	}
 	f := hiddenWide(name, o)
-	f.Protocol8, f.takesWords = true, true
+	f.takesWords = true
 	return f
 }
 

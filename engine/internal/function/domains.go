@@ -15,13 +15,13 @@ import (
 var (
 	// InDomains returns an enum or a nested value, unless it is outside the domains of the type in
 	// the second argument. Such a part is NULL if the third one is true, and else an error.
-	InDomains = &Func{Name: "IN DOMAINS", Class: ClassStrict, Usage: "IN DOMAINS(s, type, try)", Protocol8: true,
+	InDomains = &Func{Name: "IN DOMAINS", Class: ClassStrict, Usage: "IN DOMAINS(s, type, try)",
 		Overloads: overloads(Overload{
 			Args: []column.Type{column.String, column.String, column.Bool}, Result: column.String,
 			Prepare: WithType(1, inDomains),
 		})}
 	// CutPadding is WithoutPadding.
-	CutPadding = &Func{Name: "CUT PADDING", Class: "kind", Usage: "CUT PADDING(s, length)", Protocol8: true,
+	CutPadding = &Func{Name: "CUT PADDING", Class: "kind", Usage: "CUT PADDING(s, length)",
 		Overloads: overloads(fn2(WithoutPadding))}
 )
 

@@ -20,8 +20,6 @@ var (
 	CanonicalJSON = strict("CANONICAL JSON", respelling(1, func() respell { return appendCanonicalJSON }))
 )
 
-func init() { PartsAsText.Protocol8, CanonicalJSON.Protocol8 = true, true }
-
 func newPartWriter() respell {
 	writers := map[*sqltype.Tree]*bareWriter{}
 	var text []byte
@@ -30,7 +28,7 @@ func newPartWriter() respell {
 			return append(dst, s...)
 		}
 		if writers[from] == nil {
-			writers[from] = newBareWriter(from.Type, true)
+			writers[from] = newBareWriter(from.Type)
 		}
 		switch w := writers[from]; {
 		case from.Storage == column.String && !from.IsNested():

@@ -18,7 +18,7 @@ import (
 var (
 	// BareText takes a list, struct or map and its type. It returns a text such as [a, 'b,c'], in
 	// which strings have quotes only where they need them.
-	BareText = strict("NESTED TEXT", bareText(true))
+	BareText = strict("NESTED TEXT", bareText())
 	// FloatText writes a FLOAT with an exponent if it is below 1e-4, or at least 1e16.
 	FloatText = strict("FLOAT TEXT", text1(func(dst []byte, x float64) ([]byte, error) {
 		return appendBareFloat(dst, x), nil
@@ -30,15 +30,13 @@ var (
 )
 
 func init() {
-	strict("BARE TEXT", bareText(false)) // older nodes send this name
-	FloatText.Protocol8 = true
 	UnescapeBytes.Partial = true
 	addFailing(UnescapeBytes, &strictError{"22P02", `is not a BLOB, which has ASCII and escapes such as \xFF`})
 }
 
-func bareText(quotesBackslash bool) Overload {
+func bareText() Overload {
 	prepare := WithType(1, func(t sqltype.Type) Kernel {
-		w := newBareWriter(t, quotesBackslash)
+		w := newBareWriter(t)
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			if v := args[0]; v.IsNested() {
 				write := w.rowWriter(v.Nested.Array)
@@ -62,18 +60,16 @@ type bareWriter struct {
 	members   []*bareWriter
 	values    []string // of the members, while a struct is written
 	unnamed   bool     // the struct is a row
-
-	quotesBackslash bool
 }
 
-func newBareWriter(t sqltype.Type, quotesBackslash bool) *bareWriter {
-	w := &bareWriter{t: t, quotesBackslash: quotesBackslash}
+func newBareWriter(t sqltype.Type) *bareWriter {
+	w := &bareWriter{t: t}
 	if t.IsList() || t.IsMap() {
-		w.key, w.elem = newBareWriter(t.KeyType(), quotesBackslash), newBareWriter(t.Elem(), quotesBackslash)
+		w.key, w.elem = newBareWriter(t.KeyType()), newBareWriter(t.Elem())
 	}
 	for _, m := range t.Members() {
 		w.labels = append(w.labels, string(appendBare(nil, m.Name, true))+": ")
-		w.names, w.members = append(w.names, m.Name), append(w.members, newBareWriter(m.Type, quotesBackslash))
+		w.names, w.members = append(w.names, m.Name), append(w.members, newBareWriter(m.Type))
 	}
 	w.values = make([]string, len(w.names))
 	w.unnamed = len(w.names) > 0 && w.names[0] == sqltype.RowMember(0)

@@ -28,7 +28,7 @@ var BareCast = strict("BARE CAST", Overload{
 	Result: column.String, Nested: true, Prepare: WithType(3, bareCast),
 })
 
-func init() { BareCast.Partial, BareCast.Protocol8 = true, true }
+func init() { BareCast.Partial = true }
 
 func bareCast(t sqltype.Type) Kernel {
 	var c caster

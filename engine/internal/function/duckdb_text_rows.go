@@ -65,5 +65,5 @@ func (w *bareWriter) directWriter(a *column.Array, formatter *column.Formatter) 
 }
 
 func (w *bareWriter) appendString(dst []byte, s string) []byte {
-	return appendBare(dst, s, w.quotesBackslash && strings.Contains(s, `\`))
+	return appendBare(dst, s, strings.Contains(s, `\`))
 }

@@ -62,7 +62,6 @@ var (
 
 func init() {
 	hide(LengthText, ToInterval, AddIntervals, ScaleInterval, TruncateInterval, IntervalPart, PartOfLeaves)
-	PartOfLeaves.Protocol8 = true
 	ToInterval.Returns = column.Interval
 }
 

@@ -28,7 +28,6 @@ func init() {
 	hide(ToFloat32, ShortDigits)
 	addFailing(ToFloat32, &strictError{sqlstate.NumericValueOutOfRange, "a number is too large for a FLOAT of 32 bits"})
 	ToFloat32.Partial = true
-	ToFloat32.Protocol8, ToFloat32.Strict.Protocol8, ShortDigits.Protocol8 = true, true, true
 }
 
 // RoundFloat32 returns x rounded to 32 bits. ok is false beyond their range. The greatest FLOAT

@@ -26,8 +26,9 @@ type Func struct {
 	// SentAs is empty, or another name that the function has in the plans that nodes send each
 	// other. It lets Name change while nodes of an earlier release are running.
 	SentAs string
-	// Protocol8 says that nodes before that protocol lack the function.
-	Protocol8 bool
+	// Since is the protocol with which the function came, or 0 if all nodes have it. Beside an older
+	// node, the coordinator runs a plan that calls it.
+	Since byte
 	// takesWords says that its arguments are words of wide numbers, of which it loses no digit.
 	takesWords bool
 

@@ -28,7 +28,7 @@ var (
 	// Spaced returns a list with the CollectedComma.
 	Spaced = withKind("SPACED LIST", moving(spaced, column.String))
 	// ZipRows is LIST_ZIP with rows in place of structs.
-	ZipRows = &Func{Name: "LIST_ZIP TO ROWS", Class: ClassList, Protocol8: true,
+	ZipRows = &Func{Name: "LIST_ZIP TO ROWS", Class: ClassList,
 		Overloads: overloads(movingSeveral(zipRows, column.Bool))}
 	// RegexpStruct and RegexpStructs are REGEXP_EXTRACT and REGEXP_EXTRACT_ALL with names.
 	RegexpStruct, RegexpStructs = withKind("REGEXP GROUPS", regexpGroups(false, false)), withKind("ALL REGEXP GROUPS", regexpGroups(true, false))
@@ -156,7 +156,6 @@ func aggregatesOfLists(names ...string) (fs []*Func) {
 }
 
 func init() {
-	SplitLength.Protocol8, Spaced.Protocol8 = true, true
 	hide(AnyElement, DistinctElements, SplitElement, SplitLength, Spaced, ZipRows, RegexpStruct, RegexpStructs)
 	for _, f := range listFunctions {
 		f.Class = ClassList

@@ -45,7 +45,7 @@ func addNative(f *Func) {
 			continue
 		}
 		if f.native == nil {
-			f.native = &Func{Name: "NATIVE " + f.Name, Class: classDate, Usage: f.Usage, Protocol8: f.Protocol8, onText: f}
+			f.native = &Func{Name: "NATIVE " + f.Name, Class: classDate, Usage: f.Usage, Since: f.Since, onText: f}
 			hide(f.native)
 		}
 		native := *o.native

@@ -11,7 +11,6 @@ import (
 var UnitHasClock = withKind("UNIT HAS CLOCK", fn1(func(name string) int64 { return int64(boolByte(IsShortUnit(name))) }))
 
 func init() {
-	UnitHasClock.Protocol8 = true
 	hide(UnitHasClock)
 }
 

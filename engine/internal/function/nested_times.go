@@ -40,7 +40,6 @@ func ofNestedTimes(name string, result column.Type, run func(k *nestedTimes, v, 
 		return func(args []*vector.Vec, out *vector.Vec) error { return run(k, args[0], out) }, err
 	}
 	f := withKind(name, Overload{Args: slices.Repeat(str1, 3), Result: result, Nested: true, Prepare: withScale(start)})
-	f.Protocol8 = true
 	hide(f)
 	return f
 }

@@ -20,8 +20,6 @@ var (
 	ServerParts = strict("SERVER PARTS", respelling(2, func() respell { return appendServerPart }))
 )
 
-func init() { ByteaText.Protocol8, ServerParts.Protocol8 = true, true }
-
 func appendServerPart(dst []byte, s string, from, to *sqltype.Tree) []byte {
 	switch {
 	case from.Type == to.Type:

@@ -23,7 +23,7 @@ func init() {
 		"QUOTE_IDENT":    text1(func(dst []byte, s string) ([]byte, error) { return append(dst, QuoteIdent(s)...), nil }),
 		"PARSE_IDENT":    text1(parseIdent),
 		"PG_SIZE_PRETTY": fn1(sizePretty),
-		"TRANSLATE":      translation, // older nodes send this name
+		"TRANSLATE":      translation,
 		"SUBSTRING":      regexpOverload(column.String, nil, 0, -1, 1, firstGroup),
 		"PG_SLEEP":       {Args: []column.Type{column.Float}, Result: column.String, Eval: sleep},
 	} {
@@ -32,10 +32,10 @@ func init() {
 	OfPostgres("PG_SLEEP").Varies = PerRow
 }
 
-// addPostgres adds a function for OfPostgres that came with protocol 8.
+// addPostgres adds a function for OfPostgres.
 func addPostgres(name string, os ...Overload) {
 	hideAfter("POSTGRES", &Func{Name: name, Class: ClassStrict, Usage: name + "(…)", Overloads: os,
-		Partial: true, Protocol8: true})
+		Partial: true})
 }
 
 // OfPostgres returns the hidden function that computes one of PostgreSQL, or nil.

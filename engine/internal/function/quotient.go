@@ -21,11 +21,8 @@ var (
 	NearRemainder = quotientFunc("NEAR REMAINDER", []column.Type{column.Float, column.Float, column.Float}, nearRemainders)
 )
 
-// ClassQuotient is the class of these functions.
-const ClassQuotient = "quotient"
-
 func quotientFunc(name string, args []column.Type, eval Kernel) *Func {
-	f := &Func{Name: name, Class: ClassQuotient, Usage: name + "(x, …)"}
+	f := &Func{Name: name, Class: "quotient", Since: 9, Usage: name + "(x, …)"}
 	f.Overloads = overloads(Overload{Args: args, Result: column.Float, Eval: eval})
 	hide(f)
 	return f

@@ -20,7 +20,6 @@ var (
 
 func init() {
 	Flats.Add(StepwiseDates.Name, StepwiseDates)
-	StepwiseList.Protocol8 = true
 	hide(StepwiseList)
 }
 

@@ -25,7 +25,7 @@ const (
 var (
 	// MoveInZone takes an instant, months, days and a zone. It returns the instant at which clocks
 	// there show the same time so much later.
-	MoveInZone = &Func{Name: "MOVED IN ZONE", Class: classDate, Returns: column.Timestamp, Protocol8: true,
+	MoveInZone = &Func{Name: "MOVED IN ZONE", Class: classDate, Returns: column.Timestamp,
 		KeepsInfinity: true, Usage: "MOVED IN ZONE(time, months, days, zone)", Overloads: overloads(moveInZone())}
 
 	// ZoneInCodes and ZoneInPatterns take a format of STRFTIME or TO_CHAR, the microseconds of an
@@ -39,7 +39,6 @@ var (
 
 func init() {
 	keepInfinity(MoveInZone)
-	NameOfZone.Protocol8 = true
 	hide(MoveInZone, NameOfZone)
 	addNative(MoveInZone)
 }
@@ -109,7 +108,6 @@ func zoneInFormat(name string, replace func(dst []byte, format string, z *times.
 			return replace(dst, format, &z, micros), nil
 		})
 	}))
-	f.Protocol8 = true
 	hide(f)
 	return f
 }

@@ -10,7 +10,7 @@ import (
 // NULL for other rows, too. So the planner can apply it to rows that the query may not need.
 // Package eval computes it.
 var Speculate = &Func{
-	Name: "IN ADVANCE", Class: "kind", Usage: "IN ADVANCE(x)", Partial: true, Protocol8: true,
+	Name: "IN ADVANCE", Class: "kind", Usage: "IN ADVANCE(x)", Partial: true,
 	Overloads: overloads(
 		speculation(column.Bool), speculation(column.Int), speculation(column.Float), speculation(column.String)),
 }

@@ -17,7 +17,6 @@ var StructRest = withKind("REST OF STRUCT", Overload{
 })
 
 func init() {
-	StructRest.Protocol8 = true
 	hide(StructRest)
 }
 

@@ -84,7 +84,6 @@ func ofTimeTexts(name string, convert convertTime) *Func {
 	}
 	args := []column.Type{column.String, column.String, column.String, column.Int}
 	f := withKind(name, Overload{Args: args, Result: column.String, Prepare: WithType(1, prepare)})
-	f.Protocol8 = true
 	hide(f)
 	return f
 }

@@ -40,11 +40,6 @@ var WideBits = map[string]*Func{
 var WideBitwise = map[string]*Aggregate{}
 
 func init() {
-	for _, all := range []map[string]*Func{WideIntegers, WideBits} {
-		for _, f := range all {
-			f.Protocol8 = true
-		}
-	}
 	for _, f := range bitwiseAggregates {
 		wide := *f
 		wide.Name, wide.Types = "DECIMAL "+f.Name, textual

@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// nearestRows is the Name of a join that KeepsNearest. Older nodes ignore it, and keep more rows.
+// nearestRows is the Name of a join that KeepsNearest.
 const nearestRows = "nearest"
 
 // KeepsNearest reports whether n is a Semi on keys and one inequality that may also drop a left row

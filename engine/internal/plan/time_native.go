@@ -237,47 +237,6 @@ func OnText(c *Call) *Call {
 	return r
 }
 
-// WithoutNative returns a plan with the result of n that calls no native function, for nodes that
-// lack them.
-func WithoutNative(n Node) Node {
-	return Transform(n, func(n Node) Node {
-		return MapExprs(n, func(e Expr) Expr { return rewrite(e, withoutNative) })
-	})
-}
-
-// WithoutNativeParsers is WithoutNative for only the functions that parse times.
-func WithoutNativeParsers(n Node) Node {
-	onText := func(e Expr) Expr {
-		if c, ok := e.(*Call); ok {
-			if f, o := c.Func.OnText(c.Overload); f != nil && f.ParsesTimes(o) {
-				return withoutNative(e)
-			}
-		}
-		return e
-	}
-	return Transform(n, func(n Node) Node {
-		return MapExprs(n, func(e Expr) Expr { return rewrite(e, onText) })
-	})
-}
-
-func withoutNative(e Expr) Expr {
-	c, ok := e.(*Call)
-	if !ok {
-		return e
-	}
-	if c.Func == function.StoredUUID { // the writer of the table does the same
-		return c.Args[0]
-	}
-	text := OnText(c)
-	switch {
-	case text == nil:
-		return e
-	case text.Type() == c.Type():
-		return text
-	}
-	return microsOfText(text)
-}
-
 // microsOfText returns the microseconds of a string, and NULL without a warning if it is no time.
 func microsOfText(e Expr) Expr { return Try(mustCall(function.BuiltIn("EPOCH_US"), e), e) }
 

@@ -391,7 +391,7 @@ func DistinctRows(n Node) Node {
 }
 
 func wrap(f *function.Func, e Expr, k sqltype.Kind) Expr {
-	k.Local = false // no key depends on it, and older nodes do not know it
+	k.Local = false // no key depends on it
 	return mustCall(f, e, &Const{Value: k.Arg()})
 }
 

@@ -435,3 +435,11 @@ func Spelled(x Expr) Expr {
 	}
 	return mustCall(function.WidePad, DigitsOf(x), mustCall(function.DisplayScale, x))
 }
+
+// UsesWideDecimals reports whether n calculates with wide numbers.
+func UsesWideDecimals(n Node) bool {
+	return anyNode(n, func(n Node) bool {
+		return anyAggregate(n, func(g Agg) bool { return g.Func == function.WideSum }) ||
+			anyCall(n, func(c *Call) bool { return c.Func.Class == function.ClassWide })
+	})
+}

@@ -169,8 +169,3 @@ func ToUUID(x Expr, strict bool) Expr {
 	}
 	return TypedCall(function.ToUUID, t, Convert(x, column.String))
 }
-
-// castsToSubtype reports whether f is the cast of a text to UUID or bytea.
-func castsToSubtype(f *function.Func) bool {
-	return f == function.ToUUID || f == function.ToUUID.Strict || f == function.ToBytea
-}

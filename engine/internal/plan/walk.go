@@ -1,5 +1,7 @@
 package plan
 
+import "slices"
+
 // Children returns the expressions directly below e, without those in the plan or the test of
 // a subquery.
 func Children(e Expr) []Expr {
@@ -118,4 +120,32 @@ func MapChildren(e Expr, f func(Expr) (Expr, error)) (Expr, error) {
 		return e, nil
 	}
 	return withChildren(e, kids), nil
+}
+
+// anyNode reports whether f is true for n, or for a node below it, also in deferred tables.
+func anyNode(n Node, f func(Node) bool) bool {
+	if t := DeferredOf(n); t != nil && anyNode(t.Plan, f) {
+		return true
+	}
+	return f(n) || slices.ContainsFunc(n.Inputs(), func(in Node) bool { return anyNode(in, f) })
+}
+
+// anyCall reports whether f is true for a call in the expressions of n itself.
+func anyCall(n Node, f func(*Call) bool) bool {
+	found := func(e Expr) bool {
+		c, ok := e.(*Call)
+		return ok && f(c)
+	}
+	return slices.ContainsFunc(Exprs(n), func(e Expr) bool { return anySubexpr(e, found) })
+}
+
+// anyAggregate reports whether f is true for an aggregate or a window function of n itself.
+func anyAggregate(n Node, f func(Agg) bool) bool {
+	switch n := n.(type) {
+	case *Aggregate:
+		return slices.ContainsFunc(n.Aggs, f)
+	case *Window:
+		return slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return f(c.Agg) })
+	}
+	return false
 }
