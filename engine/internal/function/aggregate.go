@@ -3,6 +3,7 @@ package function
 import (
 	"encoding"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -207,9 +208,15 @@ var aggregates = withStatistical([]*Aggregate{
 	Product, Quantile, QuantileDisc, Smallest, StddevSamp, StddevPop, Sum, VarSamp, VarPop,
 })
 
+// internalAggregates lists the aggregates that only plans name.
+var internalAggregates = slices.AppendSeq([]*Aggregate{
+	Collect, CollectJSON, MaxN, MinN, MostFrequent, SumLow, SumHigh, SumClamped, MinLow, MaxLow,
+	WideSum, WideQuantile, WideMad, WideHistogram, HugeHistogram,
+}, maps.Values(WideBitwise))
+
 var aggregateByName = func() map[string]*Aggregate {
 	names := map[string]*Aggregate{}
-	for _, a := range aggregates {
+	for _, a := range slices.Concat(aggregates, internalAggregates) {
 		names[a.Name] = a
 		for _, n := range a.Aliases {
 			names[n] = a

@@ -38,8 +38,6 @@ var (
 		}})
 )
 
-func init() { hide(AmountOf, UnitOf, OneUnit) }
-
 func amountsAs(result column.Type) Overload {
 	return Overload{Args: []column.Type{column.String, column.String}, Result: result, Prepare: WithType(1, func(t sqltype.Type) Kernel {
 		return func(args []*vector.Vec, out *vector.Vec) error {

@@ -42,5 +42,3 @@ func sameID(from, to column.Type) Overload {
 		return nil
 	}}
 }
-
-func init() { hide(RespellAmount, SameID) }

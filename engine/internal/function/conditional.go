@@ -28,8 +28,10 @@ var conditionalFunctions = []*Func{
 	{Name: "ISNULL", Class: classConditional, Usage: "ISNULL(a)", Doc: "whether a is NULL",
 		Overloads: overloads(isNull(column.Bool), isNull(column.Int), isNull(column.Float), isNull(column.String))},
 	{Name: "GREATEST", Class: classConditional, Orders: true, Alike: true, Usage: "GREATEST(a, b, ...)", Doc: "the largest argument, NULL if one is NULL",
+		Strict:    strict("GREATEST", bestOfEachType(1)...),
 		Overloads: overloads(extremeInts(greatestInts), extreme[float64](greater.floats), extreme[string](greater.strings), extreme(boolsAfter))},
 	{Name: "LEAST", Class: classConditional, Orders: true, Alike: true, Usage: "LEAST(a, b, ...)", Doc: "the smallest argument, NULL if one is NULL",
+		Strict:    strict("LEAST", bestOfEachType(-1)...),
 		Overloads: overloads(extremeInts(leastInts), extreme[float64](less.floats), extreme[string](less.strings), extreme(boolsBefore))},
 }
 

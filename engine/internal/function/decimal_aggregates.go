@@ -25,13 +25,6 @@ var (
 		Grows: true, New: newFrequencies(hugeHistogram)}
 )
 
-func init() {
-	aggregateByName[WideQuantile.Name] = WideQuantile
-	aggregateByName[WideMad.Name] = WideMad
-	aggregateByName[WideHistogram.Name] = WideHistogram
-	aggregateByName[HugeHistogram.Name] = HugeHistogram
-}
-
 // WideQuantileOf is QuantileOf for keys. It cuts a result of more than 38 digits toward zero.
 func WideQuantileOf(p float64, n int, nth func(k int) string) string {
 	position, _ := decimal.OfFloat(p).Mul(decimal.OfInt(int64(n - 1)))

@@ -12,8 +12,6 @@ import (
 var WideSum = &Aggregate{Name: "DECIMAL SUM", Usage: "SUM(x)", Args: 1, Types: Types{column.Int: column.String, column.String: column.String},
 	Composes: true, Total: true, New: func() PortableState { return &NumberSum{} }}
 
-func init() { aggregateByName[WideSum.Name] = WideSum }
-
 // roundedMark is a bit of the last byte of a packed number, which package decimal ignores.
 const roundedMark = 2
 

@@ -20,9 +20,7 @@ const classDecimal = "decimal"
 const MaxUnits = 1e15
 
 func decimalFunc(name string, os ...Overload) *Func {
-	f := &Func{Name: name, Class: classDecimal, Usage: name + "(x, …)", Overloads: os}
-	hide(f)
-	return f
+	return &Func{Name: name, Class: classDecimal, Usage: name + "(x, …)", Overloads: os}
 }
 
 var (

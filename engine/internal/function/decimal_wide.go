@@ -57,9 +57,9 @@ var (
 	WideText = wideFunc("TEXT", column.String, twoInts, shifting(wideText))
 
 	// WideOfText reads a number as CAST to FLOAT does, with all its digits.
-	WideOfText = partial(hiddenWide("OF TEXT", Overload{
-		Args: []column.Type{column.String}, Result: column.String, Nested: true, Prepare: wideOfText,
-	}))
+	WideOfText = &Func{Name: "DECIMAL OF TEXT", Class: ClassWide, Usage: "OF TEXT(x, …)",
+		Partial: true, strictError: notANumber,
+		Overloads: overloads(Overload{Args: str1, Result: column.String, Nested: true, Prepare: wideOfText})}
 	// WidePad appends zeros to the digits of a number, up to a display scale.
 	WidePad = hiddenWide("PAD", text2(func(dst []byte, digits string, scale int64) ([]byte, error) {
 		return decimal.AppendPadded(dst, digits, int(scale)), nil
@@ -77,18 +77,7 @@ var oneInt = []column.Type{column.Int}
 var operandTypes = []column.Type{column.Int, column.Float, column.String}
 
 func hiddenWide(name string, os ...Overload) *Func {
-	f := &Func{Name: "DECIMAL " + name, Class: ClassWide, Usage: name + "(x, …)", Overloads: os}
-	hide(f)
-	return f
-}
-
-func partial(f *Func) *Func {
-	f.Partial = true
-	return f
-}
-
-func init() {
-	WideOfText.Strict = hiddenWide("STRICT OF TEXT", failing(WideOfText.Overloads[0], "22P02", "is not a number"))
+	return &Func{Name: "DECIMAL " + name, Class: ClassWide, Usage: name + "(x, …)", Overloads: os}
 }
 
 // wideKernel is a Kernel that gets its first argument as numbers, which it may change.
@@ -197,11 +186,8 @@ func wideDivision(name string, choose func(quotient, remainder decimal.Number) d
 			}
 		}
 	})
-	f.Strict = hiddenWide("STRICT " + name)
-	for _, o := range f.Overloads {
-		f.Strict.Overloads = append(f.Strict.Overloads, failing(o, divisionByZero.code, divisionByZero.message))
-	}
-	return partial(f)
+	f.Partial, f.strictError = true, divisionByZero
+	return f
 }
 
 // loadNumbers returns the operand v in the memory of buf, with 0 where out is NULL. It notes the

@@ -32,11 +32,11 @@ var (
 // These aggregates return a word of their result.
 var (
 	// SumLow and SumHigh are SUM of INTs.
-	SumLow, SumHigh = wordAggregate("SUM_LOW", 1), wordAggregate("SUM_HIGH", 1)
+	SumLow, SumHigh = wordOfSum("SUM_LOW"), wordOfSum("SUM_HIGH")
 	// SumClamped is ClampWords of these two. Windows lack it.
-	SumClamped = wordAggregate("SUM_CLAMPED", 1)
+	SumClamped = wordOfSum("SUM_CLAMPED")
 	// MinLow and MaxLow take both words. MIN or MAX of the high ones gives the high word.
-	MinLow, MaxLow = wordAggregate("MIN_LOW", 2), wordAggregate("MAX_LOW", 2)
+	MinLow, MaxLow = wordOfExtreme("MIN_LOW"), wordOfExtreme("MAX_LOW")
 )
 
 func ofWords(name string, args int, result column.Type, k Kernel) *Func {
@@ -49,16 +49,13 @@ func ofWords(name string, args int, result column.Type, k Kernel) *Func {
 	return f
 }
 
-func wordAggregate(name string, args int) *Aggregate {
-	types := Types{column.Int: column.Int}
-	return &Aggregate{Name: "DECIMAL " + name, Usage: name + "(x, …)", Args: args, Types: types, Total: true}
+func wordOfSum(name string) *Aggregate {
+	return &Aggregate{Name: "DECIMAL " + name, Usage: name + "(x, …)", Args: 1, Types: anInt, Total: true}
 }
 
-func init() {
-	MinLow.Idempotent, MaxLow.Idempotent = true, true
-	for _, f := range []*Aggregate{SumLow, SumHigh, SumClamped, MinLow, MaxLow} {
-		aggregateByName[f.Name] = f
-	}
+func wordOfExtreme(name string) *Aggregate {
+	return &Aggregate{Name: "DECIMAL " + name, Usage: name + "(x, …)", Args: 2, Types: anInt, Total: true,
+		Idempotent: true}
 }
 
 // IsSum reports whether f is SUM, or a word of it.

@@ -25,8 +25,6 @@ var (
 		Overloads: overloads(fn2(WithoutPadding))}
 )
 
-func init() { hide(InDomains, CutPadding) }
-
 func inDomains(t sqltype.Type) Kernel {
 	tree, c := sqltype.NewTree(t), caster{respell: nullIfOutside}
 	return func(args []*vector.Vec, out *vector.Vec) error {

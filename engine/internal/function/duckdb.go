@@ -19,12 +19,12 @@ var (
 		}
 		return textToInt(s)
 	}))
-	TryRoundedInt = strict("ROUNDED INT OR NULL", try1(func(s string) (int64, error) {
+	TryRoundedInt = partial(strict("ROUNDED INT OR NULL", try1(func(s string) (int64, error) {
 		if n, ok := roundedInt(s); ok {
 			return n, nil
 		}
 		return 0, errAbsent
-	}))
+	})))
 	// RegexpStructsWithNulls is RegexpStructs with NULL for a group that takes no part in a match.
 	RegexpStructsWithNulls = withKind("ALL REGEXP GROUPS OR NULL", regexpGroups(true, true))
 	// Refuse fails with its second argument if the first is true, and else returns false.
@@ -35,12 +35,6 @@ var (
 		return false, nil
 	}))
 )
-
-func init() {
-	TryRoundedInt.Partial = true
-	hide(RegexpStructsWithNulls)
-	strict("WHOLE MONTHS", try3(wholeMonths)).Partial = true
-}
 
 // wholeMonths counts the whole months, quarters or years from a to b. A month after January 31 is
 // over on the last day of February.

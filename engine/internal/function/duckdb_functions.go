@@ -18,18 +18,19 @@ import (
 // Glob is s GLOB pattern.
 var Glob = strict("GLOB", fn2(glob))
 
-// Formulas of package sql call these functions, with the word DUCKDB before their names.
-func init() {
-	WeekTime.Partial = true
-	add := func(usage string, o Overload) {
-		name, _, _ := strings.Cut(usage, "(")
-		hideAfter("DUCKDB", &Func{Name: name, Class: classString, Partial: true, Usage: usage, Overloads: overloads(o)})
-	}
-	add("LEVENSHTEIN(a, b)", prepared(byteDistance))
-	add("PARSE_PATH(path, separator)", text2(pathParts))
-	add("PATH_JOIN(a, b)", try2(joinPaths))
-	add("REVERSE(s)", text1(reverseGraphemes))
-	add("TRY_PARSE_FORMATTED_BYTES(s)", try1(parseBytes))
+// Formulas of package sql call these functions by their wire names.
+var duckdbFunctions = []*Func{
+	{Name: "DUCKDB LEVENSHTEIN", Class: classString, Partial: true, Usage: "LEVENSHTEIN(a, b)",
+		Overloads: overloads(prepared(byteDistance))},
+	{Name: "PARSE_PATH", SentAs: "DUCKDB PARSE_PATH", Class: classString, Partial: true,
+		Usage: "PARSE_PATH(path, separator)", Overloads: overloads(text2(pathParts))},
+	{Name: "PATH_JOIN", SentAs: "DUCKDB PATH_JOIN", Class: classString, Partial: true,
+		Usage: "PATH_JOIN(a, b)", Overloads: overloads(try2(joinPaths))},
+	{Name: "DUCKDB REVERSE", Class: classString, Partial: true, Usage: "REVERSE(s)",
+		Overloads: overloads(text1(reverseGraphemes))},
+	{Name: "TRY_PARSE_FORMATTED_BYTES", SentAs: "DUCKDB TRY_PARSE_FORMATTED_BYTES", Class: classString, Partial: true,
+		Usage: "TRY_PARSE_FORMATTED_BYTES(s)", Overloads: overloads(try1(parseBytes))},
+	partial(strict("WHOLE MONTHS", try3(wholeMonths))),
 }
 
 func graphemesFrom(s string, from int64) string { return substringGraphemes(s, from, math.MaxInt64) }
@@ -291,7 +292,7 @@ var FirstMode = strict("FIRST MODE", prepared(func() Overload {
 }))
 
 // WeekTime is TRY_STRPTIME for formats that may have weeks, or no date. See weekReader.
-var WeekTime = strict("WEEK TIME", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: func() Kernel {
+var WeekTime = partial(strict("WEEK TIME", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: func() Kernel {
 	readers := formatCache[*dateReader]{compile: weekReader}
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		texts, formats := args[0].Strings(), args[1].Strings()
@@ -307,7 +308,7 @@ var WeekTime = strict("WEEK TIME", Overload{Args: []column.Type{column.String, c
 			return setText(out, i, text)
 		})
 	}
-}})
+}}))
 
 // weekReader returns a reader for which a week without a weekday is its first day, and a day of the
 // month comes before a week. It reads no string if the format mixes two ways to count.

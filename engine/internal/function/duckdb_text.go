@@ -26,13 +26,9 @@ var (
 	// EscapeBytes writes the bytes that are not plain ASCII as \xFF.
 	EscapeBytes = strict("ESCAPED BYTES", text1(escapeBytes))
 	// UnescapeBytes is the inverse of EscapeBytes. It returns NULL for a text that this cannot write.
-	UnescapeBytes = strict("UNESCAPED BYTES", text1(unescapeBytes))
+	UnescapeBytes = &Func{Name: "STRICT UNESCAPED BYTES", Class: ClassStrict, Usage: "UNESCAPED BYTES(x, …)",
+		Partial: true, strictError: notABlob, Overloads: overloads(text1(unescapeBytes))}
 )
-
-func init() {
-	UnescapeBytes.Partial = true
-	addFailing(UnescapeBytes, &strictError{"22P02", `is not a BLOB, which has ASCII and escapes such as \xFF`})
-}
 
 func bareText() Overload {
 	prepare := WithType(1, func(t sqltype.Type) Kernel {

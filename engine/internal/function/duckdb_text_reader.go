@@ -23,12 +23,10 @@ var ReadBareText = strict("READ BARE TEXT", Overload{Args: []column.Type{column.
 // BareCast is the NestedCast of ReadBareText in one step. After the text, its arguments are whether
 // that is a part of JSON, where null is NULL, the error for a text that is no value, and the type.
 // If the error is empty, such a text gives NULL.
-var BareCast = strict("BARE CAST", Overload{
+var BareCast = partial(strict("BARE CAST", Overload{
 	Args:   []column.Type{column.String, column.Bool, column.String, column.String},
 	Result: column.String, Nested: true, Prepare: WithType(3, bareCast),
-})
-
-func init() { BareCast.Partial = true }
+}))
 
 func bareCast(t sqltype.Type) Kernel {
 	var c caster

@@ -22,19 +22,20 @@ var (
 		Overload{Args: twoInts, Result: column.String, Eval: lengthText})}
 	// ToInterval returns an interval in its usual text: of a text, of a text in a composite unit,
 	// or of months, days and microseconds, which may have fractions.
-	ToInterval = ofIntervals("CAST AS INTERVAL",
-		text1(func(dst []byte, s string) ([]byte, error) {
-			iv, ok := times.ParseInterval(s)
-			return intervalText(dst, iv, ok)
-		}),
-		text2(func(dst []byte, s, name string) ([]byte, error) {
-			u, _ := findUnit(name)
-			iv, ok := u.parse(s)
-			sum := times.Duration(iv.micros)
-			sum.Months = int32(iv.months)
-			return intervalText(dst, sum, ok)
-		}),
-		text3(intervalOfParts))
+	ToInterval = &Func{Name: "CAST AS INTERVAL", Class: classInterval, Usage: intervalUsage,
+		Returns: column.Interval, strictError: notATime, Overloads: overloads(
+			text1(func(dst []byte, s string) ([]byte, error) {
+				iv, ok := times.ParseInterval(s)
+				return intervalText(dst, iv, ok)
+			}),
+			text2(func(dst []byte, s, name string) ([]byte, error) {
+				u, _ := findUnit(name)
+				iv, ok := u.parse(s)
+				sum := times.Duration(iv.micros)
+				sum.Months = int32(iv.months)
+				return intervalText(dst, sum, ok)
+			}),
+			text3(intervalOfParts))}
 	// AddIntervals returns the sum of two intervals.
 	AddIntervals = ofIntervals("SUM OF INTERVALS", text2(func(dst []byte, a, b string) ([]byte, error) {
 		x, ok := times.ParseInterval(a)
@@ -60,13 +61,10 @@ var (
 		withConstants(column.Int, []column.Type{column.Int, column.Int, column.Int, column.String}, partOfLeaves))
 )
 
-func init() {
-	hide(LengthText, ToInterval, AddIntervals, ScaleInterval, TruncateInterval, IntervalPart, PartOfLeaves)
-	ToInterval.Returns = column.Interval
-}
+const intervalUsage = "a string such as '90 minutes'; INTERVAL (n) MINUTE makes an interval of a number"
 
 func ofIntervals(name string, os ...Overload) *Func {
-	return &Func{Name: name, Class: classInterval, Usage: "a string such as '90 minutes'; INTERVAL (n) MINUTE makes an interval of a number", Overloads: os}
+	return &Func{Name: name, Class: classInterval, Usage: intervalUsage, Overloads: os}
 }
 
 func intervalText(dst []byte, iv times.Interval, ok bool) ([]byte, error) {
@@ -289,10 +287,7 @@ func timeFunctions() []*Func {
 			return intervalText(dst, iv, ok)
 		}))})
 	}
-	for _, f := range all {
-		f.Class = classDate
-	}
-	return all
+	return inClass(classDate, all)
 }
 
 // isTimeOfDay reports whether hours, minutes and seconds are from 00:00 to 24:00.

@@ -6,29 +6,23 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A FLOAT32 is a FLOAT with the exact value of its 32 bits, so 0.1 is 0.10000000149011612.
 var (
 	// ToFloat32 rounds to 32 bits. It returns NULL beyond their range.
-	ToFloat32 = withKind("CAST AS FLOAT32", try1(func(x float64) (float64, error) {
-		if short, ok := RoundFloat32(x); ok {
-			return short, nil
-		}
-		return 0, errNull
-	}))
+	ToFloat32 = &Func{Name: "CAST AS FLOAT32", Class: "kind", Usage: "CAST AS FLOAT32(s, kind)",
+		Partial: true, strictError: beyondFloat32, Overloads: overloads(try1(func(x float64) (float64, error) {
+			if short, ok := RoundFloat32(x); ok {
+				return short, nil
+			}
+			return 0, errNull
+		}))}
 	// ShortDigits returns the FLOAT with the fewest digits that rounds to a FLOAT32, for output. It
 	// also takes a nested value and its type, and does so for its parts.
 	ShortDigits = withKind("SHORT DIGITS", fn1(shortDigits), respelling(1, func() respell { return appendShortDigits }))
 )
-
-func init() {
-	hide(ToFloat32, ShortDigits)
-	addFailing(ToFloat32, &strictError{sqlstate.NumericValueOutOfRange, "a number is too large for a FLOAT of 32 bits"})
-	ToFloat32.Partial = true
-}
 
 // RoundFloat32 returns x rounded to 32 bits. ok is false beyond their range. The greatest FLOAT
 // stands for infinity, and stays.

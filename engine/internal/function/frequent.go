@@ -26,8 +26,6 @@ var (
 		New: func() PortableState { return new(frequent) }}
 )
 
-func init() { aggregateByName[MostFrequent.Name] = MostFrequent }
-
 func (s *frequencies) entropy() (column.Value, error) {
 	all := 0.0
 	for _, f := range s.counts {

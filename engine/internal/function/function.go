@@ -200,72 +200,8 @@ func (o *Overload) Kernel() Kernel {
 	return o.Eval
 }
 
-// classes lists all functions, in the order of SHOW FUNCTIONS.
-var classes = [][]*Func{operators, numericFunctions, stringFunctions, conditionalFunctions, slices.Concat(dateFunctions, timeFunctions()), jsonFunctions, listFunctions}
-
-var all, byName = index(classes)
-
-func init() {
-	hide(TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, AgePart, Path, Cardinality, AppendSortKey)
-}
-
-// hide lets plans name functions that SQL cannot name, because their names have a blank.
-func hide(fs ...*Func) {
-	for _, f := range fs {
-		byName[f.WireName()] = f
-	}
-}
-
-// hideAfter hides f under a word and its name. Errors and EXPLAIN show the word only if another
-// function has that name.
-func hideAfter(word string, f *Func) {
-	f.SentAs = word + " " + f.Name
-	if byName[f.Name] != nil {
-		f.Name = f.SentAs
-	}
-	hide(f)
-}
-
 // WireName returns the name of f in the plans that nodes send each other. Lookup finds it.
 func (f *Func) WireName() string { return cmp.Or(f.SentAs, f.Name) }
-
-func index(classes [][]*Func) ([]*Func, map[string]*Func) {
-	var all []*Func
-	names := map[string]*Func{}
-	for _, class := range classes {
-		class = slices.Clone(class)
-		if class[0].Class != "operator" {
-			slices.SortFunc(class, byNames)
-		}
-		for _, f := range class {
-			all = append(all, f)
-			names[f.Name], names[f.WireName()] = f, f
-			for _, a := range f.Aliases {
-				names[a] = f
-			}
-		}
-	}
-	return all, names
-}
-
-// Lookup returns the function with a name or alias, in upper or lower case.
-func Lookup(name string) (*Func, bool) {
-	name = strings.ToUpper(name)
-	if own, ok := registered.Lookup(name); ok {
-		return own, true
-	}
-	f, ok := byName[name]
-	return f, ok
-}
-
-// BuiltIn returns the function of SQL with a name, even if the program has registered its own.
-func BuiltIn(name string) *Func { return byName[name] }
-
-// All returns all functions in the order of SHOW FUNCTIONS. User-defined functions come last. The
-// caller must not change the functions.
-func All() []*Func { return slices.Concat(all, registered.Sorted()) }
-
-func byNames(a, b *Func) int { return strings.Compare(a.Name, b.Name) }
 
 // Resolve returns the overload for arguments of these types. isNull[i] says that argument i is the
 // literal NULL, which fits any type. BOOL also fits INT and FLOAT, and INT also fits FLOAT. want

@@ -13,17 +13,16 @@ import (
 
 // The operators of jsonb, under the names that PostgreSQL has for their functions. See its manual,
 // "jsonb Containment and Existence".
-func init() {
-	texts := []column.Type{column.String, column.String}
-	for name, o := range map[string]Overload{
-		"JSONB_CONTAINS":   {Args: texts, Result: column.Bool, Prepare: jsonbContains},
-		"JSONB_EXISTS":     {Args: texts, Result: column.Bool, Eval: jsonbExists},
-		"JSONB_EXISTS_ANY": {Args: texts, Result: column.Bool, Prepare: jsonbExistsOf(false)},
-		"JSONB_EXISTS_ALL": {Args: texts, Result: column.Bool, Prepare: jsonbExistsOf(true)},
-		"JSONB_CONCAT":     text2(jsonbConcat),
-	} {
-		hideAfter("POSTGRES", &Func{Name: name, Class: ClassStrict, Usage: name + "(a, b)", Overloads: overloads(o)})
-	}
+var jsonbOperators = []*Func{
+	jsonbOperator("JSONB_CONTAINS", Overload{Args: twoStrings, Result: column.Bool, Prepare: jsonbContains}),
+	jsonbOperator("JSONB_EXISTS", Overload{Args: twoStrings, Result: column.Bool, Eval: jsonbExists}),
+	jsonbOperator("JSONB_EXISTS_ANY", Overload{Args: twoStrings, Result: column.Bool, Prepare: jsonbExistsOf(false)}),
+	jsonbOperator("JSONB_EXISTS_ALL", Overload{Args: twoStrings, Result: column.Bool, Prepare: jsonbExistsOf(true)}),
+	jsonbOperator("JSONB_CONCAT", text2(jsonbConcat)),
+}
+
+func jsonbOperator(name string, os ...Overload) *Func {
+	return &Func{Name: name, SentAs: "POSTGRES " + name, Class: ClassStrict, Usage: name + "(a, b)", Overloads: os}
 }
 
 // checkedJSON returns s without blanks around it, or an error if it is not JSON.

@@ -10,21 +10,22 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-func init() {
-	const text, flag = column.String, column.Bool
-	addPostgres("JSON", ofDocument((*document).unchanged))
-	addPostgres("JSONB", prepared(normalJSONB))
-	addPostgres("JSONB_SET", ofDocument(editing(jsonb.Replace, jsonb.Set), text, text, flag))
-	addPostgres("JSONB_INSERT", ofDocument(editing(jsonb.InsertBefore, jsonb.InsertAfter), text, text, flag))
-	addPostgres("JSONB_ASSIGN", ofDocument((*document).assigned, text, text))
-	addPostgres("JSONB_DELETE_PATH", ofDocument((*document).withoutPath, text))
-	addPostgres("JSONB_DELETE", ofDocument((*document).withoutName, text),
-		ofDocument((*document).withoutElement, column.Int))
-	addPostgres("JSONB_DELETE_ALL", ofDocument((*document).withoutNames, text))
-	addPostgres("JSON_STRIP_NULLS", ofDocument((*document).withoutNulls))
-	addPostgres("JSON_EXTRACT_PATH", ofDocument((*document).part, text))
-	addPostgres("JSON_MEMBERS", ofDocument((*document).members))
-	addPostgres("JSON_RECORDS", ofDocument((*document).records, flag))
+var jsonbEdits = []*Func{
+	postgresFunc("POSTGRES JSON", ofDocument((*document).unchanged)),
+	postgresFunc("JSONB", prepared(normalJSONB)),
+	postgresFunc("JSONB_SET",
+		ofDocument(editing(jsonb.Replace, jsonb.Set), column.String, column.String, column.Bool)),
+	postgresFunc("JSONB_INSERT",
+		ofDocument(editing(jsonb.InsertBefore, jsonb.InsertAfter), column.String, column.String, column.Bool)),
+	postgresFunc("JSONB_ASSIGN", ofDocument((*document).assigned, column.String, column.String)),
+	postgresFunc("JSONB_DELETE_PATH", ofDocument((*document).withoutPath, column.String)),
+	postgresFunc("JSONB_DELETE", ofDocument((*document).withoutName, column.String),
+		ofDocument((*document).withoutElement, column.Int)),
+	postgresFunc("JSONB_DELETE_ALL", ofDocument((*document).withoutNames, column.String)),
+	postgresFunc("JSON_STRIP_NULLS", ofDocument((*document).withoutNulls)),
+	postgresFunc("JSON_EXTRACT_PATH", ofDocument((*document).part, column.String)),
+	postgresFunc("JSON_MEMBERS", ofDocument((*document).members)),
+	postgresFunc("JSON_RECORDS", ofDocument((*document).records, column.Bool)),
 }
 
 // normalJSONB returns JSON as PostgreSQL prints a jsonb, and any other text as it is.

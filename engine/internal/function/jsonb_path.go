@@ -7,10 +7,10 @@ import (
 )
 
 // These take a value, a path of SQL/JSON, its variables, and whether a mismatch is silent.
-func init() {
-	addPostgres("JSONB_PATH_QUERY_ARRAY", ofJSONPath(column.String, (*pathQuery).all))
-	addPostgres("JSONB_PATH_EXISTS", ofJSONPath(column.Bool, (*pathQuery).exists))
-	addPostgres("JSONB_PATH_MATCH", ofJSONPath(column.Bool, (*pathQuery).matches))
+var jsonbPaths = []*Func{
+	postgresFunc("JSONB_PATH_QUERY_ARRAY", ofJSONPath(column.String, (*pathQuery).all)),
+	postgresFunc("JSONB_PATH_EXISTS", ofJSONPath(column.Bool, (*pathQuery).exists)),
+	postgresFunc("JSONB_PATH_MATCH", ofJSONPath(column.Bool, (*pathQuery).matches)),
 }
 
 // pathQuery has what a path finds in one row, and the memory of its kernel.

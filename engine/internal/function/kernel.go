@@ -204,6 +204,8 @@ func eachString(out *vector.Vec, f func(dst []byte, i int) ([]byte, error)) erro
 	return out.Take(made)
 }
 
+var twoStrings = []column.Type{column.String, column.String}
+
 func overloads(os ...Overload) []Overload { return os }
 
 // loop1 and loop2 are fn1 and fn2 for operations that take less time than a call. f computes a

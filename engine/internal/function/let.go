@@ -12,5 +12,3 @@ func letOf(result column.Type) Overload {
 	args := []column.Type{column.String, column.String, column.String}
 	return Overload{Args: args, Result: result, NullSafe: true, Nested: true}
 }
-
-func init() { hide(Let) }

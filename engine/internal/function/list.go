@@ -76,7 +76,7 @@ var listOfStrings = sqltype.ListOf(sqltype.Type{Storage: column.String})
 var seriesLists = overloads(seriesList(Series, column.Int, column.Int, column.Int, column.Bool),
 	seriesList(Dates, column.String, column.String, column.Int, column.Bool, column.String))
 
-var listFunctions = append([]*Func{
+var listFunctions = inClass(ClassList, append([]*Func{
 	{Name: "LIST_TRANSFORM", Aliases: []string{"ARRAY_TRANSFORM", "LIST_APPLY", "ARRAY_APPLY", "APPLY"}, OnlySQL: true, Usage: "LIST_TRANSFORM(l, lambda x[, i]: expression)", Doc: "the list of the expression's values for each element x, at position i",
 		Overloads: overloads(withLambda(column.String, transform))},
 	{Name: "LIST_FILTER", Aliases: []string{"ARRAY_FILTER", "FILTER"}, OnlySQL: true, Usage: "LIST_FILTER(l, lambda x[, i]: condition)", Doc: "the elements for which the condition is true",
@@ -146,20 +146,11 @@ var listFunctions = append([]*Func{
 	{Name: "MAP_EXTRACT", Aliases: []string{"ELEMENT_AT"}, Params: "mx", Usage: "MAP_EXTRACT(m, key)", Doc: "a list with the value of the key, or an empty one"},
 	{Name: "MAP_CONCAT", Params: "m+", Usage: "MAP_CONCAT(a, …)", Doc: "the entries of all maps; the last value of a key counts",
 		Overloads: overloads(movingSeveral(mapConcat))},
-}, aggregatesOfLists("ANY_VALUE", "AVG", "BOOL_AND", "BOOL_OR", "COUNT", "MAX", "MEDIAN", "MIN", "MODE", "PRODUCT", "STDDEV_SAMP", "STRING_AGG", "SUM")...)
+}, aggregatesOfLists("ANY_VALUE", "AVG", "BOOL_AND", "BOOL_OR", "COUNT", "MAX", "MEDIAN", "MIN", "MODE", "PRODUCT", "STDDEV_SAMP", "STRING_AGG", "SUM")...))
 
 func aggregatesOfLists(names ...string) (fs []*Func) {
 	for _, name := range names {
 		fs = append(fs, &Func{Name: "LIST_" + name, Aggregate: name, Usage: "LIST_" + name + "(l)", Doc: "the " + name + " of the elements that are not NULL"})
 	}
 	return fs
-}
-
-func init() {
-	hide(AnyElement, DistinctElements, SplitElement, SplitLength, Spaced, ZipRows, RegexpStruct, RegexpStructs)
-	for _, f := range listFunctions {
-		f.Class = ClassList
-	}
-	aggregateByName[MaxN.Name], aggregateByName[MinN.Name] = MaxN, MinN
-	aggregateByName[Collect.Name], aggregateByName[CollectJSON.Name] = Collect, CollectJSON
 }

@@ -31,29 +31,23 @@ const (
 // dayOf returns the day number of such a microsecond.
 func dayOf(micros int64) int { return int(uint64(micros-firstMicro)/day) + calendar.First }
 
-func init() {
-	for _, f := range all {
-		addNative(f)
-	}
-	addNative(AgePart)
-}
-
-// addNative collects the native forms of the overloads of f in a function that plans can name.
-func addNative(f *Func) {
+// nativeVariant returns a function with the native forms of the overloads of f, or nil.
+func nativeVariant(f *Func) *Func {
+	var os []Overload
 	for _, o := range f.Overloads {
 		if o.native == nil {
 			continue
-		}
-		if f.native == nil {
-			f.native = &Func{Name: "NATIVE " + f.Name, Class: classDate, Usage: f.Usage, Since: f.Since, onText: f}
-			hide(f.native)
 		}
 		native := *o.native
 		if f.SampleString != "" {
 			native = byStrings(native)
 		}
-		f.native.Overloads = append(f.native.Overloads, native)
+		os = append(os, native)
 	}
+	if os == nil {
+		return nil
+	}
+	return &Func{Name: "NATIVE " + f.Name, Class: classDate, Usage: f.Usage, Overloads: os, onText: f}
 }
 
 // Native returns the native form of an overload of f, or nil.

@@ -10,10 +10,6 @@ import (
 // UnitHasClock returns 1 for the name of a unit of less than a day, and else 0.
 var UnitHasClock = withKind("UNIT HAS CLOCK", fn1(func(name string) int64 { return int64(boolByte(IsShortUnit(name))) }))
 
-func init() {
-	hide(UnitHasClock)
-}
-
 // stringGroups computes a native form whose units or zones differ from row to row. The rows with
 // the same strings get a kernel of their own, for which these are constants.
 type stringGroups struct {

@@ -20,8 +20,6 @@ var (
 	MakeStruct = withKind("STRUCT OF", literal(makeStruct))
 )
 
-func init() { hide(MakeList, MakeStruct) }
-
 func literal(prepare func(t sqltype.Type) Kernel) Overload {
 	return Overload{Args: []column.Type{column.String}, Mixed: true, Result: column.String, NullSafe: true, Nested: true, Prepare: WithType(0, prepare)}
 }

@@ -48,10 +48,6 @@ func asPart(t sqltype.Type) Kernel {
 	}
 }
 
-func init() {
-	hide(Element, ListSlice, TextSlice, JoinedLists, AsPart, NestedCast, AllMatches, Pointer)
-}
-
 func elementOverloads() (all []Overload) {
 	for result := column.Bool; result <= column.String; result++ {
 		for _, by := range []column.Type{column.Int, column.String} {

@@ -39,9 +39,7 @@ func ofNestedTimes(name string, result column.Type, run func(k *nestedTimes, v, 
 		k := &nestedTimes{scale: s, path: path}
 		return func(args []*vector.Vec, out *vector.Vec) error { return run(k, args[0], out) }, err
 	}
-	f := withKind(name, Overload{Args: slices.Repeat(str1, 3), Result: result, Nested: true, Prepare: withScale(start)})
-	hide(f)
-	return f
+	return withKind(name, Overload{Args: slices.Repeat(str1, 3), Result: result, Nested: true, Prepare: withScale(start)})
 }
 
 func (k *nestedTimes) atPath(v, out *vector.Vec) error {

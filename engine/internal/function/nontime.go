@@ -42,15 +42,6 @@ func SkipOf(f *Func) *Skip {
 	return nil
 }
 
-func init() {
-	hide(SkipUnplaced.Func, SkipMissing.Func)
-	for _, f := range all {
-		if f.KeepsInfinity {
-			keepInfinity(f)
-		}
-	}
-}
-
 // keepInfinity makes f, which has no result for an infinite time, return that.
 func keepInfinity(f *Func) {
 	for i, o := range f.Overloads {

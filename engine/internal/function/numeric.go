@@ -62,6 +62,7 @@ var numericFunctions = []*Func{
 		Overloads: overloads(loop1(signs[int64]), loop1(signs[float64]))},
 	{Name: "ROUND", Class: classNumeric, Usage: "ROUND(x[, digits])", Doc: "x rounded half away from zero, to digits after the decimal point (before it if negative)",
 		WidthOfFirst: 1, RoundsUp: true,
+		Strict:    strict("ROUND", loop1(nearestEvens)),
 		Overloads: overloads(loop1(sameInts), loop1(nearestWholes), try2(roundInt), withFastPath(try2(roundFloat), roundFloats))},
 	{Name: "TRUNCATE", Aliases: []string{"TRUNC"}, Class: classNumeric, Usage: "TRUNCATE(x[, digits])", Doc: "x cut, not rounded, to digits after the decimal point",
 		WidthOfFirst: 1, Overloads: overloads(loop1(sameInts), loop1(wholeParts), fn2(truncateInt), withFastPath(try2(truncateFloat), truncateFloats))},

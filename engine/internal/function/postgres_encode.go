@@ -10,11 +10,11 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-func init() {
-	addPostgres("ENCODE", text2(encodeBytes))
-	addPostgres("DECODE", text2(decodeBytes))
-	addPostgres("CONVERT_FROM", text2(convertFrom))
-	addPostgres("CONVERT_TO", text2(convertTo))
+var postgresEncodings = []*Func{
+	postgresFunc("ENCODE", text2(encodeBytes)),
+	postgresFunc("DECODE", text2(decodeBytes)),
+	postgresFunc("CONVERT_FROM", text2(convertFrom)),
+	postgresFunc("CONVERT_TO", text2(convertTo)),
 }
 
 func unknownByteFormat(format string) error {

@@ -6,9 +6,7 @@ import (
 	"math/bits"
 )
 
-func init() {
-	addPostgres("HASH", fn2(hashText), fn2(hashInteger), fn2(hashFloat))
-}
+var postgresHash = postgresFunc("POSTGRES HASH", fn2(hashText), fn2(hashInteger), fn2(hashFloat))
 
 // hashInteger folds n to 32 bits, so that integers of all widths have the same hash.
 func hashInteger(n, seed int64) int64 {

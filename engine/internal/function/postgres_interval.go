@@ -9,21 +9,21 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-func init() {
-	parts := append(slices.Repeat([]column.Type{column.Int}, len(wholeUnits)), column.Float)
-	addPostgres("MAKE_INTERVAL", Overload{Args: parts, Result: column.String, Eval: makeInterval})
-	addPostgres("JUSTIFY_HOURS", justifying(func(months, days, micros int64) (_, _, _ int64) {
+var postgresIntervals = []*Func{
+	postgresFunc("MAKE_INTERVAL", Overload{Result: column.String, Eval: makeInterval,
+		Args: append(slices.Repeat(oneInt, len(wholeUnits)), column.Float)}),
+	postgresFunc("JUSTIFY_HOURS", justifying(func(months, days, micros int64) (_, _, _ int64) {
 		days, micros = carry(days, micros, day)
 		return months, days, micros
-	}))
-	addPostgres("JUSTIFY_DAYS", justifying(func(months, days, micros int64) (_, _, _ int64) {
+	})),
+	postgresFunc("JUSTIFY_DAYS", justifying(func(months, days, micros int64) (_, _, _ int64) {
 		months, days = carry(months, days, 30)
 		return months, days, micros
-	}))
-	addPostgres("JUSTIFY_INTERVAL", justifying(func(months, days, micros int64) (_, _, _ int64) {
+	})),
+	postgresFunc("JUSTIFY_INTERVAL", justifying(func(months, days, micros int64) (_, _, _ int64) {
 		days, micros = carry(30*months+days, micros, day)
 		return days / 30, days % 30, micros
-	}))
+	})),
 }
 
 var errLongInterval = refuse("22008", "the interval is too long")

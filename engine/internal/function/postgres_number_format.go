@@ -4,9 +4,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/numformat"
 )
 
-func init() {
-	addPostgres("TO_CHAR", prepared(digitsToChar), prepared(floatToChar))
-	addPostgres("TO_NUMBER", prepared(toNumber))
+var postgresNumberFormats = []*Func{
+	postgresFunc("POSTGRES TO_CHAR", prepared(digitsToChar), prepared(floatToChar)),
+	postgresFunc("TO_NUMBER", prepared(toNumber)),
 }
 
 func numberFormats() *formatCache[*numformat.Format] {

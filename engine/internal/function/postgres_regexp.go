@@ -13,9 +13,10 @@ import (
 // PostgresPattern returns the RE2 expression for a regular expression of PostgreSQL and its flags.
 var PostgresPattern = strict("PATTERN", text2(postgresPattern))
 
-func init() {
-	strict("FIRST MATCH", regexpOverload(column.String, nil, 0, -1, 1, groupsOfFirstMatch)).Partial = true
-	strict("MATCHES", regexpOverload(column.String, []column.Type{column.Bool}, 0, -1, -1, groupsOfMatches))
+// Formulas of package sql call these functions.
+var postgresMatches = []*Func{
+	partial(strict("FIRST MATCH", regexpOverload(column.String, nil, 0, -1, 1, groupsOfFirstMatch))),
+	strict("MATCHES", regexpOverload(column.String, []column.Type{column.Bool}, 0, -1, -1, groupsOfMatches)),
 }
 
 // patternFlags are PostgreSQL's flags of a regular expression.

@@ -17,25 +17,30 @@ import (
 )
 
 // Package sql binds the calls of these functions, whose arguments or results need its help.
-func init() {
-	for name, o := range map[string]Overload{
-		"FORMAT":         {Args: []column.Type{column.String}, Variadic: true, AsText: true, NullSafe: true, Result: column.String, Eval: formatSQL},
-		"QUOTE_IDENT":    text1(func(dst []byte, s string) ([]byte, error) { return append(dst, QuoteIdent(s)...), nil }),
-		"PARSE_IDENT":    text1(parseIdent),
-		"PG_SIZE_PRETTY": fn1(sizePretty),
-		"TRANSLATE":      translation,
-		"SUBSTRING":      regexpOverload(column.String, nil, 0, -1, 1, firstGroup),
-		"PG_SLEEP":       {Args: []column.Type{column.Float}, Result: column.String, Eval: sleep},
-	} {
-		hideAfter("POSTGRES", &Func{Name: name, Class: classString, Usage: name + "(…)", Overloads: overloads(o)})
-	}
-	OfPostgres("PG_SLEEP").Varies = PerRow
+var postgresTexts = []*Func{
+	{Name: "POSTGRES FORMAT", Class: classString, Usage: "FORMAT(…)", Overloads: overloads(
+		Overload{Args: str1, Variadic: true, AsText: true, NullSafe: true, Result: column.String, Eval: formatSQL})},
+	{Name: "QUOTE_IDENT", SentAs: "POSTGRES QUOTE_IDENT", Class: classString, Usage: "QUOTE_IDENT(…)",
+		Overloads: overloads(text1(appendIdent))},
+	{Name: "PARSE_IDENT", SentAs: "POSTGRES PARSE_IDENT", Class: classString, Usage: "PARSE_IDENT(…)",
+		Overloads: overloads(text1(parseIdent))},
+	{Name: "PG_SIZE_PRETTY", SentAs: "POSTGRES PG_SIZE_PRETTY", Class: classString, Usage: "PG_SIZE_PRETTY(…)",
+		Overloads: overloads(fn1(sizePretty))},
+	{Name: "POSTGRES TRANSLATE", Class: classString, Usage: "TRANSLATE(…)", Overloads: overloads(translation)},
+	{Name: "POSTGRES SUBSTRING", Class: classString, Usage: "SUBSTRING(…)",
+		Overloads: overloads(regexpOverload(column.String, nil, 0, -1, 1, firstGroup))},
+	{Name: "PG_SLEEP", SentAs: "POSTGRES PG_SLEEP", Class: classString, Usage: "PG_SLEEP(…)", Varies: PerRow,
+		Overloads: overloads(Overload{Args: []column.Type{column.Float}, Result: column.String, Eval: sleep})},
 }
 
-// addPostgres adds a function for OfPostgres.
-func addPostgres(name string, os ...Overload) {
-	hideAfter("POSTGRES", &Func{Name: name, Class: ClassStrict, Usage: name + "(…)", Overloads: os,
-		Partial: true})
+func appendIdent(dst []byte, s string) ([]byte, error) { return append(dst, QuoteIdent(s)...), nil }
+
+// postgresFunc returns a function for OfPostgres. Errors and EXPLAIN show its name, which must
+// begin with POSTGRES if SQL has another function of that name.
+func postgresFunc(name string, os ...Overload) *Func {
+	short := strings.TrimPrefix(name, "POSTGRES ")
+	return &Func{Name: name, SentAs: "POSTGRES " + short, Class: ClassStrict, Usage: short + "(…)",
+		Partial: true, Overloads: os}
 }
 
 // OfPostgres returns the hidden function that computes one of PostgreSQL, or nil.

@@ -15,17 +15,12 @@ import (
 var (
 	LocalToChar    = toChar("LOCAL", "")
 	InstantToChar  = toChar("INSTANT", "UTC")
-	IntervalToChar = strict("INTERVAL TO_CHAR", prepared(intervalToChar))
+	IntervalToChar = partial(strict("INTERVAL TO_CHAR", prepared(intervalToChar)))
 )
-
-func init() { IntervalToChar.Partial = true }
 
 func toChar(name, zone string) *Func {
 	language := formatLanguage{writer: func(format string) (*dateWriter, error) { return postgresWriter(format, zone) }}
-	f := &Func{Name: name + " TO_CHAR", Class: classDate, Usage: "TO_CHAR(date, format)", Overloads: language.writing()}
-	hide(f)
-	addNative(f)
-	return f
+	return &Func{Name: name + " TO_CHAR", Class: classDate, Usage: "TO_CHAR(date, format)", Overloads: language.writing()}
 }
 
 // timePattern is a pattern of TO_CHAR. One with neither number nor word stands for its text.

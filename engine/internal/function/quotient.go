@@ -22,10 +22,8 @@ var (
 )
 
 func quotientFunc(name string, args []column.Type, eval Kernel) *Func {
-	f := &Func{Name: name, Class: "quotient", Since: 9, Usage: name + "(x, …)"}
-	f.Overloads = overloads(Overload{Args: args, Result: column.Float, Eval: eval})
-	hide(f)
-	return f
+	return &Func{Name: name, Class: "quotient", Since: 9, Usage: name + "(x, …)",
+		Overloads: overloads(Overload{Args: args, Result: column.Float, Eval: eval})}
 }
 
 // digitScales has, for each exponent of a FLOAT, the power of ten that moves 12 or 13 digits before

@@ -15,5 +15,3 @@ var Raise = &Func{Name: "RAISE ERROR", Class: ClassStrict, Usage: "ERROR(message
 		return eachRow(out, func(i int) error { return sqlstate.New("P0001", strings.Clone(args[0].Text(i))) })
 	}}
 })}
-
-func init() { hide(Raise) }

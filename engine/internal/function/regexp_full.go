@@ -13,8 +13,6 @@ import (
 // escape character.
 var SimilarPattern = &Func{Name: "SIMILAR PATTERN", Class: classString, Usage: "s SIMILAR TO pattern [ESCAPE c]", Overloads: overloads(text2(similarPattern))}
 
-func init() { hide(SimilarPattern) }
-
 var fullMatch = Overload{Args: []column.Type{column.String, column.String, column.String}, Optional: 1, Result: column.Bool, Prepare: func() Kernel {
 	cache := regexpCache{}
 	anchored := formatCache[string]{compile: func(pattern string) (string, error) {

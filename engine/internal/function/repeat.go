@@ -10,8 +10,6 @@ import (
 // the last column. INTERSECT ALL and EXCEPT ALL need it.
 var Repeat = &Flat{Name: "repeat rows", Result: column.Bool, New: func(sqltype.Schema) FlatRun { return repeatRows }}
 
-func init() { Flats.Add(Repeat.Name, Repeat) }
-
 func repeatRows(b *vector.Batch, push func(rows []int32, values *vector.Vec) error) error {
 	var values vector.Vec
 	rows := make([]int32, 0, vector.Size)

@@ -20,11 +20,6 @@ var (
 	Dates  = &Flat{Name: "dates", Result: column.String, New: func(sqltype.Schema) FlatRun { return dateSeries }}
 )
 
-func init() {
-	Flats.Add(Series.Name, Series)
-	Flats.Add(Dates.Name, Dates)
-}
-
 // seriesBytes returns about the memory for the lists of Series in the rows of out.
 func seriesBytes(args []*vector.Vec, out *vector.Vec) (bytes float64) {
 	for i := range out.Len() {

@@ -18,11 +18,6 @@ var (
 		seriesList(StepwiseDates, column.String, column.String, column.String, column.Bool, column.String))
 )
 
-func init() {
-	Flats.Add(StepwiseDates.Name, StepwiseDates)
-	hide(StepwiseList)
-}
-
 func stepwiseSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) error) error {
 	var zone times.Zone
 	return pushDates(b, push, func(b *vector.Batch, row int) (func(int64) (string, bool), error) {

@@ -37,12 +37,6 @@ var (
 	NameOfZone = withKind("NAME OF ZONE", fn2(ZoneArgument))
 )
 
-func init() {
-	keepInfinity(MoveInZone)
-	hide(MoveInZone, NameOfZone)
-	addNative(MoveInZone)
-}
-
 // ZoneArgument is times.ZoneNamed for AT TIME ZONE. Where offsets count west, as in PostgreSQL, an
 // abbreviation is a fixed offset.
 func ZoneArgument(name string, countsWest bool) string {
@@ -99,7 +93,7 @@ func moveInZone() Overload {
 }
 
 func zoneInFormat(name string, replace func(dst []byte, format string, z *times.Zone, micros int64) []byte) *Func {
-	f := withKind(name, prepared(func() Overload {
+	return withKind(name, prepared(func() Overload {
 		var z times.Zone
 		return text3(func(dst []byte, format string, micros int64, zone string) ([]byte, error) {
 			if err := z.Choose(zone); err != nil {
@@ -108,8 +102,6 @@ func zoneInFormat(name string, replace func(dst []byte, format string, z *times.
 			return replace(dst, format, &z, micros), nil
 		})
 	}))
-	hide(f)
-	return f
 }
 
 func appendZoneCodes(dst []byte, format string, z *times.Zone, micros int64) []byte {

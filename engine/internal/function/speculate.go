@@ -15,8 +15,6 @@ var Speculate = &Func{
 		speculation(column.Bool), speculation(column.Int), speculation(column.Float), speculation(column.String)),
 }
 
-func init() { hide(Speculate) }
-
 func speculation(t column.Type) Overload {
 	return Overload{Args: []column.Type{t}, Result: t, Nested: true}
 }

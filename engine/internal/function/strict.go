@@ -22,13 +22,8 @@ func refuse(code, format string, args ...any) error {
 }
 
 func strict(name string, os ...Overload) *Func {
-	f := &Func{Name: "STRICT " + name, Class: ClassStrict, Usage: name + "(x, …)", Overloads: os}
-	hide(f)
-	return f
+	return &Func{Name: "STRICT " + name, Class: ClassStrict, Usage: name + "(x, …)", Overloads: os}
 }
-
-// addStrict gives the function with a name its strict variant.
-func addStrict(name string, os ...Overload) { byName[name].Strict = strict(name, os...) }
 
 var (
 	// FromText reads a BOOL, an INT or a FLOAT. It has an overload for each result.
@@ -55,42 +50,29 @@ var (
 	beyondOne      = &strictError{"22003", "the argument is not from -1 to 1"}
 	noSuchDate     = &strictError{"22008", "there is no such date"}
 	notATime       = &strictError{"22007", "is not a date, time or interval"}
+	notANumber     = &strictError{"22P02", "is not a number"}
+	notAUUID       = &strictError{"22P02", "is not a UUID"}
+	notABlob       = &strictError{"22P02", `is not a BLOB, which has ASCII and escapes such as \xFF`}
+	beyondFloat32  = &strictError{"22003", "a number is too large for a FLOAT of 32 bits"}
 )
 
 // StrictFails reports whether the strict variant of f differs only by its errors.
 func (f *Func) StrictFails() bool { return f.strictError != nil }
 
-// addFailing gives f the strict variant that fails with e.
-func addFailing(f *Func, e *strictError) {
+// failingVariant returns the strict variant of f, which has a strictError.
+func failingVariant(f *Func) *Func {
 	var os []Overload
 	for _, o := range f.Overloads {
-		os = append(os, failing(o, e.code, e.message))
+		os = append(os, failing(o, f.strictError.code, f.strictError.message))
 	}
-	f.Strict = strict(f.Name, os...)
+	if f.Class == ClassWide {
+		return hiddenWide("STRICT "+strings.TrimPrefix(f.Name, "DECIMAL "), os...)
+	}
+	variant := strict(f.Name, os...)
 	if f.StrictInCasts {
-		f.Strict.Lenient = f
+		variant.Lenient = f
 	}
-}
-
-func init() {
-	for _, f := range all {
-		if f.strictError != nil {
-			addFailing(f, f.strictError)
-		}
-	}
-	addFailing(ToInterval, notATime)
-	addStrict("ROUND", loop1(nearestEvens))
-	addStrict("GREATEST", best(1, cmp.Compare[int64]), best(1, cmp.Compare[float64]), best(1, strings.Compare), best(1, compareBools))
-	addStrict("LEAST", best(-1, cmp.Compare[int64]), best(-1, cmp.Compare[float64]), best(-1, strings.Compare), best(-1, compareBools))
-	addStrict("LEFT", fn2(func(s string, n int64) string { return take(s, fromEnd(s, n)) }))
-	addStrict("RIGHT", fn2(func(s string, n int64) string { return takeLast(s, fromEnd(s, n)) }))
-	addStrict("SUBSTRING", fn2(func(s string, from int64) string { return skip(s, max(from, 1)-1) }), try3(func(s string, from, n int64) (string, error) {
-		if n < 0 {
-			return "", refuse("22011", "the length of a substring is negative")
-		}
-		return take(skip(s, max(from, 1)-1), max(n+min(from, 1), 1)-1), nil
-	}))
-	addStrict("REGEXP_REPLACE", regexpOverload(column.String, []column.Type{column.String, column.String}, 1, 3, 1, regexpReplace))
+	return variant
 }
 
 // failing returns o with an error in place of each NULL that no argument has.
@@ -113,6 +95,12 @@ func failing(o Overload, code, msg string) Overload {
 	}}
 }
 
+// bestOfEachType returns the overloads of best.
+func bestOfEachType(sign int) []Overload {
+	return overloads(best(sign, cmp.Compare[int64]), best(sign, cmp.Compare[float64]),
+		best(sign, strings.Compare), best(sign, compareBools))
+}
+
 // best returns an overload of GREATEST, or with a negative sign of LEAST, that skips NULLs.
 func best[T value](sign int, compare func(a, b T) int) Overload {
 	t := typeOf[T]()
@@ -130,6 +118,15 @@ func best[T value](sign int, compare func(a, b T) int) Overload {
 		}
 		return nil
 	}}
+}
+
+func strictTail(s string, from int64) string { return skip(s, max(from, 1)-1) }
+
+func strictSubstring(s string, from, n int64) (string, error) {
+	if n < 0 {
+		return "", refuse("22011", "the length of a substring is negative")
+	}
+	return take(strictTail(s, from), max(n+min(from, 1), 1)-1), nil
 }
 
 // fromEnd returns n, or if that is negative, the number of characters of s without -n of them.

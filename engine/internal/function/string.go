@@ -28,9 +28,14 @@ var stringFunctions = []*Func{
 		Overloads: overloads(concatWS)},
 
 	{Name: "SUBSTRING", Aliases: []string{"SUBSTR", "MID"}, Class: classString, Usage: "SUBSTRING(s, from[, len])", Doc: "the characters of s from position from on, counted from 1, or from the end if negative",
+		Strict:    strict("SUBSTRING", fn2(strictTail), try3(strictSubstring)),
 		Overloads: overloads(fn2(substring), fn3(func(s string, from, n int64) string { return take(substring(s, from), n) }))},
-	{Name: "LEFT", Class: classString, Usage: "LEFT(s, n)", Doc: "the first n characters", Overloads: overloads(fn2(take))},
-	{Name: "RIGHT", Class: classString, Usage: "RIGHT(s, n)", Doc: "the last n characters", Overloads: overloads(fn2(takeLast))},
+	{Name: "LEFT", Class: classString, Usage: "LEFT(s, n)", Doc: "the first n characters",
+		Strict:    strict("LEFT", fn2(func(s string, n int64) string { return take(s, fromEnd(s, n)) })),
+		Overloads: overloads(fn2(take))},
+	{Name: "RIGHT", Class: classString, Usage: "RIGHT(s, n)", Doc: "the last n characters",
+		Strict:    strict("RIGHT", fn2(func(s string, n int64) string { return takeLast(s, fromEnd(s, n)) })),
+		Overloads: overloads(fn2(takeLast))},
 	{Name: "TRIM", Class: classString, Usage: "TRIM(s[, characters]) or TRIM([BOTH] part FROM s)", Doc: "s without spaces, these characters, or this part as a whole, at both ends",
 		Overloads: overloads(fn1(func(s string) string { return strings.Trim(s, " ") }), trimCharacters(true, true), trimPart(strings.Trim, true, true))},
 	{Name: "LTRIM", Class: classString, Usage: "LTRIM(s[, characters]) or TRIM(LEADING part FROM s)", Doc: "s without spaces, these characters, or this part as a whole, at its start",
@@ -153,7 +158,8 @@ var stringFunctions = []*Func{
 	{Name: "REGEXP_INSTR", Class: classString, Usage: "REGEXP_INSTR(s, pattern)", Doc: "the first position in s that matches, counted from 1; 0 if there is none",
 		Overloads: overloads(regexpOverload(column.Int, nil, 0, -1, 1, regexpInstr))},
 	{Name: "REGEXP_REPLACE", Class: classString, Usage: "REGEXP_REPLACE(s, pattern, to[, flags])", Doc: "s with every match replaced; \\1 to \\9 in to are the pattern's groups",
-		Overloads: overloads(regexpOverload(column.String, []column.Type{column.String, column.String}, 1, 3, -1, regexpReplace))},
+		Strict:    strict("REGEXP_REPLACE", regexpOverload(column.String, twoStrings, 1, 3, 1, regexpReplace)),
+		Overloads: overloads(regexpOverload(column.String, twoStrings, 1, 3, -1, regexpReplace))},
 }
 
 // SeesCharacters reports whether f is a string function whose result depends on how its first

@@ -16,10 +16,6 @@ var StructRest = withKind("REST OF STRUCT", Overload{
 	Args: slices.Repeat(str1, 2), Result: column.String, Nested: true, Prepare: WithType(1, structRest),
 })
 
-func init() {
-	hide(StructRest)
-}
-
 var noRest = column.NewDict([]string{""})
 
 func structRest(t sqltype.Type) Kernel {

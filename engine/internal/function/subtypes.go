@@ -8,12 +8,13 @@ import (
 // The functions that convert text to the subtypes of STRING.
 var (
 	// ToUUID returns the usual text of a UUID, and NULL for other text.
-	ToUUID = withKind("CAST AS UUID", try1(func(s string) (string, error) {
-		if usual, ok := sqltype.UsualUUID(s); ok {
-			return usual, nil
-		}
-		return "", errNull
-	}))
+	ToUUID = &Func{Name: "CAST AS UUID", Class: "kind", Usage: "CAST AS UUID(s, kind)",
+		strictError: notAUUID, Overloads: overloads(try1(func(s string) (string, error) {
+			if usual, ok := sqltype.UsualUUID(s); ok {
+				return usual, nil
+			}
+			return "", errNull
+		}))}
 	// StoredUUID is ToUUID for a column, which keeps other text.
 	StoredUUID = withKind("STORED UUID", fn1(func(s string) string {
 		usual, _ := sqltype.UsualUUID(s)
@@ -25,8 +26,3 @@ var (
 		return v.Str, err
 	}))
 )
-
-func init() {
-	hide(ToUUID, StoredUUID)
-	addFailing(ToUUID, &strictError{"22P02", "is not a UUID"})
-}

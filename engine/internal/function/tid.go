@@ -8,8 +8,6 @@ import (
 // TID returns the address of a row as the text of PostgreSQL's type tid: (block,offset).
 var TID = &Func{Name: "TID TEXT", Class: ClassStrict, Usage: "TID(address)", Overloads: overloads(text1(appendTID))}
 
-func init() { hide(TID) }
-
 const tidOffsetBits = 16
 
 func appendTID(dst []byte, address int64) ([]byte, error) {

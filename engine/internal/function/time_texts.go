@@ -83,9 +83,7 @@ func ofTimeTexts(name string, convert convertTime) *Func {
 		}
 	}
 	args := []column.Type{column.String, column.String, column.String, column.Int}
-	f := withKind(name, Overload{Args: args, Result: column.String, Prepare: WithType(1, prepare)})
-	hide(f)
-	return f
+	return withKind(name, Overload{Args: args, Result: column.String, Prepare: WithType(1, prepare)})
 }
 
 // appendParts appends a JSON value of the type t, with its times converted.

@@ -37,16 +37,16 @@ var WideBits = map[string]*Func{
 }
 
 // WideBitwise has BIT_AND, BIT_OR and BIT_XOR for wide numbers, by their names.
-var WideBitwise = map[string]*Aggregate{}
-
-func init() {
+var WideBitwise = func() map[string]*Aggregate {
+	variants := map[string]*Aggregate{}
 	for _, f := range bitwiseAggregates {
 		wide := *f
 		wide.Name, wide.Types = "DECIMAL "+f.Name, textual
 		wide.New = func() PortableState { return &wideBitwise{*f.New().(*bitwise), *f.New().(*bitwise)} }
-		WideBitwise[f.Name], aggregateByName[wide.Name] = &wide, &wide
+		variants[f.Name] = &wide
 	}
-}
+	return variants
+}()
 
 func wideInteger(name string, op func(z, a, b *big.Int) *big.Int) *Func {
 	return wideOperator(name, func(a, b decimal.Number) (decimal.Number, bool) {
