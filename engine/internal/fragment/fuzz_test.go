@@ -43,9 +43,6 @@ func FuzzDecode(f *testing.F) {
 			return
 		}
 		plan.Format(n)
-		if isOlder(n) {
-			return
-		}
 		again, err := Encode(n)
 		if err != nil {
 			t.Fatalf("%v\n%s", err, plan.Format(n))
@@ -58,11 +55,6 @@ func FuzzDecode(f *testing.F) {
 			t.Fatalf("%s\ncame back as\n%s", plan.Format(n), plan.Format(back))
 		}
 	})
-}
-
-// isOlder reports whether n has operators that only older coordinators encode.
-func isOlder(n plan.Node) bool {
-	return slices.ContainsFunc(plan.Leaves[*plan.Exchange](n), func(x *plan.Exchange) bool { return x.Input != nil || x.Summands == nil })
 }
 
 // FuzzDecodeStage is FuzzDecode for stages. Its seeds are those of plans that are chosen at random.
@@ -86,7 +78,7 @@ func FuzzDecodeStage(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s, err := DecodeStage(b, nil, 3, resolve)
-		if err != nil || isOlder(s.Plan) {
+		if err != nil {
 			return
 		}
 		if err := (&threeNodes{t: t}).Run(s); err != nil {
