@@ -70,7 +70,7 @@ func (c compiler) partOfMultiple(e *plan.Call) *partOfMultiple {
 	if !ok || len(inner.Args) == 0 {
 		return nil
 	}
-	unit := inner.Func.Counts
+	unit := inner.Func.Time.Counts
 	if text, constant := inner.Args[0].(*plan.Const); constant && inner.Func == function.ScaleInterval {
 		unit, ok = times.ParseInterval(text.Value.Str)
 	}

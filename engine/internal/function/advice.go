@@ -48,11 +48,11 @@ func (f *Func) Advice(x string, v column.Value) string {
 		return "it is not valid JSON, and WHERE JSON_VALID(" + x + ") leaves such rows out"
 	case f.Name == "PARSE_NUMBER":
 		return excludeAdvice(x, v.Str) + "; TRY_PARSE_NUMBER gives NULL without a warning"
-	case f.format != nil:
+	case f.Time.format != nil:
 		return "it does not fit the format; COALESCE(TRY_STRPTIME(" + x + ", format), STRPTIME(" + x + ", other)) tries two"
 	case f.Class == classDate && isInterval(v.Str) && strings.ContainsAny(v.Str, ": ") && !IsTime(v.Str):
 		return "it is an interval or a time of day, which the function does not take"
-	case f.readsClock && !strings.ContainsAny(v.Str, "0123456789") && x[0] != '\'':
+	case f.Time.readsClock && !strings.ContainsAny(v.Str, "0123456789") && x[0] != '\'':
 		return excludeAdvice(x, v.Str) + ", and TRY_CAST(" + x + " AS TIME) all that have no time"
 	case f.Class == classDate && !IsTime(v.Str):
 		return timeAdvice(x, v.Str)

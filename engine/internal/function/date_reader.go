@@ -212,11 +212,11 @@ func (l *formatLanguage) reading() Overload {
 }
 
 // ParsesTimes reports whether an overload of f reads a string in a format.
-func (f *Func) ParsesTimes(o *Overload) bool { return f.format != nil && len(o.Args) == 2 }
+func (f *Func) ParsesTimes(o *Overload) bool { return f.Time.format != nil && len(o.Args) == 2 }
 
 // SampleDate returns a string from which f, which ParsesTimes, reads a date in a format. ok is
 // false if there is none, and then the native form does not take the format.
 func (f *Func) SampleDate(format string) (s string, ok bool) {
-	s, kind := f.format.sample(format)
+	s, kind := f.Time.format.sample(format)
 	return s, kind.IsTime()
 }

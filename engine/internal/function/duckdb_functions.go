@@ -313,7 +313,7 @@ var WeekTime = partial(strict("WEEK TIME", Overload{Args: []column.Type{column.S
 // weekReader returns a reader for which a week without a weekday is its first day, and a day of the
 // month comes before a week. It reads no string if the format mixes two ways to count.
 func weekReader(format string) (*dateReader, error) {
-	r, err := BuiltIn("STRPTIME").format.reader(format)
+	r, err := BuiltIn("STRPTIME").Time.format.reader(format)
 	if err != nil {
 		return nil, err
 	}

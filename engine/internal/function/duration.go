@@ -268,8 +268,8 @@ func timeFunctions() []*Func {
 		{Name: "ISOYEAR", Usage: "ISOYEAR(date)", Doc: "the year to which the ISO week belongs",
 			Overloads: ofDate(func(m dateTime) int64 { _, y := weekOf(m.days, weekMode(3)); return int64(y) })},
 		{Name: "MILLISECOND", Usage: "MILLISECOND(time)", Doc: "the milliseconds since the start of the minute", Overloads: partOfClock(func(t int64) int64 { return t % minute / 1000 })},
-		{Name: "EPOCH_US", LengthUnit: 1, Zone: OfInstant, Usage: "EPOCH_US(date)", Doc: "the microseconds since 1970-01-01, of a date in UTC", Overloads: ofInstant(dateTime.sinceEpoch)},
-		{Name: "EPOCH_NS", Zone: OfInstant, Usage: "EPOCH_NS(date)", Doc: "the nanoseconds since 1970-01-01, of a date in UTC", Overloads: overloads(try1(func(s string) (int64, error) {
+		{Name: "EPOCH_US", Time: TimeTraits{LengthUnit: 1, Zone: OfInstant}, Usage: "EPOCH_US(date)", Doc: "the microseconds since 1970-01-01, of a date in UTC", Overloads: ofInstant(dateTime.sinceEpoch)},
+		{Name: "EPOCH_NS", Time: TimeTraits{Zone: OfInstant}, Usage: "EPOCH_NS(date)", Doc: "the nanoseconds since 1970-01-01, of a date in UTC", Overloads: overloads(try1(func(s string) (int64, error) {
 			if t, ok := times.Parse(s, 0); ok && max(t.Sec, -t.Sec) < math.MaxInt64/int64(times.Second) {
 				return t.UTC().UnixNano(), nil
 			}
@@ -282,7 +282,7 @@ func timeFunctions() []*Func {
 	for _, units := range strings.Fields("years months weeks hours minutes seconds milliseconds microseconds") {
 		name := "TO_" + strings.ToUpper(units)
 		u, _ := times.IntervalUnit(units)
-		all = append(all, &Func{Name: name, Returns: column.Interval, Counts: u, Usage: name + "(n)", Doc: "the interval of n " + units, Overloads: overloads(text1(func(dst []byte, n float64) ([]byte, error) {
+		all = append(all, &Func{Name: name, Returns: column.Interval, Time: TimeTraits{Counts: u}, Usage: name + "(n)", Doc: "the interval of n " + units, Overloads: overloads(text1(func(dst []byte, n float64) ([]byte, error) {
 			iv, ok := u.Times(n)
 			return intervalText(dst, iv, ok)
 		}))})

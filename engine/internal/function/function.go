@@ -41,7 +41,7 @@ type Func struct {
 	// as described at KindOf.
 	Returns column.TextKind
 	kindOf  func(args []Known) (kind column.TextKind, oneForm bool)
-	// Shape is the type of a nested result, if it is always the same. Params is then not used.
+	// Shape is the type of a nested result, if it is always the same. It overrides List.Params.
 	Shape sqltype.Type
 	// Partial says that the result is NULL for some values. Functions of dates, JSON and lists need
 	// not say so. A test in package eval tries all functions, and fails for one that lacks this.
@@ -70,6 +70,25 @@ type Func struct {
 	// Equality says that a comparison is true just for equal values, so it can be the key of a join.
 	Equality bool
 
+	Time TimeTraits
+	JSON JSONTraits
+	List ListTraits
+
+	// native has the native forms of the overloads, and its onText leads back: see native.go.
+	native, onText *Func
+
+	// Strict is nil, or the variant that computes as PostgreSQL does. See strict.go. A function with
+	// strictError gets a variant that fails where it returns NULL itself.
+	Strict      *Func
+	strictError *strictError
+	// StrictInCasts says that only casts use Strict, and calls do not.
+	StrictInCasts bool
+	// Lenient is the inverse of Strict for such a function.
+	Lenient *Func
+}
+
+// TimeTraits describes a function of dates, times or intervals.
+type TimeTraits struct {
 	// Zone says what the function does with a TIMESTAMPTZ.
 	Zone ZoneUse
 	// KeepsInfinity says that a STRING result is infinity or -infinity if an argument is.
@@ -89,16 +108,20 @@ type Func struct {
 	Counts times.Interval
 	// WeekMode says that an optional second argument chooses how weeks are counted.
 	WeekMode   bool
-	readsClock bool            // it needs only the time of day of its argument
-	format     *formatLanguage // of a function that reads a string in a format
-	// native has the native forms of the overloads, and its onText leads back: see native.go.
-	native, onText *Func
+	readsClock bool            // the function needs only the time of day of its argument
+	format     *formatLanguage // nil unless the function reads a string in a format
+}
 
+// JSONTraits describes a function of JSON.
+type JSONTraits struct {
 	// Extracts says that f(json, path) returns the part at the path, and in which form.
 	Extracts Extraction
 	// NoPath says that the second argument of a function of JSON is not a path.
 	NoPath bool
+}
 
+// ListTraits describes a function of lists or maps.
+type ListTraits struct {
 	// Params has a letter for each argument of a function of ClassList: a list, a map, a string, or
 	// any x. Those after a blank are optional, and + repeats a letter. "" means one list.
 	Params string
@@ -108,15 +131,6 @@ type Func struct {
 	Aggregate string
 	// OnlySQL says that the arguments need the binder of SQL, as a lambda does.
 	OnlySQL bool
-
-	// Strict is nil, or the variant that computes as PostgreSQL does. See strict.go. A function with
-	// strictError gets a variant that fails where it returns NULL itself.
-	Strict      *Func
-	strictError *strictError
-	// StrictInCasts says that only casts use Strict, and calls do not.
-	StrictInCasts bool
-	// Lenient is the inverse of Strict for such a function.
-	Lenient *Func
 }
 
 // Period says how the first argument of a function gives a period of time.

@@ -12,19 +12,19 @@ import (
 const classJSON = "json"
 
 var jsonFunctions = []*Func{
-	{Name: "JSON_EXTRACT", Class: classJSON, Extracts: PartAsJSON, Usage: "JSON_EXTRACT(json, path) or json -> path", Doc: "the part of a JSON string at a path such as $.name.list[0], or a name alone; NULL if there is none",
+	{Name: "JSON_EXTRACT", Class: classJSON, JSON: JSONTraits{Extracts: PartAsJSON}, Usage: "JSON_EXTRACT(json, path) or json -> path", Doc: "the part of a JSON string at a path such as $.name.list[0], or a name alone; NULL if there is none",
 		Overloads: overloads(ofJSON(column.String, 0, func(out *vector.Vec, i int, part string) error { out.Str[i] = part; return nil }))},
-	{Name: "JSON_EXTRACT_STRING", Aliases: []string{"JSON_VALUE", "JSON_EXTRACT_SCALAR"}, Class: classJSON, Extracts: PartAsText, Usage: "JSON_EXTRACT_STRING(json, path) or json ->> path", Doc: "the same part, a string without its quotes, and null as NULL",
+	{Name: "JSON_EXTRACT_STRING", Aliases: []string{"JSON_VALUE", "JSON_EXTRACT_SCALAR"}, Class: classJSON, JSON: JSONTraits{Extracts: PartAsText}, Usage: "JSON_EXTRACT_STRING(json, path) or json ->> path", Doc: "the same part, a string without its quotes, and null as NULL",
 		Overloads: overloads(ofJSON(column.String, 0, jsonString))},
 	{Name: "JSON_ARRAY_LENGTH", Aliases: []string{"JSON_LENGTH"}, Class: classJSON, Usage: "JSON_ARRAY_LENGTH(json[, path])", Doc: "the number of members of an array or object",
 		Overloads: overloads(ofJSON(column.Int, 1, func(out *vector.Vec, i int, part string) error { out.Int[i] = jsontext.Len(part); return nil }))},
 	{Name: "JSON", Class: classJSON, Shape: sqltype.AnyJSON, Usage: "JSON(s)", Doc: "s as JSON without white space", Overloads: overloads(text1(compactJSON))},
-	{Name: "JSON_CONTAINS", Class: classJSON, NoPath: true, Usage: "JSON_CONTAINS(json, part)", Doc: "whether some value in json equals the JSON part, or has all its members or elements",
+	{Name: "JSON_CONTAINS", Class: classJSON, JSON: JSONTraits{NoPath: true}, Usage: "JSON_CONTAINS(json, part)", Doc: "whether some value in json equals the JSON part, or has all its members or elements",
 		Overloads: overloads(Overload{Args: []column.Type{column.String, column.String}, AsText: true, Result: column.Bool, Eval: jsonContains})},
 	{Name: "JSON_EXISTS", Class: classJSON, Usage: "JSON_EXISTS(json, path)", Doc: "whether there is a value at the path, even null",
 		Overloads: overloads(ofJSON(column.Bool, 0, func(out *vector.Vec, i int, _ string) error { out.Bool[i] = true; return nil }))},
 	{Name: "JSON_STRUCTURE", Class: classJSON, Shape: sqltype.AnyJSON, Usage: "JSON_STRUCTURE(json)", Doc: "the types in a value, as FROM_JSON takes them", Overloads: overloads(prepared(jsonStructure))},
-	{Name: "JSON_MERGE_PATCH", Class: classJSON, NoPath: true, Shape: sqltype.AnyJSON, Usage: "JSON_MERGE_PATCH(json, patch, ...)", Doc: "json with the members of each patch, at any depth; a null removes a member (RFC 7396)",
+	{Name: "JSON_MERGE_PATCH", Class: classJSON, JSON: JSONTraits{NoPath: true}, Shape: sqltype.AnyJSON, Usage: "JSON_MERGE_PATCH(json, patch, ...)", Doc: "json with the members of each patch, at any depth; a null removes a member (RFC 7396)",
 		Overloads: overloads(mergePatches)},
 	{Name: "JSON_PRETTY", Class: classJSON, Usage: "JSON_PRETTY(json)", Doc: "json with a line for each member and element, indented by four spaces",
 		Overloads: overloads(text1(prettyJSON))},
@@ -32,7 +32,7 @@ var jsonFunctions = []*Func{
 	{Name: "JSON_TYPE", Class: classJSON, Usage: "JSON_TYPE(json[, path])", Doc: "OBJECT, ARRAY, STRING, INTEGER, DOUBLE, BOOLEAN or NULL", Overloads: overloads(ofJSON(column.String, 1, jsonType))},
 	{Name: "JSON_VALID", Class: classJSON, Usage: "JSON_VALID(s)", Doc: "whether s is valid JSON",
 		Overloads: overloads(fn1(jsontext.Valid))},
-	{Name: "TO_JSON", Aliases: []string{"JSON_QUOTE"}, Class: classJSON, Zone: WritesOffset, Usage: "TO_JSON(x)", Doc: "x in JSON: a number, a string in double quotes, true, false, null, or a nested value as it is",
+	{Name: "TO_JSON", Aliases: []string{"JSON_QUOTE"}, Class: classJSON, Time: TimeTraits{Zone: WritesOffset}, Usage: "TO_JSON(x)", Doc: "x in JSON: a number, a string in double quotes, true, false, null, or a nested value as it is",
 		Overloads: overloads(toJSON(column.Bool), toJSON(column.Int), toJSON(column.Float), toJSON(column.String))},
 }
 

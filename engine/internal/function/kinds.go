@@ -246,11 +246,11 @@ func appendKey(dst []byte, s string, k sqltype.Kind, out *vector.Vec, i int) []b
 
 // TakesTimes reports whether f sees the instants of its arguments, and not their strings.
 func (f *Func) TakesTimes() bool {
-	return f.Class == classDate && f.format == nil || f.Name == "+" || f.Name == "-"
+	return f.Class == classDate && f.Time.format == nil || f.Name == "+" || f.Name == "-"
 }
 
 // ReadsClock reports whether f needs only the time of day of its argument.
-func (f *Func) ReadsClock() bool { return f.readsClock }
+func (f *Func) ReadsClock() bool { return f.Time.readsClock }
 
 // Known is what the binder knows of an argument. KindOf gets only those that are STRINGs.
 type Known struct {
@@ -264,8 +264,8 @@ func (f *Func) KindOf(args []Known) (kind column.TextKind, oneForm bool) {
 	if f.IsUser() {
 		return column.NoKind, false
 	}
-	if f.format != nil && len(args) == 2 { // the format decides: try it
-		_, kind := f.format.sample(args[1].Text)
+	if f.Time.format != nil && len(args) == 2 { // the format decides: try it
+		_, kind := f.Time.format.sample(args[1].Text)
 		return cmp.Or(kind, column.Timestamp), false
 	}
 	if f.Returns != column.NoKind {

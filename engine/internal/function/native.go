@@ -39,7 +39,7 @@ func nativeVariant(f *Func) *Func {
 			continue
 		}
 		native := *o.native
-		if f.SampleString != "" {
+		if f.Time.SampleString != "" {
 			native = byStrings(native)
 		}
 		os = append(os, native)

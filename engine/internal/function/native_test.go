@@ -56,7 +56,7 @@ func randomRow(r *rand.Rand, text, native *Overload) (row []column.Value) {
 func writeRandomDate(r *rand.Rand, f *Func, row []column.Value) bool {
 	_, ok := f.SampleDate(row[1].Str)
 	if ok && r.IntN(4) > 0 {
-		w, _ := f.format.writer(row[1].Str)
+		w, _ := f.Time.format.writer(row[1].Str)
 		row[0].Str = string(w.append(nil, ofEpoch(randomMicros(r))))
 	}
 	return ok

@@ -9,9 +9,9 @@ const classOperator = "operator"
 
 // operators has the operators in the order of SHOW FUNCTIONS. The unary minus has the name NEG.
 var operators = []*Func{
-	{Name: "+", Class: classOperator, kindOf: kindWhenMoved, Zone: KeepsZone, Slopes: always(1, 1), KeepsInfinity: true, Usage: "a + b", Doc: "sum, or a date and a number of days; an error beyond INT or FLOAT",
+	{Name: "+", Class: classOperator, kindOf: kindWhenMoved, Time: TimeTraits{Zone: KeepsZone, KeepsInfinity: true}, Slopes: always(1, 1), Usage: "a + b", Doc: "sum, or a date and a number of days; an error beyond INT or FLOAT",
 		WidthOfFirst: 2, Overloads: overloads(intOp(kernel.AddInts, addInt), floatOp(kernel.AddFloats), datePlusDays, daysPlusDate)},
-	{Name: "-", Class: classOperator, kindOf: kindWhenMoved, Zone: KeepsZone, Slopes: always(1, -1), KeepsInfinity: true, Usage: "a - b", Doc: "difference, the days between two dates, the interval between two times, or a date n days earlier; an error beyond INT or FLOAT",
+	{Name: "-", Class: classOperator, kindOf: kindWhenMoved, Time: TimeTraits{Zone: KeepsZone, KeepsInfinity: true}, Slopes: always(1, -1), Usage: "a - b", Doc: "difference, the days between two dates, the interval between two times, or a date n days earlier; an error beyond INT or FLOAT",
 		WidthOfFirst: 2, Overloads: overloads(intOp(kernel.SubInts, subInt), floatOp(kernel.SubFloats), try2(dateMinus), dateMinusDays)},
 	{Name: "*", Class: classOperator, Usage: "a * b", Doc: "product; an error beyond INT or FLOAT",
 		WidthOfFirst: 2, Overloads: overloads(intOp(kernel.MulInts, mulInt), floatOp(kernel.MulFloats))},

@@ -26,7 +26,8 @@ var (
 	// MoveInZone takes an instant, months, days and a zone. It returns the instant at which clocks
 	// there show the same time so much later.
 	MoveInZone = &Func{Name: "MOVED IN ZONE", Class: classDate, Returns: column.Timestamp,
-		KeepsInfinity: true, Usage: "MOVED IN ZONE(time, months, days, zone)", Overloads: overloads(moveInZone())}
+		Time: TimeTraits{KeepsInfinity: true}, Usage: "MOVED IN ZONE(time, months, days, zone)",
+		Overloads: overloads(moveInZone())}
 
 	// ZoneInCodes and ZoneInPatterns take a format of STRFTIME or TO_CHAR, the microseconds of an
 	// instant, and a zone. They return the format with plain text for the zone and its offset.
@@ -161,10 +162,10 @@ func (f *Func) ZoneInFormat() *Func {
 
 // ReadsZone reports whether f parses times in a format, and this one has an offset or a zone.
 func (f *Func) ReadsZone(format string) bool {
-	if f.format == nil {
+	if f.Time.format == nil {
 		return false
 	}
-	r, err := f.format.reader(format)
+	r, err := f.Time.format.reader(format)
 	for i := 0; err == nil && i < len(r.steps); i++ {
 		if step := r.steps[i]; step.kind == codeStep && (step.code == cZone || step.code == cZoneName) {
 			return true

@@ -58,7 +58,7 @@ var all, byName = index(classes)
 // names.
 func init() {
 	for _, f := range slices.Concat(all, slices.Concat(internal...)) {
-		if f.KeepsInfinity {
+		if f.Time.KeepsInfinity {
 			keepInfinity(f)
 		}
 		if f.strictError != nil {

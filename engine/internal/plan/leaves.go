@@ -239,11 +239,11 @@ func pathCall(e Expr) (x Expr, path jsontext.Path, asJSON, ok bool) {
 		return x, path, t.IsNested(), true
 	}
 	c, ok := e.(*Call)
-	if !ok || c.Func.Extracts == function.NoPart || !constAt(c, 1).Valid {
+	if !ok || c.Func.JSON.Extracts == function.NoPart || !constAt(c, 1).Valid {
 		return nil, nil, false, false
 	}
 	path, err := jsontext.ParsePath(constAt(c, 1).Str)
-	return c.Args[0], path, c.Func.Extracts == function.PartAsJSON, err == nil
+	return c.Args[0], path, c.Func.JSON.Extracts == function.PartAsJSON, err == nil
 }
 
 // placeOf returns the column and the path in it whose JSON text e is.

@@ -71,11 +71,11 @@ func applyList(f *function.Func, args []Expr) (Expr, error) {
 
 // byFields returns the call of a function that has no rule of its own.
 func (c *listCall) byFields() Expr {
-	if c.f.Aggregate != "" {
-		return c.aggregate(c.f.Aggregate, nil)
+	if c.f.List.Aggregate != "" {
+		return c.aggregate(c.f.List.Aggregate, nil)
 	}
 	var t sqltype.Type
-	if c.f.KeepsElements {
+	if c.f.List.KeepsElements {
 		t = c.listType(0)
 		for i := 1; i < len(c.args); i++ {
 			t = sqltype.Merge(t, c.listType(i))
@@ -203,7 +203,7 @@ func (c *listCall) ofEntries(elem sqltype.Type) Expr {
 
 // checkArgs compares the arguments with the Params of the function.
 func (c *listCall) checkArgs() {
-	letters, repeats := strings.CutSuffix(cmp.Or(c.f.Params, "l"), "+")
+	letters, repeats := strings.CutSuffix(cmp.Or(c.f.List.Params, "l"), "+")
 	needed, optional, _ := strings.Cut(letters, " ")
 	if letters = needed + optional; len(c.args) < len(needed) || len(c.args) > len(letters) && !repeats {
 		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s does not take %s: %s", c.f.Name, Plural(int64(len(c.args)), "argument"), c.f.Usage))

@@ -48,7 +48,7 @@ func aroundInfinities(c *Call) Expr {
 	if !isTime {
 		return firstOf(fast, caseOf(When{Or(isRare...), &rare}))
 	}
-	if !c.Func.KeepsInfinity || len(odd) > 1 || !result.Whole() {
+	if !c.Func.Time.KeepsInfinity || len(odd) > 1 || !result.Whole() {
 		return nil
 	}
 	return result.withInfinitiesOf(odd[0], present)

@@ -80,7 +80,7 @@ func (n *nativeCall) convertArg(i int) bool {
 		return ok
 	}
 	if !isTime && x.Type() == column.String {
-		n.row[i] = column.StringValue(n.text.Func.SampleString)
+		n.row[i] = column.StringValue(n.text.Func.Time.SampleString)
 		return n.row[i].Str != "" && isRepeatable(x)
 	}
 	if !isTime {
@@ -139,7 +139,7 @@ func (n *nativeCall) instants(clock bool) Expr {
 		}
 	}
 	t := scaled{Scale: n.bounds(), n: n.native}
-	if unit := n.text.Args[0]; n.text.Func.Truncates == function.ByUnit && isVariable(unit) {
+	if unit := n.text.Args[0]; n.text.Func.Time.Truncates == function.ByUnit && isVariable(unit) {
 		t.Scale = &times.Scale{Unit: t.Unit, Lo: t.Lo, Hi: t.Hi, Forms: []times.Form{times.Date, times.Computed}}
 		t.code = mustCall(function.UnitHasClock, silent(unit))
 	} else if !clock {
@@ -198,7 +198,7 @@ func makesTimes(e Expr) bool {
 func hasVariableStrings(c *Call) bool {
 	f, _ := c.Func.OnText(c.Overload)
 	varies := func(x Expr) bool { return x.Type() == column.String && isVariable(x) }
-	return f != nil && f.SampleString != "" && slices.ContainsFunc(c.Args, varies)
+	return f != nil && f.Time.SampleString != "" && slices.ContainsFunc(c.Args, varies)
 }
 
 // ConvertsTimes reports whether c parses or formats a time or an interval in each row.

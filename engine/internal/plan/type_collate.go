@@ -47,7 +47,7 @@ func applyToKinds(f *function.Func, args []Expr) (Expr, error) {
 			return nil, err
 		}
 		return NewCallOf(f, args...)
-	case f.OnlySQL:
+	case f.List.OnlySQL:
 		return nil, fmt.Errorf("%s works only in SQL", f.Name)
 	case f.Class == "json":
 		return applyJSON(f, args)

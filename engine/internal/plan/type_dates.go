@@ -54,7 +54,7 @@ func AsDate(e Expr) Expr {
 
 // applyToTimes is Apply for a function that TakesTimes.
 func applyToTimes(f *function.Func, args []Expr) (Expr, error) {
-	if len(args) == 3 && (f.Truncates == function.ByUnit || f.Truncates == function.ByWidth && isZone(args[2])) {
+	if len(args) == 3 && (f.Time.Truncates == function.ByUnit || f.Time.Truncates == function.ByWidth && isZone(args[2])) {
 		return startInZone(f, args[0], args[1], args[2])
 	}
 	local := slices.ContainsFunc(args, func(e Expr) bool { return KindOf(e).Local })
@@ -110,7 +110,7 @@ func startInZone(f *function.Func, width, x, zone Expr) (_ Expr, err error) {
 		start = apply("CONVERT_TZ", start, zone, text("UTC"))
 		return start, err
 	}
-	if f.Truncates == function.ByUnit {
+	if f.Time.Truncates == function.ByUnit {
 		width = text("1 " + width.(*Const).Value.Str)
 	}
 	start = apply("TIME_BUCKET", width, x, apply("CONVERT_TZ", text("2000-01-03"), zone, text("UTC")))

@@ -23,13 +23,13 @@ func applyToLengths(f *function.Func, args []Expr) Expr {
 	switch name := f.Name; {
 	case len(args) == 1:
 		return ofLength(f, x)
-	case f.Direction != 0:
+	case f.Time.Direction != 0:
 		if c, ok := y.(*Const); ok && len(args) == 3 && IsLength(x) && !isMySQLTime(x) {
 			y = IntervalOf(args[1], c.Value.Str)
 		} else if len(args) == 3 || !IsLength(y) {
 			return nil
 		}
-		return addLengths(f.Direction < 0, x, y)
+		return addLengths(f.Time.Direction < 0, x, y)
 	case len(args) > 2:
 	case name == "+" || name == "-":
 		return addLengths(name == "-", x, y)
@@ -42,11 +42,11 @@ func applyToLengths(f *function.Func, args []Expr) Expr {
 	case name == "/" && isInterval(x) && !KindOf(x).Days && AsNumber(y).Type() != column.String:
 		return multiple(x, operator("/", integer(1), AsNumber(y)))
 	case x.Type() != column.String:
-	case f.Truncates == function.ByUnit && isInterval(y):
+	case f.Time.Truncates == function.ByUnit && isInterval(y):
 		return TypedCall(function.TruncateInterval, sqltype.Interval.Type(), x, y)
-	case KindOf(y).Of == column.Time && f.Truncates != function.NoPeriod:
+	case KindOf(y).Of == column.Time && f.Time.Truncates != function.NoPeriod:
 		width := LengthOf(x)
-		if c, ok := x.(*Const); ok && f.Truncates == function.ByUnit {
+		if c, ok := x.(*Const); ok && f.Time.Truncates == function.ByUnit {
 			width = integer(int64(function.FixedUnit(c.Value.Str) / times.Micro))
 		}
 		return Clock(operator("*", operator("DIV", LengthOf(y), width), width))
@@ -63,7 +63,7 @@ func isInterval(e Expr) bool { return KindOf(e).Of == column.Interval }
 // read its text, as in MySQL.
 func isMySQLTime(e Expr) bool {
 	c, ok := e.(*Call)
-	return ok && c.Func.LongTime
+	return ok && c.Func.Time.LongTime
 }
 
 // IntervalPart returns a part of an interval or a time of day, as function.IntervalPart names it.
@@ -126,9 +126,9 @@ func ofLength(f *function.Func, x Expr) Expr {
 		x = AsInterval(x)
 	}
 	switch name := f.Name; {
-	case !IsLength(x), isMySQLTime(x) && f.Class == "date" && f.LengthUnit%1e6 == 0:
-	case f.LengthUnit != 0:
-		return operator("DIV", LengthOf(x), integer(f.LengthUnit))
+	case !IsLength(x), isMySQLTime(x) && f.Class == "date" && f.Time.LengthUnit%1e6 == 0:
+	case f.Time.LengthUnit != 0:
+		return operator("DIV", LengthOf(x), integer(f.Time.LengthUnit))
 	case name == "EPOCH_NS":
 		return operator("*", LengthOf(x), integer(1000))
 	case !isInterval(x):
@@ -241,7 +241,7 @@ func inOneUnit(e Expr) (n Expr, unit string) {
 	if !ok || len(c.Args) == 0 {
 		return nil, ""
 	}
-	iv, factor := c.Func.Counts, c.Args[len(c.Args)-1]
+	iv, factor := c.Func.Time.Counts, c.Args[len(c.Args)-1]
 	if c.Func == function.ScaleInterval {
 		iv, ok = times.ParseInterval(constAt(c, 0).Str)
 	}

@@ -25,7 +25,7 @@ func AsJSON(x Expr) Expr {
 
 func isExtract(x Expr) bool {
 	c, ok := x.(*Call)
-	return ok && c.Func.Extracts == function.PartAsJSON
+	return ok && c.Func.JSON.Extracts == function.PartAsJSON
 }
 
 // ToJSON returns x as JSON text, which is null for NULL. A nested value is not quoted again.
@@ -228,13 +228,13 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 	}
 	args = x.(*Call).Args
 	path := ""
-	if len(args) == 2 && !f.NoPath {
+	if len(args) == 2 && !f.JSON.NoPath {
 		path = constAt(x.(*Call), 1).Str
 	}
 	switch _, _, wildcard := function.CutWildcard(path); {
-	case wildcard != 0 && f.Extracts != function.NoPart:
+	case wildcard != 0 && f.JSON.Extracts != function.NoPart:
 		all := TypedCall(function.AllMatches, sqltype.ListOf(sqltype.AnyJSON), args...)
-		if f.Extracts == function.PartAsJSON {
+		if f.JSON.Extracts == function.PartAsJSON {
 			return all, nil
 		}
 		return ConvertNested(all, sqltype.ListOf(stringType))
@@ -250,7 +250,7 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 		return ToJSON(args[0]), nil
 	case f.HasShape():
 		return WithKind(x, f.Shape.Kind), nil
-	case f.Extracts == function.PartAsJSON && KindOf(args[0]).IsNested(): // parts of plain strings compare as text
+	case f.JSON.Extracts == function.PartAsJSON && KindOf(args[0]).IsNested(): // parts of plain strings compare as text
 		return WithKind(x, sqltype.AnyJSON.InDomainOf(kindOf(args[0]))), nil
 	}
 	return x, nil

@@ -28,7 +28,7 @@ func withSubtype(x Expr, f *function.Func, args []Expr) Expr {
 		k.Sub = commonKind(args[min(f.Conditions, len(args)):]).Sub
 	case slices.Contains(keepBytes, f.Name) && has(sqltype.Blob):
 		k.Sub = sqltype.Blob
-	case f.Zone == function.KeepsZone:
+	case f.Time.Zone == function.KeepsZone:
 		return WithZoneOf(x, args...)
 	}
 	if own := k.Sub.Type(); k == kindOf(x) || own.Storage != x.Type() || own.Of != k.Of {
