@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
@@ -283,12 +284,12 @@ func (d planDecoder) aggregate() plan.Node {
 	return a
 }
 
-// agg reads an aggregate, or with onlyOver one of function.Windows.
+// agg reads an aggregate, or with onlyOver one of aggregate.Windows.
 func (d planDecoder) agg(fields []column.Field, onlyOver bool) plan.Agg {
 	name := d.shared()
 	f, ok := function.LookupAggregate(name)
 	if onlyOver {
-		f = function.LookupWindow(strings.TrimSuffix(name, ownOrder))
+		f = aggregate.LookupWindow(strings.TrimSuffix(name, ownOrder))
 		ok = f != nil
 	}
 	if !ok {

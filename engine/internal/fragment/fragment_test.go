@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -269,12 +270,12 @@ func TestBadPlansAreRefused(t *testing.T) {
 		{"column 7 of 4", &plan.Scan{Table: storedT, Cols: []int{7}}},
 		{"chunk 5 of 4", &plan.Scan{Table: storedT, Chunks: []int{5}}},
 		{"length of a run of chunks", &plan.Scan{Table: storedT, Chunks: []int{3, 4}}},
-		{"SUM takes numbers, but c is STRING", agg(plan.Agg{Func: function.Sum, Args: []plan.Expr{col(2, column.String)}})},
-		{"argument 0 of SUM(c) is of type BOOL", agg(plan.Agg{Func: function.Sum, Args: []plan.Expr{yes}})},
-		{"CORR takes 2 arguments, not 0", agg(plan.Agg{Func: function.Corr})},
-		{`aggregate "UNHEARD_OF": its program has not registered it`, agg(plan.Agg{Func: &function.Aggregate{Name: "UNHEARD_OF"}})},
-		{"a number from 0 to 1", agg(plan.Agg{Func: function.Quantile, Param: 2, Args: []plan.Expr{col(0, column.Int)}})},
-		{"from 1 to", agg(plan.Agg{Func: function.Largest, Args: []plan.Expr{col(0, column.Int)}})},
+		{"SUM takes numbers, but c is STRING", agg(plan.Agg{Func: aggregate.Sum, Args: []plan.Expr{col(2, column.String)}})},
+		{"argument 0 of SUM(c) is of type BOOL", agg(plan.Agg{Func: aggregate.Sum, Args: []plan.Expr{yes}})},
+		{"CORR takes 2 arguments, not 0", agg(plan.Agg{Func: aggregate.Corr})},
+		{`aggregate "UNHEARD_OF": its program has not registered it`, agg(plan.Agg{Func: &aggregate.Func{Name: "UNHEARD_OF"}})},
+		{"a number from 0 to 1", agg(plan.Agg{Func: aggregate.Quantile, Param: 2, Args: []plan.Expr{col(0, column.Int)}})},
+		{"from 1 to", agg(plan.Agg{Func: aggregate.Largest, Args: []plan.Expr{col(0, column.Int)}})},
 		{"a union of nothing", &plan.Union{}},
 		{"other types than the first", &plan.Union{Ins: []plan.Node{scan(storedT), &plan.Values{}}}},
 		{"a sort without keys", &plan.Sort{Input: scan(storedT), Limit: -1}},

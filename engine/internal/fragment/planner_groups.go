@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -59,13 +59,13 @@ const trialRows = 1 << 13
 func (p *planner) groupFirstRows(n *plan.Aggregate, in pending, rows float64) (found, tried float64) {
 	groups := &plan.Aggregate{
 		Input: &plan.Limit{Input: in.node, Limit: trialRows}, Keys: n.Keys,
-		Aggs: []plan.Agg{{Func: function.Count, T: column.Int}}, Names: append(slices.Clip(n.Names[:len(n.Keys)]), "rows"),
+		Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: append(slices.Clip(n.Names[:len(n.Keys)]), "rows"),
 	}
 	if p.opt.Read == nil || !startsQuickly(in.node) || !isRepeatable(groups) || !p.prefer(rows >= minMeasuredRows/2) {
 		return 0, 0
 	}
 	in.node = &plan.Aggregate{Input: groups, Names: []string{"groups", "rows"}, Aggs: []plan.Agg{
-		{Func: function.Count, T: column.Int}, {Func: function.Sum, Args: plan.ColumnsOf(groups)[len(n.Keys):], T: column.Int},
+		{Func: aggregate.Count, T: column.Int}, {Func: aggregate.Sum, Args: plan.ColumnsOf(groups)[len(n.Keys):], T: column.Int},
 	}}
 	for _, row := range p.read(in) {
 		found, tried = found+float64(row[0].Int), tried+float64(row[1].Int)

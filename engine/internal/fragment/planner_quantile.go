@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -27,7 +27,7 @@ func onlyQuantilesGrow(n *plan.Aggregate) bool {
 	return slices.ContainsFunc(n.Aggs, isQuantile) && !slices.ContainsFunc(n.Aggs, other)
 }
 
-func isQuantile(g plan.Agg) bool { return g.Func == function.Quantile }
+func isQuantile(g plan.Agg) bool { return g.Func == aggregate.Quantile }
 
 // selectsQuantiles reports whether hot keys of n could be left on the nodes of in.
 func (p *planner) selectsQuantiles(n *plan.Aggregate, in pending) bool {
@@ -57,7 +57,7 @@ func (p *planner) withHotQuantiles(n *plan.Aggregate, in pending) pending {
 			for k, key := range hot {
 				value.Whens = append(value.Whens, plan.When{Cond: plan.HasValues(cols[:len(n.Keys)], key), Then: &plan.Const{Value: quantiles[k][i]}})
 			}
-			others.Aggs[i], cols[len(n.Keys)+i] = plan.Agg{Func: function.Count, T: column.Int}, value
+			others.Aggs[i], cols[len(n.Keys)+i] = plan.Agg{Func: aggregate.Count, T: column.Int}, value
 		}
 	}
 	result := &plan.Project{Exprs: cols, Names: n.Names}
@@ -123,7 +123,7 @@ func (p *planner) quantilesOf(n *plan.Aggregate, in pending, key []column.Value)
 			return nil, false
 		}
 		for i, at := range positions {
-			results[i] = column.FloatValue(function.Interpolate(byRank[int64(at)], byRank[int64(math.Ceil(at))], at-math.Floor(at)))
+			results[i] = column.FloatValue(aggregate.Interpolate(byRank[int64(at)], byRank[int64(math.Ceil(at))], at-math.Floor(at)))
 		}
 	}
 	return results, true
@@ -207,7 +207,7 @@ func (p *planner) countEach(f pending, conds []plan.Expr) []int64 {
 	}
 	n := &plan.Aggregate{}
 	for _, c := range conds {
-		n.Aggs = append(n.Aggs, plan.Agg{Func: function.Sum, Args: []plan.Expr{plan.Convert(c, column.Int)}, T: column.Int})
+		n.Aggs = append(n.Aggs, plan.Agg{Func: aggregate.Sum, Args: []plan.Expr{plan.Convert(c, column.Int)}, T: column.Int})
 		n.Names = append(n.Names, c.String())
 	}
 	byNode := p.read(again(f).with(n))

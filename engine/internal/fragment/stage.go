@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -174,7 +174,7 @@ func (d planDecoder) bounds() *plan.Exchange {
 func (d planDecoder) exchange() *plan.Exchange {
 	n := d.bounds()
 	for range n.Schema {
-		n.Summands = append(n.Summands, function.Summands{Scale: d.Count(math.MaxInt32), Largest: math.Float64frombits(d.Uint64()), Signed: d.Flag()})
+		n.Summands = append(n.Summands, aggregate.Summands{Scale: d.Count(math.MaxInt32), Largest: math.Float64frombits(d.Uint64()), Signed: d.Flag()})
 	}
 	n.Stage, n.All, n.Ordered, n.Again = d.Count(math.MaxInt32), d.Flag(), d.Flag(), d.Flag()
 	if d.nodes == 0 {

@@ -1,7 +1,7 @@
 package fragment
 
 import (
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -55,7 +55,7 @@ func (d planDecoder) window() plan.Node {
 		}
 		if err := c.Check(n.Order); err != nil {
 			d.Fail(err)
-		} else if n.Positions && (c.Func != function.RowNumber || n.Calls != nil) {
+		} else if n.Positions && (c.Func != aggregate.RowNumber || n.Calls != nil) {
 			d.Failf("positions as %s", c.Func.Name)
 		} else if n.Top != 0 && !c.Func.Position {
 			d.Failf("the first rows for %s", c.Func.Name)

@@ -15,8 +15,6 @@ var (
 	twoFloats = []column.Type{column.Float, column.Float}
 )
 
-var errFloatOverflow = sqlstate.New(sqlstate.NumericValueOutOfRange, "FLOAT overflow")
-
 func intOverflow(format string, args ...any) error {
 	return sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "INT overflow: "+format, args...)
 }
@@ -26,7 +24,7 @@ func finite(f float64) bool { return math.Abs(f) <= math.MaxFloat64 }
 // float returns r as a FLOAT result, or an error if r is infinite or not a number.
 func float(r float64) (float64, error) {
 	if !finite(r) {
-		return 0, errFloatOverflow
+		return 0, vector.ErrFloatOverflow
 	}
 	return r, nil
 }
@@ -88,7 +86,7 @@ func checkFinite(out *vector.Vec) error {
 	for i, f := range out.Float {
 		if !finite(f) {
 			if !out.IsNull(i) {
-				return errFloatOverflow
+				return vector.ErrFloatOverflow
 			}
 			out.Float[i] = 0
 		}

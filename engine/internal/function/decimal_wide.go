@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -214,7 +215,7 @@ func loadNumbers(buf []decimal.Number, v, out *vector.Vec) []decimal.Number {
 	default:
 		for i, s := range v.Strings()[:len(read)] {
 			read[i] = decimal.OfKey(s)
-			if IsRoundedSum(s) && !out.IsNull(i) {
+			if aggregate.IsRoundedSum(s) && !out.IsNull(i) {
 				out.Lost = append(out.Lost, int32(i))
 			}
 		}
@@ -264,7 +265,7 @@ func pack(xs []decimal.Number, out *vector.Vec) error {
 	b := make([]byte, 0, len(xs)*decimal.PackedSize)
 	for _, x := range xs {
 		if !x.ExponentWithin(maxMagnitude) {
-			return errFloatOverflow
+			return vector.ErrFloatOverflow
 		}
 		b = x.AppendPacked(b)
 	}
@@ -276,7 +277,7 @@ func wideKey(xs []decimal.Number, _ []*vector.Vec, out *vector.Vec) error {
 	b := make([]byte, 0, len(xs)*decimal.KeySize)
 	for _, x := range xs {
 		if !x.ExponentWithin(200) && !finite(x.Nearest()) { // a result may have to become a FLOAT
-			return errFloatOverflow
+			return vector.ErrFloatOverflow
 		}
 		b = x.AppendKey(b)
 	}
@@ -335,29 +336,10 @@ func wideText(xs []decimal.Number, args []*vector.Vec, out *vector.Vec) error {
 			return xs[i].AppendFixed(dst, scale), nil
 		}
 		if scale == AsFloat {
-			return appendAsFloat(dst, xs[i]), nil
+			return nested.AppendAsFloat(dst, xs[i]), nil
 		}
 		return xs[i].Append(dst), nil
 	})
-}
-
-// appendAsFloat appends n as a FLOAT is written if one holds it, and else all its digits.
-func appendAsFloat(dst []byte, n decimal.Number) []byte {
-	all := n.Append(dst)
-	text, lead := all[len(dst):], 0
-	for lead < len(text) && text[lead] <= '0' { // the sign, zeros and the point
-		lead++
-	}
-	switch digits := len(text) - lead; { // one of them may be the point
-	case digits > 18:
-		return all
-	case digits <= 15 && lead <= len("0.0000"): // a FLOAT has the same digits, and no exponent
-		return decimal.Pad(all, len(dst), 1)
-	}
-	if x, exact := n.Float64(); exact && math.Abs(x) < maxPlain {
-		return column.AppendFloat(all[:len(dst)], x)
-	}
-	return all
 }
 
 func wideOfText() Kernel {
@@ -395,9 +377,6 @@ func ParseNumber(s string) (n decimal.Number, exact, ok bool) {
 	}
 	return n, exact, ok
 }
-
-// maxPlain is the least FLOAT that is written with an exponent.
-const maxPlain = 1e17
 
 // NumberOf returns the number that a BOOL, an INT or a FLOAT stands for.
 func NumberOf(v column.Value) decimal.Number {

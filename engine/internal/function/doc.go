@@ -16,8 +16,5 @@
 // text1, keep scratch memory with prepared, and compile formats through a formatCache. Clone any
 // argument that you keep, because its memory is reused.
 //
-// The aggregates are in one table, too, in aggregate.go. To add one, add an entry whose New returns
-// a [State], which adds rows, merges with other states and is serialized between nodes. The
-// aggregate then works everywhere. The common aggregates have no State: package exec/group computes
-// them on encoded columns.
+// The aggregates are in package function/aggregate.
 package function

@@ -198,7 +198,7 @@ func pathParts(dst []byte, s, separator string) ([]byte, error) {
 	for name := range strings.FieldsFuncSeq(s, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
 		dst = append(jsontext.AppendBytes(dst, name), ',')
 	}
-	return closeList(dst), nil
+	return jsontext.CloseList(dst), nil
 }
 
 // joinPaths returns the shortest path for b within a. The scheme and the host of a URL stay.
@@ -305,7 +305,7 @@ var WeekTime = partial(strict("WEEK TIME", Overload{Args: []column.Type{column.S
 			if err != nil {
 				return errAbsent
 			}
-			return setText(out, i, text)
+			return out.SetText(i, text)
 		})
 	}
 }}))

@@ -101,8 +101,8 @@ func (p *patcher) merge(dst []byte, value, patch string, depth int) (_ []byte, e
 		dst = append(dst, ',')
 	}
 	p.members = p.members[:below]
-	if len(dst) > maxString {
-		return nil, errTooLong
+	if len(dst) > vector.MaxString {
+		return nil, vector.ErrTooLong
 	}
 	if dst[len(dst)-1] == ',' {
 		dst = dst[:len(dst)-1]

@@ -1,6 +1,9 @@
 package function
 
-import "github.com/eau2db/eau2/internal/jsontext"
+import (
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
 
 // prettyJSON appends s with a line for each member and element, indented by four spaces a level.
 func prettyJSON(dst []byte, s string) ([]byte, error) {
@@ -33,8 +36,8 @@ func prettyJSON(dst []byte, s string) ([]byte, error) {
 			end := jsontext.StringEnd(s, i)
 			dst, i = append(dst, s[i+1:end]...), end-1
 		}
-		if len(dst) > maxString {
-			return nil, errTooLong
+		if len(dst) > vector.MaxString {
+			return nil, vector.ErrTooLong
 		}
 	}
 	return dst, nil

@@ -67,8 +67,8 @@ func (q *pathQuery) all(out *vector.Vec, row int) error {
 			array = append(array, ", "...)
 		}
 		array = append(array, item...)
-		if len(array) > maxString {
-			return errTooLong
+		if len(array) > vector.MaxString {
+			return vector.ErrTooLong
 		}
 	}
 	out.SetTail(row, append(array, ']'))

@@ -7,11 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqlstate"
 )
-
-// maxString is the length of the longest string that a function may return.
-const maxString = 16 << 20
 
 // errNull is the error of a row whose result is NULL because the function cannot take its value.
 // The statement warns of that.
@@ -19,9 +15,6 @@ var errNull = errors.New("NULL")
 
 // errAbsent is the error of a row for which NULL is the answer, as for a pattern without a match.
 var errAbsent = errors.New("absent")
-
-// errTooLong is the error of a string that would be longer than maxString.
-var errTooLong = sqlstate.New(sqlstate.ProgramLimitExceeded, "the result would be longer than 16 MiB")
 
 // value is one of the Go types of the four SQL types.
 type value interface {
@@ -191,8 +184,8 @@ func eachString(out *vector.Vec, f func(dst []byte, i int) ([]byte, error)) erro
 		}
 		made += len(b)
 		if made >= takenAtOnce {
-			if len(b) > maxString {
-				return errTooLong
+			if len(b) > vector.MaxString {
+				return vector.ErrTooLong
 			}
 			if err := out.Take(made); err != nil {
 				return err

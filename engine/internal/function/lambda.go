@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/shapes"
@@ -59,7 +60,7 @@ type lambda struct {
 	order, kept []int32 // scratch
 	words       []uint64
 	sums        vector.Vec
-	aggregate   *Aggregate
+	aggregate   *aggregate.Func
 	stateArgs   []*vector.Vec
 	others      nested.Lists // of makeMap
 	otherMaker  nested.Maker

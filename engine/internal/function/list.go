@@ -34,14 +34,6 @@ var (
 	RegexpStruct, RegexpStructs = withKind("REGEXP GROUPS", regexpGroups(false, false)), withKind("ALL REGEXP GROUPS", regexpGroups(true, false))
 )
 
-// Collect is LIST(x) for a group. Its arguments are a BOOL, which is NULL in the rows to leave out,
-// and x. Its separator is what its text has between elements. For CollectJSON, x is a JSON text.
-var Collect, CollectJSON = collecting("COLLECT LIST"), collecting("COLLECT JSON")
-
-func collecting(name string) *Aggregate {
-	return &Aggregate{Name: name, Usage: "LIST(x)", Args: 2, Types: asText, Ordered: true, Joins: true}
-}
-
 // CollectedComma is the separator of LIST(x).
 const CollectedComma = ", "
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -14,7 +15,7 @@ import (
 func aggregateElements(result column.Type) Overload {
 	return withLambda(result, func(l *lambda) error {
 		name := l.args[LambdaParams].Text(0)
-		if l.aggregate = aggregateByName[name]; l.aggregate == nil || !l.aggregate.OfElements() {
+		if l.aggregate = aggregate.BuiltIn(name); l.aggregate == nil || !l.aggregate.OfElements() {
 			return fmt.Errorf("no aggregate is called %s", name)
 		}
 		return l.foldGroups(func() error {
@@ -36,7 +37,7 @@ func aggregateElements(result column.Type) Overload {
 
 func aggregateWithState(l *lambda, s span) error {
 	state, empty := l.aggregate.NewState(l.args[LambdaParams+1].Float[0], ""), true
-	var summands Summands
+	var summands aggregate.Summands
 	for i := s.lo; i < s.hi; i++ {
 		if l.values.IsNull(i) {
 			continue
@@ -53,7 +54,7 @@ func aggregateWithState(l *lambda, s span) error {
 	if empty && !l.aggregate.Counts {
 		return errAbsent
 	}
-	if l.aggregate == Sum && l.out.Type == column.Float {
+	if l.aggregate == aggregate.Sum && l.out.Type == column.Float {
 		return summands.Result(state, l.out, s.row)
 	}
 	return state.Result(l.out, s.row)
@@ -66,7 +67,7 @@ func (l *lambda) aggregateNumbers() bool {
 	switch {
 	case l.elements == 0 || v.Null != nil && slices.Contains(v.Null, true):
 		return false
-	case f == Count && l.out.Type == column.Int:
+	case f == aggregate.Count && l.out.Type == column.Int:
 		for _, s := range l.spans {
 			l.out.Int[s.row] = int64(s.hi - s.lo)
 		}
@@ -75,29 +76,29 @@ func (l *lambda) aggregateNumbers() bool {
 		extremes(l.out.Int, v.Int, l.spans, f.Extreme)
 	case v.Type == column.Float && l.out.Type == column.Float && f.Extreme != 0:
 		extremes(l.out.Float, v.Float, l.spans, f.Extreme)
-	case v.Type == column.Int && l.out.Type == column.Int && f == Sum:
+	case v.Type == column.Int && l.out.Type == column.Int && f == aggregate.Sum:
 		if !l.sumInts() {
 			return false
 		}
-	case v.Type == column.Float && l.out.Type == column.Float && (f == Sum || f == Avg):
-		if !l.sumFloats(f == Avg) {
+	case v.Type == column.Float && l.out.Type == column.Float && (f == aggregate.Sum || f == aggregate.Avg):
+		if !l.sumFloats(f == aggregate.Avg) {
 			return false
 		}
-	case v.Type == column.Int && l.out.Type == column.Float && f == Avg:
+	case v.Type == column.Int && l.out.Type == column.Float && f == aggregate.Avg:
 		if !l.averageInts() {
 			return false
 		}
-	case l.out.Type == column.String && f == WideSum:
+	case l.out.Type == column.String && f == aggregate.WideSum:
 		l.sumNumbers()
-	case v.Type == column.Int && f == Quantile:
+	case v.Type == column.Int && f == aggregate.Quantile:
 		quantiles(l, v.Int)
-	case v.Type == column.Float && f == Quantile:
+	case v.Type == column.Float && f == aggregate.Quantile:
 		quantiles(l, v.Float)
-	case v.Type == column.Float && f == Product:
+	case v.Type == column.Float && f == aggregate.Product:
 		if !l.multiplyFloats() {
 			return false
 		}
-	case v.Type != column.Bool && (f == VarPop || f == VarSamp || f == StddevPop || f == StddevSamp):
+	case v.Type != column.Bool && (f == aggregate.VarPop || f == aggregate.VarSamp || f == aggregate.StddevPop || f == aggregate.StddevSamp):
 		return v.Type == column.Int && deviations(l, v.Int) || v.Type == column.Float && deviations(l, v.Float)
 	default:
 		return false
@@ -161,7 +162,7 @@ func (l *lambda) sumNumbers() {
 			l.out.SetPackedInt(s.row, n)
 			continue
 		}
-		var sum NumberSum
+		var sum aggregate.NumberSum
 		for i := s.lo; i < s.hi; i++ {
 			_ = sum.Add(args, i) // it never fails
 		}
@@ -193,7 +194,7 @@ func quantiles[T int64 | float64](l *lambda, values []T) {
 	p := l.args[LambdaParams+1].Float[0]
 	for _, s := range l.spans {
 		if order, n := l.sorted(s, 1); n > 0 {
-			l.out.Float[s.row] = QuantileOf(p, n, func(k int) float64 { return float64(values[order[k]]) })
+			l.out.Float[s.row] = aggregate.QuantileOf(p, n, func(k int) float64 { return float64(values[order[k]]) })
 		}
 	}
 }
@@ -208,7 +209,7 @@ func (l *lambda) sumFloats(mean bool) bool {
 		var sum, lost float64
 		for _, x := range values[s.lo:s.hi] {
 			var e float64
-			sum, e = TwoSum(sum, x)
+			sum, e = aggregate.TwoSum(sum, x)
 			lost += e
 		}
 		l.out.Float[s.row] = sum + lost
@@ -222,7 +223,7 @@ func (l *lambda) sumFloats(mean bool) bool {
 // multiplyFloats returns false if a product overflows.
 func (l *lambda) multiplyFloats() bool {
 	for _, s := range l.spans {
-		product := One()
+		product := aggregate.One()
 		product.Times(l.values.Float[s.lo:s.hi])
 		if product.Result(l.out, s.row) != nil {
 			return false
@@ -245,7 +246,7 @@ func deviations[T int64 | float64](l *lambda, values []T) bool {
 			d := float64(x) - float64(list[0]) - mean
 			squares += float64(d * d)
 		}
-		x, ok := Deviation(l.aggregate, squares, n)
+		x, ok := aggregate.Deviation(l.aggregate, squares, n)
 		switch {
 		case !ok || len(list) == 0:
 			l.out.SetNull(s.row)
@@ -256,9 +257,4 @@ func deviations[T int64 | float64](l *lambda, values []T) bool {
 		}
 	}
 	return true
-}
-
-// OfElements reports whether LIST_AGGREGATE can compute f with a State.
-func (f *Aggregate) OfElements() bool {
-	return !f.User && f.Args <= 1 && f.Param != RowLimit && f.Is == nil && !f.Rewritten && !f.Joins
 }

@@ -108,7 +108,7 @@ func (l *lambda) hasNull(s span) bool {
 // join has a further argument, the separator.
 func join(l *lambda, s span) error {
 	separator, b, n := l.args[LambdaParams], l.out.Tail(), 0
-	for i := s.lo; i < s.hi && len(b) <= maxString; i++ {
+	for i := s.lo; i < s.hi && len(b) <= vector.MaxString; i++ {
 		if l.values.IsNull(i) {
 			continue
 		}
@@ -120,7 +120,7 @@ func join(l *lambda, s span) error {
 	if n == 0 && s.lo < s.hi || separator.IsNull(s.row) {
 		return errAbsent
 	}
-	return setText(l.out, s.row, b)
+	return l.out.SetText(s.row, b)
 }
 
 // compare compares the values of two elements, which are not NULL.

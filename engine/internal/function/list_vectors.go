@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -71,7 +72,7 @@ func ofVectors(f func(s kernel.Products) float64) []Overload {
 				if math.IsNaN(x) && sums.AA*sums.BB == 0 {
 					return errAbsent // as for a division by zero
 				}
-				return SetFinite(out, row, x)
+				return aggregate.SetFinite(out, row, x)
 			})
 		}
 	}})

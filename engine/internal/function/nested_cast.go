@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
@@ -148,7 +149,7 @@ func (c *caster) value(dst []byte, s string, from, to *sqltype.Tree) []byte {
 	}
 	for key, part := range jsontext.Members(s) {
 		before, of := len(dst), from.Inner
-		if before > maxString {
+		if before > vector.MaxString {
 			break
 		} else if before > start {
 			dst = append(dst, ',')
@@ -276,7 +277,7 @@ func appendWide(dst []byte, s string, to sqltype.Type) (_ []byte, ok bool) {
 		return decimal.Pad(n.Append(dst), len(dst), decimal.DisplayScale(s)), ok
 	}
 	if to.Scale > 0 {
-		return appendAsFloat(dst, n), ok
+		return nested.AppendAsFloat(dst, n), ok
 	}
 	return n.Append(dst), ok
 }

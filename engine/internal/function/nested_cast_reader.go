@@ -48,8 +48,8 @@ func (r *textReader) readAll(texts []string, out *vector.Vec, convert func(dst [
 			r.root.truncate(row)
 			r.lost, r.converted = false, true
 			r.text = convert(r.text[:0], texts[row])
-			if len(r.text) > maxString || !r.read(stringOf(r.text)) {
-				return errTooLong
+			if len(r.text) > vector.MaxString || !r.read(stringOf(r.text)) {
+				return vector.ErrTooLong
 			}
 		}
 		if r.lost {
@@ -99,7 +99,7 @@ func (r *textReader) jsonElements(s string) bool {
 func (r *textReader) value(b *childBuilder, s string, i int) int {
 	i = skipSpaces(s, i)
 	r.parts += b.width
-	if i == len(s) || r.parts > maxString {
+	if i == len(s) || r.parts > vector.MaxString {
 		return unread
 	}
 	if b.plain {

@@ -39,7 +39,7 @@ func realResults(o Overload) Overload {
 			case math.IsNaN(x):
 				out.Lose(i)
 			default:
-				return errFloatOverflow
+				return vector.ErrFloatOverflow
 			}
 		}
 		return nil

@@ -123,21 +123,21 @@ func appendGroups(dst []byte, s string, at []int) []byte {
 		at = at[2:]
 	}
 	dst = append(dst, '[')
-	for ; len(at) > 0 && len(dst) <= maxString; at = at[2:] {
+	for ; len(at) > 0 && len(dst) <= vector.MaxString; at = at[2:] {
 		if at[0] < 0 {
 			dst = append(dst, "null,"...)
 		} else {
 			dst = append(jsontext.AppendBytes(dst, s[at[0]:at[1]]), ',')
 		}
 	}
-	return closeList(dst)
+	return jsontext.CloseList(dst)
 }
 
 func groupsOfFirstMatch(out *vector.Vec, i int, _ *match.Expression, s string, at []int, _ []*vector.Vec) error {
 	if len(at) == 0 {
 		return errAbsent
 	}
-	return setText(out, i, appendGroups(out.Tail(), s, at))
+	return out.SetText(i, appendGroups(out.Tail(), s, at))
 }
 
 // groupsOfMatches lists the groups of all matches, or of the first if the third argument is false.
@@ -149,5 +149,5 @@ func groupsOfMatches(out *vector.Vec, i int, e *match.Expression, s string, matc
 			break
 		}
 	}
-	return setText(out, i, closeList(b))
+	return out.SetText(i, jsontext.CloseList(b))
 }

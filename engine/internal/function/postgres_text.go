@@ -81,7 +81,7 @@ func formatSQL(args []*vector.Vec, out *vector.Vec) error {
 			out.SetNull(i)
 			return dst, nil
 		}
-		for format, arg := cols[0][i], 0; len(dst) <= maxString; {
+		for format, arg := cols[0][i], 0; len(dst) <= vector.MaxString; {
 			at := strings.IndexByte(format, '%')
 			if at < 0 {
 				return append(dst, format...), nil
@@ -114,7 +114,7 @@ func formatSQL(args []*vector.Vec, out *vector.Vec) error {
 			}
 			dst, format = fmt.Appendf(dst, "%"+m[2]+strings.TrimLeft(m[3], "0")+"s", s), format[len(m[0]):]
 		}
-		return nil, errTooLong
+		return nil, vector.ErrTooLong
 	})
 }
 

@@ -133,8 +133,8 @@ func regexpReplace(out *vector.Vec, i int, e *match.Expression, s string, matche
 	for at := range slices.Chunk(matches, 2+2*e.Groups()) {
 		b = expand(append(b, s[end:at[0]]...), to, s, at)
 		end = at[1]
-		if len(b) > maxString {
-			return errTooLong
+		if len(b) > vector.MaxString {
+			return vector.ErrTooLong
 		}
 	}
 	out.SetTail(i, append(b, s[end:]...))

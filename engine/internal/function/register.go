@@ -15,6 +15,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -66,7 +67,7 @@ var registered Registry[*Func] // by name in upper case
 
 // Registered returns the aggregate or else the function that the program has registered under a
 // name in upper case. Both are nil if there is none.
-func Registered(name string) (*Func, *Aggregate) {
+func Registered(name string) (*Func, *aggregate.Func) {
 	if a, ok := userAggregates.Lookup(name); ok {
 		return nil, a
 	}
@@ -97,6 +98,36 @@ func Register(f *Func) error {
 		return fmt.Errorf("a function called %s is registered already", f.Name)
 	}
 	return nil
+}
+
+var userAggregates Registry[*aggregate.Func] // by name in upper case
+
+// RegisterAggregate adds a user-defined aggregate. It fails if another function has the name.
+func RegisterAggregate(a *aggregate.Func) error {
+	if err := checkName(a.Name); err != nil {
+		return err
+	}
+	if !userAggregates.Add(strings.ToUpper(a.Name), a) {
+		return fmt.Errorf("an aggregate called %s is registered already", a.Name)
+	}
+	return nil
+}
+
+// Aggregates returns all aggregate functions: the built-in ones, sorted by name, and then the
+// user-defined ones.
+func Aggregates() []*aggregate.Func { return slices.Concat(aggregate.All, userAggregates.Sorted()) }
+
+// LookupAggregate returns the aggregate function with a name or alias, in upper or lower case.
+func LookupAggregate(name string) (*aggregate.Func, bool) {
+	name = strings.ToUpper(name)
+	if own, ok := userAggregates.Lookup(name); ok {
+		return own, true
+	}
+	if _, own := registered.Lookup(name); own {
+		return nil, false
+	}
+	a := aggregate.BuiltIn(name)
+	return a, a != nil
 }
 
 // Signature has the SQL types that correspond to the Go types of a user-defined function. It takes

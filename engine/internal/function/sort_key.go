@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -63,7 +64,7 @@ func CutKey(s string, t column.Type, descends bool) (v column.Value, rest string
 		for range 8 {
 			word = word<<8 | int64(next())
 		}
-		v = valueOfWord(t, word^math.MinInt64)
+		v = aggregate.ValueOfWord(t, word^math.MinInt64)
 	}
 	return v, s[min(at, len(s)):], at <= len(s)
 }

@@ -26,8 +26,8 @@ var concat = Overload{Args: str1, Variadic: true, AsText: true, Result: column.S
 	cols := strs(args)
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		for _, c := range cols {
-			if len(dst)+len(c[i]) > maxString {
-				return nil, errTooLong
+			if len(dst)+len(c[i]) > vector.MaxString {
+				return nil, vector.ErrTooLong
 			}
 			dst = append(dst, c[i]...)
 		}
@@ -130,8 +130,8 @@ func replace(dst []byte, s, from, to string) ([]byte, error) {
 	if from == "" {
 		return append(dst, s...), nil
 	}
-	if len(s)*max(len(to), 1) > maxString && len(s)+strings.Count(s, from)*(len(to)-len(from)) > maxString {
-		return nil, errTooLong
+	if len(s)*max(len(to), 1) > vector.MaxString && len(s)+strings.Count(s, from)*(len(to)-len(from)) > vector.MaxString {
+		return nil, vector.ErrTooLong
 	}
 	for {
 		i := match.Index(s, from)
@@ -207,8 +207,8 @@ func repeat(dst []byte, s string, n int64) ([]byte, error) {
 	if n <= 0 || s == "" {
 		return dst, nil
 	}
-	if n > maxString || n*int64(len(s)) > maxString {
-		return nil, errTooLong
+	if n > vector.MaxString || n*int64(len(s)) > vector.MaxString {
+		return nil, vector.ErrTooLong
 	}
 	if len(s) == 1 && n <= 64 {
 		end := len(dst) + int(n)
@@ -239,8 +239,8 @@ func pad(left bool, optional int) Overload {
 		if with == "" {
 			return dst, nil
 		}
-		if missing > maxString {
-			return nil, errTooLong
+		if missing > vector.MaxString {
+			return nil, vector.ErrTooLong
 		}
 		if !left {
 			dst = append(dst, s...)

@@ -27,23 +27,6 @@ func splitStrings(args []*vector.Vec, out *vector.Vec) error {
 	return nil
 }
 
-// closeList ends the text of a list, in which a comma follows each element.
-func closeList(b []byte) []byte {
-	if len(b) > 1 {
-		b = b[:len(b)-1]
-	}
-	return append(b, ']')
-}
-
-// setText makes b, which began as the Tail of out, the result of a row.
-func setText(out *vector.Vec, row int, b []byte) error {
-	if len(b) > maxString {
-		return errTooLong
-	}
-	out.SetTail(row, b)
-	return out.Take(len(b))
-}
-
 // splitElement returns element at of STRING_SPLIT, from 0 or from the end.
 func splitElement(s, separator string, at int64) (string, error) {
 	if at < 0 {
@@ -68,7 +51,7 @@ func regexpSplit(out *vector.Vec, i int, e *match.Expression, s string, matches 
 			b, end = append(jsontext.AppendBytes(b, s[end:at[0]]), ','), at[1]
 		}
 	}
-	return setText(out, i, append(jsontext.AppendBytes(b, s[end:]), ']'))
+	return out.SetText(i, append(jsontext.AppendBytes(b, s[end:]), ']'))
 }
 
 func regexpExtractAll(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
@@ -87,7 +70,7 @@ func regexpExtractAll(out *vector.Vec, i int, e *match.Expression, s string, mat
 			b = append(jsontext.AppendBytes(b, s[at[0]:at[1]]), ',')
 		}
 	}
-	return setText(out, i, closeList(b))
+	return out.SetText(i, jsontext.CloseList(b))
 }
 
 // withEmptyMatches returns matches with those of no characters that directly follow another. It
@@ -142,7 +125,7 @@ func regexpGroups(all, nulls bool) Overload {
 		}
 		for at := range slices.Chunk(matches, 2+2*e.Groups()) {
 			b = append(b, '{')
-			for k := 0; k < len(names) && len(b) <= maxString; k++ {
+			for k := 0; k < len(names) && len(b) <= vector.MaxString; k++ {
 				b = append(jsontext.AppendBytes(b, names[k].Text(i)), ':')
 				if nulls && at[2*k+2] < 0 {
 					b = append(b, "null,"...)
@@ -153,9 +136,9 @@ func regexpGroups(all, nulls bool) Overload {
 			b = append(b[:len(b)-1], "},"...)
 		}
 		if all {
-			return setText(out, i, closeList(b))
+			return out.SetText(i, jsontext.CloseList(b))
 		}
-		return setText(out, i, b[:len(b)-1])
+		return out.SetText(i, b[:len(b)-1])
 	})
 	o.Variadic = true
 	return o

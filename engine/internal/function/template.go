@@ -68,8 +68,8 @@ func (t *template) append(dst []byte, args []*vector.Vec, row int) (_ []byte, er
 		} else {
 			dst, err = s.writer.append(dst, args[s.arg], row)
 		}
-		if err != nil || len(dst) > maxString {
-			return nil, cmp.Or(err, errTooLong)
+		if err != nil || len(dst) > vector.MaxString {
+			return nil, cmp.Or(err, vector.ErrTooLong)
 		}
 	}
 	return append(dst, t.text[at:]...), t.err

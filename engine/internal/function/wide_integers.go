@@ -1,14 +1,13 @@
 package function
 
 import (
-	"encoding/binary"
 	"fmt"
 	"math/big"
 	"math/bits"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
@@ -35,18 +34,6 @@ var WideBits = map[string]*Func{
 	"BIN":       wideFunc("BIN", column.String, nil, inBase("%b", "%b%064b")),
 	"BIT_COUNT": wideFunc("BIT_COUNT", column.Int, nil, countWideBits),
 }
-
-// WideBitwise has BIT_AND, BIT_OR and BIT_XOR for wide numbers, by their names.
-var WideBitwise = func() map[string]*Aggregate {
-	variants := map[string]*Aggregate{}
-	for _, f := range bitwiseAggregates {
-		wide := *f
-		wide.Name, wide.Types = "DECIMAL "+f.Name, textual
-		wide.New = func() PortableState { return &wideBitwise{*f.New().(*bitwise), *f.New().(*bitwise)} }
-		variants[f.Name] = &wide
-	}
-	return variants
-}()
 
 func wideInteger(name string, op func(z, a, b *big.Int) *big.Int) *Func {
 	return wideOperator(name, func(a, b decimal.Number) (decimal.Number, bool) {
@@ -78,20 +65,11 @@ func wideShift(shift func(z, a *big.Int, n uint) *big.Int) func(z, a, n *big.Int
 	}
 }
 
-// wordsOf returns a whole number in two's complement.
-func wordsOf(n decimal.Number) (hi, lo uint64, err error) {
-	signed, lo, ok := n.Units(0)
-	if !ok {
-		return 0, 0, refuse("22003", "a function of bits takes up to %d digits, not %d", decimal.MaxDigits, n.Magnitude())
-	}
-	return uint64(signed), lo, nil
-}
-
 // inBase returns the kernel that writes numbers in the format for one word, or in that for two.
 func inBase(oneWord, twoWords string) wideKernel {
 	return func(xs []decimal.Number, _ []*vector.Vec, out *vector.Vec) error {
 		return eachString(out, func(dst []byte, i int) ([]byte, error) {
-			hi, lo, err := wordsOf(xs[i])
+			hi, lo, err := aggregate.WordsOf(xs[i])
 			if hi == 0 {
 				return fmt.Appendf(dst, oneWord, lo), err
 			}
@@ -102,40 +80,8 @@ func inBase(oneWord, twoWords string) wideKernel {
 
 func countWideBits(xs []decimal.Number, _ []*vector.Vec, out *vector.Vec) error {
 	return eachRow(out, func(i int) error {
-		hi, lo, err := wordsOf(xs[i])
+		hi, lo, err := aggregate.WordsOf(xs[i])
 		out.Int[i] = int64(bits.OnesCount64(hi) + bits.OnesCount64(lo))
 		return err
 	})
-}
-
-// wideBitwise is the state of the functions of WideBitwise.
-type wideBitwise struct{ hi, lo bitwise }
-
-func (s *wideBitwise) Add(args []*vector.Vec, i int) error {
-	hi, lo, err := wordsOf(decimal.OfKey(args[0].Text(i)))
-	s.hi.bits, s.lo.bits = s.hi.combine(s.hi.bits, int64(hi)), s.lo.combine(s.lo.bits, int64(lo))
-	return err
-}
-
-func (s *wideBitwise) Merge(other State) {
-	o := other.(*wideBitwise)
-	s.hi.Merge(&o.hi)
-	s.lo.Merge(&o.lo)
-}
-
-func (s *wideBitwise) Result(out *vector.Vec, i int) error {
-	n, exact := decimal.OfUnits(s.hi.bits, uint64(s.lo.bits), 0)
-	out.SetTail(i, NumberSum{Sum: n, Rounded: !exact}.Append(out.Tail()))
-	return nil
-}
-
-func (s *wideBitwise) AppendBinary(b []byte) ([]byte, error) {
-	return binary.AppendVarint(binary.AppendVarint(b, s.hi.bits), s.lo.bits), nil
-}
-
-func (s *wideBitwise) UnmarshalBinary(b []byte) error {
-	r := codec.Reader{B: b}
-	s.hi.bits = r.Varint()
-	s.lo.bits = r.Varint()
-	return r.End()
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -23,7 +24,7 @@ func (w *widener) aggregate(n *plan.Aggregate, in relation) relation {
 	var index plan.Index
 	for _, written := range n.Aggs {
 		add := func(g plan.Agg) plan.Expr {
-			isPart := written.Func == function.Avg && g.Func != function.Avg
+			isPart := written.Func == aggregate.Avg && g.Func != aggregate.Avg
 			at := -1
 			if !sameAgg(g, written) {
 				at = index.Agg(a.Aggs, g)
@@ -61,7 +62,7 @@ type aggregator struct {
 }
 
 // of computes f of x in place of g.
-func (a aggregator) of(g plan.Agg, f *function.Aggregate, x plan.Expr) plan.Expr {
+func (a aggregator) of(g plan.Agg, f *aggregate.Func, x plan.Expr) plan.Expr {
 	g.Func, g.Args, g.T, g.As = f, []plan.Expr{x}, f.Types[x.Type()], sqltype.Kind{}
 	return a.add(g)
 }
@@ -77,21 +78,21 @@ func (a aggregator) result(g plan.Agg) number {
 	case f.Picks():
 		n = args[0].asColumn()
 		g.T = n.x.Type()
-	case f == function.Sum:
+	case f == aggregate.Sum:
 		return a.sum(g, args[0])
-	case function.WideBitwise[f.Name] != nil && args[0].wide:
-		return n.with(a.of(g, function.WideBitwise[f.Name], args[0].key()), 0)
-	case f == function.Avg && (hasScale(kindOf(g.Args[0])) || args[0].wide && args[0].isHuge()):
+	case aggregate.WideBitwise[f.Name] != nil && args[0].wide:
+		return n.with(a.of(g, aggregate.WideBitwise[f.Name], args[0].key()), 0)
+	case f == aggregate.Avg && (hasScale(kindOf(g.Args[0])) || args[0].wide && args[0].isHuge()):
 		return a.mean(g, args[0])
-	case (f == function.Quantile || f == function.Mad) && g.Kind().Of == column.Decimal:
+	case (f == aggregate.Quantile || f == aggregate.Mad) && g.Kind().Of == column.Decimal:
 		return a.quantile(g, args[0])
-	case f == function.Avg || f == function.Quantile:
+	case f == aggregate.Avg || f == aggregate.Quantile:
 		n.bound = args[0].most
 	default:
 		if wide, ok := collecting(g, args); ok {
 			return plain(a.add(wide))
 		}
-		n.short = f == function.Collect
+		n.short = f == aggregate.Collect
 	}
 	g.Args = arguments(g, args)
 	n.x = a.add(g)
@@ -104,11 +105,11 @@ func arguments(g plan.Agg, args []number) []plan.Expr {
 	for i, x := range args {
 		compares := f.Counts || f.Picks() && (i == 0 || !f.WindowOnly())
 		switch {
-		case !x.wide, f == function.Count && !g.Distinct:
+		case !x.wide, f == aggregate.Count && !g.Distinct:
 			xs[i] = x.x
 		case f.User:
 			xs[i] = x.narrowed()
-		case compares, i == 1 && (f == function.MinN || f == function.MaxN):
+		case compares, i == 1 && (f == aggregate.MinN || f == aggregate.MaxN):
 			xs[i] = x.comparable().x
 		case f.Types[column.Int] == column.Float && x.storage == column.Int:
 			xs[i] = x.as(function.WideNearest)
@@ -143,13 +144,13 @@ func (a aggregator) total(g plan.Agg, x number) number {
 	case hasScale(k) && x.fitsFloat(scale):
 		units := unitsOf(x.x, scale)
 		if n.fitsFloat(scale) {
-			return n.narrow(a.of(g, function.Sum, units))
+			return n.narrow(a.of(g, aggregate.Sum, units))
 		}
 		x = x.with(withinFilter(units, func(e plan.Expr) plan.Expr { return mustCall(function.WholeInt, e) }), -scale)
 	case x.wide, k.Of == column.Decimal, n.isHuge() && a.mayOverflow(x, k):
 		x = x.widened()
 	default:
-		return n.narrow(a.of(g, function.Sum, x.x))
+		return n.narrow(a.of(g, aggregate.Sum, x.x))
 	}
 	if x.x.Type() == column.Float {
 		x = x.with(mustCall(function.WidePacked, x.x), x.shift)
@@ -157,7 +158,7 @@ func (a aggregator) total(g plan.Agg, x number) number {
 	if g.Distinct {
 		x = x.comparable()
 	}
-	return n.with(a.of(g, function.WideSum, x.x), x.shift)
+	return n.with(a.of(g, aggregate.WideSum, x.x), x.shift)
 }
 
 // mayOverflow reports whether the sum of the INTs x, of the kind k, needs more than 64 bits. Where
@@ -179,7 +180,7 @@ func (a aggregator) mean(g plan.Agg, x number) number {
 	} else if g.Distinct {
 		counted = x.comparable().x
 	}
-	count := a.of(g, function.Count, counted)
+	count := a.of(g, aggregate.Count, counted)
 	n := plain(operator("/", units.nearest(), operator("*", count, float(math.Pow10(scale)))))
 	n.bound = x.most
 	return n
@@ -195,14 +196,14 @@ func (a aggregator) quantile(g plan.Agg, x number) number {
 	}
 	switch {
 	case k.AnyScale:
-	case (g.Param == 0.5 || g.Func == function.Mad) && x.fitsFloat(scale+1):
+	case (g.Param == 0.5 || g.Func == aggregate.Mad) && x.fitsFloat(scale+1):
 		return n.narrow(ofUnits(operator("*", a.of(g, g.Func, unitsOf(x.x, scale)), integer(10)), scale+1))
 	case x.fitsFloat(scale + guardDigits):
 		return n.narrow(a.of(g, g.Func, x.x))
 	}
-	wide := function.WideQuantile
-	if g.Func == function.Mad {
-		wide = function.WideMad
+	wide := aggregate.WideQuantile
+	if g.Func == aggregate.Mad {
+		wide = aggregate.WideMad
 	}
 	n = n.keyColumn()
 	n.x = a.of(g, wide, x.key())

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -123,12 +124,12 @@ func (s displayScales) ofAgg(g plan.Agg) (_ plan.Agg, ok bool) {
 		return plan.Agg{}, false
 	}
 	switch g.Func {
-	case function.Sum:
+	case aggregate.Sum:
 		return largestScale(scale), true
-	case function.Min:
-		return plan.Agg{Func: function.ArgMin, Args: []plan.Expr{scale, x}, T: column.Int}, true
-	case function.Max:
-		return plan.Agg{Func: function.ArgMax, Args: []plan.Expr{scale, x}, T: column.Int}, true
+	case aggregate.Min:
+		return plan.Agg{Func: aggregate.ArgMin, Args: []plan.Expr{scale, x}, T: column.Int}, true
+	case aggregate.Max:
+		return plan.Agg{Func: aggregate.ArgMax, Args: []plan.Expr{scale, x}, T: column.Int}, true
 	}
 	if !g.Func.Picks() || !g.Func.Ordered && !g.Func.WindowOnly() {
 		return plan.Agg{}, false
@@ -140,7 +141,7 @@ func (s displayScales) ofAgg(g plan.Agg) (_ plan.Agg, ok bool) {
 }
 
 func largestScale(scale plan.Expr) plan.Agg {
-	return plan.Agg{Func: function.Max, Args: []plan.Expr{scale}, T: column.Int}
+	return plan.Agg{Func: aggregate.Max, Args: []plan.Expr{scale}, T: column.Int}
 }
 
 // scaledRows is an operator whose first columns are those of the original one.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -80,7 +81,7 @@ func isWideDecimal(e plan.Expr) bool {
 func fusedSum(e *plan.Call) *plan.Call {
 	const name = function.LambdaParams
 	element, ok := e.Body.(*plan.Column)
-	if !ok || e.Func.Name != "LIST_AGGREGATE" || !plan.Equal(e.Args[name], text(function.Sum.Name)) {
+	if !ok || e.Func.Name != "LIST_AGGREGATE" || !plan.Equal(e.Args[name], text(aggregate.Sum.Name)) {
 		return e
 	}
 	list, ok := e.Args[0].(*plan.Call)
@@ -140,7 +141,7 @@ func withBody(c *plan.Call, body plan.Expr, t sqltype.Type, result column.Type) 
 // ofElements returns a call of LIST_AGGREGATE, of which all but the body is lowered.
 func (s rowScope) ofElements(c *plan.Call, list number) number {
 	const name, fraction = function.LambdaParams, function.LambdaParams + 1
-	g := plan.Agg{Func: function.BuiltInAggregate(c.Args[name].(*plan.Const).Value.Str), Args: []plan.Expr{c.Body}, T: c.Type()}
+	g := plan.Agg{Func: aggregate.BuiltIn(c.Args[name].(*plan.Const).Value.Str), Args: []plan.Expr{c.Body}, T: c.Type()}
 	g.Param = c.Args[fraction].(*plan.Const).Value.Float
 	if c.Kind.IsHuge() {
 		g.As = c.Kind

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
@@ -190,7 +191,7 @@ func literal(e *plan.Call, parts []number) number {
 // collecting returns g with all digits, if it puts wide numbers into a list or a map.
 func collecting(g plan.Agg, args []number) (_ plan.Agg, ok bool) {
 	at := 0
-	if g.Func == function.Collect {
+	if g.Func == aggregate.Collect {
 		at = 1
 	}
 	if len(args) == 0 || !args[at].needsDigits(plan.TypeOf(g.Args[at])) {
@@ -199,14 +200,14 @@ func collecting(g plan.Agg, args []number) (_ plan.Agg, ok bool) {
 	t := plan.TypeOf(g.Args[at])
 	g.Args = arguments(g, args)
 	switch x := args[at]; g.Func {
-	case function.Collect:
-		g.Func, g.Args[1] = function.CollectJSON, x.asJSON(t)
-	case function.MinN, function.MaxN:
+	case aggregate.Collect:
+		g.Func, g.Args[1] = aggregate.CollectJSON, x.asJSON(t)
+	case aggregate.MinN, aggregate.MaxN:
 		g.Args[0], g.Args[3] = x.asPart(t), &plan.Const{Value: column.BoolValue(true)}
-	case function.Histogram:
-		g.Func, g.Args[0] = function.WideHistogram, x.key()
+	case aggregate.Histogram:
+		g.Func, g.Args[0] = aggregate.WideHistogram, x.key()
 		if x.storage == column.Int || plan.IsLongWhole(t) {
-			g.Func = function.HugeHistogram
+			g.Func = aggregate.HugeHistogram
 		}
 	default:
 		return g, false

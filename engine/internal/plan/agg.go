@@ -7,17 +7,18 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Agg is one aggregate of an Aggregate. Make it with NewAgg.
 type Agg struct {
-	Func      *function.Aggregate
+	Func      *aggregate.Func
 	Args      []Expr  // none for COUNT(*)
 	Distinct  bool    // aggregate each distinct value, or tuple of values, once
-	Param     float64 // for functions with function.Fraction
-	K         int     // for functions with function.RowLimit
+	Param     float64 // for functions with aggregate.Fraction
+	K         int     // for functions with aggregate.RowLimit
 	Separator string
 	OrderBy   []SortKey // for GROUP_CONCAT, FIRST_VALUE and the like; over the operator's input
 	T         column.Type
@@ -28,14 +29,14 @@ type Agg struct {
 // of the result. It returns an error if the function does not take the arguments.
 func NewAgg(a Agg) (Agg, error) {
 	f := a.Func
-	if n := len(a.Args); n != f.Args && (f.Args != function.Several || n == 0 && a.Distinct) {
+	if n := len(a.Args); n != f.Args && (f.Args != aggregate.Several || n == 0 && a.Distinct) {
 		return a, fmt.Errorf("%s takes %d arguments, not %d", f.Name, max(f.Args, 1), n)
 	}
 	switch {
-	case f.Param == function.Fraction && !(a.Param >= 0 && a.Param <= 1):
+	case f.Param == aggregate.Fraction && !(a.Param >= 0 && a.Param <= 1):
 		return a, fmt.Errorf("the p of %s must be a number from 0 to 1, not %v", f.Usage, a.Param)
-	case f.Param == function.RowLimit && (a.K < 1 || a.K > function.MaxRows):
-		return a, fmt.Errorf("the k of %s must be a whole number from 1 to %d, not %d", f.Usage, function.MaxRows, a.K)
+	case f.Param == aggregate.RowLimit && (a.K < 1 || a.K > aggregate.MaxRows):
+		return a, fmt.Errorf("the k of %s must be a whole number from 1 to %d, not %d", f.Usage, aggregate.MaxRows, a.K)
 	}
 	a.T = f.Types[column.Int] // for COUNT(*)
 	args := make([]Expr, len(a.Args))
@@ -53,7 +54,7 @@ func NewAgg(a Agg) (Agg, error) {
 		case !ok && x.Type() == column.String:
 			return a, sqlstate.Errorf(sqlstate.UndefinedFunction,
 				"%s takes numbers, but %s is %s: use CAST(%s AS FLOAT)", f.Name, x, TypeName(x), x)
-		case !ok && f == function.Ntile:
+		case !ok && f == aggregate.Ntile:
 			return a, fmt.Errorf("the n of %s must be an INT", f.Usage)
 		case !ok:
 			return a, fmt.Errorf("%s takes BOOL, but %s is %s", f.Name, x, TypeName(x))
@@ -71,21 +72,21 @@ func NewAgg(a Agg) (Agg, error) {
 func (a Agg) String() string {
 	args := list(a.Args)
 	name := a.Func.Name
-	if len(a.Args) == 0 && a.Func == function.Count {
+	if len(a.Args) == 0 && a.Func == aggregate.Count {
 		args = "*"
-	} else if a.Func == function.Collect || a.Func == function.CollectJSON {
+	} else if a.Func == aggregate.Collect || a.Func == aggregate.CollectJSON {
 		name, args = "LIST", a.Args[1].String()
 	}
 	switch a.Func.Param {
-	case function.Fraction:
+	case aggregate.Fraction:
 		args += ", " + column.FormatFloat(a.Param)
-	case function.RowLimit:
+	case aggregate.RowLimit:
 		args += ", " + strconv.Itoa(a.K)
 	}
 	if len(a.OrderBy) > 0 {
 		args += " ORDER BY " + keys(a.OrderBy)
 	}
-	if a.Func == function.GroupConcat {
+	if a.Func == aggregate.GroupConcat {
 		args += " SEPARATOR " + literal(column.StringValue(a.Separator))
 	}
 	if a.Distinct {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // AsOf returns the rows of a join in which each left row has at most one match: of the right rows
@@ -94,7 +95,7 @@ func searchAll(n *Join) Node {
 	pairs := (&Join{Left: n.Left, Right: n.Right, On: n.On}).Widened(left, n.Right)
 	cols := ColumnsOf(pairs)
 	best := &Aggregate{Input: pairs, Keys: cols[width : width+1], Names: []string{"row", "match"},
-		Aggs: []Agg{{Func: function.Max, Args: cols[len(cols)-1:], T: column.Int}}}
+		Aggs: []Agg{{Func: aggregate.Max, Args: cols[len(cols)-1:], T: column.Int}}}
 	return &Join{KeepLeft: n.KeepLeft, Left: left, Right: best, On: operator("=", cols[width], shift(ColumnsOf(best)[0], width+1))}
 }
 
@@ -121,7 +122,7 @@ func (c asOf) byIntervals(n *Join) Node {
 		value = args[0]
 		keyOf = func(e Expr) Expr { return withChildren(c.by.Right, append([]Expr{e}, args[1:]...)) }
 	}
-	w.Calls = []WindowCall{{Agg: Agg{Func: function.Lead, Args: []Expr{value, integer(1)}, T: value.Type()}, Frame: DefaultFrame}}
+	w.Calls = []WindowCall{{Agg: Agg{Func: aggregate.Lead, Args: []Expr{value, integer(1)}, T: value.Type()}, Frame: DefaultFrame}}
 	next := shift(w.Result(0), width)
 	before := map[string]string{"<": ">=", "<=": ">", ">": "<=", ">=": "<"}[c.sign]
 	on = append(on, Or(operator(before, c.by.Left, keyOf(next)), &IsNull{X: next}))

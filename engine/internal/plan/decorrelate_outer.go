@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // outer has the rows of the outer query, for which subqueries are computed. The value of each
@@ -254,7 +254,7 @@ func (o *outer) aggregate(a *Aggregate, value Expr, s *Subquery) Expr {
 }
 
 // severalRows reports whether a, such as LARGEST, returns several rows for a group, or none.
-func severalRows(a Agg) bool { return a.Func.Param == function.RowLimit }
+func severalRows(a Agg) bool { return a.Func.Param == aggregate.RowLimit }
 
 // orEmptyResult returns expressions for the results of aggs, which are the first columns. They give
 // what the aggregates give for no rows if the columns are NULL because there was no group.

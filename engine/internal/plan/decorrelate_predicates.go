@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // pullUp pulls the correlated predicates, those with Params, up out of n, so that a join can apply
@@ -174,7 +174,7 @@ func FirstRows(in Node, width int, keys []Expr) Node {
 	// ANY_VALUE returns the first value that is not NULL.
 	a := &Aggregate{Input: in, Aggs: make([]Agg, 0, 2*width)}
 	any := func(x Expr) {
-		a.Aggs = append(a.Aggs, Agg{Func: function.AnyValue, Args: []Expr{x}, T: x.Type()})
+		a.Aggs = append(a.Aggs, Agg{Func: aggregate.AnyValue, Args: []Expr{x}, T: x.Type()})
 		a.Names = append(a.Names, x.String())
 	}
 	for _, c := range ColumnsOf(in)[:width] {

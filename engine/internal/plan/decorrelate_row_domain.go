@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // rowDomain returns a domain with a row for each row of o, if n, a part of s, must be computed for
@@ -18,7 +18,7 @@ func (o *outer) rowDomain(n Node, s *Subquery) *domain {
 		return nil
 	}
 	w := &Window{Input: o.rows, Partition: s.Args}
-	number := w.Add(WindowCall{Agg: Agg{Func: function.RowNumber, T: column.Int}, Frame: DefaultFrame}, w.Result)
+	number := w.Add(WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame}, w.Result)
 	numbered := *s
 	numbered.Args = append(slices.Clip(s.Args), number)
 	o.rows = w

@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // Exchange reads rows that are already computed: the output of an earlier stage of a distributed
@@ -14,9 +14,9 @@ import (
 // which the layout of an aggregate depends, so that all nodes choose the same one.
 type Exchange struct {
 	Schema   []column.Field
-	Most     int64               // an upper bound for the number of rows, in all partitions
-	Limits   []Bounds            // of each column
-	Summands []function.Summands // of each column; nil leaves them to Limits
+	Most     int64                // an upper bound for the number of rows, in all partitions
+	Limits   []Bounds             // of each column
+	Summands []aggregate.Summands // of each column; nil leaves them to Limits
 
 	Stage   int  // the number of the stage, from 1
 	All     bool // it reads all partitions, and not only that of its node
@@ -35,7 +35,7 @@ type Exchange struct {
 func NewExchange(n Node) *Exchange {
 	x := &Exchange{Input: n, Schema: n.Fields(), Most: MaxRows(n)}
 	for _, c := range ColumnsOf(n) {
-		var s function.Summands
+		var s aggregate.Summands
 		if c.Type() == column.Int || c.Type() == column.Float {
 			s = summands(n, c, new(int))
 		}

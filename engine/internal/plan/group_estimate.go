@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/set"
 )
 
@@ -45,7 +45,7 @@ func MeasureGroups(n *Aggregate, read Reader) (low, high float64, ok bool) {
 	groups, ok := read(&Project{
 		Input: &Aggregate{
 			Input: keys, Keys: ColumnsOf(keys), Names: append(NamesOf(keys), "rows"),
-			Aggs: []Agg{{Func: function.Count, T: column.Int}},
+			Aggs: []Agg{{Func: aggregate.Count, T: column.Int}},
 		},
 		Exprs: []Expr{&Column{Index: len(keys.Cols), Name: "rows", T: column.Int}}, Names: []string{"rows"},
 	})

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
@@ -204,7 +204,7 @@ func TestRulesKeepTheRowsOfJoins(t *testing.T) {
 		n := g.joins(t, 1+g.Intn(3), tab)
 		if g.Intn(4) == 0 { // which rows a LIMIT leaves is not defined, but how many is
 			n = &plan.Limit{Input: n, Limit: int64(g.Intn(9)), Offset: int64(g.Intn(3))}
-			n = &plan.Aggregate{Input: n, Aggs: []plan.Agg{{Func: function.Count, T: column.Int}}, Names: []string{"n"}}
+			n = &plan.Aggregate{Input: n, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: []string{"n"}}
 		}
 		want, err := run(n)
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -331,20 +332,20 @@ func (c *listCall) flatten() Expr {
 // aggregate returns the aggregate with a name of the elements. more may have its parameter.
 func (c *listCall) aggregate(name string, more []Expr) Expr {
 	list := c.args[0]
-	f := function.BuiltInAggregate(name)
+	f := aggregate.BuiltIn(name)
 	switch {
 	case f == nil:
 		c.failf("%s needs the name of an aggregate in quotes, such as 'sum', not %s", c.f.Name, c.args[1])
 		return nil
-	case f == function.GroupConcat:
+	case f == aggregate.GroupConcat:
 		joined := c.apply("ARRAY_TO_STRING", list, append(slices.Clip(more), text(","))[0])
 		return c.apply("IF", c.apply(">", c.aggregate("COUNT", nil), integer(0)), joined, &Const{Value: column.Null(column.String)})
-	case len(more) > 0 != (f.Param == function.Fraction):
+	case len(more) > 0 != (f.Param == aggregate.Fraction):
 		c.failf("%s has other arguments than %s", c.f.Name, f.Usage)
 		return nil
-	case f == function.First || f == function.Last:
+	case f == aggregate.First || f == aggregate.Last:
 		return c.apply("LIST_"+f.Name, list)
-	case f == function.ArrayAgg:
+	case f == aggregate.ArrayAgg:
 		return list
 	}
 	g, beside := Agg{Func: f}, sqltype.AnyJSON

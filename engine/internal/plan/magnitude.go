@@ -5,11 +5,12 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // neverFails reports whether g can be computed for any rows of in, also those without a match.
 func neverFails(in Node, g Agg) bool {
-	if _, plain := g.Args[0].(*Column); plain && g.Func != function.Sum {
+	if _, plain := g.Args[0].(*Column); plain && g.Func != aggregate.Sum {
 		return true
 	}
 	return sumFits(in, g.Args[0], MaxRows(in))
@@ -84,9 +85,9 @@ func magnitudeWithin(n Node, e Expr, visits *int) float64 {
 		if a, ok := n.(*Aggregate); ok && x.Index >= len(a.Keys) {
 			rows := float64(max(1, MaxRows(a.Input)))
 			switch g := a.Aggs[x.Index-len(a.Keys)]; g.Func {
-			case function.Count:
+			case aggregate.Count:
 				return rows
-			case function.Sum:
+			case aggregate.Sum:
 				return rows * magnitude(a.Input, unwhole(g.Args[0]))
 			}
 		}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -130,7 +130,7 @@ func run(n plan.Node) ([][]column.Value, error) {
 	case *plan.Project:
 		return project(in, n.Exprs)
 	case *plan.Aggregate:
-		return aggregate(in, n)
+		return aggregateRows(in, n)
 	case *plan.Sort:
 		keys := make([]plan.Expr, len(n.Keys))
 		for i, k := range n.Keys {
@@ -166,7 +166,7 @@ func run(n plan.Node) ([][]column.Value, error) {
 	case *plan.Limit:
 		return limit(in, n.Limit, n.Offset), nil
 	case *plan.Window:
-		if len(n.Calls) == 1 && n.Calls[0].Func == function.RowNumber {
+		if len(n.Calls) == 1 && n.Calls[0].Func == aggregate.RowNumber {
 			return rowNumbers(in, n)
 		}
 	case *plan.Join:
@@ -284,7 +284,7 @@ func project(in [][]column.Value, es []plan.Expr) ([][]column.Value, error) {
 	return out, nil
 }
 
-func aggregate(in [][]column.Value, n *plan.Aggregate) ([][]column.Value, error) {
+func aggregateRows(in [][]column.Value, n *plan.Aggregate) ([][]column.Value, error) {
 	keys, err := project(in, n.Keys)
 	if err != nil {
 		return nil, err
@@ -341,16 +341,16 @@ func aggregateOne(a plan.Agg, args [][]column.Value) column.Value {
 		}
 		v := arg[0]
 		sum += float64(v.Int) + v.Float
-		if !best.Valid || a.Func == function.Min && v.Compare(best) < 0 || a.Func == function.Max && v.Compare(best) > 0 {
+		if !best.Valid || a.Func == aggregate.Min && v.Compare(best) < 0 || a.Func == aggregate.Max && v.Compare(best) > 0 {
 			best = v
 		}
 	}
 	switch a.Func {
-	case function.Count:
+	case aggregate.Count:
 		return column.IntValue(n)
-	case function.Min, function.Max, function.AnyValue:
+	case aggregate.Min, aggregate.Max, aggregate.AnyValue:
 		return best
-	case function.Sum:
+	case aggregate.Sum:
 		if n == 0 {
 			return column.Null(a.T)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // dropNullKeys removes the keys for NULLS FIRST and NULLS LAST where no value is NULL. Without a
@@ -70,7 +71,7 @@ func hasNoNulls(n Node, e Expr, visits *int) bool {
 	case *Column:
 		if a, ok := n.(*Aggregate); ok && x.Index >= len(a.Keys) {
 			g := a.Aggs[x.Index-len(a.Keys)]
-			return g.Func == function.Count || g.Func.Total && len(a.Keys) > 0 && all(a.Input, g.Args)
+			return g.Func == aggregate.Count || g.Func.Total && len(a.Keys) > 0 && all(a.Input, g.Args)
 		} else if from := Origin(n, x); from.Input != nil {
 			return !from.Padded && hasNoNulls(from.Input, from.Expr, visits)
 		}

@@ -2,7 +2,7 @@ package plan
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // AnswerFromStats computes COUNT, MIN and MAX over all rows of a scan from the statistics of its
@@ -40,7 +40,7 @@ func answer(a *Aggregate, s *Scan) Node {
 }
 
 func answerOne(g Agg, s *Scan) (column.Value, bool) {
-	if g.Func == function.Count && len(g.Args) == 0 {
+	if g.Func == aggregate.Count && len(g.Args) == 0 {
 		n := int64(0)
 		for _, c := range s.ChunkList() {
 			n += int64(s.Table.ChunkRows(c))
@@ -51,7 +51,7 @@ func answerOne(g Agg, s *Scan) (column.Value, bool) {
 		return column.Value{}, false
 	}
 	col, ok := g.Args[0].(*Column)
-	if !ok || g.Func != function.Count && g.Func.Extreme == 0 {
+	if !ok || g.Func != aggregate.Count && g.Func.Extreme == 0 {
 		return column.Value{}, false
 	}
 	values, best := int64(0), column.Null(g.T)
@@ -65,7 +65,7 @@ func answerOne(g Agg, s *Scan) (column.Value, bool) {
 			return column.Value{}, false
 		}
 		values += rows - st.Nulls
-		if g.Func == function.Count || st.Nulls == rows {
+		if g.Func == aggregate.Count || st.Nulls == rows {
 			continue
 		}
 		v, sign := st.Min, 1
@@ -79,7 +79,7 @@ func answerOne(g Agg, s *Scan) (column.Value, bool) {
 			best = v
 		}
 	}
-	if g.Func == function.Count {
+	if g.Func == aggregate.Count {
 		return column.IntValue(values), true
 	}
 	return best, true
@@ -92,11 +92,11 @@ func countRows(a *Aggregate, s *Scan) Node {
 	c := *a
 	c.Aggs = append([]Agg(nil), a.Aggs...)
 	for i, g := range a.Aggs {
-		if g.Func != function.Count || g.Distinct || len(g.Args) != 1 {
+		if g.Func != aggregate.Count || g.Distinct || len(g.Args) != 1 {
 			continue
 		}
 		if col, ok := g.Args[0].(*Column); ok && noNulls(s, col.Index) {
-			c.Aggs[i] = Agg{Func: function.Count, T: column.Int}
+			c.Aggs[i] = Agg{Func: aggregate.Count, T: column.Int}
 			changed = true
 		}
 	}

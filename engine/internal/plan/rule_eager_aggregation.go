@@ -5,12 +5,13 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // TwoPhase returns the result of g as a two-phase aggregation, or nil if that is not possible. add
 // must compute an aggregate in the first phase, apply merge to its results in the second, and
 // return the result of that.
-func TwoPhase(g Agg, add func(first Agg, merge *function.Aggregate) Expr) Expr {
+func TwoPhase(g Agg, add func(first Agg, merge *aggregate.Func) Expr) Expr {
 	if g.Distinct {
 		return nil
 	}
@@ -18,11 +19,11 @@ func TwoPhase(g Agg, add func(first Agg, merge *function.Aggregate) Expr) Expr {
 		return add(g, g.Func)
 	}
 	switch g.Func {
-	case function.Count:
-		return operator("COALESCE", add(g, function.Sum), integer(0))
-	case function.Avg:
-		sum := add(Agg{Func: function.Sum, Args: []Expr{Convert(g.Args[0], column.Float)}, T: column.Float}, function.Sum)
-		return mean(sum, add(Agg{Func: function.Count, Args: g.Args, T: column.Int}, function.Sum))
+	case aggregate.Count:
+		return operator("COALESCE", add(g, aggregate.Sum), integer(0))
+	case aggregate.Avg:
+		sum := add(Agg{Func: aggregate.Sum, Args: []Expr{Convert(g.Args[0], column.Float)}, T: column.Float}, aggregate.Sum)
+		return mean(sum, add(Agg{Func: aggregate.Count, Args: g.Args, T: column.Int}, aggregate.Sum))
 	}
 	return nil
 }
@@ -156,7 +157,7 @@ func (e *eager) split(g Agg) Expr {
 }
 
 // twoPhase is for TwoPhase.
-func (e *eager) twoPhase(g Agg, merge *function.Aggregate) Expr {
+func (e *eager) twoPhase(g Agg, merge *aggregate.Func) Expr {
 	x := e.partial(g)
 	if x == nil {
 		e.impossible = true
@@ -175,7 +176,7 @@ func (e *eager) partial(g Agg) Expr {
 	if c, ok := x.(*Case); ok && len(c.Whens) == 1 && isNull(c.Else) && len(g.Args) == 1 {
 		return onlyWhere(c.Whens[0].Cond, e.partial(of(c.Whens[0].Then)))
 	}
-	adds := g.Func == function.Sum || g.Func == function.WideSum
+	adds := g.Func == aggregate.Sum || g.Func == aggregate.WideSum
 	switch {
 	case len(g.Args) > 1:
 		return nil
@@ -185,11 +186,11 @@ func (e *eager) partial(g Agg) Expr {
 		return nil
 	case g.Func.Idempotent:
 		return x
-	case g.Func == function.Count:
+	case g.Func == aggregate.Count:
 		return operator("*", Convert(&IsNull{X: x, Negate: true}, column.Int), e.weight())
-	case g.Func == function.WideSum && neverFails(e.join, g):
+	case g.Func == aggregate.WideSum && neverFails(e.join, g):
 		return mustCall(function.WideMul, x, e.weight(), integer(0))
-	case g.Func != function.Sum || !sumFits(e.join, x, MaxRows(e.first.Input)):
+	case g.Func != aggregate.Sum || !sumFits(e.join, x, MaxRows(e.first.Input)):
 		return nil
 	}
 	if c, ok := x.(*Call); ok && c.Func.Name == "*" {
@@ -219,7 +220,7 @@ func (e *eager) goesBelow(g Agg) bool {
 	return neverFails(e.first.Input, Agg{Func: g.Func, Args: []Expr{shift(x, -e.from)}})
 }
 
-func (e *eager) count() Expr { return e.addFirst(Agg{Func: function.Count, T: column.Int}) }
+func (e *eager) count() Expr { return e.addFirst(Agg{Func: aggregate.Count, T: column.Int}) }
 
 // weight returns for how many pairs a row of the new join stands.
 func (e *eager) weight() Expr {

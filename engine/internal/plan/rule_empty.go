@@ -2,7 +2,7 @@ package plan
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // DropEmpty removes operators that cannot return rows, and inputs of unions and joins without rows
@@ -82,7 +82,7 @@ func aggregateEmpty(n *Aggregate) Node {
 	}
 	row := make([]column.Value, len(n.Aggs))
 	for i, a := range n.Aggs {
-		if a.Func.Param == function.RowLimit {
+		if a.Func.Param == aggregate.RowLimit {
 			return n // LARGEST and SMALLEST change the number of rows
 		}
 		row[i] = column.Value{Type: a.T, Valid: a.Func.Counts}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // PruneColumns removes the columns that no operator above uses, so that scans do not read them. The
@@ -154,7 +154,7 @@ func pruneAggregate(n *Aggregate, need []bool) (Node, []int) {
 		col := len(n.Keys) + i
 		at[col] = len(a.Keys) + len(a.Aggs)
 		// LARGEST and SMALLEST change the number of rows.
-		if need[col] || g.Func.Param == function.RowLimit {
+		if need[col] || g.Func.Param == aggregate.RowLimit {
 			a.Aggs, a.Names = append(a.Aggs, g), append(a.Names, n.Names[col])
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // safeInt is a magnitude below which INTs do not overflow, even if it was computed with FLOATs.
@@ -54,7 +54,7 @@ func firstValueOnly(a *Aggregate) Node {
 		return nil
 	}
 	g := a.Aggs[0]
-	if g.Func != function.AnyValue || g.Distinct || len(g.OrderBy) > 0 || !isColumn(g.Args[0]) {
+	if g.Func != aggregate.AnyValue || g.Distinct || len(g.OrderBy) > 0 || !isColumn(g.Args[0]) {
 		return nil
 	}
 	some := &Filter{Input: a.Input, Cond: &IsNull{X: g.Args[0], Negate: true}}
@@ -90,7 +90,7 @@ func reduce(a *Aggregate, keys []Expr, split func(Agg) (*Column, *Call)) Node {
 		r.Aggs, r.Names = append(r.Aggs, g), append(r.Names, name)
 		return len(r.Names) - 1
 	}
-	part := func(f *function.Aggregate, x Expr) Expr {
+	part := func(f *aggregate.Func, x Expr) Expr {
 		g := Agg{Func: f, Args: []Expr{x}, T: column.Int}
 		i := len(keys) + slices.IndexFunc(r.Aggs, func(o Agg) bool { return EqualAgg(g, o) })
 		if i < len(keys) {
@@ -105,7 +105,7 @@ func reduce(a *Aggregate, keys []Expr, split func(Agg) (*Column, *Call)) Node {
 		} else {
 			args := slices.Clone(shift.Args)
 			at := slices.Index(args, Expr(x))
-			args[at], args[1-at] = part(function.Sum, x), operator("*", args[1-at], part(function.Count, x))
+			args[at], args[1-at] = part(aggregate.Sum, x), operator("*", args[1-at], part(aggregate.Count, x))
 			p.Exprs[len(a.Keys)+i] = mustCall(shift.Func, args...)
 		}
 	}
@@ -144,7 +144,7 @@ func intMagnitude(n Node, e Expr) float64 {
 // difference of x and a constant. If safe is set, it returns nil unless no sum over in can
 // overflow.
 func shiftedSum(in Node, g Agg, safe bool) (x *Column, shift *Call) {
-	if g.Func != function.Sum || g.Distinct || g.Args[0].Type() != column.Int {
+	if g.Func != aggregate.Sum || g.Distinct || g.Args[0].Type() != column.Int {
 		return nil, nil
 	}
 	shift, ok := g.Args[0].(*Call)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -19,7 +20,7 @@ func splitStructKeys(n Node) Node {
 	a := *old
 	a.Aggs = slices.Clone(a.Aggs)
 	for i, g := range a.Aggs {
-		if g.Func != function.Count || !g.Distinct || len(g.Args) != 1 {
+		if g.Func != aggregate.Count || !g.Distinct || len(g.Args) != 1 {
 			continue
 		}
 		if keys, nonNull := memberKeys(a.Input, g.Args[0]); nonNull { // a tuple with a NULL does not count
@@ -71,7 +72,7 @@ func hasSameEqualityAsLeaf(t sqltype.Type) bool {
 // withMemberKeys returns the columns of n, grouped by the memberKeys in place of its key at.
 func (n *Aggregate) withMemberKeys(at int, keys []Expr) Node {
 	key := n.Keys[at].(*Call)
-	whole := Agg{Func: function.Min, Args: key.Args[:1:1], T: column.String}
+	whole := Agg{Func: aggregate.Min, Args: key.Args[:1:1], T: column.String}
 	a := *n
 	a.Keys, a.Aggs = slices.Concat(n.Keys[:at], keys, n.Keys[at+1:]), append(slices.Clip(n.Aggs), whole)
 	name := n.Names[at : at+1]
@@ -86,7 +87,7 @@ func (n *Aggregate) withMemberKeys(at int, keys []Expr) Node {
 // keyOfPart returns the key of n that is a wanted part of the MIN of a struct, or nil.
 func (n *Aggregate) keyOfPart(wanted part) *Column {
 	g := n.Aggs[wanted.col-len(n.Keys)]
-	if g.Func != function.Min {
+	if g.Func != aggregate.Min {
 		return nil
 	}
 	col, path, ok := placeOf(withoutKind(g.Args[0]))

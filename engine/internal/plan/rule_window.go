@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // pushWindow is push for a Window. Only a condition that removes whole partitions can pass it.
@@ -121,7 +121,7 @@ func limitPerKey(l *Limit, in Node, keys []Expr) Node {
 	} else if l.Limit == 1 && l.Offset == 0 {
 		return FirstRows(in, width, keys)
 	}
-	number := w.Add(WindowCall{Agg: Agg{Func: function.RowNumber, T: column.Int}}, w.Result)
+	number := w.Add(WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}}, w.Result)
 	conds := []Expr{operator(">", number, integer(l.Offset))}
 	if l.Limit >= 0 && l.Limit <= math.MaxInt64-l.Offset {
 		conds = append(conds, operator("<=", number, integer(l.Offset+l.Limit)))
@@ -168,7 +168,7 @@ func (n *Window) aggregatesPartition(c WindowCall) bool {
 		return false
 	case len(n.Order) == 0 && c.Frame == DefaultFrame:
 		return true
-	case f.Ordered || f.User || f == function.ApproxCountDistinct: // a window counts exactly
+	case f.Ordered || f.User || f == aggregate.ApproxCountDistinct: // a window counts exactly
 		return false
 	}
 	mayFail := slices.ContainsFunc(n.Order, func(k SortKey) bool { return !isColumn(k.Expr) })

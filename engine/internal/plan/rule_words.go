@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // wordSource says where a rule finds words for wide numbers. The rule carries them upwards as
@@ -56,7 +57,7 @@ func (s wordSource) isIn(n Node) bool {
 	if scan, ok := n.(*Scan); ok {
 		return s == unitsLeaves && scan.hasUnits()
 	}
-	isSum := func(g Agg) bool { return g.Func == function.WideSum }
+	isSum := func(g Agg) bool { return g.Func == aggregate.WideSum }
 	return s == intSums && anyAggregate(n, isSum) || slices.ContainsFunc(n.Inputs(), s.isIn)
 }
 
@@ -186,7 +187,7 @@ func (in wordColumns) sortKeys(keys []SortKey) (all []SortKey) {
 }
 
 // wordAdder adds an aggregate of INTs to an operator, and returns its column.
-type wordAdder func(f *function.Aggregate, args ...Expr) Expr
+type wordAdder func(f *aggregate.Func, args ...Expr) Expr
 
 // aggregate returns n over in. Words replace the results that they can compute.
 func (s wordSource) aggregate(n *Aggregate, in wordColumns) wordColumns {
@@ -198,7 +199,7 @@ func (s wordSource) aggregate(n *Aggregate, in wordColumns) wordColumns {
 			continue
 		}
 		col, replaced := len(n.Keys)+i, false
-		add := func(f *function.Aggregate, args ...Expr) Expr {
+		add := func(f *aggregate.Func, args ...Expr) Expr {
 			word := Agg{Func: f, Args: args, T: column.Int}
 			if !replaced {
 				a.Aggs[i], replaced = word, true
@@ -208,22 +209,22 @@ func (s wordSource) aggregate(n *Aggregate, in wordColumns) wordColumns {
 			return NewColumn(len(a.Names)-1, word.String(), intType)
 		}
 		x, w := in.expr(g.Args[0])
-		splits := g.Func == function.WideSum && s == intSums && len(n.Keys) > 0
+		splits := g.Func == aggregate.WideSum && s == intSums && len(n.Keys) > 0
 		switch {
 		case splits && isIntSummand(x):
 			r.words[col] = in.ints(x).sum(MaxRows(n.Input), add)
-			r.words[col].clamped = add(function.SumClamped, x)
-		case g.Func == function.Count && w != nil:
+			r.words[col].clamped = add(aggregate.SumClamped, x)
+		case g.Func == aggregate.Count && w != nil:
 			a.Aggs[i].Args = []Expr{w.forNulls()}
 		case !w.has(asWide):
 		case splits && w.most*float64(MaxRows(n.Input)) < maxWordUnits:
 			r.words[col] = w.sum(MaxRows(n.Input), add)
-		case g.Func == function.WideSum:
+		case g.Func == aggregate.WideSum:
 			a.Aggs[i].Args = []Expr{w.as(function.WideOfUnits)}
-		case g.Func == function.Min:
-			r.words[col] = w.extreme(g.Func, function.MinLow, add)
-		case g.Func == function.Max:
-			r.words[col] = w.extreme(g.Func, function.MaxLow, add)
+		case g.Func == aggregate.Min:
+			r.words[col] = w.extreme(g.Func, aggregate.MinLow, add)
+		case g.Func == aggregate.Max:
+			r.words[col] = w.extreme(g.Func, aggregate.MaxLow, add)
 		}
 	}
 	if len(r.words) == 0 {
@@ -247,7 +248,7 @@ func (s wordSource) splitCalls(r *wordColumns, n *Window, old []WindowCall, firs
 		if c.Distinct || len(c.Args) == 0 || isUnrepeatable(c.Args[0]) {
 			continue
 		}
-		add := func(f *function.Aggregate, args ...Expr) Expr {
+		add := func(f *aggregate.Func, args ...Expr) Expr {
 			call := c
 			call.Func, call.Args, call.T = f, args, column.Int
 			n.Calls = append(slices.Clip(n.Calls), call)
@@ -256,13 +257,13 @@ func (s wordSource) splitCalls(r *wordColumns, n *Window, old []WindowCall, firs
 			return word
 		}
 		_, w := in.expr(old[i].Args[0])
-		if c.Func == function.WideSum && s == intSums && c.Args[0].Type() == column.Int {
+		if c.Func == aggregate.WideSum && s == intSums && c.Args[0].Type() == column.Int {
 			w = in.ints(c.Args[0])
 		}
 		switch {
 		case !w.has(asWide):
 			continue
-		case c.Func == function.WideSum && w.most*float64(rows) < maxWordUnits:
+		case c.Func == aggregate.WideSum && w.most*float64(rows) < maxWordUnits:
 			w = w.sum(rows, add)
 		case picksByPosition(c):
 			w = w.mapped(func(x Expr) Expr { return add(c.Func, append([]Expr{x}, c.Args[1:]...)...) })
@@ -284,15 +285,15 @@ func picksByPosition(c WindowCall) bool {
 // sum returns the SUM of w over at most some rows. It must have 38 digits.
 func (w *words) sum(rows int64, add wordAdder) *words {
 	r := &words{scale: w.scale, most: w.most * float64(max(rows, 1)), ofSum: true}
-	r.low, r.high = add(function.SumLow, w.low), add(function.SumHigh, w.low)
+	r.low, r.high = add(aggregate.SumLow, w.low), add(aggregate.SumHigh, w.low)
 	if w.high != nil {
-		r.high = operator("+", r.high, add(function.SumLow, w.high))
+		r.high = operator("+", r.high, add(aggregate.SumLow, w.high))
 	}
 	return r
 }
 
 // extreme returns f of w, which is MIN or MAX. ofLow is the same for the low word.
-func (w *words) extreme(f, ofLow *function.Aggregate, add wordAdder) *words {
+func (w *words) extreme(f, ofLow *aggregate.Func, add wordAdder) *words {
 	r := *w
 	r.clamped = nil
 	if w.high == nil {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // This file rewrites operators whose rows do not fit in memory. Package exec does so while a query
@@ -13,7 +13,7 @@ import (
 
 // Numbered returns the rows of n with one more column: their numbers, from 1.
 func Numbered(n Node) *Window {
-	return &Window{Input: n, Calls: []WindowCall{{Agg: Agg{Func: function.RowNumber, T: column.Int}, Frame: DefaultFrame}}}
+	return &Window{Input: n, Calls: []WindowCall{{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame}}}
 }
 
 // Widened returns n over sides that have further columns after their own.
@@ -60,9 +60,9 @@ func reductionOf(g Agg) reduction {
 	switch {
 	case g.Distinct && !g.Func.Idempotent && !g.Func.Ordered && len(g.Args) > 0:
 		return toDistinct
-	case g.Func == function.Mode:
+	case g.Func == aggregate.Mode:
 		return toCounts
-	case g.Func == function.Quantile:
+	case g.Func == aggregate.Quantile:
 		return toQuantile
 	}
 	return notReduced
@@ -104,9 +104,9 @@ func (n *Aggregate) Split() *Aggregate {
 		case r == toDistinct:
 			g = Agg{Func: g.Func, Args: values, Param: g.Param, K: g.K, T: g.T}
 		case r == toCounts:
-			g = Agg{Func: function.ArgMax, Args: values, T: g.T}
+			g = Agg{Func: aggregate.ArgMax, Args: values, T: g.T}
 		case r == toQuantile:
-			g = Agg{Func: function.Max, Args: []Expr{quantileIn(values, g.Param)}, T: g.T}
+			g = Agg{Func: aggregate.Max, Args: []Expr{quantileIn(values, g.Param)}, T: g.T}
 		case len(g.Args) == 0:
 			g.Args, g.Distinct = []Expr{boolean(true)}, false
 		}
@@ -133,7 +133,7 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 	b, keys := &branch{reduction: r, of: args, rows: n.Input, cols: n.Keys, own: map[int]Expr{}}, len(n.Keys)
 	groups := &Aggregate{Input: n.Input, Keys: slices.Concat(n.Keys, args)}
 	groups.Names = make([]string, len(groups.Keys))
-	count := Agg{Func: function.Count, T: column.Int}
+	count := Agg{Func: aggregate.Count, T: column.Int}
 	switch r {
 	case notReduced:
 		return b
@@ -148,7 +148,7 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 		x := cols[keys]
 		count.Args = []Expr{x}
 		b.rows = &Window{Input: in, Partition: cols[:keys], Order: []SortKey{{Expr: x}}, Calls: []WindowCall{
-			{Agg: Agg{Func: function.Lead, Args: []Expr{x, integer(1)}, T: column.Float}, Frame: DefaultFrame},
+			{Agg: Agg{Func: aggregate.Lead, Args: []Expr{x, integer(1)}, T: column.Float}, Frame: DefaultFrame},
 			{Agg: count, Frame: Frame{Unit: ByRows, From: DefaultFrame.From}},
 			{Agg: count, Frame: Frame{From: DefaultFrame.From, To: Bound{Offset: Unbounded}}},
 		}}
@@ -158,7 +158,7 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 }
 
 // quantileIn returns the quantile p in the row at which it lies, and NULL in the others. It
-// computes as function.Interpolate does. cols are a value, the next one, the number of the value in
+// computes as aggregate.Interpolate does. cols are a value, the next one, the number of the value in
 // their order, and the number of all.
 func quantileIn(cols []Expr, p float64) Expr {
 	float := func(x float64) Expr { return &Const{Value: column.FloatValue(x)} }

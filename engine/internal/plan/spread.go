@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // spreadBits is the number of bits of a cell's number that one step of Spread turns into columns.
@@ -88,7 +88,7 @@ func spreadStep(in Node, keys int, values []spreadValue, more bool) Node {
 			x, isHere := cols[v.col], operator("=", cols[len(cols)-1], integer(from.cell))
 			only := &Case{Whens: []When{{isHere, x}}, Else: &Const{Value: column.Null(x.Type())}, T: x.Type()}
 			made[from] = len(a.Names)
-			a.Aggs = append(a.Aggs, Agg{Func: function.AnyValue, Args: []Expr{only}, T: x.Type()})
+			a.Aggs = append(a.Aggs, Agg{Func: aggregate.AnyValue, Args: []Expr{only}, T: x.Type()})
 			a.Names = append(a.Names, "value")
 		}
 		values[i] = spreadValue{made[from], v.cell >> spreadBits}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -81,7 +82,7 @@ func (n *Aggregate) useLeaves(wanted []part) (*Aggregate, leafColumns) {
 			found[p] = key
 		}
 		g := n.Aggs[p.col-len(n.Keys)]
-		if g.Func != function.ArgMax && g.Func != function.ArgMin || !KindOf(g.Args[0]).IsNested() || slices.ContainsFunc(g.Args, isUnrepeatable) {
+		if g.Func != aggregate.ArgMax && g.Func != aggregate.ArgMin || !KindOf(g.Args[0]).IsNested() || slices.ContainsFunc(g.Args, isUnrepeatable) {
 			continue
 		}
 		if col, path, ok := placeOf(g.Args[0]); ok {
@@ -140,7 +141,7 @@ func groupedByMembers(a *Aggregate) Node {
 // countedByMembers returns COUNT(DISTINCT (x, y)) as a count of tuples, which needs no key of the
 // whole. Tuples with a NULL do not count, so each part becomes two values that are never NULL.
 func countedByMembers(g Agg) Agg {
-	if g.Func != function.Count || !g.Distinct || len(g.Args) != 1 {
+	if g.Func != aggregate.Count || !g.Distinct || len(g.Args) != 1 {
 		return g
 	}
 	var tuple []Expr

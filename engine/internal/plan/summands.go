@@ -5,15 +5,16 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // notRounded leaves a result as it is.
-var notRounded = function.Summands{Scale: function.MaxSumScale + 1}
+var notRounded = aggregate.Summands{Scale: aggregate.MaxSumScale + 1}
 
 // SummandsOf guesses from the bounds of columns what the values are like that g adds up, over the
 // rows of n. All nodes make the same guess.
-func SummandsOf(n Node, g *Agg) function.Summands {
-	if g.Func != function.Sum || g.T != column.Float {
+func SummandsOf(n Node, g *Agg) aggregate.Summands {
+	if g.Func != aggregate.Sum || g.T != column.Float {
 		return notRounded
 	}
 	return summands(n, g.Args[0], new(int))
@@ -22,19 +23,19 @@ func SummandsOf(n Node, g *Agg) function.Summands {
 // maxVisits limits the work on an expression, whose columns may stand for expressions, and so on.
 const maxVisits = 1000
 
-func summands(n Node, e Expr, visits *int) (s function.Summands) {
+func summands(n Node, e Expr, visits *int) (s aggregate.Summands) {
 	if *visits++; *visits > maxVisits {
 		return notRounded
 	}
-	add := func(o function.Summands) {
+	add := func(o aggregate.Summands) {
 		s.Scale, s.Largest, s.Signed = max(s.Scale, o.Scale), max(s.Largest, o.Largest), s.Signed || o.Signed
 	}
 	value := func(v column.Value) {
 		x, scale := v.Float+float64(v.Int), 0
-		for p := 1.0; scale <= function.MaxSumScale && math.Round(x*p)/p != x; p *= 10 {
+		for p := 1.0; scale <= aggregate.MaxSumScale && math.Round(x*p)/p != x; p *= 10 {
 			scale++
 		}
-		add(function.Summands{Scale: scale, Largest: math.Abs(x), Signed: x < 0})
+		add(aggregate.Summands{Scale: scale, Largest: math.Abs(x), Signed: x < 0})
 	}
 	switch x := e.(type) {
 	case *Const:
@@ -67,7 +68,7 @@ func summands(n Node, e Expr, visits *int) (s function.Summands) {
 			if from := Origin(n, x); from.Input != nil {
 				return summands(from.Input, from.Expr, visits)
 			}
-			if a, ok := n.(*Aggregate); ok && a.Aggs[x.Index-len(a.Keys)].Func == function.Sum {
+			if a, ok := n.(*Aggregate); ok && a.Aggs[x.Index-len(a.Keys)].Func == aggregate.Sum {
 				s = summands(a.Input, a.Aggs[x.Index-len(a.Keys)].Args[0], visits)
 				s.Largest *= 1000
 			}

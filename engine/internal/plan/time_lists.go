@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -125,7 +126,7 @@ func (l scaledList) inLambda(old *Call) Expr {
 		}
 		return &c
 	case lookup("LIST_AGGREGATE"):
-		f := function.BuiltInAggregate(constAt(old, function.LambdaParams).Str)
+		f := aggregate.BuiltIn(constAt(old, function.LambdaParams).Str)
 		if number, back := packed(c.Body, true); number != nil && f.Extreme != 0 {
 			setBody(number)
 			c.Overload = TypedCall(c.Func, intType, c.Args[:len(old.Overload.Args)]...).Overload
@@ -141,7 +142,7 @@ func (l scaledList) inLambda(old *Call) Expr {
 // collectNumbers makes g collect numbers if it is a LIST of times. It returns the list of times for
 // result, which is the column of g, or else nil.
 func (g *Agg) collectNumbers(result Expr) Expr {
-	if g.Func != function.Collect || g.Distinct {
+	if g.Func != aggregate.Collect || g.Distinct {
 		return nil
 	}
 	t, ok := scaledOf(g.Args[1])

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // UseScales makes a plan work on integer timestamps, for the columns that have a times.Scale. Scans
@@ -244,7 +245,7 @@ func (n *Aggregate) useScales() (Node, []Expr) {
 			g.OrderBy[k].Expr = inOrder(g.OrderBy[k].Expr)
 		}
 		for k, x := range g.Args {
-			if t, ok := scaledOf(x); ok && g.Func.Counts && !g.Func.User && (t.code == nil || g.Func == function.Count && !g.Distinct) {
+			if t, ok := scaledOf(x); ok && g.Func.Counts && !g.Func.User && (t.code == nil || g.Func == aggregate.Count && !g.Distinct) {
 				g.Args[k] = t.n
 			} else if k > 0 && g.Func.Picks() {
 				g.Args[k] = inOrder(x)
@@ -259,7 +260,7 @@ func (n *Aggregate) useScales() (Node, []Expr) {
 		if number, back := packed(g.Args[0], !g.Func.Ordered); number != nil {
 			g.Args[0], g.T = number, column.Int
 			from := slices.IndexFunc(a.Keys, func(k Expr) bool { return Equal(k, number) })
-			if from < 0 || g.Func != function.Min {
+			if from < 0 || g.Func != aggregate.Min {
 				from = at
 			}
 			columns[at], changed = back(ColumnFor(number, from, n.Names[at])), true

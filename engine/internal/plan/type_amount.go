@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -65,7 +66,7 @@ func addedAmounts(a Agg) Expr {
 // several currencies. It adds the aggregates for that to g.
 func withOneUnit(g *Aggregate, sum, amounts Expr) Expr {
 	args := []Expr{sum}
-	for _, f := range []*function.Aggregate{function.Min, function.Max} {
+	for _, f := range []*aggregate.Func{aggregate.Min, aggregate.Max} {
 		args = append(args, &Column{Index: len(g.Names), Name: amounts.String(), T: column.String})
 		g.Aggs = append(g.Aggs, Agg{Func: f, Args: []Expr{mustCall(function.UnitOf, amounts)}, T: column.String})
 		g.Names = append(g.Names, amounts.String())

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -53,7 +54,7 @@ func (n *Aggregate) addChecks() Node {
 	c := *n
 	c.Aggs = slices.Clone(n.Aggs)
 	for i, g := range n.Aggs {
-		if g.Func == function.Min && slices.ContainsFunc(n.Keys, func(k Expr) bool {
+		if g.Func == aggregate.Min && slices.ContainsFunc(n.Keys, func(k Expr) bool {
 			return equalAll(callOf(function.Key, k), callOf(function.Sortable, g.Args[0])) && callOf(function.Key, k) != nil
 		}) {
 			continue // it only chooses the spelling of a group
@@ -65,7 +66,7 @@ func (n *Aggregate) addChecks() Node {
 
 func checkAgg(in Node, g Agg) Agg {
 	g.OrderBy = checkKeys(in, g.OrderBy)
-	extreme := g.Func.Extreme != 0 || g.Func.Param == function.RowLimit
+	extreme := g.Func.Extreme != 0 || g.Func.Param == aggregate.RowLimit
 	for i, x := range g.Args {
 		if extreme || i == 1 && g.Func.Picks() && !g.Func.WindowOnly() {
 			g.Args = slices.Clone(g.Args)

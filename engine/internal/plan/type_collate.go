@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
@@ -355,7 +356,7 @@ func Grouped(a *Aggregate) Node {
 			written(i, len(g.Names))
 		}
 		g.Keys[i], g.Names = KeyOf(x), append(g.Names, a.Names[i])
-		g.Aggs = append(g.Aggs, Agg{Func: function.Min, Args: []Expr{shown}, T: column.String})
+		g.Aggs = append(g.Aggs, Agg{Func: aggregate.Min, Args: []Expr{shown}, T: column.String})
 	}
 	return p
 }
@@ -373,7 +374,7 @@ func keyed(a Agg) (_ Agg, sortable bool) {
 		case !needsKey(x), k.IsCode() && !f.Picks():
 		case f.Counts && !f.User:
 			a.Args[j] = skipping(function.SkipMissing, x, k.Of.IsTime())
-			if a.Distinct || f != function.Count {
+			if a.Distinct || f != aggregate.Count {
 				a.Args[j] = ownKey(a.Args[j], k)
 			}
 		case f.Picks() && j == 1:

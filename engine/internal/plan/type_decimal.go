@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -309,12 +310,12 @@ func LiteralValue(n decimal.Number) column.Value {
 
 // decimalKind returns the kind of the result of a if that is a DECIMAL or huge, as its argument is.
 func (a Agg) decimalKind() sqltype.Kind {
-	if function.WideBitwise[a.Func.Name] != nil && !a.Func.User && isHuge(a.Args[0]) {
+	if aggregate.WideBitwise[a.Func.Name] != nil && !a.Func.User && isHuge(a.Args[0]) {
 		return kindOf(a.Args[0])
 	}
-	isWideMad := a.Func == function.Mad && kindOf(a.Args[0]).IsWide()
-	isMedian := isWideMad || a.Func == function.Quantile && a.Param == 0.5
-	if a.Func != function.Sum && !isMedian {
+	isWideMad := a.Func == aggregate.Mad && kindOf(a.Args[0]).IsWide()
+	isMedian := isWideMad || a.Func == aggregate.Quantile && a.Param == 0.5
+	if a.Func != aggregate.Sum && !isMedian {
 		return sqltype.Kind{}
 	}
 	switch k := kindOf(a.Args[0]); {
@@ -332,13 +333,13 @@ func (a Agg) decimalKind() sqltype.Kind {
 }
 
 // ExactArgument returns x for the aggregate f: LONG_DIGITS as a DECIMAL, if f keeps all its digits.
-func ExactArgument(f *function.Aggregate, x Expr) Expr {
-	if function.WideBitwise[f.Name] != nil && !f.User {
+func ExactArgument(f *aggregate.Func, x Expr) Expr {
+	if aggregate.WideBitwise[f.Name] != nil && !f.User {
 		return asInteger(x)
 	}
 	k := KindOf(x)
-	interpolates := f == function.Avg || f == function.Quantile || f == function.Mad
-	if k.Of == column.LongDigits && f == function.Sum || k.RoundsDigits() && interpolates {
+	interpolates := f == aggregate.Avg || f == aggregate.Quantile || f == aggregate.Mad
+	if k.Of == column.LongDigits && f == aggregate.Sum || k.RoundsDigits() && interpolates {
 		t, _ := decimalOf(x, TypeOf(x))
 		return OfDigits(x, t)
 	}
@@ -439,7 +440,7 @@ func Spelled(x Expr) Expr {
 // UsesWideDecimals reports whether n calculates with wide numbers.
 func UsesWideDecimals(n Node) bool {
 	return anyNode(n, func(n Node) bool {
-		return anyAggregate(n, func(g Agg) bool { return g.Func == function.WideSum }) ||
+		return anyAggregate(n, func(g Agg) bool { return g.Func == aggregate.WideSum }) ||
 			anyCall(n, func(c *Call) bool { return c.Func.Class == function.ClassWide })
 	})
 }

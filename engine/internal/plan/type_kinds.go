@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -115,7 +116,7 @@ func (a Agg) Kind() sqltype.Kind {
 	if a.Func.Picks() || a.Func.KeepsWidth {
 		return kindOf(a.Args[0]).Computed()
 	}
-	if a.Func == function.Histogram {
+	if a.Func == aggregate.Histogram {
 		return sqltype.MapOf(TypeOf(a.Args[0]), intType.In(sqltype.UBigInt)).Kind
 	}
 	return cmp.Or(a.As, a.decimalKind())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -125,9 +126,9 @@ func literalString(c *Call) string {
 
 // Collected returns the aggregate LIST(x) with a separator.
 func Collected(x Expr, separator string) Agg {
-	g := Agg{Func: function.Collect, Args: []Expr{boolean(true), x}, Separator: separator, T: column.String}
+	g := Agg{Func: aggregate.Collect, Args: []Expr{boolean(true), x}, Separator: separator, T: column.String}
 	if t := TypeOf(AsJSON(x)); t.IsNested() || t.AnyScale || t.Sub == sqltype.Blob {
-		g.Func, g.Args[1] = function.CollectJSON, ToJSON(x)
+		g.Func, g.Args[1] = aggregate.CollectJSON, ToJSON(x)
 	}
 	return g
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // UniqueKey is a unique key over rows that have the columns of a table first. Its values compare as
@@ -38,12 +38,12 @@ func (k UniqueKey) notNull() (cond Expr) {
 
 // Repeated returns the values of the key that several rows of n have.
 func (k UniqueKey) Repeated(n Node) Node {
-	a := &Aggregate{Input: &Filter{Input: n, Cond: k.notNull()}, Keys: k.Exprs, Aggs: []Agg{{Func: function.Count, T: column.Int}}, Names: append(slices.Clone(k.Names), "rows")}
+	a := &Aggregate{Input: &Filter{Input: n, Cond: k.notNull()}, Keys: k.Exprs, Aggs: []Agg{{Func: aggregate.Count, T: column.Int}}, Names: append(slices.Clone(k.Names), "rows")}
 	count := &Column{Index: len(k.Exprs), Name: "rows", T: column.Int}
 	p := &Project{Input: &Filter{Input: a, Cond: operator(">", count, integer(1))}, Names: k.Names}
 	for i, c := range k.Columns {
 		if c != k.Exprs[i] { // show it as it was written
-			a.Aggs = append(a.Aggs, Agg{Func: function.AnyValue, Args: []Expr{c}, T: c.Type()})
+			a.Aggs = append(a.Aggs, Agg{Func: aggregate.AnyValue, Args: []Expr{c}, T: c.Type()})
 			i, a.Names = len(a.Names), append(a.Names, k.Names[i])
 		}
 		p.Exprs = append(p.Exprs, ColumnFor(c, i, a.Names[i]))
@@ -59,19 +59,19 @@ func (k UniqueKey) OneEach(n Node, last bool) Node {
 	}
 	w, kept := &Window{Input: n, Partition: k.Exprs}, integer(1)
 	if last {
-		kept = w.addCount(function.Count)
+		kept = w.addCount(aggregate.Count)
 	}
-	return &Filter{Input: w, Cond: Or(operator("=", w.addCount(function.RowNumber), kept), &Not{X: k.notNull()})}
+	return &Filter{Input: w, Cond: Or(operator("=", w.addCount(aggregate.RowNumber), kept), &Not{X: k.notNull()})}
 }
 
 // Shared returns n with a further column, and the condition that another row has the same key.
 func (k UniqueKey) Shared(n Node) (Node, Expr) {
 	w := &Window{Input: n, Partition: k.Exprs}
-	return w, And(operator(">", w.addCount(function.Count), integer(1)), k.notNull())
+	return w, And(operator(">", w.addCount(aggregate.Count), integer(1)), k.notNull())
 }
 
 // addCount is Add for COUNT(*) or ROW_NUMBER().
-func (n *Window) addCount(f *function.Aggregate) Expr {
+func (n *Window) addCount(f *aggregate.Func) Expr {
 	return n.Add(WindowCall{Agg: Agg{Func: f, T: column.Int}, Frame: DefaultFrame}, n.Result)
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // Window returns the rows of its input in their order, with one more column for each call. A call
@@ -27,7 +28,7 @@ type Window struct {
 	Positions bool
 }
 
-// WindowCall is an aggregate over a frame, or a call of one of function.Windows.
+// WindowCall is an aggregate over a frame, or a call of one of aggregate.Windows.
 type WindowCall struct {
 	Agg
 	Frame Frame
@@ -144,7 +145,7 @@ func (n *Window) SortsAs(o *Window) bool {
 // Check returns an error if c cannot be computed in a window with the given order.
 func (c WindowCall) Check(order []SortKey) error {
 	f := c.Func
-	if f.Param == function.RowLimit || f.Is != nil || f.Rewritten {
+	if f.Param == aggregate.RowLimit || f.Is != nil || f.Rewritten {
 		return fmt.Errorf("%s does not work with OVER", f.Name)
 	}
 	if f.WindowOnly() && f.Args == 2 && c.Args[1].Type() != column.Int {
@@ -240,6 +241,6 @@ func FirstRowsBy(in Node, partition []Expr, order []SortKey) Node {
 	if w.Order == nil {
 		return FirstRows(in, widthOf(in), partition)
 	}
-	number := w.Add(WindowCall{Agg: Agg{Func: function.RowNumber, T: column.Int}, Frame: DefaultFrame}, w.Result)
+	number := w.Add(WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame}, w.Result)
 	return &Filter{Input: w, Cond: operator("=", number, integer(1))}
 }

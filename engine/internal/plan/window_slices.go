@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // SlicedWindow computes a window whose rows are on several nodes, in ranges of its sort order. A
@@ -39,7 +39,7 @@ var (
 // call needs its whole partition. Peers must be on one node, unless n has no Order.
 func SliceWindow(n *Window) *SlicedWindow {
 	s := &SlicedWindow{local: &Window{Input: n.Input, Partition: n.Partition, Order: n.Order, Ties: n.Ties}, width: widthOf(n.Input)}
-	s.number = s.call(WindowCall{Agg: Agg{Func: function.RowNumber, T: column.Int}, Frame: DefaultFrame})
+	s.number = s.call(WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame})
 	s.count = s.call(counting(wholeFrame))
 	for _, c := range n.Calls {
 		if len(n.Order) == 0 && c.Frame == DefaultFrame && !c.Func.WindowOnly() {
@@ -55,7 +55,7 @@ func SliceWindow(n *Window) *SlicedWindow {
 }
 
 func counting(f Frame, args ...Expr) WindowCall {
-	return WindowCall{Agg: Agg{Func: function.Count, Args: args, T: column.Int}, Frame: f}
+	return WindowCall{Agg: Agg{Func: aggregate.Count, Args: args, T: column.Int}, Frame: f}
 }
 
 // call adds a call to the local window, and returns its column.
@@ -78,27 +78,27 @@ func (s *SlicedWindow) resultOf(c WindowCall) func(carries []Expr) Expr {
 		return nil
 	}
 	switch c.Func {
-	case function.RowNumber, function.Rank:
-		return s.running(function.Sum, s.count, s.call(c))
-	case function.DenseRank:
-		return s.running(function.Sum, s.call(c), s.call(c))
-	case function.CumeDist:
+	case aggregate.RowNumber, aggregate.Rank:
+		return s.running(aggregate.Sum, s.count, s.call(c))
+	case aggregate.DenseRank:
+		return s.running(aggregate.Sum, s.call(c), s.call(c))
+	case aggregate.CumeDist:
 		return quotient(s.resultOf(counting(DefaultFrame)), s.resultOf(counting(wholeFrame)))
-	case function.PercentRank:
-		c.Agg = Agg{Func: function.Rank, T: column.Int}
+	case aggregate.PercentRank:
+		c.Agg = Agg{Func: aggregate.Rank, T: column.Int}
 		rank, all := s.resultOf(c), s.resultOf(counting(wholeFrame))
 		return func(carries []Expr) Expr {
 			others := operator("GREATEST", operator("-", all(carries), integer(1)), integer(1))
 			return operator("/", operator("-", rank(carries), integer(1)), others)
 		}
-	case function.Avg:
-		c.Func, c.T = function.Sum, c.Args[0].Type()
+	case aggregate.Avg:
+		c.Func, c.T = aggregate.Sum, c.Args[0].Type()
 		return quotient(s.resultOf(c), s.resultOf(counting(c.Frame, c.Args...)))
-	case function.Count:
-		return s.total(function.Sum, c)
-	case function.Min, function.Max:
+	case aggregate.Count:
+		return s.total(aggregate.Sum, c)
+	case aggregate.Min, aggregate.Max:
 		return s.total(c.Func, c)
-	case function.Sum: // that of a slice must not overflow where that of the partition would not
+	case aggregate.Sum: // that of a slice must not overflow where that of the partition would not
 		if in := s.local.Input; c.T == column.Float || magnitude(in, c.Args[0])*float64(MaxRows(in)) < 9e18 {
 			return s.total(c.Func, c)
 		}
@@ -131,13 +131,13 @@ func quotient(x, y func([]Expr) Expr) func([]Expr) Expr {
 }
 
 // carry adds a carry that combines x of some slices, and returns its index.
-func (s *SlicedWindow) carry(combine *function.Aggregate, x Expr, f Frame) int {
+func (s *SlicedWindow) carry(combine *aggregate.Func, x Expr, f Frame) int {
 	s.carries = append(s.carries, WindowCall{Agg: Agg{Func: combine, Args: []Expr{x}, T: x.Type()}, Frame: f})
 	return len(s.carries) - 1
 }
 
 // total is resultOf for an aggregate whose results for the slices can be combined.
-func (s *SlicedWindow) total(combine *function.Aggregate, c WindowCall) func([]Expr) Expr {
+func (s *SlicedWindow) total(combine *aggregate.Func, c WindowCall) func([]Expr) Expr {
 	frame := c.Frame
 	frame.Unit = ByPeers
 	switch frame {
@@ -151,15 +151,15 @@ func (s *SlicedWindow) total(combine *function.Aggregate, c WindowCall) func([]E
 }
 
 // running returns the result that combines x of the earlier slices with the local result own.
-func (s *SlicedWindow) running(combine *function.Aggregate, x, own Expr) func([]Expr) Expr {
+func (s *SlicedWindow) running(combine *aggregate.Func, x, own Expr) func([]Expr) Expr {
 	at := s.carry(combine, x, earlierFrame)
 	return func(carries []Expr) Expr {
 		before := carries[at]
 		c := &Case{Whens: []When{{&IsNull{X: before}, own}, {&IsNull{X: own}, before}}, Else: own, T: own.Type()}
 		switch combine {
-		case function.Min:
+		case aggregate.Min:
 			c.Whens = append(c.Whens, When{operator("<", before, own), before})
-		case function.Max:
+		case aggregate.Max:
 			c.Whens = append(c.Whens, When{operator(">", before, own), before})
 		default:
 			c.Else = operator("+", before, own)

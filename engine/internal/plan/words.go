@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -62,7 +63,7 @@ func numberOfKey(e Expr, form numberForm) (_ decimal.Number, ok bool) {
 		return decimal.Number{}, false
 	}
 	if form == asWide {
-		return decimal.OfKey(c.Value.Str), c.Type() == column.String && !function.IsRoundedSum(c.Value.Str)
+		return decimal.OfKey(c.Value.Str), c.Type() == column.String && !aggregate.IsRoundedSum(c.Value.Str)
 	}
 	n, _, _ := decimal.Parse(strings.Trim(c.Shown, "'"))
 	return n, string(sqltype.WideNumbers(0, 0).AppendKey(nil, n.String())) == c.Value.Str

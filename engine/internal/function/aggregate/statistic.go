@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"math"
@@ -11,7 +11,7 @@ import (
 
 // Deviation returns the variance or the standard deviation of n values. squares is the sum of their
 // squared deviations from the mean. ok is false if the result is NULL.
-func Deviation(f *Aggregate, squares, n float64) (v float64, ok bool) {
+func Deviation(f *Func, squares, n float64) (v float64, ok bool) {
 	if f == VarSamp || f == StddevSamp {
 		if n == 1 {
 			return 0, false
@@ -27,7 +27,7 @@ func Deviation(f *Aggregate, squares, n float64) (v float64, ok bool) {
 
 // Covariance returns the covariance of n pairs. products is the sum of the products of their
 // deviations from the means. ok is false if the result is NULL.
-func Covariance(f *Aggregate, products, n float64) (v float64, ok bool) {
+func Covariance(f *Func, products, n float64) (v float64, ok bool) {
 	if f == CovarSamp {
 		n--
 	}

@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"encoding/binary"
@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-var higherMomentAggregates = []*Aggregate{
+var higherMomentAggregates = []*Func{
 	{Name: "KURTOSIS", Usage: "KURTOSIS(x)", Doc: "excess kurtosis of a sample; NULL for fewer than four values, or equal ones",
 		Args: 1, Types: ofFloats, New: newHigherMoments(4, (*higherMoments).sampleKurtosis)},
 	{Name: "KURTOSIS_POP", Usage: "KURTOSIS_POP(x)", Doc: "excess kurtosis of a whole population; NULL for equal values",

@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"math"
@@ -37,8 +37,8 @@ func keyWordAt(v *vector.Vec, i int) int64 {
 	return 0
 }
 
-// valueOfWord is the inverse of wordAt.
-func valueOfWord(t column.Type, word int64) column.Value {
+// ValueOfWord returns the value of a word, whose order as an INT is that of the values.
+func ValueOfWord(t column.Type, word int64) column.Value {
 	if t == column.Float {
 		return column.FloatValue(math.Float64frombits(uint64(orderedBits(word))))
 	}

@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"math"
@@ -14,7 +14,7 @@ import (
 //
 // These states define the aggregates. Groups and windows have faster ways for the most common ones,
 // which tests compare with them. States of GROUP_CONCAT must be merged in the order of their rows.
-func (f *Aggregate) NewState(p float64, separator string) State {
+func (f *Func) NewState(p float64, separator string) State {
 	switch f {
 	case Largest, Smallest:
 		return nil
@@ -51,7 +51,7 @@ func floatAt(v *vector.Vec, i int) float64 {
 
 // sumCount is the state of COUNT, SUM and AVG.
 type sumCount struct {
-	of     *Aggregate
+	of     *Func
 	n      int64
 	ints   IntSum
 	floats FloatSum
@@ -105,13 +105,13 @@ func (s *minMax) Add(args []*vector.Vec, i int) error {
 func (s *minMax) Merge(other State) { s.argExtreme.Merge(&other.(*minMax).argExtreme) }
 
 // OfMoments reports whether f is a variance, a standard deviation, a covariance or CORR.
-func (f *Aggregate) OfMoments() bool {
-	return slices.Contains([]*Aggregate{StddevPop, StddevSamp, VarPop, VarSamp, CovarPop, CovarSamp, Corr}, f)
+func (f *Func) OfMoments() bool {
+	return slices.Contains([]*Func{StddevPop, StddevSamp, VarPop, VarSamp, CovarPop, CovarSamp, Corr}, f)
 }
 
 // variance is the state of these functions.
 type variance struct {
-	of *Aggregate
+	of *Func
 	Moments
 }
 
@@ -151,7 +151,7 @@ func (s Moments) Plus(o Moments) Moments {
 }
 
 // Statistic sets value i of out to the result of f.
-func (s *Moments) Statistic(f *Aggregate, out *vector.Vec, i int) error {
+func (s *Moments) Statistic(f *Func, out *vector.Vec, i int) error {
 	x, ok := Deviation(f, s.xx, s.n)
 	switch f {
 	case CovarPop, CovarSamp:

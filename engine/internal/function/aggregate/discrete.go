@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"github.com/eau2db/eau2/column"
@@ -57,7 +57,7 @@ func (s *discrete) Result(out *vector.Vec, i int) error {
 	if out.Type == column.String {
 		out.Str[i] = kernel.SelectNth(s.texts, k)
 	} else {
-		out.Set(i, valueOfWord(out.Type, kernel.SelectNth(s.words, k)))
+		out.Set(i, ValueOfWord(out.Type, kernel.SelectNth(s.words, k)))
 	}
 	return nil
 }

@@ -1,8 +1,7 @@
-package function
+package aggregate
 
 import (
 	"encoding"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -11,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// Aggregate is an aggregate function. It ignores the rows in which an argument is NULL.
-type Aggregate struct {
+// Func is an aggregate function. It ignores the rows in which an argument is NULL.
+type Func struct {
 	Name    string // upper case
 	Aliases []string
 	Usage   string
@@ -24,7 +23,7 @@ type Aggregate struct {
 	Args  int   // number of arguments, or Several
 	Param Param // a constant after the arguments
 
-	Is *Aggregate // if not nil, this function is another name for Is with the parameter At
+	Is *Func // if not nil, this function is another name for Is with the parameter At
 	At float64
 
 	Counts     bool // the result is 0 if there are no values, not NULL
@@ -35,16 +34,16 @@ type Aggregate struct {
 
 	// The next fields are for the rules of the binder and the optimizer. Most functions need none.
 
-	Composes     bool       // applied to its results for some parts of a group, it gives that of the group
-	Total        bool       // the result is NULL only if there are no values
-	Adds         bool       // it adds up its values, so they must have one unit
-	TakesLengths bool       // it calculates with intervals and times of day
-	Extreme      int        // -1 if the result is the smallest value, 1 if it is the largest
-	Best         *Aggregate // what computes the list of the best n rows, if n is a further argument
-	ByPosition   bool       // the result is the value of the first or the last row in some order
-	Joins        bool       // the result has all values, one after another
-	KeepsNulls   bool       // it does not ignore NULLs
-	Rewritten    bool       // the binder writes it with other functions, so no plan has it
+	Composes     bool  // applied to its results for some parts of a group, it gives that of the group
+	Total        bool  // the result is NULL only if there are no values
+	Adds         bool  // it adds up its values, so they must have one unit
+	TakesLengths bool  // it calculates with intervals and times of day
+	Extreme      int   // -1 if the result is the smallest value, 1 if it is the largest
+	Best         *Func // what computes the list of the best n rows, if n is a further argument
+	ByPosition   bool  // the result is the value of the first or the last row in some order
+	Joins        bool  // the result has all values, one after another
+	KeepsNulls   bool  // it does not ignore NULLs
+	Rewritten    bool  // the binder writes it with other functions, so no plan has it
 
 	// These are for the functions of Windows.
 
@@ -82,7 +81,7 @@ type PortableState interface {
 	encoding.BinaryUnmarshaler
 }
 
-// GrowingState is a State whose memory grows with its rows. An Aggregate with Grows set must have
+// GrowingState is a State whose memory grows with its rows. A Func with Grows set must have
 // one.
 type GrowingState interface {
 	State
@@ -129,77 +128,84 @@ var (
 
 // These functions have their own state types, or stand for expressions with others.
 var (
-	ArgMax = &Aggregate{Name: "ARG_MAX", Aliases: []string{"MAX_BY", "ARGMAX"}, Usage: "ARG_MAX(x, y[, n])", Doc: "x in the row with the largest y, the first if there are several; or a list for n rows",
+	ArgMax = &Func{Name: "ARG_MAX", Aliases: []string{"MAX_BY", "ARGMAX"}, Usage: "ARG_MAX(x, y[, n])", Doc: "x in the row with the largest y, the first if there are several; or a list for n rows",
 		Args: 2, Types: likeArgument, Idempotent: true, Ordered: true, Best: MaxN, New: newArgExtreme(true)}
-	ArgMin = &Aggregate{Name: "ARG_MIN", Aliases: []string{"MIN_BY", "ARGMIN"}, Usage: "ARG_MIN(x, y[, n])", Doc: "x in the row with the smallest y, the first if there are several; or a list for n rows",
+	ArgMin = &Func{Name: "ARG_MIN", Aliases: []string{"MIN_BY", "ARGMIN"}, Usage: "ARG_MIN(x, y[, n])", Doc: "x in the row with the smallest y, the first if there are several; or a list for n rows",
 		Args: 2, Types: likeArgument, Idempotent: true, Ordered: true, Best: MinN, New: newArgExtreme(false)}
-	ArrayAgg = &Aggregate{Name: "ARRAY_AGG", Aliases: []string{"LIST", "JSON_ARRAYAGG", "JSON_GROUP_ARRAY", "JSON_AGG"}, Usage: "ARRAY_AGG([DISTINCT] x [ORDER BY y [DESC], …])", Doc: "the values, with NULLs, as a list",
+	ArrayAgg = &Func{Name: "ARRAY_AGG", Aliases: []string{"LIST", "JSON_ARRAYAGG", "JSON_GROUP_ARRAY", "JSON_AGG"}, Usage: "ARRAY_AGG([DISTINCT] x [ORDER BY y [DESC], …])", Doc: "the values, with NULLs, as a list",
 		Args: 1, Types: textual, Ordered: true, Joins: true, KeepsNulls: true, Rewritten: true}
-	CountIf = &Aggregate{Name: "COUNT_IF", Aliases: []string{"COUNTIF"}, Usage: "COUNT_IF(condition)", Doc: "the number of rows for which the condition is true",
+	CountIf = &Func{Name: "COUNT_IF", Aliases: []string{"COUNTIF"}, Usage: "COUNT_IF(condition)", Doc: "the number of rows for which the condition is true",
 		Args: 1, Types: Types{column.Bool: column.Int}, Counts: true, Rewritten: true}
-	First = &Aggregate{Name: "FIRST", Usage: "FIRST(x [ORDER BY y [DESC], …])", Doc: "the first value in the order of the rows, or of y",
+	First = &Func{Name: "FIRST", Usage: "FIRST(x [ORDER BY y [DESC], …])", Doc: "the first value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, Is: AnyValue, ByPosition: true}
-	GroupObject = &Aggregate{Name: "JSON_GROUP_OBJECT", Usage: "JSON_GROUP_OBJECT(name, x [ORDER BY y [DESC], …])", Doc: "an object in JSON with a member for each row",
+	GroupObject = &Func{Name: "JSON_GROUP_OBJECT", Usage: "JSON_GROUP_OBJECT(name, x [ORDER BY y [DESC], …])", Doc: "an object in JSON with a member for each row",
 		Args: 2, Types: textual, Ordered: true}
-	Histogram = &Aggregate{Name: "HISTOGRAM", Usage: "HISTOGRAM(x)", Doc: "how often each value comes, as a map",
+	Histogram = &Func{Name: "HISTOGRAM", Usage: "HISTOGRAM(x)", Doc: "how often each value comes, as a map",
 		Args: 1, Types: asText, Grows: true, New: newFrequencies((*frequencies).histogram)}
-	QuantileDisc = &Aggregate{Name: "QUANTILE_DISC", Aliases: []string{"PERCENTILE_DISC"}, Usage: "QUANTILE_DISC(x, p)", Doc: "the smallest value up to which the part p of the values lies; a list of p gives a list",
+	QuantileDisc = &Func{Name: "QUANTILE_DISC", Aliases: []string{"PERCENTILE_DISC"}, Usage: "QUANTILE_DISC(x, p)", Doc: "the smallest value up to which the part p of the values lies; a list of p gives a list",
 		Args: 1, Types: likeArgument, Param: Fraction, Grows: true, New: func() PortableState { return &discrete{} }}
-	Last = &Aggregate{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC], …])", Doc: "the last value in the order of the rows, or of y",
+	Last = &Func{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC], …])", Doc: "the last value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, ByPosition: true, New: newArgExtreme(true)}
-	Product = &Aggregate{Name: "PRODUCT", Usage: "PRODUCT([DISTINCT] x)", Doc: "the values multiplied, as FLOAT",
+	Product = &Func{Name: "PRODUCT", Usage: "PRODUCT([DISTINCT] x)", Doc: "the values multiplied, as FLOAT",
 		Args: 1, Types: Types{column.Float: column.Float}, New: newProduct}
-	Mode = &Aggregate{Name: "MODE", Usage: "MODE(x) or MODE() WITHIN GROUP (ORDER BY x)", Doc: "the value that comes most often, the smallest if there are several",
+	Mode = &Func{Name: "MODE", Usage: "MODE(x) or MODE() WITHIN GROUP (ORDER BY x)", Doc: "the value that comes most often, the smallest if there are several",
 		Args: 1, Types: likeArgument, Grows: true, New: newFrequencies((*frequencies).mode)}
 )
 
 // These functions are computed by package exec/group itself.
 var (
-	AnyValue = &Aggregate{Name: "ANY_VALUE", Usage: "ANY_VALUE(x)", Doc: "some value of the group",
+	AnyValue = &Func{Name: "ANY_VALUE", Usage: "ANY_VALUE(x)", Doc: "some value of the group",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, ByPosition: true}
-	ApproxCountDistinct = &Aggregate{Name: "APPROX_COUNT_DISTINCT", Usage: "APPROX_COUNT_DISTINCT(x)", Doc: "about how many distinct values, in little memory",
+	ApproxCountDistinct = &Func{Name: "APPROX_COUNT_DISTINCT", Usage: "APPROX_COUNT_DISTINCT(x)", Doc: "about how many distinct values, in little memory",
 		Args: 1, Types: counts, Counts: true, Idempotent: true}
-	Avg = &Aggregate{Name: "AVG", Aliases: []string{"MEAN"}, Usage: "AVG([DISTINCT] x)", Doc: "mean of the values, as FLOAT; of dates, a timestamp",
+	Avg = &Func{Name: "AVG", Aliases: []string{"MEAN"}, Usage: "AVG([DISTINCT] x)", Doc: "mean of the values, as FLOAT; of dates, a timestamp",
 		Args: 1, Types: floatResult, Total: true, Adds: true, TakesLengths: true}
-	BoolAnd = &Aggregate{Name: "BOOL_AND", Aliases: []string{"EVERY"}, Usage: "BOOL_AND(x)", Doc: "whether x is true in all rows",
+	BoolAnd = &Func{Name: "BOOL_AND", Aliases: []string{"EVERY"}, Usage: "BOOL_AND(x)", Doc: "whether x is true in all rows",
 		Args: 1, Types: logical, Idempotent: true, Composes: true}
-	BoolOr = &Aggregate{Name: "BOOL_OR", Usage: "BOOL_OR(x)", Doc: "whether x is true in some row",
+	BoolOr = &Func{Name: "BOOL_OR", Usage: "BOOL_OR(x)", Doc: "whether x is true in some row",
 		Args: 1, Types: logical, Idempotent: true, Composes: true}
-	Corr = &Aggregate{Name: "CORR", Usage: "CORR(x, y)", Doc: "Pearson's correlation of two numbers",
+	Corr = &Func{Name: "CORR", Usage: "CORR(x, y)", Doc: "Pearson's correlation of two numbers",
 		Args: 2, Types: floatResult}
-	CovarPop = &Aggregate{Name: "COVAR_POP", Usage: "COVAR_POP(x, y)", Doc: "covariance of two numbers over a whole population (n)",
+	CovarPop = &Func{Name: "COVAR_POP", Usage: "COVAR_POP(x, y)", Doc: "covariance of two numbers over a whole population (n)",
 		Args: 2, Types: floatResult}
-	CovarSamp = &Aggregate{Name: "COVAR_SAMP", Usage: "COVAR_SAMP(x, y)", Doc: "covariance of two numbers over a sample (n - 1)",
+	CovarSamp = &Func{Name: "COVAR_SAMP", Usage: "COVAR_SAMP(x, y)", Doc: "covariance of two numbers over a sample (n - 1)",
 		Args: 2, Types: floatResult}
-	Count = &Aggregate{Name: "COUNT", Usage: "COUNT(*), COUNT(x) or COUNT(DISTINCT x, …)", Doc: "the number of rows, of values, or of distinct values",
+	Count = &Func{Name: "COUNT", Usage: "COUNT(*), COUNT(x) or COUNT(DISTINCT x, …)", Doc: "the number of rows, of values, or of distinct values",
 		Args: Several, Types: counts, Counts: true}
-	GroupConcat = &Aggregate{Name: "GROUP_CONCAT", Aliases: []string{"STRING_AGG", "LISTAGG"}, Usage: "GROUP_CONCAT([DISTINCT] x[, 's'] [ORDER BY y [DESC], …] [SEPARATOR 's'])", Doc: "the values as one string, with a comma or s between them",
+	GroupConcat = &Func{Name: "GROUP_CONCAT", Aliases: []string{"STRING_AGG", "LISTAGG"}, Usage: "GROUP_CONCAT([DISTINCT] x[, 's'] [ORDER BY y [DESC], …] [SEPARATOR 's'])", Doc: "the values as one string, with a comma or s between them",
 		Args: 1, Types: textual, Ordered: true, Joins: true}
-	Largest = &Aggregate{Name: "LARGEST", Usage: "LARGEST(x, k)", Doc: "the k largest values of each group, a row each",
+	Largest = &Func{Name: "LARGEST", Usage: "LARGEST(x, k)", Doc: "the k largest values of each group, a row each",
 		Args: 1, Types: likeArgument, Param: RowLimit}
-	Max = &Aggregate{Name: "MAX", Usage: "MAX(x[, n])", Doc: "the largest value, or a list of the n largest",
+	Max = &Func{Name: "MAX", Usage: "MAX(x[, n])", Doc: "the largest value, or a list of the n largest",
 		Args: 1, Types: likeArgument, Idempotent: true, Composes: true, Total: true, Extreme: 1, Best: MaxN}
-	Min = &Aggregate{Name: "MIN", Usage: "MIN(x[, n])", Doc: "the smallest value, or a list of the n smallest",
+	Min = &Func{Name: "MIN", Usage: "MIN(x[, n])", Doc: "the smallest value, or a list of the n smallest",
 		Args: 1, Types: likeArgument, Idempotent: true, Composes: true, Total: true, Extreme: -1, Best: MinN}
-	Quantile = &Aggregate{Name: "QUANTILE", Aliases: []string{"QUANTILE_CONT", "PERCENTILE_CONT", "APPROX_QUANTILE"}, Usage: "QUANTILE(x, p)", Doc: "the value below which the part p (0 to 1) of the values lies, interpolated; a list of p gives a list; also PERCENTILE_CONT(p) WITHIN GROUP (ORDER BY x)",
+	Quantile = &Func{Name: "QUANTILE", Aliases: []string{"QUANTILE_CONT", "PERCENTILE_CONT", "APPROX_QUANTILE"}, Usage: "QUANTILE(x, p)", Doc: "the value below which the part p (0 to 1) of the values lies, interpolated; a list of p gives a list; also PERCENTILE_CONT(p) WITHIN GROUP (ORDER BY x)",
 		Args: 1, Types: floatResult, Param: Fraction, Grows: true, TakesLengths: true}
-	Smallest = &Aggregate{Name: "SMALLEST", Usage: "SMALLEST(x, k)", Doc: "the k smallest values of each group, a row each",
+	Smallest = &Func{Name: "SMALLEST", Usage: "SMALLEST(x, k)", Doc: "the k smallest values of each group, a row each",
 		Args: 1, Types: likeArgument, Param: RowLimit}
-	StddevSamp = &Aggregate{Name: "STDDEV", Aliases: []string{"STD", "STDDEV_SAMP"}, Usage: "STDDEV(x)", Doc: "standard deviation of a sample (n - 1), as in DuckDB and PostgreSQL",
+	StddevSamp = &Func{Name: "STDDEV", Aliases: []string{"STD", "STDDEV_SAMP"}, Usage: "STDDEV(x)", Doc: "standard deviation of a sample (n - 1), as in DuckDB and PostgreSQL",
 		Args: 1, Types: floatResult}
-	StddevPop = &Aggregate{Name: "STDDEV_POP", Usage: "STDDEV_POP(x)", Doc: "standard deviation of a whole population (n)",
+	StddevPop = &Func{Name: "STDDEV_POP", Usage: "STDDEV_POP(x)", Doc: "standard deviation of a whole population (n)",
 		Args: 1, Types: floatResult}
-	Sum = &Aggregate{Name: "SUM", Usage: "SUM([DISTINCT] x)", Doc: "sum; an INT for INTs, or an error beyond 64 bits",
+	Sum = &Func{Name: "SUM", Usage: "SUM([DISTINCT] x)", Doc: "sum; an INT for INTs, or an error beyond 64 bits",
 		Args: 1, Types: numbers, Composes: true, Total: true, Adds: true, TakesLengths: true}
-	VarSamp = &Aggregate{Name: "VARIANCE", Aliases: []string{"VAR_SAMP"}, Usage: "VARIANCE(x)", Doc: "variance of a sample (n - 1), as in DuckDB and PostgreSQL",
+	VarSamp = &Func{Name: "VARIANCE", Aliases: []string{"VAR_SAMP"}, Usage: "VARIANCE(x)", Doc: "variance of a sample (n - 1), as in DuckDB and PostgreSQL",
 		Args: 1, Types: floatResult}
-	VarPop = &Aggregate{Name: "VAR_POP", Usage: "VAR_POP(x)", Doc: "variance of a whole population (n)",
+	VarPop = &Func{Name: "VAR_POP", Usage: "VAR_POP(x)", Doc: "variance of a whole population (n)",
 		Args: 1, Types: floatResult}
 )
 
-// aggregates lists all aggregates in the order of SHOW FUNCTIONS. To add one, add an entry with
-// New, and put its state type beside it.
-var aggregates = withStatistical([]*Aggregate{
+// Collect is LIST(x) for a group. Its arguments are a BOOL, which is NULL in the rows to leave out,
+// and x. Its separator is what its text has between elements. For CollectJSON, x is a JSON text.
+var Collect, CollectJSON = collecting("COLLECT LIST"), collecting("COLLECT JSON")
+
+func collecting(name string) *Func {
+	return &Func{Name: name, Usage: "LIST(x)", Args: 2, Types: asText, Ordered: true, Joins: true}
+}
+
+// All lists the aggregates of SQL in the order of SHOW FUNCTIONS. It must not be changed.
+var All = withStatistical([]*Func{
 	AnyValue, ApproxCountDistinct, ArgMax, ArgMin, ArrayAgg, Avg, BoolAnd, BoolOr, Corr, Count, CountIf, CovarPop, CovarSamp, First, GroupConcat,
 	Histogram, GroupObject, Largest, Last, Max,
 	{Name: "MEDIAN", Usage: "MEDIAN(x)", Doc: "the value in the middle, or the mean of the two in the middle",
@@ -208,15 +214,15 @@ var aggregates = withStatistical([]*Aggregate{
 	Product, Quantile, QuantileDisc, Smallest, StddevSamp, StddevPop, Sum, VarSamp, VarPop,
 })
 
-// internalAggregates lists the aggregates that only plans name.
-var internalAggregates = slices.AppendSeq([]*Aggregate{
+// internal lists the aggregates that only plans name.
+var internal = slices.AppendSeq([]*Func{
 	Collect, CollectJSON, MaxN, MinN, MostFrequent, SumLow, SumHigh, SumClamped, MinLow, MaxLow,
 	WideSum, WideQuantile, WideMad, WideHistogram, HugeHistogram,
 }, maps.Values(WideBitwise))
 
-var aggregateByName = func() map[string]*Aggregate {
-	names := map[string]*Aggregate{}
-	for _, a := range slices.Concat(aggregates, internalAggregates) {
+var byName = func() map[string]*Func {
+	names := map[string]*Func{}
+	for _, a := range slices.Concat(All, internal) {
 		names[a.Name] = a
 		for _, n := range a.Aliases {
 			names[n] = a
@@ -225,43 +231,13 @@ var aggregateByName = func() map[string]*Aggregate {
 	return names
 }()
 
-var userAggregates Registry[*Aggregate] // by name in upper case
-
-// RegisterAggregate adds a user-defined aggregate. It fails if another function has the name.
-func RegisterAggregate(a *Aggregate) error {
-	if err := checkName(a.Name); err != nil {
-		return err
-	}
-	if !userAggregates.Add(strings.ToUpper(a.Name), a) {
-		return fmt.Errorf("an aggregate called %s is registered already", a.Name)
-	}
-	return nil
-}
-
-// Aggregates returns all aggregate functions: the built-in ones, sorted by name, and then the
-// user-defined ones.
-func Aggregates() []*Aggregate { return append(slices.Clone(aggregates), userAggregates.Sorted()...) }
-
-// LookupAggregate returns the aggregate function with a name or alias, in upper or lower case.
-func LookupAggregate(name string) (*Aggregate, bool) {
-	name = strings.ToUpper(name)
-	if own, ok := userAggregates.Lookup(name); ok {
-		return own, true
-	}
-	if _, own := registered.Lookup(name); own {
-		return nil, false
-	}
-	a, ok := aggregateByName[name]
-	return a, ok
-}
-
-// BuiltInAggregate is like BuiltIn, for a name in upper or lower case. It returns nil if there is
-// none.
-func BuiltInAggregate(name string) *Aggregate { return aggregateByName[strings.ToUpper(name)] }
+// BuiltIn returns the function with a name or alias in upper or lower case, or nil. It does not
+// see the program's own aggregates, as function.LookupAggregate does.
+func BuiltIn(name string) *Func { return byName[strings.ToUpper(name)] }
 
 // Takes returns the type to which an argument of type t is cast. ok is false if the function takes
 // no such argument.
-func (a *Aggregate) Takes(t column.Type) (want column.Type, ok bool) {
+func (a *Func) Takes(t column.Type) (want column.Type, ok bool) {
 	for want = t; want < column.String; want++ {
 		if _, ok := a.Types[want]; ok {
 			return want, true
@@ -272,6 +248,11 @@ func (a *Aggregate) Takes(t column.Type) (want column.Type, ok bool) {
 }
 
 // Picks reports whether the result of f is one of the values of its first argument.
-func (f *Aggregate) Picks() bool {
+func (f *Func) Picks() bool {
 	return !f.User && f.Types[column.Int] == column.Int && f.Types[column.String] == column.String
+}
+
+// OfElements reports whether LIST_AGGREGATE can compute f with a State.
+func (f *Func) OfElements() bool {
+	return !f.User && f.Args <= 1 && f.Param != RowLimit && f.Is == nil && !f.Rewritten && !f.Joins
 }

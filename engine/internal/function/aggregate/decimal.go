@@ -1,9 +1,10 @@
-package function
+package aggregate
 
 import (
 	"math/big"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -12,16 +13,16 @@ import (
 // These aggregates take the keys of wide numbers.
 var (
 	// WideQuantile is QUANTILE. Its result is a key, too.
-	WideQuantile = &Aggregate{Name: "DECIMAL QUANTILE", Usage: Quantile.Usage, Args: 1, Types: textual,
+	WideQuantile = &Func{Name: "DECIMAL QUANTILE", Usage: Quantile.Usage, Args: 1, Types: textual,
 		Param: Fraction, Grows: true, New: func() PortableState { return &discrete{interpolates: true} }}
 	// WideMad is MAD, with a key as its result.
-	WideMad = &Aggregate{Name: "DECIMAL MAD", Usage: Mad.Usage, Args: 1, Types: textual,
+	WideMad = &Func{Name: "DECIMAL MAD", Usage: Mad.Usage, Args: 1, Types: textual,
 		Grows: true, New: func() PortableState { return new(wideDeviation) }}
 	// WideHistogram is HISTOGRAM.
-	WideHistogram = &Aggregate{Name: "DECIMAL HISTOGRAM", Usage: Histogram.Usage, Args: 1, Types: textual,
+	WideHistogram = &Func{Name: "DECIMAL HISTOGRAM", Usage: Histogram.Usage, Args: 1, Types: textual,
 		Grows: true, New: newFrequencies(wideHistogram)}
 	// HugeHistogram is WideHistogram with keys that are written as INTs are.
-	HugeHistogram = &Aggregate{Name: "DECIMAL INT HISTOGRAM", Usage: Histogram.Usage, Args: 1, Types: textual,
+	HugeHistogram = &Func{Name: "DECIMAL INT HISTOGRAM", Usage: Histogram.Usage, Args: 1, Types: textual,
 		Grows: true, New: newFrequencies(hugeHistogram)}
 )
 
@@ -81,7 +82,7 @@ func (s *wideDeviation) Result(out *vector.Vec, i int) error {
 }
 
 func wideHistogram(s *frequencies) (column.Value, error) {
-	return s.histogramOf(func(key column.Value) string { return string(appendAsFloat(nil, decimal.OfKey(key.Str))) })
+	return s.histogramOf(func(key column.Value) string { return string(nested.AppendAsFloat(nil, decimal.OfKey(key.Str))) })
 }
 
 func hugeHistogram(s *frequencies) (column.Value, error) {

@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"cmp"
@@ -10,19 +10,20 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // These aggregates are computed from the number of rows of each value.
 var (
-	Entropy = &Aggregate{Name: "ENTROPY", Usage: "ENTROPY(x)", Doc: "Shannon's entropy of the values, in bits; 0 if there are none",
+	Entropy = &Func{Name: "ENTROPY", Usage: "ENTROPY(x)", Doc: "Shannon's entropy of the values, in bits; 0 if there are none",
 		Args: 1, Types: Types{column.Bool: column.Float, column.Int: column.Float, column.Float: column.Float, column.String: column.Float},
 		Grows: true, New: newFrequencies((*frequencies).entropy)}
-	ApproxTopK = &Aggregate{Name: "APPROX_TOP_K", Usage: "APPROX_TOP_K(x, k)", Doc: "a list of the k most frequent values, in limited memory; exact for up to 8,192 distinct values",
+	ApproxTopK = &Func{Name: "APPROX_TOP_K", Usage: "APPROX_TOP_K(x, k)", Doc: "a list of the k most frequent values, in limited memory; exact for up to 8,192 distinct values",
 		Args: 2, Types: asText, Rewritten: true}
 	// MostFrequent computes ApproxTopK. Its arguments are the value, k, and whether the value is
 	// nested. SQL cannot name it.
-	MostFrequent = &Aggregate{Name: "MOST FREQUENT", Usage: "APPROX_TOP_K(x, k)", Args: 3, Types: asText, Grows: true,
+	MostFrequent = &Func{Name: "MOST FREQUENT", Usage: "APPROX_TOP_K(x, k)", Args: 3, Types: asText, Grows: true,
 		New: func() PortableState { return new(frequent) }}
 )
 
@@ -114,11 +115,11 @@ func (s *frequent) Result(out *vector.Vec, i int) error {
 	for _, k := range order[:min(s.k, len(order))] {
 		v.Fill(s.counted.value(int(k)), 1)
 		b = append(nested.Append(b, v, 0, &t), ',')
-		if len(b) > maxString {
-			return errTooLong
+		if len(b) > vector.MaxString {
+			return vector.ErrTooLong
 		}
 	}
-	return setText(out, i, closeList(b))
+	return out.SetText(i, jsontext.CloseList(b))
 }
 
 func (s *frequent) AppendBinary(b []byte) ([]byte, error) {

@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"encoding/binary"
@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -19,8 +20,8 @@ import (
 // arguments are the value, its key, n, and whether the value is nested. SQL cannot name them.
 var MaxN, MinN = rankedBy("MAX N", -1), rankedBy("MIN N", 1)
 
-func rankedBy(name string, sign int8) *Aggregate {
-	return &Aggregate{Name: name, Usage: name, Args: 4, Types: asText, Ordered: true, Grows: true, New: func() PortableState { return &ranked{sign: sign} }}
+func rankedBy(name string, sign int8) *Func {
+	return &Func{Name: name, Usage: name, Args: 4, Types: asText, Ordered: true, Grows: true, New: func() PortableState { return &ranked{sign: sign} }}
 }
 
 // ranked is the state of MaxN and MinN: a heap of the best n rows, with the worst first.
@@ -199,7 +200,7 @@ var elementBuffers = sync.Pool{New: func() any { return new(vector.Vec) }}
 
 // appendElement appends the value of a row in JSON.
 func (s *ranked) appendElement(b []byte, r *rankedRow) []byte {
-	value := valueOfWord(r.valueType, r.value)
+	value := ValueOfWord(r.valueType, r.value)
 	value.Str = s.textsOf(r).value
 	if r.form == formattedValue {
 		return append(b, value.Str...)
@@ -224,13 +225,13 @@ func (s *ranked) Result(out *vector.Vec, i int) error {
 		b = append(s.appendElement(b, &s.rows[k]), ',')
 	}
 	slices.Reverse(s.rows) // a heap again, since a window may add more
-	return setText(out, i, closeList(b))
+	return out.SetText(i, jsontext.CloseList(b))
 }
 
 func (s *ranked) AppendBinary(b []byte) ([]byte, error) {
 	b = binary.AppendUvarint(binary.AppendVarint(b, int64(s.n)), uint64(len(s.rows)))
 	for _, r := range s.rows {
-		key := valueOfWord(s.keyType, r.key)
+		key := ValueOfWord(s.keyType, r.key)
 		key.Str = s.textsOf(&r).key
 		b = codec.AppendText(binary.AppendVarint(AppendValue(b, key), r.position), string(s.appendElement(nil, &r)))
 	}

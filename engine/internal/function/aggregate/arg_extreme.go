@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"encoding/binary"

@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"slices"
@@ -8,9 +8,9 @@ import (
 
 // The binder writes these aggregates with others: see sql/call_statistics.go.
 var (
-	GeoMean = &Aggregate{Name: "GEOMEAN", Aliases: []string{"GEOMETRIC_MEAN"}, Usage: "GEOMEAN([DISTINCT] x)", Doc: "geometric mean; NULL if a value is negative",
+	GeoMean = &Func{Name: "GEOMEAN", Aliases: []string{"GEOMETRIC_MEAN"}, Usage: "GEOMEAN([DISTINCT] x)", Doc: "geometric mean; NULL if a value is negative",
 		Args: 1, Types: floatResult, Rewritten: true}
-	WeightedAvg = &Aggregate{Name: "WEIGHTED_AVG", Aliases: []string{"WAVG"}, Usage: "WEIGHTED_AVG(x, weight)", Doc: "mean in which each x counts by its weight; NULL if the weights add up to 0",
+	WeightedAvg = &Func{Name: "WEIGHTED_AVG", Aliases: []string{"WAVG"}, Usage: "WEIGHTED_AVG(x, weight)", Doc: "mean in which each x counts by its weight; NULL if the weights add up to 0",
 		Args: 2, Types: floatResult, Rewritten: true}
 
 	RegrAvgX      = regression("REGR_AVGX", "mean of x in the rows that have both numbers")
@@ -21,19 +21,19 @@ var (
 	RegrSXX       = regression("REGR_SXX", "sum of the squared deviations of x from its mean, in the rows that have both numbers")
 	RegrSXY       = regression("REGR_SXY", "sum of the products of the deviations of x and y from their means")
 	RegrSYY       = regression("REGR_SYY", "sum of the squared deviations of y from its mean, in the rows that have both numbers")
-	RegrCount     = &Aggregate{Name: "REGR_COUNT", Usage: "REGR_COUNT(y, x)", Doc: "the number of rows that have both numbers",
+	RegrCount     = &Func{Name: "REGR_COUNT", Usage: "REGR_COUNT(y, x)", Doc: "the number of rows that have both numbers",
 		Args: 2, Types: Types{column.Int: column.Int, column.Float: column.Int}, Counts: true, Rewritten: true}
 )
 
-func regression(name, doc string) *Aggregate {
-	return &Aggregate{Name: name, Usage: name + "(y, x)", Doc: doc, Args: 2, Types: floatResult, Rewritten: true}
+func regression(name, doc string) *Func {
+	return &Func{Name: name, Usage: name + "(y, x)", Doc: doc, Args: 2, Types: floatResult, Rewritten: true}
 }
 
 // withStatistical returns the sorted aggregates with the statistical and bitwise ones among them.
-func withStatistical(sorted []*Aggregate) []*Aggregate {
-	for _, a := range slices.Concat(bitwiseAggregates, higherMomentAggregates, []*Aggregate{ApproxTopK, Entropy, GeoMean, Mad, WeightedAvg,
+func withStatistical(sorted []*Func) []*Func {
+	for _, a := range slices.Concat(bitwiseAggregates, higherMomentAggregates, []*Func{ApproxTopK, Entropy, GeoMean, Mad, WeightedAvg,
 		RegrAvgX, RegrAvgY, RegrCount, RegrIntercept, RegrR2, RegrSlope, RegrSXX, RegrSXY, RegrSYY}) {
-		at := slices.IndexFunc(sorted, func(b *Aggregate) bool { return b.Name > a.Name })
+		at := slices.IndexFunc(sorted, func(b *Func) bool { return b.Name > a.Name })
 		if at < 0 {
 			at = len(sorted)
 		}

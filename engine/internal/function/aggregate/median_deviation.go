@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"encoding/binary"
@@ -11,7 +11,7 @@ import (
 )
 
 // Mad is MAD.
-var Mad = &Aggregate{Name: "MAD", Usage: "MAD(x)",
+var Mad = &Func{Name: "MAD", Usage: "MAD(x)",
 	Doc:  "median absolute deviation: the median of the distances from the median",
 	Args: 1, Types: ofFloats, Grows: true, New: func() PortableState { return new(medianDeviation) }}
 

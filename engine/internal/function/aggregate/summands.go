@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"math"
@@ -22,7 +22,7 @@ const MaxSumScale = 6
 func (s *Summands) Round(sum float64, n int64) float64 {
 	size := math.Abs(sum)
 	for scale := max(2, s.Scale); scale <= MaxSumScale && n > 1; scale += 2 {
-		p, noise := float64(powersOf10[scale]), float64(size*0x1p-52)
+		p, noise := math.Pow10(scale), float64(size*0x1p-52)
 		if s.Largest > 0 { // then it may be a plain sum
 			noise += min(float64(n)*noise, 0.01/p)
 		}

@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"encoding/binary"
@@ -63,10 +63,13 @@ func (s *Factor) Merge(other State) {
 }
 
 // Result implements PortableState.
-func (s *Factor) Result(out *vector.Vec, i int) (err error) {
+func (s *Factor) Result(out *vector.Vec, i int) error {
 	const most = 1 << 12 // beyond the exponents of a FLOAT
-	out.Float[i], err = float(math.Ldexp(s.high+s.low, int(max(-most, min(most, s.exponent)))))
-	return err
+	out.Float[i] = math.Ldexp(s.high+s.low, int(max(-most, min(most, s.exponent))))
+	if x := out.Float[i]; x-x != 0 {
+		return vector.ErrFloatOverflow
+	}
+	return nil
 }
 
 // AppendBinary implements PortableState.

@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"encoding/binary"
@@ -104,7 +104,7 @@ func (s *frequencies) value(k int) column.Value {
 	if s.typ == column.String {
 		return column.StringValue(s.texts[k])
 	}
-	return valueOfWord(s.typ, s.counts[k].word)
+	return ValueOfWord(s.typ, s.counts[k].word)
 }
 
 func (s *frequencies) Add(args []*vector.Vec, i int) error {

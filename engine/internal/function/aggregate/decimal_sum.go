@@ -1,4 +1,4 @@
-package function
+package aggregate
 
 import (
 	"github.com/eau2db/eau2/column"
@@ -8,8 +8,8 @@ import (
 )
 
 // WideSum is SUM for INTs and wide numbers, with a wide number as its result. An aggregate cannot
-// warn, so a sum that was rounded has a mark, which the next function of ClassWide reports.
-var WideSum = &Aggregate{Name: "DECIMAL SUM", Usage: "SUM(x)", Args: 1, Types: Types{column.Int: column.String, column.String: column.String},
+// warn, so a sum that was rounded has a mark, which the next function of wide numbers reports.
+var WideSum = &Func{Name: "DECIMAL SUM", Usage: "SUM(x)", Args: 1, Types: Types{column.Int: column.String, column.String: column.String},
 	Composes: true, Total: true, New: func() PortableState { return &NumberSum{} }}
 
 // roundedMark is a bit of the last byte of a packed number, which package decimal ignores.
