@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/uninit"
 )
@@ -296,7 +297,8 @@ func wideRound(xs []decimal.Number, args []*vector.Vec, out *vector.Vec) error {
 func wideInRange(xs []decimal.Number, args []*vector.Vec, out *vector.Vec) error {
 	for _, x := range xs {
 		if x.Sign() != 0 && int64(x.Magnitude()) > args[1].Int[0] {
-			return refuse("22003", "a number with %d digits before the point is outside the range of its type", x.Magnitude())
+			return sqlstate.Errorf(sqlstate.NumericValueOutOfRange,
+				"a number with %d digits before the point is outside the range of its type", x.Magnitude())
 		}
 	}
 	return pack(xs, out)

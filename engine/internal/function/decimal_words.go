@@ -5,6 +5,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/uninit"
 )
 
@@ -55,7 +56,8 @@ func numberOfWords(args []*vector.Vec, i, scale int, out *vector.Vec) (decimal.N
 	}
 	x, exact := decimal.Split{High: args[1].Int[i], Low: args[0].Int[i]}.Number(scale)
 	if !exact {
-		return x, refuse("22003", "a DECIMAL has more than %d digits: %s", decimal.MaxDigits, x)
+		return x, sqlstate.Errorf(sqlstate.NumericValueOutOfRange,
+			"a DECIMAL has more than %d digits: %s", decimal.MaxDigits, x)
 	}
 	return x, nil
 }

@@ -4,6 +4,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // These variants compute as DuckDB does. Only plans name them.
@@ -30,7 +32,7 @@ var (
 	// Refuse fails with its second argument if the first is true, and else returns false.
 	Refuse = strict("REFUSAL", try2(func(refused bool, message string) (bool, error) {
 		if refused {
-			return false, refuse("22000", "%s", message)
+			return false, sqlstate.Errorf(sqlstate.DataException, "%s", message)
 		}
 		return false, nil
 	}))

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Glob is s GLOB pattern.
@@ -39,7 +40,7 @@ func toBaseUnpadded(dst []byte, n, radix int64) ([]byte, error) { return toBase(
 
 func factorial(n int64) (int64, error) {
 	if n < 0 || n > 20 {
-		return 0, refuse("22003", "the argument is not from 0 to 20")
+		return 0, sqlstate.New(sqlstate.NumericValueOutOfRange, "the argument is not from 0 to 20")
 	}
 	product := int64(1)
 	for ; n > 1; n-- {
@@ -229,7 +230,7 @@ func binomial(n, k int64) (int64, error) {
 			ways, _ = bits.Div64(hi, lo, i+1)
 		}
 		if hi > i || ways > math.MaxInt64 {
-			return 0, refuse("22003", "the result is outside the range of INT")
+			return 0, sqlstate.New(sqlstate.NumericValueOutOfRange, "the result is outside the range of INT")
 		}
 	}
 	return int64(ways), nil

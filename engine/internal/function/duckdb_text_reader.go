@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -47,7 +48,7 @@ func bareCast(t sqltype.Type) Kernel {
 				continue
 			}
 			if !isJSON || texts.Text(i) != "null" {
-				return refuse("22000", "%s", failure)
+				return sqlstate.Errorf(sqlstate.DataException, "%s", failure)
 			}
 		}
 		return nil

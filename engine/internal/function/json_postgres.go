@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -28,7 +29,7 @@ func jsonbOperator(name string, os ...Overload) *Func {
 // checkedJSON returns s without blanks around it, or an error if it is not JSON.
 func checkedJSON(s string) (string, error) {
 	if !jsontext.Valid(s) {
-		return "", refuse("22P02", "%s is not JSON", times.Quote(s))
+		return "", sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not JSON", times.Quote(s))
 	}
 	return strings.TrimSpace(s), nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/jsonb"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 var jsonbEdits = []*Func{
@@ -109,7 +110,8 @@ func (d *document) withoutPath(dst []byte) ([]byte, error) {
 
 func (d *document) withoutElement(dst []byte) ([]byte, error) {
 	if d.text[0] == '{' {
-		return nil, refuse("22023", "a member of an object is deleted by its name, and not by a number")
+		return nil, sqlstate.New(sqlstate.InvalidParameterValue,
+			"a member of an object is deleted by its name, and not by a number")
 	}
 	d.elements = append(d.elements[:0], strconv.FormatInt(d.args[1].Int[d.row], 10))
 	return d.writer.AppendEdited(dst, d.text, jsonb.Edit{Action: jsonb.Delete, Steps: d.elements})
@@ -143,7 +145,7 @@ func (d *document) part(dst []byte) ([]byte, error) {
 // members appends a list with a struct for each member: its key, and its value as text.
 func (d *document) members(dst []byte) ([]byte, error) {
 	if d.text[0] != '{' {
-		return nil, refuse("22023", "%.100s is not an object", d.text)
+		return nil, sqlstate.Errorf(sqlstate.InvalidParameterValue, "%.100s is not an object", d.text)
 	}
 	dst = append(dst, '[')
 	separator := ""
@@ -170,11 +172,11 @@ func (d *document) records(dst []byte) ([]byte, error) {
 	case d.text[0] == '[':
 		dst = append(dst, d.text...)
 	default:
-		return nil, refuse("22023", "%.100s is not an array", d.text)
+		return nil, sqlstate.Errorf(sqlstate.InvalidParameterValue, "%.100s is not an array", d.text)
 	}
 	for _, record := range jsontext.Members(stringOf(dst[start:])) {
 		if record[0] != '{' {
-			return nil, refuse("22023", "%.100s is not an object", record)
+			return nil, sqlstate.Errorf(sqlstate.InvalidParameterValue, "%.100s is not an object", record)
 		}
 	}
 	return dst, nil

@@ -4,6 +4,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/jsonb"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // These take a value, a path of SQL/JSON, its variables, and whether a mismatch is silent.
@@ -95,5 +96,5 @@ func (q *pathQuery) matches(out *vector.Vec, row int) error {
 	case item == "null", q.silent:
 		return errAbsent
 	}
-	return refuse("22038", "the JSON path must give one truth value")
+	return sqlstate.New(sqlstate.SingletonJSONItemRequired, "the JSON path must give one truth value")
 }

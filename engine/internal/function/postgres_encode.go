@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -18,7 +19,8 @@ var postgresEncodings = []*Func{
 }
 
 func unknownByteFormat(format string) error {
-	return refuse("22023", "the formats of bytes are base64, hex and escape, and not %s", times.Quote(format))
+	return sqlstate.Errorf(sqlstate.InvalidParameterValue,
+		"the formats of bytes are base64, hex and escape, and not %s", times.Quote(format))
 }
 
 func encodeBytes(dst []byte, s, format string) ([]byte, error) {
@@ -62,13 +64,13 @@ func decodeBytes(dst []byte, s, format string) (_ []byte, err error) {
 	case !strings.EqualFold(format, "escape"):
 		return nil, unknownByteFormat(format)
 	case strings.HasPrefix(s, `\x`):
-		return nil, refuse("22P02", `the format escape has no \x`)
+		return nil, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, `the format escape has no \x`)
 	default:
 		v, _, err := pgtype.Decode(pgtype.Bytea, false, bytesOf(s), "", nil)
 		return append(dst, v.Str...), err
 	}
 	if err != nil {
-		return nil, refuse("22023", "%s is not in the format %s", times.Quote(s), format)
+		return nil, sqlstate.Errorf(sqlstate.InvalidParameterValue, "%s is not in the format %s", times.Quote(s), format)
 	}
 	return dst, nil
 }
@@ -80,7 +82,8 @@ func isLatin1(encoding string) (bool, error) {
 			return i < 2, nil
 		}
 	}
-	return false, refuse("22023", "the encodings are UTF8 and LATIN1, and not %s", times.Quote(encoding))
+	return false, sqlstate.Errorf(sqlstate.InvalidParameterValue,
+		"the encodings are UTF8 and LATIN1, and not %s", times.Quote(encoding))
 }
 
 func convertFrom(dst []byte, s, encoding string) ([]byte, error) {
@@ -89,7 +92,7 @@ func convertFrom(dst []byte, s, encoding string) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case strings.Contains(s, "\x00"), !latin1 && !utf8.ValidString(s):
-		return nil, refuse("22021", "the bytes are no text in %s", encoding)
+		return nil, sqlstate.Errorf(sqlstate.CharacterNotInRepertoire, "the bytes are no text in %s", encoding)
 	case !latin1:
 		return append(dst, s...), nil
 	}
@@ -105,7 +108,7 @@ func convertTo(dst []byte, s, encoding string) ([]byte, error) {
 	}
 	for _, r := range s {
 		if r > 0xff {
-			return nil, refuse("22P05", "%s has no %c", encoding, r)
+			return nil, sqlstate.Errorf(sqlstate.UntranslatableCharacter, "%s has no %c", encoding, r)
 		}
 		dst = append(dst, byte(r))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -26,7 +27,7 @@ var postgresIntervals = []*Func{
 	})),
 }
 
-var errLongInterval = refuse("22008", "the interval is too long")
+var errLongInterval = sqlstate.New(sqlstate.DatetimeFieldOverflow, "the interval is too long")
 
 // wholeUnits has the units of the arguments of MAKE_INTERVAL before the seconds.
 var wholeUnits = [...]times.Interval{{Months: 12}, {Months: 1}, {Days: 7}, {Days: 1}, {Micros: hour}, {Micros: minute}}

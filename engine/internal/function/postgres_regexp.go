@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // PostgresPattern returns the RE2 expression for a regular expression of PostgreSQL and its flags.
@@ -42,7 +43,8 @@ func parsePatternFlags(letters string) (f patternFlags, _ error) {
 			f.literal = true
 		case 'g', 'u':
 		default:
-			return f, refuse("22023", "unknown flag %q: the flags are c, g, i, m, n, p, q, s, t, w and x", c)
+			return f, sqlstate.Errorf(sqlstate.InvalidParameterValue,
+				"unknown flag %q: the flags are c, g, i, m, n, p, q, s, t, w and x", c)
 		}
 	}
 	return f, nil

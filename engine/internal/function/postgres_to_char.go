@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -274,10 +275,11 @@ func intervalItems(format string) (items []formatItem, _ error) {
 	for format != "" {
 		item, rest := cutFormatItem(format)
 		if _, ok := intervalField(times.Interval{}, item.name); !ok && !item.clock {
-			return nil, refuse("22007", "an interval or a time of day has no %s", item.written)
+			return nil, sqlstate.Errorf(sqlstate.InvalidDatetimeFormat, "an interval or a time of day has no %s", item.written)
 		}
 		if len(items) == maxRuns {
-			return nil, refuse("54000", "the format of an interval has more than %d parts", maxRuns)
+			return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded,
+				"the format of an interval has more than %d parts", maxRuns)
 		}
 		items, format = append(items, item), rest
 	}

@@ -12,6 +12,9 @@ import (
 // It varies, so that it is evaluated for just the rows for which it is written.
 var Raise = &Func{Name: "RAISE ERROR", Class: ClassStrict, Usage: "ERROR(message)", Varies: PerRow, Overloads: ofEachType(func(result column.Type) Overload {
 	return Overload{Args: str1, AsText: true, Result: result, Eval: func(args []*vector.Vec, out *vector.Vec) error {
-		return eachRow(out, func(i int) error { return sqlstate.New("P0001", strings.Clone(args[0].Text(i))) })
+		return eachRow(out, func(i int) error {
+			return sqlstate.New(sqlstate.RaiseException,
+				strings.Clone(args[0].Text(i)))
+		})
 	}}
 })}

@@ -36,7 +36,7 @@ func (g *Generator) draw(_ []*vector.Vec, out *vector.Vec) error {
 	return nil
 }
 
-var errSeed = sqlstate.New("22023", "the seed must be from -1 to 1")
+var errSeed = sqlstate.New(sqlstate.InvalidParameterValue, "the seed must be from -1 to 1")
 
 func (g *Generator) seed(x float64) (string, error) {
 	if x < -1 || x > 1 {

@@ -58,7 +58,7 @@ func regexpEscape(dst []byte, s string) ([]byte, error) {
 	return dst, nil
 }
 
-var errLongEscape = sqlstate.New("22025", "the escape must be one character, or empty")
+var errLongEscape = sqlstate.New(sqlstate.InvalidEscapeSequence, "the escape must be one character, or empty")
 
 func similarPattern(dst []byte, pattern, escape string) ([]byte, error) {
 	if length(escape) > 1 {

@@ -2,7 +2,6 @@ package function
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -11,15 +10,12 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // ClassStrict has the functions that compute as PostgreSQL does. Only plans name them.
 const ClassStrict = "strict"
-
-func refuse(code, format string, args ...any) error {
-	return &pgtype.Error{Code: code, Message: fmt.Sprintf(format, args...)}
-}
 
 func strict(name string, os ...Overload) *Func {
 	return &Func{Name: "STRICT " + name, Class: ClassStrict, Usage: name + "(x, …)", Overloads: os}
@@ -44,16 +40,17 @@ var (
 type strictError struct{ code, message string }
 
 var (
-	divisionByZero = &strictError{"22012", "division by zero"}
-	notReal        = &strictError{"2201F", "the result is not a real number"}
-	noLogarithm    = &strictError{"2201E", "there is no logarithm of this number"}
-	beyondOne      = &strictError{"22003", "the argument is not from -1 to 1"}
-	noSuchDate     = &strictError{"22008", "there is no such date"}
-	notATime       = &strictError{"22007", "is not a date, time or interval"}
-	notANumber     = &strictError{"22P02", "is not a number"}
-	notAUUID       = &strictError{"22P02", "is not a UUID"}
-	notABlob       = &strictError{"22P02", `is not a BLOB, which has ASCII and escapes such as \xFF`}
-	beyondFloat32  = &strictError{"22003", "a number is too large for a FLOAT of 32 bits"}
+	divisionByZero = &strictError{sqlstate.DivisionByZero, "division by zero"}
+	notReal        = &strictError{sqlstate.InvalidPowerArgument, "the result is not a real number"}
+	noLogarithm    = &strictError{sqlstate.InvalidLogarithmArgument, "there is no logarithm of this number"}
+	beyondOne      = &strictError{sqlstate.NumericValueOutOfRange, "the argument is not from -1 to 1"}
+	noSuchDate     = &strictError{sqlstate.DatetimeFieldOverflow, "there is no such date"}
+	notATime       = &strictError{sqlstate.InvalidDatetimeFormat, "is not a date, time or interval"}
+	notANumber     = &strictError{sqlstate.InvalidTextRepresentation, "is not a number"}
+	notAUUID       = &strictError{sqlstate.InvalidTextRepresentation, "is not a UUID"}
+	notABlob       = &strictError{sqlstate.InvalidTextRepresentation,
+		`is not a BLOB, which has ASCII and escapes such as \xFF`}
+	beyondFloat32 = &strictError{sqlstate.NumericValueOutOfRange, "a number is too large for a FLOAT of 32 bits"}
 )
 
 // StrictFails reports whether the strict variant of f differs only by its errors.
@@ -85,9 +82,9 @@ func failing(o Overload, code, msg string) Overload {
 				switch {
 				case !out.Null[i] || slices.ContainsFunc(args, func(v *vector.Vec) bool { return v.IsNull(i) }):
 				case args[0].Type == column.String:
-					err = refuse(code, "%s %s", times.Quote(args[0].Text(i)), msg)
+					err = sqlstate.Errorf(code, "%s %s", times.Quote(args[0].Text(i)), msg)
 				default:
-					err = refuse(code, "%s", msg)
+					err = sqlstate.Errorf(code, "%s", msg)
 				}
 			}
 			return err
@@ -124,7 +121,7 @@ func strictTail(s string, from int64) string { return skip(s, max(from, 1)-1) }
 
 func strictSubstring(s string, from, n int64) (string, error) {
 	if n < 0 {
-		return "", refuse("22011", "the length of a substring is negative")
+		return "", sqlstate.New(sqlstate.SubstringError, "the length of a substring is negative")
 	}
 	return take(strictTail(s, from), max(n+min(from, 1), 1)-1), nil
 }
@@ -139,7 +136,7 @@ func fromEnd(s string, n int64) int64 {
 
 func inRange[T int64 | float64](x, least, greatest T) (T, error) {
 	if x < least || x > greatest {
-		return 0, refuse("22003", "%v is outside the range of its type", x)
+		return 0, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%v is outside the range of its type", x)
 	}
 	return x, nil
 }
@@ -148,7 +145,7 @@ func textToBool(s string) (bool, error) {
 	if value, ok := pgtype.ParseBool(strings.TrimSpace(s)); ok {
 		return value, nil
 	}
-	return false, refuse("22P02", "%s is not a BOOL", times.Quote(s))
+	return false, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not a BOOL", times.Quote(s))
 }
 
 func textToInt(s string) (int64, error) {
@@ -157,9 +154,9 @@ func textToInt(s string) (int64, error) {
 	case err == nil:
 		return n, nil
 	case n != 0:
-		return 0, refuse("22003", "%s is outside the range of INT", times.Quote(s))
+		return 0, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s is outside the range of INT", times.Quote(s))
 	}
-	return 0, refuse("22P02", "%s is not an INT", times.Quote(s))
+	return 0, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not an INT", times.Quote(s))
 }
 
 func textToFloat(s string) (float64, error) {
@@ -167,9 +164,9 @@ func textToFloat(s string) (float64, error) {
 		return x, nil
 	}
 	if x, _ := strconv.ParseFloat(strings.TrimSpace(s), 64); !finite(x) {
-		return 0, refuse("22003", "%s is outside the range of FLOAT", times.Quote(s))
+		return 0, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s is outside the range of FLOAT", times.Quote(s))
 	}
-	return 0, refuse("22P02", "%s is not a number", times.Quote(s))
+	return 0, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not a number", times.Quote(s))
 }
 
 // floatToText appends the digits of a DECIMAL, or of a FLOAT if the scale is negative.

@@ -17,8 +17,9 @@ var widthBuckets = Overload{Args: []column.Type{column.Float, column.Float, colu
 	}}
 
 var (
-	errBucketCount  = sqlstate.New("2201G", "the number of buckets must be from 1 to 2147483647")
-	errBucketBounds = sqlstate.New("2201G", "the two bounds must differ")
+	errBucketCount = sqlstate.New(sqlstate.InvalidWidthBucketArgument,
+		"the number of buckets must be from 1 to 2147483647")
+	errBucketBounds = sqlstate.New(sqlstate.InvalidWidthBucketArgument, "the two bounds must differ")
 )
 
 // widthBucket returns which of n equal ranges has x. A range has its bound on the side of from.

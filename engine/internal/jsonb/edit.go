@@ -33,7 +33,7 @@ type Edit struct {
 var (
 	errScalar      = sqlstate.New(sqlstate.InvalidParameterValue, "a JSON scalar has no parts to change")
 	errExists      = sqlstate.New(sqlstate.InvalidParameterValue, "the member exists; JSONB_SET replaces it")
-	errNullStep    = sqlstate.New("22004", "a step of the path is NULL")
+	errNullStep    = sqlstate.New(sqlstate.NullValueNotAllowed, "a step of the path is NULL")
 	errBeforeStart = sqlstate.New(sqlstate.InvalidParameterValue, "an index is before the start of its array")
 	errLongGap     = sqlstate.New(sqlstate.ProgramLimitExceeded, "an index may be 10,000 beyond the end of its array")
 )

@@ -135,13 +135,13 @@ func memberNamed(name string) expr {
 				return []string{value}, nil
 			}
 		}
-		return nil, q.missing("2203A", needs, item)
+		return nil, q.missing(sqlstate.JSONMemberNotFound, needs, item)
 	}
 }
 
 func allMembers(q *query, item string) ([]string, error) {
 	if !isObject(item) {
-		return nil, q.missing("2203C", "an object", item)
+		return nil, q.missing(sqlstate.JSONObjectNotFound, "an object", item)
 	}
 	return partsOf(item), nil
 }
@@ -150,7 +150,7 @@ func allElements(q *query, item string) ([]string, error) {
 	if isArray(item) {
 		return partsOf(item), nil
 	} else if q.strict {
-		return nil, q.missing("22039", "an array", item)
+		return nil, q.missing(sqlstate.JSONArrayNotFound, "an array", item)
 	}
 	return []string{item}, nil
 }
@@ -198,7 +198,7 @@ func (x expr) subscripted(subscripts []subscript) expr {
 func (s subscript) bounds(q *query, current, array string) (from, end int, _ error) {
 	var ends [2]int
 	for i, x := range [...]expr{s.from, s.to} {
-		n, err := x.number(q, current, "22033")
+		n, err := x.number(q, current, sqlstate.InvalidJSONSubscript)
 		if err != nil {
 			return 0, 0, err
 		}
@@ -206,7 +206,7 @@ func (s subscript) bounds(q *query, current, array string) (from, end int, _ err
 	}
 	isOutside := ends[0] < 0 || ends[0] > ends[1] || ends[1] > q.last
 	if isOutside && !q.forgiving {
-		return 0, 0, &mismatch{"22033", "an element at each subscript", array}
+		return 0, 0, &mismatch{sqlstate.InvalidJSONSubscript, "an element at each subscript", array}
 	}
 	from = max(ends[0], 0)
 	end = max(from, min(ends[1], q.last)+1)

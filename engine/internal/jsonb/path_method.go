@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // This file has the methods and the arithmetic of paths. Numbers have 38 digits.
@@ -13,7 +14,7 @@ import (
 // withMethod returns x.name(), or nil if there is no such method.
 func (x expr) withMethod(name string) expr {
 	rounded := func(to decimal.Rounding) expr {
-		return x.mapNumbers("22036", func(n decimal.Number) decimal.Number {
+		return x.mapNumbers(sqlstate.NonNumericJSONItem, func(n decimal.Number) decimal.Number {
 			n, _ = n.Round(0, to)
 			return n
 		})
@@ -26,7 +27,7 @@ func (x expr) withMethod(name string) expr {
 	case "double":
 		return x.unwrapped().then(double)
 	case "abs":
-		return x.mapNumbers("22036", decimal.Number.Abs)
+		return x.mapNumbers(sqlstate.NonNumericJSONItem, decimal.Number.Abs)
 	case "floor":
 		return rounded(decimal.Floor)
 	case "ceiling":
@@ -60,7 +61,7 @@ func size(q *query, item string) ([]string, error) {
 }
 
 func double(_ *query, item string) ([]string, error) {
-	n, err := numberOf(strings.TrimSpace(jsontext.Text(item)), "22036")
+	n, err := numberOf(strings.TrimSpace(jsontext.Text(item)), sqlstate.NonNumericJSONItem)
 	if err != nil {
 		return nil, err
 	}
@@ -92,11 +93,11 @@ func (x expr) mapNumbers(code string, f func(decimal.Number) decimal.Number) exp
 func arithmetic(operator string, left, right expr) expr {
 	left, right = left.unwrapped(), right.unwrapped()
 	return func(q *query, current string) ([]string, error) {
-		a, err := left.number(q, current, "22038")
+		a, err := left.number(q, current, sqlstate.SingletonJSONItemRequired)
 		if err != nil {
 			return nil, err
 		}
-		b, err := right.number(q, current, "22038")
+		b, err := right.number(q, current, sqlstate.SingletonJSONItemRequired)
 		switch {
 		case err != nil:
 			return nil, err
@@ -107,7 +108,7 @@ func arithmetic(operator string, left, right expr) expr {
 		case operator == "*":
 			a, _ = a.Mul(b)
 		case b.Sign() == 0:
-			return nil, &mismatch{"22012", "a divisor", "0"}
+			return nil, &mismatch{sqlstate.DivisionByZero, "a divisor", "0"}
 		case operator == "%":
 			_, a = a.QuoRem(b)
 		default:

@@ -166,9 +166,10 @@ func (p *parser) operations(operand func() term, operators ...string) term {
 func (p *parser) signed() term {
 	switch {
 	case p.accept("-"):
-		return term{expr: p.asExpr(p.signed()).mapNumbers("2203B", decimal.Number.Neg)}
+		return term{expr: p.asExpr(p.signed()).mapNumbers(sqlstate.JSONNumberNotFound, decimal.Number.Neg)}
 	case p.accept("+"):
-		return term{expr: p.asExpr(p.signed()).mapNumbers("2203B", func(n decimal.Number) decimal.Number { return n })}
+		return term{expr: p.asExpr(p.signed()).mapNumbers(sqlstate.JSONNumberNotFound,
+			func(n decimal.Number) decimal.Number { return n })}
 	}
 	t := p.primary()
 	if t.expr != nil {

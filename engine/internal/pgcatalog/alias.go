@@ -2,7 +2,6 @@ package pgcatalog
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // An OID alias type such as regclass compares as a number, and prints as a name. Its values are
@@ -21,7 +21,8 @@ import (
 
 // aliases has what each alias type stands for, and the SQLSTATE for a name that does not exist.
 var aliases = map[string][2]string{
-	"regclass": {"table", "42P01"}, "regtype": {"type", "42704"}, "regnamespace": {"schema", "3F000"}, "regrole": {"role", "42704"},
+	"regclass": {"table", sqlstate.UndefinedTable}, "regtype": {"type", sqlstate.UndefinedObject},
+	"regnamespace": {"schema", sqlstate.InvalidSchemaName}, "regrole": {"role", sqlstate.UndefinedObject},
 }
 
 // IsAlias reports whether a name in lower case is that of an alias type other than regproc.
@@ -156,7 +157,7 @@ func (c *Catalog) resolve(alias string, v column.Value) (int64, error) {
 			return int64(id), nil
 		}
 	}
-	return 0, &pgtype.Error{Code: aliases[alias][1], Message: fmt.Sprintf("unknown %s %.100s", aliases[alias][0], v.Str)}
+	return 0, sqlstate.Errorf(aliases[alias][1], "unknown %s %.100s", aliases[alias][0], v.Str)
 }
 
 // typeName returns the name by which pgtype knows a type.

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -276,7 +277,7 @@ var resultTypes = map[string]sqltype.Type{
 func (c *Catalog) Call(name string, args ...plan.Expr) (plan.Expr, error) {
 	r, name := findRoutine(name), strings.ToLower(name)
 	if len(args) < r.least || len(args) > r.most {
-		return nil, &pgtype.Error{Code: "42883", Message: fmt.Sprintf("wrong number of arguments for %s", name)}
+		return nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "wrong number of arguments for %s", name)
 	}
 	x, err := c.call(name, r, args...)
 	if t, ok := resultTypes[name]; ok && err == nil {

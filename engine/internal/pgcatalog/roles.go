@@ -2,7 +2,6 @@ package pgcatalog
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -151,7 +149,7 @@ func (c *Catalog) roleArgument(v column.Value) (catalog.RoleID, error) {
 	} else if v.Type != column.String || number(v) != 0 {
 		return catalog.RoleID(number(v)), nil
 	}
-	return 0, &pgtype.Error{Code: sqlstate.UndefinedObject, Message: fmt.Sprintf("role %.100q does not exist", v.Str)}
+	return 0, sqlstate.Errorf(sqlstate.UndefinedObject, "role %.100q does not exist", v.Str)
 }
 
 // hasRole is pg_has_role([user,] role, privileges). One of the privileges is enough.
@@ -180,7 +178,7 @@ func (c *Catalog) hasRole(a arguments) any {
 		case "USAGE WITH ADMIN OPTION", "MEMBER WITH ADMIN OPTION":
 			has = has || c.Roles.IsAdmin(user, role)
 		default:
-			return &pgtype.Error{Code: sqlstate.InvalidParameterValue, Message: "the privilege is USAGE or MEMBER"}
+			return sqlstate.New(sqlstate.InvalidParameterValue, "the privilege is USAGE or MEMBER")
 		}
 	}
 	return has

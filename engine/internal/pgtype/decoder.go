@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
-	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -12,18 +11,10 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/typetext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
-
-// Error is the error of a value.
-type Error struct{ Code, Message string }
-
-// Error returns the message.
-func (e *Error) Error() string { return e.Message }
-
-// SQLState returns PostgreSQL's code of the error.
-func (e *Error) SQLState() string { return e.Code }
 
 // Decode returns the value of a parameter, of the type that Engine gives. nil is NULL. The other
 // arguments are those of NewDecoder.
@@ -124,7 +115,8 @@ func (d *Decoder) ofText(s string) (column.Value, error) {
 		s = trim(s)
 	}
 	if !isClean(s) {
-		return column.Value{}, &Error{"22021", `invalid byte sequence for encoding "UTF8" in ` + quote(s)}
+		return column.Value{}, sqlstate.New(sqlstate.CharacterNotInRepertoire,
+			`invalid byte sequence for encoding "UTF8" in `+quote(s))
 	}
 	if d.elem != nil {
 		return d.textArray(s)
@@ -170,7 +162,7 @@ func (d *Decoder) ofBinary(data []byte) (column.Value, error) {
 		return d.binaryInstant(n, math.MaxInt64)
 	case Time:
 		if n < 0 || n > times.DayMicros {
-			return column.Value{}, &Error{"22008", "time out of range"}
+			return column.Value{}, sqlstate.New(sqlstate.DatetimeFieldOverflow, "time out of range")
 		}
 		return d.made(times.AppendTimeOfDay(d.buf[:0], n))
 	case Interval:
@@ -188,7 +180,8 @@ func (d *Decoder) ofBinary(data []byte) (column.Value, error) {
 	case JSON: // a strict session describes a column as jsonb, and no JSON begins with its version
 		data = bytes.TrimPrefix(data, []byte{1})
 	case 0:
-		return column.Value{}, &Error{"0A000", "the type of " + d.name + " is not supported in binary: send it as text"}
+		return column.Value{}, sqlstate.New(sqlstate.FeatureNotSupported,
+			"the type of "+d.name+" is not supported in binary: send it as text")
 	}
 	if d.elem != nil {
 		return d.binaryArray(data)
@@ -203,19 +196,21 @@ func (d *Decoder) made(text []byte) (column.Value, error) {
 }
 
 func (d *Decoder) invalid(s string) (column.Value, error) {
-	code := "22P02"
+	code := sqlstate.InvalidTextRepresentation
 	if d.typ.Category == 'D' || d.typ.Category == 'T' {
-		code = "22007"
+		code = sqlstate.InvalidDatetimeFormat
 	}
-	return column.Value{}, &Error{code, fmt.Sprintf("invalid input syntax for type %s: %s", d.typ.SQLName, quote(s))}
+	return column.Value{}, sqlstate.Errorf(code, "invalid input syntax for type %s: %s", d.typ.SQLName, quote(s))
 }
 
 func (d *Decoder) beyond(s string) (column.Value, error) {
-	return column.Value{}, &Error{"22003", fmt.Sprintf("value %s is out of range for type %s", quote(s), d.typ.SQLName)}
+	return column.Value{}, sqlstate.Errorf(sqlstate.NumericValueOutOfRange,
+		"value %s is out of range for type %s", quote(s), d.typ.SQLName)
 }
 
 func (d *Decoder) malformed() (column.Value, error) {
-	return column.Value{}, &Error{"22P03", "incorrect binary data format for type " + d.typ.SQLName}
+	return column.Value{}, sqlstate.New(sqlstate.InvalidBinaryRepresentation,
+		"incorrect binary data format for type "+d.typ.SQLName)
 }
 
 // ParseBool reads a word for true or false, or a beginning that only one of them has.

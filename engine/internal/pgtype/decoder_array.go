@@ -5,9 +5,11 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-var errDimensions = &Error{"0A000", "arrays of several dimensions are not supported: send JSON"}
+var errDimensions = sqlstate.New(sqlstate.FeatureNotSupported,
+	"arrays of several dimensions are not supported: send JSON")
 
 // addElement adds an element to the list in d.buf.
 func (d *Decoder) addElement(data []byte) error {

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -63,7 +64,8 @@ func (e *Encoder) AppendRows(dst []byte, b *vector.Batch, lo, hi, limit int) (_ 
 		at := len(dst)
 		dst = e.AppendTuple(append(dst, 'D', 0, 0, 0, 0), b, lo)
 		if len(dst)-at > math.MaxInt32 {
-			return dst[:at], lo, &Error{"54000", "a row is too long for PostgreSQL's protocol: the limit is 2 GiB"}
+			return dst[:at], lo, sqlstate.New(sqlstate.ProgramLimitExceeded,
+				"a row is too long for PostgreSQL's protocol: the limit is 2 GiB")
 		}
 		be.PutUint32(dst[at+1:], uint32(len(dst)-at-1))
 		lo++
@@ -78,7 +80,8 @@ func (e *Encoder) AppendRows(dst []byte, b *vector.Batch, lo, hi, limit int) (_ 
 func (e *Encoder) Check(b *vector.Batch) error {
 	for i := range e.columns {
 		if w := &e.columns[i]; w.oid == Int8 && w.binary && b.Col(i).FirstDigits() != "" {
-			return &Error{"22003", "INT overflow: column " + w.name + " has " + b.Col(i).FirstDigits() + "; a cast to text keeps all digits"}
+			return sqlstate.New(sqlstate.NumericValueOutOfRange,
+				"INT overflow: column "+w.name+" has "+b.Col(i).FirstDigits()+"; a cast to text keeps all digits")
 		} else if w.binary && (w.oid == Int4 || w.oid == Int2 || w.oid == Oid) {
 			if err := w.checkWidth(b.Col(i)); err != nil {
 				return err
@@ -105,7 +108,8 @@ func (w *writer) holds(n int64) bool {
 func (w *writer) checkWidth(v *vector.Vec) error {
 	for row := range v.Len() {
 		if n := v.Int[row]; !v.IsNull(row) && !w.holds(n) {
-			return &Error{"22003", "column " + w.name + " has " + strconv.FormatInt(n, 10) + ", which is beyond its type; a cast to bigint holds it"}
+			return sqlstate.New(sqlstate.NumericValueOutOfRange,
+				"column "+w.name+" has "+strconv.FormatInt(n, 10)+", which is beyond its type; a cast to bigint holds it")
 		}
 	}
 	return nil

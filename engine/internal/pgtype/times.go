@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -234,7 +235,8 @@ func (d *Decoder) binaryInstant(n, infinite int64) (column.Value, error) {
 	case n == -infinite-1:
 		return column.StringValue("-infinity"), nil
 	}
-	return column.Value{}, &Error{"22008", d.typ.Name + " out of range: the years are from 1 BC to 9999"}
+	return column.Value{}, sqlstate.New(sqlstate.DatetimeFieldOverflow,
+		d.typ.Name+" out of range: the years are from 1 BC to 9999")
 }
 
 // finiteInstant returns the text of a binary date or timestamp, if the engine has its year.

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -43,7 +44,7 @@ func encode(t sqltype.Type, binary bool, v column.Value) ([]byte, string) {
 }
 
 func codeOf(err error) string {
-	if e, ok := errors.AsType[*Error](err); ok {
+	if e, ok := errors.AsType[sqlstate.Error](err); ok {
 		return e.SQLState()
 	}
 	return ""

@@ -111,7 +111,7 @@ func (c *conn) cancelStatement() {
 
 // terminate ends the connection. Any goroutine may call it.
 func (c *conn) terminate() {
-	c.end(errorf("57P01", "the connection was ended by pg_terminate_backend"))
+	c.end(errorf(sqlstate.AdminShutdown, "the connection was ended by pg_terminate_backend"))
 	c.raw.SetReadDeadline(time.Now())
 }
 
@@ -136,7 +136,8 @@ func (c *conn) handle(m pgproto3.FrontendMessage) error {
 	case *pgproto3.Flush:
 		return c.answer()
 	case *pgproto3.FunctionCall:
-		return errorf("0A000", "calls of functions by their OID, as for large objects, are not supported")
+		return errorf(sqlstate.FeatureNotSupported,
+			"calls of functions by their OID, as for large objects, are not supported")
 	}
 	return nil
 }
@@ -283,7 +284,7 @@ func (c *conn) response(severity string, err error) *pgproto3.ErrorResponse {
 // warn sends warnings as notices.
 func (c *conn) warn(warnings []string) {
 	for _, w := range warnings {
-		c.send(&pgproto3.NoticeResponse{Severity: "WARNING", SeverityUnlocalized: "WARNING", Code: "01000", Message: clean(w)})
+		c.send(&pgproto3.NoticeResponse{Severity: "WARNING", SeverityUnlocalized: "WARNING", Code: sqlstate.Warning, Message: clean(w)})
 	}
 }
 
@@ -293,7 +294,7 @@ func (c *conn) noteDatabase(name string) {
 		return
 	}
 	c.send(&pgproto3.NoticeResponse{
-		Severity: "NOTICE", SeverityUnlocalized: "NOTICE", Code: "00000",
+		Severity: "NOTICE", SeverityUnlocalized: "NOTICE", Code: sqlstate.SuccessfulCompletion,
 		Message: clean("database " + name + " is another name for the only database, eau2: " +
 			"all names have the same tables, so a DROP here drops for all"),
 		Hint: "schemas keep tables apart",

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -115,9 +116,10 @@ func (c *conn) copyData(ctx context.Context) ([]byte, error) {
 		case kind == 'c':
 			return nil, io.EOF
 		case kind == 'f':
-			return nil, errorf("57014", "COPY from stdin failed: %.1000s", strings.TrimSuffix(string(body), "\x00"))
+			return nil, errorf(sqlstate.QueryCanceled,
+				"COPY from stdin failed: %.1000s", strings.TrimSuffix(string(body), "\x00"))
 		case kind != 'H' && kind != 'S':
-			c.end(errorf("08P01", "a message of the type %q has come during a COPY", kind))
+			c.end(errorf(sqlstate.ProtocolViolation, "a message of the type %q has come during a COPY", kind))
 		}
 	}
 }
@@ -149,7 +151,7 @@ func (c *conn) copyOut(ctx context.Context, p *portal, st *syntax.CopyStream, la
 	if err != nil {
 		return 0, err
 	} else if _, cursor := parsed.(*syntax.Cursor); cursor || !parsed.Properties().ReturnsRows {
-		return 0, errorf("0A000", "COPY needs a query, or a statement with RETURNING")
+		return 0, errorf(sqlstate.FeatureNotSupported, "COPY needs a query, or a statement with RETURNING")
 	} else if err := c.start(ctx, query, last); err != nil {
 		return 0, err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -28,7 +29,7 @@ const (
 	escapeLetters, escapedBytes = "bfnrtv", "\b\f\n\r\t\v"
 )
 
-var errLongRow = errorf("54000", "a row can have 64 MiB")
+var errLongRow = errorf(sqlstate.ProgramLimitExceeded, "a row can have 64 MiB")
 
 // copyReader makes batches of the data of a COPY FROM.
 type copyReader struct {
@@ -91,7 +92,8 @@ func forced(names []string, s sqltype.Schema) (is []bool, err error) {
 		if i := slices.IndexFunc(s.Columns, func(f column.Field) bool { return strings.EqualFold(f.Name, name) }); i >= 0 {
 			is[i] = true
 		} else if name != "" {
-			err = errorf("42P10", "a FORCE option names the column %s, which the COPY does not have", name)
+			err = errorf(sqlstate.InvalidColumnReference,
+				"a FORCE option names the column %s, which the COPY does not have", name)
 		}
 	}
 	return is, err
@@ -113,7 +115,7 @@ func (r *copyReader) header() error {
 		if err != nil {
 			return err
 		} else if !bytes.HasPrefix(h, []byte(copySignature+"\x00\x00")) { // these flags must be understood
-			return errorf("22P04", "the data does not begin as binary COPY does")
+			return errorf(sqlstate.BadCopyFileFormat, "the data does not begin as binary COPY does")
 		}
 		_, err = r.take(int(binary.BigEndian.Uint32(h[len(h)-4:])))
 		return err
@@ -122,7 +124,7 @@ func (r *copyReader) header() error {
 	}
 	line, err := r.readLine()
 	if r.CSV && r.quotedAfter(line, false) && bytes.ContainsAny(bytes.TrimSpace(line), "\r\n") {
-		return errorf("22P04", "a quote of the header is not closed") // the header would include all rows
+		return errorf(sqlstate.BadCopyFileFormat, "a quote of the header is not closed") // the header would include all rows
 	}
 	if err == io.EOF || err == nil && !r.Match {
 		return nil
@@ -131,7 +133,7 @@ func (r *copyReader) header() error {
 	}
 	for i := 0; i < len(r.fields) && err == nil; i++ {
 		if string(r.fields[i]) != r.columns[i].name {
-			r.column, err = r.columns[i].name, errorf("22P04", "the header has %.100q", r.fields[i])
+			r.column, err = r.columns[i].name, errorf(sqlstate.BadCopyFileFormat, "the header has %.100q", r.fields[i])
 		}
 	}
 	return err
@@ -207,7 +209,7 @@ func (r *copyReader) take(n int) (data []byte, err error) {
 	}
 	for len(r.unread) < n {
 		if err := r.fill(); err == io.EOF {
-			return nil, errorf("22P04", "the data ends too early")
+			return nil, errorf(sqlstate.BadCopyFileFormat, "the data ends too early")
 		} else if err != nil {
 			return nil, err
 		}
@@ -234,9 +236,9 @@ func (r *copyReader) binaryRow(row int) error {
 		return err
 	}
 	if n := int(int16(binary.BigEndian.Uint16(data))); n == -1 {
-		return cmp.Or(r.more(), errorf("22P04", "there is data after the mark of the end"))
+		return cmp.Or(r.more(), errorf(sqlstate.BadCopyFileFormat, "there is data after the mark of the end"))
 	} else if n != len(r.columns) {
-		return errorf("22P04", "the row has %d values, for %d columns", n, len(r.columns))
+		return errorf(sqlstate.BadCopyFileFormat, "the row has %d values, for %d columns", n, len(r.columns))
 	}
 	for col, size := 0, 0; col < len(r.columns) && err == nil; col++ {
 		if data, err = r.take(4); err != nil {
@@ -368,7 +370,7 @@ func (r *copyReader) split(line []byte, force bool) (err error) {
 	r.fields = r.fields[:0]
 	for start := 0; start <= len(line); {
 		if len(r.fields) == len(r.columns) {
-			return errorf("22P04", "there is data after the last column")
+			return errorf(sqlstate.BadCopyFileFormat, "there is data after the last column")
 		}
 		c, i := &r.columns[len(r.fields)], start
 		for i < len(line) && !r.special[line[i]] {
@@ -393,7 +395,7 @@ func (r *copyReader) split(line []byte, force bool) (err error) {
 		r.fields, start = append(r.fields, field), i+1
 	}
 	if len(r.fields) < len(r.columns) {
-		r.column, err = r.columns[len(r.fields)].name, errorf("22P04", "the value is missing")
+		r.column, err = r.columns[len(r.fields)].name, errorf(sqlstate.BadCopyFileFormat, "the value is missing")
 	}
 	return err
 }
@@ -410,19 +412,20 @@ func (r *copyReader) unquote(field, line []byte, i int) (_ []byte, end int, _ er
 			quoted = !quoted
 			continue
 		case !quoted && c == '\r':
-			return nil, 0, errorf("22P04", `a carriage return needs quotes in CSV, and is \r in text`)
+			return nil, 0, errorf(sqlstate.BadCopyFileFormat, `a carriage return needs quotes in CSV, and is \r in text`)
 		case !quoted && c == '\n':
-			return nil, 0, errorf("22P04", `the first line ends with a carriage return, so a line feed needs quotes in CSV, and is \n in text`)
+			return nil, 0, errorf(sqlstate.BadCopyFileFormat,
+				`the first line ends with a carriage return, so a line feed needs quotes in CSV, and is \n in text`)
 		case r.CSV || c != '\\':
 		case last || line[i+1] == '.':
-			return nil, 0, errorf("22P04", `a backslash ends the data, or \. is not alone on its line`)
+			return nil, 0, errorf(sqlstate.BadCopyFileFormat, `a backslash ends the data, or \. is not alone on its line`)
 		default:
 			c, i = unescape(line, i+1)
 		}
 		field = append(field, c)
 	}
 	if quoted {
-		return nil, 0, errorf("22P04", "a quote is not closed")
+		return nil, 0, errorf(sqlstate.BadCopyFileFormat, "a quote is not closed")
 	}
 	return field, i, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -93,7 +94,8 @@ func (w *copyWriter) appendRow(dst []byte, b *vector.Batch, row int) (_ []byte, 
 		}
 	}
 	if len(dst)-at > math.MaxInt32 {
-		return dst[:at], errorf("54000", "a row is too long for PostgreSQL's protocol: the limit is 2 GiB")
+		return dst[:at], errorf(sqlstate.ProgramLimitExceeded,
+			"a row is too long for PostgreSQL's protocol: the limit is 2 GiB")
 	}
 	return w.end(dst, at), nil
 }

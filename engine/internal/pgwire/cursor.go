@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // cursor runs a statement about the portals and prepared statements of the connection.
@@ -19,7 +20,7 @@ func (c *conn) cursor(ctx context.Context, p *portal, st *syntax.Cursor, last fu
 	case syntax.Fetch, syntax.Move:
 		from := c.portals[st.Name]
 		if from == nil || from.result == nil {
-			return errorf("34000", "cursor %q does not exist", st.Name)
+			return errorf(sqlstate.InvalidCursorName, "cursor %q does not exist", st.Name)
 		} else if p.simple {
 			p.formats = from.formats
 		}
@@ -47,7 +48,7 @@ func (c *conn) cursor(ctx context.Context, p *portal, st *syntax.Cursor, last fu
 		c.deallocateAll()
 	case syntax.DiscardAll:
 		if c.Tx.Open() {
-			return errorf("25001", "DISCARD ALL is not possible within a transaction")
+			return errorf(sqlstate.ActiveTransaction, "DISCARD ALL is not possible within a transaction")
 		}
 		c.closePortals()
 		c.deallocateAll()
@@ -62,7 +63,7 @@ func (c *conn) cursor(ctx context.Context, p *portal, st *syntax.Cursor, last fu
 // declare opens a cursor, with the values of p.
 func (c *conn) declare(ctx context.Context, p *portal, st *syntax.Cursor, last func() bool) error {
 	if !st.Hold && !c.Tx.Open() && last() {
-		return errorf("25P01", "DECLARE needs a transaction, or WITH HOLD")
+		return errorf(sqlstate.NoActiveTransaction, "DECLARE needs a transaction, or WITH HOLD")
 	}
 	cursor := &portal{prepared: &prepared{place: p.tail(st.Query)}, args: p.args, hold: st.Hold}
 	if st.Binary {

@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/scram"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 const loginTime = 10 * time.Second
@@ -39,9 +40,10 @@ func (c *conn) login() error {
 	case err != nil:
 		return err
 	case version>>16 != 3:
-		return errorf("0A000", "the node speaks version 3.0 of PostgreSQL's protocol, not %d.%d", version>>16, uint16(version))
+		return errorf(sqlstate.FeatureNotSupported,
+			"the node speaks version 3.0 of PostgreSQL's protocol, not %d.%d", version>>16, uint16(version))
 	case c.server.TLS != nil && c.net == c.raw:
-		return errorf("28000", "this node needs TLS: connect with sslmode=verify-full")
+		return errorf(sqlstate.InvalidAuthorization, "this node needs TLS: connect with sslmode=verify-full")
 	}
 	settings := map[string]string{}
 	var unknown []string
@@ -100,7 +102,7 @@ func (c *conn) checkToken() error {
 	}
 	switch c.server.Tokens.RightOf(c.token) {
 	case wire.RightNone:
-		return errorf("28P01", "the token of this connection is no longer valid")
+		return errorf(sqlstate.InvalidPassword, "the token of this connection is no longer valid")
 	case wire.RightRead:
 		c.Principal = statement.ReadToken
 	default:
@@ -153,7 +155,7 @@ func (c *conn) otherProtocol(first string) error {
 	case first[0] >= 'A' && first[0] <= 'Z':
 		c.out = fmt.Appendf(c.out, "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n%s\n", text)
 	default:
-		return errorf("08P01", "a startup message has 8 to %d bytes: %s", maxLoginMessage, text)
+		return errorf(sqlstate.ProtocolViolation, "a startup message has 8 to %d bytes: %s", maxLoginMessage, text)
 	}
 	return io.EOF
 }
@@ -178,7 +180,8 @@ func (c *conn) refuseGRPC(text string) {
 	}
 }
 
-var errSCRAM = errorf("08P01", "the client does not follow %s without channel binding", scram.Mechanism)
+var errSCRAM = errorf(sqlstate.ProtocolViolation,
+	"the client does not follow %s without channel binding", scram.Mechanism)
 
 // authenticate checks by SCRAM (RFC 5802 and 7677) that the client knows the password of v, or else
 // a token, which it keeps in c.token.

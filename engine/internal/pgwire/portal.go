@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // portal is a statement with its values, and the rows that the client has not fetched yet. Between
@@ -61,9 +62,9 @@ func (c *conn) addPortal(name string, p *portal) error {
 	if name == "" {
 		c.closePortal("")
 	} else if c.portals[name] != nil {
-		return errorf("42P03", "cursor %q exists already", name)
+		return errorf(sqlstate.DuplicateCursor, "cursor %q exists already", name)
 	} else if len(c.portals) >= maxPortals {
-		return errorf("54000", "a connection can have 1,000 cursors and portals: close some")
+		return errorf(sqlstate.ProgramLimitExceeded, "a connection can have 1,000 cursors and portals: close some")
 	}
 	p.held = int64(len(name) + p.size())
 	if err := c.Memory.Grow(p.held, "a portal"); err != nil {
@@ -78,7 +79,7 @@ func (c *conn) portal(name string) (*portal, error) {
 	if p := c.portals[name]; p != nil {
 		return p, nil
 	}
-	return nil, errorf("34000", "cursor %q does not exist", name)
+	return nil, errorf(sqlstate.InvalidCursorName, "cursor %q does not exist", name)
 }
 
 func (c *conn) closePortal(name string) {
@@ -124,7 +125,7 @@ func (c *conn) advance(ctx context.Context, p *portal, limit int64, last func() 
 	case !p.ran:
 		err = c.start(ctx, p, last)
 	case p.backlog == nil && (p.result == nil || len(p.result.Columns) == 0):
-		err = errorf("55000", "the portal has run already")
+		err = errorf(sqlstate.ObjectNotInPrerequisiteState, "the portal has run already")
 	default:
 		err = c.resumable()
 	}
@@ -169,7 +170,7 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 	case *syntax.Cursor:
 		return c.cursor(ctx, p, st, last)
 	case *syntax.Backup, *syntax.BackupInto:
-		return c.LogFailure(p.Text, &syntax.Error{Pos: -1, Code: "42501",
+		return c.LogFailure(p.Text, &syntax.Error{Pos: -1, Code: sqlstate.InsufficientPrivilege,
 			Msg:  "BACKUP cannot write to the files of the node",
 			Hint: `COPY … TO STDOUT sends rows to the client, as \copy in psql does`})
 	case *syntax.Change: // it must not commit rows that cannot be returned

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -32,7 +33,8 @@ type prepared struct {
 }
 
 // errChanged has the words of PostgreSQL, because drivers look for them.
-var errChanged = errorf("0A000", "cached plan must not change result type: a table has changed since the statement was prepared")
+var errChanged = errorf(sqlstate.FeatureNotSupported,
+	"cached plan must not change result type: a table has changed since the statement was prepared")
 
 func (c *conn) parse(m *pgproto3.Parse) error {
 	if err := c.settleBefore(m.Query); err != nil {
@@ -40,9 +42,10 @@ func (c *conn) parse(m *pgproto3.Parse) error {
 	} else if m.Name == "" {
 		c.deallocate("")
 	} else if c.statements[m.Name] != nil {
-		return errorf("42P05", "prepared statement %q exists already", m.Name)
+		return errorf(sqlstate.DuplicatePreparedStatement, "prepared statement %q exists already", m.Name)
 	} else if len(c.statements) >= maxStatements {
-		return errorf("54000", "a connection can have 10,000 prepared statements: close or DEALLOCATE some")
+		return errorf(sqlstate.ProgramLimitExceeded,
+			"a connection can have 10,000 prepared statements: close or DEALLOCATE some")
 	} else if err := c.settle(false); err != nil { // if they fail, the client takes this message as skipped
 		return err
 	}
@@ -54,7 +57,7 @@ func (c *conn) parse(m *pgproto3.Parse) error {
 	}
 	release()
 	if len(parts) > 1 {
-		return errorf("42601", "a prepared statement cannot have several statements: run them one by one")
+		return errorf(sqlstate.SyntaxError, "a prepared statement cannot have several statements: run them one by one")
 	} else if len(parts) == 1 {
 		p.Part = parts[0]
 		c.at = p.place
@@ -113,7 +116,7 @@ func (c *conn) prepared(name string) (*prepared, error) {
 	if p := c.statements[name]; p != nil {
 		return p, nil
 	}
-	return nil, errorf("26000", "prepared statement %q does not exist", name)
+	return nil, errorf(sqlstate.InvalidStatementName, "prepared statement %q does not exist", name)
 }
 
 func (c *conn) deallocate(name string) {
@@ -137,7 +140,8 @@ func (c *conn) bind(m *pgproto3.Bind) error {
 	if err != nil {
 		return err
 	} else if len(m.Parameters) != len(st.oids) {
-		return errorf("08P01", "the statement has %d parameters, but Bind has %d values", len(st.oids), len(m.Parameters))
+		return errorf(sqlstate.ProtocolViolation,
+			"the statement has %d parameters, but Bind has %d values", len(st.oids), len(m.Parameters))
 	}
 	binary, err := formats(m.ParameterFormatCodes, len(st.oids))
 	if err != nil {
@@ -167,14 +171,14 @@ func (c *conn) bind(m *pgproto3.Bind) error {
 // formats returns which of n values are binary. There may be no code, or one for all.
 func formats(codes []int16, n int) ([]bool, error) {
 	if len(codes) > 1 && len(codes) != n && n > 0 {
-		return nil, errorf("08P01", "Bind has %d formats for %d values", len(codes), n)
+		return nil, errorf(sqlstate.ProtocolViolation, "Bind has %d formats for %d values", len(codes), n)
 	}
 	binary := make([]bool, n)
 	for i := 0; i < n && len(codes) > 0; i++ {
 		code := codes[i%len(codes)]
 		binary[i] = code == 1
 		if code != 0 && code != 1 {
-			return nil, errorf("22023", "there is no format %d", code)
+			return nil, errorf(sqlstate.InvalidParameterValue, "there is no format %d", code)
 		}
 	}
 	return binary, nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // script is a simple query.
@@ -138,4 +139,4 @@ func (c *conn) parseAt(ctx context.Context, d syntax.Dialect, at place) (syntax.
 	return st, at, nil
 }
 
-func isSyntaxError(err error) bool { return err != nil && server.SQLState(err) == "42601" }
+func isSyntaxError(err error) bool { return err != nil && server.SQLState(err) == sqlstate.SyntaxError }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/server"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -91,7 +92,7 @@ func (s *Server) AwaitAnswers(ctx context.Context) {
 // Close ends the statements and connections, and waits for them. s may be nil.
 func (s *Server) Close() {
 	if s != nil {
-		s.stop(errorf("57P01", "%w", server.ErrEnding))
+		s.stop(errorf(sqlstate.AdminShutdown, "%w", server.ErrEnding))
 		s.Listener.Close()
 		s.running.Wait()
 	}
@@ -138,9 +139,10 @@ func (s *Server) add(c *conn) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.conns) >= s.MaxConns {
-		return errorf("53300", "too many connections: the node has %d and may not have more", len(s.conns))
+		return errorf(sqlstate.TooManyConnections,
+			"too many connections: the node has %d and may not have more", len(s.conns))
 	} else if len(s.conns) >= s.MaxConns-server.Reserved && !c.HasReserve() {
-		return errorf("53300", "too many connections: the remaining ones are reserved for superusers")
+		return errorf(sqlstate.TooManyConnections, "too many connections: the remaining ones are reserved for superusers")
 	}
 	for c.key.ProcessID == 0 || s.conns[c.key.ProcessID] != nil {
 		s.lastID = s.lastID%math.MaxInt32 + 1
@@ -152,7 +154,7 @@ func (s *Server) add(c *conn) error {
 	return nil
 }
 
-var errCanceled = errorf("57014", "the statement was canceled by its client")
+var errCanceled = errorf(sqlstate.QueryCanceled, "the statement was canceled by its client")
 
 // cancel ends the running statement of a connection, if the request has its key.
 func (s *Server) cancel(r *pgproto3.CancelRequest) {

@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Limits of messages.
@@ -75,7 +76,7 @@ func (s *stream) resume() {
 // lost ends the connection if reading or writing has failed. It returns why it has ended, or nil.
 func (s *stream) lost(err error) error {
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		s.end(errorf("08P01", "the login or a message has taken too long"))
+		s.end(errorf(sqlstate.ProtocolViolation, "the login or a message has taken too long"))
 	} else if err != nil {
 		s.end(io.EOF)
 	}
@@ -116,7 +117,7 @@ func (s *stream) read() (kind byte, body []byte, err error) {
 	s.reserved = 0
 	kind, n, err := s.header()
 	if err == nil && n < 0 {
-		s.end(errorf("08P01", "a message has an invalid length"))
+		s.end(errorf(sqlstate.ProtocolViolation, "a message has an invalid length"))
 	}
 	if err := s.lost(nil); err != nil {
 		return 0, nil, err
@@ -125,7 +126,7 @@ func (s *stream) read() (kind byte, body []byte, err error) {
 	s.refused = n
 	switch {
 	case n > s.limit:
-		return kind, nil, errorf("54000", "a message has %d bytes, and may have %d", n, s.limit)
+		return kind, nil, errorf(sqlstate.ProgramLimitExceeded, "a message has %d bytes, and may have %d", n, s.limit)
 	case n <= bufferBytes:
 		s.body = slices.Grow(s.body[:0], n)
 		body = s.body[:n]
@@ -156,11 +157,11 @@ func message[M any]() pgproto3.FrontendMessage { return any(new(M)).(pgproto3.Fr
 func (s *stream) receive() (kind byte, m pgproto3.FrontendMessage, err error) {
 	kind, body, err := s.read()
 	if messages[kind] == nil {
-		s.end(errorf("08P01", "a message has the unknown type %q", kind))
+		s.end(errorf(sqlstate.ProtocolViolation, "a message has the unknown type %q", kind))
 		return kind, nil, s.lost(nil)
 	}
 	if m = messages[kind](); err == nil && m.Decode(body) != nil {
-		err = errorf("08P01", "a message of the type %q is malformed", kind)
+		err = errorf(sqlstate.ProtocolViolation, "a message of the type %q is malformed", kind)
 	}
 	return kind, m, err
 }
@@ -170,7 +171,7 @@ func (s *stream) send(m pgproto3.BackendMessage) {
 	if out, err := m.Encode(s.out); err == nil {
 		s.out = out
 	} else {
-		s.end(errorf("54000", "an answer does not fit in a message: %w", err))
+		s.end(errorf(sqlstate.ProgramLimitExceeded, "an answer does not fit in a message: %w", err))
 	}
 }
 
