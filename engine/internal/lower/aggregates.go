@@ -146,14 +146,14 @@ func (a aggregator) total(g plan.Agg, x number) number {
 		if n.fitsFloat(scale) {
 			return n.narrow(a.of(g, aggregate.Sum, units))
 		}
-		x = x.with(withinFilter(units, func(e plan.Expr) plan.Expr { return mustCall(function.WholeInt, e) }), -scale)
+		x = x.with(withinFilter(units, func(e plan.Expr) plan.Expr { return plan.MustCall(function.WholeInt, e) }), -scale)
 	case x.wide, k.Of == column.Decimal, n.isHuge() && a.mayOverflow(x, k):
 		x = x.widened()
 	default:
 		return n.narrow(a.of(g, aggregate.Sum, x.x))
 	}
 	if x.x.Type() == column.Float {
-		x = x.with(mustCall(function.WidePacked, x.x), x.shift)
+		x = x.with(plan.MustCall(function.WidePacked, x.x), x.shift)
 	}
 	if g.Distinct {
 		x = x.comparable()
@@ -181,7 +181,7 @@ func (a aggregator) mean(g plan.Agg, x number) number {
 		counted = x.comparable().x
 	}
 	count := a.of(g, aggregate.Count, counted)
-	n := plain(operator("/", units.nearest(), operator("*", count, float(math.Pow10(scale)))))
+	n := plain(plan.Operator("/", units.nearest(), plan.Operator("*", count, float(math.Pow10(scale)))))
 	n.bound = x.most
 	return n
 }
@@ -197,7 +197,7 @@ func (a aggregator) quantile(g plan.Agg, x number) number {
 	switch {
 	case k.AnyScale:
 	case (g.Param == 0.5 || g.Func == aggregate.Mad) && x.fitsFloat(scale+1):
-		return n.narrow(ofUnits(operator("*", a.of(g, g.Func, unitsOf(x.x, scale)), integer(10)), scale+1))
+		return n.narrow(ofUnits(plan.Operator("*", a.of(g, g.Func, unitsOf(x.x, scale)), plan.IntConst(10)), scale+1))
 	case x.fitsFloat(scale + guardDigits):
 		return n.narrow(a.of(g, g.Func, x.x))
 	}
@@ -227,7 +227,7 @@ func unitsOf(x plan.Expr, scale int) plan.Expr {
 // withinFilter returns f of x. It keeps the form of FILTER, which rules know.
 func withinFilter(x plan.Expr, f func(plan.Expr) plan.Expr) plan.Expr {
 	c, ok := x.(*plan.Case)
-	if !ok || len(c.Whens) != 1 || !isNull(c.Else) {
+	if !ok || len(c.Whens) != 1 || !plan.IsNullConst(c.Else) {
 		return f(x)
 	}
 	only := plan.When{Cond: c.Whens[0].Cond, Then: f(c.Whens[0].Then)}

@@ -43,10 +43,10 @@ func arithmetic(e *plan.Call, scale int, a, b number) number {
 // onFloats is arithmetic on units, which whole FLOATs hold.
 func onFloats(e *plan.Call, scale int, a, b plan.Expr) plan.Expr {
 	if e.Operator() == "*" {
-		units := inUnits(mustCall(e.Func, a, b), scale)
+		units := inUnits(plan.MustCall(e.Func, a, b), scale)
 		return plan.Try(ofUnits(units, scale), units)
 	}
-	x := mustCall(e.Func, inUnits(a, scale), inUnits(b, scale))
+	x := plan.MustCall(e.Func, inUnits(a, scale), inUnits(b, scale))
 	switch e.Operator() {
 	case "DIV":
 		return x
@@ -57,11 +57,11 @@ func onFloats(e *plan.Call, scale int, a, b plan.Expr) plan.Expr {
 }
 
 func inUnits(x plan.Expr, scale int) plan.Expr {
-	return mustCall(function.Units, x, integer(int64(scale)))
+	return plan.MustCall(function.Units, x, plan.IntConst(int64(scale)))
 }
 
 func ofUnits(x plan.Expr, scale int) plan.Expr {
-	return mustCall(function.OfUnits, x, float(math.Pow10(scale)))
+	return plan.MustCall(function.OfUnits, x, float(math.Pow10(scale)))
 }
 
 // scaleOf returns the scale of a factor e with the number n, which is at most that of its product.
@@ -95,7 +95,7 @@ func wideOperation(c *plan.Call, n, a, b number) number {
 	if c.Func.Class == function.ClassStrict && f.Strict != nil {
 		f = f.Strict
 	}
-	r := n.with(mustCall(f, a.x, b.x, integer(int64(by))), shift)
+	r := n.with(plan.MustCall(f, a.x, b.x, plan.IntConst(int64(by))), shift)
 	if name == "DIV" && !n.isHuge() {
 		return n.narrow(r.nearest())
 	}
@@ -108,7 +108,7 @@ func onInts(name string, n, a, b number) (_ number, ok bool) {
 		return n, false
 	}
 	if name == "*" {
-		return n.with(operator(name, a.x, b.x), a.shift+b.shift), n.unitsAt(-a.shift-b.shift) < maxIntUnits
+		return n.with(plan.Operator(name, a.x, b.x), a.shift+b.shift), n.unitsAt(-a.shift-b.shift) < maxIntUnits
 	}
 	shift := min(a.shift, b.shift)
 	if n.unitsAt(-shift) >= maxIntUnits || max(a.shift, b.shift)-shift > 18 {
@@ -118,9 +118,9 @@ func onInts(name string, n, a, b number) (_ number, ok bool) {
 		if x.shift == shift {
 			return x.x
 		}
-		return operator("*", x.x, integer(int64(math.Pow10(x.shift-shift))))
+		return plan.Operator("*", x.x, plan.IntConst(int64(math.Pow10(x.shift-shift))))
 	}
-	return n.with(operator(name, units(a), units(b)), shift), true
+	return n.with(plan.Operator(name, units(a), units(b)), shift), true
 }
 
 var roundings = map[string]decimal.Rounding{"ROUND": decimal.HalfAway, "TRUNCATE": decimal.ToZero, "FLOOR": decimal.Floor, "CEIL": decimal.Ceiling}
@@ -149,13 +149,13 @@ func numeric(e *plan.Call, args []number) (_ number, ok bool) {
 	n.exact, x = x.exact, x.widened()
 	switch to, rounds := roundings[e.Func.Name]; {
 	case name == "NEG":
-		return n.with(mustCall(function.WideSub, integer(0), x.x, integer(0)), x.shift), true
+		return n.with(plan.MustCall(function.WideSub, plan.IntConst(0), x.x, plan.IntConst(0)), x.shift), true
 	case name == "SIGN":
-		return n.narrow(plan.Convert(mustCall(e.Func, x.as(function.WideNearest)), n.storage)), true
+		return n.narrow(plan.Convert(plan.MustCall(e.Func, x.as(function.WideNearest)), n.storage)), true
 	case name == "ABS":
-		return n.with(mustCall(function.WideAbs, x.x), x.shift), true
+		return n.with(plan.MustCall(function.WideAbs, x.x), x.shift), true
 	case rounds:
-		digits := integer(0)
+		digits := plan.IntConst(0)
 		if len(args) > 1 {
 			digits = args[1].nearest()
 		}
@@ -184,14 +184,14 @@ func onBits(e *plan.Call, n number, args []number) (_ number, ok bool) {
 	switch f := function.WideIntegers[name]; {
 	case !n.isHuge():
 	case f != nil && needs128:
-		return n.with(mustCall(f, args[0].unshifted(), args[1].unshifted(), integer(0)), 0), true
+		return n.with(plan.MustCall(f, args[0].unshifted(), args[1].unshifted(), plan.IntConst(0)), 0), true
 	case name == "~":
-		ones := integer(-1)
+		ones := plan.IntConst(-1)
 		if e.Kind.Domain == sqltype.UBigInt {
 			greatest, _ := decimal.OfUnits(0, math.MaxUint64, 0)
 			ones = keyConst(plan.LiteralValue(greatest))
 		}
-		return n.with(mustCall(function.WideSub, ones, args[0].unshifted(), integer(0)), 0), true
+		return n.with(plan.MustCall(function.WideSub, ones, args[0].unshifted(), plan.IntConst(0)), 0), true
 	}
 	return n, false
 }
@@ -231,15 +231,15 @@ func withoutRoundingError(e *plan.Call, args []number, x plan.Expr) plan.Expr {
 	}
 	switch e.Operator() {
 	case "+":
-		return mustCall(function.NearSum, plan.Children(x)...)
+		return plan.MustCall(function.NearSum, plan.Children(x)...)
 	case "-":
-		return mustCall(function.NearDifference, plan.Children(x)...)
+		return plan.MustCall(function.NearDifference, plan.Children(x)...)
 	case "%":
 		if !plan.VariesPerRow(x) {
-			return mustCall(function.NearRemainder, append([]plan.Expr{x}, plan.Children(x)...)...)
+			return plan.MustCall(function.NearRemainder, append([]plan.Expr{x}, plan.Children(x)...)...)
 		}
 	case "*":
-		return mustCall(function.NearDecimal, x)
+		return plan.MustCall(function.NearDecimal, x)
 	case "/":
 		a, b := args[0], args[1]
 		scale := max(scaleOf(e.Args[0], a, decimal.MaxDigits), scaleOf(e.Args[1], b, decimal.MaxDigits))
@@ -248,7 +248,7 @@ func withoutRoundingError(e *plan.Call, args []number, x plan.Expr) plan.Expr {
 		case scale <= 15 && a.fitsFloat(scale) && b.fitsFloat(scale):
 			return rebuilt(e, inUnits(a.x, scale), inUnits(b.x, scale))
 		default:
-			return mustCall(function.NearDecimal, x)
+			return plan.MustCall(function.NearDecimal, x)
 		}
 	}
 	return x

@@ -63,10 +63,10 @@ func StoredScan(n *plan.Scan) *plan.Scan {
 // the conversion by the leaves.
 func (n number) ofStoredUnits(digits number) number {
 	u := digits.units
-	n = n.with(mustCall(function.WideOfText, digits.x), 0)
+	n = n.with(plan.MustCall(function.WideOfText, digits.x), 0)
 	n.bound = func() float64 { return u.Most }
 	if u.FitInt() {
-		return n.with(mustCall(function.WideInt, n.x, integer(int64(u.Scale))), -u.Scale)
+		return n.with(plan.MustCall(function.WideInt, n.x, plan.IntConst(int64(u.Scale))), -u.Scale)
 	}
 	return n
 }
@@ -119,7 +119,7 @@ func hasEffects(e plan.Expr) bool { return plan.VariesPerRow(e) || plan.CallsUse
 // formsOf returns the forms that the columns of a bound plan will have.
 func formsOf(n plan.Node) []number {
 	if !hasDecimals(n) {
-		return make([]number, widthOf(n))
+		return make([]number, plan.WidthOf(n))
 	}
 	return newWidener().node(useDisplayScales(n)).cols
 }

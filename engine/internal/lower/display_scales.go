@@ -27,7 +27,7 @@ func WithDisplayScales(n plan.Node) (_ plan.Node, numerics []int) {
 	}
 	p := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}
 	for _, i := range numerics {
-		p.Exprs, p.Names = append(p.Exprs, mustCall(function.DisplayScale, p.Exprs[i])), append(p.Names, scaleName)
+		p.Exprs, p.Names = append(p.Exprs, plan.MustCall(function.DisplayScale, p.Exprs[i])), append(p.Names, scaleName)
 	}
 	return p, numerics
 }
@@ -51,11 +51,11 @@ type displayScales map[int]plan.Expr
 func (s displayScales) of(e plan.Expr) plan.Expr {
 	if k := kindOf(e); k.Of == column.Decimal && !k.AnyScale {
 		if _, varies := e.(*plan.Param); !varies { // a template runs with values of any scale
-			return integer(int64(k.Scale))
+			return plan.IntConst(int64(k.Scale))
 		}
 	}
-	if e.Type() != column.Float || plan.VariesPerRow(e) || hasSubquery(e) { // it must run only once
-		return integer(0)
+	if e.Type() != column.Float || plan.VariesPerRow(e) || plan.HasSubquery(e) { // it must run only once
+		return plan.IntConst(0)
 	}
 	switch e := e.(type) {
 	case *plan.Column:
@@ -64,7 +64,7 @@ func (s displayScales) of(e plan.Expr) plan.Expr {
 		}
 	case *plan.Cast:
 		if e.X.Type() == column.String {
-			return mustCall(function.ScaleOfText, e.X)
+			return plan.MustCall(function.ScaleOfText, e.X)
 		} else if e.Kind.Of == column.Decimal {
 			return s.of(e.X)
 		}
@@ -77,41 +77,41 @@ func (s displayScales) of(e plan.Expr) plan.Expr {
 	case *plan.Call:
 		return s.ofCall(e)
 	}
-	return integer(0)
+	return plan.IntConst(0)
 }
 
 func (s displayScales) ofCall(e *plan.Call) plan.Expr {
 	switch {
 	case e.Func == function.FromText:
-		return mustCall(function.ScaleOfText, e.Args[0])
+		return plan.MustCall(function.ScaleOfText, e.Args[0])
 	case e.IsExact() && !e.Kind.AnyScale:
-		return integer(int64(plan.TypeOf(e).AsDecimal().Scale))
+		return plan.IntConst(int64(plan.TypeOf(e).AsDecimal().Scale))
 	case e.Kind.Of != column.Decimal:
-		return integer(0)
+		return plan.IntConst(0)
 	case e.Func == function.Path || e.Func == function.Element:
-		return mustCall(function.ScaleOfText, partAsText(e.Func, e.Args[0], e.Args[1]))
+		return plan.MustCall(function.ScaleOfText, partAsText(e.Func, e.Args[0], e.Args[1]))
 	}
 	switch e.Operator() {
 	case "NEG", "ABS", "NULLIF":
 		return s.of(e.Args[0])
 	case "+", "-", "%":
-		return operator("GREATEST", s.of(e.Args[0]), s.of(e.Args[1]))
+		return plan.Operator("GREATEST", s.of(e.Args[0]), s.of(e.Args[1]))
 	case "*":
-		return operator("+", s.of(e.Args[0]), s.of(e.Args[1]))
+		return plan.Operator("+", s.of(e.Args[0]), s.of(e.Args[1]))
 	case "GREATEST", "LEAST":
-		c := &plan.Case{Else: integer(0), T: column.Int}
+		c := &plan.Case{Else: plan.IntConst(0), T: column.Int}
 		for _, x := range e.Args {
-			c.Whens = append(c.Whens, plan.When{Cond: operator("=", x, e), Then: s.of(x)})
+			c.Whens = append(c.Whens, plan.When{Cond: plan.Operator("=", x, e), Then: s.of(x)})
 		}
 		return c
 	case "COALESCE":
-		c := &plan.Case{Else: integer(0), T: column.Int}
+		c := &plan.Case{Else: plan.IntConst(0), T: column.Int}
 		for _, x := range e.Args {
 			c.Whens = append(c.Whens, plan.When{Cond: &plan.IsNull{X: x, Negate: true}, Then: s.of(x)})
 		}
 		return c
 	}
-	return integer(0)
+	return plan.IntConst(0)
 }
 
 // ofAgg returns the aggregate that computes the display scale of g.
@@ -152,7 +152,7 @@ type scaledRows struct {
 
 // withScales returns the first width columns of r, and the display scales of some.
 func (r scaledRows) withScales(width int, cols []int) plan.Node {
-	if widthOf(r.node) == width && cols == nil {
+	if plan.WidthOf(r.node) == width && cols == nil {
 		return r.node
 	}
 	p := &plan.Project{Input: r.node, Exprs: plan.ColumnsOf(r.node)[:width], Names: plan.NamesOf(r.node)[:width]}
@@ -179,14 +179,14 @@ type scaler map[plan.Node]scaledRows
 
 // useDisplayScales returns a bound plan in which display scales come from the tables.
 func useDisplayScales(n plan.Node) plan.Node {
-	asks := func(e plan.Expr) bool { return callOf(function.DisplayScale, e) != nil }
+	asks := func(e plan.Expr) bool { return plan.CallOf(function.DisplayScale, e) != nil }
 	if !anyBound(n, map[plan.Node]bool{}, func(plan.Node) bool { return false }, asks) {
 		return n
 	}
 	return scaler{}.sameColumns(n)
 }
 
-func (s scaler) sameColumns(n plan.Node) plan.Node { return s.rows(n).withScales(widthOf(n), nil) }
+func (s scaler) sameColumns(n plan.Node) plan.Node { return s.rows(n).withScales(plan.WidthOf(n), nil) }
 
 func (s scaler) rows(n plan.Node) scaledRows {
 	r, ok := s[n]
@@ -222,8 +222,8 @@ func withSpelledSubqueries(n plan.Node) plan.Node {
 // resolve returns n without calls of function.DisplayScale, given the scales of its input.
 func (s scaler) resolve(n plan.Node, in displayScales) plan.Node {
 	return plan.MapExprs(n, func(e plan.Expr) plan.Expr {
-		return rewrite(e, func(e plan.Expr) plan.Expr {
-			if args := callOf(function.DisplayScale, e); args != nil {
+		return plan.Rewrite(e, func(e plan.Expr) plan.Expr {
+			if args := plan.CallOf(function.DisplayScale, e); args != nil {
 				return in.of(args[0])
 			}
 			if q, ok := e.(*plan.Subquery); ok && q.Step == "" && s.rows(q.Plan).node != q.Plan {
@@ -248,16 +248,16 @@ func (s scaler) scale(n plan.Node) scaledRows {
 	case *plan.Join:
 		return s.join(n)
 	case *plan.Union:
-		width, cols := widthOf(n), numericColumns(n)
-		return scaledRows{mapInputs(n, func(in plan.Node) plan.Node { return s.rows(in).withScales(width, cols) }), scalesAfter(width, cols)}
+		width, cols := plan.WidthOf(n), numericColumns(n)
+		return scaledRows{plan.MapInputs(n, func(in plan.Node) plan.Node { return s.rows(in).withScales(width, cols) }), scalesAfter(width, cols)}
 	case *plan.Filter, *plan.Sort, *plan.Limit, *plan.Project, *plan.Aggregate, *plan.Window, *plan.FlatMap:
 		if m, ok := n.(*plan.FlatMap); ok && m.Func != nil && m.Func != function.Repeat { // it sees all columns
 			break
 		}
 		in := s.rows(n.Inputs()[0])
-		return scaledOver(mapInputs(s.resolve(n, in.scales), func(plan.Node) plan.Node { return in.node }), widthOf(n.Inputs()[0]), in.scales)
+		return scaledOver(plan.MapInputs(s.resolve(n, in.scales), func(plan.Node) plan.Node { return in.node }), plan.WidthOf(n.Inputs()[0]), in.scales)
 	}
-	return scaledRows{node: mapInputs(n, s.sameColumns)}
+	return scaledRows{node: plan.MapInputs(n, s.sameColumns)}
 }
 
 // scanWithDigits adds the digits of the NUMERICs that n reads as number leaves.
@@ -265,7 +265,7 @@ func scanWithDigits(n *plan.Scan) scaledRows {
 	scan, scales := *n, displayScales{}
 	for _, i := range numericColumns(n) {
 		if own := tableColumn(n, i); own != n.Cols[i] {
-			scales[i] = mustCall(function.ScaleOfText, &plan.Column{Index: len(scan.Cols), Name: n.Table.Fields()[own].Name, T: column.String})
+			scales[i] = plan.MustCall(function.ScaleOfText, &plan.Column{Index: len(scan.Cols), Name: n.Table.Fields()[own].Name, T: column.String})
 			scan.Cols = append(slices.Clip(scan.Cols), own)
 		}
 	}
@@ -307,18 +307,18 @@ func scaledOver(n plan.Node, width int, in displayScales) scaledRows {
 		}
 		return scaledRows{a, scales}
 	case *plan.FlatMap:
-		m, end := *n, widthOf(n.Input)
+		m, end := *n, plan.WidthOf(n.Input)
 		maps.Copy(scales, in)
 		for i, p := range n.Parts {
 			if p.Type.AnyScale {
 				p.Type = textType
-				scales[width+i] = mustCall(function.ScaleOfText, plan.NewColumn(end+len(m.Parts), p.Name, p.Type))
+				scales[width+i] = plan.MustCall(function.ScaleOfText, plan.NewColumn(end+len(m.Parts), p.Name, p.Type))
 				m.Parts = append(slices.Clip(m.Parts), p)
 			}
 		}
 		return withoutGap(&m, width, end, scales)
 	case *plan.Window:
-		w, end := *n, widthOf(n.Input)
+		w, end := *n, plan.WidthOf(n.Input)
 		maps.Copy(scales, in)
 		for i, c := range n.Calls {
 			if g, ok := in.ofAgg(c.Agg); ok {
@@ -336,7 +336,7 @@ func (s scaler) join(n *plan.Join) scaledRows {
 		return scaledRows{node: n}
 	}
 	left, right := s.rows(n.Left), s.rows(n.Right)
-	width, end := widthOf(n.Left), widthOf(left.node)
+	width, end := plan.WidthOf(n.Left), plan.WidthOf(left.node)
 	j := plan.MapExprs(s.resolve(n, nil), func(e plan.Expr) plan.Expr {
 		return shift(e, width, end-width)
 	}).WithInputs([]plan.Node{left.node, right.node})

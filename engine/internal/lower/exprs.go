@@ -68,7 +68,7 @@ func (s rowScope) number(e plan.Expr) number {
 		return s.subquery(e)
 	case *plan.IsNull:
 		x := e.X
-		if args := callOf(function.SameID, x); args != nil { // only a use of the value loses digits
+		if args := plan.CallOf(function.SameID, x); args != nil { // only a use of the value loses digits
 			x = args[1]
 		}
 		return plain(rebuilt(e, s.number(x).x))
@@ -128,9 +128,9 @@ func (s rowScope) cast(e *plan.Cast) number {
 	}
 	switch {
 	case e.To == column.String && x.wide && x.storage == column.Int:
-		return plain(x.as(function.WideText, integer(0)))
+		return plain(x.as(function.WideText, plan.IntConst(0)))
 	case e.To == column.String && x.wide && kindOf(e.X).Of == column.Decimal:
-		return plain(x.as(function.WideText, integer(function.AsFloat)))
+		return plain(x.as(function.WideText, plan.IntConst(function.AsFloat)))
 	case e.To == column.Bool && x.wide:
 		return plain(rebuilt(e, x.as(function.WideNearest)))
 	case e.To == column.String || e.To == column.Bool:
@@ -163,7 +163,7 @@ func (s rowScope) cast(e *plan.Cast) number {
 		return x
 	}
 	if n.isHuge() && (x.wide || x.most() >= maxIntUnits) {
-		x = x.widened().rounded(integer(0), decimal.HalfAway)
+		x = x.widened().rounded(plan.IntConst(0), decimal.HalfAway)
 		return n.with(x.x, x.shift).settled(0)
 	}
 	if x.wide {
@@ -177,9 +177,9 @@ func (s rowScope) cast(e *plan.Cast) number {
 
 // onlyInts returns the wide number n, rounded, with NULL in place of what no INT holds.
 func (n number) onlyInts() number {
-	key := n.rounded(integer(0), decimal.HalfAway).key()
+	key := n.rounded(plan.IntConst(0), decimal.HalfAway).key()
 	least, greatest := keyConst(column.IntValue(math.MinInt64)), keyConst(column.IntValue(math.MaxInt64))
-	fits := plan.When{Cond: plan.And(operator(">=", key, least), operator("<=", key, greatest)), Then: key}
+	fits := plan.When{Cond: plan.And(plan.Operator(">=", key, least), plan.Operator("<=", key, greatest)), Then: key}
 	return n.with(&plan.Case{Whens: []plan.When{fits}, Else: keyConst(column.Value{}), T: column.String}, 0)
 }
 
@@ -193,7 +193,7 @@ func castText(e *plan.Cast, x plan.Expr, n number) number {
 	}
 	switch {
 	case n.isHuge():
-		return n.with(ofText(x, e), 0).rounded(integer(0), decimal.HalfAway).settled(0)
+		return n.with(ofText(x, e), 0).rounded(plan.IntConst(0), decimal.HalfAway).settled(0)
 	case e.Kind.Of == column.Decimal:
 		w := n.with(ofText(x, e), 0)
 		w.asFloat = &plan.Cast{X: x, To: column.Float, Try: e.Try}
@@ -224,7 +224,7 @@ func (s rowScope) choice(e *plan.Case) number {
 	}
 	var xs []plan.Expr
 	var n number
-	if len(results) == 2 && isNull(e.Else) && results[0].wide { // the form of FILTER, which rules know
+	if len(results) == 2 && plan.IsNullConst(e.Else) && results[0].wide { // the form of FILTER, which rules know
 		first := results[0]
 		xs, n = []plan.Expr{first.x, &plan.Const{Value: column.Null(first.x.Type())}}, first.with(nil, first.shift)
 		n.isKey = first.isKey
@@ -245,7 +245,7 @@ func (s rowScope) in(e *plan.In) number {
 	if x.wide && e.Set != nil {
 		in := rebuilt(e, x.onlyInts().nearest())
 		if !e.HasNull { // a number beyond INT is not in the set
-			in = operator("COALESCE", in, operator("<>", x.x, x.x))
+			in = plan.Operator("COALESCE", in, plan.Operator("<>", x.x, x.x))
 		}
 		return plain(in)
 	}
@@ -305,7 +305,7 @@ func withoutRounding(n plan.Node) plan.Node {
 		return n
 	}
 	x := p.Exprs[0]
-	if args := callOf(function.SameID, x); args != nil {
+	if args := plan.CallOf(function.SameID, x); args != nil {
 		x = args[1]
 	}
 	c, ok := x.(*plan.Cast)
@@ -334,7 +334,7 @@ func (s rowScope) call(e *plan.Call) number {
 	switch {
 	case f.IsUser() || len(args) == 0:
 	case function.WideBits[f.Name] != nil && args[0].isHuge():
-		return plain(mustCall(function.WideBits[f.Name], args[0].unshifted()))
+		return plain(plan.MustCall(function.WideBits[f.Name], args[0].unshifted()))
 	case f == function.Cardinality || strings.HasSuffix(f.Name, "LENGTH") && f.Class == "string":
 		n := s.onNarrow(e, args, number.narrowed)
 		n.bound = func() float64 { return 8 * math.MaxInt32 } // no value has more bits
@@ -350,13 +350,13 @@ func (s rowScope) call(e *plan.Call) number {
 	case f.WritesDigits() && args[0].storage != column.String && args[0].mayBeLong():
 		return plain(args[0].widened().as(f, e.Args[2]))
 	case f == function.AsWhole && args[0].wide:
-		return plain(args[0].as(function.WideText, integer(0)))
+		return plain(args[0].as(function.WideText, plan.IntConst(0)))
 	case f == function.ToText && someWide:
 		return plain(args[0].as(function.WideText, e.Args[1]))
 	case f == function.InRange && someWide:
 		limit := math.Round(math.Log10(args[2].most()))
 		if args[0].storage == column.Float {
-			n := args[0].with(mustCall(function.WideInRange, args[0].x, integer(int64(limit)-int64(args[0].shift))), args[0].shift)
+			n := args[0].with(plan.MustCall(function.WideInRange, args[0].x, plan.IntConst(int64(limit)-int64(args[0].shift))), args[0].shift)
 			n.bound = func() float64 { return min(args[0].most(), math.Pow(10, limit)) }
 			return n
 		}
@@ -374,7 +374,7 @@ func (s rowScope) call(e *plan.Call) number {
 		return s.onNarrow(e, args, number.nearest)
 	case f.IsComparison() && someWide:
 		xs, _ := alike(args)
-		return plain(mustCall(f, xs...))
+		return plain(plan.MustCall(f, xs...))
 	case (f.Class == "conditional" || f == function.BuiltIn("GREATEST").Strict || f == function.BuiltIn("LEAST").Strict) && e.Type() != column.String:
 		return conditional(e, args)
 	case f.Class == "numeric" || f.Class == "operator" || f.Class == function.ClassStrict:
@@ -397,7 +397,7 @@ func conditional(e *plan.Call, args []number) number {
 		xs = slices.Insert(xs, 0, args[i].narrowed())
 	}
 	if n.wide {
-		n.x = mustCall(e.Func, xs...)
+		n.x = plan.MustCall(e.Func, xs...)
 		return n
 	}
 	n.x, n.storage = rebuilt(e, xs...), e.Type()

@@ -81,7 +81,7 @@ func isWideDecimal(e plan.Expr) bool {
 func fusedSum(e *plan.Call) *plan.Call {
 	const name = function.LambdaParams
 	element, ok := e.Body.(*plan.Column)
-	if !ok || e.Func.Name != "LIST_AGGREGATE" || !plan.Equal(e.Args[name], text(aggregate.Sum.Name)) {
+	if !ok || e.Func.Name != "LIST_AGGREGATE" || !plan.Equal(e.Args[name], plan.TextConst(aggregate.Sum.Name)) {
 		return e
 	}
 	list, ok := e.Args[0].(*plan.Call)
@@ -145,12 +145,12 @@ func (s rowScope) ofElements(c *plan.Call, list number) number {
 	g.Param = c.Args[fraction].(*plan.Const).Value.Float
 	if c.Kind.IsHuge() {
 		g.As = c.Kind
-	} else if !anySubexpr(c.Body, isDecimal) {
+	} else if !plan.AnySubexpr(c.Body, isDecimal) {
 		return plain(c)
 	}
 	add := func(g plan.Agg) plan.Expr {
 		r := withBody(c, g.Args[0], sqltype.Type{Storage: g.Args[0].Type()}, g.T)
-		r.Args[name], r.Kind = text(g.Func.Name), sqltype.Kind{}
+		r.Args[name], r.Kind = plan.TextConst(g.Func.Name), sqltype.Kind{}
 		return r
 	}
 	if list.lengthBound != nil {

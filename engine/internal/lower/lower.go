@@ -47,7 +47,7 @@ func lowered(n plan.Node, keys bool) (_ plan.Node, wide []bool) {
 
 // Expr is Plan for one expression, over columns of any values.
 func Expr(e plan.Expr) plan.Expr {
-	if !anySubexpr(e, isDecimal) {
+	if !plan.AnySubexpr(e, isDecimal) {
 		return e
 	}
 	return newWidener().over(nil).narrowed(e)
@@ -55,7 +55,7 @@ func Expr(e plan.Expr) plan.Expr {
 
 // Result is Results for one expression.
 func Result(e plan.Expr) (_ plan.Expr, key bool) {
-	if !anySubexpr(e, isDecimal) {
+	if !plan.AnySubexpr(e, isDecimal) {
 		return e, false
 	}
 	switch x := newWidener().over(nil).number(e); {
@@ -72,7 +72,7 @@ func Result(e plan.Expr) (_ plan.Expr, key bool) {
 func isDecimal(e plan.Expr) bool {
 	switch e := e.(type) {
 	case *plan.Call:
-		inBody := e.Body != nil && anySubexpr(e.Body, isDecimal)
+		inBody := e.Body != nil && plan.AnySubexpr(e.Body, isDecimal)
 		return inBody || e.Func.WritesDigits() || e.Kind.Domain == sqltype.Quotient || hasDecimalType(e)
 	}
 	return hasDecimalType(e)
@@ -125,8 +125,8 @@ func anyBound(n plan.Node, seen map[plan.Node]bool, node func(plan.Node) bool, e
 	seen[n] = true
 	found := func(e plan.Expr) bool {
 		q, ok := e.(*plan.Subquery)
-		return expr(e) || ok && (anyBound(q.Plan, seen, node, expr) || q.Test != nil && anySubexpr(q.Test, expr))
+		return expr(e) || ok && (anyBound(q.Plan, seen, node, expr) || q.Test != nil && plan.AnySubexpr(q.Test, expr))
 	}
-	return node(n) || slices.ContainsFunc(plan.Exprs(n), func(e plan.Expr) bool { return anySubexpr(e, found) }) ||
+	return node(n) || slices.ContainsFunc(plan.Exprs(n), func(e plan.Expr) bool { return plan.AnySubexpr(e, found) }) ||
 		slices.ContainsFunc(ins, func(in plan.Node) bool { return anyBound(in, seen, node, expr) })
 }

@@ -24,12 +24,12 @@ func (n number) asPart(t sqltype.Type) plan.Expr {
 	if n.storage == column.Int || plan.IsLongWhole(t) {
 		scale = 0
 	}
-	return n.widened().as(function.WideText, integer(scale))
+	return n.widened().as(function.WideText, plan.IntConst(scale))
 }
 
 // asJSON is asPart with null for NULL.
 func (n number) asJSON(t sqltype.Type) plan.Expr {
-	return operator("COALESCE", n.asPart(t), text("null"))
+	return plan.Operator("COALESCE", n.asPart(t), plan.TextConst("null"))
 }
 
 // needsDigits reports whether n, a value of the type t, must enter a nested value by asPart.
@@ -39,7 +39,7 @@ func (n number) needsDigits(t sqltype.Type) bool {
 
 // ofDigits returns the numbers of the type t whose digits are in the STRING x.
 func ofDigits(x plan.Expr, t sqltype.Type) number {
-	n := plain(plan.NewColumn(0, "", t)).with(mustCall(function.WideOfText, x), 0)
+	n := plain(plan.NewColumn(0, "", t)).with(plan.MustCall(function.WideOfText, x), 0)
 	if t.Storage == column.Float {
 		n.asFloat = &plan.Cast{X: x, To: column.Float}
 	}

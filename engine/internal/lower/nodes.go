@@ -54,7 +54,7 @@ func (r relation) project(f func(i int, n number) plan.Expr) plan.Node {
 
 // computed returns the relation with some numbers, which are expressions over n, as its columns.
 func computed(n plan.Node, cols []number, names []string) relation {
-	p, same := &plan.Project{Input: n, Names: names}, widthOf(n) == len(cols)
+	p, same := &plan.Project{Input: n, Names: names}, plan.WidthOf(n) == len(cols)
 	for i, c := range cols {
 		passed, ok := c.x.(*plan.Column)
 		same = same && ok && passed.Index == i
@@ -110,7 +110,7 @@ func (w *widener) node(n plan.Node) relation {
 // withInputs returns n over some relations, or n itself if they are its inputs.
 func withInputs(n plan.Node, ins ...relation) plan.Node {
 	i := -1
-	return mapInputs(n, func(plan.Node) plan.Node {
+	return plan.MapInputs(n, func(plan.Node) plan.Node {
 		i++
 		return ins[i].node
 	})
@@ -154,7 +154,7 @@ func (w *widener) widen(n plan.Node) relation {
 		both := slices.Concat(ins[0].cols, ins[1].cols)
 		j := withInputs(plan.MapExprs(n, w.over(both).narrowed), ins...)
 		if n.Kind != plan.Inner && n.Kind != plan.Single {
-			both = slices.Concat(ins[0].cols, []number{plain(&plan.Const{})})[:widthOf(j)]
+			both = slices.Concat(ins[0].cols, []number{plain(&plan.Const{})})[:plan.WidthOf(j)]
 		}
 		return relation{j, both}
 	case *plan.FlatMap:
@@ -239,7 +239,7 @@ func isLong(v column.Value, t column.Type) bool {
 
 // keyColumn returns the number of a column that has the keys of the values of n.
 func (n number) keyColumn() number {
-	n = n.with(text(""), 0)
+	n = n.with(plan.TextConst(""), 0)
 	n.isKey = true
 	return n
 }

@@ -153,10 +153,10 @@ func (n number) widened() number {
 
 // ofText returns the wide numbers that a text spells. It warns or fails as cast, its conversion.
 func ofText(x, cast plan.Expr) plan.Expr {
-	if callOf(function.FromText, uncast(cast)) != nil {
-		return mustCall(function.WideOfText.Strict, x)
+	if plan.CallOf(function.FromText, uncast(cast)) != nil {
+		return plan.MustCall(function.WideOfText.Strict, x)
 	}
-	c := mustCall(function.WideOfText, x).(*plan.Call)
+	c := plan.MustCall(function.WideOfText, x).(*plan.Call)
 	c.Try = isTried(cast)
 	return c
 }
@@ -191,14 +191,14 @@ func (n number) inUnits(scale int) number {
 			return n.with(&plan.Const{Value: column.IntValue(units), Shown: c.String()}, -scale)
 		}
 	case n.source == nil && n.storage == column.Float && n.unitsAt(scale) < maxFloatUnits:
-		return n.with(mustCall(function.WholeInt, inUnits(n.x, scale)), -scale)
+		return n.with(plan.MustCall(function.WholeInt, inUnits(n.x, scale)), -scale)
 	}
 	return n.widened()
 }
 
 // as returns the values of a wide number in the form that f makes.
 func (n number) as(f *function.Func, others ...plan.Expr) plan.Expr {
-	return mustCall(f, append([]plan.Expr{n.x, integer(int64(n.shift))}, others...)...)
+	return plan.MustCall(f, append([]plan.Expr{n.x, plan.IntConst(int64(n.shift))}, others...)...)
 }
 
 // key returns the keys of the values of n.
@@ -272,11 +272,11 @@ func (n number) settled(scale int) number {
 func (n number) rounded(digits plan.Expr, to decimal.Rounding) number {
 	step, shift := math.Inf(1), n.shift
 	if c, ok := digits.(*plan.Const); ok && c.Value.Valid && max(c.Value.Int, -c.Value.Int) < 300 {
-		step, digits = math.Pow10(-int(c.Value.Int)), integer(c.Value.Int+int64(shift))
+		step, digits = math.Pow10(-int(c.Value.Int)), plan.IntConst(c.Value.Int+int64(shift))
 	} else if shift != 0 {
 		n, shift = n.keyed(), 0
 	}
-	r := n.with(mustCall(function.WideRound, n.x, digits, integer(int64(to))), shift)
+	r := n.with(plan.MustCall(function.WideRound, n.x, digits, plan.IntConst(int64(to))), shift)
 	r.bound = once(func() float64 { return n.most() + step })
 	return r
 }
@@ -315,7 +315,7 @@ func commonInts(ns []number) (xs []plan.Expr, shift int) {
 	for _, n := range ns {
 		c, constant := n.x.(*plan.Const)
 		switch {
-		case isNull(n.x):
+		case plan.IsNullConst(n.x):
 			n = n.with(&plan.Const{Value: column.Null(column.Int)}, shift)
 		case constant && function.NumberOf(c.Value).Scale() <= -shift:
 			n = n.inUnits(-shift)

@@ -98,7 +98,7 @@ func (a Agg) String() string {
 // SortKeysOf returns the keys that calls of function.AppendSortKey have joined to e, or nil if e is
 // anything else.
 func SortKeysOf(e Expr) (keys []SortKey) {
-	for args := callOf(function.AppendSortKey, e); args != nil; args = callOf(function.AppendSortKey, e) {
+	for args := CallOf(function.AppendSortKey, e); args != nil; args = CallOf(function.AppendSortKey, e) {
 		desc, ok := args[2].(*Const)
 		if !ok {
 			return nil

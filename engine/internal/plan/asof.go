@@ -18,7 +18,7 @@ func AsOf(n *Join) (Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	width, own := widthOf(n.Left), widthOf(n)
+	width, own := WidthOf(n.Left), WidthOf(n)
 	if !slices.ContainsFunc(c.across, func(e Expr) bool { return !c.limitsDistance(e, width) }) {
 		return c.byIntervals(n), nil
 	}
@@ -30,7 +30,7 @@ func AsOf(n *Join) (Node, error) {
 	cols := ColumnsOf(nearest)
 	j := &Join{KeepLeft: n.KeepLeft, KeepRight: n.KeepRight, Left: selectColumns(nearest, cols[:width], cols[len(cols)-1:]), Right: numbered}
 	cols = ColumnsOf(j)
-	j.On = operator("=", cols[width], cols[own+1])
+	j.On = Operator("=", cols[width], cols[own+1])
 	return &Project{Input: j, Exprs: slices.Concat(cols[:width], cols[width+1:own+1]), Names: NamesOf(n)}, nil
 }
 
@@ -49,7 +49,7 @@ var errAsOf = errors.New("ASOF JOIN needs one of <, <=, > and >= between its sid
 // near, unless a simpler one has the same columns, as in a.t - 5 <= b.t AND a.t >= b.t.
 func asOfCondition(n *Join) (c asOf, err error) {
 	equal, rest := n.Keys()
-	width := widthOf(n.Left)
+	width := WidthOf(n.Left)
 	var near *Call
 	for _, e := range Conjuncts(rest) {
 		switch call := inequality(e); {
@@ -91,22 +91,22 @@ func inequality(e Expr) *Call {
 // searchAll returns the left rows of n, and last the greatest of the numbers in the last column of
 // their matches. It looks at all matches.
 func searchAll(n *Join) Node {
-	left, width := Numbered(n.Left), widthOf(n.Left)
+	left, width := Numbered(n.Left), WidthOf(n.Left)
 	pairs := (&Join{Left: n.Left, Right: n.Right, On: n.On}).Widened(left, n.Right)
 	cols := ColumnsOf(pairs)
 	best := &Aggregate{Input: pairs, Keys: cols[width : width+1], Names: []string{"row", "match"},
 		Aggs: []Agg{{Func: aggregate.Max, Args: cols[len(cols)-1:], T: column.Int}}}
-	return &Join{KeepLeft: n.KeepLeft, Left: left, Right: best, On: operator("=", cols[width], shift(ColumnsOf(best)[0], width+1))}
+	return &Join{KeepLeft: n.KeepLeft, Left: left, Right: best, On: Operator("=", cols[width], shift(ColumnsOf(best)[0], width+1))}
 }
 
 // byIntervals returns the rows of n, without regard to other rows if c.across rejects the nearest.
 // A right row is the nearest from its own value up to the next one, so this is a range join.
 func (c asOf) byIntervals(n *Join) Node {
-	width := widthOf(n.Left)
+	width := WidthOf(n.Left)
 	eligible := append(c.onRight, &IsNull{X: c.by.Right, Negate: true})
 	w := &Window{Input: filter(n.Right, eligible), Order: []SortKey{{Expr: c.by.Right, Desc: c.sign[0] == '<'}}}
 	j := &Join{Kind: Single, KeepLeft: n.KeepLeft, KeepRight: n.KeepRight, Left: n.Left, Right: w, AsOf: !n.KeepRight} // a Single keeps the order of its left side
-	on := []Expr{operator(c.sign, c.by.Left, shift(c.by.Right, width))}
+	on := []Expr{Operator(c.sign, c.by.Left, shift(c.by.Right, width))}
 	for _, k := range c.equal {
 		w.Partition = append(w.Partition, k.Right)
 		on = append(on, k.over(width))
@@ -118,14 +118,14 @@ func (c asOf) byIntervals(n *Join) Node {
 	}
 	// The key of a string is taken after LEAD, so that times stay numbers.
 	value, keyOf := c.by.Right, func(e Expr) Expr { return e }
-	if args := callOf(function.Key, value); args != nil {
+	if args := CallOf(function.Key, value); args != nil {
 		value = args[0]
 		keyOf = func(e Expr) Expr { return withChildren(c.by.Right, append([]Expr{e}, args[1:]...)) }
 	}
-	w.Calls = []WindowCall{{Agg: Agg{Func: aggregate.Lead, Args: []Expr{value, integer(1)}, T: value.Type()}, Frame: DefaultFrame}}
+	w.Calls = []WindowCall{{Agg: Agg{Func: aggregate.Lead, Args: []Expr{value, IntConst(1)}, T: value.Type()}, Frame: DefaultFrame}}
 	next := shift(w.Result(0), width)
 	before := map[string]string{"<": ">=", "<=": ">", ">": "<=", ">=": "<"}[c.sign]
-	on = append(on, Or(operator(before, c.by.Left, keyOf(next)), &IsNull{X: next}))
+	on = append(on, Or(Operator(before, c.by.Left, keyOf(next)), &IsNull{X: next}))
 	j.On = And(slices.Concat(on, c.onLeft, c.across)...)
-	return firstColumns(j, widthOf(n))
+	return firstColumns(j, WidthOf(n))
 }

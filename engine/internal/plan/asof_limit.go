@@ -9,7 +9,7 @@ import (
 // if it is for any: a.t - b.t <= 5, for example. The left side has width columns.
 func (c asOf) limitsDistance(cond Expr, width int) bool {
 	limit := inequality(cond)
-	if limit == nil || VariesPerRow(cond) || c.by.Right.Type() == column.String && callOf(function.Key, c.by.Right) == nil {
+	if limit == nil || VariesPerRow(cond) || c.by.Right.Type() == column.String && CallOf(function.Key, c.by.Right) == nil {
 		return false
 	}
 	t := trend{left: withoutKey(c.by.Left), right: shift(withoutKey(c.by.Right), width), width: width, nearer: 1}
@@ -24,10 +24,10 @@ func (c asOf) limitsDistance(cond Expr, width int) bool {
 
 // withoutKey returns e without what makes it comparable with the other side.
 func withoutKey(e Expr) Expr {
-	if args := callOf(function.Key, e); args != nil {
+	if args := CallOf(function.Key, e); args != nil {
 		return withoutKey(args[0])
 	}
-	if args := callOf(function.SkipUnplaced.Func, e); args != nil {
+	if args := CallOf(function.SkipUnplaced.Func, e); args != nil {
 		return args[0]
 	}
 	if c, ok := e.(*Cast); ok && c.To == column.Float && c.X.Type() == column.Int {

@@ -77,7 +77,7 @@ func Convert(e Expr, t column.Type) Expr {
 		case !v.Valid:
 			return &Const{Value: column.Null(t)}
 		case v.Type == column.Int && t == column.String:
-			return text(v.String())
+			return TextConst(v.String())
 		case t == column.Float && times.Infinity(v.Str) != "": // as near as a FLOAT comes
 			if v.Str[0] == '-' {
 				return &Const{Value: column.FloatValue(-math.MaxFloat64)}
@@ -90,7 +90,7 @@ func Convert(e Expr, t column.Type) Expr {
 		}
 	}
 	if from := TypeOf(e); t == column.String && from.Of == column.Decimal && from.Scale == 0 && !from.AnyScale {
-		return TypedCall(function.ToText, sqltype.Type{Storage: t}, e, integer(0)) // 7, and not 7.0
+		return TypedCall(function.ToText, sqltype.Type{Storage: t}, e, IntConst(0)) // 7, and not 7.0
 	}
 	return &Cast{X: e, To: t}
 }
@@ -206,4 +206,39 @@ func InSet(x Expr, s *set.Set) (Expr, error) {
 		return nil, fmt.Errorf("%s is %s, but the set has INTs", x, x.Type())
 	}
 	return &In{X: x, Set: s}, nil
+}
+
+// IntConst returns an INT constant.
+func IntConst(n int64) Expr { return &Const{Value: column.IntValue(n)} }
+
+// TextConst returns a STRING constant.
+func TextConst(s string) Expr { return &Const{Value: column.StringValue(s)} }
+
+// MustCall returns a call whose arguments are known to fit.
+func MustCall(f *function.Func, args ...Expr) Expr {
+	x, err := NewCallOf(f, args...)
+	if err != nil {
+		panic(err)
+	}
+	return x
+}
+
+// Operator is MustCall for the operator with a name.
+func Operator(name string, x, y Expr) Expr {
+	f, _ := function.Lookup(name)
+	return MustCall(f, x, y)
+}
+
+// CallOf returns the arguments of e if it is a call of f, and else nil.
+func CallOf(f *function.Func, e Expr) []Expr {
+	if c, ok := e.(*Call); ok && c.Func == f {
+		return c.Args
+	}
+	return nil
+}
+
+// IsNullConst reports whether e is the constant NULL.
+func IsNullConst(e Expr) bool {
+	c, ok := e.(*Const)
+	return ok && !c.Value.Valid
 }

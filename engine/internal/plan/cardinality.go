@@ -43,7 +43,7 @@ func Distinct(n Node, e Expr) float64 {
 	case *Read:
 		return max(1, min(population(n.Sample.distinct(c.Index), float64(n.Sample.Rows())), float64(n.Estimate)))
 	case *FlatMap:
-		if n.Func == function.Series && c.Index == widthOf(n.Input) && MaxRows(n.Input) == 1 {
+		if n.Func == function.Series && c.Index == WidthOf(n.Input) && MaxRows(n.Input) == 1 {
 			return Rows(n)
 		}
 	case *Union:

@@ -57,10 +57,10 @@ func superset(n Node) Node {
 	case *Sort:
 		return superset(n.Input)
 	case *Filter, *Project:
-		return mapInputs(n, superset)
+		return MapInputs(n, superset)
 	case *Join:
 		if n.Kind == Inner && !n.KeepLeft && !n.KeepRight {
-			return mapInputs(n, superset)
+			return MapInputs(n, superset)
 		}
 	}
 	return n
@@ -100,7 +100,7 @@ func (d *domain) evalPerRow(n Node) Node {
 	case *Join:
 		return d.join(n)
 	case *Union:
-		return mapInputs(n, d.evalPerRow)
+		return MapInputs(n, d.evalPerRow)
 	case *Recursion:
 		return d.recursion(n)
 	case *FlatMap:
@@ -140,7 +140,7 @@ func (d *domain) evalPerRow(n Node) Node {
 func (d *domain) recursion(n *Recursion) Node {
 	w := &Working{Name: n.Working.Name, Schema: n.Working.Schema}
 	w.Columns = slices.Concat(w.Columns, d.rows.Fields())
-	width := widthOf(n)
+	width := WidthOf(n)
 	cols := ColumnsOf(w)[width:]
 	going := &domain{d.unnester, d.of, &Aggregate{Input: w, Keys: cols, Names: NamesOf(d.rows)}, d.lists}
 	last := firstColumns(filter(w, d.same(paramsFor(cols), cols)), width)
@@ -159,7 +159,7 @@ func (d *domain) emptyResult(n Node) Node {
 
 // bind replaces the Params in e by cols.
 func (d *domain) bind(e Expr, cols []Expr) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if p, ok := e.(*Param); ok {
 			return cols[p.Index]
 		}
@@ -232,7 +232,7 @@ func narrowDomains(n Node) Node {
 			return n
 		}
 		conds, _ := split(Conjuncts(substitute(f.Cond, p.Exprs)), func(e Expr) bool {
-			return sideOf(e, widthOf(j.Left)) == leftSide && !volatile(e) && !hasSubquery(e) && Reporters(e) == 0
+			return sideOf(e, WidthOf(j.Left)) == leftSide && !volatile(e) && !HasSubquery(e) && Reporters(e) == 0
 		})
 		if conds == nil {
 			return n

@@ -34,7 +34,7 @@ func (g guard) passes() Expr {
 	if isSafeArithmetic(reaches) {
 		return reaches
 	}
-	return operator("COALESCE", TypedCall(function.Speculate, boolType, orFalse(reaches)), boolean(true))
+	return Operator("COALESCE", TypedCall(function.Speculate, boolType, orFalse(reaches)), boolean(true))
 }
 
 // orFalse returns cond with false in place of NULL.
@@ -42,7 +42,7 @@ func orFalse(cond Expr) Expr {
 	if _, ok := cond.(*IsNull); ok {
 		return cond
 	}
-	return operator("COALESCE", cond, boolean(false))
+	return Operator("COALESCE", cond, boolean(false))
 }
 
 // replaceInCase is replaceUnder for a CASE.
@@ -68,7 +68,7 @@ func (o *outer) withGuardedArgs(s *Subquery, g guard) *Subquery {
 	if anyNode(s.Plan, mayRejectNullParams) {
 		return s
 	}
-	passes, width := g.passes(), widthOf(o.first)
+	passes, width := g.passes(), WidthOf(o.first)
 	if Varies(o.first) || refersTo(passes, func(i int) bool { return i >= width }) {
 		return s // a domain would have to compute these columns again
 	}
@@ -95,7 +95,7 @@ func mayRejectNullParams(n Node) bool {
 // isNullWithParams reports whether e is known to be NULL if its Params are.
 func isNullWithParams(e Expr) bool {
 	unused := slices.Max(append(ColumnsIn(e), 0)) + 1
-	e = rewrite(e, func(e Expr) Expr {
+	e = Rewrite(e, func(e Expr) Expr {
 		if _, ok := e.(*Param); ok {
 			return ColumnFor(e, unused, "")
 		}

@@ -62,7 +62,7 @@ func (o *outer) joinSubquery(s *Subquery, g guard) joinedSubquery {
 	if s.Kind != Scalar {
 		n, on, test := o.matches(s)
 		o.rows = &Join{Kind: Mark, Left: o.rows, Right: n, On: on, Test: test, Name: s.String()}
-		k.value = ColumnsOf(o.rows)[widthOf(o.rows)-1]
+		k.value = ColumnsOf(o.rows)[WidthOf(o.rows)-1]
 		return k
 	}
 	n := o.plan(s.Plan)
@@ -154,7 +154,7 @@ func bindAll(es, args []Expr, width int) []Expr {
 // bind replaces each Param in e by its value in args. The other columns of e follow width columns
 // of the row for which args are computed.
 func bind(e Expr, args []Expr, width int) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		switch e := e.(type) {
 		case *Param:
 			return args[e.Index]
@@ -189,13 +189,13 @@ func (o *outer) single(n Node, s *Subquery, g guard) Expr {
 func withoutOuterResult(n Node, args []Expr, g guard) (rows Node, value Expr) {
 	p, ok := n.(*Project)
 	varies := Varies(n) || slices.ContainsFunc(args, VariesPerRow)
-	isLate := ok && (hasParam(p.Exprs[0]) || len(g) > 0 && anySubexpr(p.Exprs[0], rejectsValues))
+	isLate := ok && (hasParam(p.Exprs[0]) || len(g) > 0 && AnySubexpr(p.Exprs[0], rejectsValues))
 	if !isLate || varies {
 		return n, ColumnsOf(n)[0]
 	}
 	in, t := p.Input, p.Exprs[0].Type()
 	rows = &Project{Input: in, Exprs: append(ColumnsOf(in), boolean(true)), Names: append(NamesOf(in), "found")}
-	found := ColumnsOf(rows)[widthOf(in)]
+	found := ColumnsOf(rows)[WidthOf(in)]
 	return rows, &Case{Whens: []When{{found, p.Exprs[0]}}, Else: &Const{Value: column.Null(t)}, T: t}
 }
 

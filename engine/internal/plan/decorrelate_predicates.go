@@ -34,7 +34,7 @@ func pullUp(n Node) (Node, []Expr, bool) {
 		}
 		p := &Project{Input: in, Exprs: slices.Clone(n.Exprs), Names: slices.Clone(n.Names)}
 		for i, c := range conds {
-			conds[i] = rewrite(c, func(e Expr) Expr {
+			conds[i] = Rewrite(c, func(e Expr) Expr {
 				if c, ok := e.(*Column); ok {
 					return p.column(c)
 				}
@@ -50,7 +50,7 @@ func pullUp(n Node) (Node, []Expr, bool) {
 		}
 	case *Limit:
 		if in, conds, ok := pullUp(n.Input); ok {
-			keys, conds, ok := keysOf(conds, widthOf(n))
+			keys, conds, ok := keysOf(conds, WidthOf(n))
 			return limitPerKey(n, in, keys), conds, ok
 		}
 	case *Aggregate:
@@ -109,7 +109,7 @@ func pullUpJoin(n *Join) (Node, []Expr, bool) {
 
 // makeRoom returns e for an input that has n more columns from index at on.
 func makeRoom(e Expr, at, n int) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Column); ok && c.Index >= at {
 			return shift(c, n)
 		}
@@ -194,7 +194,7 @@ func FirstRows(in Node, width int, keys []Expr) Node {
 }
 
 func hasParam(e Expr) bool {
-	return anySubexpr(e, func(e Expr) bool { _, ok := e.(*Param); return ok })
+	return AnySubexpr(e, func(e Expr) bool { _, ok := e.(*Param); return ok })
 }
 
 func hasColumn(e Expr) bool { return refersTo(e, func(int) bool { return true }) }
@@ -213,6 +213,6 @@ func MapParams(n Node, f func(Expr) Expr) Node {
 		return e
 	}
 	return Transform(n, func(n Node) Node {
-		return MapExprs(n, func(e Expr) Expr { return rewrite(e, param) })
+		return MapExprs(n, func(e Expr) Expr { return Rewrite(e, param) })
 	})
 }

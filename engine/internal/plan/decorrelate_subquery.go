@@ -24,7 +24,7 @@ func Lateral(n *Join, args []Expr, at Location) (Node, error) {
 		if len(v.Rows) != 1 || len(v.Columns) > 0 {
 			in = &Join{Left: in, Right: v}
 		}
-		return filter(&Project{Input: in, Exprs: append(ColumnsOf(n.Left), bindAll(exprs, args, widthOf(n.Left))...), Names: NamesOf(n)}, Conjuncts(n.On)), nil
+		return filter(&Project{Input: in, Exprs: append(ColumnsOf(n.Left), bindAll(exprs, args, WidthOf(n.Left))...), Names: NamesOf(n)}, Conjuncts(n.On)), nil
 	}
 	if rows := lateralUnnest(n, args); rows != nil {
 		return rows, nil
@@ -32,8 +32,8 @@ func Lateral(n *Join, args []Expr, at Location) (Node, error) {
 	u := &unnester{}
 	o := u.outer(n.Left)
 	right, conds := o.decorrelate(u.plan(n.Right), &Subquery{Args: args, At: at})
-	width := widthOf(n.Left)
-	added := widthOf(o.rows) - width // see rowDomain
+	width := WidthOf(n.Left)
+	added := WidthOf(o.rows) - width // see rowDomain
 	j := *n.Widened(o.rows, right).(*Join)
 	j.On, j.Domain = And(append(conds, j.On)...), o.used
 	cols := ColumnsOf(n)
@@ -89,7 +89,7 @@ func (u *unnester) node(n Node) Node {
 	width := len(o.rows.Fields())
 	n = MapExprs(n, o.replace)
 	if w, ok := n.(*Window); ok {
-		return firstColumns(w.within(o.rows, nil), widthOf(w))
+		return firstColumns(w.within(o.rows, nil), WidthOf(w))
 	}
 	if f, ok := n.(*FlatMap); ok {
 		return f.over(o.rows, nil)
@@ -106,17 +106,7 @@ func (u *unnester) node(n Node) Node {
 func (e *Subquery) Nested() bool { return len(e.Args) > 0 || e.PerRound || e.Kind == AnyRow }
 
 func hasCorrelated(e Expr) bool {
-	return anySubexpr(e, func(e Expr) bool { s, ok := e.(*Subquery); return ok && s.Nested() })
-}
-
-// anySubexpr reports whether is returns true for e or an expression below it.
-func anySubexpr(e Expr, is func(Expr) bool) bool {
-	found := false
-	Walk(e, func(e Expr) bool {
-		found = found || is(e)
-		return !found
-	})
-	return found
+	return AnySubexpr(e, func(e Expr) bool { s, ok := e.(*Subquery); return ok && s.Nested() })
 }
 
 // firstColumns returns the first width columns of n.
@@ -161,7 +151,7 @@ func (u *unnester) join(n *Join) Node {
 		return u.filter(&Filter{Input: &Join{Left: n.Left, Right: n.Right}, Cond: n.On})
 	}
 	var s *Subquery // the first one; u.node handles the others
-	rewrite(n.On, func(e Expr) Expr {
+	Rewrite(n.On, func(e Expr) Expr {
 		if q, ok := e.(*Subquery); ok && q.Nested() && s == nil {
 			s = q
 		}
@@ -182,7 +172,7 @@ func (u *unnester) join(n *Join) Node {
 		j.Left = o.rows
 		added = len(j.Left.Fields()) - width
 	}
-	j.On = rewrite(n.On, func(e Expr) Expr {
+	j.On = Rewrite(n.On, func(e Expr) Expr {
 		if e == Expr(s) {
 			return value
 		}

@@ -110,7 +110,7 @@ func (n *Colocated) Strays(chunks []int, node int) (_ *Union, least map[*Scan]in
 		if s.Rows == int64(scan.Table.ChunkRows(c)) && s.Min.Valid && s.Max.Valid && n.Owners.Nodes[i][0] == node {
 			var conds []Expr
 			if i < len(from) && s.Max.Int >= from[i] {
-				conds = append(conds, operator(">=", key, integer(from[i])))
+				conds = append(conds, Operator(">=", key, IntConst(from[i])))
 			}
 			if s.Nulls > 0 {
 				conds = append(conds, &IsNull{X: key})

@@ -119,7 +119,7 @@ func operatorKey(e Expr) any {
 
 // member returns the vertex of a member if e takes it from a struct literal, and else nil.
 func (g *exprGraph) member(e Expr, children []*vertex) *vertex {
-	if callOf(function.Path, e) == nil || literalBelow(children[0]) == nil {
+	if CallOf(function.Path, e) == nil || literalBelow(children[0]) == nil {
 		return nil
 	}
 	_, path, t, ok := PathOf(e)

@@ -121,25 +121,25 @@ func (n *Limit) WithInputs(in []Node) Node { c := *n; c.Input = in[0]; return &c
 // WithInputs returns a union of in.
 func (n *Union) WithInputs(in []Node) Node { return &Union{Ins: in, Tied: n.Tied} }
 
-// widthOf returns len(n.Fields()), but faster for joins of many tables.
-func widthOf(n Node) int {
+// WidthOf returns len(n.Fields()), but faster for joins of many tables.
+func WidthOf(n Node) int {
 	switch n := n.(type) {
 	case *Scan:
 		return len(n.Cols)
 	case *Project:
 		return len(n.Exprs)
 	case *Filter, *Sort, *Limit:
-		return widthOf(n.Inputs()[0])
+		return WidthOf(n.Inputs()[0])
 	case *Window:
-		return widthOf(n.Input) + len(n.Calls)
+		return WidthOf(n.Input) + len(n.Calls)
 	case *Join:
 		switch n.Kind {
 		case Semi, Anti:
-			return widthOf(n.Left)
+			return WidthOf(n.Left)
 		case Mark:
-			return widthOf(n.Left) + 1
+			return WidthOf(n.Left) + 1
 		}
-		return widthOf(n.Left) + widthOf(n.Right)
+		return WidthOf(n.Left) + WidthOf(n.Right)
 	}
 	return len(n.Fields())
 }

@@ -62,7 +62,7 @@ const (
 
 // NewList returns the List with the elements of x, and the Part that has them whole.
 func NewList(x Expr) (List, Part) {
-	if args := callOf(lookup("STRING_SPLIT"), x); args != nil && TypeOf(x).Elem().Is(stringType) && constAt(x.(*Call), 1).Str != "" {
+	if args := CallOf(lookup("STRING_SPLIT"), x); args != nil && TypeOf(x).Elem().Is(stringType) && constAt(x.(*Call), 1).Str != "" {
 		return List{X: args[0], Separator: constAt(x.(*Call), 1).Str}, Part{Of: Text, Type: stringType}
 	}
 	return List{X: x}, Part{Path: "$", Type: TypeOf(x).Elem()}
@@ -81,7 +81,7 @@ func (n *FlatMap) addPart(p Part) *Column {
 	if i < 0 {
 		i, n.Parts = len(n.Parts), append(slices.Clip(n.Parts), p)
 	}
-	return NewColumn(widthOf(n.Input)+i, p.Name, p.Type)
+	return NewColumn(WidthOf(n.Input)+i, p.Name, p.Type)
 }
 
 func (l List) equal(o List) bool {
@@ -115,7 +115,7 @@ func (n *FlatMap) String() string {
 	for _, l := range n.Lists {
 		lists = append(lists, l.X.String())
 		if l.Separator != "" {
-			lists[len(lists)-1] += " split at " + text(l.Separator).String()
+			lists[len(lists)-1] += " split at " + TextConst(l.Separator).String()
 		}
 	}
 	s := "Unnest " + strings.Join(lists, ", ")
@@ -123,7 +123,7 @@ func (n *FlatMap) String() string {
 		s = "Left " + s
 	}
 	if n.Parts != nil {
-		s += ": " + strings.Join(NamesOf(n)[widthOf(n.Input):], ", ")
+		s += ": " + strings.Join(NamesOf(n)[WidthOf(n.Input):], ", ")
 	}
 	return s
 }
@@ -150,7 +150,7 @@ func (n *FlatMap) elements() float64 {
 // pruneUnnest drops unused parts. It also drops the columns that only the lists need, because an
 // operator above would keep a copy of them for each element.
 func pruneUnnest(n *FlatMap, need []bool) (Node, []int) {
-	width := widthOf(n.Input)
+	width := WidthOf(n.Input)
 	if n.Aligned {
 		n = n.withUsedLists(need[width:])
 	}

@@ -18,7 +18,7 @@ func lateralUnnest(n *Join, args []Expr) Node {
 	if !isOneRow(bottom) || n.Kind != Inner || n.KeepLeft && !alwaysTrue(n.On) {
 		return nil
 	}
-	out, width, unnested := n.Left, widthOf(n.Left), false
+	out, width, unnested := n.Left, WidthOf(n.Left), false
 	for _, step := range steps {
 		switch m := MapExprs(step, func(e Expr) Expr { return bind(e, args, width) }).WithInputs([]Node{out}).(type) {
 		case *Project:
@@ -53,7 +53,7 @@ func isOneRow(n Node) bool {
 
 // keepsNulls reports whether p makes only NULLs of a row of NULLs.
 func keepsNulls(p *Project) bool {
-	return !slices.ContainsFunc(p.Exprs, func(e Expr) bool { return !isNull(Simplify(substitute(e, nulls(p.Input)))) })
+	return !slices.ContainsFunc(p.Exprs, func(e Expr) bool { return !IsNullConst(Simplify(substitute(e, nulls(p.Input)))) })
 }
 
 // digestLists makes d have digests in place of the values that n uses only for the lists of UNNEST.
@@ -88,7 +88,7 @@ func (d *domain) digestLists(n Node) []Expr {
 
 // digest returns a short key for a STRING.
 func (u *unnester) digest(x Expr) Expr {
-	short := u.call("<", u.call("OCTET_LENGTH", x), integer(64))
+	short := u.call("<", u.call("OCTET_LENGTH", x), IntConst(64))
 	return &Case{Whens: []When{{Cond: short, Then: x}}, Else: u.call("SHA256", x), T: column.String}
 }
 
@@ -97,13 +97,13 @@ func (d *domain) unnest(n *FlatMap) Node {
 	if !d.copies(d.lists) {
 		return d.emptyResult(n)
 	}
-	in, keys := d.lists, widthOf(d.rows)
+	in, keys := d.lists, WidthOf(d.rows)
 	if !isOneRow(n.Input) || ReadsWorking(d.rows) {
 		j := &Join{Left: d.evalPerRow(n.Input), Right: d.lists}
-		cols := ColumnsOf(j)[widthOf(n.Input):]
+		cols := ColumnsOf(j)[WidthOf(n.Input):]
 		in, j.On = j, And(d.same(cols[:keys], cols[keys:])...)
 	}
-	cols := ColumnsOf(in)[widthOf(in)-2*keys:]
+	cols := ColumnsOf(in)[WidthOf(in)-2*keys:]
 	return MapExprs(n, func(e Expr) Expr { return d.bind(e, cols[keys:]) }).(*FlatMap).over(in, cols[:keys])
 }
 
@@ -112,5 +112,5 @@ func (d *domain) unnest(n *FlatMap) Node {
 func (n *FlatMap) over(in Node, more []Expr) Node {
 	out := n.WithInputs([]Node{in})
 	cols := ColumnsOf(out)
-	return selectColumns(out, cols[:widthOf(n.Input)], cols[widthOf(in):], more)
+	return selectColumns(out, cols[:WidthOf(n.Input)], cols[WidthOf(in):], more)
 }

@@ -54,5 +54,5 @@ func pushToForeign(n Node, filter Expr, limit int64) Node {
 	default:
 		limit = -1
 	}
-	return mapInputs(n, func(in Node) Node { return pushToForeign(in, filter, limit) })
+	return MapInputs(n, func(in Node) Node { return pushToForeign(in, filter, limit) })
 }

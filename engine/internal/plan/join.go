@@ -63,15 +63,15 @@ type JoinKey struct {
 // over returns k as a condition of a join whose left side has width columns.
 func (k JoinKey) over(width int) Expr {
 	if k.NullSafe {
-		return operator("<=>", k.Left, shift(k.Right, width))
+		return Operator("<=>", k.Left, shift(k.Right, width))
 	}
-	return operator("=", k.Left, shift(k.Right, width))
+	return Operator("=", k.Left, shift(k.Right, width))
 }
 
 // Keys splits On into the equalities between the two sides and the rest, which is nil if there is
 // none.
 func (n *Join) Keys() (keys []JoinKey, rest Expr) {
-	width := widthOf(n.Left)
+	width := WidthOf(n.Left)
 	var others []Expr
 	for _, c := range Conjuncts(n.On) {
 		if k, ok := joinKey(c, width); ok {
@@ -91,7 +91,7 @@ func (n *Join) ResidualOnlyGuards() bool {
 		return false
 	}
 	keys, rest := n.Keys()
-	return len(keys) == n.GuardedKeys && rest != nil && sideOf(rest, widthOf(n.Left)) == leftSide
+	return len(keys) == n.GuardedKeys && rest != nil && sideOf(rest, WidthOf(n.Left)) == leftSide
 }
 
 func joinKey(e Expr, width int) (k JoinKey, ok bool) {
@@ -151,7 +151,7 @@ func sideOf(e Expr, width int) side {
 
 // shift returns e with by added to the indexes of its columns.
 func shift(e Expr, by int) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Column); ok && by != 0 {
 			return &Column{Index: c.Index + by, Name: c.Name, T: c.T, Kind: c.Kind}
 		}

@@ -27,7 +27,7 @@ func (q Inequality) Flipped() Inequality {
 // be nil, has the conditions that these do not replace.
 func (n *Join) Inequalities() (all []Inequality, rest Expr) {
 	_, residual := n.Keys()
-	width := widthOf(n.Left)
+	width := WidthOf(n.Left)
 	for _, c := range Conjuncts(residual) {
 		found, exact := inequalitiesOf(c, width)
 		all = append(all, found...)
@@ -133,13 +133,13 @@ func solve(e, limit Expr, greater bool, width int) []Inequality {
 	}
 	c, ok := e.(*Call)
 	if ok && c.Func == function.OfUnits {
-		return solve(operator("/", &Cast{X: c.Args[0], To: column.Float}, c.Args[1]), limit, greater, width)
+		return solve(Operator("/", &Cast{X: c.Args[0], To: column.Float}, c.Args[1]), limit, greater, width)
 	}
 	if !ok || c.Func.IsUser() || slices.ContainsFunc(c.Args, func(x Expr) bool { return x.Type() != e.Type() }) || size(limit, nil, maxSolvedSize) >= maxSolvedSize {
 		return nil
 	}
 	moved := func(x Expr, sign string, a, b Expr, greater bool) []Inequality {
-		return solve(x, withMargin(operator(sign, a, b), greater, a, b), greater, width)
+		return solve(x, withMargin(Operator(sign, a, b), greater, a, b), greater, width)
 	}
 	var all []Inequality
 	switch name := c.Func.Name; {
@@ -155,10 +155,10 @@ func solve(e, limit Expr, greater bool, width int) []Inequality {
 			all = moved(c.Args[1], "-", c.Args[0], limit, !greater)
 		}
 	case name == "/" && constAt(c, 1).Float > 0:
-		product := operator("*", limit, c.Args[1])
+		product := Operator("*", limit, c.Args[1])
 		all = solve(c.Args[0], withMargin(product, greater, product, c.Args[1]), greater, width)
 	case name == "*" && constAt(c, 1).Int > 0: // the quotient lies between its floor and its ceiling
-		all = solve(c.Args[0], operator("DIV", limit, c.Args[1]), greater, width)
+		all = solve(c.Args[0], Operator("DIV", limit, c.Args[1]), greater, width)
 	}
 	return all
 }
@@ -196,19 +196,19 @@ func solveDistance(c *Call, limit Expr, width int) (all []Inequality) {
 		return all
 	case "SQRT":
 		limit = padded(limit, underflow)
-		return solve(x, operator("*", limit, limit), false, width)
+		return solve(x, Operator("*", limit, limit), false, width)
 	case "POW", "*":
-		root := mustCall(lookup("SQRT"), mustCall(lookup("ABS"), Convert(limit, column.Float)))
+		root := MustCall(lookup("SQRT"), MustCall(lookup("ABS"), Convert(limit, column.Float)))
 		x, limit = Convert(x, column.Float), padded(root, underflow)
 	}
-	negated := operator("-", Convert(integer(0), limit.Type()), limit)
+	negated := Operator("-", Convert(IntConst(0), limit.Type()), limit)
 	return append(solve(x, limit, false, width), solve(x, negated, true, width)...)
 }
 
 // padded returns more than the FLOAT x, by some rounding errors and by a constant.
 func padded(x Expr, more float64) Expr {
-	x = operator("*", x, &Const{Value: column.FloatValue(1 + 1e-14)})
-	return operator("+", x, &Const{Value: column.FloatValue(more)})
+	x = Operator("*", x, &Const{Value: column.FloatValue(1 + 1e-14)})
+	return Operator("+", x, &Const{Value: column.FloatValue(more)})
 }
 
 // maxSolvedSize limits the expressions that solve makes, which double with each FLOAT that it
@@ -226,7 +226,7 @@ func withMargin(limit Expr, lower bool, operands ...Expr) Expr {
 		margin = -margin
 	}
 	for _, x := range operands {
-		limit = operator("+", limit, operator("*", mustCall(abs, x), &Const{Value: column.FloatValue(margin)}))
+		limit = Operator("+", limit, Operator("*", MustCall(abs, x), &Const{Value: column.FloatValue(margin)}))
 	}
 	return limit
 }

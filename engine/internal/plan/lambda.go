@@ -55,7 +55,7 @@ func (l *Lambda) ElementOf(list Expr) Expr {
 
 // UsedBy reports whether e has a parameter of l.
 func (l *Lambda) UsedBy(e Expr) bool {
-	return anySubexpr(e, func(e Expr) bool {
+	return AnySubexpr(e, func(e Expr) bool {
 		v, ok := e.(*variable)
 		return ok && v.of == l
 	})
@@ -65,10 +65,10 @@ func (l *Lambda) UsedBy(e Expr) bool {
 func (l *Lambda) Call(f *function.Func, result sqltype.Type, list, body Expr, more ...Expr) (Expr, error) {
 	l.args = append([]Expr{Convert(list, column.String), TypeArg(l.elem), TypeArg(TypeOf(body))}, more...)
 	c := TypedCall(f, result, l.args...)
-	body = rewrite(body, func(e Expr) Expr { return checkComparison(nil, e) })
+	body = Rewrite(body, func(e Expr) Expr { return checkComparison(nil, e) })
 	c.Body = l.capture(body, false)
 	if VariesPerRow(c.Body) || CallsUser(c.Body) { // rules see only Args, and must not repeat the call
-		l.args = append(l.args, mustCall(lookup("RAND")))
+		l.args = append(l.args, MustCall(lookup("RAND")))
 	}
 	c.Args = l.args
 	return c, cmp.Or(l.err, checkShape(result))

@@ -42,7 +42,7 @@ func UseLeaves(n Node) Node {
 		return n
 	}
 	m, at, _ := useLeaves(n, nil)
-	if widthOf(m) == len(at) {
+	if WidthOf(m) == len(at) {
 		return m
 	}
 	p := &Project{Input: m, Names: NamesOf(n)}
@@ -91,11 +91,11 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 		return p, identity(len(n.Exprs)), found
 	case *Aggregate:
 		a, found := n.useLeaves(wanted)
-		return a, identity(widthOf(n)), found
+		return a, identity(WidthOf(n)), found
 	}
 	passed, ok := passedColumns(n)
 	if !ok {
-		return mapInputs(n, UseLeaves), identity(widthOf(n)), nil
+		return MapInputs(n, UseLeaves), identity(WidthOf(n)), nil
 	}
 	var members []part
 	unnest := unnestOf(n)
@@ -105,7 +105,7 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 	m, at, found := overLeaves(n, append(slices.DeleteFunc(slices.Clone(wanted), func(p part) bool { return p.col >= passed }), members...))
 	now, _ := passedColumns(m)
 	at = at[:passed]
-	for i := range widthOf(n) - passed {
+	for i := range WidthOf(n) - passed {
 		at = append(at, now+i)
 	}
 	for p := range found {
@@ -128,14 +128,14 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 func passedColumns(n Node) (passed int, ok bool) {
 	switch n := n.(type) {
 	case *FlatMap:
-		return widthOf(n.Input), n.Func == nil
+		return WidthOf(n.Input), n.Func == nil
 	case *Filter, *Sort, *Limit, *Window:
-		return widthOf(n.Inputs()[0]), true
+		return WidthOf(n.Inputs()[0]), true
 	case *Join:
 		if n.Kind == Inner || n.Kind == Single {
-			return widthOf(n), true
+			return WidthOf(n), true
 		}
-		return widthOf(n.Left), true
+		return WidthOf(n.Left), true
 	}
 	return 0, false
 }
@@ -159,7 +159,7 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 	ins, width, found := slices.Clone(n.Inputs()), 0, leafColumns{}
 	for i, in := range ins {
 		var own []part
-		first, columns := len(at), widthOf(in)
+		first, columns := len(at), WidthOf(in)
 		for _, p := range wanted {
 			if p.col -= first; p.col >= 0 && p.col < columns {
 				own = append(own, p)
@@ -173,7 +173,7 @@ func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 			p.col += first
 			found[p] = NewColumn(width+c.Index, c.Name, TypeOf(c))
 		}
-		ins[i], width = m, width+widthOf(m)
+		ins[i], width = m, width+WidthOf(m)
 	}
 	var replace func(e Expr) (Expr, error)
 	replace = func(e Expr) (Expr, error) {
@@ -261,7 +261,7 @@ func placeOf(e Expr) (col int, path string, ok bool) {
 
 // partOf returns the part from which a leaf could compute e.
 func partOf(e Expr) (p part, ok bool) {
-	if args := callOf(function.Cardinality, e); args != nil {
+	if args := CallOf(function.Cardinality, e); args != nil {
 		p.col, p.path, ok = placeOf(args[0])
 		p.length = true
 	} else if x, steps, asJSON, isPath := pathCall(e); isPath && !asJSON {
@@ -302,7 +302,7 @@ func (leaves leafColumns) computeOfList(e Expr) Expr {
 		return ColumnFor(e, leaf.Index, leaf.Name)
 	}
 	element := *e.(*Call)
-	element.Args = []Expr{leaf, text(index.String()), element.Args[2]}
+	element.Args = []Expr{leaf, TextConst(index.String()), element.Args[2]}
 	return &element
 }
 

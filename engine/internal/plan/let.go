@@ -19,7 +19,7 @@ func IsLet(e Expr) bool {
 // NewLet returns a call of function.Let. Column function.LambdaParams+i of body is values[i].
 func NewLet(values []Expr, body Expr) *Call {
 	result := TypeArg(sqltype.Type{Storage: body.Type()})
-	c := TypedCall(function.Let, TypeOf(body), text("[]"), result, result)
+	c := TypedCall(function.Let, TypeOf(body), TextConst("[]"), result, result)
 	c.Args, c.Body = append(c.Args, values...), body
 	return c
 }

@@ -53,7 +53,7 @@ func applyList(f *function.Func, args []Expr) (Expr, error) {
 	switch last := len(args) - 1; f.Name {
 	case "MAP":
 		if last < 0 {
-			return applyList(f, []Expr{WithKind(text("[]"), emptyList), WithKind(text("[]"), emptyList)})
+			return applyList(f, []Expr{WithKind(TextConst("[]"), emptyList), WithKind(TextConst("[]"), emptyList)})
 		}
 	case "LIST_ZIP":
 		if last > 0 && args[last].Type() == column.Bool && !IsAlwaysNull(args[last]) {
@@ -106,7 +106,7 @@ func (c *listCall) byRule(shortest Expr) Expr {
 		if x := c.hasAnyConstant(); x != nil {
 			return x
 		}
-		return c.apply(">", lengthOf(c.apply("LIST_INTERSECT", args...)), integer(0))
+		return c.apply(">", lengthOf(c.apply("LIST_INTERSECT", args...)), IntConst(0))
 	case "LIST_HAS_ALL":
 		return c.ofTwo(boolType)
 	case "LIST_INTERSECT":
@@ -118,7 +118,7 @@ func (c *listCall) byRule(shortest Expr) Expr {
 	case "LIST_SORT":
 		return c.byKeys(f, c.listType(0), args[0], c.elem(0), true, c.choice(1, "ASC", "DESC"), c.choice(2, "NULLS LAST", "NULLS FIRST"))
 	case "LIST_REVERSE_SORT":
-		return c.apply("LIST_SORT", slices.Insert(slices.Clone(args), 1, text("DESC"))...)
+		return c.apply("LIST_SORT", slices.Insert(slices.Clone(args), 1, TextConst("DESC"))...)
 	case "LIST_APPEND":
 		return c.apply("LIST_CONCAT", args[0], c.singleton(args[1], c.elem(0)))
 	case "LIST_PREPEND":
@@ -250,7 +250,7 @@ func (c *listCall) typed(result sqltype.Type, args ...Expr) Expr {
 	return WithKind(c.check(NewCallOf(c.f, args...)), result.Kind)
 }
 
-func lengthOf(list Expr) Expr { return mustCall(function.Cardinality, list) }
+func lengthOf(list Expr) Expr { return MustCall(function.Cardinality, list) }
 
 // choice returns whether an optional argument is the second of two words.
 func (c *listCall) choice(arg int, first, second string) Expr {
@@ -288,7 +288,7 @@ func (c *listCall) byKeys(f *function.Func, result sqltype.Type, list Expr, elem
 // constants, and else nil.
 func (c *listCall) hasAnyConstant() Expr {
 	const few = 8
-	literal, t := callOf(function.MakeList, c.args[1]), c.elem(0)
+	literal, t := CallOf(function.MakeList, c.args[1]), c.elem(0)
 	if len(literal) < 2 || len(literal) > 1+few || !t.Is(c.elem(1)) || !t.Is(stringType) && !t.Is(intType) {
 		return nil
 	}
@@ -338,8 +338,8 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 		c.failf("%s needs the name of an aggregate in quotes, such as 'sum', not %s", c.f.Name, c.args[1])
 		return nil
 	case f == aggregate.GroupConcat:
-		joined := c.apply("ARRAY_TO_STRING", list, append(slices.Clip(more), text(","))[0])
-		return c.apply("IF", c.apply(">", c.aggregate("COUNT", nil), integer(0)), joined, &Const{Value: column.Null(column.String)})
+		joined := c.apply("ARRAY_TO_STRING", list, append(slices.Clip(more), TextConst(","))[0])
+		return c.apply("IF", c.apply(">", c.aggregate("COUNT", nil), IntConst(0)), joined, &Const{Value: column.Null(column.String)})
 	case len(more) > 0 != (f.Param == aggregate.Fraction):
 		c.failf("%s has other arguments than %s", c.f.Name, f.Usage)
 		return nil
@@ -378,9 +378,9 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	}
 	result := sqltype.NewType(g.T, g.Kind())
 	g, sortable := keyed(g)
-	x, err := l.Call(lookup("LIST_AGGREGATE"), result, list, checkAgg(nil, g).Args[0], text(g.Func.Name), &Const{Value: column.FloatValue(g.Param)})
+	x, err := l.Call(lookup("LIST_AGGREGATE"), result, list, checkAgg(nil, g).Args[0], TextConst(g.Func.Name), &Const{Value: column.FloatValue(g.Param)})
 	if sortable {
-		x = WithKind(mustCall(function.Original, x), result.Kind)
+		x = WithKind(MustCall(function.Original, x), result.Kind)
 	}
 	return c.check(x, err)
 }

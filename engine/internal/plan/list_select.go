@@ -21,10 +21,10 @@ func (c *listCall) resize() Expr {
 		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction,
 			"%s takes a number as the size, but %s is %s", c.f.Name, size, TypeName(size)))
 	}
-	t, filler := c.listType(0), text("[]")
+	t, filler := c.listType(0), TextConst("[]")
 	if len(c.args) > 2 {
 		filler = c.singleton(c.args[2], c.elem(0))
 		t = sqltype.Merge(t, TypeOf(filler))
 	}
-	return c.typed(t, c.args[0], filler, c.apply("COALESCE", Convert(size, column.Int), integer(0)))
+	return c.typed(t, c.args[0], filler, c.apply("COALESCE", Convert(size, column.Int), IntConst(0)))
 }

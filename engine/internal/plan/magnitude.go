@@ -30,7 +30,7 @@ const maxSummands = 1 << 39
 
 // unwhole returns the FLOATs that e has as INTs if it is a call of WholeInt, and else e.
 func unwhole(e Expr) Expr {
-	if args := callOf(function.WholeInt, e); args != nil {
+	if args := CallOf(function.WholeInt, e); args != nil {
 		return args[0]
 	}
 	return e
@@ -91,7 +91,7 @@ func magnitudeWithin(n Node, e Expr, visits *int) float64 {
 				return rows * magnitude(a.Input, unwhole(g.Args[0]))
 			}
 		}
-		if f, ok := n.(*FlatMap); ok && f.Func == function.Series && x.Index == widthOf(f.Input) {
+		if f, ok := n.(*FlatMap); ok && f.Func == function.Series && x.Index == WidthOf(f.Input) {
 			ends := ColumnsOf(f.Input)
 			return max(magnitude(f.Input, ends[0]), magnitude(f.Input, ends[1]))
 		}

@@ -23,7 +23,7 @@ type Source struct {
 func Origin(n Node, c *Column) Source {
 	switch n := n.(type) {
 	case passThrough:
-		if in := n.passes(); c.Index < widthOf(in) {
+		if in := n.passes(); c.Index < WidthOf(in) {
 			return Source{Input: in, Expr: c}
 		}
 	case *Exchange:
@@ -37,7 +37,7 @@ func Origin(n Node, c *Column) Source {
 			return Source{Input: n.Input, Expr: n.Keys[c.Index]}
 		}
 	case *Join:
-		if width := widthOf(n.Left); c.Index < width {
+		if width := WidthOf(n.Left); c.Index < width {
 			return Source{n.Left, c, n.KeepRight}
 		} else if n.Kind != Mark {
 			return Source{n.Right, shift(c, -width), n.KeepLeft}

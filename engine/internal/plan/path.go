@@ -15,10 +15,10 @@ func NewPath(x Expr, path jsontext.Path, t sqltype.Type) Expr {
 	if of, before, _, ok := PathOf(x); ok {
 		x, path = of, slices.Concat(before, path)
 	}
-	if args := callOf(lookup("STRING_SPLIT"), x); args != nil && len(path) == 1 && path[0].Array && t.Is(stringType) {
-		return mustCall(function.SplitElement, args[0], args[1], integer(path[0].Index))
+	if args := CallOf(lookup("STRING_SPLIT"), x); args != nil && len(path) == 1 && path[0].Array && t.Is(stringType) {
+		return MustCall(function.SplitElement, args[0], args[1], IntConst(path[0].Index))
 	}
-	return TypedCall(function.Path, t, x, text(path.String()), TypeArg(t))
+	return TypedCall(function.Path, t, x, TextConst(path.String()), TypeArg(t))
 }
 
 // lengthOfSplit returns the length of a STRING_SPLIT as a call that makes no list, or nil if c is
@@ -27,8 +27,8 @@ func lengthOfSplit(c *Call) Expr {
 	if c.Func != function.Cardinality {
 		return nil
 	}
-	if args := callOf(lookup("STRING_SPLIT"), c.Args[0]); args != nil {
-		return mustCall(function.SplitLength, args...)
+	if args := CallOf(lookup("STRING_SPLIT"), c.Args[0]); args != nil {
+		return MustCall(function.SplitLength, args...)
 	}
 	return nil
 }
@@ -59,13 +59,13 @@ func pathString(c *Call) string {
 	for _, step := range path {
 		switch {
 		case step.Array && step.Index >= 0:
-			s += "[" + integer(step.Index+1).String() + "]"
+			s += "[" + IntConst(step.Index+1).String() + "]"
 		case step.Array:
-			s += "[" + integer(step.Index).String() + "]"
+			s += "[" + IntConst(step.Index).String() + "]"
 		case function.IsIdentifier(step.Key) && !strings.Contains(step.Key, "."):
 			s += "." + step.Key
 		default:
-			s += "[" + text(step.Key).String() + "]"
+			s += "[" + TextConst(step.Key).String() + "]"
 		}
 	}
 	return s

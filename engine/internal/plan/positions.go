@@ -16,7 +16,7 @@ func ByPositions(n Node) Node {
 	var all Node
 	if s, ok := n.(*Sort); ok {
 		in := withPosition(s.Input)
-		all = &Sort{Input: in, Keys: thenBy(s.Keys, ColumnsOf(in)[widthOf(s):]), Limit: s.Limit, Offset: s.Offset}
+		all = &Sort{Input: in, Keys: thenBy(s.Keys, ColumnsOf(in)[WidthOf(s):]), Limit: s.Limit, Offset: s.Offset}
 	} else {
 		all = withPosition(n)
 	}
@@ -38,7 +38,7 @@ func withPosition(n Node) Node {
 	if in == nil {
 		return nil
 	}
-	position := &Column{Index: widthOf(in) - 1, Name: "position", T: column.Int}
+	position := &Column{Index: WidthOf(in) - 1, Name: "position", T: column.Int}
 	switch m := n.WithInputs([]Node{in}).(type) {
 	case *Project:
 		return &Project{Input: in, Exprs: append(slices.Clip(m.Exprs), position), Names: append(slices.Clip(m.Names), position.Name)}

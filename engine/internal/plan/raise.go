@@ -11,7 +11,7 @@ func Raise(message Expr) Expr {
 	return TypedCall(function.Raise, boolType, Convert(message, column.String))
 }
 
-func isRaise(e Expr) bool { return callOf(function.Raise, e) != nil }
+func isRaise(e Expr) bool { return CallOf(function.Raise, e) != nil }
 
 // FitsAnyType reports whether e never has a value: it is always NULL, or a call of ERROR.
 func FitsAnyType(e Expr) bool { return IsAlwaysNull(e) || isRaise(e) }

@@ -69,7 +69,7 @@ func (n *Recursion) canCompute(part Node) bool {
 }
 
 func isWorthSharing(n Node) bool {
-	return widthOf(n) > 0 && (anyNode(n, nondeterministic) || anyNode(n, isCostlyOperator) && !isLargeProduct(n))
+	return WidthOf(n) > 0 && (anyNode(n, nondeterministic) || anyNode(n, isCostlyOperator) && !isLargeProduct(n))
 }
 
 // isCostlyOperator reports whether n itself takes longer than it takes to copy its rows.
@@ -114,14 +114,14 @@ func (s *estimator) hoistInvariants(n Node) Node {
 	var hoist func(n Node) Node
 	hoist = func(n Node) Node {
 		if ReadsWorking(n) {
-			return mapInputs(n, func(in Node) Node {
+			return MapInputs(n, func(in Node) Node {
 				if j, ok := n.(*Join); ok && j.BuildLeft == (in == j.Left) && !ReadsWorking(in) {
 					return in
 				}
 				return hoist(in)
 			})
 		}
-		if !anyNode(n, isCostlyOperator) || Varies(n) || s.rows(n)*float64(1+widthOf(n)) > maxInvariantValues {
+		if !anyNode(n, isCostlyOperator) || Varies(n) || s.rows(n)*float64(1+WidthOf(n)) > maxInvariantValues {
 			return n
 		}
 		table := r.newTable(n, s.rows(n))

@@ -32,7 +32,7 @@ func WithLengthDigits(exprs []Expr) []Expr {
 	exprs = slices.Clone(exprs)
 	for i, e := range exprs {
 		if t, ok := scaledOf(e); ok && t.OfLengths() && t.Scale != times.DurationKeys {
-			exprs[i] = mustCall(function.LengthDigits, e.(*Call).Args...)
+			exprs[i] = MustCall(function.LengthDigits, e.(*Call).Args...)
 		}
 	}
 	return exprs

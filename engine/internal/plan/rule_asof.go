@@ -55,7 +55,7 @@ func nearestCondition(j *Join, w *Window, cols []Expr) (on Expr) {
 	if len(keys) != len(w.Partition) || len(ranges) < 2 || !ranges[1].OpenRight || len(w.Order) != 1 || ranges[0].Greater == w.Order[0].Desc {
 		return nil
 	}
-	width := widthOf(w.Input)
+	width := WidthOf(w.Input)
 	for _, k := range keys {
 		on = And(on, JoinKey{substitute(k.Right, cols), k.Left, k.NullSafe}.over(width))
 	}
@@ -70,7 +70,7 @@ func nearestCondition(j *Join, w *Window, cols []Expr) (on Expr) {
 	if !hasColumn(value) || !hasColumn(ranges[0].Left) {
 		return nil
 	}
-	return And(on, operator(sign, value, shift(ranges[0].Left, width)))
+	return And(on, Operator(sign, value, shift(ranges[0].Left, width)))
 }
 
 // repeatable reports whether n can run several times, with the same rows and no further warnings.

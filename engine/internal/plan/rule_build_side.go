@@ -8,7 +8,7 @@ func ChooseBuildSides(n Node, s Sampler) Node { return newEstimator(s).chooseBui
 const maxInvariantBuild = 1 << 25
 
 func (s *estimator) chooseBuildSides(n Node) Node {
-	bytes := func(n Node) float64 { return s.rows(n) * float64(1+widthOf(n)) }
+	bytes := func(n Node) float64 { return s.rows(n) * float64(1+WidthOf(n)) }
 	recursive := Has[*Working](n)
 	return Transform(n, func(n Node) Node {
 		j, ok := n.(*Join)

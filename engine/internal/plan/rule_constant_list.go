@@ -51,7 +51,7 @@ func searchAsIn(c *Call, eval func(Expr) (column.Value, error)) Expr {
 
 // isNullOf reports whether test is true just where x is NULL.
 func isNullOf(test, x Expr) bool {
-	if args := callOf(function.Key, x); args != nil {
+	if args := CallOf(function.Key, x); args != nil {
 		x = args[0]
 	} else if cast, ok := x.(*Cast); ok && cast.X.Type() == column.Int && cast.To == column.Float {
 		x = cast.X

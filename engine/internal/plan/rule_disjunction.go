@@ -34,7 +34,7 @@ func (s *estimator) splitDisjunction(n Node) Node {
 		return antiJoins(j.Left, j.Right, conds)
 	case Semi:
 		rows, found := j.markEach(j.Left, conds)
-		return firstColumns(&Filter{Input: rows, Cond: found}, widthOf(j))
+		return firstColumns(&Filter{Input: rows, Cond: found}, WidthOf(j))
 	case Mark:
 		return j.splitMark(conds)
 	}
@@ -46,7 +46,7 @@ func (s *estimator) testsManyPairs(j *Join) bool {
 	pairs := &Join{Left: j.Left, Right: j.Right}
 	keys, _ := j.Keys()
 	for _, k := range keys {
-		pairs.On = And(pairs.On, k.over(widthOf(j.Left)))
+		pairs.On = And(pairs.On, k.over(WidthOf(j.Left)))
 	}
 	return s.rows(pairs) > splitPairs*(s.rows(j.Left)+s.rows(j.Right))
 }
@@ -109,7 +109,7 @@ func (n *Join) byNullSide(factors [][]Expr) [][]Expr {
 	for _, choices := range factors {
 		isTrue, whole = And(isTrue, choices[0]), And(whole, Or(choices...))
 		for _, isNull := range choices[1:] {
-			s := sideOf(isNull, widthOf(n.Left))
+			s := sideOf(isNull, WidthOf(n.Left))
 			hasNull[s] = Or(hasNull[s], isNull)
 		}
 	}
@@ -135,7 +135,7 @@ func (n *Join) needsAllPairs(cond Expr) bool {
 // filteringRight returns n, which keeps no unmatched right row, with the conditions on that side
 // pushed down.
 func (n *Join) filteringRight() Node {
-	width := widthOf(n.Left)
+	width := WidthOf(n.Left)
 	right, on := split(Conjuncts(n.On), func(e Expr) bool { return sideOf(e, width) == rightSide })
 	if len(right) > 0 {
 		n.Right, n.On = PushFilters(&Filter{Input: n.Right, Cond: shift(And(right...), -width)}), And(on...)
@@ -147,7 +147,7 @@ func (n *Join) filteringRight() Node {
 func antiJoins(left, right Node, conds []Expr) Node {
 	for _, c := range conds {
 		j := &Join{Kind: Anti, Left: left, Right: right, On: c}
-		needsOneRow := sideOf(c, widthOf(left)) != bothSides
+		needsOneRow := sideOf(c, WidthOf(left)) != bothSides
 		left = j.filteringRight()
 		if needsOneRow && ReadsWorking(right) { // or each round would index its left rows
 			j.Right = &Limit{Input: j.Right, Limit: 1}
@@ -162,7 +162,7 @@ func (n *Join) markEach(rows Node, conds []Expr) (marked Node, found Expr) {
 	for _, c := range conds {
 		j := &Join{Kind: Mark, Left: n.Left, Right: n.Right, On: c, Name: "match"}
 		rows = j.Widened(rows, n.Right).(*Join).filteringRight()
-		found = Or(found, ColumnsOf(rows)[widthOf(rows)-1])
+		found = Or(found, ColumnsOf(rows)[WidthOf(rows)-1])
 	}
 	return rows, found
 }
@@ -191,7 +191,7 @@ func (n *Join) splitPairs(conds []Expr) Node {
 	var noEarlier Expr
 	for _, c := range conds {
 		all.Ins = append(all.Ins, (&Join{Left: n.Left, Right: n.Right, On: And(c, noEarlier)}).filteringRight())
-		noEarlier = And(noEarlier, &Not{X: operator("COALESCE", c, boolean(false))})
+		noEarlier = And(noEarlier, &Not{X: Operator("COALESCE", c, boolean(false))})
 	}
 	if n.KeepLeft {
 		all.Ins = append(all.Ins, selectColumns(antiJoins(n.Left, n.Right, conds), ColumnsOf(n.Left), nulls(n.Right)))
@@ -205,7 +205,7 @@ func (n *Join) splitPairs(conds []Expr) Node {
 // UnmatchedRight returns the right rows of n that have a match by none of conds, with NULLs for the
 // left side.
 func (n *Join) UnmatchedRight(conds ...Expr) Node {
-	left, right := widthOf(n.Left), widthOf(n.Right)
+	left, right := WidthOf(n.Left), WidthOf(n.Right)
 	at := append(identity(left + right)[right:], identity(right)...)
 	flipped := make([]Expr, len(conds))
 	for i, c := range conds {

@@ -20,7 +20,7 @@ func TwoPhase(g Agg, add func(first Agg, merge *aggregate.Func) Expr) Expr {
 	}
 	switch g.Func {
 	case aggregate.Count:
-		return operator("COALESCE", add(g, aggregate.Sum), integer(0))
+		return Operator("COALESCE", add(g, aggregate.Sum), IntConst(0))
 	case aggregate.Avg:
 		sum := add(Agg{Func: aggregate.Sum, Args: []Expr{Convert(g.Args[0], column.Float)}, T: column.Float}, aggregate.Sum)
 		return mean(sum, add(Agg{Func: aggregate.Count, Args: g.Args, T: column.Int}, aggregate.Sum))
@@ -42,7 +42,7 @@ const (
 func (s *estimator) aggregateEagerly(n Node) Node {
 	a, ok := n.(*Aggregate)
 	if !ok {
-		return mapInputs(n, s.aggregateEagerly)
+		return MapInputs(n, s.aggregateEagerly)
 	}
 	if j, ok := a.Input.(*Join); ok && j.Kind == Inner && !slices.ContainsFunc(append(Exprs(a), Exprs(j)...), VariesPerRow) {
 		large := 0
@@ -58,10 +58,10 @@ func (s *estimator) aggregateEagerly(n Node) Node {
 			early = s.aggregateBelowJoin(a, j, 1-large, multiplies)
 		}
 		if early != nil {
-			return mapInputs(early, s.aggregateEagerly)
+			return MapInputs(early, s.aggregateEagerly)
 		}
 	}
-	return mapInputs(n, s.aggregateEagerly)
+	return MapInputs(n, s.aggregateEagerly)
 }
 
 // withKeyColumns returns a over j with computed keys as further columns of the sides, so that these
@@ -74,7 +74,7 @@ func withKeyColumns(a *Aggregate, j *Join) (*Aggregate, *Join) {
 			return x
 		}
 		*side = selectColumns(*side, ColumnsOf(*side), []Expr{x})
-		return ColumnsOf(*side)[widthOf(*side)-1]
+		return ColumnsOf(*side)[WidthOf(*side)-1]
 	}
 	for i, k := range keys {
 		keys[i].Left, keys[i].Right = asColumn(&c.Left, k.Left), asColumn(&c.Right, k.Right)
@@ -82,10 +82,10 @@ func withKeyColumns(a *Aggregate, j *Join) (*Aggregate, *Join) {
 	if c.Left == j.Left && c.Right == j.Right {
 		return a, j
 	}
-	moved := func(e Expr) Expr { return makeRoom(e, widthOf(j.Left), widthOf(c.Left)-widthOf(j.Left)) }
+	moved := func(e Expr) Expr { return makeRoom(e, WidthOf(j.Left), WidthOf(c.Left)-WidthOf(j.Left)) }
 	c.On = nil
 	for _, k := range keys {
-		c.On = And(c.On, k.over(widthOf(c.Left)))
+		c.On = And(c.On, k.over(WidthOf(c.Left)))
 	}
 	c.On = And(c.On, moved(rest))
 	return MapExprs(a, moved).WithInputs([]Node{&c}).(*Aggregate), &c
@@ -96,7 +96,7 @@ const minMultipliedRows = 1 << 10
 
 // aggregateBelowJoin groups one input of j. It returns nil if that is impossible, or does not pay.
 func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join, side int, multiplies bool) Node {
-	e := &eager{join: j, first: &Aggregate{Input: j.Inputs()[side]}, from: side * widthOf(j.Left), multiplies: multiplies}
+	e := &eager{join: j, first: &Aggregate{Input: j.Inputs()[side]}, from: side * WidthOf(j.Left), multiplies: multiplies}
 	e.padded = side == 0 && j.KeepRight || side == 1 && j.KeepLeft
 	e.second = &Aggregate{Keys: a.Keys, Names: slices.Clone(a.Names[:len(a.Keys)])}
 	if s.isGrouped(e.first.Input) || !multiplies && (e.padded || len(a.Aggs) == 0) {
@@ -118,7 +118,7 @@ func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join, side int, multipli
 	ins := j.Inputs()
 	ins[side] = e.first
 	if e.first.Keys == nil { // no rows must give no group
-		ins[side] = &Filter{Input: e.first, Cond: operator(">", shift(moved(e.count()), -e.from), integer(0))}
+		ins[side] = &Filter{Input: e.first, Cond: Operator(">", shift(moved(e.count()), -e.from), IntConst(0))}
 	}
 	s.grouped[ins[side]] = true
 	grouped := MapExprs(j, moved).WithInputs(ins).(*Join)
@@ -144,7 +144,7 @@ type eager struct {
 	impossible    bool
 }
 
-func (e *eager) isGrouped(col int) bool { return col >= e.from && col < e.from+widthOf(e.first.Input) }
+func (e *eager) isGrouped(col int) bool { return col >= e.from && col < e.from+WidthOf(e.first.Input) }
 
 // split returns the result of g over the columns of the second phase.
 func (e *eager) split(g Agg) Expr {
@@ -173,7 +173,7 @@ func (e *eager) partial(g Agg) Expr {
 	}
 	of := func(x Expr) Agg { return Agg{Func: g.Func, Args: []Expr{x}, T: g.T} }
 	x := g.Args[0]
-	if c, ok := x.(*Case); ok && len(c.Whens) == 1 && isNull(c.Else) && len(g.Args) == 1 {
+	if c, ok := x.(*Case); ok && len(c.Whens) == 1 && IsNullConst(c.Else) && len(g.Args) == 1 {
 		return onlyWhere(c.Whens[0].Cond, e.partial(of(c.Whens[0].Then)))
 	}
 	adds := g.Func == aggregate.Sum || g.Func == aggregate.WideSum
@@ -187,20 +187,20 @@ func (e *eager) partial(g Agg) Expr {
 	case g.Func.Idempotent:
 		return x
 	case g.Func == aggregate.Count:
-		return operator("*", Convert(&IsNull{X: x, Negate: true}, column.Int), e.weight())
+		return Operator("*", Convert(&IsNull{X: x, Negate: true}, column.Int), e.weight())
 	case g.Func == aggregate.WideSum && neverFails(e.join, g):
-		return mustCall(function.WideMul, x, e.weight(), integer(0))
+		return MustCall(function.WideMul, x, e.weight(), IntConst(0))
 	case g.Func != aggregate.Sum || !sumFits(e.join, x, MaxRows(e.first.Input)):
 		return nil
 	}
 	if c, ok := x.(*Call); ok && c.Func.Name == "*" {
 		for i, factor := range c.Args {
 			if other := c.Args[1-i]; e.goesBelow(of(factor)) && !refersTo(other, e.isGrouped) {
-				return operator("*", e.addFirst(of(shift(factor, -e.from))), other)
+				return Operator("*", e.addFirst(of(shift(factor, -e.from))), other)
 			}
 		}
 	}
-	return operator("*", x, e.weight())
+	return Operator("*", x, e.weight())
 }
 
 // onlyWhere returns x where cond is true, and else NULL. It returns nil for nil.
@@ -225,7 +225,7 @@ func (e *eager) count() Expr { return e.addFirst(Agg{Func: aggregate.Count, T: c
 // weight returns for how many pairs a row of the new join stands.
 func (e *eager) weight() Expr {
 	if e.padded {
-		return operator("COALESCE", e.count(), integer(1))
+		return Operator("COALESCE", e.count(), IntConst(1))
 	}
 	return e.count()
 }
@@ -235,7 +235,7 @@ func (e *eager) addFirst(g Agg) Expr {
 	if i < 0 {
 		i, e.first.Aggs = len(e.first.Aggs), append(e.first.Aggs, g)
 	}
-	return &Column{Index: widthOf(e.join) + i, Name: g.String(), T: g.T}
+	return &Column{Index: WidthOf(e.join) + i, Name: g.String(), T: g.T}
 }
 
 func (e *eager) addSecond(g Agg, name string) Expr {
@@ -250,7 +250,7 @@ func (e *eager) chooseKeys() (moved func(Expr) Expr) {
 	for _, x := range append(Exprs(e.second), Exprs(e.join)...) {
 		eachColumn(x, func(c *Column) { used[c.Index] = true })
 	}
-	at := identity(widthOf(e.join))
+	at := identity(WidthOf(e.join))
 	for i, c := range ColumnsOf(first.Input) {
 		if used[e.from+i] {
 			at[e.from+i] = e.from + len(first.Keys)
@@ -264,8 +264,8 @@ func (e *eager) chooseKeys() (moved func(Expr) Expr) {
 		at = append(at, e.from+len(first.Names))
 		first.Names = append(first.Names, g.String())
 	}
-	for i := e.from + widthOf(first.Input); i < widthOf(e.join); i++ {
-		at[i] += len(first.Names) - widthOf(first.Input)
+	for i := e.from + WidthOf(first.Input); i < WidthOf(e.join); i++ {
+		at[i] += len(first.Names) - WidthOf(first.Input)
 	}
 	return func(x Expr) Expr { return remap(x, at) }
 }

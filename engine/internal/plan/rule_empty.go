@@ -44,7 +44,7 @@ func dropEmptyJoin(n *Join) Node {
 		return n.Left
 	}
 	p := &Project{Input: n.Left, Exprs: ColumnsOf(n), Names: NamesOf(n)}
-	from, to := widthOf(n.Left), len(p.Exprs)
+	from, to := WidthOf(n.Left), len(p.Exprs)
 	if noLeft {
 		p.Input, from, to = n.Right, 0, from
 		for i, e := range p.Exprs[to:] {

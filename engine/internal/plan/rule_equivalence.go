@@ -28,7 +28,7 @@ func eachFact(n Node, by int, f func(Expr)) {
 			eachFact(n.Left, by, f)
 		}
 		if n.Kind == Inner && !n.KeepLeft {
-			eachFact(n.Right, by+widthOf(n.Left), f)
+			eachFact(n.Right, by+WidthOf(n.Left), f)
 			if !n.KeepRight {
 				conds(n.On)
 			}
@@ -46,7 +46,7 @@ func factsOfProject(n *Project, by int, f func(Expr)) {
 	}
 	eachFact(n.Input, 0, func(e Expr) {
 		if !refersTo(e, func(i int) bool { _, ok := at[i]; return !ok }) {
-			f(rewrite(e, func(e Expr) Expr {
+			f(Rewrite(e, func(e Expr) Expr {
 				if c, ok := e.(*Column); ok {
 					return &Column{Index: at[c.Index] + by, Name: n.Names[at[c.Index]], T: c.T}
 				}
@@ -148,7 +148,7 @@ func (f *facts) implied() []Expr {
 			if f.class(to.Index) != class {
 				continue
 			}
-			c := rewrite(e, func(e Expr) Expr {
+			c := Rewrite(e, func(e Expr) Expr {
 				if e == Expr(from) {
 					return to
 				}

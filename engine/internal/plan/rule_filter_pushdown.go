@@ -73,7 +73,7 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 		return filter(u, stay)
 	case *FlatMap:
 		if n.Func == nil {
-			width := widthOf(n.Input)
+			width := WidthOf(n.Input)
 			through, stay := split(conds, func(e Expr) bool { return !refersTo(e, func(i int) bool { return i >= width }) })
 			return filter(n.WithInputs([]Node{p.push(n.Input, through)}), stay)
 		}
@@ -82,7 +82,7 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 	case *Join:
 		return p.pushJoin(n, conds)
 	}
-	return filter(mapInputs(n, func(in Node) Node { return p.push(in, nil) }), conds)
+	return filter(MapInputs(n, func(in Node) Node { return p.push(in, nil) }), conds)
 }
 
 // charge reports whether copies of e still fit the limit, and counts their size. If exprs is not
@@ -231,7 +231,7 @@ func cost(e Expr) int {
 // isSafeArithmetic reports whether e uses no strings and fails for no row, so that no earlier
 // condition can be its guard.
 func isSafeArithmetic(e Expr) bool {
-	return !anySubexpr(e, func(e Expr) bool {
+	return !AnySubexpr(e, func(e Expr) bool {
 		switch e := e.(type) {
 		case *Call:
 			divides := (e.Func.Name == "%" || e.Func.Name == "DIV") && constAt(e, 1).Int > 0

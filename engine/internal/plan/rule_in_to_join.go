@@ -26,7 +26,7 @@ func JoinSubqueries(n *Filter, fold func(Node) Node) Node {
 			continue
 		}
 		if rows == 0 {
-			_, others := split(conds, hasSubquery)
+			_, others := split(conds, HasSubquery)
 			outer := filter(n.Input, others)
 			if HasParams(outer) || hasSubqueries(outer) {
 				return n
@@ -45,12 +45,8 @@ func JoinSubqueries(n *Filter, fold func(Node) Node) Node {
 	return &Filter{Input: n.Input, Cond: And(conds...)}
 }
 
-func hasSubquery(e Expr) bool {
-	return anySubexpr(e, func(e Expr) bool { _, ok := e.(*Subquery); return ok })
-}
-
 func hasSubqueries(n Node) bool {
-	return slices.ContainsFunc(Exprs(n), hasSubquery) || slices.ContainsFunc(n.Inputs(), hasSubqueries)
+	return slices.ContainsFunc(Exprs(n), HasSubquery) || slices.ContainsFunc(n.Inputs(), hasSubqueries)
 }
 
 // InValues estimates the rows of the subquery of an IN, and their distinct values. It returns 0 if
@@ -95,13 +91,13 @@ func RowsAmong(n, few Node) Node {
 		return n
 	}
 	j := &Join{Kind: Semi, Left: n, Right: few}
-	cols, width := ColumnsOf(&Join{Left: n, Right: few}), widthOf(n)
+	cols, width := ColumnsOf(&Join{Left: n, Right: few}), WidthOf(n)
 	for i, c := range cols[:width] {
 		keys, err := Keys(false, c, cols[width+i])
 		if err != nil || KindOf(c).Of == column.Decimal {
 			return n
 		}
-		j.On = And(j.On, operator("<=>", keys[0], keys[1]))
+		j.On = And(j.On, Operator("<=>", keys[0], keys[1]))
 	}
 	return j
 }

@@ -22,7 +22,7 @@ func (s *estimator) order(n Node) Node {
 	}
 	in, at := s.region(n)
 	if at == nil {
-		return mapInputs(n, s.order)
+		return MapInputs(n, s.order)
 	}
 	p := &Project{Input: in, Names: NamesOf(n)}
 	for _, e := range ColumnsOf(n) {
@@ -41,7 +41,7 @@ func pushSemiJoin(n *Join) Node {
 	if !ok || below.Kind != Inner {
 		return n
 	}
-	left, width := widthOf(below.Left), widthOf(below)
+	left, width := WidthOf(below.Left), WidthOf(below)
 	uses := noSide
 	eachColumn(n.On, func(c *Column) {
 		if c.Index < width {
@@ -51,7 +51,7 @@ func pushSemiJoin(n *Join) Node {
 	j, b := *n, *below
 	switch {
 	case uses == leftSide && !below.KeepRight:
-		j.Left, j.On = below.Left, rewrite(n.On, func(e Expr) Expr {
+		j.Left, j.On = below.Left, Rewrite(n.On, func(e Expr) Expr {
 			if c, ok := e.(*Column); ok && c.Index >= width {
 				return shift(c, left-width)
 			}
@@ -79,7 +79,7 @@ func (s *estimator) region(n Node) (Node, []int) {
 		return nil, nil
 	}
 	for i, rel := range r.relations {
-		r.relations[i] = mapInputs(rel, s.order)
+		r.relations[i] = MapInputs(rel, s.order)
 	}
 	r.connect()
 	g := newJoinGraph(r, s)

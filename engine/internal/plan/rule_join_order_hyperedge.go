@@ -62,7 +62,7 @@ const rangeSurplus = 1
 // the condition of c.
 func (g *joinGraph) surplusOf(c cut) float64 {
 	width := len(g.columns)
-	cond := rewrite(g.conds[c.cond].Expr, func(e Expr) Expr {
+	cond := Rewrite(g.conds[c.cond].Expr, func(e Expr) Expr {
 		if x, ok := e.(*Column); ok && c.left&(1<<g.owners[x.Index]) == 0 {
 			return shift(x, width)
 		}

@@ -5,7 +5,7 @@ import "slices"
 // pushJoin is push for a join.
 func (p *pusher) pushJoin(n *Join, conds []Expr) Node {
 	j := simplifyOuterJoin(n, conds)
-	width := widthOf(j.Left)
+	width := WidthOf(j.Left)
 	if i := slices.IndexFunc(conds, j.meansUnmatched); i >= 0 {
 		anti := &Join{Kind: Anti, Left: j.Left, Right: j.Right, On: j.On}
 		padded := &Project{Input: anti, Exprs: append(ColumnsOf(anti), nulls(j.Right)...), Names: NamesOf(j)}
@@ -50,7 +50,7 @@ func (p *pusher) pushJoin(n *Join, conds []Expr) Node {
 // simplifyOuterJoin returns a copy of n that no longer preserves a side if conds, the conditions
 // above the join, reject the NULLs that pad its unmatched rows.
 func simplifyOuterJoin(n *Join, conds []Expr) *Join {
-	j, width := *n, widthOf(n.Left)
+	j, width := *n, WidthOf(n.Left)
 	j.Domain = nil // it would keep its tables alive in the plan cache
 	for _, c := range conds {
 		j.KeepLeft = j.KeepLeft && !rejectsNulls(c, func(i int) bool { return i >= width })
@@ -62,7 +62,7 @@ func simplifyOuterJoin(n *Join, conds []Expr) *Join {
 // derive returns conditions that are true for all rows that match. They follow from the conditions
 // on and from those over the sides.
 func (p *pusher) derive(n *Join, left, right, on []Expr) []Expr {
-	width := widthOf(n.Left)
+	width := WidthOf(n.Left)
 	f := newFacts()
 	eachFact(&Filter{Input: n.Left, Cond: And(left...)}, 0, f.add)
 	eachFact(&Filter{Input: n.Right, Cond: And(right...)}, width, f.add)
@@ -87,6 +87,6 @@ func (n *Join) meansUnmatched(cond Expr) bool {
 	if !ok || null.Negate || !isColumn(null.X) || n.Kind != Inner || !n.KeepLeft || n.KeepRight || n.On == nil {
 		return false
 	}
-	col, width := null.X.(*Column).Index, widthOf(n.Left)
+	col, width := null.X.(*Column).Index, WidthOf(n.Left)
 	return col >= width && (rejectsNulls(n.On, func(i int) bool { return i == col }) || BoundsOf(n.Right, shift(null.X, -width)).NonNull)
 }

@@ -24,7 +24,7 @@ func PushLimits(n Node) Node {
 			if n.AsOf || n.KeepsNearest() { // but the last of the nearest rows is the match
 				break
 			}
-			return mapInputs(n, func(in Node) Node {
+			return MapInputs(n, func(in Node) Node {
 				if n.Kind == Single && in == n.Left { // it keeps their order
 					return in
 				}
@@ -125,7 +125,7 @@ func sortEachInput(s *Sort) Node {
 		return s
 	}
 	keep := s.Limit + s.Offset
-	return s.WithInputs([]Node{mapInputs(u, func(in Node) Node {
+	return s.WithInputs([]Node{MapInputs(u, func(in Node) Node {
 		if !Rescannable(in) || MaxRows(in)/factor <= keep {
 			return in
 		}

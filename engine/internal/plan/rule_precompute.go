@@ -32,7 +32,7 @@ func (s *estimator) precompute(n Node) Node {
 		h := hoister{estimator: s, input: in, evaluations: func() float64 { return s.rows(in) }}
 		m := MapExprs(n, h.hoist)
 		if h.input != in {
-			return firstColumns(m.WithInputs([]Node{h.input}), widthOf(n))
+			return firstColumns(m.WithInputs([]Node{h.input}), WidthOf(n))
 		}
 	}
 	return n
@@ -43,7 +43,7 @@ func (s *estimator) precomputeCondition(n *Join) Node {
 	if n.On == nil || !repeatsRows(n) || !isCostly(n.On) {
 		return n
 	}
-	left := widthOf(n.Left)
+	left := WidthOf(n.Left)
 	keys, tests := split(Conjuncts(n.On), func(c Expr) bool {
 		_, isKey := joinKey(c, left)
 		return isKey
@@ -60,13 +60,13 @@ func (s *estimator) precomputeCondition(n *Join) Node {
 		return n
 	}
 	wider := n.WithInputs(columns.Input.Inputs()).(*Join)
-	wider.On = rewrite(And(slices.Concat(keys, tests)...), func(e Expr) Expr {
+	wider.On = Rewrite(And(slices.Concat(keys, tests)...), func(e Expr) Expr {
 		if c, ok := e.(*Column); ok { // it keeps its name, which tells the sides apart in warnings
 			return shift(c, columns.Exprs[c.Index].(*Column).Index-c.Index)
 		}
 		return e
 	})
-	return &Project{Input: wider, Exprs: columns.Exprs[:widthOf(n)], Names: NamesOf(n)}
+	return &Project{Input: wider, Exprs: columns.Exprs[:WidthOf(n)], Names: NamesOf(n)}
 }
 
 // repeatsRows reports whether n is a join or an UNNEST that may get further columns, perhaps below
@@ -108,7 +108,7 @@ func (h *hoister) hoist(e Expr) Expr {
 		e, _ = MapChildren(e, func(x Expr) (Expr, error) { return h.hoist(x), nil })
 		return e
 	}
-	value := ColumnFor(e, widthOf(h.input)-len(h.hoisted)+i, precomputedName)
+	value := ColumnFor(e, WidthOf(h.input)-len(h.hoisted)+i, precomputedName)
 	return &Case{Whens: []When{{Cond: &IsNull{X: value}, Then: e}}, Else: value, T: e.Type()}
 }
 
@@ -116,7 +116,7 @@ const precomputedName = "precomputed"
 
 // isCostly reports whether e has a costly function, or parses strings.
 func isCostly(e Expr) bool {
-	return anySubexpr(e, func(e Expr) bool {
+	return AnySubexpr(e, func(e Expr) bool {
 		c, ok := e.(*Call)
 		return ok && c.Func.IsCostly() && !c.Implicit || !ok && MayLose(e)
 	})
@@ -128,7 +128,7 @@ func isMovable(e Expr) bool {
 	if c, ok := e.(*Call); ok && c.Type() == column.String && (c.Implicit || !c.Func.IsCostly()) {
 		return false
 	}
-	return !hasSubquery(e) && !volatile(e) && len(ColumnsIn(e)) > 0
+	return !HasSubquery(e) && !volatile(e) && len(ColumnsIn(e)) > 0
 }
 
 // withColumn returns n with e as a further column, which is computed as far down as it pays. It
@@ -142,7 +142,7 @@ func (h *hoister) withColumn(n Node, e Expr) Node {
 	if h.rows(n) > min(h.evaluations()/minRepeats, maxPrecomputedRows) {
 		return nil
 	}
-	return withLast(&Project{Input: n, Exprs: ColumnsOf(n), Names: NamesOf(n)}, mustCall(function.Speculate, e))
+	return withLast(&Project{Input: n, Exprs: ColumnsOf(n), Names: NamesOf(n)}, MustCall(function.Speculate, e))
 }
 
 // withLast returns p with a further expression.
@@ -158,7 +158,7 @@ func (h *hoister) fromInput(n Node, e Expr) Node {
 	}
 	inputs, first := slices.Clone(n.Inputs()), 0
 	for i, in := range inputs {
-		end := first + widthOf(in)
+		end := first + WidthOf(in)
 		if refersTo(e, func(col int) bool { return col < first || col >= end }) {
 			first = end
 			continue
@@ -182,7 +182,7 @@ func (h *hoister) throughProject(p *Project, e Expr) Node {
 	if !ok {
 		return nil
 	}
-	wider := withLast(&Project{Input: in, Exprs: p.Exprs, Names: p.Names}, ColumnsOf(in)[widthOf(p.Input)])
+	wider := withLast(&Project{Input: in, Exprs: p.Exprs, Names: p.Names}, ColumnsOf(in)[WidthOf(p.Input)])
 	if _, stacked := p.Input.(*Project); stacked {
 		return wider
 	}
@@ -192,7 +192,7 @@ func (h *hoister) throughProject(p *Project, e Expr) Node {
 
 // skipColumn returns e for an input that has got a new column at an index.
 func skipColumn(e Expr, index int) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Column); ok && c.Index >= index {
 			return shift(c, 1)
 		}

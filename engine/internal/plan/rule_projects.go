@@ -37,7 +37,7 @@ func mergeProjects(n Node, names bool) Node {
 		}
 		return u
 	}
-	return mapInputs(n, func(in Node) Node { return mergeProjects(in, names) })
+	return MapInputs(n, func(in Node) Node { return mergeProjects(in, names) })
 }
 
 // maxMergedDepth is the depth from which the expressions of a projection grow no further. Each

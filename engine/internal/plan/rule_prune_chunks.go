@@ -236,7 +236,7 @@ func (p *pruner) onlyValue(e Expr) (valueRange, bool) {
 		r.lo, r.hi = column.IntValue(n), column.IntValue(n)
 		return r, ok
 	}
-	args := callOf(function.Key, e)
+	args := CallOf(function.Key, e)
 	if args == nil {
 		return valueRange{}, false
 	}

@@ -32,7 +32,7 @@ func pruneExactly(n Node, need []bool) Node {
 			names = append(names, fields[i].Name)
 		}
 	}
-	if same && widthOf(p) == len(exprs) {
+	if same && WidthOf(p) == len(exprs) {
 		return p
 	}
 	return &Project{Input: p, Exprs: exprs, Names: names}
@@ -71,7 +71,7 @@ func pruneColumns(n Node, need []bool) (Node, []int) {
 			return pruneUnnest(n, need)
 		}
 	}
-	return mapInputs(n, PruneColumns), identity(len(need)) // it may use any column
+	return MapInputs(n, PruneColumns), identity(len(need)) // it may use any column
 }
 
 // prunedIndexes returns the index of each needed column among all needed ones.
@@ -136,7 +136,7 @@ func pruneProject(n *Project, need []bool) (Node, []int) {
 			kept, p.Names = append(kept, e), append(p.Names, n.Names[i])
 		}
 	}
-	in, inAt := pruneInput(n.Input, make([]bool, widthOf(n.Input)), kept)
+	in, inAt := pruneInput(n.Input, make([]bool, WidthOf(n.Input)), kept)
 	if len(kept) == 0 {
 		return in, at // only the number of rows counts
 	}
@@ -161,14 +161,14 @@ func pruneAggregate(n *Aggregate, need []bool) (Node, []int) {
 	if len(a.Keys)+len(a.Aggs) == 0 {
 		return &Values{Rows: [][]column.Value{{}}}, at // one row, but none of its columns
 	}
-	in, inAt := pruneInput(n.Input, make([]bool, widthOf(n.Input)), Exprs(a))
+	in, inAt := pruneInput(n.Input, make([]bool, WidthOf(n.Input)), Exprs(a))
 	a.Input = in
 	return MapExprs(a, func(e Expr) Expr { return remap(e, inAt) }), at
 }
 
 // pruneJoin prunes both sides to what the operators above and the conditions of n use.
 func pruneJoin(n *Join, need []bool) (Node, []int) {
-	left, right := widthOf(n.Left), widthOf(n.Right)
+	left, right := WidthOf(n.Left), WidthOf(n.Right)
 	if n.keepsLeftRows() && !slices.Contains(need[left:], true) {
 		in, at := pruneColumns(n.Left, need[:left])
 		return in, append(at, make([]int, len(need)-left)...)
@@ -187,7 +187,7 @@ func pruneJoin(n *Join, need []bool) (Node, []int) {
 	j := MapExprs(n, func(e Expr) Expr { return remap(e, at) })
 	j = j.WithInputs([]Node{pruneExactly(n.Left, all[:left]), pruneExactly(n.Right, all[left:])})
 	if n.Kind == Mark {
-		at[left] = widthOf(j) - 1
+		at[left] = WidthOf(j) - 1
 	}
 	return j, at[:len(need)]
 }

@@ -78,7 +78,7 @@ func reduce(a *Aggregate, keys []Expr, split func(Agg) (*Column, *Call)) Node {
 	p := &Project{Input: r, Exprs: ColumnsOf(a), Names: a.Names}
 	for i, k := range a.Keys {
 		if p.Exprs[i] = key(k); p.Exprs[i] == k {
-			p.Exprs[i] = rewrite(k, func(e Expr) Expr {
+			p.Exprs[i] = Rewrite(k, func(e Expr) Expr {
 				if isColumn(e) {
 					return key(e)
 				}
@@ -105,8 +105,8 @@ func reduce(a *Aggregate, keys []Expr, split func(Agg) (*Column, *Call)) Node {
 		} else {
 			args := slices.Clone(shift.Args)
 			at := slices.Index(args, Expr(x))
-			args[at], args[1-at] = part(aggregate.Sum, x), operator("*", args[1-at], part(aggregate.Count, x))
-			p.Exprs[len(a.Keys)+i] = mustCall(shift.Func, args...)
+			args[at], args[1-at] = part(aggregate.Sum, x), Operator("*", args[1-at], part(aggregate.Count, x))
+			p.Exprs[len(a.Keys)+i] = MustCall(shift.Func, args...)
 		}
 	}
 	return p

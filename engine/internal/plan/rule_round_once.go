@@ -16,15 +16,15 @@ func RoundOnce(n Node) Node {
 			return n
 		}
 		return MapExprs(n, func(e Expr) Expr {
-			return rewrite(e, func(e Expr) Expr {
-				args := callOf(function.Units, e)
+			return Rewrite(e, func(e Expr) Expr {
+				args := CallOf(function.Units, e)
 				if args == nil {
 					return e
 				}
 				steps := 1
 				x := unrounded(args[0], 1, &steps)
 				if scale := int(constAt(e.(*Call), 1).Int); float64(steps)*magnitude(ins[0], x)*math.Pow10(scale) < function.MaxUnits {
-					return Try(mustCall(function.Units, x, args[1]), x)
+					return Try(MustCall(function.Units, x, args[1]), x)
 				}
 				return e
 			})
@@ -50,7 +50,7 @@ func unrounded(e Expr, p float64, steps *int) Expr {
 		}
 	}
 	if p > 1 {
-		return operator("/", e, &Const{Value: column.FloatValue(p)})
+		return Operator("/", e, &Const{Value: column.FloatValue(p)})
 	}
 	return e
 }
@@ -58,7 +58,7 @@ func unrounded(e Expr, p float64, steps *int) Expr {
 // SmallUnits returns the column whose units e is, and how many of them make 1. It returns 0 unless
 // the rows of n are so few and small that their precise sum can be rounded in place of each value.
 func SmallUnits(n Node, e Expr) (x Expr, unit float64) {
-	if args := callOf(function.Units, e); args != nil && isColumn(args[0]) {
+	if args := CallOf(function.Units, e); args != nil && isColumn(args[0]) {
 		b := BoundsOf(n, e)
 		if b.Min.Valid && max(-b.Min.Float, b.Max.Float)*float64(MaxRows(n)) < function.MaxUnits {
 			return args[0], math.Pow10(int(constAt(e.(*Call), 1).Int))

@@ -52,7 +52,7 @@ func withMatchingGroups(n, small Node, keys []JoinKey) Node {
 		for _, k := range keys {
 			if c, ok := k.Left.(*Column); ok && c.Index < len(n.Keys) {
 				k.Left = n.Keys[c.Index]
-				semi.On = And(semi.On, k.over(widthOf(n.Input)))
+				semi.On = And(semi.On, k.over(WidthOf(n.Input)))
 			}
 		}
 		if semi.On == nil || volatile(semi.On) || Reporters(semi.On) > 0 || ordered(n) {
@@ -62,5 +62,5 @@ func withMatchingGroups(n, small Node, keys []JoinKey) Node {
 	default:
 		return n
 	}
-	return mapInputs(n, func(in Node) Node { return withMatchingGroups(in, small, keys) })
+	return MapInputs(n, func(in Node) Node { return withMatchingGroups(in, small, keys) })
 }

@@ -39,7 +39,7 @@ func countDates(n Node) Node {
 		[]column.Value{column.IntValue(0), column.IntValue((count - 1) * step), row[2], column.BoolValue(false)},
 	)
 	offsets := &FlatMap{Input: steps, Func: function.Series, Name: f.Name}
-	date := mustCall(function.BuiltIn("DATE_ADD"), args[0], ColumnsOf(offsets)[widthOf(steps)], args[4]).(*Call)
+	date := MustCall(function.BuiltIn("DATE_ADD"), args[0], ColumnsOf(offsets)[WidthOf(steps)], args[4]).(*Call)
 	date.Try = true
 	return &Project{Input: offsets, Exprs: append(args, cmp.Or(toNative(date), Expr(date))), Names: NamesOf(n)}
 }

@@ -49,7 +49,7 @@ func joinOn(n *Join, on bool) Node {
 // Simplify returns a cheaper expression with the same value, in a form that helps to prune chunks.
 // Constants are on the right of comparisons, NOT is part of the condition that it negates, and
 // columns are compared in their own type.
-func Simplify(e Expr) Expr { return rewrite(e, simplifyOne) }
+func Simplify(e Expr) Expr { return Rewrite(e, simplifyOne) }
 
 // simplifyOne simplifies e. The children of e must be simplified already.
 func simplifyOne(e Expr) Expr {
@@ -286,9 +286,9 @@ func simplifyComparison(c *Call) Expr {
 	}
 	cast, ok := c.Args[0].(*Cast)
 	k, isConst := c.Args[1].(*Const)
-	if tid := callOf(function.TID, c.Args[0]); tid != nil && isConst && c.Func.Name == "=" {
+	if tid := CallOf(function.TID, c.Args[0]); tid != nil && isConst && c.Func.Name == "=" {
 		if address, ok := function.ParseTID(k.Value.Str); ok {
-			return operator("=", tid[0], integer(address))
+			return Operator("=", tid[0], IntConst(address))
 		}
 	}
 	if !ok || !isConst || !k.Value.Valid || c.Func.Name == "<=>" {
@@ -392,7 +392,7 @@ func FoldConstants(n Node, eval func(Expr) (column.Value, error)) Node {
 
 // foldExpr is FoldConstants for one expression.
 func foldExpr(e Expr, eval func(Expr) (column.Value, error)) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		switch x := e.(type) {
 		case *Const, *Column, *Param:
 			return e

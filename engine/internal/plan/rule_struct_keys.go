@@ -60,7 +60,7 @@ func memberKeys(in Node, e Expr) (keys []Expr, nonNull bool) {
 		}
 		keys[i], nonNull = KeyOf(member), nonNull && BoundsOf(in, leaf).NonNull
 	}
-	return append(keys, mustCall(function.StructRest, x, TypeArg(kind.Type()))), nonNull
+	return append(keys, MustCall(function.StructRest, x, TypeArg(kind.Type()))), nonNull
 }
 
 // hasSameEqualityAsLeaf reports whether members of a type are equal exactly if their leaves are.

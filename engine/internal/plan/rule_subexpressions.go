@@ -98,7 +98,7 @@ func isShareable(e Expr) bool {
 	if !ok || c.Func.Class != "string" && c.Func.Class != function.ClassList || c.Type() != column.String {
 		return false
 	}
-	return !isUnrepeatable(e) && !hasSubquery(e)
+	return !isUnrepeatable(e) && !HasSubquery(e)
 }
 
 // isPerDictionary reports whether e depends on one column with so few strings that it is probably

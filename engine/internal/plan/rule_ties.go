@@ -66,7 +66,7 @@ func thenBy(keys []SortKey, ties []Expr) []SortKey {
 // Tiebreakers returns columns such that the rows of n that are equal in them and in known always
 // come in the same order. It also returns n, with those that it lacks after its own columns.
 func Tiebreakers(n Node, known []Expr) (wide Node, ties []Expr) {
-	known = slices.DeleteFunc(slices.Clone(known), func(e Expr) bool { return !isColumn(e) || e.(*Column).Index >= widthOf(n) })
+	known = slices.DeleteFunc(slices.Clone(known), func(e Expr) bool { return !isColumn(e) || e.(*Column).Index >= WidthOf(n) })
 	switch n := n.(type) {
 	case *Aggregate:
 		for i, k := range n.Keys {
@@ -105,7 +105,7 @@ func Tiebreakers(n Node, known []Expr) (wide Node, ties []Expr) {
 		return p, ties
 	case *Filter, *Limit, *Window, *FlatMap:
 		in, ties := Tiebreakers(n.Inputs()[0], known)
-		if f, ok := n.(*FlatMap); !ok || f.Func == nil || widthOf(in) == widthOf(f.Input) { // Func gets all columns
+		if f, ok := n.(*FlatMap); !ok || f.Func == nil || WidthOf(in) == WidthOf(f.Input) { // Func gets all columns
 			return moveLast(n.WithInputs([]Node{in}), n, ties)
 		}
 	case *Join:
@@ -119,8 +119,8 @@ func Tiebreakers(n Node, known []Expr) (wide Node, ties []Expr) {
 // moveLast returns n, which is old over a first input with further columns, with these at its end.
 // It also returns the columns ties of n in their new places.
 func moveLast(n, old Node, ties []Expr) (Node, []Expr) {
-	lo, hi := widthOf(old.Inputs()[0]), widthOf(n.Inputs()[0])
-	if lo == hi || hi == widthOf(n) {
+	lo, hi := WidthOf(old.Inputs()[0]), WidthOf(n.Inputs()[0])
+	if lo == hi || hi == WidthOf(n) {
 		return n, ties
 	}
 	cols := ColumnsOf(n)
@@ -136,7 +136,7 @@ func moveLast(n, old Node, ties []Expr) (Node, []Expr) {
 func (n *Join) tiebreakers(known []Expr) (Node, []Expr) {
 	var right, leftTies, rightTies []Expr
 	for _, c := range known {
-		if c = shift(c, -widthOf(n.Left)); c.(*Column).Index >= 0 {
+		if c = shift(c, -WidthOf(n.Left)); c.(*Column).Index >= 0 {
 			right = append(right, c)
 		}
 	}
@@ -154,7 +154,7 @@ func (n *Join) tiebreakers(known []Expr) (Node, []Expr) {
 		j.Right, rightTies = Tiebreakers(n.Right, right)
 	}
 	for i, c := range rightTies {
-		rightTies[i] = shift(c, widthOf(j.Left))
+		rightTies[i] = shift(c, WidthOf(j.Left))
 	}
 	if n.BuildLeft {
 		leftTies, rightTies = rightTies, leftTies
@@ -165,7 +165,7 @@ func (n *Join) tiebreakers(known []Expr) (Node, []Expr) {
 // tiebreakers is Tiebreakers for a union: the number of the input, and then its own tiebreakers.
 // Those of different inputs share a column if their types allow it.
 func (n *Union) tiebreakers(known []Expr) (Node, []Expr) {
-	u, own, slots := &Union{}, make([][]Expr, len(n.Ins)), []Expr{integer(0)}
+	u, own, slots := &Union{}, make([][]Expr, len(n.Ins)), []Expr{IntConst(0)}
 	for i, in := range n.Ins {
 		in, ties := Tiebreakers(in, known)
 		u.Ins, own[i] = append(u.Ins, in), []Expr{&Const{Value: column.IntValue(int64(i))}}
@@ -186,5 +186,5 @@ func (n *Union) tiebreakers(known []Expr) (Node, []Expr) {
 	for i, in := range u.Ins {
 		u.Ins[i] = selectColumns(in, ColumnsOf(n.Ins[i]), own[i], slots[len(own[i]):])
 	}
-	return u, ColumnsOf(u)[widthOf(n):]
+	return u, ColumnsOf(u)[WidthOf(n):]
 }

@@ -33,7 +33,7 @@ func (n *Window) byPartition(e Expr) bool {
 // topOf returns the Top that follows from a condition such as ROW_NUMBER() <= 3, or 0.
 func (n *Window) topOf(cond Expr) int64 {
 	call, ok := cond.(*Call)
-	if x := comparedColumn(cond); !ok || x == nil || x.Index < widthOf(n.Input) ||
+	if x := comparedColumn(cond); !ok || x == nil || x.Index < WidthOf(n.Input) ||
 		slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return !c.Func.Position }) {
 		return 0
 	}
@@ -47,7 +47,7 @@ func (n *Window) topOf(cond Expr) int64 {
 }
 
 func pruneWindow(n *Window, need []bool) (Node, []int) {
-	w, width := *n, widthOf(n.Input)
+	w, width := *n, WidthOf(n.Input)
 	w.Calls = nil
 	for i, c := range n.Calls {
 		if need[width+i] {
@@ -101,14 +101,14 @@ func (n *Window) useScales() (Node, []Expr) {
 func (n *Window) within(in Node, more []Expr) Node {
 	w := *n
 	w.Input, w.Partition = in, slices.Concat(more, n.Partition)
-	cols, old, all := ColumnsOf(&w), widthOf(n.Input), widthOf(in)
+	cols, old, all := ColumnsOf(&w), WidthOf(n.Input), WidthOf(in)
 	return selectColumns(&w, cols[:old], cols[all:], cols[old:all])
 }
 
 // limitPerKey applies l to the rows of in for each value of keys. Its columns are those of l and
 // then the keys.
 func limitPerKey(l *Limit, in Node, keys []Expr) Node {
-	width := widthOf(l)
+	width := WidthOf(l)
 	w, cols := &Window{Input: in, Partition: keys}, slices.Concat(ColumnsOf(in)[:width], keys)
 	if p, ok := in.(*Project); ok && !slices.ContainsFunc(p.Exprs, volatile) {
 		for i, c := range cols {
@@ -122,9 +122,9 @@ func limitPerKey(l *Limit, in Node, keys []Expr) Node {
 		return FirstRows(in, width, keys)
 	}
 	number := w.Add(WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}}, w.Result)
-	conds := []Expr{operator(">", number, integer(l.Offset))}
+	conds := []Expr{Operator(">", number, IntConst(l.Offset))}
 	if l.Limit >= 0 && l.Limit <= math.MaxInt64-l.Offset {
-		conds = append(conds, operator("<=", number, integer(l.Offset+l.Limit)))
+		conds = append(conds, Operator("<=", number, IntConst(l.Offset+l.Limit)))
 	}
 	rows := filter(w, conds)
 	if l.Limit != 1 {
@@ -143,10 +143,10 @@ func (s *estimator) windowToJoin(n Node) Node {
 	if !ok || !Rescannable(w.Input) || slices.ContainsFunc(w.Partition, volatile) {
 		return n
 	}
-	a, width := &Aggregate{Input: w.Input, Keys: w.Partition}, widthOf(w.Input)
+	a, width := &Aggregate{Input: w.Input, Keys: w.Partition}, WidthOf(w.Input)
 	j := &Join{Kind: Single, Left: w.Input, Right: a} // which keeps the order of its left side
 	for i, k := range w.Partition {
-		a.Names, j.On = append(a.Names, k.String()), And(j.On, operator("<=>", k, ColumnFor(k, width+i, k.String())))
+		a.Names, j.On = append(a.Names, k.String()), And(j.On, Operator("<=>", k, ColumnFor(k, width+i, k.String())))
 	}
 	for _, c := range w.Calls {
 		if !w.aggregatesPartition(c) {
@@ -188,5 +188,5 @@ func Rescannable(n Node) bool {
 
 // volatile reports whether e may have another value when it is computed again.
 func volatile(e Expr) bool {
-	return VariesPerRow(e) || anySubexpr(e, func(e Expr) bool { c, ok := e.(*Call); return ok && c.Func.IsUser() })
+	return VariesPerRow(e) || AnySubexpr(e, func(e Expr) bool { c, ok := e.(*Call); return ok && c.Func.IsUser() })
 }

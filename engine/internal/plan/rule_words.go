@@ -30,7 +30,7 @@ type wordColumns struct {
 }
 
 func withoutWords(n Node) wordColumns {
-	return wordColumns{node: n, at: identity(widthOf(n)), words: map[int]*words{}}
+	return wordColumns{node: n, at: identity(WidthOf(n)), words: map[int]*words{}}
 }
 
 // useWords is the rule.
@@ -39,7 +39,7 @@ func (s wordSource) useWords(n Node) Node {
 		return n
 	}
 	r := s.rewrite(n)
-	if widthOf(r.node) == len(r.at) {
+	if WidthOf(r.node) == len(r.at) {
 		return r.node
 	}
 	return r.asBefore(n)
@@ -76,7 +76,7 @@ func (s wordSource) rewrite(n Node) wordColumns {
 	}
 	passed, ok := passedColumns(n)
 	if !ok {
-		return withoutWords(mapInputs(n, s.useWords))
+		return withoutWords(MapInputs(n, s.useWords))
 	}
 	r, ins := s.inputs(n)
 	m := MapExprs(n, r.rewritten).WithInputs(ins)
@@ -85,7 +85,7 @@ func (s wordSource) rewrite(n Node) wordColumns {
 	}
 	now, _ := passedColumns(m)
 	r.node, r.at = m, r.at[:passed]
-	for i := range widthOf(n) - passed {
+	for i := range WidthOf(n) - passed {
 		r.at = append(r.at, now+i)
 	}
 	maps.DeleteFunc(r.words, func(col int, _ *words) bool { return col >= passed })
@@ -103,7 +103,7 @@ func (s wordSource) inputs(n Node) (wordColumns, []Node) {
 		return r, []Node{r.node}
 	}
 	left, right := r.node, s.rewrite(j.Right)
-	width := widthOf(left)
+	width := WidthOf(left)
 	for col, w := range right.words {
 		r.words[len(r.at)+col] = w.mapped(func(x Expr) Expr { return shift(x, width) })
 	}
@@ -140,7 +140,7 @@ func (s wordSource) union(n *Union) wordColumns {
 		}
 	}
 	for k, in := range ins {
-		if len(r.words) > 0 || widthOf(in.node) > len(in.at) {
+		if len(r.words) > 0 || WidthOf(in.node) > len(in.at) {
 			in.node = tops[k]
 		}
 		u.Ins = append(u.Ins, in.node)
@@ -157,7 +157,7 @@ func (in wordColumns) project(exprs []Expr, names []string) wordColumns {
 		if p.Exprs[i], w = in.expr(e); w == nil {
 			continue
 		}
-		if w.has(asWide) && callOf(function.WideOfUnits, p.Exprs[i]) == nil {
+		if w.has(asWide) && CallOf(function.WideOfUnits, p.Exprs[i]) == nil {
 			p.Exprs[i] = w.key() // as late as possible, for the rows that remain
 		}
 		r.words[i] = w.mapped(func(x Expr) Expr {
@@ -287,7 +287,7 @@ func (w *words) sum(rows int64, add wordAdder) *words {
 	r := &words{scale: w.scale, most: w.most * float64(max(rows, 1)), ofSum: true}
 	r.low, r.high = add(aggregate.SumLow, w.low), add(aggregate.SumHigh, w.low)
 	if w.high != nil {
-		r.high = operator("+", r.high, add(aggregate.SumLow, w.high))
+		r.high = Operator("+", r.high, add(aggregate.SumLow, w.high))
 	}
 	return r
 }
@@ -315,7 +315,7 @@ func WithWordColumns(n Node, wanted func(col, scale int) bool) (_ Node, highs ma
 	p, highs := *top, map[int]int{}
 	p.Exprs, p.Names = slices.Clone(p.Exprs), slices.Clip(p.Names)
 	for i, e := range top.Exprs {
-		args := callOf(function.OfWords[function.WideKey], e)
+		args := CallOf(function.OfWords[function.WideKey], e)
 		if args != nil && wanted(i, int(constAt(e.(*Call), 2).Int)) {
 			p.Exprs[i], highs[i] = args[0], len(p.Exprs)
 			p.Exprs, p.Names = append(p.Exprs, args[1]), append(p.Names, args[1].String())

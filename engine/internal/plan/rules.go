@@ -86,7 +86,7 @@ func RuleNames() []string {
 func optimizeSubqueries(n Node) Node {
 	return Transform(n, func(n Node) Node {
 		return MapExprs(n, func(e Expr) Expr {
-			return rewrite(e, func(e Expr) Expr {
+			return Rewrite(e, func(e Expr) Expr {
 				s, ok := e.(*Subquery)
 				if !ok || s.Step != "" {
 					return e
@@ -108,36 +108,13 @@ func optimizeSubqueries(n Node) Node {
 // Transform rebuilds a plan from the bottom up. It calls f with every operator after it has
 // transformed the inputs, and replaces the operator by the result.
 func Transform(n Node, f func(Node) Node) Node {
-	return f(mapInputs(n, func(in Node) Node { return Transform(in, f) }))
-}
-
-// mapInputs returns n with f applied to its inputs. It returns n itself if f changes none.
-func mapInputs(n Node, f func(Node) Node) Node {
-	old := n.Inputs()
-	if len(old) == 0 {
-		return n
-	}
-	ins, changed := make([]Node, len(old)), false
-	for i, in := range old {
-		ins[i] = f(in)
-		changed = changed || ins[i] != in
-	}
-	if !changed {
-		return n
-	}
-	return n.WithInputs(ins)
-}
-
-// rewrite is like Map for a function that cannot fail.
-func rewrite(e Expr, f func(Expr) Expr) Expr {
-	r, _ := Map(e, func(e Expr) (Expr, error) { return f(e), nil })
-	return r
+	return f(MapInputs(n, func(in Node) Node { return Transform(in, f) }))
 }
 
 // substitute returns e with each column replaced by its expression in exprs, the expressions of a
 // Project.
 func substitute(e Expr, exprs []Expr) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Column); ok {
 			return exprs[c.Index]
 		}
@@ -147,7 +124,7 @@ func substitute(e Expr, exprs []Expr) Expr {
 
 // remap returns e with new indexes for its columns: column i becomes column at[i].
 func remap(e Expr, at []int) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Column); ok && at[c.Index] != c.Index {
 			return &Column{Index: at[c.Index], Name: c.Name, T: c.T, Kind: c.Kind}
 		}

@@ -22,7 +22,7 @@ func PushRuntimeFilter(n Node, col int, f func(s *Scan, col int)) {
 	case *Window:
 		passes = n.byPartition(ColumnsOf(n)[col])
 	case *Join: // a row that loses its match in an outer join gets NULLs, so it is dropped, too
-		if passes = n.Kind == Inner || col < widthOf(n.Left); passes && n.Kind != Single {
+		if passes = n.Kind == Inner || col < WidthOf(n.Left); passes && n.Kind != Single {
 			n.pushToBuildSide(col, f)
 		}
 	}
@@ -40,7 +40,7 @@ func (n *Join) pushToBuildSide(col int, f func(s *Scan, col int)) {
 		r, _ := k.Right.(*Column)
 		switch {
 		case l == nil || r == nil:
-		case n.BuildLeft && col == widthOf(n.Left)+r.Index:
+		case n.BuildLeft && col == WidthOf(n.Left)+r.Index:
 			PushRuntimeFilter(n.Left, l.Index, f)
 		case !n.BuildLeft && col == l.Index:
 			PushRuntimeFilter(n.Right, r.Index, f)
@@ -56,7 +56,7 @@ func Unshare(n Node) Node {
 	copied = func(n Node) Node {
 		again := seen[n]
 		seen[n] = true
-		n = mapInputs(n, copied)
+		n = MapInputs(n, copied)
 		if s, ok := n.(*Scan); ok && again {
 			c := *s
 			return &c

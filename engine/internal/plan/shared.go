@@ -155,7 +155,7 @@ func Subqueries(n Node) (all []*Subquery) {
 // returns an operator with the columns of part for one that has them. fold folds constants.
 func Needed(n, part Node, fold func(Node) Node) (needed Node, as func(Node) Node) {
 	t := &Pending{Schema: part.Fields(), Estimate: 1}
-	all, used := ColumnsOf(part), make([]bool, widthOf(part))
+	all, used := ColumnsOf(part), make([]bool, WidthOf(part))
 	var conds []Expr
 	eachScan(fold(Replace(n, part, NewScan(t))), t, func(s *Scan) {
 		for _, c := range s.Cols {
@@ -250,9 +250,9 @@ func Replace(n, old, by Node) Node {
 		if r, ok := done[n]; ok {
 			return r
 		}
-		r := mapInputs(n, replace)
+		r := MapInputs(n, replace)
 		r = MapExprs(r, func(e Expr) Expr {
-			return rewrite(e, func(e Expr) Expr {
+			return Rewrite(e, func(e Expr) Expr {
 				s, ok := e.(*Subquery)
 				if !ok {
 					return e

@@ -18,8 +18,8 @@ func Numbered(n Node) *Window {
 
 // Widened returns n over sides that have further columns after their own.
 func (n *Join) Widened(left, right Node) Node {
-	width := widthOf(n.Left)
-	return MapExprs(n, func(e Expr) Expr { return makeRoom(e, width, widthOf(left)-width) }).WithInputs([]Node{left, right})
+	width := WidthOf(n.Left)
+	return MapExprs(n, func(e Expr) Expr { return makeRoom(e, width, WidthOf(left)-width) }).WithInputs([]Node{left, right})
 }
 
 // OverColumns returns n, an operator with one input, with only columns and constants as its
@@ -148,7 +148,7 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 		x := cols[keys]
 		count.Args = []Expr{x}
 		b.rows = &Window{Input: in, Partition: cols[:keys], Order: []SortKey{{Expr: x}}, Calls: []WindowCall{
-			{Agg: Agg{Func: aggregate.Lead, Args: []Expr{x, integer(1)}, T: column.Float}, Frame: DefaultFrame},
+			{Agg: Agg{Func: aggregate.Lead, Args: []Expr{x, IntConst(1)}, T: column.Float}, Frame: DefaultFrame},
 			{Agg: count, Frame: Frame{Unit: ByRows, From: DefaultFrame.From}},
 			{Agg: count, Frame: Frame{From: DefaultFrame.From, To: Bound{Offset: Unbounded}}},
 		}}
@@ -162,13 +162,13 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 // their order, and the number of all.
 func quantileIn(cols []Expr, p float64) Expr {
 	float := func(x float64) Expr { return &Const{Value: column.FloatValue(x)} }
-	minus := func(x, y Expr) Expr { return operator("-", x, y) }
-	times := func(x, y Expr) Expr { return operator("*", x, y) }
+	minus := func(x, y Expr) Expr { return Operator("-", x, y) }
+	times := func(x, y Expr) Expr { return Operator("*", x, y) }
 	lo, hi, one, half := cols[0], cols[1], float(1), float(0.5)
 	part := minus(times(float(p), minus(cols[3], one)), minus(cols[2], one))
-	return &Case{T: column.Float, Else: operator("+", lo, times(minus(hi, lo), part)), Whens: []When{
-		{Or(operator("<", part, float(0)), operator(">=", part, one)), &Const{Value: column.Null(column.Float)}},
-		{operator("=", part, float(0)), lo},
-		{operator(">", minus(times(hi, half), times(lo, half)), float(math.MaxFloat64/2)), operator("+", times(lo, minus(one, part)), times(hi, part))},
+	return &Case{T: column.Float, Else: Operator("+", lo, times(minus(hi, lo), part)), Whens: []When{
+		{Or(Operator("<", part, float(0)), Operator(">=", part, one)), &Const{Value: column.Null(column.Float)}},
+		{Operator("=", part, float(0)), lo},
+		{Operator(">", minus(times(hi, half), times(lo, half)), float(math.MaxFloat64/2)), Operator("+", times(lo, minus(one, part)), times(hi, part))},
 	}}
 }

@@ -47,7 +47,7 @@ func Spread(a *Aggregate, cell *Column) Node {
 	for i, v := range values {
 		x := cols[v.col]
 		if a.Aggs[i].Func.Counts {
-			x = operator("COALESCE", x, integer(0))
+			x = Operator("COALESCE", x, IntConst(0))
 		}
 		p.Exprs = append(p.Exprs, x)
 	}
@@ -58,7 +58,7 @@ func Spread(a *Aggregate, cell *Column) Node {
 func ofAnyCell(g Agg, cell *Column) (_ Agg, number int64) {
 	number = -1
 	general := MapExprs(&Aggregate{Aggs: []Agg{g}}, func(e Expr) Expr {
-		return rewrite(e, func(e Expr) Expr {
+		return Rewrite(e, func(e Expr) Expr {
 			if c, ok := e.(*Call); ok && c.Func.Equality && Equal(c.Args[0], cell) {
 				number = constAt(c, 1).Int
 				return &IsNull{X: cell, Negate: true}
@@ -73,19 +73,19 @@ func ofAnyCell(g Agg, cell *Column) (_ Agg, number int64) {
 // values. more says that there are further bits.
 func spreadStep(in Node, keys int, values []spreadValue, more bool) Node {
 	const mask = 1<<spreadBits - 1
-	low := operator("&", ColumnsOf(in)[keys], integer(mask))
+	low := Operator("&", ColumnsOf(in)[keys], IntConst(mask))
 	in = &Project{Input: in, Exprs: append(ColumnsOf(in), low), Names: append(NamesOf(in), "place")}
 	cols := ColumnsOf(in)
 	a := &Aggregate{Input: in, Keys: slices.Clone(cols[:keys])}
 	if more {
-		a.Keys = append(a.Keys, operator(">>", cols[keys], integer(spreadBits)))
+		a.Keys = append(a.Keys, Operator(">>", cols[keys], IntConst(spreadBits)))
 	}
 	a.Names = NamesOf(in)[:len(a.Keys)]
 	made := map[spreadValue]int{}
 	for i, v := range values {
 		from := spreadValue{v.col, v.cell & mask}
 		if _, ok := made[from]; !ok {
-			x, isHere := cols[v.col], operator("=", cols[len(cols)-1], integer(from.cell))
+			x, isHere := cols[v.col], Operator("=", cols[len(cols)-1], IntConst(from.cell))
 			only := &Case{Whens: []When{{isHere, x}}, Else: &Const{Value: column.Null(x.Type())}, T: x.Type()}
 			made[from] = len(a.Names)
 			a.Aggs = append(a.Aggs, Agg{Func: aggregate.AnyValue, Args: []Expr{only}, T: x.Type()})

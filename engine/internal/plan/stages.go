@@ -61,7 +61,7 @@ func Stages(filter Expr, hasCodes func(col int) bool) (stages []Expr, complete b
 
 // CallsUser reports whether e calls a user-defined function.
 func CallsUser(e Expr) bool {
-	return anySubexpr(e, func(e Expr) bool {
+	return AnySubexpr(e, func(e Expr) bool {
 		c, ok := e.(*Call)
 		return ok && (c.Func.IsUser() || CallsUser(c.Body))
 	})

@@ -78,12 +78,12 @@ func BoundsOf(n Node, e Expr) Bounds {
 	if c, ok := e.(*Cast); ok && c.To == column.Int && c.X.Type() == column.Bool {
 		return BoundsOf(n, c.X)
 	}
-	if args := callOf(function.Units, e); args != nil {
+	if args := CallOf(function.Units, e); args != nil {
 		b, p := BoundsOf(n, args[0]), math.Pow10(int(constAt(e.(*Call), 1).Int))
 		b.Min.Float, b.Max.Float = math.RoundToEven(b.Min.Float*p), math.RoundToEven(b.Max.Float*p)
 		return b
 	}
-	if args := callOf(function.WholeInt, e); args != nil {
+	if args := CallOf(function.WholeInt, e); args != nil {
 		b := BoundsOf(n, args[0])
 		if max(-b.Min.Float, b.Max.Float) >= 1<<63 {
 			return Bounds{NonNull: b.NonNull}

@@ -109,7 +109,7 @@ func isUnrepeatable(e Expr) bool { return VariesPerRow(e) || CallsUser(e) || Rep
 // constants, and else nil.
 func scalarParts(e Expr) []Expr {
 	members, parts := structParts(e)
-	if list := callOf(function.MakeList, e); list != nil {
+	if list := CallOf(function.MakeList, e); list != nil {
 		members, parts = []sqltype.Member{{Type: TypeOf(e).Elem()}}, list[1:]
 	}
 	if slices.ContainsFunc(members, func(m sqltype.Member) bool { return !isScalar(m.Type) }) ||
@@ -150,7 +150,7 @@ func countedByMembers(g Agg) Agg {
 			return g
 		}
 		zero := &Const{Value: column.Value{Type: x.Type(), Valid: true}}
-		tuple = append(tuple, &IsNull{X: x}, mustCall(lookup("COALESCE"), x, zero))
+		tuple = append(tuple, &IsNull{X: x}, MustCall(lookup("COALESCE"), x, zero))
 	}
 	if tuple != nil {
 		g.Args = tuple

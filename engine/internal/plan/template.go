@@ -36,12 +36,12 @@ func WithParams(n Node, constants map[*Const]int) Node {
 	fits := true
 	n = Transform(n, func(n Node) Node {
 		if _, ok := n.(*Filter); ok {
-			n = MapExprs(n, func(e Expr) Expr { return rewrite(e, param) })
+			n = MapExprs(n, func(e Expr) Expr { return Rewrite(e, param) })
 		}
 		limit, _ := n.(*Limit)
 		fits = fits && len(n.Inputs()) < 2 && Subqueries(n) == nil && (limit == nil || limit.Percent == 0)
 		for _, e := range Exprs(n) {
-			fits = fits && !anySubexpr(e, func(e Expr) bool {
+			fits = fits && !AnySubexpr(e, func(e Expr) bool {
 				c, _ := e.(*Const)
 				_, left := constants[c]
 				return left
@@ -93,7 +93,7 @@ func Fill(template Node, tables []Table, values []column.Value) Node {
 
 // FillExpr returns e with values in place of its Params.
 func FillExpr(e Expr, values []column.Value) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if p, ok := e.(*Param); ok {
 			return &Const{Value: values[p.Index]}
 		}

@@ -37,7 +37,7 @@ func aroundInfinities(c *Call) Expr {
 		only, _ := t.to(t.Without(func(string) bool { return true }))
 		only.code, t.n = t.code, silent(t.n)
 		finite.Args[i], rare.Args[i] = only.text(), firstOf(t.text()) // no rule looks into that
-		isRare = append(isRare, operator("<", t.n, integer(t.Lo)), operator(">", t.n, integer(t.Hi)))
+		isRare = append(isRare, Operator("<", t.n, IntConst(t.Lo)), Operator(">", t.n, IntConst(t.Hi)))
 		odd = append(odd, t)
 	}
 	fast := simplifyScaled(&finite)
@@ -67,8 +67,8 @@ func (t scaled) withInfinitiesOf(arg scaled, conds []Expr) Expr {
 		}
 		from, _ := arg.Number(name)
 		to, _ := t.Number(name)
-		is := And(append([]Expr{operator("=", arg.n, integer(from))}, conds...)...)
-		whens = append(whens, When{Simplify(is), integer(to)})
+		is := And(append([]Expr{Operator("=", arg.n, IntConst(from))}, conds...)...)
+		whens = append(whens, When{Simplify(is), IntConst(to)})
 	}
 	t.n = firstOf(t.n, caseOf(whens...))
 	return t.text()
@@ -76,7 +76,7 @@ func (t scaled) withInfinitiesOf(arg scaled, conds []Expr) Expr {
 
 // firstOf returns a COALESCE that plans and warnings show as its first argument.
 func firstOf(es ...Expr) Expr {
-	c := mustCall(function.Coalesce, es...).(*Call)
+	c := MustCall(function.Coalesce, es...).(*Call)
 	c.Implicit = true
 	return c
 }

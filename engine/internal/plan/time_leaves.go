@@ -72,7 +72,7 @@ func instantsIn(c *Call, i int) []part {
 // partsOfInterval returns the leaves from which e could be computed, if it is a part of an
 // interval.
 func partsOfInterval(e Expr) (parts []part) {
-	if args := callOf(function.IntervalPart, e); args != nil {
+	if args := CallOf(function.IntervalPart, e); args != nil {
 		if col, ok := args[0].(*Column); ok {
 			for _, l := range shapes.IntervalLeaves(col.Index) {
 				parts = append(parts, part{col: l.Col, path: l.Path})

@@ -106,7 +106,7 @@ func literalOfTimes(c *Call) Expr {
 func (l scaledList) inLambda(old *Call) Expr {
 	c := *old
 	c.Args = slices.Concat([]Expr{l.numbers, TypeArg(intType)}, old.Args[2:])
-	c.Body = Simplify(rewrite(old.Body, func(e Expr) Expr {
+	c.Body = Simplify(Rewrite(old.Body, func(e Expr) Expr {
 		if col, ok := e.(*Column); ok && col.Index == function.LambdaElement {
 			return l.elem.unpack(NewColumn(col.Index, col.Name, intType)).text()
 		}
@@ -179,7 +179,7 @@ func (n *FlatMap) useScales() (Node, []Expr) {
 	m := *over.(*FlatMap)
 	m.Input, columns = withListTexts(m.Input, columns)
 	m.Lists, m.Parts = slices.Clone(m.Lists), slices.Clone(m.Parts)
-	all, width := ColumnsOf(&m), widthOf(m.Input)
+	all, width := ColumnsOf(&m), WidthOf(m.Input)
 	for i, list := range m.Lists {
 		l, ok := scaledListOf(list.X)
 		needsText := func(p Part) bool { return p.List == i && p.Of != Position && !p.isTime() }

@@ -65,7 +65,7 @@ func constantIn(s *times.Scale, c *Const) (_ scaled, ok bool) {
 		t.n = &Const{Value: column.IntValue(n), Shown: c.String()}
 	}
 	if len(s.Forms) > 1 {
-		t.code = integer(int64(code))
+		t.code = IntConst(int64(code))
 	}
 	return t, true
 }
@@ -73,7 +73,7 @@ func constantIn(s *times.Scale, c *Const) (_ scaled, ok bool) {
 // into is to for a scale that has all forms of t, and keeps them.
 func (t scaled) into(s *times.Scale) (_ scaled, ok bool) {
 	r, ok := t.to(s)
-	codeOf := func(f times.Form) Expr { return integer(int64(slices.Index(s.Forms, f))) }
+	codeOf := func(f times.Form) Expr { return IntConst(int64(slices.Index(s.Forms, f))) }
 	switch {
 	case len(s.Forms) == 1:
 	case t.code == nil:
@@ -85,7 +85,7 @@ func (t scaled) into(s *times.Scale) (_ scaled, ok bool) {
 	default:
 		c := &Case{Else: codeOf(t.Forms[0]), T: column.Int}
 		for i, f := range t.Forms[1:] {
-			c.Whens = append(c.Whens, When{operator("=", t.code, integer(int64(i+1))), codeOf(f)})
+			c.Whens = append(c.Whens, When{Operator("=", t.code, IntConst(int64(i+1))), codeOf(f)})
 		}
 		r.code = c
 	}
@@ -111,7 +111,7 @@ func isRepeatable(es ...Expr) bool {
 
 // silent returns an expression with the value of e that reports nothing.
 func silent(e Expr) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if !MayLose(e) {
 			return e
 		}
@@ -200,14 +200,14 @@ func firstOfTimes(c *Call) Expr {
 			conds = append(conds, &IsNull{X: t.n, Negate: true})
 		}
 	}
-	return chosen(ts, mustCall(c.Func, args...), conds)
+	return chosen(ts, MustCall(c.Func, args...), conds)
 }
 
 // extremeOfTimes is choiceOfTimes for GREATEST and LEAST, whose arguments are results of
 // function.Sortable if they have a kind.
 func extremeOfTimes(c *Call) Expr {
 	var sortable *Call
-	if at := slices.IndexFunc(c.Args, func(x Expr) bool { return callOf(function.Sortable, x) != nil }); at >= 0 {
+	if at := slices.IndexFunc(c.Args, func(x Expr) bool { return CallOf(function.Sortable, x) != nil }); at >= 0 {
 		sortable = c.Args[at].(*Call)
 	}
 	texts := slices.Clone(c.Args)
@@ -237,11 +237,11 @@ func extremeOfTimes(c *Call) Expr {
 	if t.code != nil && !isRepeatable(withCodes...) {
 		return nil
 	} else if t.code != nil { // among equal times the strings decide
-		t = t.unpack(silent(mustCall(c.Func, withCodes...)))
+		t = t.unpack(silent(MustCall(c.Func, withCodes...)))
 	}
-	t.n = mustCall(c.Func, numbers...)
+	t.n = MustCall(c.Func, numbers...)
 	if sortable != nil {
-		return mustCall(function.Sortable, t.text(), sortable.Args[1])
+		return MustCall(function.Sortable, t.text(), sortable.Args[1])
 	}
 	return t.text()
 }
@@ -256,7 +256,7 @@ func isTimeKind(arg Expr) bool {
 // textOfSortable returns the string of which e is the result of function.Sortable for a kind. It
 // returns nil if there is none.
 func textOfSortable(e, kind Expr) Expr {
-	if args := callOf(function.Sortable, e); args != nil && (Equal(args[1], kind) || isTimeKind(args[1]) && isTimeKind(kind)) {
+	if args := CallOf(function.Sortable, e); args != nil && (Equal(args[1], kind) || isTimeKind(args[1]) && isTimeKind(kind)) {
 		return args[0]
 	}
 	c, ok := e.(*Const)
@@ -266,7 +266,7 @@ func textOfSortable(e, kind Expr) Expr {
 		return c
 	}
 	original := function.Original.Overloads[0].Probe([]column.Value{c.Value})
-	again := mustCall(function.Sortable, &Const{Value: original}, kind).(*Call)
+	again := MustCall(function.Sortable, &Const{Value: original}, kind).(*Call)
 	if again.Overload.Probe([]column.Value{original, constAt(again, 1)}) != c.Value {
 		return nil // its key is that of another kind
 	}

@@ -141,7 +141,7 @@ func (n *nativeCall) instants(clock bool) Expr {
 	t := scaled{Scale: n.bounds(), n: n.native}
 	if unit := n.text.Args[0]; n.text.Func.Time.Truncates == function.ByUnit && isVariable(unit) {
 		t.Scale = &times.Scale{Unit: t.Unit, Lo: t.Lo, Hi: t.Hi, Forms: []times.Form{times.Date, times.Computed}}
-		t.code = mustCall(function.UnitHasClock, silent(unit))
+		t.code = MustCall(function.UnitHasClock, silent(unit))
 	} else if !clock {
 		t = t.implicitly(t.In(times.Day, times.Date))
 	}
@@ -184,7 +184,7 @@ func (n *nativeCall) firstTime() int {
 
 // makesTimes reports whether e has a call that makes times of numbers, or parses or formats them.
 func makesTimes(e Expr) bool {
-	return anySubexpr(e, func(e Expr) bool {
+	return AnySubexpr(e, func(e Expr) bool {
 		c, ok := e.(*Call)
 		if !ok {
 			return false
@@ -238,7 +238,7 @@ func OnText(c *Call) *Call {
 }
 
 // microsOfText returns the microseconds of a string, and NULL without a warning if it is no time.
-func microsOfText(e Expr) Expr { return Try(mustCall(function.BuiltIn("EPOCH_US"), e), e) }
+func microsOfText(e Expr) Expr { return Try(MustCall(function.BuiltIn("EPOCH_US"), e), e) }
 
 // DateOf returns the formatted time on which the value of e depends alone, if its scale is short.
 // e is a formatted date itself, or a native call. It returns nil for all others.
@@ -259,7 +259,7 @@ func DateOf(e Expr) Expr {
 
 // dateInMicros returns the formatted time of a short scale whose microseconds e is, or nil.
 func dateInMicros(e Expr) Expr {
-	args := callOf(function.Rescale, e)
+	args := CallOf(function.Rescale, e)
 	if args == nil {
 		return nil
 	}
@@ -272,7 +272,7 @@ func dateInMicros(e Expr) Expr {
 
 // OverDate returns e, which depends only on a result of DateOf, with a STRING in place of that.
 func OverDate(e, date, text Expr) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if Equal(e, date) {
 			return text
 		}
@@ -285,7 +285,7 @@ func OverDate(e, date, text Expr) Expr {
 
 // FormatsTimes reports whether e makes strings of the numbers of times.
 func FormatsTimes(e Expr) bool {
-	return anySubexpr(e, func(e Expr) bool {
+	return AnySubexpr(e, func(e Expr) bool {
 		c, ok := e.(*Call)
 		return ok && c.Type() == column.String && c.Func.Class == "date"
 	})

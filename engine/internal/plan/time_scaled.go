@@ -22,14 +22,14 @@ type scaled struct {
 }
 
 func scaledOf(e Expr) (t scaled, ok bool) {
-	if args := callOf(function.LengthText, e); args != nil {
+	if args := CallOf(function.LengthText, e); args != nil {
 		t.n, t.Scale = args[0], times.LengthScale(constAt(e.(*Call), 1).Int)
 		if form, ok := args[1].(*Const); ok && form.Kind.Is(sqltype.TimeOfDay) {
 			t.Scale = times.ShortDurations
 		}
 		return t, t.Scale != nil
 	}
-	args := callOf(function.TimeText, e)
+	args := CallOf(function.TimeText, e)
 	if args == nil {
 		return t, false
 	}
@@ -56,12 +56,12 @@ func (t scaled) text() Expr {
 		if t.Scale == times.ShortDurations { // only rules tell them from other durations
 			form.Kind = sqltype.TimeOfDay
 		}
-		return mustCall(function.LengthText, t.n, form)
+		return MustCall(function.LengthText, t.n, form)
 	}
 	if t.code == nil {
-		return mustCall(function.TimeText, t.n, text(t.Encode()))
+		return MustCall(function.TimeText, t.n, TextConst(t.Encode()))
 	}
-	return mustCall(function.TimeText, t.n, text(t.Encode()), t.code)
+	return MustCall(function.TimeText, t.n, TextConst(t.Encode()), t.code)
 }
 
 // to returns the values of t in another scale, which has one form. ok is false if that is nil.
@@ -75,7 +75,7 @@ func (t scaled) to(s *times.Scale) (_ scaled, ok bool) {
 		}
 	}
 	if t.Unit != s.Unit || t.HasOdd() && t.Keys().Encode() != s.Keys().Encode() {
-		t.n = mustCall(function.Rescale, t.n, text(t.Keys().Encode()), text(s.Keys().Encode()))
+		t.n = MustCall(function.Rescale, t.n, TextConst(t.Keys().Encode()), TextConst(s.Keys().Encode()))
 	}
 	return scaled{Scale: s, n: t.n}, true
 }
@@ -98,7 +98,7 @@ func timeOf(e Expr) (scaled, bool) {
 			return scaled{}, false
 		}
 		s := times.Between(at, at, times.Micro, times.Full)
-		return scaled{Scale: s, n: integer(s.Lo)}, true
+		return scaled{Scale: s, n: IntConst(s.Lo)}, true
 	}
 	t, ok := scaledOf(e)
 	return t, ok && t.Whole() && !t.Infinite()
@@ -144,7 +144,7 @@ func compareScaled(c *Call) Expr {
 		x, ok := t.to(both)
 		y, _ := o.to(both)
 		if ok {
-			return operator(name, x.n, y.n)
+			return Operator(name, x.n, y.n)
 		}
 	}
 	k, ok := c.Args[1].(*Const)
@@ -159,7 +159,7 @@ func compareScaled(c *Call) Expr {
 	default:
 		n = t.Last() + 1
 	}
-	return operator(name, t.n, &Const{Value: column.IntValue(n), Shown: k.String()})
+	return Operator(name, t.n, &Const{Value: column.IntValue(n), Shown: k.String()})
 }
 
 // inScaled turns x IN (strings) into x IN (numbers).
@@ -179,7 +179,7 @@ func inScaled(in *In, t scaled) Expr {
 // simplifyScaled simplifies a call that is no comparison.
 func simplifyScaled(c *Call) Expr {
 	if c.Func == function.Original {
-		if args := callOf(function.Sortable, c.Args[0]); args != nil {
+		if args := CallOf(function.Sortable, c.Args[0]); args != nil {
 			return args[0]
 		}
 	}
@@ -189,15 +189,15 @@ func simplifyScaled(c *Call) Expr {
 	if x := choiceOfTimes(c); x != nil {
 		return x
 	}
-	if len(c.Args) > 0 && callOf(function.LengthText, c.Args[0]) != nil {
+	if len(c.Args) > 0 && CallOf(function.LengthText, c.Args[0]) != nil {
 		return simplifyLength(c)
 	}
-	if args := callOf(function.BuiltIn("AGE"), firstArg(c)); args != nil && c.Func == function.IntervalPart {
-		part := mustCall(function.AgePart, args[0], args[1], c.Args[1]).(*Call)
+	if args := CallOf(function.BuiltIn("AGE"), firstArg(c)); args != nil && c.Func == function.IntervalPart {
+		part := MustCall(function.AgePart, args[0], args[1], c.Args[1]).(*Call)
 		part.Try = c.Args[0].(*Call).Try
 		return cmp.Or(toNative(part), Expr(c))
 	}
-	at := slices.IndexFunc(c.Args, func(x Expr) bool { return callOf(function.TimeText, x) != nil })
+	at := slices.IndexFunc(c.Args, func(x Expr) bool { return CallOf(function.TimeText, x) != nil })
 	if at < 0 {
 		return cmp.Or(toNative(c), Expr(c))
 	}
@@ -212,7 +212,7 @@ func simplifyScaled(c *Call) Expr {
 		return c
 	}
 	if c.Func.Lenient != nil && !t.HasOdd() { // a cast that cannot fail
-		return simplifyScaled(WithKind(mustCall(c.Func.Lenient, c.Args...), c.Kind).(*Call))
+		return simplifyScaled(WithKind(MustCall(c.Func.Lenient, c.Args...), c.Kind).(*Call))
 	}
 	marked := checkTimes(c)
 	t, _ = scaledOf(marked.Args[at])
@@ -240,11 +240,11 @@ func withNumbers(c *Call, at int, t scaled) Expr {
 			u, b = function.FixedUnit(constAt(c, 0).Str), c.Args[2]
 		}
 		if a, b = countIn(u, a), countIn(u, b); a != nil && b != nil {
-			return operator("-", b, a)
+			return Operator("-", b, a)
 		}
 	case name == "-" && len(c.Args) == 2 && c.Type() == column.Int:
 		if a, b := wholeDays(c.Args[0]), wholeDays(c.Args[1]); a != nil && b != nil {
-			return operator("-", a, b)
+			return Operator("-", a, b)
 		}
 	case name == "DATE_TRUNC" && at == 1:
 		return t.start(constAt(c, 0).Str, times.Date)
@@ -254,9 +254,9 @@ func withNumbers(c *Call, at int, t scaled) Expr {
 	case c.Func == function.Key && t.hasKeys(c.Args[1]):
 		return scaled{Scale: t.Keys(), n: t.checked(c.Check).n}.text()
 	case name == "ISINF" && !t.HasOdd():
-		return operator("<", t.n, integer(t.Lo))
+		return Operator("<", t.n, IntConst(t.Lo))
 	case name == "ISFINITE" && !t.HasOdd():
-		return operator(">=", t.n, integer(t.Lo))
+		return Operator(">=", t.n, IntConst(t.Lo))
 	case name == "DATE":
 		return t.floor(times.Day)
 	case name == "TIME":
@@ -313,7 +313,7 @@ func (t scaled) start(unit string, form times.Form) Expr {
 	if !known || s == nil || !ok {
 		return nil
 	}
-	return scaled{Scale: s, n: mustCall(function.TimeStart, days.n, integer(int64(column.Day)), text(unit))}.text()
+	return scaled{Scale: s, n: MustCall(function.TimeStart, days.n, IntConst(int64(column.Day)), TextConst(unit))}.text()
 }
 
 // head returns the first n characters of the ISO strings in UTC, if they are a year, month or day.
@@ -362,7 +362,7 @@ func (t scaled) shift(nanos int64, clock bool) Expr {
 		return nil
 	}
 	if by != 0 {
-		t.n = operator("+", t.n, integer(by))
+		t.n = Operator("+", t.n, IntConst(by))
 	}
 	return t.text()
 }
@@ -376,7 +376,7 @@ func (t scaled) like(pattern string) Expr {
 	lo, _ := t.Search(prefix)
 	hi, _ := t.Search(prefix + "\xff")
 	shown := func(n int64) Expr { return &Const{Value: column.IntValue(n), Shown: "'" + t.Text(n) + "'"} }
-	return And(operator(">=", t.n, shown(lo)), operator("<", t.n, shown(hi)))
+	return And(Operator(">=", t.n, shown(lo)), Operator("<", t.n, shown(hi)))
 }
 
 // boundsOfScaled returns the bounds of a call over the rows of n, if it returns numbers of times.

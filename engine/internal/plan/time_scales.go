@@ -53,7 +53,7 @@ func useScales(n Node) (Node, []Expr) {
 	case *Join:
 		return n.useScales()
 	}
-	return mapInputs(n, UseScales), nil
+	return MapInputs(n, UseScales), nil
 }
 
 // overScales returns n over what useScales makes of its only input.
@@ -70,12 +70,12 @@ func over(n Node, columns []Expr) Node {
 		} else if columns == nil {
 			return Simplify(e)
 		}
-		return Simplify(rewrite(e, func(e Expr) Expr {
+		return Simplify(Rewrite(e, func(e Expr) Expr {
 			old, ok := e.(*Column)
 			if !ok {
 				return e
 			}
-			return rewrite(columns[old.Index], func(e Expr) Expr { // it keeps its name, for EXPLAIN
+			return Rewrite(columns[old.Index], func(e Expr) Expr { // it keeps its name, for EXPLAIN
 				if c, ok := e.(*Column); ok {
 					return &Column{Index: c.Index, Name: old.Name, T: c.T}
 				}
@@ -196,11 +196,6 @@ func (n *Union) useScales() (Node, []Expr) {
 	return u, columns
 }
 
-func isNull(e Expr) bool {
-	c, ok := e.(*Const)
-	return ok && !c.Value.Valid
-}
-
 func (n *Join) useScales() (Node, []Expr) {
 	left, l := withListTexts(useScales(n.Left))
 	right, r := withListTexts(useScales(n.Right))
@@ -213,7 +208,7 @@ func (n *Join) useScales() (Node, []Expr) {
 	if r == nil {
 		r = ColumnsOf(right)
 	}
-	l, width := slices.Clip(l), widthOf(left)
+	l, width := slices.Clip(l), WidthOf(left)
 	both := l
 	for _, e := range r {
 		both = append(both, shift(e, width))
@@ -274,8 +269,8 @@ func (n *Aggregate) useScales() (Node, []Expr) {
 
 // inOrder returns the numbers of e if they have its order, and else e.
 func inOrder(e Expr) Expr {
-	if args := callOf(function.AppendSortKey, e); args != nil {
-		return mustCall(function.AppendSortKey, inOrder(args[0]), inOrder(args[1]), args[2])
+	if args := CallOf(function.AppendSortKey, e); args != nil {
+		return MustCall(function.AppendSortKey, inOrder(args[0]), inOrder(args[1]), args[2])
 	}
 	if t, ok := scaledOf(e); ok && t.Ordered() {
 		return t.n
@@ -286,7 +281,7 @@ func inOrder(e Expr) Expr {
 // packed returns one number for each value of e, and the inverse mapping. The numbers have the
 // order of the values if ordered is set. It returns nil if there are none.
 func packed(e Expr, ordered bool) (number Expr, back func(Expr) Expr) {
-	sortable := callOf(function.Sortable, e)
+	sortable := CallOf(function.Sortable, e)
 	check := function.NoCheck
 	if sortable != nil {
 		e, check = sortable[0], e.(*Call).Check
@@ -301,7 +296,7 @@ func packed(e Expr, ordered bool) (number Expr, back func(Expr) Expr) {
 	}
 	return number, func(x Expr) Expr {
 		if sortable != nil {
-			return mustCall(function.Sortable, t.unpack(x).text(), sortable[1])
+			return MustCall(function.Sortable, t.unpack(x).text(), sortable[1])
 		}
 		return t.unpack(x).text()
 	}
@@ -314,7 +309,7 @@ func (t scaled) pack() Expr {
 	} else if t.Last()-t.First() >= math.MaxInt64>>t.CodeBits() {
 		return nil
 	}
-	return implicit("+", implicit("*", implicit("-", t.n, integer(t.First())), integer(1<<t.CodeBits())), t.code)
+	return implicit("+", implicit("*", implicit("-", t.n, IntConst(t.First())), IntConst(1<<t.CodeBits())), t.code)
 }
 
 // unpack is the inverse of pack, for the scale of t.
@@ -322,13 +317,13 @@ func (t scaled) unpack(x Expr) scaled {
 	if t.code == nil {
 		return scaled{Scale: t.Scale, n: x}
 	}
-	n := implicit("+", implicit(">>", x, integer(t.CodeBits())), integer(t.First()))
-	return scaled{Scale: t.Scale, n: n, code: operator("&", x, integer(1<<t.CodeBits()-1))}
+	n := implicit("+", implicit(">>", x, IntConst(t.CodeBits())), IntConst(t.First()))
+	return scaled{Scale: t.Scale, n: n, code: Operator("&", x, IntConst(1<<t.CodeBits()-1))}
 }
 
 // implicit is operator for a step that plans and warnings do not show.
 func implicit(name string, x, y Expr) Expr {
-	c := operator(name, x, y).(*Call)
+	c := Operator(name, x, y).(*Call)
 	c.Implicit = true
 	return c
 }

@@ -69,8 +69,8 @@ func (r *listRewriter) columnsOf(n Node) scaleFinder {
 			}
 			return r.scales(s.Table, s.Cols[c.Index], path)
 		}
-		if f := unnestOf(n); f != nil && c.Index >= widthOf(f.Input) {
-			p := f.Parts[c.Index-widthOf(f.Input)]
+		if f := unnestOf(n); f != nil && c.Index >= WidthOf(f.Input) {
+			p := f.Parts[c.Index-WidthOf(f.Input)]
 			if list, steps := f.placeOfPart(p); list != nil && p.Type.IsNested() {
 				return r.columnsOf(f.Input).within(list, slices.Concat(eachElement, steps, path))
 			}
@@ -102,7 +102,7 @@ func numbersIn(f *function.Func, x Expr, path jsontext.Path, s *times.Scale) (Ex
 	if s == nil || t.listable() == nil {
 		return nil, t
 	}
-	return mustCall(f, x, text(s.Encode()), text(path.String())), t
+	return MustCall(f, x, TextConst(s.Encode()), TextConst(path.String())), t
 }
 
 // listOf returns the times at a path in the elements of a list. ok is false if they have no scale.
@@ -133,7 +133,7 @@ func (r *listRewriter) unnest(n *FlatMap) *FlatMap {
 // expr rewrites the paths and lambdas in e.
 func (r *listRewriter) expr(e Expr, find scaleFinder) Expr {
 	changed := false
-	e = rewrite(e, func(e Expr) Expr {
+	e = Rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Call); ok {
 			if x := r.call(c, find); x != nil {
 				changed = true

@@ -53,10 +53,10 @@ func addedAmounts(a Agg) Expr {
 		return nil
 	}
 	x := a.Args[0]
-	if args := callOf(function.AsDecimal, x); args != nil {
+	if args := CallOf(function.AsDecimal, x); args != nil {
 		x = args[0]
 	}
-	if args := callOf(function.AmountOf, x); args != nil && a.T == column.Float {
+	if args := CallOf(function.AmountOf, x); args != nil && a.T == column.Float {
 		return args[0]
 	}
 	return nil
@@ -68,7 +68,7 @@ func withOneUnit(g *Aggregate, sum, amounts Expr) Expr {
 	args := []Expr{sum}
 	for _, f := range []*aggregate.Func{aggregate.Min, aggregate.Max} {
 		args = append(args, &Column{Index: len(g.Names), Name: amounts.String(), T: column.String})
-		g.Aggs = append(g.Aggs, Agg{Func: f, Args: []Expr{mustCall(function.UnitOf, amounts)}, T: column.String})
+		g.Aggs = append(g.Aggs, Agg{Func: f, Args: []Expr{MustCall(function.UnitOf, amounts)}, T: column.String})
 		g.Names = append(g.Names, amounts.String())
 	}
 	return TypedCall(function.OneUnit, TypeOf(sum), args...)

@@ -143,7 +143,7 @@ func digitsFor(x Expr, t sqltype.Type) Expr {
 	if isConst(x) {
 		return DigitsOf(x)
 	}
-	return mustCall(function.WideDigits, x, integer(0), integer(int64(t.Scale)))
+	return MustCall(function.WideDigits, x, IntConst(0), IntConst(int64(t.Scale)))
 }
 
 // assignDigits is Assign for a column that stores digits. It takes what the type that is seen

@@ -28,7 +28,7 @@ func AddChecks(n Node) Node {
 		} else if ins := n.Inputs(); len(ins) == 1 {
 			in = ins[0]
 		}
-		n = MapExprs(n, func(e Expr) Expr { return rewrite(e, func(e Expr) Expr { return checkComparison(in, e) }) })
+		n = MapExprs(n, func(e Expr) Expr { return Rewrite(e, func(e Expr) Expr { return checkComparison(in, e) }) })
 		switch n := n.(type) {
 		case *Sort:
 			if keys := checkKeys(in, n.Keys); !slices.Equal(keys, n.Keys) {
@@ -55,7 +55,7 @@ func (n *Aggregate) addChecks() Node {
 	c.Aggs = slices.Clone(n.Aggs)
 	for i, g := range n.Aggs {
 		if g.Func == aggregate.Min && slices.ContainsFunc(n.Keys, func(k Expr) bool {
-			return equalAll(callOf(function.Key, k), callOf(function.Sortable, g.Args[0])) && callOf(function.Key, k) != nil
+			return equalAll(CallOf(function.Key, k), CallOf(function.Sortable, g.Args[0])) && CallOf(function.Key, k) != nil
 		}) {
 			continue // it only chooses the spelling of a group
 		}
@@ -96,7 +96,7 @@ func checkComparison(in Node, e Expr) Expr {
 		switch {
 		case IsLet(e):
 			c := *e
-			c.Body = rewrite(e.Body, func(e Expr) Expr { return checkComparison(nil, e) })
+			c.Body = Rewrite(e.Body, func(e Expr) Expr { return checkComparison(nil, e) })
 			return &c
 		case e.Func.IsUser() || len(e.Args) == 0 || e.Args[0].Type() != column.String:
 		case e.Func.Orders:
@@ -117,7 +117,7 @@ func checkComparison(in Node, e Expr) Expr {
 func isTime(v column.Value) bool { return function.IsTime(v.Str) }
 
 func checkEquality(e Expr) Expr {
-	if args := callOf(function.Key, e); args != nil && sqltype.OfArg(constAt(e.(*Call), 1)).Of.IsTime() {
+	if args := CallOf(function.Key, e); args != nil && sqltype.OfArg(constAt(e.(*Call), 1)).Of.IsTime() {
 		return withCheck(e.(*Call), function.CheckEquality)
 	}
 	return e
@@ -143,7 +143,7 @@ func checkOrder(in Node, e Expr) Expr {
 // stringCheck returns the check for a plain string, by where it comes from.
 func stringCheck(n Node, e Expr) function.Check {
 	c, ok := e.(*Column)
-	if !ok || n == nil || c.Index >= widthOf(n) {
+	if !ok || n == nil || c.Index >= WidthOf(n) {
 		return function.NoCheck
 	}
 	switch n := n.(type) {
@@ -198,7 +198,7 @@ func withCheck(c *Call, check function.Check) Expr {
 // scale, e has its numbers.
 func checked(e Expr, check function.Check, scale *times.Scale) Expr {
 	coalesce, _ := function.Lookup("COALESCE")
-	c := mustCall(coalesce, e).(*Call)
+	c := MustCall(coalesce, e).(*Call)
 	c.Check, c.Scale = check, scale
 	return c
 }

@@ -106,7 +106,7 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 		return nil, err
 	}
 	if kinds != nil {
-		x = mustCall(function.Original, x)
+		x = MustCall(function.Original, x)
 	}
 	return WithKind(x, kind.InDomainOf(domain)), nil
 }
@@ -335,7 +335,7 @@ func Grouped(a *Aggregate) Node {
 	g := &Aggregate{Input: a.Input, Keys: slices.Clone(a.Keys), Aggs: slices.Clone(a.Aggs), Names: slices.Clone(a.Names)}
 	p := &Project{Input: g, Exprs: ColumnsOf(a), Names: a.Names}
 	written := func(col, from int) {
-		p.Exprs[col] = WithKind(mustCall(function.Original, &Column{Index: from, Name: a.Names[col], T: column.String}), kindOf(p.Exprs[col]))
+		p.Exprs[col] = WithKind(MustCall(function.Original, &Column{Index: from, Name: a.Names[col], T: column.String}), kindOf(p.Exprs[col]))
 	}
 	for i, agg := range a.Aggs {
 		var sortable bool
@@ -393,39 +393,13 @@ func DistinctRows(n Node) Node {
 
 func wrap(f *function.Func, e Expr, k sqltype.Kind) Expr {
 	k.Local = false // no key depends on it
-	return mustCall(f, e, &Const{Value: k.Arg()})
+	return MustCall(f, e, &Const{Value: k.Arg()})
 }
-
-// mustCall returns a call whose arguments are known to fit.
-func mustCall(f *function.Func, args ...Expr) Expr {
-	x, err := NewCallOf(f, args...)
-	if err != nil {
-		panic(err)
-	}
-	return x
-}
-
-// operator is mustCall for the operator with a name.
-func operator(name string, x, y Expr) Expr {
-	f, _ := function.Lookup(name)
-	return mustCall(f, x, y)
-}
-
-// callOf returns the arguments of e if it is a call of f, and else nil.
-func callOf(f *function.Func, e Expr) []Expr {
-	if c, ok := e.(*Call); ok && c.Func == f {
-		return c.Args
-	}
-	return nil
-}
-
-func integer(n int64) Expr { return &Const{Value: column.IntValue(n)} }
-func text(s string) Expr   { return &Const{Value: column.StringValue(s)} }
 
 // NestedIn returns the list, struct or map to which e applies function.Key or function.Sortable,
 // and its kind. It returns nil if e is anything else.
 func NestedIn(f *function.Func, e Expr) (Expr, sqltype.Kind) {
-	if args := callOf(f, e); args != nil {
+	if args := CallOf(f, e); args != nil {
 		if k := sqltype.OfArg(constAt(e.(*Call), 1)); k.IsNested() {
 			return args[0], k
 		}

@@ -47,7 +47,7 @@ func isSurelyTime(e Expr) bool {
 func AsDate(e Expr) Expr {
 	date, _ := function.Lookup("DATE")
 	if mayBeDate(e) {
-		return WithKind(mustCall(date, Convert(e, column.String)), sqltype.Date)
+		return WithKind(MustCall(date, Convert(e, column.String)), sqltype.Date)
 	}
 	return e
 }
@@ -59,7 +59,7 @@ func applyToTimes(f *function.Func, args []Expr) (Expr, error) {
 	}
 	local := slices.ContainsFunc(args, func(e Expr) bool { return KindOf(e).Local })
 	if args = InISO(args); f == function.InZone && len(args) == 2 && local {
-		return ApplyNamed("CONVERT_TZ", args[1], args[0], text("UTC"))
+		return ApplyNamed("CONVERT_TZ", args[1], args[0], TextConst("UTC"))
 	}
 	x, err := NewCallOf(f, asNumbers(f, args)...)
 	for i := 0; err != nil && i < len(f.Overloads) && (f.Class == "date" || f.Name == "-" && CommonKind(args...).Of.IsTime()); i++ {
@@ -105,14 +105,14 @@ func startInZone(f *function.Func, width, x, zone Expr) (_ Expr, err error) {
 		}
 		return r
 	}
-	start := apply(f.Name, width, apply("CONVERT_TZ", x, text("UTC"), zone))
+	start := apply(f.Name, width, apply("CONVERT_TZ", x, TextConst("UTC"), zone))
 	if _, constant := width.(*Const); err != nil || KindOf(start).Of == column.Date || !constant {
-		start = apply("CONVERT_TZ", start, zone, text("UTC"))
+		start = apply("CONVERT_TZ", start, zone, TextConst("UTC"))
 		return start, err
 	}
 	if f.Time.Truncates == function.ByUnit {
-		width = text("1 " + width.(*Const).Value.Str)
+		width = TextConst("1 " + width.(*Const).Value.Str)
 	}
-	start = apply("TIME_BUCKET", width, x, apply("CONVERT_TZ", text("2000-01-03"), zone, text("UTC")))
+	start = apply("TIME_BUCKET", width, x, apply("CONVERT_TZ", TextConst("2000-01-03"), zone, TextConst("UTC")))
 	return start, err
 }

@@ -24,7 +24,7 @@ func ToDecimal(x Expr, t sqltype.Type) Expr {
 	case t.AnyScale:
 		return &Cast{X: Convert(x, column.Float), To: column.Float, Kind: t.Kind}
 	}
-	args := []Expr{Convert(x, column.Float), integer(int64(t.Scale))}
+	args := []Expr{Convert(x, column.Float), IntConst(int64(t.Scale))}
 	if x.Type() == column.String {
 		args = append(args, x)
 	}
@@ -131,7 +131,7 @@ func commonDecimal(es []Expr, types []sqltype.Type) (common sqltype.Type, ok boo
 	common = sqltype.Decimal(0, 0)
 	for i, e := range es {
 		t := sqltype.Type{Storage: e.Type()}
-		if args := callOf(function.SameID, e); args != nil {
+		if args := CallOf(function.SameID, e); args != nil {
 			e = args[1]
 		}
 		if c, ok := e.(*Cast); ok && c.X.Type() < column.Float && c.To == column.Float {
@@ -237,7 +237,7 @@ func fixedScale(f *function.Func, plain Expr, first, t sqltype.Type) Expr {
 	case "+", "-":
 		return WithKind(plain, decimalType(whole+1, scale).Kind)
 	case "DIV":
-		return mustCall(f, WithKind(xs[0], t.Kind), WithKind(xs[1], t.Kind))
+		return MustCall(f, WithKind(xs[0], t.Kind), WithKind(xs[1], t.Kind))
 	case "NEG", "ABS":
 		return WithKind(plain, first.Kind)
 	case "ROUND", "TRUNCATE", "FLOOR", "CEIL":
@@ -350,9 +350,9 @@ func ExactArgument(f *aggregate.Func, x Expr) Expr {
 func mean(sum, count Expr) Expr {
 	if k := kindOf(sum); k.Of == column.Decimal && k.Scale > 0 {
 		one := &Const{Value: LiteralValue(decimal.OfInt(1).Shift(int(k.Scale)))}
-		sum, count = applyDecimal(lookup("*"), []Expr{sum, one}), operator("*", count, one)
+		sum, count = applyDecimal(lookup("*"), []Expr{sum, one}), Operator("*", count, one)
 	}
-	return operator("/", sum, count)
+	return Operator("/", sum, count)
 }
 
 // HugeInt is the type HUGEINT: an INT whose arithmetic has 38 digits.
@@ -409,9 +409,9 @@ func applyToNumbers(f *function.Func, args []Expr) (Expr, error) {
 // DigitsOf returns all digits of a number, without an exponent or zeros at the end of a fraction.
 func DigitsOf(x Expr) Expr {
 	if c, ok := x.(*Const); ok && c.Value.Valid {
-		return text(function.NumberOf(c.Value).String())
+		return TextConst(function.NumberOf(c.Value).String())
 	}
-	return mustCall(function.WideText, x, integer(0), integer(function.AllDigits))
+	return MustCall(function.WideText, x, IntConst(0), IntConst(function.AllDigits))
 }
 
 // Spelled is DigitsOf with zeros up to the display scale of x.
@@ -423,18 +423,18 @@ func Spelled(x Expr) Expr {
 	case k.Of != column.Decimal || VariesPerRow(x):
 		return DigitsOf(x)
 	case constant && c.Value.Valid:
-		return text(string(decimal.AppendPadded(nil, function.NumberOf(c.Value).String(), int(k.Scale))))
+		return TextConst(string(decimal.AppendPadded(nil, function.NumberOf(c.Value).String(), int(k.Scale))))
 	case !k.AnyScale:
-		return mustCall(function.WidePad, DigitsOf(x), integer(int64(k.Scale)))
+		return MustCall(function.WidePad, DigitsOf(x), IntConst(int64(k.Scale)))
 	case isSubquery:
 		spelled := *q
 		spelled.Plan = &Project{Input: q.Plan, Exprs: []Expr{Spelled(ColumnsOf(q.Plan)[0])}, Names: NamesOf(q.Plan)[:1]}
 		spelled.T = column.String
 		return &spelled
-	case hasSubquery(x):
+	case HasSubquery(x):
 		return DigitsOf(x)
 	}
-	return mustCall(function.WidePad, DigitsOf(x), mustCall(function.DisplayScale, x))
+	return MustCall(function.WidePad, DigitsOf(x), MustCall(function.DisplayScale, x))
 }
 
 // UsesWideDecimals reports whether n calculates with wide numbers.

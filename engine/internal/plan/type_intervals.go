@@ -38,18 +38,18 @@ func applyToLengths(f *function.Func, args []Expr) Expr {
 	case name == "*" && isInterval(x):
 		return multiple(x, y)
 	case name == "/" && isInterval(x) && y.Type() == column.String && operandKind(y, x) == column.Interval:
-		return operator("/", LengthOf(x), LengthOf(y))
+		return Operator("/", LengthOf(x), LengthOf(y))
 	case name == "/" && isInterval(x) && !KindOf(x).Days && AsNumber(y).Type() != column.String:
-		return multiple(x, operator("/", integer(1), AsNumber(y)))
+		return multiple(x, Operator("/", IntConst(1), AsNumber(y)))
 	case x.Type() != column.String:
 	case f.Time.Truncates == function.ByUnit && isInterval(y):
 		return TypedCall(function.TruncateInterval, sqltype.Interval.Type(), x, y)
 	case KindOf(y).Of == column.Time && f.Time.Truncates != function.NoPeriod:
 		width := LengthOf(x)
 		if c, ok := x.(*Const); ok && f.Time.Truncates == function.ByUnit {
-			width = integer(int64(function.FixedUnit(c.Value.Str) / times.Micro))
+			width = IntConst(int64(function.FixedUnit(c.Value.Str) / times.Micro))
 		}
-		return Clock(operator("*", operator("DIV", LengthOf(y), width), width))
+		return Clock(Operator("*", Operator("DIV", LengthOf(y), width), width))
 	}
 	return nil
 }
@@ -67,7 +67,9 @@ func isMySQLTime(e Expr) bool {
 }
 
 // IntervalPart returns a part of an interval or a time of day, as function.IntervalPart names it.
-func IntervalPart(e Expr, name string) Expr { return mustCall(function.IntervalPart, e, text(name)) }
+func IntervalPart(e Expr, name string) Expr {
+	return MustCall(function.IntervalPart, e, TextConst(name))
+}
 
 // LengthOf returns the microseconds of an interval or a time of day.
 func LengthOf(e Expr) Expr { return IntervalPart(e, function.LengthPart) }
@@ -85,19 +87,19 @@ func Clock(micros Expr) Expr {
 // IntervalOf returns the interval of n units. function.IsUnit must know their name.
 func IntervalOf(n Expr, unit string) Expr {
 	if u, ok := times.IntervalUnit(unit); ok {
-		return multiple(text(u.String()), Convert(n, column.Float))
+		return multiple(TextConst(u.String()), Convert(n, column.Float))
 	}
-	return TypedCall(function.ToInterval, sqltype.Interval.Type(), Convert(n, column.String), text(unit))
+	return TypedCall(function.ToInterval, sqltype.Interval.Type(), Convert(n, column.String), TextConst(unit))
 }
 
 // inDays returns microseconds as days.
-func inDays(micros Expr) Expr { return operator("/", micros, integer(times.DayMicros)) }
+func inDays(micros Expr) Expr { return Operator("/", micros, IntConst(times.DayMicros)) }
 
 // AsInterval returns a product or quotient of the days between two timestamps as an interval, and
 // any other e as it is.
 func AsInterval(e Expr) Expr {
 	if countsDays(e) {
-		return Duration(operator("*", e, integer(times.DayMicros)), true)
+		return Duration(Operator("*", e, IntConst(times.DayMicros)), true)
 	}
 	return e
 }
@@ -115,7 +117,7 @@ func multiple(e, by Expr) Expr {
 	}
 	by = Convert(by, column.Float)
 	if KindOf(e).Days {
-		return inDays(operator("*", LengthOf(e), by))
+		return inDays(Operator("*", LengthOf(e), by))
 	}
 	return TypedCall(function.ScaleInterval, sqltype.Interval.Type(), e, by)
 }
@@ -128,22 +130,22 @@ func ofLength(f *function.Func, x Expr) Expr {
 	switch name := f.Name; {
 	case !IsLength(x), isMySQLTime(x) && f.Class == "date" && f.Time.LengthUnit%1e6 == 0:
 	case f.Time.LengthUnit != 0:
-		return operator("DIV", LengthOf(x), integer(f.Time.LengthUnit))
+		return Operator("DIV", LengthOf(x), IntConst(f.Time.LengthUnit))
 	case name == "EPOCH_NS":
-		return operator("*", LengthOf(x), integer(1000))
+		return Operator("*", LengthOf(x), IntConst(1000))
 	case !isInterval(x):
 	case (name == "NEG" || name == "ABS") && KindOf(x).Days:
-		return Duration(mustCall(f, LengthOf(x)), true)
+		return Duration(MustCall(f, LengthOf(x)), true)
 	case name == "NEG":
-		return multiple(x, integer(-1))
+		return multiple(x, IntConst(-1))
 	case name == "ABS":
 		sign, _ := NewCall("SIGN", LengthOf(x))
 		return multiple(x, sign)
 	case name == "UNIX_TIMESTAMP":
 		if c, ok := x.(*Call); ok && c.Func.Name == "AGE" { // an INT, as for a date
-			return operator("DIV", IntervalPart(x, function.EpochPart), integer(1e6))
+			return Operator("DIV", IntervalPart(x, function.EpochPart), IntConst(1e6))
 		}
-		return operator("/", IntervalPart(x, function.EpochPart), integer(1e6))
+		return Operator("/", IntervalPart(x, function.EpochPart), IntConst(1e6))
 	case function.IsIntervalPart(name):
 		return IntervalPart(x, name)
 	}
@@ -177,7 +179,7 @@ func addLengths(minus bool, x, y Expr) Expr {
 		x, y, a, b = y, x, b, a
 	}
 	if a.IsTime() && y.Type() == column.Float { // what is left of (b - a) / 2
-		y, b = Duration(operator("*", y, integer(times.DayMicros)), true), column.Interval
+		y, b = Duration(Operator("*", y, IntConst(times.DayMicros)), true), column.Interval
 	}
 	for _, e := range []*Expr{&x, &y} {
 		if IsAlwaysNull(*e) && (a == column.Interval || b == column.Interval) {
@@ -190,17 +192,17 @@ func addLengths(minus bool, x, y Expr) Expr {
 		kind := KindOf(x).With(KindOf(y))
 		kind.Of = a
 		if minus {
-			y = TypedCall(function.ScaleInterval, sqltype.Interval.Type(), y, Convert(integer(-1), column.Float))
+			y = TypedCall(function.ScaleInterval, sqltype.Interval.Type(), y, Convert(IntConst(-1), column.Float))
 		}
 		return TypedCall(function.AddIntervals, kind.Type(), x, y)
 	case a == column.Time && b == column.Interval:
-		return Clock(operator(sign, LengthOf(x), IntervalPart(y, function.MicrosPart)))
+		return Clock(Operator(sign, LengthOf(x), IntervalPart(y, function.MicrosPart)))
 	case minus && min(a, b)%column.Time == 0 && max(a, b) == column.Time, minus && a == column.Interval && b == column.Time:
-		return Duration(operator("-", LengthOf(x), LengthOf(y)), false)
+		return Duration(Operator("-", LengthOf(x), LengthOf(y)), false)
 	case dateX && (b == column.Interval || b == column.Time):
 		return shifted(minus, x, y)
 	case minus && dateX && dateY && max(a, b) == column.Timestamp:
-		micros, _ := ApplyNamed("DATEDIFF", text("MICROSECOND"), y, x)
+		micros, _ := ApplyNamed("DATEDIFF", TextConst("MICROSECOND"), y, x)
 		return Duration(micros, true)
 	}
 	return nil
@@ -210,7 +212,7 @@ func addLengths(minus bool, x, y Expr) Expr {
 // beside a constant of whole days.
 func shifted(minus bool, x, by Expr) Expr {
 	add := func(n Expr, unit string) {
-		x, _ = ApplyNamed(map[bool]string{false: "DATE_ADD", true: "DATE_SUB"}[minus], x, n, text(unit))
+		x, _ = ApplyNamed(map[bool]string{false: "DATE_ADD", true: "DATE_SUB"}[minus], x, n, TextConst(unit))
 	}
 	if n, unit := inOneUnit(by); n != nil && KindOf(x).Of.IsTime() {
 		x, _ = ApplyNamed("TIMESTAMP", x)
@@ -219,15 +221,15 @@ func shifted(minus bool, x, by Expr) Expr {
 	}
 	months, fixed, unit := IntervalPart(by, function.MonthsPart), IntervalPart(by, function.FixedPart), "MICROSECOND"
 	if _, ok := scaledOf(by); ok || KindOf(by).Of == column.Time {
-		months = integer(0)
+		months = IntConst(0)
 	} else if c, ok := by.(*Const); ok {
 		if iv, ok := times.ParseInterval(c.Value.Str); ok && iv.Micros == 0 {
-			months, fixed, unit = integer(int64(iv.Months)), integer(int64(iv.Days)), "DAY"
+			months, fixed, unit = IntConst(int64(iv.Months)), IntConst(int64(iv.Days)), "DAY"
 		} else if ok && iv.Months == 0 {
-			months = integer(0)
+			months = IntConst(0)
 		}
 	}
-	if !Equal(months, integer(0)) {
+	if !Equal(months, IntConst(0)) {
 		add(months, "MONTH")
 	}
 	add(fixed, unit)
@@ -257,7 +259,7 @@ func inOneUnit(e Expr) (n Expr, unit string) {
 	default:
 		return nil, ""
 	}
-	return operator("*", factor, integer(count)), unit
+	return Operator("*", factor, IntConst(count)), unit
 }
 
 // checkIntervals returns an error if intervals are compared with what can be none.
@@ -290,7 +292,7 @@ func simplifyLength(c *Call) Expr {
 	case c.Func == function.Key && t.hasKeys(c.Args[1]), c.Func.Name == "TIME" && t.isTimeOfDay():
 		return WithKind(scaled{Scale: times.Clocks, n: t.n}.text(), c.Kind)
 	case c.Func.Name == "HOUR" && t.isTimeOfDay(): // also of 24:00
-		return operator("DIV", t.n, integer(3600e6))
+		return Operator("DIV", t.n, IntConst(3600e6))
 	case c.Func.ReadsClock() && t.isTimeOfDay() && function.IsIntervalPart(c.Func.Name):
 		return IntervalPart(t.n, c.Func.Name)
 	case c.Func != function.IntervalPart:

@@ -143,11 +143,11 @@ func Kinds(n Node) (kinds sqltype.Kinds) {
 	case *Window:
 		kinds = slices.Clone(Kinds(n.Input))
 		for i, c := range n.Calls {
-			kinds.Set(widthOf(n.Input)+i, c.Kind())
+			kinds.Set(WidthOf(n.Input)+i, c.Kind())
 		}
 	case *FlatMap:
 		kinds = slices.Clone(Kinds(n.Input))
-		width := widthOf(n.Input)
+		width := WidthOf(n.Input)
 		for i, p := range n.Parts {
 			kinds.Set(width+i, p.Type.Kind)
 		}
@@ -175,7 +175,7 @@ func Kinds(n Node) (kinds sqltype.Kinds) {
 	case *Join:
 		kinds = slices.Clip(Kinds(n.Left))
 		if right := Kinds(n.Right); right != nil && (n.Kind == Inner || n.Kind == Single) {
-			width := widthOf(n.Left)
+			width := WidthOf(n.Left)
 			for i, k := range right {
 				kinds.Set(width+i, k)
 			}
@@ -224,7 +224,7 @@ func TypedCall(f *function.Func, result sqltype.Type, args ...Expr) *Call {
 }
 
 // TypeArg returns t as an argument of a call. The kernel decodes it with function.WithType.
-func TypeArg(t sqltype.Type) Expr { return text(t.EncodeForParts()) }
+func TypeArg(t sqltype.Type) Expr { return TextConst(t.EncodeForParts()) }
 
 // KnownOf returns what is known of the STRING arguments of a function.
 func KnownOf(args []Expr) (known []function.Known) {

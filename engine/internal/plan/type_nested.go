@@ -34,7 +34,7 @@ func ToJSON(x Expr) Expr {
 	if t := TypeOf(x); t.IsNested() || t.Sub == sqltype.Blob {
 		return TypedCall(function.AsPart, sqltype.AnyJSON, x, TypeArg(t))
 	} else if t.Of == column.Decimal && t.AnyScale {
-		return WithKind(operator("COALESCE", Spelled(x), text("null")), sqltype.AnyJSON.Kind)
+		return WithKind(Operator("COALESCE", Spelled(x), TextConst("null")), sqltype.AnyJSON.Kind)
 	} else if isExtract(x) {
 		return ToJSON(AsJSON(x))
 	}
@@ -117,7 +117,7 @@ func literalString(c *Call) string {
 		t, _ := sqltype.DecodeType(constAt(c, 0).Str)
 		var members []string
 		for i, m := range t.Members() {
-			members = append(members, text(m.Name).String()+": "+c.Args[min(1+i, len(c.Args)-1)].String())
+			members = append(members, TextConst(m.Name).String()+": "+c.Args[min(1+i, len(c.Args)-1)].String())
 		}
 		return "{" + strings.Join(members, ", ") + "}"
 	}
@@ -244,7 +244,7 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 		if f.Name == "JSON_EXISTS" {
 			return &IsNull{X: part, Negate: true}, nil
 		}
-		x = mustCall(f, part, text("$"))
+		x = MustCall(f, part, TextConst("$"))
 	}
 	switch {
 	case f.Name == "TO_JSON":

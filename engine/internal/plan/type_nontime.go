@@ -14,7 +14,7 @@ func skipping(s *function.Skip, e Expr, isTime bool) Expr {
 	if _, constant := e.(*Const); constant || !isTime || onlyTimes(nil, e) {
 		return e
 	}
-	return withCheck(mustCall(s.Func, e).(*Call), s.Check)
+	return withCheck(MustCall(s.Func, e).(*Call), s.Check)
 }
 
 // dropSkips removes the calls from skipping that the statistics show to do nothing.
@@ -24,7 +24,7 @@ func dropSkips(n Node) Node {
 		in = n.Inputs()[0]
 	}
 	return MapExprs(n, func(e Expr) Expr {
-		return rewrite(e, func(e Expr) Expr {
+		return Rewrite(e, func(e Expr) Expr {
 			if c, ok := e.(*Call); ok && function.SkipOf(c.Func) != nil && onlyTimes(in, c.Args[0]) {
 				return c.Args[0]
 			}
@@ -39,7 +39,7 @@ func onlyTimes(n Node, e Expr) bool {
 	case *Call:
 		return e.Func.TakesTimes() && e.Func != function.TimeText && e.Kind.Of.IsTime()
 	case *Column:
-		if n == nil || e.Index >= widthOf(n) {
+		if n == nil || e.Index >= WidthOf(n) {
 			return false
 		}
 		if scan, ok := n.(*Scan); ok {

@@ -46,7 +46,7 @@ func applyToSubtypes(f *function.Func, args []Expr) Expr {
 	switch {
 	case f.IsUser():
 	case f.Name == "LENGTH" && len(args) == 1 && SubtypeOf(args[0]) == sqltype.Blob:
-		return mustCall(function.BuiltIn("OCTET_LENGTH"), args[0])
+		return MustCall(function.BuiltIn("OCTET_LENGTH"), args[0])
 	case !f.IsComparison() || len(args) != 2:
 	case SubtypeOf(args[0]) == sqltype.Float32:
 		return compareFloat32(f.Name, args[0], args[1])
@@ -66,7 +66,7 @@ func compareFloat32(op string, x, y Expr) Expr {
 	}
 	rounded := nearestFloat32(exact)
 	// The constants are always new ones, because a cached plan would be wrong for other values.
-	with := func(op string, c float64) Expr { return operator(op, x, &Const{Value: column.FloatValue(c)}) }
+	with := func(op string, c float64) Expr { return Operator(op, x, &Const{Value: column.FloatValue(c)}) }
 	either := &In{X: x, List: []column.Value{column.FloatValue(min(exact, rounded)), column.FloatValue(max(exact, rounded))}}
 	switch {
 	case exact == rounded:
@@ -148,7 +148,7 @@ func storedUUID(x Expr) Expr {
 		return TypedCall(function.StoredUUID, sqltype.UUID.Type(), x)
 	}
 	if usual, _ := sqltype.UsualUUID(c.Value.Str); usual != c.Value.Str {
-		return text(usual)
+		return TextConst(usual)
 	}
 	return x
 }

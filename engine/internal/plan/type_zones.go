@@ -33,24 +33,24 @@ func convertZone(e Expr, from, to string, k sqltype.Kind) Expr {
 	if from == to {
 		return TypedCall(function.BuiltIn("TIMESTAMP"), k.Type(), e)
 	}
-	return TypedCall(function.BuiltIn("CONVERT_TZ"), k.Type(), e, text(from), text(to))
+	return TypedCall(function.BuiltIn("CONVERT_TZ"), k.Type(), e, TextConst(from), TextConst(to))
 }
 
 // MovedInZone returns the instant e moved by an interval, forward for the direction 1 and back for
 // -1. Months and days keep the local time in a zone.
 func MovedInZone(e, interval Expr, direction int, zone string) Expr {
-	part := func(name string) Expr { return operator("*", IntervalPart(interval, name), integer(int64(direction))) }
+	part := func(name string) Expr { return Operator("*", IntervalPart(interval, name), IntConst(int64(direction))) }
 	t := sqltype.Instant.Type()
 	e = InISO([]Expr{e})[0]
-	e = TypedCall(function.MoveInZone, t, e, part(function.MonthsPart), part(function.DaysPart), text(zone))
-	return TypedCall(function.BuiltIn("DATE_ADD"), t, e, part(function.MicrosPart), text("MICROSECOND"))
+	e = TypedCall(function.MoveInZone, t, e, part(function.MonthsPart), part(function.DaysPart), TextConst(zone))
+	return TypedCall(function.BuiltIn("DATE_ADD"), t, e, part(function.MicrosPart), TextConst("MICROSECOND"))
 }
 
 // MovedBy returns the timestamp e moved by the time between two others, with the kind k. It stays
 // where it is if these are not finite.
 func MovedBy(e, from, to Expr, k sqltype.Kind) Expr {
-	all, unit := InISO([]Expr{e, from, to}), text("MICROSECOND")
-	by := mustCall(function.Coalesce, silent(mustCall(function.BuiltIn("DATEDIFF"), unit, all[1], all[2])), integer(0))
+	all, unit := InISO([]Expr{e, from, to}), TextConst("MICROSECOND")
+	by := MustCall(function.Coalesce, silent(MustCall(function.BuiltIn("DATEDIFF"), unit, all[1], all[2])), IntConst(0))
 	return TypedCall(function.BuiltIn("DATE_ADD"), k.Type(), all[0], by, unit)
 }
 
@@ -58,10 +58,10 @@ func MovedBy(e, from, to Expr, k sqltype.Kind) Expr {
 // calendar of a zone, and the time that passes after them.
 func DifferenceInZone(from, to Expr, zone string) Expr {
 	ends, between := InISO([]Expr{from, to}), function.BuiltIn("TIMESTAMPDIFF")
-	days := mustCall(between, text("DAY"), LocalTime(from, zone), LocalTime(to, zone))
-	after := mustCall(function.MoveInZone, ends[0], integer(0), days, text(zone))
-	rest := mustCall(between, text("MICROSECOND"), after, ends[1])
-	return Duration(operator("+", operator("*", days, integer(times.DayMicros)), rest), true)
+	days := MustCall(between, TextConst("DAY"), LocalTime(from, zone), LocalTime(to, zone))
+	after := MustCall(function.MoveInZone, ends[0], IntConst(0), days, TextConst(zone))
+	rest := MustCall(between, TextConst("MICROSECOND"), after, ends[1])
+	return Duration(Operator("+", Operator("*", days, IntConst(times.DayMicros)), rest), true)
 }
 
 // WriteTimes returns a call of function.WriteTimes. It has the type of e.
@@ -75,7 +75,7 @@ func ReadTimes(e Expr, to sqltype.Type, zone string, style function.TimeStyle) E
 }
 
 func timeTexts(f *function.Func, e Expr, t sqltype.Type, zone string, style function.TimeStyle) Expr {
-	return TypedCall(f, TypeOf(e), e, text(t.EncodeFull()), text(zone), integer(int64(style)))
+	return TypedCall(f, TypeOf(e), e, TextConst(t.EncodeFull()), TextConst(zone), IntConst(int64(style)))
 }
 
 // simplifyTimeTexts returns a call of function.WriteTimes or ReadTimes without that function, if

@@ -40,7 +40,7 @@ func (k UniqueKey) notNull() (cond Expr) {
 func (k UniqueKey) Repeated(n Node) Node {
 	a := &Aggregate{Input: &Filter{Input: n, Cond: k.notNull()}, Keys: k.Exprs, Aggs: []Agg{{Func: aggregate.Count, T: column.Int}}, Names: append(slices.Clone(k.Names), "rows")}
 	count := &Column{Index: len(k.Exprs), Name: "rows", T: column.Int}
-	p := &Project{Input: &Filter{Input: a, Cond: operator(">", count, integer(1))}, Names: k.Names}
+	p := &Project{Input: &Filter{Input: a, Cond: Operator(">", count, IntConst(1))}, Names: k.Names}
 	for i, c := range k.Columns {
 		if c != k.Exprs[i] { // show it as it was written
 			a.Aggs = append(a.Aggs, Agg{Func: aggregate.AnyValue, Args: []Expr{c}, T: c.Type()})
@@ -57,17 +57,17 @@ func (k UniqueKey) OneEach(n Node, last bool) Node {
 	if MaxRows(n) < 2 {
 		return n
 	}
-	w, kept := &Window{Input: n, Partition: k.Exprs}, integer(1)
+	w, kept := &Window{Input: n, Partition: k.Exprs}, IntConst(1)
 	if last {
 		kept = w.addCount(aggregate.Count)
 	}
-	return &Filter{Input: w, Cond: Or(operator("=", w.addCount(aggregate.RowNumber), kept), &Not{X: k.notNull()})}
+	return &Filter{Input: w, Cond: Or(Operator("=", w.addCount(aggregate.RowNumber), kept), &Not{X: k.notNull()})}
 }
 
 // Shared returns n with a further column, and the condition that another row has the same key.
 func (k UniqueKey) Shared(n Node) (Node, Expr) {
 	w := &Window{Input: n, Partition: k.Exprs}
-	return w, And(operator(">", w.addCount(aggregate.Count), integer(1)), k.notNull())
+	return w, And(Operator(">", w.addCount(aggregate.Count), IntConst(1)), k.notNull())
 }
 
 // addCount is Add for COUNT(*) or ROW_NUMBER().
@@ -79,7 +79,7 @@ func (n *Window) addCount(f *aggregate.Func) Expr {
 func (k UniqueKey) Join(kind JoinKind, left, right Node) *Join {
 	j := &Join{Kind: kind, Left: left, Right: right}
 	for _, x := range k.Exprs {
-		j.On = And(j.On, operator("=", x, shift(x, widthOf(left))))
+		j.On = And(j.On, Operator("=", x, shift(x, WidthOf(left))))
 	}
 	return j
 }
@@ -89,7 +89,7 @@ func (k UniqueKey) Overlapping(old, added *Scan) *Scan {
 	s, conds := *old, []Expr{old.Filter}
 	for i, c := range k.Columns {
 		if b := BoundsOf(added, c); c == k.Exprs[i] && b.Min.Valid && b.Max.Valid {
-			conds = append(conds, operator(">=", c, &Const{Value: b.Min}), operator("<=", c, &Const{Value: b.Max}))
+			conds = append(conds, Operator(">=", c, &Const{Value: b.Min}), Operator("<=", c, &Const{Value: b.Max}))
 		}
 	}
 	s.Filter = And(conds...)
@@ -116,7 +116,7 @@ func (n *Join) Narrowed() *Join {
 			values := &Subquery{Kind: InRows, X: k.Left, Plan: list, T: column.Bool}
 			cond := Expr(values)
 			if MaxRows(small) == 1 { // = is faster
-				cond = operator("=", k.Left, &Subquery{Plan: list, T: k.Left.Type()})
+				cond = Operator("=", k.Left, &Subquery{Plan: list, T: k.Left.Type()})
 			}
 			*large = &Filter{Input: *large, Cond: cond}
 		}

@@ -136,7 +136,7 @@ func anyCall(n Node, f func(*Call) bool) bool {
 		c, ok := e.(*Call)
 		return ok && f(c)
 	}
-	return slices.ContainsFunc(Exprs(n), func(e Expr) bool { return anySubexpr(e, found) })
+	return slices.ContainsFunc(Exprs(n), func(e Expr) bool { return AnySubexpr(e, found) })
 }
 
 // anyAggregate reports whether f is true for an aggregate or a window function of n itself.
@@ -148,4 +148,42 @@ func anyAggregate(n Node, f func(Agg) bool) bool {
 		return slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return f(c.Agg) })
 	}
 	return false
+}
+
+// AnySubexpr reports whether is returns true for e or an expression below it.
+func AnySubexpr(e Expr, is func(Expr) bool) bool {
+	found := false
+	Walk(e, func(e Expr) bool {
+		found = found || is(e)
+		return !found
+	})
+	return found
+}
+
+// HasSubquery reports whether e contains a subquery.
+func HasSubquery(e Expr) bool {
+	return AnySubexpr(e, func(e Expr) bool { _, ok := e.(*Subquery); return ok })
+}
+
+// Rewrite is like Map for a function that cannot fail.
+func Rewrite(e Expr, f func(Expr) Expr) Expr {
+	r, _ := Map(e, func(e Expr) (Expr, error) { return f(e), nil })
+	return r
+}
+
+// MapInputs returns n with f applied to its inputs. It returns n itself if f changes none.
+func MapInputs(n Node, f func(Node) Node) Node {
+	old := n.Inputs()
+	if len(old) == 0 {
+		return n
+	}
+	ins, changed := make([]Node, len(old)), false
+	for i, in := range old {
+		ins[i] = f(in)
+		changed = changed || ins[i] != in
+	}
+	if !changed {
+		return n
+	}
+	return n.WithInputs(ins)
 }

@@ -100,7 +100,7 @@ func RangeLimit(key, moved Expr, distance column.Value, minus bool) Expr {
 	} else if minus {
 		sign, last.Float = ">=", -last.Float
 	}
-	fits := operator(sign, key, &Const{Value: last})
+	fits := Operator(sign, key, &Const{Value: last})
 	return &Case{Whens: []When{{Cond: fits, Then: moved}}, Else: &Const{Value: column.Null(last.Type)}, T: last.Type}
 }
 
@@ -120,7 +120,7 @@ func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 		i, n.Calls = len(n.Calls), append(n.Calls, c)
 	}
 	if sortable {
-		return WithKind(mustCall(function.Original, result(i)), kind)
+		return WithKind(MustCall(function.Original, result(i)), kind)
 	}
 	return result(i)
 }
@@ -128,7 +128,7 @@ func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 // Result returns the column with the result of call i.
 func (n *Window) Result(i int) Expr {
 	c := n.Calls[i]
-	return &Column{Index: widthOf(n.Input) + i, Name: c.Agg.String(), T: c.T, Kind: c.Kind()}
+	return &Column{Index: WidthOf(n.Input) + i, Name: c.Agg.String(), T: c.T, Kind: c.Kind()}
 }
 
 func (c WindowCall) equal(o WindowCall) bool {
@@ -239,8 +239,8 @@ func FirstRowsBy(in Node, partition []Expr, order []SortKey) Node {
 		}
 	}
 	if w.Order == nil {
-		return FirstRows(in, widthOf(in), partition)
+		return FirstRows(in, WidthOf(in), partition)
 	}
 	number := w.Add(WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame}, w.Result)
-	return &Filter{Input: w, Cond: operator("=", number, integer(1))}
+	return &Filter{Input: w, Cond: Operator("=", number, IntConst(1))}
 }

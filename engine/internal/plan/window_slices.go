@@ -38,7 +38,7 @@ var (
 // SliceWindow returns the sliced form of n, which must come from OverColumns. It returns nil if a
 // call needs its whole partition. Peers must be on one node, unless n has no Order.
 func SliceWindow(n *Window) *SlicedWindow {
-	s := &SlicedWindow{local: &Window{Input: n.Input, Partition: n.Partition, Order: n.Order, Ties: n.Ties}, width: widthOf(n.Input)}
+	s := &SlicedWindow{local: &Window{Input: n.Input, Partition: n.Partition, Order: n.Order, Ties: n.Ties}, width: WidthOf(n.Input)}
 	s.number = s.call(WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame})
 	s.count = s.call(counting(wholeFrame))
 	for _, c := range n.Calls {
@@ -88,8 +88,8 @@ func (s *SlicedWindow) resultOf(c WindowCall) func(carries []Expr) Expr {
 		c.Agg = Agg{Func: aggregate.Rank, T: column.Int}
 		rank, all := s.resultOf(c), s.resultOf(counting(wholeFrame))
 		return func(carries []Expr) Expr {
-			others := operator("GREATEST", operator("-", all(carries), integer(1)), integer(1))
-			return operator("/", operator("-", rank(carries), integer(1)), others)
+			others := Operator("GREATEST", Operator("-", all(carries), IntConst(1)), IntConst(1))
+			return Operator("/", Operator("-", rank(carries), IntConst(1)), others)
 		}
 	case aggregate.Avg:
 		c.Func, c.T = aggregate.Sum, c.Args[0].Type()
@@ -127,7 +127,7 @@ func quotient(x, y func([]Expr) Expr) func([]Expr) Expr {
 	if x == nil || y == nil {
 		return nil
 	}
-	return func(carries []Expr) Expr { return operator("/", x(carries), y(carries)) }
+	return func(carries []Expr) Expr { return Operator("/", x(carries), y(carries)) }
 }
 
 // carry adds a carry that combines x of some slices, and returns its index.
@@ -145,7 +145,7 @@ func (s *SlicedWindow) total(combine *aggregate.Func, c WindowCall) func([]Expr)
 		return s.running(combine, s.call(c), s.call(c))
 	case wholeFrame:
 		own, all := s.call(c), s.carry(combine, s.call(c), wholeFrame)
-		return func(carries []Expr) Expr { return operator("COALESCE", carries[all], own) }
+		return func(carries []Expr) Expr { return Operator("COALESCE", carries[all], own) }
 	}
 	return nil
 }
@@ -158,11 +158,11 @@ func (s *SlicedWindow) running(combine *aggregate.Func, x, own Expr) func([]Expr
 		c := &Case{Whens: []When{{&IsNull{X: before}, own}, {&IsNull{X: own}, before}}, Else: own, T: own.Type()}
 		switch combine {
 		case aggregate.Min:
-			c.Whens = append(c.Whens, When{operator("<", before, own), before})
+			c.Whens = append(c.Whens, When{Operator("<", before, own), before})
 		case aggregate.Max:
-			c.Whens = append(c.Whens, When{operator(">", before, own), before})
+			c.Whens = append(c.Whens, When{Operator(">", before, own), before})
 		default:
-			c.Else = operator("+", before, own)
+			c.Else = Operator("+", before, own)
 		}
 		return c
 	}
@@ -179,7 +179,7 @@ func (s *SlicedWindow) Local(rows, node Node, nodes int, splitters [][]column.Va
 	j := &Join{Left: s.local.WithInputs([]Node{rows}), Right: node}
 	cols := ColumnsOf(j)
 	last := len(cols) - 1
-	cols[last] = operator("+", operator("*", IndexAmong(s.local.Partition, splitters), integer(int64(nodes))), cols[last])
+	cols[last] = Operator("+", Operator("*", IndexAmong(s.local.Partition, splitters), IntConst(int64(nodes))), cols[last])
 	return &Project{Input: j, Exprs: cols, Names: NamesOf(j)}
 }
 
@@ -188,7 +188,7 @@ func IndexAmong(keys []Expr, rows [][]column.Value) Expr {
 	c := &Case{Else: &Const{Value: column.Null(column.Int)}, T: column.Int}
 	for i, row := range rows {
 		if i == 0 || !slices.Equal(row[:len(keys)], rows[i-1][:len(keys)]) {
-			c.Whens = append(c.Whens, When{HasValues(keys, row), integer(int64(i))})
+			c.Whens = append(c.Whens, When{HasValues(keys, row), IntConst(int64(i))})
 		}
 	}
 	if c.Whens == nil {
@@ -202,7 +202,7 @@ func HasValues(keys []Expr, row []column.Value) Expr {
 	all := boolean(true)
 	for i, k := range keys {
 		if row[i].Valid {
-			all = And(all, operator("=", k, &Const{Value: row[i]}))
+			all = And(all, Operator("=", k, &Const{Value: row[i]}))
 		} else {
 			all = And(all, &IsNull{X: k})
 		}
@@ -213,7 +213,7 @@ func HasValues(keys []Expr, row []column.Value) Expr {
 // isEdge returns the condition that a row of Local is among the first or the last of a slice.
 func (s *SlicedWindow) isEdge(rows int64) Expr {
 	return And(&IsNull{X: s.slice(), Negate: true},
-		Or(operator("<=", s.number, integer(rows)), operator("<", operator("-", s.count, s.number), integer(rows))))
+		Or(Operator("<=", s.number, IntConst(rows)), Operator("<", Operator("-", s.count, s.number), IntConst(rows))))
 }
 
 // Edges returns the rows of Local that all nodes need.
@@ -239,15 +239,15 @@ func (s *SlicedWindow) Recomputed(edges Node) Node {
 // Result returns a node's rows of the window n. It has the node's rows of Local and any share of
 // Recomputed, which may be nil, and the Edges of all nodes.
 func (s *SlicedWindow) Result(n *Window, local, recomputed, edges Node) Node {
-	rows, width := local, widthOf(local)
+	rows, width := local, WidthOf(local)
 	if recomputed != nil {
 		rows = &Union{Ins: []Node{&Filter{Input: local, Cond: &Not{X: s.isEdge(s.reach)}}, recomputed}}
 	}
 	var carries []Expr
 	if s.carries != nil {
-		last := &Filter{Input: edges, Cond: operator("=", s.number, s.count)}
+		last := &Filter{Input: edges, Cond: Operator("=", s.number, s.count)}
 		w := &Window{Input: last, Partition: s.local.Partition, Order: []SortKey{{Expr: s.slice()}}, Calls: s.carries}
-		rows = &Join{KeepLeft: true, Left: rows, Right: w, On: operator("=", s.slice(), shift(s.slice(), width))}
+		rows = &Join{KeepLeft: true, Left: rows, Right: w, On: Operator("=", s.slice(), shift(s.slice(), width))}
 		carries = ColumnsOf(rows)[2*width:]
 	}
 	p := &Project{Input: rows, Exprs: ColumnsOf(n.Input), Names: NamesOf(n)}

@@ -40,10 +40,10 @@ const (
 )
 
 func constWords(units decimal.Split, scale int) *words {
-	w := &words{low: integer(units.Low), scale: scale}
+	w := &words{low: IntConst(units.Low), scale: scale}
 	w.most = math.Abs(float64(float64(units.High)*0x1p64) + float64(units.Low))
 	if units.High != 0 {
-		w.high = integer(units.High)
+		w.high = IntConst(units.High)
 	}
 	return w
 }
@@ -95,14 +95,14 @@ func (w *words) forNulls() Expr { return cmp.Or(w.clamped, w.low) }
 
 func (w *words) highOrZero() Expr {
 	if w.high == nil {
-		return integer(0)
+		return IntConst(0)
 	}
 	return w.high
 }
 
 // as returns a call of function.WideOfUnits, or of one of function.OfWords.
 func (w *words) as(f *function.Func) Expr {
-	return mustCall(f, w.low, w.highOrZero(), integer(int64(w.scale)))
+	return MustCall(f, w.low, w.highOrZero(), IntConst(int64(w.scale)))
 }
 
 func (w *words) key() Expr { return w.as(function.OfWords[function.WideKey]) }
@@ -132,7 +132,7 @@ func oneOfWords(sources []*words, choose func([]Expr) Expr) *words {
 		}
 		high := w.high
 		if high == nil {
-			high = mustCall(function.MulAddLow, integer(0), w.low, integer(0)) // 0, with the NULLs
+			high = MustCall(function.MulAddLow, IntConst(0), w.low, IntConst(0)) // 0, with the NULLs
 		}
 		r.most, hasHigh = max(r.most, w.most), hasHigh || w.high != nil
 		lows, highs = append(lows, w.low), append(highs, high)
@@ -163,7 +163,7 @@ func (w *words) sortKeys() []Expr {
 	case w.clamped != nil:
 		return []Expr{w.clamped, w.high, w.low}
 	case w.ofSum:
-		return []Expr{mustCall(function.ClampWords, w.low, w.high), w.high, w.low}
+		return []Expr{MustCall(function.ClampWords, w.low, w.high), w.high, w.low}
 	}
 	return []Expr{w.high, w.low}
 }
@@ -218,8 +218,8 @@ func (w *words) mulAdd(b, m *words) *words {
 		return nil
 	}
 	r := &words{scale: w.scale, most: w.most + float64(b.most*m.most), ofSum: w.ofSum || b.ofSum}
-	r.low = mustCall(function.MulAddLow, w.low, b.low, m.low)
-	r.high = mustCall(function.MulAddHigh, w.low, w.highOrZero(), b.low, b.highOrZero(), m.low)
+	r.low = MustCall(function.MulAddLow, w.low, b.low, m.low)
+	r.high = MustCall(function.MulAddHigh, w.low, w.highOrZero(), b.low, b.highOrZero(), m.low)
 	if r.isTooLarge() {
 		return nil
 	}
@@ -236,9 +236,9 @@ func (w *words) orElse(n decimal.Number) *words {
 		return nil
 	}
 	r := *w
-	r.low, r.clamped, r.most = operator("COALESCE", w.low, c.low), nil, max(w.most, c.most)
+	r.low, r.clamped, r.most = Operator("COALESCE", w.low, c.low), nil, max(w.most, c.most)
 	if w.high != nil {
-		r.high = operator("COALESCE", w.high, c.highOrZero())
+		r.high = Operator("COALESCE", w.high, c.highOrZero())
 	}
 	return &r
 }
@@ -250,9 +250,9 @@ func (w *words) compared(op string, o *words) Expr {
 	case w == nil || o == nil:
 		return nil
 	case w.high == nil && o.high == nil:
-		return operator(op, w.low, o.low)
+		return Operator(op, w.low, o.low)
 	}
-	return operator(op, mustCall(function.CompareWords, w.low, w.highOrZero(), o.low, o.highOrZero()), integer(0))
+	return Operator(op, MustCall(function.CompareWords, w.low, w.highOrZero(), o.low, o.highOrZero()), IntConst(0))
 }
 
 // comparedWithNumber is compared for a constant. Leaves are compared one by one, so that their
@@ -271,8 +271,8 @@ func (w *words) comparedWithNumber(op string, n decimal.Number) Expr {
 	if w.ofSum || !isColumn(w.high) {
 		return w.compared(op, c)
 	}
-	low := operator(op, w.low, c.low)
-	high := func(op string) Expr { return operator(op, w.high, c.highOrZero()) }
+	low := Operator(op, w.low, c.low)
+	high := func(op string) Expr { return Operator(op, w.high, c.highOrZero()) }
 	switch op {
 	case "=":
 		return And(low, high(op))

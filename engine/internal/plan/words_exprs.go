@@ -88,7 +88,7 @@ func (in wordColumns) caseWords(c *Case, args []*words) *words {
 	}
 	var branches []*words
 	for i, when := range c.Whens {
-		if isUnrepeatable(when.Cond) || hasSubquery(when.Cond) {
+		if isUnrepeatable(when.Cond) || HasSubquery(when.Cond) {
 			return nil
 		}
 		branches = append(branches, in.branch(when.Then, args[2*i+1]))
@@ -142,7 +142,7 @@ func (in wordColumns) operand(x Expr, own *words) *words {
 	if n, ok := numberOfKey(x, asWide); ok {
 		return wordsOfNumber(n, n.Scale()).shifted(0)
 	}
-	if args := callOf(function.WideKey, x); args != nil {
+	if args := CallOf(function.WideKey, x); args != nil {
 		return in.operand(args[0], nil).shifted(int(constAt(x.(*Call), 1).Int))
 	}
 	if x.Type() != column.Int || isUnrepeatable(x) {
@@ -170,7 +170,7 @@ func (in wordColumns) comparison(c *Call, args []*words) Expr {
 		return c
 	}
 	w, other := args[side], c.Args[1-side]
-	if callOf(function.WideKey, c.Args[side]) != nil {
+	if CallOf(function.WideKey, c.Args[side]) != nil {
 		w = in.operand(c.Args[side], w)
 	}
 	if w == nil {
