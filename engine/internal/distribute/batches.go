@@ -34,7 +34,7 @@ type batchWriter struct {
 	fields []column.Field
 	dicts  map[*column.Dict]int // the numbers of the dictionaries that the reader has
 	out    func(block []byte) error
-	rows   int // at which a block is full
+	rows   int // a block is full at this number
 	// compactor is nil if the reader may not know block dictionaries.
 	compactor *dictCompactor
 
@@ -161,7 +161,7 @@ func (w *batchWriter) dict(b *vector.Batch, i int) *column.Dict {
 // encode returns the buffered columns, and their description without the runs.
 func (w *batchWriter) encode() (block, tail []byte, err error) {
 	arrays := make([]*column.Array, len(w.fields))
-	var dicts []*column.Array // by STRING column
+	var dicts []*column.Array // one for each STRING column
 	var numbers, sizes []byte
 	for i, f := range w.fields {
 		arrays[i] = w.columns[i].array()

@@ -18,8 +18,8 @@ type columnWriter struct {
 	bools        []bool // the values of a BOOL
 	null         []bool // rows beyond its end are not NULL
 
-	next    *column.Dict // of the batch that is being written
-	changes int          // of the dictionary, in blocks that were not half full
+	next    *column.Dict // the dictionary of the batch that is being written
+	changes int          // how often the dictionary changed in a block that was not half full
 }
 
 // idleColumns has writers without rows, by the type of their last column. Each stage needs one for

@@ -89,8 +89,8 @@ func (c *columnWriter) addPlain(a *column.Array, lo, n int, sel []int32) {
 
 // dictCompactor makes block dictionaries. The writers of one worker share it.
 type dictCompactor struct {
-	known []uint32 // by old code: the new one plus 1; all are 0 between two calls
-	used  []uint32 // by new code: the old one
+	known []uint32 // each old code's new one plus 1; all are 0 between two calls
+	used  []uint32 // each new code's old one
 	codes []uint32
 }
 

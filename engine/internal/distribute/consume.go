@@ -78,7 +78,7 @@ func (q *query) consume(s *stageRun) error {
 			shares = append(shares, Share{m, r.bytes(text), s.Rows / int64(len(q.nodes))})
 		}
 	}
-	numbers, _ := numberDicts(q.ctx, s.dicts) // without them, the nodes send their own
+	numbers, _ := numberDicts(q.ctx, s.dicts) // after an error, the nodes send their own
 	var dicts []SourceDict
 	for d, i := range numbers {
 		dicts = append(dicts, SourceDict{d, s.dicts[i].table, s.dicts[i].Column})

@@ -121,7 +121,7 @@ func (f *fragmentTables) release() {
 		_ = t.Release()
 	}
 	for _, t := range f.files {
-		_ = t.Release() // it was only read
+		_ = t.Release() // the file was only read
 	}
 }
 

@@ -141,7 +141,7 @@ type input struct {
 	sources  [][]inputBlock
 	morsels  [][]piece
 	received int64                        // bytes
-	recent   []map[*inputBlock][]exec.Run // by worker: the last blocks that it has read from a file
+	recent   []map[*inputBlock][]exec.Run // the last blocks that each worker has read from a file
 }
 
 // inputBlock is a block of an input.

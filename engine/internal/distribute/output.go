@@ -19,11 +19,11 @@ type output struct {
 	memory *exec.Memory
 	held   *atomic.Int64 // bytes of all outputs of the node
 	space  *spool.Space  // may be nil
-	toDisk bool          // also if there is memory, for tests
+	toDisk bool          // tests spill even if there is memory
 
 	mu     sync.Mutex
 	parts  [][]*block
-	rows   []int64 // by partition
+	rows   []int64 // the count of each partition
 	bytes  int64
 	file   *tempfile.File
 	closed bool
@@ -36,7 +36,7 @@ type block struct {
 	size int // 0 after it has been taken
 }
 
-const outputRows = "the rows between two stages" // in out-of-memory errors
+const outputRows = "the rows between two stages" // out-of-memory errors show this
 
 // errGone means that a node no longer has the output of a stage.
 var errGone = fmt.Errorf("%w: the output of a stage is gone", cluster.ErrUnavailable)
@@ -192,7 +192,7 @@ const kindPull = "pull"
 
 type pullRequest struct {
 	Output string
-	Part   int  // or allParts
+	Part   int  // a partition, or allParts
 	Take   bool // nobody else needs the blocks
 }
 

@@ -25,7 +25,7 @@ type distributor struct {
 	thrift int    // how often memory has run out
 
 	consumer Consumer // may be nil
-	consumed bool     // it has the result
+	consumed bool     // the consumer has the result
 }
 
 // SaveMemory first lets the workers run only what can spill. If that fails too, since one of them
@@ -79,7 +79,7 @@ type query struct {
 	ctx    context.Context
 	opt    exec.Options
 	dry    bool                 // no stage runs
-	tables map[string]*replicas // by id
+	tables map[string]*replicas // the keys are table ids
 	failed map[string]error     // the nodes that take no further part, by id
 	blamed map[string]int       // how often each node has lacked some data
 

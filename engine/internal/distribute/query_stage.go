@@ -17,10 +17,10 @@ import (
 type stageRun struct {
 	*fragment.Stage
 	runner  *Runner
-	id      string // of its output
+	id      string // the id of the stage's output
 	dicts   []dictRef
 	parts   []part       // the chunks that each node reads
-	replies []stageReply // by node
+	replies []stageReply // one for each node
 	own     *output      // the coordinator's part of the output, unless that is inline
 	inline  *output      // the parts that have come with the replies
 	cancel  func()       // ends the requests, and so frees the parts of other nodes
@@ -242,7 +242,7 @@ func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []by
 		return err
 	}
 	task.Go(&q.holding, func() error { return q.runner.Node.Fetch(ctx, q.nodes[r.Node], kindStage, r.bytes(text), receive) }, func(err error) {
-		if answered { // those who pull the output notice if it is gone
+		if answered { // the nodes that pull the output notice if it is gone
 			return
 		}
 		next()

@@ -20,7 +20,7 @@ const (
 // of tables have these, so they outlast a change.
 type replicaCache struct {
 	mu      sync.Mutex
-	calm    time.Time // since when the members are the same, and no request has failed
+	calm    time.Time // the last change of members, or failure of a request
 	members []cluster.Member
 }
 

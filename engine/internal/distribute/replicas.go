@@ -25,7 +25,7 @@ type replicas struct {
 	confirming sync.Mutex // lets parts that fail at the same time ask only once
 
 	mu      sync.Mutex
-	holders [][]cluster.Member // by chunk
+	holders [][]cluster.Member // the nodes of each chunk
 	cached  bool               // holders come from the cache
 	lost    map[string]error   // nodes that have failed, and their errors
 	moved   map[string]int     // how often a node no longer had a chunk
@@ -126,7 +126,7 @@ func (r *replicas) holder(chunk int) (cluster.Member, error) {
 	best := nodes[0]
 	if best.ID != r.node.ID() || r.given[best.ID] >= localRows {
 		nodes = slices.Clone(nodes)
-		slices.Reverse(nodes) // so that this node loses a tie
+		slices.Reverse(nodes) // this node loses a tie
 		best = slices.MinFunc(nodes, func(a, b cluster.Member) int { return r.given[a.ID] - r.given[b.ID] })
 	}
 	r.given[best.ID] += r.table.ChunkRows(chunk)
@@ -195,7 +195,7 @@ func balance(rows []int, choices [][]int, nodes, reserved int) []int {
 	}
 	work := 512 * nodes
 	relieve := func(first int) bool {
-		gets := map[int]int{first: -1} // by node: the chunk that it would get
+		gets := map[int]int{first: -1} // the chunk that each node would get
 		for queue := []int{first}; len(queue) > 0; queue = queue[1:] {
 			from, extra := queue[0], 0
 			if from != first {

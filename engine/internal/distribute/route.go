@@ -53,7 +53,7 @@ type router struct {
 	stage  *fragment.Stage
 	node   int
 	ranges *key.Ranges                        // nil unless the stage routes by ranges
-	owners []int32                            // by range: its only node, or -1
+	owners []int32                            // each range's only node, or -1
 	sorts  func([]*vector.Vec, []uint8) error // nil unless it partitions for a sort
 	hasher *key.Hasher
 	parts  []*batchWriter
@@ -64,10 +64,10 @@ type router struct {
 	hashes    vector.Vec
 	turn      int // counts the batches
 	routed    int // rows of batches with several ranges
-	missed    int // those of them for which the table had no partition
+	missed    int // the rows for which the table had no partition
 	of        []uint32
-	rows      []rowList // of the batch, by partition
-	counts    []uint32  // of rows
+	rows      []rowList // the batch's rows for each partition
+	counts    []uint32  // the lengths of rows
 	batch     vector.Batch
 }
 

@@ -16,12 +16,12 @@ type partTable struct {
 	parts  []uint8 // nil until it is filled
 
 	dict *column.Dict
-	rows int // that have come with dict
+	rows int // the number of rows that have come with dict
 }
 
 const (
-	severalParts = math.MaxUint8 // in a partTable: the keys of the entry are not in one partition
-	rangeBits    = 13            // of the number of entries for ranges
+	severalParts = math.MaxUint8 // the keys of a partTable's entry are not in one partition
+	rangeBits    = 13            // log2 of the number of entries for ranges
 	maxCodes     = 1 << 20       // entries for a dictionary
 )
 

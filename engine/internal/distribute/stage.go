@@ -31,8 +31,8 @@ const maxNodes = 1 << 16
 type stageRequest struct {
 	Output      string          // the id of the output
 	Node, Nodes int             // the number of this node, and of all
-	Chunks      [][]int         // for each Scan; nil for all
-	Inputs      []inputSpec     `json:",omitempty"` // for each Exchange
+	Chunks      [][]int         // the chunks of each Scan; nil for all
+	Inputs      []inputSpec     `json:",omitempty"` // one for each Exchange
 	Dicts       []dictRef       `json:",omitempty"`
 	Marks       *fragment.Marks `json:",omitempty"`
 	Deliver     bool            `json:",omitempty"`
@@ -44,12 +44,12 @@ type stageRequest struct {
 }
 
 type stageReply struct {
-	Rows   []int64     // by partition
+	Rows   []int64     // the count of each partition
 	Held   bool        `json:",omitempty"` // no blocks follow
 	Losses []loss.Loss `json:",omitempty"`
 
 	// For EXPLAIN ANALYZE.
-	CPU       time.Duration   `json:",omitempty"` // of the whole process
+	CPU       time.Duration   `json:",omitempty"` // the time of the whole process
 	Spilled   int64           `json:",omitempty"` // bytes of the output and the inputs
 	Received  []int64         `json:",omitempty"` // bytes of each input
 	Operators []operatorStats `json:",omitempty"`

@@ -9,7 +9,7 @@ import (
 // caseOf is the searched CASE.
 type caseOf struct {
 	conds, results  []node // the last result is the ELSE
-	safeConds, safe []bool // for each, whether it cannot fail, so that it may see all rows
+	safeConds, safe []bool // which cannot fail, and so may see all rows
 	typ             column.Type
 	// dict is set if all results are constants, which have these codes, or NULL.
 	dict             *column.Dict
@@ -21,7 +21,7 @@ type caseOf struct {
 	nested           nestedBranches
 
 	makeMasks func() []mask // nil once it was called
-	masks     []mask        // of the first conditions
+	masks     []mask        // the first conditions as masks
 	left, met bitmap
 }
 

@@ -345,7 +345,7 @@ func (p *Program) conjunction(e plan.Expr, negate bool) mask {
 		return nil
 	}
 	and := p.andCondition(l.Args, negate)
-	if one, ok := and.(*masked); ok { // as for BETWEEN
+	if one, ok := and.(*masked); ok { // BETWEEN is one mask, for example
 		return one.mask
 	}
 	c, ok := and.(*andCondition)

@@ -61,19 +61,19 @@ type dictValue struct {
 	done    atomic.Pointer[vector.Vec] // row i is for code i, the last one for NULL
 	failed  atomic.Bool                // no more are computed: a string gives an error, or d is evicted
 	claimed atomic.Int64               // strings that workers have begun to compute
-	rows    atomic.Int64               // that were evaluated while it waited
+	rows    atomic.Int64               // the rows evaluated before the values were ready
 	busy    sync.RWMutex               // held for reading by the workers that compute a step
-	tables  [2]codeTable               // of a condition, and of its negation
-	search  dictSearch                 // of a textIs
+	tables  [2]codeTable               // the tables of a condition and of its negation
+	search  dictSearch                 // only a textIs uses it
 	// lossy says for each row of done whether it has a loss to report. It is nil if none has, and
 	// does not change once done is set.
 	lossy []bool
 
 	mu     sync.Mutex   // protects the fields below
-	room   *vector.Room // for strs
+	room   *vector.Room // the memory for strs
 	stored int          // number of values in vals
 	vals   vector.Vec
-	strs   vector.Interner // of STRING results
+	strs   vector.Interner // the STRING results
 }
 
 // fail gives up, and returns the memory of d to the budget. Values that are done stay.
@@ -225,7 +225,7 @@ type dictNode struct {
 	batch     vector.Batch
 	out       vector.Vec
 
-	probe loss.Tally   // of batch
+	probe loss.Tally   // the losses of batch
 	texts formatted    // of inner
 	sub   vector.Batch // the rows with losses
 	rows  []int32
@@ -372,7 +372,7 @@ type dictMask struct {
 
 	codeSet
 	old   bitmap // the rows before narrow
-	valid bitmap // those of old that are not NULL
+	valid bitmap // the rows of old that are not NULL
 }
 
 // codeSet has the codes of a dictionary that meet a condition.

@@ -20,7 +20,7 @@ import (
 type reporter struct {
 	e       plan.Expr  // a Cast or a Call
 	native  *plan.Call // nil, or the call that is computed in place of e
-	last    loss.Loss  // for the example, so that its advice is made only once
+	last    loss.Loss  // the last example, whose advice is made only once
 	example column.Value
 }
 
@@ -79,7 +79,7 @@ func (r *reporter) report(b *vector.Batch, out *vector.Vec, args ...*vector.Vec)
 	check := function.NoCheck
 	if c, ok := r.e.(*plan.Call); ok {
 		check = c.Check
-		if c.Func == function.OfUnits { // its argument would mean nothing to users
+		if c.Func == function.OfUnits { // the argument would mean nothing to users
 			args = []*vector.Vec{out}
 		} else if c.Func.Class == function.ClassWide && c.Func != function.WideOfText {
 			r.reportWide(b, c, out, args)
@@ -245,7 +245,7 @@ type checked struct {
 	reporter
 	x     node
 	check function.Check
-	scale *times.Scale // if the values are its numbers
+	scale *times.Scale // nil unless the values are numbers of times
 }
 
 func (n *checked) eval(b *vector.Batch) (*vector.Vec, error) {

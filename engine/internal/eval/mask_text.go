@@ -18,7 +18,7 @@ const searchedPerRow = 256
 type textIs struct {
 	dictMask
 	text string
-	dict *column.Dict // for which runs is set
+	dict *column.Dict // the dictionary for which runs is set
 
 	lengths []uint32
 	equal   bitmap
@@ -27,7 +27,7 @@ type textIs struct {
 // dictSearch is the search for one string in a dictionary, which all workers share.
 type dictSearch struct {
 	mu   sync.Mutex
-	code int // of the string, or how far the search has come
+	code int // the string's code, or how far the search has come
 }
 
 // advance looks at up to n further strings. Once it is done, code is that of text, or else d.Len().
@@ -68,7 +68,7 @@ func (k *textIs) ready(b *vector.Batch) bool {
 		return false
 	}
 	equal := codeRun{uint32(code), uint32(code), min(d.Len()-code, 1)}
-	k.runs[bit64(!k.negate)], k.runs[bit64(k.negate)] = equal, codeRun{count: 2} // not consecutive
+	k.runs[bit64(!k.negate)], k.runs[bit64(k.negate)] = equal, codeRun{count: 2} // the other codes are not consecutive
 	k.dict = d
 	return true
 }

@@ -9,10 +9,10 @@ import (
 // uuidMask compares a STRING column with constants, without making strings if a chunk has the bytes
 // of UUIDs.
 type uuidMask struct {
-	mask // for other chunks
+	mask // the fallback for other chunks
 	col  int
 	ids  [][kernel.UUIDBytes]byte
-	set  kernel.UUIDSet // of ids, if there are several; made for the first such chunk
+	set  kernel.UUIDSet // ids as a set, if there are several; made on first use
 	keep [3]bool        // the rows below the id, those that equal one, and those above
 }
 
@@ -71,7 +71,7 @@ func (k *uuidMask) narrow(b *vector.Batch, m bitmap) {
 		return
 	}
 	if len(k.ids) > 1 && k.set.All == nil {
-		k.set.Grow(min(16*len(k.ids), 1<<15)) // then most rows find an empty slot
+		k.set.Grow(min(16*len(k.ids), 1<<15)) // most rows then find an empty slot
 		k.set.Add(make([]uint32, len(k.ids)), k.ids, nil)
 	}
 	only := kernel.WordsOfUUID(&k.ids[0])

@@ -58,8 +58,8 @@ func (n *formatted) eval(b *vector.Batch) (*vector.Vec, error) {
 // nestedBranches has the rows of a CASE that its branches gave as nested vectors.
 type nestedBranches struct {
 	parts  []*column.Array
-	rows   []int32 // for each row of the CASE, its row among those of all parts, or -1
-	count  int     // of the rows of all parts
+	rows   []int32 // each CASE row's place among the rows of all parts, or -1
+	count  int     // the number of rows in all parts
 	picked vector.Vec
 }
 

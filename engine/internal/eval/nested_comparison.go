@@ -13,10 +13,10 @@ import (
 // that has no nested.Order.
 type nestedComparison struct {
 	typ        *sqltype.Tree
-	results    [3]bool // for less, equal and greater
+	results    [3]bool // the results for less, equal and greater
 	keys       [2]*call
 	columnKeys [2]node // the keys of an operand that is a column, which may use its dictionary
-	comparison *call   // without nodes for its arguments
+	comparison *call   // the call has no nodes for its arguments
 }
 
 // nestedComparison returns nil unless the comparison e is one of such keys.

@@ -124,12 +124,12 @@ func (c compiler) compileAll(es []plan.Expr) []node {
 
 // traits are the properties of an expression that decide how it is evaluated.
 type traits struct {
-	constant bool         // it has the same value in every row
-	dict     *plan.Column // it depends only on this STRING column, but is not the column itself
+	constant bool         // every row has the same value
+	dict     *plan.Column // the one STRING column that is read; nil for the bare column
 	one      *plan.Column // the same, but it may also be the column itself
-	day      plan.Expr    // it depends only on this formatted date, or is that date
-	safe     bool         // it returns no error for any row, and costs little
-	lossy    bool         // it may report losses
+	day      plan.Expr    // the one formatted date on which the value depends
+	safe     bool         // evaluation cannot fail, and costs little
+	lossy    bool         // evaluation may report losses
 	height   int32        // 0 without children
 }
 
@@ -236,9 +236,9 @@ type constant struct {
 	known  bool
 	value  column.Value
 	nested *vector.Vec // one row, in place of value
-	full   vector.Vec  // as long as the longest batch so far
-	view   vector.Vec  // its head
-	losses []loss.Loss // of inner
+	full   vector.Vec  // the value, repeated for the longest batch so far
+	view   vector.Vec  // the head of full
+	losses []loss.Loss // what inner has lost
 }
 
 func (n *constant) eval(b *vector.Batch) (*vector.Vec, error) {
@@ -358,7 +358,7 @@ func (n *call) apply(b *vector.Batch) (*vector.Vec, error) {
 		}
 	}
 	if err := n.kernel(n.args, &n.out); err != nil {
-		if n.f.Class != "operator" && n.f.Class != function.ClassStrict && n.f.Class != function.ClassWide && !n.f.IsUser() { // their errors name them
+		if n.f.Class != "operator" && n.f.Class != function.ClassStrict && n.f.Class != function.ClassWide && !n.f.IsUser() { // the errors of those have their names
 			err = fmt.Errorf("%s: %w", n.f.Name, err)
 		}
 		return nil, err

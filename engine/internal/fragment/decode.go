@@ -36,7 +36,7 @@ func DecodeMarked(b []byte, marks *Marks, resolve Resolve) (plan.Node, error) {
 type planDecoder struct {
 	*decoder
 	resolve Resolve
-	nodes   int // of the query, if the plan is that of a stage
+	nodes   int // the number of the query's nodes; 0 outside a stage
 }
 
 func newPlanDecoder(b []byte, marks *Marks, resolve Resolve) planDecoder {

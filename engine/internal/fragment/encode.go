@@ -186,7 +186,7 @@ func (e *encoder) node(n plan.Node) {
 		e.fields(n.Columns)
 		e.count(len(n.Rows))
 		for _, row := range n.Rows {
-			e.byte(0) // so that each row has at least one byte
+			e.byte(0) // each row needs at least one byte
 			e.row(n.Columns, row)
 		}
 	case *plan.Filter:

@@ -20,7 +20,7 @@ type Options struct {
 	Exact       bool                  // the order of the result must be that of one node, also after a join
 	Memory      int64                 // bytes that the query may use on a node; 0 if there is no limit
 	Read        plan.Reader           // runs the plans that measure groups; may be nil
-	Force       uint64                // for tests: unless 0, it seeds a random choice among all valid plans
+	Force       uint64                // a test's seed for a random choice among all valid plans, or 0
 
 	// ChunkRows is not 0 if a stage may Consume the result. It is the size of the chunks to write.
 	ChunkRows int
@@ -111,8 +111,8 @@ const (
 type need struct {
 	order    order
 	streams  bool // the rows go to the client as they come
-	limited  bool // and only the first of them
-	numbered bool // their order is in a column: see plan.ByPositions
+	limited  bool // the client needs only the first rows
+	numbered bool // a column has the order of the rows: see plan.ByPositions
 }
 
 // pending is a fragment that has not run.
@@ -120,12 +120,12 @@ type pending struct {
 	node    plan.Node
 	spread  bool // each node has some of its rows; else the coordinator has all
 	ordered bool // the Seq of its batches gives the order that one node would, but for that of groups
-	ranged  bool // if ordered: the rows of each node come before those of the next
+	ranged  bool // ordered, and the rows of each node come before those of the next
 	rows    func() float64
 
 	by     *partitioning // nil if rows may be on any node
 	driver *plan.Scan    // each row is on the node that has read it in this scan; may be nil
-	pinned bool          // and must stay there, since a join has sent its build rows there
+	pinned bool          // the rows must stay on these nodes, which have a join's build rows
 }
 
 func known(rows float64) func() float64 { return func() float64 { return rows } }
@@ -168,7 +168,7 @@ func (p *planner) place(n plan.Node, want need) pending {
 		return p.sort(n, want)
 	case *plan.Aggregate:
 		return p.aggregate(n)
-	case *plan.Recursion: // its rounds are too small and too many for stages
+	case *plan.Recursion: // the rounds are too small and too many for stages
 		defer func(c Cluster) { p.opt.Cluster = c }(p.opt.Cluster)
 		p.opt.Cluster = nil
 	}
@@ -326,7 +326,7 @@ func portableExpr(e plan.Expr) bool {
 		case *plan.Call:
 			ok = ok && overload(e) >= 0 && (e.Body == nil || portableExpr(e.Body))
 		case *plan.Subquery:
-			ok = ok && e.Step != "" // it would be a constant
+			ok = ok && e.Step != "" // the subquery would be a constant
 		}
 		return ok
 	})

@@ -66,7 +66,7 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 		narrow, columns := withoutUnused(n)
 		in = p.partitionBy(in.with(columns), narrow.Keys, want)
 		n, groups = narrow, min(e.Groups, in.rows())
-		if !e.Grows && !e.Order && !p.opt.Frugal && p.skewed(in) { // by a hot key
+		if !e.Grows && !e.Order && !p.opt.Frugal && p.skewed(in) { // a key is hot
 			return p.merge(n, unrouted(in), true)
 		}
 		if p.selectsQuantiles(n, in) && p.skewed(in) {

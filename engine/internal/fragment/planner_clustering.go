@@ -11,7 +11,7 @@ import (
 // clustering says that nearly each chunk of a scan has its own range of a column. Each node owns
 // the ranges of the chunks that it reads.
 type clustering struct {
-	column int // of the scan
+	column int // an index into the scan's columns
 	owners *plan.Placement
 	strays bool // some rows may lie in the range of another node
 }
@@ -52,7 +52,7 @@ func (p *planner) colocate(f pending, key plan.Expr, c *clustering) pending {
 	if !c.strays {
 		return f
 	}
-	same := *scan // without the key filters of scan
+	same := *scan // the copy has no key filters
 	p.chunks[&same] = p.chunks[scan]
 	strays := pending{node: &plan.Colocated{Input: &same, Column: c.column, Owners: c.owners}, spread: true, rows: known(float64(len(c.owners.From)))}
 	moved := p.partition(strays, plan.ColumnsOf(scan)[c.column:][:1], c.owners, need{}).node.(*plan.Exchange)
@@ -82,7 +82,7 @@ func (p *planner) colocateEvenly(f pending, key plan.Expr, c *clustering, buildR
 	if c.strays || f.pinned || scan.Table.Traits().BaseID == "" || !isRepeatable(scan) {
 		return f
 	}
-	busiest := 0.0 // its share of the rows
+	busiest := 0.0 // the largest share of the rows on one node
 	for _, chunks := range p.chunksOf(scan) {
 		some := plan.Scan{Table: scan.Table, Chunks: append([]int{}, chunks...)}
 		busiest = max(busiest, float64(some.Rows())/float64(scan.Rows()))

@@ -15,7 +15,7 @@ const minExchangeRows = 1 << 14
 
 // partitioning says that rows with equal keys are on the same node.
 type partitioning struct {
-	keys      [][]int         // for each key, the columns that have it
+	keys      [][]int         // the columns that have each key
 	placement *plan.Placement // nil if the hash of the keys chooses the node
 }
 

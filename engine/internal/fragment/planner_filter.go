@@ -15,7 +15,7 @@ type keyFilter struct {
 	scan        *plan.Scan
 	column      int
 	join        *joiner
-	key         *plan.Column // of the build rows
+	key         *plan.Column // a column of the build rows
 	selectivity float64
 	applied     bool
 }

@@ -15,7 +15,7 @@ const minMeasuredRows = 1 << 20
 type groupCount uint8
 
 const (
-	notFew      groupCount = iota // or nothing is known
+	notFew      groupCount = iota // many groups, or an unknown number
 	fewGroups                     // each node has far fewer groups than rows
 	asEstimated                   // the keys seem to be independent
 )
@@ -26,7 +26,7 @@ const minRepeats = 8
 // countGroups measures the groups of n, whose input is in.
 func (p *planner) countGroups(n *plan.Aggregate, in pending, rows float64) groupCount {
 	found, tried := p.groupFirstRows(n, in, rows)
-	repeats, expected := tried-found, tried*trialRows/2/groupsOf(n.Input, n.Keys) // as in the birthday problem
+	repeats, expected := tried-found, tried*trialRows/2/groupsOf(n.Input, n.Keys) // the birthday problem
 	switch {
 	case found*minReduction < tried:
 		return fewGroups

@@ -162,7 +162,7 @@ func (j *joiner) estimate(build, probe plan.Node, filters []*keyFilter) float64 
 	n, rows, matches := j.node, j.probe.rows(), j.build.rows()
 	if len(j.buildKeys) > 0 {
 		values := min(groupsOf(build, j.buildKeys), float64(plan.MaxRows(build)))
-		if len(j.buildKeys) > 1 { // they are usually the key of one table, and not independent
+		if len(j.buildKeys) > 1 { // several keys are usually those of one table, and not independent
 			values = min(values, max(largestTable(build), matches))
 		}
 		if b := plan.BoundsOf(probe, j.probeKeys[0]); len(j.buildKeys) == 1 && b.Min.Valid && b.Min.Type == column.Int {

@@ -11,15 +11,15 @@ import (
 // Plans are compared by the nanoseconds of CPU time that they cost the busiest node.
 const (
 	costPerStage   = 1e6
-	costPerByte    = 1.5      // that is encoded, sent and received
-	costPerRoute   = 10       // to find the partition of a row
-	costPerBuild   = 10       // of a row in a hash table
-	costPerRow     = 20       // of the operators that a row still passes
-	costPerSpill   = 200      // of a row that goes to disk and back
-	costPerKey     = 3        // in a runtime filter
-	costPerStray   = 0.5      // to look for strays, for each row of the scan
-	maxCachedBytes = 16 << 20 // of a broadcast side
-	maxStreamRows  = 1 << 20  // of a build side that the coordinator takes, so that the probe rows stream
+	costPerByte    = 1.5      // encoding, sending and receiving a byte
+	costPerRoute   = 10       // finding the partition of a row
+	costPerBuild   = 10       // adding a row to a hash table
+	costPerRow     = 20       // the operators that a row still passes
+	costPerSpill   = 200      // writing a row to disk, and reading it back
+	costPerKey     = 3        // a key in a runtime filter
+	costPerStray   = 0.5      // checking whether a row of the scan is a stray
+	maxCachedBytes = 16 << 20 // the largest broadcast side that fits the CPU's cache
+	maxStreamRows  = 1 << 20  // the largest build side that the coordinator takes to stream the probe rows
 )
 
 // typeBytes has the usual size of a value.
@@ -67,7 +67,7 @@ type joinCosts struct {
 
 // costs returns the costs of the join, whose build side has some key filters.
 func (j *joiner) costs(filters []*keyFilter) (c joinCosts) {
-	buildRows, probeRows := j.build.rows(), 2*j.flow(j.probe) // which is more often too low than too high
+	buildRows, probeRows := j.build.rows(), 2*j.flow(j.probe) // the estimate is more often too low than too high
 	moveBuild, moveProbe := buildRows*moveCost(j.build.node), probeRows*moveCost(j.probe.node)
 	c.wholeBuild, c.wholeProbe = buildRows*costPerBuild+moveBuild, probeRows*costPerRow
 	c.local = (buildRows*costPerBuild + c.wholeProbe) / j.nodes
@@ -77,7 +77,7 @@ func (j *joiner) costs(filters []*keyFilter) (c joinCosts) {
 	}
 	c.routeProbe = costPerStage + moveProbe + probeRows*costPerRoute
 	if j.probe.spread {
-		leaving := costPerStage // for any stage that the probe rows leave before the join
+		leaving := costPerStage // the cost for any stage that the probe rows leave before the join
 		for _, k := range filters {
 			if !k.applied {
 				leaving += buildRows * (costPerKey + 4*costPerByte)
@@ -91,7 +91,7 @@ func (j *joiner) costs(filters []*keyFilter) (c joinCosts) {
 	if j.opt.Memory > 0 && buildRows*buildBytes(j.build.node) > float64(j.opt.Memory)/2 { // a node that has all rows would spill
 		c.wholeBuild += (buildRows + probeRows) * costPerSpill
 	}
-	if bytes := rowBytes(j.build.node); buildRows*bytes > maxCachedBytes { // there, each column of a match is a cache miss
+	if bytes := rowBytes(j.build.node); buildRows*bytes > maxCachedBytes { // each column of a match misses the cache
 		c.wholeProbe += probeRows * bytes / 2
 	}
 	return c

@@ -15,8 +15,8 @@ import (
 // among the few between two of them. This is the selection of Floyd and Rivest (CACM 18, 1975).
 
 const (
-	minSelectedRows = 1 << 18 // of a group whose quantiles pay for the stages of a selection
-	maxSortedRows   = 1 << 14 // that the coordinator sorts to end a selection
+	minSelectedRows = 1 << 18 // the smallest group whose quantiles pay for the stages of a selection
+	maxSortedRows   = 1 << 14 // the most rows that the coordinator sorts to end a selection
 )
 
 // onlyQuantilesGrow reports whether n has quantiles, and small states for all other aggregates.
@@ -40,7 +40,7 @@ func (p *planner) withHotQuantiles(n *plan.Aggregate, in pending) pending {
 	over, columns := plan.OverColumns(n, nil)
 	n, in = over.(*plan.Aggregate), p.materializeColumns(in, columns, need{})
 	var hot [][]column.Value
-	var quantiles [][]column.Value // by hot key and aggregate
+	var quantiles [][]column.Value // indexed by hot key and aggregate
 	for _, key := range p.hotKeys(in, n.Keys) {
 		if values, ok := p.quantilesOf(n, in, key); ok {
 			hot, quantiles = append(hot, key), append(quantiles, values)

@@ -42,12 +42,12 @@ func (p *planner) window(n *plan.Window, above need) pending {
 	case above.order == required && in.ordered: // the rows of a window lose their global Seq
 		in = p.gather(in, want)
 	case in.by.within(n.Partition):
-		if below != nil && below.Positions { // which need that Seq
+		if below != nil && below.Positions { // the positions need that Seq
 			in = p.materialize(in, want)
 		}
 	case p.canPartition(n.Partition) && p.prefer(p.flow(in) >= minExchangeRows && groupsOf(n.Input, n.Partition) >= 2*p.nodes):
 		in = p.partitionBy(in, n.Partition, want)
-		if p.improves(in, p.slicedShare(n)) { // it has a hot key
+		if p.improves(in, p.slicedShare(n)) { // a key is hot
 			if f, ok := p.sliced(n, unrouted(in), want); ok {
 				return f
 			}

@@ -27,7 +27,7 @@ type ByRanges struct {
 // BySplitters sends a row to the partition of the number of splitters that sort before its keys.
 type BySplitters struct {
 	Keys      []int
-	Desc      []bool // of each key
+	Desc      []bool // the direction of each key
 	Splitters [][]column.Value
 }
 

@@ -32,12 +32,12 @@ type Stage struct {
 	Ordered bool    // the rows keep their global Seq
 
 	// These are not encoded.
-	Number  int                    // from 1
-	Chunks  map[*plan.Scan][][]int // by node; every node reads all chunks of the other scans
+	Number  int                    // the first stage is 1
+	Chunks  map[*plan.Scan][][]int // each node's chunks; every node reads all of the other scans
 	Local   bool                   // only the coordinator runs it, so it need not be portable
 	Deliver bool                   // only the coordinator reads the output
-	Consume bool                   // it has no output: the nodes write its rows, in the order that a ByPosition gives
-	Rows    int64                  // of the output; an estimate until the stage has run
+	Consume bool                   // the nodes write the rows, ordered by a ByPosition, and keep no output
+	Rows    int64                  // the output's size; an estimate until the stage has run
 	Parts   []int64                // the rows of each partition, or nil until the stage has run
 }
 

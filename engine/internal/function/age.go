@@ -40,7 +40,7 @@ func parseAge(a, b string) (times.Interval, error) {
 func ageText(dst []byte, a, b string) ([]byte, error) {
 	iv, err := parseAge(a, b)
 	dst = iv.Append(dst)
-	if iv.Micros%second != 0 { // with all six digits
+	if iv.Micros%second != 0 { // a fraction shows all six digits
 		dst = appendMicros(dst[:bytes.LastIndexByte(dst, '.')+1], int(max(iv.Micros, -iv.Micros)%second))
 	}
 	return dst, err

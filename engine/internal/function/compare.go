@@ -15,7 +15,7 @@ type comparison struct {
 	floats  func(r []bool, a, b []float64)
 	strings func(r []bool, a, b []string)
 	codes   func(r []bool, a, b []uint32)
-	result  [3]bool // for less, equal, greater
+	result  [3]bool // the results for less, equal and greater
 }
 
 func (c comparison) overloads() []Overload {

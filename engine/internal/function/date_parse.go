@@ -32,11 +32,11 @@ type dateParts struct {
 	hour, minute, second      int
 	micros                    int64
 	ahead                     int64  // how far the time zone is ahead of UTC, in microseconds
-	zone                      string // its name, if it has that in place of an offset
+	zone                      string // the zone's name, if the text has no offset
 	hour12                    bool   // the hour must be from 1 to 12
 	am, pm                    bool
 	hasYear, hasOffset        bool
-	twelveIsNoon              bool // without AM or PM
+	twelveIsNoon              bool // 12 without AM or PM is noon
 	ignoresWeek               bool
 }
 

@@ -154,7 +154,7 @@ func patternWriter(format string) (*dateWriter, error) {
 // partWithoutCode returns a function that appends a pattern of TO_CHAR, or nil if its code does.
 func partWithoutCode(written, code string) func(dst []byte, m dateTime) []byte {
 	switch written {
-	case "MONTH", "MON", "DAY", "DY", "month", "mon", "day", "dy": // as the pattern is written, so is the name
+	case "MONTH", "MON", "DAY", "DY", "month", "mon", "day", "dy": // the name has the case of the pattern
 		return func(dst []byte, m dateTime) []byte {
 			const lower = 'a' - 'A'
 			start := len(dst)
@@ -193,6 +193,6 @@ func patternReader(format string) (*dateReader, error) {
 	r := newDateReader(b.String())
 	r.missing = dateParts{year: 1900, month: 1, day: 1}
 	r.mayEndEarly = true
-	r.ignores = func(rest string) bool { return rest[0]-'0' > 9 } // as in PostgreSQL
+	r.ignores = func(rest string) bool { return rest[0]-'0' > 9 } // PostgreSQL does so
 	return r, nil
 }

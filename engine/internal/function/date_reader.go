@@ -29,7 +29,7 @@ type stepKind uint8
 
 const (
 	literalStep stepKind = iota
-	numberStep           // for numberCodes
+	numberStep           // one of numberCodes
 	codeStep
 )
 

@@ -16,7 +16,7 @@ type dateWriter struct {
 	runs       []dateRun
 	resolution times.Unit // within which it writes all times alike
 	hasDate    bool
-	longHours  bool // there may be more than 99 hours
+	longHours  bool // the hours may exceed 99
 }
 
 // dateRun is a text of fixed length with places for pairs of digits, and then any other part.

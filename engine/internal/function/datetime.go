@@ -18,7 +18,7 @@ const (
 // dateTime is a date, with or without a time of day.
 type dateTime struct {
 	days    int
-	micros  int64 // since midnight
+	micros  int64 // the time since midnight
 	hasTime bool
 }
 

@@ -22,8 +22,8 @@ const ClassWide = "wide"
 
 // The scales of WideText that are no number of digits.
 const (
-	AllDigits = -1 // as decimal.Number.Append writes them
-	AsFloat   = -2 // as a FLOAT is written, if one holds the number
+	AllDigits = -1 // the text of decimal.Number.Append
+	AsFloat   = -2 // the text of a FLOAT, if one holds the number
 )
 
 var (

@@ -31,7 +31,7 @@ func bar(dst []byte, x, lo, hi, width float64) ([]byte, error) {
 	if width < 1 || width > 1000 {
 		return nil, errBarWidth
 	}
-	if max(-lo, hi) > 0x1p960 { // so that nothing overflows
+	if max(-lo, hi) > 0x1p960 { // scaling avoids an overflow
 		x, lo, hi = x*0x1p-64, lo*0x1p-64, hi*0x1p-64
 	}
 	filled := width

@@ -123,7 +123,7 @@ func parentDirectory(path, separators string) string {
 // glob reports whether s matches a pattern with *, ?, classes such as [a-c] or [!a], and escapes.
 func glob(s, pattern string) bool {
 	starred := false
-	var afterStar, retry string // where to go on if the last * must take one more character
+	var afterStar, retry string // the rests to try if the last * must take one more character
 	for s != "" {
 		if rest, ok := strings.CutPrefix(pattern, "*"); ok {
 			pattern, afterStar, retry, starred = rest, rest, s, true
@@ -146,7 +146,7 @@ func glob(s, pattern string) bool {
 
 // globStep reports whether c matches the first element of a pattern, and returns the others.
 func globStep(c rune, pattern string) (rest string, ok bool) {
-	next := func() rune { // or -1 at the end
+	next := func() rune { // the end is -1
 		if pattern == "" {
 			return -1
 		}

@@ -50,11 +50,11 @@ func bareText() Overload {
 // bareWriter writes the JSON values of one type for BareText.
 type bareWriter struct {
 	t         sqltype.Type
-	key, elem *bareWriter // of a map; of a list or a map
-	names     []string    // of the members of a struct
+	key, elem *bareWriter // only a map has key; a list or a map has elem
+	names     []string    // the names of a struct's members
 	labels    []string    // the text before each member
 	members   []*bareWriter
-	values    []string // of the members, while a struct is written
+	values    []string // the members of the struct that is being written
 	unnamed   bool     // the struct is a row
 }
 

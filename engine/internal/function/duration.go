@@ -113,8 +113,8 @@ const (
 	DaysPart   = "DAY"
 	MicrosPart = "micros"
 	FixedPart  = "days and micros"
-	ClockPart  = "time of day" // of micros, from 00:00 on
-	LengthPart = "length"      // with 30 days to a month
+	ClockPart  = "time of day" // the microseconds as a time from 00:00 on
+	LengthPart = "length"      // a month counts as 30 days
 	EpochPart  = "epoch"       // the same, with 365.25 days to a year
 )
 

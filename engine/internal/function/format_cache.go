@@ -8,7 +8,7 @@ type formatCache[T any] struct {
 	known   map[string]*cachedFormat[T]
 	last    *cachedFormat[T]
 	before  *cachedFormat[T] // the last other one, as CASE often chooses between two
-	bytes   int              // of the known texts
+	bytes   int              // the size of the known texts
 }
 
 type cachedFormat[T any] struct {

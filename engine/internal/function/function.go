@@ -18,7 +18,7 @@ type Func struct {
 	Name      string   // upper case, or the operator's sign
 	Aliases   []string // one that begins with TRY_ gives NULL without a warning
 	Class     string   // operator, numeric, string, date, conditional, json, list, user or closure
-	Usage     string   // for example SUBSTRING(s, from[, len])
+	Usage     string   // a call such as SUBSTRING(s, from[, len])
 	Doc       string   // one line
 	Overloads []Overload
 	Varies    Volatility
@@ -149,7 +149,7 @@ type Extraction uint8
 // The forms of a part.
 const (
 	NoPart     Extraction = iota
-	PartAsJSON            // as it is written
+	PartAsJSON            // the part as it is written
 	PartAsText            // a string without its quotes
 )
 

@@ -39,7 +39,7 @@ type patchMember struct {
 // appendRow appends row i of the first argument, patched with the others. A NULL discards all
 // before it. The last argument is not NULL.
 func (p *patcher) appendRow(dst []byte, args []*vector.Vec, i int) (_ []byte, err error) {
-	if cap(p.members) > 1<<12 || cap(p.texts[0])+cap(p.texts[1]) > 1<<20 { // so much memory is not kept
+	if cap(p.members) > 1<<12 || cap(p.texts[0])+cap(p.texts[1]) > 1<<20 { // large buffers are not kept
 		*p = patcher{}
 	}
 	merged := ""
@@ -92,7 +92,7 @@ func (p *patcher) merge(dst []byte, value, patch string, depth int) (_ []byte, e
 		if member == "" {
 			break
 		}
-		if member == "null" || findMember(news, key).position != position { // of equal names, the first counts
+		if member == "null" || findMember(news, key).position != position { // the first of equal names counts
 			continue
 		}
 		if dst, err = p.merge(append(append(dst, key...), ':'), findMember(olds, key).value, member, depth+1); err != nil {

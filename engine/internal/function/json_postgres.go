@@ -36,7 +36,7 @@ func checkedJSON(s string) (string, error) {
 
 func jsonbContains() Kernel {
 	var wanted *jsonPattern
-	var text string // of wanted
+	var text string // the source of wanted
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		docs, parts := args[0].Strings(), args[1].Strings()
 		return eachRow(out, func(i int) error {
@@ -62,8 +62,8 @@ func jsonbContains() Kernel {
 // jsonPattern is the right side of @>. Its parts are read when they are first needed.
 type jsonPattern struct {
 	text   string
-	index  map[string]int // of an object, its parts by name; of an array, its scalars by scalarKey
-	nested []*jsonPattern // of an object, all parts; of an array, those that are no scalars
+	index  map[string]int // an object's parts by name, or an array's scalars by scalarKey
+	nested []*jsonPattern // all parts of an object, or an array's parts that are no scalars
 }
 
 func (p *jsonPattern) read() {
@@ -127,7 +127,7 @@ func (c *containment) matchesObject(s string, p *jsonPattern) bool {
 	values := make([]string, len(p.nested))
 	for key, value := range jsontext.Members(s) {
 		if at, wanted := p.index[jsontext.Text(key)]; wanted {
-			values[at] = value // of equal names, the last counts
+			values[at] = value // the last of equal names counts
 		}
 	}
 	for at, value := range values {
@@ -211,7 +211,7 @@ func jsonbExists(args []*vector.Vec, out *vector.Vec) error {
 func jsonbExistsOf(all bool) func() Kernel {
 	return func() Kernel {
 		var wanted map[string]int
-		var text string // of wanted
+		var text string // the source of wanted
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			docs, lists := args[0].Strings(), args[1].Strings()
 			return eachRow(out, func(i int) error {

@@ -125,7 +125,7 @@ func compactJSON(dst []byte, s string) ([]byte, error) {
 // jsonStructure is JSON_STRUCTURE. Most rows have the structure of the row before.
 func jsonStructure() Overload {
 	var last *shapes.Tree
-	var text []byte // of last
+	var text []byte // the text of last
 	return text1(func(dst []byte, s string) ([]byte, error) {
 		tree := new(shapes.Tree)
 		if !tree.Add(s) {

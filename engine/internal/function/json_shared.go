@@ -14,7 +14,7 @@ import (
 // rows, as in a branch of CASE, is left alone.
 type sharedSearch struct {
 	paths jsontext.PathSet
-	docs  []string         // of the current batch
+	docs  []string         // the texts of the current batch
 	width int              // the number of paths that were searched for in them
 	found []jsontext.Found // width for each row
 }
@@ -44,7 +44,7 @@ func (s *sharedSearch) find(path jsontext.Path, docs []string, out *vector.Vec) 
 	s.docs, s.width = append(s.docs[:0], docs...), 0
 	width := s.paths.Len()
 	s.found = slices.Grow(s.found[:0], width*len(docs))[:width*len(docs)]
-	for i, doc := range docs { // also of the rows that are NULL, which another call's need not be
+	for i, doc := range docs { // NULL rows too, since another call may need them
 		if i%stopRows == 0 && out.Stop != nil {
 			if err := out.Stop(); err != nil {
 				return nil, 0, err

@@ -255,7 +255,7 @@ func (f *Func) ReadsClock() bool { return f.Time.readsClock }
 // Known is what the binder knows of an argument. KindOf gets only those that are STRINGs.
 type Known struct {
 	Kind column.TextKind
-	Text string // of a constant
+	Text string // the value of a constant
 }
 
 // KindOf returns the kind of a STRING that a date function returns. oneForm says that its strings

@@ -23,14 +23,14 @@ import (
 // parameters below, followed by the arguments from LambdaParams on.
 const (
 	LambdaElement = iota
-	LambdaIndex   // from 1
-	LambdaResult  // of LIST_REDUCE, for the elements before
+	LambdaIndex   // the first element has 1
+	LambdaResult  // LIST_REDUCE's result for the elements before
 	LambdaParams
 )
 
 // Body is the body of a lambda.
 type Body struct {
-	Columns []int // that it uses
+	Columns []int // the columns that the body uses
 	// Eval evaluates it for n rows, at most vector.Size. The result may be nested.
 	Eval func(n int, cols []*vector.Vec) (*vector.Vec, error)
 }
@@ -40,7 +40,7 @@ type Body struct {
 type lambda struct {
 	body        Body
 	elem, value sqltype.Type
-	cols        []*vector.Vec // of the body
+	cols        []*vector.Vec // the input of the body
 	needsRows   bool          // the body uses values of the row
 	needsIndex  bool
 
@@ -52,17 +52,17 @@ type lambda struct {
 	// The current group.
 	spans    []span
 	elements int
-	adjacent bool        // its elements follow each other in their array
-	values   *vector.Vec // of the body, for each of them; nested only in LIST_REDUCE
+	adjacent bool        // the group's elements follow each other in their array
+	values   *vector.Vec // the body's result for each element; nested only in LIST_REDUCE
 
-	at, rows    []int32 // for the elements that the body gets next: where they are, and their rows
+	at, rows    []int32 // the places and the rows of the elements that the body gets next
 	all, text   vector.Vec
 	order, kept []int32 // scratch
 	words       []uint64
 	sums        vector.Vec
 	aggregate   *aggregate.Func
 	stateArgs   []*vector.Vec
-	others      nested.Lists // of makeMap
+	others      nested.Lists // only makeMap uses it
 	otherMaker  nested.Maker
 }
 
@@ -363,7 +363,7 @@ func reduce(result column.Type) Overload {
 			if err != nil {
 				return err
 			}
-			spare.Gather(l.values, going) // which may be before
+			spare.Gather(l.values, going) // l.values may be before
 			*before, *spare = *spare, *before
 			before.Const = false
 			if len(l.rows) == 0 {

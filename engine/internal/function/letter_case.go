@@ -14,7 +14,7 @@ import (
 
 // letterCase is a conversion to upper or lower case.
 type letterCase struct {
-	first byte // of the ASCII letters that it changes
+	first byte // the first ASCII letter that changes
 	to    func(rune) rune
 	// pairs has, for each character of two bytes, those of its result, or 0 if these are not two.
 	pairs func() *[1 << 11]uint16

@@ -13,7 +13,7 @@ const maxDistances = 1 << 24
 type editDistance struct {
 	x, y   []rune
 	row    []int64
-	places [256]uint64 // for each character, a bit for each place at which a string has it
+	places [256]uint64 // each character's places in a string, as bits
 }
 
 // between returns the number of characters that must be inserted, removed or replaced to make b
@@ -30,7 +30,7 @@ func (d *editDistance) between(a, b string) (int64, error) {
 			return distance, nil
 		}
 	}
-	if len(a) > 1<<16 { // so much memory is not kept
+	if len(a) > 1<<16 { // large buffers are not kept
 		d = new(editDistance)
 	}
 	x, y := appendRunes(d.x[:0], a), appendRunes(d.y[:0], b)

@@ -29,7 +29,7 @@ func LikeInCase(f *Func) Kernel {
 // likeMatcher is the state of a kernel of LIKE.
 type likeMatcher struct {
 	pattern   match.Pattern
-	letters   *letterCase // in which the strings are matched; may be nil
+	letters   *letterCase // the case in which the strings are matched; may be nil
 	text      []byte      // memory for some converted strings
 	converted []string
 }

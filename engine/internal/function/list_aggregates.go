@@ -164,7 +164,7 @@ func (l *lambda) sumNumbers() {
 		}
 		var sum aggregate.NumberSum
 		for i := s.lo; i < s.hi; i++ {
-			_ = sum.Add(args, i) // it never fails
+			_ = sum.Add(args, i) // Add never fails
 		}
 		l.out.SetTail(s.row, sum.Append(l.out.Tail()))
 	}

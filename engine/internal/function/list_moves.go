@@ -19,7 +19,7 @@ import (
 type mover struct {
 	args  []*vector.Vec
 	out   *vector.Vec
-	lists []nested.Lists // for each argument
+	lists []nested.Lists // one for each argument
 	nested.Maker
 }
 
@@ -108,7 +108,7 @@ func listConcat(m *mover) error {
 	if err != nil {
 		return err
 	}
-	if m.out.Len() == 1 && elements.N == m.totalLen(0) { // they are in their order already
+	if m.out.Len() == 1 && elements.N == m.totalLen(0) { // the elements are in their order already
 		m.EndAt(0, elements.N)
 		m.Finish(elements)
 		return nil
@@ -329,7 +329,7 @@ func mapConcat(m *mover) error {
 		return err
 	}
 	var keyPicks []int32
-	const entryPicks = 16 // for the memory of the keys and of known
+	const entryPicks = 16 // an allowance for the memory of the keys and of known
 	err = m.eachList(func(row int) int { return entryPicks * m.totalLen(row) }, func(row int) error {
 		known, some := map[string]int{}, false
 		for arg := range m.lists {

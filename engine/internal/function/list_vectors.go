@@ -70,7 +70,7 @@ func ofVectors(f func(s kernel.Products) float64) []Overload {
 				sums := kernel.SumProducts(a, b)
 				x := f(sums)
 				if math.IsNaN(x) && sums.AA*sums.BB == 0 {
-					return errAbsent // as for a division by zero
+					return errAbsent // a division by zero is NULL, too
 				}
 				return aggregate.SetFinite(out, row, x)
 			})

@@ -15,7 +15,7 @@ var UnitHasClock = withKind("UNIT HAS CLOCK", fn1(func(name string) int64 { retu
 type stringGroups struct {
 	native Overload
 	known  map[string]*stringGroup
-	used   []*stringGroup // by the current vector
+	used   []*stringGroup // the groups of the current vector
 	key    []byte
 	args   []*vector.Vec
 	out    vector.Vec

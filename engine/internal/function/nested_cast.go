@@ -83,7 +83,7 @@ type caster struct {
 
 	scalars map[*sqltype.Tree]*childBuilder // memory for ofStrings
 
-	respell respell // if set, it writes the parts that have no parts
+	respell respell // nil, or the writer of the scalar parts
 }
 
 func (c *caster) lose(dst []byte) []byte {
@@ -143,7 +143,7 @@ func (c *caster) value(dst []byte, s string, from, to *sqltype.Tree) []byte {
 	}
 	dst = append(dst, s[0])
 	start := len(dst)
-	var keys map[string]bool // so far, if the cast can make two of them equal
+	var keys map[string]bool // the keys so far, if the cast can make two of them equal
 	if to.IsMap() && from.Key.Type != to.Key.Type {
 		keys = map[string]bool{}
 	}

@@ -13,8 +13,8 @@ import (
 type childBuilder struct {
 	t        *sqltype.Tree
 	plain    bool            // a cast only parses a number, or keeps a string
-	elements *childBuilder   // of a list
-	members  []*childBuilder // of a struct; they lack the NULLs after their last values
+	elements *childBuilder   // only a list has them
+	members  []*childBuilder // a struct's members, which lack the NULLs after their last values
 	width    int             // the values in a row, without the elements of lists
 
 	n       int

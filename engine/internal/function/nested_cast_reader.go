@@ -18,7 +18,7 @@ type textReader struct {
 	root      *childBuilder
 	keepsJSON bool // the type is JSON[]
 	converted bool // the text is JSON whose parts have their types already
-	parts     int  // of the current row
+	parts     int  // the count in the current row
 	text      []byte
 }
 
@@ -181,7 +181,7 @@ func (r *textReader) members(b *childBuilder, s string, i int) int {
 			return unread
 		case member < 0:
 			i = skipValue(s, skipSpaces(s, colon+1))
-		case b.members[member].n > b.n: // it comes twice
+		case b.members[member].n > b.n: // the member comes twice
 			return unread
 		default:
 			b.members[member].padTo(b.n)

@@ -68,7 +68,7 @@ type elementFinder struct {
 	parsed vector.Vec
 
 	object  string            // the last constant map
-	entries map[string]string // its values by key; nil if it is no whole object
+	entries map[string]string // the map's values by key; nil if it is no whole object
 }
 
 // indexes reports whether v is a constant map whose entries f has. It is false if they are not
@@ -87,7 +87,7 @@ func (f *elementFinder) indexes(v *vector.Vec) bool {
 	f.object, f.entries = strings.Clone(v.Text(0)), map[string]string{}
 	c := jsontext.NewCursor(f.object)
 	for key, value := c.Next(); value != ""; key, value = c.Next() {
-		if name := jsontext.Text(key); f.entries[name] == "" { // of duplicates, the first counts
+		if name := jsontext.Text(key); f.entries[name] == "" { // the first of equal keys counts
 			f.entries[name] = value
 		}
 	}
@@ -99,7 +99,7 @@ func (f *elementFinder) indexes(v *vector.Vec) bool {
 
 func (f *elementFinder) find(args []*vector.Vec, out *vector.Vec) error {
 	v, by := args[0], args[1]
-	if by.Type == column.Int && !v.IsNested() { // in a lambda, a list comes once for each of its elements
+	if by.Type == column.Int && !v.IsNested() { // a lambda gets a list once for each of its elements
 		if err := f.lists.Open(v, out); err != nil {
 			return err
 		}

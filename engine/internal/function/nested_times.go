@@ -76,7 +76,7 @@ func (k *nestedTimes) ofElements(v, out *vector.Vec) error {
 		n += int(ends[row] - start)
 		off[row+1] = int32(n)
 	}
-	const elementBytes = 16 // for its number, and to find it
+	const elementBytes = 16 // an element's number, and the memory to find it
 	if err := out.TakeElements(elementBytes * int64(n)); err != nil {
 		return err
 	}

@@ -78,7 +78,7 @@ func postgresPattern(dst []byte, pattern, letters string) ([]byte, error) {
 		case flags.expanded && strings.TrimSpace(item) == "":
 		case flags.stopsAtLines && strings.HasPrefix(item, "[^"):
 			dst = append(dst, `[^\n`...)
-			if strings.IndexAny(item[2:], "]-") == 0 { // it was plain only as the first member
+			if strings.IndexAny(item[2:], "]-") == 0 { // the character was plain only as the first member
 				dst = append(dst, '\\')
 			}
 			dst = append(dst, item[2:]...)

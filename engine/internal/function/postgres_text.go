@@ -147,7 +147,7 @@ func sizePretty(n float64) string {
 	if -10240 < n && n < 10240 {
 		return fmt.Sprint(n, " bytes")
 	}
-	if math.Abs(n) >= 512<<63 { // its halves of a kB are no INT
+	if math.Abs(n) >= 512<<63 { // the number of half kilobytes would overflow an INT
 		return fmt.Sprintf("%.0f PB", math.Round(n/(1<<50)))
 	}
 	halves, unit := int64(n/512), 0

@@ -27,11 +27,11 @@ func toChar(name, zone string) *Func {
 // timePattern is a pattern of TO_CHAR. One with neither number nor word stands for its text.
 type timePattern struct {
 	name   string
-	width  int // without FM, numbers get zeros before them, and words blanks after them
+	width  int // numbers are padded with zeros and words with blanks, except with FM
 	number func(m dateTime) int64
 	word   func(m dateTime) string
 	text   string
-	clock  bool // it needs only the time of day
+	clock  bool // the pattern needs only the time of day
 }
 
 // timePatterns returns all patterns, the longer ones first.
@@ -210,7 +210,7 @@ func (item *formatItem) appendNumber(dst []byte, n int64) []byte {
 	}
 	if n < 0 {
 		dst, n = append(dst, '-'), -n
-		if isFraction || item.name[0] == 'D' { // their width includes the sign
+		if isFraction || item.name[0] == 'D' { // the width of these includes the sign
 			width--
 		}
 	}

@@ -16,7 +16,7 @@ var SimilarPattern = &Func{Name: "SIMILAR PATTERN", Class: classString, Usage: "
 var fullMatch = Overload{Args: []column.Type{column.String, column.String, column.String}, Optional: 1, Result: column.Bool, Prepare: func() Kernel {
 	cache := regexpCache{}
 	anchored := formatCache[string]{compile: func(pattern string) (string, error) {
-		_, err := cache.compile(pattern, "", true) // in parentheses, a)|(b would pass
+		_, err := cache.compile(pattern, "", true) // a)|(b would pass in parentheses
 		return `\A(?:` + pattern + `)\z`, err
 	}}
 	return func(args []*vector.Vec, out *vector.Vec) error {
@@ -66,12 +66,12 @@ func similarPattern(dst []byte, pattern, escape string) ([]byte, error) {
 	}
 	dst = append(dst, "(?s)"...)
 	escaped := false
-	depth, first := 0, 0 // of brackets, and the position of the first member of the outermost class
+	depth, first := 0, 0 // the open brackets, and where the outermost class has its first member
 	for i := 0; i < len(pattern); {
 		_, size := utf8.DecodeRuneInString(pattern[i:])
 		char := pattern[i : i+size]
 		switch {
-		case escaped && char == `"` && depth == 0: // it marks a part for SUBSTRING
+		case escaped && char == `"` && depth == 0: // the quote marks a part for SUBSTRING
 		case escaped && size == 1:
 			dst = append(dst, '\\', char[0])
 		case escaped:

@@ -63,7 +63,7 @@ func (r *Registry[T]) Sorted() []T {
 	return all
 }
 
-var registered Registry[*Func] // by name in upper case
+var registered Registry[*Func] // the names are in upper case
 
 // Registered returns the aggregate or else the function that the program has registered under a
 // name in upper case. Both are nil if there is none.
@@ -100,7 +100,7 @@ func Register(f *Func) error {
 	return nil
 }
 
-var userAggregates Registry[*aggregate.Func] // by name in upper case
+var userAggregates Registry[*aggregate.Func] // the names are in upper case
 
 // RegisterAggregate adds a user-defined aggregate. It fails if another function has the name.
 func RegisterAggregate(a *aggregate.Func) error {
@@ -140,7 +140,7 @@ type Signature struct {
 // Table is a user-defined function for FROM.
 type Table struct {
 	Name, Usage string
-	Params      []sqltype.Type // as in a Signature
+	Params      []sqltype.Type // see Signature
 	Columns     sqltype.Schema
 	// Rows passes the rows of a call to emit. Each argument has one row.
 	Rows func(ctx context.Context, args []*vector.Vec, kinds sqltype.Kinds, emit func(*vector.Batch) error) error
@@ -218,7 +218,7 @@ func SameProgram(program string) error {
 type Panic struct {
 	*task.Panic
 	In   string       // the function or fold
-	Rows vector.Place // for which the code was called
+	Rows vector.Place // the rows for which the code was called
 }
 
 // Recover turns a panic of the user's code into a Panic. It must be deferred.

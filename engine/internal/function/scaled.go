@@ -98,7 +98,7 @@ func timeStart(s *times.Scale, args []*vector.Vec) (Kernel, error) {
 	if err != nil {
 		return nil, err
 	}
-	var known [1 << 11]struct{ day, start int32 } // by the last bits of the day; day counts from 1
+	var known [1 << 11]struct{ day, start int32 } // indexed by the last bits of the day; day counts from 1
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		for i, n := range args[0].Int {
 			if s.Unit != times.Day || u.short() {

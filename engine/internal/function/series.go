@@ -160,7 +160,7 @@ func datesOf(b *vector.Batch, row int) (func(n int64) (string, bool), error) {
 		return nil, err
 	}
 	return func(n int64) (string, bool) {
-		iv, ok := u.times(n * step) // from the start, so that months keep the day
+		iv, ok := u.times(n * step) // counting from the start lets months keep the day
 		m, ok2 := from.add(iv)
 		left := to.sinceEpoch() - m.sinceEpoch()
 		if step < 0 {

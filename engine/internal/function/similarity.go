@@ -13,7 +13,7 @@ var errTooLongToCompare = errors.New("the strings are too long")
 // jaro has the memory for the similarity of Jaro ("Advances in record-linkage methodology", 1989).
 type jaro struct {
 	winkler bool   // a common prefix counts more
-	matched []bool // for the bytes of both strings
+	matched []bool // one flag for each byte of both strings
 }
 
 // jaroOverloads returns the overloads without and with a cutoff.

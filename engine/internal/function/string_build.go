@@ -314,7 +314,7 @@ func soundex(dst []byte, s string) ([]byte, error) {
 		} else if code != '0' && code != last {
 			dst = append(dst, code)
 		} else if code == '0' {
-			continue // as in MySQL, equal digits count once even if such a letter is between them
+			continue // MySQL counts equal digits once even if such a letter is between them
 		}
 		last = code
 	}

@@ -200,7 +200,7 @@ func trimCharacters(start, end bool) Overload {
 // characterSet has the characters of a string. The zero value has none.
 type characterSet struct {
 	text  []byte
-	bytes [256]bool // those of ASCII that are members, and all others if a member is not ASCII
+	bytes [256]bool // the ASCII members, and all other bytes if a member is not ASCII
 }
 
 func (c *characterSet) choose(characters string) {

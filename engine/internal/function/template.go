@@ -12,12 +12,12 @@ import (
 type template struct {
 	slots []slot
 	text  []byte // all that stands between the slots
-	err   error  // of what follows the slots; their own errors come first
+	err   error  // the error in what follows the slots; their own errors come first
 }
 
 // slot is the place of an argument in a template.
 type slot struct {
-	at, arg int32       // in the text, and among the arguments after the format
+	at, arg int32       // the positions in the text, and among the arguments after the format
 	writer  valueWriter // nil for the text of the value as it is
 }
 
@@ -33,7 +33,7 @@ func formatter[W valueWriter](parse func(string) (W, error), compile func(t *tem
 	prepare := func() Kernel {
 		var t template
 		writers := formatCache[W]{compile: parse}
-		var format []byte // of t
+		var format []byte // the source of t
 		compiled := false
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			for _, v := range args {
@@ -107,14 +107,14 @@ func asInt(dst []byte, v *vector.Vec, row int, parse func(string) (int64, bool))
 
 // layout says how a value is written and padded.
 type layout struct {
-	verb      byte // as in package fmt; may be 0
+	verb      byte // a verb of package fmt, or 0
 	precision int  // -1 if there is none
 	width     int
 	align     byte // <, > or ^; 0 puts strings on the left, and numbers on the right
 	fill      string
 	zeros     bool   // a number is padded with zeros after its sign
 	plus      string // the sign of a number that is not negative
-	thousands string // their separator
+	thousands string // the separator of thousands
 }
 
 func (l *layout) takesInt() bool {

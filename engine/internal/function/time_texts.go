@@ -38,7 +38,7 @@ type TimeTexts struct {
 	zone    times.Zone
 	inUTC   bool
 	style   TimeStyle
-	instant times.Form // of the last one
+	instant times.Form // the form of the last instant
 	reader  times.Reader
 	writer  times.Writer
 	dropped bool // read has left out an offset or digits, which were not zero
@@ -98,7 +98,7 @@ func (c *TimeTexts) appendParts(dst []byte, value string, t *sqltype.Tree, conve
 		return append(dst, value...)
 	}
 	rest, n := value, 0
-	appendNext := func(part string, t *sqltype.Tree) { // after the marks and blanks before it
+	appendNext := func(part string, t *sqltype.Tree) { // the marks and blanks before the part are kept
 		before, after, _ := strings.Cut(rest, part)
 		dst, rest = c.appendParts(append(dst, before...), part, t, convert), after
 	}

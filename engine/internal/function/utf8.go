@@ -150,7 +150,7 @@ var lengths = Overload{Args: []column.Type{column.String}, Result: column.Int, E
 	return nil
 }}
 
-const lowBits, highBits = 0x0101010101010101, 0x8080808080808080 // of the bytes of a word
+const lowBits, highBits = 0x0101010101010101, 0x8080808080808080 // one bit in each byte of a word
 
 // word returns eight bytes of s.
 func word(s string, at int) uint64 { return binary.LittleEndian.Uint64([]byte(s[at : at+8])) }

@@ -28,7 +28,7 @@ func weekMode(mode int64) int {
 func weekOf(days, mode int) (week, year int) {
 	year, month, day := calendar.Date(days)
 	first := calendar.Day(year, 1, 1)
-	shift := 1 // so that Sunday is 0
+	shift := 1 // Sunday is 0
 	if mode&weekMonday != 0 {
 		shift = 0
 	}

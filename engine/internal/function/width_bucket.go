@@ -38,7 +38,7 @@ func widthBucket(x, from, to float64, n int64) (int64, error) {
 		return n + 1, nil
 	}
 	whole := x == math.Trunc(x) && from == math.Trunc(from) && to == math.Trunc(to)
-	if max(-from, to) > 0x1p960 { // so that nothing overflows
+	if max(-from, to) > 0x1p960 { // scaling avoids an overflow
 		x, from, to = x*0x1p-64, from*0x1p-64, to*0x1p-64
 	}
 	place := (x - from) * float64(n) / (to - from)

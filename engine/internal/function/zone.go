@@ -1,7 +1,7 @@
 package function
 
 import (
-	_ "time/tzdata" // for machines and containers without zones
+	_ "time/tzdata" // some machines and containers have no zones
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/times"

@@ -18,7 +18,7 @@ const (
 	Delete Action = iota
 	Replace
 	Set
-	Assign // also makes the objects and arrays on its way, and fills arrays with nulls
+	Assign // Assign also makes the objects and arrays on its way, and fills arrays with nulls
 	InsertBefore
 	InsertAfter
 )
@@ -26,7 +26,7 @@ const (
 // Edit is a change of one part of a value.
 type Edit struct {
 	Action Action
-	Steps  []string // as JSON: names, or indexes from 0, which count from the end if negative
+	Steps  []string // names in JSON, or indexes from 0, which count from the end if negative
 	Value  string
 }
 
@@ -49,7 +49,7 @@ func (w *Writer) AppendEdited(dst []byte, value string, e Edit) (_ []byte, err e
 		return nil, errScalar
 	case len(e.Steps) > maxDepth:
 		return nil, errTooDeep
-	case len(e.Steps) == 0, e.Action < Set && jsontext.First(value[1:]) == value[len(value)-1]: // or it is empty
+	case len(e.Steps) == 0, e.Action < Set && jsontext.First(value[1:]) == value[len(value)-1]: // the value is empty
 		return w.Append(dst, value), nil
 	}
 	if w.edited, err = e.apply(w.edited[:0], value); err != nil {

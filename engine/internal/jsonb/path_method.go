@@ -112,7 +112,7 @@ func arithmetic(operator string, left, right expr) expr {
 		case operator == "%":
 			_, a = a.QuoRem(b)
 		default:
-			const digits = 16 // after the point
+			const digits = 16 // the digits after the point
 			a, _ = a.Shift(digits + 1).QuoRem(b)
 			a, _ = a.Shift(-digits-1).Round(digits, decimal.HalfAway)
 		}

@@ -117,7 +117,7 @@ var comparisons = map[string][3]truth{
 func comparing(results [3]truth) func(a, b string) truth {
 	return func(a, b string) truth {
 		switch {
-		case (a == "null") != (b == "null"): // they differ, but have no order
+		case (a == "null") != (b == "null"): // the values differ, but have no order
 			return min(results[0], results[2])
 		case typeOf(a) != typeOf(b) || !isScalar(a):
 			return unknown

@@ -28,7 +28,7 @@ type member struct{ name, value string }
 // below 100 levels stay as they are.
 func (w *Writer) Append(dst []byte, value string) []byte {
 	dst = w.appendValue(dst, value, 0)
-	if cap(w.members) > 1<<12 || cap(w.edited) > 1<<20 { // so much memory is not kept
+	if cap(w.members) > 1<<12 || cap(w.edited) > 1<<20 { // large buffers are not kept
 		*w = Writer{}
 	}
 	return dst

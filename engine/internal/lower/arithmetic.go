@@ -208,7 +208,7 @@ func boundOfCall(e *plan.Call, args []number) func() float64 {
 		return once(func() float64 { return min(a.most(), b.most()) })
 	case "NEG", "ABS", "TRUNCATE":
 		return a.most
-	case "ROUND", "FLOOR", "CEIL": // to tens, 5 becomes 10
+	case "ROUND", "FLOOR", "CEIL": // rounding to tens makes 10 of 5
 		return once(func() float64 { return float64(a.most()*float64(len(args))) + 1 })
 	case "/", "DIV":
 		if c, ok := b.x.(*plan.Const); ok && !b.wide && c.Value.Valid {

@@ -54,7 +54,7 @@ func (s displayScales) of(e plan.Expr) plan.Expr {
 			return plan.IntConst(int64(k.Scale))
 		}
 	}
-	if e.Type() != column.Float || plan.VariesPerRow(e) || plan.HasSubquery(e) { // it must run only once
+	if e.Type() != column.Float || plan.VariesPerRow(e) || plan.HasSubquery(e) { // e must run only once
 		return plan.IntConst(0)
 	}
 	switch e := e.(type) {
@@ -134,7 +134,7 @@ func (s displayScales) ofAgg(g plan.Agg) (_ plan.Agg, ok bool) {
 	if !g.Func.Picks() || !g.Func.Ordered && !g.Func.WindowOnly() {
 		return plan.Agg{}, false
 	}
-	known := plan.When{Cond: &plan.IsNull{X: x, Negate: true}, Then: scale} // so that it picks the same row
+	known := plan.When{Cond: &plan.IsNull{X: x, Negate: true}, Then: scale} // both pick the same row
 	g.Args, g.T = slices.Clone(g.Args), column.Int
 	g.Args[0] = &plan.Case{Whens: []plan.When{known}, Else: &plan.Const{Value: column.Null(g.T)}, T: g.T}
 	return g, true
@@ -251,7 +251,7 @@ func (s scaler) scale(n plan.Node) scaledRows {
 		width, cols := plan.WidthOf(n), numericColumns(n)
 		return scaledRows{plan.MapInputs(n, func(in plan.Node) plan.Node { return s.rows(in).withScales(width, cols) }), scalesAfter(width, cols)}
 	case *plan.Filter, *plan.Sort, *plan.Limit, *plan.Project, *plan.Aggregate, *plan.Window, *plan.FlatMap:
-		if m, ok := n.(*plan.FlatMap); ok && m.Func != nil && m.Func != function.Repeat { // it sees all columns
+		if m, ok := n.(*plan.FlatMap); ok && m.Func != nil && m.Func != function.Repeat { // Func sees all columns
 			break
 		}
 		in := s.rows(n.Inputs()[0])

@@ -16,7 +16,7 @@ import (
 // rowScope gives the expressions of one operator their forms.
 type rowScope struct {
 	*widener
-	cols []number // of its input; nothing is known of those beyond
+	cols []number // the input's columns; nothing is known of those beyond
 }
 
 func (w *widener) over(cols []number) rowScope { return rowScope{w, cols} }

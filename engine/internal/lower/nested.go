@@ -91,7 +91,7 @@ func hasShortLeaves(s *plan.Scan, col int, k sqltype.Kind) bool {
 		switch {
 		case !k.HasWideParts():
 			return true
-		case k.AnyScale: // its leaf may have rounded it
+		case k.AnyScale: // the leaf may have rounded the number
 			return false
 		case k.IsList():
 			return covers(path+shapes.Elements, k.Elem().Kind)

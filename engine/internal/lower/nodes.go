@@ -13,7 +13,7 @@ import (
 // widener is the state of the lowering of one plan.
 type widener struct {
 	done   map[plan.Node]relation // an operator with several readers must stay one
-	params []number               // of the subquery around the current operator
+	params []number               // the arguments of the subquery around the current operator
 }
 
 func newWidener() *widener { return &widener{done: map[plan.Node]relation{}} }
@@ -161,7 +161,7 @@ func (w *widener) widen(n plan.Node) relation {
 		if n.Func == nil {
 			return w.unnest(n, ins[0])
 		}
-		if n.Func != function.Repeat { // it sees all columns
+		if n.Func != function.Repeat { // the function sees all columns
 			ins[0] = ins[0].narrowed()
 		}
 		f := withInputs(plan.MapExprs(n, w.over(ins[0].cols).narrowed), ins...)

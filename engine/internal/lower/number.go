@@ -18,12 +18,12 @@ type number struct {
 	wide   bool
 	shift  int
 	isKey  bool // x has keys, so it can be compared
-	inline bool // it describes a column, and x takes the place of each reference to that
+	inline bool // x takes the place of each reference to this column
 
-	storage column.Type // of the expression as it was written
-	exact   bool        // it is no approximation: a DECIMAL, a whole number or a literal
+	storage column.Type // the type of the expression as it was written
+	exact   bool        // the value is no approximation: a DECIMAL, a whole number or a literal
 	huge    hugeness
-	short   bool // it is nested, and the storage types of its parts hold all their digits
+	short   bool // the value is nested, and the storage types of its parts hold all their digits
 	// units is nil, or describes the numbers whose digits the STRING x has.
 	units *plan.Units
 	// These are nil, or the bounds of the exact numbers in a nested value, and of its length.
@@ -41,8 +41,8 @@ type hugeness uint8
 
 const (
 	notHuge      hugeness = iota
-	derivedHuge           // it is a sum, for example
-	declaredHuge          // it comes from a cast to HUGEINT, or from such a column
+	derivedHuge           // a sum, for example
+	declaredHuge          // the value comes from a cast to HUGEINT, or from such a column
 )
 
 func hugest(ns []number) (h hugeness) {

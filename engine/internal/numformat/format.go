@@ -14,7 +14,7 @@ type Format struct {
 	whole, fraction int     // the numbers of digits before and after the point
 	shift           int     // the number of digits after V
 	firstZero       int     // the position of the first 0 before the point, from 1; 0 if there is none
-	lastZero        int     // that of the last 0 among all digits
+	lastZero        int     // the position of the last 0 among all digits
 	signFirst       bool    // S precedes a digit of the whole part
 
 	digits []byte
@@ -38,7 +38,7 @@ const (
 	comma
 	currency
 	fillMode
-	anchoredSign // it stands next to the digits
+	anchoredSign // the sign stands next to the digits
 	minus
 	plus
 	brackets

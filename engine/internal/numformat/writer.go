@@ -11,7 +11,7 @@ type writer struct {
 	n   number
 	out []byte
 
-	width    int  // of the whole part
+	width    int  // the width of the whole part
 	padding  int  // the positions before the first digit of n
 	kept     int  // the digits of the fraction that FM leaves
 	overflow bool // n has too many digits, so all are written as #

@@ -55,7 +55,7 @@ func (c *Catalog) explodeACL(a arguments) any {
 			rows = append(rows, explodedItem{Grantor: grantor, Grantee: grantee, Privilege: privilege})
 		}
 	}
-	text, _ := json.Marshal(rows) // these cannot fail
+	text, _ := json.Marshal(rows) // such rows cannot fail
 	return string(text)
 }
 

@@ -24,7 +24,7 @@ type Source struct {
 	Snapshot cluster.Snapshot
 	Sees     func(stored string) bool // reports whether an object is listed
 	Path     []string                 // the schemas in which a name without one is looked up
-	Explicit []string                 // those of them that the setting search_path names
+	Explicit []string                 // the schemas that the setting search_path names
 	Strict   bool                     // clients get the declared types
 	Cache    *Cache
 
@@ -124,7 +124,7 @@ func (c *Catalog) list() []*relation {
 			if kind != names.Sequence {
 				c.versions += xxh3.HashString(l.ID)
 			}
-			if kind != names.Table { // it is replaced whenever it changes
+			if kind != names.Table { // such an object is replaced whenever it changes
 				r.BaseID = l.Name
 			}
 			switch {
@@ -139,7 +139,7 @@ func (c *Catalog) list() []*relation {
 			}
 			c.schemas[r.schema] = cmp.Or(c.schemas[r.schema], oidOf(names.Schema.Of(r.schema), 0))
 		}
-		if temp := c.tempSchema(); temp != "" { // it outlasts its objects
+		if temp := c.tempSchema(); temp != "" { // the schema outlasts its objects
 			c.schemas[temp] = oidOf(names.Schema.Of(temp), 0)
 		}
 		c.listAttached()
@@ -264,7 +264,7 @@ func (r *relation) definition() *definition {
 func (r *relation) withColumns() *definition {
 	r.once.Do(func() {
 		defer r.hideStatistics()
-		if r.attached { // it has no version, and so is not cached
+		if r.attached { // the table has no version, and so is not cached
 			r.defined = &definition{columns: r.c.AttachedColumns(r.Name)}
 			r.defined.Columns = make([]cluster.Column, len(r.defined.columns.Columns))
 			return
@@ -274,7 +274,7 @@ func (r *relation) withColumns() *definition {
 			r.defined = &definition{}
 			return
 		}
-		if r.View != "" { // its types follow those of other tables
+		if r.View != "" { // a view's types follow those of other tables
 			version += strconv.FormatUint(r.c.versions, 16) + strconv.FormatBool(r.c.Strict)
 		}
 		k.mu.Lock()

@@ -15,7 +15,7 @@ type key struct {
 	*relation
 	cluster.Index
 	oid                   int64
-	columns               []string // by key: the name of a column, or "" for an expression
+	columns               []string // each key's column name, or "" for an expression
 	primary, isConstraint bool
 }
 

@@ -24,7 +24,7 @@ type arguments [4]column.Value
 // is NULL.
 type routine struct {
 	names       string
-	params, doc string // for SHOW FUNCTIONS
+	params, doc string // SHOW FUNCTIONS prints them
 	least, most int
 	result      column.Type
 	eval        func(c *Catalog, a arguments) any // the result may be nil or an error
@@ -201,7 +201,7 @@ var routines = []routine{
 // currentSchemas returns those of the search path that exist, without the temporary one.
 func (c *Catalog) currentSchemas() (all []string) {
 	for _, schema := range c.Path {
-		if names.IsPublic(schema) { // it needs no list of the tables
+		if names.IsPublic(schema) { // this check needs no list of the tables
 			all = append(all, names.Public)
 		} else if oid, err := c.resolve("regnamespace", column.StringValue(quote(schema))); err == nil && !names.IsTemp(schema) {
 			all = append(all, c.schemaName(oid))

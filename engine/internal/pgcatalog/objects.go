@@ -22,8 +22,8 @@ type sequence struct {
 	catalog.Sequence
 	oid    int64
 	name   string
-	table  *relation // that owns it, or nil
-	column int       // of that, from 1
+	table  *relation // the owner, or nil
+	column int       // the owner's column, from 1
 }
 
 // sequence returns r if it is one, or else that of its identity column, or nil.

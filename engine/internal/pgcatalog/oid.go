@@ -8,7 +8,7 @@ import (
 
 // Each table has a block of OIDs: its own, and then those of its keys, indexes and constraints.
 const (
-	firstOID  = 16384 // those below belong to the system
+	firstOID  = 16384 // lower OIDs belong to the system
 	blockSize = 256
 	blocks    = (1<<31 - firstOID) / blockSize
 

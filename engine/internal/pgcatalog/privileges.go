@@ -58,10 +58,10 @@ func (c *Catalog) parsePrivileges(class access.Class, list string) (all access.P
 	for word := range strings.SplitSeq(list, ",") {
 		name, grantable := strings.CutSuffix(strings.ToUpper(strings.TrimSpace(word)), " WITH GRANT OPTION")
 		p := access.ParsePrivilege(name)
-		if c.Roles.Any() { // until then, all objects are alike
+		if c.Roles.Any() { // all objects are alike until there are roles
 			p &= class.All()
 		}
-		if p == 0 && name != "RULE" { // which PostgreSQL still accepts
+		if p == 0 && name != "RULE" { // PostgreSQL still accepts RULE
 			return 0, sqlstate.Errorf(sqlstate.InvalidParameterValue, "a %s has no privilege %q", class, word)
 		}
 		all |= choose(grantable, access.Own, p)

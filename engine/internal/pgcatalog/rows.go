@@ -132,7 +132,7 @@ func (r *relation) appendRows(rows []row, kind rowKind) []row {
 		switch kind {
 		case materializedRows:
 			return append(rows, r)
-		case tableRows, relationRows, columnRows: // as in PostgreSQL
+		case tableRows, relationRows, columnRows: // PostgreSQL leaves these out, too
 			return rows
 		}
 	}
@@ -262,7 +262,7 @@ func (r *relation) get(column string) any {
 type attribute struct {
 	*relation
 	key           *key // may be nil
-	index, number int  // in the table, from 0; in the table or key, from 1
+	index, number int  // the positions: in the table, from 0; in the table or key, from 1
 }
 
 var enumColumns = []string{"atttypid", "atttypmod", "attcollation", "attstorage", "data_type", "udt_name", "udt_schema"}
@@ -276,7 +276,7 @@ func (a *attribute) get(column string) any {
 		}
 	}
 	switch column {
-	case "oid": // of its default
+	case "oid": // the OID of the column's default
 		return a.oid + int64(a.number)
 	case "attname", "column_name":
 		return d.columns.Columns[a.index].Name

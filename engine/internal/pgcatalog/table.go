@@ -22,7 +22,7 @@ type Table struct {
 	defaults []column.Value
 	Reader   access.Reader
 
-	only     []*relation // if it is not nil, the rows of other tables are left out; see Narrow
+	only     []*relation // nil, or the only tables whose rows are listed; see Narrow
 	admitted []*layout   // see admit
 	once     sync.Once
 	all      []row
@@ -125,10 +125,10 @@ func valueOf(x any, otherwise column.Value) column.Value {
 	case nil:
 		return otherwise
 	case []int, []string:
-		text, _ := json.Marshal(list) // these cannot fail
+		text, _ := json.Marshal(list) // such lists cannot fail
 		x = string(text)
 	}
-	v, _ := column.ValueOf(x)                                    // it is a bool, a number or a string
+	v, _ := column.ValueOf(x)                                    // x is a bool, a number or a string
 	if otherwise.Type == column.String && v.Type == column.Int { // information_schema has numbers as text
 		return column.StringValue(v.String())
 	}

@@ -35,8 +35,8 @@ type Decoder struct {
 	typ    Type
 	engine sqltype.Type
 	binary bool
-	elem   *Decoder    // of an array
-	zone   *times.Zone // of a timestamptz without an offset; nil for UTC
+	elem   *Decoder    // only an array has it
+	zone   *times.Zone // the zone of a timestamptz without an offset; nil for UTC
 	own    *times.Zone // see checkOffset; nil for UTC
 	clock  times.Writer
 	buf    []byte
@@ -132,7 +132,7 @@ func trim(s string) string {
 }
 
 func (d *Decoder) ofBinary(data []byte) (column.Value, error) {
-	var n int64 // of a type with up to 8 bytes
+	var n int64 // the value of a type with up to 8 bytes
 	if size := int(d.typ.Len); size > 0 && d.typ.OID != Name && len(data) != size {
 		return d.malformed()
 	} else if size == 8 {
@@ -149,7 +149,7 @@ func (d *Decoder) ofBinary(data []byte) (column.Value, error) {
 		return column.IntValue(int64(uint32(n))), nil
 	case Regproc, Regclass, Regtype, Regnamespace, Regrole:
 		return d.made(strconv.AppendUint(d.buf[:0], uint64(uint32(n)), 10))
-	case Float4: // by its digits, so that 0.1 stays 0.1
+	case Float4: // going through the digits keeps 0.1 at 0.1
 		d.buf = strconv.AppendFloat(d.buf[:0], float64(math.Float32frombits(uint32(n))), 'e', -1, 32)
 		return d.float(view(d.buf))
 	case Float8:

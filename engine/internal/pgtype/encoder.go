@@ -166,10 +166,10 @@ type writer struct {
 	typ    sqltype.Type
 	reader times.Reader
 	clock  times.Writer
-	zone   *times.Zone // of a timestamptz; nil for UTC
-	zoned  times.Form  // of the last timestamptz
+	zone   *times.Zone // the zone of a timestamptz; nil for UTC
+	zoned  times.Form  // the form of the last timestamptz
 
-	elem    *writer     // of an array
+	elem    *writer     // only an array has it
 	one     *vector.Vec // an element
 	scratch []byte
 	normal  jsonb.Writer
@@ -206,7 +206,7 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 	case Int8, Int4, Int2, Oid:
 		switch {
 		case !w.binary:
-		case w.oid != Int8 && !w.holds(v.Int[row]): // in an array, which Check does not read
+		case w.oid != Int8 && !w.holds(v.Int[row]): // Check does not read the elements of arrays
 			return w.null(dst, strconv.FormatInt(v.Int[row], 10))
 		case w.oid == Int2:
 			return be.AppendUint16(dst, uint16(v.Int[row])), true

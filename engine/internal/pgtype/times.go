@@ -189,7 +189,7 @@ func (d *Decoder) instant(s string) (column.Value, error) {
 		text = "0000-" + strings.TrimSuffix(rest, " BC")
 	}
 	if n := int(times.Date.Len); len(text) > n && text[4] == '-' && text[7] == '-' {
-		if zone := strings.TrimLeft(text[n:], " "); zone != "" && strings.IndexByte("+-Z", zone[0]) >= 0 { // as JDBC writes dates
+		if zone := strings.TrimLeft(text[n:], " "); zone != "" && strings.IndexByte("+-Z", zone[0]) >= 0 { // JDBC's dates
 			text = text[:n] + " 00:00" + zone
 		}
 	}

@@ -30,7 +30,7 @@ type Type struct {
 	OID           OID
 	Array, Elem   OID    // the type of its arrays, and that of its elements; 0 if there is none
 	Name, SQLName string // such as int8 and bigint
-	Len           int16  // in bytes; negative if it varies
+	Len           int16  // the size in bytes; negative if it varies
 	Category      byte   // A for arrays, P and X for pseudo-types
 	Align         byte
 	// Functions begins the names of typinput, typoutput, typreceive and typsend, which end in in,

@@ -12,7 +12,7 @@ import (
 // backlog has the rows of a FETCH that the client takes in parts, by the limit of Execute. As in
 // PostgreSQL, the first Execute moves the cursor past all of them.
 type backlog struct {
-	pieces [][]byte // of whole DataRow messages
+	pieces [][]byte // each has whole DataRow messages
 }
 
 // addToBacklog adds encoded rows to the backlog of p. They take memory until p is closed.

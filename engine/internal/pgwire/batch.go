@@ -83,7 +83,7 @@ func (c *conn) abort() {
 	c.Tx.Fail()
 	if c.implicit {
 		c.implicit = false
-		c.control(&syntax.Transaction{Op: syntax.Rollback}) // it only fails if the engine ends
+		c.control(&syntax.Transaction{Op: syntax.Rollback}) // a rollback only fails if the engine ends
 	}
 	if !c.Tx.Open() {
 		c.afterRollback()

@@ -27,18 +27,18 @@ type conn struct {
 	stream
 	*server.Conn
 	server     *Server
-	raw        net.Conn // without TLS
+	raw        net.Conn // the socket below TLS
 	token      string
 	key        pgproto3.BackendKeyData
-	cancel     atomic.Pointer[context.CancelCauseFunc] // of the running statement
-	unanswered atomic.Pointer[chan struct{}]           // from a statement until ReadyForQuery, which closes it
+	cancel     atomic.Pointer[context.CancelCauseFunc] // cancels the running statement
+	unanswered atomic.Pointer[chan struct{}]           // set by a statement, and closed by ReadyForQuery
 
 	reported   map[string]string // the settings that the client knows
 	reportedAt statement.SettingsVersion
 	statements map[string]*prepared
 	portals    map[string]*portal
-	at         place                // of the statement that an error is about
-	failed     bool                 // since the last Sync
+	at         place                // the statement that an error is about
+	failed     bool                 // a message has failed since the last Sync
 	checkpoint statement.Checkpoint // the settings before the transaction
 	batch
 }
@@ -276,7 +276,7 @@ func (c *conn) response(severity string, err error) *pgproto3.ErrorResponse {
 	}
 	r.Message = clean(r.Message)
 	if err == errChanged {
-		r.Routine = "RevalidateCachedQuery" // by which JDBC and asyncpg know to prepare again
+		r.Routine = "RevalidateCachedQuery" // JDBC and asyncpg then prepare again
 	}
 	return r
 }

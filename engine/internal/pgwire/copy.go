@@ -143,7 +143,7 @@ func (c *conn) copyOut(ctx context.Context, p *portal, st *syntax.CopyStream, la
 	query := &portal{prepared: &prepared{place: place{p.script, syntax.Part{Text: st.Query, Offset: p.Offset}}},
 		simple: true}
 	defer query.close()
-	if st.Query[0] == ' ' { // it is a part of the script
+	if st.Query[0] == ' ' { // the query is a part of the script
 		c.at = query.place
 	}
 	parsed, release, err := c.Parse(ctx, st.Query, nil)

@@ -41,18 +41,18 @@ type copyReader struct {
 	text    []byte // the strings of vecs
 
 	space, unread []byte    // unread lies in space
-	fields        [][]byte  // of the last line; nil is NULL
+	fields        [][]byte  // the fields of the last line; nil is NULL
 	special       [256]bool // the bytes that end the plain beginning of a field
 	lineEnd       byte      // \n or \r, as after the first line; 0 until then
-	zone          string    // of the session
+	zone          string    // the session's time zone
 	line          int64
-	column        string // whose value is wrong
+	column        string // the column whose value is wrong
 }
 
 type copyColumn struct {
 	*pgtype.Decoder
 	name               string
-	narrow             map[int]*pgtype.Decoder // by size: ADBC sends the types of its CREATE TABLE
+	narrow             map[int]*pgtype.Decoder // decoders by size: ADBC sends the types of its CREATE TABLE
 	stored             sqltype.Type
 	neverNull, mayNull bool // FORCE_NOT_NULL and FORCE_NULL
 }
@@ -68,7 +68,7 @@ func (r *copyReader) open(s sqltype.Schema, losses *loss.Tally) error {
 		oid, _ := pgtype.Of(s.Type(i).Seen())
 		if oid == pgtype.Float4 { // the column holds all digits of a double
 			oid = pgtype.Float8
-		} else if oid == pgtype.UUID && !r.Binary { // it keeps other text, with a warning
+		} else if oid == pgtype.UUID && !r.Binary { // the column keeps other text, with a warning
 			oid = pgtype.Text
 		}
 		c := copyColumn{Decoder: decoder(oid).InZone(r.zone), name: f.Name, stored: s.Type(i), neverNull: neverNull[i], mayNull: mayNull[i]}
@@ -114,7 +114,7 @@ func (r *copyReader) header() error {
 		h, err := r.take(len(copySignature) + 8)
 		if err != nil {
 			return err
-		} else if !bytes.HasPrefix(h, []byte(copySignature+"\x00\x00")) { // these flags must be understood
+		} else if !bytes.HasPrefix(h, []byte(copySignature+"\x00\x00")) { // readers must understand the first flags
 			return errorf(sqlstate.BadCopyFileFormat, "the data does not begin as binary COPY does")
 		}
 		_, err = r.take(int(binary.BigEndian.Uint32(h[len(h)-4:])))
@@ -190,7 +190,7 @@ func (r *copyReader) set(col, row int, data []byte) error {
 func (r *copyReader) fill() error {
 	data, err := r.receive()
 	if need := len(r.unread) + len(data); need > cap(r.unread) {
-		if need += len(r.unread) / 2; need > len(r.space) { // so a long row is not moved for each message
+		if need += len(r.unread) / 2; need > len(r.space) { // growing ahead saves moving a long row each time
 			if err := r.reserve(int64(need + bufferBytes + cap(r.text))); err != nil {
 				return err
 			}

@@ -18,8 +18,8 @@ import (
 type copyWriter struct {
 	*syntax.CopyStream
 	*pgtype.Encoder
-	quoted  []bool    // by column: FORCE_QUOTE
-	plain   []bool    // by column: no value needs an escape or quotes
+	quoted  []bool    // the columns of FORCE_QUOTE
+	plain   []bool    // the columns in which no value needs an escape or quotes
 	special [256]bool // the bytes that need an escape or quotes
 	first   string    // what the next message begins with
 	scratch []byte
@@ -53,7 +53,7 @@ func (w *copyWriter) begin(dst []byte) []byte {
 
 func (w *copyWriter) end(dst []byte, at int) []byte {
 	if !w.Binary {
-		dst[len(dst)-1] = '\n' // for the last delimiter
+		dst[len(dst)-1] = '\n' // the newline replaces the last delimiter
 	}
 	binary.BigEndian.PutUint32(dst[at+1:], uint32(len(dst)-at-1))
 	return dst

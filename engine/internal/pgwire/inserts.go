@@ -12,7 +12,7 @@ import (
 // insert is a run of an INSERT that waits.
 type insert struct {
 	*portal
-	answer int // where it belongs in stream.out
+	answer int // the answer's place in stream.out
 }
 
 // answerBytes is the room in the buffer for the other answers to the messages of an insert.

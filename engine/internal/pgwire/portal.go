@@ -20,20 +20,20 @@ type portal struct {
 	*prepared
 	args    []syntax.Arg
 	formats []int16
-	simple  bool  // it is of a simple query, so its rows need a RowDescription
+	simple  bool  // a simple query, whose rows need a RowDescription
 	held    int64 // bytes
 	ahead   parsed
 
-	hold       bool // it outlasts its transaction, if that commits
-	committed  bool // that has happened
+	hold       bool // the portal outlasts its transaction, if that commits
+	committed  bool // the transaction has committed
 	savepoints int  // how many of those of the transaction are older than its rows
 
 	ran     bool
 	stop    context.CancelCauseFunc // ends the statement; may be nil
-	release func()                  // of the parsed statement; may be nil
+	release func()                  // frees the parsed statement; may be nil
 	result  *statement.Result       // nil if the statement has not run, or is of this package
 	rows    *vector.Batch           // the last from result; may be nil
-	next    int                     // in rows
+	next    int                     // an index into rows
 	backlog *backlog                // nil unless it is a FETCH whose first Execute had a limit
 }
 
@@ -173,7 +173,7 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 		return c.LogFailure(p.Text, &syntax.Error{Pos: -1, Code: sqlstate.InsufficientPrivilege,
 			Msg:  "BACKUP cannot write to the files of the node",
 			Hint: `COPY … TO STDOUT sends rows to the client, as \copy in psql does`})
-	case *syntax.Change: // it must not commit rows that cannot be returned
+	case *syntax.Change: // a change must not commit rows that cannot be returned
 		now := (&prepared{oids: p.oids})
 		if !p.simple && st.Properties().ReturnsRows {
 			if err := c.prepare(ctx, now, p.Text); err != nil {

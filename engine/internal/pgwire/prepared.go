@@ -19,15 +19,15 @@ import (
 const (
 	maxStatements = 10_000
 	maxPortals    = 1000
-	entryBytes    = 256 // for a statement or a portal, and for each of its parameters and columns
+	entryBytes    = 256 // the charge for a statement, a portal, a parameter or a column
 )
 
 // prepared is a statement that Parse has described. Those of simple queries have only their place.
 type prepared struct {
 	place
 	*statement.Description
-	oids    []uint32 // of the parameters
-	appends bool     // it is an INSERT of VALUES with parameters, and returns no rows
+	oids    []uint32 // the types of the parameters
+	appends bool     // the statement is an INSERT of VALUES with parameters, and returns no rows
 	cursor  string   // the one from which it fetches
 	bytes   int64    // reserved for it
 }
@@ -46,7 +46,7 @@ func (c *conn) parse(m *pgproto3.Parse) error {
 	} else if len(c.statements) >= maxStatements {
 		return errorf(sqlstate.ProgramLimitExceeded,
 			"a connection can have 10,000 prepared statements: close or DEALLOCATE some")
-	} else if err := c.settle(false); err != nil { // if they fail, the client takes this message as skipped
+	} else if err := c.settle(false); err != nil { // the client then takes this message as skipped
 		return err
 	}
 	replaceTypeInfo(m)

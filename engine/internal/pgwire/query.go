@@ -17,7 +17,7 @@ import (
 type script struct {
 	text  string
 	parts []syntax.Part
-	ahead []parsed // of the first parts, as many as their share of the memory allows
+	ahead []parsed // the first parts, as many as their share of the memory allows
 	held  int64    // bytes for ahead
 }
 
@@ -122,7 +122,7 @@ func (c *conn) parseAt(ctx context.Context, d syntax.Dialect, at place) (syntax.
 	buffer := reservation{budget: c.Memory}
 	defer buffer.release()
 	stream, err := d.ParseCopy(at.Text, buffer.growTo)
-	if stream != nil && strings.HasPrefix(stream.Query, " ") { // it is a part of the script
+	if stream != nil && strings.HasPrefix(stream.Query, " ") { // the query is a part of the script
 		_, at, err = c.parseAt(ctx, d, place{at.script, syntax.Part{Text: stream.Query, Offset: at.Offset}})
 	}
 	if stream != nil || err != nil {

@@ -25,9 +25,9 @@ import (
 type Options struct {
 	Server   *server.Server
 	Listener net.Listener // Close closes it
-	Tokens   *wire.Server // of the node's other port
-	TLS      *tls.Config  // if it is not nil, clients must use it
-	MaxConns int          // that have logged in; as many may be logging in
+	Tokens   *wire.Server // the server of the node's other port
+	TLS      *tls.Config  // clients must use TLS unless this is nil
+	MaxConns int          // the most clients that have logged in; as many may be logging in
 }
 
 // Server answers the clients of a listener.
@@ -40,8 +40,8 @@ type Server struct {
 	verifiers sync.Map // the last scram.Verifier of each token
 
 	mu      sync.Mutex
-	pending []net.Conn       // that are logging in, oldest first
-	conns   map[uint32]*conn // by process id
+	pending []net.Conn       // the connections that are logging in, oldest first
+	conns   map[uint32]*conn // the keys are process ids
 	lastID  uint32
 }
 
@@ -105,7 +105,7 @@ func (s *Server) serve(raw net.Conn) {
 	defer raw.Close()
 	c := newConn(s, raw)
 	defer context.AfterFunc(s.ctx, func() {
-		c.end(context.Cause(s.ctx)) // before a read can fail
+		c.end(context.Cause(s.ctx)) // the cause is set before a read can fail
 		raw.SetReadDeadline(time.Now())
 		time.AfterFunc(farewellTime, func() { raw.Close() })
 	})()

@@ -22,7 +22,7 @@ const (
 	maxLoginMessage = 10_000
 	maxMessage      = 64 << 20
 	bufferBytes     = 64 << 10    // longer messages take memory from the budget
-	messageTime     = time.Minute // for such a message to arrive
+	messageTime     = time.Minute // the time for such a message to arrive
 	watchAfter      = 100 * time.Millisecond
 )
 
@@ -33,11 +33,11 @@ type stream struct {
 	end    context.CancelCauseFunc
 	in     *bufio.Reader
 	out    []byte // messages that have not been sent
-	limit  int    // of the length of a message
+	limit  int    // the greatest length of a message
 	budget *exec.Memory
 
-	body     []byte // of the last short message
-	reserved int64  // for the last long one
+	body     []byte // the last short message
+	reserved int64  // the memory of the last long message
 	refused  int    // bytes of the last message that were not read
 
 	watcher  *time.Timer   // starts watch if the answer to a message takes long

@@ -17,12 +17,12 @@ type Agg struct {
 	Func      *aggregate.Func
 	Args      []Expr  // none for COUNT(*)
 	Distinct  bool    // aggregate each distinct value, or tuple of values, once
-	Param     float64 // for functions with aggregate.Fraction
-	K         int     // for functions with aggregate.RowLimit
+	Param     float64 // p, if the function takes an aggregate.Fraction
+	K         int     // k, if the function takes an aggregate.RowLimit
 	Separator string
-	OrderBy   []SortKey // for GROUP_CONCAT, FIRST_VALUE and the like; over the operator's input
+	OrderBy   []SortKey // the order of GROUP_CONCAT, FIRST_VALUE and the like; over the operator's input
 	T         column.Type
-	As        sqltype.Kind // of the result, where a dialect gives it more digits than the function does
+	As        sqltype.Kind // the result's kind, where a dialect gives it more digits than the function does
 }
 
 // NewAgg returns a with its arguments cast to the types that the function takes, and with the type
@@ -38,7 +38,7 @@ func NewAgg(a Agg) (Agg, error) {
 	case f.Param == aggregate.RowLimit && (a.K < 1 || a.K > aggregate.MaxRows):
 		return a, fmt.Errorf("the k of %s must be a whole number from 1 to %d, not %d", f.Usage, aggregate.MaxRows, a.K)
 	}
-	a.T = f.Types[column.Int] // for COUNT(*)
+	a.T = f.Types[column.Int] // COUNT(*) has no argument
 	args := make([]Expr, len(a.Args))
 	for i, x := range a.Args {
 		x = ExactArgument(f, x)

@@ -39,7 +39,7 @@ func withoutKey(e Expr) Expr {
 // trend finds out how expressions change as the right row of an ASOF join gets nearer.
 type trend struct {
 	left, right Expr // the sides of the inequality
-	width       int  // of the left side
+	width       int  // the number of left columns
 	nearer      int  // 1 if right is greater for nearer rows, else -1
 }
 

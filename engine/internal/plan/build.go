@@ -78,7 +78,7 @@ func Convert(e Expr, t column.Type) Expr {
 			return &Const{Value: column.Null(t)}
 		case v.Type == column.Int && t == column.String:
 			return TextConst(v.String())
-		case t == column.Float && times.Infinity(v.Str) != "": // as near as a FLOAT comes
+		case t == column.Float && times.Infinity(v.Str) != "": // the largest FLOAT stands for infinity
 			if v.Str[0] == '-' {
 				return &Const{Value: column.FloatValue(-math.MaxFloat64)}
 			}

@@ -104,7 +104,7 @@ func (d *domain) evalPerRow(n Node) Node {
 	case *Recursion:
 		return d.recursion(n)
 	case *FlatMap:
-		if n.Func == function.Repeat { // it reads the last column
+		if n.Func == function.Repeat { // Repeat reads the last column
 			d.fail("INTERSECT ALL and EXCEPT ALL cannot use columns of the query around a subquery")
 			return d.emptyResult(n)
 		}

@@ -169,7 +169,7 @@ func bind(e Expr, args []Expr, width int) Expr {
 // the rows that g excludes.
 func (o *outer) single(n Node, s *Subquery, g guard) Expr {
 	n, value := withoutOuterResult(n, s.Args, g)
-	if MaxRows(n) <= 1 { // there is no second row to guard against
+	if MaxRows(n) <= 1 { // no second row needs a guard
 		g = nil
 	}
 	n, conds := o.decorrelate(n, s)

@@ -15,18 +15,18 @@ import (
 type Exchange struct {
 	Schema   []column.Field
 	Most     int64                // an upper bound for the number of rows, in all partitions
-	Limits   []Bounds             // of each column
-	Summands []aggregate.Summands // of each column; nil leaves them to Limits
+	Limits   []Bounds             // one for each column
+	Summands []aggregate.Summands // one for each column; nil leaves them to Limits
 
 	Stage   int  // the number of the stage, from 1
-	All     bool // it reads all partitions, and not only that of its node
-	Ordered bool // it reads the rows in the order of their Seq
+	All     bool // a node reads all partitions, and not only its own
+	Ordered bool // the rows come in the order of their Seq
 	Again   bool // a later stage reads the rows, too
 
 	// These are not encoded.
 	Input Node    // makes the rows, and may have further columns; for estimates and EXPLAIN
 	Title string  // says how the rows travel
-	First bool    // of several that read a shared output
+	First bool    // the first of several readers of a shared output
 	Own   bool    // a node reads all partitions of what it has made itself, in place of its own partition
 	Parts []int64 // the rows of each partition, or nil if the stage has not run
 }
@@ -66,8 +66,8 @@ func (n *Exchange) String() string { return cmp.Or(n.Title, "Exchange") }
 
 // Placement cuts the INTs into ranges, and gives each to some nodes. NULL is in the first range.
 type Placement struct {
-	From  []int64 // where each range but the first begins, in ascending order
-	Nodes [][]int // for each range
+	From  []int64 // the start of each range but the first, in ascending order
+	Nodes [][]int // the nodes of each range
 }
 
 // Add adds a range that reaches from a value to the next range. The value of the first is ignored.

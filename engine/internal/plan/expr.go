@@ -12,7 +12,7 @@ import (
 // never change: rules make new ones.
 type Expr interface {
 	Type() column.Type
-	String() string // as SQL, for EXPLAIN
+	String() string // the SQL that EXPLAIN shows
 }
 
 // Column is the column of the input with the given index.
@@ -20,7 +20,7 @@ type Column struct {
 	Index int
 	Name  string
 	T     column.Type
-	Null  bool         // it is always NULL, and fits any type; only for the binder
+	Null  bool         // the column is always NULL, and fits any type; only for the binder
 	Kind  sqltype.Kind // see KindOf
 }
 
@@ -28,7 +28,7 @@ type Column struct {
 type Const struct {
 	Value column.Value
 	Kind  sqltype.Kind
-	Shown string // for EXPLAIN, if Value is the key or the number of what was written
+	Shown string // what EXPLAIN shows if Value is the key or the number of what was written
 	// Adapts says that it is an integer that takes the width of those beside it, if it fits.
 	Adapts bool
 }
@@ -39,11 +39,11 @@ type Call struct {
 	Overload *function.Overload
 	Args     []Expr
 	Kind     sqltype.Kind
-	Body     Expr // of a function with a lambda, which uses the row only through Args: see Lambda
+	Body     Expr // the lambda, if any, which uses the row only through Args: see Lambda
 
 	Implicit bool // the planner has added it, so String shows only Args[0]
 
-	Try   bool           // it gives NULL without a warning
+	Try   bool           // a bad value gives NULL without a warning
 	Check function.Check // the values of Args[0] that it reports: see type_checks.go
 	// Scale is for warnings. It is that of Args[0] for a Check of numbers, and for a native function
 	// the one that its first time had before it became microseconds.
@@ -57,7 +57,7 @@ type Cast struct {
 	X    Expr
 	To   column.Type
 	Kind sqltype.Kind
-	Try  bool // it gives NULL without a warning
+	Try  bool // a bad value gives NULL without a warning
 }
 
 // Logic is AND or OR of two or more BOOL expressions, in three-valued logic. It evaluates them from
@@ -96,7 +96,7 @@ type In struct {
 	List    []column.Value
 	Set     *set.Set // nil, or used instead of List; X is INT
 	HasNull bool
-	Shown   []column.Value // for EXPLAIN, if List has the numbers of these
+	Shown   []column.Value // what EXPLAIN shows if List has the numbers of these values
 }
 
 // SubqueryKind is the use of a subquery.
@@ -104,7 +104,7 @@ type SubqueryKind uint8
 
 // The uses of a subquery.
 const (
-	Scalar SubqueryKind = iota // its single value; NULL without rows, an error with several
+	Scalar SubqueryKind = iota // the single value; NULL without rows, an error with several
 	Exists                     // whether it has rows
 	InRows                     // whether X is in its one column, with SQL's rules for NULL
 	AnyRow                     // the three-valued OR of Test over its rows
@@ -118,12 +118,12 @@ const (
 // runs the others first, and replaces each by a Const or an In.
 type Subquery struct {
 	Kind SubqueryKind
-	X    Expr   // for InRows
-	Test Expr   // for AnyRow: over the columns of Plan, and Params
+	X    Expr   // the left side of InRows
+	Test Expr   // the condition of AnyRow: over the columns of Plan, and Params
 	Args []Expr // over the columns of the outer query
 	Plan Node
 	T    column.Type
-	Step string   // for EXPLAIN, which does not run it: the name of its plan
+	Step string   // the name of the plan in an EXPLAIN, which does not run it
 	At   Location // It is nil if the planner has made the subquery.
 
 	PerRound bool // Plan reads the working table of a recursion around it

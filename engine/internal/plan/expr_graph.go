@@ -17,17 +17,17 @@ import (
 type exprGraph struct {
 	vertices []*vertex // each after its children
 	byKey    map[vertexKey]*vertex
-	volatile bool // it matters how often or where some vertex is computed
+	volatile bool // results depend on how often or where some vertex is computed
 }
 
 // vertex is a subexpression.
 type vertex struct {
 	id       int
-	op       Expr // its own children count only if it is an input
+	op       Expr // the children of op count only if it is an input
 	children []*vertex
-	input    bool // it is a value of the row, which rules must see, such as a column or a subquery
+	input    bool // a value of the row, which rules must see, such as a column or a subquery
 	constant bool
-	size     int // as a tree, up to math.MaxInt32
+	size     int // the size as a tree, up to math.MaxInt32
 
 	uses   int
 	level  int     // the longest chain of shared vertices from here down
@@ -76,7 +76,7 @@ func (g *exprGraph) intern(e Expr, children []*vertex) *vertex {
 	case *Const, *Cast, *Logic, *Not, *IsNull, *Case, *In:
 	case *Call:
 		g.volatile = g.volatile || e.Func.Varies == function.PerRow || e.Func.IsUser()
-		g.volatile = g.volatile || e.Func == function.Speculate // it catches the errors of its argument
+		g.volatile = g.volatile || e.Func == function.Speculate // Speculate catches the errors of its argument
 		isMemberOfInput := e.Func == function.Path && children[0].input && KindOf(children[0].op).IsStruct()
 		if isMemberOfInput { // a scan may read it without its struct
 			v.op, v.input = withChildren(e, []Expr{children[0].op, e.Args[1], e.Args[2]}), true

@@ -20,7 +20,7 @@ import (
 // of the elements at that position.
 type FlatMap struct {
 	Input Node
-	Kinds sqltype.Kinds // of Input, for Func
+	Kinds sqltype.Kinds // the kinds of Input, for Func
 	Func  *function.Flat
 	Name  string
 
@@ -44,7 +44,7 @@ type Part struct {
 	Name string
 	List int // -1 for the Position in the longest list
 	Of   PartKind
-	Path string // of a Value or Length in the element, as jsontext.Path.String writes it
+	Path string // the path of a Value or Length in the element, as jsontext.Path.String writes it
 	Type sqltype.Type
 }
 
@@ -55,8 +55,8 @@ type PartKind uint8
 const (
 	Value    PartKind = iota
 	Length            // the number of elements of a list or map
-	Position          // from 1
-	Key               // of a member of an object, or the index in an array from 0, as a STRING
+	Position          // the first element has 1
+	Key               // a member's name, or the index in an array from 0, as a STRING
 	Text              // the element as it is written
 )
 

@@ -9,7 +9,7 @@ import (
 // lateralUnnest is Lateral for a right side that only unnests lists of the left side, filters the
 // elements and computes columns. It needs no join, and returns nil for other right sides.
 func lateralUnnest(n *Join, args []Expr) Node {
-	var steps []Node // from the bottom up
+	var steps []Node // the lowest comes first
 	bottom := n.Right
 	for ; len(bottom.Inputs()) == 1; bottom = bottom.Inputs()[0] {
 		steps = append(steps, bottom)

@@ -84,7 +84,7 @@ func likeSeeds(scan *Scan, seeds [][]column.Value) (Expr, bool) {
 		if e.Type() == column.Int {
 			return Distinct(scan, e)
 		}
-		return Distinct(scan, e) / 4 // it takes longer to look up
+		return Distinct(scan, e) / 4 // such a key takes longer to look up
 	}
 	slices.SortStableFunc(columns, func(a, b Expr) int { return cmp.Compare(worth(b), worth(a)) })
 	var conds []Expr

@@ -4,8 +4,8 @@ package plan
 // wide table. It serves one list, which may grow. An element may only be replaced by an equal one.
 // The zero value is ready to use.
 type Index struct {
-	positions map[uint64][]int // by hash
-	length    int              // of the part of the list that positions has
+	positions map[uint64][]int // the keys are hashes
+	length    int              // the length of the part of the list that positions has
 }
 
 // shortList is the length up to which a list is searched without hashes.

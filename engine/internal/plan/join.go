@@ -16,7 +16,7 @@ const (
 	Semi                   // the left rows that have a match
 	Anti                   // the left rows that have no match
 	Mark                   // every left row, and whether Test is true for a match
-	Single                 // as Inner, but a second match of a left row is an error
+	Single                 // an Inner join in which a second match of a left row is an error
 )
 
 // Join combines the rows of two inputs. The order of its rows is not defined.
@@ -33,8 +33,8 @@ type Join struct {
 
 	Left, Right Node
 	On          Expr   // over Left's columns, then Right's; nil is true
-	Test        Expr   // of a Mark, over the same columns; nil is true
-	Name        string // of a Mark's BOOL; see also KeepsNearest
+	Test        Expr   // a Mark's condition, over the same columns; nil is true
+	Name        string // the name of a Mark's BOOL; see also KeepsNearest
 
 	// BuildLeft says that Left is the build side, whose rows are kept in memory, and Right the
 	// probe side. Otherwise it is the other way round. A Mark cannot have it, and a Single only

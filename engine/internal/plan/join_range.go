@@ -11,7 +11,7 @@ import (
 // An Inequality is a condition Left <= Right between the two sides of a Join, or a variant of it.
 // Sorted rows can be searched by it.
 type Inequality struct {
-	Left, Right Expr // of one type, each over the columns of its own side
+	Left, Right Expr // both have one type, and each is over the columns of its own side
 	Greater     bool // >= in place of <=
 	Strict      bool // equal values do not match
 	// OpenLeft and OpenRight say that a NULL on that side matches every row.

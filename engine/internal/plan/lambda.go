@@ -143,9 +143,9 @@ func BodyFields(args []Expr) ([]column.Field, error) {
 // lambdaString returns a call with a Body as SQL.
 func lambdaString(c *Call) string {
 	more := c.Args[function.LambdaParams:len(c.Overload.Args)]
-	reads := 0 // with more than one, the body is no mere conversion of the element
+	reads := 0 // a body with several is no mere conversion of the element
 	eachColumn(c.Body, func(*Column) { reads++ })
-	if c.Func.Name == "LIST_AGGREGATE" && reads <= 1 && constAt(c, function.LambdaParams+1).Float == 0 { // as a hint can show it
+	if c.Func.Name == "LIST_AGGREGATE" && reads <= 1 && constAt(c, function.LambdaParams+1).Float == 0 { // a hint can show this form
 		return c.Func.Name + "(" + list([]Expr{c.Args[0], more[0]}) + ")"
 	}
 	return c.Func.Name + "(" + list(append([]Expr{c.Args[0]}, more...)) + ", lambda: " + c.Body.String() + ")"

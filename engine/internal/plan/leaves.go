@@ -26,7 +26,7 @@ func FieldOf(t Table, col int) column.Field {
 		return fields[col]
 	}
 	l := LeavesOf(t)[col-len(fields)]
-	if l.IsNumber() { // it stands for its column
+	if l.IsNumber() { // the leaf stands for its column
 		return column.Field{Name: fields[l.Col].Name, Type: l.Type.Storage}
 	}
 	return l.Field(fields)

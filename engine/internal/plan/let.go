@@ -98,8 +98,8 @@ func workOf(e Expr, known map[Expr]int) int {
 // letWriter turns an exprGraph back into a tree.
 type letWriter struct {
 	graph  *exprGraph
-	bound  big.Int // by id: the vertices that the Lets around have
-	budget int     // of operations; the result is useless once it has run out
+	bound  big.Int // the ids of the vertices that the enclosing Lets have
+	budget int     // the operations left; the result is useless once they have run out
 }
 
 // letScope is the body of a Let. nil stands for the row.
@@ -196,7 +196,7 @@ func (w *letWriter) nestLaterConditions(v *vertex) *vertex {
 		if w.unbound(v.children[i]) != nil {
 			rest := &vertex{id: v.id, op: ofLength(len(v.children) - i), children: v.children[i:]}
 			rest.findStrict()
-			w.budget++ // it is no further operation
+			w.budget++ // the split is no further operation
 			return &vertex{op: ofLength(i + 1), children: append(slices.Clip(v.children[:i]), rest)}
 		}
 	}

@@ -27,7 +27,7 @@ type Scan struct {
 	Filter Expr // nil if there is none
 	Chunks []int
 	Views  []View        // how each of Cols is read; nil reads all as they are
-	Kinds  sqltype.Kinds // of the columns of Table; see KindOf
+	Kinds  sqltype.Kinds // the kinds of the columns of Table; see KindOf
 
 	// AsNumbers says that the columns that store digits have the types that queries see. Only a
 	// bound plan has such a scan: package lower chooses what it reads.

@@ -13,8 +13,8 @@ import (
 // them before, not even their number. So rules take only estimates from its sample, and no facts.
 type Read struct {
 	File     Streamer
-	Sample   *Scan // of File, without a filter; it has the columns of the Read
-	Estimate int64 // of the rows
+	Sample   *Scan // a scan of File, without a filter; it has the columns of the Read
+	Estimate int64 // the expected number of rows
 }
 
 // Streamer is a Table with the first rows of a file.

@@ -32,8 +32,8 @@ type RoundTable struct {
 type Working struct {
 	Name string
 	sqltype.Schema
-	Number   int     // of a RoundTable, from 1
-	Estimate float64 // of the rows of a RoundTable
+	Number   int     // the number of a RoundTable, from 1
+	Estimate float64 // the expected rows of a RoundTable
 }
 
 // MaxRounds is the largest number of rounds of a Recursion.

@@ -12,7 +12,7 @@ func (s *estimator) chooseBuildSides(n Node) Node {
 	recursive := Has[*Working](n)
 	return Transform(n, func(n Node) Node {
 		j, ok := n.(*Join)
-		if !ok || j.Kind == Mark || j.Kind == Single || j.KeepsNearest() { // these need the rows of Right at hand
+		if !ok || j.Kind == Mark || j.Kind == Single || j.KeepsNearest() { // such joins need the rows of Right at hand
 			return n
 		}
 		c := *j

@@ -149,7 +149,7 @@ func antiJoins(left, right Node, conds []Expr) Node {
 		j := &Join{Kind: Anti, Left: left, Right: right, On: c}
 		needsOneRow := sideOf(c, WidthOf(left)) != bothSides
 		left = j.filteringRight()
-		if needsOneRow && ReadsWorking(right) { // or each round would index its left rows
+		if needsOneRow && ReadsWorking(right) { // each round would otherwise index its left rows
 			j.Right = &Limit{Input: j.Right, Limit: 1}
 		}
 	}

@@ -92,7 +92,7 @@ func comparedColumn(e Expr) *Column {
 // classes.
 type facts struct {
 	same    map[int]int // leads from a column to one that equals it, or to itself
-	columns []*Column   // those that equal another
+	columns []*Column   // the columns that equal another
 	about   map[int][]Expr
 	order   []Expr // the comparisons with constants, as they came
 }
@@ -132,7 +132,7 @@ func (f *facts) class(col int) int {
 // columns of its class.
 func (f *facts) implied() []Expr {
 	var all []Expr
-	done := map[int][]Expr{} // of each class, as if they were about column 0
+	done := map[int][]Expr{} // the predicates of each class, as if they were about column 0
 	for _, e := range f.order {
 		from := comparedColumn(e)
 		if _, ok := f.same[from.Index]; !ok {

@@ -161,7 +161,7 @@ func (r *region) connect() {
 	for _, c := range r.conds {
 		if x, y, ok := sameColumns(c.Expr); ok && x.Index != y.Index { // x = x is x IS NOT NULL
 			same.add(c.Expr)
-			r.columns[x.Index], r.columns[y.Index] = x, y // their names say of which table they are
+			r.columns[x.Index], r.columns[y.Index] = x, y // the names tell the tables
 			continue
 		}
 		eachColumn(c.Expr, func(x *Column) { c.uses |= 1 << r.owners[x.Index] })

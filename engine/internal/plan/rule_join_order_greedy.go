@@ -10,9 +10,9 @@ import (
 // numbers of rows are logarithms, because cross joins of many relations exceed the range of FLOAT.
 type joinGraph struct {
 	*region
-	rows          []float64       // of each relation
-	neighbours    []relations     // those that a condition connects with each relation
-	values        []classDistinct // of each class
+	rows          []float64       // the size of each relation
+	neighbours    []relations     // the relations that a condition connects with each relation
+	values        []classDistinct // one for each class
 	pairs         []correlation
 	selectivities []float64 // selectivity of each condition
 

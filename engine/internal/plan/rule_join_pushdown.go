@@ -51,7 +51,7 @@ func (p *pusher) pushJoin(n *Join, conds []Expr) Node {
 // above the join, reject the NULLs that pad its unmatched rows.
 func simplifyOuterJoin(n *Join, conds []Expr) *Join {
 	j, width := *n, WidthOf(n.Left)
-	j.Domain = nil // it would keep its tables alive in the plan cache
+	j.Domain = nil // Domain would keep its tables alive in the plan cache
 	for _, c := range conds {
 		j.KeepLeft = j.KeepLeft && !rejectsNulls(c, func(i int) bool { return i >= width })
 		j.KeepRight = j.KeepRight && !rejectsNulls(c, func(i int) bool { return i < width })

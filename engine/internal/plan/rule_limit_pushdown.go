@@ -20,12 +20,12 @@ func PushLimits(n Node) Node {
 				a.Input = s.Input
 				return &a
 			}
-		case *Join: // its rows have no order
-			if n.AsOf || n.KeepsNearest() { // but the last of the nearest rows is the match
+		case *Join: // a join's rows have no order
+			if n.AsOf || n.KeepsNearest() { // the last of the nearest rows is the match
 				break
 			}
 			return MapInputs(n, func(in Node) Node {
-				if n.Kind == Single && in == n.Left { // it keeps their order
+				if n.Kind == Single && in == n.Left { // the join keeps the order of these rows
 					return in
 				}
 				if s, ok := in.(*Sort); ok && s.Limit < 0 && s.Offset == 0 {

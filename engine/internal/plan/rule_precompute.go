@@ -61,7 +61,7 @@ func (s *estimator) precomputeCondition(n *Join) Node {
 	}
 	wider := n.WithInputs(columns.Input.Inputs()).(*Join)
 	wider.On = Rewrite(And(slices.Concat(keys, tests)...), func(e Expr) Expr {
-		if c, ok := e.(*Column); ok { // it keeps its name, which tells the sides apart in warnings
+		if c, ok := e.(*Column); ok { // the column keeps its name, which tells the sides apart in warnings
 			return shift(c, columns.Exprs[c.Index].(*Column).Index-c.Index)
 		}
 		return e
@@ -86,7 +86,7 @@ func repeatsRows(n Node) bool {
 // A hoister moves expressions into the input of an operator.
 type hoister struct {
 	*estimator
-	input       Node           // its last columns are those of hoisted
+	input       Node           // the last columns are those of hoisted
 	hoisted     []Expr         // over its first columns
 	evaluations func() float64 // the rows for which the operator computes its expressions
 	tried       int

@@ -201,7 +201,7 @@ func (p *pruner) logic(l *Logic) outcomes {
 type valueRange struct {
 	lo, hi  column.Value
 	bounded bool // lo and hi are known
-	nulls   bool // there may be NULLs
+	nulls   bool // a value may be NULL
 	all     bool // all values are NULL
 }
 

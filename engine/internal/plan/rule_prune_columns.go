@@ -71,7 +71,7 @@ func pruneColumns(n Node, need []bool) (Node, []int) {
 			return pruneUnnest(n, need)
 		}
 	}
-	return MapInputs(n, PruneColumns), identity(len(need)) // it may use any column
+	return MapInputs(n, PruneColumns), identity(len(need)) // n may use any column
 }
 
 // prunedIndexes returns the index of each needed column among all needed ones.

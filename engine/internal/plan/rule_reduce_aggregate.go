@@ -26,9 +26,9 @@ func ReduceAggregates(n Node) Node {
 		derived := func(k Expr) bool { return derivedKey(a, k) }
 		keys := slices.DeleteFunc(slices.Clone(a.Keys), derived)
 		if len(keys) == 0 {
-			keys = a.Keys // without keys, no rows would give a group
+			keys = a.Keys // an empty input would otherwise give a group
 		}
-		sums := map[int]int{} // by column
+		sums := map[int]int{} // the keys are columns
 		for _, g := range a.Aggs {
 			if x, _ := shiftedSum(a.Input, g, false); x != nil {
 				sums[x.Index]++

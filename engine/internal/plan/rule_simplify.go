@@ -344,7 +344,7 @@ func compareInt(c *Call, n Expr, f float64) Expr {
 
 // simplifyIn compares an INT column as INT if the FLOATs of the list allow it.
 func simplifyIn(in *In) Expr {
-	if c, ok := in.X.(*Const); ok && c.Value.Valid && slices.Contains(in.List, c.Value) { // as a pushdown into a UNION makes it
+	if c, ok := in.X.(*Const); ok && c.Value.Valid && slices.Contains(in.List, c.Value) { // a pushdown into a UNION makes this
 		return boolean(true)
 	}
 	if t, ok := scaledOf(in.X); ok && t.Ordered() {

@@ -21,7 +21,7 @@ func shareSubexpressions(n Node) Node {
 		}
 	case *Aggregate:
 		var index Index
-		var operands []Expr // it computes equal ones once anyway
+		var operands []Expr // the operator computes equal ones once anyway
 		for _, e := range Exprs(n) {
 			if index.Expr(operands, e) < 0 {
 				operands = append(operands, e)
@@ -77,7 +77,7 @@ func (c *callCounter) count(e Expr, always bool) {
 			c.calls, c.uses, c.always = append(c.calls, e), append(c.uses, 1), append(c.always, always)
 		}
 	}
-	conditional := false // after its first child
+	conditional := false // only the first child is always evaluated
 	switch e := e.(type) {
 	case *Case, *Logic:
 		conditional = true

@@ -144,7 +144,7 @@ func (s *estimator) windowToJoin(n Node) Node {
 		return n
 	}
 	a, width := &Aggregate{Input: w.Input, Keys: w.Partition}, WidthOf(w.Input)
-	j := &Join{Kind: Single, Left: w.Input, Right: a} // which keeps the order of its left side
+	j := &Join{Kind: Single, Left: w.Input, Right: a} // Single keeps the order of its left side
 	for i, k := range w.Partition {
 		a.Names, j.On = append(a.Names, k.String()), And(j.On, Operator("<=>", k, ColumnFor(k, width+i, k.String())))
 	}

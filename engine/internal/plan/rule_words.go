@@ -25,7 +25,7 @@ const (
 type wordColumns struct {
 	node   Node           // nil for the inputs of a join side by side
 	at     []int          // the new index of each column
-	words  map[int]*words // by the old index
+	words  map[int]*words // the keys are the old indexes
 	joined bool           // a comparison of two columns may become the condition of a join
 }
 
@@ -158,7 +158,7 @@ func (in wordColumns) project(exprs []Expr, names []string) wordColumns {
 			continue
 		}
 		if w.has(asWide) && CallOf(function.WideOfUnits, p.Exprs[i]) == nil {
-			p.Exprs[i] = w.key() // as late as possible, for the rows that remain
+			p.Exprs[i] = w.key() // the key is made late, for the rows that remain
 		}
 		r.words[i] = w.mapped(func(x Expr) Expr {
 			name := names[i]

@@ -67,7 +67,7 @@ func init() {
 		{"answer from statistics", plain(AnswerFromStats)},
 		{"choose build sides", (*estimator).chooseBuildSides},
 		{"break ties", plain(BreakTies)},
-		{"drop null keys", everywhere(dropNullKeys)}, // after BreakTies, which must see the columns in the keys
+		{"drop null keys", everywhere(dropNullKeys)}, // BreakTies must first see the columns in the keys
 		{"share subexpressions", everywhere(shareSubexpressions)},
 		{"hoist invariants", func(e *estimator, n Node) Node { return Transform(n, e.hoistInvariants) }},
 		{"unshare", plain(Unshare)},

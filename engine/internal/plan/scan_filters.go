@@ -56,7 +56,7 @@ func (c Condition) Candidates(t Table, chunks []int, mayHave func(chunk, col int
 	plain, scaled := *c.plain, *c.scaled
 	plain.Table, plain.Chunks, scaled.Table, scaled.Chunks = t, []int{}, t, []int{}
 	for _, chunk := range chunks {
-		s := &scaled // it may have dropped a comparison that no time of its scale passes
+		s := &scaled // scaled may have dropped a comparison that no time of its scale passes
 		if slices.ContainsFunc(c.times, func(col int) bool { return t.ChunkStats(chunk, col).Times == nil }) {
 			s = &plain
 		}

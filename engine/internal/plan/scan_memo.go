@@ -4,8 +4,8 @@ import "sync"
 
 // scanMemo caches what follows from the statistics of all chunks of a scan.
 type scanMemo struct {
-	of    *Scan    // its copies may differ, and do not use the cache
-	facts sync.Map // by scanFact
+	of    *Scan    // copies of the scan may differ, and do not use the cache
+	facts sync.Map // the keys are scanFacts
 }
 
 type scanFact struct {

@@ -61,9 +61,9 @@ func OnlyGroups(n Node) bool {
 // use describes an operator and all below it.
 type use struct {
 	readers                  int
-	correlated               bool // it has a Param of an outer query, or reads a round of a recursion
+	correlated               bool // the plan has a Param of an outer query, or reads a round of a recursion
 	nondeterministic, costly bool
-	recursive                bool // it has a recursion that takes longer than storing its rows
+	recursive                bool // the plan has a recursion that takes longer than storing its rows
 }
 
 type sharing struct {
@@ -74,7 +74,7 @@ type sharing struct {
 func (s *sharing) visit(n Node) *use {
 	u := s.uses[n]
 	if u != nil {
-		if u.readers++; u.correlated && u.readers == 2 { // it cannot run first, so its inputs run again
+		if u.readers++; u.correlated && u.readers == 2 { // n cannot run first, so its inputs run again
 			s.below(n, u)
 		}
 		return u
@@ -86,7 +86,7 @@ func (s *sharing) visit(n Node) *use {
 		u.costly = true
 	case *Working:
 		u.correlated = true
-	case *Recursion: // not costly, because it may need the LIMIT of its reader to end
+	case *Recursion: // a recursion may need the LIMIT of its reader to end, so is not costly
 		u.correlated, u.costly = ReadsWorking(n) || HasParams(n), false
 		u.recursive = !slices.ContainsFunc(Kinds(n), sqltype.Kind.IsNested) || Has[*Aggregate](n.Inputs()[1])
 	}
@@ -209,7 +209,7 @@ const maxReaders = 32
 type Pending struct {
 	Title    string
 	Schema   []column.Field
-	Estimate int64 // of its rows
+	Estimate int64 // the expected number of rows
 }
 
 func (t *Pending) Name() string                     { return t.Title }

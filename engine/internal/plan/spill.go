@@ -158,8 +158,8 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 }
 
 // quantileIn returns the quantile p in the row at which it lies, and NULL in the others. It
-// computes as aggregate.Interpolate does. cols are a value, the next one, the number of the value in
-// their order, and the number of all.
+// computes as aggregate.Interpolate does. cols are a value, the next one, the number of the value
+// in their order, and the number of all.
 func quantileIn(cols []Expr, p float64) Expr {
 	float := func(x float64) Expr { return &Const{Value: column.FloatValue(x)} }
 	minus := func(x, y Expr) Expr { return Operator("-", x, y) }

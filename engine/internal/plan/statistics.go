@@ -48,7 +48,7 @@ func (n *Scan) view(i int) View {
 // Stats returns the statistics of column i of the scan in one chunk.
 func (n *Scan) Stats(chunk, i int) column.Stats {
 	s := n.Table.ChunkStats(chunk, n.Cols[i])
-	if n.HidesDigits(i) { // they do not have the order of their numbers
+	if n.HidesDigits(i) { // the digits do not have the order of their numbers
 		return column.Stats{Rows: s.Rows, Nulls: s.Nulls}
 	}
 	return n.view(i).stats(s)
@@ -68,8 +68,8 @@ func (n *Scan) Viewed(i int, a *column.Array) (*column.Array, error) { return n.
 
 // Bounds are the limits of an expression's values, from statistics.
 type Bounds struct {
-	Min, Max column.Value // not Valid if unknown; 0 if there are no values
-	NonNull  bool         // there are no NULLs
+	Min, Max column.Value // NULL if unknown; 0 if there are no values
+	NonNull  bool         // no value is NULL
 }
 
 // BoundsOf returns the bounds of e over the rows of n. It knows those of plain columns of a table,

@@ -49,7 +49,7 @@ func (e *Call) String() string {
 		return e.Func.Name + "(" + list(e.Args[1:]) + ")"
 	}
 	if IsLet(e) {
-		return e.Body.String() // whose columns are named after their values
+		return e.Body.String() // the body's columns are named after their values
 	}
 	if e.Body != nil {
 		return lambdaString(e)

@@ -268,7 +268,7 @@ func textOfSortable(e, kind Expr) Expr {
 	original := function.Original.Overloads[0].Probe([]column.Value{c.Value})
 	again := MustCall(function.Sortable, &Const{Value: original}, kind).(*Call)
 	if again.Overload.Probe([]column.Value{original, constAt(again, 1)}) != c.Value {
-		return nil // its key is that of another kind
+		return nil // the key is that of another kind
 	}
 	return &Const{Value: original}
 }

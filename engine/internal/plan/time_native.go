@@ -25,7 +25,7 @@ var sampleTime = times.Time{Sec: 981173106, Nano: 789e6} // 2001-02-03 04:05:06.
 // nativeCall is a call on its way to its native form.
 type nativeCall struct {
 	text, native *Call
-	scales       []*times.Scale // of the arguments; nil for constants, and for what is no time
+	scales       []*times.Scale // one for each argument; nil for constants, and for what is no time
 	row          []column.Value // arguments for which text has a result
 }
 
@@ -88,7 +88,7 @@ func (n *nativeCall) convertArg(i int) bool {
 		return true
 	}
 	t, ok := timeOf(x)
-	if !ok || t.HasOdd() && n.text.Func.Class == "operator" { // for + and -, these are errors
+	if !ok || t.HasOdd() && n.text.Func.Class == "operator" { // odd values are errors for + and -
 		return false
 	}
 	if !n.text.Try {
@@ -99,7 +99,7 @@ func (n *nativeCall) convertArg(i int) bool {
 	}
 	n.scales[i], n.row[i] = t.Scale, sampleIn(t.Forms[0])
 	if u := n.native.Overload.Resolution(n.row); u > t.Unit && t.In(u, times.Full).IsShort() {
-		t = t.implicitly(t.In(u, times.Full)) // then the function is computed once for each unit
+		t = t.implicitly(t.In(u, times.Full)) // the function is then computed once for each unit
 	}
 	n.native.Args[i] = Micros(t.text())
 	return n.native.Args[i] != nil

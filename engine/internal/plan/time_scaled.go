@@ -18,7 +18,7 @@ import (
 type scaled struct {
 	*times.Scale
 	n    Expr
-	code Expr // of the form; nil if the scale has only one
+	code Expr // the code of the form; nil if the scale has only one
 }
 
 func scaledOf(e Expr) (t scaled, ok bool) {

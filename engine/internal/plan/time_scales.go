@@ -75,7 +75,7 @@ func over(n Node, columns []Expr) Node {
 			if !ok {
 				return e
 			}
-			return Rewrite(columns[old.Index], func(e Expr) Expr { // it keeps its name, for EXPLAIN
+			return Rewrite(columns[old.Index], func(e Expr) Expr { // the column keeps its name, for EXPLAIN
 				if c, ok := e.(*Column); ok {
 					return &Column{Index: c.Index, Name: old.Name, T: c.T}
 				}

@@ -57,7 +57,7 @@ func (n *Aggregate) addChecks() Node {
 		if g.Func == aggregate.Min && slices.ContainsFunc(n.Keys, func(k Expr) bool {
 			return equalAll(CallOf(function.Key, k), CallOf(function.Sortable, g.Args[0])) && CallOf(function.Key, k) != nil
 		}) {
-			continue // it only chooses the spelling of a group
+			continue // the aggregate only chooses the spelling of a group
 		}
 		c.Aggs[i] = checkAgg(n.Input, g)
 	}

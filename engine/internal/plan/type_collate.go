@@ -74,7 +74,7 @@ func ApplyNamed(name string, args ...Expr) (Expr, error) {
 	if f, ok := function.Lookup(name); ok {
 		return Apply(f, args...)
 	}
-	return NewCall(name, args...) // its error
+	return NewCall(name, args...) // NewCall makes the error
 }
 
 // applyConditional is Apply for a function that returns one of its arguments.
@@ -133,7 +133,7 @@ func asNumbers(f *function.Func, args []Expr) []Expr {
 	if !slices.ContainsFunc(args, func(x Expr) bool { k := KindOf(x); return k.Of.IsNumber() || k.Days || k.IsUnknown() }) {
 		return args
 	}
-	if f.Name == "TO_JSON" && !f.IsUser() && KindOf(args[0]).Of.IsNumber() { // as in JSON output
+	if f.Name == "TO_JSON" && !f.IsUser() && KindOf(args[0]).Of.IsNumber() { // JSON output does the same
 		return args
 	}
 	numbers := make([]Expr, len(args))
@@ -350,7 +350,7 @@ func Grouped(a *Aggregate) Node {
 			continue
 		}
 		shown := wrap(function.Sortable, x, KindOf(x))
-		if KindOf(x).IsNested() { // its long key need not be made twice
+		if KindOf(x).IsNested() { // the long key need not be made twice
 			shown, p.Exprs[i] = WithKind(x, sqltype.Kind{}), NewColumn(len(g.Names), a.Names[i], TypeOf(x))
 		} else {
 			written(i, len(g.Names))

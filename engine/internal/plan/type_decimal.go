@@ -325,7 +325,7 @@ func (a Agg) decimalKind() sqltype.Kind {
 		return sqltype.Kind{}
 	case k.AnyScale:
 		return k
-	case isMedian: // it may lie between two values
+	case isMedian: // a median may lie between two values
 		return decimalType(int(k.Precision-k.Scale), int(k.Scale)+1).Kind
 	default:
 		return decimalType(maxScale, int(k.Scale)).Kind

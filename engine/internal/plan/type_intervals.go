@@ -291,7 +291,7 @@ func simplifyLength(c *Call) Expr {
 		return scaled{Scale: times.DurationKeys, n: t.n}.text()
 	case c.Func == function.Key && t.hasKeys(c.Args[1]), c.Func.Name == "TIME" && t.isTimeOfDay():
 		return WithKind(scaled{Scale: times.Clocks, n: t.n}.text(), c.Kind)
-	case c.Func.Name == "HOUR" && t.isTimeOfDay(): // also of 24:00
+	case c.Func.Name == "HOUR" && t.isTimeOfDay(): // 24:00 has the hour 24
 		return Operator("DIV", t.n, IntConst(3600e6))
 	case c.Func.ReadsClock() && t.isTimeOfDay() && function.IsIntervalPart(c.Func.Name):
 		return IntervalPart(t.n, c.Func.Name)

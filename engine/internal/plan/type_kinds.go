@@ -49,7 +49,7 @@ func ownKind(e Expr) sqltype.Kind {
 		}
 		return commonKind(results).Computed()
 	case *Subquery:
-		if len(e.Args) == 0 { // it becomes a constant
+		if len(e.Args) == 0 { // the subquery becomes a constant
 			return Kinds(e.Plan).At(0).Computed()
 		}
 		return Kinds(e.Plan).At(0)
@@ -98,7 +98,7 @@ func commonBase(es []Expr, types []sqltype.Type) sqltype.Kind {
 		switch t := types[i]; {
 		case t.Of == column.NoKind && FitsAnyType(e):
 		case t.Coarse().IsPlain() && t.Storage == column.String && !isConst(e) && slices.ContainsFunc(types, func(t sqltype.Type) bool { return t.IsNested() }):
-			return sqltype.Kind{} // it may have any text
+			return sqltype.Kind{} // e may have any text
 		case first:
 			common, first = t, false
 		default:

@@ -92,7 +92,7 @@ const maxShape = 1 << 20
 // literalOf returns the value of type t that f makes of its parts.
 func literalOf(f *function.Func, t sqltype.Type, parts []Expr) (Expr, error) {
 	args := append([]Expr{TypeArg(t)}, parts...)
-	if t.Elem().AnyScale { // its text has the display scales
+	if t.Elem().AnyScale { // the text has the display scales
 		args[0] = TypeArg(sqltype.ListOf(sqltype.AnyJSON))
 		for i, x := range parts {
 			args[1+i] = Spelled(Convert(x, column.Float))

@@ -30,7 +30,7 @@ func (n *Scan) UnitsOf(i int) *Units {
 	word, scale := leaves[first].Word()
 	u := &Units{Scale: scale}
 	for _, l := range shapes.UnitsLeaves(n.Cols[i], scale, word == shapes.OnlyWord) {
-		at := slices.Index(leaves, l) // not if it is Unused
+		at := slices.Index(leaves, l) // an Unused leaf is not found
 		if at < 0 {
 			return nil
 		}

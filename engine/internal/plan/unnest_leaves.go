@@ -56,7 +56,7 @@ func (n *FlatMap) addLeaves(leaves []part, found leafColumns) map[part]int {
 // the elements alone, or 0.
 func (n *FlatMap) addPaths(wanted []part, first int, found leafColumns, listOf func(path string) int) {
 	for _, w := range wanted {
-		steps, err := jsontext.ParsePath(w.path) // it fails for shapes.Elements
+		steps, err := jsontext.ParsePath(w.path) // shapes.Elements is no path
 		if err != nil || w.col < first || n.Parts[w.col-first].Of != Value || !n.Parts[w.col-first].Type.IsNested() {
 			continue
 		}
@@ -73,7 +73,7 @@ func (n *FlatMap) addPaths(wanted []part, first int, found leafColumns, listOf f
 		switch list := listOf(w.path); {
 		case w.length:
 			p.Name, p.Of, p.Type = "length of "+p.Name, Length, sqltype.Type{Storage: column.Int}
-		case p.Type.IsNested(): // as ->> returns it
+		case p.Type.IsNested(): // ->> returns a text
 			p.Type = sqltype.Type{Storage: column.String}
 		case list > 0:
 			p.List, p.Path = list, "$"

@@ -32,7 +32,7 @@ type Window struct {
 type WindowCall struct {
 	Agg
 	Frame Frame
-	Only  Expr // for LAG, FIRST_VALUE and the like: they skip the rows in which it is NULL; may be nil
+	Only  Expr // LAG, FIRST_VALUE and the like skip the rows in which this is NULL; may be nil
 }
 
 // Framed reports whether c looks at its frame. LAG and LEAD do so only with an order of their own.
@@ -62,7 +62,7 @@ const (
 	NoOthers Exclusion = iota
 	ExcludeRow
 	ExcludeGroup // the row and its peers
-	ExcludeTies  // its peers
+	ExcludeTies  // the peers of the current row
 )
 
 // Exclusions has the words for each Exclusion.
@@ -73,7 +73,7 @@ const Unbounded = 1 << 40
 
 // Bound is the first or the last row of a Frame.
 type Bound struct {
-	Offset int64 // from the current row, in the unit of the frame
+	Offset int64 // the distance from the current row, in the unit of the frame
 	// Value is used instead of Offset unless it is nil. It is the limit for the last key of the
 	// order, a number or the key of a wide one. A row whose key is NULL has its peers as the bound.
 	// A NULL limit lies before all keys if Offset is negative, and after them if it is positive.

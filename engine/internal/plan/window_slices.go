@@ -18,13 +18,13 @@ import (
 //     by the same window over all edges.
 type SlicedWindow struct {
 	local   *Window                     // over columns and constants
-	width   int                         // of its input
-	results []func(carries []Expr) Expr // by call of the original window
+	width   int                         // the number of input columns
+	results []func(carries []Expr) Expr // one for each call of the original window
 	carries []WindowCall                // over the last rows of the slices
 	nearby  []int                       // the calls of local that see some rows around their own
 	reach   int64                       // how many on each side
 
-	number, count Expr // of a row in its slice, and of all rows there
+	number, count Expr // a row's number in its slice, and the count of rows there
 }
 
 // maxReach is the largest distance between the rows of a frame that may span slices.
@@ -98,7 +98,7 @@ func (s *SlicedWindow) resultOf(c WindowCall) func(carries []Expr) Expr {
 		return s.total(aggregate.Sum, c)
 	case aggregate.Min, aggregate.Max:
 		return s.total(c.Func, c)
-	case aggregate.Sum: // that of a slice must not overflow where that of the partition would not
+	case aggregate.Sum: // a slice's sum must not overflow where the partition's would not
 		if in := s.local.Input; c.T == column.Float || magnitude(in, c.Args[0])*float64(MaxRows(in)) < 9e18 {
 			return s.total(c.Func, c)
 		}

@@ -19,8 +19,8 @@ type words struct {
 	clamped   Expr // nil, or a column with function.ClampWords of them, by which a top-k can skip groups
 	scale     int
 	most      float64    // a limit for the absolute units
-	form      numberForm // of the STRING
-	ofSum     bool       // they come from sums of INTs, so the high word is rarely needed
+	form      numberForm // the form of the STRING
+	ofSum     bool       // the words come from sums of INTs, so the high word is rarely needed
 }
 
 // numberForm says how a STRING has a number.

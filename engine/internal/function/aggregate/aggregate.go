@@ -23,33 +23,33 @@ type Func struct {
 	Args  int   // number of arguments, or Several
 	Param Param // a constant after the arguments
 
-	Is *Func // if not nil, this function is another name for Is with the parameter At
+	Is *Func // nil, or the function that this one stands for, with the parameter At
 	At float64
 
 	Counts     bool // the result is 0 if there are no values, not NULL
 	Idempotent bool // equal arguments count only once in any case, so DISTINCT changes nothing
 	Ordered    bool // the result depends on the order of the rows
 	Grows      bool // the state of a group grows with its rows
-	User       bool // it is user-defined
+	User       bool // the function is user-defined
 
 	// The next fields are for the rules of the binder and the optimizer. Most functions need none.
 
 	Composes     bool  // applied to its results for some parts of a group, it gives that of the group
 	Total        bool  // the result is NULL only if there are no values
-	Adds         bool  // it adds up its values, so they must have one unit
-	TakesLengths bool  // it calculates with intervals and times of day
+	Adds         bool  // the values are added up, so they must have one unit
+	TakesLengths bool  // the function calculates with intervals and times of day
 	Extreme      int   // -1 if the result is the smallest value, 1 if it is the largest
 	Best         *Func // what computes the list of the best n rows, if n is a further argument
 	ByPosition   bool  // the result is the value of the first or the last row in some order
 	Joins        bool  // the result has all values, one after another
-	KeepsNulls   bool  // it does not ignore NULLs
+	KeepsNulls   bool  // NULLs are not ignored
 	Rewritten    bool  // the binder writes it with other functions, so no plan has it
 
 	// These are for the functions of Windows.
 
 	Offset      bool // f(x[, n[, otherwise]]) returns x of the row that is n rows away
 	EndsWithInt bool // the last argument is an INT
-	SplitsPeers bool // it numbers the rows, and peers may get different numbers
+	SplitsPeers bool // the rows are numbered, and peers may get different numbers
 	Position    bool // the result is the position of the row, or of its first peer
 
 	// New returns the state of a group without rows. It is nil for the functions that package

@@ -15,7 +15,7 @@ import (
 // the smallest or the largest so far. Among rows with equal keys the first wins.
 type argExtreme struct {
 	greatest   bool
-	value, key column.Value // not valid if there was no row
+	value, key column.Value // both are NULL if there was no row
 	position   int64
 	reported   int64 // bytes of strings that Grown has reported
 }

@@ -14,7 +14,7 @@ type discrete struct {
 	texts []string
 	grown int64
 
-	interpolates bool // it is the state of WideQuantile
+	interpolates bool // true for WideQuantile
 }
 
 func (s *discrete) Add(args []*vector.Vec, i int) error {
@@ -31,7 +31,7 @@ func (s *discrete) Add(args []*vector.Vec, i int) error {
 func (*discrete) AddToEach(states []PortableState, args []*vector.Vec) (grown int64) {
 	for i, state := range states {
 		s := state.(*discrete)
-		_ = s.Add(args, i) // it never fails
+		_ = s.Add(args, i) // Add never fails
 		grown += s.Grown()
 	}
 	return grown
@@ -76,7 +76,7 @@ func (s *discrete) UnmarshalBinary(b []byte) error {
 	r, v := codec.Reader{B: b}, []*vector.Vec{new(vector.Vec)}
 	for first := true; (first || len(r.B) > 0) && r.Err == nil; first = false {
 		v[0].Fill(ReadValue(&r), 1)
-		_ = s.Add(v, 0) // it never fails
+		_ = s.Add(v, 0) // Add never fails
 	}
 	return r.End()
 }

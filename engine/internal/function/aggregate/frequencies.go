@@ -19,7 +19,7 @@ import (
 // frequencies is the state of MODE and HISTOGRAM: the count of each value.
 type frequencies struct {
 	counts []frequency
-	texts  []string // of counts, if the values are strings
+	texts  []string // the values of counts, if they are strings
 	index  []uint32 // a hash table of the indexes in counts, plus 1; nil while there are few
 	typ    column.Type
 	grown  int64 // bytes, since the last call of Grown
@@ -114,7 +114,7 @@ func (s *frequencies) Add(args []*vector.Vec, i int) error {
 
 // AddToEach implements BatchState. A second argument says how often each row counts.
 func (*frequencies) AddToEach(states []PortableState, args []*vector.Vec) (grown int64) {
-	for _, state := range states { // in a loop so short, many cache misses overlap
+	for _, state := range states { // many cache misses overlap in so short a loop
 		if counts := state.(*frequencies).counts; len(counts) > 0 {
 			atomic.LoadInt64(&counts[0].word)
 		}

@@ -18,7 +18,7 @@ var Mad = &Func{Name: "MAD", Usage: "MAD(x)",
 // medianDeviation is the state of MAD.
 type medianDeviation struct {
 	values    []float64
-	distances []float64 // for Result, which a window calls for many frames
+	distances []float64 // scratch memory for Result, which a window calls for many frames
 	charged   int       // the number of values that Grown has reported
 }
 
@@ -29,7 +29,7 @@ func (s *medianDeviation) Add(args []*vector.Vec, i int) error {
 
 // Grown implements GrowingState.
 func (s *medianDeviation) Grown() int64 {
-	const valueSize = 24 // with its distance and the room to grow
+	const valueSize = 24 // a value, its distance, and the room to grow
 	n := len(s.values) - s.charged
 	s.charged += n
 	return valueSize * int64(n)

@@ -27,7 +27,7 @@ func rankedBy(name string, sign int8) *Func {
 // ranked is the state of MaxN and MinN: a heap of the best n rows, with the worst first.
 type ranked struct {
 	rows    []rankedRow
-	texts   []rankedTexts // by rankedRow.slot; empty as long as no row has any
+	texts   []rankedTexts // indexed by rankedRow.slot; empty as long as no row has any
 	size    int64
 	reached int64 // the largest size that Grown has reported
 	n       int32
@@ -49,12 +49,12 @@ type valueForm uint8
 const (
 	plainValue valueForm = iota
 	nestedValue
-	formattedValue // it is the element already
+	formattedValue // the text is the element already
 )
 
 type rankedTexts struct{ key, value string }
 
-const rankedRowSize = 128 // with its texts and the room to grow
+const rankedRowSize = 128 // a row, its texts, and the room to grow
 
 func (s *ranked) textsOf(r *rankedRow) rankedTexts {
 	if int(r.slot) < len(s.texts) {
@@ -123,7 +123,7 @@ func (s *ranked) Add(args []*vector.Vec, i int) error {
 
 // AddToEach implements BatchState.
 func (*ranked) AddToEach(states []PortableState, args []*vector.Vec) (grown int64) {
-	for _, state := range states { // in a loop so short, many cache misses overlap
+	for _, state := range states { // many cache misses overlap in so short a loop
 		if rows := state.(*ranked).rows; len(rows) > 0 {
 			atomic.LoadInt64(&rows[0].key)
 		}
@@ -132,10 +132,10 @@ func (*ranked) AddToEach(states []PortableState, args []*vector.Vec) (grown int6
 		s := state.(*ranked)
 		if n := len(s.rows); n > 0 && n == int(s.n) {
 			if key := keyWordAt(args[1], i); key != s.rows[0].key && key > s.rows[0].key == (s.sign > 0) {
-				continue // as most rows do
+				continue // most rows end here
 			}
 		}
-		_ = s.Add(args, i) // it never fails
+		_ = s.Add(args, i) // Add never fails
 		grown += s.Grown()
 	}
 	return grown

@@ -9,8 +9,8 @@ import (
 // Summands is what statistics suggest about the FLOATs of a sum. The zero value knows nothing.
 type Summands struct {
 	Scale   int     // the digits after the point that they seem to have
-	Largest float64 // their magnitude
-	Signed  bool    // they may cancel each other
+	Largest float64 // the largest magnitude
+	Signed  bool    // the values may cancel each other
 }
 
 // MaxSumScale is the largest Scale for which a sum is rounded.
@@ -23,7 +23,7 @@ func (s *Summands) Round(sum float64, n int64) float64 {
 	size := math.Abs(sum)
 	for scale := max(2, s.Scale); scale <= MaxSumScale && n > 1; scale += 2 {
 		p, noise := math.Pow10(scale), float64(size*0x1p-52)
-		if s.Largest > 0 { // then it may be a plain sum
+		if s.Largest > 0 { // the sum may be a plain one
 			noise += min(float64(n)*noise, 0.01/p)
 		}
 		// Values that are tiny themselves have bits that no sum of millionths has. Huge ones have no
