@@ -64,6 +64,8 @@ func aggregateWithState(l *lambda, s span) error {
 // for all others.
 func (l *lambda) aggregateNumbers() bool {
 	v, f := l.values, l.aggregate
+	isVariance := f == aggregate.VarPop || f == aggregate.VarSamp
+	isDeviation := f == aggregate.StddevPop || f == aggregate.StddevSamp
 	switch {
 	case l.elements == 0 || v.Null != nil && slices.Contains(v.Null, true):
 		return false
@@ -98,7 +100,7 @@ func (l *lambda) aggregateNumbers() bool {
 		if !l.multiplyFloats() {
 			return false
 		}
-	case v.Type != column.Bool && (f == aggregate.VarPop || f == aggregate.VarSamp || f == aggregate.StddevPop || f == aggregate.StddevSamp):
+	case v.Type != column.Bool && (isVariance || isDeviation):
 		return v.Type == column.Int && deviations(l, v.Int) || v.Type == column.Float && deviations(l, v.Float)
 	default:
 		return false

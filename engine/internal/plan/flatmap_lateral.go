@@ -53,7 +53,8 @@ func isOneRow(n Node) bool {
 
 // keepsNulls reports whether p makes only NULLs of a row of NULLs.
 func keepsNulls(p *Project) bool {
-	return !slices.ContainsFunc(p.Exprs, func(e Expr) bool { return !IsNullConst(Simplify(substitute(e, nulls(p.Input)))) })
+	hasValue := func(e Expr) bool { return !IsNullConst(Simplify(substitute(e, nulls(p.Input)))) }
+	return !slices.ContainsFunc(p.Exprs, hasValue)
 }
 
 // digestLists makes d have digests in place of the values that n uses only for the lists of UNNEST.

@@ -13,7 +13,8 @@ import (
 
 // Numbered returns the rows of n with one more column: their numbers, from 1.
 func Numbered(n Node) *Window {
-	return &Window{Input: n, Calls: []WindowCall{{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame}}}
+	number := WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame}
+	return &Window{Input: n, Calls: []WindowCall{number}}
 }
 
 // Widened returns n over sides that have further columns after their own.

@@ -82,7 +82,9 @@ func (s *wideDeviation) Result(out *vector.Vec, i int) error {
 }
 
 func wideHistogram(s *frequencies) (column.Value, error) {
-	return s.histogramOf(func(key column.Value) string { return string(nested.AppendAsFloat(nil, decimal.OfKey(key.Str))) })
+	return s.histogramOf(func(key column.Value) string {
+		return string(nested.AppendAsFloat(nil, decimal.OfKey(key.Str)))
+	})
 }
 
 func hugeHistogram(s *frequencies) (column.Value, error) {
