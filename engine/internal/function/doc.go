@@ -3,9 +3,9 @@
 //
 // A [Func] has [Overload]s by argument types. The binder finds it, calls [Func.Resolve], inserts
 // the casts that the overload asks for, and the evaluator calls Overload.Eval on vectors. To add a
-// function, add one entry to the table of its class (string.go, numeric.go, date.go, ...): binding,
+// function, add one entry to the table of its class (text.go, number.go, time.go, ...): binding,
 // SHOW FUNCTIONS and the documentation follow. A date function is written once, and the helpers in
-// native.go make its overloads for strings and for numbers.
+// time_native.go make its overloads for strings and for numbers.
 //
 // What the binder and the optimizer must know of a function is in the fields of its [Func]: for
 // example that it returns a date, is monotonic, or is NULL for some values. A function of lists
@@ -16,5 +16,18 @@
 // text1, keep scratch memory with prepared, and compile formats through a formatCache. Clone any
 // argument that you keep, because its memory is reused.
 //
-// The aggregates are in package function/aggregate.
+// A function that only plans call is a variable, and is listed in table.go. An entry says all that
+// a function is: the one init there only derives its strict and native variants. Nodes send a wire
+// name and the number of an overload, so add overloads at the end, and give a new kernel a Since.
+//
+// # Files
+//
+//   - text_*: strings, patterns, formats and digests
+//   - number_*: arithmetic, amounts, and decimals of up to 38 digits
+//   - time_*: dates, times, intervals and zones
+//   - json_*: JSON, and PostgreSQL's jsonb
+//   - list_*: lists, structs, maps, lambdas and series
+//   - cast_*: conversions between types, and the spellings of the dialects
+//
+// The other files serve several of these families. Package function/aggregate has the aggregates.
 package function

@@ -74,7 +74,7 @@ type Func struct {
 	JSON JSONTraits
 	List ListTraits
 
-	// native has the native forms of the overloads, and its onText leads back: see native.go.
+	// native has the native forms of the overloads, and its onText leads back: see time_native.go.
 	native, onText *Func
 
 	// Strict is nil, or the variant that computes as PostgreSQL does. See strict.go. A function with
@@ -195,10 +195,10 @@ type Overload struct {
 	// Prepare is set instead of Eval if the function keeps state between vectors, such as a
 	// compiled pattern. It returns a kernel for one evaluator and one goroutine.
 	Prepare func() Kernel
-	// Lambda is set instead of Prepare if a call has a body: see lambda.go.
+	// Lambda is set instead of Prepare if a call has a body: see list_lambda.go.
 	Lambda func(Body) Kernel
 
-	native *Overload // nil, or the same for times as numbers: see native.go
+	native *Overload // nil, or the same for times as numbers: see time_native.go
 	// resolution is nil, or returns the Resolution of a native overload.
 	resolution func(row []column.Value) times.Unit
 }
