@@ -9,15 +9,14 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
 // TestMessagesBetweenNodes fails when nodes send other bytes than before for a plan. Then read the
 // comment at protocolVersion in cluster/protocol.go, raise it if necessary, and run the test with
 // -rewrite. The command fragment returns the encoded fragments of a query, stage the plan of a
-// query as one stage, colocated that of colocatedStage, and functions the overloads, which are
-// encoded as their numbers. A new function needs only -rewrite.
+// query as one stage, and colocated that of colocatedStage. Package function records the numbers
+// of overloads.
 func TestMessagesBetweenNodes(t *testing.T) {
 	datadriven.RunTest(t, "testdata/messages", func(t *testing.T, d *datadriven.TestData) string {
 		var out strings.Builder
@@ -30,8 +29,6 @@ func TestMessagesBetweenNodes(t *testing.T) {
 			}
 		}
 		switch d.Cmd {
-		case "functions":
-			return functions()
 		case "colocated":
 			write(colocatedStage().Encode())
 		case "stage":
@@ -48,19 +45,4 @@ func TestMessagesBetweenNodes(t *testing.T) {
 		}
 		return out.String()
 	})
-}
-
-func functions() string {
-	var out strings.Builder
-	for _, f := range function.All() {
-		if f.Class == function.User {
-			continue
-		}
-		fmt.Fprintf(&out, "%s:", f.WireName())
-		for _, o := range f.Overloads {
-			fmt.Fprintf(&out, " %v", o.Args)
-		}
-		out.WriteByte('\n')
-	}
-	return out.String()
 }

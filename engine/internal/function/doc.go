@@ -16,9 +16,10 @@
 // text1, keep scratch memory with prepared, and compile formats through a formatCache. Clone any
 // argument that you keep, because its memory is reused.
 //
-// A function that only plans call is a variable, and is listed in table.go. An entry says all that
-// a function is: the one init there only derives its strict and native variants. Nodes send a wire
-// name and the number of an overload, so add overloads at the end, and give a new kernel a Since.
+// A function that only plans call is a variable, and is listed in table.go. An entry is complete:
+// init only derives its strict and native variants. Nodes send a wire name and the number of an
+// overload, which testdata/wire_names records. So add overloads at the end. If queries that ran
+// before get a new function, set its Since.
 //
 // # Files
 //

@@ -214,15 +214,15 @@ var All = withStatistical([]*Func{
 	Product, Quantile, QuantileDisc, Smallest, StddevSamp, StddevPop, Sum, VarSamp, VarPop,
 })
 
-// internal lists the aggregates that only plans name.
-var internal = slices.AppendSeq([]*Func{
+// Internal lists the aggregates that only plans name. It must not be changed.
+var Internal = slices.AppendSeq([]*Func{
 	Collect, CollectJSON, MaxN, MinN, MostFrequent, SumLow, SumHigh, SumClamped, MinLow, MaxLow,
 	WideSum, WideQuantile, WideMad, WideHistogram, HugeHistogram,
 }, maps.Values(WideBitwise))
 
 var byName = func() map[string]*Func {
 	names := map[string]*Func{}
-	for _, a := range slices.Concat(All, internal) {
+	for _, a := range slices.Concat(All, Internal) {
 		names[a.Name] = a
 		for _, n := range a.Aliases {
 			names[n] = a
