@@ -10,17 +10,11 @@ import (
 // remove the feature, and the code for the nodes that lack it. Log and TaggedFields stay, because
 // they start only once all nodes have been up together, and a Mesh may never have a log.
 var firstProtocol = [feature.Count]byte{
-	feature.NativeTimes:       6,
 	feature.Log:               7,
-	feature.NativeParsers:     7,
-	feature.BlockDicts:        7,
-	feature.EvenParts:         7,
 	feature.TaggedFields:      8,
-	feature.FullTypes:         8,
 	feature.KeptOrigins:       9,
 	feature.Vitals:            9,
 	feature.RetainZone:        9,
-	feature.Quotients:         9,
 	feature.TaggedProvisional: 9,
 }
 

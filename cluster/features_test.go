@@ -14,7 +14,10 @@ func TestEachFeatureIsLackedOnlyByOlderNodes(t *testing.T) {
 		if AnyLacks(current, f) {
 			t.Errorf("this release lacks feature %d", f)
 		}
-		older := Member{Protocol: min(oldestProtocol, firstProtocol[f]-1)}
+		older := Member{Protocol: oldestProtocol}
+		if f == feature.Log || f == feature.TaggedFields { // see firstProtocol
+			older.Protocol = firstProtocol[f] - 1
+		}
 		if !AnyLacks(append(current, older), f) {
 			t.Errorf("feature %d has no row in firstProtocol, or all nodes have it and it can go", f)
 		}

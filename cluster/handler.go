@@ -10,7 +10,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/legacy"
 )
 
 // The kinds of requests between nodes: the method of Network, the request, and the answer.
@@ -54,6 +53,8 @@ const (
 	kindClock = "clock" // Fetch: nothing; microseconds since 1970
 	kindDisk  = "disk"  // Fetch: nothing; Node.diskProblem
 )
+
+func errUnknownRequest(kind string) error { return fmt.Errorf("unknown request %q", kind) }
 
 // handler is a Node as other nodes see it.
 type handler Node
@@ -165,7 +166,7 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 		}
 		return nil, nil
 	}
-	return nil, legacy.UnknownRequest(kind)
+	return nil, errUnknownRequest(kind)
 }
 
 func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out func([]byte) error) error {
@@ -209,7 +210,7 @@ func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out fu
 		n.pace.queried.Store(true)
 		return f(ctx, request, out)
 	}
-	return legacy.UnknownRequest(kind)
+	return errUnknownRequest(kind)
 }
 
 func (h *handler) Receive(ctx context.Context, kind string, request []byte, next func() ([]byte, error)) ([]byte, error) {
@@ -228,7 +229,7 @@ func (h *handler) Receive(ctx context.Context, kind string, request []byte, next
 	case kindPut, kindCopy:
 		return nil, n.store.servePut(ctx, kind, request, next)
 	}
-	return nil, legacy.UnknownRequest(kind)
+	return nil, errUnknownRequest(kind)
 }
 
 // Handle registers f for the requests of a kind that other nodes send with Fetch. See

@@ -98,7 +98,7 @@ func functions(t *testing.T) []engine.FunctionInfo {
 // come from the source of the function table.
 func functionAliases(t *testing.T) map[string][]string {
 	t.Helper()
-	text := source(t, "function")
+	text := source(t, "function") + source(t, "function/aggregate")
 	entries := regexp.MustCompile(`Name: +"([^"]+)",\s+Aliases: +\[\]string\{([^}]*)\}`).FindAllStringSubmatch(text, -1)
 	if len(entries) == 0 || len(entries) != strings.Count(text, "Aliases:") {
 		t.Fatal("in the function table, Aliases must follow Name")

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/gocodec"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -110,11 +111,11 @@ type Aggregate[A Native, S any, R Native] struct {
 // is serialized like the result of a Fold. Call RegisterAggregate when the program starts. It
 // panics if the name is taken or is not an identifier, and if an S cannot be serialized.
 func RegisterAggregate[A Native, S any, R Native](name string, a Aggregate[A, S, R]) func(x Expr) Agg {
-	f := &function.Aggregate{
+	f := &aggregate.Func{
 		Name: strings.ToUpper(name), Usage: name + "(" + nativeType[A]().String() + ")", Doc: "an aggregate of the program, " + nativeType[R]().String(),
-		Types: function.Types{nativeType[A](): nativeType[R]()}, Args: 1, User: true,
+		Types: aggregate.Types{nativeType[A](): nativeType[R]()}, Args: 1, User: true,
 	}
-	f.New = func() function.PortableState { return &userState[A, S, R]{of: &a, in: "aggregate " + name} }
+	f.New = func() aggregate.PortableState { return &userState[A, S, R]{of: &a, in: "aggregate " + name} }
 	err := sql.FreeName(name)
 	if err == nil {
 		err = gocodec.Check[S]()
@@ -128,7 +129,7 @@ func RegisterAggregate[A Native, S any, R Native](name string, a Aggregate[A, S,
 	return func(x Expr) Agg { return CallAgg(name, x) }
 }
 
-// userState is the state of an Aggregate for one group. It implements function.State.
+// userState is the state of an Aggregate for one group. It implements aggregate.State.
 type userState[A Native, S any, R Native] struct {
 	of    *Aggregate[A, S, R]
 	in    string // names the aggregate in errors
@@ -160,7 +161,7 @@ func (u *userState[A, S, R]) Add(args []*vector.Vec, i int) (err error) {
 	return nil
 }
 
-func (u *userState[A, S, R]) Merge(other function.State) {
+func (u *userState[A, S, R]) Merge(other aggregate.State) {
 	o := other.(*userState[A, S, R])
 	switch {
 	case !o.begun:

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/typetext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -133,12 +134,12 @@ const keepAsText = "a view in PostgreSQL can cast the column to text"
 
 func (f *field) addAny(data []byte) error {
 	v, err := f.values.Value(data)
-	switch e, _ := err.(*pgtype.Error); {
+	switch code := sqlstate.Of(err); {
 	case err == nil:
 		f.out.Append(v)
-	case e != nil && e.Code == "22008":
+	case code == sqlstate.DatetimeFieldOverflow:
 		f.addNull(farTime)
-	case e != nil && e.Code == "0A000":
+	case code == sqlstate.FeatureNotSupported:
 		f.addNull("an array of several dimensions")
 	default:
 		return err

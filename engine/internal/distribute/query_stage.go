@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -18,10 +17,10 @@ import (
 type stageRun struct {
 	*fragment.Stage
 	runner  *Runner
-	id      string // of its output
+	id      string // the id of the stage's output
 	dicts   []dictRef
 	parts   []part       // the chunks that each node reads
-	replies []stageReply // by node
+	replies []stageReply // one for each node
 	own     *output      // the coordinator's part of the output, unless that is inline
 	inline  *output      // the parts that have come with the replies
 	cancel  func()       // ends the requests, and so frees the parts of other nodes
@@ -136,7 +135,7 @@ func (s *stageRun) failure(node int, err error) error {
 func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
 	r := &stageRequest{Output: s.id, Node: node, Nodes: len(q.nodes), Dicts: s.dicts, Deliver: s.Deliver, Analyze: q.opt.Stats != nil}
 	r.Quota = q.opt.Memory.Quota()
-	r.BlockDicts = !cluster.AnyLacks(q.nodes, feature.BlockDicts)
+	r.BlockDicts = true
 	works := slices.ContainsFunc(plan.Leaves[*plan.Exchange](s.Plan), func(x *plan.Exchange) bool {
 		from := q.stages[x.Stage-1]
 		return !x.All && from.Parts[node] > 0 || x.Own && from.replies[node].Held
@@ -243,7 +242,7 @@ func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []by
 		return err
 	}
 	task.Go(&q.holding, func() error { return q.runner.Node.Fetch(ctx, q.nodes[r.Node], kindStage, r.bytes(text), receive) }, func(err error) {
-		if answered { // those who pull the output notice if it is gone
+		if answered { // the nodes that pull the output notice if it is gone
 			return
 		}
 		next()

@@ -18,9 +18,8 @@ import (
 const scatterRows = 128 << 10
 
 // scatter runs the plan of a stage, and adds each row to its partitions of an output. dicts has the
-// numbers of the dictionaries that readers have, and blockDicts says that they read block
-// dictionaries.
-func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*column.Dict]int, blockDicts bool, to *output) error {
+// numbers of the dictionaries that readers have.
+func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*column.Dict]int, to *output) error {
 	o.AnyOrder, o.GlobalSeq = !s.Ordered, s.GlobalSeq()
 	fields, routers := s.Plan.Fields()[:s.Width], make([]*router, o.ThreadCount())
 	for w := range routers {
@@ -34,9 +33,7 @@ func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*
 			if s.HasKeys() {
 				writer.rows = min(blockRows, max(vector.Size, scatterRows/len(to.parts)))
 			}
-			if blockDicts {
-				writer.compactor = &r.compactor
-			}
+			writer.compactor = &r.compactor
 			r.parts = append(r.parts, writer)
 		}
 		routers[w] = r
@@ -56,7 +53,7 @@ type router struct {
 	stage  *fragment.Stage
 	node   int
 	ranges *key.Ranges                        // nil unless the stage routes by ranges
-	owners []int32                            // by range: its only node, or -1
+	owners []int32                            // each range's only node, or -1
 	sorts  func([]*vector.Vec, []uint8) error // nil unless it partitions for a sort
 	hasher *key.Hasher
 	parts  []*batchWriter
@@ -67,10 +64,10 @@ type router struct {
 	hashes    vector.Vec
 	turn      int // counts the batches
 	routed    int // rows of batches with several ranges
-	missed    int // those of them for which the table had no partition
+	missed    int // the rows for which the table had no partition
 	of        []uint32
-	rows      []rowList // of the batch, by partition
-	counts    []uint32  // of rows
+	rows      []rowList // the batch's rows for each partition
+	counts    []uint32  // the lengths of rows
 	batch     vector.Batch
 }
 

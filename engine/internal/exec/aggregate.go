@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// aggregate is the breaker of a plan.Aggregate.
-type aggregate struct {
+// groupBy is the breaker of a plan.Aggregate.
+type groupBy struct {
 	*group.Aggregation
 	memory *Memory // the budget, also for the values that expressions cache for dictionaries
 	top    *sorter // takes all rows of the result; may be nil
@@ -20,11 +20,11 @@ type aggregate struct {
 }
 
 // newAggregate returns the breaker of n, whose result goes to s.
-func newAggregate(n *plan.Aggregate, threads int, mem *Memory, s sink) (aggregate, error) {
+func newAggregate(n *plan.Aggregate, threads int, mem *Memory, s sink) (groupBy, error) {
 	mem = mem.child()
 	a, err := group.NewLocal(n, threads, mem)
 	top, column := sorterOf(s)
-	return aggregate{a, mem, top, column}, err
+	return groupBy{a, mem, top, column}, err
 }
 
 // sorterOf returns the sorter that gets the rows of s with no more than their columns rearranged,
@@ -48,16 +48,16 @@ func sorterOf(s sink) (*sorter, int) {
 	return nil, 0
 }
 
-func (a aggregate) worker(w int) (sinkWorker, error) { return aggregateWorker{a.Worker(w)}, nil }
-func (a aggregate) finish(ctx context.Context) error { return a.Finish(ctx) }
-func (a aggregate) morsels() int                     { return a.Morsels() }
+func (a groupBy) worker(w int) (sinkWorker, error) { return aggregateWorker{a.Worker(w)}, nil }
+func (a groupBy) finish(ctx context.Context) error { return a.Finish(ctx) }
+func (a groupBy) morsels() int                     { return a.Morsels() }
 
-func (a aggregate) release() {
+func (a groupBy) release() {
 	a.Release()
 	a.memory.close()
 }
 
-func (a aggregate) read(ctx context.Context, w, m int, push func(*vector.Batch) error) error {
+func (a groupBy) read(ctx context.Context, w, m int, push func(*vector.Batch) error) error {
 	cutoff := group.Cutoff{Column: a.column}
 	if a.top != nil {
 		if t := a.top.cutoff.Load(); t != nil {
@@ -112,14 +112,14 @@ func (q *query) partial(n *plan.Partial, s sink) error {
 }
 
 // merge is the breaker of a plan.Merge. It is an aggregate whose input is the state of groups.
-type merge struct{ aggregate }
+type merge struct{ groupBy }
 
 // newMerge is newAggregate for a plan.Merge of n.
 func newMerge(n *plan.Aggregate, threads int, mem *Memory, s sink) (merge, error) {
 	mem = mem.child()
 	a, err := group.New(n, threads, mem)
 	top, column := sorterOf(s)
-	return merge{aggregate{a, mem, top, column}}, err
+	return merge{groupBy{a, mem, top, column}}, err
 }
 
 func (m merge) worker(w int) (sinkWorker, error) { return mergeWorker{m.Worker(w)}, nil }

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -34,7 +34,7 @@ func TestFirstGroups(t *testing.T) {
 	grouped := func(key, summed int) plan.Node {
 		a := &plan.Aggregate{
 			Input: scanAll(table), Keys: []plan.Expr{columnOf(table, key)}, Names: []string{"k", "n", "sum"},
-			Aggs: []plan.Agg{{Func: function.Count, T: column.Int}, {Func: function.Sum, Args: []plan.Expr{columnOf(table, summed)}, T: column.Int}},
+			Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}, {Func: aggregate.Sum, Args: []plan.Expr{columnOf(table, summed)}, T: column.Int}},
 		}
 		exprs := plan.ColumnsOf(a)
 		slices.Reverse(exprs)

@@ -227,7 +227,7 @@ const (
 
 func lendingTo(s sink) lending {
 	switch consumerOf(s).(type) {
-	case aggregate, partial, spillSink:
+	case groupBy, partial, spillSink:
 		return lendAll
 	case buildSink:
 		return lendNumbers

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
@@ -35,7 +36,7 @@ func DecodeMarked(b []byte, marks *Marks, resolve Resolve) (plan.Node, error) {
 type planDecoder struct {
 	*decoder
 	resolve Resolve
-	nodes   int // of the query, if the plan is that of a stage
+	nodes   int // the number of the query's nodes; 0 outside a stage
 }
 
 func newPlanDecoder(b []byte, marks *Marks, resolve Resolve) planDecoder {
@@ -153,23 +154,20 @@ func (d planDecoder) scan() plan.Node {
 	return s.Memoized()
 }
 
-// viewOfScale precedes the scale of a column. Older nodes send the number of a column.TimeForm
-// instead, and refuse this one.
+// viewOfScale precedes the scale of a column. A column without one has a 0 in its place.
 const viewOfScale = 255
 
 // views reads how a scan reads each column.
 func (d planDecoder) views(columns int) []plan.View {
 	views := make([]plan.View, columns)
 	for i := 0; i < columns && d.Err == nil; i++ {
-		switch f := column.TimeForm(d.Byte()); {
+		switch f := d.Byte(); {
 		case f == viewOfScale:
 			s, err := times.DecodeScale(d.shared())
-			views[i] = (plan.View{Scale: s, Codes: d.Flag()})
+			views[i] = plan.View{Scale: s, Codes: d.Flag()}
 			if err != nil {
 				d.Fail(err)
 			}
-		case f.Valid():
-			views[i].Scale = f.Scale()
 		case f != 0:
 			d.Failf("no time has the form %d", f)
 		}
@@ -286,12 +284,12 @@ func (d planDecoder) aggregate() plan.Node {
 	return a
 }
 
-// agg reads an aggregate, or with onlyOver one of function.Windows.
+// agg reads an aggregate, or with onlyOver one of aggregate.Windows.
 func (d planDecoder) agg(fields []column.Field, onlyOver bool) plan.Agg {
 	name := d.shared()
 	f, ok := function.LookupAggregate(name)
 	if onlyOver {
-		f = function.LookupWindow(strings.TrimSuffix(name, ownOrder))
+		f = aggregate.LookupWindow(strings.TrimSuffix(name, ownOrder))
 		ok = f != nil
 	}
 	if !ok {

@@ -36,10 +36,10 @@ const (
 	nodeUnion
 	nodeMerge
 	nodeRemote
-	_ // a shuffle, before protocol 5
+	_
 	nodeFlatMap
 	nodeJoin
-	_ // a broadcast, before protocol 5
+	_
 	nodeWindow
 	nodeUnnest
 	nodeExchange
@@ -86,7 +86,7 @@ func encode(write func(*encoder)) ([]byte, *Marks, error) {
 // encoder appends to b. Numbers are varints. A string is written only once: after that, its number
 // is written.
 type encoder struct {
-	staged bool // it writes a Stage, which no older node reads
+	staged bool // the plan is that of a Stage, whose sorts and windows have more fields
 	b      []byte
 	texts  map[string]int
 	depth  int
@@ -186,7 +186,7 @@ func (e *encoder) node(n plan.Node) {
 		e.fields(n.Columns)
 		e.count(len(n.Rows))
 		for _, row := range n.Rows {
-			e.byte(0) // so that each row has at least one byte
+			e.byte(0) // each row needs at least one byte
 			e.row(n.Columns, row)
 		}
 	case *plan.Filter:

@@ -1,12 +1,11 @@
 package fragment
 
 import (
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// ownOrder follows the name of a function such as FIRST_VALUE if it has an ORDER BY. So older
-// nodes, which would ignore the order, refuse the name.
+// ownOrder follows the name of a function such as FIRST_VALUE if it has an ORDER BY.
 const ownOrder = " with ORDER BY"
 
 func (e *encoder) window(n *plan.Window) {
@@ -56,7 +55,7 @@ func (d planDecoder) window() plan.Node {
 		}
 		if err := c.Check(n.Order); err != nil {
 			d.Fail(err)
-		} else if n.Positions && (c.Func != function.RowNumber || n.Calls != nil) {
+		} else if n.Positions && (c.Func != aggregate.RowNumber || n.Calls != nil) {
 			d.Failf("positions as %s", c.Func.Name)
 		} else if n.Top != 0 && !c.Func.Position {
 			d.Failf("the first rows for %s", c.Func.Name)

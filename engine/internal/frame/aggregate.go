@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // Agg is a call of an aggregate or a window function. The zero Agg is a mistake.
@@ -43,7 +44,7 @@ func (a Agg) ofGroups(clauses ...any) Expr {
 	_, isScalar := function.Lookup(name)
 	switch {
 	case isAggregate:
-	case function.LookupWindow(name) != nil:
+	case aggregate.LookupWindow(name) != nil:
 		return Invalid(fmt.Errorf("%s is a window function: use Over", name))
 	case isScalar:
 		return Invalid(fmt.Errorf("%s is no aggregate: use Call", name))

@@ -13,23 +13,25 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Glob is s GLOB pattern.
 var Glob = strict("GLOB", fn2(glob))
 
-// Formulas of package sql call these functions, with the word DUCKDB before their names.
-func init() {
-	WeekTime.Partial = true
-	add := func(usage string, o Overload) {
-		name, _, _ := strings.Cut(usage, "(")
-		hideAfter("DUCKDB", &Func{Name: name, Class: classString, Partial: true, Usage: usage, Overloads: overloads(o)})
-	}
-	add("LEVENSHTEIN(a, b)", prepared(byteDistance))
-	add("PARSE_PATH(path, separator)", text2(pathParts))
-	add("PATH_JOIN(a, b)", try2(joinPaths))
-	add("REVERSE(s)", text1(reverseGraphemes))
-	add("TRY_PARSE_FORMATTED_BYTES(s)", try1(parseBytes))
+// Formulas of package sql call these functions by their wire names.
+var duckdbFunctions = []*Func{
+	{Name: "DUCKDB LEVENSHTEIN", Class: classString, Partial: true, Usage: "LEVENSHTEIN(a, b)",
+		Overloads: overloads(prepared(byteDistance))},
+	{Name: "PARSE_PATH", SentAs: "DUCKDB PARSE_PATH", Class: classString, Partial: true,
+		Usage: "PARSE_PATH(path, separator)", Overloads: overloads(text2(pathParts))},
+	{Name: "PATH_JOIN", SentAs: "DUCKDB PATH_JOIN", Class: classString, Partial: true,
+		Usage: "PATH_JOIN(a, b)", Overloads: overloads(try2(joinPaths))},
+	{Name: "DUCKDB REVERSE", Class: classString, Partial: true, Usage: "REVERSE(s)",
+		Overloads: overloads(text1(reverseGraphemes))},
+	{Name: "TRY_PARSE_FORMATTED_BYTES", SentAs: "DUCKDB TRY_PARSE_FORMATTED_BYTES", Class: classString, Partial: true,
+		Usage: "TRY_PARSE_FORMATTED_BYTES(s)", Overloads: overloads(try1(parseBytes))},
+	partial(strict("WHOLE MONTHS", try3(wholeMonths))),
 }
 
 func graphemesFrom(s string, from int64) string { return substringGraphemes(s, from, math.MaxInt64) }
@@ -38,7 +40,7 @@ func toBaseUnpadded(dst []byte, n, radix int64) ([]byte, error) { return toBase(
 
 func factorial(n int64) (int64, error) {
 	if n < 0 || n > 20 {
-		return 0, refuse("22003", "the argument is not from 0 to 20")
+		return 0, sqlstate.New(sqlstate.NumericValueOutOfRange, "the argument is not from 0 to 20")
 	}
 	product := int64(1)
 	for ; n > 1; n-- {
@@ -121,7 +123,7 @@ func parentDirectory(path, separators string) string {
 // glob reports whether s matches a pattern with *, ?, classes such as [a-c] or [!a], and escapes.
 func glob(s, pattern string) bool {
 	starred := false
-	var afterStar, retry string // where to go on if the last * must take one more character
+	var afterStar, retry string // the rests to try if the last * must take one more character
 	for s != "" {
 		if rest, ok := strings.CutPrefix(pattern, "*"); ok {
 			pattern, afterStar, retry, starred = rest, rest, s, true
@@ -144,7 +146,7 @@ func glob(s, pattern string) bool {
 
 // globStep reports whether c matches the first element of a pattern, and returns the others.
 func globStep(c rune, pattern string) (rest string, ok bool) {
-	next := func() rune { // or -1 at the end
+	next := func() rune { // the end is -1
 		if pattern == "" {
 			return -1
 		}
@@ -197,7 +199,7 @@ func pathParts(dst []byte, s, separator string) ([]byte, error) {
 	for name := range strings.FieldsFuncSeq(s, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
 		dst = append(jsontext.AppendBytes(dst, name), ',')
 	}
-	return closeList(dst), nil
+	return jsontext.CloseList(dst), nil
 }
 
 // joinPaths returns the shortest path for b within a. The scheme and the host of a URL stay.
@@ -228,7 +230,7 @@ func binomial(n, k int64) (int64, error) {
 			ways, _ = bits.Div64(hi, lo, i+1)
 		}
 		if hi > i || ways > math.MaxInt64 {
-			return 0, refuse("22003", "the result is outside the range of INT")
+			return 0, sqlstate.New(sqlstate.NumericValueOutOfRange, "the result is outside the range of INT")
 		}
 	}
 	return int64(ways), nil
@@ -291,7 +293,7 @@ var FirstMode = strict("FIRST MODE", prepared(func() Overload {
 }))
 
 // WeekTime is TRY_STRPTIME for formats that may have weeks, or no date. See weekReader.
-var WeekTime = strict("WEEK TIME", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: func() Kernel {
+var WeekTime = partial(strict("WEEK TIME", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: func() Kernel {
 	readers := formatCache[*dateReader]{compile: weekReader}
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		texts, formats := args[0].Strings(), args[1].Strings()
@@ -304,15 +306,15 @@ var WeekTime = strict("WEEK TIME", Overload{Args: []column.Type{column.String, c
 			if err != nil {
 				return errAbsent
 			}
-			return setText(out, i, text)
+			return out.SetText(i, text)
 		})
 	}
-}})
+}}))
 
 // weekReader returns a reader for which a week without a weekday is its first day, and a day of the
 // month comes before a week. It reads no string if the format mixes two ways to count.
 func weekReader(format string) (*dateReader, error) {
-	r, err := BuiltIn("STRPTIME").format.reader(format)
+	r, err := BuiltIn("STRPTIME").Time.format.reader(format)
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,7 @@ type Func struct {
 	Name      string   // upper case, or the operator's sign
 	Aliases   []string // one that begins with TRY_ gives NULL without a warning
 	Class     string   // operator, numeric, string, date, conditional, json, list, user or closure
-	Usage     string   // for example SUBSTRING(s, from[, len])
+	Usage     string   // a call such as SUBSTRING(s, from[, len])
 	Doc       string   // one line
 	Overloads []Overload
 	Varies    Volatility
@@ -26,8 +26,9 @@ type Func struct {
 	// SentAs is empty, or another name that the function has in the plans that nodes send each
 	// other. It lets Name change while nodes of an earlier release are running.
 	SentAs string
-	// Protocol8 says that nodes before that protocol lack the function.
-	Protocol8 bool
+	// Since is the protocol with which the function came, or 0 if all nodes have it. Beside an older
+	// node, the coordinator runs a plan that calls it.
+	Since byte
 	// takesWords says that its arguments are words of wide numbers, of which it loses no digit.
 	takesWords bool
 
@@ -40,7 +41,7 @@ type Func struct {
 	// as described at KindOf.
 	Returns column.TextKind
 	kindOf  func(args []Known) (kind column.TextKind, oneForm bool)
-	// Shape is the type of a nested result, if it is always the same. Params is then not used.
+	// Shape is the type of a nested result, if it is always the same. It overrides List.Params.
 	Shape sqltype.Type
 	// Partial says that the result is NULL for some values. Functions of dates, JSON and lists need
 	// not say so. A test in package eval tries all functions, and fails for one that lacks this.
@@ -69,6 +70,25 @@ type Func struct {
 	// Equality says that a comparison is true just for equal values, so it can be the key of a join.
 	Equality bool
 
+	Time TimeTraits
+	JSON JSONTraits
+	List ListTraits
+
+	// native has the native forms of the overloads, and its onText leads back: see time_native.go.
+	native, onText *Func
+
+	// Strict is nil, or the variant that computes as PostgreSQL does. See strict.go. A function with
+	// strictError gets a variant that fails where it returns NULL itself.
+	Strict      *Func
+	strictError *strictError
+	// StrictInCasts says that only casts use Strict, and calls do not.
+	StrictInCasts bool
+	// Lenient is the inverse of Strict for such a function.
+	Lenient *Func
+}
+
+// TimeTraits describes a function of dates, times or intervals.
+type TimeTraits struct {
 	// Zone says what the function does with a TIMESTAMPTZ.
 	Zone ZoneUse
 	// KeepsInfinity says that a STRING result is infinity or -infinity if an argument is.
@@ -88,16 +108,20 @@ type Func struct {
 	Counts times.Interval
 	// WeekMode says that an optional second argument chooses how weeks are counted.
 	WeekMode   bool
-	readsClock bool            // it needs only the time of day of its argument
-	format     *formatLanguage // of a function that reads a string in a format
-	// native has the native forms of the overloads, and its onText leads back: see native.go.
-	native, onText *Func
+	readsClock bool            // the function needs only the time of day of its argument
+	format     *formatLanguage // nil unless the function reads a string in a format
+}
 
+// JSONTraits describes a function of JSON.
+type JSONTraits struct {
 	// Extracts says that f(json, path) returns the part at the path, and in which form.
 	Extracts Extraction
 	// NoPath says that the second argument of a function of JSON is not a path.
 	NoPath bool
+}
 
+// ListTraits describes a function of lists or maps.
+type ListTraits struct {
 	// Params has a letter for each argument of a function of ClassList: a list, a map, a string, or
 	// any x. Those after a blank are optional, and + repeats a letter. "" means one list.
 	Params string
@@ -107,15 +131,6 @@ type Func struct {
 	Aggregate string
 	// OnlySQL says that the arguments need the binder of SQL, as a lambda does.
 	OnlySQL bool
-
-	// Strict is nil, or the variant that computes as PostgreSQL does. See strict.go. A function with
-	// strictError gets a variant that fails where it returns NULL itself.
-	Strict      *Func
-	strictError *strictError
-	// StrictInCasts says that only casts use Strict, and calls do not.
-	StrictInCasts bool
-	// Lenient is the inverse of Strict for such a function.
-	Lenient *Func
 }
 
 // Period says how the first argument of a function gives a period of time.
@@ -134,7 +149,7 @@ type Extraction uint8
 // The forms of a part.
 const (
 	NoPart     Extraction = iota
-	PartAsJSON            // as it is written
+	PartAsJSON            // the part as it is written
 	PartAsText            // a string without its quotes
 )
 
@@ -180,10 +195,10 @@ type Overload struct {
 	// Prepare is set instead of Eval if the function keeps state between vectors, such as a
 	// compiled pattern. It returns a kernel for one evaluator and one goroutine.
 	Prepare func() Kernel
-	// Lambda is set instead of Prepare if a call has a body: see lambda.go.
+	// Lambda is set instead of Prepare if a call has a body: see list_lambda.go.
 	Lambda func(Body) Kernel
 
-	native *Overload // nil, or the same for times as numbers: see native.go
+	native *Overload // nil, or the same for times as numbers: see time_native.go
 	// resolution is nil, or returns the Resolution of a native overload.
 	resolution func(row []column.Value) times.Unit
 }
@@ -199,72 +214,8 @@ func (o *Overload) Kernel() Kernel {
 	return o.Eval
 }
 
-// classes lists all functions, in the order of SHOW FUNCTIONS.
-var classes = [][]*Func{operators, numericFunctions, stringFunctions, conditionalFunctions, slices.Concat(dateFunctions, timeFunctions()), jsonFunctions, listFunctions}
-
-var all, byName = index(classes)
-
-func init() {
-	hide(TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, AgePart, Path, Cardinality, AppendSortKey)
-}
-
-// hide lets plans name functions that SQL cannot name, because their names have a blank.
-func hide(fs ...*Func) {
-	for _, f := range fs {
-		byName[f.WireName()] = f
-	}
-}
-
-// hideAfter hides f under a word and its name. Errors and EXPLAIN show the word only if another
-// function has that name.
-func hideAfter(word string, f *Func) {
-	f.SentAs = word + " " + f.Name
-	if byName[f.Name] != nil {
-		f.Name = f.SentAs
-	}
-	hide(f)
-}
-
 // WireName returns the name of f in the plans that nodes send each other. Lookup finds it.
 func (f *Func) WireName() string { return cmp.Or(f.SentAs, f.Name) }
-
-func index(classes [][]*Func) ([]*Func, map[string]*Func) {
-	var all []*Func
-	names := map[string]*Func{}
-	for _, class := range classes {
-		class = slices.Clone(class)
-		if class[0].Class != "operator" {
-			slices.SortFunc(class, byNames)
-		}
-		for _, f := range class {
-			all = append(all, f)
-			names[f.Name], names[f.WireName()] = f, f
-			for _, a := range f.Aliases {
-				names[a] = f
-			}
-		}
-	}
-	return all, names
-}
-
-// Lookup returns the function with a name or alias, in upper or lower case.
-func Lookup(name string) (*Func, bool) {
-	name = strings.ToUpper(name)
-	if own, ok := registered.Lookup(name); ok {
-		return own, true
-	}
-	f, ok := byName[name]
-	return f, ok
-}
-
-// BuiltIn returns the function of SQL with a name, even if the program has registered its own.
-func BuiltIn(name string) *Func { return byName[name] }
-
-// All returns all functions in the order of SHOW FUNCTIONS. User-defined functions come last. The
-// caller must not change the functions.
-func All() []*Func { return slices.Concat(all, registered.Sorted()) }
-
-func byNames(a, b *Func) int { return strings.Compare(a.Name, b.Name) }
 
 // Resolve returns the overload for arguments of these types. isNull[i] says that argument i is the
 // literal NULL, which fits any type. BOOL also fits INT and FLOAT, and INT also fits FLOAT. want

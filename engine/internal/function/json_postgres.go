@@ -8,35 +8,35 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // The operators of jsonb, under the names that PostgreSQL has for their functions. See its manual,
 // "jsonb Containment and Existence".
-func init() {
-	texts := []column.Type{column.String, column.String}
-	for name, o := range map[string]Overload{
-		"JSONB_CONTAINS":   {Args: texts, Result: column.Bool, Prepare: jsonbContains},
-		"JSONB_EXISTS":     {Args: texts, Result: column.Bool, Eval: jsonbExists},
-		"JSONB_EXISTS_ANY": {Args: texts, Result: column.Bool, Prepare: jsonbExistsOf(false)},
-		"JSONB_EXISTS_ALL": {Args: texts, Result: column.Bool, Prepare: jsonbExistsOf(true)},
-		"JSONB_CONCAT":     text2(jsonbConcat),
-	} {
-		hideAfter("POSTGRES", &Func{Name: name, Class: ClassStrict, Usage: name + "(a, b)", Overloads: overloads(o)})
-	}
+var jsonbOperators = []*Func{
+	jsonbOperator("JSONB_CONTAINS", Overload{Args: twoStrings, Result: column.Bool, Prepare: jsonbContains}),
+	jsonbOperator("JSONB_EXISTS", Overload{Args: twoStrings, Result: column.Bool, Eval: jsonbExists}),
+	jsonbOperator("JSONB_EXISTS_ANY", Overload{Args: twoStrings, Result: column.Bool, Prepare: jsonbExistsOf(false)}),
+	jsonbOperator("JSONB_EXISTS_ALL", Overload{Args: twoStrings, Result: column.Bool, Prepare: jsonbExistsOf(true)}),
+	jsonbOperator("JSONB_CONCAT", text2(jsonbConcat)),
+}
+
+func jsonbOperator(name string, os ...Overload) *Func {
+	return &Func{Name: name, SentAs: "POSTGRES " + name, Class: ClassStrict, Usage: name + "(a, b)", Overloads: os}
 }
 
 // checkedJSON returns s without blanks around it, or an error if it is not JSON.
 func checkedJSON(s string) (string, error) {
 	if !jsontext.Valid(s) {
-		return "", refuse("22P02", "%s is not JSON", times.Quote(s))
+		return "", sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not JSON", times.Quote(s))
 	}
 	return strings.TrimSpace(s), nil
 }
 
 func jsonbContains() Kernel {
 	var wanted *jsonPattern
-	var text string // of wanted
+	var text string // the source of wanted
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		docs, parts := args[0].Strings(), args[1].Strings()
 		return eachRow(out, func(i int) error {
@@ -62,8 +62,8 @@ func jsonbContains() Kernel {
 // jsonPattern is the right side of @>. Its parts are read when they are first needed.
 type jsonPattern struct {
 	text   string
-	index  map[string]int // of an object, its parts by name; of an array, its scalars by scalarKey
-	nested []*jsonPattern // of an object, all parts; of an array, those that are no scalars
+	index  map[string]int // an object's parts by name, or an array's scalars by scalarKey
+	nested []*jsonPattern // all parts of an object, or an array's parts that are no scalars
 }
 
 func (p *jsonPattern) read() {
@@ -127,7 +127,7 @@ func (c *containment) matchesObject(s string, p *jsonPattern) bool {
 	values := make([]string, len(p.nested))
 	for key, value := range jsontext.Members(s) {
 		if at, wanted := p.index[jsontext.Text(key)]; wanted {
-			values[at] = value // of equal names, the last counts
+			values[at] = value // the last of equal names counts
 		}
 	}
 	for at, value := range values {
@@ -211,7 +211,7 @@ func jsonbExists(args []*vector.Vec, out *vector.Vec) error {
 func jsonbExistsOf(all bool) func() Kernel {
 	return func() Kernel {
 		var wanted map[string]int
-		var text string // of wanted
+		var text string // the source of wanted
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			docs, lists := args[0].Strings(), args[1].Strings()
 			return eachRow(out, func(i int) error {

@@ -15,6 +15,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -62,11 +63,11 @@ func (r *Registry[T]) Sorted() []T {
 	return all
 }
 
-var registered Registry[*Func] // by name in upper case
+var registered Registry[*Func] // the names are in upper case
 
 // Registered returns the aggregate or else the function that the program has registered under a
 // name in upper case. Both are nil if there is none.
-func Registered(name string) (*Func, *Aggregate) {
+func Registered(name string) (*Func, *aggregate.Func) {
 	if a, ok := userAggregates.Lookup(name); ok {
 		return nil, a
 	}
@@ -99,6 +100,36 @@ func Register(f *Func) error {
 	return nil
 }
 
+var userAggregates Registry[*aggregate.Func] // the names are in upper case
+
+// RegisterAggregate adds a user-defined aggregate. It fails if another function has the name.
+func RegisterAggregate(a *aggregate.Func) error {
+	if err := checkName(a.Name); err != nil {
+		return err
+	}
+	if !userAggregates.Add(strings.ToUpper(a.Name), a) {
+		return fmt.Errorf("an aggregate called %s is registered already", a.Name)
+	}
+	return nil
+}
+
+// Aggregates returns all aggregate functions: the built-in ones, sorted by name, and then the
+// user-defined ones.
+func Aggregates() []*aggregate.Func { return slices.Concat(aggregate.All, userAggregates.Sorted()) }
+
+// LookupAggregate returns the aggregate function with a name or alias, in upper or lower case.
+func LookupAggregate(name string) (*aggregate.Func, bool) {
+	name = strings.ToUpper(name)
+	if own, ok := userAggregates.Lookup(name); ok {
+		return own, true
+	}
+	if _, own := registered.Lookup(name); own {
+		return nil, false
+	}
+	a := aggregate.BuiltIn(name)
+	return a, a != nil
+}
+
 // Signature has the SQL types that correspond to the Go types of a user-defined function. It takes
 // arguments of other types, too. Their kinds come before them, as a string of sqltype.Kinds.Bytes.
 type Signature struct {
@@ -109,7 +140,7 @@ type Signature struct {
 // Table is a user-defined function for FROM.
 type Table struct {
 	Name, Usage string
-	Params      []sqltype.Type // as in a Signature
+	Params      []sqltype.Type // see Signature
 	Columns     sqltype.Schema
 	// Rows passes the rows of a call to emit. Each argument has one row.
 	Rows func(ctx context.Context, args []*vector.Vec, kinds sqltype.Kinds, emit func(*vector.Batch) error) error
@@ -187,7 +218,7 @@ func SameProgram(program string) error {
 type Panic struct {
 	*task.Panic
 	In   string       // the function or fold
-	Rows vector.Place // for which the code was called
+	Rows vector.Place // the rows for which the code was called
 }
 
 // Recover turns a panic of the user's code into a Panic. It must be deferred.

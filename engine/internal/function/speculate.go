@@ -10,12 +10,10 @@ import (
 // NULL for other rows, too. So the planner can apply it to rows that the query may not need.
 // Package eval computes it.
 var Speculate = &Func{
-	Name: "IN ADVANCE", Class: "kind", Usage: "IN ADVANCE(x)", Partial: true, Protocol8: true,
+	Name: "IN ADVANCE", Class: "kind", Usage: "IN ADVANCE(x)", Partial: true,
 	Overloads: overloads(
 		speculation(column.Bool), speculation(column.Int), speculation(column.Float), speculation(column.String)),
 }
-
-func init() { hide(Speculate) }
 
 func speculation(t column.Type) Overload {
 	return Overload{Args: []column.Type{t}, Result: t, Nested: true}

@@ -2,7 +2,6 @@ package function
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -11,24 +10,16 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 // ClassStrict has the functions that compute as PostgreSQL does. Only plans name them.
 const ClassStrict = "strict"
 
-func refuse(code, format string, args ...any) error {
-	return &pgtype.Error{Code: code, Message: fmt.Sprintf(format, args...)}
-}
-
 func strict(name string, os ...Overload) *Func {
-	f := &Func{Name: "STRICT " + name, Class: ClassStrict, Usage: name + "(x, …)", Overloads: os}
-	hide(f)
-	return f
+	return &Func{Name: "STRICT " + name, Class: ClassStrict, Usage: name + "(x, …)", Overloads: os}
 }
-
-// addStrict gives the function with a name its strict variant.
-func addStrict(name string, os ...Overload) { byName[name].Strict = strict(name, os...) }
 
 var (
 	// FromText reads a BOOL, an INT or a FLOAT. It has an overload for each result.
@@ -49,48 +40,36 @@ var (
 type strictError struct{ code, message string }
 
 var (
-	divisionByZero = &strictError{"22012", "division by zero"}
-	notReal        = &strictError{"2201F", "the result is not a real number"}
-	noLogarithm    = &strictError{"2201E", "there is no logarithm of this number"}
-	beyondOne      = &strictError{"22003", "the argument is not from -1 to 1"}
-	noSuchDate     = &strictError{"22008", "there is no such date"}
-	notATime       = &strictError{"22007", "is not a date, time or interval"}
+	divisionByZero = &strictError{sqlstate.DivisionByZero, "division by zero"}
+	notReal        = &strictError{sqlstate.InvalidPowerArgument, "the result is not a real number"}
+	noLogarithm    = &strictError{sqlstate.InvalidLogarithmArgument, "there is no logarithm of this number"}
+	beyondOne      = &strictError{sqlstate.NumericValueOutOfRange, "the argument is not from -1 to 1"}
+	noSuchDate     = &strictError{sqlstate.DatetimeFieldOverflow, "there is no such date"}
+	notATime       = &strictError{sqlstate.InvalidDatetimeFormat, "is not a date, time or interval"}
+	notANumber     = &strictError{sqlstate.InvalidTextRepresentation, "is not a number"}
+	notAUUID       = &strictError{sqlstate.InvalidTextRepresentation, "is not a UUID"}
+	notABlob       = &strictError{sqlstate.InvalidTextRepresentation,
+		`is not a BLOB, which has ASCII and escapes such as \xFF`}
+	beyondFloat32 = &strictError{sqlstate.NumericValueOutOfRange, "a number is too large for a FLOAT of 32 bits"}
 )
 
 // StrictFails reports whether the strict variant of f differs only by its errors.
 func (f *Func) StrictFails() bool { return f.strictError != nil }
 
-// addFailing gives f the strict variant that fails with e.
-func addFailing(f *Func, e *strictError) {
+// failingVariant returns the strict variant of f, which has a strictError.
+func failingVariant(f *Func) *Func {
 	var os []Overload
 	for _, o := range f.Overloads {
-		os = append(os, failing(o, e.code, e.message))
+		os = append(os, failing(o, f.strictError.code, f.strictError.message))
 	}
-	f.Strict = strict(f.Name, os...)
+	if f.Class == ClassWide {
+		return hiddenWide("STRICT "+strings.TrimPrefix(f.Name, "DECIMAL "), os...)
+	}
+	variant := strict(f.Name, os...)
 	if f.StrictInCasts {
-		f.Strict.Lenient = f
+		variant.Lenient = f
 	}
-}
-
-func init() {
-	for _, f := range all {
-		if f.strictError != nil {
-			addFailing(f, f.strictError)
-		}
-	}
-	addFailing(ToInterval, notATime)
-	addStrict("ROUND", loop1(nearestEvens))
-	addStrict("GREATEST", best(1, cmp.Compare[int64]), best(1, cmp.Compare[float64]), best(1, strings.Compare), best(1, compareBools))
-	addStrict("LEAST", best(-1, cmp.Compare[int64]), best(-1, cmp.Compare[float64]), best(-1, strings.Compare), best(-1, compareBools))
-	addStrict("LEFT", fn2(func(s string, n int64) string { return take(s, fromEnd(s, n)) }))
-	addStrict("RIGHT", fn2(func(s string, n int64) string { return takeLast(s, fromEnd(s, n)) }))
-	addStrict("SUBSTRING", fn2(func(s string, from int64) string { return skip(s, max(from, 1)-1) }), try3(func(s string, from, n int64) (string, error) {
-		if n < 0 {
-			return "", refuse("22011", "the length of a substring is negative")
-		}
-		return take(skip(s, max(from, 1)-1), max(n+min(from, 1), 1)-1), nil
-	}))
-	addStrict("REGEXP_REPLACE", regexpOverload(column.String, []column.Type{column.String, column.String}, 1, 3, 1, regexpReplace))
+	return variant
 }
 
 // failing returns o with an error in place of each NULL that no argument has.
@@ -103,14 +82,20 @@ func failing(o Overload, code, msg string) Overload {
 				switch {
 				case !out.Null[i] || slices.ContainsFunc(args, func(v *vector.Vec) bool { return v.IsNull(i) }):
 				case args[0].Type == column.String:
-					err = refuse(code, "%s %s", times.Quote(args[0].Text(i)), msg)
+					err = sqlstate.Errorf(code, "%s %s", times.Quote(args[0].Text(i)), msg)
 				default:
-					err = refuse(code, "%s", msg)
+					err = sqlstate.Errorf(code, "%s", msg)
 				}
 			}
 			return err
 		}
 	}}
+}
+
+// bestOfEachType returns the overloads of best.
+func bestOfEachType(sign int) []Overload {
+	return overloads(best(sign, cmp.Compare[int64]), best(sign, cmp.Compare[float64]),
+		best(sign, strings.Compare), best(sign, compareBools))
 }
 
 // best returns an overload of GREATEST, or with a negative sign of LEAST, that skips NULLs.
@@ -132,6 +117,15 @@ func best[T value](sign int, compare func(a, b T) int) Overload {
 	}}
 }
 
+func strictTail(s string, from int64) string { return skip(s, max(from, 1)-1) }
+
+func strictSubstring(s string, from, n int64) (string, error) {
+	if n < 0 {
+		return "", sqlstate.New(sqlstate.SubstringError, "the length of a substring is negative")
+	}
+	return take(strictTail(s, from), max(n+min(from, 1), 1)-1), nil
+}
+
 // fromEnd returns n, or if that is negative, the number of characters of s without -n of them.
 func fromEnd(s string, n int64) int64 {
 	if n < 0 {
@@ -142,7 +136,7 @@ func fromEnd(s string, n int64) int64 {
 
 func inRange[T int64 | float64](x, least, greatest T) (T, error) {
 	if x < least || x > greatest {
-		return 0, refuse("22003", "%v is outside the range of its type", x)
+		return 0, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%v is outside the range of its type", x)
 	}
 	return x, nil
 }
@@ -151,7 +145,7 @@ func textToBool(s string) (bool, error) {
 	if value, ok := pgtype.ParseBool(strings.TrimSpace(s)); ok {
 		return value, nil
 	}
-	return false, refuse("22P02", "%s is not a BOOL", times.Quote(s))
+	return false, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not a BOOL", times.Quote(s))
 }
 
 func textToInt(s string) (int64, error) {
@@ -160,9 +154,9 @@ func textToInt(s string) (int64, error) {
 	case err == nil:
 		return n, nil
 	case n != 0:
-		return 0, refuse("22003", "%s is outside the range of INT", times.Quote(s))
+		return 0, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s is outside the range of INT", times.Quote(s))
 	}
-	return 0, refuse("22P02", "%s is not an INT", times.Quote(s))
+	return 0, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not an INT", times.Quote(s))
 }
 
 func textToFloat(s string) (float64, error) {
@@ -170,9 +164,9 @@ func textToFloat(s string) (float64, error) {
 		return x, nil
 	}
 	if x, _ := strconv.ParseFloat(strings.TrimSpace(s), 64); !finite(x) {
-		return 0, refuse("22003", "%s is outside the range of FLOAT", times.Quote(s))
+		return 0, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s is outside the range of FLOAT", times.Quote(s))
 	}
-	return 0, refuse("22P02", "%s is not a number", times.Quote(s))
+	return 0, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not a number", times.Quote(s))
 }
 
 // floatToText appends the digits of a DECIMAL, or of a FLOAT if the scale is negative.

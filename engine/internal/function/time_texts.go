@@ -38,7 +38,7 @@ type TimeTexts struct {
 	zone    times.Zone
 	inUTC   bool
 	style   TimeStyle
-	instant times.Form // of the last one
+	instant times.Form // the form of the last instant
 	reader  times.Reader
 	writer  times.Writer
 	dropped bool // read has left out an offset or digits, which were not zero
@@ -83,10 +83,7 @@ func ofTimeTexts(name string, convert convertTime) *Func {
 		}
 	}
 	args := []column.Type{column.String, column.String, column.String, column.Int}
-	f := withKind(name, Overload{Args: args, Result: column.String, Prepare: WithType(1, prepare)})
-	f.Protocol8 = true
-	hide(f)
-	return f
+	return withKind(name, Overload{Args: args, Result: column.String, Prepare: WithType(1, prepare)})
 }
 
 // appendParts appends a JSON value of the type t, with its times converted.
@@ -101,7 +98,7 @@ func (c *TimeTexts) appendParts(dst []byte, value string, t *sqltype.Tree, conve
 		return append(dst, value...)
 	}
 	rest, n := value, 0
-	appendNext := func(part string, t *sqltype.Tree) { // after the marks and blanks before it
+	appendNext := func(part string, t *sqltype.Tree) { // the marks and blanks before the part are kept
 		before, after, _ := strings.Cut(rest, part)
 		dst, rest = c.appendParts(append(dst, before...), part, t, convert), after
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
@@ -23,12 +24,12 @@ func (n number) asPart(t sqltype.Type) plan.Expr {
 	if n.storage == column.Int || plan.IsLongWhole(t) {
 		scale = 0
 	}
-	return n.widened().as(function.WideText, integer(scale))
+	return n.widened().as(function.WideText, plan.IntConst(scale))
 }
 
 // asJSON is asPart with null for NULL.
 func (n number) asJSON(t sqltype.Type) plan.Expr {
-	return operator("COALESCE", n.asPart(t), text("null"))
+	return plan.Operator("COALESCE", n.asPart(t), plan.TextConst("null"))
 }
 
 // needsDigits reports whether n, a value of the type t, must enter a nested value by asPart.
@@ -38,7 +39,7 @@ func (n number) needsDigits(t sqltype.Type) bool {
 
 // ofDigits returns the numbers of the type t whose digits are in the STRING x.
 func ofDigits(x plan.Expr, t sqltype.Type) number {
-	n := plain(plan.NewColumn(0, "", t)).with(mustCall(function.WideOfText, x), 0)
+	n := plain(plan.NewColumn(0, "", t)).with(plan.MustCall(function.WideOfText, x), 0)
 	if t.Storage == column.Float {
 		n.asFloat = &plan.Cast{X: x, To: column.Float}
 	}
@@ -90,7 +91,7 @@ func hasShortLeaves(s *plan.Scan, col int, k sqltype.Kind) bool {
 		switch {
 		case !k.HasWideParts():
 			return true
-		case k.AnyScale: // its leaf may have rounded it
+		case k.AnyScale: // the leaf may have rounded the number
 			return false
 		case k.IsList():
 			return covers(path+shapes.Elements, k.Elem().Kind)
@@ -190,7 +191,7 @@ func literal(e *plan.Call, parts []number) number {
 // collecting returns g with all digits, if it puts wide numbers into a list or a map.
 func collecting(g plan.Agg, args []number) (_ plan.Agg, ok bool) {
 	at := 0
-	if g.Func == function.Collect {
+	if g.Func == aggregate.Collect {
 		at = 1
 	}
 	if len(args) == 0 || !args[at].needsDigits(plan.TypeOf(g.Args[at])) {
@@ -199,14 +200,14 @@ func collecting(g plan.Agg, args []number) (_ plan.Agg, ok bool) {
 	t := plan.TypeOf(g.Args[at])
 	g.Args = arguments(g, args)
 	switch x := args[at]; g.Func {
-	case function.Collect:
-		g.Func, g.Args[1] = function.CollectJSON, x.asJSON(t)
-	case function.MinN, function.MaxN:
+	case aggregate.Collect:
+		g.Func, g.Args[1] = aggregate.CollectJSON, x.asJSON(t)
+	case aggregate.MinN, aggregate.MaxN:
 		g.Args[0], g.Args[3] = x.asPart(t), &plan.Const{Value: column.BoolValue(true)}
-	case function.Histogram:
-		g.Func, g.Args[0] = function.WideHistogram, x.key()
+	case aggregate.Histogram:
+		g.Func, g.Args[0] = aggregate.WideHistogram, x.key()
 		if x.storage == column.Int || plan.IsLongWhole(t) {
-			g.Func = function.HugeHistogram
+			g.Func = aggregate.HugeHistogram
 		}
 	default:
 		return g, false

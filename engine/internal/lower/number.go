@@ -18,12 +18,12 @@ type number struct {
 	wide   bool
 	shift  int
 	isKey  bool // x has keys, so it can be compared
-	inline bool // it describes a column, and x takes the place of each reference to that
+	inline bool // x takes the place of each reference to this column
 
-	storage column.Type // of the expression as it was written
-	exact   bool        // it is no approximation: a DECIMAL, a whole number or a literal
+	storage column.Type // the type of the expression as it was written
+	exact   bool        // the value is no approximation: a DECIMAL, a whole number or a literal
 	huge    hugeness
-	short   bool // it is nested, and the storage types of its parts hold all their digits
+	short   bool // the value is nested, and the storage types of its parts hold all their digits
 	// units is nil, or describes the numbers whose digits the STRING x has.
 	units *plan.Units
 	// These are nil, or the bounds of the exact numbers in a nested value, and of its length.
@@ -41,8 +41,8 @@ type hugeness uint8
 
 const (
 	notHuge      hugeness = iota
-	derivedHuge           // it is a sum, for example
-	declaredHuge          // it comes from a cast to HUGEINT, or from such a column
+	derivedHuge           // a sum, for example
+	declaredHuge          // the value comes from a cast to HUGEINT, or from such a column
 )
 
 func hugest(ns []number) (h hugeness) {
@@ -153,10 +153,10 @@ func (n number) widened() number {
 
 // ofText returns the wide numbers that a text spells. It warns or fails as cast, its conversion.
 func ofText(x, cast plan.Expr) plan.Expr {
-	if callOf(function.FromText, uncast(cast)) != nil {
-		return mustCall(function.WideOfText.Strict, x)
+	if plan.CallOf(function.FromText, uncast(cast)) != nil {
+		return plan.MustCall(function.WideOfText.Strict, x)
 	}
-	c := mustCall(function.WideOfText, x).(*plan.Call)
+	c := plan.MustCall(function.WideOfText, x).(*plan.Call)
 	c.Try = isTried(cast)
 	return c
 }
@@ -191,14 +191,14 @@ func (n number) inUnits(scale int) number {
 			return n.with(&plan.Const{Value: column.IntValue(units), Shown: c.String()}, -scale)
 		}
 	case n.source == nil && n.storage == column.Float && n.unitsAt(scale) < maxFloatUnits:
-		return n.with(mustCall(function.WholeInt, inUnits(n.x, scale)), -scale)
+		return n.with(plan.MustCall(function.WholeInt, inUnits(n.x, scale)), -scale)
 	}
 	return n.widened()
 }
 
 // as returns the values of a wide number in the form that f makes.
 func (n number) as(f *function.Func, others ...plan.Expr) plan.Expr {
-	return mustCall(f, append([]plan.Expr{n.x, integer(int64(n.shift))}, others...)...)
+	return plan.MustCall(f, append([]plan.Expr{n.x, plan.IntConst(int64(n.shift))}, others...)...)
 }
 
 // key returns the keys of the values of n.
@@ -272,11 +272,11 @@ func (n number) settled(scale int) number {
 func (n number) rounded(digits plan.Expr, to decimal.Rounding) number {
 	step, shift := math.Inf(1), n.shift
 	if c, ok := digits.(*plan.Const); ok && c.Value.Valid && max(c.Value.Int, -c.Value.Int) < 300 {
-		step, digits = math.Pow10(-int(c.Value.Int)), integer(c.Value.Int+int64(shift))
+		step, digits = math.Pow10(-int(c.Value.Int)), plan.IntConst(c.Value.Int+int64(shift))
 	} else if shift != 0 {
 		n, shift = n.keyed(), 0
 	}
-	r := n.with(mustCall(function.WideRound, n.x, digits, integer(int64(to))), shift)
+	r := n.with(plan.MustCall(function.WideRound, n.x, digits, plan.IntConst(int64(to))), shift)
 	r.bound = once(func() float64 { return n.most() + step })
 	return r
 }
@@ -315,7 +315,7 @@ func commonInts(ns []number) (xs []plan.Expr, shift int) {
 	for _, n := range ns {
 		c, constant := n.x.(*plan.Const)
 		switch {
-		case isNull(n.x):
+		case plan.IsNullConst(n.x):
 			n = n.with(&plan.Const{Value: column.Null(column.Int)}, shift)
 		case constant && function.NumberOf(c.Value).Scale() <= -shift:
 			n = n.inUnits(-shift)

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -23,7 +24,7 @@ type arguments [4]column.Value
 // is NULL.
 type routine struct {
 	names       string
-	params, doc string // for SHOW FUNCTIONS
+	params, doc string // SHOW FUNCTIONS prints them
 	least, most int
 	result      column.Type
 	eval        func(c *Catalog, a arguments) any // the result may be nil or an error
@@ -200,7 +201,7 @@ var routines = []routine{
 // currentSchemas returns those of the search path that exist, without the temporary one.
 func (c *Catalog) currentSchemas() (all []string) {
 	for _, schema := range c.Path {
-		if names.IsPublic(schema) { // it needs no list of the tables
+		if names.IsPublic(schema) { // this check needs no list of the tables
 			all = append(all, names.Public)
 		} else if oid, err := c.resolve("regnamespace", column.StringValue(quote(schema))); err == nil && !names.IsTemp(schema) {
 			all = append(all, c.schemaName(oid))
@@ -276,7 +277,7 @@ var resultTypes = map[string]sqltype.Type{
 func (c *Catalog) Call(name string, args ...plan.Expr) (plan.Expr, error) {
 	r, name := findRoutine(name), strings.ToLower(name)
 	if len(args) < r.least || len(args) > r.most {
-		return nil, &pgtype.Error{Code: "42883", Message: fmt.Sprintf("wrong number of arguments for %s", name)}
+		return nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "wrong number of arguments for %s", name)
 	}
 	x, err := c.call(name, r, args...)
 	if t, ok := resultTypes[name]; ok && err == nil {

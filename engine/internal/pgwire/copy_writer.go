@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -17,8 +18,8 @@ import (
 type copyWriter struct {
 	*syntax.CopyStream
 	*pgtype.Encoder
-	quoted  []bool    // by column: FORCE_QUOTE
-	plain   []bool    // by column: no value needs an escape or quotes
+	quoted  []bool    // the columns of FORCE_QUOTE
+	plain   []bool    // the columns in which no value needs an escape or quotes
 	special [256]bool // the bytes that need an escape or quotes
 	first   string    // what the next message begins with
 	scratch []byte
@@ -52,7 +53,7 @@ func (w *copyWriter) begin(dst []byte) []byte {
 
 func (w *copyWriter) end(dst []byte, at int) []byte {
 	if !w.Binary {
-		dst[len(dst)-1] = '\n' // for the last delimiter
+		dst[len(dst)-1] = '\n' // the newline replaces the last delimiter
 	}
 	binary.BigEndian.PutUint32(dst[at+1:], uint32(len(dst)-at-1))
 	return dst
@@ -93,7 +94,8 @@ func (w *copyWriter) appendRow(dst []byte, b *vector.Batch, row int) (_ []byte, 
 		}
 	}
 	if len(dst)-at > math.MaxInt32 {
-		return dst[:at], errorf("54000", "a row is too long for PostgreSQL's protocol: the limit is 2 GiB")
+		return dst[:at], errorf(sqlstate.ProgramLimitExceeded,
+			"a row is too long for PostgreSQL's protocol: the limit is 2 GiB")
 	}
 	return w.end(dst, at), nil
 }

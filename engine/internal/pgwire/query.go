@@ -10,13 +10,14 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // script is a simple query.
 type script struct {
 	text  string
 	parts []syntax.Part
-	ahead []parsed // of the first parts, as many as their share of the memory allows
+	ahead []parsed // the first parts, as many as their share of the memory allows
 	held  int64    // bytes for ahead
 }
 
@@ -121,7 +122,7 @@ func (c *conn) parseAt(ctx context.Context, d syntax.Dialect, at place) (syntax.
 	buffer := reservation{budget: c.Memory}
 	defer buffer.release()
 	stream, err := d.ParseCopy(at.Text, buffer.growTo)
-	if stream != nil && strings.HasPrefix(stream.Query, " ") { // it is a part of the script
+	if stream != nil && strings.HasPrefix(stream.Query, " ") { // the query is a part of the script
 		_, at, err = c.parseAt(ctx, d, place{at.script, syntax.Part{Text: stream.Query, Offset: at.Offset}})
 	}
 	if stream != nil || err != nil {
@@ -138,4 +139,4 @@ func (c *conn) parseAt(ctx context.Context, d syntax.Dialect, at place) (syntax.
 	return st, at, nil
 }
 
-func isSyntaxError(err error) bool { return err != nil && server.SQLState(err) == "42601" }
+func isSyntaxError(err error) bool { return err != nil && server.SQLState(err) == sqlstate.SyntaxError }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/server"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -24,9 +25,9 @@ import (
 type Options struct {
 	Server   *server.Server
 	Listener net.Listener // Close closes it
-	Tokens   *wire.Server // of the node's other port
-	TLS      *tls.Config  // if it is not nil, clients must use it
-	MaxConns int          // that have logged in; as many may be logging in
+	Tokens   *wire.Server // the server of the node's other port
+	TLS      *tls.Config  // clients must use TLS unless this is nil
+	MaxConns int          // the most clients that have logged in; as many may be logging in
 }
 
 // Server answers the clients of a listener.
@@ -39,8 +40,8 @@ type Server struct {
 	verifiers sync.Map // the last scram.Verifier of each token
 
 	mu      sync.Mutex
-	pending []net.Conn       // that are logging in, oldest first
-	conns   map[uint32]*conn // by process id
+	pending []net.Conn       // the connections that are logging in, oldest first
+	conns   map[uint32]*conn // the keys are process ids
 	lastID  uint32
 }
 
@@ -91,7 +92,7 @@ func (s *Server) AwaitAnswers(ctx context.Context) {
 // Close ends the statements and connections, and waits for them. s may be nil.
 func (s *Server) Close() {
 	if s != nil {
-		s.stop(errorf("57P01", "%w", server.ErrEnding))
+		s.stop(errorf(sqlstate.AdminShutdown, "%w", server.ErrEnding))
 		s.Listener.Close()
 		s.running.Wait()
 	}
@@ -104,7 +105,7 @@ func (s *Server) serve(raw net.Conn) {
 	defer raw.Close()
 	c := newConn(s, raw)
 	defer context.AfterFunc(s.ctx, func() {
-		c.end(context.Cause(s.ctx)) // before a read can fail
+		c.end(context.Cause(s.ctx)) // the cause is set before a read can fail
 		raw.SetReadDeadline(time.Now())
 		time.AfterFunc(farewellTime, func() { raw.Close() })
 	})()
@@ -138,9 +139,10 @@ func (s *Server) add(c *conn) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.conns) >= s.MaxConns {
-		return errorf("53300", "too many connections: the node has %d and may not have more", len(s.conns))
+		return errorf(sqlstate.TooManyConnections,
+			"too many connections: the node has %d and may not have more", len(s.conns))
 	} else if len(s.conns) >= s.MaxConns-server.Reserved && !c.HasReserve() {
-		return errorf("53300", "too many connections: the remaining ones are reserved for superusers")
+		return errorf(sqlstate.TooManyConnections, "too many connections: the remaining ones are reserved for superusers")
 	}
 	for c.key.ProcessID == 0 || s.conns[c.key.ProcessID] != nil {
 		s.lastID = s.lastID%math.MaxInt32 + 1
@@ -152,7 +154,7 @@ func (s *Server) add(c *conn) error {
 	return nil
 }
 
-var errCanceled = errorf("57014", "the statement was canceled by its client")
+var errCanceled = errorf(sqlstate.QueryCanceled, "the statement was canceled by its client")
 
 // cancel ends the running statement of a connection, if the request has its key.
 func (s *Server) cancel(r *pgproto3.CancelRequest) {

@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // Exchange reads rows that are already computed: the output of an earlier stage of a distributed
@@ -14,19 +14,19 @@ import (
 // which the layout of an aggregate depends, so that all nodes choose the same one.
 type Exchange struct {
 	Schema   []column.Field
-	Most     int64               // an upper bound for the number of rows, in all partitions
-	Limits   []Bounds            // of each column
-	Summands []function.Summands // of each column; nil leaves them to Limits
+	Most     int64                // an upper bound for the number of rows, in all partitions
+	Limits   []Bounds             // one for each column
+	Summands []aggregate.Summands // one for each column; nil leaves them to Limits
 
 	Stage   int  // the number of the stage, from 1
-	All     bool // it reads all partitions, and not only that of its node
-	Ordered bool // it reads the rows in the order of their Seq
+	All     bool // a node reads all partitions, and not only its own
+	Ordered bool // the rows come in the order of their Seq
 	Again   bool // a later stage reads the rows, too
 
 	// These are not encoded.
 	Input Node    // makes the rows, and may have further columns; for estimates and EXPLAIN
 	Title string  // says how the rows travel
-	First bool    // of several that read a shared output
+	First bool    // the first of several readers of a shared output
 	Own   bool    // a node reads all partitions of what it has made itself, in place of its own partition
 	Parts []int64 // the rows of each partition, or nil if the stage has not run
 }
@@ -35,7 +35,7 @@ type Exchange struct {
 func NewExchange(n Node) *Exchange {
 	x := &Exchange{Input: n, Schema: n.Fields(), Most: MaxRows(n)}
 	for _, c := range ColumnsOf(n) {
-		var s function.Summands
+		var s aggregate.Summands
 		if c.Type() == column.Int || c.Type() == column.Float {
 			s = summands(n, c, new(int))
 		}
@@ -66,8 +66,8 @@ func (n *Exchange) String() string { return cmp.Or(n.Title, "Exchange") }
 
 // Placement cuts the INTs into ranges, and gives each to some nodes. NULL is in the first range.
 type Placement struct {
-	From  []int64 // where each range but the first begins, in ascending order
-	Nodes [][]int // for each range
+	From  []int64 // the start of each range but the first, in ascending order
+	Nodes [][]int // the nodes of each range
 }
 
 // Add adds a range that reaches from a value to the next range. The value of the first is ignored.
@@ -110,7 +110,7 @@ func (n *Colocated) Strays(chunks []int, node int) (_ *Union, least map[*Scan]in
 		if s.Rows == int64(scan.Table.ChunkRows(c)) && s.Min.Valid && s.Max.Valid && n.Owners.Nodes[i][0] == node {
 			var conds []Expr
 			if i < len(from) && s.Max.Int >= from[i] {
-				conds = append(conds, operator(">=", key, integer(from[i])))
+				conds = append(conds, Operator(">=", key, IntConst(from[i])))
 			}
 			if s.Nulls > 0 {
 				conds = append(conds, &IsNull{X: key})

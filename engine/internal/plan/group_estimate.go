@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/set"
 )
 
@@ -45,7 +45,7 @@ func MeasureGroups(n *Aggregate, read Reader) (low, high float64, ok bool) {
 	groups, ok := read(&Project{
 		Input: &Aggregate{
 			Input: keys, Keys: ColumnsOf(keys), Names: append(NamesOf(keys), "rows"),
-			Aggs: []Agg{{Func: function.Count, T: column.Int}},
+			Aggs: []Agg{{Func: aggregate.Count, T: column.Int}},
 		},
 		Exprs: []Expr{&Column{Index: len(keys.Cols), Name: "rows", T: column.Int}}, Names: []string{"rows"},
 	})
@@ -84,7 +84,7 @@ func likeSeeds(scan *Scan, seeds [][]column.Value) (Expr, bool) {
 		if e.Type() == column.Int {
 			return Distinct(scan, e)
 		}
-		return Distinct(scan, e) / 4 // it takes longer to look up
+		return Distinct(scan, e) / 4 // such a key takes longer to look up
 	}
 	slices.SortStableFunc(columns, func(a, b Expr) int { return cmp.Compare(worth(b), worth(a)) })
 	var conds []Expr

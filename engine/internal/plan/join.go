@@ -16,7 +16,7 @@ const (
 	Semi                   // the left rows that have a match
 	Anti                   // the left rows that have no match
 	Mark                   // every left row, and whether Test is true for a match
-	Single                 // as Inner, but a second match of a left row is an error
+	Single                 // an Inner join in which a second match of a left row is an error
 )
 
 // Join combines the rows of two inputs. The order of its rows is not defined.
@@ -33,8 +33,8 @@ type Join struct {
 
 	Left, Right Node
 	On          Expr   // over Left's columns, then Right's; nil is true
-	Test        Expr   // of a Mark, over the same columns; nil is true
-	Name        string // of a Mark's BOOL; see also KeepsNearest
+	Test        Expr   // a Mark's condition, over the same columns; nil is true
+	Name        string // the name of a Mark's BOOL; see also KeepsNearest
 
 	// BuildLeft says that Left is the build side, whose rows are kept in memory, and Right the
 	// probe side. Otherwise it is the other way round. A Mark cannot have it, and a Single only
@@ -63,15 +63,15 @@ type JoinKey struct {
 // over returns k as a condition of a join whose left side has width columns.
 func (k JoinKey) over(width int) Expr {
 	if k.NullSafe {
-		return operator("<=>", k.Left, shift(k.Right, width))
+		return Operator("<=>", k.Left, shift(k.Right, width))
 	}
-	return operator("=", k.Left, shift(k.Right, width))
+	return Operator("=", k.Left, shift(k.Right, width))
 }
 
 // Keys splits On into the equalities between the two sides and the rest, which is nil if there is
 // none.
 func (n *Join) Keys() (keys []JoinKey, rest Expr) {
-	width := widthOf(n.Left)
+	width := WidthOf(n.Left)
 	var others []Expr
 	for _, c := range Conjuncts(n.On) {
 		if k, ok := joinKey(c, width); ok {
@@ -91,7 +91,7 @@ func (n *Join) ResidualOnlyGuards() bool {
 		return false
 	}
 	keys, rest := n.Keys()
-	return len(keys) == n.GuardedKeys && rest != nil && sideOf(rest, widthOf(n.Left)) == leftSide
+	return len(keys) == n.GuardedKeys && rest != nil && sideOf(rest, WidthOf(n.Left)) == leftSide
 }
 
 func joinKey(e Expr, width int) (k JoinKey, ok bool) {
@@ -151,7 +151,7 @@ func sideOf(e Expr, width int) side {
 
 // shift returns e with by added to the indexes of its columns.
 func shift(e Expr, by int) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Column); ok && by != 0 {
 			return &Column{Index: c.Index + by, Name: c.Name, T: c.T, Kind: c.Kind}
 		}

@@ -5,11 +5,12 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // neverFails reports whether g can be computed for any rows of in, also those without a match.
 func neverFails(in Node, g Agg) bool {
-	if _, plain := g.Args[0].(*Column); plain && g.Func != function.Sum {
+	if _, plain := g.Args[0].(*Column); plain && g.Func != aggregate.Sum {
 		return true
 	}
 	return sumFits(in, g.Args[0], MaxRows(in))
@@ -29,7 +30,7 @@ const maxSummands = 1 << 39
 
 // unwhole returns the FLOATs that e has as INTs if it is a call of WholeInt, and else e.
 func unwhole(e Expr) Expr {
-	if args := callOf(function.WholeInt, e); args != nil {
+	if args := CallOf(function.WholeInt, e); args != nil {
 		return args[0]
 	}
 	return e
@@ -84,13 +85,13 @@ func magnitudeWithin(n Node, e Expr, visits *int) float64 {
 		if a, ok := n.(*Aggregate); ok && x.Index >= len(a.Keys) {
 			rows := float64(max(1, MaxRows(a.Input)))
 			switch g := a.Aggs[x.Index-len(a.Keys)]; g.Func {
-			case function.Count:
+			case aggregate.Count:
 				return rows
-			case function.Sum:
+			case aggregate.Sum:
 				return rows * magnitude(a.Input, unwhole(g.Args[0]))
 			}
 		}
-		if f, ok := n.(*FlatMap); ok && f.Func == function.Series && x.Index == widthOf(f.Input) {
+		if f, ok := n.(*FlatMap); ok && f.Func == function.Series && x.Index == WidthOf(f.Input) {
 			ends := ColumnsOf(f.Input)
 			return max(magnitude(f.Input, ends[0]), magnitude(f.Input, ends[1]))
 		}

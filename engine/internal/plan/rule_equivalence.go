@@ -28,7 +28,7 @@ func eachFact(n Node, by int, f func(Expr)) {
 			eachFact(n.Left, by, f)
 		}
 		if n.Kind == Inner && !n.KeepLeft {
-			eachFact(n.Right, by+widthOf(n.Left), f)
+			eachFact(n.Right, by+WidthOf(n.Left), f)
 			if !n.KeepRight {
 				conds(n.On)
 			}
@@ -46,7 +46,7 @@ func factsOfProject(n *Project, by int, f func(Expr)) {
 	}
 	eachFact(n.Input, 0, func(e Expr) {
 		if !refersTo(e, func(i int) bool { _, ok := at[i]; return !ok }) {
-			f(rewrite(e, func(e Expr) Expr {
+			f(Rewrite(e, func(e Expr) Expr {
 				if c, ok := e.(*Column); ok {
 					return &Column{Index: at[c.Index] + by, Name: n.Names[at[c.Index]], T: c.T}
 				}
@@ -92,7 +92,7 @@ func comparedColumn(e Expr) *Column {
 // classes.
 type facts struct {
 	same    map[int]int // leads from a column to one that equals it, or to itself
-	columns []*Column   // those that equal another
+	columns []*Column   // the columns that equal another
 	about   map[int][]Expr
 	order   []Expr // the comparisons with constants, as they came
 }
@@ -132,7 +132,7 @@ func (f *facts) class(col int) int {
 // columns of its class.
 func (f *facts) implied() []Expr {
 	var all []Expr
-	done := map[int][]Expr{} // of each class, as if they were about column 0
+	done := map[int][]Expr{} // the predicates of each class, as if they were about column 0
 	for _, e := range f.order {
 		from := comparedColumn(e)
 		if _, ok := f.same[from.Index]; !ok {
@@ -148,7 +148,7 @@ func (f *facts) implied() []Expr {
 			if f.class(to.Index) != class {
 				continue
 			}
-			c := rewrite(e, func(e Expr) Expr {
+			c := Rewrite(e, func(e Expr) Expr {
 				if e == Expr(from) {
 					return to
 				}

@@ -201,7 +201,7 @@ func (p *pruner) logic(l *Logic) outcomes {
 type valueRange struct {
 	lo, hi  column.Value
 	bounded bool // lo and hi are known
-	nulls   bool // there may be NULLs
+	nulls   bool // a value may be NULL
 	all     bool // all values are NULL
 }
 
@@ -236,7 +236,7 @@ func (p *pruner) onlyValue(e Expr) (valueRange, bool) {
 		r.lo, r.hi = column.IntValue(n), column.IntValue(n)
 		return r, ok
 	}
-	args := callOf(function.Key, e)
+	args := CallOf(function.Key, e)
 	if args == nil {
 		return valueRange{}, false
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // safeInt is a magnitude below which INTs do not overflow, even if it was computed with FLOATs.
@@ -26,9 +26,9 @@ func ReduceAggregates(n Node) Node {
 		derived := func(k Expr) bool { return derivedKey(a, k) }
 		keys := slices.DeleteFunc(slices.Clone(a.Keys), derived)
 		if len(keys) == 0 {
-			keys = a.Keys // without keys, no rows would give a group
+			keys = a.Keys // an empty input would otherwise give a group
 		}
-		sums := map[int]int{} // by column
+		sums := map[int]int{} // the keys are columns
 		for _, g := range a.Aggs {
 			if x, _ := shiftedSum(a.Input, g, false); x != nil {
 				sums[x.Index]++
@@ -54,7 +54,7 @@ func firstValueOnly(a *Aggregate) Node {
 		return nil
 	}
 	g := a.Aggs[0]
-	if g.Func != function.AnyValue || g.Distinct || len(g.OrderBy) > 0 || !isColumn(g.Args[0]) {
+	if g.Func != aggregate.AnyValue || g.Distinct || len(g.OrderBy) > 0 || !isColumn(g.Args[0]) {
 		return nil
 	}
 	some := &Filter{Input: a.Input, Cond: &IsNull{X: g.Args[0], Negate: true}}
@@ -78,7 +78,7 @@ func reduce(a *Aggregate, keys []Expr, split func(Agg) (*Column, *Call)) Node {
 	p := &Project{Input: r, Exprs: ColumnsOf(a), Names: a.Names}
 	for i, k := range a.Keys {
 		if p.Exprs[i] = key(k); p.Exprs[i] == k {
-			p.Exprs[i] = rewrite(k, func(e Expr) Expr {
+			p.Exprs[i] = Rewrite(k, func(e Expr) Expr {
 				if isColumn(e) {
 					return key(e)
 				}
@@ -90,7 +90,7 @@ func reduce(a *Aggregate, keys []Expr, split func(Agg) (*Column, *Call)) Node {
 		r.Aggs, r.Names = append(r.Aggs, g), append(r.Names, name)
 		return len(r.Names) - 1
 	}
-	part := func(f *function.Aggregate, x Expr) Expr {
+	part := func(f *aggregate.Func, x Expr) Expr {
 		g := Agg{Func: f, Args: []Expr{x}, T: column.Int}
 		i := len(keys) + slices.IndexFunc(r.Aggs, func(o Agg) bool { return EqualAgg(g, o) })
 		if i < len(keys) {
@@ -105,8 +105,8 @@ func reduce(a *Aggregate, keys []Expr, split func(Agg) (*Column, *Call)) Node {
 		} else {
 			args := slices.Clone(shift.Args)
 			at := slices.Index(args, Expr(x))
-			args[at], args[1-at] = part(function.Sum, x), operator("*", args[1-at], part(function.Count, x))
-			p.Exprs[len(a.Keys)+i] = mustCall(shift.Func, args...)
+			args[at], args[1-at] = part(aggregate.Sum, x), Operator("*", args[1-at], part(aggregate.Count, x))
+			p.Exprs[len(a.Keys)+i] = MustCall(shift.Func, args...)
 		}
 	}
 	return p
@@ -144,7 +144,7 @@ func intMagnitude(n Node, e Expr) float64 {
 // difference of x and a constant. If safe is set, it returns nil unless no sum over in can
 // overflow.
 func shiftedSum(in Node, g Agg, safe bool) (x *Column, shift *Call) {
-	if g.Func != function.Sum || g.Distinct || g.Args[0].Type() != column.Int {
+	if g.Func != aggregate.Sum || g.Distinct || g.Args[0].Type() != column.Int {
 		return nil, nil
 	}
 	shift, ok := g.Args[0].(*Call)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // wordSource says where a rule finds words for wide numbers. The rule carries them upwards as
@@ -24,12 +25,12 @@ const (
 type wordColumns struct {
 	node   Node           // nil for the inputs of a join side by side
 	at     []int          // the new index of each column
-	words  map[int]*words // by the old index
+	words  map[int]*words // the keys are the old indexes
 	joined bool           // a comparison of two columns may become the condition of a join
 }
 
 func withoutWords(n Node) wordColumns {
-	return wordColumns{node: n, at: identity(widthOf(n)), words: map[int]*words{}}
+	return wordColumns{node: n, at: identity(WidthOf(n)), words: map[int]*words{}}
 }
 
 // useWords is the rule.
@@ -38,7 +39,7 @@ func (s wordSource) useWords(n Node) Node {
 		return n
 	}
 	r := s.rewrite(n)
-	if widthOf(r.node) == len(r.at) {
+	if WidthOf(r.node) == len(r.at) {
 		return r.node
 	}
 	return r.asBefore(n)
@@ -56,7 +57,7 @@ func (s wordSource) isIn(n Node) bool {
 	if scan, ok := n.(*Scan); ok {
 		return s == unitsLeaves && scan.hasUnits()
 	}
-	isSum := func(g Agg) bool { return g.Func == function.WideSum }
+	isSum := func(g Agg) bool { return g.Func == aggregate.WideSum }
 	return s == intSums && anyAggregate(n, isSum) || slices.ContainsFunc(n.Inputs(), s.isIn)
 }
 
@@ -75,7 +76,7 @@ func (s wordSource) rewrite(n Node) wordColumns {
 	}
 	passed, ok := passedColumns(n)
 	if !ok {
-		return withoutWords(mapInputs(n, s.useWords))
+		return withoutWords(MapInputs(n, s.useWords))
 	}
 	r, ins := s.inputs(n)
 	m := MapExprs(n, r.rewritten).WithInputs(ins)
@@ -84,7 +85,7 @@ func (s wordSource) rewrite(n Node) wordColumns {
 	}
 	now, _ := passedColumns(m)
 	r.node, r.at = m, r.at[:passed]
-	for i := range widthOf(n) - passed {
+	for i := range WidthOf(n) - passed {
 		r.at = append(r.at, now+i)
 	}
 	maps.DeleteFunc(r.words, func(col int, _ *words) bool { return col >= passed })
@@ -102,7 +103,7 @@ func (s wordSource) inputs(n Node) (wordColumns, []Node) {
 		return r, []Node{r.node}
 	}
 	left, right := r.node, s.rewrite(j.Right)
-	width := widthOf(left)
+	width := WidthOf(left)
 	for col, w := range right.words {
 		r.words[len(r.at)+col] = w.mapped(func(x Expr) Expr { return shift(x, width) })
 	}
@@ -139,7 +140,7 @@ func (s wordSource) union(n *Union) wordColumns {
 		}
 	}
 	for k, in := range ins {
-		if len(r.words) > 0 || widthOf(in.node) > len(in.at) {
+		if len(r.words) > 0 || WidthOf(in.node) > len(in.at) {
 			in.node = tops[k]
 		}
 		u.Ins = append(u.Ins, in.node)
@@ -156,8 +157,8 @@ func (in wordColumns) project(exprs []Expr, names []string) wordColumns {
 		if p.Exprs[i], w = in.expr(e); w == nil {
 			continue
 		}
-		if w.has(asWide) && callOf(function.WideOfUnits, p.Exprs[i]) == nil {
-			p.Exprs[i] = w.key() // as late as possible, for the rows that remain
+		if w.has(asWide) && CallOf(function.WideOfUnits, p.Exprs[i]) == nil {
+			p.Exprs[i] = w.key() // the key is made late, for the rows that remain
 		}
 		r.words[i] = w.mapped(func(x Expr) Expr {
 			name := names[i]
@@ -186,7 +187,7 @@ func (in wordColumns) sortKeys(keys []SortKey) (all []SortKey) {
 }
 
 // wordAdder adds an aggregate of INTs to an operator, and returns its column.
-type wordAdder func(f *function.Aggregate, args ...Expr) Expr
+type wordAdder func(f *aggregate.Func, args ...Expr) Expr
 
 // aggregate returns n over in. Words replace the results that they can compute.
 func (s wordSource) aggregate(n *Aggregate, in wordColumns) wordColumns {
@@ -198,7 +199,7 @@ func (s wordSource) aggregate(n *Aggregate, in wordColumns) wordColumns {
 			continue
 		}
 		col, replaced := len(n.Keys)+i, false
-		add := func(f *function.Aggregate, args ...Expr) Expr {
+		add := func(f *aggregate.Func, args ...Expr) Expr {
 			word := Agg{Func: f, Args: args, T: column.Int}
 			if !replaced {
 				a.Aggs[i], replaced = word, true
@@ -208,22 +209,22 @@ func (s wordSource) aggregate(n *Aggregate, in wordColumns) wordColumns {
 			return NewColumn(len(a.Names)-1, word.String(), intType)
 		}
 		x, w := in.expr(g.Args[0])
-		splits := g.Func == function.WideSum && s == intSums && len(n.Keys) > 0
+		splits := g.Func == aggregate.WideSum && s == intSums && len(n.Keys) > 0
 		switch {
 		case splits && isIntSummand(x):
 			r.words[col] = in.ints(x).sum(MaxRows(n.Input), add)
-			r.words[col].clamped = add(function.SumClamped, x)
-		case g.Func == function.Count && w != nil:
+			r.words[col].clamped = add(aggregate.SumClamped, x)
+		case g.Func == aggregate.Count && w != nil:
 			a.Aggs[i].Args = []Expr{w.forNulls()}
 		case !w.has(asWide):
 		case splits && w.most*float64(MaxRows(n.Input)) < maxWordUnits:
 			r.words[col] = w.sum(MaxRows(n.Input), add)
-		case g.Func == function.WideSum:
+		case g.Func == aggregate.WideSum:
 			a.Aggs[i].Args = []Expr{w.as(function.WideOfUnits)}
-		case g.Func == function.Min:
-			r.words[col] = w.extreme(g.Func, function.MinLow, add)
-		case g.Func == function.Max:
-			r.words[col] = w.extreme(g.Func, function.MaxLow, add)
+		case g.Func == aggregate.Min:
+			r.words[col] = w.extreme(g.Func, aggregate.MinLow, add)
+		case g.Func == aggregate.Max:
+			r.words[col] = w.extreme(g.Func, aggregate.MaxLow, add)
 		}
 	}
 	if len(r.words) == 0 {
@@ -247,7 +248,7 @@ func (s wordSource) splitCalls(r *wordColumns, n *Window, old []WindowCall, firs
 		if c.Distinct || len(c.Args) == 0 || isUnrepeatable(c.Args[0]) {
 			continue
 		}
-		add := func(f *function.Aggregate, args ...Expr) Expr {
+		add := func(f *aggregate.Func, args ...Expr) Expr {
 			call := c
 			call.Func, call.Args, call.T = f, args, column.Int
 			n.Calls = append(slices.Clip(n.Calls), call)
@@ -256,13 +257,13 @@ func (s wordSource) splitCalls(r *wordColumns, n *Window, old []WindowCall, firs
 			return word
 		}
 		_, w := in.expr(old[i].Args[0])
-		if c.Func == function.WideSum && s == intSums && c.Args[0].Type() == column.Int {
+		if c.Func == aggregate.WideSum && s == intSums && c.Args[0].Type() == column.Int {
 			w = in.ints(c.Args[0])
 		}
 		switch {
 		case !w.has(asWide):
 			continue
-		case c.Func == function.WideSum && w.most*float64(rows) < maxWordUnits:
+		case c.Func == aggregate.WideSum && w.most*float64(rows) < maxWordUnits:
 			w = w.sum(rows, add)
 		case picksByPosition(c):
 			w = w.mapped(func(x Expr) Expr { return add(c.Func, append([]Expr{x}, c.Args[1:]...)...) })
@@ -284,15 +285,15 @@ func picksByPosition(c WindowCall) bool {
 // sum returns the SUM of w over at most some rows. It must have 38 digits.
 func (w *words) sum(rows int64, add wordAdder) *words {
 	r := &words{scale: w.scale, most: w.most * float64(max(rows, 1)), ofSum: true}
-	r.low, r.high = add(function.SumLow, w.low), add(function.SumHigh, w.low)
+	r.low, r.high = add(aggregate.SumLow, w.low), add(aggregate.SumHigh, w.low)
 	if w.high != nil {
-		r.high = operator("+", r.high, add(function.SumLow, w.high))
+		r.high = Operator("+", r.high, add(aggregate.SumLow, w.high))
 	}
 	return r
 }
 
 // extreme returns f of w, which is MIN or MAX. ofLow is the same for the low word.
-func (w *words) extreme(f, ofLow *function.Aggregate, add wordAdder) *words {
+func (w *words) extreme(f, ofLow *aggregate.Func, add wordAdder) *words {
 	r := *w
 	r.clamped = nil
 	if w.high == nil {
@@ -314,7 +315,7 @@ func WithWordColumns(n Node, wanted func(col, scale int) bool) (_ Node, highs ma
 	p, highs := *top, map[int]int{}
 	p.Exprs, p.Names = slices.Clone(p.Exprs), slices.Clip(p.Names)
 	for i, e := range top.Exprs {
-		args := callOf(function.OfWords[function.WideKey], e)
+		args := CallOf(function.OfWords[function.WideKey], e)
 		if args != nil && wanted(i, int(constAt(e.(*Call), 2).Int)) {
 			p.Exprs[i], highs[i] = args[0], len(p.Exprs)
 			p.Exprs, p.Names = append(p.Exprs, args[1]), append(p.Names, args[1].String())

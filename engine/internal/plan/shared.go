@@ -61,9 +61,9 @@ func OnlyGroups(n Node) bool {
 // use describes an operator and all below it.
 type use struct {
 	readers                  int
-	correlated               bool // it has a Param of an outer query, or reads a round of a recursion
+	correlated               bool // the plan has a Param of an outer query, or reads a round of a recursion
 	nondeterministic, costly bool
-	recursive                bool // it has a recursion that takes longer than storing its rows
+	recursive                bool // the plan has a recursion that takes longer than storing its rows
 }
 
 type sharing struct {
@@ -74,7 +74,7 @@ type sharing struct {
 func (s *sharing) visit(n Node) *use {
 	u := s.uses[n]
 	if u != nil {
-		if u.readers++; u.correlated && u.readers == 2 { // it cannot run first, so its inputs run again
+		if u.readers++; u.correlated && u.readers == 2 { // n cannot run first, so its inputs run again
 			s.below(n, u)
 		}
 		return u
@@ -86,7 +86,7 @@ func (s *sharing) visit(n Node) *use {
 		u.costly = true
 	case *Working:
 		u.correlated = true
-	case *Recursion: // not costly, because it may need the LIMIT of its reader to end
+	case *Recursion: // a recursion may need the LIMIT of its reader to end, so is not costly
 		u.correlated, u.costly = ReadsWorking(n) || HasParams(n), false
 		u.recursive = !slices.ContainsFunc(Kinds(n), sqltype.Kind.IsNested) || Has[*Aggregate](n.Inputs()[1])
 	}
@@ -155,7 +155,7 @@ func Subqueries(n Node) (all []*Subquery) {
 // returns an operator with the columns of part for one that has them. fold folds constants.
 func Needed(n, part Node, fold func(Node) Node) (needed Node, as func(Node) Node) {
 	t := &Pending{Schema: part.Fields(), Estimate: 1}
-	all, used := ColumnsOf(part), make([]bool, widthOf(part))
+	all, used := ColumnsOf(part), make([]bool, WidthOf(part))
 	var conds []Expr
 	eachScan(fold(Replace(n, part, NewScan(t))), t, func(s *Scan) {
 		for _, c := range s.Cols {
@@ -209,7 +209,7 @@ const maxReaders = 32
 type Pending struct {
 	Title    string
 	Schema   []column.Field
-	Estimate int64 // of its rows
+	Estimate int64 // the expected number of rows
 }
 
 func (t *Pending) Name() string                     { return t.Title }
@@ -250,9 +250,9 @@ func Replace(n, old, by Node) Node {
 		if r, ok := done[n]; ok {
 			return r
 		}
-		r := mapInputs(n, replace)
+		r := MapInputs(n, replace)
 		r = MapExprs(r, func(e Expr) Expr {
-			return rewrite(e, func(e Expr) Expr {
+			return Rewrite(e, func(e Expr) Expr {
 				s, ok := e.(*Subquery)
 				if !ok {
 					return e

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // This file rewrites operators whose rows do not fit in memory. Package exec does so while a query
@@ -13,13 +13,14 @@ import (
 
 // Numbered returns the rows of n with one more column: their numbers, from 1.
 func Numbered(n Node) *Window {
-	return &Window{Input: n, Calls: []WindowCall{{Agg: Agg{Func: function.RowNumber, T: column.Int}, Frame: DefaultFrame}}}
+	number := WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame}
+	return &Window{Input: n, Calls: []WindowCall{number}}
 }
 
 // Widened returns n over sides that have further columns after their own.
 func (n *Join) Widened(left, right Node) Node {
-	width := widthOf(n.Left)
-	return MapExprs(n, func(e Expr) Expr { return makeRoom(e, width, widthOf(left)-width) }).WithInputs([]Node{left, right})
+	width := WidthOf(n.Left)
+	return MapExprs(n, func(e Expr) Expr { return makeRoom(e, width, WidthOf(left)-width) }).WithInputs([]Node{left, right})
 }
 
 // OverColumns returns n, an operator with one input, with only columns and constants as its
@@ -60,9 +61,9 @@ func reductionOf(g Agg) reduction {
 	switch {
 	case g.Distinct && !g.Func.Idempotent && !g.Func.Ordered && len(g.Args) > 0:
 		return toDistinct
-	case g.Func == function.Mode:
+	case g.Func == aggregate.Mode:
 		return toCounts
-	case g.Func == function.Quantile:
+	case g.Func == aggregate.Quantile:
 		return toQuantile
 	}
 	return notReduced
@@ -104,9 +105,9 @@ func (n *Aggregate) Split() *Aggregate {
 		case r == toDistinct:
 			g = Agg{Func: g.Func, Args: values, Param: g.Param, K: g.K, T: g.T}
 		case r == toCounts:
-			g = Agg{Func: function.ArgMax, Args: values, T: g.T}
+			g = Agg{Func: aggregate.ArgMax, Args: values, T: g.T}
 		case r == toQuantile:
-			g = Agg{Func: function.Max, Args: []Expr{quantileIn(values, g.Param)}, T: g.T}
+			g = Agg{Func: aggregate.Max, Args: []Expr{quantileIn(values, g.Param)}, T: g.T}
 		case len(g.Args) == 0:
 			g.Args, g.Distinct = []Expr{boolean(true)}, false
 		}
@@ -133,7 +134,7 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 	b, keys := &branch{reduction: r, of: args, rows: n.Input, cols: n.Keys, own: map[int]Expr{}}, len(n.Keys)
 	groups := &Aggregate{Input: n.Input, Keys: slices.Concat(n.Keys, args)}
 	groups.Names = make([]string, len(groups.Keys))
-	count := Agg{Func: function.Count, T: column.Int}
+	count := Agg{Func: aggregate.Count, T: column.Int}
 	switch r {
 	case notReduced:
 		return b
@@ -148,7 +149,7 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 		x := cols[keys]
 		count.Args = []Expr{x}
 		b.rows = &Window{Input: in, Partition: cols[:keys], Order: []SortKey{{Expr: x}}, Calls: []WindowCall{
-			{Agg: Agg{Func: function.Lead, Args: []Expr{x, integer(1)}, T: column.Float}, Frame: DefaultFrame},
+			{Agg: Agg{Func: aggregate.Lead, Args: []Expr{x, IntConst(1)}, T: column.Float}, Frame: DefaultFrame},
 			{Agg: count, Frame: Frame{Unit: ByRows, From: DefaultFrame.From}},
 			{Agg: count, Frame: Frame{From: DefaultFrame.From, To: Bound{Offset: Unbounded}}},
 		}}
@@ -158,17 +159,17 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 }
 
 // quantileIn returns the quantile p in the row at which it lies, and NULL in the others. It
-// computes as function.Interpolate does. cols are a value, the next one, the number of the value in
-// their order, and the number of all.
+// computes as aggregate.Interpolate does. cols are a value, the next one, the number of the value
+// in their order, and the number of all.
 func quantileIn(cols []Expr, p float64) Expr {
 	float := func(x float64) Expr { return &Const{Value: column.FloatValue(x)} }
-	minus := func(x, y Expr) Expr { return operator("-", x, y) }
-	times := func(x, y Expr) Expr { return operator("*", x, y) }
+	minus := func(x, y Expr) Expr { return Operator("-", x, y) }
+	times := func(x, y Expr) Expr { return Operator("*", x, y) }
 	lo, hi, one, half := cols[0], cols[1], float(1), float(0.5)
 	part := minus(times(float(p), minus(cols[3], one)), minus(cols[2], one))
-	return &Case{T: column.Float, Else: operator("+", lo, times(minus(hi, lo), part)), Whens: []When{
-		{Or(operator("<", part, float(0)), operator(">=", part, one)), &Const{Value: column.Null(column.Float)}},
-		{operator("=", part, float(0)), lo},
-		{operator(">", minus(times(hi, half), times(lo, half)), float(math.MaxFloat64/2)), operator("+", times(lo, minus(one, part)), times(hi, part))},
+	return &Case{T: column.Float, Else: Operator("+", lo, times(minus(hi, lo), part)), Whens: []When{
+		{Or(Operator("<", part, float(0)), Operator(">=", part, one)), &Const{Value: column.Null(column.Float)}},
+		{Operator("=", part, float(0)), lo},
+		{Operator(">", minus(times(hi, half), times(lo, half)), float(math.MaxFloat64/2)), Operator("+", times(lo, minus(one, part)), times(hi, part))},
 	}}
 }

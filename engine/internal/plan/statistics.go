@@ -48,7 +48,7 @@ func (n *Scan) view(i int) View {
 // Stats returns the statistics of column i of the scan in one chunk.
 func (n *Scan) Stats(chunk, i int) column.Stats {
 	s := n.Table.ChunkStats(chunk, n.Cols[i])
-	if n.HidesDigits(i) { // they do not have the order of their numbers
+	if n.HidesDigits(i) { // the digits do not have the order of their numbers
 		return column.Stats{Rows: s.Rows, Nulls: s.Nulls}
 	}
 	return n.view(i).stats(s)
@@ -68,8 +68,8 @@ func (n *Scan) Viewed(i int, a *column.Array) (*column.Array, error) { return n.
 
 // Bounds are the limits of an expression's values, from statistics.
 type Bounds struct {
-	Min, Max column.Value // not Valid if unknown; 0 if there are no values
-	NonNull  bool         // there are no NULLs
+	Min, Max column.Value // NULL if unknown; 0 if there are no values
+	NonNull  bool         // no value is NULL
 }
 
 // BoundsOf returns the bounds of e over the rows of n. It knows those of plain columns of a table,
@@ -78,12 +78,12 @@ func BoundsOf(n Node, e Expr) Bounds {
 	if c, ok := e.(*Cast); ok && c.To == column.Int && c.X.Type() == column.Bool {
 		return BoundsOf(n, c.X)
 	}
-	if args := callOf(function.Units, e); args != nil {
+	if args := CallOf(function.Units, e); args != nil {
 		b, p := BoundsOf(n, args[0]), math.Pow10(int(constAt(e.(*Call), 1).Int))
 		b.Min.Float, b.Max.Float = math.RoundToEven(b.Min.Float*p), math.RoundToEven(b.Max.Float*p)
 		return b
 	}
-	if args := callOf(function.WholeInt, e); args != nil {
+	if args := CallOf(function.WholeInt, e); args != nil {
 		b := BoundsOf(n, args[0])
 		if max(-b.Min.Float, b.Max.Float) >= 1<<63 {
 			return Bounds{NonNull: b.NonNull}

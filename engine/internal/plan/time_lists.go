@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -105,7 +106,7 @@ func literalOfTimes(c *Call) Expr {
 func (l scaledList) inLambda(old *Call) Expr {
 	c := *old
 	c.Args = slices.Concat([]Expr{l.numbers, TypeArg(intType)}, old.Args[2:])
-	c.Body = Simplify(rewrite(old.Body, func(e Expr) Expr {
+	c.Body = Simplify(Rewrite(old.Body, func(e Expr) Expr {
 		if col, ok := e.(*Column); ok && col.Index == function.LambdaElement {
 			return l.elem.unpack(NewColumn(col.Index, col.Name, intType)).text()
 		}
@@ -125,7 +126,7 @@ func (l scaledList) inLambda(old *Call) Expr {
 		}
 		return &c
 	case lookup("LIST_AGGREGATE"):
-		f := function.BuiltInAggregate(constAt(old, function.LambdaParams).Str)
+		f := aggregate.BuiltIn(constAt(old, function.LambdaParams).Str)
 		if number, back := packed(c.Body, true); number != nil && f.Extreme != 0 {
 			setBody(number)
 			c.Overload = TypedCall(c.Func, intType, c.Args[:len(old.Overload.Args)]...).Overload
@@ -141,7 +142,7 @@ func (l scaledList) inLambda(old *Call) Expr {
 // collectNumbers makes g collect numbers if it is a LIST of times. It returns the list of times for
 // result, which is the column of g, or else nil.
 func (g *Agg) collectNumbers(result Expr) Expr {
-	if g.Func != function.Collect || g.Distinct {
+	if g.Func != aggregate.Collect || g.Distinct {
 		return nil
 	}
 	t, ok := scaledOf(g.Args[1])
@@ -178,7 +179,7 @@ func (n *FlatMap) useScales() (Node, []Expr) {
 	m := *over.(*FlatMap)
 	m.Input, columns = withListTexts(m.Input, columns)
 	m.Lists, m.Parts = slices.Clone(m.Lists), slices.Clone(m.Parts)
-	all, width := ColumnsOf(&m), widthOf(m.Input)
+	all, width := ColumnsOf(&m), WidthOf(m.Input)
 	for i, list := range m.Lists {
 		l, ok := scaledListOf(list.X)
 		needsText := func(p Part) bool { return p.List == i && p.Of != Position && !p.isTime() }

@@ -25,7 +25,7 @@ var sampleTime = times.Time{Sec: 981173106, Nano: 789e6} // 2001-02-03 04:05:06.
 // nativeCall is a call on its way to its native form.
 type nativeCall struct {
 	text, native *Call
-	scales       []*times.Scale // of the arguments; nil for constants, and for what is no time
+	scales       []*times.Scale // one for each argument; nil for constants, and for what is no time
 	row          []column.Value // arguments for which text has a result
 }
 
@@ -80,7 +80,7 @@ func (n *nativeCall) convertArg(i int) bool {
 		return ok
 	}
 	if !isTime && x.Type() == column.String {
-		n.row[i] = column.StringValue(n.text.Func.SampleString)
+		n.row[i] = column.StringValue(n.text.Func.Time.SampleString)
 		return n.row[i].Str != "" && isRepeatable(x)
 	}
 	if !isTime {
@@ -88,7 +88,7 @@ func (n *nativeCall) convertArg(i int) bool {
 		return true
 	}
 	t, ok := timeOf(x)
-	if !ok || t.HasOdd() && n.text.Func.Class == "operator" { // for + and -, these are errors
+	if !ok || t.HasOdd() && n.text.Func.Class == "operator" { // odd values are errors for + and -
 		return false
 	}
 	if !n.text.Try {
@@ -99,7 +99,7 @@ func (n *nativeCall) convertArg(i int) bool {
 	}
 	n.scales[i], n.row[i] = t.Scale, sampleIn(t.Forms[0])
 	if u := n.native.Overload.Resolution(n.row); u > t.Unit && t.In(u, times.Full).IsShort() {
-		t = t.implicitly(t.In(u, times.Full)) // then the function is computed once for each unit
+		t = t.implicitly(t.In(u, times.Full)) // the function is then computed once for each unit
 	}
 	n.native.Args[i] = Micros(t.text())
 	return n.native.Args[i] != nil
@@ -139,9 +139,9 @@ func (n *nativeCall) instants(clock bool) Expr {
 		}
 	}
 	t := scaled{Scale: n.bounds(), n: n.native}
-	if unit := n.text.Args[0]; n.text.Func.Truncates == function.ByUnit && isVariable(unit) {
+	if unit := n.text.Args[0]; n.text.Func.Time.Truncates == function.ByUnit && isVariable(unit) {
 		t.Scale = &times.Scale{Unit: t.Unit, Lo: t.Lo, Hi: t.Hi, Forms: []times.Form{times.Date, times.Computed}}
-		t.code = mustCall(function.UnitHasClock, silent(unit))
+		t.code = MustCall(function.UnitHasClock, silent(unit))
 	} else if !clock {
 		t = t.implicitly(t.In(times.Day, times.Date))
 	}
@@ -184,7 +184,7 @@ func (n *nativeCall) firstTime() int {
 
 // makesTimes reports whether e has a call that makes times of numbers, or parses or formats them.
 func makesTimes(e Expr) bool {
-	return anySubexpr(e, func(e Expr) bool {
+	return AnySubexpr(e, func(e Expr) bool {
 		c, ok := e.(*Call)
 		if !ok {
 			return false
@@ -198,7 +198,7 @@ func makesTimes(e Expr) bool {
 func hasVariableStrings(c *Call) bool {
 	f, _ := c.Func.OnText(c.Overload)
 	varies := func(x Expr) bool { return x.Type() == column.String && isVariable(x) }
-	return f != nil && f.SampleString != "" && slices.ContainsFunc(c.Args, varies)
+	return f != nil && f.Time.SampleString != "" && slices.ContainsFunc(c.Args, varies)
 }
 
 // ConvertsTimes reports whether c parses or formats a time or an interval in each row.
@@ -237,49 +237,8 @@ func OnText(c *Call) *Call {
 	return r
 }
 
-// WithoutNative returns a plan with the result of n that calls no native function, for nodes that
-// lack them.
-func WithoutNative(n Node) Node {
-	return Transform(n, func(n Node) Node {
-		return MapExprs(n, func(e Expr) Expr { return rewrite(e, withoutNative) })
-	})
-}
-
-// WithoutNativeParsers is WithoutNative for only the functions that parse times.
-func WithoutNativeParsers(n Node) Node {
-	onText := func(e Expr) Expr {
-		if c, ok := e.(*Call); ok {
-			if f, o := c.Func.OnText(c.Overload); f != nil && f.ParsesTimes(o) {
-				return withoutNative(e)
-			}
-		}
-		return e
-	}
-	return Transform(n, func(n Node) Node {
-		return MapExprs(n, func(e Expr) Expr { return rewrite(e, onText) })
-	})
-}
-
-func withoutNative(e Expr) Expr {
-	c, ok := e.(*Call)
-	if !ok {
-		return e
-	}
-	if c.Func == function.StoredUUID { // the writer of the table does the same
-		return c.Args[0]
-	}
-	text := OnText(c)
-	switch {
-	case text == nil:
-		return e
-	case text.Type() == c.Type():
-		return text
-	}
-	return microsOfText(text)
-}
-
 // microsOfText returns the microseconds of a string, and NULL without a warning if it is no time.
-func microsOfText(e Expr) Expr { return Try(mustCall(function.BuiltIn("EPOCH_US"), e), e) }
+func microsOfText(e Expr) Expr { return Try(MustCall(function.BuiltIn("EPOCH_US"), e), e) }
 
 // DateOf returns the formatted time on which the value of e depends alone, if its scale is short.
 // e is a formatted date itself, or a native call. It returns nil for all others.
@@ -300,7 +259,7 @@ func DateOf(e Expr) Expr {
 
 // dateInMicros returns the formatted time of a short scale whose microseconds e is, or nil.
 func dateInMicros(e Expr) Expr {
-	args := callOf(function.Rescale, e)
+	args := CallOf(function.Rescale, e)
 	if args == nil {
 		return nil
 	}
@@ -313,7 +272,7 @@ func dateInMicros(e Expr) Expr {
 
 // OverDate returns e, which depends only on a result of DateOf, with a STRING in place of that.
 func OverDate(e, date, text Expr) Expr {
-	return rewrite(e, func(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
 		if Equal(e, date) {
 			return text
 		}
@@ -326,7 +285,7 @@ func OverDate(e, date, text Expr) Expr {
 
 // FormatsTimes reports whether e makes strings of the numbers of times.
 func FormatsTimes(e Expr) bool {
-	return anySubexpr(e, func(e Expr) bool {
+	return AnySubexpr(e, func(e Expr) bool {
 		c, ok := e.(*Call)
 		return ok && c.Type() == column.String && c.Func.Class == "date"
 	})

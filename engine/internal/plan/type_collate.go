@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
@@ -47,7 +48,7 @@ func applyToKinds(f *function.Func, args []Expr) (Expr, error) {
 			return nil, err
 		}
 		return NewCallOf(f, args...)
-	case f.OnlySQL:
+	case f.List.OnlySQL:
 		return nil, fmt.Errorf("%s works only in SQL", f.Name)
 	case f.Class == "json":
 		return applyJSON(f, args)
@@ -73,7 +74,7 @@ func ApplyNamed(name string, args ...Expr) (Expr, error) {
 	if f, ok := function.Lookup(name); ok {
 		return Apply(f, args...)
 	}
-	return NewCall(name, args...) // its error
+	return NewCall(name, args...) // NewCall makes the error
 }
 
 // applyConditional is Apply for a function that returns one of its arguments.
@@ -105,7 +106,7 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 		return nil, err
 	}
 	if kinds != nil {
-		x = mustCall(function.Original, x)
+		x = MustCall(function.Original, x)
 	}
 	return WithKind(x, kind.InDomainOf(domain)), nil
 }
@@ -132,7 +133,7 @@ func asNumbers(f *function.Func, args []Expr) []Expr {
 	if !slices.ContainsFunc(args, func(x Expr) bool { k := KindOf(x); return k.Of.IsNumber() || k.Days || k.IsUnknown() }) {
 		return args
 	}
-	if f.Name == "TO_JSON" && !f.IsUser() && KindOf(args[0]).Of.IsNumber() { // as in JSON output
+	if f.Name == "TO_JSON" && !f.IsUser() && KindOf(args[0]).Of.IsNumber() { // JSON output does the same
 		return args
 	}
 	numbers := make([]Expr, len(args))
@@ -334,7 +335,7 @@ func Grouped(a *Aggregate) Node {
 	g := &Aggregate{Input: a.Input, Keys: slices.Clone(a.Keys), Aggs: slices.Clone(a.Aggs), Names: slices.Clone(a.Names)}
 	p := &Project{Input: g, Exprs: ColumnsOf(a), Names: a.Names}
 	written := func(col, from int) {
-		p.Exprs[col] = WithKind(mustCall(function.Original, &Column{Index: from, Name: a.Names[col], T: column.String}), kindOf(p.Exprs[col]))
+		p.Exprs[col] = WithKind(MustCall(function.Original, &Column{Index: from, Name: a.Names[col], T: column.String}), kindOf(p.Exprs[col]))
 	}
 	for i, agg := range a.Aggs {
 		var sortable bool
@@ -349,13 +350,13 @@ func Grouped(a *Aggregate) Node {
 			continue
 		}
 		shown := wrap(function.Sortable, x, KindOf(x))
-		if KindOf(x).IsNested() { // its long key need not be made twice
+		if KindOf(x).IsNested() { // the long key need not be made twice
 			shown, p.Exprs[i] = WithKind(x, sqltype.Kind{}), NewColumn(len(g.Names), a.Names[i], TypeOf(x))
 		} else {
 			written(i, len(g.Names))
 		}
 		g.Keys[i], g.Names = KeyOf(x), append(g.Names, a.Names[i])
-		g.Aggs = append(g.Aggs, Agg{Func: function.Min, Args: []Expr{shown}, T: column.String})
+		g.Aggs = append(g.Aggs, Agg{Func: aggregate.Min, Args: []Expr{shown}, T: column.String})
 	}
 	return p
 }
@@ -373,7 +374,7 @@ func keyed(a Agg) (_ Agg, sortable bool) {
 		case !needsKey(x), k.IsCode() && !f.Picks():
 		case f.Counts && !f.User:
 			a.Args[j] = skipping(function.SkipMissing, x, k.Of.IsTime())
-			if a.Distinct || f != function.Count {
+			if a.Distinct || f != aggregate.Count {
 				a.Args[j] = ownKey(a.Args[j], k)
 			}
 		case f.Picks() && j == 1:
@@ -391,40 +392,14 @@ func DistinctRows(n Node) Node {
 }
 
 func wrap(f *function.Func, e Expr, k sqltype.Kind) Expr {
-	k.Local = false // no key depends on it, and older nodes do not know it
-	return mustCall(f, e, &Const{Value: k.Arg()})
+	k.Local = false // no key depends on it
+	return MustCall(f, e, &Const{Value: k.Arg()})
 }
-
-// mustCall returns a call whose arguments are known to fit.
-func mustCall(f *function.Func, args ...Expr) Expr {
-	x, err := NewCallOf(f, args...)
-	if err != nil {
-		panic(err)
-	}
-	return x
-}
-
-// operator is mustCall for the operator with a name.
-func operator(name string, x, y Expr) Expr {
-	f, _ := function.Lookup(name)
-	return mustCall(f, x, y)
-}
-
-// callOf returns the arguments of e if it is a call of f, and else nil.
-func callOf(f *function.Func, e Expr) []Expr {
-	if c, ok := e.(*Call); ok && c.Func == f {
-		return c.Args
-	}
-	return nil
-}
-
-func integer(n int64) Expr { return &Const{Value: column.IntValue(n)} }
-func text(s string) Expr   { return &Const{Value: column.StringValue(s)} }
 
 // NestedIn returns the list, struct or map to which e applies function.Key or function.Sortable,
 // and its kind. It returns nil if e is anything else.
 func NestedIn(f *function.Func, e Expr) (Expr, sqltype.Kind) {
-	if args := callOf(f, e); args != nil {
+	if args := CallOf(f, e); args != nil {
 		if k := sqltype.OfArg(constAt(e.(*Call), 1)); k.IsNested() {
 			return args[0], k
 		}

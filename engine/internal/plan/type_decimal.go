@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -23,7 +24,7 @@ func ToDecimal(x Expr, t sqltype.Type) Expr {
 	case t.AnyScale:
 		return &Cast{X: Convert(x, column.Float), To: column.Float, Kind: t.Kind}
 	}
-	args := []Expr{Convert(x, column.Float), integer(int64(t.Scale))}
+	args := []Expr{Convert(x, column.Float), IntConst(int64(t.Scale))}
 	if x.Type() == column.String {
 		args = append(args, x)
 	}
@@ -130,7 +131,7 @@ func commonDecimal(es []Expr, types []sqltype.Type) (common sqltype.Type, ok boo
 	common = sqltype.Decimal(0, 0)
 	for i, e := range es {
 		t := sqltype.Type{Storage: e.Type()}
-		if args := callOf(function.SameID, e); args != nil {
+		if args := CallOf(function.SameID, e); args != nil {
 			e = args[1]
 		}
 		if c, ok := e.(*Cast); ok && c.X.Type() < column.Float && c.To == column.Float {
@@ -236,7 +237,7 @@ func fixedScale(f *function.Func, plain Expr, first, t sqltype.Type) Expr {
 	case "+", "-":
 		return WithKind(plain, decimalType(whole+1, scale).Kind)
 	case "DIV":
-		return mustCall(f, WithKind(xs[0], t.Kind), WithKind(xs[1], t.Kind))
+		return MustCall(f, WithKind(xs[0], t.Kind), WithKind(xs[1], t.Kind))
 	case "NEG", "ABS":
 		return WithKind(plain, first.Kind)
 	case "ROUND", "TRUNCATE", "FLOOR", "CEIL":
@@ -309,12 +310,12 @@ func LiteralValue(n decimal.Number) column.Value {
 
 // decimalKind returns the kind of the result of a if that is a DECIMAL or huge, as its argument is.
 func (a Agg) decimalKind() sqltype.Kind {
-	if function.WideBitwise[a.Func.Name] != nil && !a.Func.User && isHuge(a.Args[0]) {
+	if aggregate.WideBitwise[a.Func.Name] != nil && !a.Func.User && isHuge(a.Args[0]) {
 		return kindOf(a.Args[0])
 	}
-	isWideMad := a.Func == function.Mad && kindOf(a.Args[0]).IsWide()
-	isMedian := isWideMad || a.Func == function.Quantile && a.Param == 0.5
-	if a.Func != function.Sum && !isMedian {
+	isWideMad := a.Func == aggregate.Mad && kindOf(a.Args[0]).IsWide()
+	isMedian := isWideMad || a.Func == aggregate.Quantile && a.Param == 0.5
+	if a.Func != aggregate.Sum && !isMedian {
 		return sqltype.Kind{}
 	}
 	switch k := kindOf(a.Args[0]); {
@@ -324,7 +325,7 @@ func (a Agg) decimalKind() sqltype.Kind {
 		return sqltype.Kind{}
 	case k.AnyScale:
 		return k
-	case isMedian: // it may lie between two values
+	case isMedian: // a median may lie between two values
 		return decimalType(int(k.Precision-k.Scale), int(k.Scale)+1).Kind
 	default:
 		return decimalType(maxScale, int(k.Scale)).Kind
@@ -332,13 +333,13 @@ func (a Agg) decimalKind() sqltype.Kind {
 }
 
 // ExactArgument returns x for the aggregate f: LONG_DIGITS as a DECIMAL, if f keeps all its digits.
-func ExactArgument(f *function.Aggregate, x Expr) Expr {
-	if function.WideBitwise[f.Name] != nil && !f.User {
+func ExactArgument(f *aggregate.Func, x Expr) Expr {
+	if aggregate.WideBitwise[f.Name] != nil && !f.User {
 		return asInteger(x)
 	}
 	k := KindOf(x)
-	interpolates := f == function.Avg || f == function.Quantile || f == function.Mad
-	if k.Of == column.LongDigits && f == function.Sum || k.RoundsDigits() && interpolates {
+	interpolates := f == aggregate.Avg || f == aggregate.Quantile || f == aggregate.Mad
+	if k.Of == column.LongDigits && f == aggregate.Sum || k.RoundsDigits() && interpolates {
 		t, _ := decimalOf(x, TypeOf(x))
 		return OfDigits(x, t)
 	}
@@ -349,9 +350,9 @@ func ExactArgument(f *function.Aggregate, x Expr) Expr {
 func mean(sum, count Expr) Expr {
 	if k := kindOf(sum); k.Of == column.Decimal && k.Scale > 0 {
 		one := &Const{Value: LiteralValue(decimal.OfInt(1).Shift(int(k.Scale)))}
-		sum, count = applyDecimal(lookup("*"), []Expr{sum, one}), operator("*", count, one)
+		sum, count = applyDecimal(lookup("*"), []Expr{sum, one}), Operator("*", count, one)
 	}
-	return operator("/", sum, count)
+	return Operator("/", sum, count)
 }
 
 // HugeInt is the type HUGEINT: an INT whose arithmetic has 38 digits.
@@ -408,9 +409,9 @@ func applyToNumbers(f *function.Func, args []Expr) (Expr, error) {
 // DigitsOf returns all digits of a number, without an exponent or zeros at the end of a fraction.
 func DigitsOf(x Expr) Expr {
 	if c, ok := x.(*Const); ok && c.Value.Valid {
-		return text(function.NumberOf(c.Value).String())
+		return TextConst(function.NumberOf(c.Value).String())
 	}
-	return mustCall(function.WideText, x, integer(0), integer(function.AllDigits))
+	return MustCall(function.WideText, x, IntConst(0), IntConst(function.AllDigits))
 }
 
 // Spelled is DigitsOf with zeros up to the display scale of x.
@@ -422,16 +423,24 @@ func Spelled(x Expr) Expr {
 	case k.Of != column.Decimal || VariesPerRow(x):
 		return DigitsOf(x)
 	case constant && c.Value.Valid:
-		return text(string(decimal.AppendPadded(nil, function.NumberOf(c.Value).String(), int(k.Scale))))
+		return TextConst(string(decimal.AppendPadded(nil, function.NumberOf(c.Value).String(), int(k.Scale))))
 	case !k.AnyScale:
-		return mustCall(function.WidePad, DigitsOf(x), integer(int64(k.Scale)))
+		return MustCall(function.WidePad, DigitsOf(x), IntConst(int64(k.Scale)))
 	case isSubquery:
 		spelled := *q
 		spelled.Plan = &Project{Input: q.Plan, Exprs: []Expr{Spelled(ColumnsOf(q.Plan)[0])}, Names: NamesOf(q.Plan)[:1]}
 		spelled.T = column.String
 		return &spelled
-	case hasSubquery(x):
+	case HasSubquery(x):
 		return DigitsOf(x)
 	}
-	return mustCall(function.WidePad, DigitsOf(x), mustCall(function.DisplayScale, x))
+	return MustCall(function.WidePad, DigitsOf(x), MustCall(function.DisplayScale, x))
+}
+
+// UsesWideDecimals reports whether n calculates with wide numbers.
+func UsesWideDecimals(n Node) bool {
+	return anyNode(n, func(n Node) bool {
+		return anyAggregate(n, func(g Agg) bool { return g.Func == aggregate.WideSum }) ||
+			anyCall(n, func(c *Call) bool { return c.Func.Class == function.ClassWide })
+	})
 }

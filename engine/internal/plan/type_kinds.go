@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -48,7 +49,7 @@ func ownKind(e Expr) sqltype.Kind {
 		}
 		return commonKind(results).Computed()
 	case *Subquery:
-		if len(e.Args) == 0 { // it becomes a constant
+		if len(e.Args) == 0 { // the subquery becomes a constant
 			return Kinds(e.Plan).At(0).Computed()
 		}
 		return Kinds(e.Plan).At(0)
@@ -97,7 +98,7 @@ func commonBase(es []Expr, types []sqltype.Type) sqltype.Kind {
 		switch t := types[i]; {
 		case t.Of == column.NoKind && FitsAnyType(e):
 		case t.Coarse().IsPlain() && t.Storage == column.String && !isConst(e) && slices.ContainsFunc(types, func(t sqltype.Type) bool { return t.IsNested() }):
-			return sqltype.Kind{} // it may have any text
+			return sqltype.Kind{} // e may have any text
 		case first:
 			common, first = t, false
 		default:
@@ -115,7 +116,7 @@ func (a Agg) Kind() sqltype.Kind {
 	if a.Func.Picks() || a.Func.KeepsWidth {
 		return kindOf(a.Args[0]).Computed()
 	}
-	if a.Func == function.Histogram {
+	if a.Func == aggregate.Histogram {
 		return sqltype.MapOf(TypeOf(a.Args[0]), intType.In(sqltype.UBigInt)).Kind
 	}
 	return cmp.Or(a.As, a.decimalKind())
@@ -142,11 +143,11 @@ func Kinds(n Node) (kinds sqltype.Kinds) {
 	case *Window:
 		kinds = slices.Clone(Kinds(n.Input))
 		for i, c := range n.Calls {
-			kinds.Set(widthOf(n.Input)+i, c.Kind())
+			kinds.Set(WidthOf(n.Input)+i, c.Kind())
 		}
 	case *FlatMap:
 		kinds = slices.Clone(Kinds(n.Input))
-		width := widthOf(n.Input)
+		width := WidthOf(n.Input)
 		for i, p := range n.Parts {
 			kinds.Set(width+i, p.Type.Kind)
 		}
@@ -174,7 +175,7 @@ func Kinds(n Node) (kinds sqltype.Kinds) {
 	case *Join:
 		kinds = slices.Clip(Kinds(n.Left))
 		if right := Kinds(n.Right); right != nil && (n.Kind == Inner || n.Kind == Single) {
-			width := widthOf(n.Left)
+			width := WidthOf(n.Left)
 			for i, k := range right {
 				kinds.Set(width+i, k)
 			}
@@ -223,7 +224,7 @@ func TypedCall(f *function.Func, result sqltype.Type, args ...Expr) *Call {
 }
 
 // TypeArg returns t as an argument of a call. The kernel decodes it with function.WithType.
-func TypeArg(t sqltype.Type) Expr { return text(t.EncodeForParts()) }
+func TypeArg(t sqltype.Type) Expr { return TextConst(t.EncodeForParts()) }
 
 // KnownOf returns what is known of the STRING arguments of a function.
 func KnownOf(args []Expr) (known []function.Known) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -25,7 +26,7 @@ func AsJSON(x Expr) Expr {
 
 func isExtract(x Expr) bool {
 	c, ok := x.(*Call)
-	return ok && c.Func.Extracts == function.PartAsJSON
+	return ok && c.Func.JSON.Extracts == function.PartAsJSON
 }
 
 // ToJSON returns x as JSON text, which is null for NULL. A nested value is not quoted again.
@@ -33,7 +34,7 @@ func ToJSON(x Expr) Expr {
 	if t := TypeOf(x); t.IsNested() || t.Sub == sqltype.Blob {
 		return TypedCall(function.AsPart, sqltype.AnyJSON, x, TypeArg(t))
 	} else if t.Of == column.Decimal && t.AnyScale {
-		return WithKind(operator("COALESCE", Spelled(x), text("null")), sqltype.AnyJSON.Kind)
+		return WithKind(Operator("COALESCE", Spelled(x), TextConst("null")), sqltype.AnyJSON.Kind)
 	} else if isExtract(x) {
 		return ToJSON(AsJSON(x))
 	}
@@ -91,7 +92,7 @@ const maxShape = 1 << 20
 // literalOf returns the value of type t that f makes of its parts.
 func literalOf(f *function.Func, t sqltype.Type, parts []Expr) (Expr, error) {
 	args := append([]Expr{TypeArg(t)}, parts...)
-	if t.Elem().AnyScale { // its text has the display scales
+	if t.Elem().AnyScale { // the text has the display scales
 		args[0] = TypeArg(sqltype.ListOf(sqltype.AnyJSON))
 		for i, x := range parts {
 			args[1+i] = Spelled(Convert(x, column.Float))
@@ -116,7 +117,7 @@ func literalString(c *Call) string {
 		t, _ := sqltype.DecodeType(constAt(c, 0).Str)
 		var members []string
 		for i, m := range t.Members() {
-			members = append(members, text(m.Name).String()+": "+c.Args[min(1+i, len(c.Args)-1)].String())
+			members = append(members, TextConst(m.Name).String()+": "+c.Args[min(1+i, len(c.Args)-1)].String())
 		}
 		return "{" + strings.Join(members, ", ") + "}"
 	}
@@ -125,9 +126,9 @@ func literalString(c *Call) string {
 
 // Collected returns the aggregate LIST(x) with a separator.
 func Collected(x Expr, separator string) Agg {
-	g := Agg{Func: function.Collect, Args: []Expr{boolean(true), x}, Separator: separator, T: column.String}
+	g := Agg{Func: aggregate.Collect, Args: []Expr{boolean(true), x}, Separator: separator, T: column.String}
 	if t := TypeOf(AsJSON(x)); t.IsNested() || t.AnyScale || t.Sub == sqltype.Blob {
-		g.Func, g.Args[1] = function.CollectJSON, ToJSON(x)
+		g.Func, g.Args[1] = aggregate.CollectJSON, ToJSON(x)
 	}
 	return g
 }
@@ -228,13 +229,13 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 	}
 	args = x.(*Call).Args
 	path := ""
-	if len(args) == 2 && !f.NoPath {
+	if len(args) == 2 && !f.JSON.NoPath {
 		path = constAt(x.(*Call), 1).Str
 	}
 	switch _, _, wildcard := function.CutWildcard(path); {
-	case wildcard != 0 && f.Extracts != function.NoPart:
+	case wildcard != 0 && f.JSON.Extracts != function.NoPart:
 		all := TypedCall(function.AllMatches, sqltype.ListOf(sqltype.AnyJSON), args...)
-		if f.Extracts == function.PartAsJSON {
+		if f.JSON.Extracts == function.PartAsJSON {
 			return all, nil
 		}
 		return ConvertNested(all, sqltype.ListOf(stringType))
@@ -243,14 +244,14 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 		if f.Name == "JSON_EXISTS" {
 			return &IsNull{X: part, Negate: true}, nil
 		}
-		x = mustCall(f, part, text("$"))
+		x = MustCall(f, part, TextConst("$"))
 	}
 	switch {
 	case f.Name == "TO_JSON":
 		return ToJSON(args[0]), nil
 	case f.HasShape():
 		return WithKind(x, f.Shape.Kind), nil
-	case f.Extracts == function.PartAsJSON && KindOf(args[0]).IsNested(): // parts of plain strings compare as text
+	case f.JSON.Extracts == function.PartAsJSON && KindOf(args[0]).IsNested(): // parts of plain strings compare as text
 		return WithKind(x, sqltype.AnyJSON.InDomainOf(kindOf(args[0]))), nil
 	}
 	return x, nil

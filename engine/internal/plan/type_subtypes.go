@@ -28,7 +28,7 @@ func withSubtype(x Expr, f *function.Func, args []Expr) Expr {
 		k.Sub = commonKind(args[min(f.Conditions, len(args)):]).Sub
 	case slices.Contains(keepBytes, f.Name) && has(sqltype.Blob):
 		k.Sub = sqltype.Blob
-	case f.Zone == function.KeepsZone:
+	case f.Time.Zone == function.KeepsZone:
 		return WithZoneOf(x, args...)
 	}
 	if own := k.Sub.Type(); k == kindOf(x) || own.Storage != x.Type() || own.Of != k.Of {
@@ -46,7 +46,7 @@ func applyToSubtypes(f *function.Func, args []Expr) Expr {
 	switch {
 	case f.IsUser():
 	case f.Name == "LENGTH" && len(args) == 1 && SubtypeOf(args[0]) == sqltype.Blob:
-		return mustCall(function.BuiltIn("OCTET_LENGTH"), args[0])
+		return MustCall(function.BuiltIn("OCTET_LENGTH"), args[0])
 	case !f.IsComparison() || len(args) != 2:
 	case SubtypeOf(args[0]) == sqltype.Float32:
 		return compareFloat32(f.Name, args[0], args[1])
@@ -66,7 +66,7 @@ func compareFloat32(op string, x, y Expr) Expr {
 	}
 	rounded := nearestFloat32(exact)
 	// The constants are always new ones, because a cached plan would be wrong for other values.
-	with := func(op string, c float64) Expr { return operator(op, x, &Const{Value: column.FloatValue(c)}) }
+	with := func(op string, c float64) Expr { return Operator(op, x, &Const{Value: column.FloatValue(c)}) }
 	either := &In{X: x, List: []column.Value{column.FloatValue(min(exact, rounded)), column.FloatValue(max(exact, rounded))}}
 	switch {
 	case exact == rounded:
@@ -148,7 +148,7 @@ func storedUUID(x Expr) Expr {
 		return TypedCall(function.StoredUUID, sqltype.UUID.Type(), x)
 	}
 	if usual, _ := sqltype.UsualUUID(c.Value.Str); usual != c.Value.Str {
-		return text(usual)
+		return TextConst(usual)
 	}
 	return x
 }
@@ -168,9 +168,4 @@ func ToUUID(x Expr, strict bool) Expr {
 		return TypedCall(function.ToUUID.Strict, t, Convert(x, column.String))
 	}
 	return TypedCall(function.ToUUID, t, Convert(x, column.String))
-}
-
-// castsToSubtype reports whether f is the cast of a text to UUID or bytea.
-func castsToSubtype(f *function.Func) bool {
-	return f == function.ToUUID || f == function.ToUUID.Strict || f == function.ToBytea
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // Window returns the rows of its input in their order, with one more column for each call. A call
@@ -27,11 +28,11 @@ type Window struct {
 	Positions bool
 }
 
-// WindowCall is an aggregate over a frame, or a call of one of function.Windows.
+// WindowCall is an aggregate over a frame, or a call of one of aggregate.Windows.
 type WindowCall struct {
 	Agg
 	Frame Frame
-	Only  Expr // for LAG, FIRST_VALUE and the like: they skip the rows in which it is NULL; may be nil
+	Only  Expr // LAG, FIRST_VALUE and the like skip the rows in which this is NULL; may be nil
 }
 
 // Framed reports whether c looks at its frame. LAG and LEAD do so only with an order of their own.
@@ -61,7 +62,7 @@ const (
 	NoOthers Exclusion = iota
 	ExcludeRow
 	ExcludeGroup // the row and its peers
-	ExcludeTies  // its peers
+	ExcludeTies  // the peers of the current row
 )
 
 // Exclusions has the words for each Exclusion.
@@ -72,7 +73,7 @@ const Unbounded = 1 << 40
 
 // Bound is the first or the last row of a Frame.
 type Bound struct {
-	Offset int64 // from the current row, in the unit of the frame
+	Offset int64 // the distance from the current row, in the unit of the frame
 	// Value is used instead of Offset unless it is nil. It is the limit for the last key of the
 	// order, a number or the key of a wide one. A row whose key is NULL has its peers as the bound.
 	// A NULL limit lies before all keys if Offset is negative, and after them if it is positive.
@@ -99,7 +100,7 @@ func RangeLimit(key, moved Expr, distance column.Value, minus bool) Expr {
 	} else if minus {
 		sign, last.Float = ">=", -last.Float
 	}
-	fits := operator(sign, key, &Const{Value: last})
+	fits := Operator(sign, key, &Const{Value: last})
 	return &Case{Whens: []When{{Cond: fits, Then: moved}}, Else: &Const{Value: column.Null(last.Type)}, T: last.Type}
 }
 
@@ -119,7 +120,7 @@ func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 		i, n.Calls = len(n.Calls), append(n.Calls, c)
 	}
 	if sortable {
-		return WithKind(mustCall(function.Original, result(i)), kind)
+		return WithKind(MustCall(function.Original, result(i)), kind)
 	}
 	return result(i)
 }
@@ -127,7 +128,7 @@ func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 // Result returns the column with the result of call i.
 func (n *Window) Result(i int) Expr {
 	c := n.Calls[i]
-	return &Column{Index: widthOf(n.Input) + i, Name: c.Agg.String(), T: c.T, Kind: c.Kind()}
+	return &Column{Index: WidthOf(n.Input) + i, Name: c.Agg.String(), T: c.T, Kind: c.Kind()}
 }
 
 func (c WindowCall) equal(o WindowCall) bool {
@@ -144,7 +145,7 @@ func (n *Window) SortsAs(o *Window) bool {
 // Check returns an error if c cannot be computed in a window with the given order.
 func (c WindowCall) Check(order []SortKey) error {
 	f := c.Func
-	if f.Param == function.RowLimit || f.Is != nil || f.Rewritten {
+	if f.Param == aggregate.RowLimit || f.Is != nil || f.Rewritten {
 		return fmt.Errorf("%s does not work with OVER", f.Name)
 	}
 	if f.WindowOnly() && f.Args == 2 && c.Args[1].Type() != column.Int {
@@ -238,8 +239,8 @@ func FirstRowsBy(in Node, partition []Expr, order []SortKey) Node {
 		}
 	}
 	if w.Order == nil {
-		return FirstRows(in, widthOf(in), partition)
+		return FirstRows(in, WidthOf(in), partition)
 	}
-	number := w.Add(WindowCall{Agg: Agg{Func: function.RowNumber, T: column.Int}, Frame: DefaultFrame}, w.Result)
-	return &Filter{Input: w, Cond: operator("=", number, integer(1))}
+	number := w.Add(WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame}, w.Result)
+	return &Filter{Input: w, Cond: Operator("=", number, IntConst(1))}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -18,8 +19,8 @@ type words struct {
 	clamped   Expr // nil, or a column with function.ClampWords of them, by which a top-k can skip groups
 	scale     int
 	most      float64    // a limit for the absolute units
-	form      numberForm // of the STRING
-	ofSum     bool       // they come from sums of INTs, so the high word is rarely needed
+	form      numberForm // the form of the STRING
+	ofSum     bool       // the words come from sums of INTs, so the high word is rarely needed
 }
 
 // numberForm says how a STRING has a number.
@@ -39,10 +40,10 @@ const (
 )
 
 func constWords(units decimal.Split, scale int) *words {
-	w := &words{low: integer(units.Low), scale: scale}
+	w := &words{low: IntConst(units.Low), scale: scale}
 	w.most = math.Abs(float64(float64(units.High)*0x1p64) + float64(units.Low))
 	if units.High != 0 {
-		w.high = integer(units.High)
+		w.high = IntConst(units.High)
 	}
 	return w
 }
@@ -62,7 +63,7 @@ func numberOfKey(e Expr, form numberForm) (_ decimal.Number, ok bool) {
 		return decimal.Number{}, false
 	}
 	if form == asWide {
-		return decimal.OfKey(c.Value.Str), c.Type() == column.String && !function.IsRoundedSum(c.Value.Str)
+		return decimal.OfKey(c.Value.Str), c.Type() == column.String && !aggregate.IsRoundedSum(c.Value.Str)
 	}
 	n, _, _ := decimal.Parse(strings.Trim(c.Shown, "'"))
 	return n, string(sqltype.WideNumbers(0, 0).AppendKey(nil, n.String())) == c.Value.Str
@@ -94,14 +95,14 @@ func (w *words) forNulls() Expr { return cmp.Or(w.clamped, w.low) }
 
 func (w *words) highOrZero() Expr {
 	if w.high == nil {
-		return integer(0)
+		return IntConst(0)
 	}
 	return w.high
 }
 
 // as returns a call of function.WideOfUnits, or of one of function.OfWords.
 func (w *words) as(f *function.Func) Expr {
-	return mustCall(f, w.low, w.highOrZero(), integer(int64(w.scale)))
+	return MustCall(f, w.low, w.highOrZero(), IntConst(int64(w.scale)))
 }
 
 func (w *words) key() Expr { return w.as(function.OfWords[function.WideKey]) }
@@ -131,7 +132,7 @@ func oneOfWords(sources []*words, choose func([]Expr) Expr) *words {
 		}
 		high := w.high
 		if high == nil {
-			high = mustCall(function.MulAddLow, integer(0), w.low, integer(0)) // 0, with the NULLs
+			high = MustCall(function.MulAddLow, IntConst(0), w.low, IntConst(0)) // 0, with the NULLs
 		}
 		r.most, hasHigh = max(r.most, w.most), hasHigh || w.high != nil
 		lows, highs = append(lows, w.low), append(highs, high)
@@ -162,7 +163,7 @@ func (w *words) sortKeys() []Expr {
 	case w.clamped != nil:
 		return []Expr{w.clamped, w.high, w.low}
 	case w.ofSum:
-		return []Expr{mustCall(function.ClampWords, w.low, w.high), w.high, w.low}
+		return []Expr{MustCall(function.ClampWords, w.low, w.high), w.high, w.low}
 	}
 	return []Expr{w.high, w.low}
 }
@@ -217,8 +218,8 @@ func (w *words) mulAdd(b, m *words) *words {
 		return nil
 	}
 	r := &words{scale: w.scale, most: w.most + float64(b.most*m.most), ofSum: w.ofSum || b.ofSum}
-	r.low = mustCall(function.MulAddLow, w.low, b.low, m.low)
-	r.high = mustCall(function.MulAddHigh, w.low, w.highOrZero(), b.low, b.highOrZero(), m.low)
+	r.low = MustCall(function.MulAddLow, w.low, b.low, m.low)
+	r.high = MustCall(function.MulAddHigh, w.low, w.highOrZero(), b.low, b.highOrZero(), m.low)
 	if r.isTooLarge() {
 		return nil
 	}
@@ -235,9 +236,9 @@ func (w *words) orElse(n decimal.Number) *words {
 		return nil
 	}
 	r := *w
-	r.low, r.clamped, r.most = operator("COALESCE", w.low, c.low), nil, max(w.most, c.most)
+	r.low, r.clamped, r.most = Operator("COALESCE", w.low, c.low), nil, max(w.most, c.most)
 	if w.high != nil {
-		r.high = operator("COALESCE", w.high, c.highOrZero())
+		r.high = Operator("COALESCE", w.high, c.highOrZero())
 	}
 	return &r
 }
@@ -249,9 +250,9 @@ func (w *words) compared(op string, o *words) Expr {
 	case w == nil || o == nil:
 		return nil
 	case w.high == nil && o.high == nil:
-		return operator(op, w.low, o.low)
+		return Operator(op, w.low, o.low)
 	}
-	return operator(op, mustCall(function.CompareWords, w.low, w.highOrZero(), o.low, o.highOrZero()), integer(0))
+	return Operator(op, MustCall(function.CompareWords, w.low, w.highOrZero(), o.low, o.highOrZero()), IntConst(0))
 }
 
 // comparedWithNumber is compared for a constant. Leaves are compared one by one, so that their
@@ -270,8 +271,8 @@ func (w *words) comparedWithNumber(op string, n decimal.Number) Expr {
 	if w.ofSum || !isColumn(w.high) {
 		return w.compared(op, c)
 	}
-	low := operator(op, w.low, c.low)
-	high := func(op string) Expr { return operator(op, w.high, c.highOrZero()) }
+	low := Operator(op, w.low, c.low)
+	high := func(op string) Expr { return Operator(op, w.high, c.highOrZero()) }
 	switch op {
 	case "=":
 		return And(low, high(op))

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -48,7 +49,7 @@ func (s *Server) writeLine(line logLine, begun time.Time, err error) {
 	line.Time = begun.UTC().Format("2006-01-02T15:04:05.000000Z")
 	line.Duration = float64(time.Since(begun).Microseconds()) / 1e6
 	line.User, line.Role = shorten(line.User, maxLoggedName), shorten(line.Role, maxLoggedName)
-	line.Text, line.SQLState = shorten(line.Text, maxLoggedText), "00000"
+	line.Text, line.SQLState = shorten(line.Text, maxLoggedText), sqlstate.SuccessfulCompletion
 	if err != nil {
 		line.SQLState, line.Error = SQLState(err), shorten(objstore.Redact(err.Error()), maxLoggedText)
 	}

@@ -13,16 +13,28 @@ import (
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
-var classStates = [...]string{Canceled: "57014", Timeout: "57014", Exhausted: "53200", Denied: "42501", Unavailable: "57P03",
-	Corrupt: "XX001", NotFound: "42P01", Exists: "42P07", Conflict: "40001", Constraint: "23505", Unknown: "40003", NoMajority: "57P03"}
+var classStates = [...]string{
+	Canceled:    sqlstate.QueryCanceled,
+	Timeout:     sqlstate.QueryCanceled,
+	Exhausted:   sqlstate.OutOfMemory,
+	Denied:      sqlstate.InsufficientPrivilege,
+	Unavailable: sqlstate.CannotConnectNow,
+	Corrupt:     sqlstate.DataCorrupted,
+	NotFound:    sqlstate.UndefinedTable,
+	Exists:      sqlstate.DuplicateTable,
+	Conflict:    sqlstate.SerializationFailure,
+	Constraint:  sqlstate.UniqueViolation,
+	Unknown:     sqlstate.StatementCompletionUnknown,
+	NoMajority:  sqlstate.CannotConnectNow,
+}
 
 // SQLState returns PostgreSQL's code for an error. Any error in the chain may have its own: see
 // package sqlstate. Otherwise the code follows from the cause.
 func SQLState(err error) string {
 	class := ClassOf(err)
-	other := "22000" // a statement has failed on its data
+	other := sqlstate.DataException // a statement has failed on its data
 	if e := (*syntax.Error)(nil); errors.As(err, &e) && e.Pos >= 0 {
-		other = "42000" // the statement is wrong
+		other = sqlstate.SyntaxErrorOrAccessRule // the statement is wrong
 	}
 	own := sqlstate.Of(err)
 	switch {
@@ -32,17 +44,17 @@ func SQLState(err error) string {
 	case own != "" && class != Corrupt: // damage can look like any other error
 		return own
 	case errors.Is(err, ErrTooMany):
-		return "53300"
+		return sqlstate.TooManyConnections
 	case errors.Is(err, ErrEnding), errors.Is(err, distribute.ErrClosed):
-		return "57P01"
+		return sqlstate.AdminShutdown
 	case cluster.IsDiskError(err), errors.Is(err, tempfile.ErrFull):
-		return "53100"
+		return sqlstate.DiskFull
 	case errors.Is(err, cluster.ErrReadOnly):
-		return "25006"
+		return sqlstate.ReadOnlyTransaction
 	case errors.Is(err, fs.ErrNotExist):
-		return "58P01"
+		return sqlstate.UndefinedFile
 	case errors.As(err, new(*task.Panic)):
-		return "XX000"
+		return sqlstate.InternalError
 	}
 	return cmp.Or(classStates[class], other)
 }

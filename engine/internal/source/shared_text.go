@@ -10,7 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
@@ -185,7 +185,7 @@ func appendStats(b []byte, s column.Stats) []byte {
 	for _, v := range [...]column.Value{s.Min, s.Max} {
 		b = codec.AppendFlag(b, v.Valid)
 		if v.Valid {
-			b = function.AppendValue(b, v)
+			b = aggregate.AppendValue(b, v)
 		}
 	}
 	return s.Times.Append(codec.AppendFlag(b, s.Loose))
@@ -195,7 +195,7 @@ func readBound(r *codec.Reader, t column.Type) column.Value {
 	if !r.Flag() {
 		return column.Null(t)
 	}
-	v := function.ReadValue(r)
+	v := aggregate.ReadValue(r)
 	if v.Type != t {
 		r.Fail(cluster.ErrGarbled)
 	}

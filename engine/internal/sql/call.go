@@ -120,7 +120,7 @@ func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 // withMode returns the arguments of a function. In the dialect of MySQL, weeks are counted as MySQL
 // counts them.
 func (b *binder) withMode(f *function.Func, args []plan.Expr) []plan.Expr {
-	if f != nil && f.WeekMode && len(args) == 1 && b.Dialect.Rules().WeeksFromSunday {
+	if f != nil && f.Time.WeekMode && len(args) == 1 && b.Dialect.Rules().WeeksFromSunday {
 		args = append(args, &plan.Const{Value: column.IntValue(0)})
 	}
 	return args

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -13,15 +14,15 @@ import (
 
 // listAggregate binds the calls of aggregates that are written with others, or that have a further
 // argument and then return a list. It returns nil for all other calls.
-func (b *binder) listAggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+func (b *binder) listAggregate(f *aggregate.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
 	last := len(e.Args) - 1
-	if f == function.GroupObject {
+	if f == aggregate.GroupObject {
 		return b.groupObject(e, sc)
 	}
 	if f.Best != nil && last == f.Args && e.Order == nil && !e.Distinct {
 		return b.firstN(f, e, sc)
 	}
-	if f.Param != function.Fraction || last < 0 {
+	if f.Param != aggregate.Fraction || last < 0 {
 		return nil, nil
 	}
 	fractions, ok := b.writtenList(e.Args[last])
@@ -46,7 +47,7 @@ func (b *binder) listAggregate(f *function.Aggregate, e *ast.Call, sc *scope) (p
 
 // groupObject binds JSON_GROUP_OBJECT.
 func (b *binder) groupObject(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if err := b.wantArgs(e.Lo, 2, 2, e.Args, function.GroupObject.Usage); err != nil {
+	if err := b.wantArgs(e.Lo, 2, 2, e.Args, aggregate.GroupObject.Usage); err != nil {
 		return nil, err
 	}
 	if e.Distinct {
@@ -57,7 +58,7 @@ func (b *binder) groupObject(e *ast.Call, sc *scope) (plan.Expr, error) {
 		one := *e
 		one.Args = e.Args[i : i+1]
 		var err error
-		if lists[i], err = b.ordered(function.ArrayAgg, &one, sc); err != nil {
+		if lists[i], err = b.ordered(aggregate.ArrayAgg, &one, sc); err != nil {
 			return nil, err
 		}
 	}
@@ -65,7 +66,7 @@ func (b *binder) groupObject(e *ast.Call, sc *scope) (plan.Expr, error) {
 }
 
 // firstN binds MIN(x, n), MAX(x, n), ARG_MIN(x, y, n) and ARG_MAX(x, y, n).
-func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+func (b *binder) firstN(f *aggregate.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
 	written, inner, err := b.orderedArgs(e, f, e.Lo, sc)
 	if err != nil {
 		return nil, err
@@ -78,8 +79,8 @@ func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Exp
 	if isConstant(args[f.Args]) {
 		n, _ = eval.Constant(args[f.Args])
 	}
-	if n.Type != column.Int || !n.Valid || n.Int < 1 || n.Int > function.MaxRows {
-		return nil, b.Errorf(start(written[f.Args]), twoArgHints[f], "the n of %s must be a whole number from 1 to %d", f.Usage, function.MaxRows)
+	if n.Type != column.Int || !n.Valid || n.Int < 1 || n.Int > aggregate.MaxRows {
+		return nil, b.Errorf(start(written[f.Args]), twoArgHints[f], "the n of %s must be a whole number from 1 to %d", f.Usage, aggregate.MaxRows)
 	}
 	if sc, err = b.filtered(e, sc); err != nil {
 		return nil, err
@@ -107,10 +108,10 @@ func (b *binder) collected(e *ast.Call, tok int, x plan.Expr, inner, sc *scope) 
 	}
 	g := plan.Collected(x, function.CollectedComma)
 	t := plan.TypeOf(x)
-	isScalar := g.Func == function.Collect && !t.IsWide() && !plan.IsLongWhole(t)
+	isScalar := g.Func == aggregate.Collect && !t.IsWide() && !plan.IsLongWhole(t)
 	joinsTexts := sc.over != nil && !(isScalar && takesFrameAsItIs(e, sc.over))
 	if joinsTexts {
-		g.Func, g.Args = function.GroupConcat, []plan.Expr{plan.ToJSON(x)}
+		g.Func, g.Args = aggregate.GroupConcat, []plan.Expr{plan.ToJSON(x)}
 	}
 	g.Distinct = e.Distinct
 	if g.OrderBy, err = b.innerOrder(e, inner); err != nil {
@@ -151,5 +152,5 @@ func (b *binder) listMad(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.applyFunc(function.BuiltIn("LIST_AGGREGATE"), e.Lo, []plan.Expr{list, stringConst(function.Mad.Name)})
+	return b.applyFunc(function.BuiltIn("LIST_AGGREGATE"), e.Lo, []plan.Expr{list, stringConst(aggregate.Mad.Name)})
 }

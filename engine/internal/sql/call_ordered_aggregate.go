@@ -5,12 +5,13 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
 // ordered binds a call of an aggregate that may have an ORDER BY and a FILTER.
-func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+func (b *binder) ordered(f *aggregate.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
 	if x, err := b.aggregateVariant(f, e, sc); x != nil || err != nil {
 		return x, err
 	}
@@ -32,13 +33,13 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 	case e.Order == nil:
 	case f.ByPosition:
 		return b.firstOrdered(e, f, tok, sc)
-	case f.Param == function.Fraction && len(e.Order) > 1:
+	case f.Param == aggregate.Fraction && len(e.Order) > 1:
 		return nil, b.Errorf(start(e.Order[1].X), "", "%s takes only one expression in ORDER BY", f.Name)
-	case f.Param == function.Fraction && e.Order[0].Desc:
+	case f.Param == aggregate.Fraction && e.Order[0].Desc:
 		return b.descendingQuantile(f, e, sc)
-	case f.Param == function.Fraction:
+	case f.Param == aggregate.Fraction:
 		call.Args = append([]ast.Expr{e.Order[0].X}, e.Args...)
-	case b.Dialect.Rules().AnyOrderedAggregate && !f.Ordered && f != function.Mode:
+	case b.Dialect.Rules().AnyOrderedAggregate && !f.Ordered && f != aggregate.Mode:
 		if _, err := b.innerOrder(e, sc); err != nil {
 			return nil, err
 		}
@@ -50,7 +51,7 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 
 // descendingQuantile binds a quantile WITHIN GROUP (ORDER BY x DESC) as minus that of -x. For a
 // discrete one, 1 - p would choose another value at the border between two.
-func (b *binder) descendingQuantile(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+func (b *binder) descendingQuantile(f *aggregate.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
 	at := e.Order[0].X.Place()
 	inner, err := b.aggScope(sc, f.Name, e.Lo)
 	if err != nil {
@@ -86,7 +87,7 @@ func (b *binder) noNulls(e *ast.Call) error {
 
 // respectNulls binds FIRST(x RESPECT NULLS) and the like. A second aggregate tells whether x is
 // NULL in the row that is chosen of all rows. If it is not, that row is also chosen without NULLs.
-func (b *binder) respectNulls(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+func (b *binder) respectNulls(f *aggregate.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
 	call := *e
 	call.Nulls = ""
 	if b.keepsNull(f) {
@@ -121,7 +122,7 @@ func (b *binder) innerOrder(e *ast.Call, sc *scope) (keys []plan.SortKey, err er
 }
 
 // orderedArgs returns the arguments of a call, and the scope for them.
-func (b *binder) orderedArgs(e *ast.Call, f *function.Aggregate, tok int, sc *scope) (written []ast.Expr, inner *scope, err error) {
+func (b *binder) orderedArgs(e *ast.Call, f *aggregate.Func, tok int, sc *scope) (written []ast.Expr, inner *scope, err error) {
 	if inner, err = b.aggScope(sc, f.Name, tok); err == nil {
 		written, err = b.callArgs(e.Args, f.Name, tok)
 	}
@@ -130,7 +131,7 @@ func (b *binder) orderedArgs(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 
 // firstOrdered binds FIRST(x ORDER BY y) and LAST(x ORDER BY y). ARG_MIN and ARG_MAX leave out rows
 // in which y is NULL, so these have an aggregate of their own.
-func (b *binder) firstOrdered(e *ast.Call, f *function.Aggregate, tok int, sc *scope) (plan.Expr, error) {
+func (b *binder) firstOrdered(e *ast.Call, f *aggregate.Func, tok int, sc *scope) (plan.Expr, error) {
 	written, inner, err := b.orderedArgs(e, f, tok, sc)
 	if err != nil {
 		return nil, err
@@ -145,10 +146,10 @@ func (b *binder) firstOrdered(e *ast.Call, f *function.Aggregate, tok int, sc *s
 	if err != nil {
 		return nil, err
 	}
-	d, last := e.Order[0], f == function.Last
-	best := function.ArgMin
+	d, last := e.Order[0], f == aggregate.Last
+	best := aggregate.ArgMin
 	if d.Desc != last {
-		best = function.ArgMax
+		best = aggregate.ArgMax
 	}
 	first, err := b.addAggregate(plan.Agg{Func: best, Args: args}, tok, sc)
 	if err != nil {
@@ -166,7 +167,7 @@ func (b *binder) firstOrdered(e *ast.Call, f *function.Aggregate, tok int, sc *s
 
 // firstByKeys is firstOrdered for several keys, which become one that is never NULL. inner is the
 // scope of the arguments.
-func (b *binder) firstByKeys(e *ast.Call, f *function.Aggregate, inner, sc *scope) (plan.Expr, error) {
+func (b *binder) firstByKeys(e *ast.Call, f *aggregate.Func, inner, sc *scope) (plan.Expr, error) {
 	x, err := b.expr(e.Args[0], inner)
 	if err != nil {
 		return nil, err
@@ -182,21 +183,21 @@ func (b *binder) firstByKeys(e *ast.Call, f *function.Aggregate, inner, sc *scop
 	for _, k := range keys {
 		key = plan.TypedCall(function.AppendSortKey, stringType, key, k.Expr, &plan.Const{Value: column.BoolValue(k.Desc)})
 	}
-	best := function.ArgMin
-	if f == function.Last {
-		best = function.ArgMax
+	best := aggregate.ArgMin
+	if f == aggregate.Last {
+		best = aggregate.ArgMax
 	}
 	return b.addAggregate(plan.Agg{Func: best, Args: []plan.Expr{x, key}}, e.Lo, sc)
 }
 
 // groupConcat binds GROUP_CONCAT and ARRAY_AGG. GROUP_CONCAT joins several arguments to one, but a
 // string that is the second of two is the separator.
-func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *scope) (plan.Expr, error) {
+func (b *binder) groupConcat(e *ast.Call, f *aggregate.Func, tok int, sc *scope) (plan.Expr, error) {
 	written, inner, err := b.orderedArgs(e, f, tok, sc)
 	if err != nil {
 		return nil, err
 	}
-	if f == function.ArrayAgg || len(written) == 0 {
+	if f == aggregate.ArrayAgg || len(written) == 0 {
 		if err := b.wantArgs(tok, 1, 1, written, f.Usage); err != nil {
 			return nil, err
 		}
@@ -205,10 +206,10 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	if err != nil {
 		return nil, err
 	}
-	g := plan.Agg{Func: function.GroupConcat, Distinct: e.Distinct, Separator: ","}
+	g := plan.Agg{Func: aggregate.GroupConcat, Distinct: e.Distinct, Separator: ","}
 	if e.Separator != nil {
 		g.Separator, _ = b.stringOf(e.Separator)
-	} else if len(args) == 2 && f == function.GroupConcat {
+	} else if len(args) == 2 && f == aggregate.GroupConcat {
 		isSeparator := !strings.EqualFold(e.Written, "group_concat") // GROUP_CONCAT also joins several values
 		if isConstant(args[1]) && (isSeparator || b.hasTyped(written[1])) {
 			v, _ := b.constant(written[1], inner)
@@ -221,11 +222,11 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 			return nil, b.Errorf(start(written[1]), "", "the separator must be a string, and the same for all rows")
 		}
 	}
-	if f == function.GroupConcat && b.Dialect.Rules().CanonicalText {
+	if f == aggregate.GroupConcat && b.Dialect.Rules().CanonicalText {
 		args, _ = textsWithEscapes(b, tok, args)
 	}
 	joined := args[0]
-	if f == function.ArrayAgg {
+	if f == aggregate.ArrayAgg {
 		x, err := b.collected(e, tok, b.asArgument(args[0]), inner, sc)
 		if err != nil {
 			return nil, err

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // sessionFunctions are the functions of PostgreSQL that are about the session. Their arguments are
@@ -52,7 +53,7 @@ func (b *binder) sessionCall(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
 	case e.Name == "CURRENT_SETTING" && !known && isOn(args[1]):
 		return null, nil
 	case e.Name == "CURRENT_SETTING" && !known:
-		err = syntax.SettingError("42704", "there is no setting %.100s", args[0].Str)
+		err = syntax.SettingError(sqlstate.UndefinedObject, "there is no setting %.100s", args[0].Str)
 	case e.Name == "SET_CONFIG" && err == nil:
 		a := syntax.Assignment{Name: s.Name, Value: s.Default, Reset: true}
 		if args[1].Valid {

@@ -4,6 +4,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -23,17 +24,17 @@ type formula struct {
 func (b *binder) statistic(g plan.Agg, tok int, sc *scope) (x plan.Expr, err error) {
 	f := &formula{b: b, sc: sc, tok: tok, distinct: g.Distinct}
 	switch g.Func {
-	case function.ApproxTopK:
+	case aggregate.ApproxTopK:
 		return b.mostFrequent(g.Args[0], g.Args[1], tok, sc)
-	case function.Entropy:
-		x = f.call("COALESCE", f.of(function.Entropy, plan.KeyOf(g.Args[0])), floatConst(0))
-	case function.GeoMean:
+	case aggregate.Entropy:
+		x = f.call("COALESCE", f.of(aggregate.Entropy, plan.KeyOf(g.Args[0])), floatConst(0))
+	case aggregate.GeoMean:
 		x = f.geometricMean(asFloat(g.Args[0]))
-	case function.WeightedAvg:
+	case aggregate.WeightedAvg:
 		value, weight := asFloat(g.Args[0]), asFloat(g.Args[1])
-		x = f.call("/", f.of(function.Sum, f.call("*", value, weight)), f.of(function.Sum, beside(value, weight)))
-	case function.RegrAvgX, function.RegrAvgY, function.RegrCount, function.RegrIntercept, function.RegrR2, function.RegrSlope,
-		function.RegrSXX, function.RegrSXY, function.RegrSYY:
+		x = f.call("/", f.of(aggregate.Sum, f.call("*", value, weight)), f.of(aggregate.Sum, beside(value, weight)))
+	case aggregate.RegrAvgX, aggregate.RegrAvgY, aggregate.RegrCount, aggregate.RegrIntercept, aggregate.RegrR2, aggregate.RegrSlope,
+		aggregate.RegrSXX, aggregate.RegrSXY, aggregate.RegrSYY:
 		x = f.regression(g.Func, asFloat(g.Args[0]), asFloat(g.Args[1]))
 	}
 	return x, f.err
@@ -42,45 +43,45 @@ func (b *binder) statistic(g plan.Agg, tok int, sc *scope) (x plan.Expr, err err
 // geometricMean is 0 if a value is 0. For a negative value it is the NULL of its logarithm, which
 // has a warning.
 func (f *formula) geometricMean(x plan.Expr) plan.Expr {
-	zero, least := floatConst(0), f.of(function.Min, x)
-	mean := f.call("EXP", f.of(function.Avg, f.call("LN", onlyIf(f.call(">", x, zero), x))))
+	zero, least := floatConst(0), f.of(aggregate.Min, x)
+	mean := f.call("EXP", f.of(aggregate.Avg, f.call("LN", onlyIf(f.call(">", x, zero), x))))
 	whens := []plan.When{{Cond: f.call(">", least, zero), Then: mean}, {Cond: f.call("=", least, zero), Then: zero}}
 	return &plan.Case{Whens: whens, Else: f.call("LN", least), T: column.Float}
 }
 
 // regression returns one of the functions of a least-squares line.
-func (f *formula) regression(which *function.Aggregate, y, x plan.Expr) plan.Expr {
+func (f *formula) regression(which *aggregate.Func, y, x plan.Expr) plan.Expr {
 	pairedX, pairedY := beside(y, x), beside(x, y)
-	times := func(mean plan.Expr) plan.Expr { return f.call("*", f.of(function.Count, pairedX), mean) }
+	times := func(mean plan.Expr) plan.Expr { return f.call("*", f.of(aggregate.Count, pairedX), mean) }
 	// The variance of equal FLOATs may have a rounding error in place of 0.
-	varies := func(x plan.Expr) plan.Expr { return f.call("<", f.of(function.Min, x), f.of(function.Max, x)) }
+	varies := func(x plan.Expr) plan.Expr { return f.call("<", f.of(aggregate.Min, x), f.of(aggregate.Max, x)) }
 	slope := func() plan.Expr {
-		return onlyIf(varies(pairedX), f.call("/", f.of(function.CovarPop, pairedY, pairedX), f.of(function.VarPop, pairedX)))
+		return onlyIf(varies(pairedX), f.call("/", f.of(aggregate.CovarPop, pairedY, pairedX), f.of(aggregate.VarPop, pairedX)))
 	}
 	switch which {
-	case function.RegrAvgX:
-		return f.of(function.Avg, pairedX)
-	case function.RegrAvgY:
-		return f.of(function.Avg, pairedY)
-	case function.RegrSXX:
-		return times(f.of(function.VarPop, pairedX))
-	case function.RegrSYY:
-		return times(f.of(function.VarPop, pairedY))
-	case function.RegrSXY:
-		return times(f.of(function.CovarPop, pairedY, pairedX))
-	case function.RegrSlope:
+	case aggregate.RegrAvgX:
+		return f.of(aggregate.Avg, pairedX)
+	case aggregate.RegrAvgY:
+		return f.of(aggregate.Avg, pairedY)
+	case aggregate.RegrSXX:
+		return times(f.of(aggregate.VarPop, pairedX))
+	case aggregate.RegrSYY:
+		return times(f.of(aggregate.VarPop, pairedY))
+	case aggregate.RegrSXY:
+		return times(f.of(aggregate.CovarPop, pairedY, pairedX))
+	case aggregate.RegrSlope:
 		return slope()
-	case function.RegrIntercept:
-		return f.call("-", f.of(function.Avg, pairedY), f.call("*", slope(), f.of(function.Avg, pairedX)))
-	case function.RegrR2:
-		r := f.of(function.Corr, pairedY, pairedX)
+	case aggregate.RegrIntercept:
+		return f.call("-", f.of(aggregate.Avg, pairedY), f.call("*", slope(), f.of(aggregate.Avg, pairedX)))
+	case aggregate.RegrR2:
+		r := f.of(aggregate.Corr, pairedY, pairedX)
 		return onlyIf(varies(pairedX), f.call("IF", varies(pairedY), f.call("*", r, r), floatConst(1)))
 	}
-	return f.of(function.Count, pairedX)
+	return f.of(aggregate.Count, pairedX)
 }
 
 // of returns the result of an aggregate.
-func (f *formula) of(a *function.Aggregate, args ...plan.Expr) (x plan.Expr) {
+func (f *formula) of(a *aggregate.Func, args ...plan.Expr) (x plan.Expr) {
 	if f.err == nil {
 		x, f.err = f.b.addAggregate(plan.Agg{Func: a, Args: args, Distinct: f.distinct && !a.Idempotent}, f.tok, f.sc)
 	}
@@ -118,12 +119,12 @@ func (b *binder) mostFrequent(x, k plan.Expr, tok int, sc *scope) (plan.Expr, er
 	if isConstant(k) {
 		n, _ = eval.Constant(k)
 	}
-	if n.Type != column.Int || !n.Valid || n.Int < 1 || n.Int > function.MaxRows {
-		return nil, b.Errorf(tok, "", "the k of %s must be a whole number from 1 to %d", function.ApproxTopK.Usage, function.MaxRows)
+	if n.Type != column.Int || !n.Valid || n.Int < 1 || n.Int > aggregate.MaxRows {
+		return nil, b.Errorf(tok, "", "the k of %s must be a whole number from 1 to %d", aggregate.ApproxTopK.Usage, aggregate.MaxRows)
 	}
 	element := plan.AsJSON(x)
 	nested := &plan.Const{Value: column.BoolValue(plan.TypeOf(element).IsNested())}
-	list, err := b.addAggregate(plan.Agg{Func: function.MostFrequent, Args: []plan.Expr{element, &plan.Const{Value: n}, nested}}, tok, sc)
+	list, err := b.addAggregate(plan.Agg{Func: aggregate.MostFrequent, Args: []plan.Expr{element, &plan.Const{Value: n}, nested}}, tok, sc)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -24,8 +25,8 @@ type binding struct {
 
 	// One of these says what the function is. A special form may have both function and bind.
 	function  *function.Func
-	aggregate *function.Aggregate
-	window    *function.Aggregate
+	aggregate *aggregate.Func
+	window    *aggregate.Func
 	bind      bindCall // binds plain calls; returns nil if it does not take the arguments
 	same      string   // the parser puts this name in place of the written one
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -20,12 +21,12 @@ import (
 func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr, error) {
 	switch {
 	case !b.zone.exists() || f.IsUser() || len(args) == 0:
-	case f.Zone == function.WritesOffset:
+	case f.Time.Zone == function.WritesOffset:
 		args = append([]plan.Expr{b.forJSON(args[0])}, args[1:]...)
-	case f.Zone == function.MakesInstant, f.ReadsZone(textOfConst(args[len(args)-1])):
+	case f.Time.Zone == function.MakesInstant, f.ReadsZone(textOfConst(args[len(args)-1])):
 		return b.madeInstant(f, at, args)
-	case f.Class == function.ClassList && (f.Params == "lx" || f.Params == "xl") && len(args) == 2:
-		list := strings.IndexByte(f.Params, 'l')
+	case f.Class == function.ClassList && (f.List.Params == "lx" || f.List.Params == "xl") && len(args) == 2:
+		list := strings.IndexByte(f.List.Params, 'l')
 		if elem := plan.TypeOf(args[list]).Elem(); elem.HasInstants() {
 			args = slices.Clone(args)
 			args[1-list] = b.besideTimes(args[1-list], elem)
@@ -47,7 +48,7 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 // joinsElements reports whether a call makes one text of the elements of a list.
 func joinsElements(f *function.Func, args []plan.Expr) bool {
 	if f.Name == "LIST_AGGREGATE" && len(args) > 1 {
-		return function.BuiltInAggregate(textOfConst(args[1])) == function.GroupConcat
+		return aggregate.BuiltIn(textOfConst(args[1])) == aggregate.GroupConcat
 	}
 	return f.Name == "ARRAY_TO_STRING"
 }
@@ -91,26 +92,26 @@ func (b *binder) appliedToInstants(f *function.Func, at int, args []plan.Expr) (
 	}
 	isShort := func(x plan.Expr) bool { return function.IsShortUnit(textOfConst(b.revealed(x))) }
 	switch {
-	case f.Zone == function.OfInstant, f.Truncates == function.ByWidth:
+	case f.Time.Zone == function.OfInstant, f.Time.Truncates == function.ByWidth:
 		return inUTC, nil
-	case f.Truncates == function.ByUnit && len(args) == 2:
+	case f.Time.Truncates == function.ByUnit && len(args) == 2:
 		return b.truncatedInZone(f, at, args[0], args[1])
 	case f.ZoneInFormat() != nil:
 		b.putZoneInFormat(f, instants[0], local)
 	case len(instants) == 2 && len(args) == 3 && isShort(args[0]): // both get the offset of the first
 		local[2] = plan.MovedBy(args[2], args[1], local[1], sqltype.Timestamp)
-	case f.Truncates == function.ByUnit, len(args) == 3 && slices.ContainsFunc(args, isShort):
+	case f.Time.Truncates == function.ByUnit, len(args) == 3 && slices.ContainsFunc(args, isShort):
 		return inUTC, nil
-	case f.Zone == function.OfOffset:
+	case f.Time.Zone == function.OfOffset:
 		call := &ast.Call{Span: ast.Span{Lo: at, Hi: at}, Name: f.Name}
 		part := "TIMESTAMPDIFF(" + strings.TrimPrefix(f.Name, "TIMEZONE_") + ", a, b) % 60"
 		return b.formula(part, call, &scope{}, plan.LocalTime(args[0], syntax.Utc), local[0])
-	case f.Zone == function.KeepsZone && len(instants) == 2:
+	case f.Time.Zone == function.KeepsZone && len(instants) == 2:
 		if b.zone.rules.CalendarDifferences {
 			return plan.DifferenceInZone(instants[1], instants[0], zone), nil
 		}
 		return inUTC, nil
-	case f.Zone == function.KeepsZone:
+	case f.Time.Zone == function.KeepsZone:
 		if by := distanceIn(args); by != nil {
 			return plan.MovedInZone(instants[0], by, directionOf(f), zone), nil
 		}
@@ -123,7 +124,7 @@ func (b *binder) appliedToInstants(f *function.Func, at int, args []plan.Expr) (
 }
 
 func directionOf(f *function.Func) int {
-	if f.Direction < 0 || f.Name == "-" {
+	if f.Time.Direction < 0 || f.Name == "-" {
 		return -1
 	}
 	return 1
@@ -188,7 +189,7 @@ func (b *binder) currentTime(f *function.Func, name string, at int) (plan.Expr, 
 	switch {
 	case name == "LOCALTIME":
 		cast = timeCasts[column.Time]
-	case f.Zone == function.MakesInstant && name != "LOCALTIMESTAMP":
+	case f.Time.Zone == function.MakesInstant && name != "LOCALTIMESTAMP":
 		return plan.WithKind(now, sqltype.Instant), nil
 	}
 	x, err := plan.Apply(function.BuiltIn(cast), plan.LocalTime(now, b.zone.name))

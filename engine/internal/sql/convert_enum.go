@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -90,7 +90,7 @@ func (b *binder) warnOfTextOrder(xs []plan.Expr) {
 
 // inOrderOfLabels returns x, the result of g, with sorted keys if it is the HISTOGRAM of an enum.
 func (b *binder) inOrderOfLabels(g plan.Agg, x plan.Expr, tok int, sc *scope) (plan.Expr, error) {
-	if g.Func != function.Histogram || !isEnum(g.Args[0]) {
+	if g.Func != aggregate.Histogram || !isEnum(g.Args[0]) {
 		return x, nil
 	}
 	call := &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: g.Func.Name}

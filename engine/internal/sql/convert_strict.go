@@ -7,10 +7,10 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -147,7 +147,7 @@ func (b *binder) timeLiteral(x plan.Expr, k sqltype.Kind) (plan.Expr, error) {
 	}
 	switch t, _, ok := times.ParseLocal(textOfConst(x), 0); {
 	case !ok:
-		return nil, &pgtype.Error{Code: "22007", Message: times.Quote(s) + " is not a " + k.Of.String()}
+		return nil, sqlstate.New(sqlstate.InvalidDatetimeFormat, times.Quote(s)+" is not a "+k.Of.String())
 	case t.Clock && k.Of == column.Date:
 		return &plan.Const{Value: column.StringValue(string(times.Date.Append(nil, t)))}, nil
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -15,7 +16,7 @@ import (
 
 // orderedMode binds MODE(x ORDER BY y), in which the order breaks ties.
 func (b *binder) orderedMode(e *ast.Call, sc *scope) (plan.Expr, error) {
-	list, err := b.ordered(function.ArrayAgg, e, sc)
+	list, err := b.ordered(aggregate.ArrayAgg, e, sc)
 	if err != nil {
 		return nil, err
 	}
@@ -34,7 +35,7 @@ func (b *binder) discreteMedian(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	call := *e
 	call.Args = []ast.Expr{&bound{e.Span, x}, &ast.Value{Span: e.Span, Value: column.FloatValue(0.5)}}
-	return b.ordered(function.QuantileDisc, &call, sc)
+	return b.ordered(aggregate.QuantileDisc, &call, sc)
 }
 
 // otherBin returns the formula for the key of the values like x that are in no bin of a histogram.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -255,13 +256,13 @@ func (s *selectBinder) whereCondition(sc *scope) (plan.Expr, error) {
 }
 
 // keepsNull reports whether f respects NULLs unless its call says otherwise.
-func (b *binder) keepsNull(f *function.Aggregate) bool {
-	return b.Dialect.Rules().FirstKeepsNull && (f == function.First || f == function.Last)
+func (b *binder) keepsNull(f *aggregate.Func) bool {
+	return b.Dialect.Rules().FirstKeepsNull && (f == aggregate.First || f == aggregate.Last)
 }
 
 // arbitrary binds ARBITRARY(x), which is a FIRST that respects NULLs in all dialects.
 func (b *binder) arbitrary(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if e.Synonym != "ARBITRARY" || e.Nulls != "" || b.keepsNull(function.First) {
+	if e.Synonym != "ARBITRARY" || e.Nulls != "" || b.keepsNull(aggregate.First) {
 		return nil, nil
 	}
 	call := *e
@@ -270,23 +271,23 @@ func (b *binder) arbitrary(e *ast.Call, sc *scope) (plan.Expr, error) {
 }
 
 // aggregateVariant binds a call of an aggregate that a rule gives another meaning, or returns nil.
-func (b *binder) aggregateVariant(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+func (b *binder) aggregateVariant(f *aggregate.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
 	switch {
 	case e.Nulls == "" && len(e.Args) == 1 && b.keepsNull(f):
 		return b.respectNulls(f, e, sc)
-	case f == function.Mode && e.Order != nil && b.Dialect.Rules().AnyOrderedAggregate:
+	case f == aggregate.Mode && e.Order != nil && b.Dialect.Rules().AnyOrderedAggregate:
 		return b.orderedMode(e, sc)
-	case e.Name == "MEDIAN" && !f.User && len(e.Args) == 1 && f != function.QuantileDisc && b.Dialect.Rules().DiscreteQuantile:
+	case e.Name == "MEDIAN" && !f.User && len(e.Args) == 1 && f != aggregate.QuantileDisc && b.Dialect.Rules().DiscreteQuantile:
 		return b.discreteMedian(e, sc)
-	case f == function.Quantile && e.Name == f.Name && b.Dialect.Rules().DiscreteQuantile:
-		return b.ordered(function.QuantileDisc, e, sc)
+	case f == aggregate.Quantile && e.Name == f.Name && b.Dialect.Rules().DiscreteQuantile:
+		return b.ordered(aggregate.QuantileDisc, e, sc)
 	}
 	return nil, nil
 }
 
 // scaled returns the result x of g, with the scale of the rule QuantilesKeepScale.
 func (b *binder) scaled(g plan.Agg, x plan.Expr) plan.Expr {
-	if g.Func != function.Quantile && g.Func != function.Mad {
+	if g.Func != aggregate.Quantile && g.Func != aggregate.Mad {
 		return x
 	}
 	return b.inScaleOf(plan.TypeOf(g.Args[0]), x)

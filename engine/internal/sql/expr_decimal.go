@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -85,13 +86,13 @@ func (b *binder) withDecimals(sides ...*rel) (l, r *rel) {
 
 // withAllDigits returns g with the kind of its result, if the dialect gives that more digits.
 func (b *binder) withAllDigits(g plan.Agg) plan.Agg {
-	if g.Func == function.Quantile && b.Dialect.Rules().QuantilesKeepScale {
+	if g.Func == aggregate.Quantile && b.Dialect.Rules().QuantilesKeepScale {
 		g.Args = []plan.Expr{plan.ExactArgument(g.Func, g.Args[0])}
 		if isDecimal(g.Args[0]) && g.Kind().Of != column.Decimal {
 			g.As = sqltype.Numeric.Kind
 		}
 	}
-	if g.Func == function.Sum && b.sumIsHuge(g.Args[0]) {
+	if g.Func == aggregate.Sum && b.sumIsHuge(g.Args[0]) {
 		g.As = plan.HugeInt.Kind
 	}
 	return g

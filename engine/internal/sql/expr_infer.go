@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -336,14 +337,14 @@ func (b *binder) inferArguments(e *ast.Call, sc *scope) {
 	}
 	last := args[len(args)-1]
 	entry := b.lookup(e)
-	f, agg, window, infer := entry.function, entry.aggregate, function.LookupWindow(e.Name), entry.infer
-	switch aggregate := agg != nil; {
+	f, agg, window, infer := entry.function, entry.aggregate, aggregate.LookupWindow(e.Name), entry.infer
+	switch isAggregate := agg != nil; {
 	case entry.exists() && b.callsMacro(e):
-	case aggregate && agg.Param == function.RowLimit, window != nil && window.EndsWithInt:
+	case isAggregate && agg.Param == aggregate.RowLimit, window != nil && window.EndsWithInt:
 		b.want(intType, last)
-	case aggregate && (agg.Param == function.Fraction || e.Order != nil && len(args) == 1):
+	case isAggregate && (agg.Param == aggregate.Fraction || e.Order != nil && len(args) == 1):
 		b.want(floatType, last)
-	case aggregate:
+	case isAggregate:
 	case window != nil && window.Offset && len(args) > 1:
 		b.want(intType, args[1])
 		b.same(sc, args[0], last)
@@ -354,9 +355,9 @@ func (b *binder) inferArguments(e *ast.Call, sc *scope) {
 	case f == nil, f.Name == "FORMAT":
 	case f.Class != function.ClassList:
 		b.inferByOverload(f, args, sc)
-	case len(args) == 2 && f.Params == "lx":
+	case len(args) == 2 && f.List.Params == "lx":
 		b.inferElement(sc, args[0], last)
-	case len(args) == 2 && f.Params == "xl":
+	case len(args) == 2 && f.List.Params == "xl":
 		b.inferElement(sc, last, args[0])
 	case f.Alike:
 		b.same(sc, args...)

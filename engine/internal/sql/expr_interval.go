@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -137,7 +138,7 @@ func (b *binder) step(args []ast.Expr, sc *scope) (n, unit plan.Expr, err error)
 }
 
 // takesLength reports whether f calculates with x as an interval or a time of day.
-func takesLength(f *function.Aggregate, x plan.Expr) bool {
+func takesLength(f *aggregate.Func, x plan.Expr) bool {
 	return f.TakesLengths && plan.IsLength(x)
 }
 
@@ -156,7 +157,7 @@ func (b *binder) aggregateLengths(g plan.Agg, tok int, sc *scope) (_ plan.Expr, 
 		return result
 	}
 	switch {
-	case kind.Of == column.Time && g.Func != function.Sum:
+	case kind.Of == column.Time && g.Func != aggregate.Sum:
 		return plan.Clock(of(function.LengthPart)), err
 	case kind.Of == column.Time, g.Distinct, !g.Func.Adds:
 		return plan.Duration(of(function.LengthPart), kind.Days), err
@@ -170,8 +171,8 @@ func (b *binder) aggregateLengths(g plan.Agg, tok int, sc *scope) (_ plan.Expr, 
 }
 
 // takesInstant reports whether f calculates with x as a date or a timestamp.
-func takesInstant(f *function.Aggregate, x plan.Expr) bool {
-	return (f == function.Avg || f == function.Quantile || f.Is == function.Quantile) && plan.KindOf(x).Shown().IsTime()
+func takesInstant(f *aggregate.Func, x plan.Expr) bool {
+	return (f == aggregate.Avg || f == aggregate.Quantile || f.Is == aggregate.Quantile) && plan.KindOf(x).Shown().IsTime()
 }
 
 // aggregateInstants is addAggregate for the functions of takesInstant. Their result is a timestamp,
@@ -184,7 +185,7 @@ func (b *binder) aggregateInstants(g plan.Agg, tok int, sc *scope) (plan.Expr, e
 		return nil, err
 	}
 	call, result := &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: g.Func.Name}, "MAKE_TIMESTAMP(a::INT)"
-	if g.Func != function.Avg && b.zone.exists() { // infinities have a place, and prevail over a neighbour
+	if g.Func != aggregate.Avg && b.zone.exists() { // infinities have a place, and prevail over a neighbour
 		const placed = "IF(ISINF(a), IF(a = 'infinity', 1e300, -1e300), b)"
 		if micros, err = b.formula(placed, call, sc, g.Args[0], micros); err != nil {
 			return nil, err

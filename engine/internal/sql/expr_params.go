@@ -131,9 +131,9 @@ func (b *binder) argsOfCall(f *function.Func, args []plan.Expr) []plan.Expr {
 		return args
 	}
 	args = slices.Clone(args)
-	switch takesElement := f.Params == "lx" || f.Params == "xl"; {
+	switch takesElement := f.List.Params == "lx" || f.List.Params == "xl"; {
 	case takesElement && len(args) == 2:
-		list := strings.IndexByte(f.Params, 'l')
+		list := strings.IndexByte(f.List.Params, 'l')
 		args[list], args[1-list] = b.argsOfList(args[list], args[1-list])
 	case f.Alike:
 		b.argsAlike(args[min(f.Conditions, len(args)):])

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -85,14 +86,14 @@ func (b *binder) sizedOperands(f *function.Func, args []plan.Expr) []plan.Expr {
 // withPrecision returns x, which is f of args. Rounding keeps the precision, and a product keeps
 // that of 64 bits.
 func (b *binder) withPrecision(x plan.Expr, f *function.Func, args []plan.Expr) plan.Expr {
-	aggregate := f.Aggregate
+	ofElements := f.List.Aggregate
 	if f.Name == "LIST_AGGREGATE" && !f.IsUser() && len(args) > 1 {
-		aggregate = strings.ToUpper(textOfConst(args[1]))
+		ofElements = strings.ToUpper(textOfConst(args[1]))
 	}
-	if b.Dialect.Rules().HugeSums && aggregate == function.Sum.Name && x.Type() == column.Int {
+	if b.Dialect.Rules().HugeSums && ofElements == aggregate.Sum.Name && x.Type() == column.Int {
 		return plan.WithKind(x, plan.HugeInt.Kind)
 	}
-	if aggregate == "MEDIAN" || aggregate == function.Mad.Name {
+	if ofElements == "MEDIAN" || ofElements == aggregate.Mad.Name {
 		return b.inScaleOf(plan.TypeOf(args[0]).Elem(), x)
 	}
 	if !b.Dialect.Rules().SizedDecimals || len(args) == 0 || !isDecimal(x) {

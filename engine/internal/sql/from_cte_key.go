@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
@@ -139,7 +140,7 @@ func keyedRound(state, made, read plan.Node) plan.Node {
 		types = append(types, f.Type)
 	}
 	rows := &plan.Union{Ins: []plan.Node{withRole(state, roleOld), withRole(coerce(made, types), roleNew)}}
-	count := &plan.Aggregate{Input: read, Aggs: []plan.Agg{{Func: function.Count, T: column.Int}}, Names: []string{"read"}}
+	count := &plan.Aggregate{Input: read, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: []string{"read"}}
 	j := &plan.Join{Left: rows, Right: count}
 	cols := plan.ColumnsOf(j)
 	role, goesOn := cols[len(types)], compareInt(cols[len(types)+1], ">", 0)

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -271,7 +271,7 @@ func (b *binder) missesLeft(err error) bool {
 func byPosition(left, right plan.Node) plan.Node {
 	numbered := func(n plan.Node) plan.Node {
 		w := &plan.Window{Input: n}
-		w.Add(plan.WindowCall{Agg: plan.Agg{Func: function.RowNumber, T: column.Int}, Frame: plan.DefaultFrame}, w.Result)
+		w.Add(plan.WindowCall{Agg: plan.Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: plan.DefaultFrame}, w.Result)
 		return w
 	}
 	j := &plan.Join{KeepLeft: true, KeepRight: true, Left: numbered(left), Right: numbered(right)}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -212,7 +212,7 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 	n, order := r.node, plan.OrderKeyOf(x)
 	if k.Query != nil { // the first row of each value
 		w := &plan.Window{Input: &plan.Filter{Input: n, Cond: &plan.IsNull{X: x, Negate: true}}}
-		number := w.Add(plan.WindowCall{Agg: plan.Agg{Func: function.RowNumber, T: column.Int}}, w.Result)
+		number := w.Add(plan.WindowCall{Agg: plan.Agg{Func: aggregate.RowNumber, T: column.Int}}, w.Result)
 		n = plan.FirstRows(w, 2, []plan.Expr{order})
 		if q.Order != nil || isSorted(r.node) {
 			order = number

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -36,7 +37,7 @@ func allFunctions() []builtIn {
 	for _, a := range function.Aggregates() {
 		all = append(all, builtIn{a.Name, "aggregate", a.Usage, a.Doc, a.Aliases, binding{aggregate: a}})
 	}
-	for _, w := range function.Windows {
+	for _, w := range aggregate.Windows {
 		all = append(all, builtIn{w.Name, "window", w.Usage, w.Doc, w.Aliases, binding{window: w}})
 	}
 	d := definer{all: all}

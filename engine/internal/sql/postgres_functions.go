@@ -188,7 +188,7 @@ func (b *binder) arrayInText(x plan.Expr, t sqltype.Type) (plan.Expr, error) {
 	_, parameter := b.fromArgs[c]
 	b.varies = b.varies || parameter
 	if t.Elem().IsNested() && !t.Elem().IsUnknown() {
-		return nil, &pgtype.Error{Code: "0A000", Message: "an array of nested values is written ARRAY[a, b]"}
+		return nil, sqlstate.New(sqlstate.FeatureNotSupported, "an array of nested values is written ARRAY[a, b]")
 	}
 	oid, _ := pgtype.Of(t)
 	var losses loss.Tally

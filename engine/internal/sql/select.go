@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -251,7 +251,7 @@ func (s *selectBinder) having() error {
 		return err
 	}
 	if !s.aggs.grouped && len(s.aggs.list) == 0 && s.Dialect.Rules().HavingGroups {
-		if _, err := s.addAggregate(plan.Agg{Func: function.Count}, start(e), sc); err != nil {
+		if _, err := s.addAggregate(plan.Agg{Func: aggregate.Count}, start(e), sc); err != nil {
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -12,13 +13,13 @@ import (
 )
 
 // twoArgHints says what to write for an aggregate that other databases call with two arguments.
-var twoArgHints = map[*function.Aggregate]string{
-	function.Max: "LARGEST(x, k) returns the k largest values, and GREATEST(a, b) the larger one",
-	function.Min: "SMALLEST(x, k) returns the k smallest values, and LEAST(a, b) the smaller one",
+var twoArgHints = map[*aggregate.Func]string{
+	aggregate.Max: "LARGEST(x, k) returns the k largest values, and GREATEST(a, b) the larger one",
+	aggregate.Min: "SMALLEST(x, k) returns the k smallest values, and LEAST(a, b) the smaller one",
 }
 
 // aggregate binds a call of an aggregate function.
-func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+func (b *binder) aggregate(f *aggregate.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
 	tok := e.Lo
 	inner, err := b.aggScope(sc, f.Name, tok)
 	if err != nil {
@@ -26,7 +27,7 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	}
 	sc = sc.ofPresentRows(e)
 	g := plan.Agg{Func: f, Distinct: e.Distinct && !f.Idempotent}
-	if f == function.Count && !e.Distinct && (len(e.Args) == 0 || isStar(e.Args[0]) && len(e.Args) == 1) {
+	if f == aggregate.Count && !e.Distinct && (len(e.Args) == 0 || isStar(e.Args[0]) && len(e.Args) == 1) {
 		for _, x := range e.Args {
 			if star := x.(*ast.Star); star.Changes != nil {
 				b.warn("COUNT(*) counts rows, so " + star.Changes[0].Op + " has no effect on it")
@@ -41,20 +42,20 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 		return nil, err
 	}
 	n := f.Args
-	if f.Param != function.NoParam {
+	if f.Param != aggregate.NoParam {
 		n++
 	}
 	switch {
-	case f == function.Count && len(written) > 1 && !e.Distinct:
+	case f == aggregate.Count && len(written) > 1 && !e.Distinct:
 		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, tok, "COUNT(DISTINCT a, b) counts distinct pairs",
 			"COUNT does not take %s: %s", syntax.Count(len(written), "argument"), f.Usage)
-	case len(written) != n && n != function.Several, len(written) == 0:
+	case len(written) != n && n != aggregate.Several, len(written) == 0:
 		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, tok, twoArgHints[f], "%s does not take %s: %s", f.Name,
 			syntax.Count(len(written), "argument"), f.Usage)
 	case g.Distinct && f.Args > 1:
 		return nil, b.Errorf(tok, "", "%s does not take DISTINCT", f.Name)
 	}
-	if f.Param != function.NoParam {
+	if f.Param != aggregate.NoParam {
 		n--
 		if err := b.aggParam(&g, written[n], inner); err != nil {
 			return nil, err
@@ -67,7 +68,7 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	if x, err := b.statistic(g, tok, sc); x != nil || err != nil {
 		return x, err
 	}
-	if f == function.Count && !g.Distinct {
+	if f == aggregate.Count && !g.Distinct {
 		if k, ok := g.Args[0].(*plan.Const); ok && k.Value.Valid {
 			g.Args = nil
 		}
@@ -78,10 +79,10 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	if len(g.Args) == 1 && takesInstant(f, g.Args[0]) {
 		return b.aggregateInstants(g, tok, sc)
 	}
-	if f == function.CountIf && b.Dialect.Rules().CountIfIsSum && g.Args[0].Type() == column.Bool {
-		g.Func, g.Args[0] = function.Sum, plan.Convert(g.Args[0], column.Int)
-	} else if f == function.CountIf {
-		g.Func, g.Args[0] = function.Count, onlyIf(g.Args[0], g.Args[0])
+	if f == aggregate.CountIf && b.Dialect.Rules().CountIfIsSum && g.Args[0].Type() == column.Bool {
+		g.Func, g.Args[0] = aggregate.Sum, plan.Convert(g.Args[0], column.Int)
+	} else if f == aggregate.CountIf {
+		g.Func, g.Args[0] = aggregate.Count, onlyIf(g.Args[0], g.Args[0])
 	}
 	return b.addAggregate(g, tok, sc)
 }
@@ -150,9 +151,9 @@ func (b *binder) addTo(sc *scope, g plan.Agg, tok int) (plan.Expr, error) {
 	if err != nil {
 		return nil, b.Wrap(tok, "", err)
 	}
-	if g.Func.Param == function.RowLimit {
+	if g.Func.Param == aggregate.RowLimit {
 		for _, old := range sc.aggs.list {
-			if old.Func.Param == function.RowLimit && !plan.EqualAgg(old, g) {
+			if old.Func.Param == aggregate.RowLimit && !plan.EqualAgg(old, g) {
 				return nil, b.Errorf(tok, "write a query for each, and combine them with UNION ALL", "a SELECT can have only one LARGEST or SMALLEST, because they return several rows for each group")
 			}
 		}
@@ -178,13 +179,13 @@ func onlyOuter(es []plan.Expr) bool {
 }
 
 // aggArgs binds the arguments of f, and checks their types.
-func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) ([]plan.Expr, error) {
+func (b *binder) aggArgs(f *aggregate.Func, written []ast.Expr, sc *scope) ([]plan.Expr, error) {
 	args, err := b.exprs(written, sc)
 	if err != nil {
 		return nil, err
 	}
 	for i, x := range args {
-		if function.WideBitwise[f.Name] != nil {
+		if aggregate.WideBitwise[f.Name] != nil {
 			x = plan.ExactArgument(f, inOwnForm(x))
 			args[i] = x
 		}
@@ -222,9 +223,9 @@ func (b *binder) aggParam(g *plan.Agg, e ast.Expr, sc *scope) error {
 	if err != nil {
 		return err
 	}
-	if g.Func.Param == function.RowLimit {
-		if !v.Valid || v.Type != column.Int || v.Int < 1 || v.Int > function.MaxRows {
-			return b.Errorf(start(e), "", "the k of %s must be a whole number from 1 to %d", g.Func.Usage, function.MaxRows)
+	if g.Func.Param == aggregate.RowLimit {
+		if !v.Valid || v.Type != column.Int || v.Int < 1 || v.Int > aggregate.MaxRows {
+			return b.Errorf(start(e), "", "the k of %s must be a whole number from 1 to %d", g.Func.Usage, aggregate.MaxRows)
 		}
 		g.K = int(v.Int)
 		return nil

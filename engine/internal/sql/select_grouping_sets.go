@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -166,7 +166,7 @@ func (s *selectBinder) cube(es []ast.Expr, tok int, sc *scope) ([][]int, error) 
 }
 
 // grouping is GROUPING(a, b). Its value is the same for all groups of a set.
-var grouping = &function.Aggregate{Name: "GROUPING"}
+var grouping = &aggregate.Func{Name: "GROUPING"}
 
 // groupingForm binds GROUPING(a, b), a number with a bit for each argument. The last argument has
 // the lowest bit. A bit is 1 if the argument is not in the set of the group, and so NULL.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -46,7 +46,7 @@ func (a *aggregates) twoPhase() (parts, again *aggregates, results []plan.Expr) 
 	for i, k := range a.keys {
 		again.keys = append(again.keys, plan.ColumnFor(k, i, a.names[i]))
 	}
-	add := func(g plan.Agg, merge *function.Aggregate) plan.Expr {
+	add := func(g plan.Agg, merge *aggregate.Func) plan.Expr {
 		x := plan.ColumnFor(&aggRef{agg: g}, len(a.keys)+len(parts.list), g.String())
 		parts.list, again.list = append(parts.list, g), append(again.list, plan.Agg{Func: merge, Args: []plan.Expr{x}, T: g.T})
 		return x

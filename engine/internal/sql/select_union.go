@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -181,11 +181,11 @@ func compareRows(left, right plan.Node, o ast.SetOperand) (plan.Node, error) {
 	u := &plan.Union{Ins: []plan.Node{side(left, false), side(right, true)}}
 	cols, names := plan.ColumnsOf(u), plan.NamesOf(u)
 	width := len(cols) - 1
-	fromRight, err := plan.NewAgg(plan.Agg{Func: function.Sum, Args: cols[width:]})
+	fromRight, err := plan.NewAgg(plan.Agg{Func: aggregate.Sum, Args: cols[width:]})
 	if err != nil {
 		return nil, err
 	}
-	all, err := plan.NewAgg(plan.Agg{Func: function.Count})
+	all, err := plan.NewAgg(plan.Agg{Func: aggregate.Count})
 	if err != nil {
 		return nil, err
 	}
@@ -221,7 +221,7 @@ func coerce(n plan.Node, types []column.Type) plan.Node {
 	for i, t := range types {
 		if cols[i].Type() != t {
 			same = false
-			sum := &plan.Agg{Func: function.Sum, Args: []plan.Expr{cols[i]}, T: column.Float}
+			sum := &plan.Agg{Func: aggregate.Sum, Args: []plan.Expr{cols[i]}, T: column.Float}
 			if cols[i].Type() == column.Int && plan.SummandsOf(n, sum).Largest < 1<<53 { // filters can still be pushed down
 				cols[i] = plan.Convert(cols[i], t)
 			} else {

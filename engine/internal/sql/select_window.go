@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -42,13 +42,13 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, b.noWindow(e.Lo, e.Name, sc)
 	}
 	entry := b.lookup(e)
-	f, aggregate := entry.aggregate, entry.aggregate != nil
-	switch f = cmp.Or(function.LookupWindow(e.Name), f); {
+	f, isAggregate := entry.aggregate, entry.aggregate != nil
+	switch f = cmp.Or(aggregate.LookupWindow(e.Name), f); {
 	case f == nil && !entry.exists():
 		return nil, b.unknownFunction(e.Name, e.Lo)
 	case f == nil:
 		return nil, b.CodedErrorf(sqlstate.WrongObjectType, e.Lo, "OVER follows the call of the aggregate itself", "%s is no aggregate or window function", e.Name)
-	case !aggregate && (e.Distinct || e.Filter != nil):
+	case !isAggregate && (e.Distinct || e.Filter != nil):
 		return nil, b.Errorf(e.Lo, "", "DISTINCT and FILTER work only with aggregates, and %s is not one", e.Name)
 	case e.Order != nil && f.WindowOnly() && !f.Picks():
 		return nil, b.Errorf(start(e.Order[0].X), "the order belongs after OVER", "%s does not take ORDER BY", e.Name)
@@ -138,8 +138,8 @@ func (b *binder) window(w *ast.Window, sc *scope) (*over, error) {
 	return o, err
 }
 
-// windowFunction binds a call of one of function.Windows.
-func (b *binder) windowFunction(f *function.Aggregate, e *ast.Call, o *over, sc *scope) (plan.Expr, error) {
+// windowFunction binds a call of one of aggregate.Windows.
+func (b *binder) windowFunction(f *aggregate.Func, e *ast.Call, o *over, sc *scope) (plan.Expr, error) {
 	least, most := f.Args, f.Args
 	if f.Offset {
 		least, most = 1, 3

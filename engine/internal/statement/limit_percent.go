@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -28,7 +28,7 @@ func (pl *planner) countPercent(ctx context.Context, n plan.Node) (plan.Node, er
 	if !ok || l.Percent == 0 {
 		return n, nil
 	}
-	count := &plan.Aggregate{Input: l.Input, Aggs: []plan.Agg{{Func: function.Count, T: column.Int}}, Names: []string{"rows"}}
+	count := &plan.Aggregate{Input: l.Input, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: []string{"rows"}}
 	s, err := pl.newStep(ctx, count)
 	if err != nil {
 		return nil, err

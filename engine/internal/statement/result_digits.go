@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -127,7 +127,7 @@ func (w *wideBatches) column(b *vector.Batch, col int) (v *vector.Vec, _ error) 
 	case hasWords:
 		var fits bool
 		if v, fits = vector.OfWords(b.Col(col), b.Col(high)); !fits {
-			return nil, function.RangeError(column.Int)
+			return nil, aggregate.RangeError(column.Int)
 		}
 	case w.wide != nil && w.wide[col] && !w.staysWide[col]:
 		v = vector.OfKeys(b.Col(col), w.schema.Columns[col].Type)

@@ -177,7 +177,7 @@ func (s *Session) Login(params map[string]string) (warnings []string, err error)
 			return nil, err
 		}
 		if setting.Name == syntax.SessionAuthorization {
-			return nil, syntax.SettingError("55P02", "%s cannot be set at the login", setting.Name)
+			return nil, syntax.SettingError(sqlstate.CannotChangeRuntimeParameter, "%s cannot be set at the login", setting.Name)
 		}
 		a, err := setting.Assign(all[name])
 		if err = cmp.Or(err, s.checkAssignments(context.Background(), a)); err != nil {
@@ -352,7 +352,7 @@ func (s *Session) show(name string) (*Result, error) {
 	if value, ok := s.Setting(name); ok {
 		return table([]column.Field{text(name)}, []any{value}), nil
 	} else if name != "" {
-		return nil, &syntax.Error{Pos: -1, Code: "42704", Msg: "there is no setting " + name}
+		return nil, &syntax.Error{Pos: -1, Code: sqlstate.UndefinedObject, Msg: "there is no setting " + name}
 	}
 	var rows [][]any
 	for _, setting := range syntax.Settings {

@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -146,7 +146,7 @@ func (s *statement) minMax(n plan.Node, col int, k sqltype.Kind) (lo, hi column.
 	x := plan.ColumnsOf(n)[col : col+1]
 	ctx := loss.With(s.ctx, nil) // the queries are not the user's, and give no warnings
 	both := plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
-		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
+		{Func: aggregate.Min, Args: x, T: x[0].Type()}, {Func: aggregate.Max, Args: x, T: x[0].Type()},
 	}})
 	both, err = s.planner.optimize(ctx, lower.ForColumns(both, sqltype.Kinds{k, k}))
 	if err == nil {

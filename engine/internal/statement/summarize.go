@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -17,15 +17,15 @@ var summary = []struct {
 	numbers bool // NULL for columns of other types
 	t       column.Type
 }{
-	{"min", plan.Agg{Func: function.Min}, false, column.String},
-	{"max", plan.Agg{Func: function.Max}, false, column.String},
-	{"approx_unique", plan.Agg{Func: function.ApproxCountDistinct}, false, column.Int},
-	{"avg", plan.Agg{Func: function.Avg}, true, column.Float},
-	{"std", plan.Agg{Func: function.StddevSamp}, true, column.Float},
-	{"q25", plan.Agg{Func: function.Quantile, Param: 0.25}, true, column.Float},
-	{"q50", plan.Agg{Func: function.Quantile, Param: 0.5}, true, column.Float},
-	{"q75", plan.Agg{Func: function.Quantile, Param: 0.75}, true, column.Float},
-	{"count", plan.Agg{Func: function.Count}, false, column.Int},
+	{"min", plan.Agg{Func: aggregate.Min}, false, column.String},
+	{"max", plan.Agg{Func: aggregate.Max}, false, column.String},
+	{"approx_unique", plan.Agg{Func: aggregate.ApproxCountDistinct}, false, column.Int},
+	{"avg", plan.Agg{Func: aggregate.Avg}, true, column.Float},
+	{"std", plan.Agg{Func: aggregate.StddevSamp}, true, column.Float},
+	{"q25", plan.Agg{Func: aggregate.Quantile, Param: 0.25}, true, column.Float},
+	{"q50", plan.Agg{Func: aggregate.Quantile, Param: 0.5}, true, column.Float},
+	{"q75", plan.Agg{Func: aggregate.Quantile, Param: 0.75}, true, column.Float},
+	{"count", plan.Agg{Func: aggregate.Count}, false, column.Int},
 }
 
 // summarize returns a row of statistics for each column of a table or query. It reads all rows
@@ -41,7 +41,7 @@ func (s *statement) summarize(st *syntax.Summarize) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := &plan.Aggregate{Input: in, Aggs: []plan.Agg{{Func: function.Count, T: column.Int}}, Names: []string{"rows"}}
+	all := &plan.Aggregate{Input: in, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: []string{"rows"}}
 	for _, c := range plan.ColumnsOf(in) {
 		for _, a := range summary {
 			x := c

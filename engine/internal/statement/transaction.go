@@ -185,7 +185,8 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 	err = t.do(s.ctx, p.Access == syntax.Writes, func(ctx context.Context) error {
 		tx := cluster.TxOf(ctx)
 		if p.Access == syntax.Writes && s.session.readsOnly() {
-			return &syntax.Error{Pos: -1, Code: "25006", Msg: p.Kind + " is not allowed in a READ ONLY transaction"}
+			return &syntax.Error{Pos: -1, Code: sqlstate.ReadOnlyTransaction,
+				Msg: p.Kind + " is not allowed in a READ ONLY transaction"}
 		} else if p.Access == syntax.Writes && tx != nil {
 			before := tx.Savepoint()
 			defer func() {

@@ -5,9 +5,10 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-var errAborted = &syntax.Error{Pos: -1, Code: "25P02",
+var errAborted = &syntax.Error{Pos: -1, Code: sqlstate.InFailedTransaction,
 	Msg:  "current transaction is aborted, because a statement in it has failed",
 	Hint: "run ROLLBACK, or ROLLBACK TO a savepoint"}
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/tools/testsize"
@@ -16,56 +16,56 @@ import (
 // everyAgg returns every aggregate of every column that it takes. No test value makes one overflow.
 func everyAgg(tab *fakeTable) []plan.Agg {
 	var aggs []plan.Agg
-	add := func(kind *function.Aggregate, t column.Type, args ...plan.Expr) *plan.Agg {
+	add := func(kind *aggregate.Func, t column.Type, args ...plan.Expr) *plan.Agg {
 		aggs = append(aggs, plan.Agg{Func: kind, Args: args, T: t})
 		return &aggs[len(aggs)-1]
 	}
-	add(function.Count, column.Int)
+	add(aggregate.Count, column.Int)
 	for _, f := range tab.fields {
 		c := tab.col(f.Name)
-		add(function.Count, column.Int, c)
-		add(function.Count, column.Int, c).Distinct = true
-		add(function.Min, f.Type, c)
-		add(function.Max, f.Type, c)
-		add(function.AnyValue, f.Type, c)
-		add(function.Last, f.Type, c)
-		add(function.ArgMax, f.Type, c, tab.col("tinynull"))
-		add(function.ArgMin, f.Type, c, tab.col("code"))
+		add(aggregate.Count, column.Int, c)
+		add(aggregate.Count, column.Int, c).Distinct = true
+		add(aggregate.Min, f.Type, c)
+		add(aggregate.Max, f.Type, c)
+		add(aggregate.AnyValue, f.Type, c)
+		add(aggregate.Last, f.Type, c)
+		add(aggregate.ArgMax, f.Type, c, tab.col("tinynull"))
+		add(aggregate.ArgMin, f.Type, c, tab.col("code"))
 		add(checksum, column.Int, c)
 		add(checksum, column.Int, c).Distinct = true
-		add(function.GroupConcat, column.String, c).Separator = ", "
-		a := add(function.GroupConcat, column.String, c)
+		add(aggregate.GroupConcat, column.String, c).Separator = ", "
+		a := add(aggregate.GroupConcat, column.String, c)
 		a.Distinct, a.OrderBy = true, []plan.SortKey{{Expr: tab.col("code"), Desc: true}, {Expr: tab.col("f")}}
 		if fewValues[f.Name] {
-			add(function.ApproxCountDistinct, column.Int, c)
+			add(aggregate.ApproxCountDistinct, column.Int, c)
 		}
 		if f.Type == column.Bool {
-			add(function.BoolAnd, f.Type, c)
-			add(function.BoolOr, f.Type, c)
-			add(function.Sum, column.Int, &plan.Cast{X: c, To: column.Int})
+			add(aggregate.BoolAnd, f.Type, c)
+			add(aggregate.BoolOr, f.Type, c)
+			add(aggregate.Sum, column.Int, &plan.Cast{X: c, To: column.Int})
 			continue
 		}
 		if f.Type == column.String || strings.HasPrefix(f.Name, "whole") {
 			continue
 		}
-		add(function.Sum, f.Type, c)
-		add(function.Sum, f.Type, c).Distinct = true
-		add(function.Avg, column.Float, c)
-		for _, k := range []*function.Aggregate{function.StddevPop, function.StddevSamp, function.VarPop, function.VarSamp} {
+		add(aggregate.Sum, f.Type, c)
+		add(aggregate.Sum, f.Type, c).Distinct = true
+		add(aggregate.Avg, column.Float, c)
+		for _, k := range []*aggregate.Func{aggregate.StddevPop, aggregate.StddevSamp, aggregate.VarPop, aggregate.VarSamp} {
 			add(k, column.Float, c)
 		}
-		add(function.Corr, column.Float, c, tab.col("tinynull"))
-		add(function.Corr, column.Float, tab.col("g"), c)
-		add(function.CovarPop, column.Float, c, tab.col("tinynull"))
-		add(function.CovarSamp, column.Float, tab.col("g"), c)
-		add(function.Corr, column.Float, tab.col("tiny"), c)
+		add(aggregate.Corr, column.Float, c, tab.col("tinynull"))
+		add(aggregate.Corr, column.Float, tab.col("g"), c)
+		add(aggregate.CovarPop, column.Float, c, tab.col("tinynull"))
+		add(aggregate.CovarSamp, column.Float, tab.col("g"), c)
+		add(aggregate.Corr, column.Float, tab.col("tiny"), c)
 		for _, q := range []float64{0, 0.25, 0.5, 1} {
-			add(function.Quantile, column.Float, c).Param = q
+			add(aggregate.Quantile, column.Float, c).Param = q
 		}
-		a = add(function.Quantile, column.Float, c)
+		a = add(aggregate.Quantile, column.Float, c)
 		a.Param, a.Distinct = 0.5, true
 	}
-	add(function.Count, column.Int, tab.col("tiny"), tab.col("code")).Distinct = true
+	add(aggregate.Count, column.Int, tab.col("tiny"), tab.col("code")).Distinct = true
 	return aggs
 }
 
@@ -80,11 +80,11 @@ func topAggs(tab *fakeTable) [][]plan.Agg {
 		for _, k := range []int{1, 2, 3, 20} {
 			c := tab.col(f.Name)
 			all = append(all, []plan.Agg{
-				{Func: function.Largest, K: k, T: f.Type, Args: []plan.Expr{c}},
-				{Func: function.Count, T: column.Int},
+				{Func: aggregate.Largest, K: k, T: f.Type, Args: []plan.Expr{c}},
+				{Func: aggregate.Count, T: column.Int},
 			}, []plan.Agg{
-				{Func: function.Smallest, K: k, T: f.Type, Args: []plan.Expr{c}},
-				{Func: function.Largest, K: 2, T: column.Int, Args: []plan.Expr{tab.col("tinynull")}, Distinct: true},
+				{Func: aggregate.Smallest, K: k, T: f.Type, Args: []plan.Expr{c}},
+				{Func: aggregate.Largest, K: 2, T: column.Int, Args: []plan.Expr{tab.col("tinynull")}, Distinct: true},
 			})
 		}
 	}
@@ -187,10 +187,10 @@ func TestResultsBesideLargestAreComputedOnce(t *testing.T) {
 	tab.chunks = append(tab.chunks, []*column.Array{column.FromFloats(values, nil)})
 	x := tab.col("f")
 	for _, a := range []plan.Agg{
-		{Func: function.Quantile, Param: 0.5, T: column.Float, Args: []plan.Expr{x}},
-		{Func: function.GroupConcat, T: column.String, Args: []plan.Expr{x}},
+		{Func: aggregate.Quantile, Param: 0.5, T: column.Float, Args: []plan.Expr{x}},
+		{Func: aggregate.GroupConcat, T: column.String, Args: []plan.Expr{x}},
 	} {
-		n := aggregateOf(tab, nil, []plan.Agg{{Func: function.Largest, K: rows, T: column.Float, Args: []plan.Expr{x}}, a})
+		n := aggregateOf(tab, nil, []plan.Agg{{Func: aggregate.Largest, K: rows, T: column.Float, Args: []plan.Expr{x}}, a})
 		g, err := New(n, 1, nil)
 		if err != nil {
 			t.Fatal(err)

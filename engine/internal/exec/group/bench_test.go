@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -97,9 +97,9 @@ func aggs(of ...plan.Agg) func(*fakeTable) []plan.Agg {
 				out[i].Args = append(out[i].Args, t.col(e.(*plan.Column).Name))
 			}
 			switch a.Func {
-			case function.Count:
+			case aggregate.Count:
 				out[i].T = column.Int
-			case function.Sum, function.Min, function.Max, function.Largest:
+			case aggregate.Sum, aggregate.Min, aggregate.Max, aggregate.Largest:
 				out[i].T = out[i].Args[0].Type()
 			default:
 				out[i].T = column.Float
@@ -109,7 +109,7 @@ func aggs(of ...plan.Agg) func(*fakeTable) []plan.Agg {
 	}
 }
 
-func agg(kind *function.Aggregate, cols ...string) plan.Agg {
+func agg(kind *aggregate.Func, cols ...string) plan.Agg {
 	a := plan.Agg{Func: kind, Param: 0.5, K: 2}
 	for _, c := range cols {
 		a.Args = append(a.Args, &plan.Column{Name: c})
@@ -118,22 +118,22 @@ func agg(kind *function.Aggregate, cols ...string) plan.Agg {
 }
 
 var h2oQueries = []h2oQuery{
-	{"q1", []string{"id1"}, aggs(agg(function.Sum, "v1"))},
-	{"q2", []string{"id1", "id2"}, aggs(agg(function.Sum, "v1"))},
-	{"q3", []string{"id3"}, aggs(agg(function.Sum, "v1"), agg(function.Avg, "v3"))},
-	{"q4", []string{"id4"}, aggs(agg(function.Avg, "v1"), agg(function.Avg, "v2"), agg(function.Avg, "v3"))},
-	{"q5", []string{"id6"}, aggs(agg(function.Sum, "v1"), agg(function.Sum, "v2"), agg(function.Sum, "v3"))},
-	{"q6", []string{"id4", "id5"}, aggs(agg(function.Quantile, "v3"), agg(function.StddevSamp, "v3"))},
-	{"q7", []string{"id3"}, aggs(agg(function.Max, "v1"), agg(function.Min, "v2"))},
-	{"q8", []string{"id6"}, aggs(agg(function.Largest, "v3"))},
-	{"q9", []string{"id2", "id4"}, aggs(agg(function.Corr, "v1", "v2"))},
-	{"q10", []string{"id1", "id2", "id3", "id4", "id5", "id6"}, aggs(agg(function.Sum, "v3"), agg(function.Count))},
-	{"sum_float", nil, aggs(agg(function.Sum, "v3"))},
-	{"sum_int", nil, aggs(agg(function.Sum, "v1"))},
-	{"minmax_float", nil, aggs(agg(function.Min, "v3"), agg(function.Max, "v3"))},
-	{"distinct_int", nil, aggs(distinct(agg(function.Count, "id6")))},
-	{"distinct_str", nil, aggs(distinct(agg(function.Count, "id3")))},
-	{"group_str_high", []string{"id3"}, aggs(agg(function.Count))},
+	{"q1", []string{"id1"}, aggs(agg(aggregate.Sum, "v1"))},
+	{"q2", []string{"id1", "id2"}, aggs(agg(aggregate.Sum, "v1"))},
+	{"q3", []string{"id3"}, aggs(agg(aggregate.Sum, "v1"), agg(aggregate.Avg, "v3"))},
+	{"q4", []string{"id4"}, aggs(agg(aggregate.Avg, "v1"), agg(aggregate.Avg, "v2"), agg(aggregate.Avg, "v3"))},
+	{"q5", []string{"id6"}, aggs(agg(aggregate.Sum, "v1"), agg(aggregate.Sum, "v2"), agg(aggregate.Sum, "v3"))},
+	{"q6", []string{"id4", "id5"}, aggs(agg(aggregate.Quantile, "v3"), agg(aggregate.StddevSamp, "v3"))},
+	{"q7", []string{"id3"}, aggs(agg(aggregate.Max, "v1"), agg(aggregate.Min, "v2"))},
+	{"q8", []string{"id6"}, aggs(agg(aggregate.Largest, "v3"))},
+	{"q9", []string{"id2", "id4"}, aggs(agg(aggregate.Corr, "v1", "v2"))},
+	{"q10", []string{"id1", "id2", "id3", "id4", "id5", "id6"}, aggs(agg(aggregate.Sum, "v3"), agg(aggregate.Count))},
+	{"sum_float", nil, aggs(agg(aggregate.Sum, "v3"))},
+	{"sum_int", nil, aggs(agg(aggregate.Sum, "v1"))},
+	{"minmax_float", nil, aggs(agg(aggregate.Min, "v3"), agg(aggregate.Max, "v3"))},
+	{"distinct_int", nil, aggs(distinct(agg(aggregate.Count, "id6")))},
+	{"distinct_str", nil, aggs(distinct(agg(aggregate.Count, "id3")))},
+	{"group_str_high", []string{"id3"}, aggs(agg(aggregate.Count))},
 }
 
 func distinct(a plan.Agg) plan.Agg {

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/exec/radix"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -20,7 +20,7 @@ import (
 type best struct {
 	slot
 	n         int // 1 unless the aggregation is local
-	agg       *function.Aggregate
+	agg       *aggregate.Func
 	args      []int // rows in which one of these operands is NULL are left out; the first is the value
 	keys      []bestKey
 	composite bool        // the plan has the keys as one string, made by function.AppendSortKey
@@ -51,8 +51,8 @@ const (
 func (p *program) best(ph int, a *plan.Agg, n int) *best {
 	f := &best{n: n, agg: a.Func, args: p.carry(ph, p.operand(a.Args[0]))}
 	switch a.Func {
-	case function.Last:
-	case function.Mode:
+	case aggregate.Last:
+	case aggregate.Mode:
 		f.keys = []bestKey{{p.tupleCount(), false}, {f.args[0], true}}
 	default:
 		for _, k := range plan.SortKeysOf(a.Args[1]) {
@@ -63,7 +63,7 @@ func (p *program) best(ph int, a *plan.Agg, n int) *best {
 			f.keys = []bestKey{{operand: f.args[1]}}
 		}
 	}
-	least := a.Func == function.ArgMin || a.Func == function.MinN
+	least := a.Func == aggregate.ArgMin || a.Func == aggregate.MinN
 	for i, k := range f.keys {
 		o, flip := p.need(ph, k.operand)[0], allBitsIf(k.desc != least)
 		if f.composite && !p.bounds[o].NonNull {
@@ -74,7 +74,7 @@ func (p *program) best(ph int, a *plan.Agg, n int) *best {
 			f.criteria = append(f.criteria, criterion{byText, i, flip})
 		}
 	}
-	f.criteria = append(f.criteria, criterion{kind: byPosition, flip: allBitsIf(a.Func != function.Last)})
+	f.criteria = append(f.criteria, criterion{kind: byPosition, flip: allBitsIf(a.Func != aggregate.Last)})
 	return share(p, ph, f)
 }
 

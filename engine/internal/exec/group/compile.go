@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -103,7 +103,7 @@ func compile(n *plan.Aggregate, threads int, budget column.Budget, local bool) (
 // the end from the same lists.
 func (p *program) keepLists(n *plan.Aggregate) {
 	for i := range n.Aggs {
-		if a := &n.Aggs[i]; a.Func == function.Quantile && !a.Distinct {
+		if a := &n.Aggs[i]; a.Func == aggregate.Quantile && !a.Distinct {
 			p.list(0, p.number(a.Args[0]))
 		}
 	}
@@ -155,7 +155,7 @@ func (p *program) phaseOf(n *plan.Aggregate, a *plan.Agg, threads int, budget co
 	}
 	if p.countsTuples(a) {
 		ph.column[p.tupleCount()] = len(child.Keys)
-		child.Aggs = append(child.Aggs, plan.Agg{Func: function.Count, T: column.Int})
+		child.Aggs = append(child.Aggs, plan.Agg{Func: aggregate.Count, T: column.Int})
 	}
 	if a.Func.Ordered {
 		ph.position = len(child.Keys)
@@ -180,7 +180,7 @@ func (p *program) phaseOf(n *plan.Aggregate, a *plan.Agg, threads int, budget co
 
 // countsTuples reports whether a is computed from its distinct values and their counts.
 func (p *program) countsTuples(a *plan.Agg) bool {
-	return p.local && !a.Distinct && (a.Func == function.Mode || a.Func == function.Histogram)
+	return p.local && !a.Distinct && (a.Func == aggregate.Mode || a.Func == aggregate.Histogram)
 }
 
 // tupleCount returns the operand with these counts, which only the phases of children can load.
@@ -360,29 +360,29 @@ func (p *program) product(ph int, x, y int, args ...int) sum {
 // aggregate adds the accumulators of a, and returns how the result is computed from them.
 func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 	switch a.Func {
-	case function.WideSum:
+	case aggregate.WideSum:
 		return p.decimalSum(ph, a), nil
-	case function.SumLow, function.SumHigh, function.SumClamped:
+	case aggregate.SumLow, aggregate.SumHigh, aggregate.SumClamped:
 		return p.sumWord(ph, a), nil
-	case function.MinLow, function.MaxLow:
+	case aggregate.MinLow, aggregate.MaxLow:
 		return p.extremeLow(ph, a), nil
-	case function.ArgMin, function.ArgMax, function.Last:
+	case aggregate.ArgMin, aggregate.ArgMax, aggregate.Last:
 		return p.best(ph, a, 1).result(), nil
-	case function.Mode:
+	case aggregate.Mode:
 		if p.countsTuples(a) {
 			return p.best(ph, a, 1).result(), nil
 		}
-	case function.QuantileDisc:
+	case aggregate.QuantileDisc:
 		if o := p.operand(a.Args[0]); p.local && (p.isFloat(o) || a.T == column.Int && p.magnitude(o) < 1<<53) {
 			return p.fromList(p.list(ph, o), a), nil
 		}
-	case function.MinN, function.MaxN:
+	case aggregate.MinN, aggregate.MaxN:
 		if r := p.bestList(ph, a); r != nil {
 			return r, nil
 		}
-	case function.Product:
+	case aggregate.Product:
 		return share(p, ph, &product{args: p.need(ph, p.operand(a.Args[0]))}), nil
-	case function.Count:
+	case aggregate.Count:
 		args := make([]int, len(a.Args))
 		for i, e := range a.Args {
 			if x, unit := plan.SmallUnits(p.input, e); unit > 0 && !a.Distinct {
@@ -391,7 +391,7 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 			args[i] = p.operand(e)
 		}
 		return &countResult{p.count(ph, args...)}, nil
-	case function.Sum:
+	case aggregate.Sum:
 		if x, unit := plan.SmallUnits(p.input, a.Args[0]); unit > 0 && !a.Distinct {
 			o := p.operand(x)
 			f := share(p, ph, &sumFloat{args: p.need(ph, o), unit: unit})
@@ -404,42 +404,42 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 		s, b := p.sum(ph, false, o), p.bounds[o]
 		nonZero := s.kind == intSum && b.Min.Valid && (b.Min.Int > 0 || b.Max.Int < 0)
 		return &sumResult{agg: a, sum: s, n: p.hasValues(ph, o, s.slot, nonZero), of: plan.SummandsOf(p.input, a)}, nil
-	case function.Avg:
+	case aggregate.Avg:
 		o := p.number(a.Args[0])
 		if l, ok := p.listOf(ph, o); ok {
 			return p.fromList(l, a), nil
 		}
 		return &avgResult{agg: a, sum: p.sum(ph, false, o), n: p.count(ph, o)}, nil
-	case function.StddevPop, function.StddevSamp, function.VarPop, function.VarSamp:
+	case aggregate.StddevPop, aggregate.StddevSamp, aggregate.VarPop, aggregate.VarSamp:
 		o := p.number(a.Args[0])
 		if l, ok := p.listOf(ph, o); ok {
 			return p.fromList(l, a), nil
 		}
 		return &varResult{agg: a, sum: p.sum(ph, true, o), squares: p.product(ph, 0, 0, o), n: p.count(ph, o)}, nil
-	case function.Corr, function.CovarPop, function.CovarSamp:
+	case aggregate.Corr, aggregate.CovarPop, aggregate.CovarSamp:
 		return p.corr(ph, a), nil
-	case function.Min, function.Max, function.BoolAnd, function.BoolOr:
+	case aggregate.Min, aggregate.Max, aggregate.BoolAnd, aggregate.BoolOr:
 		if f := p.extremeNested(ph, a); f != nil {
 			return &stringResult{&f.extremeString}, nil
 		}
 		return p.extreme(ph, a), nil
-	case function.AnyValue:
+	case aggregate.AnyValue:
 		f := share(p, ph, &anyValue{args: p.carry(ph, p.filteredColumn(ph, a.Args[0])...)})
 		return &anyResult{of: &f.slot, operand: f.args[0]}, nil
-	case function.Quantile:
+	case aggregate.Quantile:
 		if !(a.Param >= 0 && a.Param <= 1) {
 			return nil, fmt.Errorf("%s: the quantile must be from 0 to 1", a)
 		}
 		return p.fromList(p.list(ph, p.number(a.Args[0])), a), nil
-	case function.ApproxCountDistinct:
+	case aggregate.ApproxCountDistinct:
 		o := p.operand(a.Args[0])
 		return &sketchResult{sketch: share(p, ph, &sketch{args: p.need(ph, o)})}, nil
-	case function.GroupConcat, function.Collect, function.CollectJSON:
+	case aggregate.GroupConcat, aggregate.Collect, aggregate.CollectJSON:
 		if len(a.OrderBy) > maxConcatKeys {
 			return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "%s: more than %d keys in ORDER BY", a.Func.Name, maxConcatKeys)
 		}
 		return p.concat(ph, a), nil
-	case function.Largest, function.Smallest:
+	case aggregate.Largest, aggregate.Smallest:
 		if a.K < 1 {
 			return nil, fmt.Errorf("%s: the number of values must be at least 1", a)
 		}
@@ -476,7 +476,7 @@ func (p *program) corr(ph int, a *plan.Agg) result {
 		r.x, r.y = p.sum(ph, true, x, y), p.sum(ph, true, y, x)
 	}
 	switch {
-	case a.Func != function.Corr: // a covariance needs no squares
+	case a.Func != aggregate.Corr: // a covariance needs no squares
 	case alone:
 		r.xx, r.yy = p.product(ph, 0, 0, x), p.product(ph, 0, 0, y)
 	default:
@@ -489,7 +489,7 @@ func (p *program) corr(ph int, a *plan.Agg) result {
 func (p *program) extreme(ph int, a *plan.Agg) result {
 	o := p.operand(a.Args[0])
 	args := p.need(ph, o)
-	reverse := a.Func == function.Min || a.Func == function.BoolAnd
+	reverse := a.Func == aggregate.Min || a.Func == aggregate.BoolAnd
 	if p.exprs[o].Type() == column.String {
 		return &stringResult{share(p, ph, &extremeString{args: args, reverse: reverse})}
 	}
@@ -505,14 +505,14 @@ func (p *program) concat(ph int, a *plan.Agg) result {
 		o = p.operand(a.Args[last])
 	}
 	f.value = p.carry(ph, o)[0]
-	if !p.local || a.Func != function.CollectJSON { // state has texts
+	if !p.local || a.Func != aggregate.CollectJSON { // state has texts
 		p.need(ph, f.value)
 	}
 	for _, k := range a.OrderBy {
 		f.order = append(f.order, p.need(ph, p.operand(k.Expr))...)
 	}
 	r := concatResult{agg: a, concat: share(p, ph, f), typ: p.exprs[f.value].Type()}
-	if a.Func == function.GroupConcat {
+	if a.Func == aggregate.GroupConcat {
 		return &r
 	}
 	return &collectResult{r}
@@ -522,7 +522,7 @@ func (p *program) top(ph int, a *plan.Agg) result {
 	p.unnest = true
 	o := p.operand(a.Args[0])
 	args := p.need(ph, o)
-	reverse := a.Func == function.Smallest
+	reverse := a.Func == aggregate.Smallest
 	if a.K <= maxTop && p.exprs[o].Type() != column.String {
 		return &topResult{of: share(p, ph, &top{args: args, k: a.K, reverse: reverse}), typ: a.T, n: p.count(ph, o)}
 	}

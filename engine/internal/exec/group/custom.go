@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -18,20 +19,20 @@ import (
 type custom struct {
 	slot
 	args  []int
-	agg   *function.Aggregate
+	agg   *aggregate.Func
 	param float64
-	size  int64               // bytes of one state
-	batch function.BatchState // may be nil
+	size  int64                // bytes of one state
+	batch aggregate.BatchState // may be nil
 }
 
-func (f *custom) newState() function.PortableState {
-	return f.agg.NewState(f.param, "").(function.PortableState)
+func (f *custom) newState() aggregate.PortableState {
+	return f.agg.NewState(f.param, "").(aggregate.PortableState)
 }
 
 func (p *program) custom(ph int, a *plan.Agg) result {
 	f := &custom{agg: a.Func, param: a.Param, size: 32 + int64(reflect.Indirect(reflect.ValueOf(a.Func.New())).Type().Size())}
 	if !a.Func.User {
-		f.batch, _ = f.newState().(function.BatchState)
+		f.batch, _ = f.newState().(aggregate.BatchState)
 	}
 	for _, e := range a.Args {
 		f.args = append(f.args, p.need(ph, p.operand(e))...)
@@ -82,7 +83,7 @@ func (f *custom) update(w *Worker, state []uint64, off []uint32) error {
 	return function.InBatches(len(off), w.batch.Stop, add)
 }
 
-// updateAll is update for a function.BatchState.
+// updateAll is update for a aggregate.BatchState.
 func (f *custom) updateAll(w *Worker, state []uint64, off []uint32, args []*vector.Vec) (err error) {
 	w.stateBuf = key.Resize(w.stateBuf, len(off))
 	for i, o := range off {
@@ -99,7 +100,7 @@ func (f *custom) updateAll(w *Worker, state []uint64, off []uint32, args []*vect
 }
 
 // state returns the state for a word. If the word is 0, this is a new state of the worker.
-func (f *custom) state(w *Worker, word *uint64) (function.PortableState, error) {
+func (f *custom) state(w *Worker, word *uint64) (aggregate.PortableState, error) {
 	if *word == 0 {
 		if err := w.memory.Use(f.size); err != nil {
 			return nil, err
@@ -111,8 +112,8 @@ func (f *custom) state(w *Worker, word *uint64) (function.PortableState, error) 
 }
 
 // charge reserves memory for the growth of the state s.
-func (f *custom) charge(w *Worker, s function.PortableState) error {
-	if s, ok := s.(function.GrowingState); ok {
+func (f *custom) charge(w *Worker, s aggregate.PortableState) error {
+	if s, ok := s.(aggregate.GrowingState); ok {
 		if n := s.Grown(); n > 0 {
 			return w.memory.Use(n)
 		}
@@ -121,7 +122,7 @@ func (f *custom) charge(w *Worker, s function.PortableState) error {
 }
 
 // customState returns the state for a word that is not 0.
-func (a *Aggregation) customState(word uint64) function.PortableState {
+func (a *Aggregation) customState(word uint64) aggregate.PortableState {
 	return a.stores[word>>storeShift].states[word&(1<<storeShift-1)-1]
 }
 
@@ -135,7 +136,7 @@ func (f *custom) merge(a *Aggregation, dst, src []uint64) {
 	}
 }
 
-// argBuffer is the memory for an argument of a function.State.
+// argBuffer is the memory for an argument of a aggregate.State.
 type argBuffer struct {
 	ints   []int64
 	floats []float64

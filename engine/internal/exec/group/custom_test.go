@@ -5,13 +5,13 @@ import (
 	"errors"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // checksum is an aggregate with its own state type. It returns the sum of a number for each value,
 // plus the number of values.
-var checksum = &function.Aggregate{Name: "CHECKSUM", Args: 1, New: func() function.PortableState { return new(checksumState) }}
+var checksum = &aggregate.Func{Name: "CHECKSUM", Args: 1, New: func() aggregate.PortableState { return new(checksumState) }}
 
 type checksumState int64
 
@@ -20,7 +20,7 @@ func (s *checksumState) Add(args []*vector.Vec, i int) error {
 	return nil
 }
 
-func (s *checksumState) Merge(other function.State) { *s += *other.(*checksumState) }
+func (s *checksumState) Merge(other aggregate.State) { *s += *other.(*checksumState) }
 
 func (s *checksumState) Result(out *vector.Vec, i int) error {
 	out.Int[i] = int64(*s)

@@ -36,7 +36,7 @@
 //
 // State that does not fit in a few words is in the store of its worker, as a list of blocks: the
 // values of a quantile, the strings of GROUP_CONCAT, sketches. The record has a handle of the list.
-// Merging two records links their lists. In the same way, a record refers to the [function.State]
+// Merging two records links their lists. In the same way, a record refers to the [aggregate.State]
 // of an aggregate that has its own state type.
 //
 // The best row of ARG_MAX or FIRST with ORDER BY is in the record (best.go). If no state comes from

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -23,7 +24,7 @@ type extremeNested struct {
 
 // extremeNested returns the accumulator of MIN or MAX, or nil if a is not of nested values.
 func (p *program) extremeNested(ph int, a *plan.Agg) *extremeNested {
-	f := &extremeNested{extremeString: extremeString{reverse: a.Func == function.Min}}
+	f := &extremeNested{extremeString: extremeString{reverse: a.Func == aggregate.Min}}
 	x, kind := plan.NestedIn(function.Sortable, a.Args[0])
 	if x == nil {
 		x, kind = plan.GroupedNested(p.keyExprs, a.Args[0])

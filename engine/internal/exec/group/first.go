@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -159,9 +159,9 @@ func (a *Aggregation) plainValue(operand int, t column.Type, w uint64) column.Va
 // Only child aggregations have these aggregates. GROUP_CONCAT(DISTINCT ...) orders by them.
 var (
 	// firstValue is the value in the first row of the group, even if it is NULL.
-	firstValue = &function.Aggregate{Name: "FIRST_VALUE"}
+	firstValue = &aggregate.Func{Name: "FIRST_VALUE"}
 	// firstPosition is the position of the first row of the group.
-	firstPosition = &function.Aggregate{Name: "FIRST_POSITION"}
+	firstPosition = &aggregate.Func{Name: "FIRST_POSITION"}
 )
 
 // first has the position of the first row plus 1. If there is an operand, it also has 1 and the

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -34,7 +34,7 @@ func model(t testing.TB, n *plan.Aggregate, rows [][]column.Value) [][]column.Va
 	for id, rows := range groups {
 		row, many, repeat := slices.Clone(keys[id]), map[int][]column.Value{}, 1
 		for i, a := range n.Aggs {
-			if a.Func == function.Largest || a.Func == function.Smallest {
+			if a.Func == aggregate.Largest || a.Func == aggregate.Smallest {
 				if len(many) == 0 {
 					repeat = 0
 				}
@@ -141,7 +141,7 @@ func modelTop(a *plan.Agg, rows [][]column.Value) []column.Value {
 		all = append(all, v[0])
 	}
 	slices.SortFunc(all, func(x, y column.Value) int {
-		if a.Func == function.Smallest {
+		if a.Func == aggregate.Smallest {
 			return x.Compare(y)
 		}
 		return y.Compare(x)
@@ -152,9 +152,9 @@ func modelTop(a *plan.Agg, rows [][]column.Value) []column.Value {
 func modelAgg(t testing.TB, a *plan.Agg, rows [][]column.Value) column.Value {
 	vals, from := tuples(a, rows)
 	switch {
-	case a.Func == function.Count:
+	case a.Func == aggregate.Count:
 		return column.IntValue(int64(len(vals)))
-	case a.Func == function.ApproxCountDistinct:
+	case a.Func == aggregate.ApproxCountDistinct:
 		d := *a
 		d.Distinct = true
 		vals, _ = tuples(&d, rows)
@@ -163,7 +163,7 @@ func modelAgg(t testing.TB, a *plan.Agg, rows [][]column.Value) column.Value {
 		return column.Null(a.T)
 	}
 	switch a.Func {
-	case function.Sum:
+	case aggregate.Sum:
 		if a.T == column.Int {
 			s := new(big.Int)
 			for _, v := range vals {
@@ -175,11 +175,11 @@ func modelAgg(t testing.TB, a *plan.Agg, rows [][]column.Value) column.Value {
 			return column.IntValue(s.Int64())
 		}
 		return column.FloatValue(total(vals, 0))
-	case function.Avg:
+	case aggregate.Avg:
 		return column.FloatValue(total(vals, 0) / float64(len(vals)))
-	case function.Min, function.BoolAnd:
+	case aggregate.Min, aggregate.BoolAnd:
 		return slices.MinFunc(vals, func(x, y []column.Value) int { return x[0].Compare(y[0]) })[0]
-	case function.Max, function.BoolOr:
+	case aggregate.Max, aggregate.BoolOr:
 		return slices.MaxFunc(vals, func(x, y []column.Value) int { return x[0].Compare(y[0]) })[0]
 	case checksum:
 		sum := int64(len(vals))
@@ -187,30 +187,30 @@ func modelAgg(t testing.TB, a *plan.Agg, rows [][]column.Value) column.Value {
 			sum += checksumOf(v[0])
 		}
 		return column.IntValue(sum)
-	case function.AnyValue:
+	case aggregate.AnyValue:
 		return vals[0][0]
-	case function.Last:
+	case aggregate.Last:
 		return vals[len(vals)-1][0]
-	case function.ArgMin:
+	case aggregate.ArgMin:
 		return slices.MinFunc(vals, func(x, y []column.Value) int { return x[1].Compare(y[1]) })[0]
-	case function.ArgMax:
+	case aggregate.ArgMax:
 		return slices.MaxFunc(vals, func(x, y []column.Value) int { return x[1].Compare(y[1]) })[0]
-	case function.CovarPop:
+	case aggregate.CovarPop:
 		return column.FloatValue(moment(vals, 0, 1) / float64(len(vals)))
-	case function.CovarSamp:
+	case aggregate.CovarSamp:
 		if len(vals) == 1 {
 			return column.Null(a.T)
 		}
 		return column.FloatValue(moment(vals, 0, 1) / float64(len(vals)-1))
-	case function.StddevPop, function.StddevSamp, function.VarPop, function.VarSamp:
+	case aggregate.StddevPop, aggregate.StddevSamp, aggregate.VarPop, aggregate.VarSamp:
 		return modelVar(a, vals)
-	case function.Corr:
+	case aggregate.Corr:
 		xx, yy := moment(vals, 0, 0), moment(vals, 1, 1)
 		if xx <= 0 || yy <= 0 {
 			return column.Null(a.T)
 		}
 		return column.FloatValue(moment(vals, 0, 1) / math.Sqrt(xx) / math.Sqrt(yy))
-	case function.Quantile:
+	case aggregate.Quantile:
 		var fs []float64
 		for _, v := range vals {
 			fs = append(fs, number(v[0]))
@@ -219,7 +219,7 @@ func modelAgg(t testing.TB, a *plan.Agg, rows [][]column.Value) column.Value {
 		at := a.Param * float64(len(fs)-1)
 		k := int(at)
 		return column.FloatValue(fs[k] + (fs[min(k+1, len(fs)-1)]-fs[k])*(at-float64(k)))
-	case function.GroupConcat:
+	case aggregate.GroupConcat:
 		return modelConcat(a, vals, from)
 	}
 	t.Fatalf("no model of %s", a)
@@ -274,7 +274,7 @@ func modelVar(a *plan.Agg, vals [][]column.Value) column.Value {
 	n := float64(len(vals))
 	v := moment(vals, 0, 0)
 	switch a.Func {
-	case function.VarPop, function.StddevPop:
+	case aggregate.VarPop, aggregate.StddevPop:
 		v /= n
 	default:
 		if n == 1 {
@@ -282,7 +282,7 @@ func modelVar(a *plan.Agg, vals [][]column.Value) column.Value {
 		}
 		v /= n - 1
 	}
-	if a.Func == function.StddevPop || a.Func == function.StddevSamp {
+	if a.Func == aggregate.StddevPop || a.Func == aggregate.StddevSamp {
 		v = math.Sqrt(v)
 	}
 	return column.FloatValue(v)

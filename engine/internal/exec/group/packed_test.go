@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -41,7 +41,7 @@ func TestTableIsLargeOnlyIfGroupsRecur(t *testing.T) {
 		}
 		a, err := New(&plan.Aggregate{
 			Input: tab.scan(), Keys: []plan.Expr{tab.col("a"), tab.col("b")},
-			Aggs: []plan.Agg{{Func: function.Sum, Args: []plan.Expr{tab.col("v")}, T: column.Int}},
+			Aggs: []plan.Agg{{Func: aggregate.Sum, Args: []plan.Expr{tab.col("v")}, T: column.Int}},
 		}, 1, nil)
 		if err != nil {
 			t.Fatal(err)
@@ -74,10 +74,10 @@ func TestFewRowsInManySlots(t *testing.T) {
 	scan := tab.scan()
 	scan.Filter = tab.col("flag")
 	n := &plan.Aggregate{Input: scan, Keys: []plan.Expr{tab.col("medium")}, Aggs: []plan.Agg{
-		{Func: function.Count, T: column.Int},
-		{Func: function.Sum, Args: []plan.Expr{tab.col("small")}, T: column.Int},
-		{Func: function.Min, Args: []plan.Expr{tab.col("overflow")}, T: column.String},
-		{Func: function.Count, Args: []plan.Expr{tab.col("tinynull")}, Distinct: true, T: column.Int},
+		{Func: aggregate.Count, T: column.Int},
+		{Func: aggregate.Sum, Args: []plan.Expr{tab.col("small")}, T: column.Int},
+		{Func: aggregate.Min, Args: []plan.Expr{tab.col("overflow")}, T: column.String},
+		{Func: aggregate.Count, Args: []plan.Expr{tab.col("tinynull")}, Distinct: true, T: column.Int},
 	}}
 	var want string
 	for _, fewRows := range []int{0, 250, len(data)} {
@@ -120,7 +120,7 @@ func TestSmallPartitionsShareBatches(t *testing.T) {
 	}
 	tab := &fakeTable{fields: []column.Field{{Name: "a", Type: column.Int}}, chunks: [][]*column.Array{{keys.Finish()}}}
 	batches := drivePartial(t, &plan.Aggregate{
-		Input: tab.scan(), Keys: []plan.Expr{tab.col("a")}, Aggs: []plan.Agg{{Func: function.Count, T: column.Int}},
+		Input: tab.scan(), Keys: []plan.Expr{tab.col("a")}, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}},
 	}, tab)
 	rows := 0
 	for _, b := range batches {

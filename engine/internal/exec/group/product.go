@@ -5,12 +5,12 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // product is the accumulator and the result of PRODUCT. Its first word is 1 if there was a row, and
-// the others are then a function.Factor.
+// the others are then a aggregate.Factor.
 type product struct {
 	slot
 	args []int
@@ -19,11 +19,11 @@ type product struct {
 func (*product) words() int { return 4 }
 
 // factor returns the factor in the state of a record, which is no longer empty afterwards.
-func (f *product) factor(state []uint64) *function.Factor {
+func (f *product) factor(state []uint64) *aggregate.Factor {
 	rec := (*[4]uint64)(state[f.at:])
-	s := (*function.Factor)(unsafe.Pointer(&rec[1]))
+	s := (*aggregate.Factor)(unsafe.Pointer(&rec[1]))
 	if rec[0] == 0 {
-		rec[0], *s = 1, function.One()
+		rec[0], *s = 1, aggregate.One()
 	}
 	return s
 }
@@ -56,7 +56,7 @@ func (f *product) emit(_ *reader, state []uint64, off []uint32, out *vector.Vec)
 		if f.isEmpty(state[o:]) {
 			setNull(out, i)
 		} else if err := f.factor(state[o:]).Result(out, i); err != nil {
-			return fmt.Errorf("%s: %w", function.Product.Name, err)
+			return fmt.Errorf("%s: %w", aggregate.Product.Name, err)
 		}
 	}
 	return nil
@@ -69,7 +69,7 @@ func (f *product) appendState(_ *Aggregation, b []byte, state []uint64) ([]byte,
 }
 
 func (f *product) mergeState(_ *Worker, b []byte, state []uint64) error {
-	var came function.Factor
+	var came aggregate.Factor
 	err := came.UnmarshalBinary(b)
 	f.factor(state).Merge(&came)
 	return err

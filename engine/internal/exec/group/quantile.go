@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -14,7 +14,7 @@ import (
 func (s *selector) quantile(v []float64, p float64) float64 {
 	k, f := rankOf(p, len(v))
 	lo, hi := s.pair(v, k)
-	return function.Interpolate(lo, hi, f)
+	return aggregate.Interpolate(lo, hi, f)
 }
 
 // rankOf returns where the p-quantile of n sorted values is: at k, and the fraction f of the way to
@@ -79,7 +79,7 @@ func (s *selector) quantileOfRuns(runs [][]float64, n int, p float64) (x float64
 		return 0, false
 	}
 	lo, hi := s.pair(near, k-below)
-	return function.Interpolate(lo, hi, f), true
+	return aggregate.Interpolate(lo, hi, f), true
 }
 
 // pair returns the values that would be at k and k+1 if v were sorted. If k is the last, it returns

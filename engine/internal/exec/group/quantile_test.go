@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 func TestSelectingAgreesWithSorting(t *testing.T) {
@@ -53,7 +53,7 @@ func TestQuantilesOfRunsAreThoseOfSortedValues(t *testing.T) {
 		var s selector
 		for _, p := range []float64{0, 1e-4, .25, .5, .99, 1} {
 			k, f := rankOf(p, len(v))
-			want := function.Interpolate(sorted[k], sorted[min(k+1, len(v)-1)], f)
+			want := aggregate.Interpolate(sorted[k], sorted[min(k+1, len(v)-1)], f)
 			if got, ok := s.quantileOfRuns(runs, len(v), p); !ok || got != want {
 				t.Errorf("%s, %v: %v, %v, want %v", c.name, p, got, ok, want)
 			}

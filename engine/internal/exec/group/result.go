@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -49,21 +49,21 @@ func (s sum) wide(state []uint64, o uint32) (hi int64, lo uint64) {
 func (s sum) float(state []uint64, o uint32) (x, rest float64) {
 	p := state[s.at+int(o):]
 	if s.kind == floatSum {
-		return function.TwoSum(math.Float64frombits(p[0]), math.Float64frombits(p[1]))
+		return aggregate.TwoSum(math.Float64frombits(p[0]), math.Float64frombits(p[1]))
 	}
 	hi, lo := s.wide(state, o)
 	if x = float64(int64(lo)); hi == int64(lo)>>63 && math.Abs(x) < 1<<62 {
 		return x, float64(int64(lo) - int64(x))
 	}
-	x, rest = function.TwoSum(float64(float64(hi)*(1<<64)), float64(lo>>32<<32)) // a FLOAT holds half of lo
-	return function.TwoSum(x, rest+float64(uint32(lo)))
+	x, rest = aggregate.TwoSum(float64(float64(hi)*(1<<64)), float64(lo>>32<<32)) // a FLOAT holds half of lo
+	return aggregate.TwoSum(x, rest+float64(uint32(lo)))
 }
 
 type sumResult struct {
 	agg  *plan.Agg
 	sum  sum
 	n    *slot
-	of   function.Summands
+	of   aggregate.Summands
 	unit float64 // see sumFloat.unit; the result is then a number of units
 }
 

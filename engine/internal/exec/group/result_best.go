@@ -13,13 +13,13 @@ import (
 // maxBest is the largest n of MAX(x, n) and the like for which the rows are in the record.
 const maxBest = 10
 
-// bestListResult is the result of function.MinN and function.MaxN.
+// bestListResult is the result of aggregate.MinN and aggregate.MaxN.
 type bestListResult struct {
 	of      *best
 	element sqltype.Type
 }
 
-// bestList returns the result of a, or nil if it needs a function.State.
+// bestList returns the result of a, or nil if it needs a aggregate.State.
 func (p *program) bestList(ph int, a *plan.Agg) result {
 	n, _ := a.Args[2].(*plan.Const)
 	isNested, _ := a.Args[3].(*plan.Const)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -164,7 +164,7 @@ func (s *collectResult) strings(r *reader, state []uint64, off []uint32, n int) 
 	if a, err := r.nestedElements(s.concat.value, handles); a != nil || err != nil {
 		return a, err
 	}
-	ends, valid, isJSON := make([]int32, 1, n+1), make([]byte, (n+7)/8), s.agg.Func == function.CollectJSON
+	ends, valid, isJSON := make([]int32, 1, n+1), make([]byte, (n+7)/8), s.agg.Func == aggregate.CollectJSON
 	var all []byte
 	for some := range slices.Chunk(handles, vector.Size) {
 		for i, text := range r.textsOf(s.concat.value, some) {

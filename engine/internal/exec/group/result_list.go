@@ -7,7 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -18,7 +18,7 @@ import (
 type listResults struct {
 	list *list
 	aggs []*plan.Agg
-	of   []function.Summands // the summands of each of aggs
+	of   []aggregate.Summands // the summands of each of aggs
 }
 
 // listResult is the result of one of these aggregates.
@@ -90,14 +90,14 @@ func (s *listResults) compute(r *reader, state []uint64, off []uint32, out []*ve
 		// Quantiles come last, because they reorder the values.
 		for _, quantiles := range []bool{false, true} {
 			for k, a := range s.aggs {
-				if (a.Func.Param == function.Fraction) != quantiles {
+				if (a.Func.Param == aggregate.Fraction) != quantiles {
 					continue
 				}
 				x, ok := 0.0, len(values) > 0
 				switch {
 				case !ok:
-				case a.Func == function.QuantileDisc:
-					x, _ = r.selector.pair(values, function.DiscreteIndex(a.Param, n))
+				case a.Func == aggregate.QuantileDisc:
+					x, _ = r.selector.pair(values, aggregate.DiscreteIndex(a.Param, n))
 				case quantiles:
 					x = r.selector.quantile(values, a.Param)
 				default:
@@ -118,7 +118,7 @@ func (s *listResults) compute(r *reader, state []uint64, off []uint32, out []*ve
 
 // fromRuns sets row i of out without joining the runs of n values. It reports whether it could.
 func (s *listResults) fromRuns(r *reader, runs [][]float64, n int, out []*vector.Vec, i int) bool {
-	ok := !slices.ContainsFunc(s.aggs, func(a *plan.Agg) bool { return a.Func != function.Quantile })
+	ok := !slices.ContainsFunc(s.aggs, func(a *plan.Agg) bool { return a.Func != aggregate.Quantile })
 	for k := 0; ok && k < len(s.aggs); k++ {
 		out[k].Float[i], ok = r.selector.quantileOfRuns(runs, n, s.aggs[k].Param)
 	}

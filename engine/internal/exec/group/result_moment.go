@@ -5,7 +5,7 @@ import (
 	"math/bits"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -24,7 +24,7 @@ func centered(state []uint64, o uint32, n float64, xy, x, y sum) float64 {
 	prest := math.FMA(a, b, -p) + float64(a*brest) + float64(b*arest)
 	m := p / n
 	mrest := (math.FMA(-m, n, p) + prest) / n
-	d, drest := function.TwoSum(q, -m)
+	d, drest := aggregate.TwoSum(q, -m)
 	c := d + (drest + qrest - mrest)
 	if math.Abs(c) <= 8*n*0x1p-106*max(math.Abs(q), math.Abs(m)) {
 		return 0
@@ -70,7 +70,7 @@ func (s *varResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Ve
 			setNull(out, i)
 			continue
 		}
-		v, ok := function.Deviation(s.agg.Func, max(0, centered(state, o, n, s.squares, s.sum, s.sum)), n)
+		v, ok := aggregate.Deviation(s.agg.Func, max(0, centered(state, o, n, s.squares, s.sum, s.sum)), n)
 		switch {
 		case !ok:
 			setNull(out, i)
@@ -84,19 +84,19 @@ func (s *varResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Ve
 }
 
 // momentOf returns the sum, the mean or the deviation of values. ok is false if the result is NULL.
-func momentOf(f *function.Aggregate, v []float64) (x float64, ok bool) {
+func momentOf(f *aggregate.Func, v []float64) (x float64, ok bool) {
 	sum, rest := kernel.SumFloat(v)
 	switch n := float64(len(v)); f {
-	case function.Sum:
+	case aggregate.Sum:
 		return sum + rest, true
-	case function.Avg:
+	case aggregate.Avg:
 		return (sum + rest) / n, true
 	default:
 		squares := 0.0
 		if lo, hi := kernel.MinMax(v); lo != hi {
 			squares = kernel.SumSquares(v, (sum+rest)/n)
 		}
-		return function.Deviation(f, squares, n)
+		return aggregate.Deviation(f, squares, n)
 	}
 }
 
@@ -117,8 +117,8 @@ func (s *corrResult) emit(_ *reader, state []uint64, off []uint32, out *vector.V
 			continue
 		}
 		xy := centered(state, o, n, s.xy, s.x, s.y)
-		if s.agg.Func != function.Corr {
-			v, ok := function.Covariance(s.agg.Func, xy, n)
+		if s.agg.Func != aggregate.Corr {
+			v, ok := aggregate.Covariance(s.agg.Func, xy, n)
 			out.Float[i] = v
 			if !ok {
 				setNull(out, i)

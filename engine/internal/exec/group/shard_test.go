@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -35,7 +35,7 @@ func TestManyWorkersKeepNoFullCopiesOfManyGroups(t *testing.T) {
 		}
 		return r.Int63n(groups)
 	})
-	for _, f := range []*function.Aggregate{function.Count, function.Sum, function.AnyValue} {
+	for _, f := range []*aggregate.Func{aggregate.Count, aggregate.Sum, aggregate.AnyValue} {
 		agg := plan.Agg{Func: f, Args: []plan.Expr{tab.col("v")}, T: column.Int}
 		a, err := New(aggregateOf(tab, []string{"k"}, []plan.Agg{agg}), workers, nil)
 		if err != nil {
@@ -43,7 +43,7 @@ func TestManyWorkersKeepNoFullCopiesOfManyGroups(t *testing.T) {
 		}
 		for c := range tab.chunks {
 			pushChunk(t, a.Worker(workers-1-c%workers), tab, c)
-			if c == 0 && f == function.Sum { // as if a worker stayed in the shard, which then needs a replica
+			if c == 0 && f == aggregate.Sum { // as if a worker stayed in the shard, which then needs a replica
 				a.layouts[0].sharing.shards[(groups-1)/stripeSlots%shardCount].occupy(a)
 			}
 		}
@@ -61,7 +61,7 @@ func (s *shard) occupy(a *Aggregation) { _, s.queue = s.take(a, a.layouts[0]) }
 func TestHashedGroupsAreSharedOnceTheyRecur(t *testing.T) {
 	r := rand.New(rand.NewSource(1))
 	tab := keyedRows(2*minSharedRows, func(int) int64 { return r.Int63n(40_000) << 30 })
-	agg := plan.Agg{Func: function.Sum, Args: []plan.Expr{tab.col("v")}, T: column.Int}
+	agg := plan.Agg{Func: aggregate.Sum, Args: []plan.Expr{tab.col("v")}, T: column.Int}
 	a, err := New(aggregateOf(tab, []string{"k"}, []plan.Agg{agg}), 8, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -70,7 +70,7 @@ func TestHashedGroupsAreSharedOnceTheyRecur(t *testing.T) {
 	for c := range tab.chunks {
 		pushChunk(t, a.Worker(c%8), tab, c)
 	}
-	checkKeyedRows(t, a, tab, function.Sum)
+	checkKeyedRows(t, a, tab, aggregate.Sum)
 	if n := len(a.layouts[0].sharing.groupings()); n != shardCount {
 		t.Errorf("%d shards have records", n)
 	}
@@ -87,14 +87,14 @@ func pushChunk(t *testing.T, w *Worker, tab *fakeTable, c int) {
 }
 
 // checkKeyedRows checks the result of COUNT, SUM or ANY_VALUE over keyedRows.
-func checkKeyedRows(t *testing.T, a *Aggregation, tab *fakeTable, f *function.Aggregate) {
+func checkKeyedRows(t *testing.T, a *Aggregation, tab *fakeTable, f *aggregate.Func) {
 	t.Helper()
 	got, want := map[int64]int64{}, map[int64]int64{}
 	for row := len(tab.chunks)*vector.Size - 1; row >= 0; row-- {
 		switch k := tab.chunks[row/vector.Size][0].Value(row % vector.Size).Int; f {
-		case function.Count:
+		case aggregate.Count:
 			want[k]++
-		case function.Sum:
+		case aggregate.Sum:
 			want[k] += int64(row)
 		default:
 			want[k] = int64(row)

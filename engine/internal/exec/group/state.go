@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -166,7 +166,7 @@ func (a *Aggregation) stateOf(x accumulator) stateCodec {
 	case *best:
 		return portableState{x, x.agg.Name}
 	case *product:
-		return portableState{x, function.Product.Name}
+		return portableState{x, aggregate.Product.Name}
 	}
 	return wordState{x}
 }

@@ -9,10 +9,11 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// appendState writes the value, its key and its position, as the function.State of f.agg does.
+// appendState writes the value, its key and its position, as the aggregate.State of f.agg does.
 func (f *best) appendState(a *Aggregation, b []byte, state []uint64) ([]byte, error) {
 	rec, last := state[f.at:], len(f.criteria)-1
 	position := int64(rec[last]^f.criteria[last].flip) - 1
@@ -41,15 +42,15 @@ func (f *best) appendState(a *Aggregation, b []byte, state []uint64) ([]byte, er
 	if f.composite {
 		rowKey = column.StringValue(string(composite))
 	}
-	b = function.AppendValue(b, a.plainValue(f.args[0], a.exprs[f.args[0]].Type(), rec[last+1]))
-	return binary.AppendVarint(function.AppendValue(b, rowKey), position), nil
+	b = aggregate.AppendValue(b, a.plainValue(f.args[0], a.exprs[f.args[0]].Type(), rec[last+1]))
+	return binary.AppendVarint(aggregate.AppendValue(b, rowKey), position), nil
 }
 
 func (f *best) isEmpty(state []uint64) bool { return state[f.at+len(f.criteria)-1] == 0 }
 
 func (f *best) mergeState(w *Worker, b []byte, state []uint64) (err error) {
 	r := codec.Reader{B: b}
-	value, rowKey, position := function.ReadValue(&r), function.ReadValue(&r), r.Varint()
+	value, rowKey, position := aggregate.ReadValue(&r), aggregate.ReadValue(&r), r.Varint()
 	if err := r.End(); err != nil {
 		return err
 	}

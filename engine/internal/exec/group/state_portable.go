@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// portable is an accumulator whose state travels as the bytes of a function.PortableState. Its
+// portable is an accumulator whose state travels as the bytes of a aggregate.PortableState. Its
 // methods get the state of one record.
 type portable interface {
 	isEmpty(state []uint64) bool

@@ -2,7 +2,7 @@ package group
 
 import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
 // store has the state that some records keep outside of their words: those of a worker, or of a
@@ -13,7 +13,7 @@ type store struct {
 	pool   pool
 	strs   []*stringHandles // indexed by operand
 	keyers map[*extremeNested]*nestedKeyer
-	states []function.PortableState // the states of accumulators with their own state type
+	states []aggregate.PortableState // the states of accumulators with their own state type
 }
 
 // maxStores is the number of stores that handles can tell apart.

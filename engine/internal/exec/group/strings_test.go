@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/tools/testsize"
@@ -82,10 +82,10 @@ func TestStringKeysInAllForms(t *testing.T) {
 		}
 		n := &plan.Aggregate{
 			Input: tab.scan(), Keys: []plan.Expr{tab.col("s"), tab.col("n")}[:c.keys],
-			Aggs: []plan.Agg{{Func: function.Count, T: column.Int}, {Func: function.Sum, Args: []plan.Expr{tab.col("n")}, T: column.Int}},
+			Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}, {Func: aggregate.Sum, Args: []plan.Expr{tab.col("n")}, T: column.Int}},
 		}
 		if c.distinctCount {
-			n.Keys, n.Aggs = []plan.Expr{n.Keys[0], n.Keys[0]}, []plan.Agg{{Func: function.Count, Args: n.Keys[1:], Distinct: true, T: column.Int}}
+			n.Keys, n.Aggs = []plan.Expr{n.Keys[0], n.Keys[0]}, []plan.Agg{{Func: aggregate.Count, Args: n.Keys[1:], Distinct: true, T: column.Int}}
 			pairs := want
 			want = map[[2]column.Value]int64{}
 			for k := range pairs {

@@ -5,7 +5,7 @@ import (
 	"math/bits"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -160,7 +160,7 @@ func addPairs(p []uint64, off []uint32, v []float64) {
 	v = v[:len(off)]
 	for i, o := range off {
 		q := p[o : o+2 : o+2]
-		s, e := function.TwoSum(math.Float64frombits(q[0]), v[i])
+		s, e := aggregate.TwoSum(math.Float64frombits(q[0]), v[i])
 		q[0] = math.Float64bits(s)
 		q[1] = math.Float64bits(math.Float64frombits(q[1]) + e)
 	}
@@ -177,7 +177,7 @@ func (f *sumFloat) merge(_ *Aggregation, dst, src []uint64) {
 
 // addPair adds the sum s and its correction c to the two words of a float sum.
 func addPair(p []uint64, s, c float64) {
-	t, e := function.TwoSum(math.Float64frombits(p[0]), s)
+	t, e := aggregate.TwoSum(math.Float64frombits(p[0]), s)
 	p[0] = math.Float64bits(t)
 	p[1] = math.Float64bits(math.Float64frombits(p[1]) + (e + c))
 }
@@ -241,7 +241,7 @@ func (f *sumProduct) update(w *Worker, state []uint64, off []uint32) error {
 		q := p[o : o+2 : o+2]
 		x := float64(a[i] * b[i])
 		lost := math.FMA(a[i], b[i], -x)
-		s, e := function.TwoSum(math.Float64frombits(q[0]), x)
+		s, e := aggregate.TwoSum(math.Float64frombits(q[0]), x)
 		q[0] = math.Float64bits(s)
 		q[1] = math.Float64bits(math.Float64frombits(q[1]) + (e + lost))
 	}
@@ -255,7 +255,7 @@ func (f *sumProduct) updateOne(w *Worker, rec []uint64) {
 	var sum, lost [4]float64
 	for i, x := range a {
 		p := float64(x * b[i])
-		s, e := function.TwoSum(sum[i&3], p)
+		s, e := aggregate.TwoSum(sum[i&3], p)
 		sum[i&3] = s
 		lost[i&3] += e + math.FMA(x, b[i], -p)
 	}

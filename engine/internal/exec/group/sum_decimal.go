@@ -3,12 +3,13 @@ package group
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
-// decimalSum adds the accumulators of a function.WideSum.
+// decimalSum adds the accumulators of a aggregate.WideSum.
 func (p *program) decimalSum(ph int, a *plan.Agg) result {
 	if c, ok := a.Args[0].(*plan.Call); ok && c.Func == function.WholeInt && !a.Distinct {
 		if r := p.sumOfUnits(ph, c.Args[0]); r != nil {
@@ -72,11 +73,11 @@ type sumNumbers struct {
 // roundedBit marks the last word of a sum that has lost digits.
 const roundedBit = 1 << 32
 
-func loadSum(p []uint64) function.NumberSum {
-	return function.NumberSum{Sum: decimal.OfWords(p[0], p[1], p[2]), Rounded: p[2]&roundedBit != 0}
+func loadSum(p []uint64) aggregate.NumberSum {
+	return aggregate.NumberSum{Sum: decimal.OfWords(p[0], p[1], p[2]), Rounded: p[2]&roundedBit != 0}
 }
 
-func storeSum(p []uint64, s function.NumberSum) {
+func storeSum(p []uint64, s aggregate.NumberSum) {
 	p[0], p[1], p[2] = s.Sum.Words()
 	if s.Rounded {
 		p[2] |= roundedBit
@@ -89,7 +90,7 @@ func (f *sumNumbers) update(w *Worker, state []uint64, off []uint32) error {
 	vs, off := w.args(f.args, off)
 	for i, x := range vs[0].Texts(&w.strBuf)[:len(off)] {
 		p := state[f.at+int(off[i]):][:3]
-		storeSum(p, loadSum(p).Plus(decimal.OfKey(x), function.IsRoundedSum(x)))
+		storeSum(p, loadSum(p).Plus(decimal.OfKey(x), aggregate.IsRoundedSum(x)))
 	}
 	return nil
 }
@@ -102,7 +103,7 @@ func (f *sumNumbers) updateOne(w *Worker, rec []uint64) {
 		if n, ok := decimal.UnpackInt(x); ok {
 			addTo128(ints[:], n)
 		} else {
-			s = s.Plus(decimal.OfKey(x), function.IsRoundedSum(x))
+			s = s.Plus(decimal.OfKey(x), aggregate.IsRoundedSum(x))
 		}
 	}
 	rest, _ := decimal.OfUnits(int64(ints[1]), ints[0], 0)
@@ -126,7 +127,7 @@ type decimalSumResult struct {
 func (r *decimalSumResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Vec) error {
 	out.Reset(column.String, len(off))
 	for i, o := range off {
-		var s function.NumberSum
+		var s aggregate.NumberSum
 		switch {
 		case state[r.n.at+int(o)] == 0:
 			setNull(out, i)
@@ -140,7 +141,7 @@ func (r *decimalSumResult) emit(_ *reader, state []uint64, off []uint32, out *ve
 			highHi, highLo := r.highs.wide(state, o)
 			lowHi, lowLo := r.ints.wide(state, o)
 			total, exact := decimal.OfSums(highHi, highLo, lowHi, lowLo, r.scale)
-			s = function.NumberSum{Sum: total, Rounded: !exact}
+			s = aggregate.NumberSum{Sum: total, Rounded: !exact}
 		default:
 			hi, lo := r.ints.wide(state, o)
 			if r.scale == 0 && hi == int64(lo)>>63 {

@@ -2,7 +2,7 @@ package group
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -10,7 +10,7 @@ import (
 
 // The aggregates of this file return one word of a number of 128 bits: see decimal.Split.
 
-// sumWord adds the accumulators of function.SumLow, SumHigh or SumClamped, which share them.
+// sumWord adds the accumulators of aggregate.SumLow, SumHigh or SumClamped, which share them.
 func (p *program) sumWord(ph int, a *plan.Agg) result {
 	o := p.operand(a.Args[0])
 	return &sumWordResult{sum: p.sum(ph, false, o), n: p.count(ph, o), of: a.Func}
@@ -19,20 +19,20 @@ func (p *program) sumWord(ph int, a *plan.Agg) result {
 type sumWordResult struct {
 	sum sum
 	n   *slot
-	of  *function.Aggregate
+	of  *aggregate.Func
 }
 
 func (s *sumWordResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Vec) error {
 	out.Reset(column.Int, len(off))
 	p, n, words := state[s.sum.at:], state[s.n.at:], out.Int[:len(off)]
 	switch isWide := s.sum.kind == wideSum; {
-	case s.of == function.SumHigh && !isWide:
+	case s.of == aggregate.SumHigh && !isWide:
 		clear(words)
-	case s.of == function.SumHigh:
+	case s.of == aggregate.SumHigh:
 		for i, o := range off {
 			words[i] = decimal.SplitOf(int64(p[o+1]), p[o]).High
 		}
-	case s.of == function.SumClamped && isWide:
+	case s.of == aggregate.SumClamped && isWide:
 		for i, o := range off {
 			words[i] = decimal.SplitOf(int64(p[o+1]), p[o]).Clamped()
 		}
@@ -49,10 +49,10 @@ func (s *sumWordResult) emit(_ *reader, state []uint64, off []uint32, out *vecto
 	return nil
 }
 
-// extremeLow adds the accumulators of function.MinLow or function.MaxLow.
+// extremeLow adds the accumulators of aggregate.MinLow or aggregate.MaxLow.
 func (p *program) extremeLow(ph int, a *plan.Agg) result {
 	args := p.need(ph, p.operand(a.Args[0]), p.operand(a.Args[1]))
-	f := share(p, ph, &extremeWords{extreme{args: args, reverse: a.Func == function.MinLow}})
+	f := share(p, ph, &extremeWords{extreme{args: args, reverse: a.Func == aggregate.MinLow}})
 	return &extremeResult{of: &f.extreme, typ: column.Int, n: p.count(ph, args[0])}
 }
 

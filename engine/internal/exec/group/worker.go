@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -47,7 +47,7 @@ type Worker struct {
 
 	intBuf      [2][]int64
 	floatBuf    [4][]float64
-	stateBuf    []function.PortableState
+	stateBuf    []aggregate.PortableState
 	argBufs     []argBuffer
 	scores      []scores
 	rowBuf      []int32

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -17,34 +17,34 @@ func (r *run) aggregate() {
 	c, f := r.call, r.call.Func
 	args := r.arguments()
 	counts := r.counterOf(args...)
-	switch sum := f.IsSum() || f == function.Avg; {
-	case f == function.Count && c.Distinct, f == function.ApproxCountDistinct:
+	switch sum := f.IsSum() || f == aggregate.Avg; {
+	case f == aggregate.Count && c.Distinct, f == aggregate.ApproxCountDistinct:
 		r.countDistinct(args, counts)
-	case f == function.Mode:
+	case f == aggregate.Mode:
 		r.computeModes(args, counts)
-	case f == function.Quantile || f == function.QuantileDisc || f == function.WideQuantile:
+	case f == aggregate.Quantile || f == aggregate.QuantileDisc || f == aggregate.WideQuantile:
 		r.computeQuantiles(args, counts)
-	case f == function.Mad:
+	case f == aggregate.Mad:
 		r.computeMAD(args, counts)
 	case r.picking:
 		r.pickBest(args, counts)
-	case f == function.Count:
+	case f == aggregate.Count:
 		for i, frame := range r.pieces {
 			r.out.Int[i] = int64(counts.in(frame))
 		}
-	case f == function.WideSum:
+	case f == aggregate.WideSum:
 		r.sumNumbers(args, counts)
 	case sum && args[0].Type == column.Int:
 		r.sumInts(zeroed(args[0].Int, args[0].Null), counts)
 	case sum:
 		r.sumFloats(zeroed(args[0].Float, args[0].Null), counts)
-	case f == function.BoolAnd || f == function.BoolOr:
+	case f == aggregate.BoolAnd || f == aggregate.BoolOr:
 		r.logical(args[0].Bool, counts)
 	case f.OfMoments():
 		r.computeMoments(args, counts)
-	case f == function.GroupConcat && !c.Distinct && len(c.OrderBy) == 0 && c.Frame.Exclude == plan.NoOthers:
+	case f == aggregate.GroupConcat && !c.Distinct && len(c.OrderBy) == 0 && c.Frame.Exclude == plan.NoOthers:
 		r.concatenate(args[0].Strings(), counts)
-	case f.Grows || f.User || f == function.GroupConcat || c.Distinct || len(c.OrderBy) > 0:
+	case f.Grows || f.User || f == aggregate.GroupConcat || c.Distinct || len(c.OrderBy) > 0:
 		r.recompute(args, counts)
 	default:
 		r.merge(args, counts)
@@ -73,14 +73,14 @@ func (r *run) sumInts(v []int64, counts counter) {
 		r.sumSmallInts(v, counts)
 		return
 	}
-	add := func(s function.IntSum, i int32) function.IntSum { return s.Plus(function.IntSumOf(v[i])) }
-	slide(r, counts, monoid[function.IntSum]{add, function.IntSum.Plus}, func(i int, s function.IntSum, n int32) {
-		if r.call.Func == function.Avg {
+	add := func(s aggregate.IntSum, i int32) aggregate.IntSum { return s.Plus(aggregate.IntSumOf(v[i])) }
+	slide(r, counts, monoid[aggregate.IntSum]{add, aggregate.IntSum.Plus}, func(i int, s aggregate.IntSum, n int32) {
+		if r.call.Func == aggregate.Avg {
 			r.out.Float[i] = s.Float() / float64(n)
 		} else if x, fits := s.As(r.call.Func); fits {
 			r.out.Int[i] = x
 		} else {
-			r.fail(function.RangeError(column.Int))
+			r.fail(aggregate.RangeError(column.Int))
 		}
 	})
 }
@@ -104,47 +104,47 @@ func (r *run) sumSmallInts(v []int64, counts counter) {
 		}
 		if n := counts.in(frame); n == 0 {
 			r.setNull(i)
-		} else if r.call.Func == function.Avg {
+		} else if r.call.Func == aggregate.Avg {
 			r.out.Float[i] = float64(sum) / float64(n)
 		} else {
-			r.out.Int[i], _ = function.IntSumOf(sum).As(r.call.Func)
+			r.out.Int[i], _ = aggregate.IntSumOf(sum).As(r.call.Func)
 		}
 	}
 }
 
 func (r *run) sumNumbers(args []*vector.Vec, counts counter) {
-	add := func(s function.NumberSum, i int32) function.NumberSum {
+	add := func(s aggregate.NumberSum, i int32) aggregate.NumberSum {
 		if !args[0].IsNull(int(i)) {
 			_ = s.Add(args, int(i)) // cannot fail
 		}
 		return s
 	}
-	merge := func(a, b function.NumberSum) function.NumberSum { return a.Plus(b.Sum, b.Rounded) }
-	slide(r, counts, monoid[function.NumberSum]{add, merge}, func(i int, s function.NumberSum, _ int32) {
+	merge := func(a, b aggregate.NumberSum) aggregate.NumberSum { return a.Plus(b.Sum, b.Rounded) }
+	slide(r, counts, monoid[aggregate.NumberSum]{add, merge}, func(i int, s aggregate.NumberSum, _ int32) {
 		r.out.SetTail(i, s.Append(r.out.Tail()))
 	})
 }
 
 func (r *run) sumFloats(v []float64, counts counter) {
-	add := func(s function.FloatSum, i int32) function.FloatSum { return s.Plus(function.FloatSum{Sum: v[i]}) }
+	add := func(s aggregate.FloatSum, i int32) aggregate.FloatSum { return s.Plus(aggregate.FloatSum{Sum: v[i]}) }
 	of := plan.SummandsOf(r.node.Input, &r.call.Agg)
-	slide(r, counts, monoid[function.FloatSum]{add, function.FloatSum.Plus}, func(i int, s function.FloatSum, n int32) {
+	slide(r, counts, monoid[aggregate.FloatSum]{add, aggregate.FloatSum.Plus}, func(i int, s aggregate.FloatSum, n int32) {
 		x := of.Round(s.Sum+s.Lost, int64(n))
-		if r.call.Func == function.Avg {
+		if r.call.Func == aggregate.Avg {
 			x /= float64(n)
 		}
-		r.fail(function.SetFinite(&r.out, i, x))
+		r.fail(aggregate.SetFinite(&r.out, i, x))
 	})
 }
 
 func (r *run) computeMoments(args []*vector.Vec, counts counter) {
-	add := func(s function.Moments, i int32) function.Moments {
+	add := func(s aggregate.Moments, i int32) aggregate.Moments {
 		if !counts.has(i) {
 			return s
 		}
-		return s.Plus(function.MomentsOf(args, int(i)))
+		return s.Plus(aggregate.MomentsOf(args, int(i)))
 	}
-	slide(r, counts, monoid[function.Moments]{add, function.Moments.Plus}, func(i int, s function.Moments, _ int32) {
+	slide(r, counts, monoid[aggregate.Moments]{add, aggregate.Moments.Plus}, func(i int, s aggregate.Moments, _ int32) {
 		r.fail(s.Statistic(r.call.Func, &r.out, i))
 	})
 }
@@ -163,7 +163,7 @@ func (r *run) logical(v []bool, counts counter) {
 		if needed == 0 {
 			r.setNull(i)
 		}
-		if needed == 0 || r.call.Func == function.BoolOr {
+		if needed == 0 || r.call.Func == aggregate.BoolOr {
 			needed = 1
 		}
 		r.out.Bool[i] = trues.in(frame) >= needed
@@ -210,7 +210,7 @@ func (r *run) concatenate(v []string, counts counter) {
 // ARG_MAX, LAST and the like.
 func (r *run) pickBest(args []*vector.Vec, counts counter) {
 	f, keys := r.call.Func, args[len(args)-1]
-	least := f == function.Min || f == function.ArgMin || f == function.AnyValue
+	least := f == aggregate.Min || f == aggregate.ArgMin || f == aggregate.AnyValue
 	switch {
 	case f.ByPosition:
 		extremes(r, vector.Range(0, len(r.entries)), least, counts)

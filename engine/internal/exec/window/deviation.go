@@ -4,7 +4,7 @@ import (
 	"math"
 	"sort"
 
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -23,7 +23,7 @@ func (r *run) computeMAD(args []*vector.Vec, counts counter) {
 		case d.n == 0:
 			r.setNull(i)
 		case changed:
-			r.fail(function.SetFinite(&r.out, int(i), d.median()))
+			r.fail(aggregate.SetFinite(&r.out, int(i), d.median()))
 		default:
 			r.out.Float[i] = r.out.Float[i-1]
 		}
@@ -40,7 +40,7 @@ type deviation struct {
 }
 
 func (d *deviation) median() float64 {
-	middle, half := function.QuantileOf(0.5, d.n, d.find), (d.n+1)/2
+	middle, half := aggregate.QuantileOf(0.5, d.n, d.find), (d.n+1)/2
 	distance := func(k int) float64 {
 		if k < 0 || k == d.n {
 			return math.Inf(1)
@@ -52,7 +52,7 @@ func (d *deviation) median() float64 {
 	if d.n%2 == 1 {
 		return inside
 	}
-	return function.Interpolate(inside, min(distance(d.first-1), distance(d.first+half)), 0.5)
+	return aggregate.Interpolate(inside, min(distance(d.first-1), distance(d.first+half)), 0.5)
 }
 
 // searchNear is sort.Search that begins at a guess, with steps that double.

@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/exec/radix"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -142,7 +142,7 @@ func (r *run) computeQuantiles(args []*vector.Vec, counts counter) {
 		return v.Float[row]
 	}
 	nthKey := func(k int) string { return v.Text(int(examples[inFrame.nth(k)])) }
-	n, changed, discrete := 0, false, r.call.Func == function.QuantileDisc
+	n, changed, discrete := 0, false, r.call.Func == aggregate.QuantileDisc
 	for i := range r.movingIDs(counts, ids, len(examples), r.call.Distinct, func(id, by int32) {
 		changed = true
 		n += int(by)
@@ -152,13 +152,13 @@ func (r *run) computeQuantiles(args []*vector.Vec, counts counter) {
 		case n == 0:
 			r.setNull(i)
 		case discrete && changed:
-			r.from[i] = r.numbers[examples[inFrame.nth(function.DiscreteIndex(r.call.Param, n))]]
+			r.from[i] = r.numbers[examples[inFrame.nth(aggregate.DiscreteIndex(r.call.Param, n))]]
 		case discrete:
 			r.from[i] = r.from[i-1]
 		case v.Type == column.String:
-			r.out.Str[i] = function.WideQuantileOf(r.call.Param, n, nthKey)
+			r.out.Str[i] = aggregate.WideQuantileOf(r.call.Param, n, nthKey)
 		case changed:
-			r.out.Float[i] = function.QuantileOf(r.call.Param, n, nth)
+			r.out.Float[i] = aggregate.QuantileOf(r.call.Param, n, nth)
 		default:
 			r.out.Float[i] = r.out.Float[i-1]
 		}

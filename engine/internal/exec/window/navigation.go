@@ -1,7 +1,7 @@
 package window
 
 import (
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -35,7 +35,7 @@ func (r *run) pick() {
 	}
 	for i, frame := range r.pieces {
 		k := int64(1)
-		if c.Func == function.LastValue {
+		if c.Func == aggregate.LastValue {
 			k = int64(counts.in(frame))
 		} else if n != nil && n.IsNull(int(i)) {
 			continue
@@ -55,7 +55,7 @@ func (r *run) pick() {
 // pickNeighbours is pick for LAG and LEAD.
 func (r *run) pickNeighbours(n *vector.Vec, counts counter, rows []int32) {
 	sign := int64(1)
-	if r.call.Func == function.Lag {
+	if r.call.Func == aggregate.Lag {
 		sign = -1
 	}
 	for lo, hi := range r.partitions {
@@ -91,12 +91,12 @@ func (r *run) pickSorted(n *vector.Vec, counts counter) {
 		}
 		k := by - 1 // rows before the one to take
 		switch r.call.Func {
-		case function.LastValue:
+		case aggregate.LastValue:
 			k = rows - 1
-		case function.Lag:
+		case aggregate.Lag:
 			by = -by
 			fallthrough
-		case function.Lead:
+		case aggregate.Lead:
 			if by == 0 {
 				r.from[i] = r.numbers[i]
 				continue

@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -16,9 +16,9 @@ import (
 func Pipelines(n *plan.Window) bool {
 	return len(n.Partition)+len(n.Order)+len(n.Ties) == 0 && !slices.ContainsFunc(n.Calls, func(c plan.WindowCall) bool {
 		switch c.Func {
-		case function.RowNumber, function.Rank, function.DenseRank, function.PercentRank, function.CumeDist:
+		case aggregate.RowNumber, aggregate.Rank, aggregate.DenseRank, aggregate.PercentRank, aggregate.CumeDist:
 			return false
-		case function.FirstValue:
+		case aggregate.FirstValue:
 			f := c.Frame
 			return c.Only != nil || len(c.OrderBy) > 0 || f.From != plan.DefaultFrame.From || f.To.Offset < 0 || f.Exclude != plan.NoOthers
 		}
@@ -34,8 +34,8 @@ type Pipeline struct {
 	width         int          // columns of the input, which come first
 	behind, ahead int64        // how many rows before and after a row the calls read
 
-	written  []plan.WindowCall   // the original calls, for error messages
-	summands []function.Summands // one for each call; used by running totals
+	written  []plan.WindowCall    // the original calls, for error messages
+	summands []aggregate.Summands // one for each call; used by running totals
 
 	rows   int64
 	totals []runningTotal // one for each call
@@ -50,7 +50,7 @@ func NewPipeline(n *plan.Window) (*Pipeline, []plan.Expr) {
 	own := plan.ColumnsOf(n.Input)
 	plain, columns := plan.OverColumns(n, own)
 	p := &Pipeline{node: plain.(*plan.Window), width: len(own), written: n.Calls}
-	p.summands, p.totals = make([]function.Summands, len(n.Calls)), make([]runningTotal, len(n.Calls))
+	p.summands, p.totals = make([]aggregate.Summands, len(n.Calls)), make([]runningTotal, len(n.Calls))
 	for i := range n.Calls {
 		by, _ := fixedOffset(&n.Calls[i])
 		p.behind, p.ahead = max(p.behind, -by), max(p.ahead, by)
@@ -129,7 +129,7 @@ func (p *Pipeline) Advance(pieces []Piece, last bool) Stretch {
 	if p.rows == 0 && len(pieces) > 0 {
 		p.firsts = make([]column.Value, len(p.node.Calls))
 		for i, c := range p.node.Calls {
-			if c.Func == function.FirstValue {
+			if c.Func == aggregate.FirstValue {
 				p.firsts[i] = pieces[0].args[i].rows(&vector.Vec{}, 0, 1).Owned().Value(0)
 			}
 		}
@@ -198,21 +198,21 @@ func (r *Reader) Read(s Stretch, push func(*vector.Batch) error) error {
 		n := piece.batch.Len()
 		for i, v := range r.cols[r.p.width:] {
 			switch c := &r.p.node.Calls[i]; c.Func {
-			case function.RowNumber:
+			case aggregate.RowNumber:
 				v.Reset(column.Int, n)
 				numbers := v.Int
 				for k := range numbers {
 					numbers[k] = piece.lo + 1 + int64(k)
 				}
-			case function.Rank, function.DenseRank: // all rows are peers
+			case aggregate.Rank, aggregate.DenseRank: // all rows are peers
 				v.Fill(column.IntValue(1), n)
-			case function.PercentRank:
+			case aggregate.PercentRank:
 				v.Fill(column.FloatValue(0), n)
-			case function.CumeDist:
+			case aggregate.CumeDist:
 				v.Fill(column.FloatValue(1), n)
-			case function.FirstValue:
+			case aggregate.FirstValue:
 				v.Fill(r.p.firsts[i], n)
-			case function.Count, function.Sum, function.SumLow, function.SumHigh, function.Avg:
+			case aggregate.Count, aggregate.Sum, aggregate.SumLow, aggregate.SumHigh, aggregate.Avg:
 				total, values := piece.args[i].before, piece.args[i].rows(&r.buffer, 0, n)
 				if err := total.add(c, &r.p.summands[i], values, n, v); err != nil {
 					return fmt.Errorf("%s: %w", r.p.written[i].Agg, err)

@@ -3,7 +3,7 @@ package window
 import (
 	"fmt"
 
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -11,14 +11,14 @@ import (
 func (r *run) rank() {
 	f, out := r.call.Func, &r.out
 	switch f {
-	case function.RowNumber:
+	case aggregate.RowNumber:
 		for lo, hi := range r.partitions {
 			for i := lo; i < hi; i++ {
 				out.Int[i] = int64(r.skipped) + int64(i-lo+1)
 			}
 		}
 		return
-	case function.Ntile:
+	case aggregate.Ntile:
 		r.computeTiles(r.values(r.call.Args[0]))
 		return
 	}
@@ -26,13 +26,13 @@ func (r *run) rank() {
 		first, n := starts[0], starts[len(starts)-1]-starts[0]
 		for g, hi := range starts[1:] {
 			switch lo := starts[g]; f {
-			case function.Rank:
+			case aggregate.Rank:
 				fill(out.Int[lo:hi], int64(lo-first+1))
-			case function.DenseRank:
+			case aggregate.DenseRank:
 				fill(out.Int[lo:hi], int64(g+1))
-			case function.PercentRank:
+			case aggregate.PercentRank:
 				fill(out.Float[lo:hi], float64(lo-first)/float64(max(n-1, 1)))
-			case function.CumeDist:
+			case aggregate.CumeDist:
 				fill(out.Float[lo:hi], float64(hi-first)/float64(n))
 			}
 		}

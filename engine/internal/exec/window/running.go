@@ -2,7 +2,7 @@ package window
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -11,24 +11,24 @@ import (
 func isRunningTotal(c *plan.WindowCall) bool {
 	running := plan.Frame{Unit: plan.ByRows, From: plan.DefaultFrame.From}
 	return c.Frame == running && !c.Distinct && len(c.Args) <= 1 && len(c.OrderBy) == 0 &&
-		(c.Func == function.Count || c.Func.IsSum() || c.Func == function.Avg)
+		(c.Func == aggregate.Count || c.Func.IsSum() || c.Func == aggregate.Avg)
 }
 
 // runningTotal is the state of such a call after some rows.
 type runningTotal struct {
 	count  int64
-	ints   function.IntSum
-	floats function.FloatSum
+	ints   aggregate.IntSum
+	floats aggregate.FloatSum
 }
 
 // add adds n rows with the values in v, which is nil for COUNT(*). Unless out is nil, it gets their
 // results. of describes FLOATs.
-func (t *runningTotal) add(c *plan.WindowCall, of *function.Summands, v *vector.Vec, n int, out *vector.Vec) error {
+func (t *runningTotal) add(c *plan.WindowCall, of *aggregate.Summands, v *vector.Vec, n int, out *vector.Vec) error {
 	if out != nil {
 		out.Reset(c.T, n)
 	}
 	switch {
-	case c.Func == function.Count:
+	case c.Func == aggregate.Count:
 		for i := range n {
 			if v == nil || !v.IsNull(i) {
 				t.count++
@@ -41,36 +41,36 @@ func (t *runningTotal) add(c *plan.WindowCall, of *function.Summands, v *vector.
 	case v.Type == column.Int:
 		return t.addInts(v, c.Func, out)
 	}
-	return t.addFloats(v, of, c.Func == function.Avg, out)
+	return t.addFloats(v, of, c.Func == aggregate.Avg, out)
 }
 
-func (t *runningTotal) addInts(v *vector.Vec, f *function.Aggregate, out *vector.Vec) error {
+func (t *runningTotal) addInts(v *vector.Vec, f *aggregate.Func, out *vector.Vec) error {
 	sum, count := t.ints, t.count
 	for i, x := range v.Int {
 		if !v.IsNull(i) {
-			sum, count = sum.Plus(function.IntSumOf(x)), count+1
+			sum, count = sum.Plus(aggregate.IntSumOf(x)), count+1
 		}
 		switch total, fits := sum.As(f); {
 		case out == nil:
 		case count == 0:
 			out.SetNull(i)
-		case f == function.Avg:
+		case f == aggregate.Avg:
 			out.Float[i] = sum.Float() / float64(count)
 		case fits:
 			out.Int[i] = total
 		default:
-			return function.RangeError(column.Int)
+			return aggregate.RangeError(column.Int)
 		}
 	}
 	t.ints, t.count = sum, count
 	return nil
 }
 
-func (t *runningTotal) addFloats(v *vector.Vec, of *function.Summands, mean bool, out *vector.Vec) error {
+func (t *runningTotal) addFloats(v *vector.Vec, of *aggregate.Summands, mean bool, out *vector.Vec) error {
 	sum, count := t.floats, t.count
 	for i, x := range v.Float {
 		if !v.IsNull(i) {
-			sum, count = sum.Plus(function.FloatSum{Sum: x}), count+1
+			sum, count = sum.Plus(aggregate.FloatSum{Sum: x}), count+1
 		}
 		if out == nil {
 			continue
@@ -82,7 +82,7 @@ func (t *runningTotal) addFloats(v *vector.Vec, of *function.Summands, mean bool
 		if mean {
 			total /= float64(count)
 		}
-		if err := function.SetFinite(out, i, total); err != nil {
+		if err := aggregate.SetFinite(out, i, total); err != nil {
 			return err
 		}
 	}

@@ -3,7 +3,7 @@ package window
 import (
 	"sort"
 
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -58,7 +58,7 @@ func reach(c *plan.WindowCall) int64 {
 		return max(by, -by)
 	}
 	switch f := c.Frame; {
-	case c.Func == function.RowNumber:
+	case c.Func == aggregate.RowNumber:
 		return 0
 	case c.Framed() && f.Unit == plan.ByRows && f.From.Value == nil && f.To.Value == nil:
 		return max(-f.From.Offset, f.To.Offset, 0)
@@ -77,7 +77,7 @@ func fixedOffset(c *plan.WindowCall) (by int64, ok bool) {
 		return 0, false
 	}
 	by = min(max(n.Value.Int, -plan.Unbounded), plan.Unbounded)
-	if c.Func == function.Lag {
+	if c.Func == aggregate.Lag {
 		by = -by
 	}
 	return by, true

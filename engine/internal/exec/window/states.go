@@ -6,14 +6,14 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/radix"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-func (r *run) newState() function.State { return r.call.Func.NewState(r.call.Param, r.call.Separator) }
+func (r *run) newState() aggregate.State { return r.call.Func.NewState(r.call.Param, r.call.Separator) }
 
-// forStates returns the arguments as function.State.Add wants them.
+// forStates returns the arguments as aggregate.State.Add wants them.
 func (r *run) forStates(args []*vector.Vec) []*vector.Vec {
 	for i, v := range args {
 		if v.Dict != nil {
@@ -33,7 +33,7 @@ func (r *run) forStates(args []*vector.Vec) []*vector.Vec {
 // merge computes an aggregate whose states are small, by merging those of parts of the frames.
 func (r *run) merge(args []*vector.Vec, counts counter) {
 	args = r.forStates(args)
-	add := func(s function.State, i int32) function.State {
+	add := func(s aggregate.State, i int32) aggregate.State {
 		if counts.has(i) && !r.stopped(i) && r.err == nil {
 			if s == nil {
 				s = r.newState()
@@ -42,7 +42,7 @@ func (r *run) merge(args []*vector.Vec, counts counter) {
 		}
 		return s
 	}
-	slide(r, counts, monoid[function.State]{add, merger(r.newState)}, func(i int, s function.State, _ int32) {
+	slide(r, counts, monoid[aggregate.State]{add, merger(r.newState)}, func(i int, s aggregate.State, _ int32) {
 		if r.err == nil {
 			r.fail(s.Result(&r.out, i))
 		}
@@ -50,8 +50,8 @@ func (r *run) merge(args []*vector.Vec, counts counter) {
 }
 
 // merger returns a function that combines two states, and changes neither. nil stands for no rows.
-func merger(fresh func() function.State) func(a, b function.State) function.State {
-	return func(a, b function.State) function.State {
+func merger(fresh func() aggregate.State) func(a, b aggregate.State) aggregate.State {
+	return func(a, b aggregate.State) aggregate.State {
 		if a == nil || b == nil {
 			return cmp.Or(a, b)
 		}
@@ -72,7 +72,7 @@ func (r *run) recompute(args []*vector.Vec, counts counter) {
 	}
 	args = r.forStates(args)
 	order, _ := r.innerOrder()
-	var state function.State
+	var state aggregate.State
 	var last [3]span
 	var rows []int32
 	states, held := int32(0), 0
@@ -122,8 +122,8 @@ func (r *run) recompute(args []*vector.Vec, counts counter) {
 }
 
 // charge reserves memory for the growth of a state, and adds it to held.
-func (r *run) charge(state function.State, held *int) error {
-	if s, ok := state.(function.GrowingState); ok {
+func (r *run) charge(state aggregate.State, held *int) error {
+	if s, ok := state.(aggregate.GrowingState); ok {
 		if n := int(s.Grown()); n > 0 {
 			*held += n
 			return r.grow(n)

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -24,7 +24,7 @@ func Streams(n *plan.Window) bool {
 			}
 		}
 		f := c.Func
-		return c.Distinct || len(c.OrderBy) > 0 || f.Grows || f.User || f.Joins || f == function.ApproxCountDistinct
+		return c.Distinct || len(c.OrderBy) > 0 || f.Grows || f.User || f.Joins || f == aggregate.ApproxCountDistinct
 	})
 }
 
@@ -106,17 +106,17 @@ func (s *stream) newCall(c *plan.WindowCall) call {
 	return func(out *vector.Vec, k int) (err error) {
 		first, n := s.partition.lo, s.partition.hi-s.partition.lo
 		switch c.Func {
-		case function.RowNumber:
+		case aggregate.RowNumber:
 			out.Int[k] = s.i - first + 1
-		case function.Rank:
+		case aggregate.Rank:
 			out.Int[k] = s.peers.lo - first + 1
-		case function.DenseRank:
+		case aggregate.DenseRank:
 			out.Int[k] = s.group + 1
-		case function.PercentRank:
+		case aggregate.PercentRank:
 			out.Float[k] = float64(s.peers.lo-first) / float64(max(n-1, 1))
-		case function.CumeDist:
+		case aggregate.CumeDist:
 			out.Float[k] = float64(s.peers.hi-first) / float64(n)
-		case function.Ntile:
+		case aggregate.Ntile:
 			if tiles := s.row.value(c.Args[0], s.i); !tiles.Valid {
 				out.SetNull(k)
 			} else if tiles.Int < 1 {
@@ -165,11 +165,11 @@ func (s *stream) pick(c *plan.WindowCall) call {
 		n = c.Args[1].(*plan.Const).Value
 		n.Int = min(max(n.Int, -plan.Unbounded), plan.Unbounded)
 	}
-	if c.Func == function.Lag || c.Func == function.LastValue {
+	if c.Func == aggregate.Lag || c.Func == aggregate.LastValue {
 		n.Int = -n.Int
 	}
 	switch {
-	case !n.Valid || c.Func == function.NthValue && n.Int < 1:
+	case !n.Valid || c.Func == aggregate.NthValue && n.Int < 1:
 		frames = func() []extent { return nil }
 	case c.Func.Framed():
 	case n.Int > 0:
@@ -210,8 +210,8 @@ func (s *stream) aggregate(c *plan.WindowCall) call {
 	if c.Func.Ordered {
 		args = append(args, position)
 	}
-	fresh := func() function.State { return c.Func.NewState(c.Param, c.Separator) }
-	add := func(to function.State, rows *cursor, i int64) function.State {
+	fresh := func() aggregate.State { return c.Func.NewState(c.Param, c.Separator) }
+	add := func(to aggregate.State, rows *cursor, i int64) aggregate.State {
 		for k, e := range c.Args {
 			x := rows.value(e, i)
 			if !x.Valid {
@@ -231,7 +231,7 @@ func (s *stream) aggregate(c *plan.WindowCall) call {
 	of := plan.SummandsOf(s.node.Input, &c.Agg)
 	queues, frames := [...]queue{unused, unused, unused}, s.frames(c.Frame)
 	return func(out *vector.Vec, k int) error {
-		var all function.State
+		var all aggregate.State
 		for i, e := range frames() {
 			all = unused.plus(all, queues[i].slide(e))
 		}
@@ -249,18 +249,18 @@ func (s *stream) aggregate(c *plan.WindowCall) call {
 // state, from which it computes the others again.
 type queue struct {
 	extent
-	add          func(to function.State, rows *cursor, i int64) function.State
-	plus         func(a, b function.State) function.State
+	add          func(to aggregate.State, rows *cursor, i int64) aggregate.State
+	plus         func(a, b aggregate.State) aggregate.State
 	in, out      cursor
 	mid          int64
-	back         function.State   // the rows from mid on
-	marks, front []function.State // marks[k] has k*markRows rows before mid; front follows the last
+	back         aggregate.State   // the rows from mid on
+	marks, front []aggregate.State // marks[k] has k*markRows rows before mid; front follows the last
 }
 
 const markRows = 1 << 10
 
 // slide returns the aggregate of the rows of to, or nil if none counts.
-func (q *queue) slide(to extent) function.State {
+func (q *queue) slide(to extent) aggregate.State {
 	s := q.in.s
 	switch {
 	case to.lo >= q.hi || to.lo < q.lo || to.hi < q.hi:

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -146,7 +146,7 @@ func (w *Window) prepare(ctx context.Context) (err error) {
 		}
 		var r result
 		switch {
-		case c.Func == function.Collect:
+		case c.Func == aggregate.Collect:
 			if err := w.grow(listRowBytes * w.rows()); err != nil {
 				return err
 			}

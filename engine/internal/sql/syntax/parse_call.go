@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -19,17 +19,17 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	if c.Name == "COLUMNS" && p.columns == nil {
 		p.columns = c
 	}
-	aggregate := p.functions.IsAggregate(c)
+	isAggregate := p.functions.IsAggregate(c)
 	p.i++
-	if c.Distinct = p.acceptWords("distinct"); aggregate && !c.Distinct && p.startsOperand(p.i+1) {
+	if c.Distinct = p.acceptWords("distinct"); isAggregate && !c.Distinct && p.startsOperand(p.i+1) {
 		p.acceptWords("all") // the default
 	}
-	window := function.LookupWindow(c.Name) != nil
+	window := aggregate.LookupWindow(c.Name) != nil
 	if p.kind(p.i) != closeToken && !(window && p.is(p.i, "order") && p.is(p.i+1, "by")) || c.Distinct {
 		p.arguments(c)
 	}
 	p.nulls(c)
-	if aggregate || window {
+	if isAggregate || window {
 		c.Order = p.orderBy()
 		p.nulls(c)
 	}
@@ -43,7 +43,7 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 		p.fail(alias.Lo, "a comma or an operator may be missing", "an argument of %s cannot have an alias", c.Name)
 	}
 	p.expectKind(closeToken)
-	if aggregate && c.Order == nil && p.kind(p.i+2) == openToken && p.acceptWords("within", "group") {
+	if isAggregate && c.Order == nil && p.kind(p.i+2) == openToken && p.acceptWords("within", "group") {
 		p.withinGroup(c, lo)
 	}
 	if p.kind(p.i+1) == openToken && (p.is(p.i+2, "where") || p.Dialect.Rules().shorthands) && p.acceptWords("filter") {
@@ -58,10 +58,10 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	if (p.kind(p.i+1) == openToken || p.isName(p.i+1)) && p.acceptWords("over") {
 		c.Over = p.window()
 	}
-	if !aggregate && KeywordIn(c.Name, plainCalls...) && (c.Distinct || c.Nulls != "" || c.Filter != nil || c.Over != nil) {
+	if !isAggregate && KeywordIn(c.Name, plainCalls...) && (c.Distinct || c.Nulls != "" || c.Filter != nil || c.Over != nil) {
 		p.fail(lo, "", "%s takes no DISTINCT, FILTER, OVER, IGNORE NULLS or RESPECT NULLS", c.Name)
 	}
-	if aggregate && p.Dialect.Rules().Formulas && p.peekWord("export_state") { // the word would pass for an alias
+	if isAggregate && p.Dialect.Rules().Formulas && p.peekWord("export_state") { // the word would pass for an alias
 		p.failWith(sqlstate.FeatureNotSupported, p.i, "", "EXPORT_STATE is not supported")
 	}
 	c.Span = p.span(lo)

@@ -80,7 +80,7 @@ func (p *queryParser) copyStream() *CopyStream {
 	}
 	if p.isString(p.i) || p.is(p.i, "program") {
 		err := p.Errorf(p.i, `\copy in psql takes a file of the client, and drivers send or receive the rows over the connection`, "COPY cannot use a file or program of the node")
-		err.Code = "42501"
+		err.Code = sqlstate.InsufficientPrivilege
 		p.check(err)
 	}
 	if !p.accept("stdin", "stdout") {

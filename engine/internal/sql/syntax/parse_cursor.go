@@ -4,6 +4,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Cursor is a statement about the cursors and prepared statements of a connection. Only
@@ -56,7 +58,7 @@ func (p *parser) cursor(op string) (_ Statement, err error) {
 		p.accept("from", "in")
 		if p.i+1 < p.end {
 			e := p.Errorf(p.i, "give the number of the next rows, and then the name of the cursor", "a cursor can only go forward, row by row")
-			e.Code = "55000"
+			e.Code = sqlstate.ObjectNotInPrerequisiteState
 			return nil, e
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/xwb1989/sqlparser"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // pending collects the expressions of a query for sqlparser, which resolves operator precedence. It
@@ -87,7 +88,7 @@ func (p *queryParser) parseOperators() {
 		_, _ = fmt.Sscanf(err.Error(), "syntax error at position %d", &pos)
 		at := sort.Search(len(p.marks)-1, func(i int) bool { return p.marks[i].end >= pos-1 })
 		e := p.syntaxError(p.marks[at].tok, "")
-		e.Code, e.Err = "42601", fmt.Errorf("%w: %w", errOperators, err)
+		e.Code, e.Err = sqlstate.SyntaxError, fmt.Errorf("%w: %w", errOperators, err)
 		p.check(e)
 	}
 	for i, to := range p.slots {

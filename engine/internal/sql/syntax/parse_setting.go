@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/machine"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
 
@@ -123,7 +124,7 @@ func FindSetting(name string) (Setting, error) {
 	} else if strings.Contains(name, ".") && len(name) <= maxSettingBytes {
 		return Setting{Name: strings.ToLower(name)}, nil
 	}
-	return Setting{}, SettingError("42704", "there is no setting %.100s", name)
+	return Setting{}, SettingError(sqlstate.UndefinedObject, "there is no setting %.100s", name)
 }
 
 const maxSettingBytes = 10_000
@@ -153,9 +154,9 @@ func (s Setting) Assign(value string) (Assignment, error) {
 	case s.Name == "search_path" && strings.TrimSpace(value) == "":
 		a.Value = `""`
 	case s.kind == readOnly:
-		return a, SettingError("55P02", "%s cannot be changed", s.Name)
+		return a, SettingError(sqlstate.CannotChangeRuntimeParameter, "%s cannot be changed", s.Name)
 	case s.kind == fixed && !known:
-		return a, SettingError("0A000", "%s can only be %s", s.Name, s.Default)
+		return a, SettingError(sqlstate.FeatureNotSupported, "%s can only be %s", s.Name, s.Default)
 	case s.kind == ignored && !known:
 		a.Value, a.Warning = s.Default, fmt.Sprintf("%s stays %s: %q is not supported", s.Name, s.Default, value)
 	case s.kind == fixed, s.kind == ignored:
@@ -196,7 +197,7 @@ func (s Setting) Assign(value string) (Assignment, error) {
 		}
 	}
 	if want != "" {
-		return a, SettingError("22023", "%s is %s, not %.100s", s.Name, want, value)
+		return a, SettingError(sqlstate.InvalidParameterValue, "%s is %s, not %.100s", s.Name, want, value)
 	}
 	return a, nil
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -54,7 +55,7 @@ func hoursOfInterval(text string) string {
 func (r *Rules) ZoneAssignment(a Assignment) (Assignment, error) {
 	switch {
 	case r.SessionZones && a.Warning != "":
-		return a, SettingError("22023", "%s", a.Warning)
+		return a, SettingError(sqlstate.InvalidParameterValue, "%s", a.Warning)
 	case !r.SessionZones && cmp.Or(a.Value, Utc) != Utc:
 		a.Value, a.Warning = Utc, "TimeZone stays UTC: only the dialects postgres and duckdb have other zones"
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
@@ -62,7 +63,7 @@ func namesExcept(leftOut func(string) bool) (names []string) {
 		all := []string{name}
 		if f := function.BuiltIn(name); f != nil {
 			all = append(all, f.Aliases...)
-		} else if a := function.BuiltInAggregate(name); a != nil {
+		} else if a := aggregate.BuiltIn(name); a != nil {
 			all = append(all, a.Aliases...)
 		}
 		for _, name := range all {

@@ -12,7 +12,6 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/times"
-	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // eventRows is enough for value leaves, and for the dictionaries of days.
@@ -139,39 +138,6 @@ func TestTimesAreNumbersUpToTheResult(t *testing.T) {
 				t.Errorf("after %s, %s gives\n%s\nwant\n%s", change, q, Head(got), Head(want))
 			}
 		}
-	}
-}
-
-// Nodes of protocol 5 get the functions on text, and must answer and warn alike.
-func TestPlansWithoutNativeFunctionsAnswerAlike(t *testing.T) {
-	t.Parallel()
-	e := OpenEngine(t, Options{Threads: 2})
-	loadEvents(t, e, false)
-	changed := 0
-	for k, q := range nativeQueries {
-		if !InShare(k, 4, 1) {
-			continue
-		}
-		want := Text(t, e, q, true)
-		Core(e).Optimize = func(n plan.Node) plan.Node {
-			n = plan.Optimize(n)
-			onText := plan.WithoutNative(n)
-			if onText != n {
-				changed++
-			}
-			if plan.WithoutNative(onText) != onText {
-				t.Errorf("%s still has native functions", q)
-			}
-			return onText
-		}
-		got := Text(t, e, q, true)
-		Core(e).Optimize = nil
-		if withoutWarnings(got) != withoutWarnings(want) || strings.Count(got, "warning:") != strings.Count(want, "warning:") {
-			t.Errorf("%s gives\n%s\nwant\n%s", q, Head(got), Head(want))
-		}
-	}
-	if changed < testsize.Of(2, 10, 10) {
-		t.Errorf("only %d plans had native functions", changed)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
@@ -46,7 +47,7 @@ func randomWindow(r *rand.Rand) naiveWindow {
 		partition: r.Perm(6)[:r.IntN(3)], order: r.Perm(6)[:1+r.IntN(3)], desc: r.IntN(2) == 0,
 		from: []int{-99, -5, -1, 0, 2}[r.IntN(5)], to: []int{-2, 0, 1, 4, 99}[r.IntN(5)]}
 	w.to, w.distinct = max(w.to, w.from), r.IntN(3) == 0 && slices.Contains([]string{"COUNT", "SUM", "MEDIAN"}, w.name)
-	if f := w.function(); w.unit == "ROWS" || f.Ordered || f == function.RowNumber { // on several nodes peers have no order
+	if f := w.function(); w.unit == "ROWS" || f.Ordered || f == aggregate.RowNumber { // on several nodes peers have no order
 		w.unit, w.order = "ROWS", append(w.order, 0)
 	} else if w.unit == "RANGE" {
 		w.order = []int{r.IntN(4)}
@@ -59,9 +60,9 @@ func randomWindow(r *rand.Rand) naiveWindow {
 	return w
 }
 
-func (w naiveWindow) function() *function.Aggregate {
+func (w naiveWindow) function() *aggregate.Func {
 	f, _ := function.LookupAggregate(w.name)
-	return cmp.Or(f, function.LookupWindow(w.name))
+	return cmp.Or(f, aggregate.LookupWindow(w.name))
 }
 
 func (w naiveWindow) String() string {
@@ -125,11 +126,11 @@ func (w naiveWindow) of(t *testing.T, row []Value, table [][]Value) Value {
 		return ValueOf(int64(1 + map[string]int{"ROW_NUMBER": at, "DENSE_RANK": groups[at], "RANK": slices.Index(groups, groups[at])}[w.name]))
 	case !f.WindowOnly():
 		return byState(t, f, frame)
-	case f == function.Lag && at > 0:
+	case f == aggregate.Lag && at > 0:
 		return rows[at-1][w.arg]
-	case f == function.FirstValue && frame != nil:
+	case f == aggregate.FirstValue && frame != nil:
 		return frame[0]
-	case f == function.LastValue && frame != nil:
+	case f == aggregate.LastValue && frame != nil:
 		return frame[len(frame)-1]
 	}
 	return Value{}
@@ -137,13 +138,13 @@ func (w naiveWindow) of(t *testing.T, row []Value, table [][]Value) Value {
 
 // byState returns an aggregate of values from two states. A second argument is the same as the
 // first.
-func byState(t *testing.T, f *function.Aggregate, values []Value) Value {
+func byState(t *testing.T, f *aggregate.Func, values []Value) Value {
 	values = slices.DeleteFunc(slices.Clone(values), func(v Value) bool { return !v.Valid })
 	if len(values) == 0 {
 		return Value{Type: column.Int, Valid: f.Counts}
 	}
 	p, f := f.At, cmp.Or(f.Is, f)
-	states := []function.State{f.NewState(p, ","), f.NewState(p, ",")}
+	states := []aggregate.State{f.NewState(p, ","), f.NewState(p, ",")}
 	for i, v := range values {
 		x := &vector.Vec{}
 		x.Fill(column.Value(v), 1)
@@ -193,7 +194,7 @@ func TestGroupsGiveWhatStatesGive(t *testing.T) {
 	for typ, arg := range map[column.Type]string{column.Bool: "i > 0", column.Int: "i", column.Float: "i / 8", column.String: "s"} {
 		values := slices.Concat(RowsOf(t, e, "SELECT "+arg+" FROM w")...)
 		for _, f := range function.Aggregates() {
-			if _, takes := f.Types[typ]; !takes || f.User || f.Param != function.NoParam || f.Rewritten || f == function.GroupObject {
+			if _, takes := f.Types[typ]; !takes || f.User || f.Param != aggregate.NoParam || f.Rewritten || f == aggregate.GroupObject {
 				continue
 			}
 			call := f.Name + "(" + arg + strings.Repeat(", "+arg, max(f.Args, 1)-1) + ")"
