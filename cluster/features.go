@@ -10,24 +10,17 @@ import (
 // remove the feature, and the code for the nodes that lack it. Log and TaggedFields stay, because
 // they start only once all nodes have been up together, and a Mesh may never have a log.
 var firstProtocol = [feature.Count]byte{
-	feature.Log:               7,
-	feature.TaggedFields:      8,
-	feature.KeptOrigins:       9,
-	feature.Vitals:            9,
-	feature.RetainZone:        9,
-	feature.TaggedProvisional: 9,
+	feature.Log:          7,
+	feature.TaggedFields: 8,
+	feature.KeptOrigins:  9,
+	feature.Vitals:       9,
+	feature.RetainZone:   9,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package
 // engine; other programs can compare Member.Protocol.
 func AnyLacks(members []Member, f feature.Feature) bool {
 	return slices.ContainsFunc(members, func(m Member) bool { return m.lacks(f) })
-}
-
-// allHave reports whether all members have a feature, and all nodes that are expected back. A node
-// that is not served cannot tell.
-func (n *Node) allHave(f feature.Feature) bool {
-	return n.net != nil && !AnyLacks(n.Members(), f) && !AnyLacks(n.missing(), f)
 }
 
 func (m Member) lacks(f feature.Feature) bool { return m.isBefore(firstProtocol[f]) }

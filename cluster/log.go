@@ -31,7 +31,7 @@ func (n *Node) logMode() logMode {
 		return localLog
 	case n.hasLog():
 		return replicatedLog
-	case n.group.Load() == nil, !n.allHave(feature.Log), !replicated && len(n.missing()) > 0:
+	case n.group.Load() == nil, n.knowsOlder(), !replicated && len(n.missing()) > 0:
 		return noLog
 	}
 	return replicatedLog
@@ -39,6 +39,11 @@ func (n *Node) logMode() logMode {
 
 // hasLog reports whether the log has a table.
 func (n *Node) hasLog() bool { return n.backend.State().Tables.Len() > 0 }
+
+// knowsOlder reports whether a node that cannot replicate the log is a member, or is expected back.
+func (n *Node) knowsOlder() bool {
+	return AnyLacks(n.Members(), feature.Log) || AnyLacks(n.missing(), feature.Log)
+}
 
 // Clustered reports whether the node is one of several.
 func (n *Node) Clustered() bool { return n.hasPeers() }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -112,11 +111,7 @@ func (n *Node) provisionally(ctx context.Context, next Entry, successor string) 
 		p := storage.Provisional{Next: next, Name: n.nameOf(next.ID), Named: n.effective(next.ID).Named}
 		p.Successor = successor
 		p.Views = n.dependentsOf(ctx, p.Name)
-		e := p.Entry(n.tableID(ctx), n.nextStamp())
-		if !n.allHave(feature.TaggedProvisional) {
-			e.View = p.JSON()
-		}
-		entries = append(entries, e)
+		entries = append(entries, p.Entry(n.tableID(ctx), n.nextStamp()))
 	}
 	return entries
 }

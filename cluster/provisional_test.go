@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // ddl is something that one side of a partition does.
@@ -199,22 +198,4 @@ func TestAProvisionalReplacementTravelsWithItsNewTable(t *testing.T) {
 			t.Errorf("t has the id %q, want %q", got, want)
 		}
 	})
-}
-
-func TestAProvisionalChangeIsJSONOnlyBesideProtocol8(t *testing.T) {
-	for _, protocol := range []byte{8, 9} {
-		nodetest.Bubble(t, func(t *testing.T) {
-			m := startMeshOf(t, protocol, 2, 2, true)
-			createNumbers(t, t.Context(), m.nodes[0], 1)
-			m.stop(0)
-			m.protocol = 0
-			lone := m.start(0)
-			m.stop(1)
-			must(t, lone.Rename(t.Context(), "t", "u"))
-			changes, _ := lone.provisionalChanges()
-			if len(changes) != 1 || (changes[0].entry.View == changes[0].JSON()) != (protocol == 8) {
-				t.Errorf("beside protocol %d, the changes are %+v", protocol, changes)
-			}
-		})
-	}
 }

@@ -151,7 +151,7 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 	}
 	done := e
 	done.View = storage.ParseMark(e.View).Recovered().String()
-	if !n.allHave(feature.KeptOrigins) {
+	if AnyLacks(slices.Concat(n.Members(), n.missing()), feature.KeptOrigins) {
 		done.View = string(storage.MarkRecovered)
 	}
 	if state := n.logged(table.ID); state != nil {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/feature"
 )
 
 // In a cluster, segments reach a node in any order, and their maker merges them without asking the
@@ -21,7 +20,7 @@ func (n *Node) marksSegments() bool {
 	if n.net == nil {
 		return n.backend.Replica() != nil && n.hasPeers()
 	}
-	return n.hasLog() || n.allHave(feature.Log)
+	return n.hasLog() || !n.knowsOlder()
 }
 
 // originMark returns the View of the entry of the segment that w has written.

@@ -6,12 +6,11 @@ type Feature int
 
 // The features, oldest first.
 const (
-	Log               Feature = iota // the commit log is replicated
-	TaggedFields                     // manifests and records of the log have the fields of format 12
-	KeptOrigins                      // the mark of a recovered segment keeps its origin
-	Vitals                           // nodes tell their time and the state of their disks
-	RetainZone                       // retention reads local times in the zone of their table
-	TaggedProvisional                // provisional changes have tagged fields in place of JSON
+	Log          Feature = iota // the commit log is replicated
+	TaggedFields                // manifests and records of the log have the fields of format 12
+	KeptOrigins                 // the mark of a recovered segment keeps its origin
+	Vitals                      // nodes tell their time and the state of their disks
+	RetainZone                  // retention reads local times in the zone of their table
 
 	Count // the number of features
 )

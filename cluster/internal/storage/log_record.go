@@ -133,11 +133,7 @@ func appendClusterFields(b []byte, old, t *TableState) []byte {
 		return append(b, plainState)
 	}
 	b = appendRanges(appendNumbers(append(b, clusterState), t.OldestSchema, t.Vacuumed), added)
-	return appendTableEntry(b, t.Entry)
-}
-
-// appendTableEntry appends the entry of a live table, without Name and View.
-func appendTableEntry(b []byte, e Entry) []byte {
+	e := t.Entry
 	for _, text := range []string{e.ID, e.Named.Node, e.Made.Node, e.Home, e.Maker, e.Replaces} {
 		b = codec.AppendText(b, text)
 	}
@@ -147,14 +143,9 @@ func appendTableEntry(b []byte, e Entry) []byte {
 func (r *recordReader) clusterFields(t *TableState) {
 	t.OldestSchema, t.Vacuumed = r.Uvarint(), r.Uvarint()
 	t.AdoptedRows = t.AdoptedRows.With(readRanges(&r.Reader)...)
-	t.Entry = readTableEntry(&r.Reader)
-}
-
-func readTableEntry(r *codec.Reader) (e Entry) {
-	e.ID, e.Named.Node, e.Made.Node = r.Text(), r.Text(), r.Text()
-	e.Home, e.Maker, e.Replaces = r.Text(), r.Text(), r.Text()
+	e := &t.Entry
+	e.ID, e.Named.Node, e.Made.Node, e.Home, e.Maker, e.Replaces = r.Text(), r.Text(), r.Text(), r.Text(), r.Text(), r.Text()
 	e.Named.Count, e.Made.Count, e.Replicas = r.Uvarint(), r.Uvarint(), r.Count(maxReplicas)
-	return e
 }
 
 func samePiece(p, q *Piece) bool {

@@ -17,13 +17,12 @@ type MarkKind string
 
 // The kinds of marks, as they are stored. Those of a recovered segment are its greatest.
 const (
-	MarkCommit          MarkKind = "\x00commit "      // marks a segment; see CommitMark
-	MarkOrigin          MarkKind = "\x00origin "      // marks a segment; see Origin
-	MarkRecovered       MarkKind = "\x00recovered"    // marks a late segment whose rows are in another table
-	MarkRecoveredOrigin MarkKind = "\x00recovered "   // the same with its Origin, since protocol 9
-	MarkSuperseded      MarkKind = "\x00superseded "  // marks a table; see Supersession
-	MarkProvisional     MarkKind = "\x00provisional " // see Provisional
-	MarkDropped         MarkKind = "\x00dropped"      // marks a TableState only; see TableState.Ended
+	MarkCommit          MarkKind = "\x00commit "     // marks a segment; see CommitMark
+	MarkOrigin          MarkKind = "\x00origin "     // marks a segment; see Origin
+	MarkRecovered       MarkKind = "\x00recovered"   // marks a late segment whose rows are in another table
+	MarkRecoveredOrigin MarkKind = "\x00recovered "  // the same with its Origin, since protocol 9
+	MarkSuperseded      MarkKind = "\x00superseded " // marks a table; see Supersession
+	MarkDropped         MarkKind = "\x00dropped"     // marks a TableState only; see TableState.Ended
 )
 
 // ParseMark returns the mark in a View, or the zero value if that is empty or a query.

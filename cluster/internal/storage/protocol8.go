@@ -1,14 +1,13 @@
 package storage
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 )
 
-// This file has the encodings that release 4e2b92c8 uses in place of tagged fields. They are
-// written only for its nodes. The readers must stay for its directories.
+// This file has the encodings that release 4e2b92c8 uses in place of tagged fields. They are written
+// only for its nodes. The readers must stay for its directories.
 
 // termKey is the key under which the Index of a TermChange is among the epochs of a snapshot.
 const termKey = "term %016x %x"
@@ -33,15 +32,4 @@ func takeTermKeys(epochs map[string]uint64) (changes []TermChange) {
 		}
 	}
 	return changes
-}
-
-// JSON returns the View of p's entry for a node of protocol 8, which would undo any other.
-func (p Provisional) JSON() string {
-	b, _ := json.Marshal(p) // cannot fail for these types
-	return string(b)
-}
-
-func provisionalFromJSON(view string) (p Provisional, err error) {
-	err = json.Unmarshal([]byte(view), &p)
-	return p, err
 }
