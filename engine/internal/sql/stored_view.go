@@ -70,7 +70,8 @@ func (b *binder) view(at int, name string, view contract.Traits, columns []colum
 	q.Stored.Name, q.Stored.Columns = "view "+name, columns
 	text := storedText{Query: q, kind: "view", name: name, key: name, reader: b.readerIn(view), database: view.Database}
 	o, err := b.bindStored(at, text, func(v *binder) (outcome, error) {
-		v.depth = 0 // maxViews limits the nesting of views
+		v.depth = 0      // maxViews limits the nesting of views
+		v.trying = false // a reader's TRY must not change which rows the view shows
 		return v.bind(nil)
 	})
 	return o.rel, err

@@ -23,6 +23,13 @@ func TestTryReachesIntoMacros(t *testing.T) {
 		SELECT TRY(whole('a')), whole('b') => error: 'b' is not an INT`)
 }
 
+func TestTryDoesNotReachIntoViews(t *testing.T) {
+	expectInDuckDB(t, `
+		CREATE TABLE t AS SELECT 'hidden' AS s, 'bad' AS n
+		CREATE VIEW v AS SELECT s FROM t WHERE n::INT IS NULL
+		SELECT TRY((SELECT s FROM v)) => error: 'bad' is not an INT`)
+}
+
 func TestInfinityIsNoResultOfStoredSQL(t *testing.T) {
 	expectInDuckDB(t, `
 		CREATE VIEW v AS SELECT 'infinity'::DOUBLE AS x
