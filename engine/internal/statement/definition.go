@@ -318,10 +318,12 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 func (d *definition) bindDefault(c *cluster.Column, t sqltype.Type) (v sql.Default, err error) {
 	pl := d.s.definitionPlanner()
 	defer pl.tables.release()
+	pl.calls = d.s.planner.calls // all defaults of a statement have one NOW()
 	err = pl.lookUp(func() (err error) {
 		v, err = sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, pl)
 		return err
 	})
+	d.s.planner.calls = pl.calls
 	return v, err
 }
 

@@ -77,6 +77,13 @@ func TestDefaultThatBindsOnlyInTheStandardDialectIsTaken(t *testing.T) {
 		INSERT INTO t (id) VALUES (1) RETURNING n => 300`)
 }
 
+func TestAddedColumnsHaveOneNow(t *testing.T) {
+	expectInDuckDB(t, `
+		CREATE TABLE t AS SELECT 1 AS id
+		ALTER TABLE t ADD a TIMESTAMPTZ DEFAULT now(), ADD b TIMESTAMPTZ DEFAULT now()
+		SELECT a = b FROM t => true`)
+}
+
 func TestCheckHasTheZoneAndTheTimeOfTheWriter(t *testing.T) {
 	file := enginetest.WriteFile(t, "starts.csv", "starts\n2024-01-01 11:00:00\n")
 	expectEverywhere(t, "duckdb", `
