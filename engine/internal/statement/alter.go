@@ -140,7 +140,10 @@ func (d *definition) store(tx *cluster.Tx, before cluster.Schema) error {
 	if err := tx.Alter(d.s.ctx, d.table, d.Schema); err != nil || !d.addsChecks(before) {
 		return err
 	}
-	return d.checkStrict(d.s.ctx)
+	if !before.Strict { // its CHECKs were not enforced
+		before.Checks = nil
+	}
+	return d.checkStrict(d.s.ctx, before.Checks)
 }
 
 // checkRows returns an error if the rows violate a constraint that was not enforced before.

@@ -283,8 +283,9 @@ func (d *definition) changeParents(ctx context.Context) error {
 	return nil
 }
 
-// checkStrict is called when the strict table of d is stored. It checks all rows.
-func (d *definition) checkStrict(ctx context.Context) error {
+// checkStrict is called when the strict table of d is stored. It checks all rows, but not by the
+// CHECKs that they have passed: these may fail in the time zone of another session.
+func (d *definition) checkStrict(ctx context.Context, passed []cluster.Check) error {
 	if err := d.changeParents(ctx); err != nil {
 		return err
 	}
@@ -294,7 +295,9 @@ func (d *definition) checkStrict(ctx context.Context) error {
 		return err
 	}
 	defer t.Release()
-	return s.core.checkRows(s.ctx, t, 0)
+	schema := t.Schema()
+	schema.Checks = slices.DeleteFunc(schema.Checks, func(c cluster.Check) bool { return slices.Contains(passed, c) })
+	return s.core.checkRowsBy(s.ctx, t, schema, 0)
 }
 
 // addsChecks reports whether the rows of a table may violate d, although they obey before.

@@ -145,7 +145,7 @@ func (d *definition) commit(ctx context.Context, w *load.Writer) error {
 	if err := w.Commit(ctx); err != nil || !d.Strict {
 		return err
 	}
-	return d.checkStrict(ctx)
+	return d.checkStrict(ctx, nil)
 }
 
 // decide looks ahead for the parts that say whether constraints are enforced.

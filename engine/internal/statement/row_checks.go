@@ -42,7 +42,11 @@ type violation struct {
 // checkRows returns an error if a row of t from the chunk firstChunk on violates its declared
 // types, a CHECK, a unique index or a foreign key. It binds all of them, even without rows.
 func (c *Core) checkRows(ctx context.Context, t *cluster.Table, firstChunk int) error {
-	schema := t.Schema()
+	return c.checkRowsBy(ctx, t, t.Schema(), firstChunk)
+}
+
+// checkRowsBy is checkRows with the constraints of schema.
+func (c *Core) checkRowsBy(ctx context.Context, t *cluster.Table, schema cluster.Schema, firstChunk int) error {
 	all := c.valueViolations(ctx, t, schema, nil)
 	for _, x := range schema.Indexes {
 		if x.Unique {
@@ -214,6 +218,9 @@ func dialectOf(name string) syntax.Dialect {
 // checkViolation computes a CHECK with the time zone and the types of the writer.
 func checkViolation(table string, c cluster.Check, writer Settings) violation {
 	condition, marker := sqltext.CutMarker(c.Condition)
+	if marker.Version == sqltext.NoVersion { // its rows were checked in UTC, with lenient casts
+		writer = Settings{}
+	}
 	dialect := dialectOf(c.Dialect)
 	strict := writer.Strict && dialect.Rules().StrictCasts // other CHECKs may count on NULL from a cast
 	return violation{

@@ -113,7 +113,7 @@ func (s *statement) finishUndo(all []*undo) (*Result, error) {
 	r := &Result{}
 	for _, u := range all {
 		if u.Strict && len(u.needs) > 0 { // an enum type may have other labels by now
-			if err := u.checkStrict(s.ctx); err != nil {
+			if err := u.checkStrict(s.ctx, u.Checks); err != nil {
 				return nil, s.at(u.ref, err)
 			}
 		}

@@ -2,6 +2,7 @@ package statement
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/load"
@@ -15,7 +16,20 @@ const estimateMargin = 8
 // mayPatch reports whether an update should write only its own columns. rows is an estimate.
 func mayPatch(t *cluster.Table, cols []int, rows float64) bool {
 	isLarge := min(rows*estimateMargin, float64(t.Rows())) >= float64(load.MinPatchRows)
-	return isLarge && !constrainsOtherRows(t.Schema(), cols)
+	return isLarge && !constrainsOtherRows(t.Schema(), cols) && !checksInstants(t.Schema())
+}
+
+// checksInstants reports whether a CHECK may name a TIMESTAMPTZ column. A patched chunk is checked
+// as a whole, and its unchanged rows may have passed in another time zone.
+func checksInstants(s cluster.Schema) bool {
+	for _, check := range s.Checks {
+		for _, c := range s.Columns {
+			if c.Declared.IsInstant() && strings.Contains(strings.ToLower(check.Condition), strings.ToLower(c.Name)) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // openUpdater is the function Patches of m's target.

@@ -98,6 +98,18 @@ func TestCheckHasTheZoneAndTheTimeOfTheWriter(t *testing.T) {
 		INSERT INTO log (id) VALUES (1)`)
 }
 
+func TestUnchangedRowsAreNotCheckedInAnotherZone(t *testing.T) {
+	expectInDuckDB(t, `
+		SET TimeZone = 'UTC'
+		CREATE TABLE t (n INT, made TIMESTAMPTZ CHECK (made >= '2024-01-01'))
+		INSERT INTO t SELECT i, TIMESTAMPTZ '2024-01-01 01:00:00' + i * INTERVAL 1 DAY FROM range(20000) r(i)
+		SET TimeZone = 'America/New_York'
+		UPDATE t SET n = n + 1 WHERE n > 0
+		ALTER TABLE t ADD CHECK (n >= 0)
+		ALTER TABLE t ADD CHECK (n > 0) => error: does not hold
+		UPDATE t SET n = 1 WHERE n = 0 => error: does not hold`)
+}
+
 func TestUniqueIndexKeepsItsZone(t *testing.T) {
 	for dialect, zone := range map[string]string{"duckdb": "Asia/Tokyo", "postgres": "UTC-9"} {
 		expectEverywhere(t, dialect, `
