@@ -233,6 +233,9 @@ func DecodeError(b []byte) error {
 			e.causes = append(e.causes, value)
 		}
 	}
+	if !w.Coded && errors.Is(e, ErrConstraint) { // it must not pass for a duplicate key
+		e.causes = append(e.causes, sqlstate.New(sqlstate.IntegrityConstraintViolation, e.message))
+	}
 	return e
 }
 

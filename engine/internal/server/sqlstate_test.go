@@ -16,6 +16,7 @@ func TestCodesDoNotDependOnMessages(t *testing.T) {
 		{errors.New("INT overflow: 1 + 2"), "22000"},
 		{sqlstate.New(sqlstate.NumericValueOutOfRange, "reworded"), "22003"},
 		{sqlstate.Errorf(sqlstate.NotNullViolation, "%w: reworded", cluster.ErrConstraint), "23502"},
+		{cluster.DecodeError([]byte(`{"is": ["constraint"]}`)), "23000"}, // as a server without codes sends it
 	} {
 		forwarded := cluster.DecodeError(cluster.EncodeError(c.err))
 		if here, there := SQLState(c.err), SQLState(forwarded); here != c.want || there != c.want {
