@@ -121,7 +121,7 @@ func TestAmountsOnEveryWayIn(t *testing.T) {
 	if got := flat(t, nodes[1], "SELECT SUM(x), MAX(x), COUNT(DISTINCT x) FROM t"); got != "4002008.875 2.000 6" {
 		t.Errorf("the table has %s", got)
 	}
-	if err := failure(e.Query(t.Context(), more+", decimal = '.')")); err == nil || !strings.Contains(err.Error(), "have decimal = ','") {
+	if err := ErrorOf(e.Query(t.Context(), more+", decimal = '.')")); err == nil || !strings.Contains(err.Error(), "have decimal = ','") {
 		t.Errorf("an append with another separator gives %v", err)
 	}
 }

@@ -10,14 +10,6 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
-// runAll runs statements that must succeed.
-func runAll(t *testing.T, q Querier, statements ...string) {
-	t.Helper()
-	for _, stmt := range statements {
-		RowsOf(t, q, stmt)
-	}
-}
-
 func createText(t *testing.T, q Querier, table string) string {
 	t.Helper()
 	return RowsOf(t, q, "SHOW CREATE TABLE "+table)[0][1].Str
@@ -97,24 +89,24 @@ func TestShowCreateMakesTheSameTable(t *testing.T) {
 		"(a INT GENERATED ALWAYS AS IDENTITY (START WITH 7 INCREMENT BY 1), b INT DEFAULT CASE WHEN 1 IS NOT NULL THEN NULL END UNIQUE, c TEXT DEFAULT UUID())",
 		"(a INT NOT NULL, ts DATE, UNIQUE (ts, a)) WITH (retain = '1 year', retain_by = TS)",
 	} {
-		runAll(t, e, "CREATE TABLE t "+definition)
+		RunAll(t, e, "CREATE TABLE t "+definition)
 		text := createText(t, e, "t")
-		runAll(t, e, "SET constraints = true", "DROP TABLE t", text)
+		RunAll(t, e, "SET constraints = true", "DROP TABLE t", text)
 		if again := createText(t, e, "t"); again != text {
 			t.Errorf("%s\nbecomes %s\nand then %s", definition, text, again)
 		}
-		runAll(t, e, "SET constraints = false", "DROP TABLE t")
+		RunAll(t, e, "SET constraints = false", "DROP TABLE t")
 	}
 }
 
 func TestDefaultMeansTheSameInAllDialects(t *testing.T) {
 	e := OpenEngine(t, Options{})
-	runAll(t, e, "CREATE TABLE s (n INT, a TEXT DEFAULT 'x\\n' || /* c */ 'y')", "SET dialect = 'mysql'",
+	RunAll(t, e, "CREATE TABLE s (n INT, a TEXT DEFAULT 'x\\n' || /* c */ 'y')", "SET dialect = 'mysql'",
 		`CREATE TABLE m (n INT, a TEXT DEFAULT "it\'s\n")`, "INSERT INTO s (n) VALUES (1)")
 	if _, err := e.Query(t.Context(), "CREATE TABLE o (a BOOL DEFAULT TRUE || FALSE)"); err == nil {
 		t.Error("|| of MySQL was stored")
 	}
-	runAll(t, e, "SET dialect = 'standard'", "INSERT INTO m (n) VALUES (1)")
+	RunAll(t, e, "SET dialect = 'standard'", "INSERT INTO m (n) VALUES (1)")
 	if got := RowsOf(t, e, "SELECT s.a, m.a FROM s, m")[0]; got[0].Str != `x\ny` || got[1].Str != "it's\n" {
 		t.Errorf("got %q", Cells(got))
 	}

@@ -57,7 +57,7 @@ func TestFramesAreNotBoundByTheLimitsOfSQLText(t *testing.T) {
 // Allocations stand for the time, which no test can assert.
 func TestTheWorkForAFrameIsLinearInItsSteps(t *testing.T) {
 	e := OpenEngine(t, Options{Threads: 1})
-	runAll(t, e, recordedTable)
+	RunAll(t, e, recordedTable)
 	work := func(steps int) float64 {
 		d := repeated(e.Table("t"), steps/2, func(d *DataFrame, n int) *DataFrame {
 			return d.With(Col("i").Add(1).As("i")).Filter(Col("k").Ne(-n))
@@ -71,7 +71,7 @@ func TestTheWorkForAFrameIsLinearInItsSteps(t *testing.T) {
 
 func TestARepeatedFrameReusesOnlyAPlanThatIsStillRight(t *testing.T) {
 	e := OpenEngine(t, Options{Threads: 1})
-	runAll(t, e, "CREATE TABLE t AS FROM RANGE(3) r(i)", "CREATE MACRO f(x) AS x")
+	RunAll(t, e, "CREATE TABLE t AS FROM RANGE(3) r(i)", "CREATE MACRO f(x) AS x")
 	d, i, least, set := FromTable(e, "t"), Col("i"), new(1), SetOf(1)
 	sum := d.Join(d, "i").Filter(i.Ge(least)).GroupBy().Agg(Sum(Call("f", i)))
 	run := func() { must(Finish(d.Join(d, "i").Filter(i.Ge(least)).Collect(t.Context()))) }
@@ -86,9 +86,9 @@ func TestARepeatedFrameReusesOnlyAPlanThatIsStillRight(t *testing.T) {
 	}
 	*least = 2
 	thrice(sum, "sum INT; 2")
-	runAll(t, e, "INSERT INTO t VALUES (5)")
+	RunAll(t, e, "INSERT INTO t VALUES (5)")
 	thrice(sum, "sum INT; 7")
-	runAll(t, e, "CREATE OR REPLACE MACRO f(x) AS -x")
+	RunAll(t, e, "CREATE OR REPLACE MACRO f(x) AS -x")
 	thrice(sum, "sum INT; -7")
 	thrice(d.Filter(i.InSet(set)), "i INT; 1")
 	set.Add(5)

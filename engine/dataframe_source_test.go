@@ -48,7 +48,7 @@ func eachQuerier(t *testing.T, f func(t *testing.T, q Querier, isClient bool)) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			q := open(t)
-			runAll(t, q, recordedTable)
+			RunAll(t, q, recordedTable)
 			f(t, q, strings.HasPrefix(name, "client"))
 		})
 	}
@@ -134,10 +134,10 @@ func TestFramesEqualTheirSQLOnEveryQuerier(t *testing.T) {
 func TestFramesFollowTheDialectOfTheirSession(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
-	runAll(t, e, recordedTable)
+	RunAll(t, e, recordedTable)
 	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
 		for dialect, half := range map[string]string{"postgres": "3", "duckdb": "3.5", "mysql": "3.5"} {
-			runAll(t, q, "SET dialect = '"+dialect+"'")
+			RunAll(t, q, "SET dialect = '"+dialect+"'")
 			for query, d := range framesWithSQL(q) {
 				_, want, _ := strings.Cut(rowsInOneLine(q.Query(t.Context(), query)), ";")
 				if got := frameText(t, d); want == "" || !strings.HasSuffix(got, ";"+want) {
@@ -216,10 +216,10 @@ func TestFramesSeeTheChangesOfTheirTransaction(t *testing.T) {
 	t.Parallel()
 	e := OpenNodes(t, 3, 1, Options{Threads: 2})[0]
 	Core(e).ChunkRows = 10
-	runAll(t, e, "CREATE TABLE t AS FROM RANGE(100) r(i)")
+	RunAll(t, e, "CREATE TABLE t AS FROM RANGE(100) r(i)")
 	tx := must(e.Begin(t.Context()))
 	d := FromTable(tx, "t")
-	runAll(t, tx, "DELETE FROM t WHERE i % 2 = 0", "INSERT INTO t VALUES (-1)", "ALTER TABLE t RENAME i TO j")
+	RunAll(t, tx, "DELETE FROM t WHERE i % 2 = 0", "INSERT INTO t VALUES (-1)", "ALTER TABLE t RENAME i TO j")
 	if set, err := d.CollectSet(t.Context(), "j"); err != nil || set.Len() != 51 {
 		t.Errorf("%v, %v", set, err)
 	}
@@ -233,7 +233,7 @@ func TestFramesSeeTheChangesOfTheirTransaction(t *testing.T) {
 func TestErrorsOfFramesNameTheirStep(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
-	runAll(t, e, recordedTable)
+	RunAll(t, e, recordedTable)
 	cyclic := map[string]any{}
 	cyclic["self"] = cyclic
 	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
@@ -351,7 +351,7 @@ func TestEveryFunctionCanBeCalledInAFrame(t *testing.T) {
 func TestFramesKnowDeclaredTypes(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{Strict: true})
-	runAll(t, e, "CREATE TYPE fit AS ENUM ('small', 'medium', 'large')",
+	RunAll(t, e, "CREATE TYPE fit AS ENUM ('small', 'medium', 'large')",
 		"CREATE TABLE t (s fit, n SMALLINT, u UUID[], b BLOB, z TIMESTAMPTZ, w DECIMAL(30, 2))",
 		"INSERT INTO t (s) VALUES ('large'), ('small'), ('medium')")
 	for first, d := range map[string]*DataFrame{
@@ -398,7 +398,7 @@ func TestFramesWriteAndShowValuesWithTheirTypes(t *testing.T) {
 func TestAFrameIsATableInAnyStatementOfItsEngine(t *testing.T) {
 	t.Parallel()
 	e := OpenNodes(t, 3, 1, Options{Threads: 2})[0]
-	runAll(t, e, "CREATE TABLE t (i INT)", "SET dialect = 'postgres'")
+	RunAll(t, e, "CREATE TABLE t (i INT)", "SET dialect = 'postgres'")
 	tx, path := must(e.Begin(t.Context())), filepath.Join(t.TempDir(), "x.csv")
 	defer tx.Rollback()
 	d, i := e.Table("t"), Col("i")

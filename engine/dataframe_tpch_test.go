@@ -15,8 +15,8 @@ func TestFramesOfTPCHAnswerAsItsSQL(t *testing.T) {
 	one, nodes := OpenEngine(t, Options{Threads: 2}), OpenNodes(t, 3, 1, Options{Threads: 2})
 	Core(nodes[0]).ChunkRows = 1000
 	tables, _ := Split(string(must(os.ReadFile("testdata/tpch_tables.sql"))))
-	runAll(t, one, tables...)
-	runAll(t, nodes[0], tables...)
+	RunAll(t, one, tables...)
+	RunAll(t, nodes[0], tables...)
 	for _, q := range tpch.Queries(0.01, nil) {
 		wantColumns, want := QueryAll(t, one, q.SQL)
 		if len(want) == 0 || !want[0][0].Valid {

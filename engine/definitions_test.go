@@ -31,7 +31,7 @@ func TestReplaceAndDropInTransactions(t *testing.T) {
 			t.Run(step.name, func(t *testing.T) {
 				c := NewConn(OpenEngine(t, Options{Dir: dir}))
 				defer c.Close()
-				runAll(t, c, statements...)
+				RunAll(t, c, statements...)
 				if got := RowsOf(t, c, columns)[0][0].Str; got != step.want {
 					t.Errorf("the columns are %s, want %s", got, step.want)
 				}
@@ -44,17 +44,17 @@ func TestWithoutAMajorityATransactionDropsNoneOfSeveralTables(t *testing.T) {
 	nodes, mesh := OpenMesh(t, 2, 2, Options{})
 	c := NewConn(nodes[0])
 	defer c.Close()
-	runAll(t, c, "CREATE TABLE a (x INT)", "CREATE TABLE b (x INT)", "BEGIN", "DROP TABLE a, b", "ROLLBACK", "BEGIN")
+	RunAll(t, c, "CREATE TABLE a (x INT)", "CREATE TABLE b (x INT)", "BEGIN", "DROP TABLE a, b", "ROLLBACK", "BEGIN")
 	mesh.Kill(Core(nodes[1]).Node.ID())
 	if got := Text(t, c, "DROP TABLE a, b", false); !strings.Contains(got, "no majority") {
 		t.Errorf("DROP TABLE of two tables: %s", got)
 	}
-	runAll(t, c, "COMMIT", "FROM a, b", "DROP TABLE a, b")
+	RunAll(t, c, "COMMIT", "FROM a, b", "DROP TABLE a, b")
 }
 
 func TestColumnsOfAParameterFollowItsValue(t *testing.T) {
 	e := OpenEngine(t, Options{})
-	runAll(t, e, "CREATE TABLE t AS SELECT 1 AS a, 2 AS b")
+	RunAll(t, e, "CREATE TABLE t AS SELECT 1 AS a, 2 AS b")
 	for range 3 { // the plan may be cached
 		for name, want := range map[string]int64{"a": 1, "b": 2} {
 			if got := RowsOf(t, e, "SELECT COLUMNS([?]) FROM t", name)[0][0].Int; got != want {

@@ -16,16 +16,6 @@ import (
 	. "github.com/eau2db/eau2/engine/remote"
 )
 
-// failure returns what a statement fails with, at once or while its rows are read.
-func failure(rows *Rows, err error) error {
-	if err != nil {
-		return err
-	}
-	for range rows.All() {
-	}
-	return rows.Close()
-}
-
 // Every error of a statement is an Error that wraps its cause, whatever the cause, here and over a
 // connection.
 func TestErrorsOfStatementsAreErrors(t *testing.T) {
@@ -70,7 +60,7 @@ func TestErrorsOfStatementsAreErrors(t *testing.T) {
 	} {
 		messages := []string{}
 		for name, q := range map[string]Querier{"engine": e, "client": client} {
-			err := failure(q.Query(t.Context(), c.stmt, c.args...))
+			err := ErrorOf(q.Query(t.Context(), c.stmt, c.args...))
 			var statement *Error
 			if !errors.As(err, &statement) || !c.cause(statement) || statement.Error() != err.Error() {
 				t.Errorf("%s: %s: %T %v", name, c.stmt, err, err)
@@ -86,7 +76,7 @@ func TestErrorsOfStatementsAreErrors(t *testing.T) {
 		}
 	}
 	var p *function.Panic
-	if err := failure(e.Query(t.Context(), "SELECT TEST_BOOM(row) FROM t")); !errors.As(err, &p) || p.Value != "boom" {
+	if err := ErrorOf(e.Query(t.Context(), "SELECT TEST_BOOM(row) FROM t")); !errors.As(err, &p) || p.Value != "boom" {
 		t.Errorf("a panic: %v", err)
 	}
 }
@@ -104,7 +94,7 @@ func TestEndedStatementsGiveErrors(t *testing.T) {
 		cancel(why)
 		late, end := context.WithDeadline(t.Context(), time.Now().Add(-time.Second))
 		defer end()
-		for cause, err := range map[error]error{why: failure(rows, nil), context.DeadlineExceeded: failure(q.Query(late, "SELECT 1"))} {
+		for cause, err := range map[error]error{why: ErrorOf(rows, nil), context.DeadlineExceeded: ErrorOf(q.Query(late, "SELECT 1"))} {
 			if !errors.Is(err, cause) || !errors.As(err, new(*Error)) {
 				t.Errorf("%s: %T %v, want %v", name, err, err, cause)
 			}
@@ -114,7 +104,7 @@ func TestEndedStatementsGiveErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, q := range map[string]Querier{"engine": e, "client": client} {
-		if err := failure(q.Query(t.Context(), "SELECT 1")); !errors.Is(err, ErrClosed) || !errors.As(err, new(*Error)) {
+		if err := ErrorOf(q.Query(t.Context(), "SELECT 1")); !errors.Is(err, ErrClosed) || !errors.As(err, new(*Error)) {
 			t.Errorf("%s: closed: %T %v", name, err, err)
 		}
 	}
@@ -129,12 +119,12 @@ func TestErrorsOfPipelinesAreErrors(t *testing.T) {
 		err   error
 		cause error
 	}{
-		"no table":             {failure(e.Table("none").Collect(t.Context())), ErrNoTable},
+		"no table":             {ErrorOf(e.Table("none").Collect(t.Context())), ErrNoTable},
 		"a fold of no table":   {count(e.Table("none")), ErrNoTable},
-		"no column":            {failure(d.Select(Col("nowhere")).Collect(t.Context())), nil},
-		"overflow":             {failure(d.Select(Col("row").Mul(int64(1) << 62)).Collect(t.Context())), nil},
+		"no column":            {ErrorOf(d.Select(Col("nowhere")).Collect(t.Context())), nil},
+		"overflow":             {ErrorOf(d.Select(Col("row").Mul(int64(1) << 62)).Collect(t.Context())), nil},
 		"a fold with overflow": {count(d.Filter(Col("row").Mul(int64(1) << 62).Gt(1))), nil},
-		"memory":               {failure(d.GroupBy("row", "u").Agg(Count(), Max(Col("u"))).Collect(t.Context())), nil},
+		"memory":               {ErrorOf(d.GroupBy("row", "u").Agg(Count(), Max(Col("u"))).Collect(t.Context())), nil},
 		"a panic":              {count(d.Filter(testBoom(Col("row")).Gt(1))), nil},
 		"Save":                 {func() error { _, err := d.Save(t.Context(), "t"); return err }(), ErrTableExists},
 		"Drop":                 {e.Drop(t.Context(), "none"), ErrNoTable},

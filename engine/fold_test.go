@@ -402,7 +402,7 @@ var testLowest = RegisterReduceByKey("test lowest", func(floor lowest, b Batch, 
 
 func TestUnexportedPointersToZeroReachOtherNodes(t *testing.T) {
 	e := OpenNodes(t, 3, 1, Options{})[0]
-	runAll(t, e, "CREATE TABLE t AS FROM range(40)")
+	RunAll(t, e, "CREATE TABLE t AS FROM range(40)")
 	got, err := testLowest.Run(t.Context(), e.Table("t"), lowest{value: new(int64)})
 	for n := range int64(40) {
 		if v := got[n].value; err != nil || v == nil || *v != 0 {

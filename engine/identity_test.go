@@ -54,7 +54,7 @@ func TestRestartIdentityGoesBackToTheStart(t *testing.T) {
 	dir, backup := t.TempDir(), t.TempDir()+"/copy"
 	restarted := func(e *Engine) {
 		t.Helper()
-		runAll(t, e, "INSERT INTO t (s) VALUES ('a'), ('b')", "TRUNCATE t RESTART IDENTITY")
+		RunAll(t, e, "INSERT INTO t (s) VALUES ('a'), ('b')", "TRUNCATE t RESTART IDENTITY")
 		if id := RowsOf(t, e, "INSERT INTO t (s) VALUES ('c') RETURNING id")[0][0].Int; id != 500 {
 			t.Fatalf("the first id is %d", id)
 		}
@@ -69,7 +69,7 @@ func TestRestartIdentityGoesBackToTheStart(t *testing.T) {
 	} {
 		t.Run(strings.Fields(stmt)[0], func(t *testing.T) {
 			e := OpenEngine(t, Options{Dir: dir})
-			runAll(t, e, stmt)
+			RunAll(t, e, stmt)
 			restarted(e)
 		})
 	}
@@ -78,7 +78,7 @@ func TestRestartIdentityGoesBackToTheStart(t *testing.T) {
 
 func TestMergeOfWholeRowsLeavesTheIdentityOfAMatch(t *testing.T) {
 	e := OpenEngine(t, Options{})
-	runAll(t, e, "CREATE TABLE t (id INT GENERATED ALWAYS AS IDENTITY, s STRING)", "INSERT INTO t BY NAME SELECT 'a' AS s")
+	RunAll(t, e, "CREATE TABLE t (id INT GENERATED ALWAYS AS IDENTITY, s STRING)", "INSERT INTO t BY NAME SELECT 'a' AS s")
 	for _, c := range [][2]string{
 		{"MERGE INTO t USING VALUES (1, 'b') v (id, s) USING (id) WHEN MATCHED THEN UPDATE SET * RETURNING *", "1 | 'b'"},
 		{"MERGE INTO t USING VALUES ('c') v (s) USING (s) WHEN NOT MATCHED THEN INSERT BY NAME RETURNING *", "2 | 'c'"},

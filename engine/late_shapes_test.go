@@ -26,7 +26,7 @@ func TestStreamedWritesEndIfNestedTypesChangeLate(t *testing.T) {
 			}
 			query := "SELECT id, s.*, COUNT(*) FROM " + target + " GROUP BY ALL"
 			got, other := Text(t, e, query, true), OpenEngine(t, Options{Dialect: "duckdb"})
-			runAll(t, other, "LOAD "+in+" INTO loaded", strings.Replace(write, in, "loaded", 1), query)
+			RunAll(t, other, "LOAD "+in+" INTO loaded", strings.Replace(write, in, "loaded", 1), query)
 			if want := Text(t, other, query, true); got != want {
 				t.Errorf("%s gives\n%s\nwant\n%s", write, got, want)
 			}

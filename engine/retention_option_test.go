@@ -26,7 +26,7 @@ func TestRetentionKeepsFreshRowsInAnyZone(t *testing.T) {
 			time.Sleep(12 * time.Hour) // until noon in UTC
 			o := Options{Dir: t.TempDir(), Dialect: "duckdb"}
 			e := OpenEngine(t, o)
-			runAll(t, e, "SET TimeZone = '"+c.zone+"'",
+			RunAll(t, e, "SET TimeZone = '"+c.zone+"'",
 				"CREATE TABLE t (n INT, ts "+c.definition+"retain = '2 hours', retain_by = ts)",
 				"INSERT INTO t VALUES (1, NOW() - INTERVAL 1 HOUR), (2, NOW() - INTERVAL "+c.age+")")
 			e.Close()
@@ -73,7 +73,7 @@ func TestRetentionKeepsItsZone(t *testing.T) {
 			t.Error(text)
 		}
 	}
-	runAll(t, e, "ALTER TABLE u RESET (retain_zone)")
+	RunAll(t, e, "ALTER TABLE u RESET (retain_zone)")
 	if text := createText(t, e, "u"); !strings.HasSuffix(text, "retain_by = z)") {
 		t.Error(text)
 	}

@@ -37,14 +37,14 @@ func TestRetentionDeletesOldRows(t *testing.T) {
 			e = OpenEngine(t, o)
 		}
 		const old = "INSERT INTO t VALUES ('0', '1999-01-01')"
-		runAll(t, e, "CREATE TABLE t (n TEXT, at TIMESTAMP) WITH (retain = '1 hour', retain_by = at)", old,
+		RunAll(t, e, "CREATE TABLE t (n TEXT, at TIMESTAMP) WITH (retain = '1 hour', retain_by = at)", old,
 			"INSERT INTO t VALUES ('1', NOW() - INTERVAL 59 MINUTE), ('2', NOW()), ('3', NULL), ('4', '0 is no time')")
 		after(0, "01234")
 		after(30*time.Second, "1234")
-		runAll(t, e, "ALTER TABLE t RENAME at TO ts")
+		RunAll(t, e, "ALTER TABLE t RENAME at TO ts")
 		after(time.Minute, "234")
 
-		runAll(t, e, old, "VACUUM", "BACKUP TO '"+copied+"'")
+		RunAll(t, e, old, "VACUUM", "BACKUP TO '"+copied+"'")
 		reopen(Options{Dir: dir, ReadOnly: true})
 		after(2*time.Minute, "0234")
 		reopen(Options{Dir: copied})
@@ -52,9 +52,9 @@ func TestRetentionDeletesOldRows(t *testing.T) {
 		reopen(Options{Dir: dir})
 		after(30*time.Second, "234")
 
-		runAll(t, e, old, "ALTER TABLE t RESET (retain)")
+		RunAll(t, e, old, "ALTER TABLE t RESET (retain)")
 		after(2*time.Minute, "0234")
-		runAll(t, e, "ALTER TABLE t SET (retain_by = ts, retain = '1 day')")
+		RunAll(t, e, "ALTER TABLE t SET (retain_by = ts, retain = '1 day')")
 		last, err := e.Query(Once(t.Context()), "SELECT * FROM generate_series(1, 1000000000)")
 		if err != nil {
 			t.Fatal(err)
@@ -70,9 +70,9 @@ func TestRetentionGoesOnUnderAnotherLeader(t *testing.T) {
 		nodes, mesh := OpenMesh(t, 3, 2, Options{})
 		leader := slices.IndexFunc(nodes, func(e *Engine) bool { return Core(e).Node.LogStatus().Role == cluster.RoleLeader })
 		e := nodes[(leader+1)%3]
-		runAll(t, e, "CREATE TABLE t (ts TIMESTAMP)", "ALTER TABLE t SET (retain = '1 day', retain_by = ts)")
+		RunAll(t, e, "CREATE TABLE t (ts TIMESTAMP)", "ALTER TABLE t SET (retain = '1 day', retain_by = ts)")
 		for want := int64(1); want <= 2; want++ {
-			runAll(t, e, "INSERT INTO t VALUES ('1999-01-01'), (NOW())")
+			RunAll(t, e, "INSERT INTO t VALUES ('1999-01-01'), (NOW())")
 			time.Sleep(time.Minute)
 			if got := RowsOf(t, e, "SELECT COUNT(*) FROM t")[0][0].Int; got != want {
 				t.Errorf("%d rows, want %d", got, want)
@@ -125,7 +125,7 @@ var secrets = []string{"~deleted#7Qz", "!overwritten%3Xw", "dropped&9Vk"}
 
 // withSecrets makes a table t from which the secrets are gone.
 func withSecrets(t *testing.T, e *Engine) {
-	runAll(t, e, "CREATE TABLE t (id SERIAL PRIMARY KEY, a TEXT NOT NULL DEFAULT 'x', b TEXT)",
+	RunAll(t, e, "CREATE TABLE t (id SERIAL PRIMARY KEY, a TEXT NOT NULL DEFAULT 'x', b TEXT)",
 		"INSERT INTO t (a) SELECT 'v' || i % 5 FROM generate_series(1, 100) g(i)",
 		"INSERT INTO t (a, b) VALUES ('"+secrets[1]+"', NULL), ('v1', '"+secrets[2]+"'), ('v2', NULL), ('v3', NULL), ('v3', NULL), ('v3', NULL), ('v3', NULL), ('v3', NULL), ('v3', NULL), ('"+secrets[0]+"', NULL)",
 		"DELETE FROM t WHERE id = 110", "UPDATE t SET a = 'v0' WHERE id = 101", "ALTER TABLE t DROP b")
@@ -167,11 +167,11 @@ func TestVacuumRemovesDeletedValuesFromTheDisk(t *testing.T) {
 		t.Errorf("without the right to write: %v, %v", byReader, untrusted)
 	}
 	before := createText(t, e, "t")
-	runAll(t, e, "VACUUM FULL T")
+	RunAll(t, e, "VACUUM FULL T")
 	if found := secretsIn(t, dir); found != nil || createText(t, e, "t") != before {
 		t.Errorf("the files have %q, and the table is %s", found, createText(t, e, "t"))
 	}
-	runAll(t, reader, "VACUUM")
+	RunAll(t, reader, "VACUUM")
 	if _, err := e.Query(ReadOnly(t.Context()), "VACUUM (ANALYZE) t"); err != nil {
 		t.Errorf("with nothing to do: %v", err)
 	}
@@ -191,7 +191,7 @@ func TestVacuumRemovesDeletedValuesFromAllNodes(t *testing.T) {
 				t.Errorf("%s has %q, want %d of them", dir, found, want)
 			}
 		}
-		runAll(t, e, "VACUUM")
+		RunAll(t, e, "VACUUM")
 	}
 	if _, err := e.Query(ReadOnly(t.Context()), "VACUUM t"); err != nil {
 		t.Errorf("with nothing to do: %v", err)
@@ -201,11 +201,11 @@ func TestVacuumRemovesDeletedValuesFromAllNodes(t *testing.T) {
 func TestBackupHasTheSchemaAndNoDeletedValues(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	withSecrets(t, e)
-	runAll(t, e, "ALTER TABLE t ADD d DATE DEFAULT '2024-01-02', ADD l INT[] DEFAULT [1]")
+	RunAll(t, e, "ALTER TABLE t ADD d DATE DEFAULT '2024-01-02', ADD l INT[] DEFAULT [1]")
 	const query = "SELECT *, YEAR(d), l[1] FROM t"
 	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
 		dir := filepath.Join(t.TempDir(), "copy")
-		runAll(t, q, "BACKUP TO '"+dir+"'")
+		RunAll(t, q, "BACKUP TO '"+dir+"'")
 		copied := OpenEngine(t, Options{Dir: dir})
 		if found := secretsIn(t, dir); found != nil || createText(t, copied, "t") != createText(t, e, "t") || Text(t, copied, query, true) != Text(t, e, query, true) {
 			t.Errorf("the copy has %q, and is %s", found, createText(t, copied, "t"))

@@ -216,7 +216,7 @@ func TestCloseAfterAPanic(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	broken := Broken(e)
 	for name, err := range map[string]error{
-		"Collect": failure(broken.Collect(t.Context())),
+		"Collect": ErrorOf(broken.Collect(t.Context())),
 		"Fold":    func() error { _, err := countRows.Run(t.Context(), broken, struct{}{}); return err }(),
 		"Save":    func() error { _, err := broken.Save(t.Context(), "u"); return err }(),
 	} {

@@ -206,3 +206,21 @@ func MemoryUsed(e *engine.Engine) int64 {
 	Uncache(e)
 	return Core(e).Memory.Used()
 }
+
+// RunAll runs statements that must succeed.
+func RunAll(t testing.TB, q engine.Querier, statements ...string) {
+	t.Helper()
+	for _, stmt := range statements {
+		RowsOf(t, q, stmt)
+	}
+}
+
+// ErrorOf returns what a statement fails with, at once or while its rows are read.
+func ErrorOf(rows *engine.Rows, err error) error {
+	if err != nil {
+		return err
+	}
+	for range rows.All() {
+	}
+	return rows.Close()
+}
