@@ -17,6 +17,8 @@ import (
 // The record has a line for each of recordedFrames, and for some calls of each function.
 const frameRecord = "testdata/frames.txt"
 
+var rewrite = flag.Bool("rewrite", false, "write the answers to "+frameRecord)
+
 const recordedTable = `CREATE TABLE t AS FROM (VALUES
 	(3, 2, 0.5, 'b a', TRUE, DATE '2024-02-29', TIMESTAMP '2024-03-01 10:20:30', 1.25::DECIMAL(6, 2), [10, 20], '{"a":1}', 'day', '$.a'),
 	(NULL, 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 'day', '$.a'),
@@ -121,7 +123,6 @@ func TestFramesAnswerAsRecorded(t *testing.T) {
 	QueryAll(t, e, recordedTable)
 	frames := recordedFrames(e.Table("t"))
 	record := string(must(os.ReadFile(frameRecord)))
-	rewrite := flag.Lookup("rewrite").Value.String() == "true"
 	var updated strings.Builder
 	for _, dialect := range []string{"postgres", "duckdb", "mysql", "standard"}[:testsize.Of(1, 1, 4)] {
 		QueryAll(t, e, "SET dialect = '"+dialect+"'")
@@ -133,13 +134,13 @@ func TestFramesAnswerAsRecorded(t *testing.T) {
 				d = recordedCall(e.Table("t"), key)
 			}
 			got := frameText(t, d)
-			if got != want && !rewrite {
+			if got != want && !*rewrite {
 				t.Errorf("%s, in %s:\n got %s\nwant %s", key, dialect, got, want)
 			}
 			fmt.Fprintf(&updated, "%s\t%s\n", key, got)
 		}
 	}
-	if rewrite {
+	if *rewrite {
 		if err := os.WriteFile(frameRecord, []byte(updated.String()), 0o666); err != nil {
 			t.Fatal(err)
 		}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -252,8 +251,7 @@ func TestFrameHasAHome(t *testing.T) {
 		t.Fatal(err)
 	}
 	CheckFrame(t, nodes, "made", 100)
-	file := filepath.Join(t.TempDir(), "n.sor")
-	writeFile(t, file, strings.Repeat("<1>\n", 100))
+	file := WriteFile(t, "n.sor", strings.Repeat("<1>\n", 100))
 	if _, err := nodes[2].Load(ctx, "loaded", file, LoadOptions{Home: home}); err != nil {
 		t.Fatal(err)
 	}

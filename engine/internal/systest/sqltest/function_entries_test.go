@@ -1,4 +1,4 @@
-package functions
+package sqltest
 
 import (
 	"fmt"
@@ -13,10 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
-
-func TestMain(m *testing.M) { nodetest.VerifyTestMain(m) }
 
 // inEachDialect runs f with an engine that has the objects of testdata/calls.txt.
 func inEachDialect(t *testing.T, f func(t *testing.T, e *engine.Engine)) {

@@ -1,4 +1,4 @@
-package engine_test
+package sqltest
 
 import (
 	"context"
@@ -213,7 +213,7 @@ func TestRestoreReplacesADamagedTable(t *testing.T) {
 
 // The files must never change: later releases have to read them.
 func TestAPlaceOfFormat1IsRestored(t *testing.T) {
-	backupPlace{t, "internal/backup/testdata/format1"}.expect(OpenEngine(t, Options{}), `
+	backupPlace{t, "../../backup/testdata/format1"}.expect(OpenEngine(t, Options{}), `
 		VERIFY BACKUP @
 		RESTORE ALL FROM @
 		FROM v => 1 open 9.95 2024-01-31 [1,2]; 2 NULL NULL NULL NULL

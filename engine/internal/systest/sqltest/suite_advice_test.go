@@ -1,4 +1,4 @@
-package engine_test
+package sqltest
 
 import (
 	"errors"
@@ -33,7 +33,7 @@ func TestAdvice(t *testing.T) {
 			t.Error(line)
 		}
 	}
-	h := hintsOf(t, "internal/sql")
+	h := hintsOf(t, "../../sql")
 	for _, text := range slices.Sorted(maps.Keys(h.texts)) {
 		for _, part := range formatted.Split(text, -1) {
 			if proposesSQL.MatchString(part) && !strings.Contains(string(examples), strings.TrimSpace(part)) {

@@ -1,8 +1,7 @@
-package engine_test
+package sqltest
 
 import (
 	"errors"
-	"fmt"
 	"hash/crc32"
 	"os"
 	"path/filepath"
@@ -15,20 +14,8 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
-
-func TestMain(m *testing.M) {
-	if os.Getenv(nodeDir) != "" {
-		if err := beNode(); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		return
-	}
-	nodetest.VerifyTestMain(m)
-}
 
 // TestSuite runs the scripts in testdata/suite, each on an engine of its own:
 //

@@ -1,4 +1,4 @@
-package types
+package sqltest
 
 import (
 	"fmt"

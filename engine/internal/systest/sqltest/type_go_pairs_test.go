@@ -1,4 +1,4 @@
-package types
+package sqltest
 
 import (
 	"database/sql"
@@ -17,7 +17,7 @@ import (
 )
 
 type (
-	level    int16
+	grade    int16
 	label    string
 	birthday time.Time
 
@@ -25,8 +25,8 @@ type (
 	mood int
 	// UUID has the methods that the usual packages give it.
 	UUID [16]byte
-	// money passes its digits as the usual decimal packages do.
-	money struct{ digits string }
+	// amount passes its digits as the usual decimal packages do.
+	amount struct{ digits string }
 	// settings is stored as JSON, and scans only bytes.
 	settings struct{ Size int }
 	// civilDate has both fields and a text.
@@ -49,9 +49,9 @@ func (u *UUID) Scan(x any) error {
 	return nil
 }
 
-func (m money) Value() (driver.Value, error) { return m.digits, nil }
+func (m amount) Value() (driver.Value, error) { return m.digits, nil }
 
-func (m *money) Scan(x any) error {
+func (m *amount) Scan(x any) error {
 	n, _ := new(big.Rat).SetString(fmt.Sprint(x))
 	m.digits = n.FloatString(2)
 	return nil
@@ -135,7 +135,7 @@ var goPairs = slices.Concat(
 	pairs(func(r *rand.Rand) bool { return r.IntN(2) == 0 }, "BOOLEAN"),
 	pairs(randomInt[int], "BIGINT", "HUGEINT", "DECIMAL(30, 2)", "DECIMAL(20, 0)"),
 	pairs(randomInt[int8], "TINYINT"),
-	pairs(randomInt[level], "SMALLINT"),
+	pairs(randomInt[grade], "SMALLINT"),
 	pairs(randomInt[int32], "INTEGER", "DOUBLE", "DECIMAL(12, 2)"),
 	pairs(randomInt[uint16], "INTEGER"),
 	pairs(randomInt[uint32], "BIGINT"),
@@ -160,8 +160,8 @@ var goPairs = slices.Concat(
 	pairs(randomClock, "TIME"),
 	pairs(randomBig, "HUGEINT", "DECIMAL(38, 0)", "LONG_DIGITS"),
 	pairs(randomRat, "DECIMAL(38, 2)"),
-	pairs(func(r *rand.Rand) money { return money{randomRat(r).FloatString(2)} }, "DECIMAL(38, 2)", "TEXT"),
-	pairs(func(r *rand.Rand) money { return money{fmt.Sprintf("%.2f", randomCents(r))} }, "DECIMAL(10, 2)"),
+	pairs(func(r *rand.Rand) amount { return amount{randomRat(r).FloatString(2)} }, "DECIMAL(38, 2)", "TEXT"),
+	pairs(func(r *rand.Rand) amount { return amount{fmt.Sprintf("%.2f", randomCents(r))} }, "DECIMAL(10, 2)"),
 	pairs(func(r *rand.Rand) json.RawMessage { return []byte(oneOf(r, `{"a":[1,null]}`, `"x"`, "7")) }, "JSON", "TEXT"),
 	pairs(func(r *rand.Rand) settings { return settings{r.IntN(9)} }, "JSON"),
 	pairs(func(r *rand.Rand) netip.Addr { return netip.AddrFrom16(random16(r)) }, "TEXT"),

@@ -1,4 +1,4 @@
-package types
+package sqltest
 
 import (
 	"fmt"
@@ -95,7 +95,7 @@ func TestAStreamEndsWithItsFirstError(t *testing.T) {
 	for query, want := range map[string]string{
 		"SELECT i a, i + 1 small_b FROM GENERATE_SERIES(125, 130) s(i)": "125 126 collect row 3: " +
 			"field SmallB, column small_b: INT 128 does not fit int8",
-		"SELECT 1 a, 2 c": "collect rows: *types.row has no field for column c",
+		"SELECT 1 a, 2 c": "collect rows: *sqltest.row has no field for column c",
 		"FROM nothing":    "nothing",
 	} {
 		got := ""

@@ -1,4 +1,4 @@
-package types
+package sqltest
 
 import (
 	"context"
@@ -142,7 +142,7 @@ type roundTrip struct {
 	want reflect.Value
 }
 
-const allRows = "SELECT * FROM t ORDER BY id"
+const selectAll = "SELECT * FROM t ORDER BY id"
 
 func (t roundTrip) must(err error) {
 	t.Helper()
@@ -212,7 +212,7 @@ func (t roundTrip) insert() {
 		}
 		t.exec(text, row...)
 	}
-	t.check("arguments", allRows)
+	t.check("arguments", selectAll)
 }
 
 func (t roundTrip) write(way string, rows [][]any) {
@@ -227,7 +227,7 @@ func (t roundTrip) write(way string, rows [][]any) {
 	if err := w.Commit(t.Context()); err != nil || len(w.Warnings()) > 0 {
 		t.Fatalf("%s: error %v, warnings %q", way, err, w.Warnings())
 	}
-	t.check(way, allRows)
+	t.check(way, selectAll)
 }
 
 // find looks for the values of a row whose list is not empty.
@@ -252,7 +252,7 @@ func (t roundTrip) find(id int) {
 }
 
 func (t roundTrip) scan() {
-	rows, err := t.db.Query(t.Context(), allRows)
+	rows, err := t.db.Query(t.Context(), selectAll)
 	t.must(err)
 	defer rows.Close()
 	got := reflect.Zero(t.want.Type())
@@ -272,7 +272,7 @@ func (t roundTrip) scan() {
 func (t roundTrip) sqlValues() (all [][]any) {
 	db := sql.OpenDB(driver.NewTypedConnector(t.db))
 	defer db.Close()
-	rows, err := db.Query(allRows)
+	rows, err := db.Query(selectAll)
 	t.must(err)
 	defer rows.Close()
 	for rows.Next() {
@@ -286,7 +286,7 @@ func (t roundTrip) sqlValues() (all [][]any) {
 
 // arrowValues returns the rows as Arrow has them, and the error and warnings.
 func (t roundTrip) arrowValues() (all [][]any, losses []string) {
-	rows, err := t.db.Query(t.Context(), allRows)
+	rows, err := t.db.Query(t.Context(), selectAll)
 	t.must(err)
 	reader, err := rows.Arrow()
 	t.must(err)
@@ -349,7 +349,7 @@ func (t roundTrip) appendRows() {
 	if done, err := t.append(t.Context(), t.db, t.want.Interface()); err != nil || len(done.Warnings) > 0 {
 		t.Fatalf("Appender: error %v, warnings %q", err, done.Warnings)
 	}
-	t.check("Appender", allRows)
+	t.check("Appender", selectAll)
 }
 
 func (t roundTrip) callFunctions() {

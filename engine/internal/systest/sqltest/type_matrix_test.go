@@ -1,4 +1,4 @@
-package types
+package sqltest
 
 import (
 	"cmp"
@@ -10,13 +10,10 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // spillingDialect is the only one that spills, which costs more than all other routes together.
 const spillingDialect = "duckdb"
-
-func TestMain(m *testing.M) { nodetest.VerifyTestMain(m) }
 
 func TestValuesKeepTheirTypeTextAndOrder(t *testing.T) {
 	for d, dialect := range []string{"standard", "postgres", "duckdb"} {
@@ -58,7 +55,7 @@ func (m *matrix) checkType(t *testing.T, s sampleType, table string) {
 	m.onAll(t, fmt.Sprintf("CREATE TABLE %s (id INTEGER, x %s)", table, s.name))
 	m.onAll(t, fmt.Sprintf("INSERT INTO %s VALUES %s", table, strings.Join(s.rows(), ", ")))
 	QueryAll(t, m.roomy, fmt.Sprintf("CREATE VIEW %s_view AS SELECT * FROM %[1]s", table))
-	want := read(t, m.roomy, m.query(column, table))
+	want := read(t, m.roomy, m.query(plainColumn, table))
 	if m.dialect == "duckdb" {
 		want.typeOf = cmp.Or(s.inDuckDB, s.name)
 	}
@@ -91,8 +88,8 @@ func (m *matrix) query(r route, table string) string {
 	return strings.ReplaceAll(query, "$t", table)
 }
 
-// outcome is what a route makes of the values of a type.
-type outcome struct {
+// routeResult is what a route makes of the values of a type.
+type routeResult struct {
 	typeOf, logicalType string
 	values              map[int64]string // by rank: as a cast to text, and as programs get it
 	ranks               []int64
@@ -100,20 +97,20 @@ type outcome struct {
 	failure             string
 }
 
-func read(t *testing.T, e *Engine, query string) outcome {
+func read(t *testing.T, e *Engine, query string) routeResult {
 	rows, err := e.Query(t.Context(), query)
 	if err != nil {
-		return outcome{failure: err.Error()}
+		return routeResult{failure: err.Error()}
 	}
 	defer rows.Close()
-	o := outcome{logicalType: rows.LogicalType(3), values: map[int64]string{}}
+	o := routeResult{logicalType: rows.LogicalType(3), values: map[int64]string{}}
 	for row := range rows.All() {
 		o.typeOf = row[1].String()
 		o.ranks = append(o.ranks, row[0].Int)
 		o.values[row[0].Int] += fmt.Sprintf("%q=%#v", row[2].String(), row[3].Any())
 	}
 	if err := rows.Err(); err != nil {
-		return outcome{failure: err.Error()}
+		return routeResult{failure: err.Error()}
 	}
 	// The sample of TEXT has a date among words, and a sort gives advice on that. It reports no loss.
 	o.warnings = slices.DeleteFunc(rows.Warnings(), func(w string) bool {
@@ -123,7 +120,7 @@ func read(t *testing.T, e *Engine, query string) outcome {
 }
 
 // lostOf names what o lacks of the outcome of the plain column.
-func (o outcome) lostOf(want outcome) string {
+func (o routeResult) lostOf(want routeResult) string {
 	if o.failure != "" {
 		return "answer"
 	}

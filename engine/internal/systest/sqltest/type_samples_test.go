@@ -1,4 +1,4 @@
-package types
+package sqltest
 
 import (
 	"fmt"
@@ -61,15 +61,15 @@ func (s sampleType) rows() (rows []string) {
 type route struct{ name, value, from string }
 
 var (
-	column   = route{"column", "x", "$t"}
-	spilling = route{"spilling", "x", `(SELECT id, x, pad, ROW_NUMBER() OVER (ORDER BY x, pad) AS n
+	plainColumn = route{"column", "x", "$t"}
+	spilling    = route{"spilling", "x", `(SELECT id, x, pad, ROW_NUMBER() OVER (ORDER BY x, pad) AS n
 		FROM (SELECT id, x, LPAD(CONCAT(i, id), 1000, '.') AS pad FROM $t, RANGE(250) r(i)) p) s
 		WHERE n % 250 = 1`}
 	onNodes = route{"three nodes", "b.x", "$t a JOIN (SELECT x, MIN(id) AS id FROM $t GROUP BY x) b USING (id)"}
 )
 
 var routes = []route{
-	column,
+	plainColumn,
 	{"CASE", "CASE WHEN id % 2 = 0 THEN x WHEN id > 0 THEN x END", "$t"},
 	{"COALESCE", "COALESCE(a.x, b.x)", "$t b LEFT JOIN (SELECT * FROM $t WHERE id = 1) a USING (id)"},
 	{"GREATEST", "GREATEST(x, low)", "$t, (SELECT x AS low FROM $t WHERE id = 0) s"},
