@@ -27,14 +27,14 @@ func TestStrictViewsKeepTheirResults(t *testing.T) {
 		"SELECT a, k FROM t, '" + WriteFile(t, "k.csv", "k\n7\n") + "'",
 	} {
 		e := OpenEngine(t, Options{Strict: true})
-		drainAll(t, e, "CREATE TABLE t AS SELECT 1 AS a, 2 AS b, {a: 3, b: 4} AS s", "CREATE MACRO twice(b) AS 2 * b",
+		RunAll(t, e, "CREATE TABLE t AS SELECT 1 AS a, 2 AS b, {a: 3, b: 4} AS s", "CREATE MACRO twice(b) AS 2 * b",
 			"CREATE VIEW v AS "+query, "COMMENT ON VIEW v IS 'kept'")
 		result := func() string { return fmt.Sprint(QueryAll(t, e, "FROM v ORDER BY 1")) }
 		want := result()
 		for _, change := range []string{
 			"RENAME a TO z", "RENAME b TO a", "ADD c INT", "RENAME s TO b", "DROP c", "RENAME TO u",
 		} {
-			drainAll(t, e, "ALTER TABLE t "+change)
+			RunAll(t, e, "ALTER TABLE t "+change)
 			stored := Text(t, e, "SHOW CREATE TABLE v", false)
 			if got := result(); got != want || !strings.Contains(stored, "kept") {
 				t.Errorf("%s after %s: got %s, want %s\n%s", query, change, got, want, stored)
@@ -96,7 +96,7 @@ var rivals = []struct{ dependent, change string }{
 func twoSessions(t *testing.T, nodes []*Engine, dialect string) (a, b *Conn) {
 	a, b = NewConn(nodes[0]), NewConn(nodes[len(nodes)-1])
 	for _, c := range []*Conn{a, b} {
-		drainAll(t, c, "SET dialect = "+dialect, "SET search_path = s")
+		RunAll(t, c, "SET dialect = "+dialect, "SET search_path = s")
 	}
 	catchUp := func() {
 		for _, e := range nodes {
@@ -106,7 +106,7 @@ func twoSessions(t *testing.T, nodes []*Engine, dialect string) (a, b *Conn) {
 		}
 	}
 	catchUp()
-	drainAll(t, a, "DROP SCHEMA IF EXISTS s CASCADE", "CREATE SCHEMA s", "CREATE TABLE t (a INT PRIMARY KEY, b INT)",
+	RunAll(t, a, "DROP SCHEMA IF EXISTS s CASCADE", "CREATE SCHEMA s", "CREATE TABLE t (a INT PRIMARY KEY, b INT)",
 		"CREATE VIEW v AS SELECT 1 AS b", "CREATE SEQUENCE q", "CREATE TYPE e AS ENUM ('x')")
 	catchUp()
 	return a, b
@@ -119,8 +119,8 @@ func TestDependentsAreCheckedAtCommit(t *testing.T) {
 			for _, r := range rivals {
 				for _, order := range [][2]string{{r.dependent, r.change}, {r.change, r.dependent}} {
 					a, b := twoSessions(t, nodes, dialect)
-					drainAll(t, a, "BEGIN", order[0])
-					drainAll(t, b, order[1])
+					RunAll(t, a, "BEGIN", order[0])
+					RunAll(t, b, order[1])
 					if _, err := a.Exec(t.Context(), "COMMIT"); !errors.Is(err, ErrConflict) {
 						t.Errorf("%q in %s on %d nodes: %v", order, dialect, len(nodes), err)
 					}
@@ -159,18 +159,18 @@ func TestAChangeThatHasWaitedSeesTheNewForeignKey(t *testing.T) {
 		for _, before := range []string{"SELECT 1", "BEGIN"} {
 			synctest.Test(t, func(t *testing.T) {
 				a, b := twoSessions(t, []*Engine{OpenEngine(t, Options{Strict: true})}, "standard")
-				drainAll(t, a, "INSERT INTO t VALUES (1, 1)", "BEGIN", "CREATE TABLE d (a INT REFERENCES t)")
-				drainAll(t, b, before)
+				RunAll(t, a, "INSERT INTO t VALUES (1, 1)", "BEGIN", "CREATE TABLE d (a INT REFERENCES t)")
+				RunAll(t, b, before)
 				var err error
 				var waiting sync.WaitGroup
 				waiting.Go(func() { _, err = b.Exec(t.Context(), change) })
 				synctest.Wait()
-				drainAll(t, a, "COMMIT")
+				RunAll(t, a, "COMMIT")
 				waiting.Wait()
 				if (err != nil) != refused || refused && sqlstate.Of(err) != sqlstate.DependentObjectsStillExist {
 					t.Errorf("%s after %s: %v", change, before, err)
 				}
-				drainAll(t, b, "COMMIT", "INSERT INTO d VALUES (1)")
+				RunAll(t, b, "COMMIT", "INSERT INTO d VALUES (1)")
 			})
 		}
 	}
@@ -178,9 +178,9 @@ func TestAChangeThatHasWaitedSeesTheNewForeignKey(t *testing.T) {
 
 func TestAMigrationDoesNotConflictWithItself(t *testing.T) {
 	a, b := twoSessions(t, []*Engine{OpenEngine(t, Options{Strict: true})}, "postgres")
-	drainAll(t, a, "CREATE VIEW d AS SELECT b FROM t", "BEGIN", "CREATE TABLE k (m e, n INT DEFAULT NEXTVAL('q'))")
-	drainAll(t, b, "SELECT NEXTVAL('q')", "ALTER TYPE e ADD VALUE 'y'")
-	drainAll(t, a, "CREATE VIEW dd AS SELECT * FROM d", "ALTER TABLE t RENAME b TO c", "DROP VIEW d CASCADE",
+	RunAll(t, a, "CREATE VIEW d AS SELECT b FROM t", "BEGIN", "CREATE TABLE k (m e, n INT DEFAULT NEXTVAL('q'))")
+	RunAll(t, b, "SELECT NEXTVAL('q')", "ALTER TYPE e ADD VALUE 'y'")
+	RunAll(t, a, "CREATE VIEW dd AS SELECT * FROM d", "ALTER TABLE t RENAME b TO c", "DROP VIEW d CASCADE",
 		"DROP TABLE t", "CREATE TABLE t (x INT)", "CREATE VIEW d AS SELECT x FROM t", "ALTER TABLE t RENAME TO u",
 		"COMMIT", "SELECT x FROM d")
 }

@@ -17,22 +17,6 @@ import (
 	"github.com/eau2db/eau2/internal/names"
 )
 
-// drainAll runs statements that must not fail, and reads their rows.
-func drainAll(t *testing.T, db Querier, statements ...string) {
-	t.Helper()
-	for _, st := range statements {
-		rows, err := db.Query(t.Context(), st)
-		if err == nil {
-			for rows.Next() {
-			}
-			err = rows.Close()
-		}
-		if err != nil {
-			t.Fatalf("%s: %v", st, err)
-		}
-	}
-}
-
 func oneInt(t *testing.T, db interface {
 	QueryRow(context.Context, string, ...any) *Row
 }, query string) (n int64) {
@@ -46,7 +30,7 @@ func oneInt(t *testing.T, db interface {
 func TestStrictTablesAndSequencesStayInADirectory(t *testing.T) {
 	dir, crashed, backup := t.TempDir(), filepath.Join(t.TempDir(), "crashed"), filepath.Join(t.TempDir(), "backup")
 	e := OpenEngine(t, Options{Dir: dir, Strict: true})
-	drainAll(t, e, "CREATE SCHEMA s", "CREATE TYPE s.mood AS ENUM ('sad')", "CREATE SEQUENCE s.ids",
+	RunAll(t, e, "CREATE SCHEMA s", "CREATE TYPE s.mood AS ENUM ('sad')", "CREATE SEQUENCE s.ids",
 		"CREATE TABLE s.p (id INTEGER PRIMARY KEY)", "CREATE TABLE s.k (p INTEGER REFERENCES s.p, m s.mood, n INT CHECK (n > 0))",
 		"INSERT INTO s.p VALUES (NEXTVAL('s.ids')), (NEXTVAL('s.ids')), (NEXTVAL('s.ids')), (NEXTVAL('s.ids'))", "INSERT INTO s.k VALUES (4, 'sad', 1)",
 		"CREATE TEMP TABLE scratch AS SELECT 1 AS x", "BACKUP TO '"+backup+"'")
@@ -75,13 +59,13 @@ func TestStrictTablesAndSequencesStayInADirectory(t *testing.T) {
 
 func TestLoadsAndFilesAreStrictToo(t *testing.T) {
 	e, out := OpenEngine(t, Options{Strict: true}), filepath.Join(t.TempDir(), "out.parquet")
-	drainAll(t, e, "CREATE TABLE t (n SMALLINT, d DATE)", "INSERT INTO t VALUES (1, '2024-01-05')")
+	RunAll(t, e, "CREATE TABLE t (n SMALLINT, d DATE)", "INSERT INTO t VALUES (1, '2024-01-05')")
 	for _, row := range []string{"40000,2024-01-05", "1,2024-13-05"} {
 		if _, err := e.Exec(t.Context(), "LOAD '"+WriteFile(t, "in.csv", "n,d\n"+row+"\n")+"' INTO t WITH (append)"); err == nil || !strings.Contains(err.Error(), "does not fit") {
 			t.Errorf("%s: %v", row, err)
 		}
 	}
-	drainAll(t, e, "COPY t TO '"+out+"'")
+	RunAll(t, e, "COPY t TO '"+out+"'")
 	if n := oneInt(t, e, "SELECT COUNT(*) FROM parquet_metadata('"+out+"') WHERE path_in_schema = 'd' AND type = 'INT32'"); n != 1 {
 		t.Error("the date is text in the file")
 	}
@@ -89,10 +73,10 @@ func TestLoadsAndFilesAreStrictToo(t *testing.T) {
 
 func TestDeferredForeignKeysWaitForCommit(t *testing.T) {
 	c := NewConn(OpenEngine(t, Options{Strict: true}))
-	drainAll(t, c, "CREATE TABLE p (id INT PRIMARY KEY)", "CREATE TABLE k (p INT REFERENCES p ON DELETE CASCADE DEFERRABLE INITIALLY DEFERRED)",
+	RunAll(t, c, "CREATE TABLE p (id INT PRIMARY KEY)", "CREATE TABLE k (p INT REFERENCES p ON DELETE CASCADE DEFERRABLE INITIALLY DEFERRED)",
 		"INSERT INTO p VALUES (7)", "BEGIN", "INSERT INTO k VALUES (1), (7)", "DELETE FROM p WHERE id = 7", "INSERT INTO p VALUES (1)", "COMMIT")
 	for _, end := range []string{"SET CONSTRAINTS ALL IMMEDIATE", "ALTER TABLE k RENAME TO other", "COMMIT"} {
-		drainAll(t, c, "ROLLBACK", "BEGIN", "INSERT INTO k VALUES (2)")
+		RunAll(t, c, "ROLLBACK", "BEGIN", "INSERT INTO k VALUES (2)")
 		if _, err := c.Exec(t.Context(), end); !errors.Is(err, ErrConstraint) {
 			t.Errorf("%s: %v", end, err)
 		}
@@ -105,11 +89,11 @@ func TestDeferredForeignKeysWaitForCommit(t *testing.T) {
 func TestSequencesInTransactions(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	c := NewConn(e)
-	drainAll(t, c, "BEGIN", "CREATE SEQUENCE s", "SELECT NEXTVAL('s') FROM range(2)", "COMMIT", "BEGIN", "SELECT NEXTVAL('s')")
+	RunAll(t, c, "BEGIN", "CREATE SEQUENCE s", "SELECT NEXTVAL('s') FROM range(2)", "COMMIT", "BEGIN", "SELECT NEXTVAL('s')")
 	if n := oneInt(t, e, "SELECT NEXTVAL('s')"); n != 4 {
 		t.Errorf("beside an open transaction: %d", n)
 	}
-	drainAll(t, c, "ROLLBACK")
+	RunAll(t, c, "ROLLBACK")
 	if _, err := e.Exec(ReadOnly(t.Context()), "SELECT SETVAL('s', 1)"); err == nil {
 		t.Error("untrusted SQL has changed a sequence")
 	}
@@ -123,7 +107,7 @@ func TestSequencesInTransactions(t *testing.T) {
 func TestConcurrentWritersLeaveNoOrphanAndNoValueTwice(t *testing.T) {
 	for _, nodes := range [][]*Engine{{OpenEngine(t, Options{})}, OpenNodes(t, 3, 2, Options{})} {
 		db := nodes[0]
-		drainAll(t, db, "CREATE SEQUENCE s", "CREATE TABLE p (id INT PRIMARY KEY) WITH (strict = true)", "INSERT INTO p FROM range(12)",
+		RunAll(t, db, "CREATE SEQUENCE s", "CREATE TABLE p (id INT PRIMARY KEY) WITH (strict = true)", "INSERT INTO p FROM range(12)",
 			"CREATE TABLE k (id INT DEFAULT NEXTVAL('s'), p INT REFERENCES p) WITH (strict = true)")
 		var writers sync.WaitGroup
 		for i, st := range []string{"INSERT INTO k (p) VALUES (%d)", "DELETE FROM p WHERE id = %d", "INSERT INTO k (p) VALUES (11 - %d), (NULL)"} {
