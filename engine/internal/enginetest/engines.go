@@ -60,7 +60,7 @@ func QueryBeside(
 		if err := c.QueryRow(ctx, "SHOW "+name).Scan(&a.Value); err != nil {
 			return nil, err
 		}
-		if now, _ := session.Setting(name); now == a.Value { // to set times would turn typed off
+		if now, _ := session.Setting(name); now == a.Value { // SET times would turn typed off
 			continue
 		}
 		if _, err := session.Set(&syntax.Set{Kind: "SET", Assignments: []syntax.Assignment{a}}); err != nil {

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/eau2db/eau2/cluster"
-	_ "github.com/eau2db/eau2/cluster/replicate" // for the nodes of a mesh
+	_ "github.com/eau2db/eau2/cluster/replicate" // the nodes of a mesh need the commit log
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -48,7 +48,7 @@ func Core(e *engine.Engine) Layers {
 func OpenEngine(t testing.TB, o engine.Options) *engine.Engine {
 	t.Helper()
 	if o.Memory > 0 && o.Dir == "" {
-		o.Dir = t.TempDir() // so that statements can use the whole budget
+		o.Dir = t.TempDir() // tables on disk leave the whole budget to statements
 	}
 	e, err := engine.Open(t.Context(), o)
 	if err != nil {
@@ -77,7 +77,7 @@ func OpenMesh(t testing.TB, n, replicas int, o engine.Options) ([]*engine.Engine
 		e := OpenEngine(t, o)
 		JoinMesh(t, e, replicas, mesh.Join(fmt.Sprint("node", i)))
 		Core(e).ChunkRows = 2
-		Core(e).Folders = load.Folders{"/"} // where tests write files
+		Core(e).Folders = load.Folders{"/"} // tests may write files anywhere
 		nodes = append(nodes, e)
 	}
 	return nodes, mesh

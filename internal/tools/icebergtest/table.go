@@ -29,7 +29,7 @@ type Object = map[string]any
 // sequence number n, and the time n days after 1970-01-01.
 type Table struct {
 	Dir    string
-	Fields []Object // of the next snapshot
+	Fields []Object // the schema of the next snapshot
 	// Partition is the id of an integer column for the files that have a partition.
 	Partition int
 	Metadata  Object // replaces members of the next metadata file
@@ -39,7 +39,7 @@ type Table struct {
 
 // File is a data file or a delete file.
 type File struct {
-	Name      string // in the directory data
+	Name      string // the path below the directory data
 	Content   int    // 1 for position deletes, and 2 for equality deletes
 	Partition any    // an int, or nil for the spec without partitions
 	Bounds    []int  // the minimum and the maximum of field 1, or nil

@@ -17,7 +17,7 @@ import (
 
 const (
 	margin   = 15 * time.Second // between the deadline and the timeout of go test
-	dumpTime = 5 * time.Second  // for a process to print its goroutines
+	dumpTime = 5 * time.Second  // a process has this long to print its goroutines
 	keptTail = 16 << 10         // bytes of output before the deadline that are reported
 	maxDump  = 4 << 20          // bytes after it
 )
@@ -31,10 +31,10 @@ type Cmd struct {
 	Limit time.Duration
 
 	t       testing.TB
-	reports io.Writer // not the log of t, which is lost if the test never ends
+	reports io.Writer // the log of t would be lost if the test never ends
 	output  tail
 	waited  chan struct{} // closed when Wait has returned
-	once    sync.Once     // for waited
+	once    sync.Once     // closes waited
 	stop    func() bool   // cancels the deadline; nil if there is none
 	expired sync.WaitGroup
 }
@@ -46,7 +46,7 @@ func Command(t testing.TB, name string, args ...string) *Cmd {
 		c.cancel()
 		c.expired.Wait()
 		if c.Process != nil {
-			_ = c.Process.Kill() // it has usually ended
+			_ = c.Process.Kill() // the process has usually ended
 		}
 	})
 	return c
@@ -164,7 +164,7 @@ func (c *Cmd) expire() {
 		// Parents come first, or a script would go on with its next command.
 		all := append([]*os.Process{c.Process}, descendants(c.Process.Pid)...)
 		for _, p := range all {
-			_ = p.Signal(syscall.SIGQUIT) // it may have ended
+			_ = p.Signal(syscall.SIGQUIT) // the process may have ended
 		}
 		select {
 		case <-c.waited:

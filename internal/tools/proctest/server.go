@@ -29,7 +29,7 @@ func Build(dir, importPath string, flags ...string) (string, error) {
 type Server struct {
 	Args  []string      // the program and its arguments
 	Log   string        // the file with the output of all its processes
-	Limit time.Duration // of each process; see Cmd
+	Limit time.Duration // the time limit of each process; see Cmd
 	Syncs *Syncs        // nil unless the test holds back syncs
 
 	process *Cmd
@@ -57,7 +57,7 @@ func (s *Server) Start(t testing.TB) {
 	}
 	s.process, s.ended = process, ended
 	go func() {
-		_ = process.Wait() // it usually ends by a signal
+		_ = process.Wait() // the process usually ends by a signal
 		close(ended)
 	}()
 }
@@ -67,7 +67,7 @@ func (s *Server) Started() bool { return s.process != nil }
 
 // Signal sends a signal to the process. After SIGKILL, the process has ended when Signal returns.
 func (s *Server) Signal(signal syscall.Signal) {
-	_ = s.process.Process.Signal(signal) // it may have ended
+	_ = s.process.Process.Signal(signal) // the process may have ended
 	if signal == syscall.SIGKILL {
 		<-s.ended
 	}
@@ -88,7 +88,7 @@ func (s *Server) HasEnded() bool {
 
 // Logged returns the lines of the log that contain one of the texts.
 func (s *Server) Logged(texts ...string) (lines []string) {
-	log, _ := os.ReadFile(s.Log) // there is none before the first start
+	log, _ := os.ReadFile(s.Log) // no log exists before the first start
 	for line := range strings.Lines(string(log)) {
 		if slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(line, text) }) {
 			lines = append(lines, strings.TrimSpace(line))

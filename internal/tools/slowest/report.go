@@ -22,8 +22,8 @@ type event struct {
 
 // report prints the results of the packages as they end, and then the slowest tests.
 func report(out io.Writer, in io.Reader) {
-	running := map[string][]event{} // by package
-	seconds := map[string]float64{} // by package and test
+	running := map[string][]event{} // the events of each unfinished package
+	seconds := map[string]float64{} // the keys are package.Test
 	lines := bufio.NewReader(in)
 	for {
 		line, err := lines.ReadBytes('\n')
@@ -31,7 +31,7 @@ func report(out io.Writer, in io.Reader) {
 		switch {
 		case json.Unmarshal(line, &e) != nil:
 			fmt.Fprintf(out, "%s", line)
-		case e.Package == "": // of the compiler
+		case e.Package == "": // the compiler's output
 			fmt.Fprint(out, e.Output)
 		case e.Test == "" && (e.succeeded() || e.Action == "fail"):
 			printPackage(out, running[e.Package], e.succeeded())
@@ -67,7 +67,7 @@ func printPackage(out io.Writer, events []event, succeeded bool) {
 		}
 	}
 	for _, e := range events {
-		if e.Action == "fail" { // with -count, a test may also have passed
+		if e.Action == "fail" { // a repeated test may also have passed
 			delete(passed, e.Test)
 		}
 	}

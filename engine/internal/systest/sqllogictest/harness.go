@@ -35,7 +35,7 @@ type table struct {
 
 func (h *harness) EngineStr() string { return "mysql" }
 
-func (h *harness) GetTimeout() int64 { return 0 } // that of the runner
+func (h *harness) GetTimeout() int64 { return 0 } // the runner's default applies
 
 func (h *harness) Init() (err error) {
 	h.close()
@@ -96,7 +96,7 @@ func (h *harness) insert(ctx context.Context, s *sqlparser.Insert) error {
 	if t == nil {
 		return fmt.Errorf("no table %s", name)
 	}
-	var places []int // of the values in a row, if not in order
+	var places []int // the column of each value, if the values are not in order
 	for _, c := range s.Columns {
 		place := slices.IndexFunc(t.columns, func(f engine.Column) bool { return c.EqualString(f.Name) })
 		if place < 0 {

@@ -78,7 +78,7 @@ func (s *Server) URL(database string) string {
 
 // Stop ends the server, and removes its files.
 func (s *Server) Stop() {
-	_ = s.run("stop", "-m", "immediate") // it may not have started
+	_ = s.run("stop", "-m", "immediate") // the server may not have started
 	os.RemoveAll(s.dir)
 }
 
