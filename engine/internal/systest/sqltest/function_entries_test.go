@@ -43,10 +43,10 @@ func mentions(script, name string) bool {
 	return regexp.MustCompile(`\b` + name + `\b`).MatchString(script)
 }
 
-// entries returns the names in the table, without operators and other syntax.
+// entries returns the built-in names in the table, without operators and other syntax.
 func entries() (names []string) {
 	for _, f := range sql.Functions() {
-		if f.Class != "operator" && strings.HasPrefix(f.Usage, f.Name+"(") {
+		if f.Class != "operator" && f.Class != function.User && strings.HasPrefix(f.Usage, f.Name+"(") {
 			names = append(names, f.Name)
 		}
 	}
