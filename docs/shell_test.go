@@ -208,7 +208,7 @@ func copyTree(t *testing.T, from, to string) {
 			return err
 		}
 		switch name {
-		case ".git", "bin", "dist", "sample", filepath.Join("internal", "tools", "bench", "data"):
+		case ".git", "bin", "dist", "sample", filepath.Join("engine", "internal", "bench", "data"):
 			if entry.IsDir() {
 				return filepath.SkipDir
 			}

@@ -18,7 +18,7 @@ func TestTheLibraryKnowsNoFlags(t *testing.T) {
 	const ofAWS = "aws configure export-credentials --format env" // a flag of another program
 	for _, root := range []string{"../engine", "../cluster", "../column", "../sor", "../internal"} {
 		err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
-			if path == "../internal/tools" { // programs that run the shell
+			if path == "../internal/tools" || path == "../engine/internal/bench" { // programs that run the shell
 				return filepath.SkipDir
 			}
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") ||
