@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/internal/tools/proctest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // TestCommandsInPagesDoWhatTheySay types the commands of the pages into a shell, in a copy of the
@@ -21,6 +22,7 @@ func TestCommandsInPagesDoWhatTheySay(t *testing.T) {
 	t.Parallel()
 	tree := filepath.Join(t.TempDir(), "eau2")
 	copyTree(t, "..", tree)
+	copyShell(t, filepath.Join(tree, "bin"))
 	for _, page := range []string{
 		"../README.md", "getting-started.md", "shell.md", "attach.md", "backup.md", "embedding.md",
 		"examples/wordcount/README.md",
@@ -104,7 +106,7 @@ func typeIn(t *testing.T, dir string, steps []step) {
 	}
 	shell := proctest.Command(t, "sh", path)
 	shell.Dir = dir
-	shell.Env = environment(t)
+	shell.Env = append(environment(t), "SAMPLE_FOLDER="+testsize.Of(dir, dir, ""))
 	var out bytes.Buffer
 	shell.Stdout, shell.Stderr = &out, &out
 	if err := shell.Run(); err != nil {
@@ -149,14 +151,25 @@ func pattern(output string) *regexp.Regexp {
 // shellFolder is where builtShell lies until the tests end.
 var shellFolder string
 
-// builtShell builds eau2sh once for all tests, and returns its path.
+// builtShell builds eau2sh once for all tests, and returns its path. It has the flags of
+// `make build` outside a repository.
 var builtShell = sync.OnceValues(func() (program string, err error) {
 	shellFolder, err = os.MkdirTemp("", "eau2-docs-")
 	if err != nil {
 		return "", err
 	}
-	return proctest.Build(shellFolder, "github.com/eau2db/eau2/cmd/eau2sh")
+	return proctest.Build(shellFolder, "github.com/eau2db/eau2/cmd/eau2sh",
+		"-buildvcs=false", "-ldflags=-w -X main.version=dev")
 })
+
+// copyShell copies eau2sh into dir, where `make build` finds it up to date and need not link it.
+func copyShell(t *testing.T, dir string) {
+	t.Helper()
+	if _, err := builtShell(); err != nil {
+		t.Fatal(err)
+	}
+	copyTree(t, shellFolder, dir)
+}
 
 // buildShell puts eau2sh into dir, and returns its path.
 func buildShell(t *testing.T, dir string) string {
