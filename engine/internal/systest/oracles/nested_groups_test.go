@@ -15,7 +15,7 @@ import (
 func TestOperatorsOnChildrenGiveTheAnswersOfTheText(t *testing.T) {
 	t.Parallel()
 	r := NewRand(*seed)
-	for _, nodes := range windowEngines(t, 200)[testsize.Of(1, 0, 0):] {
+	for _, nodes := range windowEngines(t, 200)[testsize.Of(1, 1, 0):] {
 		e := nodes[0]
 		var lines strings.Builder
 		for id := range 200 {

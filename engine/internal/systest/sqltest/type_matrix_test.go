@@ -20,7 +20,7 @@ func TestValuesKeepTheirTypeTextAndOrder(t *testing.T) {
 		t.Run(dialect, func(t *testing.T) {
 			m := newMatrix(t, dialect)
 			for i, s := range sampleTypes {
-				if InShare(d+i, 6, 1) {
+				if InShare(d+i, 6, 3) {
 					t.Run(s.name, func(t *testing.T) { m.checkType(t, s, fmt.Sprint("t", i)) })
 				}
 			}
