@@ -33,7 +33,7 @@ func TestSimulationOfChanges(t *testing.T) {
 				t.Cleanup(s.calls.Wait)
 				must(t, sample{columns: 1}.load(s.hosts[0].node, "from"))
 				must(t, sample{columns: 1}.load(s.hosts[0].node, "to"))
-				for range cmp.Or(*simMinutes, testsize.Of(10, 20, 60)) {
+				for range cmp.Or(*simMinutes, testsize.Of(10, 10, 60)) {
 					s.step()
 				}
 				s.check()

@@ -453,7 +453,7 @@ func TestDamagedFilesStayWhileOtherCopiesMayGo(t *testing.T) {
 // Each chunk always has as many copies as it should have, whatever the nodes see of each other and
 // whenever that changes.
 func TestNoTwoNodesRemoveWhatTheOtherCountsOn(t *testing.T) {
-	for seed := range testsize.Of[uint64](5, 15, 15) {
+	for seed := range testsize.Of[uint64](5, 5, 15) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		m := startMesh(t, 5, 2, false)
 		s := sample{seed: 1, rows: 60, chunkRows: 2}

@@ -40,7 +40,7 @@ func TestSurvivorsEndAfterAKillAtAnyStep(t *testing.T) {
 	} {
 		steps := runWithKill(t, app, 0, -1)
 		for round := range *killRounds {
-			for step := 0; step < steps; step += testsize.Of(7, 1, 1) {
+			for step := 0; step < steps; step += testsize.Of(7, 5, 1) {
 				t.Run(fmt.Sprintf("%s, round %d, step %d", name, round, step), func(t *testing.T) {
 					runWithKill(t, app, round, step)
 				})

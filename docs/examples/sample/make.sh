@@ -1,7 +1,7 @@
 #!/bin/sh
 # make.sh FILE writes a list of files on this machine as SoR. Each row has the path, the size in bytes,
 # the day of the last change, and the kind of a file. The list covers /usr, the Go tree and Go's module
-# cache, which makes a few hundred thousand rows.
+# cache, which makes a few hundred thousand rows. With SAMPLE_FOLDER, it covers only that folder.
 set -eu
 out=${1:?usage: make.sh FILE}
 
@@ -44,5 +44,5 @@ mkdir -p "$(dirname "$out")"
 trap 'rm -f "$out.tmp"' EXIT
 IFS='
 '
-list $roots | awk "$kind" >"$out.tmp"
+list ${SAMPLE_FOLDER:-$roots} | awk "$kind" >"$out.tmp"
 mv "$out.tmp" "$out"

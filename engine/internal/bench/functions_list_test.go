@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// callList is what engine/testdata/peers has for a dialect. Its common.txt describes the format.
+// callList is what sqltest/testdata/peers has for a dialect. Its common.txt describes the format.
 type callList struct {
 	pools       map[string]valuePool
 	forms       []callForm
@@ -36,7 +36,7 @@ type callForm struct {
 func readCallList(t *testing.T, dialect string) *callList {
 	list := &callList{pools: map[string]valuePool{}}
 	for _, name := range []string{"common", dialect, dialect + "_differences"} {
-		text, err := os.ReadFile("../../../engine/testdata/peers/" + name + ".txt")
+		text, err := os.ReadFile("../systest/sqltest/testdata/peers/" + name + ".txt")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -83,7 +83,7 @@ func openPeer(t *testing.T, driver, source string) *sql.DB {
 	return db
 }
 
-// compareFunctions makes the calls that engine/testdata/peers has for a dialect.
+// compareFunctions makes the calls that sqltest/testdata/peers has for a dialect.
 func compareFunctions(t *testing.T, p peer) {
 	e, err := engine.Open(t.Context(), engine.Options{Dialect: p.dialect, Strict: true})
 	if err != nil {

@@ -21,7 +21,7 @@
 // inherited if it holds within a part. SQL that was written for earlier rules is bound by those
 // (stored_former_rules.go).
 //
-// A hint that proposes SQL needs an example in engine/testdata/advice, which runs what the hint
+// A hint that proposes SQL needs an example in sqltest/testdata/advice, which runs what the hint
 // says. A test finds hints without one.
 //
 // A [syntax.Change], such as INSERT or UPDATE, binds to a query that returns what it changes

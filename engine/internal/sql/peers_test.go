@@ -23,7 +23,7 @@ func TestEveryFunctionIsComparedWithThePeerOrHasAReason(t *testing.T) {
 	for _, d := range []syntax.Dialect{syntax.Postgres, syntax.DuckDB} {
 		var listed, missing []string
 		for _, name := range []string{"common", d.String()} {
-			text, err := os.ReadFile("../../testdata/peers/" + name + ".txt")
+			text, err := os.ReadFile("../systest/sqltest/testdata/peers/" + name + ".txt")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -39,7 +39,7 @@ func TestEveryFunctionIsComparedWithThePeerOrHasAReason(t *testing.T) {
 		}
 		if missing != nil {
 			slices.Sort(missing)
-			t.Errorf("engine/testdata/peers/%s.txt lacks %s", d, slices.Compact(missing))
+			t.Errorf("engine/internal/systest/sqltest/testdata/peers/%s.txt lacks %s", d, slices.Compact(missing))
 		}
 	}
 }
