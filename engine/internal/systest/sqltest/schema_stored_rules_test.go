@@ -1,6 +1,7 @@
 package sqltest
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -151,4 +152,24 @@ func TestQueriesForFormerRulesStillRun(t *testing.T) {
 		UPDATE t SET s = 'ac' WHERE s ~ 'a' || 'b'
 		INSERT INTO t (s) VALUES ('b') => error: CHECK (s ~ '^a' || '.*') of t
 		SELECT s FROM t => ac`)
+}
+
+func TestCheckWithoutVersionStaysInUTC(t *testing.T) {
+	e := enginetest.OpenEngine(t, engine.Options{Dialect: "duckdb"})
+	enginetest.Expect(t, e, "CREATE TABLE t (made TIMESTAMPTZ CHECK (hour(made) = 1))")
+	node := enginetest.Core(e).Node
+	table, err := node.Table(t.Context(), "t")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer table.Release()
+	schema, tx := table.Schema(), node.Begin()
+	schema.Checks[0].Condition = sqltext.Unmarked(schema.Checks[0].Condition)
+	if err := errors.Join(tx.Alter(t.Context(), "t", schema), tx.Commit(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	enginetest.Expect(t, e, `
+		SET TimeZone = 'Asia/Tokyo'
+		INSERT INTO t VALUES ('2024-01-01 10:00:00')
+		INSERT INTO t VALUES ('2024-01-01 01:00:00') => error: does not hold`)
 }
