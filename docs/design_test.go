@@ -10,21 +10,22 @@ import (
 
 const module = "github.com/eau2db/eau2/"
 
-// TestImportsPointDown compares the imports of all packages with the order of the table in
+// TestImportsPointDown compares the imports of all packages with the order of the tables in
 // design.md.
 func TestImportsPointDown(t *testing.T) {
 	page, err := os.ReadFile("design.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var order []string
-	for _, row := range regexp.MustCompile("(?m)^\\| (`[a-z].*?`) \\|").FindAllStringSubmatch(string(page), -1) {
-		order = append(order, strings.Split(strings.Trim(row[1], "`"), "`, `")...)
-	}
+	productPage, toolsPage, _ := strings.Cut(string(page), "### Tests and tools")
+	order, tools := listedPackages(productPage), listedPackages(toolsPage)
 	for _, line := range goList(t, "{{.ImportPath}} {{join .Imports \" \"}}", "../...") {
 		names := strings.Fields(line)
 		name := strings.TrimPrefix(names[0], module)
-		if strings.HasPrefix(name, "docs") {
+		if inTree(name, "internal") && strings.Contains(line, " "+module+"engine") {
+			t.Errorf("%s imports the engine", name)
+		}
+		if inTree(name, "docs") || slices.Contains(tools, name) {
 			continue
 		}
 		place := slices.Index(order, name)
@@ -41,6 +42,14 @@ func TestImportsPointDown(t *testing.T) {
 			}
 		}
 	}
+}
+
+// listedPackages returns the names in the first column of the tables of a page.
+func listedPackages(page string) (names []string) {
+	for _, row := range regexp.MustCompile("(?m)^\\| (`[a-z].*?`) \\|").FindAllStringSubmatch(page, -1) {
+		names = append(names, strings.Split(strings.Trim(row[1], "`"), "`, `")...)
+	}
+	return names
 }
 
 // knowsOnlyContracts reports whether a package must not depend on where tables are stored.
