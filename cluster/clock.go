@@ -210,7 +210,7 @@ func (n *Node) watchClocks(ctx context.Context) {
 		n.compareClocks(ctx, true)
 		select {
 		case <-changed:
-			pause(ctx, clockTimeout) // further changes may follow
+			task.Sleep(ctx, clockTimeout) // further changes may follow
 		case <-ctx.Done():
 		}
 	}

@@ -128,7 +128,7 @@ func (n *Node) watchDisk(ctx context.Context) {
 			case <-ctx.Done():
 			}
 		}
-		if !pause(ctx, diskTick) {
+		if !task.Sleep(ctx, diskTick) {
 			return
 		}
 		now := n.disk.monitor.Status()
@@ -161,7 +161,7 @@ func (n *Node) stayOutWhileStalled(ctx context.Context) {
 		defer net.Resume(ctx)
 	}
 	n.logger().Error("the disk of this node hangs") // the log may be on that disk
-	for pause(ctx, diskTick) {
+	for task.Sleep(ctx, diskTick) {
 		//lint:ignore SA4000 Two probes are needed, because the first may have begun long ago.
 		if n.disk.awaitProbe(ctx) && n.disk.awaitProbe(ctx) && !n.disk.monitor.Status().Late {
 			n.logger().Info("the disk of this node works again", "after", time.Since(began).Round(time.Second))
@@ -197,7 +197,7 @@ func (n *Node) isLeftOut() bool {
 // well. It does not block: it starts a test of the disk, whose result a later call has.
 func (n *Node) CheckReady() error {
 	if n.disk.needsProbe() {
-		wake(n.disk.requests)
+		task.Wake(n.disk.requests)
 	}
 	if n.disk.isStalled() && (n.isLeftOut() || len(n.Members()) < 2) {
 		return fmt.Errorf("the node is sick: %w", errDiskHangs)
@@ -234,7 +234,7 @@ func (d *disk) awaitProbe(ctx context.Context) bool {
 	d.mu.Lock()
 	probed := d.probed
 	d.mu.Unlock()
-	wake(d.requests)
+	task.Wake(d.requests)
 	select {
 	case <-probed:
 		return true

@@ -260,10 +260,8 @@ func (n *Node) serveLock(ctx context.Context, request string, out func([]byte) e
 // awaitRelease waits until ctx ends, or the holder of a lock, unless that is "", cannot be reached.
 func (n *Node) awaitRelease(ctx context.Context, holder string) error {
 	for holder != "" {
-		select {
-		case <-ctx.Done():
+		if !task.Sleep(ctx, lockTimeout) {
 			return nil
-		case <-time.After(lockTimeout):
 		}
 		if _, err := n.net.Call(ctx, holder, kindAwait, nil); errors.Is(err, ErrUnavailable) {
 			return err

@@ -110,7 +110,7 @@ func (r *repairer) postpone(ends []Entry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.postponed = append(r.postponed, ends...)
-	wake(r.postponing)
+	task.Wake(r.postponing)
 }
 
 // mergePostponed merges what mergeAfterSuccessors has left, until the node stops.
@@ -136,14 +136,4 @@ func (r *repairer) mergePostponed() {
 }
 
 // briefPause waits between two attempts. It returns false if ctx has ended.
-func briefPause(ctx context.Context) bool { return pause(ctx, lockTimeout/20) }
-
-// pause waits for some time. It returns false if ctx has ended.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
+func briefPause(ctx context.Context) bool { return task.Sleep(ctx, lockTimeout/20) }

@@ -101,28 +101,21 @@ func (r *repairer) close() {
 // notify wakes the repairer, because there is a new table.
 func (r *repairer) notify() {
 	if r != nil {
-		wake(r.newTables)
+		task.Wake(r.newTables)
 	}
 }
 
 // notifySuperseded wakes recoverOwn.
 func (r *repairer) notifySuperseded() {
 	if r != nil {
-		wake(r.supersessions)
+		task.Wake(r.supersessions)
 	}
 }
 
 // notifyProvisional wakes confirm.
 func (r *repairer) notifyProvisional() {
 	if r != nil {
-		wake(r.provisional)
-	}
-}
-
-func wake(waiting chan<- struct{}) {
-	select {
-	case waiting <- struct{}{}:
-	default:
+		task.Wake(r.provisional)
 	}
 }
 

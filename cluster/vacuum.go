@@ -5,11 +5,11 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Vacuum returns when the values that were deleted from a table have left the directories, and so
@@ -132,9 +132,7 @@ func (n *Node) purge(ctx context.Context) error {
 	_, retired := n.retainedTables()
 	for _, p := range retired {
 		for len(n.Members()) > 1 && p.isRetained() && n.collect() == nil && p.isRetained() {
-			select {
-			case <-time.After(catchUpTime):
-			case <-ctx.Done():
+			if !task.Sleep(ctx, catchUpTime) {
 				return ctx.Err()
 			}
 		}

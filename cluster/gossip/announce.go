@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // asked tracks the acknowledgements of pending requests.
@@ -58,7 +59,7 @@ func (a *asked) acknowledge(seq uint64, id string, session uint64) bool {
 	delete(a.silent, id)
 	if q := a.open[seq]; q != nil {
 		q.sessions[id] = session
-		q.wake()
+		task.Wake(q.news)
 	}
 	return silent
 }
@@ -113,14 +114,7 @@ func (a *asked) refused(m Member) {
 	defer a.mu.Unlock()
 	for _, q := range a.open {
 		q.ended[m.ID] = m.Session
-		q.wake()
-	}
-}
-
-func (q *pendingRequest) wake() {
-	select {
-	case q.news <- struct{}{}:
-	default:
+		task.Wake(q.news)
 	}
 }
 

@@ -161,10 +161,7 @@ func (g *group) NoteDiskFailure() {
 	if g.Status().Leader.ID != g.self.ID { // a new leader looks at its disk anyway
 		return
 	}
-	select {
-	case g.diskFailed <- struct{}{}:
-	default:
-	}
+	task.Wake(g.diskFailed)
 }
 
 // watch follows the members and the disk.

@@ -277,10 +277,7 @@ func (g *group) tick() {
 			_, _ = g.drive(0, func() { g.raw.Tick() })
 		}
 		g.unlock()
-		select {
-		case <-time.After(tickInterval):
-		case <-g.ctx.Done():
-		}
+		task.Sleep(g.ctx, tickInterval)
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Host is a machine with one address and one process. Any number of goroutines may call its
@@ -208,11 +210,7 @@ func (h *Host) dial(ctx context.Context, address string) (net.Conn, error) {
 
 // travel waits for as long as a message needs to go over a link.
 func (h *Host) travel(ctx context.Context, l link) error {
-	t := time.NewTimer(h.network.latency(l))
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
+	if !task.Sleep(ctx, h.network.latency(l)) {
 		return syscall.ETIMEDOUT
 	}
 	for {

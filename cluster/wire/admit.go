@@ -17,6 +17,8 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/tap"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Right says what a caller may do. Each right includes those before it.
@@ -69,10 +71,7 @@ func (s *Server) identify(ctx context.Context, _ *tap.Info) (context.Context, er
 // wrongSecret logs a wrong secret, and waits.
 func (s *Server) wrongSecret(addr string) {
 	s.tokens.refused(addr)
-	select {
-	case <-time.After(authFailureDelay):
-	case <-s.ctx.Done():
-	}
+	task.Sleep(s.ctx, authFailureDelay)
 }
 
 // authFailureDelay is the delay after a wrong secret.

@@ -139,10 +139,7 @@ func (c *Conn) runLink() {
 	l := newLink(c.ctx)
 	l.fail(c.connectLink(l))
 	if c.link.Swap(nil) == nil { // the node is gone, or has no links
-		select {
-		case <-time.After(silentTime):
-		case <-c.ctx.Done():
-		}
+		task.Sleep(c.ctx, silentTime)
 	}
 }
 

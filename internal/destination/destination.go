@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/writeback"
 )
 
@@ -218,9 +219,7 @@ func openInPlace(ctx context.Context, path string, pipe bool) (*File, error) {
 		if !pipe || !errors.Is(err, noReader) {
 			return nil, err
 		}
-		select {
-		case <-time.After(20 * time.Millisecond):
-		case <-ctx.Done():
+		if !task.Sleep(ctx, 20*time.Millisecond) {
 			return nil, context.Cause(ctx)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // An operation is late after LateTime. A sync may have to wait for all unsynced bytes, so these add
@@ -78,10 +80,7 @@ func (m *Monitor) begin(now time.Time) (number uint64) {
 	defer m.mu.Unlock()
 	m.last++
 	m.running[m.last] = now.Add(LateTime + min(backlog, maxBacklogTime))
-	select {
-	case m.activity <- struct{}{}:
-	default:
-	}
+	task.Wake(m.activity)
 	return m.last
 }
 
