@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -324,10 +325,7 @@ func (s *meshStream) Abort() {
 
 func (n *meshNode) Announce(ctx context.Context, entries []Entry) error {
 	n.mesh.mu.Lock()
-	var all []*meshNode
-	for _, o := range n.mesh.nodes {
-		all = append(all, o)
-	}
+	all := slices.Collect(maps.Values(n.mesh.nodes))
 	if n.ctx.Err() != nil {
 		all = []*meshNode{n}
 	}

@@ -3,6 +3,8 @@ package gossip
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -175,10 +177,7 @@ func (g *Gossip) Announce(ctx context.Context, entries []cluster.Entry) (missing
 }
 
 func sorted(byID map[string]Member) []Member {
-	var list []Member
-	for _, m := range byID {
-		list = append(list, m)
-	}
+	list := slices.Collect(maps.Values(byID))
 	sortMembers(list)
 	return list
 }
@@ -254,10 +253,6 @@ func (t try) again(m Member, first, longest time.Duration) (try, bool) {
 }
 
 func (g *Gossip) unacknowledged(q *pendingRequest, seen map[string]Member) []Member {
-	for id, m := range seen {
-		if g.asked.has(q, m) {
-			delete(seen, id)
-		}
-	}
+	maps.DeleteFunc(seen, func(_ string, m Member) bool { return g.asked.has(q, m) })
 	return sorted(seen)
 }

@@ -41,11 +41,7 @@ func (g *Gossip) rejoin() {
 
 // rejoinDue asks some of the lost members that are due.
 func (g *Gossip) rejoinDue(attempts map[netip.AddrPort]attempt, lost map[netip.AddrPort]bool) {
-	for a := range attempts {
-		if !lost[a] {
-			delete(attempts, a)
-		}
-	}
+	maps.DeleteFunc(attempts, func(a netip.AddrPort, _ attempt) bool { return !lost[a] })
 	now := time.Now()
 	var due []netip.AddrPort
 	for a := range lost {

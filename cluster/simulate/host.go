@@ -3,8 +3,10 @@ package simulate
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -53,14 +55,8 @@ func (h *Host) IP() string { return h.ip.String() }
 // ones can be opened at once.
 func (h *Host) Kill() {
 	h.network.mu.Lock()
-	var ports []*port
-	for _, p := range h.ports {
-		ports = append(ports, p)
-	}
-	var conns []*conn
-	for c := range h.conns {
-		conns = append(conns, c)
-	}
+	ports := slices.Collect(maps.Values(h.ports))
+	conns := slices.Collect(maps.Keys(h.conns))
 	h.network.mu.Unlock()
 	for _, p := range ports {
 		p.close()

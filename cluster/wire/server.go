@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -159,7 +158,7 @@ func checkAddr(addr net.Addr, o Options) error {
 		return nil
 	}
 	tcp, ok := addr.(*net.TCPAddr)
-	if !ok || isLoopback(tcp) {
+	if !ok || tcp.IP.IsLoopback() {
 		return nil
 	}
 	if o.TLS == nil {
@@ -169,11 +168,6 @@ func checkAddr(addr net.Addr, o Options) error {
 		return optionerr.With(fmt.Errorf("serve %v: %w: clients need a token, or it has to be told that it may be insecure", addr, ErrNotLocal), "Insecure")
 	}
 	return nil
-}
-
-func isLoopback(a *net.TCPAddr) bool {
-	ip, ok := netip.AddrFromSlice(a.IP)
-	return ok && ip.Unmap().IsLoopback()
 }
 
 // HandleCall registers the handler for Conn.Call with that name.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -179,10 +180,5 @@ WHERE WITH XOR`)
 
 // isKeyword reports whether a name is a keyword, in any case.
 func isKeyword(name string) bool {
-	for _, k := range keywords {
-		if strings.EqualFold(k, name) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(keywords, func(k string) bool { return strings.EqualFold(k, name) })
 }
