@@ -1,6 +1,7 @@
 package sor
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"runtime"
@@ -193,15 +194,15 @@ func (o Options) filled() (Options, error) {
 	if err := o.CSV.Check(); err != nil {
 		return o, err
 	}
-	setDefault(&o.Threads, runtime.GOMAXPROCS(0))
-	setDefault(&o.MaxRow, DefaultMaxRow)
-	setDefault(&o.ChunkRows, column.ChunkRows)
-	setDefault(&o.block, blockBytes)
-	setDefault(&o.vector, vectorRows)
+	o.Threads = cmp.Or(o.Threads, runtime.GOMAXPROCS(0))
+	o.MaxRow = cmp.Or(o.MaxRow, DefaultMaxRow)
+	o.ChunkRows = cmp.Or(o.ChunkRows, column.ChunkRows)
+	o.block = cmp.Or(o.block, blockBytes)
+	o.vector = cmp.Or(o.vector, vectorRows)
 	if o.Use != nil {
-		setDefault(&o.head, max(o.Use.First, 0))
+		o.head = cmp.Or(o.head, max(o.Use.First, 0))
 	}
-	setDefault(&o.head, DefaultSample)
+	o.head = cmp.Or(o.head, DefaultSample)
 	if o.MaxRow > maxRowLimit {
 		return o, fmt.Errorf("a limit of %d bytes for a row is too high: it can be at most %d", o.MaxRow, maxRowLimit)
 	}
@@ -210,9 +211,3 @@ func (o Options) filled() (Options, error) {
 
 // maxRowLimit is the greatest MaxRow. It keeps positions in a block within 32 bits.
 const maxRowLimit = 1 << 30
-
-func setDefault(v *int, value int) {
-	if *v == 0 {
-		*v = value
-	}
-}

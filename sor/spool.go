@@ -1,6 +1,7 @@
 package sor
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -50,10 +51,7 @@ func (s *spool) Read(p []byte) (n int, err error) {
 }
 
 func (s *spool) keep(p []byte) (err error) {
-	limit := s.limit
-	if limit == 0 {
-		limit = spoolMemory
-	}
+	limit := cmp.Or(s.limit, spoolMemory)
 	if s.file == nil && len(s.memory)+len(p) <= limit {
 		s.memory = append(s.memory, p...)
 	} else if s.noFile {

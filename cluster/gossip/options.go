@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -107,9 +108,7 @@ func (o Options) withDefaults() (Options, error) {
 	case len(o.Label) > memberlist.LabelMaxSize:
 		return o, fmt.Errorf("label: %d bytes, more than %d", len(o.Label), memberlist.LabelMaxSize)
 	}
-	if o.Name == "" {
-		o.Name = o.ID
-	}
+	o.Name = cmp.Or(o.Name, o.ID)
 	if len(o.Name) > cluster.MaxMaker {
 		return o, fmt.Errorf("name of the node: %d bytes, more than %d", len(o.Name), cluster.MaxMaker)
 	}
@@ -129,12 +128,8 @@ func (o Options) withDefaults() (Options, error) {
 		return o, errors.New("session: it is the greatest possible number")
 	}
 	o.Session = max(o.Session+1, uint64(time.Now().UnixNano()))
-	if o.Protocol == (cluster.Protocol{}) {
-		o.Protocol = cluster.OwnProtocol()
-	}
-	if o.Label == "" {
-		o.Label = "eau2"
-	}
+	o.Protocol = cmp.Or(o.Protocol, cluster.OwnProtocol())
+	o.Label = cmp.Or(o.Label, "eau2")
 	if o.Bans == nil {
 		o.Bans = func(string) bool { return false }
 	}

@@ -2,6 +2,7 @@ package peers
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -58,12 +59,8 @@ func Join(o Options) func(context.Context, cluster.Local) (cluster.Network, erro
 		o.Client.Patience, o.Client.Link = peerTimeout, true
 		p := &peers{opt: o, local: l, pool: wire.NewPool(o.Client), log: o.Gossip.Log}
 		p.opt.Gossip.ID = l.ID
-		if p.opt.Gossip.Protocol == (cluster.Protocol{}) {
-			p.opt.Gossip.Protocol = cluster.OwnProtocol()
-		}
-		if p.opt.Memory == 0 {
-			p.opt.Memory = defaultIncoming
-		}
+		p.opt.Gossip.Protocol = cmp.Or(p.opt.Gossip.Protocol, cluster.OwnProtocol())
+		p.opt.Memory = cmp.Or(p.opt.Memory, defaultIncoming)
 		p.room = semaphore.NewWeighted(p.opt.Memory)
 		return p, nil
 	}

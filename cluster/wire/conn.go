@@ -2,6 +2,7 @@ package wire
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -79,12 +80,8 @@ type Conn struct {
 
 // newConn returns a Conn for addr, HOST:PORT. It does not connect.
 func newConn(addr string, o ClientOptions) (*Conn, error) {
-	if o.MaxMessage == 0 {
-		o.MaxMessage = maxMessageOut
-	}
-	if o.Patience == 0 {
-		o.Patience = keepaliveWait
-	}
+	o.MaxMessage = cmp.Or(o.MaxMessage, maxMessageOut)
+	o.Patience = cmp.Or(o.Patience, keepaliveWait)
 	if o.Dial == nil {
 		o.Dial = func(ctx context.Context, addr string) (net.Conn, error) {
 			return (&net.Dialer{}).DialContext(ctx, "tcp", addr)

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -102,12 +103,8 @@ func New(o Options) (*Server, error) {
 	if err := checkAddr(o.Listener.Addr(), o); err != nil {
 		return nil, err
 	}
-	if o.MaxMessage == 0 {
-		o.MaxMessage = maxMessageIn
-	}
-	if o.MaxStreams == 0 {
-		o.MaxStreams = maxStreams
-	}
+	o.MaxMessage = cmp.Or(o.MaxMessage, maxMessageIn)
+	o.MaxStreams = cmp.Or(o.MaxStreams, maxStreams)
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -162,13 +163,7 @@ func (sh *shell) editText(text string) (string, error) {
 	if err := errors.Join(err, f.Close()); err != nil {
 		return "", err
 	}
-	editor := sh.env.getenv("VISUAL")
-	if editor == "" {
-		editor = sh.env.getenv("EDITOR")
-	}
-	if editor == "" {
-		editor = "vi"
-	}
+	editor := cmp.Or(sh.env.getenv("VISUAL"), sh.env.getenv("EDITOR"), "vi")
 	c := exec.Command("sh", "-c", editor+` "$1"`, editor, f.Name())
 	c.Stdin, c.Stdout, c.Stderr = sh.env.stdin, sh.env.stdout, sh.env.stderr
 	if err := c.Run(); err != nil {

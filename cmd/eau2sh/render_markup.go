@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"html"
 	"strings"
 
@@ -127,11 +128,7 @@ type insert struct {
 }
 
 func newInsert(o renderOptions) renderer {
-	i := &insert{head: o.arg}
-	if i.head == "" {
-		i.head = "result"
-	}
-	return i
+	return &insert{head: cmp.Or(o.arg, "result")}
 }
 
 func (s *insert) begin(b []byte, columns []engine.Column) []byte {
