@@ -11,6 +11,3 @@ func End(s string, i int) int {
 
 // StringEnd is End for a value that begins with a quote.
 func StringEnd(s string, i int) int { return stringEnd(s, i+1) }
-
-// IsNumber reports whether s is a number in JSON.
-func IsNumber(s string) bool { return isNumber(s) }

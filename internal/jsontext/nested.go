@@ -44,8 +44,8 @@ func isToken(s string) bool {
 	case endsWord(s[0]), s == "true", s == "false", s == "null":
 		return true
 	}
-	return isNumber(s)
+	return IsNumber(s)
 }
 
-// isNumber reports whether s is a number in JSON.
-func isNumber(s string) bool { return numberEnd(s, 0) == len(s) }
+// IsNumber reports whether s is a number in JSON.
+func IsNumber(s string) bool { return numberEnd(s, 0) == len(s) }

@@ -142,7 +142,7 @@ func partType(s string) Type {
 	}
 	if coarse, number, ok := strings.Cut(s, subtypeMark); ok {
 		t := partType(coarse)
-		if HasWideMarks(s) {
+		if strings.Contains(s, anyWideMark) {
 			return t.withWideMark(s[len(coarse):])
 		}
 		sub, _ := strconv.ParseUint(number, 10, 8) // DecodeType notices an error

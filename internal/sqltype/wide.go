@@ -67,9 +67,6 @@ const (
 	anyWideMark = subtypeMark + "w"
 )
 
-// HasWideMarks reports whether an encoded type may have one of these marks.
-func HasWideMarks(encoded string) bool { return strings.Contains(encoded, anyWideMark) }
-
 // wideMark returns the mark of a part of the type t, or "".
 func (t Type) wideMark() string {
 	switch {
