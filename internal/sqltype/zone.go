@@ -23,22 +23,11 @@ func (k Kind) WithZoneOf(others ...Kind) Kind {
 }
 
 // HasInstants reports whether k or a part of it is a TIMESTAMPTZ.
-func (k Kind) HasInstants() bool { return k.anyLeaf(Kind.IsInstant) }
+func (k Kind) HasInstants() bool { return k.Type().HasScalar(Type.IsInstant) }
 
 // HasTimes reports whether k or a part of it is a date, a timestamp or a time of day.
 func (k Kind) HasTimes() bool {
-	return k.anyLeaf(func(k Kind) bool { return k.Shown().IsTime() || k.Of == column.Time })
-}
-
-// anyLeaf reports whether f is true for k, or for a part of it that has no parts.
-func (k Kind) anyLeaf(f func(Kind) bool) bool {
-	switch {
-	case k.IsList(), k.IsMap():
-		return k.Elem().anyLeaf(f) || k.IsMap() && k.KeyType().anyLeaf(f)
-	case k.IsStruct():
-		return slices.ContainsFunc(k.Members(), func(m Member) bool { return m.Type.anyLeaf(f) })
-	}
-	return f(k)
+	return k.Type().HasScalar(func(t Type) bool { return t.Kind.Shown().IsTime() || t.Of == column.Time })
 }
 
 // hasZones reports whether the statistics of a chunk show a time with an offset or a zone.
