@@ -179,22 +179,22 @@ func (m *Manifest) strings(col int) int {
 	if m.HasDict[col] {
 		return 1
 	}
-	f, _ := m.TimeForm(col, 0)
+	f := m.timeForm(col)
 	return min(int(f), 1) + int(f)
 }
 
-// TimeForm returns the form of the times in a column if all its chunks have it, or no values. form
-// is 0, or must be the same. If ok is false, the chunks differ, and the form is 0.
-func (m *Manifest) TimeForm(col int, form column.TimeForm) (same column.TimeForm, ok bool) {
+// timeForm returns the form of the times in a column if all its chunks have it, or no values.
+// Otherwise it returns 0.
+func (m *Manifest) timeForm(col int) (form column.TimeForm) {
 	for i, s := range m.Stats[col] {
 		if s.Nulls < int64(m.Rows[i]) {
 			if s.Time == 0 || form != 0 && form != s.Time {
-				return 0, false
+				return 0
 			}
 			form = s.Time
 		}
 	}
-	return form, true
+	return form
 }
 
 func appendBound(b []byte, v column.Value) []byte {

@@ -106,7 +106,7 @@ func (m *Manifest) makeLegacy() {
 		if f.Type != column.String {
 			continue
 		}
-		form, _ := m.TimeForm(col, 0)
+		form := m.timeForm(col)
 		for i := range m.Stats[col] {
 			m.Stats[col][i].Time, m.Stats[col][i].Times = form, nil
 		}
