@@ -76,10 +76,7 @@ const (
 // Mark returns r as the mark of an entry. Segments that do not fit are left out, and count as late.
 func (r *Supersession) Mark() Mark {
 	b := binary.AppendVarint(nil, r.At.Unix())
-	b = binary.AppendUvarint(b, uint64(len(r.Absent)))
-	for _, id := range r.Absent {
-		b = codec.AppendText(b, id)
-	}
+	b = appendList(b, r.Absent, codec.AppendText)
 	if r.Version > 0 { // the version stands in the place of a node without an id
 		b = codec.AppendText(codec.AppendText(b, ""), string(binary.AppendUvarint(nil, r.Version)))
 	}
