@@ -127,11 +127,7 @@ func (o *options) flags(c *cobra.Command) {
 	f.StringVar(&o.separator, "separator", "", "one `CHARACTER` between the values of csv, which is then the mode, or tsv")
 	f.BoolVar(&o.timing, "timing", false, "show how long each statement takes")
 	f.Var(maxRowsFlag{&o.maxRows}, "max-rows", "show at most `N` rows of a result; 0 is all (default: what fits a terminal, all elsewhere)")
-	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory, such as 4GB (default 70% of the machine or container)")
-	tempFlags(f, &o.engine)
-	f.IntVar(&o.engine.Threads, "threads", 0, "`N` threads for a query (default one per core)")
-	dialectFlag(c, &o.engine.Dialect)
-	strictFlag(f, &o.engine)
+	engineFlags(c, &o.engine)
 	f.DurationVar(&o.timeout, "timeout", 0, "end a statement after `TIME`, such as 30s or 5m")
 	f.BoolVar(&o.keepOn, "keep-going", false, "go on after a statement that failed")
 	f.BoolVar(&o.noInit, "no-init", false, "do not run ~/.eau2shrc first")
@@ -290,7 +286,13 @@ func tempFlags(f *pflag.FlagSet, o *engine.Options) {
 	})
 }
 
-func strictFlag(f *pflag.FlagSet, o *engine.Options) {
+// engineFlags adds the flags that the shell and serve have in common.
+func engineFlags(c *cobra.Command, o *engine.Options) {
+	f := c.Flags()
+	f.Var(sizeFlag{&o.Memory}, "memory", "`SIZE` for queries, and for tables in memory, such as 4GB (default 70% of the machine or container)")
+	tempFlags(f, o)
+	f.IntVar(&o.Threads, "threads", 0, "`N` threads for a query (default one per core)")
+	dialectFlag(c, &o.Dialect)
 	f.StringVar(&o.History, "history", "", "let new tables keep their versions for an `INTERVAL` such as '7 days'")
 	f.BoolVar(&o.Strict, "strict", false, "enforce declared types and all constraints, fail on bad casts, and give files and clients real types")
 }
