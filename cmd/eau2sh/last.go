@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
@@ -91,7 +92,7 @@ type recorder struct {
 func (r recorder) Next() bool {
 	more := r.result.Next()
 	if more && r.to.room > 0 {
-		row := valuesOf(r)
+		row := display.CurrentRow(r)
 		for _, v := range row {
 			r.to.room -= valueBytes + len(v.Str)
 		}

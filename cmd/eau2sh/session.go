@@ -44,15 +44,6 @@ type result interface {
 	Warnings() []string
 }
 
-// valuesOf returns the current row.
-func valuesOf(rows result) []engine.Value {
-	row := make([]engine.Value, len(rows.Columns()))
-	for i := range row {
-		row[i] = rows.Value(i)
-	}
-	return row
-}
-
 // logicalTypes returns the types of the columns as CREATE TABLE writes them.
 func logicalTypes(rows result) []string {
 	types := make([]string, len(rows.Columns()))

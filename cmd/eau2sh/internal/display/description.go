@@ -138,14 +138,19 @@ func rounded(x float64, digits int) float64 {
 	return x
 }
 
+// CurrentRow returns the values of the current row.
+func CurrentRow(rows Rows) []engine.Value {
+	row := make([]engine.Value, len(rows.Columns()))
+	for i := range row {
+		row[i] = rows.Value(i)
+	}
+	return row
+}
+
 // readAll returns all rows, and closes them.
 func readAll(rows Rows) (all [][]engine.Value, err error) {
 	for rows.Next() {
-		row := make([]engine.Value, len(rows.Columns()))
-		for i := range row {
-			row[i] = rows.Value(i)
-		}
-		all = append(all, row)
+		all = append(all, CurrentRow(rows))
 	}
 	return all, rows.Close()
 }
