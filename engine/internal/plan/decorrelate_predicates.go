@@ -193,9 +193,7 @@ func FirstRows(in Node, width int, keys []Expr) Node {
 	return out
 }
 
-func hasParam(e Expr) bool {
-	return AnySubexpr(e, func(e Expr) bool { _, ok := e.(*Param); return ok })
-}
+func hasParam(e Expr) bool { return HasExpr[*Param](e) }
 
 func hasColumn(e Expr) bool { return refersTo(e, func(int) bool { return true }) }
 

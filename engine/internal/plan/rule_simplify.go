@@ -372,14 +372,10 @@ func simplifyIn(in *In) Expr {
 // VariesPerRow reports whether e has a function such as RAND, which must run exactly as often as
 // the query says.
 func VariesPerRow(e Expr) bool {
-	found := false
-	Walk(e, func(e Expr) bool {
-		if c, ok := e.(*Call); ok && c.Func.Varies == function.PerRow {
-			found = true
-		}
-		return !found
+	return AnySubexpr(e, func(e Expr) bool {
+		c, ok := e.(*Call)
+		return ok && c.Func.Varies == function.PerRow
 	})
-	return found
 }
 
 // FoldConstants replaces expressions without columns by their values, which eval computes. If eval

@@ -19,7 +19,7 @@ func ConditionsOf(n Node, t Table) (scans [][]Condition) {
 	eachScan(n, t, func(s *Scan) {
 		var all []Condition
 		for _, e := range Conjuncts(s.Filter) {
-			if e != nil && !needsOtherQuery(e) {
+			if e != nil && !NeedsOtherQuery(e) {
 				all = append(all, newCondition(*s, e))
 			}
 		}
@@ -73,17 +73,6 @@ func (c Condition) Candidates(t Table, chunks []int, mayHave func(chunk, col int
 
 // hasAllLiterals reports whether v has a value for each literal. Nanoseconds lack most years.
 func (v View) hasAllLiterals() bool { return v.Scale == nil || !v.Codes && v.Scale.Unit >= times.Micro }
-
-func needsOtherQuery(e Expr) (needs bool) {
-	Walk(e, func(e Expr) bool {
-		switch e.(type) {
-		case *Param, *Subquery:
-			needs = true
-		}
-		return !needs
-	})
-	return needs
-}
 
 // mayPass reports whether a row may pass a filter, which may be nil, if its columns can have only
 // the values that mayHave allows. It looks at = and IN.

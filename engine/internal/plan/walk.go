@@ -160,10 +160,13 @@ func AnySubexpr(e Expr, is func(Expr) bool) bool {
 	return found
 }
 
-// HasSubquery reports whether e contains a subquery.
-func HasSubquery(e Expr) bool {
-	return AnySubexpr(e, func(e Expr) bool { _, ok := e.(*Subquery); return ok })
+// HasExpr reports whether e or an expression below it is a T.
+func HasExpr[T Expr](e Expr) bool {
+	return AnySubexpr(e, func(e Expr) bool { _, ok := e.(T); return ok })
 }
+
+// HasSubquery reports whether e contains a subquery.
+func HasSubquery(e Expr) bool { return HasExpr[*Subquery](e) }
 
 // Rewrite is like Map for a function that cannot fail.
 func Rewrite(e Expr, f func(Expr) Expr) Expr {
@@ -187,3 +190,6 @@ func MapInputs(n Node, f func(Node) Node) Node {
 	}
 	return n.WithInputs(ins)
 }
+
+// NeedsOtherQuery reports whether e has a subquery, or a column of the outer query.
+func NeedsOtherQuery(e Expr) bool { return hasParam(e) || HasSubquery(e) }

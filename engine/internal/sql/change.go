@@ -288,7 +288,7 @@ func (b *binder) assigned(e ast.Expr, col int, sc *scope) (plan.Expr, error) {
 // fitColumn converts x for a column of the table. An expression without columns becomes a constant,
 // and then only its value must fit. Errors refer to token at.
 func (b *binder) fitColumn(x plan.Expr, col, at int) (plan.Expr, error) {
-	if plan.ColumnsIn(x) != nil || needsRows(x) || plan.VariesPerRow(x) {
+	if plan.ColumnsIn(x) != nil || plan.NeedsOtherQuery(x) || plan.VariesPerRow(x) {
 		return b.assignable(x, col, at)
 	}
 	v, err := b.computed(x, col, at)

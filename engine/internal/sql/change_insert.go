@@ -169,7 +169,7 @@ func (b *binder) insertedValue(e ast.Expr, col int, mayRead bool) (column.Value,
 		return column.Value{}, err
 	}
 	switch {
-	case !has[*plan.Subquery](x):
+	case !plan.HasSubquery(x):
 		return b.computed(x, col, start(e))
 	case !mayRead:
 		return column.Value{}, b.CodedErrorf(sqlstate.FeatureNotSupported, start(e), "write INSERT INTO t SELECT …",

@@ -88,7 +88,7 @@ func (b *binder) pivotCell(e *pivotCell, sc *scope) (plan.Expr, error) {
 	inner.cell, inner.named = e.cond, nil
 	sc.aggs.cell = e.number
 	x, err := b.expr(e.x, &inner)
-	if err == nil && !hasAggregate(x) && (!has[*windowRef](x) || len(sc.aggs.list) == 0) {
+	if err == nil && !hasAggregate(x) && (!plan.HasExpr[*windowRef](x) || len(sc.aggs.list) == 0) {
 		err = b.Errorf(e.Lo, "the statement is "+syntax.PivotUsage, "PIVOT needs aggregates such as SUM(x)")
 	}
 	return x, err

@@ -152,11 +152,11 @@ func (s *selectBinder) unpivotRow(items []item, alias *ast.Name) (unpivoted, err
 			names = []string{alias.Name}
 		case it.alias: // * RENAME has given the name
 			names = append(names, it.name)
-		case len(cols) > 1, len(cols) == 0 && len(items) == 1 && !has[*plan.Param](it.expr):
+		case len(cols) > 1, len(cols) == 0 && len(items) == 1 && !plan.HasExpr[*plan.Param](it.expr):
 			return row, s.Errorf(it.tok, "", "a value of UNPIVOT needs exactly one column, or a name after AS")
 		case len(cols) == 1:
 			names = append(names, s.cols[cols[0]].name)
-		case has[*plan.Param](it.expr):
+		case plan.HasExpr[*plan.Param](it.expr):
 			names = append(names, it.name)
 		}
 		row.values = append(row.values, it.expr)

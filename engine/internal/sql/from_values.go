@@ -115,11 +115,10 @@ func cellOf(row plan.Expr, cells []plan.Expr, first int) plan.Expr {
 	return &plan.Case{Whens: []plan.When{{Cond: before, Then: cellOf(row, cells[:half], first)}}, Else: cellOf(row, cells[half:], first+half), T: cells[0].Type()}
 }
 
-// needsRows reports whether x has a subquery, or a column of the outer query.
-func needsRows(x plan.Expr) bool { return has[*plan.Param](x) || has[*plan.Subquery](x) }
-
 // isComputedCell reports whether a value of VALUES cannot become a constant.
-func (b *binder) isComputedCell(x plan.Expr) bool { return needsRows(x) || b.inRound && draws(x) }
+func (b *binder) isComputedCell(x plan.Expr) bool {
+	return plan.NeedsOtherQuery(x) || b.inRound && draws(x)
+}
 
 // cell binds a value of VALUES, as a constant if possible.
 func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, error) {

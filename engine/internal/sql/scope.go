@@ -206,7 +206,7 @@ func (b *binder) namedItem(sc *scope, name string, at int) (plan.Expr, error) {
 		switch {
 		case hasAggregate(x) && (sc.inAgg || sc.aggs == nil):
 			return nil, b.CodedErrorf(sqlstate.GroupingError, at, "filter in HAVING, or use a derived table", "%s is an aggregate, which cannot be used here", name)
-		case sc.windows == nil && has[*windowRef](x):
+		case sc.windows == nil && plan.HasExpr[*windowRef](x):
 			return nil, b.noWindow(at, name, sc)
 		case plan.VariesPerRow(x):
 			return nil, b.Errorf(at, "use a derived table: SELECT … FROM (SELECT …)", "%s would have another value each time that it is used", name)
@@ -310,7 +310,7 @@ func (b *binder) alias(sc *scope, name string, i, at int) (plan.Expr, error) {
 	if found == nil {
 		return nil, nil
 	}
-	if sc.windows == nil && has[*windowRef](found.expr) {
+	if sc.windows == nil && plan.HasExpr[*windowRef](found.expr) {
 		return nil, b.noWindow(at, name, sc)
 	}
 	return found.expr, nil

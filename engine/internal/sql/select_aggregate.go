@@ -163,19 +163,7 @@ func (b *binder) addTo(sc *scope, g plan.Agg, tok int) (plan.Expr, error) {
 
 // onlyOuter reports whether es use columns of the outer query, but none of its own.
 func onlyOuter(es []plan.Expr) bool {
-	outer, own := false, false
-	for _, e := range es {
-		plan.Walk(e, func(e plan.Expr) bool {
-			switch e.(type) {
-			case *plan.Param:
-				outer = true
-			case *plan.Column:
-				own = true
-			}
-			return !own
-		})
-	}
-	return outer && !own
+	return slices.ContainsFunc(es, plan.HasExpr[*plan.Param]) && !slices.ContainsFunc(es, plan.HasExpr[*plan.Column])
 }
 
 // aggArgs binds the arguments of f, and checks their types.

@@ -43,7 +43,7 @@ func (s *selectBinder) eachColumn(e *ast.Item, sc *scope) ([]item, error) {
 		case e.Alias != nil:
 			it.name, it.alias = expandAlias(e.Alias.Name, it.name, pattern), true
 		case e.X == call:
-		case hasAggregate(it.expr) || has[*windowRef](it.expr):
+		case hasAggregate(it.expr) || plan.HasExpr[*windowRef](it.expr):
 			it.name = it.expr.String()
 		default:
 			it.alias, it.inherited = true, true

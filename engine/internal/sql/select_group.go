@@ -83,18 +83,7 @@ func (a *aggregates) node(in plan.Node) plan.Node {
 	return plan.Grouped(n)
 }
 
-func hasAggregate(e plan.Expr) bool { return has[*aggRef](e) }
-
-// has reports whether a subexpression of e is a T.
-func has[T plan.Expr](e plan.Expr) bool {
-	found := false
-	plan.Walk(e, func(e plan.Expr) bool {
-		_, ok := e.(T)
-		found = found || ok
-		return !found
-	})
-	return found
-}
+func hasAggregate(e plan.Expr) bool { return plan.HasExpr[*aggRef](e) }
 
 // overGroups turns an expression over the input of an Aggregate into one over its result. It
 // replaces group keys and aggregates by columns of the result. It returns an error if any other

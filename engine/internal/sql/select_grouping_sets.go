@@ -23,7 +23,7 @@ func (s *selectBinder) groupBy() error {
 	s.aggs.grouped = true
 	if s.stmt.GroupAll {
 		for _, it := range s.items {
-			if !hasAggregate(it.expr) && !has[*windowRef](it.expr) {
+			if !hasAggregate(it.expr) && !plan.HasExpr[*windowRef](it.expr) {
 				s.aggs.addKey(it.expr)
 			}
 		}
@@ -118,7 +118,7 @@ func (s *selectBinder) set(e ast.Expr, sc *scope) ([]int, error) {
 		} else if key, err = s.passed(e, sc); err != nil {
 			return nil, err
 		}
-		if has[*windowRef](key) {
+		if plan.HasExpr[*windowRef](key) {
 			return nil, s.noWindow(start(e), key.String(), sc)
 		}
 		if hasAggregate(key) {

@@ -86,7 +86,7 @@ func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
 		}
 		return sc.outer.param(x), nil
 	}
-	if x != nil && sc.inAgg && (hasAggregate(x) || has[*windowRef](x)) {
+	if x != nil && sc.inAgg && (hasAggregate(x) || plan.HasExpr[*windowRef](x)) {
 		return nil, b.CodedErrorf(sqlstate.GroupingError, at, "", "%s is an aggregate or has OVER, so it cannot stand in an aggregate", name)
 	}
 	return x, nil

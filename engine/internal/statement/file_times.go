@@ -89,11 +89,6 @@ func isMuchRead(s *plan.Scan, i int) bool {
 }
 
 // uses reports whether an expression has the column with an index.
-func uses(e plan.Expr, index int) (found bool) {
-	plan.Walk(e, func(e plan.Expr) bool {
-		c, ok := e.(*plan.Column)
-		found = found || ok && c.Index == index
-		return !found
-	})
-	return found
+func uses(e plan.Expr, index int) bool {
+	return slices.Contains(plan.ColumnsIn(e), index)
 }
