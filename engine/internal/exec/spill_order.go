@@ -91,17 +91,10 @@ func (p *spiller) sorted(in plan.Node, cols, keys []plan.Expr, lo, hi int64) (pl
 	all := &plan.Union{}
 	for i, part := range parts {
 		if i == 0 || plan.MaxRows(part) > 0 {
-			all.Ins = append(all.Ins, &plan.Sort{Input: part, Keys: ascending(keys), Limit: -1})
+			all.Ins = append(all.Ins, &plan.Sort{Input: part, Keys: plan.Ascending(keys), Limit: -1})
 		}
 	}
 	return &plan.Project{Input: p.counted(all), Exprs: cols, Names: plan.NamesOf(p.node)}, nil
-}
-
-func ascending(es []plan.Expr) (keys []plan.SortKey) {
-	for _, e := range es {
-		keys = append(keys, plan.SortKey{Expr: e})
-	}
-	return keys
 }
 
 // intRouter returns a router whose partitions are ranges of the INTs from lo to lo+span, in their

@@ -38,7 +38,7 @@ func (p *spiller) window(n *plan.Window) (plan.Node, error) {
 func (p *spiller) stream(n plan.Node) (plan.Node, error) {
 	n, columns := plan.OverColumns(n, plan.ColumnsOf(n.Inputs()[0]))
 	w, in := n.(*plan.Window), plan.Node(columns)
-	if keys := slices.Concat(ascending(w.Partition), w.Order, w.Ties); keys != nil {
+	if keys := slices.Concat(plan.Ascending(w.Partition), w.Order, w.Ties); keys != nil {
 		in = &plan.Sort{Input: in, Keys: keys, Limit: -1}
 	}
 	defer func(buffer int64) { p.buffer = buffer }(p.buffer)

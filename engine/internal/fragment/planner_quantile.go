@@ -85,7 +85,7 @@ func (p *planner) hotKeys(f pending, keys []plan.Expr) (hot [][]column.Value) {
 	} else if len(keys) == 0 {
 		return [][]column.Value{nil}
 	}
-	sample := p.sample(f, ascending(keys))
+	sample := p.sample(f, plan.Ascending(keys))
 	compare := func(a, b []column.Value) int { return slices.CompareFunc(a, b, column.Value.Compare) }
 	slices.SortFunc(sample, compare)
 	for lo, hi := 0, 1; lo < len(sample); hi++ {
@@ -145,9 +145,9 @@ func (p *planner) selectRanks(f pending, first int64, ranks []int64, found map[i
 	x := plan.ColumnsOf(f.node)[0]
 	// Condition 2i is x < pivot i, and the next one x <= pivot i. Each holds for more values.
 	var conds []plan.Expr
-	pivots := pivotsAround(ranks, first, f.rows(), sortedFloats(p.sample(f, ascending([]plan.Expr{x}))))
+	pivots := pivotsAround(ranks, first, f.rows(), sortedFloats(p.sample(f, plan.Ascending([]plan.Expr{x}))))
 	for _, pivot := range pivots {
-		conds = append(conds, p.call("<", x, floatConst(pivot)), p.call("<=", x, floatConst(pivot)))
+		conds = append(conds, p.call("<", x, plan.FloatConst(pivot)), p.call("<=", x, plan.FloatConst(pivot)))
 	}
 	ends := p.countEach(f, conds)
 	if ends == nil {
@@ -161,7 +161,7 @@ func (p *planner) selectRanks(f pending, first int64, ranks []int64, found map[i
 			for _, rank := range ranks[:within] {
 				found[rank] = pivots[i/2]
 			}
-			above = p.call(">", x, floatConst(pivots[i/2]))
+			above = p.call(">", x, plan.FloatConst(pivots[i/2]))
 		} else if within > 0 {
 			between := p.materialize(again(f).with(&plan.Filter{Cond: plan.And(above, conds[i])}), need{})
 			if !p.selectRanks(between, start, ranks[:within], found) {
@@ -172,8 +172,6 @@ func (p *planner) selectRanks(f pending, first int64, ranks []int64, found map[i
 	}
 	return true
 }
-
-func floatConst(x float64) plan.Expr { return &plan.Const{Value: column.FloatValue(x)} }
 
 func sortedFloats(rows [][]column.Value) []float64 {
 	values := make([]float64, len(rows))

@@ -67,19 +67,11 @@ func (p *planner) sortByRanges(by []plan.SortKey, f pending) pending {
 	return f
 }
 
-func ascending(exprs []plan.Expr) []plan.SortKey {
-	keys := make([]plan.SortKey, len(exprs))
-	for i, e := range exprs {
-		keys[i].Expr = e
-	}
-	return keys
-}
-
 // sample is read for the keys of random rows of f, which is materialized or counted.
 func (p *planner) sample(f pending, keys []plan.SortKey) [][]column.Value {
 	const perNode = 1 << 10 // the size of a range then has a standard deviation of 3%
 	size := min(perNode*p.nodes, max(f.rows()/256, 32*p.nodes), 1<<15)
-	chosen := p.call("<", p.call("RAND"), floatConst(size/max(f.rows(), 1)))
+	chosen := p.call("<", p.call("RAND"), plan.FloatConst(size/max(f.rows(), 1)))
 	some := &plan.Project{Input: &plan.Filter{Input: again(f).node, Cond: chosen}}
 	for _, k := range keys {
 		some.Exprs, some.Names = append(some.Exprs, k.Expr), append(some.Names, k.Expr.String())

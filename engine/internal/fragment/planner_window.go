@@ -102,7 +102,7 @@ func (p *planner) slicedShare(n *plan.Window) float64 {
 func (p *planner) sliced(n *plan.Window, in pending, want need) (_ pending, ok bool) {
 	over, columns := plan.OverColumns(n, plan.ColumnsOf(n.Input))
 	w := over.(*plan.Window)
-	keys := slices.Concat(ascending(w.Partition), w.Order)
+	keys := slices.Concat(plan.Ascending(w.Partition), w.Order)
 	if len(w.Order) == 0 {
 		keys = append(keys, plan.SortKey{Expr: &plan.Column{Index: len(columns.Exprs), Name: "random", T: column.Float}})
 		columns.Exprs, columns.Names = append(columns.Exprs, p.call("RAND")), append(columns.Names, "random")

@@ -181,7 +181,7 @@ func (a aggregator) mean(g plan.Agg, x number) number {
 		counted = x.comparable().x
 	}
 	count := a.of(g, aggregate.Count, counted)
-	n := plain(plan.Operator("/", units.nearest(), plan.Operator("*", count, float(math.Pow10(scale)))))
+	n := plain(plan.Operator("/", units.nearest(), plan.Operator("*", count, plan.FloatConst(math.Pow10(scale)))))
 	n.bound = x.most
 	return n
 }

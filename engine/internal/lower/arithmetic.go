@@ -61,7 +61,7 @@ func inUnits(x plan.Expr, scale int) plan.Expr {
 }
 
 func ofUnits(x plan.Expr, scale int) plan.Expr {
-	return plan.MustCall(function.OfUnits, x, float(math.Pow10(scale)))
+	return plan.MustCall(function.OfUnits, x, plan.FloatConst(math.Pow10(scale)))
 }
 
 // scaleOf returns the scale of a factor e with the number n, which is at most that of its product.

@@ -1,12 +1,9 @@
 package lower
 
 import (
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
-
-func float(x float64) plan.Expr { return &plan.Const{Value: column.FloatValue(x)} }
 
 func kindOf(e plan.Expr) sqltype.Kind { return plan.TypeOf(e).Kind }
 

@@ -211,6 +211,9 @@ func InSet(x Expr, s *set.Set) (Expr, error) {
 // IntConst returns an INT constant.
 func IntConst(n int64) Expr { return &Const{Value: column.IntValue(n)} }
 
+// FloatConst returns a FLOAT constant.
+func FloatConst(x float64) Expr { return &Const{Value: column.FloatValue(x)} }
+
 // TextConst returns a STRING constant.
 func TextConst(s string) Expr { return &Const{Value: column.StringValue(s)} }
 
@@ -241,4 +244,21 @@ func CallOf(f *function.Func, e Expr) []Expr {
 func IsNullConst(e Expr) bool {
 	c, ok := e.(*Const)
 	return ok && !c.Value.Valid
+}
+
+// OnlyWhere returns x where cond is true, and else NULL, which aggregates ignore. It returns nil
+// for nil.
+func OnlyWhere(cond, x Expr) Expr {
+	if x == nil {
+		return nil
+	}
+	return &Case{Whens: []When{{cond, x}}, Else: &Const{Value: column.Null(x.Type())}, T: x.Type()}
+}
+
+// Ascending returns the keys that sort by es in ascending order.
+func Ascending(es []Expr) (keys []SortKey) {
+	for _, e := range es {
+		keys = append(keys, SortKey{Expr: e})
+	}
+	return keys
 }

@@ -3,7 +3,6 @@ package plan
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
@@ -75,7 +74,7 @@ func (o *outer) withGuardedArgs(s *Subquery, g guard) *Subquery {
 	guarded := *s
 	guarded.Args = make([]Expr, len(s.Args))
 	for i, x := range s.Args {
-		guarded.Args[i] = &Case{Whens: []When{{passes, x}}, Else: &Const{Value: column.Null(x.Type())}, T: x.Type()}
+		guarded.Args[i] = OnlyWhere(passes, x)
 	}
 	return &guarded
 }

@@ -174,7 +174,7 @@ func (e *eager) partial(g Agg) Expr {
 	of := func(x Expr) Agg { return Agg{Func: g.Func, Args: []Expr{x}, T: g.T} }
 	x := g.Args[0]
 	if c, ok := x.(*Case); ok && len(c.Whens) == 1 && IsNullConst(c.Else) && len(g.Args) == 1 {
-		return onlyWhere(c.Whens[0].Cond, e.partial(of(c.Whens[0].Then)))
+		return OnlyWhere(c.Whens[0].Cond, e.partial(of(c.Whens[0].Then)))
 	}
 	adds := g.Func == aggregate.Sum || g.Func == aggregate.WideSum
 	switch {
@@ -201,14 +201,6 @@ func (e *eager) partial(g Agg) Expr {
 		}
 	}
 	return Operator("*", x, e.weight())
-}
-
-// onlyWhere returns x where cond is true, and else NULL. It returns nil for nil.
-func onlyWhere(cond, x Expr) Expr {
-	if x == nil {
-		return nil
-	}
-	return &Case{Whens: []When{{cond, x}}, Else: &Const{Value: column.Null(x.Type())}, T: x.Type()}
 }
 
 // goesBelow reports whether the first phase can compute g, an aggregate over the join.

@@ -3,7 +3,6 @@ package plan
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
@@ -86,7 +85,7 @@ func spreadStep(in Node, keys int, values []spreadValue, more bool) Node {
 		from := spreadValue{v.col, v.cell & mask}
 		if _, ok := made[from]; !ok {
 			x, isHere := cols[v.col], Operator("=", cols[len(cols)-1], IntConst(from.cell))
-			only := &Case{Whens: []When{{isHere, x}}, Else: &Const{Value: column.Null(x.Type())}, T: x.Type()}
+			only := OnlyWhere(isHere, x)
 			made[from] = len(a.Names)
 			a.Aggs = append(a.Aggs, Agg{Func: aggregate.AnyValue, Args: []Expr{only}, T: x.Type()})
 			a.Names = append(a.Names, "value")

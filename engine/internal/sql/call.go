@@ -218,7 +218,7 @@ func (b *binder) ageToday(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, 
 	if err != nil {
 		return nil, err
 	} else if x.Type() == column.Int && b.hasCatalog() {
-		return onlyIf(&plan.IsNull{X: x, Negate: true}, intConst(0)), nil
+		return plan.OnlyWhere(&plan.IsNull{X: x, Negate: true}, plan.IntConst(0)), nil
 	}
 	today, err := b.currentTime(function.BuiltIn("CURDATE"), "", e.Lo)
 	if err != nil {
@@ -343,7 +343,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 		sum = call("+", call("*", sum, &plan.Const{Value: column.IntValue(scale)}), call(p, x))
 	}
 	if unit == "TIMEZONE" { // the offset counts seconds
-		sum = call("+", call("*", sum, intConst(3600)), call("*", call("TIMEZONE_MINUTE", x), intConst(60)))
+		sum = call("+", call("*", sum, plan.IntConst(3600)), call("*", call("TIMEZONE_MINUTE", x), plan.IntConst(60)))
 	}
 	if unit == "DOW" { // 0 for Sunday, but DAYOFWEEK counts from 1
 		sum = call("-", sum, &plan.Const{Value: column.IntValue(1)})

@@ -42,7 +42,7 @@ func (b *binder) listAggregate(f *aggregate.Func, e *ast.Call, sc *scope) (plan.
 	if err != nil {
 		return nil, b.at(e.Lo, err)
 	}
-	return onlyIf(&plan.IsNull{X: xs[0], Negate: true}, list), nil
+	return plan.OnlyWhere(&plan.IsNull{X: xs[0], Negate: true}, list), nil
 }
 
 // groupObject binds JSON_GROUP_OBJECT.
@@ -89,7 +89,7 @@ func (b *binder) firstN(f *aggregate.Func, e *ast.Call, sc *scope) (plan.Expr, e
 	b.warnIfUnclear(key)
 	part := x
 	if plan.SubtypeOf(x) == sqltype.Blob {
-		part = onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(x))
+		part = plan.OnlyWhere(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(x))
 	}
 	isJSON := &plan.Const{Value: column.BoolValue(plan.TypeOf(part).IsNested())}
 	g := plan.Agg{Func: f.Best, Args: []plan.Expr{part, plan.OrderKeyOf(key), &plan.Const{Value: n}, isJSON}}

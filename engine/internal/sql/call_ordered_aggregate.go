@@ -62,7 +62,7 @@ func (b *binder) descendingQuantile(f *aggregate.Func, e *ast.Call, sc *scope) (
 		return nil, err
 	} else if x.Type() != column.Int && x.Type() != column.Float {
 		return nil, b.Errorf(at.Lo, "", "%s takes DESC only for numbers", f.Name)
-	} else if x, err = b.apply(at.Lo, "-", intConst(0), x); err != nil {
+	} else if x, err = b.apply(at.Lo, "-", plan.IntConst(0), x); err != nil {
 		return nil, err
 	}
 	call := *e
@@ -70,7 +70,7 @@ func (b *binder) descendingQuantile(f *aggregate.Func, e *ast.Call, sc *scope) (
 	if x, err = b.aggregate(f, &call, sc); err != nil {
 		return nil, err
 	}
-	return b.apply(at.Lo, "-", intConst(0), x)
+	return b.apply(at.Lo, "-", plan.IntConst(0), x)
 }
 
 // noNulls is for a call of a function that has no choice about NULLs. It refuses IGNORE NULLS, and
@@ -105,7 +105,7 @@ func (b *binder) respectNulls(f *aggregate.Func, e *ast.Call, sc *scope) (plan.E
 	if err != nil {
 		return nil, err
 	}
-	return onlyIf(known, x), nil
+	return plan.OnlyWhere(known, x), nil
 }
 
 // innerOrder binds the ORDER BY in a call.
@@ -155,7 +155,7 @@ func (b *binder) firstOrdered(e *ast.Call, f *aggregate.Func, tok int, sc *scope
 	if err != nil {
 		return nil, err
 	}
-	second, err := b.addAggregate(plan.Agg{Func: f, Args: []plan.Expr{onlyIf(&plan.IsNull{X: args[1]}, args[0])}}, tok, sc)
+	second, err := b.addAggregate(plan.Agg{Func: f, Args: []plan.Expr{plan.OnlyWhere(&plan.IsNull{X: args[1]}, args[0])}}, tok, sc)
 	if err != nil {
 		return nil, err
 	}
@@ -251,7 +251,7 @@ func (b *binder) listOrJSON(e *ast.Call, x plan.Expr) plan.Expr {
 	rules := b.Dialect.Rules()
 	isServerJSON := e.Name == "JSON_AGG" && rules.ServerFunctions && b.isStrict()
 	if isServerJSON || e.Name == "JSON_GROUP_ARRAY" && rules.Formulas {
-		return onlyIf(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(b.forJSON(x)))
+		return plan.OnlyWhere(&plan.IsNull{X: x, Negate: true}, plan.ToJSON(b.forJSON(x)))
 	}
 	if e.Name == "JSON_AGG" && plan.TypeOf(x).HasInstants() {
 		return b.zone.forJSON(x)

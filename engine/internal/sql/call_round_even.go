@@ -23,7 +23,7 @@ func (b *binder) roundEven(round *function.Func, e *ast.Call, sc *scope) (plan.E
 	if err != nil || !isExact || plan.VariesPerRow(plain) {
 		return plain, err
 	}
-	f, x, digits := &formula{}, args[0], append(args, intConst(0))[1]
+	f, x, digits := &formula{}, args[0], append(args, plan.IntConst(0))[1]
 	nearest, cut := f.call("ROUND", x, digits), f.call("TRUNCATE", x, digits)
 	nearest = b.withPrecision(nearest, function.BuiltIn("ROUND"), args)
 	if c, ok := digits.(*plan.Const); ok && !t.AnyScale && c.Value.Int >= int64(t.Scale) { // no digit is dropped
@@ -33,7 +33,7 @@ func (b *binder) roundEven(round *function.Func, e *ast.Call, sc *scope) (plan.E
 		return plain, nil
 	}
 	halfway := plan.And(f.call("<>", nearest, cut), f.call("=", f.call("-", nearest, x), f.call("-", x, cut)))
-	even := f.call("*", f.call("ROUND", f.call("*", x, floatConst(0.5)), digits), intConst(2))
+	even := f.call("*", f.call("ROUND", f.call("*", x, plan.FloatConst(0.5)), digits), plan.IntConst(2))
 	if f.err != nil {
 		return nil, b.callError(e.Lo, f.err)
 	}

@@ -27,7 +27,7 @@ func (b *binder) statistic(g plan.Agg, tok int, sc *scope) (x plan.Expr, err err
 	case aggregate.ApproxTopK:
 		return b.mostFrequent(g.Args[0], g.Args[1], tok, sc)
 	case aggregate.Entropy:
-		x = f.call("COALESCE", f.of(aggregate.Entropy, plan.KeyOf(g.Args[0])), floatConst(0))
+		x = f.call("COALESCE", f.of(aggregate.Entropy, plan.KeyOf(g.Args[0])), plan.FloatConst(0))
 	case aggregate.GeoMean:
 		x = f.geometricMean(asFloat(g.Args[0]))
 	case aggregate.WeightedAvg:
@@ -43,8 +43,8 @@ func (b *binder) statistic(g plan.Agg, tok int, sc *scope) (x plan.Expr, err err
 // geometricMean is 0 if a value is 0. For a negative value it is the NULL of its logarithm, which
 // has a warning.
 func (f *formula) geometricMean(x plan.Expr) plan.Expr {
-	zero, least := floatConst(0), f.of(aggregate.Min, x)
-	mean := f.call("EXP", f.of(aggregate.Avg, f.call("LN", onlyIf(f.call(">", x, zero), x))))
+	zero, least := plan.FloatConst(0), f.of(aggregate.Min, x)
+	mean := f.call("EXP", f.of(aggregate.Avg, f.call("LN", plan.OnlyWhere(f.call(">", x, zero), x))))
 	whens := []plan.When{{Cond: f.call(">", least, zero), Then: mean}, {Cond: f.call("=", least, zero), Then: zero}}
 	return &plan.Case{Whens: whens, Else: f.call("LN", least), T: column.Float}
 }
@@ -56,7 +56,7 @@ func (f *formula) regression(which *aggregate.Func, y, x plan.Expr) plan.Expr {
 	// The variance of equal FLOATs may have a rounding error in place of 0.
 	varies := func(x plan.Expr) plan.Expr { return f.call("<", f.of(aggregate.Min, x), f.of(aggregate.Max, x)) }
 	slope := func() plan.Expr {
-		return onlyIf(varies(pairedX), f.call("/", f.of(aggregate.CovarPop, pairedY, pairedX), f.of(aggregate.VarPop, pairedX)))
+		return plan.OnlyWhere(varies(pairedX), f.call("/", f.of(aggregate.CovarPop, pairedY, pairedX), f.of(aggregate.VarPop, pairedX)))
 	}
 	switch which {
 	case aggregate.RegrAvgX:
@@ -75,7 +75,7 @@ func (f *formula) regression(which *aggregate.Func, y, x plan.Expr) plan.Expr {
 		return f.call("-", f.of(aggregate.Avg, pairedY), f.call("*", slope(), f.of(aggregate.Avg, pairedX)))
 	case aggregate.RegrR2:
 		r := f.of(aggregate.Corr, pairedY, pairedX)
-		return onlyIf(varies(pairedX), f.call("IF", varies(pairedY), f.call("*", r, r), floatConst(1)))
+		return plan.OnlyWhere(varies(pairedX), f.call("IF", varies(pairedY), f.call("*", r, r), plan.FloatConst(1)))
 	}
 	return f.of(aggregate.Count, pairedX)
 }
@@ -104,14 +104,14 @@ func (f *formula) orNull(x plan.Expr) plan.Expr {
 }
 
 // beside returns x in the rows in which other is not NULL.
-func beside(other, x plan.Expr) plan.Expr { return onlyIf(&plan.IsNull{X: other, Negate: true}, x) }
+func beside(other, x plan.Expr) plan.Expr {
+	return plan.OnlyWhere(&plan.IsNull{X: other, Negate: true}, x)
+}
 
 // asFloat returns a number as a FLOAT that is no DECIMAL.
 func asFloat(x plan.Expr) plan.Expr {
 	return plan.Inexact(plan.Convert(plan.AsNumber(x), column.Float))
 }
-
-func floatConst(x float64) plan.Expr { return &plan.Const{Value: column.FloatValue(x)} }
 
 // mostFrequent binds APPROX_TOP_K(x, k).
 func (b *binder) mostFrequent(x, k plan.Expr, tok int, sc *scope) (plan.Expr, error) {

@@ -73,9 +73,9 @@ func numberToChar(x, format plan.Expr) plan.Expr {
 	}
 	switch t := plan.TypeOf(x); {
 	case t.Sub == sqltype.Float32, t.Definition().Postgres == "float4":
-		return plan.TypedCall(f, stringType, toFloat32(x, false), format, intConst(6))
+		return plan.TypedCall(f, stringType, toFloat32(x, false), format, plan.IntConst(6))
 	case isDouble(x):
-		return plan.TypedCall(f, stringType, x, format, intConst(15))
+		return plan.TypedCall(f, stringType, x, format, plan.IntConst(15))
 	case t.Storage == column.Int && !t.IsHuge():
 		return plan.TypedCall(f, stringType, plan.Convert(x, column.String), format)
 	}

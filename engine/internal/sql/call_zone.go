@@ -170,7 +170,7 @@ func (b *binder) putZoneInFormat(f *function.Func, instant plan.Expr, args []pla
 		mayShowZone := text == "" || strings.Contains(text, "Z") || strings.Contains(text, "OF")
 		if isText(format) && mayShowZone {
 			micros, _ := plan.Apply(function.BuiltIn("EPOCH_US"), instant)
-			micros, _ = plan.NewCallOf(function.Coalesce, plan.Try(micros, instant), intConst(0))
+			micros, _ = plan.NewCallOf(function.Coalesce, plan.Try(micros, instant), plan.IntConst(0))
 			args[i] = plan.TypedCall(f.ZoneInFormat(), stringType, format, micros, stringConst(b.zone.name))
 		}
 	}

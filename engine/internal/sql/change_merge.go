@@ -257,7 +257,7 @@ func guardSubqueries(cond, x plan.Expr) plan.Expr {
 		guarded := *q
 		guarded.Args = nil
 		for _, arg := range q.Args {
-			guarded.Args = append(guarded.Args, onlyIf(cond, arg))
+			guarded.Args = append(guarded.Args, plan.OnlyWhere(cond, arg))
 		}
 		return &guarded, nil
 	})

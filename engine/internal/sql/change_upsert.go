@@ -154,7 +154,7 @@ func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.Un
 	}
 	rows := b.merged(j, cols, []action{update, insert})
 	for i := 0; i < len(keyCols) && several && !u.Replaces; i++ {
-		rows.insertedKey = append(rows.insertedKey, onlyIf(&plan.IsNull{X: rows.id}, excluded[keyCols[i]]))
+		rows.insertedKey = append(rows.insertedKey, plan.OnlyWhere(&plan.IsNull{X: rows.id}, excluded[keyCols[i]]))
 	}
 	if ordered {
 		rows.from.node = &plan.Sort{Input: rows.from.node, Keys: []plan.SortKey{{Expr: joined[len(joined)-1]}}, Limit: -1}

@@ -98,7 +98,7 @@ func (b *binder) checkedDomains(x plan.Expr, t sqltype.Type, try bool) (plan.Exp
 // withoutPadding returns x for a column. A strict table cuts off blanks beyond its length.
 func (b *binder) withoutPadding(x plan.Expr, col int) plan.Expr {
 	if n := b.Target.Length(col); n > 0 && x.Type() == column.String {
-		return plan.TypedCall(function.CutPadding, stringType, x, intConst(int64(n)))
+		return plan.TypedCall(function.CutPadding, stringType, x, plan.IntConst(int64(n)))
 	}
 	return x
 }

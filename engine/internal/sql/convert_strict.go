@@ -170,9 +170,9 @@ func (b *binder) asText(x plan.Expr) plan.Expr {
 	case t.Of == column.Decimal && t.AnyScale:
 		return plan.Spelled(x)
 	case t.Of == column.Decimal:
-		return plan.TypedCall(function.ToText, stringType, x, intConst(int64(t.Scale)))
+		return plan.TypedCall(function.ToText, stringType, x, plan.IntConst(int64(t.Scale)))
 	case t.Storage == column.Float:
-		return plan.TypedCall(function.ToText, stringType, x, intConst(-1))
+		return plan.TypedCall(function.ToText, stringType, x, plan.IntConst(-1))
 	case b.zone.exists() && (t.Shown() == column.Timestamp || t.HasInstants()):
 		return plan.WithKind(b.zone.written(x), sqltype.Kind{})
 	case t.Of == column.Timestamp && !t.Unclear():

@@ -148,7 +148,7 @@ func (b *binder) reduceSome(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 	}
 	if isList(list) {
 		n, _ := plan.NewCallOf(function.Cardinality, list)
-		empty, _ := plan.NewCall("<=>", n, intConst(0))
+		empty, _ := plan.NewCall("<=>", n, plan.IntConst(0))
 		list = unless(empty, "LIST_REDUCE of an empty list needs an initial value", list)
 	}
 	call := *e
@@ -199,7 +199,7 @@ func (b *binder) structValues(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, b.at(e.Lo, err)
 	}
-	return onlyIf(&plan.IsNull{X: s, Negate: true}, row), nil
+	return plan.OnlyWhere(&plan.IsNull{X: s, Negate: true}, row), nil
 }
 
 // inStruct binds STRUCT_POSITION(s, x) and STRUCT_CONTAINS(s, x). Members of other types differ
@@ -217,14 +217,14 @@ func (b *binder) inStruct(e *ast.Call, sc *scope) (plan.Expr, error) {
 	position := &plan.Case{T: column.Int, Whens: []plan.When{{Cond: &plan.IsNull{X: s}, Then: none}}, Else: none}
 	for i, member := range members {
 		if same, err := b.compare("<=>", member, x, e.Lo); err == nil {
-			position.Whens = append(position.Whens, plan.When{Cond: same, Then: intConst(int64(i + 1))})
+			position.Whens = append(position.Whens, plan.When{Cond: same, Then: plan.IntConst(int64(i + 1))})
 		}
 	}
 	if e.Name == "STRUCT_POSITION" {
 		return position, nil
 	}
 	known := plan.And(&plan.IsNull{X: s, Negate: true}, &plan.IsNull{X: x, Negate: true})
-	return onlyIf(known, &plan.IsNull{X: position, Negate: true}), nil
+	return plan.OnlyWhere(known, &plan.IsNull{X: position, Negate: true}), nil
 }
 
 // glob binds s GLOB pattern.
@@ -305,7 +305,7 @@ func (b *binder) inScaleOf(t sqltype.Type, x plan.Expr) plan.Expr {
 	}
 	// The further digits keep the error of a FLOAT from being cut to the number below.
 	exact := plan.ToDecimal(x, sqltype.Decimal(38, min(int(t.Scale)+4, 38)))
-	cut, _ := plan.Apply(function.BuiltIn("TRUNCATE"), exact, intConst(int64(t.Scale)))
+	cut, _ := plan.Apply(function.BuiltIn("TRUNCATE"), exact, plan.IntConst(int64(t.Scale)))
 	return plan.ToDecimal(cut, t.Base())
 }
 

@@ -73,7 +73,7 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 	case c.Of == column.Interval && b.isQuoted(x):
 		x = stringConst(b.signedParts(x.(*plan.Const).Value.Str))
 	case c.Of == column.Decimal && isText(x) && !try: // fails unless x is a number
-		x = onlyIf(&plan.IsNull{X: b.readText(x, column.Float), Negate: true}, x)
+		x = plan.OnlyWhere(&plan.IsNull{X: b.readText(x, column.Float), Negate: true}, x)
 	}
 	least, greatest, limited := c.Named.Range()
 	if try || limited || c.Of == column.Decimal {
@@ -106,7 +106,7 @@ func (b *binder) sizedCast(x plan.Expr, e *ast.Cast, try bool) (y plan.Expr, err
 			return nil, err
 		}
 		if try {
-			return onlyIf(fits, y), nil
+			return plan.OnlyWhere(fits, y), nil
 		}
 		return unless(&plan.Not{X: fits}, "a number is outside the range of "+b.TextOf(c), y), nil
 	}
@@ -178,7 +178,7 @@ func bareCast(y, text plan.Expr, failure string) plan.Expr {
 
 // unless returns x, which fails with a message where the condition is true.
 func unless(cond plan.Expr, message string, x plan.Expr) plan.Expr {
-	return onlyIf(&plan.Not{X: plan.TypedCall(function.Refuse, boolType, cond, stringConst(message))}, x)
+	return plan.OnlyWhere(&plan.Not{X: plan.TypedCall(function.Refuse, boolType, cond, stringConst(message))}, x)
 }
 
 // nestedLiterals gives the literals in quotes among xs the type of a list, struct or map among
@@ -240,7 +240,7 @@ func within(x plan.Expr, lo, hi column.Value, try bool) plan.Expr {
 	}
 	above, _ := plan.NewCall(">=", plan.Inexact(x), least)
 	below, _ := plan.NewCall("<=", plan.Inexact(x), greatest)
-	return onlyIf(plan.And(above, below), x)
+	return plan.OnlyWhere(plan.And(above, below), x)
 }
 
 // canonicalTime returns a date, a time or an interval in its usual form, without zeros at the end

@@ -59,7 +59,7 @@ func wholeAsDouble(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 // ownBits leaves a negative integer only the bits of its width.
 func ownBits(_ *binder, _ int, args []plan.Expr) (_ []plan.Expr, err error) {
 	if least, greatest, narrow := plan.TypeOf(args[0]).Definition().Range(); narrow {
-		args[0], err = plan.NewCall("&", args[0], intConst(greatest-least))
+		args[0], err = plan.NewCall("&", args[0], plan.IntConst(greatest-least))
 	}
 	return args, err
 }
@@ -114,7 +114,7 @@ func (b *binder) dateParts(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, b.at(e.Lo, err)
 	}
-	return onlyIf(&plan.IsNull{X: xs[1], Negate: true}, all), nil
+	return plan.OnlyWhere(&plan.IsNull{X: xs[1], Negate: true}, all), nil
 }
 
 // partByRow returns a CASE over the computedUnits for which part succeeds.

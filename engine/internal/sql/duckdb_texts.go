@@ -37,7 +37,7 @@ func (b *binder) textsAsNumbers(at int, xs []plan.Expr) (err error) {
 		if t.Of != column.Decimal {
 			continue
 		}
-		digits := onlyIf(&plan.IsNull{X: xs[i], Negate: true}, x) // a FLOAT may not hold them
+		digits := plan.OnlyWhere(&plan.IsNull{X: xs[i], Negate: true}, x) // a FLOAT may not hold them
 		to := &ast.Type{Type: t, Named: new(sqltype.Definition)}
 		if xs[i], err = b.converted(digits, &ast.Cast{At: at, Type: to}); err != nil {
 			return err

@@ -282,7 +282,7 @@ func (b *binder) sign(at int, name string, x plan.Expr) (plan.Expr, error) {
 		return plan.WithKind(r, float32Type.Kind), nil
 	}
 	if least, all, _ := plan.TypeOf(x).Definition().Range(); name == "~" && least == 0 && rules.SizedCasts {
-		r, _ = plan.NewCall("&", r, intConst(all))
+		r, _ = plan.NewCall("&", r, plan.IntConst(all))
 	}
 	return b.withResultWidth(r, function.BuiltIn(name), x), nil
 }

@@ -25,5 +25,5 @@ func (b *binder) comparedWithNaN(x plan.Expr, e *ast.Compare) plan.Expr {
 		return &plan.Const{Value: column.BoolValue(false)}
 	}
 	holds := e.Op == "<" || e.Op == "<=" || e.Op == "<>"
-	return onlyIf(&plan.IsNull{X: x, Negate: true}, &plan.Const{Value: column.BoolValue(holds)})
+	return plan.OnlyWhere(&plan.IsNull{X: x, Negate: true}, &plan.Const{Value: column.BoolValue(holds)})
 }

@@ -31,7 +31,7 @@ func (b *binder) stringsAsNumbers(xs []plan.Expr) {
 		case !isText(x):
 		case constant && (partition || !parameter):
 			if n, err := strconv.ParseInt(c.Value.Str, 10, 64); err == nil {
-				xs[i] = intConst(n)
+				xs[i] = plan.IntConst(n)
 			}
 		case partition:
 			xs[i] = plan.WithKind(x, sqltype.Kind{Of: column.Digits})

@@ -185,7 +185,7 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 			return nil, err
 		}
 		if !t.IsNested() {
-			return plan.NewCallOf(function.TextSlice, x, key, key, intConst(1))
+			return plan.NewCallOf(function.TextSlice, x, key, key, plan.IntConst(1))
 		}
 		isFromEnd := constant && c.Value.Int < 0
 		if t.IsAnyJSON() && !isFromEnd && b.Dialect.Rules().WarnsOfJSONIndex {
@@ -217,8 +217,6 @@ func mapKey(key plan.Expr, t sqltype.Type) plan.Expr {
 	return plan.Convert(key, column.String)
 }
 
-func intConst(n int64) plan.Expr { return &plan.Const{Value: column.IntValue(n)} }
-
 // position returns x, which is at token at, as an index.
 func (b *binder) position(x plan.Expr, at int) (plan.Expr, error) {
 	if x = b.wholeAsInt(plan.AsNumber(x)); x.Type() != column.Int && !plan.IsAlwaysNull(x) {
@@ -241,7 +239,7 @@ func (b *binder) slice(e *ast.Slice, sc *scope) (plan.Expr, error) {
 		f, t = function.TextSlice, stringType
 	}
 	bytes := plan.SubtypeOf(x) == sqltype.Blob && e.Step == nil && b.Dialect.Rules().EscapedBytes
-	args := []plan.Expr{plan.Convert(x, column.String), intConst(function.OpenEnd), intConst(function.OpenEnd), intConst(1)}
+	args := []plan.Expr{plan.Convert(x, column.String), plan.IntConst(function.OpenEnd), plan.IntConst(function.OpenEnd), plan.IntConst(1)}
 	for i, bound := range []ast.Expr{e.From, e.To, e.Step} {
 		if bound == nil {
 			continue

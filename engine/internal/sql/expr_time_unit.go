@@ -23,7 +23,7 @@ func (b *binder) castWithUnit(x plan.Expr, e *ast.Cast, try bool) (plan.Expr, er
 	if t.Of == column.Timestamp {
 		rounded = "IF(ISFINITE(a), " + rounded + ", a)"
 	}
-	return b.formula(rounded, call, &scope{}, x, intConst(micros))
+	return b.formula(rounded, call, &scope{}, x, plan.IntConst(micros))
 }
 
 // withNanoseconds binds a cast to a timestamp that keeps the text of x, and so all its digits.

@@ -145,17 +145,17 @@ func keyedRound(state, made, read plan.Node) plan.Node {
 	cols := plan.ColumnsOf(j)
 	role, goesOn := cols[len(types)], compareInt(cols[len(types)+1], ">", 0)
 	j.On = plan.Or(goesOn, compareInt(role, "=", roleOld))
-	role = &plan.Case{T: column.Int, Whens: []plan.When{{Cond: goesOn, Then: role}}, Else: intConst(roleResult)}
+	role = &plan.Case{T: column.Int, Whens: []plan.When{{Cond: goesOn, Then: role}}, Else: plan.IntConst(roleResult)}
 	return &plan.Project{Input: j, Exprs: append(cols[:len(types)], role), Names: plan.NamesOf(rows)}
 }
 
 func compareInt(x plan.Expr, op string, n int64) plan.Expr {
-	cond, _ := plan.NewCall(op, x, intConst(n))
+	cond, _ := plan.NewCall(op, x, plan.IntConst(n))
 	return cond
 }
 
 func withRole(n plan.Node, role int64) plan.Node {
-	return &plan.Project{Input: n, Exprs: append(plan.ColumnsOf(n), intConst(role)), Names: append(plan.NamesOf(n), "role")}
+	return &plan.Project{Input: n, Exprs: append(plan.ColumnsOf(n), plan.IntConst(role)), Names: append(plan.NamesOf(n), "role")}
 }
 
 // inRoles returns the rows of n whose role passes a comparison, without the role.

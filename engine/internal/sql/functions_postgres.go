@@ -77,7 +77,7 @@ func countingNulls(negate bool) binding {
 	const mostArguments = 100 // PostgreSQL has the same limit
 	as := withArgs(1, mostArguments, func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
 		args, err := b.exprs(e.Args, sc)
-		var sum plan.Expr = intConst(0)
+		var sum plan.Expr = plan.IntConst(0)
 		for i := 0; i < len(args) && err == nil; i++ {
 			sum, err = plan.NewCall("+", sum, plan.Convert(&plan.IsNull{X: args[i], Negate: negate}, column.Int))
 		}

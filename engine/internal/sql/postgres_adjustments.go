@@ -41,7 +41,7 @@ func (b *binder) factors(at int, args []plan.Expr) ([]plan.Expr, error) {
 // padLength takes a negative length as 0.
 func padLength(_ *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	if len(args) > 1 && args[1].Type() == column.Int {
-		args[1], _ = plan.NewCall("GREATEST", args[1], intConst(0))
+		args[1], _ = plan.NewCall("GREATEST", args[1], plan.IntConst(0))
 	}
 	return args, nil
 }
@@ -61,7 +61,7 @@ func outputTexts(b *binder, _ int, args []plan.Expr) ([]plan.Expr, error) {
 	for i, x := range args {
 		args[i] = b.asText(x)
 		if x.Type() == column.Bool {
-			args[i], _ = plan.NewCall("LEFT", args[i], intConst(1))
+			args[i], _ = plan.NewCall("LEFT", args[i], plan.IntConst(1))
 		}
 	}
 	return args, nil
@@ -150,7 +150,7 @@ func nullForNull(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, er
 	if len(args) != 1 || plan.VariesPerRow(args[0]) { // NEXTVAL must not be computed twice
 		return x, nil
 	}
-	return onlyIf(&plan.IsNull{X: args[0], Negate: true}, x), nil
+	return plan.OnlyWhere(&plan.IsNull{X: args[0], Negate: true}, x), nil
 }
 
 // unpadded makes LPAD and RPAD only cut a string if the pad is empty.
@@ -170,7 +170,7 @@ func unpadded(_ *function.Func, _ []plan.Expr, x plan.Expr) (plan.Expr, error) {
 // emptyForNulls makes ARRAY_TO_STRING empty for an array of NULLs.
 func emptyForNulls(_ *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error) {
 	given := plan.And(&plan.IsNull{X: args[0], Negate: true}, &plan.IsNull{X: args[len(args)-1], Negate: true})
-	return plan.ApplyNamed("COALESCE", x, onlyIf(given, stringConst("")))
+	return plan.ApplyNamed("COALESCE", x, plan.OnlyWhere(given, stringConst("")))
 }
 
 // onlyDate drops the time of day that the format of TO_DATE has read.

@@ -195,7 +195,7 @@ func (b *binder) numericPart(tok int, unit string, x, whole plan.Expr) (plan.Exp
 	scale := map[string]int{"SECOND": 6, "MILLISECOND": 3, "MS": 3}[unit]
 	if unit == "EPOCH" {
 		if micros, err := b.apply(tok, "MICROSECOND", x); err == nil && whole.Type() == column.Int && plan.KindOf(x).Of != column.Date {
-			micros, _ = plan.NewCall("/", plan.Try(micros, x), intConst(1e6))
+			micros, _ = plan.NewCall("/", plan.Try(micros, x), plan.IntConst(1e6))
 			return plan.NewCall("+", whole, micros)
 		}
 		return plan.Convert(whole, column.Float), nil
@@ -204,7 +204,7 @@ func (b *binder) numericPart(tok int, unit string, x, whole plan.Expr) (plan.Exp
 		if err != nil {
 			return nil, err
 		}
-		whole, _ = plan.NewCall("/", micros, intConst(int64(math.Pow10(scale))))
+		whole, _ = plan.NewCall("/", micros, plan.IntConst(int64(math.Pow10(scale))))
 	}
 	return plan.WithKind(plan.Convert(whole, column.Float), sqltype.Decimal(15, scale).Kind), nil
 }

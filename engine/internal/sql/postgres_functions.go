@@ -149,7 +149,7 @@ func (b *binder) postgresFunction(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	for i := 1; i < len(args) && e.Name == "FORMAT"; i++ {
 		if args[i].Type() == column.Bool { // t or f
-			args[i], _ = plan.NewCall("LEFT", b.asText(args[i]), intConst(1))
+			args[i], _ = plan.NewCall("LEFT", b.asText(args[i]), plan.IntConst(1))
 		}
 		args[i] = b.asText(args[i])
 	}

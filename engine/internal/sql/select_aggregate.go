@@ -82,7 +82,7 @@ func (b *binder) aggregate(f *aggregate.Func, e *ast.Call, sc *scope) (plan.Expr
 	if f == aggregate.CountIf && b.Dialect.Rules().CountIfIsSum && g.Args[0].Type() == column.Bool {
 		g.Func, g.Args[0] = aggregate.Sum, plan.Convert(g.Args[0], column.Int)
 	} else if f == aggregate.CountIf {
-		g.Func, g.Args[0] = aggregate.Count, onlyIf(g.Args[0], g.Args[0])
+		g.Func, g.Args[0] = aggregate.Count, plan.OnlyWhere(g.Args[0], g.Args[0])
 	}
 	return b.addAggregate(g, tok, sc)
 }
@@ -113,11 +113,6 @@ func (b *binder) filtered(e *ast.Call, sc *scope) (*scope, error) {
 	return &filtered, err
 }
 
-// onlyIf returns x where the condition is true, and else NULL, which aggregates ignore.
-func onlyIf(cond, x plan.Expr) plan.Expr {
-	return &plan.Case{Whens: []plan.When{{Cond: cond, Then: x}}, Else: &plan.Const{Value: column.Null(x.Type())}, T: x.Type()}
-}
-
 func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error) {
 	if g.Func.Is != nil {
 		g.Func, g.Param = g.Func.Is, g.Func.At
@@ -129,7 +124,7 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 		if len(g.Args) == 0 {
 			g.Args = []plan.Expr{&plan.Const{Value: column.BoolValue(true)}}
 		}
-		g.Args = append([]plan.Expr{onlyIf(sc.filter, g.Args[0])}, g.Args[1:]...)
+		g.Args = append([]plan.Expr{plan.OnlyWhere(sc.filter, g.Args[0])}, g.Args[1:]...)
 	}
 	g = b.withAllDigits(g)
 	x, err := b.addTo(sc, g, tok)

@@ -96,7 +96,7 @@ func (b *binder) unnested(e *ast.Call, sc *scope) (x plan.Expr, depth int, err e
 	}
 	if e.Name == subscriptsFunc.Name && len(e.Args) == 2 && b.hasCatalog() && isVector(e.Args[0]) {
 		// The call does not come from expandArray.
-		x, err = b.apply(e.Lo, "-", plan.TypedCall(subscriptsFunc, intType, x), intConst(1))
+		x, err = b.apply(e.Lo, "-", plan.TypedCall(subscriptsFunc, intType, x), plan.IntConst(1))
 		return x, 0, err
 	} else if e.Name == subscriptsFunc.Name {
 		return plan.TypedCall(subscriptsFunc, intType, x), 0, nil

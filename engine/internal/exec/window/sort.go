@@ -41,10 +41,7 @@ func (w *Window) sorted(ctx context.Context) ([]entry, error) {
 
 // partitionCode returns a code of at most 32 bits that tells the partitions apart.
 func (w *Window) partitionCode(ctx context.Context) (code, error) {
-	var keys []plan.SortKey
-	for _, e := range w.node.Partition {
-		keys = append(keys, plan.SortKey{Expr: e})
-	}
+	keys := plan.Ascending(w.node.Partition)
 	if !w.hasFewFirstRows(fewPartitions) {
 		return w.codeOf(ctx, keys, 32, true)
 	}
