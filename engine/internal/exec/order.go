@@ -102,10 +102,7 @@ func (k *positionWorker) push(b *vector.Batch) error {
 		k.last++
 		numbers.Int[i] = k.last
 	}
-	from := make([]int, b.Width())
-	for i := range from {
-		from[i] = i
-	}
+	from := plan.Identity(b.Width())
 	k.out.Project(b, append(make([]*vector.Vec, b.Width()), numbers), from)
 	return k.sinkWorker.push(&k.out)
 }

@@ -21,7 +21,7 @@ func AllOf(t Table) Node { return RowsOf(t, t.Kinds()) }
 
 // RowsOf is AllOf for columns with some kinds, whose Base is that of the table.
 func RowsOf(t Table, kinds sqltype.Kinds) Node {
-	n := (&Scan{Table: t, Kinds: kinds, Cols: identity(len(t.Fields()))}).Seen()
+	n := (&Scan{Table: t, Kinds: kinds, Cols: Identity(len(t.Fields()))}).Seen()
 	if f, ok := t.(Foreign); ok {
 		return ReadInstead(n, t, f, t.Rows())
 	}

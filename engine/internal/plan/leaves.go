@@ -82,20 +82,20 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 	switch n := n.(type) {
 	case *Scan:
 		s, found := n.useLeaves(wanted)
-		return s, identity(len(n.Cols)), found
+		return s, Identity(len(n.Cols)), found
 	case *Read:
 		s, found := n.Sample.useLeaves(wanted)
-		return n.with(s), identity(len(n.Sample.Cols)), found
+		return n.with(s), Identity(len(n.Sample.Cols)), found
 	case *Project:
 		p, found := n.useLeaves(wanted)
-		return p, identity(len(n.Exprs)), found
+		return p, Identity(len(n.Exprs)), found
 	case *Aggregate:
 		a, found := n.useLeaves(wanted)
-		return a, identity(WidthOf(n)), found
+		return a, Identity(WidthOf(n)), found
 	}
 	passed, ok := passedColumns(n)
 	if !ok {
-		return MapInputs(n, UseLeaves), identity(WidthOf(n)), nil
+		return MapInputs(n, UseLeaves), Identity(WidthOf(n)), nil
 	}
 	var members []part
 	unnest := unnestOf(n)

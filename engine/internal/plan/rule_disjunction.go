@@ -206,7 +206,7 @@ func (n *Join) splitPairs(conds []Expr) Node {
 // left side.
 func (n *Join) UnmatchedRight(conds ...Expr) Node {
 	left, right := WidthOf(n.Left), WidthOf(n.Right)
-	at := append(identity(left + right)[right:], identity(right)...)
+	at := append(Identity(left + right)[right:], Identity(right)...)
 	flipped := make([]Expr, len(conds))
 	for i, c := range conds {
 		flipped[i] = remap(c, at)

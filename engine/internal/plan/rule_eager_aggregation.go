@@ -242,7 +242,7 @@ func (e *eager) chooseKeys() (moved func(Expr) Expr) {
 	for _, x := range append(Exprs(e.second), Exprs(e.join)...) {
 		eachColumn(x, func(c *Column) { used[c.Index] = true })
 	}
-	at := identity(WidthOf(e.join))
+	at := Identity(WidthOf(e.join))
 	for i, c := range ColumnsOf(first.Input) {
 		if used[e.from+i] {
 			at[e.from+i] = e.from + len(first.Keys)

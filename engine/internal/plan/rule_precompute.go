@@ -98,7 +98,7 @@ func (h *hoister) hoist(e Expr) Expr {
 		return e
 	}
 	h.tried++
-	i := indexOf(h.hoisted, e)
+	i := IndexOf(h.hoisted, e)
 	if i < 0 && isMovable(e) {
 		if in := h.withColumn(h.input, e); in != nil {
 			i, h.input, h.hoisted = len(h.hoisted), in, append(h.hoisted, e)
@@ -166,7 +166,7 @@ func (h *hoister) fromInput(n Node, e Expr) Node {
 		if inputs[i] = h.withColumn(in, shift(e, -first)); inputs[i] == nil {
 			return nil
 		}
-		wider := MapExprs(n, func(e Expr) Expr { return skipColumn(e, end) }).WithInputs(inputs)
+		wider := MapExprs(n, func(e Expr) Expr { return makeRoom(e, end, 1) }).WithInputs(inputs)
 		columns := ColumnsOf(wider)
 		own := &Project{Input: wider, Exprs: slices.Concat(columns[:end], columns[end+1:]), Names: NamesOf(n)}
 		return withLast(own, columns[end])
@@ -188,14 +188,4 @@ func (h *hoister) throughProject(p *Project, e Expr) Node {
 	}
 	// in only moves the new column to the end.
 	return MapExprs(wider, func(e Expr) Expr { return substitute(e, in.Exprs) }).WithInputs(in.Inputs())
-}
-
-// skipColumn returns e for an input that has got a new column at an index.
-func skipColumn(e Expr, index int) Expr {
-	return Rewrite(e, func(e Expr) Expr {
-		if c, ok := e.(*Column); ok && c.Index >= index {
-			return shift(c, 1)
-		}
-		return e
-	})
 }

@@ -71,7 +71,7 @@ func pruneColumns(n Node, need []bool) (Node, []int) {
 			return pruneUnnest(n, need)
 		}
 	}
-	return MapInputs(n, PruneColumns), identity(len(need)) // n may use any column
+	return MapInputs(n, PruneColumns), Identity(len(need)) // n may use any column
 }
 
 // prunedIndexes returns the index of each needed column among all needed ones.
@@ -86,7 +86,8 @@ func prunedIndexes(need []bool) []int {
 	return at
 }
 
-func identity(n int) []int {
+// Identity returns the indexes below n, in ascending order.
+func Identity(n int) []int {
 	at := make([]int, n)
 	for i := range at {
 		at[i] = i
@@ -149,7 +150,7 @@ func pruneProject(n *Project, need []bool) (Node, []int) {
 
 func pruneAggregate(n *Aggregate, need []bool) (Node, []int) {
 	a := &Aggregate{Keys: n.Keys, Names: append([]string(nil), n.Names[:len(n.Keys)]...)}
-	at := identity(len(need))
+	at := Identity(len(need))
 	for i, g := range n.Aggs {
 		col := len(n.Keys) + i
 		at[col] = len(a.Keys) + len(a.Aggs)

@@ -46,7 +46,7 @@ func shareSubexpressions(n Node) Node {
 	}
 	var replace func(e Expr) (Expr, error)
 	replace = func(e Expr) (Expr, error) {
-		if i := indexOf(shared, e); i >= 0 && isShareable(e) {
+		if i := IndexOf(shared, e); i >= 0 && isShareable(e) {
 			return ColumnFor(e, width+i, below.Names[width+i]), nil
 		}
 		return MapChildren(e, replace)

@@ -99,7 +99,7 @@ func Tiebreakers(n Node, known []Expr) (wide Node, ties []Expr) {
 			if !contains(p.Exprs, c) {
 				p.Exprs, p.Names = append(p.Exprs, c), append(p.Names, c.String())
 			}
-			at := indexOf(p.Exprs, c)
+			at := IndexOf(p.Exprs, c)
 			ties[i] = ColumnFor(c, at, p.Names[at])
 		}
 		return p, ties
@@ -126,7 +126,7 @@ func moveLast(n, old Node, ties []Expr) (Node, []Expr) {
 	cols := ColumnsOf(n)
 	cols = slices.Concat(cols[:lo], cols[hi:], cols[lo:hi])
 	for i, c := range ties {
-		ties[i] = ColumnFor(c, indexOf(cols, c), c.(*Column).Name)
+		ties[i] = ColumnFor(c, IndexOf(cols, c), c.(*Column).Name)
 	}
 	return selectColumns(n, cols), ties
 }

@@ -30,7 +30,7 @@ type wordColumns struct {
 }
 
 func withoutWords(n Node) wordColumns {
-	return wordColumns{node: n, at: identity(WidthOf(n)), words: map[int]*words{}}
+	return wordColumns{node: n, at: Identity(WidthOf(n)), words: map[int]*words{}}
 }
 
 // useWords is the rule.
@@ -151,7 +151,7 @@ func (s wordSource) union(n *Union) wordColumns {
 // project returns a projection over in, with the words of its expressions.
 func (in wordColumns) project(exprs []Expr, names []string) wordColumns {
 	p := &Project{Input: in.node, Exprs: slices.Clone(exprs), Names: slices.Clone(names)}
-	r := wordColumns{node: p, at: identity(len(exprs)), words: map[int]*words{}, joined: in.joined}
+	r := wordColumns{node: p, at: Identity(len(exprs)), words: map[int]*words{}, joined: in.joined}
 	for i, e := range exprs {
 		var w *words
 		if p.Exprs[i], w = in.expr(e); w == nil {

@@ -34,7 +34,7 @@ func OverColumns(n Node, first []Expr) (Node, *Project) {
 		if _, ok := e.(*Const); ok {
 			return e
 		}
-		i := indexOf(p.Exprs, e)
+		i := IndexOf(p.Exprs, e)
 		if i < 0 {
 			i, p.Exprs, p.Names = len(p.Exprs), append(p.Exprs, e), append(p.Names, e.String())
 		}
@@ -43,7 +43,8 @@ func OverColumns(n Node, first []Expr) (Node, *Project) {
 	return n.WithInputs([]Node{p}), p
 }
 
-func indexOf(es []Expr, e Expr) int {
+// IndexOf returns the index of the first of es that equals e, or -1.
+func IndexOf(es []Expr, e Expr) int {
 	return slices.IndexFunc(es, func(x Expr) bool { return Equal(x, e) })
 }
 

@@ -15,7 +15,7 @@ func (n *Scan) ChunkList() []int {
 	if n.Chunks != nil {
 		return n.Chunks
 	}
-	return identity(n.Table.Chunks())
+	return Identity(n.Table.Chunks())
 }
 
 // Within returns n with only those of its chunks that are among some.

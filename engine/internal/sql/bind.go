@@ -316,11 +316,7 @@ func (r *rel) starIndexes() []int {
 	if r.star != nil {
 		return r.star
 	}
-	all := make([]int, len(r.cols))
-	for i := range all {
-		all[i] = i
-	}
-	return all
+	return plan.Identity(len(r.cols))
 }
 
 // query binds a query or its body. outer is the enclosing scope of a subquery, or nil.

@@ -242,7 +242,7 @@ func (sc *scope) param(x plan.Expr) plan.Expr {
 	if _, ok := x.(*plan.Const); ok {
 		return x
 	}
-	i := indexOf(sc.args, x)
+	i := plan.IndexOf(sc.args, x)
 	if i < 0 {
 		i = len(sc.args)
 		sc.args = append(sc.args, x)

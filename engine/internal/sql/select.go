@@ -356,15 +356,6 @@ func (s *selectBinder) project() error {
 	return nil
 }
 
-func indexOf(es []plan.Expr, e plan.Expr) int {
-	for i := range es {
-		if plan.Equal(es[i], e) {
-			return i
-		}
-	}
-	return -1
-}
-
 // limit adds the LIMIT at the end, or the TOP after SELECT.
 func (s *selectBinder) limit(l *ast.Limit) error {
 	var err error

@@ -67,11 +67,7 @@ func (a *aggregates) node(in plan.Node) plan.Node {
 		return a.allSets(in)
 	}
 	if slices.ContainsFunc(a.list, func(g plan.Agg) bool { return g.Func == grouping }) {
-		all := make([]int, len(a.keys))
-		for i := range all {
-			all[i] = i
-		}
-		return a.groupsOf(in, all)
+		return a.groupsOf(in, plan.Identity(len(a.keys)))
 	}
 	n := &plan.Aggregate{Input: in, Keys: a.keys, Aggs: a.list, Names: slices.Clone(a.names)}
 	for _, g := range a.list {

@@ -196,7 +196,7 @@ func (s *selectBinder) checkGrouping(r *aggRef, a *aggregates) error {
 		return nil
 	}
 	for _, x := range r.agg.Args {
-		if indexOf(a.keys, x) < 0 {
+		if plan.IndexOf(a.keys, x) < 0 {
 			return s.CodedErrorf(sqlstate.GroupingError, s.tokenOf[r], "", "GROUPING takes expressions of GROUP BY")
 		}
 	}
@@ -222,7 +222,7 @@ func (a *aggregates) groupsOf(in plan.Node, set []int) plan.Node {
 			bits := int64(0)
 			for _, k := range g.Args {
 				bits *= 2
-				if !slices.Contains(set, indexOf(a.keys, k)) {
+				if !slices.Contains(set, plan.IndexOf(a.keys, k)) {
 					bits++
 				}
 			}

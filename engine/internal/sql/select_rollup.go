@@ -59,7 +59,7 @@ func (a *aggregates) twoPhase() (parts, again *aggregates, results []plan.Expr) 
 			last := &again.list[len(again.list)-1]
 			last.Args = nil
 			for _, k := range g.Args {
-				if i := indexOf(a.keys, k); i >= 0 { // else the query is an error
+				if i := plan.IndexOf(a.keys, k); i >= 0 { // else the query is an error
 					last.Args = append(last.Args, again.keys[i])
 				}
 			}

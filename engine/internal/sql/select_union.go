@@ -263,7 +263,7 @@ func (b *binder) orderUnion(r *rel, u *ast.Query, outer *scope) (*rel, error) {
 			if err != nil {
 				return nil, err
 			}
-			if at = indexOf(exprs, e); at < 0 {
+			if at = plan.IndexOf(exprs, e); at < 0 {
 				at = len(exprs)
 				exprs, names = append(exprs, e), append(names, e.String())
 			}

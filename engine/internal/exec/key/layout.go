@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
 // Layout says how the keys of rows become indexes or words.
@@ -146,10 +147,7 @@ func (l *Layout) pack() {
 		free = append(free, 64-width)
 		return len(free) - 1, 0
 	}
-	order := make([]int, len(l.Comps))
-	for i := range order {
-		order[i] = i
-	}
+	order := plan.Identity(len(l.Comps))
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(l.Comps[b].width(), l.Comps[a].width()) })
 	for _, i := range order {
 		c := &l.Comps[i]
