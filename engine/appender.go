@@ -109,10 +109,7 @@ func hasColumns(row reflect.Type) bool {
 
 // appendedColumns returns the fields of a row, and their columns.
 func appendedColumns(row reflect.Type, t statement.AppendTarget) (used []govalue.Field, of sqltype.Schema, err error) {
-	names := make([]string, len(t.Columns))
-	for i, c := range t.Columns {
-		names[i] = c.Name
-	}
+	names := sqltype.FieldNames(t.Columns)
 	fields, matches := []govalue.Field{govalue.Whole(row)}, []int{0}
 	if hasColumns(row) {
 		fields = govalue.Fields(row)

@@ -42,11 +42,7 @@ var (
 
 // Columns returns the column names.
 func (r *rows) Columns() []string {
-	names := make([]string, len(r.from.Columns()))
-	for i, c := range r.from.Columns() {
-		names[i] = c.Name
-	}
-	return names
+	return sqltype.FieldNames(r.from.Columns())
 }
 
 // Next puts the next row into dest. It returns io.EOF after the last.

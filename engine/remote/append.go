@@ -166,7 +166,7 @@ func (s *service) appendRows(
 	if err != nil {
 		return nil, err
 	}
-	rows := &receivedRows{service: s, in: in, types: into.Types(), memory: c.Memory}
+	rows := &receivedRows{service: s, in: in, types: sqltype.FieldTypes(into.Columns), memory: c.Memory}
 	defer func() { c.Memory.Shrink(rows.held) }()
 	st, text, err := c.ParseAppend(into, rows.next)
 	if err != nil {

@@ -254,10 +254,7 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 	if err != nil || len(fields) == 0 {
 		return nil, cluster.ErrGarbled
 	}
-	types := make([]column.Type, len(fields))
-	for i, f := range fields {
-		types[i] = f.Type
-	}
+	types := sqltype.FieldTypes(fields)
 	if err := t.allow(ctx, &c.Session); err != nil {
 		return nil, err
 	}

@@ -64,10 +64,7 @@ func (d *Decoder) canLoop(v *vector.Vec) bool {
 // needs a field for each. Any other type takes the only column, and so does a struct that has no
 // field for a nested column.
 func RowDecoders(t reflect.Type, s sqltype.Schema) ([]*Decoder, error) {
-	names := make([]string, len(s.Columns))
-	for i, c := range s.Columns {
-		names[i] = c.Name
-	}
+	names := sqltype.FieldNames(s.Columns)
 	g := goTypeOf(t).pointee()
 	found := Match(g.fields, names)
 	if len(names) == 1 && takesColumn(t, s.Type(0), found[0] >= 0) {

@@ -157,10 +157,7 @@ func chosen(fields []column.Field, named []sor.Column) (cols []int, err error) {
 		i := slices.IndexFunc(fields, func(f column.Field) bool { return strings.EqualFold(f.Name, n.Name) })
 		switch {
 		case i < 0:
-			var names []string
-			for _, f := range fields {
-				names = append(names, f.Name)
-			}
+			names := sqltype.FieldNames(fields)
 			return nil, sqlstate.Errorf(sqlstate.UndefinedColumn, "it has no column %s, but %s", n.Name, strings.Join(names, ", "))
 		}
 		cols = append(cols, i)

@@ -180,12 +180,7 @@ func ColumnsOf(n Node) []Expr {
 
 // NamesOf returns the names of n's columns.
 func NamesOf(n Node) []string {
-	f := n.Fields()
-	names := make([]string, len(f))
-	for i := range f {
-		names[i] = f[i].Name
-	}
-	return names
+	return sqltype.FieldNames(n.Fields())
 }
 
 // NewScan returns a scan of all rows and columns of t.

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // WITH RECURSIVE … USING KEY has one row for each key. It is planned as a plain recursion whose
@@ -135,10 +136,7 @@ func sameKey(a, b plan.Expr) plan.Expr {
 // keyedRound returns the next working table: the state and the rows that the round has made, or the
 // state as the result if the round has read no rows.
 func keyedRound(state, made, read plan.Node) plan.Node {
-	var types []column.Type
-	for _, f := range state.Fields() {
-		types = append(types, f.Type)
-	}
+	types := sqltype.FieldTypes(state.Fields())
 	rows := &plan.Union{Ins: []plan.Node{withRole(state, roleOld), withRole(coerce(made, types), roleNew)}}
 	count := &plan.Aggregate{Input: read, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: []string{"read"}}
 	j := &plan.Join{Left: rows, Right: count}

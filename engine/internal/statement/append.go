@@ -39,15 +39,6 @@ type AppendColumns struct {
 	Conformed  map[string]sqltype.Type // see Ingest; a node does not take a client's word for it
 }
 
-// Types returns the storage types of the columns.
-func (a AppendColumns) Types() []column.Type {
-	types := make([]column.Type, len(a.Columns))
-	for i, c := range a.Columns {
-		types[i] = c.Type
-	}
-	return types
-}
-
 // NextRows returns rows in the storage types of their columns, or io.EOF. They are valid until the
 // next call. ctx is that of the statement.
 type NextRows func(ctx context.Context) (*vector.Batch, error)

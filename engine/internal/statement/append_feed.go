@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -31,7 +32,7 @@ func NewFeed(ctx context.Context, to Destination, into AppendColumns, blocks boo
 	if !blocks {
 		return &streamingFeed{run: run, batches: make(chan *vector.Batch, FeedDepth-1), ended: make(chan struct{})}
 	}
-	return &spoolingFeed{run: run, Queue: spool.Queue{Space: to.TempSpace(), Types: into.Types()}}
+	return &spoolingFeed{run: run, Queue: spool.Queue{Space: to.TempSpace(), Types: sqltype.FieldTypes(into.Columns)}}
 }
 
 type spoolingFeed struct {

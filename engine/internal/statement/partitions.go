@@ -18,15 +18,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
 
 // partitionColumns returns the positions of the columns of PARTITION_BY among fields.
 func (s *statement) partitionColumns(st *syntax.Copy, fields []column.Field) (cols []int, err error) {
-	names := make([]string, len(fields))
-	for i, f := range fields {
-		names[i] = f.Name
-	}
+	names := sqltype.FieldNames(fields)
 	for _, by := range st.PartitionBy {
 		col := slices.Index(names, by.Name)
 		if col < 0 {
