@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -172,12 +173,7 @@ func pause(ctx context.Context, changed <-chan struct{}, most time.Duration) {
 }
 
 func (r *run) isMember(id string) bool {
-	for _, m := range r.node.Members() {
-		if m.ID == id {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r.node.Members(), func(m cluster.Member) bool { return m.ID == id })
 }
 
 // decodeEvent returns an event in a run of n nodes.

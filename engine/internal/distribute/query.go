@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -217,9 +218,7 @@ func (q *query) Assign(scan *plan.Scan) (_ [][]int, err error) {
 		q.tables[idOf(scan)] = at
 	}
 	for {
-		for id, err := range q.failed {
-			at.lost[id] = err
-		}
+		maps.Copy(at.lost, q.failed)
 		parts, err := at.assign(scan.ChunkList())
 		if err != nil {
 			return nil, err

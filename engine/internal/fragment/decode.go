@@ -229,15 +229,7 @@ func (d planDecoder) union() plan.Node {
 }
 
 func sameTypes(a, b []column.Field) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for i := range a {
-		if a[i].Type != b[i].Type {
-			return false
-		}
-	}
-	return true
+	return slices.EqualFunc(a, b, func(x, y column.Field) bool { return x.Type == y.Type })
 }
 
 func (d planDecoder) limits() (limit, offset int64) {

@@ -128,18 +128,9 @@ func (s *parts) report(ctx context.Context, index int, result *partResult) error
 		close(s.placed)
 	}
 	if index == 0 {
-		return wait(ctx, s.placed)
+		return receive(ctx, s.placed)
 	}
-	return wait(ctx, s.all[index-1].merged)
-}
-
-func wait(ctx context.Context, closed <-chan struct{}) error {
-	select {
-	case <-closed:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
+	return receive(ctx, s.all[index-1].merged)
 }
 
 // numberChunks finds the first chunk of each run. The runs of a part are in order.
@@ -201,7 +192,7 @@ func (l *Loader) serveCodes(ctx context.Context, request []byte, out func([]byte
 		return cluster.ErrGarbled
 	}
 	p := found.(*parts).all[q.Index]
-	err := wait(ctx, p.merged)
+	err := receive(ctx, p.merged)
 	if err == nil {
 		err = out(p.place)
 	}
