@@ -22,7 +22,7 @@ type batch struct {
 }
 
 // join makes st a part of the batch. done means that it is answered.
-func (c *conn) join(ctx context.Context, p *portal, st syntax.Statement, last func() bool) (done bool, err error) {
+func (c *conn) join(st syntax.Statement, last func() bool) (done bool, err error) {
 	if control, ok := st.(*syntax.Transaction); ok && c.implicit {
 		c.implicit = !slices.Contains([]string{syntax.Begin, syntax.Commit, syntax.Rollback}, control.Op)
 		if control.Op == syntax.Begin {

@@ -84,7 +84,7 @@ func (c *conn) copyIn(ctx context.Context, p *portal, st *syntax.CopyStream, las
 		}
 		return r.next, r.open(s, loss.From(ctx))
 	}
-	if _, err := c.join(ctx, p, ingest, last); err != nil {
+	if _, err := c.join(ingest, last); err != nil {
 		return 0, err
 	}
 	r, err := c.Run(ctx, ingest, p.Text, nil)

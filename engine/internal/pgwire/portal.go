@@ -163,7 +163,7 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 	} else if st, err = c.Resolve(st); err != nil {
 		return err
 	}
-	if done, err := c.join(ctx, p, st, last); done || err != nil {
+	if done, err := c.join(st, last); done || err != nil {
 		return err
 	}
 	switch st := st.(type) {

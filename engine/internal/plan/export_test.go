@@ -11,3 +11,6 @@ func Pairs(neighbours []uint64) int {
 	e.all(1<<len(neighbours) - 1)
 	return len(e.pairs)
 }
+
+// ChooseBuildSides applies that rule alone.
+func ChooseBuildSides(n Node) Node { return newEstimator(nil).chooseBuildSides(n) }

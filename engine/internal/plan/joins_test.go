@@ -188,7 +188,7 @@ func (g generator) joins(t *testing.T, depth int, tab *table) plan.Node {
 // joinRules are the rules that know joins.
 var joinRules = map[string]func(plan.Node) plan.Node{"SimplifyAll": plan.SimplifyAll, "PushFilters": plan.PushFilters,
 	"MergeProjects": plan.MergeProjects, "PushLimits": plan.PushLimits, "DropEmpty": plan.DropEmpty, "PruneColumns": plan.PruneColumns,
-	"OrderJoins": func(n plan.Node) plan.Node { return plan.OrderJoins(n, nil) }, "ChooseBuildSides": func(n plan.Node) plan.Node { return plan.ChooseBuildSides(n, nil) }}
+	"OrderJoins": plan.OrderJoins, "ChooseBuildSides": plan.ChooseBuildSides}
 
 // No rule may change the rows of a join, nor of the operators around it.
 func TestRulesKeepTheRowsOfJoins(t *testing.T) {

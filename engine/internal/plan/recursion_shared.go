@@ -11,7 +11,7 @@ func ShareInRounds(n Node) Node {
 			return n
 		}
 		needed, as := Needed(r, part, func(n Node) Node { return n })
-		table := r.newTable(needed, Rows(OrderJoins(PushFilters(needed), nil)))
+		table := r.newTable(needed, Rows(OrderJoins(PushFilters(needed))))
 		with := *Replace(r, part, as(table.Working)).(*Recursion)
 		with.Tables = append(slices.Clip(with.Tables), table)
 		n = Replace(n, r, &with)
@@ -88,7 +88,7 @@ func isLargeProduct(n Node) bool {
 	case *Project:
 		return isLargeProduct(n.Input)
 	case *Filter:
-		return anyNode(OrderJoins(PushFilters(n), nil), func(n Node) bool {
+		return anyNode(OrderJoins(PushFilters(n)), func(n Node) bool {
 			j, ok := n.(*Join)
 			return ok && j.On == nil && isLargeProduct(j)
 		})

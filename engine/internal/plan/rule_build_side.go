@@ -1,12 +1,10 @@
 package plan
 
-// ChooseBuildSides makes the side of each join that probably has fewer bytes its build side.
-func ChooseBuildSides(n Node, s Sampler) Node { return newEstimator(s).chooseBuildSides(n) }
-
 // maxInvariantBuild is the number of values up to which a join in a Recursion builds on the side
 // that is the same in all iterations, even if it is the larger one.
 const maxInvariantBuild = 1 << 25
 
+// chooseBuildSides makes the side of each join that probably has fewer bytes its build side.
 func (s *estimator) chooseBuildSides(n Node) Node {
 	bytes := func(n Node) float64 { return s.rows(n) * float64(1+WidthOf(n)) }
 	recursive := Has[*Working](n)

@@ -8,7 +8,7 @@ import (
 // OrderJoins chooses the order of inner joins, so that few rows result from each. The order in
 // which a query names its tables does not matter. Outer joins stay where they are, and so do the
 // columns of the result.
-func OrderJoins(n Node, s Sampler) Node { return newEstimator(s).order(n) }
+func OrderJoins(n Node) Node { return newEstimator(nil).order(n) }
 
 func (s *estimator) order(n Node) Node {
 	if j, ok := n.(*Join); ok && (j.Kind == Semi || j.Kind == Anti) && s.rows(j) < s.rows(j.Left)/2 {

@@ -124,7 +124,7 @@ func (pl *planner) runShared(ctx context.Context, n plan.Node, costly bool) (pla
 			continue
 		}
 		needed, as := plan.Needed(n, part, func(n plan.Node) plan.Node { return fold(ctx, n) })
-		if !must && !plan.OnlyGroups(part) && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)), nil)) > maxSharedRows {
+		if !must && !plan.OnlyGroups(part) && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)))) > maxSharedRows {
 			continue
 		}
 		if rows, err := pl.materialize(ctx, needed, plan.OrderMatters(n, part), plan.ReadBySteps(n, part)); err == nil {
