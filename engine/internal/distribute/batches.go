@@ -142,7 +142,7 @@ const maxDictChanges = 2
 
 // dict returns the dictionary of the STRING column i of b, or nil if its strings must be written.
 func (w *batchWriter) dict(b *vector.Batch, i int) *column.Dict {
-	d, c := dictOf(b, i), w.columns[i]
+	d, c := b.Dict(i), w.columns[i]
 	if w.n > 0 && d == c.Dict {
 		return d
 	}

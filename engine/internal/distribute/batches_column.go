@@ -42,14 +42,6 @@ func (c *columnWriter) release(t column.Type) {
 	}
 }
 
-// dictOf returns the dictionary of column i of b, or nil if it has none. It loads no rows.
-func dictOf(b *vector.Batch, i int) *column.Dict {
-	if a, _, _, ok := b.Array(i); ok {
-		return a.Dict
-	}
-	return b.Col(i).Dict
-}
-
 // add appends column i of b. d is the dictionary of its codes, or nil if strings travel as plain
 // strings.
 func (c *columnWriter) add(b *vector.Batch, i int, d *column.Dict) {

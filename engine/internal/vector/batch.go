@@ -246,6 +246,14 @@ func (b *Batch) Len() int { return b.n }
 // Width returns the number of columns.
 func (b *Batch) Width() int { return len(b.cols) }
 
+// Dict returns the dictionary of column i, or nil if it has none. It loads no rows.
+func (b *Batch) Dict(i int) *column.Dict {
+	if a, _, _, ok := b.Array(i); ok {
+		return a.Dict
+	}
+	return b.Col(i).Dict
+}
+
 // Col returns column i, with Len rows.
 func (b *Batch) Col(i int) *Vec {
 	if v := b.cols[i]; v != nil {

@@ -163,14 +163,8 @@ func (w *Window) fieldsOf(ctx context.Context, k plan.SortKey, anyOrder bool) (f
 
 // oneDict reports whether all values of a column are codes of one dictionary that is worth sorting.
 func (w *Window) oneDict(col int) bool {
-	dictOf := func(b *vector.Batch) *column.Dict {
-		if a, _, _, ok := b.Array(col); ok {
-			return a.Dict
-		}
-		return b.Col(col).Dict
-	}
-	d := dictOf(w.batches[0])
-	return d != nil && d.Len() > 0 && d.Len()/8 <= w.rows() && !slices.ContainsFunc(w.batches, func(b *vector.Batch) bool { return dictOf(b) != d })
+	d := w.batches[0].Dict(col)
+	return d != nil && d.Len() > 0 && d.Len()/8 <= w.rows() && !slices.ContainsFunc(w.batches, func(b *vector.Batch) bool { return b.Dict(col) != d })
 }
 
 // valueFields is fieldsOf for numbers and codes. NULL has the word before the least value.
