@@ -13,8 +13,6 @@ import (
 // Decoder converts a column to a field of Go values, as its Source does. It is for one goroutine.
 type Decoder struct {
 	*Source
-	SkipNulls bool // a NULL gives the zero value, also in a field that does not take NULLs
-
 	field     Field
 	column    string
 	takesNull bool
@@ -40,7 +38,7 @@ func (d *Decoder) Decode(rows Slice, v *vector.Vec) error {
 	values, g := rows.values(), d.field.goType()
 	for i := range rows.n {
 		row := values.Index(i)
-		if v.IsNull(i) && (d.SkipNulls || d.field.indirect) { // an embedded pointer may stay nil
+		if v.IsNull(i) && d.field.indirect { // an embedded pointer may stay nil
 			if field := d.field.get(row); field.IsValid() {
 				field.SetZero()
 			}
@@ -56,7 +54,7 @@ func (d *Decoder) Decode(rows Slice, v *vector.Vec) error {
 }
 
 func (d *Decoder) canLoop(v *vector.Vec) bool {
-	nullsFit := d.takesNull || d.SkipNulls || !slices.Contains(v.Null, true)
+	nullsFit := d.takesNull || !slices.Contains(v.Null, true)
 	return d.loop != nil && v.Digits == nil && nullsFit
 }
 
