@@ -81,14 +81,9 @@ func muchReadTimes(f *load.ColumnFile, s *plan.Scan) (cols []int) {
 func isMuchRead(s *plan.Scan, i int) bool {
 	const share = 8
 	rows := plan.Rows(s)
-	if s.Filter != nil && uses(s.Filter, i) {
+	if s.Filter != nil && slices.Contains(plan.ColumnsIn(s.Filter), i) {
 		kept, _ := plan.Candidates(s)
 		rows = float64(s.Within(kept).Rows())
 	}
 	return share*rows >= float64(s.Table.Rows())
-}
-
-// uses reports whether an expression has the column with an index.
-func uses(e plan.Expr, index int) bool {
-	return slices.Contains(plan.ColumnsIn(e), index)
 }
