@@ -155,7 +155,8 @@ func (b *binder) firstOrdered(e *ast.Call, f *aggregate.Func, tok int, sc *scope
 	if err != nil {
 		return nil, err
 	}
-	second, err := b.addAggregate(plan.Agg{Func: f, Args: []plan.Expr{plan.OnlyWhere(&plan.IsNull{X: args[1]}, args[0])}}, tok, sc)
+	withNullKey := plan.OnlyWhere(&plan.IsNull{X: args[1]}, args[0])
+	second, err := b.addAggregate(plan.Agg{Func: f, Args: []plan.Expr{withNullKey}}, tok, sc)
 	if err != nil {
 		return nil, err
 	}
