@@ -1,17 +1,13 @@
-package foreign_test
+package sqltest
 
 import (
 	"strings"
 	"testing"
 
-	"go.uber.org/goleak"
-
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // openOther returns a running engine and its directory.
 func openOther(t *testing.T) (*engine.Engine, string) {
