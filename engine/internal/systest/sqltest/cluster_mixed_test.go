@@ -31,17 +31,18 @@ func remoteParts(t *testing.T, e *Engine, q string) (parts string) {
 func TestOlderNodesGetOnlyWhatTheyCanCompute(t *testing.T) {
 	t.Parallel()
 	nodes, mesh := OpenMesh(t, 2, 1, Options{Threads: 2})
-	one, asks, version := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2}), new(atomic.Uint32)
+	options := Options{Threads: 2, Dialect: "postgres"}
+	one, asks, version := OpenEngine(t, options), OpenEngine(t, options), new(atomic.Uint32)
 	JoinMesh(t, asks, 1, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
 		net, err := mesh.Join("asks")(ctx, l)
 		return withProtocol{net, version}, err
 	})
 	CreateOn(t, "CREATE TABLE t AS SELECT i FROM range(60) r (i)", 10, nodes[0], one)
 	for query, first := range map[string]uint32{
-		"SELECT SUM(i) FROM t": 5,
-		"SELECT [i, 2] FROM t": 6,
+		"SELECT SUM(i) FROM t":                         8,
+		"SELECT floor(i::NUMERIC(9, 2) / 0.05) FROM t": 9,
 	} {
-		for _, v := range []uint32{5, 6} {
+		for _, v := range []uint32{8, 9} {
 			version.Store(v)
 			if parts := remoteParts(t, asks, query); strings.Contains(parts, "Scan") != (v >= first) {
 				t.Errorf("with protocol %d, other nodes run of %s:\n%s", v, query, parts)

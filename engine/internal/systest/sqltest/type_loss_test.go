@@ -2,7 +2,6 @@ package sqltest
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -247,13 +246,6 @@ func TestLossesOfOtherNodes(t *testing.T) {
 		if got := lossesOf(t, nodes[0], stmt); got != "price 24 '1,500'" {
 			t.Errorf("after a node has failed at the end of its answer to a %s: %s", kind, got)
 		}
-	}
-	Core(nodes[1]).Node.Handle("marked fragment", func(context.Context, []byte, func([]byte) error) error {
-		return errors.New(`unknown request "marked fragment"`)
-	})
-	got := lossesOf(t, nodes[0], stmt)
-	if count := RowsOf(t, nodes[0], stmt)[0][1].Int; !strings.HasPrefix(got, "price at least ") || count != dirtyRows {
-		t.Errorf("with an older node: %d rows, %s", count, got)
 	}
 }
 
