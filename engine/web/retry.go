@@ -14,6 +14,8 @@ import (
 	"os"
 	"strconv"
 	"time"
+
+	"github.com/eau2db/eau2/internal/task"
 )
 
 const (
@@ -113,10 +115,8 @@ func retry(ctx context.Context, try func() error) error {
 		pause := initialBackoff << (n - 1)
 		pause = max(pause, asked) + rand.N(pause/4) // jitter, so that parallel requests do not retry together
 		waited += pause
-		select {
-		case <-ctx.Done():
+		if !task.Sleep(ctx, pause) {
 			return context.Cause(ctx)
-		case <-time.After(pause):
 		}
 	}
 }

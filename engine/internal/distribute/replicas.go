@@ -259,10 +259,7 @@ func (r *replicas) lose(ctx context.Context, p part, err error) error {
 	if errors.Is(err, cluster.ErrNoTable) && r.soleReplica(p) && r.exists(ctx) {
 		// The node was partitioned, and does not know the latest segments yet. It will catch up soon.
 		err = fmt.Errorf("%w: it does not know all of the table yet: %w", cluster.ErrUnavailable, cluster.ErrMoved)
-		select {
-		case <-time.After(staleRetryDelay):
-		case <-ctx.Done():
-		}
+		task.Sleep(ctx, staleRetryDelay)
 	}
 	r.mu.Lock()
 	moved := errors.Is(err, cluster.ErrMoved) && r.moved[node.ID] < maxMoves

@@ -29,10 +29,8 @@ func (c *Cache) Idle() {
 	ctx, cancel := context.WithCancel(tempfile.WithSpace(context.Background(), c.temp))
 	c.idle.cancel = cancel
 	task.Go(&c.idle.running, func() error {
-		select {
-		case <-time.After(c.idle.delay):
+		if task.Sleep(ctx, c.idle.delay) {
 			c.loadPending(ctx)
-		case <-ctx.Done():
 		}
 		return nil
 	}, func(error) {})
