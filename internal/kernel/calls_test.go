@@ -134,7 +134,7 @@ func (b batch) callFilters() {
 	table := [256]uint8{7: 1}
 	b.run("Lookup8", func() { Lookup8(m, codes, &table) })
 	copy(m, random64(rand.New(rand.NewSource(1)), len(m)))
-	rows := guarded(b, make([]int32, b.rows+RowsSlack))
+	rows := guarded(b, make([]int32, CountBits(m)+RowsSlack))
 	b.run("Rows", func() { Rows(rows, m) })
 	b.run("Between", func() { Between(v, v, 46, 55) })
 }

@@ -98,13 +98,25 @@ func Lookup8(m []uint64, vals []uint8, table *[256]uint8) {
 	Lookup(m, vals, 0, table[:])
 }
 
+// CountBits returns the number of set bits.
+func CountBits(m []uint64) (n int) {
+	for _, w := range m {
+		n += bits.OnesCount64(w)
+	}
+	return n
+}
+
 // RowsSlack is the room that Rows needs after the last row.
 const RowsSlack = 8
 
 // Rows writes the numbers of the set bits to rows, and returns how many there are. rows must have
-// room for 64*len(m)+RowsSlack.
+// room for them and RowsSlack.
 func Rows(rows []int32, m []uint64) (count int) {
-	rows = rows[:64*len(m)+RowsSlack]
+	most := 64 * len(m)
+	if cap(rows) < most+RowsSlack {
+		most = CountBits(m)
+	}
+	rows = rows[:most+RowsSlack]
 	n := blocks(64 * len(m))
 	if n > 0 {
 		count = rowsBlocks(width, n, start(rows), start(m), start(places[:]))
@@ -146,10 +158,7 @@ func Member[T int8 | int16 | int32 | int64](m []uint64, vals []T, words []uint64
 		copy(padded[:], words)
 		words = padded[:]
 	}
-	base, size, left := uint64(first), 64*int64(len(words)), 0
-	for _, w := range m {
-		left += bits.OnesCount64(w)
-	}
+	base, size, left := uint64(first), 64*int64(len(words)), CountBits(m)
 	if n := blocks(len(vals)); !neon && n > 0 && (sizeOf[T]() == 2 || sizeOf[T]() == 4) && first >= math.MinInt32 && first <= math.MaxInt32-size && left > n/8 {
 		memberBlocks(variantOf[T](), n, start(m), start(vals), start(words), base, uint64(size-1))
 		m, vals = m[n/64:], vals[n:]

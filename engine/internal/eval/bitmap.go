@@ -2,7 +2,6 @@ package eval
 
 import (
 	"encoding/binary"
-	"math/bits"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -25,12 +24,7 @@ func (m bitmap) ones(n int) bitmap {
 }
 
 // count returns the number of set bits.
-func (m bitmap) count() (n int) {
-	for _, w := range m {
-		n += bits.OnesCount64(w)
-	}
-	return n
-}
+func (m bitmap) count() int { return kernel.CountBits(m) }
 
 // none reports whether no bit is set.
 func (m bitmap) none() bool {

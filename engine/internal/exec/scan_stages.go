@@ -3,7 +3,6 @@ package exec
 import (
 	"context"
 	"errors"
-	"math/bits"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -227,13 +226,7 @@ func (r *chunkReader) beginMask() bool {
 }
 
 // endMask is called when bits of the mask may have been cleared.
-func (r *chunkReader) endMask() {
-	n := 0
-	for _, w := range r.mask {
-		n += bits.OnesCount64(w)
-	}
-	r.masked = n
-}
+func (r *chunkReader) endMask() { r.masked = kernel.CountBits(r.mask) }
 
 // list gives maskedRows one of the other forms.
 func (r *chunkReader) list() {
@@ -244,7 +237,7 @@ func (r *chunkReader) list() {
 	case r.masked == 0:
 		r.sel, r.form = r.sel[:0], listedRows
 	default:
-		r.sel = slices.Grow(r.sel[:0], 64*len(r.mask)+kernel.RowsSlack)
+		r.sel = slices.Grow(r.sel[:0], r.masked+kernel.RowsSlack)
 		r.sel, r.form = r.sel[:kernel.Rows(r.sel, r.mask)], listedRows
 	}
 }

@@ -53,10 +53,7 @@ func cutBits(all []uint64, lo, n int) (part []uint64, set int) {
 		part[i] = all[i]>>shift | next<<1<<(63-shift)
 	}
 	part[last] &= 1<<(n-64*last) - 1
-	for _, w := range part {
-		set += bits.OnesCount64(w)
-	}
-	return part, set
+	return part, kernel.CountBits(part)
 }
 
 func (r *liveRows) Chunks() int             { return len(r.chunks) }

@@ -73,3 +73,19 @@ func TestAFirstScanAllocatesNoMemoryForItsRows(t *testing.T) {
 		t.Errorf("%d bytes for 4 chunks, and %d for 20", few, many)
 	}
 }
+
+func TestASelectiveScanAllocatesOnlyForItsMatches(t *testing.T) {
+	if testsize.Of(true, false, false) {
+		t.Skip("the race detector drops pooled buffers")
+	}
+	const chunk = 1 << 17
+	e := OpenEngine(t, Options{Dir: t.TempDir(), Threads: 1})
+	RowsOf(t, e, fmt.Sprintf("CREATE TABLE t AS SELECT i * 7 %% 100 AS k FROM RANGE(%d) r(i)", 4*chunk))
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	RowsOf(t, e, "SELECT COUNT(*) FROM t WHERE k = 3")
+	runtime.ReadMemStats(&after)
+	if bytes := after.TotalAlloc - before.TotalAlloc; bytes > 4*chunk {
+		t.Errorf("%d bytes, more than a list of all rows of a chunk", bytes)
+	}
+}
