@@ -104,6 +104,9 @@ func (v *DirectoryValues) open(d *Directory, id string, files []string) error {
 			if which.Kind == ManifestValue {
 				v.at = at
 			}
+			if len(all) == cap(all) { // append's small steps would copy a wide table's list five times
+				all = slices.Grow(all, len(all))
+			}
 			all = append(all, indexedValue{which, at})
 			return nil
 		})
