@@ -31,16 +31,15 @@ func remoteParts(t *testing.T, e *Engine, q string) (parts string) {
 func TestOlderNodesGetOnlyWhatTheyCanCompute(t *testing.T) {
 	t.Parallel()
 	nodes, mesh := OpenMesh(t, 2, 1, Options{Threads: 2})
-	options := Options{Threads: 2, Dialect: "postgres"}
-	one, asks, version := OpenEngine(t, options), OpenEngine(t, options), new(atomic.Uint32)
+	one, asks, version := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2}), new(atomic.Uint32)
 	JoinMesh(t, asks, 1, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
 		net, err := mesh.Join("asks")(ctx, l)
 		return withProtocol{net, version}, err
 	})
 	CreateOn(t, "CREATE TABLE t AS SELECT i FROM range(60) r (i)", 10, nodes[0], one)
 	for query, first := range map[string]uint32{
-		"SELECT SUM(i) FROM t":                         8,
-		"SELECT floor(i::NUMERIC(9, 2) / 0.05) FROM t": 9,
+		"SELECT SUM(i) FROM t":               8,
+		"SELECT `NEAR SUM`(i / 3, i) FROM t": 9,
 	} {
 		for _, v := range []uint32{8, 9} {
 			version.Store(v)
