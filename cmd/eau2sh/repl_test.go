@@ -61,7 +61,7 @@ func TestWaysToLeave(t *testing.T) {
 		}
 		<-term.read
 		if term.screen.pasting {
-			t.Errorf("after %q the terminal still marks what is pasted", keys)
+			t.Errorf("after %q the terminal still marks what is pasted:\n%s", keys, term.shown())
 		}
 	}
 }

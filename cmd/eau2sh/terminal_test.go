@@ -59,14 +59,16 @@ func startInTerminal(t *testing.T, home string, env []string, width, height int,
 	go func() {
 		defer close(term.read)
 		shown, buffer := c.Record(f), make([]byte, 4096)
-		for {
+		// Linux waits for pending output first, and then checks whether the shell has closed the
+		// terminal. What the shell writes between the two steps comes after the first error.
+		for failures := 0; failures < 2; {
 			n, err := shown.Read(buffer)
 			term.mu.Lock()
 			term.screen.write(buffer[:n])
 			term.changed.Broadcast()
 			term.mu.Unlock()
 			if err != nil {
-				return
+				failures++
 			}
 		}
 	}()
