@@ -55,15 +55,15 @@ func NewAppender[T any](ctx context.Context, q Querier, table string) (*Appender
 		return nil, refine(ctx, err)
 	}
 	fields, columns, err := appendedColumns(reflect.TypeFor[T](), target)
+	into, sent := describeAppended(fields, columns, target.Casts)
 	if err == nil {
-		a.batcher, err = govalue.NewBatcher[T](fields, columns, statement.FeedDepth+1)
+		a.batcher, err = govalue.NewBatcher[T](fields, sent, statement.FeedDepth+1, target.Zone)
 	}
 	if err != nil {
 		return nil, refine(ctx, fmt.Errorf("append to %s: %w", table, err))
 	}
 	a.losses = new(loss.Tally)
 	a.batcher.Losses = a.losses
-	into := describeAppended(fields, columns)
 	into.Table, into.Absolute = table, target.Absolute
 	tx := &conn.tx
 	if a.tx == 0 { // the statement must not join a later transaction
@@ -137,18 +137,24 @@ func appendedColumns(row reflect.Type, t statement.AppendTarget) (used []govalue
 	return used, of, nil
 }
 
-// describeAppended returns the columns of some fields, with what their Go types say of the values.
-func describeAppended(fields []govalue.Field, columns sqltype.Schema) statement.AppendColumns {
-	into := statement.AppendColumns{Columns: columns.Columns, Conformed: map[string]sqltype.Type{}}
+// describeAppended returns the columns of some fields, with what their Go types say of the values,
+// and the types in which these are sent. casts is that of statement.AppendTarget.
+func describeAppended(
+	fields []govalue.Field, columns sqltype.Schema, casts bool,
+) (into statement.AppendColumns, sent sqltype.Schema) {
+	into.Conformed = map[string]sqltype.Type{}
 	for i, f := range fields {
-		switch t := columns.Type(i); {
-		case f.IsString() && t.IsInstant():
-			into.LocalTimes = append(into.LocalTimes, i)
+		name, t := columns.Columns[i].Name, columns.Type(i)
+		switch own, needsCast := f.NeedsCast(t); {
+		case needsCast && (casts || t.IsInstant()):
+			into.Cast, t = append(into.Cast, i), own
 		case f.Conforms(t):
-			into.Conformed[columns.Columns[i].Name] = t
+			into.Conformed[name] = t
 		}
+		sent.Add(name, t)
 	}
-	return into
+	into.Columns = sent.Columns
+	return into, sent
 }
 
 // Append adds rows. The caller may change them afterwards, and all that they point to. Rows are

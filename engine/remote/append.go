@@ -24,11 +24,11 @@ import (
 // appendRequest is about the table of an engine.Appender. Its rows follow as a stream of package
 // spool.
 type appendRequest struct {
-	Query      query       `json:"query"` // has the settings, and the name of the table as its text
-	Absolute   []byte      `json:"absolute,omitempty"`
-	Columns    []newColumn `json:"columns,omitempty"`
-	LocalTimes []int       `json:"local_times,omitempty"`
-	Yields     bool        `json:"yields,omitempty"`
+	Query    query       `json:"query"` // has the settings, and the name of the table as its text
+	Absolute []byte      `json:"absolute,omitempty"`
+	Columns  []newColumn `json:"columns,omitempty"`
+	Cast     []int       `json:"local_times,omitempty"`
+	Yields   bool        `json:"yields,omitempty"`
 }
 
 // appendTarget is a statement.AppendTarget.
@@ -38,6 +38,8 @@ type appendTarget struct {
 	Kinds     []byte      `json:"kinds,omitempty"`
 	Generated int         `json:"generated"`
 	Locks     bool        `json:"locks,omitempty"`
+	Zone      string      `json:"zone,omitempty"`
+	Casts     bool        `json:"casts,omitempty"`
 }
 
 // nodeDestination is the statement.Destination of a client.
@@ -67,7 +69,7 @@ func (d nodeDestination) AppendTarget(ctx context.Context, table string) (t stat
 		return t, err
 	}
 	t.Kinds, t.Generated, t.Locks = sqltype.OfBytes(reply.Kinds), reply.Generated, reply.Locks
-	t.Absolute = string(reply.Absolute)
+	t.Absolute, t.Zone, t.Casts = string(reply.Absolute), reply.Zone, reply.Casts
 	t.Columns, err = columnsOf(reply.Columns)
 	return t, err
 }
@@ -79,7 +81,7 @@ func (d nodeDestination) Append(
 	if err != nil {
 		return nil, err
 	}
-	request := appendRequest{q, []byte(into.Absolute), newColumns(into.Columns), into.LocalTimes, into.Yields}
+	request := appendRequest{q, []byte(into.Absolute), newColumns(into.Columns), into.Cast, into.Yields}
 	text := statement.CopyFromText(into.Table, into.Columns)
 	return d.c.forward(ctx, new(statement.Ingest), func(ctx context.Context, suffix string) (*statement.Result, error) {
 		put, err := d.c.conn.Put(ctx, nameAppend+suffix, cluster.Encode(request), func([]byte) {})
@@ -126,7 +128,7 @@ func readAppendRequest(session *statement.Session, request []byte) (into stateme
 		return into, err
 	}
 	into.Table, into.Absolute = string(r.Query.Text), string(r.Absolute)
-	into.LocalTimes, into.Yields = r.LocalTimes, r.Yields
+	into.Cast, into.Yields = r.Cast, r.Yields
 	into.Columns, err = columnsOf(r.Columns)
 	return into, err
 }
@@ -148,7 +150,10 @@ func (s *service) appendTarget(ctx context.Context, request []byte) (_ []byte, e
 		c.Log(server.KindUpload, into.Table)(0, err)
 		return nil, err
 	}
-	reply := appendTarget{[]byte(t.Absolute), newColumns(t.Columns), t.Kinds.Bytes(), t.Generated, t.Locks}
+	reply := appendTarget{
+		Absolute: []byte(t.Absolute), Columns: newColumns(t.Columns), Kinds: t.Kinds.Bytes(),
+		Generated: t.Generated, Locks: t.Locks, Zone: t.Zone, Casts: t.Casts,
+	}
 	return cluster.Encode(reply), nil
 }
 

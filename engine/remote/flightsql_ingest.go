@@ -38,7 +38,7 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 				return rows.Next, nil
 			},
 		}
-		types := make([]sqltype.Type, len(rows.Columns))
+		types := map[int]sqltype.Type{}
 		for i, col := range rows.Columns {
 			types[i] = rows.Type(i)
 			if types[i].IsUnknown() {
@@ -48,7 +48,7 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 			}
 		}
 		text := statement.CopyFromText(in.GetTable(), rows.Columns)
-		if st.CopyStream, err = syntax.Standard.ParseCopy(text, nil); err == nil {
+		if st.CopyStream, err = c.Settings().Dialect.ParseCopy(text, nil); err == nil {
 			st.Types = types
 			n, err = change(ctx, c, st, text, nil)
 		}

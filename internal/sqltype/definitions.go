@@ -117,6 +117,7 @@ var definitions = []Definition{
 		inDuckDB: "TIMESTAMP_MS"},
 	{Type: stringOf(column.Timestamp).In(TimestampNS), Unit: 1, Declared: "timestamp_ns", DuckDB: "TIMESTAMP_NS",
 		inDuckDB: "TIMESTAMP_NS"},
+	{Type: stringOf(column.Timestamp).In(FromGo), Declared: "timestamp", Postgres: "timestamp", DuckDB: "TIMESTAMP"},
 	{Type: stringOf(column.Interval), Postgres: "interval", DuckDB: "INTERVAL", words: "INTERVAL"},
 
 	{Type: AnyJSON, Postgres: "json", DuckDB: "JSON", words: "JSON"},

@@ -43,6 +43,7 @@ const (
 	TimestampS
 	TimestampMS
 	TimestampNS
+	FromGo // see GoTime; only queries have it
 	Enum
 	domains
 )
@@ -231,7 +232,7 @@ func (t Type) inNamedDomain(name string) Type {
 
 // DeclaredName returns the Declaration.Name that has the domains of k.
 func (k Kind) DeclaredName() string {
-	k = k.MapEnums(func(name string) Type { return EnumOf(name, nil) })
+	k = k.MapEnums(func(name string) Type { return EnumOf(name, nil) }).withoutGoTimes()
 	if k.Domain == NoDomain && k.HasDomains() {
 		return k.Shape
 	}

@@ -13,11 +13,37 @@ var Instant = Kind{Of: column.Timestamp, Sub: WithZone}
 // IsInstant reports whether k is a TIMESTAMPTZ.
 func (k Kind) IsInstant() bool { return k.Sub == WithZone }
 
-// WithZoneOf returns k as a TIMESTAMPTZ if it is a timestamp, and one of the others is an instant.
-// A timestamp that is known to be Local stays that.
+// GoTime is the kind of a time.Time. It is a TIMESTAMP in UTC, which keeps its instant where it
+// becomes a TIMESTAMPTZ. Other TIMESTAMPs are then read in the zone of the session.
+var GoTime = Kind{Of: column.Timestamp, Domain: FromGo}
+
+// IsGoTime reports whether k is that of a time.Time.
+func (k Kind) IsGoTime() bool { return k.Domain == FromGo }
+
+// withoutGoTimes returns k with a plain TIMESTAMP for each GoTime.
+func (k Kind) withoutGoTimes() Kind {
+	if k.IsGoTime() {
+		return k.Base()
+	}
+	k.Shape = mapShapeDomains(k.Shape, func(name string) string {
+		if name == GoTime.domainName() {
+			return ""
+		}
+		return name
+	})
+	return k
+}
+
+// WithZoneOf returns a timestamp as a TIMESTAMPTZ or a GoTime, if one of the others is that. A
+// timestamp that is known to be Local stays that.
 func (k Kind) WithZoneOf(others ...Kind) Kind {
-	if k.Of == column.Timestamp && !k.Local && slices.ContainsFunc(others, Kind.IsInstant) {
+	switch {
+	case k.Of != column.Timestamp || k.Local || k.IsInstant():
+	case slices.ContainsFunc(others, Kind.IsInstant):
+		k = k.withoutGoTimes()
 		k.Sub = WithZone
+	case slices.ContainsFunc(others, Kind.IsGoTime):
+		k.Domain = FromGo
 	}
 	return k
 }

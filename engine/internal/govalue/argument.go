@@ -156,8 +156,8 @@ func (a Argument) IsDuration() bool {
 
 // As returns a in the form that suits a place of type t, and the kind of that form. SQL's own rules
 // then compare, cast or store it. ok is false if Value or List is that form, or if there is none.
-// warn is called if the form loses something.
-func (a Argument) As(t sqltype.Type, warn func(string)) (_ column.Value, _ sqltype.Kind, ok bool) {
+// zone is Options.Zone. warn is called if the form loses something.
+func (a Argument) As(t sqltype.Type, zone string, warn func(string)) (_ column.Value, _ sqltype.Kind, ok bool) {
 	adapts := a.Datum != nil || a.IsDuration()
 	if a.List != nil {
 		isSimple := a.Kind.IsPlain() || a.Kind.Of == column.Interval // else an older client sent no Datum
@@ -166,7 +166,7 @@ func (a Argument) As(t sqltype.Type, warn func(string)) (_ column.Value, _ sqlty
 	if !adapts {
 		return column.Value{}, sqltype.Kind{}, false
 	}
-	to, w := treeOf(t), writer{typed: true}
+	to, w := treeOf(t), writer{typed: true, zoneName: zone}
 	v, k, err := w.value(a.datum(), to)
 	var losses loss.Tally
 	w.report(&losses, "an argument")

@@ -37,7 +37,7 @@ func FuzzDatumsOfMessages(f *testing.F) {
 	f.Fuzz(func(_ *testing.T, b []byte) {
 		d, _ := DecodeDatum(b)
 		for _, to := range targets {
-			Argument{Datum: d}.As(to, func(string) {}) // it must not panic
+			Argument{Datum: d}.As(to, "", func(string) {}) // it must not panic
 		}
 	})
 }

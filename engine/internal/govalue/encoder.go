@@ -15,6 +15,8 @@ type Options struct {
 	NilAsNull bool // a nil slice or map is NULL, and not empty
 	// TimeNumbers lets dates and timestamps be a vector with Times, in place of their strings.
 	TimeNumbers bool
+	// Zone is that of the session, in which a time.Time has its day. "" is UTC.
+	Zone string
 }
 
 // Encoder converts a field of Go values to a column, as a Target does. But a part of a nested value
@@ -34,7 +36,7 @@ func NewEncoder(f Field, name string, to sqltype.Type, o Options) (*Encoder, err
 	}
 	target := NewTarget(to)
 	target.reader = reader{nilAsNull: o.NilAsNull, borrows: true}
-	target.writer.strict = true
+	target.writer.strict, target.writer.zoneName = true, o.Zone
 	return &Encoder{f, name, target, target.writer.encodeLoopFor(f.goType(), to, o)}, nil
 }
 

@@ -43,7 +43,7 @@ func (w *writer) encodeLoopFor(g *goType, to sqltype.Type, o Options) encodeLoop
 	case c == timeClass && to.Of == column.Timestamp && o.TimeNumbers:
 		return encodeWithNulls[time.Time](g, encodeTimestamps)
 	case c == timeClass && to.Of == column.Date && o.TimeNumbers:
-		return encodeWithNulls[time.Time](g, encodeDates)
+		return encodeWithNulls[time.Time](g, w.encodeDates)
 	case c == durationClass && to.Of == column.Interval:
 		return encodeWithNulls[time.Duration](g, w.encodeDurations)
 	case within.Kind() == reflect.Float64 && to.StoresDigits():
@@ -165,7 +165,7 @@ func setScale(out *vector.Vec, first, last int64, u times.Unit, f times.Form) bo
 	return out.Times.Scale != nil
 }
 
-func encodeDates(out *vector.Vec, from cells) bool {
+func (w *writer) encodeDates(out *vector.Vec, from cells) bool {
 	days := asNumbers(out)
 	first, last := int64(math.MaxInt64), int64(math.MinInt64)
 	for i := range days {
@@ -174,11 +174,11 @@ func encodeDates(out *vector.Vec, from cells) bool {
 		}
 		t := cell[time.Time](from, i)
 		_, offset := t.Zone()
-		day, isMidnight := dayOf(t.Unix(), t.Nanosecond(), offset)
+		local, isMidnight := w.clockForDate(t.Unix(), t.Nanosecond(), offset)
 		if !isMidnight {
 			return false
 		}
-		days[i], first, last = day, min(first, day*daySeconds), max(last, day*daySeconds)
+		days[i], first, last = local/daySeconds, min(first, local), max(last, local)
 	}
 	return setScale(out, first, last, times.Day, times.Date)
 }

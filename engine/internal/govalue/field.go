@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 	"unsafe"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -33,13 +34,29 @@ func Fields(t reflect.Type) []Field { return goTypeOf(t).pointee().fields }
 // Whole returns a Field that stands for a value of type t itself.
 func Whole(t reflect.Type) Field { return Field{Type: t, goType: lazyGoType(t)} }
 
-// IsString reports whether f is a string, which may be behind pointers or in a sql.Null.
-func (f Field) IsString() bool {
+// NeedsCast reports whether f is a plain string, number or bool that a column of the type to takes
+// by the rules of CAST, and not as it is. own is the type in which f then travels.
+func (f Field) NeedsCast(to sqltype.Type) (own sqltype.Type, needs bool) {
 	g := f.goType().pointee()
 	if g.class == nullableClass {
 		g = g.elem()
 	}
-	return g.class == stringClass && !g.valuer
+	own, to = scalarTypes[g.class], to.Seen()
+	isText := to.IsOnly(column.String)
+	switch {
+	case g.valuer:
+	case g.class == stringClass:
+		keepsText := isText || to.Sub == sqltype.Blob || to.IsAnyJSON()
+		needs = !keepsText
+	case g.marshaler:
+	case g.class == boolClass:
+		needs = isText || to.Storage == column.Int || to.Storage == column.Float
+	case g.class == intClass, g.class == uintClass:
+		needs = isText || to.Storage == column.Bool
+	case g.Kind() == reflect.Float64:
+		needs = isText || to.Storage == column.Bool || to.Storage == column.Int
+	}
+	return own, needs
 }
 
 func findFields(t reflect.Type) (fields []Field) {

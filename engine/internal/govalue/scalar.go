@@ -78,26 +78,46 @@ func (d *Datum) usesText(to *sqltype.Type) bool {
 	return to.Storage == column.String && !to.Of.IsNumber()
 }
 
-// timeValue returns a time in UTC. For a DATE, midnight is its day. For a TIME, a time without a
-// date, as time.Parse and drivers make it, is its time of day.
+// timeValue returns a time in UTC, except for a DATE. For a TIME, a time without a date, as
+// time.Parse and drivers make it, is its time of day.
 func (w *writer) timeValue(d *Datum, to *sqltype.Type) (column.Value, sqltype.Kind) {
-	t := time.Unix(d.value.Int, int64(d.nanos)).UTC()
+	seconds, isMidnight := d.value.Int, false
+	if to.Of == column.Date {
+		seconds, isMidnight = w.clockForDate(seconds, int(d.nanos), int(d.offset))
+	}
+	t := time.Unix(seconds, int64(d.nanos)).UTC()
 	layout, kind := time.DateTime+".999999999", sqltype.Timestamp
-	switch day, isMidnight := dayOf(d.value.Int, int(d.nanos), int(d.offset)); {
-	case to.Of == column.Date && isMidnight:
-		t, layout, kind = time.Unix(day*daySeconds, 0).UTC(), time.DateOnly, sqltype.Date
+	switch {
+	case isMidnight:
+		layout, kind = time.DateOnly, sqltype.Date
 	case to.Of == column.Time && t.Year() <= 1:
 		layout, kind = time.TimeOnly+".999999", sqltype.TimeOfDay
 	}
 	return w.spelled(t.AppendFormat(w.scratch[:0], layout)), kind
 }
 
-// dayOf returns the days since 1970, if a time is midnight in its own zone or in UTC.
-func dayOf(seconds int64, nanos, offset int) (day int64, isMidnight bool) {
-	if local := seconds + int64(offset); local%daySeconds == 0 {
-		seconds = local
+// clockForDate returns the local time that gives an instant its day, in seconds since 1970. That is
+// the time at its own offset if it is midnight there, and else the time in the zone of the session.
+func (w *writer) clockForDate(seconds int64, nanos, offset int) (local int64, isMidnight bool) {
+	local = seconds + int64(offset)
+	if local%daySeconds != 0 || nanos != 0 {
+		local = seconds + w.sessionOffset(seconds)
 	}
-	return seconds / daySeconds, seconds%daySeconds == 0 && nanos == 0
+	return local, local%daySeconds == 0 && nanos == 0
+}
+
+// sessionOffset returns the seconds by which the zone of the session is ahead of UTC at an instant.
+func (w *writer) sessionOffset(seconds int64) int64 {
+	if w.zoneName == "" || times.IsUTC(w.zoneName) {
+		return 0
+	}
+	if w.zone == nil {
+		w.zone = new(times.Zone)
+	}
+	if w.zone.Choose(w.zoneName) != nil { // SET has checked the name
+		return 0
+	}
+	return w.zone.Ahead(seconds*1e6) / 1e6
 }
 
 // digitsValue returns a number as a DECIMAL. Only LONG_DIGITS take one that is too long for that.

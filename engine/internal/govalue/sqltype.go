@@ -23,7 +23,7 @@ var scalarTypes = map[class]sqltype.Type{
 	stringClass:    textType,
 	bytesClass:     sqltype.Blob.Type(),
 	byteArrayClass: sqltype.Blob.Type(),
-	timeClass:      sqltype.Timestamp.Type(),
+	timeClass:      sqltype.GoTime.Type(),
 	durationClass:  sqltype.Interval.Type(),
 	anyClass:       sqltype.AnyJSON,
 	jsonClass:      sqltype.AnyJSON,

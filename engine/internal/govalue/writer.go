@@ -12,12 +12,16 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // writer makes SQL values of Datums. Nested values become JSON text: see package nested.
 type writer struct {
 	typed  bool // the writer finds the types of nested values, which allocates
 	strict bool // a part that does not fit its type is an error, and not left to a later cast
+
+	zoneName string // see Options.Zone
+	zone     *times.Zone
 
 	text, scratch []byte
 	matches       matchCache

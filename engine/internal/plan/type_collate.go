@@ -19,7 +19,7 @@ import (
 // Apply is NewCallOf for what a user has written: it respects the kinds of args, and gives the
 // result its own.
 func Apply(f *function.Func, args ...Expr) (Expr, error) {
-	if !slices.ContainsFunc(args, func(x Expr) bool { return SubtypeOf(x) != sqltype.NoSubtype }) {
+	if !slices.ContainsFunc(args, func(x Expr) bool { return SubtypeOf(x) != sqltype.NoSubtype || IsGoTime(x) }) {
 		return applyToKinds(f, args)
 	}
 	if x := applyToSubtypes(f, args); x != nil {

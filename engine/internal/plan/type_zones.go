@@ -12,11 +12,14 @@ import (
 // IsInstant reports whether e is a TIMESTAMPTZ.
 func IsInstant(e Expr) bool { return kindOf(e).IsInstant() }
 
-// WithZoneOf returns e as an instant if it is a timestamp, and one of the others is an instant.
+// IsGoTime reports whether e is a time.Time of a program: see sqltype.GoTime.
+func IsGoTime(e Expr) bool { return TypeOf(e).IsGoTime() }
+
+// WithZoneOf is sqltype.Kind.WithZoneOf for expressions.
 func WithZoneOf(e Expr, others ...Expr) Expr {
 	for _, o := range others {
-		if k := kindOf(e).WithZoneOf(kindOf(o)); k != kindOf(e) {
-			return WithKind(e, k)
+		if k := kindOf(e).WithZoneOf(TypeOf(o).Kind); k != kindOf(e) {
+			e = WithKind(e, k)
 		}
 	}
 	return e
@@ -24,6 +27,14 @@ func WithZoneOf(e Expr, others ...Expr) Expr {
 
 // LocalTime returns the TIMESTAMP that clocks in a zone show at the instant e.
 func LocalTime(e Expr, zone string) Expr { return convertZone(e, "UTC", zone, sqltype.Timestamp) }
+
+// GoTimeForDate returns a timestamp on the day that a time.Time has in a zone. Midnight in UTC is
+// how programs write dates, so it keeps its day.
+func GoTimeForDate(e Expr, zone string) Expr {
+	sinceMidnight := Operator("%", MustCall(function.BuiltIn("EPOCH_US"), e), IntConst(times.DayMicros))
+	atMidnight := When{Cond: Operator("=", sinceMidnight, IntConst(0)), Then: e}
+	return WithKind(&Case{Whens: []When{atMidnight}, Else: LocalTime(e, zone), T: e.Type()}, sqltype.Timestamp)
+}
 
 // InstantOf is the inverse of LocalTime. A date stands for its midnight.
 func InstantOf(e Expr, zone string) Expr { return convertZone(e, zone, "UTC", sqltype.Instant) }

@@ -213,7 +213,7 @@ func (b *binder) zoneCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, 
 func (b *binder) acrossZones(tok int, zone, x plan.Expr) (plan.Expr, error) {
 	from, to, kind := b.zoneArgument(zone), plan.Expr(stringConst(syntax.Utc)), sqltype.Instant
 	x = b.now(x)
-	isOpen := plan.KindOf(x).Of != column.Timestamp || b.isGoTime(x)
+	isOpen := plan.KindOf(x).Of != column.Timestamp || b.isArg(x) && plan.IsGoTime(x)
 	if plan.IsInstant(x) || isOpen && b.zone.rules.PrefersInstants {
 		x, from, to, kind = b.inZone(x, zonedType), to, from, sqltype.Timestamp
 	}

@@ -189,18 +189,16 @@ func (b *binder) copyIn(st *syntax.CopyStream) (*changedRows, error) {
 	sent, values := &plan.Values{}, make([]plan.Expr, len(b.Target.Columns))
 	for i := 0; i < len(of) && err == nil; i++ {
 		f := b.Target.Columns[of[i]]
-		t := sqltype.Type{Storage: f.Type}
-		if st.Types != nil {
-			t = st.Types[i]
+		t, converts := st.Types[i]
+		if !converts {
+			t.Storage = f.Type
 		}
 		sent.Add(f.Name, t)
 		values[of[i]] = plan.NewColumn(i, f.Name, t)
 		if t.IsUnknown() {
 			values[of[i]] = &plan.Const{Value: column.Null(f.Type)}
-		} else if st.Types != nil {
+		} else if converts {
 			values[of[i]], err = b.assignable(values[of[i]], of[i], b.Change.At)
-		} else if slices.Contains(st.LocalTimes, i) {
-			values[of[i]] = b.inZone(values[of[i]], b.Target.Type(of[i]))
 		} else {
 			values[of[i]] = b.withoutPadding(values[of[i]], of[i])
 		}

@@ -112,8 +112,11 @@ func (b *binder) inZoneWith(x plan.Expr, to sqltype.Type, style function.TimeSty
 		}
 	case isText(x):
 		return plan.ReadTimes(x, to, z.name, style)
-	case !z.shifts() || !from.Shown().IsTime() || from.IsInstant() == to.IsInstant():
-	case b.isGoTime(x): // the target is an instant
+	case !z.shifts() || !from.Shown().IsTime():
+	case from.IsGoTime() && to.Of == column.Date:
+		return constantIf(constant, plan.GoTimeForDate(x, z.name))
+	case from.IsInstant() == to.IsInstant():
+	case from.IsGoTime(): // the target is an instant
 		return plan.WithKind(x, sqltype.Instant)
 	case to.IsInstant():
 		return constantIf(constant, plan.InstantOf(x, z.name))
@@ -137,6 +140,9 @@ func (z sessionZone) partsInZone(x plan.Expr, to sqltype.Type) plan.Expr {
 	case from.HasTimes() && !z.shifts():
 		return x
 	}
+	if from.HasScalar(sqltype.Type.IsGoTime) {
+		x = plan.WithKind(x, from.ZipParts(to, goTimeAsInstant).Kind)
+	}
 	texts := z.withOffsets(x)
 	read := plan.ReadTimes(texts, to, z.name, z.rules.TimeStyle)
 	if texts != x { // the offsets are those of the zone, so nothing is lost
@@ -145,12 +151,11 @@ func (z sessionZone) partsInZone(x plan.Expr, to sqltype.Type) plan.Expr {
 	return read
 }
 
-// isGoTime reports whether x is a time.Time of a program. That is an instant beside instants, and
-// else its time in UTC.
-func (b *binder) isGoTime(x plan.Expr) bool {
-	c, _ := x.(*plan.Const)
-	at, isArg := b.fromArgs[c]
-	return isArg && c.Kind.Of == column.Timestamp && isGoTime(b.params[at])
+func goTimeAsInstant(part, target sqltype.Type) sqltype.Type {
+	if part.IsGoTime() && target.IsInstant() {
+		return target
+	}
+	return part
 }
 
 func isGoTime(a syntax.Arg) bool {

@@ -131,15 +131,11 @@ func (b *binder) addLiteral(to *constantList, l *ast.Literal) (err error) {
 // convertInList converts c, value i of a parameter, for the left side of IN. A list may be long, so
 // its constants are not in fromArgs, and later count as literals.
 func (b *binder) convertInList(c *plan.Const, a syntax.Arg, i int, left sqltype.Type) {
-	if v, k, ok := a.Argument().Element(i).As(left, b.warnOfArg); ok {
+	if v, k, ok := a.Argument().Element(i).As(left, b.zone.name, b.warnOfArg); ok {
 		*c = plan.Const{Value: v, Kind: k}
 	}
-	switch {
-	case c.Value.Type != column.String:
-	case left.Sub == sqltype.Blob: // the value has no escapes
+	if c.Value.Type == column.String && left.Sub == sqltype.Blob { // the value has no escapes
 		c.Kind = blobType.Kind
-	case left.IsInstant() && isGoTime(a):
-		c.Kind = sqltype.Instant
 	}
 }
 
@@ -172,7 +168,7 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t sq
 	at, isParam := l.Lo, l.Kind == ast.Param
 	if isParam {
 		b.wantAt(at, t.Seen())
-		if converted, _, ok := b.params[at].Argument().As(t, b.warnOfArg); ok {
+		if converted, _, ok := b.params[at].Argument().As(t, b.zone.name, b.warnOfArg); ok {
 			*v = converted
 		} else if b.zone.exists() && t.Of.IsTime() {
 			*v = b.paramInZone(at, t)

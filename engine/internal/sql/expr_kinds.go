@@ -16,6 +16,8 @@ import (
 // kindOf returns the kind of a literal or parameter whose value is a STRING.
 func (b *binder) kindOf(l *ast.Literal) sqltype.Kind {
 	switch {
+	case l.Kind == ast.Param && isGoTime(b.params[l.Lo]):
+		return sqltype.GoTime
 	case l.Kind == ast.Param:
 		return b.params[l.Lo].Kind
 	case l.Kind == ast.Number && l.Prefix == "":

@@ -74,7 +74,7 @@ func (b *binder) argAs(x plan.Expr, t sqltype.Type) plan.Expr {
 	if a.Datum != nil && t.Of != column.NoKind { // another value might change, even if this one does not
 		b.varies = true
 	}
-	v, k, ok := a.As(t, b.warnOfArg)
+	v, k, ok := a.As(t, b.zone.name, b.warnOfArg)
 	if !ok {
 		return x
 	}
@@ -110,7 +110,7 @@ func (b *binder) argsCompared(xs []plan.Expr) { b.argsAsOthers(xs, b.isOpenArg) 
 // argsAlike is argsCompared for values whose common type is that of a result. A time.Time stays a
 // TIMESTAMP there, also at midnight.
 func (b *binder) argsAlike(xs []plan.Expr) {
-	b.argsAsOthers(xs, func(x plan.Expr) bool { return b.isOpenArg(x) && !b.isGoTime(x) })
+	b.argsAsOthers(xs, func(x plan.Expr) bool { return b.isOpenArg(x) && !plan.IsGoTime(x) })
 }
 
 func (b *binder) argsAsOthers(xs []plan.Expr, converts func(plan.Expr) bool) {
@@ -167,8 +167,9 @@ func (b *binder) argsBesideTimes(xs []plan.Expr) {
 	}
 }
 
-// asInterval returns e for a place that takes an interval. If e is a time.Duration, or a sum or
-// multiple of such, they become intervals. A quotient stays a number: it may convert nanoseconds.
+// asInterval returns e for a place that takes an interval. If e is a time.Duration, or a sum,
+// multiple or choice of such, they become intervals. A quotient stays a number: it may convert
+// nanoseconds.
 func (b *binder) asInterval(e ast.Expr) ast.Expr {
 	switch x := ast.Bare(e).(type) {
 	case *ast.Literal:
@@ -190,8 +191,34 @@ func (b *binder) asInterval(e ast.Expr) ast.Expr {
 		if with.Left != x.Left || with.Right != x.Right {
 			return &with
 		}
+	case *ast.Case:
+		with := *x
+		with.Thens = b.asIntervals(x.Thens, 0)
+		if x.Else != nil {
+			with.Else = b.asInterval(x.Else)
+		}
+		if with.Else != x.Else || !slices.Equal(with.Thens, x.Thens) {
+			return &with
+		}
+	case *ast.Call:
+		with := *x
+		if f, ok := function.Lookup(x.Name); ok && f.Alike {
+			with.Args = b.asIntervals(x.Args, f.Conditions)
+		}
+		if !slices.Equal(with.Args, x.Args) {
+			return &with
+		}
 	}
 	return e
+}
+
+// asIntervals returns a copy of es with asInterval of all from the index first on.
+func (b *binder) asIntervals(es []ast.Expr, first int) []ast.Expr {
+	es = slices.Clone(es)
+	for i := first; i < len(es); i++ {
+		es[i] = b.asInterval(es[i])
+	}
+	return es
 }
 
 // operandsBesideTimes binds one of two operands xs again asInterval, if the other is a time.
@@ -218,7 +245,7 @@ func (b *binder) selectedArgAs(x plan.Expr, n plan.Node, i int, t sqltype.Type) 
 		if c, ok := n.Exprs[i].(*plan.Column); ok {
 			return b.selectedArgAs(x, n.Inputs()[0], c.Index, t)
 		}
-		if arg := b.argAs(n.Exprs[i], t); arg != n.Exprs[i] || b.isGoTime(arg) || t.Is(blobType) && b.isQuoted(arg) {
+		if arg := b.argAs(n.Exprs[i], t); arg != n.Exprs[i] || t.Is(blobType) && b.isQuoted(arg) {
 			return arg
 		}
 	}

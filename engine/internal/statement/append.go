@@ -31,12 +31,12 @@ type Destination interface {
 
 // AppendColumns are the columns that an appender fills.
 type AppendColumns struct {
-	Table      string // the name as the user has written it
-	Absolute   string // see AppendTarget
-	Columns    []column.Field
-	LocalTimes []int                   // see syntax.CopyStream
-	Yields     bool                    // see Ingest
-	Conformed  map[string]sqltype.Type // see Ingest; a node does not take a client's word for it
+	Table     string // the name as the user has written it
+	Absolute  string // see AppendTarget
+	Columns   []column.Field
+	Cast      []int                   // the indexes of the columns that the statement converts
+	Yields    bool                    // see Ingest
+	Conformed map[string]sqltype.Type // see Ingest; a node does not take a client's word for it
 }
 
 // NextRows returns rows in the storage types of their columns, or io.EOF. They are valid until the
@@ -49,6 +49,9 @@ type AppendTarget struct {
 	Absolute       string // the table's name in any search path
 	Generated      int    // the column that is GENERATED ALWAYS, or -1
 	Locks          bool   // other writers wait for an append
+	Zone           string // the time zone of the session
+	// Casts says that AppendColumns.Cast may have any column, and not only texts for a TIMESTAMPTZ.
+	Casts bool
 }
 
 // TempSpace implements Destination.
@@ -98,11 +101,14 @@ func (s *statement) appendTarget(table string) (AppendTarget, error) {
 		return AppendTarget{}, err
 	}
 	isGenerated := func(c cluster.Column) bool { return c.Identity == cluster.IdentityAlways }
+	settings := s.session.Settings()
 	return AppendTarget{
 		Schema:    sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()},
 		Absolute:  names.Absolute(name),
 		Generated: slices.IndexFunc(schema.Columns, isGenerated),
 		Locks:     schema.Enforced || t.AppendsNeedTx(),
+		Zone:      settings.Zone(),
+		Casts:     settings.Dialect.Rules().StrictCasts,
 	}, nil
 }
 
@@ -123,11 +129,18 @@ func (s *Session) ParseAppend(into AppendColumns, next NextRows) (*Ingest, strin
 	if err != nil {
 		return nil, "", err
 	}
-	parsed.Into.Verb, parsed.LocalTimes = "appended", into.LocalTimes
+	parsed.Into.Verb, parsed.Types = "appended", map[int]sqltype.Type{}
+	for i, f := range into.Columns {
+		if slices.Contains(into.Cast, i) {
+			parsed.Types[i] = sqltype.Type{Storage: f.Type}
+		}
+	}
 	parsed.Into.Table.Pos = -1 // the user has not written the text
 	open := func(ctx context.Context, now sqltype.Schema) (func() (*vector.Batch, error), error) {
-		if !slices.Equal(now.Columns, into.Columns) {
-			return nil, fmt.Errorf("the columns of %s have changed since the appender was made", into.Table)
+		for i, f := range now.Columns {
+			if _, isCast := parsed.Types[i]; !isCast && f != into.Columns[i] {
+				return nil, fmt.Errorf("the columns of %s have changed since the appender was made", into.Table)
+			}
 		}
 		return func() (*vector.Batch, error) { return next(ctx) }, nil
 	}

@@ -18,12 +18,10 @@ const copyStreamUsage = "COPY t [(column, …)] FROM STDIN [(option, …)], or C
 type CopyStream struct {
 	Query string  // the query of TO STDOUT
 	Into  *Change // FROM STDIN; the query is a plan.Project of the columns that the client sends
-	// Types is nil, or has the types of these columns. Without it they have the storage types of the
-	// table, whose writer gives them their meaning. sqltype.Unknown has only NULLs.
-	Types []sqltype.Type
-	// LocalTimes has the indexes of those columns without Types whose texts are times in the zone of
-	// the session, unless they have an offset.
-	LocalTimes []int
+	// Types has the types of those among these columns that are converted, by index. The others have
+	// the storage types of the table, whose writer gives them their meaning. sqltype.Unknown has only
+	// NULLs.
+	Types map[int]sqltype.Type
 
 	CSV, Binary              bool // otherwise the format is text
 	Delimiter, Quote, Escape byte
