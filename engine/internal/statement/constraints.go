@@ -295,6 +295,11 @@ func (d *definition) checkStrict(ctx context.Context, passed []cluster.Check) er
 		return err
 	}
 	defer t.Release()
+	if len(passed) > 0 { // they must still bind, although a type that they name may have changed
+		if err := s.core.checkRows(s.ctx, t, t.Chunks()); err != nil {
+			return err
+		}
+	}
 	schema := t.Schema()
 	schema.Checks = slices.DeleteFunc(schema.Checks, func(c cluster.Check) bool { return slices.Contains(passed, c) })
 	return s.core.checkRowsBy(s.ctx, t, schema, 0)

@@ -110,6 +110,16 @@ func TestUnchangedRowsAreNotCheckedInAnotherZone(t *testing.T) {
 		UPDATE t SET n = 1 WHERE n = 0 => error: does not hold`)
 }
 
+func TestRestoredCheckMustFitItsEnum(t *testing.T) {
+	expectInDuckDB(t, `
+		CREATE TYPE m AS ENUM ('a', 'b')
+		CREATE TABLE t (v m CHECK (v <> 'b'::m)) WITH (history = '1 day')
+		DROP TABLE t
+		DROP TYPE m
+		CREATE TYPE m AS ENUM ('a', 'c')
+		UNDROP TABLE t => error: 'b' is no value of the type m`)
+}
+
 func TestUniqueIndexKeepsItsZone(t *testing.T) {
 	for dialect, zone := range map[string]string{"duckdb": "Asia/Tokyo", "postgres": "UTC-9"} {
 		expectEverywhere(t, dialect, `
