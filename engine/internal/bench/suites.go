@@ -124,15 +124,15 @@ func (o options) suites() []suite {
 		{"times", "Times", fromFiles, trips, timeQueries},
 		{"times", "Times", again, trips, timeQueries},
 		{"values", "Calculations with times and decimals", hot, shipments, queriesIn("shipments", 0)},
-		{"types", "Wide decimals, rare times and UUIDs", hot, ledger, queriesIn("ledger", 0)},
-		{"types", "Wide decimals, rare times and UUIDs", fromFiles, ledger, queriesIn("ledger", 0)},
-		{"types_load", "Load of wide decimals, rare times and UUIDs", stored, source{}, []query{
+		{"types", "Wide decimals, times and UUIDs", hot, ledger, queriesIn("ledger", 0)},
+		{"types", "Wide decimals, times and UUIDs", fromFiles, ledger, queriesIn("ledger", 0)},
+		{"types_load", "Load of wide decimals, times and UUIDs", stored, source{}, []query{
 			{Name: "ledger", Load: &ledger}}},
 		{"nested", "Lists, structs and maps", hot, documents, queriesIn("documents", 0)},
 		{"nested", "Lists, structs and maps", fromFiles, documents, queriesIn("documents", 0)[:2]},
 		{"recursion", "Recursion", hot, graph, recursions},
 		{"pipeline", "Writes and long programs", writing, warehouse, queriesIn("pipeline/pipeline", o.rows/10)},
-		{"steps", "Further writes, lists and programs", writing, warehouse, queriesIn("pipeline/steps", o.rows/10)},
+		{"steps", "Single steps of pipelines", writing, warehouse, queriesIn("pipeline/steps", o.rows/10)},
 		{"sweep", "Small queries of all operators and functions", hot, swept, small},
 		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
 	}
