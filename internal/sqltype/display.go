@@ -14,6 +14,41 @@ func (t Type) DisplayName() string {
 	return t.Brief()
 }
 
+// ShownIn returns the name of the type of a column, as a session with a vocabulary shows it to
+// people. The standard dialect leaves out domains.
+func (t Type) ShownIn(v Vocabulary) string {
+	switch t = t.Seen(); {
+	case v == 0 && t.Shown() == column.NoKind:
+		return t.DisplayName()
+	case v == 0:
+		return t.String()
+	case t.Unclear():
+		t.Kind = Kind{}
+	}
+	return t.NameIn(v)
+}
+
+// Naming has what a result needs to show its types to people.
+type Naming struct {
+	Vocabulary Vocabulary
+	Declared   Kinds    // the kinds of the columns with their domains; nil in a remote client
+	Columns    []string // the names that a node has sent for these; may be nil
+	Described  []string // the type in each row of DESCRIBE or SUMMARIZE; nil from an older node
+}
+
+// Name returns the name of the type of a column, which programs see as t.
+func (n *Naming) Name(col int, t Type) string {
+	if col < len(n.Columns) {
+		return n.Columns[col]
+	} else if col < len(n.Declared) {
+		t.Kind = n.Declared[col]
+	}
+	return t.ShownIn(n.Vocabulary)
+}
+
+// NamingOf returns the Naming of an *engine.Rows. The engine sets it like TypeOfColumn.
+var NamingOf func(rows any) *Naming
+
 // TypeOfColumn returns the type of a column of an *engine.Rows, with the details that programs do
 // not see. The engine sets it when the program starts, for the shell.
 var TypeOfColumn func(rows any, col int) Type

@@ -9,7 +9,8 @@
 // A type may have a [Domain], which says which of its values were declared: integers of 16 bits,
 // texts of 20 characters, the labels of an enum. So may the parts of a nested type. Without these
 // it is its [Type.Base], which is all that operators and chunks know. The table of types in
-// definitions.go has a [Definition] for each type that SQL can name.
+// definitions.go has a [Definition] for each type that SQL can name. Dialects disagree about words
+// such as INT, so a name that a user may type again comes from [Type.NameIn].
 //
 // A [Schema] has the names and types of the columns of a plan or a result. A table stores a
 // [Declaration] for each STRING column in its manifest, and its values decide what that leaves

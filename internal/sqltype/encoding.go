@@ -10,29 +10,25 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// String returns t as it is written in CREATE TABLE.
-func (t Type) String() string { return t.name(func(Type) string { return "" }) }
+// String returns the name of the Coarse type in the standard dialect. See also NameIn.
+func (t Type) String() string { return t.name(0, func(Type) string { return "" }) }
 
 // name is String, but takes the name that full returns for t or a part, unless that is "".
-func (t Type) name(full func(Type) string) string {
+func (t Type) name(v Vocabulary, full func(Type) string) string {
 	switch own := full(t); {
 	case own != "":
 		return own
 	case t.IsList():
-		return t.Elem().name(full) + "[]"
+		return t.Elem().name(v, full) + "[]"
 	case t.IsMap():
-		return "MAP(" + t.KeyType().name(full) + ", " + t.Elem().name(full) + ")"
+		return "MAP(" + t.KeyType().name(v, full) + ", " + t.Elem().name(v, full) + ")"
 	case t.IsStruct():
 		var parts []string
 		for _, m := range t.Members() {
-			if !plainName().MatchString(m.Name) {
-				m.Name = sqltext.DoubleQuote(m.Name)
-			}
-			parts = append(parts, m.Name+" "+m.Type.name(full))
+			parts = append(parts, v.quote(m.Name)+" "+m.Type.name(v, full))
 		}
 		return "STRUCT(" + strings.Join(parts, ", ") + ")"
 	case t.IsNested():
@@ -48,11 +44,11 @@ func (t Type) name(full func(Type) string) string {
 }
 
 // FullName is String with the subtypes, which have names of their own.
-func (t Type) FullName() string { return t.name(func(t Type) string { return t.Sub.String() }) }
+func (t Type) FullName() string { return t.name(0, func(t Type) string { return t.Sub.String() }) }
 
 // DeclaredText is FullName with the domains. quote writes the name of an enum type.
 func (t Type) DeclaredText(quote func(name string) string) string {
-	return t.name(func(t Type) string {
+	return t.name(0, func(t Type) string {
 		switch t.Domain {
 		case NoDomain, Inet, Cidr:
 			return t.Sub.String()

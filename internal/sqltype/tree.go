@@ -96,9 +96,11 @@ func RowMember(i int) string { return "v" + strconv.Itoa(i+1) }
 func (t *Tree) IsRowFor(to *Tree) bool { return t.row && to.Find("v1") < 0 }
 
 // Brief returns the String of t for a message or a cell, without the end of a long one.
-func (t Type) Brief() string {
+func (t Type) Brief() string { return BriefName(t.String()) }
+
+// BriefName cuts the name of a type if it is long.
+func BriefName(s string) string {
 	const most = 200
-	s := t.String()
 	if len(s) > most {
 		return strings.ToValidUTF8(s[:most], "") + "…"
 	}

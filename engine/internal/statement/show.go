@@ -45,7 +45,8 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 		for i, f := range n.Fields() {
 			rows = append(rows, []any{f.Name, f.Type.String(), kindName(kinds.At(i))})
 		}
-		return table([]column.Field{{Name: "column", Type: column.String}, {Name: "type", Type: column.String}, {Name: "kind", Type: column.String}}, rows...), nil
+		r := table([]column.Field{{Name: "column", Type: column.String}, {Name: "type", Type: column.String}, {Name: "kind", Type: column.String}}, rows...)
+		return s.withTypeNames(r, plan.SchemaOf(n)), nil
 	}
 	isHidden := !st.Table.File && s.require(access.Select, names.Table, st.Table) != nil
 	if isHidden || st.Create {
@@ -72,7 +73,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 	}
 	fields, kinds := n.Fields(), plan.Kinds(n)
 	if st.Create {
-		return showCreate(s.ctx, s.now(), t, plan.SchemaOf(n)), nil
+		return showCreate(s.ctx, s.now(), s.session.Settings().Dialect, t, n), nil
 	}
 	rows := make([][]any, len(fields))
 	for i, f := range fields {
@@ -126,7 +127,30 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 			rows[i][4] = hi.String()
 		}
 	}
-	return table([]column.Field{{Name: "column", Type: column.String}, {Name: "type", Type: column.String}, {Name: "nulls", Type: column.Int}, {Name: "min", Type: column.String}, {Name: "max", Type: column.String}, {Name: "kind", Type: column.String}}, rows...), nil
+	r := table([]column.Field{{Name: "column", Type: column.String}, {Name: "type", Type: column.String}, {Name: "nulls", Type: column.Int}, {Name: "min", Type: column.String}, {Name: "max", Type: column.String}, {Name: "kind", Type: column.String}}, rows...)
+	return s.withTypeNames(r, declaredSchema(t, n)), nil
+}
+
+// declaredSchema returns the columns of n, which reads all of t, with their domains. t may be nil.
+func declaredSchema(t plan.Table, n plan.Node) (declared sqltype.Schema) {
+	columns := plan.SchemaOf(n)
+	stored, ok := t.(*cluster.Table)
+	if !ok || stored.View() != "" {
+		return columns
+	}
+	for i, f := range columns.Columns {
+		declared.Add(f.Name, columns.Type(i).AsDeclared(stored.Declaration(i).Name))
+	}
+	return declared
+}
+
+// withTypeNames returns r, which has a row for each of some columns, with the names of their types.
+func (s *statement) withTypeNames(r *Result, columns sqltype.Schema) *Result {
+	v := s.session.Settings().Dialect.Vocabulary()
+	for i := range columns.Columns {
+		r.Naming.Described = append(r.Naming.Described, sqltype.BriefName(columns.Type(i).ShownIn(v)))
+	}
+	return r
 }
 
 // kindName returns a kind as DESCRIBE shows it.

@@ -17,8 +17,9 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// showCreate returns the statement that makes a table or a view like t.
-func showCreate(ctx context.Context, now cluster.Snapshot, t plan.Table, columns sqltype.Schema) *Result {
+// showCreate returns the statement that makes a table or a view like t, which n reads.
+func showCreate(ctx context.Context, now cluster.Snapshot, d syntax.Dialect, t plan.Table, n plan.Node) *Result {
+	columns := declaredSchema(t, n)
 	s, view := cluster.Schema{Columns: make([]cluster.Column, len(columns.Columns))}, ""
 	comments := ""
 	if stored, ok := t.(*cluster.Table); ok {
@@ -28,7 +29,7 @@ func showCreate(ctx context.Context, now cluster.Snapshot, t plan.Table, columns
 			view = s.Materialized.Query
 		}
 	}
-	text := "CREATE TABLE " + syntax.Name(t.Name()) + " " + definitionText(columns, s)
+	text := "CREATE TABLE " + syntax.Name(t.Name()) + " " + definitionText(d, columns, s)
 	if view != "" {
 		query := redact(now, view)
 		text = "CREATE VIEW " + syntax.Name(t.Name()) + " AS " + query
@@ -46,24 +47,27 @@ func showCreate(ctx context.Context, now cluster.Snapshot, t plan.Table, columns
 	return table(fields, []any{names.Show(t.Name()), text + comments})
 }
 
-// typeText returns the name of t in CREATE TABLE. Only files make floats of 32 bits.
-func typeText(t sqltype.Type) string {
-	if t.Sub == sqltype.Float32 {
-		return t.String()
+// columnText returns the name and the type of a column in CREATE TABLE. The standard dialect leaves
+// out a domain that the table does not enforce, unless the Base is too narrow for the values.
+func columnText(d syntax.Dialect, name string, t sqltype.Type, strict bool) string {
+	if v := d.Vocabulary(); v != 0 {
+		return d.QuoteName(name) + " " + t.NameIn(v)
 	}
-	return t.FullName()
+	isWide := func(t sqltype.Type) bool { return t.Definition().Exact && t.Definition().Bits > 0 }
+	if !strict && !t.HasScalar(isWide) {
+		t = t.Base()
+		if t.Sub == sqltype.Float32 {
+			t = t.Coarse()
+		}
+	}
+	return syntax.Name(name) + " " + t.NameIn(0)
 }
 
 // definitionText returns what follows the name in CREATE TABLE.
-func definitionText(columns sqltype.Schema, s cluster.Schema) string {
+func definitionText(d syntax.Dialect, columns sqltype.Schema, s cluster.Schema) string {
 	var parts, options []string
 	for i, c := range s.Columns {
-		t := columns.Type(i).AsDeclared(c.Declared.Name)
-		text := syntax.Name(columns.Columns[i].Name) + " " + typeText(t)
-		isWide := t.Definition().Exact && t.Definition().Bits > 0
-		if t.HasDomains() && (s.Strict || isWide) {
-			text = syntax.Name(c.Name) + " " + t.DeclaredText(syntax.Name)
-		}
+		text := columnText(d, columns.Columns[i].Name, columns.Type(i), s.Strict)
 		switch {
 		case isIdentity(c):
 			when := map[cluster.Identity]string{cluster.IdentityAlways: "ALWAYS", cluster.IdentityByDefault: "BY DEFAULT"}[c.Identity]

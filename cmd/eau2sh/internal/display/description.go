@@ -1,8 +1,6 @@
 package display
 
 import (
-	"os"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -11,16 +9,13 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// Rows is the part of *engine.Rows that Description reads.
+// Rows is the part of *engine.Rows that this package reads.
 type Rows interface {
 	Columns() []engine.Column
 	Next() bool
 	Value(i int) engine.Value
 	Close() error
 }
-
-// Query runs a statement in the session, and with the parameters, of the one that is shown.
-type Query func(statement string) (Rows, error)
 
 // typeColumn is the index of the type in a row of DESCRIBE or SUMMARIZE.
 const typeColumn = 1
@@ -32,7 +27,7 @@ var summaryDigits = map[string]int{"avg": 7, "std": 7, "q25": 10, "q50": 10, "q7
 // PreferredColumns returns the columns of a statement's result, the most useful first, for a screen
 // that is too narrow for all. It returns nil if it knows no such order.
 func PreferredColumns(statement string) []string {
-	if word, _ := cutFirstWord(statement); word != "SUMMARIZE" {
+	if firstWord(statement) != "SUMMARIZE" {
 		return nil
 	}
 	return strings.Fields("column type avg min max count null_percentage approx_unique q50 std q25 q75")
@@ -45,7 +40,7 @@ func IsDescription(statement string, rows Rows) bool {
 	if len(columns) <= typeColumn || columns[0].Name != "column" {
 		return false
 	}
-	switch word, _ := cutFirstWord(statement); word {
+	switch firstWord(statement) {
 	case "DESC", "DESCRIBE", "SHOW":
 		return columns[len(columns)-1].Name == "kind"
 	case "SUMMARIZE":
@@ -56,67 +51,31 @@ func IsDescription(statement string, rows Rows) bool {
 
 // Description reads and closes rows for which IsDescription holds. It returns them with one name
 // for each type, and with rounded statistics.
-func Description(statement string, rows Rows, query Query) (*engine.Rows, error) {
-	columns := rows.Columns()
+func Description(rows *engine.Rows) (*engine.Rows, error) {
+	columns, naming := rows.Columns(), sqltype.NamingOf(rows)
 	all, err := readAll(rows)
 	if err != nil {
 		return nil, err
 	}
-	if word, subject := cutFirstWord(statement); word == "SUMMARIZE" {
-		nameTypes(all, subject, query)
-		for _, row := range all {
+	last := len(columns) - 1
+	hasKinds := columns[last].Name == "kind"
+	if hasKinds {
+		columns = columns[:last]
+	}
+	for i, row := range all {
+		if i < len(naming.Described) {
+			row[typeColumn].Str = naming.Described[i]
+		} else if hasKinds && row[last].Valid {
+			row[typeColumn] = row[last]
+		}
+		if !hasKinds {
 			formatSummary(columns, row)
 		}
-		return engine.NewRows(columns, all...), nil
+		all[i] = row[:len(columns)]
 	}
-	kindColumn := len(columns) - 1
-	for i, row := range all {
-		row[typeColumn] = describedType(row)
-		all[i] = row[:kindColumn]
-	}
-	return engine.NewRows(columns[:kindColumn], all...), nil
-}
-
-// describedType returns the type in a row of DESCRIBE: its kind, if it has one.
-func describedType(row []engine.Value) engine.Value {
-	if kind := row[len(row)-1]; kind.Valid {
-		return kind
-	}
-	return row[typeColumn]
-}
-
-// nameTypes gives the rows of SUMMARIZE the types that DESCRIBE has for its table or query. If that
-// fails, or the columns have changed since, they keep the types in which they are stored.
-func nameTypes(summary [][]engine.Value, subject string, query Query) {
-	if readsPipe(subject) {
-		return
-	}
-	rows, err := query("DESCRIBE" + subject)
-	if err != nil {
-		return
-	}
-	described, err := readAll(rows)
-	if err != nil || len(described) != len(summary) {
-		return
-	}
-	for i, row := range summary {
-		if slices.Equal(row[:typeColumn+1], described[i][:typeColumn+1]) {
-			row[typeColumn] = describedType(described[i])
-		}
-	}
-}
-
-// readsPipe reports whether a statement names a pipe, where a second read would wait for a writer.
-func readsPipe(statement string) bool {
-	for kind, piece := range sqltext.Pieces(statement) {
-		if kind != sqltext.String && kind != sqltext.Quoted {
-			continue
-		}
-		if info, err := os.Stat(strings.Trim(piece, `'"`)); err == nil && info.Mode()&os.ModeNamedPipe != 0 {
-			return true
-		}
-	}
-	return false
+	shown := engine.NewRows(columns, all...)
+	sqltype.NamingOf(shown).Vocabulary = naming.Vocabulary
+	return shown, nil
 }
 
 // formatSummary rounds the statistics in a row of SUMMARIZE, and makes the bytes of a BLOB legible.
@@ -125,7 +84,7 @@ func formatSummary(columns []engine.Column, row []engine.Value) {
 		isBound := c.Name == "min" || c.Name == "max"
 		if digits := summaryDigits[c.Name]; digits > 0 {
 			row[i].Float = rounded(row[i].Float, digits)
-		} else if isBound && row[typeColumn].Str == Blob {
+		} else if isBound && IsBlob(row[typeColumn].Str) {
 			row[i].Str = sqltype.BlobText(row[i].Str)
 		}
 	}
@@ -155,14 +114,12 @@ func readAll(rows Rows) (all [][]engine.Value, err error) {
 	return all, rows.Close()
 }
 
-// cutFirstWord returns the first word of a statement in capitals, and the text after it.
-func cutFirstWord(statement string) (word, rest string) {
-	rest = statement
+// firstWord returns the first word of a statement in capitals.
+func firstWord(statement string) string {
 	for kind, piece := range sqltext.Pieces(statement) {
-		rest = rest[len(piece):]
 		if kind == sqltext.Word {
-			return strings.ToUpper(piece), rest
+			return strings.ToUpper(piece)
 		}
 	}
-	return "", ""
+	return ""
 }

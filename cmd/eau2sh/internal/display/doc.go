@@ -3,8 +3,8 @@
 //
 //	header := display.TypeName(rows, 0)
 //	if display.IsDescription(statement, rows) {
-//		shown, err := display.Description(statement, rows, query)
+//		shown, err := display.Description(rows)
 //	}
 //
-// It works on the client's side, so it needs nothing new of a node.
+// The names are those of the session's dialect, and come with each result: see sqltype.Naming.
 package display

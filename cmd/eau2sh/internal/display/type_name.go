@@ -5,13 +5,13 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// Blob is the TypeName of a column of bytes.
-const Blob = "BLOB"
+// IsBlob reports whether a TypeName is that of a column of bytes.
+func IsBlob(typeName string) bool {
+	named, _ := sqltype.Lookup(typeName, 0)
+	return named.Sub == sqltype.Blob
+}
 
-// TypeName returns the type of column i. Unlike LogicalType, it also knows BLOB, UUID and FLOAT32.
+// TypeName returns the type of column i, by its name in the dialect of the session.
 func TypeName(rows *engine.Rows, i int) string {
-	if rows.Kind(i) != engine.NoKind {
-		return rows.LogicalType(i) // LogicalType is never cut
-	}
-	return sqltype.TypeOfColumn(rows, i).DisplayName()
+	return sqltype.NamingOf(rows).Name(i, sqltype.TypeOfColumn(rows, i))
 }

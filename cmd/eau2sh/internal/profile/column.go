@@ -54,7 +54,7 @@ func ColumnOf(rows Rows, i int) Column {
 func Scale(logicalType string) int {
 	scale := 0
 	if !strings.HasSuffix(logicalType, "]") { // a list of decimals is text
-		fmt.Sscanf(logicalType, "DECIMAL(%d, %d)", new(int), &scale)
+		fmt.Sscanf(logicalType, "DECIMAL(%d,%d)", new(int), &scale)
 	}
 	return scale
 }

@@ -87,7 +87,7 @@ func New(ctx context.Context, run Runner, source string, index int) (*Profiler, 
 		switch {
 		case c.Role == RoleTime || p.kind == engine.TimeOfDay:
 			p.number = "EPOCH({x})"
-		case c.Type == "FLOAT" || c.Type == "FLOAT32":
+		case rows.Columns()[index].Type == engine.Float && p.kind == engine.NoKind:
 			p.number = "CASE WHEN ISFINITE({x}) THEN {x} END"
 		case p.kind == engine.Amount:
 			p.number = "{x} + 0"

@@ -142,7 +142,7 @@ func (f filter) condition(columns []profile.Column) (string, error) {
 // operand returns the text of the filter as a literal that can be compared with a column.
 func (f filter) operand(c profile.Column) (string, error) {
 	word := strings.ToLower(strings.TrimSpace(f.Text))
-	if c.Type == display.Blob { // the text is hex, as the grid shows it, or else the bytes themselves
+	if display.IsBlob(c.Type) { // the text is hex, as the grid shows it, or else the bytes themselves
 		return fmt.Sprintf("UNHEX('%x')", sqltype.BlobOfText(f.Text)), nil
 	}
 	switch c.Role {
@@ -164,7 +164,7 @@ func (f filter) operand(c profile.Column) (string, error) {
 // lower case.
 func contains(x string, c profile.Column, part string) string {
 	text := "CAST(" + x + " AS STRING)"
-	if c.Type == display.Blob {
+	if display.IsBlob(c.Type) {
 		text = fmt.Sprintf("CASE WHEN %[1]s IS NOT NULL THEN CONCAT(%s, HEX(%[1]s)) END", x, stringLiteral(hexPrefix))
 	} else if scale := profile.Scale(c.Type); scale > 0 { // the grid adds trailing zeros
 		text = fmt.Sprintf("RPAD(%[1]s, GREATEST(LENGTH(%[1]s), INSTR(%[1]s, '.') + %d), '0')", text, scale)

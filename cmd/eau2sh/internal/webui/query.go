@@ -114,7 +114,7 @@ func (s *Server) statement(ctx context.Context, text, limit string, out *events)
 		if len(rows.Columns()) > 0 {
 			o.Query = engine.IsQuery(text)
 			o.Subquery = isSubquery(text)
-			shown, err := s.forReader(ctx, text, rows)
+			shown, err := forReader(text, rows)
 			if err != nil {
 				return err
 			}
@@ -134,13 +134,11 @@ func (s *Server) statement(ctx context.Context, text, limit string, out *events)
 }
 
 // forReader returns the rows to show for a statement: its own, unless they describe columns.
-func (s *Server) forReader(ctx context.Context, text string, rows *engine.Rows) (*engine.Rows, error) {
+func forReader(text string, rows *engine.Rows) (*engine.Rows, error) {
 	if !display.IsDescription(text, rows) {
 		return rows, nil
 	}
-	return display.Description(text, rows, func(text string) (display.Rows, error) {
-		return s.o.Conn.Query(ctx, text, s.o.Shell.Arguments(text)...)
-	})
+	return display.Description(rows)
 }
 
 // sendRows sends the columns and first rows of a result, and notes in o what it has left out.

@@ -12,7 +12,11 @@ func TestBlobsAreShownAndFilteredInHex(t *testing.T) {
 		p.run("SET dialect = '" + dialect + "'")
 		const query = "SELECT x FROM b"
 		a := p.run(query)
-		if got := fmt.Sprint(a.Columns, a.Rows); got != `[{x BLOB text}] [[\x00ff] [\x41] [<nil>]]` {
+		name := "BLOB"
+		if dialect == "postgres" {
+			name = "BYTEA"
+		}
+		if got := fmt.Sprint(a.Columns, a.Rows); got != `[{x `+name+` text}] [[\x00ff] [\x41] [<nil>]]` {
 			t.Errorf("%s: got %s", dialect, got)
 		}
 		for _, f := range []filter{{anyColumn, "contains", `\x00F`}, {0, "=", `\x00ff`}, {0, "<>", "A"}} {
@@ -38,5 +42,9 @@ func TestDescriptionsHaveDeclaredTypes(t *testing.T) {
 	const typeColumn, avgColumn = 1, 5
 	if rows := p.run("SUMMARIZE" + query).Rows; rows[0][typeColumn] != "DATE" || rows[1][avgColumn] != "1234567890.13" {
 		t.Errorf("SUMMARIZE gives %v", rows)
+	}
+	p.run("SET dialect = duckdb")
+	if got := fmt.Sprint(p.run("DESCRIBE" + query).Rows); got != "[[d DATE] [x DOUBLE]]" {
+		t.Errorf("in duckdb, DESCRIBE gives %s", got)
 	}
 }
