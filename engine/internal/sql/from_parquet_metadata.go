@@ -8,9 +8,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// parquetMetadata binds PARQUET_METADATA('file'), which also takes a pattern or a list of them.
+// parquetMetadata binds PARQUET_METADATA or PARQUET_SCHEMA of a file, a pattern or a list of them.
 func (b *binder) parquetMetadata(call *ast.Call) (*rel, error) {
-	if err := b.wantArgs(call.Lo, 1, 1, call.Args, "PARQUET_METADATA('file')"); err != nil {
+	if err := b.wantArgs(call.Lo, 1, 1, call.Args, call.Name+"('file')"); err != nil {
 		return nil, err
 	}
 	at := start(call.Args[0])
@@ -26,7 +26,7 @@ func (b *binder) parquetMetadata(call *ast.Call) (*rel, error) {
 		patterns = []string{path.Str}
 	}
 	var v *plan.Values
-	if v, err = b.cat.ParquetMetadata(b.ctx, b.reader, patterns); err != nil {
+	if v, err = b.cat.ParquetMetadata(b.ctx, b.reader, patterns, call.Name == "PARQUET_SCHEMA"); err != nil {
 		return nil, b.Wrap(at, "", err)
 	}
 	return relOf(v), nil

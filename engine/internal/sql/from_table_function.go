@@ -53,7 +53,9 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 		return b.listTable(e, call, name, outer)
 	case f == "generate_series", f == "range":
 		return b.series(call, name, outer)
-	case f == "parquet_metadata":
+	case f == "duckdb_settings":
+		r, err = b.duckDBSettings(call)
+	case f == "parquet_metadata", f == "parquet_schema":
 		r, err = b.parquetMetadata(call)
 	case b.Dialect.Rules().ScalarsInFrom && !isTableFunction(f) && b.lookup(call).isScalar():
 		r, err = b.callTable(e, call, outer)

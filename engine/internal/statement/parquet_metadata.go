@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -16,10 +17,16 @@ import (
 )
 
 // ParquetMetadata implements sql.Catalogue.
-func (pl *planner) ParquetMetadata(ctx context.Context, reader access.Reader, patterns []string) (*plan.Values, error) {
+func (pl *planner) ParquetMetadata(
+	ctx context.Context, reader access.Reader, patterns []string, schema bool,
+) (*plan.Values, error) {
+	fields, rows := parquet.MetadataFields, (*parquet.File).Metadata
+	if schema {
+		fields, rows = parquet.SchemaFields, (*parquet.File).SchemaRows
+	}
 	v := &plan.Values{}
 	v.Add("file_name", sqltype.Type{Storage: column.String})
-	for _, f := range parquet.MetadataFields {
+	for _, f := range fields {
 		v.Add(f.Name, sqltype.Type{Storage: f.Type})
 	}
 	pl.uncacheable = true
@@ -37,7 +44,7 @@ func (pl *planner) ParquetMetadata(ctx context.Context, reader access.Reader, pa
 			return nil, fmt.Errorf("no file matches %s", address)
 		}
 		for _, path := range paths {
-			if err := pl.tables.texts.addMetadata(ctx, v, path); err != nil {
+			if err := pl.tables.texts.addMetadata(ctx, v, path, rows); err != nil {
 				return nil, err
 			}
 		}
@@ -46,7 +53,9 @@ func (pl *planner) ParquetMetadata(ctx context.Context, reader access.Reader, pa
 }
 
 // addMetadata adds the rows for one file to v.
-func (s *textFiles) addMetadata(ctx context.Context, v *plan.Values, path string) error {
+func (s *textFiles) addMetadata(
+	ctx context.Context, v *plan.Values, path string, rows func(*parquet.File) iter.Seq[[]column.Value],
+) error {
 	in, err := sor.Open(path)
 	if err != nil {
 		return err
@@ -61,7 +70,7 @@ func (s *textFiles) addMetadata(ctx context.Context, v *plan.Values, path string
 		return fmt.Errorf("%s: %w", in.Name(), err)
 	}
 	name := column.StringValue(objstore.Name(path))
-	for row := range f.Metadata() {
+	for row := range rows(f) {
 		row, size := slices.Insert(row, 0, name), int64(0)
 		for _, x := range row {
 			size += metadataValueSize + int64(len(x.Str))

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"context"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -31,16 +32,27 @@ var summary = []struct {
 // summarize returns a row of statistics for each column of a table or query. It reads all rows
 // once.
 func (s *statement) summarize(st *syntax.Summarize) (*Result, error) {
+	var t plan.Table
 	var in plan.Node
 	var err error
 	if st.Query != nil {
 		in, err = s.boundPlan(st.Query)
 	} else {
-		_, in, err = s.scan(st.Table)
+		t, in, err = s.scan(st.Table)
 	}
 	if err != nil {
 		return nil, err
 	}
+	rows, err := s.planner.summaryRows(s.ctx, in, s.session.Settings().Dialect.Rules().SummaryCountsRows)
+	if err != nil {
+		return nil, err
+	}
+	return s.withTypeNames(Values(summaryFields(), rows), declaredSchema(t, in)), nil
+}
+
+// summaryRows runs a plan, and returns a row of summaryFields for each of its columns. With
+// countsRows, the count includes NULLs.
+func (pl *planner) summaryRows(ctx context.Context, in plan.Node, countsRows bool) ([][]column.Value, error) {
 	all := &plan.Aggregate{Input: in, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: []string{"rows"}}
 	for _, c := range plan.ColumnsOf(in) {
 		for _, a := range summary {
@@ -60,41 +72,43 @@ func (s *statement) summarize(st *syntax.Summarize) (*Result, error) {
 		}
 	}
 	// Its MIN and MAX are not the user's, and get no checks.
-	ctx := loss.With(s.ctx, nil)
-	p, err := s.planner.optimizeResult(ctx, plan.Grouped(all))
+	ctx = loss.With(ctx, nil)
+	p, err := pl.optimizeResult(ctx, plan.Grouped(all))
 	if err != nil {
 		return nil, err
 	}
-	r := s.planner.start(ctx, p, func() {})
+	r := pl.start(ctx, p, func() {})
+	r.End = nil // the statement may still need its tables
 	defer r.Close()
 	b := r.Next()
 	if b == nil {
 		return nil, r.Err()
 	}
-	fields := summaryFields()
 	count, at := b.Col(0).Value(0).Int, 0
-	rows := make([][]any, len(in.Fields()))
+	rows := make([][]column.Value, len(in.Fields()))
 	for i, f := range in.Fields() {
-		row := []any{f.Name, f.Type.String()}
+		row := []column.Value{column.StringValue(f.Name), column.StringValue(f.Type.String())}
 		var v column.Value
 		for _, a := range summary {
 			at++
 			v = b.Col(at).Value(0)
 			if a.t == column.String && v.Valid {
 				v = column.StringValue(strings.Clone(v.String())) // the table may be dropped before the result is read
+			} else if !v.Valid {
+				v = column.Null(a.t)
 			}
 			row = append(row, v)
 		}
-		var nulls any
+		nulls := column.Null(column.Float)
 		if count > 0 { // v is the number of values
-			nulls = 100 * float64(count-v.Int) / float64(count)
+			nulls = column.FloatValue(100 * float64(count-v.Int) / float64(count))
 		}
-		if s.session.Settings().Dialect.Rules().SummaryCountsRows {
+		if countsRows {
 			row[len(row)-1] = column.IntValue(count)
 		}
 		rows[i] = append(row, nulls)
 	}
-	return table(fields, rows...), nil
+	return rows, nil
 }
 
 // summaryFields returns the columns of a SUMMARIZE.
