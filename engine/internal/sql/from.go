@@ -39,7 +39,7 @@ func (b *binder) from(n ast.Node, outer *scope) (*rel, error) {
 		if err != nil {
 			return nil, err
 		}
-		return sampled(r, n.Sample)
+		return sampled(withImplicitNames(r, n), n.Sample)
 	}
 	// A SELECT without FROM reads one row without columns.
 	return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil

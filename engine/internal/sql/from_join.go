@@ -163,6 +163,9 @@ func (b *binder) pairs(l, r *rel, e *ast.Join, tok int) ([]pair, error) {
 // oneColumn returns the index of the only column called name.
 func (b *binder) oneColumn(sc *scope, name string, at int) (int, error) {
 	i, ambiguous := sc.find("", name)
+	if i < 0 {
+		i, ambiguous = sc.findImplicit("", name)
+	}
 	switch {
 	case ambiguous:
 		return 0, b.ambiguous(sc, name, at)

@@ -57,6 +57,9 @@ type scopeCol struct {
 	system      bool // table.* leaves it out
 	hidden      bool // USING or NATURAL merged it: its name alone means the other column
 
+	implicitName string // see scope_implicit.go; may be ""
+	repeated     bool   // an earlier column of its table has the same name
+
 	origin origin
 	stored *storedColumn // only for a Resolution
 }
@@ -137,24 +140,14 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 			return e, err
 		}
 	}
+	if ambiguous && b.Dialect.Rules().NumbersRepeatedNames {
+		i, ambiguous = sc.findImplicit(table, name)
+	}
 	if ambiguous {
 		return nil, b.ambiguous(sc, name, at)
 	}
 	if i >= 0 {
-		if sc.used != nil {
-			sc.used[i] = true
-		}
-		c := columnOf(sc.cols, i)
-		if table := sc.cols[i].table; sc.fullNames && table != "" {
-			c.Name = table + "." + sc.cols[i].name
-		}
-		b.tokenOf[c] = at
-		b.noteColumn(&sc.cols[i], at, n.IsIdentifier() && strings.EqualFold(name, sc.cols[i].name))
-		if n.Spelling == ast.InDoubleQuotes && b.Dialect.Rules().DoubleQuotedStrings {
-			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string",
-				b.TextOf(ast.Span{Lo: at, Hi: at}), sc.cols[i].name, name))
-		}
-		return c, nil
+		return b.useColumn(sc, i, n), nil
 	}
 	if table == "" && b.cteOuter != nil && !sc.outer.hasBefore(b.cteOuter, "", name) {
 		// The aliases in a CTE hide the columns around it.
@@ -180,7 +173,29 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 			return b.call(&ast.Call{Span: n.Span, Name: strings.ToUpper(name)}, sc)
 		}
 	}
+	if x, err := b.implicitColumn(sc, table, n); x != nil || err != nil {
+		return x, err
+	}
 	return nil, b.unknownColumn(sc, n)
+}
+
+// useColumn returns column i of sc, to which n refers.
+func (b *binder) useColumn(sc *scope, i int, n *ast.Name) plan.Expr {
+	name, at := n.Name, n.Hi
+	if sc.used != nil {
+		sc.used[i] = true
+	}
+	c := columnOf(sc.cols, i)
+	if table := sc.cols[i].table; sc.fullNames && table != "" {
+		c.Name = table + "." + sc.cols[i].name
+	}
+	b.tokenOf[c] = at
+	b.noteColumn(&sc.cols[i], at, n.IsIdentifier() && strings.EqualFold(name, sc.cols[i].name))
+	if n.Spelling == ast.InDoubleQuotes && b.Dialect.Rules().DoubleQuotedStrings {
+		b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string",
+			b.TextOf(ast.Span{Lo: at, Hi: at}), sc.cols[i].name, name))
+	}
+	return c
 }
 
 // namedItem returns the item of the SELECT list with this alias, for WHERE and for later items. It

@@ -37,6 +37,14 @@ func (s *selectBinder) changeStar(items []item, a ast.Change, sc *scope) ([]item
 		c, plain := it.expr.(*plan.Column)
 		return strings.EqualFold(it.name, name.Name) && (table == "" || plain && strings.EqualFold(s.cols[c.Index].table, table))
 	}
+	if !slices.ContainsFunc(items, named) {
+		implicit, ambiguous := sc.findImplicit(table, name.Name)
+		found := implicit >= 0 && !ambiguous && strings.EqualFold(sc.cols[implicit].implicitName, name.Name)
+		named = func(it item) bool {
+			c, plain := it.expr.(*plan.Column)
+			return found && plain && c.Index == implicit
+		}
+	}
 	i := slices.IndexFunc(items, named)
 	if i < 0 && word != "" {
 		return nil, s.CodedErrorf(sqlstate.UndefinedColumn, name.Hi, syntax.DidYouMean(name.Name, itemNames(items)),
