@@ -124,7 +124,7 @@ func (s *Session) Fields(ctx context.Context, text string, args []syntax.Arg) (*
 
 // preview calls f with a planner for st. A transaction does not come to depend on its tables.
 func (s *Session) preview(ctx context.Context, st syntax.Statement, f func(context.Context, *planner) error) error {
-	ctx, end, err := s.core.Begin(ctx)
+	ctx, end, err := s.core.Begin(s.withCaps(ctx))
 	if err != nil {
 		return err
 	}

@@ -121,6 +121,9 @@ func (s *Session) Setting(name string) (value string, ok bool) {
 		return cmp.Or(s.Settings().TimeZone, "UTC"), true
 	case "history":
 		return cmp.Or(s.Settings().History, timetravel.Off), true
+	case syntax.Threads, syntax.MemoryLimit:
+		value, _ = s.grantedCap(name, s.capSetting(name))
+		return value, true
 	case "times":
 		return syntax.OnOrOff(s.Settings().Typing >= format.TypedTimes), true
 	case "typed":
@@ -245,7 +248,11 @@ func (s *Session) Reset() {
 func (s *Session) Set(st syntax.Statement) (*Result, error) {
 	switch st := st.(type) {
 	case *syntax.ShowSetting:
-		return s.show(st.Name)
+		r, err := s.show(st.Name)
+		if err == nil { // a remote client answers without its node
+			r.Naming.Vocabulary = s.Settings().Dialect.Vocabulary()
+		}
+		return r, err
 	case *syntax.Set:
 		r, all := done("the settings are reset"), st.Assignments
 		if st.Kind == "RESET" && all == nil {

@@ -41,8 +41,14 @@ func (p *parser) summarize() (Statement, error) {
 	return p.finish(&Summarize{Table: t, Query: q}, summarizeUsage)
 }
 
-// pragma reads PRAGMA table_info('t'), which is DESCRIBE t.
+// pragma reads PRAGMA table_info('t'), which is DESCRIBE t, or a PRAGMA that is a setting.
 func (p *parser) pragma() (Statement, error) {
+	if p.is(1, tuningPragmas...) && p.end == 2 {
+		return &NoOp{What: "PRAGMA " + strings.ToLower(p.raw(1)), Why: onlyTunes, Warns: true}, nil
+	}
+	if p.isOp(2, "=") && p.isPragmaSetting(1) {
+		return p.set()
+	}
 	if !p.is(1, "table_info") || p.kind(2) != openToken || !p.isName(3) && p.kind(3) != stringToken || p.kind(4) != closeToken {
 		return nil, p.CodedErrorf(sqlstate.FeatureNotSupported, 0, "PRAGMA table_info('t') is DESCRIBE t; SHOW ALL lists the settings", "this PRAGMA is not supported")
 	}
@@ -50,11 +56,9 @@ func (p *parser) pragma() (Statement, error) {
 	return p.finish(&Describe{Table: Ref{Name: p.value(3), Pos: p.Pos(3)}}, describeUsage)
 }
 
-const atStart = "memory and threads are given when the engine is opened"
-
 // options maps to the program options that do what other databases do by a statement or setting.
 var options = map[string]optionerr.Option{
-	"memory_limit": "Memory", "max_memory": "Memory", "threads": "Threads", "variables": "Memory", "settings": "Memory", "status": "Memory",
+	"variables": "Memory", "settings": "Memory", "status": "Memory",
 	"grant": "TokenFile", "revoke": "TokenFile",
 	"database": "Dir",
 }

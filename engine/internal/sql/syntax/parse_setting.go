@@ -26,16 +26,18 @@ type Setting struct {
 type settingKind uint8
 
 const (
-	anyText  settingKind = iota // the value changes no answer
-	onOrOff                     // the value is shown as on or off
-	duration                    // see ParseTimeout
-	period                      // see timetravel.ParsePeriod
-	oneOf                       // one of values
-	ignored                     // another value gets a warning
-	fixed                       // another value is refused
-	timeZone                    // see zoneSetting; another value gets a warning
-	count                       // a whole number
-	byteSize                    // see machine.ParseSize, or 0
+	anyText     settingKind = iota // the value changes no answer
+	onOrOff                        // the value is shown as on or off
+	duration                       // see ParseTimeout
+	period                         // see timetravel.ParsePeriod
+	oneOf                          // one of values
+	ignored                        // another value gets a warning
+	fixed                          // another value is refused
+	timeZone                       // see zoneSetting; another value gets a warning
+	count                          // a whole number
+	byteSize                       // see machine.ParseSize, or 0
+	resourceCap                    // see ParseCap
+	tuning                         // the setting only tunes DuckDB; any value gets a warning
 	readOnly
 )
 
@@ -61,8 +63,8 @@ func IsLimit(setting string) bool {
 
 const isolationLevels = "read committed|read uncommitted|repeatable read|serializable"
 
-// Settings are all settings by name, but those that users make up, whose names have a dot. The
-// caller must not change them.
+// Settings are all settings by name, but duckDBSettings and those that users make up, whose names
+// have a dot. The caller must not change them.
 var Settings = []Setting{
 	{"application_name", "", true, anyText, ""},
 	{"bytea_output", "hex", false, anyText, ""},
@@ -95,6 +97,7 @@ var Settings = []Setting{
 	{MaxTime, "0", false, duration, ""},
 	{MaxMemory, "0", false, byteSize, ""},
 	{MaxStatements, "0", false, count, ""},
+	{MemoryLimit, NoCap, false, resourceCap, ""},
 	{"password_encryption", "scram-sha-256", false, fixed, ""},
 	{RoleSetting, "none", false, anyText, ""},
 	{"row_security", "on", false, onOrOff, ""},
@@ -108,6 +111,7 @@ var Settings = []Setting{
 	{"strict", "off", false, onOrOff, ""},
 	{"synchronize_seqscans", "on", false, onOrOff, ""},
 	{"synchronous_commit", "on", false, anyText, ""},
+	{Threads, NoCap, false, resourceCap, ""},
 	{"times", "off", false, onOrOff, ""},
 	{"TimeZone", "UTC", true, timeZone, ""},
 	{"transaction_isolation", "", false, readOnly, ""},
@@ -119,8 +123,13 @@ var Settings = []Setting{
 
 // FindSetting returns the setting with a name, in upper or lower case.
 func FindSetting(name string) (Setting, error) {
-	if i := slices.IndexFunc(Settings, func(s Setting) bool { return strings.EqualFold(s.Name, name) }); i >= 0 {
+	hasName := func(s Setting) bool {
+		return strings.EqualFold(s.Name, name) || IsCap(s.Name) && strings.EqualFold(SynonymOfSetting(s.Name), name)
+	}
+	if i := slices.IndexFunc(Settings, hasName); i >= 0 {
 		return Settings[i], nil
+	} else if i := slices.IndexFunc(duckDBSettings(), hasName); i >= 0 {
+		return duckDBSettings()[i], nil
 	} else if strings.Contains(name, ".") && len(name) <= maxSettingBytes {
 		return Setting{Name: strings.ToLower(name)}, nil
 	}
@@ -181,6 +190,10 @@ func (s Setting) Assign(value string) (Assignment, error) {
 		if _, ok := ParseTimeout(plain); !ok {
 			want = "a time such as '500ms', '30s' or '5min'"
 		}
+	case s.kind == tuning:
+		a.Warning = s.Name + " has no effect: " + onlyTunes
+	case s.kind == resourceCap:
+		_, want = ParseCap(s.Name, value, 0)
 	case s.kind == count:
 		if _, err := strconv.ParseUint(value, 10, 31); err != nil {
 			want = "a whole number"
@@ -262,16 +275,14 @@ func (p *parser) setting() (Setting, error) {
 		return s, nil
 	}
 	hint := settingsHint
-	if options[strings.ToLower(name)] != "" {
-		hint = atStart
-	} else if p.Dialect.Rules().serverSettings {
+	if p.Dialect.Rules().serverSettings {
 		var names []string
 		for _, s := range Settings {
 			names = append(names, s.Name)
 		}
 		hint = DidYouMean(name, names)
 	}
-	return s, withOption(p.Wrap(at, hint, err), name)
+	return s, p.Wrap(at, hint, err)
 }
 
 const (
@@ -368,6 +379,9 @@ func (p *parser) characteristics() (Statement, error) {
 
 func (p *parser) reset() (Statement, error) {
 	const usage = "RESET name, or RESET ALL"
+	if p.i+2 == p.end && !p.is(p.i+1, "authorization") {
+		p.accept("session", "global", "local")
+	}
 	if p.accept("variable") {
 		return p.setVariable(true)
 	} else if p.accept("all") {
