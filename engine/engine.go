@@ -130,6 +130,7 @@ func init() {
 	}
 	statement.Inside.Error = asError
 	sqltype.TypeOfColumn = func(rows any, col int) sqltype.Type { return rows.(*Rows).inside().Type(col) }
+	sqltype.NamingOf = func(rows any) *sqltype.Naming { return &rows.(*Rows).inside().Naming }
 	sqltype.ShownScale = func(rows any, col int) int { return rows.(*Rows).inside().ShownScale(col) }
 	statement.Inside.Writer = func(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error)) (any, error) {
 		return newTableWriter(ctx, name, columns, open, func(int64, error) {})

@@ -51,7 +51,7 @@ func TestErrorsOfStatementsAreErrors(t *testing.T) {
 			return errors.As(err, new(*exec.ErrMemory)) && errors.Is(err, OptionError("Memory"))
 		}},
 		{"SELECT TEST_BOOM(row) FROM t", nil, some},
-		{"SET memory_limit = '1GB'", nil, is(OptionError("Memory"))},
+		{"SHOW VARIABLES", nil, is(OptionError("Memory"))},
 		{"GRANT SELECT ON t TO anybody", nil, is(OptionError("TokenFile"))},
 		{"SELECT ?", []any{struct{}{}}, some},
 		{"SELECT ?", nil, some},

@@ -247,7 +247,7 @@ func (c *sheetColumn) warnings(r *Report, i int, o *Options) (all []columnWarnin
 		warn("it has numbers, and text such as %s, and is %s; calculations count that text as numbers, unlike SUM in Excel",
 			cmp.Or(c.numeric.first, other), kind)
 	case numbers.n > 0 && !kind.IsNumber():
-		warn("read %s as text, because of %s; TRY_CAST(… AS FLOAT) gives the numbers", numbers.describe("number"), cmp.Or(other, bools.first, "another file"))
+		warn("read %s as text, because of %s; TRY_CAST(… AS DOUBLE) gives the numbers", numbers.describe("number"), cmp.Or(other, bools.first, "another file"))
 	case dates.n > 0 && realText && o.Dates == "":
 		warn("it has dates or times, and text such as %s; for text such as 25/03/2024, dates = 'dmy' or 'mdy' %s says which comes first",
 			texts.first, sheetOptions)

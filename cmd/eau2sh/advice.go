@@ -22,7 +22,6 @@ var flagAdvice = []struct {
 	{engine.OptionError("Insecure"), "the flags are --tls-cert, --tls-key and --tls-ca, --token-file, and --gossip-key-file; --insecure does without", ""},
 	{engine.OptionError("Join"), "leave out --join to return to the cluster of the directory", ""},
 	{engine.OptionError("Memory"), "--memory SIZE sets how much there is", "the node takes more if it starts with --memory SIZE"},
-	{engine.OptionError("Threads"), "--threads N sets how many work on a query", "the node has as many as its --threads says"},
 	{engine.OptionError("TokenFile"), "eau2sh serve --token-file FILE has the tokens", ""},
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // A chart has at most chartRows rows of bars; a line has all rows. It is chartWidth columns wide
@@ -146,7 +147,10 @@ func (c *chart) row(b []byte, r result) []byte {
 func (c *chart) chooseMap(r result) {
 	last := len(c.columns) - 1
 	of, isMap := strings.CutPrefix(r.LogicalType(last), "MAP(")
-	if len(c.series) == 0 && isMap && (strings.HasSuffix(of, " INT)") || strings.HasSuffix(of, " FLOAT)")) {
+	of = strings.TrimSuffix(strings.TrimSuffix(of, ")"), " PRECISION")
+	values, _ := sqltype.Lookup(of[strings.LastIndexByte(of, ' ')+1:], 0)
+	hasNumbers := values.Bits > 0 || values.Storage == engine.Float
+	if len(c.series) == 0 && isMap && hasNumbers {
 		c.mapped, c.kind, c.series, c.names = true, "bar", make([][]float64, 1), []string{""}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 func (sh *shell) dotTables(ctx context.Context, pattern string) error {
@@ -86,10 +87,14 @@ func (sh *shell) onTerminalIn(modes ...string) bool {
 	return sh.output.terminal && sh.once == "" && hasMode
 }
 
-// columnTypes returns the types of a table's columns: the logical ones for a terminal, if the table
-// can be read.
+// columnTypes returns the types of a table's columns: the logical ones if the table can be read.
+// Scripts get the storage types, unless their dialect has other meanings for those names.
 func (sh *shell) columnTypes(ctx context.Context, t engine.TableInfo) (types []string) {
-	if sh.personReads() {
+	var vocabulary sqltype.Vocabulary
+	if d := sh.dialect(); d != defaultDialect && d != "mysql" {
+		vocabulary = sqltype.AllDialects
+	}
+	if sh.personReads() || vocabulary != 0 {
 		if rows, err := sh.session.Query(ctx, "SELECT * FROM "+quoteName(names.Absolute(t.Name))+" LIMIT 0"); err == nil {
 			defer rows.Close()
 			if len(rows.Columns()) == len(t.Columns) {
@@ -98,7 +103,7 @@ func (sh *shell) columnTypes(ctx context.Context, t engine.TableInfo) (types []s
 		}
 	}
 	for _, c := range t.Columns {
-		types = append(types, c.Type.String())
+		types = append(types, sqltype.Type{Storage: c.Type}.NameIn(vocabulary))
 	}
 	return types
 }

@@ -111,6 +111,10 @@ func TestTablesForPeople(t *testing.T) {
 	term.expect(".tables", "│ days  │ 12,345 │ ", " kB │ day DATE, n INT ", "│ v     │   view │         │ day DATE ", "and 6 more: .schema w")
 	term.expect(".tables w", "c30 INT")
 	term.expect(".schema days", "│ day    │ DATE │")
+	term.enter("SET dialect = duckdb;")
+	term.expect(".schema days", "│ n      │ BIGINT │")
+	term.expect("DESCRIBE SELECT n::INT AS m FROM days;", "│ VARCHAR │", "│ INTEGER │")
+	term.expect("SELECT max(n) / 2 AS x FROM days;", "│ DOUBLE │")
 }
 
 func TestBarsFitTheScreen(t *testing.T) {

@@ -219,7 +219,7 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 		return causeOf(ctx, explainParam(err))
 	}
 	sh.noteFiles(st.text)
-	shown, err := sh.forReader(running, st, rows)
+	shown, err := sh.forReader(st, rows)
 	if err != nil {
 		return causeOf(ctx, err)
 	}
@@ -246,13 +246,13 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 
 // forReader returns the rows to show for a statement. They are its own, unless a person reads a
 // description of columns.
-func (sh *shell) forReader(ctx context.Context, st statement, rows result) (result, error) {
-	if !sh.personReads() || !display.IsDescription(st.text, rows) {
+func (sh *shell) forReader(st statement, rows result) (result, error) {
+	shown, ok := rows.(shownRows)
+	if !ok || !sh.personReads() || !display.IsDescription(st.text, rows) {
 		return rows, nil
 	}
-	return display.Description(st.text, rows, func(text string) (display.Rows, error) {
-		return sh.session.Query(ctx, text, sh.arguments(text)...)
-	})
+	described, err := display.Description(shown.Rows)
+	return shownRows{described}, err
 }
 
 // withTimeout returns a context that ends after the time that --timeout allows.

@@ -279,9 +279,15 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if !isSet && dependsOnRoles(st) {
 		return c.submit(ctx, st, q)
 	} else if isSet && (set.Uses.Name != "" || dependsOnRoles(st)) { // only the node knows its schemas and roles
-		if _, err := c.submit(ctx, st, q); err != nil {
+		checked, err := c.submit(ctx, st, q)
+		if err != nil {
 			return nil, err
 		}
+		r, err := q.session.Set(st)
+		if err == nil {
+			r.Warnings = append(r.Warnings, checked.Warnings...)
+		}
+		return r, err
 	}
 	if r, err := q.session.Set(st); r != nil || err != nil {
 		return r, err
@@ -298,7 +304,7 @@ func (c *Client) newQuery(ctx context.Context, text string) (q query, err error)
 		Constraints: settings.Constraints, Digits: true}
 	q.session, q.Private = session, session.Private
 	q.SearchPath, q.ReadOnly = settings.SearchPath, statement.IsReadOnly(ctx)
-	q.History = settings.History
+	q.History, q.Caps = settings.History, session.CapSettings()
 	if strict := settings.Strict; strict || session.Changed("strict") {
 		q.Strict = &strict
 	}
@@ -377,7 +383,7 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 	r := &statement.Result{Refine: func(err error) error { return c.refine(ctx, err, string(q.Text)) }}
 	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r}
 	settings := cmp.Or(q.session, c.session).Settings()
-	r.Typing = settings.Typing
+	r.Typing, r.Naming.Vocabulary = settings.Typing, settings.Dialect.Vocabulary()
 	r.ShowsScales = settings.Dialect.Rules().ShowsScales
 	r.LocalTimes = settings.Dialect.Rules().SessionZones
 	for r.Columns == nil && !s.done {

@@ -39,7 +39,8 @@ func identityOf(ctx context.Context) statement.Identity {
 // dependsOnRoles reports whether only the node can check or answer a SET or a SHOW.
 func dependsOnRoles(st syntax.Statement) bool {
 	depends := func(name string) bool {
-		return syntax.IsIdentity(name) || syntax.IsLimit(name) || name == "is_superuser"
+		isLimit := syntax.IsLimit(name) || syntax.IsCap(name)
+		return syntax.IsIdentity(name) || isLimit || name == "is_superuser"
 	}
 	switch st := st.(type) {
 	case *syntax.ShowSetting:

@@ -58,6 +58,8 @@ type query struct {
 	Private     bool   `json:"private,omitempty"`     // see statement.Session; older nodes warn of TEMPORARY
 	suffix      string // ends the name of the call; see Client.forward
 
+	Caps map[string]string `json:"caps,omitempty"` // see statement.Session.CapSettings
+
 	session *statement.Session // the session of the client, with the settings of its transaction
 }
 
@@ -116,10 +118,19 @@ type outcome struct {
 	Loaded   *sor.Report `json:"loaded,omitempty"`
 	Message  []byte      `json:"message,omitempty"`
 	Warnings [][]byte    `json:"warnings,omitempty"`
+
+	Types     []string `json:"types,omitempty"`     // see sqltype.Naming.Columns; Kinds has no domains
+	Described []string `json:"described,omitempty"` // see sqltype.Naming
 }
 
 func outcomeOf(r *statement.Result) *outcome {
 	o := &outcome{Kinds: r.Kinds.Bytes(), Affected: r.Affected, LastID: r.LastInsertID, Loaded: r.Loaded, Message: []byte(r.Message)}
+	o.Described = r.Naming.Described
+	if r.Naming.Vocabulary != 0 && slices.ContainsFunc(r.Naming.Declared, sqltype.Kind.HasDomains) {
+		for i := range r.Columns {
+			o.Types = append(o.Types, r.Naming.Name(i, r.Type(i)))
+		}
+	}
 	for _, w := range r.Warnings {
 		o.Warnings = append(o.Warnings, []byte(w))
 	}
@@ -130,7 +141,7 @@ func outcomeOf(r *statement.Result) *outcome {
 func (o *outcome) apply(r *statement.Result) {
 	own := r.Warnings // the warnings of an earlier outcome, and of the client
 	r.Kinds, r.Affected, r.Loaded, r.Message = sqltype.OfBytes(o.Kinds), o.Affected, o.Loaded, string(o.Message)
-	r.LastInsertID = o.LastID
+	r.LastInsertID, r.Naming.Columns, r.Naming.Described = o.LastID, o.Types, o.Described
 	for _, w := range o.Warnings {
 		if !slices.Contains(own, string(w)) {
 			r.Warnings = append(r.Warnings, string(w))

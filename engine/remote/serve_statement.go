@@ -51,7 +51,7 @@ func (q *query) configure(session *statement.Session) (err error) {
 		return err
 	}
 	session.Defaults.Constraints, session.Defaults.SearchPath = q.Constraints, q.SearchPath
-	session.Private = q.Private
+	session.Private, session.Defaults.Caps = q.Private, q.Caps
 	q.Dialect, session.Defaults.TimeZone, _ = strings.Cut(q.Dialect, zoneMark)
 	session.Defaults.Strict = *cmp.Or(q.Strict, &session.Defaults.Strict)
 	session.Principal.ReadOnly = session.Principal.ReadOnly || q.ReadOnly

@@ -40,7 +40,7 @@ func (r *Runner) markedFragmentRequested(ctx context.Context, request []byte, ou
 
 // fetchFragment lets a node run a fragment. request is that of kindFragment.
 func (r *Runner) fetchFragment(ctx context.Context, node cluster.Member, request []byte, marks *fragment.Marks, out func([]byte) error) error {
-	if quota := exec.MemoryOf(ctx, nil).Quota(); marks != nil || quota.Bytes > 0 {
+	if quota := exec.MemoryOf(ctx, nil).Quota(); marks != nil || quota != (exec.Quota{}) {
 		header := fragmentHeader{*cmp.Or(marks, &fragment.Marks{}), quota, marks == nil}
 		marked := append(codec.AppendText(nil, string(cluster.Encode(header))), request...)
 		return r.Node.Fetch(ctx, node, kindMarkedFragment, marked, out)

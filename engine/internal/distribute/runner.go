@@ -73,7 +73,12 @@ func (r *Runner) Options(ctx context.Context) exec.Options {
 
 // workerOptions returns the options with which exec runs a plan on this node alone.
 func (r *Runner) workerOptions(ctx context.Context) exec.Options {
-	return exec.Options{Space: r.Space, Threads: r.Threads, Memory: exec.MemoryOf(ctx, r.Memory), Trial: r.Trial}
+	return exec.Options{Space: r.Space, Threads: r.ThreadsFor(ctx), Memory: exec.MemoryOf(ctx, r.Memory), Trial: r.Trial}
+}
+
+// ThreadsFor returns the number of workers that the statement of ctx may have on this node.
+func (r *Runner) ThreadsFor(ctx context.Context) int {
+	return exec.MemoryOf(ctx, nil).Caps().LimitThreads(r.Threads)
 }
 
 // within returns the context for a request of a user with a quota.
@@ -81,7 +86,7 @@ func (r *Runner) within(ctx context.Context, q exec.Quota) context.Context {
 	if q == (exec.Quota{}) {
 		return ctx
 	}
-	return exec.WithMemory(ctx, r.Memory.Of(q))
+	return exec.WithMemory(ctx, r.Memory.Of(q).Capped(q.Caps))
 }
 
 // partOptions returns the options with which exec runs a fragment over some chunks of its one scan.

@@ -20,6 +20,7 @@ type Memory struct {
 	query  bool          // the budget belongs to one query; see grow
 	user   int64         // the Quota.User who owns the budget, or 0
 	users  *userBudgets  // root budget only
+	caps   Caps          // see Capped
 
 	// headroom is above 0 for an operator that can spill. It must then leave 1/headroom of its own
 	// bytes free for the operators around it, and keep its query within its fair share.
@@ -80,11 +81,12 @@ type ErrMemory struct {
 	Want, Limit int64
 	Disk        string `json:",omitempty"` // why the rows could not be spilled, or ""
 	OfUser      bool   `json:",omitempty"` // the limit is that of a Quota
+	OfSession   bool   `json:",omitempty"` // the limit is that of Caps
 }
 
 // Unwrap returns the option that raises the limit, if there is one.
 func (e *ErrMemory) Unwrap() error {
-	if e.OfUser {
+	if e.OfUser || e.OfSession {
 		return nil
 	}
 	return optionerr.Option("Memory")
@@ -95,6 +97,8 @@ func (e *ErrMemory) Error() string {
 	budget := fmt.Sprintf("the budget of %d MB", e.Limit>>20)
 	if e.OfUser {
 		budget = "the user's max_user_memory"
+	} else if e.OfSession {
+		budget = "the session's memory_limit"
 	}
 	if e.Disk != "" {
 		return fmt.Sprintf("out of memory: %s does not fit in %s, nor on disk: %s", e.What, budget, e.Disk)
@@ -107,7 +111,8 @@ func (e *ErrMemory) Error() string {
 }
 
 func (m *Memory) refusal(n int64, what string) error {
-	return &ErrMemory{What: what, Want: n, Limit: m.limit, OfUser: m.limit > 0 && m.Quota().Bytes == m.limit}
+	return &ErrMemory{What: what, Want: n, Limit: m.limit, OfUser: m.limit > 0 && m.Quota().Bytes == m.limit,
+		OfSession: m.limit > 0 && m.Caps().Bytes == m.limit}
 }
 
 // Grow reserves n more bytes for what, or returns an *ErrMemory. A nil Memory has no limit.

@@ -4,7 +4,10 @@ import "sync"
 
 // Quota is the memory that the statements of a user may take on each node. The zero value is no
 // limit.
-type Quota struct{ User, Bytes int64 }
+type Quota struct {
+	User, Bytes int64
+	Caps        Caps `json:",omitzero"` // the further limits of one statement; older nodes ignore them
+}
 
 // userBudgets has the part of a node's budget for each Quota.User.
 type userBudgets struct {
@@ -30,10 +33,11 @@ func (m *Memory) Of(q Quota) *Memory {
 
 // Quota returns the one within which m lies, for the other nodes of a statement.
 func (m *Memory) Quota() Quota {
+	caps := m.Caps()
 	for ; m != nil; m = m.parent {
 		if m.user != 0 {
-			return Quota{m.user, m.limit}
+			return Quota{m.user, m.limit, caps}
 		}
 	}
-	return Quota{}
+	return Quota{Caps: caps}
 }

@@ -305,9 +305,9 @@ func (f *Func) Mismatch(types []sqltype.Type, isNull []bool) error {
 	case dates && !takes:
 		hint = "; " + DateAsNumberHint
 	case texts && numbers:
-		hint = "; there is no conversion between STRING and numbers unless you write it: CAST(x AS INT), CAST(x AS FLOAT) or CAST(x AS STRING)"
+		hint = "; there is no conversion between STRING and numbers unless you write it: CAST(x AS BIGINT), CAST(x AS DOUBLE) or CAST(x AS STRING)"
 	case texts && !takes:
-		hint = "; turn text into numbers with CAST(x AS FLOAT), or CAST(x AS INT), which rounds"
+		hint = "; turn text into numbers with CAST(x AS DOUBLE), or CAST(x AS BIGINT), which rounds"
 	case numbers && takes && f.Class == classDate && len(types) == 1:
 		hint = "; " + NumberAsDateHint
 	case numbers && takes:

@@ -96,7 +96,7 @@ func (f *Func) DescribeAmount(x, s string) (effect, advice string) {
 	case IsUnclearAmount(s):
 		return pointAssumed, pointAdvice(x)
 	case isAmount(s) && len(s) < 20:
-		return "a column of whole amounts rounded", "CAST(" + x + " AS FLOAT) keeps the fraction"
+		return "a column of whole amounts rounded", "CAST(" + x + " AS DOUBLE) keeps the fraction"
 	}
 	return "AMOUNT gave NULL for", excludeAdvice(x, s)
 }

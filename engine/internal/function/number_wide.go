@@ -402,7 +402,7 @@ func wholeInt(args []*vector.Vec, out *vector.Vec) error {
 // DescribeWide returns the effect and the advice for the values that f, of ClassWide, reports.
 func (f *Func) DescribeWide() (effect, advice string) {
 	if f == WideFloat {
-		return "a FLOAT has too few digits for", "CAST(… AS STRING) keeps all digits, and CAST(… AS FLOAT) rounds without a warning"
+		return "a FLOAT has too few digits for", "CAST(… AS STRING) keeps all digits, and CAST(… AS DOUBLE) rounds without a warning"
 	}
-	return "DECIMAL has 38 digits, which is too few for", "ROUND the operands to fewer digits, or CAST one to FLOAT"
+	return "DECIMAL has 38 digits, which is too few for", "ROUND the operands to fewer digits, or CAST one to DOUBLE"
 }

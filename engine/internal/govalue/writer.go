@@ -29,7 +29,7 @@ func (w *writer) report(to *loss.Tally, name string) {
 	if w.cut != 0 {
 		to.Merge(loss.Loss{
 			Column: name, Effect: "only microseconds were kept of", Example: w.cut.String(), Rows: 1, AtLeast: true,
-			Advice: "call Round(time.Microsecond) first, or keep the nanoseconds in an INT",
+			Advice: "call Round(time.Microsecond) first, or keep the nanoseconds in a BIGINT",
 		})
 		w.cut = 0
 	}

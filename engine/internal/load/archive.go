@@ -16,7 +16,7 @@ func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *Input, o Optio
 		return true, nil
 	}
 	name, first := in.Name(), in.Files()[0].Name()
-	if err := in.Unpack(ctx, l.readOptions(o)); err != nil {
+	if err := in.Unpack(ctx, l.readOptions(ctx, o)); err != nil {
 		return false, err
 	}
 	if in.Files()[0].Name() != first && o.SQL.Partitions != readoptions.No {

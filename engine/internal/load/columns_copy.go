@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -71,7 +70,8 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 					to = sqltype.Type{Storage: f.Type}
 					continue
 				}
-				return fail(fmt.Errorf("column %s is %s: CREATE TABLE … AS SELECT CAST(%s AS …) FROM 'file' makes it %s", given.Name, f.Type, given.Name, given.Type))
+				return fail(fmt.Errorf("column %s is %s: CREATE TABLE … AS SELECT CAST(%s AS …) FROM 'file' makes it %s", given.Name, f.Type, given.Name,
+					sqltype.Type{Storage: given.Type}.NameIn(sqltype.AllDialects)))
 			}
 			delete(report.Types, i)
 			if !to.FitsByte() {
@@ -119,7 +119,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	}
 	var lost loss.Tally
 	g, gctx := task.WithContext(loss.With(ctx, &lost))
-	for range min(max(r.Chunks(), 1), threads(l.Runner.Threads)) {
+	for range min(max(r.Chunks(), 1), l.Runner.ThreadsFor(ctx)) {
 		g.Go(func() error { return c.run(gctx) })
 	}
 	if err := g.Wait(); err != nil {
@@ -136,13 +136,6 @@ func givenType(c sor.Column, o Options) sqltype.Type {
 		return t
 	}
 	return sqltype.NewType(c.Type, sqltype.Kind{Of: o.Kinds[c.Name]}).OrEncoded(o.Logical[c.Name])
-}
-
-func threads(n int) int {
-	if n > 0 {
-		return n
-	}
-	return runtime.GOMAXPROCS(0)
 }
 
 // chosen returns the numbers of the columns that a LOAD names, or of all if it names none.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -89,7 +90,7 @@ func (f *ColumnFile) timeStats(ctx context.Context, col, workers int) []column.S
 	stats := make([]column.Stats, f.Chunks())
 	var next atomic.Int64
 	g, ctx := task.WithContext(ctx)
-	for range min(threads(workers), len(stats)) {
+	for range min(exec.Caps{}.LimitThreads(workers), len(stats)) {
 		g.Go(func() error {
 			cursor := f.Cursor(ctx)
 			defer cursor.Close()

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
@@ -48,7 +47,7 @@ func (l *Loader) Lines(ctx context.Context, name string, paths []string) error {
 	defer w.Abort()
 	var next atomic.Int64
 	g, gctx := task.WithContext(ctx)
-	for range min(cmp.Or(l.Runner.Threads, runtime.GOMAXPROCS(0)), len(ranges)) {
+	for range min(l.Runner.ThreadsFor(ctx), len(ranges)) {
 		g.Go(func() error {
 			r := lineReader{builder: column.NewBuilder(column.String, nil), memory: l.Runner.Memory}
 			defer func() { r.memory.Shrink(r.held) }()

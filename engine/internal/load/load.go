@@ -125,7 +125,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer w.Abort()
-	ctx = task.WithTeam(ctx, task.NewTeam(threads(l.Runner.Threads)))
+	ctx = task.WithTeam(ctx, task.NewTeam(l.Runner.ThreadsFor(ctx)))
 	keepDigits(w, &o)
 	in = in.With(&o.Options)
 	var t *cluster.Table
@@ -225,15 +225,16 @@ func (l *Loader) TextOptions(ctx context.Context, from Input, o Options) sor.Opt
 			maps.Copy(o.Kinds, given)
 		}
 	}
-	so := l.readOptions(o)
+	so := l.readOptions(ctx, o)
 	so.Progress = func(p sor.Progress) {
 		progress(exec.Progress{Statement: "LOAD", Bytes: p.Bytes, Total: max(p.Total, from.Size), Rows: p.Rows, Elapsed: time.Since(start)})
 	}
 	return so
 }
 
-func (l *Loader) readOptions(o Options) sor.Options {
-	o.Threads, o.ChunkRows, o.Temp, o.Memory = l.Runner.Threads, l.ChunkRows, l.Dir, l.Runner.Memory
+func (l *Loader) readOptions(ctx context.Context, o Options) sor.Options {
+	o.Threads, o.ChunkRows, o.Temp = l.Runner.ThreadsFor(ctx), l.ChunkRows, l.Dir
+	o.Memory = l.Runner.Memory.Capped(exec.MemoryOf(ctx, nil).Caps())
 	o.ForTable = true
 	return o.Options
 }

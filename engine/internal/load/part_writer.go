@@ -138,7 +138,7 @@ func (p *partWriter) finish(ctx context.Context, result *partResult, fields []co
 		stored = append(stored, result.Leaves[l].Field(fields))
 	}
 	g, gctx := task.WithContext(ctx)
-	g.SetLimit(threads(p.loader.Runner.Threads))
+	g.SetLimit(p.loader.Runner.ThreadsFor(ctx))
 	for seq, number := range numbers {
 		g.Go(func() error {
 			if err := gctx.Err(); err != nil {

@@ -71,7 +71,7 @@ func (l *Loader) readDistributed(ctx context.Context, w *cluster.Writer, from In
 		report, t, err := l.readOpen(ctx, w, in, from, o)
 		return report, t, []string{from.Name + " was read by one node: only a file that is not compressed can be read by all"}, err
 	}
-	so := l.readOptions(o)
+	so := l.readOptions(ctx, o)
 	least := int64(minRangeBytes)
 	if l.RangeBytes > 0 {
 		least = l.RangeBytes

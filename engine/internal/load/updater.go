@@ -181,7 +181,7 @@ func (u *Updater) flush(ctx context.Context, except int) error {
 func (u *Updater) threads() int {
 	const valueBytes = 128 // enough for all copies of a short string
 	fitting := u.moved.memory.Limit() / 4 / int64(column.ChunkRows*len(u.cols)*valueBytes)
-	return int(max(1, min(fitting, int64(threads(u.moved.loader.Runner.Threads)))))
+	return int(max(1, min(fitting, int64(u.moved.memory.Caps().LimitThreads(u.moved.loader.Runner.Threads)))))
 }
 
 // patchChunks writes the patches of those chunks that have enough new values.

@@ -101,7 +101,7 @@ func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.
 
 // begin makes the builders for the first chunk.
 func (t *Writer) begin() {
-	t.background = newBackground(threads(t.loader.Runner.Threads), t.memory)
+	t.background = newBackground(t.memory.Caps().LimitThreads(t.loader.Runner.Threads), t.memory)
 	t.begun, t.packed = make(chan struct{}), nil
 	for i, f := range t.fields {
 		if f.Type == column.String {

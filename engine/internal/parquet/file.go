@@ -14,6 +14,7 @@ import (
 // File is an open file. Any number of goroutines may use it.
 type File struct {
 	r        io.ReaderAt
+	root     element
 	columns  []*node // the nodes of fields, and then those of parts
 	fields   []column.Field
 	leaves   []*node
@@ -85,6 +86,7 @@ func openFooter(r io.ReaderAt, size int64) (*File, error) {
 	if f.columns, err = tree(meta.schema); err != nil {
 		return nil, err
 	}
+	f.root = meta.schema[0]
 	for _, c := range f.columns {
 		c.findVariants()
 		f.leaves = c.appendLeaves(f.leaves)

@@ -80,6 +80,9 @@ type element struct {
 	isText     bool   // only its ConvertedType says so
 	inUTC      bool   // timestamps are instants (isAdjustedToUTC)
 	unread     string // the name of its logical type, if that is unknown or does not fit its values
+
+	statedConverted int     // the ConvertedType in the file, or -1
+	statedLogical   logical // the LogicalType in the file
 }
 
 func (t *thrift) element() (e element) {
@@ -114,6 +117,7 @@ func (t *thrift) element() (e element) {
 		}
 		return true
 	})
+	e.statedConverted, e.statedLogical = converted, e.logical
 	if e.logical == noLogical {
 		e.convert(converted, scale)
 	}
@@ -240,6 +244,8 @@ type columnChunk struct {
 	external   bool   // the pages are in another file
 	encodings  uint32 // a bit for each that the pages use
 	stats      statistics
+
+	offset, index, bloom, bloomSize int64 // only Metadata shows these; 0 if absent
 }
 
 // statistics are those of a columnChunk. min and max are nil if they are not known.
@@ -356,6 +362,8 @@ func (t *thrift) columnChunk() (c columnChunk) {
 		switch id {
 		case 1:
 			c.external = len(t.binary()) > 0
+		case 2:
+			c.offset = t.int()
 		case 3:
 			t.columnMeta(&c)
 		default:
@@ -383,10 +391,16 @@ func (t *thrift) columnMeta(c *columnChunk) {
 			c.size = t.int()
 		case 9:
 			c.data = t.int()
+		case 10:
+			c.index = t.int()
 		case 11:
 			c.dict = t.int()
 		case 12:
 			t.statistics(&c.stats)
+		case 14:
+			c.bloom = t.int()
+		case 15:
+			c.bloomSize = t.int()
 		default:
 			return false
 		}

@@ -21,6 +21,8 @@ var MetadataFields = []column.Field{
 	{Name: "dictionary_page_offset", Type: column.Int}, {Name: "data_page_offset", Type: column.Int},
 	{Name: "total_compressed_size", Type: column.Int}, {Name: "total_uncompressed_size", Type: column.Int},
 	{Name: "min_is_exact", Type: column.Bool}, {Name: "max_is_exact", Type: column.Bool}, {Name: "row_group_compressed_bytes", Type: column.Int},
+	{Name: "file_offset", Type: column.Int}, {Name: "index_page_offset", Type: column.Int},
+	{Name: "bloom_filter_offset", Type: column.Int}, {Name: "bloom_filter_length", Type: column.Int},
 }
 
 // These are the names that the format has for its numbers.
@@ -54,7 +56,9 @@ func (f *File) Metadata() iter.Seq[[]column.Value] {
 				}
 				row := make([]column.Value, 0, 1+len(MetadataFields))
 				row = append(row, column.IntValue(int64(g)), column.IntValue(group.rows), column.IntValue(int64(len(group.columns))), column.IntValue(plain))
-				more = yield(append(group.columns[n.leaf].describe(row, n, path), column.IntValue(size)))
+				c := &group.columns[n.leaf]
+				more = yield(append(c.describe(row, n, path), column.IntValue(size), column.IntValue(c.offset),
+					intIf(c.index, c.index > 0), intIf(c.bloom, c.bloom > 0), intIf(c.bloomSize, c.bloomSize > 0)))
 			})
 			if !more {
 				return
@@ -76,12 +80,6 @@ func eachLeaf(nodes []*node, path []string, f func(n *node, path []string)) {
 
 // describe appends the values from column_id to max_is_exact. n is the leaf of c.
 func (c *columnChunk) describe(row []column.Value, n *node, path []string) []column.Value {
-	known := func(x int64, ok bool) column.Value {
-		if !ok {
-			return column.Null(column.Int)
-		}
-		return column.IntValue(x)
-	}
 	var encodings []string
 	for set := c.encodings; set != 0; set &= set - 1 {
 		encodings = append(encodings, nameAmong(encodingNames, bits.TrailingZeros32(set)))
@@ -89,9 +87,9 @@ func (c *columnChunk) describe(row []column.Value, n *node, path []string) []col
 	s := &c.stats
 	return append(row, column.IntValue(int64(n.leaf)), column.IntValue(c.values),
 		column.StringValue(strings.Join(path, ", ")), column.StringValue(nameAmong(physicalNames, int(c.kind))),
-		n.boundText(s.oldMin), n.boundText(s.oldMax), known(s.nulls, s.nulls >= 0), known(s.distinct, s.distinct > 0), n.boundText(s.min), n.boundText(s.max),
+		n.boundText(s.oldMin), n.boundText(s.oldMax), intIf(s.nulls, s.nulls >= 0), intIf(s.distinct, s.distinct > 0), n.boundText(s.min), n.boundText(s.max),
 		column.StringValue(nameAmong(codecNames, int(c.codec))), column.StringValue(strings.Join(encodings, ", ")),
-		known(c.dict, c.dict > 0), column.IntValue(c.data), column.IntValue(c.size), column.IntValue(c.plain), s.minExact.value(), s.maxExact.value())
+		intIf(c.dict, c.dict > 0), column.IntValue(c.data), column.IntValue(c.size), column.IntValue(c.plain), s.minExact.value(), s.maxExact.value())
 }
 
 // boundText returns a minimum or a maximum of the footer as a STRING, or NULL if it cannot be read.
@@ -110,4 +108,12 @@ func (e exactness) value() column.Value {
 		return column.Null(column.Bool)
 	}
 	return column.BoolValue(e == exact)
+}
+
+// intIf returns x, or NULL unless it is known.
+func intIf[T int | int32 | int64](x T, known bool) column.Value {
+	if !known {
+		return column.Null(column.Int)
+	}
+	return column.IntValue(int64(x))
 }

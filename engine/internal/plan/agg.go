@@ -53,7 +53,7 @@ func NewAgg(a Agg) (Agg, error) {
 		switch {
 		case !ok && x.Type() == column.String:
 			return a, sqlstate.Errorf(sqlstate.UndefinedFunction,
-				"%s takes numbers, but %s is %s: use CAST(%s AS FLOAT)", f.Name, x, TypeName(x), x)
+				"%s takes numbers, but %s is %s: use CAST(%s AS DOUBLE)", f.Name, x, TypeName(x), x)
 		case !ok && f == aggregate.Ntile:
 			return a, fmt.Errorf("the n of %s must be an INT", f.Usage)
 		case !ok:

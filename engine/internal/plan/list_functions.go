@@ -370,7 +370,7 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	l := NewLambda(ElementType(list, beside), true)
 	g.Args = []Expr{l.ElementOf(list)}
 	if _, ok := f.Takes(AsNumber(g.Args[0]).Type()); !ok && l.elem.Storage == column.String && !l.elem.IsUnknown() {
-		c.failf("%s does not take the elements of %s; CAST the list, as in l::FLOAT[], or use LIST_REDUCE", f.Name, TypeOf(list).Brief())
+		c.failf("%s does not take the elements of %s; CAST the list, as in l::DOUBLE[], or use LIST_REDUCE", f.Name, TypeOf(list).Brief())
 	}
 	g, err := NewAgg(g)
 	if err != nil {

@@ -115,6 +115,7 @@ func (c *Cache) openText(ctx context.Context, f fileSet, version uint64) (*text,
 	}
 	t := &text{options: c.loader.TextOptions(ctx, f.input(), f.loadOptions())}
 	t.options.ChunkRows, t.options.Progress = column.ChunkRows, nil
+	t.options.Memory = c.loader.Runner.Memory // other sessions may use t, too
 	t.Input, t.size, err = in.Concatenate(ctx, &t.options)
 	return t, err
 }

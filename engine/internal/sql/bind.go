@@ -132,6 +132,9 @@ func (b *binder) bind(args []syntax.Arg) (outcome, error) {
 		bind = b.bindSteps
 	}
 	r, err := bind()
+	if err == nil {
+		r = b.withDistinctNames(r)
+	}
 	return outcome{binder: b, rel: r}, err
 }
 
@@ -344,6 +347,10 @@ func (b *binder) query(n ast.Node, outer *scope) (*rel, error) {
 		return b.pivot(body, q, outer)
 	case *ast.Unpivot:
 		r, err = b.unpivot(body, outer)
+	case *ast.Describe:
+		r, err = b.describe(body)
+	case *ast.Show:
+		r, err = b.show(body)
 	case *ast.Set:
 		r, err = b.union(body, outer)
 	default:

@@ -1,6 +1,8 @@
 package sql
 
 import (
+	"strconv"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -64,6 +66,10 @@ func (b *binder) sessionCall(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
 	}
 	if err != nil {
 		return nil, b.Wrap(e.Lo, "", err)
+	}
+	if s.Name == syntax.Threads && e.Name == "CURRENT_SETTING" && b.Dialect.Rules().Formulas {
+		n, err := strconv.ParseInt(value, 10, 64)
+		return &plan.Const{Value: column.IntValue(n)}, err
 	}
 	return &plan.Const{Value: column.StringValue(value)}, nil
 }

@@ -49,8 +49,9 @@ type Catalogue interface {
 	// ListFiles returns a row for each file of a pattern: its name, and with content its text and
 	// size.
 	ListFiles(ctx context.Context, reader access.Reader, pattern string, content bool) ([][]column.Value, error)
-	// ParquetMetadata returns a row for each column chunk of the Parquet files of some patterns.
-	ParquetMetadata(ctx context.Context, reader access.Reader, patterns []string) (*plan.Values, error)
+	// ParquetMetadata returns a row for each column chunk of the Parquet files of some patterns, or
+	// with schema for each element of their schemas.
+	ParquetMetadata(ctx context.Context, reader access.Reader, patterns []string, schema bool) (*plan.Values, error)
 	// HasPartitionColumn reports whether directories give a file of the statement such a column.
 	HasPartitionColumn(name string) bool
 
@@ -63,6 +64,8 @@ type Catalogue interface {
 
 // Session is the session of a statement.
 type Session interface {
+	Inspector
+
 	// Variables returns those of SET VARIABLE.
 	Variables() []syntax.Arg
 	// Setting returns the value of a setting, by the name that FindSetting has for it.
@@ -130,7 +133,7 @@ func (EmptyCatalogue) ListFiles(context.Context, access.Reader, string, bool) ([
 	return nil, errNoFiles
 }
 
-func (EmptyCatalogue) ParquetMetadata(context.Context, access.Reader, []string) (*plan.Values, error) {
+func (EmptyCatalogue) ParquetMetadata(context.Context, access.Reader, []string, bool) (*plan.Values, error) {
 	return nil, errNoFiles
 }
 

@@ -74,7 +74,7 @@ func negate(x plan.Expr, not bool, err error) (plan.Expr, error) {
 	return &plan.Not{X: x}, nil
 }
 
-const compareHint = "write the string as a number, or turn one side into the other's type with CAST(x AS INT), CAST(x AS FLOAT) or CAST(x AS STRING)"
+const compareHint = "write the string as a number, or turn one side into the other's type with CAST(x AS BIGINT), CAST(x AS DOUBLE) or CAST(x AS STRING)"
 
 // equalInNullIf is = for compare, but the text beside a time need not be one: NULLIF(day, 'n/a').
 const equalInNullIf = "NULLIF"
@@ -153,8 +153,8 @@ func stringsHint(op string, x plan.Expr, v column.Value) string {
 	switch {
 	case v.Type == column.Int && (v.Int >= 1<<53 || v.Int <= -1<<53): // a FLOAT would round it
 		to = "LONG_DIGITS"
-	case v.Type == column.Int:
-		to = "FLOAT"
+	case v.Type == column.Int, v.Type == column.Float:
+		to = "DOUBLE"
 	}
 	hint := fmt.Sprintf("%s holds strings: write CAST(%s AS %s)", x, written, to)
 	if op == "=" || op == "<>" {

@@ -142,7 +142,7 @@ func (b *binder) lambdaArgs(f *function.Func, call *ast.Call, most int, sc *scop
 		return nil, nil, b.callError(start(args[0]), err)
 	}
 	if plan.ElementType(list, sqltype.AnyJSON).IsAnyJSON() && !plan.KindOf(list).IsNested() {
-		b.warn(f.Name + " takes the elements of a string as JSON, whose strings have quotes; CAST it to a list, as in l::STRING[] or l::INT[]")
+		b.warn(f.Name + " takes the elements of a string as JSON, whose strings have quotes; CAST it to a list, as in l::STRING[] or l::BIGINT[]")
 	}
 	return e, xs, nil
 }

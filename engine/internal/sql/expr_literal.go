@@ -65,7 +65,7 @@ func (b *binder) number(l *ast.Literal, sign string) (column.Value, error) {
 			return plan.LiteralValue(long), nil
 		}
 		if err != nil {
-			return column.Value{}, b.CodedErrorf(sqlstate.NumericValueOutOfRange, i, "as a FLOAT it is "+s+".0", "%s is outside the range of INT (64 bits)", s)
+			return column.Value{}, b.CodedErrorf(sqlstate.NumericValueOutOfRange, i, "as a DOUBLE it is "+s+".0", "%s is outside the range of INT (64 bits)", s)
 		}
 		return column.IntValue(n), nil
 	}

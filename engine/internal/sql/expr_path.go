@@ -32,7 +32,7 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 	first := func(count int) (plan.Expr, error) { return b.columnName(sc, n.First(count)) }
 	used := 1
 	for s := sc; s != nil && sc.lambdaParam(names[0]) == nil; s = s.outer {
-		if i, _ := s.find(names[0], names[1]); i >= 0 {
+		if i, _ := s.find(names[0], names[1]); i >= 0 || s.isImplicitColumn(names[0], names[1]) {
 			used = 2
 		}
 	}

@@ -136,7 +136,7 @@ func (s *selectBinder) noteStar(star *ast.Star, items []item) {
 	anyStored, severalTables := false, len(tablesOf(s.cols)) > 1
 	for _, it := range items {
 		x, ok := it.expr.(*plan.Column)
-		if !ok { // a member of a struct
+		if !ok || s.cols[x.Index].repeated { // no name of a column means this item
 			return
 		}
 		c, name := s.cols[x.Index], s.Dialect.QuoteName(it.name)

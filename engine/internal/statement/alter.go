@@ -211,9 +211,9 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 		}
 	}
 	lost := func(example string) error {
-		return d.errorf(a.Name, "correct such values first, or add USING TRY_CAST(… AS "+a.Type.String()+")", "column %s cannot become %s: %.100s would be NULL", a.Name.Name, a.Type, example)
+		return d.errorf(a.Name, "correct such values first, or add USING TRY_CAST(… AS "+a.Type.NameIn(sqltype.AllDialects)+")", "column %s cannot become %s: %.100s would be NULL", a.Name.Name, a.Type, example)
 	}
-	rounded := loss.Loss{Column: d.Columns[col].Name, Effect: "the type " + a.Type.Brief() + " has rounded", Advice: "USING CAST(… AS " + a.Type.String() + ") does so without a warning"}
+	rounded := loss.Loss{Column: d.Columns[col].Name, Effect: "the type " + a.Type.Brief() + " has rounded", Advice: "USING CAST(… AS " + a.Type.NameIn(sqltype.AllDialects) + ") does so without a warning"}
 	err = exec.InOrder(loss.With(s.ctx, losses), n, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
 		vecs := make([]*vector.Vec, len(d.Columns))
 		for i := range vecs {

@@ -24,7 +24,7 @@ func (c *Core) withFileTimes(ctx context.Context, n, optimized plan.Node) plan.N
 	})
 	timed := map[*load.ColumnFile]plan.Table{}
 	for f, cols := range wanted {
-		if t := f.WithTimes(ctx, cols, c.Runner.Threads); t != nil {
+		if t := f.WithTimes(ctx, cols, c.Runner.ThreadsFor(ctx)); t != nil {
 			timed[f] = t
 		}
 	}

@@ -33,6 +33,8 @@ type Result struct {
 	ShowsScales bool // see ShownScale
 	LocalTimes  bool // see format.Converter
 
+	Naming sqltype.Naming
+
 	LastInsertID int64 // the identity column of the last row that the statement inserted, or 0
 
 	Batches  Batches           // the rows; nil if there are no more

@@ -146,6 +146,9 @@ func (s *statement) setSettings(st *syntax.Set) (*Result, error) {
 	if err := s.session.checkAssignments(s.ctx, st.Assignments...); err != nil {
 		return nil, err
 	}
+	for _, a := range st.Assignments {
+		s.session.warnOfCap(s.ctx, a)
+	}
 	if st.OnlyChecks { // what set_config has left here must not hide the client's value
 		reset := &syntax.Set{Kind: st.Kind}
 		for _, a := range st.Assignments {

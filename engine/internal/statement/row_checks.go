@@ -166,7 +166,7 @@ func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema
 			c.Declared.Name = typ.DeclaredText(syntax.Name)
 		}
 		errs = append(errs, func(value string) error {
-			return sqlstate.Errorf(code, "column %s of %s: %.100s does not fit the type %s", c.Name, t.Name(), value, cmp.Or(c.Declared.Name, typeText(typ)))
+			return sqlstate.Errorf(code, "column %s of %s: %.100s does not fit the type %s", c.Name, t.Name(), value, cmp.Or(c.Declared.Name, typ.NameIn(sqltype.AllDialects)))
 		})
 	}
 	if items == nil {

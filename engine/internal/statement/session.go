@@ -33,7 +33,8 @@ type Settings struct {
 	TimeZone   string // likewise
 	History    string // likewise
 
-	Identity Identity // only of Session.Defaults; see Session.Identity
+	Identity Identity          // only of Session.Defaults; see Session.Identity
+	Caps     map[string]string // likewise; see Session.CapSettings
 }
 
 // Zone returns the time zone, as package times names it.

@@ -33,7 +33,7 @@ func (s *Session) Run(ctx context.Context, st syntax.Statement, text string, arg
 
 func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, text string, args []syntax.Arg) (result *Result, err error) {
 	defer func() { session.Tx.watch(result) }()
-	ctx, end, err := c.begin(ctx, text, session.Client)
+	ctx, end, err := c.begin(session.withCaps(ctx), text, session.Client)
 	if err != nil {
 		return nil, err
 	}
@@ -77,11 +77,12 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	for i, w := range result.Warnings {
 		result.Warnings[i] = names.Show(w)
 	}
+	result.Naming.Declared = result.Kinds
 	if !s.planner.strict {
 		result.Schema = result.Schema.Base()
 	}
 	settings := session.Settings()
-	result.Typing = settings.Typing
+	result.Typing, result.Naming.Vocabulary = settings.Typing, settings.Dialect.Vocabulary()
 	result.ShowsScales = settings.Dialect.Rules().ShowsScales
 	result.LocalTimes = settings.Dialect.Rules().SessionZones
 	result.warnOf(&warned.losses)

@@ -16,7 +16,7 @@ type Node interface{ Place() Span }
 type Query struct {
 	Span
 	With  []*With
-	Body  Node // *Select, *Set, *Pivot, *Unpivot, or a *Query in parentheses
+	Body  Node // *Select, *Set, *Pivot, *Unpivot, *Describe, *Show, or a *Query in parentheses
 	Order []*Key
 	Limit *Limit
 }

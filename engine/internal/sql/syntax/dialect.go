@@ -1,6 +1,10 @@
 package syntax
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/internal/sqltype"
+)
 
 // Dialect decides what quotes, backslashes and some operators and functions mean. Code asks
 // for one of its [Rules], and never which dialect it is.
@@ -27,6 +31,9 @@ const (
 
 // Rules returns what is special about the dialect. The caller must not change them.
 func (d Dialect) Rules() *Rules { return &dialects[d] }
+
+// Vocabulary returns the further names of types that the dialect has.
+func (d Dialect) Vocabulary() sqltype.Vocabulary { return d.Rules().typeNames }
 
 // Dialects returns all dialects.
 func Dialects() []Dialect {

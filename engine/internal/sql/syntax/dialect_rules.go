@@ -132,6 +132,9 @@ type Rules struct {
 	ShortColumnNames bool // a column is named for its function, its type or ?column?, and not its text
 	CanonicalNames   bool // a column is named count_star(), sum(x) or (a + 1), however it is written
 	ValuesFromOne    bool // VALUES has column1, column2, …, and not col0, col1, …
+	// NumbersRepeatedNames calls the second id of a new table or view id_1. In a derived table, id
+	// is then the first one, and not ambiguous.
+	NumbersRepeatedNames bool
 
 	// Sessions.
 	serverSettings   bool // settings may have dots in their names, and errors list all settings
@@ -334,7 +337,8 @@ func duckDB(name string, nullsFirst bool) Rules {
 		AbsentGroupsAreNull: true,
 		SummaryCountsRows:   true,
 
-		CanonicalNames: true,
+		CanonicalNames:       true,
+		NumbersRepeatedNames: true,
 
 		nullOrderSetting: true,
 		OwnDefaults:      true,

@@ -37,7 +37,7 @@ func (p *queryParser) where(s *ast.Select) {
 }
 
 func (p *parser) acceptNullOrder() bool {
-	return p.Dialect.Rules().nullOrderSetting && p.accept("default_null_order")
+	return p.Dialect.Rules().nullOrderSetting && p.accept("default_null_order", "null_order")
 }
 
 // nullOrder reads what follows SET default_null_order. The order is a rule, so it sets the dialect.

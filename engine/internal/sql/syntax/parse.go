@@ -212,7 +212,8 @@ func (p *parser) file(usage string) (Ref, error) {
 
 // query reads the rest of the statement, which must be a query.
 func (p *parser) query(usage string) (*Query, error) {
-	if p.i >= p.end || !p.startsQuery(p.i) && p.kind(p.i) != openToken {
+	isQuery := p.startsQuery(p.i) || p.kind(p.i) == openToken || p.isInspectionWord(p.i)
+	if p.i >= p.end || !isQuery {
 		return nil, p.expected("SELECT", usage)
 	}
 	q, err := parseQuery(p.Tokens, p.i, p.end)
@@ -408,7 +409,7 @@ func (p *parser) show() (Statement, error) {
 		return p.describe(showUsage)
 	}
 	if p.is(p.i, "variables", "settings", "status") {
-		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "SHOW ALL lists the settings; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
+		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "SHOW ALL lists the settings", "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	return p.showSetting(p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage))
 }

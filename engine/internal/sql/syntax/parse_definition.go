@@ -98,7 +98,7 @@ func (p *parser) newColumn(usage string) (c Alteration, err error) {
 		return c, err
 	}
 	if !p.isName(p.i) {
-		return c, p.Errorf(p.i-1, "write "+c.Name.Name+" INT; "+TypesHint, "column %s needs a type", c.Name.Name)
+		return c, p.Errorf(p.i-1, "write "+c.Name.Name+" BIGINT; "+TypesHint, "column %s needs a type", c.Name.Name)
 	}
 	if named, _ := sqltype.Lookup(p.raw(p.i), sqltype.OfColumns); named.Serial {
 		c.Parts = []Alteration{{Action: AddIdentity, Name: c.Name, Start: 1}}

@@ -179,7 +179,7 @@ func (p *parser) types(to *sor.Options, o option) ([]sor.Column, error) {
 		columns, err = (&parser{Tokens: s, i: 1, end: len(s.all) - 1}).loadColumns(to)
 		for _, c := range columns {
 			if err == nil && !c.Typed {
-				return nil, p.Errorf(o.of, "", "column %s has no type: %s is a list such as 'zip STRING, n INT'", c.Name, o.name)
+				return nil, p.Errorf(o.of, "", "column %s has no type: %s is a list such as 'zip STRING, n BIGINT'", c.Name, o.name)
 			}
 		}
 		if err == nil {
@@ -190,7 +190,7 @@ func (p *parser) types(to *sor.Options, o option) ([]sor.Column, error) {
 	if e := (*Error)(nil); errors.As(err, &e) {
 		err = errors.New(e.Msg)
 	}
-	return nil, p.CodedErrorf(code, o.of, "", "%s is a list such as 'zip STRING, n INT': %s", o.name, err)
+	return nil, p.CodedErrorf(code, o.of, "", "%s is a list such as 'zip STRING, n BIGINT': %s", o.name, err)
 }
 
 // isFromNode reports whether an option of READ_CSV and the like chooses a file of the node. Both

@@ -122,7 +122,7 @@ func (p *parser) settleOptions(o fileOptions, likely sor.Format, hasColumns bool
 	if given, ok := o.given["auto_detect"]; ok {
 		detects, _ := p.flag(given, "") // duckDBOption has checked it
 		if !detects && !hasColumns {
-			return p.Errorf(given.at, "write columns = {'id': 'INT', …}, or leave out auto_detect", "auto_detect = false needs the columns")
+			return p.Errorf(given.at, "write columns = {'id': 'BIGINT', …}, or leave out auto_detect", "auto_detect = false needs the columns")
 		}
 		if !detects && separated {
 			withoutDetection(o.Options)

@@ -43,7 +43,7 @@ func (p *queryParser) insert(c *Change) {
 // hasSubquery reports whether one is written in a row of VALUES.
 func (p *queryParser) hasSubquery(r ast.InsertedRow) bool {
 	for i := r.At + 1; r.Exprs != nil && i < p.mate(r.At); i++ {
-		if p.kind(i) == openToken && p.startsQuery(i+1) {
+		if p.kind(i) == openToken && (p.startsQuery(i+1) || p.startsInspection(i+1)) {
 			return true
 		}
 	}

@@ -254,7 +254,7 @@ func (s *Tokens) isQuery(i int, twice bool) bool {
 		return false
 	}
 	if s.kind(i+1) != openToken {
-		return s.startsQuery(i+1) && s.kind(i+2) != dotToken
+		return s.startsQuery(i+1) && s.kind(i+2) != dotToken || s.startsInspection(i+1)
 	}
 	after := s.mate(i+1) + 1
 	return (twice && s.kind(after) == closeToken || s.startsClause(after)) && s.isQuery(i+1, true)

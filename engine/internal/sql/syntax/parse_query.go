@@ -119,6 +119,8 @@ func (p *queryParser) term() ast.Node {
 		p.fail(p.i, "", "a SELECT is missing")
 	case p.kind(p.i) == openToken:
 		return p.inParens()
+	case p.isInspectionWord(p.i):
+		return p.inspection()
 	case p.peekWord("pivot"):
 		return p.pivot()
 	case p.peekWord("unpivot"):
