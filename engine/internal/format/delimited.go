@@ -26,51 +26,62 @@ func newCSV(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 
 // newTSV returns a Writer of fields with tabs between them, for tools such as cut and awk. It
 // quotes a field only if a reader of CSV would otherwise misread it. NULL and the empty string are
-// both empty fields.
+// both empty fields, unless the options tell them apart.
 func newTSV(w io.Writer, columns []column.Field, o Options) (Writer, error) {
-	separator := cmp.Or(o.Delimiter, '\t')
+	separator, quotesNull := cmp.Or(o.Delimiter, '\t'), o.KeepsEmpty || o.Null != ""
 	return newDelimited(w, columns, o, separator, func(b []byte, s string) []byte {
 		quote, splits, ascii := scanField(s, separator)
-		return appendField(b, s, splits || quote && s[0] == '"', quote, ascii)
+		isMisread := splits || quote && s[0] == '"'
+		return appendField(b, s, isMisread || quotesNull && s == o.Null, quote, ascii)
 	})
 }
 
-// newDelimited returns a Writer of one line a row. field appends a string.
-func newDelimited(w io.Writer, columns []column.Field, o Options, separator byte, field func(b []byte, s string) []byte) (Writer, error) {
-	t := &text{w: w}
-	if o.EscapeFormulas {
-		plain := field
-		field = func(b []byte, s string) []byte {
-			if isFormula(s) {
-				s = "'" + s
-			}
-			return plain(b, s)
-		}
-	}
-	if !o.NoHeader {
-		for i, c := range columns {
-			if i > 0 {
-				t.b = append(t.b, separator)
-			}
-			t.b = field(t.b, c.Name)
-		}
-		t.b = append(t.b, '\n')
+// fieldFunc appends a string as a field.
+type fieldFunc = func(b []byte, s string) []byte
+
+// newDelimited returns a Writer of one line a row. usual serves options without a Layout.
+func newDelimited(w io.Writer, columns []column.Field, o Options, separator byte, usual fieldFunc) (Writer, error) {
+	t, l := &text{w: w}, layoutOf(o, separator)
+	quoted, err := l.quotedColumns(columns)
+	if err != nil {
+		return nil, err
 	}
 	const digits = "0123456789"
-	digitsMatter := strings.Contains(digits+".", string(separator)) || strings.ContainsAny(o.Null, digits)
+	digitsMatter := strings.ContainsAny(l.Delimiter, digits+".") || strings.ContainsAny(o.Null, digits)
 	for i, c := range columns {
-		f := newTextField(c.Type, o.Kinds.At(i), field)
+		field := usual
+		if o.Layout != nil {
+			field = l.field(o.Null, quoted[i])
+		}
+		if o.EscapeFormulas {
+			field = withoutFormulas(field)
+		}
+		f := newTextField(c.Type, o.Kinds.At(i), o.Style, field)
 		f.null, f.digitsMatter = o.Null, digitsMatter
+		f.quotesNumbers = quoted[i] || strings.ContainsAny(l.Delimiter, digits+".-")
 		if i > 0 {
-			f.prefix = string([]byte{separator})
+			f.prefix = l.Delimiter
 		}
 		if o.ShowsScales {
 			f.scale = ShownScale(c.Type, o.Kinds.At(i))
 		}
+		if !o.NoHeader {
+			t.b = field(append(t.b, f.prefix...), c.Name)
+		}
 		t.fields = append(t.fields, f)
 	}
-	t.fields[len(columns)-1].suffix = "\n"
+	l.frame(t, !o.NoHeader)
 	return t, nil
+}
+
+// withoutFormulas returns a function like field that puts an apostrophe before formulas.
+func withoutFormulas(field fieldFunc) fieldFunc {
+	return func(b []byte, s string) []byte {
+		if isFormula(s) {
+			s = "'" + s
+		}
+		return field(b, s)
+	}
 }
 
 // ShownScale returns the digits after the point that all numbers of a column have where scales are

@@ -14,21 +14,23 @@ import (
 // newJSON returns a Writer of one array, with an object for each row.
 func newJSON(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 	const between = ",\n"
-	fields := jsonFields(columns, o.Kinds, between+"{", "}")
+	fields := jsonFields(columns, o, between+"{", "}")
 	return &text{w: w, b: []byte{'['}, between: between, end: "]\n", fields: fields}, nil
 }
 
 // newJSONL returns a Writer of lines, with an object for each row.
 func newJSONL(w io.Writer, columns []column.Field, o Options) (Writer, error) {
-	return &text{w: w, fields: jsonFields(columns, o.Kinds, "{", "}\n")}, nil
+	return &text{w: w, fields: jsonFields(columns, o, "{", "}\n")}, nil
 }
 
 // jsonFields returns the members of an object between two texts.
-func jsonFields(columns []column.Field, kinds sqltype.Kinds, before, after string) (fields []textField) {
+func jsonFields(columns []column.Field, o Options, before, after string) (fields []textField) {
 	for i, name := range uniqueNames(columns) {
-		k := kinds.At(i)
-		f := newTextField(columns[i].Type, k, appendJSONString)
+		k := o.Kinds.At(i)
+		f := newTextField(columns[i].Type, k, o.Style, appendJSONString)
 		switch {
+		case k.Sub == sqltype.Blob:
+			f.appendString = o.appendJSONBlob
 		case k.IsAnyJSON():
 			f.appendString, f.nests, f.digitsMatter = appendJSON, true, true
 		case k.Is(sqltype.JSON) || k.IsNested():

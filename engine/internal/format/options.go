@@ -1,13 +1,16 @@
 package format
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/fileformat"
 )
@@ -22,12 +25,15 @@ type Options struct {
 	Null string
 	// EscapeFormulas puts an apostrophe before text in csv and tsv that a spreadsheet would run.
 	EscapeFormulas bool
-	// ShowsScales gives the decimals in csv and tsv their ShownScale.
-	ShowsScales bool
-	// Compression is gzip, zstd, snappy or Uncompressed. "" is that of the format.
+	// KeepsEmpty tells the empty string from NULL in tsv and in the names of partitions, too.
+	KeepsEmpty bool
+	// Layout may be nil, which is the usual one, and faster.
+	Layout *Layout
+	// Compression is gzip, zstd, snappy, lz4 or Uncompressed. "" is that of the format.
 	Compression string
-	// GroupRows is the number of rows of a row group of parquet. 0 is that of a chunk.
-	GroupRows int
+	// FileBytes makes Copy take no more batches once the file has that size. 0 is no limit.
+	FileBytes int64
+	Parquet   parquet.Options
 	// Sheet is the name of the sheet of xlsx. "" is Sheet1.
 	Sheet string
 	// Macros marks xlsx as a workbook that may have macros, as the extension .xlsm requires.
@@ -61,8 +67,17 @@ func (f *Format) Check(o Options) error {
 	if f != XLSX && o.Sheet != "" {
 		return fmt.Errorf("%s has no sheets: xlsx has", f.Name)
 	}
-	if f.Name != "parquet" && o.GroupRows != 0 {
-		return fmt.Errorf("%s has no row groups: parquet has", f.Name)
+	if err := f.checkParquet(o); err != nil {
+		return err
+	}
+	if o.Layout != nil {
+		separator, ok := map[string]byte{"csv": ',', "tsv": '\t'}[f.Name]
+		if !ok {
+			return fmt.Errorf("%s has no options for quotes, delimiters and lines: csv and tsv have", f.Name)
+		}
+		if err := layoutOf(o, cmp.Or(o.Delimiter, separator)).check(); err != nil {
+			return err
+		}
 	}
 	if f == XLSX && (o.Delimiter != 0 || o.Null != "") {
 		return errors.New("xlsx has no delimiter or text for NULL: csv and tsv have")
@@ -73,12 +88,25 @@ func (f *Format) Check(o Options) error {
 	possible := []string{"", Uncompressed, "gzip", "zstd"}
 	switch f.Name {
 	case "parquet":
-		possible[2] = "snappy"
+		possible = append(possible, "snappy", "lz4")
 	case "arrow":
 		possible = possible[:2]
 	}
 	if !slices.Contains(possible, o.Compression) {
 		return fmt.Errorf("%s is not written with compression %s, but with %s", f.Name, o.Compression, strings.Join(possible[1:], ", "))
+	}
+	return nil
+}
+
+func (f *Format) checkParquet(o Options) error {
+	switch p, isParquet := o.Parquet, f.Format == fileformat.Parquet; {
+	case p.Level != 0 && (!isParquet || o.Compression != "zstd"):
+		return errors.New("COMPRESSION_LEVEL is for parquet with COMPRESSION zstd")
+	case isParquet:
+	case p.GroupRows != 0 || p.GroupBytes != 0:
+		return fmt.Errorf("%s has no row groups: parquet has", f.Name)
+	case p.Metadata != nil || p.FieldIDs != nil:
+		return fmt.Errorf("KV_METADATA and FIELD_IDS are options of parquet, not of %s", f.Name)
 	}
 	return nil
 }
@@ -91,12 +119,14 @@ func (f *Format) IsParallel() bool { return f.isText() || f.Format == fileformat
 // batches until Copy returns, so their tables must stay until then.
 func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func() (*vector.Batch, error)) (rows int64, err error) {
 	if f.Open == nil && !f.isText() {
-		next = withBlobsAsText(next, o.Kinds)
+		next = withBlobsAsText(next, o.Kinds, o.Style)
 	}
 	b, err := next()
 	if err != nil {
 		return 0, err
 	}
+	file := &meter{Writer: w}
+	w = file
 	if f.Open == nil { // the others compress their parts
 		packed := compress(w, o.Compression)
 		defer func() {
@@ -119,7 +149,10 @@ func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func(
 		if err := fw.Write(b); err != nil {
 			return rows, err
 		}
-		if t, ok := fw.(*text); ok && t.begun {
+		if o.FileBytes > 0 && file.sizeAfter(fw) >= o.FileBytes {
+			break
+		}
+		if t, ok := fw.(*text); ok && t.begun && o.FileBytes == 0 {
 			more, err := t.writeAll(next)
 			if err != nil {
 				return rows + more, err
@@ -131,4 +164,23 @@ func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func(
 		return rows, err
 	}
 	return rows, fw.Close()
+}
+
+// meter counts the bytes of a file.
+type meter struct {
+	io.Writer
+	size atomic.Int64
+}
+
+func (m *meter) Write(b []byte) (int, error) {
+	m.size.Add(int64(len(b)))
+	return m.Writer.Write(b)
+}
+
+// sizeAfter returns the size of the file when w has written what it does in the background.
+func (m *meter) sizeAfter(w Writer) int64 {
+	if background, ok := w.(interface{ Wait() }); ok {
+		background.Wait()
+	}
+	return m.size.Load()
 }

@@ -39,7 +39,10 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 	}
 	p := parquet.NewWriter(w, columns)
 	p.Compress(o.Compression)
-	p.SetGroupRows(o.GroupRows)
+	if err := p.Configure(o.Parquet); err != nil {
+		p.Abort()
+		return nil, err
+	}
 	return parquetWriter{p, fields, &o.Converter}, nil
 }
 

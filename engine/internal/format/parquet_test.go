@@ -32,7 +32,8 @@ func TestTypedParquetMarksValidJSON(t *testing.T) {
 		{Typed, record, []string{`{"m":{"1":[1]},"s":"1","l":[1,null,{}]}`}, "String JSON String JSON"},
 	} {
 		var out bytes.Buffer
-		o := Options{GroupRows: 1, Converter: Converter{Typing: c.typing, Kinds: sqltype.Kinds{c.typ.Kind}}}
+		o := Options{Converter: Converter{Typing: c.typing, Kinds: sqltype.Kinds{c.typ.Kind}}}
+		o.Parquet.GroupRows = 1
 		w, err := newParquet(&out, []column.Field{{Name: "j", Type: column.String}}, o)
 		if err != nil {
 			t.Fatal(err)
@@ -57,7 +58,8 @@ func TestTypedParquetMarksValidJSON(t *testing.T) {
 
 func TestParquetWarnsOfTheFirstLostValue(t *testing.T) {
 	var warnings []string
-	o := Options{GroupRows: 1, Converter: Converter{Typing: Typed, Kinds: sqltype.Kinds{sqltype.Date}}}
+	o := Options{Converter: Converter{Typing: Typed, Kinds: sqltype.Kinds{sqltype.Date}}}
+	o.Parquet.GroupRows = 1
 	o.Warn = func(text string) { warnings = append(warnings, text) }
 	days := strings.Fields("2024-01-31 first" + strings.Repeat(" later", 50))
 	rows := vector.NewBatch(len(days), []*vector.Vec{{Type: column.String, Str: days}})

@@ -13,13 +13,16 @@ import (
 )
 
 // Converts reports whether values of a kind get a type of their own. Files never have a BLOB as a
-// string, because that need not be valid. Only files get UUIDs and floats of 32 bits.
+// string, because that need not be valid. Only files get UUIDs, HUGEINTs and floats of 32 bits.
 func (c *Converter) Converts(k sqltype.Kind) bool {
 	switch k.Sub {
 	case sqltype.Blob:
 		return c.file || c.Typing == Typed
 	case sqltype.UUID, sqltype.Float32:
 		return c.file && c.Typing == Typed
+	}
+	if k.IsHuge() {
+		return c.file && c.Typing == Typed && c.WideIntegers
 	}
 	return c.Typing.Converts(k)
 }
@@ -78,7 +81,9 @@ func (c *Converter) floats32(name string, v *vector.Vec) parquet.Typed {
 }
 
 // withBlobsAsText returns a function like next, whose batches have the text of each BLOB.
-func withBlobsAsText(next func() (*vector.Batch, error), kinds sqltype.Kinds) func() (*vector.Batch, error) {
+func withBlobsAsText(
+	next func() (*vector.Batch, error), kinds sqltype.Kinds, style Style,
+) func() (*vector.Batch, error) {
 	if !slices.ContainsFunc(kinds, func(k sqltype.Kind) bool { return k.Sub == sqltype.Blob }) {
 		return next
 	}
@@ -90,7 +95,7 @@ func withBlobsAsText(next func() (*vector.Batch, error), kinds sqltype.Kinds) fu
 		columns := make([]*vector.Vec, b.Width())
 		for i := range columns {
 			if kinds.At(i).Sub == sqltype.Blob {
-				columns[i] = blobTexts(b.Col(i))
+				columns[i] = blobTexts(b.Col(i), style)
 			} else {
 				columns[i] = b.Native(i)
 			}
@@ -99,11 +104,11 @@ func withBlobsAsText(next func() (*vector.Batch, error), kinds sqltype.Kinds) fu
 	}
 }
 
-func blobTexts(v *vector.Vec) *vector.Vec {
+func blobTexts(v *vector.Vec, style Style) *vector.Vec {
 	texts := &vector.Vec{Type: v.Type, Null: v.Null, Str: make([]string, v.Len())}
 	for row := range texts.Str {
 		if !v.IsNull(row) {
-			texts.Str[row] = sqltype.BlobText(v.Text(row))
+			texts.Str[row] = style.BlobText(v.Text(row))
 		}
 	}
 	return texts

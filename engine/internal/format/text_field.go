@@ -22,6 +22,7 @@ type textField struct {
 	null           string
 	scale          int  // digits after the point, or -1 for as many as a number needs
 	onlyFinite     bool // other FLOATs are NULL
+	quotesNumbers  bool // numbers and BOOLs pass appendString, too
 
 	appendString func(b []byte, s string) []byte
 	quote        string // what it puts around a plain string
@@ -29,10 +30,10 @@ type textField struct {
 	nests        bool   // appendString appends compact JSON as it is
 }
 
-func newTextField(t column.Type, k sqltype.Kind, appendString func(b []byte, s string) []byte) textField {
+func newTextField(t column.Type, k sqltype.Kind, style Style, appendString fieldFunc) textField {
 	f := textField{typ: t, scale: -1, appendString: appendString}
 	if k.Sub == sqltype.Blob {
-		f.appendString = func(b []byte, s string) []byte { return appendString(b, sqltype.BlobText(s)) }
+		f.appendString = func(b []byte, s string) []byte { return appendString(b, style.BlobText(s)) }
 	}
 	return f
 }
@@ -42,6 +43,13 @@ type appender func(b []byte, row int) []byte
 
 // appenderOf returns the appender for the form that v has.
 func (f *textField) appenderOf(v *vector.Vec) appender {
+	if f.quotesNumbers && f.typ != column.String {
+		return f.asStrings(f.values(v))
+	}
+	return f.values(v)
+}
+
+func (f *textField) values(v *vector.Vec) appender {
 	switch {
 	case v.Times != nil:
 		return f.times(v)

@@ -25,6 +25,8 @@ func (c *Converter) convert(name string, t sqltype.Type, typ arrow.DataType, v *
 		return c.floats32(name, v)
 	case t.Of.IsTime():
 		return parquet.Plain(c.instants(name, t.Kind, unitOf(typ), v))
+	case t.IsHuge():
+		return c.hugeIntegers(name, v)
 	case isDecimal128(t.Kind):
 		return c.decimals(name, t, v)
 	case t.IsNested():

@@ -130,6 +130,9 @@ func (c *Converter) elements(name string, t sqltype.Type, f *cursor) (offsets []
 
 // parts returns what f has found.
 func (c *Converter) parts(name string, t sqltype.Type, f *cursor) parquet.Typed {
+	if t.IsHuge() && c.Converts(t.Kind) {
+		t = hugeDecimal
+	}
 	var v vector.Vec
 	f.Load(&v, &t)
 	if len(v.Lost) > 0 {

@@ -52,6 +52,7 @@ func (y Typing) Converts(k sqltype.Kind) bool {
 // types. The zero value leaves all values as they are.
 type Converter struct {
 	Typing
+	Style
 	Kinds sqltype.Kinds // one for each column
 	// Nanos says for the first columns whether they are timestamps that get nanoseconds in place of
 	// microseconds.
@@ -120,6 +121,8 @@ func (c *Converter) arrowType(t sqltype.Type) arrow.DataType {
 		return ArrowType(t.Storage)
 	case subtypesInArrow[t.Sub] != nil:
 		return subtypesInArrow[t.Sub]
+	case t.IsHuge():
+		return c.arrowType(hugeDecimal)
 	case t.Of == column.Date:
 		return arrow.FixedWidthTypes.Date32
 	case t.Of == column.Timestamp && c.lacksZone(t.Kind):

@@ -2,6 +2,7 @@ package parquet
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -33,19 +34,40 @@ var decompressors = sync.OnceValues(func() (*zstd.Decoder, error) {
 	return zstd.NewReader(nil, zstd.WithDecodeAllCapLimit(true))
 })
 
-var compressors = sync.OnceValue(func() *zstd.Encoder {
-	z, _ := zstd.NewWriter(nil) // only options can be wrong
-	return z
-})
+// compressors has an encoder for each speed of zstd.
+var compressors [zstd.SpeedBestCompression + 1]struct {
+	sync.Once
+	*zstd.Encoder
+}
 
-// pack returns src, compressed with snappy, zstd or nothing, in the memory of buf if it fits.
-func (c codec) pack(buf, src []byte) []byte {
+func compressorFor(level int) *zstd.Encoder {
+	speed := zstd.EncoderLevelFromZstd(cmp.Or(level, 3))
+	z := &compressors[speed]
+	z.Do(func() { z.Encoder, _ = zstd.NewWriter(nil, zstd.WithEncoderLevel(speed)) }) // the option is valid
+	return z.Encoder
+}
+
+var gzipWriters = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
+
+// pack returns src compressed, in the memory of buf if it fits. level is that of zstd, or 0.
+func (c codec) pack(buf, src []byte, level int) []byte {
 	switch c {
 	case snappyCodec:
 		// snappy.Encode is half as fast, and saves little.
 		return s2.EncodeSnappy(resize(buf[:0], s2.MaxEncodedLen(len(src))), src)
 	case zstdCodec:
-		return compressors().EncodeAll(src, buf[:0])
+		return compressorFor(level).EncodeAll(src, buf[:0])
+	case gzipCodec:
+		z, packed := gzipWriters.Get().(*gzip.Writer), bytes.NewBuffer(buf[:0])
+		defer gzipWriters.Put(z)
+		z.Reset(packed)
+		_, _ = z.Write(src) // a buffer takes all
+		_ = z.Close()
+		return packed.Bytes()
+	case lz4Codec:
+		buf = resize(buf[:0], lz4.CompressBlockBound(len(src)))
+		n, _ := lz4.CompressBlock(src, buf, nil) // it cannot fail with that much room
+		return buf[:n]
 	}
 	return append(buf[:0], src...)
 }

@@ -22,6 +22,8 @@ type encoder struct {
 
 	expected int // rows of a full chunk
 
+	zstdLevel int
+
 	// Of the current page. Numbers have only one.
 	levels  pageLevels
 	codes   []uint32
@@ -178,7 +180,7 @@ func (e *encoder) compress(body []byte) {
 		e.packed = packNumbers(e.packed, body, e.numbers)
 		return
 	}
-	e.packed = e.chunk.codec.pack(e.packed, body)
+	e.packed = e.chunk.codec.pack(e.packed, body, e.zstdLevel)
 	if e.chunk.codec == snappyCodec && len(body)-len(e.packed) < len(body)/leastSaving {
 		e.stored = storedPages
 	}
@@ -191,7 +193,7 @@ func (e *encoder) numbersPackWell(body []byte) bool {
 		return false
 	}
 	sample := body[len(body)-8*sampled:]
-	e.packed = snappyCodec.pack(e.packed, sample)
+	e.packed = snappyCodec.pack(e.packed, sample, 0)
 	return len(packNumbers(e.packed, sample, sampled)) <= len(e.packed)+len(e.packed)/16
 }
 

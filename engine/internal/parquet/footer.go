@@ -2,7 +2,7 @@ package parquet
 
 // footer returns the FileMetaData.
 func (w *Writer) footer() []byte {
-	schema := writeSchema(w.columns, w.json)
+	schema := writeSchema(w.columns, w.json, w.options.FieldIDs)
 	t := &thriftWriter{}
 	t.begin()
 	t.int32(1, 1)
@@ -17,7 +17,7 @@ func (w *Writer) footer() []byte {
 	for i := range w.groups {
 		t.rowGroup(&w.groups[i], w.leaves)
 	}
-	if pairs := w.keyValues(); len(pairs) > 0 {
+	if pairs := append(w.keyValues(), w.options.Metadata...); len(pairs) > 0 {
 		t.list(5, kindStruct, len(pairs))
 		for _, pair := range pairs {
 			t.begin()

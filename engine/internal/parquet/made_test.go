@@ -170,7 +170,7 @@ func appendRuns(b []byte, levels string) []byte {
 
 // appendPage appends a page without a checksum, so that fuzzing can change it.
 func appendPage(b []byte, c codec, values int, body []byte) []byte {
-	packed := c.pack(nil, body)
+	packed := c.pack(nil, body, 0)
 	t := thriftWriter{b: b}
 	t.begin()
 	t.int32(1, int(dataPage))

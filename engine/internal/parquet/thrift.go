@@ -185,7 +185,12 @@ func (t *thriftWriter) end() {
 
 func (t *thriftWriter) field(id int, kind byte) {
 	last := &t.last[len(t.last)-1]
-	t.b = append(t.b, byte(id-*last)<<4|kind) // the numbers of fields are less than 15 apart
+	if id > *last {
+		t.b = append(t.b, byte(id-*last)<<4|kind) // the numbers of fields are less than 15 apart
+	} else {
+		t.b = append(t.b, kind)
+		t.zigzag(int64(id))
+	}
 	*last = id
 }
 

@@ -30,6 +30,7 @@ const (
 type Writer struct {
 	codec     codec
 	groupRows int
+	options   Options
 	columns   []Column
 	leaves    []leaf
 	firstLeaf []int // each column's first index in leaves, and then len(leaves)
@@ -62,25 +63,25 @@ func NewWriter(out io.Writer, columns []Column) *Writer {
 		for i, isJSON := range c.JSON {
 			w.json[len(w.leaves)+i] = isJSON
 		}
-		w.leaves = append(w.leaves, writeSchema([]Column{c}, nil).leaves...)
+		w.leaves = append(w.leaves, writeSchema([]Column{c}, nil, nil).leaves...)
 		w.firstLeaf = append(w.firstLeaf, len(w.leaves))
 	}
 	return w
 }
 
-// Compress chooses zstd or none as the compression instead of snappy.
+// Compress chooses zstd, gzip, lz4 or none as the compression instead of snappy.
 func (w *Writer) Compress(compression string) {
 	switch compression {
 	case "zstd":
 		w.codec = zstdCodec
+	case "gzip":
+		w.codec = gzipCodec
+	case "lz4":
+		w.codec = lz4Codec
 	case "none":
 		w.codec = uncompressed
 	}
 }
-
-// SetGroupRows sets the number of rows of a row group. By default, and for 0, it is that of a chunk
-// of a table.
-func (w *Writer) SetGroupRows(n int) { w.groupRows = cmp.Or(n, column.ChunkRows) }
 
 // Write adds rows. They must not change until the Writer is closed.
 func (w *Writer) Write(b *vector.Batch) error {
@@ -100,7 +101,7 @@ func (w *Writer) Write(b *vector.Batch) error {
 		n := min(rows-lo, w.groupRows-g.rows, vector.Size)
 		g.add(piece{b, lo, lo + n}, bytes*n/rows)
 		lo += n
-		if g.rows == w.groupRows || g.bytes >= groupBytes {
+		if g.rows == w.groupRows || g.bytes >= min(groupBytes, cmp.Or(w.options.GroupBytes, groupBytes)) {
 			w.endGroup()
 		}
 	}
@@ -138,6 +139,13 @@ func (w *Writer) endGroup() {
 	for len(w.pending) > w.threads || bytes > pendingBytes*w.threads && len(w.pending) > 1 {
 		w.await(w.pending[0].written)
 		bytes, w.pending = bytes-w.pending[0].bytes, w.pending[1:]
+	}
+}
+
+// Wait returns when the complete row groups are written, or when the Writer has failed.
+func (w *Writer) Wait() {
+	for _, g := range w.pending {
+		w.await(g.written)
 	}
 }
 

@@ -40,7 +40,7 @@ func (w *Writer) beginGroup(rows int) *pendingGroup {
 	g.encoded, g.written = make(chan struct{}, len(w.columns)), make(chan struct{})
 	for i := range w.leaves {
 		g.encoders[i] = newEncoder(&w.leaves[i], w.codec)
-		g.encoders[i].expected = min(rows, column.ChunkRows)
+		g.encoders[i].expected, g.encoders[i].zstdLevel = min(rows, column.ChunkRows), w.options.Level
 	}
 	for col, c := range w.columns {
 		convert := func(b *vector.Batch) Typed { return Plain(b.Col(0)) }

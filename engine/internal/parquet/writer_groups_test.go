@@ -11,7 +11,9 @@ import (
 func TestRowGroupsHaveTheChosenSize(t *testing.T) {
 	var b bytes.Buffer
 	w := NewWriter(&b, plainColumns([]column.Field{{Name: "a", Type: column.Int}}))
-	w.SetGroupRows(4)
+	if err := w.Configure(Options{GroupRows: 4}); err != nil {
+		t.Fatal(err)
+	}
 	for range 2 {
 		if err := w.Write(batchOf(vectorOf(slices.Repeat([]column.Value{column.IntValue(1)}, 5)...))); err != nil {
 			t.Fatal(err)

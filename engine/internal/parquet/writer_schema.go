@@ -53,19 +53,21 @@ type schemaWriter struct {
 	elements int
 	leaves   []leaf
 	json     map[int]bool // the leaves that are marked as JSON
+	used     map[*FieldIDs]bool
+	nextID   int
 }
 
 // writeSchema returns the schema of columns.
-func writeSchema(columns []Column, json map[int]bool) *schemaWriter {
-	s := &schemaWriter{json: json}
+func writeSchema(columns []Column, json map[int]bool, ids *FieldIDs) *schemaWriter {
+	s := &schemaWriter{json: json, used: map[*FieldIDs]bool{}}
 	for _, c := range columns {
-		s.element(leaf{}, c.Name, c.Type, optional)
+		s.element(leaf{}, c.Name, c.Type, optional, ids.part(c.Name))
 	}
 	return s
 }
 
 // element writes the elements for a value of a type. at has the path and levels of its parent.
-func (s *schemaWriter) element(at leaf, name string, typ arrow.DataType, repetition int) {
+func (s *schemaWriter) element(at leaf, name string, typ arrow.DataType, repetition int, ids *FieldIDs) {
 	at.path = append(slices.Clip(at.path), name)
 	if repetition != required {
 		at.def++
@@ -82,27 +84,32 @@ func (s *schemaWriter) element(at leaf, name string, typ arrow.DataType, repetit
 		if as != noLogical {
 			s.annotate(converted, as, func() {})
 		}
+		if repetition != repeated { // the repeated group only passes on the ids of its parent
+			s.fieldID(ids)
+		}
 		s.end()
 	}
 	switch t := typ.(type) {
 	case *arrow.MapType:
 		group(1, 1, mapType)
-		s.element(at, "key_value", t.Elem(), repeated)
+		s.element(at, "key_value", t.Elem(), repeated, ids)
 	case *arrow.ListType:
 		group(1, 3, listType)
-		s.element(at, "list", arrow.StructOf(arrow.Field{Name: "element", Type: t.Elem(), Nullable: true}), repeated)
+		element := arrow.Field{Name: "element", Type: t.Elem(), Nullable: true}
+		s.element(at, "list", arrow.StructOf(element), repeated, ids)
 	case *arrow.StructType:
 		group(t.NumFields(), 0, noLogical)
 		for _, f := range t.Fields() {
 			if f.Nullable {
-				s.element(at, f.Name, f.Type, optional)
+				s.element(at, f.Name, f.Type, optional, ids.part(f.Name))
 			} else {
-				s.element(at, f.Name, f.Type, required)
+				s.element(at, f.Name, f.Type, required, ids.part(f.Name))
 			}
 		}
 	default:
 		at.kind, at.typ = s.value(name, typ, repetition), typ.ID()
 		s.leaves = append(s.leaves, at)
+		s.fieldID(ids)
 		s.end()
 	}
 }
