@@ -11,7 +11,6 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -26,7 +25,8 @@ import (
 // COPY. If it fails, a file stays as it was before.
 func (r *Result) Export(ctx context.Context, st *syntax.Copy) (*Result, error) {
 	path := objstore.Parse(st.Path.Name).String()
-	rows, err := r.export(ctx, st)
+	e := &exporter{Result: r, copy: st, options: st.Options}
+	err := e.run(ctx)
 	if r.err != nil {
 		return nil, r.err
 	}
@@ -36,7 +36,11 @@ func (r *Result) Export(ctx context.Context, st *syntax.Copy) (*Result, error) {
 	if path == destination.Standard {
 		path = "standard output"
 	}
-	copied := done("%s written to %s", plan.Plural(rows, "row"), path)
+	rows, copied := r.returned, &Result{}
+	if st.ReturnsFiles {
+		copied = fileList(rows, path, e.files)
+	}
+	copied.Message = plan.Plural(rows, "row") + " written to " + path
 	c := r.Converter(st.Options.Typing)
 	if st.Format.Open != nil {
 		if names := c.LeftAsText(r.Columns, len(st.PartitionBy)); names != nil {
@@ -47,45 +51,73 @@ func (r *Result) Export(ctx context.Context, st *syntax.Copy) (*Result, error) {
 	return copied, nil
 }
 
-func (r *Result) export(ctx context.Context, st *syntax.Copy) (rows int64, err error) {
-	defer r.Hold()()
-	o := st.Options
-	o.Converter, o.ShowsScales = r.Converter(o.Typing), r.ShowsScales
-	if objstore.Is(st.Path.Name) {
-		return r.upload(ctx, st, o)
+// SetDialect makes r write its values as a dialect does.
+func (r *Result) SetDialect(d syntax.Dialect) {
+	rules := d.Rules()
+	r.ShowsScales, r.EscapesBytes, r.WideIntegers = rules.ShowsScales, rules.EscapedBytes, rules.DeclaredNumbers
+	r.LocalTimes = rules.SessionZones
+}
+
+// exporter writes the rows of a COPY.
+type exporter struct {
+	*Result
+	copy    *syntax.Copy
+	options format.Options
+	rest    *vector.Batch // the rows that are read, but not written
+	files   []string      // what follows the path in the name of each file
+}
+
+func (e *exporter) run(ctx context.Context) error {
+	defer e.Hold()()
+	st := e.copy
+	e.options.Converter = e.Converter(st.Options.Typing)
+	if st.SkipsEmpty {
+		e.rest = e.Next()
 	}
-	if st.PartitionBy != nil {
-		write := func(temp string) error {
-			p := &partitions{Result: r, copy: st, options: o, create: createIn(temp)}
-			rows, err = p.write(runtime.GOMAXPROCS(0) + 1)
-			return err
-		}
-		if st.Overwrites {
-			err = intoDirectory(st.Path.Name, write)
-		} else {
-			err = newDirectory(st.Path.Name, 0o777, write)
-		}
-		return rows, err
+	switch {
+	case st.SkipsEmpty && e.rest == nil && !st.IsDirectory:
+		return nil
+	case objstore.Is(st.Path.Name):
+		return e.upload(ctx)
+	case !st.IsDirectory:
+		return e.replaceFile(ctx)
 	}
+	return intoDirectory(st.Path.Name, st.Existing, func(temp string) error {
+		return (&partitions{exporter: e, create: createIn(temp)}).write(runtime.GOMAXPROCS(0) + 1)
+	})
+}
+
+func (e *exporter) replaceFile(ctx context.Context) error {
+	st, o := e.copy, e.options
 	if o.Sheet != "" && !destination.InPlace(st.Path.Name) {
 		if other := otherSheet(ctx, st.Path.Name, o.Sheet); other != "" {
-			return 0, fmt.Errorf("COPY cannot add a sheet: it would replace the whole workbook, with its sheet %q; choose another file, or remove this one", other)
+			return fmt.Errorf("COPY cannot add a sheet: it would replace the whole workbook, with its sheet %q; choose another file, or remove this one", other)
 		}
 	}
 	f, err := destination.Create(ctx, st.Path.Name)
 	if err != nil {
-		return 0, err
+		return err
 	}
-	if rows, err = write(f, r.Columns, st.Format, o, r.nextOrError); err != nil {
+	if err := e.writeAll(f); err != nil {
 		f.Abort()
-		return 0, err
+		return err
 	}
-	return rows, f.Commit()
+	return f.Commit()
 }
 
-func (r *Result) nextOrError() (*vector.Batch, error) {
-	b := r.Next()
-	return b, r.err
+// writeAll writes all rows to one file.
+func (e *exporter) writeAll(f io.Writer) error {
+	e.files = []string{""}
+	return e.writeFile(f, e.options, e.take)
+}
+
+// take returns the next rows that are not written, or nil.
+func (e *exporter) take() (b *vector.Batch, _ error) {
+	b, e.rest = e.rest, nil
+	if b == nil {
+		b = e.Next()
+	}
+	return b, e.err
 }
 
 // otherSheet returns the name of a sheet with values that a workbook has besides one, or "" if it
@@ -107,44 +139,48 @@ func otherSheet(ctx context.Context, path, sheet string) string {
 	return ""
 }
 
-// write writes the batches that next returns to a file, and returns the number of rows.
-func write(f io.Writer, columns []column.Field, in *format.Format, o format.Options, next func() (*vector.Batch, error)) (rows int64, err error) {
+// writeFile writes the batches that next returns, which lack the keys of partitions.
+func (e *exporter) writeFile(f io.Writer, o format.Options, next func() (*vector.Batch, error)) error {
 	b := bufio.NewWriterSize(f, 64<<10)
-	if rows, err = in.Copy(b, columns, o, next); err != nil {
-		return 0, err
+	if _, err := e.copy.Format.Copy(b, e.Columns[len(e.copy.PartitionBy):], o, next); err != nil {
+		return err
 	}
-	return rows, b.Flush()
+	return b.Flush()
 }
 
-// upload is export for a URL. It writes a temporary file first, so that a query that fails
+// upload is run for a URL. It writes a temporary file first, so that a query that fails
 // changes nothing, and a request can be retried.
-func (r *Result) upload(ctx context.Context, st *syntax.Copy, o format.Options) (rows int64, err error) {
+func (e *exporter) upload(ctx context.Context) error {
+	st := e.copy
 	address := objstore.Parse(st.Path.Name)
 	store, err := objstore.StoreOf(address)
 	if err != nil {
-		return 0, err
+		return err
 	}
-	if st.PartitionBy != nil && !st.Overwrites && store.HasFiles(ctx, address) {
-		return 0, errors.New("it has files already")
+	if st.IsDirectory && st.Existing != syntax.KeepExisting && store.HasFiles(ctx, address) {
+		if st.Existing == syntax.RemoveExisting {
+			return errors.New("OVERWRITE cannot remove the files at a URL: use OVERWRITE_OR_IGNORE")
+		}
+		return errors.New("it has files already")
 	}
 	temp, err := tempfile.SpaceOf(ctx, "").CreateTemp()
 	if errors.As(err, new(*fs.PathError)) { // Export would drop the path, as if the URL were meant
-		return 0, fmt.Errorf("make a temporary file: %v", err)
+		return fmt.Errorf("make a temporary file: %v", err)
 	} else if err != nil {
-		return 0, err
+		return err
 	}
 	defer temp.Close()
 	files := &staged{File: temp, starts: map[string]int64{}}
-	if st.PartitionBy != nil {
-		rows, err = (&partitions{Result: r, copy: st, options: o, create: files.create}).write(1)
+	if st.IsDirectory {
+		err = (&partitions{exporter: e, create: files.create}).write(1)
 	} else {
 		files.names = []string{""}
-		rows, err = write(temp, r.Columns, st.Format, o, r.nextOrError)
+		err = e.writeAll(temp)
 	}
 	for i := 0; i < len(files.names) && err == nil; i++ {
 		err = store.Put(ctx, address.Join(files.names[i]), files.content(i))
 	}
-	return rows, err
+	return err
 }
 
 // staged has the files of an upload, one after the other in a temporary file.
@@ -178,10 +214,11 @@ func (s *staged) content(i int) *io.SectionReader {
 // CopyOf returns a COPY as s runs it. In a strict session, a format that has types gets them unless
 // an option says otherwise.
 func (s *Session) CopyOf(st *syntax.Copy) *syntax.Copy {
-	if st.HasTyping || st.Format.Open == nil && st.Format != format.XLSX || !s.Settings().Strict {
-		return st
+	own, settings := *st, s.Settings()
+	hasTypes := st.Format.Open != nil || st.Format == format.XLSX
+	if hasTypes && settings.Strict && !st.HasTyping {
+		own.Options.Typing = format.Typed
 	}
-	typed := *st
-	typed.Options.Typing = format.Typed
-	return &typed
+	own.Options.KeepsEmpty = settings.Dialect.Rules().CanonicalText
+	return &own
 }

@@ -1,10 +1,12 @@
 package statement
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -18,35 +20,53 @@ func (s *statement) zoneOfFiles() load.Zone {
 	return load.Zone{}
 }
 
-// withOffsets returns n with its instants as the local times of a zone, unless that is "". They
-// have their offsets, unless a format without one will write them.
-func withOffsets(n plan.Node, zone, format string) plan.Node {
-	p := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}
-	if zone == "" || !slices.ContainsFunc(p.Exprs, plan.IsInstant) {
-		return n
-	}
-	isLocal := format != "" && !strings.Contains(strings.ToLower(format), "%z")
-	for i, x := range p.Exprs {
-		if plan.IsInstant(x) && isLocal {
-			p.Exprs[i] = plan.LocalTime(x, zone)
-		} else if plan.IsInstant(x) {
-			p.Exprs[i] = plan.WriteTimes(x, zone, 0)
+// exportPlan returns the bound plan for the rows of a COPY. The keys of its partitions come first.
+func (s *statement) exportPlan(st *syntax.Copy) (plan.Node, error) {
+	q := *st.Query
+	if st.Format.Open != nil && st.Options.Typing == format.Typed {
+		q.IsBinary = func(name string) bool {
+			isNamed := func(by syntax.Ref) bool { return strings.EqualFold(by.Name, name) }
+			return !slices.ContainsFunc(st.PartitionBy, isNamed)
 		}
 	}
-	return p
+	n, err := s.boundPlan(&q)
+	if err == nil && st.PartitionBy != nil {
+		n, err = s.byPartition(st, n)
+	}
+	if err == nil && (st.DateFormat != "" || st.TimestampFormat != "") {
+		n, err = inTimeFormats(st, n, s.zoneOfFiles().Name)
+	}
+	return n, err
 }
 
-// inTimeFormats returns n with its dates and timestamps as strings in the formats of a COPY. The
-// columns of PARTITION_BY stay as they are.
-func inTimeFormats(st *syntax.Copy, n plan.Node) (_ plan.Node, err error) {
+// partitionKey returns what names the directories for a column. If the file has types or the
+// session a zone, times are in ISO form: all programs read that, and each time has one directory.
+func (s *statement) partitionKey(st *syntax.Copy, x plan.Expr) plan.Expr {
+	zone, kind := s.zoneOfFiles().Name, plan.KindOf(x).Shown()
+	isTypedDate := kind == column.Date && st.Options.Typing != format.Untyped
+	if isTypedDate || kind.IsTime() && zone != "" {
+		return plan.WriteTimes(x, cmp.Or(zone, "UTC"), 0)
+	}
+	return x
+}
+
+// inTimeFormats returns n with its dates and timestamps as strings in the formats of a COPY.
+// Instants are local times of a zone, unless that is "". The keys of partitions stay as they are.
+func inTimeFormats(st *syntax.Copy, n plan.Node, zone string) (_ plan.Node, err error) {
 	formats := map[column.TextKind]string{column.Date: st.DateFormat, column.Timestamp: st.TimestampFormat}
 	p := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}
 	for i, x := range p.Exprs {
-		format := formats[plan.KindOf(x).Shown()]
-		if format == "" || slices.ContainsFunc(st.PartitionBy, func(by syntax.Ref) bool { return strings.EqualFold(by.Name, p.Names[i]) }) {
+		pattern := formats[plan.KindOf(x).Shown()]
+		switch {
+		case pattern == "" || i < len(st.PartitionBy):
 			continue
+		case zone == "" || !plan.IsInstant(x):
+		case strings.Contains(strings.ToLower(pattern), "%z"):
+			x = plan.WriteTimes(x, zone, 0)
+		default:
+			x = plan.LocalTime(x, zone)
 		}
-		if p.Exprs[i], err = plan.ApplyNamed("STRFTIME", x, &plan.Const{Value: column.StringValue(format)}); err != nil {
+		if p.Exprs[i], err = plan.ApplyNamed("STRFTIME", x, plan.TextConst(pattern)); err != nil {
 			return nil, err
 		}
 	}
