@@ -92,11 +92,26 @@ func (w *writer) instant(s string, k sqltype.Kind) {
 	case !t.Clock:
 		w.number(float64(t.Sec*1000/dayMillis+unixDay), "yyyy-mm-dd")
 	default:
-		if hasOffset(s, t, k) {
+		if local, ok := w.localTime(s, k); ok && local.Sec != t.Sec {
+			t = local
+			w.warn("cells have no time zones, so times are those of the session's zone", s)
+		} else if hasOffset(s, t, k) {
 			w.warn("cells have no time zones, so times are in UTC, unless AT TIME ZONE chooses another", s)
 		}
 		w.days(s, (t.Sec*1000+unixDay*dayMillis)*1000+int64(t.Nano)/1000, "yyyy-mm-dd hh:mm:ss")
 	}
+}
+
+// localTime returns the time that the text of an instant shows, if the session has a zone.
+func (w *writer) localTime(s string, k sqltype.Kind) (_ times.Time, ok bool) {
+	if !w.LocalTimes || !k.IsInstant() {
+		return times.Time{}, false
+	}
+	offset := strings.LastIndexAny(s, "+-")
+	if offset < len("2024-01-02 03:04:05") || s[len("2024")] != '-' {
+		return times.Time{}, false
+	}
+	return k.Time(s[:offset])
 }
 
 // hasOffset reports whether the text of t has a zone other than UTC. Only one without a zone is
