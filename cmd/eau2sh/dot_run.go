@@ -7,11 +7,14 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/internal/destination"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // readDepth is how deep scripts may read each other.
@@ -41,7 +44,46 @@ func (sh *shell) dotImport(ctx context.Context, args string) error {
 	if len(all) != 2 {
 		return errors.New(".import takes a file and the name of the table it becomes")
 	}
-	return sh.execute(ctx, statement{text: loadStatement(expandHome(all[0], sh.env.getenv), all[1], nil)})
+	path := expandHome(all[0], sh.env.getenv)
+	table, err := sh.findTable(ctx, all[1])
+	if err != nil {
+		return err
+	}
+	if table == "" {
+		return sh.execute(ctx, statement{text: loadStatement(path, all[1], nil)})
+	}
+	return sh.execute(ctx, statement{text: "COPY " + quoteName(table) + " FROM " + quoteString(path)})
+}
+
+// findTable returns the name for a statement of the table that a user means, or "" if there is
+// none. It provokes no error, which could abort a transaction.
+func (sh *shell) findTable(ctx context.Context, written string) (string, error) {
+	tables, err := sh.session.Tables(task.SkipAttached(ctx))
+	var schemas []string // the schemas that have a table with that name
+	for _, t := range tables {
+		if strings.EqualFold(names.Own(t.Name), written) {
+			schemas = append(schemas, names.SchemaOf(t.Name))
+		} else if strings.EqualFold(names.Show(names.Absolute(t.Name)), written) {
+			return names.Absolute(t.Name), nil
+		}
+	}
+	if err != nil || schemas == nil {
+		return "", err
+	}
+	isVisible := slices.ContainsFunc(schemas, names.IsTemp)
+	err = sh.readRows(ctx, "SHOW search_path", func(rows result) error {
+		for rows.Next() {
+			for entry := range strings.SplitSeq(rows.Value(0).Str, ",") {
+				isEntry := func(schema string) bool { return names.SameSchema(schema, strings.Trim(entry, ` "`)) }
+				isVisible = isVisible || slices.ContainsFunc(schemas, isEntry)
+			}
+		}
+		return rows.Err()
+	})
+	if !isVisible {
+		return "", err
+	}
+	return written, err
 }
 
 func (sh *shell) dotOnce(_ context.Context, args string) error {

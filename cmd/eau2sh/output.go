@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -70,6 +71,24 @@ func openOutput(ctx context.Context, env environment, target string, hasMode boo
 		return nil, fmt.Errorf("cannot write results: %w", err)
 	}
 	return &output{w: f, mode: mode, file: true, turn: newTurn(), close: f.Commit, abort: f.Abort}, nil
+}
+
+// nextOutput returns the output for one result, which .once may have chosen. The caller must pass
+// its error to finish, and return the result of that.
+func (sh *shell) nextOutput(ctx context.Context) (out *output, finish func(error) error, err error) {
+	target := sh.once
+	if target == "" {
+		return sh.output, func(err error) error { return err }, nil
+	}
+	sh.once = ""
+	out, err = openOutput(ctx, sh.env, target, sh.settings.mode != nil, destination.Create)
+	return out, func(err error) error {
+		if err != nil && out.abort != nil {
+			out.abort()
+			return err
+		}
+		return cmp.Or(err, out.close())
+	}, err
 }
 
 // modeOfFile returns the mode of results in a file, unless another one was chosen. It is an error

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"html"
 	"strings"
 
@@ -119,52 +118,6 @@ func (h *htmlTable) end(b []byte) []byte { return append(b, "</table>\n"...) }
 
 func escapeHTML(s string) string {
 	return html.EscapeString(strings.ReplaceAll(string(appendValid(nil, s)), "\x00", "\uFFFD"))
-}
-
-// insert writes INSERT statements that would make the rows again.
-type insert struct {
-	head    string
-	columns int
-}
-
-func newInsert(o renderOptions) renderer {
-	return &insert{head: cmp.Or(o.arg, "result")}
-}
-
-func (s *insert) begin(b []byte, columns []engine.Column) []byte {
-	s.columns = len(columns)
-	names := make([]string, len(columns))
-	for i, c := range columns {
-		names[i] = quoteName(c.Name)
-	}
-	s.head = "INSERT INTO " + quoteName(s.head) + " (" + strings.Join(names, ", ") + ") VALUES ("
-	return b
-}
-
-func (s *insert) row(b []byte, r result) []byte {
-	b = append(b, s.head...)
-	for i := range s.columns {
-		if i > 0 {
-			b = append(b, ", "...)
-		}
-		if v := r.Value(i); v.Valid && v.Type == engine.String {
-			b = append(b, quoteString(v.Str)...)
-		} else {
-			b = v.Append(b)
-		}
-	}
-	return append(b, ");\n"...)
-}
-
-func (s *insert) end(b []byte) []byte { return b }
-
-// quoteString returns s as a string literal of a statement.
-func quoteString(s string) string {
-	text := "'" + strings.NewReplacer("'", "''", `\`, `\\`, "\x00", `\0`).Replace(string(appendValid(nil, s))) + "'"
-	if strings.ContainsAny(s, "\\\x00") {
-		text = "E" + text // every dialect reads backslash escapes in an E string
-	}
-	return text
 }
 
 // quoteName returns a name as a statement needs it, in quotes if necessary.

@@ -1,0 +1,79 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// outputOf runs a script in the dialect duckdb, and returns its output as CSV.
+func (p *program) outputOf(t *testing.T, script string, args ...string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "script.sql")
+	write(t, path, script)
+	stdout, stderr, code := p.run(append(args, "--dialect", "duckdb", "--mode", "csv", "--no-header", "-f", path)...)
+	if code != exitOK {
+		t.Fatalf("%s\nexit code %d: %s", script, code, stderr)
+	}
+	return stdout
+}
+
+func TestADumpReplays(t *testing.T) {
+	t.Parallel()
+	const objects = `CREATE SCHEMA s; CREATE TYPE s.mood AS ENUM ('b', 'a'); CREATE SEQUENCE q START 5;
+		CREATE MACRO z(x) AS x + 1; CREATE MACRO y(x) AS z(x) * 2;
+		CREATE TABLE p (id INT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, m s.mood, n INT DEFAULT nextval('q'));
+		CREATE TABLE c (p INT REFERENCES p, b BLOB); CREATE INDEX i ON c (p);
+		INSERT INTO p (m) VALUES ('a'); INSERT INTO c VALUES (1, unhex('5C783431'));
+		CREATE VIEW w AS SELECT y(id) AS a FROM p; CREATE TEMP TABLE scratch (a INT);
+		CREATE MACRO gone() AS 1; CREATE VIEW broken AS SELECT gone(); DROP MACRO gone;
+		SET dialect = 'postgres'; CREATE VIEW v AS SELECT a / 3 AS a FROM w; SET dialect = 'duckdb';
+	`
+	p := newProgram(t)
+	node := p.serve()
+	dump := p.outputOf(t, objects+"\n.dump")
+	if got := p.outputOf(t, objects+"\n.dump", "--connect", node.addr); got != dump {
+		t.Errorf("a client got\n%s\nwant\n%s", got, dump)
+	}
+	got := p.outputOf(t, dump+".dump\nFROM v; SELECT hex(b) FROM c; INSERT INTO p (m) VALUES ('b') RETURNING *;")
+	if want := dump + "1\n5C783431\n2,b,6\n"; got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+	for part, want := range map[string]bool{"FOREIGN KEY": true, "INDEX i": true, "scratch": false, "broken": false} {
+		if strings.Contains(dump, part) != want {
+			t.Errorf("%s in the dump is not %v", part, want)
+		}
+	}
+	some := p.outputOf(t, ".dump v*", "--connect", node.addr)
+	if got := p.outputOf(t, some+"CREATE TABLE c AS FROM v; FROM c;"); got != "1\n" {
+		t.Errorf("got %q after\n%s", got, some)
+	}
+}
+
+func TestInsertsRestoreValues(t *testing.T) {
+	t.Parallel()
+	p, file := newProgram(t), filepath.Join(t.TempDir(), "in.csv")
+	write(t, file, "d;a\n12/31/2023;1.250,50 €\n03/04/2024;1.250 €\n")
+	for _, dialect := range dialects {
+		set := "SET dialect = " + dialect + "; CREATE TABLE t (d DATE, a AMOUNT, b BLOB, s TEXT);\n"
+		query := `SELECT d, a, X'00FF'::BLOB AS b, E'\r\n\x001\xff' AS s FROM '` + file + "' WHERE a = 1250;"
+		inserts := p.outputOf(t, set+".mode insert t\n"+query)
+		got := p.outputOf(t, set+inserts+"SELECT d, a = 1250, hex(b), hex(s) FROM t;")
+		if want := "2024-03-04,true,00FF,0D0A0031FF\n"; got != want {
+			t.Errorf("%s: got %q after %s", dialect, got, inserts)
+		}
+	}
+}
+
+func TestImportAppends(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "in.csv")
+	write(t, file, "n\n1\n")
+	script := "CREATE SCHEMA s; CREATE TABLE s.t (n INT);\n"
+	for _, table := range []string{"t", "T", "s.t"} {
+		script += ".import " + file + " " + table + "\n"
+	}
+	if got := newProgram(t).outputOf(t, script+"SELECT sum(n) FROM t; FROM s.t;"); got != "2\n1\n" {
+		t.Errorf("got %q", got)
+	}
+}

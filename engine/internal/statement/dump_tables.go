@@ -1,0 +1,108 @@
+package statement
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
+)
+
+// columnsOf returns those of a table or view, as SHOW CREATE finds them.
+func (d *dump) columnsOf(t *cluster.Table) (columns sqltype.Schema, err error) {
+	_, err = d.planner.tables.files.Describe(func() error {
+		_, n, err := d.scan(syntax.Ref{Name: names.Absolute(t.Name()), Pos: -1})
+		if err == nil {
+			columns = plan.SchemaOf(n)
+		}
+		return err
+	})
+	return columns, err
+}
+
+// addTable adds a table with its rows. Defaults and CHECKs of other dialects get statements of
+// their own, so that they keep their meaning.
+func (d *dump) addTable(t *cluster.Table) error {
+	columns, err := d.columnsOf(t)
+	if err != nil {
+		return err
+	}
+	stored, name := t.Schema(), dumpedName(t.Name())
+	shown, inline := catalog.Shown(stored), catalog.Shown(stored)
+	mode, alter := scriptMode{d.own.dialect, stored.Strict}, "ALTER TABLE "+name
+	defaultModes := make([]scriptMode, len(stored.Columns))
+	for i, c := range stored.Columns {
+		_, marker := sqltext.CutMarker(c.Default)
+		defaultModes[i] = modeIn(marker.Dialect, stored.Strict)
+		if defaultModes[i] != mode {
+			inline.Columns[i].Default = ""
+		}
+	}
+	isForeign := func(c cluster.Check) bool { return modeIn(c.Dialect, true) != mode }
+	inline.Checks, inline.ForeignKeys = slices.DeleteFunc(inline.Checks, isForeign), nil
+	d.add(mode, "CREATE TABLE "+name+" "+definitionText(columns, inline))
+	d.addRows(t, columns, mode)
+	for i, c := range shown.Columns {
+		if c.Default != inline.Columns[i].Default {
+			d.add(defaultModes[i], alter+" ALTER COLUMN "+dumpedName(c.Name)+" SET DEFAULT "+c.Default)
+		}
+	}
+	for _, c := range shown.Checks {
+		if isForeign(c) {
+			d.add(modeIn(c.Dialect, true), alter+" ADD CONSTRAINT "+dumpedName(c.Name)+" CHECK ("+c.Condition+")")
+		}
+	}
+	for _, k := range shown.ForeignKeys {
+		key := dumpedName(k.Name) + " " + pgcatalog.ForeignKeyText(k, dumpedName(k.Table), dumpedName)
+		d.links = append(d.links, link{alter + " ADD CONSTRAINT " + key, "the foreign key " + k.Name, k.Table})
+	}
+	d.addIndexesAndComments(t)
+	return nil
+}
+
+// addRows adds the beginning of an INSERT, and the query for its rows.
+func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode) {
+	// Only the standard dialect takes all that a load leaves among times: n/a, nanoseconds.
+	if !mode.strict && slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasTimes) {
+		mode.dialect = syntax.Standard
+	}
+	text := "INSERT INTO " + dumpedName(t.Name())
+	if slices.ContainsFunc(t.Schema().Columns, isIdentity) {
+		text += " OVERRIDING SYSTEM VALUE"
+	}
+	d.add(mode, text+" VALUES")
+	d.script[len(d.script)-1][1] = "SELECT * FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
+}
+
+// addView adds a view. A materialized one computes its rows anew.
+func (d *dump) addView(t *cluster.Table) {
+	if t.View() != "" {
+		if _, err := d.columnsOf(t); err != nil {
+			d.leaveOut("view "+t.Name(), err)
+			return
+		}
+	}
+	mode, query := d.storedSQL(d.catalog().Query(t.Name()))
+	if t.View() != "" {
+		d.add(mode, "CREATE VIEW "+dumpedName(t.Name())+" AS "+query)
+	} else {
+		mode.strict = mode.strict || len(t.Schema().Keys) > 0
+		d.add(mode, materializedText(t.Name(), query, t.Schema()))
+	}
+	d.addIndexesAndComments(t)
+}
+
+func (d *dump) addIndexesAndComments(t *cluster.Table) {
+	for _, x := range catalog.Shown(t.Schema()).Indexes {
+		d.add(modeIn(x.Dialect, true), pgcatalog.IndexText(x, dumpedName(x.Name), dumpedName(t.Name())))
+	}
+	if comments, ok := strings.CutPrefix(commentStatements(t), ";\n"); ok {
+		d.add(scriptMode{d.own.dialect, true}, comments)
+	}
+}
