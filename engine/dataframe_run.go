@@ -80,7 +80,7 @@ func (d *DataFrame) WriteFile(ctx context.Context, path string) (Result, error) 
 	}
 	return Finish(d.run(ctx, action{"COPY (", ")" + to, func(q *syntax.Query) syntax.Statement {
 		st := parsed.(*syntax.Copy)
-		st.Table, st.Query, st.Path.Pos = syntax.Ref{}, q, -1
+		st.Query, st.Path.Pos = q, -1
 		return st
 	}}))
 }

@@ -254,8 +254,7 @@ func (r *Rows) Write(w io.Writer, o WriteOptions) (rows int64, err error) {
 	}
 	err = task.Read(func() error {
 		rows, err = f.Copy(w, r.Columns(), format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas, Sheet: o.Sheet,
-			ShowsScales: r.inside().ShowsScales,
-			Converter:   r.inside().Converter(format.TypingOf(o.Times, o.Typed))}, next)
+			Converter: r.inside().Converter(format.TypingOf(o.Times, o.Typed))}, next)
 		return err
 	})
 	return rows, err

@@ -105,7 +105,9 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	for i, place := range f.places {
 		delete(rd.report.Kinds, place)
 		delete(rd.report.Types, place)
-		if kind := o.Kinds[f.fields[i].Name]; o.ForTable && kind.IsNumber() && f.fields[i].Type == column.String {
+		kind := o.Kinds[f.fields[i].Name]
+		isKept := kind.IsNumber() || kind.IsTime()
+		if o.ForTable && isKept && f.fields[i].Type == column.String {
 			rd.report.Kinds[place] = kind
 		}
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/destination"
 )
 
 // endsTime is how long the shell looks for the last rows of a table, or counts the rows that a
@@ -34,23 +33,11 @@ func (sh *shell) show(ctx context.Context, stop func(), rows result, st statemen
 		}
 		return seen, rows.Err()
 	}
-	out := sh.output
-	if target := sh.once; target != "" {
-		sh.once = ""
-		if out, err = openOutput(ctx, sh.env, target, sh.settings.mode != nil, destination.Create); err != nil {
-			return seen, err
-		}
-		defer func() {
-			if err != nil && out.abort != nil {
-				out.abort()
-			} else {
-				closed := out.close()
-				if err == nil {
-					err = closed
-				}
-			}
-		}()
+	out, finish, err := sh.nextOutput(ctx)
+	if err != nil {
+		return seen, err
 	}
+	defer func() { err = finish(err) }()
 	p := sh.newPage(ctx, out)
 	if out.people {
 		p.before = bar.close

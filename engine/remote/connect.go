@@ -378,8 +378,7 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r}
 	settings := cmp.Or(q.session, c.session).Settings()
 	r.Typing = settings.Typing
-	r.ShowsScales = settings.Dialect.Rules().ShowsScales
-	r.LocalTimes = settings.Dialect.Rules().SessionZones
+	r.SetDialect(settings.Dialect)
 	for r.Columns == nil && !s.done {
 		if err := s.read(); err != nil {
 			s.Close()

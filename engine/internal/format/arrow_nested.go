@@ -191,6 +191,9 @@ func wideChild(a arrow.Array, lo, hi int) *column.Array {
 		} else {
 			units, scale := decimalAt(new([32]byte), a, i)
 			x, width := typetext.Decimal(units, scale)
+			if isHugeDecimal(a.DataType()) { // 1 is no 1.0
+				width = typetext.WideInt
+			}
 			wide = wide || width != typetext.Narrow
 			if width == typetext.Narrow {
 				texts.Add(column.FormatFloat(x))

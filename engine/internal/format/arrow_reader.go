@@ -78,7 +78,8 @@ func (r *arrowReader) widen() error {
 			return record.err
 		}
 		for col, a := range record.batch.Columns() {
-			t := widened(sqltype.NewType(r.fields[col].Type, r.kinds.At(col)), a)
+			t := sqltype.NewType(r.fields[col].Type, r.kinds.At(col))
+			t = widened(withHugeIntegers(t, r.schema.Field(col)), a)
 			r.fields[col].Type = t.Storage
 			r.kinds.Set(col, t.Kind)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/sor"
@@ -18,13 +19,15 @@ type Partitions struct {
 
 	kinds map[string]column.TextKind // keyed by the names of Fields
 	texts map[string]bool            // the columns with a value that is not an integer
+	times map[string]column.TextKind // the kind of time that all values of a column have, if any
 }
 
 // PartitionsOf returns the columns of some files, or nil if there are none. A column is INT if all
 // of its values are integers, and otherwise STRING. If an INT would lose a leading zero, it is a
-// STRING of the kind DIGITS.
+// STRING of the kind DIGITS. Dates and timestamps in ISO form have their kinds.
 func PartitionsOf(files []string) *Partitions {
 	p := &Partitions{kinds: map[string]column.TextKind{}, texts: map[string]bool{}}
+	p.times = map[string]column.TextKind{}
 	for _, file := range files {
 		for name, value := range pathValues(file) {
 			i := p.index(name)
@@ -36,6 +39,7 @@ func PartitionsOf(files []string) *Partitions {
 			if value == nullPartition || value == "NULL" {
 				continue
 			}
+			p.noteTime(name, value)
 			n, err := strconv.ParseInt(value, 10, 64)
 			if err == nil && value[0] != '+' && len(value) <= 2 && isCalendarUnit(name) {
 				continue
@@ -53,6 +57,22 @@ func PartitionsOf(files []string) *Partitions {
 	return p
 }
 
+// noteTime updates times for a value of a column.
+func (p *Partitions) noteTime(name, value string) {
+	kind, layout := column.Date, time.DateOnly
+	if len(value) > len(layout) {
+		kind, layout = column.Timestamp, time.DateTime
+	}
+	former, seen := p.times[name]
+	if _, err := time.Parse(layout, value); err != nil || seen && former != kind {
+		kind = column.NoKind
+	}
+	p.times[name] = kind
+}
+
+// isText reports whether the values of a column are neither numbers nor times.
+func (p *Partitions) isText(name string) bool { return p.texts[name] && !p.times[name].IsTime() }
+
 // isCalendarUnit reports whether a column has a name such as month or order_day. Programs write
 // month=02 only so that the directories are in order.
 func isCalendarUnit(name string) bool {
@@ -63,7 +83,7 @@ func isCalendarUnit(name string) bool {
 // Kind returns the kind of the column with the name of one of the Fields.
 func (p *Partitions) Kind(name string) column.TextKind {
 	if p.texts[name] {
-		return column.NoKind
+		return p.times[name]
 	}
 	return p.kinds[name]
 }
@@ -103,7 +123,7 @@ func (p *Partitions) Values(file string) []column.Value {
 	}
 	for name, value := range pathValues(file) {
 		i := p.index(name)
-		if i < 0 || value == nullPartition || value == "NULL" && !p.texts[p.Fields[i].Name] {
+		if i < 0 || value == nullPartition || value == "NULL" && !p.isText(p.Fields[i].Name) {
 			continue
 		}
 		if p.Fields[i].Type == column.String {
@@ -128,7 +148,7 @@ func (p *Partitions) Among(named []sor.Column) (rest []sor.Column, own *Partitio
 			continue
 		}
 		if own == nil {
-			own = &Partitions{kinds: p.kinds, texts: p.texts}
+			own = &Partitions{kinds: p.kinds, texts: p.texts, times: p.times}
 		}
 		own.Fields = append(own.Fields, p.Fields[i])
 	}

@@ -97,6 +97,7 @@ func openFooter(r io.ReaderAt, size int64) (*File, error) {
 
 // findFields sets the types of the columns, and adds their leaves.
 func (f *File) findFields() {
+	f.findHugeIntegers()
 	for _, n := range (&node{leaf: -1, children: f.columns}).appendLeaves(nil) {
 		if n.mayBeWide() {
 			f.widen(n)

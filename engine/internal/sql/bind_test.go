@@ -145,10 +145,7 @@ func describe(st syntax.Statement) string {
 		if st.PartitionBy != nil {
 			options += fmt.Sprintf(" by %v", st.PartitionBy)
 		}
-		if st.Query != nil {
-			return fmt.Sprintf("%s (%s) to %v as %s%s", s, st.Query.Text(), st.Path, st.Format.Name, options)
-		}
-		return fmt.Sprintf("%s %v to %v as %s%s", s, st.Table, st.Path, st.Format.Name, options)
+		return fmt.Sprintf("%s (%s) to %v as %s%s", s, st.Query.Text(), st.Path, st.Format.Name, options)
 	}
 	return fmt.Sprintf("%s %+v", s, st)
 }

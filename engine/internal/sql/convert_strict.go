@@ -119,6 +119,7 @@ func (b *binder) comparable(at int, xs []plan.Expr, readsTimes bool) (err error)
 	comparedAsInts(xs)
 	b.decimalParams(xs)
 	b.stringsAsNumbers(xs)
+	b.partitionTimesAsTexts(xs)
 	if !b.Dialect.Rules().UntypedLiterals {
 		return nil
 	}

@@ -283,7 +283,9 @@ func (b *binder) shownValue(x plan.Expr) plan.Expr {
 func (b *binder) withShownValues(n plan.Node) plan.Node {
 	p, changed := &plan.Project{Input: n, Exprs: plan.ColumnsOf(n), Names: plan.NamesOf(n)}, false
 	for i, x := range p.Exprs {
-		p.Exprs[i] = b.shownValue(x)
+		if b.IsBinary == nil || !b.IsBinary(p.Names[i]) {
+			p.Exprs[i] = b.shownValue(x)
+		}
 		changed = changed || p.Exprs[i] != x
 	}
 	if !changed {

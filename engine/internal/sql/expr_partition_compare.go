@@ -39,6 +39,21 @@ func (b *binder) stringsAsNumbers(xs []plan.Expr) {
 	}
 }
 
+// partitionTimesAsTexts makes text of a partition column of times that is compared with a literal
+// that is no time, as in day >= '2024-02'.
+func (b *binder) partitionTimesAsTexts(xs []plan.Expr) {
+	for i, x := range xs {
+		k := plan.KindOf(x)
+		isNoTime := func(other plan.Expr) bool {
+			_, err := b.timeLiteral(other, k)
+			return err != nil
+		}
+		if k.Of.IsTime() && slices.ContainsFunc(xs, isNoTime) && b.isPartitionColumn(x) {
+			xs[i] = plan.WithKind(x, sqltype.Kind{})
+		}
+	}
+}
+
 // isPartitionColumn reports whether x is a column with the name of one that comes from directories.
 func (b *binder) isPartitionColumn(x plan.Expr) bool {
 	var name string

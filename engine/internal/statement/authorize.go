@@ -22,7 +22,7 @@ func (s *statement) authorize(st syntax.Statement) error {
 	case *syntax.Transaction, *syntax.SetConstraints, *syntax.Set, *syntax.ShowSetting, *syntax.NoOp,
 		*syntax.Prepare, *syntax.Execute, *syntax.Cursor: // such statements concern only the session
 	case *syntax.Describe, *syntax.ShowTables, *syntax.ShowSchemas, *syntax.ShowFunctions, *syntax.ShowDatabases,
-		*syntax.ShowNodes, *syntax.ShowQueries: // such statements leave out what the role may not see
+		*syntax.ShowNodes, *syntax.ShowQueries, *syntax.Dump: // such statements leave out what the role may not see
 	case *syntax.ChangeRights, *syntax.CreateSchema, *syntax.DropIndex, *syntax.RenameIndex, *syntax.Vacuum,
 		*syntax.Kill, *syntax.DefineRole, *syntax.DropRole, *syntax.GrantRole: // all check the objects that they find
 	case *syntax.Select:

@@ -21,16 +21,6 @@ func (s *statement) bindTables(q *syntax.Query) (*sql.Bound, error) {
 	return s.bindFiles(func() (*sql.Bound, error) { return s.planner.bind(s.ctx, q, s.args) })
 }
 
-// boundScan is boundPlan for all rows of a table or file.
-func (s *statement) boundScan(ref syntax.Ref) (plan.Node, error) {
-	b, err := s.bindFiles(func() (*sql.Bound, error) {
-		_, n, err := s.scan(ref)
-		return &sql.Bound{Plan: n}, err
-	})
-	Warn(s.ctx, s.planner.tables.files.Warnings()...)
-	return b.Plan, err
-}
-
 // bindFiles calls bind until the tables of the files have what its plan needs. A plan that streams
 // a file has run when bindFiles returns, unless the statement restarts.
 func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, error) {

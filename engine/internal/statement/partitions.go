@@ -7,16 +7,19 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
@@ -39,7 +42,7 @@ func (s *statement) partitionColumns(st *syntax.Copy, fields []column.Field) (co
 		}
 		cols = append(cols, col)
 	}
-	if len(cols) == len(fields) {
+	if len(cols) == len(fields) && !st.KeepsColumns {
 		return nil, syntax.NewError(s.text, st.PartitionBy[0].Pos, "PARTITION_BY leaves no column for the files", "", nil)
 	}
 	return cols, nil
@@ -54,7 +57,7 @@ func (s *statement) byPartition(st *syntax.Copy, n plan.Node) (plan.Node, error)
 		return nil, err
 	}
 	for i := range fields {
-		if !slices.Contains(cols, i) {
+		if st.KeepsColumns || !slices.Contains(cols, i) {
 			cols = append(cols, i)
 		}
 	}
@@ -66,76 +69,96 @@ func (s *statement) byPartition(st *syntax.Copy, n plan.Node) (plan.Node, error)
 	}
 	sorted := &plan.Sort{Input: p, Limit: -1}
 	for i := range st.PartitionBy {
+		p.Exprs[i] = s.partitionKey(st, p.Exprs[i])
 		sorted.Keys = append(sorted.Keys, plan.SortKey{Expr: &plan.Column{Index: i, Name: p.Names[i], T: fields[cols[i]].Type}})
 	}
 	return sorted, nil
 }
 
-// partitions writes the rows of a COPY, which byPartition has put in order, to a file for each
-// partition.
+// partitions writes the rows of a COPY, which byPartition has put in order, to the files of a
+// directory. Without PARTITION_BY, all rows are one partition.
 type partitions struct {
-	*Result
-	copy    *syntax.Copy
-	options format.Options
-	create  createFile
-	rest    *vector.Batch // the rows of the last batch that begin another partition
+	*exporter
+	create createFile
+	dir    string // the directory of the last file
+	number int    // the number for the next file in dir
 }
 
-// write writes all partitions. While the rows of one are read, earlier ones are completed, up to a
+// write writes all files. While the rows of one are read, earlier ones are completed, up to a
 // number of open files.
-func (p *partitions) write(files int) (int64, error) {
+func (p *partitions) write(files int) error {
 	defer p.options.Join()
 	g, ctx := task.WithContext(context.Background())
 	g.SetLimit(files)
-	for p.rest = p.Next(); ctx.Err() == nil && p.rest != nil; {
+	p.rest, _ = p.take()
+	needsFile := p.copy.PartitionBy == nil && !p.copy.SkipsEmpty
+	for ; ctx.Err() == nil && (p.rest != nil || needsFile); needsFile = false {
 		o, read := p.options, make(chan struct{})
 		o.Converter = *p.options.Fork()
-		g.Go(func() error { return p.writeOne(o, read) })
+		g.Go(func() error { return p.writeOne(o, sync.OnceFunc(func() { close(read) })) })
 		select {
 		case <-read:
 		case <-ctx.Done():
 		}
 	}
 	err := g.Wait()
-	return p.returned, cmp.Or(err, p.err)
+	return cmp.Or(err, p.err)
 }
 
-// writeOne writes the partition of the first row of rest. It closes read when it has taken the last
-// of its rows.
-func (p *partitions) writeOne(o format.Options, read chan<- struct{}) (err error) {
+// writeOne writes a file for the partition of the first row of rest. It calls hasRead when it has
+// taken the last of its rows.
+func (p *partitions) writeOne(o format.Options, hasRead func()) error {
 	by, dir := len(p.copy.PartitionBy), ""
 	values := make([]column.Value, by)
 	for i := range values {
 		values[i] = p.rest.Col(i).Value(0)
-		dir += "/" + partitionDir(p.Columns[i].Name, values[i])
+		dir += "/" + escapePartition(p.Columns[i].Name) + "=" + p.keyText(&o, i, values[i])
 	}
 	o.Kinds, o.Nanos = o.Kinds[min(by, len(o.Kinds)):], o.Nanos[min(by, len(o.Nanos)):]
-	// Several partitions can have one directory, because NULL and the empty string have the same name.
-	var f io.WriteCloser
-	for i := 0; i == 0 || errors.Is(err, fs.ErrExist); i++ {
-		f, err = p.create(fmt.Sprintf("%s/data_%d%s", dir, i, p.copy.Format.Ending(o)))
-	}
+	f, err := p.createNext(dir)
 	if err != nil {
 		return withoutPath(err)
 	}
-	_, err = write(f, p.Columns[by:], p.copy.Format, o, func() (*vector.Batch, error) {
-		b, err := p.next(values)
+	room := cmp.Or(p.copy.RowsPerFile, math.MaxInt64)
+	err = p.writeFile(f, o, func() (*vector.Batch, error) {
+		b, err := p.next(values, room)
 		if b == nil {
-			close(read)
+			hasRead()
+		} else {
+			room -= int64(b.Len())
 		}
 		return b, err
 	})
+	if err == nil { // a file that has reached its size does not ask for more rows
+		hasRead()
+	}
 	return errors.Join(err, f.Close()) // syncing thousands of files would take long, and none replaces another
 }
 
-// next returns the next rows with these values in the columns of PARTITION_BY, without those
-// columns. It returns nil after the last.
-func (p *partitions) next(values []column.Value) (*vector.Batch, error) {
+// createNext makes the next file of a directory. Several partitions can have one directory, as
+// NULL and the empty string may.
+func (p *partitions) createNext(dir string) (io.WriteCloser, error) {
+	if dir != p.dir {
+		p.dir, p.number = dir, 0
+	}
+	for {
+		name := dir + "/" + fileName(p.copy.Pattern, p.number)
+		p.number++
+		if f, err := p.create(name); !errors.Is(err, fs.ErrExist) {
+			p.files = append(p.files, name)
+			return f, err
+		}
+	}
+}
+
+// next returns at most room further rows with these keys, without the keys. It returns nil after
+// the last.
+func (p *partitions) next(values []column.Value, room int64) (*vector.Batch, error) {
 	b := p.rest
 	if b == nil || p.err != nil {
 		return nil, p.err
 	}
-	n := b.Len()
+	n := int(min(int64(b.Len()), room))
 	for i, v := range values {
 		n = leadingRows(b.Col(i), n, v)
 	}
@@ -181,14 +204,22 @@ func createIn(dir string) createFile {
 	}
 }
 
-// partitionDir returns the name of the directory for the rows with a value, as Hive and Spark write
-// it.
-func partitionDir(column string, v column.Value) string {
-	value := "__HIVE_DEFAULT_PARTITION__"
-	if text := v.String(); v.Valid && text != "" {
-		value = escapePartition(text)
+// keyText returns the value of a key for the name of a directory, as Hive and Spark write it.
+func (p *partitions) keyText(o *format.Options, col int, v column.Value) string {
+	const null = "__HIVE_DEFAULT_PARTITION__"
+	text := v.String()
+	switch scale := p.ShownScale(col); {
+	case !v.Valid:
+		return null
+	case text == "" && !o.KeepsEmpty:
+		o.Lose(p.Columns[col].Name, "empty strings became NULL in the names of partitions", text)
+		return null
+	case scale >= 0:
+		text = decimal.WithScale(text, scale)
+	case p.Kinds.At(col).Sub == sqltype.Blob:
+		text = o.BlobText(text)
 	}
-	return escapePartition(column) + "=" + value
+	return escapePartition(text)
 }
 
 // escapePartition returns a string with %2F in place of a slash, and so on.

@@ -30,8 +30,8 @@ type Result struct {
 	Loaded   *sor.Report   // the report of a LOAD
 	Warnings []string      // about dropped rows and lost values; complete after the last row
 
-	ShowsScales bool // see ShownScale
-	LocalTimes  bool // see format.Converter
+	format.Style
+	LocalTimes bool // see format.Converter
 
 	LastInsertID int64 // the identity column of the last row that the statement inserted, or 0
 
@@ -152,11 +152,13 @@ func (r *Result) warnOf(losses *loss.Tally) {
 
 // Converter returns what gives the columns types of their own. Its warnings become those of r.
 func (r *Result) Converter(y format.Typing) format.Converter {
-	return format.Converter{Typing: y, Kinds: r.Kinds, Nanos: r.nanos, LocalTimes: r.LocalTimes, Warn: func(text string) {
+	c := format.Converter{Typing: y, Style: r.Style, Kinds: r.Kinds, Nanos: r.nanos, LocalTimes: r.LocalTimes}
+	c.Warn = func(text string) {
 		if !slices.Contains(r.Warnings, text) {
 			r.Warnings = append(r.Warnings, text)
 		}
-	}}
+	}
+	return c
 }
 
 // done returns the Result of a statement without rows.

@@ -82,8 +82,7 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	}
 	settings := session.Settings()
 	result.Typing = settings.Typing
-	result.ShowsScales = settings.Dialect.Rules().ShowsScales
-	result.LocalTimes = settings.Dialect.Rules().SessionZones
+	result.SetDialect(settings.Dialect)
 	result.warnOf(&warned.losses)
 	return result, nil
 }
@@ -322,6 +321,8 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 		return done("nothing to do: %s", st.Why), nil
 	case *syntax.ShowSchemas:
 		return s.showSchemas(), nil
+	case *syntax.Dump:
+		return s.showDump(st)
 	case *syntax.ShowTables:
 		return s.showTables(st)
 	case *syntax.ShowFunctions:
@@ -480,22 +481,7 @@ func (s *statement) loadInput(st *syntax.Load, name string, in load.Input) (*Res
 
 // copyRows returns the rows that a COPY writes. It calls end when they are computed.
 func (s *statement) copyRows(st *syntax.Copy, end func()) (*Result, error) {
-	var n plan.Node
-	var err error
-	if st.Query != nil {
-		n, err = s.boundPlan(st.Query)
-	} else {
-		n, err = s.boundScan(st.Table)
-	}
-	if err == nil && st.Format.Open == nil {
-		n = withOffsets(n, s.zoneOfFiles().Name, st.TimestampFormat)
-	}
-	if err == nil && (st.DateFormat != "" || st.TimestampFormat != "") {
-		n, err = inTimeFormats(st, n)
-	}
-	if err == nil && st.PartitionBy != nil {
-		n, err = s.byPartition(st, n)
-	}
+	n, err := s.exportPlan(s.session.CopyOf(st))
 	if err != nil {
 		return nil, err
 	}
@@ -516,6 +502,7 @@ func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {
 	}
 	defer rows.Close()
 	rows.End = nil // see restarting
+	rows.SetDialect(s.session.Settings().Dialect)
 	r, err := rows.Export(s.ctx, s.session.CopyOf(st))
 	if err != nil && rows.Err() == nil {
 		err = s.at(st.Path, err)

@@ -394,6 +394,8 @@ func (p *parser) show() (Statement, error) {
 			return nil, err
 		}
 		return p.finish(&ShowChunks{Table: t}, showUsage)
+	case p.acceptWords("create", "all", "objects"):
+		return p.dump()
 	case p.accept("create"):
 		p.acceptRelation()
 		t, err := p.table(showUsage)

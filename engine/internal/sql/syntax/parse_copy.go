@@ -1,72 +1,39 @@
 package syntax
 
 import (
-	"math"
 	"strings"
 
-	address "github.com/eau2db/eau2/internal/objstore"
-
 	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/destination"
 )
 
 const copyUsage = "COPY t TO 'file' [(option value, …)], or COPY (SELECT …) TO 'file' …"
 
-func (p *parser) copy() (Statement, error) {
-	st := &Copy{}
-	var err error
-	switch {
-	case p.i < p.end && p.kind(p.i) == openToken:
-		lo, hi := p.i+1, p.mate(p.i)
-		if st.Query, err = parseQuery(p.Tokens, lo, hi); err != nil {
+func (p *parser) copy() (_ Statement, err error) {
+	var q *Query
+	switch lo := p.i; {
+	case p.i < p.end && p.kind(lo) == openToken:
+		p.i = p.skip(lo)
+		q, err = parseQuery(p.Tokens, lo+1, p.mate(lo))
+	case p.kind(lo) == stringToken:
+		p.i++
+		q, err = p.tableQuery(lo, p.i)
+	default:
+		var t Ref
+		if t, err = p.table(copyUsage); err != nil {
 			return nil, err
 		}
-		p.i = hi + 1
-	case p.kind(p.i) == stringToken:
-		st.Table, err = p.file(copyUsage)
-	default:
-		st.Table, err = p.table(copyUsage)
+		if p.accept("from") {
+			return p.copyFrom(t)
+		}
+		q, err = p.tableQuery(lo, p.i)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if st.Query == nil && !st.Table.File && p.accept("from") {
-		return p.copyFrom(st.Table)
-	}
 	if !p.accept("to") {
 		return nil, p.expected("TO", copyUsage)
 	}
-	at := p.i
-	if p.accept("stdout") {
-		st.Path = Ref{Name: destination.Standard, File: true, Pos: int(p.all[at].pos)}
-	} else if st.Path, err = p.file(copyUsage); err != nil {
-		return nil, err
-	}
-	st.Path.Name = address.Canonical(st.Path.Name)
-	st.Format, st.Options.Compression = format.OfFile(st.Path.Name), format.CompressionOf(address.Name(st.Path.Name))
-	if err := p.copyOptions(copyUsage, func(o option) error { return p.copyOption(st, o) }); err != nil {
-		return nil, err
-	}
-	if st.PartitionBy != nil && st.Path.Name == destination.Standard {
-		return nil, p.Errorf(at, "name a new folder", "standard output cannot have the folders of PARTITION_BY")
-	}
-	if st.Format == nil && (st.Path.Name == destination.Standard || st.PartitionBy != nil) {
-		st.Format = format.OfFile(".csv")
-	}
-	if st.Format == nil {
-		return nil, p.Errorf(at, "the endings are "+format.Endings()+"; (FORMAT csv) writes CSV to any file", "%q does not have the ending of a known format", address.Parse(st.Path.Name))
-	}
-	st.Options.Macros = strings.HasSuffix(strings.ToLower(address.Name(st.Path.Name)), ".xlsm")
-	if st.Options.Typing != format.Untyped && st.Format.Open == nil && st.Format != format.XLSX {
-		return nil, p.Errorf(at, "", "%s has only strings for times and lists: parquet and arrow have types", st.Format.Name)
-	}
-	if (st.DateFormat != "" || st.TimestampFormat != "") && (st.Format.Open != nil || st.Format == format.XLSX) {
-		return nil, p.Errorf(at, "", "%s has no format for dates: csv and json have", st.Format.Name)
-	}
-	if err := st.Format.Check(st.Options); err != nil {
-		return nil, p.Wrap(at, "", err)
-	}
-	return p.finish(st, copyUsage)
+	return p.copyTo(q)
 }
 
 const copyFromUsage = "COPY t FROM 'file' [(option value, …)]"
@@ -123,81 +90,4 @@ func (p *parser) copyOptions(usage string, set func(option) error) error {
 		}
 	}
 	return nil
-}
-
-const copyOptionsHint = "the options are FORMAT csv|tsv|json|jsonl|parquet|arrow|sor|xlsx, HEADER true|false, SHEET name, DELIMITER character, NULL text, ESCAPE_FORMULAS true|false, TYPED true|false, COMPRESSION gzip|zstd|snappy|none, DATEFORMAT text, TIMESTAMPFORMAT text, ROW_GROUP_SIZE rows, PARTITION_BY (column, …) and OVERWRITE_OR_IGNORE true|false"
-
-// copyOption sets an option.
-func (p *parser) copyOption(st *Copy, o option) (err error) {
-	switch o.name {
-	case "format":
-		f, err := format.Named(strings.ToLower(o.value))
-		if err != nil {
-			return p.Wrap(o.of, "", err)
-		}
-		if st.Format == nil || f.Name != "json" || st.Format.Name != "jsonl" { // DuckDB calls both json
-			st.Format = f
-		}
-	case "header":
-		with, err := p.flag(o, copyOptionsHint)
-		st.Options.NoHeader = !with
-		return err
-	case "delimiter", "delim", "sep":
-		st.Options.Delimiter, err = p.delimiter(o, copyOptionsHint)
-	case "null", "nullstr":
-		st.Options.Null = o.value
-	case "sheet":
-		st.Options.Sheet = o.value
-	case "escape_formulas":
-		st.Options.EscapeFormulas, err = p.flag(o, copyOptionsHint)
-	case "times", "typed":
-		on, err := p.flag(o, copyOptionsHint)
-		st.HasTyping = true
-		st.Options.Typing = max(st.Options.Typing, format.TypingOf(on, on && o.name == "typed"))
-		return err
-	case "partition_by":
-		return p.partitionBy(st, o)
-	case "overwrite_or_ignore":
-		st.Overwrites, err = p.flag(o, copyOptionsHint)
-	case "row_group_size":
-		var rows int64
-		rows, err = p.count(o, 1)
-		st.Options.GroupRows = int(min(rows, math.MaxInt32))
-	case "dateformat", "date_format":
-		st.DateFormat, err = p.timeFormat(o)
-	case "timestampformat", "timestamp_format":
-		st.TimestampFormat, err = p.timeFormat(o)
-	case "compression", "codec":
-		if st.Options.Compression = strings.ToLower(o.value); st.Options.Compression == "uncompressed" {
-			st.Options.Compression = format.Uncompressed
-		}
-	default:
-		return p.Errorf(o.at, copyOptionsHint, "unknown option %s", p.value(o.at))
-	}
-	return err
-}
-
-// partitionBy reads the columns of the option PARTITION_BY: a name, or several in parentheses.
-func (p *parser) partitionBy(st *Copy, o option) error {
-	const usage = "PARTITION_BY (column, …)"
-	if o.of != o.at {
-		st.PartitionBy = []Ref{{Name: o.value, Pos: int(p.all[o.of].pos)}}
-		return nil
-	}
-	if !p.acceptKind(openToken) {
-		return p.expected("a list of columns", usage)
-	}
-	for {
-		if p.i >= p.end || !p.isName(p.i) && !p.isString(p.i) {
-			return p.expected("a column", usage)
-		}
-		st.PartitionBy = append(st.PartitionBy, Ref{Name: p.value(p.i), Pos: int(p.all[p.i].pos)})
-		p.i++
-		if p.acceptKind(closeToken) {
-			return nil
-		}
-		if !p.acceptKind(commaToken) {
-			return p.expected(", or )", usage)
-		}
-	}
 }

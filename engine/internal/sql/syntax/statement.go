@@ -85,18 +85,15 @@ func (s *Load) Properties() Properties {
 
 // Copy is COPY table TO 'path' [(options)], or COPY (query) TO 'path' [(options)].
 type Copy struct {
-	Table   Ref            // set if Query is nil
-	Query   *Query         // may be nil
+	Query   *Query         // for a table, SELECT * FROM table
 	Path    Ref            // destination.Standard is standard output
 	Format  *format.Format // according to the option FORMAT, or the extension of the path
 	Options format.Options
 	// HasTyping says that an option has decided Options.Typing.
 	HasTyping bool
-	// PartitionBy has the columns whose values name the directories of the files. If there are any,
-	// Path is that of a new directory for them.
+	// PartitionBy has the columns whose values name the directories of the files.
 	PartitionBy []Ref
-	// Overwrites lets that directory exist. New files replace those with their names.
-	Overwrites bool
+	CopyFiles
 	// DateFormat and TimestampFormat are formats of STRFTIME for such columns, or "".
 	DateFormat, TimestampFormat string
 }

@@ -24,6 +24,10 @@ type Query struct {
 	UniqueNames  bool // the result becomes a table, so its columns need distinct names
 	ExtraColumns int  // columns that the user has not written, and that do not count towards the limit
 
+	// IsBinary reports whether a column of the result goes into a file in its own type, so that it
+	// need not be spelled as the dialect shows it. It may be nil.
+	IsBinary func(column string) bool
+
 	// renamed is the query as a derived table with the column list of CREATE VIEW v (a, b), or nil.
 	// Then body selects all of its columns.
 	renamed *ast.Source
