@@ -383,9 +383,8 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 	r := &statement.Result{Refine: func(err error) error { return c.refine(ctx, err, string(q.Text)) }}
 	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r}
 	settings := cmp.Or(q.session, c.session).Settings()
-	r.Typing, r.Naming.Vocabulary = settings.Typing, settings.Dialect.Vocabulary()
-	r.ShowsScales = settings.Dialect.Rules().ShowsScales
-	r.LocalTimes = settings.Dialect.Rules().SessionZones
+	r.Typing = settings.Typing
+	r.SetDialect(settings.Dialect)
 	for r.Columns == nil && !s.done {
 		if err := s.read(); err != nil {
 			s.Close()
