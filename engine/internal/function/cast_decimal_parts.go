@@ -15,7 +15,7 @@ func newDecimalReader() respell {
 	return func(dst []byte, s string, from, to *sqltype.Tree) []byte {
 		if from.Type != to.Type && s[0] == '"' {
 			c.lost = false
-			number := c.leaf(dst, jsontext.Text(s), sqltype.Type{Storage: column.String}, to.Type)
+			number := c.leaf(dst, jsontext.Text(s), &sqltype.Type{Storage: column.String}, &to.Type)
 			if !c.lost {
 				return number
 			}

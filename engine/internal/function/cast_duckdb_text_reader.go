@@ -24,18 +24,20 @@ var ReadBareText = strict("READ BARE TEXT", Overload{Args: []column.Type{column.
 // BareCast is the NestedCast of ReadBareText in one step. After the text, its arguments are whether
 // that is a part of JSON, where null is NULL, the error for a text that is no value, and the type.
 // If the error is empty, such a text gives NULL.
-var BareCast = partial(strict("BARE CAST", Overload{
-	Args:   []column.Type{column.String, column.Bool, column.String, column.String},
-	Result: column.String, Nested: true, Prepare: WithType(3, bareCast),
-}))
+var BareCast = partial(strict("BARE CAST", bareCastWith(0)))
 
-func bareCast(t sqltype.Type) Kernel {
-	var c caster
-	var r bareReader
+func bareCastWith(rules PartRules) Overload {
+	return Overload{
+		Args: []column.Type{column.String, column.Bool, column.String, column.String}, Result: column.String,
+		Nested: true, Prepare: WithType(3, func(t sqltype.Type) Kernel { return newCaster(rules).bareKernel(t) }),
+	}
+}
+
+func (c *caster) bareKernel(t sqltype.Type) Kernel {
 	var json []byte
 	from, to := sqltype.NewTree(sqltype.Type{Storage: column.String}), sqltype.NewTree(t)
 	cast := c.textKernel(from, to, func(dst []byte, s string) []byte {
-		json = r.append(json[:0], s, to)
+		json = c.bare.append(json[:0], s, to)
 		return c.text(dst, stringOf(json), to)
 	})
 	return func(args []*vector.Vec, out *vector.Vec) error {
@@ -55,7 +57,10 @@ func bareCast(t sqltype.Type) Kernel {
 	}
 }
 
-type bareReader struct{ scratch []byte }
+type bareReader struct {
+	scratch   []byte
+	readsJSON bool // a part of the type JSON is no string if it is JSON
+}
 
 // append appends the result of ReadBareText.
 func (r *bareReader) append(dst []byte, s string, t *sqltype.Tree) []byte {
@@ -123,7 +128,11 @@ func (r *bareReader) value(dst []byte, s string, t *sqltype.Tree) []byte {
 	if read, ok := r.nested(dst, s, t); ok {
 		return read
 	}
-	return jsontext.AppendString(dst, r.unquote(s))
+	text := r.unquote(s)
+	if r.readsJSON && t.IsAnyJSON() && jsontext.Valid(text) {
+		return append(dst, strings.TrimSpace(text)...)
+	}
+	return jsontext.AppendString(dst, text)
 }
 
 // bareScanner follows the quotes and brackets of a text.

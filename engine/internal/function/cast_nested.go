@@ -18,12 +18,27 @@ import (
 // NestedCast converts a text or a nested value to a nested type. Its other arguments are the type
 // that it has, and the new one. A part that cannot be converted becomes NULL.
 // Of the entries of a map whose keys become equal, the first stays.
-var NestedCast = withKind("NESTED CAST", Overload{Args: []column.Type{column.String, column.String, column.String}, Result: column.String, Nested: true, Prepare: WithType(1, func(from sqltype.Type) Kernel {
-	return WithType(2, func(to sqltype.Type) Kernel { return castKernel(sqltype.NewTree(from), sqltype.NewTree(to)) })()
-})})
+var NestedCast = withKind("NESTED CAST", nestedCastWith(0))
 
-func castKernel(from, to *sqltype.Tree) Kernel {
-	c := caster{scalars: map[*sqltype.Tree]*childBuilder{}}
+func nestedCastWith(rules PartRules) Overload {
+	return Overload{
+		Args: []column.Type{column.String, column.String, column.String}, Result: column.String, Nested: true,
+		Prepare: WithType(1, func(from sqltype.Type) Kernel {
+			return WithType(2, func(to sqltype.Type) Kernel {
+				return newCaster(rules).kernel(sqltype.NewTree(from), sqltype.NewTree(to))
+			})()
+		}),
+	}
+}
+
+func newCaster(rules PartRules) *caster {
+	return &caster{
+		rules: rules, bare: bareReader{readsJSON: rules != 0},
+		scalars: map[*sqltype.Tree]*childBuilder{}, ranges: map[*sqltype.Type][]decimal.Number{},
+	}
+}
+
+func (c *caster) kernel(from, to *sqltype.Tree) Kernel {
 	ofTexts := c.textKernel(from, to, func(dst []byte, s string) []byte {
 		if from.IsNested() && jsontext.IsValue(s) {
 			return c.value(dst, strings.TrimSpace(s), from, to)
@@ -44,7 +59,7 @@ func castKernel(from, to *sqltype.Tree) Kernel {
 // for one of them.
 func (c *caster) textKernel(from, to *sqltype.Tree, convert func(dst []byte, s string) []byte) Kernel {
 	untyped := !from.IsNested() || from.IsAnyJSON() || from.IsList() && from.Inner.IsAnyJSON()
-	if r := newTextReader(c, to); r != nil && untyped {
+	if r := newTextReader(c, to); r != nil && untyped && !c.keepsQuotes(from.Inner, to.Inner) {
 		return func(args []*vector.Vec, out *vector.Vec) error { return r.readAll(args[0].Strings(), out, convert) }
 	}
 	if to.IsAnyJSON() && !from.IsNested() {
@@ -84,6 +99,11 @@ type caster struct {
 	scalars map[*sqltype.Tree]*childBuilder // memory for ofStrings
 
 	respell respell // nil, or the writer of the scalar parts
+
+	rules   PartRules
+	ranges  map[*sqltype.Type][]decimal.Number // the least and the greatest value, or nil
+	scratch []byte                             // memory for usualText
+	bare    bareReader
 }
 
 func (c *caster) lose(dst []byte) []byte {
@@ -126,12 +146,18 @@ func (c *caster) value(dst []byte, s string, from, to *sqltype.Tree) []byte {
 		return append(dst, "null"...)
 	case c.respell != nil && !to.IsNested():
 		return c.respell(dst, s, from, to)
-	case from.Type == to.Type && c.respell == nil, to.IsAnyJSON(), to.IsUnknown():
+	case from.Type == to.Type && c.respell == nil, to.IsUnknown():
 		return append(dst, s...)
+	case to.IsAnyJSON():
+		return c.asJSON(dst, s, from)
+	case c.keepsQuotes(from, to):
+		return jsontext.AppendBytes(dst, s)
 	case from == sqltype.AnyTree && to.Sub != sqltype.Float32 && isUsualNumber(s, &to.Type):
 		return append(dst, s...)
 	case !to.IsNested():
-		return c.leaf(dst, jsontext.Text(s), from.Type, to.Type)
+		return c.leaf(dst, jsontext.Text(s), &from.Type, &to.Type)
+	case s[0] == '"' && c.rules.has(DuckDBParts):
+		return c.text(dst, stringOf(c.bare.append(nil, jsontext.Text(s), to)), to)
 	case s[0] == '"':
 		return c.text(dst, jsontext.Text(s), to)
 	case s[0] == '{' && to.IsStruct():
@@ -178,9 +204,9 @@ func isUsualNumber(s string, t *sqltype.Type) bool {
 	if len(s) > 15 || s[0]-'1' > 8 {
 		return false
 	}
-	_, point := readDigits(s, 0, 0)
+	n, point := readDigits(s, 0, 0)
 	if point == len(s) {
-		return t.Storage == column.Int
+		return t.Storage == column.Int && t.Holds(n)
 	}
 	_, end := readDigits(s, point+1, 0)
 	return t.Storage == column.Float && t.Of == column.NoKind && s[point] == '.' && end == len(s) && s[end-1] > '0'
@@ -224,8 +250,8 @@ func (c *caster) popMembers(dst []byte, base int, from, to *sqltype.Tree) []byte
 	return append(dst, '}')
 }
 
-// leaf appends the text of a scalar as a CAST converts it.
-func (c *caster) leaf(dst []byte, s string, from, to sqltype.Type) []byte {
+// usualLeaf is leaf without rules.
+func (c *caster) usualLeaf(dst []byte, s string, from, to *sqltype.Type) []byte {
 	if to.Storage == column.String && (to.Shown() == column.NoKind || to.Of.IsNumber()) {
 		return c.string(dst, s, from, to)
 	}
@@ -246,7 +272,7 @@ func (c *caster) leaf(dst []byte, s string, from, to sqltype.Type) []byte {
 		b, ok = ParseBool(s)
 		dst = strconv.AppendBool(dst, b)
 	case to.IsWide():
-		dst, ok = appendWide(dst, s, to)
+		dst, ok = appendWide(dst, s, *to)
 	case to.Storage == column.Int:
 		var n int64
 		n, ok = ParseInt(s)
@@ -283,7 +309,7 @@ func appendWide(dst []byte, s string, to sqltype.Type) (_ []byte, ok bool) {
 }
 
 // string is leaf for a STRING that is no time.
-func (c *caster) string(dst []byte, s string, from, to sqltype.Type) []byte {
+func (c *caster) string(dst []byte, s string, from, to *sqltype.Type) []byte {
 	if from.Sub == sqltype.Blob {
 		s = sqltype.BlobOfText(s)
 	}

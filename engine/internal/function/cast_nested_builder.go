@@ -3,6 +3,7 @@ package function
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/jsontext"
@@ -17,6 +18,8 @@ type childBuilder struct {
 	members  []*childBuilder // a struct's members, which lack the NULLs after their last values
 	width    int             // the values in a row, without the elements of lists
 
+	least, greatest int64 // the range of an integer
+
 	n       int
 	nulls   []int32 // the rows that are NULL
 	bools   []bool
@@ -29,7 +32,8 @@ type childBuilder struct {
 
 // newChildBuilder returns nil if t has maps, JSON or wide numbers, which need their texts.
 func newChildBuilder(t *sqltype.Tree) *childBuilder {
-	b := &childBuilder{t: t, plain: t.IsPlain(), width: 1, off: []int32{0}}
+	b := &childBuilder{t: t, plain: t.IsPlain() && t.Length == 0, width: 1, off: []int32{0}}
+	b.least, b.greatest, _ = t.Definition().Range()
 	switch {
 	case t.IsList():
 		if b.elements = newChildBuilder(t.Inner); b.elements == nil {
@@ -52,8 +56,12 @@ func newChildBuilder(t *sqltype.Tree) *childBuilder {
 // addCast adds the text of a scalar of the type from.
 func (b *childBuilder) addCast(c *caster, s string, from *sqltype.Tree) {
 	isOrdinary := from.Of != column.Amount && from.Sub != sqltype.Blob
+	if c.rules.has(PostgresParts) && from != sqltype.AnyTree {
+		hasFraction := b.t.Storage == column.Int && strings.ContainsAny(s, ".eE")
+		isOrdinary = isOrdinary && !hasFraction && from.Of != column.Timestamp
+	}
 	if !b.plain || !isOrdinary || !b.add(s) {
-		b.scratch = c.leaf(b.scratch[:0], s, from.Type, b.t.Type)
+		b.scratch = c.leaf(b.scratch[:0], s, &from.Type, &b.t.Type)
 		b.addJSON(stringOf(b.scratch))
 	}
 }
@@ -75,7 +83,7 @@ func (b *childBuilder) add(s string) bool {
 		b.bools = append(b.bools, s == "true")
 	case column.Int:
 		n, ok := ParseInt(s)
-		if !ok {
+		if !ok || n < b.least || n > b.greatest {
 			return false
 		}
 		b.ints = append(b.ints, n)

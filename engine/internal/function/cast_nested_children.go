@@ -26,7 +26,7 @@ func (c *caster) children(v, out *vector.Vec, from, to *sqltype.Tree) (done bool
 func (c *caster) child(a *column.Array, out *vector.Vec, from, to *sqltype.Tree) (_ *column.Array, err error) {
 	var inner *column.Array
 	switch {
-	case from.Type == to.Type || to.IsAnyJSON() || to.IsUnknown() || a.AllNull():
+	case from.Type == to.Type, to.IsAnyJSON() && !c.readsJSON(from), to.IsUnknown(), a.AllNull():
 		return a, nil
 	case a.Layout == column.List && to.IsList():
 		inner, err = c.child(a.Children[0], out, from.Inner, to.Inner)
@@ -40,10 +40,12 @@ func (c *caster) child(a *column.Array, out *vector.Vec, from, to *sqltype.Tree)
 		}
 	}
 	isText := a.Type == column.String && !a.Layout.IsNested() && !a.JSON
+	isText = isText && !c.keepsQuotes(from, to)
 	if isText && !to.IsNested() && !to.IsWide() {
 		return c.ofStrings(a.Texts(), from, to), nil
 	}
 	isNumber := a.Type == column.Int || a.Type == column.Float
+	isNumber = isNumber && (c.rules == 0 || to.Domain != sqltype.UBigInt) // leaf checks its range
 	if !isNumber || !to.IsPlain() || to.Storage != column.Float && to.Storage != a.Type {
 		if a, err = c.eachPart(a, out, from, to); err != nil || to.IsNested() || to.IsWide() {
 			return a, err
@@ -51,6 +53,13 @@ func (c *caster) child(a *column.Array, out *vector.Vec, from, to *sqltype.Tree)
 	}
 	var values vector.Vec
 	nested.Load(&values, a, 0, a.N, nil, &to.Type)
+	if least, greatest, narrow := to.Definition().Range(); narrow {
+		for i, n := range values.Int {
+			if (n < least || n > greatest) && !values.IsNull(i) {
+				c.lost = true
+			}
+		}
+	}
 	return nested.Child(out, &values, &to.Type)
 }
 

@@ -148,7 +148,8 @@ func (b *childBuilder) addUsual(s string, i int) (end int) {
 		}
 	case s[i]-'0' <= 9 && b.t.Storage == column.Int:
 		const safeDigits = 18
-		if n, end := readDigits(s, i, 0); end-i <= safeDigits && end < len(s) && endsWord[s[end]] {
+		n, end := readDigits(s, i, 0)
+		if fits := end-i <= safeDigits && n <= b.greatest; fits && end < len(s) && endsWord[s[end]] {
 			b.ints = append(b.ints, n)
 			b.n++
 			return skipSpaces(s, end)

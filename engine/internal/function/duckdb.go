@@ -89,7 +89,7 @@ func roundedInt(s string) (int64, bool) {
 		n, err := strconv.ParseInt(s, 0, 64)
 		return n, err == nil
 	}
-	s = withoutUnderscores(s)
+	s = WithoutUnderscores(s)
 	whole, fraction, _ := strings.Cut(s, ".")
 	if n, err := strconv.ParseInt(whole, 10, 64); err == nil && strings.Trim(fraction, "0123456789") == "" {
 		switch { // a FLOAT would lose digits
@@ -104,8 +104,8 @@ func roundedInt(s string) (int64, bool) {
 	return int64(math.Round(x)), ok && math.Abs(x) < 1<<63
 }
 
-// withoutUnderscores returns s without the underscores that stand between two digits.
-func withoutUnderscores(s string) string {
+// WithoutUnderscores returns s without the underscores that stand between two digits.
+func WithoutUnderscores(s string) string {
 	isDigit := func(i int) bool { return i >= 0 && i < len(s) && s[i]-'0' <= 9 }
 	for i := range len(s) {
 		if s[i] == '_' && !(isDigit(i-1) && isDigit(i+1)) {

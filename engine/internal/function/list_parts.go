@@ -201,7 +201,7 @@ func (f *Func) ReadsNested() bool {
 }
 
 // CastsNested reports whether f is a cast to a nested type.
-func (f *Func) CastsNested() bool { return f == NestedCast || f == BareCast }
+func (f *Func) CastsNested() bool { return f == NestedCast || f == BareCast || f == CastParts }
 
 // DescribeNested returns the effect and the advice for the values that such a function reports.
 func (f *Func) DescribeNested(x string) (effect, advice string) {

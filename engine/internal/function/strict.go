@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
@@ -25,12 +24,7 @@ var (
 	// FromText reads a BOOL, an INT or a FLOAT. It has an overload for each result.
 	FromText = strict("CAST", try1(textToBool), try1(textToInt), try1(textToFloat))
 	// ToText writes a FLOAT with a scale, or a timestamp without zeros at its end.
-	ToText = strict("TEXT", text2(floatToText), fn1(func(s string) string {
-		if strings.Contains(s, ".") {
-			return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
-		}
-		return s
-	}))
+	ToText = strict("TEXT", text2(floatToText), fn1(withoutFinalZeros))
 	// InRange returns its first argument, or an error unless that is from the second to the third.
 	InRange = strict("RANGE", try3(inRange[int64]), try3(inRange[float64]))
 )
@@ -142,7 +136,7 @@ func inRange[T int64 | float64](x, least, greatest T) (T, error) {
 }
 
 func textToBool(s string) (bool, error) {
-	if value, ok := pgtype.ParseBool(strings.TrimSpace(s)); ok {
+	if value, ok := readBool(s); ok {
 		return value, nil
 	}
 	return false, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not a BOOL", times.Quote(s))
@@ -160,7 +154,7 @@ func textToInt(s string) (int64, error) {
 }
 
 func textToFloat(s string) (float64, error) {
-	if x, ok := ParseFloat(strings.TrimSpace(s)); ok {
+	if x, ok := readFloat(s); ok {
 		return x, nil
 	}
 	if x, _ := strconv.ParseFloat(strings.TrimSpace(s), 64); !finite(x) {
@@ -180,4 +174,11 @@ func floatToText(dst []byte, x float64, scale int64) ([]byte, error) {
 		return appendFloat(dst, x+0, 'f', int(scale)), nil
 	}
 	return append(dst, roundText(x, "", int(min(scale, 100)))...), nil
+}
+
+func withoutFinalZeros(timestamp string) string {
+	if strings.Contains(timestamp, ".") {
+		return strings.TrimSuffix(strings.TrimRight(timestamp, "0"), ".")
+	}
+	return timestamp
 }

@@ -22,6 +22,7 @@ var internal = [][]*Func{
 	{FromText, ToText, InRange, InDomains, CutPadding, ToUUID, StoredUUID, ToBytea, ToFloat32, ShortDigits, TID},
 	{RespellAmount, SameID, NestedCast, DecimalParts, RoundedInt, TryRoundedInt, ByteaText, ServerParts},
 	{BareText, ReadBareText, BareCast, FloatText, EscapeBytes, UnescapeBytes, PartsAsText, CanonicalJSON},
+	{TryFromText, TryBytea, GroupedNumber, TryGroupedNumber, SignedParts, CastParts},
 
 	// Numbers.
 	{AmountOf, UnitOf, OneUnit, EqualBins, AsDecimal, AsWhole, Units, OfUnits},
@@ -126,5 +127,11 @@ func inClass(class string, table []*Func) []*Func {
 // partial returns the new function f with Partial set.
 func partial(f *Func) *Func {
 	f.Partial = true
+	return f
+}
+
+// since returns the new function f with Since set.
+func since(protocol byte, f *Func) *Func {
+	f.Since = protocol
 	return f
 }

@@ -82,7 +82,7 @@ func (s displayScales) of(e plan.Expr) plan.Expr {
 
 func (s displayScales) ofCall(e *plan.Call) plan.Expr {
 	switch {
-	case e.Func == function.FromText:
+	case e.Func == function.FromText, e.Func == function.TryFromText:
 		return plan.MustCall(function.ScaleOfText, e.Args[0])
 	case e.IsExact() && !e.Kind.AnyScale:
 		return plan.IntConst(int64(plan.TypeOf(e).AsDecimal().Scale))

@@ -341,7 +341,7 @@ func (s rowScope) call(e *plan.Call) number {
 		return n
 	case f == function.AppendSortKey && someWide:
 		return plain(plan.TypedCall(f, textType, args[0].x, args[1].comparable().x, args[2].x))
-	case f == function.FromText && e.Type() == column.Float:
+	case (f == function.FromText || f == function.TryFromText) && e.Type() == column.Float:
 		n := s.onNarrow(e, args, number.narrowed)
 		n.source = args[0].x
 		return n
