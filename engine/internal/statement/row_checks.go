@@ -12,7 +12,6 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -36,6 +35,7 @@ type violation struct {
 	stored   *syntax.Stored // the CHECK or index in the query, or nil
 	ofKey    bool           // the query reads the parent of a foreign key, which needs no privilege
 	whole    bool           // the query must see the older rows, too
+	types    []sqltype.Type // nil, or only the values of the query that do not fit these count
 	err      func(row []column.Value) error
 }
 
@@ -128,6 +128,9 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 			return n
 		})
 	}
+	if v.types != nil {
+		n = misfitsOf(n, v.types)
+	}
 	row, err := c.firstRow(ctx, n)
 	if err != nil || row == nil {
 		return err
@@ -146,7 +149,8 @@ func fromGiven(table string) string {
 
 // typeViolations returns one query for cols, or none if their types hold by themselves.
 func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema, cols []int) []violation {
-	var items, conditions []string
+	var items []string
+	var types []sqltype.Type
 	var errs []func(value string) error
 	columns := sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}
 	for col, c := range schema.Columns {
@@ -155,11 +159,11 @@ func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema
 			e, _ := now.Enum(name)
 			return sqltype.EnumOf(name, e.Labels)
 		})
-		condition, code := misfit(name, typ)
-		if condition == "" || cols != nil && !slices.Contains(cols, col) {
+		condition, code := plan.Misfit(plan.NewColumn(col, c.Name, typ.Seen()), typ)
+		if condition == nil || cols != nil && !slices.Contains(cols, col) {
 			continue
 		}
-		items, conditions = append(items, "IF("+condition+", "+name+", NULL)"), append(conditions, "("+condition+")")
+		items, types = append(items, name), append(types, typ)
 		if typ.Of == column.LongDigits {
 			c.Declared.Name = fmt.Sprintf("DECIMAL(%d, %d)", typ.Precision, typ.Scale)
 		} else if typ.Depth() > 0 {
@@ -172,42 +176,22 @@ func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema
 	if items == nil {
 		return nil
 	}
-	return []violation{{query: "SELECT " + strings.Join(items, ", ") + fromGiven(t.Name()) + " WHERE " + strings.Join(conditions, " OR "), err: func(row []column.Value) error {
+	query := "SELECT " + strings.Join(items, ", ") + fromGiven(t.Name())
+	return []violation{{query: query, types: types, err: func(row []column.Value) error {
 		i := max(slices.IndexFunc(row, func(v column.Value) bool { return v.Valid }), 0)
 		return errs[i]((&plan.Const{Value: row[i]}).String())
 	}}}
 }
 
-// misfit returns the condition for a value of a column that is not of its type, and the SQLSTATE
-// for it. The condition is "" if there can be none.
-func misfit(name string, t sqltype.Type) (condition, code string) {
-	size, scale := int(t.Precision), int(t.Scale)
-	if t.Domain == sqltype.OtherNumeric {
-		size = int(t.Length)
+// misfitsOf returns the rows of n in which a value does not fit its type. The others are NULL.
+func misfitsOf(n plan.Node, types []sqltype.Type) plan.Node {
+	values, conditions := plan.ColumnsOf(n), make([]plan.Expr, len(types))
+	for i, x := range values {
+		conditions[i], _ = plan.Misfit(x, types[i])
+		values[i] = plan.OnlyWhere(conditions[i], x)
 	}
-	switch least, greatest, narrow := t.Definition().Range(); {
-	case t.IsEnum(), t.HasDomains() && t.Domain == sqltype.NoDomain:
-		checked := "`" + function.InDomains.Name + "`(" + name + ", " + syntax.QuoteString(t.EncodeDomains()) + ", TRUE)"
-		return checked + " IS DISTINCT FROM " + name, sqlstate.InvalidTextRepresentation
-	case narrow:
-		return fmt.Sprintf("%s NOT BETWEEN %d AND %d", name, least, greatest), sqlstate.NumericValueOutOfRange
-	case size > 0 && !t.AnyScale:
-		if size-scale >= 38 { // no literal has more digits
-			return "LENGTH(SPLIT_PART(LTRIM(" + name + "::STRING, '-'), '.', 1)) > " + strconv.Itoa(size-scale), sqlstate.NumericValueOutOfRange
-		}
-		return "ABS(" + name + ") >= 1" + strings.Repeat("0", size-scale), sqlstate.NumericValueOutOfRange
-	case t.Length > 0:
-		return fmt.Sprintf("LENGTH(%s) > %d", name, t.Length), sqlstate.StringDataRightTruncation
-	case t.Of == column.Interval:
-		return name + " IS NOT NULL AND TRY_CAST(" + name + " || '' AS INTERVAL) IS NULL", sqlstate.InvalidDatetimeFormat
-	case t.Of.IsTime() || t.Of == column.Time:
-		return name + " IS NOT NULL AND TRY_CAST(" + name + " AS " + t.Of.String() + ") IS NULL", sqlstate.InvalidDatetimeFormat
-	case t.Sub == sqltype.UUID:
-		return name + " IS NOT NULL AND TRY_CAST(CAST(" + name + " AS STRING) AS UUID) IS NULL", sqlstate.InvalidTextRepresentation
-	case t.IsAnyJSON():
-		return "NOT JSON_VALID(CAST(" + name + " AS STRING))", sqlstate.InvalidTextRepresentation
-	}
-	return "", ""
+	rows := &plan.Filter{Input: n, Cond: plan.Or(conditions...)}
+	return &plan.Project{Input: rows, Exprs: values, Names: plan.NamesOf(n)}
 }
 
 func dialectOf(name string) syntax.Dialect {
