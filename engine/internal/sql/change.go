@@ -312,6 +312,9 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 		return &plan.Const{Value: withWrittenScale(v, t, written), Kind: t.Kind}, err
 	}
 	if k := plan.KindOf(x); t.IsStruct() && k.IsStruct() && k.Members()[0].Name == sqltype.RowMember(0) { // a ROW has no names
+		if b.Dialect.Rules().Parts != 0 {
+			x = b.assignParts(x, t)
+		}
 		if x, err = plan.ConvertNested(x, t); err != nil {
 			return nil, b.Wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
 		}
@@ -319,10 +322,23 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 	return x, nil
 }
 
+// convertFor is convert for a column of the table.
+func (b *binder) convertFor(x plan.Expr, col int) (plan.Expr, error) {
+	switch t := b.Target.Type(col); {
+	case b.Target.Declaration == nil:
+	case t.IsNested() && !t.IsAnyJSON() && !b.Target.Declaration(col).Given: // its type widens instead
+		return b.fitShape(x, t)
+	case x.Type() != column.Int && (t.Storage == column.Int || t.RoundsDigits()), plan.KindOf(x).IsAnyJSON():
+		// Only here the domain matters: it says how a number is rounded, or that a text is a label.
+		return b.convert(x, t.AsDeclared(b.Target.Declaration(col).Name), assignmentCast)
+	}
+	return b.convert(x, b.Target.Type(col), assignmentCast)
+}
+
 // computed returns the value of x for a column of the table. Errors refer to token at.
 func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
 	name, t := b.Target.Columns[col].Name, b.Target.Type(col)
-	x, err := b.stored(x, t)
+	x, err := b.convertFor(x, col)
 	if err != nil {
 		return column.Value{}, b.Wrap(at, "", fmt.Errorf("column %s: %w", name, err))
 	}
@@ -347,7 +363,7 @@ func (b *binder) evalCell(x plan.Expr, col, at int) (column.Value, error) {
 
 // assignable returns x for a column of the table, which its type must fit.
 func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
-	x, err := b.stored(x, b.Target.Type(col))
+	x, err := b.convertFor(x, col)
 	if err == nil {
 		x, err = plan.Assign(x, b.Target.Type(col))
 	}

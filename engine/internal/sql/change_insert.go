@@ -128,11 +128,10 @@ func (b *binder) addDefaults(values []plan.Expr) (err error) {
 // insertedRows computes the rows of VALUES, for the columns of of the table. They are plain text
 // and numbers, to which the writer of the table gives their meaning.
 func (b *binder) insertedRows(in *ast.Insert, of []int) (*rel, error) {
-	v, into := &plan.Values{Rows: make([][]column.Value, len(in.Rows))}, sqltype.Schema{}
+	v := &plan.Values{Rows: make([][]column.Value, len(in.Rows))}
 	for _, col := range of {
-		into.Add(b.Target.Columns[col].Name, b.Target.Type(col))
+		v.Columns = append(v.Columns, b.Target.Columns[col])
 	}
-	v.Columns = into.Columns
 	for i, r := range in.Rows {
 		if i&0xfff == 0 && b.ctx.Err() != nil {
 			return nil, b.ctx.Err()
@@ -140,7 +139,7 @@ func (b *binder) insertedRows(in *ast.Insert, of []int) (*rel, error) {
 		var err error
 		v.Rows[i] = make([]column.Value, len(of))
 		if r.Exprs == nil {
-			err = b.row(v.Rows[i], r.At, into)
+			err = b.row(v.Rows[i], r.At, of)
 			for k := 0; k < len(of) && b.Target.Strict; k++ {
 				v.Rows[i][k] = b.valueWithoutPadding(v.Rows[i][k], of[k])
 			}

@@ -1,20 +1,117 @@
 package sql
 
 import (
-	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
+// castContext says what asks for a conversion.
+type castContext uint8
+
+const (
+	explicitCast castContext = iota
+	tryCast                  // the value of explicitCast, or NULL in place of an error or a warning
+	// assignmentCast is for a column, whose stored type is the target. It leaves some steps to
+	// plan.Assign and the writer, which warns of what it rounds. Ranges are left to strict tables.
+	assignmentCast
+)
+
+// noToken is the place of the errors of convert, which knows no text.
+const noToken = -1
+
+// convert returns x in the type to. An error is a *syntax.Error at noToken if the types have no
+// conversion. Any other one is about the value of a constant.
+func (b *binder) convert(x plan.Expr, to sqltype.Type, how castContext) (y plan.Expr, err error) {
+	if how != assignmentCast {
+		b.varies = b.varies || b.Dialect.Rules().SizedCasts && b.isArg(x) // the checks depend on its value
+	} else if !b.strictCasts() || plan.IsAlwaysNull(x) {
+		return b.inZone(x, to), nil
+	}
+	switch {
+	case to.Storage != column.String, to.Of.IsNumber():
+		y, err = b.convertToNumber(x, to, how)
+	case to.IsNested():
+		y, err = b.convertToNested(x, to, how)
+	case timeCasts[to.Of] != "":
+		y, err = b.convertToTime(x, to.Base(), how)
+	case to.Sub == sqltype.Blob:
+		y, err = b.convertToBlob(x, how)
+	case to.Sub == sqltype.UUID:
+		y = b.convertToUUID(x, how)
+	case to.IsEnum():
+		y = b.convertToText(b.unquoted(x, assignmentCast), how)
+	default:
+		y = b.convertToText(x, how)
+	}
+	switch {
+	case err != nil && how == tryCast && b.checks(how):
+		return b.convert(&plan.Const{Value: column.Null(column.String)}, to, explicitCast)
+	case err != nil, how == assignmentCast:
+		return y, err
+	}
+	return b.inCastDomain(y, b.declaredNumber(to), how == tryCast)
+}
+
+// checks reports whether a conversion takes only what the strict kernels take. A TRY_CAST in a
+// formula means the same in all sessions.
+func (b *binder) checks(how castContext) bool {
+	if how == tryCast && b.inFormula() {
+		return b.Dialect.Rules().StrictCasts
+	}
+	return b.strictCasts()
+}
+
+// silence returns y, a conversion of x, without its warnings if it is a TRY_CAST.
+func (how castContext) silence(y, x plan.Expr) plan.Expr {
+	if how == tryCast {
+		return plan.Try(y, x)
+	}
+	return y
+}
+
+// choose returns the one of two variants of a kernel that serves the context.
+func (how castContext) choose(failing, orNull *function.Func) *function.Func {
+	if how == tryCast {
+		return orNull
+	}
+	return failing
+}
+
+// unquoted is plan.Unquoted, unless a column takes JSON as it is.
+func (b *binder) unquoted(x plan.Expr, how castContext) plan.Expr {
+	if how == assignmentCast && (!b.Dialect.Rules().AssignsAsCasts || !plan.TypeOf(x).IsAnyJSON()) {
+		return x
+	}
+	return plan.Unquoted(x)
+}
+
+// inStorageOf returns x with the storage type and the kind of t, by the lenient cast.
+func inStorageOf(x plan.Expr, t sqltype.Type) plan.Expr {
+	if plan.IsAlwaysNull(x) {
+		return &plan.Cast{X: plan.Convert(x, t.Storage), To: t.Storage}
+	}
+	x = plan.Convert(x, t.Storage)
+	if plan.KindOf(x).Of != t.Of || plan.SubtypeOf(x) != sqltype.NoSubtype {
+		return plan.WithKind(x, t.Kind.Base())
+	}
+	return x
+}
+
 func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
-	e = b.toDeclared(e)
 	x, err := b.expr(e.X, sc)
 	if err != nil {
 		return nil, err
+	}
+	if e.Column != nil {
+		x, err = b.alterType(x, *e.Column)
+		return x, b.castError(e, err)
 	}
 	t, err := b.resolved(e.Type)
 	if err != nil {
@@ -37,108 +134,73 @@ func alwaysFails(x plan.Expr) bool {
 	return err != nil
 }
 
-// castTo returns x in t, which is the resolved type of e.
-func (b *binder) castTo(x plan.Expr, t sqltype.Type, e *ast.Cast) (_ plan.Expr, err error) {
-	try := b.trying || e.Try
-	if x, err = b.castToBase(b.castArg(x, t), e, try); err != nil {
+// castTo returns x in t, which is the resolved type of e. It adds to convert what only the text of
+// a cast can say: lengths, the unit of a time, and UNSIGNED.
+func (b *binder) castTo(x plan.Expr, t sqltype.Type, e *ast.Cast) (y plan.Expr, err error) {
+	how, c, sized := explicitCast, e.Type, b.Dialect.Rules().SizedCasts
+	if b.trying || e.Try {
+		how = tryCast
+	}
+	x = b.castArg(x, b.declaredNumber(t))
+	if c.Unit > 0 {
+		return b.castWithUnit(x, e, how)
+	}
+	isLenient := t.Storage == column.Int && c.Named.Postgres == "" && !c.Named.Exact // as SIGNED is
+	if isLenient && !sized && isText(x) {
+		x = how.silence(plan.Convert(x, column.Int), x)
+	}
+	y, err = b.convert(x, t, how)
+	switch {
+	case err != nil, plan.IsAlwaysNull(x):
+		return y, b.castError(e, err)
+	case c.Named.Unsigned && c.Named.Bits == 0:
+		y, err = b.apply(e.At, "UNSIGNED", y)
+		return how.silence(y, x), err
+	case sized && slices.ContainsFunc(c.Lengths, func(n int) bool { return n >= 0 }):
+		y, err = b.withLengths(y, e, how == tryCast)
+	case !sized && c.Size > 0 && isCutToSize(c):
+		y, err = b.apply(e.At, "LEFT", y, plan.IntConst(int64(c.Size)))
+	default:
+		return y, nil
+	}
+	if err != nil {
 		return nil, err
 	}
-	x, err = b.inCastDomain(x, t, try)
-	return x, b.at(start(e.X), err)
+	return b.inCastDomain(y, t, how == tryCast)
 }
 
-// castToBase returns x in the Base of the type of e.
-func (b *binder) castToBase(x plan.Expr, e *ast.Cast, try bool) (plan.Expr, error) {
-	if e.Type.Sub == sqltype.Float32 {
-		wide, double := *e, *e.Type
-		wide.Type, double.Type = &double, floatType
-		x, err := b.castToBase(x, &wide, try)
-		if err != nil {
+// isCutToSize reports whether the Size of t counts characters.
+func isCutToSize(t *ast.Type) bool {
+	return t.IsOnly(column.String) || t.Of.IsNumber() && !t.Named.Exact
+}
+
+// castError returns an error of convert at its place in e, or nil.
+func (b *binder) castError(e *ast.Cast, err error) error {
+	ofTypes, ok := err.(*syntax.Error)
+	if !ok {
+		return b.at(start(e.X), err)
+	}
+	return b.CodedErrorf(ofTypes.Code, e.At, ofTypes.Hint, "%s", ofTypes.Msg).Because(ofTypes.Err)
+}
+
+// alterType returns x for a column that gets the type to. It takes what a cast or the column does.
+func (b *binder) alterType(x plan.Expr, to sqltype.Type) (_ plan.Expr, err error) {
+	isBytes := to.Sub == sqltype.Blob || to.Sub == sqltype.UUID
+	isWhole := to.Storage == column.Int && to.Domain == sqltype.OtherNumeric
+	isDigits := to.Of == column.LongDigits
+	rounds := isWhole || isDigits && x.Type() != column.String
+	if isBytes || rounds || to.IsEnum() {
+		if x, err = b.convert(x, to, assignmentCast); err != nil {
 			return nil, err
 		}
-		return toFloat32(x, try), nil
-	}
-	if e.Type.Unit > 0 {
-		return b.castWithUnit(x, e, try)
-	}
-	if b.Dialect.Rules().SizedCasts {
-		return b.sizedCast(x, e, try)
-	}
-	if b.strictCasts() && !try {
-		return b.strictCast(x, e)
-	}
-	to, err := b.converted(x, e)
-	if err == nil && try {
-		to = plan.Try(to, x)
-	}
-	return to, err
-}
-
-// converted returns x in the type of e.
-func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
-	tok, c := e.At, *e.Type
-	c.Type = c.Base()
-	if c.IsNested() {
-		to, err := plan.ConvertNested(b.inZone(x, c.Type), c.Type)
-		return to, b.at(tok, err)
-	}
-	if _, _, _, path := plan.PathOf(x); path || !c.Is(stringType) { // json::STRING is its text
-		x = plan.Unquoted(x)
-	}
-	if c.Of == column.Interval {
-		if x = plan.AsInterval(x); plan.KindOf(x).Of == column.Interval {
-			return plan.WithKind(x, c.Kind), nil
-		}
-	}
-	if timeCasts[c.Of] != "" {
-		if b.isQuoted(x) {
-			x = b.now(x)
-		}
-		x = b.inZone(x, c.Type)
-		if c.IsInstant() && plan.IsInstant(x) && b.zone.shifts() {
-			return x, nil
-		}
-		y, err := b.apply(tok, timeCasts[c.Of], x)
-		if err == nil && c.Is(zonedType) {
-			y = plan.WithKind(y, zonedType.Kind)
-		}
-		return y, err
-	}
-	switch c.Sub {
-	case sqltype.UUID:
-		return plan.ToUUID(x, false), nil
-	case sqltype.Blob:
-		return toBlob(x), nil
-	}
-	if c.IsExact() {
-		return toDecimal(x, &c), nil
-	}
-	if c.Storage == column.Int && plan.TypeOf(x).IsHuge() {
-		x = &plan.Cast{X: x, To: column.Int}
-	}
-	if plan.IsAlwaysNull(x) {
-		return &plan.Cast{X: plan.Convert(x, c.Storage), To: c.Storage}, nil
-	}
-	if try := e.Try || b.trying; try && c.Storage == column.Int && plan.TypeOf(x).Coarse().Is(floatType) {
-		x = within(x, column.FloatValue(-1<<63), column.FloatValue(math.Nextafter(1<<63, 0)), true)
-	}
-	switch from := plan.KindOf(x).Of; {
-	case c.Of == column.Amount && (x.Type() != column.String || from.IsNumber()):
-		c.Point = '.'
-	case from == column.Amount && c.Of.IsNumber():
-		x = plan.AsNumber(x)
-	}
-	if x = plan.Convert(x, c.Storage); plan.KindOf(x).Of != c.Of || plan.SubtypeOf(x) != sqltype.NoSubtype {
-		x = plan.WithKind(x, c.Kind)
-	}
-	if c.Is(floatType) {
-		x = plan.Inexact(x)
 	}
 	switch {
-	case c.Named.Unsigned && c.Named.Bits == 0:
-		return b.apply(tok, "UNSIGNED", x)
-	case c.Size > 0 && !b.Dialect.Rules().SizedCasts:
-		return b.apply(tok, "LEFT", x, &plan.Const{Value: column.IntValue(int64(c.Size))})
+	case isBytes:
+		return plainText(x), nil
+	case isDigits:
+		to = sqltype.Kind{Of: column.LongDigits}.Type()
+	case to.Domain != sqltype.Integer || !b.Dialect.Rules().StrictCasts:
+		to = to.Base()
 	}
-	return x, nil
+	return b.convert(x, to, explicitCast)
 }

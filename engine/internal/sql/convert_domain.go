@@ -68,9 +68,8 @@ func (b *binder) withResultWidth(x plan.Expr, f *function.Func, args ...plan.Exp
 func (b *binder) inCastDomain(x plan.Expr, t sqltype.Type, try bool) (plan.Expr, error) {
 	rules := b.Dialect.Rules()
 	narrow := t.IsNarrow()
-	hasNarrowParts := t.IsNested() && t.HasScalar(sqltype.Type.IsNarrow)
 	switch {
-	case t.HasEnums(), try && rules.SizedCasts && hasNarrowParts:
+	case t.HasEnums():
 		return b.checkedDomains(x, t, try)
 	case b.isArg(x): // the plan cache must find it
 		return x, nil

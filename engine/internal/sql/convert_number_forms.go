@@ -107,17 +107,10 @@ func comparedAsInts(xs []plan.Expr) {
 	}
 }
 
-// toDeclared returns the cast e, but to a DECIMAL in place of another form of it.
-func (b *binder) toDeclared(e *ast.Cast) *ast.Cast {
-	if !b.Dialect.Rules().DeclaredNumbers || e.Type.Domain != sqltype.OtherNumeric {
-		return e
+// declaredNumber returns the type of a cast to t: a DECIMAL in place of another form of it.
+func (b *binder) declaredNumber(t sqltype.Type) sqltype.Type {
+	if b.Dialect.Rules().DeclaredNumbers && t.Domain == sqltype.OtherNumeric && t.AsNumber().Of == column.Decimal {
+		return t.AsNumber().Base()
 	}
-	cast, t := *e, *e.Type
-	if t.AsNumber().Of == column.Decimal {
-		t.Type, cast.Type = t.AsNumber().Base(), &t
-	}
-	if !b.isStrict() && !b.Dialect.Rules().SizedCasts { // the precision sets no limit
-		t.Size = 0
-	}
-	return &cast
+	return t
 }

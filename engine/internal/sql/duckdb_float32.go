@@ -45,7 +45,7 @@ func (b *binder) asFloat32s(xs []plan.Expr) bool {
 	}
 	for i, x := range xs {
 		if b.isQuoted(x) {
-			xs[i] = toFloat32(b.readText(x, column.Float), false)
+			xs[i] = toFloat32(b.readText(x, column.Float, explicitCast), false)
 		} else if converts(x) {
 			xs[i] = toFloat32(x, false)
 		}

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -15,35 +15,29 @@ func isNumberOrBool(x plan.Expr) bool { return x.Type() != column.String && !pla
 
 // textsAsNumbers casts the texts among the operands of an equality to the type of the numbers or
 // BOOLs among them, under the rule TextsAdapt.
-func (b *binder) textsAsNumbers(at int, xs []plan.Expr) (err error) {
+func (b *binder) textsAsNumbers(xs []plan.Expr) {
 	if !b.Dialect.Rules().TextsAdapt || !slices.ContainsFunc(xs, isNumberOrBool) {
-		return nil
+		return
 	}
 	if !slices.ContainsFunc(xs, isPlainText) {
-		return nil
+		return
 	}
 	t, _, ok := plan.CommonType(slices.DeleteFunc(slices.Clone(xs), isPlainText)...)
 	if !ok || t.Storage == column.String {
-		return nil
+		return
 	}
 	for i, x := range xs {
 		if !isPlainText(x) {
 			continue
 		}
-		xs[i] = b.readText(x, t.Storage)
+		xs[i] = b.readText(x, t.Storage, explicitCast)
 		if t.Sub == sqltype.Float32 {
 			xs[i] = toFloat32(xs[i], false)
 		}
-		if t.Of != column.Decimal {
-			continue
-		}
-		digits := plan.OnlyWhere(&plan.IsNull{X: xs[i], Negate: true}, x) // a FLOAT may not hold them
-		to := &ast.Type{Type: t, Named: new(sqltype.Definition)}
-		if xs[i], err = b.converted(digits, &ast.Cast{At: at, Type: to}); err != nil {
-			return err
+		if t.Of == column.Decimal {
+			xs[i] = inStorageOf(plan.TypedCall(function.GroupedNumber, stringType, x), t)
 		}
 	}
-	return nil
 }
 
 // numbersAsTexts returns r with texts in place of its numbers and BOOLs where the other side of a

@@ -96,9 +96,7 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 		return nil, err
 	}
 	if name == "=" || name == "<>" || name == "<=>" {
-		if err := b.textsAsNumbers(at, sides); err != nil {
-			return nil, err
-		}
+		b.textsAsNumbers(sides)
 	}
 	l, r = sides[0], sides[1]
 	if _, _, ok := plan.Unify(plan.AsDates(l, r)...); !ok {
@@ -431,9 +429,7 @@ func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at i
 	if err := b.comparable(at, all, true); err != nil {
 		return nil, err
 	}
-	if err := b.textsAsNumbers(at, all); err != nil {
-		return nil, err
-	}
+	b.textsAsNumbers(all)
 	keys, err := plan.Keys(false, all...)
 	if err != nil {
 		return nil, b.callError(at, err)

@@ -144,11 +144,11 @@ func (b *binder) convertInList(c *plan.Const, a syntax.Arg, i int, left sqltype.
 }
 
 // row sets values to a row of constants, which opens at token i, for the given columns.
-func (b *binder) row(values []column.Value, i int, into sqltype.Schema) error {
-	n, columns := 0, into.Columns
+func (b *binder) row(values []column.Value, i int, columns []int) error {
+	n := 0
 	for l := range b.Constants(i) {
 		if n < len(columns) {
-			if err := b.storeLiteral(&values[n], &l, columns[n].Name, into.Type(n)); err != nil {
+			if err := b.storeLiteral(&values[n], &l, columns[n]); err != nil {
 				return err
 			}
 		}
@@ -161,8 +161,9 @@ func (b *binder) row(values []column.Value, i int, into sqltype.Schema) error {
 	return nil
 }
 
-// storeLiteral sets v to what a column with a name and a type stores for l.
-func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t sqltype.Type) (err error) {
+// storeLiteral sets v to what a column of the table stores for l.
+func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err error) {
+	name, t := b.Target.Columns[col].Name, b.Target.Type(col)
 	b.longNumbers = t.Of.IsNumber()
 	*v, err = b.valueOf(l)
 	b.longNumbers = false
@@ -178,17 +179,19 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t sq
 			*v = b.paramInZone(at, t)
 		}
 	}
-	hasTimes := t.Of.IsTime() || b.zone.exists() && t.HasTimes()
-	isBytes := l.Kind == ast.String && t.Is(blobType)
-	isSpelled := !isParam && (hasTimes || t.IsList())
-	needsCast := v.Type != t.Seen().Storage || isSpelled || isBytes
-	if needsCast && b.strictCasts() {
+	needsCast := v.Type != t.Seen().Storage || t.Storage == column.String && b.isRespelled(l, &t)
+	widens := v.Type == column.Int && t.Storage == column.Float
+	if needsCast && !widens && b.strictCasts() {
 		c := &plan.Const{Value: *v}
-		if !isParam {
+		if l.Kind == ast.Time && !t.Of.IsTime() && b.zone.exists() {
+			c.Kind = b.kindOf(l)
+		} else if !isParam {
 			c = b.numberConst(*v, l.Value())
 		}
-		x, err := b.stored(c, t)
-		if err == nil {
+		x, err := b.convertFor(c, col)
+		if _, isCall := x.(*plan.Call); isCall && t.IsNested() {
+			*v, err = eval.Cell(x, name, b.losses)
+		} else if err == nil {
 			*v, err = eval.Constant(x)
 		}
 		if err != nil {
@@ -205,4 +208,21 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, name string, t sq
 	}
 	*v = withWrittenScale(*v, t, l)
 	return nil
+}
+
+// isRespelled reports whether convert may change the text of l for a column of the type t.
+func (b *binder) isRespelled(l *ast.Literal, t *sqltype.Type) bool {
+	switch {
+	case l.Kind == ast.Param:
+		return false
+	case l.Kind == ast.Time, t.Of.IsTime():
+		return true
+	case t.Of == column.NoKind:
+		return l.Kind == ast.String && t.Sub == sqltype.Blob
+	case t.Of == column.Interval:
+		return strings.HasPrefix(l.Text, "-")
+	case t.IsNested():
+		return !t.IsAnyJSON()
+	}
+	return b.zone.exists() && t.HasTimes()
 }

@@ -2,7 +2,6 @@ package sql
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -12,33 +11,6 @@ import (
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
-
-// toDecimal binds a CAST to DECIMAL(p, s), HUGEINT and the like. The type is that of such a column,
-// unless a simpler one is known to hold x.
-func toDecimal(x plan.Expr, c *ast.Type) plan.Expr {
-	k, constant := x.(*plan.Const)
-	short := x.Type() == column.Float || constant && len(k.Value.String()) <= 15
-	switch long := plan.KindOf(x).Of == column.LongDigits; {
-	case c.Of == column.Decimal:
-		return plan.ToDecimal(x, c.Type)
-	case short && c.Size > 0:
-		return plan.ToDecimal(x, sqltype.Decimal(c.Size, 0))
-	case constant && x.Type() == column.String:
-		if _, fits := function.ParseInt(strings.TrimSpace(k.Value.Str)); fits || short {
-			return plan.Huge(plan.Convert(x, column.Int))
-		}
-	case x.Type() != column.String, c.Is(intType) && plan.TypeOf(x).Is(stringType):
-		return plan.Huge(x)
-	case c.Is(intType) && !long:
-		return plan.Huge(plan.Convert(x, column.Int))
-	}
-	whole := wideType
-	whole.Precision = uint8(max(c.Size, decimal.MaxDigits))
-	if constant && len(strings.TrimLeft(k.Value.Str, " +-0")) > decimal.MaxDigits {
-		whole.Precision = max(whole.Precision, decimal.MaxDigits+1)
-	}
-	return plan.TypedCall(function.AsWhole, whole, plan.Convert(x, column.Float), x)
-}
 
 // withDecimals returns the two sides of a set operation with one type in the columns where a
 // DECIMAL meets other exact numbers.

@@ -218,7 +218,11 @@ func (b *binder) selectedArgAs(x plan.Expr, n plan.Node, i int, t sqltype.Type) 
 		if c, ok := n.Exprs[i].(*plan.Column); ok {
 			return b.selectedArgAs(x, n.Inputs()[0], c.Index, t)
 		}
-		if arg := b.argAs(n.Exprs[i], t); arg != n.Exprs[i] || b.isGoTime(arg) || t.Is(blobType) && b.isQuoted(arg) {
+		arg := b.argAs(n.Exprs[i], t)
+		s, quoted := b.quoted(arg)
+		isBytes := t.Is(blobType) && (quoted || b.isArg(arg))
+		isEpoch := quoted && t.Of.IsTime() && strings.EqualFold(s, "epoch")
+		if isOfGo := arg != n.Exprs[i] || b.isGoTime(arg); isOfGo || isBytes || isEpoch {
 			return arg
 		}
 	}

@@ -166,9 +166,10 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 // as it is written.
 func (b *binder) operandsOfIn(x, col plan.Expr, at int) []plan.Expr {
 	sides := []plan.Expr{x, col}
-	if b.comparable(at, sides, true) != nil || b.textsAsNumbers(at, sides) != nil {
+	if b.comparable(at, sides, true) != nil {
 		return []plan.Expr{x, col}
 	}
+	b.textsAsNumbers(sides)
 	b.asFloat32s(sides)
 	return sides
 }

@@ -59,11 +59,13 @@ type Default struct {
 // BindDefault binds the default of a column as an INSERT in the dialect d does. It must not use
 // macros, which may change, so types are the only objects that it gets from cat.
 func BindDefault(
-	ctx context.Context, d syntax.Dialect, text, name string, t sqltype.Type, cat Catalogue,
+	ctx context.Context, d syntax.Dialect, text, name string, t sqltype.Type, declared sqltype.Declaration,
+	cat Catalogue,
 ) (Default, error) {
 	q := &syntax.Query{Tokens: &syntax.Tokens{}, Change: &syntax.Change{}}
 	q.Target = &syntax.Target{Defaults: []string{text}}
 	q.Target.Add(name, t)
+	q.Target.Declaration = func(int) sqltype.Declaration { return declared }
 	bind := func(session Session) (Default, error) {
 		b := newBinder(ctx, q, cat)
 		b.cat, b.zone = typeCatalogue{of: cat, session: session}, b.zoneIn(d)
