@@ -140,6 +140,9 @@ func (t *Writer) Len() int64 {
 // Kinds implements Sink.
 func (t *Writer) Kinds() sqltype.Kinds { return t.kinds }
 
+// Declared returns what the maker of the table has said about a column.
+func (t *Writer) Declared(col int) sqltype.Declaration { return t.w.Declared(col) }
+
 // Warnings implements Sink.
 func (t *Writer) Warnings() []string { return t.warnings }
 

@@ -127,7 +127,7 @@ func (b *binder) bytesArgument(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	case call != nil && call.Func.Name == "SHA256": // PostgreSQL's SHA256 returns bytes
 		return plan.NewCallOf(function.BuiltIn("UNHEX"), x)
 	case b.isQuoted(x):
-		x, err := b.toBytea(x)
+		x, err := b.unescape(x, explicitCast)
 		return x, b.at(start(e), err)
 	case plan.SubtypeOf(x) == sqltype.Blob, b.isArg(x):
 		return x, nil

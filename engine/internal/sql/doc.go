@@ -27,6 +27,9 @@
 // A [syntax.Change], such as INSERT or UPDATE, binds to a query that returns what it changes
 // (change.go).
 //
+// One method, convert, turns a value into a type, for CAST, TRY_CAST and columns (convert_cast.go).
+// It has a file for each family of targets. Parts of nested values have function.PartRules.
+//
 // To add a function or an aggregate, see package function.
 //
 // # Files

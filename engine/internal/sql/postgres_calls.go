@@ -15,7 +15,7 @@ import (
 )
 
 // This file gives calls the meaning that they have in the dialect Postgres, and names their
-// results. convert_strict.go does the same for literals and casts.
+// results. The files convert_*.go do the same for literals and casts.
 
 // appliedInUTC is applied without regard to the zone of the session.
 func (b *binder) appliedInUTC(f *function.Func, at int, args ...plan.Expr) (plan.Expr, error) {

@@ -320,7 +320,7 @@ func (d *definition) bindDefault(c *cluster.Column, t sqltype.Type) (v sql.Defau
 	defer pl.tables.release()
 	pl.calls = d.s.planner.calls // all defaults of a statement have one NOW()
 	err = pl.lookUp(func() (err error) {
-		v, err = sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, pl)
+		v, err = sql.BindDefault(d.s.ctx, d.s.session.Settings().Dialect, c.Default, c.Name, t, c.Declared, pl)
 		return err
 	})
 	d.s.planner.calls = pl.calls
@@ -462,7 +462,12 @@ func (d *definition) checkDefault(c *cluster.Column, t sqltype.Type, at syntax.R
 		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", text, e.Reason())
 	}
 	v := bound.Value
-	if _, ok := times.Parse(v.Str, times.OrdersOf(v.Str)); v.Valid && (t.Of.IsTime() && !ok || !t.Has(v.Str)) {
+	time, ok := times.Parse(v.Str, times.OrdersOf(v.Str))
+	fits := t.Has(v.Str) || t.Of == column.Time && time.Clock
+	if t.Of.IsTime() {
+		fits = ok || times.Infinity(v.Str) != ""
+	}
+	if v.Valid && !fits {
 		return d.codedErrorf(sqlstate.InvalidTextRepresentation, at, "", "DEFAULT %s is not clearly a value of the type %s", text, t)
 	}
 	return err

@@ -170,7 +170,7 @@ func errViewChanged(name string) error {
 func targetOf(t *cluster.Table) *syntax.Target {
 	schema := t.Schema()
 	target := newTarget(t.Fields(), t.Kinds(), &schema)
-	target.Name, target.Rows = t.Name(), t.WithRowIDs()
+	target.Name, target.Rows, target.Declaration = t.Name(), t.WithRowIDs(), t.Declaration
 	for _, k := range schema.Keys {
 		target.Keys = append(target.Keys, keyOf(t, k))
 	}
@@ -287,6 +287,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 			return nil, err
 		}
 		m.target = newTarget(m.w.Fields(), m.w.Kinds(), m.w.Schema())
+		m.target.Declaration = m.w.Declared
 		m.target.Name = m.name
 	} else if m.table, err = m.planner.changed(m.ctx, m.st.Table); err != nil {
 		return nil, m.at(m.st.Table, err)

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Expr is one of the nodes in this file, literal.go and nested.go.
@@ -183,6 +184,8 @@ type Cast struct {
 	Type *Type
 	Try  bool
 	At   int // the token for errors of the conversion
+	// Column is nil, or the type that ALTER TABLE gives a column. It then counts instead of Type.
+	Column *sqltype.Type
 }
 
 // Interval is INTERVAL x unit, whose last token is the unit. X is nil in INTERVAL '7 days'.

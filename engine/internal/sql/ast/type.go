@@ -17,8 +17,5 @@ type Type struct {
 	Enums   []Name              // the enum types in it
 }
 
-// IsExact reports whether t is a DECIMAL with a scale, or an integer that may be beyond INT.
-func (t *Type) IsExact() bool { return t.Named.Exact && !t.IsOnly(column.Float) }
-
 // IsBareNumeric reports whether t is a NUMERIC without a precision and a scale.
 func (t *Type) IsBareNumeric() bool { return t.Named.Exact && t.IsOnly(column.Float) }

@@ -69,6 +69,7 @@ type Rules struct {
 	DeclaredNumbers    bool // a DECIMAL(20, 0) or a UBIGINT is such a number to functions, and no LONG_DIGITS
 	SizedDecimals      bool // the precision of a result follows from the widths of its operands
 	StrictCasts        bool // a cast that fails is an error, also that of a value for a column
+	AssignsAsCasts     bool // a column takes what a cast to its type takes, such as 1 for a BOOL
 	Arrays             bool // '{a,b}' is a list where one is needed, and || appends an element
 	CatalogTypes       bool // types have the names of pg_catalog too, also in quotes
 	charIsOneCharacter bool // CHAR without a length is CHAR(1)
@@ -91,6 +92,8 @@ type Rules struct {
 	ShowsScales bool
 	// DisplayScales gives results the zeros at the end of each NUMERIC without a declared scale.
 	DisplayScales bool
+	// Parts names the kernels that convert the parts of lists, structs and maps.
+	Parts function.PartRules
 
 	// SessionZones makes a TIMESTAMP a local time and a TIMESTAMPTZ an instant, between which the
 	// setting TimeZone converts.
@@ -185,6 +188,7 @@ var dialects = [...]Rules{
 		name: "postgres",
 
 		DisplayScales: true,
+		Parts:         function.PostgresParts,
 
 		foldsNames:     true,
 		dollarStrings:  true,
@@ -303,6 +307,8 @@ func duckDB(name string, nullsFirst bool) Rules {
 		StrictCasts:     true,
 		decimalHasMills: true,
 		SizedCasts:      true,
+		AssignsAsCasts:  true,
+		Parts:           function.DuckDBParts,
 		LiteralsAdapt:   true,
 		ShortFloats:     true,
 		LabelsNeedCasts: true,

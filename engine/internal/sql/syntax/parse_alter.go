@@ -1,6 +1,7 @@
 package syntax
 
 import (
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
@@ -237,17 +238,15 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 			a.Text = p.between(lo, p.i)
 			from = "(" + a.Text + ")"
 		}
-		to := a.Type.String()
-		if a.Type.HasInstants() {
-			to = a.Type.FullName()
-		}
-		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS " + to + "), " + from + " FROM " +
+		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS STRING), " + from + " FROM " +
 			names.Quote(table.Name, sqltext.QuoteName))
 		if err != nil {
 			return err
 		}
 		a.Action, a.Query = SetType, st.(*Select).Query
 		a.Query.ExtraColumns = 2
+		to := a.Type
+		a.Query.Body.Body.(*ast.Select).Items[1].X.(*ast.Cast).Column = &to
 	default:
 		err = p.expected("TYPE, or SET or DROP with DEFAULT or NOT NULL", alterUsage)
 	}

@@ -46,6 +46,8 @@ type Target struct {
 	Always   bool // the identity column refuses given values
 	Keys     []Key
 	Rows     contract.Table // the table, with the ids of its rows as a last column
+	// Declaration returns how a column was declared, even if Declared is nil. It may be nil.
+	Declaration func(col int) sqltype.Declaration
 	// Patches reports whether an update of some columns in about this many rows can do without the
 	// values of the other columns. It may be nil.
 	Patches func(cols []int, rows float64) (bool, error)
