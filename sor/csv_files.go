@@ -8,6 +8,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/readoptions"
 )
 
 // csvFiles normalizes several CSV files, so that they can be read as one text: all get the
@@ -64,17 +66,22 @@ func (c csvFiles) sameDialect(ctx context.Context, f *Input) (own *reader, blank
 	}
 	own = newReader(f, c.first.o)
 	l := *c.first.layout
-	own.layout, own.rewrite, l.Latin = &l, c.first.rewrite, false
+	own.layout, own.dialect, l.Latin = &l, c.first.dialect, false
 	if text, err = own.decoded(text, nil); err != nil {
 		return nil, false, err
 	}
-	if own.rewrite != nil {
-		text, _ = io.ReadAll(own.rewrite(bytes.NewReader(text))) // a bytes.Reader has no errors
+	if c.first.rewrite != nil {
+		if own.o.SQL.Fields.QuotedNulls == readoptions.Default { // each file decides for itself
+			own.dialect.QuotedNulls = readoptions.Default
+			own.dialect.settleQuotedNulls(text)
+		}
+		own.useDialect()
+		text = rewritten(text, own.dialect)
 	} else if bytes.Contains(text, []byte(`\"`)) {
 		return nil, false, nil
 	}
 	n, ok := sameHeader(text, c.header)
-	if !ok && l.Names != nil {
+	if !ok && l.Names != nil && !own.dialect.changesValues() {
 		n, ok = headerEnd(text, c.header)
 	}
 	if ok && l.Names == nil {

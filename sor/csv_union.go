@@ -42,6 +42,7 @@ func (in *Input) concatenateUnion(ctx context.Context, files []*Input, o *Option
 	given := o.CSV
 	o.Format, o.Delimiter, o.Header = CSV, to.Delimiter, WithHeader
 	o.CSV = CSVOptions{Decimal: given.Decimal, Totals: given.Totals, Escape: `"`}
+	o.SQL.Fields = readoptions.Fields{}
 	if given.Encoding != "" {
 		o.CSV.Encoding = "utf-8"
 	}

@@ -20,6 +20,9 @@ func fieldCountOf(o *Options, l *Layout) fieldCount {
 	}
 	c := fieldCount{want: l.Width, short: o.SQL.Padding != readoptions.Yes, tail: l.Tail}
 	c.long = c.short || o.SQL.IgnoreErrors != readoptions.Default && !o.widens()
+	if o.SQL.Strict != readoptions.Default {
+		c.long = o.SQL.Strict == readoptions.Yes && !o.widens()
+	}
 	switch {
 	case len(o.Columns) > 0:
 		c.want = len(o.Columns)

@@ -64,6 +64,7 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 	case JSON:
 		j.files, err = objectLines(ctx, files, o)
 		o.Rows, o.SQL.InArray = "", readoptions.Default
+		o.SQL.JSON.Whole, o.SQL.JSON.Raw = false, false
 	default:
 		j.files = files
 	}
@@ -100,6 +101,7 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 		o.Header = NoHeader
 	}
 	o.CSV = CSVOptions{Decimal: o.CSV.Decimal, Skip: o.CSV.Skip, Escape: `"`, Totals: keepTotals}
+	o.SQL.Fields = readoptions.Fields{}
 	if l.Encoded {
 		o.CSV.Encoding = "utf-8"
 	}

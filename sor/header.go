@@ -21,7 +21,9 @@ type head struct {
 	width int    // fields in most rows
 	// returns says that some of their lines end with \r.
 	returns bool
-	skipped int // lines of the file before text
+	skipped int  // lines of the file before text
+	padded  bool // a short header lacks its last names, as null_padding says
+	renamed bool // the caller names the columns
 }
 
 // headField is a value of the first rows.
@@ -160,7 +162,7 @@ const ctrlA = 1
 // delimiterOf returns the delimiter that gives most rows the same number of fields, and more than
 // one. A text with decimal commas between semicolons has both, so the semicolon comes first. Of a
 // comma and a bar, the one that gives more numbers wins.
-func delimiterOf(text []byte, o CSVOptions) byte {
+func delimiterOf(text []byte, o dialect) byte {
 	best, most, numbers := byte(','), 0, 0
 	for _, d := range []byte{ctrlA, '\t', ';', '|', ','} {
 		if bytes.IndexByte(text, d) < 0 {
@@ -198,7 +200,8 @@ func escapes(text []byte, delimiter byte) bool {
 		return false
 	}
 	text = text[bytes.LastIndexByte(text[:at], '\n')+1:]
-	plain, escaped := newHead(text, delimiter), newHead(rewritten(text, CSVOptions{Separator: string([]byte{delimiter}), Escape: `\`}), delimiter)
+	backslashes := dialect{CSVOptions: CSVOptions{Separator: string([]byte{delimiter}), Escape: `\`}}
+	plain, escaped := newHead(text, delimiter), newHead(rewritten(text, backslashes), delimiter)
 	closed := func(f headField) bool { return !f.loose }
 	return escaped.regular(closed) > plain.regular(closed)
 }
@@ -336,7 +339,7 @@ func (h *head) names(l *Layout, given Header) (start int) {
 	if !v.names {
 		return start
 	}
-	line, names := h.lines[row], h.fitted(h.namesIn(top, row), rows[1:], l.Tail)
+	line, names := h.lines[row], h.fitted(h.namesIn(top, row), rows[1:], l)
 	if len(names) > 1 && (v.clear || v.close || usual(rows[0])) {
 		l.Header = bytes.Clone(bytes.TrimRight(h.text[line.lo:line.hi], "\r\n"))
 	}
@@ -349,20 +352,38 @@ func (h *head) names(l *Layout, given Header) (start int) {
 	return h.lines[last].hi
 }
 
-// fitted returns at least one name for each column of the rows below them. See Layout for tail.
-func (h *head) fitted(names []string, rows [][]headField, tail bool) []string {
+// fitted returns at least one name for each column of the rows below them.
+func (h *head) fitted(names []string, rows [][]headField, l *Layout) []string {
 	width := h.width
-	if tail {
+	if l.Tail {
 		width--
 		names = names[:min(len(names), width)]
 	}
-	if len(names) == width-1 && !slices.ContainsFunc(rows, func(r []headField) bool { return len(r) != h.width }) {
-		names = slices.Insert(names, 0, "") // R gives the names of rows none
+	isOdd := func(r []headField) bool { return len(r) != h.width }
+	if len(names) == width-1 && !h.padded && !slices.ContainsFunc(rows, isOdd) {
+		doubt := "the header has one name too few, so the last column has none"
+		if hasRowNames(rows) {
+			names = slices.Insert(names, 0, "")
+			doubt = "the header has one name too few, so the names begin at the second column, as R writes them; " +
+				"null_padding=true " + csvOptions + " begins at the first"
+		}
+		if !h.renamed {
+			l.Doubts = append(l.Doubts, doubt)
+		}
 	}
 	for len(names) < width {
 		names = append(names, "")
 	}
 	return names
+}
+
+// hasRowNames reports whether the first column may have the names of rows, which R keeps distinct.
+func hasRowNames(rows [][]headField) bool {
+	seen := map[string]bool{"": true}
+	for _, r := range rows {
+		seen[r[0].text] = true
+	}
+	return len(seen) > len(rows)
 }
 
 // uniqueNames returns the names of columns for the texts of a header: c0, c1, … for empty ones,

@@ -133,7 +133,7 @@ func TestNotesBelowATable(t *testing.T) {
 		{towns + " / All of them are rounded", "town, n, m", 3, kept},
 		{towns + " / Bad Aue am See,,", "town, n, m", 3, ""},
 		{towns + " /  / Aue,7,", "town, n, m", 3, ""},
-		{towns + " /  / Not a note at all / Aue,7,8", "town, n, m", 4, ""},
+		{towns + " /  / Not a note at all / Aue,7,8", "town, n, m", 4, shortRow},
 		{ids + " /  / 11,", "id, item", 3, ""},
 		{towns + " /  / Bad Aue, 7, 8", "town, n, m", 3, ""},
 		{ids + " / A7,", "id, item", 3, ""},
@@ -144,7 +144,8 @@ func TestNotesBelowATable(t *testing.T) {
 	} {
 		c.check(t, Options{Restart: restarts})
 	}
-	layoutCase{towns + " /  / Source: the office", "town, n, m", 3, ""}.check(t, Options{CSV: CSVOptions{Totals: "keep"}})
+	layoutCase{towns + " /  / Source: the office", "town, n, m", 3, shortRow}.
+		check(t, Options{CSV: CSVOptions{Totals: "keep"}})
 	layoutCase{towns + " /  / Aue,,", "town, n, m", 2, ""}.check(t, Options{CSV: CSVOptions{Totals: "skip"}})
 	readsAs(t, "id,item\r\n9,pen\r\n\r\nSource: a shop\r\n", Options{}, "id INT, item STRING; 9|pen")
 }

@@ -221,11 +221,14 @@ func (o *objectReader) write(text []byte) {
 func objectLines(ctx context.Context, files []*Input, o *Options) ([]*Input, error) {
 	files, rows := slices.Clone(files), o.Rows
 	for i, f := range files {
-		rd := newReader(f, Options{Format: JSON, Rows: rows, SQL: o.SQL})
+		rd := newReader(f, Options{Format: JSON, Rows: rows, SQL: o.SQL, Columns: o.Columns, MaxRow: o.MaxRow})
 		err := rd.detect(ctx)
 		rd.release()
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.name, err)
+		}
+		if rd.rewrite != nil {
+			files[i] = f.as(rd.rewrite)
 		}
 		if !rd.layout.Spread {
 			continue

@@ -9,6 +9,7 @@ import (
 	"io"
 
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/readoptions"
 )
 
 // Format is a way to write rows to a file.
@@ -82,6 +83,34 @@ const (
 	headLines = 4
 )
 
+// followOptions sets the format that some options imply, and refuses those of other formats.
+func (l *Layout) followOptions(o *Options) error {
+	if o.SQL.Parquet != (readoptions.Parquet{}) {
+		return errors.New("the options binary_as_string and file_row_number are for Parquet files")
+	}
+	for _, implied := range []struct {
+		given  bool
+		format Format
+		reason string
+	}{
+		{o.CSV != CSVOptions{} || o.SQL.NeedsCSV(), CSV, "options such as quote and skip are for separated values"},
+		{o.Rows != "", JSON, "the option rows is for JSON"},
+		{o.SQL.NeedsJSON(), JSON, "options such as records and maximum_depth are for JSON"},
+	} {
+		if !implied.given {
+			continue
+		}
+		if l.Format != Any && l.Format != implied.format {
+			return fmt.Errorf("it is %s, and %s", l.Format, implied.reason)
+		}
+		l.Format = implied.format
+	}
+	if o.SQL.JSON.RareKeys {
+		l.Doubts = []string{"field_appearance_threshold has no effect: objects with rare keys are structs, too"}
+	}
+	return nil
+}
+
 // detect detects the layout.
 func (rd *reader) detect(ctx context.Context) error {
 	l := &Layout{Format: rd.o.Format, Delimiter: rd.o.Delimiter}
@@ -91,17 +120,8 @@ func (rd *reader) detect(ctx context.Context) error {
 	if l.Format == Any {
 		l.Format, l.Delimiter = byName(rd.in.name, l.Delimiter)
 	}
-	if rd.o.CSV != (CSVOptions{}) {
-		if l.Format != Any && l.Format != CSV {
-			return fmt.Errorf("it is %s, and options such as quote and skip are for separated values", l.Format)
-		}
-		l.Format = CSV
-	}
-	if rd.o.Rows != "" {
-		if l.Format != Any && l.Format != JSON {
-			return fmt.Errorf("it is %s, and the option rows is for JSON", l.Format)
-		}
-		l.Format = JSON
+	if err := l.followOptions(&rd.o); err != nil {
+		return err
 	}
 	if rd.returns {
 		rd.useReturns()
@@ -121,6 +141,9 @@ func (rd *reader) detect(ctx context.Context) error {
 		for i, c := range rd.o.Columns {
 			l.Names, l.Chosen = append(l.Names, cmp.Or(c.Name, fmt.Sprintf("c%d", i))), true
 		}
+		if rd.o.SQL.JSON.Whole || rd.o.SQL.JSON.Raw {
+			return rd.useValues(text)
+		}
 		if l.Spread = rd.spread || rd.o.Rows != "" || isMultiline(text); l.Spread {
 			rd.toStream()
 		}
@@ -137,7 +160,37 @@ func (rd *reader) detect(ctx context.Context) error {
 	if len(text) > 4 && text[0] != 0 && text[1] == 0 && text[2] != 0 && text[3] == 0 {
 		return errors.New("it is UTF-16 without a byte order mark: WITH (encoding='utf-16') reads it")
 	}
-	text = rd.plain(text, below)
+	return rd.detectCSV(withoutOpenValue(text), below)
+}
+
+// detectCSV detects the layout of a CSV, given its head and lines from all parts of it.
+func (rd *reader) detectCSV(written, below []byte) error {
+	l, d := rd.layout, &rd.dialect
+	text, doubts := rd.plain(written, below)
+	before := *l
+	rd.findHeader(text)
+	d.width = l.Width
+	if err := rd.findNotNull(); err != nil {
+		return err
+	}
+	// A name is never NULL, so the header is read again, unless it then looks like a row.
+	for d.headerLines = l.Lines; d.changesValues(); d.headerLines = 0 {
+		text, *l = rewritten(written, *d), before
+		rd.findHeader(text)
+		if l.Lines >= d.headerLines {
+			break
+		}
+	}
+	l.Doubts = append(l.Doubts, doubts...)
+	if rd.o.SQL.Sniff && rd.o.notes == nil && rd.in.joined == nil {
+		rd.sniffed = rd.describeDialect(written, text)
+	}
+	return nil
+}
+
+// findHeader finds the width, the names and the first row of a CSV, given its head.
+func (rd *reader) findHeader(text []byte) {
+	l := rd.layout
 	from := linesEnd(text, rd.o.CSV.Skip)
 	if n := fenceLine(text[from:]); n > 0 {
 		from, l.Fenced = from+n, true
@@ -146,6 +199,7 @@ func (rd *reader) detect(ctx context.Context) error {
 	from += n
 	h := newHead(text[from:], l.Delimiter)
 	h.skipped = bytes.Count(text[:from], []byte{'\n'})
+	h.padded, h.renamed = rd.o.SQL.Padding == readoptions.Yes, len(rd.o.Columns)+len(rd.o.SQL.Names) >= h.width
 	if rd.o.notes != nil && len(h.rows) > 0 { // the text of a sheet needs no guesses
 		h.rows, h.width = h.rows[:1], len(h.rows[0])
 	}
@@ -156,13 +210,13 @@ func (rd *reader) detect(ctx context.Context) error {
 	l.Format, l.Width = CSV, h.width
 	l.Start = int64(from + h.names(l, given))
 	l.Lines = int64(bytes.Count(text[:l.Start], []byte{'\n'}))
-	return nil
 }
 
 // plain finds the delimiter of a CSV, given its head and lines from all parts of it. If the text is
 // not written as csvText reads it, plain returns one that is, and makes open do the same.
-func (rd *reader) plain(text, below []byte) []byte {
-	l, o := rd.layout, rd.o.CSV
+func (rd *reader) plain(text, below []byte) (_ []byte, doubts []string) {
+	rd.dialect = dialect{CSVOptions: rd.o.CSV, Fields: rd.o.SQL.Fields}
+	l, o := rd.layout, &rd.dialect
 	if o.Separator != "" {
 		l.Delimiter = delimiterAfter(o.Separator)
 	}
@@ -172,26 +226,26 @@ func (rd *reader) plain(text, below []byte) []byte {
 		l.Delimiter, rest = cmp.Or(l.Delimiter, d), rest[n:]
 	}
 	if l.Delimiter == 0 {
-		l.Delimiter = delimiterOf(rest, o)
+		l.Delimiter = delimiterOf(rest, *o)
 	}
 	if o.Separator == "" {
 		o.Separator = string([]byte{l.Delimiter})
 	}
 	h := head{}
-	if !o.rewrites() {
+	if !o.CSVOptions.rewrites() {
 		if o.Escape == "" && (escapes(rest, l.Delimiter) || escapes(below, l.Delimiter)) {
 			o.Escape = `\`
 		}
 		h = newHead(rest, l.Delimiter)
 	}
 	if !o.rewrites() && !h.returns {
-		return text
+		return text, nil
 	}
-	rd.rewrite = func(r io.Reader) io.Reader { return newRewriter(r, o, rd.o.MaxRow) }
+	doubts = o.settleQuotedNulls(text)
+	rd.useDialect()
 	rd.toStream()
 	l.Comments, l.Stream = o.Comment != "", true
-	text, _ = io.ReadAll(rd.rewrite(bytes.NewReader(text))) // a bytes.Reader has no errors
-	return text
+	return rewritten(text, *o), doubts
 }
 
 // linesEnd returns the length of the first n lines of a text.

@@ -22,11 +22,12 @@ func TestMetadataBelowATable(t *testing.T) {
 
 		{"town,code / Ulm,3-7 /  / Aue,ab / Zell,cd", "town, code", 3, ""},
 		{narrow + " / Aue,pending", "town, n", 3, ""},
-		{narrow + " / South: / Aue,pending / Zell,4", "town, n", 5, ""},
-		{wide + " / Aue,7 / Zell,8", "town, n, m", 4, ""},
+		{narrow + " / South: / Aue,pending / Zell,4", "town, n", 5, shortRow},
+		{wide + " / Aue,7 / Zell,8", "town, n, m", 4, shortRow},
 		{wide + " / Aue,7,pending / Zell,8,pending", "town, n, m", 4, ""},
 	} {
 		c.check(t, Options{})
 	}
-	layoutCase{wide + " / Owner,Ann", "town, n, m", 3, ""}.check(t, Options{CSV: CSVOptions{Totals: "keep"}})
+	layoutCase{wide + " / Owner,Ann", "town, n, m", 3, shortRow}.
+		check(t, Options{CSV: CSVOptions{Totals: "keep"}})
 }

@@ -175,12 +175,14 @@ func TestStrayQuotesAreCheap(t *testing.T) {
 	}
 }
 
-// A quote that is too far from the next one is text.
+// The lines of a value that is too long do not become rows.
 func TestLongestQuotedValue(t *testing.T) {
 	for length, want := range map[int]string{99: "a INT, b STRING; 1|" + strings.Repeat("x\n", 49) + "y; 2|z", 121: ""} {
 		text := "a,b\n1,\"" + strings.Repeat("x\n", length/2) + "y\"\n2,z\n"
 		got, err := collect(FromSource("f.csv", strings.NewReader(text)), Options{MaxRow: 110})
-		if err != nil || want != "" && got.text() != want || want == "" && len(got.rows) != length/2+2 {
+		if want == "" && (err == nil || !strings.Contains(err.Error(), "limit of 110 bytes")) {
+			t.Errorf("a value of %d bytes: %v", length, err)
+		} else if want != "" && (err != nil || got.text() != want) {
 			t.Errorf("a value of %d bytes: %v, %q", length, err, got.text())
 		}
 	}

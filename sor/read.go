@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
@@ -37,6 +38,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if err := in.Unpack(ctx, o); err != nil {
 		return nil, nil, err
 	}
+	o.remarks = &remarks{first: map[[2]string]string{}}
 	sheets, err := in.sheets(ctx, &o)
 	if err != nil {
 		return nil, nil, err
@@ -93,6 +95,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 		in.joined.complete(rd.report)
 	}
 	sheets.report(rd.report, &o)
+	rd.report.Doubts, rd.report.Dialect = slices.Concat(rd.report.Doubts, o.remarks.warnings()), rd.sniffed
 	for _, d := range rd.dicts {
 		if d == nil {
 			dicts = append(dicts, nil)
@@ -126,6 +129,11 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 
 // locateProblems gives the problems in joined files their files and lines.
 func (rd *reader) locateProblems(ctx context.Context) (err error) {
+	for i := range rd.report.Suspects {
+		if err := rd.in.joined.locate(ctx, &rd.report.Suspects[i].First); err != nil {
+			return err
+		}
+	}
 	if j := rd.in.joined; j != nil && j.shifts != nil {
 		return j.locateInUnion(ctx, rd.report.Problems)
 	}
@@ -168,6 +176,9 @@ type reader struct {
 	end    int64  // see Schema.End
 
 	dictBytes atomic.Int64 // taken from the budget
+
+	dialect dialect              // set for a CSV
+	sniffed *readoptions.Dialect // see Report.Dialect
 
 	decode  encoding                  // nil if the text is UTF-8
 	rewrite func(io.Reader) io.Reader // set if the format cannot read the text; see rewriter
@@ -457,7 +468,8 @@ func (rd *reader) checkSoR() error {
 func (rd *reader) countFromTop(ctx context.Context, before int64, err error) error {
 	var row *RowError
 	failed := errors.As(err, &row)
-	if rd.o.From == 0 || !failed && len(rd.report.Problems) == 0 && rd.report.Loose == 0 && rd.report.Invalid == 0 {
+	hasLines := len(rd.report.Problems)+len(rd.report.Suspects) > 0 || rd.report.Loose+rd.report.Invalid > 0
+	if rd.o.From == 0 || !failed && !hasLines {
 		return err
 	}
 	if rd.in.source != nil {
@@ -469,6 +481,9 @@ func (rd *reader) countFromTop(ctx context.Context, before int64, err error) err
 	}
 	for i := range rd.report.Problems {
 		rd.report.Problems[i].Line += before
+	}
+	for i := range rd.report.Suspects {
+		rd.report.Suspects[i].First.Line += before
 	}
 	if rd.report.Loose > 0 {
 		rd.report.LooseLine += before

@@ -13,6 +13,7 @@ type rearranger struct {
 	r        io.Reader
 	lines    *lineReader // nil until the header has been skipped
 	o        *Options
+	file     *Input
 	from, to *Layout
 	order    []int // the position in a row of each column, or -1; nil keeps them
 	width    int   // the number of positions in order
@@ -24,6 +25,7 @@ type rearranger struct {
 // newRearranger returns a reader of the rows in r, whose layout own has.
 func newRearranger(ctx context.Context, r io.Reader, own *reader, to *Layout, order []int) *rearranger {
 	a := &rearranger{ctx: ctx, r: r, o: &own.o, from: own.layout, to: to, order: order, padded: !own.fieldCount.short}
+	a.file = own.in
 	for _, at := range order {
 		a.width = max(a.width, at+1)
 	}
@@ -88,6 +90,8 @@ func (a *rearranger) row(line []byte) {
 	order, width := a.order, a.width
 	if len(fields) < width && !a.padded { // the row stays short, and is reported later
 		order, width = nil, 0
+	} else if len(fields) < min(width, a.from.Width) && a.o.remarks != nil && !a.o.SQL.ChecksFields() {
+		a.o.remarks.add(a.file.name, "a row", shortRow)
 	}
 	for i := range len(order) + max(len(fields)-width, 0) {
 		if i > 0 {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/readoptions"
 )
 
 // CSVOptions describe the dialect of a CSV, where it cannot be detected. The zero value detects
@@ -14,7 +16,7 @@ type CSVOptions struct {
 	Quote     string // the character around values, if it is no double quote; or NoQuote
 	Escape    string // the character before quotes within values, if they are not doubled
 	Comment   string // lines that begin with it are skipped
-	Null      string // a string that stands for NULL in all columns, if it is not in quotes
+	Null      string // stands for NULL in all columns; in quotes only if the file always has them
 	Decimal   string // "," if numbers have a decimal comma, "." for a point; with "" the values decide
 	Encoding  string // see Encodings
 	Skip      int    // lines to skip before the first row
@@ -57,22 +59,30 @@ func (o *CSVOptions) rewrites() bool {
 // lines stay lines; comments become blank ones. It follows the same rule for quotes.
 type rewriter struct {
 	r         io.Reader
-	o         CSVOptions
+	o         dialect
 	delimiter byte // the delimiter of the new text
 	most      int  // longest value in quotes
 
-	buf   []byte
-	text  []byte // what is read and not rewritten yet, in buf
-	out   []byte // what is rewritten and not returned yet, in all
-	all   []byte
-	begun bool // a line has begun
-	skip  int  // lines to skip
-	err   error
+	// Both may be nil. observe sees each value. strayQuote gets the text after a quote that does not
+	// enclose its value, and may end the read.
+	observe    func(value []byte, quoted bool)
+	strayQuote func(line int64, rest []byte) error
+
+	buf      []byte
+	text     []byte // what is read and not rewritten yet, in buf
+	out      []byte // what is rewritten and not returned yet, in all
+	all      []byte
+	field    int   // the position of the next field in its row
+	lines    int64 // line breaks so far, outside of all[counted:]
+	counted  int
+	inHeader bool // the header may not have ended
+	skip     int  // lines to skip
+	err      error
 }
 
 // newRewriter returns a reader of the text of r. o has a Separator.
-func newRewriter(r io.Reader, o CSVOptions, maxRow int) *rewriter {
-	w := &rewriter{r: r, o: o, delimiter: delimiterAfter(o.Separator), most: maxRow, skip: o.Skip}
+func newRewriter(r io.Reader, o dialect, maxRow int) *rewriter {
+	w := &rewriter{r: r, o: o, delimiter: delimiterAfter(o.Separator), most: maxRow, skip: o.Skip, inHeader: true}
 	if o.Quote == "" {
 		w.o.Quote = `"`
 	}
@@ -91,7 +101,7 @@ func delimiterAfter(separator string) byte {
 }
 
 // rewritten returns a text as a rewriter does.
-func rewritten(text []byte, o CSVOptions) []byte {
+func rewritten(text []byte, o dialect) []byte {
 	text, _ = io.ReadAll(newRewriter(bytes.NewReader(text), o, maxRowLimit)) // a bytes.Reader has no errors
 	return text
 }
@@ -105,7 +115,8 @@ func (w *rewriter) Read(p []byte) (int, error) {
 		if w.err != nil && !errors.Is(w.err, io.EOF) {
 			return 0, w.err
 		}
-		w.all = w.all[:0]
+		w.countLines()
+		w.all, w.counted = w.all[:0], 0
 		for len(w.text) > 0 {
 			n := w.next()
 			if n < 0 {
@@ -138,7 +149,7 @@ func (w *rewriter) fill() {
 // row. It returns the length of its text, or -1 if more text is needed.
 func (w *rewriter) next() int {
 	text, last := w.text, w.err != nil
-	if !w.begun && (w.skip > 0 || w.o.Comment != "" && w.has(text, w.o.Comment)) {
+	if w.field == 0 && (w.skip > 0 || w.o.Comment != "" && w.has(text, w.o.Comment)) {
 		n := bytes.IndexAny(text, "\r\n")
 		if n < 0 && last {
 			return len(text)
@@ -161,8 +172,14 @@ func (w *rewriter) next() int {
 		}
 		if n >= 0 {
 			from := len(w.all)
-			w.quote(text[open+1:n], true)
+			w.write(text[open+1:n], true)
 			return w.endOrUndo(from, text, end, last)
+		}
+		if w.strayQuote != nil {
+			if err := w.strayQuote(w.countLines()+1, text[open+1:]); err != nil {
+				w.text, w.err = nil, err
+				return -1
+			}
 		}
 	}
 	at := 0
@@ -172,15 +189,53 @@ func (w *rewriter) next() int {
 	if at == len(text) && !last {
 		return -1
 	}
+	if w.o.TrailingComments {
+		value, _, _ := bytes.Cut(text[:at], []byte(w.o.Comment))
+		at = len(value)
+	}
 	from := len(w.all)
-	switch value := text[:at]; {
-	case w.o.Null != "" && string(trimBlanks(value)) == w.o.Null:
-	case bytes.IndexByte(value, '"') >= 0 || bytes.IndexByte(value, w.delimiter) >= 0:
-		w.quote(value, false)
+	isBlankLine := at == open && w.field == 0 && !w.has(text[at:], w.o.Separator)
+	if isBlankLine && w.o.width != 1 {
+		w.all = append(w.all, text[:at]...)
+	} else {
+		w.write(text[:at], false)
+	}
+	return w.endOrUndo(from, text, at, last)
+}
+
+// countLines returns the number of line breaks in the new text so far.
+func (w *rewriter) countLines() int64 {
+	w.lines += int64(bytes.Count(w.all[w.counted:], []byte{'\n'}))
+	w.counted = len(w.all)
+	return w.lines
+}
+
+// write writes the next field, given its text without the quotes around it.
+func (w *rewriter) write(value []byte, quoted bool) {
+	if w.observe != nil {
+		w.observe(value, quoted)
+	}
+	w.inHeader = w.inHeader && w.countLines() < w.o.headerLines
+	notNull := w.field < len(w.o.notNull) && w.o.notNull[w.field]
+	switch mayBeNull := !notNull && !w.inHeader; {
+	case mayBeNull && w.standsForNull(value, quoted):
+	case quoted, notNull && len(value) == 0, bytes.IndexByte(value, '"') >= 0, bytes.IndexByte(value, w.delimiter) >= 0:
+		w.quote(value, quoted)
 	default:
 		w.all = append(w.all, value...)
 	}
-	return w.endOrUndo(from, text, at, last)
+}
+
+func (w *rewriter) standsForNull(value []byte, quoted bool) bool {
+	if quoted {
+		return w.o.QuotedNulls == readoptions.Yes && w.o.isNull(value)
+	}
+	return w.o.isNull(value) || w.o.Null != "" && w.o.isNull(trimBlanks(value))
+}
+
+// beginsComment reports whether text, which is within a row, begins with a comment.
+func (w *rewriter) beginsComment(text []byte) bool {
+	return w.o.TrailingComments && w.has(text, w.o.Comment)
 }
 
 // endOrUndo is end, and removes the field from the new text, from a position on, if more text is
@@ -196,18 +251,35 @@ func (w *rewriter) endOrUndo(from int, text []byte, at int, last bool) int {
 // end rewrites the delimiter or line break at a position, and returns the position after it, or -1
 // if more text is needed.
 func (w *rewriter) end(text []byte, at int, last bool) int {
-	if at == len(text) {
+	if w.beginsComment(text[at:]) {
+		for at < len(text) && text[at] != '\n' && text[at] != '\r' {
+			at++
+		}
+	}
+	if at == len(text) && !last {
+		return -1
+	} else if at == len(text) {
+		if w.o.width == 1 { // a NULL would leave no trace of its row
+			w.all = append(w.all, '\n')
+		}
 		return at
 	}
 	if w.has(text[at:], w.o.Separator) {
-		w.all, w.begun = append(w.all, w.delimiter), true
-		return at + len(w.o.Separator)
+		at += len(w.o.Separator)
+		if at == len(text) && !last {
+			return -1
+		}
+		w.all, w.field = append(w.all, w.delimiter), w.field+1
+		if at == len(text) {
+			w.write(nil, false)
+		}
+		return at
 	}
 	end := csvText{}.lineBreak(text, at, last)
 	if end < 0 {
 		return -1
 	}
-	w.all, w.begun = append(w.all, '\n'), false
+	w.all, w.field = append(w.all, '\n'), 0
 	return end + 1
 }
 
@@ -224,10 +296,10 @@ func (w *rewriter) closing(text []byte, from int, last bool) (n, end int) {
 			at++
 		default:
 			end := w.skipBlanks(text, at+1)
-			if !last && len(text)-end < len(w.o.Separator) {
+			if !last && len(text)-end < max(len(w.o.Separator), len(w.o.Comment)) {
 				return needMore, 0
 			}
-			if end == len(text) || w.ends(text[end:]) {
+			if end == len(text) || w.ends(text[end:]) || w.beginsComment(text[end:]) {
 				return at, end
 			}
 			return never, 0

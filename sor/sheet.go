@@ -214,7 +214,7 @@ func (s *sheet) writeLine(line []byte, row int) error {
 func (s *sheet) appendCell(line []byte, row int, c workbook.Cell, to *sheetColumn) []byte {
 	to.sums = to.sums || c.Sums()
 	switch {
-	case len(c.Text) > 0 && string(c.Text) == s.o.CSV.Null:
+	case len(c.Text) > 0 && string(c.Text) == s.o.CSV.Null, slices.Contains(s.o.SQL.Fields.Nulls, string(c.Text)):
 	case c.Type == workbook.Uncomputed:
 		s.uncomputed.add(row, c)
 	case c.Type == workbook.Error && !s.o.AllText:

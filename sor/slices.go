@@ -112,6 +112,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	}
 	// Rows beyond the sample may span lines, which a later Read would discover too late.
 	rd.layout.OpenRows = rd.layout.Spread || rd.layout.Stream || rd.layout.Format == CSV && (rd.layout.OpenRows || rd.sample.openRows || !first && !open)
+	rd.sample.chooseTypes(o, rd.layout, fields, typed)
 	empty := make([]bool, len(fields))
 	for i := range empty {
 		empty[i] = first && !typed[i] && rd.sample.empty(i)
@@ -220,7 +221,7 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 		t := &tally{
 			rows: s.Rows, bytes: s.Bytes, lines: s.Lines, dropped: s.Dropped, malformed: s.Malformed, extra: s.ExtraFields,
 			mismatches: s.Mismatches, problems: s.Problems, headers: s.Headers, loose: s.Loose, looseLine: s.LooseLine,
-			long: s.Long, invalid: s.Invalid, invalidLine: s.InvalidLine, altered: s.Altered,
+			long: s.Long, invalid: s.Invalid, invalidLine: s.InvalidLine, altered: s.Altered, suspects: s.Suspects,
 		}
 		for i := range s.Mismatches {
 			t.plain = append(t.plain, s.Kind(i) != column.JSON)

@@ -124,6 +124,8 @@ type Options struct {
 	headOnly bool    // Unpack is called for Head
 	notes    []notes // describe the columns of a workbook, from the types of their cells
 
+	remarks *remarks // nil outside of Read
+
 	block  int // bytes read at a time, for tests
 	part   int // bytes of a part, for tests
 	vector int // rows of a vector, for tests
@@ -195,7 +197,7 @@ func (o Options) filled() (Options, error) {
 		return o, err
 	}
 	o.Threads = cmp.Or(o.Threads, runtime.GOMAXPROCS(0))
-	o.MaxRow = cmp.Or(o.MaxRow, DefaultMaxRow)
+	o.MaxRow = cmp.Or(o.MaxRow, o.SQL.MaxRow, DefaultMaxRow)
 	o.ChunkRows = cmp.Or(o.ChunkRows, column.ChunkRows)
 	o.block = cmp.Or(o.block, blockBytes)
 	o.vector = cmp.Or(o.vector, vectorRows)

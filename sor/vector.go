@@ -45,6 +45,8 @@ type vector struct {
 	loose   bool      // some fields begin with a quote that is part of their text; see quoted
 	returns bool      // some rows may end with a carriage return, which is not part of the last field
 	wide    []wideRow // rows with more fields than the table
+	least   int       // see reader.leastFields
+	short   []int     // rows with fewer fields than that
 }
 
 // span is a range of positions.
@@ -86,7 +88,7 @@ func (v *vector) begin(buf []byte, lo int) {
 		buf[lo-1] = '\n'
 	}
 	v.slots[0] = v.mark(lo - 1)
-	v.wide = v.wide[:0]
+	v.wide, v.short = v.wide[:0], v.short[:0]
 }
 
 // at returns the position of a row's first byte.
@@ -113,7 +115,7 @@ func (v *vector) clear() {
 	copy(v.slots, v.slots[v.row:v.next])
 	v.next -= v.row
 	v.n, v.row = 0, 0
-	v.wide = v.wide[:0]
+	v.wide, v.short = v.wide[:0], v.short[:0]
 }
 
 // emit fills slots with the positions of marks, which are bits for the 64 bytes at base.
@@ -130,6 +132,9 @@ func (v *vector) emit(base int, marks uint64) {
 // end ends the row being read at the line break at the position end, whose mark is in slot at.
 // Fields that the row leaves out are missing: empty.
 func (v *vector) end(at, end int) {
+	if at-v.row < v.least {
+		v.short = append(v.short, v.n)
+	}
 	p := v.places(2 * v.row)
 	for j := at - v.row - (v.stride - v.width); j < v.width; j++ {
 		p[2*j+1], p[2*j+2] = uint32(end), uint32(end)+2
@@ -151,6 +156,8 @@ func (v *vector) add(fields []field, end int) {
 	if n := len(fields); n > v.width {
 		v.wide = append(v.wide, wideRow{v.n, n})
 		fields = fields[:v.width]
+	} else if n < v.least {
+		v.short = append(v.short, v.n)
 	}
 	p, start := v.places(2*v.row), uint32(v.start)
 	for j := range v.width {

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/tempfile"
 	"github.com/eau2db/eau2/internal/workbook"
 )
@@ -66,6 +67,8 @@ func (in *Input) convertSheet(ctx context.Context, o *Options) error {
 	case o.Format != Any && o.Format != XLSX || o.Delimiter != 0 || o.Rows != "" || o.From != 0 || o.Len != 0 ||
 		o.CSV != CSVOptions{Null: o.CSV.Null, Decimal: o.CSV.Decimal, Skip: o.CSV.Skip, Totals: o.CSV.Totals}:
 		return errors.New("it is an Excel workbook, and options such as delimiter, quote, encoding and from are for text")
+	case o.SQL.Fields.NotNull != nil:
+		return errors.New("it is an Excel workbook, and the option force_not_null is for text")
 	case o.CSV.Skip > 0:
 		area.Top = max(area.Top, 1) + min(o.CSV.Skip, workbook.MaxRows)
 	}
@@ -105,6 +108,7 @@ func (in *Input) sheets(ctx context.Context, o *Options) (all sheets, err error)
 	}
 	o.Format, o.Delimiter, o.Header = CSV, ',', WithHeader
 	o.CSV = CSVOptions{Escape: `"`, Encoding: "utf-8", Decimal: o.CSV.Decimal, Totals: o.CSV.Totals}
+	o.SQL.Fields = readoptions.Fields{}
 	o.notes = make([]notes, len(all[0].names))
 	for _, s := range all {
 		for i, at := range positions(all[0].names, s.names) {

@@ -1,5 +1,7 @@
 package readoptions
 
+import "fmt"
+
 // Choice is the value of an option that is true or false, and that does something else by default.
 type Choice uint8
 
@@ -31,6 +33,32 @@ type Options struct {
 	// Partitions says whether directories such as year=2024 give columns. By default they do, except
 	// for a file that is named itself.
 	Partitions Choice
+	// PartitionTypes gives types to some of these columns. With PartitionsAsText the others are text.
+	PartitionTypes   []PartitionType `json:",omitzero"`
+	PartitionsAsText bool            `json:",omitzero"`
+	// AllowsNoFiles lets a pattern match no file.
+	AllowsNoFiles bool `json:",omitzero"`
+
+	// TypeList has the SQL of the types of the first columns, until the binder knows their names.
+	TypeList []string `json:",omitzero"`
+	// Candidates limits the types that are inferred.
+	Candidates Candidates `json:",omitzero"`
+	// Thousands makes plain numbers of those with separators of thousands, instead of amounts.
+	Thousands bool `json:",omitzero"`
+
+	// Strict is strict_mode. With Yes a stray quote at the start of a field makes its row malformed.
+	// With No a row with too many fields never is.
+	Strict Choice `json:",omitzero"`
+	// MaxRow, if not 0, is the length of the longest row in bytes.
+	MaxRow int `json:",omitzero"`
+
+	// Sniff asks for the first rows of a CSV and its Dialect. Arguments has the options of SNIFF_CSV.
+	Sniff     bool       `json:",omitzero"`
+	Arguments []Argument `json:",omitzero"`
+
+	Fields  Fields  `json:",omitzero"`
+	JSON    JSON    `json:",omitzero"`
+	Parquet Parquet `json:",omitzero"`
 
 	// Padding says whether a row of a CSV may have fewer or more fields than there are columns. With
 	// Yes, further fields make further columns. With No such a row is malformed. By default it is
@@ -57,3 +85,29 @@ func (o *Options) HasFormats() bool { return o.DateFormat != "" || o.TimestampFo
 
 // Renames reports whether columns get other names than the file has.
 func (o *Options) Renames() bool { return o.Names != nil || o.NormalizeNames }
+
+// ChoosesTypes reports whether columns may get other types than inference gives by default.
+func (o *Options) ChoosesTypes() bool { return o.Candidates != 0 || o.Thousands }
+
+// TypesPartitions reports whether that holds for the columns from directories.
+func (o *Options) TypesPartitions() bool { return o.PartitionTypes != nil || o.PartitionsAsText }
+
+// NeedsCSV reports whether there are options that only a CSV can follow.
+func (o *Options) NeedsCSV() bool {
+	return o.Fields.Nulls != nil || o.Fields.NotNull != nil || o.Candidates != 0
+}
+
+// NeedsJSON reports whether there are options that only JSON can follow.
+func (o *Options) NeedsJSON() bool { return o.JSON != JSON{} }
+
+// NeedsOneReader reports whether there are options that another node, perhaps of an older release,
+// would not follow when it reads a range of a text.
+func (o *Options) NeedsOneReader() bool {
+	changesRows := o.ChecksFields() || o.MaxRow != 0
+	changesValues := o.NeedsCSV() || o.NeedsJSON() || o.Thousands
+	return changesRows || changesValues
+}
+
+// String returns a text that differs for different options. The keys of caches need that, and the
+// default format prints the lists ["a b"] and ["a", "b"] alike.
+func (o Options) String() string { return fmt.Sprintf("%#v", o) }
