@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // File is an open file. Any number of goroutines may use it.
@@ -113,6 +114,22 @@ func (f *File) findFields() {
 		f.addUnitsLeaves(col)
 		f.addMagnitudeLeaf(col)
 	}
+}
+
+// ReadBinaryAsText makes text of the byte arrays without a logical type, as which some programs
+// write strings. It must be called before the file is used.
+func (f *File) ReadBinaryAsText() {
+	f.columns = f.columns[:len(f.fields)]
+	for _, c := range f.columns {
+		for _, n := range c.appendLeaves(nil) {
+			if n.leafType().Sub == sqltype.Blob {
+				n.isText = true
+				delete(f.types, c.name)
+			}
+		}
+	}
+	f.fields, f.parts = nil, nil
+	f.findFields()
 }
 
 var errEncrypted = errors.New("it is encrypted, and eau2 has no key")

@@ -124,7 +124,7 @@ func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table,
 	f.reads++
 	f.how = set.options()
 	name := fmt.Sprintf("%s#%d", key, f.reads)
-	if set.some != nil || objstore.Is(path) { // the key is long
+	if set.some != nil || set.how != nil || objstore.Is(path) { // the key is long
 		name = c.unique(set.name())
 	}
 	if err := c.readFile(ctx, k, name); err != nil {

@@ -3,6 +3,7 @@ package source
 import (
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -22,8 +23,10 @@ func (f fileSet) columnOptions() *sor.Options {
 	}
 	if f.changesPartitions() {
 		o.SQL.Partitions = given.SQL.Partitions
+		o.SQL.PartitionTypes, o.SQL.PartitionsAsText = given.SQL.PartitionTypes, given.SQL.PartitionsAsText
 	}
-	if o.FileColumn == "" && o.SQL.UnionByName == readoptions.Default && o.SQL.Partitions == readoptions.Default {
+	o.SQL.Parquet = given.SQL.Parquet
+	if reflect.ValueOf(*o).IsZero() {
 		return nil
 	}
 	return o
@@ -32,15 +35,16 @@ func (f fileSet) columnOptions() *sor.Options {
 // changesPartitions reports whether the options give f other partition columns than it has by
 // default.
 func (f fileSet) changesPartitions() bool {
-	choice := f.loadOptions().SQL.Partitions
-	return choice == readoptions.No || choice == readoptions.Yes && load.PartitionsOf(f.path) == nil
+	o := f.loadOptions().SQL
+	adds := o.Partitions == readoptions.Yes && load.PartitionsOf(f.path) == nil
+	return adds || o.Partitions == readoptions.No || o.TypesPartitions()
 }
 
 // needsOneReader reports whether text files have options that a node which reads a range of them
 // does not follow.
 func (f fileSet) needsOneReader() bool {
 	o := f.loadOptions().SQL
-	return o.ChecksFields() || f.changesPartitions() || f.isSlice()
+	return o.NeedsOneReader() || f.changesPartitions() || f.isSlice()
 }
 
 // isSlice reports whether a query asks for a range of bytes. Its offsets count in the whole text,

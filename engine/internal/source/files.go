@@ -136,6 +136,9 @@ func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
 	if f.snapshot != nil {
 		return s.openSnapshot(f)
 	}
+	if f.how != nil && f.how.SQL.Sniff {
+		return s.Cache.sniff(ctx, f.fileSet)
+	}
 	c, size := s.Cache, 0
 	stamp, err := sor.StampOf(f.path)
 	switch {
