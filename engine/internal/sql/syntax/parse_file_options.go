@@ -3,6 +3,7 @@ package syntax
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -20,13 +21,24 @@ const fileOptionsHint = "format=sor|csv|json|xlsx, delimiter=text, header=true|f
 	"filename=true|false|name, union_by_name=true|false, hive_partitioning=true|false, from=bytes, len=bytes, " +
 	"ignore_errors=true|false, on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
 
-const parquetOptionsHint = "the options are filename=true|false|name, union_by_name=true|false and hive_partitioning=true|false"
+const parquetOptionsHint = "the options are filename=true|false|name, union_by_name=true|false, " +
+	"hive_partitioning=true|false, hive_types={'a': TYPE, …}, " +
+	"binary_as_string=true|false and file_row_number=true|false"
 
 const sorOptionsHint = "the options for SoR are names=['a', …], types={'a': 'TYPE', …}, columns={'a': 'TYPE', …}, " +
 	"sample=rows|all, on_error=skip|fail, on_mismatch=null|skip|fail, from=bytes, len=bytes, dates=dmy|mdy " +
 	"and filename=true|false|name"
 
 const readOptionsHint = "the options are " + fileOptionsHint
+
+// noSeparator is a separator of characters that Unicode bars from text, so a line is one field.
+const noSeparator = "\uffff\ufffe"
+
+// parquetOptions has the options that READ_PARQUET knows.
+var parquetOptions = WordSet("filename", "union_by_name", "hive_partitioning", "hive_types", "hive_types_autocast",
+	"allow_empty", "binary_as_string", "file_row_number", "can_have_nan", "compression", "debug_use_openssl",
+	"explicit_cardinality", "parquet_version", "prefetch_strategy", "column_statistics", "encryption_config", "schema",
+	"bound_schema", "int96_as", "utf8_validation")
 
 // fileOption sets an option that says how to read a file. known is false if there is no such
 // option.
@@ -50,8 +62,12 @@ func (p *parser) fileOption(all fileOptions, given option) (known bool, err erro
 		} else if o.Format, err = sor.ParseFormat(value); err != nil {
 			err = p.bad(given, "sor, csv, json or xlsx", "JSON also has array, newline_delimited, unstructured and auto")
 		}
-	case "delimiter", "delim", "sep":
-		if given.value == "" || strings.ContainsAny(given.value, "\"\n\r") {
+	case "delimiter", "delim", "sep", "separator":
+		if given.value == "" || given.value == "\n" {
+			o.CSV.Separator = noSeparator
+			return true, nil
+		}
+		if strings.ContainsAny(given.value, "\"\n\r") {
 			return true, p.bad(given, `a text such as ';', '\t' or '||'`, "")
 		}
 		if s := strings.ReplaceAll(given.value, `\t`, "\t"); len(s) == 1 {
@@ -78,8 +94,6 @@ func (p *parser) fileOption(all fileOptions, given option) (known bool, err erro
 	case "comment":
 		o.CSV.Comment = given.value
 		err = p.csvOption(o, given, "what such a line begins with")
-	case "null", "nullstr":
-		o.CSV.Null = given.value
 	case "decimal", "decimal_separator", "thousands":
 		point := given.value
 		if given.name == "thousands" { // blanks and apostrophes are read in any case
@@ -124,8 +138,12 @@ func (p *parser) fileOption(all fileOptions, given option) (known bool, err erro
 		err = p.csvOption(o, given, "keep or skip")
 	case "columns":
 		o.Columns, err = p.types(o, given)
-	case "types", "dtypes":
-		o.Types, err = p.types(o, given)
+	case "types", "dtypes", "column_types":
+		if p.hasList(given) {
+			o.SQL.TypeList, err = p.typeList(given)
+		} else {
+			o.Types, err = p.types(o, given)
+		}
 	case "filename":
 		var with bool
 		if with, err = p.flag(given, ""); with {
@@ -149,6 +167,9 @@ func (p *parser) fileOption(all fileOptions, given option) (known bool, err erro
 			o.Sample = int(n)
 		}
 	default:
+		if known, err := p.formatOption(o, given); known {
+			return true, err
+		}
 		return p.duckDBOption(&o.SQL, given)
 	}
 	return true, err
@@ -209,6 +230,9 @@ func (s *Tokens) readOptions(t *ast.Source, function string, lo, end int) error 
 		hint = sorOptionsHint
 	}
 	err := p.options(strings.ToLower(function)+"('file', option = value, …)", func(given option) error {
+		if all.SQL.Sniff {
+			all.SQL.Arguments = append(all.SQL.Arguments, p.writtenOption(given))
+		}
 		if isFromNode(given.name) {
 			set, err := p.flag(given, "")
 			t.FromNode = t.FromNode || set
@@ -217,7 +241,7 @@ func (s *Tokens) readOptions(t *ast.Source, function string, lo, end int) error 
 		if tableFormatOf(function) != "" && given.name != "filename" {
 			return p.tableOption(&all.SQL.Table, function, given)
 		}
-		if strings.Contains(function, "PARQUET") && !KeywordIn(given.name, "filename", "union_by_name", "hive_partitioning") {
+		if strings.Contains(function, "PARQUET") && !parquetOptions[given.name] {
 			return p.Errorf(given.at, parquetOptionsHint, "%s has no option %s", function, p.value(given.at))
 		}
 		t.Options = all.Options
@@ -230,6 +254,7 @@ func (s *Tokens) readOptions(t *ast.Source, function string, lo, end int) error 
 	if err != nil {
 		return err
 	}
+	slices.SortFunc(all.SQL.Arguments, func(a, b readoptions.Argument) int { return cmp.Compare(a.Name, b.Name) })
 	isList := p.raw(lo-2) == "]" // what ends before the comma
 	if isList && all.SQL.UnionByName == readoptions.No {
 		return p.Errorf(all.given["union_by_name"].at, "leave out union_by_name, or write a pattern for the files", "the files of a list always have the columns of all")

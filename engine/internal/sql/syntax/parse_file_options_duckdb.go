@@ -2,6 +2,7 @@ package syntax
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/internal/fileformat"
@@ -23,6 +24,11 @@ type fileOptions struct {
 	given map[string]option // the options by their names
 }
 
+// has reports whether one of some options is given.
+func (o fileOptions) has(names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return o.given[name].name != "" })
+}
+
 // duckDBOption is fileOption for the options that only SQL has.
 func (p *parser) duckDBOption(o *readoptions.Options, given option) (known bool, err error) {
 	choice := func(c *readoptions.Choice) {
@@ -35,6 +41,15 @@ func (p *parser) duckDBOption(o *readoptions.Options, given option) (known bool,
 		choice(&o.UnionByName)
 	case "hive_partitioning":
 		choice(&o.Partitions)
+	case "hive_types":
+		o.PartitionTypes, err = p.partitionTypes(given)
+		o.Partitions = cmp.Or(o.Partitions, readoptions.Yes)
+	case "hive_types_autocast":
+		var infers bool
+		infers, err = p.flag(given, "")
+		o.PartitionsAsText = !infers
+	case "allow_empty":
+		o.AllowsNoFiles, err = p.flag(given, "")
 	case "null_padding":
 		choice(&o.Padding)
 	case "ignore_errors":
@@ -119,6 +134,11 @@ func (p *parser) settleOptions(o fileOptions, likely sor.Format, hasColumns bool
 			return p.Errorf(given.at, "", "the columns have their names already: leave out %s", name)
 		}
 	}
+	for _, name := range []string{"columns", "types", "dtypes", "column_types"} {
+		if given, ok := o.given[name]; ok && o.SQL.TypeList != nil && len(o.Columns)+len(o.Types) > 0 {
+			return p.Errorf(given.at, "", "the columns have their types already: leave out the list of types")
+		}
+	}
 	if given, ok := o.given["auto_detect"]; ok {
 		detects, _ := p.flag(given, "") // duckDBOption has checked it
 		if !detects && !hasColumns {
@@ -143,7 +163,8 @@ func (p *parser) settleOptions(o fileOptions, likely sor.Format, hasColumns bool
 		o.OnError = sor.FailLoad
 	}
 	o.Dates = cmp.Or(o.Dates, orderOfFormat(cmp.Or(o.SQL.DateFormat, o.SQL.TimestampFormat)))
-	return nil
+	p.settleCSV(o)
+	return p.settleJSON(o, hasColumns)
 }
 
 // withoutDetection gives the dialect of a CSV the defaults of RFC 4180, without a header.
@@ -187,5 +208,5 @@ func (p *parser) settleLoad(st *Load, o fileOptions) error {
 				"a load keeps the text of dates, and takes only one order of day, month and year in digits, such as '%%d/%%m/%%Y'")
 		}
 	}
-	return nil
+	return p.checkLoadOptions(st, o)
 }
