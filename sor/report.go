@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -43,6 +44,11 @@ type Report struct {
 	Headers     int64     // lines of a CSV that repeat the header, and were skipped
 	Loose       int64     // values of a CSV that begin with a quote and are not in quotes
 	LooseLine   int64     // the line of the first of these, from 1
+
+	// Suspects has the rows of a CSV that were kept, but seem to be cut or merged.
+	Suspects []Suspect `json:",omitempty"`
+	// Dialect is set only if a statement of the engine asks for it.
+	Dialect *readoptions.Dialect `json:",omitempty"`
 
 	// Nested has the columns of a JSON whose values are all objects and arrays, or NULL.
 	//
@@ -198,6 +204,9 @@ func (r *Report) Warnings() []string {
 func (r *Report) TextWarnings() []string {
 	w := slices.Concat(r.Sheets, r.Doubts, totalsWarnings(r.Totals, cmp.Or(r.options, csvOptions)))
 	w = append(w, r.alteredWarnings()...)
+	for _, s := range r.Suspects {
+		w = append(w, s.warning())
+	}
 	if r.unclear != nil {
 		w = append(w, fmt.Sprintf("numbers such as 1.250 in %s were read as fractions; if the point separates thousands, write decimal = ',' in read_csv(…) "+
 			"or LOAD … WITH (…), and else decimal = '.'", strings.Join(r.unclear, ", ")))
@@ -234,6 +243,7 @@ type tally struct {
 	invalid, invalidLine, invalidAt               int64
 	plain                                         []bool // columns with a value that is not an object or array
 	shapes                                        map[int]*shapes.Tree
+	suspects                                      []Suspect
 
 	causes  []causedProblem // the causes of the malformed lines of JSON among problems
 	altered map[int]string  // see Report.Altered
@@ -289,6 +299,7 @@ func (s *runningTotal) add(t *tally) error {
 		r.LooseLine = t.looseLine + s.lines
 	}
 	r.Loose += t.loose
+	r.addSuspects(t.suspects, s.lines)
 	if r.Invalid == 0 && t.invalid > 0 {
 		r.InvalidLine, r.invalidAt = t.invalidLine+s.lines, t.invalidAt
 	}

@@ -132,6 +132,7 @@ func newWorker(rd *reader) *worker {
 		fields++
 	}
 	w.scanner = newScanner(rd.format, w, fields, w.o)
+	w.scanner.least = rd.leastFields()
 	w.starts, w.ends = make([]uint32, w.scanner.room), make([]uint32, w.scanner.room)
 	w.setLimit()
 	return w
@@ -292,6 +293,7 @@ func (w *worker) rows() bool {
 		return false
 	}
 	v := &w.scanner.vector
+	w.noteSuspects(v)
 	if w.repair = w.checkBytes(v); w.repair || !w.convert(v) {
 		for row := range v.n {
 			w.row(v.at(row), v.line(row))
@@ -312,6 +314,9 @@ func (w *worker) odd(at int, line []byte, fields []field) (taken, more bool) {
 	if w.rd.layout.Format == CSV {
 		for _, f := range fields {
 			if !f.quoted && f.start < f.end && line[f.start] == '"' {
+				if w.refusesStrayQuote(at, at+f.start) {
+					return true, w.tally.failure == nil
+				}
 				if w.tally.loose++; w.tally.loose == 1 {
 					w.tally.looseLine = w.describe(at, -1, "").Line
 				}

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -55,6 +56,7 @@ type OpenOptions struct {
 	// LikeFirst gives the table only the columns of the first file, which all files must have.
 	LikeFirst bool
 	Temp      string // the directory to which the bytes of a stream are copied
+	Parquet   readoptions.Parquet
 }
 
 // Open returns a Reader of all files of an input, which must stay open, and their size in bytes.
@@ -65,6 +67,11 @@ func Open(ctx context.Context, in *sor.Input, o OpenOptions) (r Reader, size int
 	names, readers, size, err := openEach(ctx, in.Files(), o.Temp)
 	if err != nil {
 		return nil, 0, err
+	}
+	for i, r := range readers {
+		if readers[i], err = withOptions(r.(named), o.Parquet); err != nil {
+			return nil, 0, err
+		}
 	}
 	if len(readers) == 1 && o.FileColumn == "" && o.Partitions == nil {
 		return readers[0], size, nil

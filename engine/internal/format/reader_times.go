@@ -32,6 +32,8 @@ func ColumnsPerRead(r Reader) int {
 	switch r := r.(type) {
 	case named:
 		return ColumnsPerRead(r.Reader)
+	case numbered:
+		return ColumnsPerRead(r.Reader)
 	case *arrowReader:
 		return len(r.fields)
 	case *multiFile:

@@ -28,7 +28,7 @@ func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *Input, o Optio
 			}
 		}
 		if p := format.PartitionsOf(names); p != nil && (from.Partitions == nil || len(p.Fields) > len(from.Partitions.Fields)) {
-			from.Partitions = p
+			from.Partitions = p.With(&o.SQL)
 		}
 	}
 	return format.IsColumns(ctx, in)

@@ -103,10 +103,14 @@ func (from Input) reader(ctx context.Context, in *sor.Input, temp string, memory
 		return nil, 0, err
 	}
 	if from.Table == nil {
-		return format.Open(ctx, in, format.OpenOptions{FileColumn: o.FileColumn, Partitions: from.Partitions, LikeFirst: o.SQL.UnionByName == readoptions.No, Temp: temp})
+		return format.Open(ctx, in, format.OpenOptions{FileColumn: o.FileColumn, Partitions: from.Partitions, LikeFirst: o.SQL.UnionByName == readoptions.No, Temp: temp,
+			Parquet: o.SQL.Parquet})
 	}
 	if o.SQL.Partitions == readoptions.No {
 		return nil, 0, errors.New("the metadata of a table gives its partition columns: leave out hive_partitioning")
+	}
+	if o.SQL.Parquet != (readoptions.Parquet{}) || o.SQL.TypesPartitions() {
+		return nil, 0, errors.New("the metadata of a table gives its columns: leave out the options that change them")
 	}
 	return from.Table.Reader(ctx, in, o.FileColumn, memory)
 }
@@ -117,6 +121,9 @@ var errSliceOfColumns = errors.New("only text can be loaded in part, with from a
 func CheckColumnOptions(o *sor.Options) error {
 	if o.SQL.Renames() {
 		return errors.New("the options names and normalize_names are for text files; AS t(a, b) renames the columns of any file")
+	}
+	if o.SQL.NeedsCSV() || o.SQL.NeedsJSON() || o.SQL.TypeList != nil {
+		return errors.New("options such as force_not_null and records are for text files")
 	}
 	if o.From != 0 || o.Len != 0 {
 		return errSliceOfColumns

@@ -91,6 +91,9 @@ func (in Input) With(o *sor.Options) Input {
 	case o.SQL.Partitions == readoptions.Yes && in.Partitions == nil:
 		in.Partitions = format.PartitionsOf(sor.Files(in.path))
 	}
+	if o != nil {
+		in.Partitions = in.Partitions.With(&o.SQL)
+	}
 	return in
 }
 
@@ -132,7 +135,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
 	o.conformer.fromFile, o.conformer.zone = true, o.Zone
 	switch {
-	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || in.hasColumns():
+	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.NeedsOneReader() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || in.hasColumns():
 		report, t, err = l.Read(ctx, w, in, o)
 	default:
 		report, t, warnings, err = l.readDistributed(ctx, w, in, o)

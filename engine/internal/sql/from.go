@@ -187,13 +187,22 @@ func (b *binder) findObject(name string) (plan.Table, error) {
 	return b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, ref) })
 }
 
-// file binds the file with a name, which is at token at.
-func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
+// fileTable returns the table of the file with a name, which is at token at.
+func (b *binder) fileTable(e *ast.Source, name string, at int) (plan.Table, error) {
 	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) {
 		return b.cat.File(b.ctx, FileRef{Path: name, Options: e.Options, FromNode: e.FromNode, Reader: b.reader})
 	})
 	if err != nil {
 		return nil, b.Wrap(at, "", err)
+	}
+	return t, nil
+}
+
+// scanFile returns the rows of that table.
+func (b *binder) scanFile(e *ast.Source, name string, at int) (*rel, error) {
+	t, err := b.fileTable(e, name, at)
+	if err != nil {
+		return nil, err
 	}
 	r, err := b.declaredScan(t)
 	if err != nil {

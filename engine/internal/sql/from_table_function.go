@@ -24,7 +24,7 @@ func isTableFunction(name string) bool {
 // isReservedInFrom reports whether a table function gives way to no macro and no Go function.
 // Those that are newer than macros do.
 func isReservedInFrom(name string) bool {
-	return isTableFunction(name) && !strings.EqualFold(name, "read_sor")
+	return isTableFunction(name) && !syntax.UnreservedReaders[strings.ToLower(name)]
 }
 
 // tableFunction binds a call in FROM.

@@ -145,6 +145,9 @@ func (p *parser) copyOption(st *Copy, o option) (err error) {
 	case "delimiter", "delim", "sep":
 		st.Options.Delimiter, err = p.delimiter(o, copyOptionsHint)
 	case "null", "nullstr":
+		if p.hasList(o) {
+			return p.Errorf(o.of, "", "option %s takes no list", o.name)
+		}
 		st.Options.Null = o.value
 	case "sheet":
 		st.Options.Sheet = o.value

@@ -7,7 +7,6 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/sor"
 )
 
 // from reads what follows FROM. A comma joins the tables on its sides, but binds less tightly than
@@ -162,7 +161,7 @@ func (p *queryParser) afterTable(t *ast.Source, lo int) {
 func (p *queryParser) tableFunction(t *ast.Source) {
 	lo := p.i
 	switch name := strings.ToUpper(p.raw(lo)); {
-	case name == "READ_SOR" && !p.readsTwice:
+	case UnreservedReaders[strings.ToLower(name)] && !p.readsTwice:
 		p.readerOrCall(t)
 	case Readers[strings.ToLower(name)]:
 		p.reader(t)
@@ -178,7 +177,12 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 
 // Readers has the functions that read a file in FROM.
 var Readers = WordSet("read_sor", "read_csv", "read_csv_auto", "read_parquet", "parquet_scan",
-	"read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto", "read_xlsx", "iceberg_scan", "delta_scan")
+	"read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto", "read_xlsx", "iceberg_scan", "delta_scan",
+	"sniff_csv", "read_json_objects", "read_json_objects_auto", "read_ndjson_objects")
+
+// UnreservedReaders has those of the Readers that give way to macros and Go functions.
+var UnreservedReaders = WordSet("read_sor", "sniff_csv", "read_json_objects", "read_json_objects_auto",
+	"read_ndjson_objects")
 
 // readerOrCall reads READ_SOR(…) in both ways, because a macro or a program's function may have
 // that name.
@@ -206,12 +210,7 @@ func (p *queryParser) readerOrCall(t *ast.Source) {
 func (p *queryParser) reader(t *ast.Source) {
 	end, name := p.mate(p.i+1), p.upper()
 	p.i++
-	if format := tableFormatOf(name); format != "" {
-		t.Options = &sor.Options{}
-		t.Options.SQL.Table.Format = format
-	} else if name == "READ_SOR" {
-		t.Options = &sor.Options{Format: sor.SoR}
-	}
+	t.Options = optionsOfReader(name)
 	files, next := p.isFile(p.i) || p.kind(p.i) == bracketToken, p.skip(p.i)
 	switch more := p.kind(next) == commaToken; {
 	case p.kind(p.i) == wordToken && p.kind(p.i+1) != dotToken: // a parameter of a macro, or a function

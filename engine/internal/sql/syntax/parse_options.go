@@ -15,7 +15,8 @@ type option struct {
 }
 
 // listOptions has the options whose value is a list in brackets.
-var listOptions = WordSet("names", "column_names")
+var listOptions = WordSet("names", "column_names", "null", "nullstr", "force_not_null", "auto_type_candidates",
+	"types", "dtypes", "column_types")
 
 // options reads options up to the closing parenthesis: name, name value or name=value, with commas
 // between them. It calls set for each.
