@@ -38,7 +38,7 @@ func (b *binder) convertToNested(x plan.Expr, to sqltype.Type, how castContext) 
 		return nil, b.at(noToken, err)
 	}
 	if sized && isText(x) {
-		y = orFailure(y, x, to, how)
+		y = b.orFailure(y, x, to, how)
 	}
 	return how.silence(y, x), nil
 }
@@ -193,11 +193,11 @@ func (b *binder) fitShape(x plan.Expr, to sqltype.Type) (_ plan.Expr, err error)
 
 // orFailure returns y, a cast of a text that has no strict variant. It fails where y is NULL,
 // unless it is a TRY_CAST.
-func orFailure(y, text plan.Expr, to sqltype.Type, how castContext) plan.Expr {
+func (b *binder) orFailure(y, text plan.Expr, to sqltype.Type, how castContext) plan.Expr {
 	if how == tryCast {
 		return cmp.Or(bareCast(y, text, ""), y)
 	}
-	failure := "a text is not a value of the type " + nameInErrors(to)
+	failure := "a text is not a value of the type " + to.NameIn(b.Dialect.Vocabulary())
 	if cast := bareCast(y, text, failure); cast != nil {
 		return cast
 	}

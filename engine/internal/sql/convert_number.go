@@ -43,7 +43,7 @@ func (b *binder) convertToNumber(x plan.Expr, to sqltype.Type, how castContext) 
 	y = how.silence(castNumber(y, to, size, how), x)
 	switch isWide := isExact(to) && to.Of != column.Decimal; {
 	case isWide && rules.SizedCasts && isText(x):
-		y = orFailure(y, x, to, how)
+		y = b.orFailure(y, x, to, how)
 	case to.Domain == sqltype.OtherNumeric && y.Type() == column.Int:
 		y = plan.Numeric(y)
 	case to.Definition().Postgres == "int8" && isSmall(y) && !b.isArg(x):
@@ -260,7 +260,7 @@ func (b *binder) checkRange(y, x plan.Expr, t sqltype.Type, how castContext) pla
 	case try:
 		return plan.OnlyWhere(fits, y)
 	}
-	return unless(&plan.Not{X: fits}, "a number is outside the range of "+nameInErrors(t), y)
+	return unless(&plan.Not{X: fits}, "a number is outside the range of "+t.NameIn(b.Dialect.Vocabulary()), y)
 }
 
 // fits128Bits is plan.InRange for a number that was no text, and so has no 39 digits to compare.
@@ -273,14 +273,6 @@ func fits128Bits(x plan.Expr, t sqltype.Type) plan.Expr {
 	above, _ := plan.ApplyNamed(">=", x, &plan.Const{Value: column.FloatValue(least)})
 	below, _ := plan.ApplyNamed("<=", x, &plan.Const{Value: column.FloatValue(greatest)})
 	return plan.And(above, below)
-}
-
-// nameInErrors returns the name of the target of a cast.
-func nameInErrors(t sqltype.Type) string {
-	if isWideInteger(t) {
-		return t.Definition().DuckDB
-	}
-	return t.String()
 }
 
 // within returns x, which fails outside the limits, or with try is NULL there.

@@ -25,6 +25,9 @@ func (p *parser) csvOutOption(st *copyTarget, o option) (known bool, err error) 
 			to.Delimiter, err = p.delimiter(o, copyOptionsHint)
 		}
 	case "null", "nullstr":
+		if p.hasList(o) {
+			return p.Errorf(o.of, "", "option %s takes no list", o.name)
+		}
 		to.Null = o.value
 	case "escape_formulas":
 		to.EscapeFormulas, err = p.flag(o, copyOptionsHint)
