@@ -31,6 +31,7 @@ type Result struct {
 	Warnings []string      // about dropped rows and lost values; complete after the last row
 
 	format.Style
+	fits64Bits bool // the plan shows that no HUGEINT needs Style.WideIntegers
 	LocalTimes bool // see format.Converter
 
 	Naming sqltype.Naming
@@ -155,6 +156,7 @@ func (r *Result) warnOf(losses *loss.Tally) {
 // Converter returns what gives the columns types of their own. Its warnings become those of r.
 func (r *Result) Converter(y format.Typing) format.Converter {
 	c := format.Converter{Typing: y, Style: r.Style, Kinds: r.Kinds, Nanos: r.nanos, LocalTimes: r.LocalTimes}
+	c.WideIntegers = c.WideIntegers && !r.fits64Bits
 	c.Warn = func(text string) {
 		if !slices.Contains(r.Warnings, text) {
 			r.Warnings = append(r.Warnings, text)

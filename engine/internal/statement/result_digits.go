@@ -81,7 +81,20 @@ func (p resultPlan) result(rows Batches) *Result {
 	if p.wide != nil || p.numerics != nil {
 		rows = &wideBatches{rows, p}
 	}
-	return &Result{Schema: sqltype.Schema{Columns: slices.Clone(p.schema.Columns), Kinds: p.schema.Kinds}, Batches: rows}
+	schema := sqltype.Schema{Columns: slices.Clone(p.schema.Columns), Kinds: p.schema.Kinds}
+	return &Result{Schema: schema, Batches: rows, fits64Bits: p.fits64Bits()}
+}
+
+// fits64Bits reports whether the bounds of all HUGEINTs do so, as those of most sums do.
+func (p resultPlan) fits64Bits() bool {
+	for col := range p.schema.Columns {
+		t := p.schema.Type(col)
+		mayBeWide := t.IsNested() || p.wide != nil && p.wide[col]
+		if mayBeWide && t.HasScalar(sqltype.Type.IsHuge) {
+			return false
+		}
+	}
+	return true
 }
 
 // wideBatches turns the keys of wide decimals into the types that their columns have for users.
