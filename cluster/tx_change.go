@@ -148,6 +148,16 @@ func (s *RowSet) AddChunk(chunk, n int) {
 	s.chunks[chunk], s.n = nil, s.n+int64(n)
 }
 
+// Has reports whether the set has a row.
+func (s *RowSet) Has(id int64) bool {
+	set, ok := s.chunks[int(id>>32)]
+	if set == nil {
+		return ok
+	}
+	word := int(uint32(id) >> 6)
+	return word < len(set) && set[word]>>(id&63)&1 != 0
+}
+
 // Len returns the number of rows.
 func (s *RowSet) Len() int64 { return s.n }
 

@@ -58,15 +58,31 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 }
 
 // firstRow returns the first row of a bound plan, or nil. It makes no warnings.
-func (c *Core) firstRow(ctx context.Context, n plan.Node) (row []column.Value, err error) {
+func (c *Core) firstRow(ctx context.Context, n plan.Node) ([]column.Value, error) {
+	return c.firstRowAmong(ctx, n, nil)
+}
+
+// firstRowAmong is firstRow for the rows whose last column is one of ids. It leaves that column
+// out. If ids is nil, all rows and columns count.
+func (c *Core) firstRowAmong(ctx context.Context, n plan.Node, ids *cluster.RowSet) (row []column.Value, err error) {
 	ctx, pl := loss.With(ctx, nil), c.newPlanner()
 	defer pl.tables.release()
-	if n, err = pl.optimize(ctx, &plan.Limit{Input: n, Limit: 1}); err != nil {
+	width := len(n.Fields()) - 1
+	if ids == nil {
+		n, width = &plan.Limit{Input: n, Limit: 1}, width+1
+	}
+	if n, err = pl.optimize(ctx, n); err != nil {
 		return nil, err
 	}
 	err = exec.InOrder(ctx, n, c.Runner.Options(ctx), func(b *vector.Batch) error {
-		for col := 0; col < b.Width() && b.Len() > 0; col++ {
-			row = append(row, b.Col(col).Value(0))
+		for i := 0; i < b.Len() && row == nil; i++ {
+			if ids != nil && !ids.Has(b.Col(width).Int[i]) {
+				continue
+			}
+			for col := range width {
+				row = append(row, b.Col(col).Value(i))
+				row[col].Str = strings.Clone(row[col].Str)
+			}
 		}
 		return nil
 	})

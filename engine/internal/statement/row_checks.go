@@ -32,10 +32,11 @@ type violation struct {
 	dialect  syntax.Dialect
 	query    string
 	settings Settings
-	stored   *syntax.Stored // the CHECK or index in the query, or nil
-	ofKey    bool           // the query reads the parent of a foreign key, which needs no privilege
-	whole    bool           // the query must see the older rows, too
-	types    []sqltype.Type // nil, or only the values of the query that do not fit these count
+	stored   *syntax.Stored  // the CHECK or index in the query, or nil
+	ofKey    bool            // the query reads the parent of a foreign key, which needs no privilege
+	whole    bool            // the query must see the older rows, too
+	types    []sqltype.Type  // nil, or only the values of the query that do not fit these count
+	among    *cluster.RowSet // nil, or the rows that count; the query then ends with their ids
 	err      func(row []column.Value) error
 }
 
@@ -62,12 +63,19 @@ func (c *Core) checkRowsBy(ctx context.Context, t *cluster.Table, schema cluster
 }
 
 // checkPatch is checkRows for new values of some columns in some chunks. The columns are in no key.
-func (c *Core) checkPatch(ctx context.Context, t *cluster.Table, chunks, cols []int) error {
+// Only the changed rows must pass the CHECKs: the others did so at another time, in another zone.
+func (c *Core) checkPatch(ctx context.Context, t *cluster.Table, chunks, cols []int, changed *cluster.RowSet) error {
 	schema := t.Schema()
 	if !schema.Strict {
 		return nil
 	}
-	return c.findAny(ctx, c.valueViolations(ctx, t, schema, cols), t, chunks)
+	all := c.valueViolations(ctx, t, schema, cols)
+	for i, v := range all {
+		if v.stored != nil {
+			all[i].among = changed
+		}
+	}
+	return c.findAny(ctx, all, t, chunks)
 }
 
 // valueViolations returns those of the CHECKs, and of the types of cols, or of all if that is nil.
@@ -76,8 +84,9 @@ func (c *Core) valueViolations(ctx context.Context, t *cluster.Table, schema clu
 		return nil
 	}
 	all := typeViolations(c.catalog(c.Node.SnapshotOf(ctx)), t, schema, cols)
+	writer := cmp.Or(writerOf(ctx).session, c.local).Settings()
 	for _, check := range schema.Checks {
-		all = append(all, checkViolation(t.Name(), check, cmp.Or(writerOf(ctx).session, c.local).Settings()))
+		all = append(all, checkViolation(t.Name(), check, writer))
 	}
 	return all
 }
@@ -96,6 +105,9 @@ func (c *Core) findAny(ctx context.Context, all []violation, t *cluster.Table, c
 // its first row.
 func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks []int) error {
 	session := NewSession(c).asOwner(t.Traits().Owner)
+	if v.among != nil {
+		t = t.WithRowIDs()
+	}
 	session.Defaults, session.given, session.unchecked = v.settings, t, v.ofKey
 	pl := session.newPlanner(ReadOnly(ctx))
 	defer pl.tables.release()
@@ -131,7 +143,7 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 	if v.types != nil {
 		n = misfitsOf(n, v.types)
 	}
-	row, err := c.firstRow(ctx, n)
+	row, err := c.firstRowAmong(ctx, n, v.among)
 	if err != nil || row == nil {
 		return err
 	}

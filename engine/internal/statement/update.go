@@ -2,7 +2,6 @@ package statement
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/load"
@@ -16,20 +15,7 @@ const estimateMargin = 8
 // mayPatch reports whether an update should write only its own columns. rows is an estimate.
 func mayPatch(t *cluster.Table, cols []int, rows float64) bool {
 	isLarge := min(rows*estimateMargin, float64(t.Rows())) >= float64(load.MinPatchRows)
-	return isLarge && !constrainsOtherRows(t.Schema(), cols) && !checksInstants(t.Schema())
-}
-
-// checksInstants reports whether a CHECK may name a TIMESTAMPTZ column. A patched chunk is checked
-// as a whole, and its unchanged rows may have passed in another time zone.
-func checksInstants(s cluster.Schema) bool {
-	for _, check := range s.Checks {
-		for _, c := range s.Columns {
-			if c.Declared.IsInstant() && strings.Contains(strings.ToLower(check.Condition), strings.ToLower(c.Name)) {
-				return true
-			}
-		}
-	}
-	return false
+	return isLarge && !constrainsOtherRows(t.Schema(), cols)
 }
 
 // openUpdater is the function Patches of m's target.
@@ -113,5 +99,5 @@ func (m *modifier) commitPatch() error {
 		return err
 	}
 	defer t.Release()
-	return m.core.checkPatch(m.ctx, t, chunks, m.Patched)
+	return m.core.checkPatch(m.ctx, t, chunks, m.Patched, &m.matched)
 }

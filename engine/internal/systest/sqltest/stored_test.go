@@ -107,7 +107,15 @@ func TestUnchangedRowsAreNotCheckedInAnotherZone(t *testing.T) {
 		UPDATE t SET n = n + 1 WHERE n > 0
 		ALTER TABLE t ADD CHECK (n >= 0)
 		ALTER TABLE t ADD CHECK (n > 0) => error: does not hold
-		UPDATE t SET n = 1 WHERE n = 0 => error: does not hold`)
+		UPDATE t SET n = 1 WHERE n = 0 => error: does not hold
+		UPDATE t SET n = 19000 - n WHERE n > 0 => error: does not hold for the row (-1,
+		CREATE TABLE l (n INT, made TIMESTAMPTZ[] CHECK (made[1] >= '2024-01-01'))
+		SET TimeZone = 'UTC'
+		INSERT INTO l SELECT n, [made] FROM t
+		DELETE FROM l WHERE n % 7 = 3
+		SET TimeZone = 'America/New_York'
+		UPDATE l SET n = n + 1 WHERE n > 0
+		UPDATE l SET n = n + 1 => error: does not hold`)
 }
 
 func TestRestoredCheckMustFitItsEnum(t *testing.T) {
