@@ -47,7 +47,7 @@ func (g *DictGrower) Add(dicts ...*Dict) (codes [][]uint32) {
 			more += d.Len()
 		}
 	}
-	if more > g.few() { // a new hash table pays off for so many strings
+	if more > g.few() { // a new hash table pays off for this many strings
 		m := NewDictMerger()
 		m.Add(g.dict)
 		for i, d := range dicts {

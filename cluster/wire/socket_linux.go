@@ -22,7 +22,7 @@ import (
 
 const (
 	monitorPeriod = 10 * time.Millisecond
-	quietPeriods  = 20        // the timer ends after so many periods without traffic
+	quietPeriods  = 20        // the timer ends after this many periods without traffic
 	burstCalls    = 8         // within a monitorPeriod, from which it starts; pings are fewer
 	maxRawBytes   = 512 << 10 // the limit of one call, which cannot be preempted
 )
