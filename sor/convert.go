@@ -29,7 +29,9 @@ func (w *worker) convert(v *vector) bool {
 	}
 	before := w.builders[0].Len()
 	w.mismatches = append(w.mismatches[:0], w.tally.mismatches...)
+	w.changes = append(w.changes[:0], w.tally.findings.Changes...)
 	w.misfits, w.giveUp = w.misfits[:0], false
+	mayHaveNaN := false
 	for j, t := range w.types {
 		w.nulls, w.found = w.nulls[:0], 0
 		if w.skips(j) {
@@ -59,17 +61,28 @@ func (w *worker) convert(v *vector) bool {
 				b.Truncate(before)
 			}
 			copy(w.tally.mismatches, w.mismatches)
+			w.restoreChanges()
+			w.queue.clear()
 			return false
 		}
 		for _, row := range w.nulls {
 			w.builders[j].SetNull(before + row)
 		}
+		mayHaveNaN = mayHaveNaN || len(w.nulls) > 0 || w.kinds[j].IsNumber()
+	}
+	if mayHaveNaN {
+		w.noteBareNaNs(v)
 	}
 	w.addShapes(v)
 	w.addFiles(v.n, v.at)
 	w.tally.rows += int64(v.n)
 	w.settle()
 	return true
+}
+
+// restoreChanges takes back the changes that were counted for the vector, or for a single row.
+func (w *worker) restoreChanges() {
+	w.tally.findings.Changes = append(w.tally.findings.Changes[:0], w.changes...)
 }
 
 // settle reports the problems found in the vector, in the order of its rows.
@@ -114,6 +127,7 @@ func (w *worker) bools(j int) {
 			slots[i] = w.unusual(j, i, s, e).Bool()
 		}
 	}
+	w.castQueued(j, func(row int, v column.Value) { slots[row] = v.Bool() })
 }
 
 // ints reads an INT column.
@@ -140,6 +154,9 @@ func (w *worker) ints(j int) {
 			slots[i] = n
 		}
 	}
+	if w.converters[j] != nil {
+		w.castInts(j, slots)
+	}
 }
 
 // floats reads a FLOAT column.
@@ -147,6 +164,9 @@ func (w *worker) floats(j int) {
 	v, d := &w.scanner.vector, &w.decimals
 	slots := w.builders[j].ExtendFloats(v.n)
 	place, stride, text := v.column(j), 2*v.stride, textOf(v.buf)
+	if w.converters[j] != nil {
+		defer w.castFloats(j, slots)
+	}
 	if w.rd.layout.Comma { // 1.234 is an integer
 		for i := range slots {
 			slots[i] = w.unusual(j, i, place[i*stride]+2, place[i*stride+1]).Float
@@ -201,13 +221,20 @@ func (w *worker) strings(j int) {
 	if w.giveUp = w.kinds[j].IsNumber() && !w.checkDigits(j, starts, ends); w.giveUp {
 		return
 	}
+	if quoted && w.hasJSONValues(j) {
+		w.keepQuotes(j, starts, ends)
+	}
+	text, casts := v.buf, w.converters[j] != nil && (!w.unused[j] || w.o.OnMismatch != MismatchNull)
+	needsText := casts || !w.unused[j]
+	if v.escapes && quoted && needsText {
+		text = w.unescape(starts, ends)
+	}
+	if casts {
+		text = w.castStrings(j, text, starts, ends)
+	}
 	if w.unused[j] {
 		w.builders[j].ExtendBools(v.n)
 		return
-	}
-	text := v.buf
-	if v.escapes && quoted {
-		text = w.unescape(starts, ends)
 	}
 	w.builders[j].ExtendStrings(text, starts, ends)
 }
@@ -284,6 +311,9 @@ func (w *worker) value(j int, text []byte, quoted bool) (column.Value, fit) {
 	if fit == misfits && w.ignores(j) {
 		return column.Null(w.types[j]), fits
 	}
+	if fit == fits && !v.Valid {
+		w.noteNull(j, text)
+	}
 	return v, fit
 }
 
@@ -333,31 +363,51 @@ func (w *worker) unusual(j, row int, s, e uint32) column.Value {
 	if quoted {
 		text = text[1 : len(text)-1]
 	}
+	castsFloats := w.converters[j] != nil && w.types[j] == column.Int && !w.rd.layout.Comma
+	// A whole column may have 5.0. In other formats such a number can make its row malformed.
+	if castsFloats && w.rd.layout.Format == CSV && shapeOf(text) == shapeFloat {
+		w.queue.add(row, borrow(text))
+		return column.Value{}
+	}
 	v, fit := w.value(j, text, quoted)
 	switch {
 	case fit == fits && !v.Valid:
 		w.nulls = append(w.nulls, row)
-		return v
 	case fit == fits:
-		return v
-	case fit == tooLarge || w.o.OnMismatch != MismatchNull || w.open(j):
+	case fit == tooLarge || w.open(j):
 		w.giveUp = true
-		return v
+	case w.converters[j] != nil:
+		w.queue.add(row, w.castText(text, quoted))
+	default:
+		w.nullMismatch(j, row)
+	}
+	return v
+}
+
+// nullMismatch makes a field of the vector NULL, or gives up if more must happen to its row.
+func (w *worker) nullMismatch(j, row int) {
+	if w.o.OnMismatch != MismatchNull || w.keepsRejects() {
+		w.giveUp = true
+		return
 	}
 	w.tally.mismatches[j]++
 	w.nulls = append(w.nulls, row)
 	// Later mismatches of this column cannot be among the first problems of all columns.
-	if w.found < maxProblems && !w.tally.full() {
+	if w.found < maxProblems && !w.tally.full() || w.tally.mismatches[j] == 1 {
 		w.found++
+		text, _ := w.field(j, row)
 		w.misfits = append(w.misfits, misfit{row, j, w.mismatch(j, text, "NULL instead")})
 	}
-	return v
 }
 
 func (w *worker) mismatch(j int, text []byte, what string) string {
 	name := cmp.Or(w.kinds[j].String(), w.types[j].String())
 	if k := w.rounded.At(j); k.StoresDigits() {
 		name = k.SeenAs.String()
+	}
+	if c := w.converters[j]; c != nil {
+		name = cmp.Or(c.TypeName(), name)
+		w.tally.findings.NameType(w.rd.schema.Fields[j].Name, name)
 	}
 	return fmt.Sprintf("%s is not %s: %s", excerpt(text), name, what)
 }

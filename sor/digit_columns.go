@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -47,6 +48,13 @@ func (w *worker) digitStrings(j int) {
 		}
 	}
 	w.text, w.nulls = text, w.nulls[:0]
+	if w.converters[j] != nil {
+		text = w.castStrings(j, text, starts, ends)
+	}
+	if w.unused[j] {
+		w.builders[j].ExtendBools(v.n)
+		return
+	}
 	w.builders[j].ExtendStrings(text, starts, ends)
 }
 
@@ -58,7 +66,10 @@ func (w *worker) asDecimal(j int, text []byte, quoted bool) (column.Value, fit) 
 	}
 	k, digits := w.rounded[j], w.allDigits(text, v.Float)
 	if _, whole, _ := decimal.Parse(digits); whole { // a query that must round the others warns
-		digits, _, _ = k.Fit(digits)
+		var exact bool
+		if digits, exact, _ = k.Fit(digits); !exact && k.SeenAs == column.Int {
+			w.noteChange(j, readoptions.Rounded, borrow(text))
+		}
 	}
 	return column.StringValue(digits), fit
 }

@@ -165,6 +165,7 @@ func (w *worker) checkDigits(j int, starts, ends []uint32) bool {
 			return false
 		}
 		if !v.Valid {
+			w.noteNull(j, buf[s:e])
 			ends[i] = s - 1
 		} else if e-s < 16 {
 			fitting[pattern>>58] = pattern

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -61,6 +62,9 @@ type Report struct {
 	// Altered has the first number of each column of SoR that has lost leading zeros or was rounded,
 	// by the position of the column. It needs Options.ForTable, and only inferred types count.
 	Altered map[int]string `json:",omitempty"`
+
+	// SQL has what the engine's conversions have found. TextWarnings describes it.
+	SQL readoptions.Findings `json:",omitzero"`
 
 	invalidAt int64    // offset of InvalidLine
 	typed     []bool   // columns whose type the caller gave
@@ -183,7 +187,7 @@ func (r *Report) Warnings() []string {
 			keep = fmt.Sprintf("sample=all, or a type given to %s by hand, would keep them", f.Name)
 		}
 		w = append(w, fmt.Sprintf("%s of column %s did not fit %s and became NULL: %s",
-			count(n, "value"), f.Name, f.Type, keep))
+			count(n, "value"), f.Name, cmp.Or(r.SQL.TypeNames[f.Name], f.Type.String()), keep))
 	}
 	if r.ExtraFields > 0 {
 		w = append(w, fmt.Sprintf("%s had more than %s, and the rest were dropped: "+
@@ -197,7 +201,7 @@ func (r *Report) Warnings() []string {
 // notes, separators of thousands, altered numbers and invalid bytes.
 func (r *Report) TextWarnings() []string {
 	w := slices.Concat(r.Sheets, r.Doubts, totalsWarnings(r.Totals, cmp.Or(r.options, csvOptions)))
-	w = append(w, r.alteredWarnings()...)
+	w = slices.Concat(w, r.alteredWarnings(), r.changeWarnings())
 	if r.unclear != nil {
 		w = append(w, fmt.Sprintf("numbers such as 1.250 in %s were read as fractions; if the point separates thousands, write decimal = ',' in read_csv(…) "+
 			"or LOAD … WITH (…), and else decimal = '.'", strings.Join(r.unclear, ", ")))
@@ -237,6 +241,9 @@ type tally struct {
 
 	causes  []causedProblem // the causes of the malformed lines of JSON among problems
 	altered map[int]string  // see Report.Altered
+
+	findings readoptions.Findings
+	rejects  readoptions.Rejects
 }
 
 func (t *tally) reset(width int) {
@@ -295,6 +302,7 @@ func (s *runningTotal) add(t *tally) error {
 	r.Invalid += t.invalid
 	r.Long += t.long
 	r.addAltered(t.altered)
+	r.SQL.Add(t.findings)
 	for i, n := range t.mismatches {
 		r.Mismatches[i] += n
 	}

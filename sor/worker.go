@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -86,9 +87,16 @@ type worker struct {
 	values   []column.Value // the values of the last row read alone
 	text     []byte         // values without escapes
 
+	converters []readoptions.Converter // nil for the columns without one
+	queue      castQueue
+	screened   []int
+	single     singleValue
+	fits       []fit // whether each of values fits its column
+
 	// The rest describes the vector being converted.
 	starts, ends []uint32
-	mismatches   []int64 // the number before this vector
+	mismatches   []int64              // the number before this vector
+	changes      []readoptions.Change // likewise
 	misfits      []misfit
 	giveUp       bool
 	nulls        []int // NULL rows of the column
@@ -100,7 +108,7 @@ func newWorker(rd *reader) *worker {
 	w.rounded = rd.schema.roundedKinds()
 	w.lines.blind = !rd.layout.OpenRows || rd.guessesCuts()
 	for i, f := range rd.report.Fields {
-		w.types = append(w.types, f.Type)
+		w.types, w.converters = append(w.types, f.Type), append(w.converters, rd.newConverter(i))
 		w.rowBytes += slotBytes[f.Type]
 		b := column.NewBuilder(f.Type, rd.dicts[i]).AllowTimes()
 		if rd.o.streams() {
@@ -124,7 +132,7 @@ func newWorker(rd *reader) *worker {
 		w.builders, w.kinds = append(w.builders, b), append(w.kinds, rd.schema.Kinds[i])
 	}
 	w.files = rd.files.builders()
-	w.values = make([]column.Value, len(w.types))
+	w.values, w.fits = make([]column.Value, len(w.types)), make([]fit, len(w.types))
 	w.memory.budget = rd.o.Memory
 	w.most = min(2*rd.o.ChunkRows, maxCells/len(w.types))
 	fields := len(w.types)
@@ -205,11 +213,17 @@ func (w *worker) finish(ctx context.Context, p part) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+	w.passRejects(s.lines)
 	if err := s.add(&w.tally); err != nil {
 		return err
 	}
 	for i := range w.chunks {
 		w.chunks[i].Seq, w.chunks[i].Shapes, w.chunks[i].Dicts = s.chunks, slices.Clone(s.shapes), w.rd.dicts
+		if numbered := w.o.SQL.Hooks.Numbered; numbered != nil {
+			if err := numbered(s.chunks, w.chunks[i].Arrays[0].N); err != nil {
+				return err
+			}
+		}
 		s.chunks++
 		for j, k := range w.rounded {
 			if k.StoresDigits() { // the table must get the numbers as a leaf
@@ -293,6 +307,7 @@ func (w *worker) rows() bool {
 	}
 	v := &w.scanner.vector
 	if w.repair = w.checkBytes(v); w.repair || !w.convert(v) {
+		w.noteBareNaNs(v)
 		for row := range v.n {
 			w.row(v.at(row), v.line(row))
 			if w.tally.failure != nil || w.err != nil {
@@ -322,7 +337,7 @@ func (w *worker) odd(at int, line []byte, fields []field) (taken, more bool) {
 }
 
 // early implements rowSink: problems are reported in the order of the rows.
-func (w *worker) early() bool { return !w.tally.full() || w.o.OnError == FailLoad }
+func (w *worker) early() bool { return !w.tally.full() || w.o.OnError == FailLoad || w.keepsRejects() }
 
 // row reads a single row, which begins at the given position of the block. It defines what reading
 // a row means. scan and convert do the same for many rows together, as long as none must be
@@ -352,8 +367,9 @@ func (w *worker) row(at int, line []byte) {
 		return
 	}
 	misfit := false
+	w.changes = append(w.changes[:0], w.tally.findings.Changes...)
 	for i, t := range w.types {
-		w.values[i] = column.Null(t)
+		w.values[i], w.fits[i] = column.Null(t), fits
 		if i >= len(fields) || fields[i].missing() {
 			continue
 		}
@@ -362,7 +378,7 @@ func (w *worker) row(at int, line []byte) {
 			w.err = ErrWider
 			return
 		}
-		v, fit := w.value(i, text, fields[i].quoted)
+		v, fit := w.castValue(i, text, fields[i].quoted)
 		if fit == tooLarge {
 			if w.open(i) && w.o.OnError == FailLoad { // a column of strings could hold it
 				w.err = ErrWider
@@ -372,13 +388,11 @@ func (w *worker) row(at int, line []byte) {
 			return
 		}
 		misfit = misfit || fit == misfits
-		if w.repair {
-			v.Str = repaired(v.Str)
-		}
-		w.values[i] = v
+		w.values[i], w.fits[i] = v, fit
 		w.tally.plain[i] = w.tally.plain[i] || fields[i].quoted || text[0] != '{' && text[0] != '['
 	}
 	if misfit && !w.keep(at, line) {
+		w.restoreChanges()
 		return
 	}
 	if len(fields) > len(w.types) {
@@ -434,14 +448,7 @@ func (w *worker) empty(column int) bool {
 // stays.
 func (w *worker) keep(at int, line []byte) bool {
 	fields := w.scanner.fields[:min(len(w.scanner.fields), len(w.types))]
-	misfit := func(i int) bool {
-		f := fields[i]
-		if f.missing() || w.values[i].Valid {
-			return false
-		}
-		_, fit := w.value(i, line[f.start:f.end], f.quoted)
-		return fit != fits // else it is NULL
-	}
+	misfit := func(i int) bool { return w.fits[i] != fits }
 	for i := range fields { // misfits count even if another value drops the row
 		if w.open(i) && misfit(i) {
 			w.err = ErrWider
@@ -456,14 +463,14 @@ func (w *worker) keep(at int, line []byte) bool {
 		switch w.o.OnMismatch {
 		case MismatchSkip:
 			w.tally.dropped++
-			w.problem(at, i, w.mismatch(i, text, "row dropped"))
+			w.reject(at, i, readoptions.FailedCast, w.mismatch(i, text, "row dropped"))
 			return false
 		case MismatchFail:
 			w.fail(at, i, w.mismatch(i, text, "it does not fit the column"))
 			return false
 		}
 		w.tally.mismatches[i]++
-		w.problem(at, i, w.mismatch(i, text, "NULL instead"))
+		w.reject(at, i, readoptions.FailedCast, w.mismatch(i, text, "NULL instead"))
 	}
 	return true
 }
@@ -479,7 +486,7 @@ func (w *worker) malformed(at int, err error) bool {
 	if w.rd.layout.Format == JSON && !w.tally.full() {
 		w.tally.causes = append(w.tally.causes, causedProblem{w.describe(at, -1, err.Error()), err})
 	}
-	w.problem(at, -1, err.Error())
+	w.reject(at, -1, w.kindOfMalformed(at, err), err.Error())
 	return true
 }
 

@@ -1,0 +1,140 @@
+package readoptions
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sqltype"
+)
+
+// Casts says how values get the types that were declared for their columns. It is plain data, so
+// that it can be part of the key of a cache, and of a request to another node.
+type Casts struct {
+	Types   map[string]Declared // keyed by the names that the statement has for the columns
+	Dialect string              // "" is the standard one
+	Zone    string              // "" unless the dialect has time zones
+	Into    Target
+	// HasPolicy means that an option says what happens to a value that does not fit.
+	HasPolicy bool
+}
+
+// Target says where the rows of a file go.
+type Target uint8
+
+// The values of Target.
+const (
+	Query Target = iota
+	NewTable
+	LenientTable
+	StrictTable
+)
+
+// Exists reports whether t is a table that existed before the statement.
+func (t Target) Exists() bool { return t >= LenientTable }
+
+// Declared is an encoded type with its domain.
+type Declared struct{ Encoded, Domain string }
+
+// Declare encodes a type.
+func Declare(t sqltype.Type) Declared {
+	if t.HasEnums() {
+		return Declared{Encoded: t.EncodeDomains()}
+	}
+	return Declared{t.EncodeFull(), t.DeclaredName()}
+}
+
+// Type decodes the type. One that this version does not know is text.
+func (d Declared) Type() sqltype.Type {
+	t, _ := sqltype.DecodeType(d.Encoded)
+	return t.AsDeclared(d.Domain)
+}
+
+// Hooks connect a reader of text to the engine. Each may be nil.
+type Hooks struct {
+	// NewConverter returns the Converter of a column with a given type, or nil if it needs none.
+	NewConverter func(name string, storage column.Type) Converter
+	// Numbered is called for one chunk after the other, in their order, before they are emitted.
+	Numbered func(seq, rows int) error
+	// Rejects gets the rejected rows.
+	Rejects *Rejects
+}
+
+// Converter casts fields to the declared type of a column, for one goroutine. A parser passes it
+// the fields that it cannot read, and those that a Screen method has appended to rows.
+type Converter interface {
+	ScreenInts(rows []int, values []int64) []int
+	// ScreenFloats may also round the values to 32 bits.
+	ScreenFloats(rows []int, values []float64) []int
+	// ScreenTexts looks at text[starts[i]:ends[i]]. A NULL ends before it starts.
+	ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int
+	// Convert returns a result for each text. They are valid until the next call.
+	Convert(texts []string) []Converted
+	// TypeName returns the type for messages, or "" if its storage type says as much.
+	TypeName() string
+	// IsJSON reports whether the type is JSON.
+	IsJSON() bool
+}
+
+// Converted is the result of a cast.
+type Converted struct {
+	Value  column.Value
+	Misfit bool   // the type has no such value, so Value is NULL
+	Effect string // see Change; "" if nothing is lost
+}
+
+// The effects of a Change.
+const (
+	Rounded     = "rounded"
+	Shortened   = "shortened to fit its type"
+	NonFinite   = "read as NULL, because there is no NaN and no infinity"
+	Placeholder = "read as NULL"
+)
+
+// Change counts the values of a column that fit its type only with a loss.
+type Change struct {
+	Column, Effect, Example string
+	Values                  int64
+}
+
+// Findings are what the conversions of a read have to report.
+type Findings struct {
+	Changes   []Change
+	TypeNames map[string]string // see Converter.TypeName; keyed by the columns with mismatches
+}
+
+// Count counts a Change. The first example stays.
+func (f *Findings) Count(column, effect string, values int64, example func() string) {
+	i := slices.IndexFunc(f.Changes, func(c Change) bool { return c.Column == column && c.Effect == effect })
+	if i < 0 {
+		i, f.Changes = len(f.Changes), append(f.Changes, Change{Column: column, Effect: effect, Example: example()})
+	}
+	f.Changes[i].Values += values
+}
+
+// NameType sets one of the TypeNames.
+func (f *Findings) NameType(column, name string) {
+	if f.TypeNames == nil {
+		f.TypeNames = map[string]string{}
+	}
+	f.TypeNames[column] = name
+}
+
+// Add adds the findings of later rows.
+func (f *Findings) Add(later Findings) {
+	for _, c := range later.Changes {
+		f.Count(c.Column, c.Effect, c.Values, func() string { return c.Example })
+	}
+	for column, name := range later.TypeNames {
+		f.NameType(column, name)
+	}
+}
+
+// MapTypes returns c with the types that f makes of its own.
+func (c Casts) MapTypes(f func(sqltype.Type) sqltype.Type) Casts {
+	c.Types = maps.Clone(c.Types)
+	for name, d := range c.Types {
+		c.Types[name] = Declare(f(d.Type()))
+	}
+	return c
+}

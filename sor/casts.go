@@ -1,0 +1,259 @@
+package sor
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// The engine gives each column with a declared type a readoptions.Converter. The loops over a
+// column collect the fields that they cannot read, and the Converter casts these together.
+
+// castQueue has the fields of a column of the vector that wait for their cast.
+type castQueue struct {
+	rows  []int
+	texts []string
+	text  []byte // the strings of a column in which the cast has replaced some
+}
+
+func (q *castQueue) add(row int, text string) {
+	q.rows, q.texts = append(q.rows, row), append(q.texts, text)
+}
+
+func (q *castQueue) clear() { q.rows, q.texts = q.rows[:0], q.texts[:0] }
+
+// newConverter returns the Converter of column j, or nil.
+func (rd *reader) newConverter(j int) readoptions.Converter {
+	create, f := rd.o.SQL.Hooks.NewConverter, rd.schema.Fields[j]
+	if create == nil || !rd.schema.Typed[j] {
+		return nil
+	}
+	return create(rd.o.givenName(f.Name), f.Type)
+}
+
+func borrow(text []byte) string { return unsafe.String(unsafe.SliceData(text), len(text)) }
+
+// castText returns a field that the parser has rejected as the text to cast.
+func (w *worker) castText(text []byte, quoted bool) string {
+	if quoted && bytes.ContainsAny(text, `"\`) {
+		text = w.scanner.format.unescape(nil, text)
+	}
+	return borrow(csvText{comma: w.rd.layout.Comma}.number(trimBlanks(text)))
+}
+
+// field returns a field of the vector without its quotes.
+func (w *worker) field(j, row int) (text []byte, quoted bool) {
+	v := &w.scanner.vector
+	place := v.column(j)[row*2*v.stride:]
+	s, e := place[0]+2, place[1]
+	if s < e && v.buf[s] == '"' && v.quoted(s, e) {
+		return v.buf[s+1 : e-1], true
+	}
+	return v.buf[s:e], false
+}
+
+// castQueued casts the queue of column j, and passes each value to set.
+func (w *worker) castQueued(j int, set func(row int, v column.Value)) {
+	q := &w.queue
+	defer q.clear()
+	if len(q.rows) == 0 || w.giveUp {
+		return
+	}
+	for i, c := range w.converters[j].Convert(q.texts) {
+		if i > 0 && q.rows[i] < q.rows[i-1] { // the screened rows may have earlier problems
+			w.found = 0
+		}
+		if c.Misfit {
+			w.nullMismatch(j, q.rows[i])
+		} else if c.Effect != "" {
+			w.noteChange(j, c.Effect, q.texts[i])
+		}
+		set(q.rows[i], c.Value)
+	}
+}
+
+// castInts completes an INT column that has a Converter.
+func (w *worker) castInts(j int, slots []int64) {
+	w.screened = w.converters[j].ScreenInts(w.screened[:0], slots)
+	for _, row := range w.screened {
+		w.queue.add(row, column.IntValue(slots[row]).String())
+	}
+	w.castQueued(j, func(row int, v column.Value) { slots[row] = v.Int })
+}
+
+// castFloats completes a FLOAT column that has a Converter.
+func (w *worker) castFloats(j int, slots []float64) {
+	w.screened = w.converters[j].ScreenFloats(w.screened[:0], slots)
+	for _, row := range w.screened {
+		w.queue.add(row, column.FloatValue(slots[row]).String())
+	}
+	w.castQueued(j, func(row int, v column.Value) { slots[row] = v.Float })
+}
+
+// castStrings completes a STRING column that has a Converter. It returns the text to which starts
+// and ends refer afterwards.
+func (w *worker) castStrings(j int, text []byte, starts, ends []uint32) []byte {
+	q := &w.queue
+	w.screened = w.converters[j].ScreenTexts(w.screened[:0], text, starts, ends)
+	for _, row := range w.screened {
+		q.add(row, borrow(text[starts[row]:ends[row]]))
+	}
+	if len(q.rows) == 0 {
+		return text
+	}
+	q.text = q.text[:0]
+	set := func(row int, v column.Value) {
+		starts[row], ends[row] = 1, 0
+		if v.Valid {
+			starts[row], ends[row] = uint32(len(q.text)), uint32(len(q.text)+len(v.Str))
+			q.text = append(q.text, v.Str...)
+		}
+	}
+	for row, s := range starts {
+		if s <= ends[row] {
+			set(row, column.StringValue(borrow(text[s:ends[row]])))
+		}
+	}
+	w.castQueued(j, set)
+	w.nulls = w.nulls[:0]
+	return q.text
+}
+
+// castValue is value for a row that is read alone, with the cast.
+func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) {
+	v, fit := w.value(j, text, quoted)
+	if quoted && w.hasJSONValues(j) && !jsontext.BeginsNested(borrow(text)) {
+		v.Str = `"` + string(text) + `"`
+	}
+	if w.repair {
+		v.Str = repaired(v.Str)
+	}
+	q := &w.queue
+	defer q.clear()
+	switch {
+	case w.converters[j] == nil:
+		return v, fit
+	case fit == misfits:
+		q.add(0, w.castText(text, quoted))
+	case v.Valid && w.needsCast(j, &v):
+		q.add(0, v.String())
+	default:
+		return v, fit
+	}
+	c := w.converters[j].Convert(q.texts)[0]
+	if c.Misfit {
+		return c.Value, misfits
+	}
+	if c.Effect != "" {
+		w.noteChange(j, c.Effect, q.texts[0])
+	}
+	return c.Value, fits
+}
+
+// needsCast screens a single value of column j.
+func (w *worker) needsCast(j int, v *column.Value) bool {
+	c, one := w.converters[j], &w.single
+	w.screened = w.screened[:0]
+	switch v.Type {
+	case column.Int:
+		one.ints[0] = v.Int
+		w.screened = c.ScreenInts(w.screened, one.ints[:])
+	case column.Float:
+		one.floats[0] = v.Float
+		w.screened = c.ScreenFloats(w.screened, one.floats[:])
+		v.Float = one.floats[0]
+	case column.String:
+		w.queue.text = append(w.queue.text[:0], v.Str...)
+		w.starts[0], w.ends[0] = 0, uint32(len(v.Str))
+		w.screened = c.ScreenTexts(w.screened, w.queue.text, w.starts[:1], w.ends[:1])
+	}
+	return len(w.screened) > 0
+}
+
+// singleValue is memory for needsCast.
+type singleValue struct {
+	ints   [1]int64
+	floats [1]float64
+}
+
+// hasJSONValues reports whether column j of a JSON file has the type JSON. Its strings keep their
+// quotes, unless they hold an object or an array.
+func (w *worker) hasJSONValues(j int) bool {
+	return w.rd.layout.Format == JSON && w.converters[j] != nil && w.converters[j].IsJSON()
+}
+
+// keepQuotes extends the strings of such a column to their quotes.
+func (w *worker) keepQuotes(j int, starts, ends []uint32) {
+	for row := range starts {
+		if text, quoted := w.field(j, row); quoted && !jsontext.BeginsNested(borrow(text)) {
+			starts[row]--
+			ends[row]++
+		}
+	}
+}
+
+// isNonFinite reports whether a text is a word for NaN or infinity.
+func isNonFinite(text []byte) bool {
+	s := borrow(trimBlanks(text))
+	return strings.EqualFold(strings.TrimPrefix(s, "-"), "nan") || times.Infinity(s) != ""
+}
+
+// noteNull counts a word that is NULL among the numbers of column j, if it is a number elsewhere.
+func (w *worker) noteNull(j int, text []byte) {
+	if w.rd.schema.Kinds != nil && w.hasNumbers(j) && isNonFinite(text) {
+		w.noteChange(j, readoptions.NonFinite, borrow(text))
+	}
+}
+
+// noteBareNaNs counts the NaNs among the numbers of a JSON vector. Python writes them for missing
+// values of any type, so the scanner has taken them for null.
+func (w *worker) noteBareNaNs(v *vector) {
+	if w.rd.layout.Format != JSON || w.rd.schema.Kinds == nil || v.n == 0 {
+		return
+	}
+	names := w.rd.layout.Names[:min(len(w.rd.layout.Names), len(w.types))]
+	for rest := borrow(v.buf[v.at(0):v.lines[v.n-1].hi]); ; {
+		before, after, found := strings.Cut(rest, "NaN")
+		if !found {
+			return
+		}
+		rest = after
+		before, isValue := strings.CutSuffix(strings.TrimRight(before, " "), ":")
+		before = strings.TrimSuffix(strings.TrimRight(before, " "), `"`)
+		j := slices.Index(names, before[strings.LastIndexByte(before, '"')+1:])
+		if isValue && j >= 0 && w.hasNumbers(j) {
+			w.noteChange(j, readoptions.NonFinite, "NaN")
+		}
+	}
+}
+
+func (w *worker) hasNumbers(j int) bool {
+	return w.types[j] == column.Int || w.types[j] == column.Float || w.kinds[j].IsNumber()
+}
+
+func (w *worker) noteChange(j int, effect, text string) {
+	if !w.unused[j] {
+		w.tally.findings.Count(w.rd.schema.Fields[j].Name, effect, 1, func() string { return excerpt([]byte(text)) })
+	}
+}
+
+// changeWarnings returns a warning for each of the first changes.
+func (r *Report) changeWarnings() (warnings []string) {
+	const most = 10
+	for _, c := range r.SQL.Changes {
+		warnings = append(warnings, fmt.Sprintf("column %s: %s such as %s %s",
+			c.Column, count(c.Values, "value"), c.Example, c.Effect))
+	}
+	slices.Sort(warnings) // the order of the changes depends on where the parts begin
+	if more := len(warnings) - most; more > 1 {
+		return append(warnings[:most], fmt.Sprintf("%d more columns have values that were changed", more))
+	}
+	return warnings
+}
