@@ -38,18 +38,25 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		return fail(err)
 	}
 	cols, err := chosen(r.Fields(), o.Columns)
+	if err != nil && o.Subset != nil && len(o.Columns) == len(r.Fields()) { // the list names them in their order
+		cols, err = plan.Identity(len(o.Columns)), nil
+	}
 	if err != nil {
 		return fail(err)
 	}
 	c := columnCopy{conformer: o.conformer, r: r, cols: cols, w: w, dicts: make([]*column.DictBuilder, len(cols))}
 	report := &sor.Report{Bytes: size, Mismatches: make([]int64, len(cols)), Kinds: map[int]column.TextKind{}}
 	c.kinds, report.Sheets = report.Kinds, format.Warnings(r)
+	c.o, c.report, c.converters = &o, report, map[int]func() *converter{}
 	declared := r.Kinds()
 	isNewTable := o.conformer != nil && !o.Append
 	var schema sqltype.Schema
 	var fileKinds sqltype.Kinds
 	for i, col := range cols {
 		f := r.Fields()[col]
+		if o.Subset != nil {
+			f.Name = o.Columns[i].Name
+		}
 		report.Fields = append(report.Fields, f)
 		own := sqltype.NewType(f.Type, declared.At(col))
 		if !own.FitsByte() || own.HasDetails() || own.Order != 0 {
@@ -66,7 +73,17 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 			if to = givenType(given, o); to.Storage == column.String {
 				c.kinds[i] = sqltype.OfByte(to.Byte()).Of
 			}
-			if _, err := plan.Assign(plan.NewColumn(0, f.Name, own), to); err != nil && to.Storage != f.Type {
+			ofFile, storage := sqltype.NewType(f.Type, declared.At(col)), to.Storage
+			create := func() *converter { return l.columnConverter(&o.Options, given.Name, ofFile, storage) }
+			if with := create(); with != nil {
+				c.converters[i], own = create, with.resultType()
+				c.dicts[i] = nil
+				if storage == column.String {
+					c.dicts[i] = column.NewDictBuilder(0)
+				} else {
+					delete(c.kinds, i)
+				}
+			} else if _, err := plan.Assign(plan.NewColumn(0, f.Name, own), to); err != nil && to.Storage != f.Type {
 				if !slices.Contains(o.Columns, given) {
 					to = sqltype.Type{Storage: f.Type}
 					continue
@@ -74,7 +91,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 				return fail(fmt.Errorf("column %s is %s: CREATE TABLE … AS SELECT CAST(%s AS …) FROM 'file' makes it %s", given.Name, f.Type, given.Name, given.Type))
 			}
 			delete(report.Types, i)
-			if !to.FitsByte() {
+			if !to.FitsByte() || to.HasDetails() {
 				report.SetType(i, to)
 			}
 			report.Fields[i].Type, isGiven = to.Storage, true
@@ -92,10 +109,13 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	}
 	if c.conformer = cmp.Or(c.conformer, &conformer{w: w}); c.conformer.Columns == nil {
 		c.conformer.Schema = schema
+		if o.Subset != nil {
+			c.conformer.Schema = sqltype.Schema{Columns: w.Fields()}
+		}
 	}
 	for i, k := range fileKinds {
-		if c.conformer.from.At(i).Order == 0 {
-			c.conformer.from.Set(i, k)
+		if col := o.Subset.column(i); c.conformer.from.At(col).Order == 0 {
+			c.conformer.from.Set(col, k)
 		}
 	}
 	c.conformer.casts = true
@@ -105,12 +125,15 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		c.isNested = append(c.isNested, k.IsNested() && !k.IsAnyJSON() && c.shapes.At(i) == k)
 		stored := c.shapes.At(i)
 		if o.Append {
-			stored = w.Kinds().At(i)
+			stored = w.Kinds().At(o.Subset.column(i))
 		}
 		c.numbers = append(c.numbers, newNumberColumn(r, col, k, stored))
 	}
 	for chunk := range r.Chunks() {
 		report.Rows += int64(r.ChunkRows(chunk))
+		if len(c.converters) > 0 || o.Subset != nil {
+			c.turns = append(c.turns, make(chan struct{}))
+		}
 	}
 	progress, start := exec.ProgressOf(ctx), time.Now()
 	c.progress = func(rows int64) {
@@ -125,6 +148,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	if err := g.Wait(); err != nil {
 		return fail(err)
 	}
+	report.Rows -= report.Dropped
 	report.Sheets = slices.Concat(report.Sheets, lost.Warnings())
 	t, err := commit(ctx, w, report, dictionaries(c.dicts), o)
 	return report, t, err
@@ -179,14 +203,28 @@ type columnCopy struct {
 	progress  func(rows int64)
 	next      atomic.Int64
 	rows      atomic.Int64
+
+	o          *Options
+	converters map[int]func() *converter // make those of a goroutine, for the columns that are cast
+	// turns is nil if the order of the chunks does not matter. Otherwise each closes its channel
+	// when it has changed the fields below.
+	turns     []chan struct{}
+	report    *sor.Report
+	accounted int64 // rows of the file
+	written   int   // chunks of the table
 }
 
 // run copies chunks until there are none left.
 func (c *columnCopy) run(ctx context.Context) error {
 	builders, storesTimes := make([]*column.Builder, len(c.cols)), make([]bool, len(c.cols))
 	shared := map[column.Type]*column.Builder{} // the columns are read one after the other
+	converters := make([]*converter, len(c.cols))
 	for i, col := range c.cols {
 		t := c.r.Fields()[col].Type
+		if create := c.converters[i]; create != nil {
+			converters[i] = create()
+			t = converters[i].to.Storage
+		}
 		if t == column.String || shared[t] == nil {
 			k := c.shapes.At(i)
 			k.Of = c.kinds[i]
@@ -196,15 +234,24 @@ func (c *columnCopy) run(ctx context.Context) error {
 	}
 	for chunk := int(c.next.Add(1) - 1); chunk < c.r.Chunks(); chunk = int(c.next.Add(1) - 1) {
 		arrays := make([]*column.Array, len(builders))
+		var found castChunk
 		for i, b := range builders {
 			var err error
-			if arrays[i], err = c.read(ctx, chunk, i, storesTimes[i], b); err != nil {
+			if converters[i] != nil {
+				arrays[i], err = c.cast(ctx, chunk, i, converters[i], b, &found)
+			} else {
+				arrays[i], err = c.read(ctx, chunk, i, storesTimes[i], b)
+			}
+			if err != nil {
 				return err
 			}
 		}
-		arrays, err := c.conformer.chunk(arrays, c.dicts)
-		if err == nil {
-			err = c.w.WriteNested(ctx, chunk, arrays, c.shapes, c.dicts)
+		seq, dropped, err := c.number(ctx, chunk, &found)
+		if err == nil && seq >= 0 {
+			for i := 0; i < len(arrays) && dropped != nil; i++ {
+				arrays[i] = c.withoutRows(*arrays[i], i, dropped, builders[i])
+			}
+			err = c.conformer.writeChunk(ctx, c.w, sor.Chunk{Seq: seq, Arrays: arrays, Shapes: c.shapes, Dicts: c.dicts})
 		}
 		if err != nil {
 			return err
@@ -240,7 +287,7 @@ func (c *columnCopy) read(ctx context.Context, chunk, i int, storesTimes bool, b
 			b.AppendArray(a, 0, a.N)
 			return b.Finish(), err
 		}
-	case c.conformer.from.At(i).Sub == sqltype.UUID:
+	case c.conformer.from.At(c.o.Subset.column(i)).Sub == sqltype.UUID:
 		d.KeepsUUIDs = true
 		if a, err = decode(col); a != nil && a.Layout == column.UUIDs {
 			b.AppendArray(a, 0, a.N)

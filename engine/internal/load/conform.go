@@ -29,8 +29,8 @@ type conformer struct {
 	casts  bool          // numbers may have another storage type
 	losses loss.Tally
 
-	fromFile bool // LOAD reads the rows
-	zone     Zone
+	subset *Subset // the columns that come from a file
+	zone   Zone
 
 	unchanged map[int]bool          // see Writer.Unchanged
 	widths    map[int]*sqltype.Tree // the full types of the nested columns that a query has made
@@ -71,7 +71,7 @@ func (c *conformer) needsAllRows() bool {
 		if k.Of.IsTime() && c.zone.Name != "" {
 			return true
 		}
-		return k.Of > column.JSON || k.Sub == sqltype.Float32 || k.RoundsDigits() || k.Of == column.Date || k.Order != 0 || c.respells(k)
+		return k.Of > column.JSON || k.Sub == sqltype.Float32 || k.RoundsDigits() || k.Of == column.Date || k.Order != 0 || k.Sub == sqltype.UUID
 	})
 }
 
@@ -84,7 +84,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 	arrays = slices.Clone(arrays)
 	for col := 0; col < len(c.Columns) && err == nil; col++ {
 		a, t, from := *arrays[col], c.Type(col), sqltype.NewType(arrays[col].Type, c.from.At(col))
-		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind && !c.respells(t.Kind) || c.unchanged[col]) || a.Type != t.Storage && !c.casts { // Commit refuses another type
+		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind && t.Sub != sqltype.UUID || c.unchanged[col]) || a.Type != t.Storage && !c.casts { // Commit refuses another type
 			continue
 		}
 		if !addDict(&a, col, dicts) {
@@ -100,7 +100,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		case a.Lengths == times.Clocks && t.Of == column.Time, a.Lengths == times.Durations && t.Of == column.Interval:
 		case a.Type != t.Storage:
 			changed, err = c.converted(col, &a, from)
-		case c.respells(t.Kind):
+		case t.Sub == sqltype.UUID:
 			changed, err = c.respelled(col, &a)
 		case c.readsInZone(col):
 			var read *column.Array
@@ -263,6 +263,9 @@ func (c *conformer) converted(col int, a *column.Array, from sqltype.Type) (_ *c
 		if name := shapeOf(a, from, t, func(column.Value) {}).MemberBeyond(t); name != "" {
 			c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "its type has no place for", Rows: 1, AtLeast: true, Example: "the member " + times.Quote(name),
 				Advice: "it is left out; a column of the type JSON keeps all members"})
+		}
+		if c.readsPartsInZone(col, from) {
+			x = plan.ReadTimes(x, t, c.zone.Name, c.zone.Style)
 		}
 		x, err = plan.ConvertNested(x, t)
 	default:

@@ -7,33 +7,16 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// respells reports whether a column of the kind k may store another string than it is given.
-func (c *conformer) respells(k sqltype.Kind) bool {
-	return k.Sub == sqltype.UUID || k.Sub == sqltype.Blob && c.fromFile && !c.casts
-}
-
-// respelled returns a column for which respells holds, or nil if it can stay. UUIDs get their usual
-// text, and the BLOBs of a text file their bytes.
+// respelled returns a column of UUIDs with their usual texts, or nil if it can stay.
 func (c *conformer) respelled(col int, a *column.Array) (*column.Array, error) {
-	if a.Layout == column.UUIDs {
+	if a.Layout == column.UUIDs || allStrings(a, sqltype.IsUsualUUID) {
 		return nil, nil
 	}
-	t := c.Type(col)
-	stays := sqltype.IsUsualUUID
-	if t.Sub == sqltype.Blob {
-		stays = func(s string) bool { return sqltype.BlobOfText(s) == s }
-	}
-	if allStrings(a, stays) {
-		return nil, nil
-	}
-	return rebuild(a, t, func(v *vector.Vec, to *column.Builder) error {
+	return rebuild(a, c.Type(col), func(v *vector.Vec, to *column.Builder) error {
 		for i := range v.Len() {
-			x, ok := v.Value(i), true
-			if t.Sub == sqltype.Blob {
-				x.Str = sqltype.BlobOfText(x.Str)
-			} else {
-				x.Str, ok = sqltype.UsualUUID(x.Str)
-			}
+			var ok bool
+			x := v.Value(i)
+			x.Str, ok = sqltype.UsualUUID(x.Str)
 			if x.Valid && !ok {
 				c.note(col, "cannot read", "they stay as they are", x)
 			}

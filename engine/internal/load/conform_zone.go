@@ -20,9 +20,17 @@ type Zone struct {
 	Style function.TimeStyle
 }
 
+// hasZone reports whether a column comes from a file, in a dialect with time zones.
+func (c *conformer) hasZone(col int) bool { return c.zone.Name != "" && !c.subset.lacks(col) }
+
+// readsPartsInZone reports whether the Zone applies within the nested values of a column.
+func (c *conformer) readsPartsInZone(col int, from sqltype.Type) bool {
+	return c.hasZone(col) && from.IsPlain() && c.Type(col).HasTimes()
+}
+
 // readsInZone reports whether the Zone applies to a column.
 func (c *conformer) readsInZone(col int) bool {
-	if c.zone.Name == "" || !c.Kinds.At(col).Of.IsTime() || !c.w.Declared(col).Given {
+	if !c.hasZone(col) || !c.Kinds.At(col).Of.IsTime() || !c.w.Declared(col).Given {
 		return false
 	}
 	return !c.hasTypedTimes(col) || !times.IsUTC(c.zone.Name) && c.from.At(col).IsInstant() != c.Kinds[col].IsInstant()

@@ -54,7 +54,7 @@ func keepDigits(w *cluster.Writer, o *Options) {
 	}
 	o.Columns = slices.Clone(o.Columns)
 	for i, c := range o.Columns {
-		k := w.Kinds().At(i)
+		k := w.Kinds().At(o.Subset.column(i))
 		if o.Append && k.StoresDigits() && (!c.Typed || c.Type != column.Bool) {
 			o.Columns[i].Type, o.Columns[i].Typed = column.Float, true
 			logical[c.Name] = sqltype.Numeric.AsDigits().EncodeFull()

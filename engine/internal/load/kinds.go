@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
@@ -26,11 +27,16 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 		declared[i] = r.Declaration(i)
 		declared[i].Order = cmp.Or(order, declared[i].Order)
 	}
+	fields := r.Fields
+	if s := o.Subset; s != nil {
+		fields, dicts = spread(s, slices.Clone(w.Fields()), fields), spread(s, dictionaries(s.dicts), dicts)
+		declared = spread(s, make([]sqltype.Declaration, len(fields)), declared)
+	}
 	if declared, err = o.conformer.declare(declared); err != nil {
 		return nil, err
 	}
 	w.Declare(declared)
-	return w.Commit(ctx, r.Fields, dicts)
+	return w.Commit(ctx, fields, dicts)
 }
 
 // invalidTimes returns warnings for the columns of times in which the new chunks of w have a string

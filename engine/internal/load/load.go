@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -28,6 +29,8 @@ type Loader struct {
 	Runner  *distribute.Runner
 	Dir     string  // directory of the engine, also for temporary files; "" if it has none
 	Folders Folders // the folders whose files are read for other nodes
+	// BindCast converts the values of files to declared types. Without it only the parsers do.
+	BindCast BindCast
 
 	// Tests set these to small values. 0 means the constant of the same name, or column.ChunkRows.
 	ChunkRows  int   // rows at which a chunk of a new table is full
@@ -59,6 +62,9 @@ type Options struct {
 	FromAll bool   // all nodes read the file together
 	Append  bool   // add the rows to an existing table
 	Zone    Zone   // the session's time zone
+
+	Subset *Subset                        // nil if an appended file has all columns
+	Enum   func(name string) sqltype.Type // returns an enum of the table with its labels
 
 	conformer *conformer // nil except in Load
 }
@@ -130,9 +136,14 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	in = in.With(&o.Options)
 	var t *cluster.Table
 	o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
-	o.conformer.fromFile, o.conformer.zone = true, o.Zone
+	o.conformer.subset, o.conformer.zone = o.Subset, o.Zone
+	if o.Subset != nil {
+		o.Subset.begin(w)
+		o.SQL.Hooks.Numbered = o.Subset.fill
+	}
 	switch {
-	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || in.hasColumns():
+	case o.Subset != nil, o.SQL.Rejects.Store, CastsDiffer(w.Members(), o.Options),
+		!o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || in.hasColumns():
 		report, t, err = l.Read(ctx, w, in, o)
 	default:
 		report, t, warnings, err = l.readDistributed(ctx, w, in, o)
@@ -142,13 +153,18 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	}
 	defer t.Release()
 	invalid := invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)
-	return seenReport(report, t, w.Kinds()), slices.Concat(in.warnings, warnings, o.conformer.warnings(), invalid), nil
+	if o.Subset == nil {
+		report = seenReport(report, t, w.Kinds())
+	}
+	return report, slices.Concat(in.warnings, warnings, o.conformer.warnings(), invalid), nil
 }
 
 // begin starts the table, or a new segment of one. The rows of a segment get the columns of the
 // table.
 func (l *Loader) begin(ctx context.Context, name string, o *Options) (*cluster.Writer, error) {
+	o.SQL.Casts.Types = maps.Collect(maps.All(o.SQL.Casts.Types)) // the statement may run again
 	if !o.Append {
+		o.declareGiven()
 		o.InOrder = true // the names of columns may be new, but not those of others in the file
 		return l.Runner.Node.CreateAt(ctx, name, o.Home)
 	}
@@ -158,15 +174,8 @@ func (l *Loader) begin(ctx context.Context, name string, o *Options) (*cluster.W
 			return nil, errors.Join(fmt.Errorf("the amounts in column %s of %s have decimal = '%c', and new rows cannot change that", w.Fields()[i].Name, name, k.Point), w.Abort())
 		}
 	}
-	if err == nil && o.Columns == nil {
-		o.InOrder, o.Kinds = true, map[string]column.TextKind{}
-		for i, f := range w.Fields() {
-			o.Columns = append(o.Columns, sor.Column{Name: f.Name, Type: f.Type, Typed: true})
-			o.Kinds[f.Name] = w.Kinds().At(i).Collation().Of
-			if s := w.Schema(); s != nil && (s.Columns[i].Default != "" || s.Columns[i].Identity != cluster.NoIdentity) {
-				o.Required = append(o.Required, f.Name)
-			}
-		}
+	if err == nil {
+		o.takeColumns(w)
 	}
 	return w, err
 }
@@ -197,13 +206,7 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 func (l *Loader) readSingleNode(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
 	so.Restart, so.LendsNested = func() error { return w.Restart(ctx) }, true
-	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error {
-		arrays, err := o.conformer.chunk(c.Arrays, c.Dicts)
-		if err != nil {
-			return err
-		}
-		return w.WriteNested(ctx, c.Seq, arrays, c.Shapes, c.Dicts)
-	})
+	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return o.conformer.writeChunk(ctx, w, c) })
 	if err != nil {
 		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
 	}
@@ -235,7 +238,7 @@ func (l *Loader) TextOptions(ctx context.Context, from Input, o Options) sor.Opt
 func (l *Loader) readOptions(o Options) sor.Options {
 	o.Threads, o.ChunkRows, o.Temp, o.Memory = l.Runner.Threads, l.ChunkRows, l.Dir, l.Runner.Memory
 	o.ForTable = true
-	return o.Options
+	return l.withConverters(o.Options)
 }
 
 // Warnings returns a line for each thing that was lost when a file was read. what is the name of
@@ -273,7 +276,8 @@ func Warnings(what string, r *sor.Report) []string {
 				all = "WITH (sample=all) or "
 			}
 			w = append(w, fmt.Sprintf("%s: column %s: values that are not %s became NULL in %s; LOAD … %s(%s STRING) keeps them",
-				what, f.Name, cmp.Or(r.Kinds[i].String(), f.Type.String()), plan.Plural(n, "row"), all, f.Name))
+				what, f.Name, cmp.Or(r.SQL.TypeNames[f.Name], r.Kinds[i].String(), f.Type.String()),
+				plan.Plural(n, "row"), all, f.Name))
 		}
 	}
 	if r.ExtraFields > 0 {

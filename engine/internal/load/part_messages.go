@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/sor"
 )
@@ -43,6 +44,10 @@ type rangeRequest struct {
 	OnError    sor.OnError     `json:"onError"`
 	OnMismatch sor.OnMismatch  `json:"onMismatch"`
 	Progress   bool            `json:"progress"` // send notes of the progress
+
+	Casts readoptions.Casts `json:"casts,omitzero"`
+	Types []sor.Column      `json:"types,omitempty"`
+	Dates string            `json:"dates,omitempty"`
 }
 
 // partNote is a message of a worker about its part.

@@ -35,6 +35,8 @@ func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte
 		OnError: q.OnError, OnMismatch: q.OnMismatch, From: q.Slice.From, Len: q.Slice.Len, Schema: q.Schema,
 		Threads: l.Runner.Threads, ChunkRows: q.ChunkRows, Memory: l.Runner.Memory, Kept: l.Dir == "",
 	}
+	o.SQL.Casts, o.Types, o.Dates = q.Casts, q.Types, q.Dates
+	o = l.withConverters(o)
 	if q.Progress {
 		// If out fails, the request has ended, and ends the read.
 		o.Progress = func(p sor.Progress) { _ = out(cluster.Encode(partNote{Progress: &p})) }

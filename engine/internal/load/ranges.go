@@ -146,6 +146,7 @@ func (l *rangeLoad) prepare(ctx context.Context, loader *Loader, w *cluster.Writ
 	l.request = rangeRequest{
 		partRequest: l.parts.request, Name: self.String(), Path: []byte(path), Print: print,
 		Schema: l.o.Schema, OnError: l.o.OnError, OnMismatch: l.o.OnMismatch, Progress: exec.WantsProgress(ctx),
+		Casts: l.o.SQL.Casts, Types: l.o.Types, Dates: l.o.Dates,
 	}
 	nodes := append([]cluster.Member{self}, slices.DeleteFunc(l.w.Members(), func(m cluster.Member) bool { return m.ID == self.ID })...)
 	for i, c := range cuts {

@@ -2,6 +2,8 @@ package syntax
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -60,14 +62,21 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 		seen[c.Name] = true
 		p.i++
 		if p.i < p.end && p.kind(p.i) == wordToken {
-			written, err := p.parseBuiltInType(p.i)
+			written, err := p.parseTypeOfField()
 			if err != nil {
 				return nil, err
 			}
 			t := p.ofColumn(written).Seen()
 			c.Type, c.Typed, p.i = t.Storage, true, written.Hi+1
-			isRounded := t.Of == column.Decimal || t.RoundsDigits() || t.Sub == sqltype.Float32
-			if isRounded || t.IsNested() || t.IsInstant() {
+			if o.SQL.Casts.Types == nil {
+				o.SQL.Casts.Types = map[string]readoptions.Declared{}
+			}
+			o.SQL.Casts.Types[c.Name] = readoptions.Declare(p.ofColumn(written))
+			if t.IsHuge() { // a reader keeps all digits of a FLOAT that stores them
+				c.Type, t = column.Float, t.AsDigits()
+			}
+			isRounded := t.Of == column.Decimal || t.RoundsDigits()
+			if isRounded || t.IsNested() || t.Sub != sqltype.NoSubtype {
 				if o.Logical == nil {
 					o.Logical = map[string]string{}
 				}
@@ -88,6 +97,15 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 			return nil, p.expected(", or ) in the list of columns", loadUsage)
 		}
 	}
+}
+
+// parseTypeOfField reads the type that a column of a file is given. It may have enums in dialects
+// with strict casts.
+func (p *parser) parseTypeOfField() (*ast.Type, error) {
+	if t, err := p.parseType(p.i); err == nil && t.Enums != nil && p.Dialect.Rules().StrictCasts {
+		return t, nil
+	}
+	return p.parseBuiltInType(p.i)
 }
 
 const loadOptionsHint = readOptionsHint + "; and from_node=true|false, from_all=true|false and append=true|false"

@@ -1,0 +1,203 @@
+package load
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/sor"
+)
+
+// columnConverter returns the converter for a column of a Parquet or Arrow file, which has the type
+// from. It returns nil if the conformer does all that is needed, or if there is no such cast.
+func (l *Loader) columnConverter(o *sor.Options, name string, from sqltype.Type, storage column.Type) *converter {
+	c := l.newConverter(o, name, storage)
+	if c == nil {
+		return nil
+	}
+	c.from = from
+	if !c.castsColumn() || c.bind() != nil {
+		return nil
+	}
+	return c
+}
+
+// hasTexts reports whether the values are converted like the fields of a text file.
+func (c *converter) hasTexts() bool { return c.from.IsOnly(column.String) }
+
+// resultType returns the type of the converted values. Texts may still need the conformer.
+func (c *converter) resultType() sqltype.Type {
+	if c.hasTexts() && !c.isParsed() {
+		return textType
+	}
+	return c.to.Base()
+}
+
+func (c *converter) castsColumn() bool {
+	from, to := c.from, c.to
+	_, err := plan.Assign(plan.NewColumn(0, "x", from), to)
+	switch {
+	case err != nil:
+		return true
+	case to.Sub == sqltype.Blob: // a file without types has the bytes as strings
+		return false
+	case c.hasTexts():
+		return c.passes != nil || to.Of == column.Decimal
+	case to.IsOnly(column.String):
+		return from.IsInstant() || from.Depth() > 0 || c.passes != nil
+	case from.Of.IsTime() && to.Of.IsTime():
+		return !c.Into.Exists() && !from.Is(to)
+	}
+	return c.checks() && (!from.Is(to.Seen()) || to.HasDomains())
+}
+
+// castChunk is what the casts of a chunk have found.
+type castChunk struct {
+	readoptions.Findings
+	misfits []castMisfit
+}
+
+type castMisfit struct {
+	row, col int
+	value    string
+}
+
+// cast reads column i of a chunk, and converts it into the builder to.
+func (c *columnCopy) cast(
+	ctx context.Context, chunk, i int, with *converter, to *column.Builder, found *castChunk,
+) (*column.Array, error) {
+	b, name := column.NewBuilder(with.from.Storage, nil), c.report.Fields[i].Name
+	if err := c.r.ReadColumn(ctx, chunk, c.cols[i], b); err != nil {
+		return nil, err
+	}
+	var v vector.Vec
+	for a, lo := b.Finish().Texts(), 0; lo < a.N; lo += vector.Size {
+		vector.Load(&v, a, lo, min(a.N-lo, vector.Size), nil)
+		rows, results := with.castVector(&v)
+		if rows == nil && v.Type == to.Type() {
+			v.AppendTo(to, 0, v.Len())
+			continue
+		}
+		for row := range v.Len() {
+			switch {
+			case v.IsNull(row):
+				to.AppendNull()
+			case len(rows) == 0 || int(rows[0]) != row:
+				to.Append(v.Value(row))
+			default:
+				show := func() string { return fmt.Sprintf("%.40q", v.Value(row).String()) }
+				if r := results[0]; r.Misfit {
+					found.NameType(name, cmp.Or(with.TypeName(), to.Type().String()))
+					found.misfits = append(found.misfits, castMisfit{lo + row, i, show()})
+				} else if r.Effect != "" {
+					found.Count(name, r.Effect, 1, show)
+				}
+				to.Append(results[0].Value)
+				rows, results = rows[1:], results[1:]
+			}
+		}
+	}
+	return to.Finish(), ctx.Err()
+}
+
+// castVector returns the rows of v that need a cast, and its results.
+func (c *converter) castVector(v *vector.Vec) (rows []int32, _ []readoptions.Converted) {
+	screens := c.hasTexts() && !c.isParsed() && c.passes != nil
+	for row := range v.Len() {
+		if !v.IsNull(row) && !(screens && c.passes(v.Text(row))) {
+			rows = append(rows, int32(row))
+		}
+	}
+	if rows == nil {
+		return nil, nil
+	}
+	var chosen vector.Vec
+	chosen.Gather(v, rows)
+	if c.hasTexts() {
+		return rows, c.Convert(chosen.Strings())
+	}
+	return rows, c.castAll(&chosen)
+}
+
+// maxProblems is the number of problems that a sor.Report describes.
+const maxProblems = 20
+
+// account adds what the casts of the next chunk have found to the report, in which a line is the
+// number of a row. It returns the rows to drop, in their order.
+func (c *columnCopy) account(chunk int, found *castChunk) (dropped []int, err error) {
+	r, first := c.report, c.accounted
+	c.accounted += int64(c.r.ChunkRows(chunk))
+	r.SQL.Add(found.Findings)
+	slices.SortStableFunc(found.misfits, func(a, b castMisfit) int { return a.row - b.row })
+	if c.o.OnMismatch == sor.MismatchSkip {
+		found.misfits = slices.CompactFunc(found.misfits, func(a, b castMisfit) bool { return a.row == b.row })
+	}
+	for _, m := range found.misfits {
+		p := sor.Problem{Line: first + int64(m.row) + 1, Column: r.Fields[m.col].Name}
+		p.Reason = m.value + " is not " + r.SQL.TypeNames[p.Column]
+		switch c.o.OnMismatch {
+		case sor.MismatchFail:
+			return nil, fmt.Errorf("row %d, column %s: %s", p.Line, p.Column, p.Reason)
+		case sor.MismatchSkip:
+			dropped, p.Reason = append(dropped, m.row), p.Reason+": row dropped"
+			r.Dropped++
+		default:
+			p.Reason += ": NULL instead"
+			r.Mismatches[m.col]++
+		}
+		if len(r.Problems) < maxProblems {
+			r.Problems = append(r.Problems, p)
+		}
+		if all := c.o.SQL.Hooks.Rejects; all != nil {
+			all.Add(readoptions.Reject{
+				Line: p.Line, Offset: -1, Index: m.col, Column: p.Column, Kind: readoptions.FailedCast, Reason: p.Reason,
+			})
+		}
+	}
+	return dropped, nil
+}
+
+// number waits for the earlier chunks of the file, and accounts for one. It returns its number in
+// the table, or -1 if no row remains.
+func (c *columnCopy) number(ctx context.Context, chunk int, found *castChunk) (seq int, dropped []int, err error) {
+	if c.turns == nil {
+		return chunk, nil, nil
+	}
+	if chunk > 0 {
+		err = receive(ctx, c.turns[chunk-1])
+	}
+	if err == nil {
+		dropped, err = c.account(chunk, found)
+	}
+	seq = -1
+	if rows := c.r.ChunkRows(chunk) - len(dropped); err == nil && rows > 0 {
+		seq, err = c.written, c.o.Subset.fill(c.written, rows)
+		c.written++
+	}
+	if err == nil { // an error ends the context of those who wait
+		close(c.turns[chunk])
+	}
+	return seq, dropped, err
+}
+
+// withoutRows returns column i of a chunk without some rows. b is its builder.
+func (c *columnCopy) withoutRows(a column.Array, i int, dropped []int, b *column.Builder) *column.Array {
+	addDict(&a, i, c.dicts)
+	texts, lo := a.Texts(), 0
+	if b.Type() != a.Type { // see numberColumn
+		b = column.NewBuilder(a.Type, nil)
+	}
+	for _, hi := range append(slices.Clip(dropped), a.N) {
+		for row := lo; row < hi; row++ {
+			b.Append(texts.Value(row))
+		}
+		lo = hi + 1
+	}
+	return b.Finish()
+}

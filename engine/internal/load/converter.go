@@ -1,0 +1,298 @@
+package load
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/lower"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/sor"
+)
+
+// BindCast returns the CAST or TRY_CAST of column 0, in a dialect and a time zone.
+type BindCast func(dialect, zone string, from, to sqltype.Type, try bool) (plan.Expr, error)
+
+var textType = sqltype.Type{Storage: column.String}
+
+// converter casts the values of a file to the declared type of their column. It implements
+// readoptions.Converter.
+type converter struct {
+	readoptions.Casts
+	bindCast BindCast
+	from, to sqltype.Type
+	order    times.Order // the option dates
+	format   string      // the format with which the query will parse the times, or ""
+
+	domains   *sqltype.Tree
+	passes    func(string) bool // see newScreen
+	reader    times.Reader
+	collector times.Collector
+
+	cast    *eval.Evaluator // nil until a value needs it
+	losses  loss.Tally
+	results []readoptions.Converted
+}
+
+// withConverters returns o with the hook that casts fields to their declared types.
+func (l *Loader) withConverters(o sor.Options) sor.Options {
+	if l.BindCast == nil || len(o.SQL.Casts.Types) == 0 {
+		return o
+	}
+	o.SQL.Hooks.NewConverter = func(name string, storage column.Type) readoptions.Converter {
+		if c := l.newConverter(&o, name, storage); c != nil && c.castsFields() {
+			return c
+		}
+		return nil
+	}
+	return o
+}
+
+// newConverter returns the converter of texts for a column, or nil if it has no declared type that
+// is stored in this way.
+func (l *Loader) newConverter(o *sor.Options, name string, storage column.Type) *converter {
+	declared, ok := o.SQL.Casts.Types[name]
+	to := declared.Type()
+	if to.Storage != storage {
+		to = to.Stored()
+	}
+	if !ok || to.Storage != storage || l.BindCast == nil {
+		return nil
+	}
+	c := &converter{Casts: o.SQL.Casts, bindCast: l.BindCast, from: textType, to: to, domains: sqltype.NewTree(to)}
+	c.HasPolicy = c.HasPolicy || o.OnMismatch != sor.MismatchNull
+	c.order, _ = times.ParseOrder(o.Dates) // commit reports the error
+	if c.Into == readoptions.Query && to.Of == column.Date {
+		c.format = o.SQL.DateFormat
+	} else if c.Into == readoptions.Query && to.Of == column.Timestamp {
+		c.format = o.SQL.TimestampFormat
+	}
+	c.passes = c.newScreen()
+	return c
+}
+
+// castsFields reports whether the cast can add to what the parsers know. Casts to text, codes and
+// amounts take any text as it is.
+func (c *converter) castsFields() bool {
+	if c.to.Of.IsNumber() {
+		return c.to.RoundsDigits()
+	}
+	return c.passes != nil || !c.to.IsOnly(column.String)
+}
+
+// checks reports whether a value that the column could store, but its type has not, is a mismatch.
+// Otherwise the table decides, as for an INSERT.
+func (c *converter) checks() bool { return c.HasPolicy || !c.Into.Exists() }
+
+// hasParts reports whether the type is a list, a struct or a map.
+func (c *converter) hasParts() bool { return c.to.IsNested() && !c.to.IsAnyJSON() }
+
+// isParsed reports whether the parsers read the values, and do not only pass their texts on.
+func (c *converter) isParsed() bool { return c.to.Storage != column.String || c.to.Of.IsNumber() }
+
+func (c *converter) IsJSON() bool { return c.to.IsAnyJSON() }
+
+func (c *converter) TypeName() string {
+	switch t := c.to; {
+	case t.HasDomains():
+		return t.DeclaredText(func(name string) string { return name })
+	case t.IsPlain():
+		return ""
+	}
+	return typeName(c.to)
+}
+
+// bind prepares the cast. That of nested values is no TRY_CAST, which would not tell of lost parts.
+func (c *converter) bind() (err error) {
+	var x plan.Expr
+	if c.format != "" {
+		x, err = plan.ApplyNamed("STRPTIME", plan.NewColumn(0, "x", textType), plan.TextConst(c.format))
+	} else {
+		to := c.to
+		if to.Domain == sqltype.Varchar || to.Domain == sqltype.Char { // a load cuts no text
+			to = to.Base()
+		}
+		x, err = c.bindCast(c.Dialect, c.Zone, c.from, to, !c.hasParts())
+	}
+	if err == nil && (x.Type() != c.to.Storage || c.to.Of == column.Amount) {
+		x, err = plan.Assign(x, c.to)
+	}
+	isReadAgain := c.Zone != "" && c.hasTexts() && c.Into != readoptions.NewTable
+	if err == nil && isReadAgain && c.to.HasInstants() { // offsets keep the zone from applying twice
+		x = plan.WriteTimes(x, c.Zone, 0)
+	}
+	if err == nil {
+		c.cast = eval.New(lower.Expr(x))
+	}
+	return err
+}
+
+func (c *converter) Convert(texts []string) []readoptions.Converted {
+	results := c.castAll(&vector.Vec{Type: column.String, Str: texts})
+	if !c.isParsed() {
+		for i, text := range texts {
+			results[i] = c.settle(text, results[i])
+		}
+	}
+	return results
+}
+
+// castAll casts values that are not NULL.
+func (c *converter) castAll(v *vector.Vec) []readoptions.Converted {
+	c.results = slices.Grow(c.results[:0], v.Len())[:v.Len()]
+	for i := range c.results {
+		c.results[i] = readoptions.Converted{Value: column.Null(c.to.Storage), Misfit: true}
+	}
+	if c.cast != nil || c.bind() == nil {
+		c.castRows(v, 0, v.Len())
+	}
+	return c.results
+}
+
+// castRows sets the results of the rows lo to hi that fit. A cast that fails, or loses parts, does
+// not say where, so the rows are then halved.
+func (c *converter) castRows(v *vector.Vec, lo, hi int) {
+	var in vector.Vec
+	in.Slice(v, lo, hi)
+	b := vector.NewBatch(hi-lo, []*vector.Vec{&in})
+	b.Losses = &c.losses
+	out, err := c.cast.Eval(b)
+	lostParts := c.losses.Take() != nil && c.hasParts()
+	if (err != nil || lostParts) && hi-lo > 1 {
+		c.castRows(v, lo, (lo+hi)/2)
+		c.castRows(v, (lo+hi)/2, hi)
+		return
+	}
+	if err != nil || lostParts && c.HasPolicy {
+		return
+	}
+	isExact := c.to.Storage == column.Int || c.to.Of == column.Decimal || c.to.RoundsDigits()
+	for i := range hi - lo {
+		y := out.Value(i)
+		if !y.Valid || c.HasPolicy && c.isRefused(y) {
+			continue
+		}
+		y.Str = strings.Clone(y.Str)
+		c.results[lo+i] = readoptions.Converted{Value: y}
+		if lostParts {
+			c.results[lo+i].Effect = readoptions.Shortened
+		} else if isExact && isRounded(in.Value(i), y) {
+			c.results[lo+i].Effect = readoptions.Rounded
+		}
+	}
+}
+
+// isRefused reports whether a strict table refuses a value that the session's cast has let pass.
+func (c *converter) isRefused(v column.Value) bool {
+	switch {
+	case c.Into != readoptions.StrictTable || v.Type == column.Bool:
+		return false
+	case v.Type == column.Int:
+		least, greatest := c.intRange()
+		return v.Int < least || v.Int > greatest
+	case v.Type == column.Float:
+		return c.wholeDigits() >= 0 && math.Abs(v.Float) >= math.Pow10(c.wholeDigits())
+	case c.to.RoundsDigits():
+		return c.wholeDigits() >= 0 && len(wholePart(v.Str)) > c.wholeDigits()
+	case c.IsJSON():
+		return !jsontext.Valid(v.Str)
+	}
+	return !c.isInDomain(c.withoutPadding(v.Str))
+}
+
+// withoutPadding cuts off blanks beyond the length of a text, as an INSERT does.
+func (c *converter) withoutPadding(s string) string {
+	if c.to.Length == 0 {
+		return s
+	}
+	return function.WithoutPadding(s, int64(c.to.Length))
+}
+
+// isRounded reports whether a cast has made another number of one.
+func isRounded(from, to column.Value) bool {
+	x, ok := floatOf(from)
+	y, _ := floatOf(to)
+	return ok && x != y
+}
+
+func floatOf(v column.Value) (x float64, ok bool) {
+	switch v.Type {
+	case column.Float:
+		return v.Float, true
+	case column.String:
+		x, err := strconv.ParseFloat(v.Str, 64)
+		return x, err == nil
+	}
+	return float64(v.Int), true
+}
+
+// settle returns what a column of strings gets for a text, given the result of its cast.
+func (c *converter) settle(text string, cast readoptions.Converted) readoptions.Converted {
+	kept := readoptions.Converted{Value: column.StringValue(text)}
+	// A query or the conformer converts these later, and warns of what they lose.
+	convertedLater := c.format != "" || c.hasParts() && c.Into != readoptions.NewTable
+	switch {
+	case c.to.Sub == sqltype.Blob:
+		if cast.Misfit || cast.Value.Str == text || isHexBlob(text) {
+			return readoptions.Converted{Value: column.StringValue(sqltype.BlobOfText(text))}
+		}
+	case cast.Misfit && c.isPlaceholder(text):
+		if function.IsBlank(text) {
+			return readoptions.Converted{Value: cast.Value}
+		}
+		return readoptions.Converted{Value: cast.Value, Effect: readoptions.Placeholder}
+	case cast.Misfit:
+		if !c.checks() || convertedLater && !c.HasPolicy {
+			return kept
+		}
+	case convertedLater:
+		if c.format != "" || cast.Effect != "" || jsontext.Valid(text) {
+			return kept
+		}
+	case c.to.Of.IsTime() || c.to.Of == column.Time:
+		return c.settleTime(text, cast)
+	default:
+		cast.Value.Str = c.withoutPadding(cast.Value.Str)
+	}
+	return cast
+}
+
+// settleTime is settle for a time that the cast has taken.
+func (c *converter) settleTime(text string, cast readoptions.Converted) readoptions.Converted {
+	given, isTime := times.Parse(text, 0)
+	made, _ := times.Parse(cast.Value.Str, 0)
+	differs := isTime && given.Sec != made.Sec
+	if _, zoned, _ := times.ParseLocalTimeOfDay(text); zoned || differs && !c.to.IsInstant() {
+		cast.Effect = readoptions.Shortened
+	}
+	return cast
+}
+
+// isPlaceholder reports whether a text such as n/a stands for NULL, as it does among numbers.
+func (c *converter) isPlaceholder(text string) bool {
+	if c.to.IsPlain() || c.Into == readoptions.LenientTable && !c.HasPolicy {
+		return false
+	}
+	return function.IsBlank(text) || times.IsMissing(text)
+}
+
+// isHexBlob reports whether a text is \x and the digits of all bytes, as eau2 and PostgreSQL write
+// them. DuckDB's \x0012 has three bytes, but it escapes only some bytes, and in upper case.
+func isHexBlob(text string) bool {
+	bytes := sqltype.BlobOfText(text)
+	if bytes == text || bytes == "" {
+		return bytes != text
+	}
+	isEscaped := bytes[0] < ' ' || bytes[0] > '~' || strings.ContainsAny(bytes[:1], `\'"`)
+	return sqltype.BlobText(bytes) == text || !isEscaped || strings.ContainsAny(text[2:4], "abcdef")
+}

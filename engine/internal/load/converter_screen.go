@@ -1,0 +1,192 @@
+package load
+
+import (
+	"math"
+	"strings"
+	"unsafe"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// A screen is a cheap test that lets the usual values of a type pass without a cast. It rejects
+// nothing itself: the cast decides on the others.
+
+// wholeDigits returns the digits that the type allows before the point, or -1 if it has no limit.
+func (c *converter) wholeDigits() int {
+	switch t := &c.to; {
+	case t.Domain == sqltype.OtherNumeric && t.Length > 0:
+		return int(t.Length)
+	case t.Precision == 0 || t.AnyScale:
+		return -1
+	}
+	return int(c.to.Precision) - int(c.to.Scale)
+}
+
+// wholePart returns the significant digits before the point of a number.
+func wholePart(number string) string {
+	whole, _, _ := strings.Cut(number, ".")
+	return strings.TrimLeft(whole, "+-0")
+}
+
+func (c *converter) intRange() (least, greatest int64) {
+	const intDigits = 18
+	if n := c.wholeDigits(); n >= 0 && n <= intDigits {
+		limit := int64(math.Pow10(n))
+		return 1 - limit, limit - 1
+	}
+	least, greatest, _ = c.to.Definition().Range()
+	return least, greatest
+}
+
+func (c *converter) ScreenInts(rows []int, values []int64) []int {
+	if !c.checks() || c.to.Domain == sqltype.NoDomain {
+		return rows
+	}
+	least, greatest := c.intRange()
+	for row, n := range values {
+		if n < least || n > greatest {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+func (c *converter) ScreenFloats(rows []int, values []float64) []int {
+	isShort, limit := c.to.Sub == sqltype.Float32, math.MaxFloat32
+	if !c.checks() || !isShort && c.wholeDigits() < 0 {
+		return rows
+	}
+	if !isShort {
+		limit = math.Pow10(c.wholeDigits()) - math.Pow10(-int(c.to.Scale))
+	}
+	rounds := isShort && c.Into == readoptions.NewTable
+	for row, x := range values {
+		if math.Abs(x) > limit {
+			rows = append(rows, row)
+		} else if rounds {
+			values[row], _ = function.RoundFloat32(x)
+		}
+	}
+	return rows
+}
+
+func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int {
+	if c.passes == nil {
+		return rows
+	}
+	skipsRuns := c.to.Of.IsTime() && c.checks() && len(starts) > 1
+	c.collector.Reset()
+	for row := 0; row < len(starts); row++ {
+		if ends[row] < starts[row] {
+			continue
+		}
+		s := text[starts[row]:ends[row]]
+		if !c.passes(unsafe.String(unsafe.SliceData(s), len(s))) {
+			rows = append(rows, row)
+		} else if skipsRuns { // valid times in the form of one that has passed do so, too
+			if len(c.collector.Codes) == 0 {
+				c.collector.Add(s)
+			}
+			row += c.collector.AddLike(text, starts[row+1:], ends[row+1:])
+		}
+	}
+	return rows
+}
+
+// newScreen returns the screen for texts, or nil if all pass.
+func (c *converter) newScreen() func(string) bool {
+	switch t := c.to; {
+	case t.Storage != column.String, c.format != "" && !c.HasPolicy:
+		return nil
+	case c.format != "", c.hasParts() && (c.HasPolicy || c.Into == readoptions.NewTable):
+		return func(string) bool { return false }
+	case c.hasParts():
+		return jsontext.Valid
+	case t.Sub == sqltype.Blob:
+		return func(s string) bool { return !strings.Contains(s, `\x`) }
+	case t.Sub == sqltype.UUID && c.checks():
+		return sqltype.IsUsualUUID
+	case t.Sub == sqltype.UUID:
+		return func(s string) bool { return len(s) >= 32 } // the conformer reads these
+	case t.Of.IsTime():
+		return func(s string) bool { return c.isLeftToTable(s) || c.isUsualTime(s) }
+	case t.Of == column.Time:
+		return c.isUsualTimeOfDay
+	case t.Of == column.Interval:
+		return func(s string) bool { return c.isLeftToTable(s) || t.Has(s) }
+	case t.IsPlain() && t.Length > 0 && c.Into == readoptions.StrictTable:
+		return func(s string) bool { return len(s) <= int(t.Length) || c.isInDomain(s) }
+	case !c.checks():
+		return nil
+	case t.IsEnum():
+		return c.isInDomain
+	case t.IsAnyJSON():
+		return jsontext.Valid
+	case t.RoundsDigits() && c.wholeDigits() >= 0:
+		digits, unsigned := c.wholeDigits(), t.Definition().Unsigned
+		return func(s string) bool {
+			isShort := len(s) < digits || len(wholePart(s)) < digits
+			return isShort && !(unsigned && strings.HasPrefix(s, "-"))
+		}
+	}
+	return nil
+}
+
+func (c *converter) isInDomain(s string) bool {
+	_, _, outside := c.domains.Outside(s)
+	return !outside
+}
+
+// isLeftToTable reports whether a time is no word, and the table will check it.
+func (c *converter) isLeftToTable(s string) bool { return !c.checks() && s != "" && s[0]-'0' <= 9 }
+
+// isUsualTime is the screen of dates and timestamps. They keep their spelling, because the order of
+// day and month may depend on other rows.
+func (c *converter) isUsualTime(s string) bool {
+	t, ok := c.reader.Read(unsafe.Slice(unsafe.StringData(s), len(s)))
+	if !ok {
+		t, ok = times.Parse(s, 0)
+	}
+	switch {
+	case !ok:
+		return c.isOrderedTime(s) || times.Infinity(s) != ""
+	case c.Into.Exists(), c.Into == readoptions.Query && c.Zone != "": // the zone is applied later
+		return true
+	case c.to.Of == column.Date:
+		return !t.Clock
+	case c.Zone == "":
+		return true
+	case c.to.IsInstant():
+		return times.IsUTC(c.Zone) || times.HasZone(s)
+	}
+	return !times.HasZone(s)
+}
+
+// isOrderedTime reports whether s is a time in the given order of day and month, or else in any.
+func (c *converter) isOrderedTime(s string) bool {
+	for _, order := range [...]times.Order{times.MonthFirst, times.DayFirst, times.YearFirst} {
+		if c.order != 0 && c.order&order == 0 {
+			continue
+		}
+		if _, ok := times.Parse(s, order|times.ShortYears); ok {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *converter) isUsualTimeOfDay(s string) bool {
+	if len(s) == len("10:00:00") && s[5] == ':' && c.isLeftToTable(s) {
+		return true
+	}
+	_, zoned, ok := times.ParseLocalTimeOfDay(s)
+	if !ok {
+		return c.isLeftToTable(s)
+	}
+	return !zoned || c.Zone == "" || c.Into == readoptions.Query
+}

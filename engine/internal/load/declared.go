@@ -1,0 +1,67 @@
+package load
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/sor"
+)
+
+// takeColumns gives the columns of a file the names and types of those of the table of w, unless
+// the statement has others.
+func (o *Options) takeColumns(w *cluster.Writer) {
+	o.Columns, o.Kinds = slices.Clone(o.Columns), maps.Collect(maps.All(o.Kinds))
+	if o.Columns == nil {
+		o.InOrder = o.Subset == nil
+		clear(o.Kinds)
+		for i := range o.Subset.width(len(w.Fields())) {
+			col, s := o.Subset.column(i), w.Schema()
+			name := w.Fields()[col].Name
+			o.Columns = append(o.Columns, sor.Column{Name: name})
+			if s != nil && (s.Columns[col].Default != "" || s.Columns[col].Identity != cluster.NoIdentity) {
+				o.Required = append(o.Required, name)
+			}
+		}
+	}
+	casts := &o.SQL.Casts
+	casts.Into = readoptions.LenientTable
+	if s := w.Schema(); s != nil && s.Strict {
+		casts.Into = readoptions.StrictTable
+	}
+	table := sqltype.Schema{Columns: w.Fields(), Kinds: w.Kinds()}
+	for i, c := range o.Columns[:min(len(o.Columns), len(table.Columns))] {
+		col := o.Subset.column(i)
+		t := table.Type(col).AsDeclared(w.Declared(col).Name)
+		if !c.Typed {
+			o.Columns[i].Type, o.Columns[i].Typed, o.Kinds[c.Name] = t.Storage, true, t.Collation().Of
+		}
+		if t.HasEnums() && o.Enum != nil {
+			t.Kind = t.MapEnums(o.Enum)
+		}
+		widens := t.IsNested() && !w.Declared(col).Given || t.Of == column.JSON
+		if !widens {
+			casts.Types[c.Name] = readoptions.Declare(t)
+		}
+	}
+}
+
+// declareGiven declares the types that a program has given to the columns of a new table.
+func (o *Options) declareGiven() {
+	casts := &o.SQL.Casts
+	casts.Into = readoptions.NewTable
+	for _, c := range slices.Concat(o.Types, o.Columns) {
+		if _, known := casts.Types[c.Name]; c.Typed && !known {
+			casts.Types[c.Name] = readoptions.Declare(givenType(c, *o))
+		}
+	}
+}
+
+// CastsDiffer reports whether some of the nodes would not convert fields as o says.
+func CastsDiffer(nodes []cluster.Member, o sor.Options) bool {
+	return len(o.SQL.Casts.Types) > 0 && cluster.AnyLacks(nodes, feature.FileCasts)
+}
