@@ -14,6 +14,7 @@ const copyUsage = "COPY t TO 'file' [(option value, …)], or COPY (SELECT …) 
 
 func (p *parser) copy() (Statement, error) {
 	st := &Copy{}
+	var into *Change
 	var err error
 	switch {
 	case p.i < p.end && p.kind(p.i) == openToken:
@@ -25,13 +26,16 @@ func (p *parser) copy() (Statement, error) {
 	case p.kind(p.i) == stringToken:
 		st.Table, err = p.file(copyUsage)
 	default:
-		st.Table, err = p.table(copyUsage)
+		lo := p.i
+		if st.Table, err = p.table(copyUsage); err == nil && p.kind(p.i) == openToken {
+			into, err = p.copyColumns(st, lo)
+		}
 	}
 	if err != nil {
 		return nil, err
 	}
 	if st.Query == nil && !st.Table.File && p.accept("from") {
-		return p.copyFrom(st.Table)
+		return p.copyFrom(st.Table, into)
 	}
 	if !p.accept("to") {
 		return nil, p.expected("TO", copyUsage)
@@ -72,8 +76,8 @@ func (p *parser) copy() (Statement, error) {
 const copyFromUsage = "COPY t FROM 'file' [(option value, …)]"
 
 // copyFrom reads the rest of COPY t FROM 'file', which is LOAD 'file' INTO t WITH (append=true).
-func (p *parser) copyFrom(t Ref) (Statement, error) {
-	st := &Load{Table: t, Append: true}
+func (p *parser) copyFrom(t Ref, into *Change) (Statement, error) {
+	st := &Load{Table: t, Append: true, Into: into}
 	var err error
 	if st.Path, err = p.file(copyFromUsage); err != nil {
 		return nil, err
@@ -82,6 +86,9 @@ func (p *parser) copyFrom(t Ref) (Statement, error) {
 	err = p.copyOptions(copyFromUsage, func(o option) error {
 		if f, _ := format.Named(strings.ToLower(o.value)); o.name == "format" && f != nil && f.Open != nil {
 			return nil // the file shows its format
+		}
+		if into != nil && KeywordIn(o.name, "columns", "append", "filename") {
+			return p.Errorf(o.at, "", "a list of columns does not go with the option %s", o.name)
 		}
 		return p.loadOption(st, all, o)
 	})
