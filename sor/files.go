@@ -261,19 +261,9 @@ func (s *joinedStream) Close() error {
 
 // locate changes the position of a problem to that in its file. In a stream it stays as it is.
 func (j *joined) locate(ctx context.Context, p *Problem) error {
-	if j != nil && j.shifts != nil {
-		one := []Problem{*p}
-		err := j.locateInUnion(ctx, one)
-		*p = one[0]
-		return err
-	}
-	if j == nil || j.size == 0 {
-		return nil
-	}
-	i := j.at(p.Offset)
-	p.File, p.Offset = j.files[i].name, p.Offset-j.starts[i]+j.skips[i]
-	n, err := countLines(ctx, j.files[i].source, p.Offset)
-	p.Line = n + 1
+	one := []Problem{*p}
+	err := j.locateAll(ctx, one)
+	*p = one[0]
 	return err
 }
 

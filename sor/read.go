@@ -89,6 +89,9 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if err := rd.locateProblems(ctx); err != nil {
 		return nil, nil, err
 	}
+	if err := rd.completeRejects(ctx, sheets); err != nil {
+		return nil, nil, err
+	}
 	if in.joined != nil {
 		in.joined.complete(rd.report)
 	}
@@ -125,14 +128,8 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 }
 
 // locateProblems gives the problems in joined files their files and lines.
-func (rd *reader) locateProblems(ctx context.Context) (err error) {
-	if j := rd.in.joined; j != nil && j.shifts != nil {
-		return j.locateInUnion(ctx, rd.report.Problems)
-	}
-	for i := 0; i < len(rd.report.Problems) && err == nil; i++ {
-		err = rd.in.joined.locate(ctx, &rd.report.Problems[i])
-	}
-	return err
+func (rd *reader) locateProblems(ctx context.Context) error {
+	return rd.in.joined.locateAll(ctx, rd.report.Problems)
 }
 
 // stopped calls Use.Stopped.
@@ -168,6 +165,8 @@ type reader struct {
 	end    int64  // see Schema.End
 
 	dictBytes atomic.Int64 // taken from the budget
+
+	hasAllRejects atomic.Bool // the caller keeps no more
 
 	decode  encoding                  // nil if the text is UTF-8
 	rewrite func(io.Reader) io.Reader // set if the format cannot read the text; see rewriter
@@ -404,6 +403,7 @@ func (rd *reader) rows(ctx context.Context) error {
 	if rd.o.part > 0 {
 		chunk = int64(rd.o.part)
 	}
+	rd.resetRejects()
 	rd.causes = map[int64]error{}
 	state := &runningTotal{report: rd.report, causes: rd.causes}
 	if rd.o.From == 0 {
@@ -469,6 +469,9 @@ func (rd *reader) countFromTop(ctx context.Context, before int64, err error) err
 	}
 	for i := range rd.report.Problems {
 		rd.report.Problems[i].Line += before
+	}
+	for i, all := 0, rd.o.SQL.Hooks.Rejects; all != nil && i < len(all.Rows); i++ {
+		all.Rows[i].Line += before
 	}
 	if rd.report.Loose > 0 {
 		rd.report.LooseLine += before

@@ -220,7 +220,7 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 		t := &tally{
 			rows: s.Rows, bytes: s.Bytes, lines: s.Lines, dropped: s.Dropped, malformed: s.Malformed, extra: s.ExtraFields,
 			mismatches: s.Mismatches, problems: s.Problems, headers: s.Headers, loose: s.Loose, looseLine: s.LooseLine,
-			long: s.Long, invalid: s.Invalid, invalidLine: s.InvalidLine, altered: s.Altered,
+			long: s.Long, invalid: s.Invalid, invalidLine: s.InvalidLine, altered: s.Altered, findings: s.SQL,
 		}
 		for i := range s.Mismatches {
 			t.plain = append(t.plain, s.Kind(i) != column.JSON)

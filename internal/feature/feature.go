@@ -11,6 +11,7 @@ const (
 	KeptOrigins                 // the mark of a recovered segment keeps its origin
 	Vitals                      // nodes tell their time and the state of their disks
 	RetainZone                  // retention reads local times in the zone of their table
+	FileCasts                   // readers of files cast fields to their declared types
 
 	Count // the number of features
 )

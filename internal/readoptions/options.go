@@ -46,6 +46,10 @@ type Options struct {
 	DateFormat, TimestampFormat string
 
 	Table Table `json:",omitzero"`
+
+	Casts   Casts         `json:",omitzero"`
+	Rejects RejectOptions `json:",omitzero"`
+	Hooks   Hooks         `json:"-"`
 }
 
 // ChecksFields reports whether the number of fields of a row of a CSV can make it malformed, or

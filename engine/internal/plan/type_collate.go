@@ -386,6 +386,9 @@ func keyed(a Agg) (_ Agg, sortable bool) {
 	return a, sortable
 }
 
+// PresentTime returns the time x, or NULL for the placeholders that COUNT skips.
+func PresentTime(x Expr) Expr { return Try(skipping(function.SkipMissing, x, true), x) }
+
 // DistinctRows returns n without repeated rows.
 func DistinctRows(n Node) Node {
 	return Grouped(&Aggregate{Input: n, Keys: ColumnsOf(n), Names: NamesOf(n)})

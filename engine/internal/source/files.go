@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
@@ -28,6 +29,8 @@ type Files struct {
 	files   []*file
 	purpose purpose
 	stream  *stream // the stream that the last plan reads, or nil
+
+	rejects *readoptions.Rejects // see TakeRejects
 }
 
 // purpose says what a statement does with its files.
@@ -135,6 +138,9 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
 	if f.snapshot != nil {
 		return s.openSnapshot(f)
+	}
+	if f.loadOptions().SQL.Rejects.Store && s.purpose != forSchema {
+		return s.readWithRejects(ctx, f)
 	}
 	c, size := s.Cache, 0
 	stamp, err := sor.StampOf(f.path)

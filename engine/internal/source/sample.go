@@ -95,6 +95,7 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 		s.textBytes *= 4
 	}
 	shown := &sor.Report{Fields: report.Fields, Sheets: report.Sheets, Doubts: report.Doubts, Altered: report.Altered}
+	shown.SQL = report.SQL
 	return &sample{Table: t, sampled: s, warnings: load.Warnings(f.name(), shown)}
 }
 

@@ -143,6 +143,7 @@ func (t *textTable) parse(ctx context.Context, r int, cols []int) (arrays []*col
 	}
 	nested := func(col int) bool { return report.Kind(col) == column.JSON || report.Declaration(col).IsNested() }
 	warns := report.ExtraFields+report.Headers+report.Loose+report.Long+report.Invalid > 0 || report.Altered != nil
+	warns = warns || len(report.SQL.Changes) > 0
 	if arrays == nil || warns || slices.ContainsFunc(cols, nested) {
 		return nil, errIrregular
 	}

@@ -414,6 +414,9 @@ func coalesceForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
 	plain := true
 	xs = plan.ConvertAll(xs, t)
 	for i := range xs {
+		if i < len(xs)-1 {
+			xs[i] = b.withoutPlaceholders(xs[i])
+		}
 		switch xs[i].(type) {
 		case *plan.Column, *plan.Const:
 		default:
@@ -457,7 +460,7 @@ func isNullForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 	if err != nil {
 		return nil, err
 	}
-	return &plan.IsNull{X: x}, nil
+	return &plan.IsNull{X: b.withoutPlaceholders(x)}, nil
 }
 
 // FreeName returns an error if name cannot be the name of a registered Go function, because SQL

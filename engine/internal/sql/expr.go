@@ -293,7 +293,7 @@ func (b *binder) is_(e *ast.Is, sc *scope) (plan.Expr, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &plan.IsNull{X: x, Negate: e.Not}, nil
+		return &plan.IsNull{X: b.withoutPlaceholders(x), Negate: e.Not}, nil
 	}
 	x, err := b.cond(e.X, sc)
 	if err != nil {

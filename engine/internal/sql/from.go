@@ -189,6 +189,10 @@ func (b *binder) findObject(name string) (plan.Table, error) {
 
 // file binds the file with a name, which is at token at.
 func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
+	e, err := b.withBoundTypes(e)
+	if err != nil {
+		return nil, b.Wrap(at, "", err)
+	}
 	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) {
 		return b.cat.File(b.ctx, FileRef{Path: name, Options: e.Options, FromNode: e.FromNode, Reader: b.reader})
 	})
@@ -205,6 +209,9 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	}
 	if e.Options != nil && !e.Options.SQL.HasFormats() && !t.Traits().Typed {
 		r = b.withTimesInZone(r, e.Options)
+	}
+	if e.Options != nil {
+		r = b.inGivenDomains(r, e.Options)
 	}
 	if e.Options != nil && e.Options.Logical != nil {
 		r = inDeclaredShapes(r, e.Options.Logical)

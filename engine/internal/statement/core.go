@@ -105,7 +105,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	if o.Space != nil {
 		c.temp = &o.Space.Space
 	}
-	c.Loader = &load.Loader{Runner: c.Runner}
+	c.Loader = &load.Loader{Runner: c.Runner, BindCast: sql.BindCast}
 	if !o.ReadOnly {
 		c.Loader.Dir = o.Dir
 	}

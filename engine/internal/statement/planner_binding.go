@@ -160,7 +160,7 @@ func (pl *planner) File(ctx context.Context, ref sql.FileRef) (plan.Table, error
 	if err != nil { // a cancel makes a listed file seem missing
 		return nil, cmp.Or(ctx.Err(), err)
 	}
-	return t, nil
+	return t, pl.storeRejects(ctx, objstore.Name(ref.Path), ref.Options)
 }
 
 // Names returns the stored names of all tables that the session sees.

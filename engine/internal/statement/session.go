@@ -76,6 +76,7 @@ type overrides struct {
 	sequences    sync.Map               // the int64 of CURRVAL, by the stored name of a sequence or the id of a table
 	lastSequence atomic.Pointer[string] // the key there for LASTVAL; may be nil
 	emptied      sync.Map               // the ids of the tables with ON COMMIT DELETE ROWS
+	rejectScans  atomic.Int64           // the last scan_id of store_rejects
 }
 
 // NewSession returns a session with default settings. If c is nil, it cannot run statements.

@@ -436,15 +436,19 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		return s.loadInput(st, name, in)
+		return s.loadInput(st, name, in, nil)
 	}
 	return s.appending(st.Table, func(tx *cluster.Tx, name string) (*Result, error) {
 		if tx == nil && s.appendsInTransaction(name) {
 			return nil, errNotPlain
 		}
+		subset, err := s.bindSubset(st.Into, tx, name)
+		if err != nil {
+			return nil, err
+		}
 		s.consumes = true
 		s.warnOfEarlyExpiry(name, s.now().LoggedSchema(name))
-		return s.loadInput(st, name, in)
+		return s.loadInput(st, name, in, subset)
 	})
 }
 
@@ -460,9 +464,8 @@ func (s *statement) appendsInTransaction(name string) bool {
 }
 
 // loadInput reads the input of a LOAD into the table with an exact name.
-func (s *statement) loadInput(st *syntax.Load, name string, in load.Input) (*Result, error) {
-	o := load.Options{Options: st.Options, FromAll: st.FromAll, Append: st.Append, Zone: s.zoneOfFiles()}
-	report, warnings, err := s.core.Loader.Load(s.ctx, name, in, o)
+func (s *statement) loadInput(st *syntax.Load, name string, in load.Input, subset *load.Subset) (*Result, error) {
+	report, warnings, err := s.runLoader(st, name, in, subset)
 	if err != nil {
 		ref := st.Path
 		if errors.Is(err, cluster.ErrTableExists) || errors.Is(err, cluster.ErrNoTable) {

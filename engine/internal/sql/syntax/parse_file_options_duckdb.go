@@ -50,7 +50,7 @@ func (p *parser) duckDBOption(o *readoptions.Options, given option) (known bool,
 	case "timestampformat", "timestamp_format":
 		o.TimestampFormat, err = p.timeFormat(given)
 	default:
-		return false, nil
+		return p.rejectsOption(&o.Rejects, given)
 	}
 	return true, err
 }
@@ -132,6 +132,9 @@ func (p *parser) settleOptions(o fileOptions, likely sor.Format, hasColumns bool
 		if given, ok := o.given[name]; ok && o.SQL.IgnoreErrors != readoptions.Default {
 			return p.Errorf(given.at, "", "ignore_errors decides what %s would: leave out one of them", name)
 		}
+	}
+	if err := p.settleRejects(o); err != nil {
+		return err
 	}
 	_, hasOnError := o.given["on_error"]
 	switch {

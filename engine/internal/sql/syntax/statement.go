@@ -76,6 +76,8 @@ type Load struct {
 	FromNode bool
 	FromAll  bool // all nodes have the file, and each reads a part
 	Append   bool // the rows are added to an existing table
+	// Into is nil, or binds the list of COPY t (column, …) FROM, as it does for a CopyStream.
+	Into *Change
 }
 
 // Properties implements Statement.

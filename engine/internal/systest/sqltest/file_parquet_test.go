@@ -284,7 +284,8 @@ func TestLoadOfColumnFilesExplainsWhatItCannotDo(t *testing.T) {
 	}
 	for options, want := range map[string]string{
 		"(a, c)":               "it has no column c, but a, b",
-		"(a STRING)":           "column a is INT",
+		"(a STRING)":           "",
+		"(a INT[])":            "column a is INT",
 		"WITH (from=10)":       "only text can be loaded in part",
 		"WITH (from_all=true)": "",
 	} {
