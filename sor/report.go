@@ -68,6 +68,9 @@ type Report struct {
 	// by the position of the column. It needs Options.ForTable, and only inferred types count.
 	Altered map[int]string `json:",omitempty"`
 
+	// SQL has what the engine's conversions have found. TextWarnings describes it.
+	SQL readoptions.Findings `json:",omitzero"`
+
 	invalidAt int64    // offset of InvalidLine
 	typed     []bool   // columns whose type the caller gave
 	unclear   []string // names of the FLOATs whose points may separate thousands
@@ -189,7 +192,7 @@ func (r *Report) Warnings() []string {
 			keep = fmt.Sprintf("sample=all, or a type given to %s by hand, would keep them", f.Name)
 		}
 		w = append(w, fmt.Sprintf("%s of column %s did not fit %s and became NULL: %s",
-			count(n, "value"), f.Name, f.Type, keep))
+			count(n, "value"), f.Name, cmp.Or(r.SQL.TypeNames[f.Name], f.Type.String()), keep))
 	}
 	if r.ExtraFields > 0 {
 		w = append(w, fmt.Sprintf("%s had more than %s, and the rest were dropped: "+
@@ -203,7 +206,7 @@ func (r *Report) Warnings() []string {
 // notes, separators of thousands, altered numbers and invalid bytes.
 func (r *Report) TextWarnings() []string {
 	w := slices.Concat(r.Sheets, r.Doubts, totalsWarnings(r.Totals, cmp.Or(r.options, csvOptions)))
-	w = append(w, r.alteredWarnings()...)
+	w = slices.Concat(w, r.alteredWarnings(), r.changeWarnings())
 	for _, s := range r.Suspects {
 		w = append(w, s.warning())
 	}
@@ -247,6 +250,9 @@ type tally struct {
 
 	causes  []causedProblem // the causes of the malformed lines of JSON among problems
 	altered map[int]string  // see Report.Altered
+
+	findings readoptions.Findings
+	rejects  readoptions.Rejects
 }
 
 func (t *tally) reset(width int) {
@@ -306,6 +312,7 @@ func (s *runningTotal) add(t *tally) error {
 	r.Invalid += t.invalid
 	r.Long += t.long
 	r.addAltered(t.altered)
+	r.SQL.Add(t.findings)
 	for i, n := range t.mismatches {
 		r.Mismatches[i] += n
 	}

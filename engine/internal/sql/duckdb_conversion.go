@@ -28,7 +28,7 @@ func (b *binder) nestedLiterals(at int, xs []plan.Expr) (err error) {
 		if b.isQuoted(xs[i]) {
 			text, t := xs[i], plan.TypeOf(xs[nested])
 			if xs[i], err = b.castParts(readBareText(text, t), t, assignmentCast); err == nil { // no range limits it
-				xs[i] = plan.InDomain(orFailure(xs[i], text, t, explicitCast), t.Kind)
+				xs[i] = plan.InDomain(b.orFailure(xs[i], text, t, explicitCast), t.Kind)
 			}
 		} else if named >= 0 && (isRow(plan.TypeOf(xs[i])) || hasRows(xs[i])) {
 			xs[i], err = plan.ConvertNested(xs[i], withNamesOf(plan.TypeOf(xs[i]), plan.TypeOf(xs[named])))

@@ -200,6 +200,10 @@ func (b *binder) fileTable(e *ast.Source, name string, at int) (plan.Table, erro
 
 // scanFile returns the rows of that table.
 func (b *binder) scanFile(e *ast.Source, name string, at int) (*rel, error) {
+	e, err := b.withBoundTypes(e)
+	if err != nil {
+		return nil, b.Wrap(at, "", err)
+	}
 	t, err := b.fileTable(e, name, at)
 	if err != nil {
 		return nil, err
@@ -214,6 +218,9 @@ func (b *binder) scanFile(e *ast.Source, name string, at int) (*rel, error) {
 	}
 	if e.Options != nil && !e.Options.SQL.HasFormats() && !t.Traits().Typed {
 		r = b.withTimesInZone(r, e.Options)
+	}
+	if e.Options != nil {
+		r = b.inGivenDomains(r, e.Options)
 	}
 	if e.Options != nil && e.Options.Logical != nil {
 		r = inDeclaredShapes(r, e.Options.Logical)

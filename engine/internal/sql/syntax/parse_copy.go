@@ -22,8 +22,11 @@ func (p *parser) copy() (_ Statement, err error) {
 		if t, err = p.table(copyUsage); err != nil {
 			return nil, err
 		}
+		if p.kind(p.i) == openToken {
+			return p.copyColumns(t, lo)
+		}
 		if p.accept("from") {
-			return p.copyFrom(t)
+			return p.copyFrom(t, nil)
 		}
 		q, err = p.tableQuery(lo, p.i)
 	}
@@ -39,8 +42,8 @@ func (p *parser) copy() (_ Statement, err error) {
 const copyFromUsage = "COPY t FROM 'file' [(option value, …)]"
 
 // copyFrom reads the rest of COPY t FROM 'file', which is LOAD 'file' INTO t WITH (append=true).
-func (p *parser) copyFrom(t Ref) (Statement, error) {
-	st := &Load{Table: t, Append: true}
+func (p *parser) copyFrom(t Ref, into *Change) (Statement, error) {
+	st := &Load{Table: t, Append: true, Into: into}
 	var err error
 	if st.Path, err = p.file(copyFromUsage); err != nil {
 		return nil, err
@@ -49,6 +52,9 @@ func (p *parser) copyFrom(t Ref) (Statement, error) {
 	err = p.copyOptions(copyFromUsage, func(o option) error {
 		if f, _ := format.Named(strings.ToLower(o.value)); o.name == "format" && f != nil && f.Open != nil {
 			return nil // the file shows its format
+		}
+		if into != nil && KeywordIn(o.name, "columns", "append", "filename") {
+			return p.Errorf(o.at, "", "a list of columns does not go with the option %s", o.name)
 		}
 		return p.loadOption(st, all, o)
 	})

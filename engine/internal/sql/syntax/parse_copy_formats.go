@@ -26,7 +26,7 @@ func (p *parser) csvOutOption(st *copyTarget, o option) (known bool, err error) 
 		}
 	case "null", "nullstr":
 		if p.hasList(o) {
-			return p.Errorf(o.of, "", "option %s takes no list", o.name)
+			return true, p.Errorf(o.of, "", "option %s takes no list", o.name)
 		}
 		to.Null = o.value
 	case "escape_formulas":
