@@ -24,21 +24,29 @@ func CheckMacro(ctx context.Context, m *syntax.CreateMacro, cat Catalogue) error
 	usesArgs, f := false, &fallback{}
 	bind := func(reading syntax.Reading) (_ outcome, err error) {
 		v := newBinder(ctx, m.Query, cat)
-		v.views, v.macro = []string{syntax.MacroName(m.Name.Name)}, &expansion{params: m.ParamNames()}
+		v.views, v.macro = []string{syntax.MacroName(m.Name.Name)}, newExpansion(m)
 		v.defining, v.reading, v.fallback = true, reading, f
 		for range m.Params {
 			v.macro.args = append(v.macro.args, &plan.Const{})
 		}
+		if m.Function != nil {
+			if err := v.completeArgs(m, &scope{clause: inSelect}); err != nil {
+				return outcome{}, err
+			}
+		}
 		if m.Query.Expr != nil {
-			_, err = v.expr(m.Query.Expr, &scope{clause: inSelect, aggs: &aggregates{}, windows: &windows{}})
+			_, err = v.macroValue(&scope{clause: inSelect, aggs: &aggregates{}, windows: &windows{}})
 		} else {
-			_, err = v.query(m.Query.Body, nil)
+			_, err = v.macroRows(nil, m.Name.Name)
 		}
 		usesArgs = usesArgs || v.macro.used
 		return outcome{}, err
 	}
 	_, err := f.readStatement(m.Query, bind)
 	if e := (*syntax.Error)(nil); errors.As(err, &e) && (!usesArgs || isOfText(e)) {
+		return err
+	}
+	if m.Function != nil && err != nil && isOfFunction(err) {
 		return err
 	}
 	if m.Next != nil {
@@ -54,6 +62,16 @@ type expansion struct {
 	used    bool        // the text has used an argument
 	depth   int         // the depth of the scope of the arguments
 	builtIn bool        // the text is the formula of a built-in function
+
+	function *syntax.CreateMacro // the macro if it has a Function, and else nil
+}
+
+func newExpansion(m *syntax.CreateMacro) *expansion {
+	x := &expansion{params: m.ParamNames()}
+	if m.Function != nil {
+		x.function = m
+	}
+	return x
 }
 
 // forBody returns the scope of a macro or formula that is called in sc. It has no columns.
@@ -69,18 +87,22 @@ func (sc *scope) depth() (n int) {
 }
 
 // macroArg returns the argument for a parameter of the macro that b binds, as sc sees it, or nil.
-func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
-	if b.macro == nil {
-		return nil, nil
+func (b *binder) macroArg(sc *scope, n *ast.Name) (plan.Expr, error) {
+	i := -1
+	switch {
+	case b.macro == nil:
+	case b.macro.function != nil:
+		i = b.macro.functionParam(sc, n)
+	case n.Qualifiers == nil:
+		i = slices.IndexFunc(b.macro.params, func(p string) bool { return strings.EqualFold(p, n.Name) })
 	}
-	i := slices.IndexFunc(b.macro.params, func(p string) bool { return strings.EqualFold(p, name) })
 	if i < 0 {
 		return nil, nil
 	}
-	x := b.macro.args[i]
+	x, name, at := b.macro.args[i], n.Name, n.Hi
 	b.macro.used = true
 	if x != nil && sc.depth() > b.macro.depth {
-		x, err := b.macroArg(sc.outer, name, at)
+		x, err := b.macroArg(sc.outer, n)
 		if err != nil {
 			return nil, err
 		}
@@ -109,6 +131,9 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o ou
 	switch {
 	case err != nil:
 		return o, true, b.within(e.Lo, "macro", name, err)
+	case m.Function != nil && table:
+	case m.Function != nil && m.Query.Expr == nil:
+		return o, true, b.Errorf(e.Lo, "", "%s returns rows, so it stands in FROM", name).Because(errMacroCall)
 	case table != (m.Query.Expr == nil):
 		return o, true, b.Errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name).Because(errMacroCall)
 	}
@@ -119,7 +144,7 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o ou
 	}
 	b.varies = b.varies || len(b.params) > 0 // the macro may look at their values
 	// The text has no reader: even in a view, a macro has the rights of the caller.
-	text := storedText{Query: m.Query, kind: "macro", name: name, key: key, macro: &expansion{params: m.ParamNames()}}
+	text := storedText{Query: m.Query, kind: "macro", name: name, key: key, macro: newExpansion(m)}
 	o, err = b.bindStored(e.Lo, text, func(v *binder) (outcome, error) {
 		v.macro.args = slices.Clone(args)
 		if err := v.completeArgs(m, sc); err != nil {
@@ -161,8 +186,8 @@ func (b *binder) completeArgs(m *syntax.CreateMacro, sc *scope) error {
 		if args[i] == nil && err == nil {
 			args[i], err = b.expr(p.X, &scope{clause: inMacroDefault})
 		}
-		if t, typed := m.Types[i]; typed && err == nil {
-			args[i], err = b.cast(&ast.Cast{Span: t.Span, X: &bound{t.Span, args[i]}, Type: t, At: t.Lo}, sc)
+		if err == nil {
+			args[i], err = b.castBound(args[i], m.Types[i], sc)
 		}
 	}
 	return err
@@ -177,7 +202,7 @@ func (b *binder) macroCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 				return outcome{}, err
 			}
 		}
-		x, err := v.expr(v.Expr, sc.forBody())
+		x, err := v.macroValue(sc.forBody())
 		return outcome{expr: x}, err
 	})
 	if !found {
@@ -203,11 +228,11 @@ func (b *binder) compacted(x plan.Expr) plan.Expr {
 }
 
 // macroTable binds a call in FROM that is of no function.
-func (b *binder) macroTable(e *ast.Call, outer *scope) (*rel, error) {
+func (b *binder) macroTable(e *ast.Call, alias string, outer *scope) (*rel, error) {
 	sc := &scope{outer: outer, clause: inFrom}
 	o, found, err := b.expand(e, sc, true, func(v *binder) (outcome, error) {
 		v.macro.depth = sc.depth()
-		r, err := v.query(v.Body, outer)
+		r, err := v.macroRows(outer, alias)
 		return outcome{rel: r}, err
 	})
 	if !found {

@@ -34,7 +34,10 @@ func (b *binder) hasMacro(name string, table bool) bool {
 		return !errors.Is(err, ErrNoTable) // the call of the macro reports it
 	}
 	m, err := parseStored[*syntax.CreateMacro](t.Traits().View)
-	return err == nil && table == (m.Query.Expr == nil)
+	if err != nil {
+		return false
+	}
+	return table == (m.Query.Expr == nil) || table && m.Function != nil
 }
 
 // callsMacro reports whether e, which has the name of a built-in function, is a call of a macro.

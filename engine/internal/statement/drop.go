@@ -96,7 +96,7 @@ func (s *statement) planDependents(st *syntax.Drop, p *dropPlan) error {
 				continue
 			case d.Part != catalog.Owner && !st.Cascade:
 				return s.stillNeeded(ref, d.String()+" depends on "+d.On)
-			case d.Part == catalog.Owner, d.Part.IsQuery():
+			case d.Part == catalog.Owner, d.Part == catalog.TypeDefinition, d.Part.IsQuery():
 				p.objects[d.Object], queue = ref, append(queue, d.Object)
 			default:
 				p.altered = append(p.altered, d)
@@ -192,6 +192,10 @@ func (s *statement) nameToDrop(st *syntax.Drop, ref syntax.Ref) (name string, er
 		return names.Schema.Of(name), nil
 	case names.Macro:
 		name = syntax.MacroName(names.Own(ref.Name))
+		if signature := st.Signatures[ref]; signature != nil && s.hasOtherSignature(name, signature) {
+			return "", syntax.NewCodedError(sqlstate.UndefinedFunction, s.text, ref.Pos,
+				"function "+ref.Name+" has other parameters", "the name alone drops it", cluster.ErrNoTable)
+		}
 	case names.Table:
 		err = s.checkRelation(ref, droppedKind(st))
 	}

@@ -21,12 +21,16 @@ func (s *statement) createMacro(st *syntax.CreateMacro) (*Result, error) {
 		err = s.allowReplace(name)
 	}
 	if err == nil {
+		s.warnOfFunction(name, st)
 		macro := catalog.Macro{Statement: st.Query.ViewText()}
 		err = s.core.define(s.ctx, name, macro, replaces)
 	}
 	switch exists := errors.Is(err, cluster.ErrTableExists); {
 	case exists && st.IfNotExists:
 		return done("%s exists already", st.Name.Name), nil
+	case exists && st.Function != nil:
+		return nil, syntax.NewError(s.text, st.Name.Pos, "function "+st.Name.Name+" exists already",
+			"a name has only one function, which CREATE OR REPLACE FUNCTION replaces", err)
 	case exists:
 		return nil, syntax.NewError(s.text, st.Name.Pos, "macro "+st.Name.Name+" exists already",
 			"CREATE OR REPLACE MACRO replaces it", err)
@@ -36,6 +40,25 @@ func (s *statement) createMacro(st *syntax.CreateMacro) (*Result, error) {
 		Warn(s.ctx, "there are no temporary macros: "+st.Name.Name+" stays until you drop it")
 	}
 	return done("macro %s created", st.Name.Name), nil
+}
+
+// warnOfFunction says where PostgreSQL would do something else with st, which has a stored name.
+func (s *statement) warnOfFunction(name string, st *syntax.CreateMacro) {
+	if st.Function == nil {
+		return
+	}
+	for _, attribute := range st.Function.Ignored {
+		Warn(s.ctx, attribute+" has no effect: a function has the rights and the settings of its caller")
+	}
+	if st.Replace && s.hasOtherSignature(name, st) {
+		Warn(s.ctx, st.Name.Name+" had other parameters, and was replaced: a name has only one function")
+	}
+}
+
+// hasOtherSignature reports whether the macro with a stored name exists, and lacks a signature.
+func (s *statement) hasOtherSignature(name string, signature *syntax.CreateMacro) bool {
+	m, err := sql.ParseMacro(s.catalog().Macro(name).Statement)
+	return err == nil && (m.Next != nil || !m.HasSignature(signature))
 }
 
 // macros describes the macros, each by its statement.

@@ -12,7 +12,9 @@ const createUsage = "CREATE [OR REPLACE] TABLE t AS SELECT …, CREATE TABLE t (
 
 // notCreated says what to do instead of creating what eau2 does not have.
 var notCreated = map[string]string{
-	"database": directories,
+	"database":  directories,
+	"trigger":   "let your program make both changes, in one transaction",
+	"procedure": "a function or a macro can name a query, and a script can hold changes",
 }
 
 func (p *parser) create() (Statement, error) {
@@ -26,9 +28,11 @@ func (p *parser) create() (Statement, error) {
 	p.accept("global", "local", "unlogged")
 	st.Temporary = p.accept("temporary", "temp")
 	if p.accept("macro", "function") {
-		return parseTokens(p.Tokens, p.i, p.end, func(q *queryParser) Statement {
-			return q.createMacro(&CreateMacro{Replace: st.Replace, Temporary: st.Temporary})
-		})
+		m := &CreateMacro{Replace: st.Replace, Temporary: st.Temporary}
+		if p.definesFunction() {
+			return p.createFunction(m)
+		}
+		return parseTokens(p.Tokens, p.i, p.end, func(q *queryParser) Statement { return q.createMacro(m) })
 	}
 	switch {
 	case p.acceptWords("unique", "index"):
@@ -37,8 +41,9 @@ func (p *parser) create() (Statement, error) {
 		return p.createSchema()
 	case p.accept("sequence"):
 		return p.createSequence(st.Replace, st.Temporary)
-	case p.accept("type"):
-		return p.createType()
+	case p.accept("type", "domain"):
+		return p.createType(st.Replace)
+	case p.is(p.i+1, "trigger") && p.accept("constraint", "event"): // notCreated refuses it
 	case p.acceptWords("materialized", "view"):
 		return p.createMaterializedView(st)
 	case p.accept("extension"):

@@ -18,10 +18,17 @@ type CreateMacro struct {
 	Params []*ast.Named      // X is the default, or nil
 	Types  map[int]*ast.Type // the type of each parameter that has one
 	Next   *CreateMacro      // an overload with another number of parameters, or nil
+
+	Function *Function // nil unless the statement has the form of PostgreSQL
 }
 
 // Properties implements Statement.
-func (*CreateMacro) Properties() Properties { return writer("CREATE MACRO") }
+func (m *CreateMacro) Properties() Properties {
+	if m.Function != nil {
+		return writer("CREATE FUNCTION")
+	}
+	return writer("CREATE MACRO")
+}
 
 // MacroName returns the name of a macro in the catalogue.
 func MacroName(name string) string { return names.Macro.Of(strings.ToLower(name)) }
@@ -30,14 +37,7 @@ const macroUsage = "CREATE [OR REPLACE] MACRO name(a, b := default) AS expressio
 
 // createMacro reads what follows MACRO.
 func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
-	p.inMacro, m.IfNotExists, m.Query = true, p.acceptWords("if", "not", "exists"), &Query{Tokens: p.Tokens, Hi: p.end}
-	if p.kind(p.i) != wordToken || p.kind(p.i+1) != openToken {
-		p.check(p.expected("a name and parameters in parentheses", macroUsage))
-	}
-	m.Name = Ref{Name: p.value(p.i), Pos: p.Pos(p.i)}
-	if name := p.upper(); !p.functions.IsFreeForMacro(name) {
-		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
-	}
+	p.macroName(m, macroUsage)
 	p.macroOverload(m)
 	counts := map[int]bool{len(m.Params): true}
 	for last := m; p.Dialect.Rules().shorthands && p.kind(p.i+1) == openToken && p.acceptKind(commaToken); last = last.Next {
@@ -49,6 +49,25 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 		counts[len(o.Params)], last.Next = true, o
 	}
 	return m
+}
+
+// macroName reads [IF NOT EXISTS] name.
+func (p *queryParser) macroName(m *CreateMacro, usage string) {
+	p.inMacro, m.IfNotExists = true, p.acceptWords("if", "not", "exists")
+	m.Query = &Query{Tokens: p.Tokens, Hi: p.end}
+	if p.kind(p.i) != wordToken || p.kind(p.i+1) != openToken {
+		p.check(p.expected("a name and parameters in parentheses", usage))
+	}
+	m.Name = Ref{Name: p.value(p.i), Pos: p.Pos(p.i)}
+	if name := p.upper(); !p.functions.IsFreeForMacro(name) {
+		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
+	}
+}
+
+func (p *queryParser) refuseStatementParams() {
+	if i := slices.IndexFunc(p.all, func(t token) bool { return t.kind == paramToken }); i >= 0 {
+		p.fail(i, "", "a macro cannot have the parameters of a statement")
+	}
 }
 
 // Overload returns the one with the fewest parameters that takes n arguments, or else m.
@@ -82,9 +101,7 @@ func (p *queryParser) macroOverload(m *CreateMacro) {
 			p.expr(&m.Params[len(m.Params)-1].X)
 		}
 	}
-	if i := slices.IndexFunc(p.all, func(t token) bool { return t.kind == paramToken }); i >= 0 {
-		p.fail(i, "", "a macro cannot have the parameters of a statement")
-	}
+	p.refuseStatementParams()
 	p.expectWord("as")
 	if p.acceptWords("table") {
 		m.Query.Body = p.query()
