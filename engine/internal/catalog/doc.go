@@ -1,7 +1,7 @@
 // Package catalog gives types to the objects of the flat catalogue, and finds what depends on them.
 //
 // A Store knows only tables and views, each under a name of package names. Schemas, sequences,
-// enum types, macros and roles are stored as hidden views, and so take part in transactions,
+// types, macros and roles are stored as hidden views, and so take part in transactions,
 // replication and backups. Only this package knows their encoding: see Definition.
 //
 // Dependencies are not stored. They follow from the definitions, whose SQL a Rewriter reads. An

@@ -31,6 +31,7 @@ const (
 	Check
 	IndexExpr
 	MaterializedQuery // the query, which also stands for the types of the view's columns
+	TypeDefinition    // any part of a NamedType
 )
 
 // IsQuery reports whether p is the query of a view, materialized or not.
@@ -53,6 +54,8 @@ func (d Dependency) String() string {
 		return "materialized view " + d.Object
 	case Body:
 		return "macro " + d.Object
+	case TypeDefinition:
+		return "type " + d.Object
 	case Owner:
 		return "sequence " + d.Object
 	}
@@ -126,6 +129,8 @@ func (o Object) mapNames(rewrite Rewriter, f func(Dependency) string) Object {
 		}
 	case kind == names.Macro:
 		m.text(Body, "", "", &o.Text)
+	case kind == names.Type:
+		o.Text = m.namedType(o.Text)
 	case kind != names.Table:
 	case o.Text != "":
 		v := DecodeView(o.Text)

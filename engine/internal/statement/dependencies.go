@@ -109,7 +109,7 @@ func (c *Core) need(ctx context.Context, objects ...string) error {
 			return err
 		}
 		was := needed{name: name, id: now.Lookup(name).BaseID, columns: t.Schema().Columns}
-		was.enum, _ = c.catalog(now).Enum(name)
+		was.typeText = c.catalog(now).TypeText(name)
 		t.Release()
 		c.Node.Guard(ctx, func(_ context.Context, latest cluster.Snapshot) error {
 			if !was.isIn(c, latest) {
@@ -125,15 +125,18 @@ func (c *Core) need(ctx context.Context, objects ...string) error {
 type needed struct {
 	name, id string
 	columns  []cluster.Column
-	enum     catalog.Enum
+	typeText string
 }
 
 // isIn reports whether a later snapshot still has what the dependent needs of the object.
 func (n needed) isIn(c *Core, latest cluster.Snapshot) bool {
-	if names.Type.Has(n.name) {
+	if catalog.IsNamedType(n.typeText) {
+		return c.catalog(latest).TypeText(n.name) == n.typeText
+	} else if names.Type.Has(n.name) {
+		was, _ := catalog.DecodeEnum(n.typeText)
 		e, ok := c.catalog(latest).Enum(n.name)
 		isGone := func(label string) bool { return !slices.Contains(e.Labels, label) }
-		return ok && !slices.ContainsFunc(n.enum.Labels, isGone)
+		return ok && !slices.ContainsFunc(was.Labels, isGone)
 	} else if schema := latest.LoggedSchema(n.name); schema != nil {
 		return slices.EqualFunc(schema.Columns, n.columns, func(a, b cluster.Column) bool { return a.Name == b.Name })
 	}

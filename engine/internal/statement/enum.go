@@ -16,7 +16,7 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// defineType makes an enum type, or adds a label to one.
+// defineType makes a type, or adds a label to an enum.
 func (s *statement) defineType(st *syntax.DefineType) (*Result, error) {
 	if st.Adds {
 		return s.change(syntax.Ref{Name: names.Type.Of(st.Name.Name), Pos: st.Name.Pos}, true, func(_ *cluster.Tx, name string) (*Result, error) {
@@ -32,7 +32,17 @@ func (s *statement) defineType(st *syntax.DefineType) (*Result, error) {
 	if sorted := slices.Sorted(slices.Values(st.Labels)); len(slices.Compact(sorted)) < len(st.Labels) {
 		return nil, s.at(st.Name, sqlstate.New(sqlstate.DuplicateObject, "two labels of the type are the same"))
 	}
-	err = s.core.define(s.ctx, name, catalog.Enum{Labels: st.Labels}, false)
+	var t catalog.Definition = catalog.Enum{Labels: st.Labels}
+	if st.Named != nil {
+		if t, err = s.namedType(name, st.Named); err != nil {
+			return nil, err
+		}
+	}
+	if st.Replace && !st.Optional && s.now().Has(name) {
+		err = s.replaceType(name, t)
+	} else {
+		err = s.core.define(s.ctx, name, t, false)
+	}
 	if st.Optional && errors.Is(err, cluster.ErrTableExists) {
 		return done("%s exists already", name), nil
 	} else if err != nil {
@@ -61,6 +71,8 @@ func (s *statement) addLabel(st *syntax.DefineType, name string) (*Result, error
 		}
 	}
 	switch known := slices.Contains(e.Labels, label); {
+	case !ok && s.now().Has(name):
+		return nil, s.at(st.Name, sqlstate.Errorf(sqlstate.WrongObjectType, "%s is not an enum", name))
 	case !ok:
 		return nil, sql.UnknownType(s.text, st.Name)
 	case known && st.Optional:
