@@ -45,7 +45,7 @@ func parseLoad(arg string) (load, error) {
 }
 
 func fileExists(path string) bool {
-	_, err := os.Stat(path)
+	_, err := os.Stat(objstore.ExpandHome(path))
 	return err == nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // version is printed by --version. A release sets it when it is linked.
@@ -113,7 +114,8 @@ func (o *options) flags(c *cobra.Command) {
 	execute := &stepFlag{add: func(s string) { o.steps = append(o.steps, step{text: s}) }}
 	f.VarP(execute, "execute", "e", "run `STATEMENTS` and exit; may be repeated and mixed with -f")
 	f.VarP(execute, "command", "c", "the same as -e")
-	f.VarP(&stepFlag{add: func(s string) { o.steps = append(o.steps, step{file: s}) }}, "file", "f", "run a script `FILE` and exit; - is standard input")
+	script := &stepFlag{add: func(s string) { o.steps = append(o.steps, step{file: objstore.ExpandHome(s)}) }}
+	f.VarP(script, "file", "f", "run a script `FILE` and exit; - is standard input")
 	f.StringVar(&o.engine.Dir, "dir", "", "keep tables in `DIR`; without it they are in memory and nothing is written")
 	f.BoolVar(&o.engine.ReadOnly, "read-only", false, "with --dir: read its tables, even while another process has them open, and change none; COPY TO and the like still write files")
 	o.node.flags(f)
@@ -133,6 +135,23 @@ func (o *options) flags(c *cobra.Command) {
 	f.BoolVar(&o.noInit, "no-init", false, "do not run ~/.eau2shrc first")
 	o.addCompatFlags(f)
 	o.maxRows = -1
+}
+
+// expandPathFlag puts the home directory into a flag whose help calls its value a path. The user's
+// shell does not do that in --dir=~/d.
+func expandPathFlag(f *pflag.Flag) {
+	if value, _ := pflag.UnquoteUsage(f); value != "FILE" && value != "DIR" && value != "FOLDER" {
+		return
+	}
+	if list, ok := f.Value.(pflag.SliceValue); ok {
+		paths := list.GetSlice()
+		for i, path := range paths {
+			paths[i] = objstore.ExpandHome(path)
+		}
+		_ = list.Replace(paths) // a flag of strings takes any
+	} else if path := objstore.ExpandHome(f.Value.String()); path != f.Value.String() {
+		_ = f.Value.Set(path)
+	}
 }
 
 // modeFlag adds --mode, with the values that shells complete.

@@ -33,7 +33,10 @@ func run(args []string, env environment, open opener) int {
 		code = start(o, env, open)
 		return nil
 	})
-	c.PersistentPreRunE = func(chosen *cobra.Command, _ []string) error { return resolveDialect(chosen, env.getenv) }
+	c.PersistentPreRunE = func(chosen *cobra.Command, _ []string) error {
+		chosen.Flags().Visit(expandPathFlag)
+		return resolveDialect(chosen, env.getenv)
+	}
 	c.SetArgs(append([]string{}, longFlags(args, c.Flags())...)) // cobra would replace nil by os.Args
 	c.SetIn(env.stdin)
 	c.SetOut(env.stdout)

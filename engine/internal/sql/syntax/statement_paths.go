@@ -1,0 +1,105 @@
+package syntax
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/objstore"
+)
+
+// WithHome returns st with objstore.ExpandHome of the path that it loads, writes or attaches. It
+// leaves st itself alone, and so the files that are tables, which stored SQL may name, too.
+func WithHome(st Statement) Statement {
+	switch st := st.(type) {
+	case *Load:
+		if !st.FromNode {
+			return withHome(*st, func(c *Load) *Ref { return &c.Path })
+		}
+	case *Copy:
+		return withHome(*st, func(c *Copy) *Ref { return &c.Path })
+	case *Attach:
+		own := withHome(*st, func(c *Attach) *Ref { return &c.Location })
+		if path, ok := strings.CutPrefix(own.Location.Name, "sqlite:"); ok {
+			own.Location.Name = "sqlite:" + objstore.ExpandHome(path)
+		}
+		return own
+	case *Backup:
+		return withHome(*st, func(c *Backup) *Ref { return &c.Dir })
+	case *BackupInto:
+		return withHome(*st, func(c *BackupInto) *Ref { return &c.Place })
+	case *ShowBackups:
+		return withHome(*st, func(c *ShowBackups) *Ref { return &c.Place })
+	case *VerifyBackup:
+		return withHome(*st, func(c *VerifyBackup) *Ref { return &c.Place })
+	case *RestoreBackup:
+		return withHome(*st, func(c *RestoreBackup) *Ref { return &c.Place })
+	}
+	return st
+}
+
+func withHome[S any](st S, pathOf func(*S) *Ref) *S {
+	path := pathOf(&st)
+	path.Name = objstore.ExpandHome(path.Name)
+	return &st
+}
+
+// ClientFiles returns the files that st itself names as tables, except for those of the node. It
+// returns none for a view or a macro, which would outlast them.
+func ClientFiles(st Statement) []Ref {
+	q, table := queryOf(st), Ref{}
+	switch st := st.(type) {
+	case *CreateTableAs:
+		q = st.Query
+	case *SetVariable:
+		q = st.Query
+	case *Copy:
+		q, table = st.Query, st.Table
+	case *Describe:
+		q, table = st.Query, st.Table
+	case *Summarize:
+		q, table = st.Query, st.Table
+	case *Explain:
+		if st.Change != nil {
+			return ClientFiles(st.Change)
+		}
+		q = st.Query
+	}
+	if table.File {
+		return []Ref{table}
+	} else if q == nil {
+		return nil
+	}
+	var files []Ref
+	for _, at := range q.fileSources {
+		written := q.clientFileTokens(at)
+		for i := written.start; i < written.end; i++ {
+			if q.isFile(i) {
+				files = append(files, Ref{Name: q.value(i), File: true, Pos: q.Pos(i)})
+			}
+		}
+	}
+	return files
+}
+
+// fileInspectors are the functions beside Readers whose first argument names files to read.
+var fileInspectors = WordSet("read_text", "parquet_metadata", "parquet_schema", "sniff_csv")
+
+// clientFileTokens returns the name or the list of names of the file or call at token at in FROM.
+func (s *Tokens) clientFileTokens(at int) tokenRange {
+	if s.isFile(at) {
+		return tokenRange{at, at + 1}
+	}
+	name, first := strings.ToLower(s.value(at)), listElement(s, at+2)
+	isComputed := s.skip(first.start) != first.end
+	if isComputed || !Readers[name] && !fileInspectors[name] {
+		return tokenRange{}
+	}
+	var source ast.Source
+	if s.kind(first.end) == commaToken { // the parser has reported any error
+		_ = s.readOptions(&source, strings.ToUpper(name), first.end+1, s.mate(at+1))
+	}
+	if source.FromNode {
+		return tokenRange{}
+	}
+	return first
+}
