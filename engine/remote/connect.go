@@ -75,8 +75,8 @@ func init() {
 }
 
 // Client uses an engine in another process. Any number of goroutines may use it. Its statements do
-// the same as those of an Engine, but the files in them are files of the client: LOAD and COPY
-// work, SELECT … FROM 'file.sor' does not.
+// the same as those of an Engine, but the files in them are files of the client: LOAD and
+// SELECT … FROM 'file.sor' send them, and COPY writes them.
 type Client struct {
 	conn    *wire.Conn
 	session *statement.Session // has the settings; SET runs here, not on the node
@@ -320,7 +320,7 @@ func (c *Client) newQuery(ctx context.Context, text string) (q query, err error)
 func (c *Client) submit(ctx context.Context, st syntax.Statement, q query) (*statement.Result, error) {
 	return c.forward(ctx, st, func(ctx context.Context, suffix string) (*statement.Result, error) {
 		q.suffix = suffix
-		return c.run(ctx, st, q)
+		return c.runWithFiles(ctx, syntax.WithHome(st), q)
 	})
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/sor"
 )
@@ -26,16 +27,11 @@ func (c *Client) load(ctx context.Context, st *syntax.Load, q query) (*statement
 	at := func(err error) error { return syntax.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err) }
 	finding, forget := context.WithCancel(ctx)
 	defer forget()
-	address := objstore.Parse(st.Path.Name)
-	table, warnings, err := lakehouse.Find(finding, address, st.Options.SQL.Table)
-	if table != nil {
-		err = fmt.Errorf("it is %s, and only one file can be sent: let the node read it WITH (from_node=true), "+
-			"or COPY its rows to a Parquet file without a connection, and load that", table.Format.What)
-	}
+	path, warnings, err := findPlainFiles(finding, st.Path.Name, st.Options.SQL.Table)
 	if err != nil {
 		return nil, at(err)
 	}
-	f, err := sor.OpenRaw(address.Path())
+	f, err := sor.OpenRaw(path)
 	if err != nil {
 		return nil, at(err)
 	}
@@ -55,6 +51,17 @@ func (c *Client) load(ctx context.Context, st *syntax.Load, q query) (*statement
 	return r, err
 }
 
+// findPlainFiles returns the path under which package sor finds some files until ctx ends.
+func findPlainFiles(ctx context.Context, name string, o readoptions.Table) (path string, warnings []string, _ error) {
+	address := objstore.Parse(name)
+	table, warnings, err := lakehouse.Find(ctx, address, o)
+	if table != nil {
+		err = fmt.Errorf("it is %s, and only one file can be sent: let the node read it WITH (from_node=true), "+
+			"or COPY its rows to a Parquet file without a connection, and load that", table.Format.What)
+	}
+	return address.Path(), warnings, err
+}
+
 // send runs a LOAD with its file. at gives an error of the file its position in the statement.
 func (c *Client) send(ctx context.Context, q query, f *sor.Raw, at func(error) error) (*statement.Result, error) {
 	put, err := c.conn.Put(ctx, nameLoad+q.suffix, cluster.Encode(q), passProgress(ctx))
@@ -62,20 +69,31 @@ func (c *Client) send(ctx context.Context, q query, f *sor.Raw, at func(error) e
 		return nil, c.refine(ctx, err, string(q.Text))
 	}
 	defer put.Abort()
-	reading, stop := context.WithCancel(ctx)
-	defer stop()
-	go func() {
-		<-put.Done() // the node may end the LOAD while the client waits for more of a pipe
-		stop()
-	}()
-	err = copyFile(reading, put, f)
+	err = sendFile(ctx, put, f)
 	if ctx.Err() != nil {
 		return nil, statement.Refine(ctx, ctx.Err())
 	}
-	if err != nil && reading.Err() == nil {
+	if err != nil {
 		return nil, at(err)
 	}
 	return c.finishUpload(ctx, put, string(q.Text))
+}
+
+// sendFile is copyFile, but does not wait for the file once the put has ended.
+func sendFile(ctx context.Context, put *wire.Put, f *sor.Raw) error {
+	reading, stop := context.WithCancel(ctx)
+	defer stop()
+	go func() {
+		select {
+		case <-put.Done(): // the node may end the put while the client waits for more of a pipe
+			stop()
+		case <-reading.Done():
+		}
+	}()
+	if err := copyFile(reading, put, f); err != nil && reading.Err() == nil {
+		return err
+	}
+	return nil
 }
 
 // passProgress returns a function that reports the progress in the notes of a node.
@@ -121,7 +139,7 @@ func copyFile(ctx context.Context, put *wire.Put, f *sor.Raw) error {
 		select {
 		case <-l.returned:
 		default:
-			l.block = make([]byte, sendBytes)
+			l.block = make([]byte, min(cmp.Or(f.Size, sendBytes), sendBytes))
 		}
 		n, err := io.ReadAtLeast(r, l.block, 1)
 		if n > 0 {

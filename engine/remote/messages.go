@@ -23,6 +23,7 @@ const (
 	nameQuery     = "sql/query"     // stream: receives a query, sends its rows
 	nameCreate    = "sql/create"    // put: receives the columns of a table, then new rows
 	nameLoad      = "sql/load"      // put: receives a LOAD and its file, returns the outcome
+	nameFiles     = "sql/files"     // put: receives the files that a query uses as tables
 	nameTarget    = "sql/target"    // call: receives an appendRequest, returns an appendTarget
 	nameAppend    = "sql/append"    // put: receives an appendRequest and its rows, returns the outcome
 	nameStored    = "sql/stored"    // stream: receives the name of a table, sends it as it is stored
@@ -48,6 +49,7 @@ type query struct {
 	Size      int64   `json:"size,omitempty"`       // the size of the file of a LOAD, or 0 if not known
 	File      []byte  `json:"file,omitempty"`       // name of the file
 	Sending   int     `json:"sending,omitempty"`    // firstUpload or secondUpload, or 0 if the file comes only once
+	Files     string  `json:"files,omitempty"`      // the id with which the node has answered nameFiles
 
 	Constraints bool   `json:"constraints,omitempty"` // the setting
 	Strict      *bool  `json:"strict,omitempty"`      // likewise; nil leaves it to the node

@@ -158,6 +158,7 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 	s.HandleStream(nameStored, sv.stored)
 	s.HandleStream(nameSnapshot, sv.snapshot)
 	s.HandleCall(nameBackupEnd, sv.countBackup)
+	s.HandlePut(nameFiles, sv.holdFiles)
 	s.HandlePut(nameCreate, sv.create)
 	s.HandleCall(nameTarget, sv.appendTarget)
 	s.HandleCall(nameTables, sv.tables)
@@ -184,6 +185,7 @@ type service struct {
 	encrypted bool
 	postgres  *pgwire.Server // may be nil
 	feeding   sync.WaitGroup // goroutines that send Flight SQL results, or read uploaded files
+	held      sync.Map       // the heldFiles, by their ids
 }
 
 // connKey is the key under which a connection stores the *server.Conn of its tokens.

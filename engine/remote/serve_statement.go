@@ -90,6 +90,14 @@ func (s *service) query(ctx context.Context, request []byte, out *wire.Sender) (
 	if err != nil {
 		return c.LogFailure(string(q.Text), err)
 	}
+	if q.Files != "" {
+		client, err := s.takeFiles(*c.Client, q.Files)
+		if err != nil {
+			return c.LogFailure(string(q.Text), err)
+		}
+		defer client.Files.Close()
+		c.Client = client
+	}
 	if q.Progress {
 		var stop func()
 		ctx, stop = sendProgress(ctx, out.Metadata)

@@ -307,12 +307,12 @@ func TestAClientCopiesToItsFile(t *testing.T) {
 
 func TestANodesFilesAreNotItsClients(t *testing.T) {
 	c := ServeTo(t, OpenEngine(t, Options{}), ServeOptions{})
+	// Send does not parse its statements, and so sends no files.
 	for _, stmt := range []string{"SELECT * FROM '/etc/passwd'", "DESCRIBE '/etc/passwd'", "CREATE TABLE t AS SELECT * FROM '/etc/passwd'", "SHOW CHUNKS FROM '/etc/passwd'"} {
-		if _, err := c.Query(t.Context(), stmt); err == nil || strings.Contains(err.Error(), "root") {
+		if err := c.Send(t.Context(), stmt); err == nil || strings.Contains(err.Error(), "root") {
 			t.Errorf("%s: %v", stmt, err)
 		}
 	}
-	// This client does not parse its statements.
 	if err := c.Send(t.Context(), "LOAD '/etc/passwd' INTO t"); err == nil || !strings.Contains(err.Error(), "cannot send a file") {
 		t.Errorf("LOAD: %v", err)
 	}

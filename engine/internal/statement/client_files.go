@@ -1,0 +1,103 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"io/fs"
+
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/tempfile"
+)
+
+// SentFiles has the files that a client has sent for one statement. They lie one after the other in
+// a temporary file, so their names never reach the file system of the node.
+type SentFiles struct {
+	core    *Core
+	content *tempfile.File
+	ended   int64 // where the last complete file ends
+	paths   map[string]*sentPath
+}
+
+// sentPath is a file, directory or pattern of the statement.
+type sentPath struct {
+	space   string // no other statement has it; see objstore.Local
+	address objstore.Address
+	objects []objstore.Object
+}
+
+// NewSentFiles returns an empty SentFiles, which must be closed.
+func (c *Core) NewSentFiles() (*SentFiles, error) {
+	content, err := c.temp.CreateTemp()
+	return &SentFiles{core: c, content: content, paths: map[string]*sentPath{}}, err
+}
+
+// Write adds bytes to the next file.
+func (f *SentFiles) Write(b []byte) (int, error) { return f.content.Write(b) }
+
+// EndFile ends the file with a name. It is one of those that a path of the statement stands for.
+func (f *SentFiles) EndFile(written, name string) {
+	p, start := f.paths[written], f.ended
+	if p == nil {
+		p = &sentPath{space: rand.Text()}
+		p.address, f.paths[written] = objstore.Local(p.space, objstore.Parse(written).String()), p
+	}
+	f.ended = f.content.Size()
+	p.objects = append(p.objects, objstore.Object{
+		Address: objstore.Local(p.space, name).Path(), Size: f.ended - start, Version: p.space, Release: func() {},
+		Read: func(_ context.Context, b []byte, at int64) error {
+			_, err := f.content.ReadAt(b, start+at)
+			return err
+		},
+	})
+}
+
+// Close removes the files, and all that the engine has cached of them.
+func (f *SentFiles) Close() error {
+	for _, p := range f.paths {
+		f.core.files.Forget(p.address.Path())
+	}
+	return f.content.Close()
+}
+
+// list is the objstore.Guard that finds nothing but p.
+func (p *sentPath) list(a objstore.Address) ([]objstore.Object, error) {
+	if a.Path() != p.address.Path() {
+		return nil, fmt.Errorf("open %s: %w", a, fs.ErrNotExist)
+	}
+	return p.objects, nil
+}
+
+// sentPath returns what the client has sent for ref, or nil. A view gets none of it: a client could
+// otherwise choose the rows that the view's owner relies on.
+func (pl *planner) sentPath(ref sql.FileRef) *sentPath {
+	if pl.noFiles != ErrClientFile || ref.FromNode || ref.Reader.InView {
+		return nil
+	}
+	if sent := pl.session.Client.Files; sent != nil {
+		return sent.paths[ref.Path]
+	}
+	return nil
+}
+
+// locate returns the address of a file that a query names, and the context in which to find it. For
+// a file of the node, a client needs the right that LOAD needs.
+func (pl *planner) locate(ctx context.Context, ref sql.FileRef) (context.Context, objstore.Address, error) {
+	pl.uncacheable = true
+	if p := pl.sentPath(ref); p != nil {
+		return objstore.Confine(ctx, p.list), p.address, nil
+	}
+	address, refusal := objstore.Parse(ref.Path), pl.noFiles
+	if ref.FromNode {
+		refusal = pl.noNodeFiles
+	}
+	if refusal = cmp.Or(refusal, pl.allowExternal(ctx, ref.Reader, nodeFile)); refusal != nil {
+		return ctx, address, fmt.Errorf("file %s: %w", address, refusal)
+	}
+	if !ref.FromNode { // noFiles has kept clients out
+		address = objstore.Parse(objstore.ExpandHome(ref.Path))
+	}
+	return ctx, address, nil
+}

@@ -1,0 +1,195 @@
+package remote
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/cluster/wire"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/sor"
+)
+
+// A put cannot return rows, so the files of a query go ahead of it, in a put of their own. The node
+// answers with an id, and holds the files while the put is open, until a query with that id takes
+// them. The client alone chooses the files, from the text of its statement.
+
+// sentFile describes a file in the request nameFiles.
+type sentFile struct {
+	Written []byte `json:"written"` // the file, directory or pattern as the statement has it
+	Name    []byte `json:"name"`
+	path    string
+}
+
+// endOfFile is the metadata that follows the blocks of each file.
+const endOfFile = "end"
+
+// runWithFiles is run for a statement that may use files of the client as tables.
+func (c *Client) runWithFiles(ctx context.Context, st syntax.Statement, q query) (*statement.Result, error) {
+	refs := syntax.ClientFiles(st)
+	if refs == nil || q.ReadOnly {
+		return c.run(ctx, st, q)
+	}
+	sending, stop := context.WithCancel(ctx)
+	defer stop()
+	files, unsent := listFiles(sending, refs)
+	if files != nil {
+		var err error
+		if q.Files, err = c.sendFiles(sending, files); errors.Is(err, wire.ErrNoHandler) {
+			unsent = errors.New("the node is too old to query a file of the client: upgrade it, or LOAD the file")
+		} else if err != nil {
+			return nil, c.refine(ctx, err, string(q.Text))
+		}
+	}
+	r, err := c.run(ctx, st, q) // the statement may not need the files that were not sent
+	if e := (*syntax.Error)(nil); unsent != nil && errors.Is(err, statement.ErrClientFile) && errors.As(err, &e) {
+		const hint = "from_node=true in read_parquet(…) or read_csv(…) names a file of the node"
+		cause := errors.Join(unsent, statement.ErrClientFile)
+		err = syntax.NewError(string(q.Text), e.Pos, unsent.Error(), hint, cause)
+	}
+	return r, err
+}
+
+// listFiles returns the files that refs stand for, and the first reason why one stands for none.
+func listFiles(ctx context.Context, refs []syntax.Ref) (files []sentFile, unsent error) {
+	seen := map[string]bool{}
+	for _, ref := range refs {
+		if seen[ref.Name] {
+			continue
+		}
+		seen[ref.Name] = true
+		found, _, err := findPlainFiles(ctx, objstore.ExpandHome(ref.Name), readoptions.Table{})
+		if err == nil {
+			_, err = sor.StampOf(found)
+		}
+		if err != nil {
+			unsent = cmp.Or(unsent, err)
+			continue
+		}
+		paths := sor.Files(found)
+		if paths == nil {
+			unsent = cmp.Or(unsent, fmt.Errorf("open %s: it has no files with rows", objstore.Name(found)))
+		}
+		for _, path := range paths {
+			files = append(files, sentFile{[]byte(ref.Name), []byte(objstore.Name(path)), path})
+		}
+	}
+	return files, unsent
+}
+
+// sendFiles returns the id under which the node holds some files until ctx ends.
+func (c *Client) sendFiles(ctx context.Context, files []sentFile) (id string, _ error) {
+	ids := make(chan string, 1)
+	put, err := c.conn.Put(ctx, nameFiles, cluster.Encode(files), func(id []byte) {
+		select {
+		case ids <- string(id):
+		default:
+		}
+	})
+	if err != nil {
+		return "", err
+	}
+	context.AfterFunc(ctx, put.Abort)
+	for _, file := range files {
+		f, err := sor.OpenRaw(file.path)
+		if err != nil {
+			return "", err
+		}
+		err = sendFile(ctx, put, f)
+		f.Close()
+		if err != nil {
+			return "", err
+		} else if put.Metadata([]byte(endOfFile)) != nil {
+			break // Finish says why
+		}
+	}
+	select {
+	case id := <-ids:
+		return id, nil
+	case <-put.Done():
+		_, err := put.Finish()
+		return "", cmp.Or(err, cluster.ErrGarbled)
+	}
+}
+
+// filesTime is how long files wait for their query.
+const filesTime = time.Minute
+
+// holdFiles receives the files of a query, and offers them to takeFiles.
+func (s *service) holdFiles(
+	ctx context.Context, request []byte, in *wire.Receiver, back func([]byte) error,
+) (_ []byte, err error) {
+	c := s.conn(ctx)
+	_, end, err := c.Admit(ctx, len(request))
+	if err != nil {
+		return nil, c.LogFailure("", err)
+	}
+	files, err := s.receiveFiles(request, in)
+	end(err) // the query needs the place
+	if err != nil {
+		return nil, fmt.Errorf("receive the files of the statement: %w", err)
+	}
+	waiting, taken := context.WithTimeout(ctx, filesTime)
+	defer taken()
+	id := rand.Text()
+	s.held.Store(id, heldFiles{files, taken})
+	if err = back([]byte(id)); err == nil {
+		<-waiting.Done()
+	}
+	if _, unused := s.held.LoadAndDelete(id); unused {
+		files.Close()
+	}
+	return nil, err
+}
+
+// heldFiles wait for their query.
+type heldFiles struct {
+	*statement.SentFiles
+	taken func()
+}
+
+func (s *service) receiveFiles(request []byte, in *wire.Receiver) (*statement.SentFiles, error) {
+	var left []sentFile
+	if err := cluster.Decode(request, &left); err != nil {
+		return nil, err
+	}
+	files, err := s.Core.NewSentFiles()
+	if err != nil {
+		return nil, err
+	}
+	for len(left) > 0 {
+		m, err := in.Next()
+		if err == nil {
+			s.Stats.LoadBytes.Add(int64(len(m.Block)))
+			_, err = files.Write(m.Block)
+		}
+		if err != nil {
+			files.Close()
+			return nil, unexpectedEnd(err)
+		}
+		if string(m.Metadata) == endOfFile {
+			files.EndFile(string(left[0].Written), string(left[0].Name))
+			left = left[1:]
+		}
+	}
+	return files, nil
+}
+
+// takeFiles returns a copy of a client with the files of an id, which the caller must close.
+func (s *service) takeFiles(client statement.Client, id string) (*statement.Client, error) {
+	found, ok := s.held.LoadAndDelete(id)
+	if !ok {
+		return nil, errors.New("the node no longer has the files of the statement: run it again")
+	}
+	held := found.(heldFiles)
+	held.taken()
+	client.Files = held.SentFiles
+	return &client, nil
+}
