@@ -15,6 +15,38 @@ import (
 // generated matches a table of functions.md, and captures the class of its functions.
 var generated = regexp.MustCompile(`(?s)<!-- generated: (\w+) -->\n.*?<!-- end -->\n`)
 
+// inDuckDB describes the functions that differ in the dialect of the page. The function table
+// describes the default dialect.
+var inDuckDB = map[string]string{
+	"%":              "remainder, with the sign of a; an error if b is the integer 0",
+	"CAST":           "x as a value of the type; an error where it is none",
+	"CONTAINS":       "whether part is in a string, a list or the keys of a map",
+	"DAYOFWEEK":      "0 for Sunday to 6 for Saturday",
+	"DIV":            "whole part of the quotient of integers; an error if b is 0",
+	"GREATEST":       "the largest argument that is not NULL",
+	"JSON_TYPE":      "OBJECT, ARRAY, VARCHAR, BIGINT, UBIGINT, DOUBLE, BOOLEAN or NULL",
+	"LEAST":          "the smallest argument that is not NULL",
+	"LEFT":           "the first n characters, or all but the last -n",
+	"LENGTH":         "the number of characters, or of the elements of a list",
+	"LEVENSHTEIN":    "how many bytes must be inserted, removed or replaced to make b from a",
+	"MAKE_DATE":      "the date of these parts; an error if there is none",
+	"MICROSECOND":    "the microseconds since the start of the minute",
+	"ORD":            "the code point of the first character, -1 for an empty string",
+	"PG_TYPEOF":      "TYPEOF in lower case",
+	"QUANTILE":       "the value at the part p (0 to 1), or at each of a list; the other names interpolate",
+	"REGEXP_EXTRACT": "the first match in s, or a group of it; '' if there is none. Names give a struct of groups",
+	"REGEXP_REPLACE": "s with the first match replaced, or all with the flag g; \\1 to \\9 in to are groups",
+	"RIGHT":          "the last n characters, or all but the first -n",
+	"STRPTIME":       "s, in a format of STRFTIME, as a timestamp; another format is an error, or NULL with TRY",
+	"TO_DAYS":        "an interval of so many days; of a date, the days since the year 0",
+	"TRIM":           "s without spaces, or any of these characters, at both ends",
+	"TRY_CAST":       "CAST with NULL in place of the error",
+	"WEEKDAY":        "0 for Sunday to 6 for Saturday",
+
+	"JSON_EXTRACT_PATH":      "JSON_EXTRACT; only JSONB_EXTRACT_PATH takes several steps",
+	"JSON_EXTRACT_PATH_TEXT": "JSON_EXTRACT_STRING; only JSONB_EXTRACT_PATH_TEXT takes several steps",
+}
+
 // TestFunctionReferenceIsCurrent compares the tables of functions.md with the function table. With
 // -update, it writes them.
 func TestFunctionReferenceIsCurrent(t *testing.T) {
@@ -22,6 +54,9 @@ func TestFunctionReferenceIsCurrent(t *testing.T) {
 	aliases, rows := functionAliases(t), map[string]string{}
 	for _, f := range functions(t) {
 		description := f.Doc
+		if own, differs := inDuckDB[f.Name]; differs {
+			description = own + " †"
+		}
 		if names := aliases[f.Name]; len(names) > 0 {
 			description += ". Also " + strings.Join(names, ", ")
 		}
