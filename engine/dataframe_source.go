@@ -28,7 +28,7 @@ func FromTable(q Querier, name string) *DataFrame { return &DataFrame{last: fram
 
 // FromFile returns the rows of a file, directory, pattern or URL, as SELECT * FROM 'path' does.
 // columns, if there are any, are new names for its first columns. For options, use FromSQL with
-// read_csv and its like. A client cannot run it.
+// read_csv and its like. A client sends the files each time that it runs.
 func FromFile(q Querier, path string, columns ...string) *DataFrame {
 	return &DataFrame{last: frame.File(q, path, slices.Clone(columns))}
 }

@@ -197,10 +197,8 @@ func TestFramesReadFilesAndGoValuesExceptOnClients(t *testing.T) {
 			"k INT, x INT; 2, 0; 2, 1":        eachTwice(k.Limit(1), "x"),
 			"k INT":                           k.Local().Limit(0),
 		} {
-			if !isClient {
+			if !isClient || strings.Contains(want, "c1") {
 				wantFrame(t, d, want)
-			} else if strings.Contains(want, "c1") {
-				wantFrameError(t, d, "FromFile: file")
 			} else {
 				wantFrameError(t, d, "needs an engine in this process")
 			}

@@ -93,7 +93,7 @@ func TestAllNodesReadATable(test *testing.T) {
 func TestClientsReadOnlyTablesInTheFoldersOfTheNode(test *testing.T) {
 	t, other := ofPyIceberg(test, "evolved"), ofPyIceberg(test, "evolved")
 	client := ServeTo(t, t.e, remote.ServeOptions{Files: []string{t.Dir}})
-	for from, want := range map[string]string{t.Dir + "', from_node = true": "\n3\n", t.Dir + "'": "cannot use a file", other.Dir + "', from_node = true": "not below a folder"} {
+	for from, want := range map[string]string{t.Dir + "', from_node = true": "\n3\n", t.Dir + "'": "from_node=true", other.Dir + "', from_node = true": "not below a folder"} {
 		if got := Text(t, client, "SELECT COUNT(*) FROM iceberg_scan('"+from+")", false); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", from, got)
 		}

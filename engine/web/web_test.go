@@ -171,5 +171,5 @@ func TestANodeFetchesOnlyWhatItsOperatorLists(t *testing.T) {
 		ask("LOAD '@/"+name+"' INTO c WITH (from_node=true)", "error")
 		ask("FROM read_csv('@/"+name+"', from_node=true)", "error")
 	}
-	ask("FROM '@/opener/a.csv'", "error")
+	ask("CREATE VIEW v AS FROM '@/opener/a.csv'", "has not sent this file")
 }

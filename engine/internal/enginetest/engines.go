@@ -34,8 +34,8 @@ var SuiteEngines = []struct {
 	}},
 }
 
-// besideEngine is a client with its engine, which it asks itself what goes only there: files as
-// tables.
+// besideEngine is a client with its engine, which it asks itself what goes only there: the files
+// that a client does not send.
 type besideEngine struct {
 	*remote.Client
 	local *engine.Engine
@@ -45,7 +45,7 @@ func (b besideEngine) Query(ctx context.Context, text string, args ...any) (*eng
 	return QueryBeside(ctx, b.Client, b.local, text, args...)
 }
 
-// QueryBeside asks a client. If the statement uses a file as a table, it asks a local engine
+// QueryBeside asks a client. If the statement needs an unsent file, it asks a local engine
 // instead, with the settings that the client has now.
 func QueryBeside(
 	ctx context.Context, c *remote.Client, local *engine.Engine, text string, args ...any,

@@ -128,7 +128,7 @@ func (c *Catalog) list() []*relation {
 				r.BaseID = l.Name
 			}
 			switch {
-			case kind == names.Macro || kind == names.Role || !c.Sees(l.Name):
+			case kind == names.Macro || kind == names.Role || !c.Sees(l.Name), catalog.IsNamedType(l.View):
 				continue
 			case kind == names.Schema:
 				r.schema = r.own

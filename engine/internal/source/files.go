@@ -96,6 +96,8 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 		folders, shares := s.Folders, s.Cache.mayShare(address) && objstore.CredentialsOf(ctx) == nil
 		if lakehouse.PermitOf(ctx) != nil { // a catalogue has chosen the address, and not a client
 			folders = nil
+		} else if objstore.IsConfined(ctx) { // a client has sent the files to this node
+			folders, shares = nil, false
 		}
 		if folders == nil && shares && s.Cache.inFolders(ctx, address, set.loadOptions().SQL.Table.Format != "") {
 			folders = &s.Cache.loader.Folders

@@ -11,6 +11,9 @@ import (
 )
 
 func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
+	if x, err := b.castToNamed(e, sc); x != nil || err != nil {
+		return x, err
+	}
 	e = b.toDeclared(e)
 	x, err := b.expr(e.X, sc)
 	if err != nil {

@@ -30,7 +30,7 @@ func (b *binder) structTable(call *ast.Call, outer *scope) (*rel, error) {
 	}
 	rows := asUnnest(x)
 	if rows == nil || !plan.TypeOf(x).IsStruct() { // the user has given the name to something else
-		return b.macroTable(call, outer)
+		return b.macroTable(call, strings.ToLower(call.Name), outer)
 	}
 	p, element := recordsOf(rows.Args[0])
 	for _, member := range appendMembers(nil, item{expr: element}, 1, "", false) {

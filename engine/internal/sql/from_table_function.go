@@ -34,7 +34,7 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 	case b.goCode(call) != nil:
 		r, err = b.goTable(e, call, outer)
 	case !isReservedInFrom(writtenName(call)) && b.hasMacro(writtenName(call), true):
-		r, err = b.macroTable(call, outer)
+		r, err = b.macroTable(call, name, outer)
 	case userTable(call) != nil:
 		r, err = b.userTableCall(userTable(call), call, outer)
 	case catalogViews[call.Name] != "":
@@ -58,7 +58,7 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 	case b.Dialect.Rules().ScalarsInFrom && !isTableFunction(f) && b.lookup(call).isScalar():
 		r, err = b.callTable(e, call, outer)
 	case !isTableFunction(f):
-		r, err = b.macroTable(call, outer)
+		r, err = b.macroTable(call, name, outer)
 	default:
 		r, err = b.fileFunction(e, call)
 	}

@@ -211,6 +211,16 @@ func (d *definer) addList() {
 		"IF(dimension = 1 AND CARDINALITY(l) > 0, 1, NULL)")
 	d.sql("ARRAY_UPPER(l, dimension)", "the length for the dimension 1; NULL if the list is empty",
 		"IF(dimension = 1, NULLIF(CARDINALITY(l), 0), NULL)")
+	d.add("LIST_GRADE_UP(l[, 'DESC'[, 'NULLS FIRST']])",
+		"the positions of the elements in the order of LIST_SORT; equal ones keep theirs", byFormulas([]sqlFormula{
+			{"LIST_GRADE_UP(l)", "LIST_GRADE_UP(l, 'ASC')", nil},
+			{"LIST_GRADE_UP(l, o)", "LIST_GRADE_UP(l, o, 'NULLS LAST')", nil},
+			{"LIST_GRADE_UP(l, o, n)", "LIST_TRANSFORM(LIST_SORT(LIST_TRANSFORM(l, (x, i) -> {" +
+				"later: (x IS NULL) = ((UPPER(o) = 'DESC') = (UPPER(n) = 'NULLS FIRST')), " +
+				"element: x, place: IF(UPPER(o) = 'DESC', -i, i)}), o, n), e -> ABS(e.place))", nil},
+		}))
+	d.synonym("ARRAY_GRADE_UP(l, …)", "LIST_GRADE_UP")
+	d.synonym("GRADE_UP(l, …)", "LIST_GRADE_UP")
 	d.sql("ARRAY_POP_BACK(l)", "the list without its last element", "l[1 : LEN(l) - 1]")
 	d.sql("ARRAY_POP_FRONT(l)", "the list without its first element", "l[2 : LEN(l)]")
 	d.sql("ARRAY_PUSH_FRONT(l, x)", "the list with x before its first element", "LIST_PREPEND(x, l)")

@@ -116,7 +116,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 	if x := sc.lambdaParam(name); x != nil && n.Qualifiers == nil {
 		return x, nil
 	}
-	if x, err := b.macroArg(sc, name, at); n.Qualifiers == nil && (x != nil || err != nil) {
+	if x, err := b.macroArg(sc, n); x != nil || err != nil {
 		return x, err
 	}
 	if len(n.Qualifiers) > 1 {

@@ -31,11 +31,15 @@ func (s *statement) alter(st *syntax.AlterTable) (*Result, error) {
 	}
 	r, err := s.change(st.Table, true, func(tx *cluster.Tx, name string) (*Result, error) {
 		d, r := &definition{s: s, table: name}, done("%s is unchanged", name)
-		for i, parts := 0, st.Parts; len(parts) > 0; parts = parts[i:] {
+		all, err := d.expandTypes(st.Parts)
+		if err != nil {
+			return nil, err
+		}
+		for i, parts := 0, all; len(parts) > 0; parts = parts[i:] {
 			for i = 1; i < len(parts) && goTogether(parts[0], parts[i]); {
 				i++
 			}
-			changed, err := d.step(tx, parts[:i], st.Parts)
+			changed, err := d.step(tx, parts[:i], all)
 			if err != nil {
 				return nil, s.at(st.Table, err)
 			}

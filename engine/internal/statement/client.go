@@ -12,7 +12,7 @@ import (
 )
 
 // Client is the other end of a session over a connection. The files in its statements are its own:
-// it uploads the file of a LOAD, and COPY returns its rows for the client to write.
+// it uploads those that it reads, and COPY returns its rows for the client to write.
 type Client struct {
 	Addr      string
 	NodeAddr  string       // the value of inet_server_addr()
@@ -20,6 +20,7 @@ type Client struct {
 	TLS       bool         // pg_stat_ssl shows this
 	Folders   load.Folders // the folders of the node, from which a statement may read if it says so
 	Upload    *Upload      // nil if the client has not sent a file
+	Files     *SentFiles   // the files that the statement uses as tables; may be nil
 	// Backup is nil, or returns the stream of its RESTORE. Reading fails when ctx ends.
 	Backup func(ctx context.Context) io.Reader
 
@@ -34,8 +35,10 @@ type Upload struct {
 	Open func(ctx context.Context) (*sor.Input, error) // reading fails when ctx ends
 }
 
-// ErrClientFile is the error for a statement that uses a file of the client as a table.
-var ErrClientFile = errors.New("a statement over a connection cannot use a file as a table: load it with LOAD 'file.sor' INTO t, " +
+// ErrClientFile is the error for a file that a statement uses as a table, but its client has not
+// sent.
+var ErrClientFile = errors.New("the client has not sent this file: eau2's own clients send those that a query names " +
+	"in single quotes, but none for a view or a macro; load it with LOAD 'file.sor' INTO t, " +
 	"or name one that the nodes see with from_node=true in read_parquet(…) or read_csv(…)")
 
 // input returns the file of the client that LOAD reads.

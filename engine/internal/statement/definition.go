@@ -54,6 +54,9 @@ func (s *statement) createEmpty(st *syntax.CreateTable) (*Result, error) {
 	}
 	d := &definition{s: s, table: name, added: map[string]int{}, enforce: s.session.Settings().Constraints, strict: s.planner.strict}
 	parts, err := d.expandLike(st.Parts)
+	if err == nil {
+		parts, err = d.expandTypes(parts)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -158,8 +161,8 @@ func (d *definition) decide(parts []syntax.Alteration) {
 			d.strict = a.Text == "true"
 			d.enforce = d.enforce || d.strict
 		}
-		d.enforce = d.enforce || a.Action == syntax.AddIdentity
-		d.strict = d.strict || a.Enums != nil
+		d.enforce = d.enforce || a.Action == syntax.AddIdentity || a.OfDomain
+		d.strict = d.strict || a.Enums != nil || a.OfDomain
 		d.decide(a.Parts)
 	}
 }

@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -24,9 +24,9 @@ func (pl *planner) ParquetMetadata(ctx context.Context, reader access.Reader, pa
 	}
 	pl.uncacheable = true
 	for _, pattern := range patterns {
-		address := objstore.Parse(pattern)
-		if err := cmp.Or(pl.noFiles, pl.allowExternal(ctx, reader, nodeFile)); err != nil {
-			return nil, fmt.Errorf("file %s: %w", address, err)
+		ctx, address, err := pl.locate(ctx, sql.FileRef{Path: pattern, Reader: reader})
+		if err != nil {
+			return nil, err
 		}
 		found, err := objstore.Find(ctx, address)
 		if err != nil {

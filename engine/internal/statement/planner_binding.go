@@ -14,7 +14,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -146,16 +145,12 @@ func (pl *planner) HasPartitionColumn(name string) bool {
 	return pl.tables.files.HasPartitionColumn(name)
 }
 
-// File returns a file as a table. For a file of the node, a client needs the right that LOAD needs.
+// File returns a file as a table.
 func (pl *planner) File(ctx context.Context, ref sql.FileRef) (plan.Table, error) {
-	address, refusal := objstore.Parse(ref.Path), pl.noFiles
-	if ref.FromNode {
-		refusal = pl.noNodeFiles
+	ctx, address, err := pl.locate(ctx, ref)
+	if err != nil {
+		return nil, err
 	}
-	if refusal = cmp.Or(refusal, pl.allowExternal(ctx, ref.Reader, nodeFile)); refusal != nil {
-		return nil, fmt.Errorf("file %s: %w", address, refusal)
-	}
-	pl.uncacheable = true
 	t, err := pl.tables.files.Table(ctx, address, load.WithAllDigits(ref.Options))
 	if err != nil { // a cancel makes a listed file seem missing
 		return nil, cmp.Or(ctx.Err(), err)

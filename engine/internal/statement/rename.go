@@ -140,8 +140,10 @@ func (s *statement) runRename(st *syntax.Rename, ref syntax.Ref, p renamePlan) (
 		switch d := following[name]; d.Part {
 		case catalog.Owner:
 			err = s.setOwner(name, p.renamed[d.On], d.Name)
-		case catalog.Query:
-			err = s.editView(name, func(v *catalog.View) { v.Query = follow(catalog.Object{Text: v.Query}).Text })
+		case catalog.Query, catalog.TypeDefinition:
+			err = s.editView(name, func(v *catalog.View) {
+				v.Query = follow(catalog.Object{Name: name, Text: v.Query}).Text
+			})
 		default:
 			err = s.editSchema(name, func(t *cluster.Schema) { *t = *follow(catalog.Object{Schema: t}).Schema })
 		}

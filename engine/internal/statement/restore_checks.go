@@ -40,7 +40,7 @@ func (r *restorer) checkConflicts() (err error) {
 		case names.Table, names.Macro:
 			err = cmp.Or(r.checkNameFree(o), r.checkParentsExist(o))
 		case names.Type:
-			err = r.checkEnum(o)
+			err = r.checkType(o)
 		case names.Schema:
 			err = r.checkSchema(names.Own(o.Name))
 		}
@@ -84,24 +84,27 @@ func (r *restorer) checkParentsExist(o restoredObject) error {
 	return nil
 }
 
-// checkEnum lets a type get other labels only if all that uses it is replaced, too. Otherwise it
+// checkType lets a type change only if all that uses it is replaced, too. Otherwise it
 // keeps the present type, if that has only gained labels.
-func (r *restorer) checkEnum(o restoredObject) error {
-	saved, _ := catalog.DecodeEnum(o.Text)
-	present, exists := r.s.catalog().Enum(o.Name)
-	if !exists || slices.Equal(present.Labels, saved.Labels) {
+func (r *restorer) checkType(o restoredObject) error {
+	saved, wasEnum := catalog.DecodeEnum(o.Text)
+	present, isEnum := r.s.catalog().Enum(o.Name)
+	if text := r.s.catalog().TypeText(o.Name); text == "" || text == o.Text {
 		return nil
 	}
 	seen := r.s.dependentsOf(o.Name, false)
 	stays := func(d catalog.Dependency) bool { return !r.has[d.Object] && !r.isStaging(d.Object) }
 	if !r.st.All || !r.st.Replace || slices.ContainsFunc(seen.all, stays) {
+		const hint = "ALTER TYPE … RENAME TO makes room for the type of the backup"
+		if !wasEnum || !isEnum {
+			return r.refuse(sqlstate.DatatypeMismatch, hint, "%s has another definition than in the backup", o)
+		}
 		isAdded := func(label string) bool { return !slices.Contains(saved.Labels, label) }
 		if slices.Equal(slices.DeleteFunc(slices.Clone(present.Labels), isAdded), saved.Labels) {
 			r.kept[o.Name] = true
 			return nil
 		}
-		return r.refuse(sqlstate.DatatypeMismatch, "ALTER TYPE … RENAME TO makes room for the type of the backup",
-			"%s has other labels than in the backup", o)
+		return r.refuse(sqlstate.DatatypeMismatch, hint, "%s has other labels than in the backup", o)
 	}
 	if cluster.TxOf(r.s.ctx) != nil {
 		r.s.core.Node.Guard(r.s.ctx, seen.check)

@@ -167,6 +167,9 @@ func (s *statement) run(st syntax.Statement) (*Result, error) {
 	if c, ok := st.(*syntax.Copy); ok && s.session.Client != nil {
 		return s.copyRows(c, s.end)
 	}
+	if s.session.Client == nil {
+		st = syntax.WithHome(st)
+	}
 	defer s.end()
 	return s.runWithRetries(st)
 }

@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
@@ -23,11 +23,10 @@ const maxTextBytes = 1 << 30
 func (pl *planner) ListFiles(
 	ctx context.Context, reader access.Reader, pattern string, content bool,
 ) (rows [][]column.Value, err error) {
-	address := objstore.Parse(pattern)
-	if err := cmp.Or(pl.noFiles, pl.allowExternal(ctx, reader, nodeFile)); err != nil {
-		return nil, fmt.Errorf("file %s: %w", address, err)
+	ctx, address, err := pl.locate(ctx, sql.FileRef{Path: pattern, Reader: reader})
+	if err != nil {
+		return nil, err
 	}
-	pl.uncacheable = true
 	if pattern, err = objstore.Find(ctx, address); err != nil {
 		return nil, err
 	}

@@ -130,8 +130,7 @@ func (u *undo) restoreType(o timetravel.Object) (string, error) {
 	if name := u.placeOf(o); u.s.now().Has(name) {
 		return name, nil
 	}
-	e, _ := catalog.DecodeEnum(o.Text)
-	return u.recreate(o, e)
+	return u.recreate(o, catalog.DecodeType(o.Text))
 }
 
 // restoreSequence returns the name that the sequence has afterwards. One that exists is moved

@@ -462,13 +462,13 @@ func (p *parser) drop() (Statement, error) {
 	st := &Drop{}
 	switch {
 	case p.accept("macro", "function"):
-		st.Of = names.Macro
+		st.Of, st.Signatures = names.Macro, map[Ref]*CreateMacro{}
 		p.accept("table")
 	case p.accept("schema"):
 		st.Of = names.Schema
 	case p.accept("sequence"):
 		st.Of = names.Sequence
-	case p.accept("type"):
+	case p.accept("type", "domain"):
 		st.Of = names.Type
 	case p.accept("view"):
 		st.View = true
@@ -489,6 +489,11 @@ func (p *parser) drop() (Statement, error) {
 			return nil, err
 		}
 		st.Names = append(st.Names, name)
+		if st.Of == names.Macro {
+			if st.Signatures[name], err = p.signature(); err != nil {
+				return nil, err
+			}
+		}
 	}
 	st.Cascade = p.cascade()
 	return p.finish(st, dropUsage)

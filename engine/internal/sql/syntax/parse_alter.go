@@ -64,7 +64,7 @@ func (p *parser) alter() (_ Statement, err error) {
 	if p.accept("cluster") {
 		return p.alterCluster()
 	}
-	if p.accept("type") {
+	if p.accept("type", "domain") {
 		return p.alterType()
 	}
 	if p.accept("schema") {
@@ -222,9 +222,11 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 		a.Action = DropIdentity
 		p.acceptWords("if", "exists")
 	case p.accept("type"), p.acceptWords("set", "data", "type"), p.acceptWords("set", "type"):
+		first := p.i
 		if err = p.columnType(a); err != nil {
 			return err
 		}
+		written := p.between(first, p.i)
 		from := sqltext.QuoteName(a.Name.Name)
 		if p.accept("using") {
 			lo := p.i
@@ -238,7 +240,9 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 			from = "(" + a.Text + ")"
 		}
 		to := a.Type.String()
-		if a.Type.HasInstants() {
+		if a.Enums != nil { // only the binder knows what the names stand for
+			to = written
+		} else if a.Type.HasInstants() {
 			to = a.Type.FullName()
 		}
 		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS " + to + "), " + from + " FROM " +

@@ -32,6 +32,7 @@ type Alteration struct {
 	References References
 	Including  Including
 	IsCopy     bool // Its expressions are stored ones, which keep their versions.
+	OfDomain   bool // The constraint is that of a domain, and so holds whatever the settings are.
 }
 
 // Action says what an Alteration does.

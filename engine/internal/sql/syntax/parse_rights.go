@@ -127,7 +127,7 @@ func (p *parser) noGrantOption() error {
 var classWords = map[string]access.Class{
 	"table": access.Table, "sequence": access.Sequence, "schema": access.Schema, "database": access.Database,
 	"type": access.Type, "function": access.Function, "macro": access.Function, "procedure": access.Function,
-	"routine": access.Function,
+	"routine": access.Function, "domain": access.Type,
 }
 
 // objectClass reads the word for a class with an ending, or returns 0.

@@ -133,9 +133,12 @@ func (p *parser) comment() (_ Statement, err error) {
 }
 
 // DefineType is CREATE TYPE name AS ENUM ('label', …), or ALTER TYPE name ADD VALUE 'label'.
+// With Named, it is another CREATE TYPE, or CREATE DOMAIN.
 type DefineType struct {
 	Name     Ref
 	Labels   []string
+	Named    *NamedType
+	Replace  bool
 	Adds     bool
 	Optional bool // IF NOT EXISTS
 	// Before or After is the label beside which the new one goes. Otherwise it is the last.
@@ -146,11 +149,14 @@ type DefineType struct {
 func (s *DefineType) Properties() Properties {
 	if s.Adds {
 		return writer("ALTER TYPE")
+	} else if s.Named != nil && s.Named.IsDomain {
+		return writer("CREATE DOMAIN")
 	}
 	return writer("CREATE TYPE")
 }
 
-const typeUsage = "CREATE TYPE name AS ENUM ('a', 'b'), or ALTER TYPE name ADD VALUE [IF NOT EXISTS] 'c' [BEFORE 'b' | AFTER 'a']"
+const typeUsage = "CREATE TYPE name AS {ENUM ('a', 'b') | TYPE | (name TYPE, …)}, " +
+	"or ALTER TYPE name ADD VALUE [IF NOT EXISTS] 'c' [BEFORE 'b' | AFTER 'a']"
 
 // createExtension reads what follows CREATE EXTENSION. It accepts those that applications create
 // only for the sake of UUIDs, or because every PostgreSQL has it.
@@ -165,16 +171,19 @@ func (p *parser) createExtension() (Statement, error) {
 	return &NoOp{What: "CREATE EXTENSION", Why: "there are no extensions, but functions for random UUIDs are built in", Warns: true}, nil
 }
 
-// createType reads what follows CREATE TYPE.
-func (p *parser) createType() (_ Statement, err error) {
-	st := &DefineType{Optional: p.acceptWords("if", "not", "exists")}
+// createType reads what follows CREATE TYPE or CREATE DOMAIN.
+func (p *parser) createType(replace bool) (_ Statement, err error) {
+	isDomain := p.is(p.i-1, "domain")
+	st := &DefineType{Replace: replace, Optional: p.acceptWords("if", "not", "exists")}
 	if st.Name, err = p.object("a type", typeUsage); err != nil {
 		return nil, err
 	}
 	if !p.isUserType(p.i - 1) {
 		return nil, p.Errorf(p.i-1, "give the type another name", "%s is a type or keyword of SQL", p.raw(p.i-1))
 	}
-	if !p.acceptWords("as", "enum") || !p.acceptKind(openToken) {
+	if isDomain || !p.acceptWords("as", "enum") {
+		return p.namedType(st, isDomain)
+	} else if !p.acceptKind(openToken) {
 		return nil, p.expected("AS ENUM and its labels", typeUsage)
 	}
 	for more := p.kind(p.i) != closeToken; more; more = p.acceptKind(commaToken) {
@@ -199,7 +208,10 @@ func (p *parser) alterType() (_ Statement, err error) {
 	if p.startsRename() {
 		return p.newName(&Rename{From: st.Name, Of: names.Type}, typeUsage)
 	}
-	if !p.acceptWords("add", "value") {
+	if p.is(1, "domain") {
+		return nil, p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "ALTER TABLE changes the constraints of a column",
+			"ALTER DOMAIN takes only RENAME TO, SET SCHEMA and OWNER TO")
+	} else if !p.acceptWords("add", "value") {
 		return nil, p.expected("ADD VALUE", typeUsage)
 	}
 	st.Optional = p.acceptWords("if", "not", "exists")

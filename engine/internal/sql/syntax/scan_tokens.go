@@ -230,6 +230,9 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) 
 		if d.Rules().JsonOperators {
 			s.findExistence()
 		}
+		if s.definesFunction() {
+			s.namePositionalParams()
+		}
 		if s.given = limits.args; s.given != nil && !s.is(0, "prepare") { // EXECUTE has its values
 			var err error
 			if s.Args, err = s.Assign(*s.given); err != nil {

@@ -256,6 +256,8 @@ type Drop struct {
 	Cascade  bool
 
 	Materialized bool // like View, for materialized views
+
+	Signatures map[Ref]*CreateMacro // the parameters after the name of a function, or nil
 }
 
 // Properties implements Statement.
