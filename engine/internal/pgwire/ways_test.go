@@ -201,6 +201,19 @@ func (w *ways) waysIn() []way {
 		w.sql("ALTER", "CREATE OR REPLACE TABLE t (id BIGINT, v TEXT)", "INSERT INTO t FROM texts",
 			"ALTER TABLE t ALTER v TYPE @"),
 		w.sql("a list", "INSERT INTO t SELECT id, (ARRAY[v]::@[])[1] FROM texts"),
+	}
+	all = append(all, w.waysOfFiles()...)
+	if w.dialect == "postgres" { // its port speaks no other
+		all = append(all, way{"COPY FROM STDIN", func() error { return w.copyIn(w.csv(), "(FORMAT csv, HEADER)") }})
+	}
+	if w.typ == "BLOB" || w.typ == "bytea" { // a program's string has no escapes: see go-values.md
+		return all
+	}
+	return append(all, w.waysOfPrograms()...)
+}
+
+func (w *ways) waysOfPrograms() []way {
+	all := []way{
 		{"arguments", w.insertArguments},
 		{"an appender", func() error { return w.appendTo(w.node.Engine) }},
 		{"a client's appender", func() error { return w.appendTo(w.client) }},
@@ -208,13 +221,10 @@ func (w *ways) waysIn() []way {
 			return w.note(w.node.Exec(w.t.Context(), "INSERT INTO t FROM ?", engine.FromStructs(w.node.Engine, w.rows)))
 		}},
 	}
-	if w.dialect == "postgres" { // its port speaks no other
-		all = append(all, way{"COPY FROM STDIN", func() error { return w.copyIn(w.csv(), "(FORMAT csv, HEADER)") }})
-	}
 	if w.zone == "UTC" { // Flight SQL has no other
 		all = append(all, way{"Flight", func() error { return w.ingest("texts") }})
 	}
-	return append(all, w.waysOfFiles()...)
+	return all
 }
 
 func (w *ways) csv() string {

@@ -105,6 +105,9 @@ func inStorageOf(x plan.Expr, t sqltype.Type) plan.Expr {
 }
 
 func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
+	if x, err := b.castToNamed(e, sc); x != nil || err != nil {
+		return x, err
+	}
 	x, err := b.expr(e.X, sc)
 	if err != nil {
 		return nil, err

@@ -142,6 +142,10 @@ func dumpedName(stored string) string {
 }
 
 func (d *dump) addType(name string) error {
+	if t, ok := catalog.DecodeNamedType(d.catalog().TypeText(name)); ok {
+		d.addNamedType(name, t)
+		return nil
+	}
 	e, ok := d.catalog().Enum(name)
 	if !ok {
 		return fmt.Errorf("the definition of type %s cannot be read", name)

@@ -5,6 +5,7 @@ import (
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // AlterTable is ALTER TABLE with anything but RENAME TO, or CREATE INDEX.
@@ -65,7 +66,7 @@ func (p *parser) alter() (_ Statement, err error) {
 	if p.accept("cluster") {
 		return p.alterCluster()
 	}
-	if p.accept("type") {
+	if p.accept("type", "domain") {
 		return p.alterType()
 	}
 	if p.accept("schema") {
@@ -245,12 +246,19 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 		}
 		a.Action, a.Query = SetType, st.(*Select).Query
 		a.Query.ExtraColumns = 2
-		to := a.Type
-		a.Query.Body.Body.(*ast.Select).Items[1].X.(*ast.Cast).Column = &to
+		a.UseType(a.Type)
 	default:
 		err = p.expected("TYPE, or SET or DROP with DEFAULT or NOT NULL", alterUsage)
 	}
 	return err
+}
+
+// UseType sets the type of a, and for SetType the one to which its query converts.
+func (a *Alteration) UseType(t sqltype.Type) {
+	a.Type = t
+	if a.Action == SetType {
+		a.Query.Body.Body.(*ast.Select).Items[1].X.(*ast.Cast).Column = &t
+	}
 }
 
 // vacuum reads the tables of VACUUM, and skips all that other databases allow around them.

@@ -19,7 +19,8 @@ const fileOptionsHint = "format=sor|csv|json|xlsx, delimiter=text, header=true|f
 	"decimal=','|'.', dates=dmy|mdy, encoding=name, rows=key, sheet=name, range='B3:F100', types='column TYPE, …', all_varchar=true|false, " +
 	"names=['a', …], normalize_names=true|false, dateformat=text, timestampformat=text, null_padding=true|false, auto_detect=true|false, " +
 	"filename=true|false|name, union_by_name=true|false, hive_partitioning=true|false, from=bytes, len=bytes, " +
-	"ignore_errors=true|false, on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
+	"ignore_errors=true|false, store_rejects=true|false, " +
+	"on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
 
 const parquetOptionsHint = "the options are filename=true|false|name, union_by_name=true|false, " +
 	"hive_partitioning=true|false, hive_types={'a': TYPE, …}, " +
