@@ -48,7 +48,7 @@ func (c *converter) castsColumn() bool {
 	case to.Sub == sqltype.Blob: // a file without types has the bytes as strings
 		return false
 	case c.hasTexts():
-		return c.passes != nil || to.Of == column.Decimal
+		return c.passes != nil || to.Seen().Of == column.Decimal
 	case to.IsOnly(column.String):
 		return from.IsInstant() || from.Depth() > 0 || c.passes != nil
 	case from.Of.IsTime() && to.Of.IsTime():

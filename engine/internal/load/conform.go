@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -127,6 +128,11 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		if c.isFloat32(col) && arrays[col].Type == column.Float {
 			arrays[col], err = c.float32Column(col, arrays[col])
 		}
+		if c.Kinds.At(col).RoundsDigits() && arrays[col].Type == column.String {
+			var changed *column.Array
+			changed, err = c.unsignedColumn(col, *arrays[col], dicts)
+			arrays[col] = cmp.Or(changed, arrays[col])
+		}
 		if c.widths[col] != nil {
 			c.noteWidths(col, *arrays[col], dicts)
 		}
@@ -240,6 +246,19 @@ func rebuild(a *column.Array, t sqltype.Type, f func(v *vector.Vec, to *column.B
 // note counts a value that a column has changed or does not understand.
 func (c *conformer) note(col int, effect, advice string, v column.Value) {
 	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + typeName(c.Type(col)) + " " + effect, Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
+}
+
+// noteBeyondRange counts a value that a cast refuses, but that tables have always taken.
+func (c *conformer) noteBeyondRange(col int, v column.Value) {
+	c.losses.Sum(loss.Loss{
+		Column: c.Columns[col].Name, Effect: "its type is not meant for", Example: (&plan.Const{Value: v}).String(),
+		Advice: "they stay as they are; a CAST to that type refuses them", Rows: 1,
+	})
+}
+
+// declaredType returns the type of a column with its domain.
+func (c *conformer) declaredType(col int) sqltype.Type {
+	return c.Type(col).AsDeclared(c.w.Declared(col).Name)
 }
 
 // typeName returns the type of a column as its maker has written it.

@@ -49,11 +49,7 @@ func allStrings(a *column.Array, ok func(string) bool) bool {
 // isFloat32 reports whether a column was declared with 32 bits. One that has them only from a file
 // takes any FLOAT.
 func (c *conformer) isFloat32(col int) bool {
-	t := c.Type(col)
-	if t.Sub == sqltype.Float32 {
-		t = t.AsDeclared(c.w.Declared(col).Name)
-	}
-	return t.Sub == sqltype.Float32 && t.Domain == sqltype.Real
+	return c.Kinds.At(col).Sub == sqltype.Float32 && c.declaredType(col).Domain == sqltype.Real
 }
 
 // float32Column returns FLOATs rounded to 32 bits. Those beyond their range stay.
@@ -61,7 +57,9 @@ func (c *conformer) float32Column(col int, a *column.Array) (*column.Array, erro
 	return rebuild(a, c.Type(col), func(v *vector.Vec, to *column.Builder) error {
 		for i := range v.Len() {
 			x := v.Value(i)
-			if short, _ := function.RoundFloat32(x.Float); short != x.Float {
+			if short, ok := function.RoundFloat32(x.Float); !ok {
+				c.noteBeyondRange(col, x)
+			} else if short != x.Float {
 				if _, fits := sqltype.ToFloat32(x.Float); !fits {
 					c.note(col, "has rounded", "CAST(… AS FLOAT) does so without a warning, and DOUBLE has more digits", x)
 				}

@@ -65,7 +65,7 @@ func (r *copyReader) open(s sqltype.Schema, losses *loss.Tally) error {
 	mayNull, err2 := forced(r.ForceNull, s)
 	for i, f := range s.Columns {
 		decoder := func(oid pgtype.OID) *pgtype.Decoder { return pgtype.NewDecoder(oid, r.Binary, f.Name, losses) }
-		oid, _ := pgtype.Of(s.Type(i).Seen())
+		oid, _ := pgtype.Of(r.sentType(s.Type(i)))
 		if oid == pgtype.Float4 { // the column holds all digits of a double
 			oid = pgtype.Float8
 		} else if oid == pgtype.UUID && !r.Binary { // the column keeps other text, with a warning
@@ -83,6 +83,19 @@ func (r *copyReader) open(s sqltype.Schema, losses *loss.Tally) error {
 		return err
 	}
 	return r.located(r.header())
+}
+
+// sentType returns the type of the values for a column. Clients see a HUGEINT as a bigint, but its
+// text may have more digits.
+func (r *copyReader) sentType(t sqltype.Type) sqltype.Type {
+	switch {
+	case r.Binary:
+	case t.StoresDigits() && t.Seen().IsHuge():
+		return sqltype.Numeric
+	case t.IsList() && t.Elem().IsHuge():
+		return sqltype.ListOf(sqltype.Numeric)
+	}
+	return t.Seen()
 }
 
 // forced says for each column whether an option such as FORCE_NULL names it.

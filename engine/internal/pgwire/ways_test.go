@@ -4,28 +4,34 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/apache/arrow-go/v18/arrow/flight/flightsql"
 	"github.com/jackc/pgx/v5"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
 	_ "github.com/eau2db/eau2/engine/xlsx"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 var valueSeed = flag.Uint64("value-seed", 1, "seed of the random values that take all ways")
 
 // The test is in this package because it needs the clients of all protocols.
 func TestValuesAreTheSameOnAllWays(t *testing.T) {
+	r := enginetest.NewRand(*valueSeed)
 	for _, s := range [][2]string{{"duckdb", "UTC"}, {"duckdb", "America/New_York"}, {"postgres", "Asia/Tokyo"}} {
 		t.Run(s[0]+" in "+filepath.Base(s[1]), func(t *testing.T) {
-			w, r := newWays(t, s[0], s[1]), enginetest.NewRand(*valueSeed)
+			w := newWays(t, s[0], s[1], r)
 			for _, c := range awkwardTexts {
 				w.typ = map[string]string{"duckdb": c.duckdb, "postgres": c.postgres}[w.dialect]
 				if w.typ == "" {
@@ -34,10 +40,7 @@ func TestValuesAreTheSameOnAllWays(t *testing.T) {
 				valid, invalid, want := w.cast(c.all(r))
 				w.checkValid(valid, want)
 				r.Shuffle(len(invalid), func(i, j int) { invalid[i], invalid[j] = invalid[j], invalid[i] })
-				if testing.Short() {
-					invalid = invalid[:min(len(invalid), 2)]
-				}
-				for _, text := range invalid {
+				for _, text := range invalid[:min(len(invalid), testsize.Of(0, 1, 100))] {
 					w.checkInvalid(text)
 				}
 			}
@@ -49,6 +52,7 @@ func TestValuesAreTheSameOnAllWays(t *testing.T) {
 type ways struct {
 	t                  *testing.T
 	dialect, zone, dir string
+	random             *rand.Rand
 	node               *node
 	client             *remote.Client
 	pg                 *pgx.Conn
@@ -70,9 +74,10 @@ type way struct {
 	send func() error
 }
 
-func newWays(t *testing.T, dialect, zone string) *ways {
+func newWays(t *testing.T, dialect, zone string, r *rand.Rand) *ways {
 	e := enginetest.OpenEngine(t, engine.Options{Dialect: dialect})
-	w := &ways{t: t, dialect: dialect, zone: zone, dir: t.TempDir(), node: serve(t, e, remote.ServeOptions{})}
+	w := &ways{t: t, dialect: dialect, zone: zone, dir: t.TempDir(), random: r}
+	w.node = serve(t, e, remote.ServeOptions{})
 	settings := []string{"SET dialect = " + dialect, "SET strict = true", "SET TIME ZONE '" + zone + "'"}
 	w.client, w.flight = enginetest.ServeTo(t, e, remote.ServeOptions{}), flightClient(t, w.node)
 	w.pg = w.node.connect(t, "", settings[1:]...)
@@ -98,8 +103,19 @@ func (w *ways) note(r engine.Result, err error) error {
 	return err
 }
 
-// shown returns the first column of a query.
+// shown returns the first column of a query. For the dialect postgres it is what the port sends,
+// since the shell shows times there as they were spelled.
 func (w *ways) shown(query string) (values []string, _ error) {
+	if w.dialect == "postgres" {
+		r := w.pg.PgConn().ExecParams(w.t.Context(), query, nil, nil, nil, nil).Read()
+		for _, row := range r.Rows {
+			if row[0] == nil {
+				row[0] = []byte("NULL")
+			}
+			values = append(values, fmt.Sprintf("%q", row[0]))
+		}
+		return values, r.Err
+	}
 	rows, err := w.node.Query(w.t.Context(), query)
 	if err != nil {
 		return nil, err
@@ -160,26 +176,42 @@ func (w *ways) take(y way) ([]string, error) {
 func (w *ways) checkValid(texts, want []string) {
 	w.setTexts(texts...)
 	must(w.t, w.run("CREATE OR REPLACE TABLE typed (id BIGINT, v @)", "INSERT INTO typed "+w.values()))
-	for _, y := range slices.Concat(w.waysIn(), w.waysOut()) {
+	for _, y := range w.sample(slices.Concat(w.waysIn(), w.waysOut())) {
 		got, err := w.take(y)
 		if err != nil || len(got) != len(want) {
-			w.t.Errorf("%s by %s: %d of %d rows, %v", w.typ, y.name, len(got), len(want), err)
+			w.differs("%s by %s: %d of %d rows, %v", w.typ, y.name, len(got), len(want), err)
 			continue
 		}
 		for i := range want {
 			if got[i] != want[i] {
-				w.t.Errorf("%s by %s: %q is %s, and by CAST %s", w.typ, y.name, texts[i], got[i], want[i])
+				w.differs("%s by %s: %q is %s, and by CAST %s", w.typ, y.name, texts[i], got[i], want[i])
 			}
 		}
 	}
 }
 
+// differs reports a difference between two ways, unless the manual states it.
+func (w *ways) differs(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	for _, e := range documentedDifferences {
+		if known, _ := regexp.MatchString(e.pattern, w.dialect+" "+text); known {
+			return
+		}
+	}
+	w.t.Error(text)
+}
+
+// sample returns all ways in a long run, and otherwise some.
+func (w *ways) sample(all []way) []way {
+	return slices.DeleteFunc(all, func(way) bool { return w.random.IntN(testsize.Of(40, 4, 1)) > 0 })
+}
+
 // checkInvalid checks that each way refuses a text, or warns of it.
 func (w *ways) checkInvalid(text string) {
 	w.setTexts(text)
-	for _, y := range w.waysIn() {
+	for _, y := range w.sample(w.waysIn()) {
 		if got, err := w.take(y); err == nil && w.warnings == nil {
-			w.t.Errorf("%s by %s: %q, which CAST refuses, is %s without a warning", w.typ, y.name, text, got)
+			w.differs("%s by %s: %q, which CAST refuses, is %s without a warning", w.typ, y.name, text, got)
 		}
 	}
 }
@@ -321,12 +353,18 @@ func (w *ways) ingest(table string) error {
 	records, err := rows.Arrow()
 	must(w.t, err)
 	defer records.Release()
+	var trailer metadata.MD
 	_, err = w.flight.ExecuteIngest(w.t.Context(), records, &flightsql.ExecuteIngestOpts{
 		Table: "t",
 		TableDefinitionOptions: &flightsql.TableDefinitionOptions{
 			IfNotExist: flightsql.TableDefinitionOptionsTableNotExistOptionFail,
 			IfExists:   flightsql.TableDefinitionOptionsTableExistsOptionAppend,
 		},
-	})
+	}, grpc.Trailer(&trailer))
+	for key, values := range trailer {
+		if strings.Contains(key, "warning") {
+			w.warnings = append(w.warnings, values...)
+		}
+	}
 	return err
 }

@@ -3,7 +3,9 @@ package pgwire_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"strings"
+	"testing"
 	"time"
 )
 
@@ -80,5 +82,28 @@ func randomDigits(whole, fraction int) func(*rand.Rand) string {
 func randomTime(layout string) func(*rand.Rand) string {
 	return func(r *rand.Rand) string {
 		return time.UnixMicro(r.Int64N(4e15)).In(time.FixedZone("", 1800*(r.IntN(40)-20))).Format(layout)
+	}
+}
+
+// documentedDifferences has those that remain, so that programs and files keep their meaning.
+var documentedDifferences = []struct{ pattern, page, quote string }{
+	{`HUGEINT(\[])? by Arrow and Flight`, "go-values.md", "Arrow has that type for it"},
+	{`HUGEINT(\[])? by COPY TO STDOUT \(FORMAT binary`, "postgres.md", "Only the text format has more than 64 bits"},
+	{`(BLOB|bytea) by .*(FROM|of) (parquet|arrow)`, "loading.md", "a string of Parquet or Arrow, for a BLOB"},
+	{`BLOB by .*(FROM|of) (csv|json|sor|xlsx): "..x00ff"`, "loading.md", "with one prefix for all bytes"},
+	{`bytea by (INSERT SELECT|UPDATE|ALTER)`, "types.md", "in the dialect postgres all computed texts"},
+	{`bytea by .* which CAST refuses`, "types.md", "A computed text that a cast refuses is stored as its bytes"},
+	{`(JSON|json) by .*(FROM|of) json: "[^[{]`, "loading.md", "a string of JSON, for a JSON column"},
+	{`numeric\([13]8.*"1,5"`, "types.md", "reads the computed text `1,5`"},
+	{`postgres text by COPY .* TO tsv: ""`, "writing.md", "In tsv both are empty"},
+}
+
+func TestManualHasTheDifferencesBetweenWays(t *testing.T) {
+	for _, d := range documentedDifferences {
+		page, err := os.ReadFile("../../../docs/" + d.page)
+		must(t, err)
+		if !strings.Contains(string(page), d.quote) {
+			t.Errorf("%s does not say %q", d.page, d.quote)
+		}
 	}
 }

@@ -52,7 +52,7 @@ func (b *binder) nestedOperand(x plan.Expr, to sqltype.Type, how castContext) (p
 	case sized && isText(x):
 		return readBareText(x, to), nil
 	case sized && plan.TypeOf(x).Depth() > 0:
-		return b.partsAsText(x, to), nil
+		return b.readInnerTexts(b.partsAsText(x, to), to, how)
 	}
 	if list, err := b.arrayLiteral(x, to); err == nil {
 		x = list
@@ -60,6 +60,28 @@ func (b *binder) nestedOperand(x plan.Expr, to sqltype.Type, how castContext) (p
 		return nil, err
 	}
 	return b.serverParts(x, to), nil
+}
+
+// readInnerTexts reads the texts within x that become nested values with times. The times stay
+// texts, which inZone can then find.
+func (b *binder) readInnerTexts(x plan.Expr, to sqltype.Type, how castContext) (plan.Expr, error) {
+	timeAsText := func(part, _ sqltype.Type) sqltype.Type {
+		if part.HasTimes() {
+			return stringType
+		}
+		return part
+	}
+	from := plan.TypeOf(x)
+	read := from.ZipParts(to, func(own, other sqltype.Type) sqltype.Type {
+		if own.Is(stringType) && other.Depth() > 0 && other.HasTimes() {
+			return other.ZipParts(other, timeAsText)
+		}
+		return own
+	})
+	if read.Is(from) {
+		return x, nil
+	}
+	return b.castParts(x, read, how)
 }
 
 func readBareText(x plan.Expr, to sqltype.Type) plan.Expr {

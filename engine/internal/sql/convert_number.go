@@ -88,6 +88,8 @@ func (b *binder) numberOperand(x plan.Expr, to sqltype.Type, how castContext) (p
 		return b.roundedHalves(x), nil
 	case isWideInteger(to) && sized && b.roundsToEven(x):
 		return b.roundedHalves(x), nil
+	case isWideInteger(to) && sized && isText(x):
+		return withoutUnderscores(x), nil
 	case !isText(x), to.Storage == column.String, to.Storage == column.Int && !isInt:
 		return x, nil
 	case to.Of == column.Decimal && sized && how != assignmentCast: // a FLOAT may not hold the digits
@@ -97,6 +99,18 @@ func (b *binder) numberOperand(x plan.Expr, to sqltype.Type, how castContext) (p
 		return b.literalAs(x, to.Storage)
 	}
 	return b.readText(x, to.Storage, how), nil
+}
+
+// withoutUnderscores returns the text x without the underscores between the digits of a number.
+func withoutUnderscores(x plan.Expr) plan.Expr {
+	c, constant := x.(*plan.Const)
+	if !constant {
+		return plan.MustCall(function.Coalesce, plan.Try(plan.TypedCall(function.TryGroupedNumber, stringType, x), x), x)
+	}
+	if s := function.WithoutUnderscores(c.Value.Str); s != c.Value.Str {
+		return stringConst(s)
+	}
+	return x
 }
 
 // readText returns the strict cast of the text x to t, which is not STRING.

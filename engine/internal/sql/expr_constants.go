@@ -210,7 +210,9 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err err
 func (b *binder) isRespelled(l *ast.Literal, t *sqltype.Type) bool {
 	switch {
 	case l.Kind == ast.Param:
-		return false
+		a := b.params[l.Lo]
+		isString := a.Go == nil && a.List == nil && a.Kind.IsPlain()
+		return isString && t.Depth() > 0 && b.Dialect.Rules().AssignsAsCasts
 	case l.Kind == ast.Time, t.Of.IsTime():
 		return true
 	case t.Of == column.NoKind:

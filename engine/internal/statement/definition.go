@@ -452,7 +452,9 @@ func (d *definition) checkValues(col int, at syntax.Ref) error {
 	if err != nil && marker.Dialect != "" { // a default that binds only in the standard dialect is valid
 		marker.Dialect = ""
 		c.Default = marker.Mark(text)
-		err = d.checkDefault(c, t, at)
+		if err = d.checkDefault(c, t, at); err == nil {
+			Warn(d.s.ctx, "the default of "+c.Name+" is computed in the standard dialect, since this one refuses it")
+		}
 	}
 	return err
 }
