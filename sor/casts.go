@@ -129,7 +129,7 @@ func (w *worker) castStrings(j int, text []byte, starts, ends []uint32) []byte {
 // castValue is value for a row that is read alone, with the cast.
 func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) {
 	v, fit := w.value(j, text, quoted)
-	if quoted && w.hasJSONValues(j) && !jsontext.BeginsNested(borrow(text)) {
+	if quoted && w.hasJSONValues(j) && !w.holdsNested(text) {
 		v.Str = `"` + string(text) + `"`
 	}
 	if w.repair {
@@ -168,7 +168,6 @@ func (w *worker) needsCast(j int, v *column.Value) bool {
 	case column.Float:
 		one.floats[0] = v.Float
 		w.screened = c.ScreenFloats(w.screened, one.floats[:])
-		v.Float = one.floats[0]
 	case column.String:
 		w.queue.text = append(w.queue.text[:0], v.Str...)
 		w.starts[0], w.ends[0] = 0, uint32(len(v.Str))
@@ -189,10 +188,15 @@ func (w *worker) hasJSONValues(j int) bool {
 	return w.rd.layout.Format == JSON && w.converters[j] != nil && w.converters[j].IsJSON()
 }
 
+// holdsNested reports whether the text between the quotes of a string is an object or an array.
+func (w *worker) holdsNested(text []byte) bool {
+	return jsontext.BeginsNested(borrow(text)) && jsontext.Valid(borrow(w.scanner.format.unescape(nil, text)))
+}
+
 // keepQuotes extends the strings of such a column to their quotes.
 func (w *worker) keepQuotes(j int, starts, ends []uint32) {
 	for row := range starts {
-		if text, quoted := w.field(j, row); quoted && !jsontext.BeginsNested(borrow(text)) {
+		if text, quoted := w.field(j, row); quoted && !w.holdsNested(text) {
 			starts[row]--
 			ends[row]++
 		}

@@ -132,6 +132,11 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 				c.headerWarnings = []Problem{{File: f.name, Line: 1, Reason: "this line may have names, but was read as a row, like the first of " +
 					c.first.in.name + "; the option header=true or header=false tells"}}
 			}
+			if first := c.first.dialect.notNull; first != nil { // given names follow the first file
+				for col, at := range order {
+					own.dialect.notNull[at] = first[col]
+				}
+			}
 			return own, order, nil
 		}
 	}

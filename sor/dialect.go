@@ -3,6 +3,7 @@ package sor
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -53,9 +54,9 @@ func (d *dialect) settleQuotedNulls(text []byte) (doubts []string) {
 	}
 	_, _ = io.Copy(io.Discard, w) // a bytes.Reader has no errors
 	d.QuotedNulls = cmp.Or(d.QuotedNulls, readoptions.Choose(needless && !bare))
-	if d.WarnsOfQuoted && bare && quoted {
-		return []string{"the text for NULL occurs with and without quotes, and both became NULL; " +
-			"allow_quoted_nulls=false keeps it in quotes"}
+	isDeliberate := quoted && (bare || !needless)
+	if d.WarnsOfQuoted && isDeliberate {
+		return []string{"the text for NULL became NULL in quotes, too; allow_quoted_nulls=false keeps it there"}
 	}
 	return nil
 }
@@ -65,6 +66,7 @@ func (rd *reader) useDialect() {
 	name := rd.in.name
 	rd.rewrite = func(r io.Reader) io.Reader {
 		w := newRewriter(r, rd.dialect, rd.o.MaxRow)
+		w.cutValue = func(line int64) { rd.o.remarks.add(name, fmt.Sprint("line ", line), cutByComment) }
 		if !rd.o.partial {
 			w.strayQuote = func(line int64, rest []byte) error { return rd.checkStrayQuote(name, line, rest) }
 		}
@@ -92,9 +94,9 @@ func (rd *reader) findNotNull() error {
 	d.notNull = slices.Repeat([]bool{all}, max(len(header), len(given)))
 	for _, name := range d.NotNull {
 		isIt := func(other string) bool { return strings.EqualFold(name, other) }
-		at := slices.IndexFunc(rd.layout.Names, isIt) // files may differ in the order of their columns
+		at := slices.IndexFunc(given, isIt)
 		if at < 0 {
-			at = slices.IndexFunc(given, isIt)
+			at = slices.IndexFunc(rd.layout.Names, isIt)
 		}
 		if at >= 0 {
 			d.notNull[at] = true

@@ -361,29 +361,16 @@ func (h *head) fitted(names []string, rows [][]headField, l *Layout) []string {
 	}
 	isOdd := func(r []headField) bool { return len(r) != h.width }
 	if len(names) == width-1 && !h.padded && !slices.ContainsFunc(rows, isOdd) {
-		doubt := "the header has one name too few, so the last column has none"
-		if hasRowNames(rows) {
-			names = slices.Insert(names, 0, "")
-			doubt = "the header has one name too few, so the names begin at the second column, as R writes them; " +
-				"null_padding=true " + csvOptions + " begins at the first"
-		}
+		names = slices.Insert(names, 0, "")
 		if !h.renamed {
-			l.Doubts = append(l.Doubts, doubt)
+			l.Doubts = append(l.Doubts, "the header has one name too few, so the names begin at the second column, "+
+				"as R writes them; null_padding=true "+csvOptions+" begins at the first")
 		}
 	}
 	for len(names) < width {
 		names = append(names, "")
 	}
 	return names
-}
-
-// hasRowNames reports whether the first column may have the names of rows, which R keeps distinct.
-func hasRowNames(rows [][]headField) bool {
-	seen := map[string]bool{"": true}
-	for _, r := range rows {
-		seen[r[0].text] = true
-	}
-	return len(seen) > len(rows)
 }
 
 // uniqueNames returns the names of columns for the texts of a header: c0, c1, … for empty ones,

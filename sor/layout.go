@@ -174,7 +174,8 @@ func (rd *reader) detectCSV(written, below []byte) error {
 		return err
 	}
 	// A name is never NULL, so the header is read again, unless it then looks like a row.
-	for d.headerLines = l.Lines; d.changesValues(); d.headerLines = 0 {
+	// Comments depend on the width, which is known only now.
+	for d.headerLines = l.Lines; d.changesValues() || d.TrailingComments; d.headerLines = 0 {
 		text, *l = rewritten(written, *d), before
 		rd.findHeader(text)
 		if l.Lines >= d.headerLines {

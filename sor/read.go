@@ -135,7 +135,9 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 // locateProblems gives the problems in joined files their files and lines.
 func (rd *reader) locateProblems(ctx context.Context) error {
 	for i := range rd.report.Suspects {
-		if err := rd.in.joined.locate(ctx, &rd.report.Suspects[i].First); err != nil {
+		if rd.o.SQL.OmitsLines {
+			rd.report.Suspects[i].First.Line = 0
+		} else if err := rd.in.joined.locate(ctx, &rd.report.Suspects[i].First); err != nil {
 			return err
 		}
 	}
@@ -469,7 +471,8 @@ func (rd *reader) checkSoR() error {
 func (rd *reader) countFromTop(ctx context.Context, before int64, err error) error {
 	var row *RowError
 	failed := errors.As(err, &row)
-	hasLines := len(rd.report.Problems)+len(rd.report.Suspects) > 0 || rd.report.Loose+rd.report.Invalid > 0
+	hasSuspects := len(rd.report.Suspects) > 0 && !rd.o.SQL.OmitsLines
+	hasLines := hasSuspects || len(rd.report.Problems) > 0 || rd.report.Loose+rd.report.Invalid > 0
 	if rd.o.From == 0 || !failed && !hasLines {
 		return err
 	}

@@ -93,6 +93,9 @@ func (rd *reader) completeRejects(ctx context.Context, sheets sheets) error {
 	locate := j.locateAll
 	if j != nil && j.size == 0 && j.shifts == nil {
 		locate = j.locateInStream
+		if err := locate(ctx, rd.report.Problems); err != nil { // locateAll has left these out
+			return err
+		}
 	}
 	if err := locate(ctx, places); err != nil {
 		return err

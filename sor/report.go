@@ -159,7 +159,7 @@ func (e *RowError) Error() string { return e.Problem.String() }
 
 // Sampled reports whether the type of a column comes from a sample. A pass over all rows could
 // then have kept the values that did not fit.
-func (r *Report) Sampled(column int) bool { return !r.all && !r.typed[column] }
+func (r *Report) Sampled(column int) bool { return !r.all && column < len(r.typed) && !r.typed[column] }
 
 // Warnings returns a few sentences that say what was lost and which option would have kept it. It
 // returns none if nothing was lost.

@@ -67,6 +67,8 @@ type rewriter struct {
 	// enclose its value, and may end the read.
 	observe    func(value []byte, quoted bool)
 	strayQuote func(line int64, rest []byte) error
+	// cutValue gets the first line whose comment may be a part of a value. It may be nil.
+	cutValue func(line int64)
 
 	buf      []byte
 	text     []byte // what is read and not rewritten yet, in buf
@@ -190,8 +192,7 @@ func (w *rewriter) next() int {
 		return -1
 	}
 	if w.o.TrailingComments {
-		value, _, _ := bytes.Cut(text[:at], []byte(w.o.Comment))
-		at = len(value)
+		at = w.cutComment(text, at)
 	}
 	from := len(w.all)
 	isBlankLine := at == open && w.field == 0 && !w.has(text[at:], w.o.Separator)
@@ -201,6 +202,26 @@ func (w *rewriter) next() int {
 		w.write(text[:at], false)
 	}
 	return w.endOrUndo(from, text, at, last)
+}
+
+const cutByComment = "a comment was cut off that may be a part of the last value; put such values in quotes"
+
+// cutComment returns the length of the field text[:end] without its comment. Only the last field
+// of a row has one, since values such as #fff are common.
+func (w *rewriter) cutComment(text []byte, end int) int {
+	value, comment, found := bytes.Cut(text[:end], []byte(w.o.Comment))
+	switch {
+	case !found, w.field == 0 && len(trimBlanks(value)) == 0:
+		return len(value)
+	case w.field < w.o.width-1, w.o.width == 0 && w.has(text[end:], w.o.Separator):
+		return end
+	}
+	standsApart := bytes.HasSuffix(value, []byte{' '}) && w.has(comment, " ")
+	if !standsApart && w.cutValue != nil {
+		w.cutValue(w.countLines() + 1)
+		w.cutValue = nil
+	}
+	return len(value)
 }
 
 // countLines returns the number of line breaks in the new text so far.

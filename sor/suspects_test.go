@@ -25,7 +25,7 @@ func TestDamagedRowsWarn(t *testing.T) {
 		top + "2,y,\"4":                       "quote",
 		top + "2,\"oops,5\n3,y,6\n4,5\",7\n":  "look like rows",
 		"id,name\n1,x,2\n2,y,3\n":             "begin at the second column",
-		"id,name\n1,x,2\n1,y,3\n":             "the last column has none",
+		"id,name\n1,x,2\n1,y,3\n":             "begin at the second column",
 		top + "2,y,":                          "",
 		top + "2,\"a,b\nc,d\",5\n":            "",
 	} {
@@ -71,7 +71,7 @@ func TestLongValueMakesNoRows(t *testing.T) {
 func TestRewriterAcrossBuffers(t *testing.T) {
 	const row, rows = "\"NA\",,\"x\"//c\nNA,NA,y//,\"\n", 3000
 	d := dialect{CSVOptions: CSVOptions{Separator: ",", Null: "NA", Comment: "//"}, notNull: []bool{false, true}}
-	d.QuotedNulls, d.TrailingComments = readoptions.Yes, true
+	d.QuotedNulls, d.TrailingComments, d.width = readoptions.Yes, true, 3
 	for shift := range len(row) {
 		first := strings.Repeat("a", shift) + "\n"
 		got := rewritten([]byte(first+strings.Repeat(row, rows)), d)

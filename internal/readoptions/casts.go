@@ -64,7 +64,6 @@ type Hooks struct {
 // the fields that it cannot read, and those that a Screen method has appended to rows.
 type Converter interface {
 	ScreenInts(rows []int, values []int64) []int
-	// ScreenFloats may also round the values to 32 bits.
 	ScreenFloats(rows []int, values []float64) []int
 	// ScreenTexts looks at text[starts[i]:ends[i]]. A NULL ends before it starts.
 	ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int
@@ -89,6 +88,7 @@ const (
 	Shortened   = "shortened to fit its type"
 	NonFinite   = "read as NULL, because there is no NaN and no infinity"
 	Placeholder = "read as NULL"
+	Hexadecimal = "read as two digits for each byte; if DuckDB wrote the file, read it as VARCHAR and cast to BLOB"
 )
 
 // Change counts the values of a column that fit its type only with a loss.

@@ -7,11 +7,11 @@ type Fields struct {
 	// QuotedNulls says whether these texts are NULL in quotes, too. By default they are if the file
 	// quotes values that need no quotes, and has none of the texts without quotes.
 	QuotedNulls Choice
-	// WarnsOfQuoted asks for a warning if a file has such a text both with and without quotes.
+	// WarnsOfQuoted asks for a warning if a file seems to quote such a text to keep it.
 	WarnsOfQuoted bool
 	// NotNull has the columns in which no text stands for NULL, or only AllColumns.
 	NotNull []string
-	// TrailingComments lets a comment begin anywhere outside of quotes.
+	// TrailingComments lets a comment begin in the last field of a row, outside of quotes.
 	TrailingComments bool
 }
 

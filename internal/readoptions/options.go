@@ -78,6 +78,9 @@ type Options struct {
 	Casts   Casts         `json:",omitzero"`
 	Rejects RejectOptions `json:",omitzero"`
 	Hooks   Hooks         `json:"-"`
+
+	// OmitsLines leaves the suspects of a range without lines, which need a pass over the text before.
+	OmitsLines bool `json:"-"`
 }
 
 // ChecksFields reports whether the number of fields of a row of a CSV can make it malformed, or

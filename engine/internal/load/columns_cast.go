@@ -52,7 +52,7 @@ func (c *converter) castsColumn() bool {
 	case to.IsOnly(column.String):
 		return from.IsInstant() || from.Depth() > 0 || c.passes != nil
 	case from.Of.IsTime() && to.Of.IsTime():
-		return !c.Into.Exists() && !from.Is(to)
+		return !c.Into.Exists() && !c.keepsTexts() && !from.Is(to)
 	}
 	return c.checks() && (!from.Is(to.Seen()) || to.HasDomains())
 }

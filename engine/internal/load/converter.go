@@ -71,6 +71,9 @@ func (l *Loader) newConverter(o *sor.Options, name string, storage column.Type) 
 	}
 	c := &converter{Casts: o.SQL.Casts, bindCast: l.BindCast, from: textType, to: to, domains: sqltype.NewTree(to)}
 	c.HasPolicy = c.HasPolicy || o.OnMismatch != sor.MismatchNull
+	if c.Into == readoptions.NewTable && !c.HasPolicy && c.hasParts() {
+		c.to = to.Base() // the table has no widths for the parts
+	}
 	c.order, _ = times.ParseOrder(o.Dates) // commit reports the error
 	if c.Into == readoptions.Query && to.Of == column.Date {
 		c.format = o.SQL.DateFormat
@@ -92,7 +95,19 @@ func (c *converter) castsFields() bool {
 
 // checks reports whether a value that the column could store, but its type has not, is a mismatch.
 // Otherwise the table decides, as for an INSERT.
-func (c *converter) checks() bool { return c.HasPolicy || !c.Into.Exists() }
+func (c *converter) checks() bool {
+	if c.Into.Exists() || c.Into == readoptions.NewTable && c.isParsed() { // a new table has no widths
+		return c.HasPolicy
+	}
+	return !c.keepsTexts()
+}
+
+// keepsTexts reports whether a query or a new table keeps a text that its type has not, as the
+// tables of the standard dialect do.
+func (c *converter) keepsTexts() bool {
+	isLenient := c.Dialect != "duckdb" && c.Dialect != "postgres"
+	return isLenient && !c.HasPolicy && !c.Into.Exists()
+}
 
 // hasParts reports whether the type is a list, a struct or a map.
 func (c *converter) hasParts() bool { return c.to.IsNested() && !c.to.IsAnyJSON() }
@@ -243,9 +258,9 @@ func (c *converter) settle(text string, cast readoptions.Converted) readoptions.
 	convertedLater := c.format != "" || c.hasParts() && c.Into != readoptions.NewTable
 	switch {
 	case c.to.Sub == sqltype.Blob:
-		if cast.Misfit || cast.Value.Str == text || isHexBlob(text) {
-			return readoptions.Converted{Value: column.StringValue(sqltype.BlobOfText(text))}
-		}
+		return settleBlob(text, cast)
+	case c.keepsTexts() && (cast.Misfit || cast.Effect != ""):
+		return kept
 	case cast.Misfit && c.isPlaceholder(text):
 		if function.IsBlank(text) {
 			return readoptions.Converted{Value: cast.Value}
@@ -286,13 +301,20 @@ func (c *converter) isPlaceholder(text string) bool {
 	return function.IsBlank(text) || times.IsMissing(text)
 }
 
-// isHexBlob reports whether a text is \x and the digits of all bytes, as eau2 and PostgreSQL write
-// them. DuckDB's \x0012 has three bytes, but it escapes only some bytes, and in upper case.
-func isHexBlob(text string) bool {
+// settleBlob is settle for a BLOB. A text of \x and the digits of all bytes is read as eau2 and
+// PostgreSQL write it. DuckDB's \x0012 has three bytes, but it escapes only some, in upper case.
+func settleBlob(text string, cast readoptions.Converted) readoptions.Converted {
 	bytes := sqltype.BlobOfText(text)
-	if bytes == text || bytes == "" {
-		return bytes != text
+	hex := readoptions.Converted{Value: column.StringValue(bytes)}
+	switch {
+	case cast.Misfit, bytes == "", cast.Value.Str == text, cast.Value.Str == bytes:
+		return hex
+	case bytes == text:
+		return cast
 	}
 	isEscaped := bytes[0] < ' ' || bytes[0] > '~' || strings.ContainsAny(bytes[:1], `\'"`)
-	return sqltype.BlobText(bytes) == text || !isEscaped || strings.ContainsAny(text[2:4], "abcdef")
+	if isEscaped && !strings.ContainsAny(text[2:4], "abcdef") {
+		hex.Effect = readoptions.Hexadecimal
+	}
+	return hex
 }

@@ -6,7 +6,6 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -64,12 +63,9 @@ func (c *converter) ScreenFloats(rows []int, values []float64) []int {
 	if !isShort {
 		limit = math.Pow10(c.wholeDigits()) - math.Pow10(-int(c.to.Scale))
 	}
-	rounds := isShort && c.Into == readoptions.NewTable
 	for row, x := range values {
 		if math.Abs(x) > limit {
 			rows = append(rows, row)
-		} else if rounds {
-			values[row], _ = function.RoundFloat32(x)
 		}
 	}
 	return rows
@@ -109,7 +105,7 @@ func (c *converter) newScreen() func(string) bool {
 		return jsontext.Valid
 	case t.Sub == sqltype.Blob:
 		return func(s string) bool { return !strings.Contains(s, `\x`) }
-	case t.Sub == sqltype.UUID && c.checks():
+	case t.Sub == sqltype.UUID && (c.checks() || c.keepsTexts()):
 		return sqltype.IsUsualUUID
 	case t.Sub == sqltype.UUID:
 		return func(s string) bool { return len(s) >= 32 } // the conformer reads these

@@ -30,7 +30,7 @@ const kindSurvey = "survey files"
 type surveyRequest struct {
 	ID     string
 	Ranges []int
-	Stats  []byte // the statistics of all ranges, once they are known
+	Stats  []byte // the statistics of all ranges, once known; the answer then has the suspects
 }
 
 const (
@@ -91,7 +91,9 @@ func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTabl
 		switch t, err := c.survey(ctx, s.path, description{ID: newID(), Path: s.name(), Version: version, Text: d}); {
 		case err == nil:
 			t.decideKinds(s, l.report)
-			return t, load.Warnings(s.name(), l.report)
+			report := *l.report
+			report.Suspects = t.suspects
+			return t, load.Warnings(s.name(), &report)
 		case errors.Is(err, sor.ErrWider) && l.schema.First:
 			l = c.layoutOf(ctx, s, version, true)
 		case !errors.Is(err, cluster.ErrUnavailable):
@@ -114,10 +116,17 @@ func (c *Cache) survey(ctx context.Context, path string, d description) (*textTa
 		requests[node].Ranges = append(requests[node].Ranges, r)
 	}
 	stats, err := t.ask(ctx, requests)
-	if err == nil {
-		_, err = t.ask(ctx, slices.Repeat([]surveyRequest{{Stats: stats}}, len(requests)))
+	if err != nil {
+		return nil, err
 	}
-	return t, err
+	for i := range requests {
+		requests[i].Stats = stats
+	}
+	suspects, err := t.ask(ctx, requests)
+	if err != nil {
+		return nil, err
+	}
+	return t, t.setSuspects(ctx, suspects)
 }
 
 // answerWider is the answer to a survey that has ended with sor.ErrWider. It is part of the
@@ -158,7 +167,10 @@ func (c *Cache) serveSurvey(ctx context.Context, request []byte, out func([]byte
 	if !ok || slices.ContainsFunc(q.Ranges, func(r int) bool { return r < 0 || r >= t.Chunks() }) {
 		return cluster.ErrGarbled
 	} else if q.Stats != nil {
-		return t.setStats(q.Stats)
+		if err := t.setStats(q.Stats); err != nil {
+			return err
+		}
+		return t.sendSuspects(q.Ranges, out)
 	}
 	answers := make([][]byte, len(q.Ranges))
 	g, ctx := task.WithContext(ctx)

@@ -64,8 +64,9 @@ type textTable struct {
 	parsed *parsedRanges
 	stats  [][]column.Stats // the statistics by range, for each of cols; nil before the survey
 
-	kinds   sqltype.Kinds    // only on the coordinator
-	readers []cluster.Member // likewise
+	kinds    sqltype.Kinds    // only on the coordinator
+	readers  []cluster.Member // likewise
+	suspects []sor.Suspect    // likewise
 }
 
 var (
@@ -123,8 +124,8 @@ func (c *Cache) openText(ctx context.Context, f fileSet, version uint64) (*text,
 var errIrregular = errors.New("its rows need one reader for all")
 
 // parse returns some columns of a range. It fails where a table of all rows would have a warning,
-// or nested values, since these depend on all rows.
-func (t *textTable) parse(ctx context.Context, r int, cols []int) (arrays []*column.Array, err error) {
+// or nested values, since these depend on all rows. It only notes suspects, with lines if asked.
+func (t *textTable) parse(ctx context.Context, r int, cols []int, lines bool) (arrays []*column.Array, err error) {
 	in, err := t.text()
 	if err != nil {
 		return nil, err
@@ -132,6 +133,7 @@ func (t *textTable) parse(ctx context.Context, r int, cols []int) (arrays []*col
 	o := in.options
 	o.Schema, o.From, o.Len, o.Use = t.schema, t.cuts[r].From, t.cuts[r].Len, &sor.Use{Columns: cols}
 	o.Threads, o.Kept, o.OnError, o.OnMismatch = 1, true, sor.FailLoad, sor.MismatchFail
+	o.SQL.OmitsLines = !lines
 	report, dicts, err := in.Read(ctx, o, func(c sor.Chunk) error {
 		if c.Seq > 0 || len(c.Arrays) != len(t.fields) {
 			return errIrregular
@@ -144,10 +146,11 @@ func (t *textTable) parse(ctx context.Context, r int, cols []int) (arrays []*col
 	}
 	nested := func(col int) bool { return report.Kind(col) == column.JSON || report.Declaration(col).IsNested() }
 	warns := report.ExtraFields+report.Headers+report.Loose+report.Long+report.Invalid > 0 || report.Altered != nil
-	warns = warns || report.Suspects != nil || len(report.SQL.Changes) > 0
+	warns = warns || len(report.SQL.Changes) > 0
 	if arrays == nil || warns || slices.ContainsFunc(cols, nested) {
 		return nil, errIrregular
 	}
+	t.parsed.putSuspects(r, report.Suspects, lines)
 	for i, a := range arrays {
 		a.Transient = true
 		if a.Layout >= column.Code8 && a.Layout <= column.Code32 {
@@ -169,7 +172,7 @@ func (t *textTable) read(ctx context.Context, r int, values bool) ([]parsedColum
 	if missing == nil {
 		return columns, nil
 	}
-	arrays, err := t.parse(ctx, r, missing)
+	arrays, err := t.parse(ctx, r, missing, false)
 	for i, a := range arrays {
 		if values && a.N != t.ChunkRows(r) {
 			return nil, fmt.Errorf("read %s: %w", t.name(), objstore.ErrChanged)
@@ -245,6 +248,8 @@ type parsedRanges struct {
 	columns map[[2]int]parsedColumn // the key is a range and a column; nil after eviction
 	bytes   int64
 	used    int // see cached.used
+
+	suspects map[int][]sor.Suspect // the key is a range
 }
 
 type parsedColumn struct {
@@ -256,7 +261,7 @@ type parsedColumn struct {
 func (c *Cache) parsedRanges(key string) *parsedRanges {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	p := &parsedRanges{key: key, cache: c, columns: map[[2]int]parsedColumn{}}
+	p := &parsedRanges{key: key, cache: c, columns: map[[2]int]parsedColumn{}, suspects: map[int][]sor.Suspect{}}
 	if i := slices.IndexFunc(c.ranges, func(p *parsedRanges) bool { return p.key == key }); i >= 0 {
 		p = c.ranges[i]
 		c.ranges = slices.Delete(c.ranges, i, i+1)

@@ -127,7 +127,7 @@ type Rules struct {
 	seriesIsList        bool // SELECT GENERATE_SERIES(1, 3) is a list, also as the whole statement
 	AnyOrderedAggregate bool // SUM(x ORDER BY y) is SUM(x), and no error
 	FullTypeOf          bool // TYPEOF returns VARCHAR or DATE, and not STRING
-	WideCSVOptions      bool // comment also ends a row, and thousands gives plain numbers
+	WideCSVOptions      bool // comment ends rows, nullstr holds in quotes, thousands gives numbers
 	AbsentGroupsAreNull bool // REGEXP_EXTRACT_ALL's structs have NULL for them, and not ''
 	// SummaryCountsRows makes the count of SUMMARIZE that of all rows, and not of the values.
 	SummaryCountsRows bool

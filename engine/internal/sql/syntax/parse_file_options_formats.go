@@ -118,7 +118,7 @@ func (p *parser) settleCSV(o fileOptions) {
 	if fields.QuotedNulls == readoptions.Yes && o.CSV.Null == "" {
 		fields.Nulls = []string{""}
 	}
-	if fields.QuotedNulls == readoptions.Default && o.has("nullstr") {
+	if fields.QuotedNulls == readoptions.Default && o.has("nullstr") && p.Dialect.Rules().WideCSVOptions {
 		fields.QuotedNulls, fields.WarnsOfQuoted = readoptions.Yes, true
 	}
 	if p.Dialect.Rules().WideCSVOptions {

@@ -55,3 +55,41 @@ func TestLoadingOfManyChunks(t *testing.T) {
 		expectScript(t, nodes[0], "chunks", dir)
 	}
 }
+
+func TestReadersKeepValues(t *testing.T) {
+	Expect(t, amongFiles(t, map[string]string{
+		"blobs.csv":  "k,b\n1,\\x0012\n2,\\x1234\n",
+		"wide.csv":   "n,f,l\n3000000000,16777217,[300]\n",
+		"odd.csv":    "k,d,u\n1,2024-13-45,zz\n2,soon,yy\n",
+		"texts.json": `{"a":"[INFO] hi"}` + "\n" + `{"a":"{name}"}` + "\n" + `{"a":"[\"x\"]"}` + "\n",
+		"na.csv":     "k,s\n1,\"NA\"\n2,x\n",
+		"rows.csv":   "a,b\nx,1,2\nx,3,4\n",
+		"marks.csv":  "a,b,c\n1,#fff,3\n2,C# x,4\n3,y,5 # one, two\n",
+		"last.csv":   "a,b,c\n1,2,x\n3,4,C#\n",
+		"ba.csv":     "b,a\n,\nx,y\n",
+		"m1.csv":     "a,b\n1,NA\n",
+		"m2.csv":     "a,b\n1,y\nr,NA\n",
+	}), `
+		SELECT hex(b) FROM read_csv('blobs.csv', types = 'b BLOB') => 0012; 1234
+		FROM read_csv('blobs.csv', types = 'b BLOB') => warning: read it as VARCHAR
+		SELECT hex(b::BLOB) FROM read_csv('blobs.csv', types = 'b VARCHAR') => 003132; 123334
+		LOAD 'wide.csv' INTO wide (n INT, f FLOAT, l TINYINT[])
+		SELECT n, f, l[1] FROM wide => 3000000000 16777217.0 300
+		SELECT json_type(a) FROM read_json('texts.json', columns = {a: 'JSON'}) => VARCHAR; VARCHAR; ARRAY
+		FROM read_csv('na.csv', nullstr = 'NA') => warning: allow_quoted_nulls
+		SELECT a FROM 'rows.csv' => 1; 3
+		FROM read_csv('marks.csv', comment = '#') => 1 #fff 3; 2 C# x 4; 3 y 5
+		FROM read_csv('last.csv', comment = '#') => warning: line 3 of last.csv: a comment
+		CREATE TABLE u (a TEXT, b TEXT)
+		COPY u (a, b) FROM 'ba.csv' (HEADER, FORCE_NOT_NULL (a))
+		SELECT count(a), count(b) FROM u => 2 1
+		FROM read_csv('m?.csv', types = 'a INT', store_rejects = true, nullstr = 'NA') => warning: m2.csv:3
+		SET dialect = standard
+		SELECT count(s) FROM read_csv('na.csv', nullstr = 'NA') => 2
+		LOAD 'odd.csv' INTO odd (k INT, d DATE, u UUID)
+		SELECT d, u FROM odd => 2024-13-45 zz; soon yy
+		SELECT d, u FROM read_csv('odd.csv', types = 'd DATE, u UUID') => 2024-13-45 zz; soon yy
+		COPY (SELECT 'x' a UNION ALL SELECT '1') TO 'x.parquet'
+		CREATE TABLE t (a INT)
+		COPY t FROM 'x.parquet' => warning: became NULL in 1 row`)
+}
