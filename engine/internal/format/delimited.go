@@ -58,7 +58,7 @@ func newDelimited(w io.Writer, columns []column.Field, o Options, separator byte
 		}
 		f := newTextField(c.Type, o.Kinds.At(i), o.Style, field)
 		f.null, f.digitsMatter = o.Null, digitsMatter
-		f.quotesNumbers = quoted[i] || strings.ContainsAny(l.Delimiter, digits+".-")
+		f.quotesNumbers = quoted[i] || strings.ContainsAny(l.Delimiter, digits+".-") || mayBeValue(o.Null)
 		if i > 0 {
 			f.prefix = l.Delimiter
 		}
@@ -72,6 +72,13 @@ func newDelimited(w io.Writer, columns []column.Field, o Options, separator byte
 	}
 	l.frame(t, !o.NoHeader)
 	return t, nil
+}
+
+// mayBeValue reports whether a number or a BOOL may be written as s.
+func mayBeValue(s string) bool {
+	_, notNumber := strconv.ParseFloat(s, 64)
+	_, notBool := strconv.ParseBool(s)
+	return notNumber == nil || notBool == nil
 }
 
 // withoutFormulas returns a function like field that puts an apostrophe before formulas.

@@ -83,7 +83,7 @@ func (e *exporter) run(ctx context.Context) error {
 	case !st.IsDirectory:
 		return e.replaceFile(ctx)
 	}
-	return intoDirectory(st.Path.Name, st.Existing, func(temp string) error {
+	return intoDirectory(st, func(temp string) error {
 		return (&partitions{exporter: e, create: createIn(temp)}).write(runtime.GOMAXPROCS(0) + 1)
 	})
 }

@@ -2,24 +2,35 @@ package statement
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/fileformat"
 )
 
 // intoDirectory is newDirectory for a directory that may have files. These stay as they are until
 // write has put all new ones into temp.
-func intoDirectory(dir string, existing syntax.ExistingFiles, write func(temp string) error) error {
+func intoDirectory(st *syntax.Copy, write func(temp string) error) error {
+	dir, existing := st.Path.Name, st.Existing
 	info, err := os.Stat(dir)
 	if err != nil || !info.IsDir() || existing == syntax.RefuseExisting {
 		return newDirectory(dir, 0o777, write)
 	}
 	var old []os.DirEntry
 	if existing == syntax.RemoveExisting {
-		if holdsWorkingDirectory(info) {
+		if holdsDirectory(info, ".") {
 			return errors.New("OVERWRITE would remove all files of the working directory")
+		}
+		if home, err := os.UserHomeDir(); err == nil && holdsDirectory(info, home) {
+			return errors.New("OVERWRITE would remove all files of the home directory")
+		}
+		if err := checkOnlyExports(dir, filepath.Ext(st.Pattern)); err != nil {
+			return err
 		}
 		if old, err = os.ReadDir(dir); err != nil {
 			return err
@@ -39,10 +50,32 @@ func intoDirectory(dir string, existing syntax.ExistingFiles, write func(temp st
 	return errors.Join(err, os.RemoveAll(temp))
 }
 
-// holdsWorkingDirectory reports whether dir is the working directory, or one above it.
-func holdsWorkingDirectory(dir fs.FileInfo) bool {
+// markerFile matches the files that writers and file managers leave beside data.
+var markerFile = regexp.MustCompile(`^(_SUCCESS|(_common)?_metadata|_(started|committed)_\d+|.*\.crc|\.DS_Store)$`)
+
+// checkOnlyExports returns an error if dir has anything that an export could not have written.
+// Files with the extension count as data.
+func checkOnlyExports(dir, extension string) error {
+	return fs.WalkDir(os.DirFS(dir), ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || path == "." {
+			return err
+		}
+		name := entry.Name()
+		isExported := fileformat.IsData(name) || filepath.Ext(name) == extension || markerFile.MatchString(name)
+		if entry.IsDir() {
+			isExported = strings.Index(name, "=") > 0 || strings.HasPrefix(name, "_unfinished-")
+		}
+		if !isExported {
+			return fmt.Errorf("OVERWRITE would remove %q, which is not part of an export", path)
+		}
+		return nil
+	})
+}
+
+// holdsDirectory reports whether dir is the directory at a path, or one above it.
+func holdsDirectory(dir fs.FileInfo, path string) bool {
 	var below fs.FileInfo
-	for path := "."; ; path = filepath.Join(path, "..") {
+	for ; ; path = filepath.Join(path, "..") {
 		info, err := os.Stat(path)
 		if err != nil || os.SameFile(info, below) {
 			return false

@@ -78,6 +78,12 @@ func (p *parser) copyOptions(usage string, set func(option) error) error {
 		return p.expected("an option", usage)
 	}
 	for p.i < p.end {
+		if p.is(p.i, "force") && p.is(p.i+1, "quote") {
+			if err := p.forceQuoteList(usage, set); err != nil {
+				return err
+			}
+			continue
+		}
 		o := option{name: strings.ToLower(p.value(p.i)), at: p.i, value: "true", of: p.i}
 		p.i++
 		switch {
@@ -96,4 +102,17 @@ func (p *parser) copyOptions(usage string, set func(option) error) error {
 		}
 	}
 	return nil
+}
+
+// forceQuoteList reads FORCE QUOTE * or FORCE QUOTE column, …. It calls set for each column.
+func (p *parser) forceQuoteList(usage string, set func(option) error) error {
+	o := option{name: "force_quote", at: p.i}
+	for p.i += 2; p.i < p.end; {
+		o.value, o.of = p.value(p.i), p.i
+		p.i++
+		if err := set(o); err != nil || !p.acceptKind(commaToken) {
+			return err
+		}
+	}
+	return p.expected("a column", usage)
 }

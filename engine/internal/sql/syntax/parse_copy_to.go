@@ -63,6 +63,8 @@ func (p *parser) copyTo(q *Query) (_ Statement, err error) {
 	st, at := &copyTarget{Copy: &Copy{Query: q}, given: map[string]option{}}, p.i
 	if p.accept("stdout") {
 		st.Path = Ref{Name: destination.Standard, File: true, Pos: p.Pos(at)}
+	} else if p.isName(at) && p.kind(at+1) == dotToken {
+		st.Path = p.unquotedFile()
 	} else if st.Path, err = p.file(copyUsage); err != nil {
 		return nil, err
 	}
@@ -83,6 +85,15 @@ func (p *parser) copyTo(q *Query) (_ Statement, err error) {
 		return nil, p.Wrap(at, "", err)
 	}
 	return p.finish(st.Copy, copyUsage)
+}
+
+// unquotedFile reads names with dots between them, such as lineitem.csv.
+func (p *parser) unquotedFile() Ref {
+	file := Ref{Name: p.value(p.i), File: true, Pos: p.Pos(p.i)}
+	for p.i++; p.kind(p.i) == dotToken && p.isName(p.i+1); p.i += 2 {
+		file.Name += "." + p.value(p.i+1)
+	}
+	return file
 }
 
 // settleCopyFormat chooses the format once all options are known. Errors refer to token at.

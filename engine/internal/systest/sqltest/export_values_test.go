@@ -108,3 +108,27 @@ func TestCopyOptionsOfParquet(t *testing.T) {
 		COPY (SELECT 1) TO '@/t.parquet' (FORCE_QUOTE *) => error: csv and tsv have
 		COPY (SELECT 1) TO '@/t.parquet' (ENCRYPTION_CONFIG {footer_key: 'k'}) => error: not supported`)
 }
+
+func TestOverwriteRemovesOnlyExports(t *testing.T) {
+	t.Setenv("HOME", t.TempDir())
+	exportScript(t, `CREATE TABLE t AS SELECT 1 AS k, 2 AS n
+		COPY t TO '@/p' (PARTITION_BY k)
+		COPY t TO '@/p/_SUCCESS' (FORMAT csv)
+		COPY t TO '@/p' (PARTITION_BY k, OVERWRITE)
+		COPY t TO '@/p/k=1/notes' (FORMAT csv)
+		COPY t TO '@/p' (PARTITION_BY k, OVERWRITE) => error: would remove "k=1/notes"
+		COPY t TO '@' (PARTITION_BY k, OVERWRITE) => error: would remove "p"
+		COPY t TO '`+os.Getenv("HOME")+`' (PARTITION_BY k, OVERWRITE) => error: home directory`)
+}
+
+func TestCopyQuotesNumbersAndBools(t *testing.T) {
+	t.Chdir(t.TempDir())
+	exportScript(t, `CREATE TABLE t AS FROM (VALUES (0, true), (NULL, false)) v(a, b)
+		CREATE MACRO written(f) AS TABLE SELECT replace(content, chr(10), '|') FROM read_text(f)
+		COPY t TO 'a.csv' (NULL '0')
+		FROM written('a.csv') => a,b|"0",true|0,false|
+		COPY t TO 'b.csv' (NULL 'true')
+		FROM written('b.csv') => a,b|0,"true"|true,false|
+		COPY t TO c.csv WITH CSV HEADER FORCE QUOTE a, b
+		FROM written('c.csv') => "a","b"|"0","true"|,"false"|`)
+}
