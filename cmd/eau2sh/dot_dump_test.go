@@ -77,3 +77,25 @@ func TestImportAppends(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestADumpKeepsPathsRoundingAndDomains(t *testing.T) {
+	t.Parallel()
+	const objects = `CREATE SCHEMA s; USE s; CREATE TABLE t (a INT); CREATE MACRO f() AS TABLE SELECT a FROM t;
+		CREATE DOMAIN d AS INT; CREATE FUNCTION g(x d) RETURNS INT RETURN x; CREATE VIEW public.v AS FROM f();
+		RESET search_path; CREATE DOMAIN pos AS INT CHECK (value > 0);
+		CREATE DOMAIN small AS pos CHECK (value < 100); CREATE TYPE pt AS (x pos);
+		SET dialect = 'postgres'; CREATE TABLE r (wide REAL); SET dialect = 'duckdb'; ALTER TABLE r ADD short FLOAT;
+	`
+	const queries = `INSERT INTO r VALUES (16777217, 16777217); SELECT wide::BIGINT, short::BIGINT FROM r;
+		USE s; SELECT g(1), count(*) FROM public.v;`
+	p := newProgram(t)
+	for _, setting := range []string{"USE s;", "SET dialect = 'standard';"} {
+		dump := p.outputOf(t, objects+setting+"\n.dump")
+		if strings.Count(dump, "CHECK") != 2 || !strings.Contains(dump, "< 100") {
+			t.Errorf("each domain must have only its own CHECK:\n%s", dump)
+		}
+		if got := p.outputOf(t, dump+queries); got != "16777217,16777216\n1,0\n" {
+			t.Errorf("got %q after\n%s", got, dump)
+		}
+	}
+}

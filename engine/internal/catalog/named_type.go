@@ -13,6 +13,8 @@ type NamedType struct {
 	Default string `json:",omitempty"` // in the form that a column has
 	NotNull bool   `json:",omitempty"`
 	Checks  []Expr `json:",omitempty"` // conditions on the column DomainValue
+
+	Inherited int `json:",omitempty"` // how many of the first Checks come from Base
 }
 
 // DomainValue is what the conditions of a domain call a value.

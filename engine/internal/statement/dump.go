@@ -121,13 +121,11 @@ func (d *dump) addObject(name string) error {
 	case kind == names.Sequence:
 		return d.addSequence(name)
 	case kind == names.Macro:
-		d.addMacro(name)
+		return cmp.Or(d.addMacro(name), d.ctx.Err())
 	case t.View() != "" || catalog.IsMaterialized(&schema):
-		d.addView(t)
-	default:
-		return d.addTable(t)
+		return cmp.Or(d.addView(t), d.ctx.Err())
 	}
-	return d.ctx.Err()
+	return d.addTable(t)
 }
 
 // dumpedName returns a stored name so that all dialects read it the same.
@@ -183,19 +181,24 @@ func (d *dump) addSequence(name string) error {
 	return nil
 }
 
-func (d *dump) addMacro(name string) {
+func (d *dump) addMacro(name string) error {
 	stored := d.catalog().Macro(name).Statement
+	var found pathBinding
 	m, err := sql.ParseMacro(stored)
 	if err == nil {
-		_, err = d.planner.tables.files.Describe(func() error {
-			return d.planner.lookUp(func() error { return sql.CheckMacro(d.ctx, m, d.planner) })
+		found, err = d.findPath("%s, public", func() error {
+			_, err := d.planner.tables.files.Describe(func() error {
+				return d.planner.lookUp(func() error { return sql.CheckMacro(d.ctx, m, d.planner) })
+			})
+			return err
 		})
 	}
 	if err != nil {
 		d.leaveOut("macro "+name, err)
-		return
+		return nil
 	}
-	d.add(d.storedSQL(stored))
+	mode, text := d.storedSQL(stored)
+	return d.addInPath(found, mode, text)
 }
 
 // leaveOut warns of an object whose statement would end the script with an error.

@@ -17,7 +17,7 @@ func (d *dump) addNamedType(name string, t catalog.NamedType) {
 	if t.NotNull {
 		rules += " NOT NULL"
 	}
-	for _, c := range t.Checks {
+	for _, c := range t.Checks[min(t.Inherited, len(t.Checks)):] {
 		rules += " CHECK (" + sqltext.Unmarked(c.Text) + ")"
 	}
 	if rules != "" {

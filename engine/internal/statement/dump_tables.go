@@ -35,6 +35,8 @@ func (d *dump) addTable(t *cluster.Table) error {
 	stored, name := t.Schema(), dumpedName(t.Name())
 	shown, inline := catalog.Shown(stored), catalog.Shown(stored)
 	mode, alter := scriptMode{d.own.dialect, stored.Strict}, "ALTER TABLE "+name
+	rowMode := mode
+	mode.dialect, columns = keepRounding(mode.dialect, columns)
 	defaultModes := make([]scriptMode, len(stored.Columns))
 	for i, c := range stored.Columns {
 		_, marker := sqltext.CutMarker(c.Default)
@@ -46,7 +48,7 @@ func (d *dump) addTable(t *cluster.Table) error {
 	isForeign := func(c cluster.Check) bool { return modeIn(c.Dialect, true) != mode }
 	inline.Checks, inline.ForeignKeys = slices.DeleteFunc(inline.Checks, isForeign), nil
 	d.add(mode, "CREATE TABLE "+name+" "+definitionText(mode.dialect, columns, inline))
-	d.addRows(t, columns, mode)
+	d.addRows(t, columns, rowMode)
 	for i, c := range shown.Columns {
 		if c.Default != inline.Columns[i].Default {
 			d.add(defaultModes[i], alter+" ALTER COLUMN "+dumpedName(c.Name)+" SET DEFAULT "+c.Default)
@@ -65,6 +67,42 @@ func (d *dump) addTable(t *cluster.Table) error {
 	return nil
 }
 
+// keepRounding returns the dialect and the types that declare columns so that the same ones round
+// to 32 bits. A REAL does that if it is declared in the dialect duckdb.
+func keepRounding(d syntax.Dialect, columns sqltype.Schema) (_ syntax.Dialect, declared sqltype.Schema) {
+	rounds := func(t sqltype.Type) bool { return t.Sub == sqltype.Float32 && t.Domain == sqltype.Real }
+	for i, c := range columns.Columns {
+		if columns.Type(i).HasScalar(rounds) {
+			d = syntax.DuckDB
+		}
+		declared.Add(c.Name, widenReals(columns.Type(i)))
+	}
+	if d != syntax.DuckDB {
+		return d, columns
+	}
+	return d, declared
+}
+
+// widenReals returns t with DOUBLE for each REAL that does not round.
+func widenReals(t sqltype.Type) sqltype.Type {
+	isWide := func(t sqltype.Type) bool { return t.Domain == sqltype.Real && t.Sub != sqltype.Float32 }
+	switch {
+	case !t.HasScalar(isWide):
+		return t
+	case t.IsList():
+		return sqltype.ListOf(widenReals(t.Elem()))
+	case t.IsMap():
+		return sqltype.MapOf(widenReals(t.KeyType()), widenReals(t.Elem()))
+	case t.IsStruct():
+		members := t.Members()
+		for i, m := range members {
+			members[i].Type = widenReals(m.Type)
+		}
+		return sqltype.StructOf(members...)
+	}
+	return sqltype.Type{Storage: t.Storage}
+}
+
 // addRows adds the beginning of an INSERT, and the query for its rows.
 func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode) {
 	// Only the standard dialect takes all that a load leaves among times: n/a, nanoseconds.
@@ -80,21 +118,27 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 }
 
 // addView adds a view. A materialized one computes its rows anew.
-func (d *dump) addView(t *cluster.Table) {
+func (d *dump) addView(t *cluster.Table) (err error) {
+	var found pathBinding
 	if t.View() != "" {
-		if _, err := d.columnsOf(t); err != nil {
+		found, err = d.findPath("public, %s", func() error { // its own names without a schema mean public
+			_, err := d.columnsOf(t)
+			return err
+		})
+		if err != nil {
 			d.leaveOut("view "+t.Name(), err)
-			return
+			return nil
 		}
 	}
 	mode, query := d.storedSQL(d.catalog().Query(t.Name()))
 	if t.View() != "" {
-		d.add(mode, "CREATE VIEW "+dumpedName(t.Name())+" AS "+query)
+		err = d.addInPath(found, mode, "CREATE VIEW "+dumpedName(t.Name())+" AS "+query)
 	} else {
 		mode.strict = mode.strict || len(t.Schema().Keys) > 0
 		d.add(mode, materializedText(t.Name(), query, t.Schema()))
 	}
 	d.addIndexesAndComments(t)
+	return err
 }
 
 func (d *dump) addIndexesAndComments(t *cluster.Table) {

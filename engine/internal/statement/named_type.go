@@ -29,6 +29,11 @@ func (s *statement) namedType(name string, st *syntax.NamedType) (t catalog.Name
 	if err != nil {
 		return t, err
 	}
+	for _, part := range parts[0].Parts {
+		if part.OfDomain && part.Action == syntax.AddCheck {
+			t.Inherited++
+		}
+	}
 	value := d.Columns[0]
 	t.Default, t.NotNull, t.Base.Dialect = value.Default, value.NotNull, st.Dialect.String()
 	withSchemas := func(e catalog.Expr) catalog.Expr { // only sequences could fail, and e has none
