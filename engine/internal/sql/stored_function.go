@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -68,6 +69,56 @@ func (b *binder) macroValue(sc *scope) (plan.Expr, error) {
 	if b.macro.function == nil {
 		return b.expr(b.Expr, sc)
 	}
+	args := b.macro.args
+	defer func() { b.macro.args = args }()
+	return evaluateOnce(args, sc, func(xs []plan.Expr, sc *scope) (plan.Expr, error) {
+		b.macro.args = xs
+		return b.functionValue(sc)
+	})
+}
+
+// evaluateOnce returns what bind makes of some operands. All uses of a volatile one see the same
+// value, unless the result cannot be the body of a Let.
+func evaluateOnce(xs []plan.Expr, sc *scope, bind func([]plan.Expr, *scope) (plan.Expr, error)) (plan.Expr, error) {
+	if !slices.ContainsFunc(xs, hasVolatileValue) {
+		return bind(xs, sc)
+	}
+	var values []plan.Expr
+	inner := slices.Clone(xs)
+	for i, x := range xs {
+		if _, isLiteral := x.(*plan.Const); !isLiteral {
+			inner[i] = plan.ColumnFor(x, function.LambdaParams+len(values), plan.ShortName(x))
+			values = append(values, x)
+		}
+	}
+	body, err := bind(inner, &scope{clause: inWhere}) // no aggregate may take the columns of the Let
+	if err != nil || isConstant(body) || plan.AnySubexpr(body, staysOutsideLet) {
+		return bind(xs, sc)
+	}
+	return plan.NewLet(values, body), nil
+}
+
+// hasVolatileValue is plan.VariesPerRow, except that ERROR does not count: it has no value.
+func hasVolatileValue(x plan.Expr) bool {
+	return plan.AnySubexpr(x, func(e plan.Expr) bool {
+		c, ok := e.(*plan.Call)
+		return ok && c.Func.Varies == function.PerRow && c.Func != function.Raise
+	})
+}
+
+// staysOutsideLet reports whether the planner has to see e, which the body of a Let would hide.
+func staysOutsideLet(e plan.Expr) bool {
+	switch e := e.(type) {
+	case *plan.Column, *plan.Const, *plan.Cast, *plan.Logic, *plan.Not, *plan.IsNull, *plan.Case, *plan.In:
+		return false
+	case *plan.Call:
+		return e.Func.Class == function.Closure || e.Func.IsUser()
+	}
+	return true
+}
+
+// functionValue binds the body of a scalar function.
+func (b *binder) functionValue(sc *scope) (plan.Expr, error) {
 	body, at := b.Expr, b.Expr.Place()
 	if t := b.macro.function.Function.Returns[0].Type; t != nil {
 		members, err := b.rowMembers(t)

@@ -176,7 +176,13 @@ func (b *binder) castToNamed(e *ast.Cast, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.checkDomain(x, t.conditions(), e, sc)
+	conditions := t.conditions()
+	if len(conditions) == 0 {
+		return x, nil
+	}
+	return evaluateOnce([]plan.Expr{x}, sc, func(xs []plan.Expr, sc *scope) (plan.Expr, error) {
+		return b.checkDomain(xs[0], conditions, e, sc)
+	})
 }
 
 // checkDomain returns x, the result of the cast e, where it violates none of some conditions.

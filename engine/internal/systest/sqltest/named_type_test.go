@@ -88,3 +88,13 @@ func TestNamedTypesOutlastRestartsBackupsAndRenames(t *testing.T) {
 		RESTORE ALL FROM '@' => error: another definition
 		RESTORE ALL FROM '@' REPLACE` + uses)
 }
+
+func TestVolatileOperandsAreEvaluatedOnce(t *testing.T) {
+	Expect(t, OpenEngine(t, Options{Dialect: "postgres"}), `CREATE DOMAIN p AS int CHECK (VALUE > 0)
+		SELECT min(try_cast(random() * 10 - 5 AS p)) > 0 FROM generate_series(1, 100) => true
+		CREATE SEQUENCE s
+		SELECT nextval('s')::p => 1
+		CREATE FUNCTION twice(x bigint) RETURNS bigint STRICT LANGUAGE sql AS 'SELECT x + x'
+		SELECT twice(nextval('s')) => 4
+		SELECT nextval('s') => 3`)
+}
