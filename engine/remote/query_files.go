@@ -6,12 +6,15 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io/fs"
+	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
@@ -24,7 +27,7 @@ import (
 // sentFile describes a file in the request nameFiles.
 type sentFile struct {
 	Written []byte `json:"written"` // the file, directory or pattern as the statement has it
-	Name    []byte `json:"name"`
+	Name    []byte `json:"name"`    // empty for a pattern that matches no file
 	path    string
 }
 
@@ -69,6 +72,12 @@ func listFiles(ctx context.Context, refs []syntax.Ref) (files []sentFile, unsent
 		if err == nil {
 			_, err = sor.StampOf(found)
 		}
+		if errors.Is(err, fs.ErrNotExist) && strings.ContainsAny(ref.Name, fileset.Wildcards) {
+			if len(sor.Files(found)) == 0 { // the statement may allow that
+				files = append(files, sentFile{Written: []byte(ref.Name)})
+				continue
+			}
+		}
 		if err != nil {
 			unsent = cmp.Or(unsent, err)
 			continue
@@ -98,13 +107,7 @@ func (c *Client) sendFiles(ctx context.Context, files []sentFile) (id string, _ 
 	}
 	context.AfterFunc(ctx, put.Abort)
 	for _, file := range files {
-		f, err := sor.OpenRaw(file.path)
-		if err != nil {
-			return "", err
-		}
-		err = sendFile(ctx, put, f)
-		f.Close()
-		if err != nil {
+		if err := file.send(ctx, put); err != nil {
 			return "", err
 		} else if put.Metadata([]byte(endOfFile)) != nil {
 			break // Finish says why
@@ -117,6 +120,19 @@ func (c *Client) sendFiles(ctx context.Context, files []sentFile) (id string, _ 
 		_, err := put.Finish()
 		return "", cmp.Or(err, cluster.ErrGarbled)
 	}
+}
+
+// send sends the blocks of the file, if there is one.
+func (file sentFile) send(ctx context.Context, put *wire.Put) error {
+	if file.path == "" {
+		return nil
+	}
+	f, err := sor.OpenRaw(file.path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return sendFile(ctx, put, f)
 }
 
 // filesTime is how long files wait for their query.

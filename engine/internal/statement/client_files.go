@@ -38,6 +38,7 @@ func (c *Core) NewSentFiles() (*SentFiles, error) {
 func (f *SentFiles) Write(b []byte) (int, error) { return f.content.Write(b) }
 
 // EndFile ends the file with a name. It is one of those that a path of the statement stands for.
+// Without a name, the path is a pattern that matches no file.
 func (f *SentFiles) EndFile(written, name string) {
 	p, start := f.paths[written], f.ended
 	if p == nil {
@@ -45,6 +46,9 @@ func (f *SentFiles) EndFile(written, name string) {
 		p.address, f.paths[written] = objstore.Local(p.space, objstore.Parse(written).String()), p
 	}
 	f.ended = f.content.Size()
+	if name == "" {
+		return
+	}
 	p.objects = append(p.objects, objstore.Object{
 		Address: objstore.Local(p.space, name).Path(), Size: f.ended - start, Version: p.space, Release: func() {},
 		Read: func(_ context.Context, b []byte, at int64) error {
@@ -87,6 +91,9 @@ func (pl *planner) sentPath(ref sql.FileRef) *sentPath {
 func (pl *planner) locate(ctx context.Context, ref sql.FileRef) (context.Context, objstore.Address, error) {
 	pl.uncacheable = true
 	if p := pl.sentPath(ref); p != nil {
+		if p.objects == nil {
+			return ctx, p.address, fmt.Errorf("open %s: no file matches: %w", p.address, fs.ErrNotExist)
+		}
 		return objstore.Confine(ctx, p.list), p.address, nil
 	}
 	address, refusal := objstore.Parse(ref.Path), pl.noFiles
