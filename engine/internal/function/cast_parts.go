@@ -24,6 +24,8 @@ const (
 	// CheckedParts loses a part that these reject, or that is outside the range of its type.
 	// Otherwise such a part is converted as it is without rules.
 	CheckedParts
+	// QuotientParts rounds the halves of FLOATs away from zero, as they stand for decimals.
+	QuotientParts
 )
 
 // CastParts has the overloads of NestedCast and BareCast, with PartRules as a last argument. Its
@@ -119,6 +121,9 @@ func (c *caster) floatText(s string, to *sqltype.Type) string {
 			limit = 1 << 53
 		}
 		if x, ok := ParseFloat(s); ok && math.Abs(x) < limit {
+			if c.rules.has(QuotientParts) {
+				x = math.Round(x)
+			}
 			return c.keep(strconv.AppendInt(c.scratch[:0], int64(math.RoundToEven(x)), 10))
 		}
 	case c.rules.has(PostgresParts) && to.IsOnly(column.String):

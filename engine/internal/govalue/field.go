@@ -53,6 +53,9 @@ func (f Field) NeedsCast(to sqltype.Type) (own sqltype.Type, needs bool) {
 		needs = isText || to.Storage == column.Int || to.Storage == column.Float
 	case g.class == intClass, g.class == uintClass:
 		needs = isText || to.Storage == column.Bool
+		if isText && g.class == uintClass && g.Bits() == 64 {
+			own = digitsType // an INT holds only half of them
+		}
 	case g.Kind() == reflect.Float64:
 		needs = isText || to.Storage == column.Bool || to.Storage == column.Int
 	}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -147,11 +148,23 @@ func (c *conformer) appendFitted(dst []byte, col int, v *vector.Vec, row int) (_
 		c.note(col, "cannot read", "they become NULL", v.Value(row))
 		return dst, false
 	}
+	if isOtherText(k, digits) && greatestUnsigned[c.declaredType(col).Domain] == "" { // see unsignedColumn
+		c.noteBeyondRange(col, v.Value(row))
+	}
 	if !exact {
 		given, _ := sqltype.Numeric.AsDigits().NumberOf(v.Value(row).Str)
 		c.noteRounded(col, given)
 	}
 	return append(dst, digits...), true
+}
+
+// isOtherText reports whether s is no number, in a column of the kind k that keeps spellings.
+func isOtherText(k *sqltype.Kind, s string) bool {
+	if k.StoresDigits() {
+		return false
+	}
+	_, _, isNumber := decimal.Parse(strings.TrimSpace(s))
+	return !isNumber
 }
 
 // appendShort appends the digits of x if they are few, and at most scale of them follow the point.
@@ -209,7 +222,7 @@ func allFit(a *column.Array, k sqltype.Kind) bool {
 			if digits, ok := k.TrimDigits(s); ok && len(digits) == len(s) || v.IsNull(row) {
 				continue
 			}
-			if digits, _, ok := k.Fit(s); !ok || digits != s {
+			if digits, _, ok := k.Fit(s); !ok || digits != s || isOtherText(&k, s) {
 				return false
 			}
 		}

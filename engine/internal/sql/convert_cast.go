@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -28,7 +29,32 @@ const noToken = -1
 
 // convert returns x in the type to. An error is a *syntax.Error at noToken if the types have no
 // conversion. Any other one is about the value of a constant.
-func (b *binder) convert(x plan.Expr, to sqltype.Type, how castContext) (y plan.Expr, err error) {
+func (b *binder) convert(x plan.Expr, to sqltype.Type, how castContext) (plan.Expr, error) {
+	y, err := b.convertByType(x, to, how)
+	if err != nil || !plan.VariesPerRow(x) || countVarying(y) <= countVarying(x) {
+		return y, err
+	}
+	// The checks must see the value that they let pass, and NEXTVAL must run once.
+	value := plan.ColumnFor(x, function.LambdaParams, plan.ShortName(x))
+	if y, err = b.convertByType(value, to, how); err != nil {
+		return nil, err
+	}
+	return plan.NewLet([]plan.Expr{x}, y), nil
+}
+
+// countVarying returns the number of calls in x of functions such as RAND.
+func countVarying(x plan.Expr) (n int) {
+	if c, ok := x.(*plan.Call); ok && c.Func.Varies == function.PerRow {
+		n = 1
+	}
+	for _, child := range plan.Children(x) {
+		n += countVarying(child)
+	}
+	return n
+}
+
+// convertByType is convert with a result that may use x several times.
+func (b *binder) convertByType(x plan.Expr, to sqltype.Type, how castContext) (y plan.Expr, err error) {
 	if how != assignmentCast {
 		b.varies = b.varies || b.Dialect.Rules().SizedCasts && b.isArg(x) // the checks depend on its value
 	} else if !b.strictCasts() || plan.IsAlwaysNull(x) {
@@ -59,13 +85,22 @@ func (b *binder) convert(x plan.Expr, to sqltype.Type, how castContext) (y plan.
 	return b.inCastDomain(y, b.declaredNumber(to), how == tryCast)
 }
 
-// checks reports whether a conversion takes only what the strict kernels take. A TRY_CAST in a
-// formula means the same in all sessions.
+// checks reports whether a conversion takes only what the strict kernels take. A TRY_CAST means the
+// same in all sessions.
 func (b *binder) checks(how castContext) bool {
-	if how == tryCast && b.inFormula() {
+	switch {
+	case b.isFormerTry(how):
+		return b.Dialect.Rules().SizedCasts
+	case how == tryCast:
 		return b.Dialect.Rules().StrictCasts
 	}
 	return b.strictCasts()
+}
+
+// isFormerTry reports whether a conversion is a TRY_CAST in stored SQL without a version. It stays
+// lenient, since stored rows have passed it.
+func (b *binder) isFormerTry(how castContext) bool {
+	return how == tryCast && !b.inFormula() && b.Version() == sqltext.NoVersion
 }
 
 // silence returns y, a conversion of x, without its warnings if it is a TRY_CAST.
@@ -200,10 +235,23 @@ func (b *binder) alterType(x plan.Expr, to sqltype.Type) (_ plan.Expr, err error
 	switch {
 	case isBytes:
 		return plainText(x), nil
+	case to.HasPart(sqltype.UUID) && !plan.TypeOf(x).HasPart(sqltype.Blob):
+		return b.alterUUIDParts(x, to.Base())
 	case isDigits:
 		to = sqltype.Kind{Of: column.LongDigits}.Type()
 	case to.Domain != sqltype.Integer || !b.Dialect.Rules().StrictCasts:
 		to = to.Base()
 	}
 	return b.convert(x, to, explicitCast)
+}
+
+// alterUUIDParts is alterType for a nested type with UUIDs, which may hold any text.
+func (b *binder) alterUUIDParts(x plan.Expr, to sqltype.Type) (plan.Expr, error) {
+	texts := to.ZipParts(to, func(part, _ sqltype.Type) sqltype.Type {
+		if part.Sub == sqltype.UUID {
+			return stringType
+		}
+		return part
+	})
+	return b.convert(x, texts, explicitCast)
 }

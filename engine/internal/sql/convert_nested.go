@@ -2,6 +2,7 @@ package sql
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -95,25 +96,49 @@ func (b *binder) castParts(x plan.Expr, to sqltype.Type, how castContext) (plan.
 	if hasParts := to.Depth() > 0 && !plan.IsAlwaysNull(x); err != nil || rules == 0 || !hasParts {
 		return y, err
 	}
-	if how == assignmentCast {
+	switch {
+	case b.isFormerTry(how):
+		if b.Dialect.Rules().SizedCasts && to.HasScalar(sqltype.Type.IsNarrow) {
+			y = plan.CheckDomains(y, to, true)
+		}
+		return y, nil
+	case how == assignmentCast:
 		to = to.Base()
-	} else {
+	case how == tryCast:
 		rules |= function.CheckedParts
 	}
-	if from.Is(to) && !b.mayExceed(x, to) {
+	if b.hasQuotientParts(x) {
+		rules |= function.QuotientParts
+	}
+	if from.Is(to) && !b.mayExceed(x, to, how) {
 		return y, nil
 	}
-	return plan.TypedCall(function.CastParts, to.Base(), x, b.partsArg(from), b.partsArg(to),
+	return plan.TypedCall(function.CastParts, to.Base(), x, b.partsArg(from, how), b.partsArg(to, how),
 		plan.IntConst(int64(rules))), nil
 }
 
+// hasQuotientParts reports whether the nested value x is made of quotients, and of no doubles.
+func (b *binder) hasQuotientParts(x plan.Expr) bool {
+	if !b.Dialect.Rules().NumericQuotients || !plan.TypeOf(x).IsNested() {
+		return b.isQuotient(x)
+	}
+	parts := plan.Children(x)
+	switch x := x.(type) {
+	case *aggRef:
+		parts = x.agg.Args
+	case *windowRef:
+		parts = x.agg.Args
+	}
+	return slices.ContainsFunc(parts, b.hasQuotientParts) && !slices.ContainsFunc(parts, isDouble)
+}
+
 // partsArg is plan.TypeArg with the domains that function.CastParts must know.
-func (b *binder) partsArg(t sqltype.Type) plan.Expr {
+func (b *binder) partsArg(t sqltype.Type, how castContext) plan.Expr {
 	if t.Depth() == 0 {
 		return plan.TypeArg(t)
 	}
 	t = t.ZipParts(t, func(part, _ sqltype.Type) sqltype.Type {
-		if part.IsEnum() || isWideInteger(part) || b.limitsPart(part) {
+		if part.IsEnum() || isWideInteger(part) || b.limitsPart(part, how) {
 			return part
 		}
 		return part.Base()
@@ -122,20 +147,23 @@ func (b *binder) partsArg(t sqltype.Type) plan.Expr {
 }
 
 // limitsPart reports whether a cast checks the range of the integer t, or the length of the text t.
-func (b *binder) limitsPart(t sqltype.Type) bool {
+func (b *binder) limitsPart(t sqltype.Type, how castContext) bool {
 	if t.IsOnly(column.String) {
 		return t.Length > 0 && !b.Dialect.Rules().SizedCasts
+	}
+	if how != tryCast { // the number stays, so that a strict table can refuse it
+		return false
 	}
 	return t.IsNarrow() && b.hasRange(t) || t.Definition().Unsigned
 }
 
 // mayExceed reports whether a part of x may be beyond such a limit of the type to.
-func (b *binder) mayExceed(x plan.Expr, to sqltype.Type) (may bool) {
+func (b *binder) mayExceed(x plan.Expr, to sqltype.Type, how castContext) (may bool) {
 	if b.isArg(x) && !b.Dialect.Rules().SizedCasts { // the plan cache must find it
 		return false
 	}
 	plan.TypeOf(x).ZipParts(to, func(own, other sqltype.Type) sqltype.Type {
-		may = may || own != other && b.limitsPart(other)
+		may = may || own != other && b.limitsPart(other, how)
 		return own
 	})
 	if c, ok := x.(*plan.Const); ok && may {

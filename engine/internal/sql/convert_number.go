@@ -92,6 +92,11 @@ func (b *binder) numberOperand(x plan.Expr, to sqltype.Type, how castContext) (p
 		return withoutUnderscores(x), nil
 	case !isText(x), to.Storage == column.String, to.Storage == column.Int && !isInt:
 		return x, nil
+	case b.isFormerTry(how) && !isInt:
+		if b.isQuoted(x) {
+			return withoutUnderscores(x), nil
+		}
+		return x, nil
 	case to.Of == column.Decimal && sized && how != assignmentCast: // a FLOAT may not hold the digits
 		return plan.TypedCall(how.choose(function.GroupedNumber, function.TryGroupedNumber), stringType, x), nil
 	case isInt && sized && how != assignmentCast:

@@ -17,7 +17,7 @@ var timeCasts = map[column.TextKind]string{
 
 // convertToTime is convert for dates, timestamps, times of day and intervals.
 func (b *binder) convertToTime(x plan.Expr, to sqltype.Type, how castContext) (y plan.Expr, err error) {
-	y = b.timeOperand(b.unquoted(x, how), to)
+	y = b.timeOperand(b.unquoted(x, how), to, how)
 	if how == assignmentCast && !b.isCastForColumn(y, to) { // a column keeps the spelling
 		if y, err = b.timeLiteral(y, to.Kind); err != nil {
 			return nil, err
@@ -35,7 +35,7 @@ func (b *binder) convertToTime(x plan.Expr, to sqltype.Type, how castContext) (y
 }
 
 // timeOperand rewrites the texts of times that only some dialects have.
-func (b *binder) timeOperand(x plan.Expr, to sqltype.Type) plan.Expr {
+func (b *binder) timeOperand(x plan.Expr, to sqltype.Type, how castContext) plan.Expr {
 	s, quoted := b.quoted(x)
 	switch {
 	case quoted && to.Of.IsTime() && strings.EqualFold(s, "epoch"):
@@ -46,7 +46,8 @@ func (b *binder) timeOperand(x plan.Expr, to sqltype.Type) plan.Expr {
 	case to.Of != column.Interval, !b.Dialect.Rules().WholeIntervals:
 	case quoted:
 		return stringConst(b.signedParts(s))
-	case isText(x) && !b.isArg(x): // a program may pass the text of a time.Duration
+	case how == assignmentCast, b.isArg(x): // a program may pass the text of a time.Duration
+	case isText(x) && !b.isFormerTry(how):
 		return plan.TypedCall(function.SignedParts, stringType, x)
 	}
 	return x
@@ -69,7 +70,7 @@ func (b *binder) castTime(x plan.Expr, to sqltype.Type, how castContext) (plan.E
 		x = plan.AsInterval(x)
 		if plan.KindOf(x).Of == column.Interval {
 			return plan.WithKind(x, to.Kind), nil
-		} else if how == tryCast && b.checks(how) && x.Type() == column.String {
+		} else if how == tryCast && b.strictCasts() && x.Type() == column.String {
 			return plan.TypedCall(function.ToInterval, to, x), nil // apply might choose the strict variant
 		}
 	}

@@ -215,7 +215,9 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 		}
 	}
 	lost := func(example string) error {
-		return d.errorf(a.Name, "correct such values first, or add USING TRY_CAST(… AS "+a.Type.NameIn(sqltype.AllDialects)+")", "column %s cannot become %s: %.100s would be NULL", a.Name.Name, a.Type, example)
+		to := a.Type.NameIn(sqltype.AllDialects)
+		return d.errorf(a.Name, "correct such values first, or add USING TRY_CAST(… AS "+to+")",
+			"column %s cannot become %s: %.100s would be NULL", a.Name.Name, to, example)
 	}
 	rounded := loss.Loss{Column: d.Columns[col].Name, Effect: "the type " + a.Type.Brief() + " has rounded", Advice: "USING CAST(… AS " + a.Type.NameIn(sqltype.AllDialects) + ") does so without a warning"}
 	err = exec.InOrder(loss.With(s.ctx, losses), n, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {

@@ -1,10 +1,12 @@
 package sqltest
 
 import (
+	"math"
 	"os"
 	"strings"
 	"testing"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
 )
@@ -137,8 +139,8 @@ func TestConversionsOnNodesAndTheirWarnings(t *testing.T) {
 	expectEverywhere(t, "duckdb", `
 		CREATE TABLE s AS SELECT '1_0.5' AS n, '\x41\xFF' AS b, [2.5::DOUBLE, 300] AS l, '{"a": 1, "z": 2}' AS j
 		SELECT n::DOUBLE = 10.5, TRY_CAST(b AS DOUBLE), OCTET_LENGTH(b::BLOB), (l::TINYINT[])[1] FROM s => true NULL 2 2
-		SELECT l::TINYINT[] FROM s => warning: CAST gave NULL
-		SELECT '[1, 300]'::TINYINT[] => warning: CAST gave NULL
+		SELECT (l::TINYINT[])[2], TRY_CAST(l AS TINYINT[])[2] FROM s => 300 NULL
+		SELECT '[1, x]'::TINYINT[] => warning: CAST gave NULL
 		SELECT (['{"a": 1}']::JSON[])[1].a::INT => 1
 		CREATE TABLE t (m STRUCT(a INT), l INT[], d DECIMAL(3, 1))
 		INSERT INTO t (m) SELECT j FROM s => warning: no place for
@@ -165,4 +167,63 @@ func TestBytesOfProgramsHaveNoEscapes(t *testing.T) {
 		UPDATE t SET b = b || b
 		UPDATE t SET b = COALESCE(b[1:4], b)
 		SELECT COUNT(*) FROM t WHERE OCTET_LENGTH(b) = 4 => 4`)
+}
+
+func TestTryCastIsLenientInOldViewsAndTheDefaultDialect(t *testing.T) {
+	e := enginetest.OpenEngine(t, engine.Options{Strict: true})
+	fields := []column.Field{{Name: "v", Type: column.Bool}}
+	for _, dialect := range []string{"duckdb", "postgres"} {
+		text := dialect + " SELECT TRY_CAST('$5' AS FLOAT8) = 5 AS v"
+		if err := enginetest.Core(e).Node.CreateView(t.Context(), "old", text, fields, true); err != nil {
+			t.Fatal(err)
+		}
+		enginetest.Expect(t, e, "FROM old => true")
+	}
+	enginetest.Expect(t, e, "SELECT TRY_CAST('5.0' AS INT) => 5")
+}
+
+func TestCastsAndAlterKeepParts(t *testing.T) {
+	enginetest.Expect(t, enginetest.OpenEngine(t, engine.Options{Dialect: "duckdb", Strict: true}), `
+		CREATE TABLE s AS SELECT [3000000000, 1] v, ['é', 'a\b'] b, ['a', '1'] j, [1234.5] d, ['x'] u
+		CREATE TABLE t (v INT[])
+		INSERT INTO t SELECT v::INT[] FROM s => error: does not fit
+		ALTER TABLE s ALTER b TYPE BYTEA[]
+		ALTER TABLE s ALTER j TYPE JSON[]
+		ALTER TABLE s ALTER d TYPE DECIMAL(3, 1)[]
+		ALTER TABLE s ALTER u TYPE UUID[]
+		SELECT OCTET_LENGTH(b[1]), j[1] IS NULL, d[1], u[1] FROM s => 2 false 1234.5 x`)
+	enginetest.Expect(t, enginetest.OpenEngine(t, engine.Options{Dialect: "postgres"}), `
+		CREATE TABLE s AS SELECT ARRAY['1.5', '2.0'] AS v
+		ALTER TABLE s ALTER v TYPE INT[]
+		SELECT v[1], (ARRAY[5 / 2.0]::INT[])[1] FROM s => 2 3
+		SELECT (ARRAY[AVG(x)]::INT[])[1] FROM (VALUES (2), (3)) q(x) => 3`)
+}
+
+func TestConversionsComputeTheirOperandOnce(t *testing.T) {
+	enginetest.Expect(t, enginetest.OpenEngine(t, engine.Options{Dialect: "duckdb"}), `
+		CREATE SEQUENCE q
+		SELECT TRY_CAST(nextval('q')::HUGEINT AS BIGINT) FROM range(2) => 1; 2
+		SELECT nextval('q')::TEXT::UBIGINT::TEXT => 3
+		SELECT nextval('q') => 4`)
+}
+
+func TestColumnsTakeComputedTextsAndLargeNumbers(t *testing.T) {
+	e := enginetest.OpenEngine(t, engine.Options{Dialect: "duckdb"})
+	enginetest.RunAll(t, e, "CREATE TABLE t (i INTERVAL, d DECIMAL(20, 0))", "CREATE TABLE texts (s TEXT)")
+	enginetest.RowsOf(t, e, "INSERT INTO t (i) SELECT ?", "-1h30m0s")
+	type row struct{ S uint64 }
+	a, err := engine.NewAppender[row](t.Context(), e, "texts")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := a.Append(row{math.MaxUint64}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := a.Commit(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	enginetest.Expect(t, e, `
+		FROM texts => 18446744073709551615
+		SELECT i::TEXT FROM t => -01:30:00
+		INSERT INTO t (d) SELECT x FROM (VALUES ('x')) s(x) => warning: is not meant for`)
 }
