@@ -111,7 +111,7 @@ func TestEveryFileReaderIsDocumented(t *testing.T) {
 		t.Fatal("the parser has no read_* functions")
 	}
 	for _, name := range readers {
-		if name[1] == "read_only" || name[1] == "read_write" { // options of ATTACH
+		if name[1] == "read_only" || name[1] == "read_write" || name[1] == "rejects_scan" { // options
 			continue
 		}
 		if !regexp.MustCompile("`" + name[1] + "[(`]").MatchString(page) {

@@ -197,6 +197,9 @@ func (c *converter) castRows(v *vector.Vec, lo, hi int) {
 		if !y.Valid || c.HasPolicy && c.isRefused(y) {
 			continue
 		}
+		if y.Type == column.Bool && c.hasTexts() && isRounded(in.Value(i), y) { // in SoR, 2 is no BOOL
+			continue
+		}
 		y.Str = strings.Clone(y.Str)
 		c.results[lo+i] = readoptions.Converted{Value: y}
 		if lostParts {

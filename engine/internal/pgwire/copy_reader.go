@@ -93,7 +93,7 @@ func (r *copyReader) sentType(t sqltype.Type) sqltype.Type {
 	case t.StoresDigits() && t.Seen().IsHuge():
 		return sqltype.Numeric
 	case t.IsList() && t.Elem().IsHuge():
-		return sqltype.ListOf(sqltype.Numeric)
+		return sqltype.ListOf(sqltype.Type{Storage: column.String}) // the table casts the elements
 	}
 	return t.Seen()
 }

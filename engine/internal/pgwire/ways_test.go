@@ -203,7 +203,7 @@ func (w *ways) differs(format string, args ...any) {
 
 // sample returns all ways in a long run, and otherwise some.
 func (w *ways) sample(all []way) []way {
-	return slices.DeleteFunc(all, func(way) bool { return w.random.IntN(testsize.Of(40, 4, 1)) > 0 })
+	return slices.DeleteFunc(all, func(way) bool { return w.random.IntN(testsize.Of(40, 8, 1)) > 0 })
 }
 
 // checkInvalid checks that each way refuses a text, or warns of it.

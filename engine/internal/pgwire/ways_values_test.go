@@ -93,8 +93,10 @@ var documentedDifferences = []struct{ pattern, page, quote string }{
 	{`BLOB by .*(FROM|of) (csv|json|sor|xlsx): "..x00ff"`, "loading.md", "with one prefix for all bytes"},
 	{`bytea by (INSERT SELECT|UPDATE|ALTER)`, "types.md", "in the dialect postgres all computed texts"},
 	{`bytea by .* which CAST refuses`, "types.md", "A computed text that a cast refuses is stored as its bytes"},
-	{`(JSON|json) by .*(FROM|of) json: "[^[{]`, "loading.md", "a string of JSON, for a JSON column"},
+	{`(JSON|json) by .*(FROM|of) json: "([^[{]|{broken)`, "loading.md", "a string of JSON, for a JSON column"},
 	{`numeric\([13]8.*"1,5"`, "types.md", "reads the computed text `1,5`"},
+	{`by DEFAULT: "[-\d.]+", which CAST refuses`, "types.md", "a number in quotes as that number"},
+	{`by a list: .* which CAST refuses`, "nested.md", "CAST keeps a part that is outside the range of its type"},
 	{`postgres text by COPY .* TO tsv: ""`, "writing.md", "In tsv both are empty"},
 }
 

@@ -414,13 +414,13 @@ func coalesceForm(b *binder, call *ast.Call, sc *scope) (plan.Expr, error) {
 	plain := true
 	xs = plan.ConvertAll(xs, t)
 	for i := range xs {
-		if i < len(xs)-1 {
-			xs[i] = b.withoutPlaceholders(xs[i])
-		}
 		switch xs[i].(type) {
 		case *plan.Column, *plan.Const:
 		default:
 			plain = plain && i == 0
+		}
+		if i < len(xs)-1 {
+			xs[i] = b.withoutPlaceholders(xs[i])
 		}
 	}
 	if len(xs) == 1 {

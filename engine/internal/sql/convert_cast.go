@@ -238,6 +238,9 @@ func (b *binder) alterType(x plan.Expr, to sqltype.Type) (_ plan.Expr, err error
 	case to.HasPart(sqltype.UUID) && !plan.TypeOf(x).HasPart(sqltype.Blob):
 		return b.alterUUIDParts(x, to.Base())
 	case isDigits:
+		if to.RoundsDigits() && isText(x) && b.Dialect.Rules().SizedCasts {
+			x = withoutUnderscores(x)
+		}
 		to = sqltype.Kind{Of: column.LongDigits}.Type()
 	case to.Domain != sqltype.Integer || !b.Dialect.Rules().StrictCasts:
 		to = to.Base()

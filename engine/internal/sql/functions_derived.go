@@ -215,9 +215,9 @@ func (d *definer) addList() {
 		"the positions of the elements in the order of LIST_SORT; equal ones keep theirs", byFormulas([]sqlFormula{
 			{"LIST_GRADE_UP(l)", "LIST_GRADE_UP(l, 'ASC')", nil},
 			{"LIST_GRADE_UP(l, o)", "LIST_GRADE_UP(l, o, 'NULLS LAST')", nil},
-			{"LIST_GRADE_UP(l, o, n)", "LIST_TRANSFORM(LIST_SORT(LIST_TRANSFORM(l, (x, i) -> {" +
+			{"LIST_GRADE_UP(l, o, n)", "LIST_TRANSFORM(LIST_SORT(LIST_TRANSFORM(l, lambda x, i: {" +
 				"later: (x IS NULL) = ((UPPER(o) = 'DESC') = (UPPER(n) = 'NULLS FIRST')), " +
-				"element: x, place: IF(UPPER(o) = 'DESC', -i, i)}), o, n), e -> ABS(e.place))", nil},
+				"element: x, place: IF(UPPER(o) = 'DESC', -i, i)}), o, n), lambda e: ABS(e.place))", nil},
 		}))
 	d.synonym("ARRAY_GRADE_UP(l, …)", "LIST_GRADE_UP")
 	d.synonym("GRADE_UP(l, …)", "LIST_GRADE_UP")

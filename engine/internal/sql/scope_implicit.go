@@ -25,31 +25,35 @@ func withImplicitNames(r *rel, e *ast.Source) *rel {
 		r.cols[0].implicitName = strings.ToLower(writtenName(call))
 	}
 	for i, name := range numberRepeated(r.cols) {
-		r.cols[i].implicitName, r.cols[i].repeated = name, true
+		if name != "" {
+			r.cols[i].implicitName, r.cols[i].repeated = name, true
+		}
 	}
 	return r
 }
 
-// numberRepeated returns a free name for each column that has the name of an earlier one, by index.
-func numberRepeated(cols []scopeCol) (numbered map[int]string) {
-	var taken map[string]bool
-	next := make(map[string]int, len(cols)) // the number to try for each name
+// numberRepeated returns a free name for each column that has the name of an earlier one, and ""
+// for the others. It returns nil if no name repeats.
+func numberRepeated(cols []scopeCol) (numbered []string) {
+	seen, taken := map[string]bool{}, map[string]bool{}
+	last := map[string]int{} // the last number of each folded name
 	for i, c := range cols {
-		if next[c.name] == 0 {
-			next[c.name] = 1
+		if !seen[c.name] {
+			seen[c.name] = true
 			continue
 		}
 		if numbered == nil {
-			numbered, taken = map[int]string{}, map[string]bool{}
+			numbered = make([]string, len(cols))
 			for _, c := range cols {
 				taken[names.Fold(c.name)] = true
 			}
 		}
-		name := c.name
-		for ; taken[names.Fold(name)]; next[c.name]++ {
-			name = c.name + "_" + strconv.Itoa(next[c.name])
+		name, key := c.name, names.Fold(c.name)
+		for taken[names.Fold(name)] {
+			last[key]++
+			name = c.name + "_" + strconv.Itoa(last[key])
 		}
-		numbered[i], taken[names.Fold(name)] = name, true
+		numbered[i] = name
 	}
 	return numbered
 }
@@ -67,7 +71,9 @@ func (b *binder) withDistinctNames(r *rel) *rel {
 	}
 	cols, all := slices.Clone(r.cols), slices.Clone(plan.NamesOf(r.node))
 	for i, name := range numbered {
-		cols[i].name, all[i] = name, name
+		if name != "" {
+			cols[i].name, all[i] = name, name
+		}
 	}
 	return &rel{node: renamed(r.node, all), cols: cols}
 }

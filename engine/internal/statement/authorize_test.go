@@ -61,7 +61,8 @@ var handlerRules = map[string]string{
 	"Allow or AllowCreate": "create appendTarget",
 	"NeedSuperuser":        "stored snapshot countBackup",
 	"no rows or statistics of these": `tables functions DoPutPreparedStatementQuery DoGetPrimaryKeys DoGetExportedKeys
-		DoGetImportedKeys DoGetCrossReference DoGetTables DoGetSqlInfo DoGetCatalogs DoGetDBSchemas DoGetTableTypes`,
+		DoGetImportedKeys DoGetCrossReference DoGetTables DoGetSqlInfo DoGetCatalogs DoGetDBSchemas DoGetTableTypes
+		holdFiles`,
 }
 
 func TestEachHandlerHasARule(t *testing.T) {

@@ -28,9 +28,9 @@ func (d *dump) searchPaths(layout string) []string {
 		switch kind, schema := names.KindOf(name); {
 		case kind != names.Schema, names.IsTemp(schema):
 		case slices.Contains(current, schema):
-			own = append(own, sqltext.QuoteName(schema))
+			own = append(own, sqltext.DoubleQuote(schema))
 		default:
-			others = append(others, sqltext.QuoteName(schema))
+			others = append(others, sqltext.DoubleQuote(schema))
 		}
 	}
 	paths, lists := []string{""}, slices.Concat(own, others)

@@ -6,11 +6,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // intoDirectory is newDirectory for a directory that may have files. These stay as they are until
@@ -51,7 +51,7 @@ func intoDirectory(st *syntax.Copy, write func(temp string) error) error {
 }
 
 // markerFile matches the files that writers and file managers leave beside data.
-var markerFile = regexp.MustCompile(`^(_SUCCESS|(_common)?_metadata|_(started|committed)_\d+|.*\.crc|\.DS_Store)$`)
+var markerFile = match.Regexp(`^(_SUCCESS|(_common)?_metadata|_(started|committed)_\d+|.*\.crc|\.DS_Store)$`)
 
 // checkOnlyExports returns an error if dir has anything that an export could not have written.
 // Files with the extension count as data.
@@ -61,7 +61,7 @@ func checkOnlyExports(dir, extension string) error {
 			return err
 		}
 		name := entry.Name()
-		isExported := fileformat.IsData(name) || filepath.Ext(name) == extension || markerFile.MatchString(name)
+		isExported := fileformat.IsData(name) || filepath.Ext(name) == extension || markerFile().MatchString(name)
 		if entry.IsDir() {
 			isExported = strings.Index(name, "=") > 0 || strings.HasPrefix(name, "_unfinished-")
 		}

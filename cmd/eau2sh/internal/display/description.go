@@ -33,6 +33,16 @@ func PreferredColumns(statement string) []string {
 	return strings.Fields("column type avg min max count null_percentage approx_unique q50 std q25 q75")
 }
 
+// IsInspection reports whether a statement is DESCRIBE, SUMMARIZE or SHOW. As subqueries, these may
+// have other columns.
+func IsInspection(statement string) bool {
+	switch firstWord(statement) {
+	case "DESC", "DESCRIBE", "SHOW", "SUMMARIZE":
+		return true
+	}
+	return false
+}
+
 // IsDescription reports whether the rows of a statement describe columns, as those of DESCRIBE,
 // SHOW COLUMNS and SUMMARIZE do.
 func IsDescription(statement string, rows Rows) bool {

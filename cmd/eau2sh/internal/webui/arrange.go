@@ -68,7 +68,7 @@ func (s *Server) arrange(ctx context.Context, in arrangeRequest, out *events) er
 
 // isSubquery reports whether a statement changes nothing, and may stand in the FROM of another.
 func isSubquery(text string) bool {
-	return engine.IsQuery(text) && engine.IsQuery("WITH q AS ("+text+"\n) SELECT 1")
+	return !display.IsInspection(text) && engine.IsQuery(text) && engine.IsQuery("WITH q AS ("+text+"\n) SELECT 1")
 }
 
 // query returns the outer query for a result with these columns. Names and the text of the filter
