@@ -135,7 +135,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 // locateProblems gives the problems in joined files their files and lines.
 func (rd *reader) locateProblems(ctx context.Context) error {
 	for i := range rd.report.Suspects {
-		if rd.o.SQL.OmitsLines {
+		if rd.o.SQL.Lines == readoptions.No {
 			rd.report.Suspects[i].First.Line = 0
 		} else if err := rd.in.joined.locate(ctx, &rd.report.Suspects[i].First); err != nil {
 			return err
@@ -444,7 +444,7 @@ func (rd *reader) rows(ctx context.Context) error {
 		g.Go(func() error { return newWorker(rd).run(gctx, source) })
 	}
 	err := g.Wait()
-	if rd.o.Schema == nil {
+	if rd.o.Schema == nil || rd.o.SQL.Lines == readoptions.Yes {
 		err = rd.countFromTop(ctx, before, err)
 	}
 	if err != nil {
@@ -471,8 +471,7 @@ func (rd *reader) checkSoR() error {
 func (rd *reader) countFromTop(ctx context.Context, before int64, err error) error {
 	var row *RowError
 	failed := errors.As(err, &row)
-	hasSuspects := len(rd.report.Suspects) > 0 && !rd.o.SQL.OmitsLines
-	hasLines := hasSuspects || len(rd.report.Problems) > 0 || rd.report.Loose+rd.report.Invalid > 0
+	hasLines := len(rd.report.Suspects) > 0 || len(rd.report.Problems) > 0 || rd.report.Loose+rd.report.Invalid > 0
 	if rd.o.From == 0 || !failed && !hasLines {
 		return err
 	}

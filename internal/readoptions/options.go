@@ -79,8 +79,9 @@ type Options struct {
 	Rejects RejectOptions `json:",omitzero"`
 	Hooks   Hooks         `json:"-"`
 
-	// OmitsLines leaves the suspects of a range without lines, which need a pass over the text before.
-	OmitsLines bool `json:"-"`
+	// Lines says whether the suspects of a range with a given schema get their lines in the whole
+	// text, which needs a pass over all before it, or none. By default lines count in the range.
+	Lines Choice `json:"-"`
 }
 
 // ChecksFields reports whether the number of fields of a row of a CSV can make it malformed, or

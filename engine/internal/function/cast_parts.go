@@ -96,6 +96,8 @@ func (c *caster) usualText(s string, from, to *sqltype.Type) (_ string, ok bool)
 	case from.Sub == sqltype.Blob, from.Of != column.NoKind && !from.IsNested():
 	case to.Sub == sqltype.Blob:
 		return c.blobText(s, from)
+	case isDuckDB && (to.IsHuge() || to.Of == column.LongDigits):
+		return WithoutUnderscores(s), true
 	case to.Storage != column.String:
 		return c.numberText(s, to)
 	case to.Of == column.Interval && isDuckDB:

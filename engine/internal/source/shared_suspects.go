@@ -15,9 +15,6 @@ import (
 func (p *parsedRanges) putSuspects(r int, suspects []sor.Suspect, hasLines bool) {
 	p.cache.mu.Lock()
 	defer p.cache.mu.Unlock()
-	for i := 0; i < len(suspects) && !hasLines; i++ {
-		suspects[i].First.Line = 0 // it counts from the start of the range
-	}
 	if suspects != nil && (hasLines || p.suspects[r] == nil) {
 		p.suspects[r] = suspects
 	}

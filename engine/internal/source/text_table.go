@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
@@ -133,7 +134,7 @@ func (t *textTable) parse(ctx context.Context, r int, cols []int, lines bool) (a
 	o := in.options
 	o.Schema, o.From, o.Len, o.Use = t.schema, t.cuts[r].From, t.cuts[r].Len, &sor.Use{Columns: cols}
 	o.Threads, o.Kept, o.OnError, o.OnMismatch = 1, true, sor.FailLoad, sor.MismatchFail
-	o.SQL.OmitsLines = !lines
+	o.SQL.Lines = readoptions.Choose(lines)
 	report, dicts, err := in.Read(ctx, o, func(c sor.Chunk) error {
 		if c.Seq > 0 || len(c.Arrays) != len(t.fields) {
 			return errIrregular
