@@ -76,12 +76,16 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 		return rows
 	}
 	skipsRuns := c.to.Of.IsTime() && c.checks() && len(starts) > 1
+	skipsDigits := c.to.Of.IsTime() && !c.checks() // isLeftToTable, without a call for each row
 	c.collector.Reset()
 	for row := 0; row < len(starts); row++ {
 		if ends[row] < starts[row] {
 			continue
 		}
 		s := text[starts[row]:ends[row]]
+		if skipsDigits && len(s) > 0 && s[0]-'0' <= 9 {
+			continue
+		}
 		if !c.passes(unsafe.String(unsafe.SliceData(s), len(s))) {
 			rows = append(rows, row)
 		} else if skipsRuns { // valid times in the form of one that has passed do so, too
