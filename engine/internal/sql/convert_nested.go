@@ -124,6 +124,8 @@ func (b *binder) hasQuotientParts(x plan.Expr) bool {
 	}
 	parts := plan.Children(x)
 	switch x := x.(type) {
+	case *plan.Column, *plan.Subquery: // the type of a part does not tell
+		return b.quotients
 	case *aggRef:
 		parts = x.agg.Args
 	case *windowRef:

@@ -104,6 +104,7 @@ func (s *selectBinder) list() error {
 		s.noteItems(e, items)
 		for _, it := range items {
 			it.isQuotient = s.isQuotient(it.expr)
+			s.quotients = s.quotients || s.hasQuotientParts(it.expr)
 			if err := s.add(it); err != nil {
 				return err
 			}
