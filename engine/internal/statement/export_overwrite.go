@@ -29,7 +29,7 @@ func intoDirectory(st *syntax.Copy, write func(temp string) error) error {
 		if home, err := os.UserHomeDir(); err == nil && holdsDirectory(info, home) {
 			return errors.New("OVERWRITE would remove all files of the home directory")
 		}
-		if err := checkOnlyExports(dir, filepath.Ext(st.Pattern)); err != nil {
+		if err := checkOnlyExports(dir, st.Pattern); err != nil {
 			return err
 		}
 		if old, err = os.ReadDir(dir); err != nil {
@@ -54,14 +54,15 @@ func intoDirectory(st *syntax.Copy, write func(temp string) error) error {
 var markerFile = match.Regexp(`^(_SUCCESS|(_common)?_metadata|_(started|committed)_\d+|.*\.crc|\.DS_Store)$`)
 
 // checkOnlyExports returns an error if dir has anything that an export could not have written.
-// Files with the extension count as data.
-func checkOnlyExports(dir, extension string) error {
+// Files with all the extensions of the pattern count as data.
+func checkOnlyExports(dir, pattern string) error {
+	_, extensions, _ := strings.Cut(pattern, ".")
 	return fs.WalkDir(os.DirFS(dir), ".", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || path == "." {
 			return err
 		}
 		name := entry.Name()
-		isExported := fileformat.IsData(name) || filepath.Ext(name) == extension || markerFile().MatchString(name)
+		isExported := fileformat.IsMember(name) || strings.HasSuffix(name, "."+extensions) || markerFile().MatchString(name)
 		if entry.IsDir() {
 			isExported = strings.Index(name, "=") > 0 || strings.HasPrefix(name, "_unfinished-")
 		}

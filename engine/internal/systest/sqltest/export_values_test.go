@@ -117,6 +117,8 @@ func TestOverwriteRemovesOnlyExports(t *testing.T) {
 		COPY t TO '@/p' (PARTITION_BY k, OVERWRITE)
 		COPY t TO '@/p/k=1/notes' (FORMAT csv)
 		COPY t TO '@/p' (PARTITION_BY k, OVERWRITE) => error: would remove "k=1/notes"
+		COPY t TO '@/p/a.tar.gz' (FORMAT csv)
+		COPY t TO '@/p' (FORMAT csv, COMPRESSION gzip, PARTITION_BY k, OVERWRITE) => error: would remove "a.tar.gz"
 		COPY t TO '@' (PARTITION_BY k, OVERWRITE) => error: would remove "p"
 		COPY t TO '`+os.Getenv("HOME")+`' (PARTITION_BY k, OVERWRITE) => error: home directory`)
 }
