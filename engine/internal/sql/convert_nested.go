@@ -119,7 +119,7 @@ func (b *binder) castParts(x plan.Expr, to sqltype.Type, how castContext) (plan.
 
 // hasQuotientParts reports whether the nested value x is made of quotients, and of no doubles.
 func (b *binder) hasQuotientParts(x plan.Expr) bool {
-	if !b.Dialect.Rules().NumericQuotients || !plan.TypeOf(x).IsNested() {
+	if !b.Dialect.Rules().NumericQuotients || x.Type() != column.String {
 		return b.isQuotient(x)
 	}
 	parts := plan.Children(x)
