@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -47,6 +48,10 @@ func (s *Session) withCaps(ctx context.Context) context.Context {
 // whether that is less. A remote client knows only what it asks for.
 func (s *Session) grantedCap(name, value string) (granted string, isLess bool) {
 	if s.core == nil {
+		isSize := name == syntax.MemoryLimit && !strings.Contains(value, "%")
+		if bytes, _ := syntax.ParseCap(name, value, 0); isSize && bytes > 0 {
+			return sizeText(bytes), false
+		}
 		return cmp.Or(value, syntax.NoCap), false
 	}
 	most := cmp.Or(s.Memory, s.core.Memory).Limit()

@@ -26,7 +26,7 @@ func TestAClientSendsTheFilesOfItsQuery(t *testing.T) {
 		SUMMARIZE FROM 'a.csv.gz'
 		SELECT nothing FROM 'a.csv.gz' => error: unknown column
 		SELECT COUNT(*) FROM read_csv('nope*.csv', allow_empty = true) => 0
-		FROM 'nope*.csv' => error: no file matches
+		FROM 'nope*.csv' => error: there is no such file
 		FROM 'missing.csv' => error: no such file
 		FROM read_csv('a.csv.gz', from_node = true) => error: reads none of its files`)
 	WaitFor(t, func() bool { return Core(e).Session().TempSpace().Used()+Core(e).Memory.Used() == 0 })
