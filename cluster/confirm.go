@@ -171,7 +171,7 @@ func (n *Node) permanentlyLost(id string) bool {
 // record has been committed. Otherwise it returns nothing.
 func (n *Node) commitStatus(ctx context.Context, id string) []byte {
 	n.mu.RLock()
-	needed := n.piece(nil, id) != nil || n.coordinating[id]
+	needed := n.piece(nil, id) != nil || n.coordinating[id] || n.pending.get(id).stored != nil
 	n.mu.RUnlock()
 	if !needed && id != "" && n.backend.Replica() != nil {
 		g, err := n.logGroup()

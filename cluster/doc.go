@@ -103,9 +103,13 @@
 //
 // One node and many commit the same records (log_commit.go). With peers, package cluster/replicate
 // orders them, and each node installs the resulting states (log_install.go). A transaction takes
-// its locks at the leader (write_lock.go), and prepares its pieces on their homes before it
-// proposes its record (piece_replicate.go). Pieces that leave the log are retained for the queries
+// its locks at the leader (write_lock.go). Pieces that leave the log are retained for the queries
 // of other nodes, which name a revision of the table (revisions.go).
+//
+// A transaction writes many rows as a load does: straight to their homes, and from several nodes
+// (see Several nodes). They stay prepared there until its record names them, and other nodes can
+// read them before that (tx_shared.go). Only small pieces wait on its own node for the commit
+// (piece_sink.go, piece_pending.go). For Vacuum and compaction, a [Rewriter] does the same.
 //
 // A node numbers the rows that it appends, and a commit adopts ranges of these numbers. So a late
 // or merged segment shows exactly the rows that the log lacks. A commit copies the small segments

@@ -10,12 +10,13 @@ import (
 // remove the feature, and the code for the nodes that lack it. Log and TaggedFields stay, because
 // they start only once all nodes have been up together, and a Mesh may never have a log.
 var firstProtocol = [feature.Count]byte{
-	feature.Log:          7,
-	feature.TaggedFields: 8,
-	feature.KeptOrigins:  9,
-	feature.Vitals:       9,
-	feature.RetainZone:   9,
-	feature.FileCasts:    9,
+	feature.Log:           7,
+	feature.TaggedFields:  8,
+	feature.KeptOrigins:   9,
+	feature.Vitals:        9,
+	feature.RetainZone:    9,
+	feature.FileCasts:     9,
+	feature.SharedChanges: 9,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -26,6 +25,8 @@ type layout struct {
 	chunks   []chunkRef
 	rows     int64
 	shared   bool // other nodes may read the pieces, so codes must be the same there
+
+	published *atomic.Bool // see Table.Share
 
 	irregular map[int]irregularSegment // keyed by the position of the piece
 
@@ -80,15 +81,13 @@ const (
 	rowIDSuffix       = "#"
 )
 
-var uncommitted atomic.Uint64 // counts the versions that only a Tx sees
-
 // versionID returns the id of a table with these segments. Without a state, the first id is that of
-// the table.
-func versionID(state *storage.TableState, ids []string) string {
+// the table. owner is the id of this node if the state may be uncommitted.
+func versionID(state *storage.TableState, ids []string, owner string) string {
 	if state != nil {
 		id := revisionID(state)
 		if state.Revision == 0 {
-			id = state.ID + revisionSeparator + "tx" + strconv.FormatUint(uncommitted.Add(1), 10)
+			id = uncommittedID(state, owner)
 		}
 		ids = append([]string{id}, ids...)
 	}
@@ -140,7 +139,7 @@ func (s *stored) newLayout(state *storage.TableState, pieces []*Table, irregular
 	for i, p := range pieces {
 		l.contents[i] = p.content
 	}
-	l.listed = piecesOf(state)
+	l.listed, l.published = piecesOf(state), new(atomic.Bool)
 	if state == nil {
 		l.fields = pieces[0].Fields()
 	} else if err := l.addListed(); err != nil {
@@ -166,7 +165,7 @@ func (s *stored) newLayout(state *storage.TableState, pieces []*Table, irregular
 	for _, c := range l.chunks {
 		l.rows += int64(l.liveRows(c))
 	}
-	l.id = versionID(state, ids)
+	l.id = versionID(state, ids, s.node.id)
 	l.placeColumns()
 	columns := make([]layoutColumn, len(l.fields)+len(l.leaves))
 	l.columns = make([]*layoutColumn, len(columns))

@@ -43,7 +43,7 @@ func (m Snapshot) Lookup(name string) Listed {
 	m.node.mu.RLock()
 	defer m.node.mu.RUnlock()
 	state, ids := m.changedVersion(name)
-	l := Listed{Name: name, BaseID: m.ids.Get(name), ID: versionID(state, ids)}
+	l := Listed{Name: name, BaseID: m.ids.Get(name), ID: versionID(state, ids, m.node.id)}
 	if state != nil {
 		l.BaseID, l.View = state.ID, state.View
 	} else if s := m.node.tables[l.BaseID]; s != nil {

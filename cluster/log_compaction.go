@@ -11,7 +11,7 @@ import (
 
 // The compaction of a table in the log rewrites chunks in their places: those that are a quarter
 // deleted, those of a piece whose files are a third dead, those with large patches, and runs of
-// small ones. It needs the lock of the table only to commit. In a cluster it runs on the leader.
+// small ones. It needs the lock of the table only to commit. In a cluster the leader runs it.
 const (
 	minGarbage = 1024 // deleted rows that are worth a rewrite
 	// Chunks that are a quarter deleted wait until this part of the table is. So the oldest one, which
@@ -41,6 +41,9 @@ func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err err
 	runs := t.version.dueRuns(n.mergeLimit())
 	if runs == nil || n.LogStatus().Role != RoleLeader {
 		return false, nil
+	}
+	if i := slices.IndexFunc(runs, t.isWorthSharing); i >= 0 { // the holders take one run at a time
+		runs = runs[i : i+1]
 	}
 	r, err := rewriteChunks(ctx, t, runs, false)
 	if err != nil {

@@ -77,12 +77,14 @@ type Node struct {
 
 	checkKeys     KeyCheck
 	checkRows     RowCheck
+	rewriter      Rewriter
 	births        atomic.Uint64 // counts the stored pieces
 	hooks         Hooks
 	group         atomic.Pointer[consensus.Group] // nil unless it has joined, and can replicate the log
 	aloneUntil    atomic.Pointer[<-chan struct{}] // see servesAlone
 	stalled       atomic.Pointer[error]           // why it cannot store the commits of the others, or nil
 	revisions     revisions
+	pending       pendingPieces
 	required      requirements
 	compactor     compactor
 	retention     retention
@@ -261,6 +263,9 @@ func (n *Node) findID(id string) (*stored, string, error) {
 	}
 	if s := n.piece(nil, id); s != nil && s.acquire() {
 		return s, n.catalogue.name(n.entryID(id)), nil
+	}
+	if s := n.pending.get(id).stored; s != nil && s.acquire() {
+		return s, id, nil
 	}
 	if p := n.prepared[id]; p != nil { // other nodes may have its entry already
 		if s := p.acquire(); s != nil {

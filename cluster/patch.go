@@ -41,7 +41,7 @@ func (n *Node) patchCopies() float64 { return max(1, float64(len(n.Members()))/f
 // newPatchWriter returns a Writer for some columns of t, and their leaves.
 func newPatchWriter(t *Table, cols []int) *Writer {
 	schema, kinds := t.Schema(), t.Kinds()
-	w := &Writer{node: t.stored.node, name: t.name, schema: &Schema{Enforced: schema.Enforced}}
+	w := &Writer{node: t.stored.node, name: t.name, isPatch: true, schema: &Schema{Enforced: schema.Enforced}}
 	for i, col := range cols {
 		c := schema.Columns[col]
 		w.schema.Columns, w.fields = append(w.schema.Columns, c), append(w.fields, c.Field)

@@ -56,7 +56,7 @@ func (n *Node) replicasOf(piece string) int {
 
 // homesOf is stored.homes for a piece with an id.
 func (n *Node) homesOf(piece string) int {
-	replicas := n.replicasOf(piece)
+	replicas := cmp.Or(n.replicasOf(piece), n.replicas) // it may be pending
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	if s := n.pieces[piece]; s != nil {

@@ -78,10 +78,21 @@ func (r *retention) begin() bool {
 }
 
 // forget is called when nobody holds a table any more.
-func (r *retention) forget(id string) {
+func (r *retention) forget(s *stored) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	delete(r.all, id)
+	if r.all[s.id].stored == s {
+		delete(r.all, s.id)
+	}
+}
+
+// start runs a removal in the background, unless the node has left its cluster.
+func (r *retention) start(remove func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.closed {
+		r.collecting.Go(remove)
+	}
 }
 
 // close waits for the collection that is running. There are no further ones.

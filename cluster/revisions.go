@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"strconv"
 	"strings"
@@ -24,13 +25,15 @@ func revisionID(t *storage.TableState) string {
 	return t.ID + revisionSeparator + strconv.FormatUint(t.Revision, 10)
 }
 
-func (r *revisions) add(t *storage.TableState) {
+func (r *revisions) add(t *storage.TableState) { r.put(revisionID(t), t) }
+
+func (r *revisions) put(id string, t *storage.TableState) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.all == nil {
 		r.all = map[string]weak.Pointer[storage.TableState]{}
 	}
-	r.all[revisionID(t)], r.recent[r.added%len(r.recent)] = weak.Make(t), t
+	r.all[id], r.recent[r.added%len(r.recent)] = weak.Make(t), t
 	if r.added++; r.added%1024 == 0 {
 		maps.DeleteFunc(r.all, func(_ string, p weak.Pointer[storage.TableState]) bool { return p.Value() == nil })
 	}
@@ -77,8 +80,9 @@ func (n *Node) revision(ctx context.Context, id string) (*storage.TableState, er
 		return t, nil
 	}
 	table, _, _ := strings.Cut(id, revisionSeparator)
+	owner := ownerOf(id)
 	for _, m := range n.Members() {
-		if m.ID == n.id {
+		if m.ID == n.id || owner != "" && m.ID != owner {
 			continue
 		}
 		b, err := n.exchange(ctx, m.ID, kindRevision, []byte(id))
@@ -86,6 +90,9 @@ func (n *Node) revision(ctx context.Context, id string) (*storage.TableState, er
 			continue
 		}
 		if s, err := storage.DecodeState(b); err == nil && s.Tables.Get(table) != nil {
+			if owner != "" { // the next stage names it again
+				n.revisions.put(id, s.Tables.Get(table))
+			}
 			return s.Tables.Get(table), nil
 		}
 	}
@@ -113,6 +120,7 @@ func (n *Node) TableOf(ctx context.Context, id string) (*Table, error) {
 func (n *Node) openVersion(ctx context.Context, id string) (_ *Table, err error) {
 	var state *storage.TableState
 	refs, name := strings.Split(id, idSeparator), id
+	isUncommitted := ownerOf(refs[0]) != ""
 	if strings.Contains(refs[0], revisionSeparator) {
 		if state, err = n.revision(ctx, refs[0]); err != nil {
 			return nil, failTable("open", id, err)
@@ -122,7 +130,9 @@ func (n *Node) openVersion(ctx context.Context, id string) (_ *Table, err error)
 	var all []*stored
 	for _, ref := range refs {
 		s, called, err := n.findID(pieceID(ref))
-		if err != nil {
+		if errors.Is(err, ErrNoTable) && isUncommitted && storage.IsTableID(pieceID(ref)) {
+			s = newStored(pieceID(ref), n, nil) // its values come from other nodes
+		} else if err != nil {
 			for _, s := range all {
 				err = storage.WithCleanup(err, s.release())
 			}
@@ -138,6 +148,8 @@ func (n *Node) openVersion(ctx context.Context, id string) (_ *Table, err error)
 		return nil, failTable("open", name, err)
 	} else if state == nil {
 		return newVersion(name, pieces)
+	} else if isUncommitted {
+		return n.uncommittedVersion(ctx, id, state, refs, pieces)
 	}
 	return n.loggedVersion(ctx, name, state, refs, pieces)
 }
@@ -151,15 +163,26 @@ func (n *Node) loggedVersion(ctx context.Context, name string, state *storage.Ta
 	if head == nil {
 		head = newHead(state.ID, n)
 	}
-	l := head.cachedLayout(state, pieces)
+	t, err := head.version(ctx, name, state, refs, pieces)
+	if err == nil && t.Uncommitted() && n.hasSpreadPending(pieces) {
+		t.Share()
+	}
+	return t, err
+}
+
+// version is loggedVersion for the head s of the table.
+func (s *stored) version(
+	ctx context.Context, name string, state *storage.TableState, refs []string, pieces []*Table,
+) (*Table, error) {
+	l := s.cachedLayout(state, pieces)
 	if l == nil {
 		segments, err := describeSegments(ctx, state, refs, pieces)
 		if err == nil {
-			l, err = head.newLayout(state, pieces, segments)
+			l, err = s.newLayout(state, pieces, segments)
 		}
 		if err != nil {
 			return nil, storage.WithCleanup(failTable("open", name, err), releaseAll(pieces))
 		}
 	}
-	return &Table{stored: head, content: noContent, name: name, version: &tableVersion{layout: l, pieces: pieces}}, nil
+	return &Table{stored: s, content: noContent, name: name, version: &tableVersion{layout: l, pieces: pieces}}, nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
@@ -201,19 +202,7 @@ func rewriteChunks(ctx context.Context, t *Table, runs []chunkRange, buffered bo
 	if err := w.begin(ctx); err != nil {
 		return nil, err
 	}
-	c := newCopier(w, t)
-	defer c.close()
-	ends := make([]int, len(runs))
-	for i, run := range runs {
-		if err := c.add(ctx, t, run); err != nil {
-			return nil, err
-		}
-		if err := c.flush(ctx); err != nil {
-			return nil, err
-		}
-		ends[i] = c.chunks
-	}
-	piece, err := c.commit(ctx)
+	piece, ends, err := copyRuns(ctx, w, t, runs)
 	if err != nil {
 		return nil, err
 	}
@@ -227,6 +216,64 @@ func rewriteChunks(ctx context.Context, t *Table, runs []chunkRange, buffered bo
 		r.runs, first = append(r.runs, done), ends[i]
 	}
 	return r, nil
+}
+
+// copyRuns writes runs of the chunks of t to w, and commits or aborts that. ends has the number of
+// chunks after each run.
+func copyRuns(ctx context.Context, w *Writer, t *Table, runs []chunkRange) (piece *Table, ends []int, err error) {
+	if len(runs) == 1 && w.fields != nil && t.isWorthSharing(runs[0]) {
+		if piece, err = copyAtHolders(ctx, w, t, runs[0]); err != nil {
+			return nil, nil, err
+		}
+		return piece, []int{piece.Chunks()}, nil
+	}
+	c := newCopier(w, t)
+	defer c.close()
+	for _, run := range runs {
+		if err := c.add(ctx, t, run); err != nil {
+			return nil, nil, err
+		} else if err := c.flush(ctx); err != nil {
+			return nil, nil, err
+		}
+		ends = append(ends, c.chunks)
+	}
+	piece, err = c.commit(ctx)
+	return piece, ends, err
+}
+
+// Rewriter writes the rows of the chunks of t from lo to before hi to w, as they are and in their
+// order, and commits w. No deleted value may get there.
+type Rewriter func(ctx context.Context, w *Writer, t *Table, lo, hi int) (*Table, error)
+
+// SetRewriter lets f copy many chunks for Vacuum and compaction, on the nodes that hold them. Call
+// it before Join. It is for package engine.
+func (n *Node) SetRewriter(f Rewriter) { n.rewriter = f }
+
+// minSharedRows is the number of rows from which their holders rewrite them.
+const minSharedRows = 2 * column.ChunkRows
+
+// isWorthSharing reports whether the holders of a run of chunks can and should rewrite it.
+func (t *Table) isWorthSharing(run chunkRange) bool {
+	n, rows := t.stored.node, 0
+	for chunk := run.lo; chunk < run.hi; chunk++ {
+		rows += t.ChunkRows(chunk)
+	}
+	if rows < minSharedRows || n.rewriter == nil || !n.replicatesLog() {
+		return false
+	}
+	return len(n.Members()) > 1 && !AnyLacks(n.Members(), feature.SharedChanges)
+}
+
+// copyAtHolders is copyRuns by the Rewriter. w must have the columns of t.
+func copyAtHolders(ctx context.Context, w *Writer, t *Table, run chunkRange) (*Table, error) {
+	defer w.Abort()
+	w.kinds, w.declared = t.Kinds(), nil
+	for _, c := range t.Schema().Columns {
+		w.declared = append(w.declared, c.Declared)
+	}
+	w.tableDeclared = w.declared
+	t.Share()
+	return w.node.rewriter(ctx, w, t, run.lo, run.hi)
 }
 
 type chunkKey struct {

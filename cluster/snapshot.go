@@ -174,7 +174,10 @@ func (n nameIndex) version(name string) (*storage.TableState, []string) {
 }
 
 // versionID returns the Table.ID of a table.
-func (n nameIndex) versionID(name string) string { return versionID(n.version(name)) }
+func (n nameIndex) versionID(name string) string {
+	state, ids := n.version(name)
+	return versionID(state, ids, "")
+}
 
 func pieceIDs(state *storage.TableState) (ids []string) {
 	for _, p := range piecesOf(state) {

@@ -63,7 +63,7 @@ func (t *Table) View() string {
 func (t *Table) Shared() bool {
 	n := t.stored.node
 	if state := t.state(); state != nil {
-		return t.version.shared && state.Revision > 0
+		return t.version.shared && state.Revision > 0 || t.version.published.Load()
 	}
 	return n.net != nil && (!t.hasRowIDs() || n.replicatesLog())
 }
@@ -356,7 +356,8 @@ func (s *stored) release() error {
 	if s.refs.Add(-1) > 0 {
 		return nil
 	}
-	s.node.retention.forget(s.id)
+	s.node.retention.forget(s)
+	defer s.node.abandon(s)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.content == nil {

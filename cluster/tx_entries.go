@@ -164,14 +164,7 @@ func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
 
 // copyChunks writes some chunks of t, and commits w.
 func copyChunks(ctx context.Context, w *Writer, t *Table, runs []chunkRange) error {
-	to := newCopier(w, t)
-	defer to.close()
-	for _, run := range runs {
-		if err := to.add(ctx, t, run); err != nil {
-			return err
-		}
-	}
-	copied, err := to.commit(ctx)
+	copied, _, err := copyRuns(ctx, w, t, runs)
 	if err != nil {
 		return err
 	}

@@ -2,104 +2,13 @@ package cluster
 
 import (
 	"context"
-	"sync"
+	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/task"
 )
 
-// The pieces that a transaction writes are pending: they are on this node, and have no entry. Small
-// ones stay in memory and are merged, so that a thousand INSERTs make one file at Commit.
-
-// maxBuffered is the most bytes of a pending piece in memory.
-const maxBuffered = 1 << 20
-
-// bufferedSink stores a piece in memory if it has one small chunk, and else in the backend.
-type bufferedSink struct {
-	node *Node
-	id   string
-
-	mu     sync.Mutex
-	sink   storage.Sink // nil until it is decided
-	chunk  int
-	arrays []*column.Array // the arrays of that chunk
-	team   *task.Team
-}
-
-// SetTeam is for storage.SetTeam.
-func (s *bufferedSink) SetTeam(t *task.Team) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.team = t
-}
-
-func (s *bufferedSink) Write(chunk int, arrays []*column.Array) error {
-	size := int64(0)
-	for _, a := range arrays {
-		size += a.Size()
-	}
-	s.mu.Lock()
-	waits := s.sink == nil && s.arrays == nil && size <= maxBuffered
-	if waits {
-		s.chunk, s.arrays = chunk, arrays
-	}
-	s.mu.Unlock()
-	if waits {
-		return nil
-	}
-	if err := s.decide(s.node.backend); err != nil {
-		return err
-	}
-	return s.sink.Write(chunk, arrays)
-}
-
-func (s *bufferedSink) WriteFrames(chunk int, sizes []int64, frames []byte) error {
-	if err := s.decide(s.node.backend); err != nil {
-		return err
-	}
-	return s.sink.WriteFrames(chunk, sizes, frames)
-}
-
-// decide makes the piece go to a backend, unless it has one.
-func (s *bufferedSink) decide(b storage.Backend) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.sink != nil {
-		return nil
-	}
-	s.sink = b.NewTable(s.id, false)
-	storage.SetTeam(s.sink, s.team)
-	if s.arrays == nil {
-		return nil
-	}
-	return s.sink.Write(s.chunk, s.arrays)
-}
-
-func (s *bufferedSink) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Values, error) {
-	var b storage.Backend = storage.NewMemory(s.node.memory)
-	text := 0
-	for _, d := range dicts {
-		if d != nil {
-			_, data := d.Text()
-			text += len(data)
-		}
-	}
-	if text > maxBuffered {
-		b = s.node.backend
-	}
-	if err := s.decide(b); err != nil {
-		return nil, err
-	}
-	return s.sink.Commit(m, dicts)
-}
-
-func (s *bufferedSink) Abort() error {
-	if s.sink == nil {
-		return nil
-	}
-	return s.sink.Abort()
-}
+// The pieces that a transaction writes are pending: see piece_pending.go. Small ones stay in memory
+// and are merged, so that a thousand INSERTs make one file at Commit.
 
 // keep adds a reference to a pending piece for tx, and removes those that tx no longer needs.
 func (tx *Tx) keep(s *stored) error {
@@ -163,12 +72,11 @@ func (tx *Tx) mergePending(ctx context.Context, name string) error {
 	})
 }
 
-// flush writes the pending pieces of a table that are in memory to the directory. For a replicated
-// log it also copies the small segments that tx adopts: their maker may merge them and remove their
-// files before it hears of the commit.
+// flush writes the pending pieces of a table that are not stored as a commit needs them. For a
+// replicated log it also copies the small segments that tx adopts: their maker may merge them and
+// remove their files before it hears of the commit.
 func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
-	onDisk := tx.node.onDisk()
-	if !onDisk && mode == localLog {
+	if !tx.node.onDisk() && mode == localLog {
 		return nil
 	}
 	now := tx.snapshot()
@@ -185,18 +93,29 @@ func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
 		for i, p := range g.pieces {
 			o := now.origins.Get(p.ID())
 			if tx.isPending(p.ID()) {
-				copied[i] = onDisk && !p.content.values.InPacks()
+				copied[i] = tx.node.needsFlush(p, mode)
 			} else if mode != localLog && !logged[p.ID()] && !earlier.HasPiece(p.ID()) {
 				copied[i] = !isLarge(p.Rows(), 0, 0) && (o == nil || !o.Final)
 			}
 		}
+		isCopiedPatch := func(p chunkRef) bool { return copied[p.piece] && tx.isPending(g.pieces[p.piece].ID()) }
 		for i, c := range g.chunks[:len(g.state.Chunks)] {
-			if copied[c.piece] {
+			if copied[c.piece] || slices.ContainsFunc(c.patches, isCopiedPatch) {
 				runs = addChunk(runs, i)
 			}
 		}
 		return runs
 	})
+}
+
+// needsFlush reports whether a pending piece is only in the memory of a node with a directory, or
+// only on this node and too large to send whole.
+func (n *Node) needsFlush(p *Table, mode logMode) bool {
+	if n.pending.get(p.ID()).isSpread() {
+		return false
+	}
+	isInMemory := n.onDisk() && !p.content.values.InPacks()
+	return isInMemory || mode == replicatedLog && !n.canReplicate(p.ID())
 }
 
 // rewrite replaces the runs of chunks that choose returns by those of one new piece. tx must have

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -47,10 +48,11 @@ type Writer struct {
 	mergedRows    []storage.RowRange // the rows of a merged segment
 	target        *appendTarget      // nil unless the rows follow their table when it is replaced
 	keys          []UniqueKey        // the keys that Commit checks
-	// deliver takes the piece if it gets no entry, and stays on this node. If it needs the piece
+	// deliver takes the piece if it is for the log, and gets no entry. If it needs the piece
 	// later, it adds a reference, and is responsible for the files.
 	deliver  func(context.Context, *Writer, *Table) error
 	buffered bool // the piece may stay in memory
+	isPatch  bool
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
 	done bool
@@ -78,13 +80,14 @@ func (w *Writer) begin(ctx context.Context) error {
 	id := w.node.tableID(ctx) + w.home
 	var s storage.Sink
 	switch {
-	case w.buffered:
-		s = &bufferedSink{node: w.node, id: id}
-	case w.deliver != nil || w.node.net == nil || w.node.hasLog() && w.node.commitsAlone():
+	case w.deliver != nil:
+		s = w.newPieceSink(ctx, id)
+	case w.node.net == nil || w.node.hasLog() && w.node.commitsAlone():
 		s = w.node.backend.NewTable(id, w.entry.Of != "")
 	default:
 		var err error
-		if s, err = w.node.newReplicatingSink(ctx, id); err != nil {
+		lasting := context.WithoutCancel(ctx) // Commit gets a context of its own
+		if s, err = w.node.newReplicatingSink(lasting, id, w.node.writableMembers(ctx), w.homes()); err != nil {
 			return err
 		}
 	}
@@ -93,6 +96,14 @@ func (w *Writer) begin(ctx context.Context) error {
 	w.node.noteLoad(id, true)
 	w.resetLeaves()
 	return nil
+}
+
+// homes is stored.homes for the piece of w.
+func (w *Writer) homes() int {
+	if w.isPatch {
+		return math.MaxInt
+	}
+	return w.node.replicas
 }
 
 // Restart removes everything that was written, and starts over with another id. After an error w
@@ -167,6 +178,8 @@ func (w *Writer) add(ctx context.Context, seq int, arrays []*column.Array) error
 func (w *Writer) cancelWith(ctx context.Context) (stop func() bool) {
 	if s, ok := w.sink.(*replicatingSink); ok {
 		return context.AfterFunc(ctx, s.cancel)
+	} else if s, ok := w.sink.(*pieceSink); ok && s.replicates {
+		return context.AfterFunc(ctx, s.cancel)
 	}
 	return func() bool { return true }
 }
@@ -213,6 +226,9 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 		return nil, failTable("load", w.name, storage.WithCleanup(err, w.sink.Abort()))
 	}
 	if w.deliver != nil {
+		if w.node.net != nil {
+			w.node.pending.add(s, w.sink.(*pieceSink))
+		}
 		t := &Table{stored: s, content: s.content.hold(), name: w.name}
 		if err := w.deliver(ctx, w, t); err != nil {
 			return nil, storage.WithCleanup(err, t.Release())

@@ -1,8 +1,10 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -10,7 +12,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // sharedLoad is what other nodes must know to write chunks of a table.
@@ -30,39 +31,27 @@ type sharedLoad struct {
 func (w *Writer) ID() string { return w.id }
 
 // Members returns the nodes over which the table is spread, in order of ids. If one of them is lost
-// before Commit, the load fails.
+// before Commit, the load may fail.
 func (w *Writer) Members() []Member {
-	if s, ok := w.sink.(*replicatingSink); ok {
+	switch s := w.sink.(type) {
+	case *replicatingSink:
 		return slices.Clone(s.members)
+	case *pieceSink:
+		return slices.Clone(s.writers())
 	}
 	return []Member{w.node.Self()}
 }
 
 // Share lets other members write chunks of the table. Pass the result to their Node.Part.
 func (w *Writer) Share(ctx context.Context) ([]byte, error) {
-	s, ok := w.sink.(*replicatingSink)
-	if !ok {
-		return nil, failTable("share the load of", w.name, fmt.Errorf("there is no other node"))
-	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	w.SkipLeaves() // unless SetLeaves is called
-	var g task.Group
-	for _, m := range s.members {
-		if st := s.streams[m.ID]; st != nil {
-			g.Go(func() error {
-				if err := st.mu.lock(ctx); err != nil {
-					return err
-				}
-				defer st.mu.unlock()
-				return s.open(st, m)
-			})
-		}
-	}
-	if err := g.Wait(); err != nil {
+	s, err := w.spread(ctx)
+	if err != nil {
 		return nil, failTable("share the load of", w.name, err)
 	}
+	w.SkipLeaves() // unless SetLeaves is called
 	sh := sharedLoad{
 		ID: w.id, Name: w.name, Members: s.members, Replicas: s.placed.copies,
 		Appends: w.fields != nil, First: w.first, Leaves: w.tableLeaves,
@@ -72,6 +61,23 @@ func (w *Writer) Share(ctx context.Context) ([]byte, error) {
 		sh.DeclaredNames = append(sh.DeclaredNames, []byte(d.Name))
 	}
 	return json.Marshal(sh)
+}
+
+// spread makes all Members expect the table, and returns the sink that writes to them.
+func (w *Writer) spread(ctx context.Context) (*replicatingSink, error) {
+	defer w.cancelWith(ctx)()
+	sink := w.sink
+	if piece, ok := sink.(*pieceSink); ok {
+		if err := piece.beginLarge(); err != nil {
+			return nil, err
+		}
+		sink = piece.sink
+	}
+	s, ok := sink.(*replicatingSink)
+	if !ok {
+		return nil, errors.New("there is no other node")
+	}
+	return s, cmp.Or(s.openAll(ctx), s.firstLoss())
 }
 
 // PartError adds the name of a member to the error of its part, which may be nil. If some node

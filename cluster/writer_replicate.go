@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
@@ -15,9 +16,9 @@ import (
 )
 
 // replicatingSink is the sink of a table whose chunks go to several nodes. Its members are the
-// nodes that live when it begins. If one of them is lost, the load fails. Each chunk goes to its
-// homes. The dictionaries and the manifest go to every member, because each needs them to plan and
-// to read.
+// nodes that live when it begins; writer_losses.go says what happens if one is lost. Each chunk
+// goes to its homes. The dictionaries and the manifest go to every member, because each needs them
+// to plan and to read.
 //
 // A Part has one too. Its streams are of kindPart and end without a commit.
 type replicatingSink struct {
@@ -32,24 +33,28 @@ type replicatingSink struct {
 	streams map[string]*replicaStream // keyed by member id
 
 	packs     bool // the sink compresses a chunk once for all replicas, unlike a coordinator
+	tolerant  bool // see tolerateLosses
 	committed bool // members may have stored the table
 }
 
 // replicaStream is the stream to a member.
 type replicaStream struct {
-	mu  ctxMutex
-	out Outgoing // opened for the first block
+	mu   ctxMutex
+	out  Outgoing              // opened for the first block
+	lost atomic.Pointer[error] // why a tolerant sink goes on without the member
 }
 
-// newReplicatingSink begins a load.
-func (n *Node) newReplicatingSink(ctx context.Context, id string) (*replicatingSink, error) {
+// newReplicatingSink begins a load, which ends with ctx.
+func (n *Node) newReplicatingSink(
+	ctx context.Context, id string, members []Member, replicas int,
+) (*replicatingSink, error) {
 	local, err := n.beginIncoming(id)
 	if err != nil {
 		return nil, err
 	}
-	s := &replicatingSink{node: n, id: id, kind: kindLoad, members: n.writableMembers(ctx), local: local}
-	s.placed = newPlacement(id, s.members, n.replicas)
-	s.begin(context.WithoutCancel(ctx)) // Commit gets a context of its own
+	s := &replicatingSink{node: n, id: id, kind: kindLoad, members: members, local: local}
+	s.placed = newPlacement(id, members, replicas)
+	s.begin(ctx)
 	return s, nil
 }
 
@@ -83,10 +88,10 @@ func (s *replicatingSink) WriteFrames(chunk int, sizes []int64, frames []byte) e
 			if m.ID == s.node.id {
 				return s.node.atMember(m, s.local.WriteFrames(chunk, sizes, frames))
 			}
-			return s.send(m, chunkHead(chunk, sizes), frames)
+			return s.survive(m, s.send(m, chunkHead(chunk, sizes), frames))
 		})
 	}
-	return g.Wait()
+	return cmp.Or(g.Wait(), s.checkHomes(chunk))
 }
 
 // A load is sent in pairs of blocks. The first block begins with its kind. In blockChunk, the
@@ -117,7 +122,9 @@ func (s *replicatingSink) send(m Member, blocks ...[]byte) error {
 		return atNode(m.ID, err)
 	}
 	defer st.mu.unlock()
-	if err := s.open(st, m); err != nil {
+	if err := s.lossOf(m); err != nil {
+		return err
+	} else if err := s.open(st, m); err != nil {
 		return err
 	}
 	for _, b := range blocks {
@@ -133,6 +140,32 @@ func (s *replicatingSink) open(st *replicaStream, m Member) (err error) {
 	if st.out == nil {
 		st.out, err = s.node.net.Send(s.ctx, m.ID, s.kind, []byte(s.id))
 	}
+	return s.node.atMember(m, err)
+}
+
+// openAll opens the streams to all members.
+func (s *replicatingSink) openAll(ctx context.Context) error {
+	var g task.Group
+	for _, m := range s.members {
+		if st := s.streams[m.ID]; st != nil {
+			g.Go(func() error {
+				if err := st.mu.lock(ctx); err != nil {
+					return err
+				}
+				defer st.mu.unlock()
+				return s.survive(m, s.open(st, m))
+			})
+		}
+	}
+	return g.Wait()
+}
+
+// end sends the last blocks to a member, and waits until it has stored all.
+func (s *replicatingSink) end(m Member, head, tail []byte) error {
+	if err := s.send(m, head, tail); err != nil {
+		return err
+	}
+	_, err := s.streams[m.ID].out.Finish()
 	return s.node.atMember(m, err)
 }
 
@@ -208,20 +241,11 @@ func (s *replicatingSink) Commit(m *storage.Manifest, dicts []*column.Dict) (sto
 				kept, err = s.local.Commit(m, dicts)
 				return s.node.atMember(member, err)
 			}
-			if err := s.send(member, head, tail); err != nil {
-				return err
-			}
-			_, err = s.streams[member.ID].out.Finish()
-			return s.node.atMember(member, err)
+			return s.survive(member, s.end(member, head, tail))
 		})
 	}
-	err = g.Wait()
-	stay := staying(s.node.Members())
-	for _, m := range s.members {
-		// One that leaves permanently may have handed over before what it has.
-		if err == nil && !slices.ContainsFunc(stay, func(o Member) bool { return o.ID == m.ID }) {
-			err = atMember(m, fmt.Errorf("%w: it has left the cluster, or is leaving it", ErrUnavailable))
-		}
+	if err = g.Wait(); err == nil {
+		err = s.checkStored(m)
 	}
 	if err != nil {
 		if kept != nil {
@@ -229,7 +253,7 @@ func (s *replicatingSink) Commit(m *storage.Manifest, dicts []*column.Dict) (sto
 		}
 		return nil, err
 	}
-	s.cancel()
+	s.stop()
 	if kept == nil { // this node is not one of the members
 		return newRemoteValues(s.node.remote, m), s.local.Abort()
 	}
@@ -244,13 +268,7 @@ func (s *replicatingSink) finish() error {
 		if st == nil || st.out == nil {
 			continue
 		}
-		g.Go(func() error {
-			if err := s.send(m, appendSizes([]byte{blockEnd}, nil), nil); err != nil {
-				return err
-			}
-			_, err := st.out.Finish()
-			return s.node.atMember(m, err)
-		})
+		g.Go(func() error { return s.end(m, appendSizes([]byte{blockEnd}, nil), nil) })
 	}
 	return g.Wait()
 }

@@ -6,12 +6,13 @@ type Feature int
 
 // The features, oldest first.
 const (
-	Log          Feature = iota // the commit log is replicated
-	TaggedFields                // manifests and records of the log have the fields of format 12
-	KeptOrigins                 // the mark of a recovered segment keeps its origin
-	Vitals                      // nodes tell their time and the state of their disks
-	RetainZone                  // retention reads local times in the zone of their table
-	FileCasts                   // readers of files cast fields to their declared types
+	Log           Feature = iota // the commit log is replicated
+	TaggedFields                 // manifests and records of the log have the fields of format 12
+	KeptOrigins                  // the mark of a recovered segment keeps its origin
+	Vitals                       // nodes tell their time and the state of their disks
+	RetainZone                   // retention reads local times in the zone of their table
+	FileCasts                    // readers of files cast fields to their declared types
+	SharedChanges                // nodes read the uncommitted versions of others, and rewrite chunks for them
 
 	Count // the number of features
 )
