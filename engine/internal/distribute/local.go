@@ -14,7 +14,7 @@ import (
 // another that all nodes agree on. Of a join, the preserved side is restricted to this node's part,
 // or else the left one. The other side stays whole, because the matches may be anywhere.
 func (r *Runner) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
-	if s, ok := n.(*plan.Scan); ok && shared(s) {
+	if s, ok := n.(*plan.Scan); ok && shared(s) && !s.Table.(*cluster.Table).Uncommitted() {
 		return r.local(ctx, s)
 	}
 	in, whole := slices.Clone(n.Inputs()), -1

@@ -40,6 +40,7 @@ func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Option
 	if len(d.runner.Node.Members()) < 2 && !plan.HasDeferred(n) {
 		return nil, nil
 	}
+	d.runner.shareChanges(n)
 	q := d.newQuery(ctx, o)
 	var ins inputs
 	err = q.attempt(func() error {

@@ -25,7 +25,8 @@ type rowsRequest struct {
 	// Expected is about the number of rows. It is 0 if the coordinator ignores partResult.Unused.
 	Expected int64 `json:",omitempty"`
 	// Seeds has the digests of the dictionaries that the coordinator has.
-	Seeds []string `json:",omitempty"`
+	Seeds    []string `json:",omitempty"`
+	Verbatim bool     `json:",omitempty"` // see Writer.verbatim
 }
 
 // ChunkRows implements distribute.Consumer.
@@ -49,7 +50,11 @@ func (t *Writer) Consume(ctx context.Context, shares []distribute.Share, dicts [
 		return err
 	}
 	defer s.close()
-	q := rowsRequest{partRequest: s.request, ChunkText: t.chunkText, Seeds: s.offer(dicts, shares)}
+	q := rowsRequest{partRequest: s.request, ChunkText: t.chunkText, Verbatim: t.verbatim}
+	q.ChunkRows = t.chunkRows
+	if !t.verbatim {
+		q.Seeds = s.offer(dicts, shares)
+	}
 	for _, kinds := range []sqltype.Kinds{t.Kinds(), cmp.Or(t.conformer, &conformer{}).from} {
 		for col, f := range t.fields {
 			typ := sqltype.NewType(f.Type, kinds.At(col))
@@ -107,6 +112,9 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 	t := l.writer(ctx, p.Buffer(fields, all.Kinds[:min(len(all.Kinds), len(fields))], p.add), fields)
 	defer t.Abort()
 	t.chunkRows, t.chunkText, p.memory = q.ChunkRows, q.ChunkText, t.memory
+	if q.Verbatim {
+		t.copyVerbatim()
+	}
 	for col := range fields {
 		t.From(col, all.Kinds.At(len(fields)+col))
 	}
@@ -119,7 +127,7 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 		return err
 	}
 	err = l.Runner.ReadShare(loss.With(ctx, losses), q.Rows, fields, func(position uint64, b *vector.Batch) error {
-		if result.Runs == nil {
+		if result.Runs == nil && !t.verbatim {
 			p.seed(t, b, q.Expected)
 		}
 		if last := len(result.Runs) - 1; last < 0 || result.Runs[last].Position != position {

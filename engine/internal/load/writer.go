@@ -42,6 +42,7 @@ type Writer struct {
 	w         *cluster.Writer
 	conformer *conformer
 	conformed atomic.Bool // the rows have passed it already: see Conform
+	verbatim  bool        // see copyVerbatim
 	fields    []column.Field
 	kinds     sqltype.Kinds
 	builders  []*columnBuilder // the columns of the current chunk
@@ -345,19 +346,24 @@ func (t *Writer) Commit(ctx context.Context) error {
 	if t.isSmall() {
 		return t.groupCommit(ctx)
 	}
-	if err := cmp.Or(t.flush(ctx), t.background.wait(ctx)); err != nil {
-		return err
-	}
-	dicts := dictionaries(t.dicts)
-	for col, seed := range t.packed {
-		dicts[col] = seed.reuseIn(dicts[col])
-	}
-	table, err := t.commit(ctx, dicts)
+	table, err := t.commitAlone(ctx)
 	if err != nil {
 		return err
 	}
 	t.warnings = t.warningsOf(table.Chunks(), table.ChunkStats)
 	return table.Release()
+}
+
+// commitAlone is Commit without a group, and returns the new rows.
+func (t *Writer) commitAlone(ctx context.Context) (*cluster.Table, error) {
+	if err := cmp.Or(t.flush(ctx), t.background.wait(ctx)); err != nil {
+		return nil, err
+	}
+	dicts := dictionaries(t.dicts)
+	for col, seed := range t.packed {
+		dicts[col] = seed.reuseIn(dicts[col])
+	}
+	return t.commit(ctx, dicts)
 }
 
 // warningsOf returns the warnings about the new chunks, which have the given statistics.

@@ -157,12 +157,9 @@ func (s *statement) withOwnEnums(schema sqltype.Schema) sqltype.Schema {
 }
 
 // write adds the rows of an optimized plan to w, which must be empty. If they are many, the nodes
-// that compute them do so, except in a transaction.
+// that compute them do so.
 func (c *Core) write(ctx context.Context, w *load.Writer, n plan.Node) error {
 	o := c.Runner.OptionsFor(ctx, w)
-	if cluster.TxOf(ctx) != nil {
-		o = c.Runner.Options(ctx)
-	}
 	ctx, stop := c.report(ctx, n, &o)
 	defer stop()
 	return w.Query(load.Copying(ctx), n, o)
