@@ -158,7 +158,7 @@ func (w *Writer) splitter(kinds sqltype.Kinds, first []*column.Array, texts func
 		all := w.kindsBeside(kinds)
 		leaves = shapes.WithMagnitudes(shapes.WithUnits(leaves, all, texts), all, isLarge)
 		nested := w.nestedKinds(kinds, len(first))
-		if leaves == nil && nested == nil || w.skipsLeaves {
+		if skips := w.skipsLeaves || w.hasParts; skips || leaves == nil && nested == nil {
 			return
 		}
 		if !w.hasRoom(splitBytes(leaves, nested, first)) && w.fields == nil {

@@ -58,16 +58,14 @@ func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err err
 func (n *Node) commitRewritten(ctx context.Context, t *Table, r *rewritten) error {
 	mode, piece := n.logMode(), r.piece.stored
 	pieces := map[string]*stored{piece.id: piece}
-	err := n.withReplicas(ctx, mode, pieces, func() error {
-		waiting, cancel := context.WithTimeout(ctx, deadlockTimeout) // the next commit schedules it again
-		defer cancel()
-		release, err := n.lockAtLeader(waiting, lockReplacing, t.name)
-		if err != nil {
-			return err
-		}
-		defer release()
-		return n.commitRecord(ctx, mode, pieces, func() (record, error) { return r.record(ctx, n.logged(t.stored.id)) })
-	})
+	waiting, cancel := context.WithTimeout(ctx, deadlockTimeout) // the next commit schedules it again
+	defer cancel()
+	release, err := n.lockAtLeader(waiting, lockReplacing, t.name)
+	if err == nil { // a home may leave during the wait, so the replicas are counted after it
+		build := func() (record, error) { return r.record(ctx, n.logged(t.stored.id)) }
+		err = n.withReplicas(ctx, mode, pieces, func() error { return n.commitRecord(ctx, mode, pieces, build) })
+		release()
+	}
 	if !mayHaveCommitted(err) {
 		n.removeValues(piece)
 	}

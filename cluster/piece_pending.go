@@ -115,7 +115,7 @@ func (r *replication) run(ctx context.Context, mode logMode) (err error) {
 	n := r.node
 	switch p := n.pending.get(r.piece.id); {
 	case p.isSpread():
-		err = r.countReplicas(ctx)
+		r.copies, err = countReplicas(ctx, r.piece)
 	case p.small:
 		err = r.sendToAll(ctx)
 	default:
@@ -131,27 +131,28 @@ func (r *replication) run(ctx context.Context, mode logMode) (err error) {
 	return nil
 }
 
-// countReplicas asks for the chunks of a large piece, whose homes may be gone since it was written.
-func (r *replication) countReplicas(ctx context.Context) error {
-	t, err := r.piece.hold(ctx, r.piece.manifest().Name)
+// countReplicas returns the fewest replicas that a chunk of a large piece has. It asks the members,
+// because some may be gone since the piece was written.
+func countReplicas(ctx context.Context, s *stored) (copies int, err error) {
+	t, err := s.hold(ctx, s.manifest().Name)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer t.Release()
 	holders, err := t.Holders(ctx)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	r.copies = r.node.replicas
-	stay := staying(r.node.Members()) // the others hand over only what is committed
+	copies = s.node.replicas
+	stay := staying(s.node.Members()) // the others hand over only what is committed
 	leaves := func(m Member) bool { return !slices.ContainsFunc(stay, func(o Member) bool { return o.ID == m.ID }) }
 	for _, members := range holders {
-		r.copies = min(r.copies, len(slices.DeleteFunc(slices.Clone(members), leaves)))
+		copies = min(copies, len(slices.DeleteFunc(slices.Clone(members), leaves)))
 	}
-	if r.copies == 0 {
-		return fmt.Errorf("%w: the nodes with some new rows of %s are gone", ErrConflict, t.name)
+	if copies == 0 {
+		return 0, fmt.Errorf("%w: the nodes with some new rows of %s are gone", ErrConflict, t.name)
 	}
-	return nil
+	return copies, nil
 }
 
 // sendToAll sends a small piece to the members that can store it.

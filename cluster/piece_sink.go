@@ -24,6 +24,7 @@ type pieceSink struct {
 	id         string
 	replicas   int
 	buffered   bool // a piece of one small chunk stays in memory
+	isCopy     bool // see Writer
 	replicates bool // the log is replicated
 	ctx        context.Context
 	cancel     context.CancelFunc
@@ -45,6 +46,7 @@ type heldChunk struct {
 func (w *Writer) newPieceSink(ctx context.Context, id string) *pieceSink {
 	n := w.node
 	s := &pieceSink{node: n, id: id, replicas: w.homes(), buffered: w.buffered, mu: newCtxMutex()}
+	s.isCopy = w.isCopy
 	s.replicates = n.net != nil && n.replicatesLog()
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	return s
@@ -115,6 +117,7 @@ func (s *pieceSink) beginLarge() error {
 	} else if err := spread.tolerateLosses(s.replicas); err != nil {
 		return storage.WithCleanup(err, spread.Abort())
 	}
+	spread.tolerant = !s.isCopy
 	return s.begin(spread)
 }
 

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -197,12 +198,7 @@ type rewrittenRun struct {
 // rewriteChunks copies runs of the chunks of t's state to a new piece, which may stay in memory if
 // buffered is set.
 func rewriteChunks(ctx context.Context, t *Table, runs []chunkRange, buffered bool) (*rewritten, error) {
-	w := &Writer{node: t.stored.node, name: t.name, fields: t.Fields(), tableLeaves: t.appendedLeaves(), buffered: buffered}
-	w.deliver = func(context.Context, *Writer, *Table) error { return nil }
-	if err := w.begin(ctx); err != nil {
-		return nil, err
-	}
-	piece, ends, err := copyRuns(ctx, w, t, runs)
+	piece, ends, err := copyToPiece(ctx, t, runs, buffered)
 	if err != nil {
 		return nil, err
 	}
@@ -218,10 +214,35 @@ func rewriteChunks(ctx context.Context, t *Table, runs []chunkRange, buffered bo
 	return r, nil
 }
 
+// rewriteAttempts limits how often a rewrite starts, each time without the nodes that have failed.
+const rewriteAttempts = 3
+
+// copyToPiece is copyRuns for a new pending piece, which gets all its replicas. If the holders
+// fail, perhaps for lack of memory, this node copies the rows.
+func copyToPiece(ctx context.Context, t *Table, runs []chunkRange, buffered bool) (*Table, []int, error) {
+	byHolders := len(runs) == 1 && t.isWorthSharing(runs[0])
+	for attempt := 1; ; attempt++ {
+		w := &Writer{node: t.stored.node, name: t.name, fields: t.Fields(), tableLeaves: t.appendedLeaves()}
+		w.buffered, w.isCopy = buffered, true
+		w.deliver = func(context.Context, *Writer, *Table) error { return nil }
+		if err := w.begin(ctx); err != nil {
+			return nil, nil, err
+		}
+		piece, ends, err := copyRuns(ctx, w, t, runs, byHolders)
+		mayRecover := byHolders && err != nil || errors.Is(err, ErrUnavailable)
+		if !mayRecover || attempt == rewriteAttempts || ctx.Err() != nil {
+			return piece, ends, err
+		}
+		byHolders = false
+	}
+}
+
 // copyRuns writes runs of the chunks of t to w, and commits or aborts that. ends has the number of
-// chunks after each run.
-func copyRuns(ctx context.Context, w *Writer, t *Table, runs []chunkRange) (piece *Table, ends []int, err error) {
-	if len(runs) == 1 && w.fields != nil && t.isWorthSharing(runs[0]) {
+// chunks after each run. With byHolders there must be one run.
+func copyRuns(
+	ctx context.Context, w *Writer, t *Table, runs []chunkRange, byHolders bool,
+) (piece *Table, ends []int, err error) {
+	if byHolders {
 		if piece, err = copyAtHolders(ctx, w, t, runs[0]); err != nil {
 			return nil, nil, err
 		}

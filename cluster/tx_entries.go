@@ -159,12 +159,58 @@ func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
 	if exclusive {
 		w.entry.View = storage.CommitMark(tx.node.nextStamp().Count).String()
 	}
+	if p := tx.onlySpreadPiece(t, added); p != nil {
+		return tx.publishAsSegment(ctx, w, p)
+	}
 	return copyChunks(ctx, w, t, added)
+}
+
+// onlySpreadPiece returns the piece that consists of the added chunks of t, if it is at its homes.
+func (tx *Tx) onlySpreadPiece(t *Table, added []chunkRange) *Table {
+	if len(added) != 1 {
+		return nil
+	}
+	chunks := t.version.chunks[added[0].lo:added[0].hi]
+	p := t.version.pieces[chunks[0].piece]
+	differs := func(c chunkRef) bool { return c.piece != chunks[0].piece || c.deleted != nil || c.patches != nil }
+	if len(chunks) != p.Chunks() || slices.ContainsFunc(chunks, differs) || !tx.node.pending.get(p.ID()).isSpread() {
+		return nil
+	}
+	return p
+}
+
+// publishAsSegment gives the only pending piece of tx the entry that w would have got.
+func (tx *Tx) publishAsSegment(ctx context.Context, w *Writer, p *Table) error {
+	defer w.Abort()
+	n, s := tx.node, p.stored
+	n.stall(ctx, w.Of())
+	copies, err := countReplicas(ctx, s)
+	if err != nil {
+		return err
+	} else if tx.takeUsedPieces()[s.id] == nil {
+		return errTxEnded
+	}
+	for i, chunk := range p.content.manifest.Chunks {
+		w.chunks[chunk] = p.content.manifest.ChunkInfo(i)
+	}
+	s.size.Store(w.knownSize())
+	t, err := n.publish(ctx, w, s, copies)
+	if _, announced := n.entry(s.id); announced || mayHaveCommitted(err) {
+		n.pending.all.Delete(s.id)
+	} else {
+		n.unprepare(s.id)
+	}
+	if err != nil {
+		return failTable("append to", w.name, storage.WithCleanup(err, s.release()))
+	}
+	n.scheduleCompaction(w.Of())
+	return t.Release()
 }
 
 // copyChunks writes some chunks of t, and commits w.
 func copyChunks(ctx context.Context, w *Writer, t *Table, runs []chunkRange) error {
-	copied, _, err := copyRuns(ctx, w, t, runs)
+	byHolders := w.fields != nil && len(runs) == 1 && t.isWorthSharing(runs[0])
+	copied, _, err := copyRuns(ctx, w, t, runs, byHolders)
 	if err != nil {
 		return err
 	}

@@ -83,7 +83,9 @@ func (n *Node) rewriteInPlace(ctx context.Context, name string) error {
 		}
 		return all
 	})
-	if err != nil {
+	if errors.Is(err, ErrUnavailable) { // from Vacuum, that would mean that only Purge has failed
+		return sqlstate.Errorf(sqlstate.Of(err), "%v", err)
+	} else if err != nil {
 		return err
 	}
 	return tx.Commit(ctx)

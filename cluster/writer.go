@@ -36,6 +36,7 @@ type Writer struct {
 	size           *segmentSize          // set for a merged segment
 	tableLeaves    []shapes.Leaf         // the target's leaves; for a new table, further ones
 	skipsLeaves    bool
+	hasParts       bool // Share was called; there are no leaves unless SetLeaves is, too
 	asksForBinary  sync.Once
 	storesBinary   bool // see mayStoreBinary
 	leaves         *leafWriter
@@ -52,6 +53,7 @@ type Writer struct {
 	// later, it adds a reference, and is responsible for the files.
 	deliver  func(context.Context, *Writer, *Table) error
 	buffered bool // the piece may stay in memory
+	isCopy   bool // the rows replace stored ones, and so must not get fewer replicas
 	isPatch  bool
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
@@ -93,6 +95,7 @@ func (w *Writer) begin(ctx context.Context) error {
 	}
 	w.node.noteLoad(w.id, false) // forgets an earlier attempt
 	w.id, w.sink, w.chunks, w.err = id, s, map[int]*storage.ChunkInfo{}, nil
+	w.hasParts = false
 	w.node.noteLoad(id, true)
 	w.resetLeaves()
 	return nil

@@ -51,7 +51,7 @@ func (w *Writer) Share(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, failTable("share the load of", w.name, err)
 	}
-	w.SkipLeaves() // unless SetLeaves is called
+	w.hasParts = true
 	sh := sharedLoad{
 		ID: w.id, Name: w.name, Members: s.members, Replicas: s.placed.copies,
 		Appends: w.fields != nil, First: w.first, Leaves: w.tableLeaves,

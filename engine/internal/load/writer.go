@@ -267,6 +267,9 @@ func (t *Writer) added(ctx context.Context) error {
 		}
 		t.rows += more
 	}
+	if t.verbatim && bytes >= t.memory.Limit()/16 { // a compaction leaves the memory to queries
+		return t.flush(ctx)
+	}
 	for _, b := range t.builders {
 		hasMuchText := b.nested.weight >= column.ChunkText || t.chunkText > 0 && b.TextLen() >= t.chunkText
 		if b.Full() || b.Len() >= t.ChunkRows() || hasMuchText {

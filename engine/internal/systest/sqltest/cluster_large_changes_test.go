@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -47,15 +48,15 @@ func (c *sharingCluster) count(kind string) *atomic.Int64 {
 	return n
 }
 
-// packs returns the number of files with chunks on all nodes.
-func (c *sharingCluster) packs() (n int) {
+// packs returns the files with chunks on all nodes.
+func (c *sharingCluster) packs() (paths []string) {
 	_ = filepath.WalkDir(c.dir, func(path string, _ fs.DirEntry, _ error) error { // files may go meanwhile
 		if strings.Contains(filepath.Base(path), ".pack") {
-			n++
+			paths = append(paths, path)
 		}
 		return nil
 	})
-	return n
+	return paths
 }
 
 func beginOn(t *testing.T, e *Engine) *Tx {
@@ -114,11 +115,29 @@ func TestRollbackRemovesPreparedPieces(t *testing.T) {
 	c := newSharingCluster(t, 2, sharingRows, 500)
 	before, tx := c.packs(), beginOn(t, c.nodes[0])
 	RunAll(t, tx, "CREATE TABLE u AS FROM t", "SELECT k, COUNT(*) FROM u GROUP BY k")
-	if c.packs() < before+len(c.nodes) {
-		t.Errorf("there were %d packs, and are %d", before, c.packs())
+	if len(c.packs()) < len(before)+len(c.nodes) {
+		t.Errorf("the packs were %v, and are %v", before, c.packs())
 	}
 	tx.Rollback()
-	WaitFor(t, func() bool { return c.packs() == before })
+	WaitFor(t, func() bool { return slices.Equal(c.packs(), before) })
+}
+
+func TestLargeAppendOfATransactionIsWrittenOnce(t *testing.T) {
+	t.Parallel()
+	c := newSharingCluster(t, 2, sharingRows, 5000)
+	const insert = "INSERT INTO t SELECT i, i * i, 'n' || i % 9 FROM range(70000) r (i)"
+	tx := beginOn(t, c.nodes[0])
+	RunAll(t, tx, insert)
+	RunAll(t, c.one, insert)
+	written := c.packs()
+	if err := tx.Commit(); err != nil {
+		t.Fatal(err)
+	}
+	if got := c.packs(); !slices.Equal(got, written) {
+		t.Errorf("the packs were %v, and are %v", written, got)
+	}
+	c.mesh.Kill(Core(c.nodes[0]).Node.ID())
+	SameAnswer(t, c.nodes[1], c.one, "FROM t WHERE i % 100 = 0")
 }
 
 func TestCommitNeedsAReplicaOfEachNewChunk(t *testing.T) {
