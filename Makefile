@@ -3,7 +3,8 @@
 export GO ?= go
 VERSION   ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 N         ?= 10000000
-SCALE     ?= 10
+SCALE     ?= 3
+BASELINE  ?= 4e2b92c8
 MINUTES   ?= 2
 SEED      ?= 0
 NODES     ?= 0
@@ -140,8 +141,9 @@ bench: build ## the comparison with DuckDB at N rows (10000000); engine/internal
 	cd engine/internal/bench && CGO_ENABLED=1 $(GO) run . -n $(N) $(FLAGS)
 bench-threads: ## how much more work 16 threads do than one for each core, and the serial share of each suite
 	cd engine/internal/bench && CGO_ENABLED=1 $(GO) run . -threads 16 -n $(N) $(FLAGS)
-bench-cluster: build ## how much faster eight nodes can be than one, at N rows and TPC-H of SCALE (10)
-	cd engine/internal/bench && CGO_ENABLED=1 $(GO) run . -nodes 8 -n $(N) -scale $(SCALE) $(FLAGS)
+bench-cluster: build $(BASELINE:%=bin/releases/eau2sh-%) ## how much faster eight nodes can be than one, at N rows and TPC-H of SCALE (3)
+	cd engine/internal/bench && CGO_ENABLED=1 $(GO) run . -nodes 8 -n $(N) -scale $(SCALE) \
+		$(BASELINE:%=-baseline "$(CURDIR)/bin/releases/eau2sh-%") $(FLAGS)
 release: build ## build archives, a .deb and checksums in dist/, for all systems or PLATFORMS="OS/ARCH ..."
 	@VERSION="$(VERSION)" sh packaging/release.sh
 clean: ## remove what was built and made, but not the benchmark's data

@@ -149,8 +149,8 @@
 //
 // # Many nodes
 //
-//	go run . -nodes 8 -scale 10                       eight nodes beside one: make bench-cluster
-//	go run . -nodes 8 -scale 10 -only '^(tpch|csv)/'  two suites; nodesuites.go lists them
+//	go run . -nodes 8 -scale 3                       eight nodes beside one: make bench-cluster
+//	go run . -nodes 8 -scale 3 -only '^(tpch|csv)/'  two suites; nodesuites.go lists them
 //
 // Here a query has the name suite/query. With -results, the sections of the suites that -only
 // leaves out stay in the file, so a report can be made in pieces.
@@ -170,6 +170,22 @@
 // at another scale. TPC-DS, whose data and queries come from DuckDB, and TPC-H in random order have
 // 0.3 times -scale. The nodes' directories stay in -data, in nodes_1, nodes_2 and so on: remove
 // them after a change of how tables are stored.
+//
+// With -baseline, one node of an earlier release takes turns with them, in directories of its own.
+// The gain is its time divided by that of the cluster's busiest node. Unlike the ceiling, it does
+// not grow if a single node becomes slower.
+//
+// Some suites differ in their method:
+//
+//   - simple, large, slow and frozen have 0.8 n rows of SoR.
+//   - large runs each write -runs times, and counts work in the background until the nodes are
+//     idle for -patience. It compares sums over the new table, or DuckDB's over the new file. The
+//     client's time has columns of its own, and is no part of the ceiling.
+//   - slow stops a node for 45 of every 50 ms, and frozen for a whole query. With fewer cores than
+//     nodes, the others are not ten times as fast as the slow one.
+//   - latency puts a proxy in front of each node, which delays both directions by at least 1 ms. It
+//     compares wall time with a cluster of the baseline, so the machine must be quiet.
+//   - chunks has n / 250 chunks of ten rows, and also compares with a cluster of the baseline.
 //
 // # Changes on three nodes
 //

@@ -23,6 +23,7 @@ type options struct {
 	systems     string
 	data        string
 	eau2sh      string
+	baseline    string
 	results     string
 	chart       string
 	cpuprofile  string
@@ -55,6 +56,7 @@ func main() {
 	flag.StringVar(&o.systems, "systems", "eau2,duckdb", "systems to run")
 	flag.StringVar(&o.data, "data", "data", "folder of the data")
 	flag.StringVar(&o.eau2sh, "eau2sh", "../../../bin/eau2sh", "program whose start is measured")
+	flag.StringVar(&o.baseline, "baseline", "", "with -nodes: also compare with this eau2sh of an earlier release")
 	flag.StringVar(&o.results, "results", "", "also write the results to this file")
 	flag.StringVar(&o.chart, "chart", "", "also write the summary as an SVG chart to this file")
 	flag.StringVar(&o.cpuprofile, "cpuprofile", "", "file to write a CPU profile to; all systems then run in one process")

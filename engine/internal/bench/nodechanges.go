@@ -76,7 +76,7 @@ func (r *nodesReport) changes(ctx context.Context) (err error) {
 	}
 	var one, three writers
 	defer func() { err = errors.Join(err, one.close(), three.close(), os.RemoveAll(dir)) }()
-	if err := errors.Join(one.start(ctx, o, dir, 1), three.start(ctx, o, dir, 3)); err != nil {
+	if err := errors.Join(one.start(ctx, o, dir, 1, nodeSetup{}), three.start(ctx, o, dir, 3, nodeSetup{})); err != nil {
 		return err
 	}
 	setup := []string{strings.Replace(fmt.Sprintf(changedTable, ""), " t ", " plain ", 1)}
@@ -144,8 +144,8 @@ type writers struct {
 }
 
 // start starts n nodes in a folder below dir. Call close also after an error.
-func (w *writers) start(ctx context.Context, o options, dir string, n int) (err error) {
-	if w.nodes, err = o.startNodes(ctx, filepath.Join(dir, fmt.Sprint(n)), n, nodeSetup{}); err != nil {
+func (w *writers) start(ctx context.Context, o options, dir string, n int, how nodeSetup) (err error) {
+	if w.nodes, err = o.startNodes(ctx, filepath.Join(dir, o.folderOf(n, how)), n, how); err != nil {
 		return err
 	}
 	for _, p := range w.list {
@@ -158,18 +158,22 @@ func (w *writers) start(ctx context.Context, o options, dir string, n int) (err 
 	return w.awaitVoters(ctx)
 }
 
-// awaitVoters waits until all nodes vote, unless their release has no roles.
-func (w *writers) awaitVoters(ctx context.Context) error {
+// awaitVoters waits until the cluster has all its voters, unless its release has no roles.
+func (n *nodes) awaitVoters(ctx context.Context) error {
 	const role = 7 // the column of SHOW NODES
 	waits := func(row []any) bool { return len(row) > role && row[role] != "leader" && row[role] != "voter" }
+	voters := min(len(n.list), 5)
+	if voters == 4 {
+		voters = 3
+	}
 	for range 300 {
-		known, err := read(ctx, w.nodes, "SHOW NODES", false)
-		if err != nil || !slices.ContainsFunc(known.Kept, waits) {
+		known, err := read(ctx, n, "SHOW NODES", false)
+		if err != nil || len(slices.DeleteFunc(known.Kept, waits)) >= voters {
 			return err
 		}
 		time.Sleep(time.Second / 10)
 	}
-	return fmt.Errorf("%s: not all have become voters", w.name)
+	return fmt.Errorf("%s: too few have become voters", n.name)
 }
 
 func (w *writers) close() (err error) {
@@ -197,24 +201,9 @@ type changeCost struct {
 	slowdown  float64       // a query's processor time after the change, divided by that before it
 }
 
-// cost measures run. The processor time includes the work that is left for later, up to the first
-// period of idle in which the nodes do little more than send heartbeats.
+// cost measures run, with the work that it leaves for later.
 func (w *writers) cost(ctx context.Context, idle time.Duration, turns ...[]string) (changeCost, error) {
-	u, err := w.use(func() error { return w.run(ctx, turns...) })
-	for deadline := time.Now().Add(time.Minute); err == nil && idle > 0; {
-		var later usage
-		later, err = w.use(func() error {
-			time.Sleep(idle)
-			return ctx.Err()
-		})
-		if later.busiest <= idle/50 {
-			break
-		}
-		u.all += later.all
-		if time.Now().After(deadline) {
-			err = fmt.Errorf("%s: still busy after a minute", w.name)
-		}
-	}
+	u, err := w.useUntilIdle(ctx, idle, func() error { return w.run(ctx, turns...) })
 	n := time.Duration(len(turns))
 	return changeCost{cpu: u.all / n, took: u.took / n}, err
 }

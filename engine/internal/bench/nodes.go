@@ -9,7 +9,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -47,6 +46,9 @@ func (o options) benchNodes(ctx context.Context, out io.Writer, earlier string) 
 	fmt.Fprintf(&summary, "# eau2 on %d nodes and on one\n\nAll nodes are processes with one thread, on one machine: %s.\n", o.nodes, machine())
 	fmt.Fprint(&summary, "Each chunk has two replicas. The **ceiling** is the CPU time of one node alone divided by that of the busiest of all:\n",
 		"it is the upper bound for the speed-up on separate machines. engine/internal/bench/doc.go describes the method.\n\n")
+	if o.baseline != "" {
+		fmt.Fprintf(&summary, "The **gain** is the same with one node of the baseline, %s.\n\n", filepath.Base(o.baseline))
+	}
 	for line := range strings.Lines(sections.String()) {
 		if strings.HasPrefix(line, "- ") {
 			summary.WriteString(line)
@@ -72,6 +74,7 @@ type nodesReport struct {
 	options   options
 	out       io.Writer
 	one, many *nodes
+	baseline  *nodes // nil unless the suite compares with -baseline
 	failures  []string
 }
 
@@ -88,10 +91,35 @@ func (r *nodesReport) start(ctx context.Context, n int, how nodeSetup) (err erro
 	return err
 }
 
+// startWithBaseline starts one node, n nodes, and some of the baseline if there is one.
+func (r *nodesReport) startWithBaseline(ctx context.Context, n, ofBaseline int) error {
+	err := r.start(ctx, n, nodeSetup{})
+	if err == nil && r.options.baseline != "" {
+		r.baseline, err = r.open(ctx, ofBaseline, nodeSetup{baseline: true})
+	}
+	return err
+}
+
+// groups returns the nodes that take turns, in the order of the fields of a comparison.
+func (r *nodesReport) groups() []*nodes {
+	if r.baseline == nil {
+		return []*nodes{r.one, r.many}
+	}
+	return []*nodes{r.one, r.many, r.baseline}
+}
+
+// folderOf returns the name of the folder for the directories of n nodes.
+func (o options) folderOf(n int, how nodeSetup) string {
+	if how.baseline {
+		return fmt.Sprint("nodes_", n, "_", filepath.Base(o.baseline))
+	}
+	return fmt.Sprint("nodes_", n)
+}
+
 // open starts n nodes. It loads their tables only if no earlier run has left its directories.
 func (r *nodesReport) open(ctx context.Context, n int, how nodeSetup) (*nodes, error) {
 	o := r.options
-	dir := filepath.Join(o.data, fmt.Sprint("nodes_", n), cmp.Or(r.source.name, "empty"))
+	dir := filepath.Join(o.data, o.folderOf(n, how), cmp.Or(r.source.name, "empty"))
 	err := makeOnce(dir, func(dir string) error {
 		if r.source.name == "" {
 			return os.MkdirAll(dir, 0o777)
@@ -100,7 +128,7 @@ func (r *nodesReport) open(ctx context.Context, n int, how nodeSetup) (*nodes, e
 		if err != nil {
 			return err
 		}
-		all, err := o.startNodes(ctx, dir, n, nodeSetup{allThreads: true})
+		all, err := o.startNodes(ctx, dir, n, nodeSetup{allThreads: true, baseline: how.baseline})
 		for i := 0; i < len(tables) && err == nil; i++ {
 			err = all.Run(ctx, tables[i].load(eau2Dir))
 		}
@@ -112,15 +140,19 @@ func (r *nodesReport) open(ctx context.Context, n int, how nodeSetup) (*nodes, e
 	return o.startNodes(ctx, dir, n, how)
 }
 
-func (r *nodesReport) close() error { return errors.Join(r.one.Close(), r.many.Close()) }
+func (r *nodesReport) close() error {
+	return errors.Join(r.one.Close(), r.many.Close(), r.baseline.Close())
+}
 
 // each measures the queries on one node and on many, and passes those with equal answers to line.
-func (r *nodesReport) each(ctx context.Context, line func(q query, one, many usage) error) (err error) {
+func (r *nodesReport) each(ctx context.Context, line func(query, comparison) error) (err error) {
 	if r.source.name == "" {
 		if r.one.files, err = r.source.tables(ctx, r.options); err != nil {
 			return err
 		}
-		r.many.files = r.one.files
+		for _, n := range r.groups() {
+			n.files = r.one.files
+		}
 	}
 	if r.above > 0 {
 		defer fmt.Fprintf(r.out, "\nThese are the queries that take one node more than %.2g s.\n", r.above.Seconds())
@@ -129,15 +161,15 @@ func (r *nodesReport) each(ctx context.Context, line func(q query, one, many usa
 		for _, d := range r.one.files {
 			q.SQL = strings.ReplaceAll(q.SQL, "$"+d.Table, d.File)
 		}
-		best, err := measureInTurns(ctx, q, r.options.runs, r.above, r.one, r.many)
-		one, many := best[0], best[1]
-		if err == nil && one.busiest < r.above {
+		best, err := measureInTurns(ctx, q, r.options.runs, r.above, r.groups()...)
+		if err == nil && best[0].busiest < r.above {
 			continue
 		}
 		if err == nil {
-			if err = one.answer.differs(many.answer, 0); err == nil {
-				err = line(q, one, many)
-			}
+			err = r.checkAnswers(best)
+		}
+		if err == nil {
+			err = line(q, comparisonOf(best))
 		}
 		if err != nil {
 			r.failures = append(r.failures, q.Name+": "+strings.ReplaceAll(err.Error(), q.SQL+": ", ""))
@@ -157,42 +189,6 @@ func (r *nodesReport) mean(what string, ratios []float64) {
 	}
 }
 
-// ceilings reports how the work of each query is spread over the nodes.
-func (r *nodesReport) ceilings(ctx context.Context) error {
-	if err := r.start(ctx, r.options.nodes, nodeSetup{}); err != nil {
-		return err
-	}
-	var all, heavy []float64
-	t := newTable(r.out, len("running_sum"), "CPU ms", "one node", "busiest", "ceiling", "sum of stages", "all nodes", "MB sent")
-	err := r.each(ctx, func(q query, one, many usage) error {
-		stages, ceiling := "", float64(one.busiest)/float64(many.busiest)
-		if q.Check == "" { // a write cannot be explained
-			a, err := r.many.analyze(ctx, q.SQL)
-			stages = milliseconds(a.stages)
-			if err != nil {
-				return err
-			}
-		}
-		t.row(q.Name, milliseconds(one.busiest), milliseconds(many.busiest), fmt.Sprintf("%.2f", ceiling), stages,
-			milliseconds(many.all), fmt.Sprintf("%.3f", float64(many.sent)/1e6))
-		all = append(all, ceiling)
-		if one.busiest >= r.options.heavy() {
-			heavy = append(heavy, ceiling)
-		}
-		return nil
-	})
-	fmt.Fprintln(r.out)
-	if r.name != "points" { // point queries cannot gain from more nodes
-		r.mean("ceiling", all)
-	}
-	if r.name == "tpch" && len(heavy) > 0 {
-		above := fmt.Sprintf("ceiling of the queries above %.2g s", r.options.heavy().Seconds())
-		r.mean(above, heavy)
-		r.result("lowest %s **%.2f**", above, slices.Min(heavy))
-	}
-	return err
-}
-
 // crowded reports how much more CPU time the same work takes if its process shares the cores and
 // their caches with many others, as each node of the cluster does.
 func (r *nodesReport) crowded(ctx context.Context) error {
@@ -201,7 +197,8 @@ func (r *nodesReport) crowded(ctx context.Context) error {
 	}
 	var all []float64
 	t := newTable(r.out, 0, "CPU ms", "alone", "crowded", "inflation")
-	err := r.each(ctx, func(q query, alone, _ usage) error {
+	err := r.each(ctx, func(q query, c comparison) error {
+		alone := c.one
 		var measured atomic.Bool
 		crowd := make(chan error)
 		go func() {
@@ -232,7 +229,8 @@ func (r *nodesReport) clock(ctx context.Context) error {
 	}
 	var all []float64
 	t := newTable(r.out, 0, "clock ms", "one node", "two nodes", "speed-up")
-	err := r.each(ctx, func(q query, one, two usage) error {
+	err := r.each(ctx, func(q query, c comparison) error {
+		one, two := c.one, c.many
 		all = append(all, float64(one.took)/float64(two.took))
 		t.row(q.Name, milliseconds(one.took), milliseconds(two.took), fmt.Sprintf("%.2f", all[len(all)-1]))
 		return nil
@@ -255,7 +253,7 @@ func (r *nodesReport) spilling(ctx context.Context) (err error) {
 	if err := errors.Join(r.one.Close(), r.start(ctx, r.options.nodes, nodeSetup{memory: limit})); err != nil {
 		return err
 	}
-	return r.each(ctx, func(q query, _, _ usage) error {
+	return r.each(ctx, func(q query, _ comparison) error {
 		one, errOne := r.one.analyze(ctx, q.SQL)
 		many, errMany := r.many.analyze(ctx, q.SQL)
 		if errOne == nil && errMany == nil {
@@ -271,7 +269,8 @@ func (r *nodesReport) killed(ctx context.Context) error {
 	if err := r.start(ctx, r.options.nodes, nodeSetup{}); err != nil {
 		return err
 	}
-	return r.each(ctx, func(q query, one, normal usage) error {
+	return r.each(ctx, func(q query, c comparison) error {
+		one, normal := c.one, c.many
 		victim, killed, start := r.many.list[len(r.many.list)-1], make(chan error, 1), time.Now()
 		time.AfterFunc(normal.took/2, func() { killed <- victim.process.Process.Kill() })
 		got, err := read(ctx, r.many, q.SQL, false)

@@ -39,6 +39,12 @@ func TestNodesAreMeasuredInPieces(t *testing.T) {
 	if err != nil || !regexp.MustCompile(`(?s)inflation.*slowdown.*\| transfer .*\| load `).MatchString(report) {
 		t.Error(err, "\n", report)
 	}
+	o.baseline, o.only = o.eau2sh, regexp.MustCompile("^(large|slow|latency)/|^simple/distinct|^chunks/self")
+	report, err = o.benchNodes(t.Context(), io.Discard, "")
+	const withBaseline = `(?s)lowest gain.*vacuum: ceiling \S+ gain.*of the work.*insert_key takes.*coordinator .* the baseline's`
+	if err != nil || !regexp.MustCompile(withBaseline).MatchString(report) {
+		t.Error(err, "\n", report)
+	}
 }
 
 func TestStagesAndSpillsAreSummed(t *testing.T) {

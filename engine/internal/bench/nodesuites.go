@@ -33,6 +33,9 @@ func (o options) nodeSuites(ctx context.Context) ([]nodeSuite, error) {
 		ceilings  = (*nodesReport).ceilings
 		scale     = func(title string, scale float64) string { return fmt.Sprintf("%s at scale %g", title, scale) }
 		rows      = func(title string) string { return fmt.Sprintf("%s, %d rows", title, o.rows) }
+		big       = source{name: fmt.Sprint("big_", o.bigRows()), tables: bigTables}
+		bigRows   = func(title string) string { return fmt.Sprintf("%s, %d rows of SoR", title, o.bigRows()) }
+		chunks    = source{name: fmt.Sprint("chunks_", o.tinyChunks()), tables: tinyChunkTables}
 	)
 	tpcds, err := tpcdsQueries(ctx)
 	return []nodeSuite{
@@ -41,6 +44,8 @@ func (o options) nodeSuites(ctx context.Context) ([]nodeSuite, error) {
 		{"shuffled", scale("TPC-H", small) + " with rows in random order", inParquet("shuffled", small, tpchTables),
 			o.tpchQueries(small), ceilings, o.heavy() * 3 / 10},
 		{"tpcds", scale("TPC-DS", small), inParquet("dsdgen", small, tpcdsTables), tpcds, ceilings, o.heavy()},
+		{"simple", bigRows("Simple queries"), big, simpleQueries, ceilings, 0},
+		{"large", bigRows("Large writes"), big, largeWrites, (*nodesReport).largeWrites, 0},
 		{"groups", rows("Large groupings"), x, largeGroupings, ceilings, 0},
 		{"windows", rows("Partitioned windows"), x, partitionedWindows, ceilings, 0},
 		{"hot", rows("Hot keys"), x, hotKeys, ceilings, 0},
@@ -53,6 +58,10 @@ func (o options) nodeSuites(ctx context.Context) ([]nodeSuite, error) {
 		{"clock", scale("Two nodes on a core each, TPC-H", o.scale), o.tpch(), decisions, (*nodesReport).clock, o.heavy()},
 		{"memory", "A join beyond the memory of one node", beyond, beyondQueries[1:2], (*nodesReport).spilling, 0},
 		{"killed", "A node killed during a query", x, largeGroupings[:1], (*nodesReport).killed, 0},
+		{"slow", "A node that runs a tenth of the time", big, longScan, (*nodesReport).slow, 0},
+		{"frozen", "A frozen node", big, simpleQueries[:1], (*nodesReport).frozen, 0},
+		{"latency", "1 ms between the nodes", source{}, shortStatements, (*nodesReport).latency, 0},
+		{"chunks", fmt.Sprint(o.tinyChunks(), " chunks on four nodes"), chunks, smallJoins, (*nodesReport).manyChunks, 0},
 	}, err
 }
 

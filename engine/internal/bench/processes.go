@@ -23,6 +23,7 @@ type nodes struct {
 	list   []*process
 	client *remote.Client
 	files  []dataset // files that queries read in place
+	links  []*link   // those that delay what the nodes send each other
 }
 
 // process is one node.
@@ -35,8 +36,10 @@ type process struct {
 // A nodeSetup says how nodes run. By default each has one thread, and any core.
 type nodeSetup struct {
 	allThreads bool
-	pinned     bool  // each to the core of its number
-	memory     int64 // the limit in bytes, or 0 for the default
+	pinned     bool          // each to the core of its number
+	memory     int64         // the limit in bytes, or 0 for the default
+	baseline   bool          // the program is that of -baseline
+	delay      time.Duration // of each message between nodes
 }
 
 // startNodes starts n nodes that keep their tables in folders below dir, and waits until the first
@@ -46,23 +49,34 @@ func (o options) startNodes(ctx context.Context, dir string, n int, how nodeSetu
 	if n == 1 {
 		all.name = "one node"
 	}
+	if how.baseline {
+		all.name, o.eau2sh = all.name+" of the baseline", o.baseline
+	}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, all.Close())
 		}
 	}()
-	flags := []string{"--listen", "127.0.0.1:0", "--bind", "127.0.0.1:0", "--replicas", strconv.Itoa(min(n, 2)), "--files", o.data}
+	flags := []string{"--replicas", strconv.Itoa(min(n, 2)), "--files", o.data}
 	if how.memory > 0 {
 		flags = append(flags, "--memory", fmt.Sprint(how.memory))
 	}
 	for i := range n {
 		args := append([]string{o.eau2sh, "serve", "--dir", filepath.Join(dir, strconv.Itoa(i))}, flags...)
+		addresses, err := all.addressFlags(how.delay)
+		if err != nil {
+			return nil, err
+		}
+		args = append(args, addresses...)
 		if how.pinned {
 			args = append([]string{"taskset", "-c", strconv.Itoa(i)}, args...)
 		}
 		p, gossip, err := startNode(args, how)
 		if err != nil {
 			return nil, err
+		}
+		if how.delay > 0 {
+			p.addr = all.links[i].target // clients are not delayed
 		}
 		all.list = append(all.list, p)
 		if i == 0 {
@@ -82,6 +96,19 @@ func (o options) startNodes(ctx context.Context, dir string, n int, how nodeSetu
 		time.Sleep(time.Second / 10)
 	}
 	return nil, fmt.Errorf("the nodes in %s have not found each other", dir)
+}
+
+// addressFlags returns the addresses of a new node. With a delay, others reach it through a link.
+func (n *nodes) addressFlags(delay time.Duration) ([]string, error) {
+	if delay == 0 {
+		return []string{"--listen", "127.0.0.1:0", "--bind", "127.0.0.1:0"}, nil
+	}
+	l, err := openLink(delay)
+	if err != nil {
+		return nil, err
+	}
+	n.links = append(n.links, l)
+	return []string{"--listen", l.target, "--bind", linkHost + ":0", "--advertise", linkHost}, nil
 }
 
 // startNode returns the process, and the address at which it gossips.
@@ -116,7 +143,7 @@ func (n *nodes) Close() error {
 	if n == nil {
 		return nil
 	}
-	defer func() { n.client, n.list = nil, nil }()
+	defer func() { n.client, n.list, n.links = nil, nil, nil }()
 	var errs []error
 	if n.client != nil {
 		errs = append(errs, n.client.Close())
@@ -133,6 +160,9 @@ func (n *nodes) Close() error {
 		if err != nil {
 			errs = append(errs, fmt.Errorf("node %s: %w\n%s", p.addr, err, &p.log))
 		}
+	}
+	for _, l := range n.links {
+		errs = append(errs, l.close())
 	}
 	return errors.Join(errs...)
 }

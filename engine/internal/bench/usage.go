@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"regexp"
 	"strconv"
@@ -14,9 +15,21 @@ import (
 
 // A usage is what a statement costs a group of nodes.
 type usage struct {
-	took, busiest, all time.Duration // wall time; CPU time of the busiest node, and of all
-	sent               int64         // bytes over loopback, by any process
+	took, busiest, all time.Duration   // wall time; CPU time of the busiest node, and of all
+	sent               int64           // bytes over loopback, by any process
+	each               []time.Duration // CPU time of each node
+	client             time.Duration   // CPU time of this process
 	answer             *answer
+}
+
+// least returns u with the lesser of each figure of two runs.
+func (u usage) least(v usage) usage {
+	u.took, u.busiest, u.all = min(u.took, v.took), min(u.busiest, v.busiest), min(u.all, v.all)
+	u.sent, u.client = min(u.sent, v.sent), min(u.client, v.client)
+	for i := range v.each {
+		u.each[i] = min(u.each[i], v.each[i])
+	}
+	return u
 }
 
 // use measures f. Files get a new time first, so that no node answers from its cache.
@@ -33,12 +46,37 @@ func (n *nodes) use(f func() error) (u usage, err error) {
 	for _, p := range n.list {
 		before = append(before, p.cpu())
 	}
-	sent, start := loopbackBytes(), time.Now()
+	sent, client, start := loopbackBytes(), cpuOf(os.Getpid()), time.Now()
 	err = f()
-	u.took, u.sent = time.Since(start), loopbackBytes()-sent
+	u.took, u.client, u.sent = time.Since(start), cpuOf(os.Getpid())-client, loopbackBytes()-sent
 	for i, p := range n.list {
 		used := p.cpu() - before[i]
-		u.busiest, u.all = max(u.busiest, used), u.all+used
+		u.busiest, u.all, u.each = max(u.busiest, used), u.all+used, append(u.each, used)
+	}
+	return u, err
+}
+
+// useUntilIdle is use with the processor time of the work that f leaves for later, up to the first
+// period of idle in which the nodes do little more than send heartbeats.
+func (n *nodes) useUntilIdle(ctx context.Context, idle time.Duration, f func() error) (usage, error) {
+	u, err := n.use(f)
+	for deadline := time.Now().Add(time.Minute); err == nil && idle > 0; {
+		var later usage
+		later, err = n.use(func() error {
+			time.Sleep(idle)
+			return ctx.Err()
+		})
+		if later.busiest <= idle/50 {
+			break
+		}
+		u.all += later.all
+		for i, used := range later.each {
+			u.each[i] += used
+			u.busiest = max(u.busiest, u.each[i])
+		}
+		if time.Now().After(deadline) {
+			err = fmt.Errorf("%s: still busy after a minute", n.name)
+		}
 	}
 	return u, err
 }
@@ -74,8 +112,7 @@ func measureInTurns(ctx context.Context, q query, runs int, above time.Duration,
 		for i, n := range groups {
 			u, err := n.runOnce(ctx, q, run == 0)
 			if run > 0 {
-				b := best[i]
-				u = usage{min(b.took, u.took), min(b.busiest, u.busiest), min(b.all, u.all), min(b.sent, u.sent), b.answer}
+				u = best[i].least(u)
 			}
 			best[i] = u
 			if err != nil || best[0].busiest < above {
