@@ -130,7 +130,7 @@ chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries wi
 	$(GO) test -v -vet off -timeout 0 $(SYSTEST)/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
 history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, then 3), and check what they saw; SEED=n
 	$(GO) test -v -vet off -timeout 0 $(SYSTEST)/history -run TestHistory \
-		-minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)"
+		-minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)" -mixes "$(MIXES)"
 upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade nodes under writes, and compare stored SQL, from RELEASES
 	$(GO) test -v -vet off -count 1 -timeout 30m $(SYSTEST)/upgrade $(^:%=-from "$(CURDIR)/%")
 bin/releases/eau2sh-%:

@@ -35,6 +35,18 @@
 // anything may miss plain INSERTs, and what a replacement has missed may be in table@recovered or
 // table@node. Its changes stay strictly serializable.
 //
+// # Large writes
+//
+// In the mix large, sessions also make tables of several chunks: by CREATE TABLE AS in a
+// transaction, by INSERT … SELECT under a key, or by LOAD. They update and vacuum these, violate
+// their keys, and roll back (large_writes_test.go). Each table has one writer, so the sums over its
+// rows must be those of a known version (large_tables_test.go). A kill waits for such a write.
+//
+// In the end the tables are dropped, and none of their pieces may stay on any disk. Those of a
+// killed coordinator stay for a minute, so the first pass restarts the nodes instead of waiting.
+//
+//	make history MINUTES=60 NODES=3 MIXES=large
+//
 // # Findings
 //
 // A finding ends the run, unless it has -keep-going. It prints the seed, the operations involved,
@@ -50,6 +62,7 @@
 //   - fractured read, torn snapshot: a read has a part of a transaction, or has a row but lacks one
 //     that was acknowledged before that was sent;
 //   - wrong tables: a table is missing, or there is another one;
+//   - leftover piece: a file of a large write stays although no table has it;
 //   - overruled commit: DDL at a node without a majority has destroyed a row, a renamed table, or
 //     something that a table depends on;
 //   - wrong privilege: a role can read a table after a REVOKE, or cannot after a GRANT;

@@ -26,6 +26,9 @@ func (c *checker) checkFailure(o *op) {
 }
 
 func (c *checker) allowed(o *op) bool {
+	if slices.Contains(o.last().expected, o.failure.code) {
+		return true
+	}
 	end := o.last().end
 	switch o.failure.code {
 	case connectionLost:

@@ -120,11 +120,14 @@ const voterTimeout = 45 * time.Second
 // planFaults returns the episodes of a round. If brief, the round takes only seconds longer.
 func (r *run) planFaults(random *rand.Rand, m *mix, brief bool) (plan []episode) {
 	oneOf := func(kinds []fault) fault { return kinds[random.IntN(len(kinds))] }
+	prefersKill := m.large && slices.Contains(r.kinds, kill)
 	switch {
 	case r.size == 1 && slices.Contains(r.kinds, kill):
 		return slices.Repeat([]episode{{faults: []fault{kill}}}, m.kills)
 	case r.size == 1, len(r.kinds) == 0, m.undisturbed, m.kills == 0 && (brief || random.IntN(3) == 0):
 		return nil
+	case brief && prefersKill:
+		return []episode{{faults: []fault{kill}}}
 	case brief:
 		f := oneOf(slices.DeleteFunc(slices.Clone(r.kinds), fault.isSlow))
 		if f == oldImage { // it may wait for a repair
@@ -135,6 +138,9 @@ func (r *run) planFaults(random *rand.Rand, m *mix, brief bool) (plan []episode)
 	further := slices.DeleteFunc(slices.Clone(r.kinds), func(f fault) bool { return f.isMistake() || f.isScenario() })
 	for range 2 + random.IntN(3) {
 		first := oneOf(r.kinds)
+		if prefersKill && random.IntN(2) == 0 {
+			first = kill
+		}
 		e := episode{faults: []fault{first}, hold: upTo(random, holds[random.IntN(len(holds))])}
 		if random.IntN(3) == 0 && len(further) > 0 && !first.isScenario() {
 			e.faults = append(e.faults, oneOf(further))
@@ -223,6 +229,8 @@ func (in *injector) inject(kind fault, hold time.Duration) bool {
 	}
 	size := len(in.members())
 	switch {
+	case kind == kill && in.mix.large:
+		in.killAmidLargeWrite()
 	case kind == kill:
 		in.kill(in.victims(kind, 1))
 	case kind == killMajority:
@@ -353,4 +361,5 @@ func (r *run) logFaults(t *testing.T) {
 		}
 	}
 	t.Log(text)
+	t.Logf("kills have hit the coordinators of %d large writes, and other nodes of %d", r.killedCoordinators, r.killedHolders)
 }

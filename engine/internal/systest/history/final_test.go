@@ -53,6 +53,9 @@ func (r *round) readInTheEnd() error {
 	if err := r.checkLedgers(); err != nil {
 		return err
 	}
+	if err := r.checkLargeTables(); err != nil {
+		return err
+	}
 	return r.checkDisputes()
 }
 

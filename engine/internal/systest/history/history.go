@@ -100,6 +100,7 @@ type step struct {
 	replaces   bool     // it puts another table in the place of the one that it locks
 	plain      bool     // it inserts new rows into a table without an enforced key
 	undone     bool     // by ROLLBACK TO
+	expected   []string // SQLSTATEs that its session checks, instead of the checker
 	rename     rename
 	writes     []*write
 	reads      []*read

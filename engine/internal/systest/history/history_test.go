@@ -43,6 +43,8 @@ type run struct {
 
 	injected, atLeader  map[fault]int
 	rounds, undisturbed int
+
+	killedCoordinators, killedHolders int // of running large writes
 }
 
 // builtProgram is the variable with the path of eau2sh, for the process in namespaces.
@@ -148,7 +150,7 @@ func (r *run) playRounds(t *testing.T, duration time.Duration) {
 		}
 		for _, m := range chosen {
 			next := r.newRound(m, random.Uint64(), m.duration(random, pass))
-			next.plan = r.planFaults(random, m, brief)
+			next.plan, next.brief = r.planFaults(random, m, brief), brief
 			if next.paced() { // changes need time to resume between the faults
 				next.duration = max(next.duration, longRound)
 			}

@@ -18,6 +18,7 @@ type mix struct {
 	retain   bool       // the tables have retention
 	undo     bool       // the tables have a history
 	grants   bool       // there is a role for grantOrRevoke
+	large    bool       // sessions run writeLarge
 	// undisturbed rules out faults. A table that one side of a cut renames and the other replaces
 	// becomes two, which the model cannot express.
 	undisturbed bool
@@ -37,7 +38,9 @@ func (m *mix) duration(r *rand.Rand, pass int) time.Duration {
 	switch {
 	case m.retain:
 		return firstRetention + shortRound
-	case pass > 0 && r.IntN(5) == 0:
+	case m.large && pass == 0:
+		return 2 * shortRound
+	case m.large, pass > 0 && r.IntN(5) == 0:
 		return longRound
 	}
 	return shortRound
@@ -89,6 +92,9 @@ func mixes(r *rand.Rand) []*mix {
 		{name: "alter", keys: one, sessions: [][]action{{alter}, inserts, inserts, inserts, inserts, copies, copies, copies, loads, reads}},
 		{name: "snapshots", keys: two, sessions: [][]action{
 			{parentThenChild}, {parentThenChild}, {changeChildren}, {changeChildren, rows[0], rows[1]}, reads,
+		}},
+		{name: "large", keys: one, large: true, kills: 2, sessions: [][]action{
+			{writeLarge}, {writeLarge}, {writeLarge}, {readLarge, insert, update},
 		}},
 		{name: "upserts", keys: three, sessions: [][]action{upserts, upserts, upserts, upserts, reads}},
 		{name: "crash-while-replacing", keys: one, kills: 12, sessions: [][]action{

@@ -34,6 +34,8 @@ type round struct {
 	begun    time.Time
 	disputes []*dispute
 	ledgers  []*ledger
+	large    largeTables
+	brief    bool     // the round is one of a short first pass
 	findings []string // other than those of the checker
 
 	acting sync.RWMutex // sessions share it during an action; see whileIdle
@@ -117,6 +119,9 @@ func (r *round) play() error {
 	if err := r.setUp(); err != nil {
 		return err
 	}
+	if err := r.createLargeSource(); err != nil {
+		return err
+	}
 	var working sync.WaitGroup
 	for i, actions := range r.mix.sessions {
 		s := r.newSession(i+1, nil)
@@ -138,6 +143,10 @@ func (r *round) play() error {
 		return err
 	}
 	r.noteMissedNodes()
+	r.reportLargeReads()
+	if err := r.checkLeftovers(); err != nil {
+		return err
+	}
 	return r.restoreBackups()
 }
 

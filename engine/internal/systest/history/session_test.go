@@ -24,6 +24,7 @@ type session struct {
 	conn     *pgconn.PgConn // nil if there is none
 	op       *op            // the operation that runs
 	inserted []*write       // its acknowledged rows that it has not tried to delete
+	script   *largeScript   // nil before its first large write
 }
 
 // connect reports whether the session has a connection to its node.
