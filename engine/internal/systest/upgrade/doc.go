@@ -9,6 +9,7 @@
 // stopped for the upgrade. Before and after each step, every node makes and changes tables as the
 // coordinator, and all nodes must give the same known answers to the old and the new shell. An
 // INSERT may fail only while a node restarts. Each acknowledged row must be there exactly once.
+// Old and new coordinators also copy, load, update and vacuum tables of several chunks.
 //
 // Each old release also stores the expressions of testdata/expressions.txt as views, macros, CHECKs
 // and defaults, in all its dialects. The new one must give the same values, in that directory and in

@@ -11,7 +11,10 @@ import (
 	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
-var releases []string
+var (
+	releases []string
+	built    = flag.String("program", "", "the current eau2sh; the default is to build it")
+)
 
 func init() {
 	flag.Func("from", "the `program` of an earlier release; may be repeated", func(program string) error {
@@ -38,9 +41,12 @@ func fromEachRelease(t *testing.T, test func(t *testing.T, old, current string))
 	if releases == nil {
 		t.Skip("it needs the programs of earlier releases: run make upgrade")
 	}
-	current, err := proctest.Build(t.TempDir(), "github.com/eau2db/eau2/cmd/eau2sh")
-	if err != nil {
-		t.Fatal(err)
+	current := *built
+	if current == "" {
+		var err error
+		if current, err = proctest.Build(t.TempDir(), "github.com/eau2db/eau2/cmd/eau2sh"); err != nil {
+			t.Fatal(err)
+		}
 	}
 	for _, old := range releases {
 		t.Run(filepath.Base(old), func(t *testing.T) { test(t, old, current) })
@@ -95,12 +101,15 @@ func (u *upgrade) run() {
 func (u *upgrade) upgradeOneByOne() {
 	a, b, c := u.nodes[0], u.nodes[1], u.nodes[2]
 	u.replace(a)
+	u.writeManyRows(a, b)
 	u.work()
 	u.renameAlone(a, b, c)
 	u.replace(b)
+	u.writeManyRows(c, b)
 	u.work()
 	u.renameAlone(c, a, b)
 	u.replace(c)
+	u.writeManyRows(c, a)
 	u.work()
 	u.renameAlone(b, a, c)
 }
@@ -148,6 +157,7 @@ func (u *upgrade) upgradeAllStopped() {
 	u.awaitLog()
 	u.writers.setRestarting(false)
 	u.hasSchemas = true
+	u.writeManyRows(a, b)
 	u.work()
 }
 
@@ -170,8 +180,11 @@ func (u *upgrade) replace(n *node) {
 func (u *upgrade) returnAsOld(n *node) {
 	u.nodes[0].run(u.t, "CREATE TABLE meanwhile (n SMALLINT, u UUID); INSERT INTO meanwhile VALUES (7, NULL)")
 	u.expect("SELECT n FROM meanwhile", "7")
+	u.patch(u.nodes[0])
 	n.start(u.t, u.old)
 	u.awaitMembers()
+	n.run(u.t, "DELETE FROM meanwhile WHERE n = 0") // it catches up with the log
+	u.checkAnswers(n, u.old)
 	if rows := n.run(u.t, "SELECT n FROM meanwhile"); rows != "7" {
 		u.t.Errorf("the old node reads %q", rows)
 	}
