@@ -2,39 +2,15 @@ package cluster
 
 import (
 	"context"
-	"path"
 	"syscall"
 	"testing"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // fillDisk lets a disk store only as many bytes as are removed from it from now on.
-func fillDisk(disk *vfstest.Disk) {
-	sizes, free := map[string]int64{}, int64(0)
-	for name, b := range disk.Files(dataDir) {
-		sizes[path.Base(name)] = int64(len(b))
-	}
-	disk.Fail(func(op vfstest.Op) error {
-		name := path.Base(op.Name)
-		switch op.Kind {
-		case "create", "remove":
-			free += sizes[name]
-			delete(sizes, name)
-		case "rename":
-			to := path.Base(op.To)
-			free, sizes[to] = free+sizes[to], sizes[name]
-			delete(sizes, name)
-		case "write":
-			more := max(op.Off+int64(op.N)-sizes[name], 0)
-			if more > free {
-				return syscall.ENOSPC
-			}
-			free, sizes[name] = free-more, sizes[name]+more
-		}
-		return nil
-	})
-}
+func fillDisk(disk *vfstest.Disk) { nodetest.LimitDisk(disk, dataDir, 0) }
 
 func TestTablesCanBeEmptiedOnAFullDisk(t *testing.T) {
 	for _, step := range []logStep{
