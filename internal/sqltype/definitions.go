@@ -119,6 +119,9 @@ var definitions = []Definition{
 	{Type: stringOf(column.Timestamp).In(TimestampNS), Unit: 1, Declared: "timestamp_ns", DuckDB: "TIMESTAMP_NS",
 		inDuckDB: "TIMESTAMP_NS"},
 	{Type: stringOf(column.Timestamp).In(FromGo), Declared: "timestamp", Postgres: "timestamp", DuckDB: "TIMESTAMP"},
+	{Type: stringOf(column.Date).In(PartitionDate), Declared: "date", Postgres: "date", DuckDB: "DATE"},
+	{Type: stringOf(column.Timestamp).In(PartitionTimestamp), Declared: "timestamp without time zone",
+		Postgres: "timestamp", DuckDB: "TIMESTAMP"},
 	{Type: stringOf(column.Interval), Postgres: "interval", DuckDB: "INTERVAL", words: "INTERVAL"},
 
 	{Type: AnyJSON, Postgres: "json", DuckDB: "JSON", words: "JSON"},

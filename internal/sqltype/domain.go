@@ -43,7 +43,9 @@ const (
 	TimestampS
 	TimestampMS
 	TimestampNS
-	FromGo // see GoTime; only queries have it
+	FromGo        // see GoTime; only queries have it
+	PartitionDate // see Kind.AsPartition
+	PartitionTimestamp
 	Enum
 	domains
 )
@@ -52,6 +54,23 @@ const (
 func (t Type) In(d Domain) Type {
 	t.Domain, t.Length, t.enum = d, 0, ""
 	return t
+}
+
+// AsPartition returns k for a column whose values are in the names of directories. Older releases
+// have such times as text, so they, and their copies in tables, can be compared with any text.
+func (k Kind) AsPartition() Kind {
+	switch {
+	case k.Of == column.Date:
+		k.Domain = PartitionDate
+	case k.Of == column.Timestamp && !k.IsInstant():
+		k.Domain = PartitionTimestamp
+	}
+	return k
+}
+
+// IsPartitionTime reports whether k is a time that has come from AsPartition.
+func (k Kind) IsPartitionTime() bool {
+	return k.Domain == PartitionDate || k.Domain == PartitionTimestamp
 }
 
 // InDomainOf returns k in the domain of o. A nested kind gets the domains of the parts of o, if

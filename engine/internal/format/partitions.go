@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -110,6 +111,15 @@ const nullPartition = "__HIVE_DEFAULT_PARTITION__"
 
 // Has reports whether p, which may be nil, has a column with a name in any case.
 func (p *Partitions) Has(name string) bool { return p != nil && p.index(name) >= 0 }
+
+// DeclaredName returns the sqltype.Declaration.Name of a column with the kind k, or "" unless it
+// is one of the Fields. p may be nil.
+func (p *Partitions) DeclaredName(name string, k sqltype.Kind) string {
+	if !p.Has(name) {
+		return ""
+	}
+	return k.AsPartition().DeclaredName()
+}
 
 func (p *Partitions) index(name string) int {
 	return slices.IndexFunc(p.Fields, func(f column.Field) bool { return strings.EqualFold(f.Name, name) })

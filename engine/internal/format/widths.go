@@ -18,7 +18,7 @@ func DeclaredName(r Reader, col int) string {
 		if from, constant := files.locate(file, col); from >= 0 {
 			common = sqltype.Merge(common, annotationsOf(own).declared(from))
 		} else if constant.Valid {
-			return ""
+			return files.constantKinds.At(col).AsPartition().DeclaredName()
 		}
 	}
 	return withoutEnums(common.Kind).DeclaredName()

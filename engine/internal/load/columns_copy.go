@@ -32,6 +32,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		return fail(errSliceOfColumns)
 	}
 	from.Partitions = from.Partitions.As(o.Columns)
+	o.partitions = from.Partitions
 	r, size, err := from.With(&o.Options).reader(ctx, in, l.Dir, l.Runner.Memory)
 	if err != nil {
 		return fail(err)

@@ -26,6 +26,9 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	for i := range declared {
 		declared[i] = r.Declaration(i)
 		declared[i].Order = cmp.Or(order, declared[i].Order)
+		if !o.Append && declared[i].Name == "" {
+			declared[i].Name = o.partitions.DeclaredName(r.Fields[i].Name, declared[i].Kind)
+		}
 	}
 	fields := r.Fields
 	if s := o.Subset; s != nil {

@@ -66,7 +66,8 @@ type Options struct {
 	Subset *Subset                        // nil if an appended file has all columns
 	Enum   func(name string) sqltype.Type // returns an enum of the table with its labels
 
-	conformer *conformer // nil except in Load
+	conformer  *conformer         // nil except in Load
+	partitions *format.Partitions // those of the Input, for commit
 }
 
 // Input is a file that LOAD reads.
@@ -213,6 +214,7 @@ func (l *Loader) readSingleNode(ctx context.Context, w *cluster.Writer, in *sor.
 	if err != nil {
 		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
 	}
+	o.partitions = from.Partitions
 	t, err := commit(ctx, w, report, dicts, o)
 	return report, t, err
 }

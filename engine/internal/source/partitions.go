@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -132,3 +133,15 @@ func (c *Cache) prunedTable(ctx context.Context, f fileSet) (Table, []string, er
 	t, warnings, err = c.text(ctx, f, nil)
 	return t, append([]string{why}, warnings...), err
 }
+
+// declarationIn returns what a load of f declares for a column of t, which stands for f.
+func (f fileSet) declarationIn(t plan.Table, col int) sqltype.Declaration {
+	if f.partitions == nil {
+		return sqltype.Declaration{}
+	}
+	return sqltype.Declaration{Name: f.partitions.DeclaredName(t.Fields()[col].Name, t.Kinds().At(col))}
+}
+
+func (t *pruningTable) Declaration(col int) sqltype.Declaration { return t.set.declarationIn(t, col) }
+func (t *projected) Declaration(col int) sqltype.Declaration    { return t.declarationIn(t, col) }
+func (t *textTable) Declaration(col int) sqltype.Declaration    { return t.declarationIn(t, col) }

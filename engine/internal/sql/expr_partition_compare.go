@@ -48,7 +48,10 @@ func (b *binder) partitionTimesAsTexts(xs []plan.Expr) {
 			_, err := b.timeLiteral(other, k)
 			return err != nil
 		}
-		if k.Of.IsTime() && slices.ContainsFunc(xs, isNoTime) && b.isPartitionColumn(x) {
+		if !k.Of.IsTime() || !slices.ContainsFunc(xs, isNoTime) {
+			continue
+		}
+		if plan.TypeOf(x).IsPartitionTime() || b.isPartitionColumn(x) { // a UNION may lose the domain
 			xs[i] = plan.WithKind(x, sqltype.Kind{})
 		}
 	}

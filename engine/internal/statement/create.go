@@ -134,12 +134,19 @@ func (s *statement) bindForTable(q *syntax.Query, forms tableForms) (n plan.Node
 }
 
 // domainsForTable returns the columns of a query with the domains that a table of its rows keeps:
-// all in a strict session, except for the enum types of other databases.
+// all in a strict session, except for the enum types of other databases. Other sessions keep only
+// those of partitions, which limit no values.
 func (s *statement) domainsForTable(schema sqltype.Schema) sqltype.Schema {
-	if !s.planner.strict {
-		return schema.Base()
+	if s.planner.strict {
+		return s.withOwnEnums(schema)
 	}
-	return s.withOwnEnums(schema)
+	base := schema.Base()
+	for i, k := range schema.Kinds {
+		if k.IsPartitionTime() {
+			base.Kinds.Set(i, k)
+		}
+	}
+	return base
 }
 
 // withOwnEnums returns some columns with text for the enum types that this database lacks.

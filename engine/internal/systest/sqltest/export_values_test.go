@@ -36,6 +36,16 @@ func TestPartitionsKeepTheirValues(t *testing.T) {
 			SELECT typeof(d), d + 1, sum(n) FROM '@/p' GROUP BY d ORDER BY d => DATE 2024-01-06 3; DATE 2024-02-07 3
 			SELECT n FROM '@/p' WHERE d > '2024-01-05' => 3
 			SELECT n FROM '@/p' WHERE d >= '2024-02' => 3
+			CREATE TABLE copied AS SELECT d AS day FROM '@/p'
+			SELECT day, typeof(day) FROM copied WHERE day >= '2024-02' AND day NOT IN ('', 'x') => 2024-02-06 DATE
+			SET strict = false
+			CREATE TABLE lenient AS FROM copied
+			SELECT count(*) FROM lenient WHERE day >= '2024-02' => 1
+			SET strict = true
+			LOAD '@/p' INTO loaded
+			DELETE FROM loaded WHERE d BETWEEN '2024-01' AND '2024-01-99'
+			SELECT n FROM loaded WHERE d > '2024' => 3
+			SELECT n FROM '@/in.csv' WHERE d >= '2024-02' => error: is not a DATE
 			COPY (SELECT '' AS s, 1 AS n) TO '@/e' (FORMAT `+format+`, PARTITION_BY s)
 			SELECT s = '' FROM '@/e' => true
 			SET dialect = 'standard'
