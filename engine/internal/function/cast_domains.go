@@ -1,8 +1,6 @@
 package function
 
 import (
-	"cmp"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -76,36 +74,4 @@ func WithoutPadding(s string, length int64) string {
 		return s[:len(s)-int(excess)]
 	}
 	return s
-}
-
-// RangeOf returns the digits of the least and the greatest number of a type. They are "" if only
-// its storage type limits it.
-func RangeOf(t sqltype.Type) (least, greatest string) {
-	if lo, hi, narrow := t.Definition().Range(); narrow {
-		return strconv.FormatInt(lo, 10), strconv.FormatInt(hi, 10)
-	}
-	switch size, scale := PrecisionOf(t), int(t.Scale); {
-	case t.Domain == sqltype.UBigInt:
-		return "0", "18446744073709551615"
-	case t.Domain == sqltype.UHugeInt:
-		return "0", "340282366920938463463374607431768211455"
-	case t.Domain == sqltype.HugeInt:
-		return "-170141183460469231731687303715884105728", "170141183460469231731687303715884105727"
-	case size > 0:
-		greatest = cmp.Or(strings.Repeat("9", max(size-scale, 0)), "0") + "." + strings.Repeat("9", scale)
-		greatest = strings.TrimSuffix(greatest, ".")
-		return "-" + greatest, greatest
-	}
-	return "", ""
-}
-
-// PrecisionOf returns the p of a DECIMAL(p, s) in any of its forms, or 0.
-func PrecisionOf(t sqltype.Type) int {
-	switch {
-	case t.AnyScale:
-		return 0
-	case t.Domain == sqltype.OtherNumeric:
-		return int(t.Length)
-	}
-	return int(t.Precision)
 }

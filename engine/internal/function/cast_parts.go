@@ -175,7 +175,7 @@ func (c *caster) blobText(s string, from *sqltype.Type) (bytes string, ok bool) 
 	return bytes, ok
 }
 
-// isInRange reports whether a result of usualLeaf is within the RangeOf its type.
+// isInRange reports whether a result of usualLeaf is within the Range of its type.
 func (c *caster) isInRange(s string, t *sqltype.Type) bool {
 	if t.Domain == sqltype.NoDomain && t.Of != column.Decimal {
 		return true
@@ -185,7 +185,7 @@ func (c *caster) isInRange(s string, t *sqltype.Type) bool {
 	}
 	limits, known := c.ranges[t]
 	if !known {
-		if least, greatest := RangeOf(*t); least != "" {
+		if least, greatest := t.Range(); least != "" {
 			limits = make([]decimal.Number, 2)
 			limits[0], _, _ = decimal.Parse(least)
 			limits[1], _, _ = decimal.Parse(greatest)

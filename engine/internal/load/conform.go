@@ -1,7 +1,6 @@
 package load
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -127,11 +126,6 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 	for col := 0; col < len(c.Columns) && err == nil; col++ {
 		if c.isFloat32(col) && arrays[col].Type == column.Float {
 			arrays[col], err = c.float32Column(col, arrays[col])
-		}
-		if c.Kinds.At(col).RoundsDigits() && arrays[col].Type == column.String {
-			var changed *column.Array
-			changed, err = c.unsignedColumn(col, *arrays[col], dicts)
-			arrays[col] = cmp.Or(changed, arrays[col])
 		}
 		if c.widths[col] != nil {
 			c.noteWidths(col, *arrays[col], dicts)
@@ -298,7 +292,7 @@ func (c *conformer) converted(col int, a *column.Array, from sqltype.Type) (_ *c
 
 // computed returns a column of the table with the values of x, an expression over a.
 func (c *conformer) computed(col int, a *column.Array, x plan.Expr) (*column.Array, error) {
-	t, ev := c.Type(col), eval.New(x)
+	t, ev, greatest := c.Type(col), eval.New(x), c.unsignedLimit(col)
 	return rebuild(a, t, func(v *vector.Vec, to *column.Builder) error {
 		b := vector.NewBatch(v.Len(), []*vector.Vec{v})
 		b.Losses = &c.losses
@@ -314,7 +308,7 @@ func (c *conformer) computed(col int, a *column.Array, x plan.Expr) (*column.Arr
 				c.noteIfLong(col, y)
 			} else if y.Valid && t.RoundsDigits() {
 				var digits []byte
-				digits, y.Valid = c.appendFitted(nil, col, out, i)
+				digits, y.Valid = c.appendFitted(nil, col, greatest, out, i)
 				y.Str = string(digits)
 			} else if y.Valid && !t.Has(y.Str) {
 				y = c.unreadable(col, y)

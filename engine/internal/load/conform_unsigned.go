@@ -1,44 +1,37 @@
 package load
 
 import (
-	"math"
-	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/decimal"
-	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// greatestUnsigned has the greatest value of each unsigned integer that is stored as digits.
-var greatestUnsigned = map[sqltype.Domain]string{
-	sqltype.UBigInt:  strconv.FormatUint(math.MaxUint64, 10),
-	sqltype.UHugeInt: "340282366920938463463374607431768211455",
+// unsignedLimit returns the greatest value of a UBIGINT or UHUGEINT column, and "" for others.
+func (c *conformer) unsignedLimit(col int) (greatest string) {
+	if !c.Kinds.At(col).RoundsDigits() {
+		return ""
+	}
+	if t := c.declaredType(col); t.Definition().Unsigned {
+		_, greatest = t.Range()
+	}
+	return greatest
 }
 
-// unsignedColumn returns a UBIGINT or UHUGEINT column with the digits that a cast gives, or nil if
-// it can stay. Other columns of LONG_DIGITS keep their spellings.
-func (c *conformer) unsignedColumn(col int, a column.Array, dicts []*column.DictBuilder) (*column.Array, error) {
-	greatest := greatestUnsigned[c.declaredType(col).Domain]
-	fits := func(s string) bool { return isDigitsUpTo(s, greatest) }
-	if greatest == "" || !addDict(&a, col, dicts) || allStrings(&a, fits) {
-		return nil, nil
+// unsignedDigits returns the digits that a cast of s gives for such a column. Other columns of
+// LONG_DIGITS keep their spellings.
+func (c *conformer) unsignedDigits(col int, s, greatest string) string {
+	if isDigitsUpTo(s, greatest) {
+		return s
 	}
-	return rebuild(&a, c.Type(col), func(v *vector.Vec, to *column.Builder) error {
-		for i := range v.Len() {
-			x := v.Value(i)
-			if n, exact, ok := decimal.Parse(function.WithoutUnderscores(strings.TrimSpace(x.Str))); ok && exact {
-				x.Str = n.String()
-			}
-			if x.Valid && !fits(x.Str) {
-				c.noteBeyondRange(col, x)
-			}
-			to.Append(x)
-		}
-		return nil
-	})
+	if n, exact, ok := decimal.Parse(function.WithoutUnderscores(strings.TrimSpace(s))); ok && exact {
+		s = n.String()
+	}
+	if !isDigitsUpTo(s, greatest) {
+		c.noteBeyondRange(col, column.StringValue(s))
+	}
+	return s
 }
 
 // isDigitsUpTo reports whether s is a number up to greatest, without a sign and leading zeros.

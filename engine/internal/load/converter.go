@@ -1,7 +1,6 @@
 package load
 
 import (
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -215,13 +214,8 @@ func (c *converter) isRefused(v column.Value) bool {
 	switch {
 	case c.Into != readoptions.StrictTable || v.Type == column.Bool:
 		return false
-	case v.Type == column.Int:
-		least, greatest := c.intRange()
-		return v.Int < least || v.Int > greatest
-	case v.Type == column.Float:
-		return c.wholeDigits() >= 0 && math.Abs(v.Float) >= math.Pow10(c.wholeDigits())
-	case c.to.RoundsDigits():
-		return c.wholeDigits() >= 0 && len(wholePart(v.Str)) > c.wholeDigits()
+	case v.Type != column.String || c.to.RoundsDigits():
+		return c.to.Overflows(v)
 	case c.IsJSON():
 		return !jsontext.Valid(v.Str)
 	}

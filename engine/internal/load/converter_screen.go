@@ -15,38 +15,11 @@ import (
 // A screen is a cheap test that lets the usual values of a type pass without a cast. It rejects
 // nothing itself: the cast decides on the others.
 
-// wholeDigits returns the digits that the type allows before the point, or -1 if it has no limit.
-func (c *converter) wholeDigits() int {
-	switch t := &c.to; {
-	case t.Domain == sqltype.OtherNumeric && t.Length > 0:
-		return int(t.Length)
-	case t.Precision == 0 || t.AnyScale:
-		return -1
-	}
-	return int(c.to.Precision) - int(c.to.Scale)
-}
-
-// wholePart returns the significant digits before the point of a number.
-func wholePart(number string) string {
-	whole, _, _ := strings.Cut(number, ".")
-	return strings.TrimLeft(whole, "+-0")
-}
-
-func (c *converter) intRange() (least, greatest int64) {
-	const intDigits = 18
-	if n := c.wholeDigits(); n >= 0 && n <= intDigits {
-		limit := int64(math.Pow10(n))
-		return 1 - limit, limit - 1
-	}
-	least, greatest, _ = c.to.Definition().Range()
-	return least, greatest
-}
-
 func (c *converter) ScreenInts(rows []int, values []int64) []int {
 	if !c.checks() || c.to.Domain == sqltype.NoDomain {
 		return rows
 	}
-	least, greatest := c.intRange()
+	least, greatest := c.to.IntRange()
 	for row, n := range values {
 		if n < least || n > greatest {
 			rows = append(rows, row)
@@ -57,11 +30,11 @@ func (c *converter) ScreenInts(rows []int, values []int64) []int {
 
 func (c *converter) ScreenFloats(rows []int, values []float64) []int {
 	isShort, limit := c.to.Sub == sqltype.Float32, math.MaxFloat32
-	if !c.checks() || !isShort && c.wholeDigits() < 0 {
+	if !c.checks() || !isShort && c.to.WholeDigits() < 0 {
 		return rows
 	}
 	if !isShort {
-		limit = math.Pow10(c.wholeDigits()) - math.Pow10(-int(c.to.Scale))
+		limit = math.Pow10(c.to.WholeDigits()) - math.Pow10(-int(c.to.Scale))
 	}
 	for row, x := range values {
 		if math.Abs(x) > limit {
@@ -127,10 +100,10 @@ func (c *converter) newScreen() func(string) bool {
 		return c.isInDomain
 	case t.IsAnyJSON():
 		return jsontext.Valid
-	case t.RoundsDigits() && c.wholeDigits() >= 0:
-		digits, unsigned := c.wholeDigits(), t.Definition().Unsigned
+	case t.RoundsDigits() && c.to.WholeDigits() >= 0:
+		digits, unsigned := c.to.WholeDigits(), t.Definition().Unsigned
 		return func(s string) bool {
-			isShort := len(s) < digits || len(wholePart(s)) < digits
+			isShort := len(s) < digits || len(sqltype.WholePart(s)) < digits
 			return isShort && !(unsigned && strings.HasPrefix(s, "-"))
 		}
 	}

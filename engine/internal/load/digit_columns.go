@@ -105,8 +105,8 @@ func numberAt(v *vector.Vec, row int) decimal.Number {
 // digitColumn returns a column whose kind RoundsDigits, or nil if a can stay. a has digits or
 // numbers.
 func (c *conformer) digitColumn(col int, a *column.Array) (*column.Array, error) {
-	k := c.Kinds[col]
-	if a.Type == column.String && allFit(a, k) {
+	k, greatest := c.Kinds[col], c.unsignedLimit(col)
+	if a.Type == column.String && allFit(a, k, greatest) {
 		return nil, nil
 	}
 	var text []byte
@@ -116,7 +116,7 @@ func (c *conformer) digitColumn(col int, a *column.Array) (*column.Array, error)
 		for row := range v.Len() {
 			start, end, ok := uint32(len(text)), uint32(0), false
 			if !v.IsNull(row) {
-				text, ok = c.appendFitted(text, col, v, row)
+				text, ok = c.appendFitted(text, col, greatest, v, row)
 			}
 			if ok {
 				end = uint32(len(text))
@@ -129,7 +129,8 @@ func (c *conformer) digitColumn(col int, a *column.Array) (*column.Array, error)
 }
 
 // appendFitted appends what a column stores for a row of v. ok is false if that is NULL.
-func (c *conformer) appendFitted(dst []byte, col int, v *vector.Vec, row int) (_ []byte, ok bool) {
+// greatest is the unsignedLimit of the column.
+func (c *conformer) appendFitted(dst []byte, col int, greatest string, v *vector.Vec, row int) (_ []byte, ok bool) {
 	k := &c.Kinds[col]
 	if v.Type == column.Float {
 		if digits, ok := appendShort(dst, v.Float[row], int(k.Scale)); ok {
@@ -148,7 +149,9 @@ func (c *conformer) appendFitted(dst []byte, col int, v *vector.Vec, row int) (_
 		c.note(col, "cannot read", "they become NULL", v.Value(row))
 		return dst, false
 	}
-	if isOtherText(k, digits) && greatestUnsigned[c.declaredType(col).Domain] == "" { // see unsignedColumn
+	if greatest != "" {
+		digits = c.unsignedDigits(col, digits, greatest)
+	} else if isOtherText(k, digits) {
 		c.noteBeyondRange(col, v.Value(row))
 	}
 	if !exact {
@@ -210,7 +213,11 @@ func (c *conformer) noteIfLong(col int, v column.Value) {
 }
 
 // allFit reports whether a column of the kind k stores the strings of a as they are.
-func allFit(a *column.Array, k sqltype.Kind) bool {
+// greatest is its unsignedLimit.
+func allFit(a *column.Array, k sqltype.Kind, greatest string) bool {
+	if greatest != "" {
+		return allStrings(a, func(s string) bool { return isDigitsUpTo(s, greatest) })
+	}
 	if a.Layout == column.Decimals && shapes.Suits(a, k) {
 		return true
 	}

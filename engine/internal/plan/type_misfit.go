@@ -11,10 +11,10 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// InRange returns the condition that the number x is within the function.RangeOf t, or nil if t has
+// InRange returns the condition that the number x is within the Range of t, or nil if t has
 // none. x must have the scale of t.
 func InRange(x Expr, t sqltype.Type) Expr {
-	least, greatest := function.RangeOf(t)
+	least, greatest := t.Range()
 	if least == "" {
 		return nil
 	}
@@ -62,7 +62,7 @@ func Misfit(x Expr, t sqltype.Type) (_ Expr, code string) {
 	case t.IsEnum(), t.HasDomains() && t.Domain == sqltype.NoDomain:
 		checked := WithKind(CheckDomains(text, t, true), sqltype.Kind{})
 		return &Not{X: applied("<=>", checked, text)}, sqlstate.InvalidTextRepresentation
-	case t.IsNarrow(), function.PrecisionOf(t) > 0:
+	case t.IsNarrow(), t.DeclaredPrecision() > 0:
 		if t.Definition().Bits >= 64 { // tables have such integers up to the digits of their column
 			t = t.Base()
 		}

@@ -51,7 +51,7 @@ func (b *binder) convertToNumber(x plan.Expr, to sqltype.Type, how castContext) 
 	case to.Is(floatType) && !isDouble(y):
 		y = asDouble(y)
 	}
-	if size == 0 && function.PrecisionOf(to) > 0 {
+	if size == 0 && to.DeclaredPrecision() > 0 {
 		return y, nil
 	}
 	return b.checkRange(y, x, to, how), nil
@@ -65,7 +65,7 @@ func (b *binder) precisionOf(t sqltype.Type) int {
 	if isOpen && !b.isStrict() {
 		return 0
 	}
-	return function.PrecisionOf(t)
+	return t.DeclaredPrecision()
 }
 
 // isExact reports whether t is a DECIMAL with a scale, or an integer that may be beyond INT.
@@ -247,7 +247,7 @@ func toDecimal(x plan.Expr, to sqltype.Type, size int) plan.Expr {
 // does so only for the types of PostgreSQL.
 func (b *binder) hasRange(t sqltype.Type) bool {
 	isOfPostgres := t.Of == column.Decimal || t.IsNarrow() && t.Definition().Postgres != ""
-	return isOfPostgres || b.Dialect.Rules().SizedCasts && function.PrecisionOf(t) <= decimal.MaxDigits
+	return isOfPostgres || b.Dialect.Rules().SizedCasts && t.DeclaredPrecision() <= decimal.MaxDigits
 }
 
 // checkRange returns y, the cast of x to the type t. Outside the range of t it fails, or is NULL.
