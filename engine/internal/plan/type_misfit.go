@@ -19,7 +19,7 @@ func InRange(x Expr, t sqltype.Type) Expr {
 		return nil
 	}
 	limit := numberConst
-	if len(strings.Replace(greatest, ".", "", 1)) > decimal.MaxDigits { // only texts have so many digits
+	if len(strings.Replace(greatest, ".", "", 1)) > decimal.MaxDigits { // only a text can hold the limits
 		digits := sqltype.WideNumbers(0, 0).Kind
 		limit = func(s string) Expr { return WithKind(TextConst(s), digits) }
 		if x.Type() != column.String {
@@ -66,7 +66,12 @@ func Misfit(x Expr, t sqltype.Type) (_ Expr, code string) {
 		if t.Definition().Bits >= 64 { // tables have such integers up to the digits of their column
 			t = t.Base()
 		}
-		return &Not{X: InRange(x, t)}, sqlstate.NumericValueOutOfRange
+		var beyond Expr = &Not{X: InRange(x, t)}
+		if x.Type() == column.Float && t.WholeDigits() >= decimal.MaxDigits {
+			// Older releases count the digits of the text, and so take any number with an exponent.
+			beyond = And(beyond, applied("=", applied("INSTR", Convert(x, column.String), TextConst("e")), IntConst(0)))
+		}
+		return beyond, sqlstate.NumericValueOutOfRange
 	case t.Length > 0 && x.Type() == column.String:
 		return applied(">", applied("LENGTH", x), IntConst(int64(t.Length))), sqlstate.StringDataRightTruncation
 	case t.Of == column.Interval:

@@ -229,3 +229,11 @@ func TestColumnsTakeComputedTextsAndLargeNumbers(t *testing.T) {
 		SELECT i::TEXT FROM t => -01:30:00
 		INSERT INTO t (d) SELECT x FROM (VALUES ('x')) s(x) => warning: is not meant for`)
 }
+
+func TestStrictLongDecimalsTakeExponents(t *testing.T) {
+	enginetest.Expect(t, enginetest.OpenEngine(t, engine.Options{Dialect: "postgres"}), `SET strict = true
+		CREATE TABLE t (x DECIMAL(50, 5), y DECIMAL(50, 20))
+		INSERT INTO t (x) VALUES (1e45), (-1e60)
+		INSERT INTO t (x) VALUES ('1234567890123456789012345678901234567890123456789.5') => error: does not fit
+		INSERT INTO t (y) VALUES (1e45) => error: does not fit`)
+}
