@@ -41,6 +41,18 @@ func (b *Builder) FindTimes(kind TextKind) *Builder {
 	return b.AllowTimes()
 }
 
+// ExtendLikeTimes is ExtendStrings for valid times in the ISO form of the last one that b has
+// collected; their fractions may differ. If there is any other string, it appends nothing and
+// returns false.
+func (b *Builder) ExtendLikeTimes(text []byte, start, end []uint32) bool {
+	if !b.times.on || !b.times.AddAllLike(text, start, end) {
+		return false
+	}
+	b.markNulls(start, end)
+	b.n += len(start)
+	return true
+}
+
 // extendTimes is extendStrings for times. It returns false if the chunk must store strings.
 func (b *Builder) extendTimes(text []byte, start, end []uint32) bool {
 	for i := 0; i < len(start); i++ {

@@ -97,6 +97,21 @@ func (w *worker) castFloats(j int, slots []float64) {
 	w.castQueued(j, func(row int, v column.Value) { slots[row] = v.Float })
 }
 
+// extendTimes appends a column of times that need no cast, and reports whether it has. Only the
+// first is screened: the builder has to parse them all, and finds those in another form.
+func (w *worker) extendTimes(j int, text []byte, starts, ends []uint32) bool {
+	if w.unused[j] || !w.converters[j].IsTime() {
+		return false
+	}
+	for i := range starts {
+		if starts[i] <= ends[i] {
+			w.screened = w.converters[j].ScreenTexts(w.screened[:0], text, starts[i:i+1], ends[i:i+1])
+			return len(w.screened) == 0 && w.builders[j].ExtendLikeTimes(text, starts, ends)
+		}
+	}
+	return false
+}
+
 // castStrings completes a STRING column that has a Converter. It returns the text to which starts
 // and ends refer afterwards.
 func (w *worker) castStrings(j int, text []byte, starts, ends []uint32) []byte {

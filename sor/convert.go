@@ -230,6 +230,9 @@ func (w *worker) strings(j int) {
 		text = w.unescape(starts, ends)
 	}
 	if casts {
+		if w.extendTimes(j, text, starts, ends) {
+			return
+		}
 		text = w.castStrings(j, text, starts, ends)
 	}
 	if w.unused[j] {

@@ -73,6 +73,9 @@ type Converter interface {
 	TypeName() string
 	// IsJSON reports whether the type is JSON.
 	IsJSON() bool
+	// IsTime reports whether the type is a date or a timestamp. If one valid time then passes the
+	// screen, so do all in its ISO form.
+	IsTime() bool
 }
 
 // Converted is the result of a cast.

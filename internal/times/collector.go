@@ -41,7 +41,7 @@ func (c *Collector) Add(text []byte) bool {
 		return c.addVerbatim(text)
 	}
 	f := &c.reader.Form
-	return c.add(t, f, f.Digits > 0 && text[secondLen+int(f.Digits)] == '0')
+	return c.add(t, f, f.isPadded(text))
 }
 
 // AddTime is Add for the text of t in a form that is not verbatim, without making that text.
@@ -128,6 +128,36 @@ func (c *Collector) AddLike(text []byte, start, end []uint32) (n int) {
 	}
 	c.Numbers, c.Codes = numbers, codes
 	return n
+}
+
+// AddAllLike adds the strings text[start[i]:end[i]] if all are times whose forms differ from that
+// of the last time at most in their fractions, and otherwise none. A NULL ends before it starts.
+func (c *Collector) AddAllLike(text []byte, start, end []uint32) bool {
+	if !c.some {
+		return false
+	}
+	before := len(c.Codes)
+	for i := 0; i < len(start); i++ {
+		if end[i] < start[i] {
+			c.AddNull()
+		} else if !c.addIfLike(text[start[i]:end[i]]) {
+			c.Truncate(before)
+			return false
+		}
+		i += c.AddLike(text, start[i+1:], end[i+1:])
+	}
+	return true
+}
+
+func (c *Collector) addIfLike(text []byte) bool {
+	t, ok := c.reader.Read(text)
+	f := &c.reader.Form
+	return ok && c.forms[c.last].like(f) && c.add(t, f, f.isPadded(text))
+}
+
+// isPadded reports whether the fraction of a text that was read in the form f ends with a zero.
+func (f *Form) isPadded(text []byte) bool {
+	return f.Digits > 0 && text[secondLen+int(f.Digits)] == '0'
 }
 
 // AddNumbers adds times for as long as c has their unit and their forms already, and returns their

@@ -116,6 +116,8 @@ func (c *converter) isParsed() bool { return c.to.Storage != column.String || c.
 
 func (c *converter) IsJSON() bool { return c.to.IsAnyJSON() }
 
+func (c *converter) IsTime() bool { return c.to.Of.IsTime() }
+
 func (c *converter) TypeName() string {
 	switch t := c.to; {
 	case t.HasDomains():

@@ -93,3 +93,13 @@ func TestReadersKeepValues(t *testing.T) {
 		CREATE TABLE t (a INT)
 		COPY t FROM 'x.parquet' => warning: became NULL in 1 row`)
 }
+
+func TestOddTimesAmongManyOfOneFormAreCast(t *testing.T) {
+	usual := strings.Repeat("1,\n1,2024-01-05 10:00:00\n1,2024-01-05 10:00:00.5\n", 2000)
+	text := "k,ts\n" + usual + "2,2024-02-30 10:00:00\n" + usual + "3,2024-01-05 10:00:00+02\n" + usual
+	Expect(t, amongFiles(t, map[string]string{"t.csv": text}), `
+		LOAD 't.csv' INTO t (k INT, ts TIMESTAMP) => warning: 2024-02-30
+		SELECT count(*), count(ts), count(DISTINCT ts) FROM t => 18002 12001 2
+		LOAD 't.csv' INTO d (k INT, ts DATE)
+		SELECT count(ts), max(ts) FROM d => 12001 2024-01-05`)
+}
