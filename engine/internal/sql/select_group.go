@@ -96,7 +96,8 @@ func (s *selectBinder) overGroups(e plan.Expr, a *aggregates) (plan.Expr, error)
 	if x := belowKey(e, a); x != nil {
 		return x, nil
 	}
-	if plan.IsLet(e) && len(a.keys) > 0 { // the body may have keys
+	// The body of a Let may have keys, but Exposing would merge or repeat volatile values.
+	if plan.IsLet(e) && len(a.keys) > 0 && !hasVolatileValue(e) {
 		if e = plan.Exposing(e, a.keys); !plan.IsLet(e) {
 			return s.overGroups(e, a)
 		}

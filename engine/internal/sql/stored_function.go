@@ -108,11 +108,9 @@ func hasVolatileValue(x plan.Expr) bool {
 
 // staysOutsideLet reports whether the planner has to see e, which the body of a Let would hide.
 func staysOutsideLet(e plan.Expr) bool {
-	switch e := e.(type) {
-	case *plan.Column, *plan.Const, *plan.Cast, *plan.Logic, *plan.Not, *plan.IsNull, *plan.Case, *plan.In:
+	switch e.(type) {
+	case *plan.Column, *plan.Const, *plan.Call, *plan.Cast, *plan.Logic, *plan.Not, *plan.IsNull, *plan.Case, *plan.In:
 		return false
-	case *plan.Call:
-		return e.Func.Class == function.Closure || e.Func.IsUser()
 	}
 	return true
 }
@@ -195,14 +193,31 @@ func (b *binder) functionRows(outer *scope) (*rel, error) {
 		if err != nil {
 			return nil, err
 		}
-		one := &plan.Values{Rows: [][]column.Value{{}}}
-		return relOf(&plan.Project{Input: one, Exprs: []plan.Expr{x}, Names: []string{"value"}}), nil
+		return relOf(rowWith(x)), nil
+	}
+	for i, x := range b.macro.args {
+		b.macro.args[i] = b.sharedValue(x)
 	}
 	r, err := b.query(b.Body, outer)
 	if given := b.macro.strictCondition(); err == nil && given != nil {
 		r = &rel{node: &plan.Filter{Input: r.node, Cond: given}, cols: r.cols}
 	}
 	return r, err
+}
+
+// sharedValue returns a volatile x as a subquery, whose uses share one run, as those of a CTE do.
+// An x that depends on an outer row stays as it is.
+func (b *binder) sharedValue(x plan.Expr) plan.Expr {
+	if !hasVolatileValue(x) || plan.HasExpr[*plan.Param](x) {
+		return x
+	}
+	return &plan.Subquery{Kind: plan.Scalar, Plan: rowWith(x), T: x.Type(), At: tokenLocation{b.Tokens, b.Lo}}
+}
+
+// rowWith returns one row with the value x.
+func rowWith(x plan.Expr) plan.Node {
+	one := &plan.Values{Rows: [][]column.Value{{}}}
+	return &plan.Project{Input: one, Exprs: []plan.Expr{x}, Names: []string{"value"}}
 }
 
 // resultColumns is pairColumns, with an error unless each column has a value.

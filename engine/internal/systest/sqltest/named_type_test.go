@@ -96,5 +96,16 @@ func TestVolatileOperandsAreEvaluatedOnce(t *testing.T) {
 		SELECT nextval('s')::p => 1
 		CREATE FUNCTION twice(x bigint) RETURNS bigint STRICT LANGUAGE sql AS 'SELECT x + x'
 		SELECT twice(nextval('s')) => 4
-		SELECT nextval('s') => 3`)
+		SELECT nextval('s') => 3
+		CREATE FUNCTION added(x bigint) RETURNS bigint[] RETURN list_transform(ARRAY[0, x], e -> e + x)
+		SELECT added(nextval('s')) => [4,8]
+		CREATE FUNCTION nests(x bigint) RETURNS bigint RETURN x + x + twice(nextval('s'))
+		SELECT nests(nextval('s')) => 22
+		CREATE FUNCTION pair(x bigint) RETURNS SETOF bigint STRICT LANGUAGE sql AS 'SELECT x UNION ALL SELECT x + x'
+		SELECT * FROM pair(nextval('s')) => 7; 14
+		CREATE FUNCTION gap(x bigint, y bigint) RETURNS bigint RETURN y - x
+		SELECT gap(nextval('s'), nextval('s')) FROM generate_series(1, 1) g(i) GROUP BY i => 1
+		CREATE FUNCTION upto(x bigint) RETURNS SETOF bigint LANGUAGE sql AS 'SELECT x FROM generate_series(1, x)'
+		SELECT count(*), max(n) FROM upto(nextval('s')) n => 10 10
+		SELECT nextval('s') => 11`)
 }
