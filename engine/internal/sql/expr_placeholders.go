@@ -9,8 +9,7 @@ import (
 // as they are for COUNT. The test stays plain if no table can have any, since only then does it
 // prune chunks and reach attached databases.
 func (b *binder) withoutPlaceholders(x plan.Expr) plan.Expr {
-	_, isColumn := x.(*plan.Column)
-	if !isColumn || !b.Dialect.Rules().CanonicalText || !plan.KindOf(x).Shown().IsTime() {
+	if !b.Dialect.Rules().CanonicalText || !plan.KindOf(x).Shown().IsTime() {
 		return x
 	}
 	found := b.Target != nil && b.Target.Rows != nil && mayHavePlaceholders(b.Target.Rows)
@@ -21,7 +20,10 @@ func (b *binder) withoutPlaceholders(x plan.Expr) plan.Expr {
 	if !found {
 		return x
 	}
-	return plan.WithKind(plan.PresentTime(x), plan.TypeOf(x).Kind)
+	if present := plan.PresentTime(x); present != x {
+		return plan.WithKind(present, plan.TypeOf(x).Kind)
+	}
+	return x
 }
 
 // mayHavePlaceholders reports whether a column of times of t may have other strings.

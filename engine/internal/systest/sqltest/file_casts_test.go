@@ -103,3 +103,13 @@ func TestOddTimesAmongManyOfOneFormAreCast(t *testing.T) {
 		LOAD 't.csv' INTO d (k INT, ts DATE)
 		SELECT count(ts), max(ts) FROM d => 12001 2024-01-05`)
 }
+
+func TestPlaceholdersAreNullInExpressions(t *testing.T) {
+	Expect(t, amongFiles(t, map[string]string{"t.csv": "i,d\n1,2024-01-01\n2,NA\n3,2024-01-03\n"}), `
+		LOAD 't.csv' INTO t
+		SELECT i FROM t WHERE CASE WHEN i > 0 THEN d END IS NULL => 2
+		SELECT i FROM t WHERE coalesce(d, d) IS NULL => 2
+		SELECT i FROM t WHERE (SELECT d IS NULL) => 2
+		SELECT (SELECT d FROM t WHERE i = 2) IS NULL => true
+		SELECT lag(d) OVER (ORDER BY i) IS NULL FROM t ORDER BY i => true; false; true`)
+}
