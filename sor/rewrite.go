@@ -209,15 +209,14 @@ const cutByComment = "a comment was cut off that may be a part of the last value
 // cutComment returns the length of the field text[:end] without its comment. Only the last field
 // of a row has one, since values such as #fff are common.
 func (w *rewriter) cutComment(text []byte, end int) int {
-	value, comment, found := bytes.Cut(text[:end], []byte(w.o.Comment))
+	value, _, found := bytes.Cut(text[:end], []byte(w.o.Comment))
 	switch {
 	case !found, w.field == 0 && len(trimBlanks(value)) == 0:
 		return len(value)
 	case w.field < w.o.width-1, w.o.width == 0 && w.has(text[end:], w.o.Separator):
 		return end
 	}
-	standsApart := bytes.HasSuffix(value, []byte{' '}) && w.has(comment, " ")
-	if !standsApart && w.cutValue != nil {
+	if w.cutValue != nil {
 		w.cutValue(w.countLines() + 1)
 		w.cutValue = nil
 	}

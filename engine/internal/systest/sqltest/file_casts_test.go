@@ -66,6 +66,7 @@ func TestReadersKeepValues(t *testing.T) {
 		"rows.csv":   "a,b\nx,1,2\nx,3,4\n",
 		"marks.csv":  "a,b,c\n1,#fff,3\n2,C# x,4\n3,y,5 # one, two\n",
 		"last.csv":   "a,b,c\n1,2,x\n3,4,C#\n",
+		"item.csv":   "a,b\n1,x\n2,Item # 4\n",
 		"ba.csv":     "b,a\n,\nx,y\n",
 		"m1.csv":     "a,b\n1,NA\n",
 		"m2.csv":     "a,b\n1,y\nr,NA\n",
@@ -80,6 +81,7 @@ func TestReadersKeepValues(t *testing.T) {
 		SELECT a FROM 'rows.csv' => 1; 3
 		FROM read_csv('marks.csv', comment = '#') => 1 #fff 3; 2 C# x 4; 3 y 5
 		FROM read_csv('last.csv', comment = '#') => warning: line 3 of last.csv: a comment
+		FROM read_csv('item.csv', comment = '#') => warning: line 3 of item.csv: a comment
 		CREATE TABLE u (a TEXT, b TEXT)
 		COPY u (a, b) FROM 'ba.csv' (HEADER, FORCE_NOT_NULL (a))
 		SELECT count(a), count(b) FROM u => 2 1
