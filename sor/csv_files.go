@@ -197,9 +197,14 @@ func (c csvFiles) add(ctx context.Context, f *Input, own *reader, order []int) (
 	if own == c.first {
 		skip = 0
 	} else if !slices.IsSorted(order) || l.Delimiter != want.Delimiter && l.Width > 1 || l.Tail && !want.Tail {
-		f, skip = f.as(func(r io.Reader) io.Reader { return newRearranger(ctx, r, own, want, order) }), 0
+		skip = l.Lines // blank lines replace the header, so that rows keep the numbers of their lines
+		f = f.as(func(r io.Reader) io.Reader {
+			header := bytes.NewReader(bytes.Repeat([]byte{'\n'}, int(l.Lines)))
+			return io.MultiReader(header, newRearranger(ctx, r, own, want, order))
+		})
 	}
 	c.files, c.skips, c.latin = append(c.files, f), append(c.skips, skip), c.latin || l.Latin
+	c.readers = append(c.readers, own)
 	c.totals = append(c.totals, func() []Totals { return own.totals.found(name) })
 	return nil
 }

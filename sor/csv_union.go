@@ -52,6 +52,7 @@ func (in *Input) concatenateUnion(ctx context.Context, files []*Input, o *Option
 	if err != nil {
 		return nil, err
 	}
+	all.joined.readers = u.files
 	all.joined.latin = slices.ContainsFunc(u.files, func(f *reader) bool { return f.layout.Latin })
 	for _, f := range u.files {
 		all.joined.shifts = append(all.joined.shifts, f.layout.Lines-1)

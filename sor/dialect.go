@@ -64,6 +64,7 @@ func (d *dialect) settleQuotedNulls(text []byte) (doubts []string) {
 // useDialect makes open rewrite the text, which is in the dialect of rd.
 func (rd *reader) useDialect() {
 	name := rd.in.name
+	rd.written = rd.in
 	rd.rewrite = func(r io.Reader) io.Reader {
 		w := newRewriter(r, rd.dialect, rd.o.MaxRow)
 		w.cutValue = func(line int64) { rd.o.remarks.add(name, fmt.Sprint("line ", line), cutByComment) }

@@ -21,6 +21,7 @@ type joined struct {
 	latin          bool              // see Layout.Latin
 	headerWarnings []Problem         // about the header of a file
 	totals         []func() []Totals // the totals of each file of a CSV, when it has been read
+	readers        []*reader         // have the dialect of each file of a CSV
 
 	// shifts has for each file of a csvUnion the lines that it has more than its text here.
 	shifts []int64

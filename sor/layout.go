@@ -115,7 +115,7 @@ func (l *Layout) followOptions(o *Options) error {
 func (rd *reader) detect(ctx context.Context) error {
 	l := &Layout{Format: rd.o.Format, Delimiter: rd.o.Delimiter}
 	l.Comma, l.Comments = rd.o.CSV.Decimal == ",", rd.o.comments
-	rd.layout, rd.decode, rd.rewrite = l, nil, nil
+	rd.layout, rd.decode, rd.rewrite, rd.written = l, nil, nil, nil
 	defer func() { rd.use(l) }()
 	if l.Format == Any {
 		l.Format, l.Delimiter = byName(rd.in.name, l.Delimiter)

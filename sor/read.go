@@ -184,6 +184,7 @@ type reader struct {
 
 	decode  encoding                  // nil if the text is UTF-8
 	rewrite func(io.Reader) io.Reader // set if the format cannot read the text; see rewriter
+	written *Input                    // the text before a rewriter, or nil if there is none
 
 	text  io.Closer // the open stream, if any
 	spool *spool    // the same, if the input can be opened only once

@@ -27,8 +27,12 @@ func (w *worker) reject(at, column int, kind, reason string) {
 	w.tally.rejects.Limit = w.o.SQL.Hooks.Rejects.Limit
 	w.tally.rejects.Add(readoptions.Reject{
 		Line: p.Line, Offset: p.Offset, Index: column, Column: p.Column, Kind: kind, Reason: reason,
-		Text: strings.ToValidUTF8(string(text[:min(len(text), readoptions.MaxRejectText)]), "\ufffd"),
+		Text: rejectText(text),
 	})
+}
+
+func rejectText(text []byte) string {
+	return strings.ToValidUTF8(string(text[:min(len(text), readoptions.MaxRejectText)]), "\ufffd")
 }
 
 // rowAt returns the row at a position of the block, or nil if that is too long to have its text.
@@ -98,6 +102,9 @@ func (rd *reader) completeRejects(ctx context.Context, sheets sheets) error {
 		}
 	}
 	if err := locate(ctx, places); err != nil {
+		return err
+	}
+	if err := rd.restoreTexts(ctx, places, all.Rows); err != nil {
 		return err
 	}
 	for i, p := range places {

@@ -69,6 +69,8 @@ type rewriter struct {
 	strayQuote func(line int64, rest []byte) error
 	// cutValue gets the first line whose comment may be a part of a value. It may be nil.
 	cutValue func(line int64)
+	// consumed gets the text of each field or skipped line after it was rewritten. It may be nil.
+	consumed func(text []byte)
 
 	buf      []byte
 	text     []byte // what is read and not rewritten yet, in buf
@@ -123,6 +125,9 @@ func (w *rewriter) Read(p []byte) (int, error) {
 			n := w.next()
 			if n < 0 {
 				break
+			}
+			if w.consumed != nil {
+				w.consumed(w.text[:n])
 			}
 			w.text = w.text[n:]
 		}

@@ -115,3 +115,19 @@ func TestPlaceholdersAreNullInExpressions(t *testing.T) {
 		SELECT (SELECT d FROM t WHERE i = 2) IS NULL => true
 		SELECT lag(d) OVER (ORDER BY i) IS NULL FROM t ORDER BY i => true; false; true`)
 }
+
+func TestRejectsHaveTheirLinesAsWritten(t *testing.T) {
+	files := map[string]string{
+		"1.csv": "a,b\r\n1,\"two\nlines\"\r\n#c\r\nx,NA\r\n2,z\r\ny,NA",
+		"2.csv": "b,a\nq,1\nNA,z\n",
+	}
+	for source, want := range map[string]string{
+		"'1.csv'":                       "5 x,NA; 7 y,NA",
+		"'?.csv'":                       "3 NA,z; 5 x,NA; 7 y,NA",
+		"'?.csv', union_by_name = true": "3 NA,z; 5 x,NA; 7 y,NA",
+	} {
+		Expect(t, amongFiles(t, files), `
+			FROM read_csv(`+source+`, types = 'a INT', nullstr = 'NA', comment = '#', store_rejects = true)
+			SELECT line, csv_line FROM reject_errors ORDER BY line => `+want)
+	}
+}
