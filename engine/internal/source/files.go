@@ -54,6 +54,7 @@ type file struct {
 	state           state         // how it may still be read
 	shapes          sqltype.Kinds // the kinds that a stream has found in all rows; they outlast its sample
 	snapshot        *snapshot     // nil for plain files
+	estimate        *sample       // see Files.Columns; may be nil
 }
 
 // openFor sets the purpose of the files that are opened from now on. Those that are only partly
@@ -93,6 +94,16 @@ func (f *file) replace(t Table, warnings []string) {
 
 // Table returns a file as a table. o says how to read it, and may be nil.
 func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Options) (plan.Table, error) {
+	return s.table(ctx, address, o, false)
+}
+
+// Columns is Table for a use that reads no rows. A sample stands for a large text file, whatever
+// else the statement does with it.
+func (s *Files) Columns(ctx context.Context, address objstore.Address, o *sor.Options) (plan.Table, error) {
+	return s.table(ctx, address, o, true)
+}
+
+func (s *Files) table(ctx context.Context, address objstore.Address, o *sor.Options, noRows bool) (plan.Table, error) {
 	set, written := fileSet{how: o}, address.Path()
 	i := slices.IndexFunc(s.files, func(f *file) bool { return f.written == written && f.options() == set.options() })
 	if i < 0 {
@@ -130,10 +141,29 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 		i, s.files = len(s.files), append(s.files, f)
 	}
 	f, err := s.files[i], error(nil)
+	if noRows && s.estimate(ctx, f) != nil {
+		return f.estimate, nil
+	}
 	if f.table == nil {
 		f.table, f.warnings, err = s.open(ctx, f)
 	}
 	return f.table, err
+}
+
+// estimate returns a sample of a large text file that has not been read, or nil.
+func (s *Files) estimate(ctx context.Context, f *file) *sample {
+	isUnreadText := f.table == nil && f.snapshot == nil
+	if f.estimate != nil || !isUnreadText || f.loadOptions().SQL.Sniff {
+		return f.estimate
+	}
+	if stamp, err := sor.StampOf(f.path); err == nil && s.isSlowToRead(f, stamp) {
+		f.estimate = s.Cache.sample(ctx, f.fileSet, smallSample)
+	}
+	return f.estimate
+}
+
+func (s *Files) isSlowToRead(f *file, stamp sor.Stamp) bool {
+	return stamp.Size() > largeText && !s.Cache.has(f.fileSet)
 }
 
 // open returns as little of a text file or a snapshot as the purpose needs at first.
@@ -151,7 +181,7 @@ func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
 	stamp, err := sor.StampOf(f.path)
 	switch {
 	case err != nil:
-	case s.purpose == forSchema && stamp.Size() > largeText && !c.has(f.fileSet):
+	case s.purpose == forSchema && s.isSlowToRead(f, stamp):
 		size = smallSample
 	case s.purpose == forQuery && f.state != whole:
 		if t := c.newPruningTable(ctx, f.fileSet); t != nil {
@@ -185,7 +215,11 @@ func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
 func (s *Files) Warnings() (all []string) {
 	for _, f := range s.files {
 		all = append(append(all, f.found...), f.warnings...)
-		if t, ok := f.table.(*sample); ok && s.purpose == forSchema {
+		t := f.estimate
+		if own, ok := f.table.(*sample); ok && s.purpose == forSchema {
+			t = own
+		}
+		if t != nil {
 			all = append(all, fmt.Sprintf("%s: the columns are estimated from its first %s; SUMMARIZE reads all", f.name(), plan.Plural(t.first, "row")))
 		}
 	}
@@ -197,6 +231,9 @@ func (s *Files) Release() {
 	for _, f := range s.files {
 		f.replace(nil, nil)
 		f.sheet.release()
+		if f.estimate != nil {
+			_ = f.estimate.Release() // see replace
+		}
 		for i := 0; f.snapshot != nil && i < len(f.snapshot.earlier); i++ {
 			_ = f.snapshot.earlier[i].Release()
 		}

@@ -30,6 +30,7 @@ type FileRef struct {
 	Path     string
 	Options  *sor.Options // may be nil
 	FromNode bool         // the file is the node's, and not the client's
+	NoRows   bool         // only the columns are needed, and they may be estimated
 	Reader   access.Reader
 }
 

@@ -189,8 +189,10 @@ func (b *binder) findObject(name string) (plan.Table, error) {
 
 // fileTable returns the table of the file with a name, which is at token at.
 func (b *binder) fileTable(e *ast.Source, name string, at int) (plan.Table, error) {
-	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) {
-		return b.cat.File(b.ctx, FileRef{Path: name, Options: e.Options, FromNode: e.FromNode, Reader: b.reader})
+	ref := FileRef{Path: name, Options: e.Options, FromNode: e.FromNode, Reader: b.reader}
+	ref.NoRows = b.described != nil && b.described.Span == e.Span // e may be a copy
+	t, err := b.find(fmt.Sprintf("'%s%+v%t%t", name, e.Options, e.FromNode, ref.NoRows), func() (plan.Table, error) {
+		return b.cat.File(b.ctx, ref)
 	})
 	if err != nil {
 		return nil, b.Wrap(at, "", err)

@@ -51,7 +51,7 @@ func (b *binder) describe(d *ast.Describe) (*rel, error) {
 	if d.Summarize && b.inRound {
 		return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, d.Lo, "", "SUMMARIZE cannot be part of a recursion")
 	}
-	in, err := b.from(d.Of, nil)
+	in, err := b.describedRows(d)
 	if err != nil {
 		return nil, err
 	}
@@ -78,6 +78,38 @@ func (b *binder) describe(d *ast.Describe) (*rel, error) {
 		}
 		return s.Summarize(b.ctx, rows, columns)
 	})
+}
+
+// describedRows binds what follows DESCRIBE or SUMMARIZE. If DESCRIBE has a single source, nothing
+// reads its rows, so the first ones of a large file do.
+func (b *binder) describedRows(d *ast.Describe) (*rel, error) {
+	if d.Summarize || b.described != nil {
+		return b.from(d.Of, nil)
+	}
+	b.described = onlySource(d.Of)
+	defer func() { b.described = nil }()
+	r, err := b.from(d.Of, nil)
+	if err != nil && b.described != nil { // later rows may have what is missing
+		b.described = &ast.Source{} // matches no file, and keeps an inner DESCRIBE from trying twice
+		return b.from(d.Of, nil)
+	}
+	return r, err
+}
+
+// onlySource returns the table or file below some plain SELECTs, or nil.
+func onlySource(n ast.Node) *ast.Source {
+	switch n := n.(type) {
+	case *ast.Query:
+		return onlySource(n.Body)
+	case *ast.Select:
+		return onlySource(n.From)
+	case *ast.Source:
+		if q, ok := n.Of.(*ast.Query); ok {
+			return onlySource(q)
+		}
+		return n
+	}
+	return nil
 }
 
 // show binds a SHOW statement. Its first column also has the name that DuckDB gives it.

@@ -152,7 +152,11 @@ func (pl *planner) File(ctx context.Context, ref sql.FileRef) (plan.Table, error
 	if err != nil {
 		return nil, err
 	}
-	t, err := pl.tables.files.Table(ctx, address, load.WithAllDigits(ref.Options))
+	open := pl.tables.files.Table
+	if ref.NoRows {
+		open = pl.tables.files.Columns
+	}
+	t, err := open(ctx, address, load.WithAllDigits(ref.Options))
 	if err != nil { // a cancel makes a listed file seem missing
 		return nil, cmp.Or(ctx.Err(), err)
 	}

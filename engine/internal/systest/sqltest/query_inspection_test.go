@@ -2,6 +2,7 @@ package sqltest
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
@@ -73,4 +74,13 @@ func TestAViewCanSummarizeTheCatalogueThatDescribesIt(t *testing.T) {
 	Expect(t, OpenEngine(t, Options{Dialect: "postgres", Strict: true}), `
 		CREATE VIEW v AS FROM (SUMMARIZE SELECT atttypid FROM pg_attribute)
 		SELECT column_name FROM v => atttypid`)
+}
+
+func TestDescribeInFromEstimatesALargeFile(t *testing.T) {
+	row := `{"n":1,"s":"` + strings.Repeat("x", 1000) + "\"}\n"
+	Expect(t, amongFiles(t, map[string]string{"t.jsonl": strings.Repeat(row, 17_000) + `{"n":1,"late":2}`}), `
+		FROM (DESCRIBE 't.jsonl') => warning: estimated from its first
+		SELECT column_name FROM (DESCRIBE SELECT * FROM read_json('t.jsonl')) => n; s
+		SELECT sum(n) FROM (DESCRIBE 't.jsonl') d, 't.jsonl' WHERE column_name = 'n' => 17001
+		SELECT column_type FROM (DESCRIBE SELECT late FROM 't.jsonl') => BIGINT`)
 }
