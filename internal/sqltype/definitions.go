@@ -81,7 +81,7 @@ var definitions = []Definition{
 
 	{Type: floatIn(NoDomain), Postgres: "float8", DuckDB: "DOUBLE", words: "FLOAT DOUBLE FLOAT8 FLOAT64"},
 	{Type: floatIn(Literal), Postgres: "float8", DuckDB: "DOUBLE"},
-	{Type: floatIn(Quotient), Postgres: "float8", DuckDB: "DOUBLE"},
+	{Type: floatIn(Quotient), Declared: "double precision", Postgres: "float8", DuckDB: "DOUBLE"},
 	{Type: floatIn(Real), Declared: "real", Postgres: "float4", DuckDB: "FLOAT", words: "REAL FLOAT4"},
 	{Type: Type{column.Float, Kind{Sub: Float32, Domain: Real}}, Postgres: "float4", inDuckDB: "FLOAT REAL FLOAT4"},
 	{Type: Type{column.Float, Kind{Sub: Float32}}, Postgres: "float4", DuckDB: "FLOAT"},

@@ -83,6 +83,23 @@ func (k Kind) InDomainOf(o Kind) Kind {
 	return k
 }
 
+// IsQuotient reports whether t is in the domain Quotient.
+func (t Type) IsQuotient() bool { return t.Domain == Quotient }
+
+// without returns k without the domain d, also in its parts.
+func (k Kind) without(d Domain) Kind {
+	if k.Domain == d {
+		return k.Base()
+	}
+	k.Shape = mapShapeDomains(k.Shape, func(name string) string {
+		if name == byDomain[d].Declared {
+			return ""
+		}
+		return name
+	})
+	return k
+}
+
 // Base returns k without its domain, and without those of its parts.
 func (k Kind) Base() Kind {
 	k.Domain, k.Length, k.enum = NoDomain, 0, ""
@@ -251,7 +268,7 @@ func (t Type) inNamedDomain(name string) Type {
 
 // DeclaredName returns the Declaration.Name that has the domains of k.
 func (k Kind) DeclaredName() string {
-	k = k.MapEnums(func(name string) Type { return EnumOf(name, nil) }).withoutGoTimes()
+	k = k.MapEnums(func(name string) Type { return EnumOf(name, nil) }).without(FromGo).without(Quotient)
 	if k.Domain == NoDomain && k.HasDomains() {
 		return k.Shape
 	}

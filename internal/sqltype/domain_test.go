@@ -15,7 +15,7 @@ func TestEachDomainSurvivesItsDeclaration(t *testing.T) {
 		}
 		for _, typ := range []Type{d.Type, ListOf(d.Type), StructOf(Member{`a~"integer"`, d.Type})} {
 			declared, want := typ.Declaration(), typ
-			if typ.Domain == Literal || typ.Domain == Quotient || d.Domain == FromGo {
+			if typ.Domain == Literal || d.Domain == Quotient || d.Domain == FromGo {
 				want = typ.Base() // only queries have these
 			}
 			if got := (Type{typ.Storage, declared.Kind}).AsDeclared(declared.Name); got != want {

@@ -50,7 +50,7 @@ func (t Type) FullName() string { return t.name(0, func(t Type) string { return 
 func (t Type) DeclaredText(quote func(name string) string) string {
 	return t.name(0, func(t Type) string {
 		switch t.Domain {
-		case NoDomain, Inet, Cidr, PartitionDate, PartitionTimestamp:
+		case NoDomain, Inet, Cidr, Quotient, PartitionDate, PartitionTimestamp:
 			return t.Sub.String()
 		case Enum:
 			_, name := names.KindOf(t.EnumName())

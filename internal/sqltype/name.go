@@ -61,7 +61,7 @@ func (t Type) scalarName(v Vocabulary) string {
 			return name
 		}
 	}
-	if t.Definition().Unit != 0 || t.IsPartitionTime() { // no column can be declared so
+	if t.Definition().Unit != 0 || t.IsPartitionTime() || t.IsQuotient() { // no column can be declared so
 		t = t.In(NoDomain)
 	}
 	return cmp.Or(strings.ToUpper(t.domainName()), t.Sub.String(), t.String())

@@ -20,27 +20,13 @@ var GoTime = Kind{Of: column.Timestamp, Domain: FromGo}
 // IsGoTime reports whether k is that of a time.Time.
 func (k Kind) IsGoTime() bool { return k.Domain == FromGo }
 
-// withoutGoTimes returns k with a plain TIMESTAMP for each GoTime.
-func (k Kind) withoutGoTimes() Kind {
-	if k.IsGoTime() {
-		return k.Base()
-	}
-	k.Shape = mapShapeDomains(k.Shape, func(name string) string {
-		if name == GoTime.domainName() {
-			return ""
-		}
-		return name
-	})
-	return k
-}
-
 // WithZoneOf returns a timestamp as a TIMESTAMPTZ or a GoTime, if one of the others is that. A
 // timestamp that is known to be Local stays that.
 func (k Kind) WithZoneOf(others ...Kind) Kind {
 	switch {
 	case k.Of != column.Timestamp || k.Local || k.IsInstant():
 	case slices.ContainsFunc(others, Kind.IsInstant):
-		k = k.withoutGoTimes()
+		k = k.without(FromGo)
 		k.Sub = WithZone
 	case slices.ContainsFunc(others, Kind.IsGoTime):
 		k.Domain = FromGo

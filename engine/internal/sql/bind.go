@@ -224,7 +224,6 @@ type shared struct {
 	showsTypes  bool        // see Bound
 	allMembers  bool        // see Bound
 	infinite    bool        // the statement has an infinite FLOAT; see the rule FiniteResults
-	quotients   bool        // a SELECT list of the statement has quotients; see hasQuotientParts
 	hasUBigInts bool        // the statement reads a UBIGINT as digits; see asResult
 }
 

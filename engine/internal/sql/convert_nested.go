@@ -122,10 +122,13 @@ func (b *binder) hasQuotientParts(x plan.Expr) bool {
 	if !b.Dialect.Rules().NumericQuotients || x.Type() != column.String {
 		return b.isQuotient(x)
 	}
+	if hasQuotients(plan.TypeOf(x)) {
+		return true
+	}
 	parts := plan.Children(x)
 	switch x := x.(type) {
-	case *plan.Column, *plan.Subquery: // the type of a part does not tell
-		return b.quotients
+	case *plan.Subquery: // its children are not its parts
+		return false
 	case *aggRef:
 		parts = x.agg.Args
 	case *windowRef:

@@ -8,7 +8,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // forSubquery returns the scope for a subquery in sc. It collects what the subquery uses of sc in
@@ -34,9 +33,13 @@ func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 	}
 	q := b.newSubquery(plan.Subquery{Kind: plan.Scalar, Plan: r.node, T: r.cols[0].t.Storage}, e, around)
 	if e.Array {
-		return b.array(e, q)
+		list, err := b.array(e, q)
+		if err == nil && hasQuotients(r.cols[0].t) {
+			list = plan.InDomain(list, asQuotients(plan.TypeOf(list)).Kind)
+		}
+		return list, err
 	}
-	if t := r.cols[0].t; t.Domain == sqltype.Quotient {
+	if t := r.cols[0].t; hasQuotients(t) {
 		return plan.InDomain(q, t.Kind), nil
 	}
 	return q, nil

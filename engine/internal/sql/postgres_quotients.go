@@ -29,6 +29,22 @@ func (b *binder) isQuotient(x plan.Expr) bool {
 	return !exact && isNumeric(x)
 }
 
+// hasQuotients reports whether t, or a part of it, is a quotient.
+func hasQuotients(t sqltype.Type) bool { return t.HasScalar(sqltype.Type.IsQuotient) }
+
+// asQuotients returns t with its inexact FLOATs in the domain Quotient.
+func asQuotients(t sqltype.Type) sqltype.Type {
+	if t.Storage == column.Float {
+		return quotientType
+	}
+	return t.ZipParts(t, func(part, _ sqltype.Type) sqltype.Type {
+		if part.IsOnly(column.Float) {
+			return quotientType
+		}
+		return part
+	})
+}
+
 // withQuotient returns x, the result of a call, in the domain Quotient if it is arithmetic on
 // numerics. Package lower then removes its rounding error.
 func (b *binder) withQuotient(x plan.Expr) plan.Expr {
@@ -65,7 +81,13 @@ func isNumeric(x plan.Expr) bool {
 
 // uniteAsQuotients reports whether a column of a set operation has quotients, and else only numerics.
 func uniteAsQuotients(l, r *rel, col int) bool {
-	hasNumerics := func(side *rel) bool { return side.cols[col].null || isNumeric(columnOf(side.cols, col)) }
-	hasQuotients := l.cols[col].t.Domain == sqltype.Quotient || r.cols[col].t.Domain == sqltype.Quotient
-	return hasQuotients && hasNumerics(l) && hasNumerics(r)
+	isDoublePart := func(t sqltype.Type) bool { return t.IsOnly(column.Float) && !t.IsQuotient() }
+	hasNumerics := func(side *rel) bool {
+		if t := side.cols[col].t; t.IsNested() {
+			return !t.HasScalar(isDoublePart)
+		}
+		return side.cols[col].null || isNumeric(columnOf(side.cols, col))
+	}
+	some := hasQuotients(l.cols[col].t) || hasQuotients(r.cols[col].t)
+	return some && hasNumerics(l) && hasNumerics(r)
 }

@@ -108,9 +108,9 @@ type item struct {
 	tok   int
 	expr  plan.Expr
 
-	isQuotient bool     // see binder.isQuotient, which cannot tell once the aggregates are columns
-	inherited  bool     // the name is that of the column which COLUMNS(…) stands for in expr
-	written    ast.Expr // the expression if it is not bound yet
+	hasQuotients bool     // see hasQuotientParts, which cannot tell once the aggregates are columns
+	inherited    bool     // the name is that of the column which COLUMNS(…) stands for in expr
+	written      ast.Expr // the expression if it is not bound yet
 }
 
 // columnName resolves the name of a column, with or without a table.

@@ -103,8 +103,7 @@ func (s *selectBinder) list() error {
 		}
 		s.noteItems(e, items)
 		for _, it := range items {
-			it.isQuotient = s.isQuotient(it.expr)
-			s.quotients = s.quotients || s.hasQuotientParts(it.expr)
+			it.hasQuotients = s.hasQuotientParts(it.expr)
 			if err := s.add(it); err != nil {
 				return err
 			}
@@ -387,8 +386,8 @@ func (s *selectBinder) result() *rel {
 	r := relOf(s.node)
 	for i, it := range s.items {
 		r.cols[i].null = plan.IsAlwaysNull(it.expr)
-		if it.isQuotient {
-			r.cols[i].t = quotientType
+		if it.hasQuotients {
+			r.cols[i].t = asQuotients(r.cols[i].t)
 		}
 	}
 	return r

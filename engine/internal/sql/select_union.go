@@ -83,8 +83,8 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	}
 	for i := range types {
 		t := sqltype.NewType(types[i], l.cols[i].t.Kind.With(r.cols[i].t.Kind))
-		if types[i] == column.Float && uniteAsQuotients(l, r, i) {
-			t = quotientType
+		if uniteAsQuotients(l, r, i) {
+			t = asQuotients(t)
 		}
 		out.cols[i] = scopeCol{name: l.cols[i].name, t: t, null: l.cols[i].null && r.cols[i].null}
 	}

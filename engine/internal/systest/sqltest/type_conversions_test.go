@@ -198,6 +198,9 @@ func TestCastsAndAlterKeepParts(t *testing.T) {
 		SELECT v[1], (ARRAY[5 / 2.0]::INT[])[1] FROM s => 2 3
 		SELECT (a::INT[])[1] FROM (SELECT ARRAY[i / 2.0] AS a FROM generate_series(5, 5) g(i)) q => 3
 		SELECT (array_agg(i / 2.0)::INT[])[1], (ARRAY(SELECT 5 / 2.0)::INT[])[1] FROM generate_series(5, 5) g(i) => 3 3
+		SELECT a::INT[], b::INT[] FROM (SELECT ARRAY[5 / 2.0] AS a, ARRAY[2.5::float8] AS b) q => [3] [2]
+		SELECT a::INT[] FROM (SELECT ARRAY[5 / 2.0] AS a UNION ALL SELECT ARRAY[1]) q => [3]; [1]
+		SELECT (SELECT ARRAY[5 / 2.0])::INT[] => [3]
 		SELECT (ARRAY[AVG(x)]::INT[])[1] FROM (VALUES (2), (3)) q(x) => 3`)
 }
 
