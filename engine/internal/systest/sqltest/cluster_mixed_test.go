@@ -2,6 +2,7 @@ package sqltest
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -48,5 +49,36 @@ func TestOlderNodesGetOnlyWhatTheyCanCompute(t *testing.T) {
 			}
 			SameAnswer(t, asks, one, query)
 		}
+	}
+}
+
+func TestOlderNodesReadNoFilesWithDeclaredTypes(t *testing.T) {
+	t.Parallel()
+	r, version := newRig(t, Options{Threads: 2}), new(atomic.Uint32)
+	asks := OpenEngine(t, Options{Threads: 2})
+	JoinMesh(t, asks, 2, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
+		net, err := r.mesh.Join("asks")(ctx, l)
+		return withProtocol{net, version}, err
+	})
+	Core(asks).Folders, Core(asks).ChunkRows, Core(asks).RangeBytes = []string{r.dir}, 0, 1
+	Core(asks).ShareFilesAlways()
+	var requests atomic.Int64
+	r.before = func(int, string) { requests.Add(1) }
+	for _, v := range []uint32{8, 9} {
+		version.Store(v)
+		path := fmt.Sprintf("%s/%d.csv", r.dir, v)
+		put(t, path, "ok,n\n"+strings.Repeat("t,5.0\n", 60_000))
+		r.settle()
+		for _, statement := range []string{
+			"SELECT COUNT(ok), SUM(n) FROM read_csv('@', types = 'ok BOOL, n INT') => 60000 300000",
+			fmt.Sprintf("LOAD '@' INTO t%d WITH (from_all = true, types = 'ok BOOL, n INT')", v),
+		} {
+			requests.Store(0)
+			Expect(t, asks, strings.ReplaceAll(statement, "@", path))
+			if n := requests.Load(); (n > 0) != (v == 9) {
+				t.Errorf("with protocol %d, other nodes get %d requests for %s", v, n, statement)
+			}
+		}
+		Expect(t, asks, fmt.Sprintf("SELECT COUNT(ok), SUM(n) FROM t%d => 60000 300000", v))
 	}
 }
