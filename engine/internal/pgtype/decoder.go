@@ -92,9 +92,6 @@ func (d *Decoder) ofText(s string) (column.Value, error) {
 		if !ok { // 24:00
 			micros, ok = times.ParseTimeOfDay(trim(s))
 		}
-		if !ok {
-			micros, ok = timeOfTimestamp(trim(s))
-		}
 		if ok {
 			return d.made(times.AppendTimeOfDay(d.buf[:0], micros))
 		}
@@ -125,14 +122,6 @@ func (d *Decoder) ofText(s string) (column.Value, error) {
 		return d.textArray(s)
 	}
 	return column.StringValue(s), nil
-}
-
-// timeOfTimestamp returns the time of day in the text of a timestamp.
-func timeOfTimestamp(s string) (micros int64, ok bool) {
-	t, _, ok := times.ParseLocal(s, 0)
-	day, _ := times.Day.Number(t)
-	micros, _ = times.Micro.Number(t)
-	return micros - day*times.DayMicros, ok && t.Clock
 }
 
 func trim(s string) string {

@@ -71,6 +71,7 @@ func (c *conn) copyIn(ctx context.Context, p *portal, st *syntax.CopyStream, las
 	ingest := &statement.Ingest{CopyStream: st, Append: true}
 	ingest.Open = func(ctx context.Context, s sqltype.Schema) (func() (*vector.Batch, error), error) {
 		r, begun, ended := &copyReader{CopyStream: st, reserve: reserve, zone: c.Settings().Zone()}, false, error(nil)
+		r.dialect = c.Settings().Dialect
 		r.receive = func() (data []byte, _ error) {
 			if !begun { // only now, because from here on the client counts on a Sync to be skipped
 				all, each := copyFormats(st, s)

@@ -137,6 +137,7 @@ func TestCopyReadsTheSpellingsOfPostgreSQL(t *testing.T) {
 		{"", "\\101\\x41\\xg\\q\\8\\1012\t 1 \r\n\\\\N\t\\N", `"AAxgq8A2" 1 "\\N" -`},
 		{"", "a\\\nb\\\tc\t1\n\\.\nanything", `"a\nb\tc" 1`},
 		{"", "a\t1\nb\tx\n", `22P02 COPY t, line 2, column b: invalid input syntax for type bigint: 'x'`},
+		{"", "a\t5.0\nb\t1e+05\n", `"a" 5 "b" 100000`},
 		{"", "a\n", "22P04 COPY t, line 1, column b: the value is missing"},
 		{"", "a\t1\t\n", "22P04 COPY t, line 1: there is data after the last column"},
 		{"", "a\rb\t1\n", "22P04 COPY t, line 1, column b: the value is missing"},

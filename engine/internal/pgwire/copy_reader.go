@@ -9,13 +9,17 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -40,11 +44,13 @@ type copyReader struct {
 	vecs    []*vector.Vec
 	text    []byte // the strings of vecs
 
-	space, unread []byte    // unread lies in space
-	fields        [][]byte  // the fields of the last line; nil is NULL
-	special       [256]bool // the bytes that end the plain beginning of a field
-	lineEnd       byte      // \n or \r, as after the first line; 0 until then
-	zone          string    // the session's time zone
+	space, unread []byte         // unread lies in space
+	fields        [][]byte       // the fields of the last line; nil is NULL
+	special       [256]bool      // the bytes that end the plain beginning of a field
+	lineEnd       byte           // \n or \r, as after the first line; 0 until then
+	zone          string         // the session's time zone
+	dialect       syntax.Dialect // the session's dialect
+	losses        *loss.Tally    // may be nil
 	line          int64
 	column        string // the column whose value is wrong
 }
@@ -54,27 +60,31 @@ type copyColumn struct {
 	name               string
 	narrow             map[int]*pgtype.Decoder // decoders by size: ADBC sends the types of its CREATE TABLE
 	stored             sqltype.Type
-	neverNull, mayNull bool // FORCE_NOT_NULL and FORCE_NULL
+	cast               load.TextCast // gets what the Decoder rejects; may be nil
+	neverNull, mayNull bool          // FORCE_NOT_NULL and FORCE_NULL
 }
 
 // open prepares r for some columns, and reads the header.
 func (r *copyReader) open(s sqltype.Schema, losses *loss.Tally) error {
 	r.special[r.Quote], r.special['\\'] = r.CSV, !r.CSV || r.Quote == '\\'
 	r.special[r.Delimiter], r.special['\r'], r.special['\n'] = true, true, true
+	r.losses = losses
 	neverNull, err1 := forced(r.ForceNotNull, s)
 	mayNull, err2 := forced(r.ForceNull, s)
 	for i, f := range s.Columns {
 		decoder := func(oid pgtype.OID) *pgtype.Decoder { return pgtype.NewDecoder(oid, r.Binary, f.Name, losses) }
-		oid, _ := pgtype.Of(r.sentType(s.Type(i)))
+		oid, _ := pgtype.Of(s.Type(i).Seen())
 		if oid == pgtype.Float4 { // the column holds all digits of a double
 			oid = pgtype.Float8
 		} else if oid == pgtype.UUID && !r.Binary { // the column keeps other text, with a warning
 			oid = pgtype.Text
 		}
 		c := copyColumn{Decoder: decoder(oid).InZone(r.zone), name: f.Name, stored: s.Type(i), neverNull: neverNull[i], mayNull: mayNull[i]}
-		if r.Binary && oid == pgtype.Int8 {
+		if !r.Binary {
+			c.cast = load.NewTextCast(sql.BindCast, r.dialect.String(), r.zone, c.stored)
+		} else if oid == pgtype.Int8 {
 			c.narrow = map[int]*pgtype.Decoder{2: decoder(pgtype.Int2), 4: decoder(pgtype.Int4)}
-		} else if r.Binary && oid == pgtype.Float8 {
+		} else if oid == pgtype.Float8 {
 			c.narrow = map[int]*pgtype.Decoder{4: decoder(pgtype.Float4)}
 		}
 		r.columns, r.vecs = append(r.columns, c), append(r.vecs, &vector.Vec{Type: f.Type})
@@ -83,19 +93,6 @@ func (r *copyReader) open(s sqltype.Schema, losses *loss.Tally) error {
 		return err
 	}
 	return r.located(r.header())
-}
-
-// sentType returns the type of the values for a column. Clients see a HUGEINT as a bigint, but its
-// text may have more digits.
-func (r *copyReader) sentType(t sqltype.Type) sqltype.Type {
-	switch {
-	case r.Binary:
-	case t.StoresDigits() && t.Seen().IsHuge():
-		return sqltype.Numeric
-	case t.IsList() && t.Elem().IsHuge():
-		return sqltype.ListOf(sqltype.Type{Storage: column.String}) // the table casts the elements
-	}
-	return t.Seen()
 }
 
 // forced says for each column whether an option such as FORCE_NULL names it.
@@ -187,7 +184,7 @@ func (r *copyReader) set(col, row int, data []byte) error {
 		d = cmp.Or(c.narrow[len(data)], d)
 	}
 	v := r.vecs[col]
-	if err := d.Store(v, row, data, &c.stored); err != nil {
+	if err := d.Store(v, row, data, &c.stored); err != nil && !r.setByCast(col, row, data) {
 		r.column = c.name
 		return err
 	}
@@ -197,6 +194,26 @@ func (r *copyReader) set(col, row int, data []byte) error {
 		v.Str[row] = unsafe.String(&r.text[at], len(r.text)-at)
 	}
 	return nil
+}
+
+// setByCast is set for a text that the decoder has rejected. It returns false if CAST does so, too.
+func (r *copyReader) setByCast(col, row int, data []byte) bool {
+	c := &r.columns[col]
+	if c.cast == nil || !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
+		return false
+	}
+	result := c.cast(string(data))
+	if result.Misfit {
+		return false
+	}
+	if result.Effect == readoptions.Rounded && r.losses != nil {
+		r.losses.Sum(loss.Loss{
+			Column: c.name, Effect: "its type has rounded", Example: fmt.Sprintf("'%.40s'", data), Rows: 1,
+			Advice: "a DOUBLE keeps the fraction",
+		})
+	}
+	r.vecs[col].Set(row, result.Value)
+	return true
 }
 
 // fill appends the data of a message to r.unread, which may move.
