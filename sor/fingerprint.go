@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zeebo/xxh3"
-
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/zeebo/xxh3"
 )
 
 // Fingerprint identifies a file by its size and some of its blocks. Two files with the same
@@ -91,7 +91,7 @@ func stampOne(path string) (Stamp, error) {
 	}
 	s, err := stat(path)
 	if err != nil {
-		return Stamp{}, openError(path, err)
+		return Stamp{}, fileset.OpenError(path, err)
 	}
 	return s, nil
 }

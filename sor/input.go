@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
@@ -55,7 +55,7 @@ func openOne(path string) (*Input, error) {
 		name = path
 		var err error
 		if f, err = openFile(path); err != nil {
-			return nil, openError(path, err)
+			return nil, fileset.OpenError(path, err)
 		}
 	}
 	in, err := fromFile(name, f)
@@ -87,27 +87,6 @@ func FromFile(name string, f *os.File) (*Input, error) {
 	}
 	return in, nil
 }
-
-// openError returns an error that names the path and what is wrong with it, without the system
-// call.
-func openError(path string, err error) error {
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return &unreadable{"open " + path + ": there is no such file", fs.ErrNotExist}
-	case errors.Is(err, fs.ErrPermission):
-		return &unreadable{"open " + path + ": no permission to read it", fs.ErrPermission}
-	}
-	return fmt.Errorf("open: %w", err)
-}
-
-// unreadable is an error whose message does not repeat its cause.
-type unreadable struct {
-	text  string
-	cause error
-}
-
-func (e *unreadable) Error() string { return e.text }
-func (e *unreadable) Unwrap() error { return e.cause }
 
 // fromFile returns an Input for an open file, which the Input then owns.
 func fromFile(name string, f *os.File) (*Input, error) {

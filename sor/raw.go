@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
@@ -36,7 +37,7 @@ func OpenRaw(path string) (*Raw, error) {
 		r.Name, r.own = path, true
 		var err error
 		if r.file, err = openFile(path); err != nil {
-			return nil, openError(path, err)
+			return nil, fileset.OpenError(path, err)
 		}
 	}
 	if err := r.look(); err != nil {

@@ -59,6 +59,18 @@ type Zone struct {
 	lookups  int
 }
 
+// SessionZone returns the zone of a session, whose name SET has checked. It is nil for UTC.
+func SessionZone(name string) *Zone {
+	if name == "" || IsUTC(name) {
+		return nil
+	}
+	z := new(Zone)
+	if z.Choose(name) != nil {
+		return nil
+	}
+	return z
+}
+
 // Choose makes z the zone with a name such as Europe/Berlin, or with an offset such as +02:00.
 func (z *Zone) Choose(name string) (err error) {
 	if z.location == nil || name != z.name {

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Argument is a Go value for a parameter of a statement. Value or List is what it means where no
@@ -166,7 +167,7 @@ func (a Argument) As(t sqltype.Type, zone string, warn func(string)) (_ column.V
 	if !adapts {
 		return column.Value{}, sqltype.Kind{}, false
 	}
-	to, w := treeOf(t), writer{typed: true, zoneName: zone}
+	to, w := treeOf(t), writer{typed: true, zone: times.SessionZone(zone)}
 	v, k, err := w.value(a.datum(), to)
 	var losses loss.Tally
 	w.report(&losses, "an argument")

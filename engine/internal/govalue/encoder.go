@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Options are those of an Encoder.
@@ -36,7 +37,7 @@ func NewEncoder(f Field, name string, to sqltype.Type, o Options) (*Encoder, err
 	}
 	target := NewTarget(to)
 	target.reader = reader{nilAsNull: o.NilAsNull, borrows: true}
-	target.writer.strict, target.writer.zoneName = true, o.Zone
+	target.writer.strict, target.writer.zone = true, times.SessionZone(o.Zone)
 	return &Encoder{f, name, target, target.writer.encodeLoopFor(f.goType(), to, o)}, nil
 }
 

@@ -101,23 +101,12 @@ func (w *writer) timeValue(d *Datum, to *sqltype.Type) (column.Value, sqltype.Ki
 func (w *writer) clockForDate(seconds int64, nanos, offset int) (local int64, isMidnight bool) {
 	local = seconds + int64(offset)
 	if local%daySeconds != 0 || nanos != 0 {
-		local = seconds + w.sessionOffset(seconds)
+		local = seconds
+		if w.zone != nil {
+			local += w.zone.Ahead(seconds*1e6) / 1e6
+		}
 	}
 	return local, local%daySeconds == 0 && nanos == 0
-}
-
-// sessionOffset returns the seconds by which the zone of the session is ahead of UTC at an instant.
-func (w *writer) sessionOffset(seconds int64) int64 {
-	if w.zoneName == "" || times.IsUTC(w.zoneName) {
-		return 0
-	}
-	if w.zone == nil {
-		w.zone = new(times.Zone)
-	}
-	if w.zone.Choose(w.zoneName) != nil { // SET has checked the name
-		return 0
-	}
-	return w.zone.Ahead(seconds*1e6) / 1e6
 }
 
 // digitsValue returns a number as a DECIMAL. Only LONG_DIGITS take one that is too long for that.

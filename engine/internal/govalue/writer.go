@@ -20,8 +20,7 @@ type writer struct {
 	typed  bool // the writer finds the types of nested values, which allocates
 	strict bool // a part that does not fit its type is an error, and not left to a later cast
 
-	zoneName string // see Options.Zone
-	zone     *times.Zone
+	zone *times.Zone // see Options.Zone; nil for UTC
 
 	text, scratch []byte
 	matches       matchCache

@@ -56,9 +56,9 @@ func NewDecoder(oid OID, binary bool, name string, losses *loss.Tally) *Decoder 
 // InZone makes d read a timestamptz without an offset as a local time in a zone, and returns it.
 func (d *Decoder) InZone(name string) *Decoder {
 	if d.typ.OID == Timestamptz {
-		d.zone = zoneNamed(name)
+		d.zone = times.SessionZone(name)
 	} else if d.typ.OID == Timestamp {
-		d.own = zoneNamed(name)
+		d.own = times.SessionZone(name)
 	} else if d.elem != nil {
 		d.elem.InZone(name)
 	}

@@ -45,7 +45,7 @@ func NewEncoder(s sqltype.Schema, binary []bool) *Encoder {
 
 // InZone makes e write the text of a timestamptz in a zone, and returns it.
 func (e *Encoder) InZone(name string) *Encoder {
-	zone := zoneNamed(name)
+	zone := times.SessionZone(name)
 	for i := range e.columns {
 		for w := &e.columns[i]; w != nil; w = w.elem {
 			w.zone = zone

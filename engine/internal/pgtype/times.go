@@ -15,18 +15,6 @@ import (
 
 const epochDay = 10957 // binary times count from 2000-01-01
 
-// zoneNamed returns the zone of a session, whose name SET has checked. It is nil for UTC.
-func zoneNamed(name string) *times.Zone {
-	if times.IsUTC(name) {
-		return nil
-	}
-	z := new(times.Zone)
-	if z.Choose(name) != nil {
-		return nil
-	}
-	return z
-}
-
 // isPlain reports whether s is a time that is written as PostgreSQL writes it. It is much faster
 // than reading s, and leaves February 29 to that.
 func isPlain(s string, oid OID) bool {

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -86,19 +87,13 @@ func (pl *planner) sentPath(ref sql.FileRef) *sentPath {
 	return nil
 }
 
-// noFileError is fs.ErrNotExist in the words of a local read.
-type noFileError struct{}
-
-func (noFileError) Error() string { return "there is no such file" }
-func (noFileError) Unwrap() error { return fs.ErrNotExist }
-
 // locate returns the address of a file that a query names, and the context in which to find it. For
 // a file of the node, a client needs the right that LOAD needs.
 func (pl *planner) locate(ctx context.Context, ref sql.FileRef) (context.Context, objstore.Address, error) {
 	pl.uncacheable = true
 	if p := pl.sentPath(ref); p != nil {
 		if p.objects == nil {
-			return ctx, p.address, fmt.Errorf("open %s: %w", p.address, noFileError{})
+			return ctx, p.address, fileset.OpenError(p.address.String(), fs.ErrNotExist)
 		}
 		return objstore.Confine(ctx, p.list), p.address, nil
 	}
