@@ -295,12 +295,12 @@ func (d *definition) checkStrict(ctx context.Context, passed []cluster.Check) er
 		return err
 	}
 	defer t.Release()
+	schema := t.Schema()
 	if len(passed) > 0 { // they must still bind, although a type that they name may have changed
-		if err := s.core.checkRows(s.ctx, t, t.Chunks()); err != nil {
+		if err := s.core.checkRowsBy(s.ctx, t, cluster.Schema{Checks: schema.Checks}, t.Chunks()); err != nil {
 			return err
 		}
 	}
-	schema := t.Schema()
 	schema.Checks = slices.DeleteFunc(schema.Checks, func(c cluster.Check) bool { return slices.Contains(passed, c) })
 	return s.core.checkRowsBy(s.ctx, t, schema, 0)
 }

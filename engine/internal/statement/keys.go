@@ -2,6 +2,7 @@ package statement
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -62,6 +63,9 @@ func (c *Core) firstRow(ctx context.Context, n plan.Node) ([]column.Value, error
 	return c.firstRowAmong(ctx, n, nil)
 }
 
+// errFoundRow ends the scan of firstRowAmong.
+var errFoundRow = errors.New("the first row was found")
+
 // firstRowAmong is firstRow for the rows whose last column is one of ids. It leaves that column
 // out. If ids is nil, all rows and columns count.
 func (c *Core) firstRowAmong(ctx context.Context, n plan.Node, ids *cluster.RowSet) (row []column.Value, err error) {
@@ -75,7 +79,7 @@ func (c *Core) firstRowAmong(ctx context.Context, n plan.Node, ids *cluster.RowS
 		return nil, err
 	}
 	err = exec.InOrder(ctx, n, c.Runner.Options(ctx), func(b *vector.Batch) error {
-		for i := 0; i < b.Len() && row == nil; i++ {
+		for i := range b.Len() {
 			if ids != nil && !ids.Has(b.Col(width).Int[i]) {
 				continue
 			}
@@ -83,9 +87,13 @@ func (c *Core) firstRowAmong(ctx context.Context, n plan.Node, ids *cluster.RowS
 				row = append(row, b.Col(col).Value(i))
 				row[col].Str = strings.Clone(row[col].Str)
 			}
+			return errFoundRow
 		}
 		return nil
 	})
+	if errors.Is(err, errFoundRow) {
+		return row, nil
+	}
 	return row, err
 }
 
