@@ -38,7 +38,7 @@ var inDuckDB = map[string]string{
 	"REGEXP_REPLACE": "s with the first match replaced, or all with the flag g; \\1 to \\9 in to are groups",
 	"RIGHT":          "the last n characters, or all but the first -n",
 	"STRPTIME":       "s, in a format of STRFTIME, as a timestamp; another format is an error, or NULL with TRY",
-	"TO_DAYS":        "an interval of so many days; of a date, the days since the year 0",
+	"TO_DAYS":        "an interval of that number of days; of a date, the days since the year 0",
 	"TRIM":           "s without spaces, or any of these characters, at both ends",
 	"TRY_CAST":       "CAST with NULL in place of the error",
 	"WEEKDAY":        "0 for Sunday to 6 for Saturday",

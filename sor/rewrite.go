@@ -63,8 +63,8 @@ type rewriter struct {
 	delimiter byte // the delimiter of the new text
 	most      int  // longest value in quotes
 
-	// Both may be nil. observe sees each value. strayQuote gets the text after a quote that does not
-	// enclose its value, and may end the read.
+	// Both may be nil. observe sees each value. strayQuote gets the text after a quote that does
+	// not enclose its value, and may end the read.
 	observe    func(value []byte, quoted bool)
 	strayQuote func(line int64, rest []byte) error
 	// cutValue gets the first line whose comment may be a part of a value. It may be nil.

@@ -33,7 +33,8 @@ type Options struct {
 	// Partitions says whether directories such as year=2024 give columns. By default they do, except
 	// for a file that is named itself.
 	Partitions Choice
-	// PartitionTypes gives types to some of these columns. With PartitionsAsText the others are text.
+	// PartitionTypes gives types to some of these columns. With PartitionsAsText the others are
+	// text.
 	PartitionTypes   []PartitionType `json:",omitzero"`
 	PartitionsAsText bool            `json:",omitzero"`
 	// AllowsNoFiles lets a pattern match no file.
@@ -46,13 +47,14 @@ type Options struct {
 	// Thousands makes plain numbers of those with separators of thousands, instead of amounts.
 	Thousands bool `json:",omitzero"`
 
-	// Strict is strict_mode. With Yes a stray quote at the start of a field makes its row malformed.
-	// With No a row with too many fields never is.
+	// Strict is strict_mode. With Yes a stray quote at the start of a field makes its row
+	// malformed. With No a row with too many fields never is.
 	Strict Choice `json:",omitzero"`
 	// MaxRow, if not 0, is the length of the longest row in bytes.
 	MaxRow int `json:",omitzero"`
 
-	// Sniff asks for the first rows of a CSV and its Dialect. Arguments has the options of SNIFF_CSV.
+	// Sniff asks for the first rows of a CSV and its Dialect. Arguments has the options of
+	// SNIFF_CSV.
 	Sniff     bool       `json:",omitzero"`
 	Arguments []Argument `json:",omitzero"`
 

@@ -18,9 +18,9 @@ const copyStreamUsage = "COPY t [(column, …)] FROM STDIN [(option, …)], or C
 type CopyStream struct {
 	Query string  // the query of TO STDOUT
 	Into  *Change // FROM STDIN; the query is a plan.Project of the columns that the client sends
-	// Types has the types of those among these columns that are converted, by index. The others have
-	// the storage types of the table, whose writer gives them their meaning. sqltype.Unknown has only
-	// NULLs.
+	// Types has the types of those among these columns that are converted, by index. The others
+	// have the storage types of the table, whose writer gives them their meaning. sqltype.Unknown
+	// has only NULLs.
 	Types map[int]sqltype.Type
 
 	CSV, Binary              bool // otherwise the format is text
