@@ -151,7 +151,9 @@ func (d Domain) fits(t Type) bool {
 // inCommonDomain returns t in the narrowest domain that has the values of a and of b.
 func (t Type) inCommonDomain(a, b Type) Type {
 	t = t.In(NoDomain)
-	if common := CommonDomain(a, b); common.Domain.fits(t) {
+	if a.IsPartitionTime() || b.IsPartitionTime() { // older releases make text of both
+		t.Kind = t.AsPartition()
+	} else if common := CommonDomain(a, b); common.Domain.fits(t) {
 		t.Domain, t.Length, t.enum = common.Domain, common.Length, common.enum
 	}
 	return t

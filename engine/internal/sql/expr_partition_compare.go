@@ -51,7 +51,7 @@ func (b *binder) partitionTimesAsTexts(xs []plan.Expr) {
 		if !k.Of.IsTime() || !slices.ContainsFunc(xs, isNoTime) {
 			continue
 		}
-		if plan.TypeOf(x).IsPartitionTime() || b.isPartitionColumn(x) { // a UNION may lose the domain
+		if plan.TypeOf(x).IsPartitionTime() || b.isPartitionColumn(x) { // hive_types drops the domain
 			xs[i] = plan.WithKind(x, sqltype.Kind{})
 		}
 	}

@@ -38,6 +38,8 @@ func TestPartitionsKeepTheirValues(t *testing.T) {
 			SELECT n FROM '@/p' WHERE d >= '2024-02' => 3
 			CREATE TABLE copied AS SELECT d AS day FROM '@/p'
 			SELECT day, typeof(day) FROM copied WHERE day >= '2024-02' AND day NOT IN ('', 'x') => 2024-02-06 DATE
+			CREATE TABLE united AS SELECT DATE '2024-03-01' AS d UNION ALL SELECT d FROM '@/p'
+			SELECT count(*) FROM united WHERE d >= '2024-02' => 2
 			SET strict = false
 			CREATE TABLE lenient AS FROM copied
 			SELECT count(*) FROM lenient WHERE day >= '2024-02' => 1
