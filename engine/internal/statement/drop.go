@@ -89,6 +89,10 @@ func (s *statement) planDependents(st *syntax.Drop, p *dropPlan) error {
 	for queue := slices.Sorted(maps.Keys(p.objects)); len(queue) > 0; queue = queue[1:] {
 		ref, seen := p.objects[queue[0]], s.dependentsOf(queue[0], all)
 		p.seen[queue[0]] = seen
+		if s.isDomain(queue[0]) { // nothing records which columns were declared with it
+			p.warnings = append(p.warnings,
+				"any columns of "+queue[0]+" keep its base type, default and constraints; ALTER TABLE changes them")
+		}
 		for _, d := range seen.all {
 			_, gone := p.objects[d.Object]
 			switch {

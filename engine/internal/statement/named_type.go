@@ -69,6 +69,15 @@ func (s *statement) replaceType(name string, t catalog.Definition) error {
 	return s.guarded(seen, func(ctx context.Context) error { return s.core.define(ctx, name, t, true) })
 }
 
+// isDomain reports whether a stored name is that of a type with a default or constraints.
+func (s *statement) isDomain(name string) bool {
+	if !names.Type.Has(name) {
+		return false
+	}
+	t, _ := catalog.DecodeNamedType(s.catalog().TypeText(name))
+	return t.Default != "" || t.NotNull || len(t.Checks) > 0
+}
+
 // findType is an sql.TypeFinder.
 func (s *statement) findType(written string) string {
 	name, err := s.nameOf(written)

@@ -45,7 +45,7 @@ func TestDomainsHoldInColumnsCastsAndParts(t *testing.T) {
 				CREATE DOMAIN bad int CHECK (VALUE > (SELECT 1)) => error: subqueries
 				CREATE DOMAIN bad int UNIQUE => error: only DEFAULT
 				DROP DOMAIN pos => error: type digit depends on pos
-				DROP DOMAIN pos CASCADE
+				DROP DOMAIN pos CASCADE => warning: pos keep its base type, default and constraints
 				SELECT NULL::box => error: unknown type box
 				UPDATE t SET value = 10 => error: does not hold`)
 		})
