@@ -63,12 +63,14 @@ type rewriter struct {
 	delimiter byte // the delimiter of the new text
 	most      int  // longest value in quotes
 
-	// Both may be nil. observe sees each value. strayQuote gets the text after a quote that does not
-	// enclose its value, and may end the read.
+	// Both may be nil. observe sees each value. strayQuote gets the text after a quote that does
+	// not enclose its value, and may end the read.
 	observe    func(value []byte, quoted bool)
 	strayQuote func(line int64, rest []byte) error
 	// cutValue gets the first line whose comment may be a part of a value. It may be nil.
 	cutValue func(line int64)
+	// consumed gets the text of each field or skipped line after it was rewritten. It may be nil.
+	consumed func(text []byte)
 
 	buf      []byte
 	text     []byte // what is read and not rewritten yet, in buf
@@ -123,6 +125,9 @@ func (w *rewriter) Read(p []byte) (int, error) {
 			n := w.next()
 			if n < 0 {
 				break
+			}
+			if w.consumed != nil {
+				w.consumed(w.text[:n])
 			}
 			w.text = w.text[n:]
 		}
@@ -209,15 +214,14 @@ const cutByComment = "a comment was cut off that may be a part of the last value
 // cutComment returns the length of the field text[:end] without its comment. Only the last field
 // of a row has one, since values such as #fff are common.
 func (w *rewriter) cutComment(text []byte, end int) int {
-	value, comment, found := bytes.Cut(text[:end], []byte(w.o.Comment))
+	value, _, found := bytes.Cut(text[:end], []byte(w.o.Comment))
 	switch {
 	case !found, w.field == 0 && len(trimBlanks(value)) == 0:
 		return len(value)
 	case w.field < w.o.width-1, w.o.width == 0 && w.has(text[end:], w.o.Separator):
 		return end
 	}
-	standsApart := bytes.HasSuffix(value, []byte{' '}) && w.has(comment, " ")
-	if !standsApart && w.cutValue != nil {
+	if w.cutValue != nil {
 		w.cutValue(w.countLines() + 1)
 		w.cutValue = nil
 	}

@@ -81,7 +81,7 @@ var definitions = []Definition{
 
 	{Type: floatIn(NoDomain), Postgres: "float8", DuckDB: "DOUBLE", words: "FLOAT DOUBLE FLOAT8 FLOAT64"},
 	{Type: floatIn(Literal), Postgres: "float8", DuckDB: "DOUBLE"},
-	{Type: floatIn(Quotient), Postgres: "float8", DuckDB: "DOUBLE"},
+	{Type: floatIn(Quotient), Declared: "double precision", Postgres: "float8", DuckDB: "DOUBLE"},
 	{Type: floatIn(Real), Declared: "real", Postgres: "float4", DuckDB: "FLOAT", words: "REAL FLOAT4"},
 	{Type: Type{column.Float, Kind{Sub: Float32, Domain: Real}}, Postgres: "float4", inDuckDB: "FLOAT REAL FLOAT4"},
 	{Type: Type{column.Float, Kind{Sub: Float32}}, Postgres: "float4", DuckDB: "FLOAT"},
@@ -119,6 +119,9 @@ var definitions = []Definition{
 	{Type: stringOf(column.Timestamp).In(TimestampNS), Unit: 1, Declared: "timestamp_ns", DuckDB: "TIMESTAMP_NS",
 		inDuckDB: "TIMESTAMP_NS"},
 	{Type: stringOf(column.Timestamp).In(FromGo), Declared: "timestamp", Postgres: "timestamp", DuckDB: "TIMESTAMP"},
+	{Type: stringOf(column.Date).In(PartitionDate), Declared: "date", Postgres: "date", DuckDB: "DATE"},
+	{Type: stringOf(column.Timestamp).In(PartitionTimestamp), Declared: "timestamp without time zone",
+		Postgres: "timestamp", DuckDB: "TIMESTAMP"},
 	{Type: stringOf(column.Interval), Postgres: "interval", DuckDB: "INTERVAL", words: "INTERVAL"},
 
 	{Type: AnyJSON, Postgres: "json", DuckDB: "JSON", words: "JSON"},

@@ -43,7 +43,9 @@ const (
 	TimestampS
 	TimestampMS
 	TimestampNS
-	FromGo // see GoTime; only queries have it
+	FromGo        // see GoTime; only queries have it
+	PartitionDate // see Kind.AsPartition
+	PartitionTimestamp
 	Enum
 	domains
 )
@@ -54,6 +56,23 @@ func (t Type) In(d Domain) Type {
 	return t
 }
 
+// AsPartition returns k for a column whose values are in the names of directories. Older releases
+// have such times as text, so they, and their copies in tables, can be compared with any text.
+func (k Kind) AsPartition() Kind {
+	switch {
+	case k.Of == column.Date:
+		k.Domain = PartitionDate
+	case k.Of == column.Timestamp && !k.IsInstant():
+		k.Domain = PartitionTimestamp
+	}
+	return k
+}
+
+// IsPartitionTime reports whether k is a time that has come from AsPartition.
+func (k Kind) IsPartitionTime() bool {
+	return k.Domain == PartitionDate || k.Domain == PartitionTimestamp
+}
+
 // InDomainOf returns k in the domain of o. A nested kind gets the domains of the parts of o, if
 // both have the same Base.
 func (k Kind) InDomainOf(o Kind) Kind {
@@ -61,6 +80,23 @@ func (k Kind) InDomainOf(o Kind) Kind {
 		return o
 	}
 	k.Domain, k.Length, k.enum = o.Domain, o.Length, o.enum
+	return k
+}
+
+// IsQuotient reports whether t is in the domain Quotient.
+func (t Type) IsQuotient() bool { return t.Domain == Quotient }
+
+// without returns k without the domain d, also in its parts.
+func (k Kind) without(d Domain) Kind {
+	if k.Domain == d {
+		return k.Base()
+	}
+	k.Shape = mapShapeDomains(k.Shape, func(name string) string {
+		if name == byDomain[d].Declared {
+			return ""
+		}
+		return name
+	})
 	return k
 }
 
@@ -115,7 +151,9 @@ func (d Domain) fits(t Type) bool {
 // inCommonDomain returns t in the narrowest domain that has the values of a and of b.
 func (t Type) inCommonDomain(a, b Type) Type {
 	t = t.In(NoDomain)
-	if common := CommonDomain(a, b); common.Domain.fits(t) {
+	if a.IsPartitionTime() || b.IsPartitionTime() { // older releases make text of both
+		t.Kind = t.AsPartition()
+	} else if common := CommonDomain(a, b); common.Domain.fits(t) {
 		t.Domain, t.Length, t.enum = common.Domain, common.Length, common.enum
 	}
 	return t
@@ -232,7 +270,7 @@ func (t Type) inNamedDomain(name string) Type {
 
 // DeclaredName returns the Declaration.Name that has the domains of k.
 func (k Kind) DeclaredName() string {
-	k = k.MapEnums(func(name string) Type { return EnumOf(name, nil) }).withoutGoTimes()
+	k = k.MapEnums(func(name string) Type { return EnumOf(name, nil) }).without(FromGo).without(Quotient)
 	if k.Domain == NoDomain && k.HasDomains() {
 		return k.Shape
 	}

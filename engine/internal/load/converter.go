@@ -1,7 +1,6 @@
 package load
 
 import (
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -117,6 +116,8 @@ func (c *converter) isParsed() bool { return c.to.Storage != column.String || c.
 
 func (c *converter) IsJSON() bool { return c.to.IsAnyJSON() }
 
+func (c *converter) IsTime() bool { return c.to.Of.IsTime() }
+
 func (c *converter) TypeName() string {
 	switch t := c.to; {
 	case t.HasDomains():
@@ -215,13 +216,8 @@ func (c *converter) isRefused(v column.Value) bool {
 	switch {
 	case c.Into != readoptions.StrictTable || v.Type == column.Bool:
 		return false
-	case v.Type == column.Int:
-		least, greatest := c.intRange()
-		return v.Int < least || v.Int > greatest
-	case v.Type == column.Float:
-		return c.wholeDigits() >= 0 && math.Abs(v.Float) >= math.Pow10(c.wholeDigits())
-	case c.to.RoundsDigits():
-		return c.wholeDigits() >= 0 && len(wholePart(v.Str)) > c.wholeDigits()
+	case v.Type != column.String || c.to.RoundsDigits():
+		return c.to.Overflows(v)
 	case c.IsJSON():
 		return !jsontext.Valid(v.Str)
 	}

@@ -56,9 +56,9 @@ func NewDecoder(oid OID, binary bool, name string, losses *loss.Tally) *Decoder 
 // InZone makes d read a timestamptz without an offset as a local time in a zone, and returns it.
 func (d *Decoder) InZone(name string) *Decoder {
 	if d.typ.OID == Timestamptz {
-		d.zone = zoneNamed(name)
+		d.zone = times.SessionZone(name)
 	} else if d.typ.OID == Timestamp {
-		d.own = zoneNamed(name)
+		d.own = times.SessionZone(name)
 	} else if d.elem != nil {
 		d.elem.InZone(name)
 	}
@@ -92,9 +92,6 @@ func (d *Decoder) ofText(s string) (column.Value, error) {
 		if !ok { // 24:00
 			micros, ok = times.ParseTimeOfDay(trim(s))
 		}
-		if !ok {
-			micros, ok = timeOfTimestamp(trim(s))
-		}
 		if ok {
 			return d.made(times.AppendTimeOfDay(d.buf[:0], micros))
 		}
@@ -125,14 +122,6 @@ func (d *Decoder) ofText(s string) (column.Value, error) {
 		return d.textArray(s)
 	}
 	return column.StringValue(s), nil
-}
-
-// timeOfTimestamp returns the time of day in the text of a timestamp.
-func timeOfTimestamp(s string) (micros int64, ok bool) {
-	t, _, ok := times.ParseLocal(s, 0)
-	day, _ := times.Day.Number(t)
-	micros, _ = times.Micro.Number(t)
-	return micros - day*times.DayMicros, ok && t.Clock
 }
 
 func trim(s string) string {

@@ -224,7 +224,6 @@ type shared struct {
 	showsTypes  bool        // see Bound
 	allMembers  bool        // see Bound
 	infinite    bool        // the statement has an infinite FLOAT; see the rule FiniteResults
-	quotients   bool        // a SELECT list of the statement has quotients; see hasQuotientParts
 	hasUBigInts bool        // the statement reads a UBIGINT as digits; see asResult
 }
 
@@ -261,6 +260,7 @@ type binder struct {
 	column      chosenColumn         // what COLUMNS(…) stands for; zero outside its expression
 	longNumbers bool                 // see allowLongNumbers
 	counted     []string             // the countedTables of the SELECT whose FROM is being bound
+	described   *ast.Source          // see describedRows; may be nil
 	inExpr      bool                 // the expression to bind is part of another one
 	changes     *Changes             // see Bound
 	targetKinds sqltype.Kinds        // the declaredKinds of the table of a Change that reads it

@@ -66,6 +66,7 @@ func TestReadersKeepValues(t *testing.T) {
 		"rows.csv":   "a,b\nx,1,2\nx,3,4\n",
 		"marks.csv":  "a,b,c\n1,#fff,3\n2,C# x,4\n3,y,5 # one, two\n",
 		"last.csv":   "a,b,c\n1,2,x\n3,4,C#\n",
+		"item.csv":   "a,b\n1,x\n2,Item # 4\n",
 		"ba.csv":     "b,a\n,\nx,y\n",
 		"m1.csv":     "a,b\n1,NA\n",
 		"m2.csv":     "a,b\n1,y\nr,NA\n",
@@ -80,6 +81,7 @@ func TestReadersKeepValues(t *testing.T) {
 		SELECT a FROM 'rows.csv' => 1; 3
 		FROM read_csv('marks.csv', comment = '#') => 1 #fff 3; 2 C# x 4; 3 y 5
 		FROM read_csv('last.csv', comment = '#') => warning: line 3 of last.csv: a comment
+		FROM read_csv('item.csv', comment = '#') => warning: line 3 of item.csv: a comment
 		CREATE TABLE u (a TEXT, b TEXT)
 		COPY u (a, b) FROM 'ba.csv' (HEADER, FORCE_NOT_NULL (a))
 		SELECT count(a), count(b) FROM u => 2 1
@@ -92,4 +94,40 @@ func TestReadersKeepValues(t *testing.T) {
 		COPY (SELECT 'x' a UNION ALL SELECT '1') TO 'x.parquet'
 		CREATE TABLE t (a INT)
 		COPY t FROM 'x.parquet' => warning: became NULL in 1 row`)
+}
+
+func TestOddTimesAmongManyOfOneFormAreCast(t *testing.T) {
+	usual := strings.Repeat("1,\n1,2024-01-05 10:00:00\n1,2024-01-05 10:00:00.5\n", 2000)
+	text := "k,ts\n" + usual + "2,2024-02-30 10:00:00\n" + usual + "3,2024-01-05 10:00:00+02\n" + usual
+	Expect(t, amongFiles(t, map[string]string{"t.csv": text}), `
+		LOAD 't.csv' INTO t (k INT, ts TIMESTAMP) => warning: 2024-02-30
+		SELECT count(*), count(ts), count(DISTINCT ts) FROM t => 18002 12001 2
+		LOAD 't.csv' INTO d (k INT, ts DATE)
+		SELECT count(ts), max(ts) FROM d => 12001 2024-01-05`)
+}
+
+func TestPlaceholdersAreNullInExpressions(t *testing.T) {
+	Expect(t, amongFiles(t, map[string]string{"t.csv": "i,d\n1,2024-01-01\n2,NA\n3,2024-01-03\n"}), `
+		LOAD 't.csv' INTO t
+		SELECT i FROM t WHERE CASE WHEN i > 0 THEN d END IS NULL => 2
+		SELECT i FROM t WHERE coalesce(d, d) IS NULL => 2
+		SELECT i FROM t WHERE (SELECT d IS NULL) => 2
+		SELECT (SELECT d FROM t WHERE i = 2) IS NULL => true
+		SELECT lag(d) OVER (ORDER BY i) IS NULL FROM t ORDER BY i => true; false; true`)
+}
+
+func TestRejectsHaveTheirLinesAsWritten(t *testing.T) {
+	files := map[string]string{
+		"1.csv": "a,b\r\n1,\"two\nlines\"\r\n#c\r\nx,NA\r\n2,z\r\ny,NA",
+		"2.csv": "b,a\nq,1\nNA,z\n",
+	}
+	for source, want := range map[string]string{
+		"'1.csv'":                       "5 x,NA; 7 y,NA",
+		"'?.csv'":                       "3 NA,z; 5 x,NA; 7 y,NA",
+		"'?.csv', union_by_name = true": "3 NA,z; 5 x,NA; 7 y,NA",
+	} {
+		Expect(t, amongFiles(t, files), `
+			FROM read_csv(`+source+`, types = 'a INT', nullstr = 'NA', comment = '#', store_rejects = true)
+			SELECT line, csv_line FROM reject_errors ORDER BY line => `+want)
+	}
 }

@@ -198,6 +198,9 @@ func TestCastsAndAlterKeepParts(t *testing.T) {
 		SELECT v[1], (ARRAY[5 / 2.0]::INT[])[1] FROM s => 2 3
 		SELECT (a::INT[])[1] FROM (SELECT ARRAY[i / 2.0] AS a FROM generate_series(5, 5) g(i)) q => 3
 		SELECT (array_agg(i / 2.0)::INT[])[1], (ARRAY(SELECT 5 / 2.0)::INT[])[1] FROM generate_series(5, 5) g(i) => 3 3
+		SELECT a::INT[], b::INT[] FROM (SELECT ARRAY[5 / 2.0] AS a, ARRAY[2.5::float8] AS b) q => [3] [2]
+		SELECT a::INT[] FROM (SELECT ARRAY[5 / 2.0] AS a UNION ALL SELECT ARRAY[1]) q => [3]; [1]
+		SELECT (SELECT ARRAY[5 / 2.0])::INT[] => [3]
 		SELECT (ARRAY[AVG(x)]::INT[])[1] FROM (VALUES (2), (3)) q(x) => 3`)
 }
 
@@ -228,4 +231,12 @@ func TestColumnsTakeComputedTextsAndLargeNumbers(t *testing.T) {
 		FROM texts => 18446744073709551615
 		SELECT i::TEXT FROM t => -01:30:00
 		INSERT INTO t (d) SELECT x FROM (VALUES ('x')) s(x) => warning: is not meant for`)
+}
+
+func TestStrictLongDecimalsTakeExponents(t *testing.T) {
+	enginetest.Expect(t, enginetest.OpenEngine(t, engine.Options{Dialect: "postgres"}), `SET strict = true
+		CREATE TABLE t (x DECIMAL(50, 5), y DECIMAL(50, 20))
+		INSERT INTO t (x) VALUES (1e45), (-1e60)
+		INSERT INTO t (x) VALUES ('1234567890123456789012345678901234567890123456789.5') => error: does not fit
+		INSERT INTO t (y) VALUES (1e45) => error: does not fit`)
 }
