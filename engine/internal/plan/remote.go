@@ -19,13 +19,25 @@ type Remote struct{ Fragment Node }
 type Partial struct {
 	*Aggregate
 	Schema []column.Field
+	// Domains is nil unless the state travels as arrays. Then it has one for each key, and for each
+	// argument of a DISTINCT aggregate.
+	Domains []KeyDomain
+}
+
+// KeyDomain has the values of a key for which all nodes keep a slot. Others may occur, too.
+type KeyDomain struct {
+	Min      int64 // the first value of an INT
+	Values   int   // their number, without NULL
+	Nullable bool
+	Dict     *column.Dict // the values of a STRING; each node finds it in its own copy of the table
 }
 
 // Merge is the second half of an Aggregate, and returns the same rows. Input returns the states
 // from all runs of the Partial, each over a part of the rows.
 type Merge struct {
 	*Aggregate
-	Input Node
+	Input   Node
+	Domains []KeyDomain // those of the Partial; only the coordinator merges arrays
 }
 
 // Top returns the K rows that a Sort by Keys would put first, but in the order of its input. It is
@@ -65,7 +77,7 @@ func (n *Remote) WithInputs(in []Node) Node { return &Remote{Fragment: in[0]} }
 func (n *Partial) WithInputs(in []Node) Node {
 	a := *n.Aggregate
 	a.Input = in[0]
-	return &Partial{Aggregate: &a, Schema: n.Schema}
+	return &Partial{Aggregate: &a, Schema: n.Schema, Domains: n.Domains}
 }
 
 // WithInputs returns a copy of n over in[0].

@@ -28,6 +28,7 @@ type Aggregation struct {
 	kept      []keptRows     // indexed by operand
 	strings   []*key.Strings // indexed by operand; a child shares those of its parent's keys
 	asIDs     []bool         // a child's keys that its parent reads as ids
+	counted   bool           // the parent needs only the number of values of the last key
 
 	stores     []*store // indexed by store number, with room for the stores of shards
 	storeCount atomic.Int32
@@ -45,9 +46,10 @@ type Aggregation struct {
 	readers      []*reader
 
 	formOnce sync.Once
-	form     *stateForm  // the columns of batches with partial state
-	merging  atomic.Bool // batches with state have been pushed
-	partial  bool        // Read returns state instead of results
+	form     *stateForm      // the columns of batches with partial state
+	merging  atomic.Bool     // batches with state have been pushed
+	partial  bool            // Read returns state instead of results
+	fixed    []key.Component // the keys if the dense records travel as arrays, and otherwise nil
 }
 
 // New returns an Aggregation of n for up to threads workers and readers. budget may be nil.
@@ -95,10 +97,7 @@ func (a *Aggregation) Worker(w int) *Worker { return a.workers[w] }
 // arrange chooses the layouts, only once. It uses statistics and the first batch. w must have
 // loaded the keys of this batch. It is nil if there are neither keys nor rows.
 func (a *Aggregation) arrange(w *Worker) {
-	comps := make([]key.Component, len(a.keys))
-	for i, k := range a.keys {
-		comps[i] = key.NewComponent(w.operands[k], k, a.bounds[k], a.strings[k])
-	}
+	comps := a.components(w)
 	a.active = a.accumulators
 	a.place()
 	shares, copies := a.mayShare(w), len(a.workers)
@@ -140,6 +139,18 @@ func (a *Aggregation) arrange(w *Worker) {
 	}
 }
 
+// components returns those of the keys. Unless they are fixed, w must have loaded the first batch.
+func (a *Aggregation) components(w *Worker) []key.Component {
+	if a.fixed != nil {
+		return a.fixed
+	}
+	comps := make([]key.Component, len(a.keys))
+	for i, k := range a.keys {
+		comps[i] = key.NewComponent(w.operands[k], k, a.bounds[k], a.strings[k])
+	}
+	return comps
+}
+
 // isSmallRound reports whether the first batch, that of w, is probably all of a round of a
 // recursion. Rounds have no bound for their rows, and each pays for all slots of a large array.
 func (a *Aggregation) isSmallRound(w *Worker) bool {
@@ -175,12 +186,17 @@ func (a *Aggregation) finishChild(ctx context.Context, i int) error {
 		return err
 	}
 	defer child.Release()
+	counts := a.counting(&a.phases[i])
+	child.counted = counts != nil
 	return task.ForEach(ctx, len(a.workers), child.Morsels(), func(ctx context.Context, worker, m int) error {
 		w := a.workers[worker]
 		if w.phase != i {
 			w.enter(i)
 		}
 		return child.Read(ctx, w.number, m, func(b *vector.Batch) error {
+			if child.countsRuns(child.morsels[m].layout) {
+				return w.addState(counts, b, (*Worker).add)
+			}
 			b.Seq = uint64(m)
 			return w.Push(b)
 		})

@@ -32,7 +32,7 @@
 //
 // While rows come in, the counts and sums of a group may lie side by side in one word (hot.go). One
 // addition then serves them all, and more groups fit in the CPU cache. A count alone takes a byte
-// (tally.go).
+// (tally.go). COUNT(DISTINCT) counts the dense records of its child in place (count_distinct.go).
 //
 // State that does not fit in a few words is in the store of its worker, as a list of blocks: the
 // values of a quantile, the strings of GROUP_CONCAT, sketches. The record has a handle of the list.
@@ -74,6 +74,11 @@
 // record, and merges the words. This works because both sides are compiled with the same
 // statistics: those of all chunks that the plan lists, even if the Partial has seen only some of
 // them.
+//
+// The plan may fix the domains of the keys ([Aggregation.UseArrays]). All nodes then have the same
+// dense layout, and send a bitmap of its groups with their bit-packed words (state_dense.go).
+// DISTINCT tuples are only bitmaps, which are merged by OR. Keys outside of their domains still
+// travel as rows.
 //
 // If this would merge nearly as much state as there are rows, it is better to shuffle the rows
 // themselves by their keys, with the hashes of a [key.Hasher]. An [Estimate] says when.

@@ -1,9 +1,11 @@
 package group
 
 import (
+	"math/bits"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -46,4 +48,61 @@ func MayBeDense(n *plan.Aggregate) bool {
 		slots *= float64(uint64(b.Max.Int-b.Min.Int)) + 1
 	}
 	return len(n.Keys) > 0 && slots <= maxDenseWords
+}
+
+// ArraySize estimates the state of the groups of an aggregate, or of its DISTINCT tuples.
+type ArraySize struct {
+	Slots        float64 // 0 if the groups travel as rows
+	Groups       float64
+	Words, Bytes float64 // what travels for a group, beside its bit
+	Counted      bool    // the merge only counts these tuples
+}
+
+// ArraySizes returns the sizes of the phases of n after UseArrays. It returns nil unless all
+// DISTINCT tuples, or else the groups, travel as arrays that the rows of n can fill.
+func ArraySizes(n *plan.Aggregate, domains []plan.KeyDomain) (sizes []ArraySize) {
+	a, err := New(n, 1, nil)
+	if err != nil {
+		return nil
+	}
+	defer a.Release()
+	a.UseArrays(domains)
+	for i, of := range a.withChildren() {
+		s := ArraySize{Groups: EstimateOf(of.node).Groups}
+		if of.fixed != nil && fitsDense(of.fixed, of.allWords(), a.rows) {
+			l := key.DenseLayout(of.fixed)
+			run, _ := l.LastCodes()
+			s.Slots, s.Groups = float64(l.Slots), min(s.Groups, float64(l.Slots))
+			s.Counted = i > 0 && run >= minCountedRun && a.counting(&a.phases[i]) != nil
+		} else if len(of.phases) == 1 {
+			return nil
+		}
+		for _, f := range of.phases[0].accumulators {
+			if f != of.rowCount || of.useRows {
+				s.Words, s.Bytes = s.Words+float64(f.words()), s.Bytes+float64(of.packedBits(f))/8
+			}
+		}
+		sizes = append(sizes, s)
+	}
+	return sizes
+}
+
+// packedBits estimates how many bits of f differ between the groups of a page.
+func (p *program) packedBits(f accumulator) int {
+	const countBits = 6
+	switch f := f.(type) {
+	case *countRows, *countValues:
+		return countBits
+	case *sumInt:
+		return countBits + bits.Len64(p.magnitude(f.args[0]))
+	case *extreme:
+		if !p.isFloat(f.args[0]) {
+			return bits.Len64(p.magnitude(f.args[0]))
+		}
+	case *sumFloat:
+		if p.hotFloat(f) { // it has no correction
+			return maxPackedBits
+		}
+	}
+	return 64 * f.words()
 }

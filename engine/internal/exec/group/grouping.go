@@ -103,6 +103,7 @@ func (g *grouping) release() {
 	wordArrays.put(g.dense)
 	wordArrays.put(g.hot)
 	wordArrays.put(g.tally.words)
+	wordArrays.put(g.tally.marks)
 	g.table.release()
 	if g.parts != nil {
 		g.parts.slabs.release()

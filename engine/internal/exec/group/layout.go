@@ -31,7 +31,7 @@ const (
 // chooseLayout returns the layout for components with known ranges. copies is the number of
 // records that a group is expected to have, and rows that of the input.
 func (a *Aggregation) chooseLayout(comps []key.Component, copies int, rows int64) *layout {
-	dense := fitsDense(comps, a.words, rows)
+	dense := a.fixed != nil || fitsDense(comps, a.words, rows)
 	switch {
 	case len(comps) == 1 && a.isText(a.keys[0]) && (dense || comps[0].Interned()):
 		limit := max(maxDenseWords, maxOpenWords/copies) / a.words

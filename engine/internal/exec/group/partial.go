@@ -112,11 +112,7 @@ func (r *reader) emitState(l *layout, recs []uint64) error {
 // times, and r.nth has the number of each piece.
 func (r *reader) emitStateRows(l *layout, recs []uint64, off []uint32) error {
 	f := r.a.form
-	if r.vecs == nil {
-		for range f.fields {
-			r.vecs = append(r.vecs, &vector.Vec{})
-		}
-	}
+	r.makeVecs(len(f.fields))
 	used := make([]bool, len(f.fields))
 	for i, c := range f.keys {
 		r.dec.Decode(l.Layout, i, recs, off, l.stride, r.first, r.vecs[c])

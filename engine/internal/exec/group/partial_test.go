@@ -25,8 +25,9 @@ import (
 // parted says how an aggregation is distributed.
 type parted struct {
 	feed
-	parts int
-	local bool // the rows of the first part go directly to the merging side
+	parts   int
+	local   bool             // the rows of the first part go directly to the merging side
+	domains []plan.KeyDomain // not nil for arrays; from the fourth on, parts lack the dictionaries
 }
 
 // set gives a the limits of the feed.
@@ -60,12 +61,16 @@ func runParted(t testing.TB, n *plan.Aggregate, tab *fakeTable, data [][]column.
 	}
 	defer merge.Release()
 	f.set(merge)
+	merge.UseArrays(f.domains)
 	for i, jobs := range dealt {
 		if i == 0 && f.local {
 			if err := pushJobs(merge, jobs, tab, f.feed); err != nil {
 				return nil, kept, err
 			}
 			continue
+		}
+		if i == 3 {
+			f.domains = withoutDicts(f.domains)
 		}
 		batches, err := runPart(t, n, tab, jobs, f)
 		if err != nil {
@@ -112,6 +117,7 @@ func runPart(t testing.TB, n *plan.Aggregate, tab *fakeTable, jobs []job, f part
 	}
 	defer p.Release()
 	f.set(p.Aggregation)
+	p.UseArrays(f.domains)
 	for _, ph := range p.phases[1:] {
 		f.set(ph.child)
 	}
@@ -125,6 +131,9 @@ func runPart(t testing.TB, n *plan.Aggregate, tab *fakeTable, jobs []job, f part
 	fields, err := StateFields(n)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if f.domains != nil {
+		fields = append(fields, ArraysField)
 	}
 	got := make([][]*vector.Batch, f.workers)
 	var g errgroup.Group

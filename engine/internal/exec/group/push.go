@@ -43,32 +43,39 @@ func (w *Worker) PushState(b *vector.Batch) error {
 var errPhase = errors.New("a row of state has an unknown phase")
 
 func (w *Worker) pushPhase(phase int64, b *vector.Batch) error {
-	switch {
-	case phase == 0:
-		return w.addState(b)
-	case 0 < phase && phase <= int64(len(w.children)):
-		return w.children[phase-1].addState(b)
+	add := (*Worker).add
+	if phase < 0 {
+		phase, add = ^phase, (*Worker).addArrays
 	}
-	return errPhase
+	if phase > int64(len(w.children)) {
+		return errPhase
+	}
+	if phase > 0 {
+		w = w.children[phase-1]
+	}
+	return w.addState(&w.a.form.reader, b, add)
 }
 
 // statePhase is the phase number of batches with state.
 const statePhase = -1
 
-// addState adds a batch whose rows all belong to the phase of w.
-func (w *Worker) addState(b *vector.Batch) error {
-	f := w.a.form
+// addState calls add for a batch of state whose rows all belong to w. ph reads their columns.
+func (w *Worker) addState(ph *phase, b *vector.Batch, add func(*Worker, *vector.Batch) error) error {
 	if w.stateOps == nil {
 		w.stateOps = make([]*key.Operand, len(w.a.exprs))
 		for i, k := range w.a.keys {
-			w.stateOps[k] = key.ColumnOperand(w.a.exprs[k].Type(), f.keys[i])
+			col := 1 + i
+			if f := w.a.form; f != nil {
+				col = f.keys[i]
+			}
+			w.stateOps[k] = key.ColumnOperand(w.a.exprs[k].Type(), col)
 		}
 	}
 	w.a.merging.Store(true)
 	ops, phase, current := w.operands, w.phase, w.current
-	w.operands, w.enc.Operands, w.phase, w.current = w.stateOps, w.stateOps, statePhase, &f.reader
+	w.operands, w.enc.Operands, w.phase, w.current = w.stateOps, w.stateOps, statePhase, ph
 	w.enc.CopyStrings = true
-	err := w.add(b)
+	err := add(w, b)
 	w.enc.CopyStrings = false
 	w.operands, w.enc.Operands, w.phase, w.current = ops, ops, phase, current
 	return err

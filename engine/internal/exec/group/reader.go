@@ -263,6 +263,7 @@ type reader struct {
 	first   int           // index of the first dense record
 	scratch []uint64      // memory for the records of a morsel
 	blocks  [][]uint64    // memory for its blocks
+	arrays  []byte        // memory for its state as arrays
 	table   table         // merges packed records
 	keys    [][]uint64    // the keys of those records, indexed by word
 	hashes  []uint64      // the hashes of keys
@@ -313,7 +314,18 @@ func (r *reader) readDense(p *morsel) error {
 		return err
 	}
 	r.off, r.first = r.off[:0], p.lo
-	for slot := range p.hi - p.lo {
+	if r.a.countsRuns(p.layout) {
+		return r.emitCounts(p.layout, recs)
+	}
+	sent := 0
+	if r.a.partial && r.a.fixed != nil && p.lo < p.Slots {
+		sent = min(p.hi, p.Slots) - p.lo // further slots have strings that only this node has numbered
+		if err := r.emitArrays(p.layout, recs[:sent*p.stride]); err != nil {
+			return err
+		}
+		r.off = r.off[:0]
+	}
+	for slot, slots := sent, p.hi-p.lo; slot < slots; slot++ {
 		if o := slot * p.stride; recs[o] != 0 || len(p.Comps) == 0 {
 			r.off = append(r.off, uint32(o))
 		}
@@ -378,6 +390,13 @@ func (r *reader) mergeRecords(stride int, dst, src []uint64) {
 	}
 }
 
+// makeVecs makes the n columns of the batches of r, unless it has them.
+func (r *reader) makeVecs(n int) {
+	for len(r.vecs) < n {
+		r.vecs = append(r.vecs, &vector.Vec{})
+	}
+}
+
 // emit pushes the results of the groups whose records start at r.off.
 func (r *reader) emit(l *layout, recs []uint64) error {
 	if len(r.off) == 0 {
@@ -386,11 +405,7 @@ func (r *reader) emit(l *layout, recs []uint64) error {
 	if r.a.partial {
 		return r.emitState(l, recs)
 	}
-	if r.vecs == nil {
-		for range len(r.a.keys) + len(r.a.results) {
-			r.vecs = append(r.vecs, &vector.Vec{})
-		}
-	}
+	r.makeVecs(len(r.a.keys) + len(r.a.results))
 	if !r.a.unnest {
 		if err := r.cut(l, recs); err != nil || len(r.off) == 0 {
 			return err

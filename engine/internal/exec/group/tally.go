@@ -4,6 +4,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -12,6 +13,7 @@ import (
 type tally struct {
 	words   []uint64            // has the lowest byte of each count
 	carries []map[uint32]uint64 // the rest of the counts, by denseRange and slot
+	marks   []uint64            // a bit for each group that has come in a bitmap, and counts as one row
 }
 
 // minTallySlots is the number of slots up to which full records stay in the cache, too.
@@ -64,11 +66,29 @@ func (t *tally) carry(slot uint32, memory *key.Account) error {
 	return memory.Use(entryBytes * int64(len(carries)-before))
 }
 
+// mark adds the groups of a page to the tally.
+func (g *grouping) mark(first int, groups *pageBitmap) error {
+	pages := (g.Slots + pageSlots - 1) / pageSlots
+	if err := g.extend(&g.tally.marks, pages*len(groups)); err != nil {
+		return err
+	}
+	marks := g.tally.marks[first/64:]
+	for i, word := range groups {
+		marks[i] |= word
+	}
+	return nil
+}
+
 // drain adds the counts of the denseRange that begins at lo to its full records.
 func (t *tally) drain(lo int, recs []uint64) {
 	if counts := bytesOf(t.words); lo < len(counts) {
 		n := min(len(recs), len(counts)-lo)
 		kernel.ShiftAdd64(recs[:n], counts[lo:lo+n], 0, 0)
+	}
+	if n := min(len(recs), 64*len(t.marks)-lo); n > 0 {
+		var marked [denseRange]bool
+		vector.LoadBits(marked[:n], bytesOf(t.marks), lo, nil, false)
+		kernel.ShiftAdd64(recs[:n], vector.BoolBytes(marked[:n]), 0, 0)
 	}
 	if lo/denseRange < len(t.carries) {
 		for slot, count := range t.carries[lo/denseRange] {

@@ -36,6 +36,7 @@ type Worker struct {
 	room      *vector.Room
 	stateOps  []*key.Operand // readers of batches with partial state
 	stateSub  vector.Batch
+	pageCols  []*vector.Vec // the unpacked words of an accumulator in a page
 
 	vals     []*key.Values
 	joint    []key.Values // memory for args with several operands
@@ -196,12 +197,15 @@ func (w *Worker) addTo(table int, b *vector.Batch) error {
 	if ph.child != nil && ph.position >= 0 {
 		w.positions = b.Col(ph.position).Int
 	}
-	g := w.groups[table]
-	if g == nil {
-		g = &grouping{layout: w.a.layouts[table], memory: &w.memory}
-		w.groups[table] = g
+	return w.grouping(table).add(w, ph.accumulators)
+}
+
+// grouping returns the records of w in one of the layouts.
+func (w *Worker) grouping(table int) *grouping {
+	if w.groups[table] == nil {
+		w.groups[table] = &grouping{layout: w.a.layouts[table], memory: &w.memory}
 	}
-	return g.add(w, ph.accumulators)
+	return w.groups[table]
 }
 
 // update runs the accumulators that are in the records.

@@ -66,6 +66,22 @@ func NewComponent(o *Operand, operand int, b plan.Bounds, strs *Strings) Compone
 	return c
 }
 
+// FixedComponent is NewComponent for a key whose codes must be the same on all nodes. A STRING
+// needs the dictionary of d, and strs must not have another one.
+func FixedComponent(t column.Type, operand int, d plan.KeyDomain, strs *Strings) Component {
+	c := Component{typ: t, operand: operand, nullable: d.Nullable}
+	switch t {
+	case column.Bool:
+		c.span = 2
+	case column.String:
+		strs.once.Do(func() { strs.ids = &stringIDs{baseDict: d.Dict, latest: d.Dict, codes: uint32(d.Dict.Len())} })
+		c.ids, c.span = strs.ids, uint64(strs.ids.codes)
+	case column.Int:
+		c.lo, c.span = d.Min, uint64(d.Values)
+	}
+	return c
+}
+
 // guess sets the range to the values of the first batch, and some more on both sides.
 func (c *Component) guess(o *Operand) {
 	c.guessed = true

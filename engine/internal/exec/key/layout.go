@@ -60,6 +60,13 @@ func (l *Layout) Open() bool {
 	return l.Dense && len(l.Comps) == 1 && l.Comps[0].codes() > uint64(l.Slots)
 }
 
+// LastCodes returns how many adjacent slots of l, a dense layout, differ only in their last key,
+// and whether the first of them is for NULL.
+func (l *Layout) LastCodes() (codes int, nullable bool) {
+	c := &l.Comps[len(l.Comps)-1]
+	return int(c.codes()), c.nullable
+}
+
 // PackedLayout returns the layout in which the codes of a key are side by side, in one or more
 // words.
 func PackedLayout(comps []Component) *Layout {

@@ -1,0 +1,307 @@
+package group
+
+import (
+	"encoding/binary"
+	"fmt"
+	"math"
+	"math/bits"
+	"slices"
+	"unsafe"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/kernel"
+)
+
+// If the plan fixes the domains of the keys, a slot is the same group on all nodes, so no key
+// travels. One row of state then has the dense records of a whole morsel. Its phase is the
+// complement of theirs, and its last column has these bytes:
+//
+//	slots           their number in the layout
+//	for each page of pageSlots slots that has groups:
+//	  page          its number
+//	  bitmap        a bit for each slot, which is set if the group exists
+//	  for each word of state: the values of these groups, bit-packed
+//	padding         kernel.Padding bytes
+//
+// Keys outside of their domains, such as strings that the dictionary lacks, travel as rows.
+
+// ArraysField is that last column.
+var ArraysField = column.Field{Name: "arrays", Type: column.String}
+
+const pageSlots = vector.Size
+
+// KeysOf returns the expressions that need a domain: the keys of n and the arguments of its
+// DISTINCT aggregates.
+func KeysOf(n *plan.Aggregate) []plan.Expr {
+	keys := slices.Clone(n.Keys)
+	for i := range n.Aggs {
+		if a := &n.Aggs[i]; needsDistinct(a) {
+			keys = append(keys, arguments(a)...)
+		}
+	}
+	return keys
+}
+
+// UseArrays adds the ArraysField to the state of a, unless domains is nil. It must be called before
+// the first batch, with a domain for each of KeysOf. If a STRING has no dictionary here, its groups
+// travel as rows.
+func (a *Aggregation) UseArrays(domains []plan.KeyDomain) {
+	if domains == nil {
+		return
+	}
+	keys, fields := KeysOf(a.node), append(slices.Clip(a.state().fields), ArraysField)
+	for _, of := range a.withChildren() {
+		of.form.fields = fields
+		of.fixKeys(keys, domains)
+	}
+}
+
+// withChildren returns the aggregation of each phase.
+func (a *Aggregation) withChildren() []*Aggregation {
+	all := []*Aggregation{a}
+	for _, ph := range a.phases[1:] {
+		all = append(all, ph.child)
+	}
+	return all
+}
+
+// fixKeys sets a.fixed if all keys of a have a domain, and its state has only words.
+func (a *Aggregation) fixKeys(keys []plan.Expr, domains []plan.KeyDomain) {
+	for _, s := range a.form.accumulators {
+		switch s.(type) {
+		case wordState, presence:
+		default:
+			return
+		}
+	}
+	var comps []key.Component
+	for _, k := range a.keys {
+		i := plan.IndexOf(keys, a.exprs[k])
+		if i < 0 || a.isText(k) && domains[i].Dict == nil {
+			return
+		}
+		comps = append(comps, key.FixedComponent(a.exprs[k].Type(), k, domains[i], a.strings[k]))
+	}
+	if fitsDense(comps, a.allWords(), plan.MaxJoinRows) {
+		a.fixed = comps
+	}
+}
+
+// allWords returns the size of a dense record.
+func (a *Aggregation) allWords() (words int) {
+	for _, f := range a.accumulators {
+		words += f.words()
+	}
+	return words
+}
+
+// emitArrays pushes one row with the state of recs, whose first slot is r.first.
+func (r *reader) emitArrays(l *layout, recs []uint64) error {
+	b := binary.AppendUvarint(r.arrays[:0], uint64(l.Slots))
+	head, number := len(b), r.first/pageSlots
+	for page := range slices.Chunk(recs, pageSlots*l.stride) {
+		b = r.appendPage(b, number, page, l.stride)
+		number++
+	}
+	r.arrays = append(b, make([]byte, kernel.Padding)...)
+	if len(b) == head {
+		return nil
+	}
+	f := r.a.form
+	r.makeVecs(len(f.fields))
+	for c, v := range r.vecs {
+		v.Fill(zeroOf(f.fields[c].Type), 1)
+	}
+	r.vecs[0].Int[0], r.vecs[len(r.vecs)-1].Str[0] = ^int64(f.number), string(r.arrays)
+	r.batch.SetCols(1, r.vecs)
+	return r.push(&r.batch)
+}
+
+// appendPage appends the groups among the records of a page.
+func (r *reader) appendPage(b []byte, number int, recs []uint64, stride int) []byte {
+	var groups pageBitmap
+	groups.find(recs, stride)
+	if groups == (pageBitmap{}) {
+		return b
+	}
+	b = binary.AppendUvarint(b, uint64(number))
+	for _, word := range groups {
+		b = binary.LittleEndian.AppendUint64(b, word)
+	}
+	if r.a.isSet() {
+		return b
+	}
+	r.off = groups.offsets(r.off, stride)
+	for _, s := range r.a.form.accumulators {
+		words, ok := s.(wordState)
+		for k := 0; ok && k < words.of.words(); k++ {
+			b = appendPacked(b, recs[words.of.start()+k:], r.off)
+		}
+	}
+	return b
+}
+
+// isSet reports whether a dense record says no more than that its group exists.
+func (a *Aggregation) isSet() bool { return len(a.accumulators) == 1 && !a.useRows }
+
+// pageBitmap has a bit for each slot of a page.
+type pageBitmap [pageSlots / 64]uint64
+
+// find sets the bits of the records that have rows. m must be empty.
+func (m *pageBitmap) find(recs []uint64, stride int) {
+	n := len(recs) / stride
+	whole := 0
+	if stride == 1 {
+		whole = n / 64
+		for i := range whole {
+			m[i] = math.MaxUint64
+		}
+		kernel.Within(m[:whole], recs, 0, 0, false)
+	}
+	for i := whole; 64*i < n; i++ {
+		word := uint64(0)
+		for o := (min(n, 64*i+64) - 1) * stride; o >= 64*i*stride; o -= stride {
+			word = word<<1 | (recs[o]|-recs[o])>>63
+		}
+		m[i] = word
+	}
+}
+
+// offsets returns the starts of the records whose bits are set, in the memory of off.
+func (m *pageBitmap) offsets(off []uint32, stride int) []uint32 {
+	var slots [pageSlots + kernel.RowsSlack]int32
+	off = key.Resize(off, kernel.Rows(slots[:], m[:]))
+	kernel.Affine32(off, slots[:], uint32(stride), 0)
+	return off
+}
+
+// end returns the slot after the last bit that is set.
+func (m *pageBitmap) end() int {
+	for i, word := range slices.Backward(m[:]) {
+		if word != 0 {
+			return 64*i + bits.Len64(word)
+		}
+	}
+	return 0
+}
+
+// maxPackedBits is the largest size of a kernel.BitPacked below a whole word.
+const maxPackedBits = 56
+
+// appendPacked appends words[o] for the offsets of a page, as a kernel.BitPacked.
+func appendPacked(b []byte, words []uint64, off []uint32) []byte {
+	var memory [pageSlots]int64
+	// Differences from one value stay small even where the words of extremes cross the sign bit.
+	values, first := memory[:len(off)], words[off[0]]
+	for i, o := range off {
+		values[i] = int64(words[o] - first)
+	}
+	lo, hi := kernel.MinMax(values)
+	size := bits.Len64(uint64(hi - lo))
+	if size > maxPackedBits {
+		size = 64
+	}
+	length := (len(values)*size + 7) / 8
+	b = binary.LittleEndian.AppendUint64(append(b, byte(size)), first+uint64(lo))
+	b = slices.Grow(binary.AppendUvarint(b, uint64(length)), length+8)
+	if size > 0 {
+		packBits(b[len(b):cap(b)], values, lo, uint(size))
+	}
+	return b[:len(b)+length]
+}
+
+// packBits writes size bits of each value minus base. dst must have eight more bytes than these.
+func packBits(dst []byte, values []int64, base int64, size uint) {
+	word, used := uint64(0), uint(0)
+	for _, v := range values {
+		x := uint64(v - base)
+		word |= x << (used & 63)
+		used += size
+		if used >= 64 {
+			binary.LittleEndian.PutUint64(dst, word)
+			used -= 64
+			dst, word = dst[8:], x>>(size-used)
+		}
+	}
+	binary.LittleEndian.PutUint64(dst, word)
+}
+
+// readPacked reads what appendPacked wrote. The bytes of in must be followed by kernel.Padding.
+func readPacked(in *codec.Reader, dst []int64) {
+	before := in.B
+	p := kernel.BitPacked{Size: in.Count(64), Base: int64(in.Uint64()), Bits: in.Bytes()}
+	if p.Size > maxPackedBits && p.Size < 64 || len(p.Bits) != (len(dst)*p.Size+7)/8 {
+		in.Failf("%d bytes for %d values of %d bits", len(p.Bits), len(dst), p.Size)
+	}
+	if in.Err == nil {
+		p.Bits = before[len(before)-len(in.B)-len(p.Bits) : len(before)+kernel.Padding]
+		kernel.UnpackInts(dst, p)
+	}
+}
+
+// addArrays adds rows of state that have arrays, and belong to the phase of w.
+func (w *Worker) addArrays(b *vector.Batch) error {
+	if w.a.fixed == nil {
+		return errPhase
+	}
+	w.begin(b.Len(), nil)
+	w.a.once.Do(func() { w.a.arrange(w) })
+	g := w.grouping(0)
+	g.slots, g.hasSlots = max(g.slots, g.Slots), true
+	for _, s := range b.Col(b.Width() - 1).Strings() {
+		in := &codec.Reader{B: unsafe.Slice(unsafe.StringData(s), len(s))[:max(0, len(s)-kernel.Padding)]}
+		if slots := in.Uvarint(); slots != uint64(g.Slots) {
+			in.Failf("%d slots instead of %d", slots, g.Slots)
+		}
+		for in.Err == nil && len(in.B) > 0 {
+			if err := g.addPage(w, in); err != nil {
+				return err
+			}
+		}
+		if in.Err != nil {
+			return fmt.Errorf("read the arrays of a GROUP BY: %w", in.Err)
+		}
+	}
+	return nil
+}
+
+// addPage merges the next page of in into the records of g. Invalid bytes make in fail.
+func (g *grouping) addPage(w *Worker, in *codec.Reader) error {
+	first := pageSlots * in.Count((g.Slots-1)/pageSlots)
+	var groups pageBitmap
+	for i := range groups {
+		groups[i] = in.Uint64()
+	}
+	if end := groups.end(); end == 0 || first+end > g.Slots {
+		in.Failf("a page without groups, or with more than there are")
+		return nil
+	}
+	if w.a.isSet() {
+		return g.mark(first, &groups)
+	}
+	if err := g.makeDense(g.slots); err != nil {
+		return err
+	}
+	g.off = groups.offsets(g.off, g.stride)
+	for i, s := range w.a.form.accumulators {
+		words := len(w.a.form.cols[i])
+		for len(w.pageCols) < words {
+			w.pageCols = append(w.pageCols, &vector.Vec{})
+		}
+		for _, v := range w.pageCols[:words] {
+			v.Reset(column.Int, len(g.off))
+			readPacked(in, v.Int)
+		}
+		if in.Err != nil {
+			break
+		}
+		if err := s.read(w, w.pageCols[:words], g.dense[first*g.stride:], g.off); err != nil {
+			return err
+		}
+	}
+	return nil
+}
