@@ -81,10 +81,7 @@ func tableDicts(ctx context.Context, s *plan.Scan) (map[*column.Dict]int, error)
 
 // addDict gives a number to the dictionary of a column, if this node has it and has memory for it.
 func addDict(ctx context.Context, dicts map[*column.Dict]int, t *cluster.Table, col, number int) error {
-	if plan.FieldOf(t, col).Type != column.String || !exec.FitsUnpacked(ctx, t.MergedDictSize(col)) {
-		return nil
-	}
-	d, err := t.Dict(ctx, col)
+	d, err := exec.TableDict(ctx, t, col)
 	if d != nil {
 		dicts[d] = number
 	}

@@ -104,6 +104,11 @@ func (q *query) partial(n *plan.Partial, s sink) error {
 	}
 	b := partial{p, q}
 	defer b.release()
+	domains, err := ownDomains(q.ctx, n)
+	if err != nil {
+		return err
+	}
+	p.UseArrays(domains)
 	if err := q.feed(n.Aggregate.Input, q.observe(n.Aggregate.Input, n, b)); err != nil {
 		return err
 	}

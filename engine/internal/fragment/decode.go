@@ -86,6 +86,8 @@ func (d planDecoder) node() plan.Node {
 		n = d.aggregate()
 	case nodePartial:
 		n = d.partial()
+	case nodeArrayPartial:
+		n = d.arrayPartial()
 	case nodeMerge:
 		n = d.merge()
 	case nodeRemote:

@@ -36,6 +36,8 @@
 //   - GROUP BY runs in place if the rows are partitioned by one of its keys. Otherwise the nodes
 //     exchange the states of their groups, or the rows if there are nearly as many groups. A small
 //     query counts some groups first, because statistics do not tell how keys are correlated.
+//   - Dense groups and DISTINCT values go to the coordinator as arrays instead, if merging them
+//     there costs less than the further stage. Many groups below a join stay spread.
 //   - A window is partitioned by its PARTITION BY, else by ranges of its order, or else it runs on
 //     the coordinator.
 //   - For ORDER BY, each node sorts a range that is cut from a sample. With a LIMIT, each keeps its

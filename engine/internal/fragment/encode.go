@@ -45,6 +45,7 @@ const (
 	nodeExchange
 	nodeColocated
 	nodeRuntimeFilter
+	nodeArrayPartial
 )
 
 const (
@@ -214,8 +215,7 @@ func (e *encoder) node(n plan.Node) {
 		e.byte(nodeAggregate)
 		e.aggregate(n)
 	case *plan.Partial:
-		e.byte(nodePartial)
-		e.aggregate(n.Aggregate)
+		e.partial(n)
 	case *plan.Merge:
 		e.byte(nodeMerge)
 		e.node(n.Input)

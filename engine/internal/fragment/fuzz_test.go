@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -29,6 +30,10 @@ func FuzzDecode(f *testing.F) {
 		add = func(n plan.Node) {
 			if b, err := Encode(n); err == nil {
 				f.Add(b)
+			}
+			if p, ok := n.(*plan.Partial); ok && p.Domains == nil {
+				domain := []plan.KeyDomain{{Min: -3, Values: 9}}
+				add(withDomains(p, slices.Repeat(domain, len(group.KeysOf(p.Aggregate)))))
 			}
 			for _, in := range n.Inputs() {
 				add(in)

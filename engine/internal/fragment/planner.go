@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -24,6 +25,11 @@ type Options struct {
 
 	// ChunkRows is not 0 if a stage may Consume the result. It is the size of the chunks to write.
 	ChunkRows int
+
+	// Arrays says that all nodes can send the dense state of an aggregate as arrays. It needs Dict.
+	Arrays bool
+	// Dict returns the dictionary that nearly all rows of a column use on all nodes, or nil.
+	Dict func(scan *plan.Scan, col int) *column.Dict
 }
 
 // IsTooNew reports whether a node lacks a function of n.
@@ -48,6 +54,7 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 	if o.ChunkRows > 0 {
 		last = p.consume
 	}
+	p.mayGather = true
 	n = last(p.place(memoized(plan.Unshare(n)), all), all).node
 	return n, p.err
 }
@@ -83,6 +90,7 @@ type planner struct {
 	kept      map[*plan.Exchange]pending
 	ranges    []equalRanges // see rangesOf
 	confirmed plan.Node     // the latest aggregate whose estimate a trial has confirmed
+	mayGather bool          // no operator above the current one can multiply its rows
 	random    *rand.Rand    // nil unless choices are forced
 }
 
@@ -151,6 +159,11 @@ func (p *planner) place(n plan.Node, want need) pending {
 	}
 	if numbered := p.byPositions(n, want); numbered != nil {
 		return p.place(numbered, need{numbered: true})
+	}
+	switch n.(type) {
+	case *plan.Join, *plan.FlatMap:
+		defer func(before bool) { p.mayGather = before }(p.mayGather)
+		p.mayGather = false
 	}
 	switch n := n.(type) {
 	case *plan.Scan:

@@ -21,13 +21,18 @@ func groupsOf(n plan.Node, keys []plan.Expr) float64 {
 	return groups
 }
 
-// aggregate runs n where its groups are if each is on one node. Otherwise the nodes exchange the
-// states of their groups, or the rows if these are hardly more.
+// aggregate runs n where its groups are if each is on one node. Otherwise the nodes send dense
+// arrays to the coordinator, or exchange the states of their groups, or the rows if these are
+// hardly more.
 func (p *planner) aggregate(n *plan.Aggregate) pending {
 	e, want := group.EstimateOf(n), need{}
+	var domains []plan.KeyDomain
+	if e.Grows {
+		domains = p.distinctDomains(n, e)
+	}
 	if e.Order {
 		want.order = required
-	} else if e.Grows && p.splitsDistinct(n, e) {
+	} else if e.Grows && domains == nil && p.splitsDistinct(n, e) {
 		return p.aggregate(plan.Unshare(n.Split()).(*plan.Aggregate))
 	}
 	in := p.place(n.Input, want)
@@ -36,6 +41,9 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	}
 	if e.Groups < 2*p.nodes && p.selectsQuantiles(n, in) {
 		return p.withHotQuantiles(n, in)
+	}
+	if domains != nil && !p.canPartition(n.Keys) {
+		return p.mergeArrays(n, in, domains, e.Groups)
 	}
 	if !p.canPartition(n.Keys) {
 		return p.merge(n, in, false)
@@ -48,6 +56,14 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 		c := p.clustered(in, n.Keys[i])
 		if cost, ok := p.colocateCost(in, c, e.Order); ok && p.prefer(cost < costPerStage+groups*costPerRow/p.nodes) {
 			in = p.colocate(in, n.Keys[i], c)
+		}
+	}
+	if !in.by.within(n.Keys) {
+		if !e.Grows && (!few || p.random != nil) {
+			domains = p.arrayDomains(in.with(n).node.(*plan.Aggregate), e, in)
+		}
+		if domains != nil {
+			return p.mergeArrays(n, in, domains, groups)
 		}
 	}
 	count := notFew

@@ -1,0 +1,155 @@
+package fragment
+
+import (
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/group"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// These costs are in the nanoseconds of costPerStage.
+const (
+	costPerSlot  = 1  // clearing and scanning a word of a dense array
+	costPerWord  = 2  // unpacking a word of state, and merging it
+	costPerState = 60 // decoding, routing and finding the key of a row of state
+	costPerGroup = 30 // computing the results of a group, and passing them on
+)
+
+// maxGatheredGroups limits the rows that arrays may leave to the coordinator alone.
+const maxGatheredGroups = 1 << 17
+
+// maxDomainValues is more than any dense layout has.
+const maxDomainValues = 1 << 24
+
+// arrayDomains returns the domains of the keys of n if its state should go to the coordinator as
+// arrays, and otherwise nil. That saves the stage in which all nodes merge. in is the input of n.
+func (p *planner) arrayDomains(n *plan.Aggregate, e group.Estimate, in pending) []plan.KeyDomain {
+	if !p.opt.Arrays || p.opt.Cluster == nil || p.opt.Frugal {
+		return nil
+	}
+	needsRows := slices.ContainsFunc(n.Aggs, func(a plan.Agg) bool { return a.Func.Grows || a.Func.Ordered })
+	staysSpread := e.Groups > maxGatheredGroups || !p.mayGather && e.Groups*p.nodes >= minExchangeRows
+	if needsRows || staysSpread {
+		return nil
+	}
+	rows := p.flow(in)
+	if rows < minExchangeRows && p.random == nil {
+		return nil
+	}
+	var domains []plan.KeyDomain
+	for _, k := range group.KeysOf(n) {
+		d, ok := p.domainOf(n.Input, k, in.driver)
+		if !ok {
+			return nil
+		}
+		domains = append(domains, d)
+	}
+	sizes := group.ArraySizes(n, domains)
+	if sizes == nil || !p.prefer(p.arraysPay(sizes, rows)) {
+		return nil
+	}
+	return domains
+}
+
+// domainOf returns the domain of a key in n. A STRING has one if it comes from the scan driver.
+func (p *planner) domainOf(n plan.Node, key plan.Expr, driver *plan.Scan) (d plan.KeyDomain, ok bool) {
+	b := plan.BoundsOf(n, key)
+	d.Nullable = !b.NonNull
+	switch key.Type() {
+	case column.Bool:
+		d.Values = 2
+	case column.Int:
+		if b.Min.Valid && uint64(b.Max.Int-b.Min.Int) < maxDomainValues {
+			d.Min, d.Values = b.Min.Int, int(b.Max.Int-b.Min.Int)+1
+		}
+	case column.String:
+		if scan, col := plan.ScanOf(n, key); scan != nil && scan == driver {
+			d.Dict = p.opt.Dict(scan, col)
+		}
+		if d.Dict != nil && plan.Distinct(n, key) <= 2*float64(d.Dict.Len()) {
+			d.Values = d.Dict.Len()
+		}
+	}
+	return d, d.Values > 0
+}
+
+// arraysPay reports whether the arrays for a number of rows cost the coordinator less than an
+// exchange of their groups, in which each node talks to each other.
+func (p *planner) arraysPay(sizes []group.ArraySize, rows float64) bool {
+	gather, exchange, states := 0.0, p.nodes*costPerStage, 0.0
+	for _, s := range sizes {
+		own := min(s.Groups, rows/p.nodes)
+		merging := own * (s.Bytes*costPerByte + s.Words*costPerWord)
+		states += p.nodes * own
+		exchange += merging + own*costPerState
+		gather += p.nodes*(merging+s.Slots/8*costPerByte) + s.Slots*max(1, s.Words)*costPerSlot
+		if s.Slots == 0 {
+			gather += p.nodes * own * costPerState
+		}
+		if !s.Counted {
+			gather += min(s.Groups, rows) * costPerGroup
+		}
+	}
+	return states >= minExchangeRows && gather < exchange
+}
+
+// distinctDomains is arrayDomains before the input of n is placed, when n can still be split.
+func (p *planner) distinctDomains(n *plan.Aggregate, e group.Estimate) []plan.KeyDomain {
+	in := onCoordinator(n.Input)
+	if p.streams(n.Input) {
+		in.driver = plan.Leaves[*plan.Scan](n.Input)[0]
+	}
+	return p.arrayDomains(n, e, in)
+}
+
+// mergeArrays runs the partial half of n on the nodes of in, and merges their arrays on the
+// coordinator.
+func (p *planner) mergeArrays(n *plan.Aggregate, in pending, domains []plan.KeyDomain, groups float64) pending {
+	n = in.with(n).node.(*plan.Aggregate)
+	partial, err := group.PartialOf(n)
+	if err != nil {
+		p.fail(err)
+		return onCoordinator(n)
+	}
+	in.node, in.rows = withDomains(partial, domains), known(groups)
+	states := readAll(p.run(in, &Stage{Deliver: true}, need{}, ""), "Gather arrays")
+	states.Most = max(states.Most, int64(groups)) // estimates take a row of state for a group
+	merge := &plan.Merge{Aggregate: n, Input: states, Domains: domains}
+	return pending{node: merge, ordered: true, rows: known(groups)}
+}
+
+func withDomains(n *plan.Partial, domains []plan.KeyDomain) *plan.Partial {
+	return &plan.Partial{Aggregate: n.Aggregate, Schema: append(n.Schema, group.ArraysField), Domains: domains}
+}
+
+func (e *encoder) partial(n *plan.Partial) {
+	if n.Domains == nil {
+		e.byte(nodePartial)
+	} else {
+		e.byte(nodeArrayPartial)
+	}
+	e.aggregate(n.Aggregate)
+	for _, d := range n.Domains {
+		e.number(d.Min)
+		e.count(d.Values)
+		e.flag(d.Nullable)
+	}
+}
+
+func (d planDecoder) arrayPartial() plan.Node {
+	n, ok := d.partial().(*plan.Partial)
+	if !ok {
+		return invalidNode
+	}
+	domains := []plan.KeyDomain{}
+	for range group.KeysOf(n.Aggregate) {
+		k := plan.KeyDomain{Min: d.Varint(), Values: d.Count(maxDomainValues), Nullable: d.Flag()}
+		if k.Values == 0 || k.Min > math.MaxInt64-int64(k.Values-1) {
+			d.Failf("a key with %d values from %d on", k.Values, k.Min)
+		}
+		domains = append(domains, k)
+	}
+	return withDomains(n, domains)
+}
