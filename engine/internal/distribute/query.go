@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/feature"
 )
 
 // distributor is the exec.Distributor of one plan.
@@ -107,6 +108,7 @@ func (q *query) options() fragment.Options {
 	o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read
 	if q.thrift < 2 && !q.opt.Trial.NoStages {
 		o.Cluster = q
+		o.Arrays, o.Dict = !cluster.AnyLacks(q.nodes, feature.DenseStates), q.coveringDict
 		if q.consumer != nil && len(q.nonMembers()) == 0 {
 			o.ChunkRows = q.consumer.ChunkRows()
 		}
