@@ -93,7 +93,29 @@ func (g *sharedDicts) merge(ctx context.Context, pieces []*Table, shared bool, k
 	if len(d.codes) > 2*len(pieces) { // most were merged into others
 		g.forget(d, pieces)
 	}
+	if shared && !fresh && d.canonical(codes) {
+		return d.withoutOthers(codes), codes, nil
+	}
 	return d.strings.Dict(), codes, nil
+}
+
+// withoutOthers returns the dictionary of some pieces, which canonical has accepted, without the
+// strings that other versions have appended. These differ between nodes, and a GROUP BY would give
+// their codes to equal plain strings.
+func (d *growingDict) withoutOthers(codes []*recoding) *column.Dict {
+	all, n := d.strings.Dict(), d.first
+	if last := codes[len(codes)-1]; last != nil {
+		n = last.after
+	}
+	switch {
+	case n >= lenOf(all):
+		return all
+	case n == 0:
+		return nil
+	}
+	own := make([]string, n)
+	all.Values(own, 0)
+	return column.NewDict(own)
 }
 
 // add adds the strings of the pieces that are new, and returns the codes of all.

@@ -28,3 +28,24 @@ func TestCodesOfSegmentsDoNotDependOnWhatANodeHasRead(t *testing.T) {
 		t.Errorf("the nodes have the dictionaries %q and %q", a, b)
 	}
 }
+
+func TestASharedDictionaryLacksTheStringsOfOtherVersions(t *testing.T) {
+	n, fields := startMesh(t, 2, 2, false).nodes[0], sampleFields[1:2]
+	must(t, commitStrings(t, n.Create, fields, nil))
+	added := []string{"first", "later"}
+	var versions []*Table
+	for _, s := range added {
+		must(t, commitStrings(t, n.Append, fields, []string{s}))
+		tab, err := n.Table(t.Context(), "t")
+		must(t, err)
+		defer tab.Release()
+		versions = append(versions, tab)
+	}
+	for i, tab := range slices.Backward(versions) {
+		d, err := tab.Dict(t.Context(), 0)
+		must(t, err)
+		if !slices.Equal(d.Strings(), added[:i+1]) {
+			t.Errorf("version %d has the dictionary %q", i, d.Strings())
+		}
+	}
+}
