@@ -78,13 +78,14 @@
 // A patch has all rows that were live in its chunk, and a deletion vector of its own. So a read
 // merges nothing: it takes an array and its statistics from the last patch with the column, or else
 // from the chunk. A patch leaves the list when later ones have all its columns. Its piece is
-// committed, repaired and retained like any other, and earlier states stay valid. But all nodes are
-// its homes, so that a query finds it wherever the chunk is.
+// committed, repaired and retained like any other, and earlier states stay valid. A patch has the
+// homes of its chunk, which its manifest names (storage.Bases). Until repair has brought the two
+// together, a reader fetches it. All nodes are its homes if protocol 8 wrote it, or has a member.
 //
 // Replaced values stay in their files until the chunk is rewritten: by Vacuum, or by compaction
-// once they and the further copies of patches are a third of its bytes. Columns that would reach
-// that at once get no patch, and none do until all nodes read format 12. A compaction starts again
-// if one of its chunks has got a patch meanwhile.
+// once they are a third of its bytes. The further copies of a patch on all nodes count, too.
+// Columns that would reach that at once get no patch, and none do until all nodes read format 12. A
+// compaction starts again if one of its chunks has got a patch meanwhile.
 //
 // # History
 //

@@ -17,6 +17,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.RetainZone:    9,
 	feature.FileCasts:     9,
 	feature.SharedChanges: 9,
+	feature.PatchHomes:    9,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

@@ -119,7 +119,7 @@ func (n *Node) tableHealth(ctx context.Context, e livePiece, members []Member, r
 		return err
 	}
 	defer t.Release()
-	placed := n.placements.of(e.ID, members, e.Homes)
+	placed := n.placementOf(e, members)
 	all := TableHealth{Name: t.name, Chunks: t.Chunks(), Copies: max(e.Replicas, 1)}
 	for c, chunk := range t.content.manifest.Chunks {
 		copies := 0
@@ -166,7 +166,7 @@ func (n *Node) Lacks(ctx context.Context) (int, error) {
 		if err != nil {
 			return lacks, err
 		}
-		missing, _ := n.misplaced(t, n.placements.of(e.ID, members, e.Homes))
+		missing, _ := n.misplaced(t, n.placementOf(e, members))
 		lacks += len(missing)
 		if err := t.Release(); err != nil {
 			return lacks, err

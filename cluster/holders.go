@@ -119,7 +119,7 @@ func (t *Table) holders(members []Member, have map[string]chunkBits) [][]Member 
 
 // preferenceList returns the members, with the homes of a chunk first.
 func (n *Node) preferenceList(id string, chunk int, members []Member) []Member {
-	homes := n.placements.of(id, members, n.homesOf(id)).homes(chunk)
+	homes := n.placementOfID(id, members).homes(chunk)
 	for _, m := range rank(members, chunkHash(id, chunk)) {
 		if !slices.ContainsFunc(homes, func(h Member) bool { return h.ID == m.ID }) {
 			homes = append(homes, m)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/feature"
 )
 
 // maxPatchShare limits the bytes that patches replace, as a part of the live ones. At this share a
@@ -24,19 +25,44 @@ func (tx *Tx) Patch(ctx context.Context, t *Table, cols []int) (w *Writer, share
 	if len(cols) == 0 || slices.Min(cols) < 0 || slices.Max(cols) >= len(g.fields) {
 		return nil, 0, failTable("update", t.name, fmt.Errorf("it lacks the columns %v", cols))
 	}
-	share = g.shareOf(cols) * n.patchCopies()
+	var bases storage.Bases
+	if !AnyLacks(n.Members(), feature.PatchHomes) {
+		bases = g.bases()
+	}
+	share = g.shareOf(cols) * n.patchCopies(bases)
 	if share >= maxPatchShare || tx.logError() != nil || !n.enableFields(ctx) {
 		return nil, share, nil
 	}
 	w = newPatchWriter(t, cols)
+	w.bases = bases
 	w.deliver = func(ctx context.Context, w *Writer, p *Table) error {
 		return failTable("update", t.name, tx.addPatch(ctx, t, p, w.schema))
 	}
 	return w, share, w.begin(ctx)
 }
 
+// bases returns the chunks of l as those of patches with their numbers.
+func (l *layout) bases() (bases storage.Bases) {
+	for i, c := range l.chunks {
+		m := l.contents[c.piece].manifest
+		bases = bases.With(i, m.ID, m.Chunks[c.index])
+	}
+	return bases
+}
+
+// isOnAllNodes reports whether all members are homes of a piece of patches. An older release writes
+// no bases, and does not leave a cluster until all others have its patches.
+func isOnAllNodes(bases storage.Bases, members []Member) bool {
+	return bases == nil || AnyLacks(members, feature.PatchHomes)
+}
+
 // patchCopies returns how many copies a patch has for each of its chunk.
-func (n *Node) patchCopies() float64 { return max(1, float64(len(n.Members()))/float64(n.replicas)) }
+func (n *Node) patchCopies(bases storage.Bases) float64 {
+	if members := n.Members(); isOnAllNodes(bases, members) {
+		return max(1, float64(len(members))/float64(n.replicas))
+	}
+	return 1
+}
 
 // newPatchWriter returns a Writer for some columns of t, and their leaves.
 func newPatchWriter(t *Table, cols []int) *Writer {
@@ -104,7 +130,8 @@ func (g *tableVersion) patchesAreDue(chunk int, liveRows []int64) bool {
 	stored, live := g.contents[c.piece].rowWidth(), 0.0
 	for _, p := range c.patches { // each keeps its whole file
 		piece := g.pieces[p.piece]
-		bytes := piece.content.rowWidth() * float64(piece.Rows()) * piece.stored.node.patchCopies()
+		copies := piece.stored.node.patchCopies(piece.content.manifest.Bases)
+		bytes := piece.content.rowWidth() * float64(piece.Rows()) * copies
 		stored += bytes / float64(liveRows[p.piece])
 	}
 	for col := range g.fields {

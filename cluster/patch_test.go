@@ -98,24 +98,58 @@ func TestCompactionLosesNoLaterPatch(t *testing.T) {
 	must(t, wantNoLeftovers(n, disk))
 }
 
-func TestRepairBringsPatchesToAllNodes(t *testing.T) {
-	nodetest.Bubble(t, func(t *testing.T) {
-		c, ctx, m := startMesh(t, 3, 2, true), t.Context(), rowsFrom(100, 40, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12)
-		must(t, errors.Join(m.store(ctx, c.nodes[0].Create, "t", 8), m.commitPatch(ctx, c.nodes[0], 0, 1)))
-		c.kill(2)
-		must(t, m.commitPatch(ctx, c.nodes[1], 1, 2))
-		m.wantPieces(t, c.start(2), 3)
-		m.wantPieces(t, c.grow(true), 3)
-		c.repairAll()
-		for i, n := range c.alive() {
-			table, err := n.Table(ctx, "t")
-			must(t, err)
-			for chunk := range table.Chunks() {
-				if !table.pieces()[1].Has(chunk) || !table.pieces()[2].Has(chunk) {
-					t.Errorf("node %d lacks a patch of chunk %d", i, chunk)
+// wantPatches checks that the nodes read the rows of m, and have the patches of exactly their
+// chunks, or of all.
+func (m modelTable) wantPatches(t *testing.T, nodes []*Node, ofAll bool) {
+	t.Helper()
+	for i, n := range nodes {
+		table, err := n.Table(t.Context(), "t")
+		must(t, err)
+		for chunk, c := range table.version.chunks {
+			if c.patches == nil {
+				t.Errorf("chunk %d has no patch", chunk)
+			}
+			for _, p := range c.patches {
+				if has := table.pieces()[p.piece].Has(p.index); has != (ofAll || table.Has(chunk)) {
+					t.Errorf("node %d has chunk %d: %v, and its patch: %v", i, chunk, table.Has(chunk), has)
 				}
 			}
-			must(t, errors.Join(m.compare(ctx, table), table.Release()))
+		}
+		must(t, errors.Join(m.compare(t.Context(), table), table.Release()))
+	}
+}
+
+func TestRepairKeepsPatchesWithTheirChunks(t *testing.T) {
+	for _, protocol := range []byte{protocolVersion, firstProtocol[feature.PatchHomes] - 1} {
+		nodetest.Bubble(t, func(t *testing.T) {
+			c, ctx := startMeshOf(t, protocol, 3, 2, true), t.Context()
+			m := rowsFrom(100, 40, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12)
+			must(t, errors.Join(m.store(ctx, c.nodes[0].Create, "t", 8), m.commitPatch(ctx, c.nodes[0], 0, 1)))
+			c.kill(2)
+			must(t, m.commitPatch(ctx, c.nodes[1], 1, 2))
+			m.wantPieces(t, c.start(2), 3)
+			m.wantPieces(t, c.grow(true), 3)
+			c.repairAll()
+			m.wantPatches(t, c.alive(), protocol < protocolVersion)
+			c.kill(1)
+			c.repairAll()
+			m.wantPatches(t, c.alive(), protocol < protocolVersion)
+		})
+	}
+}
+
+func TestLargePatchesAreWrittenToTheHomesOfTheirChunks(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		c, ctx, m := startMesh(t, 4, 2, true), t.Context(), rowsFrom(100, 20_000)
+		m.columns = []int{2, 6, 10, 14}
+		must(t, errors.Join(m.store(ctx, c.nodes[0].Create, "t", 4000), m.commitPatch(ctx, c.nodes[1], 0, 1)))
+		m.wantPatches(t, c.alive(), false)
+		h, err := c.nodes[2].Health(ctx)
+		must(t, err)
+		for _, n := range h.Nodes {
+			if n.Lacks > 0 || h.Tables[0].Few+h.Tables[0].Surplus > 0 {
+				t.Errorf("%+v of %+v", n, h.Tables)
+			}
 		}
 	})
 }

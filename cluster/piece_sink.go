@@ -23,6 +23,7 @@ type pieceSink struct {
 	node       *Node
 	id         string
 	replicas   int
+	bases      storage.Bases
 	buffered   bool // a piece of one small chunk stays in memory
 	isCopy     bool // see Writer
 	replicates bool // the log is replicated
@@ -46,7 +47,7 @@ type heldChunk struct {
 func (w *Writer) newPieceSink(ctx context.Context, id string) *pieceSink {
 	n := w.node
 	s := &pieceSink{node: n, id: id, replicas: w.homes(), buffered: w.buffered, mu: newCtxMutex()}
-	s.isCopy = w.isCopy
+	s.isCopy, s.bases = w.isCopy, w.bases
 	s.replicates = n.net != nil && n.replicatesLog()
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	return s
@@ -114,7 +115,7 @@ func (s *pieceSink) beginLarge() error {
 	spread, err := s.node.newReplicatingSink(s.ctx, s.id, members, s.replicas)
 	if err != nil {
 		return err
-	} else if err := spread.tolerateLosses(s.replicas); err != nil {
+	} else if err := spread.tolerateLosses(s.replicas, s.bases); err != nil {
 		return storage.WithCleanup(err, spread.Abort())
 	}
 	spread.tolerant = !s.isCopy

@@ -11,16 +11,18 @@ import (
 type livePiece struct {
 	ID       string
 	Replicas int
-	Homes    int // see stored.homes
+	stored   *stored // without a reference; nil if the piece is pending
 }
 
-// homes returns the number of nodes that should store each chunk of a piece, given enough nodes.
-// A patch is on all, and so wherever its chunk is.
-func (s *stored) homes(replicas int) int {
-	if s.isPatch.Load() {
-		return math.MaxInt
+// placementOf returns the placement of a piece, whose manifest must have been read.
+func (n *Node) placementOf(p livePiece, members []Member) *placement {
+	if p.stored == nil || !p.stored.isPatch.Load() {
+		return n.placements.of(p.ID, members, p.Replicas)
 	}
-	return replicas
+	if m := p.stored.manifest(); m != nil && !isOnAllNodes(m.Bases, members) {
+		return n.placements.ofPiece(p.ID, m.Bases, members, p.Replicas)
+	}
+	return n.placements.of(p.ID, members, math.MaxInt)
 }
 
 // livePieces returns all pieces, in order of ids.
@@ -31,7 +33,7 @@ func (n *Node) livePieces() (all []livePiece) {
 		for id, s := range some {
 			if !s.head {
 				replicas := n.catalogue.live()[n.entryID(id)].Replicas
-				all = append(all, livePiece{id, replicas, s.homes(replicas)})
+				all = append(all, livePiece{id, replicas, s})
 			}
 		}
 	}
@@ -54,15 +56,13 @@ func (n *Node) replicasOf(piece string) int {
 	return n.catalogue.live()[n.entryID(piece)].Replicas
 }
 
-// homesOf is stored.homes for a piece with an id.
-func (n *Node) homesOf(piece string) int {
-	replicas := cmp.Or(n.replicasOf(piece), n.replicas) // it may be pending
+// placementOfID is placementOf for the piece with an id.
+func (n *Node) placementOfID(id string, members []Member) *placement {
+	replicas := cmp.Or(n.replicasOf(id), n.replicas) // it may be pending
 	n.mu.RLock()
-	defer n.mu.RUnlock()
-	if s := n.pieces[piece]; s != nil {
-		return s.homes(replicas)
-	}
-	return replicas
+	s := n.piece(nil, id)
+	n.mu.RUnlock()
+	return n.placementOf(livePiece{id, replicas, s}, members)
 }
 
 // isLive reports whether the catalogue or the log has a piece.

@@ -41,6 +41,9 @@ type placement struct {
 	members  []Member // the others, by id
 	replicas int      // the replicas that the others store
 
+	bases  storage.Bases              // nil unless the chunks are patches, which follow their chunks
+	ofBase func(id string) *placement // set with bases
+
 	mu     sync.Mutex
 	blocks map[int]*block
 }
@@ -82,6 +85,10 @@ func staying(members []Member) []Member {
 
 // homes returns the members that should store a chunk.
 func (p *placement) homes(chunk int) []Member {
+	if p.bases != nil {
+		piece, base := p.bases.Of(chunk)
+		return p.ofBase(piece).homes(base)
+	}
 	if p.home == nil {
 		return p.spread(chunk)
 	}
@@ -202,6 +209,15 @@ func (s *placements) of(id string, members []Member, replicas int) *placement {
 		s.all[id] = p
 	}
 	return p
+}
+
+// ofPiece is of for a piece that may have bases.
+func (s *placements) ofPiece(id string, bases storage.Bases, members []Member, replicas int) *placement {
+	if bases == nil {
+		return s.of(id, members, replicas)
+	}
+	ofBase := func(id string) *placement { return s.of(id, members, replicas) }
+	return &placement{id: id, copies: replicasOn(staying(members), replicas), bases: bases, ofBase: ofBase}
 }
 
 // rank orders members by their score for what, the best first (rendezvous hashing). All nodes

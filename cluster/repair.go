@@ -224,12 +224,13 @@ var errMembersChanged = errors.New("nodes have joined or left meanwhile")
 // tableRepair is a table that needs repair.
 type tableRepair struct {
 	*Table
-	placed  *placement
-	missing []int // chunks that this node should have and does not have
-	surplus []int // chunks that it has and should not have
-	damage  error // what is damaged here, or nil
-	empty   bool  // only the manifest and the dictionaries belong here
-	leaves  bool  // the same, but they are here, and this node is leaving
+	placed   *placement
+	replicas int
+	missing  []int // chunks that this node should have and does not have
+	surplus  []int // chunks that it has and should not have
+	damage   error // what is damaged here, or nil
+	empty    bool  // only the manifest and the dictionaries belong here
+	leaves   bool  // the same, but they are here, and this node is leaving
 }
 
 // tables returns the tables that need repair, and holds them.
@@ -246,7 +247,7 @@ func (r *repairer) tables() (tables []*tableRepair, err error) {
 			}
 			continue
 		}
-		p := &tableRepair{Table: t, placed: r.node.placements.of(e.ID, r.members, e.Homes)}
+		p := &tableRepair{Table: t, placed: r.node.placementOf(e, r.members), replicas: max(e.Replicas, 1)}
 		p.damage = t.content.damageOf()
 		p.missing, p.surplus = r.node.misplaced(t, p.placed)
 		_, nothing := t.content.values.(*remoteValues)

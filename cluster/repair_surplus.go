@@ -110,12 +110,15 @@ func (r *repairer) shrink(t *tableRepair, removed map[int]bool) error {
 }
 
 // confirmed asks the homes of the surplus chunks, and returns the chunks that all their homes have.
+// Of a patch for all nodes, the usual replicas are enough: the others may know its bases.
 func (r *repairer) confirmed(t *tableRepair) map[int]bool {
 	kept, _ := r.node.askDurableChunks(r.ctx, t.ID(), r.members)
 	confirmed := map[int]bool{}
 	for _, i := range t.surplus {
 		homes := t.placed.homes(t.content.manifest.Chunks[i])
-		confirmed[i] = len(homes) > 0 && !slices.ContainsFunc(homes, func(h Member) bool { return !kept[h.ID].has(i) })
+		needed := min(len(homes), t.replicas)
+		holders := slices.DeleteFunc(homes, func(h Member) bool { return !kept[h.ID].has(i) })
+		confirmed[i] = needed > 0 && len(holders) >= needed
 	}
 	return confirmed
 }

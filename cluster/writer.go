@@ -55,6 +55,7 @@ type Writer struct {
 	buffered bool // the piece may stay in memory
 	isCopy   bool // the rows replace stored ones, and so must not get fewer replicas
 	isPatch  bool
+	bases    storage.Bases // see isOnAllNodes
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
 	done bool
@@ -101,9 +102,9 @@ func (w *Writer) begin(ctx context.Context) error {
 	return nil
 }
 
-// homes is stored.homes for the piece of w.
+// homes returns the number of nodes that should store each chunk, given enough nodes.
 func (w *Writer) homes() int {
-	if w.isPatch {
+	if w.isPatch && w.bases == nil {
 		return math.MaxInt
 	}
 	return w.node.replicas
@@ -302,7 +303,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 		m.Schema = w.schema
 		m.Schema.Columns = columnsOf(m.Schema.Columns, fields[:len(fields)-len(leaves)])
 	}
-	m.Declared, m.Leaves = w.declared, leaves
+	m.Declared, m.Leaves, m.Bases = w.declared, leaves, w.bases.For(m.Chunks)
 	if err := w.node.tagManifest(ctx, m); err != nil {
 		return nil, err
 	}

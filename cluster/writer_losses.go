@@ -14,7 +14,7 @@ import (
 
 // tolerateLosses lets s go on without members that fail, and places no chunk on those that cannot
 // be reached now. Call it before Write.
-func (s *replicatingSink) tolerateLosses(replicas int) error {
+func (s *replicatingSink) tolerateLosses(replicas int, bases storage.Bases) error {
 	s.tolerant = true
 	if err := s.openAll(s.ctx); err != nil {
 		return err
@@ -23,7 +23,7 @@ func (s *replicatingSink) tolerateLosses(replicas int) error {
 	if len(reached) == 0 {
 		return s.firstLoss()
 	}
-	s.members, s.placed = reached, newPlacement(s.id, reached, replicas)
+	s.members, s.placed = reached, new(placements).ofPiece(s.id, bases, reached, replicas)
 	return nil
 }
 

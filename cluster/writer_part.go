@@ -19,6 +19,7 @@ type sharedLoad struct {
 	ID, Name string   // the table's id and name
 	Members  []Member // over which the chunks are spread
 	Replicas int
+	Bases    storage.Bases `json:",omitempty"`
 
 	// For Part.Buffer: see the fields of Writer.
 	Appends, First bool
@@ -53,7 +54,7 @@ func (w *Writer) Share(ctx context.Context) ([]byte, error) {
 	}
 	w.hasParts = true
 	sh := sharedLoad{
-		ID: w.id, Name: w.name, Members: s.members, Replicas: s.placed.copies,
+		ID: w.id, Name: w.name, Members: s.members, Replicas: s.placed.copies, Bases: w.bases,
 		Appends: w.fields != nil, First: w.first, Leaves: w.tableLeaves,
 	}
 	for _, d := range w.tableDeclared {
@@ -131,6 +132,9 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	if !storage.IsTableID(sh.ID) || len(sh.Members) == 0 || slices.ContainsFunc(sh.Leaves, func(l shapes.Leaf) bool { return l.Col < 0 || l.Path == "" }) {
 		return nil, fmt.Errorf("%w: the description of a shared load", ErrGarbled)
 	}
+	if !sh.Bases.IsValid() {
+		return nil, fmt.Errorf("%w: the bases of shared patches", ErrGarbled)
+	}
 	if n.net == nil {
 		return nil, fmt.Errorf("%w: no other node", ErrUnavailable)
 	}
@@ -138,7 +142,8 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	if err != nil {
 		return nil, failTable("load a part of", sh.Name, err)
 	}
-	s := &replicatingSink{node: n, id: sh.ID, kind: kindPart, members: sh.Members, placed: newPlacement(sh.ID, sh.Members, sh.Replicas), local: local}
+	s := &replicatingSink{node: n, id: sh.ID, kind: kindPart, members: sh.Members, local: local}
+	s.placed = new(placements).ofPiece(sh.ID, sh.Bases, sh.Members, sh.Replicas)
 	s.packs = n.onDisk()
 	s.begin(ctx)
 	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local, share: &sh}, nil

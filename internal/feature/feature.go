@@ -13,6 +13,7 @@ const (
 	RetainZone                   // retention reads local times in the zone of their table
 	FileCasts                    // readers of files cast fields to their declared types
 	SharedChanges                // nodes read the uncommitted versions of others, and rewrite chunks for them
+	PatchHomes                   // a patch is only on the homes of its chunk
 
 	Count // the number of features
 )

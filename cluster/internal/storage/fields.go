@@ -41,7 +41,7 @@ const tagRoles tag = 9<<1 | required
 
 // isKnown reports whether t is a field of a table.
 func (t tag) isKnown() bool {
-	own := []tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagVersions, tagRoles}
+	own := []tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagVersions, tagRoles, tagBases}
 	return slices.Contains(own, t) || schemaFieldOf(t) != nil
 }
 
@@ -94,6 +94,9 @@ func (m *Manifest) taggedFields() []field {
 	if m.HasBinary {
 		fields = append(fields, field{tag: tagBinary})
 	}
+	if m.Bases != nil {
+		fields = append(fields, field{tagBases, m.Bases.encode()})
+	}
 	return append(fields, fieldsOfSchema(m.Schema)...)
 }
 
@@ -104,6 +107,8 @@ func (r *manifestReader) fields(m *Manifest) {
 		f.readValue(&r.Reader, func(value *codec.Reader) {
 			if f.tag == tagBinary {
 				m.HasBinary = true
+			} else if f.tag == tagBases {
+				m.Bases = readBases(value)
 			} else if part := schemaFieldOf(f.tag); part != nil {
 				part.read(value, m.Schema)
 			} else {

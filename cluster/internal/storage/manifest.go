@@ -35,6 +35,7 @@ type Manifest struct {
 	HasBinary bool                  // an array is column.UUIDs or column.Decimals, which needs Tagged
 	Leaves    []shapes.Leaf         // what the last of the Fields are
 	Schema    *Schema               // the table's first schema; nil without constraints or defaults
+	Bases     Bases                 // nil unless the chunks are patches on the homes of others
 }
 
 // MaxBoundLen is the length up to which strings are stored as the minimum or maximum of a chunk.
