@@ -50,6 +50,21 @@ func (t *Writer) Consume(ctx context.Context, shares []distribute.Share, dicts [
 		return err
 	}
 	defer s.close()
+	q := t.rowsRequest(s, shares, dicts)
+	g, gctx := task.WithContext(ctx)
+	for i, share := range shares {
+		q := q
+		q.Index, q.Rows, q.Expected = i, share.Request, share.Rows
+		g.Go(func() error { return s.receive(gctx, i, share.Node, kindRows, q, func(partNote) error { return nil }) })
+	}
+	if err := g.Wait(); err != nil {
+		return err
+	}
+	return t.addParts(ctx, s)
+}
+
+// rowsRequest returns what the requests for all parts have in common.
+func (t *Writer) rowsRequest(s *parts, shares []distribute.Share, dicts []distribute.SourceDict) rowsRequest {
 	q := rowsRequest{partRequest: s.request, ChunkText: t.chunkText, Verbatim: t.verbatim}
 	q.ChunkRows = t.chunkRows
 	if !t.verbatim {
@@ -64,15 +79,11 @@ func (t *Writer) Consume(ctx context.Context, shares []distribute.Share, dicts [
 	for _, f := range t.fields {
 		q.Names = append(q.Names, f.Name)
 	}
-	g, gctx := task.WithContext(ctx)
-	for i, share := range shares {
-		q := q
-		q.Index, q.Rows, q.Expected = i, share.Request, share.Rows
-		g.Go(func() error { return s.receive(gctx, i, share.Node, kindRows, q, func(partNote) error { return nil }) })
-	}
-	if err := g.Wait(); err != nil {
-		return err
-	}
+	return q
+}
+
+// addParts adds the rows and warnings of all parts, which have ended.
+func (t *Writer) addParts(ctx context.Context, s *parts) error {
 	var losses loss.Tally
 	for _, p := range s.all {
 		if err := t.conformer.add(p.result.Conformed); err != nil {
@@ -95,22 +106,43 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 	if err := cluster.Decode(request, &q); err != nil {
 		return err
 	}
+	p, err := l.newRowsPart(ctx, q)
+	if err != nil {
+		return err
+	}
+	defer p.close(&err)
+	push := func(position uint64, b *vector.Batch) error { return p.addBatch(ctx, position, b) }
+	if err := l.Runner.ReadShare(loss.With(ctx, &p.losses), q.Rows, p.writer.fields, push); err != nil {
+		return err
+	}
+	return p.respond(ctx, out)
+}
+
+// rowsPart is a part whose chunks a Writer makes.
+type rowsPart struct {
+	part    *partWriter
+	writer  *Writer
+	request rowsRequest
+	result  partResult
+	losses  loss.Tally
+}
+
+// newRowsPart begins a part. The caller must call close.
+func (l *Loader) newRowsPart(ctx context.Context, q rowsRequest) (*rowsPart, error) {
 	var all sqltype.Schema
 	for i, text := range q.Types {
 		t, err := sqltype.DecodeType(string(text))
 		if err != nil || len(q.Types) != 2*len(q.Names) || i >= len(q.Details) {
-			return cluster.ErrGarbled
+			return nil, cluster.ErrGarbled
 		}
 		all.Add(q.Names[i%len(q.Names)], sqltype.NewType(t.Storage, t.WithDetails(q.Details[i])))
 	}
 	p, err := l.newPartWriter(ctx, q.partRequest)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defer p.close(&err)
 	fields := slices.Clip(all.Columns[:len(all.Columns)/2])
 	t := l.writer(ctx, p.Buffer(fields, all.Kinds[:min(len(all.Kinds), len(fields))], p.add), fields)
-	defer t.Abort()
 	t.chunkRows, t.chunkText, p.memory = q.ChunkRows, q.ChunkText, t.memory
 	if q.Verbatim {
 		t.copyVerbatim()
@@ -118,35 +150,55 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 	for col := range fields {
 		t.From(col, all.Kinds.At(len(fields)+col))
 	}
-	result, losses := &partResult{}, new(loss.Tally)
-	endRun := func() error {
-		err := t.flush(ctx)
-		if last := len(result.Runs) - 1; last >= 0 {
-			result.Runs[last].Chunks, result.Chunks = t.chunk-result.Chunks, t.chunk
-		}
+	return &rowsPart{part: p, writer: t, request: q}, nil
+}
+
+// close adds its error to *err.
+func (p *rowsPart) close(err *error) {
+	_ = p.writer.Abort() // it has stored nothing
+	p.part.close(err)
+}
+
+// addBatch adds rows to the run at a position.
+func (p *rowsPart) addBatch(ctx context.Context, position uint64, b *vector.Batch) error {
+	if p.result.Runs == nil && !p.writer.verbatim {
+		p.part.seed(p.writer, b, p.request.Expected)
+	}
+	if err := p.moveTo(ctx, position); err != nil {
 		return err
 	}
-	err = l.Runner.ReadShare(loss.With(ctx, losses), q.Rows, fields, func(position uint64, b *vector.Batch) error {
-		if result.Runs == nil && !t.verbatim {
-			p.seed(t, b, q.Expected)
-		}
-		if last := len(result.Runs) - 1; last < 0 || result.Runs[last].Position != position {
-			if err := endRun(); err != nil {
-				return err
-			}
-			result.Runs = append(result.Runs, chunkRun{Position: position})
-		}
-		return t.Batch(ctx, b)
-	})
-	if err == nil {
-		err = cmp.Or(endRun(), t.background.wait(ctx))
+	return p.writer.Batch(ctx, b)
+}
+
+// moveTo begins a run at a position, unless the current one has that. Positions must ascend.
+func (p *rowsPart) moveTo(ctx context.Context, position uint64) error {
+	if last := len(p.result.Runs) - 1; last >= 0 && p.result.Runs[last].Position == position {
+		return nil
 	}
-	if err != nil {
+	err := p.endRun(ctx)
+	p.result.Runs = append(p.result.Runs, chunkRun{Position: position})
+	return err
+}
+
+func (p *rowsPart) endRun(ctx context.Context) error {
+	t, result := p.writer, &p.result
+	err := t.flush(ctx)
+	if last := len(result.Runs) - 1; last >= 0 {
+		result.Runs[last].Chunks, result.Chunks = t.chunk-result.Chunks, t.chunk
+	}
+	return err
+}
+
+// respond is partWriter.finish for the rows that were added.
+func (p *rowsPart) respond(ctx context.Context, out func([]byte) error) error {
+	t, result := p.writer, &p.result
+	if err := cmp.Or(p.endRun(ctx), t.background.wait(ctx)); err != nil {
 		return err
 	}
 	leaves, leafDicts := t.w.Leaves()
-	result.Rows, result.Leaves, result.Losses, result.Conformed = t.written, leaves, losses.Take(), t.conformer.result()
+	result.Rows, result.Leaves = t.written, leaves
+	result.Losses, result.Conformed = p.losses.Take(), t.conformer.result()
 	dicts := dictionaries(t.dicts)
-	result.Seeds = p.unchangedSeeds(dicts, q.Seeds)
-	return p.finish(ctx, result, fields, append(dicts, leafDicts...), out)
+	result.Seeds = p.part.unchangedSeeds(dicts, p.request.Seeds)
+	return p.part.finish(ctx, result, t.fields, append(dicts, leafDicts...), out)
 }

@@ -33,6 +33,8 @@ type parts struct {
 	missing atomic.Int64  // parts that have not reported
 	placed  chan struct{} // closed after step 2
 
+	numbered bool // the position of a run is the number of its first chunk, as for patches
+
 	// The part whose turn it is uses these. They are nil for columns without strings.
 	dicts     []*column.DictBuilder
 	leafDicts map[shapes.Leaf]*column.DictBuilder // none of the keys is Unused
@@ -76,9 +78,24 @@ func (l *Loader) fetch(ctx context.Context, node cluster.Member, kind string, re
 
 // receive asks a node for a part, and adds its chunks to the table. onNote sees each note first.
 func (s *parts) receive(ctx context.Context, index int, node cluster.Member, kind string, request any, onNote func(partNote) error) error {
+	read, end := s.receiver(ctx, index, onNote)
+	err := s.loader.fetch(ctx, node, kind, request, read)
+	if err == nil {
+		err = end()
+	}
+	if kind == kindRows {
+		return s.queryError(node, err)
+	}
+	return s.w.PartError(node, err)
+}
+
+// receiver returns a function for the blocks of a part's response, and one to call after the last.
+func (s *parts) receiver(
+	ctx context.Context, index int, onNote func(partNote) error,
+) (read func([]byte) error, end func() error) {
 	p, chunks := s.all[index], []byte(nil)
 	var result *partResult
-	err := s.loader.fetch(ctx, node, kind, request, func(block []byte) (err error) {
+	read = func(block []byte) (err error) {
 		switch {
 		case result == nil:
 			var n partNote
@@ -101,15 +118,22 @@ func (s *parts) receive(ctx context.Context, index int, node cluster.Member, kin
 			close(p.merged)
 		}
 		return err
-	})
-	switch {
-	case err != nil, result != nil && result.Failed != nil:
-	case result == nil || len(p.codes) < len(result.Dicts) || result.Chunks > 0 && chunks == nil:
-		err = cluster.ErrGarbled
-	case chunks != nil:
-		err = s.w.Add(chunks)
 	}
-	if kind == kindRows && !errors.Is(err, cluster.ErrUnavailable) && !cluster.IsDiskError(err) {
+	return read, func() error {
+		switch {
+		case result != nil && result.Failed != nil:
+		case result == nil || len(p.codes) < len(result.Dicts) || result.Chunks > 0 && chunks == nil:
+			return cluster.ErrGarbled
+		case chunks != nil:
+			return s.w.Add(chunks)
+		}
+		return nil
+	}
+}
+
+// queryError is cluster.Writer.PartError for a part that runs a query.
+func (s *parts) queryError(node cluster.Member, err error) error {
+	if !errors.Is(err, cluster.ErrUnavailable) && !cluster.IsDiskError(err) {
 		return err // an error of the query, on whichever node it occurs
 	}
 	return s.w.PartError(node, err)
@@ -142,7 +166,11 @@ func (s *parts) numberChunks() {
 	var runs []ownedRun
 	for _, p := range s.all {
 		for _, r := range p.result.runs() {
-			runs = append(runs, ownedRun{r, p})
+			if s.numbered {
+				p.place = binary.AppendUvarint(p.place, r.Position)
+			} else {
+				runs = append(runs, ownedRun{r, p})
+			}
 		}
 	}
 	slices.SortStableFunc(runs, func(a, b ownedRun) int { return cmp.Compare(a.Position, b.Position) })
