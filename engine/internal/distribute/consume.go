@@ -28,6 +28,13 @@ type Consumer interface {
 	Restart(context.Context) error
 }
 
+// ChunkConsumer is a Consumer whose rows end with the id of a stored row.
+type ChunkConsumer interface {
+	Consumer
+	// ByChunk reports whether the rows for each chunk must be in one share.
+	ByChunk() bool
+}
+
 // SourceDict is the dictionary of a column that a query reads.
 type SourceDict struct {
 	*column.Dict
@@ -103,6 +110,14 @@ func (q *query) consume(s *stageRun) error {
 // ReadShare calls push for the rows of a share in order. They must have the types of fields. The
 // result has the rows of all shares in the order of their positions, and then of the shares.
 func (r *Runner) ReadShare(ctx context.Context, request []byte, fields []column.Field, push func(position uint64, b *vector.Batch) error) error {
+	return r.ReadShareThen(ctx, request, fields, push, func() error { return nil })
+}
+
+// ReadShareThen is ReadShare, and calls end after the last batch. All are valid until that returns.
+func (r *Runner) ReadShareThen(
+	ctx context.Context, request []byte, fields []column.Field,
+	push func(position uint64, b *vector.Batch) error, end func() error,
+) error {
 	tables := r.newFragmentTables()
 	defer tables.release()
 	q, s, err := tables.openStage(ctx, request)
@@ -115,7 +130,11 @@ func (r *Runner) ReadShare(ctx context.Context, request []byte, fields []column.
 	cuts, _ := s.Routing.(fragment.ByPosition)
 	q.consume = func(ctx context.Context, o exec.Options) error {
 		o.GlobalSeq = s.Ordered
-		return exec.InOrder(ctx, s.Plan, o, func(b *vector.Batch) error { return push(uint64(cuts.Of(b.Seq)), b) })
+		err := exec.InOrder(ctx, s.Plan, o, func(b *vector.Batch) error { return push(uint64(cuts.Of(b.Seq)), b) })
+		if err != nil {
+			return err
+		}
+		return end()
 	}
 	rows, reply, err := r.produce(ctx, q, s, r.workerOptions(r.within(ctx, q.Quota)))
 	rows.close()

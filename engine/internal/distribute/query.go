@@ -110,6 +110,8 @@ func (q *query) options() fragment.Options {
 		o.Cluster = q
 		if q.consumer != nil && len(q.nonMembers()) == 0 {
 			o.ChunkRows = q.consumer.ChunkRows()
+			c, hasIDs := q.consumer.(ChunkConsumer)
+			o.ByChunk = hasIDs && c.ByChunk()
 		}
 	}
 	return o

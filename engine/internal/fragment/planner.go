@@ -24,6 +24,8 @@ type Options struct {
 
 	// ChunkRows is not 0 if a stage may Consume the result. It is the size of the chunks to write.
 	ChunkRows int
+	// ByChunk says that the rows end with a row id, and one node must consume all those of a chunk.
+	ByChunk bool
 }
 
 // IsTooNew reports whether a node lacks a function of n.
@@ -45,7 +47,9 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 	if o.Exact {
 		all.order = required
 	}
-	if o.ChunkRows > 0 {
+	if o.ByChunk {
+		last = p.consumeByChunk
+	} else if o.ChunkRows > 0 {
 		last = p.consume
 	}
 	n = last(p.place(memoized(plan.Unshare(n)), all), all).node
