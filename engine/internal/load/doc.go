@@ -30,6 +30,8 @@
 //
 // An [Updater] takes the ids of rows and their new values in some columns. It merges these with the
 // old values into patches, on all threads, or appends the whole rows if a chunk has few of them.
+// In a cluster, a [SharedUpdate] gives each node the rows of some chunks and an Updater. Its
+// patches and its appended rows are parts of two pieces, which the coordinator commits.
 //
 // # Several nodes
 //

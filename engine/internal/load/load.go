@@ -51,7 +51,9 @@ func (l *Loader) Serve() {
 }
 
 func (l *Loader) handlers() map[string]distribute.Handler {
-	return map[string]distribute.Handler{kindRange: l.serveRange, kindRows: l.serveRows, kindCodes: l.serveCodes}
+	return map[string]distribute.Handler{
+		kindRange: l.serveRange, kindRows: l.serveRows, kindCodes: l.serveCodes, kindUpdate: l.serveUpdate,
+	}
 }
 
 // Options says how to read a file. The Loader sets what the sor.Options say about its own

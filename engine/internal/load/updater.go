@@ -34,6 +34,8 @@ type Updater struct {
 	share float64 // see cluster.Tx.Patch
 	patch *patchWriter
 	moved *Writer
+	// beforeMove is nil, or is called before moved gets rows of a chunk.
+	beforeMove func(ctx context.Context, chunk int) error
 
 	chunks  []chunkUpdate
 	waiting int64 // bytes of memory for their values
@@ -87,10 +89,22 @@ func NewUpdater(ctx context.Context, t *cluster.Table, cols []int, moved *Writer
 	if w == nil || err != nil {
 		return nil, err
 	}
+	return newUpdater(w, t, cols, share, moved), nil
+}
+
+func newUpdater(w *cluster.Writer, t *cluster.Table, cols []int, share float64, moved *Writer) *Updater {
 	return &Updater{
 		table: t, cols: cols, share: share, patch: newPatchWriter(w, t, cols, moved), moved: moved,
 		chunks: make([]chunkUpdate, t.Chunks()),
-	}, nil
+	}
+}
+
+// NewValues returns a column of b as Updater.Add takes it.
+func NewValues(b *vector.Batch, col int) *vector.Vec {
+	if b.IsNested(col) {
+		return b.Nested(col)
+	}
+	return b.Native(col)
 }
 
 // Add takes new values, a vector for each column, and keeps them. It skips the rows whose id is

@@ -54,6 +54,9 @@ func (u *Updater) move(ctx context.Context, chunk int, parts []updatePart, turn 
 		if err == nil {
 			err = receive(ctx, turn)
 		}
+		if err == nil && u.beforeMove != nil {
+			err = u.beforeMove(ctx, chunk)
+		}
 		for i := 0; i < n && err == nil; i++ {
 			err = u.movePart(ctx, parts[i], ids, others)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // patchWriter merges old and new values of some columns into patches. Several goroutines may call
@@ -19,12 +20,13 @@ type patchWriter struct {
 	cols  []int
 	rows  *Writer // writes the same table; its conformer sees the new values, too
 	dicts []*column.DictBuilder
-	stats [][]column.Stats // the statistics of the new values, by chunk and column
+	// oddTimes has a new value that is no time, or "", by patched chunk and column.
+	oddTimes [][]string
 }
 
 func newPatchWriter(w *cluster.Writer, t *cluster.Table, cols []int, rows *Writer) *patchWriter {
 	p := &patchWriter{w: w, table: t, cols: cols, rows: rows}
-	p.dicts, p.stats = make([]*column.DictBuilder, len(cols)), make([][]column.Stats, t.Chunks())
+	p.dicts, p.oddTimes = make([]*column.DictBuilder, len(cols)), make([][]string, t.Chunks())
 	for i, f := range w.Fields() {
 		if f.Type == column.String {
 			p.dicts[i] = column.NewDictBuilder(w.Kinds().At(i).DictLimit(dictLimit))
@@ -49,8 +51,11 @@ func (p *patchWriter) write(ctx context.Context, chunk int, c *chunkUpdate) (ok 
 		return false, err
 	}
 	rows := c.positions()
+	p.oddTimes[chunk] = make([]string, len(arrays))
 	for i, a := range arrays {
-		p.stats[chunk] = append(p.stats[chunk], a.Stats)
+		if notes := a.Stats.Times; notes != nil {
+			p.oddTimes[chunk][i] = notes.Odd
+		}
 		arrays[i] = p.merge(i, overlay{old: old[i], values: a, rows: rows, n: p.table.ChunkRows(chunk)})
 	}
 	return true, p.w.WriteNested(ctx, chunk, arrays, nil, p.dicts)
@@ -147,6 +152,8 @@ func (p *patchWriter) declare() error {
 
 // invalidTimes returns the warnings about new values that are no times.
 func (p *patchWriter) invalidTimes() []string {
-	stats := slices.DeleteFunc(slices.Clone(p.stats), func(s []column.Stats) bool { return s == nil })
-	return invalidTimes(p.w, p.w.Fields(), len(stats), func(chunk, i int) column.Stats { return stats[chunk][i] })
+	odd := slices.DeleteFunc(slices.Clone(p.oddTimes), func(s []string) bool { return s == nil })
+	return invalidTimes(p.w, p.w.Fields(), len(odd), func(chunk, i int) column.Stats {
+		return column.Stats{Times: &times.Notes{Odd: odd[chunk][i]}}
+	})
 }

@@ -385,6 +385,8 @@ func (m *modifier) stream(bound plan.Node) error {
 		return m.applyOnce(n, bound)
 	} else if m.Keys != nil {
 		return m.applyFirst(n)
+	} else if m.mayShare(n) {
+		return m.applyShared(n)
 	}
 	return m.applyAll(n, func(*vector.Batch) error { return nil })
 }

@@ -1,10 +1,14 @@
 package statement
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -68,11 +72,7 @@ func (m *modifier) writeRows(b *vector.Batch) error {
 		if m.hasOnlyPatched() {
 			col = i
 		}
-		if b.IsNested(col) {
-			values[i] = b.Nested(col)
-		} else {
-			values[i] = b.Native(col)
-		}
+		values[i] = load.NewValues(b, col)
 	}
 	var inserted []int32
 	for row, null := range ids.Null {
@@ -86,6 +86,40 @@ func (m *modifier) writeRows(b *vector.Batch) error {
 	part := new(vector.Batch)
 	part.Sub(b, inserted)
 	return m.w.Batch(m.ctx, part)
+}
+
+// mayShare reports whether other nodes may apply the rows of n, an optimized query. If these seem
+// to be few, it is not worth a stage to count them.
+func (m *modifier) mayShare(n plan.Node) bool {
+	if _, isUpdate := m.st.Body.(*ast.Update); !isUpdate || m.Width == 0 {
+		return false
+	}
+	if m.Returning != nil || m.planner.mode != executing || len(m.core.Node.Members()) < 2 {
+		return false
+	}
+	if plan.Rows(n)*estimateMargin < float64(m.w.ChunkRows()) {
+		return false
+	}
+	m.table.Share()
+	return m.table.WithRowIDs().Shared()
+}
+
+// applyShared lets the nodes that compute the rows of n apply them. This node gets the rows instead
+// if they are few, or if no other can compute or write them.
+func (m *modifier) applyShared(n plan.Node) (err error) {
+	update := &load.SharedUpdate{Table: m.table, Matched: &m.matched, Writer: m.w, Updater: m.updater}
+	o := m.core.Runner.OptionsFor(m.ctx, update)
+	ctx, stop := m.core.report(m.ctx, n, &o)
+	defer stop()
+	if m.updater == nil {
+		err = m.w.QueryWith(ctx, n, o, m.count)
+	} else {
+		err = exec.InOrder(ctx, n, o, m.apply)
+	}
+	if errors.Is(err, load.ErrChangedTwice) {
+		return m.changedTwice("")
+	}
+	return err
 }
 
 // commitPatch commits the updater, and checks the chunks that it has patched.
