@@ -18,6 +18,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.FileCasts:     9,
 	feature.SharedChanges: 9,
 	feature.DenseStates:   9,
+	feature.PatchHomes:    9,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

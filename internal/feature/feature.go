@@ -14,6 +14,7 @@ const (
 	FileCasts                    // readers of files cast fields to their declared types
 	SharedChanges                // nodes read the uncommitted versions of others, and rewrite chunks for them
 	DenseStates                  // the dense state of an aggregate travels as arrays
+	PatchHomes                   // a patch is only on the homes of its chunk
 
 	Count // the number of features
 )

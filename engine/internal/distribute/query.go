@@ -112,6 +112,8 @@ func (q *query) options() fragment.Options {
 		o.Arrays, o.Dict = !cluster.AnyLacks(q.nodes, feature.DenseStates), q.coveringDict
 		if q.consumer != nil && len(q.nonMembers()) == 0 {
 			o.ChunkRows = q.consumer.ChunkRows()
+			c, hasIDs := q.consumer.(ChunkConsumer)
+			o.ByChunk = hasIDs && c.ByChunk()
 		}
 	}
 	return o

@@ -30,6 +30,8 @@ type Options struct {
 	Arrays bool
 	// Dict returns the dictionary that nearly all rows of a column use on all nodes, or nil.
 	Dict func(scan *plan.Scan, col int) *column.Dict
+	// ByChunk says that the rows end with a row id, and one node must consume all those of a chunk.
+	ByChunk bool
 }
 
 // IsTooNew reports whether a node lacks a function of n.
@@ -51,7 +53,9 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 	if o.Exact {
 		all.order = required
 	}
-	if o.ChunkRows > 0 {
+	if o.ByChunk {
+		last = p.consumeByChunk
+	} else if o.ChunkRows > 0 {
 		last = p.consume
 	}
 	p.mayGather = true
