@@ -52,6 +52,8 @@ const (
 	// Since feature.Vitals, with one block as their answer.
 	kindClock = "clock" // Fetch: nothing; microseconds since 1970
 	kindDisk  = "disk"  // Fetch: nothing; Node.diskProblem
+
+	kindPing = "ping" // Fetch: nothing; nothing
 )
 
 func errUnknownRequest(kind string) error { return fmt.Errorf("unknown request %q", kind) }
@@ -178,6 +180,8 @@ func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out fu
 		return out(b)
 	}
 	switch kind {
+	case kindPing:
+		return nil
 	case kindWriteLock:
 		return n.serveWriteLock(ctx, string(request), out)
 	case kindLog:

@@ -13,7 +13,9 @@ import (
 
 // Holders returns the live nodes that have each chunk: first this node, then the homes of the
 // chunk, then others. Nodes that cannot be reached are left out.
-func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
+func (t *Table) Holders(ctx context.Context) ([][]Member, error) { return t.askHolders(ctx, false) }
+
+func (t *Table) askHolders(ctx context.Context, skipsSilent bool) ([][]Member, error) {
 	n := t.stored.node
 	var ids []string
 	for _, p := range t.pieces() {
@@ -25,7 +27,7 @@ func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 	for i, m := range members {
 		g.Go(func() (err error) {
 			if m.ID != n.id {
-				have[i], err = n.net.Call(ctx, m.ID, kindHave, []byte(strings.Join(ids, idSeparator)))
+				have[i], err = n.askChunks(ctx, m.ID, strings.Join(ids, idSeparator), skipsSilent)
 			}
 			if errors.Is(err, ErrUnavailable) || errors.Is(err, ErrClosed) || errors.Is(err, ErrCorrupt) {
 				return nil

@@ -232,6 +232,7 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 func (n *Node) Leave() error {
 	n.compactor.close()
 	n.retention.close()
+	defer n.liveness.Close()
 	if n.net == nil {
 		return nil
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/liveness"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
@@ -71,6 +72,7 @@ type Node struct {
 	suspects        suspects
 	disk            *disk
 	clocks          clocks
+	liveness        *liveness.Monitor
 	joining         atomic.Bool // the Network is fetching the entries of the others
 	pace            scrubPace
 	underReplicated underReplicated
@@ -119,7 +121,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	n.coordinating = map[string]bool{}
 	n.catalogue, n.streams = newCatalogue(&storage.State{}), map[string]storage.RowRange{}
 	n.loads, n.loading = map[string]*incoming{}, make(chan struct{})
-	n.store = newStore(n)
+	n.store, n.liveness = newStore(n), newMonitor(n)
 	n.disk, n.clocks.readings = newDisk(), map[string]clockReading{}
 	if n.memory = o.Memory; n.memory == nil {
 		n.memory = noLimit{}

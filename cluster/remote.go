@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/liveness"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -36,17 +37,19 @@ func (r *remote) value(ctx context.Context, id string, p storage.ValueID, read f
 		members = rank(members, chunkHash(id, 0))
 	}
 	// A chunk may be moving between nodes. The first node may not have it yet when it is asked, and
-	// the last one not any more. So ask twice.
-	for range 2 {
+	// the last one not any more. So ask twice. Only the second round waits for a silent node.
+	for round := range 2 {
 		var again []Member
 		for _, m := range members {
-			err := r.valueAt(ctx, m, name, request, read)
+			err := r.node.unlessSilent(ctx, m.ID, round == 0, func(ctx context.Context) error {
+				return r.valueAt(ctx, m, name, request, read)
+			})
 			switch {
 			case err == nil:
 				return nil
 			case ctx.Err() != nil:
 				return ctx.Err()
-			case errors.Is(err, ErrNoValue) || errors.Is(err, ErrNoTable):
+			case errors.Is(err, ErrNoValue) || errors.Is(err, ErrNoTable) || liveness.IsSilence(err):
 				again = append(again, m)
 			default:
 				errs = append(errs, atNode(m.ID, err))
