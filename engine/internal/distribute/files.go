@@ -53,6 +53,7 @@ func (r *replicas) assignFile(f File, chunks []int) (parts []part, err error) {
 	if len(nodes) == 0 {
 		return nil, fmt.Errorf("read %s: %w", f.Name(), cmp.Or(r.lost[r.node.ID()], cluster.ErrClosed))
 	}
+	nodes = r.preferAnswering(nodes)
 	for i, owner := range f.Assign(chunks, nodes) {
 		parts, r.holders[chunks[i]] = withChunk(parts, nodes[owner], chunks[i]), nodes[owner:owner+1:owner+1]
 	}

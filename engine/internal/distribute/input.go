@@ -289,14 +289,16 @@ func (all inputs) close() {
 }
 
 // pull gets the rows for the Exchanges of n, from all their sources at the same time, and sets
-// o.Inputs. The result must be closed, also after an error.
-func (r *Runner) pull(ctx context.Context, n plan.Node, specs []inputSpec, o *exec.Options) (all inputs, _ error) {
+// o.Inputs. The requests end with pulling, and the inputs can be read until ctx ends. The result
+// must be closed, also after an error.
+func (r *Runner) pull(ctx, pulling context.Context, n plan.Node, specs []inputSpec, o *exec.Options) (inputs, error) {
+	var all inputs
 	exchanges := plan.Leaves[*plan.Exchange](n)
 	if len(exchanges) != len(specs) {
 		return nil, cluster.ErrGarbled
 	}
 	o.Inputs = map[*plan.Exchange]exec.Input{}
-	g, pulling := task.WithContext(ctx)
+	g, pulling := task.WithContext(pulling)
 	for i, x := range exchanges {
 		spec := specs[i]
 		in := r.newInput(readerWith(ctx, x.Schema, spec.Dicts), len(spec.Sources)+1, *o)

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -16,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/liveness"
 )
 
 // distributor is the exec.Distributor of one plan.
@@ -41,6 +43,7 @@ func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Option
 		return nil, nil
 	}
 	q := d.newQuery(ctx, o)
+	q.patient = d.consumer != nil || !isRepeatable(n)
 	var ins inputs
 	err = q.attempt(func() error {
 		ins.close()
@@ -77,14 +80,17 @@ func (r *Runner) Spreads(n plan.Node) bool {
 // query runs the stages of a plan, as their coordinator. It is a fragment.Cluster.
 type query struct {
 	*distributor
-	ctx    context.Context
-	opt    exec.Options
-	dry    bool                 // no stage runs
-	tables map[string]*replicas // the keys are table ids
-	failed map[string]error     // the nodes that take no further part, by id
-	blamed map[string]int       // how often each node has lacked some data
+	ctx     context.Context
+	opt     exec.Options
+	dry     bool                 // no stage runs
+	tables  map[string]*replicas // the keys are table ids
+	failed  map[string]error     // the nodes that take no further part, by id
+	blamed  map[string]int       // how often each node has lacked some data
+	silent  map[string]bool      // the nodes that take no part because they do not answer
+	patient bool                 // the query waits for silent nodes
 
 	// These belong to one attempt.
+	began   time.Time
 	id      string
 	nodes   []cluster.Member
 	self    int
@@ -94,7 +100,9 @@ type query struct {
 }
 
 func (d *distributor) newQuery(ctx context.Context, o exec.Options) *query {
-	return &query{distributor: d, ctx: ctx, opt: o, tables: map[string]*replicas{}, failed: map[string]error{}, blamed: map[string]int{}}
+	q := &query{distributor: d, ctx: ctx, opt: o, silent: map[string]bool{}}
+	q.tables, q.failed, q.blamed = map[string]*replicas{}, map[string]error{}, map[string]int{}
+	return q
 }
 
 // options returns the options of the planner.
@@ -118,8 +126,13 @@ func (q *query) options() fragment.Options {
 // on the others. The tables stay the same, so the result does too.
 func (q *query) attempt(run func() error) error {
 	for {
-		q.id, q.stages, q.losses = rand.Text(), nil, new(loss.Tally)
-		q.nodes = slices.DeleteFunc(slices.Clone(q.runner.Node.Members()), func(m cluster.Member) bool { return q.failed[m.ID] != nil })
+		q.id, q.stages, q.losses, q.began = rand.Text(), nil, new(loss.Tally), time.Now()
+		maps.Copy(q.silent, q.runner.silentNodes())
+		if q.patient {
+			clear(q.silent)
+		}
+		q.nodes = without(q.runner.Node.Members(), q.silent)
+		q.nodes = slices.DeleteFunc(q.nodes, func(m cluster.Member) bool { return q.failed[m.ID] != nil })
 		if q.self = q.number(q.runner.Node.ID()); q.self < 0 {
 			q.self, q.nodes = len(q.nodes), append(q.nodes, q.runner.Node.Self())
 		}
@@ -158,9 +171,13 @@ func (e *stageError) Unwrap() error { return e.err }
 func (q *query) exclude(err error) error {
 	var source *sourceError
 	var stage *stageError
+	var silence *liveness.Error
 	var node string
 	switch {
 	case err == errRestart:
+		return nil
+	case errors.As(err, &silence):
+		q.silent[silence.Node] = true
 		return nil
 	case errors.As(err, &source):
 		node, err = source.Node, fmt.Errorf("%w: %s", cluster.ErrUnavailable, source.Text)
@@ -217,6 +234,7 @@ func (q *query) Assign(scan *plan.Scan) (_ [][]int, err error) {
 		}
 		q.tables[idOf(scan)] = at
 	}
+	at.silent = q.silent
 	for {
 		maps.Copy(at.lost, q.failed)
 		parts, err := at.assign(scan.ChunkList())
@@ -227,6 +245,9 @@ func (q *query) Assign(scan *plan.Scan) (_ [][]int, err error) {
 		for _, p := range parts {
 			if i := q.number(p.node.ID); i >= 0 {
 				chunks[i] = p.chunks
+			} else if q.silent[p.node.ID] { // no other node has these chunks
+				q.patient = true
+				return nil, errRestart
 			} else {
 				chunks, at.lost[p.node.ID] = nil, fmt.Errorf("%w: it joined during the query", cluster.ErrUnavailable)
 				break
@@ -260,7 +281,12 @@ func (q *query) pull(n plan.Node, o *exec.Options) (inputs, error) {
 		return nil, err
 	}
 	o.Node = q.self
-	return q.runner.pull(q.ctx, n, specs, o)
+	var ins inputs
+	err = q.watch(func(watched context.Context) (err error) {
+		ins, err = q.runner.pull(q.ctx, watched, n, specs, o)
+		return err
+	})
+	return ins, err
 }
 
 // maxProbeRows is the number of rows that are enough to choose a plan.

@@ -1,6 +1,7 @@
 package distribute
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -19,12 +20,13 @@ type stageRun struct {
 	runner  *Runner
 	id      string // the id of the stage's output
 	dicts   []dictRef
-	parts   []part       // the chunks that each node reads
-	replies []stageReply // one for each node
-	own     *output      // the coordinator's part of the output, unless that is inline
-	inline  *output      // the parts that have come with the replies
-	cancel  func()       // ends the requests, and so frees the parts of other nodes
-	sent    atomic.Int64 // bytes, for EXPLAIN ANALYZE
+	parts   []part        // the chunks that each node reads
+	replies []stageReply  // one for each node
+	own     *output       // the coordinator's part of the output, unless that is inline
+	inline  *output       // the parts that have come with the replies
+	cancel  func()        // ends the requests, and so frees the parts of other nodes
+	asked   []atomic.Bool // whether each node takes part
+	sent    atomic.Int64  // bytes, for EXPLAIN ANALYZE
 }
 
 // free frees the output on all nodes.
@@ -40,6 +42,7 @@ func (q *query) Run(stage *fragment.Stage) error {
 	s := &stageRun{
 		Stage: stage, runner: q.runner, id: fmt.Sprint(q.id, stage.Number), dicts: dictsOf(stage.Plan, stage.Width),
 		replies: make([]stageReply, len(q.nodes)), inline: q.runner.newOutput(q.opt, len(q.nodes)), cancel: cancel,
+		asked: make([]atomic.Bool, len(q.nodes)),
 	}
 	q.stages = append(q.stages, s)
 	for _, chunks := range s.Chunks {
@@ -55,7 +58,13 @@ func (q *query) Run(stage *fragment.Stage) error {
 	if s.Consume {
 		return q.consume(s)
 	}
-	if err := q.runParts(ctx, s); err != nil {
+	err := q.watch(func(watched context.Context) error {
+		stop := context.AfterFunc(watched, cancel)
+		err := q.runParts(ctx, s)
+		stop() // the requests go on to hold the output
+		return cmp.Or(err, watched.Err())
+	})
+	if err != nil {
 		return err
 	}
 	s.Rows, s.Parts = 0, make([]int64, len(q.nodes))
@@ -104,6 +113,7 @@ func (q *query) runParts(ctx context.Context, s *stageRun) (err error) {
 			continue
 		}
 		r.Marks = marks
+		s.asked[node].Store(true)
 		if node == q.self {
 			own = r
 			continue

@@ -26,14 +26,19 @@ type replicaCache struct {
 
 // of returns the holders of the chunks of a table, or nil if the nodes must be asked.
 func (h *replicaCache) of(t *cluster.Table, members []cluster.Member) [][]cluster.Member {
-	h.mu.Lock()
 	now := time.Now()
-	if !slices.Equal(members, h.members) {
-		h.members, h.calm = members, now
-	}
-	calm := now.Sub(h.calm)
-	h.mu.Unlock()
+	calm := now.Sub(h.noteMembers(members))
 	return t.RecentHolders(now.Add(-min(max(calm/2, minReplicaTTL), maxReplicaTTL, calm)))
+}
+
+// noteMembers notes the members that answer, and returns since when the cluster has been calm.
+func (h *replicaCache) noteMembers(members []cluster.Member) time.Time {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !slices.Equal(members, h.members) {
+		h.members, h.calm = members, time.Now()
+	}
+	return h.calm
 }
 
 // noteStale notes that a request has failed.

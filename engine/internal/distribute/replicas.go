@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/liveness"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -26,7 +27,8 @@ type replicas struct {
 
 	mu      sync.Mutex
 	holders [][]cluster.Member // the nodes of each chunk
-	cached  bool               // holders come from the cache
+	cached  bool               // holders come from the cache, or lack silent nodes
+	silent  map[string]bool    // nodes that read only what no other has
 	lost    map[string]error   // nodes that have failed, and their errors
 	moved   map[string]int     // how often a node no longer had a chunk
 	given   map[string]int     // rows that holder has given to a node
@@ -35,16 +37,28 @@ type replicas struct {
 // replicasOf finds out which nodes have the chunks of the table of a scan.
 func (r *Runner) replicasOf(ctx context.Context, s *plan.Scan) (*replicas, error) {
 	at := &replicas{node: r.Node, table: s.Table, recent: &r.holders, lost: map[string]error{}, moved: map[string]int{}, given: map[string]int{}}
+	at.silent = r.silentNodes()
 	if f, ok := s.Table.(File); ok {
 		at.holders = make([][]cluster.Member, f.Chunks())
 		_, err := at.assignFile(f, s.ChunkList())
 		return at, err
 	}
-	at.holders = r.holders.of(s.Table.(*cluster.Table), r.Node.Members())
+	t, members := s.Table.(*cluster.Table), r.Node.Members()
+	at.holders = r.holders.of(t, without(members, at.silent))
 	if at.cached = at.holders != nil; at.cached {
 		return at, nil
 	}
-	return at, at.ask(ctx)
+	holders, err := t.ResponsiveHolders(ctx)
+	if err != nil {
+		return nil, err
+	}
+	at.silent = r.silentNodes()
+	at.holders, at.cached = holders, len(at.silent) > 0
+	r.holders.noteMembers(without(members, at.silent)) // the cache expires when silent nodes answer
+	if slices.ContainsFunc(holders, func(nodes []cluster.Member) bool { return len(nodes) == 0 }) {
+		return at, at.ask(ctx) // a silent node may have the only replica
+	}
+	return at, nil
 }
 
 // ask asks the nodes which chunks they have.
@@ -88,7 +102,7 @@ type part struct {
 func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if all := r.holders[chunk]; len(all) > 0 && len(r.lost) == 0 {
+	if all := r.holders[chunk]; len(all) > 0 && len(r.lost)+len(r.silent) == 0 {
 		return all, nil
 	}
 	var nodes []cluster.Member
@@ -98,7 +112,7 @@ func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 		}
 	}
 	if len(nodes) > 0 {
-		return nodes, nil
+		return r.preferAnswering(nodes), nil
 	}
 	err := errNoReplica(r.table, chunk)
 	for _, m := range r.holders[chunk] {
@@ -252,6 +266,12 @@ const staleRetryDelay = 500 * time.Millisecond
 // lose records that the node of a part has failed with err. If the node only no longer has a chunk,
 // lose asks again which nodes have the chunks.
 func (r *replicas) lose(ctx context.Context, p part, err error) error {
+	if liveness.IsSilence(err) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.silent[p.node.ID] = true
+		return nil
+	}
 	if err := r.confirm(ctx); err != nil {
 		return err
 	}
@@ -309,6 +329,14 @@ func retriable(err error) bool {
 // which must read the fragment with Open. It returns all results. If a node fails, its part is
 // retried on other replicas.
 func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(context.Context, exec.Options) (R, error), there func(_ context.Context, node cluster.Member, fragment []byte) (R, error)) ([]R, error) {
+	return atData(ctx, r, n, nil, here, there)
+}
+
+// atData is AtData. pure is as for runPart.
+func atData[R any](
+	ctx context.Context, r *Runner, n, pure plan.Node,
+	here func(context.Context, exec.Options) (R, error), there func(context.Context, cluster.Member, []byte) (R, error),
+) ([]R, error) {
 	scan := leaf(n)
 	at, err := r.replicasOf(ctx, scan)
 	if err != nil {
@@ -326,7 +354,7 @@ func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(contex
 	g, gctx := task.WithContext(ctx)
 	for i, p := range parts {
 		g.Go(func() (err error) {
-			results[i], err = runPart(gctx, at, p, func(ctx context.Context, p part) (R, error) {
+			results[i], err = runPart(gctx, at, pure, p, func(ctx context.Context, p part) (R, error) {
 				if p.node.ID != r.Node.ID() {
 					return there(ctx, p.node, append(appendChunks(p.chunks), text...))
 				}
@@ -349,13 +377,20 @@ func (r *Runner) Streams(n plan.Node) bool {
 }
 
 // runPart runs a part with try. If the node fails, it splits the part among other replicas and
-// retries. It returns the results of all.
-func runPart[R any](ctx context.Context, r *replicas, p part, try func(context.Context, part) (R, error)) ([]R, error) {
-	res, err := try(ctx, p)
+// retries. It returns the results of all. pure is the plan that try runs, or nil if try has other
+// effects, for which it must wait even if the node is silent.
+func runPart[R any](
+	ctx context.Context, r *replicas, pure plan.Node, p part, try func(context.Context, part) (R, error),
+) ([]R, error) {
+	var res R
+	err := r.watch(ctx, pure, p, func(ctx context.Context) (err error) {
+		res, err = try(ctx, p)
+		return err
+	})
 	if err == nil {
 		return []R{res}, nil
 	}
-	if ctx.Err() != nil || !retriable(err) {
+	if ctx.Err() != nil || !retriable(err) && !liveness.IsSilence(err) {
 		return nil, err
 	}
 	if err := r.lose(ctx, p, err); err != nil {
@@ -367,7 +402,7 @@ func runPart[R any](ctx context.Context, r *replicas, p part, try func(context.C
 	}
 	var all []R
 	for _, p := range parts {
-		some, err := runPart(ctx, r, p, try)
+		some, err := runPart(ctx, r, pure, p, try)
 		if err != nil {
 			return nil, err
 		}

@@ -52,7 +52,7 @@ func (r *Runner) sampleAtData(ctx context.Context, s *plan.Scan) (sum sampleCoun
 	if ok || err != nil {
 		return sum, err
 	}
-	counts, err := AtData(ctx, r, s, func(ctx context.Context, o exec.Options) (sampleCount, error) {
+	counts, err := atData(ctx, r, s, s, func(ctx context.Context, o exec.Options) (sampleCount, error) {
 		rows, passed, err := exec.CountSample(ctx, s, o.Chunks[s])
 		return sampleCount{rows, passed}, err
 	}, func(ctx context.Context, node cluster.Member, request []byte) (count sampleCount, err error) {

@@ -145,7 +145,7 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 	if err != nil {
 		return nil, reply, err
 	}
-	ins, err := r.pull(ctx, s.Plan, q.Inputs, &o)
+	ins, err := r.pull(ctx, ctx, s.Plan, q.Inputs, &o)
 	defer ins.close()
 	if err != nil {
 		return nil, reply, err

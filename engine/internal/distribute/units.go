@@ -150,7 +150,7 @@ func rowsOf(runs []exec.Run) (rows int64) {
 
 // run runs a part. If its node fails, it is retried on other replicas.
 func (r *fragmentRun) run(ctx context.Context, p part) ([]exec.Run, error) {
-	parts, err := runPart(ctx, r.replicas, p, func(ctx context.Context, p part) ([]exec.Run, error) {
+	parts, err := runPart(ctx, r.replicas, r.node, p, func(ctx context.Context, p part) ([]exec.Run, error) {
 		return r.ask(ctx, p, func(ctx context.Context, out func([]byte) error) error {
 			if p.node.ID != r.runner.Node.ID() {
 				return r.runner.fetchFragment(ctx, p.node, append(appendChunks(p.chunks), r.text...), r.marks, out)
