@@ -309,6 +309,7 @@ func (s *Server) start(l *link, p *packet, tasks *sync.WaitGroup) {
 	stream := l.open(l.ctx, p.stream, p.kind)
 	note := func(metadata []byte) error { return stream.send(&frame{metadata: metadata}) }
 	task.Go(tasks, func() error {
+		defer noteRequest(time.Now())
 		return s.run(stream.ctx, name, func(ctx context.Context) error {
 			if p.kind == packetPut {
 				return s.put(ctx, name, request, stream.receive, note)

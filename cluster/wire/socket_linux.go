@@ -43,6 +43,14 @@ func isBusy() bool {
 	return traffic.raw.Load()
 }
 
+// noteRequest is called at the end of a request. One that took some work counts as a burst: it has
+// few calls, but the monitor would poll all through the next one.
+func noteRequest(began time.Time) {
+	if time.Since(began) >= time.Millisecond {
+		traffic.calls.Add(burstCalls)
+	}
+}
+
 // tick runs the timer for one period, and then for some more. A burst of calls prolongs that.
 func tick(more int) {
 	time.AfterFunc(monitorPeriod, func() {

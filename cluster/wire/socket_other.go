@@ -2,6 +2,11 @@
 
 package wire
 
-import "net"
+import (
+	"net"
+	"time"
+)
 
 func newSocket(conn net.Conn) net.Conn { return conn }
+
+func noteRequest(time.Time) {}
