@@ -129,6 +129,9 @@ func isRepeatable(n plan.Node) bool {
 // replicable reports whether each node should run all of n: its tables are so small that the nodes
 // cache them, and it has the same rows each time.
 func (p *planner) replicable(n plan.Node) bool {
+	if slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !p.replicable(in) }) {
+		return false // before the estimates, which cost more
+	}
 	switch n := n.(type) {
 	case *plan.Scan:
 		if n.Table.Rows() > column.ChunkRows || !p.readsRemote(n) {
@@ -142,7 +145,7 @@ func (p *planner) replicable(n plan.Node) bool {
 	default:
 		return false
 	}
-	return portable(n) && isRepeatable(n) && !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !p.replicable(in) })
+	return portable(n) && isRepeatable(n)
 }
 
 // replicate returns a copy of n that each node runs over all chunks.
