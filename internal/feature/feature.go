@@ -12,6 +12,7 @@ const (
 	Vitals                      // nodes tell their time and the state of their disks
 	RetainZone                  // retention reads local times in the zone of their table
 	FileCasts                   // readers of files cast fields to their declared types
+	Balancing                   // stages hand over chunks, and weight the partitions of a hash
 
 	Count // the number of features
 )

@@ -18,6 +18,19 @@
 // they come from the dictionary of a table, and with a dictionary for each block if they come from
 // another one.
 //
+// # Late nodes
+//
+// All chunks are assigned before a stage, so a short one takes one request to each node, and the
+// same replicas stay warm. Three mechanisms keep one node from holding up the others:
+//
+//   - The coordinator remembers which nodes have been slow (speeds.go). They get fewer chunks, and
+//     narrower ranges of keys or hashes. Sampled ranges and the chunks of files stay equal.
+//   - When half of the parts have ended and a grace time is over, late parts hand the chunks that
+//     they have not begun to idle replicas (scheduler.go). These run the stage again for them. The
+//     stage must not depend on where a chunk is read: see fragment.Stage.Movable.
+//   - If a node stops answering pings, a repeatable query starts again without it, provided that
+//     others have its chunks (silence.go). Later queries avoid it until it answers.
+//
 // # Larger clusters
 //
 // No more than eight nodes have been measured, so these figures are estimates. A request takes
@@ -33,8 +46,8 @@
 //   - An exchange is a million requests. It would need two levels, and the coordinator a tree.
 //   - A node accepts 1,000 connections, of which 250 have the cheap requests. A sort has at most
 //     128 ranges.
-//   - The slowest node ends each stage, and one failure restarts all stages. Single parts would
-//     have to be retried, from replicated outputs.
+//   - One failure restarts all stages. Single parts would have to be retried, from replicated
+//     outputs.
 //   - A coordinator asks all nodes which chunks they have, and a change of the catalogue waits for
 //     all.
 //   - Each node has the manifest and the dictionaries of every table that it reads. For 10¹² rows a

@@ -124,18 +124,24 @@ func (t *Trace) Ran(n plan.Node) string {
 func (s *stageRun) outcome() string {
 	var longest, all time.Duration
 	var spilled int64
-	nodes := 0
-	for _, r := range s.replies {
-		if r.Rows != nil {
-			nodes, longest, all, spilled = nodes+1, max(longest, r.CPU), all+r.CPU, spilled+r.Spilled
+	times, moved := map[int]time.Duration{}, 0
+	for _, p := range s.runs {
+		times[p.node] += p.reply.CPU
+		longest, all, spilled = max(longest, times[p.node]), all+p.reply.CPU, spilled+p.reply.Spilled
+		if p.output != "" {
+			moved += len(p.chunks)
 		}
 	}
+	nodes := len(times)
 	most := ""
 	if s.HasKeys() && s.Parts != nil {
 		most = fmt.Sprintf(", %d for one node", slices.Max(s.Parts))
 	}
 	text := fmt.Sprintf("; stage %d: %s%s, %d bytes sent, %.1f ms on the busiest of %s, %.1f ms on all", s.Number,
 		plan.Plural(s.Rows, "row"), most, s.sent.Load(), longest.Seconds()*1e3, plan.Plural(int64(nodes), "node"), all.Seconds()*1e3)
+	if moved > 0 {
+		text += fmt.Sprintf(", %s handed over", plan.Plural(int64(moved), "chunk"))
+	}
 	if spilled > 0 {
 		text += fmt.Sprintf(", %.1f MB to disk", float64(spilled)/1e6)
 	}

@@ -28,8 +28,9 @@ type inputSpec struct {
 
 // source is a node that holds rows of an output.
 type source struct {
-	Node string
-	Rows int64
+	Node   string
+	Rows   int64
+	Output string `json:",omitempty"` // replaces that of the inputSpec, for chunks that were handed over
 }
 
 // dictRef names the dictionary of a column of a table. Blocks have its number among those of their
@@ -309,6 +310,7 @@ func (r *Runner) pull(ctx, pulling context.Context, n plan.Node, specs []inputSp
 		}
 		for k, from := range spec.Sources {
 			q := q
+			q.Output = cmp.Or(from.Output, q.Output)
 			if spec.Own {
 				q.Part = allParts
 			}

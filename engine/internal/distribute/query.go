@@ -88,6 +88,7 @@ type query struct {
 	blamed  map[string]int       // how often each node has lacked some data
 	silent  map[string]bool      // the nodes that take no part because they do not answer
 	patient bool                 // the query waits for silent nodes
+	slow    slowdowns
 
 	// These belong to one attempt.
 	began   time.Time
@@ -101,6 +102,7 @@ type query struct {
 
 func (d *distributor) newQuery(ctx context.Context, o exec.Options) *query {
 	q := &query{distributor: d, ctx: ctx, opt: o, silent: map[string]bool{}}
+	q.slow = d.runner.speeds.slowdowns()
 	q.tables, q.failed, q.blamed = map[string]*replicas{}, map[string]error{}, map[string]int{}
 	return q
 }
@@ -114,7 +116,7 @@ func (q *query) options() fragment.Options {
 	}
 	o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read
 	if q.thrift < 2 && !q.opt.Trial.NoStages {
-		o.Cluster = q
+		o.Cluster, o.Weights = q, q.slow.weights(q.nodes)
 		if q.consumer != nil && len(q.nonMembers()) == 0 {
 			o.ChunkRows = q.consumer.ChunkRows()
 		}
@@ -234,7 +236,7 @@ func (q *query) Assign(scan *plan.Scan) (_ [][]int, err error) {
 		}
 		q.tables[idOf(scan)] = at
 	}
-	at.silent = q.silent
+	at.silent, at.slow = q.silent, q.slow
 	for {
 		maps.Copy(at.lost, q.failed)
 		parts, err := at.assign(scan.ChunkList())

@@ -6,34 +6,54 @@ import (
 	"fmt"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
 // stageRun is a stage as its coordinator sees it.
 type stageRun struct {
 	*fragment.Stage
-	runner  *Runner
-	id      string // the id of the stage's output
-	dicts   []dictRef
-	parts   []part        // the chunks that each node reads
-	replies []stageReply  // one for each node
-	own     *output       // the coordinator's part of the output, unless that is inline
-	inline  *output       // the parts that have come with the replies
-	cancel  func()        // ends the requests, and so frees the parts of other nodes
-	asked   []atomic.Bool // whether each node takes part
-	sent    atomic.Int64  // bytes, for EXPLAIN ANALYZE
+	runner *Runner
+	id     string // the id of the stage's output
+	dicts  []dictRef
+	parts  []part        // the chunks that each node reads
+	runs   []*partRun    // those of the first assignment come first
+	inline *output       // the parts that have come with the replies
+	cancel func()        // ends the requests, and so frees the parts of other nodes
+	asked  []atomic.Bool // whether each node takes part
+	sent   atomic.Int64  // bytes, for EXPLAIN ANALYZE
+}
+
+// partRun is one request for a stage.
+type partRun struct {
+	node     int
+	output   string        // the id of its output, unless that is the stage's
+	chunks   []int         // those of the Movable scan that it has not handed over
+	yielded  int           // the rows of those that it has
+	took     time.Duration // from the start of the stage to the reply
+	ended    bool
+	yielding bool // a request of kindHandOver is on its way
+
+	// Until the part has ended, only its goroutine uses these.
+	reply stageReply
+	own   *output // the coordinator's part of the output, unless that is inline
 }
 
 // free frees the output on all nodes.
 func (s *stageRun) free() {
 	s.cancel()
-	s.runner.outputs.Delete(s.id)
-	s.own.close()
+	for _, p := range s.runs {
+		if p.own != nil {
+			s.runner.outputs.Delete(cmp.Or(p.output, s.id))
+			p.own.close()
+		}
+	}
 	s.inline.close()
 }
 
@@ -41,8 +61,12 @@ func (q *query) Run(stage *fragment.Stage) error {
 	ctx, cancel := context.WithCancel(q.ctx)
 	s := &stageRun{
 		Stage: stage, runner: q.runner, id: fmt.Sprint(q.id, stage.Number), dicts: dictsOf(stage.Plan, stage.Width),
-		replies: make([]stageReply, len(q.nodes)), inline: q.runner.newOutput(q.opt, len(q.nodes)), cancel: cancel,
+		inline: q.runner.newOutput(q.opt, len(q.nodes)), cancel: cancel,
 		asked: make([]atomic.Bool, len(q.nodes)),
+	}
+	s.Weights = q.slow.weights(q.nodes)
+	if cluster.AnyLacks(q.nodes, feature.Balancing) {
+		s.Weights, s.Movable = nil, nil
 	}
 	q.stages = append(q.stages, s)
 	for _, chunks := range s.Chunks {
@@ -70,7 +94,8 @@ func (q *query) Run(stage *fragment.Stage) error {
 	s.Rows, s.Parts = 0, make([]int64, len(q.nodes))
 	var losses loss.Tally
 	exchanges := plan.Leaves[*plan.Exchange](s.Plan)
-	for _, reply := range s.replies {
+	for _, p := range s.runs {
+		reply := &p.reply
 		for part, rows := range reply.Rows {
 			s.Rows, s.Parts[part] = s.Rows+rows, s.Parts[part]+rows
 		}
@@ -96,44 +121,6 @@ func (q *query) Run(stage *fragment.Stage) error {
 	return nil
 }
 
-// runParts runs a stage on the nodes that have some of its rows, and waits for their replies.
-func (q *query) runParts(ctx context.Context, s *stageRun) (err error) {
-	var text []byte
-	marks := new(fragment.Marks)
-	if !s.Local {
-		if text, marks, err = s.Encode(); err != nil {
-			return err
-		}
-	}
-	done, running := make(chan error, len(q.nodes)), 0
-	var own *stageRequest
-	for node := 0; node < len(q.nodes) && err == nil; node++ {
-		var r *stageRequest
-		if r, err = q.request(s, node); r == nil {
-			continue
-		}
-		r.Marks = marks
-		s.asked[node].Store(true)
-		if node == q.self {
-			own = r
-			continue
-		}
-		running++
-		q.ask(ctx, s, r, text, done)
-	}
-	if own != nil && err == nil {
-		running++
-		task.Go(&q.holding, func() error { return q.runOwn(ctx, s, own) }, func(err error) { done <- s.failure(q.self, q.runner.Named(err)) })
-	}
-	for range running {
-		if failed := <-done; failed != nil && err == nil {
-			err = failed
-			s.cancel()
-		}
-	}
-	return err
-}
-
 func (s *stageRun) failure(node int, err error) error {
 	if err == nil {
 		return nil
@@ -142,20 +129,14 @@ func (s *stageRun) failure(node int, err error) error {
 }
 
 // request returns the request for a node's part of a stage, or nil if it has no rows to read.
-func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
-	r := &stageRequest{Output: s.id, Node: node, Nodes: len(q.nodes), Dicts: s.dicts, Deliver: s.Deliver, Analyze: q.opt.Stats != nil}
-	r.Quota = q.opt.Memory.Quota()
-	r.BlockDicts = true
+func (q *query) request(s *stageRun, node int) (*stageRequest, error) {
+	holds := func(p *partRun) bool { return p.node == node && p.reply.Held }
 	works := slices.ContainsFunc(plan.Leaves[*plan.Exchange](s.Plan), func(x *plan.Exchange) bool {
 		from := q.stages[x.Stage-1]
-		return !x.All && from.Parts[node] > 0 || x.Own && from.replies[node].Held
+		return !x.All && from.Parts[node] > 0 || x.Own && slices.ContainsFunc(from.runs, holds)
 	})
-	for _, scan := range plan.Leaves[*plan.Scan](s.Plan) {
-		var chunks []int
-		if all := s.Chunks[scan]; all != nil {
-			chunks = append([]int{}, all[node]...)
-		}
-		r.Chunks, works = append(r.Chunks, chunks), works || len(chunks) > 0
+	for _, chunks := range s.Chunks {
+		works = works || len(chunks[node]) > 0
 	}
 	works = works || readsOwnRanges(s.Plan, s.Chunks)
 	if s.Local {
@@ -163,6 +144,21 @@ func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
 	}
 	if !works {
 		return nil, nil
+	}
+	return q.newRequest(s, node)
+}
+
+// newRequest is request for a node that takes part.
+func (q *query) newRequest(s *stageRun, node int) (_ *stageRequest, err error) {
+	r := &stageRequest{Output: s.id, Node: node, Nodes: len(q.nodes), Dicts: s.dicts, Deliver: s.Deliver, Analyze: q.opt.Stats != nil}
+	r.Quota, r.Weights = q.opt.Memory.Quota(), s.Weights
+	r.BlockDicts = true
+	for _, scan := range plan.Leaves[*plan.Scan](s.Plan) {
+		var chunks []int
+		if all := s.Chunks[scan]; all != nil {
+			chunks = append([]int{}, all[node]...)
+		}
+		r.Chunks = append(r.Chunks, chunks)
 	}
 	if r.Inputs, err = q.inputsOf(s.Plan, node, node == q.self && !s.Consume); err != nil {
 		return nil, err
@@ -189,8 +185,9 @@ func (q *query) inputsOf(n plan.Node, node int, local bool) (specs []inputSpec, 
 		if x.All {
 			part = allParts
 		}
-		for i, reply := range s.replies {
-			from := source{Node: q.nodes[i].ID}
+		for _, p := range s.runs {
+			i, reply := p.node, &p.reply
+			from := source{Node: q.nodes[i].ID, Output: p.output}
 			for k, rows := range reply.Rows {
 				if part == allParts || spec.Own && i == node || !spec.Own && part == k {
 					from.Rows += rows
@@ -218,8 +215,8 @@ func (q *query) inputsOf(n plan.Node, node int, local bool) (specs []inputSpec, 
 
 // ask sends a request to another node, and its result to done. If the node holds its output, the
 // request stays open after that.
-func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []byte, done chan<- error) {
-	reply, part, left := &s.replies[r.Node], -1, int64(0)
+func (q *query) ask(ctx context.Context, s *stageRun, p *partRun, r *stageRequest, text []byte, done func(error)) {
+	reply, part, left := &p.reply, -1, int64(0)
 	first, answered := true, false
 	reader := readerWith(ctx, s.Plan.Fields()[:s.Width], s.dicts)
 	next := func() { // finds the partition of the next block
@@ -234,7 +231,7 @@ func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []by
 				return cluster.ErrGarbled
 			}
 			if answered = reply.Held; answered {
-				done <- nil
+				done(nil)
 			}
 			return nil
 		}
@@ -259,26 +256,26 @@ func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []by
 		if err == nil && (first || left > 0) {
 			err = fmt.Errorf("%w: it is cut short", cluster.ErrGarbled)
 		}
-		done <- s.failure(r.Node, err)
+		done(err)
 	})
 }
 
 // runOwn runs the coordinator's part of a stage.
-func (q *query) runOwn(ctx context.Context, s *stageRun, r *stageRequest) (err error) {
+func (q *query) runOwn(ctx context.Context, s *stageRun, p *partRun, r *stageRequest) (err error) {
 	o := q.runner.workerOptions(ctx)
 	if s.Local {
 		o.Remote, o.Rows = q.distributor, q.opt.Rows
 	}
-	reply := &s.replies[q.self]
-	if s.own, *reply, err = q.runner.produce(ctx, r, s.Stage, o); err != nil {
+	reply := &p.reply
+	if p.own, *reply, err = q.runner.produce(ctx, r, s.Stage, o); err != nil {
 		return err
 	}
-	if reply.Held = s.own.bytes > inlineBytes(r.Nodes); reply.Held {
-		q.runner.outputs.Store(s.id, s.own)
+	if reply.Held = p.own.bytes > pushedBytes; reply.Held {
+		q.runner.outputs.Store(r.Output, p.own)
 		return nil
 	}
 	for part := 0; part < r.Nodes && err == nil; part++ {
-		err = s.own.send(part, true, func(block []byte) error {
+		err = p.own.send(part, true, func(block []byte) error {
 			_, err := s.inline.add(part, block)
 			return err
 		})

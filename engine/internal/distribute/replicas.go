@@ -22,6 +22,7 @@ type replicas struct {
 	node   *cluster.Node
 	table  plan.Table // a *cluster.Table or a File
 	recent *replicaCache
+	slow   slowdowns
 
 	confirming sync.Mutex // lets parts that fail at the same time ask only once
 
@@ -31,13 +32,12 @@ type replicas struct {
 	silent  map[string]bool    // nodes that read only what no other has
 	lost    map[string]error   // nodes that have failed, and their errors
 	moved   map[string]int     // how often a node no longer had a chunk
-	given   map[string]int     // rows that holder has given to a node
 }
 
 // replicasOf finds out which nodes have the chunks of the table of a scan.
 func (r *Runner) replicasOf(ctx context.Context, s *plan.Scan) (*replicas, error) {
-	at := &replicas{node: r.Node, table: s.Table, recent: &r.holders, lost: map[string]error{}, moved: map[string]int{}, given: map[string]int{}}
-	at.silent = r.silentNodes()
+	at := &replicas{node: r.Node, table: s.Table, recent: &r.holders, lost: map[string]error{}, moved: map[string]int{}}
+	at.silent, at.slow = r.silentNodes(), r.speeds.slowdowns()
 	if f, ok := s.Table.(File); ok {
 		at.holders = make([][]cluster.Member, f.Chunks())
 		_, err := at.assignFile(f, s.ChunkList())
@@ -128,84 +128,88 @@ func errNoReplica(t plan.Table, chunk int) error {
 // localRows is the number of rows that cost the coordinator about as much as a request.
 const localRows = 1 << 16
 
-// holder returns the node that should read the next chunk of a scan that streams: this node while
-// that is cheaper than a request, and then the replica that has got the fewest rows so far.
-func (r *replicas) holder(chunk int) (cluster.Member, error) {
-	nodes, err := r.usable(chunk)
-	if err != nil {
-		return cluster.Member{}, err
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	best := nodes[0]
-	if best.ID != r.node.ID() || r.given[best.ID] >= localRows {
-		nodes = slices.Clone(nodes)
-		slices.Reverse(nodes) // this node loses a tie
-		best = slices.MinFunc(nodes, func(a, b cluster.Member) int { return r.given[a.ID] - r.given[b.ID] })
-	}
-	r.given[best.ID] += r.table.ChunkRows(chunk)
-	return best, nil
-}
-
-// assign assigns each chunk to a replica, so that the busiest node has as few rows as possible. The
+// assign assigns each chunk to a replica, so that the busiest node ends as early as possible. The
 // coordinator has other work too, so it gets fewer, unless there is only one chunk.
 func (r *replicas) assign(chunks []int) ([]part, error) {
 	if f, ok := r.table.(File); ok {
 		return r.assignFile(f, chunks)
 	}
+	return r.assignAmong(chunks, r.usable)
+}
+
+// assignAmong is assign for the nodes that choose returns for each chunk.
+func (r *replicas) assignAmong(chunks []int, choose func(chunk int) ([]cluster.Member, error)) ([]part, error) {
 	parts, numbers := []part{{node: r.node.Self()}}, map[string]int{r.node.ID(): 0}
-	rows, choices := make([]int, len(chunks)), make([][]int, len(chunks))
+	rows, choices, costs := make([]int, len(chunks)), make([][]int, len(chunks)), []int{r.slow.of(r.node.ID())}
 	for i, c := range chunks {
-		nodes, err := r.usable(c)
+		nodes, err := choose(c)
 		if err != nil {
 			return nil, err
 		}
 		if len(chunks) == 1 {
-			return []part{{nodes[0], []int{c}}}, nil
+			return []part{{r.nearest(nodes), []int{c}}}, nil
 		}
 		rows[i] = r.table.ChunkRows(c)
 		choices[i] = make([]int, len(nodes))
 		for k, m := range nodes {
 			number, ok := numbers[m.ID]
 			if !ok {
-				number, parts = len(parts), append(parts, part{node: m})
+				number, parts, costs = len(parts), append(parts, part{node: m}), append(costs, r.slow.of(m.ID))
 				numbers[m.ID] = number
 			}
 			choices[i][k] = number
 		}
 	}
-	for i, node := range balance(rows, choices, len(parts), coordinatorRows(rows, len(parts))) {
+	for i, node := range balance(rows, choices, costs, coordinatorRows(rows, len(parts))) {
 		parts[node].chunks = append(parts[node].chunks, chunks[i])
 	}
 	return slices.DeleteFunc(parts, func(p part) bool { return p.chunks == nil }), nil
 }
 
+// nearest returns this node if it is among the holders of a chunk, and else the first fast one.
+func (r *replicas) nearest(nodes []cluster.Member) cluster.Member {
+	if nodes[0].ID == r.node.ID() {
+		return nodes[0]
+	}
+	return slices.MinFunc(nodes, func(a, b cluster.Member) int { return r.slow.of(a.ID) - r.slow.of(b.ID) })
+}
+
+// rowsOf returns the number of rows in some chunks.
+func (r *replicas) rowsOf(chunks []int) (rows int) {
+	for _, c := range chunks {
+		rows += r.table.ChunkRows(c)
+	}
+	return rows
+}
+
 // coordinatorRows returns the rows of a scan that take about as long as the requests to the other
-// nodes. It is at most an eighth of a node's share, since rows may cost more.
+// nodes: half a chunk for each. Rows may cost more, so the busiest node never gets much more.
 func coordinatorRows(rows []int, nodes int) int {
 	total, size := 0, 1
 	for _, n := range rows {
 		total, size = total+n, max(size, n)
 	}
-	reserved := min(localRows*(nodes-1), total/nodes/8)
+	reserved := size / 2 * (nodes - 1)
 	if each := (total + nodes*size - 1) / (nodes * size); each < 16 { // one more chunk would be much
-		return min(reserved, each*nodes*size-total)
+		return min(reserved, each*nodes*size-total, each*size-size/2)
 	}
-	return reserved
+	return min(reserved, total/nodes/4)
 }
 
 // balance returns one of its choices of nodes for each chunk. It begins greedily, and then moves
 // chunks along chains of nodes while that relieves the first without making another as busy. These
 // are the augmenting paths of a semi-matching, so the result is optimal for chunks of one size.
 // Node 0 begins with reserved rows, and loses ties. The search has a limit, which matters only if
-// each node has many chunks.
-func balance(rows []int, choices [][]int, nodes, reserved int) []int {
+// each node has many chunks. costs has the time that each node takes for a row.
+func balance(rows []int, choices [][]int, costs []int, reserved int) []int {
+	nodes := len(costs)
+	cost := func(c, node int) int { return rows[c] * costs[node] }
 	owner, load, owned := make([]int, len(rows)), make([]int, nodes), make([][]int, nodes)
 	size := slices.Max(append([]int{0}, rows...))
 	load[0] = 1 + max(size/16, reserved)
-	give := func(c, to int) { owner[c], load[to], owned[to] = to, load[to]+rows[c], append(owned[to], c) }
+	give := func(c, to int) { owner[c], load[to], owned[to] = to, load[to]+cost(c, to), append(owned[to], c) }
 	for c := range rows {
-		give(c, slices.MinFunc(choices[c], func(a, b int) int { return load[a] - load[b] }))
+		give(c, slices.MinFunc(choices[c], func(a, b int) int { return load[a] + cost(c, a) - load[b] - cost(c, b) }))
 	}
 	work := 512 * nodes
 	relieve := func(first int) bool {
@@ -213,13 +217,14 @@ func balance(rows []int, choices [][]int, nodes, reserved int) []int {
 		for queue := []int{first}; len(queue) > 0; queue = queue[1:] {
 			from, extra := queue[0], 0
 			if from != first {
-				extra = rows[gets[from]]
+				extra = cost(gets[from], from)
 			}
 			if from != first && load[from]+extra < load[first] {
 				for to := from; to != first; to = from {
 					c := gets[to]
 					from = owner[c]
-					load[from], owned[from] = load[from]-rows[c], slices.DeleteFunc(owned[from], func(d int) bool { return d == c })
+					load[from] -= cost(c, from)
+					owned[from] = slices.DeleteFunc(owned[from], func(d int) bool { return d == c })
 					give(c, to)
 				}
 				return true
@@ -227,7 +232,7 @@ func balance(rows []int, choices [][]int, nodes, reserved int) []int {
 			work -= len(owned[from])
 			for _, c := range owned[from] {
 				for _, to := range choices[c] {
-					if _, seen := gets[to]; !seen && load[from]+extra-rows[c] < load[first] {
+					if _, seen := gets[to]; !seen && load[from]+extra-cost(c, from) < load[first] {
 						gets[to], queue = c, append(queue, to)
 					}
 				}

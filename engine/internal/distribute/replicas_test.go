@@ -14,10 +14,12 @@ func randomReplicas(r *rand.Rand, chunks, nodes, replicas, spread int) (rows []i
 	return rows, choices
 }
 
+func equalCosts(nodes int) []int { return slices.Repeat([]int{1}, nodes) }
+
 // loadsOf returns the rows of each node after balance.
 func loadsOf(t testing.TB, rows []int, choices [][]int, nodes int) []int {
 	load := make([]int, nodes)
-	for c, node := range balance(rows, choices, nodes, 0) {
+	for c, node := range balance(rows, choices, equalCosts(nodes), 0) {
 		if !slices.Contains(choices[c], node) {
 			t.Fatalf("node %d does not have chunk %d", node, c)
 		}
@@ -85,10 +87,12 @@ func TestBalanceOfManyChunks(t *testing.T) {
 
 func TestTheCoordinatorScansLessUnlessThatCostsOthersMuch(t *testing.T) {
 	const nodes, size = 8, 2 * localRows
-	for _, c := range []struct{ chunks, own, most int }{{8, 1, 1}, {80, 10, 10}, {77, 8, 10}, {460, 54, 58}, {7996, 996, 1000}} {
+	for _, c := range []struct{ chunks, own, most int }{
+		{8, 1, 1}, {19, 0, 3}, {61, 5, 8}, {80, 10, 10}, {77, 7, 10}, {460, 54, 58}, {7996, 996, 1000},
+	} {
 		_, choices := randomReplicas(rand.New(rand.NewPCG(1, 2)), c.chunks, nodes, nodes, 1)
 		rows, load := slices.Repeat([]int{size}, c.chunks), make([]int, nodes)
-		for _, node := range balance(rows, choices, nodes, coordinatorRows(rows, nodes)) {
+		for _, node := range balance(rows, choices, equalCosts(nodes), coordinatorRows(rows, nodes)) {
 			load[node]++
 		}
 		if load[0] != c.own || slices.Max(load) != c.most {
@@ -100,6 +104,6 @@ func TestTheCoordinatorScansLessUnlessThatCostsOthersMuch(t *testing.T) {
 func BenchmarkBalance(b *testing.B) {
 	rows, choices := randomReplicas(rand.New(rand.NewPCG(3, 4)), 100_000, 64, 2, 500)
 	for b.Loop() {
-		balance(rows, choices, 64, 0)
+		balance(rows, choices, equalCosts(64), 0)
 	}
 }

@@ -56,6 +56,7 @@ type router struct {
 	owners []int32                            // each range's only node, or -1
 	sorts  func([]*vector.Vec, []uint8) error // nil unless it partitions for a sort
 	hasher *key.Hasher
+	slots  []int32 // the partition of each range of hashes, if they have weights
 	parts  []*batchWriter
 
 	table     partTable
@@ -78,6 +79,10 @@ type rowList [vector.Size + 80]int32
 func newRouter(s *fragment.Stage, o exec.Options) *router {
 	r := &router{stage: s, node: o.Node, hasher: key.NewHasher(o.Memory, outputRows)}
 	switch to := s.Routing.(type) {
+	case fragment.ByHash:
+		for part, weight := range s.Weights {
+			r.slots = append(r.slots, slices.Repeat([]int32{int32(part)}, weight)...)
+		}
 	case fragment.ByRanges:
 		r.ranges = key.NewRanges(to.Placement.From)
 		for _, nodes := range to.Placement.Nodes {
@@ -131,8 +136,12 @@ func (r *router) lists() ([]rowList, []uint32) {
 	return r.rows, r.counts
 }
 
-func partOfHash(hash uint64, parts int) uint64 {
-	part, _ := bits.Mul64(hash, uint64(parts))
+func (r *router) partOfHash(hash uint64) uint64 {
+	if r.slots != nil {
+		slot, _ := bits.Mul64(hash, uint64(len(r.slots)))
+		return uint64(r.slots[slot])
+	}
+	part, _ := bits.Mul64(hash, uint64(len(r.parts)))
 	return part
 }
 
@@ -144,7 +153,7 @@ func (r *router) byHash(b *vector.Batch, to fragment.ByHash) error {
 		return r.writeLists(b)
 	}
 	for row, h := range r.hasher.Of(keys, b.Len()) {
-		part := partOfHash(h, len(rows))
+		part := r.partOfHash(h)
 		rows[part][counts[part]%vector.Size] = int32(row)
 		counts[part]++
 	}

@@ -71,7 +71,7 @@ func (r *router) coverCodes(v *vector.Vec) bool {
 			some.Code[i] = uint32(lo + i)
 		}
 		for i, h := range r.hasher.Of([]*vector.Vec{&some}, len(some.Code)) {
-			t.parts[lo+i] = uint8(partOfHash(h, len(r.parts)))
+			t.parts[lo+i] = uint8(r.partOfHash(h))
 		}
 	}
 	return true

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -31,8 +32,10 @@ type Runner struct {
 	Trial exec.Trial
 
 	outputs outputs
+	running sync.Map // the *exec.Claims of the movable parts of stages, by the ids of their outputs
 	holders replicaCache
 	samples sampleCache
+	speeds  speeds
 }
 
 // ErrClosed is the error of Begin after the engine has closed.
@@ -61,6 +64,7 @@ func (r *Runner) Serve() {
 	r.Handle(kindMarkedFragment, r.markedFragmentRequested)
 	r.Handle(kindStage, r.stageRequested)
 	r.Handle(kindPull, r.pullRequested)
+	r.Handle(kindHandOver, r.handOverRequested)
 	r.Handle(kindSample, r.sampleRequested)
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -25,6 +26,9 @@ const kindStage = "stage"
 // the next requests. That costs less than a request from each node.
 func inlineBytes(nodes int) int64 { return min(8<<10, 64<<10/int64(nodes)) }
 
+// pushedBytes is inlineBytes for the output of the coordinator, which takes no detour that way.
+const pushedBytes = 64 << 10
+
 // maxNodes limits the partitions of an output.
 const maxNodes = 1 << 16
 
@@ -40,13 +44,18 @@ type stageRequest struct {
 	Analyze     bool            `json:",omitempty"`
 	Quota       exec.Quota      `json:",omitzero"`
 
+	// Since feature.Balancing.
+	Weights []int `json:",omitempty"` // see fragment.Stage
+	Movable bool  `json:",omitempty"` // a request of kindHandOver may follow
+
 	consume func(context.Context, exec.Options) error // runs the plan if it has no output
 }
 
 type stageReply struct {
-	Rows   []int64     // the count of each partition
-	Held   bool        `json:",omitempty"` // no blocks follow
-	Losses []loss.Loss `json:",omitempty"`
+	Rows   []int64       // the count of each partition
+	Held   bool          `json:",omitempty"` // no blocks follow
+	Losses []loss.Loss   `json:",omitempty"`
+	Waited time.Duration `json:",omitempty"` // for the inputs, which may be the fault of other nodes
 
 	// For EXPLAIN ANALYZE.
 	CPU       time.Duration   `json:",omitempty"` // the time of the whole process
@@ -91,8 +100,16 @@ func (f *fragmentTables) openStage(ctx context.Context, request []byte) (*stageR
 	if in.End() != nil || q.Node < 0 || q.Node >= q.Nodes || q.Nodes > maxNodes {
 		return nil, nil, cluster.ErrGarbled
 	}
+	isInvalid := func(weight int) bool { return weight < 1 || weight > maxSlowdown }
+	if q.Weights != nil && (len(q.Weights) != q.Nodes || slices.ContainsFunc(q.Weights, isInvalid)) {
+		return nil, nil, cluster.ErrGarbled
+	}
 	s, err := fragment.DecodeStage(text, q.Marks, q.Nodes, f.resolver(ctx))
-	return q, s, err
+	if err != nil {
+		return nil, nil, err
+	}
+	s.Weights = q.Weights
+	return q, s, nil
 }
 
 func (r *Runner) stageRequested(ctx context.Context, request []byte, out func([]byte) error) error {
@@ -141,14 +158,23 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 	if err != nil {
 		return nil, reply, err
 	}
+	if q.Movable {
+		o.Claims = exec.NewClaims()
+		r.running.Store(q.Output, o.Claims)
+		defer r.running.Delete(q.Output)
+	}
 	dicts, err := numberDicts(ctx, q.Dicts)
 	if err != nil {
 		return nil, reply, err
 	}
+	pulling := time.Now()
 	ins, err := r.pull(ctx, ctx, s.Plan, q.Inputs, &o)
 	defer ins.close()
 	if err != nil {
 		return nil, reply, err
+	}
+	if len(ins) > 0 {
+		reply.Waited = time.Since(pulling)
 	}
 	var losses *loss.Tally
 	if _, strays := s.Plan.(*plan.Colocated); q.Marks != nil && !strays { // the next stage reads the strays, too

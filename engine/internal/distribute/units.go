@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
@@ -84,16 +86,43 @@ func (r *fragmentRun) chunksPerRequest(scan *plan.Scan) int {
 	return min(max(2, int(min(responseValues/values, maxChunksPerRequest)), len(r.text)/requestBytes), maxChunksPerRequest)
 }
 
+// readers returns the node that should read each chunk. If few rows may be enough, that is this
+// node for as long as it is cheaper than a request.
+func (r *fragmentRun) readers(chunks []int) (map[int]*cluster.Member, error) {
+	readers, rest := make(map[int]*cluster.Member, len(chunks)), chunks
+	_, limited := r.node.(*plan.Limit)
+	_, stored := r.table.(*cluster.Table)
+	if stored && (limited || r.rowsOf(chunks) <= 4*localRows) {
+		own := 0
+		rest = nil
+		for _, c := range chunks {
+			nodes, _ := r.usable(c) // assign reports the error
+			if own < localRows && len(nodes) > 0 && nodes[0].ID == r.runner.Node.ID() {
+				readers[c], own = &nodes[0], own+r.table.ChunkRows(c)
+			} else {
+				rest = append(rest, c)
+			}
+		}
+	}
+	parts, err := r.assign(rest)
+	for i, p := range parts {
+		for _, c := range p.chunks {
+			readers[c] = &parts[i].node
+		}
+	}
+	return readers, err
+}
+
 // inRounds returns a unit for each chunk. Those of size consecutive chunks share a round.
 func (r *fragmentRun) inRounds(chunks []int, size int) (units []exec.Unit, err error) {
+	readers, err := r.readers(chunks)
+	if err != nil {
+		return nil, err
+	}
 	for some := range slices.Chunk(chunks, size) {
 		o := &round{of: r, pieces: make([][]exec.Run, len(some))}
 		for i, c := range some {
-			node, err := r.holder(c)
-			if err != nil {
-				return nil, err
-			}
-			o.parts = withChunk(o.parts, node, c)
+			o.parts = withChunk(o.parts, *readers[c], c)
 			units = append(units, func(ctx context.Context) ([]exec.Run, error) { return o.piece(ctx, i) })
 		}
 		r.planned = append(r.planned, o.parts...)
@@ -121,10 +150,13 @@ func (o *round) piece(ctx context.Context, i int) ([]exec.Run, error) {
 
 func (o *round) run(ctx context.Context) error {
 	answers := make([][]exec.Run, len(o.parts))
+	timings, began := make([]timing, len(o.parts)), time.Now()
 	g, ctx := task.WithContext(ctx)
 	for i, p := range o.parts {
 		g.Go(func() (err error) {
 			answers[i], err = o.of.run(ctx, p)
+			rows := o.of.rowsOf(p.chunks)
+			timings[i] = timing{p.node.ID, rows, rows, time.Since(began)}
 			return err
 		})
 	}
@@ -132,6 +164,9 @@ func (o *round) run(ctx context.Context) error {
 		return err
 	}
 	runs := slices.Concat(answers...)
+	if len(o.parts) > 2 || len(o.parts) == 2 && rowsOf(runs) < localRows { // else the network decides
+		o.of.runner.speeds.record(timings, o.of.slow)
+	}
 	exec.SortRuns(runs)
 	all, before := max(rowsOf(runs), 1), int64(0)
 	for _, run := range runs {

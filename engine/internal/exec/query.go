@@ -268,6 +268,8 @@ type Options struct {
 	// Chunks are the chunks that a Scan should read, from those that it lists. A Scan that is not
 	// here reads all.
 	Chunks map[*plan.Scan][]int
+	// Claims, unless it is nil, is for the only Scan that has Chunks.
+	Claims *Claims
 	// Inputs has the rows of the Exchanges. A plan with Inputs, even none, has been distributed.
 	Inputs map[*plan.Exchange]Input
 	// Node is the number of this node in the placements of the plan.

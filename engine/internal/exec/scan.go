@@ -24,6 +24,7 @@ type scan struct {
 	memory  *Memory // the budget for strings that the filter computes
 	parts   []scanMorsel
 	pruner  *pruner     // skips chunks for a top-k; may be nil
+	claims  *Claims     // may be nil
 	bound   *lowerBound // may be nil
 	filter  *stage      // all of it; nil if there is none
 	workers []scanWorker
@@ -83,6 +84,9 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	}()
 	src.step, src.want, src.lends = q.rows, orderedPrefix(s), lendingTo(s)
 	src.merges, src.bound = !streams(s), q.lowerBounds[node]
+	if q.opt.Chunks[node] != nil {
+		src.claims = q.opt.Claims
+	}
 	if q.loop == nil { // the rounds of a recursion gain from the cache
 		src.query = q.number
 	}
@@ -230,7 +234,7 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 		defer s.endStaged(p.staged)
 		sharers = min(s.sharers, chunkWorkers)
 	}
-	if s.pruner.canSkip(p) {
+	if !s.claims.claim(p.chunk) || s.pruner.canSkip(p) {
 		return nil
 	}
 	s.prepare(sw, push)

@@ -15,6 +15,7 @@ type Options struct {
 	Remote      func(*plan.Scan) bool // reports whether the chunks of a scan are on other nodes
 	Cluster     Cluster               // nil allows no stages, only plan.Remote
 	Coordinator Cluster               // runs the Local stages of deferred tables if Cluster is nil
+	Weights     []int                 // the relative speeds of the nodes of Cluster; nil if all are equal
 	Protocol    byte                  // the oldest protocol of a node; 0 if none is older than this program
 	Frugal      bool                  // workers may run only operators that can spill
 	Exact       bool                  // the order of the result must be that of one node, also after a join

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -74,6 +75,10 @@ func (p *planner) run(f pending, s *Stage, want need, title string) pending {
 			s.Chunks[scan] = p.chunksOf(scan)
 		}
 	}
+	isTied := f.by != nil || f.pinned || p.opt.ChunkRows > 0 // later stages rely on where the rows are
+	if !isTied && len(s.Chunks) == 1 && s.Chunks[movableScan(s.Plan)] != nil {
+		s.Movable = movableScan(s.Plan)
+	}
 	ordered := f.ordered && want.order != anyOrder
 	p.stages++
 	s.Number, s.Ordered = p.stages, s.Ordered || ordered
@@ -88,6 +93,23 @@ func (p *planner) run(f pending, s *Stage, want need, title string) pending {
 	return pending{node: x, spread: true, rows: known(float64(s.Rows))}
 }
 
+// movableScan returns the scan whose chunks n can read in any number of runs on any nodes, or nil.
+func movableScan(n plan.Node) *plan.Scan {
+	switch n := n.(type) {
+	case *plan.Scan:
+		return n
+	case *plan.Filter, *plan.Project, *plan.FlatMap, *plan.Partial, *plan.Top:
+		return movableScan(n.Inputs()[0])
+	case *plan.Join:
+		build, probe := join.Sides(n)
+		isPartition := func(x *plan.Exchange) bool { return !x.All }
+		if !n.EmitsBuild() && !slices.ContainsFunc(plan.Leaves[*plan.Exchange](build), isPartition) {
+			return movableScan(probe)
+		}
+	}
+	return nil
+}
+
 // chunksOf returns for each node the chunks that it reads for a scan.
 func (p *planner) chunksOf(scan *plan.Scan) [][]int {
 	if p.chunks[scan] == nil && p.err == nil {
@@ -99,8 +121,8 @@ func (p *planner) chunksOf(scan *plan.Scan) [][]int {
 }
 
 // readerOf returns the node that reads each chunk of a scan.
-func (p *planner) readerOf(scan *plan.Scan) []int {
-	reader := make([]int, scan.Table.Chunks())
+func (p *planner) readerOf(scan *plan.Scan) map[int]int {
+	reader := map[int]int{}
 	for node, chunks := range p.chunksOf(scan) {
 		for _, c := range chunks {
 			reader[c] = node

@@ -2,6 +2,7 @@ package fragment
 
 import (
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -88,15 +89,28 @@ func (p *planner) earlierRanges(lo int64, span float64) *plan.Placement {
 	return nil
 }
 
-// rangesOf returns equal ranges of about span values from lo on.
+// rangesOf returns ranges of about span values from lo on, which take the nodes equal times.
 func (p *planner) rangesOf(lo int64, span float64) *plan.Placement {
 	if earlier := p.earlierRanges(lo, span); earlier != nil {
 		return earlier
 	}
-	all := &plan.Placement{}
-	for node := range int(p.nodes) {
-		all.Add(lo+int64((span-1)*float64(node)/p.nodes), node)
+	weights, total := p.weights()
+	all, before := &plan.Placement{}, 0
+	for node, weight := range weights {
+		all.Add(lo+int64((span-1)*float64(before)/total), node)
+		before += weight
 	}
 	p.ranges = append(p.ranges, equalRanges{float64(lo), span, all})
 	return all
+}
+
+// weights returns the relative shares of the nodes in an exchange, and their sum.
+func (p *planner) weights() (weights []int, total float64) {
+	if p.opt.Weights == nil {
+		return slices.Repeat([]int{1}, int(p.nodes)), p.nodes
+	}
+	for _, w := range p.opt.Weights {
+		total += float64(w)
+	}
+	return p.opt.Weights, total
 }

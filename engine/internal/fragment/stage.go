@@ -34,6 +34,8 @@ type Stage struct {
 	// These are not encoded.
 	Number  int                    // the first stage is 1
 	Chunks  map[*plan.Scan][][]int // each node's chunks; every node reads all of the other scans
+	Weights []int                  // the relative sizes of the partitions of a ByHash; nil if equal
+	Movable *plan.Scan             // if not nil, any replica may run the stage for any of its chunks
 	Local   bool                   // only the coordinator runs it, so it need not be portable
 	Deliver bool                   // only the coordinator reads the output
 	Consume bool                   // the nodes write the rows, ordered by a ByPosition, and keep no output

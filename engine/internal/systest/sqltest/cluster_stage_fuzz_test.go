@@ -47,7 +47,10 @@ func stagedMessages(f *testing.F) ([]*Engine, []message) {
 			})
 		})
 	}
-	for force := range uint64(6) {
+	for force := range uint64(7) {
+		if force == 6 { // the requests have weights
+			Core(nodes[0]).AssumeSlow(Core(nodes[0]).Node.ID())
+		}
 		Core(nodes[0]).Force = 1 + force
 		RowsOf(f, nodes[0], stagedQuery, []int{20, 6000}[force%2])
 	}
@@ -74,10 +77,14 @@ func FuzzStageRequests(f *testing.F) {
 	for _, m := range messages {
 		f.Add(m.kind == "pull", bytes.ReplaceAll(m.request, id, anyID))
 	}
+	f.Add(true, []byte(`{"Output":"o","Chunks":[1,-1]}`))
 	WaitFor(f, func() bool { return Core(nodes[1]).Running() == 0 })
 	used := MemoryUsed(nodes[1])
 	f.Fuzz(func(t *testing.T, pull bool, request []byte) {
 		answer := Handlers(nodes[1])[map[bool]string{false: "stage", true: "pull"}[pull]]
+		if pull && bytes.Contains(request, []byte("Chunks")) {
+			answer = Handlers(nodes[1])["hand over"]
+		}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		err := answer(ctx, bytes.ReplaceAll(request, anyID, id), func([]byte) error { cancel(); return nil })
