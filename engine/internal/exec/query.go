@@ -163,6 +163,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 		if err != nil {
 			return err
 		}
+		a.ExpectStates(plan.MaxRows(n.Input))
 		return q.runBreaker(n, n.Input, a, s)
 	case *plan.Top:
 		return q.top(n, s)

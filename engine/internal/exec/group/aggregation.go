@@ -22,6 +22,7 @@ type Aggregation struct {
 	*program
 	node      *plan.Aggregate
 	budget    column.Budget
+	states    int64 // see ExpectStates; 0 if unknown
 	used      atomic.Int64
 	workers   []*Worker
 	baseDicts []baseDict     // indexed by operand
@@ -89,6 +90,13 @@ func newAggregation(n *plan.Aggregate, threads int, budget column.Budget, local 
 	return a, nil
 }
 
+// rowsPerState is how many rows a row of state counts as when the layout is chosen.
+const rowsPerState = 16
+
+// ExpectStates says that at most some rows of state will be pushed. A few are not worth an array
+// for all keys of the input.
+func (a *Aggregation) ExpectStates(rows int64) { a.states = rows }
+
 // Worker returns the part of the aggregation that worker w pushes to.
 func (a *Aggregation) Worker(w int) *Worker { return a.workers[w] }
 
@@ -108,6 +116,8 @@ func (a *Aggregation) arrange(w *Worker) {
 	rows, isSmallRound := a.rows, a.isSmallRound(w)
 	if isSmallRound {
 		rows = int64(w.rows)
+	} else if a.states > 0 && a.states < rows/rowsPerState {
+		rows = a.states * rowsPerState
 	}
 	first := a.chooseLayout(comps, copies, rows)
 	if !first.Dense && !a.useRows {
