@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/liveness"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -21,30 +22,43 @@ type replicas struct {
 	node   *cluster.Node
 	table  plan.Table // a *cluster.Table or a File
 	recent *replicaCache
+	slow   slowdowns
 
 	confirming sync.Mutex // lets parts that fail at the same time ask only once
 
 	mu      sync.Mutex
 	holders [][]cluster.Member // the nodes of each chunk
-	cached  bool               // holders come from the cache
+	cached  bool               // holders come from the cache, or lack silent nodes
+	silent  map[string]bool    // nodes that read only what no other has
 	lost    map[string]error   // nodes that have failed, and their errors
 	moved   map[string]int     // how often a node no longer had a chunk
-	given   map[string]int     // rows that holder has given to a node
 }
 
 // replicasOf finds out which nodes have the chunks of the table of a scan.
 func (r *Runner) replicasOf(ctx context.Context, s *plan.Scan) (*replicas, error) {
-	at := &replicas{node: r.Node, table: s.Table, recent: &r.holders, lost: map[string]error{}, moved: map[string]int{}, given: map[string]int{}}
+	at := &replicas{node: r.Node, table: s.Table, recent: &r.holders, lost: map[string]error{}, moved: map[string]int{}}
+	at.silent, at.slow = r.silentNodes(), r.speeds.slowdowns()
 	if f, ok := s.Table.(File); ok {
 		at.holders = make([][]cluster.Member, f.Chunks())
 		_, err := at.assignFile(f, s.ChunkList())
 		return at, err
 	}
-	at.holders = r.holders.of(s.Table.(*cluster.Table), r.Node.Members())
+	t, members := s.Table.(*cluster.Table), r.Node.Members()
+	at.holders = r.holders.of(t, without(members, at.silent))
 	if at.cached = at.holders != nil; at.cached {
 		return at, nil
 	}
-	return at, at.ask(ctx)
+	holders, err := t.ResponsiveHolders(ctx)
+	if err != nil {
+		return nil, err
+	}
+	at.silent = r.silentNodes()
+	at.holders, at.cached = holders, len(at.silent) > 0
+	r.holders.noteMembers(without(members, at.silent)) // the cache expires when silent nodes answer
+	if slices.ContainsFunc(holders, func(nodes []cluster.Member) bool { return len(nodes) == 0 }) {
+		return at, at.ask(ctx) // a silent node may have the only replica
+	}
+	return at, nil
 }
 
 // ask asks the nodes which chunks they have.
@@ -88,7 +102,7 @@ type part struct {
 func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if all := r.holders[chunk]; len(all) > 0 && len(r.lost) == 0 {
+	if all := r.holders[chunk]; len(all) > 0 && len(r.lost)+len(r.silent) == 0 {
 		return all, nil
 	}
 	var nodes []cluster.Member
@@ -98,7 +112,7 @@ func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 		}
 	}
 	if len(nodes) > 0 {
-		return nodes, nil
+		return r.preferAnswering(nodes), nil
 	}
 	err := errNoReplica(r.table, chunk)
 	for _, m := range r.holders[chunk] {
@@ -114,84 +128,88 @@ func errNoReplica(t plan.Table, chunk int) error {
 // localRows is the number of rows that cost the coordinator about as much as a request.
 const localRows = 1 << 16
 
-// holder returns the node that should read the next chunk of a scan that streams: this node while
-// that is cheaper than a request, and then the replica that has got the fewest rows so far.
-func (r *replicas) holder(chunk int) (cluster.Member, error) {
-	nodes, err := r.usable(chunk)
-	if err != nil {
-		return cluster.Member{}, err
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	best := nodes[0]
-	if best.ID != r.node.ID() || r.given[best.ID] >= localRows {
-		nodes = slices.Clone(nodes)
-		slices.Reverse(nodes) // this node loses a tie
-		best = slices.MinFunc(nodes, func(a, b cluster.Member) int { return r.given[a.ID] - r.given[b.ID] })
-	}
-	r.given[best.ID] += r.table.ChunkRows(chunk)
-	return best, nil
-}
-
-// assign assigns each chunk to a replica, so that the busiest node has as few rows as possible. The
+// assign assigns each chunk to a replica, so that the busiest node ends as early as possible. The
 // coordinator has other work too, so it gets fewer, unless there is only one chunk.
 func (r *replicas) assign(chunks []int) ([]part, error) {
 	if f, ok := r.table.(File); ok {
 		return r.assignFile(f, chunks)
 	}
+	return r.assignAmong(chunks, r.usable)
+}
+
+// assignAmong is assign for the nodes that choose returns for each chunk.
+func (r *replicas) assignAmong(chunks []int, choose func(chunk int) ([]cluster.Member, error)) ([]part, error) {
 	parts, numbers := []part{{node: r.node.Self()}}, map[string]int{r.node.ID(): 0}
-	rows, choices := make([]int, len(chunks)), make([][]int, len(chunks))
+	rows, choices, costs := make([]int, len(chunks)), make([][]int, len(chunks)), []int{r.slow.of(r.node.ID())}
 	for i, c := range chunks {
-		nodes, err := r.usable(c)
+		nodes, err := choose(c)
 		if err != nil {
 			return nil, err
 		}
 		if len(chunks) == 1 {
-			return []part{{nodes[0], []int{c}}}, nil
+			return []part{{r.nearest(nodes), []int{c}}}, nil
 		}
 		rows[i] = r.table.ChunkRows(c)
 		choices[i] = make([]int, len(nodes))
 		for k, m := range nodes {
 			number, ok := numbers[m.ID]
 			if !ok {
-				number, parts = len(parts), append(parts, part{node: m})
+				number, parts, costs = len(parts), append(parts, part{node: m}), append(costs, r.slow.of(m.ID))
 				numbers[m.ID] = number
 			}
 			choices[i][k] = number
 		}
 	}
-	for i, node := range balance(rows, choices, len(parts), coordinatorRows(rows, len(parts))) {
+	for i, node := range balance(rows, choices, costs, coordinatorRows(rows, len(parts))) {
 		parts[node].chunks = append(parts[node].chunks, chunks[i])
 	}
 	return slices.DeleteFunc(parts, func(p part) bool { return p.chunks == nil }), nil
 }
 
+// nearest returns this node if it is among the holders of a chunk, and else the first fast one.
+func (r *replicas) nearest(nodes []cluster.Member) cluster.Member {
+	if nodes[0].ID == r.node.ID() {
+		return nodes[0]
+	}
+	return slices.MinFunc(nodes, func(a, b cluster.Member) int { return r.slow.of(a.ID) - r.slow.of(b.ID) })
+}
+
+// rowsOf returns the number of rows in some chunks.
+func (r *replicas) rowsOf(chunks []int) (rows int) {
+	for _, c := range chunks {
+		rows += r.table.ChunkRows(c)
+	}
+	return rows
+}
+
 // coordinatorRows returns the rows of a scan that take about as long as the requests to the other
-// nodes. It is at most an eighth of a node's share, since rows may cost more.
+// nodes: half a chunk for each. Rows may cost more, so the busiest node never gets much more.
 func coordinatorRows(rows []int, nodes int) int {
 	total, size := 0, 1
 	for _, n := range rows {
 		total, size = total+n, max(size, n)
 	}
-	reserved := min(localRows*(nodes-1), total/nodes/8)
+	reserved := size / 2 * (nodes - 1)
 	if each := (total + nodes*size - 1) / (nodes * size); each < 16 { // one more chunk would be much
-		return min(reserved, each*nodes*size-total)
+		return min(reserved, each*nodes*size-total, each*size-size/2)
 	}
-	return reserved
+	return min(reserved, total/nodes/4)
 }
 
 // balance returns one of its choices of nodes for each chunk. It begins greedily, and then moves
 // chunks along chains of nodes while that relieves the first without making another as busy. These
 // are the augmenting paths of a semi-matching, so the result is optimal for chunks of one size.
 // Node 0 begins with reserved rows, and loses ties. The search has a limit, which matters only if
-// each node has many chunks.
-func balance(rows []int, choices [][]int, nodes, reserved int) []int {
+// each node has many chunks. costs has the time that each node takes for a row.
+func balance(rows []int, choices [][]int, costs []int, reserved int) []int {
+	nodes := len(costs)
+	cost := func(c, node int) int { return rows[c] * costs[node] }
 	owner, load, owned := make([]int, len(rows)), make([]int, nodes), make([][]int, nodes)
 	size := slices.Max(append([]int{0}, rows...))
 	load[0] = 1 + max(size/16, reserved)
-	give := func(c, to int) { owner[c], load[to], owned[to] = to, load[to]+rows[c], append(owned[to], c) }
+	give := func(c, to int) { owner[c], load[to], owned[to] = to, load[to]+cost(c, to), append(owned[to], c) }
 	for c := range rows {
-		give(c, slices.MinFunc(choices[c], func(a, b int) int { return load[a] - load[b] }))
+		give(c, slices.MinFunc(choices[c], func(a, b int) int { return load[a] + cost(c, a) - load[b] - cost(c, b) }))
 	}
 	work := 512 * nodes
 	relieve := func(first int) bool {
@@ -199,13 +217,14 @@ func balance(rows []int, choices [][]int, nodes, reserved int) []int {
 		for queue := []int{first}; len(queue) > 0; queue = queue[1:] {
 			from, extra := queue[0], 0
 			if from != first {
-				extra = rows[gets[from]]
+				extra = cost(gets[from], from)
 			}
 			if from != first && load[from]+extra < load[first] {
 				for to := from; to != first; to = from {
 					c := gets[to]
 					from = owner[c]
-					load[from], owned[from] = load[from]-rows[c], slices.DeleteFunc(owned[from], func(d int) bool { return d == c })
+					load[from] -= cost(c, from)
+					owned[from] = slices.DeleteFunc(owned[from], func(d int) bool { return d == c })
 					give(c, to)
 				}
 				return true
@@ -213,7 +232,7 @@ func balance(rows []int, choices [][]int, nodes, reserved int) []int {
 			work -= len(owned[from])
 			for _, c := range owned[from] {
 				for _, to := range choices[c] {
-					if _, seen := gets[to]; !seen && load[from]+extra-rows[c] < load[first] {
+					if _, seen := gets[to]; !seen && load[from]+extra-cost(c, from) < load[first] {
 						gets[to], queue = c, append(queue, to)
 					}
 				}
@@ -252,6 +271,12 @@ const staleRetryDelay = 500 * time.Millisecond
 // lose records that the node of a part has failed with err. If the node only no longer has a chunk,
 // lose asks again which nodes have the chunks.
 func (r *replicas) lose(ctx context.Context, p part, err error) error {
+	if liveness.IsSilence(err) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.silent[p.node.ID] = true
+		return nil
+	}
 	if err := r.confirm(ctx); err != nil {
 		return err
 	}
@@ -309,6 +334,14 @@ func retriable(err error) bool {
 // which must read the fragment with Open. It returns all results. If a node fails, its part is
 // retried on other replicas.
 func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(context.Context, exec.Options) (R, error), there func(_ context.Context, node cluster.Member, fragment []byte) (R, error)) ([]R, error) {
+	return atData(ctx, r, n, nil, here, there)
+}
+
+// atData is AtData. pure is as for runPart.
+func atData[R any](
+	ctx context.Context, r *Runner, n, pure plan.Node,
+	here func(context.Context, exec.Options) (R, error), there func(context.Context, cluster.Member, []byte) (R, error),
+) ([]R, error) {
 	scan := leaf(n)
 	at, err := r.replicasOf(ctx, scan)
 	if err != nil {
@@ -326,7 +359,7 @@ func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(contex
 	g, gctx := task.WithContext(ctx)
 	for i, p := range parts {
 		g.Go(func() (err error) {
-			results[i], err = runPart(gctx, at, p, func(ctx context.Context, p part) (R, error) {
+			results[i], err = runPart(gctx, at, pure, p, func(ctx context.Context, p part) (R, error) {
 				if p.node.ID != r.Node.ID() {
 					return there(ctx, p.node, append(appendChunks(p.chunks), text...))
 				}
@@ -349,13 +382,20 @@ func (r *Runner) Streams(n plan.Node) bool {
 }
 
 // runPart runs a part with try. If the node fails, it splits the part among other replicas and
-// retries. It returns the results of all.
-func runPart[R any](ctx context.Context, r *replicas, p part, try func(context.Context, part) (R, error)) ([]R, error) {
-	res, err := try(ctx, p)
+// retries. It returns the results of all. pure is the plan that try runs, or nil if try has other
+// effects, for which it must wait even if the node is silent.
+func runPart[R any](
+	ctx context.Context, r *replicas, pure plan.Node, p part, try func(context.Context, part) (R, error),
+) ([]R, error) {
+	var res R
+	err := r.watch(ctx, pure, p, func(ctx context.Context) (err error) {
+		res, err = try(ctx, p)
+		return err
+	})
 	if err == nil {
 		return []R{res}, nil
 	}
-	if ctx.Err() != nil || !retriable(err) {
+	if ctx.Err() != nil || !retriable(err) && !liveness.IsSilence(err) {
 		return nil, err
 	}
 	if err := r.lose(ctx, p, err); err != nil {
@@ -367,7 +407,7 @@ func runPart[R any](ctx context.Context, r *replicas, p part, try func(context.C
 	}
 	var all []R
 	for _, p := range parts {
-		some, err := runPart(ctx, r, p, try)
+		some, err := runPart(ctx, r, pure, p, try)
 		if err != nil {
 			return nil, err
 		}

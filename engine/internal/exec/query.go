@@ -164,6 +164,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 			return err
 		}
 		a.UseArrays(n.Domains)
+		a.ExpectStates(plan.MaxRows(n.Input))
 		return q.runBreaker(n, n.Input, a, s)
 	case *plan.Top:
 		return q.top(n, s)
@@ -269,6 +270,8 @@ type Options struct {
 	// Chunks are the chunks that a Scan should read, from those that it lists. A Scan that is not
 	// here reads all.
 	Chunks map[*plan.Scan][]int
+	// Claims, unless it is nil, is for the only Scan that has Chunks.
+	Claims *Claims
 	// Inputs has the rows of the Exchanges. A plan with Inputs, even none, has been distributed.
 	Inputs map[*plan.Exchange]Input
 	// Node is the number of this node in the placements of the plan.
