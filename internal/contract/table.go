@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/summary"
 )
 
 // Table is the view that a scan has of a table. Any number of goroutines may use it.
@@ -52,6 +53,10 @@ type Traits struct {
 	ReadsFile bool
 	// OnlyTexts means that times must be read as strings, even if the chunks have numbers for them.
 	OnlyTexts bool
+
+	// Summaries, unless it is nil, caches what follows from ChunkRows and ChunkStats. A table that
+	// wraps another and changes these must clear it.
+	Summaries *summary.Cache
 
 	// Files, unless it is nil, returns the number of files that have some chunks, and that of all.
 	Files func(chunks []int) (some, all int)
