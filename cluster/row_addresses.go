@@ -91,7 +91,7 @@ func (t *addressedTable) Fields() []column.Field { return t.fields }
 
 func (t *addressedTable) Traits() contract.Traits {
 	traits := t.Table.Traits()
-	traits.ID = ""
+	traits.ID, traits.Summaries = "", nil
 	return traits
 }
 

@@ -50,7 +50,7 @@ func (s *stream) Name() string { return s.name() }
 // Traits tells plan.ScaleOf whether times may be read as numbers.
 func (s *stream) Traits() contract.Traits {
 	traits := s.sample.Traits()
-	traits.OnlyTexts = s.strings
+	traits.OnlyTexts, traits.Summaries = s.strings, nil
 	return traits
 }
 
