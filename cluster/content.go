@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/summary"
 )
 
 // content is the manifest and the values of a table. It counts its holders. The first one needs no
@@ -22,6 +24,11 @@ type content struct {
 	dicts     *sharedDicts
 	sizing    sync.Once // sets widths
 	widths    []float64 // see columnWidths
+
+	summarizing sync.Once
+	summaries   *summary.Cache // see Table.summaries
+	deciding    sync.Once
+	kinds       sqltype.Kinds // see Table.Kinds
 }
 
 // CacheKey returns a key for a value. Other contents have other keys, even for the same value.

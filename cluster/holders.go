@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -12,7 +13,8 @@ import (
 )
 
 // Holders returns the live nodes that have each chunk: first this node, then the homes of the
-// chunk, then others. Nodes that cannot be reached are left out.
+// chunk, then others. Nodes that cannot be reached are left out. The caller must not change the
+// result.
 func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 	n := t.stored.node
 	var ids []string
@@ -40,26 +42,55 @@ func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 	for i := range answers {
 		answers[i].B = have[i]
 	}
-	var byPiece [][][]Member
+	var byPiece []*chunkHolders
 	for _, p := range t.pieces() {
-		bits := map[string]chunkBits{}
+		known := &knownHolders{asked: asked, members: members, homes: n.homesOf(p.ID())}
 		for i, m := range members {
-			bits[m.ID] = answers[i].Bytes()
+			bits := chunkBits(slices.Clone(answers[i].Bytes()))
 			if m.ID == n.id {
-				bits[m.ID] = bitsOf(p.content)
+				bits = bitsOf(p.content)
 			}
+			known.have = append(known.have, bits)
 		}
-		known := &knownHolders{asked, p.holders(members, bits)}
+		if last := p.stored.holders.Load(); last != nil && last.agreesWith(known) {
+			known.chunkHolders = last.chunkHolders
+		} else {
+			known.chunkHolders = p.holders(known)
+		}
 		p.stored.holders.Store(known)
-		byPiece = append(byPiece, known.byChunk)
+		byPiece = append(byPiece, known.chunkHolders)
 	}
-	return t.byChunk(byPiece), nil
+	return t.joinHolders(byPiece).byChunk, nil
 }
 
-// knownHolders is the last result of Holders for a piece.
+// chunkHolders has the holders of the chunks of a piece or a version. It never changes.
+type chunkHolders struct {
+	byChunk  [][]Member
+	complete bool // each chunk has one
+}
+
+func newChunkHolders(byChunk [][]Member) *chunkHolders {
+	return &chunkHolders{byChunk, !slices.ContainsFunc(byChunk, func(m []Member) bool { return m == nil })}
+}
+
+// knownHolders is the last result of Holders for a piece, and what it follows from.
 type knownHolders struct {
+	*chunkHolders
 	asked   time.Time
-	byChunk [][]Member
+	members []Member
+	have    []chunkBits // the answer of each member
+	homes   int         // see stored.homes
+}
+
+func (k *knownHolders) agreesWith(o *knownHolders) bool {
+	return k.homes == o.homes && slices.Equal(k.members, o.members) && slices.EqualFunc(k.have, o.have, slices.Equal)
+}
+
+// versionHolders is the last result of joinHolders for a version, and what it follows from.
+type versionHolders struct {
+	*chunkHolders
+	byPiece []*chunkHolders
+	self    Member
 }
 
 // fewRows are not worth a request to another node.
@@ -69,52 +100,71 @@ const fewRows = 4096
 // about any version of the table, and takes small new pieces that are here to be only here. It
 // returns nil if that leaves a chunk without a holder. The caller must not change the result.
 func (t *Table) RecentHolders(since time.Time) [][]Member {
-	var byPiece [][][]Member
-	here := [][]Member{{t.stored.node.Self()}}
+	var byPiece []*chunkHolders
 	for _, p := range t.pieces() {
 		if known := p.stored.holders.Load(); known != nil && !known.asked.Before(since) {
-			byPiece = append(byPiece, known.byChunk)
+			byPiece = append(byPiece, known.chunkHolders)
 		} else if p.Chunks() == 1 && p.Has(0) && p.Rows() < fewRows {
-			byPiece = append(byPiece, here)
+			byPiece = append(byPiece, nil)
 		} else {
 			return nil
 		}
 	}
-	holders := t.byChunk(byPiece)
-	if slices.ContainsFunc(holders, func(m []Member) bool { return m == nil }) {
-		return nil
+	if all := t.joinHolders(byPiece); all.complete {
+		return all.byChunk
 	}
-	return holders
+	return nil
 }
 
-// byChunk returns the holders of the chunks of t, given those of its pieces.
-func (t *Table) byChunk(byPiece [][][]Member) [][]Member {
-	if t.version == nil {
-		return byPiece[0]
+// joinHolders returns the holders of the chunks of t, given those of its pieces. Nil stands for a
+// piece whose only chunk is here.
+func (t *Table) joinHolders(byPiece []*chunkHolders) *chunkHolders {
+	g, self := t.version, t.stored.node.Self()
+	here := newChunkHolders([][]Member{{self}})
+	if g == nil {
+		return cmp.Or(byPiece[0], here)
 	}
-	holders := make([][]Member, t.Chunks())
-	for i, c := range t.version.chunks {
-		holders[i] = byPiece[c.piece][c.index]
+	if last := g.holders.Load(); last != nil && last.self == self && slices.Equal(last.byPiece, byPiece) {
+		return last.chunkHolders
 	}
-	return holders
+	byChunk := make([][]Member, len(g.chunks))
+	for i, c := range g.chunks {
+		byChunk[i] = cmp.Or(byPiece[c.piece], here).byChunk[c.index]
+	}
+	all := newChunkHolders(byChunk)
+	g.holders.Store(&versionHolders{all, byPiece, self})
+	return all
 }
 
 // holders returns the members that have each chunk of a piece, by their answers.
-func (t *Table) holders(members []Member, have map[string]chunkBits) [][]Member {
-	n := t.stored.node
-	holders := make([][]Member, t.Chunks())
-	for c := range holders {
-		for _, m := range n.preferenceList(t.ID(), t.content.manifest.Chunks[c], members) {
-			switch {
-			case !have[m.ID].has(c):
-			case m.ID == n.id:
-				holders[c] = append([]Member{m}, holders[c]...)
-			default:
-				holders[c] = append(holders[c], m)
+func (t *Table) holders(known *knownHolders) *chunkHolders {
+	n, have := t.stored.node, map[string]chunkBits{}
+	for i, m := range known.members {
+		have[m.ID] = known.have[i]
+	}
+	placed := n.placements.of(t.ID(), known.members, known.homes)
+	byChunk := make([][]Member, t.Chunks())
+	for c, number := range t.content.manifest.Chunks {
+		replicas := 0
+		for _, bits := range known.have {
+			if bits.has(c) {
+				replicas++
 			}
 		}
+		if replicas == 0 {
+			continue
+		}
+		lacks := func(m Member) bool { return !have[m.ID].has(c) }
+		nodes := slices.DeleteFunc(placed.homes(number), lacks)
+		if len(nodes) < replicas { // ranking all members is slow
+			nodes = slices.DeleteFunc(n.preferenceList(t.ID(), number, known.members), lacks)
+		}
+		for i := slices.IndexFunc(nodes, func(m Member) bool { return m.ID == n.id }); i > 0; i-- {
+			nodes[i-1], nodes[i] = nodes[i], nodes[i-1]
+		}
+		byChunk[c] = slices.Clip(nodes)
 	}
-	return holders
+	return newChunkHolders(byChunk)
 }
 
 // preferenceList returns the members, with the homes of a chunk first.

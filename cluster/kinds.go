@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/summary"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -86,7 +87,9 @@ func (t *Table) Declaration(col int) sqltype.Declaration {
 			}
 		}
 	}
-	return d.Widened(t.statsOf(len(t.pieces()), col))
+	return summary.Whole(t.summaries(), summary.Key{Name: "declaration", Col: col}, func() sqltype.Declaration {
+		return d.Widened(t.statsOf(len(t.pieces()), col))
+	})
 }
 
 func (t *Table) storedDeclaration(col int) sqltype.Declaration {
@@ -99,12 +102,13 @@ func (t *Table) storedDeclaration(col int) sqltype.Declaration {
 // Kinds returns the kinds of the columns. The rows with which the table was made decide
 // permanently, if they have values.
 func (t *Table) Kinds() sqltype.Kinds {
-	g := t.version
-	if t.state() != nil {
+	if g := t.version; g != nil {
 		g.deciding.Do(func() { g.kinds = t.decideKinds(g.fields) })
 		return slices.Clone(g.kinds)
 	}
-	return t.decideKinds(t.content.manifest.Columns())
+	c := t.content
+	c.deciding.Do(func() { c.kinds = t.decideKinds(c.manifest.Columns()) })
+	return slices.Clone(c.kinds)
 }
 
 func (t *Table) decideKinds(fields []column.Field) (kinds sqltype.Kinds) {

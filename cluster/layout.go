@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/summary"
 )
 
 // layout says where the chunks and columns of a table version are in its pieces. All Tables of the
@@ -36,8 +37,12 @@ type layout struct {
 	positions [][]int
 	columns   []*layoutColumn // the leaves are included
 
+	summaries      *summary.Cache
+	rowIDSummaries *summary.Cache // those of Table.WithRowIDs, whose leaves have other numbers
+	holders        atomic.Pointer[versionHolders]
+
 	deciding sync.Once
-	kinds    sqltype.Kinds // set if there is a state
+	kinds    sqltype.Kinds // see Table.Kinds
 
 	shifting     sync.Once
 	shifted      *layout // see besideRowIDs
@@ -141,6 +146,14 @@ func (s *stored) newLayout(state *storage.TableState, pieces []*Table, irregular
 		l.contents[i] = p.content
 	}
 	l.listed = piecesOf(state)
+	chunks := 0
+	if state != nil {
+		chunks = len(state.Chunks)
+	}
+	for _, p := range pieces[len(l.listed):] {
+		chunks += p.Chunks()
+	}
+	l.chunks = make([]chunkRef, 0, chunks)
 	if state == nil {
 		l.fields = pieces[0].Fields()
 	} else if err := l.addListed(); err != nil {
@@ -174,6 +187,7 @@ func (s *stored) newLayout(state *storage.TableState, pieces []*Table, irregular
 		columns[i].mu = newCtxMutex()
 		l.columns[i] = &columns[i]
 	}
+	l.startSummaries(s.layout.Load())
 	s.layout.Store(l)
 	return l, nil
 }
@@ -192,7 +206,6 @@ func (l *layout) addListed() error {
 			return errOtherColumns
 		}
 	}
-	l.chunks = make([]chunkRef, 0, len(l.state.Chunks))
 	var ref chunkRef
 	for _, c := range storage.Flatten(l.state.Chunks) {
 		ref.index, ref.deleted = c.Index, c.Deleted

@@ -48,7 +48,7 @@ func (l *layout) besideRowIDs() *layout {
 	l.shifting.Do(func() {
 		at := len(l.fields)
 		s := &layout{id: l.id, state: l.state, contents: l.contents, chunks: l.chunks, rows: l.rows, shared: l.shared, fields: l.fields, hasRowIDLeaf: true}
-		s.listed = l.listed
+		s.listed, s.rowIDSummaries = l.listed, l.rowIDSummaries
 		s.leaves = slices.Concat([]shapes.Leaf{{}}, l.leaves)
 		for i := range s.leaves {
 			s.leaves[i].Unused = s.leaves[i].Unused || !s.leaves[i].IsOfDigits()

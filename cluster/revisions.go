@@ -117,7 +117,7 @@ func (n *Node) openVersion(ctx context.Context, id string) (_ *Table, err error)
 		if state, err = n.revision(ctx, refs[0]); err != nil {
 			return nil, failTable("open", id, err)
 		}
-		refs = append(pieceIDs(state), refs[1:]...)
+		refs = append(n.listedIDs(state), refs[1:]...)
 	}
 	var all []*stored
 	for _, ref := range refs {

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/summary"
 )
 
 // Schema is the definition of a table: its Columns and Keys, whether their constraints are Enforced
@@ -57,16 +58,25 @@ func (t *Table) Schema() Schema {
 	for col := range s.Columns {
 		c := &s.Columns[col]
 		c.Declared = t.decided(col, kinds.At(col))
-		for chunk := 0; c.Identity != NoIdentity && chunk < t.Chunks(); chunk++ {
-			if most := t.ChunkStats(chunk, col).Max; most.Valid {
-				s.NextIdentity = max(s.NextIdentity, min(most.Int, math.MaxInt64-1)+1)
-			}
-		}
 		if c.Identity != NoIdentity {
-			s.NextIdentity = max(s.NextIdentity, 1)
+			s.NextIdentity = max(s.NextIdentity, t.nextIdentity(col))
 		}
 	}
 	return s
+}
+
+// nextIdentity returns the first positive number above the values of a column.
+func (t *Table) nextIdentity(col int) int64 {
+	key := summary.Key{Name: "next identity", Col: col}
+	return summary.Fold(t.summaries(), key, summary.Chunks(t.Chunks()), func(chunks []int) int64 {
+		next := int64(1)
+		for _, chunk := range chunks {
+			if most := t.ChunkStats(chunk, col).Max; most.Valid {
+				next = max(next, min(most.Int, math.MaxInt64-1)+1)
+			}
+		}
+		return next
+	}, func(a, b int64) int64 { return max(a, b) })
 }
 
 // columnsOf returns the columns of a table that is not in the log: fields with the constraints of

@@ -111,7 +111,7 @@ func (m Snapshot) open(ctx context.Context, name string) (*Table, error) {
 	}
 	state, ids := m.changedVersion(name)
 	if state != nil {
-		ids = append(pieceIDs(state), ids...)
+		ids = append(m.node.listedIDs(state), ids...)
 	}
 	return m.openPieces(ctx, name, state, ids)
 }
@@ -176,8 +176,23 @@ func (n nameIndex) version(name string) (*storage.TableState, []string) {
 // versionID returns the Table.ID of a table.
 func (n nameIndex) versionID(name string) string { return versionID(n.version(name)) }
 
-func pieceIDs(state *storage.TableState) (ids []string) {
-	for _, p := range piecesOf(state) {
+func pieceIDs(state *storage.TableState) []string { return idsOfPieces(piecesOf(state)) }
+
+// listedIDs is pieceIDs, without a walk over the chunks if the table was last opened in this state.
+func (n *Node) listedIDs(state *storage.TableState) []string {
+	n.mu.RLock()
+	head := n.tables[state.ID]
+	n.mu.RUnlock()
+	if head != nil {
+		if l := head.layout.Load(); l != nil && l.state == state {
+			return idsOfPieces(l.listed)
+		}
+	}
+	return pieceIDs(state)
+}
+
+func idsOfPieces(pieces []*storage.Piece) (ids []string) {
+	for _, p := range pieces {
 		ids = append(ids, p.ID)
 	}
 	return ids

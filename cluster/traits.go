@@ -13,7 +13,9 @@ var (
 
 // Traits describes t to the engine. Programs have ID, BaseID and View.
 func (t *Table) Traits() contract.Traits {
-	return contract.Traits{ID: t.ID(), BaseID: t.BaseID(), View: t.View(), Owner: t.rights().Owner}
+	return contract.Traits{
+		ID: t.ID(), BaseID: t.BaseID(), View: t.View(), Owner: t.rights().Owner, Summaries: t.summaries(),
+	}
 }
 
 // OpenRanges is ReadRanges.
