@@ -33,11 +33,7 @@ func ScaleOf(chunks []*Notes) *Scale {
 			return nil
 		}
 		s.Unit = min(s.Unit, n.Unit)
-		for _, f := range n.Forms {
-			if !slices.Contains(forms, f) {
-				forms = append(forms, f)
-			}
-		}
+		forms = addForms(forms, n.Forms)
 	}
 	var odd []string
 	var spelled []Time

@@ -91,9 +91,18 @@ func distinctOfCall(n Node, c *Call) float64 {
 // as a sample suggests if the table offers one.
 func (n *Scan) distinct(i int) float64 { return memoize(n, "distinct", i, n.distinctInChunks) }
 
-func (n *Scan) distinctInChunks(i int) float64 {
+// distinctCounts sums up the numbers of distinct values of a column in some chunks.
+type distinctCounts struct {
+	rows, values float64 // the most in one chunk
+	sum, spans   float64 // the values and the widths of the ranges of all chunks
+}
+
+func (c distinctCounts) merge(o distinctCounts) distinctCounts {
+	return distinctCounts{max(c.rows, o.rows), max(c.values, o.values), c.sum + o.sum, c.spans + o.spans}
+}
+
+func (n *Scan) countDistinct(i int, chunks []int) distinctCounts {
 	var rows, values, sum, spans float64
-	chunks := n.ChunkList()
 	sampled := sync.OnceValue(func() float64 {
 		if sample := n.Table.Traits().SampleDistinct; sample != nil {
 			values, rows := sample(n.Cols[i])
@@ -113,21 +122,27 @@ func (n *Scan) distinctInChunks(i int) float64 {
 		d := cmp.Or(float64(s.Distinct), min(all-float64(s.Nulls), span))
 		rows, values, sum = max(rows, all), max(values, d), sum+d
 	}
-	d := population(values, rows)
+	return distinctCounts{rows, values, sum, spans}
+}
+
+func (n *Scan) distinctInChunks(i int) float64 {
+	c := fold(n, "distinct", i, n.countDistinct, distinctCounts.merge)
+	d := population(c.values, c.rows)
 	if b := n.bounds(i); b.Min.Valid && b.Min.Type == column.Int {
 		span := float64(b.Max.Int) - float64(b.Min.Int) + 1
 		// Chunks with other ranges have other values.
-		d *= max(1, span*float64(len(chunks))/max(spans, 1)/2)
+		d *= max(1, span*float64(len(n.ChunkList()))/max(c.spans, 1)/2)
 		d = min(d, span)
 	}
-	return max(min(d, sum), 1)
+	return max(min(d, c.sum), 1)
 }
 
 // lacksDistinctCount reports whether e is a column of a table that does not know its number of
 // distinct values, as many Parquet files do not. Distinct returns an upper bound then.
 func lacksDistinctCount(n Node, e Expr) bool {
 	scan, col := ScanOf(n, e)
-	return scan != nil && !slices.ContainsFunc(scan.ChunkList(), func(chunk int) bool { return scan.Stats(chunk, col).Distinct > 0 })
+	counts := func(chunk int) bool { return scan.Stats(chunk, col).Distinct > 0 }
+	return scan != nil && !scan.anyChunk("counts distinct", col, counts)
 }
 
 // population estimates the number of values from which rows were drawn at random, given the number

@@ -32,7 +32,9 @@
 // [ShareInRounds] is Shared within a recursion, and [WithLets] within an expression.
 //
 // Join order depends on cardinality estimates, which only decide how a query runs. The bounds in
-// statistics.go are guaranteed, so results may depend on them.
+// statistics.go are guaranteed, so results may depend on them. Code that needs the statistics of
+// all chunks of a scan uses the summaries of its table (scan_summary.go), and pruning tests a group
+// of chunks before its members.
 //
 // # What the rules do
 //

@@ -5,12 +5,14 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/summary"
 )
 
-// ChunkRange is a chunk and the smallest value that a column has in it.
+// ChunkRange is a chunk and the bounds of a column in it.
 type ChunkRange struct {
-	Chunk int
-	From  int64
+	Chunk    int
+	From, To int64
+	Covers   bool // the bounds are known to hold for all rows, of which none is NULL
 }
 
 // Ranges returns the chunks that n reads in the order of their values of e, if e is an INT column
@@ -25,17 +27,27 @@ func Ranges(n Node, e Expr) []ChunkRange {
 	return memoize(scan, "ranges", col, scan.ranges)
 }
 
-func (n *Scan) ranges(col int) (ranges []ChunkRange) {
+func (n *Scan) ranges(col int) []ChunkRange {
+	cache := summariesFor(n.Table, n.Table.Chunks())
+	if cache == nil || n.Chunks != nil {
+		return n.sortRanges(col)
+	}
+	return summary.Whole(cache, n.summaryKey("ranges", col), func() []ChunkRange { return n.sortRanges(col) })
+}
+
+func (n *Scan) sortRanges(col int) []ChunkRange {
 	chunks := n.ChunkList()
+	ranges := make([]ChunkRange, 0, len(chunks))
 	for _, chunk := range chunks {
 		if s := n.Stats(chunk, col); s.Min.Valid && s.Nulls <= s.Rows/10 {
-			ranges = append(ranges, ChunkRange{chunk, s.Min.Int})
+			covers := s.Nulls == 0 && s.Max.Valid && s.Rows == int64(n.Table.ChunkRows(chunk))
+			ranges = append(ranges, ChunkRange{chunk, s.Min.Int, s.Max.Int, covers})
 		}
 	}
 	slices.SortFunc(ranges, func(a, b ChunkRange) int { return cmp.Compare(a.From, b.From) })
 	others := len(chunks) - len(ranges)
 	for i := 2; i < len(ranges); i++ {
-		if n.Stats(ranges[i-2].Chunk, col).Max.Int >= ranges[i].From {
+		if ranges[i-2].To >= ranges[i].From {
 			others++
 		}
 	}

@@ -41,11 +41,7 @@ func answer(a *Aggregate, s *Scan) Node {
 
 func answerOne(g Agg, s *Scan) (column.Value, bool) {
 	if g.Func == aggregate.Count && len(g.Args) == 0 {
-		n := int64(0)
-		for _, c := range s.ChunkList() {
-			n += int64(s.Table.ChunkRows(c))
-		}
-		return column.IntValue(n), true
+		return column.IntValue(s.Rows()), true
 	}
 	if g.Distinct || len(g.Args) != 1 {
 		return column.Value{}, false
@@ -54,35 +50,18 @@ func answerOne(g Agg, s *Scan) (column.Value, bool) {
 	if !ok || g.Func != aggregate.Count && g.Func.Extreme == 0 {
 		return column.Value{}, false
 	}
-	values, best := int64(0), column.Null(g.T)
-	for _, c := range s.ChunkList() {
-		st := s.Stats(c, col.Index)
-		rows := int64(s.Table.ChunkRows(c))
-		if rows == 0 {
-			continue
-		}
-		if st.Rows != rows {
-			return column.Value{}, false
-		}
-		values += rows - st.Nulls
-		if g.Func == aggregate.Count || st.Nulls == rows {
-			continue
-		}
-		v, sign := st.Min, 1
-		if g.Func.Extreme > 0 {
-			v, sign = st.Max, -1
-		}
-		if !v.Valid || st.Loose {
-			return column.Value{}, false
-		}
-		if !best.Valid || v.Compare(best)*sign < 0 {
-			best = v
-		}
+	switch z := s.zoneMap(col.Index); {
+	case z.incomplete:
+		return column.Value{}, false
+	case g.Func == aggregate.Count:
+		return column.IntValue(z.rows - z.nulls), true
+	case !z.hasValues():
+		return column.Null(g.T), true
+	case g.Func.Extreme > 0:
+		return z.max, z.max.Valid && !z.loose
+	default:
+		return z.min, z.min.Valid && !z.loose
 	}
-	if g.Func == aggregate.Count {
-		return column.IntValue(values), true
-	}
-	return best, true
 }
 
 // countRows turns COUNT(x) into COUNT(*) if x is a column without NULLs, so that the column is not
@@ -95,7 +74,7 @@ func countRows(a *Aggregate, s *Scan) Node {
 		if g.Func != aggregate.Count || g.Distinct || len(g.Args) != 1 {
 			continue
 		}
-		if col, ok := g.Args[0].(*Column); ok && noNulls(s, col.Index) {
+		if col, ok := g.Args[0].(*Column); ok && s.bounds(col.Index).NonNull {
 			c.Aggs[i] = Agg{Func: aggregate.Count, T: column.Int}
 			changed = true
 		}
@@ -104,14 +83,4 @@ func countRows(a *Aggregate, s *Scan) Node {
 		return a
 	}
 	return PruneColumns(&c)
-}
-
-func noNulls(s *Scan, col int) bool {
-	for _, c := range s.ChunkList() {
-		st := s.Stats(c, col)
-		if st.Nulls > 0 || st.Rows != int64(s.Table.ChunkRows(c)) {
-			return false
-		}
-	}
-	return true
 }

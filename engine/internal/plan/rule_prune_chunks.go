@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/summary"
 )
 
 // PruneChunks removes the chunks from a scan in which no row passes the filter, according to the
@@ -45,20 +46,31 @@ func Candidates(s *Scan) (kept, open []int) {
 		return s.ChunkList(), open
 	}
 	p := newPruner(s.Filter)
-	cost, left := size(s.Filter, nil, maxPruning), maxPruning
-	for _, c := range s.ChunkList() {
-		o := anything
-		if left -= cost; left >= 0 {
-			p.stats = func(i int) column.Stats { return s.Stats(c, i) }
-			o = p.outcomes(s.Filter)
-		}
+	add := func(o outcomes, chunks []int) {
 		if o.t {
-			kept = append(kept, c)
+			kept = append(kept, chunks...)
 			if o.f || o.n {
-				open = append(open, c)
+				open = append(open, chunks...)
 			}
 		}
 	}
+	all, chunk := s.ChunkList(), 0
+	tested := min(len(all), maxPruning/max(size(s.Filter, nil, maxPruning), 1))
+	ofChunk := func(i int) column.Stats { return s.Stats(chunk, i) }
+	for rest := all[:tested]; len(rest) > 0; {
+		some := summary.Leading(rest)
+		rest = rest[len(some):]
+		if o := p.inGroup(s, some); !o.t || !o.f && !o.n {
+			add(o, some)
+			continue
+		}
+		p.stats = ofChunk
+		for i := range some {
+			chunk = some[i]
+			add(p.outcomes(s.Filter), some[i:i+1])
+		}
+	}
+	add(anything, all[tested:])
 	return kept, open
 }
 
@@ -98,6 +110,16 @@ func newPruner(filter Expr) *pruner {
 		return true
 	})
 	return p
+}
+
+// inGroup returns the possible outcomes of the filter of s in some chunks of one group.
+func (p *pruner) inGroup(s *Scan, chunks []int) outcomes {
+	cache := summariesFor(s.Table, len(chunks))
+	if cache == nil {
+		return anything
+	}
+	p.stats = func(i int) column.Stats { return s.groupStats(cache, chunks[0], i) }
+	return p.outcomes(s.Filter)
 }
 
 // outcomes returns the possible outcomes of e.

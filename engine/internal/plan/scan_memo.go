@@ -2,7 +2,8 @@ package plan
 
 import "sync"
 
-// scanMemo caches what follows from the statistics of all chunks of a scan.
+// scanMemo caches what follows from the statistics of all chunks of a scan. Unlike the
+// summaries of its table, that depends on its filter and its list of chunks.
 type scanMemo struct {
 	of    *Scan    // copies of the scan may differ, and do not use the cache
 	facts sync.Map // the keys are scanFacts

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/summary"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -15,28 +16,26 @@ func (n *Scan) ChunkList() []int {
 	if n.Chunks != nil {
 		return n.Chunks
 	}
-	return Identity(n.Table.Chunks())
+	return summary.Chunks(n.Table.Chunks())
 }
 
 // Within returns n with only those of its chunks that are among some.
 func (n *Scan) Within(chunks []int) *Scan {
 	s, all := *n, n.ChunkList()
-	s.Chunks = []int{}
-	for _, c := range slices.Compact(slices.Sorted(slices.Values(chunks))) {
-		if _, listed := slices.BinarySearch(all, c); listed {
-			s.Chunks = append(s.Chunks, c)
+	s.Chunks = append([]int{}, chunks...)
+	slices.Sort(s.Chunks)
+	s.Chunks = slices.DeleteFunc(slices.Compact(s.Chunks), func(c int) bool {
+		if n.Chunks == nil {
+			return c < 0 || c >= len(all)
 		}
-	}
+		_, listed := slices.BinarySearch(all, c)
+		return !listed
+	})
 	return &s
 }
 
 // Rows returns the number of rows that the scan reads, before its filter.
-func (n *Scan) Rows() (rows int64) {
-	for _, c := range n.ChunkList() {
-		rows += int64(n.Table.ChunkRows(c))
-	}
-	return rows
-}
+func (n *Scan) Rows() int64 { return SumChunks(n.Table, "rows", n.ChunkList(), n.Table.ChunkRows) }
 
 func (n *Scan) view(i int) View {
 	if n.Views == nil {
@@ -119,30 +118,16 @@ func BoundsOf(n Node, e Expr) Bounds {
 func (n *Scan) bounds(i int) Bounds { return memoize(n, "bounds", i, n.boundsOfChunks) }
 
 func (n *Scan) boundsOfChunks(i int) Bounds {
-	none := column.Value{Type: n.Field(i).Type, Valid: true}
-	b, known, found := Bounds{Min: none, Max: none, NonNull: true}, true, false
-	for _, c := range n.ChunkList() {
-		s := n.Stats(c, i)
-		if s.Rows != int64(n.Table.ChunkRows(c)) {
-			return Bounds{}
-		}
-		b.NonNull = b.NonNull && s.Nulls == 0
-		switch {
-		case s.Nulls == s.Rows:
-		case !s.Min.Valid || !s.Max.Valid:
-			known = false
-		default:
-			if !found || s.Min.Compare(b.Min) < 0 {
-				b.Min = s.Min
-			}
-			if !found || s.Max.Compare(b.Max) > 0 {
-				b.Max = s.Max
-			}
-			found = true
-		}
+	z := n.zoneMap(i)
+	if z.incomplete {
+		return Bounds{}
 	}
-	if !known {
-		b.Min, b.Max = column.Value{}, column.Value{}
+	b := Bounds{NonNull: z.nulls == 0}
+	if !z.hasValues() {
+		none := column.Value{Type: n.Field(i).Type, Valid: true}
+		b.Min, b.Max = none, none
+	} else if z.min.Valid && z.max.Valid {
+		b.Min, b.Max = z.min, z.max
 	}
 	return b
 }

@@ -27,16 +27,8 @@ func summands(n Node, e Expr, visits *int) (s aggregate.Summands) {
 	if *visits++; *visits > maxVisits {
 		return notRounded
 	}
-	add := func(o aggregate.Summands) {
-		s.Scale, s.Largest, s.Signed = max(s.Scale, o.Scale), max(s.Largest, o.Largest), s.Signed || o.Signed
-	}
-	value := func(v column.Value) {
-		x, scale := v.Float+float64(v.Int), 0
-		for p := 1.0; scale <= aggregate.MaxSumScale && math.Round(x*p)/p != x; p *= 10 {
-			scale++
-		}
-		add(aggregate.Summands{Scale: scale, Largest: math.Abs(x), Signed: x < 0})
-	}
+	add := func(o aggregate.Summands) { s = mergeSummands(s, o) }
+	value := func(v column.Value) { add(summandsLike(v)) }
 	switch x := e.(type) {
 	case *Const:
 		value(x.Value)
@@ -45,11 +37,7 @@ func summands(n Node, e Expr, visits *int) (s aggregate.Summands) {
 		case *Read:
 			return summands(n.Sample, e, visits)
 		case *Scan:
-			for _, c := range n.ChunkList() {
-				stats := n.Stats(c, x.Index)
-				value(stats.Min)
-				value(stats.Max)
-			}
+			return fold(n, "summands", x.Index, n.summands, mergeSummands)
 		case *Exchange:
 			if n.Summands != nil {
 				return n.Summands[x.Index]
@@ -92,5 +80,27 @@ func summands(n Node, e Expr, visits *int) (s aggregate.Summands) {
 		}
 		s.Signed = s.Signed || name == "-" || name == "NEG"
 	}
+	return s
+}
+
+// summands returns what the bounds of column i in some chunks are like.
+func (n *Scan) summands(i int, chunks []int) (s aggregate.Summands) {
+	for _, c := range chunks {
+		stats := n.Stats(c, i)
+		s = mergeSummands(s, mergeSummands(summandsLike(stats.Min), summandsLike(stats.Max)))
+	}
+	return s
+}
+
+func summandsLike(v column.Value) aggregate.Summands {
+	x, scale := v.Float+float64(v.Int), 0
+	for p := 1.0; scale <= aggregate.MaxSumScale && math.Round(x*p)/p != x; p *= 10 {
+		scale++
+	}
+	return aggregate.Summands{Scale: scale, Largest: math.Abs(x), Signed: x < 0}
+}
+
+func mergeSummands(s, o aggregate.Summands) aggregate.Summands {
+	s.Scale, s.Largest, s.Signed = max(s.Scale, o.Scale), max(s.Largest, o.Largest), s.Signed || o.Signed
 	return s
 }

@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"slices"
-
-	"github.com/eau2db/eau2/engine/internal/function"
-)
+import "github.com/eau2db/eau2/engine/internal/function"
 
 // A column of times may have other strings, such as n/a. The binder makes them NULL where they must
 // not count, and the optimizer takes that back for columns that have none.
@@ -43,7 +39,7 @@ func onlyTimes(n Node, e Expr) bool {
 			return false
 		}
 		if scan, ok := n.(*Scan); ok {
-			return !slices.ContainsFunc(scan.ChunkList(), func(chunk int) bool {
+			return !scan.anyChunk("has non-times", e.Index, func(chunk int) bool {
 				s := scan.Stats(chunk, e.Index)
 				if s.Times != nil {
 					return s.Times.Odd != ""

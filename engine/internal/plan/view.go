@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/summary"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -21,21 +22,30 @@ type View struct {
 
 // ScaleOf returns the scale of a STRING column, or nil if it has none.
 func ScaleOf(t Table, col int) *times.Scale {
-	var notes []*times.Notes
-	for c := range t.Chunks() {
+	cache, key := summariesFor(t, t.Chunks()), summary.Key{Name: "time notes", Col: col}
+	notes := summary.Fold(cache, key, summary.Chunks(t.Chunks()),
+		func(chunks []int) []*times.Notes { return timeNotes(t, col, chunks) },
+		func(a, b []*times.Notes) []*times.Notes { return times.Condense(slices.Concat(a, b)) })
+	if slices.Contains(notes, nil) || t.Traits().OnlyTexts {
+		return nil
+	}
+	return times.ScaleOf(notes)
+}
+
+// timeNotes returns the condensed notes of a column in some chunks. One is nil if a chunk with
+// values has none.
+func timeNotes(t Table, col int, chunks []int) (notes []*times.Notes) {
+	for _, c := range chunks {
 		s := t.ChunkStats(c, col)
 		if s.Rows > 0 && s.Nulls == s.Rows {
 			continue
 		}
 		if s.Times == nil {
-			return nil
+			return []*times.Notes{nil}
 		}
 		notes = append(notes, s.Times)
 	}
-	if t.Traits().OnlyTexts {
-		return nil
-	}
-	return times.ScaleOf(notes)
+	return times.Condense(notes)
 }
 
 // stats returns the statistics of a chunk as v sees it.
