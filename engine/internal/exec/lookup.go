@@ -119,10 +119,12 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	search := searchKeys(&scan, values)
 	scansAll := search == nil && l.limit == math.MaxInt64
 	left, candidates, searched, found := l.limit, 0, 0, 0
-	for chunk, chunks := 0, t.Chunks(); chunk < chunks && left > 0 && key.Valid; chunk++ {
-		if !l.mayHave(&scan, chunk, key) {
-			continue
+	for chunks := scan.ChunkList(); left > 0 && key.Valid; chunks = chunks[1:] {
+		chunks = scan.SkipToValue(chunks, l.key, key)
+		if len(chunks) == 0 {
+			break
 		}
+		chunk := chunks[0]
 		candidates++
 		if candidates == 2 && scansAll && l.searchesTooMuch(&scan, key) {
 			return nil, ErrNoLookup // giving up early saves unpacking chunks
@@ -165,25 +167,16 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	return result, nil
 }
 
-// mayHave reports whether the scan reads a chunk, and its statistics allow the key.
-func (l *Lookup) mayHave(scan *plan.Scan, chunk int, key column.Value) bool {
-	if _, listed := slices.BinarySearch(scan.Chunks, chunk); !listed && scan.Chunks != nil {
-		return false
-	}
-	s := scan.Stats(chunk, l.key)
-	return (!s.Min.Valid || key.Compare(s.Min) >= 0) && (!s.Max.Valid || key.Compare(s.Max) <= 0)
-}
-
 // searchesTooMuch reports whether the chunks that may have the key exceed lookupSearched.
 func (l *Lookup) searchesTooMuch(scan *plan.Scan, key column.Value) bool {
 	t, rows := scan.Table, 0
 	if t.Rows() <= lookupSearched {
 		return false
 	}
-	for chunk := 0; chunk < t.Chunks() && rows <= lookupSearched; chunk++ {
-		if l.mayHave(scan, chunk, key) {
-			rows += t.ChunkRows(chunk)
-		}
+	chunks := scan.SkipToValue(scan.ChunkList(), l.key, key)
+	for len(chunks) > 0 && rows <= lookupSearched {
+		rows += t.ChunkRows(chunks[0])
+		chunks = scan.SkipToValue(chunks[1:], l.key, key)
 	}
 	return rows > lookupSearched
 }

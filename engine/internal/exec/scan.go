@@ -406,12 +406,12 @@ func FirstSeqs(n *plan.Scan) (first []uint64) {
 
 // globalSeqs returns the global Seq of each morsel, which must still be in the order of the rows.
 func (s *scan) globalSeqs(all *plan.Scan) (seqs []uint64) {
-	first := 0
-	for _, c := range all.ChunkList() {
-		for len(seqs) < len(s.parts) && s.parts[len(seqs)].chunk == c {
-			seqs = append(seqs, uint64(first+s.parts[len(seqs)].lo/morselRows))
-		}
-		first += (all.Table.ChunkRows(c) + morselRows - 1) / morselRows
+	morsels := func(chunk int) int { return (all.Table.ChunkRows(chunk) + morselRows - 1) / morselRows }
+	first, rest := int64(0), all.ChunkList()
+	for _, p := range s.parts {
+		before, _ := slices.BinarySearch(rest, p.chunk)
+		first, rest = first+plan.SumChunks(all.Table, "morsels", rest[:before], morsels), rest[before:]
+		seqs = append(seqs, uint64(first)+uint64(p.lo/morselRows))
 	}
 	return seqs
 }

@@ -30,8 +30,8 @@ func (p *planner) clustered(f pending, key plan.Expr) *clustering {
 	c := &clustering{column: col, owners: &plan.Placement{}, strays: len(ranges) < len(scan.ChunkList())}
 	for i, r := range ranges {
 		c.owners.Add(r.From, reader[r.Chunk])
-		s := scan.Stats(r.Chunk, col)
-		c.strays = c.strays || s.Nulls > 0 || !s.Max.Valid || s.Rows != int64(scan.Table.ChunkRows(r.Chunk)) || i+1 < len(ranges) && s.Max.Int >= ranges[i+1].From
+		overlaps := i+1 < len(ranges) && r.To >= ranges[i+1].From
+		c.strays = c.strays || !r.Covers || overlaps
 	}
 	return c
 }

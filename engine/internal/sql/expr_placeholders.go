@@ -3,6 +3,7 @@ package sql
 import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/summary"
 )
 
 // withoutPlaceholders returns x for a test for NULL. Among dates, NA and the like are NULL there,
@@ -30,10 +31,13 @@ func mayHavePlaceholders(t plan.Table) bool {
 		return false
 	}
 	for col, k := range t.Kinds() {
-		for chunk := 0; k.Of.IsTime() && chunk < t.Chunks(); chunk++ {
-			if notes := t.ChunkStats(chunk, col).Times; notes != nil && notes.Odd != "" {
-				return true
-			}
+		hasOdd := func(chunk int) bool {
+			notes := t.ChunkStats(chunk, col).Times
+			return notes != nil && notes.Odd != ""
+		}
+		key := summary.Key{Name: "has placeholders", Col: col}
+		if k.Of.IsTime() && summary.Any(t.Traits().Summaries, key, summary.Chunks(t.Chunks()), hasOdd) {
+			return true
 		}
 	}
 	return t.Traits().Sample
