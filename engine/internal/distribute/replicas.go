@@ -139,10 +139,15 @@ func (r *replicas) assign(chunks []int) ([]part, error) {
 	if f, ok := r.table.(File); ok {
 		return r.assignFile(f, chunks)
 	}
+	return r.assignStored(chunks)
+}
+
+// assignAmong is assign for the nodes that choose returns for each chunk.
+func (r *replicas) assignAmong(chunks []int, choose func(chunk int) ([]cluster.Member, error)) ([]part, error) {
 	parts, numbers := []part{{node: r.node.Self()}}, map[string]int{r.node.ID(): 0}
 	rows, choices := make([]int, len(chunks)), make([][]int, len(chunks))
 	for i, c := range chunks {
-		nodes, err := r.usable(c)
+		nodes, err := choose(c)
 		if err != nil {
 			return nil, err
 		}

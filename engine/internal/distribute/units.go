@@ -47,11 +47,11 @@ func (d *distributor) units(ctx context.Context, n *plan.Remote, what plan.Node,
 	}
 	r := &fragmentRun{replicas: at, runner: d.runner, node: what, text: text, marks: marks}
 	d.trace.addRun(n, r)
-	switch what.(type) {
+	switch what := what.(type) {
 	case *plan.Top, *plan.Partial:
 		return r.byNode(scan.ChunkList())
 	case *plan.Limit: // the first chunks may be enough
-		return r.inRounds(scan.ChunkList(), 1)
+		return r.inRounds(chunksForLimit(what, scan), 1)
 	}
 	return r.inRounds(scan.ChunkList(), min(room, r.chunksPerRequest(scan)*len(d.runner.Node.Members())))
 }
