@@ -134,7 +134,7 @@ func (r *replicas) assign(chunks []int) ([]part, error) {
 	if f, ok := r.table.(File); ok {
 		return r.assignFile(f, chunks)
 	}
-	return r.assignAmong(chunks, r.usable)
+	return r.assignStored(chunks)
 }
 
 // assignAmong is assign for the nodes that choose returns for each chunk.
