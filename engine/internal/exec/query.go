@@ -164,7 +164,9 @@ func (q *query) feed(n plan.Node, s sink) error {
 			return err
 		}
 		a.UseArrays(n.Domains)
-		a.ExpectStates(plan.MaxRows(n.Input))
+		if n.Domains == nil { // a row with arrays stands for many groups
+			a.ExpectStates(plan.MaxRows(n.Input))
+		}
 		return q.runBreaker(n, n.Input, a, s)
 	case *plan.Top:
 		return q.top(n, s)
