@@ -36,6 +36,15 @@ func TestNodesDoWithoutOneThatHangs(t *testing.T) {
 		}
 	}
 	t.Logf("queries took %v", time.Since(start))
+	for deadline := time.Now().Add(time.Minute); ; { // the queries have not waited for gossip
+		stdout, stderr, _ := p.run("--connect", a.addr, "--timeout", "60s", "-e", "SHOW NODES")
+		if strings.Contains(stdout, "dead since") {
+			break
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("the node that hangs is not dead: %q, %q", stdout, stderr)
+		}
+	}
 	if err := b.Process.Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}

@@ -51,6 +51,7 @@ func TestIdleReplicasTakeOverTheChunksOfALateNode(t *testing.T) {
 		want, g := Text(t, one, q, false), &gate{open: make(chan struct{})}
 		g.left.Store(rows - 2*chunk) // far more than the other nodes are assigned
 		currentGate.Store(g)
+		Core(nodes[n%len(nodes)]).AssumeSlow("no member") // a node that was slow by chance takes nothing over
 		if d := difference(Text(t, nodes[n%len(nodes)], q, false), want); d != "" {
 			t.Errorf("%s: %s", q, d)
 		}
