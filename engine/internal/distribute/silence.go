@@ -24,12 +24,27 @@ func without(nodes []cluster.Member, ids map[string]bool) []cluster.Member {
 }
 
 // isRepeatable reports whether nobody can notice if n runs twice.
-func isRepeatable(n plan.Node) bool {
-	return !slices.ContainsFunc(operators(n), func(n plan.Node) bool {
-		_, streams := n.(*plan.Read)
-		exprs := plan.Exprs(n)
-		return streams || slices.ContainsFunc(exprs, plan.VariesPerRow) || slices.ContainsFunc(exprs, plan.CallsUser)
-	})
+func isRepeatable(n plan.Node) bool { return !slices.ContainsFunc(operators(n), hasEffects) }
+
+// hasEffects reports whether an operator reads a stream, draws random values or runs a user's code.
+func hasEffects(n plan.Node) bool {
+	isUser := false
+	switch n := n.(type) {
+	case *plan.Read:
+		return true
+	case *plan.Partial:
+		return hasEffects(n.Aggregate)
+	case *plan.Top:
+		return hasEffects(&plan.Sort{Input: n.Input, Keys: n.Keys})
+	case *plan.Aggregate:
+		isUser = slices.ContainsFunc(n.Aggs, func(g plan.Agg) bool { return g.Func.User })
+	case *plan.Window:
+		isUser = slices.ContainsFunc(n.Calls, func(c plan.WindowCall) bool { return c.Func.User })
+	case *plan.FlatMap:
+		isUser = n.Func != nil && n.Func.User
+	}
+	exprs := plan.Exprs(n)
+	return isUser || slices.ContainsFunc(exprs, plan.VariesPerRow) || slices.ContainsFunc(exprs, plan.CallsUser)
 }
 
 // outlasts reports whether a silence is long enough to discard the work since some time.

@@ -164,6 +164,7 @@ func RegisterTable(f *Table) error {
 type Flat struct {
 	Name   string
 	Result column.Type
+	User   bool // it is not built in
 	// New returns a FlatRun for batches with these columns, for one goroutine.
 	New func(input sqltype.Schema) FlatRun
 }
