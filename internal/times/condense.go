@@ -21,7 +21,8 @@ func Condense(chunks []*Notes) (byUnit []*Notes) {
 		if i < 0 {
 			i, byUnit = len(byUnit), append(byUnit, &Notes{Unit: n.Unit, Lo: math.MaxInt64, Hi: math.MinInt64})
 		}
-		if m := byUnit[i]; n.Lo <= n.Hi {
+		if n.Lo <= n.Hi {
+			m := byUnit[i]
 			m.Lo, m.Hi = min(m.Lo, n.Lo), max(m.Hi, n.Hi)
 		}
 	}
