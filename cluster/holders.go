@@ -13,8 +13,7 @@ import (
 )
 
 // Holders returns the live nodes that have each chunk: first this node, then the homes of the
-// chunk, then others. Nodes that cannot be reached are left out. The caller must not change the
-// result.
+// chunk, then others. Nodes that cannot be reached are left out.
 func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 	n := t.stored.node
 	var ids []string
@@ -60,7 +59,11 @@ func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 		p.stored.holders.Store(known)
 		byPiece = append(byPiece, known.chunkHolders)
 	}
-	return t.joinHolders(byPiece).byChunk, nil
+	holders := slices.Clone(t.joinHolders(byPiece).byChunk) // the caller may change them
+	for c := range holders {
+		holders[c] = slices.Clone(holders[c])
+	}
+	return holders, nil
 }
 
 // chunkHolders has the holders of the chunks of a piece or a version. It never changes.

@@ -87,9 +87,14 @@ func TestHoldersAreListedOnceWhileTheAnswersStayTheSame(t *testing.T) {
 		defer table.Release()
 		var lists [2][][]Member
 		for i := range lists {
-			_, err := table.Holders(t.Context())
+			own, err := table.Holders(t.Context())
 			must(t, err)
+			clear(own[0])
+			clear(own)
 			lists[i] = table.RecentHolders(time.Time{})
+			if first := lists[i][0]; len(first) == 0 || first[0].ID == "" {
+				t.Fatal("a caller of Holders has changed the cached list")
+			}
 		}
 		if &lists[0][0] != &lists[1][0] {
 			t.Error("the holders were listed again")

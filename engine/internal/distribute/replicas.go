@@ -57,6 +57,9 @@ func (r *replicas) ask(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if kept := t.RecentHolders(time.Time{}); slices.EqualFunc(kept, holders, slices.Equal) {
+		holders = kept // assignStored knows this list by its address
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.holders, r.cached = holders, false
