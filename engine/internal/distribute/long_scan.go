@@ -2,6 +2,7 @@ package distribute
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
@@ -22,13 +23,13 @@ func (r *replicas) assignStored(chunks []int) ([]part, error) {
 		return r.assignAmong(chunks, r.usable)
 	}
 	r.mu.Lock()
-	holders := r.holders
-	variant := fmt.Sprintf("%p %v", holders, r.lost) // all that assignAmong depends on
+	now := &replicas{table: r.table, holders: r.holders, lost: maps.Clone(r.lost)} // a failure may change r
 	r.mu.Unlock()
+	variant := fmt.Sprintf("%p %v", now.holders, now.lost) // all that assignAmong depends on
 	key := summary.Key{Name: "assignment", Variant: variant}
 	parts := slices.Clone(summary.Whole(r.table.Traits().Summaries, key, func() assignment {
-		parts, _ := r.assignAmong(chunks, r.usable) // each query gets an error of its own below
-		return assignment{parts, holders}
+		parts, _ := r.assignAmong(chunks, now.usable) // each query gets an error of its own below
+		return assignment{parts, now.holders}
 	}).parts)
 	if parts == nil {
 		return r.assignAmong(chunks, r.usable)
