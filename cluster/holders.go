@@ -14,7 +14,14 @@ import (
 
 // Holders returns the live nodes that have each chunk: first this node, then the homes of the
 // chunk, then others. Nodes that cannot be reached are left out.
-func (t *Table) Holders(ctx context.Context) ([][]Member, error) { return t.askHolders(ctx, false) }
+func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
+	holders, err := t.askHolders(ctx, false)
+	holders = slices.Clone(holders) // the caller may change them
+	for c := range holders {
+		holders[c] = slices.Clone(holders[c])
+	}
+	return holders, err
+}
 
 func (t *Table) askHolders(ctx context.Context, skipsSilent bool) ([][]Member, error) {
 	n := t.stored.node

@@ -24,7 +24,8 @@ func newMonitor(n *Node) *liveness.Monitor {
 	})
 }
 
-// ResponsiveHolders is Holders, but also leaves out the members that have stopped answering.
+// ResponsiveHolders is Holders, but also leaves out the members that have stopped answering. The
+// caller must not change the result.
 func (t *Table) ResponsiveHolders(ctx context.Context) ([][]Member, error) {
 	return t.askHolders(ctx, true)
 }
