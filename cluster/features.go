@@ -16,6 +16,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.Vitals:       9,
 	feature.RetainZone:   9,
 	feature.FileCasts:    9,
+	feature.SharedFiles:  9,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

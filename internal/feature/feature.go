@@ -12,6 +12,7 @@ const (
 	Vitals                      // nodes tell their time and the state of their disks
 	RetainZone                  // retention reads local times in the zone of their table
 	FileCasts                   // readers of files cast fields to their declared types
+	SharedFiles                 // nodes parse the ranges that a LOAD deals, and encode the rows of a COPY
 
 	Count // the number of features
 )
