@@ -265,7 +265,7 @@ func (l *lineReader) fill() error {
 		want = max(want, min(l.have, l.max-l.have+1))
 	}
 	if need := pad + l.have + want + 1 + pad; need > len(l.buf) {
-		grown := make([]byte, need)
+		grown := make([]byte, need+overshoot) // the next block may begin with a longer rest
 		copy(grown[pad:], l.ahead())
 		l.buf = grown
 	} else if l.from != pad {

@@ -17,6 +17,7 @@ type part struct {
 	prev   <-chan *runningTotal
 	next   chan<- *runningTotal
 	done   func() // releases the memory of the blocks
+	number int    // set for a part of a readoptions.Hand
 }
 
 // blocks returns the text of a part in blocks, and then io.EOF.
@@ -35,8 +36,6 @@ type parts interface {
 	take(ctx context.Context, lines *lineReader) (part, error)
 	// stop makes take return io.EOF from now on.
 	stop()
-	// last returns the state after the last part. It waits until all parts are accounted for.
-	last() *runningTotal
 }
 
 // relay chains parts, so that the state can pass from one to the next.
@@ -53,8 +52,6 @@ func (r *relay) link(p *part) {
 	p.prev, p.next = r.end, next
 	r.end = next
 }
-
-func (r *relay) last() *runningTotal { return <-r.end }
 
 // ranges are the parts of a Source: byte ranges, cut without looking at the text. A range has the
 // lines that begin after the first line break at or after its first byte, up to the line whose
@@ -111,8 +108,6 @@ func (r *ranges) stop() {
 	r.mu.Unlock()
 }
 
-func (r *ranges) last() *runningTotal { return r.relay.last() }
-
 // count returns the number of parts that are left to take.
 func (r *ranges) count() int64 { return (r.end - r.pos + r.step - 1) / max(r.step, 1) }
 
@@ -164,8 +159,6 @@ func (s *stream) take(ctx context.Context, _ *lineReader) (part, error) {
 }
 
 func (s *stream) stop() { s.once.Do(func() { close(s.quit) }) }
-
-func (s *stream) last() *runningTotal { return s.relay.last() }
 
 // run reads the slice that o selects from r, from offset from on, and hands its parts to take. It
 // returns the number of line breaks before the slice.
@@ -230,6 +223,9 @@ func (s *stream) wholeRows(ctx context.Context, lines *lineReader) (block, error
 		b, err := lines.next(ctx)
 		if err != nil || s.cutter == nil || b.long {
 			return b, err
+		}
+		if b.partEnd == 0 && bytes.IndexByte(b.text(), '"') < 0 { // only quotes let a row span lines
+			return b, nil
 		}
 		if _, err := s.cutter.scanner.block(&b, lines); err != nil || b.size > 0 {
 			return b, err

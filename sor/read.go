@@ -14,7 +14,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
@@ -55,25 +54,12 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	rd.meter = newMeter(in, &o)
 	defer rd.release()
 	defer rd.forget()
-	err = rd.read(ctx)
-	if err == nil && o.Schema == nil && rd.schema.First {
-		var again bool
-		again, err = rd.spansLines(ctx, rd.causedProblems()...)
-		if !again && err == nil && in.joined != nil { // the sample has shown only the first files
-			again, err = rd.findReturns(ctx, rd.report.Problems...)
-		}
-		if again {
-			err = ErrWider
+	if o.SQL.Hooks.Hand != nil {
+		if err := rd.useSetup(); err != nil {
+			return nil, nil, err
 		}
 	}
-	if errors.Is(err, ErrWider) && o.Schema == nil {
-		rd.o.Sample = -1
-		rd.meter.restart()
-		rd.forget()
-		if err = o.Restart(); err == nil {
-			err = rd.read(ctx)
-		}
-	}
+	err = rd.readWithRestarts(ctx)
 	if row := (*RowError)(nil); errors.As(err, &row) {
 		err = errors.Join(err, in.joined.locate(ctx, &row.Problem))
 		sheets.locate(&row.Problem)
@@ -132,6 +118,39 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	return rd.report, dicts, nil
 }
 
+// readWithRestarts is read, and starts again if the first rows have misled it.
+func (rd *reader) readWithRestarts(ctx context.Context) error {
+	err := rd.read(ctx)
+	if rd.o.Schema != nil {
+		return err
+	}
+	if err == nil && rd.schema.First {
+		var again bool
+		again, err = rd.spansLines(ctx, rd.causedProblems()...)
+		if !again && err == nil && rd.in.joined != nil { // the sample has shown only the first files
+			again, err = rd.findReturns(ctx, rd.report.Problems...)
+		}
+		if again {
+			err = ErrWider
+		}
+	}
+	if errors.Is(err, ErrWider) {
+		rd.o.Sample = -1
+		return rd.restart(ctx)
+	}
+	return err
+}
+
+// restart discards all chunks, and reads the input again.
+func (rd *reader) restart(ctx context.Context) error {
+	rd.meter.restart()
+	rd.forget()
+	if err := rd.o.Restart(); err != nil {
+		return err
+	}
+	return rd.read(ctx)
+}
+
 // locateProblems gives the problems in joined files their files and lines.
 func (rd *reader) locateProblems(ctx context.Context) error {
 	for i := range rd.report.Suspects {
@@ -170,6 +189,7 @@ type reader struct {
 	fieldCount fieldCount
 	spread     bool // JSON objects span lines, as only a pass over all lines shows
 	returns    bool // lines of SoR end with \r alone
+	getsRanges bool // the parts of the Hand are ranges of the input
 
 	causes map[int64]error // the errors of the report's malformed lines of JSON, by offset
 
@@ -272,7 +292,12 @@ func (rd *reader) read(ctx context.Context) error {
 	if err := rd.head(ctx); err != nil {
 		return err
 	}
-	return rd.rows(ctx)
+	err := rd.rows(ctx)
+	if errors.Is(err, readoptions.ErrNotDealt) {
+		rd.o.SQL.Hooks.Dealer = nil
+		return rd.restart(ctx)
+	}
+	return err
 }
 
 // head makes the report and the dictionaries for the schema. It infers the schema unless the caller
@@ -423,34 +448,20 @@ func (rd *reader) rows(ctx context.Context) error {
 	if rd.o.From == 0 {
 		state.lines = rd.layout.Lines
 	}
-	var before int64
-	g, gctx := task.WithContext(ctx)
-	var source parts
-	workers := rd.o.Threads
-	if rd.in.source != nil {
-		r := rd.ranges(state, chunk)
-		source, workers = r, int(min(int64(workers), r.count()))
-	} else {
-		const most = 8 // workers are faster than any stream, and each has a part in memory
-		workers = min(workers, most)
-		st := newStream(state, workers+1)
-		source = st
-		g.Go(func() (err error) {
-			before, err = rd.runStream(gctx, st, int(min(chunk, 32<<20)))
-			return err
-		})
+	run := rd.runWorkers
+	if deals, err := rd.deals(ctx); err != nil {
+		return err
+	} else if deals && rd.o.SQL.Hooks.Dealer.Hands() > 1 {
+		run = rd.deal
 	}
-	for range workers {
-		g.Go(func() error { return newWorker(rd).run(gctx, source) })
-	}
-	err := g.Wait()
+	before, err := run(ctx, state, chunk)
 	if rd.o.Schema == nil || rd.o.SQL.Lines == readoptions.Yes {
 		err = rd.countFromTop(ctx, before, err)
 	}
 	if err != nil {
 		return err
 	}
-	rd.report.Lines = source.last().lines
+	rd.report.Lines = state.lines
 	if rd.o.Schema != nil {
 		return nil
 	}
@@ -525,18 +536,6 @@ func (rd *reader) ranges(state *runningTotal, chunk int64) *ranges {
 		r.cut(chunk, rd.o.Threads)
 	}
 	return r
-}
-
-// runStream reads the stream from its beginning and hands out its parts.
-func (rd *reader) runStream(ctx context.Context, st *stream, targetBytes int) (before int64, err error) {
-	text, err := rd.open(ctx, !rd.schema.First)
-	if err != nil {
-		return 0, err
-	}
-	if rd.layout.Format == CSV {
-		st.cutter = newCutter(rd)
-	}
-	return st.run(ctx, &interrupted{ctx, text}, rd.from(), &rd.o, targetBytes)
 }
 
 // explain adds a hint to err if the input is not what it was taken for but may be something else.

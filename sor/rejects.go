@@ -62,12 +62,15 @@ func (w *worker) kindOfMalformed(at int, cause error) string {
 
 // passRejects adds the rejects of the part to those of the read. lines is the number of line breaks
 // before the part.
-func (w *worker) passRejects(lines int64) {
-	all := w.o.SQL.Hooks.Rejects
-	for _, r := range w.tally.rejects.Rows {
+func (rd *reader) passRejects(t *tally, lines int64) {
+	all := rd.o.SQL.Hooks.Rejects
+	if all == nil {
+		return
+	}
+	for _, r := range t.rejects.Rows {
 		r.Line += lines
 		all.Add(r)
-		w.rd.hasAllRejects.Store(all.IsFull())
+		rd.hasAllRejects.Store(all.IsFull())
 	}
 }
 

@@ -236,7 +236,7 @@ func count(n int64, what string) string {
 }
 
 // tally is what one part adds to the report. The lines of its problems count from the part's first
-// line.
+// line. A new field also needs a place in sentTally.
 type tally struct {
 	rows, bytes, lines, dropped, malformed, extra int64
 	mismatches                                    []int64

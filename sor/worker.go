@@ -214,7 +214,10 @@ func (w *worker) finish(ctx context.Context, p part) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	w.passRejects(s.lines)
+	if err := w.handIn(ctx, p); err != nil {
+		return err
+	}
+	w.rd.passRejects(&w.tally, s.lines)
 	if err := s.add(&w.tally); err != nil {
 		return err
 	}

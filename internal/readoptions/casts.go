@@ -58,6 +58,9 @@ type Hooks struct {
 	Numbered func(seq, rows int) error
 	// Rejects gets the rejected rows.
 	Rejects *Rejects
+	// Dealer and Hand are the two sides of a read by several processes.
+	Dealer *Dealer
+	Hand   *Hand
 }
 
 // Converter casts fields to the declared type of a column, for one goroutine. A parser passes it

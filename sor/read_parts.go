@@ -1,0 +1,56 @@
+package sor
+
+import (
+	"context"
+	"io"
+
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// maxStreamPart limits the usual part of a stream, whose whole text is in memory.
+const maxStreamPart = 32 << 20
+
+// runWorkers reads the slice in parts of about chunk bytes. before is the number of line breaks
+// before the slice of a stream.
+func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int64) (before int64, err error) {
+	g, gctx := task.WithContext(ctx)
+	var source parts
+	workers := rd.o.Threads
+	switch {
+	case rd.o.SQL.Hooks.Hand != nil:
+		st := newStream(state, workers+1)
+		source = st
+		g.Go(func() error { return rd.receive(gctx, st) })
+	case rd.in.source != nil:
+		r := rd.ranges(state, chunk)
+		source, workers = r, int(min(int64(workers), r.count()))
+	default:
+		const most = 8 // workers are faster than any stream, and each has a part in memory
+		workers = min(workers, most)
+		st := newStream(state, workers+1)
+		source = st
+		g.Go(func() (err error) {
+			before, err = rd.runStream(gctx, st, int(min(chunk, maxStreamPart)), !rd.schema.First)
+			return err
+		})
+	}
+	for range workers {
+		g.Go(func() error { return newWorker(rd).run(gctx, source) })
+	}
+	err = g.Wait()
+	return before, err
+}
+
+// runStream reads the text from its beginning and hands out its parts. last is as for open.
+func (rd *reader) runStream(ctx context.Context, st *stream, targetBytes int, last bool) (before int64, err error) {
+	var text io.Reader = &sourceReader{source: rd.in.source}
+	if rd.in.source == nil {
+		if text, err = rd.open(ctx, last); err != nil {
+			return 0, err
+		}
+	}
+	if rd.layout.Format == CSV {
+		st.cutter = newCutter(rd)
+	}
+	return st.run(ctx, &interrupted{ctx, text}, rd.from(), &rd.o, targetBytes)
+}
