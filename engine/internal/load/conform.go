@@ -65,17 +65,6 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 	return c
 }
 
-// needsAllRows reports whether the new rows must pass this node. Only timestamps in ISO form and
-// digits are cheap enough to go without.
-func (c *conformer) needsAllRows() bool {
-	return c != nil && slices.ContainsFunc(c.Kinds, func(k sqltype.Kind) bool {
-		if k.Of.IsTime() && c.zone.Name != "" {
-			return true
-		}
-		return k.Of > column.JSON || k.Sub == sqltype.Float32 || k.RoundsDigits() || k.Of == column.Date || k.Order != 0 || k.Sub == sqltype.UUID
-	})
-}
-
 // chunk returns the columns of a chunk as the table takes them. dicts has the dictionaries of those
 // with codes.
 func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (_ []*column.Array, err error) {

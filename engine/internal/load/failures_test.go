@@ -71,6 +71,9 @@ func TestNodeLostWhileItLoadsItsRangeLeavesNothing(t *testing.T) {
 					return answer(mesh, e, 0)
 				}
 				return serve(ctx, request, func(b []byte) error {
+					if isTally(b) {
+						return out(b)
+					}
 					if blocks++; blocks == at {
 						return answer(mesh, e, at)
 					}
@@ -186,11 +189,12 @@ func TestTheFirstBadRowEndsTheLoad(t *testing.T) {
 					return err
 				}
 				wait(ctx, q.Index, third)
-				err := serve(ctx, request, out)
-				if q.Index == 3 {
-					close(third)
-				}
-				return err
+				return serve(ctx, request, func(b []byte) error {
+					if q.Index == 3 { // it has one range
+						defer close(third)
+					}
+					return out(b)
+				})
 			})
 		}
 		got := loadAs(t, nodes[0], path, LoadOptions{FromAll: true, OnError: FailLoad})
@@ -210,6 +214,7 @@ func TestBadAnswersOfARange(t *testing.T) {
 		"nothing":                 {},
 		"garbage":                 {[]byte("garbage")},
 		"a note of nothing":       {[]byte("{}")},
+		"a bad tally":             {cluster.Encode(load.RangeNote{Range: 1, Tally: []byte("{}")})},
 		"no report":               {note(load.RangeRead{Chunks: 1})},
 		"few chunks":              {note(load.RangeRead{Report: report, Chunks: -1})},
 		"no part":                 {note(load.RangeRead{Report: report, Chunks: 1})},
@@ -285,6 +290,7 @@ func FuzzRequestOfARange(f *testing.F) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
 		_ = Handlers(e)["range"](ctx, request, func([]byte) error { return nil })
+		_ = Handlers(e)["text"](ctx, request, func([]byte) error { return nil })
 		_ = Handlers(e)["codes"](ctx, request, func([]byte) error { return nil })
 	})
 }

@@ -41,6 +41,7 @@ type Loader struct {
 	logs        lakehouse.LogCache
 	queues      queues
 	coordinated sync.Map // the *parts of the tables that several nodes write for this one, by id
+	deals       sync.Map // the *rangeDeal of those that come from a text
 }
 
 // Serve answers the loaders of other nodes.
@@ -51,7 +52,9 @@ func (l *Loader) Serve() {
 }
 
 func (l *Loader) handlers() map[string]distribute.Handler {
-	return map[string]distribute.Handler{kindRange: l.serveRange, kindRows: l.serveRows, kindCodes: l.serveCodes}
+	return map[string]distribute.Handler{
+		kindRange: l.serveRange, kindText: l.serveText, kindRows: l.serveRows, kindCodes: l.serveCodes,
+	}
 }
 
 // Options says how to read a file. The Loader sets what the sor.Options say about its own
@@ -59,7 +62,7 @@ func (l *Loader) handlers() map[string]distribute.Handler {
 type Options struct {
 	sor.Options
 	Home    string // id of a node that must store a replica of all rows; "" if any nodes may
-	FromAll bool   // all nodes read the file together
+	FromAll bool   // all nodes have the file, so its bytes need not be sent
 	Append  bool   // add the rows to an existing table
 	Zone    Zone   // the session's time zone
 
@@ -145,8 +148,8 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		o.SQL.Hooks.Numbered = o.Subset.fill
 	}
 	switch {
-	case o.Subset != nil, o.SQL.Rejects.Store, CastsDiffer(w.Members(), o.Options),
-		!o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.NeedsOneReader() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Table != nil || in.hasColumns():
+	case len(l.Runner.Node.Members()) < 2, o.Subset != nil, o.FileColumn != "",
+		in.Partitions != nil, in.Table != nil, in.hasColumns():
 		report, t, err = l.Read(ctx, w, in, o)
 	default:
 		report, t, warnings, err = l.readDistributed(ctx, w, in, o)
@@ -202,11 +205,11 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 	if columns {
 		return l.copyColumns(ctx, w, in, from, o)
 	}
-	return l.readSingleNode(ctx, w, in, from, o)
+	return l.readText(ctx, w, in, from, o)
 }
 
-// readSingleNode reads an open input into w on this node, and commits the table.
-func (l *Loader) readSingleNode(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
+// readText reads an open text into w, and commits the table.
+func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
 	so.Restart, so.LendsNested = func() error { return w.Restart(ctx) }, true
 	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return o.conformer.writeChunk(ctx, w, c) })

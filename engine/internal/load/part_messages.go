@@ -1,12 +1,17 @@
 package load
 
 import (
+	"bytes"
 	"encoding/binary"
+	"encoding/json"
+	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -17,6 +22,7 @@ const (
 	kindRange = "range" // a rangeRequest, for a part
 	kindRows  = "rows"  // a rowsRequest, for a part
 	kindCodes = "codes" // a codesRequest to the coordinator; see serveCodes
+	kindText  = "text"  // likewise; see serveText
 )
 
 // codesRequest asks for the numbers of the chunks of a part, and for the codes of its strings.
@@ -33,27 +39,51 @@ type partRequest struct {
 	ChunkRows int    `json:"chunkRows"`
 }
 
-// rangeRequest asks a node to read its range of a file and to write the chunks.
+// rangeRequest asks a node to parse ranges of a text and to write the chunks.
 type rangeRequest struct {
 	partRequest
-	Name       string          `json:"name"` // the name of the coordinator
-	Path       []byte          `json:"path"`
-	Print      sor.Fingerprint `json:"print"` // the file as the coordinator sees it
-	Slice      sor.Slice       `json:"slice"`
-	Schema     *sor.Schema     `json:"schema"`
-	OnError    sor.OnError     `json:"onError"`
-	OnMismatch sor.OnMismatch  `json:"onMismatch"`
-	Progress   bool            `json:"progress"` // send notes of the progress
+	Setup      json.RawMessage   `json:"setup,omitempty"` // see readoptions.Hand
+	OnError    sor.OnError       `json:"onError"`
+	OnMismatch sor.OnMismatch    `json:"onMismatch"`
+	Casts      readoptions.Casts `json:"casts,omitzero"`
+	Types      []sor.Column      `json:"types,omitempty"`
+	Dates      string            `json:"dates,omitempty"`
+	Table      sqltype.Schema    `json:"table,omitzero"` // the target of an append
+	Zone       Zone              `json:"zone,omitzero"`
+	Caps       exec.Caps         `json:"caps,omitzero"`
 
-	Casts readoptions.Casts `json:"casts,omitzero"`
-	Types []sor.Column      `json:"types,omitempty"`
-	Dates string            `json:"dates,omitempty"`
+	// If the node must read the file itself:
+	Name  string          `json:"name"` // the name of the coordinator
+	Path  []byte          `json:"path"`
+	Print sor.Fingerprint `json:"print"` // the file as the coordinator sees it
+
+	// In place of Setup, from a coordinator that lacks feature.SharedFiles:
+	Slice    sor.Slice   `json:"slice"`
+	Schema   *sor.Schema `json:"schema"`
+	Progress bool        `json:"progress"` // send notes of the progress
+}
+
+// HasValidShapes reports whether the nested types of a schema in a request can be taken apart.
+func HasValidShapes(s sqltype.Schema) bool {
+	return !slices.ContainsFunc(s.Kinds, func(k sqltype.Kind) bool {
+		_, err := sqltype.DecodeType(k.Shape)
+		return k.Shape != "" && err != nil
+	})
+}
+
+// HasValidStrings reports whether cluster.Encode keeps all strings of a request. It replaces the
+// bytes that are not UTF-8.
+func HasValidStrings(request any) bool {
+	b := cluster.Encode(request)
+	return !bytes.Contains(b, []byte(`\ufffd`)) && !bytes.Contains(b, []byte("\ufffd"))
 }
 
 // partNote is a message of a worker about its part.
 type partNote struct {
-	Progress *sor.Progress `json:"progress,omitempty"`
-	Read     *partResult   `json:"read,omitempty"` // set in the last note
+	Range    int           `json:"range,omitempty"`
+	Tally    []byte        `json:"tally,omitempty"`    // what that range adds to the report
+	Progress *sor.Progress `json:"progress,omitempty"` // see rangeRequest
+	Read     *partResult   `json:"read,omitempty"`     // set in the last note
 }
 
 // partResult describes the chunks that a worker has made.
@@ -70,7 +100,7 @@ type partResult struct {
 	Losses    []loss.Loss    `json:"losses,omitempty"`
 	Conformed *conformed     `json:"conformed,omitempty"`
 
-	// For a range of a file:
+	// For ranges of a file. Only a coordinator that lacks feature.SharedFiles gets the first two.
 	Report *sor.Report  `json:"report,omitempty"`
 	Failed *sor.Problem `json:"failed,omitempty"` // the row that ends the load, instead of a report
 	Wider  bool         `json:"wider,omitempty"`  // a row does not fit the schema: sor.ErrWider
@@ -81,6 +111,8 @@ type partResult struct {
 type chunkRun struct {
 	Position uint64 `json:"position"`
 	Chunks   int    `json:"chunks"`
+
+	Conformed *conformed `json:"conformed,omitempty"` // set for a chunk of a file
 }
 
 func (r *partResult) runs() []chunkRun {

@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/internal/shapes"
 )
 
-// parts is the coordinator's side of a table that several nodes write, each one part: a range of a
+// parts is the coordinator's side of a table that several nodes write, each one part: ranges of a
 // file, or some rows of a query.
 //
 //  1. Each node encodes its rows with dictionaries of its own, and holds the chunks (partWriter).
@@ -85,11 +85,11 @@ func (s *parts) receive(ctx context.Context, index int, node cluster.Member, kin
 			if err = cluster.Decode(block, &n); err == nil {
 				err = onNote(n)
 			}
-			if result = n.Read; err != nil || result == nil || result.Failed != nil {
+			if result = n.Read; err != nil || result == nil {
 				return err
 			}
 			err = s.report(ctx, index, result)
-		case result.Failed == nil && len(p.codes) < len(result.Dicts):
+		case len(p.codes) < len(result.Dicts):
 			err = s.merge(p, block)
 		case chunks == nil && result.Chunks > 0:
 			chunks = block
@@ -103,7 +103,7 @@ func (s *parts) receive(ctx context.Context, index int, node cluster.Member, kin
 		return err
 	})
 	switch {
-	case err != nil, result != nil && result.Failed != nil:
+	case err != nil:
 	case result == nil || len(p.codes) < len(result.Dicts) || result.Chunks > 0 && chunks == nil:
 		err = cluster.ErrGarbled
 	case chunks != nil:
@@ -153,15 +153,19 @@ func (s *parts) numberChunks() {
 	}
 }
 
-// chooseLeaves gives the table the leaves that all parts have.
+// chooseLeaves gives the table the leaves that all parts with chunks have.
 func (s *parts) chooseLeaves() {
+	all := slices.DeleteFunc(slices.Clone(s.all), func(p *part) bool { return p.result.Chunks == 0 })
+	if len(all) == 0 {
+		all = s.all
+	}
 	var leaves []shapes.Leaf
-	for _, l := range s.all[0].result.Leaves {
+	for _, l := range all[0].result.Leaves {
 		same := func(o shapes.Leaf) bool { return used(o) == used(l) }
-		if l.Col < 0 || l.Col >= len(s.dicts) || l.Path == "" || slices.ContainsFunc(s.all, func(p *part) bool { return !slices.ContainsFunc(p.result.Leaves, same) }) {
+		if l.Col < 0 || l.Col >= len(s.dicts) || l.Path == "" || slices.ContainsFunc(all, func(p *part) bool { return !slices.ContainsFunc(p.result.Leaves, same) }) {
 			continue
 		}
-		for _, p := range s.all {
+		for _, p := range all {
 			at := slices.IndexFunc(p.result.Leaves, same)
 			p.place, l.Unused = binary.AppendUvarint(p.place, uint64(at)), l.Unused || p.result.Leaves[at].Unused
 		}

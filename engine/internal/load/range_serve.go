@@ -4,23 +4,27 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
+	"sync"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
 
-// serveRange reads a range of a file for the coordinator, and writes its chunks to the table; see
+// serveRange parses ranges of a text for the coordinator, and writes their chunks to the table; see
 // rangeLoad.
 func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte) error) (err error) {
 	var q rangeRequest
 	if err := cluster.Decode(request, &q); err != nil {
 		return err
 	}
-	if q.Schema == nil {
+	if q.Schema == nil && q.Setup == nil {
 		return cluster.ErrGarbled
 	}
-	in, err := q.open(ctx, l.Folders)
+	in, err := l.inputOf(ctx, &q)
 	if err != nil {
 		return err
 	}
@@ -30,21 +34,85 @@ func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte
 		return err
 	}
 	defer p.close(&err)
-
+	p.memory = l.Runner.Memory.Capped(q.Caps)
+	ctx = exec.WithMemory(ctx, p.memory)
 	o := sor.Options{
-		OnError: q.OnError, OnMismatch: q.OnMismatch, From: q.Slice.From, Len: q.Slice.Len, Schema: q.Schema,
-		Threads: l.Runner.Threads, ChunkRows: q.ChunkRows, Memory: l.Runner.Memory, Kept: l.Dir == "",
+		OnError: q.OnError, OnMismatch: q.OnMismatch, Types: q.Types, Dates: q.Dates,
+		Threads: l.Runner.ThreadsFor(ctx), ChunkRows: q.ChunkRows, Memory: p.memory,
 	}
-	o.SQL.Casts, o.Types, o.Dates = q.Casts, q.Types, q.Dates
-	o = l.withConverters(o)
+	o.SQL.Casts = q.Casts
+	read := q.readDealt
+	if q.Setup == nil {
+		read = q.readSlice
+	}
+	if err = read(ctx, in, l.withConverters(o), p, out); errors.Is(err, sor.ErrWider) {
+		return out(cluster.Encode(partNote{Read: &partResult{Wider: true}}))
+	}
+	return err
+}
+
+// inputOf returns the file of a request, or an empty one if the coordinator sends the bytes.
+func (l *Loader) inputOf(ctx context.Context, q *rangeRequest) (*sor.Input, error) {
+	if q.Path == nil {
+		return sor.FromSource("the text", strings.NewReader("")), nil
+	}
+	if d, ok := l.deals.Load(q.Load); ok && d.(*rangeDeal).own != nil { // it may be outside of the Folders
+		return d.(*rangeDeal).own.Borrow(), nil
+	}
+	return q.open(ctx, l.Folders)
+}
+
+// readDealt reads the ranges that the coordinator deals. Each chunk is a run, whose position is the
+// number of its range.
+func (q *rangeRequest) readDealt(
+	ctx context.Context, in *sor.Input, o sor.Options, p *partWriter, out func([]byte) error,
+) error {
+	if !HasValidShapes(q.Table) {
+		return cluster.ErrGarbled
+	}
+	w := p.Buffer(q.Table.Columns, q.Table.Kinds, p.add)
+	defer w.Abort()
+	var mu sync.Mutex
+	var runs []chunkRun
+	parsed := func(number, chunks int, tally []byte) error {
+		mu.Lock()
+		defer mu.Unlock()
+		for range chunks {
+			runs = append(runs, chunkRun{Position: uint64(number), Chunks: 1})
+		}
+		return out(cluster.Encode(partNote{Range: number, Tally: tally}))
+	}
+	o.ForTable, o.LendsNested = true, true
+	o.SQL.Hooks.Hand = &readoptions.Hand{Setup: q.Setup, Next: p.fetchText, Parsed: parsed}
+	report, dicts, err := in.Read(ctx, o, func(chunk sor.Chunk) error {
+		c := newConformer(w, q.Dates)
+		if c != nil {
+			c.zone = q.Zone
+		}
+		err := c.writeChunk(ctx, w, chunk)
+		mu.Lock()
+		defer mu.Unlock()
+		runs[chunk.Seq].Conformed = c.result()
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	leaves, leafDicts := w.Leaves()
+	result := &partResult{Rows: report.Rows, Runs: runs, Leaves: leaves}
+	return p.finish(ctx, result, report.Fields, append(dicts, leafDicts...), out)
+}
+
+// readSlice reads the only range that a coordinator without feature.SharedFiles gives to a node.
+func (q *rangeRequest) readSlice(
+	ctx context.Context, in *sor.Input, o sor.Options, p *partWriter, out func([]byte) error,
+) error {
+	o.From, o.Len, o.Schema = q.Slice.From, q.Slice.Len, q.Schema
 	if q.Progress {
 		// If out fails, the request has ended, and ends the read.
 		o.Progress = func(p sor.Progress) { _ = out(cluster.Encode(partNote{Progress: &p})) }
 	}
 	report, dicts, err := in.Read(ctx, o, func(c sor.Chunk) error { return p.add(c.Seq, c.Arrays) })
-	if errors.Is(err, sor.ErrWider) {
-		return out(cluster.Encode(partNote{Read: &partResult{Wider: true}}))
-	}
 	if row := (*sor.RowError)(nil); errors.As(err, &row) {
 		return out(cluster.Encode(partNote{Read: &partResult{Failed: &row.Problem}}))
 	}

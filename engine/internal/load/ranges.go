@@ -1,130 +1,69 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
-	"sync"
-	"sync/atomic"
-	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
 
-// rangeLoad is a load of one file by several nodes. The node that got the statement is the
-// coordinator: it infers the schema, cuts the file into a range for each node, reads the first
-// range itself, and asks the workers to read theirs (see serveRange). The table is the same as
-// after a load by one node, because of these rules:
-//
-//   - Dictionaries. Each range is one of the parts. The dictionaries of the first become those of
-//     the table, so its chunks are written at once.
-//   - The report. Each node counts lines from the beginning of its range, and sor.Input.Join adds
-//     them up. A bad row ends the load only when all earlier ranges are known to have none.
-//   - The schema. It comes from the first rows, unless the load says otherwise. If a node finds a
-//     value that does not fit, the load retries with a schema from all rows.
+// rangeLoad is a load of one text by several nodes. The coordinator runs the same sor.Input.Read as
+// a single node, which cuts the text into ranges of about a chunk. Each node asks for one range
+// after the other (see rangeDeal), and gets it with its bytes, or reads these from its own copy of
+// the file. It sends back what the range adds to the report, and its chunks are one of the parts.
 type rangeLoad struct {
-	*parts
-	in      *sor.Input
-	o       sor.Options // the options for the whole file, with the schema
-	request rangeRequest
-	ranges  []*fileRange
-
-	progressMu sync.Mutex // held during a call of progress, so that the numbers never decrease
-	progress   func()
-
-	mu     sync.Mutex
-	failed *sor.RowError // the first bad row that is known
-	at     int           // index of its range
+	loader  *Loader
+	w       *cluster.Writer
+	o       Options
+	request rangeRequest // names the file, if all nodes have it
+	own     *sor.Input   // that file on this node
+	isDealt bool         // several nodes have parsed the text
 }
 
-// fileRange is the range of a file that one node reads.
-type fileRange struct {
-	sor.Slice
-	index       int
-	node        cluster.Member
-	bytes, rows atomic.Int64
-	cancel      context.CancelCauseFunc
-	report      *sor.Report // guarded by the load's mu
-}
+// The number of bytes for which it pays to ask another node, if it has the file, and if it has not.
+const minRangeBytes, minSentBytes = 1 << 20, 8 << 20
 
-// minRangeBytes is the number of bytes for which it pays to ask another node.
-const minRangeBytes = 1 << 20
-
-// readDistributed reads a file on all members of w.
-func (l *Loader) readDistributed(ctx context.Context, w *cluster.Writer, from Input, o Options) (*sor.Report, *cluster.Table, []string, error) {
+// readDistributed is Read on all members of w, if the input is a large text.
+func (l *Loader) readDistributed(
+	ctx context.Context, w *cluster.Writer, from Input, o Options,
+) (_ *sor.Report, _ *cluster.Table, warnings []string, _ error) {
 	in, err := from.Open()
 	if err != nil {
 		return nil, nil, nil, err
 	}
 	defer in.Close()
-	print, sliced, err := in.Fingerprint(ctx)
-	if err != nil {
-		return nil, nil, nil, err
-	}
-	if !sliced || from.Name == "-" {
-		report, t, err := l.readOpen(ctx, w, in, from, o)
-		return report, t, []string{from.Name + " was read by one node: only a file that is not compressed can be read by all"}, err
-	}
-	so := l.readOptions(ctx, o)
-	least := int64(minRangeBytes)
-	if l.RangeBytes > 0 {
-		least = l.RangeBytes
-	}
-	cuts := sor.Cut(print.Size, so, len(w.Members()), least)
-	if len(cuts) == 1 {
-		report, t, err := l.readSingleNode(ctx, w, in, from, o)
-		return report, t, nil, err
-	}
-	report, t, err := l.readRanges(ctx, w, in, from, print, so, cuts)
-	if errors.Is(err, sor.ErrWider) {
-		if err = w.Restart(ctx); err == nil {
-			so.Sample = -1
-			report, t, err = l.readRanges(ctx, w, in, from, print, so, sor.Cut(print.Size, so, len(w.Members()), least))
+	load := &rangeLoad{loader: l, w: w, o: o}
+	if o.FromAll && from.Name != "-" {
+		if err := load.nameFile(ctx, in, from); err != nil {
+			return nil, nil, nil, err
 		}
 	}
-	if errors.Is(err, errUnsplittable) {
-		report, t, err = l.readSingleNode(ctx, w, in, from, o)
-		return report, t, []string{from.Name + " was read by one node, because some of its values have line breaks"}, err
+	d := &readoptions.Dealer{Hands: load.countNodes, Size: from.Size, MinBytes: minSentBytes, Deal: load.deal}
+	if load.request.Path != nil {
+		d.HaveFile, d.MinBytes = true, minRangeBytes
 	}
-	return report, t, nil, err
+	d.MinBytes = cmp.Or(l.RangeBytes, d.MinBytes)
+	o.SQL.Hooks.Dealer = d
+	report, t, err := l.readOpen(ctx, w, in, from, o)
+	if o.FromAll && !d.HaveFile && !load.isDealt {
+		warnings = []string{from.Name + " was read by one node: only a file that is not compressed can be read by all"}
+	}
+	return report, t, warnings, err
 }
 
-// errUnsplittable says that a file cannot be split into ranges.
-var errUnsplittable = errors.New("some rows have several lines")
-
-// readRanges reads each slice of a file on another member of w, and commits w.
-func (l *Loader) readRanges(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, print sor.Fingerprint, o sor.Options, cuts []sor.Slice) (*sor.Report, *cluster.Table, error) {
-	load := &rangeLoad{in: in, o: o}
-	if err := load.prepare(ctx, l, w, from, print, cuts); err != nil {
-		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
-	}
-	defer load.close()
-	if load.o.Schema.Layout.OpenRows {
-		return nil, nil, errUnsplittable
-	}
-	report, dicts, err := load.run(ctx)
-	if err != nil {
-		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
-	}
-	t, err := commit(ctx, w, report, dicts, Options{Options: o})
-	return report, t, err
-}
-
-// prepare infers the schema and gives each node its range.
-func (l *rangeLoad) prepare(ctx context.Context, loader *Loader, w *cluster.Writer, from Input, print sor.Fingerprint, cuts []sor.Slice) error {
-	progress, start := exec.ProgressOf(ctx), time.Now()
-	o := l.o
-	o.Progress = func(p sor.Progress) {
-		progress(exec.Progress{Statement: "LOAD", Bytes: p.Bytes, Total: p.Total, Elapsed: time.Since(start)})
-	}
-	var err error
-	if l.o.Schema, err = l.in.Schema(ctx, o); err != nil {
+// nameFile lets the nodes open the file themselves, if they can read it at any offset.
+func (l *rangeLoad) nameFile(ctx context.Context, in *sor.Input, from Input) error {
+	print, sliced, err := in.Fingerprint(ctx)
+	if err != nil || !sliced {
 		return err
 	}
 	var path string
@@ -133,121 +72,104 @@ func (l *rangeLoad) prepare(ctx context.Context, loader *Loader, w *cluster.Writ
 	} else if path, err = filepath.Abs(from.Name); err != nil {
 		return err
 	}
-	dicts := make([]*column.DictBuilder, len(l.o.Schema.Fields))
-	for i, f := range l.o.Schema.Fields {
-		if f.Type == column.String {
-			dicts[i] = column.NewDictBuilder(0)
-		}
-	}
-	if l.parts, err = loader.newParts(ctx, w, len(cuts), dicts); err != nil {
-		return err
-	}
-	self := loader.Runner.Node.Self()
-	l.request = rangeRequest{
-		partRequest: l.parts.request, Name: self.String(), Path: []byte(path), Print: print,
-		Schema: l.o.Schema, OnError: l.o.OnError, OnMismatch: l.o.OnMismatch, Progress: exec.WantsProgress(ctx),
-		Casts: l.o.SQL.Casts, Types: l.o.Types, Dates: l.o.Dates,
-	}
-	nodes := append([]cluster.Member{self}, slices.DeleteFunc(l.w.Members(), func(m cluster.Member) bool { return m.ID == self.ID })...)
-	for i, c := range cuts {
-		if end := l.o.Schema.End; c.Len == 0 && c.From < end-1 { // the last range ends with the table
-			c.Len = end - 1 - c.From
-		}
-		l.ranges = append(l.ranges, &fileRange{Slice: c, index: i, node: nodes[i]})
-	}
-	var surveyed int64 // bytes read to infer the schema
-	if s := l.o.Schema; s.All && !s.First && slices.Contains(s.Typed, false) {
-		surveyed = print.Size
-	}
-	last := cuts[len(cuts)-1]
-	total := min(last.From+last.Len, print.Size) - cuts[0].From
-	if last.Len == 0 {
-		total = print.Size - cuts[0].From
-	}
-	l.progress = func() {
-		p := exec.Progress{Statement: "LOAD", Bytes: surveyed, Total: surveyed + total, Elapsed: time.Since(start)}
-		for _, r := range l.ranges {
-			p.Bytes += r.bytes.Load()
-			p.Rows += r.rows.Load()
-		}
-		progress(p)
-	}
+	l.request.Name, l.request.Path, l.request.Print = l.loader.Runner.Node.Self().String(), []byte(path), print
+	l.own = in.Borrow()
 	return nil
 }
 
-// errNotNeeded ends the reading of a range that is not needed, because of a bad row in another
-// range.
-var errNotNeeded = errors.New("the load has failed at another node")
-
-// run reads all ranges. It returns the report and the dictionaries of the table.
-func (l *rangeLoad) run(ctx context.Context) (*sor.Report, []*column.Dict, error) {
-	g, gctx := task.WithContext(ctx)
-	contexts := make([]context.Context, len(l.ranges))
-	for i, r := range l.ranges {
-		contexts[i], r.cancel = context.WithCancelCause(gctx)
+// deal implements readoptions.Dealer.Deal. If a node fails, the coordinator reads the text alone,
+// which also gives an error of the data its usual words.
+func (l *rangeLoad) deal(ctx context.Context, text readoptions.DealtText) error {
+	d := newRangeDeal(text, l.nodes(), l.loader.Runner.Memory)
+	defer d.close()
+	err := l.run(ctx, d)
+	l.isDealt = err == nil
+	switch {
+	case errors.As(d.failed, new(*sor.RowError)):
+		return d.failed
+	case err == nil, ctx.Err() != nil, errors.Is(err, sor.ErrWider), text.InFile && l.demandsAllNodes(ctx):
+		return err
 	}
-	for i, r := range l.ranges {
-		g.Go(func() error {
-			defer r.cancel(nil)
-			read := l.readRemote
-			if i == 0 {
-				read = l.readLocal
-			}
-			err := read(contexts[i], r)
-			if context.Cause(contexts[i]) == errNotNeeded {
-				return nil
-			}
-			return err
-		})
+	return readoptions.ErrNotDealt
+}
+
+// demandsAllNodes reports whether a load with FromAll fails if a node cannot read its ranges. The
+// other kinds of loads have never needed the file on all nodes.
+func (l *rangeLoad) demandsAllNodes(ctx context.Context) bool {
+	hasRareOptions := l.o.SQL.Rejects.Store || l.o.SQL.NeedsOneReader()
+	return !l.o.Append && !hasRareOptions && cluster.TxOf(ctx) == nil
+}
+
+// countNodes returns the number of nodes that can parse the text.
+func (l *rangeLoad) countNodes() int {
+	if nodes := l.w.Members(); !cluster.AnyLacks(nodes, feature.SharedFiles) {
+		return len(nodes)
+	}
+	return 1
+}
+
+// nodes returns the members of the table, with this node first.
+func (l *rangeLoad) nodes() []cluster.Member {
+	nodes := l.w.Members()
+	if i := slices.IndexFunc(nodes, func(m cluster.Member) bool { return m.ID == l.loader.Runner.Node.ID() }); i > 0 {
+		nodes[0], nodes[i] = nodes[i], nodes[0]
+	}
+	return nodes
+}
+
+// requestFor returns the request for the nodes. ok is false if it would not arrive unchanged.
+func (l *rangeLoad) requestFor(ctx context.Context, text readoptions.DealtText) (q rangeRequest, ok bool) {
+	if text.InFile {
+		q = l.request
+	}
+	q.OnError, q.OnMismatch = l.o.OnError, l.o.OnMismatch
+	q.Casts, q.Types, q.Dates = l.o.SQL.Casts, l.o.Types, l.o.Dates
+	q.Setup, q.Zone, q.Caps = text.Setup, l.o.Zone, exec.MemoryOf(ctx, nil).Caps()
+	q.Table = sqltype.Schema{Columns: l.w.Fields(), Kinds: l.w.Kinds()}
+	return q, HasValidStrings(q)
+}
+
+// run lets all nodes parse and write their ranges.
+func (l *rangeLoad) run(ctx context.Context, d *rangeDeal) error {
+	q, ok := l.requestFor(ctx, d.text)
+	if !ok {
+		return readoptions.ErrNotDealt
+	}
+	s, err := l.loader.newParts(ctx, l.w, len(d.hands), d.text.Dicts)
+	if err != nil {
+		return err
+	}
+	defer s.close()
+	q.partRequest, d.own = s.request, l.own
+	l.loader.deals.Store(q.Load, d)
+	defer l.loader.deals.Delete(q.Load)
+	g, gctx := task.WithContext(ctx)
+	g.Go(func() error { return d.dealAll(gctx) })
+	for i, h := range d.hands {
+		q := q
+		q.Index = i
+		g.Go(func() error { return s.receive(gctx, i, h.node, kindRange, q, d.takeNote) })
 	}
 	if err := g.Wait(); err != nil {
-		return nil, nil, err
+		return err
 	}
-	var reports []*sor.Report
-	for _, r := range l.ranges {
-		if l.failed != nil && r.index == l.at {
-			break
-		}
-		reports = append(reports, r.report)
+	if d.accounted != d.dealt {
+		return cluster.ErrGarbled
 	}
-	report, err := l.in.Join(ctx, l.o, reports, l.failed)
-	return report, dictionaries(l.dicts), err
+	return l.addConformed(s)
 }
 
-// done stores the result of a range.
-func (l *rangeLoad) done(r *fileRange, report *sor.Report) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	r.report = report
-	l.settle()
-}
-
-// fail stores the row that ends the load, unless one in an earlier range is known.
-func (l *rangeLoad) fail(r *fileRange, row *sor.RowError) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.failed != nil && l.at < r.index {
-		return
+// addConformed adds what the conformers have found, in the order of the chunks.
+func (l *rangeLoad) addConformed(s *parts) error {
+	var runs []chunkRun
+	for _, p := range s.all {
+		runs = append(runs, p.result.Runs...)
 	}
-	l.failed, l.at = row, r.index
-	for _, behind := range l.ranges[r.index+1:] {
-		behind.cancel(errNotNeeded)
-	}
-	l.settle()
-}
-
-// settle ends the load if a bad row is known and all ranges before it have been read. The caller
-// must hold l.mu.
-func (l *rangeLoad) settle() {
-	if l.failed == nil {
-		return
-	}
-	for _, r := range l.ranges[:l.at] {
-		if r.report == nil {
-			return
+	slices.SortStableFunc(runs, func(a, b chunkRun) int { return cmp.Compare(a.Position, b.Position) })
+	for _, r := range runs {
+		if err := l.o.conformer.add(r.Conformed); err != nil {
+			return err
 		}
 	}
-	for _, r := range l.ranges {
-		r.cancel(errNotNeeded)
-	}
+	return nil
 }

@@ -84,8 +84,8 @@ func TestNodesLoadTogetherWhatOneLoadsAlone(t *testing.T) {
 			o.Sample = []int{0, 5, -1}[r.IntN(3)]
 			want := loadAs(t, one, path, o)
 			together := o
-			together.FromAll = true
-			for _, e := range []*Engine{nodes[0], nodes[n-1]} {
+			for i, e := range []*Engine{nodes[0], nodes[n-1], nodes[0]} {
+				together.FromAll = i < 2
 				if got := loadAs(t, e, path, together); !reflect.DeepEqual(got, want) {
 					t.Fatalf("seed %d, %d nodes, options %+v give\n%+v\n%s\n%.300s\nwant\n%+v\n%s\n%.300s", seed, n, o,
 						got.report, got.err, got.table, want.report, want.err, want.table)
@@ -165,7 +165,7 @@ func TestFilesThatNodesSeeDifferently(t *testing.T) {
 	}
 }
 
-// One node reads files that cannot be cut, and small files.
+// One node reads small files.
 func TestFilesThatOneNodeReads(t *testing.T) {
 	nodes := OpenNodes(t, 3, 1, Options{})
 	for _, e := range nodes[1:] {
@@ -179,7 +179,6 @@ func TestFilesThatOneNodeReads(t *testing.T) {
 	if !strings.Contains(got, "t: 2 rows loaded") || strings.Contains(got, "warning") {
 		t.Errorf("LOAD gives %s", got)
 	}
-	Core(nodes[0]).RangeBytes = 1
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
 	if _, err := z.Write([]byte("<1>\n<2>\n")); err != nil || z.Close() != nil {

@@ -192,6 +192,7 @@ func TestLeavesInACluster(t *testing.T) {
 	checkLeaves(t, nodes[1], "t", want)
 	checkLeaves(t, nodes[1], "together", want)
 	readsLeaves(t, nodes[2], "t")
+	readsLeaves(t, nodes[2], "together")
 }
 
 func TestRowsOfADocument(t *testing.T) {
