@@ -7,7 +7,6 @@ import (
 	"errors"
 	"hash/crc32"
 	"io"
-	"runtime"
 	"sync"
 
 	"github.com/klauspost/compress/flate"
@@ -34,6 +33,9 @@ func (plain) Close() error { return nil }
 type compressor struct {
 	w       io.Writer
 	isGzip  bool
+	gate    task.Gate
+	part    *Part // gets the size and the sum, if the text is only a part of a file
+	begun   bool  // a block has ended
 	current *compressedBlock
 	pending []*compressedBlock
 	size    int64  // the length of the text before current
@@ -58,7 +60,7 @@ func (c *compressor) Write(b []byte) (n int, _ error) {
 		}
 		c.endBlock(false)
 		c.current = new(compressedBlock)
-		if len(c.pending) > runtime.GOMAXPROCS(0) {
+		if len(c.pending) > c.gate.Threads() {
 			old := c.writeOldest()
 			c.current.text, c.current.packed = old.text[:0], old.packed[:0]
 		}
@@ -71,15 +73,31 @@ func (c *compressor) endBlock(isLast bool) {
 	const gzipHeader = "\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\xff" // no name and no time
 	b := c.current
 	c.pending = append(c.pending, b)
-	if !c.isGzip {
-		b.packing.Go(b.zstd)
-		return
+	pack := b.zstd
+	if c.isGzip {
+		if !c.begun && c.part == nil {
+			b.packed = append(b.packed, gzipHeader...)
+		}
+		pack = func() error { return b.deflate(isLast) }
+		c.size, c.sum = c.size+int64(len(b.text)), crc32.Update(c.sum, crc32.IEEETable, b.text)
 	}
-	if c.size == 0 {
-		b.packed = append(b.packed, gzipHeader...)
+	c.begun = true
+	b.packing.Go(func() (err error) {
+		c.gate.Do(func() { err = pack() })
+		return err
+	})
+}
+
+// flush writes all text so far, so that the blocks of another compressor can follow.
+func (c *compressor) flush() error {
+	if len(c.current.text) > 0 || !c.begun {
+		c.endBlock(false)
+		c.current = new(compressedBlock)
 	}
-	b.packing.Go(func() error { return b.deflate(isLast) })
-	c.size, c.sum = c.size+int64(len(b.text)), crc32.Update(c.sum, crc32.IEEETable, b.text)
+	for len(c.pending) > 0 {
+		c.writeOldest()
+	}
+	return c.err
 }
 
 // writeOldest waits for the first pending block, and writes it unless c has failed.
@@ -93,6 +111,11 @@ func (c *compressor) writeOldest() *compressedBlock {
 }
 
 func (c *compressor) Close() error {
+	if c.part != nil {
+		err := c.flush()
+		c.part.Text, c.part.Sum = c.size, c.sum
+		return err
+	}
 	c.endBlock(true)
 	for len(c.pending) > 0 {
 		c.writeOldest()
@@ -102,6 +125,27 @@ func (c *compressor) Close() error {
 		_, c.err = c.w.Write(le.AppendUint32(le.AppendUint32(nil, c.sum), uint32(c.size)))
 	}
 	return c.err
+}
+
+// joinSums returns the CRC-32 of two texts in a row, given theirs and the length of the second. A
+// sum is a polynomial, and each further byte multiplies that of the first text by x⁸.
+func joinSums(first, second uint32, length int64) uint32 {
+	for power := uint32(1 << (31 - 8)); length > 0; length /= 2 {
+		if length%2 == 1 {
+			first = multiplySums(first, power)
+		}
+		power = multiplySums(power, power)
+	}
+	return first ^ second
+}
+
+// multiplySums multiplies modulo the polynomial of CRC-32. The highest bit stands for x⁰.
+func multiplySums(a, b uint32) (product uint32) {
+	for ; a != 0; a <<= 1 {
+		product ^= b * (a >> 31)
+		b = b>>1 ^ crc32.IEEE*(b&1)
+	}
+	return product
 }
 
 // Only the options of these can be wrong.

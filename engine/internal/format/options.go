@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Options say how a file is written.
@@ -38,6 +39,8 @@ type Options struct {
 	Sheet string
 	// Macros marks xlsx as a workbook that may have macros, as the extension .xlsm requires.
 	Macros bool
+	// Threads limits the goroutines that encode and compress.
+	Threads task.Gate `json:"-"`
 	// Converter has the kinds of the columns, and says which of them arrow and parquet convert. json
 	// and jsonl write nested values without quotes.
 	Converter
@@ -118,6 +121,13 @@ func (f *Format) IsParallel() bool { return f.isText() || f.Format == fileformat
 // nil after the last batch. If its first call fails, Copy writes nothing. Other goroutines read the
 // batches until Copy returns, so their tables must stay until then.
 func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func() (*vector.Batch, error)) (rows int64, err error) {
+	return f.copy(w, columns, o, nil, next)
+}
+
+// copy writes a part, or a whole file if that is nil.
+func (f *Format) copy(
+	w io.Writer, columns []column.Field, o Options, part *Part, next func() (*vector.Batch, error),
+) (rows int64, err error) {
 	if f.Open == nil && !f.isText() {
 		next = withBlobsAsText(next, o.Kinds, o.Style)
 	}
@@ -129,6 +139,9 @@ func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func(
 	w = file
 	if f.Open == nil { // the others compress their parts
 		packed := compress(w, o.Compression)
+		if c, ok := packed.(*compressor); ok {
+			c.gate, c.part = o.Threads, part
+		}
 		defer func() {
 			closed := packed.Close()
 			if err == nil {
@@ -144,6 +157,10 @@ func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func(
 	if background, ok := fw.(interface{ Abort() }); ok {
 		defer background.Abort()
 	}
+	end := fw.Close
+	if part != nil {
+		end = part.begin(fw)
+	}
 	for ; b != nil; b, err = next() {
 		rows += int64(b.Len())
 		if err := fw.Write(b); err != nil {
@@ -153,17 +170,17 @@ func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func(
 			break
 		}
 		if t, ok := fw.(*text); ok && t.begun && o.FileBytes == 0 {
-			more, err := t.writeAll(next)
+			more, err := t.writeAll(o.Threads, next)
 			if err != nil {
 				return rows + more, err
 			}
-			return rows + more, fw.Close()
+			return rows + more, end()
 		}
 	}
 	if err != nil {
 		return rows, err
 	}
-	return rows, fw.Close()
+	return rows, end()
 }
 
 // meter counts the bytes of a file.

@@ -53,14 +53,14 @@ func (y Typing) Converts(k sqltype.Kind) bool {
 type Converter struct {
 	Typing
 	Style
-	Kinds sqltype.Kinds // one for each column
+	Kinds sqltype.Kinds `json:"-"` // one for each column
 	// Nanos says for the first columns whether they are timestamps that get nanoseconds in place of
 	// microseconds.
 	Nanos []bool
 	// LocalTimes says that only a TIMESTAMPTZ is in UTC. In files that is always so.
 	LocalTimes bool
 	// Warn gets a message for the first value of a column that is lost. It may get the same again.
-	Warn func(text string)
+	Warn func(text string) `json:"-"`
 
 	file    bool // the rows go into a file
 	parquet bool // intervals are limited to what Parquet can store

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/binary"
 	"io"
-	"runtime"
 
 	"golang.org/x/sync/semaphore"
 
@@ -39,6 +38,7 @@ type Writer struct {
 	pending []*pendingGroup // complete row groups that are not written yet
 	begun   int             // row groups
 	threads int
+	gate    task.Gate
 	room    *semaphore.Weighted // limits the bytes of waiting stripes
 	tasks   *task.Group
 	ctx     context.Context // ends when a task fails
@@ -55,8 +55,8 @@ type Writer struct {
 // NewWriter returns a Writer of a file with the given columns.
 func NewWriter(out io.Writer, columns []Column) *Writer {
 	w := &Writer{w: out, columns: columns, codec: snappyCodec, groupRows: column.ChunkRows}
-	w.json, w.firstLeaf, w.threads = map[int]bool{}, []int{0}, runtime.GOMAXPROCS(0)
-	w.room = semaphore.NewWeighted(int64(waitingBytes * w.threads))
+	w.json, w.firstLeaf = map[int]bool{}, []int{0}
+	w.LimitThreads(nil)
 	w.ctx, w.cancel = context.WithCancel(context.Background())
 	w.tasks, w.ctx = task.WithContext(w.ctx)
 	for _, c := range columns {
@@ -67,6 +67,12 @@ func NewWriter(out io.Writer, columns []Column) *Writer {
 		w.firstLeaf = append(w.firstLeaf, len(w.leaves))
 	}
 	return w
+}
+
+// LimitThreads makes the encoders pass a gate. Call it before the first Write.
+func (w *Writer) LimitThreads(gate task.Gate) {
+	w.gate, w.threads = gate, gate.Threads()
+	w.room = semaphore.NewWeighted(int64(waitingBytes * w.threads))
 }
 
 // Compress chooses zstd, gzip, lz4 or none as the compression instead of snappy.
@@ -161,15 +167,20 @@ func (w *Writer) await(c <-chan struct{}) bool {
 // Close writes the rest of the rows, and the footer.
 func (w *Writer) Close() error {
 	defer w.Abort()
-	if w.current != nil {
-		w.endGroup()
-	}
-	if err := w.tasks.Wait(); err != nil {
+	if err := w.flush(); err != nil {
 		return err
 	}
 	b := w.footer()
 	b = append(binary.LittleEndian.AppendUint32(b, uint32(len(b))), magic...)
 	return w.write(b)
+}
+
+// flush writes the rest of the rows.
+func (w *Writer) flush() error {
+	if w.current != nil {
+		w.endGroup()
+	}
+	return w.tasks.Wait()
 }
 
 // Abort returns when nothing reads the vectors any more. It does nothing after Close.

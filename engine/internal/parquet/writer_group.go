@@ -115,23 +115,25 @@ func (g *pendingGroup) encode(col int, queue <-chan *stripe, convert func(*vecto
 		case <-w.ctx.Done():
 			return
 		}
-		space := workspaces.Get().(*workspace)
-		for _, e := range leaves {
-			e.workspace = space
-		}
-		if s == nil {
+		w.gate.Do(func() {
+			space := workspaces.Get().(*workspace)
 			for _, e := range leaves {
-				e.finish()
+				e.workspace = space
+				if s == nil {
+					e.finish()
+				}
+			}
+			for i := 0; s != nil && i < len(s.pieces); i++ {
+				p := s.pieces[i]
+				rows.SetColumn(p.Batch, col, p.lo, p.hi)
+				shred(leaves, c.Type, convert(&rows), true, entries{})
 			}
 			workspaces.Put(space)
+		})
+		if s == nil {
 			g.encoded <- struct{}{}
 			return
 		}
-		for _, p := range s.pieces {
-			rows.SetColumn(p.Batch, col, p.lo, p.hi)
-			shred(leaves, c.Type, convert(&rows), true, entries{})
-		}
-		workspaces.Put(space)
 		if s.readers.Add(-1) == 0 {
 			w.room.Release(int64(s.bytes))
 		}
