@@ -381,7 +381,7 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 		return nil, c.refine(ctx, err, string(q.Text))
 	}
 	r := &statement.Result{Refine: func(err error) error { return c.refine(ctx, err, string(q.Text)) }}
-	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r}
+	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r, file: q.encoded}
 	settings := cmp.Or(q.session, c.session).Settings()
 	r.Typing = settings.Typing
 	r.SetDialect(settings.Dialect)
@@ -425,6 +425,7 @@ type remoteBatches struct {
 	digits [][]string // see note.Digits
 	at     int        // number of rows of record already returned
 	done   bool
+	file   *statement.EncodedFile // gets the blocks; may be nil
 }
 
 // Next returns the next batch.
@@ -459,12 +460,18 @@ func (s *remoteBatches) read() error {
 	if m.Record != nil {
 		s.record, s.digits, s.at = m.Record, nil, 0
 	}
+	if len(m.Block) > 0 && s.file != nil {
+		return s.file.Append(m.Block)
+	}
 	if len(m.Metadata) == 0 {
 		return nil
 	}
 	var n note
 	if err := cluster.Decode(m.Metadata, &n); err != nil {
 		return err
+	}
+	if n.Reset && s.file != nil {
+		return s.file.Reset()
 	}
 	if n.Digits != nil {
 		if !areDigitsOf(m.Record, n.Digits) {

@@ -159,12 +159,21 @@ func copyFile(ctx context.Context, put *wire.Put, f *sor.Raw) error {
 
 // copyTo writes the rows of a COPY to a file of the client.
 func (c *Client) copyTo(ctx context.Context, st *syntax.Copy, q query) (*statement.Result, error) {
+	st = q.session.CopyOf(st)
+	if q.encoded = statement.NewEncodedFile(ctx, st); q.encoded != nil {
+		q.Copy = &st.Options.Typing
+		defer q.encoded.Reset()
+	}
 	rows, err := c.stream(ctx, q)
+	if err := q.encoded.Err(); err != nil {
+		return nil, syntax.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err)
+	}
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
-	r, err := rows.Export(ctx, q.session.CopyOf(st))
+	threads, _ := syntax.ParseCap(syntax.Threads, q.Caps[syntax.Threads], 0) // SET has checked it
+	r, err := rows.Export(ctx, st, q.encoded, int(threads))
 	if err != nil && rows.Err() == nil {
 		err = syntax.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err)
 	}

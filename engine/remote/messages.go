@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/set"
@@ -62,6 +63,11 @@ type query struct {
 
 	Caps map[string]string `json:"caps,omitempty"` // see statement.Session.CapSettings
 
+	// Copy is the typing of the file of a COPY, if the client takes that in place of the rows: see
+	// fileSender. Older nodes ignore it.
+	Copy    *format.Typing         `json:"copy,omitempty"`
+	encoded *statement.EncodedFile // gets that file
+
 	session *statement.Session // the session of the client, with the settings of its transaction
 }
 
@@ -108,6 +114,7 @@ type note struct {
 	Progress *exec.Progress `json:"progress,omitempty"`
 	Outcome  *outcome       `json:"outcome,omitempty"` // complete in the last note
 	Done     bool           `json:"done,omitempty"`    // no more rows follow
+	Reset    bool           `json:"reset,omitempty"`   // the client must drop the blocks of its file so far
 	// Digits has the vector.Vec.Digits of each column of the record that the note comes with.
 	Digits [][]string `json:"digits,omitempty"`
 }

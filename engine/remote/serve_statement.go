@@ -98,6 +98,11 @@ func (s *service) query(ctx context.Context, request []byte, out *wire.Sender) (
 		defer client.Files.Close()
 		c.Client = client
 	}
+	if q.Copy != nil {
+		client := *c.Client
+		client.Copy, client.CopyTyping = fileSender{out, s.Stats}, *q.Copy
+		c.Client = &client
+	}
 	if q.Progress {
 		var stop func()
 		ctx, stop = sendProgress(ctx, out.Metadata)
@@ -108,6 +113,9 @@ func (s *service) query(ctx context.Context, request []byte, out *wire.Sender) (
 		return err
 	}
 	defer rows.Close()
+	if q.Copy != nil {
+		s.Stats.Rows.Add(rows.Affected)
+	}
 	if len(rows.Columns) > 0 {
 		release, err := s.sendRows(ctx, rows, q.Digits, out)
 		defer release() // a message waits until those before it have been sent

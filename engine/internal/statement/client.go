@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
@@ -23,6 +24,9 @@ type Client struct {
 	Files     *SentFiles   // the files that the statement uses as tables; may be nil
 	// Backup is nil, or returns the stream of its RESTORE. Reading fails when ctx ends.
 	Backup func(ctx context.Context) io.Reader
+	// Copy is nil, or takes the file of its COPY in place of the rows. That has the CopyTyping.
+	Copy       FileSink
+	CopyTyping format.Typing
 
 	User     catalog.RoleID // who has logged in; 0 for a token
 	NoTokens bool           // the node lets anybody in

@@ -118,6 +118,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	node.SetRowCheck(c.checkRows)
 	c.Runner.Serve()
 	c.Loader.Serve()
+	c.Runner.Handle(kindEncode, c.serveEncode)
 	c.serveQueries()
 	warn := func(ctx context.Context, text string) { Warn(ctx, text) }
 	c.Node.SetHooks(cluster.Hooks{Warn: warn, Retention: c.startRetention, Needs: c.objectsOf})

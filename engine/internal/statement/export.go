@@ -8,30 +8,38 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"runtime"
 	"strings"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 	"github.com/eau2db/eau2/internal/workbook"
 )
 
 // Export writes the rows, which are those of a COPY, to its file. It returns the Result of the
-// COPY. If it fails, a file stays as it was before.
-func (r *Result) Export(ctx context.Context, st *syntax.Copy) (*Result, error) {
+// COPY. If it fails, a file stays as it was before. If the nodes have encoded the rows, they are in
+// encoded, which may be nil. With 0 threads it uses all cores.
+func (r *Result) Export(ctx context.Context, st *syntax.Copy, encoded *EncodedFile, threads int) (*Result, error) {
 	path := objstore.Parse(st.Path.Name).String()
 	e := &exporter{Result: r, copy: st, options: st.Options}
-	err := e.run(ctx)
+	e.options.Threads = task.NewGate(threads)
+	var err error
+	if encoded != nil && r.Affected > 0 {
+		err = e.commit(encoded)
+	} else {
+		err = e.run(ctx)
+	}
 	if r.err != nil {
 		return nil, r.err
 	}
 	if err != nil {
-		return nil, fmt.Errorf("COPY TO %s: %w", path, withoutPath(err))
+		return nil, exportError(st.Path.Name, err)
 	}
 	if path == destination.Standard {
 		path = "standard output"
@@ -51,6 +59,10 @@ func (r *Result) Export(ctx context.Context, st *syntax.Copy) (*Result, error) {
 	return copied, nil
 }
 
+func exportError(path string, err error) error {
+	return fmt.Errorf("COPY TO %s: %w", objstore.Parse(path).String(), withoutPath(err))
+}
+
 // SetDialect makes r write its values as a dialect does.
 func (r *Result) SetDialect(d syntax.Dialect) {
 	r.Naming.Vocabulary = d.Vocabulary()
@@ -66,6 +78,15 @@ type exporter struct {
 	options format.Options
 	rest    *vector.Batch // the rows that are read, but not written
 	files   []string      // what follows the path in the name of each file
+}
+
+// commit is run for rows that the nodes have encoded.
+func (e *exporter) commit(f *EncodedFile) error {
+	e.files, e.returned = []string{""}, e.Affected
+	if e.Next() != nil || e.err != nil { // the statement must have ended well
+		return cluster.ErrGarbled
+	}
+	return f.commit()
 }
 
 func (e *exporter) run(ctx context.Context) error {
@@ -84,7 +105,7 @@ func (e *exporter) run(ctx context.Context) error {
 		return e.replaceFile(ctx)
 	}
 	return intoDirectory(st, func(temp string) error {
-		return (&partitions{exporter: e, create: createIn(temp)}).write(runtime.GOMAXPROCS(0) + 1)
+		return (&partitions{exporter: e, create: createIn(temp)}).write(e.options.Threads.Threads() + 1)
 	})
 }
 
@@ -164,10 +185,8 @@ func (e *exporter) upload(ctx context.Context) error {
 		}
 		return errors.New("it has files already")
 	}
-	temp, err := tempfile.SpaceOf(ctx, "").CreateTemp()
-	if errors.As(err, new(*fs.PathError)) { // Export would drop the path, as if the URL were meant
-		return fmt.Errorf("make a temporary file: %v", err)
-	} else if err != nil {
+	temp, err := stagingFile(ctx)
+	if err != nil {
 		return err
 	}
 	defer temp.Close()
@@ -182,6 +201,15 @@ func (e *exporter) upload(ctx context.Context) error {
 		err = store.Put(ctx, address.Join(files.names[i]), files.content(i))
 	}
 	return err
+}
+
+// stagingFile returns a temporary file for an upload.
+func stagingFile(ctx context.Context) (*tempfile.File, error) {
+	temp, err := tempfile.SpaceOf(ctx, "").CreateTemp()
+	if errors.As(err, new(*fs.PathError)) { // Export would drop the path, as if the URL were meant
+		return nil, fmt.Errorf("make a temporary file: %v", err)
+	}
+	return temp, err
 }
 
 // staged has the files of an upload, one after the other in a temporary file.

@@ -25,7 +25,10 @@ import (
 // start runs an optimized plan. It calls end when the plan has stopped. The tables are released
 // when the Result is closed.
 func (pl *planner) start(ctx context.Context, p resultPlan, end func()) *Result {
-	o := pl.core.Runner.Options(ctx)
+	return pl.startWith(ctx, p, pl.core.Runner.Options(ctx), end)
+}
+
+func (pl *planner) startWith(ctx context.Context, p resultPlan, o exec.Options, end func()) *Result {
 	ctx, stop := pl.core.report(ctx, p.root, &o)
 	o.Done, o.HoldArrays = func() { stop(); end() }, p.holdsArrays
 	r := p.result(exec.Start(ctx, p.root, o))

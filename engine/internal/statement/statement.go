@@ -165,7 +165,7 @@ func (s *statement) run(st syntax.Statement) (*Result, error) {
 		return s.rowsOf(n, s.end)
 	}
 	if c, ok := st.(*syntax.Copy); ok && s.session.Client != nil {
-		return s.copyRows(c, s.end)
+		return s.copyRows(c, s.session.Client.Copy, s.end)
 	}
 	if s.session.Client == nil {
 		st = syntax.WithHome(st)
@@ -486,8 +486,9 @@ func (s *statement) loadInput(st *syntax.Load, name string, in load.Input, subse
 	return r, nil
 }
 
-// copyRows returns the rows that a COPY writes. It calls end when they are computed.
-func (s *statement) copyRows(st *syntax.Copy, end func()) (*Result, error) {
+// copyRows returns the rows that a COPY writes. It calls end when they are computed. If there are
+// many, the nodes may write the file to sink instead, unless that is nil.
+func (s *statement) copyRows(st *syntax.Copy, sink FileSink, end func()) (*Result, error) {
 	n, err := s.exportPlan(s.session.CopyOf(st))
 	if err != nil {
 		return nil, err
@@ -499,18 +500,27 @@ func (s *statement) copyRows(st *syntax.Copy, end func()) (*Result, error) {
 	if s.session.Client == nil && st.Format.IsParallel() {
 		p = p.forCopy(s.session.CopyOf(st))
 	}
+	if e := s.newSharedExport(s.session.CopyOf(st), p, sink); e != nil {
+		return e.start(load.Copying(s.ctx), s.planner, p, end)
+	}
 	return s.planner.start(load.Copying(s.ctx), p, end), nil
 }
 
 func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {
-	rows, err := s.copyRows(st, func() {})
+	var sink FileSink
+	file := NewEncodedFile(s.ctx, st)
+	if file != nil {
+		sink = file
+		defer file.Reset()
+	}
+	rows, err := s.copyRows(st, sink, func() {})
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
 	rows.End = nil // see restarting
 	rows.SetDialect(s.session.Settings().Dialect)
-	r, err := rows.Export(s.ctx, s.session.CopyOf(st))
+	r, err := rows.Export(s.ctx, s.session.CopyOf(st), file, s.core.Runner.ThreadsFor(s.ctx))
 	if err != nil && rows.Err() == nil {
 		err = s.at(st.Path, err)
 	}
