@@ -98,6 +98,7 @@ func (rd *reader) deal(ctx context.Context, state *runningTotal, chunk int64) (b
 	defer memory.close()
 	st := newStream(state, reserveBuffers(&memory, d.Hands()+1, chunk))
 	t.Next = st.deal
+	st.end-- // a table chooses its leaves by the first chunk, which must not be short
 	g, gctx := task.WithContext(ctx)
 	g.Go(func() (err error) {
 		before, err = rd.runStream(gctx, st, int(chunk), false)

@@ -130,6 +130,7 @@ type stream struct {
 	relay relay
 	quit  chan struct{}
 	once  sync.Once
+	end   int64 // see lineReader; with math.MaxInt64, the first part is short
 
 	cutter *cutter // nil if the end of a line is the end of a row
 }
@@ -137,6 +138,7 @@ type stream struct {
 func newStream(s *runningTotal, buffers int) *stream {
 	st := &stream{
 		parts: make(chan part), free: make(chan []byte, buffers), relay: newRelay(s), quit: make(chan struct{}),
+		end: math.MaxInt64,
 	}
 	for range buffers {
 		st.free <- nil
@@ -165,7 +167,7 @@ func (s *stream) stop() { s.once.Do(func() { close(s.quit) }) }
 func (s *stream) run(ctx context.Context, r io.Reader, from int64, o *Options, targetBytes int) (before int64, err error) {
 	defer close(s.parts)
 	lines := newLineReader(o.MaxRow, targetBytes)
-	end := int64(math.MaxInt64)
+	end := s.end
 	if o.Len > 0 && o.From < end-o.Len {
 		end = o.From + o.Len
 	}
