@@ -21,7 +21,7 @@ type rangeDeal struct {
 	own           *sor.Input // the coordinator's file, if the nodes read the ranges themselves
 	hands         []*hand
 	wanted, spare chan readoptions.Part // the later ranges for the other nodes, and for the first
-	dealt         int
+	dealt, spared int                   // the number of all ranges so far, and of the spare ones
 
 	mu        sync.Mutex
 	memory    *exec.Memory
@@ -91,10 +91,22 @@ func (d *rangeDeal) offer(ctx context.Context, p readoptions.Part) error {
 	}
 	select {
 	case d.wanted <- p:
-	case d.spare <- p:
+	case d.spareIfDue() <- p:
+		d.spared++
 	case <-ctx.Done():
 	}
 	return ctx.Err()
+}
+
+// spareIfDue returns d.spare, or nil if the coordinator has its share of the work. Sending the
+// ranges of a few nodes is as much work as each of these has.
+func (d *rangeDeal) spareIfDue() chan readoptions.Part {
+	const fedNodes = 6
+	nodes := len(d.hands)
+	if !d.text.InFile && d.spared*nodes*fedNodes >= d.dealt*(fedNodes-(nodes-1)) {
+		return nil
+	}
+	return d.spare
 }
 
 // take waits for the next range of a node, which has received the one before. It returns nil after
