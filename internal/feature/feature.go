@@ -16,6 +16,7 @@ const (
 	DenseStates                  // the dense state of an aggregate travels as arrays
 	PatchHomes                   // a patch is only on the homes of its chunk
 	Balancing                    // stages hand over chunks, and weight the partitions of a hash
+	SharedFiles                  // nodes parse the ranges that a LOAD deals, and encode the rows of a COPY
 
 	Count // the number of features
 )
