@@ -52,7 +52,7 @@ func (t *Table) askHolders(ctx context.Context, skipsSilent bool) ([][]Member, e
 	}
 	var byPiece []*chunkHolders
 	for _, p := range t.pieces() {
-		known := &knownHolders{asked: asked, members: members, homes: n.homesOf(p.ID())}
+		known := &knownHolders{asked: asked, members: members, placed: n.placementOfID(p.ID(), members)}
 		for i, m := range members {
 			bits := chunkBits(slices.Clone(answers[i].Bytes()))
 			if m.ID == n.id {
@@ -87,11 +87,11 @@ type knownHolders struct {
 	asked   time.Time
 	members []Member
 	have    []chunkBits // the answer of each member
-	homes   int         // see stored.homes
+	placed  *placement
 }
 
 func (k *knownHolders) agreesWith(o *knownHolders) bool {
-	return k.homes == o.homes && slices.Equal(k.members, o.members) && slices.EqualFunc(k.have, o.have, slices.Equal)
+	return k.placed == o.placed && slices.Equal(k.members, o.members) && slices.EqualFunc(k.have, o.have, slices.Equal)
 }
 
 // versionHolders is the last result of joinHolders for a version, and what it follows from.
@@ -150,7 +150,6 @@ func (t *Table) holders(known *knownHolders) *chunkHolders {
 	for i, m := range known.members {
 		have[m.ID] = known.have[i]
 	}
-	placed := n.placements.of(t.ID(), known.members, known.homes)
 	byChunk := make([][]Member, t.Chunks())
 	for c, number := range t.content.manifest.Chunks {
 		replicas := 0
@@ -163,7 +162,7 @@ func (t *Table) holders(known *knownHolders) *chunkHolders {
 			continue
 		}
 		lacks := func(m Member) bool { return !have[m.ID].has(c) }
-		nodes := slices.DeleteFunc(placed.homes(number), lacks)
+		nodes := slices.DeleteFunc(known.placed.homes(number), lacks)
 		if len(nodes) < replicas { // ranking all members is slow
 			nodes = slices.DeleteFunc(n.preferenceList(t.ID(), number, known.members), lacks)
 		}
