@@ -91,7 +91,8 @@ type knownHolders struct {
 }
 
 func (k *knownHolders) agreesWith(o *knownHolders) bool {
-	return k.placed == o.placed && slices.Equal(k.members, o.members) && slices.EqualFunc(k.have, o.have, slices.Equal)
+	sameHomes := k.placed.copies == o.placed.copies && slices.Equal(k.members, o.members)
+	return sameHomes && slices.EqualFunc(k.have, o.have, slices.Equal)
 }
 
 // versionHolders is the last result of joinHolders for a version, and what it follows from.
