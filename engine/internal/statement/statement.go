@@ -32,7 +32,7 @@ func (s *Session) Run(ctx context.Context, st syntax.Statement, text string, arg
 }
 
 func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, text string, args []syntax.Arg) (result *Result, err error) {
-	defer func() { session.Tx.watch(result) }()
+	defer func() { session.Tx.watch(result, err) }()
 	ctx, end, err := c.begin(session.withCaps(ctx), text, session.Client)
 	if err != nil {
 		return nil, err

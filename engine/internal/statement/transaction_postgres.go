@@ -1,11 +1,13 @@
 package statement
 
 import (
+	"errors"
 	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/sor"
 )
 
 var errAborted = &syntax.Error{Pos: -1, Code: sqlstate.InFailedTransaction,
@@ -37,7 +39,10 @@ func (t *Transaction) Status() byte {
 }
 
 // watch calls Fail if a statement has no result, or when its rows end with an error.
-func (t *Transaction) watch(r *Result) {
+func (t *Transaction) watch(r *Result, err error) {
+	if errors.Is(err, sor.ErrNotKept) { // the LOAD goes on when the client sends its file again
+		return
+	}
 	if r == nil {
 		t.Fail()
 	} else if refine := r.Refine; refine != nil && t.followsPostgres() {
