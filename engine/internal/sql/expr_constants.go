@@ -167,10 +167,11 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err err
 		return err
 	}
 	at, isParam := l.Lo, l.Kind == ast.Param
+	var given sqltype.Kind // the kind of an argument
 	if isParam {
 		b.wantAt(at, t.Seen())
-		if converted, _, ok := b.params[at].Argument().As(t, b.zone.name, b.warnOfArg); ok {
-			*v = converted
+		if converted, k, ok := b.params[at].Argument().As(t, b.zone.name, b.warnOfArg); ok {
+			*v, given = converted, k
 		} else if b.zone.exists() && t.Of.IsTime() {
 			*v = b.paramInZone(at, t)
 		}
@@ -183,6 +184,8 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err err
 			c.Kind = b.kindOf(l)
 		} else if !isParam {
 			c = b.numberConst(*v, l.Value())
+		} else if given.Of == column.Decimal { // it must not be rounded like a FLOAT
+			c.Kind = given
 		}
 		x, err := b.convertFor(c, col)
 		if _, isCall := x.(*plan.Call); isCall && t.IsNested() {
