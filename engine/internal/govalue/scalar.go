@@ -97,14 +97,19 @@ func (w *writer) timeValue(d *Datum, to *sqltype.Type) (column.Value, sqltype.Ki
 }
 
 // clockForDate returns the local time that gives an instant its day, in seconds since 1970. That is
-// the time at its own offset if it is midnight there, and else the time in the zone of the session.
+// the time at its own offset if it is midnight there. Midnight in UTC is a date, too, unless it was
+// given as a local time of the session. All others have their day in the zone of the session.
 func (w *writer) clockForDate(seconds int64, nanos, offset int) (local int64, isMidnight bool) {
-	local = seconds + int64(offset)
-	if local%daySeconds != 0 || nanos != 0 {
-		local = seconds
-		if w.zone != nil {
-			local += w.zone.Ahead(seconds*1e6) / 1e6
-		}
+	own := seconds + int64(offset)
+	if own%daySeconds == 0 && nanos == 0 {
+		return own, true
+	}
+	local = seconds
+	if w.zone != nil {
+		local += w.zone.Ahead(seconds*1e6) / 1e6
+	}
+	if seconds%daySeconds == 0 && nanos == 0 && local != own {
+		return seconds, true
 	}
 	return local, local%daySeconds == 0 && nanos == 0
 }
