@@ -39,6 +39,7 @@ type converter struct {
 	collector times.Collector
 
 	cast    *eval.Evaluator // nil until a value needs it
+	number  *eval.Evaluator // the FLOAT of an amount; nil for other types
 	losses  loss.Tally
 	results []readoptions.Converted
 }
@@ -150,6 +151,9 @@ func (c *converter) bind() (err error) {
 	if err == nil {
 		c.cast = eval.New(lower.Expr(x))
 	}
+	if c.from.Of == column.Amount {
+		c.number = eval.New(lower.Expr(plan.Convert(plan.NewColumn(0, "x", c.from), column.Float)))
+	}
 	return err
 }
 
@@ -183,6 +187,10 @@ func (c *converter) castRows(v *vector.Vec, lo, hi int) {
 	b := vector.NewBatch(hi-lo, []*vector.Vec{&in})
 	b.Losses = &c.losses
 	out, err := c.cast.Eval(b)
+	given := &in
+	if c.number != nil && err == nil {
+		given, err = c.number.Eval(b)
+	}
 	lostParts := c.losses.Take() != nil && c.hasParts()
 	if (err != nil || lostParts) && hi-lo > 1 {
 		c.castRows(v, lo, (lo+hi)/2)
@@ -205,7 +213,7 @@ func (c *converter) castRows(v *vector.Vec, lo, hi int) {
 		c.results[lo+i] = readoptions.Converted{Value: y}
 		if lostParts {
 			c.results[lo+i].Effect = readoptions.Shortened
-		} else if isExact && isRounded(in.Value(i), y) {
+		} else if isExact && isRounded(given.Value(i), y) {
 			c.results[lo+i].Effect = readoptions.Rounded
 		}
 	}
