@@ -170,6 +170,9 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err err
 	var given sqltype.Kind // the kind of an argument
 	if isParam {
 		b.wantAt(at, t.Seen())
+		if a := b.params[at]; a.List == nil {
+			given = a.Kind
+		}
 		if converted, k, ok := b.params[at].Argument().As(t, b.zone.name, b.warnOfArg); ok {
 			*v, given = converted, k
 		} else if b.zone.exists() && t.Of.IsTime() {

@@ -420,3 +420,10 @@ func TestRandomGoValuesComeBackEqual(t *testing.T) {
 		})
 	}
 }
+
+func TestWideArgumentsInValuesKeepTheirDigits(t *testing.T) {
+	e := enginetest.OpenEngine(t, engine.Options{Dialect: "duckdb"})
+	enginetest.RunAll(t, e, "CREATE TABLE t (u UBIGINT, h HUGEINT)")
+	enginetest.RowsOf(t, e, "INSERT INTO t VALUES (?, ?)", uint64(1<<63+1), new(big.Int).Lsh(big.NewInt(1), 100))
+	enginetest.Expect(t, e, "SELECT u::TEXT, h::TEXT FROM t => 9223372036854775809 1267650600228229401496703205376")
+}
