@@ -22,6 +22,8 @@ type frame struct {
 	body     [][]byte // sent one after the other; a received body is one piece
 	gone     gone     // closed when the body has been sent, which must be one piece; may be nil
 	err      error    // set if the received bytes are not a FlightData message
+
+	spare []byte // memory that unmarshal may use for the body
 }
 
 // The fields of FlightData and FlightDescriptor, and protobuf's wire types.
@@ -99,7 +101,7 @@ type source interface {
 	Remaining() int
 }
 
-// unmarshal reads a FlightData message into f, which must be zero. It skips unknown fields.
+// unmarshal reads a FlightData message into f, which must be empty. It skips unknown fields.
 func (f *frame) unmarshal(r source) error {
 	return readFields(r, func(field uint64, n int) (err error) {
 		switch field {
@@ -114,7 +116,11 @@ func (f *frame) unmarshal(r source) error {
 		case fieldMetadata:
 			f.metadata, err = readBytes(r, n)
 		case fieldBody:
-			body := uninit.Buffer(n)[:n]
+			if cap(f.spare) < n || n == 0 {
+				f.spare = uninit.Buffer(n)
+			}
+			body := f.spare[:n]
+			f.spare = nil
 			if _, err = io.ReadFull(r, body); err == nil {
 				f.body = [][]byte{body}
 			}

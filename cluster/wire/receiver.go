@@ -27,6 +27,8 @@ type Receiver struct {
 	ipc   *ipc.Reader // nil before the columns are known
 	queue []*ipc.Message
 	err   error
+
+	spare []byte // a block that nobody reads any more
 }
 
 // maxDictionaries is the number of dictionaries that may come before a record.
@@ -54,7 +56,8 @@ func (r *Receiver) Next() (*Message, error) {
 
 // next reads a frame. It returns nil for a frame that needs the next one to be useful.
 func (r *Receiver) next() (m *Message, err error) {
-	var f frame
+	f := frame{spare: r.spare}
+	r.spare = nil
 	if err := r.recv(&f); err != nil {
 		return nil, err
 	}
@@ -124,8 +127,8 @@ func (r *Receiver) Close() {
 func (r *Receiver) Reader() io.Reader { return &blockReader{r: r} }
 
 type blockReader struct {
-	r    *Receiver
-	rest []byte
+	r           *Receiver
+	block, rest []byte
 }
 
 func (b *blockReader) Read(p []byte) (int, error) {
@@ -159,6 +162,7 @@ func (b *blockReader) WriteTo(w io.Writer) (n int64, err error) {
 
 // next receives the next block.
 func (b *blockReader) next() error {
+	b.r.spare, b.block = b.block, nil // fresh memory would cost a page fault for every 4 KiB
 	m, err := b.r.Next()
 	if err != nil {
 		return err
@@ -166,7 +170,7 @@ func (b *blockReader) next() error {
 	if m.Schema != nil || m.Record != nil {
 		return fmt.Errorf("%w: a record in place of bytes", cluster.ErrGarbled)
 	}
-	b.rest = m.Block
+	b.block, b.rest = m.Block, m.Block
 	return nil
 }
 
