@@ -2,6 +2,7 @@ package load
 
 import (
 	"context"
+	"errors"
 	"io"
 	"slices"
 	"sync"
@@ -153,8 +154,14 @@ func (d *rangeDeal) takeNote(n partNote) error {
 		d.memory.Shrink(int64(len(tally)))
 		d.failed = d.text.Account(tally)
 	}
+	if errors.As(d.failed, new(*sor.RowError)) {
+		return errBadRow
+	}
 	return d.failed
 }
+
+// errBadRow ends the parts in place of a sor.RowError, whose position their readers would change.
+var errBadRow = errors.New("the text has a bad row")
 
 // BlockBytes is the size of the blocks in which nodes send the bytes of a file. The receiver would
 // have to copy larger ones together.
