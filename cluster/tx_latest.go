@@ -36,6 +36,10 @@ func (tx *Tx) Refresh() error {
 	return nil
 }
 
+// Advance moves the snapshot forward as Lock does, for a caller that has taken a lock of its own.
+// The error is ErrConflict if a table that tx has read has changed.
+func (tx *Tx) Advance() error { return tx.advanceLocked(context.Background(), "") }
+
 // Holds reports whether tx has a snapshot or locks.
 func (tx *Tx) Holds() bool {
 	tx.mu.Lock()

@@ -60,7 +60,8 @@ type Source struct {
 
 // AdvisoryLocks are those of a session. If it takes one several times, it releases it as often.
 type AdvisoryLocks interface {
-	Lock(key string, wait bool) (taken bool, err error)
+	// Lock takes a lock. One for the transaction ends with that, and cannot be unlocked.
+	Lock(key string, wait, forTransaction bool) (taken bool, err error)
 	Unlock(key string) (held bool)
 	UnlockAll()
 }

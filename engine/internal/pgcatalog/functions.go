@@ -95,15 +95,13 @@ var routines = []routine{
 	{"pg_terminate_backend", "(pid)", "whether the connection exists; it closes it",
 		1, 2, column.Bool, signal(true)},
 	{"pg_advisory_lock", "(key[, key])", "an empty string, once the session has this lock of its node",
-		1, 2, column.String, func(c *Catalog, a arguments) any {
-			_, err := c.Locks.Lock(lockKey(a), true)
-			return choose[any](err == nil, "", err)
-		}},
+		1, 2, column.String, awaitLock(false)},
 	{"pg_try_advisory_lock", "(key[, key])", "whether the session has got the lock without waiting",
-		1, 2, column.Bool, func(c *Catalog, a arguments) any {
-			taken, err := c.Locks.Lock(lockKey(a), false)
-			return choose[any](err == nil, taken, err)
-		}},
+		1, 2, column.Bool, tryLock(false)},
+	{"pg_advisory_xact_lock", "(key[, key])", "an empty string, once the transaction has this lock of its node",
+		1, 2, column.String, awaitLock(true)},
+	{"pg_try_advisory_xact_lock", "(key[, key])", "whether the transaction has got the lock without waiting",
+		1, 2, column.Bool, tryLock(true)},
 	{"pg_advisory_unlock", "(key[, key])", "whether the session had the lock, which it releases",
 		1, 2, column.Bool, func(c *Catalog, a arguments) any { return c.Locks.Unlock(lockKey(a)) }},
 	{"pg_advisory_unlock_all", "()", "NULL; it releases all advisory locks of the session",
@@ -222,6 +220,20 @@ func isVolatile(name string) bool {
 	return strings.HasSuffix(name, "_backend") || strings.Contains(name, "_advisory_") || name == "lastval"
 }
 
+func awaitLock(forTransaction bool) func(*Catalog, arguments) any {
+	return func(c *Catalog, a arguments) any {
+		_, err := c.Locks.Lock(lockKey(a), true, forTransaction)
+		return choose[any](err == nil, "", err)
+	}
+}
+
+func tryLock(forTransaction bool) func(*Catalog, arguments) any {
+	return func(c *Catalog, a arguments) any {
+		taken, err := c.Locks.Lock(lockKey(a), false, forTransaction)
+		return choose[any](err == nil, taken, err)
+	}
+}
+
 // lockKey returns the key of an advisory lock, which is one number or two.
 func lockKey(a arguments) string {
 	if a[1].Valid {
@@ -232,7 +244,7 @@ func lockKey(a arguments) string {
 
 // Warning returns the warning for a call of a function, or "".
 func (c *Catalog) Warning(name string) string {
-	if strings.HasSuffix(strings.ToLower(name), "_advisory_lock") && c.Node.Clustered() {
+	if strings.HasSuffix(strings.ToLower(name), "_lock") && c.Node.Clustered() {
 		return "an advisory lock excludes only the sessions of the same node"
 	} else if strings.EqualFold(name, "txid_current") {
 		return "txid_current() is the time in seconds, and does not identify a transaction"

@@ -45,6 +45,9 @@ func needsTransaction(st syntax.Statement) bool {
 	if set, ok := st.(*syntax.Set); ok {
 		return slices.ContainsFunc(set.Assignments, func(a syntax.Assignment) bool { return a.Local })
 	}
+	if q, ok := st.(*syntax.Select); ok && q.TakesTransactionLock() {
+		return true
+	}
 	p := st.Properties()
 	return p.Access == syntax.Writes && p.Kind != "VACUUM" && p.Kind != "ALTER CLUSTER" || p.Kind == syntax.SetTransaction
 }

@@ -214,6 +214,9 @@ func (b *binder) catalogCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if e.Over != nil {
 		return nil, nil
 	}
+	if syntax.KeywordIn(e.Name, syntax.TransactionLocks...) {
+		b.want(intType, e.Args...)
+	}
 	args, err := b.exprs(e.Args, sc)
 	if err != nil {
 		return nil, err

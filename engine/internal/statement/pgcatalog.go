@@ -59,7 +59,7 @@ func (pl *planner) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
 		},
 		AttachedColumns: func(name string) sqltype.Schema { return pl.describeAttached(ctx, name) },
 		LastValue:       pl.lastValue,
-		Locks:           sessionLocks{ctx, pl.session, pl.mode},
+		Locks:           sessionLocks{ctx, pl.session, pl.lockScope(), pl.mode},
 		Activity:        func() []pgcatalog.Activity { return pl.core.activity(ctx, pl.session) },
 		Signal: func(pid int64, terminate bool) (bool, error) {
 			if !pl.mode.hasEffects() {

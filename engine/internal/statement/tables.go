@@ -29,6 +29,8 @@ type Tables struct {
 	named map[string]source.Table
 	held  []source.Table
 
+	advisory *lockScope // the locks of a statement outside a transaction, or nil; mu guards it
+
 	attachedMu sync.Mutex
 	attached   []openCatalog
 
@@ -115,7 +117,8 @@ func (s *Tables) release() {
 	}
 	s.files.Release()
 	s.texts.release()
-	s.held, s.named = nil, nil
+	s.advisory.end()
+	s.held, s.named, s.advisory = nil, nil, nil
 }
 
 // peek opens a table to look at its definition. A transaction does not come to depend on its rows.

@@ -45,6 +45,7 @@ type Transaction struct {
 	id         string   // the id on the node, if the session is a client's; see Forward
 
 	settings atomic.Pointer[assignments] // the settings that end with the transaction; see assigned
+	advisory atomic.Pointer[lockScope]   // nil whenever tx is
 
 	// In the dialect postgres, every SET is part of a transaction, and an error aborts it.
 	isolation atomic.Pointer[string] // nil in other dialects, and if none is open
@@ -55,6 +56,7 @@ type savepoint struct {
 	name     string
 	at       *cluster.Savepoint
 	settings *assignments
+	locks    int // the number of advisory locks
 }
 
 const maxSavepoints = 10_000
@@ -95,6 +97,7 @@ func (t *Transaction) abortAfter(limit time.Duration, err error) {
 func (t *Transaction) rollBack(next error) {
 	if t.tx != nil {
 		t.tx.Rollback()
+		t.advisory.Swap(nil).end()
 		t.core.transactions.Delete(t)
 	}
 	t.tx, t.savepoints, t.failed = nil, nil, next
@@ -151,7 +154,14 @@ func (t *Transaction) do(ctx context.Context, writes bool, f func(context.Contex
 	case t.tx == nil, !writes && t.seesLatest() && !t.tx.Holds():
 		return f(ctx)
 	}
+	locks := t.advisory.Load()
+	if writes {
+		locks.writes.Store(true)
+	}
 	err := t.refresh()
+	if err == nil && !t.seesLatest() && locks.acquired.Swap(false) {
+		err = t.tx.Advance() // to what the former holder has committed
+	}
 	if err == nil {
 		err = f(t.pending.context(t.tx.Context(ctx)))
 		_ = t.refresh() // the next statement gets the error
@@ -254,6 +264,7 @@ func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 	switch st.Op {
 	case syntax.Begin:
 		t.core, t.tx, t.readOnly = s.core, s.core.Node.Begin(), *cmp.Or(st.ReadOnly, new(s.session.readsOnly()))
+		t.advisory.Store(&lockScope{all: &s.core.advisory})
 		t.begin(s.session, st)
 		s.core.transactions.Store(t, nil)
 		return done("transaction begun"), nil
@@ -312,7 +323,8 @@ func (s *statement) savepoint(t *Transaction, st *syntax.Transaction) (*Result, 
 		if len(t.savepoints) == maxSavepoints {
 			return nil, sqlstate.New(sqlstate.ProgramLimitExceeded, "a transaction can have 10,000 savepoints at a time: RELEASE those that are no longer needed")
 		}
-		t.savepoints = append(t.savepoints, savepoint{strings.Clone(name), t.tx.Savepoint(), t.settings.Load()})
+		p := savepoint{strings.Clone(name), t.tx.Savepoint(), t.settings.Load(), t.advisory.Load().count()}
+		t.savepoints = append(t.savepoints, p)
 		return done("savepoint %s set", name), nil
 	}
 	for i, p := range slices.Backward(t.savepoints) {
@@ -322,6 +334,7 @@ func (s *statement) savepoint(t *Transaction, st *syntax.Transaction) (*Result, 
 		r := done("savepoint %s released", name)
 		if st.Op == syntax.RollbackTo {
 			t.tx.RollbackTo(p.at)
+			t.advisory.Load().keepFirst(p.locks)
 			t.settings.Store(p.settings)
 			t.aborted.Store(false)
 			r, i = done("rolled back to %s", name), i+1

@@ -129,6 +129,20 @@ func (p *queryParser) lockClause() {
 // Locks reports whether the query has FOR UPDATE.
 func (s *Select) Locks() bool { return s.Query != nil && s.Query.locks }
 
+// TransactionLocks are the functions that take an advisory lock until the transaction ends.
+var TransactionLocks = []string{"pg_advisory_xact_lock", "pg_try_advisory_xact_lock"}
+
+// TakesTransactionLock reports whether the text of s calls one of the TransactionLocks.
+func (s *Select) TakesTransactionLock() bool {
+	q := s.Query
+	for i := q.Lo; i < q.Hi; i++ {
+		if q.kind(i+1) == openToken && q.isName(i) && KeywordIn(q.value(i), TransactionLocks...) {
+			return true
+		}
+	}
+	return false
+}
+
 // Lock is LOCK [TABLE] t, … [IN mode MODE].
 type Lock struct {
 	Tables []Ref
