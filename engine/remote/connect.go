@@ -83,6 +83,7 @@ type Client struct {
 	addr    string             // the address of the node that has answered
 	options ConnectOptions
 	closed  atomic.Bool
+	paths   sync.Map // see notePaths; a []string by the name of a variable
 
 	mu        sync.Mutex
 	functions []engine.FunctionInfo // the node's functions; nil before the first call
@@ -344,6 +345,7 @@ func (c *Client) run(ctx context.Context, st syntax.Statement, q query) (*statem
 		if err != nil {
 			return nil, err
 		}
+		c.notePaths(ctx, st)
 		return c.session.SetVariable(st.Name, rows)
 	case *syntax.Copy:
 		return c.copyTo(ctx, st, q)

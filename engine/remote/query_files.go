@@ -7,11 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/fileset"
@@ -22,7 +25,8 @@ import (
 
 // A put cannot return rows, so the files of a query go ahead of it, in a put of their own. The node
 // answers with an id, and holds the files while the put is open, until a query with that id takes
-// them. The client alone chooses the files, from the text of its statement.
+// them. The client alone chooses the files, from the text of its statements: a value that only
+// the node can compute names none, or a node could ask for any file.
 
 // sentFile describes a file in the request nameFiles.
 type sentFile struct {
@@ -36,7 +40,9 @@ const endOfFile = "end"
 
 // runWithFiles is run for a statement that may use files of the client as tables.
 func (c *Client) runWithFiles(ctx context.Context, st syntax.Statement, q query) (*statement.Result, error) {
-	refs := syntax.ClientFiles(st)
+	refs := syntax.ClientFiles(st, func(in *syntax.Query, e ast.Expr) []string {
+		return sql.ClientPaths(ctx, in, e, c.pathVariables())
+	})
 	if refs == nil || q.ReadOnly {
 		return c.run(ctx, st, q)
 	}
@@ -58,6 +64,29 @@ func (c *Client) runWithFiles(ctx context.Context, st syntax.Statement, q query)
 		err = syntax.NewError(string(q.Text), e.Pos, unsent.Error(), hint, cause)
 	}
 	return r, err
+}
+
+// notePaths records the strings that the client itself computes for a variable, if it can.
+func (c *Client) notePaths(ctx context.Context, st *syntax.SetVariable) {
+	var paths []string
+	if e := st.Value(); e != nil {
+		paths = sql.ClientPaths(ctx, st.Query, e, c.pathVariables())
+	}
+	if paths == nil {
+		c.paths.Delete(st.Name)
+	} else {
+		c.paths.Store(st.Name, paths)
+	}
+}
+
+// pathVariables returns the variables that may name files: those with the values of notePaths.
+func (c *Client) pathVariables() (own []syntax.Arg) {
+	for _, v := range c.session.Settings().Variables {
+		if paths, ok := c.paths.Load(v.Name); ok && slices.Equal(paths.([]string), sql.PathsOf(v)) {
+			own = append(own, v)
+		}
+	}
+	return own
 }
 
 // listFiles returns the files that refs stand for, and the first reason why one stands for none.

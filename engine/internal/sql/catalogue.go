@@ -90,6 +90,7 @@ type Session interface {
 	HasVersions() bool
 	// FirstValue returns the value that a call such as NOW() has had first in the statement.
 	// That is v, unless the statement is bound again, as after choosing the files of a table.
+	// A NULL is not kept.
 	FirstValue(call string, v column.Value) column.Value
 	// ProcessID returns the number of the client's connection, or 0.
 	ProcessID() int64

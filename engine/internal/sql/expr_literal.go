@@ -167,6 +167,11 @@ func (b *binder) constant(e ast.Expr, sc *scope) (column.Value, error) {
 	if err != nil {
 		return column.Value{}, err
 	}
+	return b.constantValue(x, e)
+}
+
+// constantValue is constant for x, to which e is bound.
+func (b *binder) constantValue(x plan.Expr, e ast.Expr) (column.Value, error) {
 	if !isConstant(x) {
 		return column.Value{}, b.Errorf(start(e), "", "this argument must be a constant")
 	}

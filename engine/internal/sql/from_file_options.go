@@ -24,11 +24,16 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	}
 	r, err := b.fileWithOptions(e, name, at)
 	if errors.Is(err, fs.ErrNotExist) && e.Options.SQL.AllowsNoFiles && strings.ContainsAny(name, fileset.Wildcards) {
-		none := &plan.Values{}
-		none.Add("empty", sqltype.Type{Storage: column.Bool})
-		return relOf(none).as(aliasOf(e, syntax.BaseName(name))), nil
+		return noFiles().as(aliasOf(e, syntax.BaseName(name))), nil
 	}
 	return r, err
+}
+
+// noFiles returns what the option allow_empty makes of no files.
+func noFiles() *rel {
+	none := &plan.Values{}
+	none.Add("empty", sqltype.Type{Storage: column.Bool})
+	return relOf(none)
 }
 
 func (b *binder) fileWithOptions(e *ast.Source, name string, at int) (r *rel, err error) {

@@ -1,10 +1,8 @@
 package sql
 
 import (
-	"encoding/json"
 	"strings"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -72,22 +70,12 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 
 // fileFunction binds READ_TEXT, GLOB, or a function such as read_csv with a name that is computed.
 func (b *binder) fileFunction(e *ast.Source, call *ast.Call) (*rel, error) {
-	if err := b.wantArgs(call.Lo, 1, 1, call.Args, call.Name+"('file')"); err != nil {
-		return nil, err
+	if syntax.Readers[strings.ToLower(call.Name)] {
+		return b.computedFiles(e, call)
 	}
-	at := start(call.Args[0])
-	path, err := b.constant(call.Args[0], &scope{clause: inFrom})
-	switch {
-	case err != nil:
+	patterns, err := b.filePatterns(call)
+	if err != nil {
 		return nil, err
-	case !path.Valid || path.Type != column.String:
-		return nil, b.Errorf(at, "", "%s takes the name of a file", call.Name)
-	case syntax.Readers[strings.ToLower(call.Name)]:
-		return b.file(e, path.Str, at)
-	}
-	var patterns []string
-	if json.Unmarshal([]byte(path.Str), &patterns) != nil {
-		patterns = []string{path.Str}
 	}
 	v := &plan.Values{}
 	if call.Name == "GLOB" {
@@ -100,7 +88,7 @@ func (b *binder) fileFunction(e *ast.Source, call *ast.Call) (*rel, error) {
 	for _, pattern := range patterns {
 		rows, err := b.cat.ListFiles(b.ctx, b.reader, pattern, call.Name != "GLOB")
 		if err != nil {
-			return nil, b.Wrap(at, "", err)
+			return nil, b.Wrap(start(call.Args[0]), "", err)
 		}
 		v.Rows = append(v.Rows, rows...)
 	}

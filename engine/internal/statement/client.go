@@ -42,7 +42,8 @@ type Upload struct {
 // ErrClientFile is the error for a file that a statement uses as a table, but its client has not
 // sent.
 var ErrClientFile = errors.New("the client has not sent this file: eau2's own clients send those that a query names " +
-	"in single quotes, but none for a view or a macro; load it with LOAD 'file.sor' INTO t, " +
+	"in single quotes or computes from constants, but none for a subquery, a view or a macro; " +
+	"load it with LOAD 'file.sor' INTO t, " +
 	"or name one that the nodes see with from_node=true in read_parquet(…) or read_csv(…)")
 
 // input returns the file of the client that LOAD reads.

@@ -47,7 +47,7 @@ func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, erro
 
 // FirstValue implements sql.Session.
 func (pl *planner) FirstValue(call string, v column.Value) column.Value {
-	if first, ok := pl.calls[call]; ok {
+	if first, ok := pl.calls[call]; ok && first.Valid {
 		return first
 	}
 	if pl.calls == nil {

@@ -173,6 +173,9 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 	default:
 		t.Of = p.call()
 	}
+	if call, ok := t.Of.(*ast.Call); ok && readsFiles(call.Name) && !t.FromNode {
+		p.fileCalls = append(p.fileCalls, call)
+	}
 }
 
 // Readers has the functions that read a file in FROM.
@@ -213,7 +216,7 @@ func (p *queryParser) reader(t *ast.Source) {
 	t.Options = optionsOfReader(name)
 	files, next := p.isFile(p.i) || p.kind(p.i) == bracketToken, p.skip(p.i)
 	switch more := p.kind(next) == commaToken; {
-	case p.kind(p.i) == wordToken && p.kind(p.i+1) != dotToken: // a parameter of a macro, or a function
+	case p.computesFiles(p.i):
 		c := &ast.Call{Span: ast.Span{Lo: p.i - 2, Hi: end}, Name: name, Written: p.value(p.i - 2)}
 		p.appendExpr(&c.Args)
 		if p.i != end {
@@ -235,20 +238,49 @@ func (p *queryParser) reader(t *ast.Source) {
 	p.i = end + 1
 }
 
-// files reads the rest of ['a.csv', 'b.csv'] as the UNION ALL BY NAME of these files.
+// computesFiles reports whether the first argument of a reader, at token i, is an expression other
+// than a name in quotes or a list of such names.
+func (s *Tokens) computesFiles(i int) bool {
+	switch k, next := s.kind(i), s.kind(s.skip(i)); {
+	case k == wordToken:
+		return next != dotToken // t.csv lacks its quotes
+	case k == openToken, next == opToken, next == bracketToken:
+		return true
+	case k == paramToken:
+		_, isString := s.ParamString(i)
+		return !isString || s.Args[i].Kind.IsList()
+	case k == bracketToken:
+		for at := i + 1; at < s.mate(i); at++ {
+			if !s.isFile(at) && s.kind(at) != commaToken {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// files reads the rest of ['a.csv', 'b.csv'].
 func (p *queryParser) files(t *ast.Source) *ast.Query {
-	all := &ast.Set{Span: ast.Span{Lo: p.i - 1, Hi: p.mate(p.i - 1)}}
+	at := ast.Span{Lo: p.i - 1, Hi: p.mate(p.i - 1)}
+	var files []*ast.Name
 	p.each(func() {
 		if !p.isFile(p.i) {
 			p.fail(p.i, "", "expected the name of a file in quotes")
 		}
-		name := p.anyName()
-		rows := &ast.Select{Span: name.Span, Items: []*ast.Item{{X: &ast.Star{Span: name.Span}}}, From: &ast.Source{Span: name.Span, Of: name, Options: t.Options, FromNode: t.FromNode}}
-		all.Rest = append(all.Rest, ast.SetOperand{Op: "UNION", All: true, ByName: true, Body: rows})
+		files = append(files, p.anyName())
 	})
 	p.expectKind(closeToken)
-	all.First, all.Rest = all.Rest[0].Body, all.Rest[1:]
-	return &ast.Query{Span: all.Span, Body: all}
+	return UnionOfFiles(t, at, files)
+}
+
+// UnionOfFiles returns the UNION ALL BY NAME of one or more files, with the options of t.
+func UnionOfFiles(t *ast.Source, at ast.Span, files []*ast.Name) *ast.Query {
+	var all []ast.SetOperand
+	for _, name := range files {
+		rows := selectAll(&ast.Source{Span: name.Span, Of: name, Options: t.Options, FromNode: t.FromNode})
+		all = append(all, ast.SetOperand{Op: "UNION", All: true, ByName: true, Body: rows.Body})
+	}
+	return &ast.Query{Span: at, Body: &ast.Set{Span: at, First: all[0].Body, Rest: all[1:]}}
 }
 
 const sampleHint = "write USING SAMPLE 10% or USING SAMPLE 100 ROWS"

@@ -1,6 +1,10 @@
 package syntax
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
 
 // SetVariable is SET VARIABLE name = expression, or RESET VARIABLE name.
 type SetVariable struct {
@@ -10,6 +14,14 @@ type SetVariable struct {
 
 // Properties implements Statement.
 func (*SetVariable) Properties() Properties { return Properties{Kind: "SET", Access: NoWrites} }
+
+// Value returns the expression of s, or nil if its query has another form.
+func (s *SetVariable) Value() ast.Expr {
+	if q, ok := s.Query.Body.Body.(*ast.Select); ok && len(q.Items) == 1 {
+		return q.Items[0].X
+	}
+	return nil
+}
 
 func (p *parser) setVariable(reset bool) (Statement, error) {
 	const usage = "SET VARIABLE name = expression, or RESET VARIABLE name"

@@ -27,6 +27,7 @@ type Tokens struct {
 
 	sources     []*ast.Source // the names in FROM, without files in single quotes
 	fileSources []int         // the first tokens of those files, and of the calls in FROM
+	fileCalls   []*ast.Call   // the calls whose first argument computes names of the client's files
 
 	Stored              *Stored     // It is nil in a statement of a user.
 	HasFormerPrecedence bool        // See parse_former.go.

@@ -44,8 +44,9 @@ func withHome[S any](st S, pathOf func(*S) *Ref) *S {
 }
 
 // ClientFiles returns the files that st itself names as tables, except for those of the node. It
-// returns none for a view or a macro, which would outlast them.
-func ClientFiles(st Statement) []Ref {
+// returns none for a view or a macro, which would outlast them. compute returns the names that an
+// expression stands for, if the client can tell.
+func ClientFiles(st Statement, compute func(*Query, ast.Expr) []string) []Ref {
 	q, table := queryOf(st), Ref{}
 	switch st := st.(type) {
 	case *CreateTableAs:
@@ -60,7 +61,7 @@ func ClientFiles(st Statement) []Ref {
 		q, table = st.Query, st.Table
 	case *Explain:
 		if st.Change != nil {
-			return ClientFiles(st.Change)
+			return ClientFiles(st.Change, compute)
 		}
 		q = st.Query
 	}
@@ -78,11 +79,24 @@ func ClientFiles(st Statement) []Ref {
 			}
 		}
 	}
+	for _, call := range q.fileCalls {
+		if len(call.Args) != 1 {
+			continue
+		}
+		for _, name := range compute(q, call.Args[0]) {
+			files = append(files, Ref{Name: name, File: true, Pos: q.Pos(call.Lo)})
+		}
+	}
 	return files
 }
 
 // fileInspectors are the functions beside Readers whose first argument names files to read.
 var fileInspectors = WordSet("read_text", "parquet_metadata", "parquet_schema", "sniff_csv")
+
+func readsFiles(function string) bool {
+	name := strings.ToLower(function)
+	return Readers[name] || fileInspectors[name]
+}
 
 // clientFileTokens returns the name or the list of names of the file or call at token at in FROM.
 func (s *Tokens) clientFileTokens(at int) tokenRange {
@@ -90,8 +104,7 @@ func (s *Tokens) clientFileTokens(at int) tokenRange {
 		return tokenRange{at, at + 1}
 	}
 	name, first := strings.ToLower(s.value(at)), listElement(s, at+2)
-	isComputed := s.skip(first.start) != first.end
-	if isComputed || !Readers[name] && !fileInspectors[name] {
+	if !readsFiles(name) || s.skip(first.start) != first.end || s.computesFiles(first.start) {
 		return tokenRange{}
 	}
 	var source ast.Source
