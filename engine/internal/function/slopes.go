@@ -59,6 +59,7 @@ func isSteady(unit string) bool {
 var monotonic = map[string]int{
 	"+": 2, "-": 2, "*": 2, "/": 1, "DIV": 1, "NEG": 1, "SIGN": 1, "FLOOR": 1, "CEIL": 1, "ROUND": 1, "TRUNCATE": 1, "SQRT": 1, "DEGREES": 1, "RADIANS": 1,
 	"NATIVE YEAR": 1, "NATIVE UNIX_TIMESTAMP": 1, "NATIVE EPOCH_MS": 1, "NATIVE EPOCH_US": 1, "NATIVE FROM_UNIXTIME": 1,
+	"NATIVE TIME_BUCKET": 2, "NATIVE DATE_BIN": 2, // the width is a constant
 	Rescale.Name: 1, TimeStart.Name: 1, Units.Name: 1, OfUnits.Name: 1,
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // mappedRange returns the range of a monotonic function of numbers in a chunk, from its values at
@@ -23,11 +24,44 @@ func (p *pruner) mappedRange(e Expr) (valueRange, bool) {
 		if e.Func.Name == "COALESCE" && e.Check == function.NoCheck {
 			return p.coalescedRange(e.Args)
 		}
-		if e.Func.MonotonicArgs() > 0 {
-			return p.callRange(e)
+		if n := monotonicArgs(e); n > 0 {
+			return p.callRange(e, n)
 		}
+		return p.zoneRange(e)
 	}
 	return valueRange{}, false
+}
+
+// monotonicArgs returns in how many of its first arguments c is monotonic.
+func monotonicArgs(c *Call) int {
+	if c.Func.Name == "NATIVE DATE_ADD" && len(c.Args) == 3 && constAt(c, 2).Str == "MICROSECOND" {
+		return 2 // DATE_TRUNC in a time zone has this
+	}
+	return c.Func.MonotonicArgs()
+}
+
+// zoneRange returns the range of a conversion between UTC and a time zone. That is monotonic except
+// where clocks change, which they do at most once a day, and by less than two days.
+func (p *pruner) zoneRange(c *Call) (valueRange, bool) {
+	if c.Func.Name != "NATIVE CONVERT_TZ" {
+		return valueRange{}, false
+	}
+	from, to := constAt(c, 1), constAt(c, 2)
+	hasUTC := from.Str == "UTC" || to.Str == "UTC"
+	if !from.Valid || !to.Valid || !hasUTC {
+		return valueRange{}, false
+	}
+	r, ok := p.rangeOf(c.Args[0])
+	if !ok || !r.bounded || r.all {
+		return valueRange{}, false
+	}
+	convert := func(micros int64) column.Value { return p.probe(c, []column.Value{column.IntValue(micros), from, to}) }
+	lo, hi := r.lo.Int, r.hi.Int
+	r.lo, r.hi = convert(lo), convert(hi)
+	if hi-lo > times.DayMicros || r.hi.Int-r.lo.Int != hi-lo {
+		r.lo, r.hi = convert(lo-2*times.DayMicros), convert(hi+2*times.DayMicros)
+	}
+	return r, r.lo.Valid && r.hi.Valid
 }
 
 func (p *pruner) castRange(c *Cast) (valueRange, bool) {
@@ -80,13 +114,13 @@ func (r *valueRange) include(v column.Value) {
 	r.bounded = true
 }
 
-func (p *pruner) callRange(c *Call) (result valueRange, ok bool) {
+func (p *pruner) callRange(c *Call, monotonic int) (result valueRange, ok bool) {
 	corners := [][]column.Value{make([]column.Value, len(c.Args))}
 	for i, x := range c.Args {
 		r := valueRange{lo: constAt(c, i), hi: constAt(c, i)}
 		if !r.lo.Valid {
 			r, ok = p.rangeOf(x)
-			if !ok || !r.bounded || r.all || x.Type() == column.String || i >= c.Func.MonotonicArgs() {
+			if !ok || !r.bounded || r.all || x.Type() == column.String || i >= monotonic {
 				return result, false
 			}
 		}
