@@ -99,3 +99,17 @@ func TestADumpKeepsPathsRoundingAndDomains(t *testing.T) {
 		}
 	}
 }
+
+func TestADumpKeepsTheRowsOfAMaterializedView(t *testing.T) {
+	t.Parallel()
+	p := newProgram(t)
+	dump := p.outputOf(t, `CREATE TABLE e (ts TIMESTAMP, n INT);
+		INSERT INTO e VALUES ('2024-01-01 01:10:00', 1), ('2024-01-01 02:10:00', 2);
+		CREATE MATERIALIZED VIEW m AS SELECT date_trunc('hour', ts) AS h, SUM(n) AS n FROM e GROUP BY 1;
+		CREATE UNIQUE INDEX i ON m (h); DELETE FROM e WHERE n = 1;`+"\n.dump")
+	got := p.outputOf(t, dump+`INSERT INTO e VALUES ('2024-01-01 02:20:00', 5);
+		REFRESH MATERIALIZED VIEW m WHERE h >= (SELECT MAX(h) FROM m); SELECT n FROM m ORDER BY h;`)
+	if got != "1\n7\n" {
+		t.Errorf("got %q after\n%s", got, dump)
+	}
+}

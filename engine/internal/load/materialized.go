@@ -11,15 +11,23 @@ import (
 // Populate is Append for the refresh of a materialized view. The values must have the types of its
 // columns, and are stored as they are.
 func (l *Loader) Populate(ctx context.Context, name string) (*Writer, error) {
-	segment, err := l.Runner.Node.Append(ctx, name)
+	w, err := l.AppendMaterialized(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	w := l.writer(ctx, segment, segment.Fields())
 	for col := range w.fields {
 		w.Unchanged(col)
 	}
 	return w, nil
+}
+
+// AppendMaterialized is Append for a materialized view.
+func (l *Loader) AppendMaterialized(ctx context.Context, name string) (*Writer, error) {
+	segment, err := l.Runner.Node.Append(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return l.writer(ctx, segment, segment.Fields()), nil
 }
 
 // newSegment starts any other append. It refuses a materialized view.

@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/engine/remote"
 )
 
 // The tags and codes are those of PostgreSQL 15.
@@ -83,4 +85,23 @@ func TestAnIndexOfAMaterializedViewKeepsItsMethod(t *testing.T) {
 		"CREATE INDEX i ON m USING HASH (a)", "REFRESH MATERIALIZED VIEW m")
 	wantRows(t, c, "SELECT amname FROM pg_class JOIN pg_am am ON am.oid = relam WHERE relname = 'i'", "[[hash]]")
 	wantRows(t, c, "SELECT indexdef FROM pg_indexes", "[[CREATE INDEX i ON public.m USING hash (a)]]")
+}
+
+func TestARefreshOfSomeRowsKeepsTheRightsApart(t *testing.T) {
+	t.Parallel()
+	newTeam(t, postgresDoor, remote.ServeOptions{}).play(`root: CREATE USER ann PASSWORD 'ann'
+		root: CREATE USER bob PASSWORD 'bob'
+		root: CREATE TABLE t AS SELECT 1 AS a
+		root: CREATE TABLE secret AS SELECT 1 AS a
+		root: CREATE MATERIALIZED VIEW m AS SELECT a FROM t
+		root: ALTER MATERIALIZED VIEW m OWNER TO ann
+		root: REFRESH MATERIALIZED VIEW m WHERE a = 1 => 42501
+		root: SELECT count(*) FROM m => 1
+		root: GRANT SELECT ON t TO ann
+		root: REFRESH MATERIALIZED VIEW m WHERE a IN (SELECT a FROM secret)
+		ann: REFRESH MATERIALIZED VIEW m WHERE a IN (SELECT a FROM secret) => 42501
+		ann: REFRESH MATERIALIZED VIEW m WHERE a = 1
+		root: GRANT ALL ON m TO bob
+		bob: REFRESH MATERIALIZED VIEW m WHERE a = 1 => 42501
+		bob: INSERT INTO m OVERRIDING SYSTEM VALUE VALUES (2) => 42501`)
 }

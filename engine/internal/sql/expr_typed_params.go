@@ -132,6 +132,8 @@ func QueryIn(st syntax.Statement) (*syntax.Query, *syntax.Change) {
 		return st.Query, nil
 	case *syntax.Change:
 		return nil, st
+	case *syntax.Refresh:
+		return nil, st.Delete
 	case *syntax.Explain:
 		return st.Query, st.Change
 	case *syntax.CreateTableAs:

@@ -110,14 +110,14 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 		mode.dialect = syntax.Standard
 	}
 	text := "INSERT INTO " + dumpedName(t.Name())
-	if slices.ContainsFunc(t.Schema().Columns, isIdentity) {
+	if schema := t.Schema(); slices.ContainsFunc(schema.Columns, isIdentity) || catalog.IsMaterialized(&schema) {
 		text += " OVERRIDING SYSTEM VALUE"
 	}
 	d.add(mode, text+" VALUES")
 	d.script[len(d.script)-1][1] = "SELECT * FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
 }
 
-// addView adds a view. A materialized one computes its rows anew.
+// addView adds a view, which may be materialized.
 func (d *dump) addView(t *cluster.Table) (err error) {
 	var found pathBinding
 	if t.View() != "" {
@@ -135,10 +135,44 @@ func (d *dump) addView(t *cluster.Table) (err error) {
 		err = d.addInPath(found, mode, "CREATE VIEW "+dumpedName(t.Name())+" AS "+query)
 	} else {
 		mode.strict = mode.strict || len(t.Schema().Keys) > 0
-		d.add(mode, materializedText(t.Name(), query, t.Schema()))
+		err = d.addMaterialized(t, mode, query)
 	}
 	d.addIndexesAndComments(t)
 	return err
+}
+
+// addMaterialized adds a materialized view with its rows, which its sources may no longer yield.
+func (d *dump) addMaterialized(t *cluster.Table, mode scriptMode, query string) error {
+	schema := t.Schema()
+	if schema.Materialized.Unpopulated || !d.fitsQuery(schema) {
+		if !schema.Materialized.Unpopulated {
+			Warn(d.ctx, "the rows of "+t.Name()+" are left out and will be computed anew: they may not fit its query")
+		}
+		d.add(mode, materializedText(t.Name(), query, schema))
+		return nil
+	}
+	columns, err := d.columnsOf(t)
+	if err != nil {
+		return err
+	}
+	schema.Materialized.Unpopulated = true
+	d.add(mode, materializedText(t.Name(), query, schema))
+	d.add(mode, "REFRESH MATERIALIZED VIEW "+dumpedName(t.Name())+" WHERE FALSE")
+	d.addRows(t, columns, scriptMode{d.own.dialect, schema.Strict})
+	return nil
+}
+
+// fitsQuery reports whether the query of a materialized view is known to have its columns still.
+func (d *dump) fitsQuery(schema cluster.Schema) bool {
+	q, err := queryOfMaterialized(schema)
+	if err != nil {
+		return false
+	}
+	pl := d.planner
+	defer func(m mode, strict bool) { pl.mode, pl.strict = m, strict }(pl.mode, pl.strict)
+	pl.strict = schema.Strict
+	columns, err := d.columnsForTable(q)
+	return err == nil && fitsColumns(columns, schema.Columns)
 }
 
 func (d *dump) addIndexesAndComments(t *cluster.Table) {

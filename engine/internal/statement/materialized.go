@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
@@ -18,7 +19,7 @@ import (
 )
 
 // A materialized view is a table in the log whose schema has a query. It is made without rows, and
-// only a refresh writes to it: see refresh.go.
+// only a refresh (refresh.go) or the INSERT of a dump writes to it.
 
 func (s *statement) createMaterializedView(st *syntax.CreateMaterializedView) (*Result, error) {
 	name, ref, err := s.newName(names.Table, st.Name, false)
@@ -84,8 +85,35 @@ func (pl *planner) checkPopulated(t plan.Table) error {
 	if !pl.mode.hasEffects() || !mayBeUnpopulated || !stored.Schema().Materialized.Unpopulated {
 		return nil
 	}
+	return errUnpopulated(t.Name())
+}
+
+func errUnpopulated(name string) error {
 	return sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState,
-		"materialized view %s has not been populated: REFRESH MATERIALIZED VIEW does that", t.Name())
+		"materialized view %s has not been populated: REFRESH MATERIALIZED VIEW does that", name)
+}
+
+// restoresMaterialized reports whether m is INSERT … OVERRIDING SYSTEM VALUE into a materialized
+// view. A dump brings back rows in that way, which the sources may no longer have.
+func (m *modifier) restoresMaterialized() bool {
+	in, ok := m.st.Body.(*ast.Insert)
+	return ok && in.Overriding && catalog.IsMaterialized(m.now().LoggedSchema(m.name))
+}
+
+// openMaterialized is openWriter for such an INSERT. It needs the right and the lock of a refresh.
+func (m *modifier) openMaterialized() (err error) {
+	if m.tx == nil {
+		return errNotPlain
+	} else if err := m.tx.Lock(m.ctx, m.name); err != nil {
+		return err
+	} else if err := m.allow(access.Own, m.name); err != nil {
+		return err
+	}
+	if schema := m.now().LoggedSchema(m.name); schema != nil && schema.Materialized.Unpopulated {
+		return errUnpopulated(m.name)
+	}
+	m.w, err = m.core.Loader.AppendMaterialized(m.ctx, m.name)
+	return err
 }
 
 // checkMaterialized returns an error if d is a materialized view, and a changes more than its

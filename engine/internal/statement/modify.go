@@ -317,6 +317,9 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 }
 
 func (m *modifier) openWriter() (err error) {
+	if m.restoresMaterialized() {
+		return m.openMaterialized()
+	}
 	if m.w, err = m.core.Loader.Append(m.ctx, m.name); err != nil {
 		return m.noTable(m.st.Table, err)
 	}

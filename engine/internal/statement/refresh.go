@@ -24,6 +24,8 @@ func (s *statement) refresh(st *syntax.Refresh) (*Result, error) {
 		case err != nil:
 		case st.NoData:
 			r, err = done("%s is unpopulated", name), s.unpopulate(tx, name)
+		case st.Delete != nil:
+			r, err = s.refreshWhere(tx, name, st.Delete)
 		default:
 			r, err = s.populate(tx, name)
 		}
@@ -56,20 +58,39 @@ func (s *statement) unpopulate(tx *cluster.Tx, name string) error {
 	return s.editSchema(name, func(schema *cluster.Schema) { schema.Materialized.Unpopulated = true })
 }
 
-// populate gives a locked materialized view the rows of its query, which runs as its owner.
-func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
-	schema := *s.now().LoggedSchema(name)
+// queryOfMaterialized parses the query of a materialized view.
+func queryOfMaterialized(schema cluster.Schema) (*syntax.Query, error) {
 	q, err := sql.ParseView(schema.Materialized.Query)
 	if err != nil {
 		return nil, err
 	}
 	q.UniqueNames = true
 	q.Stored.Version = max(q.Stored.Version, sqltext.PostgresPrecedence) // No materialized view is older.
-	defer func(caller *Session) { s.session = caller }(s.session)
-	s.session = s.session.asOwner(schema.Rights.Owner)
-	s.renewPlanner(false)
+	return q, nil
+}
+
+// becomeOwner gives s a new planner for the query of a materialized view, and the rights of its
+// owner until restore is called. The tables of the former planner stay open until then.
+func (s *statement) becomeOwner(schema cluster.Schema) (restore func()) {
+	session, args, former := s.session, s.args, s.planner
+	s.session, s.args = session.asOwner(schema.Rights.Owner), nil
+	s.planner = s.session.newPlanner(s.ctx)
 	s.planner.strict = schema.Strict
 	s.planner.tables.peeks = true // a source that others keep changing must not make every attempt conflict
+	return func() {
+		former.tables.release()
+		s.session, s.args = session, args
+	}
+}
+
+// populate gives a locked materialized view the rows of its query, which runs as its owner.
+func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
+	schema := *s.now().LoggedSchema(name)
+	q, err := queryOfMaterialized(schema)
+	if err != nil {
+		return nil, err
+	}
+	defer s.becomeOwner(schema)()
 	rows, columns, err := s.bindForTable(q, lower.ForTable)
 	if err != nil {
 		return nil, inStoredSQL("materialized view "+name, err)
@@ -78,6 +99,11 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 	} else if err := s.adoptColumns(tx, name, schema, columns); err != nil {
 		return nil, err
 	}
+	return s.addRefreshed(name, rows)
+}
+
+// addRefreshed adds the rows of an optimized plan to a materialized view.
+func (s *statement) addRefreshed(name string, rows plan.Node) (*Result, error) {
 	w, err := s.core.Loader.Populate(s.ctx, name)
 	if err != nil {
 		return nil, err

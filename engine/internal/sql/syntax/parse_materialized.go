@@ -1,6 +1,10 @@
 package syntax
 
-import "github.com/eau2db/eau2/internal/sqlstate"
+import (
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
 
 // CreateMaterializedView is CREATE MATERIALIZED VIEW [IF NOT EXISTS] name [(column, …)] AS query
 // [WITH [NO] DATA].
@@ -14,11 +18,12 @@ type CreateMaterializedView struct {
 // Properties implements Statement.
 func (*CreateMaterializedView) Properties() Properties { return writer("CREATE MATERIALIZED VIEW") }
 
-// Refresh is REFRESH MATERIALIZED VIEW [CONCURRENTLY] name [WITH [NO] DATA].
+// Refresh is REFRESH MATERIALIZED VIEW [CONCURRENTLY] name [WHERE condition | WITH [NO] DATA].
 type Refresh struct {
 	Name         Ref
 	Concurrently bool
 	NoData       bool
+	Delete       *Change // deletes the rows for which the condition holds; nil without WHERE
 }
 
 // Properties implements Statement.
@@ -26,7 +31,7 @@ func (*Refresh) Properties() Properties { return writer("REFRESH MATERIALIZED VI
 
 const (
 	materializedUsage = "CREATE MATERIALIZED VIEW [IF NOT EXISTS] v AS SELECT … [WITH NO DATA]"
-	refreshUsage      = "REFRESH MATERIALIZED VIEW [CONCURRENTLY] v [WITH NO DATA]"
+	refreshUsage      = "REFRESH MATERIALIZED VIEW [CONCURRENTLY] v [WHERE condition | WITH NO DATA]"
 )
 
 // alterKind returns the Properties.Kind of a statement that alters a relation.
@@ -86,5 +91,18 @@ func (p *parser) refresh() (_ Statement, err error) {
 	} else if st.Concurrently && st.NoData {
 		return nil, p.Errorf(p.end, "", "CONCURRENTLY and WITH NO DATA cannot be used together")
 	}
-	return p.finish(st, refreshUsage)
+	if !p.accept("where") {
+		return p.finish(st, refreshUsage)
+	} else if st.NoData {
+		return nil, p.Errorf(p.end, "", "WHERE and WITH NO DATA cannot be used together")
+	}
+	rows := &ast.Update{}
+	st.Delete = &Change{
+		Kind: "DELETE", Table: st.Name, At: p.i - 2, Alias: names.Own(st.Name.Name), Body: rows,
+		query: &Query{Tokens: p.Tokens, Lo: p.i, Hi: p.end},
+	}
+	return parseTokens(p.Tokens, p.i, p.end, func(p *queryParser) Statement {
+		p.expr(&rows.Where)
+		return st
+	})
 }

@@ -59,6 +59,10 @@ func ClientFiles(st Statement, compute func(*Query, ast.Expr) []string) []Ref {
 		q, table = st.Query, st.Table
 	case *Summarize:
 		q, table = st.Query, st.Table
+	case *Refresh:
+		if st.Delete != nil {
+			q = st.Delete.query
+		}
 	case *Explain:
 		if st.Change != nil {
 			return ClientFiles(st.Change, compute)
