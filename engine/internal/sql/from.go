@@ -47,6 +47,9 @@ func (b *binder) from(n ast.Node, outer *scope) (*rel, error) {
 
 // table binds a table, function or derived table.
 func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
+	if _, isClient := b.cat.(clientCatalogue); isClient { // not even the catalogue's tables are there
+		return nil, errCannotRun
+	}
 	if b.hasCatalog() && e.At == nil {
 		if r, err := b.catalogTable(e); r != nil || err != nil {
 			return r, err
