@@ -62,7 +62,7 @@ func TestDamagedManifestsAreRenewed(t *testing.T) {
 func TestVerifyAcceptsTheDirectoriesOfAllFormats(t *testing.T) {
 	kept, err := filepath.Glob("../engine/internal/systest/sqltest/testdata/formats/*/eau2.node")
 	must(t, err)
-	for format := 1; format <= storage.TaggedFormat; format++ {
+	for format := 1; format <= storage.FilterFormat; format++ {
 		file, err := os.ReadFile(fmt.Sprintf("../engine/internal/systest/sqltest/testdata/formats/%d/eau2.node", format))
 		if !strings.Contains(string(file), fmt.Sprintf("\nformat %d\n", format)) {
 			t.Errorf("there is no directory of format %d: %q, %v", format, file, err)

@@ -1,17 +1,17 @@
-// Package bloom finds the rows of a chunk that may have a key, without reading the chunk.
+// Package bloom finds the chunks and the rows that may have a key, without reading them.
 //
-// A [Filter] is made from a hash for each row. A key of several columns adds one after the other to
-// its hash, which begins as 0. Values that are equal in SQL have the same hash. Hashes differ
-// between processes, so neither they nor filters can be stored or sent.
+// A filter is made from a hash for each row. A key of several columns adds one after the other to
+// its hash, which begins as 0. Values that are equal in SQL have the same hash, in every layout and
+// on every processor. The hash and the bits that it sets are part of the format of a directory.
 //
 //	hashes := make([]uint64, a.N)
 //	bloom.AddArray(hashes, a, 1)
 //	f := bloom.New(hashes)
 //	rows := f.Rows([]uint64{bloom.Add(0, column.IntValue(7), 1)})
 //
-// A scan whose filter lists the values of a key asks the Filter of each chunk (key_search.go in
-// packages exec and cluster). Beside the Bloom filter is a 16-bit fingerprint of each row, so a hit
-// unpacks a few rows and not the chunk. A Filter includes deleted rows, so it serves all versions
-// of a table and is never updated. Each node builds its own in memory, when a scan first needs
-// them.
+// Like an array, a filter has a small form for files and a fast one for the cache. Package storage
+// writes a [Stored] filter beside each array that [LooksLikeIDs]. A [Filter] also has a 16-bit
+// fingerprint of each row, so a hit unpacks a few rows and not the chunk. Both include deleted
+// rows, so they serve all versions of a table and are never updated. Scans use them through
+// key_search.go in packages exec and cluster.
 package bloom

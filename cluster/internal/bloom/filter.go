@@ -25,20 +25,35 @@ func Size(rows int) int64 { return 4*int64(rows) + 64 }
 
 // New returns the filter for rows with these hashes.
 func New(hashes []uint64) *Filter {
-	f := &Filter{blocks: make([]block, len(hashes)/rowsPerBlock+1), fingerprints: make([]uint16, len(hashes))}
+	f := &Filter{blocks: newBlocks(hashes, len(hashes)/rowsPerBlock+1), fingerprints: make([]uint16, len(hashes))}
 	for row, h := range hashes {
-		b, positions := f.blockOf(h)
-		b[0] |= fourBits(positions)
-		b[1] |= fourBits(positions >> 24)
 		f.fingerprints[row] = uint16(h)
 	}
 	return f
 }
 
-// blockOf returns the block for a hash, and 48 bits that choose the bits in it.
-func (f *Filter) blockOf(h uint64) (*block, uint64) {
-	i, _ := bits.Mul64(h, uint64(len(f.blocks)))
-	return &f.blocks[i], h * golden >> 16
+func newBlocks(hashes []uint64, n int) []block {
+	blocks := make([]block, n)
+	for _, h := range hashes {
+		b, positions := &blocks[blockOf(h, n)], positionsOf(h)
+		b[0] |= fourBits(positions)
+		b[1] |= fourBits(positions >> 24)
+	}
+	return blocks
+}
+
+// blockOf returns which of n blocks has a hash.
+func blockOf(h uint64, n int) int {
+	i, _ := bits.Mul64(h, uint64(n))
+	return int(i)
+}
+
+// positionsOf returns 48 bits that choose the bits of a hash in its block.
+func positionsOf(h uint64) uint64 { return h * golden >> 16 }
+
+func (b *block) has(h uint64) bool {
+	positions := positionsOf(h)
+	return fourBits(positions)&^b[0]|fourBits(positions>>24)&^b[1] == 0
 }
 
 func fourBits(x uint64) uint64 {
@@ -46,10 +61,7 @@ func fourBits(x uint64) uint64 {
 }
 
 // MayHave reports whether a row may have a hash.
-func (f *Filter) MayHave(h uint64) bool {
-	b, positions := f.blockOf(h)
-	return fourBits(positions)&^b[0]|fourBits(positions>>24)&^b[1] == 0
-}
+func (f *Filter) MayHave(h uint64) bool { return f.blocks[blockOf(h, len(f.blocks))].has(h) }
 
 // Rows returns all rows that have one of the hashes, and a few others, in ascending order.
 func (f *Filter) Rows(hashes []uint64) []int32 {

@@ -1,9 +1,11 @@
 package bloom
 
 import (
-	"hash/maphash"
 	"math"
 	"math/bits"
+	"slices"
+
+	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -11,14 +13,12 @@ import (
 
 const golden = 0x9e3779b97f4a7c15 // 2⁶⁴ divided by the golden ratio
 
-var seed = maphash.MakeSeed()
-
 // Add returns the hash h with a further value. An INT is multiplied by unit first, so that times in
 // different units agree.
 func Add(h uint64, v column.Value, unit int64) uint64 {
 	switch v.Type {
 	case column.String:
-		return mix(h, maphash.String(seed, v.Str))
+		return AddString(h, v.Str)
 	case column.Float:
 		return mix(h, floatBits(v.Float))
 	}
@@ -41,6 +41,12 @@ func AddArray(hashes []uint64, a *column.Array, unit int64) {
 		for row, h := range hashes {
 			hashes[row] = AddBytes(h, a.Data[a.Off[row]:a.Off[row+1]])
 		}
+	case column.Code16:
+		addCodes(hashes, a, a.C16)
+	case column.Code32:
+		addCodes(hashes, a, a.C32)
+	case column.UUIDs:
+		addUUIDs(hashes, a.Data)
 	default:
 		for row, h := range hashes {
 			hashes[row] = Add(h, a.Value(row), unit)
@@ -49,7 +55,33 @@ func AddArray(hashes []uint64, a *column.Array, unit int64) {
 }
 
 // AddBytes is Add for the bytes of a string.
-func AddBytes(h uint64, s []byte) uint64 { return mix(h, maphash.Bytes(seed, s)) }
+func AddBytes(h uint64, s []byte) uint64 { return mix(h, xxh3.Hash(s)) }
+
+// AddString is Add for a string.
+func AddString(h uint64, s string) uint64 { return mix(h, xxh3.HashString(s)) }
+
+// addUUIDs adds the texts of UUIDs. It writes several before it reads one, since a wide load would
+// wait for the narrow stores just before it.
+func addUUIDs(hashes []uint64, ids []byte) {
+	var texts [32][kernel.UUIDText]byte
+	for some := range slices.Chunk(hashes, len(texts)) {
+		for i := range some {
+			kernel.FormatUUID(&texts[i], (*[kernel.UUIDBytes]byte)(ids))
+			ids = ids[kernel.UUIDBytes:]
+		}
+		for i, h := range some {
+			some[i] = AddBytes(h, texts[i][:])
+		}
+	}
+}
+
+func addCodes[T kernel.Unsigned](hashes []uint64, a *column.Array, codes []T) {
+	for row, h := range hashes {
+		if !a.IsNull(row) { // or a search for the first string would find all NULLs
+			hashes[row] = AddString(h, a.Dict.Value(uint32(codes[row])))
+		}
+	}
+}
 
 func addInts[T kernel.Integer](hashes []uint64, numbers []T, unit int64) {
 	for row, h := range hashes {

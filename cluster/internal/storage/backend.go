@@ -131,7 +131,12 @@ type Values interface {
 	// Seekable reports whether reading an array of the i-th chunk in parts costs no more than
 	// reading it at once.
 	Seekable(i, col int) bool
-	// Verify checks every byte of the packs, and calls read after each value.
+	// HasFilters reports whether an array of a column, which may be -1, has a Bloom filter here.
+	HasFilters(col int) bool
+	// MayHave reports whether an array of the i-th chunk may have a value with one of the hashes of
+	// package bloom, and whether it has a filter to tell.
+	MayHave(i, col int, hashes []uint64) (may, filtered bool)
+	// Verify checks every byte of the packs but the filters, and calls read after each value.
 	Verify(read func(bytes int64) error) error
 }
 
@@ -147,3 +152,6 @@ func (NoPacks) ArraySize(int, int) int64              { return 0 }
 func (NoPacks) PackedDict(int) []byte                 { return nil }
 func (NoPacks) DictSize(int) (unpacked, stored int64) { return 0, 0 }
 func (NoPacks) Verify(func(int64) error) error        { return nil }
+func (NoPacks) HasFilters(int) bool                   { return false }
+
+func (NoPacks) MayHave(int, int, []uint64) (may, filtered bool) { return true, false }

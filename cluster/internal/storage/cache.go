@@ -129,6 +129,19 @@ func (c *Cache) Version(key CacheKey) any {
 	return nil
 }
 
+// Use is Version, and counts as a use of the entry.
+func (c *Cache) Use(key CacheKey) any {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e := c.all[key]
+	if e == nil || e.at == nil {
+		return nil
+	}
+	c.lru.MoveToFront(e.at)
+	e.used = uptime()
+	return e.version
+}
+
 // fetched stores the result of fetch if there is room, and evicts the least recently used arrays.
 func (c *Cache) fetched(e *cacheEntry) {
 	// The budget may call Evict.

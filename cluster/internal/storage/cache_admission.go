@@ -69,6 +69,9 @@ func (c *Cache) Takes(size int64, arrays int) bool {
 	return size*int64(arrays) <= c.limit/smallShare || c.hasRoom(size, 0)
 }
 
+// HasFree reports whether size more bytes would evict nothing.
+func (c *Cache) HasFree(size int64) bool { return c.hasRoom(size, 0) }
+
 // hasRoom reports whether size more bytes would evict only arrays that were not used since an
 // uptime. So scans that come round in turn do not evict each other, but new ones replace old ones.
 func (c *Cache) hasRoom(size, since int64) bool {

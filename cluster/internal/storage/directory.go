@@ -31,8 +31,8 @@ type Directory struct {
 	mapped    atomic.Int64 // packs of tables
 	unmapping unmapping
 
-	tagged        atomic.Bool // the node file is written with TaggedFormat
-	taggedDurably atomic.Bool // the node file and its copy have that format on disk
+	format        atomic.Int64 // that of the node file from TaggedFormat on; 0 before
+	durableFormat atomic.Int64 // the same, once the node file and its copy have it on disk
 
 	entries  []Entry                // the catalogue, when the directory was opened
 	damaged  map[string]EntryDamage // tables, by id, when the directory was opened
@@ -153,7 +153,9 @@ func (d *Directory) recover() error {
 		return nodeErr
 	}
 	d.log.announced = d.log.half > 0 && nodeErr == nil // the sync follows
-	d.taggedDurably.Store(d.Tagged() && nodeErr == nil)
+	if nodeErr == nil {
+		d.durableFormat.Store(d.format.Load())
+	}
 	d.readEntries(files)
 	if err := d.PutEntries(d.unfinished); err != nil {
 		return err

@@ -40,6 +40,8 @@ const (
 	LogFormat       = 11 // DirectoryFormat with a logFile
 	// TaggedFormat replaces both for good, before the first tagged field is stored.
 	TaggedFormat = 12
+	// FilterFormat replaces all of them for good, before the first Bloom filter is stored.
+	FilterFormat = 13
 )
 
 // logFormats are the formats before TaggedFormat that have a logFile.
@@ -49,7 +51,7 @@ var logFormats = []int{8, 10, LogFormat}
 func (d *Directory) writeNode() error {
 	text := FormatNode(d.NodeIdentity, DirectoryFormat)
 	if d.Tagged() {
-		text = nodeInfo{d.NodeIdentity, TaggedFormat, d.log.half > 0}.encode()
+		text = nodeInfo{d.NodeIdentity, int(d.format.Load()), d.log.half > 0}.encode()
 	} else if d.log.half > 0 {
 		text = FormatNode(d.NodeIdentity, LogFormat)
 	}
@@ -64,31 +66,43 @@ func (d *Directory) writeNode() error {
 	return nil
 }
 
-func (d *Directory) Tagged() bool { return d.tagged.Load() }
+func (d *Directory) Tagged() bool { return d.format.Load() >= TaggedFormat }
 
-// raiseFormat gives the directory TaggedFormat, durably. The log must be locked.
-func (d *Directory) raiseFormat() error {
-	if d.taggedDurably.Load() {
+// raiseFormat gives the directory at least TaggedFormat, durably. The log must be locked.
+func (d *Directory) raiseFormat() error { return d.raiseFormatTo(TaggedFormat) }
+
+func (d *Directory) raiseFormatTo(format int64) error {
+	if d.durableFormat.Load() >= format {
 		return nil
 	}
 	if err := d.writable(); err != nil {
 		return err
 	}
-	d.tagged.Store(true)
+	d.format.Store(max(d.format.Load(), format))
 	// An earlier attempt may have left the right text, but not durably.
 	err := cmp.Or(d.withReserve(d.writeNode), InFile(d.path, d.fs.SyncDir(d.path)))
-	d.taggedDurably.Store(err == nil)
+	if err == nil {
+		d.durableFormat.Store(d.format.Load())
+	}
 	return err
 }
 
-// raiseFormatFor calls raiseFormat if a manifest needs that.
+// raiseFormatFor raises the format if a manifest needs that.
 func (d *Directory) raiseFormatFor(m *Manifest) error {
-	if !m.Tagged || d.taggedDurably.Load() {
+	if !m.Tagged {
+		return nil
+	}
+	return d.needFormat(TaggedFormat)
+}
+
+// needFormat is raiseFormatTo for a caller that has not locked the log.
+func (d *Directory) needFormat(format int64) error {
+	if d.durableFormat.Load() >= format {
 		return nil
 	}
 	d.log.mu.Lock()
 	defer d.log.mu.Unlock()
-	return d.raiseFormat()
+	return d.raiseFormatTo(format)
 }
 
 // needsLog reports whether the node file or its copy says that there is a log.
@@ -153,7 +167,7 @@ func (d *Directory) readNode() (NodeIdentity, error) {
 	return i, err
 }
 
-// readNodeFile also notes whether the file has TaggedFormat.
+// readNodeFile also notes the format, from TaggedFormat on.
 func (d *Directory) readNodeFile(name string) (i NodeIdentity, err error) {
 	file := d.file(name)
 	b, err := d.fs.ReadFile(file)
@@ -162,7 +176,7 @@ func (d *Directory) readNodeFile(name string) (i NodeIdentity, err error) {
 	}
 	info, err := parseNode(string(b))
 	if err == nil && info.format >= TaggedFormat {
-		d.tagged.Store(true)
+		d.format.Store(max(d.format.Load(), int64(info.format)))
 	}
 	return info.NodeIdentity, InFile(file, err)
 }
@@ -178,9 +192,9 @@ func parseNode(text string) (i nodeInfo, err error) {
 	if !ok || err != nil {
 		return i, fmt.Errorf("%w: %q in place of a format", ErrCorrupt, line)
 	}
-	if format > TaggedFormat {
+	if format > FilterFormat {
 		return i, fmt.Errorf("%w: the directory has format %d, this program knows up to %d",
-			ErrVersion, format, TaggedFormat)
+			ErrVersion, format, FilterFormat)
 	}
 	line, rest, _ = strings.Cut(rest, "\n")
 	i.NodeID, ok = strings.CutPrefix(line, "node ")

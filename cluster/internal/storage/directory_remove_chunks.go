@@ -88,7 +88,7 @@ func (s *chunkRemoval) read(p *pack) error {
 	r := &packRewrite{pack: p}
 	err := p.readIndex(func(name string, at Location) error {
 		_, which, _ := ParseValueID(name) // the name was checked when the pack was opened
-		if which.Kind == ArrayValue && s.chunks[which.Chunk] {
+		if (which.Kind == ArrayValue || which.Kind == FilterValue) && s.chunks[which.Chunk] {
 			r.removes = true
 			return nil
 		}
@@ -144,7 +144,8 @@ func (s *chunkRemoval) copy(p *packRewrite, w *packWriter) error {
 			b = Pad(slices.Clone(b))
 			return w.write(b, w.reserve([]packEntry{entry}, int64(len(b))))
 		})
-		if err != nil {
+		isDamagedFilter := v.part.Kind == FilterValue && errors.Is(err, ErrCorrupt)
+		if err != nil && !isDamagedFilter {
 			return err
 		}
 	}

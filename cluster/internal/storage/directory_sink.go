@@ -31,6 +31,7 @@ type directorySink struct {
 
 	teamOnce sync.Once
 	team     *task.Team // may be nil
+	filters  filterWriter
 
 	mu        sync.Mutex
 	packers   []*column.Packer // indexed by column
@@ -129,15 +130,19 @@ func (s *directorySink) Write(chunk int, arrays []*column.Array) error {
 	for _, a := range arrays {
 		size += a.Size()
 	}
-	return s.writePacked(chunk, len(arrays), size, func(dst []byte, col int) ([]byte, error) {
+	stored, err := s.writePacked(chunk, len(arrays), size, func(dst []byte, col int) ([]byte, error) {
 		if dst, ok := s.d.unpacked.appendFrame(dst, arrays[col]); ok {
 			return dst, nil
 		}
 		return s.packer(col).AppendArray(dst, arrays[col])
 	})
+	if err != nil || len(arrays) == 0 || arrays[0].N < MinFilterRows {
+		return err
+	}
+	return s.writeFilters(chunk, len(arrays), stored, func(col int) *column.Array { return arrays[col] })
 }
 
-func (s *directorySink) WriteFrames(chunk int, sizes []int64, frames []byte) error {
+func (s *directorySink) WriteFrames(chunk int, sizes []int64, frames []byte) (err error) {
 	entries, at, packed := make([]packEntry, len(sizes)), int64(0), false
 	var all [][]byte
 	for col, size := range sizes {
@@ -146,16 +151,25 @@ func (s *directorySink) WriteFrames(chunk int, sizes []int64, frames []byte) err
 		packed = packed || column.IsPacked(frame) && !column.IsNestedFrame(frame)
 		entries[col], at = packEntry{ValueID{Chunk: chunk, Col: col}.Name(s.id), size}, at+Aligned(size)
 	}
+	stored := int(at)
 	if packed { // the sender has tried to pack each frame
-		return s.store(entries, frames[:at])
+		err = s.store(entries, frames[:at])
+	} else {
+		stored, err = s.writePacked(chunk, len(sizes), at, func(dst []byte, col int) ([]byte, error) {
+			return column.AppendPaged(dst, all[col]), nil
+		})
 	}
-	return s.writePacked(chunk, len(sizes), at, func(dst []byte, col int) ([]byte, error) {
-		return column.AppendPaged(dst, all[col]), nil
-	})
+	if err != nil {
+		return err
+	}
+	return s.writeFilters(chunk, len(all), stored, func(col int) *column.Array { return idsInFrame(all[col]) })
 }
 
-// writePacked stores a chunk of a size, whose frames pack appends. They are in any order.
-func (s *directorySink) writePacked(chunk, columns int, size int64, pack func([]byte, int) ([]byte, error)) error {
+// writePacked stores a chunk of a size, whose frames pack appends. They are in any order. It
+// returns the bytes that they take.
+func (s *directorySink) writePacked(
+	chunk, columns int, size int64, pack func([]byte, int) ([]byte, error),
+) (int, error) {
 	all := buffers.Get().(*[]byte)
 	defer buffers.Put(all)
 	*all = (*all)[:0]
@@ -178,9 +192,9 @@ func (s *directorySink) writePacked(chunk, columns int, size int64, pack func([]
 		sharers = nil
 	}
 	if err := s.team.Do(func() error { return sharers.Each(columns, add) }); err != nil {
-		return err
+		return 0, err
 	}
-	return s.store(entries, *all)
+	return len(*all), s.store(entries, *all)
 }
 
 // store writes values, each with its padding, into the pack that is being filled.
@@ -253,6 +267,9 @@ func (s *directorySink) finishWhenWritten(p *packWriter) {
 
 // Commit writes the dictionaries and the manifest after the chunks, and makes everything durable.
 func (s *directorySink) Commit(m *Manifest, dicts []*column.Dict) (Values, error) {
+	if err := s.writeCodedFilters(dicts); err != nil {
+		return nil, err
+	}
 	if !s.grows {
 		if err := s.writeTail(m, dicts); err != nil {
 			return nil, err

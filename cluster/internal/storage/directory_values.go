@@ -20,6 +20,7 @@ type DirectoryValues struct {
 	at       Location             // the location of the manifest
 	arrays   []lazy[column.Array] // indexed by chunk, then column
 	dicts    []lazy[column.Dict]  // indexed by column
+	filters  [][]Location         // indexed by column, then chunk; nil where there are none
 
 	unmapping     *unmapping
 	unpacked      *Cache
@@ -149,6 +150,10 @@ func (v *DirectoryValues) locate(all []indexedValue) error {
 	v.arrays, v.dicts = make([]lazy[column.Array], len(m.Chunks)*len(m.Fields)), make([]lazy[column.Dict], len(m.Fields))
 	v.unpackedDicts = make([]unpackedDict, len(m.Fields))
 	for _, p := range all {
+		if p.part.Kind == FilterValue {
+			v.locateFilter(p)
+			continue
+		}
 		at := v.slot(p.part)
 		if at == nil || at.pack != nil && *at != p.at {
 			err := fmt.Errorf("%w: value %q does not belong to the table, or is there twice", ErrCorrupt, p.part.Name(m.ID))
@@ -166,7 +171,7 @@ func (v *DirectoryValues) slot(p ValueID) *Location {
 	switch {
 	case p.Kind == ManifestValue:
 		return &v.at
-	case p.Kind == EntryValue, p.Col >= len(m.Fields):
+	case p.Kind == EntryValue, p.Kind == FilterValue, p.Col >= len(m.Fields):
 	case p.Kind == DictValue:
 		if m.HasDict[p.Col] {
 			return &v.dicts[p.Col].at

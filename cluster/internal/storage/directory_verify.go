@@ -6,8 +6,9 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Verify checks every byte of the packs. It calls read after each value, and ends if that returns
-// an error. It returns the first damage, after which no reader gets a damaged value any more.
+// Verify checks every byte of the packs but the filters. It calls read after each value, and ends
+// if that returns an error. It returns the first damage, after which no reader gets a damaged value
+// any more.
 func (v *DirectoryValues) Verify(read func(bytes int64) error) error {
 	for _, p := range v.packs {
 		err := p.verify(read)
@@ -25,6 +26,9 @@ func (v *DirectoryValues) Verify(read func(bytes int64) error) error {
 func (p *pack) verify(read func(bytes int64) error) error {
 	check := func(name string, at Location) error {
 		_, which, _ := ParseValueID(name) // the name was parsed when the pack was opened
+		if which.Kind == FilterValue {
+			return nil // its damage loses nothing, and must not cost the table a replica
+		}
 		err := at.Read(func(b []byte) error {
 			_, err := column.ReadFrame(b, which.frame())
 			return err

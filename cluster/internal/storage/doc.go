@@ -33,7 +33,7 @@
 //	eau2.log.*      logs that were replaced by that of another node; nothing reads them
 //	eau2.reserve    space for dropping tables and deleting rows on a full disk
 //	eau2.lock       locked while a process uses the directory; contains the id of the process
-//	ID-N.pack       values of a table, about 256 MB each: arrays, dictionaries, the manifest
+//	ID-N.pack       values of a table, about 256 MB each: arrays, filters, dictionaries, manifest
 //	ID.table        the table's entry in the catalogue, with its name
 //	HASH.value      a value that does not belong to a table, named after the hash of its key
 //	*.tmp           files that are being written, and scratch
@@ -72,6 +72,14 @@
 // contains the entry twice, so that one file and two syncs are enough. An entry in a file of its
 // own overrides the one in the pack.
 //
+// # Bloom filters
+//
+// The sink of a directory derives a Bloom filter from each array of scattered ids
+// (filter_writer.go), so loads, patches, compaction and repair all store them. Arrays with codes
+// get theirs at the commit, which brings the dictionaries. Only the index of a pack names a filter,
+// and no other node sees it. A probe checks only the page that it reads, and a damaged page
+// excludes nothing. The directory gets [FilterFormat] before its first filter.
+//
 // # The commit log
 //
 // Packs never change, so deleted rows, altered columns and transactions are records in a log. Its
@@ -105,6 +113,7 @@
 //	9, 10  the children of lists, structs and maps; 10 has a commit log
 //	11     a commit log that can be replicated; strict tables and comments, which are in the log
 //	12     tagged fields; UUIDs in 16 bytes; column.Decimals; patches
+//	13     Bloom filters in packs, which earlier releases would take for damage
 //
 // # Tagged fields
 //

@@ -187,13 +187,13 @@ func FuzzParsePart(f *testing.F) {
 }
 
 func TestKeyParts(t *testing.T) {
-	for _, p := range []ValueID{{ManifestValue, 0, 0}, {DictValue, 0, 3}, {ArrayValue, 0, 0}, {ArrayValue, MaxChunks, 17}} {
+	for _, p := range []ValueID{{ManifestValue, 0, 0}, {DictValue, 0, 3}, {ArrayValue, 0, 0}, {ArrayValue, MaxChunks, 17}, {FilterValue, 2, 3}} {
 		id, got, ok := ParseValueID(p.Name("id"))
 		if id != "id" || got != p || !ok {
 			t.Errorf("%+v became %s, %+v, %v", p, id, got, ok)
 		}
 	}
-	for _, name := range []string{"", "table/", "table/x", "table/x/", "table/x/dict", "table/x/-1/0", "table/x/01/0", "table/x/1/1234567890", "tables/x/0/0", "table/x/0/0/0"} {
+	for _, name := range []string{"", "table/", "table/x", "table/x/", "table/x/dict", "table/x/-1/0", "table/x/01/0", "table/x/1/1234567890", "tables/x/0/0", "table/x/0/0/0", "table/x/filter/0", "table/x/filter/dict/0"} {
 		if _, p, ok := ParseValueID(name); ok {
 			t.Errorf("%q is %+v", name, p)
 		}

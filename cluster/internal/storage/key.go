@@ -24,18 +24,19 @@ func (k Key) String() string {
 }
 
 // TablePrefix begins the names of the values of tables: table/ID/manifest, table/ID/dict/COLUMN,
-// table/ID/CHUNK/COLUMN and table/ID/entry.
+// table/ID/CHUNK/COLUMN, table/ID/filter/CHUNK/COLUMN and table/ID/entry.
 const TablePrefix = "table/"
 
 const (
 	ArrayValue = iota
 	DictValue
 	ManifestValue
-	EntryValue // only in packs: see Directory.publishPack
+	EntryValue  // only in packs: see Directory.publishPack
+	FilterValue // only in packs: the Bloom filter of an array
 )
 
-// ValueID is a value of a table: the manifest, a dictionary, an array or the entry in the
-// catalogue.
+// ValueID is a value of a table: the manifest, a dictionary, an array, its filter, or the entry
+// in the catalogue.
 type ValueID struct {
 	Kind       int
 	Chunk, Col int
@@ -52,6 +53,8 @@ func (p ValueID) Name(id string) string {
 		return string(append(b, "entry"...))
 	case DictValue:
 		b = append(b, "dict"...)
+	case FilterValue:
+		b = strconv.AppendInt(append(b, "filter/"...), int64(p.Chunk), 10)
 	default:
 		b = strconv.AppendInt(b, int64(p.Chunk), 10)
 	}
@@ -60,7 +63,10 @@ func (p ValueID) Name(id string) string {
 
 // frame returns the kind of the frame that contains the value.
 func (p ValueID) frame() column.Kind {
-	return [...]column.Kind{ArrayValue: column.KindArray, DictValue: column.KindDict, ManifestValue: column.KindManifest, EntryValue: column.KindEntry}[p.Kind]
+	return [...]column.Kind{
+		ArrayValue: column.KindArray, DictValue: column.KindDict, ManifestValue: column.KindManifest,
+		EntryValue: column.KindEntry, FilterValue: column.KindValue,
+	}[p.Kind]
 }
 
 // ParseValueID is the inverse of ValueID.Name.
@@ -79,6 +85,7 @@ func ParseValueID(name string) (id string, p ValueID, ok bool) {
 	if rest == "entry" {
 		return id, ValueID{Kind: EntryValue}, true
 	}
+	rest, isFilter := strings.CutPrefix(rest, "filter/")
 	first, last, ok := strings.Cut(rest, "/")
 	if !ok {
 		return "", ValueID{}, false
@@ -86,7 +93,9 @@ func ParseValueID(name string) (id string, p ValueID, ok bool) {
 	if p.Col, ok = parseIndex(last); !ok {
 		return "", ValueID{}, false
 	}
-	if first == "dict" {
+	if isFilter {
+		p.Kind = FilterValue
+	} else if first == "dict" {
 		p.Kind = DictValue
 		return id, p, true
 	}

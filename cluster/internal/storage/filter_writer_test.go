@@ -1,0 +1,150 @@
+package storage
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/eau2db/eau2/cluster/internal/bloom"
+	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/column"
+)
+
+// idTable has ids in four layouts, and then a sorted column and one whose strings are everywhere.
+type idTable struct {
+	manifest *Manifest
+	chunks   [][]*column.Array
+	dicts    []*column.Dict
+}
+
+const idColumns = 4
+
+func idValue(row, col int) column.Value {
+	random := func(x int) uint64 { return bloom.Add(uint64(col)<<40, column.IntValue(int64(x)), 1) }
+	h := random(row / 3)
+	switch col {
+	case 0:
+		return column.IntValue(int64(h))
+	case 1, 2:
+		return column.StringValue(fmt.Sprintf("%016x%016x", h, h*h))
+	case 3:
+		return column.StringValue(fmt.Sprintf("%08x-%04x-4000-8000-%012x", h>>32, uint16(h), h*h>>16))
+	case 4:
+		return column.IntValue(int64(row) << 30)
+	}
+	return column.StringValue(fmt.Sprintf("%016x", random(row%1000)))
+}
+
+func newIDTable(t testing.TB, chunks, rows int) *idTable {
+	table, infos := &idTable{chunks: make([][]*column.Array, chunks)}, map[int]*ChunkInfo{}
+	var fields []column.Field
+	for col, name := range []string{"number", "plain", "coded", "uuid", "sorted", "common"} {
+		typ, dict := idValue(0, col).Type, column.NewDictBuilder(0)
+		b := column.NewBuilder(typ, nil)
+		switch name {
+		case "coded", "common":
+			b = column.NewBuilder(typ, dict)
+		case "uuid":
+			b.FindUUIDs()
+		}
+		for chunk := range chunks {
+			for row := chunk * rows; row < (chunk+1)*rows; row++ {
+				if row%7 == 0 {
+					b.Append(column.Null(typ))
+				} else {
+					b.Append(idValue(row, col))
+				}
+			}
+			table.chunks[chunk] = append(table.chunks[chunk], b.Finish())
+		}
+		fields, table.dicts = append(fields, column.Field{Name: name, Type: typ}), append(table.dicts, dict.Dict())
+	}
+	for chunk, arrays := range table.chunks {
+		infos[chunk], _ = DescribeChunk(arrays) // NewManifest checks them
+	}
+	m, err := NewManifest(NewID(), "", "t", fields, table.dicts, infos)
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.Tagged, table.manifest = true, m
+	return table
+}
+
+// check probes the filters of a chunk for its own ids, and for those of the next.
+func (table *idTable) check(t *testing.T, v Values, chunk int) {
+	t.Helper()
+	rows := table.manifest.Rows[0]
+	for col := range idColumns {
+		passed := 0
+		for row := chunk * rows; row < (chunk+2)*rows; row += 2 {
+			may, filtered := v.MayHave(chunk, col, []uint64{bloom.Add(0, idValue(row, col), 1)})
+			if !filtered || !may && row/rows == chunk && row%7 != 0 {
+				t.Fatalf("column %d, row %d: %v, %v", col, row, may, filtered)
+			}
+			if may && row/rows != chunk {
+				passed++
+			}
+		}
+		if passed > rows/20 {
+			t.Errorf("column %d: %d of %d absent ids pass", col, passed, rows/2)
+		}
+	}
+}
+
+func TestEveryWayOfWritingStoresFilters(t *testing.T) {
+	table := newIDTable(t, 6, 4200)
+	m := table.manifest
+	if c := table.chunks[0]; c[1].Layout != column.Plain || c[2].Layout != column.Code16 || c[3].Layout != column.UUIDs {
+		t.Fatal("the ids have other layouts")
+	}
+	disk := vfstest.NewDisk()
+	d := openDirectory(t, disk)
+	write := func(s Sink, chunks ...int) Values {
+		for _, chunk := range chunks {
+			if chunk%3 == 0 {
+				must(t, s.Write(chunk, table.chunks[chunk]))
+				continue
+			}
+			must(t, EncodeChunk(table.chunks[chunk], chunk%3 == 1, func(sizes []int64, frames []byte) error {
+				return s.WriteFrames(chunk, sizes, frames)
+			}))
+		}
+		v, err := s.Commit(m, table.dicts)
+		must(t, err)
+		t.Cleanup(func() { must(t, v.Close()) })
+		for _, chunk := range chunks {
+			table.check(t, v, chunk)
+		}
+		return v
+	}
+	v := write(d.NewTable(m.ID, false), 0, 1, 2, 3, 4, 5)
+	wantFormat(t, disk, FilterFormat)
+	size, filters := int64(0), v.(*DirectoryValues).filters
+	for _, chunks := range filters {
+		for _, at := range chunks {
+			size += at.size
+		}
+	}
+	if size > v.Size()*55/1000 || v.HasFilters(4) || v.HasFilters(5) {
+		t.Errorf("%d of %d bytes; sorted: %v, common: %v", size, v.Size(), v.HasFilters(4), v.HasFilters(5))
+	}
+
+	damaged := filters[0][5]
+	clear(damaged.pack.m.Bytes()[damaged.off:][:damaged.size])
+	if may, _ := v.MayHave(5, 0, []uint64{1}); !may {
+		t.Error("a damaged filter excludes an id")
+	}
+	must(t, v.Verify(func(int64) error { return nil }))
+	rest, err := d.RemoveChunks(m.ID, v, map[int]bool{1: true})
+	must(t, err)
+	defer rest.Close()
+	table.check(t, rest, 2)
+	for _, chunk := range []int{1, 5} {
+		if may, filtered := rest.MayHave(chunk, 0, []uint64{1}); !may || filtered {
+			t.Errorf("chunk %d still has its filter", chunk)
+		}
+	}
+	write(d.AddChunks(m.ID, rest), 1)
+	must(t, d.Close())
+	must(t, openDirectory(t, disk).Close())
+	wantFormat(t, disk, FilterFormat)
+}
