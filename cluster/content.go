@@ -18,8 +18,7 @@ type content struct {
 	damage    damageState
 	cached    atomic.Uint64                 // part of the keys of cached arrays, which refer to these dictionaries
 	fetched   atomic.Pointer[storage.Cache] // has its arrays from other nodes; nil before the first
-	live      atomic.Pointer[storage.Cache] // has the live rows of its chunks with deletions; likewise
-	filters   atomic.Pointer[keyFilters]    // has its Bloom filters; likewise
+	live      atomic.Pointer[storage.Cache] // has the live rows and the Bloom filters of its chunks; likewise
 	dictsOnce sync.Once                     // sets dicts when rows were appended to the table
 	dicts     *sharedDicts
 	sizing    sync.Once // sets widths
@@ -61,9 +60,6 @@ func (c *content) release() error {
 		if cache != nil {
 			cache.Invalidate(map[uint64]bool{c.cached.Load(): true})
 		}
-	}
-	if filters := c.filters.Load(); filters != nil {
-		filters.forget(c)
 	}
 	return c.values.Close()
 }

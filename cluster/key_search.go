@@ -8,7 +8,10 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/eau2db/eau2/cluster/internal/bloom"
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/contract"
@@ -18,25 +21,32 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// A chunk gets a Bloom filter for a declared key when it is first searched. In a table that has
-// been changed, other columns get one after several searches, because updated rows collect in
-// chunks whose bounds exclude nothing.
+// A search skips the chunks whose stored Bloom filters exclude its keys. It hashes the keys of the
+// others to find their rows, and leaves the result in the node's cache, as a bloom.Filter. Chunks
+// without a stored filter are hashed too if the key is declared, or if the table has been changed,
+// because updated rows collect in chunks whose bounds exclude nothing.
 const (
 	minSearchedRows = 4096 // a smaller table is scanned
 	maxSearchedKeys = 4096
 	maxFoundRows    = column.ChunkRows / 8 // a chunk with more matches is scanned
 	rowsPerKey      = 256                  // the rows that a table must have for each key of a search
-	undeclaredWait  = 16                   // searches of a chunk before a column outside the keys gets a filter
 	maxRowsPerValue = 16                   // the highest average in a chunk that gets a filter
 )
 
 // MaxSearchedKeys tells the engine for how many keys it may call SearchKeys.
 func (t *Table) MaxSearchedKeys() int {
-	s := t.definition()
-	if s == nil || len(s.Keys) == 0 && !t.Logged() || t.Rows() < minSearchedRows {
+	mayHaveFilters := len(t.declaredKeys()) > 0 || t.Logged() || t.stored.node.onDisk()
+	if !mayHaveFilters || t.Rows() < minSearchedRows {
 		return 0
 	}
 	return int(min(maxSearchedKeys, t.Rows()/rowsPerKey))
+}
+
+func (t *Table) declaredKeys() []UniqueKey {
+	if s := t.definition(); s != nil {
+		return s.Keys
+	}
+	return nil
 }
 
 // SearchKeys lets the engine find rows through Bloom filters. It returns nil if none can help.
@@ -44,8 +54,8 @@ func (t *Table) SearchKeys(conditions []contract.KeyCondition) contract.KeySearc
 	if t.MaxSearchedKeys() == 0 {
 		return nil
 	}
-	s := &keySearch{table: t}
-	for _, key := range t.definition().Keys {
+	s := &keySearch{table: t, stored: t.searchStored(conditions)}
+	for _, key := range t.declaredKeys() {
 		own := t.conditionsOn(key, conditions)
 		unique := len(own) == len(key.Columns)
 		if unique || !s.unique && t.distinct(own...) > t.distinct(s.conditions...) {
@@ -57,11 +67,20 @@ func (t *Table) SearchKeys(conditions []contract.KeyCondition) contract.KeySearc
 			s.conditions, s.declared = conditions[i:i+1], false
 		}
 	}
+	if s.stored != nil && !s.unique && !s.isOnlyOf(s.stored.condition.Col) {
+		if len(s.conditions) == 0 || s.stored.isRare() {
+			s.conditions, s.declared = []contract.KeyCondition{s.stored.condition}, false
+		}
+	}
 	if len(s.conditions) == 0 {
 		return nil
 	}
 	s.hashes = hashesOf(s.conditions)
 	return s
+}
+
+func (s *keySearch) isOnlyOf(col int) bool {
+	return len(s.conditions) == 1 && s.conditions[0].Col == col
 }
 
 // conditionsOn returns a condition for each column of a key that has one. If their values have too
@@ -140,6 +159,7 @@ func hashesOf(conditions []contract.KeyCondition) []uint64 {
 // keySearch is a contract.KeySearch.
 type keySearch struct {
 	table      *Table
+	stored     *storedSearch           // may be nil
 	conditions []contract.KeyCondition // one for each column of the filters
 	declared   bool                    // the searched columns belong to a key
 	unique     bool                    // the columns are the whole key
@@ -152,33 +172,57 @@ func (s *keySearch) Selectivity() (fraction float64, ok bool) {
 	if s.unique {
 		return keys / float64(s.table.Rows()), true
 	}
+	if s.stored != nil && s.stored.passingShare() <= 0.125 { // a sample of the rows would find none
+		return float64(len(s.stored.hashes)*maxRowsPerValue) / float64(s.table.Rows()), true
+	}
 	distinct := s.table.distinct(s.conditions...)
 	return keys / distinct, s.declared && distinct >= column.ChunkRows/2
 }
 
 func (s *keySearch) Probe(ctx context.Context, chunk int) contract.KeyProbe {
-	slot := s.slot(chunk)
-	if slot == nil {
-		return contract.NoFilter
-	}
-	f, due := s.table.stored.node.filters.search(slot)
-	switch {
-	case due && !task.IsOnce(ctx):
-		return contract.FilterDue
-	case f == nil:
-		return contract.NoFilter
-	case slices.ContainsFunc(s.hashes, f.MayHave):
+	columns := s.appendColumns(make([]byte, 0, 16), chunk)
+	f, known := s.cached(chunk, columns)
+	if f != nil && !slices.ContainsFunc(s.hashes, f.MayHave) {
+		return contract.KeysAbsent
+	} else if f != nil {
 		return contract.KeysPossible
 	}
-	return contract.KeysAbsent
+	may, filtered := s.stored.mayHave(chunk)
+	switch {
+	case !may:
+		return contract.KeysAbsent
+	case columns != nil && !known && s.isDue(ctx, chunk, filtered):
+		return contract.FilterDue
+	}
+	return contract.NoFilter
+}
+
+// isDue reports whether hashing the keys of a chunk pays. filtered means that they have passed its
+// stored filter.
+func (s *keySearch) isDue(ctx context.Context, chunk int, filtered bool) bool {
+	t, at := s.table, s.locate(chunk)
+	rows := at.piece.ChunkRows(at.chunk)
+	if (filtered || rows < storage.MinFilterRows) && s.stored.isRare() {
+		return true // a scan might merge the dictionaries of all pieces
+	}
+	mayRecur := s.declared || t.Logged() && !filtered
+	if !mayRecur || task.IsOnce(ctx) || !s.isScattered(chunk) {
+		return false
+	}
+	// Filters that do not all fit in the cache would evict each other in each search.
+	node, all := t.stored.node, bloom.Size(int(t.Rows()))*int64(max(len(t.declaredKeys()), 1))
+	return all <= unpackedBytes(node.memory)/2 || node.unpacked.HasFree(bloom.Size(rows))
 }
 
 func (s *keySearch) Rows(ctx context.Context, chunk int) (rows []int32, ok bool) {
-	slot := s.slot(chunk)
-	if slot == nil {
-		return nil, false
+	columns := s.appendColumns(make([]byte, 0, 16), chunk)
+	f, known := s.cached(chunk, columns)
+	if !known && columns != nil {
+		f, known = s.build(ctx, chunk)
+		if known {
+			s.keep(ctx, chunk, columns, f)
+		}
 	}
-	f := s.table.stored.node.filters.get(slot, func() *bloom.Filter { return s.build(ctx, chunk) })
 	if f == nil {
 		return nil, false
 	}
@@ -196,14 +240,37 @@ func (s *keySearch) Rows(ctx context.Context, chunk int) (rows []int32, ok bool)
 // locate returns where a chunk stores the first column of its filter.
 func (s *keySearch) locate(chunk int) location { return s.table.locate(chunk, s.conditions[0].Col) }
 
-// slot returns that of the filter of a chunk, or nil if no single piece has all its columns.
-func (s *keySearch) slot(chunk int) *filterSlot {
-	columns := s.appendColumns(make([]byte, 0, 16), chunk)
-	if columns == nil {
-		return nil
+// cachedFilter is a version in the node's cache. A filter covers all stored rows of a chunk, which
+// never change, so it is right for every version of the table.
+type cachedFilter struct {
+	columns string        // see appendColumns
+	filter  *bloom.Filter // nil if the keys cannot be hashed
+}
+
+func (at location) filterKey(columns []byte) storage.CacheKey {
+	id := storage.ValueID{Kind: storage.FilterValue, Chunk: at.chunk, Col: int(xxh3.Hash(columns))}
+	return at.piece.content.cacheKey(id)
+}
+
+// cached returns what keep was given for some columns of a chunk, if the cache still has it.
+func (s *keySearch) cached(chunk int, columns []byte) (f *bloom.Filter, known bool) {
+	c, ok := s.table.stored.node.unpacked.Use(s.locate(chunk).filterKey(columns)).(cachedFilter)
+	if !ok || c.columns != string(columns) {
+		return nil, false
 	}
-	at := s.locate(chunk)
-	return s.table.stored.node.filters.slot(at.piece.content, at.chunk, columns, func() int { return s.firstWait(chunk) })
+	return c.filter, true
+}
+
+// keep puts a result of build into the cache.
+func (s *keySearch) keep(ctx context.Context, chunk int, columns []byte, f *bloom.Filter) {
+	at, cache, size := s.locate(chunk), s.table.stored.node.unpacked, bloom.Size(0)
+	if f != nil {
+		size = bloom.Size(at.piece.ChunkRows(at.chunk))
+	}
+	at.piece.content.live.Store(cache)
+	fetch := func() (*column.Array, int64, error) { return nil, size, nil }
+	// The scan notices an ended context.
+	_, _ = cache.GetVersion(ctx, at.filterKey(columns), cachedFilter{string(columns), f}, fetch)
 }
 
 // appendColumns appends what the hashes of a filter depend on: the position of each column in the
@@ -228,14 +295,14 @@ func (s *keySearch) appendColumns(b []byte, chunk int) []byte {
 	return b
 }
 
-// firstWait returns the number of searches after which a chunk gets its filter, or never.
-func (s *keySearch) firstWait(chunk int) int {
+// isScattered reports whether a filter would exclude much more than the bounds of a chunk do.
+func (s *keySearch) isScattered(chunk int) bool {
 	rows, distinct, span := 0.0, 1.0, 1.0
 	for _, c := range s.conditions {
 		at := s.table.locate(chunk, c.Col)
 		stats := at.piece.ChunkStats(at.chunk, at.col)
 		if c.TimeUnit != 0 && timeUnit(stats) == 0 {
-			return never
+			return false
 		}
 		rows = float64(stats.Rows - stats.Nulls)
 		distinct *= distinctIn(stats)
@@ -243,15 +310,11 @@ func (s *keySearch) firstWait(chunk int) int {
 	}
 	switch {
 	case span <= 2*rows: // the chunk has most keys that its bounds allow, as with ascending ones
-		return never
+		return false
 	case !s.unique && distinct*maxRowsPerValue < rows:
-		return never
-	case !s.declared && 4*distinct < 3*rows: // the column is no key
-		return never
-	case !s.declared:
-		return undeclaredWait
+		return false
 	}
-	return 0
+	return s.declared || 4*distinct >= 3*rows
 }
 
 // timeUnit returns the unit of the numbers in an array of times, or 0 unless they stand for all its

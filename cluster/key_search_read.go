@@ -18,18 +18,23 @@ import (
 type rowHasher struct {
 	cursor *cursor
 	hashes []uint64
+	err    error // that of the last read
 }
 
 // build returns the filter of a chunk, or nil if the budget has no room for its keys or they cannot
-// be hashed. The scan then reports damage, or warns of invalid values.
-func (s *keySearch) build(ctx context.Context, chunk int) *bloom.Filter {
+// be hashed. The scan then reports damage, or warns of invalid values. known is false if another
+// try may succeed.
+func (s *keySearch) build(ctx context.Context, chunk int) (f *bloom.Filter, known bool) {
 	at, memory := s.locate(chunk), s.table.stored.node.memory
 	size := 8 * int64(at.piece.ChunkRows(at.chunk))
 	for _, c := range s.conditions {
 		size += at.piece.UnpackedSize(at.chunk, s.table.locate(chunk, c.Col).col)
 	}
-	if size > unpackedBytes(memory)/4 || memory.Grow(size, "the keys of a chunk") != nil {
-		return nil
+	if size > unpackedBytes(memory)/4 {
+		return nil, true
+	}
+	if memory.Grow(size, "the keys of a chunk") != nil {
+		return nil, false
 	}
 	defer memory.Shrink(size)
 	h, _ := s.hashers.Get().(*rowHasher)
@@ -37,11 +42,14 @@ func (s *keySearch) build(ctx context.Context, chunk int) *bloom.Filter {
 		h = &rowHasher{cursor: at.piece.newCursor()}
 	}
 	defer s.hashers.Put(h)
+	if s.stored.isRare() { // few chunks are not worth a large dictionary
+		h.cursor.Expect(int64(at.piece.ChunkRows(at.chunk)))
+	}
 	h.hashes = append(h.hashes[:0], make([]uint64, at.piece.ChunkRows(at.chunk))...)
 	if !s.hashRows(ctx, h, chunk, nil) {
-		return nil
+		return nil, h.err == nil
 	}
-	return bloom.New(h.hashes)
+	return bloom.New(h.hashes), true
 }
 
 // withoutFalseMatches returns those of some stored rows whose whole hash is that of a key.
@@ -67,6 +75,7 @@ func (s *keySearch) hashRows(ctx context.Context, h *rowHasher, chunk int, rows 
 	for _, c := range s.conditions {
 		at := s.table.locate(chunk, c.Col)
 		a, err := h.cursor.Read(task.Once(ctx), at.chunk, at.col, rows)
+		h.err = err
 		switch {
 		case err != nil:
 			return false

@@ -65,7 +65,6 @@ type Node struct {
 	memory          column.Budget
 	recoded         *storage.Cache // arrays of segments, with the codes of the whole table
 	unpacked        *storage.Cache // arrays and dictionaries of a directory
-	filters         *keyFilters
 	placements      placements
 	withdrawn       withdrawals
 	damaged         map[string]storage.EntryDamage // tables, by id, when the node was opened
@@ -128,7 +127,6 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	if n.memory = o.Memory; n.memory == nil {
 		n.memory = noLimit{}
 	}
-	n.filters = newKeyFilters(n.memory)
 	n.recoded, n.unpacked = storage.NewCache(recodedBytes, n.memory), storage.NewCache(unpackedBytes(n.memory), n.memory)
 	if o.Dir == "" && o.ReadOnly {
 		return nil, errors.New("ReadOnly is for tables in a directory, and Dir names none")
@@ -162,7 +160,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 // Evict frees some memory of the node's caches, or a retired table. It returns false if there is
 // none.
 func (n *Node) Evict() bool {
-	return n.unpacked.Evict() || n.recoded.Evict() || n.remote != nil && n.remote.cache.Evict() || n.filters.evict() || n.evictRetained()
+	return n.unpacked.Evict() || n.recoded.Evict() || n.remote != nil && n.remote.cache.Evict() || n.evictRetained()
 }
 
 // ID returns the id of the node. A directory keeps the id of its node.

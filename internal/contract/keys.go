@@ -35,7 +35,7 @@ type KeySearch interface {
 	// Selectivity estimates the fraction of the table's rows that have a key. ok is false if a sample
 	// would know better.
 	Selectivity() (fraction float64, ok bool)
-	// Probe says how to read a chunk. It reads nothing itself.
+	// Probe says how to read a chunk. It reads at most some pages of stored filters.
 	Probe(ctx context.Context, chunk int) KeyProbe
 	// Rows returns the rows of a chunk that may have a key, in ascending order. If ok is false, the
 	// chunk must be scanned after all.

@@ -51,7 +51,7 @@ func (k tableKey) where(id int) string {
 }
 
 // randomKeyCases returns statements on single rows of a table with a random key. The first search
-// builds the Bloom filters, and is a case of its own. Only the first key has all cases.
+// may build Bloom filters, and is a case of its own. Only the first key has all cases.
 func (o options) randomKeyCases(key tableKey) []change {
 	first := []string{"SELECT * FROM t" + key.where(o.rows/2)}
 	caseOf := func(name string, text func(id int) string) change {

@@ -117,7 +117,7 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	scan := *l.scan
 	scan.Table = t
 	search := searchKeys(&scan, values)
-	scansAll := search == nil && l.limit == math.MaxInt64
+	scansAll := l.limit == math.MaxInt64
 	left, candidates, searched, found := l.limit, 0, 0, 0
 	for chunks := scan.ChunkList(); left > 0 && key.Valid; chunks = chunks[1:] {
 		chunks = scan.SkipToValue(chunks, l.key, key)
@@ -125,13 +125,13 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 			break
 		}
 		chunk := chunks[0]
-		candidates++
-		if candidates == 2 && scansAll && l.searchesTooMuch(&scan, key) {
-			return nil, ErrNoLookup // giving up early saves unpacking chunks
-		}
 		probe := probeKeys(ctx, search, chunk)
-		if probe == contract.NoFilter || probe == contract.FilterDue {
+		if readsKeys(probe) {
 			searched += t.ChunkRows(chunk)
+			candidates++
+			if candidates == 2 && scansAll && l.searchesTooMuch(ctx, &scan, search, key) {
+				return nil, ErrNoLookup // giving up early saves unpacking chunks
+			}
 		}
 		switch {
 		case searched > lookupSearched:
@@ -167,15 +167,22 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	return result, nil
 }
 
+// readsKeys reports whether all keys of a chunk must be read.
+func readsKeys(p contract.KeyProbe) bool { return p == contract.NoFilter || p == contract.FilterDue }
+
 // searchesTooMuch reports whether the chunks that may have the key exceed lookupSearched.
-func (l *Lookup) searchesTooMuch(scan *plan.Scan, key column.Value) bool {
+func (l *Lookup) searchesTooMuch(
+	ctx context.Context, scan *plan.Scan, search contract.KeySearch, key column.Value,
+) bool {
 	t, rows := scan.Table, 0
 	if t.Rows() <= lookupSearched {
 		return false
 	}
 	chunks := scan.SkipToValue(scan.ChunkList(), l.key, key)
 	for len(chunks) > 0 && rows <= lookupSearched {
-		rows += t.ChunkRows(chunks[0])
+		if readsKeys(probeKeys(ctx, search, chunks[0])) {
+			rows += t.ChunkRows(chunks[0])
+		}
 		chunks = scan.SkipToValue(chunks[1:], l.key, key)
 	}
 	return rows > lookupSearched

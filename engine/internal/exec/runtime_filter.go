@@ -71,6 +71,9 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 				}
 				in = valuesOf(build, k, filterLimits{maxValues, maxSparse, cheapBytes, share < 0.5 && plan.Ranges(s, c) != nil}, memory)
 			}
+			if in.List == nil && c.T == column.String {
+				in.List = searchedStrings(s, build, k.Build)
+			}
 			if in.List == nil && in.Set == nil {
 				return
 			}

@@ -245,15 +245,13 @@ func TestBloomFiltersKeepTheWarningsOfOtherRows(t *testing.T) {
 }
 
 func TestBloomFiltersAreBuiltBySearchesAndCountAsMemory(t *testing.T) {
-	for key, searches := range map[string]int{"UNIQUE": 1, "": 20} {
+	for _, key := range []string{"UNIQUE", ""} {
 		e := OpenEngine(t, Options{})
 		RowsOf(t, e, "CREATE TABLE t (k INT "+key+")")
 		RowsOf(t, e, "INSERT INTO t SELECT i * 10 FROM RANGE(5000) r(i)")
 		RowsOf(t, e, "ALTER TABLE t ADD n INT")
 		before := MemoryUsed(e)
-		for range searches {
-			RowsOf(t, e, "SELECT COUNT(*) FROM t WHERE k IN (15, 20)")
-		}
+		RowsOf(t, e, "SELECT COUNT(*) FROM t WHERE k IN (15, 20)")
 		table, err := Core(e).Node.Table(t.Context(), "t")
 		if err != nil {
 			t.Fatal(err)
