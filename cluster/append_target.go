@@ -135,6 +135,9 @@ func (w *Writer) fits(t *Table) bool {
 	if t.View() != "" || !slices.Equal(t.Fields(), w.fields) || !reflect.DeepEqual(constraintsOf(w.schema), constraintsOf(t.definition())) {
 		return false
 	}
+	if w.schema != nil && addsRowChecks(w.schema, new(t.Schema())) {
+		return false
+	}
 	kinds := t.Kinds()
 	for col := range w.fields {
 		was, is := w.kinds.At(col), kinds.At(col)
@@ -152,6 +155,7 @@ func (w *Writer) fits(t *Table) bool {
 type constraints struct {
 	enforced bool
 	strict   bool
+	locks    bool // see storage.ChecksOtherRows
 	history  bool
 	keys     []UniqueKey
 	columns  []Column // the columns with a constraint or a default
@@ -163,6 +167,7 @@ func constraintsOf(s *Schema) (all constraints) {
 		return all
 	}
 	all.enforced, all.strict, all.keys = s.Enforced, storage.ChecksRows(s), append(all.keys, s.Keys...)
+	all.locks = storage.ChecksOtherRows(s)
 	all.history = s.History != ""
 	for col, c := range s.Columns {
 		if c.NotNull || c.Default != "" || c.Identity != NoIdentity {

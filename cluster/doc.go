@@ -55,7 +55,8 @@
 // adopts the rows of those in its snapshot, so rows that it has not seen stay (segment_origin.go).
 // A node does not merge segments across the snapshot of its open transactions. A running append
 // follows its table to one that replaces it with the same definition, and else fails with
-// ErrReplaced. To make changes of the definition wait for it, call [Node.ShareSchema].
+// ErrReplaced. To make changes of the definition wait for it, call [Node.ShareSchema]. The types
+// and CHECKs of a strict table are checked before the segment gets its entry (writer_checks.go).
 //
 // A transaction locks each name that it changes, and then moves its snapshot forward, unless it has
 // read a table that has got plain appends since (tx_snapshot.go). The locks only prevent retries.

@@ -68,6 +68,7 @@ func TestLateRowsAreMergedWithAdoptedOnes(t *testing.T) {
 		"add column":  {altering(func(s *Schema) { s.Columns = append(s.Columns, Column{Field: sampleFields[0]}) }), kept},
 		"other type":  {altering(func(s *Schema) { s.Columns[1] = Column{Field: sampleFields[0]} }), recovered},
 		"add key":     {altering(func(s *Schema) { s.Enforced, s.Keys = true, []UniqueKey{{Columns: []string{"n"}}} }), recovered},
+		"add check":   {altering(func(s *Schema) { s.Strict, s.Checks = true, []Check{{Name: "c", Condition: "n < 12"}} }), recovered},
 		"replace":     {copyInPlace, recovered},
 	} {
 		t.Run(name, func(t *testing.T) {

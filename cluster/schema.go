@@ -188,13 +188,13 @@ func needsTx(s *Schema) bool {
 	if s == nil {
 		return false
 	}
-	isChecked := len(storage.EnforcedKeys(s)) > 0 || storage.ChecksRows(s)
+	isChecked := len(storage.EnforcedKeys(s)) > 0 || storage.ChecksOtherRows(s)
 	isIdentity := func(c Column) bool { return c.Identity != NoIdentity }
 	return isChecked || s.History != "" || slices.ContainsFunc(s.Columns, isIdentity)
 }
 
 // AppendsNeedTx reports whether each append to the table takes its lock, because it has an enforced
-// key, an identity column or a history, or is strict and has something to check. Outside a
+// key, an identity column, a history, a foreign key or a unique index. Outside a
 // transaction, Writer.Commit then begins one.
 func (t *Table) AppendsNeedTx() bool { return needsTx(t.definition()) }
 
@@ -213,10 +213,8 @@ func (w *Writer) Define(s Schema) {
 // has neither constraints nor defaults. The caller must not change it.
 func (w *Writer) Schema() *Schema { return w.schema }
 
-// Plain reports whether w appends outside a transaction to a table without enforced constraints.
-func (w *Writer) Plain() bool {
-	return w.entry.Of != "" && w.deliver == nil && (w.schema == nil || !w.schema.Enforced)
-}
+// Plain reports whether w appends outside a transaction to a table whose lock it does not need.
+func (w *Writer) Plain() bool { return w.entry.Of != "" && w.deliver == nil }
 
 // CheckKeys makes Commit check only these keys, because the new rows cannot violate the others.
 func (w *Writer) CheckKeys(keys []UniqueKey) {
@@ -234,7 +232,8 @@ type KeyCheck func(ctx context.Context, t *Table, firstChunk int, keys []UniqueK
 func (n *Node) SetKeyCheck(f KeyCheck) { n.checkKeys = f }
 
 // RowCheck returns an error that wraps ErrConstraint if a row of the strict table t, from the chunk
-// firstChunk on, violates its schema. ctx has the transaction that has appended the rows.
+// firstChunk on, violates its schema. ctx has the transaction that has appended the rows. For a
+// plain append there is none, and t has only the new rows.
 type RowCheck func(ctx context.Context, t *Table, firstChunk int) error
 
 // SetRowCheck is SetKeyCheck for what else a strict table enforces.

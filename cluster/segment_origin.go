@@ -171,6 +171,9 @@ func (n *Node) learnEarlierMerges(ctx context.Context, of string) bool {
 // acceptsEarlierRows reports whether rows that were written for the schema old are valid under
 // next. A column that goes while another comes may be the same one with another type.
 func acceptsEarlierRows(old, next *Schema) bool {
+	if addsRowChecks(old, next) {
+		return false
+	}
 	kept := 0
 	for _, c := range next.Columns {
 		at := slices.IndexFunc(old.Columns, func(was Column) bool { return was.ID == c.ID })

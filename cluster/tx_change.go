@@ -360,7 +360,7 @@ func (tx *Tx) append(ctx context.Context, w *Writer, p *Table) error {
 	if errors.Is(err, ErrNoTable) {
 		return ErrReplaced
 	}
-	if err == nil && (len(w.keys) > 0 || storage.ChecksRows(w.schema)) {
+	if err == nil && (len(w.keys) > 0 || w.needsRowCheck(ctx)) {
 		err = tx.checkRows(ctx, w, first)
 	}
 	if err == nil {
@@ -374,11 +374,11 @@ func (tx *Tx) append(ctx context.Context, w *Writer, p *Table) error {
 
 // checkRows checks the rows that w has appended to its table, from firstChunk on.
 func (tx *Tx) checkRows(ctx context.Context, w *Writer, firstChunk int) error {
-	n, strict := tx.node, storage.ChecksRows(w.schema)
+	n, strict := tx.node, w.needsRowCheck(ctx)
 	if len(w.keys) > 0 && n.checkKeys == nil {
 		return errors.New("the table has enforced keys, which only package engine can check")
 	} else if strict && n.checkRows == nil {
-		return errors.New("the table is strict, which only package engine can check")
+		return errNoRowCheck
 	}
 	t, err := tx.snapshot().unobserved().Table(ctx, w.name)
 	if err != nil {

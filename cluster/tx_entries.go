@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // A transaction that cannot use the log, because there is none or it has no majority, may still
@@ -162,7 +163,7 @@ func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
 	if p := tx.onlySpreadPiece(t, added); p != nil {
 		return tx.publishAsSegment(ctx, w, p)
 	}
-	return copyChunks(ctx, w, t, added)
+	return copyChunks(task.Checked(ctx), w, t, added)
 }
 
 // onlySpreadPiece returns the piece that consists of the added chunks of t, if it is at its homes.

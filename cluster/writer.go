@@ -223,6 +223,10 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	if appends && w.deliver == nil {
 		w.node.stall(ctx, w.entry.Of)
 	}
+	checks := appends && w.deliver == nil && w.needsRowCheck(ctx)
+	if checks {
+		storage.MakeReadable(w.sink)
+	}
 	s, err := w.finish(ctx, fields, dicts)
 	if errors.Is(err, ErrConstraint) { // the error names the table
 		return nil, storage.WithCleanup(err, w.sink.Abort())
@@ -238,6 +242,11 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 			return nil, storage.WithCleanup(err, t.Release())
 		}
 		return t, nil
+	}
+	if checks {
+		if err := w.checkSegment(ctx, s); err != nil {
+			return nil, storage.WithCleanup(err, s.release(), w.sink.Abort())
+		}
 	}
 	s.size.Store(w.knownSize())
 	copies := 1

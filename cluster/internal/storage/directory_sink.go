@@ -102,6 +102,14 @@ func EncodeChunk(arrays []*column.Array, packed bool, f func(sizes []int64, fram
 	return f(sizes, b)
 }
 
+// MakeReadable makes the Commit of s return the values, even for a small segment, which otherwise
+// waits for its entry.
+func MakeReadable(s Sink) {
+	if s, ok := s.(*directorySink); ok {
+		s.small = false
+	}
+}
+
 // SetTeam lets s pack its values with the threads of a team, if it is a sink that can.
 func SetTeam(s Sink, t *task.Team) {
 	if s, ok := s.(interface{ SetTeam(*task.Team) }); ok {

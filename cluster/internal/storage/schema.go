@@ -133,7 +133,17 @@ func IsExtended(s *Schema) bool {
 // ChecksRows reports whether new rows may violate more than the keys and NOT NULL of s, which may
 // be nil.
 func ChecksRows(s *Schema) bool {
-	return s != nil && s.Strict && (len(s.Checks) > 0 || len(s.ForeignKeys) > 0 ||
-		slices.ContainsFunc(s.Indexes, func(x Index) bool { return x.Unique }) ||
-		slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Declared.Name != "" || !c.Declared.Kind.IsPlain() }))
+	if s == nil || !s.Strict {
+		return false
+	}
+	isTyped := func(c Column) bool { return c.Declared.Name != "" || !c.Declared.Kind.IsPlain() }
+	return len(s.Checks) > 0 || ChecksOtherRows(s) || slices.ContainsFunc(s.Columns, isTyped)
+}
+
+// ChecksOtherRows is ChecksRows for what depends on other rows: foreign keys and unique indexes.
+func ChecksOtherRows(s *Schema) bool {
+	if s == nil || !s.Strict {
+		return false
+	}
+	return len(s.ForeignKeys) > 0 || slices.ContainsFunc(s.Indexes, func(x Index) bool { return x.Unique })
 }

@@ -62,7 +62,13 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 	}
 	me := &waitingCommit{Writer: t, ctx: ctx, arrays: arrays, woken: make(chan struct{})}
 	table, q := tableKey{t.w.Of(), t.w.SchemaVersion()}, &t.loader.queues
-	if q.add(table, me) {
+	valid := t.isValid(ctx, arrays)
+	if valid {
+		me.ctx = task.Checked(ctx)
+	} else { // the commit checks the rows, and fails no others
+		me.err = me.lead(nil)
+	}
+	if valid && q.add(table, me) {
 		select {
 		case <-me.woken:
 		case <-ctx.Done():

@@ -31,6 +31,9 @@ type Loader struct {
 	Folders Folders // the folders whose files are read for other nodes
 	// BindCast converts the values of files to declared types. Without it only the parsers do.
 	BindCast BindCast
+	// Screen reports whether rows are sure to pass the types and CHECKs of their table. Only then do
+	// they join a group commit. It may be nil.
+	Screen func(context.Context, *NewRows) bool
 
 	// Tests set these to small values. 0 means the constant of the same name, or column.ChunkRows.
 	ChunkRows  int   // rows at which a chunk of a new table is full

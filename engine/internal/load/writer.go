@@ -38,6 +38,7 @@ type Sink interface {
 // Writer makes a new table from rows, or appends them to one. Only one goroutine may use it. Full
 // chunks are stored in the background, so that a later call may return their errors.
 type Writer struct {
+	table     string // the name that Append has got
 	warnings  []string
 	w         *cluster.Writer
 	conformer *conformer
@@ -87,7 +88,9 @@ func (l *Loader) Append(ctx context.Context, name string) (*Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return l.writer(ctx, w, w.Fields()), nil
+	t := l.writer(ctx, w, w.Fields())
+	t.table = name
+	return t, nil
 }
 
 func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.Field) *Writer {

@@ -48,7 +48,7 @@ type AppendTarget struct {
 	sqltype.Schema        // the columns as they are stored
 	Absolute       string // the table's name in any search path
 	Generated      int    // the column that is GENERATED ALWAYS, or -1
-	Locks          bool   // other writers wait for an append
+	Locks          bool   // the table enforces constraints, or other writers wait for an append
 	Zone           string // the time zone of the session
 	// Casts says that AppendColumns.Cast may have any column, and not only texts for a TIMESTAMPTZ.
 	Casts bool

@@ -72,6 +72,7 @@ type Core struct {
 	active      sync.WaitGroup // counts the running statements
 	cleanup     *time.Timer    // see scheduleCleanup
 	plans       planCache
+	screens     screenCache
 	index       *catalog.Index
 	definitions pgcatalog.Cache
 	files       *source.Cache
@@ -105,7 +106,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	if o.Space != nil {
 		c.temp = &o.Space.Space
 	}
-	c.Loader = &load.Loader{Runner: c.Runner, BindCast: sql.BindCast}
+	c.Loader = &load.Loader{Runner: c.Runner, BindCast: sql.BindCast, Screen: c.screenRows}
 	if !o.ReadOnly {
 		c.Loader.Dir = o.Dir
 	}

@@ -25,9 +25,10 @@
 // # Constraints
 //
 // A key is checked by a semi join of the new chunks with the table, which skips chunks by their
-// statistics and Bloom filters. The types, CHECKs and foreign keys of a strict table are SQL
-// queries over the new chunks (row_checks.go). Whoever changes either side of a foreign key holds
-// the lock of the child table, so appends to the parent never wait.
+// statistics and Bloom filters. The types, CHECKs and foreign keys of a strict table are queries
+// over the new chunks (row_checks.go). For a few rows, cached conditions check the types and CHECKs
+// on their vectors (row_screens.go). These two need no lock. Whoever changes either side of a
+// foreign key holds the lock of the child table, so appends to the parent never wait.
 //
 // A view that a statement rewrites is bound again, and must resolve to the same columns. A DROP and
 // a new dependent object each have a guard (cluster/guard.go), which the commit checks under one

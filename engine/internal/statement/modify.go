@@ -320,10 +320,16 @@ func (m *modifier) openWriter() (err error) {
 	if m.w, err = m.core.Loader.Append(m.ctx, m.name); err != nil {
 		return m.noTable(m.st.Table, err)
 	}
-	if m.tx == nil && !m.w.Plain() {
+	// With constraints, statements such as INSERT … WHERE NOT EXISTS take turns.
+	schema := m.w.Schema()
+	isConstrained := schema != nil && (schema.Enforced || schema.Strict)
+	mayReadTarget := isConstrained && m.st.InsertsQuery()
+	if m.tx == nil && (mayReadTarget || !m.w.Plain()) {
 		return errNotPlain
+	} else if mayReadTarget {
+		m.planner.tables.target = m.name
 	}
-	if schema := m.w.Schema(); schema != nil {
+	if schema != nil {
 		m.next = max(schema.NextIdentity, 1)
 		m.warnOfEarlyExpiry(m.name, schema)
 	}

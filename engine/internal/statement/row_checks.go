@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
@@ -22,7 +23,8 @@ import (
 )
 
 // A strict table is checked by queries. Each looks for one row that violates something, among the
-// rows that an append has added: the Node calls checkRows before it commits them.
+// rows that an append has added: the Node calls checkRows before it commits them. A few rows
+// need none for their types and CHECKs: see row_screens.go.
 
 // givenTable is the name by which these queries read Session.given.
 var givenTable = names.Macro.Of("the rows")
@@ -35,7 +37,6 @@ type violation struct {
 	stored   *syntax.Stored  // the CHECK or index in the query, or nil
 	ofKey    bool            // the query reads the parent of a foreign key, which needs no privilege
 	whole    bool            // the query must see the older rows, too
-	types    []sqltype.Type  // nil, or only the values of the query that do not fit these count
 	among    *cluster.RowSet // nil, or the rows that count; the query then ends with their ids
 	err      func(row []column.Value) error
 }
@@ -48,7 +49,14 @@ func (c *Core) checkRows(ctx context.Context, t *cluster.Table, firstChunk int) 
 
 // checkRowsBy is checkRows with the constraints of schema.
 func (c *Core) checkRowsBy(ctx context.Context, t *cluster.Table, schema cluster.Schema, firstChunk int) error {
-	all := c.valueViolations(ctx, t, schema, nil)
+	var chunks []int
+	for chunk := firstChunk; chunk < t.Chunks(); chunk++ {
+		chunks = append(chunks, chunk)
+	}
+	if err := c.checkValues(ctx, t, &schema, chunks, nil, nil); err != nil {
+		return err
+	}
+	var all []violation
 	for _, x := range schema.Indexes {
 		if x.Unique {
 			all = append(all, indexViolation(t.Name(), x))
@@ -59,7 +67,12 @@ func (c *Core) checkRowsBy(ctx context.Context, t *cluster.Table, schema cluster
 			all = append(all, keyViolation(t.Name(), k))
 		}
 	}
-	return c.findAny(ctx, all, t, plan.NewScan(t).ChunkList()[min(firstChunk, t.Chunks()):])
+	for _, v := range all {
+		if err := c.find(ctx, v, t, chunks); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // checkPatch is checkRows for new values of some columns in some chunks. The columns are in no key.
@@ -69,31 +82,27 @@ func (c *Core) checkPatch(ctx context.Context, t *cluster.Table, chunks, cols []
 	if !schema.Strict {
 		return nil
 	}
-	all := c.valueViolations(ctx, t, schema, cols)
-	for i, v := range all {
-		if v.stored != nil {
-			all[i].among = changed
-		}
-	}
-	return c.findAny(ctx, all, t, chunks)
+	return c.checkValues(ctx, t, &schema, chunks, cols, changed)
 }
 
-// valueViolations returns those of the CHECKs, and of the types of cols, or of all if that is nil.
-func (c *Core) valueViolations(ctx context.Context, t *cluster.Table, schema cluster.Schema, cols []int) []violation {
-	if catalog.IsMaterialized(&schema) { // the view's types are those of its query
+// checkValues checks some chunks of t by the types of cols, and the rows among them by the CHECKs.
+// nil stands for all columns, and for all rows.
+func (c *Core) checkValues(
+	ctx context.Context, t *cluster.Table, schema *cluster.Schema, chunks, cols []int, among *cluster.RowSet,
+) error {
+	if catalog.IsMaterialized(schema) { // the view's types are those of its query
 		return nil
 	}
-	all := typeViolations(c.catalog(c.Node.SnapshotOf(ctx)), t, schema, cols)
-	writer := cmp.Or(writerOf(ctx).session, c.local).Settings()
-	for _, check := range schema.Checks {
-		all = append(all, checkViolation(t.Name(), check, writer))
+	if err := c.checkTypes(ctx, t, schema, chunks, cols); err != nil {
+		return err
 	}
-	return all
-}
-
-// findAny returns the first error of find.
-func (c *Core) findAny(ctx context.Context, all []violation, t *cluster.Table, chunks []int) error {
-	for _, v := range all {
+	few := fewRows(ctx, t, schema, chunks)
+	for _, check := range schema.Checks {
+		if few != nil && c.screenCheck(ctx, few, check) {
+			continue
+		}
+		v := checkViolation(t.Name(), "*", check, c.writerSettings(ctx))
+		v.among = among
 		if err := c.find(ctx, v, t, chunks); err != nil {
 			return err
 		}
@@ -104,25 +113,13 @@ func (c *Core) findAny(ctx context.Context, all []violation, t *cluster.Table, c
 // find runs the query of v, for which some chunks of t are givenTable, and returns the error for
 // its first row.
 func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks []int) error {
-	session := NewSession(c).asOwner(t.Traits().Owner)
+	owner := t.Traits().Owner
 	if v.among != nil {
 		t = t.WithRowIDs()
 	}
-	session.Defaults, session.given, session.unchecked = v.settings, t, v.ofKey
-	pl := session.newPlanner(ReadOnly(ctx))
+	pl := c.checkPlanner(ctx, v, t, owner)
 	defer pl.tables.release()
-	// The locks of foreign keys keep their tables consistent; see foreign_keys.go.
-	pl.tables.peeks = true
-	if s := writerOf(ctx).statement; s != nil { // NOW() must be that of the new rows
-		pl.calls = maps.Clone(s.planner.calls)
-	}
-	st, err := sql.ParserOf(v.dialect).ParseStored(v.query)
-	var b *sql.Bound
-	if err == nil {
-		q := st.(*syntax.Select).Query
-		q.Stored = v.stored
-		b, err = pl.bind(ctx, q, nil)
-	}
+	b, err := v.bind(ctx, pl)
 	if err != nil {
 		return inStoredSQL("a constraint of "+t.Name(), err)
 	}
@@ -140,9 +137,6 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 			return n
 		})
 	}
-	if v.types != nil {
-		n = misfitsOf(n, v.types)
-	}
 	row, err := c.firstRowAmong(ctx, n, v.among)
 	if err != nil || row == nil {
 		return err
@@ -154,56 +148,102 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 	return err
 }
 
+// checkPlanner returns the planner for the query of v. The caller must release its tables.
+func (c *Core) checkPlanner(ctx context.Context, v violation, given plan.Table, owner access.RoleID) *planner {
+	session := NewSession(c).asOwner(owner)
+	session.Defaults, session.given, session.unchecked = v.settings, given, v.ofKey
+	pl := session.newPlanner(ReadOnly(ctx))
+	// The locks of foreign keys keep their tables consistent; see foreign_keys.go.
+	pl.tables.peeks = true
+	if s := writerOf(ctx).statement; s != nil { // NOW() must be that of the new rows
+		pl.calls = maps.Clone(s.planner.calls)
+	}
+	return pl
+}
+
+func (v violation) bind(ctx context.Context, pl *planner) (*sql.Bound, error) {
+	st, err := sql.ParserOf(v.dialect).ParseStored(v.query)
+	if err != nil {
+		return nil, err
+	}
+	q := st.(*syntax.Select).Query
+	q.Stored = v.stored
+	return pl.bind(ctx, q, nil)
+}
+
 // fromGiven returns the FROM clause for the rows of a table.
 func fromGiven(table string) string {
 	return " FROM " + sqltext.QuoteName(givenTable) + " AS " + sqltext.QuoteName(names.Own(table))
 }
 
-// typeViolations returns one query for cols, or none if their types hold by themselves.
-func typeViolations(now catalog.Catalog, t *cluster.Table, schema cluster.Schema, cols []int) []violation {
-	var items []string
-	var types []sqltype.Type
-	var errs []func(value string) error
-	columns := sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}
-	for col, c := range schema.Columns {
-		name, typ := sqltext.QuoteName(c.Name), columns.Type(col).AsDeclared(c.Declared.Name)
-		typ.Kind = typ.MapEnums(func(name string) sqltype.Type {
-			e, _ := now.Enum(name)
+// checkedTypes returns the types of the columns of schema, with their domains and present labels.
+func (c *Core) checkedTypes(ctx context.Context, columns sqltype.Schema, schema *cluster.Schema) []sqltype.Type {
+	types := make([]sqltype.Type, len(schema.Columns))
+	for col := range types {
+		types[col] = columns.Type(col).AsDeclared(schema.Columns[col].Declared.Name)
+		types[col].Kind = types[col].MapEnums(func(name string) sqltype.Type {
+			e, _ := c.catalog(c.Node.SnapshotOf(ctx)).Enum(name)
 			return sqltype.EnumOf(name, e.Labels)
 		})
-		condition, code := plan.Misfit(plan.NewColumn(col, c.Name, typ.Seen()), typ)
-		if condition == nil || cols != nil && !slices.Contains(cols, col) {
-			continue
-		}
-		items, types = append(items, name), append(types, typ)
-		if typ.Of == column.LongDigits {
-			c.Declared.Name = fmt.Sprintf("DECIMAL(%d, %d)", typ.Precision, typ.Scale)
-		} else if typ.Depth() > 0 {
-			c.Declared.Name = typ.DeclaredText(syntax.Name)
-		}
-		errs = append(errs, func(value string) error {
-			return sqlstate.Errorf(code, "column %s of %s: %.100s does not fit the type %s", c.Name, t.Name(), value, cmp.Or(c.Declared.Name, typ.NameIn(sqltype.AllDialects)))
-		})
 	}
-	if items == nil {
-		return nil
-	}
-	query := "SELECT " + strings.Join(items, ", ") + fromGiven(t.Name())
-	return []violation{{query: query, types: types, err: func(row []column.Value) error {
-		i := max(slices.IndexFunc(row, func(v column.Value) bool { return v.Valid }), 0)
-		return errs[i]((&plan.Const{Value: row[i]}).String())
-	}}}
+	return types
 }
 
-// misfitsOf returns the rows of n in which a value does not fit its type. The others are NULL.
-func misfitsOf(n plan.Node, types []sqltype.Type) plan.Node {
-	values, conditions := plan.ColumnsOf(n), make([]plan.Expr, len(types))
-	for i, x := range values {
-		conditions[i], _ = plan.Misfit(x, types[i])
-		values[i] = plan.OnlyWhere(conditions[i], x)
+// checkTypes is the part of checkValues for the types.
+func (c *Core) checkTypes(ctx context.Context, t *cluster.Table, schema *cluster.Schema, chunks, cols []int) error {
+	kinds, few := t.Kinds(), fewRows(ctx, t, schema, chunks)
+	types := c.checkedTypes(ctx, sqltype.Schema{Columns: t.Fields(), Kinds: kinds}, schema)
+	var open []int
+	for col, typ := range types {
+		kinds.Set(col, typ.Kind)
+		isOpen := func(chunk int) bool { return !fitsByStats(t.ChunkStats(chunk, col), typ) }
+		if cols != nil && !slices.Contains(cols, col) || !slices.ContainsFunc(chunks, isOpen) {
+			continue
+		}
+		if few == nil || !c.screenType(ctx, few, col, typ) {
+			open = append(open, col)
+		}
 	}
-	rows := &plan.Filter{Input: n, Cond: plan.Or(conditions...)}
-	return &plan.Project{Input: rows, Exprs: values, Names: plan.NamesOf(n)}
+	if open == nil {
+		return nil
+	}
+	scan := plan.RowsOf(t, kinds).(*plan.Scan).Within(chunks)
+	values, misfits := plan.ColumnsOf(scan), &plan.Project{} // the values that fit become NULL
+	var conditions []plan.Expr
+	var errs []func(column.Value) error
+	for _, col := range open {
+		condition, code := plan.Misfit(values[col], types[col])
+		if condition == nil {
+			continue
+		}
+		conditions = append(conditions, condition)
+		misfits.Exprs = append(misfits.Exprs, plan.OnlyWhere(condition, values[col]))
+		misfits.Names = append(misfits.Names, schema.Columns[col].Name)
+		errs = append(errs, func(v column.Value) error {
+			return misfitError(code, t.Name(), schema.Columns[col], types[col], v)
+		})
+	}
+	if conditions == nil {
+		return nil
+	}
+	misfits.Input = &plan.Filter{Input: scan, Cond: plan.Or(conditions...)}
+	row, err := c.firstRow(ctx, misfits)
+	if err != nil || row == nil {
+		return err
+	}
+	i := max(slices.IndexFunc(row, func(v column.Value) bool { return v.Valid }), 0)
+	return errs[i](shownRow(ctx, t.Name(), row)[i])
+}
+
+func misfitError(code, table string, c cluster.Column, typ sqltype.Type, v column.Value) error {
+	name := cmp.Or(c.Declared.Name, typ.NameIn(sqltype.AllDialects))
+	if typ.Of == column.LongDigits {
+		name = fmt.Sprintf("DECIMAL(%d, %d)", typ.Precision, typ.Scale)
+	} else if typ.Depth() > 0 {
+		name = typ.DeclaredText(syntax.Name)
+	}
+	value := (&plan.Const{Value: v}).String()
+	return sqlstate.Errorf(code, "column %s of %s: %.100s does not fit the type %s", c.Name, table, value, name)
 }
 
 func dialectOf(name string) syntax.Dialect {
@@ -211,8 +251,9 @@ func dialectOf(name string) syntax.Dialect {
 	return d
 }
 
-// checkViolation computes a CHECK with the time zone and the types of the writer.
-func checkViolation(table string, c cluster.Check, writer Settings) violation {
+// checkViolation computes a CHECK with the time zone and the types of the writer. items is the
+// select list of the query.
+func checkViolation(table, items string, c cluster.Check, writer Settings) violation {
 	condition, marker := sqltext.CutMarker(c.Condition)
 	if marker.Version == sqltext.NoVersion { // its rows were checked in UTC, with lenient casts
 		writer = Settings{}
@@ -221,7 +262,7 @@ func checkViolation(table string, c cluster.Check, writer Settings) violation {
 	strict := writer.Strict && dialect.Rules().StrictCasts // other CHECKs may count on NULL from a cast
 	return violation{
 		dialect:  dialect,
-		query:    "SELECT *" + fromGiven(table) + " WHERE NOT (" + condition + ")",
+		query:    "SELECT " + items + fromGiven(table) + " WHERE NOT (" + condition + ")",
 		settings: Settings{Dialect: writer.Dialect, TimeZone: writer.TimeZone, Strict: strict, Lenient: !strict},
 		stored:   &syntax.Stored{Version: marker.Version, Name: "the constraint " + c.Name + " of " + table},
 		err: func(row []column.Value) error {

@@ -8,11 +8,11 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -57,7 +57,7 @@ type Session struct {
 
 	core  *Core
 	set   *overrides
-	given *cluster.Table // see givenTable; may be nil
+	given plan.Table // see givenTable; may be nil
 
 	standard  bool           // see Standard
 	owner     catalog.RoleID // see asOwner; 0 in other sessions

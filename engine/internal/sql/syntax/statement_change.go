@@ -34,6 +34,12 @@ func (c *Change) Properties() Properties {
 // OnlyValues reports whether c is an INSERT … VALUES that reads no table and returns nothing.
 func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.Returning == nil }
 
+// InsertsQuery reports whether c is an INSERT of a query, or of VALUES with a subquery.
+func (c *Change) InsertsQuery() bool {
+	_, inserts := c.Body.(*ast.Insert)
+	return inserts && !c.constant
+}
+
 // Target is the table of a Change.
 type Target struct {
 	sqltype.Schema        // the columns as they are stored
