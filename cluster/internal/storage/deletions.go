@@ -83,6 +83,25 @@ func (d *Deletions) Len() int {
 	return d.Count
 }
 
+// Word returns word i of the Bits, or 0 if there is none. d may be nil.
+func (d *Deletions) Word(i int) uint64 {
+	if d == nil || i >= len(d.Bits) {
+		return 0
+	}
+	return d.Bits[i]
+}
+
+// CountBeyond returns the number of rows that d has and other lacks. Both may be nil.
+func (d *Deletions) CountBeyond(other *Deletions) (count int) {
+	if d == nil || d == other {
+		return 0
+	}
+	for i, word := range d.Bits {
+		count += bits.OnesCount64(word &^ other.Word(i))
+	}
+	return count
+}
+
 // With returns d with further rows of the chunk, which must ascend and be live. d may be nil. The
 // caller adds their NULLs.
 func (d *Deletions) With(rows []int32) *Deletions {

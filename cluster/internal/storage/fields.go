@@ -136,6 +136,9 @@ func (e Edit) taggedFields(old *TableState) (fields []field) {
 	}
 	if e.New != nil && e.New.History != nil {
 		fields = append(fields, field{tagVersions, encodeVersions(HistoryOf(old), e.New.History)})
+		if e.New.History.runs {
+			fields = append(fields, field{tag: tagRuns})
+		}
 	}
 	hasSchema := e.New != nil && e.New.Schema != nil
 	if !hasSchema || old != nil && old.Schema == e.New.Schema {
@@ -165,7 +168,7 @@ func readRecordFields(r *codec.Reader) []field {
 		return nil
 	}
 	r.Byte()
-	return readFields(r, func(t tag) bool { return t.isKnown() || t == tagTerms })
+	return readFields(r, func(t tag) bool { return t.isKnown() || t == tagTerms || t == tagRuns })
 }
 
 // readEditField adds a field to one of the edits that were just read for s.
@@ -181,6 +184,10 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 	schema, old := edits[i].New.Schema, s.Tables.Get(edits[i].ID)
 	if t == tagVersions {
 		edits[i].New.History = readVersions(value, HistoryOf(old))
+		return
+	}
+	if t == tagRuns {
+		readRuns(value, edits[i].New.History)
 		return
 	}
 	if schema == nil || old != nil && old.Schema == schema { // the schema of s must not change

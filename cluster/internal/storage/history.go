@@ -22,12 +22,13 @@ type History struct {
 	earlier immutable.Map[*delta]    // keyed by versionKey
 	pieces  immutable.Map[pieceUses] // the pieces of the deltas, by id
 	names   immutable.Map[int]       // counts the earlier versions with each name
+	runs    bool                     // see tagRuns; it is never reset
 }
 
 // delta is an earlier version. Its successor is the next one that is kept.
 type delta struct {
 	timetravel.Version
-	revision uint64 // the last one of the version
+	revision uint64 // the last one of the version, or one from MoveVersions
 	lost     int64  // the Deleted of the commit that ended it
 	objects  []timetravel.Object
 	record   []byte
@@ -72,6 +73,9 @@ func (h *History) HasName(name string) bool { return h.Present.Name == name || h
 
 // HasPiece reports whether h keeps a piece. It need not keep those of the present version.
 func (h *History) HasPiece(id string) bool { return h.pieces.Has(id) }
+
+// PieceCount returns the number of pieces that h keeps.
+func (h *History) PieceCount() int { return h.pieces.Len() }
 
 // PiecesBeyond yields the pieces that h keeps and other does not, without their Columns. Its time
 // depends on the differences between the two.
@@ -119,8 +123,8 @@ func (h *History) count(d *delta, by int) {
 func (t *TableState) versioned() *TableState { return &TableState{Schema: t.Schema, Chunks: t.Chunks} }
 
 // between returns d for the state own, and a successor.
-func (d delta) between(own, successor *TableState) *delta {
-	d.record = EncodeEdits([]Edit{{Old: successor.versioned(), New: own.versioned(), Tagged: true}})
+func (d delta) between(own, successor *TableState, runs bool) *delta {
+	d.record = EncodeEdits([]Edit{{Old: successor.versioned(), New: own.versioned(), Tagged: true, runs: runs}})
 	d.pieces = nil
 	later := piecesOf(Flatten(successor.Chunks))
 	for id, p := range piecesOf(Flatten(own.Chunks)) {
@@ -152,23 +156,9 @@ func (e Edit) AddVersion(v timetravel.Version, objects []timetravel.Object) erro
 	} else if h.Present.Number > 0 {
 		d := delta{Version: h.Present, revision: e.Old.Revision, lost: v.Deleted, objects: objects}
 		d.Until = v.Time
-		h.set(versionKey(d.Number), d.between(e.Old, e.New))
+		h.set(versionKey(d.Number), d.between(e.Old, e.New, h.runs))
 	}
 	h.Present, e.New.History = v, &h
-	return nil
-}
-
-// KeepVersion gives e.New the versions of e.Old, although it may have other chunks.
-func (e Edit) KeepVersion() error {
-	h := *e.Old.History
-	e.New.History = &h
-	for key, newest := range h.earlier.All() {
-		own, err := newest.undo(e.Old)
-		if err == nil {
-			h.set(key, newest.between(own, e.New))
-		}
-		return err
-	}
 	return nil
 }
 

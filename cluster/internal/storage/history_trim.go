@@ -39,7 +39,7 @@ func (t *TableState) Thinned(limit, spared int) (_ *History, err error) {
 			next.set(key, nil)
 			continue
 		} else if endsAtGap {
-			d = d.between(state, successor)
+			d = d.between(state, successor, next.runs)
 			d.objects = objects
 			next.set(key, d)
 		}

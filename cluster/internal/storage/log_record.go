@@ -21,6 +21,8 @@ type Edit struct {
 	Release bool
 	// Tagged means that the record of the edit is written with fields; see TaggedFormat.
 	Tagged bool
+
+	runs bool // the edit is a delta of a History with tagRuns
 }
 
 func (e Edit) drops() bool { return e.New == nil && !e.Release }
@@ -114,7 +116,7 @@ func appendEdits(b []byte, s *State, edits []Edit, tagged bool, ofLog ...field) 
 				b = appendSchemaDetails(b, t.Schema)
 			}
 		}
-		return appendSteps(b, Flatten(old.Chunks), Flatten(t.Chunks))
+		return appendSteps(b, Flatten(old.Chunks), Flatten(t.Chunks), e.runs)
 	})
 }
 
@@ -152,7 +154,7 @@ func samePiece(p, q *Piece) bool {
 	return p == q || p != nil && q != nil && p.ID == q.ID && slices.Equal(p.Columns, q.Columns)
 }
 
-func appendSteps(b []byte, old, chunks []Chunk) []byte {
+func appendSteps(b []byte, old, chunks []Chunk, runs bool) []byte {
 	type key struct {
 		piece string
 		index int
@@ -191,13 +193,13 @@ func appendSteps(b []byte, old, chunks []Chunk) []byte {
 				b, piece = appendPiece(b, c.Piece), c.Piece
 			}
 			step(stepInsert, c.Index)
-			b = appendDeletions(b, nil, c.Deleted)
+			b = appendDeletions(b, nil, c.Deleted, runs)
 			continue
 		case old[at].Deleted == c.Deleted:
 			kept++
 		default:
 			step(stepDelete, 0)
-			b = appendDeletions(b, old[at].Deleted, c.Deleted)
+			b = appendDeletions(b, old[at].Deleted, c.Deleted, runs)
 		}
 		at++
 	}
@@ -212,9 +214,9 @@ func appendPiece(b []byte, p *Piece) []byte {
 // maxSparseRow limits the memory for which a few bytes of a record can ask.
 const maxSparseRow = 1 << 22
 
-// appendDeletions appends the rows in which d differs from old, and the Nulls of d. The rows are
-// either bits, or each the distance from the one before.
-func appendDeletions(b []byte, old, d *Deletions) []byte {
+// appendDeletions appends the rows in which d differs from old, and the Nulls of d. The rows have
+// the shortest form, but runRows only if runs is set.
+func appendDeletions(b []byte, old, d *Deletions, runs bool) []byte {
 	old, d = cmp.Or(old, &Deletions{}), cmp.Or(d, &Deletions{})
 	words, rows := make([]uint64, max(len(old.Bits), len(d.Bits))), 0
 	copy(words, old.Bits)
@@ -224,18 +226,16 @@ func appendDeletions(b []byte, old, d *Deletions) []byte {
 		}
 		rows += bits.OnesCount64(words[i])
 	}
-	dense := rows > 6*len(words) || 64*len(words) > maxSparseRow
-	b = codec.AppendFlag(b, dense)
-	if dense {
-		return appendList(appendList(b, words, binary.LittleEndian.AppendUint64), d.Nulls, appendCount)
-	}
-	b = appendCount(b, rows)
-	last := 0
-	for i, w := range words {
-		for ; w != 0; w &= w - 1 {
-			row := 64*i + bits.TrailingZeros64(w)
-			b, last = appendCount(b, row-last), row
+	form, sparse := byte(sparseRows), words
+	if runs {
+		if edges, count := edgesOf(words); count < rows {
+			form, sparse, rows = runRows, edges, count
 		}
+	}
+	if rows > 6*len(words) || 64*len(words) > maxSparseRow {
+		b = appendList(append(b, denseRows), words, binary.LittleEndian.AppendUint64)
+	} else {
+		b = appendSparse(append(b, form), sparse, rows)
 	}
 	return appendList(b, d.Nulls, appendCount)
 }
@@ -369,10 +369,13 @@ func (r *recordReader) deletions(old *Deletions) *Deletions {
 		d.Bits = append(d.Bits, make([]uint64, max(word+1-len(d.Bits), 0))...)
 		d.Bits[word] ^= mask
 	}
-	dense, n := r.Flag(), r.Count(len(r.B))
+	form, n := r.Count(runRows), r.Count(len(r.B))
 	d.Bits = slices.Grow(d.Bits, max(min(2*n, column.ChunkRows/64)-len(d.Bits), 0))
-	for i, row := 0, 0; i < n && r.Err == nil; i++ {
-		if dense {
+	if form == runRows {
+		d.Bits = flipRuns(&r.Reader, d.Bits, n)
+	}
+	for i, row := 0, 0; form != runRows && i < n && r.Err == nil; i++ {
+		if form == denseRows {
 			flip(i, r.Uint64())
 		} else {
 			row += r.Count(maxSparseRow - row)

@@ -192,7 +192,7 @@ func TestRecordHasOnlyTheDifference(t *testing.T) {
 			t.Errorf("a record of %d bytes", n)
 		}
 	}
-	if n := len(appendDeletions(nil, nil, made.New.Chunks[5000].Deleted)); n > 60_000/8+20 {
+	if n := len(appendDeletions(nil, nil, made.New.Chunks[5000].Deleted, false)); n > 60_000/8+20 {
 		t.Errorf("every other row takes %d bytes", n)
 	}
 	record := appendRecord(nil, s, []Edit{deleteRow(made.New, 5000, 1)})
