@@ -139,7 +139,8 @@ func (n *Node) splitAtSnapshots(of string, all []mergeInput) (groups [][]mergeIn
 			return cmp.Compare(s.entry.Made.Count, count)
 		})
 		ends = append(ends, end)
-		if tx.locks[lockReplacing+n.catalogue.name(of)] != nil {
+		name := n.catalogue.name(of)
+		if tx.locks[lockReplacing+name] != nil || tx.mode == localLog && tx.hasLocked(name) {
 			first = max(first, end)
 		}
 		tx.mu.Unlock()
@@ -400,7 +401,7 @@ func (n *Node) compactAll(ctx context.Context) {
 			merged, err = n.compact(ctx, of)
 			rewritten, failed := n.compactLogged(ctx, of)
 			merged = merged || rewritten
-			return cmp.Or(err, failed, n.thinIfDue(ctx, of))
+			return cmp.Or(err, failed, n.compactHistory(ctx, of))
 		})
 		t.count(merged, err)
 		t.mu.Lock()
@@ -422,7 +423,7 @@ func (t *compactor) count(merged bool, err error) {
 	if merged {
 		t.done.Add(1)
 	}
-	harmless := []error{nil, ErrReplaced, ErrConflict, ErrNoTable, context.Canceled}
+	harmless := []error{nil, ErrReplaced, ErrConflict, ErrNoTable, ErrStaleSnapshot, context.Canceled}
 	if !slices.ContainsFunc(harmless, func(e error) bool { return errors.Is(err, e) }) {
 		t.failed.Add(1)
 	}

@@ -19,6 +19,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.SharedChanges: 9,
 	feature.DenseStates:   9,
 	feature.PatchHomes:    9,
+	feature.DeletionRuns:  9,
 	feature.Balancing:     9,
 	feature.SharedFiles:   9,
 }

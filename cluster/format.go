@@ -29,6 +29,7 @@ type requirements struct {
 	mu     sync.Mutex  // orders the calls of RequireProtocol
 	log    bool        // a member without feature.Log would show deleted rows
 	fields atomic.Bool // feature.TaggedFields; it is never reset
+	runs   atomic.Bool // feature.DeletionRuns; likewise
 }
 
 // requireLog sets whether new members must be able to replicate the log.
@@ -53,6 +54,8 @@ func (n *Node) updateGate() {
 	_, oneProgram := n.net.(*meshNode)
 	switch {
 	case !gated:
+	case n.required.runs.Load() && !oneProgram:
+		gate.RequireProtocol(firstProtocol[feature.DeletionRuns])
 	case n.usesFields() && !oneProgram:
 		gate.RequireProtocol(firstProtocol[feature.TaggedFields])
 	case n.required.log:
@@ -63,6 +66,14 @@ func (n *Node) updateGate() {
 }
 
 func (n *Node) usesFields() bool { return n.required.fields.Load() || n.backend.Tagged() }
+
+// noteRuns makes the next updateGate keep out the nodes that cannot read the history of t, which
+// may be nil.
+func (n *Node) noteRuns(t *storage.TableState) {
+	if storage.HistoryOf(t).HasRuns() {
+		n.required.runs.Store(true)
+	}
+}
 
 // readManifest reads a manifest that another node has sent.
 func (n *Node) readManifest(frame []byte) (*storage.Manifest, error) {

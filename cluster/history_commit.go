@@ -22,7 +22,7 @@ type versionNotes struct {
 func (n *Node) addVersions(r record) error {
 	var at time.Time
 	for _, e := range r.edits {
-		if e.New == nil || r.trims {
+		if e.New == nil || r.hasVersions {
 			continue
 		} else if e.New.Schema.History == "" {
 			e.New.History = nil
@@ -149,7 +149,7 @@ func (l *layout) deletedSince(old *storage.TableState) int64 {
 	}
 	for i, c := range l.state.Chunks {
 		if was := before[chunkKeyOf(c)]; was != nil && samePatches(*was, c) {
-			restored := max(was.Deleted.Len()-c.Deleted.Len(), 0)
+			restored := was.Deleted.CountBeyond(c.Deleted)
 			rows -= int64(l.liveRows(l.chunks[i]) - restored)
 		}
 	}

@@ -41,7 +41,7 @@ func (n *Node) ExpireVersions(ctx context.Context, name string, before time.Time
 	return failTable("remove versions of", name, err)
 }
 
-// thinIfDue is called by compaction, because each version of a busy table keeps a file.
+// thinIfDue is called by compaction, because each version takes room in the log.
 func (n *Node) thinIfDue(ctx context.Context, id string) error {
 	const due = maxVersions + thinningBatch
 	if storage.HistoryOf(n.logged(id)).Len() <= due || n.LogStatus().Role != RoleLeader {
@@ -60,9 +60,16 @@ func (n *Node) thinHistory(ctx context.Context, id string, above int) error {
 	if err != nil {
 		return err
 	}
-	return n.trimHistory(ctx, id, func(h *storage.History) *storage.History {
-		return h.ThinnedLike(state.History, thinned)
+	outdated := false
+	err = n.trimHistory(ctx, id, func(h *storage.History) *storage.History {
+		next := h.ThinnedLike(state.History, thinned)
+		outdated = next == h
+		return next
 	})
+	if err == nil && outdated { // a merge has moved old versions, which is rare
+		return n.thinHistory(ctx, id, above)
+	}
+	return err
 }
 
 // trimHistory commits what trim leaves of the present history of a table.
@@ -83,6 +90,6 @@ func (n *Node) trimHistory(ctx context.Context, id string, trim func(*storage.Hi
 		}
 		next := *old
 		next.History = trim(old.History)
-		return record{edits: []storage.Edit{revise(old, next)}, trims: true}, nil
+		return record{edits: []storage.Edit{revise(old, next)}, hasVersions: true}, nil
 	})
 }

@@ -17,7 +17,8 @@ type record struct {
 	edits []storage.Edit
 	reads []storage.Read // the versions of other tables
 	notes versionNotes
-	trims bool // the edits only remove earlier versions
+
+	hasVersions bool // the new states have their histories already
 }
 
 // commitRecord commits the record that build returns, and makes it visible. This is the only way

@@ -42,6 +42,9 @@ func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err err
 	if runs == nil || n.LogStatus().Role != RoleLeader {
 		return false, nil
 	}
+	if due, err := n.mergeSmallChunks(ctx, t); due {
+		return err == nil, err
+	}
 	if i := slices.IndexFunc(runs, t.isWorthSharing); i >= 0 { // the holders take one run at a time
 		runs = runs[i : i+1]
 	}
@@ -85,6 +88,8 @@ func (r *rewritten) record(ctx context.Context, old *storage.TableState) (record
 	next, err := r.apply(ctx, old)
 	if err != nil {
 		return record{}, err
+	} else if r.versions != nil && old.History != nil {
+		return r.versions.record(old, next, r.piece.ID())
 	} else if !slices.Contains(pieceIDs(next), r.piece.ID()) {
 		return record{}, errOutdated
 	}

@@ -166,6 +166,7 @@ func (in *installation) putTable(old, t *storage.TableState) {
 	own, _ := c.entries.Get(t.ID)
 	entry := t.EntryWith(own)
 	c.putEntry(entry)
+	in.noteRuns(t)
 	c.clock = max(c.clock, entry.Named.Count, t.Adopted)
 	renames, hasSegments := entry != own || len(c.renamed) > 0, c.segments.Has(t.ID) || len(c.hidden[t.ID]) > 0
 	in.reshaped = in.reshaped || renames || hasSegments

@@ -186,6 +186,8 @@ type rewritten struct {
 	piece        *Table // has no entry
 	runs         []rewrittenRun
 	oldestSchema uint64 // the table's OldestSchema when it was read; Tx.Restore raises it
+
+	versions *versionMerge // nil unless earlier versions move to the piece, too
 }
 
 // rewrittenRun has neighbouring chunks as they were read, and those that take their place.

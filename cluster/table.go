@@ -325,7 +325,8 @@ type stored struct {
 	backlog atomic.Int64                // a table's new segments that wait for compaction
 	size    atomic.Pointer[segmentSize] // a segment's size; nil if it is not known yet
 
-	knowsMerges atomic.Bool // see Node.learnEarlierMerges
+	knowsMerges atomic.Bool   // see Node.learnEarlierMerges
+	compactedAt atomic.Uint64 // a head's version; see Node.formerChunksAreDue
 
 	mu      sync.Mutex // held while content is loaded or replaced
 	content *content

@@ -15,6 +15,7 @@ const (
 	SharedChanges                // nodes read the uncommitted versions of others, and rewrite chunks for them
 	DenseStates                  // the dense state of an aggregate travels as arrays
 	PatchHomes                   // a patch is only on the homes of its chunk
+	DeletionRuns                 // the deletion vectors of earlier versions are stored as runs
 	Balancing                    // stages hand over chunks, and weight the partitions of a hash
 	SharedFiles                  // nodes parse the ranges that a LOAD deals, and encode the rows of a COPY
 
