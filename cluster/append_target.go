@@ -98,6 +98,20 @@ func (w *Writer) lockTarget(ctx context.Context) (release func(), err error) {
 	}
 }
 
+// lockTargetOf is Writer.lockTarget with the write lock.
+func (tx *Tx) lockTargetOf(ctx context.Context, w *Writer) error {
+	id := w.Of()
+	if err := tx.lockOrBypass(ctx, w.targetName()); err != nil {
+		return err
+	} else if err := w.follow(ctx); err != nil || !w.isBlind || w.Of() == id {
+		return err
+	}
+	if s := tx.snapshot().LoggedSchema(w.name); s == nil || !reflect.DeepEqual(s.Rights, w.schema.Rights) {
+		return ErrReplaced // the writer's privileges were checked before the wait
+	}
+	return nil
+}
+
 // follow makes w append to the present successor of its table. The error is ErrReplaced if there is
 // none that can take the rows.
 func (w *Writer) follow(ctx context.Context) error {

@@ -57,7 +57,8 @@
 // follows its table to one that replaces it with the same definition, and else fails with
 // ErrReplaced. To make changes of the definition wait for it, call [Node.ShareSchema].
 //
-// A transaction locks each name that it changes, and then moves its snapshot forward, unless it has
+// While a transaction has only appended to one table, it defers the write lock (tx_deferred.go).
+// Otherwise it locks each name that it changes, and then moves its snapshot forward, unless it has
 // read a table that has got plain appends since (tx_snapshot.go). The locks only prevent retries.
 // Commit checks that all tables which the transaction has read or written still have the same
 // version, so transactions are serializable. Pieces that leave the catalogue are unlinked at once,
@@ -89,11 +90,15 @@
 //
 // # History
 //
-// A table whose Schema has a History takes no plain appends, so the log orders all its changes. Its
+// A table whose Schema has a History has no segments, so the log orders all its changes. Its
 // state has the earlier versions as reverse deltas (see the type storage.History). The proposer of
-// a commit adds one, with its time (history_commit.go). Compaction and Vacuum add none, and rewrite
-// only the newest. The pieces and patches of all versions are live, so they are repaired like any
-// other. No piece belongs to two tables.
+// a commit adds one, with its time (history_commit.go). Compaction and Vacuum add none. The pieces
+// and patches of all versions are live, so they are repaired like any other. No piece belongs to
+// two tables.
+//
+// When compaction merges small chunks, the earlier versions move to the merged one, with deletion
+// vectors for the rows that they lack (history_merge.go). It also merges small chunks that only
+// earlier versions have (history_compaction.go). Other rewrites leave their inputs to the history.
 //
 // If such a table is dropped or replaced, it keeps its id and its versions. It loses its rows and
 // columns, and gets a hidden name that no list of tables has. Each version records its name, so
@@ -150,6 +155,7 @@
 //	lockRecovering  segment   this node   while its late rows are copied
 //	lockRecovering  table     one member  likewise
 //	lockRewriting   table     leader      by Vacuum, and by the compaction of a table in the log
+//	lockDeferring   name      each node   shared by its appending transactions; by a new definition
 //	lockChanging    name      each node   by its transactions; by Drop and Rename on all nodes
 //	lockReplacing   name      leader      by a transaction or a Replacement: the write lock
 //	lockCompacting  name      each node   by its merges; by a Replacement on all nodes

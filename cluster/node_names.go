@@ -32,12 +32,17 @@ func (n *Node) drop(ctx context.Context, name string) error {
 func (n *Node) awaitTransactions(ctx context.Context, name string) (release func(), err error) {
 	var locks heldLocks
 	for _, m := range n.Members() {
-		release, _, err := n.lockAt(ctx, m, lockChanging+name)
-		if err != nil {
-			locks.release()
-			return nil, err
+		for _, kind := range []string{lockDeferring, lockChanging} {
+			release, granted, err := n.lockAt(ctx, m, kind+name)
+			if err != nil {
+				locks.release()
+				return nil, err
+			}
+			locks.add(release)
+			if !granted {
+				break
+			}
 		}
-		locks.add(release)
 	}
 	return locks.release, nil
 }

@@ -77,6 +77,13 @@ func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error)
 
 // lock takes the write lock: at the leader, or without one among the members.
 func (r *Replacement) lock(ctx context.Context) error {
+	if r.node.commitsAlone() {
+		release, err := r.node.locks.lock(ctx, lockDeferring+r.name)
+		if err != nil {
+			return err
+		}
+		r.locks.add(release)
+	}
 	if r.node.replicatesLog() {
 		if err := r.node.lockForWriting(ctx, &r.locks, r.name); !errors.Is(err, ErrNoMajority) {
 			return err

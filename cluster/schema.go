@@ -215,7 +215,8 @@ func (w *Writer) Schema() *Schema { return w.schema }
 
 // Plain reports whether w appends outside a transaction to a table without enforced constraints.
 func (w *Writer) Plain() bool {
-	return w.entry.Of != "" && w.deliver == nil && (w.schema == nil || !w.schema.Enforced)
+	appends := w.entry.Of != "" && (w.deliver == nil || w.isBlind)
+	return appends && (w.schema == nil || !w.schema.Enforced)
 }
 
 // CheckKeys makes Commit check only these keys, because the new rows cannot violate the others.

@@ -290,7 +290,7 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 
 // lockName locks a table that is about to lose its name. In a cluster that needs no other node.
 func (tx *Tx) lockName(ctx context.Context, name string) error {
-	if err := tx.lockOrBypass(ctx, name); err != nil || tx.logError() != nil {
+	if err := tx.lockOrBypass(ctx, name, lockDeferring); err != nil || tx.logError() != nil {
 		return err
 	}
 	return tx.LockSchema(ctx, name)
@@ -398,10 +398,8 @@ func (tx *Tx) checkRows(ctx context.Context, w *Writer, firstChunk int) error {
 func (n *Node) appendAlone(ctx context.Context, w *Writer, p *Table) error {
 	tx := n.Begin()
 	defer tx.Rollback()
-	if err := tx.LockLocal(ctx, w.targetName()); err != nil {
-		return err
-	}
-	if err := w.follow(ctx); err != nil {
+	if err := tx.lockTargetOf(ctx, w); err != nil {
+		n.removeValues(p.stored)
 		return err
 	}
 	if err := tx.append(ctx, w, p); err != nil {

@@ -7,39 +7,62 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// Loads often come as transactions that only append to one table. In a cluster these should run at
-// all nodes at once, and without a majority. So a transaction that begins by appending defers the
-// write lock, and commits a plain segment unless it has read or changed something else. If it takes
-// the lock later, its rows move to the present state of the table.
+// Loads often come as transactions that only append to one table, and these should not wait for
+// each other. So a transaction that begins by appending defers the write lock. When it takes that,
+// at the latest to commit, its rows move to the present state of the table.
+//
+// In a cluster it should also work without a majority. So there it commits a plain segment, unless
+// the table has a history, or the transaction has read or changed something else.
 
-// lockDeferred is the key in Tx.locks of the share of lockSchema that stands in for the write lock.
-const lockDeferred = "\xffdeferred "
+// lockDeferring is shared by the transactions that have deferred the write lock of a table. Whoever
+// would leave their rows without a place takes it before the write lock, which they may still need.
+const lockDeferring = "\xffdeferring "
+
+// sharing precedes a kind of lock that a transaction shares.
+const sharing = "\xffsharing"
 
 // deferLock lets tx append to a table without the write lock, and reports whether that is possible.
 func (tx *Tx) deferLock(ctx context.Context, name string) (deferred bool, err error) {
-	n := tx.node
 	tx.mu.Lock()
-	first, deferred := len(tx.locks) == 0 && !tx.hasObserved(), tx.deferred == name
+	deferred = tx.deferred == name
+	blind := (deferred || len(tx.locks) == 0) && !tx.hasObserved()
 	tx.mu.Unlock()
-	if deferred || !first || n.reader != nil || tx.begin() != replicatedLog || !tx.takesPlainAppends(ctx, name) {
+	if deferred && blind && tx.snapshot().hasHistory(name) {
+		return true, tx.advance("") // the other nodes do not retain merged pieces for long
+	} else if deferred || !blind || tx.node.reader != nil {
 		return deferred, nil
+	} else if tx.begin() == noLog || !tx.takesBlindAppends(ctx, name) {
+		return false, nil
 	}
-	if err := tx.acquire(ctx, name, lockChanging, lockDeferred); err != nil {
+	if err := tx.acquire(ctx, name, sharing+lockDeferring, sharing+lockSchema); err != nil {
 		return false, err
 	}
 	tx.mu.Lock()
 	tx.deferred = name
 	tx.mu.Unlock()
-	return tx.takesPlainAppends(ctx, name), nil // acquire may have waited for an ALTER
+	return tx.takesBlindAppends(ctx, name), nil // acquire may have waited for an ALTER
 }
 
-func (tx *Tx) takesPlainAppends(ctx context.Context, name string) bool {
+func (tx *Tx) takesBlindAppends(ctx context.Context, name string) bool {
+	if s := tx.node.Snapshot().LoggedSchema(name); s != nil {
+		return appendsAreBlind(s)
+	}
 	t, err := tx.node.Table(context.WithValue(ctx, txKey{}, nil), name)
 	if err != nil {
 		return false
 	}
 	defer t.Release()
-	return !t.AppendsNeedTx()
+	return appendsAreBlind(t.definition())
+}
+
+// appendsAreBlind reports whether new rows are valid whatever other rows there are. s may be nil.
+func appendsAreBlind(s *Schema) bool {
+	if s == nil {
+		return true
+	}
+	withoutHistory := *s
+	withoutHistory.History = ""
+	return !needsTx(&withoutHistory)
 }
 
 // hasObserved reports whether tx depends on the rows of a table. tx.mu must be held.
@@ -52,11 +75,30 @@ func (tx *Tx) hasObserved() bool {
 	return false
 }
 
-// isPlain reports whether tx has read nothing, and only appended to a table without its lock.
+// isPlain reports whether tx commits a plain segment.
 func (tx *Tx) isPlain() bool {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	return tx.deferred != "" && !tx.hasObserved()
+	return tx.deferred != "" && !tx.needsDeferredLock() && !tx.hasObserved()
+}
+
+// needsDeferredLock reports whether tx has deferred a lock that any commit of it takes. tx.mu must
+// be held.
+func (tx *Tx) needsDeferredLock() bool {
+	return tx.deferred != "" && (tx.mode == localLog || tx.base.hasHistory(tx.deferred))
+}
+
+// LockBeforeRead takes the write lock that tx would take to commit its appends, so that it does not
+// conflict with other inserters once it has read a table. It reports whether the snapshot may have
+// moved. LockBeforeRead is for package engine.
+func (tx *Tx) LockBeforeRead(ctx context.Context) (moved bool, err error) {
+	tx.mu.Lock()
+	needed := tx.needsDeferredLock()
+	tx.mu.Unlock()
+	if !needed {
+		return false, nil
+	}
+	return true, tx.takeDeferredLock(ctx)
 }
 
 // takeDeferredLock takes the write lock that tx has deferred, if there is one.
@@ -67,10 +109,11 @@ func (tx *Tx) takeDeferredLock(ctx context.Context) error {
 	if name == "" {
 		return nil
 	}
-	tx.unlock(lockDeferred + name) // an ALTER that has the write lock waits for it
-	if err := tx.acquire(ctx, name, lockReplacing); err != nil {
+	tx.unlock(sharing + lockSchema + name) // an ALTER that has the write lock waits for it
+	if err := tx.acquire(ctx, name, lockChanging, lockReplacing); err != nil {
 		return err
 	}
+	tx.unlock(sharing + lockDeferring + name)
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	tx.deferred = ""
@@ -99,23 +142,34 @@ func (tx *Tx) rebase(next nameIndex) {
 	is.observed, is.everObserved = was.observed, was.everObserved
 	is.missed = was.missed || was.everObserved && !was.same(is)
 	tx.read[name] = is
-	state := next.logged.Get(is.id)
-	if state == nil || state == tx.base.logged.Get(is.id) {
+	base, state := tx.base.logged.Get(is.id), next.logged.Get(is.id)
+	if state == nil || state == base {
 		return
 	}
-	rebased := func(old changes) changes {
-		if old.Get(name) == nil {
-			return old
+	// The segments that tx has adopted stay before its rows, unless a commit may have them, too.
+	keepsSegments := base != nil && was.same(is) && sameAdopted(base, state)
+	isCommitted := func(c storage.Chunk) bool { return tx.pending[c.Piece.ID] == nil }
+	rebased := func(all changes) changes {
+		old := all.Get(name)
+		if old == nil {
+			return all
 		}
-		isCommitted := func(c storage.Chunk) bool { return tx.pending[c.Piece.ID] == nil }
-		own := slices.DeleteFunc(slices.Clone(old.Get(name).Chunks), isCommitted)
-		t := *state
-		t.Name, t.Revision, t.Chunks = name, 0, slices.Concat(state.Chunks, own)
-		old.Set(name, &change{TableState: &t})
-		return old
+		c := &change{TableState: new(*state)}
+		own := slices.DeleteFunc(slices.Clone(old.Chunks), isCommitted)
+		if keepsSegments {
+			own = old.Chunks[len(base.Chunks):]
+			c.Adopted, c.AdoptedRows, c.segments = old.Adopted, old.AdoptedRows, old.segments
+		}
+		c.Name, c.Revision, c.Chunks = name, 0, slices.Concat(state.Chunks, own)
+		all.Set(name, c)
+		return all
 	}
 	tx.changed = rebased(tx.changed)
 	for p := range tx.savepoints {
 		p.changed = rebased(p.changed)
 	}
+}
+
+func sameAdopted(a, b *storage.TableState) bool {
+	return a.Adopted == b.Adopted && slices.Equal(a.AdoptedRows, b.AdoptedRows)
 }

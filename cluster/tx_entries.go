@@ -11,7 +11,7 @@ import (
 
 // A transaction that cannot use the log, because there is none or it has no majority, may still
 // do what one announcement of entries can: append to a table, or make, drop or rename one. One
-// that only appends goes this way in any case (tx_deferred.go).
+// that only appends may go this way in any case (tx_deferred.go).
 
 // logError returns why tx cannot use the log, or nil.
 func (tx *Tx) logError() error {

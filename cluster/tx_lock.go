@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/internal/names"
@@ -24,6 +25,7 @@ func (tx *Tx) Lock(ctx context.Context, name string) error {
 
 // LockLocal is Lock for a change that may do without the log, and so needs no other node: it
 // appends to the table, or makes, drops or renames it. Without a majority, that is all tx can do.
+// The first call of a transaction defers the lock if the table has nothing to check.
 func (tx *Tx) LockLocal(ctx context.Context, name string) error {
 	if deferred, err := tx.deferLock(ctx, name); deferred || err != nil {
 		return err
@@ -32,28 +34,33 @@ func (tx *Tx) LockLocal(ctx context.Context, name string) error {
 }
 
 // lockOrBypass takes the write lock. Without a majority it makes tx bypass the log.
-func (tx *Tx) lockOrBypass(ctx context.Context, name string) error {
+func (tx *Tx) lockOrBypass(ctx context.Context, name string, further ...string) error {
 	if tx.isExclusive(name) {
 		return nil
 	}
-	err := tx.lock(ctx, name, false)
+	err := tx.lock(ctx, name, false, further...)
 	if errors.Is(err, ErrNoMajority) && tx.Preview(false).changed.Len() == 0 {
 		tx.bypassLog(err)
-		return tx.lock(ctx, name, false)
+		return tx.lock(ctx, name, false, further...)
 	}
 	return err
 }
 
 // LockSchema is Lock, and makes plain appends wait, too. It waits for the statements that have
-// called Node.ShareSchema.
+// called Node.ShareSchema, and for the transactions that have appended.
 func (tx *Tx) LockSchema(ctx context.Context, name string) error {
-	return tx.lock(ctx, name, true, lockSchema, lockAppending)
+	return tx.lock(ctx, name, true, lockDeferring, lockSchema, lockAppending)
 }
 
-// lock takes the write lock of a name, and then some further kinds.
+// lock takes the write lock of a name, and then some further kinds. If these begin with
+// lockDeferring, that comes before the write lock, or not at all if tx has the latter already.
 func (tx *Tx) lock(ctx context.Context, name string, exclusive bool, further ...string) error {
 	if tx.node.reader != nil {
 		return ErrReadOnly
+	}
+	awaitsAppenders := len(further) > 0 && further[0] == lockDeferring
+	if awaitsAppenders {
+		further = further[1:]
 	}
 	kinds := append([]string{lockChanging, lockReplacing}, further...)
 	if mode := tx.begin(); exclusive && mode == noLog {
@@ -63,6 +70,9 @@ func (tx *Tx) lock(ctx context.Context, name string, exclusive bool, further ...
 	}
 	if err := tx.takeDeferredLock(ctx); err != nil {
 		return err
+	}
+	if awaitsAppenders && !tx.holds(lockChanging+name) {
+		kinds = append([]string{lockDeferring}, kinds...)
 	}
 	if err := tx.acquire(ctx, name, kinds...); err != nil || !exclusive {
 		return err
@@ -157,13 +167,16 @@ func (tx *Tx) unlock(lock string) {
 // takeLock takes one lock of a name for tx, wherever that kind is managed.
 func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), err error) {
 	n := tx.node
-	if kind == lockChanging && tx.begin() != replicatedLog { // else lockForWriting does it
+	isFirst := kind == lockChanging || kind == sharing+lockDeferring
+	if isFirst && tx.begin() != replicatedLog { // else lockForWriting does it
 		if err := n.confirmProvisional(ctx); err != nil {
 			return nil, err
 		}
 	}
-	if kind == lockDeferred {
-		return n.locks.share(ctx, lockSchema+name)
+	if shared, is := strings.CutPrefix(kind, sharing); is {
+		return n.locks.share(ctx, shared+name)
+	} else if kind == lockDeferring && !n.Snapshot().hasHistory(name) {
+		return n.locks.lock(ctx, kind+name) // the plain segments of other nodes need no write lock
 	}
 	local := kind == lockChanging || kind == lockReplacing && tx.logError() != nil
 	// Only the node of its session appends to a temporary table.

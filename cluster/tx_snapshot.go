@@ -134,8 +134,11 @@ func (tx *Tx) mayBeMerging(locking string) (names []string) {
 	return names
 }
 
-// hasLocked reports whether tx has the write lock of a name. tx.mu must be held.
-func (tx *Tx) hasLocked(name string) bool { return tx.locks[lockChanging+name] != nil }
+// hasLocked reports whether tx has the write lock of a name, or has deferred it. tx.mu must be
+// held.
+func (tx *Tx) hasLocked(name string) bool {
+	return tx.locks[lockChanging+name] != nil || tx.locks[sharing+lockDeferring+name] != nil
+}
 
 // advance moves the snapshot forward, if it can. The tables that tx has read must be unchanged. If
 // the snapshot stays, so must be the table that tx is locking, unless that name is "".

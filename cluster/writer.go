@@ -54,6 +54,7 @@ type Writer struct {
 	deliver  func(context.Context, *Writer, *Table) error
 	buffered bool // the piece may stay in memory
 	isCopy   bool // the rows replace stored ones, and so must not get fewer replicas
+	isBlind  bool // deliver is appendAlone, only because the table has a history
 	isPatch  bool
 	bases    storage.Bases // see isOnAllNodes
 

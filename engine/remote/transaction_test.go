@@ -48,7 +48,7 @@ func cutConn(t *testing.T, after func(kind string)) (e *Engine, c *Conn, cut fun
 func TestALostConnectionRollsBack(t *testing.T) {
 	e, c, cut := cutConn(t, func(string) {})
 	cut()
-	RowsOf(t, e, "DELETE FROM t WHERE x = 0") // waits for the lock
+	RowsOf(t, e, "ALTER TABLE t RENAME x TO y") // waits for the transaction
 	WaitFor(t, func() bool {
 		_, err := c.Exec(t.Context(), "SELECT 1")
 		return errors.Is(err, ErrTxDone) // on a new connection

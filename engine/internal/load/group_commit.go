@@ -10,8 +10,9 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// Group commit: small appends to a table that wait at the same time become one segment. So they
-// share its file, its syncs and its messages, and succeed or fail together.
+// Group commit: small appends to a table that wait at the same time become one segment, or one
+// version of a table with a history. So they share its file, its syncs and its messages, and
+// succeed or fail together.
 
 // Limits of the appends in a group commit.
 const (

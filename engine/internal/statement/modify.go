@@ -28,8 +28,33 @@ var errNotPlain = errors.New("the table has enforced constraints")
 
 // modify runs a statement that changes rows. Only a plain INSERT goes without a transaction.
 func (s *statement) modify(st *syntax.Change) (*Result, error) {
+	if r, err := s.insertVersion(st); err != errNotPlain {
+		return r, err
+	}
 	return s.modifyWith(st, (*modifier).write)
 }
+
+// insertVersion runs an INSERT … VALUES into a table with a history outside a transaction, so that
+// it can join a group commit. It does not share the schema, because that commit takes the write
+// lock. After a change of the table it returns errNotPlain, as it does for all other statements.
+func (s *statement) insertVersion(st *syntax.Change) (*Result, error) {
+	if !st.OnlyValues() || cluster.TxOf(s.ctx) != nil || !s.now().HasVersions() {
+		return nil, errNotPlain
+	}
+	name, err := s.nameOf(st.Table.Name)
+	if err != nil || !hasHistory(s.now().LoggedSchema(name)) {
+		return nil, errNotPlain
+	}
+	warned := s.countWarnings()
+	r, err := (&modifier{statement: s, st: st, name: name, mayLock: true}).run((*modifier).write)
+	if errors.Is(err, cluster.ErrConflict) || errors.Is(err, cluster.ErrReplaced) {
+		s.keepWarnings(warned)
+		return nil, errNotPlain
+	}
+	return r, err
+}
+
+func hasHistory(s *cluster.Schema) bool { return s != nil && s.History != "" }
 
 // modifyWith is modify with a function that applies the rows of the bound query.
 func (s *statement) modifyWith(st *syntax.Change, write func(*modifier, plan.Node) error) (*Result, error) {
@@ -204,6 +229,8 @@ type modifier struct {
 	table  *cluster.Table // nil if the statement only appends
 	target *syntax.Target
 
+	mayLock bool // see insertVersion
+
 	matched   cluster.RowSet // the rows with an id; without an updater, all of them are deleted
 	updater   *load.Updater  // nil unless there are Patched columns
 	w         *load.Writer   // nil if no row can be written
@@ -321,6 +348,13 @@ func (m *modifier) openWriter() (err error) {
 		return m.noTable(m.st.Table, err)
 	}
 	if m.tx == nil && !m.w.Plain() {
+		return errNotPlain
+	}
+	if m.mayLock {
+		if err := m.recheck(); err != nil { // nothing has kept the table from being replaced
+			return err
+		}
+	} else if m.tx == nil && hasHistory(m.w.Schema()) {
 		return errNotPlain
 	}
 	if schema := m.w.Schema(); schema != nil {

@@ -84,6 +84,10 @@ func (pl *planner) table(ctx context.Context, ref sql.TableRef, allow readCheck)
 	}
 	if err == nil && pl.tables.locks { // the lock moves the snapshot
 		err = cmp.Or(pl.tables.lock(ctx, name), allow(ctx, ref.Reader, name))
+	} else if err == nil {
+		if moved, failed := pl.tables.lockBeforeRead(ctx, name); moved {
+			err = cmp.Or(failed, allow(ctx, ref.Reader, name))
+		}
 	}
 	if err != nil {
 		return nil, err

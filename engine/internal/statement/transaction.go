@@ -422,6 +422,21 @@ func (s *Tables) lock(ctx context.Context, name string) error {
 	return err
 }
 
+// lockBeforeRead is cluster.Tx.LockBeforeRead for a statement that is about to open a table.
+func (s *Tables) lockBeforeRead(ctx context.Context, name string) (moved bool, err error) {
+	if s.tx == nil || s.peeks {
+		return false, nil
+	} else if !names.Table.Has(name) || !s.snapshot().Has(name) {
+		return false, nil
+	}
+	if moved, err = s.tx.LockBeforeRead(ctx); moved {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.taken = nil
+	}
+	return moved, err
+}
+
 // lockTables runs LOCK TABLE.
 func (s *statement) lockTables(st *syntax.Lock) (*Result, error) {
 	tx := cluster.TxOf(s.ctx)

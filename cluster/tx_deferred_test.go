@@ -1,0 +1,88 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"testing/synctest"
+
+	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+)
+
+// withOpenAppend runs a test on one node and on three, with and without a history. Table t has the
+// numbers below 4, and tx has appended 4.
+func withOpenAppend(t *testing.T, test func(t *testing.T, tx *Tx, other *Node)) {
+	for _, history := range []bool{false, true} {
+		run := func(t *testing.T, n, other *Node) {
+			if history {
+				startHistory(t, n)
+				must(t, other.CatchUp(t.Context()))
+			}
+			tx := n.Begin()
+			defer tx.Rollback()
+			appendNumbers(t, tx.Context(t.Context()), n, 4, 5)
+			test(t, tx, other)
+		}
+		t.Run(fmt.Sprint("alone, history ", history), func(t *testing.T) {
+			nodetest.Bubble(t, func(t *testing.T) {
+				n := openNumbers(t, vfstest.NewDisk(), 4)
+				run(t, n, n)
+			})
+		})
+		t.Run(fmt.Sprint("three, history ", history), func(t *testing.T) {
+			inWorld(t, 3, func(t *testing.T, _ *world, m []*machine) { run(t, m[0].node, m[2].node) })
+		})
+	}
+}
+
+func TestAnOpenAppendBlocksNoOtherWriter(t *testing.T) {
+	withOpenAppend(t, func(t *testing.T, tx *Tx, other *Node) {
+		ctx, n := t.Context(), tx.node
+		second := n.Begin()
+		appendNumbers(t, second.Context(ctx), n, 5, 6)
+		must(t, second.Commit(ctx))
+		must(t, deleting(t, other, 0).Commit(ctx))
+		want := []int64{1, 2, 3, 4, 5, 6}
+		for i := 7; i < 8+compactionFanIn; i++ {
+			appendNumbers(t, ctx, other, i, i+1)
+			want = append(want, int64(i))
+		}
+		synctest.Wait()
+		appendNumbers(t, tx.Context(ctx), n, 6, 7)
+		must(t, tx.Commit(ctx))
+		wantRows(t, ctx, n, want...)
+	})
+}
+
+func TestDefinitionsWaitForAnOpenAppend(t *testing.T) {
+	for _, change := range []func(context.Context, *Node) error{
+		func(ctx context.Context, n *Node) error { return n.Drop(ctx, "t") },
+		txStep("", func(ctx context.Context, n *Node, _ *Tx) error { return n.Drop(ctx, "t") }).run,
+		txStep("", func(ctx context.Context, _ *Node, tx *Tx) error { return tx.LockSchema(ctx, "t") }).run,
+	} {
+		withOpenAppend(t, func(t *testing.T, tx *Tx, other *Node) {
+			done := make(chan error, 1)
+			go func() { done <- change(t.Context(), other) }()
+			synctest.Wait()
+			if len(done) > 0 {
+				t.Error("it has not waited")
+			}
+			must(t, tx.Commit(t.Context()))
+			must(t, <-done)
+		})
+	}
+}
+
+func TestAnOpenAppendStaysAfterEarlierSegmentsThroughCompaction(t *testing.T) {
+	ctx, n := t.Context(), openQuiet(t, vfstest.NewDisk())
+	defer n.Close()
+	createNumbers(t, ctx, n, 3000)
+	deleteAndCommit(t, n, func(at int) bool { return at < 2000 })
+	appendNumbers(t, ctx, n, 3000, 3001)
+	tx := n.Begin()
+	appendNumbers(t, tx.Context(ctx), n, 3001, 3002)
+	compactNow(t, n)
+	must(t, tx.Commit(ctx))
+	wantNumbers(t, ctx, n, 3002, func(i int64) bool { return i < 2000 })
+}
