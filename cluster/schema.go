@@ -213,8 +213,8 @@ func (w *Writer) Define(s Schema) {
 // has neither constraints nor defaults. The caller must not change it.
 func (w *Writer) Schema() *Schema { return w.schema }
 
-// Plain reports whether w appends outside a transaction to a table whose lock it does not need.
-func (w *Writer) Plain() bool { return w.entry.Of != "" && w.deliver == nil }
+// Plain reports whether w appends outside a transaction, and holds no lock while it writes.
+func (w *Writer) Plain() bool { return w.entry.Of != "" && (w.deliver == nil || w.isBlind) }
 
 // CheckKeys makes Commit check only these keys, because the new rows cannot violate the others.
 func (w *Writer) CheckKeys(keys []UniqueKey) {
