@@ -305,6 +305,10 @@ const (
 	compactionTimeout      = time.Minute // the limit for one merge
 	finalCompactionTimeout = time.Second // the limit for the merges that are due when the node closes
 
+	// finalSortTimeout takes its place for a directory without a network that has runs to sort. A
+	// process that only loads a file would else never finish one.
+	finalSortTimeout = 30 * time.Second
+
 	// If more than maxBacklog segments of a table wait for compaction, a commit waits for it, too:
 	// at most stallStep for each further one, because a Replacement may keep compaction off.
 	maxBacklog = 256
@@ -322,7 +326,8 @@ type compactor struct {
 	paused bool
 	closed bool
 
-	done, failed atomic.Int64 // turns that have rewritten rows, and that have ended with an error
+	done, failed  atomic.Int64 // turns that have rewritten rows, and that have ended with an error
+	finishesSorts atomic.Bool  // see finalSortTimeout
 }
 
 // scheduleCompaction notes a new segment of the table with the id of, and starts to compact the
@@ -332,6 +337,7 @@ func (n *Node) scheduleCompaction(of string) {
 	table, segments := n.tables[of], len(n.catalogue.segments.Get(of))
 	n.mu.RUnlock()
 	if table == nil || segments < compactionFanIn {
+		n.scheduleSort(of)
 		return
 	}
 	table.backlog.Add(1)
@@ -412,6 +418,7 @@ func (n *Node) compactAll(ctx context.Context) {
 			t.merged = nil
 		}
 	}
+	t.finishesSorts.Store(false)
 	t.stop()
 	close(t.ended)
 	t.ended = nil
@@ -465,7 +472,13 @@ func (t *compactor) close() {
 	if ended == nil {
 		return
 	}
-	late := time.AfterFunc(finalCompactionTimeout, stop)
+	late := time.AfterFunc(finalCompactionTimeout, func() {
+		if !t.finishesSorts.Load() {
+			stop()
+		}
+	})
 	defer late.Stop()
+	latest := time.AfterFunc(finalSortTimeout, stop)
+	defer latest.Stop()
 	<-ended
 }

@@ -87,6 +87,18 @@
 // Columns that would reach that at once get no patch, and none do until all nodes read format 12. A
 // compaction starts again if one of its chunks has got a patch meanwhile.
 //
+// # Sort keys
+//
+// A table whose Schema has ClusterBy is in the log, and consists of runs in the order of arrival.
+// A run is a piece that the [Rewriter] has sorted, as its manifest says. Only compaction reads that
+// mark: queries trust the statistics. sort_runs.go chooses the runs for compaction, for Vacuum, and
+// for the commit of a transaction that adds many rows.
+//
+// Segments are never sorted, because their rows have numbers. When enough have come, the leader
+// adopts them by a commit that keeps the table's version, and then sorts the chunks of the list
+// without the lock. Deletions cannot be carried over, so after one it sorts again with the lock. A
+// transaction that has read the table without some of the adopted rows can no longer change it.
+//
 // # History
 //
 // A table whose Schema has a History takes no plain appends, so the log orders all its changes. Its

@@ -29,6 +29,8 @@ type requirements struct {
 	mu     sync.Mutex  // orders the calls of RequireProtocol
 	log    bool        // a member without feature.Log would show deleted rows
 	fields atomic.Bool // feature.TaggedFields; it is never reset
+
+	sortKeys atomic.Bool // feature.SortKeys; likewise
 }
 
 // requireLog sets whether new members must be able to replicate the log.
@@ -53,6 +55,8 @@ func (n *Node) updateGate() {
 	_, oneProgram := n.net.(*meshNode)
 	switch {
 	case !gated:
+	case n.required.sortKeys.Load() && !oneProgram:
+		gate.RequireProtocol(firstProtocol[feature.SortKeys])
 	case n.usesFields() && !oneProgram:
 		gate.RequireProtocol(firstProtocol[feature.TaggedFields])
 	case n.required.log:
@@ -103,6 +107,29 @@ func (n *Node) needFields(ctx context.Context) error {
 	return cmp.Or(ctx.Err(), errNeedsFields)
 }
 
+// noteSortKey makes the next updateGate keep out the nodes that cannot read t, which may be nil.
+func (n *Node) noteSortKey(t *storage.TableState) {
+	if t != nil && storage.HasSortKey(t.Schema) {
+		n.required.sortKeys.Store(true)
+	}
+}
+
+// allowSortKey is needFields for the sort key of s, if it has one. s may be nil.
+func (n *Node) allowSortKey(ctx context.Context, s *Schema) error {
+	if !storage.HasSortKey(s) {
+		return nil
+	}
+	if !n.required.sortKeys.Load() && !n.allConfirm(ctx, feature.SortKeys, requiredConfirmTimeout) {
+		return cmp.Or(ctx.Err(), errNeedsFields)
+	}
+	n.required.sortKeys.Store(true)
+	n.requireFields() // no older node must join after the next check
+	if AnyLacks(n.Members(), feature.SortKeys) {
+		return errNeedsFields
+	}
+	return nil
+}
+
 // tagEdits decides how the edits of a record are written, or refuses them.
 func (n *Node) tagEdits(ctx context.Context, edits []storage.Edit) error {
 	switch {
@@ -122,7 +149,10 @@ func (n *Node) tagEdits(ctx context.Context, edits []storage.Edit) error {
 
 // tagManifest is tagEdits for a manifest.
 func (n *Node) tagManifest(ctx context.Context, m *storage.Manifest) error {
-	if m.HasBinary || storage.NeedsFields(m.Schema) {
+	if err := n.allowSortKey(ctx, m.Schema); err != nil {
+		return err
+	}
+	if m.HasBinary || m.SortedBy != nil || storage.NeedsFields(m.Schema) {
 		m.Tagged = true
 		return n.needFields(ctx)
 	}

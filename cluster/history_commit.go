@@ -118,6 +118,9 @@ func (n *Node) hiding(old *storage.TableState) storage.Edit {
 
 // versionNotes returns the notes for the commit of tx.
 func (tx *Tx) versionNotes(ctx context.Context) (notes versionNotes, _ error) {
+	if tx.compacts {
+		return notes, nil
+	}
 	now := tx.snapshot()
 	for name, c := range now.changed.All() {
 		if c == nil || c.Schema.History == "" || c.Vacuumed > c.Version { // Vacuum makes no version

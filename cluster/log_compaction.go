@@ -38,6 +38,9 @@ func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err err
 	if t.stored.id != id {
 		return false, nil
 	}
+	if wasDue, err := n.sortIfDue(ctx, t); wasDue {
+		return err == nil, err
+	}
 	runs := t.version.dueRuns(n.mergeLimit())
 	if runs == nil || n.LogStatus().Role != RoleLeader {
 		return false, nil
@@ -123,12 +126,16 @@ func (g *tableVersion) dueRuns(limit int64) (runs []chunkRange) {
 }
 
 // smallRun returns small neighbours among the first n chunks that should become one, or nil. It
-// takes only those of the pieces that may be merged, and none that their writer found full.
+// takes only those of the pieces that may be merged, and none that are sorted or that their writer
+// found full.
 func (g *tableVersion) smallRun(n int, limit int64, mayMerge func(piece *Table) bool) []chunkRange {
-	sizes := make([]segmentSize, n)
+	sizes, key := make([]segmentSize, n), sortKey(g.state.Schema)
 	for i, c := range g.chunks[:n] {
 		p, rows := g.pieces[c.piece], int64(g.liveRows(c))
 		sizes[i] = segmentSize{rows: rows, bytes: math.MaxInt64}
+		if g.isSortedBy(c, key) {
+			continue
+		}
 		if full := c.deleted == nil && c.index < p.Chunks()-1 && rows >= minGarbage; !full && mayMerge(p) {
 			sizes[i].bytes = rows * (8*int64(len(g.fields)) + p.Bytes()/max(p.Rows(), minGarbage))
 		}

@@ -89,6 +89,7 @@ func (in *installation) compare(state *storage.State) (edits []storage.Edit) {
 			edit.New, changed = t, t != old
 		}
 		c.setLogged(id, edit.New)
+		in.noteSortKey(edit.New)
 		if changed {
 			edits = append(edits, edit)
 		}

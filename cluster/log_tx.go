@@ -19,6 +19,7 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 		if state == nil {
 			continue
 		}
+		tx.sortPending(ctx, name)
 		if err := tx.flush(ctx, mode, name); err != nil {
 			return err
 		}
@@ -108,9 +109,12 @@ func (tx *Tx) record(mode logMode, notes versionNotes) (r record, err error) {
 		if id := now.ids.Get(name); id != "" && byID[id] == nil && !names.Dropped.Has(name) {
 			r.edits = append(r.edits, n.ending(mode, now, name, c != nil))
 		}
-		if c != nil {
+		if c != nil && tx.compacts {
+			r.edits = append(r.edits, revise(now.logged.Get(c.ID), *c.TableState))
+		} else if c != nil {
 			e := n.changing(now.logged.Get(c.ID), *c.TableState)
-			if mode == replicatedLog && !c.rewrites && c.Vacuumed == c.Version { // nothing was ever deleted
+			isClean := !c.rewrites && c.Vacuumed == c.Version // nothing was ever deleted
+			if mode == replicatedLog && isClean && !storage.HasSortKey(c.Schema) {
 				e.New.Vacuumed = e.New.Version
 			}
 			r.edits = append(r.edits, e)

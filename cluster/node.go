@@ -80,6 +80,7 @@ type Node struct {
 	checkKeys     KeyCheck
 	checkRows     RowCheck
 	rewriter      Rewriter
+	chunkRows     func() int    // see SetRewriter
 	births        atomic.Uint64 // counts the stored pieces
 	hooks         Hooks
 	group         atomic.Pointer[consensus.Group] // nil unless it has joined, and can replicate the log

@@ -294,6 +294,7 @@ func (n *Node) merge(entries []Entry) error {
 		n.sweep()
 		for _, e := range live {
 			n.store.wakeTable(e.ID)
+			n.scheduleSort(e.Of)
 		}
 		n.repairer().notify()
 		if slices.ContainsFunc(live, storage.IsProvisional) {

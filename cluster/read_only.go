@@ -63,6 +63,7 @@ func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
 	for _, e := range entries {
 		if t := n.catalogue.state.Tables.Get(e.ID); t != nil && !e.Dropped {
 			n.catalogue.setLogged(e.ID, t)
+			n.noteSortKey(t)
 		}
 	}
 	n.catalogue.put(entries...)

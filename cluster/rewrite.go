@@ -202,6 +202,11 @@ func rewriteChunks(ctx context.Context, t *Table, runs []chunkRange, buffered bo
 	if err != nil {
 		return nil, err
 	}
+	return newRewritten(t, runs, piece, ends), nil
+}
+
+// newRewritten describes a piece with runs of the chunks of t. See copyRuns for ends.
+func newRewritten(t *Table, runs []chunkRange, piece *Table, ends []int) *rewritten {
 	g, r := t.version, &rewritten{piece: piece, oldestSchema: t.state().OldestSchema}
 	chunks, first := chunksOf(piece, g.state.Schema), 0
 	for i, run := range runs {
@@ -211,7 +216,15 @@ func rewriteChunks(ctx context.Context, t *Table, runs []chunkRange, buffered bo
 		}
 		r.runs, first = append(r.runs, done), ends[i]
 	}
-	return r, nil
+	return r
+}
+
+// newCopyWriter begins a pending piece for rows of t.
+func newCopyWriter(ctx context.Context, t *Table, buffered bool) (*Writer, error) {
+	w := &Writer{node: t.stored.node, name: t.name, fields: t.Fields(), tableLeaves: t.appendedLeaves()}
+	w.buffered, w.isCopy = buffered, true
+	w.deliver = func(context.Context, *Writer, *Table) error { return nil }
+	return w, w.begin(ctx)
 }
 
 // rewriteAttempts limits how often a rewrite starts, each time without the nodes that have failed.
@@ -222,10 +235,8 @@ const rewriteAttempts = 3
 func copyToPiece(ctx context.Context, t *Table, runs []chunkRange, buffered bool) (*Table, []int, error) {
 	byHolders := len(runs) == 1 && t.isWorthSharing(runs[0])
 	for attempt := 1; ; attempt++ {
-		w := &Writer{node: t.stored.node, name: t.name, fields: t.Fields(), tableLeaves: t.appendedLeaves()}
-		w.buffered, w.isCopy = buffered, true
-		w.deliver = func(context.Context, *Writer, *Table) error { return nil }
-		if err := w.begin(ctx); err != nil {
+		w, err := newCopyWriter(ctx, t, buffered)
+		if err != nil {
 			return nil, nil, err
 		}
 		piece, ends, err := copyRuns(ctx, w, t, runs, byHolders)
@@ -262,13 +273,15 @@ func copyRuns(
 	return piece, ends, err
 }
 
-// Rewriter writes the rows of the chunks of t from lo to before hi to w, as they are and in their
-// order, and commits w. No deleted value may get there.
-type Rewriter func(ctx context.Context, w *Writer, t *Table, lo, hi int) (*Table, error)
+// Rewriter writes the rows of the chunks of t from lo to before hi to w, as they are, and commits
+// w. It sorts them by the columns in key, or keeps their order if that is nil. No deleted value may
+// get there.
+type Rewriter func(ctx context.Context, w *Writer, t *Table, lo, hi int, key []int) (*Table, error)
 
-// SetRewriter lets f copy many chunks for Vacuum and compaction, on the nodes that hold them. Call
-// it before Join. It is for package engine.
-func (n *Node) SetRewriter(f Rewriter) { n.rewriter = f }
+// SetRewriter lets f copy many chunks for Vacuum and compaction, on the nodes that hold them, and
+// sort runs. chunkRows returns the rows of a full chunk, by which runs are measured. Call it before
+// Join. It is for package engine.
+func (n *Node) SetRewriter(f Rewriter, chunkRows func() int) { n.rewriter, n.chunkRows = f, chunkRows }
 
 // minSharedRows is the number of rows from which their holders rewrite them.
 const minSharedRows = 2 * column.ChunkRows
@@ -293,8 +306,10 @@ func copyAtHolders(ctx context.Context, w *Writer, t *Table, run chunkRange) (*T
 		w.declared = append(w.declared, c.Declared)
 	}
 	w.tableDeclared = w.declared
-	t.Share()
-	return w.node.rewriter(ctx, w, t, run.lo, run.hi)
+	if t.isWorthSharing(run) {
+		t.Share()
+	}
+	return w.node.rewriter(ctx, w, t, run.lo, run.hi, w.sortedBy)
 }
 
 type chunkKey struct {
@@ -305,8 +320,8 @@ type chunkKey struct {
 func chunkKeyOf(c storage.Chunk) chunkKey { return chunkKey{c.Piece.ID, c.Index} }
 
 // apply returns a later state of the table with the new chunks in place of the old ones. Rows that
-// were deleted meanwhile are deleted in them, too. After a new patch, or if deleted rows may be
-// back, the error is errOutdated.
+// were deleted meanwhile are deleted in them, too. After a new patch, if deleted rows may be back,
+// or if sorted ones were deleted, the error is errOutdated.
 func (r *rewritten) apply(ctx context.Context, state *storage.TableState) (*storage.TableState, error) {
 	if state.OldestSchema != r.oldestSchema {
 		return nil, errOutdated
@@ -332,7 +347,11 @@ func (r *rewritten) apply(ctx context.Context, state *storage.TableState) (*stor
 		if run == nil {
 			next.Chunks = append(next.Chunks, c)
 		} else if run != last {
-			chunks, err := chunksWithout(ctx, r.piece, run.to, run.deletedSince(left))
+			deleted := run.deletedSince(left)
+			if deleted != nil && r.isSorted() {
+				return nil, errOutdated
+			}
+			chunks, err := chunksWithout(ctx, r.piece, run.to, deleted)
 			if err != nil {
 				return nil, err
 			}

@@ -15,6 +15,7 @@ import (
 // Schema is the definition of a table: its Columns and Keys, whether their constraints are Enforced
 // or only declared, the NextIdentity, and for how long rows are retained (Retain, RetainBy).
 // A Strict table also enforces its declared types, Checks, ForeignKeys and unique Indexes.
+// ClusterBy names the columns of its sort key.
 type Schema = storage.Schema
 
 // Column is a column of a Schema. Its ID is never used again in the table. Default is an expression

@@ -326,6 +326,7 @@ type stored struct {
 	size    atomic.Pointer[segmentSize] // a segment's size; nil if it is not known yet
 
 	knowsMerges atomic.Bool // see Node.learnEarlierMerges
+	pausesSorts atomic.Bool // see sortPause
 
 	mu      sync.Mutex // held while content is loaded or replaced
 	content *content

@@ -17,6 +17,8 @@ type Tx struct {
 	node  *Node
 	guard guard
 
+	compacts bool // the commit changes no rows, and so makes no version
+
 	mu         sync.Mutex // comes after Node.mu
 	ended      bool
 	mode       logMode                // the mode of the node at the first lock

@@ -121,15 +121,11 @@ func (n *Node) needsFlush(p *Table, mode logMode) bool {
 // rewrite replaces the runs of chunks that choose returns by those of one new piece. tx must have
 // changed the table.
 func (tx *Tx) rewrite(ctx context.Context, name string, buffered bool, choose func(*tableVersion) []chunkRange) error {
-	now := tx.snapshot()
-	t, err := now.unobserved().Table(ctx, name)
+	t, err := tx.openChanged(ctx, name)
 	if err != nil {
 		return err
 	}
 	defer t.Release()
-	if now.changed.Get(name) == nil { // Rollback has ended tx
-		return errTxEnded
-	}
 	runs := choose(t.version)
 	if runs == nil {
 		return nil
@@ -138,13 +134,31 @@ func (tx *Tx) rewrite(ctx context.Context, name string, buffered bool, choose fu
 	if err != nil {
 		return err
 	}
+	return tx.putRewritten(ctx, name, r)
+}
+
+// openChanged opens a table that tx has changed.
+func (tx *Tx) openChanged(ctx context.Context, name string) (*Table, error) {
+	now := tx.snapshot()
+	if now.changed.Get(name) == nil { // Rollback has ended tx
+		return nil, errTxEnded
+	}
+	return now.unobserved().Table(ctx, name)
+}
+
+// putRewritten puts the chunks of r into a table that tx has changed, and releases their piece.
+func (tx *Tx) putRewritten(ctx context.Context, name string, r *rewritten) error {
 	defer r.piece.Release()
 	if err := tx.keep(r.piece.stored); err != nil {
 		return err
 	}
-	next, err := r.apply(ctx, t.state())
+	c := tx.snapshot().changed.Get(name)
+	if c == nil {
+		return errTxEnded
+	}
+	next, err := r.apply(ctx, c.TableState)
 	if err != nil {
 		return err
 	}
-	return tx.set(name, &change{next, now.changed.Get(name).segments, now.changed.Get(name).rewrites})
+	return tx.set(name, &change{next, c.segments, c.rewrites})
 }

@@ -20,6 +20,7 @@ type readVersion struct {
 	version   uint64 // see storage.TableState; 0 if the table is not in the log
 	commit    uint64 // see nameIndex.commits
 	watermark uint64 // see nameIndex.watermarks
+	state     *storage.TableState
 	segments  []string
 	origins   immutable.Map[*storage.Origin]
 	observed  bool // the transaction depends on the rows, and has not only locked the table
@@ -36,7 +37,7 @@ func (n nameIndex) readVersion(name string) readVersion {
 		segments: n.segments.Get(id), origins: n.origins,
 	}
 	if state := n.logged.Get(id); state != nil {
-		v.version = state.Version
+		v.version, v.state = state.Version, state
 	}
 	return v
 }
@@ -44,6 +45,17 @@ func (n nameIndex) readVersion(name string) readVersion {
 // same reports whether two versions differ at most by plain appends and compactions.
 func (v readVersion) same(w readVersion) bool {
 	return v.id == w.id && v.version == w.version && v.commit == w.commit
+}
+
+// lacksAdopted reports whether a compaction has adopted appended rows that v does not have. now is
+// the present state of the table, and may be nil.
+func (v readVersion) lacksAdopted(now *storage.TableState) bool {
+	isRevised := now != nil && v.state != nil && now != v.state
+	if !isRevised || now.Version != v.version {
+		return false
+	}
+	seen := nameIndex{origins: v.origins}.adopting(v.state.AdoptedRows, v.segments)
+	return now.Adopted > max(v.state.Adopted, v.watermark) || !seen.ContainsAll(now.AdoptedRows)
 }
 
 // snapshot returns the catalogue as tx sees it. After its end, that is what everybody sees.
@@ -159,6 +171,7 @@ func (tx *Tx) advance(locking string) error {
 		for name, v := range tx.read {
 			v.missed = v.missed || v.everObserved && tx.hasGrown(v, next)
 			v.segments, v.watermark, v.origins = next.segments.Get(v.id), next.watermarks.Get(v.id), next.origins
+			v.state = next.logged.Get(v.id)
 			tx.read[name] = v
 		}
 	} else if stays, unchanged := tx.withPresentPieces(*tx.base, locking); unchanged {
@@ -185,8 +198,11 @@ func (tx *Tx) missesAppends(now nameIndex) bool {
 
 // hasGrown reports whether a table may have got plain appends since the version v.
 func (tx *Tx) hasGrown(v readVersion, now nameIndex) bool {
+	if v.lacksAdopted(now.logged.Get(v.id)) {
+		return true
+	}
 	if tx.mode == localLog {
-		return v.watermark != now.watermarks.Get(v.id)
+		return v.watermark < now.watermarks.Get(v.id)
 	}
 	// The segments of other nodes do not arrive in the order of their stamps.
 	added := difference(now.segments.Get(v.id), v.segments)
@@ -240,14 +256,19 @@ func difference(a, b []string) []string {
 
 // withPresentPieces returns an earlier snapshot in which a table has the same rows, but in the
 // pieces that compaction has made of them, so that a transaction can commit a change of it.
-// unchanged is false if the table has another version now. name may be "". n.mu and tx.mu must be
-// held.
+// unchanged is false if the table has another version now, or if these pieces have later rows, too.
+// name may be "". n.mu and tx.mu must be held.
 func (tx *Tx) withPresentPieces(earlier nameIndex, name string) (_ nameIndex, unchanged bool) {
 	n, was := tx.node, earlier.readVersion(name)
-	if !was.same(n.catalogue.readVersion(name)) {
+	state := n.catalogue.logged.Get(was.id)
+	if !was.same(n.catalogue.readVersion(name)) || was.lacksAdopted(state) {
 		return earlier, false
 	}
-	setOrDelete(&earlier.logged, was.id, n.catalogue.logged.Get(was.id))
+	setOrDelete(&earlier.logged, was.id, state)
+	isAdopted := func(id string) bool { return state != nil && state.HasAdopted(id, was.origins.Get(id)) }
+	if slices.ContainsFunc(was.segments, isAdopted) {
+		earlier.segments.Set(was.id, slices.DeleteFunc(slices.Clone(was.segments), isAdopted))
+	}
 	if was.id == "" || tx.mode != localLog {
 		return earlier, true
 	}

@@ -14,8 +14,8 @@ import (
 
 // Vacuum returns when the values that were deleted from a table have left the directories, and so
 // have the files that were set aside as damaged. On a single node a table of the log becomes a
-// plain one, with another id, unless it has retention or a history. Earlier versions keep their
-// values. The error may be that of Purge.
+// plain one, with another id, unless it has retention, a history or a sort key. With such a key all
+// rows get into sorted runs. Earlier versions keep their values. The error may be that of Purge.
 func (n *Node) Vacuum(ctx context.Context, name string) error {
 	if n.txOf(ctx) != nil {
 		return failTable("vacuum", name, sqlstate.New(sqlstate.ActiveTransaction, "that is not possible within a transaction"))
@@ -38,6 +38,9 @@ func (n nameIndex) needsVacuum(name string) bool {
 	if state == nil || names.Dropped.Has(name) {
 		return false
 	}
+	if storage.HasSortKey(state.Schema) && n.segments.Has(state.ID) {
+		return true
+	}
 	return state.Vacuumed != state.Version ||
 		slices.ContainsFunc(state.Chunks, func(c storage.Chunk) bool { return c.Deleted != nil }) ||
 		slices.ContainsFunc(n.segments.Get(state.ID), func(id string) bool { return isIrregular(state, n.origins.Get(id)) })
@@ -57,7 +60,7 @@ func (n *Node) rewriteTable(ctx context.Context, name string) error {
 	}
 	defer release()
 	keepsID := now.hasHistory(name) || names.IsTemp(names.SchemaOf(name)) // a session may know it by that
-	if n.commitsAlone() && !keepsID {
+	if n.commitsAlone() && !keepsID && !storage.HasSortKey(now.logged.Get(id).Schema) {
 		return n.Retaining(ctx, now.logged.Get(id).Schema, func(ctx context.Context) error { return n.makePlain(ctx, name) })
 	}
 	return n.rewriteInPlace(ctx, name)
@@ -70,19 +73,27 @@ func (n *Node) rewriteInPlace(ctx context.Context, name string) error {
 	if err := tx.Lock(ctx, name); err != nil {
 		return err
 	}
+	sorts := false
 	err := tx.edit(ctx, name, true, func(_ *Table, next *storage.TableState) error {
 		next.Vacuumed = next.Version + 1
+		_, sorts = n.sortPolicy(next.Schema)
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	err = tx.rewrite(ctx, name, false, func(g *tableVersion) (all []chunkRange) {
-		for chunk := range g.state.Chunks {
-			all = addChunk(all, chunk)
-		}
-		return all
-	})
+	if sorts {
+		err = tx.sort(ctx, name, func(p sortPolicy, g *tableVersion) []sortRun {
+			return p.pack(g.sortRuns(len(g.state.Chunks)))
+		})
+	} else {
+		err = tx.rewrite(ctx, name, false, func(g *tableVersion) (all []chunkRange) {
+			for chunk := range g.state.Chunks {
+				all = addChunk(all, chunk)
+			}
+			return all
+		})
+	}
 	if errors.Is(err, ErrUnavailable) { // from Vacuum, that would mean that only Purge has failed
 		return sqlstate.Errorf(sqlstate.Of(err), "%v", err)
 	} else if err != nil {

@@ -56,6 +56,7 @@ type Writer struct {
 	isCopy   bool // the rows replace stored ones, and so must not get fewer replicas
 	isPatch  bool
 	bases    storage.Bases // see isOnAllNodes
+	sortedBy []int         // see storage.Manifest
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
 	done bool
@@ -294,6 +295,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	if err != nil {
 		return nil, err
 	}
+	m.SortedBy = w.sortedBy
 	if err := w.checkNotNull(m); err != nil {
 		return nil, err
 	}

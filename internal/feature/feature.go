@@ -11,6 +11,7 @@ const (
 	KeptOrigins                  // the mark of a recovered segment keeps its origin
 	Vitals                       // nodes tell their time and the state of their disks
 	RetainZone                   // retention reads local times in the zone of their table
+	SortKeys                     // tables have CLUSTER BY
 	FileCasts                    // readers of files cast fields to their declared types
 	SharedChanges                // nodes read the uncommitted versions of others, and rewrite chunks for them
 	DenseStates                  // the dense state of an aggregate travels as arrays

@@ -41,7 +41,7 @@ const tagRoles tag = 9<<1 | required
 
 // isKnown reports whether t is a field of a table.
 func (t tag) isKnown() bool {
-	own := []tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagVersions, tagRoles, tagBases}
+	own := []tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagVersions, tagRoles, tagBases, tagSortedBy}
 	return slices.Contains(own, t) || schemaFieldOf(t) != nil
 }
 
@@ -91,6 +91,9 @@ func (m *Manifest) HasFields() bool { return len(m.taggedFields()) > 0 }
 
 func (m *Manifest) taggedFields() []field {
 	fields := typeFields(m.Declared[:min(len(m.Declared), len(m.Fields))])
+	if m.SortedBy != nil {
+		fields = append(fields, field{tagSortedBy, appendList(nil, m.SortedBy, appendCount)})
+	}
 	if m.HasBinary {
 		fields = append(fields, field{tag: tagBinary})
 	}
@@ -107,6 +110,8 @@ func (r *manifestReader) fields(m *Manifest) {
 		f.readValue(&r.Reader, func(value *codec.Reader) {
 			if f.tag == tagBinary {
 				m.HasBinary = true
+			} else if f.tag == tagSortedBy {
+				m.SortedBy = readSortedBy(value, len(m.Fields))
 			} else if f.tag == tagBases {
 				m.Bases = readBases(value)
 			} else if part := schemaFieldOf(f.tag); part != nil {

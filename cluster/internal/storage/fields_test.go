@@ -193,6 +193,8 @@ func FuzzFields(f *testing.F) {
 	before := s.Encode()
 	f.Add(appendFields(nil, append(typeFields(detailed), unknownIgnorable)))
 	f.Add(appendFields(nil, []field{unknownRequired}))
+	f.Add(appendFields(nil, []field{{tagSortedBy, []byte{1, 0}}}))
+	f.Add(appendFields(nil, []field{{tagSortKey, []byte{0, 1, 1, 'x'}}}))
 	f.Add(appendFields(nil, []field{{tagTypeNames, []byte{1, 0, 1, 'x'}}}))
 	f.Add(appendFields(nil, []field{{tag: tagBinary}}))
 	f.Add(appendFields(nil, []field{{tagBases, Bases{{0, NewID(), 3}, {2, NewID(), 0}}.encode()}}))

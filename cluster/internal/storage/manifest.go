@@ -35,6 +35,7 @@ type Manifest struct {
 	HasBinary bool                  // an array is column.UUIDs or column.Decimals, which needs Tagged
 	Leaves    []shapes.Leaf         // what the last of the Fields are
 	Schema    *Schema               // the table's first schema; nil without constraints or defaults
+	SortedBy  []int                 // the columns by which the rows were sorted, or nil
 	Bases     Bases                 // nil unless the chunks are patches on the homes of others
 }
 

@@ -34,6 +34,8 @@ type Schema struct {
 	// History is an interval such as "7 days" for which earlier versions are kept, or "".
 	History string
 	Rights  access.Rights `json:",omitzero"` // a view has rights, too
+	// ClusterBy has the names of the columns by which runs of rows are sorted.
+	ClusterBy []string `json:",omitempty"`
 }
 
 // Materialized makes a table a materialized view, unless it is the zero value.
@@ -110,6 +112,7 @@ func EnforcedKeys(s *Schema) []UniqueKey {
 // CloneSchema returns a copy of s that may be changed.
 func CloneSchema(s Schema) Schema {
 	s.Columns, s.Keys = slices.Clone(s.Columns), slices.Clone(s.Keys)
+	s.ClusterBy = slices.Clone(s.ClusterBy)
 	for i := range s.Keys {
 		s.Keys[i].Columns = slices.Clone(s.Keys[i].Columns)
 	}

@@ -22,6 +22,7 @@ const tagMaterialized tag = 5<<1 | required
 var schemaFields = []schemaField{
 	{tag: tagRights, isSet: hasRights, encode: encodeRights, decode: decodeRights},
 	{tag: tagIndexMethods, isSet: hasIndexMethods, encode: encodeIndexMethods, decode: decodeIndexMethods},
+	{tag: tagSortKey, logged: true, isSet: HasSortKey, encode: encodeSortKey, decode: decodeSortKey},
 	{
 		tag: tagHistory, logged: true,
 		isSet:  func(s *Schema) bool { return s.History != "" },

@@ -116,7 +116,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	memory.SetEvict(func() bool { return c.files.Evict() || c.attached.evict() || node.Evict() })
 	node.SetKeyCheck(c.checkKeys)
 	node.SetRowCheck(c.checkRows)
-	node.SetRewriter(c.Loader.Rewrite)
+	node.SetRewriter(c.Loader.Rewrite, c.Loader.FullChunkRows)
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.Runner.Handle(kindEncode, c.serveEncode)

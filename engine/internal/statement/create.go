@@ -19,10 +19,12 @@ import (
 
 // createAs makes a table of the rows of a query.
 func (s *statement) createAs(st *syntax.CreateTableAs) (*Result, error) {
-	if st.Replace || st.NoData {
-		return s.createTable(st)
-	}
-	return s.restarting(func() (*Result, error) { return s.createTable(st) })
+	return s.creatingSorted(st.Name, st.ClusterBy, func() (*Result, error) {
+		if st.Replace || st.NoData {
+			return s.createTable(st)
+		}
+		return s.restarting(func() (*Result, error) { return s.createTable(st) })
+	})
 }
 
 // createTable is one attempt of createAs.
@@ -37,6 +39,9 @@ func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
 		return nil, s.at(st.Name, err)
 	}
 	name, n, err := s.fillTable(st, ref, name)
+	if err == nil {
+		err = s.sortNewTable(name, st.ClusterBy)
+	}
 	if errors.Is(err, cluster.ErrTableExists) {
 		if st.IfNotExists { // another node was faster
 			return done("%s exists already", name), nil

@@ -260,6 +260,8 @@ func (d *definition) apply(parts ...syntax.Alteration) (err error) {
 			err = d.renameKey(a)
 		case syntax.AddUnchecked:
 			d.unchecked = append(d.unchecked, a.Text)
+		case syntax.ClusterBy:
+			err = d.setSortKey(a.Columns)
 		case syntax.SetOption:
 			err = d.setOption(a)
 		default:
@@ -356,6 +358,7 @@ func (d *definition) alterColumn(col int, a syntax.Alteration) (err error) {
 		}
 		d.Keys = slices.DeleteFunc(d.Keys, has)
 		d.dropStrictOf(c.Name)
+		d.dropFromSortKey(c.Name)
 		d.Columns = slices.Delete(d.Columns, col, col+1)
 		return nil
 	case syntax.RenameColumn:
@@ -491,6 +494,7 @@ func (d *definition) renameColumn(col int, a syntax.Alteration) error {
 	for _, k := range d.Keys {
 		replace(k.Columns, old, a.Text)
 	}
+	replace(d.ClusterBy, old, a.Text)
 	return d.renameInQuery()
 }
 

@@ -115,7 +115,7 @@ func (l *likeSource) column(col int) syntax.Alteration {
 }
 
 // constraints returns the CHECKs, which keep their names, and the keys and indexes, which get new
-// ones.
+// ones. The sort key counts as an index.
 func (l *likeSource) constraints() (all []syntax.Alteration) {
 	if l.including.Has(syntax.IncludingConstraints) {
 		for _, c := range l.Checks {
@@ -134,6 +134,13 @@ func (l *likeSource) constraints() (all []syntax.Alteration) {
 		}
 		if k.IsIndex {
 			a.Index = &syntax.Index{Unique: true}
+		}
+		all = append(all, a)
+	}
+	if len(l.ClusterBy) > 0 {
+		a := syntax.Alteration{Action: syntax.ClusterBy}
+		for _, name := range l.ClusterBy {
+			a.Columns = append(a.Columns, l.ref(name))
 		}
 		all = append(all, a)
 	}

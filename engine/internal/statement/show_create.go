@@ -109,7 +109,7 @@ func definitionText(d syntax.Dialect, columns sqltype.Schema, s cluster.Schema) 
 	if s.Retain != "" {
 		options = append(options, retentionOf(&s).String())
 	}
-	text := "(" + strings.Join(parts, ", ") + ")"
+	text := "(" + strings.Join(parts, ", ") + ")" + clusterByText(s)
 	if options != nil {
 		text += " WITH (" + strings.Join(options, ", ") + ")"
 	}

@@ -214,7 +214,7 @@ func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	switch st := st.(type) {
 	case *syntax.Load:
-		return s.loadFile(st)
+		return s.creatingSorted(st.Table, st.ClusterBy, func() (*Result, error) { return s.loadFile(st) })
 	case *syntax.CreateTable:
 		return s.creatingWith(st.OnCommit, st.Name, func() (*Result, error) { return s.createEmpty(st) })
 	case *syntax.CreateTableAs:
@@ -441,7 +441,12 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		return s.loadInput(st, name, in, nil)
+		s.consumes = s.consumes || st.ClusterBy != nil
+		r, err := s.loadInput(st, name, in, nil)
+		if err != nil {
+			return nil, err
+		}
+		return orError(r, s.sortNewTable(name, st.ClusterBy))
 	}
 	return s.appending(st.Table, func(tx *cluster.Tx, name string) (*Result, error) {
 		if tx == nil && s.appendsInTransaction(name) {

@@ -19,7 +19,7 @@ const estimateMargin = 8
 // mayPatch reports whether an update should write only its own columns. rows is an estimate.
 func mayPatch(t *cluster.Table, cols []int, rows float64) bool {
 	isLarge := min(rows*estimateMargin, float64(t.Rows())) >= float64(load.MinPatchRows)
-	return isLarge && !constrainsOtherRows(t.Schema(), cols)
+	return isLarge && !constrainsOtherRows(t.Schema(), cols) && !changesSortKey(t.Schema(), cols)
 }
 
 // openUpdater is the function Patches of m's target.

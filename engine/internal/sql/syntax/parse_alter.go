@@ -167,6 +167,11 @@ func (p *parser) alteration(table Ref) (a Alteration, err error) {
 		optional := p.acceptWords("if", "not", "exists")
 		a, err = p.newColumn(alterUsage)
 		a.Optional = optional
+	case p.acceptWords("cluster", "by"):
+		a.Action = ClusterBy
+		if !p.accept("none") {
+			a.Columns, err = p.sortKey()
+		}
 	case p.acceptWords("validate", "constraint"):
 		a.Action = ValidateConstraint
 		a.Name, err = p.plainName("a constraint", alterUsage)

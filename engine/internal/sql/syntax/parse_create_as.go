@@ -4,7 +4,13 @@ package syntax
 func (p *parser) createAs(st *CreateTableAs) (_ Statement, err error) {
 	st.NoData = p.cutDataClause()
 	st.Query, err = p.definingQuery(true, func() (err error) {
+		if err := p.clusterBy(&st.ClusterBy); err != nil {
+			return err
+		}
 		if st.History, err = p.historyOption(); err != nil {
+			return err
+		}
+		if err := p.clusterBy(&st.ClusterBy); err != nil {
 			return err
 		}
 		st.OnCommit, err = p.onCommit(&st.Name, st.Temporary)

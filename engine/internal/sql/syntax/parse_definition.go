@@ -60,6 +60,7 @@ const (
 	RenameKey     // renames a key, constraint or index; Text is the new name
 	LikeTable     // only in CREATE TABLE; Name is that of the other table; Including
 	AddKeyOfIndex // Primary; Text is the name of the unique index that becomes the key
+	ClusterBy     // Columns, or none for CLUSTER BY NONE
 )
 
 // columnType reads the type of a column into a.

@@ -30,6 +30,9 @@ func (p *parser) load() (Statement, error) {
 			return nil, err
 		}
 	}
+	if err := p.clusterBy(&st.ClusterBy); err != nil {
+		return nil, err
+	}
 	if p.accept("with") {
 		if !p.acceptKind(openToken) {
 			return nil, p.expected("( after WITH", loadUsage)
@@ -41,6 +44,13 @@ func (p *parser) load() (Statement, error) {
 		if err := p.settleLoad(st, all); err != nil {
 			return nil, err
 		}
+	}
+	if err := p.clusterBy(&st.ClusterBy); err != nil {
+		return nil, err
+	}
+	if st.Append && st.ClusterBy != nil {
+		return nil, p.Errorf(0, "ALTER TABLE t CLUSTER BY (…) gives an existing table its key",
+			"a LOAD that appends has no CLUSTER BY")
 	}
 	st.FromNode = st.FromNode || st.FromAll
 	return p.finish(st, loadUsage)

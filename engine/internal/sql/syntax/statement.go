@@ -78,6 +78,8 @@ type Load struct {
 	Append   bool // the rows are added to an existing table
 	// Into is nil, or binds the list of COPY t (column, …) FROM, as it does for a CopyStream.
 	Into *Change
+
+	ClusterBy []Ref // the sort key of a new table
 }
 
 // Properties implements Statement.
@@ -221,6 +223,7 @@ func (*CreateTable) Properties() Properties { return writer("CREATE TABLE") }
 type CreateTableAs struct {
 	Name        Ref
 	History     timetravel.Option
+	ClusterBy   []Ref
 	IfNotExists bool
 	Replace     bool
 	Temporary   bool
