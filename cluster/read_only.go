@@ -64,6 +64,7 @@ func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
 		if t := n.catalogue.state.Tables.Get(e.ID); t != nil && !e.Dropped {
 			n.catalogue.setLogged(e.ID, t)
 			n.noteRuns(t)
+			n.noteSortKey(t)
 		}
 	}
 	n.catalogue.put(entries...)

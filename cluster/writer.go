@@ -57,6 +57,7 @@ type Writer struct {
 	isBlind  bool // deliver is appendAlone, only because the table has a history
 	isPatch  bool
 	bases    storage.Bases // see isOnAllNodes
+	sortedBy []int         // see storage.Manifest
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
 	done bool
@@ -304,6 +305,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	if err != nil {
 		return nil, err
 	}
+	m.SortedBy = w.sortedBy
 	if err := w.checkNotNull(m); err != nil {
 		return nil, err
 	}
