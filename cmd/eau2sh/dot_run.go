@@ -153,7 +153,10 @@ func (sh *shell) dotWatch(ctx context.Context, args string) error {
 			sh.note(fmt.Sprintf("every %gs: %s", seconds, fit(strings.Join(strings.Fields(sh.last.text), " "), 60)))
 		}
 		if err := sh.execute(ctx, sh.last); err != nil {
-			return err
+			if ctx.Err() != nil || !sh.continuesAfter(err) {
+				return err
+			}
+			sh.reportIn("", sh.last, err)
 		}
 		select {
 		case <-ticks.C:
