@@ -100,6 +100,11 @@
 // [Snapshot.Versions] finds the predecessors of a table without links. [Tx.Restore] commits the
 // chunks of a version again, and [Node.ExpireVersions] removes old ones.
 //
+// # Loaded files
+//
+// The state of a table also has the files that LOAD … WITH (once) has added to it (package loaded).
+// A record has only those that come or go, and so has the reverse delta of a history.
+//
 // # The log in a cluster
 //
 // One node and many commit the same records (log_commit.go). With peers, package cluster/replicate

@@ -29,6 +29,7 @@ type requirements struct {
 	mu     sync.Mutex  // orders the calls of RequireProtocol
 	log    bool        // a member without feature.Log would show deleted rows
 	fields atomic.Bool // feature.TaggedFields; it is never reset
+	loaded atomic.Bool // feature.LoadedFiles; likewise
 }
 
 // requireLog sets whether new members must be able to replicate the log.
@@ -53,6 +54,8 @@ func (n *Node) updateGate() {
 	_, oneProgram := n.net.(*meshNode)
 	switch {
 	case !gated:
+	case n.usesLoadedFiles() && !oneProgram:
+		gate.RequireProtocol(firstProtocol[feature.LoadedFiles])
 	case n.usesFields() && !oneProgram:
 		gate.RequireProtocol(firstProtocol[feature.TaggedFields])
 	case n.required.log:

@@ -99,6 +99,7 @@ func (tx *Tx) restore(ctx context.Context, v timetravel.Version, name string, s 
 	return tx.edit(ctx, v.Table, true, func(_ *Table, next *storage.TableState) error {
 		next.NextIdentity, s.NextIdentity = max(next.NextIdentity, s.NextIdentity), 0
 		next.Name, next.Schema, next.Chunks = name, &s, slices.Clone(old.Chunks)
+		next.Loaded = old.Loaded
 		next.SchemaVersion++
 		next.OldestSchema = next.SchemaVersion // a running compaction must start again
 		return nil

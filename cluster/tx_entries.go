@@ -69,7 +69,7 @@ func (tx *Tx) operationOf(c singleChange) operation {
 	switch {
 	case c.to == "":
 		return opDrop
-	case c.from == "" && staysInLog(c.state.Schema):
+	case c.from == "" && (staysInLog(c.state.Schema) || c.state.Loaded.Len() > 0):
 		return opChange
 	case c.from == "":
 		return opAdd

@@ -14,8 +14,8 @@ import (
 
 // Vacuum returns when the values that were deleted from a table have left the directories, and so
 // have the files that were set aside as damaged. On a single node a table of the log becomes a
-// plain one, with another id, unless it has retention or a history. Earlier versions keep their
-// values. The error may be that of Purge.
+// plain one, with another id, unless it has retention, a history or loaded files. Earlier versions
+// keep their values. The error may be that of Purge.
 func (n *Node) Vacuum(ctx context.Context, name string) error {
 	if n.txOf(ctx) != nil {
 		return failTable("vacuum", name, sqlstate.New(sqlstate.ActiveTransaction, "that is not possible within a transaction"))
@@ -57,7 +57,7 @@ func (n *Node) rewriteTable(ctx context.Context, name string) error {
 	}
 	defer release()
 	keepsID := now.hasHistory(name) || names.IsTemp(names.SchemaOf(name)) // a session may know it by that
-	if n.commitsAlone() && !keepsID {
+	if n.commitsAlone() && !keepsID && !now.hasLoadedFiles(name) {
 		return n.Retaining(ctx, now.logged.Get(id).Schema, func(ctx context.Context) error { return n.makePlain(ctx, name) })
 	}
 	return n.rewriteInPlace(ctx, name)
@@ -98,7 +98,7 @@ func (n *Node) makePlain(ctx context.Context, name string) error {
 		return err
 	}
 	defer r.End()
-	if n.Snapshot().hasHistory(name) {
+	if now := n.Snapshot(); now.hasHistory(name) || now.hasLoadedFiles(name) {
 		return errChanged(name)
 	}
 	t, err := n.Table(ctx, name)

@@ -97,6 +97,12 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	if err != nil {
 		return nil, err
 	}
+	if inferred := o.SQL.Hooks.Inferred; inferred != nil {
+		if rd.layout.Format == JSON && rd.sample.rows == 0 {
+			return nil, ErrNoRows
+		}
+		return nil, inferred(fields, int(rd.layout.Format))
+	}
 	if f, ok := rd.format.(*jsonText); ok && f.only && rd.sample.rows > rd.sample.malformed {
 		for i, name := range f.names {
 			if !f.found[i] {

@@ -163,7 +163,8 @@ func importing(own, shared *storage.State, node string) (edits []storage.Edit) {
 			}
 		}
 		taken[imported.Name], renamed[t.Name] = true, imported.Name
-		edits = append(edits, storage.Edit{ID: id, New: &imported, Tagged: storage.NeedsFields(t.Schema)})
+		tagged := storage.NeedsFields(t.Schema) || t.Loaded.Len() > 0
+		edits = append(edits, storage.Edit{ID: id, New: &imported, Tagged: tagged})
 	}
 	for _, e := range edits {
 		schema := storage.CloneSchema(*e.New.Schema)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -15,6 +16,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/loaded"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -27,7 +30,11 @@ type storedHeader struct {
 	Chunks   int                   `json:"chunks"`
 	Schema   cluster.Schema        `json:"schema"`
 	Logged   bool                  `json:"logged,omitempty"`
+	Loaded   []byte                `json:"loaded,omitempty"` // see loaded.AppendChanges
 }
+
+// lacksLoadedFiles is a warning for the clients that ignore storedHeader.Loaded. Others drop it.
+const lacksLoadedFiles = "upgrade this client: its backup lacks the record of the files that tables have loaded"
 
 // takesWarnings is the request for a snapshot by a client that shows its warnings.
 const takesWarnings = "warnings"
@@ -39,6 +46,10 @@ var errSecrets = fmt.Errorf("%w: the address of a file in a view or macro may ha
 // sendToOlderClient is sendTable for a client of an earlier release. That would ignore the parts
 // of a definition that it does not know, so a table with such parts is an error.
 func (s *service) sendToOlderClient(ctx context.Context, t *cluster.Table, out *wire.Sender) error {
+	if t.LoadedFiles().Len() > 0 {
+		t.Release()
+		return errors.New(lacksLoadedFiles)
+	}
 	if schema := t.Schema(); schema.Rights.IsZero() && schema.History == "" && schema.Materialized.Query == "" {
 		return s.sendTable(ctx, t, out)
 	}
@@ -89,7 +100,11 @@ func (s *service) snapshot(ctx context.Context, request []byte, out *wire.Sender
 		if string(request) != takesWarnings {
 			send = s.sendToOlderClient
 		}
-		if err := out.Block(cluster.Encode(list), cluster.Encode(held.Warnings())); err != nil {
+		warnings := held.Warnings()
+		if held.HasLoadedFiles() {
+			warnings = append(warnings, lacksLoadedFiles)
+		}
+		if err := out.Block(cluster.Encode(list), cluster.Encode(warnings)); err != nil {
 			return err
 		}
 		for _, info := range list {
@@ -128,6 +143,7 @@ func (s *service) serveBackup(ctx context.Context, request []byte, send func(con
 func (s *service) sendTable(ctx context.Context, t *cluster.Table, out *wire.Sender) error {
 	defer t.Release()
 	head := storedHeader{View: []byte(t.View()), Chunks: t.Chunks(), Declared: t.Declared(), Schema: t.Schema(), Logged: t.Logged()}
+	head.Loaded = loaded.AppendChanges(nil, loaded.Files{}, t.LoadedFiles())
 	for _, f := range t.Fields() {
 		head.Columns = append(head.Columns, newColumn{[]byte(f.Name), f.Type})
 	}
@@ -254,6 +270,7 @@ func (c *Client) snapshot(ctx context.Context) (statement.StoredTables, error) {
 	}
 	if err == nil && len(m.Metadata) > 0 {
 		err = cluster.Decode(m.Metadata, &s.warnings)
+		s.warnings = slices.DeleteFunc(s.warnings, func(w string) bool { return w == lacksLoadedFiles })
 	}
 	if err != nil {
 		in.Close()
@@ -318,6 +335,7 @@ type storedTable struct {
 	head    storedHeader
 	fields  []column.Field
 	dicts   []*column.Dict
+	loaded  loaded.Files
 }
 
 // begin receives the header.
@@ -329,6 +347,11 @@ func (t *storedTable) begin() error {
 	if err := cluster.Decode(m.Metadata, &t.head); err != nil {
 		return err
 	}
+	r := &codec.Reader{B: t.head.Loaded}
+	t.loaded = loaded.ReadChanges(r, loaded.Files{})
+	if err := r.End(); err != nil {
+		return fmt.Errorf("%w: %w", cluster.ErrGarbled, err)
+	}
 	t.dicts = make([]*column.Dict, len(t.head.Columns))
 	t.fields, err = columnsOf(t.head.Columns)
 	return err
@@ -337,6 +360,7 @@ func (t *storedTable) begin() error {
 func (t *storedTable) Declared() []sqltype.Declaration { return t.head.Declared }
 func (t *storedTable) Schema() cluster.Schema          { return t.head.Schema }
 func (t *storedTable) Logged() bool                    { return t.head.Logged }
+func (t *storedTable) LoadedFiles() loaded.Files       { return t.loaded }
 func (t *storedTable) View() string                    { return string(t.head.View) }
 func (t *storedTable) Fields() []column.Field          { return t.fields }
 func (t *storedTable) Chunks() int                     { return t.head.Chunks }

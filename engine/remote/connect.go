@@ -336,6 +336,8 @@ func (c *Client) run(ctx context.Context, st syntax.Statement, q query) (*statem
 	case *syntax.Load:
 		if st.FromNode {
 			break // the file is on the node
+		} else if st.ReadsEachFile() {
+			return c.loadEach(ctx, st, q)
 		}
 		return c.load(ctx, st, q)
 	case *syntax.SetVariable: // the client keeps it, so that it outlasts a connection

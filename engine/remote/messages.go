@@ -24,6 +24,7 @@ const (
 	nameQuery     = "sql/query"     // stream: receives a query, sends its rows
 	nameCreate    = "sql/create"    // put: receives the columns of a table, then new rows
 	nameLoad      = "sql/load"      // put: receives a LOAD and its file, returns the outcome
+	nameLoadEach  = "sql/loadeach"  // put: receives a LOAD and the files that it asks for, returns the outcome
 	nameFiles     = "sql/files"     // put: receives the files that a query uses as tables
 	nameTarget    = "sql/target"    // call: receives an appendRequest, returns an appendTarget
 	nameAppend    = "sql/append"    // put: receives an appendRequest and its rows, returns the outcome
@@ -34,7 +35,7 @@ const (
 	nameTables    = "sql/tables"    // call: returns the tables
 	nameFunctions = "sql/functions" // call: returns the functions
 
-	inTransaction = "/transaction" // follows nameQuery, nameLoad, nameAppend and nameRestore
+	inTransaction = "/transaction" // follows nameQuery, nameLoad, nameLoadEach, nameAppend and nameRestore
 )
 
 // query is a statement as it is sent to a node.
@@ -115,6 +116,7 @@ type note struct {
 	Outcome  *outcome       `json:"outcome,omitempty"` // complete in the last note
 	Done     bool           `json:"done,omitempty"`    // no more rows follow
 	Reset    bool           `json:"reset,omitempty"`   // the client must drop the blocks of its file so far
+	Fetch    *uint          `json:"fetch,omitempty"`   // the client must send this file of its list
 	// Digits has the vector.Vec.Digits of each column of the record that the note comes with.
 	Digits [][]string `json:"digits,omitempty"`
 }

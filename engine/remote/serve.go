@@ -152,6 +152,7 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 	for _, suffix := range []string{"", inTransaction} {
 		s.HandleStream(nameQuery+suffix, sv.query)
 		s.HandlePut(nameLoad+suffix, sv.load)
+		s.HandlePut(nameLoadEach+suffix, sv.loadEach)
 		s.HandlePut(nameAppend+suffix, sv.appendRows)
 		s.HandlePut(nameRestore+suffix, sv.restore)
 	}

@@ -55,7 +55,9 @@ func newFile(ctx context.Context, name string) *file {
 }
 
 func (f *file) object(path string) objstore.Object {
-	return objstore.Object{Address: path, Size: f.size, Version: f.version, Read: f.read, Release: f.release}
+	return objstore.Object{
+		Address: path, Size: f.size, Version: f.version, ETag: f.version, Read: f.read, Release: f.release,
+	}
 }
 
 func versionOf(h http.Header) string { return cmp.Or(h.Get("ETag"), h.Get("Last-Modified")) }

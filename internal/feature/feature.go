@@ -17,6 +17,7 @@ const (
 	PatchHomes                   // a patch is only on the homes of its chunk
 	Balancing                    // stages hand over chunks, and weight the partitions of a hash
 	SharedFiles                  // nodes parse the ranges that a LOAD deals, and encode the rows of a COPY
+	LoadedFiles                  // the log records the files that a table has loaded
 
 	Count // the number of features
 )

@@ -29,6 +29,8 @@ type Object struct {
 	Address string // has no secrets: see [Address.Path]
 	Size    int64
 	Version string // "" if changes cannot be seen
+	ETag    string // the version as the server names it, or ""
+	OnDisk  string // the path of a Local file that is a plain one, or ""
 	Start   []byte // the first bytes, if List has fetched them
 	// Read fills p from an offset. It fails if the bytes are not of the same content as earlier ones.
 	Read func(ctx context.Context, p []byte, offset int64) error

@@ -56,6 +56,8 @@ type Hooks struct {
 	NewConverter func(name string, storage column.Type) Converter
 	// Numbered is called for one chunk after the other, in their order, before they are emitted.
 	Numbered func(seq, rows int) error
+	// Inferred gets the inferred columns and the sor.Format. It must end the read with an error.
+	Inferred func(fields []column.Field, format int) error
 	// Rejects gets the rejected rows.
 	Rejects *Rejects
 	// Dealer and Hand are the two sides of a read by several processes.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/loaded"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -42,7 +43,7 @@ const tagRoles tag = 9<<1 | required
 // isKnown reports whether t is a field of a table.
 func (t tag) isKnown() bool {
 	own := []tag{tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagVersions, tagRoles, tagBases}
-	return slices.Contains(own, t) || schemaFieldOf(t) != nil
+	return slices.Contains(own, t) || t == tagLoaded || schemaFieldOf(t) != nil
 }
 
 type field struct {
@@ -122,7 +123,10 @@ func (r *manifestReader) fields(m *Manifest) {
 func (e Edit) HasFields() bool { return len(e.taggedFields(e.Old)) > 0 }
 
 // NeedsFields reports whether e must be Tagged.
-func (e Edit) NeedsFields() bool { return e.hasRoles() || e.New != nil && NeedsFields(e.New.Schema) }
+func (e Edit) NeedsFields() bool {
+	ofSchema := e.New != nil && NeedsFields(e.New.Schema)
+	return ofSchema || e.hasRoles() || e.changesLoaded()
+}
 
 func (e Edit) hasRoles() bool { return e.New != nil && names.Role.Has(e.New.Name) }
 
@@ -136,6 +140,9 @@ func (e Edit) taggedFields(old *TableState) (fields []field) {
 	}
 	if e.New != nil && e.New.History != nil {
 		fields = append(fields, field{tagVersions, encodeVersions(HistoryOf(old), e.New.History)})
+	}
+	if e.New != nil {
+		fields = append(fields, loadedFields(LoadedOf(old), e.New.Loaded)...)
 	}
 	hasSchema := e.New != nil && e.New.Schema != nil
 	if !hasSchema || old != nil && old.Schema == e.New.Schema {
@@ -176,6 +183,10 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 		return
 	}
 	if t == tagPatches || t == tagRoles {
+		return
+	}
+	if t == tagLoaded {
+		edits[i].New.Loaded = loaded.ReadChanges(value, edits[i].New.Loaded)
 		return
 	}
 	schema, old := edits[i].New.Schema, s.Tables.Get(edits[i].ID)

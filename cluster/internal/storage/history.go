@@ -116,7 +116,9 @@ func (h *History) count(d *delta, by int) {
 }
 
 // versioned returns the part of t that deltas have.
-func (t *TableState) versioned() *TableState { return &TableState{Schema: t.Schema, Chunks: t.Chunks} }
+func (t *TableState) versioned() *TableState {
+	return &TableState{Schema: t.Schema, Chunks: t.Chunks, Loaded: t.Loaded}
+}
 
 // between returns d for the state own, and a successor.
 func (d delta) between(own, successor *TableState) *delta {

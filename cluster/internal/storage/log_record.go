@@ -35,6 +35,7 @@ func (s *State) with(edits []Edit) (*State, error) {
 		}
 		edited[e.ID] = true
 		next.tagged = next.tagged || e.Tagged
+		next.loaded = next.loaded || LoadedOf(e.New).Len() > 0
 		if e.New == nil {
 			next.Tables.Delete(e.ID)
 		} else {

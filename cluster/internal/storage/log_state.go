@@ -8,6 +8,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/internal/immutable"
+	"github.com/eau2db/eau2/internal/loaded"
 )
 
 // State is what the commit log says of the tables that it has changed. It overrides their entries.
@@ -18,6 +19,7 @@ type State struct {
 
 	ids    immutable.Map[string] // the ids of the tables that have not ended, by name
 	tagged bool                  // a record was, so snapshots are, too
+	loaded bool                  // see HasLoadedFiles
 }
 
 // StateOf returns a state with only one table.
@@ -47,6 +49,8 @@ type TableState struct {
 	Adopted uint64
 	Chunks  []Chunk
 	History *History // nil unless the Schema has one
+
+	Loaded loaded.Files // the files of LOAD … WITH (once)
 
 	// For a cluster:
 	Entry        Entry  // Name and View are empty; zero if the table has never been served

@@ -29,7 +29,7 @@
 //	a list of objects, each with
 //		its stored name (see package names)
 //		its text, which is empty for a table (see package catalog)
-//		its schema with the tagged fields, as a text (see package schemacodec)
+//		its schema with the tagged fields and its loaded files, as a text (see package schemacodec)
 //		a list of chunks, each with
 //			its number of rows
 //			for each column of the schema, the size of its file and the 32 bytes of its hash

@@ -66,7 +66,7 @@ func (x *Index) encode() []byte {
 	b = appendNumber(b, len(x.Objects))
 	for _, o := range x.Objects {
 		b = codec.AppendText(codec.AppendText(b, o.Name), o.Text)
-		b = codec.AppendText(b, string(schemacodec.Encode(o.Schema)))
+		b = codec.AppendText(b, string(schemacodec.Encode(o.Schema, o.Loaded)))
 		b = appendNumber(b, len(o.Chunks))
 		for _, c := range o.Chunks {
 			b = appendNumber(b, c.Rows)
@@ -100,7 +100,7 @@ func decodeIndex(b []byte) (*Index, error) {
 	seen := map[string]bool{}
 	for n := r.Count(len(r.B)); n > 0 && r.Err == nil; n-- {
 		o := newObject(r.Text(), r.Text())
-		if err := schemacodec.Decode(r.Bytes(), o.Schema); err != nil {
+		if err := schemacodec.Decode(r.Bytes(), o.Schema, &o.Loaded); err != nil {
 			return nil, fmt.Errorf("%s: %w", o, err)
 		}
 		o.Chunks = readChunks(r, len(o.Schema.Columns))

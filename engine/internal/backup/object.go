@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/internal/loaded"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -16,6 +17,7 @@ type Table interface {
 	View() string
 	Schema() cluster.Schema
 	Logged() bool
+	LoadedFiles() loaded.Files
 	Declared() []sqltype.Declaration
 	Fields() []column.Field
 	Chunks() int
@@ -31,6 +33,7 @@ func Includes(name string) bool { return !names.IsTemp(names.SchemaOf(name)) }
 type Object struct {
 	catalog.Object
 	Chunks []Chunk
+	Loaded loaded.Files
 }
 
 // Chunk is some rows of a table.
@@ -46,7 +49,7 @@ func newObject(name, text string) Object {
 // definitionOf returns t as an Object without chunks.
 func definitionOf(name string, t Table) Object {
 	o, fields := newObject(name, t.View()), t.Fields()
-	*o.Schema = t.Schema()
+	*o.Schema, o.Loaded = t.Schema(), t.LoadedFiles()
 	if len(o.Schema.Columns) != len(fields) { // an older node sends no schema
 		o.Schema.Columns = make([]cluster.Column, len(fields))
 		declared := t.Declared()

@@ -66,6 +66,7 @@ func listBelow(folder, path, space string) (objects []objstore.Object, err error
 			return nil, fmt.Errorf("%s is not a plain file", file)
 		}
 		o := objstore.Object{Address: objstore.Local(space, file).Path(), Size: info.Size(), Version: stamp.Version(), Release: func() {}}
+		o.OnDisk = filepath.Join(folder, name)
 		if !stamp.Settled() {
 			o.Version = rand.Text()
 		}

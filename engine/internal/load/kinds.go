@@ -34,6 +34,9 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	if s := o.Subset; s != nil {
 		fields, dicts = spread(s, slices.Clone(w.Fields()), fields), spread(s, dictionaries(s.dicts), dicts)
 		declared = spread(s, make([]sqltype.Declaration, len(fields)), declared)
+		for col, f := range w.Fields() {
+			fields[col].Name = f.Name // the file may have it in another case
+		}
 	}
 	if declared, err = o.conformer.declare(declared); err != nil {
 		return nil, err

@@ -22,6 +22,8 @@ type Inspector interface {
 	Summarize(ctx context.Context, n plan.Node, columns []DescribedColumn) (*plan.Values, error)
 	// Show runs a SHOW statement with the rights of the session. text is that of the whole query.
 	Show(ctx context.Context, st syntax.Statement, text string) (*plan.Values, error)
+	// LoadedFiles returns the rows of LOADED_FILES.
+	LoadedFiles(of plan.Table) (*plan.Values, error)
 }
 
 // DescribedColumn is a column of the table or query after DESCRIBE or SUMMARIZE.

@@ -53,6 +53,8 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 		return b.listTable(e, call, name, outer)
 	case f == "generate_series", f == "range":
 		return b.series(call, name, outer)
+	case f == "loaded_files":
+		r, err = b.loadedFiles(call)
 	case f == "duckdb_settings":
 		r, err = b.duckDBSettings(call)
 	case f == "parquet_metadata", f == "parquet_schema":

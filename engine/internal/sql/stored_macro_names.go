@@ -53,7 +53,7 @@ func IsBuiltIn(name string) bool {
 	lower := strings.ToLower(name)
 	isInFrom := isTableFunction(name) || listTables[lower] || name == "PG_GET_KEYWORDS"
 	isInFrom = isInFrom || syntax.RecordFunctions[lower] || catalogFunctions[lower] != ""
-	isInFrom = isInFrom || syntax.KeywordIn(name, "DUCKDB_SETTINGS", "PARQUET_SCHEMA")
+	isInFrom = isInFrom || syntax.KeywordIn(name, "DUCKDB_SETTINGS", "PARQUET_SCHEMA", "LOADED_FILES")
 	if isInFrom || catalogViews[name] != "" || emptyFunctions[name] != nil {
 		return true
 	}

@@ -29,7 +29,10 @@ func (s *statement) alter(st *syntax.AlterTable) (*Result, error) {
 	if err := s.checkAltered(st.Table, st.Materialized); err != nil {
 		return nil, err
 	}
-	r, err := s.change(st.Table, true, func(tx *cluster.Tx, name string) (*Result, error) {
+	r, err := s.change(st.Table, st.ForgetFiles == "", func(tx *cluster.Tx, name string) (*Result, error) {
+		if st.ForgetFiles != "" {
+			return s.forgetFiles(tx, name, st)
+		}
 		d, r := &definition{s: s, table: name}, done("%s is unchanged", name)
 		all, err := d.expandTypes(st.Parts)
 		if err != nil {

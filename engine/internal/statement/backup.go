@@ -267,7 +267,11 @@ func (b *fullBackup) copy(ctx context.Context, snapshot StoredTables, name strin
 		return b.to.CreateView(access.WithRights(ctx, from.Schema().Rights), name, from.View(), from.Fields(), false)
 	}
 	schema := from.Schema()
-	return b.to.Retaining(ctx, &schema, func(ctx context.Context) error { return b.copyRows(ctx, name, from) })
+	err = b.to.Retaining(ctx, &schema, func(ctx context.Context) error { return b.copyRows(ctx, name, from) })
+	if err != nil {
+		return err
+	}
+	return b.copyLoadedFiles(ctx, name, from.LoadedFiles())
 }
 
 // copyRows copies a table. One from the log gets new dictionaries and statistics, without the

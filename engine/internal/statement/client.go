@@ -21,6 +21,7 @@ type Client struct {
 	TLS       bool         // pg_stat_ssl shows this
 	Folders   load.Folders // the folders of the node, from which a statement may read if it says so
 	Upload    *Upload      // nil if the client has not sent a file
+	Source    FileSource   // the files of a LOAD that reads them one by one; may be nil
 	Files     *SentFiles   // the files that the statement uses as tables; may be nil
 	// Backup is nil, or returns the stream of its RESTORE. Reading fails when ctx ends.
 	Backup func(ctx context.Context) io.Reader
@@ -45,10 +46,13 @@ var ErrClientFile = errors.New("the client has not sent this file: eau2's own cl
 	"in single quotes, but none for a view or a macro; load it with LOAD 'file.sor' INTO t, " +
 	"or name one that the nodes see with from_node=true in read_parquet(…) or read_csv(…)")
 
+var errNoUpload = sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot send a file, "+
+	"as eau2's own shell and remote.Connect do: LOAD a file of the node WITH (from_node=true)")
+
 // input returns the file of the client that LOAD reads.
 func (c *Client) input(ctx context.Context) (load.Input, error) {
 	if c.Upload == nil {
-		return load.Input{}, sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot send a file, as eau2's own shell and remote.Connect do: LOAD a file of the node WITH (from_node=true)")
+		return load.Input{}, errNoUpload
 	}
 	return load.Input{Name: c.Upload.Name, Size: c.Upload.Size, Open: func() (*sor.Input, error) { return c.Upload.Open(ctx) }}, nil
 }

@@ -284,5 +284,6 @@ func (s *statement) replacing(
 		return nil, err
 	}
 	s.core.warnOfLostRetention(ctx, name, next)
+	s.warnOfLostFiles(name)
 	return r, nil
 }

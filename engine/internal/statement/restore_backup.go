@@ -209,6 +209,9 @@ func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
 	if err := tx.Alter(s.ctx, o.staging, d.Schema); err != nil {
 		return err
 	}
+	if err := addLoadedFiles(s.ctx, tx, o.staging, o.Loaded); err != nil {
+		return err
+	}
 	if err := s.core.Node.Rename(s.ctx, o.staging, o.Name); err != nil {
 		return err
 	}

@@ -421,6 +421,9 @@ func (s *statement) resultPlanOf(bound plan.Node) (resultPlan, error) {
 }
 
 func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
+	if st.ReadsEachFile() {
+		return s.loadEach(st)
+	}
 	var in load.Input
 	var err error
 	switch client := s.session.Client; {

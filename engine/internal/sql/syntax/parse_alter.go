@@ -15,6 +15,8 @@ type AlterTable struct {
 	Parts    []Alteration
 
 	Materialized bool // the statement is ALTER MATERIALIZED VIEW
+
+	ForgetFiles string // the pattern of FORGET FILES, which has no Parts; or ""
 }
 
 // Properties implements Statement.
@@ -101,6 +103,8 @@ func (p *parser) alter() (_ Statement, err error) {
 		return p.sequenceOptions(&DefineSequence{Name: st.Table, Alters: true, Optional: st.IfExists})
 	case view:
 		return nil, p.expected("RENAME TO or SET SCHEMA", "")
+	case p.acceptWords("forget", "files"):
+		return p.forgetFiles(st)
 	}
 	for more := true; more; more = p.acceptKind(commaToken) {
 		parts := make([]Alteration, 1)

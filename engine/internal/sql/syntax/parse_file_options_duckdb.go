@@ -211,5 +211,8 @@ func (p *parser) settleLoad(st *Load, o fileOptions) error {
 				"a load keeps the text of dates, and takes only one order of day, month and year in digits, such as '%%d/%%m/%%Y'")
 		}
 	}
+	if err := p.checkLoadEach(st); err != nil {
+		return err
+	}
 	return p.checkLoadOptions(st, o)
 }

@@ -108,7 +108,8 @@ func (p *parser) parseTypeOfField() (*ast.Type, error) {
 	return p.parseBuiltInType(p.i)
 }
 
-const loadOptionsHint = readOptionsHint + "; and from_node=true|false, from_all=true|false and append=true|false"
+const loadOptionsHint = readOptionsHint +
+	"; and from_node=true|false, from_all=true|false, append=true|false, once=true|false and by_name=true|false"
 
 // loadOption sets an option.
 func (p *parser) loadOption(st *Load, o fileOptions, given option) error {
@@ -123,6 +124,10 @@ func (p *parser) loadOption(st *Load, o fileOptions, given option) error {
 		st.FromAll, err = p.flag(given, "")
 	case "append":
 		st.Append, err = p.flag(given, "")
+	case "once":
+		st.Once, err = p.flag(given, "")
+	case "by_name":
+		err = p.byNameOption(st, given)
 	default:
 		return p.Errorf(given.at, loadOptionsHint, "unknown option %s", p.value(given.at))
 	}

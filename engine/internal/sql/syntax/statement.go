@@ -78,11 +78,15 @@ type Load struct {
 	Append   bool // the rows are added to an existing table
 	// Into is nil, or binds the list of COPY t (column, …) FROM, as it does for a CopyStream.
 	Into *Change
+	Once bool // only the files that the table has not had are loaded, and it records them
+	// ByName is nil without that option. Otherwise it is an Into without columns; see IntoColumns.
+	ByName *Change
 }
 
 // Properties implements Statement.
 func (s *Load) Properties() Properties {
-	return Properties{Kind: "LOAD", Retryable: s.Path.Name != "-" || s.FromNode, Uploads: !s.FromNode}
+	retryable := !s.Once && (s.Path.Name != "-" || s.FromNode) // once may have committed some files
+	return Properties{Kind: "LOAD", Retryable: retryable, Uploads: !s.FromNode}
 }
 
 // Copy is COPY table TO 'path' [(options)], or COPY (query) TO 'path' [(options)].

@@ -1,0 +1,19 @@
+package cluster
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/eau2db/eau2/internal/feature"
+)
+
+func TestLoadedFilesAreRefusedUntilAllNodesReadThem(t *testing.T) {
+	m := startMeshOf(t, firstProtocol[feature.LoadedFiles]-1, 2, 2, true)
+	m.protocol = 0
+	for i, want := range []error{errNeedsFields, nil} {
+		m.stop(i)
+		if err := m.start(i).needLoadedFiles(t.Context()); !errors.Is(err, want) {
+			t.Errorf("with %d upgraded nodes: got %v, want %v", i+1, err, want)
+		}
+	}
+}

@@ -1,0 +1,105 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/sor"
+)
+
+// NameColumns prepares the load of a file by name: it sets o.Columns to the columns of the file,
+// unless that has no names. The file must be one that can be opened again.
+func (l *Loader) NameColumns(ctx context.Context, file *Input, o *sor.Options) error {
+	from := file.With(o)
+	in, err := from.Open()
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	hasReader, err := l.unpack(ctx, in, &from, Options{Options: *o})
+	if err != nil {
+		return fmt.Errorf("load %s: %w", from.Name, err)
+	}
+	if hasReader {
+		r, _, err := from.reader(ctx, in, l.Dir, l.Runner.Memory)
+		if err != nil {
+			return fmt.Errorf("load %s: %w", from.Name, err)
+		}
+		o.Columns = columnsNamed(r.Fields())
+		return nil
+	}
+	fields, err := l.namedFields(ctx, from, o)
+	if fields == nil || err != nil {
+		return err
+	}
+	o.Columns, file.Partitions = columnsNamed(fields), nil
+	if from.Partitions == nil {
+		return nil
+	}
+	further := slices.DeleteFunc(columnsNamed(from.Partitions.Fields), func(c sor.Column) bool {
+		return slices.ContainsFunc(fields, func(f column.Field) bool { return strings.EqualFold(f.Name, c.Name) })
+	})
+	o.Columns, o.SQL.Partitions = append(o.Columns, further...), readoptions.Default
+	if len(further) > 0 {
+		_, file.Partitions = from.Partitions.Among(further)
+	}
+	return nil
+}
+
+func columnsNamed(fields []column.Field) (columns []sor.Column) {
+	for _, f := range fields {
+		columns = append(columns, sor.Column{Name: f.Name})
+	}
+	return columns
+}
+
+// namedFields returns the columns of a text, or nil if they have no names. It settles o.Header.
+func (l *Loader) namedFields(ctx context.Context, from Input, o *sor.Options) ([]column.Field, error) {
+	fields, format, err := l.inferFields(ctx, from, *o, sor.DefaultSample)
+	switch {
+	case errors.Is(err, sor.ErrNoRows):
+		return nil, nil
+	case err != nil:
+	case format == sor.JSON && o.SQL.Renames():
+		err = sqlstate.New(sqlstate.FeatureNotSupported, "by_name cannot rename the keys of JSON")
+	case format == sor.JSON: // a key may appear only in the last object
+		fields, _, err = l.inferFields(ctx, from, *o, -1)
+	case o.SQL.Renames():
+	case format != sor.CSV || o.Header == sor.NoHeader:
+		return nil, nil
+	case o.Header == sor.AnyHeader: // a header cannot always be told from a row of text
+		o.Header = sor.WithHeader
+		fields, _, err = l.inferFields(ctx, from, *o, sor.DefaultSample)
+	}
+	return fields, err
+}
+
+var errInferred = errors.New("the columns are known")
+
+// inferFields returns the columns in a sample of a text, and its format.
+func (l *Loader) inferFields(
+	ctx context.Context, from Input, o sor.Options, sample int,
+) (fields []column.Field, format sor.Format, _ error) {
+	in, err := from.Open()
+	if err != nil {
+		return nil, format, err
+	}
+	defer in.Close()
+	o.Sample, o.SQL.Casts = sample, readoptions.Casts{}
+	o = l.readOptions(ctx, Options{Options: o})
+	o.SQL.Hooks.Inferred = func(found []column.Field, of int) error {
+		fields, format = found, sor.Format(of)
+		return errInferred
+	}
+	_, _, err = in.Read(ctx, o, func(sor.Chunk) error { return nil })
+	if errors.Is(err, errInferred) {
+		err = nil
+	}
+	return fields, format, err
+}

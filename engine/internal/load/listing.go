@@ -1,0 +1,120 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
+	"github.com/eau2db/eau2/internal/fileset"
+	"github.com/eau2db/eau2/internal/loaded"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/sor"
+)
+
+// Listed is a file of a LOAD that reads its files one by one.
+type Listed struct {
+	Name     string // messages show this name
+	ID       string // the absolute path without links, or the URL without secrets
+	Version  loaded.Version
+	IsMember bool   // a pattern or a directory has found it, so it may have partitions
+	Path     string // under which package sor finds it; "" for the file of a client
+	Err      error  // why it has no ID and no Version
+}
+
+// List returns the files that an address stands for. A pattern or a directory may have none.
+// folders is as in Locate. ctx must end.
+func List(ctx context.Context, folders *Folders, written string) (files []Listed, warnings []string, _ error) {
+	address := objstore.Parse(written)
+	shown := address.String()
+	mayBeEmpty := strings.ContainsAny(shown, fileset.Wildcards) || objstore.Is(shown) && strings.HasSuffix(shown, "/")
+	if folders != nil {
+		info, err := folders.stat(shown)
+		mayBeEmpty = mayBeEmpty || err == nil && info.IsDir()
+		ctx, address = folders.Confine(ctx, address)
+	} else if !objstore.IsHTTP(shown) { // a confined reader fails if its object gets another ETag
+		ctx = objstore.Confine(ctx, func(objstore.Address) ([]objstore.Object, error) { return nil, nil })
+	}
+	table, warnings, err := lakehouse.Find(ctx, address, readoptions.Table{})
+	switch {
+	case table != nil:
+		return nil, nil, errNotPlainFile(shown)
+	case errors.Is(err, fs.ErrNotExist) && mayBeEmpty:
+		return nil, nil, nil
+	case err != nil:
+		return nil, nil, err
+	}
+	whole := address.Path()
+	for _, path := range sor.Files(whole) {
+		f := Listed{Name: objstore.Name(path), Path: path, IsMember: path != whole}
+		f.ID, f.Version, f.Err = identify(path)
+		files = append(files, f)
+	}
+	return files, warnings, nil
+}
+
+func errNotPlainFile(name string) error {
+	return sqlstate.Errorf(sqlstate.FeatureNotSupported, "open %s: the options once and by_name need plain files", name)
+}
+
+// identify returns the ID and the present Version of the file at a path of package sor.
+func identify(path string) (id string, v loaded.Version, err error) {
+	name := objstore.Name(path)
+	switch found := objstore.Found(path); {
+	case path == "-":
+		return "", v, errNotPlainFile("standard input")
+	case found == nil:
+	case found[0].OnDisk == "":
+		return name, loaded.Version{Size: found[0].Size, ETag: found[0].ETag}, nil
+	default:
+		path = found[0].OnDisk
+	}
+	info, err := os.Stat(path)
+	if err == nil && !info.Mode().IsRegular() {
+		return "", v, errNotPlainFile(name)
+	} else if err == nil {
+		id, err = realPath(path)
+	}
+	if err != nil {
+		return "", v, fileset.OpenError(name, err)
+	}
+	return id, loaded.Version{Size: info.Size(), Modified: info.ModTime().UnixMicro()}, nil
+}
+
+// realPath returns an absolute path without links. filepath.Abs would resolve .. before the links.
+func realPath(path string) (string, error) {
+	path, err := filepath.EvalSymlinks(path)
+	if err != nil || filepath.IsAbs(path) {
+		return path, err
+	}
+	dir, err := os.Getwd()
+	if err == nil {
+		dir, err = filepath.EvalSymlinks(dir)
+	}
+	return filepath.Join(dir, path), err
+}
+
+// CheckUnchanged returns an error unless the file at f.Path is still the one that List has found.
+func (f Listed) CheckUnchanged() error {
+	id, version, err := identify(f.Path)
+	if err == nil && (id != f.ID || version != f.Version) {
+		return fmt.Errorf("read %s: %w", f.Name, objstore.ErrChanged)
+	}
+	return err
+}
+
+// Input returns the rows at f.Path.
+func (f Listed) Input() Input {
+	in := Input{Name: f.Name, path: f.Path, Open: func() (*sor.Input, error) { return sor.Open(f.Path) }}
+	if f.IsMember {
+		in.Partitions = format.PartitionsOf([]string{f.Name})
+	}
+	return in
+}

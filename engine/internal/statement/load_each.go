@@ -1,0 +1,201 @@
+package statement
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/fileset"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/sor"
+)
+
+// FileSource has the files of a client for a LOAD that reads them one by one.
+type FileSource interface {
+	// List returns the files. Call it once. Reading from the client fails when ctx ends.
+	List(ctx context.Context) ([]load.Listed, error)
+	// Fetch writes the file with an index. It fails if that has changed since it was listed.
+	Fetch(index int, to io.Writer) error
+}
+
+// fileLoad is a running LOAD with once or by_name, which reads its files one by one.
+type fileLoad struct {
+	*statement
+	st     *syntax.Load
+	files  []load.Listed
+	source FileSource // nil if this process opens the files
+}
+
+// loadTally is the outcome of loading some files.
+type loadTally struct {
+	files, rows int64
+	warnings    []string
+	unshown     int64 // the warnings beyond maxFileWarnings
+	failures    []error
+}
+
+const maxFileWarnings = 100
+
+func (t *loadTally) add(more loadTally) {
+	t.files += more.files
+	t.rows += more.rows
+	t.failures = append(t.failures, more.failures...)
+	shown := min(len(more.warnings), maxFileWarnings-len(t.warnings))
+	t.warnings = append(t.warnings, more.warnings[:shown]...)
+	t.unshown += more.unshown + int64(len(more.warnings)-shown)
+}
+
+// loadEach runs such a LOAD.
+func (s *statement) loadEach(st *syntax.Load) (*Result, error) {
+	l := &fileLoad{statement: s, st: st}
+	if err := l.list(); err != nil {
+		return nil, s.at(st.Path, err)
+	} else if st.Once {
+		return l.loadNew()
+	} else if len(l.files) == 0 {
+		return nil, s.at(st.Path, fileset.OpenError(objstore.Name(st.Path.Name), fs.ErrNotExist))
+	}
+	return l.inTransaction(func(tx *cluster.Tx, name string) (*Result, error) {
+		var all loadTally
+		for i := range l.files {
+			one, err := l.appendFile(tx, name, i)
+			if err != nil {
+				return nil, s.at(st.Path, err)
+			}
+			all.add(one)
+		}
+		return l.result(all), nil
+	})
+}
+
+func (l *fileLoad) list() (err error) {
+	var folders *load.Folders
+	switch client := l.session.Client; {
+	case client == nil:
+	case l.st.FromNode:
+		folders = &client.Folders
+	case client.Source == nil:
+		return errNoUpload
+	default:
+		l.source = client.Source
+		l.files, err = l.source.List(l.ctx)
+		return err
+	}
+	var warnings []string
+	l.files, warnings, err = load.List(l.ctx, folders, l.st.Path.Name)
+	Warn(l.ctx, warnings...)
+	return err
+}
+
+// inTransaction runs f in a transaction that may append to the table.
+func (l *fileLoad) inTransaction(f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
+	return l.changeWith((*cluster.Tx).LockLocal, l.st.Table, func(tx *cluster.Tx, name string) (*Result, error) {
+		if !l.now().Has(name) {
+			return nil, l.at(l.st.Table, cluster.ErrNoTable)
+		}
+		l.warnOfEarlyExpiry(name, l.now().LoggedSchema(name))
+		l.warnOfFewReplicas(l.st.Table.Name)
+		return f(tx, name)
+	})
+}
+
+// result returns the Result for a tally, and gives its warnings to the statement.
+func (l *fileLoad) result(t loadTally) *Result {
+	Warn(l.ctx, t.warnings...)
+	if t.unshown > 0 {
+		Warn(l.ctx, "the files have "+plan.Plural(t.unshown, "further warning"))
+	}
+	r := done("%s: %s loaded from %s", l.st.Table.Name, plan.Plural(t.rows, "row"), plan.Plural(t.files, "file"))
+	r.Affected = t.rows
+	return r
+}
+
+// appendFile appends all rows of the file with an index, or none. Its error names the file.
+func (l *fileLoad) appendFile(tx *cluster.Tx, name string, index int) (t loadTally, err error) {
+	f, before := l.files[index], tx.Savepoint()
+	defer tx.Release(before)
+	if f.Err != nil {
+		return t, f.Err
+	} else if l.source != nil {
+		t, err = l.readFromClient(tx, name, index)
+	} else if t, err = l.read(tx, name, f); err == nil {
+		err = f.CheckUnchanged()
+	}
+	if err == nil {
+		return t, nil
+	}
+	tx.RollbackTo(before)
+	if errors.As(err, new(*syntax.Error)) {
+		err = inStoredSQL(f.Name, err)
+	} else if !strings.Contains(err.Error(), f.Name) {
+		err = fmt.Errorf("load %s: %w", f.Name, err)
+	}
+	return loadTally{}, err
+}
+
+// readFromClient is read for a file that the client has yet to send.
+func (l *fileLoad) readFromClient(tx *cluster.Tx, name string, index int) (t loadTally, _ error) {
+	sent, err := l.core.NewSentFiles()
+	if err != nil {
+		return t, err
+	}
+	defer sent.Close()
+	if err := l.source.Fetch(index, sent); err != nil {
+		return t, err
+	}
+	f := l.files[index]
+	local := f.Name
+	if objstore.Is(local) { // the path of a URL would end with a digest, and not with its extension
+		_, local, _ = strings.Cut(local, "://")
+	}
+	sent.EndFile(local, local)
+	finding, forget := context.WithCancel(l.ctx)
+	defer forget()
+	p := sent.paths[local]
+	if f.Path, err = objstore.Find(objstore.Confine(finding, p.list), p.address); err != nil {
+		return t, err
+	}
+	return l.read(tx, name, f)
+}
+
+// read appends the rows at f.Path.
+func (l *fileLoad) read(tx *cluster.Tx, name string, f load.Listed) (t loadTally, _ error) {
+	st, in := *l.st, f.Input()
+	st.Path.Name, st.FromAll = f.Name, false // only this node knows that the file stays the same
+	if st.ByName != nil && st.Options.Columns == nil {
+		if err := l.core.Loader.NameColumns(l.ctx, &in, &st.Options); err != nil {
+			return t, err
+		}
+	}
+	if st.ByName != nil && st.Options.Columns != nil {
+		st.Into = st.IntoColumns()
+	}
+	subset, err := l.bindSubset(st.Into, tx, name)
+	if err != nil {
+		return t, err
+	}
+	report, warnings, err := l.runLoader(&st, name, in, subset)
+	if err != nil {
+		return t, err
+	} else if st.Once && report.Rows == 0 && report.Dropped > 0 {
+		return t, errAllDropped(report)
+	}
+	return loadTally{files: 1, rows: report.Rows, warnings: append(warnings, load.Warnings(f.Name, report)...)}, nil
+}
+
+// errAllDropped keeps a file without any good row out of the record, so that it can be corrected.
+func errAllDropped(r *sor.Report) error {
+	text := "it has no good row"
+	if len(r.Problems) > 0 {
+		text += fmt.Sprintf("; line %d: %s", r.Problems[0].Line, r.Problems[0].Reason)
+	}
+	return sqlstate.New(sqlstate.BadCopyFileFormat, text)
+}
