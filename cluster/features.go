@@ -23,6 +23,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.DeletionRuns:  9,
 	feature.Balancing:     9,
 	feature.SharedFiles:   9,
+	feature.LoadedFiles:   9,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

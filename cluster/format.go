@@ -32,6 +32,7 @@ type requirements struct {
 	runs   atomic.Bool // feature.DeletionRuns; likewise
 
 	sortKeys atomic.Bool // feature.SortKeys; likewise
+	loaded atomic.Bool // feature.LoadedFiles; likewise
 }
 
 // requireLog sets whether new members must be able to replicate the log.
@@ -60,6 +61,8 @@ func (n *Node) updateGate() {
 		gate.RequireProtocol(firstProtocol[feature.DeletionRuns])
 	case n.required.sortKeys.Load() && !oneProgram:
 		gate.RequireProtocol(firstProtocol[feature.SortKeys])
+	case n.usesLoadedFiles() && !oneProgram:
+		gate.RequireProtocol(firstProtocol[feature.LoadedFiles])
 	case n.usesFields() && !oneProgram:
 		gate.RequireProtocol(firstProtocol[feature.TaggedFields])
 	case n.required.log:

@@ -19,6 +19,7 @@ const (
 	DeletionRuns                 // the deletion vectors of earlier versions are stored as runs
 	Balancing                    // stages hand over chunks, and weight the partitions of a hash
 	SharedFiles                  // nodes parse the ranges that a LOAD deals, and encode the rows of a COPY
+	LoadedFiles                  // the log records the files that a table has loaded
 
 	Count // the number of features
 )
