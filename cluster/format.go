@@ -32,7 +32,7 @@ type requirements struct {
 	runs   atomic.Bool // feature.DeletionRuns; likewise
 
 	sortKeys atomic.Bool // feature.SortKeys; likewise
-	loaded atomic.Bool // feature.LoadedFiles; likewise
+	loaded   atomic.Bool // feature.LoadedFiles; likewise
 }
 
 // requireLog sets whether new members must be able to replicate the log.

@@ -29,7 +29,7 @@ func (e Edit) MoveVersions(runs bool, move Move) error {
 	err := e.Old.EachEarlier(func(number uint64, own *TableState) bool {
 		chunks, ok := move(number, own)
 		if ok {
-			own = &TableState{Schema: own.Schema, Chunks: chunks}
+			own = &TableState{Schema: own.Schema, Chunks: chunks, Loaded: own.Loaded}
 		}
 		key := versionKey(number)
 		d := h.earlier.Get(key).between(own, successor, h.runs)

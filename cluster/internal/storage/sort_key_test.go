@@ -3,12 +3,14 @@ package storage
 import (
 	"slices"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/loaded"
 )
 
 func TestSortKeyAndOrderAreStored(t *testing.T) {
 	key := []string{"b", "a"}
 	var s Schema
-	if err := decodeSchema(encodeSchema(&Schema{ClusterBy: key}), &s); err != nil || !slices.Equal(s.ClusterBy, key) {
+	if err := decodeSchema(encodeSchema(&Schema{ClusterBy: key}, loaded.Files{}), &s, new(loaded.Files)); err != nil || !slices.Equal(s.ClusterBy, key) {
 		t.Errorf("the key became %q, %v", s.ClusterBy, err)
 	}
 	m, err := ReadManifest(manifestWith(appendFields(nil, nil)))
