@@ -12,6 +12,7 @@
 //	go run . -only ^pageviews/file/           the page views, from Parquet
 //	go run . -only '^tpch/hot/tpch(9|11)$'    two queries
 //	go run . -only _large/                    tables that are larger than memory
+//	go run . -only ^logs/                     logs that arrive in appends, also beside ClickHouse
 //	go run . -only ^lakehouse                 Iceberg and Delta, beside plain Parquet
 //	go run . -only ^frames                    TPC-H as DataFrames, beside its SQL
 //	go run . -only ^go/                       the Go API, beside duckdb-go
@@ -114,6 +115,23 @@
 // all rows with one name. The same process then runs the queries. Its memory is what is resident
 // after these and a garbage collection. For comparison, a new process has the same rows in a new
 // table, in the order of their ids.
+//
+// # Logs
+//
+// The suite logs/appended has 3 n log lines of 30 days and 2,000 tenants, the largest of which has
+// 9 % of them. They arrive in the order of time, in a thousand appends of Parquet files, or in
+// fewer if those would have less than 3,000 lines. Each system gets a new database and 2 GB. eau2's
+// table has CLUSTER BY (tenant, ts), and DuckDB's no index. There is no VACUUM: the same process
+// begins with the queries once it has been idle for four times -patience.
+//
+// It runs them in turn, in one pass to warm up and three for each of -runs, whose mean counts. Each
+// pass has new constants, which are the same for all systems; -parameters chooses others. The
+// answers of all passes are read afterwards.
+//
+// ClickHouse runs too if Node.js finds npm's package chdb, as through NODE_PATH. Its table has
+// ORDER BY (tenant, ts), a Bloom filter index on the trace ids, and no partitions. Its join gets an
+// IN for that index. Its queries begin when no merge is running, and its limit of memory is for
+// each query. It has a table of its own in the report, and no part in the summary.
 //
 // # The Go API
 //

@@ -53,7 +53,7 @@ func main() {
 	flag.BoolVar(&o.cpu, "cpu", false, "report processor time, for a machine that is busy")
 	flag.BoolVar(&o.onlyChanges, "changes", false, "run only the changes to a table; with -results, replace only their section")
 	flag.BoolVar(&o.onlyPG, "postgres", false, "the same for PostgreSQL's protocol, beside the PostgreSQL that is installed")
-	flag.StringVar(&o.systems, "systems", "eau2,duckdb", "systems to run")
+	flag.StringVar(&o.systems, "systems", "eau2,duckdb,clickhouse", "systems to run; ClickHouse runs only the logs")
 	flag.StringVar(&o.data, "data", "data", "folder of the data")
 	flag.StringVar(&o.eau2sh, "eau2sh", "../../../bin/eau2sh", "program whose start is measured")
 	flag.StringVar(&o.baseline, "baseline", "", "with -nodes: also compare with this eau2sh of an earlier release")
@@ -61,7 +61,7 @@ func main() {
 	flag.StringVar(&o.chart, "chart", "", "also write the summary as an SVG chart to this file")
 	flag.StringVar(&o.cpuprofile, "cpuprofile", "", "file to write a CPU profile to; all systems then run in one process")
 	flag.Float64Var(&o.scale, "scale", 1, "size of the tables of TPC-H: 1 is a gigabyte")
-	flag.IntVar(&o.parameters, "parameters", 0, "run TPC-H with other parameters than the usual ones, chosen by this number")
+	flag.IntVar(&o.parameters, "parameters", 0, "run TPC-H and the logs with other parameters, chosen by this number")
 	flag.IntVar(&o.nodes, "nodes", 0, "compare a cluster of this many nodes with one node, instead of eau2 with DuckDB")
 	flag.IntVar(&o.threads, "threads", 0, "compare eau2 on this many threads with eau2 on one for each core")
 	flag.Parse()
@@ -142,6 +142,7 @@ func (o options) bench(ctx context.Context, head, out io.Writer) error {
 			return ctx.Err()
 		}
 	}
+	s.logs(ctx, r)
 	if err := errors.Join(o.small(ctx, out), o.start(ctx, out), o.changes(ctx, out), o.postgres(ctx, out), o.attach(ctx, out)); err != nil {
 		r.failures = append(r.failures, err.Error())
 	}
