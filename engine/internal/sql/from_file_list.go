@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // computedFiles binds a reader such as READ_CSV whose file or list of files is an expression.
@@ -31,12 +33,24 @@ func (b *binder) computedFiles(e *ast.Source, call *ast.Call) (*rel, error) {
 		return nil, b.notFiles(call)
 	case !isList(v):
 		return b.file(e, paths[0], at.Lo)
+	case len(paths) >= maxSize/tableSize:
+		return nil, b.tooManyFiles(at.Lo, len(paths))
 	}
 	files := make([]*ast.Name, len(paths))
 	for i, path := range paths {
 		files[i] = &ast.Name{Span: ast.Span{Lo: at.Lo, Hi: at.Lo}, Name: path, Spelling: ast.AsString}
 	}
-	return b.query(syntax.UnionOfFiles(e, at, files), nil)
+	r, err := b.query(syntax.UnionOfFiles(e, at, files), nil)
+	if errors.Is(err, errTooLarge) {
+		return nil, b.tooManyFiles(at.Lo, len(paths)).Because(errTooLarge)
+	}
+	return r, err
+}
+
+func (b *binder) tooManyFiles(at, count int) *syntax.Error {
+	return b.CodedErrorf(sqlstate.StatementTooComplex, at,
+		"read a part of the list at a time, or use a pattern; LOAD with the option once takes only its new files",
+		"the query is too large with a list of %s", plan.Plural(int64(count), "file"))
 }
 
 // filePatterns returns the argument of a function such as GLOB, which has the same columns for all

@@ -47,6 +47,7 @@ func TestReadersTakeComputedFiles(t *testing.T) {
 		INSERT INTO done VALUES ('b.csv')
 		SELECT SUM(n) FROM fresh => 20
 		SELECT COUNT(*) FROM read_text((SELECT LIST(file) FROM done)) => 2
+		FROM read_csv((SELECT LIST('none.csv') FROM range(5000))) => error: too large with a list
 		FROM read_csv((FROM done)) => error: more than one row
 		CREATE MACRO rows_of(f) AS TABLE FROM read_csv((SELECT f))
 		SELECT a.n, b.n FROM rows_of('a1.csv') a, rows_of('b.csv') b => 1 300`)
