@@ -37,8 +37,10 @@ func (tx *Tx) Refresh() error {
 }
 
 // Advance moves the snapshot forward as Lock does, for a caller that has taken a lock of its own.
-// The error is ErrConflict if a table that tx has read has changed.
-func (tx *Tx) Advance() error { return tx.advanceLocked(context.Background(), "") }
+// The snapshot stays if a table that tx has read has changed.
+func (tx *Tx) Advance() {
+	_ = tx.advanceLocked(context.Background(), "") // only a writer conflicts, when it locks or commits
+}
 
 // Holds reports whether tx has a snapshot or locks.
 func (tx *Tx) Holds() bool {

@@ -105,30 +105,31 @@ type sessionLocks struct {
 	mode    mode
 }
 
-// deadlockTimeout is how long a transaction that holds locks waits for a further one of its own.
-const deadlockTimeout = 5 * time.Second
-
 func (s sessionLocks) Lock(key string, wait, forTransaction bool) (bool, error) {
 	if !s.mode.hasEffects() {
 		return false, nil
 	} else if s.session.Principal.ReadOnly {
 		return false, fmt.Errorf("%w: an advisory lock needs the right to write", access.ErrDenied)
 	}
-	var timeout <-chan time.Time
-	if forTransaction && s.scope.mayBlockOthers() {
-		timeout = time.After(deadlockTimeout)
-	}
+	var check <-chan time.Time
+	began := time.Now()
 	for {
 		busy, err := s.try(key, forTransaction)
 		if busy == nil || !wait {
 			return busy == nil && err == nil, err
 		}
+		if check == nil {
+			check = time.Tick(deadlockCheckInterval)
+			s.scope.setAwaited(key)
+			defer s.scope.setAwaited("")
+		}
 		select {
 		case <-busy:
-		case <-timeout:
-			return false, sqlstate.Errorf(sqlstate.DeadlockDetected,
-				"possible deadlock: the transaction holds locks, and has waited %v for advisory lock %s",
-				deadlockTimeout, key)
+		case <-check:
+			if forTransaction && s.scope.breakDeadlock(began) {
+				return false, sqlstate.Errorf(sqlstate.DeadlockDetected,
+					"possible deadlock: the holder of advisory lock %s may be waiting for this transaction", key)
+			}
 		case <-s.ctx.Done():
 			return false, context.Cause(s.ctx)
 		}

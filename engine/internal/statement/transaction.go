@@ -155,12 +155,14 @@ func (t *Transaction) do(ctx context.Context, writes bool, f func(context.Contex
 		return f(ctx)
 	}
 	locks := t.advisory.Load()
+	locks.busySince.Store(new(time.Now()))
+	defer locks.busySince.Store(nil)
 	if writes {
 		locks.writes.Store(true)
 	}
 	err := t.refresh()
 	if err == nil && !t.seesLatest() && locks.acquired.Swap(false) {
-		err = t.tx.Advance() // to what the former holder has committed
+		t.tx.Advance() // to what the former holder has committed
 	}
 	if err == nil {
 		err = f(t.pending.context(t.tx.Context(ctx)))
@@ -279,6 +281,7 @@ func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 		return done("transaction set"), nil
 	case syntax.Commit:
 		defer t.end()
+		t.advisory.Load().busySince.Store(new(time.Now())) // a commit may take locks
 		commit := t.tx.Commit
 		if t.seesLatest() {
 			commit = t.tx.CommitLatest

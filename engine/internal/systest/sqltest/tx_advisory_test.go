@@ -4,31 +4,62 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
+func transactionAfter(t *testing.T, e *Engine, script string) *Tx {
+	t.Helper()
+	tx, err := e.Begin(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	Expect(t, tx, script)
+	return tx
+}
+
 func TestTheHolderOfAnAdvisoryLockSeesWhatTheFormerCommitted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{})
-		begin := func(script string) *Tx {
-			tx, err := e.Begin(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			}
-			Expect(t, tx, script)
-			return tx
-		}
-		first := begin("SELECT pg_advisory_xact_lock(1)\nCREATE TABLE t AS SELECT 7 AS a")
-		second := begin("SELECT pg_try_advisory_xact_lock(1) => false")
+		first := transactionAfter(t, e, "SELECT pg_advisory_xact_lock(1)\nCREATE TABLE t AS SELECT 7 AS a")
 		var waiting sync.WaitGroup
-		waiting.Go(func() { Expect(t, second, "SELECT pg_advisory_xact_lock(1)\nFROM t => 7\nCOMMIT") })
-		begin(`
-			CREATE TABLE u (a INT)
-			SELECT pg_advisory_xact_lock(1) => error: possible deadlock
-			ROLLBACK`)
+		for _, before := range []string{
+			"SELECT pg_try_advisory_xact_lock(1) => false", "SELECT pg_advisory_xact_lock(2)", "CREATE TABLE u (a INT)",
+		} {
+			tx := transactionAfter(t, e, before)
+			waiting.Go(func() { Expect(t, tx, "SELECT pg_advisory_xact_lock(1)\nFROM t => 7\nROLLBACK") })
+		}
+		<-time.After(8 * time.Second) // a long wait is no deadlock
 		Expect(t, first, "COMMIT")
 		waiting.Wait()
 	})
+}
+
+func TestADeadlockOverAnAdvisoryLockHasOneVictim(t *testing.T) {
+	for _, take := range []string{"SELECT pg_advisory_xact_lock(2)", "UPDATE t SET a = a + 1"} {
+		synctest.Test(t, func(t *testing.T) {
+			e := OpenEngine(t, Options{})
+			Expect(t, e, "CREATE TABLE t AS SELECT 7 AS a")
+			holder, victim := transactionAfter(t, e, "SELECT pg_advisory_xact_lock(1)"), transactionAfter(t, e, take)
+			var waiting sync.WaitGroup
+			waiting.Go(func() { Expect(t, victim, "SELECT pg_advisory_xact_lock(1) => error: deadlock\nROLLBACK") })
+			<-time.After(time.Second / 2) // the victim checks first
+			Expect(t, holder, take+"\nCOMMIT")
+			waiting.Wait()
+		})
+	}
+}
+
+func TestAnAdvisoryLockDoesNotMakeAReaderConflict(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	Expect(t, e, "CREATE TABLE t AS SELECT 7 AS a")
+	tx := transactionAfter(t, e, "FROM t => 7")
+	Expect(t, e, "UPDATE t SET a = 8")
+	Expect(t, tx, `
+		SELECT pg_advisory_xact_lock(1)
+		FROM t => 7
+		UPDATE t SET a = 9 => error: changed
+		ROLLBACK`)
 }
