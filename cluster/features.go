@@ -16,6 +16,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.Vitals:        9,
 	feature.RetainZone:    9,
 	feature.SortKeys:      9,
+	feature.StoredFilters: 9,
 	feature.FileCasts:     9,
 	feature.SharedChanges: 9,
 	feature.DenseStates:   9,

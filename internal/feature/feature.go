@@ -12,6 +12,7 @@ const (
 	Vitals                       // nodes tell their time and the state of their disks
 	RetainZone                   // retention reads local times in the zone of their table
 	SortKeys                     // tables have CLUSTER BY
+	StoredFilters                // directories may have format 13
 	FileCasts                    // readers of files cast fields to their declared types
 	SharedChanges                // nodes read the uncommitted versions of others, and rewrite chunks for them
 	DenseStates                  // the dense state of an aggregate travels as arrays

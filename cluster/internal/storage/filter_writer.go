@@ -110,7 +110,7 @@ func (s *directorySink) writeCodedFilters(dicts []*column.Dict) error {
 }
 
 func (s *directorySink) storeFilters(entries []packEntry, frames []byte) error {
-	if len(entries) == 0 {
+	if len(entries) == 0 || s.d.OmitsFilters != nil && s.d.OmitsFilters() {
 		return nil
 	}
 	if err := s.d.needFormat(FilterFormat); err != nil {
