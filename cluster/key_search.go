@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/zeebo/xxh3"
 
@@ -23,13 +24,14 @@ import (
 
 // A search skips the chunks whose stored Bloom filters exclude its keys. It hashes the keys of the
 // others to find their rows, and leaves the result in the node's cache, as a bloom.Filter. Chunks
-// without a stored filter are hashed too if the key is declared, or if the table has been changed,
-// because updated rows collect in chunks whose bounds exclude nothing.
+// without a stored filter are hashed too if the key is declared. In a changed table, so are those
+// that are searched again and again: updated rows collect in chunks whose bounds exclude nothing.
 const (
 	minSearchedRows = 4096 // a smaller table is scanned
 	maxSearchedKeys = 4096
 	maxFoundRows    = column.ChunkRows / 8 // a chunk with more matches is scanned
 	rowsPerKey      = 256                  // the rows that a table must have for each key of a search
+	scansPerFilter  = 8                    // scans of a chunk before a column outside the keys is hashed
 	maxRowsPerValue = 16                   // the highest average in a chunk that gets a filter
 )
 
@@ -191,7 +193,7 @@ func (s *keySearch) Probe(ctx context.Context, chunk int) contract.KeyProbe {
 	switch {
 	case !may:
 		return contract.KeysAbsent
-	case columns != nil && !known && s.isDue(ctx, chunk, filtered):
+	case columns != nil && !known && s.isDue(ctx, chunk, columns, filtered):
 		return contract.FilterDue
 	}
 	return contract.NoFilter
@@ -199,14 +201,17 @@ func (s *keySearch) Probe(ctx context.Context, chunk int) contract.KeyProbe {
 
 // isDue reports whether hashing the keys of a chunk pays. filtered means that they have passed its
 // stored filter.
-func (s *keySearch) isDue(ctx context.Context, chunk int, filtered bool) bool {
+func (s *keySearch) isDue(ctx context.Context, chunk int, columns []byte, filtered bool) bool {
 	t, at := s.table, s.locate(chunk)
 	rows := at.piece.ChunkRows(at.chunk)
 	if (filtered || rows < storage.MinFilterRows) && s.stored.isRare() {
 		return true // a scan might merge the dictionaries of all pieces
 	}
-	mayRecur := s.declared || t.Logged() && !filtered
+	mayRecur := s.declared || t.Logged()
 	if !mayRecur || task.IsOnce(ctx) || !s.isScattered(chunk) {
+		return false
+	}
+	if !s.declared && at.countScan(ctx, columns) <= scansPerFilter {
 		return false
 	}
 	// Filters that do not all fit in the cache would evict each other in each search.
@@ -252,6 +257,26 @@ func (at location) filterKey(columns []byte) storage.CacheKey {
 	return at.piece.content.cacheKey(id)
 }
 
+// countScan counts a search of some columns that finds no filter in the cache, and returns the
+// count. That stands in the place of the filter, so it begins anew after an eviction.
+func (at location) countScan(ctx context.Context, columns []byte) int64 {
+	cache, key := at.piece.stored.node.unpacked, at.filterKey(columns)
+	scans, ok := cache.Use(key).(*atomic.Int64)
+	if !ok {
+		scans = new(atomic.Int64)
+		at.putFilter(ctx, key, scans, 0)
+	}
+	return scans.Add(1)
+}
+
+// putFilter caches a cachedFilter of a size, or a count of scans.
+func (at location) putFilter(ctx context.Context, key storage.CacheKey, version any, size int64) {
+	cache := at.piece.stored.node.unpacked
+	at.piece.content.live.Store(cache)
+	fetch := func() (*column.Array, int64, error) { return nil, size, nil }
+	_, _ = cache.GetVersion(ctx, key, version, fetch) // the scan notices an ended context
+}
+
 // cached returns what keep was given for some columns of a chunk, if the cache still has it.
 func (s *keySearch) cached(chunk int, columns []byte) (f *bloom.Filter, known bool) {
 	c, ok := s.table.stored.node.unpacked.Use(s.locate(chunk).filterKey(columns)).(cachedFilter)
@@ -263,14 +288,11 @@ func (s *keySearch) cached(chunk int, columns []byte) (f *bloom.Filter, known bo
 
 // keep puts a result of build into the cache.
 func (s *keySearch) keep(ctx context.Context, chunk int, columns []byte, f *bloom.Filter) {
-	at, cache, size := s.locate(chunk), s.table.stored.node.unpacked, bloom.Size(0)
+	at, size := s.locate(chunk), bloom.Size(0)
 	if f != nil {
 		size = bloom.Size(at.piece.ChunkRows(at.chunk))
 	}
-	at.piece.content.live.Store(cache)
-	fetch := func() (*column.Array, int64, error) { return nil, size, nil }
-	// The scan notices an ended context.
-	_, _ = cache.GetVersion(ctx, at.filterKey(columns), cachedFilter{string(columns), f}, fetch)
+	at.putFilter(ctx, at.filterKey(columns), cachedFilter{string(columns), f}, size)
 }
 
 // appendColumns appends what the hashes of a filter depend on: the position of each column in the

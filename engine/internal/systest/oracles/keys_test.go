@@ -245,13 +245,15 @@ func TestBloomFiltersKeepTheWarningsOfOtherRows(t *testing.T) {
 }
 
 func TestBloomFiltersAreBuiltBySearchesAndCountAsMemory(t *testing.T) {
-	for _, key := range []string{"UNIQUE", ""} {
+	for key, searches := range map[string]int{"UNIQUE": 1, "": 20} {
 		e := OpenEngine(t, Options{})
 		RowsOf(t, e, "CREATE TABLE t (k INT "+key+")")
 		RowsOf(t, e, "INSERT INTO t SELECT i * 10 FROM RANGE(5000) r(i)")
 		RowsOf(t, e, "ALTER TABLE t ADD n INT")
 		before := MemoryUsed(e)
-		RowsOf(t, e, "SELECT COUNT(*) FROM t WHERE k IN (15, 20)")
+		for range searches {
+			RowsOf(t, e, "SELECT COUNT(*) FROM t WHERE k IN (15, 20)")
+		}
 		table, err := Core(e).Node.Table(t.Context(), "t")
 		if err != nil {
 			t.Fatal(err)
@@ -264,5 +266,20 @@ func TestBloomFiltersAreBuiltBySearchesAndCountAsMemory(t *testing.T) {
 		if used, _ := e.MemoryUsed(); used < before+4*5000 || MemoryUsed(e) != before {
 			t.Errorf("key %q: %d bytes before, %d with the filter, %d after its eviction", key, before, used, MemoryUsed(e))
 		}
+	}
+}
+
+func TestOneSearchBuildsNoFilterOutsideTheKeys(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "CREATE TABLE t AS SELECT i * 10 AS k FROM RANGE(5000) r(i)", "ALTER TABLE t ADD n INT")
+	RowsOf(t, e, "SELECT COUNT(*) FROM t WHERE k IN (15, 20)")
+	table, err := Core(e).Node.Table(t.Context(), "t")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer table.Release()
+	search := table.SearchKeys([]contract.KeyCondition{{Values: []column.Value{column.IntValue(15)}}})
+	if got := search.Probe(t.Context(), 0); got != contract.NoFilter {
+		t.Errorf("the probe returns %d", got)
 	}
 }
