@@ -70,6 +70,9 @@ func (d *Directory) nextPack(id string) int {
 func (d *Directory) sink(id string) *directorySink {
 	s := &directorySink{d: d, id: id}
 	s.finishing.SetLimit(2)
+	if d.unpacked != nil {
+		s.filters.budget = d.unpacked.budget
+	}
 	return s
 }
 
@@ -365,6 +368,7 @@ func (s *directorySink) storeOne(p ValueID, b []byte) error {
 // Abort removes the packs, unless the table may be in the catalogue.
 func (s *directorySink) Abort() error {
 	_ = s.finishing.Wait() // the error no longer matters
+	s.filters.release()
 	s.d.mu.Lock()
 	keep := s.d.broken != nil
 	delete(s.d.pending, s.id)

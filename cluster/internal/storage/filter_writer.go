@@ -2,6 +2,7 @@ package storage
 
 import (
 	"cmp"
+	"encoding/binary"
 	"maps"
 	"math/bits"
 	"slices"
@@ -19,9 +20,10 @@ const (
 	minBitsPerID, maxBitsPerID = 6, 24
 	minIDs                     = 256
 	maxRowsPerID               = 32      // the highest mean in a chunk
-	maxChunksPerID             = 4       // the highest mean for the strings of a dictionary
+	maxChunksPerID             = 4       // above this mean, maxRowsPerID holds for the whole piece
 	maxHashedArrays            = 4       // bounds the time and the memory for a chunk
 	maxIDCode                  = 1 << 22 // above those of any DictBuilder
+	maxRowBytes                = 256     // the highest mean in a frame that is unpacked
 	headRows                   = 1024    // the rows by which a packed frame is judged
 )
 
@@ -29,13 +31,14 @@ const (
 type filterWriter struct {
 	mu      sync.Mutex
 	columns map[int]*codedIDs
+	budget  column.Budget // may be nil
 }
 
-// codedIDs are the waiting arrays of a column. They take at most 16 bytes for each string of the
-// dictionary.
+// codedIDs are the waiting arrays of a column.
 type codedIDs struct {
 	arrays []*idArray
 	count  int  // the sum of theirs
+	rows   int  // likewise
 	top    int  // the greatest code
 	common bool // the strings recur in too many chunks
 }
@@ -44,9 +47,11 @@ type codedIDs struct {
 type idArray struct {
 	id     ValueID
 	count  int // distinct values
+	rows   int // without NULLs
 	size   int // the bytes that the filter may take
 	hashes *[]uint64
-	codes  []uint32 // distinct and ascending
+	codes  []byte // the steps between the distinct codes, from 0 upwards, as varints
+	top    int    // the greatest code
 	sample *column.Array
 }
 
@@ -77,6 +82,7 @@ func (s *directorySink) writeFilters(chunk, columns, size int, array func(col in
 
 // writeCodedFilters stores the filters of the arrays with codes.
 func (s *directorySink) writeCodedFilters(dicts []*column.Dict) error {
+	defer s.filters.release()
 	var hashes []uint64
 	for _, col := range slices.Sorted(maps.Keys(s.filters.columns)) {
 		c := s.filters.columns[col]
@@ -89,8 +95,10 @@ func (s *directorySink) writeCodedFilters(dicts []*column.Dict) error {
 				continue
 			}
 			hashes = hashes[:0]
-			text := 0
-			for _, code := range ids.codes {
+			text, code := 0, uint32(0)
+			for rest := ids.codes; len(rest) > 0; {
+				step, n := binary.Uvarint(rest)
+				code, rest = code+uint32(step), rest[n:]
 				id := dicts[col].Value(code)
 				hashes = append(hashes, bloom.AddString(0, id))
 				text += len(id)
@@ -105,7 +113,6 @@ func (s *directorySink) writeCodedFilters(dicts []*column.Dict) error {
 			}
 		}
 	}
-	s.filters.columns = nil
 	return nil
 }
 
@@ -129,13 +136,31 @@ func (ids *idArray) frame(hashes []uint64) []byte {
 
 func (ids *idArray) bytesAt(bitsPerID int) int { return ids.count * bitsPerID / 8 }
 
-// shareBytes divides some bytes evenly. What the arrays with few ids leave goes to the others.
+// shareBytes divides the bytes for the filters of a chunk. Arrays with codes may turn out to have
+// no ids, so they get only a third if the others need the rest.
 func shareBytes(all []*idArray, bytes int) {
+	var coded, hashed []*idArray
+	spare := bytes
+	for _, ids := range all {
+		if ids.hashes == nil {
+			coded = append(coded, ids)
+		} else {
+			hashed = append(hashed, ids)
+			spare -= ids.bytesAt(maxBitsPerID)
+		}
+	}
+	forCodes := max(bytes/3, spare)
+	shareEvenly(hashed, bytes-forCodes+shareEvenly(coded, forCodes))
+}
+
+// shareEvenly divides some bytes. What the arrays with few ids leave goes to the others.
+func shareEvenly(all []*idArray, bytes int) (left int) {
 	slices.SortStableFunc(all, func(a, b *idArray) int { return cmp.Compare(a.count, b.count) })
 	for i, ids := range all {
 		ids.size = min(max(bytes/(len(all)-i), ids.bytesAt(minBitsPerID)), ids.bytesAt(maxBitsPerID), bytes)
 		bytes -= ids.size
 	}
+	return bytes
 }
 
 // choose returns the arrays of a chunk that should get a filter.
@@ -148,10 +173,12 @@ func (w *filterWriter) choose(chunk, columns int, array func(col int) *column.Ar
 		if a == nil || a.N < MinFilterRows || !mayHaveIDs(a) {
 			continue
 		}
-		ids := &idArray{id: ValueID{Kind: FilterValue, Chunk: chunk, Col: col}}
+		ids := &idArray{id: ValueID{Kind: FilterValue, Chunk: chunk, Col: col}, rows: a.N - int(a.Stats.Nulls)}
 		if IsCoded(a.Layout) {
-			ids.codes = append(usedCodes(a, a.C16), usedCodes(a, a.C32)...)
-			ids.count, ids.sample = len(ids.codes), a.Gather(bloom.Sample(a))
+			noteCodes(ids, a, a.C16)
+			noteCodes(ids, a, a.C32)
+			ids.sample = a.Gather(bloom.Sample(a))
+			ids.sample.Dict, ids.sample.Stats = nil, column.Stats{} // they would keep memory alive
 		} else {
 			ids.hashes = hashBuffers.Get().(*[]uint64)
 			*ids.hashes = append((*ids.hashes)[:0], make([]uint64, a.N)...)
@@ -162,6 +189,8 @@ func (w *filterWriter) choose(chunk, columns int, array func(col int) *column.Ar
 		}
 		if ids.count >= minIDs && isNearlyUnique(a, int64(ids.count)) {
 			all = append(all, ids)
+		} else if ids.hashes != nil {
+			hashBuffers.Put(ids.hashes)
 		}
 	}
 	return all
@@ -171,10 +200,17 @@ func isNearlyUnique(a *column.Array, distinct int64) bool {
 	return distinct*maxRowsPerID >= int64(a.N)-a.Stats.Nulls
 }
 
+// repeats reports whether the statistics of a show too few values for ids.
+func repeats(a *column.Array) bool {
+	if a.Layout == column.Plain && a.Stats.Distinct >= minIDs {
+		return false // one frequent string, such as "-", makes the estimate far too low
+	}
+	return a.Stats.Distinct > 0 && !isNearlyUnique(a, a.Stats.Distinct)
+}
+
 // mayHaveIDs judges an array by its statistics and, unless it has codes, by a sample.
 func mayHaveIDs(a *column.Array) bool {
-	repeats := a.Stats.Distinct > 0 && !isNearlyUnique(a, a.Stats.Distinct)
-	if repeats || a.HasNumbers() || a.Stats.Nulls == int64(a.N) {
+	if repeats(a) || a.HasNumbers() || a.Stats.Nulls == int64(a.N) {
 		return false
 	}
 	switch a.Layout {
@@ -207,21 +243,24 @@ func headMayHaveIDs(frame []byte) bool {
 		return false
 	}
 	defer p.Close()
-	if p.Len() < MinFilterRows {
+	if p.Len() < MinFilterRows || column.UnpackedSize(frame) > maxRowBytes*int64(p.Len()) {
 		return false
 	}
 	head, err := u.Read(0, headRows, nil)
-	return err == nil && (head.Stats.Nulls > headRows*7/8 || mayHaveIDs(head))
+	if err != nil || head.Stats.Distinct > 0 && head.Stats.Distinct < minIDs {
+		return false
+	}
+	return head.Stats.Nulls > headRows*7/8 || mayHaveIDs(head)
 }
 
-// usedCodes returns the distinct codes of a, in ascending order.
-func usedCodes[T uint16 | uint32](a *column.Array, codes []T) (used []uint32) {
+// noteCodes gives ids the distinct codes of a.
+func noteCodes[T uint16 | uint32](ids *idArray, a *column.Array, codes []T) {
 	if len(codes) == 0 {
-		return nil
+		return
 	}
 	top := uint32(slices.Max(codes))
 	if top > maxIDCode {
-		return nil
+		return
 	}
 	seen := make([]uint64, top/64+1)
 	for row, code := range codes {
@@ -231,14 +270,20 @@ func usedCodes[T uint16 | uint32](a *column.Array, codes []T) (used []uint32) {
 	}
 	for i, word := range seen {
 		for ; word != 0; word &= word - 1 {
-			used = append(used, uint32(64*i+bits.TrailingZeros64(word)))
+			code := 64*i + bits.TrailingZeros64(word)
+			ids.codes = binary.AppendUvarint(ids.codes, uint64(code-ids.top))
+			ids.top = code
+			ids.count++
 		}
 	}
-	return used
 }
 
-// postpone keeps an array with codes for writeCodedFilters.
+// postpone keeps an array with codes for writeCodedFilters, if the budget has room.
 func (w *filterWriter) postpone(ids *idArray) {
+	size := int64(cap(ids.codes))
+	if w.budget != nil && w.budget.Grow(size, "the Bloom filters of new chunks") != nil {
+		return
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.columns == nil {
@@ -248,9 +293,31 @@ func (w *filterWriter) postpone(ids *idArray) {
 	w.columns[ids.id.Col] = c
 	c.arrays = append(c.arrays, ids)
 	c.count += ids.count
-	c.top = max(c.top, int(ids.codes[ids.count-1]))
-	if c.common || c.count > maxChunksPerID*c.top {
-		c.arrays, c.common = nil, true
+	c.rows += ids.rows
+	c.top = max(c.top, ids.top)
+	// An id whose few rows are in all chunks of this piece is probably in no other piece.
+	if c.common || c.count > maxChunksPerID*c.top && c.rows > maxRowsPerID*c.top {
+		w.drop(c)
+		c.common = true
+	}
+}
+
+// drop frees the waiting arrays of a column. w.mu must be held.
+func (w *filterWriter) drop(c *codedIDs) {
+	for _, ids := range c.arrays {
+		if w.budget != nil {
+			w.budget.Shrink(int64(cap(ids.codes)))
+		}
+	}
+	c.arrays = nil
+}
+
+// release frees all waiting arrays.
+func (w *filterWriter) release() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, c := range w.columns {
+		w.drop(c)
 	}
 }
 

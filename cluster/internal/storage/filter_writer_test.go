@@ -31,7 +31,7 @@ func idValue(row, col int) column.Value {
 	case 4:
 		return column.IntValue(int64(row) << 30)
 	}
-	return column.StringValue(fmt.Sprintf("%016x", random(row%1000)))
+	return column.StringValue(fmt.Sprintf("%016x", random(row%500)))
 }
 
 func newIDTable(t testing.TB, chunks, rows int) *idTable {
@@ -147,4 +147,59 @@ func TestEveryWayOfWritingStoresFilters(t *testing.T) {
 	must(t, d.Close())
 	must(t, openDirectory(t, disk).Close())
 	wantFormat(t, disk, FilterFormat)
+}
+
+// filterBudget counts its bytes.
+type filterBudget struct{ used int64 }
+
+func (b *filterBudget) Shrink(n int64) { b.used -= n }
+
+func (b *filterBudget) Grow(n int64, _ string) error {
+	b.used += n
+	return nil
+}
+
+func TestIDsInAllChunksOfAPieceWaitWithinTheBudget(t *testing.T) {
+	b := column.NewBuilder(column.String, column.NewDictBuilder(0))
+	for row := range MinFilterRows {
+		b.Append(idValue(row/2*3, 1))
+	}
+	a, budget := b.Finish(), new(filterBudget)
+	for lines, waits := range map[int]bool{20: true, 40: false} {
+		w := filterWriter{budget: budget}
+		for chunk := range lines / 2 {
+			for _, ids := range w.choose(chunk, 1, func(int) *column.Array { return a }) {
+				w.postpone(ids)
+			}
+		}
+		if w.isCommon(0) == waits || (budget.used > 0) != waits {
+			t.Errorf("%d lines for each id: common %v, %d bytes", lines, w.isCommon(0), budget.used)
+		}
+		w.release()
+		if budget.used != 0 {
+			t.Errorf("%d bytes stay reserved", budget.used)
+		}
+	}
+}
+
+func TestCodesLeaveRoomForTheFilterOfPlainIDs(t *testing.T) {
+	trace := &idArray{count: 130_000, hashes: new([]uint64)}
+	shareBytes([]*idArray{{count: 60_000}, {count: 80_000}, trace}, 210_000)
+	if trace.size != 140_000 {
+		t.Errorf("the ids get %d bytes", trace.size)
+	}
+}
+
+func TestIDsAreFoundAmongPlaceholders(t *testing.T) {
+	b := column.NewBuilder(column.String, nil)
+	for row := range column.ChunkRows {
+		if row%3 == 0 {
+			b.Append(idValue(row, 1))
+		} else {
+			b.AppendString("-")
+		}
+	}
+	if a := b.Finish(); repeats(a) {
+		t.Errorf("%d estimated values are too few", a.Stats.Distinct)
+	}
 }
