@@ -149,8 +149,14 @@ func (w *Writer) fits(t *Table) bool {
 	if t.View() != "" || !slices.Equal(t.Fields(), w.fields) || !reflect.DeepEqual(constraintsOf(w.schema), constraintsOf(t.definition())) {
 		return false
 	}
-	if w.schema != nil && addsRowChecks(w.schema, new(t.Schema())) {
-		return false
+	if w.schema != nil {
+		next := t.Schema()
+		for col, c := range w.schema.Columns { // a replacement numbers its columns anew
+			next.Columns[col].ID = c.ID
+		}
+		if addsRowChecks(w.schema, &next) {
+			return false
+		}
 	}
 	kinds := t.Kinds()
 	for col := range w.fields {

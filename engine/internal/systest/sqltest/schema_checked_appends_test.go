@@ -134,6 +134,20 @@ func TestCheckedAppendsEndWithStricterTables(t *testing.T) {
 	}
 }
 
+func TestCheckedAppendsEndWithANarrowerReplacement(t *testing.T) {
+	e := OpenEngine(t, Options{Strict: true})
+	RunAll(t, e, "CREATE TABLE t (gone INTEGER, s VARCHAR(10))", "ALTER TABLE t DROP gone")
+	w, err := e.Append(t.Context(), "t")
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.Row("northern")
+	RunAll(t, e, "CREATE OR REPLACE TABLE t (s VARCHAR(3))")
+	if err := w.Commit(t.Context()); err == nil {
+		t.Error("a VARCHAR(3) has taken 8 characters")
+	}
+}
+
 func BenchmarkInsertOf22TypedColumns(b *testing.B) {
 	var columns, literals []string
 	var args []any
