@@ -194,9 +194,9 @@ func needsTx(s *Schema) bool {
 	return isChecked || s.History != "" || slices.ContainsFunc(s.Columns, isIdentity)
 }
 
-// AppendsNeedTx reports whether each append to the table takes its lock, because it has an enforced
-// key, an identity column, a history, a foreign key or a unique index. Outside a
-// transaction, Writer.Commit then begins one.
+// AppendsNeedTx reports whether each append to the table commits in a transaction, which
+// Writer.Commit begins if there is none. That takes the table's lock: for an enforced key, a
+// foreign key, a unique index or an identity column, and for a history, but then only to commit.
 func (t *Table) AppendsNeedTx() bool { return needsTx(t.definition()) }
 
 // Define gives a new table the constraints, defaults and retention of s, whose columns count by

@@ -62,8 +62,12 @@ func (s *statement) modifyWith(st *syntax.Change, write func(*modifier, plan.Nod
 		onDelete := func(k childKey) (string, bool) { return k.OnDelete, true }
 		return s.truncate(&syntax.Truncate{Tables: []syntax.Ref{st.Table}}, access.Delete, onDelete)
 	}
+	isAppend := false
 	run := func(tx *cluster.Tx, name string) (*Result, error) {
-		return (&modifier{statement: s, st: st, tx: tx, name: name}).run(write)
+		m := &modifier{statement: s, st: st, tx: tx, name: name, isAppend: isAppend}
+		r, err := m.run(write)
+		isAppend = m.isAppend && tx == nil // a retry locks what it reads
+		return r, err
 	}
 	if !st.Appends {
 		return s.change(st.Table, false, run)
@@ -229,7 +233,8 @@ type modifier struct {
 	table  *cluster.Table // nil if the statement only appends
 	target *syntax.Target
 
-	mayLock bool // see insertVersion
+	mayLock  bool // see insertVersion
+	isAppend bool // the session has no transaction, and the table needs no lock before the commit
 
 	matched   cluster.RowSet // the rows with an id; without an updater, all of them are deleted
 	updater   *load.Updater  // nil unless there are Patched columns
@@ -350,21 +355,21 @@ func (m *modifier) openWriter() (err error) {
 	if m.w, err = m.core.Loader.Append(m.ctx, m.name); err != nil {
 		return m.noTable(m.st.Table, err)
 	}
-	// With constraints, statements such as INSERT … WHERE NOT EXISTS take turns.
 	schema := m.w.Schema()
-	isConstrained := schema != nil && (schema.Enforced || schema.Strict)
-	mayReadTarget := isConstrained && m.st.InsertsQuery()
-	if m.tx == nil && (mayReadTarget || !m.w.Plain()) {
-		return errNotPlain
-	} else if mayReadTarget {
-		m.planner.tables.target = m.name
+	takesTurns := m.st.InsertsQuery() && serializesInserts(schema)
+	if m.tx == nil {
+		m.isAppend = m.w.Plain()
+		mustNotLock := hasHistory(schema) && !m.mayLock
+		if !m.isAppend || takesTurns || mustNotLock {
+			return errNotPlain
+		}
+	} else if takesTurns {
+		m.planner.tables.target, m.planner.tables.peeks = m.name, m.isAppend
 	}
 	if m.mayLock {
 		if err := m.recheck(); err != nil { // nothing has kept the table from being replaced
 			return err
 		}
-	} else if m.tx == nil && hasHistory(schema) {
-		return errNotPlain
 	}
 	if schema != nil {
 		m.next = max(schema.NextIdentity, 1)

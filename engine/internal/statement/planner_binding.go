@@ -82,6 +82,9 @@ func (pl *planner) table(ctx context.Context, ref sql.TableRef, allow readCheck)
 	if err == nil {
 		err = allow(ctx, ref.Reader, name)
 	}
+	if err == nil {
+		err = pl.tables.observeIfTarget(ctx, name)
+	}
 	if err == nil && pl.tables.locksBeforeRead(name) { // the lock moves the snapshot
 		err = cmp.Or(pl.tables.lock(ctx, name), allow(ctx, ref.Reader, name))
 	} else if err == nil {

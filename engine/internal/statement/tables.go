@@ -21,7 +21,7 @@ type Tables struct {
 	tx     *cluster.Tx // the transaction whose changes the statement sees; may be nil
 	peeks  bool        // tx does not come to depend on the tables
 	locks  bool        // tx locks each table before it is read
-	target string      // a table that tx locks before it is read, even without locks
+	target string      // "", or the table of an INSERT in tx; see insert_target.go
 	locked []string    // the tables whose locks tx has asked for
 
 	mu    sync.Mutex

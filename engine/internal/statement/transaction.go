@@ -423,8 +423,6 @@ func (s *statement) renewPlanner(locks bool) {
 	s.planner.tables.locks = locks
 }
 
-func (s *Tables) locksBeforeRead(name string) bool { return s.locks || s.tx != nil && name == s.target }
-
 // lock takes the write lock of a table that exists. That moves the snapshot forward.
 func (s *Tables) lock(ctx context.Context, name string) error {
 	if !s.locksBeforeRead(name) || !names.Table.Has(name) || !s.snapshot().Has(name) {

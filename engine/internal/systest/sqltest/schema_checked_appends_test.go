@@ -148,6 +148,77 @@ func TestCheckedAppendsEndWithANarrowerReplacement(t *testing.T) {
 	}
 }
 
+// synctest fails if a statement waits for ever.
+func TestCheckedAppendsOfQueriesDelayNoOthers(t *testing.T) {
+	for _, option := range []string{"", " WITH (history = '1 day')"} {
+		synctest.Test(t, func(t *testing.T) {
+			e := OpenEngine(t, Options{Strict: true})
+			gate, open := newSQLGate()
+			RunAll(t, e, "CREATE TABLE t (n SMALLINT)"+option, fmt.Sprintf("CREATE TABLE s AS SELECT %d AS n", gate))
+			var slow sync.WaitGroup
+			slow.Go(func() { Expect(t, e, "INSERT INTO t SELECT AT_GATE(n) FROM s") })
+			synctest.Wait()
+			RunAll(t, e, "INSERT INTO t VALUES (2)", "UPDATE s SET n = 3", "INSERT INTO t FROM s")
+			open()
+			slow.Wait()
+			Expect(t, e, "SELECT n FROM t ORDER BY n => 1; 2; 3")
+		})
+	}
+}
+
+func TestCheckedAppendsThatReadTheirTableSeeOneSnapshot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := OpenEngine(t, Options{Strict: true})
+		c := NewConn(e)
+		RunAll(t, c, "CREATE TABLE t (n SMALLINT)", "CREATE TABLE s AS SELECT 1 AS n", "BEGIN", "FROM t FOR UPDATE")
+		var waiting sync.WaitGroup
+		waiting.Go(func() { Expect(t, e, "INSERT INTO t SELECT n FROM s WHERE n NOT IN (SELECT n FROM t)") })
+		synctest.Wait()
+		RunAll(t, c, "UPDATE s SET n = 2", "INSERT INTO t VALUES (2)", "COMMIT")
+		waiting.Wait()
+		Expect(t, e, "FROM t => 2")
+	})
+}
+
+func TestCheckedAppendsNeedNoMajority(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodes, mesh := OpenMesh(t, 2, 2, Options{})
+		Expect(t, nodes[0], `
+			CREATE TABLE s (n INT NOT NULL) WITH (constraints = true)
+			INSERT INTO s VALUES (1)
+			SET strict = true
+			CREATE TABLE t (n SMALLINT CHECK (n > 0))`)
+		mesh.Kill(Core(nodes[1]).Node.ID())
+		RunAll(t, nodes[0], "INSERT INTO t VALUES (2)", "INSERT INTO t FROM s", "INSERT INTO s FROM s")
+		Expect(t, nodes[0], `
+			INSERT INTO t SELECT -n FROM s => error: does not hold
+			INSERT INTO t FROM t => error: no majority`)
+		if rows := RowsOf(t, nodes[0], "FROM t"); len(rows) != 2 {
+			t.Errorf("the table has %v", rows)
+		}
+	})
+}
+
+func TestCheckedAppendsShareAVersion(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := OpenEngine(t, Options{Strict: true})
+		c := NewConn(e)
+		RunAll(t, c, "CREATE TABLE t (n SMALLINT CHECK (n > 0)) WITH (history = '1 day')", "BEGIN", "FROM t FOR UPDATE")
+		var all sync.WaitGroup
+		for range 10 {
+			all.Go(func() { Expect(t, e, "INSERT INTO t VALUES (1)") })
+			all.Go(func() { Expect(t, e, "INSERT INTO t VALUES (0) => error: does not hold") })
+		}
+		synctest.Wait()
+		RunAll(t, c, "COMMIT")
+		all.Wait()
+		Expect(t, e, "SELECT COUNT(*) FROM t => 10")
+		if versions := len(RowsOf(t, e, "SHOW HISTORY t")); versions > 3 {
+			t.Errorf("%d versions", versions)
+		}
+	})
+}
+
 func BenchmarkInsertOf22TypedColumns(b *testing.B) {
 	var columns, literals []string
 	var args []any
