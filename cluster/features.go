@@ -15,15 +15,13 @@ var firstProtocol = [feature.Count]byte{
 	feature.KeptOrigins:   9,
 	feature.Vitals:        9,
 	feature.RetainZone:    9,
-	feature.SortKeys:      9,
 	feature.FileCasts:     9,
 	feature.SharedChanges: 9,
 	feature.DenseStates:   9,
 	feature.PatchHomes:    9,
-	feature.DeletionRuns:  9,
 	feature.Balancing:     9,
 	feature.SharedFiles:   9,
-	feature.LoadedFiles:   9,
+	feature.IngestFields:  9,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

@@ -16,7 +16,8 @@ import (
 )
 
 // A node writes tagged fields (storage.TaggedFormat) only when all nodes read them, also the absent
-// ones. Once it has written or received some, it keeps older nodes out.
+// ones. Once it has written or received some, it keeps older nodes out. The same holds for the
+// later fields of feature.IngestFields.
 
 // protocolGate is a Network that can keep out older nodes.
 type protocolGate interface {
@@ -26,13 +27,9 @@ type protocolGate interface {
 
 // requirements are the features that a node asks of new members.
 type requirements struct {
-	mu     sync.Mutex  // orders the calls of RequireProtocol
-	log    bool        // a member without feature.Log would show deleted rows
-	fields atomic.Bool // feature.TaggedFields; it is never reset
-	runs   atomic.Bool // feature.DeletionRuns; likewise
-
-	sortKeys atomic.Bool // feature.SortKeys; likewise
-	loaded   atomic.Bool // feature.LoadedFiles; likewise
+	mu     sync.Mutex                 // orders the calls of RequireProtocol
+	log    bool                       // a member without feature.Log would show deleted rows
+	fields [feature.Count]atomic.Bool // see requireFields
 }
 
 // requireLog sets whether new members must be able to replicate the log.
@@ -43,11 +40,11 @@ func (n *Node) requireLog(required bool) {
 	n.updateGate()
 }
 
-// requireFields keeps out the nodes that cannot read tagged fields, from now on.
-func (n *Node) requireFields() {
+// requireFields keeps out the nodes that cannot read the fields of a feature, from now on.
+func (n *Node) requireFields(f feature.Feature) {
 	n.required.mu.Lock()
 	defer n.required.mu.Unlock()
-	n.required.fields.Store(true)
+	n.required.fields[f].Store(true)
 	n.updateGate()
 }
 
@@ -57,13 +54,9 @@ func (n *Node) updateGate() {
 	_, oneProgram := n.net.(*meshNode)
 	switch {
 	case !gated:
-	case n.required.runs.Load() && !oneProgram:
-		gate.RequireProtocol(firstProtocol[feature.DeletionRuns])
-	case n.required.sortKeys.Load() && !oneProgram:
-		gate.RequireProtocol(firstProtocol[feature.SortKeys])
-	case n.usesLoadedFiles() && !oneProgram:
-		gate.RequireProtocol(firstProtocol[feature.LoadedFiles])
-	case n.usesFields() && !oneProgram:
+	case n.usesFields(feature.IngestFields) && !oneProgram:
+		gate.RequireProtocol(firstProtocol[feature.IngestFields])
+	case n.usesFields(feature.TaggedFields) && !oneProgram:
 		gate.RequireProtocol(firstProtocol[feature.TaggedFields])
 	case n.required.log:
 		gate.RequireProtocol(firstProtocol[feature.Log])
@@ -72,21 +65,20 @@ func (n *Node) updateGate() {
 	}
 }
 
-func (n *Node) usesFields() bool { return n.required.fields.Load() || n.backend.Tagged() }
-
-// noteRuns makes the next updateGate keep out the nodes that cannot read the history of t, which
-// may be nil.
-func (n *Node) noteRuns(t *storage.TableState) {
-	if storage.HistoryOf(t).HasRuns() {
-		n.required.runs.Store(true)
+// usesFields reports whether the node has required or stored the fields of feature.TaggedFields or
+// feature.IngestFields. The latter imply the former.
+func (n *Node) usesFields(f feature.Feature) bool {
+	if n.required.fields[feature.IngestFields].Load() || n.backend.State().HasIngestFields() {
+		return true
 	}
+	return f == feature.TaggedFields && (n.required.fields[f].Load() || n.backend.Tagged())
 }
 
 // readManifest reads a manifest that another node has sent.
 func (n *Node) readManifest(frame []byte) (*storage.Manifest, error) {
 	m, err := storage.ReadManifest(frame)
 	if err == nil && m.Tagged {
-		n.requireFields()
+		n.requireFields(feature.TaggedFields)
 	}
 	return m, err
 }
@@ -99,33 +91,26 @@ const (
 
 // enableFields reports whether the node may write tagged fields, and if so keeps older nodes out.
 func (n *Node) enableFields(ctx context.Context) bool {
-	return n.enableFieldsWithin(ctx, confirmTimeout)
+	return n.enableFieldsOf(ctx, feature.TaggedFields, confirmTimeout)
 }
 
-func (n *Node) enableFieldsWithin(ctx context.Context, timeout time.Duration) bool {
-	if !n.usesFields() && !n.allConfirm(ctx, feature.TaggedFields, timeout) {
+func (n *Node) enableFieldsOf(ctx context.Context, f feature.Feature, timeout time.Duration) bool {
+	if !n.usesFields(f) && !n.allConfirm(ctx, f, timeout) {
 		return false
 	}
-	n.requireFields() // no older node must join after the next check
-	return !AnyLacks(n.Members(), feature.TaggedFields)
+	n.requireFields(f) // no older node must join after the next check
+	return !AnyLacks(n.Members(), f)
 }
 
 var errNeedsFields = sqlstate.New(sqlstate.CannotConnectNow,
 	"older releases cannot read this change, so all nodes must be upgraded, and be up when it is first made")
 
 // needFields is enableFields for a change that has no older form.
-func (n *Node) needFields(ctx context.Context) error {
-	if n.enableFieldsWithin(ctx, requiredConfirmTimeout) {
+func (n *Node) needFields(ctx context.Context, f feature.Feature) error {
+	if n.enableFieldsOf(ctx, f, requiredConfirmTimeout) {
 		return nil
 	}
 	return cmp.Or(ctx.Err(), errNeedsFields)
-}
-
-// noteSortKey makes the next updateGate keep out the nodes that cannot read t, which may be nil.
-func (n *Node) noteSortKey(t *storage.TableState) {
-	if t != nil && storage.HasSortKey(t.Schema) {
-		n.required.sortKeys.Store(true)
-	}
 }
 
 // allowSortKey is needFields for the sort key of s, if it has one. s may be nil.
@@ -133,15 +118,7 @@ func (n *Node) allowSortKey(ctx context.Context, s *Schema) error {
 	if !storage.HasSortKey(s) {
 		return nil
 	}
-	if !n.required.sortKeys.Load() && !n.allConfirm(ctx, feature.SortKeys, requiredConfirmTimeout) {
-		return cmp.Or(ctx.Err(), errNeedsFields)
-	}
-	n.required.sortKeys.Store(true)
-	n.requireFields() // no older node must join after the next check
-	if AnyLacks(n.Members(), feature.SortKeys) {
-		return errNeedsFields
-	}
-	return nil
+	return n.needFields(ctx, feature.IngestFields)
 }
 
 // tagEdits decides how the edits of a record are written, or refuses them.
@@ -149,7 +126,7 @@ func (n *Node) tagEdits(ctx context.Context, edits []storage.Edit) error {
 	switch {
 	case slices.ContainsFunc(edits, storage.Edit.HasPatches): // Tx.Patch has enabled fields
 	case slices.ContainsFunc(edits, storage.Edit.NeedsFields):
-		if err := n.needFields(ctx); err != nil {
+		if err := n.needFields(ctx, feature.TaggedFields); err != nil {
 			return err
 		}
 	case !slices.ContainsFunc(edits, storage.Edit.HasFields) || !n.enableFields(ctx):
@@ -168,7 +145,7 @@ func (n *Node) tagManifest(ctx context.Context, m *storage.Manifest) error {
 	}
 	if m.HasBinary || m.SortedBy != nil || storage.NeedsFields(m.Schema) {
 		m.Tagged = true
-		return n.needFields(ctx)
+		return n.needFields(ctx, feature.TaggedFields)
 	}
 	m.Tagged = m.HasFields() && n.enableFields(ctx)
 	return nil

@@ -21,7 +21,7 @@ type versionMerge struct {
 	oldest  uint64 // before this version, the first one without a source ends the search
 
 	targets []mergeTarget
-	runs    bool // all nodes have feature.DeletionRuns
+	runs    bool // all nodes have feature.IngestFields
 }
 
 // mergeSource is a small chunk as it is copied.
@@ -82,8 +82,7 @@ func (n *Node) mergeWithVersions(ctx context.Context, t *Table, run chunkRange, 
 		n.removeValues(r.piece.stored)
 		return err
 	}
-	m.runs = storage.HistoryOf(n.logged(t.stored.id)).HasRuns() ||
-		n.allConfirm(ctx, feature.DeletionRuns, confirmTimeout)
+	m.runs = n.enableFieldsOf(ctx, feature.IngestFields, confirmTimeout)
 	r.versions = m
 	return n.commitRewritten(ctx, t, r)
 }

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -23,7 +22,7 @@ func (tx *Tx) ChangeLoadedFiles(ctx context.Context, name string, change func(*l
 	if err := tx.Lock(ctx, name); err != nil {
 		return err
 	}
-	if err := tx.node.needLoadedFiles(ctx); err != nil {
+	if err := tx.node.needFields(ctx, feature.IngestFields); err != nil {
 		return err
 	}
 	return tx.edit(ctx, name, false, func(t *Table, next *storage.TableState) error {
@@ -32,23 +31,6 @@ func (tx *Tx) ChangeLoadedFiles(ctx context.Context, name string, change func(*l
 		}
 		return change(&next.Loaded)
 	})
-}
-
-// needLoadedFiles is needFields for feature.LoadedFiles.
-func (n *Node) needLoadedFiles(ctx context.Context) error {
-	if !n.usesLoadedFiles() && !n.allConfirm(ctx, feature.LoadedFiles, requiredConfirmTimeout) {
-		return cmp.Or(ctx.Err(), errNeedsFields)
-	}
-	n.required.loaded.Store(true)
-	n.requireFields() // no older node must join after the next check
-	if AnyLacks(n.Members(), feature.LoadedFiles) {
-		return errNeedsFields
-	}
-	return nil
-}
-
-func (n *Node) usesLoadedFiles() bool {
-	return n.required.loaded.Load() || n.backend.State().HasLoadedFiles()
 }
 
 func (n nameIndex) hasLoadedFiles(name string) bool {

@@ -89,7 +89,6 @@ func (in *installation) compare(state *storage.State) (edits []storage.Edit) {
 			edit.New, changed = t, t != old
 		}
 		c.setLogged(id, edit.New)
-		in.noteSortKey(edit.New)
 		if changed {
 			edits = append(edits, edit)
 		}
@@ -167,7 +166,6 @@ func (in *installation) putTable(old, t *storage.TableState) {
 	own, _ := c.entries.Get(t.ID)
 	entry := t.EntryWith(own)
 	c.putEntry(entry)
-	in.noteRuns(t)
 	c.clock = max(c.clock, entry.Named.Count, t.Adopted)
 	renames, hasSegments := entry != own || len(c.renamed) > 0, c.segments.Has(t.ID) || len(c.hidden[t.ID]) > 0
 	in.reshaped = in.reshaped || renames || hasSegments

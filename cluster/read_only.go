@@ -63,8 +63,6 @@ func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
 	for _, e := range entries {
 		if t := n.catalogue.state.Tables.Get(e.ID); t != nil && !e.Dropped {
 			n.catalogue.setLogged(e.ID, t)
-			n.noteRuns(t)
-			n.noteSortKey(t)
 		}
 	}
 	n.catalogue.put(entries...)

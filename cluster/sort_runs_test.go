@@ -40,7 +40,7 @@ func TestSortedRunsAreBoundedAndRowsAreSortedAtMostTwice(t *testing.T) {
 }
 
 func TestSortKeyWaitsForOlderNodes(t *testing.T) {
-	m := startMeshOf(t, firstProtocol[feature.SortKeys]-1, 2, 2, true)
+	m := startMeshOf(t, firstProtocol[feature.IngestFields]-1, 2, 2, true)
 	m.protocol = 0
 	for i, want := range []error{errNeedsFields, nil} {
 		m.stop(i)

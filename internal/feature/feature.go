@@ -11,15 +11,13 @@ const (
 	KeptOrigins                  // the mark of a recovered segment keeps its origin
 	Vitals                       // nodes tell their time and the state of their disks
 	RetainZone                   // retention reads local times in the zone of their table
-	SortKeys                     // tables have CLUSTER BY
 	FileCasts                    // readers of files cast fields to their declared types
 	SharedChanges                // nodes read the uncommitted versions of others, and rewrite chunks for them
 	DenseStates                  // the dense state of an aggregate travels as arrays
 	PatchHomes                   // a patch is only on the homes of its chunk
-	DeletionRuns                 // the deletion vectors of earlier versions are stored as runs
 	Balancing                    // stages hand over chunks, and weight the partitions of a hash
 	SharedFiles                  // nodes parse the ranges that a LOAD deals, and encode the rows of a COPY
-	LoadedFiles                  // the log records the files that a table has loaded
+	IngestFields                 // there are fields for sort keys, loaded files and runs of deleted rows
 
 	Count // the number of features
 )

@@ -6,7 +6,8 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// tagRuns has no value, and follows tagVersions: the deltas of the History may have runRows.
+// tagRuns has no value, and follows tagVersions: the deltas of the History may have runRows,
+// sort keys or loaded files.
 const tagRuns tag = 17<<1 | required
 
 // The forms in which a record has a set of rows.
@@ -15,9 +16,6 @@ const (
 	denseRows         // a bitmap
 	runRows           // sparseRows of the start and the end of each run
 )
-
-// HasRuns reports whether h needs tagRuns.
-func (h *History) HasRuns() bool { return h.runs }
 
 // readRuns notes tagRuns in the History that was just read, which may be nil.
 func readRuns(r *codec.Reader, h *History) {

@@ -84,7 +84,7 @@ func TestMovedVersionsFreeTheirPiecesAndGetNewRevisions(t *testing.T) {
 		s, err = DecodeState(s.Encode())
 		must(t, err)
 		got := s.Tables.Get("t")
-		if h := got.History; h.PieceCount() > 0 || h.HasRuns() != runs || (len(record) < 100*versions) != runs {
+		if h := got.History; h.PieceCount() > 0 || h.runs != runs || (len(record) < 100*versions) != runs {
 			t.Errorf("runs %v: %d pieces are kept by %d bytes", runs, h.PieceCount(), len(record))
 		}
 		for number := uint64(1); number < versions; number++ {
@@ -94,5 +94,28 @@ func TestMovedVersionsFreeTheirPiecesAndGetNewRevisions(t *testing.T) {
 				t.Errorf("version %d has revision %d, and hides %d rows", number, v.Revision, v.Chunks[0].Deleted.Len())
 			}
 		}
+	}
+}
+
+func TestASortKeyThatOnlyAnEarlierVersionHasStillCounts(t *testing.T) {
+	table := newTable("t", 1).New
+	s := StateOf(table)
+	for i, key := range [][]string{nil, {"a"}, nil} {
+		next := *table
+		next.Revision++
+		next.Schema = new(*table.Schema)
+		next.Schema.ClusterBy = key
+		e := Edit{ID: table.ID, Old: table, New: &next, Tagged: true}
+		err := e.AddVersion(timetravel.Version{Name: "t", Number: uint64(i + 1)}, nil)
+		if err == nil {
+			s, _, err = apply(s, EncodeEdits([]Edit{e}))
+		}
+		if err == nil {
+			s, err = DecodeState(s.Encode())
+		}
+		if err != nil || s.HasIngestFields() != (i > 0) {
+			t.Fatalf("version %d has the wrong requirement: %v", i+1, err)
+		}
+		table = s.Tables.Get(table.ID)
 	}
 }

@@ -158,6 +158,7 @@ func (e Edit) AddVersion(v timetravel.Version, objects []timetravel.Object) erro
 	} else if h.Present.Number > 0 {
 		d := delta{Version: h.Present, revision: e.Old.Revision, lost: v.Deleted, objects: objects}
 		d.Until = v.Time
+		h.runs = e.Old.hasIngestFields() // the delta keeps them, even if the table loses them
 		h.set(versionKey(d.Number), d.between(e.Old, e.New, h.runs))
 	}
 	h.Present, e.New.History = v, &h

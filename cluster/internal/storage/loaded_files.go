@@ -13,9 +13,6 @@ func LoadedOf(t *TableState) loaded.Files {
 	return t.Loaded
 }
 
-// HasLoadedFiles reports whether a table has such files, or had some since s was last decoded.
-func (s *State) HasLoadedFiles() bool { return s.loaded }
-
 func (e Edit) changesLoaded() bool { return e.New != nil && e.New.Loaded != LoadedOf(e.Old) }
 
 // loadedFields returns the field that makes next of old, unless they are equal.

@@ -32,7 +32,7 @@ func TestRecordsAndVersionsHaveOnlyTheChangesOfLoadedFiles(t *testing.T) {
 		table = s.Tables.Get(table.ID)
 	}
 	s, err := DecodeState(s.Encode())
-	if err != nil || !s.HasLoadedFiles() {
+	if err != nil || !s.HasIngestFields() {
 		t.Fatalf("the snapshot has no files: %v", err)
 	}
 	table = s.Tables.Get(table.ID)

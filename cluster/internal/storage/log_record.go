@@ -37,7 +37,7 @@ func (s *State) with(edits []Edit) (*State, error) {
 		}
 		edited[e.ID] = true
 		next.tagged = next.tagged || e.Tagged
-		next.loaded = next.loaded || LoadedOf(e.New).Len() > 0
+		next.ingest = next.ingest || e.New.hasIngestFields()
 		if e.New == nil {
 			next.Tables.Delete(e.ID)
 		} else {

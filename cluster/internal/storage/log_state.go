@@ -19,7 +19,15 @@ type State struct {
 
 	ids    immutable.Map[string] // the ids of the tables that have not ended, by name
 	tagged bool                  // a record was, so snapshots are, too
-	loaded bool                  // see HasLoadedFiles
+	ingest bool                  // see HasIngestFields
+}
+
+// HasIngestFields reports whether a table has fields that came with protocol 9, or had some since s
+// was last decoded.
+func (s *State) HasIngestFields() bool { return s.ingest }
+
+func (t *TableState) hasIngestFields() bool {
+	return t != nil && (HasSortKey(t.Schema) || t.Loaded.Len() > 0 || HistoryOf(t).runs)
 }
 
 // StateOf returns a state with only one table.
