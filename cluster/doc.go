@@ -58,7 +58,7 @@
 // ErrReplaced. To make changes of the definition wait for it, call [Node.ShareSchema]. The types
 // and CHECKs of a strict table are checked before the segment gets its entry (writer_checks.go).
 //
-// While a transaction has only appended to one table, it defers the write lock (tx_deferred.go).
+// While a transaction has only appended to one table, it may defer the write lock (tx_deferred.go).
 // Otherwise it locks each name that it changes, and then moves its snapshot forward, unless it has
 // read a table that has got plain appends since (tx_snapshot.go). The locks only prevent retries.
 // Commit checks that all tables which the transaction has read or written still have the same

@@ -42,7 +42,7 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (_ *Writer, er
 			}
 		}()
 		t, err = n.Table(ctx, name)
-	} else if err = tx.LockLocal(ctx, name); err == nil {
+	} else if err = tx.lockForAppend(ctx, name); err == nil {
 		t, err = tx.snapshot().unobserved().Table(ctx, name)
 	}
 	if err != nil {

@@ -24,6 +24,7 @@ type Tx struct {
 	mode       logMode                // the mode of the node at the first lock
 	bypass     error                  // why it cannot use the log; see tx_entries.go
 	deferred   string                 // the name whose write lock it has deferred; see tx_deferred.go
+	redefined  string                 // that name, if another has altered or replaced the table meanwhile
 	base       *nameIndex             // the snapshot; nil before the first read
 	births     uint64                 // Node.births when the snapshot was taken
 	read       map[string]readVersion // the tables that were read or locked, by name

@@ -355,7 +355,7 @@ func (tx *Tx) append(ctx context.Context, w *Writer, p *Table) error {
 	defer tx.Release(before)
 	err := tx.edit(ctx, w.name, false, func(_ *Table, next *storage.TableState) error {
 		if next.ID != w.entry.Of || next.SchemaVersion != w.schemaVersion {
-			return ErrReplaced
+			return tx.errOutdatedWriter(w.name)
 		}
 		first, next.Chunks = len(next.Chunks), append(next.Chunks, chunksOf(p, next.Schema)...)
 		return nil

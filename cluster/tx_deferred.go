@@ -43,6 +43,16 @@ func (tx *Tx) deferLock(ctx context.Context, name string) (deferred bool, err er
 	return tx.takesBlindAppends(ctx, name), nil // acquire may have waited for an ALTER
 }
 
+// lockForAppend is LockLocal for Node.Append. It does not begin to defer a lock that the commit
+// needs, because its caller may read without LockBeforeRead, and would then get conflicts.
+func (tx *Tx) lockForAppend(ctx context.Context, name string) error {
+	needsLock := tx.begin() == localLog || tx.node.Snapshot().hasHistory(name)
+	if needsLock && !tx.holds(sharing+lockDeferring+name) {
+		return tx.lockOrBypass(ctx, name)
+	}
+	return tx.LockLocal(ctx, name)
+}
+
 func (tx *Tx) takesBlindAppends(ctx context.Context, name string) bool {
 	if s := tx.node.Snapshot().LoggedSchema(name); s != nil {
 		return appendsAreBlind(s)
@@ -56,13 +66,11 @@ func (tx *Tx) takesBlindAppends(ctx context.Context, name string) bool {
 }
 
 // appendsAreBlind reports whether new rows are valid whatever other rows there are. s may be nil.
-func appendsAreBlind(s *Schema) bool {
-	if s == nil {
-		return true
-	}
-	withoutHistory := *s
-	withoutHistory.History = ""
-	return !needsTx(&withoutHistory)
+func appendsAreBlind(s *Schema) bool { return s == nil || !needsTx(withoutHistory(*s)) }
+
+func withoutHistory(s Schema) *Schema {
+	s.History = ""
+	return &s
 }
 
 // hasObserved reports whether tx depends on the rows of a table. tx.mu must be held.
@@ -127,8 +135,30 @@ func (tx *Tx) canRebase(name string, now nameIndex) bool {
 	if name != tx.deferred || v.observed {
 		return false
 	}
-	return len(tx.pending) == 0 ||
-		now.ids.Get(name) == v.id && schemaVersion(now.logged.Get(v.id)) == schemaVersion(tx.base.logged.Get(v.id))
+	if len(tx.pending) == 0 || tx.hasDefinitionOf(name, now) {
+		return true
+	}
+	own, state := tx.changed.Get(name), now.logged.Get(now.ids.Get(name))
+	isAltered := own != nil && state != nil && state.ID == own.ID
+	return isAltered && tx.needsDeferredLock() && acceptsEarlierRows(own.Schema, withoutHistory(*state.Schema))
+}
+
+// hasDefinitionOf reports whether a table was neither altered nor replaced between the snapshot of
+// tx and now. tx.mu must be held.
+func (tx *Tx) hasDefinitionOf(name string, now nameIndex) bool {
+	id := tx.read[name].id
+	return now.ids.Get(name) == id && schemaVersion(now.logged.Get(id)) == schemaVersion(tx.base.logged.Get(id))
+}
+
+// errOutdatedWriter returns the error for a Writer whose table has another definition by now. That
+// is a conflict if another transaction has given it one.
+func (tx *Tx) errOutdatedWriter(name string) error {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.redefined == name {
+		return errChanged(name)
+	}
+	return ErrReplaced
 }
 
 // rebase puts these rows after those that the table has in the next snapshot of tx. tx.mu must be
@@ -137,6 +167,9 @@ func (tx *Tx) rebase(next nameIndex) {
 	name := tx.deferred
 	if name == "" {
 		return
+	}
+	if !tx.hasDefinitionOf(name, next) {
+		tx.redefined = name
 	}
 	was, is := tx.read[name], next.readVersion(name)
 	is.observed, is.everObserved = was.observed, was.everObserved

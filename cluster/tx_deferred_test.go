@@ -21,6 +21,7 @@ func withOpenAppend(t *testing.T, test func(t *testing.T, tx *Tx, other *Node)) 
 			}
 			tx := n.Begin()
 			defer tx.Rollback()
+			must(t, tx.LockLocal(t.Context(), "t"))
 			appendNumbers(t, tx.Context(t.Context()), n, 4, 5)
 			test(t, tx, other)
 		}
@@ -81,6 +82,7 @@ func TestAnOpenAppendStaysAfterEarlierSegmentsThroughCompaction(t *testing.T) {
 	deleteAndCommit(t, n, func(at int) bool { return at < 2000 })
 	appendNumbers(t, ctx, n, 3000, 3001)
 	tx := n.Begin()
+	must(t, tx.LockLocal(ctx, "t"))
 	appendNumbers(t, tx.Context(ctx), n, 3001, 3002)
 	compactNow(t, n)
 	must(t, tx.Commit(ctx))

@@ -25,7 +25,8 @@ func (tx *Tx) Lock(ctx context.Context, name string) error {
 
 // LockLocal is Lock for a change that may do without the log, and so needs no other node: it
 // appends to the table, or makes, drops or renames it. Without a majority, that is all tx can do.
-// The first call of a transaction defers the lock if the table has nothing to check.
+// The first call of a transaction defers the lock if new rows do not depend on the others; see
+// LockBeforeRead.
 func (tx *Tx) LockLocal(ctx context.Context, name string) error {
 	if deferred, err := tx.deferLock(ctx, name); deferred || err != nil {
 		return err
@@ -118,7 +119,7 @@ func (tx *Tx) acquire(ctx context.Context, name string, kinds ...string) error {
 // wait waits for a lock. It returns nil if tx has it already.
 func (tx *Tx) wait(ctx context.Context, kind, name string) (release func(), err error) {
 	tx.mu.Lock()
-	has, others, ended := tx.locks[kind+name] != nil, len(tx.locks) > 0 && tx.deferred == "", tx.ended
+	has, others, ended := tx.locks[kind+name] != nil, tx.mayDeadlock(kind, name), tx.ended
 	tx.mu.Unlock()
 	if ended {
 		return nil, errTxEnded
@@ -139,6 +140,17 @@ func (tx *Tx) wait(ctx context.Context, kind, name string) (release func(), err 
 		err = fmt.Errorf("%w: another transaction has held table %s for more than %v", ErrConflict, name, deadlockTimeout)
 	}
 	return release, err
+}
+
+// mayDeadlock reports whether the holder of a lock may wait for tx. Nobody waits for the write lock
+// of a table while sharing its schema. tx.mu must be held.
+func (tx *Tx) mayDeadlock(kind, name string) bool {
+	for held := range tx.locks {
+		if kind != lockSchema || held != lockChanging+name && held != lockReplacing+name {
+			return tx.deferred == ""
+		}
+	}
+	return false
 }
 
 func (tx *Tx) isExclusive(name string) bool {

@@ -236,7 +236,7 @@ func (tx *Tx) checkSeenAll(name string) error {
 func (tx *Tx) takesAppends(name string, v readVersion, now nameIndex) bool {
 	c := tx.changed.Get(name)
 	switch {
-	case !tx.changed.Has(name):
+	case !tx.changed.Has(name), tx.canRebase(name, now):
 		return true
 	case c == nil || c.ID != v.id || c.SchemaVersion != schemaVersion(now.logged.Get(v.id)):
 		return false

@@ -70,7 +70,11 @@ func (s *statement) lockRequired() error {
 			continue
 		}
 		if name, err := s.objectIn(s.now(), r.kind, r.ref); err == nil {
-			if err := tx.Lock(s.ctx, name); err != nil {
+			lock := tx.Lock
+			if r.anyOf == access.Own && names.Table.Has(name) {
+				lock = tx.LockSchema // open inserts need the write lock, so they must end first
+			}
+			if err := lock(s.ctx, name); err != nil {
 				return err
 			}
 		}

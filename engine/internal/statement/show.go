@@ -436,6 +436,9 @@ func (s *Session) Tables(ctx context.Context) []TableInfo {
 func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableInfo {
 	var infos []TableInfo
 	_ = c.Node.Refresh() // the tables of the last statement stay readable after an error
+	if tx := cluster.TxOf(ctx); tx != nil {
+		_, _ = tx.LockBeforeRead(ctx) // after an error, COMMIT tries again
+	}
 	for _, name := range c.Node.SnapshotOf(ctx).Tables() {
 		if names.Role.Has(name) || keep != nil && !keep(name) {
 			continue

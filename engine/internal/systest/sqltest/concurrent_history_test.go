@@ -76,6 +76,43 @@ func TestAReadAfterAnInsertDoesNotConflictWithOtherInserts(t *testing.T) {
 	}
 }
 
+func TestTwoTransactionsThatBeginWithInsertsBothCommit(t *testing.T) {
+	for _, option := range []string{"", " WITH (history = '1 day')"} {
+		for _, next := range []string{
+			"FROM t", "SHOW TABLES", "UPDATE t SET n = n", "LOCK TABLE t", "ALTER TABLE t ADD COLUMN IF NOT EXISTS m INT",
+		} {
+			synctest.Test(t, func(t *testing.T) {
+				e := OpenEngine(t, Options{})
+				a, b := NewConn(e), NewConn(e)
+				RunAll(t, a, "CREATE TABLE t (n INT)"+option, "BEGIN", "INSERT INTO t VALUES (1)")
+				RunAll(t, b, "BEGIN", "INSERT INTO t VALUES (2)")
+				var both sync.WaitGroup
+				for _, c := range []*Conn{a, b} {
+					both.Go(func() {
+						RunAll(t, c, next)
+						time.Sleep(20 * time.Second)
+						RunAll(t, c, "COMMIT")
+					})
+					time.Sleep(10 * time.Second) // longer than a wait that may be a deadlock
+				}
+				both.Wait()
+				if sum := answer(t, e, "SELECT SUM(n) FROM t"); sum != "3" {
+					t.Errorf("with %s, the sum is %s", next, sum)
+				}
+			})
+		}
+	}
+}
+
+func TestWaitingInsertsThatReadOutliveAnAlter(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := insertBehind(t, "INSERT INTO t (n) SELECT COUNT(*) FROM t", "ALTER TABLE t ADD m INT DEFAULT 2", "COMMIT")
+		if sum := answer(t, e, "SELECT SUM(n + m) FROM t"); sum != "65" {
+			t.Errorf("the sum is %s", sum)
+		}
+	})
+}
+
 // BenchmarkAfterManyCommits times a commit, a query and a start after N and 10 N commits. Its
 // DELETE stands for retention, which would run only once a minute.
 func BenchmarkAfterManyCommits(b *testing.B) {
