@@ -35,8 +35,7 @@ func (tx *Tx) sort(ctx context.Context, name string, choose func(sortPolicy, *ta
 	if c == nil {
 		return errTxEnded
 	}
-	policy, ok := tx.node.sortPolicy(c.Schema)
-	if !ok {
+	if !tx.node.canSort(c.Schema) {
 		return nil
 	}
 	t, err := tx.openChanged(ctx, name)
@@ -44,7 +43,7 @@ func (tx *Tx) sort(ctx context.Context, name string, choose func(sortPolicy, *ta
 		return err
 	}
 	defer t.Release()
-	for _, run := range choose(policy, t.version) {
+	for _, run := range choose(tx.node.sortPolicy(t.version), t.version) {
 		r, err := sortChunks(ctx, t, run.chunkRange)
 		if err != nil {
 			return err
@@ -88,11 +87,10 @@ const (
 // sortIfDue sorts a run of t, or adopts the segments that the next one needs. lockRewriting must be
 // held.
 func (n *Node) sortIfDue(ctx context.Context, t *Table) (wasDue bool, err error) {
-	policy, ok := n.sortPolicy(t.definition())
-	if !ok || t.stored.pausesSorts.Load() || n.LogStatus().Role != RoleLeader {
+	if !n.canSort(t.definition()) || t.stored.pausesSorts.Load() || n.LogStatus().Role != RoleLeader {
 		return false, nil
 	}
-	g, began := t.version, time.Now()
+	g, policy, began := t.version, n.sortPolicy(t.version), time.Now()
 	due := g.dueSort(policy, n.mergeLimit())
 	if due == nil && policy.next(g.sortRuns(len(g.chunks))) == nil {
 		return false, nil

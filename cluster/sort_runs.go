@@ -10,9 +10,13 @@ import (
 // each run, and a range of time in all chunks of its runs. So larger runs help the first, and hurt
 // the second.
 const (
-	minRunChunks = 3
-	maxRunChunks = 24
+	maxRunChunks     = 24
+	historyRunChunks = 6 // under a history, rows stay unsorted until they fill a run
+	minCommitChunks  = 3 // a commit leaves fewer to the sorter
 )
+
+// maxRunBytes limits the stored size of a run of wide rows, and so the time and room for one sort.
+const maxRunBytes = 512 << 20
 
 // sortRun is neighbouring chunks of a table with a sort key.
 type sortRun struct {
@@ -27,14 +31,40 @@ type sortPolicy struct {
 	onlyFull         bool // compaction sorts each row only once
 }
 
-// sortPolicy returns that for a table with the schema s, which may be nil. ok is false if the table
-// has no key, or the node cannot sort.
-func (n *Node) sortPolicy(s *Schema) (_ sortPolicy, ok bool) {
-	if !storage.HasSortKey(s) || n.rewriter == nil || sortKey(s) == nil {
-		return sortPolicy{}, false
+// canSort reports whether the node sorts a table with the schema s, which may be nil.
+func (n *Node) canSort(s *Schema) bool {
+	return storage.HasSortKey(s) && n.rewriter != nil && sortKey(s) != nil
+}
+
+// sortPolicy returns that for a table that the node can sort.
+func (n *Node) sortPolicy(g *tableVersion) sortPolicy {
+	return newSortPolicy(n.chunkRows(), g.storedRowBytes(), g.state.Schema.History != "")
+}
+
+func newSortPolicy(chunkRows int, rowBytes int64, hasHistory bool) sortPolicy {
+	chunks := maxRunChunks
+	if hasHistory {
+		chunks = historyRunChunks
 	}
-	rows := n.chunkRows()
-	return sortPolicy{minRows: minRunChunks * rows, maxRows: maxRunChunks * rows, onlyFull: s.History != ""}, true
+	maxRows := min(chunks*chunkRows, int(maxRunBytes/max(rowBytes, 1)))
+	return sortPolicy{minRows: maxRows / chunks, maxRows: maxRows, onlyFull: hasHistory}
+}
+
+// storedRowBytes returns the mean size of the rows that this node stores.
+func (g *tableVersion) storedRowBytes() int64 {
+	var bytes, rows int64
+	for _, p := range g.pieces {
+		bytes += p.Bytes()
+		for chunk, n := range p.content.manifest.Rows {
+			if p.content.values.Has(chunk) {
+				rows += int64(n)
+			}
+		}
+	}
+	if rows == 0 {
+		return 0
+	}
+	return bytes / rows
 }
 
 // sortKey returns the positions of the columns in s.ClusterBy.

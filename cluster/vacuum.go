@@ -78,7 +78,7 @@ func (n *Node) rewriteInPlace(ctx context.Context, name string) error {
 	sorts := false
 	err := tx.edit(ctx, name, true, func(_ *Table, next *storage.TableState) error {
 		next.Vacuumed = next.Version + 1
-		_, sorts = n.sortPolicy(next.Schema)
+		sorts = n.canSort(next.Schema)
 		return nil
 	})
 	if err != nil {

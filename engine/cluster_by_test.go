@@ -17,7 +17,7 @@ import (
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
-// withSmallRuns runs f on one node and on three, whose runs have from 192 to 1,536 rows.
+// withSmallRuns runs f on one node and on three, whose runs have from 64 to 1,536 rows.
 func withSmallRuns(t *testing.T, f func(t *testing.T, nodes []*Engine)) {
 	run := func(t *testing.T, nodes ...*Engine) {
 		for _, e := range nodes {
@@ -150,9 +150,9 @@ func TestClusterByLeavesTransactionsTheirSnapshots(t *testing.T) {
 			Expect(t, tx, "SELECT COUNT(*) FROM t => "+rows)
 			return tx
 		}
-		appendScattered(t, e, 0, 100)
-		copies, deletes := reading("100"), reading("100")
-		appendScattered(t, e, 100, 1000)
+		appendScattered(t, e, 0, 50)
+		copies, deletes := reading("50"), reading("50")
+		appendScattered(t, e, 50, 1000)
 		current := reading("1000")
 		awaitSort(t, e)
 
@@ -169,7 +169,7 @@ func TestClusterByLeavesTransactionsTheirSnapshots(t *testing.T) {
 		if err := current.Commit(); err != nil {
 			t.Error(err)
 		}
-		Expect(t, e, "SELECT n FROM counts => 100\nSELECT COUNT(*), COUNT(DISTINCT i) FROM t => 510 510")
+		Expect(t, e, "SELECT n FROM counts => 50\nSELECT COUNT(*), COUNT(DISTINCT i) FROM t => 510 510")
 	})
 }
 

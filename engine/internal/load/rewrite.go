@@ -63,9 +63,9 @@ func (l *Loader) FullChunkRows() int {
 // sortedChunkRows returns the size of the chunks of a sorted run. A small run gets smaller ones, so
 // that a query for one key skips most of it, too.
 func (l *Loader) sortedChunkRows(rows int64) int {
-	const chunks, maxShrink = 16, 8
+	const chunks = 16
 	full := l.FullChunkRows()
-	return min(full, max(int(rows/chunks)+1, full/maxShrink))
+	return min(full, max(int(rows/chunks)+1, full/chunks))
 }
 
 // copyVerbatim says that all rows come from the table itself. They are not converted, and their
