@@ -306,10 +306,6 @@ const (
 	compactionTimeout      = time.Minute // the limit for one merge
 	finalCompactionTimeout = time.Second // the limit for the merges that are due when the node closes
 
-	// finalSortTimeout takes its place for a directory without a network that has runs to sort. A
-	// process that only loads a file would else never finish one.
-	finalSortTimeout = 30 * time.Second
-
 	// If more than maxBacklog segments of a table wait for compaction, a commit waits for it, too:
 	// at most stallStep for each further one, because a Replacement may keep compaction off.
 	maxBacklog = 256
@@ -327,8 +323,7 @@ type compactor struct {
 	paused bool
 	closed bool
 
-	done, failed  atomic.Int64 // turns that have rewritten rows, and that have ended with an error
-	finishesSorts atomic.Bool  // see finalSortTimeout
+	done, failed atomic.Int64 // turns that have rewritten rows, and that have ended with an error
 }
 
 // scheduleCompaction notes a new segment of the table with the id of, and starts to compact the
@@ -361,7 +356,7 @@ func (t *compactor) start(n *Node) {
 	if t.ended == nil && !t.paused {
 		ctx, stop := context.WithCancel(context.Background())
 		t.ended, t.stop = make(chan struct{}), stop
-		go n.compactAll(ctx)
+		go t.run(ctx, n)
 	}
 }
 
@@ -394,9 +389,8 @@ func (t *compactor) enqueue(of string) {
 	}
 }
 
-// compactAll works until the queue is empty or ctx ends.
-func (n *Node) compactAll(ctx context.Context) {
-	t := &n.compactor
+// run works until the queue is empty or ctx ends.
+func (t *compactor) run(ctx context.Context, n *Node) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for len(t.queue) > 0 && ctx.Err() == nil {
@@ -404,6 +398,10 @@ func (n *Node) compactAll(ctx context.Context) {
 		t.queue = t.queue[1:]
 		t.mu.Unlock()
 		err := task.Run(func() (err error) {
+			if t == &n.sorter {
+				merged, err = n.sortNext(ctx, of)
+				return err
+			}
 			merged, err = n.compact(ctx, of)
 			rewritten, failed := n.compactLogged(ctx, of)
 			merged = merged || rewritten
@@ -419,7 +417,6 @@ func (n *Node) compactAll(ctx context.Context) {
 			t.merged = nil
 		}
 	}
-	t.finishesSorts.Store(false)
 	t.stop()
 	close(t.ended)
 	t.ended = nil
@@ -465,7 +462,9 @@ func (n *Node) stall(ctx context.Context, of string) {
 
 // close waits for the merges that are due, and ends them if that takes long. There are no further
 // merges.
-func (t *compactor) close() {
+func (t *compactor) close() { t.closeWithin(finalCompactionTimeout) }
+
+func (t *compactor) closeWithin(limit time.Duration) {
 	t.mu.Lock()
 	t.closed = true
 	ended, stop := t.ended, t.stop
@@ -473,13 +472,7 @@ func (t *compactor) close() {
 	if ended == nil {
 		return
 	}
-	late := time.AfterFunc(finalCompactionTimeout, func() {
-		if !t.finishesSorts.Load() {
-			stop()
-		}
-	})
+	late := time.AfterFunc(limit, stop)
 	defer late.Stop()
-	latest := time.AfterFunc(finalSortTimeout, stop)
-	defer latest.Stop()
 	<-ended
 }

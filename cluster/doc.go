@@ -94,7 +94,7 @@
 // A table whose Schema has ClusterBy is in the log, and consists of runs in the order of arrival.
 // A run is a piece that the [Rewriter] has sorted, as its manifest says. Only compaction reads that
 // mark: queries trust the statistics. sort_runs.go chooses the runs for compaction, for Vacuum, and
-// for the commit of a transaction that adds many rows.
+// for the commit of a transaction that adds many rows. Background sorts have their own goroutine.
 //
 // Segments are never sorted, because their rows have numbers. When enough have come, the leader
 // adopts them by a commit that keeps the table's version, and then sorts the chunks of the list

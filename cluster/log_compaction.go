@@ -38,8 +38,9 @@ func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err err
 	if t.stored.id != id {
 		return false, nil
 	}
-	if wasDue, err := n.sortIfDue(ctx, t); wasDue {
-		return err == nil, err
+	if n.isSortDue(t) {
+		n.sorter.schedule(n, id)
+		return false, nil
 	}
 	runs := t.version.dueRuns(n.mergeLimit())
 	if runs == nil || n.LogStatus().Role != RoleLeader {

@@ -206,6 +206,8 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 	}
 	n.compactor.pause() // a merge that began on a lone node must not end in a cluster
 	defer n.compactor.resume(n)
+	n.sorter.pause()
+	defer n.sorter.resume(n)
 	n.backend.Reserve() // a DROP leaves a tombstone from now on
 	if err := n.connect(net); err != nil {
 		return err
@@ -231,6 +233,7 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 // on this node stay readable until Close.
 func (n *Node) Leave() error {
 	n.compactor.close()
+	n.closeSorter()
 	n.retention.close()
 	defer n.liveness.Close()
 	if n.net == nil {

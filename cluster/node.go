@@ -89,6 +89,7 @@ type Node struct {
 	pending       pendingPieces
 	required      requirements
 	compactor     compactor
+	sorter        compactor // sorts take long, and appends may wait for merges
 	retention     retention
 	commits       ctxMutex   // serializes commits and renames in a cluster
 	locks         lockTable  // the locks that this node manages, for other nodes too

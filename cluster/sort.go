@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // sortChunks is rewriteChunks for one run, whose rows it sorts by the key of t.
@@ -77,37 +78,76 @@ func (n *Node) scheduleSort(id string) {
 	}
 }
 
-// After a failed sort, compaction sorts no rows of the table for sortPause, and for sortPauseFactor
-// times as long as the attempt took. Else each append would repeat a sort that has no room.
-const (
-	sortPause       = time.Second
-	sortPauseFactor = 10
-)
+// finalSortTimeout is finalCompactionTimeout for the sorts of a directory without a network. A
+// process that only loads a file would else never finish one.
+const finalSortTimeout = 30 * time.Second
 
-// sortIfDue sorts a run of t, or adopts the segments that the next one needs. lockRewriting must be
-// held.
-func (n *Node) sortIfDue(ctx context.Context, t *Table) (wasDue bool, err error) {
-	if !n.canSort(t.definition()) || t.stored.pausesSorts.Load() || n.LogStatus().Role != RoleLeader {
-		return false, nil
-	}
-	g, policy, began := t.version, n.sortPolicy(t.version), time.Now()
-	due := g.dueSort(policy, n.mergeLimit())
-	if due == nil && policy.next(g.sortRuns(len(g.chunks))) == nil {
-		return false, nil
-	}
-	n.compactor.finishesSorts.Store(n.net == nil && n.onDisk())
-	if due == nil {
-		err = n.compactLocked(ctx, t, func(*Tx) error { return nil })
+// closeSorter ends the sorts. Only writes start them, so a process that has only read never waits.
+func (n *Node) closeSorter() {
+	if n.net == nil && n.onDisk() {
+		n.sorter.closeWithin(finalSortTimeout)
 	} else {
-		err = n.sortInBackground(ctx, t, due[0])
+		n.sorter.close()
 	}
-	if head := t.stored; err != nil && head.pausesSorts.CompareAndSwap(false, true) {
-		time.AfterFunc(sortPause+sortPauseFactor*time.Since(began), func() {
-			head.pausesSorts.Store(false)
-			n.compactor.schedule(n, head.id)
-		})
+}
+
+// sortBackoff keeps appends from repeating a sort that has no room.
+type sortBackoff struct {
+	failures int // since the last success
+	pause    time.Duration
+	until    time.Time
+}
+
+// fail begins a pause after an attempt that took some time. It reports whether the next attempt
+// should come without a further write.
+func (b *sortBackoff) fail(took time.Duration) (retries bool) {
+	b.failures++
+	b.pause = min(max(time.Second+10*took, 2*b.pause), time.Hour)
+	b.until = time.Now().Add(b.pause)
+	return b.failures < rewriteAttempts
+}
+
+// isSortDue reports whether sortNext has work for t. lockRewriting must be held.
+func (n *Node) isSortDue(t *Table) bool {
+	if !t.Logged() || !n.canSort(t.definition()) || n.LogStatus().Role != RoleLeader {
+		return false
+	} else if time.Now().Before(t.stored.sortBackoff.until) {
+		return false
 	}
-	return true, err
+	g, policy := t.version, n.sortPolicy(t.version)
+	return policy.next(g.sortRuns(len(g.chunks))) != nil || g.dueSort(policy, n.mergeLimit()) != nil
+}
+
+// sortNext is a turn of the sorter. It sorts a run of the table with an id, or adopts the segments
+// that the next one needs.
+func (n *Node) sortNext(ctx context.Context, id string) (done bool, err error) {
+	release, err := n.locks.lock(ctx, lockRewriting+id)
+	if err != nil {
+		return false, err
+	}
+	defer n.compactor.schedule(n, id) // the compactor has skipped the table meanwhile
+	defer release()
+	t, err := n.Table(ctx, n.nameOf(id))
+	if err != nil {
+		return false, err
+	}
+	defer t.Release()
+	if t.stored.id != id || !n.isSortDue(t) {
+		return false, nil
+	}
+	began, backoff := time.Now(), &t.stored.sortBackoff
+	err = task.Run(func() error { // a panic needs a pause, too
+		if due := t.version.dueSort(n.sortPolicy(t.version), n.mergeLimit()); due != nil {
+			return n.sortInBackground(ctx, t, due[0])
+		}
+		return n.compactLocked(ctx, t, func(*Tx) error { return nil })
+	})
+	if err == nil {
+		*backoff = sortBackoff{}
+	} else if ctx.Err() == nil && backoff.fail(time.Since(began)) {
+		time.AfterFunc(backoff.pause, func() { n.compactor.schedule(n, id) })
+	}
+	return err == nil, err
 }
 
 // sortInBackground sorts a run without the lock of its table. If its rows change meanwhile, it

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/feature"
@@ -82,5 +83,18 @@ func TestSortKeyWaitsForOlderNodes(t *testing.T) {
 		if err := m.start(i).allowSortKey(t.Context(), &Schema{ClusterBy: []string{"a"}}); !errors.Is(err, want) {
 			t.Errorf("with %d new nodes: got %v, want %v", i+1, err, want)
 		}
+	}
+}
+
+func TestSortBacksOff(t *testing.T) {
+	var b sortBackoff
+	retries := 0
+	for range 100 {
+		if b.fail(time.Second) {
+			retries++
+		}
+	}
+	if retries != rewriteAttempts-1 || b.pause != time.Hour {
+		t.Errorf("%d retries, and then a pause of %v", retries, b.pause)
 	}
 }

@@ -327,7 +327,7 @@ type stored struct {
 
 	knowsMerges atomic.Bool   // see Node.learnEarlierMerges
 	compactedAt atomic.Uint64 // a head's version; see Node.formerChunksAreDue
-	pausesSorts atomic.Bool   // see sortPause
+	sortBackoff sortBackoff   // guarded by lockRewriting
 
 	mu      sync.Mutex // held while content is loaded or replaced
 	content *content

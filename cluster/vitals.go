@@ -28,7 +28,8 @@ func (n *Node) Vitals(ctx context.Context) Vitals {
 	v := Vitals{
 		Problems: problems(n.diskProblem(probe), clocks.problem(n.id)), DiskHangs: n.disk.isStalled(),
 		FreeBytes: probe.free, Syncs: status.Syncs, SyncTime: status.SyncTime,
-		Compactions: n.compactor.done.Load(), FailedCompactions: n.compactor.failed.Load(),
+		Compactions:       n.compactor.done.Load() + n.sorter.done.Load(),
+		FailedCompactions: n.compactor.failed.Load() + n.sorter.failed.Load(),
 	}
 	if len(clocks.voters) > 0 {
 		v.ClockOffset = clocks.own.Sub(clocks.voters[len(clocks.voters)/2])

@@ -117,17 +117,35 @@ func TestClusterByChangesNoAnswer(t *testing.T) {
 	})
 }
 
-func TestClusterBySortsAgainAfterADeletion(t *testing.T) {
-	e := OpenEngine(t, Options{})
-	c := Core(e)
+// duringFirstSort gives e small runs, and makes its first sort call f. It counts the sorts.
+func duringFirstSort(e *Engine, f func()) *atomic.Int64 {
+	c, sorts := Core(e), new(atomic.Int64)
 	c.ChunkRows = 64
-	var sorts atomic.Int64
 	c.Node.SetRewriter(func(ctx context.Context, w *cluster.Writer, from *cluster.Table, lo, hi int, key []int) (*cluster.Table, error) {
 		if sorts.Add(1) == 1 {
-			Expect(t, e, "DELETE FROM t WHERE i < 10")
+			f()
 		}
 		return c.Rewrite(ctx, w, from, lo, hi, key)
 	}, c.FullChunkRows)
+	return sorts
+}
+
+func TestClusterByLetsMergesGoOnDuringASort(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	sorts := duringFirstSort(e, func() { <-t.Context().Done() })
+	RunAll(t, e, createSorted)
+	appendScattered(t, e, 0, 500)
+	WaitFor(t, func() bool { return sorts.Load() == 1 })
+	before := Core(e).Node.Vitals(t.Context()).Compactions
+	for i := 500; i < 540; i++ {
+		appendScattered(t, e, i, i+1)
+	}
+	WaitFor(t, func() bool { return Core(e).Node.Vitals(t.Context()).Compactions > before })
+}
+
+func TestClusterBySortsAgainAfterADeletion(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	sorts := duringFirstSort(e, func() { Expect(t, e, "DELETE FROM t WHERE i < 10") })
 	RunAll(t, e, createSorted)
 	appendScattered(t, e, 0, 1000)
 	awaitSort(t, e)
