@@ -20,6 +20,9 @@ func (tx *Tx) ChangeLoadedFiles(ctx context.Context, name string, change func(*l
 	if tx.begin() == noLog {
 		return sqlstate.New(sqlstate.FeatureNotSupported, "a cluster without a commit log cannot record loaded files")
 	}
+	if err := tx.sortPending(ctx, name); err != nil { // as in commitRecord
+		return err
+	}
 	if err := tx.Lock(ctx, name); err != nil {
 		return err
 	}

@@ -11,6 +11,11 @@ import (
 
 // commitRecord commits tx byLog.
 func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
+	for name := range changed.All() { // before the lock, for which other inserters would wait
+		if err := tx.sortPending(ctx, name); err != nil {
+			return err
+		}
+	}
 	if err := tx.takeDeferredLock(ctx); err != nil {
 		return err
 	}
@@ -19,7 +24,6 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 		if state == nil {
 			continue
 		}
-		tx.sortPending(ctx, name)
 		if err := tx.flush(ctx, mode, name); err != nil {
 			return err
 		}

@@ -57,18 +57,28 @@ func (tx *Tx) sort(ctx context.Context, name string, choose func(sortPolicy, *ta
 }
 
 // sortPending sorts the rows that tx adds to a table, if they are many or the table is new. If that
-// fails, the commit goes on, and leaves them to compaction.
-func (tx *Tx) sortPending(ctx context.Context, name string) {
+// fails, the commit goes on, and leaves them to compaction. The only error is that of ctx.
+func (tx *Tx) sortPending(ctx context.Context, name string) error {
+	now := tx.snapshot()
+	c := now.changed.Get(name)
+	if c == nil || !tx.node.canSort(c.Schema) {
+		return nil
+	}
+	isNew, tail := now.ids.Get(name) != c.ID, len(c.Chunks)-minCommitChunks
+	if !isNew && (tail < 0 || !tx.isPending(c.Chunks[tail].Piece.ID)) {
+		return nil
+	}
 	err := tx.sort(ctx, name, func(p sortPolicy, g *tableVersion) []sortRun {
-		if tx.snapshot().ids.Get(name) != g.state.ID {
+		if isNew {
 			p.minRows = 0
 		}
 		isCommitted := func(r sortRun) bool { return !tx.isPending(g.state.Chunks[r.lo].Piece.ID) }
 		return p.unsorted(slices.DeleteFunc(g.sortRuns(len(g.state.Chunks)), isCommitted))
 	})
-	if err != nil {
+	if err != nil && ctx.Err() == nil {
 		tx.node.warn(ctx, "the new rows of "+name+" are not sorted yet: "+err.Error())
 	}
+	return context.Cause(ctx)
 }
 
 // scheduleSort gives the table with an id a turn of compaction, if it has a sort key.

@@ -243,3 +243,24 @@ func TestClusterByFollowsItsTable(t *testing.T) {
 			SHOW CREATE TABLE v => v CREATE TABLE v (d DATE) CLUSTER BY (d) WITH (retain = '1 day', retain_by = d)`))
 	})
 }
+
+func TestClusterBySortsACommitWithoutTheLock(t *testing.T) {
+	file := WriteFile(t, "a.sor", strings.Repeat("<7><2>\n<5><3>\n", 150))
+	for _, options := range []string{"append", "append, once"} {
+		e := OpenEngine(t, Options{})
+		duringFirstSort(e, func() { Expect(t, e, "INSERT INTO t VALUES (9, 9)") })
+		RunAll(t, e, createSorted+" WITH (history = '1 day')", "LOAD '"+file+"' INTO t WITH ("+options+")")
+		Expect(t, e, "SELECT COUNT(*) FROM t => 301\nSELECT k FROM t LIMIT 3 => 9; 5; 5")
+	}
+}
+
+func TestClusterByCommitsNothingIfItsSortIsCancelled(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	duringFirstSort(e, cancel)
+	if ErrorOf(e.Query(ctx, "CREATE TABLE t CLUSTER BY (k) AS SELECT 1 AS k")) == nil {
+		t.Error("the statement has succeeded")
+	}
+	Expect(t, e, "SELECT k FROM t => error: unknown table")
+}
