@@ -223,6 +223,10 @@ func TestClusterByFollowsItsTable(t *testing.T) {
 			LOAD '$file' INTO t (a, b) CLUSTER BY (A, b)
 			LOAD '$file' INTO t WITH (append = true) CLUSTER BY (a) => error: has no CLUSTER BY
 			SELECT a FROM t => 5; 6; 7
+			INSERT INTO t VALUES (4, 9)
+			VACUUM t
+			SELECT a FROM t => 4; 5; 6; 7
+			DELETE FROM t WHERE a = 4
 			CREATE TABLE IF NOT EXISTS t CLUSTER BY (b) AS SELECT 1 AS b
 			ALTER TABLE t RENAME a TO cluster
 			CREATE TABLE cluster (LIKE t INCLUDING ALL)
@@ -263,4 +267,10 @@ func TestClusterByCommitsNothingIfItsSortIsCancelled(t *testing.T) {
 		t.Error("the statement has succeeded")
 	}
 	Expect(t, e, "SELECT k FROM t => error: unknown table")
+}
+
+func TestClusterByChecksItsKeyBeforeTheRows(t *testing.T) {
+	Expect(t, OpenEngine(t, Options{}), `
+		CREATE TABLE t CLUSTER BY (c) AS SELECT 9223372036854775800 + i AS a FROM range(99) r(i) => error: no column c
+		LOAD '`+WriteFile(t, "a.sor", "<7\n")+`' INTO t (a) CLUSTER BY (c) => error: no column c`)
 }

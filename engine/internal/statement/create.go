@@ -107,7 +107,11 @@ func (c *Core) save(ctx context.Context, name string, n plan.Node, schema sqltyp
 // rowsForTable is bindForTable for the query of st. With NO DATA, no part of that runs.
 func (s *statement) rowsForTable(st *syntax.CreateTableAs, forms tableForms) (plan.Node, sqltype.Schema, error) {
 	if !st.NoData {
-		return s.bindForTable(st.Query, forms)
+		rows, columns, err := s.bindForTable(st.Query, forms)
+		if err == nil {
+			err = s.checkSortKey(st.Name.Name, columns, st.ClusterBy)
+		}
+		return rows, columns, err
 	}
 	columns, err := s.columnsForTable(st.Query)
 	return &plan.Values{Schema: sqltype.Schema{Columns: columns.Columns}}, columns, err

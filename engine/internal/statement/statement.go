@@ -444,6 +444,9 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 		if err != nil {
 			return nil, err
 		}
+		if err := s.checkSortKeyOfLoad(st, in); err != nil {
+			return nil, err
+		}
 		s.consumes = s.consumes || st.ClusterBy != nil
 		r, err := s.loadInput(st, name, in, nil)
 		if err != nil {
