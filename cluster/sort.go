@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // sortChunks is rewriteChunks for one run, whose rows it sorts by the key of t.
@@ -35,8 +36,7 @@ func (tx *Tx) sort(ctx context.Context, name string, choose func(sortPolicy, *ta
 	if c == nil {
 		return errTxEnded
 	}
-	policy, ok := tx.node.sortPolicy(c.Schema)
-	if !ok {
+	if !tx.node.canSort(c.Schema) {
 		return nil
 	}
 	t, err := tx.openChanged(ctx, name)
@@ -44,7 +44,7 @@ func (tx *Tx) sort(ctx context.Context, name string, choose func(sortPolicy, *ta
 		return err
 	}
 	defer t.Release()
-	for _, run := range choose(policy, t.version) {
+	for _, run := range choose(tx.node.sortPolicy(t.version), t.version) {
 		r, err := sortChunks(ctx, t, run.chunkRange)
 		if err != nil {
 			return err
@@ -57,18 +57,28 @@ func (tx *Tx) sort(ctx context.Context, name string, choose func(sortPolicy, *ta
 }
 
 // sortPending sorts the rows that tx adds to a table, if they are many or the table is new. If that
-// fails, the commit goes on, and leaves them to compaction.
-func (tx *Tx) sortPending(ctx context.Context, name string) {
+// fails, the commit goes on, and leaves them to compaction. The only error is that of ctx.
+func (tx *Tx) sortPending(ctx context.Context, name string) error {
+	now := tx.snapshot()
+	c := now.changed.Get(name)
+	if c == nil || !tx.node.canSort(c.Schema) {
+		return nil
+	}
+	isNew, tail := now.ids.Get(name) != c.ID, len(c.Chunks)-minCommitChunks
+	if !isNew && (tail < 0 || !tx.isPending(c.Chunks[tail].Piece.ID)) {
+		return nil
+	}
 	err := tx.sort(ctx, name, func(p sortPolicy, g *tableVersion) []sortRun {
-		if tx.snapshot().ids.Get(name) != g.state.ID {
+		if isNew {
 			p.minRows = 0
 		}
 		isCommitted := func(r sortRun) bool { return !tx.isPending(g.state.Chunks[r.lo].Piece.ID) }
 		return p.unsorted(slices.DeleteFunc(g.sortRuns(len(g.state.Chunks)), isCommitted))
 	})
-	if err != nil {
+	if err != nil && ctx.Err() == nil {
 		tx.node.warn(ctx, "the new rows of "+name+" are not sorted yet: "+err.Error())
 	}
+	return context.Cause(ctx)
 }
 
 // scheduleSort gives the table with an id a turn of compaction, if it has a sort key.
@@ -78,38 +88,76 @@ func (n *Node) scheduleSort(id string) {
 	}
 }
 
-// After a failed sort, compaction sorts no rows of the table for sortPause, and for sortPauseFactor
-// times as long as the attempt took. Else each append would repeat a sort that has no room.
-const (
-	sortPause       = time.Second
-	sortPauseFactor = 10
-)
+// finalSortTimeout is finalCompactionTimeout for the sorts of a directory without a network. A
+// process that only loads a file would else never finish one.
+const finalSortTimeout = 30 * time.Second
 
-// sortIfDue sorts a run of t, or adopts the segments that the next one needs. lockRewriting must be
-// held.
-func (n *Node) sortIfDue(ctx context.Context, t *Table) (wasDue bool, err error) {
-	policy, ok := n.sortPolicy(t.definition())
-	if !ok || t.stored.pausesSorts.Load() || n.LogStatus().Role != RoleLeader {
-		return false, nil
-	}
-	g, began := t.version, time.Now()
-	due := g.dueSort(policy, n.mergeLimit())
-	if due == nil && policy.next(g.sortRuns(len(g.chunks))) == nil {
-		return false, nil
-	}
-	n.compactor.finishesSorts.Store(n.net == nil && n.onDisk())
-	if due == nil {
-		err = n.compactLocked(ctx, t, func(*Tx) error { return nil })
+// closeSorter ends the sorts. Only writes start them, so a process that has only read never waits.
+func (n *Node) closeSorter() {
+	if n.net == nil && n.onDisk() {
+		n.sorter.closeWithin(finalSortTimeout)
 	} else {
-		err = n.sortInBackground(ctx, t, due[0])
+		n.sorter.close()
 	}
-	if head := t.stored; err != nil && head.pausesSorts.CompareAndSwap(false, true) {
-		time.AfterFunc(sortPause+sortPauseFactor*time.Since(began), func() {
-			head.pausesSorts.Store(false)
-			n.compactor.schedule(n, head.id)
-		})
+}
+
+// sortBackoff keeps appends from repeating a sort that has no room.
+type sortBackoff struct {
+	failures int // since the last success
+	pause    time.Duration
+	until    time.Time
+}
+
+// fail begins a pause after an attempt that took some time. It reports whether the next attempt
+// should come without a further write.
+func (b *sortBackoff) fail(took time.Duration) (retries bool) {
+	b.failures++
+	b.pause = min(max(time.Second+10*took, 2*b.pause), time.Hour)
+	b.until = time.Now().Add(b.pause)
+	return b.failures < rewriteAttempts
+}
+
+// isSortDue reports whether sortNext has work for t. lockRewriting must be held.
+func (n *Node) isSortDue(t *Table) bool {
+	if !t.Logged() || !n.canSort(t.definition()) || n.LogStatus().Role != RoleLeader {
+		return false
+	} else if time.Now().Before(t.stored.sortBackoff.until) {
+		return false
 	}
-	return true, err
+	g, policy := t.version, n.sortPolicy(t.version)
+	return policy.next(g.sortRuns(len(g.chunks))) != nil || g.dueSort(policy, n.mergeLimit()) != nil
+}
+
+// sortNext is a turn of the sorter. It sorts a run of the table with an id, or adopts the segments
+// that the next one needs.
+func (n *Node) sortNext(ctx context.Context, id string) (done bool, err error) {
+	release, err := n.locks.lock(ctx, lockRewriting+id)
+	if err != nil {
+		return false, err
+	}
+	defer n.compactor.schedule(n, id) // the compactor has skipped the table meanwhile
+	defer release()
+	t, err := n.Table(ctx, n.nameOf(id))
+	if err != nil {
+		return false, err
+	}
+	defer t.Release()
+	if t.stored.id != id || !n.isSortDue(t) {
+		return false, nil
+	}
+	began, backoff := time.Now(), &t.stored.sortBackoff
+	err = task.Run(func() error { // a panic needs a pause, too
+		if due := t.version.dueSort(n.sortPolicy(t.version), n.mergeLimit()); due != nil {
+			return n.sortInBackground(ctx, t, due[0])
+		}
+		return n.compactLocked(ctx, t, func(*Tx) error { return nil })
+	})
+	if err == nil {
+		*backoff = sortBackoff{}
+	} else if ctx.Err() == nil && backoff.fail(time.Since(began)) {
+		time.AfterFunc(backoff.pause, func() { n.compactor.schedule(n, id) })
+	}
+	return err == nil, err
 }
 
 // sortInBackground sorts a run without the lock of its table. If its rows change meanwhile, it

@@ -17,7 +17,7 @@ import (
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
-// withSmallRuns runs f on one node and on three, whose runs have from 192 to 1,536 rows.
+// withSmallRuns runs f on one node and on three, whose runs have from 64 to 1,536 rows.
 func withSmallRuns(t *testing.T, f func(t *testing.T, nodes []*Engine)) {
 	run := func(t *testing.T, nodes ...*Engine) {
 		for _, e := range nodes {
@@ -117,17 +117,35 @@ func TestClusterByChangesNoAnswer(t *testing.T) {
 	})
 }
 
-func TestClusterBySortsAgainAfterADeletion(t *testing.T) {
-	e := OpenEngine(t, Options{})
-	c := Core(e)
+// duringFirstSort gives e small runs, and makes its first sort call f. It counts the sorts.
+func duringFirstSort(e *Engine, f func()) *atomic.Int64 {
+	c, sorts := Core(e), new(atomic.Int64)
 	c.ChunkRows = 64
-	var sorts atomic.Int64
 	c.Node.SetRewriter(func(ctx context.Context, w *cluster.Writer, from *cluster.Table, lo, hi int, key []int) (*cluster.Table, error) {
 		if sorts.Add(1) == 1 {
-			Expect(t, e, "DELETE FROM t WHERE i < 10")
+			f()
 		}
 		return c.Rewrite(ctx, w, from, lo, hi, key)
 	}, c.FullChunkRows)
+	return sorts
+}
+
+func TestClusterByLetsMergesGoOnDuringASort(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	sorts := duringFirstSort(e, func() { <-t.Context().Done() })
+	RunAll(t, e, createSorted)
+	appendScattered(t, e, 0, 500)
+	WaitFor(t, func() bool { return sorts.Load() == 1 })
+	before := Core(e).Node.Vitals(t.Context()).Compactions
+	for i := 500; i < 540; i++ {
+		appendScattered(t, e, i, i+1)
+	}
+	WaitFor(t, func() bool { return Core(e).Node.Vitals(t.Context()).Compactions > before })
+}
+
+func TestClusterBySortsAgainAfterADeletion(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	sorts := duringFirstSort(e, func() { Expect(t, e, "DELETE FROM t WHERE i < 10") })
 	RunAll(t, e, createSorted)
 	appendScattered(t, e, 0, 1000)
 	awaitSort(t, e)
@@ -150,9 +168,9 @@ func TestClusterByLeavesTransactionsTheirSnapshots(t *testing.T) {
 			Expect(t, tx, "SELECT COUNT(*) FROM t => "+rows)
 			return tx
 		}
-		appendScattered(t, e, 0, 100)
-		copies, deletes := reading("100"), reading("100")
-		appendScattered(t, e, 100, 1000)
+		appendScattered(t, e, 0, 50)
+		copies, deletes := reading("50"), reading("50")
+		appendScattered(t, e, 50, 1000)
 		current := reading("1000")
 		awaitSort(t, e)
 
@@ -169,7 +187,7 @@ func TestClusterByLeavesTransactionsTheirSnapshots(t *testing.T) {
 		if err := current.Commit(); err != nil {
 			t.Error(err)
 		}
-		Expect(t, e, "SELECT n FROM counts => 100\nSELECT COUNT(*), COUNT(DISTINCT i) FROM t => 510 510")
+		Expect(t, e, "SELECT n FROM counts => 50\nSELECT COUNT(*), COUNT(DISTINCT i) FROM t => 510 510")
 	})
 }
 
@@ -205,6 +223,10 @@ func TestClusterByFollowsItsTable(t *testing.T) {
 			LOAD '$file' INTO t (a, b) CLUSTER BY (A, b)
 			LOAD '$file' INTO t WITH (append = true) CLUSTER BY (a) => error: has no CLUSTER BY
 			SELECT a FROM t => 5; 6; 7
+			INSERT INTO t VALUES (4, 9)
+			VACUUM t
+			SELECT a FROM t => 4; 5; 6; 7
+			DELETE FROM t WHERE a = 4
 			CREATE TABLE IF NOT EXISTS t CLUSTER BY (b) AS SELECT 1 AS b
 			ALTER TABLE t RENAME a TO cluster
 			CREATE TABLE cluster (LIKE t INCLUDING ALL)
@@ -224,4 +246,31 @@ func TestClusterByFollowsItsTable(t *testing.T) {
 			CREATE TABLE v (d DATE) CLUSTER BY (d) WITH (retain = '1 day', retain_by = d)
 			SHOW CREATE TABLE v => v CREATE TABLE v (d DATE) CLUSTER BY (d) WITH (retain = '1 day', retain_by = d)`))
 	})
+}
+
+func TestClusterBySortsACommitWithoutTheLock(t *testing.T) {
+	file := WriteFile(t, "a.sor", strings.Repeat("<7><2>\n<5><3>\n", 150))
+	for _, options := range []string{"append", "append, once"} {
+		e := OpenEngine(t, Options{})
+		duringFirstSort(e, func() { Expect(t, e, "INSERT INTO t VALUES (9, 9)") })
+		RunAll(t, e, createSorted+" WITH (history = '1 day')", "LOAD '"+file+"' INTO t WITH ("+options+")")
+		Expect(t, e, "SELECT COUNT(*) FROM t => 301\nSELECT k FROM t LIMIT 3 => 9; 5; 5")
+	}
+}
+
+func TestClusterByCommitsNothingIfItsSortIsCancelled(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	duringFirstSort(e, cancel)
+	if ErrorOf(e.Query(ctx, "CREATE TABLE t CLUSTER BY (k) AS SELECT 1 AS k")) == nil {
+		t.Error("the statement has succeeded")
+	}
+	Expect(t, e, "SELECT k FROM t => error: unknown table")
+}
+
+func TestClusterByChecksItsKeyBeforeTheRows(t *testing.T) {
+	Expect(t, OpenEngine(t, Options{}), `
+		CREATE TABLE t CLUSTER BY (c) AS SELECT 9223372036854775800 + i AS a FROM range(99) r(i) => error: no column c
+		LOAD '`+WriteFile(t, "a.sor", "<7\n")+`' INTO t (a) CLUSTER BY (c) => error: no column c`)
 }
