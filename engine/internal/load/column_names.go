@@ -13,9 +13,10 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// NameColumns prepares the load of a file by name: it sets o.Columns to the columns of the file,
-// unless that has no names. The file must be one that can be opened again.
-func (l *Loader) NameColumns(ctx context.Context, file *Input, o *sor.Options) error {
+// NameColumns prepares the load of a file by name: it sets o.Columns to the columns of the file. One
+// without names gets the first ones of inOrder, and one without rows may get none. The file must be
+// one that can be opened again.
+func (l *Loader) NameColumns(ctx context.Context, file *Input, o *sor.Options, inOrder []column.Field) error {
 	from := file.With(o)
 	in, err := from.Open()
 	if err != nil {
@@ -34,8 +35,9 @@ func (l *Loader) NameColumns(ctx context.Context, file *Input, o *sor.Options) e
 		o.Columns = columnsNamed(r.Fields())
 		return nil
 	}
-	fields, err := l.namedFields(ctx, from, o)
-	if fields == nil || err != nil {
+	inOrder = slices.DeleteFunc(slices.Clone(inOrder), func(f column.Field) bool { return from.Partitions.Has(f.Name) })
+	fields, err := l.namedFields(ctx, from, o, inOrder)
+	if len(fields) == 0 || err != nil {
 		return err
 	}
 	o.Columns, file.Partitions = columnsNamed(fields), nil
@@ -59,8 +61,10 @@ func columnsNamed(fields []column.Field) (columns []sor.Column) {
 	return columns
 }
 
-// namedFields returns the columns of a text, or nil if they have no names. It settles o.Header.
-func (l *Loader) namedFields(ctx context.Context, from Input, o *sor.Options) ([]column.Field, error) {
+// namedFields returns the columns of a text, or nil if it has no rows. It settles o.Header.
+func (l *Loader) namedFields(
+	ctx context.Context, from Input, o *sor.Options, inOrder []column.Field,
+) ([]column.Field, error) {
 	fields, format, err := l.inferFields(ctx, from, *o, sor.DefaultSample)
 	switch {
 	case errors.Is(err, sor.ErrNoRows):
@@ -72,7 +76,10 @@ func (l *Loader) namedFields(ctx context.Context, from Input, o *sor.Options) ([
 		fields, _, err = l.inferFields(ctx, from, *o, -1)
 	case o.SQL.Renames():
 	case format != sor.CSV || o.Header == sor.NoHeader:
-		return nil, nil
+		if len(fields) < len(inOrder) { // a later row may be longer
+			fields, _, err = l.inferFields(ctx, from, *o, -1)
+		}
+		fields = inOrder[:min(len(fields), len(inOrder))]
 	case o.Header == sor.AnyHeader: // a header cannot always be told from a row of text
 		o.Header = sor.WithHeader
 		fields, _, err = l.inferFields(ctx, from, *o, sor.DefaultSample)

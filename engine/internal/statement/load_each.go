@@ -170,15 +170,7 @@ func (l *fileLoad) readFromClient(tx *cluster.Tx, name string, index int) (t loa
 func (l *fileLoad) read(tx *cluster.Tx, name string, f load.Listed) (t loadTally, _ error) {
 	st, in := *l.st, f.Input()
 	st.Path.Name, st.FromAll = f.Name, false // only this node knows that the file stays the same
-	if st.ByName != nil && st.Options.Columns == nil {
-		if err := l.core.Loader.NameColumns(l.ctx, &in, &st.Options); err != nil {
-			return t, err
-		}
-	}
-	if st.ByName != nil && st.Options.Columns != nil {
-		st.Into = st.IntoColumns()
-	}
-	subset, err := l.bindSubset(st.Into, tx, name)
+	subset, err := l.bindColumns(tx, name, &st, &in)
 	if err != nil {
 		return t, err
 	}

@@ -3,15 +3,16 @@ package syntax
 import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/sor"
 )
 
 // ReadsEachFile reports whether s reads its files one by one, and not as one text.
 func (s *Load) ReadsEachFile() bool { return s.Once || s.ByName != nil }
 
-// IntoColumns returns the Into for the Columns of the options. ByName must be set.
-func (s *Load) IntoColumns() *Change {
+// IntoColumns returns the Into for some columns. ByName must be set.
+func (s *Load) IntoColumns(columns []sor.Column) *Change {
 	into, body := *s.ByName, &CopyStream{}
-	for _, c := range s.Options.Columns {
+	for _, c := range columns {
 		body.ColumnNames = append(body.ColumnNames, &ast.Name{Span: ast.Span{Lo: into.At, Hi: into.At}, Name: c.Name})
 	}
 	into.Body = body
@@ -41,8 +42,6 @@ func (p *parser) checkLoadEach(st *Load) error {
 		return p.Errorf(at, "", "the options once and by_name read whole files: leave out from and len")
 	case st.ByName != nil && st.Into != nil:
 		return p.Errorf(at, "", "a list of columns does not go with the option by_name")
-	case st.ByName != nil && o.FileColumn != "":
-		return p.Errorf(at, "", "the option filename does not go with by_name")
 	}
 	return nil
 }

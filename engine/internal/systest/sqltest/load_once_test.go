@@ -265,3 +265,29 @@ func TestLoadedFilesNeedPrivileges(t *testing.T) {
 		SELECT COUNT(*) FROM loaded_files('shown') => 0
 		ALTER TABLE shown FORGET FILES => error: must be owner`)
 }
+
+func TestLoadByNameGivesSoRTheTypesAndDefaultsOfTheTable(t *testing.T) {
+	withInboxes(t, func(q Querier, in inbox) {
+		in.put("a.sor", "<1><0><007>\n")
+		in.put("b.sor", "<2><2.5><x>\n")
+		in.put("c.sor", "<3>\n")
+		in.put("d.sor", strings.Repeat("<0>\n", 1000)+"<4><1><1.50>\n")
+		in.expect(q, `CREATE TABLE t (n INT, x DECIMAL(5, 2), s VARCHAR(5) DEFAULT 'none')
+			LOAD NEW
+			SELECT n, s FROM t WHERE n > 0 ORDER BY n => 1 007; 2 x; 3 none; 4 1.50
+			SELECT n FROM t WHERE x = 2.5 => 2`)
+	})
+}
+
+func TestLoadByNameStoresTheNamesOfFiles(t *testing.T) {
+	withInboxes(t, func(q Querier, in inbox) {
+		in.put("1.sor", "<1>\n")
+		in.put("2.csv", "N\n2\n")
+		in.expect(q, `CREATE TABLE t (filename TEXT NOT NULL, n INT, m INT)
+			COPY (SELECT 3 AS n) TO '@/3.parquet'
+			LOAD '@' INTO t WITH (append, by_name, filename = 'm') => error: must be TEXT
+			LOAD '@' INTO t WITH (append, by_name, filename = 'other') => error: no column other
+			LOAD '@' INTO t WITH (append, once, by_name, filename)
+			SELECT n, filename FROM t ORDER BY n => 1 @/1.sor; 2 @/2.csv; 3 @/3.parquet`)
+	})
+}
