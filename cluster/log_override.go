@@ -117,6 +117,7 @@ func (n *Node) appendReconciling(ctx context.Context, edits []storage.Edit, mode
 		schema.Columns[col].Identity = NoIdentity
 	}
 	kept := storage.TableState{ID: n.tableID(ctx), Name: first, Schema: &schema, LastColumn: t.LastColumn, Chunks: t.Chunks}
+	kept.Loaded = t.Loaded
 	taken := func(e storage.Edit) bool { return e.New != nil && e.New.Name == kept.Name }
 	for number := 2; n.Snapshot().Has(kept.Name) || slices.ContainsFunc(edits, taken); number++ {
 		kept.Name = fmt.Sprint(first, number)

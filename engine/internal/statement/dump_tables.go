@@ -49,6 +49,9 @@ func (d *dump) addTable(t *cluster.Table) error {
 	inline.Checks, inline.ForeignKeys = slices.DeleteFunc(inline.Checks, isForeign), nil
 	d.add(mode, "CREATE TABLE "+name+" "+definitionText(mode.dialect, columns, inline))
 	d.addRows(t, columns, rowMode)
+	if t.LoadedFiles().Len() > 0 {
+		Warn(d.ctx, "the dump lacks the record of the files that "+t.Name()+" has loaded once; BACKUP keeps it")
+	}
 	for i, c := range shown.Columns {
 		if c.Default != inline.Columns[i].Default {
 			d.add(defaultModes[i], alter+" ALTER COLUMN "+dumpedName(c.Name)+" SET DEFAULT "+c.Default)

@@ -101,6 +101,7 @@ func TestLoadOnceKeepsItsRecordWithTheTable(t *testing.T) {
 			ALTER TABLE t ALTER n TYPE TEXT
 			LOAD NEW
 			FROM t => 2
+			SHOW CREATE ALL OBJECTS => warning: lacks the record
 			BACKUP TO '@/full'
 			BACKUP INTO '@/incremental'`)
 		in.put("b.sor", "<3>\n")
