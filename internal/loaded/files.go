@@ -21,7 +21,12 @@ type File struct {
 	Version
 	Rows int64
 	Time int64 // when it was read, in microseconds since 1970
+
+	Checksum uint64 // the XXH3 of its first ChecksumBytes; 0 for a URL
 }
+
+// ChecksumBytes is the length of the part of a file that its Checksum covers.
+const ChecksumBytes = 1 << 20
 
 // Version tells the contents of a file apart.
 type Version struct {
@@ -58,7 +63,7 @@ func AppendChanges(b []byte, old, next Files) []byte {
 		b = codec.AppendFlag(codec.AppendText(b, name), stays)
 		if stays {
 			b = binary.AppendUvarint(f.Version.Append(b), uint64(f.Rows))
-			b = binary.AppendVarint(b, f.Time)
+			b = binary.AppendUvarint(binary.AppendVarint(b, f.Time), f.Checksum)
 		}
 	}
 	return b
@@ -69,7 +74,7 @@ func ReadChanges(r *codec.Reader, files Files) Files {
 	for len(r.B) > 0 && r.Err == nil {
 		name := r.Text()
 		if r.Flag() {
-			files.Set(name, File{Version: ReadVersion(r), Rows: r.Size(), Time: r.Varint()})
+			files.Set(name, File{Version: ReadVersion(r), Rows: r.Size(), Time: r.Varint(), Checksum: r.Uvarint()})
 		} else if name == allFiles {
 			files = Files{}
 		} else {

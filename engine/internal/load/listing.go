@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
@@ -108,6 +111,21 @@ func (f Listed) CheckUnchanged() error {
 		return fmt.Errorf("read %s: %w", f.Name, objstore.ErrChanged)
 	}
 	return err
+}
+
+// Checksum returns the loaded.File.Checksum of the file at f.Path.
+func (f Listed) Checksum(ctx context.Context) (uint64, error) {
+	if objstore.Is(f.ID) {
+		return 0, nil
+	}
+	raw, err := sor.OpenRaw(f.Path)
+	if err != nil {
+		return 0, err
+	}
+	defer raw.Close()
+	h := xxh3.New()
+	_, err = io.Copy(h, io.LimitReader(raw.Reader(ctx), loaded.ChecksumBytes))
+	return h.Sum64(), err
 }
 
 // Input returns the rows at f.Path.

@@ -32,6 +32,8 @@ type fileLoad struct {
 	st     *syntax.Load
 	files  []load.Listed
 	source FileSource // nil if this process opens the files
+
+	former map[fingerprint]string // see formerPaths
 }
 
 // loadTally is the outcome of loading some files.
@@ -40,6 +42,7 @@ type loadTally struct {
 	warnings    []string
 	unshown     int64 // the warnings beyond maxFileWarnings
 	failures    []error
+	checksum    uint64 // only in the tally of a single file
 }
 
 const maxFileWarnings = 100
@@ -166,8 +169,14 @@ func (l *fileLoad) readFromClient(tx *cluster.Tx, name string, index int) (t loa
 	return l.read(tx, name, f)
 }
 
-// read appends the rows at f.Path.
-func (l *fileLoad) read(tx *cluster.Tx, name string, f load.Listed) (t loadTally, _ error) {
+// read appends the rows at f.Path, unless the table has had the file under another path.
+func (l *fileLoad) read(tx *cluster.Tx, name string, f load.Listed) (t loadTally, err error) {
+	if t.checksum, err = f.Checksum(l.ctx); err != nil {
+		return t, err
+	} else if path := l.former[fingerprintOf(f.ID, f.Version, t.checksum)]; path != "" {
+		t.warnings = []string{f.Name + " was loaded as " + path + ", and is not loaded again"}
+		return t, nil
+	}
 	st, in := *l.st, f.Input()
 	st.Path.Name, st.FromAll = f.Name, false // only this node knows that the file stays the same
 	subset, err := l.bindColumns(tx, name, &st, &in)
@@ -180,7 +189,8 @@ func (l *fileLoad) read(tx *cluster.Tx, name string, f load.Listed) (t loadTally
 	} else if st.Once && report.Rows == 0 && report.Dropped > 0 {
 		return t, errAllDropped(report)
 	}
-	return loadTally{files: 1, rows: report.Rows, warnings: append(warnings, load.Warnings(f.Name, report)...)}, nil
+	t.files, t.rows, t.warnings = 1, report.Rows, append(warnings, load.Warnings(f.Name, report)...)
+	return t, nil
 }
 
 // errAllDropped keeps a file without any good row out of the record, so that it can be corrected.

@@ -62,7 +62,8 @@ func (l *fileLoad) loadNew() (*Result, error) {
 	return nil, l.partialFailure(all, plan.Plural(int64(len(all.failures)), "file")+" failed")
 }
 
-// newFiles returns the indexes of the files to load, and warns of those that have changed.
+// newFiles returns the indexes of the files to load, and warns of those that have changed. It sets
+// l.former.
 func (l *fileLoad) newFiles() (pending []int, _ error) {
 	name, err := l.nameOf(l.st.Table.Name)
 	if err != nil {
@@ -90,6 +91,7 @@ func (l *fileLoad) newFiles() (pending []int, _ error) {
 	if more := int64(len(changed) - maxShown); more > 0 {
 		Warn(l.ctx, plan.Plural(more, "further file")+" changed, too")
 	}
+	l.former = formerPaths(had, l.files, pending)
 	return pending, nil
 }
 
@@ -120,7 +122,8 @@ func (l *fileLoad) loadBatch(tx *cluster.Tx, name string, indexes []int) (t load
 		switch {
 		case err == nil:
 			t.add(one)
-			added.Set(f.ID, loaded.File{Version: f.Version, Rows: one.rows, Time: time.Now().UnixMicro()})
+			now := time.Now().UnixMicro()
+			added.Set(f.ID, loaded.File{Version: f.Version, Rows: one.rows, Time: now, Checksum: one.checksum})
 		case l.ctx.Err() != nil || endsLoad(err):
 			return t, err
 		default:

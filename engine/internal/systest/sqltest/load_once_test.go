@@ -292,3 +292,30 @@ func TestLoadByNameStoresTheNamesOfFiles(t *testing.T) {
 			SELECT n, filename FROM t ORDER BY n => 1 @/1.sor; 2 @/2.csv; 3 @/3.parquet`)
 	})
 }
+
+func TestLoadOnceKnowsTheFilesOfAMovedFolder(t *testing.T) {
+	withInboxes(t, func(q Querier, in inbox) {
+		put := func(name, text string) {
+			in.put(name, text)
+			if err := os.Chtimes(filepath.Join(in.dir, name), time.Time{}, time.Unix(1e9, 0)); err != nil {
+				in.t.Fatal(err)
+			}
+		}
+		put("old/a.sor", "<1>\n")
+		in.expect(q, `CREATE TABLE t (n INT)
+			LOAD '@/old' INTO t WITH (append, once)`)
+		if err := os.Rename(filepath.Join(in.dir, "old"), filepath.Join(in.dir, "new")); err != nil {
+			in.t.Fatal(err)
+		}
+		put("other/a.sor", "<2>\n")
+		put("other/b.sor", "<1>\n")
+		put("k=1/a.sor", "<1>\n")
+		in.expect(q, `LOAD '@/new' INTO t WITH (append, once) => warning: new/a.sor was loaded as
+			SELECT COUNT(*), SUM(f.rows) FROM loaded_files('t') f => 2 1
+			LOAD '@/other' INTO t WITH (append, once)
+			LOAD '@/k=1/a.sor' INTO t WITH (append, once)`)
+		put("other2/a.sor", "<2>\n")
+		in.expect(q, `LOAD '@/*/a.sor' INTO t WITH (append, once)
+			FROM t ORDER BY n => 1; 1; 1; 2; 2`)
+	})
+}
