@@ -319,3 +319,61 @@ func TestLoadOnceKnowsTheFilesOfAMovedFolder(t *testing.T) {
 			FROM t ORDER BY n => 1; 1; 1; 2; 2`)
 	})
 }
+
+func TestLoadOnceOfAHalfWrittenFile(t *testing.T) {
+	withInboxes(t, func(q Querier, in inbox) {
+		const load = "LOAD '@' INTO t WITH (append, once, by_name, filename, on_error = fail)"
+		in.put("a.sor", "<1>\n<2")
+		in.expect(q, "CREATE TABLE t (n INT, filename TEXT)\n"+load+" => error: a.sor")
+		in.put("a.sor", "<1>\n<2>\n") // nothing shows that more is to come
+		in.expect(q, load)
+		in.put("a.sor", "<1>\n<2>\n<3>\n")
+		in.expect(q, load+` => warning: a.sor has changed
+			DELETE FROM t WHERE filename LIKE '%/a.sor'
+			ALTER TABLE t FORGET FILES LIKE '%/a.sor'`)
+		in.expect(q, load+"\nSELECT n FROM t ORDER BY n => 1; 2; 3")
+	})
+}
+
+func TestLoadOnceKeepsItsRecordThroughCompaction(t *testing.T) {
+	const history, files = "WITH (history = '1 day')", 40
+	for _, options := range []string{history, "CLUSTER BY (n)", "CLUSTER BY (n) " + history} {
+		in, e := newInbox(t), OpenEngine(t, Options{})
+		RunAll(t, e, "CREATE TABLE t (n INT) "+options)
+		for i := range files {
+			in.put(fmt.Sprint(i, ".sor"), fmt.Sprintf("<%d>\n", files-i))
+			RunAll(t, e, in.load())
+		}
+		WaitFor(t, func() bool {
+			table, err := Core(e).Node.Table(t.Context(), "t")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer table.Release()
+			return table.Chunks() < files
+		})
+		if strings.Contains(options, history) {
+			in.expect(e, `RESTORE TABLE t AT (VERSION=>6)
+				SELECT COUNT(*) FROM t => 5
+				SELECT COUNT(*) FROM loaded_files('t') => 5`)
+		}
+		in.expect(e, `VACUUM t
+			LOAD NEW
+			SELECT COUNT(*), COUNT(DISTINCT n) FROM t => 40 40`)
+	}
+}
+
+func TestLoadOnceKeepsItsRecordUnderAnOpenInsert(t *testing.T) {
+	for _, options := range []string{"", "WITH (history = '1 day')"} {
+		in, e := newInbox(t), OpenEngine(t, Options{})
+		c := NewConn(e)
+		in.put("a.sor", "<1>\n")
+		RunAll(t, c, "CREATE TABLE t (n INT) "+options, "BEGIN", "INSERT INTO t VALUES (4)", "SAVEPOINT s")
+		RunAll(t, e, in.load())
+		in.put("b.sor", "<2>\n")
+		RunAll(t, c, "COPY t FROM '"+in.dir+"/b.sor' (once)", "ROLLBACK TO s", "COMMIT")
+		in.expect(e, `SELECT COUNT(*) FROM loaded_files('t') => 1
+			LOAD NEW
+			FROM t ORDER BY n => 1; 2; 4`)
+	}
+}
