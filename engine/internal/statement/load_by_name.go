@@ -44,7 +44,7 @@ func (l *fileLoad) bindColumns(tx *cluster.Tx, name string, st *syntax.Load, in 
 		return nil, err
 	}
 	of := sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Type(subset.Columns[0])
-	if of.Storage != column.String || !of.IsPlain() {
+	if !of.IsOnly(column.String) {
 		return nil, sqlstate.Errorf(sqlstate.DatatypeMismatch, "column %s must be TEXT to hold a file name", fileColumn)
 	}
 	return withFirstConstant(subset, in.Name), nil
