@@ -101,6 +101,7 @@ func TestLoadOnceKeepsItsRecordWithTheTable(t *testing.T) {
 			ALTER TABLE t ALTER n TYPE TEXT
 			LOAD NEW
 			FROM t => 2
+			SHOW CREATE ALL OBJECTS => warning: lacks the record
 			BACKUP TO '@/full'
 			BACKUP INTO '@/incremental'`)
 		in.put("b.sor", "<3>\n")
@@ -264,4 +265,115 @@ func TestLoadedFilesNeedPrivileges(t *testing.T) {
 		FROM loaded_files('t') => error: permission denied
 		SELECT COUNT(*) FROM loaded_files('shown') => 0
 		ALTER TABLE shown FORGET FILES => error: must be owner`)
+}
+
+func TestLoadByNameGivesSoRTheTypesAndDefaultsOfTheTable(t *testing.T) {
+	withInboxes(t, func(q Querier, in inbox) {
+		in.put("a.sor", "<1><0><007>\n")
+		in.put("b.sor", "<2><2.5><x>\n")
+		in.put("c.sor", "<3>\n")
+		in.put("d.sor", strings.Repeat("<0>\n", 1000)+"<4><1><1.50>\n")
+		in.expect(q, `CREATE TABLE t (n INT, x DECIMAL(5, 2), s VARCHAR(5) DEFAULT 'none')
+			LOAD NEW
+			SELECT n, s FROM t WHERE n > 0 ORDER BY n => 1 007; 2 x; 3 none; 4 1.50
+			SELECT n FROM t WHERE x = 2.5 => 2`)
+	})
+}
+
+func TestLoadByNameStoresTheNamesOfFiles(t *testing.T) {
+	withInboxes(t, func(q Querier, in inbox) {
+		in.put("1.sor", "<1>\n")
+		in.put("2.csv", "N\n2\n")
+		in.expect(q, `CREATE TABLE t (filename TEXT NOT NULL, n INT, m INT)
+			COPY (SELECT 3 AS n) TO '@/3.parquet'
+			LOAD '@' INTO t WITH (append, by_name, filename = 'm') => error: must be TEXT
+			LOAD '@' INTO t WITH (append, by_name, filename = 'other') => error: no column other
+			LOAD '@' INTO t WITH (append, once, by_name, filename)
+			SELECT n, filename FROM t ORDER BY n => 1 @/1.sor; 2 @/2.csv; 3 @/3.parquet`)
+	})
+}
+
+func TestLoadOnceKnowsTheFilesOfAMovedFolder(t *testing.T) {
+	withInboxes(t, func(q Querier, in inbox) {
+		put := func(name, text string) {
+			in.put(name, text)
+			if err := os.Chtimes(filepath.Join(in.dir, name), time.Time{}, time.Unix(1e9, 0)); err != nil {
+				in.t.Fatal(err)
+			}
+		}
+		put("old/a.sor", "<1>\n")
+		in.expect(q, `CREATE TABLE t (n INT)
+			LOAD '@/old' INTO t WITH (append, once)`)
+		if err := os.Rename(filepath.Join(in.dir, "old"), filepath.Join(in.dir, "new")); err != nil {
+			in.t.Fatal(err)
+		}
+		put("other/a.sor", "<2>\n")
+		put("other/b.sor", "<1>\n")
+		put("k=1/a.sor", "<1>\n")
+		in.expect(q, `LOAD '@/new' INTO t WITH (append, once) => warning: new/a.sor was loaded as
+			SELECT COUNT(*), SUM(f.rows) FROM loaded_files('t') f => 2 1
+			LOAD '@/other' INTO t WITH (append, once)
+			LOAD '@/k=1/a.sor' INTO t WITH (append, once)`)
+		put("other2/a.sor", "<2>\n")
+		in.expect(q, `LOAD '@/*/a.sor' INTO t WITH (append, once)
+			FROM t ORDER BY n => 1; 1; 1; 2; 2`)
+	})
+}
+
+func TestLoadOnceOfAHalfWrittenFile(t *testing.T) {
+	withInboxes(t, func(q Querier, in inbox) {
+		const load = "LOAD '@' INTO t WITH (append, once, by_name, filename, on_error = fail)"
+		in.put("a.sor", "<1>\n<2")
+		in.expect(q, "CREATE TABLE t (n INT, filename TEXT)\n"+load+" => error: a.sor")
+		in.put("a.sor", "<1>\n<2>\n") // nothing shows that more is to come
+		in.expect(q, load)
+		in.put("a.sor", "<1>\n<2>\n<3>\n")
+		in.expect(q, load+` => warning: a.sor has changed
+			DELETE FROM t WHERE filename LIKE '%/a.sor'
+			ALTER TABLE t FORGET FILES LIKE '%/a.sor'`)
+		in.expect(q, load+"\nSELECT n FROM t ORDER BY n => 1; 2; 3")
+	})
+}
+
+func TestLoadOnceKeepsItsRecordThroughCompaction(t *testing.T) {
+	const history, files = "WITH (history = '1 day')", 40
+	for _, options := range []string{history, "CLUSTER BY (n)", "CLUSTER BY (n) " + history} {
+		in, e := newInbox(t), OpenEngine(t, Options{})
+		RunAll(t, e, "CREATE TABLE t (n INT) "+options)
+		for i := range files {
+			in.put(fmt.Sprint(i, ".sor"), fmt.Sprintf("<%d>\n", files-i))
+			RunAll(t, e, in.load())
+		}
+		WaitFor(t, func() bool {
+			table, err := Core(e).Node.Table(t.Context(), "t")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer table.Release()
+			return table.Chunks() < files
+		})
+		if strings.Contains(options, history) {
+			in.expect(e, `RESTORE TABLE t AT (VERSION=>6)
+				SELECT COUNT(*) FROM t => 5
+				SELECT COUNT(*) FROM loaded_files('t') => 5`)
+		}
+		in.expect(e, `VACUUM t
+			LOAD NEW
+			SELECT COUNT(*), COUNT(DISTINCT n) FROM t => 40 40`)
+	}
+}
+
+func TestLoadOnceKeepsItsRecordUnderAnOpenInsert(t *testing.T) {
+	for _, options := range []string{"", "WITH (history = '1 day')"} {
+		in, e := newInbox(t), OpenEngine(t, Options{})
+		c := NewConn(e)
+		in.put("a.sor", "<1>\n")
+		RunAll(t, c, "CREATE TABLE t (n INT) "+options, "BEGIN", "INSERT INTO t VALUES (4)", "SAVEPOINT s")
+		RunAll(t, e, in.load())
+		in.put("b.sor", "<2>\n")
+		RunAll(t, c, "COPY t FROM '"+in.dir+"/b.sor' (once)", "ROLLBACK TO s", "COMMIT")
+		in.expect(e, `SELECT COUNT(*) FROM loaded_files('t') => 1
+			LOAD NEW
+			FROM t ORDER BY n => 1; 2; 4`)
+	}
 }
