@@ -62,28 +62,37 @@ func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error)
 		}
 		return r, nil
 	}
-	err := r.lock(ctx)
-	if err == nil && n.touchesHistory(ctx, Entry{Name: name, Replaces: anyTable}) {
-		err = r.beginTx(ctx)
-	} else if err == nil {
-		err = r.hold(ctx, lockCompacting)
-	}
-	if err != nil {
+	if err := r.begin(ctx); err != nil {
 		r.End()
 		return nil, failTable("replace", name, err)
 	}
 	return r, nil
 }
 
-// lock takes the write lock: at the leader, or without one among the members.
-func (r *Replacement) lock(ctx context.Context) error {
+// begin takes the locks of a Replacement outside a transaction. It waits for the transactions that
+// have deferred their lock. Later ones wait for lockCompacting instead, so that a Drop need not.
+func (r *Replacement) begin(ctx context.Context) error {
+	var appenders heldLocks
+	defer appenders.release()
 	if r.node.commitsAlone() {
 		release, err := r.node.locks.lock(ctx, lockDeferring+r.name)
 		if err != nil {
 			return err
 		}
-		r.locks.add(release)
+		appenders.add(release)
 	}
+	if err := r.lock(ctx); err != nil {
+		return err
+	}
+	if r.node.touchesHistory(ctx, Entry{Name: r.name, Replaces: anyTable}) {
+		appenders.release()
+		return r.beginTx(ctx)
+	}
+	return r.hold(ctx, lockCompacting)
+}
+
+// lock takes the write lock: at the leader, or without one among the members.
+func (r *Replacement) lock(ctx context.Context) error {
 	if r.node.replicatesLog() {
 		if err := r.node.lockForWriting(ctx, &r.locks, r.name); !errors.Is(err, ErrNoMajority) {
 			return err

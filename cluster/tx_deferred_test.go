@@ -88,3 +88,23 @@ func TestAnOpenAppendStaysAfterEarlierSegmentsThroughCompaction(t *testing.T) {
 	must(t, tx.Commit(ctx))
 	wantNumbers(t, ctx, n, 3002, func(i int64) bool { return i < 2000 })
 }
+
+func TestATransactionThatAppendsWaitsForAReplacement(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, n := t.Context(), openQuiet(t, vfstest.NewDisk())
+		defer n.Close()
+		createNumbers(t, ctx, n, 3)
+		r, err := n.Replacing(ctx, "t")
+		must(t, err)
+		tx, done := n.Begin(), make(chan error, 1)
+		defer tx.Rollback()
+		go func() { done <- tx.LockLocal(ctx, "t") }()
+		synctest.Wait()
+		if len(done) > 0 {
+			t.Error("it has not waited")
+		}
+		must(t, r.HoldSchema(ctx))
+		r.End()
+		must(t, <-done)
+	})
+}

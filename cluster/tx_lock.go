@@ -185,6 +185,13 @@ func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), 
 			return nil, err
 		}
 	}
+	if kind == sharing+lockSchema && tx.begin() == localLog { // see Replacement.begin
+		release, err := n.locks.lock(ctx, lockCompacting+name)
+		if err != nil {
+			return nil, err
+		}
+		release()
+	}
 	if shared, is := strings.CutPrefix(kind, sharing); is {
 		return n.locks.share(ctx, shared+name)
 	} else if kind == lockDeferring && !n.Snapshot().hasHistory(name) {
