@@ -16,7 +16,12 @@ type NewRows struct {
 	Len     int
 	Stats   func(col int) column.Stats
 	Array   func(col int) *column.Array // has its dictionary; nil if it is not at hand
+
+	// MayBeRetained says that the arrays and dictionaries are small, and in no mapped file.
+	MayBeRetained bool
 }
+
+const maxRetainedRows = 16
 
 // isValid reports whether the rows of t are sure to pass NOT NULL, the types and the CHECKs.
 func (t *Writer) isValid(ctx context.Context, arrays []*column.Array) bool {
@@ -46,5 +51,6 @@ func (t *Writer) isValid(ctx context.Context, arrays []*column.Array) bool {
 			}
 			return &a
 		},
+		MayBeRetained: arrays[0].N <= maxRetainedRows,
 	})
 }

@@ -32,6 +32,7 @@ const (
 type screen struct {
 	cond plan.Expr // lowered, over cols; nil if only a plan can compute it
 	cols []int
+	idle sync.Pool // evaluators of cond, since compiling it takes longer than checking a row
 
 	// A CHECK was bound to these columns, macros and types.
 	table   *screenedTable
@@ -82,8 +83,15 @@ func (s *screen) accepts(ctx context.Context, rows *load.NewRows, cols []int) bo
 		b := &vector.Batch{Stop: ctx.Err}
 		b.SetWindow(arrays, 0, rows.Len)
 		b.Within(vector.ShortRoom(maxScreenedBytes))
-		found, err := eval.New(s.cond).Filter(b)
+		evaluator, isReused := s.idle.Get().(*eval.Evaluator)
+		if !isReused {
+			evaluator = eval.New(s.cond)
+		}
+		found, err := evaluator.Filter(b)
 		accepted = len(found) == 0
+		if err == nil && rows.MayBeRetained { // an evaluator refers to its last dictionaries
+			s.idle.Put(evaluator)
+		}
 		return err
 	})
 	return err == nil && accepted
