@@ -20,7 +20,7 @@ import (
 //	open [read-only]   the directory is closed and opened again
 func TestDirectoriesOfEarlierFormats(t *testing.T) {
 	scripts, err := filepath.Glob("testdata/formats/*.txt")
-	if err != nil || len(scripts) != 18 {
+	if err != nil || len(scripts) != 19 {
 		t.Fatal(scripts, err)
 	}
 	for _, path := range scripts {
