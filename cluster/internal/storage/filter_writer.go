@@ -137,19 +137,20 @@ func (ids *idArray) frame(hashes []uint64) []byte {
 func (ids *idArray) bytesAt(bitsPerID int) int { return ids.count * bitsPerID / 8 }
 
 // shareBytes divides the bytes for the filters of a chunk. Arrays with codes may turn out to have
-// no ids, so they get only a third if the others need the rest.
+// no ids, so they get at most a third if the others need the rest.
 func shareBytes(all []*idArray, bytes int) {
 	var coded, hashed []*idArray
-	spare := bytes
+	spare, aboveLeast := bytes, bytes
 	for _, ids := range all {
 		if ids.hashes == nil {
 			coded = append(coded, ids)
 		} else {
 			hashed = append(hashed, ids)
 			spare -= ids.bytesAt(maxBitsPerID)
+			aboveLeast -= ids.bytesAt(minBitsPerID)
 		}
 	}
-	forCodes := max(bytes/3, spare)
+	forCodes := max(min(bytes/3, aboveLeast), spare, 0)
 	shareEvenly(hashed, bytes-forCodes+shareEvenly(coded, forCodes))
 }
 

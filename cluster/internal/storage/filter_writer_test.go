@@ -188,6 +188,10 @@ func TestCodesLeaveRoomForTheFilterOfPlainIDs(t *testing.T) {
 	if trace.size != 140_000 {
 		t.Errorf("the ids get %d bytes", trace.size)
 	}
+	shareBytes([]*idArray{{count: 60_000}, trace}, 110_000)
+	if trace.size < trace.bytesAt(minBitsPerID) {
+		t.Errorf("in a narrow chunk, the ids get %d bytes, which make no filter", trace.size)
+	}
 }
 
 func TestIDsAreFoundAmongPlaceholders(t *testing.T) {

@@ -23,11 +23,13 @@ var traceIDs = map[string]string{
 	"bigint": "(i // 3 + 50000) * (i // 3) * 618041 % 2147483647 * 1000003",
 }
 
-// createTraces makes a table t(trace, i, message) of a first piece and a segment.
+// createTraces makes a table t(trace, i, …) of a first piece and a segment. Its FLOATs give the
+// chunks the bytes of which a filter may take a part, since the messages are in a dictionary.
 func createTraces(t *testing.T, e *Engine, id string) {
 	const half = traceChunks / 2 * traceChunkRows
 	for k, verb := range []string{"CREATE TABLE t AS", "INSERT INTO t"} {
-		CreateOn(t, fmt.Sprintf(`%s SELECT IF(i %% 11 = 0, NULL, %s) AS trace, i, MD5('a' || i) || ' ' || MD5('b' || i) AS message
+		CreateOn(t, fmt.Sprintf(`%s SELECT IF(i %% 11 = 0, NULL, %s) AS trace, i, MD5('a' || i) || ' ' || MD5('b' || i) AS message,
+			SIN(i) AS w, COS(i) AS x, SQRT(i) AS y, TAN(i) AS z
 			FROM RANGE(%d, %d) r(i)`, verb, id, k*half, (k+1)*half), traceChunkRows, e)
 	}
 }
@@ -132,7 +134,7 @@ func TestStoredFiltersFindIDs(t *testing.T) {
 			check("a restart", traceChunks-1)
 			RunAll(t, e, "DELETE FROM t WHERE i % 1000 = 0")
 			check("a deletion", traceChunks-1)
-			RunAll(t, e, "UPDATE t SET trace = "+strings.ReplaceAll(id, "(i", "((i + 90000)"))
+			RunAll(t, e, "UPDATE t SET trace = IF(trace IS NULL, NULL, "+strings.ReplaceAll(id, "(i", "((i + 90000)")+")")
 			compareTraces(t, e)
 			RunAll(t, e, "VACUUM")
 			compareTraces(t, e)
