@@ -52,7 +52,7 @@ func TestMacrosAndReadTextGiveNoRights(t *testing.T) {
 		if _, err := e.Query(ReadOnly(t.Context()), q, file); err == nil || !strings.Contains(err.Error(), "no files") {
 			t.Errorf("%s, read-only: %v", q, err)
 		}
-		q = strings.Replace(q, "READ_TEXT(?)", "READ_TEXT(? || '')", 1) // a client sends no file with a computed name
+		q = strings.Replace(q, "READ_TEXT(?)", "READ_TEXT((SELECT ?))", 1) // a client sends no file that a query names
 		if _, err := client.Query(t.Context(), q, file); err == nil {
 			t.Errorf("%s: a client reads a file of the node", q)
 		}
