@@ -82,6 +82,7 @@ func TestUploadsAndDataFramesNeedPrivileges(t *testing.T) {
 			},
 			func() error { return commit(client.Append(ctx, "t")) },
 			func() error { return errorOf(client.Exec(ctx, "COPY t FROM ?", file)) },
+			func() error { return errorOf(client.Exec(ctx, "LOAD ? INTO t WITH (append, once)", file)) },
 			func() error { return errorOf(pg.Exec(ctx, "INSERT INTO t VALUES ($1)", 3)) },
 			func() error { return errorOf(pg.PgConn().CopyFrom(ctx, strings.NewReader("4\n"), "COPY t FROM STDIN")) },
 		},

@@ -57,7 +57,7 @@ func TestAStatementWithoutARuleNeedsASuperuser(t *testing.T) {
 // handlerRules has the handlers of package remote, by what keeps a role from the rows of others.
 var handlerRules = map[string]string{
 	"Conn.Run": `query load restore appendRows DoGetStatement DoGetPreparedStatement DoPutCommandStatementUpdate
-		DoPutCommandStatementIngest DoPutPreparedStatementUpdate`,
+		DoPutCommandStatementIngest DoPutPreparedStatementUpdate loadEach`,
 	"Allow or AllowCreate": "create appendTarget",
 	"NeedSuperuser":        "stored snapshot countBackup",
 	"no rows or statistics of these": `tables functions DoPutPreparedStatementQuery DoGetPrimaryKeys DoGetExportedKeys
