@@ -108,6 +108,9 @@ func (u *upgrade) upgradeOneByOne() {
 	u.writeManyRows(c, b)
 	u.work()
 	u.renameAlone(c, a, b)
+	if max(a.format(u.t), b.format(u.t)) == filterFormat {
+		u.t.Error("a node stores Bloom filters during the upgrade, and so cannot return to the last release")
+	}
 	u.replace(c)
 	u.writeManyRows(c, a)
 	u.work()
@@ -140,7 +143,7 @@ func (u *upgrade) upgradeAllStopped() {
 	u.writers.setRestarting(true)
 	c.stop(t)
 	c.wantRefusal(t, u.current, "to release "+lastRelease+" first, or stop all nodes")
-	if c.format(t) == latestFormat {
+	if c.format(t) >= taggedFormat {
 		t.Error("with this format, the refused node cannot join as one of the last release")
 	}
 	b.stop(t)
@@ -191,12 +194,13 @@ func (u *upgrade) returnAsOld(n *node) {
 	n.stop(u.t)
 }
 
-const latestFormat = 12
+// Only a node that holds a chunk of scattered ids gets the format of Bloom filters.
+const taggedFormat, filterFormat = 12, 13
 
-// checkFormat checks that the nodes have begun to write the latest format.
+// checkFormat checks that the nodes have begun to write tagged fields.
 func (u *upgrade) checkFormat() {
 	for _, n := range u.nodes {
-		if format := n.format(u.t); format != latestFormat {
+		if format := n.format(u.t); format != taggedFormat && format != filterFormat {
 			u.t.Errorf("node %s has format %d", n.name, format)
 		}
 	}
