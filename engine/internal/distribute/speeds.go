@@ -92,12 +92,12 @@ func (s *speeds) record(parts []timing, used slowdowns) {
 			lag = min(float64(late)/expected, maxLag)
 		}
 		if p.read == p.assigned && p.took < typical.took+minLate { // it may manage the next larger share
-			lag = min(lag, 0.9*factorFor(used.of(p.node))-1)
+			lag = min(lag, float64(0.9*factorFor(used.of(p.node)))-1)
 		}
 		if late >= veryLate {
 			weight = 1.0 / 4
 		}
-		s.lags[p.node] += weight * (lag - s.lags[p.node])
+		s.lags[p.node] += float64(weight * (lag - s.lags[p.node]))
 	}
 	maps.DeleteFunc(s.lags, func(_ string, lag float64) bool { return lag < 0.01 })
 }

@@ -79,7 +79,7 @@ func ArraySizes(n *plan.Aggregate, domains []plan.KeyDomain) (sizes []ArraySize)
 		}
 		for _, f := range of.phases[0].accumulators {
 			if f != of.rowCount || of.useRows {
-				s.Words, s.Bytes = s.Words+float64(f.words()), s.Bytes+float64(of.packedBits(f))/8
+				s.Words, s.Bytes = s.Words+float64(f.words()), s.Bytes+float64(float64(of.packedBits(f))/8)
 			}
 		}
 		sizes = append(sizes, s)
