@@ -25,7 +25,23 @@ func unwrapAggs(aggs []Agg) []frame.Agg {
 }
 
 // As names the aggregate's column.
-func (a Agg) As(name string) Agg { a.call.Name = name; return a }
+func (a Agg) As(name string) Agg {
+	a.call.Name, a.call.IsAlias = name, true
+	return a
+}
+
+// called gives a its default name.
+func (a Agg) called(name string) Agg {
+	a.call.Name = name
+	return a
+}
+
+// Expr returns a as an expression. In Grouped.Agg it aggregates each group, within Over the window,
+// and elsewhere all rows. A Select of only aggregates and constants has one row.
+//
+//	sales.GroupBy("region").Agg(engine.Sum(income).Expr().Div(engine.Sum(units)).Agg())
+//	sales.Filter(price.Gt(engine.Avg(price)))
+func (a Agg) Expr() Expr { return Expr{a.call.Expr()} }
 
 // CallAgg applies an aggregate or window function of SQL by its name, which its column has in lower
 // case: CallAgg("ARG_MAX", Col("name"), Col("age")).
@@ -67,11 +83,11 @@ func Quantile(e Expr, p float64) Agg {
 	if !(p >= 0 && p <= 1) {
 		at.x = frame.Invalid(fmt.Errorf("the p of QUANTILE must be a number from 0 to 1, not %v", p))
 	}
-	return CallAgg("QUANTILE_CONT", e, at).As("quantile")
+	return CallAgg("QUANTILE_CONT", e, at).called("quantile")
 }
 
 // Median is Quantile(e, 0.5).
-func Median(e Expr) Agg { return Quantile(e, 0.5).As("median") }
+func Median(e Expr) Agg { return Quantile(e, 0.5).called("median") }
 
 // Corr is Pearson's correlation of x and y.
 func Corr(x, y Expr) Agg { return CallAgg("CORR", x, y) }

@@ -20,7 +20,8 @@ import (
 // A struct, or a pointer to one, takes each column into the exported field of the same name,
 // whatever its case and underscores, or whose tag names the column (`db:"column"`). Every column
 // must have a field. Any other T takes the only column, as Scan does, and so does a struct if that
-// is one, too.
+// is one, too. Of several columns with one name, a field gets the first in a DataFrame, as Col
+// does, and the last in SQL.
 func Collect[T any](rows *Rows, err error) ([]T, error) {
 	if err != nil || rows == nil {
 		return nil, err
@@ -99,8 +100,8 @@ func streamRows[T any](rows *Rows, yield func(T, error) bool) error {
 // rowDecoder converts the batches of a result to Go values.
 type rowDecoder struct {
 	rows    *Rows
-	columns []*govalue.Decoder
-	done    int // rows
+	columns []*govalue.Decoder // nil for a column that is skipped
+	done    int                // rows
 }
 
 func newRowDecoder(rows *Rows, t reflect.Type) (*rowDecoder, error) {
@@ -114,6 +115,15 @@ func newRowDecoder(rows *Rows, t reflect.Type) (*rowDecoder, error) {
 	for i, d := range columns {
 		d.Narrow = rows.narrowIn(i)
 	}
+	if rows.ofFrame {
+		seen := map[string]bool{}
+		for i, c := range rows.Columns()[:len(columns)] {
+			if seen[c.Name] {
+				columns[i] = nil
+			}
+			seen[c.Name] = true
+		}
+	}
 	return &rowDecoder{rows: rows, columns: columns}, nil
 }
 
@@ -123,6 +133,9 @@ func (d *rowDecoder) decode(to govalue.Slice, b *vector.Batch) (int, error) {
 	n := b.Len()
 	fault := task.Read(func() error {
 		for i, c := range d.columns {
+			if c == nil {
+				continue
+			}
 			if err, ok := errors.AsType[*govalue.Error](c.Decode(to, b.Native(i))); ok && err.Row < n {
 				n, first = err.Row, err
 			}

@@ -43,10 +43,12 @@ func (d *DataFrame) both(o *DataFrame, s *frame.Step) *DataFrame {
 // Select computes a column for each expression. Name them with As; a plain column keeps its name.
 func (d *DataFrame) Select(exprs ...Expr) *DataFrame { return d.then(d.step().Select(unwrap(exprs))) }
 
-// With adds columns after the others, or replaces those of the same name.
+// With adds columns after the others, or replaces those of the same name. It loses no expression:
+// the last one of a name keeps it, and the others get the suffix _1, _2 and so on. So does an
+// earlier column, if both have only the default name of their function or operator.
 func (d *DataFrame) With(exprs ...Expr) *DataFrame { return d.then(d.step().With(unwrap(exprs))) }
 
-// Drop removes columns, which must exist.
+// Drop removes all columns with some names, which must exist.
 func (d *DataFrame) Drop(names ...string) *DataFrame {
 	return d.then(d.step().Drop(slices.Clone(names)))
 }
@@ -63,22 +65,30 @@ func (d *DataFrame) Filter(cond Expr) *DataFrame { return d.then(d.step().Filter
 
 // Order is an expression to order by; make one with Asc or Desc.
 type Order struct {
-	expr Expr
-	desc bool
+	expr      Expr
+	desc      bool
+	nullsLast bool
 }
 
 // Asc orders by e, smallest first; NULLs come before everything.
 func Asc(e Expr) Order { return Order{expr: e} }
 
 // Desc orders by e, largest first; NULLs come last.
-func Desc(e Expr) Order { return Order{expr: e, desc: true} }
+func Desc(e Expr) Order { return Order{expr: e, desc: true, nullsLast: true} }
 
-// OrderBy sorts the rows. Rows that are equal in all of by keep their order.
+// NullsFirst returns o with NULLs before all values.
+func (o Order) NullsFirst() Order { return Order{o.expr, o.desc, false} }
+
+// NullsLast returns o with NULLs after all values.
+func (o Order) NullsLast() Order { return Order{o.expr, o.desc, true} }
+
+// OrderBy sorts the rows. Rows that are equal in all of by keep their order. The new order holds
+// through all steps until the next OrderBy or GroupBy.
 func (d *DataFrame) OrderBy(by ...Order) *DataFrame { return d.then(d.step().OrderBy(sortKeys(by))) }
 
 func sortKeys(by []Order) (keys []frame.Expr) {
 	for _, o := range by {
-		keys = append(keys, frame.SortKey(o.expr.x, o.desc))
+		keys = append(keys, frame.SortKey(o.expr.x, o.desc, o.nullsLast))
 	}
 	return keys
 }
@@ -86,12 +96,42 @@ func sortKeys(by []Order) (keys []frame.Expr) {
 // Limit keeps the first n rows.
 func (d *DataFrame) Limit(n int64) *DataFrame { return d.then(d.step().Limit(n)) }
 
-// Distinct drops duplicate rows. The order of the result is not defined.
+// Offset drops the first n rows.
+func (d *DataFrame) Offset(n int64) *DataFrame { return d.then(d.step().Offset(n)) }
+
+// Sample keeps n random rows, or all if there are fewer. The same rows and seed give the same
+// sample, on any number of nodes.
+func (d *DataFrame) Sample(n, seed int64) *DataFrame { return d.then(d.step().Sample(n, seed)) }
+
+// DistinctOn keeps the first of the rows with the same keys, which are given as for GroupBy.
+// Without any, it is Distinct.
+func (d *DataFrame) DistinctOn(keys ...any) *DataFrame {
+	return d.then(d.step().DistinctOn(keysOf("DistinctOn", keys)))
+}
+
+// Distinct keeps the first of equal rows.
 func (d *DataFrame) Distinct() *DataFrame { return d.then(d.step().Distinct()) }
 
 // Union returns the rows of d, then those of o, as UNION ALL does: columns match by their
 // positions. Both must have the same Querier.
 func (d *DataFrame) Union(o *DataFrame) *DataFrame { return d.both(o, d.step().Union(o.step())) }
+
+// UnionByName is Union for columns that match by their names. Those that only o has come last. A
+// column is NULL in the rows of a side that lacks it.
+func (d *DataFrame) UnionByName(o *DataFrame) *DataFrame {
+	return d.both(o, d.step().UnionByName(o.step()))
+}
+
+// Unpivot turns columns, which are given as for GroupBy, into rows, also where they are NULL. The
+// result has the other columns, and then two new ones, with the name and the value.
+func (d *DataFrame) Unpivot(name, value string, columns ...any) *DataFrame {
+	return d.then(d.step().Unpivot(name, value, keysOf("Unpivot", columns)))
+}
+
+// Summarize returns a row for each column, as (SUMMARIZE …) does: column_name, column_type, min,
+// max, approx_unique, avg, std, q25, q50, q75, count and null_percentage. It reads the rows even
+// for Schema.
+func (d *DataFrame) Summarize() *DataFrame { return d.then(d.step().Summarize()) }
 
 // Grouped is a DataFrame with grouping columns, waiting for Agg.
 type Grouped struct {
@@ -99,14 +139,15 @@ type Grouped struct {
 	keys []frame.Expr
 }
 
-// GroupBy groups the rows by columns, given as names or Exprs. Without any, all rows are one group.
+// GroupBy groups the rows by columns, given as names, Exprs, or slices of either. Without any, all
+// rows are one group.
 func (d *DataFrame) GroupBy(keys ...any) *Grouped {
 	return &Grouped{rows: d, keys: keysOf("GroupBy", keys)}
 }
 
 // keysOf returns the arguments of a method that takes names of columns and Exprs.
 func keysOf(method string, keys []any) (exprs []frame.Expr) {
-	for _, k := range keys {
+	for _, k := range flatKeys(keys) {
 		switch k := k.(type) {
 		case Expr:
 			exprs = append(exprs, k.x)
@@ -118,6 +159,25 @@ func keysOf(method string, keys []any) (exprs []frame.Expr) {
 		}
 	}
 	return exprs
+}
+
+// flatKeys returns keys with the elements of each slice in its place.
+func flatKeys(keys []any) (flat []any) {
+	for _, k := range keys {
+		switch k := k.(type) {
+		case []string:
+			for _, name := range k {
+				flat = append(flat, name)
+			}
+		case []Expr:
+			for _, e := range k {
+				flat = append(flat, e)
+			}
+		default:
+			flat = append(flat, k)
+		}
+	}
+	return flat
 }
 
 // Agg computes aggregates for each group: the result has the grouping columns, then one column for

@@ -16,7 +16,11 @@ import (
 
 // Collect runs the pipeline and returns its rows. Close them.
 func (d *DataFrame) Collect(ctx context.Context) (*Rows, error) {
-	return d.run(ctx, action{around: func(q *syntax.Query) syntax.Statement { return &syntax.Select{Query: q} }})
+	rows, err := d.run(ctx, action{around: func(q *syntax.Query) syntax.Statement { return &syntax.Select{Query: q} }})
+	if err == nil {
+		rows.ofFrame = true
+	}
+	return rows, err
 }
 
 // ColumnInfo describes a column of a DataFrame.
@@ -182,7 +186,16 @@ func targetOf(ctx context.Context, q Querier) (frame.Target, error) {
 		}
 		return names, innerError(rows.Close())
 	}
-	return frame.Target{Dialect: dialect, Arg: statement.Arg, Columns: columns}, nil
+	types := func(source *frame.Query) (sqltype.Schema, error) {
+		rows, err := q.Query(ctx, source.Text+" LIMIT 0", source.Values...)
+		if err != nil {
+			return sqltype.Schema{}, innerError(err)
+		}
+		schema := rows.inside().Schema
+		_, err = Finish(rows, nil)
+		return schema, innerError(err)
+	}
+	return frame.Target{Dialect: dialect, Arg: statement.Arg, Columns: columns, Types: types}, nil
 }
 
 // innerArgument is inner for an argument of a statement, which may also be a DataFrame.

@@ -18,7 +18,8 @@ import (
 //
 //	sales.Join(sales, "day", engine.Col("price").Lt(engine.Col("price_right")))
 //
-// The order of the rows is not defined.
+// on may also have slices of these, and Cols for keys. If d is sorted, the result has its order.
+// The matches of a row then have the order of o, if that is sorted too.
 func (d *DataFrame) Join(o *DataFrame, on ...any) *DataFrame {
 	return d.join("Join", o, frame.Inner, on)
 }
@@ -30,7 +31,8 @@ func (d *DataFrame) LeftJoin(o *DataFrame, on ...any) *DataFrame {
 }
 
 // RightJoin is a right outer Join: it also returns the rows of o that match no row of d, with NULL
-// in the columns of d, except for those that on names.
+// in the columns of d, except for those that on names. They come last if d is sorted. If only o is,
+// the result has its order.
 func (d *DataFrame) RightJoin(o *DataFrame, on ...any) *DataFrame {
 	return d.join("RightJoin", o, frame.Right, on)
 }
@@ -55,19 +57,29 @@ func (d *DataFrame) CrossJoin(o *DataFrame) *DataFrame {
 	return d.join("CrossJoin", o, frame.Inner, []any{Lit(true)})
 }
 
+// AsOfJoin is a LeftJoin that gives each row of d only its nearest match. If on ends with a name,
+// that is the row of o with the greatest value there that is not above that of d. Otherwise
+// on needs a condition with Lt, Le, Gt or Ge, and the first one says what is near.
+//
+//	trades.AsOfJoin(prices, "symbol", "at")
+//	trades.AsOfJoin(prices, "symbol", engine.Col("at").Le(engine.Col("at_right"))) // the next price
+func (d *DataFrame) AsOfJoin(o *DataFrame, on ...any) *DataFrame {
+	return d.join("AsOfJoin", o, frame.AsOf, on)
+}
+
 // join joins d and o. method is the one that was called.
 func (d *DataFrame) join(method string, o *DataFrame, kind frame.JoinKind, on []any) *DataFrame {
-	var keys []string
-	var conds []frame.Expr
-	for _, c := range on {
+	var terms []frame.JoinTerm
+	for _, c := range flatKeys(on) {
 		switch c := c.(type) {
 		case string:
-			keys = append(keys, c)
+			terms = append(terms, frame.JoinTerm{Key: c})
 		case Expr:
-			conds = append(conds, c.x)
+			terms = append(terms, frame.JoinTerm{Cond: &c.x})
 		default:
-			conds = append(conds, frame.Invalid(fmt.Errorf("it takes column names and Exprs, not %T", c)))
+			wrong := frame.Invalid(fmt.Errorf("it takes column names and Exprs, not %T", c))
+			terms = append(terms, frame.JoinTerm{Cond: &wrong})
 		}
 	}
-	return d.both(o, d.step().Join(method, kind, o.step(), keys, conds))
+	return d.both(o, d.step().Join(method, kind, o.step(), terms))
 }

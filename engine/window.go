@@ -2,20 +2,21 @@ package engine
 
 import (
 	"math"
+	"time"
 
 	"github.com/eau2db/eau2/engine/internal/frame"
 )
 
 // Window says which rows a call of DataFrame.Over sees, as OVER (…) does in SQL. In the zero Window
 // each row sees all rows. With an order, it sees those up to its last peer in the order, unless
-// Rows, Groups or Range says otherwise.
+// Rows, Groups, Range or Span says otherwise. Peers come in the order of the DataFrame.
 type Window struct{ over frame.Window }
 
 // Unbounded is the distance to the end of a partition, and -Unbounded the distance to its start.
 const Unbounded = math.MaxInt64
 
-// PartitionBy returns the Window in which a row sees only rows with the same keys. A key is the
-// name of a column, or an Expr.
+// PartitionBy returns the Window in which a row sees only rows with the same keys. They are given
+// as for GroupBy.
 func PartitionBy(keys ...any) Window {
 	return Window{frame.Window{Partition: keysOf("PartitionBy", keys)}}
 }
@@ -33,8 +34,12 @@ func (w Window) Groups(from, to int64) Window { return w.between("GROUPS", from,
 // Range is like Rows, but measures the distance in the order, which must be by one number or date.
 func (w Window) Range(from, to int64) Window { return w.between("RANGE", from, to) }
 
+// Span is Range for an order by a time or date: Span(-time.Hour, 0) is the hour up to this row,
+// with both its ends.
+func (w Window) Span(from, to time.Duration) Window { return Window{w.over.Span(from, to)} }
+
 func (w Window) between(unit string, from, to int64) Window {
-	w.over.Unit, w.over.From, w.over.To = unit, from, to
+	w.over.Unit, w.over.From, w.over.To, w.over.IsSpan = unit, from, to, false
 	return w
 }
 
@@ -43,6 +48,11 @@ func (w Window) between(unit string, from, to int64) Window {
 func (d *DataFrame) Over(w Window, calls ...Agg) *DataFrame {
 	return d.then(d.step().Over(w.over, unwrapAggs(calls)))
 }
+
+// Over returns the value that DataFrame.Over would add, as an expression:
+//
+//	price.Sub(engine.Avg(price).Over(engine.PartitionBy("region")))
+func (a Agg) Over(w Window) Expr { return Expr{a.call.Over(w.over)} }
 
 // IgnoreNulls makes Lag, Lead, FirstValue, LastValue and NthValue skip NULLs, as aggregates always
 // do.

@@ -1,6 +1,7 @@
 package frame
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,94 +11,163 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
-// Agg is a call of an aggregate or a window function. The zero Agg is a mistake.
+// Agg is a call of an aggregate or a window function, or an expression of such calls. The zero Agg
+// is a mistake.
 type Agg struct {
 	Name        string // the name of the result column
+	IsAlias     bool   // the user has given the Name
 	Func        string
 	Args        []Expr
 	Distinct    bool
 	IgnoreNulls bool
+
+	formula *Expr // nil for a call
+}
+
+// Agg returns e, which has Aggs in it, as an Agg.
+func (e Expr) Agg() Agg { return Agg{Name: e.Name, IsAlias: e.isAlias, formula: &e} }
+
+// Expr returns a as an expression. Its setting says which rows it aggregates.
+func (a Agg) Expr() Expr {
+	e := Expr{write: a.write}
+	if a.formula != nil {
+		e = *a.formula
+	}
+	e.Name, e.isAlias = a.Name, a.IsAlias
+	return e
+}
+
+func (a Agg) write(w *writer) {
+	s := w.setting
+	w.traits.calls++
+	switch {
+	case a.Func == "":
+		w.fail(errors.New("an empty Agg: make one with Count, Sum and their like"))
+	case s.isGrouped && s.inSubquery:
+		w.fail(errors.New("a subquery cannot have an aggregate of the groups: name it in Agg, and use With"))
+	case s.isGrouped && s.window == nil:
+		a.writeOfGroups(w)
+	case !s.isGrouped && (s.isNested || s.isShadowed):
+		w.hoist(Expr{write: a.writeOfWindow})
+	default:
+		a.writeOfWindow(w)
+	}
 }
 
 // mayKeepNulls has the functions for which IGNORE NULLS is neither the default nor an error.
 var mayKeepNulls = []string{"LAG", "LEAD", "FIRST_VALUE", "LAST_VALUE", "NTH_VALUE", "FIRST", "LAST"}
 
-// call returns a, followed by some clauses.
-func (a Agg) call(clauses ...any) Expr {
-	if a.Func == "" {
-		return Invalid(errors.New("an empty Agg: make one with Count, Sum and their like"))
+// writeCall writes a without the clauses after it, with its arguments in a setting.
+func (a Agg) writeCall(w *writer, args setting) {
+	name := strings.ToUpper(a.Func)
+	f, ok := function.LookupAggregate(name)
+	if !ok {
+		f = aggregate.LookupWindow(name)
+	}
+	isOpaque := f == nil || f.User
+	if isOpaque || f.Ordered || f.SplitsPeers {
+		w.traits.seesOrder = true
 	}
 	opening, closing := quote(a.Func)+"(", ")"
 	if a.Distinct {
 		opening += "DISTINCT "
 	}
-	if a.IgnoreNulls && slices.Contains(mayKeepNulls, strings.ToUpper(a.Func)) {
+	if a.IgnoreNulls && slices.Contains(mayKeepNulls, name) {
 		closing = " IGNORE NULLS)"
 	}
-	return operation(isClosed, opening, a.Args, closing, sequence(clauses...)).As(a.Name)
+	args.function, args.isShadowed = cmp.Or(w.setting.function, a.Name, a.Func), w.setting.isShadowed
+	w.printIn(args, operation(isClosed, opening, a.Args, closing))
 }
 
-// ofGroups is call where there is no window.
-func (a Agg) ofGroups(clauses ...any) Expr {
+// needsWindow reports whether a is a function such as RANK.
+func (a Agg) needsWindow() bool {
+	return !isAggregate(a.Func) && aggregate.LookupWindow(strings.ToUpper(a.Func)) != nil
+}
+
+// writeOfGroups writes a as an aggregate of GROUP BY.
+func (a Agg) writeOfGroups(w *writer) {
 	name := strings.ToUpper(a.Func)
-	_, isAggregate := function.LookupAggregate(name)
-	_, isScalar := function.Lookup(name)
-	switch {
-	case isAggregate:
-	case aggregate.LookupWindow(name) != nil:
-		return Invalid(fmt.Errorf("%s is a window function: use Over", name))
-	case isScalar:
-		return Invalid(fmt.Errorf("%s is no aggregate: use Call", name))
+	if a.needsWindow() {
+		w.fail(fmt.Errorf("%s is a window function: use Over", name))
+	} else if _, isScalar := function.Lookup(name); isScalar && !isAggregate(name) {
+		w.fail(fmt.Errorf("%s is no aggregate: use Call", name))
 	}
-	return a.call(clauses...)
+	w.traits.hasAggregate = true
+	a.writeCall(w, setting{keys: w.setting.keys, isNested: true})
+	if filter := w.setting.filter; filter != nil {
+		w.printIn(setting{isNested: true, isShadowed: w.setting.isShadowed}, " FILTER (WHERE ", *filter, ")")
+	}
 }
 
 // Aggregate returns a row for each group, with its keys and its aggregates.
 func (s *Step) Aggregate(keys []Expr, aggs []Agg) *Step {
-	calls := make([]Expr, len(aggs))
-	for i, a := range aggs {
-		calls[i] = a.ofGroups()
-	}
-	return s.grouped("Agg", keys, calls)
+	return s.then("GroupBy.Agg", func(w *writer, in *cte) {
+		calls := make([]Expr, len(aggs))
+		for i, a := range aggs {
+			calls[i] = a.Expr()
+		}
+		w.group(in, w.groupKeys(keys), w.expand(allIn(setting{isGrouped: true, keys: keys}, calls)...))
+	})
 }
 
-func (s *Step) grouped(method string, keys, calls []Expr) *Step {
-	return s.then("GroupBy."+method, func(w *writer, in *cte) {
-		w.project(slices.Concat(keys, calls), in)
-		if len(keys) > 0 {
-			w.print(" GROUP BY ")
-		} else if len(calls) == 0 {
-			w.print(" HAVING COUNT(*) >= 0") // one group
-		}
-		for i := range keys {
-			w.print(comma(i) + number(int64(i+1)))
-		}
-	})
+func (w *writer) groupKeys(keys []Expr) []Expr {
+	return w.expand(allIn(setting{isNested: true}, keys)...)
+}
+
+// group writes a query with GROUP BY, of expressions that have been expanded.
+func (w *writer) group(in *cte, keys, calls []Expr) {
+	w.traits.collapses = true
+	in = w.prepare(in)
+	w.selectInOrder(slices.Concat(keys, calls), order{})
+	w.from(in)
+	if len(keys) > 0 {
+		w.print(" GROUP BY ")
+	} else if !w.traits.hasAggregate {
+		w.print(" HAVING COUNT(*) >= 0") // one group
+	}
+	for i := range keys {
+		w.print(comma(i) + number(int64(i+1)))
+	}
 }
 
 // Pivot returns a row for each group, with a column for each of the values of the column on. If
 // there are none, it has those of the rows.
 func (s *Step) Pivot(keys []Expr, on string, a Agg, values []Expr) *Step {
+	cell := func(filter *Expr) Expr {
+		ofCell := setting{isGrouped: true, keys: append(slices.Clip(keys), Column(on)), filter: filter}
+		return allIn(ofCell, []Expr{a.Expr()})[0]
+	}
 	if len(values) == 0 {
-		return s.pivotOnAll(keys, on, a)
-	}
-	cells := make([]Expr, len(values))
-	for i, v := range values {
-		cells[i] = a.ofGroups(" FILTER (WHERE ", Call("<=>", Column(on), v), ")").As(v.Name)
-	}
-	return s.grouped("Pivot", keys, cells)
-}
-
-func (s *Step) pivotOnAll(keys []Expr, on string, a Agg) *Step {
-	groups := keys
-	if len(keys) == 0 { // PIVOT would group by all other columns
-		groups = []Expr{sequence("0")}
+		return s.pivotOnAll(keys, on, cell(nil))
 	}
 	return s.then("GroupBy.Pivot", func(w *writer, in *cte) {
-		w.extend(groups, in)
-		withKeys := w.subquery()
+		cells := make([]Expr, len(values))
+		for i, v := range values {
+			cells[i] = cell(new(Call("<=>", Column(on), v))).Alias(v.Name)
+			w.dryRun(cells[i])
+		}
+		if w.traits.collapses {
+			w.fail(errNoAgg)
+		}
+		w.group(in, w.groupKeys(keys), cells)
+	})
+}
+
+// errNoAgg is for an expression whose aggregates would ignore a window or the cell of a Pivot.
+var errNoAgg = errors.New("the expression needs Aggs as its aggregates: make them with Sum, CallAgg and their like")
+
+func (s *Step) pivotOnAll(keys []Expr, on string, cell Expr) *Step {
+	return s.then("GroupBy.Pivot", func(w *writer, in *cte) {
+		groups := w.groupKeys(keys)
+		if len(keys) == 0 { // PIVOT would group by all other columns
+			groups = []Expr{sequence("0")}
+		}
+		w.dryRun(cell)
+		w.traits.collapses = true
+		w.extend(groups, w.prepare(in))
+		withKeys := w.staged(w.subquery())
 		w.scope = in.columns
-		w.print("PIVOT ", withKeys, " ON ", Column(on), " USING ", a.ofGroups(),
+		w.print("PIVOT ", withKeys, w.alias(), " ON ", Column(on), " USING ", cell.whole(),
 			" GROUP BY "+strings.Join(withKeys.ids[len(in.ids):], ", "))
 		names := w.describe()
 		copy(names, namesOf(groups))

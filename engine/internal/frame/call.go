@@ -1,11 +1,13 @@
 package frame
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // arithmetic has the operators between two operands that give no BOOL. Not among them is ^, which
@@ -13,9 +15,17 @@ import (
 var arithmetic = map[string]form{
 	"+": isSum, "-": isSum, "*": isProduct, "/": isProduct, "%": isProduct, "DIV": isOperation,
 	"&": isOperation, "|": isOperation, "<<": isOperation, ">>": isOperation, "||": isOperation,
+	"//": isOperation, "**": isOperation, "->>": isOperation, "AT TIME ZONE": isOperation,
 }
 
-var comparisons = []string{"=", "<>", "!=", "<", "<=", ">", ">=", "<=>", "LIKE", "ILIKE", "REGEXP", "SIMILAR TO"}
+var comparisons = []string{
+	"=", "==", "<>", "!=", "<", "<=", ">", ">=", "<=>", "IS DISTINCT FROM", "IS NOT DISTINCT FROM",
+	"LIKE", "ILIKE", "REGEXP", "SIMILAR TO", "GLOB", "~", "~*", "!~", "!~*", "~~", "~~*", "!~~", "!~~*", "^@",
+	"@>", "<@", "&&",
+}
+
+// postgresOperators are comments or parameters in the other dialects.
+var postgresOperators = []string{"#", "#>", "#>>", "?", "?|", "?&"}
 
 // takesUnit has the functions that would take a column as the word for their unit.
 var takesUnit = []string{"TIMESTAMPDIFF", "TIMESTAMPADD", "DATEDIFF", "DATE_DIFF", "DATEADD"}
@@ -30,11 +40,20 @@ func Call(name string, args ...Expr) Expr {
 	if len(args) > 0 && args[0].form == isColumn && slices.Contains(takesUnit, upper) {
 		args[0] = sequence("(", args[0], ")")
 	}
-	return operation(isClosed, quote(name)+"(", args, ")").As(name)
+	call := operation(isClosed, quote(name)+"(", args, ")")
+	return Expr{Name: name, write: func(w *writer) {
+		w.noteCall(upper, false)
+		call.write(w)
+	}}
 }
 
 // operator returns the call of an operator, or the zero Expr if none fits the arguments.
 func operator(op string, args []Expr) Expr {
+	if positive, ok := strings.CutPrefix(op, "NOT "); ok {
+		if e := operator(strings.Replace(positive, "RLIKE", "REGEXP", 1), args); e.isBool {
+			return unary("NOT", e)
+		}
+	}
 	switch n := len(args); {
 	case n > 0 && op == "IN":
 		return In(args[0], args[1:])
@@ -46,17 +65,21 @@ func operator(op string, args []Expr) Expr {
 		return binary(op, args[0], args[1])
 	case n == 3 && op == "BETWEEN":
 		return predicate(isOperation, args[0].operand(), " BETWEEN ", args[1].operand(), " AND ", args[2].operand())
-	case n == 3 && (op == "LIKE" || op == "ILIKE"):
+	case n == 3 && slices.Contains([]string{"LIKE", "ILIKE", "SIMILAR TO"}, op):
 		return predicate(isOperation, binary(op, args[0], args[1]), " ESCAPE ", args[2].operand())
+	case n == 4 && op == "OVERLAPS":
+		return predicate(isOperation, "(", args[:2], ") OVERLAPS (", args[2:], ")")
 	}
 	return Expr{}
 }
 
 func unary(op string, x Expr) Expr {
 	switch op {
-	case "-", "~":
+	case "-", "+", "~":
 		return operation(isOperation, op, x.operand())
-	case "NOT":
+	case "IS NULL", "IS TRUE", "IS FALSE", "IS UNKNOWN", "IS NOT NULL", "IS NOT TRUE", "IS NOT FALSE", "IS NOT UNKNOWN":
+		return predicate(isOperation, x.operand(), " "+op)
+	case "NOT", "!":
 		return predicate(isOperation, "NOT ", x.condition("").operand())
 	case "EXISTS":
 		return predicate(isOperation, "EXISTS ", x.operand())
@@ -65,8 +88,20 @@ func unary(op string, x Expr) Expr {
 }
 
 func binary(op string, x, y Expr) Expr {
-	if op == "IS" {
+	switch {
+	case op == "IS":
 		op = "<=>"
+	case op == "IS NOT":
+		op = "IS DISTINCT FROM"
+	case op == "->": // as an argument it would be a lambda
+		return operation(isClosed, "(", x.operand(), " -> ", y.operand(), ")")
+	case slices.Contains(postgresOperators, op):
+		return operation(isOperation, "(", x, ")", Expr{write: func(w *writer) {
+			if w.Dialect != syntax.Postgres {
+				w.fail(fmt.Errorf("the operator %s needs the dialect postgres", op))
+			}
+			w.print(" " + op + " ")
+		}}, y.operand())
 	}
 	if chain, ok := arithmetic[op]; ok {
 		return operation(chain, x.operandIn(chain), " "+op+" ", y.operand())

@@ -2,6 +2,7 @@ package frame
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -42,7 +43,7 @@ func columnsCalled(names []string) columns {
 const maxID = 1000
 
 func isSpellable(name string) bool {
-	fits := name != "" && len(name) <= maxID
+	fits := name != "" && len(name) <= maxID && !strings.HasPrefix(name, hiddenPrefix)
 	return fits && utf8.ValidString(name) && !strings.ContainsFunc(name, unicode.IsControl)
 }
 
@@ -57,6 +58,11 @@ func quote(name string) string {
 func (c columns) has(name string) bool {
 	_, ok := c.first[name]
 	return ok
+}
+
+// hasFolded reports whether a name in SQL text may mean one of the columns.
+func (c columns) hasFolded(name string) bool {
+	return slices.ContainsFunc(c.names, func(own string) bool { return strings.EqualFold(own, name) })
 }
 
 // find returns the index of the first column with exactly a name.

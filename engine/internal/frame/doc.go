@@ -8,9 +8,18 @@
 //	step2 AS (SELECT * FROM step1 WHERE `units` > $1)
 //	SELECT `day`, `units` FROM step2
 //
-// The package knows the names of columns, and nothing of their types. It asks the [Target] for the
-// names of each source, and derives those of most other steps. A name that is repeated, or that SQL
-// cannot spell, has another identifier until the last SELECT. The binder keeps the order of a CTE.
+// The package knows the names of columns, and needs their types only for [Columns]. It asks the
+// [Target] for the names of each source, and derives those of most other steps. A name that is
+// repeated, or that SQL cannot spell, has another identifier until the last SELECT.
+//
+// A step first writes its expressions in a dry run. That finds the columns that they select, and
+// their traits. What SQL cannot nest, such as an aggregate in another, is hoisted into a hidden
+// column of the input.
+//
+// The engine keeps the order of a CTE through filters, projections and UNION ALL, and its sorts are
+// stable. Before any other operator, ordered rows get their position as a hidden column. Steps
+// pass that on, until one needs the rows in order and sorts by it. Last, the sorts and positions
+// that nothing observes are removed.
 //
 // Go code and Go rows are parameters too, of GO_CALL and GO_TABLE, which only an engine in this
 // process can bind. [Query.Locate] turns the position of an error into the method that caused it.

@@ -16,6 +16,9 @@ type Expr struct {
 	form   form
 	isBool bool  // whatever its operands are
 	whens  *Expr // the text between CASE and END
+
+	isAlias bool // the user has given the Name
+	isMany  bool // it is a result of Columns
 }
 
 // form says where an expression needs parentheses.
@@ -36,9 +39,21 @@ const (
 	isText      // needs them as a whole expression too, but not as an argument, which may be a lambda
 )
 
-// As returns e with a name.
+// As returns e with a default name.
 func (e Expr) As(name string) Expr {
-	e.Name = name
+	e.Name, e.isAlias = name, false
+	return e
+}
+
+// Alias returns e with a name that the user has given.
+func (e Expr) Alias(name string) Expr {
+	e.Name, e.isAlias = name, true
+	return e
+}
+
+// NamedLike returns e with the name of another.
+func (e Expr) NamedLike(o Expr) Expr {
+	e.Name, e.isAlias = o.Name, o.isAlias
 	return e
 }
 
@@ -130,6 +145,9 @@ func columnAt(i int) Expr { return Expr{form: isColumn, write: func(w *writer) {
 // Value is a parameter with a Go value.
 func Value(v any) Expr {
 	return Expr{write: func(w *writer) {
+		if w.isDry {
+			return
+		}
 		arg, err := w.Arg(v)
 		w.fail(err)
 		w.add(piece{param: &param{v, arg}})
@@ -147,32 +165,8 @@ func number(n int64) string { return strconv.FormatInt(n, 10) }
 
 // Subquery is the only value of a step, or its rows where SQL takes rows.
 func Subquery(s *Step) Expr {
-	return Expr{form: isSubquery, write: func(w *writer) { w.print("(SELECT * FROM ", w.input(s), ")") }}
-}
-
-// Argument is what a parameter of the user's SQL stands for.
-type Argument struct {
-	Name string // the name in :name, or ""
-	Expr Expr
-}
-
-// Text is the user's SQL, with its parameters replaced.
-func Text(text string, args []Argument) Expr {
-	names := make([]string, len(args))
-	for i, a := range args {
-		names[i] = a.Name
-	}
-	return Expr{Name: text, form: isText, write: func(w *writer) {
-		parts, err := w.Dialect.Embed(text, names)
-		w.fail(err)
-		w.hasSQL = true
-		w.operations++
-		for _, p := range parts {
-			if p.Arg >= 0 {
-				w.print(args[p.Arg].Expr.operand())
-			} else {
-				w.add(piece{text: p.Text, source: text, offset: p.Pos})
-			}
-		}
+	return Expr{form: isSubquery, write: func(w *writer) {
+		w.traits.hasSubquery = true
+		w.print("(SELECT * FROM ", w.observed(w.input(s)), ")")
 	}}
 }

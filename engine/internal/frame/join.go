@@ -17,17 +17,27 @@ const (
 	Full  JoinKind = "FULL"
 	Semi  JoinKind = "SEMI"
 	Anti  JoinKind = "ANTI"
+	AsOf  JoinKind = "ASOF LEFT"
 )
 
-// Join joins s with o. keys are names of columns on both sides, which appear only once.
-func (s *Step) Join(method string, kind JoinKind, o *Step, keys []string, conds []Expr) *Step {
+// JoinTerm is the name of a column on both sides, which appears only once, or else a condition.
+type JoinTerm struct {
+	Key  string
+	Cond *Expr // nil for a key; a plain result of Columns stands for keys
+}
+
+// Join joins s with o. In an AsOf join, a key that is the last term is compared with >=.
+func (s *Step) Join(method string, kind JoinKind, o *Step, terms []JoinTerm) *Step {
 	return s.then(method, func(w *writer, left *cte) {
 		right, width := w.input(o), len(left.names)
 		w.scope = columnsCalled(joinedNames(left.columns, right.columns))
+		keys, conds, endsWithKey := w.joinTerms(terms)
 		items, on, err := mergeKeys(w.scope.all(), left.columns, right.columns, kind, keys)
-		for _, c := range conds {
-			on = append(on, joinCondition(c))
+		if err == nil && kind == AsOf && endsWithKey {
+			key := keys[len(keys)-1]
+			on[len(on)-1] = Call(">=", columnAt(left.first[key]), columnAt(width+right.first[key]))
 		}
+		on = append(on, conds...)
 		if err == nil && len(on) == 0 {
 			err = errors.New("no column and no condition to join on; CrossJoin joins each row with each row")
 		}
@@ -35,19 +45,53 @@ func (s *Step) Join(method string, kind JoinKind, o *Step, keys []string, conds 
 			w.fail(err)
 			return
 		}
-		if len(keys) == 0 && min(width, len(right.names)) > 0 { // a star keeps the text of a long chain short
-			w.print("SELECT * FROM ", left)
+		left, right = w.joinInputs(kind, left, right)
+		joined, rightIDs := left.order, w.scope.ids[width:]
+		if right.isOrdered {
+			id := w.hiddenID() // both sides may be the same
+			joined = order{true, append(slices.Clip(left.positions), id)}
+			rightIDs = append(slices.Clip(rightIDs), id)
+		}
+		if len(keys) == 0 && min(width, len(right.names)) > 0 && !joined.isOrdered {
+			w.print("SELECT *") // a star keeps the text of a long chain short
 			w.columns = columnsCalled(namesOf(items))
 		} else {
-			w.project(items, left)
+			w.selectInOrder(items, joined)
 		}
+		w.from(left)
 		w.used = nil
-		w.print(" "+string(kind)+" JOIN ", right, " AS `right`"+idList(w.scope.ids[width:]), " ON ", logic("AND", on))
+		w.print(" "+string(kind)+" JOIN ", right, " AS "+rightAlias+idList(rightIDs), " ON ", logic("AND", on))
 		if err := w.checkSides(width); err != nil {
 			w.describe() // an error of the binder says more
 			w.fail(err)
 		}
 	})
+}
+
+func (w *writer) joinTerms(terms []JoinTerm) (keys []string, conds []Expr, endsWithKey bool) {
+	for _, t := range terms {
+		endsWithKey = t.Cond == nil || t.Cond.isMany
+		switch {
+		case t.Cond == nil:
+			keys = append(keys, t.Key)
+		case t.Cond.isMany:
+			keys = append(keys, namesOf(w.expand(t.Cond.As("")))...)
+		default:
+			conds = append(conds, w.expand(joinCondition(*t.Cond))...)
+		}
+	}
+	return keys, conds, endsWithKey
+}
+
+// joinInputs returns the sides of a join with the positions that order its rows. Those of the right
+// side order the matches of a row, and the rows that only that side has.
+func (w *writer) joinInputs(kind JoinKind, left, right *cte) (_, _ *cte) {
+	hasMatches := kind != Semi && kind != Anti && kind != AsOf
+	needsRight := hasMatches && left.isOrdered || kind == Right
+	if needsRight && right.isOrdered {
+		return w.renumbered(left), w.renumbered(right)
+	}
+	return w.numbered(left), w.unordered(right)
 }
 
 // joinedNames returns the names of both sides. One on the right gets a suffix if the left has it.

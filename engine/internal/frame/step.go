@@ -35,33 +35,84 @@ func (s *Step) then(method string, write func(w *writer, in *cte)) *Step {
 	}}
 }
 
-// Select computes a column for each expression.
+// Select computes a column for each expression. Aggregates alone give one row.
 func (s *Step) Select(items []Expr) *Step {
-	return s.then("Select", func(w *writer, in *cte) { w.project(items, in) })
+	return s.then("Select", func(w *writer, in *cte) {
+		items := w.expand(items...)
+		if w.traits.hasAggregate && !w.traits.isPerRow {
+			w.group(in, nil, allIn(setting{isGrouped: true}, items))
+		} else {
+			w.project(items, w.prepare(in))
+		}
+	})
 }
 
-// With adds columns, or replaces the last one of the same name.
+// With adds columns, or replaces the first one of the same name. A column that has only a default
+// name, and that the expression does not use, is kept under another.
 func (s *Step) With(added []Expr) *Step {
 	return s.then("With", func(w *writer, in *cte) {
-		var items []Expr
-		write := w.extend
-		if slices.ContainsFunc(namesOf(added), in.has) {
-			items, write = in.all(), w.project
+		added := w.expand(added...)
+		names := freeNames{in: in.columns, last: map[string]int{}, suffixes: map[string]int{}}
+		for i, e := range added {
+			names.last[e.Name] = i
 		}
-		last := map[string]int{}
-		for i, e := range items {
-			last[e.Name] = i
+		for i, e := range added {
+			if names.last[e.Name] != i {
+				added[i].Name = names.like(e.Name)
+			}
 		}
+		if !slices.ContainsFunc(namesOf(added), in.has) {
+			w.extend(added, w.prepare(in))
+			return
+		}
+		items := in.all()
 		for _, e := range added {
-			if i, ok := last[e.Name]; ok {
+			switch i, ok := in.first[e.Name]; {
+			case !ok:
+				items = append(items, e)
+			case e.isAlias || !w.defaults[e.Name] || slices.Contains(w.dryRun(e), i):
 				items[i] = e
-			} else {
-				last[e.Name] = len(items)
+			default:
+				for j := range in.names {
+					if in.names[j] == e.Name {
+						items[j].Name = names.like(e.Name)
+					}
+				}
 				items = append(items, e)
 			}
 		}
-		write(items, in)
+		w.project(items, w.prepare(in))
 	})
+}
+
+// freeNames makes names for the columns that lose theirs in With.
+type freeNames struct {
+	in       columns
+	last     map[string]int // the last expression of each name
+	suffixes map[string]int
+}
+
+func (f freeNames) like(name string) string {
+	for {
+		f.suffixes[name]++
+		free := fmt.Sprint(name, "_", f.suffixes[name])
+		if _, taken := f.last[free]; !taken && !f.in.has(free) {
+			return free
+		}
+	}
+}
+
+// noteDefaults notes the names of new columns that the user has not chosen.
+func (w *writer) noteDefaults(items []Expr) {
+	for _, e := range items {
+		if e.isAlias || e.form == isColumn || w.scope.has(e.Name) {
+			continue
+		}
+		if w.defaults == nil {
+			w.defaults = map[string]bool{}
+		}
+		w.defaults[e.Name] = true
+	}
 }
 
 // Drop removes all columns with some names.
@@ -98,7 +149,7 @@ func (s *Step) Explode(name string) *Step {
 		}
 		items := in.all()
 		items[i] = Call("UNNEST", items[i]).As(name)
-		w.project(items, in)
+		w.project(items, w.sorted(in)) // positions would tie among the elements
 		found := w.describe()
 		if w.err != nil {
 			return
@@ -109,54 +160,11 @@ func (s *Step) Explode(name string) *Step {
 	})
 }
 
-// Filter keeps the rows for which cond is true.
-func (s *Step) Filter(cond Expr) *Step {
-	return s.then("Filter", func(w *writer, in *cte) {
-		w.print("SELECT * FROM ", in, " WHERE ", cond.condition("").whole())
-	})
-}
-
-// SortKey returns a key for OrderBy or a Window. NULL is the smallest value in any dialect.
-func SortKey(x Expr, descending bool) Expr {
-	if descending {
-		return sequence(x.whole(), " DESC NULLS LAST")
-	}
-	return sequence(x.whole(), " NULLS FIRST")
-}
-
-// OrderBy sorts the rows by results of SortKey.
-func (s *Step) OrderBy(keys []Expr) *Step {
-	if len(keys) == 0 {
-		return s
-	}
-	return s.then("OrderBy", func(w *writer, in *cte) { w.print("SELECT * FROM ", in, " ORDER BY ", keys) })
-}
-
-// Limit keeps the first n rows.
-func (s *Step) Limit(n int64) *Step {
-	return s.then("Limit", func(w *writer, in *cte) { w.print("SELECT * FROM ", in, " LIMIT "+number(max(n, 0))) })
-}
-
-// Distinct drops duplicate rows.
-func (s *Step) Distinct() *Step {
-	return s.then("Distinct", func(w *writer, in *cte) { w.print("SELECT DISTINCT * FROM ", in) })
-}
-
-// Union returns the rows of s, and then those of o.
-func (s *Step) Union(o *Step) *Step {
-	return s.then("Union", func(w *writer, in *cte) {
-		other := w.input(o)
-		if len(in.names) != len(other.names) {
-			w.fail(fmt.Errorf("%d columns and %d columns", len(in.names), len(other.names)))
-		}
-		w.print("SELECT * FROM ", in, " UNION ALL SELECT * FROM ", other)
-	})
-}
-
 // FlatMap adds a column with the values that f makes of each row.
 func (s *Step) FlatMap(f *function.Flat, name string) *Step {
 	return s.then("FlatMap "+f.Name, func(w *writer, in *cte) {
-		w.goTable(sql.FlatMap{Func: f, Columns: in.names, Name: name}, ", ", in)
+		w.goTable(sql.FlatMap{Func: f, Columns: in.names, Name: name}, ", ", w.sorted(in))
+		w.isOrdered = in.isOrdered
 		w.rename(append(slices.Clip(in.names), name))
 	})
 }
@@ -164,7 +172,7 @@ func (s *Step) FlatMap(f *function.Flat, name string) *Step {
 // Local keeps the rows from the chunks of this node.
 func (s *Step) Local() *Step {
 	return s.then("Local", func(w *writer, in *cte) {
-		w.isLocal = true
+		w.isLocal, w.order = true, in.order
 		w.goTable(sql.Local{}, ", ", in)
 	})
 }

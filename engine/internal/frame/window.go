@@ -3,6 +3,8 @@ package frame
 import (
 	"cmp"
 	"math"
+	"slices"
+	"time"
 )
 
 // Window is what follows OVER.
@@ -11,31 +13,90 @@ type Window struct {
 	Order     []Expr // SortKey makes these
 	Unit      string // ROWS, GROUPS or RANGE; "" for the default frame
 	From, To  int64  // offsets from the current row
+	IsSpan    bool   // the offsets are microseconds
 }
 
 // unbounded is the distance to the end of a partition.
 const unbounded = math.MaxInt64
+
+// Span returns w with a frame of the times within two distances, which are rounded inwards.
+func (w Window) Span(from, to time.Duration) Window {
+	w.Unit, w.IsSpan = "RANGE", true
+	w.From, w.To = -floorMicros(-max(from, -unbounded)), floorMicros(max(to, -unbounded))
+	return w
+}
+
+func floorMicros(d time.Duration) int64 {
+	switch {
+	case d.Abs() == unbounded:
+		return int64(d)
+	case d%time.Microsecond < 0:
+		return d.Microseconds() - 1
+	}
+	return d.Microseconds()
+}
 
 // Over adds a column for each call.
 func (s *Step) Over(window Window, calls []Agg) *Step {
 	return s.then("Over", func(w *writer, in *cte) {
 		var items []Expr
 		for _, a := range calls {
-			items = append(items, a.call(" OVER w"))
+			items = append(items, w.expand(a.Over(window))...)
 		}
-		w.extend(items, in)
-		w.print(" WINDOW w AS (")
-		if len(window.Partition) > 0 {
-			w.print("PARTITION BY ")
-		}
-		for i, key := range window.Partition {
-			w.print(comma(i), key.whole())
-		}
-		if len(window.Order) > 0 {
-			w.print(" ORDER BY ", window.Order)
-		}
-		w.print(window.frame() + ")")
+		w.extend(items, w.prepare(in))
 	})
+}
+
+// Over returns a with a window for each of its calls that has none.
+func (a Agg) Over(window Window) Expr {
+	e := a.Expr()
+	return Expr{form: e.form, write: func(w *writer) {
+		inner, before := w.setting, w.traits.calls
+		inner.window = &window
+		w.printIn(inner, e)
+		if w.isDry && w.traits.calls == before {
+			w.fail(errNoAgg)
+		}
+	}}.NamedLike(e)
+}
+
+// writeOfWindow writes a over the window of its setting, or else over all rows. An Agg in its
+// arguments is one of the partition, unless the rows are groups.
+func (a Agg) writeOfWindow(w *writer) {
+	s, window := w.setting, Window{}
+	if s.window != nil {
+		window = *s.window
+	}
+	if s.window != nil || a.needsWindow() {
+		w.notePerRow()
+	} else if s.function == "" {
+		w.traits.hasAggregate = true
+	}
+	w.traits.hasWindow = true
+	w.traits.seesOrder = w.traits.seesOrder || window.Unit == "ROWS"
+	args := setting{keys: s.keys, window: &Window{Partition: window.Partition}, isNested: true}
+	keys := setting{function: a.Func, isNested: true, isShadowed: s.isShadowed}
+	if s.isGrouped {
+		s.window = nil
+		args, keys = s, s
+	} else {
+		window.Partition = slices.Concat(s.keys, window.Partition)
+	}
+	a.writeCall(w, args)
+	w.printIn(keys, " OVER (", Expr{write: window.write}, ")")
+}
+
+func (w Window) write(to *writer) {
+	if len(w.Partition) > 0 {
+		to.print("PARTITION BY ")
+	}
+	for i, key := range to.expand(w.Partition...) {
+		to.print(comma(i), key.whole())
+	}
+	if len(w.Order) > 0 {
+		to.print(" ORDER BY ", to.expand(w.Order...))
+	}
+	to.print(w.frame())
 }
 
 // frame returns the clause for the frame of w.
@@ -48,21 +109,28 @@ func (w Window) frame() string {
 	case cmp.Compare(w.From, 0) > cmp.Compare(w.To, 0): // SQL refuses that
 		return " " + w.Unit + emptyFrame
 	}
-	return " " + w.Unit + " BETWEEN " + bound(w.From) + " AND " + bound(w.To)
+	return " " + w.Unit + " BETWEEN " + w.bound(w.From) + " AND " + w.bound(w.To)
 }
 
 const emptyFrame = " BETWEEN 2 FOLLOWING AND 1 FOLLOWING"
 
-func bound(offset int64) string {
+func (w Window) distance(n int64) string {
+	if w.IsSpan {
+		return "INTERVAL '" + number(n) + " microseconds'"
+	}
+	return number(n)
+}
+
+func (w Window) bound(offset int64) string {
 	switch {
 	case offset <= -unbounded:
 		return "UNBOUNDED PRECEDING"
 	case offset < 0:
-		return number(-offset) + " PRECEDING"
+		return w.distance(-offset) + " PRECEDING"
 	case offset == 0:
 		return "CURRENT ROW"
 	case offset < unbounded:
-		return number(offset) + " FOLLOWING"
+		return w.distance(offset) + " FOLLOWING"
 	}
 	return "UNBOUNDED FOLLOWING"
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Target is where a query will run.
@@ -19,12 +20,14 @@ type Target struct {
 	Arg func(v any) (syntax.Arg, error)
 	// Columns returns the names of the columns of a query.
 	Columns func(*Query) ([]string, error)
+	// Types returns their types.
+	Types func(*Query) (sqltype.Schema, error)
 }
 
 // Generate returns the query for the rows of a step.
 func Generate(last *Step, t Target) (*Query, error) {
 	w := &writer{generator: &generator{Target: t, owner: last.Owner(), done: map[*Step]*cte{}}, cte: new(cte)}
-	in := w.read(last)
+	in := w.result(last)
 	out := in.columns
 	if !t.Local {
 		out.ids = nil
@@ -61,6 +64,10 @@ type generator struct {
 	done  map[*Step]*cte
 	depth int   // the nesting of steps
 	err   error // the first one; nothing is written after it
+
+	hidden    int // the number of hidden columns
+	shortcuts []shortcut
+	defaults  map[string]bool // the names that columns have got from their functions and operators
 }
 
 // cte is the query of a step.
@@ -70,6 +77,9 @@ type cte struct {
 	body    []piece
 	renames bool // the CTE needs a list of its ids
 	isLocal bool // the CTE is a Local, and so must see the scans of its input
+
+	order
+	isObserved bool // some rows or values of the result depend on the order
 }
 
 // piece is a part of a query: a text, a parameter or the name of a CTE.
@@ -99,6 +109,14 @@ type writer struct {
 	operands   *[]string // see piece
 	nesting    int       // the depth of the current expression
 	operations int
+
+	source     *cte // the first input; nil for a source
+	stage      *cte // see staged; may be nil
+	isDry      bool // see dryRun
+	traits     traits
+	setting    setting
+	expansion  *expansion // nil where an expression must be one column
+	selections map[any]selection
 }
 
 // fail notes an error of the step, unless it is nil or there is one already.
@@ -147,8 +165,14 @@ func sameOwner(a, b any) bool {
 // read is input for the step whose columns the expressions use.
 func (w *writer) read(s *Step) *cte {
 	in := w.input(s)
-	w.scope = in.columns
+	w.scope, w.source = in.columns, in
 	return in
+}
+
+// over returns the writer of a further CTE of the step, which reads in and has its columns.
+func (w *writer) over(in *cte) *writer {
+	c := &cte{columns: in.columns, method: w.method}
+	return &writer{generator: w.generator, cte: c, scope: in.columns, source: in}
 }
 
 // subquery ends the query that w has written, and begins one that reads it.
@@ -159,17 +183,20 @@ func (w *writer) subquery() *cte {
 }
 
 // describe asks the target for the columns of what w has written.
-func (w *writer) describe() (names []string) {
+func (w *writer) describe() []string { return ask(w, w.Columns) }
+
+// ask calls a function of the target with what w has written.
+func ask[T any](w *writer, question func(*Query) (T, error)) (answer T) {
 	if w.err != nil {
-		return nil
+		return answer
 	}
 	q, err := render(&cte{body: []piece{{text: "SELECT * FROM "}, {input: w.cte}}}, w.Dialect)
 	if err == nil {
-		names, err = w.Columns(q)
+		answer, err = question(q)
 		err = q.Locate(err)
 	}
 	w.err = err
-	return names
+	return answer
 }
 
 // rename gives names to the columns of what w has written, by their positions.
@@ -204,6 +231,9 @@ func comma(i int) string {
 }
 
 func (w *writer) add(p piece) {
+	if w.isDry {
+		return
+	}
 	p.operands = w.operands
 	w.body = append(w.body, p)
 }
@@ -228,7 +258,29 @@ func (w *writer) column(i int) {
 	if name := w.scope.names[i]; w.operands != nil && !slices.Contains(*w.operands, name) {
 		*w.operands = append(*w.operands, name)
 	}
+	w.notePerRow()
+	switch {
+	case !w.setting.isShadowed:
+	case i < len(w.source.names):
+		w.traits.needsAlias = true
+		w.print(inputAlias + ".")
+	default:
+		w.print(rightAlias + ".")
+	}
 	w.print(w.scope.ids[i])
+}
+
+// The names of the inputs of a step, by which a subquery or a lambda cannot capture their columns.
+const inputAlias, rightAlias = "`" + hiddenPrefix + "input`", "`right`"
+
+// from writes the FROM of the step.
+func (w *writer) from(in *cte) { w.print(" FROM ", in, w.alias()) }
+
+func (w *writer) alias() string {
+	if w.traits.needsAlias {
+		return " AS " + inputAlias
+	}
+	return ""
 }
 
 // find returns the index of a column of the scope. If there is none, the step fails.
@@ -238,26 +290,43 @@ func (w *writer) find(name string) (i int, ok bool) {
 	return i, err == nil
 }
 
-// project writes a SELECT of some expressions, which become the columns of the step.
+// project writes a SELECT of some expressions, which become the columns of the step. It keeps the
+// order of from.
 func (w *writer) project(items []Expr, from *cte) {
+	w.selectInOrder(items, from.order)
+	w.from(from)
+}
+
+// selectInOrder writes a SELECT list with the positions of an order, if there are any items.
+func (w *writer) selectInOrder(items []Expr, o order) {
 	w.selectAs(items, columnsCalled(namesOf(items)))
-	w.print(" FROM ", from)
+	w.noteDefaults(items)
+	if len(items) > 0 {
+		w.order = o
+	}
+	for _, id := range w.positions {
+		w.print(", " + id)
+	}
 }
 
 // extend is project for all columns of the scope, which from has, and then some expressions. Its
 // text does not grow with the number of those columns.
 func (w *writer) extend(added []Expr, from *cte) {
 	width := len(w.scope.names)
-	if width == 0 {
-		w.project(added, from)
+	if width == 0 || w.hasHidden(from) {
+		w.project(append(w.scope.all(), added...), from)
 		return
 	}
-	w.columns = columnsCalled(slices.Concat(w.scope.names, namesOf(added)))
+	w.columns, w.order = w.scope, from.order
+	if len(added) > 0 {
+		w.columns = columnsCalled(slices.Concat(w.scope.names, namesOf(added)))
+		w.noteDefaults(added)
+	}
 	w.print("SELECT *")
 	for i, e := range added {
 		w.print(", ", e.whole(), " AS "+w.ids[width+i])
 	}
-	w.print(" FROM ", from)
+	w.from(from)
 }
 
 // selectAs writes a SELECT list for some columns. For none it has one that no step refers to.

@@ -147,7 +147,14 @@ func (pl *planner) generate(ctx context.Context, last *frame.Step, d syntax.Dial
 		}
 		return plan.NamesOf(b.Plan), nil
 	}
-	return frame.Generate(last, frame.Target{Dialect: d, Local: true, Arg: Arg, Columns: columns})
+	types := func(source *frame.Query) (sqltype.Schema, error) {
+		b, err := pl.bindSteps(ctx, source, false)
+		if err != nil {
+			return sqltype.Schema{}, err
+		}
+		return plan.SchemaOf(b.Plan), nil
+	}
+	return frame.Generate(last, frame.Target{Dialect: d, Local: true, Arg: Arg, Columns: columns, Types: types})
 }
 
 func (pl *planner) bindSteps(ctx context.Context, generated *frame.Query, uniqueNames bool) (*sql.Bound, error) {

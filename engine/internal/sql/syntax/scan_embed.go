@@ -18,11 +18,7 @@ type Segment struct {
 // There it affects nothing around it: its parentheses match, it ends in no comment, and its strings
 // have one reading. names are those of its values, with "" for one without a name.
 func (d Dialect) Embed(text string, names []string) (parts []Segment, err error) {
-	args := make([]Arg, len(names))
-	for i, name := range names {
-		args[i].Name = name
-	}
-	s, end, err := d.scanPiece(text, args)
+	s, end, err := d.scanPiece(text, argsCalled(names))
 	if err != nil {
 		return nil, err
 	}
@@ -39,6 +35,14 @@ func (d Dialect) Embed(text string, names []string) (parts []Segment, err error)
 		parts = append(parts, Segment{s.gapAfter(i), from, -1})
 	}
 	return append(parts, Segment{text[from:s.token(end-1).end], from, -1}), nil
+}
+
+func argsCalled(names []string) []Arg {
+	args := make([]Arg, len(names))
+	for i, name := range names {
+		args[i].Name = name
+	}
+	return args
 }
 
 // scanPiece returns the tokens of a piece of SQL, and their number without semicolons at the end.

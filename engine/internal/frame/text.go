@@ -1,0 +1,138 @@
+package frame
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+)
+
+// Argument is what a parameter of the user's SQL stands for.
+type Argument struct {
+	Name string // the name in :name, or ""
+	Expr Expr
+}
+
+// Text is the user's SQL, with its parameters replaced.
+func Text(text string, args []Argument) Expr {
+	names := make([]string, len(args))
+	for i, a := range args {
+		names[i] = a.Name
+	}
+	return Expr{Name: text, form: isText, write: func(w *writer) {
+		parts, err := w.Dialect.Embed(text, names)
+		w.fail(err)
+		w.hasSQL = true
+		w.operations++
+		t := &userText{Outline: w.Dialect.Outline(text, names), source: &text, parts: parts, args: args}
+		switch {
+		case w.source == nil: // the text is the query of a source
+			w.isOrdered = w.isOrdered || t.Sorts
+			t.writePart(w, 0, len(text))
+		case w.setting.isShadowed && !w.setting.isGrouped && t.namesOnly(w.scope):
+			w.hoist(Expr{form: isText, write: t.write}.whole())
+		default:
+			t.write(w)
+		}
+	}}
+}
+
+// userText is a Text as one dialect reads it.
+type userText struct {
+	syntax.Outline
+	source *string // the pointer identifies the Text
+	parts  []syntax.Segment
+	args   []Argument
+}
+
+// declaresNames reports whether a name may mean something else within t than around it.
+func (t *userText) declaresNames() bool { return t.HasLambda || len(t.Subqueries) > 0 }
+
+// namesOnly reports whether t is a function of some of the columns, and of nothing else. Any other
+// text may be meant as a part of the one whose argument it is.
+func (t *userText) namesOnly(c columns) bool {
+	if t.declaresNames() || len(t.Names) == 0 || slices.ContainsFunc(t.Calls, isAggregate) {
+		return false
+	}
+	return !slices.ContainsFunc(t.Names, func(name string) bool { return !c.hasFolded(name) })
+}
+
+// write writes t as an expression, and notes its traits.
+func (t *userText) write(w *writer) {
+	ofColumns := w.setting
+	for _, name := range t.Calls {
+		w.noteCall(name, t.HasWindow)
+		if isAggregate(name) {
+			ofColumns.function = cmp.Or(ofColumns.function, strings.ToLower(name))
+		}
+	}
+	if t.HasWindow {
+		w.traits.hasWindow, w.traits.seesOrder = true, true
+	}
+	if t.HasWindow || slices.ContainsFunc(t.Names, w.scope.hasFolded) {
+		w.notePerRow()
+	}
+	w.traits.hasSubquery = w.traits.hasSubquery || len(t.Subqueries) > 0
+	ofColumns.isShadowed = ofColumns.isShadowed || t.HasLambda
+	from := 0
+	for _, call := range t.Columns {
+		t.writePart(w, from, call.From)
+		w.printIn(ofColumns, "(", t.selection(call), ")")
+		from = call.To
+	}
+	t.writePart(w, from, len(*t.source))
+}
+
+// writePart writes the bytes of t from one position to another, which are between tokens.
+func (t *userText) writePart(w *writer, from, to int) {
+	for i, p := range t.parts {
+		end := len(*t.source)
+		if i+1 < len(t.parts) {
+			end = t.parts[i+1].Pos
+		}
+		switch {
+		case p.Pos >= to, p.Pos < from && end <= from:
+		case p.Arg >= 0:
+			inner := w.setting
+			inner.isShadowed = inner.isShadowed || t.declaresNames()
+			inner.inSubquery = inner.inSubquery || t.inSubquery(p.Pos)
+			w.printIn(inner, t.args[p.Arg].Expr.operand())
+		default:
+			if end > to {
+				p.Text = p.Text[:to-p.Pos]
+			}
+			start := max(from, p.Pos)
+			w.add(piece{text: p.Text[start-p.Pos:], source: *t.source, offset: start})
+		}
+	}
+}
+
+func (t *userText) inSubquery(pos int) bool {
+	i := sort.Search(len(t.Subqueries), func(i int) bool { return t.Subqueries[i].To > pos })
+	return i < len(t.Subqueries) && t.Subqueries[i].From <= pos
+}
+
+// selection returns a call of COLUMNS. The target says which columns it stands for.
+func (t *userText) selection(call syntax.ColumnsCall) Expr {
+	choose := func(w *writer) (s selection) {
+		own := w.over(w.source)
+		own.print("SELECT ")
+		t.writePart(own, call.From, call.To)
+		own.from(w.unordered(w.source))
+		for _, id := range own.describe() {
+			i := slices.Index(w.source.ids, quote(id))
+			if i < 0 {
+				w.fail(fmt.Errorf("COLUMNS gives %q, which is no column", id))
+				return selection{}
+			}
+			s.columns = append(s.columns, i)
+		}
+		s.pattern, _ = regexp.Compile(call.Pattern) // the target has reported a mistake
+		return s
+	}
+	return Expr{write: func(w *writer) { w.selected([2]any{t.source, call.From}, choose) }}
+}

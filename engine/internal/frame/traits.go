@@ -1,0 +1,133 @@
+package frame
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// traits are what the expressions of a step need. A dry run finds them before the step is written.
+type traits struct {
+	calls        int  // the number of Aggs
+	hasAggregate bool // one of them is outside all others, and has no window
+	hasWindow    bool
+	hasSubquery  bool
+	isPerRow     bool // there is a window or a column outside all Aggs
+	collapses    bool // an aggregate in SQL text or in a Call makes one row of all
+	seesOrder    bool // the values may depend on the order of the rows
+	needsStage   bool // see hoist
+	needsAlias   bool // a column is written with inputAlias
+}
+
+// setting is what surrounds the part of an expression that is being written.
+type setting struct {
+	isGrouped bool    // an Agg without a window is one of GROUP BY
+	keys      []Expr  // those of GROUP BY, within which all windows of single rows stay
+	filter    *Expr   // the rows of a cell of Pivot; may be nil
+	window    *Window // may be nil
+	function  string  // the name of the outermost Agg, or ""
+
+	isNested   bool // SQL allows no aggregate and no window here
+	isShadowed bool // SQL text may give names another meaning
+	inSubquery bool
+}
+
+// printIn is print in another setting.
+func (w *writer) printIn(s setting, parts ...any) {
+	outer := w.setting
+	w.setting = s
+	w.print(parts...)
+	w.setting = outer
+}
+
+// allIn returns expressions for a setting.
+func allIn(s setting, es []Expr) []Expr {
+	all := slices.Clone(es)
+	for i, e := range es {
+		all[i].write = func(w *writer) { w.printIn(s, e) }
+	}
+	return all
+}
+
+// dryRun notes the traits and the mistakes of e, and returns the columns that it uses.
+func (w *writer) dryRun(e Expr) []int {
+	wasDry, operations, known := w.isDry, w.operations, len(w.used)
+	w.isDry = true
+	w.expr(e)
+	if !wasDry {
+		w.isDry, w.operations = false, operations
+	}
+	return w.used[known:]
+}
+
+// noteCall notes the traits of a call that is no Agg.
+func (w *writer) noteCall(name string, hasWindow bool) {
+	if isAggregate(name) && !hasWindow && w.setting.function == "" {
+		w.traits.collapses = true
+	}
+	_, isScalar := function.Lookup(name)
+	if isAggregate(name) || !isScalar || strings.EqualFold(name, "UNNEST") { // a macro may do anything
+		w.traits.seesOrder = true
+	}
+}
+
+func isAggregate(name string) bool {
+	_, ok := function.LookupAggregate(name)
+	return ok
+}
+
+// notePerRow notes a value that each row has, unless it is an argument of an Agg.
+func (w *writer) notePerRow() { w.traits.isPerRow = w.traits.isPerRow || w.setting.function == "" }
+
+// prepare returns in as the expressions of the step need it. They must have been expanded.
+func (w *writer) prepare(in *cte) *cte {
+	if w.traits.seesOrder {
+		in = w.observed(in)
+	}
+	if (w.traits.hasWindow || w.traits.hasSubquery) && !w.traits.collapses {
+		in = w.numbered(in)
+	}
+	return w.staged(in)
+}
+
+// staged returns in as a CTE to which hoist can add columns, if it will.
+func (w *writer) staged(in *cte) *cte {
+	if !w.traits.needsStage {
+		return in
+	}
+	own := w.over(in)
+	own.order = in.order
+	own.print("SELECT * FROM ", in)
+	w.stage = own.cte
+	return w.stage
+}
+
+// hoist computes e in a hidden column of the input, and writes that column. A join has no input
+// with all columns, so there e stays in its place.
+func (w *writer) hoist(e Expr) {
+	w.traits.needsStage = true
+	if w.isDry || w.stage == nil {
+		w.print(e)
+		return
+	}
+	own, id := *w, w.hiddenID()
+	own.cte = &cte{method: w.method}
+	own.setting.isNested, own.setting.isShadowed, own.setting.inSubquery = false, false, false
+	own.print("SELECT *, ", e, " AS "+id)
+	below := *w.stage // with what e has hoisted
+	own.from(&below)
+	w.stage.body, w.operations = own.body, own.operations
+	w.print(id)
+}
+
+// hiddenPrefix starts the ids of the hidden columns, and of no others.
+const hiddenPrefix = "hidden:"
+
+func (g *generator) hiddenID() string {
+	g.hidden++
+	return quote(hiddenPrefix + strconv.Itoa(g.hidden))
+}
+
+func (w *writer) hasHidden(in *cte) bool { return len(in.positions) > 0 || in == w.stage }

@@ -1,0 +1,84 @@
+package syntax
+
+// Extent is a part of a piece of SQL, in bytes.
+type Extent struct{ From, To int }
+
+// ColumnsCall is a COLUMNS(…) that only chooses columns.
+type ColumnsCall struct {
+	Extent
+	Pattern string // its argument, if that is a string
+}
+
+// Outline is what the tokens of a piece of SQL tell about it, apart from what is in its subqueries.
+type Outline struct {
+	Subqueries []Extent // a query is its own subquery
+	Columns    []ColumnsCall
+	Calls      []string // the words before parentheses
+	Names      []string // the other words that may be names
+	HasWindow  bool
+	HasLambda  bool // or a path in JSON, which looks the same
+	Sorts      bool // there is an ORDER BY outside all parentheses
+}
+
+// Outline returns the outline of a text that Embed accepts with the same names.
+func (d Dialect) Outline(text string, names []string) (o Outline) {
+	s, end, err := d.scanPiece(text, argsCalled(names))
+	if err != nil {
+		return o
+	}
+	for i := range end {
+		o.Sorts = o.Sorts || s.token(i).up < 0 && s.isOrderBy(i)
+	}
+	if s.looksLikeQuery(0) {
+		o.Subqueries = []Extent{{0, len(text)}}
+		return o
+	}
+	for i := 0; i < end; i++ {
+		switch {
+		case s.kind(i) == openToken && s.looksLikeQuery(i+1):
+			o.Subqueries = append(o.Subqueries, Extent{s.Pos(i), s.Pos(s.mate(i)) + 1})
+			i = s.mate(i)
+		case s.choosesColumns(i):
+			last := s.mate(i + 1)
+			call := ColumnsCall{Extent: Extent{s.Pos(i), s.Pos(last) + 1}}
+			if last == i+3 && s.kind(i+2) == stringToken {
+				call.Pattern = s.value(i + 2)
+			}
+			o.Columns = append(o.Columns, call)
+			i = last
+		case s.is(i, "over") && s.kind(i+1) == openToken:
+			o.HasWindow = true
+		case s.isOp(i, "->"), s.is(i, "lambda", "for") && s.isName(i+1):
+			o.HasLambda = true
+		case !s.isName(i) || s.isReserved(i):
+		case s.kind(i+1) == openToken:
+			o.Calls = append(o.Calls, s.value(i))
+		default:
+			o.Names = append(o.Names, s.value(i))
+		}
+	}
+	return o
+}
+
+func (s *Tokens) isOrderBy(i int) bool { return s.is(i, "order") && s.is(i+1, "by") }
+
+// looksLikeQuery reports whether a query seems to begin at token i.
+func (s *Tokens) looksLikeQuery(i int) bool {
+	if s.kind(i) == openToken {
+		return s.isSetOperator(s.mate(i) + 1)
+	}
+	return s.is(i, "select", "from", "with", "values", "pivot", "unpivot")
+}
+
+// choosesColumns reports whether a ColumnsCall begins at token i.
+func (s *Tokens) choosesColumns(i int) bool {
+	if !s.is(i, "columns") || s.kind(i+1) != openToken {
+		return false
+	}
+	for j := i + 2; s.isOp(i+2, "*") && j < s.mate(i+1); j = s.mate(j) + 1 {
+		if s.is(j, "replace", "rename") {
+			return false
+		}
+	}
+	return true
+}
