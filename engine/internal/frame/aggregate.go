@@ -116,7 +116,6 @@ func (w *writer) groupKeys(keys []Expr) []Expr {
 
 // group writes a query with GROUP BY, of expressions that have been expanded.
 func (w *writer) group(in *cte, keys, calls []Expr) {
-	w.traits.collapses = true
 	in = w.prepare(in)
 	w.selectInOrder(slices.Concat(keys, calls), order{})
 	w.from(in)
@@ -163,7 +162,6 @@ func (s *Step) pivotOnAll(keys []Expr, on string, cell Expr) *Step {
 			groups = []Expr{sequence("0")}
 		}
 		w.dryRun(cell)
-		w.traits.collapses = true
 		w.extend(groups, w.prepare(in))
 		withKeys := w.staged(w.subquery())
 		w.scope = in.columns

@@ -25,7 +25,7 @@ var comparisons = []string{
 }
 
 // postgresOperators are comments or parameters in the other dialects.
-var postgresOperators = []string{"#", "#>", "#>>", "?", "?|", "?&"}
+var postgresOperators = []string{"#", "#>", "#>>", "#-", "?", "?|", "?&"}
 
 // takesUnit has the functions that would take a column as the word for their unit.
 var takesUnit = []string{"TIMESTAMPDIFF", "TIMESTAMPADD", "DATEDIFF", "DATE_DIFF", "DATEADD"}

@@ -86,7 +86,7 @@ func (w *writer) prepare(in *cte) *cte {
 	if w.traits.seesOrder {
 		in = w.observed(in)
 	}
-	if (w.traits.hasWindow || w.traits.hasSubquery) && !w.traits.collapses {
+	if w.traits.hasWindow || w.traits.hasSubquery && !w.traits.collapses {
 		in = w.numbered(in)
 	}
 	return w.staged(in)
