@@ -19,7 +19,7 @@ var errNotRead = errors.New("the node reads no more")
 // restore reads a backup, and sends the node those of its objects that st names.
 func (c *Client) restore(ctx context.Context, st *syntax.RestoreBackup, q query) (*statement.Result, error) {
 	text := string(q.Text)
-	from, err := q.session.OpenBackup(ctx, st)
+	from, err := q.session.OpenBackup(ctx, st, func() ([]string, error) { return c.storedNames(ctx) })
 	if err != nil {
 		return nil, atPlace(ctx, text, st.Place, err)
 	}
@@ -44,8 +44,22 @@ func (c *Client) restore(ctx context.Context, st *syntax.RestoreBackup, q query)
 	r, err := c.finishUpload(ctx, put, text)
 	if errors.Is(err, wire.ErrNoHandler) {
 		return nil, fmt.Errorf("the node is too old for RESTORE: upgrade all nodes first: %w", wire.ErrNoHandler)
+	} else if err == nil {
+		r.Warnings = append(r.Warnings, from.Skipped...)
 	}
 	return r, err
+}
+
+// storedNames returns those of the node's objects.
+func (c *Client) storedNames(ctx context.Context) (all []string, _ error) {
+	objects, err := c.separateTables(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range objects.List() {
+		all = append(all, o.Name)
+	}
+	return all, nil
 }
 
 // restore runs a RESTORE of the backup that a client sends.

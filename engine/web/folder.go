@@ -39,12 +39,12 @@ func (f folder) Names(ctx context.Context, dir string) (names []string, err erro
 	return names, err
 }
 
-func (f folder) Has(ctx context.Context, name string, content []byte) (bool, error) {
+func (f folder) Has(ctx context.Context, name string, size int64, _ [32]byte) (bool, error) {
 	objects, err := f.stat(ctx, f.prefix+name)
 	if statusOf(err) == http.StatusNotFound {
 		return false, nil
 	}
-	return err == nil && objects[0].Size == int64(len(content)), err
+	return err == nil && objects[0].Size == size, err
 }
 
 func (f folder) Get(ctx context.Context, name string, limit int64) (content []byte, err error) {
@@ -64,6 +64,16 @@ func (f folder) Get(ctx context.Context, name string, limit int64) (content []by
 
 func (f folder) Put(ctx context.Context, name string, content []byte) error {
 	return f.put(ctx, f.prefix+name, io.NewSectionReader(bytes.NewReader(content), 0, int64(len(content))))
+}
+
+func (f folder) Remove(ctx context.Context, name string) error {
+	err := f.call(ctx, func(ctx context.Context, c *minio.Core) error {
+		return c.RemoveObject(ctx, f.name, f.prefix+name, minio.RemoveObjectOptions{})
+	})
+	if statusOf(err) == http.StatusNotFound {
+		return nil
+	}
+	return err
 }
 
 func (folder) Sync(string) error { return nil } // a PUT is durable

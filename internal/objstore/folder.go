@@ -7,14 +7,16 @@ import "context"
 type Folder interface {
 	// Names returns those of the files in a subdirectory, which need not exist.
 	Names(ctx context.Context, dir string) ([]string, error)
-	// Has reports whether a file has some content. A server is asked only for its size.
-	Has(ctx context.Context, name string, content []byte) (bool, error)
+	// Has reports whether a file has a size and a SHA-256. A server is asked only for the size.
+	Has(ctx context.Context, name string, size int64, sum [32]byte) (bool, error)
 	// Get returns a file, or its first bytes if it has more than limit. The error for a missing
 	// one is fs.ErrNotExist.
 	Get(ctx context.Context, name string, limit int64) ([]byte, error)
 	// Put replaces a file atomically.
 	Put(ctx context.Context, name string, content []byte) error
-	// Sync makes the files that were put into a subdirectory outlast a crash.
+	// Remove deletes a file, which need not exist.
+	Remove(ctx context.Context, name string) error
+	// Sync makes the changes of a subdirectory outlast a crash.
 	Sync(dir string) error
 	Close()
 }

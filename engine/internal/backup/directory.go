@@ -36,7 +36,7 @@ func readDirectory(ctx context.Context, dir string) (*Reader, error) {
 		d.Close()
 		return nil, err
 	}
-	return &Reader{Index{Objects: objects}, d}, nil
+	return &Reader{Index: Index{Objects: objects}, source: d}, nil
 }
 
 func (d *directory) openObjects(ctx context.Context) (objects []Object, _ error) {
@@ -50,16 +50,19 @@ func (d *directory) openObjects(ctx context.Context) (objects []Object, _ error)
 		}
 		t, err := now.Table(ctx, name)
 		if err != nil {
-			return nil, err
+			damaged := newObject(name, "")
+			damaged.Damage = err
+			objects = append(objects, damaged)
+			continue
 		}
 		d.tables[name] = t
 		o := definitionOf(name, t)
 		for seq := range t.Chunks() {
-			o.Chunks = append(o.Chunks, Chunk{t.ChunkRows(seq), make([]file, len(t.Fields()))})
+			o.Chunks = append(o.Chunks, Chunk{t.ChunkRows(seq), make([]storedColumn, len(t.Fields()))})
 		}
 		objects = append(objects, o)
 	}
-	return objects, nil
+	return objects, ctx.Err()
 }
 
 func (d *directory) chunk(ctx context.Context, o Object, seq int) ([][]byte, error) {

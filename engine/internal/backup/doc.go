@@ -5,20 +5,32 @@
 // from the stream of a client.
 //
 //	p, err := backup.Create(ctx, "s3://bucket/shop")
-//	w := p.NewWriter(time.Now(), progress)
+//	w, err := p.NewWriter(ctx, time.Now(), progress)
+//	defer w.Close(ctx)
 //	err = w.Add(ctx, "orders", table) // and further objects
 //	name, err := w.Commit(ctx)
 //
 // # Files
 //
-//	columns/HASH     one column of one chunk, named by its SHA-256 in hexadecimal
+//	columns/HASH     a column of a chunk or a deletion vector, named by its SHA-256 in hexadecimal
 //	index/TIME-SUM   one backup, as in 20240131T020000.000000Z-0123456789abcdef
+//	running/TIME-…   the marker of a Writer (.backup) or of a Prune (.prune)
 //
 // A file is written atomically, and never changes. An index is written after all its columns are
 // durable, and needs no other index. So a backup is complete or absent, and several may be written
-// at once without a lock. Nothing is ever removed, and other files are ignored.
+// at once. Other files are ignored.
 //
-// # The index, format 1
+// # Pruning
+//
+// [Place.Prune] durably removes indexes, and then the files that no index names. A Writer may be
+// about to name one of these, so each writes its marker before it looks for those of the other:
+//
+//   - Prune looks before each batch of files, which has a timeout. It stops at the marker of a
+//     Writer, at a new index, or if its own marker is gone.
+//   - A Writer waits until Prune's marker is gone, or removes it when any batch has timed out.
+//   - Prune removes markers that are a day old. A Writer whose marker is gone does not commit.
+//
+// # The index, formats 1 and 2
 //
 // Numbers are unsigned varints. A text or a list begins with its length.
 //
@@ -33,7 +45,11 @@
 //		a list of chunks, each with
 //			its number of rows
 //			for each column of the schema, the size of its file and the 32 bytes of its hash
+//				in format 2, the number of the file's deleted rows, and unless that is 0, the size
+//				and hash of the deletion vector, and of the file that the live rows would have
 //	the SHA-256 of all bytes before it, whose first 8 bytes are the SUM in the name
+//
+// An index without deletion vectors is written in format 1, and so is that of a stream.
 //
 // Later formats must keep the first two items and the last, so that this release can tell them from
 // damage. A new part of a schema is a tagged field, and needs no new format. An index has hashes
@@ -48,4 +64,12 @@
 // The bytes depend only on the type and on the values of the live rows. A table's own dictionaries
 // would not do: appends change them, and they have the strings of deleted rows. If a release
 // encodes differently, its first backup writes all files again.
+//
+// # A deletion vector
+//
+// The file has pairs of numbers: rows that stay, and rows that are deleted. Later rows stay.
+//
+// A Writer never sees deleted rows. It compares an array with the file that the column has in the
+// previous backup, and writes a vector if that gives the same bytes, and keeps half of the rows.
+// Among equal values it may choose other rows than DELETE did, so each column has its own vector.
 package backup

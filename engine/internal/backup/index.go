@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"iter"
 	"math"
 	"time"
 
@@ -15,8 +16,9 @@ import (
 )
 
 const (
-	magic  = "eau2 backup\n"
-	format = 1
+	magic       = "eau2 backup\n"
+	format      = 2
+	plainFormat = 1 // has no deletion vectors
 
 	maxFileBytes = math.MaxInt32 // the limit of an index or a column
 )
@@ -45,20 +47,42 @@ func (x *Index) Totals() (t Totals) {
 		case names.Macro.Has(o.Name):
 			t.Macros++
 		}
-		for _, c := range o.Chunks {
-			t.Rows += int64(c.Rows)
-			for _, f := range c.files {
-				t.Bytes += f.size
-			}
-		}
+		rows, bytes := o.Size()
+		t.Rows += rows
+		t.Bytes += bytes
 	}
 	return t
 }
 
+// columns returns those of all chunks.
+func (x *Index) columns() iter.Seq[storedColumn] {
+	return func(yield func(storedColumn) bool) {
+		for _, o := range x.Objects {
+			for _, c := range o.Chunks {
+				for _, s := range c.files {
+					if !yield(s) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
 func appendNumber[T int | int64](b []byte, n T) []byte { return binary.AppendUvarint(b, uint64(n)) }
 
+// encode uses the oldest format that can hold x.
 func (x *Index) encode() []byte {
-	b := appendNumber(appendNumber([]byte(magic), format), max(x.Time.UnixMicro(), 0))
+	for s := range x.columns() {
+		if s.deletedRows > 0 {
+			return x.encodeIn(format)
+		}
+	}
+	return x.encodeIn(plainFormat)
+}
+
+func (x *Index) encodeIn(number int) []byte {
+	b := appendNumber(appendNumber([]byte(magic), number), max(x.Time.UnixMicro(), 0))
 	b = appendNumber(b, len(x.Warnings))
 	for _, w := range x.Warnings {
 		b = codec.AppendText(b, w)
@@ -70,12 +94,25 @@ func (x *Index) encode() []byte {
 		b = appendNumber(b, len(o.Chunks))
 		for _, c := range o.Chunks {
 			b = appendNumber(b, c.Rows)
-			for _, f := range c.files {
-				b = append(appendNumber(b, f.size), f.hash[:]...)
+			for _, s := range c.files {
+				b = appendFile(b, s.file)
+				if number > plainFormat {
+					b = appendDeletions(b, s)
+				}
 			}
 		}
 	}
 	return withChecksum(b)
+}
+
+func appendFile(b []byte, f file) []byte { return append(appendNumber(b, f.size), f.hash[:]...) }
+
+func appendDeletions(b []byte, s storedColumn) []byte {
+	b = appendNumber(b, s.deletedRows)
+	if s.deletedRows == 0 {
+		return b
+	}
+	return appendFile(appendFile(b, s.deletions), s.live)
 }
 
 func withChecksum(b []byte) []byte {
@@ -90,7 +127,8 @@ func decodeIndex(b []byte) (*Index, error) {
 		return nil, errChecksum
 	}
 	r := &codec.Reader{B: b[len(magic):end]}
-	if number := r.Uvarint(); number > format {
+	number := r.Uvarint()
+	if number > format {
 		return nil, fmt.Errorf("%w: it has format %d, and this program reads %d", column.ErrVersion, number, format)
 	}
 	x := &Index{Time: time.UnixMicro(r.Size()).UTC()}
@@ -103,7 +141,7 @@ func decodeIndex(b []byte) (*Index, error) {
 		if err := schemacodec.Decode(r.Bytes(), o.Schema, &o.Loaded); err != nil {
 			return nil, fmt.Errorf("%s: %w", o, err)
 		}
-		o.Chunks = readChunks(r, len(o.Schema.Columns))
+		o.Chunks = readChunks(r, len(o.Schema.Columns), number > plainFormat)
 		if seen[o.Name] || !o.isValid() {
 			r.Failf("%q cannot be among its objects", o.Name)
 		}
@@ -115,17 +153,28 @@ func decodeIndex(b []byte) (*Index, error) {
 	return x, nil
 }
 
-func readChunks(r *codec.Reader, columns int) (chunks []Chunk) {
+func readChunks(r *codec.Reader, columns int, hasDeletions bool) (chunks []Chunk) {
 	for n := r.Count(len(r.B)); n > 0 && r.Err == nil; n-- {
-		c := Chunk{Rows: r.Count(math.MaxInt32), files: make([]file, columns)}
+		c := Chunk{Rows: r.Count(math.MaxInt32), files: make([]storedColumn, columns)}
 		for col := range c.files {
-			f := &c.files[col]
-			f.size = int64(r.Count(maxFileBytes))
-			for i := range f.hash {
-				f.hash[i] = r.Byte()
+			s := &c.files[col]
+			s.file = readFile(r)
+			if hasDeletions {
+				s.deletedRows = r.Count(math.MaxInt32 - c.Rows)
+			}
+			if s.deletedRows > 0 {
+				s.deletions, s.live = readFile(r), readFile(r)
 			}
 		}
 		chunks = append(chunks, c)
 	}
 	return chunks
+}
+
+func readFile(r *codec.Reader) file {
+	f := file{size: int64(r.Count(maxFileBytes))}
+	for i := range f.hash {
+		f.hash[i] = r.Byte()
+	}
+	return f
 }

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -39,9 +38,9 @@ func (f localFolder) Names(_ context.Context, dir string) (names []string, _ err
 	return names, err
 }
 
-func (f localFolder) Has(ctx context.Context, name string, content []byte) (bool, error) {
-	stored, err := f.Get(ctx, name, int64(len(content))+1)
-	return err == nil && bytes.Equal(stored, content), ctx.Err()
+func (f localFolder) Has(ctx context.Context, name string, size int64, sum [32]byte) (bool, error) {
+	stored, err := f.Get(ctx, name, size+1)
+	return err == nil && fileOf(stored) == file{size, sum}, ctx.Err()
 }
 
 func (f localFolder) Get(ctx context.Context, name string, limit int64) ([]byte, error) {
@@ -62,6 +61,9 @@ func (f localFolder) Get(ctx context.Context, name string, limit int64) ([]byte,
 }
 
 func (f localFolder) Put(ctx context.Context, name string, content []byte) error {
+	if err := f.root.MkdirAll(filepath.Dir(name), 0o700); err != nil { // markers need not be durable
+		return err
+	}
 	temp := name + ".unfinished-" + rand.Text()
 	out, err := f.root.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err != nil {
@@ -73,6 +75,16 @@ func (f localFolder) Put(ctx context.Context, name string, content []byte) error
 	}
 	if err != nil {
 		return errors.Join(err, f.root.Remove(temp))
+	}
+	return nil
+}
+
+func (f localFolder) Remove(ctx context.Context, name string) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if err := f.root.Remove(name); !errors.Is(err, fs.ErrNotExist) {
+		return err
 	}
 	return nil
 }

@@ -34,12 +34,13 @@ type Object struct {
 	catalog.Object
 	Chunks []Chunk
 	Loaded loaded.Files
+	Damage error // why a table of a BACKUP TO cannot be opened, or nil
 }
 
 // Chunk is some rows of a table.
 type Chunk struct {
 	Rows  int
-	files []file // indexed by column
+	files []storedColumn // indexed by column
 }
 
 func newObject(name, text string) Object {
@@ -76,13 +77,29 @@ func (o Object) Fields() []column.Field {
 	return fields
 }
 
-// String returns the kind and the name of o, for messages.
-func (o Object) String() string {
-	kind, name := names.KindOf(o.Name)
+// Kind returns a word such as "view" or "sequence".
+func (o Object) Kind() string {
+	kind, _ := names.KindOf(o.Name)
 	if kind == names.Table && !o.IsTable() {
-		return "view " + names.Show(name)
+		return "view"
+	} else if catalog.IsMaterialized(o.Schema) {
+		return "materialized view"
 	}
-	return kind.String() + " " + names.Show(name)
+	return kind.String()
+}
+
+// String returns the kind and the name of o, for messages.
+func (o Object) String() string { return o.Kind() + " " + names.Show(o.Name) }
+
+// Size returns the number of the rows of o, and the size of their files.
+func (o Object) Size() (rows, bytes int64) {
+	for _, c := range o.Chunks {
+		rows += int64(c.Rows)
+		for _, s := range c.files {
+			bytes += s.size + s.deletions.size
+		}
+	}
+	return rows, bytes
 }
 
 func (o Object) isValid() bool {

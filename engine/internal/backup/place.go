@@ -17,7 +17,7 @@ import (
 )
 
 // The subdirectories of a place.
-const indexDir, columnsDir = "index", "columns"
+const indexDir, columnsDir, markersDir = "index", "columns", "running"
 
 // parallelFiles is the number of files that are written or read at a time.
 const parallelFiles = 4

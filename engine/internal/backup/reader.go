@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
@@ -13,6 +14,8 @@ import (
 // Reader reads one backup. Ask for all chunks of its Objects in their order, and then close it.
 type Reader struct {
 	Index
+	Skipped []string // a warning for each table that SkipDamaged has left out
+
 	source source
 }
 
@@ -40,7 +43,7 @@ func NewReader(ctx context.Context, location string, c Choice) (*Reader, error) 
 		p.Close()
 		return nil, withAdvice(err)
 	}
-	return &Reader{*x, p}, nil
+	return &Reader{Index: *x, source: p}, nil
 }
 
 // Close releases r.
@@ -61,6 +64,48 @@ func (r *Reader) Chunk(ctx context.Context, o Object, seq int) ([]*column.Array,
 	return arrays, nil
 }
 
+// CheckDefinitions returns an error if one of the Objects has Damage.
+func (r *Reader) CheckDefinitions() error {
+	for _, o := range r.Objects {
+		if o.Damage != nil {
+			return fmt.Errorf("%w; %s", o.Damage, skipAdvice)
+		}
+	}
+	return nil
+}
+
+// SkipDamaged reads all Objects, and removes the damaged ones. r must come from NewReader.
+func (r *Reader) SkipDamaged(ctx context.Context, progress Progress) error {
+	_, isDirectory := r.source.(*directory)
+	var intact []Object
+	for _, o := range r.Objects {
+		err := r.check(ctx, o, progress)
+		if d, ok := errors.AsType[*Damage](err); ok {
+			err = d // without the advice
+		} else if err != nil && !isDirectory && !errors.Is(err, column.ErrCorrupt) {
+			return err // a server that fails is no reason to go without a table
+		}
+		if err == nil {
+			intact = append(intact, o)
+		} else {
+			r.Skipped = append(r.Skipped, fmt.Sprintf("%s is not restored: %v", o, err))
+		}
+	}
+	r.Objects = intact
+	return ctx.Err()
+}
+
+// check reads and decodes the rows of o.
+func (r *Reader) check(ctx context.Context, o Object, progress Progress) error {
+	for seq, chunk := range o.Chunks {
+		if _, err := r.Chunk(ctx, o, seq); err != nil {
+			return err
+		}
+		progress(chunk.Rows)
+	}
+	return o.Damage
+}
+
 func inColumn(o Object, col int, err error) error {
 	return fmt.Errorf("%s, column %s: %w", o, o.Schema.Columns[col].Name, err)
 }
@@ -69,15 +114,33 @@ func (p *Place) chunk(ctx context.Context, o Object, seq int) ([][]byte, error) 
 	files := make([][]byte, len(o.Schema.Columns))
 	g, ctx := task.WithContext(ctx)
 	g.SetLimit(parallelFiles)
-	for col, f := range o.Chunks[seq].files {
+	for col, s := range o.Chunks[seq].files {
 		g.Go(func() (err error) {
-			if files[col], err = p.read(ctx, f); err != nil {
+			if files[col], err = p.liveFile(ctx, s, o.Schema.Columns[col], o.Chunks[seq].Rows); err != nil {
 				return inColumn(o, col, err)
 			}
 			return nil
 		})
 	}
-	return files, withAdvice(g.Wait())
+	err := g.Wait()
+	if errors.As(err, new(*Damage)) {
+		return nil, fmt.Errorf("%w; %s", withAdvice(err), skipAdvice)
+	}
+	return files, err
+}
+
+const skipAdvice = "RESTORE … SKIP DAMAGED restores the rest"
+
+// liveFile returns a file with the rows of s that are not deleted.
+func (p *Place) liveFile(ctx context.Context, s storedColumn, c cluster.Column, rows int) ([]byte, error) {
+	if s.deletedRows == 0 {
+		return p.read(ctx, s.file)
+	}
+	a, err := p.readLive(ctx, s, c.Type, rows)
+	if err != nil {
+		return nil, err
+	}
+	return encodeColumn(c, a)
 }
 
 // withAdvice says what to do if err is Damage.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
@@ -11,34 +12,157 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// Select reduces x to some tables, with their enum types, their sequences, and the schemas of all
-// these. tables has their names as a statement writes them, and path is the search path.
-func (x *Index) Select(ctx context.Context, tables, path []string, rewrite catalog.Rewriter) error {
-	store := objectStore{}
+// Selection is what a RESTORE names.
+type Selection struct {
+	Kind  string // as Object.Kind returns it; "table" includes materialized views
+	Of    names.Kind
+	Names []string // as the statement writes them
+	Path  []string // the search path
+	// Present returns the stored names of the engine's objects. It is called at most once.
+	Present func() ([]string, error)
+}
+
+// Select reduces x to the objects of a selection, and all that they need and the engine lacks. A
+// table always brings its types and sequences, which must fit its rows. A selection of tables
+// brings no other tables.
+func (x *Index) Select(ctx context.Context, selection Selection, rewrite catalog.Rewriter) error {
+	s := &selector{Selection: selection, store: objectStore{}, wanted: map[string]bool{}}
 	for _, o := range x.Objects {
-		store[o.Name] = o
+		s.store[o.Name] = o
 	}
-	c := catalog.New(store, catalog.NewIndex(rewrite))
-	var wanted []string
-	for _, written := range tables {
-		table, err := store.findTable(c, written, path)
-		if err != nil {
+	s.catalog = catalog.New(s.store, catalog.NewIndex(rewrite))
+	for _, written := range s.Names {
+		if err := s.addNamed(written); err != nil {
 			return err
 		}
-		wanted = append(wanted, table.Name)
-		wanted = append(wanted, slices.DeleteFunc(c.Needs(table.Object), names.Table.Has)...)
-		for _, d := range c.Dependents(ctx, table.Name, false) {
-			if d.Part == catalog.Owner {
-				wanted = append(wanted, d.Object)
+	}
+	for i := 0; i < len(s.queue); i++ {
+		if err := s.addNeeds(ctx, s.queue[i]); err != nil {
+			return err
+		}
+	}
+	x.Objects = slices.DeleteFunc(x.Objects, func(o Object) bool { return !s.wanted[o.Name] })
+	return nil
+}
+
+// selector is a running Select.
+type selector struct {
+	Selection
+	store   objectStore
+	catalog catalog.Catalog
+	wanted  map[string]bool
+	queue   []Object        // the wanted objects
+	present map[string]bool // by folded names; nil until Present is called
+}
+
+func (s *selector) add(name string) {
+	if o, found := s.store[name]; found && !s.wanted[name] {
+		s.wanted[name] = true
+		s.queue = append(s.queue, o)
+	}
+}
+
+func (s *selector) addNamed(written string) error {
+	switch s.Of {
+	case names.Role:
+		role, found := catalog.DecodeRoles(s.store.Text(catalog.RolesName)).ByName(written)
+		if !found || role.ID.IsBuiltIn() {
+			return s.errAbsent(written)
+		}
+		s.add(catalog.RolesName)
+		return nil
+	case names.Schema:
+		schema := s.catalog.FindSchema(names.Own(written))
+		if schema == "" {
+			return s.errAbsent(written)
+		}
+		for name := range s.store {
+			if !names.Role.Has(name) && catalog.SchemaOf(name) == schema {
+				s.add(name)
+			}
+		}
+		return nil
+	}
+	o, err := s.find(written)
+	if err != nil {
+		return err
+	}
+	if fits := o.Kind() == s.Kind || o.IsTable() && s.Kind == "table"; !fits {
+		return sqlstate.Errorf(sqlstate.WrongObjectType, "%s is no %s: RESTORE %s brings it back",
+			o, s.Kind, strings.ToUpper(o.Kind()))
+	}
+	s.add(o.Name)
+	return nil
+}
+
+func (s *selector) find(written string) (Object, error) {
+	path := s.Path
+	schema, own := names.Split(written)
+	if !s.Of.HasSchema() {
+		path = []string{names.Public}
+	} else if schema != "" {
+		path = []string{schema}
+	}
+	for _, schema := range path {
+		name, err := s.catalog.Find(s.Of.Of(names.Join(schema, own)))
+		if o, found := s.store[name]; found || err != nil {
+			return o, err
+		}
+	}
+	return Object{}, s.errAbsent(written)
+}
+
+func (s *selector) errAbsent(written string) error {
+	code := sqlstate.UndefinedObject
+	if s.Of == names.Table {
+		code = sqlstate.UndefinedTable
+	}
+	return sqlstate.Errorf(code, "the backup has no %s %s: SHOW BACKUP lists what it has, and AT (…) chooses another",
+		s.Kind, names.Show(written))
+}
+
+// addNeeds adds the objects that o needs directly.
+func (s *selector) addNeeds(ctx context.Context, o Object) error {
+	if schema := names.SchemaOf(o.Name); schema != names.Public {
+		s.add(names.Schema.Of(schema))
+	}
+	needs := s.catalog.Prerequisites(o.Object)
+	for _, k := range o.Schema.ForeignKeys {
+		needs = append(needs, k.Table)
+	}
+	for _, name := range needs {
+		switch kind, _ := names.KindOf(name); {
+		case s.wanted[name], kind == names.Table && s.Kind == "table":
+		case o.IsTable() && (kind == names.Type || kind == names.Sequence):
+			s.add(name)
+		default:
+			if err := s.addIfMissing(name); err != nil {
+				return err
 			}
 		}
 	}
-	for _, name := range wanted {
-		if schema := names.SchemaOf(name); schema != names.Public {
-			wanted = append(wanted, names.Schema.Of(schema))
+	for _, d := range s.catalog.Dependents(ctx, o.Name, false) {
+		if d.Part == catalog.Owner {
+			s.add(d.Object)
 		}
 	}
-	x.Objects = slices.DeleteFunc(x.Objects, func(o Object) bool { return !slices.Contains(wanted, o.Name) })
+	return nil
+}
+
+func (s *selector) addIfMissing(name string) error {
+	if s.present == nil {
+		all, err := s.Present()
+		if err != nil {
+			return err
+		}
+		s.present = map[string]bool{}
+		for _, name := range all {
+			s.present[names.Fold(name)] = true
+		}
+	}
+	if !s.present[names.Fold(name)] {
+		s.add(name)
+	}
 	return nil
 }
 
@@ -58,24 +182,4 @@ func (s objectStore) Changed(other catalog.Store) []string {
 		return nil
 	}
 	return slices.Collect(maps.Keys(s))
-}
-
-func (s objectStore) findTable(c catalog.Catalog, written string, path []string) (Object, error) {
-	schema, own := names.Split(written)
-	if schema != "" {
-		path = []string{schema}
-	}
-	for _, schema := range path {
-		name, err := c.Find(names.Join(schema, own))
-		switch o, found := s[name]; {
-		case err != nil:
-			return o, err
-		case found && !o.IsTable():
-			return o, sqlstate.Errorf(sqlstate.WrongObjectType, "%s is no table: only RESTORE ALL brings it back", o)
-		case found:
-			return o, nil
-		}
-	}
-	return Object{}, sqlstate.Errorf(sqlstate.UndefinedTable,
-		"the backup has no table %s: AT (…) chooses another backup", names.Show(written))
 }

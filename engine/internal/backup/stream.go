@@ -11,7 +11,7 @@ import (
 )
 
 // A client sends a backup to a node as a stream of files: an index, and then the columns of all its
-// chunks. Before each file is its size, in four bytes, little-endian.
+// chunks. Before each file is its size, in four bytes, little-endian. It has no deleted rows.
 
 // Send passes the stream of r to send, which may keep the bytes.
 func (r *Reader) Send(ctx context.Context, send func([]byte) error) error {
@@ -22,7 +22,7 @@ func (r *Reader) Send(ctx context.Context, send func([]byte) error) error {
 		}
 		return send(b)
 	}
-	if err := sendFiles(r.encode()); err != nil {
+	if err := sendFiles(r.encodeIn(plainFormat)); err != nil {
 		return err
 	}
 	for _, o := range r.Objects {
@@ -51,7 +51,7 @@ func Receive(ctx context.Context, in io.Reader, memory column.Budget) (*Reader, 
 		return nil, err
 	}
 	s.indexBytes = s.held
-	return &Reader{*x, s}, nil
+	return &Reader{Index: *x, source: s}, nil
 }
 
 // stream is the source for what Send has sent.

@@ -53,19 +53,16 @@ func verifyDirectory(ctx context.Context, dir string, c Choice, progress Progres
 	}
 	defer r.Close()
 	for _, o := range r.Objects {
-		for seq, chunk := range o.Chunks {
-			if _, err := r.Chunk(ctx, o, seq); err != nil {
-				return Report{}, err
-			}
-			progress(chunk.Rows)
+		if err := r.check(ctx, o, progress); err != nil {
+			return Report{}, err
 		}
 	}
 	return Report{1, &r.Index}, nil
 }
 
-// expectation is a file with what an index says of its values.
+// expectation is a column with what an index says of its values.
 type expectation struct {
-	file
+	storedColumn
 	typ  column.Type
 	rows int
 }
@@ -94,8 +91,9 @@ func (v *verifier) checkBackup(ctx context.Context, name string) (err error) {
 			return err
 		}
 	}
+	isDamaged := func(f file) bool { return v.damaged[f.name()] != "" }
 	for e := range v.checked {
-		if len(v.damaged) > 0 && v.damaged[e.name()] != "" {
+		if len(v.damaged) > 0 && slices.ContainsFunc(e.files(), isDamaged) {
 			return nil
 		}
 	}
@@ -120,12 +118,8 @@ func (v *verifier) checkObject(ctx context.Context, o Object, before map[expecta
 }
 
 func (v *verifier) checkFile(ctx context.Context, o Object, col int, e expectation) error {
-	content, err := v.place.read(ctx, e.file)
-	if err != nil {
+	if _, err := v.place.readLive(ctx, e.storedColumn, e.typ, e.rows); err != nil {
 		return inColumn(o, col, err)
-	}
-	if _, err := decodeColumn(content, e.typ, e.rows); err != nil {
-		return inColumn(o, col, &Damage{e.name(), fmt.Errorf("unreadable: %w", err)})
 	}
 	return nil
 }

@@ -3,13 +3,13 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -21,14 +21,64 @@ type Writer struct {
 	Index
 	Written atomic.Int64 // bytes of the files that were new
 
+	Previous string // the name of the latest backup before this one, or ""
+
 	place    *Place
 	progress Progress
-	storing  sync.Map // has the files that a goroutine is storing
+	marker   string
+	stored   sync.Map // has the files that were passed to putOnce
+
+	previousTables map[string]Object
+	withDeletions  map[file]storedColumn // the columns of Previous that have any, by identity
 }
 
-// NewWriter begins the backup of a snapshot that was taken at some time.
-func (p *Place) NewWriter(at time.Time, progress Progress) *Writer {
-	return &Writer{Index: Index{Time: at}, place: p, progress: progress}
+// NewWriter begins the backup of a snapshot that was taken at some time. Close it after use.
+func (p *Place) NewWriter(ctx context.Context, at time.Time, progress Progress) (_ *Writer, err error) {
+	w := &Writer{Index: Index{Time: at}, place: p, progress: progress}
+	if w.marker, err = p.mark(ctx, at, backupMarker); err != nil {
+		return nil, err
+	}
+	if err = p.awaitPrune(ctx); err == nil {
+		err = w.readPrevious(ctx)
+	}
+	if err != nil {
+		w.Close(ctx)
+		return nil, err
+	}
+	return w, nil
+}
+
+// Close lets Prune remove files again.
+func (w *Writer) Close(ctx context.Context) { w.place.unmark(ctx, w.marker) }
+
+func (w *Writer) readPrevious(ctx context.Context) error {
+	all, err := w.place.Backups(ctx)
+	if err != nil || len(all) == 0 {
+		return err
+	}
+	w.Previous = all[len(all)-1]
+	x, err := w.place.Index(ctx, w.Previous)
+	if err != nil { // a backup needs no other
+		return ctx.Err()
+	}
+	w.previousTables, w.withDeletions = map[string]Object{}, map[file]storedColumn{}
+	for _, o := range x.Objects {
+		if o.IsTable() {
+			w.previousTables[o.Name] = o
+		}
+	}
+	for s := range x.columns() {
+		if s.deletedRows > 0 {
+			w.withDeletions[s.live] = s
+		}
+	}
+	return nil
+}
+
+// LacksPreviousTables reports whether Previous has tables, and none of them was added.
+func (w *Writer) LacksPreviousTables() bool {
+	isPrevious := func(o Object) bool { return w.previousTables[o.Name].Schema != nil }
+	return len(w.previousTables) > 0 && !slices.ContainsFunc(w.Objects, isPrevious)
 }
 
 // Add adds an object, and writes those of its files that the place lacks. After an error, w must
@@ -49,23 +99,22 @@ func (w *Writer) Add(ctx context.Context, name string, t Table) error {
 
 // addChunks reads the arrays of t, and stores them in the goroutines of g.
 func (w *Writer) addChunks(ctx context.Context, g *task.Group, o *Object, t Table) error {
-	for col := range o.Schema.Columns {
+	var columns []*columnWriter
+	for col, c := range o.Schema.Columns {
+		columns = append(columns, w.newColumnWriter(o.Name, c))
 		if _, err := t.Dict(ctx, col); err != nil {
 			return err
 		}
 	}
 	for seq := range t.Chunks() {
-		files, rows := make([]file, len(o.Schema.Columns)), 0
-		for col, c := range o.Schema.Columns {
+		files, rows := make([]storedColumn, len(columns)), 0
+		for col, c := range columns {
 			a, err := t.Column(ctx, seq, col)
 			if err := cmp.Or(err, ctx.Err()); err != nil {
 				return err
 			}
 			rows = a.N
-			g.Go(func() (err error) {
-				files[col], err = w.store(ctx, c, a)
-				return err
-			})
+			g.Go(c.job(ctx, a, &files[col]))
 		}
 		o.Chunks = append(o.Chunks, Chunk{rows, files})
 		w.progress(rows)
@@ -73,21 +122,33 @@ func (w *Writer) addChunks(ctx context.Context, g *task.Group, o *Object, t Tabl
 	return nil
 }
 
-// store writes the file of an array, unless the place has it.
-func (w *Writer) store(ctx context.Context, c cluster.Column, a *column.Array) (file, error) {
-	content, err := encodeColumn(c, a)
-	if err != nil {
-		return file{}, err
+// find returns a column of the place with the values of the file f, if there is one.
+func (w *Writer) find(ctx context.Context, f file) (s storedColumn, has bool, err error) {
+	if s, known := w.withDeletions[f]; known {
+		if has, err = w.hasAll(ctx, s.files()...); has || err != nil {
+			return s, has, err
+		}
 	}
+	has, err = w.hasAll(ctx, f)
+	return storedColumn{file: f}, has, err
+}
+
+func (w *Writer) hasAll(ctx context.Context, files ...file) (bool, error) {
+	for _, f := range files {
+		if has, err := w.place.folder.Has(ctx, f.name(), f.size, f.hash); !has || err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// putOnce writes a file of columnsDir, unless another column has the same.
+func (w *Writer) putOnce(ctx context.Context, content []byte) error {
 	f := fileOf(content)
-	if _, taken := w.storing.LoadOrStore(f, nil); taken {
-		return f, nil
+	if _, taken := w.stored.LoadOrStore(f, nil); taken {
+		return nil
 	}
-	defer w.storing.Delete(f)
-	if has, err := w.place.folder.Has(ctx, f.name(), content); has || err != nil {
-		return f, err
-	}
-	return f, w.put(ctx, f.name(), content)
+	return w.put(ctx, f.name(), content)
 }
 
 func (w *Writer) put(ctx context.Context, name string, content []byte) error {
@@ -104,6 +165,11 @@ func (w *Writer) Commit(ctx context.Context) (name string, err error) {
 		return "", err
 	}
 	index := w.encode()
+	if running, err := w.place.markers(ctx, backupMarker); err != nil {
+		return "", err
+	} else if !slices.Contains(running, w.marker) {
+		return "", errors.New("the marker of this BACKUP is gone, so PRUNE may have removed its files: run it again")
+	}
 	name = nameOf(w.Time, index)
 	if err := w.put(ctx, indexDir+"/"+name, index); err != nil {
 		return "", err

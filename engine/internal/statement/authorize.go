@@ -38,6 +38,7 @@ func (s *statement) authorize(st syntax.Statement) error {
 	case *syntax.Lock:
 		return s.require(lockPrivileges(st), names.Table, st.Tables...)
 	case *syntax.Backup, *syntax.BackupInto, *syntax.ShowBackups, *syntax.VerifyBackup, *syntax.RestoreBackup,
+		*syntax.ShowBackup, *syntax.PruneBackups,
 		*syntax.Attach, *syntax.Detach, *syntax.ShowReplicas, *syntax.LeaveCluster, *syntax.ForgetNodes:
 		return errNoSuperuser(st.Properties().Kind)
 	default:

@@ -163,6 +163,10 @@ func (s *Session) RunBackup(ctx context.Context, st syntax.BackupStatement, from
 		return backupInto(ctx, st.Place.Name, from)
 	case *syntax.VerifyBackup:
 		return s.verifyBackup(ctx, st)
+	case *syntax.ShowBackup:
+		return s.showBackup(ctx, st)
+	case *syntax.PruneBackups:
+		return pruneBackups(ctx, st)
 	}
 	return showBackups(ctx, st.Location().Name)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // inPlace adds the name of a place to an error, without its secrets.
@@ -55,11 +56,11 @@ func tryBackupInto(ctx context.Context, place string, from Source) (*Result, err
 		return nil, err
 	}
 	defer p.Close()
-	others, err := p.Backups(ctx)
+	w, err := p.NewWriter(ctx, taken, rowProgress(ctx, "BACKUP", totalRows(snapshot)))
 	if err != nil {
 		return nil, err
 	}
-	w := p.NewWriter(taken, rowProgress(ctx, "BACKUP", totalRows(snapshot)))
+	defer w.Close(ctx)
 	name, err := writeBackup(ctx, w, snapshot)
 	if err != nil {
 		return nil, err
@@ -68,8 +69,8 @@ func tryBackupInto(ctx context.Context, place string, from Source) (*Result, err
 	r := done("backup %s: %s, %s written in %v", name, describeTotals(totals),
 		plan.Plural(w.Written.Load(), "byte"), time.Since(taken).Round(time.Millisecond))
 	r.Affected, r.Warnings = totals.Rows, w.Warnings
-	if last := len(others) - 1; last >= 0 && others[last] > name {
-		r.Warnings = append(r.Warnings, "RESTORE takes the backup "+others[last]+" for later: is a clock wrong?")
+	if w.Previous > name {
+		r.Warnings = append(r.Warnings, "RESTORE takes the backup "+w.Previous+" for later: is a clock wrong?")
 	}
 	return r, nil
 }
@@ -89,7 +90,35 @@ func writeBackup(ctx context.Context, w *backup.Writer, snapshot StoredTables) (
 		}
 	}
 	w.Warnings = snapshot.Warnings()
+	const doubt = ": is this the right directory or node?"
+	if len(w.Objects) == 0 {
+		w.Warnings = append(w.Warnings, "the backup is empty, since the database has no tables"+doubt)
+	} else if w.LacksPreviousTables() {
+		w.Warnings = append(w.Warnings, "the backup has none of the tables of the one before, "+w.Previous+doubt)
+	}
 	return w.Commit(ctx)
+}
+
+func pruneBackups(ctx context.Context, st *syntax.PruneBackups) (*Result, error) {
+	p, err := backup.Open(ctx, st.Place.Name)
+	if err != nil {
+		return nil, inPlace(st.Place.Name, err)
+	}
+	defer p.Close()
+	keep := backup.Retention{Count: st.Count}
+	if st.Period != "" {
+		keep.Since = new(timetravel.Start(st.Period, time.Now()))
+	}
+	pruned, err := p.Prune(ctx, keep)
+	if err != nil {
+		return nil, inPlace(st.Place.Name, err)
+	}
+	r := done("%s and %s removed, %s kept",
+		plan.Plural(pruned.Removed, "backup"), plan.Plural(pruned.Files, "file"), plan.Plural(pruned.Kept, "backup"))
+	if pruned.Obstacle != "" {
+		r.Warnings = []string{"unused files are left for the next PRUNE: " + pruned.Obstacle}
+	}
+	return r, nil
 }
 
 // backupTime is the layout for the time of a backup, in UTC. AT takes it in any time zone.
@@ -138,8 +167,8 @@ func (s *Session) verifyBackup(ctx context.Context, st *syntax.VerifyBackup) (*R
 	if found.Backups > 1 {
 		r = done("%d backups are intact; the latest has %s", found.Backups, describeTotals(totals))
 	}
-	r.Affected, r.Warnings = totals.Rows, warningsOfBackup(found.Latest)
-	return r, nil
+	r.Affected, r.Warnings = totals.Rows, append(warningsOfBackup(found.Latest), s.rehearseRestore(ctx, found.Latest)...)
+	return orError(r, ctx.Err())
 }
 
 func warningsOfBackup(x *backup.Index) (all []string) {
@@ -164,19 +193,28 @@ func (s *Session) choiceOf(ref syntax.BackupRef) backup.Choice {
 	return backup.Choice{Time: new(at.UTC())}
 }
 
-// OpenBackup returns the objects that a RESTORE brings back. The caller must close the Reader.
-func (s *Session) OpenBackup(ctx context.Context, st *syntax.RestoreBackup) (*backup.Reader, error) {
+// OpenBackup returns the objects that a RESTORE brings back. present lists the stored names of the
+// engine's objects. The caller must close the Reader, and warn of what it has Skipped.
+func (s *Session) OpenBackup(
+	ctx context.Context, st *syntax.RestoreBackup, present func() ([]string, error),
+) (*backup.Reader, error) {
 	r, err := backup.NewReader(ctx, st.Place.Name, s.choiceOf(st.BackupRef))
 	if err != nil {
 		return nil, inPlace(st.Place.Name, err)
-	} else if st.All {
-		return r, nil
 	}
-	var tables []string
-	for _, ref := range st.Tables {
-		tables = append(tables, ref.Name)
+	if !st.All {
+		selection := backup.Selection{Kind: st.Kind, Of: st.Of, Path: s.creationPath(), Present: present}
+		for _, ref := range st.Names {
+			selection.Names = append(selection.Names, ref.Name)
+		}
+		err = r.Select(ctx, selection, sql.RewriteNames)
 	}
-	if err := r.Select(ctx, tables, s.creationPath(), sql.RewriteNames); err != nil {
+	if err == nil && st.SkipsDamaged {
+		err = r.SkipDamaged(ctx, rowProgress(ctx, "VERIFY", 0))
+	} else if err == nil {
+		err = r.CheckDefinitions()
+	}
+	if err != nil {
 		r.Close()
 		return nil, err
 	}

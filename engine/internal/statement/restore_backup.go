@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
@@ -26,6 +27,7 @@ type restorer struct {
 	objects []restoredObject
 	has     map[string]bool // the names of the restored objects
 	kept    map[string]bool // the enum types that keep their present labels
+	leftOut []string        // the constraints that cannot be bound, each with the reason
 }
 
 // restoredObject is an object of a backup, with the names that it and others get.
@@ -43,6 +45,17 @@ func (s *statement) restoreBackup(st *syntax.RestoreBackup) (*Result, error) {
 	}
 	defer from.Close()
 	r := &restorer{s: s, st: st, has: map[string]bool{}}
+	result, err := r.run(from)
+	Warn(s.ctx, from.Skipped...)
+	for _, constraint := range r.leftOut {
+		Warn(s.ctx, "RESTORE has left out "+constraint)
+	}
+	return result, err
+}
+
+// run restores all objects of from.
+func (r *restorer) run(from *backup.Reader) (*Result, error) {
+	s, st := r.s, r.st
 	if err := r.prepare(from.Objects); err != nil {
 		return nil, err
 	}
@@ -52,16 +65,26 @@ func (s *statement) restoreBackup(st *syntax.RestoreBackup) (*Result, error) {
 	if err := r.stage(from, schema); err != nil {
 		return nil, err
 	}
-	totals := from.Totals()
-	result := done("%s restored", describeTotals(totals))
-	if !from.Time.IsZero() {
-		result.Message += " from the backup of " + from.Time.Format(backupTime)
-	}
-	result.Affected = totals.Rows
+	result := restoredResult(st, &from.Index)
 	Warn(s.ctx, warningsOfBackup(&from.Index)...)
 	return s.transact(syntax.Ref{File: true, Pos: st.Place.Pos}, func(tx *cluster.Tx) (*Result, error) {
 		return orError(new(*result), r.install(tx))
 	})
+}
+
+// restoredResult says what st has restored from x.
+func restoredResult(st *syntax.RestoreBackup, x *backup.Index) *Result {
+	totals := x.Totals()
+	what := describeTotals(totals)
+	if totals.Tables == 0 && !st.All && !st.SkipsDamaged {
+		what = plan.Plural(int64(len(st.Names)), st.Kind)
+	}
+	result := done("%s restored", what)
+	if !x.Time.IsZero() {
+		result.Message += " from the backup of " + x.Time.Format(backupTime)
+	}
+	result.Affected = totals.Rows
+	return result
 }
 
 // backupOf opens the backup of st, or receives it from the client.
@@ -69,7 +92,7 @@ func (s *statement) backupOf(st *syntax.RestoreBackup) (*backup.Reader, error) {
 	if client := s.session.Client; client != nil {
 		return backup.Receive(s.ctx, client.Backup(s.ctx), exec.MemoryOf(s.ctx, s.core.Memory))
 	}
-	return s.session.OpenBackup(s.ctx, st)
+	return s.session.OpenBackup(s.ctx, st, func() ([]string, error) { return s.now().Tables(), nil })
 }
 
 // prepare names the objects, and returns the errors that show before any row is read.
@@ -87,6 +110,9 @@ func (r *restorer) prepare(objects []backup.Object) error {
 	}
 	for _, original := range objects {
 		o := restoredObject{Object: original, original: original}
+		if r.st.Of == names.Role && o.Name == catalog.RolesName {
+			o.Text = r.selectRoles(o.Text)
+		}
 		if len(renamed) > 0 {
 			o.Object.Object, _ = o.Renamed(sql.RewriteNames, renamed, func(string) bool { return true })
 			o.Name = cmp.Or(renamed[o.Name], o.Name)
@@ -94,14 +120,36 @@ func (r *restorer) prepare(objects []backup.Object) error {
 		r.objects, r.has[o.Name] = append(r.objects, o), true
 	}
 	r.objects = slices.DeleteFunc(slices.Clone(r.objects), r.isNeedlessSchema)
+	for i := range r.objects {
+		r.omitForeignKeys(&r.objects[i])
+	}
 	return r.checkConflicts()
 }
+
+// isNamed reports whether the statement asks for o itself, and not only for what needs it.
+func (r *restorer) isNamed(o restoredObject) bool {
+	stored := o.original.Name
+	return r.st.All || slices.ContainsFunc(r.st.Names, func(ref syntax.Ref) bool {
+		schema, own := names.Split(ref.Name)
+		if r.st.Of == names.Schema {
+			return names.SameSchema(own, catalog.SchemaOf(stored))
+		}
+		isInSchema := schema == "" || !r.st.Of.HasSchema() || names.SameSchema(schema, names.SchemaOf(stored))
+		return r.st.Of.Has(stored) && isInSchema && strings.EqualFold(own, names.Own(stored))
+	})
+}
+
+// replaces reports whether o may take the place of a present object.
+func (r *restorer) replaces(o restoredObject) bool { return r.st.Replace && r.isNamed(o) }
 
 // respelt returns the present tables that the statement names exactly, by their names in the
 // backup, where these differ in case.
 func (r *restorer) respelt(objects []backup.Object) map[string]string {
 	renamed := map[string]string{}
-	for _, ref := range r.st.Tables {
+	if r.st.Of != names.Table {
+		return renamed
+	}
+	for _, ref := range r.st.Names {
 		name, err := r.s.nameOf(ref.Name)
 		isPresent := err == nil && r.s.now().Has(name) && names.Own(name) == names.Own(ref.Name)
 		if !isPresent || slices.ContainsFunc(objects, func(o backup.Object) bool { return o.Name == name }) {
@@ -128,7 +176,7 @@ func (r *restorer) newName() (string, error) {
 // isNeedlessSchema reports whether o is the schema of a table that AS moves to another one.
 func (r *restorer) isNeedlessSchema(o restoredObject) bool {
 	isMember := func(other restoredObject) bool { return names.SchemaOf(other.Name) == names.Own(o.Name) }
-	return !r.st.All && names.Schema.Has(o.Name) && !slices.ContainsFunc(r.objects, isMember)
+	return r.st.As.Name != "" && names.Schema.Has(o.Name) && !slices.ContainsFunc(r.objects, isMember)
 }
 
 // install is the transaction of r. It may run several times.
@@ -151,8 +199,9 @@ func (r *restorer) install(tx *cluster.Tx) error {
 	} else if err := r.checkForeignKeys(); err != nil {
 		return err
 	}
+	r.leftOut = nil
 	for _, o := range r.objects { // all are there now, so their order does not matter
-		if err := r.bindConstraints(o); err != nil {
+		if err := r.bindConstraints(tx, o); err != nil {
 			return err
 		}
 		if err := s.keepViews(views[o.Name], sql.ColumnChange{Table: o.Name}, r.st.Place, false); err != nil {

@@ -60,14 +60,12 @@ func (r *restorer) refuse(code, hint, format string, args ...any) error {
 func (r *restorer) checkNameFree(o restoredObject) error {
 	at := cmp.Or(r.st.As, r.st.Place).Pos
 	switch {
-	case !r.s.now().Has(o.Name), r.st.Replace && r.st.All:
+	case !r.s.now().Has(o.Name), r.replaces(o) && (r.st.All || r.st.Of != names.Table):
 		return nil
+	case !r.isNamed(o):
+		return r.refuse(sqlstate.SerializationFailure, "run the statement again", "%s was created meanwhile", o)
 	case r.st.Replace:
-		kind := plainTable
-		if catalog.IsMaterialized(o.Schema) {
-			kind = materializedView
-		}
-		return r.s.checkRelation(syntax.Ref{Name: names.Absolute(o.Name), Pos: at}, kind)
+		return r.s.checkRelation(syntax.Ref{Name: names.Absolute(o.Name), Pos: at}, relationKind(o.Kind()))
 	}
 	return syntax.NewError(r.s.text, at, fmt.Sprintf("nothing was restored: %s exists already", o),
 		"REPLACE at the end of the statement replaces it, and RESTORE TABLE t AS u makes a copy",
@@ -94,7 +92,7 @@ func (r *restorer) checkType(o restoredObject) error {
 	}
 	seen := r.s.dependentsOf(o.Name, false)
 	stays := func(d catalog.Dependency) bool { return !r.has[d.Object] && !r.isStaging(d.Object) }
-	if !r.st.All || !r.st.Replace || slices.ContainsFunc(seen.all, stays) {
+	if !r.replaces(o) || slices.ContainsFunc(seen.all, stays) {
 		const hint = "ALTER TYPE … RENAME TO makes room for the type of the backup"
 		if !wasEnum || !isEnum {
 			return r.refuse(sqlstate.DatatypeMismatch, hint, "%s has another definition than in the backup", o)
@@ -143,17 +141,4 @@ func (r *restorer) checkForeignKeys() error {
 		tables = append(tables, d)
 	}
 	return r.s.checkRestoredKeys(tables, r.st.Place)
-}
-
-// bindConstraints reads no rows, because the constraints have held for the same ones in the backup.
-func (r *restorer) bindConstraints(o restoredObject) error {
-	if !o.Schema.Strict {
-		return nil
-	}
-	t, err := r.s.peek(o.Name)
-	if err != nil {
-		return err
-	}
-	defer t.Release()
-	return r.s.core.checkRows((*pendingKeys)(nil).context(r.s.ctx), t, t.Chunks())
 }

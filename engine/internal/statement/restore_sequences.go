@@ -3,6 +3,7 @@ package statement
 import (
 	"crypto/rand"
 	"fmt"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
@@ -16,7 +17,7 @@ func (r *restorer) storeSequence(o restoredObject) error {
 	if !ok {
 		return fmt.Errorf("the definition of %s is %w", o, column.ErrCorrupt)
 	}
-	if !r.has[saved.Table] {
+	if !r.has[saved.Table] && !(r.isNamed(o) && s.hasOwnerOf(saved)) {
 		saved.Table, saved.Column = "", ""
 	}
 	saved.Epoch = rand.Text() // the values that nodes have reserved may be in the restored rows
@@ -26,7 +27,20 @@ func (r *restorer) storeSequence(o restoredObject) error {
 	}
 	mismatch := r.refuse(sqlstate.DatatypeMismatch, "rename or drop it",
 		"%s has another range or direction than in the backup", o)
-	return s.advanceSequence(o.Name, saved, r.st.All && r.st.Replace, mismatch)
+	return s.advanceSequence(o.Name, saved, r.replaces(o), mismatch)
+}
+
+// hasOwnerOf reports whether the column that owns a sequence exists.
+func (s *statement) hasOwnerOf(q catalog.Sequence) bool {
+	if !s.now().Has(q.Table) {
+		return false
+	}
+	t, err := s.peek(q.Table)
+	if err != nil {
+		return false
+	}
+	defer t.Release()
+	return t.View() == "" && slices.ContainsFunc(t.Fields(), func(f column.Field) bool { return f.Name == q.Column })
 }
 
 // advanceSequence moves a sequence forward to a saved one, whose epoch it gets, and with replace

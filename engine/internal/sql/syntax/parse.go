@@ -266,6 +266,8 @@ func (p *parser) statement() (Statement, error) {
 		return p.backup()
 	case "verify":
 		return p.verify()
+	case "prune":
+		return p.prune()
 	case "restore":
 		return p.restore()
 	case "explain":
@@ -384,6 +386,8 @@ func (p *parser) show() (Statement, error) {
 		return p.finish(&ShowQueries{}, showUsage)
 	case p.accept("backups"):
 		return p.showBackups()
+	case p.i+1 < p.end && p.acceptWords("backup"):
+		return p.showBackup()
 	case p.accept("replicas"):
 		return p.finish(&ShowReplicas{}, showUsage)
 	case p.accept("chunks"):

@@ -1,9 +1,12 @@
 package syntax
 
 import (
+	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // BackupStatement writes or reads a backup, whose files are those of the client.
@@ -41,10 +44,30 @@ func (*ShowBackups) Properties() Properties {
 	return Properties{Kind: "SHOW BACKUPS", Access: NoWrites, ReturnsRows: true}
 }
 
+// PruneBackups is PRUNE BACKUPS IN 'place' KEEP {count | 'period'}.
+type PruneBackups struct {
+	InPlace
+	Count  int    // 0 if there is a Period
+	Period string // see timetravel.ParsePeriod
+}
+
+// Properties implements Statement.
+func (*PruneBackups) Properties() Properties {
+	return Properties{Kind: "PRUNE BACKUPS", Access: NoWrites}
+}
+
 // BackupRef is 'place' [AT (VERSION => 'name') | AT (TIMESTAMP => 'time')].
 type BackupRef struct {
 	InPlace
 	Version, Time string // one or both are ""
+}
+
+// ShowBackup is SHOW BACKUP 'place' [AT (…)].
+type ShowBackup struct{ BackupRef }
+
+// Properties implements Statement.
+func (*ShowBackup) Properties() Properties {
+	return Properties{Kind: "SHOW BACKUP", Access: NoWrites, ReturnsRows: true}
 }
 
 // VerifyBackup is VERIFY BACKUP 'place' [AT (…)].
@@ -55,11 +78,15 @@ func (*VerifyBackup) Properties() Properties {
 	return Properties{Kind: "VERIFY BACKUP", Access: NoWrites}
 }
 
-// RestoreBackup is RESTORE {TABLE t, … | TABLE t AS u | ALL} FROM 'place' [AT (…)] [REPLACE].
+// RestoreBackup is RESTORE {kind name, … | TABLE t AS u | ALL} FROM 'place' [AT (…)] [options].
 type RestoreBackup struct {
-	All    bool
-	Tables []Ref
-	As     Ref // may be zero
+	SkipsDamaged bool
+
+	All   bool
+	Kind  string // in lower case, as in "materialized view"; "" with All
+	Of    names.Kind
+	Names []Ref
+	As    Ref // may be zero
 	BackupRef
 	Replace bool
 }
@@ -73,6 +100,8 @@ const (
 	backupUsage        = "BACKUP TO 'directory'"
 	anyBackupUsage     = backupUsage + " or BACKUP INTO 'place'"
 	showBackupsUsage   = "SHOW BACKUPS IN 'place'"
+	showBackupUsage    = "SHOW BACKUP 'place' [AT (…)]"
+	pruneUsage         = "PRUNE BACKUPS IN 'place' KEEP {7 | '30 days'}"
 	verifyUsage        = "VERIFY BACKUP 'place' [AT (…)]"
 	restoreBackupUsage = "RESTORE {TABLE t, … | TABLE t AS u | ALL} FROM 'place' [AT (…)] [REPLACE]"
 	atBackupHint       = "write AT (VERSION => 'a name from SHOW BACKUPS') or AT (TIMESTAMP => '2024-01-31 12:00:00')"
@@ -103,6 +132,36 @@ func (p *parser) showBackups() (Statement, error) {
 	return p.finish(&ShowBackups{InPlace{place}}, showBackupsUsage)
 }
 
+func (p *parser) showBackup() (Statement, error) {
+	ref, err := p.backupRef(showBackupUsage)
+	if err != nil {
+		return nil, err
+	}
+	return p.finish(&ShowBackup{ref}, showBackupUsage)
+}
+
+func (p *parser) prune() (_ Statement, err error) {
+	st := new(PruneBackups)
+	if !p.accept("backups") || !p.accept("in", "from") {
+		return nil, p.expected("BACKUPS IN", pruneUsage)
+	}
+	if st.Place, err = p.file(pruneUsage); err != nil {
+		return nil, err
+	} else if !p.accept("keep") {
+		return nil, p.expected("KEEP", pruneUsage)
+	}
+	if p.i < p.end && p.isString(p.i) {
+		st.Period, err = timetravel.ParsePeriod(p.value(p.i))
+	} else if p.i < p.end {
+		st.Count, err = strconv.Atoi(p.raw(p.i))
+	}
+	if err != nil || st.Count <= 0 && st.Period == "" {
+		return nil, p.expected("a positive number of backups, or an interval in quotes", pruneUsage)
+	}
+	p.i++
+	return p.finish(st, pruneUsage)
+}
+
 func (p *parser) verify() (Statement, error) {
 	if !p.accept("backup") {
 		return nil, p.expected("BACKUP", verifyUsage)
@@ -117,22 +176,23 @@ func (p *parser) verify() (Statement, error) {
 func (p *parser) restore() (_ Statement, err error) {
 	st := &RestoreBackup{All: p.accept("all")}
 	if !st.All {
-		if !p.accept("table") {
-			return nil, p.expected("TABLE or ALL", restoreBackupUsage)
+		if st.Kind, st.Of = p.restoredKind(); st.Kind == "" {
+			const kinds = "ALL, TABLE, VIEW, MATERIALIZED VIEW, MACRO, TYPE, SEQUENCE, SCHEMA or ROLE"
+			return nil, p.expected(kinds, restoreBackupUsage)
 		}
 		lastName := 0
 		for more := true; more; more = p.acceptKind(commaToken) {
 			lastName = p.i
-			table, err := p.table(restoreBackupUsage)
+			name, err := p.restoredName(st)
 			if err != nil {
 				return nil, err
 			}
-			st.Tables = append(st.Tables, table)
+			st.Names = append(st.Names, name)
 		}
-		if p.is(p.i, "at") {
-			return p.restoreVersion(st.Tables, lastName)
+		if st.Kind == "table" && p.is(p.i, "at") {
+			return p.restoreVersion(st.Names, lastName)
 		}
-		if len(st.Tables) == 1 && p.accept("as") {
+		if st.Kind == "table" && len(st.Names) == 1 && p.accept("as") {
 			if st.As, err = p.table(restoreBackupUsage); err != nil {
 				return nil, err
 			}
@@ -145,7 +205,39 @@ func (p *parser) restore() (_ Statement, err error) {
 		return nil, err
 	}
 	st.Replace = p.accept("replace")
+	st.SkipsDamaged = p.acceptWords("skip", "damaged")
 	return p.finish(st, restoreBackupUsage)
+}
+
+// restoredKind returns the Kind and the Of of a RestoreBackup, or "".
+func (p *parser) restoredKind() (string, names.Kind) {
+	switch {
+	case p.accept("table"):
+		return "table", names.Table
+	case p.accept("view"):
+		return "view", names.Table
+	case p.acceptWords("materialized", "view"):
+		return "materialized view", names.Table
+	case p.accept("macro", "function"):
+		return "macro", names.Macro
+	case p.accept("type", "domain"):
+		return "type", names.Type
+	case p.accept("sequence"):
+		return "sequence", names.Sequence
+	case p.accept("schema"):
+		return "schema", names.Schema
+	case p.accept("role", "user"):
+		return "role", names.Role
+	}
+	return "", ""
+}
+
+func (p *parser) restoredName(st *RestoreBackup) (Ref, error) {
+	if st.Of == names.Role {
+		role, err := p.roleSpec(restoreBackupUsage)
+		return role.Ref, err
+	}
+	return p.object("a "+st.Kind, restoreBackupUsage)
 }
 
 // backupRef takes no expression in AT, because a client chooses the backup without an engine.

@@ -68,8 +68,8 @@ func (p *queryParser) showBody(lo int) *ast.Show {
 	st, err := inner.show()
 	p.check(err)
 	switch st.(type) {
-	case *ShowBackups: // a remote client answers that statement itself
-		p.failWith(sqlstate.FeatureNotSupported, lo, "", "SHOW BACKUPS cannot be a subquery")
+	case BackupStatement: // a remote client answers these itself
+		p.failWith(sqlstate.FeatureNotSupported, lo, "", "%s cannot be a subquery", st.Properties().Kind)
 	case *Describe, *ShowChunks: // both bind a view, which could be the one that contains them
 		isView := p.is(0, "create") && p.next(0, "view") < min(p.next(0, "as"), p.next(0, "table"))
 		if isView || p.inMacro {

@@ -29,6 +29,10 @@ func WithHome(st Statement) Statement {
 		return withHome(*st, func(c *BackupInto) *Ref { return &c.Place })
 	case *ShowBackups:
 		return withHome(*st, func(c *ShowBackups) *Ref { return &c.Place })
+	case *ShowBackup:
+		return withHome(*st, func(c *ShowBackup) *Ref { return &c.Place })
+	case *PruneBackups:
+		return withHome(*st, func(c *PruneBackups) *Ref { return &c.Place })
 	case *VerifyBackup:
 		return withHome(*st, func(c *VerifyBackup) *Ref { return &c.Place })
 	case *RestoreBackup:
