@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -209,17 +208,4 @@ func (s *Session) withoutStatistics(ctx context.Context, all []TableInfo) []Tabl
 		}
 	}
 	return all
-}
-
-// shownRow returns values of a table for the error of a constraint. They may be those of stored
-// rows, so it masks them for a role without SELECT.
-func shownRow(ctx context.Context, table string, row []column.Value) []column.Value {
-	if s := writerOf(ctx).session; s != nil && s.Allow(ctx, access.Select, table) != nil {
-		for i, v := range row {
-			if v.Valid {
-				row[i] = column.StringValue("***")
-			}
-		}
-	}
-	return row
 }

@@ -138,8 +138,10 @@ func (c *Core) find(ctx context.Context, v violation, t *cluster.Table, chunks [
 		})
 	}
 	row, err := c.firstRowAmong(ctx, n, v.among)
-	if err != nil || row == nil {
-		return err
+	if err != nil {
+		return v.shownError(ctx, err, t.Name(), pl.asked)
+	} else if row == nil {
+		return nil
 	}
 	err = v.err(shownRow(ctx, t.Name(), row))
 	if b.Ambiguities != nil { // A statement that fails has no warnings.
