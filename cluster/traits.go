@@ -15,7 +15,16 @@ var (
 func (t *Table) Traits() contract.Traits {
 	return contract.Traits{
 		ID: t.ID(), BaseID: t.BaseID(), View: t.View(), Owner: t.rights().Owner, Summaries: t.summaries(),
+		History: earlierVersions{t},
 	}
+}
+
+// earlierVersions is the contract.History of a table.
+type earlierVersions struct{ table *Table }
+
+func (v earlierVersions) DroppedColumns() ([]string, error) {
+	t := v.table
+	return t.stored.node.logged(t.BaseID()).DroppedColumns(new(t.Schema()))
 }
 
 // OpenRanges is ReadRanges.

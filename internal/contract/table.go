@@ -29,6 +29,12 @@ type Table interface {
 	Column(ctx context.Context, chunk, col int) (*column.Array, error)
 }
 
+// History is the earlier versions of a stored table, if it has any.
+type History interface {
+	// DroppedColumns returns the names of the columns that only those versions have.
+	DroppedColumns() ([]string, error)
+}
+
 // Traits are the facts in which tables differ. The zero value is that of a plain table, whose rows
 // are all there and which only this process knows.
 type Traits struct {
@@ -41,6 +47,8 @@ type Traits struct {
 	View string
 	// Owner is that of a stored table or view, as in access.Rights.
 	Owner access.RoleID
+	// History is nil unless the table is stored.
+	History History
 	// Database is the name of the attached directory that has the table, or "".
 	Database string
 

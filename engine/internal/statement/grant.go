@@ -96,6 +96,7 @@ func (s *statement) grant(g *syntax.Grant) error {
 	if err != nil || s.isAlwaysGranted(g) {
 		return err
 	}
+	grantsSelect := !g.Revokes && (g.All || g.Privileges&access.Select != 0)
 	objects, err := s.objectsOf(g)
 	for i := 0; i < len(objects) && err == nil; i++ {
 		err = s.editACL(objects[i], func(acl catalog.ACL) (catalog.ACL, error) {
@@ -109,6 +110,9 @@ func (s *statement) grant(g *syntax.Grant) error {
 			Warn(s.ctx, onlyOwner(acl))
 			return acl, nil
 		})
+		if err == nil && grantsSelect {
+			s.warnOfDroppedColumns(objects[i])
+		}
 	}
 	return err
 }

@@ -3,8 +3,11 @@ package statement
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
@@ -25,6 +28,26 @@ func (pl *planner) allowVersion(ctx context.Context, reader access.Reader, name 
 	}
 	return cmp.Or(checkCommitted(now, v), pl.allow(ctx, reader, access.Select, name),
 		pl.allow(ctx, reader, needed, v.Table))
+}
+
+// warnOfDroppedColumns tells the owner who grants SELECT on a table what else AT will show.
+func (s *statement) warnOfDroppedColumns(name string) {
+	schema := s.now().LoggedSchema(name)
+	if schema == nil || schema.History == "" || s.allow(access.Own, name) != nil {
+		return
+	}
+	var dropped []string
+	t, err := s.peek(name)
+	if err == nil {
+		defer t.Release()
+		dropped, err = t.Traits().History.DroppedColumns()
+	}
+	if err != nil {
+		Warn(s.ctx, fmt.Sprintf("the history of %s may have dropped columns: %v", name, err))
+	} else if dropped != nil {
+		Warn(s.ctx, fmt.Sprintf("SELECT on %s also opens its history, which has dropped columns (%s): "+
+			"VACUUM (HISTORY) %s erases the earlier versions", name, strings.Join(dropped, ", "), syntax.Name(name)))
+	}
 }
 
 // readableVersions returns those that s may read under a stored name, or for "" under their own.
