@@ -64,6 +64,8 @@ type query struct {
 
 	Caps map[string]string `json:"caps,omitempty"` // see statement.Session.CapSettings
 
+	BackupRoles []byte `json:"backup_roles,omitempty"` // see backup.Index.Roles; older nodes ignore it
+
 	// Copy is the typing of the file of a COPY, if the client takes that in place of the rows: see
 	// fileSender. Older nodes ignore it.
 	Copy    *format.Typing         `json:"copy,omitempty"`

@@ -24,6 +24,7 @@ func (c *Client) restore(ctx context.Context, st *syntax.RestoreBackup, q query)
 		return nil, atPlace(ctx, text, st.Place, err)
 	}
 	defer from.Close()
+	q.BackupRoles = []byte(from.Roles)
 	put, err := c.conn.Put(ctx, nameRestore+q.suffix, cluster.Encode(q), passProgress(ctx))
 	if err != nil {
 		return nil, c.refine(ctx, err, text)
@@ -73,6 +74,7 @@ func (s *service) restore(
 	}
 	client := *c.Client
 	client.Backup = func(ctx context.Context) io.Reader { return s.file(ctx, in) }
+	client.BackupRoles = string(q.BackupRoles)
 	c.Client = &client
 	r, err := c.Run(ctx, st, string(q.Text), params)
 	if err != nil {

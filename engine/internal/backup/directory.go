@@ -36,7 +36,9 @@ func readDirectory(ctx context.Context, dir string) (*Reader, error) {
 		d.Close()
 		return nil, err
 	}
-	return &Reader{Index{Objects: objects}, d}, nil
+	r := &Reader{Index{Objects: objects}, d}
+	r.outlineRoles()
+	return r, nil
 }
 
 func (d *directory) openObjects(ctx context.Context) (objects []Object, _ error) {

@@ -26,6 +26,10 @@ type Index struct {
 	Time     time.Time
 	Warnings []string // what it lacks
 	Objects  []Object
+
+	// Roles is the encoded outline of all roles, or "". It names those in the rights of Objects, also
+	// after Select. It is not in the stream, since an older node would restore the roles.
+	Roles string
 }
 
 // Totals are the sums of an Index.
@@ -112,6 +116,7 @@ func decodeIndex(b []byte) (*Index, error) {
 	if err := r.End(); err != nil {
 		return nil, fmt.Errorf("%w: %w", column.ErrCorrupt, err)
 	}
+	x.outlineRoles()
 	return x, nil
 }
 

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"math/rand/v2"
 	"slices"
 
@@ -142,30 +141,29 @@ func (r *Roles) Without(id RoleID) *Roles {
 	return newRoles(next)
 }
 
-// Merged returns r with the roles of a backup, and the new id for each id there. Roles are matched
-// by name. One that exists stays as it is, unless replace is set.
-func (r *Roles) Merged(backup *Roles, replace bool) (merged *Roles, ids map[RoleID]RoleID) {
-	merged, ids = r, map[RoleID]RoleID{Public: Public}
-	unused := r.NextID()
-	for _, role := range backup.All() {
-		if present, exists := r.ByName(role.Name); exists {
-			ids[role.ID] = present.ID
-		} else {
-			ids[role.ID] = unused
-			unused++
-		}
-	}
+// Merged returns r with the roles of a backup, but not their memberships: see RoleMatch. Roles are
+// matched by name. One that exists stays as it is, unless replace is set.
+func (r *Roles) Merged(backup *Roles, replace bool) *Roles {
 	for _, role := range backup.stored.Roles {
-		if _, exists := r.ByName(role.Name); exists && !replace {
+		present, exists := r.ByName(role.Name)
+		if !exists {
+			present.ID = r.NextID()
+		} else if !replace {
 			continue
 		}
-		role.ID, role.MemberOf = ids[role.ID], slices.Clone(role.MemberOf)
-		for i, m := range role.MemberOf {
-			role.MemberOf[i] = Membership{Of: ids[m.Of], Grantor: cmp.Or(ids[m.Grantor], Superuser), Admin: m.Admin}
-		}
-		merged = merged.With(role)
+		role.ID, role.MemberOf = present.ID, present.MemberOf
+		r = r.With(role)
 	}
-	return merged, ids
+	return r
+}
+
+// Outline returns r with only the ids, the names and the memberships.
+func (r *Roles) Outline() *Roles {
+	outline := storedRoles{LastID: r.stored.LastID}
+	for _, role := range r.stored.Roles {
+		outline.Roles = append(outline.Roles, Role{ID: role.ID, Name: role.Name, MemberOf: role.MemberOf})
+	}
+	return newRoles(outline)
 }
 
 // next returns a copy of the stored form, for the next version.

@@ -25,6 +25,8 @@ type Client struct {
 	Files     *SentFiles   // the files that the statement uses as tables; may be nil
 	// Backup is nil, or returns the stream of its RESTORE. Reading fails when ctx ends.
 	Backup func(ctx context.Context) io.Reader
+	// BackupRoles is backup.Index.Roles for that stream.
+	BackupRoles string
 	// Copy is nil, or takes the file of its COPY in place of the rows. That has the CopyTyping.
 	Copy       FileSink
 	CopyTyping format.Typing

@@ -23,6 +23,7 @@ import (
 type restorer struct {
 	s       *statement
 	st      *syntax.RestoreBackup
+	roles   string // see backup.Index.Roles
 	objects []restoredObject
 	has     map[string]bool // the names of the restored objects
 	kept    map[string]bool // the enum types that keep their present labels
@@ -46,6 +47,7 @@ func (s *statement) restoreBackup(st *syntax.RestoreBackup) (*Result, error) {
 	if err := r.prepare(from.Objects); err != nil {
 		return nil, err
 	}
+	r.roles = s.rolesOf(from)
 	schema := s.core.newTemporarySchema()
 	s.core.temporary.Store(schema, nil)
 	defer s.core.dropTemporary(schema)

@@ -1,31 +1,179 @@
 package statement
 
 import (
+	"cmp"
+	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// The id of a role in a backup may be that of somebody else here. So the rights in a backup count
-// only together with its roles, which are matched by name. RESTORE TABLE has none of these.
+// A RESTORE first decides which rights each object and role gets. Then it compares these with the
+// backup, and warns of all that differs, whatever the cause.
 
-// storeRoles adds the roles of the backup. It returns their ids by those in the backup, or nil if
-// that has none.
-func (r *restorer) storeRoles() (ids map[catalog.RoleID]catalog.RoleID, err error) {
+const withGrantsAdvice = " (RESTORE … WITH GRANTS restores these)"
+
+// storeWithRights stores the roles, and all other objects with their owners and grants.
+func (r *restorer) storeWithRights(tx *cluster.Tx) error {
+	existed, hasAllRoles := r.s.now().Has, r.st.All && r.has[catalog.RolesName]
+	match, err := r.storeRoles()
+	if err != nil {
+		return err
+	}
+	for _, o := range r.objects {
+		acl, err := r.ownACL(o.Name, existed(o.Name))
+		if err == nil && r.coversRightsOf(o, existed(o.Name)) {
+			byDefault := hasAllRoles && (r.st.Replace || !existed(o.Name))
+			acl, err = r.restoredACL(match, o.Schema.Rights, acl, byDefault)
+		}
+		if err != nil {
+			return err
+		} else if err := r.store(tx, o); err != nil {
+			return err
+		} else if err := r.s.editACL(o.Name, func(catalog.ACL) (catalog.ACL, error) { return acl, nil }); err != nil {
+			return err
+		}
+	}
+	if !r.st.All || r.has[catalog.PublicSchema] {
+		return nil
+	}
+	// The backup has no object for public if that had its initial rights.
+	return r.s.editACL(catalog.PublicSchema, func(own catalog.ACL) (catalog.ACL, error) {
+		return r.restoredACL(match, access.Rights{}, own, false)
+	})
+}
+
+// coversRightsOf reports whether the statement is about the rights of o. It is not about those of
+// a present object that the restored ones only need, such as their schema.
+func (r *restorer) coversRightsOf(o restoredObject, existed bool) bool {
+	switch {
+	case r.st.All, o.Name == catalog.DatabaseName:
+		return r.st.All
+	case !existed, r.isNamed(o):
+		return true
+	}
+	q, _ := catalog.DecodeSequence(o.Text)
+	return names.Sequence.Has(o.Name) && r.has[q.Table] && r.st.As.Name == ""
+}
+
+// isNamed reports whether the statement asks for o itself.
+func (r *restorer) isNamed(o restoredObject) bool { return names.Table.Has(o.Name) }
+
+// ownACL returns the rights that CREATE OR REPLACE would give an object.
+func (r *restorer) ownACL(name string, existed bool) (acl catalog.ACL, err error) {
+	acl.Name = name
+	if creator := access.CreatorOf(r.s.ctx); creator != nil {
+		acl.Stored, err = creator(r.s.ctx, name, existed || name == catalog.PublicSchema)
+	}
+	return acl, err
+}
+
+// restoredACL returns the rights of the backup if the statement asks for them or gives them by
+// default, and else own. It warns of each difference between the result and the backup.
+func (r *restorer) restoredACL(
+	match catalog.RoleMatch, rights access.Rights, own catalog.ACL, byDefault bool,
+) (catalog.ACL, error) {
+	saved, advice := catalog.ACL{Name: own.Name, Stored: rights}, withGrantsAdvice
+	if match.LacksNames(saved) && !byDefault {
+		return own, r.reportUnnamedRights(saved, own)
+	}
+	if r.st.WithGrants || byDefault {
+		own, advice = match.ACL(saved, own.Owner()), ""
+	}
+	if all := match.Differences(saved, own); len(all) > 0 {
+		Warn(r.s.ctx, fmt.Sprintf("the rights of %s differ from the backup: %s%s", own, strings.Join(all, "; "), advice))
+	}
+	for _, role := range match.Missing(saved) {
+		Warn(r.s.ctx, fmt.Sprintf("role %q of the backup does not exist: restore it first to give it its rights", role))
+	}
+	return own, nil
+}
+
+// reportUnnamedRights is for saved rights whose roles are known only by their ids.
+func (r *restorer) reportUnnamedRights(saved, own catalog.ACL) error {
+	const why = "a read token has made the backup, or an older client sends it"
+	if r.st.WithGrants {
+		return r.refuse(sqlstate.ObjectNotInPrerequisiteState, why, "the roles with rights on %s are unknown", own)
+	} else if !reflect.DeepEqual(saved, own) {
+		Warn(r.s.ctx, fmt.Sprintf("the rights of %s differ from those in the backup, whose roles are unknown (%s): "+
+			"check them with SHOW GRANTS", own, why))
+	}
+	return nil
+}
+
+// rolesOf returns the outline of the roles of a backup, which a client sends beside it.
+func (s *statement) rolesOf(from *backup.Reader) string {
+	if client := s.session.Client; client != nil {
+		return client.BackupRoles
+	}
+	return from.Roles
+}
+
+// storeRoles stores the roles that are among the objects. It returns all roles of the backup, and
+// all that exist afterwards.
+func (r *restorer) storeRoles() (match catalog.RoleMatch, err error) {
 	i := slices.IndexFunc(r.objects, func(o restoredObject) bool { return o.Name == catalog.RolesName })
 	if i < 0 {
-		return nil, nil
+		return catalog.RoleMatch{Saved: catalog.DecodeRoles(r.roles), Present: r.s.core.Roles(r.s.ctx)}, nil
 	}
-	saved := catalog.DecodeRoles(r.objects[i].Text)
-	err = r.s.changeRoles(func(present *catalog.Roles) (merged *catalog.Roles, _ error) {
-		merged, ids = present.Merged(saved, r.st.Replace)
-		r.warnOfLogins(present, merged)
-		return merged, nil
+	restored := catalog.DecodeRoles(r.objects[i].Text)
+	match.Saved = catalog.DecodeRoles(cmp.Or(r.roles, r.objects[i].Text)) // an older client sends no outline
+	err = r.s.changeRoles(func(before *catalog.Roles) (*catalog.Roles, error) {
+		stays := func(d catalog.MembershipDifference) bool {
+			_, existed := before.ByName(d.Member)
+			_, isRestored := restored.ByName(d.Member)
+			isReplaced := isRestored && r.st.Replace
+			return existed && !isReplaced && !r.st.WithGrants
+		}
+		match.Present = before.Merged(restored, r.st.Replace)
+		match.Present = match.WithMemberships(slices.DeleteFunc(match.Memberships(restored), stays))
+		r.warnOfLogins(before, match.Present)
+		r.warnOfRoles(match, restored)
+		return match.Present, nil
 	})
-	return ids, err
+	return match, err
+}
+
+// warnOfRoles names the memberships and the powers of the restored roles that are not as saved.
+func (r *restorer) warnOfRoles(match catalog.RoleMatch, restored *catalog.Roles) {
+	var all []string
+	for _, d := range match.Memberships(restored) {
+		all = append(all, d.String())
+	}
+	advice := withGrantsAdvice
+	if r.st.WithGrants {
+		advice = " (a role is missing, or would be a member of itself)"
+	}
+	if all != nil {
+		Warn(r.s.ctx, "memberships differ from the backup: "+strings.Join(all, "; ")+advice)
+	}
+	for _, was := range restored.All() {
+		is, _ := match.Present.ByName(was.Name)
+		if changed := changedPowers(was, is); changed != nil {
+			Warn(r.s.ctx, fmt.Sprintf("role %q differs from the backup in %s (REPLACE resets it, with its password)",
+				was.Name, strings.Join(changed, ", ")))
+		}
+	}
+}
+
+func changedPowers(a, b catalog.Role) (all []string) {
+	for word, differs := range map[string]bool{
+		"CREATEROLE": a.CreateRole != b.CreateRole, "INHERIT": a.NoInherit != b.NoInherit,
+		"LOGIN": a.Login != b.Login, "SUPERUSER": a.Super != b.Super,
+	} {
+		if differs {
+			all = append(all, word)
+		}
+	}
+	slices.Sort(all)
+	return all
 }
 
 // warnOfLogins names the users who may have been locked out since the backup, and no longer are.
@@ -41,61 +189,4 @@ func (r *restorer) warnOfLogins(before, after *catalog.Roles) {
 		Warn(r.s.ctx,
 			"these users now log in with their passwords from the backup: "+strings.Join(users, ", "))
 	}
-}
-
-// storeWithRights stores the roles, and all other objects with their owners and grants.
-func (r *restorer) storeWithRights(tx *cluster.Tx) error {
-	existed := r.s.now().Has
-	ids, err := r.storeRoles()
-	if err != nil {
-		return err
-	}
-	for _, o := range r.objects {
-		rights, err := r.rightsOf(o, existed(o.Name), ids)
-		if err != nil {
-			return err
-		} else if err := r.store(tx, o); err != nil {
-			return err
-		}
-		set := func(catalog.ACL) (catalog.ACL, error) { return catalog.ACL{Name: o.Name, Stored: rights}, nil }
-		if err := r.s.editACL(o.Name, set); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// rightsOf returns those of the backup, or else those that CREATE OR REPLACE would give.
-func (r *restorer) rightsOf(
-	o restoredObject, existed bool, ids map[catalog.RoleID]catalog.RoleID,
-) (access.Rights, error) {
-	if ids != nil && (r.st.Replace || !existed) {
-		return withRoleIDs(o.Schema.Rights, ids), nil
-	} else if creator := access.CreatorOf(r.s.ctx); creator != nil {
-		return creator(r.s.ctx, o.Name, existed || o.Name == catalog.PublicSchema)
-	}
-	return access.Rights{}, nil
-}
-
-// withRoleIDs returns rights with other ids for their roles. Roles without one lose their rights.
-func withRoleIDs(saved access.Rights, ids map[catalog.RoleID]catalog.RoleID) access.Rights {
-	mapGrants := func(all access.Grants) (mapped access.Grants) {
-		for _, g := range all {
-			if id, ok := ids[catalog.RoleID(g.To)]; ok {
-				mapped = append(mapped, access.Grant{To: access.RoleID(id), Privileges: g.Privileges})
-			}
-		}
-		return mapped
-	}
-	acl := catalog.ACL{Stored: access.Rights{Owner: access.RoleID(ids[catalog.RoleID(saved.Owner)])}}
-	if saved.Grants != nil {
-		acl = acl.WithGrants(mapGrants(saved.Grants))
-	}
-	for _, d := range saved.Defaults {
-		if id, ok := ids[catalog.RoleID(d.Creator)]; ok {
-			d.Creator, d.Grants = access.RoleID(id), mapGrants(d.Grants)
-			acl.Stored.Defaults = append(acl.Stored.Defaults, d)
-		}
-	}
-	return acl.Stored
 }

@@ -62,6 +62,8 @@ type RestoreBackup struct {
 	As     Ref // may be zero
 	BackupRef
 	Replace bool
+
+	WithGrants bool // owners, grants and memberships become those of the backup
 }
 
 // Properties implements Statement.
@@ -74,7 +76,7 @@ const (
 	anyBackupUsage     = backupUsage + " or BACKUP INTO 'place'"
 	showBackupsUsage   = "SHOW BACKUPS IN 'place'"
 	verifyUsage        = "VERIFY BACKUP 'place' [AT (…)]"
-	restoreBackupUsage = "RESTORE {TABLE t, … | TABLE t AS u | ALL} FROM 'place' [AT (…)] [REPLACE]"
+	restoreBackupUsage = "RESTORE {TABLE t, … | TABLE t AS u | ALL} FROM 'place' [AT (…)] [REPLACE] [WITH GRANTS]"
 	atBackupHint       = "write AT (VERSION => 'a name from SHOW BACKUPS') or AT (TIMESTAMP => '2024-01-31 12:00:00')"
 )
 
@@ -145,6 +147,7 @@ func (p *parser) restore() (_ Statement, err error) {
 		return nil, err
 	}
 	st.Replace = p.accept("replace")
+	st.WithGrants = p.acceptWords("with", "grants")
 	return p.finish(st, restoreBackupUsage)
 }
 
