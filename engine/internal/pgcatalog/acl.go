@@ -132,7 +132,7 @@ func (r *relation) appendGrants(rows []row, kind rowKind) []row {
 		}
 		for _, privilege := range g.Privileges.Names() {
 			rows = append(rows, overlay{record{
-				"grantor": c.ownerName(a.Owner()), "grantee": choose(to == catalog.Public, "PUBLIC", c.ownerName(to)),
+				"grantor": c.ownerName(a.Owner()), "grantee": c.granteeName(to),
 				"privilege_type": privilege, "is_grantable": yesNo(c.Roles.HasRightsOf(to, a.Owner())),
 				"with_hierarchy": yesNo(privilege == "SELECT"),
 			}, r})

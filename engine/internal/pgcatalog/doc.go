@@ -14,5 +14,6 @@
 // conditions of the plan admit it, and its definition is cached until it changes.
 //
 // layouts.go and monitoring.go have the columns of the virtual tables, and rows.go, constraints.go
-// and objects.go their values. lists.go has the short lists of the dialects without a Catalog.
+// and objects.go their values. lists.go has the short lists that take the place of three of them
+// outside the dialect postgres, and grants.go the rows of SHOW GRANTS.
 package pgcatalog

@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// This file has the short lists of tables and columns that need no Catalog, for the dialects that
-// have none. Unlike the virtual tables, they call public main, and types by eau2's names.
+// This file has the short lists of tables and columns that need no Catalog, for all dialects but
+// postgres. They call public main, and types by eau2's names.
 
 // listColumn is a column of a list of tables. Its value is text, or the name of the table.
 type listColumn struct{ name, text string }
@@ -36,8 +36,9 @@ func tableList(name string) []listColumn {
 }
 
 // listedSchema returns the schema of a table as these lists call it.
-func listedSchema(stored string) string {
-	schema := names.SchemaOf(stored)
+func listedSchema(stored string) string { return listedName(names.SchemaOf(stored)) }
+
+func listedName(schema string) string {
 	return choose(names.IsPublic(schema), names.Main, choose(names.IsTemp(schema), "temp", schema))
 }
 

@@ -13,12 +13,6 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// ListsRoles reports whether a virtual table is pg_roles, or one of its relatives.
-func ListsRoles(schema, name string) bool {
-	l := layoutOf(schema, name)
-	return l != nil && l.rows >= roleRows && l.rows <= roleSettingRows
-}
-
 // roleName returns the name of a role, or "" if there is none.
 func (c *Catalog) roleName(id catalog.RoleID) string {
 	if id == catalog.Superuser {

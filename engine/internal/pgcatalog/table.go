@@ -21,6 +21,8 @@ type Table struct {
 	schema   sqltype.Schema
 	defaults []column.Value
 	Reader   access.Reader
+	// BesideLists makes information_schema name schemas as the short lists do, so that they join.
+	BesideLists bool
 
 	only     []*relation // nil, or the only tables whose rows are listed; see Narrow
 	admitted []*layout   // see admit
@@ -109,12 +111,18 @@ func (t *Table) Column(_ context.Context, chunk, col int) (*column.Array, error)
 	}
 	f, n := t.Fields()[col], t.ChunkRows(chunk)
 	b, all := column.NewBuilder(f.Type, nil), t.c.common(f.Name)
+	isSchema := strings.HasSuffix(f.Name, "_schema") || f.Name == "schema_name"
+	renames := t.BesideLists && isSchema && strings.HasPrefix(t.name, information)
 	for _, r := range t.all[chunk*column.ChunkRows:][:n] {
 		x := r.get(f.Name)
 		if x == nil {
 			x = all
 		}
-		b.Append(valueOf(x, t.defaults[col]))
+		v := valueOf(x, t.defaults[col])
+		if renames && v.Valid {
+			v.Str = listedName(v.Str)
+		}
+		b.Append(v)
 	}
 	return b.Finish(), t.c.ctx.Err()
 }

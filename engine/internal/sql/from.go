@@ -62,11 +62,7 @@ func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
 	}
 	switch of := e.Of.(type) {
 	case *ast.Name:
-		r, err := b.tableName(e, of, outer)
-		if errors.Is(err, ErrNoTable) && pgcatalog.ListsRoles(strings.Join(of.Qualifiers, "."), of.Name) {
-			return b.catalogTable(e) // all dialects have roles
-		}
-		return r, err
+		return b.tableName(e, of, outer)
 	case *ast.Call:
 		return b.tableFunction(e, of, outer)
 	}
@@ -104,7 +100,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	case len(n.Qualifiers) > 2:
 		return nil, b.Errorf(n.Lo, "write schema.table", "the name of a table has too many parts")
 	case strings.EqualFold(n.Qualifiers[last], "information_schema"):
-		r, err := b.schemaTable(name, at)
+		r, err := b.schemaTable(e, n)
 		if err != nil {
 			return nil, err
 		}
@@ -274,6 +270,11 @@ func (b *binder) noTable(e *ast.Source, written string, err error) (*rel, error)
 		return nil, b.Wrap(n.Hi, "", err)
 	} else if r != nil {
 		return r.as(aliasOf(e, name)), nil
+	}
+	if b.isVirtual(e, n) {
+		if r, err := b.catalogTable(e); r != nil || err != nil {
+			return r, err
+		}
 	}
 	all := append(b.cat.AttachedNames(b.ctx, written), b.cat.Names()...)
 	if schema == "" && NoTableHint(written, all) == "" { // the database may have been forgotten

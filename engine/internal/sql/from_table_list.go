@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -17,16 +18,18 @@ func (b *binder) tableList(name string) *rel {
 	return relOf(pgcatalog.TableList(name, b.allNames()))
 }
 
-// schemaTable returns information_schema.tables or information_schema.columns. The name is token
-// at.
-func (b *binder) schemaTable(name string, at int) (*rel, error) {
+// schemaTable returns the table of information_schema that n, the name of e, stands for.
+func (b *binder) schemaTable(e *ast.Source, n *ast.Name) (*rel, error) {
 	switch {
-	case strings.EqualFold(name, "tables"):
+	case strings.EqualFold(n.Name, "tables"):
 		return b.tableList("information_schema.tables"), nil
-	case strings.EqualFold(name, "columns"):
-		return b.columnList(at)
+	case strings.EqualFold(n.Name, "columns"):
+		return b.columnList(n.Hi)
+	case b.isVirtual(e, n):
+		return b.catalogTable(e)
 	}
-	return nil, b.CodedErrorf(sqlstate.UndefinedTable, at, "there are information_schema.tables and information_schema.columns", "unknown table information_schema.%s", name)
+	const hint = "it has tables, columns, views, schemata, table_constraints, table_privileges and others"
+	return nil, b.CodedErrorf(sqlstate.UndefinedTable, n.Hi, hint, "unknown table information_schema.%s", n.Name)
 }
 
 // columnList returns information_schema.columns. Its name is token at.

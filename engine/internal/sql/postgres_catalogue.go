@@ -51,6 +51,13 @@ func keywordRows() *plan.Values {
 	return v
 }
 
+// isVirtual reports whether n, the name of e, can stand for a virtual table. In a dialect without
+// Rules.Catalog, the user's tables and the short lists come first.
+func (b *binder) isVirtual(e *ast.Source, n *ast.Name) bool {
+	isPlain := e.At == nil && !n.IsFile()
+	return isPlain && b.cat.Session() != nil && pgcatalog.Has(strings.Join(n.Qualifiers, "."), n.Name)
+}
+
 // catalogTable binds a virtual table. It returns nil for all others.
 func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 	n, ok := e.Of.(*ast.Name)
@@ -70,7 +77,7 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 		return nil, nil
 	}
 	t := b.catalog().Table(schema, n.Name)
-	t.Reader = b.reader
+	t.Reader, t.BesideLists = b.reader, !b.hasCatalog()
 	r, err := b.declaredScan(t)
 	if err != nil {
 		return nil, err

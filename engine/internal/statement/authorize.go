@@ -25,6 +25,7 @@ func (s *statement) authorize(st syntax.Statement) error {
 		*syntax.ShowNodes, *syntax.ShowQueries, *syntax.Dump: // such statements leave out what the role may not see
 	case *syntax.ChangeRights, *syntax.CreateSchema, *syntax.DropIndex, *syntax.RenameIndex, *syntax.Vacuum,
 		*syntax.Kill, *syntax.DefineRole, *syntax.DropRole, *syntax.GrantRole: // all check the objects that they find
+	case *syntax.ShowGrants: // all roles may read the catalogue
 	case *syntax.Select:
 		s.planner.forUpdate = st.Locks()
 	case *syntax.Explain:

@@ -309,6 +309,8 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 		return s.restoreVersion(st)
 	case *syntax.Undrop:
 		return s.undrop(st)
+	case *syntax.ShowGrants:
+		return s.showGrants(st)
 	case *syntax.ShowHistory:
 		return s.showHistory(st)
 	case *syntax.Vacuum:

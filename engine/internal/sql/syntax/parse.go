@@ -376,6 +376,8 @@ func (p *parser) show() (Statement, error) {
 			return nil, err
 		}
 		return p.finish(&ShowFunctions{Like: like}, showUsage)
+	case p.accept("grants"):
+		return p.showGrants()
 	case p.accept("history"):
 		return p.showHistory()
 	case p.accept("nodes"):

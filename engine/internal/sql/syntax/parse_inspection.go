@@ -22,7 +22,7 @@ func (s *Tokens) startsInspection(i int) bool {
 	case s.startsQuery(i + 1), s.isQuery(i+1, true), s.is(i+1, "table"):
 		return true
 	case s.is(i, "show") && s.is(i+1, "tables", "functions", "columns", "fields", "create", "chunks", "history",
-		"all", "full", "time", "transaction", "session"):
+		"all", "full", "time", "transaction", "session", "grants"):
 		return true
 	case Readers[strings.ToLower(s.raw(i+1))]:
 		return true
