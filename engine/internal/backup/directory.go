@@ -36,7 +36,9 @@ func readDirectory(ctx context.Context, dir string) (*Reader, error) {
 		d.Close()
 		return nil, err
 	}
-	return &Reader{Index: Index{Objects: objects}, source: d}, nil
+	r := &Reader{Index: Index{Objects: objects}, source: d}
+	r.outlineRoles()
+	return r, nil
 }
 
 func (d *directory) openObjects(ctx context.Context) (objects []Object, _ error) {

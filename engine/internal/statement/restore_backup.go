@@ -24,6 +24,7 @@ import (
 type restorer struct {
 	s       *statement
 	st      *syntax.RestoreBackup
+	roles   string // see backup.Index.Roles
 	objects []restoredObject
 	has     map[string]bool // the names of the restored objects
 	kept    map[string]bool // the enum types that keep their present labels
@@ -59,6 +60,7 @@ func (r *restorer) run(from *backup.Reader) (*Result, error) {
 	if err := r.prepare(from.Objects); err != nil {
 		return nil, err
 	}
+	r.roles = s.rolesOf(from)
 	schema := s.core.newTemporarySchema()
 	s.core.temporary.Store(schema, nil)
 	defer s.core.dropTemporary(schema)

@@ -100,6 +100,9 @@ func (r *restorer) checkType(o restoredObject) error {
 		isAdded := func(label string) bool { return !slices.Contains(saved.Labels, label) }
 		if slices.Equal(slices.DeleteFunc(slices.Clone(present.Labels), isAdded), saved.Labels) {
 			r.kept[o.Name] = true
+			if r.st.Of == names.Type {
+				Warn(r.s.ctx, o.String()+" keeps the labels that it has gained since the backup")
+			}
 			return nil
 		}
 		return r.refuse(sqlstate.DatatypeMismatch, hint, "%s has other labels than in the backup", o)

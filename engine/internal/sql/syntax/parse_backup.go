@@ -80,8 +80,6 @@ func (*VerifyBackup) Properties() Properties {
 
 // RestoreBackup is RESTORE {kind name, … | TABLE t AS u | ALL} FROM 'place' [AT (…)] [options].
 type RestoreBackup struct {
-	SkipsDamaged bool
-
 	All   bool
 	Kind  string // in lower case, as in "materialized view"; "" with All
 	Of    names.Kind
@@ -89,6 +87,9 @@ type RestoreBackup struct {
 	As    Ref // may be zero
 	BackupRef
 	Replace bool
+
+	SkipsDamaged bool
+	WithGrants   bool // owners, grants and memberships become those of the backup
 }
 
 // Properties implements Statement.
@@ -103,8 +104,9 @@ const (
 	showBackupUsage    = "SHOW BACKUP 'place' [AT (…)]"
 	pruneUsage         = "PRUNE BACKUPS IN 'place' KEEP {7 | '30 days'}"
 	verifyUsage        = "VERIFY BACKUP 'place' [AT (…)]"
-	restoreBackupUsage = "RESTORE {TABLE t, … | TABLE t AS u | ALL} FROM 'place' [AT (…)] [REPLACE]"
-	atBackupHint       = "write AT (VERSION => 'a name from SHOW BACKUPS') or AT (TIMESTAMP => '2024-01-31 12:00:00')"
+	restoreBackupUsage = "RESTORE {TABLE t, … | TABLE t AS u | VIEW v, … | … | ALL} FROM 'place' [AT (…)] " +
+		"[REPLACE] [SKIP DAMAGED] [WITH GRANTS]"
+	atBackupHint = "write AT (VERSION => 'a name from SHOW BACKUPS') or AT (TIMESTAMP => '2024-01-31 12:00:00')"
 )
 
 func (p *parser) backup() (Statement, error) {
@@ -204,8 +206,11 @@ func (p *parser) restore() (_ Statement, err error) {
 	if st.BackupRef, err = p.backupRef(restoreBackupUsage); err != nil {
 		return nil, err
 	}
-	st.Replace = p.accept("replace")
-	st.SkipsDamaged = p.acceptWords("skip", "damaged")
+	for range 3 { // in any order
+		st.Replace = st.Replace || p.accept("replace")
+		st.SkipsDamaged = st.SkipsDamaged || p.acceptWords("skip", "damaged")
+		st.WithGrants = st.WithGrants || p.acceptWords("with", "grants")
+	}
 	return p.finish(st, restoreBackupUsage)
 }
 
