@@ -24,6 +24,15 @@ func TestBackupsInABucket(t *testing.T) {
 	ask("DROP TABLE again", "dropped")
 	ask("BACKUP INTO '@'", "written")
 	ask("VERIFY BACKUP '@'", "5 backups are intact")
+	ask("CREATE OR REPLACE TABLE big AS SELECT 1 AS n", "1 row")
+	ask("BACKUP INTO '@'", "written")
+	ask("PRUNE BACKUPS IN '@' KEEP 1", "5 backups and")
+	ask("VERIFY BACKUP '@'", "the backup is intact")
+	s.mu.Lock()
+	if len(s.files) != 2 {
+		t.Errorf("%d files are left", len(s.files))
+	}
+	s.mu.Unlock()
 	ask("BACKUP INTO '"+listen(t, http.NotFound)+"/b'", "a place is the name of a directory, or s3://")
 	if got := Text(t, e, "BACKUP INTO 's3://key:hush@data/b'", false); strings.Contains(got, "hush") {
 		t.Error(got)

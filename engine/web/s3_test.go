@@ -88,6 +88,9 @@ func (s *store) serve(w http.ResponseWriter, r *http.Request, key string) {
 	case r.Method == http.MethodPut:
 		b, _ := io.ReadAll(r.Body)
 		s.files[key] = string(b)
+	case r.Method == http.MethodDelete:
+		delete(s.files, key)
+		w.WriteHeader(http.StatusNoContent)
 	case key == "":
 		io.WriteString(w, "<ListBucketResult><EncodingType>url</EncodingType>")
 		for _, key := range slices.Sorted(maps.Keys(s.files)) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -72,7 +73,9 @@ func (d *directory) chunk(ctx context.Context, o Object, seq int) ([][]byte, err
 	return files, task.Run(func() error { // the arrays are mapped, and a client has no other guard
 		for col, c := range o.Schema.Columns {
 			a, err := d.tables[o.Name].Column(cluster.Once(ctx), seq, col)
-			if err != nil {
+			if errors.Is(err, column.ErrCorrupt) {
+				return &skippable{err}
+			} else if err != nil {
 				return err
 			}
 			if files[col], err = encodeColumn(c, a); err != nil {

@@ -55,6 +55,17 @@ func TestAnIndexTellsDamageFromALaterFormat(t *testing.T) {
 
 func FuzzIndex(f *testing.F) {
 	f.Add(sampleBody(f))
+	x, err := decodeIndex(samples(f, indexDir)[0])
+	if err != nil {
+		f.Fatal(err)
+	}
+	for _, o := range x.Objects {
+		for _, c := range o.Chunks {
+			c.files[0].deletedRows = 2
+		}
+	}
+	withDeletions := x.encode()
+	f.Add(withDeletions[:len(withDeletions)-sha256.Size])
 	withinPlace := regexp.MustCompile(`^columns/[0-9a-f]{64}$`)
 	f.Fuzz(func(t *testing.T, body []byte) {
 		x, err := decodeIndex(withChecksum(bytes.Clone(body)))

@@ -68,7 +68,7 @@ func (r *Reader) Chunk(ctx context.Context, o Object, seq int) ([]*column.Array,
 func (r *Reader) CheckDefinitions() error {
 	for _, o := range r.Objects {
 		if o.Damage != nil {
-			return fmt.Errorf("%w; %s", o.Damage, skipAdvice)
+			return &skippable{o.Damage}
 		}
 	}
 	return nil
@@ -80,8 +80,8 @@ func (r *Reader) SkipDamaged(ctx context.Context, progress Progress) error {
 	var intact []Object
 	for _, o := range r.Objects {
 		err := r.check(ctx, o, progress)
-		if d, ok := errors.AsType[*Damage](err); ok {
-			err = d // without the advice
+		if damage, ok := errors.AsType[*skippable](err); ok {
+			err = damage.cause
 		} else if err != nil && !isDirectory && !errors.Is(err, column.ErrCorrupt) {
 			return err // a server that fails is no reason to go without a table
 		}
@@ -124,12 +124,19 @@ func (p *Place) chunk(ctx context.Context, o Object, seq int) ([][]byte, error) 
 	}
 	err := g.Wait()
 	if errors.As(err, new(*Damage)) {
-		return nil, fmt.Errorf("%w; %s", withAdvice(err), skipAdvice)
+		return nil, &skippable{err}
 	}
 	return files, err
 }
 
-const skipAdvice = "RESTORE … SKIP DAMAGED restores the rest"
+// skippable is the error for a damaged table, with advice.
+type skippable struct{ cause error }
+
+func (s *skippable) Unwrap() error { return s.cause }
+
+func (s *skippable) Error() string {
+	return withAdvice(s.cause).Error() + "; RESTORE … SKIP DAMAGED restores the rest"
+}
 
 // liveFile returns a file with the rows of s that are not deleted.
 func (p *Place) liveFile(ctx context.Context, s storedColumn, c cluster.Column, rows int) ([]byte, error) {

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -55,7 +56,7 @@ func (r *restorer) bindConstraints(tx *cluster.Tx, o restoredObject) error {
 	var transient error
 	fails := func(v violation, definition string) bool {
 		err := s.core.find(s.ctx, v, t, nil)
-		if s.isTransient(err) || errors.Is(err, cluster.ErrStaleSnapshot) {
+		if s.isTransient(err) || errors.Is(err, cluster.ErrStaleSnapshot) || sqlstate.Of(err) == sqlstate.OutOfMemory {
 			transient = err
 		} else if err != nil {
 			r.leftOut = append(r.leftOut, fmt.Sprintf("%s, %s, which cannot be bound: %s",

@@ -174,7 +174,10 @@ func TestUntrustedStatementsUseNoPlace(t *testing.T) {
 	p, e := newBackupPlace(t), OpenEngine(t, Options{})
 	p.expect(e, "BACKUP INTO @")
 	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
-		for _, text := range []string{"BACKUP INTO ?", "SHOW BACKUPS IN ?", "VERIFY BACKUP ?", "RESTORE ALL FROM ?"} {
+		for _, text := range []string{
+			"BACKUP INTO ?", "SHOW BACKUPS IN ?", "VERIFY BACKUP ?", "RESTORE ALL FROM ?",
+			"SHOW BACKUP ?", "PRUNE BACKUPS IN ? KEEP 1",
+		} {
 			_, err := Finish(q.Query(ReadOnly(t.Context()), text, p.dir))
 			if err == nil || !strings.Contains(err.Error(), "not allowed") {
 				t.Errorf("%s: %v", text, err)

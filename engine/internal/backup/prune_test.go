@@ -1,0 +1,120 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+
+	"github.com/eau2db/eau2/internal/objstore"
+)
+
+func (p *testPlace) prune(keep Retention) Pruned {
+	p.t.Helper()
+	pruned, err := p.Prune(p.t.Context(), keep)
+	p.must(err)
+	return pruned
+}
+
+// hookedFolder calls a function before it removes a file, which an error prevents.
+type hookedFolder struct {
+	objstore.Folder
+	before func(name string) error
+}
+
+func (f hookedFolder) Remove(ctx context.Context, name string) error {
+	if err := f.before(name); err != nil {
+		return err
+	}
+	return f.Folder.Remove(ctx, name)
+}
+
+// pruneWith keeps one backup, and calls a function before each removal.
+func (p *testPlace) pruneWith(before func(name string) error) (Pruned, error) {
+	return (&Place{hookedFolder{p.folder, before}}).Prune(p.t.Context(), Retention{Count: 1})
+}
+
+// twoBackups returns a place whose first backup is oldTable.
+func twoBackups(t *testing.T) *testPlace {
+	p := newTestPlace(t)
+	p.backUp(oldTable)
+	p.backUp(floatTable{{2}})
+	return p
+}
+
+var oldTable = floatTable{{1}}
+
+func TestAKilledPruneDamagesNothing(t *testing.T) {
+	for removals := range int32(3) { // the index, the column and the marker
+		synctest.Test(t, func(t *testing.T) {
+			p := twoBackups(t)
+			var count atomic.Int32
+			_, _ = p.pruneWith(func(string) error {
+				if count.Add(1) > removals {
+					return errors.New("killed")
+				}
+				return nil
+			})
+			p.must(p.verify())
+			p.backUp(oldTable)
+			p.prune(Retention{Count: 1})
+			p.must(p.verify())
+			if left, _ := filepath.Glob(filepath.Join(p.dir, "*", "*")); len(left) != 2 {
+				t.Errorf("the files are %q", left)
+			}
+		})
+	}
+}
+
+func TestABackupMayBeginAtAnyStepOfPrune(t *testing.T) {
+	for _, dir := range []string{indexDir, columnsDir, markersDir} {
+		synctest.Test(t, func(t *testing.T) {
+			p := twoBackups(t)
+			var writer sync.WaitGroup
+			_, err := p.pruneWith(func(name string) error {
+				if filepath.Dir(name) == dir {
+					writer.Go(func() { p.commit(p.begin(oldTable)) })
+					synctest.Wait()
+				}
+				return nil
+			})
+			writer.Wait()
+			p.must(errors.Join(err, p.verify()))
+		})
+	}
+}
+
+func TestPruneLeavesTheFilesOfARunningBackup(t *testing.T) {
+	p := twoBackups(t)
+	w := p.begin(oldTable)
+	if got := p.prune(Retention{Since: &p.now}); got.Removed != 1 || got.Files != 0 || got.Obstacle == "" {
+		t.Errorf("got %+v", got)
+	}
+	p.commit(w)
+	p.must(p.verify())
+}
+
+func TestABackupThatWasTakenForKilledFails(t *testing.T) {
+	p := twoBackups(t)
+	p.now = p.now.Add(-2 * markerLifetime)
+	w := p.begin(oldTable)
+	if got := p.prune(Retention{Count: 1}); got.Files != 1 {
+		t.Errorf("got %+v", got)
+	}
+	if _, err := w.Commit(t.Context()); err == nil {
+		t.Error("it has committed without its file")
+	}
+}
+
+func TestPruneRemovesNothingIfTheLatestBackupLacksAFile(t *testing.T) {
+	p := twoBackups(t)
+	p.must(os.Remove(filepath.Join(p.dir, p.backUp(floatTable{{3}})[0].name())))
+	_, err := p.pruneWith(func(name string) error { return errors.New("it removes " + name) })
+	if !errors.Is(err, errMissing) {
+		t.Errorf("got %v", err)
+	}
+}

@@ -1,0 +1,163 @@
+package sqltest
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/remote"
+)
+
+// emptyEngineAndClient returns a new engine, and the client of another.
+func emptyEngineAndClient(t *testing.T) []Querier {
+	return []Querier{OpenEngine(t, Options{}), ServeTo(t, OpenEngine(t, Options{}), remote.ServeOptions{})}
+}
+
+func TestRestoreBringsBackAnyObject(t *testing.T) {
+	p := newBackupPlace(t)
+	p.expect(OpenEngine(t, Options{}), shopToRestore+`
+		CREATE VIEW doubled AS SELECT twice(n) AS n FROM open_orders
+		CREATE MATERIALIZED VIEW heads AS SELECT COUNT(*) AS n FROM people
+		BACKUP INTO @`)
+	for _, q := range emptyEngineAndClient(t) {
+		p.expect(q, `
+			RESTORE VIEW people FROM @ => error: table people is no view
+			RESTORE MACRO thrice FROM @ => error: the backup has no macro thrice
+			RESTORE SCHEMA nowhere FROM @ => error: the backup has no schema nowhere
+			RESTORE TYPE shop.state FROM @
+			SELECT 'open'::shop.state => open
+			RESTORE SEQUENCE numbers FROM @
+			SELECT NEXTVAL('numbers') > 101 => true
+			DROP SEQUENCE numbers
+			RESTORE VIEW doubled FROM @
+			FROM doubled => 200
+			RESTORE VIEW doubled FROM @ => error: exists already
+			UPDATE shop.orders SET n = 7
+			CREATE OR REPLACE MACRO twice(x) AS 3 * x
+			RESTORE VIEW doubled FROM @ REPLACE
+			FROM doubled => 21
+			RESTORE MACRO TWICE FROM @ REPLACE
+			FROM doubled => 14
+			INSERT INTO people (name) VALUES ('Cy')
+			RESTORE SCHEMA shop FROM @ REPLACE
+			RESTORE MATERIALIZED VIEW heads FROM @
+			FROM doubled, heads => 200 2
+			SELECT COUNT(*) FROM people => 3`)
+	}
+}
+
+func TestRestoreOfARoleLeavesTheOthers(t *testing.T) {
+	p := newBackupPlace(t)
+	p.expect(OpenEngine(t, Options{}), `
+		CREATE ROLE staff
+		CREATE USER ann IN ROLE staff
+		CREATE USER bob
+		CREATE SCHEMA s
+		CREATE VIEW s.v AS SELECT 1 AS n
+		BACKUP INTO @
+		SHOW BACKUP @ => role NULL ann NULL NULL; role NULL bob NULL NULL; role NULL staff NULL NULL; `+
+		`schema NULL s NULL NULL; view s v NULL NULL`)
+	p.expect(OpenEngine(t, Options{}), `
+		RESTORE ROLE eve FROM @ => error: the backup has no role eve
+		RESTORE ROLE Ann FROM @
+		SELECT pg_has_role('ann', 'staff', 'member') => true
+		CREATE USER bob
+		ALTER ROLE ann CREATEROLE
+		ALTER ROLE staff CREATEROLE
+		RESTORE ROLE ann FROM @ REPLACE
+		SELECT rolname FROM pg_roles WHERE rolcreaterole AND NOT rolsuper => staff`)
+}
+
+func TestRestoreLeavesOutWhatCannotBeBound(t *testing.T) {
+	p := newBackupPlace(t)
+	p.expect(OpenEngine(t, Options{}), `
+		SET strict = true
+		CREATE MACRO ok(x) AS x > 0
+		CREATE MACRO tiny(x) AS x < 9
+		CREATE TABLE t (n INT CONSTRAINT good CHECK (ok(n)), CONSTRAINT small CHECK (tiny(n)))
+		CREATE UNIQUE INDEX once ON t (ok(n))
+		INSERT INTO t VALUES (4)
+		CREATE OR REPLACE MACRO ok(x, y) AS x > y
+		BACKUP INTO @`)
+	for _, q := range emptyEngineAndClient(t) {
+		p.expect(q, `
+			VERIFY BACKUP @ => warning: will leave out the constraint good of t, CHECK (ok(n))
+			VERIFY BACKUP @ => warning: will leave out the index once of t
+			RESTORE TABLE t FROM @ => warning: has left out the constraint good of t
+			RESTORE ALL FROM @ REPLACE => warning: has left out the index once of t
+			INSERT INTO t VALUES (9) => error: small
+			INSERT INTO t VALUES (-1)
+			SELECT SUM(n) FROM t => 3`)
+	}
+}
+
+func TestARestoredCopyIsNotTiedToOtherTables(t *testing.T) {
+	newBackupPlace(t).expect(OpenEngine(t, Options{}), shopToRestore+`
+		BACKUP INTO @
+		DELETE FROM people WHERE id = 6
+		RESTORE TABLE shop.orders AS earlier FROM @ => warning: the copy earlier lacks the foreign key
+		DELETE FROM people
+		SELECT who FROM earlier ORDER BY who => 5; 6`)
+}
+
+func TestRestoreSkipsDamagedTables(t *testing.T) {
+	p, e := newBackupPlace(t), OpenEngine(t, Options{})
+	p.expect(e, "SET strict = true\nCREATE TABLE a (id INT PRIMARY KEY)\nINSERT INTO a VALUES (1), (2)\nBACKUP INTO @")
+	files, _ := filepath.Glob(filepath.Join(p.dir, "columns", "*"))
+	p.expect(e, "CREATE TABLE b (id INT REFERENCES a)\nINSERT INTO b VALUES (2)\nCREATE VIEW v AS FROM b\nBACKUP INTO @")
+	p.check(os.Truncate(files[0], 1))
+	for _, q := range emptyEngineAndClient(t) {
+		p.expect(q, `
+			RESTORE ALL FROM @ => error: SKIP DAMAGED restores the rest
+			RESTORE ALL FROM @ SKIP DAMAGED => warning: table a is not restored
+			RESTORE ALL FROM @ SKIP DAMAGED REPLACE => warning: to the missing table a
+			FROM v => 2`)
+	}
+	full := backupPlace{t, t.TempDir()}
+	damagedTables(t, full.dir)
+	full.expect(OpenEngine(t, Options{}), `
+		RESTORE ALL FROM @ => error: SKIP DAMAGED restores the rest
+		RESTORE ALL FROM @ SKIP DAMAGED => warning: table cut is not restored`)
+}
+
+func TestABackupAfterADeleteIsSmall(t *testing.T) {
+	for _, q := range emptyEngineAndClient(t) {
+		p := newBackupPlace(t)
+		p.expect(q, "CREATE TABLE t AS SELECT i, i * i % 7 = 1 AS b, NULLIF(i * i % 97, 1) / 4 AS f, "+
+			"CONCAT('w', i * i % 89) AS s, [i] AS l, UUID() AS u, TIMESTAMP '2024-01-01' + INTERVAL (i) SECOND AS ts "+
+			"FROM RANGE(3000) g(i)\nBACKUP INTO @")
+		before := p.sizes()
+		p.expect(q, "DELETE FROM t WHERE i IN (0, 1500)\nBACKUP INTO @")
+		for path, size := range p.sizes() {
+			if before[path] == 0 && size > 16 && filepath.Base(filepath.Dir(path)) == "columns" {
+				t.Errorf("a new file has %d bytes", size)
+			}
+		}
+		p.expect(q, `
+			PRUNE BACKUPS IN @ KEEP 1
+			VERIFY BACKUP @
+			RESTORE TABLE t AS u FROM @
+			SELECT COUNT(*) FROM u => 2998
+			SELECT COUNT(*) FROM (FROM t EXCEPT FROM u) => 0`)
+	}
+}
+
+func TestBackupsOfTheWrongDatabaseWarnAndDisplaceNone(t *testing.T) {
+	p, e, wrong := newBackupPlace(t), OpenEngine(t, Options{}), OpenEngine(t, Options{})
+	p.expect(wrong, "CREATE TABLE other (n INT)\nBACKUP INTO @\nDROP TABLE other")
+	p.expect(e, "CREATE TABLE t AS SELECT 1 AS n\nBACKUP INTO @ => warning: none of the tables of the one before")
+	p.expect(wrong, `
+		BACKUP INTO @ => warning: the backup is empty
+		RESTORE ALL FROM @ => warning: the backup is empty
+		PRUNE BACKUPS IN @ KEEP 0 => error: a positive number
+		PRUNE BACKUPS IN @ KEEP 'off' => error: a positive number
+		PRUNE BACKUPS IN @ KEEP => error: a positive number`)
+	for i, keep := range []string{"'1 day'", "1"} {
+		p.expect(e, "PRUNE BACKUPS IN @ KEEP "+keep)
+		if left := RowsOf(t, e, "SHOW BACKUPS IN ?", p.dir); len(left) != 3-i {
+			t.Errorf("KEEP %s leaves %v", keep, left)
+		}
+	}
+}
