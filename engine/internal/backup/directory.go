@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -36,7 +37,9 @@ func readDirectory(ctx context.Context, dir string) (*Reader, error) {
 		d.Close()
 		return nil, err
 	}
-	return &Reader{Index{Objects: objects}, d}, nil
+	r := &Reader{Index: Index{Objects: objects}, source: d}
+	r.outlineRoles()
+	return r, nil
 }
 
 func (d *directory) openObjects(ctx context.Context) (objects []Object, _ error) {
@@ -50,16 +53,19 @@ func (d *directory) openObjects(ctx context.Context) (objects []Object, _ error)
 		}
 		t, err := now.Table(ctx, name)
 		if err != nil {
-			return nil, err
+			damaged := newObject(name, "")
+			damaged.Damage = err
+			objects = append(objects, damaged)
+			continue
 		}
 		d.tables[name] = t
 		o := definitionOf(name, t)
 		for seq := range t.Chunks() {
-			o.Chunks = append(o.Chunks, Chunk{t.ChunkRows(seq), make([]file, len(t.Fields()))})
+			o.Chunks = append(o.Chunks, Chunk{t.ChunkRows(seq), make([]storedColumn, len(t.Fields()))})
 		}
 		objects = append(objects, o)
 	}
-	return objects, nil
+	return objects, ctx.Err()
 }
 
 func (d *directory) chunk(ctx context.Context, o Object, seq int) ([][]byte, error) {
@@ -67,7 +73,9 @@ func (d *directory) chunk(ctx context.Context, o Object, seq int) ([][]byte, err
 	return files, task.Run(func() error { // the arrays are mapped, and a client has no other guard
 		for col, c := range o.Schema.Columns {
 			a, err := d.tables[o.Name].Column(cluster.Once(ctx), seq, col)
-			if err != nil {
+			if errors.Is(err, column.ErrCorrupt) {
+				return &skippable{err}
+			} else if err != nil {
 				return err
 			}
 			if files[col], err = encodeColumn(c, a); err != nil {

@@ -266,6 +266,8 @@ func (p *parser) statement() (Statement, error) {
 		return p.backup()
 	case "verify":
 		return p.verify()
+	case "prune":
+		return p.prune()
 	case "restore":
 		return p.restore()
 	case "explain":
@@ -376,6 +378,8 @@ func (p *parser) show() (Statement, error) {
 			return nil, err
 		}
 		return p.finish(&ShowFunctions{Like: like}, showUsage)
+	case p.accept("grants"):
+		return p.showGrants()
 	case p.accept("history"):
 		return p.showHistory()
 	case p.accept("nodes"):
@@ -384,6 +388,8 @@ func (p *parser) show() (Statement, error) {
 		return p.finish(&ShowQueries{}, showUsage)
 	case p.accept("backups"):
 		return p.showBackups()
+	case p.i+1 < p.end && p.acceptWords("backup"):
+		return p.showBackup()
 	case p.accept("replicas"):
 		return p.finish(&ShowReplicas{}, showUsage)
 	case p.accept("chunks"):
