@@ -41,11 +41,12 @@ func (r *restorer) storeWithRights(tx *cluster.Tx) error {
 			return err
 		}
 	}
-	if !r.st.All || r.has[catalog.PublicSchema] {
+	public := backup.Object{Object: catalog.Object{Name: catalog.PublicSchema}}
+	if r.has[public.Name] || !r.coversRightsOf(restoredObject{Object: public, original: public}, true) {
 		return nil
 	}
 	// The backup has no object for public if that had its initial rights.
-	return r.s.editACL(catalog.PublicSchema, func(own catalog.ACL) (catalog.ACL, error) {
+	return r.s.editACL(public.Name, func(own catalog.ACL) (catalog.ACL, error) {
 		return r.restoredACL(match, access.Rights{}, own, false)
 	})
 }
