@@ -113,6 +113,9 @@
 // vectors for the rows that they lack (history_merge.go). It also merges small chunks that only
 // earlier versions have (history_compaction.go). Other rewrites leave their inputs to the history.
 //
+// The last version with a definition records the ids of the objects that this names, and their
+// definitions (history_objects.go). Package statement finds them again by these ids.
+//
 // If such a table is dropped or replaced, it keeps its id and its versions. It loses its rows and
 // columns, and gets a hidden name that no list of tables has. Each version records its name, so
 // [Snapshot.Versions] finds the predecessors of a table without links. [Tx.Restore] commits the

@@ -51,7 +51,7 @@ func (m Snapshot) Versions(name string) (all timetravel.Timeline) {
 	return all
 }
 
-// TableAt opens one of the Versions of m, and returns the objects that are kept for it. A
+// TableAt opens one of the Versions of m, and returns the objects that its names meant. A
 // transaction does not conflict with later changes of the table. The error may be ErrStaleSnapshot.
 // TableAt is for package engine.
 func (m Snapshot) TableAt(ctx context.Context, v timetravel.Version) (*Table, []timetravel.Object, error) {
@@ -70,7 +70,7 @@ func (m Snapshot) TableAt(ctx context.Context, v timetravel.Version) (*Table, []
 		return nil, nil, failTable("open", v.Name, err)
 	}
 	t.name = v.Name
-	return t, present.History.ObjectsOf(v.Number), nil
+	return t, present.History.ObjectsOf(v.Number, m.objectsOf(ctx, m.nameOf(v.TableID))), nil
 }
 
 // Restore gives the table of v the rows of that version, a name, and the schema s with its rights.

@@ -136,7 +136,7 @@ func (tx *Tx) versionNotes(ctx context.Context) (notes versionNotes, _ error) {
 		notes.made[c.ID] = timetravel.Version{Rows: t.Rows(), Deleted: t.asVersion().deletedSince(now.logged.Get(c.ID))}
 		_ = t.Release() // tx or the node holds its pieces
 	}
-	notes.objects = now.changedObjects(ctx)
+	notes.objects = now.endingObjects(ctx)
 	return notes, nil
 }
 
@@ -163,35 +163,4 @@ func dropsColumn(old, next *Schema) bool {
 	return old != next && slices.ContainsFunc(old.Columns, func(was Column) bool {
 		return !slices.ContainsFunc(next.Columns, func(c Column) bool { return c.ID == was.ID })
 	})
-}
-
-// changedObjects returns the sequences, types and schemas that the transaction of m drops or
-// changes, as they were, by the ids of the changed tables with a history that need them.
-func (m Snapshot) changedObjects(ctx context.Context) map[string][]timetravel.Object {
-	isObject := func(name string) bool { return !names.Table.Has(name) }
-	var tables []string
-	changesObject := false
-	for name := range m.changed.All() {
-		changesObject = changesObject || isObject(name)
-		if m.hasHistory(name) {
-			tables = append(tables, name)
-		}
-	}
-	if !changesObject || tables == nil || m.node.hooks.Needs == nil {
-		return nil
-	}
-	before, byID, all := m, changesByID(m.changed), map[string][]timetravel.Object{}
-	before.changed = changes{}
-	for _, table := range tables {
-		id := m.ids.Get(table)
-		for _, name := range m.node.hooks.Needs(ctx, before, table) {
-			next := byID[m.ids.Get(name)]
-			isRenamed := next != nil && next.Name != name
-			if isObject(name) && m.changed.Has(name) && !isRenamed {
-				rights, _ := before.Rights(ctx, name) // damage must not prevent a DROP
-				all[id] = append(all[id], timetravel.Object{Name: name, Text: before.Lookup(name).View, Rights: rights})
-			}
-		}
-	}
-	return all
 }

@@ -177,8 +177,9 @@ func (n *Node) changeName(ctx context.Context, op operation, name string,
 		} else if err = n.pinNamesakes(ctx, name); err != nil {
 			break
 		}
-		mode := n.logMode()
+		mode, notes := n.logMode(), n.Snapshot().notesOfName(ctx, name)
 		err = n.commitRecord(ctx, mode, nil, func() (r record, err error) {
+			r.notes = notes
 			now := n.Snapshot()
 			if n.routeOf(op, name, hasMajority) != byLog || now.unconfirmed[name] {
 				return r, ErrConflict

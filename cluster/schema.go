@@ -88,6 +88,7 @@ func columnsOf(defined []Column, fields []column.Field) []Column {
 	for col, f := range fields {
 		c := &all[col]
 		c.ID, c.Field, c.Declared, c.Fill = col+1, f, sqltype.Declaration{}, column.Value{}
+		storage.SetPredecessor(c, Column{})
 	}
 	return all
 }

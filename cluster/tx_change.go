@@ -260,7 +260,9 @@ func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 					c.Fill = column.Value{}
 				}
 				c.ID = next.LastColumn
+				was = tx.retypedColumn(next.Schema, &s, i)
 			}
+			storage.SetPredecessor(c, was)
 		}
 		next.NextIdentity, s.NextIdentity = cmp.Or(s.NextIdentity, next.NextIdentity), 0
 		next.SchemaVersion++

@@ -3,7 +3,6 @@ package timetravel
 import (
 	"time"
 
-	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -22,13 +21,6 @@ type Version struct {
 
 // IsDropped reports whether the table of v is dropped by now.
 func (v Version) IsDropped() bool { return names.Dropped.Has(v.Table) }
-
-// Object is a sequence, type or schema as a version had it. It is kept if the commit that ends the
-// version also drops or changes the object.
-type Object struct {
-	Name, Text string // both are as they are stored
-	Rights     access.Rights
-}
 
 // FormatTime returns t as a TIMESTAMP.
 func FormatTime(t time.Time) string { return t.UTC().Format(time.DateTime + ".999999") }

@@ -43,7 +43,7 @@ const tagRoles tag = 9<<1 | required
 // isKnown reports whether t is a field of a table.
 func (t tag) isKnown() bool {
 	own := []tag{
-		tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagVersions, tagRoles,
+		tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagVersions, tagObjects, tagRoles,
 		tagBases, tagSortedBy, tagLoaded,
 	}
 	return slices.Contains(own, t) || schemaFieldOf(t) != nil
@@ -151,6 +151,7 @@ func (e Edit) taggedFields(old *TableState) (fields []field) {
 		if e.New.History.runs {
 			fields = append(fields, field{tag: tagRuns})
 		}
+		fields = append(fields, objectFields(HistoryOf(old), e.New.History)...)
 	}
 	if e.New != nil {
 		fields = append(fields, loadedFields(LoadedOf(old), e.New.Loaded)...)
@@ -198,6 +199,10 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 	}
 	if t == tagLoaded {
 		edits[i].New.Loaded = loaded.ReadChanges(value, edits[i].New.Loaded)
+		return
+	}
+	if t == tagObjects {
+		edits[i].New.History = readObjects(value, HistoryOf(edits[i].New))
 		return
 	}
 	schema, old := edits[i].New.Schema, s.Tables.Get(edits[i].ID)

@@ -198,6 +198,8 @@ func FuzzFields(f *testing.F) {
 	f.Add(appendFields(nil, []field{{tagSortKey, []byte{0, 1, 1, 'x'}}}))
 	f.Add(appendFields(nil, []field{{tagTypeNames, []byte{1, 0, 1, 'x'}}}))
 	f.Add(appendFields(nil, []field{{tag: tagBinary}}))
+	f.Add(appendFields(nil, []field{{tagObjects, []byte{0, 1, 0}}}))
+	f.Add(appendFields(nil, []field{{tagFirstIDs, []byte{0, 1}}}))
 	f.Add(appendFields(nil, []field{{tagLoaded, []byte{1, 1, 'a', 1, 9, 2, 0, 3, 4, 5, 1, 'b', 0}}}))
 	f.Add(appendFields(nil, []field{{tagBases, Bases{{0, NewID(), 3}, {2, NewID(), 0}}.encode()}}))
 	f.Add(appendRecordFields(nil, s, edits)[1:])

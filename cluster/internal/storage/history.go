@@ -194,16 +194,6 @@ func (t *TableState) Earlier(revision uint64) (_ *TableState, err error) {
 	return nil, ErrNoValue
 }
 
-// ObjectsOf returns the objects that were kept with a version or a later one.
-func (h *History) ObjectsOf(number uint64) (objects []timetravel.Object) {
-	for _, d := range h.earlier.All() {
-		if d.Number >= number {
-			objects = d.objectsWith(objects)
-		}
-	}
-	return objects
-}
-
 // objectsWith returns the objects of d, and those of later versions that have other names.
 func (d *delta) objectsWith(later []timetravel.Object) []timetravel.Object {
 	all := slices.Clip(d.objects)

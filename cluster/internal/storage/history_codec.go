@@ -56,7 +56,7 @@ func readTime(r *codec.Reader) time.Time { return time.UnixMicro(r.Varint()).UTC
 func appendDelta(b []byte, d *delta) []byte {
 	b = binary.AppendVarint(appendVersion(b, d.Version), d.Until.UnixMicro())
 	b = append(appendNumbers(b, d.revision, uint64(d.lost), uint64(len(d.record))), d.record...)
-	b = appendList(b, d.objects, appendObject)
+	b = appendList(b, d.changedObjects(), appendObject)
 	return appendList(b, d.pieces, func(b []byte, p Piece) []byte {
 		return codec.AppendFlag(codec.AppendText(b, p.ID), p.IsPatch)
 	})

@@ -83,6 +83,8 @@ type Column struct {
 	// means 1.
 	IdentityStart int64
 	Comment       string
+
+	firstID int // the ID before the first change of the type, or 0
 }
 
 // Identity says whether a column generates its values.

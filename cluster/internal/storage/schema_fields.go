@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// schemaField is a part of a Schema that is stored as a required field, in manifests and records.
+// schemaField is a part of a Schema that is stored as a tagged field, in manifests and records.
 type schemaField struct {
 	tag tag
 	// logged means that the table is in the log from the start, and that only a majority can make,
@@ -22,6 +22,7 @@ const tagMaterialized tag = 5<<1 | required
 var schemaFields = []schemaField{
 	{tag: tagRights, isSet: hasRights, encode: encodeRights, decode: decodeRights},
 	{tag: tagIndexMethods, isSet: hasIndexMethods, encode: encodeIndexMethods, decode: decodeIndexMethods},
+	{tag: tagFirstIDs, isSet: hasFirstIDs, encode: encodeFirstIDs, decode: decodeFirstIDs},
 	{tag: tagSortKey, logged: true, isSet: HasSortKey, encode: encodeSortKey, decode: decodeSortKey},
 	{
 		tag: tagHistory, logged: true,
