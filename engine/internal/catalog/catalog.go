@@ -131,3 +131,25 @@ func (c Catalog) Needs(o Object) (all []string) {
 	}
 	return all
 }
+
+// References is Dependencies with each called function, which may be a macro.
+func (c Catalog) References(o Object) (all []Dependency) {
+	o.mapNames(c.index.rewrite, func(d Dependency) string {
+		all = append(all, d)
+		return ""
+	})
+	return all
+}
+
+// Reachable returns the stored names of the existing types, sequences and macros that o uses,
+// directly or through each other.
+func (c Catalog) Reachable(o Object) (all []string) {
+	for queue := c.References(o); len(queue) > 0; queue = queue[1:] {
+		name, _ := c.Find(queue[0].On) // an ambiguous one stands for none
+		if !names.Table.Has(name) && c.store.Has(name) && !slices.Contains(all, name) {
+			all = append(all, name)
+			queue = append(queue, c.References(Object{Name: name, Text: c.store.Text(name)})...)
+		}
+	}
+	return all
+}

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -34,6 +35,37 @@ type Enum struct{ Labels []string }
 
 // Encode implements Definition.
 func (e Enum) Encode() (string, []column.Field) { return encode(e) }
+
+// With returns e with the labels that only other has, each after its predecessor there.
+func (e Enum) With(other Enum) Enum {
+	known := map[string]bool{}
+	for _, label := range e.Labels {
+		known[label] = true
+	}
+	labels := slices.Clone(e.Labels)
+	for i, label := range other.Labels {
+		if known[label] {
+			continue
+		}
+		at := 0
+		if i > 0 {
+			at = slices.Index(labels, other.Labels[i-1]) + 1
+		}
+		labels = slices.Insert(labels, at, label)
+	}
+	return Enum{labels}
+}
+
+// Extends reports whether e has all labels of another enum, in their order.
+func (e Enum) Extends(other Enum) bool {
+	rest := other.Labels
+	for _, label := range e.Labels {
+		if len(rest) > 0 && rest[0] == label {
+			rest = rest[1:]
+		}
+	}
+	return len(rest) == 0
+}
 
 // DecodeEnum undoes Encode. ok is false for other texts, such as "".
 func DecodeEnum(text string) (e Enum, ok bool) { return decode[Enum](text) }

@@ -18,6 +18,9 @@ type Sequence struct {
 	Called bool
 	// Epoch changes whenever values that were reserved before must no longer be used.
 	Epoch string
+	// Peak is the furthest Last before a RESTART or SETVAL, if HasPeak is set.
+	Peak    int64 `json:",omitempty"`
+	HasPeak bool  `json:",omitempty"`
 }
 
 // Encode implements Definition.
@@ -63,6 +66,34 @@ func (q *Sequence) AdvanceTo(other Sequence) bool {
 		q.Last, q.Called = other.Last, other.Called
 	}
 	return q.Min <= q.Last && q.Last <= q.Max
+}
+
+// MoveTo sets the position of q, and remembers how far it has come.
+func (q *Sequence) MoveTo(last int64, called bool) {
+	isFurther := (q.Last > q.Peak) == (q.Increment > 0)
+	if q.Called && (!q.HasPeak || isFurther) {
+		q.Peak, q.HasPeak = q.Last, true
+	}
+	q.Last, q.Called = last, called
+}
+
+// Skip moves q past a value if that is still to come, and reports whether it was.
+func (q *Sequence) Skip(value int64) bool {
+	isToCome := (value > q.Last) == (q.Increment > 0)
+	if value == q.Last {
+		isToCome = !q.Called
+	}
+	if !isToCome || value < q.Min || value > q.Max {
+		return false
+	}
+	// Only whole steps keep the sequence to its own values, such as the odd ones.
+	if q.Increment > 0 {
+		q.Last = value - int64(uint64(value-q.Last)%uint64(q.Increment))
+	} else {
+		q.Last = value + int64(uint64(q.Last-value)%uint64(-q.Increment))
+	}
+	q.Called = true
+	return true
 }
 
 // remaining returns the number of values between Last and the end.

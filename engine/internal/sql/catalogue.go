@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/timetravel"
 	"github.com/eau2db/eau2/sor"
 )
@@ -88,6 +89,9 @@ type Session interface {
 	CheckTableFunc(ctx context.Context, reader access.Reader) error
 	// HasVersions reports whether any table has a history.
 	HasVersions() bool
+	// VersionEnums returns the enum types of a table that was opened with AT, by the names in its
+	// declarations. It is nil for other tables.
+	VersionEnums(t plan.Table) map[string]sqltype.Type
 	// FirstValue returns the value that a call such as NOW() has had first in the statement.
 	// That is v, unless the statement is bound again, as after choosing the files of a table.
 	// A NULL is not kept.

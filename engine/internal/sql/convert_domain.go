@@ -28,7 +28,7 @@ func (b *binder) declaredKinds(t plan.Table) (sqltype.Kinds, error) {
 	kinds := slices.Clone(t.Kinds())
 	for col, f := range t.Fields() {
 		if name := stored.Declaration(col).Name; name != "" {
-			k, err := b.withLabels(sqltype.Type{Storage: f.Type, Kind: kinds.At(col)}.AsDeclared(name).Kind)
+			k, err := b.withLabelsIn(t, sqltype.Type{Storage: f.Type, Kind: kinds.At(col)}.AsDeclared(name).Kind)
 			if err != nil {
 				return nil, err
 			}

@@ -39,6 +39,16 @@ func (b *binder) withLabels(k sqltype.Kind) (_ sqltype.Kind, err error) {
 	return k, err
 }
 
+// withLabelsIn is withLabels for a column of t, which may be a version with outdated names.
+func (b *binder) withLabelsIn(t plan.Table, k sqltype.Kind) (sqltype.Kind, error) {
+	if session := b.cat.Session(); session != nil && k.HasEnums() {
+		if enums := session.VersionEnums(t); enums != nil {
+			return k.MapEnums(func(name string) sqltype.Type { return enums[name] }), nil
+		}
+	}
+	return b.withLabels(k)
+}
+
 // resolved returns a written type with the stored names and the labels of its enums.
 func (b *binder) resolved(t *ast.Type) (sqltype.Type, error) {
 	for _, n := range t.Enums {

@@ -53,6 +53,19 @@ func RewriteNames(stored catalog.SQL, rename func(written string) string) string
 	return stored.Text
 }
 
+// RenameMacro returns the text of a macro with another name, which must need no quotes.
+func RenameMacro(text, name string) string {
+	m, err := ParseMacro(text)
+	if err != nil || strings.EqualFold(m.Name.Name, name) {
+		return text
+	}
+	q, at := m.Query, 0
+	for q.Pos(at) < m.Name.Pos {
+		at++
+	}
+	return q.EditedViewText([]syntax.Edit{q.Replacing(at, at, name)})
+}
+
 // renamer collects the edits that give objects other names.
 type renamer struct {
 	*syntax.Query

@@ -19,9 +19,19 @@ import (
 // Resolver is Resolve with its catalogue.
 type Resolver func(view string) (*Resolution, error)
 
-// ColumnChange says that the table or view with a stored name has other columns now. If one of them
-// was renamed, From and To are its exact names.
-type ColumnChange struct{ Table, From, To string }
+// ColumnChange says that the table or view with a stored name has other columns now.
+type ColumnChange struct {
+	Table string
+	// Renamed has the new names by the exact old ones. "" stands for a column that is gone, although
+	// another has its name.
+	Renamed map[string]string
+}
+
+// newName returns the name of a used column after c, if c has one for it.
+func (r *Resolution) newName(u columnUse, c ColumnChange) (string, bool) {
+	to, renamed := c.Renamed[u.name]
+	return to, renamed && r.isOf(u, c.Table, u.name)
+}
 
 // WithoutStars returns the view with the columns in the place of each plain *, or "" if it has none
 // or the columns cannot be named.
@@ -41,6 +51,11 @@ var errOtherColumns = errors.New("it would have other columns")
 // Follow returns a text of the view that means after a change what r meant before, or "" if the
 // present one does. resolve must see the change.
 func (r *Resolution) Follow(c ColumnChange, resolve Resolver) (string, error) {
+	for from, to := range c.Renamed {
+		if to == "" && r.Uses(c.Table, from) {
+			return "", errOtherColumns
+		}
+	}
 	if edits, ok := r.renameEdits(c); ok {
 		for i, more := range [][]syntax.Edit{nil, r.starEdits(), r.qualifierEdits()} { // the least that works
 			if i > 0 && more == nil {
@@ -67,7 +82,7 @@ func (r *Resolution) Follow(c ColumnChange, resolve Resolver) (string, error) {
 // agrees reports whether now uses the same columns after a change as r, for the same result.
 func (r *Resolution) agrees(now *Resolution, c ColumnChange) bool {
 	// The name of a column may become that of a member of a struct.
-	keepsTypes := c.From == "" || reflect.DeepEqual(r.result, now.result)
+	keepsTypes := len(c.Renamed) == 0 || reflect.DeepEqual(r.result, now.result)
 	return keepsTypes && r.hasNamesOf(now) && slices.Equal(r.targets(c), now.targets(ColumnChange{}))
 }
 
@@ -86,8 +101,8 @@ type columnTarget struct {
 func (r *Resolution) targets(c ColumnChange) (all []columnTarget) {
 	sources := r.query.TableSources()
 	for _, u := range r.columns {
-		if r.isOf(u, c.Table, c.From) {
-			u.name = c.To
+		if to, renamed := r.newName(u, c); renamed {
+			u.name = to
 		}
 		if u.source != nil {
 			all = append(all, columnTarget{slices.Index(sources, u.source), u.name})
@@ -96,17 +111,18 @@ func (r *Resolution) targets(c ColumnChange) (all []columnTarget) {
 	return all
 }
 
-// renameEdits puts in the new name of a column. The items that have it keep their own names. ok is
-// false if the query also uses the column without naming it.
+// renameEdits puts in the new names of columns. The items that have one keep their own names. ok is
+// false if the query also uses such a column without naming it.
 func (r *Resolution) renameEdits(c ColumnChange) (edits []syntax.Edit, ok bool) {
 	q, unnamed := r.query, maps.Clone(r.unnamed)
 	for _, u := range r.columns {
-		if !r.isOf(u, c.Table, c.From) || u.hasAlias() {
+		to, renamed := r.newName(u, c)
+		if !renamed || u.hasAlias() {
 			continue
 		} else if !u.named {
 			return nil, false
 		}
-		edits = append(edits, q.Replacing(u.at, u.at, q.Dialect.QuoteName(c.To)))
+		edits = append(edits, q.Replacing(u.at, u.at, q.Dialect.QuoteName(to)))
 		for item, name := range unnamed {
 			if item.Lo <= u.at && u.at <= item.Hi {
 				edits = append(edits, q.After(item.Hi, " AS "+q.Dialect.QuoteName(name)))
@@ -145,8 +161,8 @@ func (r *Resolution) derivedTableEdits(c ColumnChange) (edits []syntax.Edit) {
 		}
 		used := map[int]string{}
 		for _, u := range r.columns {
-			if u.source == source && u.name == c.From {
-				used[u.position] = quote(c.To) + " AS " + quote(u.name)
+			if to, renamed := c.Renamed[u.name]; u.source == source && renamed {
+				used[u.position] = quote(to) + " AS " + quote(u.name)
 			} else if u.source == source {
 				used[u.position] = quote(u.name)
 			}

@@ -112,7 +112,7 @@ func (d *definition) step(tx *cluster.Tx, parts, all []syntax.Alteration) (chang
 	if reflect.DeepEqual(d.Schema, before) {
 		return false, nil
 	}
-	if err := d.keepChildren(a, before); err != nil {
+	if err := d.keepChildren(a); err != nil {
 		return false, err
 	}
 	if a.Action == syntax.SetType {

@@ -361,14 +361,16 @@ func (d *definition) renameInStrict(from, to string) {
 	for _, k := range d.ForeignKeys {
 		replace(k.Columns, from, to)
 	}
-	renameReferenced(&d.Schema, d.table, from, to)
+	renameReferenced(&d.Schema, d.table, map[string]string{from: to})
 }
 
-// renameReferenced gives a column of a parent another name in the foreign keys of s.
-func renameReferenced(s *cluster.Schema, parent, from, to string) {
+// renameReferenced gives columns of a parent other names in the foreign keys of s.
+func renameReferenced(s *cluster.Schema, parent string, renamed map[string]string) {
 	for _, k := range s.ForeignKeys {
-		if k.Table == parent {
-			replace(k.Referenced, from, to)
+		for i, from := range k.Referenced {
+			if to, ok := renamed[from]; ok && k.Table == parent {
+				k.Referenced[i] = to
+			}
 		}
 	}
 }
@@ -379,16 +381,11 @@ func replace(columns []string, from, to string) {
 	}
 }
 
-// keepChildren is called before d is stored. It tells the children of the table of a column's new
-// name. A foreign key that would lose its key is an error, or is dropped with CASCADE.
-func (d *definition) keepChildren(a syntax.Alteration, before cluster.Schema) error {
+// keepChildren is called before d is stored. A foreign key that would lose its key is an error, or
+// is dropped with CASCADE.
+func (d *definition) keepChildren(a syntax.Alteration) error {
 	for _, k := range d.s.referringTo(d.table) {
 		switch own := k.child == d.table; {
-		case a.Action == syntax.RenameColumn && !own:
-			from := before.Columns[d.find(a.Text)].Name
-			if err := d.s.editSchema(k.child, func(s *cluster.Schema) { renameReferenced(s, d.table, from, a.Text) }); err != nil {
-				return err
-			}
 		case a.Action == syntax.RenameColumn, own && !hasName(d.Schema, d.table, k.Name):
 		case hasKey(d.Schema, k.Referenced):
 		case a.Cascade:

@@ -33,4 +33,10 @@
 // A view that a statement rewrites is bound again, and must resolve to the same columns. A DROP and
 // a new dependent object each have a guard (cluster/guard.go), which the commit checks under one
 // lock.
+//
+// # Undo
+//
+// Stored SQL has names, which a RENAME rewrites. A version of a table cannot be rewritten, so it
+// records the ids behind its names. versionNames.resolve (object_ids.go) gives their present names
+// to AT, RESTORE and UNDROP.
 package statement

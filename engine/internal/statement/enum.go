@@ -81,7 +81,7 @@ func (s *statement) addLabel(st *syntax.DefineType, name string) (*Result, error
 		return nil, s.at(st.Name, sqlstate.Errorf(sqlstate.DuplicateObject, "%s has that label already", name))
 	}
 	e.Labels = slices.Insert(e.Labels, at, label)
-	if err := s.core.define(s.ctx, name, e, true); err != nil {
+	if err := s.redefine(name, e, true); err != nil {
 		return nil, s.at(st.Name, err)
 	}
 	return done("type %s altered", name), nil

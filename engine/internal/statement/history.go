@@ -80,6 +80,7 @@ func (pl *planner) tableAt(ctx context.Context, ref sql.TableRef) (plan.Table, e
 	if err != nil {
 		return nil, err
 	}
+	pl.noteEnums(ctx, v)
 	return v.rows, nil
 }
 

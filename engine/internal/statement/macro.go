@@ -23,7 +23,7 @@ func (s *statement) createMacro(st *syntax.CreateMacro) (*Result, error) {
 	if err == nil {
 		s.warnOfFunction(name, st)
 		macro := catalog.Macro{Statement: st.Query.ViewText()}
-		err = s.core.define(s.ctx, name, macro, replaces)
+		err = s.redefine(name, macro, replaces)
 	}
 	switch exists := errors.Is(err, cluster.ErrTableExists); {
 	case exists && st.IfNotExists:

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
 
@@ -46,6 +47,8 @@ type planner struct {
 	catalog     *pgcatalog.Catalog      // nil until the statement uses it
 	calls       map[string]column.Value // see FirstValue
 	assigned    assignments             // the calls of set_config
+
+	versionEnums map[*cluster.Table]map[string]sqltype.Type // see VersionEnums
 
 	// These fields serve the functions of sequences.
 	generatesFor string     // the id of the table whose identity column the statement may fill, or ""

@@ -40,11 +40,14 @@ func (s *statement) storeSequence(st *syntax.DefineSequence) (*Result, error) {
 		return nil, err
 	}
 	q := catalog.NewSequence()
+	if old, ok := s.catalog().Sequence(name); ok { // the options restart it
+		q.Last, q.Called, q.Peak, q.HasPeak = old.Last, old.Called, old.Peak, old.HasPeak
+	}
 	if err := s.applyOptions(&q, st); err != nil {
 		return nil, s.at(st.Name, err)
 	}
 	s.noteSequence(name)
-	err = s.core.define(s.ctx, name, q, replaces)
+	err = s.redefine(name, q, replaces)
 	if st.Optional && errors.Is(err, cluster.ErrTableExists) {
 		return done("%s exists already", name), nil
 	} else if err != nil {
@@ -113,7 +116,7 @@ func (s *statement) applyOptions(q *catalog.Sequence, st *syntax.DefineSequence)
 		q.Start = q.Min
 	}
 	if isNew || st.Restarts {
-		q.Last, q.Called = *cmp.Or(st.RestartWith, &q.Start), false
+		q.MoveTo(*cmp.Or(st.RestartWith, &q.Start), false)
 	}
 	switch {
 	case q.Increment == 0:

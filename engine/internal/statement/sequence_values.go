@@ -222,7 +222,8 @@ func (q *sequence) Set(value int64, called bool) error {
 		return q.refusal
 	}
 	_, err := q.edit(func(stored *catalog.Sequence) error {
-		stored.Last, stored.Called, stored.Epoch = value, called, rand.Text()
+		stored.MoveTo(value, called)
+		stored.Epoch = rand.Text()
 		return checkInRange(stored, value)
 	})
 	if err == nil && called {

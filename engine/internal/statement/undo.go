@@ -23,8 +23,9 @@ type undo struct {
 	from   *openVersion
 	ref    syntax.Ref
 	before *cluster.Schema // see present
-	// together has the stored names of all tables of a RESTORE. They get their earlier columns.
-	together []string
+
+	together []*undo           // all tables of the statement
+	renamed  map[string]string // the present names by those of the version
 }
 
 func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
@@ -34,14 +35,9 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 		} else if s.planner.point == nil { // the table is not one of the engine
 			return nil, s.at(st.Tables[len(st.Tables)-1], errors.New("only a table with a history can be restored"))
 		}
-		var together []string
-		for _, ref := range st.Tables {
-			name, _ := s.nameOf(ref.Name) // restoreAt returns the error
-			together = append(together, name)
-		}
 		var all []*undo
 		for _, ref := range st.Tables {
-			u, err := s.restoreAt(tx, ref, *s.planner.point, together)
+			u, err := s.restoreAt(tx, ref, *s.planner.point)
 			if err != nil {
 				return nil, s.at(ref, err)
 			}
@@ -51,7 +47,7 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 	})
 }
 
-func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p timetravel.Point, together []string) (*undo, error) {
+func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p timetravel.Point) (*undo, error) {
 	name, err := s.nameOf(ref.Name)
 	if err != nil {
 		return nil, err
@@ -66,17 +62,27 @@ func (s *statement) restoreAt(tx *cluster.Tx, ref syntax.Ref, p timetravel.Point
 	} else if !s.now().Has(name) {
 		return s.undropVersion(tx, from, ref, syntax.Ref{})
 	}
-	return s.startUndo(tx, from, name, ref, together)
+	return s.newUndo(from, name, ref), nil
 }
 
-// startUndo restores a version under a stored name, which tx has locked. Errors refer to ref.
-func (s *statement) startUndo(
-	tx *cluster.Tx, from *openVersion, name string, ref syntax.Ref, together []string,
-) (_ *undo, err error) {
-	u := &undo{from: from, ref: ref, together: together}
-	u.definition = definition{Schema: from.rows.Schema(), s: s, table: name}
+// newUndo plans to restore a version under a stored name, which is locked. Errors refer to ref.
+func (s *statement) newUndo(from *openVersion, name string, ref syntax.Ref) *undo {
+	return &undo{definition: definition{Schema: from.rows.Schema(), s: s, table: name}, from: from, ref: ref}
+}
+
+// tables returns the stored names of all tables of the statement.
+func (u *undo) tables() (all []string) {
+	for _, other := range u.together {
+		all = append(all, other.table)
+	}
+	return all
+}
+
+// run makes the version the present one. What depends on its columns follows them by their ids.
+func (u *undo) run() (err error) {
+	s, name := u.s, u.table
 	if u.before, err = u.present(); err != nil {
-		return nil, err
+		return err
 	}
 	u.History, u.Rights = u.before.History, s.restoredRights(name, u.before.Rights)
 	var views []boundView
@@ -85,20 +91,45 @@ func (s *statement) startUndo(
 		s.core.warnOfLostRetention(s.ctx, name, &u.Schema)
 		views, err = s.viewsOn(name)
 	}
-	if err = cmp.Or(err, checkHistory(name, u.History)); err != nil {
-		return nil, err
-	} else if err := u.restoreObjects(); err != nil {
-		return nil, err
-	} else if err := tx.Restore(s.ctx, from.Version, name, u.Schema); err != nil {
-		return nil, err
-	} else if err := u.reassignSequences(); err != nil {
-		return nil, err
+	change := sql.ColumnChange{Table: name}
+	if u.from.Table == name { // the ids of another table say nothing
+		change.Renamed = timetravel.RenamedColumns(timetravel.ColumnsOf(u.before), timetravel.ColumnsOf(&u.Schema))
 	}
-	return u, s.keepViews(views, sql.ColumnChange{Table: name}, ref, false)
+	if err = cmp.Or(err, checkHistory(name, u.History)); err != nil {
+		return err
+	} else if err := s.followRenames(change, *u.before, u.tables()...); err != nil {
+		return err
+	} else if err := u.restoreObjects(); err != nil {
+		return err
+	} else if err := cluster.TxOf(s.ctx).Restore(s.ctx, u.from.Version, name, u.Schema); err != nil {
+		return err
+	} else if err := u.reassignSequences(); err != nil {
+		return err
+	} else if err := u.skipRestoredValues(); err != nil {
+		return err
+	}
+	return s.keepViews(views, change, u.ref, false)
 }
 
-// finishUndo checks restored tables when all are there, because they may refer to each other.
-func (s *statement) finishUndo(all []*undo) (*Result, error) {
+// finishUndo restores tables when the names of all are known, because they may refer to each other.
+func (s *statement) finishUndo(named []*undo) (*Result, error) {
+	var all []*undo
+	for _, u := range named {
+		if !slices.ContainsFunc(all, func(other *undo) bool { return other.table == u.table }) {
+			all = append(all, u)
+		}
+	}
+	for _, u := range all {
+		u.together = all
+		if err := u.run(); err != nil {
+			return nil, s.at(u.ref, err)
+		}
+	}
+	return s.checkUndo(all)
+}
+
+// checkUndo checks restored tables when all are there.
+func (s *statement) checkUndo(all []*undo) (*Result, error) {
 	var tables []*definition
 	for _, u := range all {
 		if err := cmp.Or(u.checkNeeds(), u.findNewParents()); err != nil {

@@ -3,9 +3,9 @@ package statement
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
+	"errors"
+	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
@@ -17,8 +17,8 @@ import (
 	"github.com/eau2db/eau2/internal/timetravel"
 )
 
-// A version keeps the sequences, types and schema that were dropped or restarted with it: by DROP
-// TABLE, DROP COLUMN, CASCADE or TRUNCATE. They come back when it is restored.
+// A version knows the objects that it names by id (object_ids.go), and keeps their definitions. Its
+// types, sequences and macros come back with it if they were dropped.
 
 // objectsOf is cluster.Hooks.Needs, for an object of any kind. It includes tables that do not
 // exist, since a provisional change may hide them.
@@ -35,6 +35,10 @@ func (c *Core) objectsOf(ctx context.Context, in cluster.Snapshot, table string)
 	}
 	if o.Text != "" { // only a table owns sequences
 		return all
+	}
+	if o.Schema != nil && o.Schema.History != "" {
+		isListed := func(name string) bool { return slices.Contains(all, name) }
+		all = append(all, slices.DeleteFunc(objects.Reachable(o), isListed)...)
 	}
 	for _, d := range objects.Dependents(ctx, table, false) {
 		if d.Part == catalog.Owner && !slices.Contains(all, d.Object) {
@@ -63,122 +67,163 @@ func (s *statement) restoreSchema(from *openVersion, ref syntax.Ref) error {
 
 func (u *undo) object() catalog.Object { return catalog.Object{Name: u.table, Schema: &u.Schema} }
 
-// restoreObjects restores the objects that the version needs or owns, and makes its definition use
-// their new names.
-func (u *undo) restoreObjects() (err error) {
-	uses := u.s.catalog().Dependencies(u.object())
-	renamed := u.renamedSince(uses)
+func (u *undo) names() versionNames { return versionNames{u.from, u.s.ctx, u.s.now(), u.s.catalog()} }
+
+// restoreObjects restores the objects that the version needs or owns, and gives its definition the
+// present names.
+func (u *undo) restoreObjects() error {
+	u.renamed = map[string]string{u.from.Name: u.table}
+	translated, err := u.translate(u.object())
+	if err != nil {
+		return err
+	}
+	u.Schema = *translated.Schema
+	u.followKeysWithoutIDs()
 	for _, o := range u.from.objects {
-		q, _ := catalog.DecodeSequence(o.Text)
-		isUsed := slices.ContainsFunc(uses, func(d catalog.Dependency) bool { return d.On == o.Name })
-		isOwned := q.Table == u.from.Name && u.find(q.Column) >= 0
-		switch {
-		case !isUsed && !isOwned:
-		case names.Type.Has(o.Name):
-			renamed[o.Name], err = u.restoreType(o)
-		default:
-			renamed[o.Name], err = u.restoreSequence(o, q, isOwned)
-		}
-		if err != nil {
+		if u.ownerOf(o) == "" {
+			continue
+		} else if err := u.follow(catalog.Dependency{Part: catalog.Owner, On: o.Name}); err != nil {
 			return err
 		}
 	}
-	followed, _ := u.object().Renamed(sql.RewriteNames, renamed, func(string) bool { return true })
-	u.Schema = *followed.Schema
-	u.followParentColumns()
 	return nil
 }
 
-// followParentColumns gives the foreign keys the present names of their parents' columns. The same
-// keys of the present definition have followed these.
-func (u *undo) followParentColumns() {
-	u.ForeignKeys = slices.Clone(u.ForeignKeys)
-	for i, was := range u.ForeignKeys {
-		for _, is := range u.before.ForeignKeys {
-			isSame := was.Name == is.Name && was.Table == is.Table && len(was.Columns) == len(is.Columns)
-			if isSame && !slices.Contains(u.together, was.Table) && u.lacksParentKey(was) {
-				u.ForeignKeys[i].Referenced = is.Referenced
-			}
+// translate returns the table of the version, or one of its objects, with the present names.
+func (u *undo) translate(o catalog.Object) (catalog.Object, error) {
+	changed := map[string]string{}
+	for _, d := range u.s.catalog().References(o) {
+		if d.Part == catalog.Body && names.Table.Has(d.On) { // each call looks it up
+			continue
+		} else if err := u.follow(d); err != nil {
+			return o, err
+		} else if to := u.renamed[d.On]; to != d.On {
+			changed[d.On] = to
 		}
 	}
+	if len(changed) > 0 {
+		o, _ = o.Renamed(sql.RewriteNames, changed, func(string) bool { return true })
+	}
+	return o, nil
 }
 
-func (u *undo) lacksParentKey(k cluster.ForeignKey) bool {
-	parent := u.s.now().LoggedSchema(k.Table)
-	return parent != nil && !hasKey(*parent, k.Referenced)
+// follow notes the present name for a reference in u.renamed, and restores its object if need be.
+func (u *undo) follow(d catalog.Dependency) (err error) {
+	if _, seen := u.renamed[d.On]; seen {
+		return nil
+	}
+	o, name := u.names().resolve(d)
+	switch {
+	case names.Table.Has(o.Name):
+		name = u.followParent(o, name)
+	case o.Text == "":
+	case name == "":
+		name, err = u.recreate(o)
+	case names.Sequence.Has(name):
+		err = u.continueSequence(o, name)
+	case names.Type.Has(name):
+		err = u.restoreLabels(o, name)
+	}
+	if name == "" || name == o.Name {
+		name = d.On
+	}
+	u.renamed[d.On] = name
+	return err
 }
 
-// renamedSince returns the present names of the table, and of the missing objects that it used. The
-// same part of the present definition has followed these.
-func (u *undo) renamedSince(uses []catalog.Dependency) map[string]string {
-	renamed := map[string]string{}
-	for _, is := range u.s.catalog().Dependencies(catalog.Object{Name: u.table, Schema: u.before}) {
-		kind, _ := names.KindOf(is.On)
-		for _, was := range uses {
-			isSamePart := was.Part == is.Part && was.Name == is.Name
-			if isSamePart && kind.Has(was.On) && !u.s.now().Has(was.On) {
-				renamed[was.On] = is.On
-			}
+// followParent returns the name that a parent has after the statement, given the present one. It
+// gives the foreign keys the names that its columns have then.
+func (u *undo) followParent(o timetravel.Object, name string) string {
+	parent := u.s.now().LoggedSchema(name)
+	for _, other := range u.together {
+		if other.from.TableID == o.ID {
+			name, parent = other.table, &other.Schema
+			break
+		} else if other.table == name { // a predecessor takes its place
+			parent = nil
 		}
 	}
-	renamed[u.from.Name] = u.table
-	return renamed
+	if name == "" && u.s.now().Has(o.Name) {
+		Warn(u.s.ctx, "the parent "+o.Name+" was dropped, so "+u.table+" refers to the table that has its name now")
+	}
+	renameReferenced(&u.Schema, o.Name, timetravel.RenamedColumns(o.Columns, timetravel.ColumnsOf(parent)))
+	return name
 }
 
-// restoreType returns the name that the type has afterwards. One that exists stays as it is.
-func (u *undo) restoreType(o timetravel.Object) (string, error) {
-	if name := u.placeOf(o); u.s.now().Has(name) {
-		return name, nil
+// restoreLabels adds those that an enum lacks because it came back with an older table.
+func (u *undo) restoreLabels(o timetravel.Object, name string) error {
+	kept, _ := catalog.DecodeEnum(o.Text)
+	if e, ok := u.s.catalog().Enum(name); !ok || o.ID == "" || e.Extends(kept) {
+		return nil
+	} else if err := u.s.allow(access.Own, name); err != nil {
+		return err
+	} else if err := cluster.TxOf(u.s.ctx).LockSchema(u.s.ctx, name); err != nil {
+		return err
 	}
-	return u.recreate(o, catalog.DecodeType(o.Text))
+	e, _ := u.s.catalog().Enum(name)
+	return u.s.redefine(name, e.With(kept), true)
 }
 
-// restoreSequence returns the name that the sequence has afterwards. One that exists is moved
-// forward, unless another table owns it by now.
-func (u *undo) restoreSequence(o timetravel.Object, old catalog.Sequence, isOwned bool) (string, error) {
-	name := u.placeOf(o)
-	old.Table, old.Epoch = u.table, rand.Text() // nodes may have reserved values that the rows have
-	if isOwned {
-		o.Rights = catalog.ACL{Name: name, Stored: o.Rights}.WithOwner(catalog.OwnerOf(u.Rights.Owner)).Stored
-	} else {
-		old.Table, old.Column = "", ""
-	}
-	present, exists := u.s.catalog().Sequence(name)
-	if !exists || isOwned && present.Table != u.table {
-		return u.recreate(o, old)
-	} else if err := u.s.allow(access.Update, name); err != nil {
-		return "", err
-	}
-	u.s.noteSequence(name)
-	mismatch := sqlstate.Errorf(sqlstate.InvalidParameterValue,
-		"sequence %s was altered, and cannot go on after %d", name, old.Last)
-	return name, u.s.advanceSequence(name, old, false, mismatch)
-}
-
-// placeOf returns the name of an object, but in the schema of the table if its own is gone.
-func (u *undo) placeOf(o timetravel.Object) string {
-	if u.s.catalog().FindSchema(names.SchemaOf(o.Name)) != "" {
-		return o.Name
-	}
+// placeOf returns a free name for a dropped object: in the schema of the table if its own is gone.
+func (u *undo) placeOf(o timetravel.Object) (string, error) {
 	kind, _ := names.KindOf(o.Name)
-	return kind.Of(names.Join(names.SchemaOf(u.table), names.Own(o.Name)))
+	name := o.Name
+	if u.s.catalog().FindSchema(names.SchemaOf(name)) == "" {
+		name = kind.Of(names.Join(names.SchemaOf(u.table), names.Own(name)))
+	}
+	reserved := slices.Collect(maps.Values(u.renamed))
+	name = freeName(name, func(name string) bool {
+		hidesFunction := kind == names.Macro && sql.IsBuiltIn(names.Own(name))
+		return hidesFunction || u.s.now().Has(name) || slices.Contains(reserved, name)
+	})
+	if kind == names.Macro {
+		return name, u.s.session.AllowCreate(u.s.ctx, kind, name)
+	}
+	_, written := names.KindOf(names.Absolute(name))
+	name, _, err := u.s.newName(kind, syntax.Ref{Name: written, Pos: u.ref.Pos}, false)
+	return name, err
 }
 
-// recreate stores an object under a free name, which it returns.
-func (u *undo) recreate(o timetravel.Object, d catalog.Definition) (string, error) {
-	name := u.placeOf(o)
-	for n := 1; u.s.now().Has(name); n++ {
-		name = u.placeOf(o) + strconv.Itoa(n)
-	}
-	kind, written := names.KindOf(names.Absolute(name))
-	name, _, err := u.s.newName(kind, syntax.Ref{Name: written, Pos: u.ref.Pos}, false)
-	if err != nil {
+// recreate stores a dropped object with its id under a free name, which it returns. If the role may
+// not do that, the version stays with the old name, which checkNeeds looks up.
+func (u *undo) recreate(o timetravel.Object) (string, error) {
+	kind, _ := names.KindOf(o.Name)
+	name, err := u.placeOf(o)
+	switch {
+	case errors.Is(err, access.ErrDenied) && !o.Changed && o.ID != "":
+		Warn(u.s.ctx, kind.String()+" "+o.Name+" was dropped, and is not restored: "+err.Error())
+		return "", nil
+	case err != nil:
 		return "", err
-	} else if name != o.Name {
+	case name != o.Name:
 		Warn(u.s.ctx, kind.String()+" "+o.Name+" is restored as "+name)
 	}
+	u.renamed[o.Name] = name // macros may call each other
+	d, err := u.definitionOf(o, name)
+	if err != nil {
+		return "", err
+	}
+	if u.ownerOf(o) != "" {
+		o.Rights = catalog.ACL{Name: name, Stored: o.Rights}.WithOwner(catalog.OwnerOf(u.Rights.Owner)).Stored
+	}
 	u.s.noteSequence(name)
-	return name, u.s.core.define(access.WithRights(u.s.ctx, u.s.restoredRights(name, o.Rights)), name, d, false)
+	ctx := access.WithRights(u.s.ctx, u.s.restoredRights(name, o.Rights))
+	return name, u.s.core.define(ctx, name, withID{d, o.ID}, false)
+}
+
+// definitionOf returns the definition with which a dropped object comes back under a name.
+func (u *undo) definitionOf(o timetravel.Object, name string) (catalog.Definition, error) {
+	if names.Sequence.Has(name) {
+		return u.droppedSequence(o), nil
+	} else if latest, isEnum := catalog.DecodeEnum(o.LatestText); isEnum {
+		kept, _ := catalog.DecodeEnum(o.Text)
+		return latest.With(kept), nil
+	}
+	translated, err := u.translate(catalog.Object{Name: o.Name, Text: o.Text})
+	if names.Macro.Has(name) {
+		return catalog.Macro{Statement: sql.RenameMacro(translated.Text, names.Own(name))}, err
+	}
+	return catalog.DecodeType(translated.Text), err
 }
 
 // checkNeeds returns an error if the definition refers to an object that is gone.

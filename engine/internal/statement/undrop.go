@@ -98,7 +98,7 @@ func checkCommitted(now cluster.Snapshot, v timetravel.Version) error {
 	return sqlstate.Errorf(sqlstate.ActiveTransaction, "this transaction has dropped %s: ROLLBACK undoes that", v.Name)
 }
 
-// undropVersion is startUndo under a free name: as, or else that of the version.
+// undropVersion is newUndo under a free name: as, or else that of the version.
 func (s *statement) undropVersion(tx *cluster.Tx, from *openVersion, ref, as syntax.Ref) (*undo, error) {
 	target := cmp.Or(as, syntax.Ref{Name: names.Absolute(from.Name), Pos: ref.Pos})
 	if target != as {
@@ -115,5 +115,5 @@ func (s *statement) undropVersion(tx *cluster.Tx, from *openVersion, ref, as syn
 		return nil, syntax.NewError(s.text, target.Pos, "table "+name+" exists already",
 			"UNDROP TABLE … AS gives the dropped one another name", cluster.ErrTableExists)
 	}
-	return s.startUndo(tx, from, name, ref, nil)
+	return s.newUndo(from, name, ref), nil
 }

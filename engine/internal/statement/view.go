@@ -144,5 +144,5 @@ func (s *statement) editView(name string, edit func(*catalog.View)) error {
 	view := s.catalog().View(name)
 	view.Columns = t.Fields()
 	edit(&view)
-	return s.core.define(s.ctx, name, view, true)
+	return s.redefine(name, view, true)
 }

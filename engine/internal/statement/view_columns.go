@@ -129,8 +129,8 @@ func (s *statement) dropWith(name string, ref syntax.Ref, cascade bool) error {
 	return err
 }
 
-// keepDependents is called when d is stored with some parts of one action. The views and the owned
-// sequences of the table follow its columns, or are dropped with them.
+// keepDependents is called when d is stored with some parts of one action. What depends on the
+// columns of the table follows them, or is dropped with them.
 func (d *definition) keepDependents(parts []syntax.Alteration, before cluster.Schema, views []boundView) error {
 	old, change := &definition{Schema: before}, sql.ColumnChange{Table: d.table}
 	for _, a := range parts {
@@ -138,7 +138,8 @@ func (d *definition) keepDependents(parts []syntax.Alteration, before cluster.Sc
 		switch col := old.find(a.Name.Name); {
 		case col < 0:
 		case a.Action == syntax.RenameColumn:
-			change.From, change.To = old.Columns[col].Name, a.Text
+			change.Renamed = map[string]string{old.Columns[col].Name: a.Text}
+			err = d.s.followRenames(change, before, d.table)
 		case a.Action == syntax.DropColumn:
 			err = d.dropViewsOf(old.Columns[col].Name, a, views)
 		}
@@ -150,7 +151,7 @@ func (d *definition) keepDependents(parts []syntax.Alteration, before cluster.Sc
 		return err
 	}
 	for _, a := range parts {
-		if err := d.keepSequences(a, old); err != nil {
+		if err := d.dropSequencesOf(a, old); err != nil {
 			return err
 		}
 	}
@@ -171,19 +172,47 @@ func (d *definition) dropViewsOf(column string, a syntax.Alteration, views []bou
 	return nil
 }
 
-// keepSequences renames the owner of the sequences of a column, or drops them with the column.
-func (d *definition) keepSequences(a syntax.Alteration, old *definition) (err error) {
-	s, col := d.s, old.find(a.Name.Name)
-	for _, owned := range s.ownedSequences(d.table) {
-		switch {
-		case col < 0 || old.find(owned.Name) != col:
-		case a.Action == syntax.RenameColumn:
-			err = s.setOwner(owned.Object, d.table, a.Text)
-		case a.Action == syntax.DropColumn && d.strict:
-			err = s.dropWith(owned.Object, a.Name, a.Cascade)
-		}
-		if err != nil {
+// dropSequencesOf drops the sequences of a column, if a drops that from a strict table.
+func (d *definition) dropSequencesOf(a syntax.Alteration, old *definition) error {
+	col := old.find(a.Name.Name)
+	if a.Action != syntax.DropColumn || !d.strict || col < 0 {
+		return nil
+	}
+	for _, owned := range d.s.ownedSequences(d.table) {
+		if old.find(owned.Name) != col {
+			continue
+		} else if err := d.s.dropWith(owned.Object, a.Name, a.Cascade); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// followRenames gives the new names of columns to the sequences that a table owns, and to the
+// foreign keys of its children, except those that are done. before is its former definition.
+func (s *statement) followRenames(c sql.ColumnChange, before cluster.Schema, done ...string) error {
+	if len(c.Renamed) == 0 {
+		return nil
+	}
+	follow := func(child *cluster.Schema) { renameReferenced(child, c.Table, c.Renamed) }
+	for _, k := range s.referringTo(c.Table) {
+		if slices.Contains(done, k.child) {
+			continue
+		} else if err := s.editSchema(k.child, follow); err != nil {
+			return err
+		}
+		done = append(slices.Clip(done), k.child) // a second pass would undo a swap
+	}
+	old := &definition{Schema: before}
+	for _, owned := range s.ownedSequences(c.Table) {
+		col := old.find(owned.Name)
+		if col < 0 {
+			continue
+		}
+		if to, renamed := c.Renamed[old.Columns[col].Name]; renamed {
+			if err := s.setOwner(owned.Object, c.Table, to); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

@@ -167,9 +167,8 @@ var undoScripts = map[string]string{
 		DELETE FROM q => error: would refer to
 		DROP TABLE c
 		ALTER TABLE q RENAME n TO m
-		UNDROP TABLE c => error: q has lost the key (n)
-		ALTER TABLE q RENAME m TO n
-		UNDROP TABLE c`,
+		UNDROP TABLE c
+		DELETE FROM q => error: would refer to`,
 	"a replaced table outlives the option": `
 		CREATE TABLE t AS SELECT 1 AS a
 		CREATE OR REPLACE TABLE t AS SELECT 2 AS a
@@ -202,10 +201,12 @@ var undoScripts = map[string]string{
 		DELETE FROM r.b => error: would refer to`,
 }
 
-func TestUndo(t *testing.T) {
+func TestUndo(t *testing.T) { runUndoScripts(t, undoScripts) }
+
+func runUndoScripts(t *testing.T, scripts map[string]string) {
 	o := engine.Options{History: "7 days"}
 	file := enginetest.WriteFile(t, "t.csv", "a,b\n1,10\n2,20\n")
-	for name, script := range undoScripts {
+	for name, script := range scripts {
 		t.Run(name, func(t *testing.T) {
 			nodes := enginetest.OpenNodes(t, 3, 2, o)
 			enginetest.ForcePlans(nodes)

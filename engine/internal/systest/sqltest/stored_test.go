@@ -118,14 +118,17 @@ func TestUnchangedRowsAreNotCheckedInAnotherZone(t *testing.T) {
 		UPDATE l SET n = n + 1 => error: does not hold`)
 }
 
-func TestRestoredCheckMustFitItsEnum(t *testing.T) {
+func TestRestoredCheckKeepsItsEnum(t *testing.T) {
 	expectInDuckDB(t, `
 		CREATE TYPE m AS ENUM ('a', 'b')
 		CREATE TABLE t (v m CHECK (v <> 'b'::m)) WITH (history = '1 day')
 		DROP TABLE t
 		DROP TYPE m
 		CREATE TYPE m AS ENUM ('a', 'c')
-		UNDROP TABLE t => error: 'b' is no value of the type m`)
+		UNDROP TABLE t => warning: restored as m1
+		INSERT INTO t VALUES ('a')
+		INSERT INTO t VALUES ('b') => error: does not hold
+		INSERT INTO t VALUES ('c') => error: does not fit the type m1`)
 }
 
 func TestUniqueIndexKeepsItsZone(t *testing.T) {

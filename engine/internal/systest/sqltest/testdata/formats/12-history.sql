@@ -1,0 +1,17 @@
+SET strict = true;
+SET history = '36500 days';
+CREATE TYPE e AS ENUM ('y', 'x');
+CREATE TABLE p (id INT PRIMARY KEY);
+INSERT INTO p VALUES (1);
+CREATE TABLE c (p INT REFERENCES p, v e);
+INSERT INTO c VALUES (1, 'x'), (1, 'y');
+DELETE FROM c;
+ALTER TYPE e RENAME TO f;
+ALTER TABLE p RENAME id TO n;
+ALTER TABLE p RENAME TO parent;
+CREATE SCHEMA s;
+CREATE TYPE s.e AS ENUM ('one');
+CREATE SEQUENCE s.q;
+CREATE TABLE s.t (n INT DEFAULT nextval('s.q'), v s.e);
+INSERT INTO s.t (v) VALUES ('one');
+DROP SCHEMA s CASCADE;
