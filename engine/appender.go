@@ -19,6 +19,7 @@ import (
 // Appender adds Go values to a table, and is the fastest way to do so. T is a struct, whose fields
 // go to the columns with their names, as Collect matches them. Other columns get their defaults. A
 // nil pointer, slice or map is NULL. For a table with one column, T may be its value itself.
+// NaN and infinity become NULL, with a warning.
 //
 // The table gets all rows at Commit, or none. Several goroutines may use an Appender; the rows of
 // one call stay together. Call Commit or Abort at the end.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"math/big"
 	"reflect"
 	"runtime"
@@ -227,6 +226,7 @@ func TestAnAbortedAppenderLeavesNothing(t *testing.T) {
 
 func TestErrorsOfAppenders(t *testing.T) {
 	type row struct{ UnitPrice float64 }
+	type anyPrice struct{ UnitPrice any }
 	hereAndThere(t, func(t *testing.T, db DB) {
 		ctx := t.Context()
 		converse(t, db, "CREATE TABLE t (n INT, unit_price FLOAT)", "CREATE VIEW v AS FROM t", "CREATE TABLE u (n INT)")
@@ -235,7 +235,7 @@ func TestErrorsOfAppenders(t *testing.T) {
 		_, changed := outdated.Commit(ctx)
 		for want, err := range map[string]error{
 			"row 101: field UnitPrice, column unit_price": appendError(ctx, db, "t",
-				append(make([]row, 100), row{math.NaN()})...),
+				append(make([]anyPrice, 100), anyPrice{1i})...),
 
 			"unknown table tt":  appendError[row](ctx, db, "tt"),
 			"is a view":         appendError[row](ctx, db, "v"),

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -281,7 +280,7 @@ func TestErrorsOfFramesNameTheirStep(t *testing.T) {
 		wantFrameError(t, FromTable(q, "t"), "empty")
 	}
 	wantFrameError(t, FromFile(e, WriteFile(t, "x.sor", "<5>\n"), "a", "b"), "FromFile: 2 names for 1 column")
-	wantFrameError(t, FromStructs(e, []struct{ F float64 }{{math.NaN()}}), "row 1: field F")
+	wantFrameError(t, FromStructs(e, []struct{ F any }{{1i}}), "row 1: field F")
 	if _, err := FromFile(e, filepath.Join(t.TempDir(), "x.csv")).Collect(t.Context()); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a missing file: %v", err)
 	}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/decimal"
 )
 
@@ -18,6 +19,7 @@ type ColumnSlice struct {
 	add    func(b *column.Builder, lo, hi int)
 	check  func() error
 	asText func() ColumnSlice // converts numbers for a column of digits
+	floats []float64          // the values of a FLOAT column
 }
 
 // Slice returns values as those of the column called name. They must not change while they are
@@ -40,6 +42,7 @@ func SliceNulls[T Native](name string, values []T, nulls []bool) ColumnSlice {
 		}
 		s.add = func(b *column.Builder, lo, hi int) { copy(b.ExtendInts(hi-lo), v[lo:hi]) }
 	case []float64:
+		s.floats = v
 		s.asText = func() ColumnSlice {
 			texts := make([]string, len(v))
 			for i, f := range v {
@@ -92,6 +95,25 @@ func SliceNulls[T Native](name string, values []T, nulls []bool) ColumnSlice {
 		}
 	}
 	return s
+}
+
+// finite returns s with NULL for each NaN and infinity, and counts these in a Tally.
+func (s ColumnSlice) finite(losses *loss.Tally) ColumnSlice {
+	isMalformed := s.nulls != nil && len(s.nulls) != s.n // checkSlices reports that
+	if s.floats == nil || isMalformed || s.check() == nil {
+		return s
+	}
+	var lost loss.NonFinite
+	nulls := make([]bool, s.n)
+	copy(nulls, s.nulls)
+	for i, f := range s.floats {
+		if !nulls[i] && (math.IsNaN(f) || math.IsInf(f, 0)) {
+			nulls[i] = true
+			lost.Add(f)
+		}
+	}
+	lost.Report(losses, s.column.Name)
+	return SliceNulls(s.column.Name, s.floats, nulls)
 }
 
 func checkSlices(fields []Column, slices []ColumnSlice) (rows int, err error) {

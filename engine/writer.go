@@ -20,7 +20,7 @@ import (
 // TableWriter makes a table of rows, or appends them to one, in the order in which it gets them:
 // one at a time by Row, or many at once by Slices. The rows are invisible until Commit. Several
 // goroutines may use a TableWriter; the rows of one call stay together. Call Commit or Abort at
-// the end.
+// the end. NaN and infinity become NULL: see Warnings.
 type TableWriter struct {
 	name    string
 	columns []Column
@@ -28,12 +28,14 @@ type TableWriter struct {
 	ctx     context.Context
 	end     func(rows int64, err error) // the engine need not wait for it any more
 	ended   func() bool                 // cancels the abort at the end of ctx
+	silent  bool                        // nobody can read Warnings, so NaN and infinity are errors
 
 	mu      sync.Mutex
 	w       load.Sink
 	row     []column.Value    // the next
 	targets []*govalue.Target // one for each column, from the first call of Row on
-	lost    []string          // the warnings of targets, after Commit
+	losses  loss.Tally
+	lost    []string // the warnings of losses, after Commit
 	rows    int64
 	err     error // the first, which is that of Commit, too
 	done    bool
@@ -130,7 +132,7 @@ func (w *TableWriter) Row(values ...any) error {
 		}
 		for i, v := range values {
 			if i == len(w.targets) {
-				w.targets = append(w.targets, govalue.NewTarget(w.storedType(i)))
+				w.targets = append(w.targets, w.newTarget(i))
 			}
 			var err error
 			if w.row[i], err = w.targets[i].Convert(inner(v)); err != nil {
@@ -140,6 +142,14 @@ func (w *TableWriter) Row(values ...any) error {
 		w.rows++
 		return w.w.Row(w.ctx, w.row)
 	})
+}
+
+func (w *TableWriter) newTarget(col int) *govalue.Target {
+	t := govalue.NewTarget(w.storedType(col))
+	if !w.silent {
+		t.AcceptNonFinite()
+	}
+	return t
 }
 
 // storedType returns the type in which the sink takes a column.
@@ -158,6 +168,8 @@ func (w *TableWriter) Slices(slices ...ColumnSlice) error {
 		for i, s := range slices {
 			if k := w.kinds.At(i); k.Of.IsNumber() && !k.StoresDigits() && s.column.Type == Int {
 				slices[i] = s.asText()
+			} else if !w.silent {
+				slices[i] = s.finite(&w.losses)
 			}
 		}
 		n, err := checkSlices(w.columns, slices)
@@ -214,11 +226,10 @@ func (w *TableWriter) Commit(ctx context.Context) error {
 	if err == nil {
 		err = refine(ctx, w.w.Commit(ctx))
 	}
-	var losses loss.Tally
 	for i, t := range w.targets {
-		t.Report(&losses, w.columns[i].Name)
+		t.Report(&w.losses, w.columns[i].Name)
 	}
-	w.lost = losses.Warnings()
+	w.lost = w.losses.Warnings()
 	return errors.Join(err, w.finish(errWritten, err))
 }
 
@@ -259,7 +270,8 @@ func (w *TableWriter) finish(why, failed error) error {
 	return err
 }
 
-// FromSlices makes a table of columns.
+// FromSlices makes a table of columns, with Create and TableWriter.Slices. It has no warnings, so
+// NaN and infinity are errors.
 func (e *Engine) FromSlices(ctx context.Context, name string, columns ...ColumnSlice) (*DataFrame, error) {
 	fields := make([]Column, len(columns))
 	for i, c := range columns {
@@ -270,6 +282,7 @@ func (e *Engine) FromSlices(ctx context.Context, name string, columns ...ColumnS
 		return nil, err
 	}
 	defer w.Abort()
+	w.silent = true
 	if err := w.Slices(columns...); err != nil {
 		return nil, err
 	}
@@ -289,6 +302,7 @@ func (e *Engine) FromRows(ctx context.Context, name string, columns []Column, ro
 		return nil, err
 	}
 	defer w.Abort()
+	w.silent = true
 	row := make([]any, len(columns))
 	for values := range rows {
 		row = row[:0]

@@ -98,7 +98,7 @@ func TestFramesThatCannotBe(t *testing.T) {
 		want string
 	}{
 		{[]any{1}, "1 values for 2 columns"}, {[]any{"a", 1.5}, "column x: STRING a is not INT"}, {[]any{1.5, 1.5}, "is not INT"}, {[]any{1, true}, "BOOL true is not FLOAT"},
-		{[]any{1, math.NaN()}, "NaN"}, {[]any{1, FloatValue(math.Inf(1))}, "infinity"}, {[]any{struct{}{}, 1.5}, "struct"},
+		{[]any{struct{}{}, 1.5}, "struct"},
 	} {
 		err := add([]Column{x, {Name: "f", Type: Float}}, func(w *TableWriter) error { return w.Row(c.row...) })
 		if !strings.Contains(err.Error(), c.want) {

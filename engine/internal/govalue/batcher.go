@@ -16,8 +16,8 @@ import (
 // A Batcher begins with batches of firstRows, and then aims at vector.Size rows or batchText bytes.
 const firstRows, batchText = 64, 1 << 20
 
-// Batcher makes batches of Go values that come a few at a time. A nil slice or map is NULL, and
-// times may be numbers. It is for one goroutine, and cannot be used after an error.
+// Batcher makes batches of Go values that come a few at a time. A nil slice or map is NULL, as are
+// NaN and infinity. Times may be numbers. It is for one goroutine, and is useless after an error.
 type Batcher[T any] struct {
 	Losses *loss.Tally // gets those of each batch; may be nil
 
@@ -51,6 +51,7 @@ func NewBatcher[T any](fields []Field, columns sqltype.Schema, batches int, zone
 		if err != nil {
 			return nil, err
 		}
+		e.target.AcceptNonFinite()
 		if waits {
 			b.lazy = append(b.lazy, batchColumn{e, i})
 		} else {

@@ -13,6 +13,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -66,19 +67,33 @@ func (d *Datum) setString(f form, s string) error {
 	return column.CheckString(len(s))
 }
 
-func (d *Datum) setFloat(f form, x float64) error {
-	v, err := column.CheckedFloat(x)
-	d.set(f, v)
-	return err
-}
-
 func (d *Datum) setTime(t time.Time) {
 	_, offset := t.Zone()
 	d.set(timeForm, column.IntValue(t.Unix()))
 	d.nanos, d.offset = int32(t.Nanosecond()), int32(offset)
 }
 
-func (d *Datum) setValue(v column.Value) error {
+// reader copies Go values into Datums.
+type reader struct {
+	nilAsNull bool
+	borrows   bool // the Datum may share bytes with the value, because it is used at once
+
+	// nonFinite counts the NaNs and infinities, which become NULL. If it is nil, they are errors.
+	nonFinite *loss.NonFinite
+}
+
+func (r reader) readFloat(d *Datum, f form, x float64) error {
+	if r.nonFinite != nil && (math.IsNaN(x) || math.IsInf(x, 0)) {
+		r.nonFinite.Add(x)
+		d.set(plainForm, column.Value{})
+		return nil
+	}
+	v, err := column.CheckedFloat(x)
+	d.set(f, v)
+	return err
+}
+
+func (r reader) readValue(d *Datum, v column.Value) error {
 	isNumber := v.Type == column.Int || v.Type == column.Float
 	switch {
 	case v.Type > column.String:
@@ -86,16 +101,10 @@ func (d *Datum) setValue(v column.Value) error {
 	case v.Valid && isNumber && v.Str != "":
 		return d.setString(digitsForm, v.Str)
 	case v.Valid && v.Type == column.Float:
-		return d.setFloat(plainForm, v.Float)
+		return r.readFloat(d, plainForm, v.Float)
 	}
 	d.set(plainForm, v)
 	return column.CheckString(len(v.Str))
-}
-
-// reader copies Go values into Datums.
-type reader struct {
-	nilAsNull bool
-	borrows   bool // the Datum may share bytes with the value, because it is used at once
 }
 
 // readAny sets d to x, which is within depth lists, maps and structs.
@@ -110,11 +119,11 @@ func (r reader) readAny(d *Datum, x any, depth int) error {
 	case time.Time:
 		d.setTime(x)
 	case float64:
-		return d.setFloat(plainForm, x)
+		return r.readFloat(d, plainForm, x)
 	case string:
 		return d.setString(plainForm, x)
 	case column.Value:
-		return d.setValue(x)
+		return r.readValue(d, x)
 	default:
 		return r.read(d, goTypeOf(reflect.TypeOf(x)), reflect.ValueOf(x), depth)
 	}
@@ -171,6 +180,7 @@ func (r reader) isNull(g *goType, v reflect.Value) bool {
 func (r reader) readMarshaler(d *Datum, g *goType, v reflect.Value, depth int) error {
 	hasValue := false
 	if g.class != otherClass {
+		r.nonFinite = nil // the text can keep a NaN
 		err := r.readByClass(d, g, v, depth)
 		if errors.Is(err, errTooDeep) { // else each branch of a cyclic value would be followed
 			return err
@@ -202,9 +212,9 @@ func (r reader) readByClass(d *Datum, g *goType, v reflect.Value, depth int) err
 		d.set(plainForm, column.IntValue(int64(v.Uint())))
 	case floatClass:
 		if v.Kind() == reflect.Float32 {
-			return d.setFloat(float32Form, v.Float())
+			return r.readFloat(d, float32Form, v.Float())
 		}
-		return d.setFloat(plainForm, v.Float())
+		return r.readFloat(d, plainForm, v.Float())
 	case stringClass:
 		return d.setString(plainForm, v.String())
 	case bytesClass:
@@ -221,7 +231,7 @@ func (r reader) readByClass(d *Datum, g *goType, v reflect.Value, depth int) err
 	case bigRatClass:
 		return d.setBigRat(pointerTo[big.Rat](v))
 	case valueClass:
-		return d.setValue(*pointerTo[column.Value](v))
+		return r.readValue(d, *pointerTo[column.Value](v))
 	case listClass, mapClass, structClass:
 		return r.readNested(d, g, v, depth+1)
 	default:
@@ -242,7 +252,8 @@ func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 func (d *Datum) setBigInt(n *big.Int) error {
 	if n.IsInt64() {
-		return d.setValue(column.IntValue(n.Int64()))
+		d.set(plainForm, column.IntValue(n.Int64()))
+		return nil
 	}
 	return d.setString(digitsForm, n.String())
 }
@@ -284,9 +295,11 @@ func (r reader) readNested(d *Datum, g *goType, v reflect.Value, depth int) erro
 func (r reader) readMap(d *Datum, g *goType, v reflect.Value, depth int) error {
 	d.setNested(mapForm, 2*v.Len())
 	entries, keyType := d.entries(), goTypeOf(g.Key())
+	keys := r
+	keys.nonFinite = nil // a key cannot be NULL
 	for i, it := 0, v.MapRange(); i < len(entries) && it.Next(); i++ {
 		key := &entries[i].key
-		if err := r.read(key, keyType, it.Key(), depth); err != nil {
+		if err := keys.read(key, keyType, it.Key(), depth); err != nil {
 			return err
 		}
 		if key.isNested() && key.hasText {

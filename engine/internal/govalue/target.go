@@ -18,6 +18,9 @@ type Target struct {
 // NewTarget returns the Target for a column of type t.
 func NewTarget(t sqltype.Type) *Target { return &Target{tree: treeOf(t)} }
 
+// AcceptNonFinite makes NaN and infinity NULL, at any depth, and not errors. Report counts them.
+func (t *Target) AcceptNonFinite() { t.reader.nonFinite = new(loss.NonFinite) }
+
 // Convert returns x as a value of the column.
 func (t *Target) Convert(x any) (column.Value, error) {
 	if err := t.reader.readAny(&t.datum, x, 0); err != nil {
@@ -28,7 +31,13 @@ func (t *Target) Convert(x any) (column.Value, error) {
 }
 
 // Report adds what the values since the last call have lost to a Tally, under a name.
-func (t *Target) Report(to *loss.Tally, name string) { t.writer.report(to, name) }
+func (t *Target) Report(to *loss.Tally, name string) {
+	t.writer.report(to, name)
+	if lost := t.reader.nonFinite; lost != nil {
+		lost.Report(to, name)
+		*lost = loss.NonFinite{}
+	}
+}
 
 // converted returns the value for the Datum that was read. It is valid until the next call.
 func (t *Target) converted() (column.Value, error) {
