@@ -17,8 +17,8 @@ import (
 //
 // args are bound to each ? in the statement, in order, or of $1, $2 and so on: nil, a Value or
 // any Go value that docs/go-values.md lists; a slice or a *Set for IN ?. Arguments
-// made with database/sql's Named are bound to :name. A parameter can also be the name of a file:
-// LOAD ? INTO t, SELECT * FROM ?.
+// made with database/sql's Named are bound to :name or $name. A parameter can also be the name of a
+// file: LOAD ? INTO t, SELECT * FROM ?.
 func (e *Engine) Query(ctx context.Context, text string, args ...any) (*Rows, error) {
 	as, err := statement.Args(args)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/engine"
 	sqltext "github.com/eau2db/eau2/engine/internal/sql"
@@ -24,13 +25,14 @@ type conn struct {
 }
 
 var (
-	_ driver.QueryerContext    = (*conn)(nil)
-	_ driver.ExecerContext     = (*conn)(nil)
-	_ driver.ConnBeginTx       = (*conn)(nil)
-	_ driver.NamedValueChecker = (*conn)(nil)
-	_ driver.Pinger            = (*conn)(nil)
-	_ driver.SessionResetter   = (*conn)(nil)
-	_ driver.Validator         = (*conn)(nil)
+	_ driver.QueryerContext     = (*conn)(nil)
+	_ driver.ExecerContext      = (*conn)(nil)
+	_ driver.ConnPrepareContext = (*conn)(nil)
+	_ driver.ConnBeginTx        = (*conn)(nil)
+	_ driver.NamedValueChecker  = (*conn)(nil)
+	_ driver.Pinger             = (*conn)(nil)
+	_ driver.SessionResetter    = (*conn)(nil)
+	_ driver.Validator          = (*conn)(nil)
 )
 
 // QueryContext runs a statement and returns its rows.
@@ -132,15 +134,41 @@ func (c *conn) ResetSession(context.Context) error {
 // Close ends the connection, and rolls back an open transaction.
 func (c *conn) Close() error { return errors.Join(c.db.Close(), closeOwn(c.own)) }
 
-// Prepare checks the syntax of a statement. Tables and columns are looked up each time that it
-// runs, and so is the dialect.
+// Prepare is PrepareContext without a context.
 func (c *conn) Prepare(text string) (driver.Stmt, error) {
-	if _, err := sqltext.Parse(text); err != nil {
-		if _, other := sqltext.ParserOf(syntax.MySQL).Parse(text); other != nil {
-			return nil, statement.Inside.Error(err)
+	return c.PrepareContext(context.Background(), text)
+}
+
+// PrepareContext checks the syntax of a statement. Tables and columns are looked up each time that
+// it runs, and so is the dialect.
+func (c *conn) PrepareContext(ctx context.Context, text string) (driver.Stmt, error) {
+	// Asking the session takes a statement, so the likely dialects come first.
+	initial, _ := syntax.ParseDialect(c.from.source.engine.Dialect)
+	for _, dialect := range []syntax.Dialect{initial, syntax.Standard, syntax.MySQL} {
+		if checkSyntax(dialect, text) == nil {
+			return &stmt{c, text}, nil
 		}
 	}
+	var name string
+	if err := c.db.QueryRow(ctx, "SHOW dialect").Scan(&name); err != nil {
+		return nil, c.note(err)
+	}
+	current, _ := syntax.ParseDialect(name)
+	if err := checkSyntax(current, text); err != nil {
+		return nil, statement.Inside.Error(err)
+	}
 	return &stmt{c, text}, nil
+}
+
+// checkSyntax parses a statement whose arguments are unknown, so that $name has two readings.
+func checkSyntax(dialect syntax.Dialect, text string) error {
+	p := sqltext.ParserOf(dialect)
+	_, err := p.Parse(text)
+	if err != nil && strings.Contains(text, "$") {
+		p.Limits.NamedArgs = true
+		_, err = p.Parse(text)
+	}
+	return err
 }
 
 // stmt is a prepared statement.

@@ -30,8 +30,8 @@
 // Package driver does not import it, because gRPC would double the size of every program that keeps
 // its tables itself.
 //
-// Parameters are ?, $1, or :name with sql.Named, and take the values that engine.Engine.Query
-// takes. RowsAffected returns how many rows a statement changed, loaded or wrote to a file, and
+// Parameters are ?, $1, or :name or $name with sql.Named, and take the values of Engine.Query.
+// RowsAffected returns how many rows a statement changed, loaded or wrote to a file, and
 // LastInsertId the last value that an INSERT made for an identity column. Transactions come from
 // DB.Begin, or from the statement BEGIN on a sql.Conn. database/sql cannot return warnings. For
 // LOAD, WITH (on_error = fail) turns dropped rows into errors.

@@ -3,6 +3,7 @@ package syntax
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/govalue"
@@ -29,7 +30,7 @@ func (s *Tokens) Assign(args []Arg) (map[int]Arg, error) {
 		case s.kind(i) != paramToken:
 		case s.raw(i) == "?":
 			marks = append(marks, i)
-		case s.raw(i)[0] == ':':
+		case s.raw(i)[0] == ':', s.dollarParams:
 			names = append(names, i)
 		default:
 			numbers = append(numbers, i)
@@ -91,6 +92,25 @@ func (s *Tokens) mayEndSlice(param string) bool {
 	return s.isOperandEnd(last-1) && !s.is(last-1, "array") && !s.is(last-1, beforeOperand...)
 }
 
+// findDollarParams turns each $name into a parameter if the values have names, and the statement
+// has no other parameter that could take them. Otherwise $name is an ordinary name.
+func (s *Tokens) findDollarParams(namedArgs bool) {
+	isParam := func(t token) bool { return t.kind == paramToken }
+	if !strings.Contains(s.Source, "$") || s.is(0, "prepare") || slices.ContainsFunc(s.all, isParam) {
+		return
+	}
+	for i, t := range s.all {
+		name, hasDollar := strings.CutPrefix(s.raw(i), "$")
+		switch {
+		case t.kind != wordToken, !hasDollar, name == "", s.kind(i-1) == dotToken:
+		case namedArgs:
+			s.all[i].kind, s.dollarParams = paramToken, true
+		default:
+			s.dollarNames = true
+		}
+	}
+}
+
 func hasNamedArg(args []Arg) bool {
 	return slices.ContainsFunc(args, func(a Arg) bool { return a.Name != "" })
 }
@@ -125,13 +145,14 @@ func (s *Tokens) assignNames(names []int, args []Arg) (map[int]Arg, error) {
 		name := s.raw(t)[1:]
 		v, ok := named[name]
 		if !ok {
-			return nil, s.CodedErrorf(sqlstate.UndefinedParameter, t, "", "no value was given for :%s", name)
+			return nil, s.CodedErrorf(sqlstate.UndefinedParameter, t, "", "no value was given for %s", s.raw(t))
 		}
 		of[t], used[name] = v, true
 	}
 	for _, a := range args {
 		if !used[a.Name] {
-			return nil, s.Errorf(-1, "", "a value was given for :%s, which the statement does not have", a.Name)
+			param := s.raw(names[0])[:1] + a.Name
+			return nil, s.Errorf(-1, "", "a value was given for %s, which the statement does not have", param)
 		}
 	}
 	return of, nil

@@ -20,7 +20,7 @@ const (
 	doubleQuotedToken           // "…", which is a name or a string: see Dialect
 	numberToken                 // 42, 2.5e3, 0x1f
 	hexToken                    // x'4142', a string
-	paramToken                  // ?, $1, ?1 or :name
+	paramToken                  // ?, $1, ?1, :name or $name
 	opToken                     // + <= || …
 	openToken                   // (
 	bracketToken                // [

@@ -38,6 +38,9 @@ type Tokens struct {
 	parsed     bool
 	parsedArgs bool // the parser has looked at the value of a parameter
 	namedIndex bool // the statement has x[:n] with a parameter: see mayEndSlice
+
+	dollarNames  bool // the statement has $name as a name: see findDollarParams
+	dollarParams bool // it has $name as a parameter
 }
 
 // Limits limit a statement, so that hostile or generated text fails fast. A field that is 0 has its
@@ -50,6 +53,8 @@ type Limits struct {
 	Operands  int // number of operands, where a long list of constants counts once; 262,144
 	Selects   int // number of SELECTs, including those of UNIONs; 500
 	Joins     int // number of joins, including commas in FROM; 200
+
+	NamedArgs bool // the values of the parameters are unknown, but will have names
 
 	check     func(bytes int64) error // see ParseWithin; may be nil
 	args      *[]Arg
@@ -231,6 +236,7 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) 
 		if d.Rules().JsonOperators {
 			s.findExistence()
 		}
+		s.findDollarParams(limits.NamedArgs || limits.args != nil && hasNamedArg(*limits.args))
 		if s.definesFunction() {
 			s.namePositionalParams()
 		}
@@ -352,7 +358,7 @@ const maxRewrites = 10
 
 // parseRewritten parses text, which is another way to write the statement s. Errors refer to s.
 func (s *Tokens) parseRewritten(text string) (Statement, error) {
-	n, err := scan(text, Limits{args: s.given, functions: s.functions}, s.Dialect, s.escapes)
+	n, err := scan(text, Limits{NamedArgs: s.dollarParams, args: s.given, functions: s.functions}, s.Dialect, s.escapes)
 	if e := (*Error)(nil); errors.As(err, &e) {
 		return nil, NewCodedError(e.Code, s.Source, 0, e.Msg, e.Hint, nil)
 	}

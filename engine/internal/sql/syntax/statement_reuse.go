@@ -17,7 +17,13 @@ func Reuse(st Statement) (r Reusable, ok bool) {
 }
 
 // Suits reports whether the text means the same statement with these values.
-func (r Reusable) Suits(args []Arg) bool { return !queryOf(r.st).namedIndex || hasNamedArg(args) }
+func (r Reusable) Suits(args []Arg) bool {
+	q := queryOf(r.st)
+	if hasNamedArg(args) {
+		return !q.dollarNames
+	}
+	return !q.namedIndex && !q.dollarParams
+}
 
 // With returns the statement as ParseWithin returns it for these values.
 func (r Reusable) With(args []Arg) (Statement, error) {
