@@ -41,4 +41,8 @@
 // BOOL unless LOAD is told its type. With the option times=true, DATE and TIMESTAMP come as
 // time.Time. With typed=true, so does TIME; an INTERVAL without months comes as time.Duration, a
 // DECIMAL as its digits, a list as []any, and a struct or map as map[string]any.
+//
+// pq=true is for code that was written for lib/pq, as that of sqlc is. It includes typed=true, but
+// a list of scalars comes as the []byte of a PostgreSQL array, for pq.Array. JSON and other nested
+// values come as the []byte of their JSON, for json.RawMessage.
 package driver

@@ -294,7 +294,7 @@ func TestADataSourceHasADialect(t *testing.T) {
 func TestWrongSources(t *testing.T) {
 	for source, want := range map[string]string{
 		"tables":           `it must be "" for memory, "dir=DIR" for a directory, or "eau2://HOST:PORT" for a node`,
-		"dir=t&cores=2":    `no option is called "cores", only constraints, dialect, dir, memory, multi-statements, read-only, sessions, strict, temp-dir, temp-limit, threads`,
+		"dir=t&cores=2":    `no option is called "cores", only constraints, dialect, dir, memory, multi-statements, pq, read-only, sessions, strict, temp-dir, temp-limit, threads`,
 		"dir=":             "option dir has no value",
 		"dir=100%":         "a % is written as %25",
 		"memory=much":      `"much" is not a size such as 512MB`,
@@ -302,7 +302,7 @@ func TestWrongSources(t *testing.T) {
 		"eau2://":          `"" is not the HOST:PORT of a node`,
 		"eau2://a:1,b":     `"b" is not the HOST:PORT of a node`,
 		"eau2://a:1/t":     `"a:1/t" is not the HOST:PORT of a node`,
-		"eau2://a:1?dir=t": `no option is called "dir", only constraints, dialect, multi-statements, sessions, strict, times, tls-ca, token-file`,
+		"eau2://a:1?dir=t": `no option is called "dir", only constraints, dialect, multi-statements, pq, sessions, strict, times, tls-ca, token-file`,
 	} {
 		db, err := sql.Open("eau2", source)
 		if err == nil {

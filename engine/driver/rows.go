@@ -21,11 +21,15 @@ import (
 type rows struct {
 	conn      *conn
 	from      *engine.Rows
-	converted sqltype.Kinds // the kinds of the columns that the option typed or times converts
+	converted sqltype.Kinds     // the kinds of the columns that the option typed or times converts
+	pq        map[int]*pqColumn // the columns that the option pq converts instead
 }
 
 func newRows(c *conn, from *engine.Rows) *rows {
 	r := &rows{conn: c, from: from}
+	if c.from.source.pq {
+		r.pq = pqColumns(from)
+	}
 	for i, k := range statement.Inside.Result(from).Kinds {
 		if k.Of != engine.LongDigits && format.TypingOf(c.from.source.times, c.from.source.typed).Converts(k) {
 			r.converted.Set(i, k)
@@ -37,6 +41,7 @@ func newRows(c *conn, from *engine.Rows) *rows {
 var (
 	_ driver.RowsColumnTypeDatabaseTypeName = (*rows)(nil)
 	_ driver.RowsColumnTypeNullable         = (*rows)(nil)
+	_ driver.RowsColumnTypePrecisionScale   = (*rows)(nil)
 	_ driver.RowsColumnTypeScanType         = (*rows)(nil)
 )
 
@@ -61,6 +66,9 @@ func (r *rows) Next(dest []driver.Value) error {
 
 // value returns column i of the current row.
 func (r *rows) value(i int) (_ driver.Value, err error) {
+	if r.pq != nil && r.pq[i] != nil {
+		return r.pq[i].convert(r.from.Value(i))
+	}
 	k := r.converted.At(i)
 	if k.Of.IsTime() {
 		if t, ok := statement.Inside.Instant(r.from, i); ok {
@@ -112,9 +120,28 @@ func (r *rows) Close() error { return r.from.Close() }
 // logical type.
 func (r *rows) ColumnTypeDatabaseTypeName(i int) string {
 	if r.conn.from.source.typed {
-		return r.from.LogicalType(i)
+		return r.logicalType(i)
 	}
 	return r.from.Columns()[i].Type.String()
+}
+
+// logicalType is Rows.LogicalType with the names UUID, BLOB and TIMESTAMPTZ.
+func (r *rows) logicalType(i int) string {
+	hasOwnName := func(t sqltype.Type) bool { return t.Sub == sqltype.UUID || t.Sub == sqltype.Blob || t.IsInstant() }
+	if t := sqltype.TypeOfColumn(r.from, i); t.HasScalar(hasOwnName) {
+		return t.FullName()
+	}
+	return r.from.LogicalType(i)
+}
+
+// ColumnTypePrecisionScale returns p and s of a DECIMAL(p, s).
+func (r *rows) ColumnTypePrecisionScale(i int) (precision, scale int64, ok bool) {
+	t := sqltype.TypeOfColumn(r.from, i)
+	isDecimal := t.Of == engine.Decimal || t.Of == engine.LongDigits
+	if !isDecimal || t.DeclaredPrecision() == 0 {
+		return 0, 0, false
+	}
+	return int64(t.DeclaredPrecision()), int64(t.Scale), true
 }
 
 // ColumnTypeNullable reports that every column may have NULLs.
@@ -123,6 +150,8 @@ func (r *rows) ColumnTypeNullable(int) (nullable, ok bool) { return true, true }
 // ColumnTypeScanType returns a type that takes every value of the column, NULL too.
 func (r *rows) ColumnTypeScanType(i int) reflect.Type {
 	switch k := r.converted.At(i); {
+	case r.pq[i] != nil:
+		return reflect.TypeFor[[]byte]()
 	case k.Of.IsTime() || k.Of == engine.TimeOfDay:
 		return reflect.TypeFor[sql.NullTime]()
 	case k.Of == engine.Decimal:

@@ -20,6 +20,7 @@ type source struct {
 	engine       engine.Options        // see assignments, too
 	nodes        string                // HOST:PORT,…
 	times, typed bool                  // see format.TypingOf
+	pq           bool                  // see pqColumn
 	scripts      bool                  // Exec takes several statements
 	sessions     bool                  // each connection has its own
 	login        statement.Credentials // used only with nodes
@@ -107,6 +108,7 @@ func (s *source) parse(options string, own setters) error {
 		"constraints":      flag(&s.engine.Constraints),
 		"dialect":          dialect(&s.engine.Dialect),
 		"multi-statements": flag(&s.scripts),
+		"pq":               flag(&s.pq),
 		"sessions":         flag(&s.sessions),
 		"strict":           flag(&s.engine.Strict),
 		"times":            flag(&s.times),
@@ -114,7 +116,7 @@ func (s *source) parse(options string, own setters) error {
 	}
 	maps.Copy(all, own)
 	err := all.parse(options)
-	s.typed = s.typed || s.engine.Strict
+	s.typed = s.typed || s.pq || s.engine.Strict
 	return err
 }
 

@@ -1,9 +1,15 @@
 package driver_test
 
 import (
+	"encoding/json"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
+
+	"github.com/lib/pq"
+
+	"github.com/eau2db/eau2/engine/remote"
 )
 
 func TestTypedGivesEveryTypeItsForm(t *testing.T) {
@@ -47,5 +53,55 @@ func TestTypedDecimalsHaveAllDigits(t *testing.T) {
 		if err := open(t, source).QueryRow("SELECT 0.5::DECIMAL(4, 2) + ?", wide).Scan(&got); err != nil || got != want {
 			t.Errorf("with %q: got %#v, %v", source, got, err)
 		}
+	}
+}
+
+func TestColumnTypesHaveNamesAndSizes(t *testing.T) {
+	addr, _ := serve(t, remote.ServeOptions{})
+	for _, place := range []string{":memory:", "eau2://" + addr} {
+		db := open(t, place+"?dialect=duckdb&typed=true")
+		for name, size := range map[string][2]int64{
+			"UUID": {}, "BLOB": {}, "TIMESTAMPTZ": {}, "TIMESTAMP": {}, "UUID[]": {}, "INT": {},
+			"DECIMAL(10, 2)": {10, 2}, "DECIMAL(30, 4)": {30, 4},
+		} {
+			rows, err := db.Query("SELECT NULL::" + name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			types, _ := rows.ColumnTypes()
+			rows.Close()
+			p, s, ok := types[0].DecimalSize()
+			if got := types[0].DatabaseTypeName(); got != name || [2]int64{p, s} != size || ok != (p > 0) {
+				t.Errorf("%s: %s is %s, with the size %d, %d, %v", place, name, got, p, s, ok)
+			}
+		}
+	}
+}
+
+func TestTheTypesOfLibPQComeBack(t *testing.T) {
+	addr, _ := serve(t, remote.ServeOptions{})
+	const document = `{"a":[1,null]}`
+	want := pq.StringArray{"a b", "", "NULL", `"\,{}`, "é"}
+	for _, source := range []string{"dialect=postgres", "eau2://" + addr + "?dialect=duckdb"} {
+		db := open(t, source+"&pq=true")
+		if _, err := db.Exec("CREATE TABLE t (doc JSON, tags TEXT[], ids BIGINT[], unset TEXT[])"); err != nil {
+			t.Fatal(err)
+		}
+		_, err := db.Exec("INSERT INTO t VALUES ($1, $2, $3, NULL)", json.RawMessage(document), want, pq.Int64Array{1, -2})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var doc json.RawMessage
+		var tags, unset pq.StringArray
+		var ids []int64
+		err = db.QueryRow("SELECT *, now() FROM t").Scan(&doc, &tags, pq.Array(&ids), &unset, new(time.Time))
+		areListsRight := slices.Equal(tags, want) && slices.Equal(ids, []int64{1, -2}) && unset == nil
+		if err != nil || string(doc) != document || !areListsRight {
+			t.Errorf("%s: %s, %q, %v, %q, %v", source, doc, tags, ids, unset, err)
+		}
+	}
+	var got any
+	if err := open(t, "typed=true").QueryRow("SELECT '{}'::JSON").Scan(&got); err != nil || got != "{}" {
+		t.Errorf("without the option, JSON is %#v, %v", got, err)
 	}
 }
