@@ -32,8 +32,8 @@ type Options struct {
 	ReadOnly bool
 
 	// Memory is how many bytes all queries together may take. Tables in memory take up to three
-	// quarters of it. 0 is 70 % of what the machine, its container or GOMEMLIMIT allows, or less if
-	// that is little.
+	// quarters of it. 0 is 70 % of what the machine, its container or GOMEMLIMIT allows, or less in
+	// a machine or container of under 2 GiB.
 	Memory  int64
 	Threads int          // workers per statement; 0 is one per core
 	Logger  *slog.Logger // nil logs nothing

@@ -1,4 +1,4 @@
 // Package machine determines how much memory this process may take.
 //
-//	budget := machine.Budget(machine.Memory())
+//	budget := machine.Budget()
 package machine

@@ -14,12 +14,15 @@ import (
 
 // Memory returns the bytes that this process may take: the memory of the machine, or less if a
 // container, its service or GOMEMLIMIT limits it. If the system does not tell, it is 4 GiB.
-func Memory() int64 {
+func Memory() int64 { return min(systemMemory(), goMemLimit) }
+
+// systemMemory is Memory without regard to GOMEMLIMIT.
+func systemMemory() int64 {
 	all := installed()
 	if all <= 0 {
 		all = 4 << 30
 	}
-	return min(all, limit(os.DirFS("/"), ownGroups()), goMemLimit)
+	return min(all, limit(os.DirFS("/"), ownGroups()))
 }
 
 // ownGroups are looked up once, as the Go runtime does for CPU limits. Their limits may change.
@@ -36,11 +39,15 @@ const overheadBytes = 128 << 20
 // should keep it below that.
 func Process(budget int64) int64 { return budget + budget/4 + overheadBytes }
 
-// Budget returns the default budget of a process with the given memory limit. It is 70 % of it, or
-// less if the process would take too much: at the limit of a container, the system kills it.
-func Budget(memory int64) int64 {
-	fits := (memory - memory/16 - overheadBytes) / 5 * 4
-	return max(min(memory/10*7, fits), memory/8)
+// Budget returns the default budget of this process. It is 70 % of Memory, or less if the process
+// would take too much: at the limit of a container, the system kills it.
+func Budget() int64 { return budgetWithin(systemMemory(), goMemLimit) }
+
+// budgetWithin returns the budget for the system's limit and the garbage collector's. The latter
+// needs no reserve, because passing it ends nothing.
+func budgetWithin(hard, soft int64) int64 {
+	fits := (hard - hard/16 - overheadBytes) / 5 * 4
+	return min(min(hard, soft)/10*7, max(fits, hard/8))
 }
 
 // limit returns the smallest limit of the control groups of this process and of their ancestors,

@@ -52,14 +52,23 @@ func TestTheSmallestLimitOfAllGroupsHolds(t *testing.T) {
 // A process with the default budget stays below the limit of a container.
 func TestTheDefaultBudgetFits(t *testing.T) {
 	for _, mb := range []int64{256, 512, 1024, 4096, 1 << 20} {
-		if b := Budget(mb << 20); b <= 0 || Process(b) > mb<<20 {
+		if b := budgetWithin(mb<<20, math.MaxInt64); b <= 0 || Process(b) > mb<<20 {
 			t.Errorf("with %d MiB the budget is %d MiB, and the process takes %d MiB", mb, b>>20, Process(b)>>20)
 		}
 	}
-	if got, want := Budget(16<<30), int64(16<<30)/10*7; got != want {
+	if got, want := budgetWithin(16<<30, math.MaxInt64), int64(16<<30)/10*7; got != want {
 		t.Errorf("a machine with 16 GiB gives %d, want %d", got, want)
 	}
 	if installed() <= 0 {
 		t.Error("this system does not tell how much memory it has")
+	}
+}
+
+func TestOnlyTheLimitOfTheSystemNeedsAReserve(t *testing.T) {
+	if got := budgetWithin(16<<30, 200<<20); got != 140<<20 {
+		t.Errorf("GOMEMLIMIT=200MiB gives %d MiB", got>>20)
+	}
+	if got := budgetWithin(256<<20, 200<<20); Process(got) > 256<<20 {
+		t.Errorf("in a container of 256 MiB it gives %d MiB", got>>20)
 	}
 }

@@ -222,4 +222,4 @@ var Remote struct {
 
 // DefaultMemory returns the default memory limit of an engine in bytes: 70 % of what this process
 // may take, or a little less in small containers.
-func DefaultMemory() int64 { return machine.Budget(machine.Memory()) }
+func DefaultMemory() int64 { return machine.Budget() }
