@@ -107,7 +107,7 @@ type Aggregate[A Native, S any, R Native] struct {
 //
 //	files.GroupBy("folder").Agg(xor(engine.Col("hash"))) // or SELECT XOR_ALL(hash) FROM files
 //
-// In a cluster it runs on the nodes that have the rows, as a function of RegisterFunc1 does, and S
+// In a cluster it runs on the nodes that have the rows, as a function of RegisterFunc does, and S
 // is serialized like the result of a Fold. Call RegisterAggregate when the program starts. It
 // panics if the name is taken or is not an identifier, and if an S cannot be serialized.
 func RegisterAggregate[A Native, S any, R Native](name string, a Aggregate[A, S, R]) func(x Expr) Agg {

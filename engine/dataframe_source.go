@@ -18,6 +18,8 @@ import (
 )
 
 // Table is like FromTable, but a pipeline over such tables alone is always in the standard dialect.
+//
+// Deprecated: Use [FromTable], which follows the dialect of the session.
 func (e *Engine) Table(name string) *DataFrame {
 	return &DataFrame{last: frame.Table(e, name), standard: true}
 }

@@ -43,7 +43,7 @@ func openSales() (*engine.Engine, *engine.DataFrame) {
 	if err != nil {
 		log.Fatal(err)
 	}
-	return eng, eng.Table("sales")
+	return eng, engine.FromTable(eng, "sales")
 }
 
 // show prints the rows of a result and closes it.
@@ -249,10 +249,11 @@ func ExampleDataFrame_Join() {
 	ctx := context.Background()
 	eng, sales := openSales()
 	defer eng.Close()
-	managers, err := eng.FromSlices(ctx, "managers", engine.Slice("region", []string{"north", "west"}), engine.Slice("name", []string{"Ann", "Bob"}))
-	if err != nil {
-		log.Fatal(err)
+	type manager struct {
+		Region string `db:"region"`
+		Name   string `db:"name"`
 	}
+	managers := engine.FromStructs(eng, []manager{{"north", "Ann"}, {"west", "Bob"}})
 	product, price := engine.Col("product"), engine.Col("price")
 	show(sales.Join(managers, "region").Select(product, engine.Col("name")).OrderBy(engine.Asc(product)).Collect(ctx))
 

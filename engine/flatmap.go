@@ -27,7 +27,7 @@ import (
 //
 // row is the number of a row in the Batch, and must not be less than in the call before. The rows
 // of the result keep the order of the calls. The function runs where the rows are, as one of
-// RegisterFunc1 does. All columns are copied for each value, so Select the ones you need first.
+// RegisterFunc does. All columns are copied for each value, so Select the ones you need first.
 func RegisterFlatMap[R Native](name string, f func(c Batch, emit func(row int, v R)) error) func(d *DataFrame, column string) *DataFrame {
 	fn := &function.Flat{Name: name, Result: nativeType[R](), User: true, New: func(s sqltype.Schema) function.FlatRun {
 		return (&flatRun[R]{in: "FlatMap " + name, schema: s, f: f}).run

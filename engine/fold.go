@@ -65,7 +65,7 @@ var folds function.Registry[namedFold]
 //		}, nil
 //	})
 //
-//	n, err := lengths.Run(ctx, eng.Table("lines"), 0)
+//	n, err := lengths.Run(ctx, engine.FromTable(eng, "lines"), 0)
 func RegisterFold[A, T any](name string, make func(arg A) (Fold[T], error)) RegisteredFold[A, T] {
 	f := &namedFolding[A, T]{name: name, make: make}
 	if !folds.Add(name, f) {

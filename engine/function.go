@@ -48,7 +48,7 @@ func nativeSlice[T Native](v *vector.Vec) []T {
 // Func1 applies a Go function to every value of x: Func1(strings.ToUpper, Col("name")). A NULL
 // stays NULL, without a call. Several goroutines call f, which must be deterministic: it may be
 // called once for equal values. A panic in f ends the statement with an error. In a cluster the
-// rows are sent to the coordinator; RegisterFunc1 lets a function run where the rows are.
+// rows are sent to the coordinator; RegisterFunc lets a function run where the rows are.
 func Func1[A, R Native](f func(A) R, x Expr) Expr { return unnamedCall(unaryFunc("", f), x) }
 
 // Func2 is Func1 for a function of two arguments.
@@ -64,13 +64,17 @@ func Func2[A, B, R Native](f func(A, B) R, x, y Expr) Expr {
 //
 // It works as Func1 does, but in a cluster it runs on the nodes that have the rows. They must run
 // the same program, or the statement fails. Call RegisterFunc1 when the program starts. It panics
-// if the name is taken or is not an identifier. RegisterFunc takes other types, NULLs and errors.
+// if the name is taken or is not an identifier.
+//
+// Deprecated: Use [RegisterFunc], which also takes other types, NULLs and errors.
 func RegisterFunc1[A, R Native](name string, f func(A) R) func(x Expr) Expr {
 	fn := mustRegister(unaryFunc(name, f))
 	return func(x Expr) Expr { return Call(fn.Name, x) }
 }
 
 // RegisterFunc2 is RegisterFunc1 for a function of two arguments.
+//
+// Deprecated: Use [RegisterFunc], with a struct of the arguments.
 func RegisterFunc2[A, B, R Native](name string, f func(A, B) R) func(x, y Expr) Expr {
 	fn := mustRegister(binaryFunc(name, f))
 	return func(x, y Expr) Expr { return Call(fn.Name, x, y) }

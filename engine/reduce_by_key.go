@@ -20,7 +20,7 @@ import (
 //		return nil
 //	}
 //
-//	longest, err := lengths.Run(ctx, eng.Table("lines"), struct{}{}) // a map[int64]int
+//	longest, err := lengths.Run(ctx, engine.FromTable(eng, "lines"), struct{}{}) // a map[int64]int
 //
 // Each worker holds one pair for each of its distinct keys, and so does the coordinator at the
 // end. For very many keys write the pairs to a table, and GROUP BY.

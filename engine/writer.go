@@ -293,6 +293,8 @@ func (e *Engine) FromSlices(ctx context.Context, name string, columns ...ColumnS
 }
 
 // FromRows makes a table of rows. It may iterate over them until ctx ends.
+//
+// Deprecated: Use [FromStructs] and [DataFrame.Save], or [Engine.Create] and [TableWriter.Row].
 func (e *Engine) FromRows(ctx context.Context, name string, columns []Column, rows iter.Seq[[]Value]) (*DataFrame, error) {
 	if rows == nil {
 		return nil, fmt.Errorf("create table %s: there are no rows to ask for", name)

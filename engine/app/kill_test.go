@@ -112,7 +112,7 @@ func (w walker) walk(ctx context.Context, node *Node) error {
 	}
 	at := SetOf(0, 100, 200)
 	for i := 0; i < 2 && err == nil; i++ {
-		at, err = e.Table("edges").Filter(Col("c0").InSet(at)).CollectSet(ctx, "c1")
+		at, err = FromTable(e, "edges").Filter(Col("c0").InSet(at)).CollectSet(ctx, "c1")
 	}
 	if err != nil {
 		return err

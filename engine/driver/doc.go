@@ -19,8 +19,8 @@
 // runs a script.
 //
 // All connections to memory or to a directory share one engine, which sql.Open opens and DB.Close
-// closes. A program that has an engine already shares it with sql.OpenDB and [NewConnector] or
-// [OpenConnector]. The connections also share one session, so that SET holds for all of them. With
+// closes. A program that has an engine already shares it with sql.OpenDB and [OpenConnector].
+// The connections also share one session, so that SET holds for all of them. With
 // sessions=true, each has its own settings, variables and TEMPORARY tables: see engine.NewSession.
 //
 // A program that connects to nodes must import engine/remote too, if only for its side effect:

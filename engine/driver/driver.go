@@ -56,13 +56,12 @@ func (eau2) OpenConnector(name string) (driver.Connector, error) {
 	return &connector{db: e, source: s, own: e}, nil
 }
 
-// NewConnector returns a connector for sql.OpenDB whose connections all use db, an *engine.Engine
+// OpenConnector returns a connector for sql.OpenDB whose connections all use db, an *engine.Engine
 // or a *remote.Client. Closing the sql.DB leaves db open.
-func NewConnector(db engine.DB) driver.Connector { return &connector{db: db} }
-
-// OpenConnector is NewConnector with options as in a data source name, such as
-// "sessions=true&typed=true". It takes sessions, multi-statements, times and typed. With
-// sessions=true it also takes the settings dialect, constraints=true and strict=true.
+//
+// options may be "", or as in a data source name: "sessions=true&typed=true". It takes sessions,
+// multi-statements, times, typed and pq. With sessions=true it also takes the settings dialect,
+// constraints=true and strict=true.
 func OpenConnector(db engine.DB, options string) (driver.Connector, error) {
 	if db == nil {
 		return nil, errors.New("connect to an engine: OpenConnector was given none")
@@ -78,12 +77,21 @@ func OpenConnector(db engine.DB, options string) (driver.Connector, error) {
 	return c, nil
 }
 
-// NewTimesConnector is NewConnector with the option times=true.
+// NewConnector is OpenConnector without options.
+//
+// Deprecated: Use [OpenConnector].
+func NewConnector(db engine.DB) driver.Connector { return &connector{db: db} }
+
+// NewTimesConnector is OpenConnector with the option times=true.
+//
+// Deprecated: Use [OpenConnector].
 func NewTimesConnector(db engine.DB) driver.Connector {
 	return &connector{db: db, source: source{times: true}}
 }
 
-// NewTypedConnector is NewConnector with the option typed=true.
+// NewTypedConnector is OpenConnector with the option typed=true.
+//
+// Deprecated: Use [OpenConnector].
 func NewTypedConnector(db engine.DB) driver.Connector {
 	return &connector{db: db, source: source{typed: true}}
 }

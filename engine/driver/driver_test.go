@@ -412,3 +412,20 @@ func TestAConnectionWithAnEngineOfItsOwn(t *testing.T) {
 		}
 	}
 }
+
+func TestDeprecatedConnectorsKeepTheirOptions(t *testing.T) {
+	e := enginetest.OpenEngine(t, engine.Options{})
+	for want, c := range map[string]stddriver.Connector{
+		"string string":            driver.NewConnector(e),
+		"time.Time string":         driver.NewTimesConnector(e),
+		"time.Time []interface {}": driver.NewTypedConnector(e),
+	} {
+		db := sql.OpenDB(c)
+		var day, list any
+		err := db.QueryRow("SELECT DATE '2024-01-05', [1]").Scan(&day, &list)
+		if got := fmt.Sprintf("%T %T", day, list); err != nil || got != want {
+			t.Errorf("got %s, want %s: %v", got, want, err)
+		}
+		db.Close()
+	}
+}

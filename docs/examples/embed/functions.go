@@ -9,7 +9,7 @@ import (
 )
 
 // month is a function for SQL and for DataFrames.
-var month = engine.RegisterFunc1("month_of", func(day string) string { return day[:7] })
+var month = engine.RegisterFunc("month_of", func(day string) (string, error) { return day[:7], nil })
 
 // sold adds up the units of each product. Column 0 has the product, and column 1 the units.
 var sold = engine.RegisterReduceByKey("sold", func(least int64, rows engine.Batch, emit func(string, int64)) error {
@@ -31,14 +31,14 @@ var multiplied = engine.RegisterAggregate("multiplied", engine.Aggregate[float64
 
 // functions runs all of them next to the data.
 func functions(ctx context.Context, out io.Writer, eng *engine.Engine) error {
-	february := eng.Table("sales").Filter(month(engine.Col("day")).Eq("2024-02"))
+	february := engine.FromTable(eng, "sales").Filter(month(engine.Col("day")).Eq("2024-02"))
 	units, err := sold.Run(ctx, february.Select(engine.Col("product"), engine.Col("units")), 5)
 	if err != nil {
 		return err
 	}
 	fmt.Fprintln(out, units)
 
-	prices := eng.Table("sales").GroupBy("product").Agg(multiplied(engine.Col("price")).As("all"))
+	prices := engine.FromTable(eng, "sales").GroupBy("product").Agg(multiplied(engine.Col("price")).As("all"))
 	all, err := engine.Collect[float64](prices.OrderBy(engine.Desc(engine.Col("all"))).Select(engine.Col("all")).Collect(ctx))
 	if err != nil {
 		return err

@@ -126,12 +126,12 @@ func batches(ctx context.Context, out io.Writer, eng *engine.Engine) error {
 
 // managers joins two tables in a pipeline of Go calls.
 func managers(ctx context.Context, out io.Writer, eng *engine.Engine) error {
-	managers, err := eng.FromSlices(ctx, "managers",
-		engine.Slice("region", []string{"north", "south"}), engine.Slice("name", []string{"Ann", "Bob"}))
-	if err != nil {
-		return err
+	type manager struct {
+		Region string `db:"region"`
+		Name   string `db:"name"`
 	}
-	units := eng.Table("sales").
+	managers := engine.FromStructs(eng, []manager{{"north", "Ann"}, {"south", "Bob"}})
+	units := engine.FromTable(eng, "sales").
 		Filter(engine.Col("day").Ge("2024-02-01")).
 		Join(managers, "region").
 		GroupBy("name").Agg(engine.Sum(engine.Col("units")).As("units")).

@@ -104,9 +104,9 @@ func (m *measurements) take(ctx context.Context, name string, period time.Durati
 func (m *measurements) all() *engine.DataFrame {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	all := m.eng.Table(m.tables[0])
+	all := engine.FromTable(m.eng, m.tables[0])
 	for _, name := range m.tables[1:] {
-		all = all.Union(m.eng.Table(name))
+		all = all.Union(engine.FromTable(m.eng, name))
 	}
 	return all
 }
@@ -122,7 +122,8 @@ type summary struct {
 // report prints the sensor with the highest value.
 func (m *measurements) report(ctx context.Context, out io.Writer) error {
 	highest := engine.Col("highest")
-	bySensor := m.all().GroupBy("sensor").Agg(engine.Count(), engine.Max(engine.Col("value")).As("highest"), engine.Max(engine.Col("at")).As("latest"))
+	bySensor := m.all().GroupBy("sensor").Agg(engine.Count().As("count"),
+		engine.Max(engine.Col("value")).As("highest"), engine.Max(engine.Col("at")).As("latest"))
 	top, err := engine.Collect[summary](bySensor.OrderBy(engine.Desc(highest)).Limit(1).Collect(ctx))
 	if err != nil {
 		return err

@@ -116,7 +116,7 @@ func (a *finder) load(ctx context.Context, eng *engine.Engine, name, file string
 	}
 	for _, t := range tables {
 		if t.Name == name {
-			return eng.Table(name), nil
+			return engine.FromTable(eng, name), nil
 		}
 	}
 	if file == "" {
@@ -127,7 +127,7 @@ func (a *finder) load(ctx context.Context, eng *engine.Engine, name, file string
 		return nil, err
 	}
 	fmt.Fprintf(a.notes, "%s loaded in %v\n", name, time.Since(start).Round(time.Millisecond))
-	return eng.Table(name), nil
+	return engine.FromTable(eng, name), nil
 }
 
 // Recover continues without the nodes that died, because others have copies of their chunks. If all

@@ -31,7 +31,7 @@ func (t *trivial) Run(ctx context.Context, node *app.Node) error {
 		for i := range numbers {
 			numbers[i] = float64(i)
 		}
-		if _, err := node.Engine().FromSlices(ctx, "triv", engine.Slice("x", numbers)); err != nil {
+		if _, err := engine.FromStructs(node.Engine(), numbers).Save(ctx, "triv"); err != nil {
 			return err
 		}
 	}

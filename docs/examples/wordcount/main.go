@@ -121,7 +121,7 @@ func loadSoR(ctx context.Context, e *engine.Engine, files []string, count func(*
 			}
 		}
 		if len(texts) > 0 {
-			err = count(e.Table(name).Select(texts...), len(texts))
+			err = count(engine.FromTable(e, name).Select(texts...), len(texts))
 		}
 		if err = errors.Join(err, e.Drop(ctx, name)); err != nil {
 			return err

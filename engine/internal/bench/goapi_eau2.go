@@ -27,7 +27,11 @@ func openEau2API(ctx context.Context) (goAPI, error) {
 	if err != nil {
 		return nil, err
 	}
-	return eau2API{e, sql.OpenDB(driver.NewTimesConnector(e))}, nil
+	connector, err := driver.OpenConnector(e, "times=true")
+	if err != nil {
+		return nil, errors.Join(err, e.Close())
+	}
+	return eau2API{e, sql.OpenDB(connector)}, nil
 }
 
 func (a eau2API) DB() *sql.DB  { return a.db }

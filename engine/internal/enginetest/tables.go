@@ -98,7 +98,7 @@ func LoadTable(t testing.TB, e *engine.Engine, name, file string, fields []engin
 	if err != nil {
 		t.Fatal(err)
 	}
-	return e.Table(name)
+	return engine.FromTable(e, name)
 }
 
 // samples has the SoR text of the table of Sample, by its number of rows.
@@ -169,7 +169,7 @@ func FrameSlices(lo, hi int) []engine.ColumnSlice {
 func CheckFrame(t *testing.T, nodes []*engine.Engine, name string, n int) {
 	t.Helper()
 	for i, e := range nodes {
-		rows, err := e.Table(name).Collect(t.Context())
+		rows, err := engine.FromTable(e, name).Collect(t.Context())
 		columns, all := ReadAll(t, rows, err)
 		if !slices.Equal(columns, FrameColumns) {
 			t.Errorf("node %d: columns %v", i, columns)

@@ -116,7 +116,7 @@ func TestChunksThatNodesWriteHaveADecentSize(t *testing.T) {
 		table.Release()
 	}
 	asked.Store(0)
-	if _, err := nodes[0].Table("t").Save(t.Context(), "saved"); err != nil || asked.Load() != 2 {
+	if _, err := FromTable(nodes[0], "t").Save(t.Context(), "saved"); err != nil || asked.Load() != 2 {
 		t.Errorf("Save asks %d nodes: %v", asked.Load(), err)
 	}
 }

@@ -104,7 +104,7 @@ func TestSumsOfDecimalsAgreeWithRationalNumbers(t *testing.T) {
 func TestDataFramesComputeWithDecimals(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	RowsOf(t, e, "CREATE TABLE t AS SELECT x::DECIMAL(5, 2) x FROM (VALUES (0.1), (0.2), (0.07)) v(x)")
-	rows, err := e.Table("t").GroupBy().Agg(Sum(Col("x").Mul(1.1)), Max(Col("x").Add(0.1))).Collect(t.Context())
+	rows, err := FromTable(e, "t").GroupBy().Agg(Sum(Col("x").Mul(1.1)), Max(Col("x").Add(0.1))).Collect(t.Context())
 	if _, all := ReadAll(t, rows, err); all[0][0].Float != 0.407 || all[0][1].Float != 0.3 {
 		t.Errorf("%v, not 0.407 and 0.3", all[0])
 	}

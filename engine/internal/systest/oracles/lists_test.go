@@ -119,7 +119,7 @@ func TestListFunctionsWithinEachOtherStaySmall(t *testing.T) {
 	}
 }
 
-var _ = RegisterFunc1("ARRAY_APPLY", func(x int64) int64 { return -x })
+var _ = RegisterFunc("ARRAY_APPLY", func(x int64) (int64, error) { return -x, nil })
 
 func TestProgramsKeepFunctionsWithTheNamesOfListFunctions(t *testing.T) {
 	for _, name := range []string{"map", "range", "filter", "split", "list_sum", "quantile_disc", "json_group_object"} {

@@ -230,7 +230,7 @@ func TestWindowsOfDataFramesAreThoseOfSQL(t *testing.T) {
 	MakeWindowTable(t, e, 40)
 	w, i := PartitionBy("k").OrderBy(Desc(Col("f"))), Col("i")
 	for frame, w := range map[string]Window{"": w, "ROWS 2 PRECEDING": w.Rows(-2, 0), "GROUPS BETWEEN 1 PRECEDING AND UNBOUNDED FOLLOWING": w.Groups(-1, Unbounded), "RANGE 9 PRECEDING": w.Range(-9, 0)} {
-		rows, err := e.Table("w").Over(w, Sum(i), RowNumber(), Rank(), DenseRank(), PercentRank(), CumeDist(), Ntile(3), Lag(i, 1).IgnoreNulls(), Lead(i, 2), FirstValue(i), LastValue(i), NthValue(i, 2)).Collect(t.Context())
+		rows, err := FromTable(e, "w").Over(w, Sum(i), RowNumber(), Rank(), DenseRank(), PercentRank(), CumeDist(), Ntile(3), Lag(i, 1).IgnoreNulls(), Lead(i, 2), FirstValue(i), LastValue(i), NthValue(i, 2)).Collect(t.Context())
 		_, got := ReadAll(t, rows, err)
 		calls := "SUM(i), ROW_NUMBER(), RANK(), DENSE_RANK(), PERCENT_RANK(), CUME_DIST(), NTILE(3), LAG(i IGNORE NULLS), LEAD(i, 2), FIRST_VALUE(i), LAST_VALUE(i), NTH_VALUE(i, 2)"
 		want := RowsOf(t, e, "SELECT *, "+strings.ReplaceAll(calls, ")", ") OVER v")+" FROM w WINDOW v AS (PARTITION BY k ORDER BY f DESC "+frame+")")
@@ -238,7 +238,7 @@ func TestWindowsOfDataFramesAreThoseOfSQL(t *testing.T) {
 			t.Errorf("%s: %v, want %v", frame, got, want)
 		}
 	}
-	if _, err := e.Table("w").GroupBy("k").Agg(Rank()).Collect(t.Context()); err == nil {
+	if _, err := FromTable(e, "w").GroupBy("k").Agg(Rank()).Collect(t.Context()); err == nil {
 		t.Error("Rank is an aggregate")
 	}
 }

@@ -144,12 +144,30 @@ func (h *harness) query(ctx context.Context, text string) (*engine.Rows, error) 
 		if err := h.engine.Drop(ctx, name); err != nil && !errors.Is(err, engine.ErrNoTable) {
 			return nil, err
 		}
-		if _, err := h.engine.FromRows(ctx, name, t.columns, slices.Values(t.rows)); err != nil {
+		if err := h.store(ctx, name, t.columns, t.rows); err != nil {
 			return nil, err
 		}
 		t.made = true
 	}
 	return h.engine.Query(ctx, text)
+}
+
+func (h *harness) store(ctx context.Context, name string, columns []engine.Column, rows [][]engine.Value) error {
+	w, err := h.engine.Create(ctx, name, columns)
+	if err != nil {
+		return err
+	}
+	defer w.Abort()
+	for _, values := range rows {
+		row := make([]any, len(values))
+		for i, v := range values {
+			row[i] = v
+		}
+		if err := w.Row(row...); err != nil {
+			return err
+		}
+	}
+	return w.Commit(ctx)
 }
 
 func (h *harness) ExecuteQuery(text string) (string, []string, error) {

@@ -22,7 +22,7 @@ type gate struct {
 
 var (
 	currentGate atomic.Pointer[gate]
-	_           = RegisterFunc1("TEST_GATE", func(i int64) int64 {
+	_           = RegisterFunc("TEST_GATE", func(i int64) (int64, error) {
 		g := currentGate.Load()
 		if g != nil && g.left.Add(-1) == 0 {
 			close(g.open)
@@ -30,7 +30,7 @@ var (
 		if g != nil && i == 0 {
 			<-g.open
 		}
-		return i
+		return i, nil
 	})
 )
 

@@ -18,10 +18,10 @@ import (
 var (
 	gates    sync.Map
 	lastGate atomic.Int64
-	_        = RegisterFunc1("at_gate", func(gate int64) int64 {
+	_        = RegisterFunc("at_gate", func(gate int64) (int64, error) {
 		open, _ := gates.Load(gate)
 		<-open.(chan struct{})
-		return 1
+		return 1, nil
 	})
 )
 

@@ -74,7 +74,7 @@ func TestLoadOfEmptyFiles(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
-		rows, err := e.Table(name).Collect(t.Context())
+		rows, err := FromTable(e, name).Collect(t.Context())
 		_, all := ReadAll(t, rows, err)
 		if len(all) != want {
 			t.Errorf("%s: %d rows, want %d", name, len(all), want)

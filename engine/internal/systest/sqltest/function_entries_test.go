@@ -150,7 +150,7 @@ func inOwnProcess(t *testing.T, f func()) {
 }
 
 func registerFunction(name string) {
-	engine.RegisterFunc1(strings.ToLower(name), func(x int64) int64 { return x + 1000 })
+	engine.RegisterFunc(strings.ToLower(name), func(x int64) (int64, error) { return x + 1000, nil })
 }
 
 func registerAggregate(name string) {

@@ -192,7 +192,7 @@ func TestTraceSeesEveryStatement(t *testing.T) {
 		w.Abort()
 	}
 	e.Load(ctx, "u", WriteFile(t, "u.sor", "<1>\n<2>\n"), LoadOptions{})
-	Finish(e.Table("u").Collect(ctx))
+	Finish(FromTable(e, "u").Collect(ctx))
 	want := []string{"CREATE TABLE 50000 false", "SELECT 50000 false", " 0 true", "SELECT 0 true", "SELECT 0 true", "Append 1 false", "Append 0 true", "Load 2 false", "DataFrame 2 false"}
 	if !slices.Equal(seen, want) {
 		t.Errorf("got %q, want %q", seen, want)

@@ -270,7 +270,9 @@ func (t roundTrip) scan() {
 
 // sqlValues returns the rows as database/sql has them.
 func (t roundTrip) sqlValues() (all [][]any) {
-	db := sql.OpenDB(driver.NewTypedConnector(t.db))
+	connector, err := driver.OpenConnector(t.db, "typed=true")
+	t.must(err)
+	db := sql.OpenDB(connector)
 	defer db.Close()
 	rows, err := db.Query(selectAll)
 	t.must(err)

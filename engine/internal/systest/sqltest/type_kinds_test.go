@@ -210,7 +210,7 @@ func TestDataFramesHeedKinds(t *testing.T) {
 	if err = cmp.Or(err, w.Row("6/1/24", 7), w.Slices(Slice("day", []string{"7/1/24"}), Slice("zip", []int64{8})), w.Commit(t.Context())); err != nil {
 		t.Fatal(err)
 	}
-	d := e.Table("t")
+	d := FromTable(e, "t")
 	for want, frame := range map[string]*DataFrame{
 		"5/1/24 10 6/1/24 7 7/1/24 8 01/02/24 19": d.GroupBy("day").Agg(Sum(Col("zip"))).OrderBy(Asc(Col("day"))),
 		"010":    d.Filter(Col("day").Gt(time.Date(2024, 1, 31, 0, 0, 0, 0, time.UTC)).And(Col("zip").In(10, 11))).Select(Col("zip")),

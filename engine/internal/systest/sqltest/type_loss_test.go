@@ -217,7 +217,7 @@ func TestParametersAndDataFramesWarnOfLosses(t *testing.T) {
 			t.Errorf("id %d: %s, want %s", id, got, want)
 		}
 	}
-	rows, err := e.Table("t").OrderBy(Asc(Col("iso"))).Collect(t.Context())
+	rows, err := FromTable(e, "t").OrderBy(Asc(Col("iso"))).Collect(t.Context())
 	ReadAll(t, rows, err)
 	if shortLosses(rows.Warnings()) != "iso 6 'Pending'" {
 		t.Errorf("a DataFrame: %q", rows.Warnings())
