@@ -11,18 +11,32 @@ import (
 func OpenError(path string, err error) error {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return &unreadable{"open " + path + ": there is no such file", fs.ErrNotExist}
+		return &fileError{path, "open " + path + ": there is no such file", fs.ErrNotExist}
 	case errors.Is(err, fs.ErrPermission):
-		return &unreadable{"open " + path + ": no permission to read it", fs.ErrPermission}
+		return &fileError{path, "open " + path + ": no permission to read it", fs.ErrPermission}
 	}
 	return fmt.Errorf("open: %w", err)
 }
 
-// unreadable is an error whose message does not repeat its cause.
-type unreadable struct {
+// Wrap returns err as the error of an operation on a file: "read a.csv: …".
+func Wrap(op, path string, err error) error {
+	return &fileError{path, op + " " + path + ": " + err.Error(), err}
+}
+
+// PathOf returns the path that Wrap or OpenError has last put into an error, or "".
+func PathOf(err error) string {
+	if e, ok := errors.AsType[*fileError](err); ok {
+		return e.path
+	}
+	return ""
+}
+
+// fileError is an error whose message names a file.
+type fileError struct {
+	path  string
 	text  string
 	cause error
 }
 
-func (e *unreadable) Error() string { return e.text }
-func (e *unreadable) Unwrap() error { return e.cause }
+func (e *fileError) Error() string { return e.text }
+func (e *fileError) Unwrap() error { return e.cause }

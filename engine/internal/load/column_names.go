@@ -3,11 +3,11 @@ package load
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
@@ -25,12 +25,12 @@ func (l *Loader) NameColumns(ctx context.Context, file *Input, o *sor.Options, i
 	defer in.Close()
 	hasReader, err := l.unpack(ctx, in, &from, Options{Options: *o})
 	if err != nil {
-		return fmt.Errorf("load %s: %w", from.Name, err)
+		return fileset.Wrap("load", from.Name, err)
 	}
 	if hasReader {
 		r, _, err := from.reader(ctx, in, l.Dir, l.Runner.Memory)
 		if err != nil {
-			return fmt.Errorf("load %s: %w", from.Name, err)
+			return fileset.Wrap("load", from.Name, err)
 		}
 		o.Columns = columnsNamed(r.Fields())
 		return nil

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -83,7 +83,7 @@ func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnF
 	}
 	f := &ColumnFile{name: from.Name, typed: from.Table != nil, in: in, memory: memory}
 	if f.Reader, _, err = from.reader(ctx, in, "", memory); err != nil {
-		return nil, errors.Join(fmt.Errorf("read %s: %w", f.name, err), in.Close())
+		return nil, errors.Join(fileset.Wrap("read", f.name, err), in.Close())
 	}
 	for c := range f.Chunks() {
 		f.rows += int64(f.ChunkRows(c))

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -26,7 +27,7 @@ import (
 // copyColumns reads a file whose format has a Reader into w, and commits the table.
 func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	fail := func(err error) (*sor.Report, *cluster.Table, error) {
-		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
+		return nil, nil, fileset.Wrap("load", from.Name, err)
 	}
 	if o.From != 0 || o.Len != 0 {
 		return fail(errSliceOfColumns)

@@ -2,7 +2,6 @@ package load
 
 import (
 	"context"
-	"fmt"
 	"hash/maphash"
 	"slices"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -101,7 +101,7 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 		var err error
 		began := time.Now()
 		if a, err = r.decode(loss.With(ctx, &r.lost), c, chunk, col, some); err != nil {
-			return nil, fmt.Errorf("read %s: %w", f.name, err)
+			return nil, fileset.Wrap("read", f.name, err)
 		}
 		c.decoded(chunk, f.ChunkRows(chunk), a, time.Since(began))
 		lost := r.lost.Take()

@@ -3,7 +3,6 @@ package load
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -108,7 +107,7 @@ func realPath(path string) (string, error) {
 func (f Listed) CheckUnchanged() error {
 	id, version, err := identify(f.Path)
 	if err == nil && (id != f.ID || version != f.Version) {
-		return fmt.Errorf("read %s: %w", f.Name, objstore.ErrChanged)
+		return fileset.Wrap("read", f.Name, objstore.ErrChanged)
 	}
 	return err
 }

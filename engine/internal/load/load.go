@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -205,7 +206,7 @@ func (l *Loader) Read(ctx context.Context, w *cluster.Writer, from Input, o Opti
 func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	columns, err := l.unpack(ctx, in, &from, o)
 	if err != nil {
-		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
+		return nil, nil, fileset.Wrap("load", from.Name, err)
 	}
 	if columns {
 		return l.copyColumns(ctx, w, in, from, o)
@@ -219,7 +220,7 @@ func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input,
 	so.Restart, so.LendsNested = func() error { return w.Restart(ctx) }, true
 	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return o.conformer.writeChunk(ctx, w, c) })
 	if err != nil {
-		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
+		return nil, nil, fileset.Wrap("load", from.Name, err)
 	}
 	o.partitions = from.Partitions
 	t, err := commit(ctx, w, report, dicts, o)

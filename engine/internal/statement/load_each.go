@@ -138,8 +138,8 @@ func (l *fileLoad) appendFile(tx *cluster.Tx, name string, index int) (t loadTal
 	tx.RollbackTo(before)
 	if errors.As(err, new(*syntax.Error)) {
 		err = inStoredSQL(f.Name, err)
-	} else if !strings.Contains(err.Error(), f.Name) {
-		err = fmt.Errorf("load %s: %w", f.Name, err)
+	} else if fileset.PathOf(err) != f.Name {
+		err = fileset.Wrap("load", f.Name, err)
 	}
 	return loadTally{}, err
 }
