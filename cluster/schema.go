@@ -185,13 +185,16 @@ func staysInLog(s *Schema) bool {
 }
 
 // needsTx reports whether rows can be appended only in a transaction. s may be nil.
-func needsTx(s *Schema) bool {
+func needsTx(s *Schema) bool { return !appendsAreBlind(s) || s != nil && s.History != "" }
+
+// appendsAreBlind reports whether new rows are valid whatever other rows there are. s may be nil.
+func appendsAreBlind(s *Schema) bool {
 	if s == nil {
-		return false
+		return true
 	}
 	isChecked := len(storage.EnforcedKeys(s)) > 0 || storage.ChecksOtherRows(s)
 	isIdentity := func(c Column) bool { return c.Identity != NoIdentity }
-	return isChecked || s.History != "" || slices.ContainsFunc(s.Columns, isIdentity)
+	return !isChecked && !slices.ContainsFunc(s.Columns, isIdentity)
 }
 
 // AppendsNeedTx reports whether each append to the table commits in a transaction, which

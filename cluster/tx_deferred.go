@@ -65,9 +65,6 @@ func (tx *Tx) takesBlindAppends(ctx context.Context, name string) bool {
 	return appendsAreBlind(t.definition())
 }
 
-// appendsAreBlind reports whether new rows are valid whatever other rows there are. s may be nil.
-func appendsAreBlind(s *Schema) bool { return s == nil || !needsTx(withoutHistory(*s)) }
-
 func withoutHistory(s Schema) *Schema {
 	s.History = ""
 	return &s
