@@ -120,3 +120,9 @@ func TestReadersWhileAnEngineLoadsAndDrops(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+func TestHarmlessIsStillReadOnly(t *testing.T) {
+	if _, err := OpenEngine(t, Options{}).Exec(Harmless(t.Context()), "CREATE TABLE t (n INT)"); err == nil {
+		t.Error("a table was created")
+	}
+}
