@@ -19,8 +19,8 @@
 // runs a script.
 //
 // All connections to memory or to a directory share one engine, which sql.Open opens and DB.Close
-// closes. A program that has an engine already shares it with sql.OpenDB and [NewConnector] or
-// [OpenConnector]. The connections also share one session, so that SET holds for all of them. With
+// closes. A program that has an engine already shares it with sql.OpenDB and [OpenConnector].
+// The connections also share one session, so that SET holds for all of them. With
 // sessions=true, each has its own settings, variables and TEMPORARY tables: see engine.NewSession.
 //
 // A program that connects to nodes must import engine/remote too, if only for its side effect:
@@ -30,8 +30,8 @@
 // Package driver does not import it, because gRPC would double the size of every program that keeps
 // its tables itself.
 //
-// Parameters are ?, $1, or :name with sql.Named, and take the values that engine.Engine.Query
-// takes. RowsAffected returns how many rows a statement changed, loaded or wrote to a file, and
+// Parameters are ?, $1, or :name or $name with sql.Named, and take the values of Engine.Query.
+// RowsAffected returns how many rows a statement changed, loaded or wrote to a file, and
 // LastInsertId the last value that an INSERT made for an identity column. Transactions come from
 // DB.Begin, or from the statement BEGIN on a sql.Conn. database/sql cannot return warnings. For
 // LOAD, WITH (on_error = fail) turns dropped rows into errors.
@@ -41,4 +41,8 @@
 // BOOL unless LOAD is told its type. With the option times=true, DATE and TIMESTAMP come as
 // time.Time. With typed=true, so does TIME; an INTERVAL without months comes as time.Duration, a
 // DECIMAL as its digits, a list as []any, and a struct or map as map[string]any.
+//
+// pq=true is for code that was written for lib/pq, as that of sqlc is. It includes typed=true, but
+// a list of scalars comes as the []byte of a PostgreSQL array, for pq.Array. JSON and other nested
+// values come as the []byte of their JSON, for json.RawMessage.
 package driver
