@@ -112,6 +112,8 @@
 // When compaction merges small chunks, the earlier versions move to the merged one, with deletion
 // vectors for the rows that they lack (history_merge.go). It also merges small chunks that only
 // earlier versions have (history_compaction.go). Other rewrites leave their inputs to the history.
+// Compaction also thins the versions of a busy table (storage.History.Surplus). The record lists
+// those that go, so all nodes keep the same.
 //
 // If such a table is dropped or replaced, it keeps its id and its versions. It loses its rows and
 // columns, and gets a hidden name that no list of tables has. Each version records its name, so

@@ -34,9 +34,11 @@ func (m Snapshot) Versions(name string) (all timetravel.Timeline) {
 		if c := changed[id]; c != nil {
 			table = c.Name
 		}
+		next := h.Present
 		for v := range h.Versions {
 			v.TableID, v.Table = id, table
-			all = append(all, v)
+			v.Thinned = next.Name == v.Name && next.Number > v.Number+1
+			all, next = append(all, v), v
 			if name == "" {
 				break
 			}

@@ -8,12 +8,19 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// Retention may delete small chunks before they are merged. Only earlier versions have them then,
-// so compaction looks for such former chunks, too. That undoes all versions, and so is done rarely.
+// compactHistoryEvery is a number of versions. compactHistory undoes many, and so runs rarely.
+const compactHistoryEvery = 256
+
+// Retention and updates may delete small chunks before they are merged. Only earlier versions have
+// them then, so compaction looks for such former chunks, too.
 const (
-	formerChunksEvery = 256 // versions
-	maxFormerChunks   = 512 // the newest ones, whose pieces a search opens
-	maxFormerMerges   = 4   // at a time
+	searchedVersions = 2048 // the newest ones, so that a longer history costs no more
+	maxFormerChunks  = 512  // the newest ones, whose pieces a search opens
+	maxFormerMerges  = 4    // at a time
+
+	// minBundle is the number of small pieces from which they are bundled. Fewer can wait, because
+	// the next search still finds them.
+	minBundle = maxFormerChunks - compactHistoryEvery - 2*compactionFanIn
 )
 
 // mergeSmallChunks merges a run of small chunks of t, if it has a history and that is due.
@@ -25,7 +32,7 @@ func (n *Node) mergeSmallChunks(ctx context.Context, t *Table) (due bool, err er
 	if runs == nil {
 		return false, nil
 	}
-	return true, n.mergeWithVersions(ctx, t, runs[0], newVersionMerge(t, runs[0]))
+	return true, n.mergeWithVersions(ctx, t, newVersionMerge(t, runs[0]))
 }
 
 func (t *Table) anySmallRun() []chunkRange {
@@ -35,7 +42,9 @@ func (t *Table) anySmallRun() []chunkRange {
 // compactHistory thins the versions of the table with an id, and merges their former chunks, if
 // that is due.
 func (n *Node) compactHistory(ctx context.Context, id string) error {
-	if err := n.thinIfDue(ctx, id); err != nil || !n.formerChunksAreDue(id) {
+	if !n.historyIsDue(id) {
+		return nil
+	} else if err := n.thinHistory(ctx, id); err != nil {
 		return err
 	}
 	for range maxFormerMerges {
@@ -46,9 +55,9 @@ func (n *Node) compactHistory(ctx context.Context, id string) error {
 	return nil
 }
 
-// formerChunksAreDue reports whether the version of a table has reached a multiple of
-// formerChunksEvery since the last call.
-func (n *Node) formerChunksAreDue(id string) bool {
+// historyIsDue reports whether the version of a table has reached a multiple of
+// compactHistoryEvery since the last call.
+func (n *Node) historyIsDue(id string) bool {
 	n.mu.RLock()
 	head, state := n.tables[id], n.catalogue.logged.Get(id)
 	n.mu.RUnlock()
@@ -56,10 +65,10 @@ func (n *Node) formerChunksAreDue(id string) bool {
 		return false
 	}
 	last := cmp.Or(head.compactedAt.Swap(state.Version), state.Version-1)
-	return last/formerChunksEvery != state.Version/formerChunksEvery && n.LogStatus().Role == RoleLeader
+	return last/compactHistoryEvery != state.Version/compactHistoryEvery && n.LogStatus().Role == RoleLeader
 }
 
-// mergeFormerChunks merges one run of them, if that frees most.
+// mergeFormerChunks merges or bundles some, if that is due.
 func (n *Node) mergeFormerChunks(ctx context.Context, id string) (merged bool, err error) {
 	release, free := n.locks.tryLock(lockRewriting + id)
 	if !free {
@@ -80,29 +89,60 @@ func (n *Node) mergeFormerChunks(ctx context.Context, id string) (merged bool, e
 		return false, err
 	}
 	defer t.Release()
-	runs := t.anySmallRun()
-	if runs == nil {
-		return false, nil
-	}
-	m := newVersionMerge(t, runs[0])
-	if kept, err := m.survey(present); err != nil || 2*kept >= len(m.sources) {
+	m, err := t.formerMerge(present)
+	if m == nil || err != nil {
 		return false, err
 	}
-	err = n.mergeWithVersions(ctx, t, runs[0], m)
+	err = n.mergeWithVersions(ctx, t, m)
 	return err == nil, err
 }
 
+// formerMerge returns the next merge of the former chunks in t, or nil. That is of one run, if it
+// frees most. But after scattered updates the versions have no runs in common. Their small pieces
+// then become a bundle: one piece in which the chunks stay apart.
+func (t *Table) formerMerge(present *storage.TableState) (*versionMerge, error) {
+	if runs := t.anySmallRun(); runs != nil {
+		m := newVersionMerge(t, runs[0])
+		if kept, err := m.survey(present); err != nil || 2*kept < len(m.sources) {
+			return m, err
+		}
+	}
+	var small []chunkRange
+	limit := t.stored.node.mergeLimit() / minBundle
+	for i, c := range t.version.chunks {
+		if p := t.version.pieces[c.piece]; p.Chunks() == 1 && !isLarge(p.Rows(), p.Bytes(), limit) {
+			small = append(small, chunkRange{i, i + 1})
+		}
+	}
+	if len(small) < minBundle {
+		return nil, nil
+	}
+	m := newVersionMerge(t, small...)
+	_, err := m.survey(present)
+	return m, err
+}
+
+// searchVersions calls f for the searchedVersions of a table, newest first.
+func searchVersions(present *storage.TableState, f func(number uint64, version *storage.TableState)) error {
+	left := searchedVersions
+	return present.EachEarlier(func(number uint64, version *storage.TableState) bool {
+		f(number, version)
+		left--
+		return left > 0
+	})
+}
+
 // formerChunks returns those of a table, whole and in the order in which they have left it. unused
-// has the bitmap of the rows that no version has, for each.
+// has the bitmap of the rows that no searched version has, for each.
 func formerChunks(present *storage.TableState) (chunks []storage.Chunk, unused map[chunkKey][]uint64, err error) {
 	columns, inUse := declarationsByID(present.Schema.Columns), map[string]bool{}
 	for _, id := range pieceIDs(present) {
 		inUse[id] = true
 	}
 	unused = map[chunkKey][]uint64{}
-	err = present.EachEarlier(func(_ uint64, version *storage.TableState) bool {
+	err = searchVersions(present, func(_ uint64, version *storage.TableState) {
 		if !hasColumnsOf(columns, version.Schema) {
-			return true
+			return
 		}
 		for _, c := range slices.Backward(version.Chunks) {
 			if inUse[c.Piece.ID] || len(c.Patches) > 0 {
@@ -117,7 +157,6 @@ func formerChunks(present *storage.TableState) (chunks []storage.Chunk, unused m
 				unused[chunkKeyOf(c)] = slices.Clone(cmp.Or(c.Deleted, &storage.Deletions{}).Bits)
 			}
 		}
-		return true
 	})
 	slices.Reverse(chunks)
 	return chunks, unused, err
@@ -154,16 +193,15 @@ func (m Snapshot) openFormerChunks(
 // survey sets m.oldest, and returns the number of the sources that earlier versions would keep.
 func (m *versionMerge) survey(present *storage.TableState) (int, error) {
 	kept := map[chunkKey]bool{}
-	err := present.EachEarlier(func(number uint64, version *storage.TableState) bool {
-		run := m.movable(version)
+	err := searchVersions(present, func(number uint64, version *storage.TableState) {
+		runs := m.movable(version)
 		for i, c := range version.Chunks {
-			if run.lo <= i && i < run.hi {
+			if slices.ContainsFunc(runs, func(run chunkRange) bool { return run.lo <= i && i < run.hi }) {
 				m.oldest = number
 			} else if m.isSource(c) {
 				kept[chunkKeyOf(c)] = true
 			}
 		}
-		return true
 	})
 	return len(kept), err
 }

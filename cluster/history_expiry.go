@@ -10,15 +10,14 @@ import (
 	"github.com/eau2db/eau2/internal/names"
 )
 
-// Limits of the earlier versions of a table.
+// The arguments of storage.History.Surplus.
 const (
 	maxVersions    = 1000
 	sparedVersions = 100 // the newest ones, among which there are no gaps
-	thinningBatch  = 250 // compaction waits for this many beyond maxVersions
 )
 
-// ExpireVersions removes the versions of a table that have ended before a time, and those beyond
-// 1,000. A dropped table, whose name Logged has, goes with its last one. The error is ErrConflict
+// ExpireVersions removes the versions of a table that have ended before a time, and thins the
+// others. A dropped table, whose name Logged has, goes with its last one. The error is ErrConflict
 // if a transaction holds the table for long. ExpireVersions is for package engine.
 func (n *Node) ExpireVersions(ctx context.Context, name string, before time.Time) error {
 	id := n.Snapshot().ids.Get(name)
@@ -36,27 +35,19 @@ func (n *Node) ExpireVersions(ctx context.Context, name string, before time.Time
 		err = n.trimHistory(ctx, id, func(h *storage.History) *storage.History { return h.Since(before) })
 	}
 	if err == nil && n.reader == nil {
-		err = n.thinHistory(ctx, id, maxVersions)
+		err = n.thinHistory(ctx, id)
 	}
 	return failTable("remove versions of", name, err)
 }
 
-// thinIfDue is called by compaction, because each version takes room in the log.
-func (n *Node) thinIfDue(ctx context.Context, id string) error {
-	const due = maxVersions + thinningBatch
-	if storage.HistoryOf(n.logged(id)).Len() <= due || n.LogStatus().Role != RoleLeader {
-		return nil
-	}
-	return n.thinHistory(ctx, id, due)
-}
-
-// thinHistory leaves maxVersions of a table that has more than some. It locks it only to commit.
-func (n *Node) thinHistory(ctx context.Context, id string, above int) error {
+// thinHistory removes the surplus versions of a table. It locks it only to commit.
+func (n *Node) thinHistory(ctx context.Context, id string) error {
 	state := n.logged(id)
-	if storage.HistoryOf(state).Len() <= above {
+	surplus := storage.HistoryOf(state).Surplus(maxVersions, sparedVersions)
+	if len(surplus) == 0 {
 		return nil
 	}
-	thinned, err := state.Thinned(maxVersions, sparedVersions)
+	thinned, err := state.Thinned(surplus)
 	if err != nil {
 		return err
 	}
@@ -67,7 +58,7 @@ func (n *Node) thinHistory(ctx context.Context, id string, above int) error {
 		return next
 	})
 	if err == nil && outdated { // a merge has moved old versions, which is rare
-		return n.thinHistory(ctx, id, above)
+		return n.thinHistory(ctx, id)
 	}
 	return err
 }

@@ -16,6 +16,7 @@ import (
 // the same order. Deletion vectors hide the rows that a version lacks. A version keeps a small
 // chunk if it has rows, values or columns that were not copied.
 type versionMerge struct {
+	copied  []chunkRange                // one run, or the single chunks of a bundle
 	columns map[int]sqltype.Declaration // the copied columns, by id
 	sources map[chunkKey]mergeSource
 	oldest  uint64 // before this version, the first one without a source ends the search
@@ -41,15 +42,20 @@ type mergeTarget struct {
 // rowRange is the rows of a copy from lo to before hi, counted through all its chunks.
 type rowRange struct{ lo, hi int }
 
-func newVersionMerge(t *Table, run chunkRange) *versionMerge {
+func (r rowRange) overlaps(other rowRange) bool { return r.lo < other.hi && other.lo < r.hi }
+
+func newVersionMerge(t *Table, copied ...chunkRange) *versionMerge {
 	m := &versionMerge{
 		columns: declarationsByID(t.Schema().Columns), sources: map[chunkKey]mergeSource{}, oldest: math.MaxUint64,
+		copied: copied,
 	}
 	first := 0
-	for i := run.lo; i < run.hi; i++ {
-		c := t.state().Chunks[i]
-		m.sources[chunkKeyOf(c)] = mergeSource{c, t.ChunkRows(i) + c.Deleted.Len(), first}
-		first += t.ChunkRows(i)
+	for _, run := range copied {
+		for i := run.lo; i < run.hi; i++ {
+			c := t.state().Chunks[i]
+			m.sources[chunkKeyOf(c)] = mergeSource{c, t.ChunkRows(i) + c.Deleted.Len(), first}
+			first += t.ChunkRows(i)
+		}
 	}
 	return m
 }
@@ -70,10 +76,10 @@ func hasColumnsOf(some map[int]sqltype.Declaration, s *Schema) bool {
 	})
 }
 
-// mergeWithVersions copies the run of t for which m was made. It commits the copy to the present
+// mergeWithVersions copies the chunks of t for which m was made. It commits the copy to the present
 // version and to the earlier ones, as far as they have these chunks.
-func (n *Node) mergeWithVersions(ctx context.Context, t *Table, run chunkRange, m *versionMerge) error {
-	r, err := rewriteChunks(ctx, t, []chunkRange{run}, false)
+func (n *Node) mergeWithVersions(ctx context.Context, t *Table, m *versionMerge) error {
+	r, err := rewriteChunks(ctx, t, m.copied, false)
 	if err != nil {
 		return err
 	}
@@ -91,7 +97,11 @@ func (n *Node) mergeWithVersions(ctx context.Context, t *Table, run chunkRange, 
 func (m *versionMerge) readTargets(ctx context.Context, r *rewritten) error {
 	from, first := r.piece.newCursor(), 0
 	defer from.Close()
-	for _, c := range r.runs[0].to {
+	var chunks []storage.Chunk
+	for _, run := range r.runs {
+		chunks = append(chunks, run.to...)
+	}
+	for _, c := range chunks {
 		target := mergeTarget{Chunk: c, rowRange: rowRange{first, first + r.piece.ChunkRows(c.Index)}}
 		for _, col := range r.piece.mixedColumns(c.Index) {
 			a, err := from.Read(task.Once(ctx), c.Index, col, nil)
@@ -128,28 +138,37 @@ func (m *versionMerge) isSource(c storage.Chunk) bool { return m.sources[chunkKe
 
 // move is a storage.Move.
 func (m *versionMerge) move(number uint64, version *storage.TableState) ([]storage.Chunk, bool) {
-	run := m.movable(version)
-	if run.lo == run.hi {
+	runs := m.movable(version)
+	if runs == nil {
 		return version.Chunks, number >= m.oldest || slices.ContainsFunc(version.Chunks, m.isSource)
 	}
-	var live []rowRange
-	for _, c := range version.Chunks[run.lo:run.hi] {
-		live = m.sources[chunkKeyOf(c)].appendLive(live, c.Deleted)
+	chunks, next := make([]storage.Chunk, 0, len(version.Chunks)), 0
+	for _, run := range runs {
+		chunks = append(chunks, version.Chunks[next:run.lo]...)
+		chunks, next = m.appendCopy(chunks, version.Chunks[run.lo:run.hi]), run.hi
 	}
-	var chunks []storage.Chunk
-	for _, target := range m.targets {
-		if c := target.withOnly(live); !isGone(c) {
-			chunks = append(chunks, c)
-		}
-	}
-	return slices.Concat(version.Chunks[:run.lo], chunks, version.Chunks[run.hi:]), true
+	return append(chunks, version.Chunks[next:]...), true
 }
 
-// movable returns the longest run of a version's chunks whose rows the copy has in the same order.
-// Only one run can move, because no chunk may be twice in a list.
-func (m *versionMerge) movable(version *storage.TableState) (longest chunkRange) {
+// appendCopy appends the chunks that take the place of a movable run.
+func (m *versionMerge) appendCopy(chunks, run []storage.Chunk) []storage.Chunk {
+	var live []rowRange
+	for _, c := range run {
+		live = m.sources[chunkKeyOf(c)].appendLive(live, c.Deleted)
+	}
+	for _, target := range m.targets {
+		if slices.ContainsFunc(live, target.overlaps) {
+			chunks = append(chunks, target.withOnly(live))
+		}
+	}
+	return chunks
+}
+
+// movable returns runs of a version's chunks whose rows the copy has in the same order. Unless that
+// is a bundle, only the longest run can move, because no chunk may be twice in a list.
+func (m *versionMerge) movable(version *storage.TableState) (runs []chunkRange) {
 	if !hasColumnsOf(m.columns, version.Schema) {
-		return longest
+		return nil
 	}
 	start, previous := 0, -1
 	for i, c := range version.Chunks {
@@ -162,11 +181,13 @@ func (m *versionMerge) movable(version *storage.TableState) (longest chunkRange)
 			start = i
 		}
 		previous = s.first
-		if i+1-start >= longest.hi-longest.lo {
-			longest = chunkRange{start, i + 1}
+		if len(m.copied) > 1 {
+			runs = append(runs, chunkRange{i, i + 1})
+		} else if runs == nil || i+1-start >= runs[0].hi-runs[0].lo {
+			runs = append(runs[:0], chunkRange{start, i + 1})
 		}
 	}
-	return longest
+	return runs
 }
 
 // appendLive appends the copied rows of s that are not among some deletions.
@@ -195,7 +216,7 @@ func (s mergeSource) appendLive(ranges []rowRange, deleted *storage.Deletions) [
 	return ranges
 }
 
-// withOnly returns the chunk without the rows outside some ranges. It isGone if none is left.
+// withOnly returns the chunk without the rows outside some ranges, one of which overlaps it.
 func (t mergeTarget) withOnly(live []rowRange) storage.Chunk {
 	rows := t.hi - t.lo
 	d := &storage.Deletions{Bits: make([]uint64, (rows+63)/64), Count: rows, Nulls: make([]int, len(t.nulls))}
@@ -206,11 +227,8 @@ func (t mergeTarget) withOnly(live []rowRange) storage.Chunk {
 			d.Count -= hi - lo
 		}
 	}
-	switch d.Count {
-	case 0:
+	if d.Count == 0 {
 		return t.Chunk
-	case rows:
-		return storage.Chunk{}
 	}
 	for col, nulls := range t.nulls {
 		for i, word := range nulls {

@@ -49,7 +49,7 @@ func (m *historyModel) mergeAround(n *Node) {
 	run := chunkRange{m.IntN(t.Chunks()), t.Chunks()}
 	m.changeRows(n)
 	m.versions = append(m.versions, m.present)
-	must(m, n.mergeWithVersions(m.Context(), t, run, newVersionMerge(t, run)))
+	must(m, n.mergeWithVersions(m.Context(), t, newVersionMerge(t, run)))
 }
 
 func TestMergedVersionsAgreeWithAModel(t *testing.T) {
@@ -104,8 +104,36 @@ func TestChunksThatRetentionHasDeletedAreMerged(t *testing.T) {
 	m.check(n)
 }
 
+func TestTheChunksOfScatteredUpdatesAreBundled(t *testing.T) {
+	n := open(t, Options{})
+	n.compactor.close()
+	m := newHistoryModel(t, n)
+	m.expireRows(n, 12)
+	for range minBundle + 20 {
+		first, added := m.IntN(11), modelTable{columns: m.present.columns, rows: m.newRows(2)}
+		m.inTx(n, func(ctx context.Context, tx *Tx) error {
+			if err := deleteAt(ctx, tx, "t", func(at int) bool { return at == first || at == first+1 }); err != nil {
+				return err
+			}
+			return added.store(ctx, n.Append, "t", 30)
+		})
+		m.present.rows = slices.Concat(m.present.rows[:first], m.present.rows[first+2:], added.rows)
+		m.versions = append(m.versions, m.present)
+	}
+	_, err := n.mergeFormerChunks(t.Context(), n.Snapshot().ids.Get("t"))
+	must(t, err)
+	if pieces := len(n.livePieces()); pieces > 12+2 { // the present ones, the first, and the bundle
+		t.Errorf("%d pieces are left", pieces)
+	}
+	must(t, restoreVersion(t.Context(), n, n.Snapshot().Versions("t")[100]))
+	m.present = m.versions[100]
+	m.versions = append(m.versions, m.present)
+	m.expireRows(n, 7)
+	m.check(n)
+}
+
 func TestFilesAndLogDoNotGrowWithCommits(t *testing.T) {
-	versions := formerChunksEvery * testsize.Of(1, 2, 12)
+	versions := compactHistoryEvery * testsize.Of(1, 2, 12)
 	for _, window := range []int{0, 10, 100} { // the rows that retention leaves
 		ctx, disk := t.Context(), vfstest.NewDisk()
 		n := openQuiet(t, disk)
@@ -125,7 +153,8 @@ func TestFilesAndLogDoNotGrowWithCommits(t *testing.T) {
 		wantNumbers(t, ctx, n, end, func(i int64) bool { return i < int64(first) })
 		files, bytes := len(disk.Files(dataDir)), len(n.backend.State().Encode())
 		chunks := len(n.logged(n.Snapshot().ids.Get("t")).Chunks)
-		if files > 5*compactionFanIn || chunks > 3*compactionFanIn || bytes > 150*min(versions, maxVersions+thinningBatch) {
+		kept := min(versions, maxVersions+compactHistoryEvery)
+		if files > 5*compactionFanIn || chunks > 3*compactionFanIn || bytes > 150*kept {
 			t.Errorf("window %d: %d files, %d chunks, and %d bytes in the log", window, files, chunks, bytes)
 		}
 	}

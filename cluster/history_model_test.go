@@ -148,14 +148,14 @@ func (m *historyModel) changeTable(n *Node) {
 // thin removes some versions of the present table.
 func (m *historyModel) thin(n *Node) {
 	state := n.logged(n.Snapshot().ids.Get("t"))
-	thinned, err := state.Thinned(state.History.Len()*2/3+1, 1)
+	surplus := map[uint64]bool{}
+	for age, v := range slices.Collect(state.History.Versions) {
+		if age%9 == 3 || age%9 >= 7 {
+			surplus[v.Number], m.removed[v.Number] = true, true
+		}
+	}
+	thinned, err := state.Thinned(surplus)
 	must(m, err)
-	for v := range state.History.Versions {
-		m.removed[v.Number] = true
-	}
-	for v := range thinned.Versions {
-		delete(m.removed, v.Number)
-	}
 	must(m, n.trimHistory(m.Context(), state.ID, func(h *storage.History) *storage.History {
 		return h.ThinnedLike(state.History, thinned)
 	}))

@@ -3,8 +3,6 @@ package cluster
 import (
 	"context"
 	"errors"
-	"fmt"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -43,7 +41,7 @@ func TestALargeDeleteIsUndoneAfterManySmallWrites(t *testing.T) {
 	must(t, n.ExpireVersions(ctx, "t", time.Time{}))
 	all := n.Snapshot().Versions("t")
 	last := len(all) - 1
-	if last >= int(all[last].Number)-1 || last > maxVersions+thinningBatch ||
+	if last >= int(all[last].Number)-1 || last > maxVersions+compactHistoryEvery ||
 		all[last].Number-all[last-sparedVersions].Number != sparedVersions {
 		t.Errorf("%d earlier versions are left, or the newest have a gap", last)
 	}
@@ -52,10 +50,9 @@ func TestALargeDeleteIsUndoneAfterManySmallWrites(t *testing.T) {
 		if next == v.Number+1 {
 			continue
 		}
-		_, err := all.Find(timetravel.Point{Time: &v.Until})
-		names := func(number uint64) bool { return strings.Contains(fmt.Sprint(err), fmt.Sprint("version ", number)) }
-		if next > v.Number+16 || !names(v.Number) || !names(next) {
-			t.Fatalf("a time in the gap from version %d to %d: %v", v.Number, next, err)
+		found, err := all.Find(timetravel.Point{Time: &v.Until})
+		if next > v.Number+16 || found.Number != v.Number {
+			t.Fatalf("a time in the gap from version %d to %d finds %d: %v", v.Number, next, found.Number, err)
 		}
 	}
 	must(t, restoreVersion(ctx, n, all[0]))

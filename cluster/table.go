@@ -326,7 +326,7 @@ type stored struct {
 	size    atomic.Pointer[segmentSize] // a segment's size; nil if it is not known yet
 
 	knowsMerges atomic.Bool   // see Node.learnEarlierMerges
-	compactedAt atomic.Uint64 // a head's version; see Node.formerChunksAreDue
+	compactedAt atomic.Uint64 // a head's version; see Node.historyIsDue
 	sortBackoff sortBackoff   // guarded by lockRewriting
 
 	mu      sync.Mutex // held while content is loaded or replaced

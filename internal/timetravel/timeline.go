@@ -19,7 +19,7 @@ type Point struct {
 // place reports whether v comes before p, or after it. If it does neither, it is the version at p.
 func (p Point) place(v Version) (before, after bool) {
 	if p.Time != nil {
-		return !v.Until.IsZero() && !v.Until.After(*p.Time), v.Time.After(*p.Time)
+		return v.EndedBy(*p.Time), v.Time.After(*p.Time)
 	}
 	number, _ := strconv.ParseUint(p.Version, 10, 64) // no version has the number 0
 	return v.Number < number, v.Number > number
@@ -28,8 +28,8 @@ func (p Point) place(v Version) (before, after bool) {
 // Timeline is a list of versions, oldest first.
 type Timeline []Version
 
-// Find returns the version at p. If there is none, the error names its neighbours. l must not be
-// empty.
+// Find returns the version at p. For a time whose version was discarded, that is the one before,
+// which has EndedBy then. If there is none, the error names the neighbours. l must not be empty.
 func (l Timeline) Find(p Point) (Version, error) {
 	last := l[len(l)-1]
 	if p == (Point{}) {
@@ -49,6 +49,10 @@ func (l Timeline) Find(p Point) (Version, error) {
 	}
 	if found != nil {
 		return *found, nil
+	}
+	isBetween := p.Time != nil && previous != nil && next != nil
+	if isBetween && previous.Thinned && previous.TableID == next.TableID {
+		return *previous, nil
 	}
 	wanted := p.Version
 	if p.Time != nil {

@@ -18,10 +18,14 @@ type Version struct {
 	// These are not stored:
 	TableID string
 	Table   string // the stored name that the table has now
+	Thinned bool   // the next versions were discarded, so this one stands for them
 }
 
 // IsDropped reports whether the table of v is dropped by now.
 func (v Version) IsDropped() bool { return names.Dropped.Has(v.Table) }
+
+// EndedBy reports whether v was no longer current at a time.
+func (v Version) EndedBy(t time.Time) bool { return !v.Until.IsZero() && !v.Until.After(t) }
 
 // Object is a sequence, type or schema as a version had it. It is kept if the commit that ends the
 // version also drops or changes the object.

@@ -1,9 +1,6 @@
 package storage
 
 import (
-	"cmp"
-	"math/bits"
-	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/internal/timetravel"
@@ -23,19 +20,22 @@ func (h *History) Since(start time.Time) *History {
 	return &next
 }
 
-// Thinned returns the History of t with at most limit earlier versions, among them the newest
-// spared ones. It undoes all versions, so it should remove many at once.
-func (t *TableState) Thinned(limit, spared int) (_ *History, err error) {
-	next, surplus := *t.History, t.History.surplus(limit, spared)
+// Thinned returns the History of t without the earlier versions with some numbers. It undoes all
+// later ones, so it should remove many at once.
+func (t *TableState) Thinned(surplus map[uint64]bool) (_ *History, err error) {
+	next, left := *t.History, t.History.Len()-len(surplus)
 	state, successor := t, t
 	var objects []timetravel.Object // the objects of the gap before successor
 	for key, d := range t.History.earlier.All() {
 		endsAtGap := state != successor
+		if !endsAtGap && next.Len() == left {
+			break
+		}
 		if state, err = d.undo(state); err != nil {
 			return nil, err
 		}
 		objects = d.objectsWith(objects)
-		if surplus[d] {
+		if surplus[d.Number] {
 			next.set(key, nil)
 			continue
 		} else if endsAtGap {
@@ -46,24 +46,6 @@ func (t *TableState) Thinned(limit, spared int) (_ *History, err error) {
 		successor, objects = state, nil
 	}
 	return &next, nil
-}
-
-// surplus returns the versions that lost the fewest rows. Equal ones go in the order of their
-// bit-reversed numbers, which spreads the gaps evenly, also if the writes follow a pattern.
-func (h *History) surplus(limit, spared int) map[*delta]bool {
-	var all []*delta
-	for _, d := range h.earlier.All() {
-		all = append(all, d)
-	}
-	older := all[min(spared, len(all)):]
-	slices.SortFunc(older, func(a, b *delta) int {
-		return cmp.Or(cmp.Compare(a.lost, b.lost), cmp.Compare(bits.Reverse64(b.Number-1), bits.Reverse64(a.Number-1)))
-	})
-	surplus := map[*delta]bool{}
-	for _, d := range older[:max(len(all)-limit, 0)] {
-		surplus[d] = true
-	}
-	return surplus
 }
 
 // ThinnedLike does to h what Thinned has done to one of its predecessors. It returns h if others

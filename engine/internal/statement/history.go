@@ -100,7 +100,10 @@ func (pl *planner) versionAt(ctx context.Context, ref sql.TableRef) (*openVersio
 	} else if err := pl.allowVersion(ctx, ref.Reader, name, v); err != nil {
 		return nil, err
 	}
-	if ref.At.Time != nil && v.Until.Truncate(time.Second).Equal(*ref.At.Time) {
+	if ref.At.Time != nil && v.EndedBy(*ref.At.Time) {
+		Warn(ctx, fmt.Sprintf("the version of %s at that time is no longer kept: this is version %d, "+
+			"which ended earlier, at %s+00", name, v.Number, timetravel.FormatTime(v.Until)))
+	} else if ref.At.Time != nil && v.Until.Truncate(time.Second).Equal(*ref.At.Time) {
 		Warn(ctx, fmt.Sprintf("the time has whole seconds, and %s changed later in that second: this is version %d, "+
 			"and SHOW HISTORY lists the others", name, v.Number))
 	}

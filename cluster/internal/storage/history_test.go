@@ -1,0 +1,53 @@
+package storage
+
+import (
+	"testing"
+	"time"
+
+	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tools/testsize"
+)
+
+// nextVersion returns the edit that adds a version with the next number.
+func nextVersion(t *testing.T, old *TableState, v timetravel.Version) Edit {
+	e := Edit{ID: old.ID, Old: old, New: new(*old), Tagged: true}
+	e.New.Revision++
+	v.Name, v.Number = old.Name, HistoryOf(old).Present.Number+1
+	must(t, e.AddVersion(v, nil))
+	return e
+}
+
+func TestThinningKeepsMinutesAndLargeChanges(t *testing.T) {
+	type change struct{ added, deleted int64 }
+	start, hours := time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC), testsize.Of(1, 2, 24)
+	mistakes := map[int]change{70: {added: 5000}, 72: {added: 3000}, 75: {deleted: 40}, 2000: {20, 20}}
+	for second := 3000; second < 3000+routineChanges+10; second++ {
+		mistakes[second] = change{added: alwaysLarge}
+	}
+	for _, routine := range []change{{added: 1}, {added: 1000}, {1, 1}} {
+		table, rows := newTable("t", 1).New, int64(0)
+		for second := range 3600 * hours {
+			c, isMistake := mistakes[second]
+			if !isMistake {
+				c = routine
+			}
+			rows += c.added - c.deleted
+			at := start.Add(time.Duration(second) * time.Second)
+			table = nextVersion(t, table, timetravel.Version{Time: at, Rows: rows, Deleted: c.deleted}).New
+			if second%300 == 299 {
+				thinned, err := table.Thinned(table.History.Surplus(100, 100))
+				must(t, err)
+				table.History = thinned
+			}
+		}
+		for second := range 3600 * hours {
+			_, beforeMistake := mistakes[second+1]
+			if (beforeMistake || second%60 == 0) && table.RevisionOf(uint64(second+1)) == 0 {
+				t.Errorf("%+v: the version of second %d is gone", routine, second)
+			}
+		}
+		if kept := table.History.Len(); kept > (60+routineChanges)*hours+2*len(mistakes) {
+			t.Errorf("%+v: %d versions in %d hours", routine, kept, hours)
+		}
+	}
+}

@@ -1,0 +1,33 @@
+package sqltest
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
+)
+
+func TestATimeInAGapGivesTheEarlierVersion(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		e := enginetest.OpenEngine(t, engine.Options{History: "1 day"})
+		enginetest.Expect(t, e, "CREATE TABLE t (n INT)")
+		for range 1010 {
+			time.Sleep(time.Second) // of the bubble's clock, which begins with the year 2000
+			enginetest.Expect(t, e, "INSERT INTO t VALUES (1)")
+		}
+		enginetest.Expect(t, e, "VACUUM t\nDROP TABLE t")
+		time.Sleep(time.Minute)
+		enginetest.Expect(t, e, "UNDROP TABLE t")
+		const count = "SELECT COUNT(*) FROM t AT (TIMESTAMP=>'2000-01-01 00:%02d:%02d') => %v"
+		for minute := range 17 {
+			enginetest.Expect(t, e, fmt.Sprintf(count, minute, 0, 60*minute))
+		}
+		enginetest.Expect(t, e, fmt.Sprintf(count, 8, 31, 510)) // version 512 is the first to go
+		enginetest.Expect(t, e, fmt.Sprintf(count, 8, 31, "warning: this is version 511"))
+		enginetest.Expect(t, e, "FROM t AT (VERSION=>512) => error: version 511 ended")
+		enginetest.Expect(t, e, fmt.Sprintf(count, 17, 0, "error: has no version")) // t was dropped
+	})
+}
