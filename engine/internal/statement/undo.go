@@ -40,14 +40,15 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 			together = append(together, name)
 		}
 		var all []*undo
+		point := *s.planner.point
 		for _, ref := range st.Tables {
-			u, err := s.restoreAt(tx, ref, *s.planner.point, together)
+			u, err := s.restoreAt(tx, ref, point, together)
 			if err != nil {
 				return nil, s.at(ref, err)
 			}
 			all = append(all, u)
 		}
-		return s.finishUndo(all)
+		return s.finishRestoreAt(point, all)
 	})
 }
 

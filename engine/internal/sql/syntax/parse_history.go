@@ -29,7 +29,8 @@ type ShowHistory struct{ Table Ref }
 // Properties implements Statement.
 func (*ShowHistory) Properties() Properties { return reader("SHOW HISTORY") }
 
-const restoreVersionUsage = "RESTORE TABLE t AT (VERSION => 12), or AT (TIMESTAMP => '2024-01-31 12:00:00')"
+const restoreVersionUsage = "RESTORE TABLE t, … AT (TIMESTAMP => '2024-01-31 12:00:00'), " +
+	"or for one table AT (VERSION => 12)"
 
 // restoreVersion reads what follows RESTORE TABLE t, …. name is the first token of the last table.
 func (p *parser) restoreVersion(tables []Ref, name int) (Statement, error) {

@@ -1,7 +1,9 @@
 package sqltest
 
 import (
+	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,4 +32,29 @@ func TestATimeInAGapGivesTheEarlierVersion(t *testing.T) {
 		enginetest.Expect(t, e, "FROM t AT (VERSION=>512) => error: version 511 ended")
 		enginetest.Expect(t, e, fmt.Sprintf(count, 17, 0, "error: has no version")) // t was dropped
 	})
+}
+
+func TestSeveralTablesAreRestoredByATime(t *testing.T) {
+	e := enginetest.OpenEngine(t, engine.Options{History: "1 day"})
+	enginetest.Expect(t, e, `
+		SET strict = true
+		CREATE TABLE p (id INT PRIMARY KEY)
+		CREATE TABLE c (p INT REFERENCES p ON DELETE CASCADE)
+		INSERT INTO p VALUES (1)
+		INSERT INTO p VALUES (2)
+		INSERT INTO c VALUES (1)
+		INSERT INTO p VALUES (3)
+		DELETE FROM p`)
+	_, err := e.Exec(t.Context(), "RESTORE TABLE c AT (VERSION => 2)")
+	var refusal *engine.Error
+	if !errors.As(err, &refusal) {
+		t.Fatal(err)
+	}
+	_, at, _ := strings.Cut(refusal.Hint, "write ")
+	if r, err := e.Exec(t.Context(), "RESTORE TABLE c, p "+at); err != nil || len(r.Warnings) > 0 {
+		t.Fatalf("%s: %+v, %v", refusal.Hint, r, err)
+	}
+	enginetest.Expect(t, e, `
+		FROM c, p ORDER BY id => 1 1; 1 2; 1 3
+		RESTORE TABLE c, p AT (VERSION=>3) => warning: version 3 of p and version 3 of c were never current`)
 }
