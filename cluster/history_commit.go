@@ -13,6 +13,7 @@ import (
 
 // versionNotes are what a transaction knows of the versions that it makes and ends, by table id.
 type versionNotes struct {
+	user    string
 	made    map[string]timetravel.Version  // only Rows and Deleted
 	objects map[string][]timetravel.Object // the objects of the versions that end
 }
@@ -46,6 +47,7 @@ func (n *Node) addVersion(e storage.Edit, notes versionNotes, at time.Time) erro
 		return e.KeepVersion()
 	}
 	v.Name, v.Time, v.Number = e.New.Name, at, last.Number+1
+	v.User = notes.user
 	if names.Dropped.Has(v.Name) {
 		v.Number, v.Deleted = last.Number, last.Rows
 	} else if takesName {

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // record is a commit to the log.
@@ -66,6 +67,7 @@ func (n *Node) buildRecord(ctx context.Context, mode logMode, build func() (reco
 	if err != nil {
 		return r, err
 	}
+	r.notes.user = timetravel.UserOf(ctx)
 	return r, n.addVersions(r)
 }
 

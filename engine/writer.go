@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // TableWriter makes a table of rows, or appends them to one, in the order in which it gets them:
@@ -53,6 +54,7 @@ func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Colu
 	if err != nil {
 		return nil, err
 	}
+	ctx = e.core.Session().WithUser(ctx)
 	w, err := newTableWriter(ctx, name, columns, func(columns []Column) (load.Sink, error) {
 		return e.core.Loader.NewWriter(e.core.Session().Creating(ctx), name, home, columns)
 	}, end)
@@ -77,6 +79,7 @@ func (e *Engine) Append(ctx context.Context, name string) (*TableWriter, error) 
 		end(0, err)
 		return nil, refine(ctx, err)
 	}
+	ctx = e.core.Session().WithUser(ctx)
 	w, err := newTableWriter(ctx, name, sink.Seen(), func([]Column) (load.Sink, error) { return sink, nil }, end)
 	if err != nil {
 		end(0, err)
@@ -212,7 +215,7 @@ func (w *TableWriter) Commit(ctx context.Context) error {
 	}
 	err := w.err
 	if err == nil {
-		err = refine(ctx, w.w.Commit(ctx))
+		err = refine(ctx, w.w.Commit(timetravel.WithUser(ctx, timetravel.UserOf(w.ctx))))
 	}
 	var losses loss.Tally
 	for i, t := range w.targets {

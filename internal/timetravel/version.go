@@ -11,6 +11,7 @@ import (
 type Version struct {
 	Number      uint64    // ascends in a table, and among the tables that have a name in turn
 	Name        string    // the stored name that the table had
+	User        string    // who made it, as SHOW HISTORY says; "" if that is not known
 	Time, Until time.Time // the times of the two commits, in UTC; Until is zero for the present version
 	Rows        int64
 	Deleted     int64 // rows of the version before that lost values; a patch counts whole chunks

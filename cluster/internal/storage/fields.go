@@ -44,7 +44,7 @@ const tagRoles tag = 9<<1 | required
 func (t tag) isKnown() bool {
 	own := []tag{
 		tagTypeDetails, tagTypeNames, tagBinary, tagPatches, tagVersions, tagRoles,
-		tagBases, tagSortedBy, tagLoaded,
+		tagBases, tagSortedBy, tagLoaded, tagUsers,
 	}
 	return slices.Contains(own, t) || schemaFieldOf(t) != nil
 }
@@ -148,6 +148,7 @@ func (e Edit) taggedFields(old *TableState) (fields []field) {
 	}
 	if e.New != nil && e.New.History != nil {
 		fields = append(fields, field{tagVersions, encodeVersions(HistoryOf(old), e.New.History)})
+		fields = append(fields, userFields(HistoryOf(old), e.New.History)...)
 		if e.New.History.runs {
 			fields = append(fields, field{tag: tagRuns})
 		}
@@ -203,6 +204,10 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 	schema, old := edits[i].New.Schema, s.Tables.Get(edits[i].ID)
 	if t == tagVersions {
 		edits[i].New.History = readVersions(value, HistoryOf(old))
+		return
+	}
+	if t == tagUsers {
+		readUsers(value, HistoryOf(old), edits[i].New.History)
 		return
 	}
 	if t == tagRuns {

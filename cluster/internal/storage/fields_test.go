@@ -194,6 +194,8 @@ func FuzzFields(f *testing.F) {
 	f.Add(appendFields(nil, append(typeFields(detailed), unknownIgnorable)))
 	f.Add(appendFields(nil, []field{unknownRequired}))
 	f.Add(appendFields(nil, []field{{tagRuns, []byte{0}}}))
+	versions := field{tagVersions, append([]byte{1}, encodeVersions(&noHistory, &noHistory)...)}
+	f.Add(appendFields(nil, []field{versions, {tagUsers, []byte{1, 0, 1, 'a', 7, 1, 'b'}}}))
 	f.Add(appendFields(nil, []field{{tagSortedBy, []byte{1, 0}}}))
 	f.Add(appendFields(nil, []field{{tagSortKey, []byte{0, 1, 1, 'x'}}}))
 	f.Add(appendFields(nil, []field{{tagTypeNames, []byte{1, 0, 1, 'x'}}}))

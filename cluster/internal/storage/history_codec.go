@@ -33,10 +33,12 @@ func encodeVersions(old, h *History) []byte {
 func readVersions(r *codec.Reader, old *History) *History {
 	h := *old
 	h.Present = readVersion(r)
+	h.Present.User = old.userOf(h.Present)
 	for _, number := range readList(r, r.Uvarint) {
 		h.set(versionKey(number), nil)
 	}
 	for _, d := range readList(r, func() *delta { return readDelta(r) }) {
+		d.User = old.userOf(d.Version)
 		h.set(versionKey(d.Number), d)
 	}
 	return &h

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -49,5 +50,30 @@ func TestThinningKeepsMinutesAndLargeChanges(t *testing.T) {
 		if kept := table.History.Len(); kept > (60+routineChanges)*hours+2*len(mistakes) {
 			t.Errorf("%+v: %d versions in %d hours", routine, kept, hours)
 		}
+	}
+}
+
+func TestUsersOutliveSnapshotsAndTheRecordsOfANodeWithoutThem(t *testing.T) {
+	blind := newTable("t", 1).New // as a release has it that skips tagUsers
+	s := StateOf(blind)
+	for i, user := range []string{"ann", "bo", "", "cy"} {
+		v := timetravel.Version{Time: time.Unix(int64(i), 0)}
+		e := nextVersion(t, blind, v)
+		blind = e.New
+		if user != "" {
+			v.User = user
+			e = nextVersion(t, s.Tables.Get(blind.ID), v)
+		}
+		next, _, err := apply(s, EncodeEdits([]Edit{e}))
+		must(t, err)
+		s, err = DecodeState(next.Encode())
+		must(t, err)
+	}
+	var got []string
+	for v := range s.Tables.Get(blind.ID).History.Versions {
+		got = append(got, v.User)
+	}
+	if !slices.Equal(got, []string{"cy", "", "bo", "ann"}) {
+		t.Errorf("the users are %q", got)
 	}
 }

@@ -3,11 +3,13 @@ package load
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // Group commit: small appends to a table that wait at the same time become one segment, or one
@@ -100,6 +102,7 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 	ctx, arrays := c.ctx, c.arrays
 	if len(others) > 0 {
 		all := append([]*waitingCommit{c}, others...)
+		ctx = timetravel.WithUser(ctx, usersOf(all))
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithCancel(context.WithoutCancel(ctx))
 		defer cancel()
@@ -129,6 +132,18 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 		return err
 	}
 	return table.Release()
+}
+
+// usersOf lists the users of a group, for its version.
+func usersOf(group []*waitingCommit) string {
+	var users []string
+	for _, c := range group {
+		if user := timetravel.UserOf(c.ctx); user != "" {
+			users = append(users, user)
+		}
+	}
+	slices.Sort(users)
+	return strings.Join(slices.Compact(users), ", ")
 }
 
 // add reports whether c must wait. If not, it leads.

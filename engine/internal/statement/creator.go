@@ -20,7 +20,7 @@ type writer struct {
 type writerKey struct{}
 
 func (w writer) attach(ctx context.Context) context.Context {
-	ctx = context.WithValue(ctx, writerKey{}, w)
+	ctx = context.WithValue(w.session.WithUser(ctx), writerKey{}, w)
 	if !w.session.core.Roles(ctx).Any() {
 		return ctx
 	}

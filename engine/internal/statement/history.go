@@ -120,6 +120,20 @@ func (s *Tables) openVersion(ctx context.Context, v timetravel.Version) (*openVe
 	return &openVersion{v, t, objects}, nil
 }
 
+// WithUser returns a context whose versions name who has logged in, and any role that they have
+// taken since.
+func (s *Session) WithUser(ctx context.Context) context.Context {
+	user, id := s.UserName(), s.Identity()
+	if id.Role == noRole {
+		id.Role = ""
+	}
+	role := cmp.Or(id.Role, id.User, user)
+	if role == user { // a client with a token may log in under a name of any length
+		return timetravel.WithUser(ctx, fmt.Sprintf("%.100s", user))
+	}
+	return timetravel.WithUser(ctx, fmt.Sprintf("%.100s as %.100s", user, role))
+}
+
 // shownVersions returns the versions that SHOW HISTORY lists for a written name, which may be "".
 func (s *statement) shownVersions(written string) (timetravel.Timeline, error) {
 	now := s.planner.tables.snapshot()
@@ -148,17 +162,23 @@ func (s *statement) showHistory(st *syntax.ShowHistory) (*Result, error) {
 	}
 	var rows [][]any
 	for _, v := range versions {
-		var until any
+		var until, user any
+		if v.User != "" {
+			user = v.User
+		}
 		if !v.Until.IsZero() {
 			until = timetravel.FormatTime(v.Until) + offset
 		}
 		began := timetravel.FormatTime(v.Time) + offset
-		rows = append(rows, []any{names.Show(v.Name), int64(v.Number), began, until, v.Rows, v.Deleted, v.IsDropped()})
+		rows = append(rows, []any{
+			names.Show(v.Name), int64(v.Number), began, until, v.Rows, v.Deleted, v.IsDropped(), user,
+		})
 	}
 	r := table([]column.Field{
 		{Name: "table", Type: column.String}, {Name: "version", Type: column.Int},
 		{Name: "time", Type: column.String}, {Name: "until", Type: column.String},
 		{Name: "rows", Type: column.Int}, {Name: "deleted", Type: column.Int}, {Name: "dropped", Type: column.Bool},
+		{Name: "user", Type: column.String},
 	}, rows...)
 	r.Kinds.Set(2, sqltype.Instant)
 	r.Kinds.Set(3, sqltype.Instant)

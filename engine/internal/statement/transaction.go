@@ -289,7 +289,7 @@ func (s *statement) control(st *syntax.Transaction) (*Result, error) {
 		if err := s.beforeCommit(t); err != nil {
 			return nil, err
 		}
-		if err := commit(s.ctx); err != nil {
+		if err := commit(s.session.WithUser(s.ctx)); err != nil {
 			return nil, err
 		}
 		s.session.keep(t.settings.Load())

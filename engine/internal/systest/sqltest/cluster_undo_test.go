@@ -170,6 +170,18 @@ var undoScripts = map[string]string{
 		UNDROP TABLE c => error: q has lost the key (n)
 		ALTER TABLE q RENAME m TO n
 		UNDROP TABLE c`,
+	"versions name their users": `
+		CREATE TABLE t (a INT)
+		CREATE ROLE bo
+		GRANT ALL ON t TO bo
+		SET ROLE bo
+		INSERT INTO t VALUES (1)
+		BEGIN
+		DELETE FROM t
+		COMMIT
+		RESET ROLE
+		ALTER TABLE t RENAME TO u
+		SELECT h.user FROM (SHOW HISTORY u) h ORDER BY version => eau2; eau2; eau2 as bo; eau2 as bo; eau2`,
 	"a replaced table outlives the option": `
 		CREATE TABLE t AS SELECT 1 AS a
 		CREATE OR REPLACE TABLE t AS SELECT 2 AS a
@@ -251,7 +263,7 @@ func TestWritersOfGoMakeVersions(t *testing.T) {
 	}
 	_, err = client.Exec(t.Context(), "RESTORE TABLE t AT (TIMESTAMP => ?)", between)
 	check(err)
-	enginetest.Expect(t, e, "FROM t => 1; 1")
+	enginetest.Expect(t, e, "FROM t => 1; 1\nSELECT DISTINCT h.user FROM (SHOW HISTORY t) h => eau2")
 }
 
 func TestIngestionAndRestoredBackupsCanBeUndone(t *testing.T) {
@@ -332,7 +344,7 @@ func TestExpiredVersionsLeaveNoValuesInFiles(t *testing.T) {
 			RESET ALL`)
 		before := hasMarker()
 		time.Sleep(7 * time.Minute)
-		enginetest.Expect(t, e, "SHOW HISTORY => t 3 2000-01-01 00:00:10 NULL 1 1 false")
+		enginetest.Expect(t, e, "SHOW HISTORY => t 3 2000-01-01 00:00:10 NULL 1 1 false NULL")
 		if !before || hasMarker() {
 			t.Errorf("a file has the deleted value: %t within the period, %t after it", before, hasMarker())
 		}

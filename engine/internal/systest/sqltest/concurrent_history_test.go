@@ -153,3 +153,24 @@ func BenchmarkAfterManyCommits(b *testing.B) {
 		b.ReportMetric(float64(len(files)), fmt.Sprint("files@", total))
 	}
 }
+
+func TestASharedVersionNamesAllItsUsers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := OpenEngine(t, Options{History: "1 day"})
+		holder := NewConn(e)
+		RunAll(t, holder, "CREATE TABLE t (n INT)", "CREATE ROLE ann", "CREATE ROLE bo",
+			"GRANT INSERT ON t TO ann, bo", "BEGIN", "FROM t FOR UPDATE")
+		var all sync.WaitGroup
+		for _, role := range []string{"ann", "bo", "ann", "bo"} {
+			all.Go(func() {
+				conn := NewConn(e)
+				defer conn.Close()
+				Expect(t, conn, "SET ROLE "+role+"\nINSERT INTO t VALUES (1)")
+			})
+			synctest.Wait()
+		}
+		RunAll(t, holder, "COMMIT")
+		all.Wait()
+		Expect(t, e, "SELECT h.user FROM (SHOW HISTORY) h => eau2 as ann, eau2 as bo")
+	})
+}
