@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
-// nextVersion returns the edit that adds a version with the next number.
-func nextVersion(t *testing.T, old *TableState, v timetravel.Version) Edit {
+// addingVersion returns the edit that adds a version with the next number.
+func addingVersion(t *testing.T, old *TableState, v timetravel.Version) Edit {
 	e := Edit{ID: old.ID, Old: old, New: new(*old), Tagged: true}
 	e.New.Revision++
 	v.Name, v.Number = old.Name, HistoryOf(old).Present.Number+1
@@ -34,7 +34,7 @@ func TestThinningKeepsMinutesAndLargeChanges(t *testing.T) {
 			}
 			rows += c.added - c.deleted
 			at := start.Add(time.Duration(second) * time.Second)
-			table = nextVersion(t, table, timetravel.Version{Time: at, Rows: rows, Deleted: c.deleted}).New
+			table = addingVersion(t, table, timetravel.Version{Time: at, Rows: rows, Deleted: c.deleted}).New
 			if second%300 == 299 {
 				thinned, err := table.Thinned(table.History.Surplus(100, 100))
 				must(t, err)
@@ -58,11 +58,11 @@ func TestUsersOutliveSnapshotsAndTheRecordsOfANodeWithoutThem(t *testing.T) {
 	s := StateOf(blind)
 	for i, user := range []string{"ann", "bo", "", "cy"} {
 		v := timetravel.Version{Time: time.Unix(int64(i), 0)}
-		e := nextVersion(t, blind, v)
+		e := addingVersion(t, blind, v)
 		blind = e.New
 		if user != "" {
 			v.User = user
-			e = nextVersion(t, s.Tables.Get(blind.ID), v)
+			e = addingVersion(t, s.Tables.Get(blind.ID), v)
 		}
 		next, _, err := apply(s, EncodeEdits([]Edit{e}))
 		must(t, err)
