@@ -112,6 +112,8 @@
 // When compaction merges small chunks, the earlier versions move to the merged one, with deletion
 // vectors for the rows that they lack (history_merge.go). It also merges small chunks that only
 // earlier versions have (history_compaction.go). Other rewrites leave their inputs to the history.
+// Compaction also thins the versions of a busy table (storage.History.Surplus). The record lists
+// those that go, so all nodes keep the same.
 //
 // The last version with a definition records the ids of the objects that this names, and their
 // definitions (history_objects.go). Package statement finds them again by these ids.

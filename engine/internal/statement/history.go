@@ -101,7 +101,10 @@ func (pl *planner) versionAt(ctx context.Context, ref sql.TableRef) (*openVersio
 	} else if err := pl.allowVersion(ctx, ref.Reader, name, v); err != nil {
 		return nil, err
 	}
-	if ref.At.Time != nil && v.Until.Truncate(time.Second).Equal(*ref.At.Time) {
+	if ref.At.Time != nil && v.EndedBy(*ref.At.Time) {
+		Warn(ctx, fmt.Sprintf("the version of %s at that time is no longer kept: this is version %d, "+
+			"which ended earlier, at %s+00", name, v.Number, timetravel.FormatTime(v.Until)))
+	} else if ref.At.Time != nil && v.Until.Truncate(time.Second).Equal(*ref.At.Time) {
 		Warn(ctx, fmt.Sprintf("the time has whole seconds, and %s changed later in that second: this is version %d, "+
 			"and SHOW HISTORY lists the others", name, v.Number))
 	}
@@ -116,6 +119,20 @@ func (s *Tables) openVersion(ctx context.Context, v timetravel.Version) (*openVe
 	}
 	s.hold(t)
 	return &openVersion{v, t, objects}, nil
+}
+
+// WithUser returns a context whose versions name who has logged in, and any role that they have
+// taken since.
+func (s *Session) WithUser(ctx context.Context) context.Context {
+	user, id := s.UserName(), s.Identity()
+	if id.Role == noRole {
+		id.Role = ""
+	}
+	role := cmp.Or(id.Role, id.User, user)
+	if role == user { // a client with a token may log in under a name of any length
+		return timetravel.WithUser(ctx, fmt.Sprintf("%.100s", user))
+	}
+	return timetravel.WithUser(ctx, fmt.Sprintf("%.100s as %.100s", user, role))
 }
 
 // shownVersions returns the versions that SHOW HISTORY lists for a written name, which may be "".
@@ -146,17 +163,23 @@ func (s *statement) showHistory(st *syntax.ShowHistory) (*Result, error) {
 	}
 	var rows [][]any
 	for _, v := range versions {
-		var until any
+		var until, user any
+		if v.User != "" {
+			user = v.User
+		}
 		if !v.Until.IsZero() {
 			until = timetravel.FormatTime(v.Until) + offset
 		}
 		began := timetravel.FormatTime(v.Time) + offset
-		rows = append(rows, []any{names.Show(v.Name), int64(v.Number), began, until, v.Rows, v.Deleted, v.IsDropped()})
+		rows = append(rows, []any{
+			names.Show(v.Name), int64(v.Number), began, until, v.Rows, v.Deleted, v.IsDropped(), user,
+		})
 	}
 	r := table([]column.Field{
 		{Name: "table", Type: column.String}, {Name: "version", Type: column.Int},
 		{Name: "time", Type: column.String}, {Name: "until", Type: column.String},
 		{Name: "rows", Type: column.Int}, {Name: "deleted", Type: column.Int}, {Name: "dropped", Type: column.Bool},
+		{Name: "user", Type: column.String},
 	}, rows...)
 	r.Kinds.Set(2, sqltype.Instant)
 	r.Kinds.Set(3, sqltype.Instant)

@@ -36,14 +36,15 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 			return nil, s.at(st.Tables[len(st.Tables)-1], errors.New("only a table with a history can be restored"))
 		}
 		var all []*undo
+		point := *s.planner.point
 		for _, ref := range st.Tables {
-			u, err := s.restoreAt(tx, ref, *s.planner.point)
+			u, err := s.restoreAt(tx, ref, point)
 			if err != nil {
 				return nil, s.at(ref, err)
 			}
 			all = append(all, u)
 		}
-		return s.finishUndo(all)
+		return s.finishRestoreAt(point, all)
 	})
 }
 
