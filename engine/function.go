@@ -149,6 +149,6 @@ func checkReturned(in string, made *vector.Vec) error {
 
 // unnamedCall is a call of a function that is not registered.
 func unnamedCall(f *function.Func, args ...Expr) Expr {
-	f.Name, f.Class, f.Usage = "func", function.Closure, "func"
+	f.Name, f.Class, f.Usage = function.Unnamed, function.Closure, function.Unnamed
 	return Expr{frame.GoCall(f, unwrap(args)...)}
 }

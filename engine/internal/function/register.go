@@ -28,6 +28,9 @@ const (
 	Closure = "closure" // a Go function without a name
 )
 
+// Unnamed is the Name of a function of the program that is not registered.
+const Unnamed = "func"
+
 // IsUser reports whether f is user-defined.
 func (f *Func) IsUser() bool { return f.Class == User || f.Class == Closure }
 

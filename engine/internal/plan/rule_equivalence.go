@@ -171,7 +171,9 @@ func impliedByOr(e Expr, is func(col int) bool) Expr {
 	}
 	parts := make([]Expr, len(or.Args))
 	for i, a := range or.Args {
-		part, _ := split(Conjuncts(a), func(c Expr) bool { return !refersTo(c, func(i int) bool { return !is(i) }) })
+		part, _ := split(Conjuncts(a), func(c Expr) bool {
+			return !refersTo(c, func(i int) bool { return !is(i) }) && !hasGoCall(c)
+		})
 		if parts[i] = And(part...); parts[i] == nil {
 			return nil
 		}

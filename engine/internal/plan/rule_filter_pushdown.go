@@ -22,7 +22,10 @@ func PushFilters(n Node) Node {
 // copy.
 const maxPushed = 100_000
 
-type pusher struct{ budget int }
+type pusher struct {
+	budget   int
+	isolated map[*Project]bool // the projections that withColumn has made; may be nil
+}
 
 // push returns n with the conditions conds applied to it or below it. They refer to the columns of
 // n.
@@ -36,9 +39,15 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 		}
 		return n.Narrow(conds...)
 	case *Project:
+		n = p.isolateGoCalls(n, conds)
 		varies := varying(n.Exprs, conds)
+		guarded := false // a condition on a Go function stays, and may keep later ones from failing
 		through, stay := split(conds, func(e Expr) bool {
-			return !refersTo(e, func(i int) bool { return varies[i] }) && p.charge(e, n.Exprs, 1)
+			if refersTo(e, func(i int) bool { return varies[i] }) {
+				guarded = p.isolated[n]
+				return false
+			}
+			return (!guarded || cost(e) < mayFail) && p.charge(e, n.Exprs, 1)
 		})
 		for i, e := range through {
 			through[i] = Simplify(substitute(e, n.Exprs))
@@ -159,15 +168,15 @@ func split(conds []Expr, pass func(Expr) bool) (through, stay []Expr) {
 	return through, stay
 }
 
-// varying reports which of exprs have a function such as RAND. It returns nil if there are no
-// conditions.
+// varying reports which of exprs have a function such as RAND or a Go function, and so must not be
+// copied. It returns nil if there are no conditions.
 func varying(exprs, conds []Expr) []bool {
 	if len(conds) == 0 {
 		return nil
 	}
 	varies := make([]bool, len(exprs))
 	for i, e := range exprs {
-		varies[i] = VariesPerRow(e)
+		varies[i] = VariesPerRow(e) || hasGoCall(e)
 	}
 	return varies
 }
@@ -225,8 +234,11 @@ func cost(e Expr) int {
 	if isSafeArithmetic(e) {
 		return 3
 	}
-	return 4
+	return mayFail
 }
+
+// mayFail is the cost of all other conditions.
+const mayFail = 4
 
 // isSafeArithmetic reports whether e uses no strings and fails for no row, so that no earlier
 // condition can be its guard.

@@ -91,10 +91,13 @@ func (c *callCounter) count(e Expr, always bool) {
 	}
 }
 
-// isShareable reports whether e is a call on strings or lists that gives the same result and no
-// warning however often it runs. Functions of JSON share their work in another way.
+// isShareable reports whether e calls a Go function, or one on strings or lists, and gives the same
+// result and warnings however often it runs. Functions of JSON share their work in another way.
 func isShareable(e Expr) bool {
 	c, ok := e.(*Call)
+	if isGoCall(e) {
+		return !VariesPerRow(e) && !HasSubquery(e) && Reporters(c.Args...) == 0
+	}
 	if !ok || c.Func.Class != "string" && c.Func.Class != function.ClassList || c.Type() != column.String {
 		return false
 	}

@@ -15,7 +15,8 @@ import (
 // but not for operators that use the outer query.
 //
 // An operator must run once if it may return other rows each time, which its readers would notice.
-// Others should if they have groups, windows, joins or recursions, but only if costly is set.
+// Others should if they call Go functions. If costly is set, so should those with groups, windows,
+// joins or recursions.
 func Shared(n Node, costly bool, skip []Node) (part Node, must bool) {
 	s := sharing{uses: map[Node]*use{}}
 	s.visit(n)
@@ -25,7 +26,9 @@ func Shared(n Node, costly bool, skip []Node) (part Node, must bool) {
 			continue
 		}
 		savesTime := u.costly || u.recursive && !mayStopEarly(n, part, false)
-		if u.nondeterministic || costly && savesTime {
+		savesCalls := u.callsGo && !mayStopEarly(n, part, false)
+		pays := savesCalls || costly && savesTime
+		if u.nondeterministic || pays {
 			return part, u.nondeterministic
 		}
 	}
@@ -63,6 +66,7 @@ type use struct {
 	readers                  int
 	correlated               bool // the plan has a Param of an outer query, or reads a round of a recursion
 	nondeterministic, costly bool
+	callsGo                  bool
 	recursive                bool // the plan has a recursion that takes longer than storing its rows
 }
 
@@ -79,7 +83,7 @@ func (s *sharing) visit(n Node) *use {
 		}
 		return u
 	}
-	u = &use{readers: 1, nondeterministic: nondeterministic(n)}
+	u = &use{readers: 1, nondeterministic: nondeterministic(n), callsGo: callsGo(n)}
 	s.below(n, u)
 	switch n.(type) {
 	case *Aggregate, *Window, *Join:
@@ -98,7 +102,7 @@ func (s *sharing) visit(n Node) *use {
 func (s *sharing) below(n Node, u *use) {
 	add := func(v *use) {
 		u.nondeterministic, u.costly = u.nondeterministic || v.nondeterministic, u.costly || v.costly
-		u.recursive = u.recursive || v.recursive
+		u.recursive, u.callsGo = u.recursive || v.recursive, u.callsGo || v.callsGo
 	}
 	for _, in := range n.Inputs() {
 		v := s.visit(in)

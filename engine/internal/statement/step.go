@@ -111,7 +111,8 @@ func (pl *planner) Values(ctx context.Context, n plan.Node) (values []column.Val
 const maxSharedRows = 1 << 20
 
 // runShared materializes the common subplans of n that plan.Shared names. Their rows stay in memory
-// until the statement ends.
+// until the statement ends. One with a Go function is left to its readers if it fails, because
+// their conditions may exclude the row.
 func (pl *planner) runShared(ctx context.Context, n plan.Node, costly bool) (plan.Node, error) {
 	var skip []plan.Node
 	for {
@@ -124,12 +125,14 @@ func (pl *planner) runShared(ctx context.Context, n plan.Node, costly bool) (pla
 			continue
 		}
 		needed, as := plan.Needed(n, part, func(n plan.Node) plan.Node { return fold(ctx, n) })
-		if !must && !plan.OnlyGroups(part) && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)))) > maxSharedRows {
+		callsGo := plan.CallsGo(needed)
+		anySize := must || callsGo || plan.OnlyGroups(part)
+		if !anySize && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)))) > maxSharedRows {
 			continue
 		}
 		if rows, err := pl.materialize(ctx, needed, plan.OrderMatters(n, part), plan.ReadBySteps(n, part)); err == nil {
 			n = plan.Replace(n, part, as(rows))
-		} else if must || !errors.Is(err, exec.ErrOutOfMemory) {
+		} else if must || !callsGo && !errors.Is(err, exec.ErrOutOfMemory) {
 			return nil, err
 		}
 	}
