@@ -20,7 +20,7 @@ type fragmentRun struct {
 	runner  *Runner
 	node    plan.Node
 	text    []byte          // the encoded plan
-	marks   *fragment.Marks // nil if it cannot lose values
+	marks   *fragment.Marks // may be nil: see fragment.EncodeMarked
 	planned []part
 	done    []doneUnit // guarded by mu
 }

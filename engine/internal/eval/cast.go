@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -14,10 +15,11 @@ import (
 
 // cast converts its argument to another type.
 type cast struct {
-	x    node
-	to   column.Type
-	out  vector.Vec
-	lost *reporter // may be nil
+	x     node
+	to    column.Type
+	out   vector.Vec
+	lost  *reporter   // may be nil
+	label *plan.Label // may be nil
 }
 
 func (n *cast) eval(b *vector.Batch) (*vector.Vec, error) {
@@ -43,7 +45,7 @@ func (n *cast) eval(b *vector.Batch) (*vector.Vec, error) {
 		castString(&n.out, v)
 	}
 	n.out.Const = v.Const
-	return &n.out, err
+	return &n.out, n.label.Wrap(err)
 }
 
 func castBool(r []bool, v *vector.Vec) {

@@ -84,7 +84,7 @@ func (c compiler) op(e plan.Expr) node {
 		if e.X.Type() == e.To {
 			return c.compileNested(e.X)
 		}
-		return &cast{x: c.compile(e.X), to: e.To, lost: reporterOf(e)}
+		return &cast{x: c.compile(e.X), to: e.To, lost: reporterOf(e), label: e.Label}
 	case *plan.Logic:
 		return &logic{or: e.Or, args: c.compileAll(e.Args), safe: c.p.traits(e).safe}
 	case *plan.Not:
@@ -299,7 +299,8 @@ type call struct {
 	nodes   []node
 	args    []*vector.Vec
 	out     vector.Vec
-	lost    *reporter // may be nil
+	lost    *reporter   // may be nil
+	label   *plan.Label // may be nil
 	forgets bool
 
 	convertsTimes bool
@@ -308,7 +309,7 @@ type call struct {
 // call returns the node that computes e with a kernel, which takes args.
 func (c compiler) call(e *plan.Call, args []plan.Expr, kernel function.Kernel) *call {
 	n := &call{f: e.Func, o: e.Overload, kernel: kernel, lost: reporterOf(e), forgets: forgets(e), args: make([]*vector.Vec, len(args))}
-	n.convertsTimes = plan.ConvertsTimes(e)
+	n.convertsTimes, n.label = plan.ConvertsTimes(e), e.Label
 	if !e.Overload.Nested {
 		n.nodes = c.compileAll(args)
 		return n
@@ -361,7 +362,7 @@ func (n *call) apply(b *vector.Batch) (*vector.Vec, error) {
 		if n.f.Class != "operator" && n.f.Class != function.ClassStrict && n.f.Class != function.ClassWide && !n.f.IsUser() { // the errors of those have their names
 			err = fmt.Errorf("%s: %w", n.f.Name, err)
 		}
-		return nil, err
+		return nil, n.label.Wrap(err)
 	}
 	if len(n.out.Lost) > 0 {
 		n.lost.report(b, &n.out, n.args...)

@@ -293,7 +293,7 @@ func (d planDecoder) agg(fields []column.Field, onlyOver bool) plan.Agg {
 	if f.User {
 		d.program()
 	}
-	a := plan.Agg{Func: f}
+	a := plan.Agg{Func: f, Label: d.aggLabel()}
 	a.Args, a.Distinct = d.exprs(fields), d.Flag()
 	a.Param, a.K = math.Float64frombits(d.Uint64()), int(d.Varint())
 	a.Separator, a.OrderBy = d.shared(), d.keys(fields)

@@ -17,11 +17,12 @@ const newer = "; the coordinator may run a newer version"
 // decoder reads what an encoder wrote.
 type decoder struct {
 	codec.Reader
-	texts  []string
-	depth  int
-	chunks int
-	marks  Marks
-	marked int // Casts and Calls so far
+	texts      []string
+	depth      int
+	chunks     int
+	marks      Marks
+	markedAggs int
+	marked     int // Casts and Calls so far
 }
 
 func newDecoder(b []byte) *decoder {

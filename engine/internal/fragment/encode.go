@@ -67,7 +67,8 @@ func Encode(n plan.Node) ([]byte, error) {
 	return b, err
 }
 
-// EncodeMarked is Encode, and also returns the marks of n. They are nil if n cannot lose values.
+// EncodeMarked is Encode, and also returns the marks of n. They are nil if n cannot lose values,
+// and has no labels.
 func EncodeMarked(n plan.Node) ([]byte, *Marks, error) {
 	return encode(func(e *encoder) { e.node(n) })
 }
@@ -78,7 +79,7 @@ func encode(write func(*encoder)) ([]byte, *Marks, error) {
 	if e.err != nil {
 		return nil, nil, fmt.Errorf("encode a fragment: %w", e.err)
 	}
-	if !e.lossy {
+	if !e.lossy && e.labels == nil {
 		return e.b, nil, nil
 	}
 	return e.b, &e.marks, nil
@@ -96,6 +97,9 @@ type encoder struct {
 	marks  Marks
 	marked int  // Casts and Calls so far
 	lossy  bool // one of them, or the scan of a file, may lose values
+
+	labels     map[*plan.Label]int // the number of each; may be nil
+	markedAggs int
 }
 
 func newEncoder() *encoder { return &encoder{texts: map[string]int{}} }
@@ -351,6 +355,7 @@ func (e *encoder) aggregate(n *plan.Aggregate) {
 }
 
 func (e *encoder) agg(a plan.Agg) {
+	e.markAgg(a)
 	name := a.Func.Name
 	if a.Func.WindowOnly() && len(a.OrderBy) > 0 {
 		name += ownOrder

@@ -49,6 +49,12 @@ func plain(e plan.Expr) number {
 
 // number returns e with exact DECIMALs.
 func (s rowScope) number(e plan.Expr) number {
+	n := s.unlabeled(e)
+	n.x, n.asFloat = plan.InheritLabel(e, n.x), plan.InheritLabel(e, n.asFloat)
+	return n
+}
+
+func (s rowScope) unlabeled(e plan.Expr) number {
 	switch e := e.(type) {
 	case *plan.Column:
 		return reference(e, s.cols, e.Index, func(t column.Type) plan.Expr { return &plan.Column{Index: e.Index, Name: e.Name, T: t} })

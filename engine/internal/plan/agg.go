@@ -23,6 +23,7 @@ type Agg struct {
 	OrderBy   []SortKey // the order of GROUP_CONCAT, FIRST_VALUE and the like; over the operator's input
 	T         column.Type
 	As        sqltype.Kind // the result's kind, where a dialect gives it more digits than the function does
+	Label     *Label       // may be nil
 }
 
 // NewAgg returns a with its arguments cast to the types that the function takes, and with the type

@@ -48,6 +48,8 @@ type Call struct {
 	// Scale is for warnings. It is that of Args[0] for a Check of numbers, and for a native function
 	// the one that its first time had before it became microseconds.
 	Scale *times.Scale
+
+	Label *Label // may be nil
 }
 
 // Cast converts X to another type. BOOL, INT and FLOAT convert to each other. FLOAT to INT rounds
@@ -58,6 +60,8 @@ type Cast struct {
 	To   column.Type
 	Kind sqltype.Kind
 	Try  bool // a bad value gives NULL without a warning
+
+	Label *Label // may be nil
 }
 
 // Logic is AND or OR of two or more BOOL expressions, in three-valued logic. It evaluates them from

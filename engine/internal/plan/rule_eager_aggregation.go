@@ -163,7 +163,7 @@ func (e *eager) twoPhase(g Agg, merge *aggregate.Func) Expr {
 		e.impossible = true
 		return e.addSecond(g, "")
 	}
-	return e.addSecond(Agg{Func: merge, Args: []Expr{x}, T: x.Type()}, g.String())
+	return e.addSecond(Agg{Func: merge, Args: []Expr{x}, T: x.Type(), Label: g.Label}, g.String())
 }
 
 // partial returns the result of g for the pairs for which a row of the new join stands, or nil.
@@ -171,7 +171,7 @@ func (e *eager) partial(g Agg) Expr {
 	if len(g.Args) == 0 {
 		return e.weight()
 	}
-	of := func(x Expr) Agg { return Agg{Func: g.Func, Args: []Expr{x}, T: g.T} }
+	of := func(x Expr) Agg { return Agg{Func: g.Func, Args: []Expr{x}, T: g.T, Label: g.Label} }
 	x := g.Args[0]
 	if c, ok := x.(*Case); ok && len(c.Whens) == 1 && IsNullConst(c.Else) && len(g.Args) == 1 {
 		return OnlyWhere(c.Whens[0].Cond, e.partial(of(c.Whens[0].Then)))

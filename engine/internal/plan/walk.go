@@ -35,7 +35,7 @@ func Children(e Expr) []Expr {
 
 // Map rebuilds e from the bottom up. It calls f with every expression after it has mapped the
 // children, and replaces the expression by the result. It does not copy expressions whose children
-// stay the same.
+// stay the same. A result inherits the Label of what it replaces.
 func Map(e Expr, f func(Expr) (Expr, error)) (Expr, error) {
 	old := Children(e)
 	if len(old) > 0 {
@@ -51,7 +51,8 @@ func Map(e Expr, f func(Expr) (Expr, error)) (Expr, error) {
 			e = withChildren(e, kids)
 		}
 	}
-	return f(e)
+	r, err := f(e)
+	return InheritLabel(e, r), err
 }
 
 func withChildren(e Expr, kids []Expr) Expr {
@@ -61,7 +62,7 @@ func withChildren(e Expr, kids []Expr) Expr {
 		c.Args = kids
 		return &c
 	case *Cast:
-		return &Cast{X: kids[0], To: e.To, Kind: e.Kind, Try: e.Try}
+		return &Cast{X: kids[0], To: e.To, Kind: e.Kind, Try: e.Try, Label: e.Label}
 	case *Logic:
 		return &Logic{Or: e.Or, Args: kids}
 	case *Not:

@@ -31,6 +31,7 @@ type program struct {
 	phases       []phase
 	shareKey     map[shareKey][]accumulator
 	results      []result
+	labels       []*plan.Label // one for each result; may have nil
 	listResults  map[*list]*listResults
 	precise      map[*sumFloat]bool // sums of which differences are computed
 	rowCount     *countRows         // the first accumulator
@@ -83,7 +84,7 @@ func compile(n *plan.Aggregate, threads int, budget column.Budget, local bool) (
 		if err != nil {
 			return nil, err
 		}
-		p.results = append(p.results, r)
+		p.results, p.labels = append(p.results, r), append(p.labels, a.Label)
 	}
 	if len(p.phases) > 1 && len(p.phases[0].accumulators) == 1 && !p.useRows && plan.Reporters(n.Keys...) == 0 {
 		p.onlyDistinct = true

@@ -23,6 +23,7 @@ type custom struct {
 	param float64
 	size  int64                // bytes of one state
 	batch aggregate.BatchState // may be nil
+	label *plan.Label          // nil unless it runs Go code in a DataFrame
 }
 
 func (f *custom) newState() aggregate.PortableState {
@@ -31,7 +32,9 @@ func (f *custom) newState() aggregate.PortableState {
 
 func (p *program) custom(ph int, a *plan.Agg) result {
 	f := &custom{agg: a.Func, param: a.Param, size: 32 + int64(reflect.Indirect(reflect.ValueOf(a.Func.New())).Type().Size())}
-	if !a.Func.User {
+	if a.Func.User {
+		f.label = a.Label
+	} else {
 		f.batch, _ = f.newState().(aggregate.BatchState)
 	}
 	for _, e := range a.Args {
@@ -80,7 +83,7 @@ func (f *custom) update(w *Worker, state []uint64, off []uint32) error {
 	if !f.agg.User {
 		return add(0, len(off))
 	}
-	return function.InBatches(len(off), w.batch.Stop, add)
+	return f.label.Wrap(function.InBatches(len(off), w.batch.Stop, add))
 }
 
 // updateAll is update for a aggregate.BatchState.

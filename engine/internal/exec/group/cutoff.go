@@ -26,7 +26,7 @@ func (r *reader) cut(l *layout, recs []uint64) error {
 			continue
 		}
 		if err := res.emit(r, recs[l.Words:], r.off, r.vecs[keys+i]); err != nil {
-			return err
+			return r.a.labels[i].Wrap(err)
 		}
 	}
 	r.batch.SetCols(len(r.off), r.vecs[col:col+1])

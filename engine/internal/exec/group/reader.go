@@ -455,7 +455,7 @@ func (r *reader) emitSingle(state []uint64) error {
 			r.single[i] = &vector.Vec{}
 		}
 		if err := res.emit(r, state, r.some, r.single[i]); err != nil {
-			return err
+			return r.a.labels[i].Wrap(err)
 		}
 	}
 	return nil
@@ -471,7 +471,7 @@ func (r *reader) emitRows(l *layout, recs []uint64, off []uint32) error {
 		if r.single != nil && r.single[i] != nil {
 			out.Gather(r.single[i], r.groups)
 		} else if err := res.emit(r, recs[l.Words:], off, out); err != nil {
-			return err
+			return r.a.labels[i].Wrap(err)
 		}
 	}
 	r.batch.SetCols(len(off), r.vecs)

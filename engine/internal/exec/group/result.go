@@ -113,7 +113,8 @@ func setNull(out *vector.Vec, i int) {
 func finite(f float64) bool { return math.Abs(f) <= math.MaxFloat64 }
 
 func rangeError(a *plan.Agg) error {
-	return sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s: the result is out of the range of %s", a, a.T)
+	err := sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s: the result is out of the range of %s", a, a.T)
+	return a.Label.Wrap(err)
 }
 
 type avgResult struct {

@@ -215,7 +215,7 @@ func (r *Reader) Read(s Stretch, push func(*vector.Batch) error) error {
 			case aggregate.Count, aggregate.Sum, aggregate.SumLow, aggregate.SumHigh, aggregate.Avg:
 				total, values := piece.args[i].before, piece.args[i].rows(&r.buffer, 0, n)
 				if err := total.add(c, &r.p.summands[i], values, n, v); err != nil {
-					return fmt.Errorf("%s: %w", r.p.written[i].Agg, err)
+					return r.p.written[i].Label.Wrap(fmt.Errorf("%s: %w", r.p.written[i].Agg, err))
 				}
 			default:
 				by, _ := fixedOffset(c)

@@ -61,7 +61,7 @@ func (r *run) compute(ctx context.Context, w *Window, s section) error {
 		}
 		r.computeCall(to)
 		if r.err != nil || ctx.Err() != nil {
-			return cmp.Or(ctx.Err(), fmt.Errorf("%s: %w", r.call.Agg, r.err))
+			return cmp.Or(ctx.Err(), r.call.Label.Wrap(fmt.Errorf("%s: %w", r.call.Agg, r.err)))
 		}
 	}
 	return nil

@@ -80,7 +80,7 @@ func Stream(ctx context.Context, n *plan.Window, rows *spool.Spool, memory colum
 			}
 			for i, c := range calls {
 				if err := c(cols[b.Width()+i], k); err != nil || s.err != nil {
-					return cmp.Or(s.err, fmt.Errorf("%s: %w", n.Calls[i].Agg, err))
+					return cmp.Or(s.err, n.Calls[i].Label.Wrap(fmt.Errorf("%s: %w", n.Calls[i].Agg, err)))
 				}
 			}
 			s.i++
