@@ -154,7 +154,7 @@ func (d *DataFrame) send(ctx context.Context, a action) (*Rows, error) {
 	if err != nil {
 		return nil, asError(err)
 	}
-	rows, err := q.Query(ctx, a.before+query.Text+a.after, query.Values...)
+	rows, err := q.Query(ctx, a.before+query.Text+a.after+query.Comment, query.Values...)
 	if err != nil {
 		return nil, asError(query.Locate(innerError(err)))
 	}

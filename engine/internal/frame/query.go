@@ -1,6 +1,7 @@
 package frame
 
 import (
+	"cmp"
 	"fmt"
 	"sort"
 	"strconv"
@@ -17,6 +18,7 @@ import (
 type Query struct {
 	Dialect syntax.Dialect
 	Text    string
+	Comment string       // ends the statement that has Text: see sql.StepComment
 	Values  []any        // the values of the parameters
 	Args    []syntax.Arg // the same, converted
 	Steps   sql.Steps
@@ -51,7 +53,7 @@ func render(last *cte, d syntax.Dialect) (*Query, error) {
 	}
 	r.text.WriteString(")\n")
 	r.body(last)
-	r.Text = r.text.String()
+	r.Text, r.Comment = r.text.String(), r.comment()
 	return &r.Query, nil
 }
 
@@ -63,6 +65,14 @@ type renderer struct {
 }
 
 func (r *renderer) nameOf(c *cte) string { return r.prefix + strconv.Itoa(r.nodes[c].number) }
+
+func (r *renderer) comment() string {
+	methods := make([]string, len(r.order)-1)
+	for i := range methods {
+		methods[i], _, _ = strings.Cut(cmp.Or(r.order[i].method, "FromTable"), " ") // without the user's words
+	}
+	return sql.StepComment(r.prefix, methods)
+}
 
 // freePrefix returns a word that is nowhere in the text, so that the CTEs hide no table.
 func (r *renderer) freePrefix() string {
@@ -92,15 +102,24 @@ func (r *renderer) body(c *cte) {
 	}
 }
 
-// Key returns a text that is the same only for queries with the same text, names and values. It is
-// "" if it would have more than limit bytes, and if the query has a set, Go code or Go rows.
-func (q *Query) Key(limit int) string {
-	key := fmt.Appendf(codec.AppendText(nil, q.Text), "%q", q.Steps.Names)
-	for _, a := range q.Args {
+// Key returns a text that is the same only for queries with the same text, names and values. Of an
+// open value it has only the type. It is "" if it would have more than limit bytes, and if the
+// query has a set, Go code or Go rows.
+func (q *Query) Key(limit int, isOpen func(arg int) bool) string {
+	key := codec.AppendText(codec.AppendText(nil, q.Text), q.Comment)
+	key = strconv.AppendBool(key, q.Steps.Renames)
+	for _, name := range q.Steps.Names {
+		key = codec.AppendText(append(key, ','), name)
+	}
+	for i, a := range q.Args {
 		if a.Code != nil {
 			if _, onlyChecks := a.Code.Value.(sql.Condition); !onlyChecks {
 				return ""
 			}
+		}
+		if a.Set == nil && isOpen(i) {
+			key = strconv.AppendBool(append(key, '?', byte(a.Value.Type)), a.Value.Valid)
+			continue
 		}
 		if a.Set != nil || len(key)+len(a.List)+len(a.Value.Str) > limit {
 			return ""

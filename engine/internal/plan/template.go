@@ -1,6 +1,11 @@
 package plan
 
-import "github.com/eau2db/eau2/column"
+import (
+	"maps"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+)
 
 // A template is an optimized plan in the plan cache. A Slot stands for each of its tables, so that
 // it keeps none alive, and a Param for each value that may change.
@@ -17,21 +22,14 @@ type Slot struct {
 func WithParams(n Node, constants map[*Const]int) Node {
 	replaced := map[*Const]bool{}
 	param := func(e Expr) Expr {
-		call, ok := e.(*Call)
-		if !ok || !call.Func.IsComparison() || len(call.Args) != 2 {
+		c, at := comparedConstant(e)
+		index, isArg := constants[c]
+		if !isArg {
 			return e
 		}
-		for i, x := range call.Args {
-			c, _ := x.(*Const)
-			index, isArg := constants[c]
-			other := call.Args[1-i]
-			if _, both := other.(*Const); isArg && !both && c.Value.Valid && CommonKind(c, other).IsPlain() {
-				args := []Expr{other, other}
-				args[i], replaced[c] = &Param{Index: index, Name: "?", T: c.Type()}, true
-				return withChildren(call, args)
-			}
-		}
-		return e
+		args := slices.Clone(Children(e))
+		args[at], replaced[c] = &Param{Index: index, Name: "?", T: c.Type()}, true
+		return withChildren(e, args)
 	}
 	fits := true
 	n = Transform(n, func(n Node) Node {
@@ -53,6 +51,52 @@ func WithParams(n Node, constants map[*Const]int) Node {
 		return nil
 	}
 	return n
+}
+
+// comparedConstant returns the operand of a comparison for which a Param can stand, or nil.
+func comparedConstant(e Expr) (_ *Const, at int) {
+	call, ok := e.(*Call)
+	if !ok || !call.Func.IsComparison() || len(call.Args) != 2 {
+		return nil, 0
+	}
+	for i, x := range call.Args {
+		c, ok := x.(*Const)
+		if other := call.Args[1-i]; ok && !isConst(other) && c.Value.Valid && CommonKind(c, other).IsPlain() {
+			return c, i
+		}
+	}
+	return nil, 0
+}
+
+// PossibleParams returns those of the constants that WithParams can replace while the others stay.
+// It has all or none of those of one value, and is never nil.
+func PossibleParams(n Node, constants map[*Const]int) map[*Const]int {
+	possible := map[*Const]int{}
+	for at := n; len(at.Inputs()) > 0; at = at.Inputs()[0] {
+		if len(at.Inputs()) > 1 {
+			return map[*Const]int{}
+		}
+		if f, ok := at.(*Filter); ok {
+			Walk(f.Cond, func(e Expr) bool {
+				c, _ := comparedConstant(e)
+				if index, isArg := constants[c]; isArg {
+					possible[c] = index
+				}
+				return true
+			})
+		}
+	}
+	stays := map[int]bool{}
+	for c, index := range constants {
+		if _, ok := possible[c]; !ok {
+			stays[index] = true
+		}
+	}
+	maps.DeleteFunc(possible, func(_ *Const, index int) bool { return stays[index] })
+	if len(possible) > 0 && WithParams(n, possible) == nil {
+		clear(possible)
+	}
+	return possible
 }
 
 // Template returns an optimized plan as a template. index returns the number of a table.

@@ -31,7 +31,7 @@ type Bound struct {
 	// AllMembers means that the plan has a path for each member of a struct, as from s.*.
 	AllMembers bool
 	// Args has the constants that were made of the values of parameters, with the index of each
-	// value. It is nil if a value was used in another way.
+	// value. It is nil if a value was used in another way, except that BindSteps only omits that.
 	Args map[*plan.Const]int
 
 	Changes *Changes // nil unless the query is that of a Change
@@ -254,6 +254,7 @@ type binder struct {
 	settledArgs map[*plan.Const]bool // the constants of fromArgs that have been converted for a type
 	tokenOf     map[plan.Expr]int    // the token of each column in an expression
 	asOID       map[ast.Expr]bool    // see keepOIDs; may be nil
+	labels      stepLabels
 	ctes        map[*ast.With]boundCTE
 	cteScopes   map[*ast.With]*scope // the enclosing scope of each WITH in a subquery
 	cteOuter    *scope               // the enclosing scope of the CTE that is being bound, or nil

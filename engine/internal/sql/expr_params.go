@@ -267,7 +267,7 @@ func (b *binder) argConstants() map[*plan.Const]int {
 	for c, tok := range b.fromArgs {
 		of[c], seen[tok] = b.params[tok].Index, true
 	}
-	if len(seen) < len(b.params) {
+	if len(seen) < len(b.params) && b.steps == nil {
 		return nil
 	}
 	return of

@@ -78,6 +78,9 @@ func (b *binder) bindWith(w *ast.With) (boundCTE, error) {
 	if err == nil {
 		r, err = b.rename(r, w.Name, w.Columns)
 	}
+	if err == nil {
+		r = b.labeled(w, r)
+	}
 	if err == nil && b.runsCTEs && isWorthRunning(r.node, before-b.budget) {
 		b.budget = before - tableSize
 		r, err = b.materialized(r)

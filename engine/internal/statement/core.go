@@ -80,6 +80,8 @@ type Core struct {
 
 	retention *time.Timer // nil until a table has retention or a history
 	Expired   ExpiryStats
+
+	FrameBindings atomic.Int64 // how often a DataFrame or a part of one was parsed and bound
 }
 
 // Open opens a Core, with the tables in its directory. It removes what an interrupted load has left

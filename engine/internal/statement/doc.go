@@ -12,7 +12,8 @@
 // The plan cache (plan_cache.go) spares a repeated statement its parsing. It stores a plan as a
 // template without tables and values, and each use compares the versions of the tables. Some parts
 // of a plan run first, as steps (step.go): an uncorrelated subquery becomes a constant, and a part
-// with several readers is materialized. run.go optimizes and starts the rest.
+// with several readers is materialized. run.go optimizes and starts the rest. DataFrames share the
+// plan cache (frame_cache.go).
 //
 // # Privileges
 //

@@ -29,8 +29,12 @@ type frameQuery struct {
 	stores    bool         // the rows go to a table or a file
 	generated *frame.Query // the SQL of the last binding; may be nil
 	// hasPlan reports whether generated need not be bound. It may be nil.
-	hasPlan func() bool
+	hasPlan  func() bool
+	describe describer // may be nil
 }
+
+// describer returns the columns of a part of a DataFrame. The caller must not change them.
+type describer func(*frame.Query) (sqltype.Schema, error)
 
 func (f *frameQuery) locate(err error) error {
 	if f.generated == nil {
@@ -56,54 +60,11 @@ func (s *Session) RunFrame(
 	})
 }
 
-// collectFrame runs the query of a DataFrame. To the plan cache, its values are part of its text.
-func (s *statement) collectFrame(q *syntax.Query) (*Result, error) {
-	var cached *cachedStatement
-	var t *template
-	var tables []plan.Table // the tables of t, if that is up to date
-	f := q.Frame.(*frameQuery)
-	f.hasPlan = func() bool {
-		cached, tables = s.cachedFrame(f.generated), nil
-		if cached != nil {
-			if t = cached.template.Load(); t != nil {
-				tables = s.tablesOf(t)
-			}
-		}
-		s.planner.asked = nil
-		return tables != nil
-	}
-	b, err := s.bindWithWarnings(q)
-	switch {
-	case err != nil:
-		return nil, err
-	case tables != nil:
-		return s.runTemplate(t, tables)
-	case cached == nil:
-		return s.rowsOf(b.Plan, s.end)
-	}
-	b.Args = map[*plan.Const]int{}
-	return s.runAndCache(cached, b)
-}
-
-// cachedFrame returns the entry of the plan cache for a query. If there is none, it adds one for
-// the next time, where that is possible.
-func (s *statement) cachedFrame(q *frame.Query) *cachedStatement {
-	key := statementKey{q.Dialect, q.Key(maxCachedText), true}
-	if key.text == "" || s.planner.uncacheable || s.planner.catalog != nil {
-		return nil
-	}
-	cached := s.core.plans.find(key)
-	if cached == nil {
-		s.core.plans.store(key, new(cachedStatement))
-	}
-	return cached
-}
-
 // bindFrame writes the SQL of a DataFrame and binds it, both with the same tables. That is repeated
 // for the whole of a file, which may have more columns than its sample.
 func (pl *planner) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound, err error) {
 	f := q.Frame.(*frameQuery)
-	if f.generated, err = pl.generate(ctx, f.last, pl.session.Settings().Dialect); err != nil {
+	if f.generated, err = pl.generate(ctx, f.last, pl.session.Settings().Dialect, f.describe); err != nil {
 		return nil, err
 	}
 	if f.stores && len(f.generated.Steps.Names) == 0 {
@@ -130,7 +91,7 @@ func (pl *planner) BindFrame(ctx context.Context, argument any) (*sql.Bound, err
 	} else if a.Standard {
 		dialect = syntax.Standard
 	}
-	generated, err := pl.generate(ctx, a.Last, dialect)
+	generated, err := pl.generate(ctx, a.Last, dialect, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -139,20 +100,34 @@ func (pl *planner) BindFrame(ctx context.Context, argument any) (*sql.Bound, err
 	return b, generated.Locate(err)
 }
 
-func (pl *planner) generate(ctx context.Context, last *frame.Step, d syntax.Dialect) (*frame.Query, error) {
-	columns := func(source *frame.Query) ([]string, error) {
-		b, err := pl.bindSteps(ctx, source, false)
-		if err != nil {
-			return nil, err
+// generate writes the SQL of a DataFrame. If describe is nil, it binds the sources.
+func (pl *planner) generate(
+	ctx context.Context, last *frame.Step, d syntax.Dialect, describe describer,
+) (*frame.Query, error) {
+	if describe == nil {
+		describe = func(source *frame.Query) (sqltype.Schema, error) {
+			b, err := pl.bindSteps(ctx, source, false)
+			if err != nil {
+				return sqltype.Schema{}, err
+			}
+			return plan.SchemaOf(b.Plan), nil
 		}
-		return plan.NamesOf(b.Plan), nil
+	}
+	columns := func(source *frame.Query) ([]string, error) {
+		schema, err := describe(source)
+		names := make([]string, len(schema.Columns))
+		for i, c := range schema.Columns {
+			names[i] = c.Name
+		}
+		return names, err
 	}
 	return frame.Generate(last, frame.Target{Dialect: d, Local: true, Arg: Arg, Columns: columns})
 }
 
 func (pl *planner) bindSteps(ctx context.Context, generated *frame.Query, uniqueNames bool) (*sql.Bound, error) {
+	pl.core.FrameBindings.Add(1)
 	st, release, err := parseWithin(ctx, pl.memory, func(check func(int64) error) (syntax.Statement, error) {
-		return sql.StepParser(generated.Dialect).ParseWithin(generated.Text, generated.Args, check)
+		return sql.StepParser(generated.Dialect).ParseWithin(generated.Text+generated.Comment, generated.Args, check)
 	})
 	defer release()
 	if err != nil {

@@ -53,6 +53,7 @@ type cachedStatement struct {
 	syntax.Reusable
 	template    atomic.Pointer[template]
 	description atomic.Pointer[Description]
+	open        atomic.Pointer[openArgs] // only for a DataFrame
 }
 
 func (k *planCache) find(key statementKey) *cachedStatement {
@@ -226,9 +227,9 @@ func (s *statement) needsDigitsOfArgs(bound plan.Node) bool {
 	return plan.UsesWideDecimals(n)
 }
 
-// newTemplate returns an optimized plan of s as a template, and its tables.
-func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table) {
-	t = &template{plan: p, strict: s.planner.strict, zone: s.planner.zone}
+// emptyTemplate returns a template with all that the binding of s depends on, and its tables.
+func (s *statement) emptyTemplate() (t *template, tables []plan.Table) {
+	t = &template{strict: s.planner.strict, zone: s.planner.zone}
 	for _, a := range s.planner.asked {
 		t.tables = append(t.tables, a.version())
 		if a.table != nil {
@@ -238,6 +239,13 @@ func (s *statement) newTemplate(p resultPlan) (t *template, tables []plan.Table)
 	for _, a := range s.args {
 		t.args = append(t.args, typeOf(a))
 	}
+	return t, tables
+}
+
+// newTemplate returns an optimized plan of s as a template, and its tables.
+func (s *statement) newTemplate(p resultPlan) (*template, []plan.Table) {
+	t, tables := s.emptyTemplate()
+	t.plan = p
 	t.plan.root = plan.Template(p.root, func(table plan.Table) int { return slices.Index(tables, table) })
 	isNoEnum := func(t plan.Table) bool { return !names.Type.Has(t.Name()) }
 	if len(tables) > 0 && isNoEnum(tables[0]) && !slices.ContainsFunc(tables[1:], isNoEnum) {
