@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -11,10 +12,12 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/remote"
 )
 
@@ -31,6 +34,13 @@ import (
 //	--join HOST:PORT,…  where other nodes gossip; Main waits for those that have not started yet
 //	--replicas N        number of copies of each chunk and value (default 2, with --local 1)
 //	--memory SIZE, --threads N
+//
+// Main also adds each of these flags, unless the program has one of that name:
+//
+//	--dialect NAME      dialect of SQL and DataFrames: standard, duckdb, postgres or mysql
+//	--advertise HOST    where other nodes reach this one (default that of --listen and --bind)
+//	--gossip-key-file FILE, --tls-cert FILE, --tls-key FILE, --tls-ca FILE, --token-file FILE
+//	                    an address that is not loopback needs all five, or --insecure
 //
 // An interrupt cancels the run, and a second one ends the process. Main writes errors, and what it
 // waits for, to standard error. The process exits with status 0, with 1 after an error, 2 for a
@@ -85,6 +95,12 @@ type mainFlags struct {
 	join                   string
 	listen, bind, name     string
 	options                engine.Options
+
+	advertise                 string
+	gossipKeyFile, tokenFile  string
+	certFile, keyFile, caFile string
+	insecure                  bool
+	networkFlags              []string // the names of the flags that need other processes
 }
 
 func (m *mainFlags) add(f *flag.FlagSet) {
@@ -101,6 +117,29 @@ func (m *mainFlags) add(f *flag.FlagSet) {
 		return err
 	})
 	f.IntVar(&m.options.Threads, "threads", 0, "`N` threads for a query (default one per core)")
+	m.networkFlags = []string{"nodes", "name", "listen", "bind", "join"}
+	m.addOptional(f)
+}
+
+// addOptional adds the flags whose names a program may use for its own.
+func (m *mainFlags) addOptional(to *flag.FlagSet) {
+	if to.Lookup("dialect") == nil {
+		to.StringVar(&m.options.Dialect, "dialect", "", "`NAME` of the dialect: standard, duckdb, postgres or mysql")
+	}
+	var f flag.FlagSet
+	f.StringVar(&m.advertise, "advertise", "", "`HOST` where other nodes reach this one (default that of --listen)")
+	f.StringVar(&m.gossipKeyFile, "gossip-key-file", "", "`FILE` with the secret of all nodes, from eau2sh keygen")
+	f.StringVar(&m.certFile, "tls-cert", "", "`FILE` with this node's certificate")
+	f.StringVar(&m.keyFile, "tls-key", "", "`FILE` with the key of the certificate")
+	f.StringVar(&m.caFile, "tls-ca", "", "`FILE` with the authority for the certificates of all nodes")
+	f.StringVar(&m.tokenFile, "token-file", "", "`FILE` with the tokens for clients")
+	f.BoolVar(&m.insecure, "insecure", false, "accept anybody who can reach the addresses")
+	f.VisitAll(func(f *flag.Flag) {
+		if to.Lookup(f.Name) == nil {
+			to.Var(f.Value, f.Name, f.Usage)
+			m.networkFlags = append(m.networkFlags, f.Name)
+		}
+	})
 }
 
 // check returns an error for values that the types of the flags allow, but that make no sense.
@@ -117,7 +156,10 @@ func (m *mainFlags) check(f *flag.FlagSet) error {
 	case m.options.Threads < 0:
 		return errors.New("--threads must not be negative")
 	}
-	for _, name := range []string{"nodes", "name", "listen", "bind", "join"} {
+	if _, ok := syntax.ParseDialect(cmp.Or(m.options.Dialect, "standard")); !ok {
+		return errors.New("--dialect must be standard, duckdb, postgres or mysql")
+	}
+	for _, name := range m.networkFlags {
 		switch {
 		case !given[name]:
 		case given["local"]:
@@ -132,9 +174,27 @@ func (m *mainFlags) check(f *flag.FlagSet) error {
 			m.bind = "127.0.0.1:0"
 		}
 	}
-	host, _, err := net.SplitHostPort(m.bind)
-	if ip := net.ParseIP(host); err != nil || ip == nil || !ip.IsLoopback() {
-		return fmt.Errorf("--bind %s: this must be a loopback address; to use several machines, call app.Run with keys and certificates", m.bind)
+	return m.checkNetwork()
+}
+
+// securityFlags says what lets other machines reach a node.
+const securityFlags = "an address that is not loopback needs " +
+	"--gossip-key-file, --tls-cert, --tls-key, --tls-ca and --token-file, or --insecure"
+
+func (m *mainFlags) checkNetwork() error {
+	host, _, _ := net.SplitHostPort(m.bind) // "" after an error
+	isSecure := !slices.Contains([]string{m.gossipKeyFile, m.caFile, m.tokenFile}, "")
+	switch ip := net.ParseIP(host); {
+	case (m.certFile == "") != (m.keyFile == ""):
+		return errors.New("--tls-cert and --tls-key go together")
+	case m.caFile != "" && m.certFile == "":
+		return errors.New("--tls-ca goes with --tls-cert and --tls-key")
+	case net.ParseIP(m.advertise) == nil && strings.ContainsAny(m.advertise, ":/[], "):
+		return errors.New("--advertise takes a host name or an IP address, without a port")
+	case ip == nil:
+		return fmt.Errorf("--bind %s: this must be IP:PORT", m.bind)
+	case !ip.IsLoopback() && !isSecure && !m.insecure:
+		return fmt.Errorf("--bind %s: %s", m.bind, securityFlags)
 	}
 	return nil
 }
@@ -149,13 +209,42 @@ func (m *mainFlags) run(ctx context.Context, stderr io.Writer, app Application) 
 	if m.nodes == 1 {
 		return Run(ctx, RunOptions{Options: o}, app)
 	}
-	l, err := net.Listen("tcp", m.listen)
+	c, err := m.clusterOptions()
 	if err != nil {
-		return fmt.Errorf("--listen: %w", err)
+		return err
 	}
-	c := &remote.ClusterOptions{Name: m.name, Listener: l, Gossip: m.bind, Replicas: m.replicas}
+	err = Run(ctx, RunOptions{Nodes: m.nodes, Options: o, Cluster: c}, app)
+	if errors.Is(err, engine.OptionError("Insecure")) {
+		return fmt.Errorf("%w\n%s", err, securityFlags)
+	}
+	return err
+}
+
+// clusterOptions reads the files that the flags name, and listens at the node's address.
+func (m *mainFlags) clusterOptions() (c *remote.ClusterOptions, err error) {
+	c = &remote.ClusterOptions{Name: m.name, Gossip: m.bind, Replicas: m.replicas}
+	c.Serve = remote.ServeOptions{Insecure: m.insecure, TokenFile: m.tokenFile}
 	if m.join != "" {
 		c.Join = strings.Split(m.join, ",")
 	}
-	return Run(ctx, RunOptions{Nodes: m.nodes, Options: o, Cluster: c}, app)
+	if m.gossipKeyFile != "" {
+		if c.GossipKey, err = remote.ReadGossipKey(m.gossipKeyFile); err != nil {
+			return nil, fmt.Errorf("--gossip-key-file: %w", err)
+		}
+	}
+	if m.certFile != "" {
+		if c.Serve.TLS, err = remote.ServerTLS(m.certFile, m.keyFile, m.caFile); err != nil {
+			return nil, err
+		}
+	}
+	if c.Listener, err = net.Listen("tcp", m.listen); err != nil {
+		return nil, fmt.Errorf("--listen: %w", err)
+	}
+	if m.advertise != "" {
+		_, port, _ := net.SplitHostPort(c.Listener.Addr().String())
+		c.Advertise = net.JoinHostPort(m.advertise, port)
+		_, port, _ = net.SplitHostPort(m.bind)
+		c.GossipAdvertise = net.JoinHostPort(m.advertise, port)
+	}
+	return c, nil
 }

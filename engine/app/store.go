@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine"
 )
 
 // Store holds values under keys, for all nodes of an Application. A key is written once: its value
@@ -33,52 +34,71 @@ func (s *Store) values() cluster.Store { return s.run.node.Store() }
 
 // Put stores a value. When it returns nil, the value is on disk on nodes that have a directory. To
 // put an equal value again is not an error; for any other value Put returns ErrValueExists.
-func Put[T Storable](ctx context.Context, s *Store, k Key, v T) error {
-	b, err := encodeStored(v)
+//
+// v may be any Go value, which is copied as the value of a fold is. It may also be a
+// *engine.DataFrame of Node.Engine: Put runs it, and spreads its rows over the nodes as a table.
+func Put[T any](ctx context.Context, s *Store, k Key, v T) error {
+	if d, ok := any(v).(*engine.DataFrame); ok {
+		return s.putFrame(ctx, k, d)
+	}
+	b, err := encodeValue(v)
 	if err != nil {
 		return fmt.Errorf("put key %s: %w", k, err)
 	}
-	return s.put(ctx, k, b)
+	err = s.put(ctx, k, b)
+	if errors.Is(err, ErrValueExists) && holdsEqual[T](ctx, s, k, b) {
+		return nil
+	}
+	return err
 }
 
 // Get returns a value. T must be the type that was put. If there is no value, Get returns
-// ErrNoValue.
-func Get[T Storable](ctx context.Context, s *Store, k Key) (T, error) {
+// ErrNoValue. A DataFrame is one of this node, and can run until its key is deleted.
+func Get[T any](ctx context.Context, s *Store, k Key) (T, error) {
 	return get[T](ctx, s, k, cluster.Store.Get)
 }
 
 // GetAndWait returns a value as Get does, but waits until somebody has put it. It returns an error
 // if ctx ends, or if the key's home dies.
-func GetAndWait[T Storable](ctx context.Context, s *Store, k Key) (T, error) {
+func GetAndWait[T any](ctx context.Context, s *Store, k Key) (T, error) {
 	return get[T](ctx, s, k, cluster.Store.GetAndWait)
 }
 
-func get[T Storable](ctx context.Context, s *Store, k Key, from getter) (T, error) {
+func get[T any](ctx context.Context, s *Store, k Key, from getter) (T, error) {
 	var zero T
 	b, err := s.get(ctx, k, from)
 	if err != nil {
 		return zero, err
 	}
 	v, err := decodeStored(b)
+	if stored, ok := v.(frameValue); ok && err == nil {
+		v, err = s.openFrame(ctx, stored)
+	}
 	if err != nil {
 		return zero, fmt.Errorf("get key %s: %w", k, err)
 	}
-	t, ok := v.(T)
-	if !ok {
-		return zero, fmt.Errorf("get key %s: its value is a %T, not a %T", k, v, zero)
+	t, err := valueAs[T](v)
+	if err != nil {
+		return zero, fmt.Errorf("get key %s: %w", k, err)
 	}
 	return t, nil
 }
 
-// Delete removes a value. If there is none, it returns ErrNoValue.
+// Delete removes a value, and the rows of a DataFrame. If there is none, it returns ErrNoValue.
 func (s *Store) Delete(ctx context.Context, k Key) error {
-	err := s.check()
+	stored, err := s.frameAt(ctx, k)
+	if err != nil && !errors.Is(err, cluster.ErrCorrupt) { // a damaged value can be deleted
+		return err
+	}
 	for _, k := range s.homes(k) {
 		if err = s.values().Delete(ctx, k); err == nil || !s.without(ctx, k, err) {
 			break
 		}
 	}
-	return err
+	if err != nil || stored.table == "" {
+		return err
+	}
+	return s.dropFrame(ctx, stored)
 }
 
 // List returns the keys whose names begin with prefix, ordered by name and home. All have a Home,

@@ -57,6 +57,10 @@ func FuzzDecodeStored(f *testing.F) {
 		}
 		f.Add(b)
 	}
+	for _, v := range []any{frameValue{framePrefix + "a"}, goValue{typeName: "int", content: []byte{2}}} {
+		b, _ := encodeStored(v)
+		f.Add(b)
+	}
 	f.Add([]byte{0, 0, 0, 0, 0, 0, 0, 0})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		decodeAny(t, b)

@@ -5,15 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/codec"
 )
 
-// Storable lists the types of values in a Store: scalars and slices of the four column types, and
-// bytes.
+// Storable lists the types whose values any program of any release can read from a Store: scalars
+// and slices of the four column types, and bytes. Put also takes other types.
 type Storable interface {
 	bool | int64 | float64 | string | []bool | []int64 | []float64 | []string | []byte
 }
@@ -25,6 +27,9 @@ type Storable interface {
 //	int64, float64    eight bytes, little-endian
 //	string, []byte    its bytes
 //	[]bool …          a frame of column.AppendRows of one column, which has a checksum
+//	*DataFrame        the name of its table
+//	all others        the name of the type with its length, the SHA-256 of its gocodec.Layout, and
+//	                  what gocodec.Append writes
 const (
 	storedBool byte = 1 + iota
 	storedInt
@@ -35,6 +40,8 @@ const (
 	storedInts
 	storedFloats
 	storedStrings
+	storedFrame
+	storedGo
 )
 
 const storedHeaderBytes = 8 // eight bytes, so that the frame after them is aligned
@@ -50,13 +57,21 @@ const maxText = math.MaxInt32
 
 var errText = errors.New("the strings of a slice have more than 2 GiB")
 
-// encodeStored returns the bytes of a Storable value.
+var errNotStorable = errors.New("the value is not Storable")
+
+// head returns the first bytes of a stored value.
+func head(kind byte) []byte { return []byte{kind, 0, 0, 0, 0, 0, 0, 0} }
+
+// encodeStored returns the bytes of a Storable value, a frameValue or a goValue.
 func encodeStored(v any) ([]byte, error) {
-	head := func(kind byte) []byte { return []byte{kind, 0, 0, 0, 0, 0, 0, 0} }
 	frame := func(kind byte, a *column.Array) ([]byte, error) {
 		return column.AppendRows(head(kind), []*column.Array{a})
 	}
 	switch v := v.(type) {
+	case frameValue:
+		return append(head(storedFrame), v.table...), nil
+	case goValue:
+		return slices.Concat(codec.AppendText(head(storedGo), v.typeName), v.layout[:], v.content), nil
 	case bool:
 		b := append(head(storedBool), 0)
 		if v {
@@ -92,7 +107,7 @@ func encodeStored(v any) ([]byte, error) {
 		}
 		return frame(storedStrings, column.Texts(off, text, nil))
 	}
-	return nil, fmt.Errorf("%T is not Storable", v)
+	return nil, errNotStorable
 }
 
 // decodeStored returns the value that encodeStored has encoded. A slice may share the memory of b.
@@ -107,6 +122,10 @@ func decodeStored(b []byte) (any, error) {
 		return nil, fmt.Errorf("%w: a %s of %d bytes", cluster.ErrCorrupt, storedNames[kind], len(body))
 	}
 	switch kind {
+	case storedFrame:
+		return decodeFrame(body)
+	case storedGo:
+		return decodeGo(body)
 	case storedBool:
 		if body[0] > 1 {
 			return nil, fmt.Errorf("%w: a bool of %d", cluster.ErrCorrupt, body[0])

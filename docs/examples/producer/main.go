@@ -25,6 +25,12 @@ type producer struct {
 	out    io.Writer
 }
 
+// totals is what the counter tells the checker.
+type totals struct {
+	count int
+	sum   float64
+}
+
 // Run runs the parts that belong to this node, all at the same time.
 func (p *producer) Run(ctx context.Context, node *app.Node) error {
 	parts, ctx := errgroup.WithContext(ctx)
@@ -52,37 +58,30 @@ func (p *producer) produce(ctx context.Context, node *app.Node) error {
 
 // count waits for the arrays, and puts the number of all numbers and their sum into the store.
 func (p *producer) count(ctx context.Context, node *app.Node) error {
-	count, sum := int64(0), 0.0
+	var t totals
 	for round := range *p.rounds {
 		numbers, err := app.GetAndWait[[]float64](ctx, node.Store(), node.KeyAt(0, fmt.Sprint("numbers/", round)))
 		if err != nil {
 			return err
 		}
-		count += int64(len(numbers))
+		t.count += len(numbers)
 		for _, x := range numbers {
-			sum += x
+			t.sum += x
 		}
 	}
-	if err := app.Put(ctx, node.Store(), app.Key{Name: "count"}, count); err != nil {
-		return err
-	}
-	return app.Put(ctx, node.Store(), app.Key{Name: "sum"}, sum)
+	return app.Put(ctx, node.Store(), app.Key{Name: "totals"}, t)
 }
 
 // check waits for the counts, and returns an error if they are wrong.
 func (p *producer) check(ctx context.Context, node *app.Node) error {
-	count, err := app.GetAndWait[int64](ctx, node.Store(), app.Key{Name: "count"})
+	t, err := app.GetAndWait[totals](ctx, node.Store(), app.Key{Name: "totals"})
 	if err != nil {
 		return err
 	}
-	sum, err := app.GetAndWait[float64](ctx, node.Store(), app.Key{Name: "sum"})
-	if err != nil {
-		return err
+	n := *p.rounds
+	if want := 1000 * n * (n + 1) / 2; t.count != want || t.sum != 4.5*float64(want) {
+		return fmt.Errorf("%d numbers with the sum %v, not %d with %v", t.count, t.sum, want, 4.5*float64(want))
 	}
-	n := int64(*p.rounds)
-	if want := 1000 * n * (n + 1) / 2; count != want || sum != 4.5*float64(want) {
-		return fmt.Errorf("%d numbers with the sum %v, not %d with %v", count, sum, want, 4.5*float64(want))
-	}
-	_, err = fmt.Fprintf(p.out, "%d numbers, sum %v: right\n", count, sum)
+	_, err = fmt.Fprintf(p.out, "%d numbers, sum %v: right\n", t.count, t.sum)
 	return err
 }

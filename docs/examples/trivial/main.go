@@ -24,18 +24,19 @@ type trivial struct {
 	out io.Writer
 }
 
-// Run makes a table of the numbers on node 0, and sums them on all nodes.
+// Run puts a DataFrame of the numbers under a key on node 0, and sums them on all nodes.
 func (t *trivial) Run(ctx context.Context, node *app.Node) error {
+	key := app.Key{Name: "triv"}
 	if node.Index() == 0 {
 		numbers := make([]float64, *t.n)
 		for i := range numbers {
 			numbers[i] = float64(i)
 		}
-		if _, err := node.Engine().FromSlices(ctx, "triv", engine.Slice("x", numbers)); err != nil {
+		if err := app.Put(ctx, node.Store(), key, engine.FromStructs(node.Engine(), numbers)); err != nil {
 			return err
 		}
 	}
-	frame, err := node.Engine().WaitTable(ctx, "triv")
+	frame, err := app.GetAndWait[*engine.DataFrame](ctx, node.Store(), key)
 	if err != nil {
 		return err
 	}
@@ -61,5 +62,5 @@ func (t *trivial) Run(ctx context.Context, node *app.Node) error {
 		return nil
 	}
 	_, err = fmt.Fprintf(t.out, "%v on all %d nodes\n", sum, node.Size())
-	return errors.Join(err, node.Engine().Drop(ctx, "triv"))
+	return errors.Join(err, node.Store().Delete(ctx, key))
 }

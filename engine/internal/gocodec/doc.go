@@ -1,6 +1,7 @@
 // Package gocodec serializes Go values for another process of the same executable: the states of
-// aggregates, and the arguments and results of folds. The bytes describe no types, so they must not
-// outlast the executable. docs/dataframes.md has the rules for users.
+// aggregates, the arguments and results of folds, and the values of applications. The bytes
+// describe no types, so they may outlast the executable only beside their [Layout].
+// docs/dataframes.md has the rules for users.
 //
 //	b, err := gocodec.Append(nil, state)
 //	state, err = gocodec.Decode[State](b)

@@ -1,0 +1,165 @@
+package app
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/names"
+)
+
+// frameValue is a stored DataFrame. Its rows are a table that belongs to its key.
+type frameValue struct{ table string }
+
+// framePrefix begins the names of these tables.
+const framePrefix = "app_frame_"
+
+// catalogueTime is how long the entry of a new table may take to reach a node.
+const catalogueTime = 10 * time.Second
+
+func decodeFrame(body []byte) (frameValue, error) {
+	v := frameValue{string(body)}
+	if !strings.HasPrefix(v.table, framePrefix) {
+		return frameValue{}, fmt.Errorf("%w: a DataFrame without its table", cluster.ErrCorrupt)
+	}
+	return v, nil
+}
+
+// frameAt returns the DataFrame of a key. It is zero for another value, and for none.
+func (s *Store) frameAt(ctx context.Context, k Key) (frameValue, error) {
+	b, err := s.get(ctx, k, cluster.Store.Get)
+	if body, ok := bytes.CutPrefix(b, head(storedFrame)); ok && err == nil {
+		return decodeFrame(body)
+	} else if errors.Is(err, ErrNoValue) {
+		err = nil
+	}
+	return frameValue{}, err
+}
+
+// putFrame stores the table before the key, so whoever gets the key finds all rows.
+func (s *Store) putFrame(ctx context.Context, k Key, d *engine.DataFrame) error {
+	if _, err := s.frameAt(ctx, k); err != nil { // no rows are computed for a key that cannot be used
+		return err
+	}
+	own, err := s.saveFrame(ctx, k, d)
+	if err != nil {
+		return fmt.Errorf("put key %s: %w", k, err)
+	}
+	b, _ := encodeStored(own) // only slices can fail
+	if err = s.put(ctx, k, b); err == nil {
+		return nil
+	}
+	// A put that fails may have stored the key, and then the table must stay.
+	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), lostTime)
+	defer cancel()
+	old, unknown := s.frameAt(asking, k)
+	isTaken := errors.Is(err, ErrValueExists)
+	if unknown != nil && !isTaken || old.table == own.table {
+		return err
+	}
+	if isTaken && old.table != "" {
+		if same, failed := s.sameFrames(ctx, old, own); same || failed != nil {
+			err = failed
+		}
+	}
+	return errors.Join(err, s.dropFrame(ctx, own))
+}
+
+// saveFrame stores the rows of d in a new table, and logs the warnings.
+func (s *Store) saveFrame(ctx context.Context, k Key, d *engine.DataFrame) (v frameValue, _ error) {
+	e := s.run.engine
+	argument := statement.Inside.Arg(d).(*syntax.GoCode).Value.(statement.FrameArgument)
+	if owner, _ := argument.Last.Owner().(*engine.Engine); owner != e {
+		return v, errors.New("the DataFrame must be one of Node.Engine, and not of a session or a transaction")
+	}
+	columns, err := d.Schema(ctx)
+	if err != nil {
+		return v, err
+	} else if len(columns) == 0 {
+		return v, errors.New("a DataFrame without columns cannot be stored")
+	}
+	v.table = framePrefix + strings.ToLower(rand.Text())
+	r, err := e.Exec(ctx, "CREATE TABLE "+frame.TableName(names.Absolute(v.table))+" AS FROM $1", d)
+	for _, warning := range r.Warnings {
+		statement.Inside.Core(e).Logger.Warn(warning, "key", k.Name)
+	}
+	return v, err
+}
+
+// awaitTable waits until this node knows the table of v. The error is engine.ErrNoTable if somebody
+// has dropped it.
+func (s *Store) awaitTable(ctx context.Context, v frameValue) error {
+	waiting, cancel := context.WithTimeout(ctx, catalogueTime)
+	defer cancel()
+	_, err := s.run.engine.WaitTable(waiting, v.table)
+	if err != nil && waiting.Err() != nil && ctx.Err() == nil {
+		return fmt.Errorf("its rows were in %s: %w", v.table, engine.ErrNoTable)
+	}
+	return err
+}
+
+// openFrame returns v as a DataFrame of this node.
+func (s *Store) openFrame(ctx context.Context, v frameValue) (*engine.DataFrame, error) {
+	if err := s.awaitTable(ctx, v); err != nil {
+		return nil, err
+	}
+	return engine.FromTable(s.run.engine, names.Absolute(v.table)), nil
+}
+
+// sameFrames reports whether two DataFrames have the same columns, and the same rows in one order.
+func (s *Store) sameFrames(ctx context.Context, a, b frameValue) (bool, error) {
+	x, err := s.digestOf(ctx, a)
+	if err != nil {
+		return false, err
+	}
+	y, err := s.digestOf(ctx, b)
+	return bytes.Equal(x, y), err
+}
+
+func (s *Store) digestOf(ctx context.Context, v frameValue) ([]byte, error) {
+	d, err := s.openFrame(ctx, v)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := d.Collect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	digest := sha256.New()
+	for i, c := range rows.Columns() {
+		fmt.Fprintf(digest, "%q%q", c.Name, rows.LogicalType(i))
+	}
+	var b []byte
+	for row := range rows.All() {
+		for _, value := range row {
+			b = codec.AppendText(codec.AppendFlag(b[:0], value.Valid), value.String())
+			digest.Write(b)
+		}
+	}
+	return digest.Sum(nil), rows.Close()
+}
+
+// dropFrame removes the rows of v, which no key names. So it goes on even if ctx has ended.
+func (s *Store) dropFrame(ctx context.Context, v frameValue) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*catalogueTime)
+	defer cancel()
+	err := s.awaitTable(ctx, v)
+	if err == nil {
+		err = s.run.engine.Drop(ctx, v.table)
+	}
+	if errors.Is(err, engine.ErrNoTable) {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,116 @@
+package app
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+)
+
+func TestOneNodePutsAFrameAndOthersWaitForIt(t *testing.T) {
+	const query = "SELECT i, DATE '2024-01-01' + i AS day, i::DECIMAL(30, 2) AS m, [i] AS l FROM RANGE(300) r(i)"
+	show := func(d *engine.DataFrame) string {
+		columns, _ := d.Schema(t.Context())
+		rows, err := d.Collect(t.Context())
+		if err != nil {
+			t.Error(err)
+			return ""
+		}
+		return fmt.Sprint(columns, slices.Collect(rows.All()), rows.Close())
+	}
+	for _, n := range []int{1, 3} {
+		onNodes(t, n, func(ctx context.Context, node *Node) error {
+			s, e, k := node.Store(), node.Engine(), Key{Name: "frame"}
+			unsorted := engine.FromSQL(e, query)
+			d := unsorted.OrderBy(engine.Desc(engine.Col("i")))
+			if node.Index() == 0 {
+				Core(e).ChunkRows = 50
+				if err := errors.Join(Put(ctx, s, k, d), Put(ctx, s, k, d)); err != nil {
+					return err
+				}
+				if err := Put(ctx, s, k, unsorted); !errors.Is(err, ErrValueExists) {
+					t.Errorf("other rows: %v", err)
+				}
+				for _, bad := range []*engine.DataFrame{nil, d.Drop("x"), engine.FromSQL(engine.NewConn(e), query)} {
+					if Put(ctx, s, node.Key("bad"), bad) == nil {
+						t.Error("a wrong DataFrame was stored")
+					}
+				}
+			}
+			got, err := GetAndWait[*engine.DataFrame](ctx, s, k)
+			if err != nil {
+				return err
+			} else if got, want := show(got), show(d); got != want {
+				t.Errorf("\n got %.300s\nwant %.300s", got, want)
+			}
+			if err := node.Barrier(ctx, "read"); err != nil || node.Index() != 0 {
+				return err
+			}
+			err = s.Delete(ctx, k)
+			if tables, _ := e.Tables(ctx); len(tables) > 0 {
+				t.Errorf("tables are left: %v", tables)
+			}
+			return err
+		})
+	}
+}
+
+// exchange puts v on all nodes, and gets it again.
+func exchange[T any](ctx context.Context, node *Node, name string, v T) error {
+	if err := Put(ctx, node.Store(), Key{Name: name}, v); err != nil {
+		return err
+	}
+	got, err := GetAndWait[T](ctx, node.Store(), Key{Name: name})
+	if err == nil && !reflect.DeepEqual(got, v) {
+		return fmt.Errorf("%v became %v", v, got)
+	}
+	return err
+}
+
+func TestTheStoreTakesGoValues(t *testing.T) {
+	type point struct {
+		x, y int
+		At   time.Time
+		Next *point
+	}
+	p, squares := point{1, 2, time.Unix(5, 6).UTC(), &point{}}, map[int]int{}
+	for i := range 50 {
+		squares[i] = i * i
+	}
+	onNodes(t, 2, func(ctx context.Context, node *Node) error {
+		err := errors.Join(exchange(ctx, node, "int", 5), exchange(ctx, node, "point", p),
+			exchange(ctx, node, "map", squares), exchange(ctx, node, "any", []any{1, "a", nil}))
+		type point struct{ Y, X int }
+		s := node.Store()
+		_, errChanged := Get[point](ctx, s, Key{Name: "point"})
+		_, errType := Get[string](ctx, s, Key{Name: "int"})
+		for want, err := range map[string]error{
+			"another definition":   errChanged,
+			"int, not a string":    errType,
+			ErrValueExists.Error(): Put(ctx, s, Key{Name: "int"}, 6),
+			"only in its process":  Put(ctx, s, Key{Name: "func"}, func() {}),
+			"a key of its own":     Put(ctx, s, Key{Name: "frames"}, []*engine.DataFrame{nil}),
+		} {
+			if !strings.Contains(fmt.Sprint(err), want) {
+				t.Errorf("got %v, want %s", err, want)
+			}
+		}
+		return err
+	})
+}
+
+func TestStoredGoValuesKeepTheirBytes(t *testing.T) {
+	layout := sha256.Sum256([]byte("1([]int slice (int int ))"))
+	want := "\x0b\x00\x00\x00\x00\x00\x00\x00\x05[]int" + string(layout[:]) + "\x02\x0a\x00"
+	if got, err := encodeValue([]int{5}); string(got) != want {
+		t.Errorf("got %q, %v", got, err)
+	}
+}
