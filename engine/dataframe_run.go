@@ -55,14 +55,65 @@ func (d *DataFrame) Explain(ctx context.Context) (string, error) {
 
 // Save runs the pipeline and stores its rows as a new table, which it returns.
 func (d *DataFrame) Save(ctx context.Context, name string) (*DataFrame, error) {
-	create := action{"CREATE TABLE " + frame.TableName(name) + " AS ", "", func(q *syntax.Query) syntax.Statement {
+	return d.save(ctx, name, false)
+}
+
+// ReplaceTable is like Save, but the table takes the place of any that has its name, in one step,
+// as with CREATE OR REPLACE TABLE. d may read the old table, which stays if d fails.
+func (d *DataFrame) ReplaceTable(ctx context.Context, name string) (*DataFrame, error) {
+	return d.save(ctx, name, true)
+}
+
+func (d *DataFrame) save(ctx context.Context, name string, replace bool) (*DataFrame, error) {
+	verb := "CREATE TABLE "
+	if replace {
+		verb = "CREATE OR REPLACE TABLE "
+	}
+	create := action{verb + frame.TableName(name) + " AS ", "", func(q *syntax.Query) syntax.Statement {
 		q.UniqueNames = true
-		return &syntax.CreateTableAs{Name: syntax.Ref{Name: name, Pos: -1}, Query: q}
+		return &syntax.CreateTableAs{Name: syntax.Ref{Name: name, Pos: -1}, Replace: replace, Query: q}
 	}}
 	if _, err := Finish(d.run(ctx, create)); err != nil {
 		return nil, err
 	}
 	return d.then(frame.Table(d.last.Owner(), name)), nil
+}
+
+// InsertInto runs the pipeline and adds its rows to a table, all or none, as INSERT … BY NAME does:
+// the table must have each column of d, and its other columns get their defaults.
+func (d *DataFrame) InsertInto(ctx context.Context, name string) (Result, error) {
+	insert := "INSERT INTO " + frame.TableName(name) + " BY NAME "
+	_, session, err := d.session(ctx)
+	if err != nil {
+		return Result{}, asError(err)
+	} else if session == nil {
+		return Finish(d.send(ctx, action{before: insert}))
+	}
+	insert += "FROM $1"
+	r, err := Finish(d.last.Owner().(Querier).Query(ctx, insert, d))
+	if e, ok := err.(*Error); ok && e.Statement == insert { // the caller has written no such text
+		err = asError(syntax.NewCodedError(e.Code, "", -1, e.Msg, e.Hint, e.Err))
+	}
+	return r, err
+}
+
+// SQL returns the query of d in the dialect of its session, with all values as literals, so that
+// it runs as it is. A literal has the SQL type of its Go value, whatever stands beside it. Go rows
+// become VALUES. Func1, Func2, flat maps, Local, FromReader and FromFS have no text, and fail.
+func (d *DataFrame) SQL(ctx context.Context) (string, error) {
+	if _, err := d.Schema(ctx); err != nil {
+		return "", err
+	}
+	target, err := targetOf(ctx, d.last.Owner().(Querier))
+	if err != nil {
+		return "", asError(err)
+	}
+	query, err := frame.Generate(d.last, target)
+	if err != nil {
+		return "", asError(err)
+	}
+	text, err := query.Inline(ctx)
+	return text, asError(err)
 }
 
 // WriteFile runs the pipeline and writes its rows to a file, as COPY does: the ending of the path
@@ -172,17 +223,43 @@ func targetOf(ctx context.Context, q Querier) (frame.Target, error) {
 	if !ok {
 		return frame.Target{}, fmt.Errorf("the session has the unknown dialect %q", name)
 	}
-	columns := func(source *frame.Query) (names []string, err error) {
-		rows, err := q.Query(ctx, "DESCRIBE "+source.Text, source.Values...)
-		if err != nil {
-			return nil, innerError(err)
-		}
-		for rows.Next() {
-			names = append(names, rows.Value(0).Str)
-		}
-		return names, innerError(rows.Close())
+	columns := func(source *frame.Query) ([]string, error) {
+		names, _, err := describeQuery(ctx, q, source)
+		return names, err
 	}
-	return frame.Target{Dialect: dialect, Arg: statement.Arg, Columns: columns}, nil
+	ofFiles := func(source *frame.Query) ([]string, error) { return describeFiles(ctx, q, source) }
+	return frame.Target{Dialect: dialect, Arg: statement.Arg, Columns: columns, FileColumns: ofFiles}, nil
+}
+
+// describeQuery returns the names of the columns of a query, and the warnings of its DESCRIBE.
+func describeQuery(ctx context.Context, q Querier, source *frame.Query) (names, warnings []string, _ error) {
+	rows, err := q.Query(ctx, "DESCRIBE "+source.Text, source.Values...)
+	if err != nil {
+		return nil, nil, innerError(err)
+	}
+	for rows.Next() {
+		names = append(names, rows.Value(0).Str)
+	}
+	err = rows.Close()
+	return names, rows.Warnings(), innerError(err)
+}
+
+// describeFiles returns the names of all columns of some files. DESCRIBE warns if it has seen only
+// their first rows. Then a query reads all, and returns none.
+func describeFiles(ctx context.Context, q Querier, source *frame.Query) ([]string, error) {
+	names, warnings, err := describeQuery(ctx, q, source)
+	if err != nil || len(warnings) == 0 {
+		return names, err
+	}
+	rows, err := q.Query(ctx, source.Text+" LIMIT 1 OFFSET 1000000000000000", source.Values...)
+	if _, err := Finish(rows, err); err != nil {
+		return nil, innerError(err)
+	}
+	names = nil
+	for _, c := range rows.Columns() {
+		names = append(names, c.Name)
+	}
+	return names, nil
 }
 
 // innerArgument is inner for an argument of a statement, which may also be a DataFrame.

@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -44,11 +44,12 @@ func FromSQL(q Querier, text string, args ...any) *DataFrame {
 // FromStructs returns a row for each struct, or pointer to one. Each exported field is a column,
 // with the name in its tag db or json, or else its own. Any other T is one column, called value. A
 // nil pointer, slice or map is NULL. The rows are not copied, and must not change while the
-// DataFrame runs. A client cannot run it.
+// DataFrame runs. A client sends them each time.
 func FromStructs[T any](q Querier, rows []T) *DataFrame {
-	return &DataFrame{last: frame.GoRows(q, "FromStructs", func() (plan.Table, error) {
+	return &DataFrame{last: frame.GoRows(q, "FromStructs", func() (*sql.GoRows, error) {
 		fields, schema, err := rowColumns(reflect.TypeFor[T](), "value")
-		return plan.NewGoTable("structs", schema, int64(len(rows)), structRows[T]{rows, fields, schema}.scan), err
+		scan := structRows[T]{rows, fields, schema}.scan
+		return &sql.GoRows{Name: "structs", Schema: schema, Count: int64(len(rows)), Scan: scan}, err
 	})}
 }
 
@@ -105,14 +106,14 @@ func (s structRows[T]) convert(ctx context.Context, emit func(*vector.Batch) err
 
 // FromArrow returns the rows of batches that all have a schema, with the types that they would have
 // in an Arrow file. The batches are neither copied nor retained: release them only after the last
-// run of the DataFrame. A client cannot run it.
+// run of the DataFrame. A client sends them each time.
 func FromArrow(q Querier, schema *arrow.Schema, batches ...arrow.RecordBatch) *DataFrame {
 	batches = slices.Clone(batches)
-	return &DataFrame{last: frame.GoRows(q, "FromArrow", func() (plan.Table, error) {
+	return &DataFrame{last: frame.GoRows(q, "FromArrow", func() (*sql.GoRows, error) {
 		all, err := format.NewArrowBatches(schema, batches)
 		if err != nil {
 			return nil, err
 		}
-		return plan.NewGoTable("Arrow", all.Schema, all.Rows, all.Scan), nil
+		return &sql.GoRows{Name: "Arrow", Schema: all.Schema, Count: all.Rows, Scan: all.Scan}, nil
 	})}
 }

@@ -31,7 +31,7 @@ func (f querierFunc) Query(ctx context.Context, text string, args ...any) (*Rows
 }
 
 // eachQuerier calls f for each sort of Querier, with the table t. isClient says that it refuses Go
-// code and files.
+// code.
 func eachQuerier(t *testing.T, f func(t *testing.T, q Querier, isClient bool)) {
 	open := func(t *testing.T) *Engine { return OpenEngine(t, Options{Threads: 2}) }
 	client := func(t *testing.T) *remote.Client { return ServeTo(t, open(t), remote.ServeOptions{}) }
@@ -164,7 +164,7 @@ func arrowBatch(t *testing.T, schema *arrow.Schema, rows string) arrow.RecordBat
 	return b
 }
 
-func TestFramesReadFilesAndGoValuesExceptOnClients(t *testing.T) {
+func TestFramesReadGoValuesAndRunGoCodeExceptOnClients(t *testing.T) {
 	t.Parallel()
 	type visit struct {
 		K      int `db:"k"`
@@ -197,7 +197,8 @@ func TestFramesReadFilesAndGoValuesExceptOnClients(t *testing.T) {
 			"k INT, x INT; 2, 0; 2, 1":        eachTwice(k.Limit(1), "x"),
 			"k INT":                           k.Local().Limit(0),
 		} {
-			if !isClient || strings.Contains(want, "c1") {
+			hasCode := strings.HasPrefix(want, "func") || strings.HasPrefix(want, "k INT, x") || want == "k INT"
+			if !isClient || !hasCode {
 				wantFrame(t, d, want)
 			} else {
 				wantFrameError(t, d, "needs an engine in this process")
@@ -370,8 +371,10 @@ func TestFromArrowWarnsOfWhatItLoses(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	schema := arrow.NewSchema([]arrow.Field{{Name: "f", Type: arrow.PrimitiveTypes.Float64}, {Name: "n", Type: arrow.Null}}, nil)
 	b := arrowBatch(t, schema, `[{"f": "NaN"}, {"f": 1}]`)
-	if r, err := Finish(FromArrow(e, schema, b).Collect(t.Context())); len(r.Warnings) != 1 {
-		t.Errorf("the warnings are %q, %v", r.Warnings, err)
+	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
+		if r, err := Finish(FromArrow(q, schema, b).Collect(t.Context())); len(r.Warnings) != 1 {
+			t.Errorf("the warnings are %q, %v", r.Warnings, err)
+		}
 	}
 	wantFrameError(t, FromArrow(e, schema, b, nil), "batch 2 is nil")
 	wantFrameError(t, FromArrow(e, arrow.NewSchema(schema.Fields()[:1], nil), b), "batch 1 has another schema")

@@ -18,7 +18,8 @@
 // Most programs need only these names:
 //
 //   - Run SQL: [Engine.Query], [Engine.QueryRow], [Engine.Exec]; [ReadOnly] if it is untrusted.
-//   - Start a DataFrame: [FromTable], [FromFile], [FromSQL], [FromStructs], [FromArrow].
+//   - Start a DataFrame: [FromTable], [FromFile], [FromFS], [FromReader], [FromSQL],
+//     [FromStructs], [FromArrow].
 //   - Read [Rows]: [Collect] or [Stream] for structs, [Rows.Scan], [Rows.Arrow], [Rows.Write].
 //   - Add rows: [Engine.Load] from a file, an [Appender] from structs.
 //   - Isolate work: [Engine.Begin] for a transaction, [NewSession] for settings of its own.

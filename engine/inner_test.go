@@ -8,7 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"github.com/eau2db/eau2/engine/internal/frame"
-	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
 )
 
 func FuzzFoldRequest(f *testing.F) {
@@ -57,5 +57,5 @@ func SetRecordText(r array.RecordReader, text int) { r.(*arrowReader).text = tex
 
 // Broken returns a pipeline that panics when it is bound.
 func Broken(e *Engine) *DataFrame {
-	return &DataFrame{last: frame.GoRows(e, "Broken", func() (plan.Table, error) { panic("broken") })}
+	return &DataFrame{last: frame.GoRows(e, "Broken", func() (*sql.GoRows, error) { panic("broken") })}
 }

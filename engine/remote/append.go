@@ -184,7 +184,7 @@ func (s *service) appendRows(
 	return cluster.Encode(outcomeOf(r)), r.Close()
 }
 
-// receivedRows reads the rows that a client's appender sends.
+// receivedRows reads the rows that a client's appender or DataFrame sends.
 type receivedRows struct {
 	service *service
 	in      *wire.Receiver

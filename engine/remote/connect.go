@@ -258,15 +258,16 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if err != nil {
 		return nil, err
 	}
-	params, err := encodeParams(as)
-	if err != nil {
-		return nil, err
-	}
 	q, err := c.newQuery(ctx, text)
 	if err != nil {
 		return nil, err
 	}
-	q.Params = params
+	if err := q.addSources(as); err != nil {
+		return nil, err
+	}
+	if q.Params, err = encodeParams(as); err != nil {
+		return nil, err
+	}
 	st, _, err := statement.Parse(ctx, nil, q.session.Settings().Dialect, text, as)
 	if err == nil {
 		err = statement.CheckReadOnly(ctx, st)

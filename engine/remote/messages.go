@@ -53,6 +53,9 @@ type query struct {
 	Sending   int     `json:"sending,omitempty"`    // firstUpload or secondUpload, or 0 if the file comes only once
 	Files     string  `json:"files,omitempty"`      // the id with which the node has answered nameFiles
 
+	Rows    []sentRows `json:"rows,omitempty"` // the parameters that stand for rows among the Files
+	sources []sentFile // the files that parameters stand for; see addSources
+
 	Constraints bool   `json:"constraints,omitempty"` // the setting
 	Strict      *bool  `json:"strict,omitempty"`      // likewise; nil leaves it to the node
 	SearchPath  string `json:"search_path,omitempty"` // likewise

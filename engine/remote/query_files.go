@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -20,6 +21,7 @@ import (
 	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -32,8 +34,11 @@ import (
 type sentFile struct {
 	Written []byte `json:"written"` // the file, directory or pattern as the statement has it
 	Name    []byte `json:"name"`    // empty for a pattern that matches no file
-	path    string
+	send    contentSender
 }
+
+// contentSender sends the blocks of a file.
+type contentSender func(context.Context, *wire.Put) error
 
 // endOfFile is the metadata that follows the blocks of each file.
 const endOfFile = "end"
@@ -43,21 +48,34 @@ func (c *Client) runWithFiles(ctx context.Context, st syntax.Statement, q query)
 	refs := syntax.ClientFiles(st, func(in *syntax.Query, e ast.Expr) []string {
 		return sql.ClientPaths(ctx, in, e, c.pathVariables())
 	})
-	if refs == nil || q.ReadOnly {
+	refs = slices.DeleteFunc(refs, func(ref syntax.Ref) bool {
+		isRef := func(f sentFile) bool { return string(f.Written) == ref.Name }
+		return q.ReadOnly || slices.ContainsFunc(q.sources, isRef)
+	})
+	if len(refs) == 0 && q.sources == nil {
 		return c.run(ctx, st, q)
 	}
-	sending, stop := context.WithCancel(ctx)
+	var losses loss.Tally
+	sending, stop := context.WithCancel(loss.With(ctx, &losses))
 	defer stop()
 	files, unsent := listFiles(sending, refs)
+	files = append(files, q.sources...)
 	if files != nil {
 		var err error
 		if q.Files, err = c.sendFiles(sending, files); errors.Is(err, wire.ErrNoHandler) {
+			if q.sources != nil {
+				return nil, sqlstate.New(sqlstate.FeatureNotSupported,
+					"the node is too old to query the rows or files of a program: upgrade it, or write them to a table")
+			}
 			unsent = errors.New("the node is too old to query a file of the client: upgrade it, or LOAD the file")
 		} else if err != nil {
 			return nil, c.refine(ctx, err, string(q.Text))
 		}
 	}
 	r, err := c.run(ctx, st, q) // the statement may not need the files that were not sent
+	if err == nil {
+		r.Warnings = append(r.Warnings, losses.Warnings()...)
+	}
 	if e := (*syntax.Error)(nil); unsent != nil && errors.Is(err, statement.ErrClientFile) && errors.As(err, &e) {
 		const hint = "from_node=true in read_parquet(…) or read_csv(…) names a file of the node"
 		cause := errors.Join(unsent, statement.ErrClientFile)
@@ -103,7 +121,7 @@ func listFiles(ctx context.Context, refs []syntax.Ref) (files []sentFile, unsent
 		}
 		if errors.Is(err, fs.ErrNotExist) && strings.ContainsAny(ref.Name, fileset.Wildcards) {
 			if len(sor.Files(found)) == 0 { // the statement may allow that
-				files = append(files, sentFile{Written: []byte(ref.Name)})
+				files = append(files, sentFile{Written: []byte(ref.Name), send: pathSender("")})
 				continue
 			}
 		}
@@ -116,7 +134,7 @@ func listFiles(ctx context.Context, refs []syntax.Ref) (files []sentFile, unsent
 			unsent = cmp.Or(unsent, fmt.Errorf("open %s: it has no files with rows", objstore.Name(found)))
 		}
 		for _, path := range paths {
-			files = append(files, sentFile{[]byte(ref.Name), []byte(objstore.Name(path)), path})
+			files = append(files, sentFile{[]byte(ref.Name), []byte(objstore.Name(path)), pathSender(path)})
 		}
 	}
 	return files, unsent
@@ -136,9 +154,9 @@ func (c *Client) sendFiles(ctx context.Context, files []sentFile) (id string, _ 
 	}
 	context.AfterFunc(ctx, put.Abort)
 	for _, file := range files {
-		if err := file.send(ctx, put); err != nil {
+		if err := file.send(ctx, put); err != nil && !errors.Is(err, errPutEnded) {
 			return "", err
-		} else if put.Metadata([]byte(endOfFile)) != nil {
+		} else if err != nil || put.Metadata([]byte(endOfFile)) != nil {
 			break // Finish says why
 		}
 	}
@@ -151,17 +169,19 @@ func (c *Client) sendFiles(ctx context.Context, files []sentFile) (id string, _ 
 	}
 }
 
-// send sends the blocks of the file, if there is one.
-func (file sentFile) send(ctx context.Context, put *wire.Put) error {
-	if file.path == "" {
-		return nil
+// pathSender returns the sender of the file at a path of package sor, or of nothing for "".
+func pathSender(path string) contentSender {
+	return func(ctx context.Context, put *wire.Put) error {
+		if path == "" {
+			return nil
+		}
+		f, err := sor.OpenRaw(path)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		return sendFile(ctx, put, f)
 	}
-	f, err := sor.OpenRaw(file.path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	return sendFile(ctx, put, f)
 }
 
 // filesTime is how long files wait for their query.

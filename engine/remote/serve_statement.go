@@ -33,6 +33,11 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 	if params, err = decodeParams(q.Params); err != nil {
 		return q, nil, nil, release, err
 	}
+	for _, rows := range q.Rows {
+		if err = rows.bind(params, session); err != nil {
+			return q, nil, nil, release, err
+		}
+	}
 	if err = q.configure(session); err != nil {
 		return q, nil, nil, release, err
 	}

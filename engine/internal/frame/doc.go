@@ -12,6 +12,7 @@
 // names of each source, and derives those of most other steps. A name that is repeated, or that SQL
 // cannot spell, has another identifier until the last SELECT. The binder keeps the order of a CTE.
 //
-// Go code and Go rows are parameters too, of GO_CALL and GO_TABLE, which only an engine in this
-// process can bind. [Query.Locate] turns the position of an error into the method that caused it.
+// Go code is a parameter too, of GO_CALL or GO_TABLE, which only an engine in this process can
+// bind. The rows and files of a program are parameters in FROM, which a client sends ahead.
+// [Query.Locate] turns the position of an error into the method that caused it.
 package frame

@@ -5,6 +5,9 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -25,7 +28,7 @@ func Table(owner any, name string) *Step {
 func File(owner any, path string, first []string) *Step {
 	return &Step{owner, "FromFile", func(w *writer) {
 		w.print("SELECT * FROM ", Value(path))
-		all := w.describe()
+		all := w.describeFiles(path)
 		if copy(all, first) < len(first) {
 			w.fail(fmt.Errorf("%d names for %s", len(first), plan.Plural(int64(len(all)), "column")))
 		}
@@ -41,12 +44,44 @@ func SQL(owner any, query Expr) *Step {
 	}}
 }
 
-// GoRows reads the table that open returns, which comes from plan.NewGoTable.
-func GoRows(owner any, method string, open func() (plan.Table, error)) *Step {
+// GoRows reads the rows that open returns.
+func GoRows(owner any, method string, open func() (*sql.GoRows, error)) *Step {
 	return &Step{owner, method, func(w *writer) {
-		t, err := open()
-		w.fail(err)
-		w.goTable(t)
-		w.rename(w.describe())
+		rows, err := open()
+		if err != nil {
+			w.fail(err)
+			return
+		}
+		w.goSource(rows)
+		all := make([]string, len(rows.Schema.Columns))
+		for i, c := range rows.Schema.Columns {
+			all[i] = c.Name
+		}
+		w.rename(all)
 	}}
+}
+
+// GoFiles reads files of the program, or fails with err if that is not nil.
+func GoFiles(owner any, method string, files *sql.GoFiles, err error) *Step {
+	return &Step{owner, method, func(w *writer) {
+		w.fail(err)
+		w.goSource(files)
+		w.rename(w.describeFiles(files.Pattern))
+	}}
+}
+
+func (w *writer) goSource(v any) {
+	w.print("SELECT * FROM ", Value(&syntax.GoCode{What: w.method, Value: v, IsFrame: true}))
+}
+
+// describeFiles is describe for a query of the files at a path.
+func (w *writer) describeFiles(path string) []string {
+	format := fileformat.OfName(path)
+	if w.FileColumns == nil || format == fileformat.CSV || format == fileformat.TSV {
+		return w.describe()
+	}
+	usual := w.Columns
+	w.Columns = w.FileColumns
+	defer func() { w.Columns = usual }()
+	return w.describe()
 }

@@ -19,6 +19,8 @@ type Target struct {
 	Arg func(v any) (syntax.Arg, error)
 	// Columns returns the names of the columns of a query.
 	Columns func(*Query) ([]string, error)
+	// FileColumns is Columns for files whose later rows may have further columns. It may be nil.
+	FileColumns func(*Query) ([]string, error)
 }
 
 // Generate returns the query for the rows of a step.

@@ -15,7 +15,7 @@ import (
 const (
 	// GoCall takes a *function.Func and its arguments, or a Condition and one.
 	GoCall = "GO_CALL"
-	// GoTable stands in FROM. It takes a plan.Table, or a FlatMap or Local and the name of a CTE.
+	// GoTable stands in FROM. It takes a FlatMap or Local, and the name of a CTE.
 	GoTable = "GO_TABLE"
 )
 
@@ -70,9 +70,6 @@ func (b *binder) goCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 // goTable binds a GoTable.
 func (b *binder) goTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, error) {
 	b.varies = true
-	if t, ok := b.goCode(call).(plan.Table); ok {
-		return relOf(plan.AllOf(t)), nil
-	}
 	in, err := b.with(e.With, call.Args[1].(*ast.Name), outer)
 	if err != nil {
 		return nil, err

@@ -31,6 +31,7 @@ type FileRef struct {
 	Options  *sor.Options // may be nil
 	FromNode bool         // the file is the node's, and not the client's
 	NoRows   bool         // only the columns are needed, and they may be estimated
+	Go       *GoFiles     // where Path is, if the program has given the files; else nil
 	Reader   access.Reader
 }
 

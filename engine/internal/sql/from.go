@@ -131,7 +131,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	}
 	if n.Spelling == ast.AsParam {
 		if b.params[at].Code != nil {
-			return b.frameArgument(e, at)
+			return b.goSource(e, at)
 		}
 		if _, ok := b.ParamString(at); !ok {
 			return nil, b.Errorf(at, "", "the name of a file is a STRING, not %s", b.Args[at].Value.Type)
@@ -192,9 +192,10 @@ func (b *binder) findObject(name string) (plan.Table, error) {
 
 // fileTable returns the table of the file with a name, which is at token at.
 func (b *binder) fileTable(e *ast.Source, name string, at int) (plan.Table, error) {
-	ref := FileRef{Path: name, Options: e.Options, FromNode: e.FromNode, Reader: b.reader}
+	ref := FileRef{Path: name, Options: e.Options, FromNode: e.FromNode, Reader: b.reader, Go: b.goFiles(at)}
 	ref.NoRows = b.described != nil && b.described.Span == e.Span // e may be a copy
-	t, err := b.find(fmt.Sprintf("'%s%+v%t%t", name, e.Options, e.FromNode, ref.NoRows), func() (plan.Table, error) {
+	key := fmt.Sprintf("'%s%+v%t%t%p", name, e.Options, e.FromNode, ref.NoRows, ref.Go)
+	t, err := b.find(key, func() (plan.Table, error) {
 		return b.cat.File(b.ctx, ref)
 	})
 	if err != nil {

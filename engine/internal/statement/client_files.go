@@ -5,7 +5,9 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"io"
 	"io/fs"
+	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/fileset"
@@ -29,6 +31,22 @@ type sentPath struct {
 	objects []objstore.Object
 }
 
+func newSentPath(shown string) *sentPath {
+	space := rand.Text()
+	return &sentPath{space: space, address: objstore.Local(space, shown)}
+}
+
+// add adds a file. read is an objstore.Object.Read.
+func (p *sentPath) add(name string, size int64, read func(context.Context, []byte, int64) error) {
+	p.objects = append(p.objects, objstore.Object{
+		Address: objstore.Local(p.space, name).Path(), Size: size, Version: p.space, Read: read, Release: func() {},
+	})
+}
+
+// ParamPath returns the path under which a client sends the rows or files of a parameter. It is
+// that of no file and no other parameter. Messages show only the name.
+func ParamPath(index int, name string) string { return fmt.Sprint(index, "\x00", name) }
+
 // NewSentFiles returns an empty SentFiles, which must be closed.
 func (c *Core) NewSentFiles() (*SentFiles, error) {
 	content, err := c.temp.CreateTemp()
@@ -43,20 +61,34 @@ func (f *SentFiles) Write(b []byte) (int, error) { return f.content.Write(b) }
 func (f *SentFiles) EndFile(written, name string) {
 	p, start := f.paths[written], f.ended
 	if p == nil {
-		p = &sentPath{space: rand.Text()}
-		p.address, f.paths[written] = objstore.Local(p.space, objstore.Parse(written).String()), p
+		_, shown, isParam := strings.Cut(written, "\x00")
+		if !isParam {
+			shown = objstore.Parse(written).String()
+		}
+		p = newSentPath(shown)
+		f.paths[written] = p
 	}
 	f.ended = f.content.Size()
 	if name == "" {
 		return
 	}
-	p.objects = append(p.objects, objstore.Object{
-		Address: objstore.Local(p.space, name).Path(), Size: f.ended - start, Version: p.space, Release: func() {},
-		Read: func(_ context.Context, b []byte, at int64) error {
-			_, err := f.content.ReadAt(b, start+at)
-			return err
-		},
-	})
+	p.add(name, f.ended-start, readFrom(f.content, start))
+}
+
+// readFrom returns the objstore.Object.Read of the bytes that begin at start.
+func readFrom(content *tempfile.File, start int64) func(context.Context, []byte, int64) error {
+	return func(_ context.Context, b []byte, at int64) error {
+		_, err := content.ReadAt(b, start+at)
+		return err
+	}
+}
+
+// Open returns the only file of a path. f may be nil.
+func (f *SentFiles) Open(written string) (io.Reader, error) {
+	if f == nil || f.paths[written] == nil || len(f.paths[written].objects) != 1 {
+		return nil, ErrClientFile
+	}
+	return f.paths[written].objects[0].Open(), nil
 }
 
 // Close removes the files, and all that the engine has cached of them.
@@ -91,6 +123,13 @@ func (pl *planner) sentPath(ref sql.FileRef) *sentPath {
 // a file of the node, a client needs the right that LOAD needs.
 func (pl *planner) locate(ctx context.Context, ref sql.FileRef) (context.Context, objstore.Address, error) {
 	pl.uncacheable = true
+	if ref.Go != nil {
+		p, err := pl.tables.goFiles.find(ctx, pl.core.temp, ref.Go)
+		if err != nil {
+			return ctx, objstore.Address{}, err
+		}
+		return objstore.Confine(ctx, p.list), p.address, nil
+	}
 	if p := pl.sentPath(ref); p != nil {
 		if p.objects == nil {
 			return ctx, p.address, fileset.OpenError(p.address.String(), fs.ErrNotExist)

@@ -37,6 +37,8 @@ type Tables struct {
 
 	files source.Files
 	texts textFiles
+
+	goFiles goFiles
 }
 
 // snapshot returns the snapshot of the statement, which is taken at its first table lookup.
@@ -117,6 +119,7 @@ func (s *Tables) release() {
 		t.Release()
 	}
 	s.files.Release()
+	s.goFiles.release(s.core)
 	s.texts.release()
 	s.advisory.end()
 	s.held, s.named, s.advisory = nil, nil, nil

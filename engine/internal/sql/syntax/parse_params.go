@@ -229,11 +229,11 @@ func (a Arg) Argument() govalue.Argument {
 	return govalue.Argument{Value: a.Value, List: a.List, Kind: a.Kind, Datum: a.Go}
 }
 
-// GoCode is an argument that cannot leave its process: Go code, or rows in Go.
+// GoCode is an argument that is no value: Go code, or the rows or files of a program.
 type GoCode struct {
 	What    string // errors call the code so
 	Value   any    // see sql.GoCall
-	IsFrame bool   // the code is a whole DataFrame, which stands for a table
+	IsFrame bool   // the code is a whole DataFrame or its source, which stands for a table
 }
 
 // IsDecimal reports whether a is a decimal number, and not the nearest FLOAT of some number.
