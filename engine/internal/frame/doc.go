@@ -21,6 +21,7 @@
 // pass that on, until one needs the rows in order and sorts by it. Last, the sorts and positions
 // that nothing observes are removed.
 //
-// Go code and Go rows are parameters too, of GO_CALL and GO_TABLE, which only an engine in this
-// process can bind. [Query.Locate] turns the position of an error into the method that caused it.
+// Go code is a parameter too, of GO_CALL or GO_TABLE, which only an engine in this process can
+// bind. The rows and files of a program are parameters in FROM, which a client sends ahead.
+// [Query.Locate] turns the position of an error into the method that caused it.
 package frame

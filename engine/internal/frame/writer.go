@@ -22,6 +22,8 @@ type Target struct {
 	Columns func(*Query) ([]string, error)
 	// Types returns their types.
 	Types func(*Query) (sqltype.Schema, error)
+	// FileColumns is Columns for files whose later rows may have further columns. It may be nil.
+	FileColumns func(*Query) ([]string, error)
 }
 
 // Generate returns the query for the rows of a step.

@@ -121,14 +121,7 @@ func (pl *planner) generate(
 		}
 		return names, err
 	}
-	types := func(source *frame.Query) (sqltype.Schema, error) {
-		b, err := pl.bindSteps(ctx, source, false)
-		if err != nil {
-			return sqltype.Schema{}, err
-		}
-		return plan.SchemaOf(b.Plan), nil
-	}
-	return frame.Generate(last, frame.Target{Dialect: d, Local: true, Arg: Arg, Columns: columns, Types: types})
+	return frame.Generate(last, frame.Target{Dialect: d, Local: true, Arg: Arg, Columns: columns, Types: describe})
 }
 
 func (pl *planner) bindSteps(ctx context.Context, generated *frame.Query, uniqueNames bool) (*sql.Bound, error) {
