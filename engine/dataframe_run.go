@@ -241,7 +241,24 @@ func targetOf(ctx context.Context, q Querier) (frame.Target, error) {
 		return schema, innerError(err)
 	}
 	ofFiles := func(source *frame.Query) ([]string, error) { return describeFiles(ctx, q, source) }
-	return frame.Target{Dialect: dialect, Arg: statement.Arg, Columns: columns, Types: types, FileColumns: ofFiles}, nil
+	macro := func(name string) (string, error) { return macroText(ctx, q, name) }
+	return frame.Target{
+		Dialect: dialect, Arg: statement.Arg, Columns: columns, Types: types, Macro: macro, FileColumns: ofFiles,
+	}, nil
+}
+
+// macroText returns the statement of the macro with a name in upper case, or "".
+func macroText(ctx context.Context, q Querier, name string) (text string, _ error) {
+	rows, err := q.Query(ctx, "SHOW FUNCTIONS LIKE "+syntax.QuoteString(strings.ReplaceAll(name, `\`, "_")))
+	if err != nil {
+		return "", innerError(err)
+	}
+	for rows.Next() {
+		if rows.Value(0).Str == name && rows.Value(1).Str == "macro" {
+			text = strings.Clone(rows.Value(3).Str)
+		}
+	}
+	return text, innerError(rows.Close())
 }
 
 // describeQuery returns the names of the columns of a query, and the warnings of its DESCRIBE.

@@ -25,7 +25,8 @@ type frameCase struct {
 func checkFrames(t *testing.T, cases func(all, d *DataFrame) []frameCase) {
 	t.Parallel()
 	e := OpenEngine(t, Options{Threads: 2})
-	RunAll(t, e, recordedTable)
+	RunAll(t, e, recordedTable, "CREATE MACRO peers(x) AS (SELECT COUNT(*) FROM t o WHERE o.k = x)",
+		"CREATE MACRO mates(x) AS peers(x) - 1", "CREATE MACRO head(x) AS FIRST(x) + (SELECT 0)")
 	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
 		all := FromTable(q, "t")
 		for n, c := range cases(all, all.Select(Col("i"), Col("k"))) {
@@ -65,10 +66,20 @@ func TestFrameStepsFollowTheOrder(t *testing.T) {
 			{joined.Union(joined).Select(i), "i: 7; 3; NULL; 7; 3; NULL"},
 			{joined.Select(RowNumber().Expr(), Lag(i, 1).Expr()), "row_number lag: 1, NULL; 2, 7; 3, 3"},
 			{joined.Select(Sum(k).Over(Window{}.Rows(-Unbounded, 0)), Sum(k).Expr()), "sum sum: 2, 5; 4, 5; 5, 5"},
-			{joined.GroupBy().Agg(CallAgg("FIRST", i), CallAgg("LIST", k)), "first list: 7, '[2,2,1]'"},
+			{joined.GroupBy().Agg(CallAgg("FIRST", i), CallAgg("LIST", k)), "first list: 7, '[2, 2, 1]'"},
 			{joined.Select(SQLExpr("FIRST(i) + (SELECT 1)").As("x")), "x: 8"},
 			{joined.Select(SQLExpr("COLUMNS(*)")).Limit(1), "i k: 7, 2"},
 			{joined.Join(joined, "k").Drop("k"), "i i_right: 7, 7; 7, 3; 3, 7; 3, 3; NULL, NULL"},
+			{down.Select(Call("mates", k)), "mates: 1; 1; 0"},
+			{down.Select(Call("head", i)), "head: 7"},
+			{down.Select(Lag(Call("mates", k), 1).Expr()), "lag: NULL; 1; 1"},
+			{down.GroupBy().Agg(CallAgg("LIST", SQLExpr("(SELECT MAX(o.i) FROM t o WHERE o.i = ?)", i.Add(4)))).
+				Select(Col("list").Index(2).As("x")), "x: 7"},
+			{down.Select(SQLExpr("SUM(SUM(i)) OVER ()").As("x")), "x: 10"},
+			{down.With(i.Add(1).As("j")).Filter(k.Gt(1)).Join(keys, "k"), "i k j: 7, 2, 8; 3, 2, 4"},
+			{d.OrderBy(Asc(i)).Filter(k.Gt(1)).Join(keys, "k").FullJoin(keys, "k"), "i k: 3, 2; 7, 2; NULL, 1"},
+			{down.Limit(1).Join(keys, "k"), "i k: 7, 2"},
+			{d.OrderBy(Asc(Call("nothing_like_it", i))).GroupBy().Agg(Count()), "!OrderBy: unknown function"},
 			{keys.RightJoin(down, "k").Select(i), "i: 7; 3; NULL"},
 			{down.Limit(2).FullJoin(keys, "k"), "i k: 7, 2; 3, 2; NULL, 1"},
 			{all.OrderBy(Desc(i)).Join(keys, "k").Explode("l").Join(keys, "k").Select(Col("l")), "l: 3; 10; 20"},
@@ -133,7 +144,11 @@ func TestFramesSortOnlyWhereTheOrderIsObserved(t *testing.T) {
 		{d.Join(all, "k").Union(d.Join(d, "k")).GroupBy("k").Agg(Count()), "Sort", 0},
 		{d.Join(all, "k").GroupBy("k").Agg(Count()), "Window", 0},
 		{all.SemiJoin(d, "k"), "Sort", 0},
-		{d.Join(all, "k").Join(all, "i").Join(all, "s"), "Sort", 2},
+		{d.Join(all, "k").Join(all, "i").Join(all, "s"), "Sort", 1},
+		{d.Filter(Col("k").Gt(0)).Drop("i").LeftJoin(all, "k").Limit(2), "Sort", 1},
+		{d.Over(PartitionBy("k"), Count()), "Sort", 1},
+		{d.Over(Window{}, RowNumber()), "Sort", 1},
+		{d.GroupBy().Agg(Sum(Call("COALESCE", Col("i"), Col("k")))), "Sort", 0},
 		{d.Filter(Col("k").Gt(0)).Drop("i").Limit(2), "Top 2", 1},
 	} {
 		if plan := must(c.frame.Explain(t.Context())); strings.Count(plan, c.word) != c.times {
@@ -195,6 +210,7 @@ func TestAggregatesOfFramesAreExpressions(t *testing.T) {
 			{d.OrderBy(Asc(Count().Over(PartitionBy("k")))).Select(i), "i: NULL; 3; 7"},
 			{all.Select(Sum(i).Over(byDay.Span(-424*day, 0)), Sum(i).Over(byDay.Span(1-424*day, Unbounded))).Limit(1), "sum sum: 10, 3"},
 			{d.Over(Window{}, SQLExpr("SUM(i)").Agg()), "!needs Aggs"},
+			{d.Select(repeated(k, 30, func(x Expr, _ int) Expr { return Count().Over(PartitionBy(x)) })), "count: 2; 1; 2"},
 			{d.Select(Agg{}.Expr()), "!an empty Agg"},
 		}
 	})

@@ -57,15 +57,22 @@ func (a Agg) write(w *writer) {
 // mayKeepNulls has the functions for which IGNORE NULLS is neither the default nor an error.
 var mayKeepNulls = []string{"LAG", "LEAD", "FIRST_VALUE", "LAST_VALUE", "NTH_VALUE", "FIRST", "LAST"}
 
+// function returns the function of a, or nil if only the binder knows it.
+func (a Agg) function() *aggregate.Func {
+	name := strings.ToUpper(a.Func)
+	if f, ok := function.LookupAggregate(name); ok {
+		return f
+	}
+	return aggregate.LookupWindow(name)
+}
+
+func ordersPeers(f *aggregate.Func) bool { return f != nil && (f.Ordered || f.SplitsPeers) }
+
 // writeCall writes a without the clauses after it, with its arguments in a setting.
 func (a Agg) writeCall(w *writer, args setting) {
-	name := strings.ToUpper(a.Func)
-	f, ok := function.LookupAggregate(name)
-	if !ok {
-		f = aggregate.LookupWindow(name)
-	}
+	name, f := strings.ToUpper(a.Func), a.function()
 	isOpaque := f == nil || f.User
-	if isOpaque || f.Ordered || f.SplitsPeers {
+	if isOpaque || ordersPeers(f) {
 		w.traits.seesOrder = true
 	}
 	opening, closing := quote(a.Func)+"(", ")"
@@ -76,7 +83,7 @@ func (a Agg) writeCall(w *writer, args setting) {
 		closing = " IGNORE NULLS)"
 	}
 	args.function, args.isShadowed = cmp.Or(w.setting.function, a.Name, a.Func), w.setting.isShadowed
-	w.printIn(args, operation(isClosed, opening, a.Args, closing))
+	w.printIn(args, operation(isClosed, opening, inOrder(a.Args), closing))
 }
 
 // needsWindow reports whether a is a function such as RANK.
@@ -111,7 +118,7 @@ func (s *Step) Aggregate(keys []Expr, aggs []Agg) *Step {
 }
 
 func (w *writer) groupKeys(keys []Expr) []Expr {
-	return w.expand(allIn(setting{isNested: true}, keys)...)
+	return w.expand(allIn(setting{isNested: true}, inOrder(keys))...)
 }
 
 // group writes a query with GROUP BY, of expressions that have been expanded.

@@ -178,5 +178,9 @@ func Index(x, i Expr) Expr { return operation(isClosed, "(", x, ")[", i.whole(),
 
 // GoCall is a call of a function that is not registered.
 func GoCall(f *function.Func, args ...Expr) Expr {
-	return operation(isClosed, sql.GoCall+"(", code("a Go function without a name", f), ", ", args, ")").As(f.Name)
+	call := operation(isClosed, sql.GoCall+"(", code("a Go function without a name", f), ", ", args, ")")
+	return Expr{Name: f.Name, write: func(w *writer) {
+		w.traits.mayVary = true
+		call.write(w)
+	}}
 }

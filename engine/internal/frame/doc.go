@@ -17,9 +17,10 @@
 // column of the input.
 //
 // The engine keeps the order of a CTE through filters, projections and UNION ALL, and its sorts are
-// stable. Before any other operator, ordered rows get their position as a hidden column. Steps
-// pass that on, until one needs the rows in order and sorts by it. Last, the sorts and positions
-// that nothing observes are removed.
+// stable. Before any other operator, ordered rows get their position as hidden columns: the keys of
+// their sort and a number for its ties, or else their number after it. Steps pass these on, until
+// one needs the rows in order and sorts by them. Last, the sorts and positions that nothing
+// observes are removed.
 //
 // Go code is a parameter too, of GO_CALL or GO_TABLE, which only an engine in this process can
 // bind. The rows and files of a program are parameters in FROM, which a client sends ahead.

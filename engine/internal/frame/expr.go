@@ -17,6 +17,8 @@ type Expr struct {
 	isBool bool  // whatever its operands are
 	whens  *Expr // the text between CASE and END
 
+	direction string // what follows a result of SortKey
+
 	isAlias bool // the user has given the Name
 	isMany  bool // it is a result of Columns
 }
@@ -166,7 +168,7 @@ func number(n int64) string { return strconv.FormatInt(n, 10) }
 // Subquery is the only value of a step, or its rows where SQL takes rows.
 func Subquery(s *Step) Expr {
 	return Expr{form: isSubquery, write: func(w *writer) {
-		w.traits.hasSubquery = true
+		w.noteSubquery()
 		w.print("(SELECT * FROM ", w.observed(w.input(s)), ")")
 	}}
 }

@@ -31,6 +31,7 @@ func (s *Step) Offset(n int64) *Step { return s.cut("Offset", " OFFSET ", n) }
 func (s *Step) cut(method, keyword string, n int64) *Step {
 	return s.then(method, func(w *writer, in *cte) {
 		w.extend(nil, w.observed(in))
+		w.unsorted = nil
 		w.print(keyword + number(max(n, 0)))
 	})
 }
@@ -46,8 +47,8 @@ func (s *Step) Distinct() *Step {
 			in = w.renumbered(in)
 		}
 		all, first := strings.Join(in.ids, ", "), w.hiddenID()
-		w.print("SELECT "+all+", MIN("+in.positions[0]+") AS "+first+" FROM ", in, " GROUP BY "+all)
-		w.order = order{true, []string{first}}
+		w.print("SELECT "+all+", MIN("+in.positions[0].id+") AS "+first+" FROM ", in, " GROUP BY "+all)
+		w.order = order{true, []position{{first, byNumber}}}
 	})
 }
 

@@ -49,7 +49,7 @@ func (s *Step) Join(method string, kind JoinKind, o *Step, terms []JoinTerm) *St
 		joined, rightIDs := left.order, w.scope.ids[width:]
 		if right.isOrdered {
 			id := w.hiddenID() // both sides may be the same
-			joined = order{true, append(slices.Clip(left.positions), id)}
+			joined = order{true, append(slices.Clip(left.positions), position{id, byNumber})}
 			rightIDs = append(slices.Clip(rightIDs), id)
 		}
 		if len(keys) == 0 && min(width, len(right.names)) > 0 && !joined.isOrdered {
@@ -90,6 +90,10 @@ func (w *writer) joinInputs(kind JoinKind, left, right *cte) (_, _ *cte) {
 	needsRight := hasMatches && left.isOrdered || kind == Right
 	if needsRight && right.isOrdered {
 		return w.renumbered(left), w.renumbered(right)
+	}
+	isOuter := kind == Right || kind == Full // only numbers put the NULLs of its rows last
+	if isOuter && len(left.positions) != 1 {
+		left = w.renumbered(left)
 	}
 	return w.numbered(left), w.unordered(right)
 }

@@ -1,13 +1,43 @@
 package frame
 
-import "slices"
+import (
+	"slices"
+	"strings"
+	"sync"
+)
 
 // order says how the rows of a CTE are ordered.
 type order struct {
 	isOrdered bool
-	// positions are the ids of hidden columns, after all others, by which the rows must be sorted.
-	// Without any, the rows come in their order.
-	positions []string
+	// positions are hidden columns, after all others, by which the rows must be sorted. Without any,
+	// the rows come in their order.
+	positions []position
+}
+
+// position is the number of a row, or a key of a sort that has been deferred.
+type position struct{ id, direction string }
+
+// byNumber is the direction of row numbers, to which an outer join adds NULLs.
+const byNumber = " NULLS LAST"
+
+// maxPositions keeps a chain of sorts and joins from making its rows ever wider.
+const maxPositions = 8
+
+func (o order) keys() []Expr {
+	keys := make([]Expr, len(o.positions))
+	for i, p := range o.positions {
+		keys[i] = sequence(p.id)
+		keys[i].direction = p.direction
+	}
+	return keys
+}
+
+// moreItems returns the positions as the end of a SELECT list.
+func (o order) moreItems() (text string) {
+	for _, p := range o.positions {
+		text += ", " + p.id
+	}
+	return text
 }
 
 // SortKey returns a key for OrderBy or a Window, which means the same in any dialect.
@@ -19,7 +49,23 @@ func SortKey(x Expr, descending, nullsLast bool) Expr {
 	if nullsLast {
 		nulls = " NULLS LAST"
 	}
-	return sequence(x.whole(), direction+nulls)
+	key := sequence(x.whole())
+	key.direction = direction + nulls
+	return key
+}
+
+// orderBy writes an ORDER BY, and returns the text of each key without its direction.
+func (w *writer) orderBy(keys []Expr) [][]piece {
+	w.print(" ORDER BY ")
+	texts := make([][]piece, len(keys))
+	for i, key := range keys {
+		w.print(comma(i))
+		from := len(w.body)
+		w.print(key)
+		texts[i] = w.body[from:]
+		w.print(key.direction)
+	}
+	return texts
 }
 
 // OrderBy sorts the rows by results of SortKey.
@@ -36,14 +82,52 @@ func (s *Step) OrderBy(keys []Expr) *Step {
 // sort writes a query that sorts in by some keys, and then by its positions, which it drops.
 func (w *writer) sort(in *cte, keys []Expr) {
 	w.selectVisible(in)
-	if len(in.names) > 0 {
-		w.isOrdered = true
-		w.unlessObserved(slices.Clip(w.body))
+	texts := w.orderBy(slices.Concat(keys, in.keys()))
+	if len(in.names) == 0 {
+		return
 	}
-	for _, id := range in.positions {
-		keys = append(keys, SortKey(sequence(id), false, true)) // an outer join adds NULLs
+	withKeys := sync.OnceValue(func() *cte {
+		own := w.over(in)
+		own.print("SELECT *")
+		for i, key := range keys {
+			p := position{w.hiddenID(), key.direction}
+			own.print(", ")
+			own.body = append(own.body, texts[i]...)
+			own.print(" AS " + p.id)
+			own.positions = append(own.positions, p)
+		}
+		own.print(" FROM ", in, w.alias())
+		own.order = order{true, append(own.positions, in.positions...)}
+		return own.cte
+	})
+	w.isOrdered = true
+	if len(keys) > 0 && w.traits.isRepeatable() && len(in.positions) < maxPositions {
+		w.unsorted = withKeys
 	}
-	w.print(" ORDER BY ", keys)
+	// The binder still checks the keys, and the optimizer drops them.
+	w.unlessObserved(func() []piece { return w.unordered(withKeys()).body })
+}
+
+// keepUnsorted gives the query of w an unsorted form, if its input has one. The query must treat
+// each row by itself. Its SELECT list ends before piece listEnd, which is 0 if that has a star.
+func (w *writer) keepUnsorted(from *cte, listEnd int) {
+	if from.unsorted == nil || !w.isOrdered || !w.traits.isRepeatable() {
+		return
+	}
+	c := w.cte
+	c.unsorted = sync.OnceValue(func() *cte {
+		in := from.unsorted()
+		own := &cte{columns: c.columns, method: c.method, body: slices.Clone(c.body), order: in.order}
+		for i, p := range own.body {
+			if p.input == from {
+				own.body[i].input = in
+			}
+		}
+		if listEnd > 0 {
+			own.body = slices.Insert(own.body, listEnd, piece{text: in.moreItems()})
+		}
+		return own
+	})
 }
 
 // selectVisible writes a query of in without its hidden columns.
@@ -71,15 +155,33 @@ func (w *writer) numbered(in *cte) *cte {
 	if !in.isOrdered || len(in.positions) > 0 {
 		return in
 	}
-	own, id := w.over(in), w.hiddenID()
-	own.order = order{true, []string{id}}
-	own.print("SELECT *, ROW_NUMBER() OVER () AS "+id+" FROM ", in)
-	own.unlessObserved([]piece{{text: "SELECT *, 0 AS " + id + " FROM "}, {input: in}})
-	return own.cte
+	if in.unsorted == nil {
+		return w.renumbered(in)
+	}
+	// The number keeps the sort stable. With an ORDER BY, groups are numbered by their keys.
+	return w.withNumber(in.unsorted(), "ORDER BY TRUE")
 }
 
-// renumbered is numbered with a single position, in which no rows tie.
-func (w *writer) renumbered(in *cte) *cte { return w.numbered(w.sorted(in)) }
+// renumbered is numbered with a single position, in which no rows tie. The rows come in its order.
+func (w *writer) renumbered(in *cte) *cte {
+	if !in.isOrdered {
+		return in
+	}
+	return w.withNumber(w.sorted(in), "")
+}
+
+// withNumber returns in with the numbers of its rows in a window as its last position.
+func (w *writer) withNumber(in *cte, window string) *cte {
+	own, id := w.over(in), w.hiddenID()
+	own.order = order{true, append(slices.Clip(in.positions), position{id, byNumber})}
+	list := "SELECT *"
+	if len(in.positions) > 0 {
+		list = "SELECT " + strings.Join(in.ids, ", ") + in.moreItems()
+	}
+	own.print(list+", ROW_NUMBER() OVER ("+window+") AS "+id+" FROM ", in)
+	own.unlessObserved(func() []piece { return []piece{{text: list + ", 0 AS " + id + " FROM "}, {input: in}} })
+	return own.cte
+}
 
 // unordered returns in without its order.
 func (w *writer) unordered(in *cte) *cte {
@@ -113,10 +215,10 @@ func (c *cte) observe() {
 // shortcut is a cheaper body for a CTE, which gives the same rows in any order.
 type shortcut struct {
 	of   *cte
-	body []piece
+	body func() []piece
 }
 
-func (w *writer) unlessObserved(body []piece) {
+func (w *writer) unlessObserved(body func() []piece) {
 	w.shortcuts = append(w.shortcuts, shortcut{w.cte, body})
 }
 
@@ -124,8 +226,8 @@ func (w *writer) unlessObserved(body []piece) {
 func (w *writer) result(last *Step) *cte {
 	in := w.observed(w.read(last))
 	for _, s := range w.shortcuts {
-		if !s.of.isObserved {
-			s.of.body = s.body
+		if w.err == nil && !s.of.isObserved {
+			s.of.body = s.body()
 		}
 	}
 	return in

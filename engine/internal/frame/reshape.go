@@ -38,6 +38,7 @@ func (s *Step) UnionByName(o *Step) *Step {
 			}
 		}
 		w.project(upper, w.sorted(in))
+		w.unsorted = nil
 		w.print(" UNION ALL ")
 		w.scope = other.columns
 		w.selectAs(lower, w.columns)

@@ -150,6 +150,7 @@ func (s *Step) Explode(name string) *Step {
 		items := in.all()
 		items[i] = Call("UNNEST", items[i]).As(name)
 		w.project(items, w.sorted(in)) // positions would tie among the elements
+		w.unsorted = nil
 		found := w.describe()
 		if w.err != nil {
 			return

@@ -55,7 +55,8 @@ func (t *userText) declaresNames() bool { return t.HasLambda || len(t.Subqueries
 // namesOnly reports whether t is a function of some of the columns, and of nothing else. Any other
 // text may be meant as a part of the one whose argument it is.
 func (t *userText) namesOnly(c columns) bool {
-	if t.declaresNames() || len(t.Names) == 0 || slices.ContainsFunc(t.Calls, isAggregate) {
+	aggregates := func(c syntax.OutlineCall) bool { return isAggregate(c.Name) }
+	if t.declaresNames() || len(t.Names) == 0 || slices.ContainsFunc(t.Calls, aggregates) {
 		return false
 	}
 	return !slices.ContainsFunc(t.Names, func(name string) bool { return !c.hasFolded(name) })
@@ -64,19 +65,22 @@ func (t *userText) namesOnly(c columns) bool {
 // write writes t as an expression, and notes its traits.
 func (t *userText) write(w *writer) {
 	ofColumns := w.setting
-	for _, name := range t.Calls {
-		w.noteCall(name, t.HasWindow)
-		if isAggregate(name) {
-			ofColumns.function = cmp.Or(ofColumns.function, strings.ToLower(name))
+	for _, call := range t.Calls {
+		w.noteCall(call.Name, call.HasWindow)
+		if isAggregate(call.Name) {
+			ofColumns.function = cmp.Or(ofColumns.function, strings.ToLower(call.Name))
 		}
 	}
 	if t.HasWindow {
-		w.traits.hasWindow, w.traits.seesOrder = true, true
+		w.traits.hasWindow, w.traits.seesOrder, w.traits.reorders = true, true, true
 	}
 	if t.HasWindow || slices.ContainsFunc(t.Names, w.scope.hasFolded) {
 		w.notePerRow()
 	}
-	w.traits.hasSubquery = w.traits.hasSubquery || len(t.Subqueries) > 0
+	if len(t.Subqueries) > 0 {
+		w.noteSubquery()
+	}
+	w.traits.mayVary = true // as a key, the text may also be the number of a column
 	ofColumns.isShadowed = ofColumns.isShadowed || t.HasLambda
 	from := 0
 	for _, call := range t.Columns {

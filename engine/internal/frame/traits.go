@@ -10,15 +10,22 @@ import (
 
 // traits are what the expressions of a step need. A dry run finds them before the step is written.
 type traits struct {
-	calls        int  // the number of Aggs
-	hasAggregate bool // one of them is outside all others, and has no window
-	hasWindow    bool
-	hasSubquery  bool
-	isPerRow     bool // there is a window or a column outside all Aggs
-	collapses    bool // an aggregate in SQL text or in a Call makes one row of all
-	seesOrder    bool // the values may depend on the order of the rows
-	needsStage   bool // see hoist
-	needsAlias   bool // a column is written with inputAlias
+	calls             int  // the number of Aggs
+	hasAggregate      bool // one of them is outside all others, and has no window
+	hasWindow         bool
+	hasNestedSubquery bool // one is in an argument or a key of an Agg
+	reorders          bool // a window or a subquery may change the order of the rows
+	mayVary           bool // a function may give another value each time, or is Go code
+	isPerRow          bool // there is a window or a column outside all Aggs
+	collapses         bool // an aggregate in SQL text or in a Call makes one row of all
+	seesOrder         bool // the values may depend on the order of the rows
+	needsStage        bool // see hoist
+	needsAlias        bool // a column is written with inputAlias
+}
+
+// isRepeatable reports whether a second copy of the step would give the same for each row.
+func (t traits) isRepeatable() bool {
+	return !t.mayVary && !t.reorders && !t.hasWindow && !t.needsStage
 }
 
 // setting is what surrounds the part of an expression that is being written.
@@ -64,13 +71,29 @@ func (w *writer) dryRun(e Expr) []int {
 
 // noteCall notes the traits of a call that is no Agg.
 func (w *writer) noteCall(name string, hasWindow bool) {
-	if isAggregate(name) && !hasWindow && w.setting.function == "" {
+	f, isScalar := function.Lookup(name)
+	isOpaque := !isScalar || isAggregate(name) || strings.EqualFold(name, "UNNEST")
+	if isOpaque || f.IsUser() || f.Volatile {
+		w.traits.mayVary = true
+	}
+	if !isOpaque {
+		return
+	}
+	c := w.contentsOf(name)
+	if c.hasSubquery {
+		w.noteSubquery()
+	}
+	if c.hasAggregate && !hasWindow && w.setting.function == "" {
 		w.traits.collapses = true
 	}
-	_, isScalar := function.Lookup(name)
-	if isAggregate(name) || !isScalar || strings.EqualFold(name, "UNNEST") { // a macro may do anything
-		w.traits.seesOrder = true
-	}
+	w.traits.reorders = w.traits.reorders || c.hasWindow
+	w.traits.seesOrder = w.traits.seesOrder || !w.setting.isNested
+}
+
+// noteSubquery notes a subquery, which may become a join.
+func (w *writer) noteSubquery() {
+	w.traits.reorders = true
+	w.traits.hasNestedSubquery = w.traits.hasNestedSubquery || w.setting.isNested
 }
 
 func isAggregate(name string) bool {
@@ -83,13 +106,50 @@ func (w *writer) notePerRow() { w.traits.isPerRow = w.traits.isPerRow || w.setti
 
 // prepare returns in as the expressions of the step need it. They must have been expanded.
 func (w *writer) prepare(in *cte) *cte {
-	if w.traits.seesOrder {
+	t := &w.traits
+	if t.seesOrder {
 		in = w.observed(in)
 	}
-	if w.traits.hasWindow || w.traits.hasSubquery && !w.traits.collapses {
+	switch {
+	case !in.isOrdered || !t.reorders || t.collapses:
+	case !t.seesOrder:
 		in = w.numbered(in)
+	default:
+		in = w.renumbered(in)
+		if t.hasNestedSubquery {
+			w.sortsStage, t.needsStage = true, true
+			in.observe()
+		}
 	}
 	return w.staged(in)
+}
+
+// inOrder returns arguments or keys of an Agg so that their subqueries do not change the order in
+// which it gets its rows.
+func inOrder(es []Expr) []Expr {
+	all := slices.Clone(es)
+	for i, e := range es {
+		all[i].write = func(w *writer) {
+			mayHoist := w.sortsStage && !w.isDry && w.setting.isNested && !w.setting.isShadowed
+			if !mayHoist || !w.hasSubquery(e) {
+				w.print(e)
+				return
+			}
+			w.hoist(e.whole())
+			own := w.over(new(*w.stage))
+			own.print("SELECT * FROM ", own.source)
+			own.orderBy(w.stage.keys())
+			w.stage.body = own.body
+		}
+	}
+	return all
+}
+
+func (w *writer) hasSubquery(nested Expr) bool {
+	own := *w
+	own.traits = traits{}
+	own.dryRun(nested)
+	return own.traits.hasNestedSubquery
 }
 
 // staged returns in as a CTE to which hoist can add columns, if it will.

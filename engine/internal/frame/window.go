@@ -73,6 +73,10 @@ func (a Agg) writeOfWindow(w *writer) {
 		w.traits.hasAggregate = true
 	}
 	w.traits.hasWindow = true
+	readsInOrder := window.Unit == "ROWS" || ordersPeers(a.function())
+	if !readsInOrder || len(window.Partition)+len(window.Order)+len(s.keys) > 0 {
+		w.traits.reorders = true
+	}
 	w.traits.seesOrder = w.traits.seesOrder || window.Unit == "ROWS"
 	args := setting{keys: s.keys, window: &Window{Partition: window.Partition}, isNested: true}
 	keys := setting{function: a.Func, isNested: true, isShadowed: s.isShadowed}
@@ -87,14 +91,18 @@ func (a Agg) writeOfWindow(w *writer) {
 }
 
 func (w Window) write(to *writer) {
-	if len(w.Partition) > 0 {
+	partition, order := to.expand(w.Partition...), to.expand(w.Order...)
+	if to.isDry { // a second visit would double the work for each window in a key of another
+		return
+	}
+	if len(partition) > 0 {
 		to.print("PARTITION BY ")
 	}
-	for i, key := range to.expand(w.Partition...) {
+	for i, key := range inOrder(partition) {
 		to.print(comma(i), key.whole())
 	}
-	if len(w.Order) > 0 {
-		to.print(" ORDER BY ", to.expand(w.Order...))
+	if len(order) > 0 {
+		to.orderBy(inOrder(order))
 	}
 	to.print(w.frame())
 }

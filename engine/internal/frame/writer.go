@@ -22,6 +22,8 @@ type Target struct {
 	Columns func(*Query) ([]string, error)
 	// Types returns their types.
 	Types func(*Query) (sqltype.Schema, error)
+	// Macro returns the statement that has created a macro, or "" if there is none.
+	Macro func(name string) (string, error)
 	// FileColumns is Columns for files whose later rows may have further columns. It may be nil.
 	FileColumns func(*Query) ([]string, error)
 }
@@ -69,6 +71,7 @@ type generator struct {
 
 	hidden    int // the number of hidden columns
 	shortcuts []shortcut
+	macros    map[string]contents
 	defaults  map[string]bool // the names that columns have got from their functions and operators
 }
 
@@ -82,6 +85,9 @@ type cte struct {
 
 	order
 	isObserved bool // some rows or values of the result depend on the order
+	// unsorted returns the same rows without their last sort, with its keys as positions, which may
+	// stand anywhere among the columns. It may be nil.
+	unsorted func() *cte
 }
 
 // piece is a part of a query: a text, a parameter or the name of a CTE.
@@ -114,6 +120,7 @@ type writer struct {
 
 	source     *cte // the first input; nil for a source
 	stage      *cte // see staged; may be nil
+	sortsStage bool // see inOrder
 	isDry      bool // see dryRun
 	traits     traits
 	setting    setting
@@ -296,6 +303,7 @@ func (w *writer) find(name string) (i int, ok bool) {
 // order of from.
 func (w *writer) project(items []Expr, from *cte) {
 	w.selectInOrder(items, from.order)
+	w.keepUnsorted(from, len(w.body))
 	w.from(from)
 }
 
@@ -306,8 +314,8 @@ func (w *writer) selectInOrder(items []Expr, o order) {
 	if len(items) > 0 {
 		w.order = o
 	}
-	for _, id := range w.positions {
-		w.print(", " + id)
+	if len(w.positions) > 0 {
+		w.print(w.moreItems())
 	}
 }
 
@@ -324,6 +332,7 @@ func (w *writer) extend(added []Expr, from *cte) {
 		w.columns = columnsCalled(slices.Concat(w.scope.names, namesOf(added)))
 		w.noteDefaults(added)
 	}
+	w.keepUnsorted(from, 0)
 	w.print("SELECT *")
 	for i, e := range added {
 		w.print(", ", e.whole(), " AS "+w.ids[width+i])

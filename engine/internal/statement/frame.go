@@ -121,7 +121,23 @@ func (pl *planner) generate(
 		}
 		return names, err
 	}
-	return frame.Generate(last, frame.Target{Dialect: d, Local: true, Arg: Arg, Columns: columns, Types: describe})
+	macro := func(name string) (string, error) { return pl.macroText(ctx, name), nil }
+	return frame.Generate(last, frame.Target{
+		Dialect: d, Local: true, Arg: Arg, Columns: columns, Types: describe, Macro: macro,
+	})
+}
+
+// macroText returns the statement of a macro, or "". It leaves errors to the binder.
+func (pl *planner) macroText(ctx context.Context, name string) string {
+	t, err := pl.Table(ctx, sql.TableRef{Name: syntax.MacroName(name)})
+	if err != nil {
+		return ""
+	}
+	m, err := sql.ParseMacro(t.Traits().View)
+	if err != nil {
+		return ""
+	}
+	return m.Query.Text()
 }
 
 func (pl *planner) bindSteps(ctx context.Context, generated *frame.Query, uniqueNames bool) (*sql.Bound, error) {

@@ -9,11 +9,17 @@ type ColumnsCall struct {
 	Pattern string // its argument, if that is a string
 }
 
+// OutlineCall is a word before parentheses.
+type OutlineCall struct {
+	Name      string
+	HasWindow bool
+}
+
 // Outline is what the tokens of a piece of SQL tell about it, apart from what is in its subqueries.
 type Outline struct {
 	Subqueries []Extent // a query is its own subquery
 	Columns    []ColumnsCall
-	Calls      []string // the words before parentheses
+	Calls      []OutlineCall
 	Names      []string // the other words that may be names
 	HasWindow  bool
 	HasLambda  bool // or a path in JSON, which looks the same
@@ -52,12 +58,24 @@ func (d Dialect) Outline(text string, names []string) (o Outline) {
 			o.HasLambda = true
 		case !s.isName(i) || s.isReserved(i):
 		case s.kind(i+1) == openToken:
-			o.Calls = append(o.Calls, s.value(i))
+			o.Calls = append(o.Calls, OutlineCall{s.value(i), s.leadsToOver(i + 1)})
 		default:
 			o.Names = append(o.Names, s.value(i))
 		}
 	}
 	return o
+}
+
+// leadsToOver reports whether the call whose arguments begin at token i has a window.
+func (s *Tokens) leadsToOver(i int) bool {
+	const most = 10 // the words and parentheses of all clauses
+	for range most {
+		i = s.mate(i) + 1
+		if s.kind(i) != openToken && !s.is(i, "filter", "within", "group", "ignore", "respect", "nulls") {
+			break
+		}
+	}
+	return s.is(i, "over")
 }
 
 func (s *Tokens) isOrderBy(i int) bool { return s.is(i, "order") && s.is(i+1, "by") }
