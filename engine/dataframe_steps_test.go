@@ -183,6 +183,7 @@ func TestSQLInAFrameCapturesNoArgument(t *testing.T) {
 		return []frameCase{
 			{d.Select(rowsWith(k)), "n: 1; 2; 2"},
 			{d.Select(rowsWith(SQLExpr("3 - k"))), "n: 2; 1; 1"},
+			{d.Select(rowsWith(SQLExpr("EXTRACT(day FROM DATE '2020-01-03') - k::INT"))), "n: 2; 1; 1"},
 			{d.Filter(rowsWith(Count().Over(PartitionBy("k"))).Eq(1)), "i k: NULL, 1"},
 			{d.Join(d, "i", SQLExpr("LIST_TRANSFORM([5], k -> k + ? + ?)[1] = 9", k, Col("k_right"))).Select(i), "i: 3; 7"},
 			{all.Limit(1).Select(Call("LIST_TRANSFORM", Col("l"), SQLExpr("k -> k + ?", k)).As("l")), "l: '[12,22]'"},
@@ -229,6 +230,7 @@ func TestFramesSelectManyColumns(t *testing.T) {
 			{d.Limit(1).Over(PartitionBy(each), Sum(each)), "i k i_sum k_sum: 3, 2, 3, 2"},
 			{one.Select(SQLExpr("? + COLUMNS(?) * ?", 1, "^[ik]", 10)), "i k: 31, 21"},
 			{d.Select(SQLExpr("MAX(COLUMNS(* EXCLUDE (k)))")), "i_max: 7"},
+			{d.Limit(1).Select(SQLExpr("COLUMNS(* RENAME (i AS z) REPLACE (i + ? AS K)) * 2", 1)), "z k: 6, 8"},
 			{d.Select(Cols("z")), `!Select: no column matches "z"`},
 			{d.Select(Cols("(")), "!the pattern of Cols"},
 			{d.Select(Cols("", "INT, 1")), "!after a type"},

@@ -61,8 +61,14 @@ func (c columns) has(name string) bool {
 }
 
 // hasFolded reports whether a name in SQL text may mean one of the columns.
-func (c columns) hasFolded(name string) bool {
-	return slices.ContainsFunc(c.names, func(own string) bool { return strings.EqualFold(own, name) })
+func (c columns) hasFolded(name string) bool { return c.findFolded(name) >= 0 }
+
+// findFolded returns the index of the column that a name in SQL text means, or -1.
+func (c columns) findFolded(name string) int {
+	if i, ok := c.first[name]; ok {
+		return i
+	}
+	return slices.IndexFunc(c.names, func(own string) bool { return strings.EqualFold(own, name) })
 }
 
 // find returns the index of the first column with exactly a name.

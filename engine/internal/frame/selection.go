@@ -1,6 +1,7 @@
 package frame
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -15,6 +16,10 @@ import (
 type selection struct {
 	columns []int
 	pattern *regexp.Regexp // may be nil
+
+	// What RENAME and REPLACE make of some of the columns.
+	renamed  map[int]string
+	replaced map[int]Expr
 }
 
 // expansion is one of the copies of an expression with selections.
@@ -103,7 +108,13 @@ func (w *writer) selected(key any, choose func(*writer) selection) {
 	case w.setting.function == "":
 		x.function = ""
 	}
-	if w.err == nil {
+	if w.err != nil {
+		return
+	}
+	if e, ok := s.replaced[s.columns[x.index]]; ok {
+		w.used = append(w.used, s.columns[x.index])
+		w.print(e)
+	} else {
 		w.column(s.columns[x.index])
 	}
 }
@@ -119,7 +130,8 @@ func (w *writer) expand(es ...Expr) []Expr {
 			all = append(all, e)
 		}
 		for i, column := range x.first.columns {
-			all = append(all, e.copyFor(i).Alias(x.nameOf(e, w.source.names[column])))
+			name := cmp.Or(x.first.renamed[column], w.source.names[column])
+			all = append(all, e.copyFor(i).Alias(x.nameOf(e, name)))
 		}
 	}
 	w.expansion = outer

@@ -85,6 +85,9 @@ func (t *userText) write(w *writer) {
 	from := 0
 	for _, call := range t.Columns {
 		t.writePart(w, from, call.From)
+		if w.isDry && call.Replaced != nil { // a dry run sees only the first column
+			t.writePart(w, call.From, call.To)
+		}
 		w.printIn(ofColumns, "(", t.selection(call), ")")
 		from = call.To
 	}
@@ -120,20 +123,40 @@ func (t *userText) inSubquery(pos int) bool {
 	return i < len(t.Subqueries) && t.Subqueries[i].From <= pos
 }
 
+// describe returns the columns of a SELECT list that consists of some parts of t.
+func (t *userText) describe(w *writer, parts ...syntax.Extent) []string {
+	own := w.over(w.source)
+	own.print("SELECT")
+	for _, p := range parts {
+		own.print(" ")
+		t.writePart(own, p.From, p.To)
+	}
+	own.from(w.unordered(w.source))
+	return own.describe()
+}
+
 // selection returns a call of COLUMNS. The target says which columns it stands for.
 func (t *userText) selection(call syntax.ColumnsCall) Expr {
 	choose := func(w *writer) (s selection) {
-		own := w.over(w.source)
-		own.print("SELECT ")
-		t.writePart(own, call.From, call.To)
-		own.from(w.unordered(w.source))
-		for _, id := range own.describe() {
+		shown := t.describe(w, call.Extent)
+		chosen := shown
+		if r := call.Rename; r.To > 0 {
+			chosen = t.describe(w, syntax.Extent{From: call.From, To: r.From}, syntax.Extent{From: r.To, To: call.To})
+		}
+		s.renamed, s.replaced = map[int]string{}, map[int]Expr{}
+		for n, id := range chosen {
 			i := slices.Index(w.source.ids, quote(id))
 			if i < 0 {
 				w.fail(fmt.Errorf("COLUMNS gives %q, which is no column", id))
 				return selection{}
 			}
 			s.columns = append(s.columns, i)
+			if n < len(shown) && shown[n] != id {
+				s.renamed[i] = shown[n]
+			}
+		}
+		for _, r := range call.Replaced {
+			s.replaced[w.source.findFolded(r.Name)] = Expr{write: func(w *writer) { t.writePart(w, r.From, r.To) }}
 		}
 		s.pattern, _ = regexp.Compile(call.Pattern) // the target has reported a mistake
 		return s

@@ -11,6 +11,7 @@ func FuzzText(f *testing.F) {
 	for _, seed := range []string{`'a\b' || COLUMNS('\w')||?`, "COLUMNS(?)COLUMNS(*);", "(FROM t WHERE ?)", "a -> ?"} {
 		f.Add(seed)
 	}
+	f.Add("COLUMNS(* REPLACE (?+1 AS a, COLUMNS(*) b) RENAME (a AS c))")
 	f.Fuzz(func(t *testing.T, text string) {
 		last := Table(t, "t").Select([]Expr{Text(text, []Argument{{Expr: Column("a")}})})
 		columns := func(*Query) ([]string, error) { return []string{"a", "b"}, nil }

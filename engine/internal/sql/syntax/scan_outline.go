@@ -3,10 +3,18 @@ package syntax
 // Extent is a part of a piece of SQL, in bytes.
 type Extent struct{ From, To int }
 
-// ColumnsCall is a COLUMNS(…) that only chooses columns.
+// ColumnsCall is a COLUMNS(…).
 type ColumnsCall struct {
 	Extent
-	Pattern string // its argument, if that is a string
+	Pattern  string // its argument, if that is a string
+	Rename   Extent // its RENAME clause, if To is not 0
+	Replaced []Replacement
+}
+
+// Replacement is an expression of REPLACE, with the name of its column.
+type Replacement struct {
+	Extent
+	Name string
 }
 
 // OutlineCall is a word before parentheses.
@@ -44,14 +52,15 @@ func (d Dialect) Outline(text string, names []string) (o Outline) {
 		case s.kind(i) == openToken && s.looksLikeQuery(i+1):
 			o.Subqueries = append(o.Subqueries, Extent{s.Pos(i), s.Pos(s.mate(i)) + 1})
 			i = s.mate(i)
-		case s.choosesColumns(i):
-			last := s.mate(i + 1)
-			call := ColumnsCall{Extent: Extent{s.Pos(i), s.Pos(last) + 1}}
-			if last == i+3 && s.kind(i+2) == stringToken {
-				call.Pattern = s.value(i + 2)
+		case s.is(i, "columns") && s.kind(i+1) == openToken:
+			if n := len(o.Columns); n > 0 && s.Pos(i) < o.Columns[n-1].To { // the binder refuses it
+				continue
 			}
+			call := s.columnsCallAt(i)
 			o.Columns = append(o.Columns, call)
-			i = last
+			if call.Replaced == nil {
+				i = s.mate(i + 1)
+			}
 		case s.is(i, "over") && s.kind(i+1) == openToken:
 			o.HasWindow = true
 		case s.isOp(i, "->"), s.is(i, "lambda", "for") && s.isName(i+1):
@@ -59,7 +68,7 @@ func (d Dialect) Outline(text string, names []string) (o Outline) {
 		case !s.isName(i) || s.isReserved(i):
 		case s.kind(i+1) == openToken:
 			o.Calls = append(o.Calls, OutlineCall{s.value(i), s.leadsToOver(i + 1)})
-		default:
+		case s.mayBeColumn(i):
 			o.Names = append(o.Names, s.value(i))
 		}
 	}
@@ -88,15 +97,52 @@ func (s *Tokens) looksLikeQuery(i int) bool {
 	return s.is(i, "select", "from", "with", "values", "pivot", "unpivot")
 }
 
-// choosesColumns reports whether a ColumnsCall begins at token i.
-func (s *Tokens) choosesColumns(i int) bool {
-	if !s.is(i, "columns") || s.kind(i+1) != openToken {
+// mayBeColumn reports whether the name at token i is no type, member, unit or operator.
+func (s *Tokens) mayBeColumn(i int) bool {
+	switch s.kind(i - 1) {
+	case dotToken, numberToken, stringToken, paramToken, closeToken:
 		return false
 	}
-	for j := i + 2; s.isOp(i+2, "*") && j < s.mate(i+1); j = s.mate(j) + 1 {
-		if s.is(j, "replace", "rename") {
-			return false
+	isType := s.isOp(i-1, "::") || s.is(i-1, "as") || s.kind(i+1) == stringToken || s.is(i, "interval")
+	isUnit := s.is(i-2, "extract") && s.is(i+1, "from")
+	return !isType && !isUnit && s.kind(i+1) != assignToken
+}
+
+// columnsCallAt returns the COLUMNS that begins at token i.
+func (s *Tokens) columnsCallAt(i int) ColumnsCall {
+	last := s.mate(i + 1)
+	call := ColumnsCall{Extent: Extent{s.Pos(i), s.Pos(last) + 1}}
+	if last == i+3 && s.kind(i+2) == stringToken {
+		call.Pattern = s.value(i + 2)
+	}
+	for j := i + 2; s.isOp(i+2, "*") && j < last; j = s.mate(j) + 1 {
+		switch isList := s.kind(j+1) == openToken; {
+		case s.is(j, "replace") && isList:
+			call.Replaced = append(call.Replaced, s.replacementsIn(j+1)...)
+		case s.is(j, "rename") && isList:
+			call.Rename = Extent{s.Pos(j), s.Pos(s.mate(j+1) + 1)}
+		case s.is(j, "rename"): // a AS b
+			call.Rename = Extent{s.Pos(j), s.Pos(min(j+4, last))}
 		}
 	}
-	return true
+	return call
+}
+
+// replacementsIn returns the items of the list that token open begins.
+func (s *Tokens) replacementsIn(open int) (all []Replacement) {
+	for first := open + 1; first < s.mate(open); {
+		end := first
+		for end < s.mate(open) && s.kind(end) != commaToken {
+			end = s.mate(end) + 1
+		}
+		last := end - 2
+		if s.is(last, "as") {
+			last--
+		}
+		if last >= first && s.isName(end-1) {
+			all = append(all, Replacement{Extent{s.Pos(first), int(s.token(last).end)}, s.value(end - 1)})
+		}
+		first = end + 1
+	}
+	return all
 }
