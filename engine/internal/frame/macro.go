@@ -16,7 +16,7 @@ type contents struct{ hasAggregate, hasWindow, hasSubquery bool }
 var listedAggregates = sync.OnceValue(func() map[string]bool {
 	all := map[string]bool{}
 	for _, f := range sql.Functions() {
-		if f.Class == "aggregate" {
+		if f.Class == "aggregate" && f.Name != "FILTER" { // a clause, and a function of lists
 			all[f.Name] = true
 		}
 	}

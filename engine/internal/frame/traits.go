@@ -73,7 +73,7 @@ func (w *writer) dryRun(e Expr) []int {
 func (w *writer) noteCall(name string, hasWindow bool) {
 	f, isScalar := function.Lookup(name)
 	isOpaque := !isScalar || isAggregate(name) || strings.EqualFold(name, "UNNEST")
-	if isOpaque || f.IsUser() || f.Volatile {
+	if isOpaque || f.IsUser() || f.Varies == function.PerRow {
 		w.traits.mayVary = true
 	}
 	if !isOpaque {
