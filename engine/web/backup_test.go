@@ -29,7 +29,7 @@ func TestBackupsInABucket(t *testing.T) {
 	ask("PRUNE BACKUPS IN '@' KEEP 1", "5 backups and")
 	ask("VERIFY BACKUP '@'", "the backup is intact")
 	s.mu.Lock()
-	if len(s.files) != 2 {
+	if len(s.files) != 3 {
 		t.Errorf("%d files are left", len(s.files))
 	}
 	s.mu.Unlock()

@@ -14,6 +14,7 @@
 //
 //	columns/HASH     a column of a chunk or a deletion vector, named by its SHA-256 in hexadecimal
 //	index/TIME-SUM   one backup, as in 20240131T020000.000000Z-0123456789abcdef
+//	copies/TIME-SUM  the same bytes, written first, and read if the index is damaged
 //	running/TIME-…   the marker of a Writer (.backup) or of a Prune (.prune)
 //
 // A file is written atomically, and never changes. An index is written after all its columns are
@@ -28,7 +29,11 @@
 //   - Prune looks before each batch of files, which has a timeout. It stops at the marker of a
 //     Writer, at a new index, or if its own marker is gone.
 //   - A Writer waits until Prune's marker is gone, or removes it when any batch has timed out.
-//   - Prune removes markers that are a day old. A Writer whose marker is gone does not commit.
+//   - Prune removes markers that are a day old, so a Writer renews its own. A Writer whose marker
+//     is gone does not commit.
+//
+// Release 4e2b92c8 writes neither markers nor copies. So while a backup has no copy, Prune removes
+// only the columns that a removed index names.
 //
 // # The index, formats 1 and 2
 //

@@ -28,6 +28,7 @@ type Index struct {
 	Time     time.Time
 	Warnings []string // what it lacks
 	Objects  []Object
+	Damage   error // why its copy was read, or nil
 
 	// Roles is the encoded outline of all roles, or "". It names those in the rights of Objects, also
 	// after Select. It is not in the stream, since an older node would restore the roles.
@@ -71,6 +72,17 @@ func (x *Index) columns() iter.Seq[storedColumn] {
 			}
 		}
 	}
+}
+
+// files returns the set of those that x needs.
+func (x *Index) files() map[file]bool {
+	all := map[file]bool{}
+	for s := range x.columns() {
+		for _, f := range s.files() {
+			all[f] = true
+		}
+	}
+	return all
 }
 
 func appendNumber[T int | int64](b []byte, n T) []byte { return binary.AppendUvarint(b, uint64(n)) }

@@ -18,7 +18,7 @@ type localFolder struct{ root *os.Root }
 
 // makeDirectories makes those of a place, durably. Only their owner may read them.
 func makeDirectories(dir string) error {
-	for _, sub := range []string{indexDir, columnsDir} {
+	for _, sub := range []string{indexDir, copiesDir, columnsDir} {
 		if err := os.MkdirAll(filepath.Join(dir, sub), 0o700); err != nil {
 			return err
 		}

@@ -17,7 +17,7 @@ import (
 )
 
 // The subdirectories of a place.
-const indexDir, columnsDir, markersDir = "index", "columns", "running"
+const indexDir, copiesDir, columnsDir, markersDir = "index", "copies", "columns", "running"
 
 // parallelFiles is the number of files that are written or read at a time.
 const parallelFiles = 4
@@ -148,9 +148,36 @@ func (p *Place) get(ctx context.Context, name string, limit int64) ([]byte, erro
 	return content, nil
 }
 
-// Index reads that of one of the Backups.
+// Index reads that of one of the Backups, or else its copy.
 func (p *Place) Index(ctx context.Context, name string) (*Index, error) {
-	path := indexDir + "/" + name
+	x, damage := p.indexIn(ctx, indexDir, name)
+	if damage == nil {
+		return x, nil
+	}
+	x, err := p.indexIn(ctx, copiesDir, name)
+	if err != nil {
+		return nil, damage
+	}
+	x.Damage = fmt.Errorf("%w: replace it with %s/%s, which was read instead", damage, copiesDir, name)
+	return x, nil
+}
+
+// latestFilled returns the index of the latest backup that is not empty, or nil.
+func (p *Place) latestFilled(ctx context.Context) (*Index, error) {
+	all, err := p.Backups(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range slices.Backward(all) {
+		if x, err := p.Index(ctx, name); err != nil || len(x.Objects) > 0 {
+			return x, err
+		}
+	}
+	return nil, nil
+}
+
+func (p *Place) indexIn(ctx context.Context, dir, name string) (*Index, error) {
+	path := dir + "/" + name
 	content, err := p.get(ctx, path, maxFileBytes)
 	if err != nil {
 		return nil, err

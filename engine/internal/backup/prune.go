@@ -1,8 +1,10 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -34,7 +36,7 @@ type pruner struct {
 	*Place
 	Pruned
 	kept   map[string]bool // backups
-	isUsed map[string]bool // has the files of columnsDir, by their names in the place
+	unused map[string]bool // files, by their names in the place
 }
 
 // Prune removes old backups, and then the files that no backup needs.
@@ -45,7 +47,7 @@ func (p *Place) Prune(ctx context.Context, keep Retention) (Pruned, error) {
 	} else if len(all) == 0 {
 		return Pruned{}, errNoBackups
 	}
-	r := &pruner{Place: p, kept: map[string]bool{}, isUsed: map[string]bool{}}
+	r := &pruner{Place: p, kept: map[string]bool{}, unused: map[string]bool{}}
 	if err := r.plan(ctx, all, keep); err != nil {
 		return Pruned{}, fmt.Errorf("nothing was removed: %w", err)
 	}
@@ -72,41 +74,81 @@ func (p *Place) remove(ctx context.Context, name string) error {
 	return nil
 }
 
-// plan finds the backups and the files that stay.
+// plan finds the backups that stay, and the files that go.
 func (r *pruner) plan(ctx context.Context, all []string, keep Retention) error {
-	present, err := r.folder.Names(ctx, columnsDir)
-	if err != nil {
+	if err := r.findCandidates(ctx, all); err != nil {
 		return err
 	}
-	for _, name := range present {
-		if columnFileName().MatchString(name) {
-			r.isUsed[columnsDir+"/"+name] = false
-		}
-	}
+	var latest *Index // with a table
 	counted := 0
 	for _, name := range slices.Backward(all) {
 		isRecent := keep.Since != nil && !TimeOf(name).Before(*keep.Since)
 		if counted >= max(keep.Count, 1) && !isRecent {
-			break
+			return r.checkFiles(ctx, latest) // this one may be the last that is intact
 		}
 		x, err := r.Index(ctx, name)
 		if err != nil {
 			return err
 		}
-		for s := range x.columns() {
-			for _, f := range s.files() {
-				if _, has := r.isUsed[f.name()]; !has && counted == 0 { // an older one may be the last intact
-					return fmt.Errorf("backup %s: %w", name, &Damage{f.name(), errMissing})
-				}
-				r.isUsed[f.name()] = true
-			}
+		for f := range x.files() {
+			delete(r.unused, f.name())
 		}
+		delete(r.unused, copiesDir+"/"+name)
 		r.kept[name] = true
 		if x.Totals().Tables > 0 {
+			latest = cmp.Or(latest, x)
 			counted++
 		}
 	}
 	return nil
+}
+
+// findCandidates sets r.unused to the files that may go unless a kept backup needs them.
+func (r *pruner) findCandidates(ctx context.Context, backups []string) error {
+	copies, err := r.folder.Names(ctx, copiesDir)
+	if err != nil {
+		return err
+	}
+	for _, name := range copies {
+		if backupName().MatchString(name) {
+			r.unused[copiesDir+"/"+name] = true
+		}
+	}
+	lacksCopy := func(name string) bool { return !r.unused[copiesDir+"/"+name] }
+	if slices.ContainsFunc(backups, lacksCopy) { // an older client may be writing, without a marker
+		r.addFilesOf(ctx, backups)
+		return ctx.Err()
+	}
+	present, err := r.folder.Names(ctx, columnsDir)
+	for _, name := range present {
+		if columnFileName().MatchString(name) {
+			r.unused[columnsDir+"/"+name] = true
+		}
+	}
+	return err
+}
+
+func (r *pruner) addFilesOf(ctx context.Context, backups []string) {
+	for _, name := range backups {
+		if x, err := r.Index(ctx, name); err == nil { // else its files stay
+			for f := range x.files() {
+				r.unused[f.name()] = true
+			}
+		}
+	}
+}
+
+// checkFiles returns an error unless the place has all files of the latest backup.
+func (r *pruner) checkFiles(ctx context.Context, latest *Index) error {
+	files := slices.Collect(maps.Keys(latest.files()))
+	return task.ForEach(ctx, parallelFiles, len(files), func(ctx context.Context, _, i int) error {
+		f := files[i]
+		has, err := r.folder.Has(ctx, f.name(), f.size, f.hash)
+		if err == nil && !has {
+			return fmt.Errorf("file %s of the latest backup is %w or corrupt", f.name(), errMissing)
+		}
+		return err
+	})
 }
 
 // removeStaleMarkers removes old markers, and those of the backups, which are complete.
@@ -133,13 +175,7 @@ func (r *pruner) removeStaleMarkers(ctx context.Context, backups []string) error
 
 // sweep removes the unused files, until a Writer could need one.
 func (r *pruner) sweep(ctx context.Context) error {
-	var unused []string
-	for name, isUsed := range r.isUsed {
-		if !isUsed {
-			unused = append(unused, name)
-		}
-	}
-	if unused == nil {
+	if len(r.unused) == 0 {
 		return nil
 	}
 	marker, err := r.mark(ctx, time.Now(), pruneMarker)
@@ -147,7 +183,7 @@ func (r *pruner) sweep(ctx context.Context) error {
 		return err
 	}
 	defer r.unmark(ctx, marker)
-	for batch := range slices.Chunk(unused, pruneBatch) {
+	for batch := range slices.Chunk(slices.Sorted(maps.Keys(r.unused)), pruneBatch) {
 		if err := r.removeBatch(ctx, batch, marker); err != nil || r.Obstacle != "" {
 			return err
 		}

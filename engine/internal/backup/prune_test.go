@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/eau2db/eau2/internal/objstore"
 )
@@ -49,7 +50,7 @@ func twoBackups(t *testing.T) *testPlace {
 var oldTable = floatTable{{1}}
 
 func TestAKilledPruneDamagesNothing(t *testing.T) {
-	for removals := range int32(3) { // the index, the column and the marker
+	for removals := range int32(4) { // the index, the column, the copy and the marker
 		synctest.Test(t, func(t *testing.T) {
 			p := twoBackups(t)
 			var count atomic.Int32
@@ -63,7 +64,7 @@ func TestAKilledPruneDamagesNothing(t *testing.T) {
 			p.backUp(oldTable)
 			p.prune(Retention{Count: 1})
 			p.must(p.verify())
-			if left, _ := filepath.Glob(filepath.Join(p.dir, "*", "*")); len(left) != 2 {
+			if left, _ := filepath.Glob(filepath.Join(p.dir, "*", "*")); len(left) != 3 {
 				t.Errorf("the files are %q", left)
 			}
 		})
@@ -98,23 +99,45 @@ func TestPruneLeavesTheFilesOfARunningBackup(t *testing.T) {
 	p.must(p.verify())
 }
 
-func TestABackupThatWasTakenForKilledFails(t *testing.T) {
-	p := twoBackups(t)
-	p.now = p.now.Add(-2 * markerLifetime)
-	w := p.begin(oldTable)
-	if got := p.prune(Retention{Count: 1}); got.Files != 1 {
-		t.Errorf("got %+v", got)
-	}
-	if _, err := w.Commit(t.Context()); err == nil {
-		t.Error("it has committed without its file")
+func TestOnlyAStalledBackupIsTakenForKilled(t *testing.T) {
+	for _, stalls := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			p := twoBackups(t)
+			w := p.begin(oldTable)
+			time.Sleep(markerLifetime * 2 / 3)
+			if !stalls {
+				p.must(w.Add(t.Context(), "u", oldTable))
+			}
+			time.Sleep(markerLifetime * 2 / 3)
+			got := p.prune(Retention{Count: 1})
+			if _, err := w.Commit(t.Context()); (err != nil) != stalls || (got.Files > 0) != stalls {
+				t.Errorf("stalls %v: %+v, %v", stalls, got, err)
+			}
+			p.must(p.verify())
+		})
 	}
 }
 
-func TestPruneRemovesNothingIfTheLatestBackupLacksAFile(t *testing.T) {
+func TestPruneLeavesTheNewFilesOfAnOlderClient(t *testing.T) {
 	p := twoBackups(t)
-	p.must(os.Remove(filepath.Join(p.dir, p.backUp(floatTable{{3}})[0].name())))
-	_, err := p.pruneWith(func(name string) error { return errors.New("it removes " + name) })
-	if !errors.Is(err, errMissing) {
-		t.Errorf("got %v", err)
+	p.must(os.RemoveAll(filepath.Join(p.dir, copiesDir)))
+	w := p.begin(floatTable{{3}})
+	w.Close(t.Context()) // that client has no marker
+	if got := p.prune(Retention{Count: 1}); got.Files != 1 {
+		t.Errorf("got %+v", got)
+	}
+	index := w.encode()
+	p.must(w.putDurably(t.Context(), indexDir, nameOf(w.Time, index), index))
+	p.must(p.verify())
+}
+
+func TestPruneRemovesNothingIfTheLatestBackupIsDamaged(t *testing.T) {
+	for _, damage := range []func(string) error{os.Remove, func(path string) error { return os.Truncate(path, 1) }} {
+		p := twoBackups(t)
+		p.must(damage(filepath.Join(p.dir, p.backUp(floatTable{{3}})[0].name())))
+		_, err := p.pruneWith(func(name string) error { return errors.New("it removes " + name) })
+		if !errors.Is(err, errMissing) {
+			t.Errorf("got %v", err)
+		}
 	}
 }

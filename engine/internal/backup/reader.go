@@ -14,7 +14,7 @@ import (
 // Reader reads one backup. Ask for all chunks of its Objects in their order, and then close it.
 type Reader struct {
 	Index
-	Skipped []string // a warning for each table that SkipDamaged has left out
+	Skipped []string // a warning for each empty backup, damaged index or table that was passed over
 
 	source source
 }
@@ -34,16 +34,37 @@ func NewReader(ctx context.Context, location string, c Choice) (*Reader, error) 
 	} else if err != nil {
 		return nil, err
 	}
-	var x *Index
-	name, err := p.choose(ctx, c)
-	if err == nil {
-		x, err = p.Index(ctx, name)
-	}
-	if err != nil {
+	r := &Reader{source: p}
+	if err := r.readIndex(ctx, p, c); err != nil {
 		p.Close()
 		return nil, withAdvice(err)
 	}
-	return &Reader{Index: *x, source: p}, nil
+	return r, nil
+}
+
+// readIndex takes an empty backup only if c asks for it, or if there is no other.
+func (r *Reader) readIndex(ctx context.Context, p *Place, c Choice) error {
+	name, err := p.choose(ctx, c)
+	if err != nil {
+		return err
+	}
+	x, err := p.Index(ctx, name)
+	if err != nil {
+		return err
+	}
+	if len(x.Objects) == 0 && c == (Choice{}) {
+		if earlier, err := p.latestFilled(ctx); err != nil {
+			return err
+		} else if earlier != nil {
+			x = earlier
+			r.Skipped = append(r.Skipped, "the latest backup, "+name+", is empty, so an earlier one is read")
+		}
+	}
+	if x.Damage != nil {
+		r.Skipped = append(r.Skipped, x.Damage.Error())
+	}
+	r.Index = *x
+	return nil
 }
 
 // Close releases r.

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 type Report struct {
 	Backups int64
 	Latest  *Index
+	Chosen  *Index // the one that NewReader reads
 }
 
 // Verify reads and decodes the files of a backup, or with the zero Choice those of all backups at a
@@ -43,7 +45,7 @@ func Verify(ctx context.Context, location string, c Choice, progress Progress) (
 			return Report{}, err
 		}
 	}
-	return Report{int64(len(all)), v.latest}, v.damage(len(all))
+	return Report{int64(len(all)), v.latest, cmp.Or(v.filled, v.latest)}, v.damage(len(all))
 }
 
 func verifyDirectory(ctx context.Context, dir string, c Choice, progress Progress) (Report, error) {
@@ -57,7 +59,7 @@ func verifyDirectory(ctx context.Context, dir string, c Choice, progress Progres
 			return Report{}, err
 		}
 	}
-	return Report{1, &r.Index}, nil
+	return Report{1, &r.Index, &r.Index}, nil
 }
 
 // expectation is a column with what an index says of its values.
@@ -72,6 +74,7 @@ type verifier struct {
 	place    *Place
 	progress Progress
 	latest   *Index
+	filled   *Index               // the latest that is not empty
 	checked  map[expectation]bool // the files of the backup before, most of which the next one shares
 	intact   []string             // backups
 
@@ -83,6 +86,12 @@ type verifier struct {
 func (v *verifier) checkBackup(ctx context.Context, name string) (err error) {
 	if v.latest, err = v.place.Index(ctx, name); err != nil {
 		return v.note(err)
+	}
+	if err := v.note(cmp.Or(v.latest.Damage, v.checkCopy(ctx, name))); err != nil {
+		return err
+	}
+	if len(v.latest.Objects) > 0 {
+		v.filled = v.latest
 	}
 	before := v.checked
 	v.checked = map[expectation]bool{}
@@ -98,6 +107,14 @@ func (v *verifier) checkBackup(ctx context.Context, name string) (err error) {
 		}
 	}
 	v.intact = append(v.intact, name)
+	return nil
+}
+
+// checkCopy reads the copy of an index. Older clients write none.
+func (v *verifier) checkCopy(ctx context.Context, name string) error {
+	if _, err := v.place.indexIn(ctx, copiesDir, name); err != nil && !errors.Is(err, errMissing) {
+		return fmt.Errorf("%w: replace it with %s/%s", err, indexDir, name)
+	}
 	return nil
 }
 

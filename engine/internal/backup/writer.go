@@ -25,19 +25,21 @@ type Writer struct {
 
 	place    *Place
 	progress Progress
-	marker   string
+	markers  []string // those that w has written, oldest first
 	stored   sync.Map // has the files that were passed to putOnce
 
+	// These are of the latest backup that is not empty.
 	previousTables map[string]Object
-	withDeletions  map[file]storedColumn // the columns of Previous that have any, by identity
+	withDeletions  map[file]storedColumn // the columns that have any, by identity
 }
 
 // NewWriter begins the backup of a snapshot that was taken at some time. Close it after use.
-func (p *Place) NewWriter(ctx context.Context, at time.Time, progress Progress) (_ *Writer, err error) {
-	w := &Writer{Index: Index{Time: at}, place: p, progress: progress}
-	if w.marker, err = p.mark(ctx, at, backupMarker); err != nil {
+func (p *Place) NewWriter(ctx context.Context, at time.Time, progress Progress) (*Writer, error) {
+	marker, err := p.mark(ctx, at, backupMarker)
+	if err != nil {
 		return nil, err
 	}
+	w := &Writer{Index: Index{Time: at}, place: p, progress: progress, markers: []string{marker}}
 	if err = p.awaitPrune(ctx); err == nil {
 		err = w.readPrevious(ctx)
 	}
@@ -49,7 +51,33 @@ func (p *Place) NewWriter(ctx context.Context, at time.Time, progress Progress) 
 }
 
 // Close lets Prune remove files again.
-func (w *Writer) Close(ctx context.Context) { w.place.unmark(ctx, w.marker) }
+func (w *Writer) Close(ctx context.Context) {
+	for _, marker := range w.markers {
+		w.place.unmark(ctx, marker)
+	}
+}
+
+// renewMarker writes another one long before Prune would remove the last.
+func (w *Writer) renewMarker(ctx context.Context) error {
+	last := w.markers[len(w.markers)-1]
+	if time.Since(TimeOf(last)) < markerLifetime/2 {
+		return nil
+	}
+	next, err := w.place.mark(ctx, time.Now(), backupMarker)
+	if err != nil {
+		return err
+	}
+	w.markers = append(w.markers, next)
+	return w.checkMarker(ctx, last)
+}
+
+func (w *Writer) checkMarker(ctx context.Context, marker string) error {
+	running, err := w.place.markers(ctx, backupMarker)
+	if err == nil && !slices.Contains(running, marker) {
+		return errors.New("the marker of this BACKUP is gone, so PRUNE may have removed its files: run it again")
+	}
+	return err
+}
 
 func (w *Writer) readPrevious(ctx context.Context) error {
 	all, err := w.place.Backups(ctx)
@@ -57,8 +85,8 @@ func (w *Writer) readPrevious(ctx context.Context) error {
 		return err
 	}
 	w.Previous = all[len(all)-1]
-	x, err := w.place.Index(ctx, w.Previous)
-	if err != nil { // a backup needs no other
+	x, err := w.place.latestFilled(ctx)
+	if err != nil || x == nil { // a backup needs no other
 		return ctx.Err()
 	}
 	w.previousTables, w.withDeletions = map[string]Object{}, map[file]storedColumn{}
@@ -75,7 +103,7 @@ func (w *Writer) readPrevious(ctx context.Context) error {
 	return nil
 }
 
-// LacksPreviousTables reports whether Previous has tables, and none of them was added.
+// LacksPreviousTables reports whether the backup before has tables, and none of them was added.
 func (w *Writer) LacksPreviousTables() bool {
 	isPrevious := func(o Object) bool { return w.previousTables[o.Name].Schema != nil }
 	return len(w.previousTables) > 0 && !slices.ContainsFunc(w.Objects, isPrevious)
@@ -107,6 +135,9 @@ func (w *Writer) addChunks(ctx context.Context, g *task.Group, o *Object, t Tabl
 		}
 	}
 	for seq := range t.Chunks() {
+		if err := w.renewMarker(ctx); err != nil {
+			return err
+		}
 		files, rows := make([]storedColumn, len(columns)), 0
 		for col, c := range columns {
 			a, err := t.Column(ctx, seq, col)
@@ -165,14 +196,20 @@ func (w *Writer) Commit(ctx context.Context) (name string, err error) {
 		return "", err
 	}
 	index := w.encode()
-	if running, err := w.place.markers(ctx, backupMarker); err != nil {
-		return "", err
-	} else if !slices.Contains(running, w.marker) {
-		return "", errors.New("the marker of this BACKUP is gone, so PRUNE may have removed its files: run it again")
-	}
 	name = nameOf(w.Time, index)
-	if err := w.put(ctx, indexDir+"/"+name, index); err != nil {
+	if err := w.putDurably(ctx, copiesDir, name, index); err != nil {
+		return "", err
+	} else if err := w.renewMarker(ctx); err != nil {
+		return "", err
+	} else if err := w.checkMarker(ctx, w.markers[len(w.markers)-1]); err != nil {
 		return "", err
 	}
-	return name, w.place.folder.Sync(indexDir)
+	return name, w.putDurably(ctx, indexDir, name, index)
+}
+
+func (w *Writer) putDurably(ctx context.Context, dir, name string, content []byte) error {
+	if err := w.put(ctx, dir+"/"+name, content); err != nil {
+		return err
+	}
+	return w.place.folder.Sync(dir)
 }

@@ -32,7 +32,7 @@ func CheckIncrementalBackups(t *testing.T, q engine.Querier, place string, rows 
 	}
 	run("CREATE TABLE big AS " + some(1, rows))
 	_, full := backUp()
-	if added, _ := backUp(); added != 1 {
+	if added, _ := backUp(); added != 2 { // the index and its copy
 		t.Errorf("an unchanged backup has written %d files", added)
 	}
 	run("INSERT INTO big " + some(rows+1, rows+rows/100))
@@ -47,7 +47,7 @@ func CheckIncrementalBackups(t *testing.T, q engine.Querier, place string, rows 
 	if err := SameRows(RowsOf(t, q, sums+"again"), RowsOf(t, q, sums+"big")); err != nil {
 		t.Error(err)
 	}
-	if added, _ := backUp(); added != 1 || len(RowsOf(t, q, "SHOW BACKUPS IN ?", place)) != 4 {
+	if added, _ := backUp(); added != 2 || len(RowsOf(t, q, "SHOW BACKUPS IN ?", place)) != 4 {
 		t.Errorf("the backup of a restored table has written %d files", added)
 	}
 }

@@ -24,7 +24,7 @@ func (s *Session) showBackup(ctx context.Context, st *syntax.ShowBackup) (*Resul
 		return cmp.Or(cmp.Compare(a.Kind(), b.Kind()), bySchema, cmp.Compare(a.Name, b.Name))
 	})
 	var rows [][]any
-	warnings := warningsOfBackup(&from.Index)
+	warnings := append(warningsOfBackup(&from.Index), from.Skipped...)
 	for _, o := range from.Objects {
 		var schema, count, bytes any
 		switch {

@@ -94,7 +94,7 @@ func writeBackup(ctx context.Context, w *backup.Writer, snapshot StoredTables) (
 	if len(w.Objects) == 0 {
 		w.Warnings = append(w.Warnings, "the backup is empty, since the database has no tables"+doubt)
 	} else if w.LacksPreviousTables() {
-		w.Warnings = append(w.Warnings, "the backup has none of the tables of the one before, "+w.Previous+doubt)
+		w.Warnings = append(w.Warnings, "the backup has none of the tables of the one before"+doubt)
 	}
 	return w.Commit(ctx)
 }
@@ -147,6 +147,9 @@ func showBackups(ctx context.Context, place string) (*Result, error) {
 		default:
 			t := x.Totals()
 			rows = append(rows, []any{name, at, t.Tables, t.Rows, t.Bytes})
+			if x.Damage != nil {
+				warnings = append(warnings, x.Damage.Error())
+			}
 		}
 	}
 	r := table([]column.Field{
@@ -167,7 +170,7 @@ func (s *Session) verifyBackup(ctx context.Context, st *syntax.VerifyBackup) (*R
 	if found.Backups > 1 {
 		r = done("%d backups are intact; the latest has %s", found.Backups, describeTotals(totals))
 	}
-	r.Affected, r.Warnings = totals.Rows, append(warningsOfBackup(found.Latest), s.rehearseRestore(ctx, found.Latest)...)
+	r.Affected, r.Warnings = totals.Rows, append(warningsOfBackup(found.Latest), s.rehearseRestore(ctx, found.Chosen)...)
 	return orError(r, ctx.Err())
 }
 

@@ -59,7 +59,7 @@ func TestBackupsAreIncremental(t *testing.T) {
 	CheckIncrementalBackups(t, e, p.dir, testsize.Of(2000, 20_000, 10_000_000), p.sizes)
 	before := len(p.sizes())
 	p.expect(ServeTo(t, e, remote.ServeOptions{}), "DROP TABLE again\nBACKUP INTO @")
-	if added := len(p.sizes()) - before; added != 1 {
+	if added := len(p.sizes()) - before; added != 2 { // the index and its copy
 		t.Errorf("a client has written %d files", added)
 	}
 }
@@ -80,9 +80,10 @@ func TestVerifyNamesEachDamagedFile(t *testing.T) {
 			p.check(os.WriteFile(path, content, 0o600))
 			p.expect(e, "VERIFY BACKUP @ => error: "+name+" is corrupt")
 		}
-		if filepath.Base(filepath.Dir(path)) == "index" {
+		switch filepath.Base(filepath.Dir(path)) {
+		case "index":
 			p.expect(e, "SHOW BACKUPS IN @ => warning: "+name+"\nVERIFY BACKUP @ => error: the latest intact backup")
-		} else {
+		case "columns":
 			p.check(os.Remove(path))
 			p.expect(e, "VERIFY BACKUP @ => error: "+name+" is missing")
 		}

@@ -122,6 +122,25 @@ func TestRestoreSkipsDamagedTables(t *testing.T) {
 		RESTORE ALL FROM @ SKIP DAMAGED => warning: table cut is not restored`)
 }
 
+func TestADamagedIndexLosesNoBackup(t *testing.T) {
+	p := newBackupPlace(t)
+	p.expect(OpenEngine(t, Options{}), "CREATE TABLE t AS SELECT 1 AS n\nBACKUP INTO @")
+	truncate := func(dir string) {
+		files, _ := filepath.Glob(filepath.Join(p.dir, dir, "*"))
+		p.check(os.Truncate(files[0], 1))
+	}
+	truncate("index")
+	for _, q := range emptyEngineAndClient(t) {
+		p.expect(q, `
+			PRUNE BACKUPS IN @ KEEP 1
+			VERIFY BACKUP @ => error: replace it with copies/
+			RESTORE ALL FROM @ => warning: was read instead
+			FROM t => 1`)
+	}
+	truncate("copies")
+	p.expect(OpenEngine(t, Options{}), "PRUNE BACKUPS IN @ KEEP 1 => error: nothing was removed")
+}
+
 func TestABackupAfterADeleteIsSmall(t *testing.T) {
 	for _, q := range emptyEngineAndClient(t) {
 		p := newBackupPlace(t)
@@ -150,7 +169,9 @@ func TestBackupsOfTheWrongDatabaseWarnAndDisplaceNone(t *testing.T) {
 	p.expect(e, "CREATE TABLE t AS SELECT 1 AS n\nBACKUP INTO @ => warning: none of the tables of the one before")
 	p.expect(wrong, `
 		BACKUP INTO @ => warning: the backup is empty
-		RESTORE ALL FROM @ => warning: the backup is empty
+		VERIFY BACKUP @ => warning: the backup is empty
+		RESTORE ALL FROM @ => warning: is empty, so an earlier one is read
+		FROM t => 1
 		PRUNE BACKUPS IN @ KEEP 0 => error: a positive number
 		PRUNE BACKUPS IN @ KEEP 'off' => error: a positive number
 		PRUNE BACKUPS IN @ KEEP => error: a positive number`)
