@@ -109,6 +109,9 @@ func (r *restorer) prepare(objects []backup.Object) error {
 			return err
 		}
 		renamed[objects[i].Name] = name
+		if name != objects[i].Name {
+			r.copySequences(objects, objects[i], renamed)
+		}
 	}
 	for _, original := range objects {
 		o := restoredObject{Object: original, original: original}

@@ -61,7 +61,7 @@ func (r *restorer) coversRightsOf(o restoredObject, existed bool) bool {
 		return true
 	}
 	q, _ := catalog.DecodeSequence(o.Text)
-	return names.Sequence.Has(o.Name) && r.has[q.Table] && r.st.As.Name == ""
+	return names.Sequence.Has(o.Name) && r.has[q.Table]
 }
 
 // ownACL returns the rights that CREATE OR REPLACE would give an object.

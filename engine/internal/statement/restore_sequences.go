@@ -3,10 +3,13 @@ package statement
 import (
 	"crypto/rand"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -28,6 +31,44 @@ func (r *restorer) storeSequence(o restoredObject) error {
 	mismatch := r.refuse(sqlstate.DatatypeMismatch, "rename or drop it",
 		"%s has another range or direction than in the backup", o)
 	return s.advanceSequence(o.Name, saved, r.replaces(o), mismatch)
+}
+
+// copySequences gives the copy of a table its own sequences, and adds their names to renamed. A
+// sequence stays shared if it belongs to no table, or if a restored type or macro uses it.
+func (r *restorer) copySequences(objects []backup.Object, table backup.Object, renamed map[string]string) {
+	parts := r.s.catalog().Dependencies(table.Object)
+	for i, o := range objects {
+		q, _ := catalog.DecodeSequence(o.Text)
+		if !names.Sequence.Has(o.Name) || q.Table == "" {
+			continue
+		}
+		shares := func(other backup.Object) bool {
+			isOnIt := func(d catalog.Dependency) bool { return d.On == o.Name }
+			return !other.IsTable() && slices.ContainsFunc(r.s.catalog().Dependencies(other.Object), isOnIt)
+		}
+		if slices.ContainsFunc(objects, shares) {
+			continue
+		}
+		renamed[o.Name] = r.sequenceOfCopy(renamed[table.Name], o.Name, renamed)
+		uses := func(d catalog.Dependency) bool { return d.Part == catalog.Default && d.On == o.Name }
+		if at := slices.IndexFunc(parts, uses); at >= 0 && q.Table != table.Name {
+			q.Table, q.Column = table.Name, parts[at].Name
+			objects[i].Text, _ = q.Encode()
+		}
+	}
+}
+
+// sequenceOfCopy returns a stored name that is free, or that the table with the name has already.
+func (r *restorer) sequenceOfCopy(table, sequence string, renamed map[string]string) string {
+	taken := slices.Collect(maps.Values(renamed))
+	for plain := table + "_" + names.Own(sequence); ; plain += "_" {
+		name := names.Sequence.Of(plain)
+		q, exists := r.s.catalog().Sequence(name)
+		isOfAnother := exists && q.Table != table
+		if !isOfAnother && !r.s.now().Has(plain) && !slices.Contains(taken, name) {
+			return name
+		}
+	}
 }
 
 // hasOwnerOf reports whether the column that owns a sequence exists.

@@ -99,7 +99,13 @@ func TestARestoredCopyIsNotTiedToOtherTables(t *testing.T) {
 		DELETE FROM people WHERE id = 6
 		RESTORE TABLE shop.orders AS earlier FROM @ => warning: the copy earlier lacks the foreign key
 		DELETE FROM people
-		SELECT who FROM earlier ORDER BY who => 5; 6`)
+		SELECT who FROM earlier ORDER BY who => 5; 6
+		DROP VIEW open_orders
+		DROP TABLE shop.orders
+		INSERT INTO earlier (who) VALUES (7) RETURNING n > 101 => true
+		RESTORE TABLE shop.orders AS earlier FROM @ REPLACE
+		DROP TABLE earlier
+		SELECT COUNT(*) FROM pg_sequences WHERE sequencename LIKE '%numbers%' => 0`)
 }
 
 func TestRestoreSkipsDamagedTables(t *testing.T) {

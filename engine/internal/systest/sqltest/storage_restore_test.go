@@ -132,7 +132,9 @@ func TestATableBringsWhatItNeeds(t *testing.T) {
 			INSERT INTO orders (who) VALUES (5) RETURNING n => 103
 			SELECT SETVAL('numbers', 1)
 			RESTORE TABLE orders AS earlier FROM @
-			SELECT NEXTVAL('numbers'), COUNT(*) FROM earlier => 102 2
+			SELECT NEXTVAL('numbers'), NEXTVAL('earlier_numbers'), COUNT(*) FROM earlier => 2 102 2
+			RESTORE TABLE orders FROM @ REPLACE
+			SELECT NEXTVAL('numbers') > 101 => true
 			ALTER TYPE state ADD VALUE 'lost'
 			ALTER TYPE state ADD VALUE 'paid' BEFORE 'done'
 			RESTORE TABLE orders FROM @ REPLACE
