@@ -24,7 +24,7 @@ type Selection struct {
 
 // Select reduces x to the objects of a selection, and all that they need and the engine lacks. A
 // table always brings its types and sequences, which must fit its rows. A selection of tables
-// brings no other tables.
+// brings no other tables. One of roles keeps all definitions, for their rights, and no rows.
 func (x *Index) Select(ctx context.Context, selection Selection, rewrite catalog.Rewriter) error {
 	s := &selector{Selection: selection, store: objectStore{}, wanted: map[string]bool{}}
 	for _, o := range x.Objects {
@@ -35,6 +35,13 @@ func (x *Index) Select(ctx context.Context, selection Selection, rewrite catalog
 		if err := s.addNamed(written); err != nil {
 			return err
 		}
+	}
+	if s.Of == names.Role {
+		x.Objects = slices.DeleteFunc(x.Objects, func(o Object) bool { return o.Damage != nil })
+		for i := range x.Objects {
+			x.Objects[i].Chunks = nil
+		}
+		return nil
 	}
 	for i := 0; i < len(s.queue); i++ {
 		if err := s.addNeeds(ctx, s.queue[i]); err != nil {
@@ -69,7 +76,6 @@ func (s *selector) addNamed(written string) error {
 		if !found || role.ID.IsBuiltIn() {
 			return s.errAbsent(written)
 		}
-		s.add(catalog.RolesName)
 		return nil
 	case names.Schema:
 		schema := s.catalog.FindSchema(names.Own(written))

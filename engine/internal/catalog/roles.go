@@ -157,11 +157,12 @@ func (r *Roles) Merged(backup *Roles, replace bool) *Roles {
 	return r
 }
 
-// Outline returns r with only the ids, the names and the memberships.
+// Outline returns r with only the ids, the names, the memberships and NoInherit.
 func (r *Roles) Outline() *Roles {
 	outline := storedRoles{LastID: r.stored.LastID}
 	for _, role := range r.stored.Roles {
-		outline.Roles = append(outline.Roles, Role{ID: role.ID, Name: role.Name, MemberOf: role.MemberOf})
+		role = Role{ID: role.ID, Name: role.Name, MemberOf: role.MemberOf, NoInherit: role.NoInherit}
+		outline.Roles = append(outline.Roles, role)
 	}
 	return newRoles(outline)
 }

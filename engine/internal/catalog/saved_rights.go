@@ -69,6 +69,42 @@ func (m RoleMatch) ACL(saved ACL, heir RoleID) ACL {
 	return acl
 }
 
+// WithRightsOf returns present, in which some restored roles own and may do what they did in saved.
+func (m RoleMatch) WithRightsOf(restored *Roles, saved, present ACL) ACL {
+	saved = m.ACL(saved, present.Owner())
+	var ids []RoleID
+	for _, role := range restored.stored.Roles {
+		if id, exists := m.presentID(role.ID); exists {
+			ids = append(ids, id)
+		}
+	}
+	merged := func(was, is access.Grants) access.Grants {
+		for _, id := range ids {
+			if to := access.RoleID(id); was.Of(to) != is.Of(to) {
+				is = is.With(to, was.Of(to))
+			}
+		}
+		return is
+	}
+	if slices.Contains(ids, saved.Owner()) || slices.Contains(ids, present.Owner()) {
+		present = present.WithOwner(saved.Owner())
+	}
+	if grants := merged(saved.Grants(), present.Grants()); !slices.Equal(grants, present.Grants()) {
+		present = present.WithGrants(grants)
+	}
+	for _, d := range slices.Concat(saved.Stored.Defaults, present.Stored.Defaults) {
+		creator := RoleID(d.Creator)
+		wanted, is := saved.Default(creator, d.Class), present.Default(creator, d.Class)
+		if !slices.Contains(ids, creator) {
+			wanted = merged(wanted, is)
+		}
+		if !slices.Equal(wanted, is) {
+			present = present.WithDefault(creator, d.Class, wanted)
+		}
+	}
+	return present
+}
+
 func (m RoleMatch) grants(saved access.Grants) (all access.Grants) {
 	for _, g := range saved {
 		if id, exists := m.presentID(RoleID(g.To)); exists {

@@ -24,11 +24,13 @@ import (
 type restorer struct {
 	s       *statement
 	st      *syntax.RestoreBackup
-	roles   string // see backup.Index.Roles
+	roles   *catalog.Roles // see rolesOf
 	objects []restoredObject
 	has     map[string]bool // the names of the restored objects
 	kept    map[string]bool // the enum types that keep their present labels
 	leftOut []string        // the constraints that cannot be bound, each with the reason
+
+	savedACLs []catalog.ACL // for RESTORE ROLE, those of all objects of the backup
 }
 
 // restoredObject is an object of a backup, with the names that it and others get.
@@ -57,6 +59,9 @@ func (s *statement) restoreBackup(st *syntax.RestoreBackup) (*Result, error) {
 // run restores all objects of from.
 func (r *restorer) run(from *backup.Reader) (*Result, error) {
 	s, st := r.s, r.st
+	if st.Of == names.Role {
+		r.keepOnlyRoles(&from.Index)
+	}
 	if err := r.prepare(from.Objects); err != nil {
 		return nil, err
 	}
@@ -115,9 +120,6 @@ func (r *restorer) prepare(objects []backup.Object) error {
 	}
 	for _, original := range objects {
 		o := restoredObject{Object: original, original: original}
-		if r.st.Of == names.Role && o.Name == catalog.RolesName {
-			o.Text = r.selectRoles(o.Text)
-		}
 		if len(renamed) > 0 {
 			o.Object.Object, _ = o.Renamed(sql.RewriteNames, renamed, func(string) bool { return true })
 			o.Name = cmp.Or(renamed[o.Name], o.Name)

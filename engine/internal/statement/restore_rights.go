@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -23,7 +22,8 @@ const withGrantsAdvice = " (RESTORE … WITH GRANTS restores these)"
 // storeWithRights stores the roles, and all other objects with their owners and grants.
 func (r *restorer) storeWithRights(tx *cluster.Tx) error {
 	existed, hasAllRoles := r.s.now().Has, r.st.All && r.has[catalog.RolesName]
-	match, err := r.storeRoles()
+	restored := r.restoredRoles()
+	match, err := r.storeRoles(restored)
 	if err != nil {
 		return err
 	}
@@ -40,6 +40,9 @@ func (r *restorer) storeWithRights(tx *cluster.Tx) error {
 		} else if err := r.s.editACL(o.Name, func(catalog.ACL) (catalog.ACL, error) { return acl, nil }); err != nil {
 			return err
 		}
+	}
+	if r.st.Of == names.Role {
+		return r.storeRightsOfRoles(match, restored)
 	}
 	public := backup.Object{Object: catalog.Object{Name: catalog.PublicSchema}}
 	if r.has[public.Name] || !r.coversRightsOf(restoredObject{Object: public, original: public}, true) {
@@ -85,13 +88,14 @@ func (r *restorer) restoredACL(
 	if r.st.WithGrants || byDefault {
 		own, advice = match.ACL(saved, own.Owner()), ""
 	}
-	if all := match.Differences(saved, own); len(all) > 0 {
-		Warn(r.s.ctx, fmt.Sprintf("the rights of %s differ from the backup: %s%s", own, strings.Join(all, "; "), advice))
-	}
-	for _, role := range match.Missing(saved) {
-		Warn(r.s.ctx, fmt.Sprintf("role %q of the backup does not exist: restore it first to give it its rights", role))
-	}
+	r.warnOfDifferences(match, saved, own, advice)
 	return own, nil
+}
+
+func (r *restorer) warnOfDifferences(match catalog.RoleMatch, saved, own catalog.ACL, advice string) {
+	if all := strings.Join(match.Differences(saved, own), "; "); all != "" {
+		Warn(r.s.ctx, fmt.Sprintf("the rights of %s differ from the backup: %s%s", own, all, advice))
+	}
 }
 
 // reportUnnamedRights is for saved rights whose roles are known only by their ids.
@@ -106,23 +110,27 @@ func (r *restorer) reportUnnamedRights(saved, own catalog.ACL) error {
 	return nil
 }
 
-// rolesOf returns the outline of the roles of a backup, which a client sends beside it.
-func (s *statement) rolesOf(from *backup.Reader) string {
-	if client := s.session.Client; client != nil {
-		return client.BackupRoles
+// rolesOf returns the roles of a backup, or their outline, which a client sends beside it.
+func (s *statement) rolesOf(from *backup.Reader) *catalog.Roles {
+	if i := slices.IndexFunc(from.Objects, func(o backup.Object) bool { return o.Name == catalog.RolesName }); i >= 0 {
+		return catalog.DecodeRoles(from.Objects[i].Text)
+	} else if client := s.session.Client; client != nil {
+		return catalog.DecodeRoles(client.BackupRoles)
 	}
-	return from.Roles
+	return catalog.DecodeRoles(from.Roles)
 }
 
-// storeRoles stores the roles that are among the objects. It returns all roles of the backup, and
-// all that exist afterwards.
-func (r *restorer) storeRoles() (match catalog.RoleMatch, err error) {
-	i := slices.IndexFunc(r.objects, func(o restoredObject) bool { return o.Name == catalog.RolesName })
-	if i < 0 {
-		return catalog.RoleMatch{Saved: catalog.DecodeRoles(r.roles), Present: r.s.core.Roles(r.s.ctx)}, nil
+// storeRoles stores some roles of the backup. It returns all of the backup, and all that exist
+// afterwards.
+func (r *restorer) storeRoles(restored *catalog.Roles) (match catalog.RoleMatch, err error) {
+	match = catalog.RoleMatch{Saved: r.roles, Present: r.s.core.Roles(r.s.ctx)}
+	isOutline := !r.has[catalog.RolesName]
+	if isOutline && !restored.Any() {
+		return match, nil
+	} else if isOutline {
+		Warn(r.s.ctx, "these missing roles were created without LOGIN (RESTORE ROLE … REPLACE restores them in full): "+
+			strings.Join(createdRoles(restored), ", "))
 	}
-	restored := catalog.DecodeRoles(r.objects[i].Text)
-	match.Saved = catalog.DecodeRoles(cmp.Or(r.roles, r.objects[i].Text)) // an older client sends no outline
 	err = r.s.changeRoles(func(before *catalog.Roles) (*catalog.Roles, error) {
 		stays := func(d catalog.MembershipDifference) bool {
 			_, existed := before.ByName(d.Member)
@@ -130,7 +138,7 @@ func (r *restorer) storeRoles() (match catalog.RoleMatch, err error) {
 			isReplaced := isRestored && r.st.Replace
 			return existed && !isReplaced && !r.st.WithGrants
 		}
-		match.Present = before.Merged(restored, r.st.Replace)
+		match.Present = before.Merged(restored, r.st.Replace && !isOutline)
 		match.Present = match.WithMemberships(slices.DeleteFunc(match.Memberships(restored), stays))
 		r.warnOfLogins(before, match.Present)
 		r.warnOfRoles(match, restored)

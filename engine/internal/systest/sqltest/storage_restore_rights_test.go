@@ -29,9 +29,9 @@ func TestRestoreNamesOrRestoresRights(t *testing.T) {
 		FROM (SHOW GRANTS ON s.t) WHERE grantee <> owner => table s.t ann bob SELECT
 		SHOW GRANTS ON SCHEMA s FOR eve => schema s eau2 eve USAGE
 		ALTER ROLE ann RENAME TO other
-		RESTORE TABLE s.t AS u FROM @ WITH GRANTS => warning: role "ann" of the backup does not exist
-		FROM (SHOW GRANTS ON u) WHERE grantee <> owner => table u eau2 bob SELECT
-		SHOW GRANTS FOR ann => error: does not exist`
+		RESTORE TABLE s.t AS u FROM @ WITH GRANTS => warning: were created without LOGIN
+		FROM (SHOW GRANTS ON u) WHERE grantee <> owner => table u ann bob SELECT
+		SHOW GRANTS FOR nobody => error: does not exist`
 	newBackupPlace(t).expect(OpenEngine(t, Options{}), fmt.Sprintf(script, "TO"))
 	newBackupPlace(t).expect(OpenNodes(t, 3, 2, Options{})[0], fmt.Sprintf(script, "INTO"))
 	newBackupPlace(t).expect(ServeTo(t, OpenEngine(t, Options{}), remote.ServeOptions{}), fmt.Sprintf(script, "INTO"))
@@ -50,6 +50,35 @@ func TestRestoreNamesOrRestoresMemberships(t *testing.T) {
 		RESTORE ALL FROM @ => warning: "ann" has gained INSERT on new tables of "eau2"
 		RESTORE ALL FROM @ WITH GRANTS => warning: role "ann" differs from the backup in SUPERUSER
 		FROM (SHOW GRANTS) WHERE grantee IN ('ann', 'staff') => role staff NULL ann MEMBER`)
+}
+
+func TestARoleComesBackWithItsRights(t *testing.T) {
+	for _, q := range emptyEngineAndClient(t) {
+		newBackupPlace(t).expect(q, `
+			CREATE ROLE staff
+			CREATE USER ann IN ROLE staff
+			CREATE TABLE t AS SELECT 1 AS n
+			CREATE TABLE own (n INT)
+			ALTER TABLE own OWNER TO staff
+			GRANT SELECT ON t TO staff
+			ALTER DEFAULT PRIVILEGES GRANT INSERT ON TABLES TO staff
+			BACKUP INTO @
+			REASSIGN OWNED BY staff TO eau2
+			DROP OWNED BY staff
+			DROP ROLE staff
+			GRANT DELETE ON t TO ann
+			RESTORE ROLE staff FROM @ => warning: "staff" lacks SELECT
+			SELECT has_table_privilege('staff', 't', 'SELECT') => false
+			RESTORE ROLE staff FROM @ WITH GRANTS
+			SELECT privilege FROM (SHOW GRANTS ON t FOR ann) ORDER BY 1 => DELETE; SELECT
+			SELECT DISTINCT owner FROM (SHOW GRANTS ON own) => staff
+			SELECT privilege FROM (SHOW GRANTS FOR staff) WHERE kind = 'new tables' => INSERT
+			FROM t => 1
+			DROP OWNED BY staff
+			DROP ROLE staff
+			RESTORE TABLE t FROM @ REPLACE WITH GRANTS => warning: were created without LOGIN
+			SELECT privilege FROM (SHOW GRANTS ON t FOR ann) => SELECT`)
+	}
 }
 
 func changeRightsAtRandom(t *testing.T, e *Engine, r *rand.Rand) {
