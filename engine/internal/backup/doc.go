@@ -30,7 +30,8 @@
 //     Writer, at a new index, or if its own marker is gone.
 //   - A Writer waits until Prune's marker is gone, or removes it when any batch has timed out.
 //   - Prune removes markers that are a day old, so a Writer renews its own. A Writer whose marker
-//     is gone does not commit.
+//     is gone does not commit. In a store that lists new files late, Prune misses its own marker
+//     and stops, and a Writer does not look for its own.
 //
 // Release 4e2b92c8 writes neither markers nor copies. So while a backup has no copy, Prune removes
 // only the columns that a removed index names.

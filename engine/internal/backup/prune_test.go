@@ -141,3 +141,22 @@ func TestPruneRemovesNothingIfTheLatestBackupIsDamaged(t *testing.T) {
 		}
 	}
 }
+
+// laggingFolder lists no markers yet.
+type laggingFolder struct{ objstore.Folder }
+
+func (f laggingFolder) Names(ctx context.Context, dir string) ([]string, error) {
+	if dir == markersDir {
+		return nil, nil
+	}
+	return f.Folder.Names(ctx, dir)
+}
+
+func TestAStoreThatListsLateTakesBackupsAndLosesNoFile(t *testing.T) {
+	p := twoBackups(t)
+	p.folder = laggingFolder{p.folder}
+	w := p.begin(oldTable)
+	p.prune(Retention{Count: 1})
+	p.commit(w)
+	p.must(p.verify())
+}

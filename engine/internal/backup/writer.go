@@ -26,6 +26,7 @@ type Writer struct {
 	place    *Place
 	progress Progress
 	markers  []string // those that w has written, oldest first
+	isListed bool     // the store has listed the first marker at once
 	stored   sync.Map // has the files that were passed to putOnce
 
 	// These are of the latest backup that is not empty.
@@ -40,14 +41,23 @@ func (p *Place) NewWriter(ctx context.Context, at time.Time, progress Progress) 
 		return nil, err
 	}
 	w := &Writer{Index: Index{Time: at}, place: p, progress: progress, markers: []string{marker}}
-	if err = p.awaitPrune(ctx); err == nil {
-		err = w.readPrevious(ctx)
-	}
-	if err != nil {
+	if err := w.begin(ctx); err != nil {
 		w.Close(ctx)
 		return nil, err
 	}
 	return w, nil
+}
+
+func (w *Writer) begin(ctx context.Context) error {
+	running, err := w.place.markers(ctx, backupMarker)
+	if err != nil {
+		return err
+	}
+	w.isListed = slices.Contains(running, w.markers[0])
+	if err := w.place.awaitPrune(ctx); err != nil {
+		return err
+	}
+	return w.readPrevious(ctx)
 }
 
 // Close lets Prune remove files again.
@@ -73,7 +83,7 @@ func (w *Writer) renewMarker(ctx context.Context) error {
 
 func (w *Writer) checkMarker(ctx context.Context, marker string) error {
 	running, err := w.place.markers(ctx, backupMarker)
-	if err == nil && !slices.Contains(running, marker) {
+	if err == nil && w.isListed && !slices.Contains(running, marker) {
 		return errors.New("the marker of this BACKUP is gone, so PRUNE may have removed its files: run it again")
 	}
 	return err
