@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -246,8 +247,18 @@ func (r *restorer) store(tx *cluster.Tx, o restoredObject) error {
 		return r.storeSequence(o)
 	case r.kept[o.Name], s.now().Lookup(o.Name).View == o.Text:
 		return nil
+	case names.Type.Has(o.Name), names.Macro.Has(o.Name):
+		return s.redefine(o.Name, savedDefinition(o.Text), s.now().Has(o.Name))
 	}
 	return s.core.Node.CreateView(s.ctx, o.Name, o.Text, o.Fields(), s.now().Has(o.Name))
+}
+
+// savedDefinition is a type or a macro without its id in the backup, which a renamed one may have.
+type savedDefinition string
+
+// Encode implements catalog.Definition.
+func (d savedDefinition) Encode() (string, []column.Field) {
+	return string(d), []column.Field{{Name: "object"}}
 }
 
 func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {

@@ -48,6 +48,22 @@ func TestRestoreBringsBackAnyObject(t *testing.T) {
 	}
 }
 
+func TestARestoredTypeIsNotItsRenamedOriginal(t *testing.T) {
+	newBackupPlace(t).expect(OpenEngine(t, Options{}), `
+		CREATE TYPE mood AS ENUM ('b')
+		CREATE TABLE t (m mood) WITH (history = '1 day')
+		INSERT INTO t VALUES ('b')
+		ALTER TYPE mood ADD VALUE 'c'
+		BACKUP INTO @
+		ALTER TYPE mood ADD VALUE 'a'
+		INSERT INTO t VALUES ('a')
+		ALTER TYPE mood RENAME TO former
+		RESTORE TYPE mood FROM @
+		RESTORE TABLE t AT (VERSION => 3)
+		DROP TYPE mood
+		SELECT MAX(m) FROM t => a`)
+}
+
 func TestRestoreOfARoleLeavesTheOthers(t *testing.T) {
 	p := newBackupPlace(t)
 	p.expect(OpenEngine(t, Options{}), `
