@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -24,11 +25,13 @@ import (
 type restorer struct {
 	s       *statement
 	st      *syntax.RestoreBackup
-	roles   string // see backup.Index.Roles
+	roles   *catalog.Roles // see rolesOf
 	objects []restoredObject
 	has     map[string]bool // the names of the restored objects
 	kept    map[string]bool // the enum types that keep their present labels
 	leftOut []string        // the constraints that cannot be bound, each with the reason
+
+	savedACLs []catalog.ACL // for RESTORE ROLE, those of all objects of the backup
 }
 
 // restoredObject is an object of a backup, with the names that it and others get.
@@ -57,6 +60,9 @@ func (s *statement) restoreBackup(st *syntax.RestoreBackup) (*Result, error) {
 // run restores all objects of from.
 func (r *restorer) run(from *backup.Reader) (*Result, error) {
 	s, st := r.s, r.st
+	if st.Of == names.Role {
+		r.keepOnlyRoles(&from.Index)
+	}
 	if err := r.prepare(from.Objects); err != nil {
 		return nil, err
 	}
@@ -109,12 +115,12 @@ func (r *restorer) prepare(objects []backup.Object) error {
 			return err
 		}
 		renamed[objects[i].Name] = name
+		if name != objects[i].Name {
+			r.copySequences(objects, objects[i], renamed)
+		}
 	}
 	for _, original := range objects {
 		o := restoredObject{Object: original, original: original}
-		if r.st.Of == names.Role && o.Name == catalog.RolesName {
-			o.Text = r.selectRoles(o.Text)
-		}
 		if len(renamed) > 0 {
 			o.Object.Object, _ = o.Renamed(sql.RewriteNames, renamed, func(string) bool { return true })
 			o.Name = cmp.Or(renamed[o.Name], o.Name)
@@ -241,8 +247,18 @@ func (r *restorer) store(tx *cluster.Tx, o restoredObject) error {
 		return r.storeSequence(o)
 	case r.kept[o.Name], s.now().Lookup(o.Name).View == o.Text:
 		return nil
+	case names.Type.Has(o.Name), names.Macro.Has(o.Name):
+		return s.redefine(o.Name, savedDefinition(o.Text), s.now().Has(o.Name))
 	}
 	return s.core.Node.CreateView(s.ctx, o.Name, o.Text, o.Fields(), s.now().Has(o.Name))
+}
+
+// savedDefinition is a type or a macro without its id in the backup, which a renamed one may have.
+type savedDefinition string
+
+// Encode implements catalog.Definition.
+func (d savedDefinition) Encode() (string, []column.Field) {
+	return string(d), []column.Field{{Name: "object"}}
 }
 
 func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {

@@ -48,6 +48,22 @@ func TestRestoreBringsBackAnyObject(t *testing.T) {
 	}
 }
 
+func TestARestoredTypeIsNotItsRenamedOriginal(t *testing.T) {
+	newBackupPlace(t).expect(OpenEngine(t, Options{}), `
+		CREATE TYPE mood AS ENUM ('b')
+		CREATE TABLE t (m mood) WITH (history = '1 day')
+		INSERT INTO t VALUES ('b')
+		ALTER TYPE mood ADD VALUE 'c'
+		BACKUP INTO @
+		ALTER TYPE mood ADD VALUE 'a'
+		INSERT INTO t VALUES ('a')
+		ALTER TYPE mood RENAME TO former
+		RESTORE TYPE mood FROM @
+		RESTORE TABLE t AT (VERSION => 3)
+		DROP TYPE mood
+		SELECT MAX(m) FROM t => a`)
+}
+
 func TestRestoreOfARoleLeavesTheOthers(t *testing.T) {
 	p := newBackupPlace(t)
 	p.expect(OpenEngine(t, Options{}), `
@@ -99,7 +115,13 @@ func TestARestoredCopyIsNotTiedToOtherTables(t *testing.T) {
 		DELETE FROM people WHERE id = 6
 		RESTORE TABLE shop.orders AS earlier FROM @ => warning: the copy earlier lacks the foreign key
 		DELETE FROM people
-		SELECT who FROM earlier ORDER BY who => 5; 6`)
+		SELECT who FROM earlier ORDER BY who => 5; 6
+		DROP VIEW open_orders
+		DROP TABLE shop.orders
+		INSERT INTO earlier (who) VALUES (7) RETURNING n > 101 => true
+		RESTORE TABLE shop.orders AS earlier FROM @ REPLACE
+		DROP TABLE earlier
+		SELECT COUNT(*) FROM pg_sequences WHERE sequencename LIKE '%numbers%' => 0`)
 }
 
 func TestRestoreSkipsDamagedTables(t *testing.T) {
@@ -120,6 +142,25 @@ func TestRestoreSkipsDamagedTables(t *testing.T) {
 	full.expect(OpenEngine(t, Options{}), `
 		RESTORE ALL FROM @ => error: SKIP DAMAGED restores the rest
 		RESTORE ALL FROM @ SKIP DAMAGED => warning: table cut is not restored`)
+}
+
+func TestADamagedIndexLosesNoBackup(t *testing.T) {
+	p := newBackupPlace(t)
+	p.expect(OpenEngine(t, Options{}), "CREATE TABLE t AS SELECT 1 AS n\nBACKUP INTO @")
+	truncate := func(dir string) {
+		files, _ := filepath.Glob(filepath.Join(p.dir, dir, "*"))
+		p.check(os.Truncate(files[0], 1))
+	}
+	truncate("index")
+	for _, q := range emptyEngineAndClient(t) {
+		p.expect(q, `
+			PRUNE BACKUPS IN @ KEEP 1
+			VERIFY BACKUP @ => error: replace it with copies/
+			RESTORE ALL FROM @ => warning: was read instead
+			FROM t => 1`)
+	}
+	truncate("copies")
+	p.expect(OpenEngine(t, Options{}), "PRUNE BACKUPS IN @ KEEP 1 => error: nothing was removed")
 }
 
 func TestABackupAfterADeleteIsSmall(t *testing.T) {
@@ -150,7 +191,9 @@ func TestBackupsOfTheWrongDatabaseWarnAndDisplaceNone(t *testing.T) {
 	p.expect(e, "CREATE TABLE t AS SELECT 1 AS n\nBACKUP INTO @ => warning: none of the tables of the one before")
 	p.expect(wrong, `
 		BACKUP INTO @ => warning: the backup is empty
-		RESTORE ALL FROM @ => warning: the backup is empty
+		VERIFY BACKUP @ => warning: the backup is empty
+		RESTORE ALL FROM @ => warning: is empty, so an earlier one is read
+		FROM t => 1
 		PRUNE BACKUPS IN @ KEEP 0 => error: a positive number
 		PRUNE BACKUPS IN @ KEEP 'off' => error: a positive number
 		PRUNE BACKUPS IN @ KEEP => error: a positive number`)
