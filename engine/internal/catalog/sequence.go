@@ -21,6 +21,8 @@ type Sequence struct {
 	// Peak is the furthest Last before a RESTART or SETVAL, if HasPeak is set.
 	Peak    int64 `json:",omitempty"`
 	HasPeak bool  `json:",omitempty"`
+	// Monotonic means that the sequence never went back. Release 4e2b92c8 loses this, and Peak.
+	Monotonic bool `json:",omitempty"`
 }
 
 // Encode implements Definition.
@@ -57,6 +59,7 @@ func (q *Sequence) Reserve(n int64) (first, count int64) {
 // the two count in different directions, or if q would leave its range.
 func (q *Sequence) AdvanceTo(other Sequence) bool {
 	ascends := q.Increment > 0
+	q.Monotonic = q.Monotonic && other.Monotonic
 	switch {
 	case ascends != (other.Increment > 0):
 		return false
@@ -70,16 +73,22 @@ func (q *Sequence) AdvanceTo(other Sequence) bool {
 
 // MoveTo sets the position of q, and remembers how far it has come.
 func (q *Sequence) MoveTo(last int64, called bool) {
-	isFurther := (q.Last > q.Peak) == (q.Increment > 0)
-	if q.Called && (!q.HasPeak || isFurther) {
+	if q.Called && (!q.HasPeak || q.Precedes(q.Peak, q.Last)) {
 		q.Peak, q.HasPeak = q.Last, true
+	}
+	repeatsLast := last == q.Last && q.Called && !called
+	if repeatsLast || q.Precedes(last, q.Last) {
+		q.Monotonic = false
 	}
 	q.Last, q.Called = last, called
 }
 
+// Precedes reports whether q comes to a before b.
+func (q *Sequence) Precedes(a, b int64) bool { return a != b && (a < b) == (q.Increment > 0) }
+
 // Skip moves q past a value if that is still to come, and reports whether it was.
 func (q *Sequence) Skip(value int64) bool {
-	isToCome := (value > q.Last) == (q.Increment > 0)
+	isToCome := q.Precedes(q.Last, value)
 	if value == q.Last {
 		isToCome = !q.Called
 	}

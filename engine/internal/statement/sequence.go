@@ -40,12 +40,14 @@ func (s *statement) storeSequence(st *syntax.DefineSequence) (*Result, error) {
 		return nil, err
 	}
 	q := catalog.NewSequence()
-	if old, ok := s.catalog().Sequence(name); ok { // the options restart it
+	old, exists := s.catalog().Sequence(name)
+	if exists { // the options restart it
 		q.Last, q.Called, q.Peak, q.HasPeak = old.Last, old.Called, old.Peak, old.HasPeak
 	}
 	if err := s.applyOptions(&q, st); err != nil {
 		return nil, s.at(st.Name, err)
 	}
+	q.Monotonic = !exists && !q.Cycle
 	s.noteSequence(name)
 	err = s.redefine(name, q, replaces)
 	if st.Optional && errors.Is(err, cluster.ErrTableExists) {
@@ -95,8 +97,9 @@ func greatestOf(q *catalog.Sequence) int64 {
 
 // applyOptions changes q as st says, and begins a new epoch.
 func (s *statement) applyOptions(q *catalog.Sequence, st *syntax.DefineSequence) (err error) {
-	was := greatestOf(q)
+	was, ascended := greatestOf(q), q.Increment > 0
 	q.Type, q.Increment, q.Cycle, q.Epoch = cmp.Or(st.Type, q.Type), *cmp.Or(st.Increment, &q.Increment), *cmp.Or(st.Cycle, &q.Cycle), rand.Text()
+	q.Monotonic = q.Monotonic && !q.Cycle && ascended == (q.Increment > 0)
 	most, isNew := greatestOf(q), !st.Alters
 	lo, hi := int64(1), most
 	if q.Increment < 0 {

@@ -70,7 +70,7 @@ func (u *undo) skipRestoredValues() error {
 			}
 		}
 		for _, name := range used {
-			if !names.Sequence.Has(name) {
+			if !names.Sequence.Has(name) || !u.mayRepeat(name) {
 				continue
 			} else if err := u.skipColumn(name, col); err != nil {
 				return err
@@ -78,6 +78,14 @@ func (u *undo) skipRestoredValues() error {
 		}
 	}
 	return nil
+}
+
+// mayRepeat reports whether a sequence may be behind the one that has served the version. If not,
+// any further values in the rows were written by hand, and must not use it up.
+func (u *undo) mayRepeat(name string) bool {
+	q, _ := u.s.catalog().Sequence(name)
+	id := objectID(u.s.ctx, u.s.now(), name)
+	return !q.Monotonic || !slices.ContainsFunc(u.from.objects, func(o timetravel.Object) bool { return o.ID == id })
 }
 
 // skipColumn moves a sequence past the values that a column has from it. If the rows do not tell
@@ -89,11 +97,11 @@ func (u *undo) skipColumn(name string, col int) error {
 		if err != nil || !hi.Valid {
 			return err
 		}
-		furthest := hi.Int
+		furthest, end := hi.Int, q.Max
 		if q.Increment < 0 {
-			furthest = lo.Int
+			furthest, end = lo.Int, q.Min
 		}
-		if q.Min <= furthest && furthest <= q.Max {
+		if q.Min <= furthest && furthest <= q.Max && furthest != end {
 			return u.skipValues(name, furthest)
 		}
 	}

@@ -107,6 +107,17 @@ var undoByIDScripts = map[string]string{
 		DROP VIEW w
 		RESTORE TABLE t AT (VERSION=>2)
 		SELECT c FROM v => 1`,
+	"values that were written by hand do not use up a sequence": `
+		CREATE SEQUENCE q MAXVALUE 9999
+		CREATE TABLE t (n INT DEFAULT nextval('q'))
+		INSERT INTO t DEFAULT VALUES
+		INSERT INTO t VALUES (9998)
+		INSERT INTO t VALUES (9999)
+		RESTORE TABLE t AT (VERSION=>3)
+		INSERT INTO t DEFAULT VALUES RETURNING n => 2
+		ALTER SEQUENCE q RESTART
+		RESTORE TABLE t AT (VERSION=>4)
+		INSERT INTO t DEFAULT VALUES RETURNING n BETWEEN 3 AND 99 => true`,
 	"parents swap their names": `
 		SET strict = true
 		CREATE TABLE p (a INT UNIQUE, b INT UNIQUE) WITH (history = off)
