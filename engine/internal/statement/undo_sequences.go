@@ -128,14 +128,21 @@ func (u *undo) skipValues(name string, last int64) error {
 	if stored.Cycle || !moves && !mayBeReserved {
 		return nil
 	}
-	if err := s.allow(access.Update, name); errors.Is(err, access.ErrDenied) {
+	err := s.allow(access.Update, name)
+	if errors.Is(err, access.ErrDenied) && stored.HasPeak { // NEXTVAL may skip what it gave before
+		err = s.allow(access.Usage, name)
+		if stored.Precedes(stored.Peak, last) {
+			last = stored.Peak
+		}
+	}
+	if errors.Is(err, access.ErrDenied) {
 		Warn(s.ctx, "sequence "+name+" may repeat values of the restored rows: "+err.Error())
 		return nil
 	} else if err != nil {
 		return err
 	}
 	s.noteSequence(name)
-	_, err := s.core.editSequence(s.ctx, name, func(q *catalog.Sequence) error {
+	_, err = s.core.editSequence(s.ctx, name, func(q *catalog.Sequence) error {
 		s.core.sequences.giveBack(name, q)
 		q.Skip(last)
 		q.Epoch = rand.Text()

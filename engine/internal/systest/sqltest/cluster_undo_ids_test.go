@@ -118,6 +118,18 @@ var undoByIDScripts = map[string]string{
 		ALTER SEQUENCE q RESTART
 		RESTORE TABLE t AT (VERSION=>4)
 		INSERT INTO t DEFAULT VALUES RETURNING n BETWEEN 3 AND 99 => true`,
+	"USAGE is enough to skip what a sequence gave": `
+		CREATE ROLE bo
+		CREATE SEQUENCE q
+		GRANT USAGE ON SEQUENCE q TO bo
+		CREATE TABLE t (n INT DEFAULT nextval('q'))
+		INSERT INTO t DEFAULT VALUES
+		INSERT INTO t VALUES (9999)
+		ALTER TABLE t OWNER TO bo
+		ALTER SEQUENCE q RESTART
+		SET ROLE bo
+		RESTORE TABLE t AT (VERSION=>3)
+		INSERT INTO t DEFAULT VALUES RETURNING n => 2`,
 	"parents swap their names": `
 		SET strict = true
 		CREATE TABLE p (a INT UNIQUE, b INT UNIQUE) WITH (history = off)
