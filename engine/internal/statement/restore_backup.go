@@ -241,6 +241,11 @@ func (r *restorer) store(tx *cluster.Tx, o restoredObject) error {
 		return r.storeSequence(o)
 	case r.kept[o.Name], s.now().Lookup(o.Name).View == o.Text:
 		return nil
+	case names.Macro.Has(o.Name):
+		return s.redefine(o.Name, catalog.Macro{Statement: o.Text}, s.now().Has(o.Name))
+	case names.Type.Has(o.Name): // its saved column may have the id of another type by now
+		_, columns := catalog.Enum{}.Encode()
+		return s.core.Node.CreateView(s.ctx, o.Name, o.Text, columns, s.now().Has(o.Name))
 	}
 	return s.core.Node.CreateView(s.ctx, o.Name, o.Text, o.Fields(), s.now().Has(o.Name))
 }

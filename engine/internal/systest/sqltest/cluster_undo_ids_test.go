@@ -177,6 +177,25 @@ func TestUndoFindsIDsAfterARestart(t *testing.T) {
 		DELETE FROM p => error: would refer to`)
 }
 
+func TestBackupsNeitherCopyNorEndIDs(t *testing.T) {
+	place := "'" + filepath.Join(t.TempDir(), "backup") + "'"
+	enginetest.Expect(t, enginetest.OpenEngine(t, engine.Options{History: "1 day"}), `
+		SET strict = true
+		CREATE TYPE e AS ENUM ('x')
+		CREATE MACRO fits(x) AS x < 5
+		CREATE TABLE t (v e, n INT CHECK (fits(n)))
+		ALTER TYPE e ADD VALUE 'y'
+		BACKUP TO `+place+`
+		CREATE OR REPLACE MACRO fits(x) AS x < 6
+		DROP TABLE t
+		ALTER TYPE e RENAME TO f
+		RESTORE ALL FROM `+place+` REPLACE
+		UNDROP TABLE t AS u
+		ALTER TYPE f ADD VALUE 'z'
+		INSERT INTO u VALUES ('z', 4)
+		INSERT INTO u VALUES ('x', 5) => error: does not hold`)
+}
+
 // Release 4e2b92c8 has made the directory with the statements in 12-history.sql.
 func TestUndoWithoutIDs(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
