@@ -148,6 +148,8 @@ func (s *statement) checkUndo(all []*undo) (*Result, error) {
 			if err := u.checkStrict(s.ctx, u.Checks); err != nil {
 				return nil, s.at(u.ref, err)
 			}
+		} else if err := u.warnOfUnboundChecks(); err != nil {
+			return nil, s.at(u.ref, err)
 		}
 		u.warnOfRetention()
 		rows := plan.Plural(u.from.Rows, "row")

@@ -115,7 +115,7 @@ func (u *undo) follow(d catalog.Dependency) (err error) {
 	o, name := u.names().resolve(d)
 	switch {
 	case names.Table.Has(o.Name):
-		name = u.followParent(o, name)
+		name, err = u.followParent(o, name)
 	case o.Text == "":
 	case name == "":
 		name, err = u.recreate(o)
@@ -133,7 +133,7 @@ func (u *undo) follow(d catalog.Dependency) (err error) {
 
 // followParent returns the name that a parent has after the statement, given the present one. It
 // gives the foreign keys the names that its columns have then.
-func (u *undo) followParent(o timetravel.Object, name string) string {
+func (u *undo) followParent(o timetravel.Object, name string) (string, error) {
 	parent := u.s.now().LoggedSchema(name)
 	for _, other := range u.together {
 		if other.from.TableID == o.ID {
@@ -146,8 +146,17 @@ func (u *undo) followParent(o timetravel.Object, name string) string {
 	if name == "" && u.s.now().Has(o.Name) {
 		Warn(u.s.ctx, "the parent "+o.Name+" was dropped, so "+u.table+" refers to the table that has its name now")
 	}
-	renameReferenced(&u.Schema, o.Name, timetravel.RenamedColumns(o.Columns, timetravel.ColumnsOf(parent)))
-	return name
+	renamed := timetravel.RenamedColumns(o.Columns, timetravel.ColumnsOf(parent))
+	for _, k := range u.ForeignKeys {
+		for _, from := range k.Referenced {
+			if to, ok := renamed[from]; ok && to == "" && k.Table == o.Name {
+				return "", sqlstate.Errorf(sqlstate.InvalidForeignKey,
+					"%s has lost the column %s that %s needs, and another has its name", name, from, k.Name)
+			}
+		}
+	}
+	renameReferenced(&u.Schema, o.Name, renamed)
+	return name, nil
 }
 
 // restoreLabels adds those that an enum lacks because it came back with an older table.
@@ -224,6 +233,28 @@ func (u *undo) definitionOf(o timetravel.Object, name string) (catalog.Definitio
 		return catalog.Macro{Statement: sql.RenameMacro(translated.Text, names.Own(name))}, err
 	}
 	return catalog.DecodeType(translated.Text), err
+}
+
+// warnOfUnboundChecks tells of CHECKs whose macros were dropped or replaced beside the live table.
+func (u *undo) warnOfUnboundChecks() error {
+	if !u.Strict || len(u.Checks) == 0 {
+		return nil
+	}
+	s := u.s
+	t, err := s.peek(u.table)
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	for _, c := range u.Checks {
+		err := s.core.find(s.ctx, checkViolation(u.table, "*", c, s.session.Settings()), t, nil)
+		if s.isTransient(err) {
+			return err
+		} else if err != nil {
+			Warn(s.ctx, u.table+" takes no rows until "+c.Name+" can be bound: "+bindingProblem(err, u.table))
+		}
+	}
+	return nil
 }
 
 // checkNeeds returns an error if the definition refers to an object that is gone.

@@ -130,6 +130,18 @@ var undoByIDScripts = map[string]string{
 		SET ROLE bo
 		RESTORE TABLE t AT (VERSION=>3)
 		INSERT INTO t DEFAULT VALUES RETURNING n => 2`,
+	"what a version has lost is named": `
+		SET strict = true
+		CREATE MACRO fits(x) AS x < 5
+		CREATE TABLE p (a INT UNIQUE, b INT UNIQUE)
+		CREATE TABLE c (x INT REFERENCES p (a))
+		CREATE TABLE t (n INT CHECK (fits(n)))
+		DROP MACRO fits
+		RESTORE TABLE t AT (VERSION=>1) => warning: t takes no rows until t_n_check can be bound
+		DROP TABLE c
+		ALTER TABLE p DROP a
+		ALTER TABLE p RENAME b TO a
+		UNDROP TABLE c => error: p has lost the column a that c_x_fkey needs`,
 	"parents swap their names": `
 		SET strict = true
 		CREATE TABLE p (a INT UNIQUE, b INT UNIQUE) WITH (history = off)
