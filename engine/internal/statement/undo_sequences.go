@@ -70,7 +70,7 @@ func (u *undo) skipRestoredValues() error {
 			}
 		}
 		for _, name := range used {
-			if !names.Sequence.Has(name) {
+			if !names.Sequence.Has(name) || !u.mayRepeat(name) {
 				continue
 			} else if err := u.skipColumn(name, col); err != nil {
 				return err
@@ -78,6 +78,14 @@ func (u *undo) skipRestoredValues() error {
 		}
 	}
 	return nil
+}
+
+// mayRepeat reports whether a sequence may be behind the one that has served the version. If not,
+// any further values in the rows were written by hand, and must not use it up.
+func (u *undo) mayRepeat(name string) bool {
+	q, _ := u.s.catalog().Sequence(name)
+	id := objectID(u.s.ctx, u.s.now(), name)
+	return !q.Monotonic || !slices.ContainsFunc(u.from.objects, func(o timetravel.Object) bool { return o.ID == id })
 }
 
 // skipColumn moves a sequence past the values that a column has from it. If the rows do not tell
@@ -89,11 +97,11 @@ func (u *undo) skipColumn(name string, col int) error {
 		if err != nil || !hi.Valid {
 			return err
 		}
-		furthest := hi.Int
+		furthest, end := hi.Int, q.Max
 		if q.Increment < 0 {
-			furthest = lo.Int
+			furthest, end = lo.Int, q.Min
 		}
-		if q.Min <= furthest && furthest <= q.Max {
+		if q.Min <= furthest && furthest <= q.Max && furthest != end {
 			return u.skipValues(name, furthest)
 		}
 	}
@@ -120,14 +128,21 @@ func (u *undo) skipValues(name string, last int64) error {
 	if stored.Cycle || !moves && !mayBeReserved {
 		return nil
 	}
-	if err := s.allow(access.Update, name); errors.Is(err, access.ErrDenied) {
+	err := s.allow(access.Update, name)
+	if errors.Is(err, access.ErrDenied) && stored.HasPeak { // NEXTVAL may skip what it gave before
+		err = s.allow(access.Usage, name)
+		if stored.Precedes(stored.Peak, last) {
+			last = stored.Peak
+		}
+	}
+	if errors.Is(err, access.ErrDenied) {
 		Warn(s.ctx, "sequence "+name+" may repeat values of the restored rows: "+err.Error())
 		return nil
 	} else if err != nil {
 		return err
 	}
 	s.noteSequence(name)
-	_, err := s.core.editSequence(s.ctx, name, func(q *catalog.Sequence) error {
+	_, err = s.core.editSequence(s.ctx, name, func(q *catalog.Sequence) error {
 		s.core.sequences.giveBack(name, q)
 		q.Skip(last)
 		q.Epoch = rand.Text()

@@ -107,6 +107,41 @@ var undoByIDScripts = map[string]string{
 		DROP VIEW w
 		RESTORE TABLE t AT (VERSION=>2)
 		SELECT c FROM v => 1`,
+	"values that were written by hand do not use up a sequence": `
+		CREATE SEQUENCE q MAXVALUE 9999
+		CREATE TABLE t (n INT DEFAULT nextval('q'))
+		INSERT INTO t DEFAULT VALUES
+		INSERT INTO t VALUES (9998)
+		INSERT INTO t VALUES (9999)
+		RESTORE TABLE t AT (VERSION=>3)
+		INSERT INTO t DEFAULT VALUES RETURNING n => 2
+		ALTER SEQUENCE q RESTART
+		RESTORE TABLE t AT (VERSION=>4)
+		INSERT INTO t DEFAULT VALUES RETURNING n BETWEEN 3 AND 99 => true`,
+	"USAGE is enough to skip what a sequence gave": `
+		CREATE ROLE bo
+		CREATE SEQUENCE q
+		GRANT USAGE ON SEQUENCE q TO bo
+		CREATE TABLE t (n INT DEFAULT nextval('q'))
+		INSERT INTO t DEFAULT VALUES
+		INSERT INTO t VALUES (9999)
+		ALTER TABLE t OWNER TO bo
+		ALTER SEQUENCE q RESTART
+		SET ROLE bo
+		RESTORE TABLE t AT (VERSION=>3)
+		INSERT INTO t DEFAULT VALUES RETURNING n => 2`,
+	"what a version has lost is named": `
+		SET strict = true
+		CREATE MACRO fits(x) AS x < 5
+		CREATE TABLE p (a INT UNIQUE, b INT UNIQUE)
+		CREATE TABLE c (x INT REFERENCES p (a))
+		CREATE TABLE t (n INT CHECK (fits(n)))
+		DROP MACRO fits
+		RESTORE TABLE t AT (VERSION=>1) => warning: t takes no rows until t_n_check can be bound
+		DROP TABLE c
+		ALTER TABLE p DROP a
+		ALTER TABLE p RENAME b TO a
+		UNDROP TABLE c => error: p has lost the column a that c_x_fkey needs`,
 	"parents swap their names": `
 		SET strict = true
 		CREATE TABLE p (a INT UNIQUE, b INT UNIQUE) WITH (history = off)
@@ -152,6 +187,25 @@ func TestUndoFindsIDsAfterARestart(t *testing.T) {
 		INSERT INTO c VALUES (1, 'z')
 		SELECT v FROM c ORDER BY v => y; x; z
 		DELETE FROM p => error: would refer to`)
+}
+
+func TestBackupsNeitherCopyNorEndIDs(t *testing.T) {
+	place := "'" + filepath.Join(t.TempDir(), "backup") + "'"
+	enginetest.Expect(t, enginetest.OpenEngine(t, engine.Options{History: "1 day"}), `
+		SET strict = true
+		CREATE TYPE e AS ENUM ('x')
+		CREATE MACRO fits(x) AS x < 5
+		CREATE TABLE t (v e, n INT CHECK (fits(n)))
+		ALTER TYPE e ADD VALUE 'y'
+		BACKUP TO `+place+`
+		CREATE OR REPLACE MACRO fits(x) AS x < 6
+		DROP TABLE t
+		ALTER TYPE e RENAME TO f
+		RESTORE ALL FROM `+place+` REPLACE
+		UNDROP TABLE t AS u
+		ALTER TYPE f ADD VALUE 'z'
+		INSERT INTO u VALUES ('z', 4)
+		INSERT INTO u VALUES ('x', 5) => error: does not hold`)
 }
 
 // Release 4e2b92c8 has made the directory with the statements in 12-history.sql.
