@@ -31,6 +31,7 @@ type candidate struct {
 //   - each that was current at a full minute, so that all tables have these times in common
 //   - each before a large change, and each after a large load, which tells the size of that
 //   - those before and after a RENAME or DROP
+//   - the last that has recorded an object, because ObjectsOf needs its text and rights
 //
 // Of the others, those at the smallest changes go first. Equal ones go in the order of their
 // bit-reversed numbers, which spreads the gaps evenly, also if the writes follow a pattern.
@@ -62,6 +63,7 @@ func (h *History) Surplus(limit, spared int) map[uint64]bool {
 // candidates returns the earlier versions, newest first.
 func (h *History) candidates() []candidate {
 	all, next := make([]candidate, 0, h.Len()), &h.Present
+	recorded := map[string]bool{} // the ids of objects
 	for _, d := range h.earlier.All() {
 		c, follows := candidate{delta: d}, next.Number == d.Number+1
 		if added := next.Rows - d.Rows; follows && added >= minLoadRows {
@@ -69,6 +71,10 @@ func (h *History) candidates() []candidate {
 		}
 		losesName := next.Name != d.Name || follows && !next.Time.Equal(d.Until)
 		c.weight, c.stays = max(d.lost, c.loaded), losesName || hasFullMinute(&d.Version)
+		for _, o := range d.objects {
+			c.stays = c.stays || !recorded[o.ID]
+			recorded[o.ID] = true
+		}
 		if len(all) > 0 {
 			after := &all[len(all)-1]
 			after.weight, after.stays = max(after.weight, c.loaded), after.stays || losesName

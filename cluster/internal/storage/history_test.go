@@ -10,11 +10,11 @@ import (
 )
 
 // addingVersion returns the edit that adds a version with the next number.
-func addingVersion(t *testing.T, old *TableState, v timetravel.Version) Edit {
+func addingVersion(t *testing.T, old *TableState, v timetravel.Version, objects ...timetravel.Object) Edit {
 	e := Edit{ID: old.ID, Old: old, New: new(*old), Tagged: true}
 	e.New.Revision++
 	v.Name, v.Number = old.Name, HistoryOf(old).Present.Number+1
-	must(t, e.AddVersion(v, nil))
+	must(t, e.AddVersion(v, objects))
 	return e
 }
 
@@ -75,5 +75,21 @@ func TestUsersOutliveSnapshotsAndTheRecordsOfANodeWithoutThem(t *testing.T) {
 	}
 	if !slices.Equal(got, []string{"cy", "", "bo", "ann"}) {
 		t.Errorf("the users are %q", got)
+	}
+}
+
+func TestThinningKeepsTheFirstAndTheLastTextOfAnObject(t *testing.T) {
+	table := newTable("t", 1).New
+	for i, text := range []string{"", "", "first", "second", "last", "", ""} {
+		var objects []timetravel.Object
+		if text != "" {
+			objects = append(objects, timetravel.Object{ID: "1", Name: "s", Text: text})
+		}
+		table = addingVersion(t, table, timetravel.Version{Time: time.Unix(int64(i), 0)}, objects...).New
+	}
+	h, err := table.Thinned(table.History.Surplus(0, 0))
+	must(t, err)
+	if o := h.ObjectsOf(1, nil)[0]; h.Len() != 2 || o.Text != "first" || o.LatestText != "last" {
+		t.Errorf("%d versions are left, and the oldest has %+v", h.Len(), o)
 	}
 }
