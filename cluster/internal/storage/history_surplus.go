@@ -10,17 +10,18 @@ import (
 )
 
 // A change is large unless it is routine: its hour has many others of at least half its size.
-// Deletions and loads are compared separately, so that neither hides the other.
+// Lost values, growth and shrinkage are compared separately, so that updates hide neither a load
+// nor a DELETE.
 const (
 	routineChanges = 100
-	minLoadRows    = 100     // a commit that adds fewer rows is no load
+	minGrowth      = 100     // rows; less growth or shrinkage does not count
 	alwaysLarge    = 100_000 // rows
 )
 
 // candidate is an earlier version, as Surplus sees it.
 type candidate struct {
 	*delta
-	loaded int64 // the rows of the load that ended it; 0 if its successor is not kept
+	growth int64 // how many more rows its successor has; 0 if that is not kept
 	weight int64 // the rows of the largest change for which it is needed
 	stays  bool
 }
@@ -29,7 +30,7 @@ type candidate struct {
 //
 //   - the oldest one, and the newest spared ones
 //   - each that was current at a full minute, so that all tables have these times in common
-//   - each before a large change, and each after a large load, which tells the size of that
+//   - each before a large change, and each after it that tells how the table grew or shrank
 //   - those before and after a RENAME or DROP
 //   - the last that has recorded an object, because ObjectsOf needs its text and rights
 //
@@ -66,18 +67,18 @@ func (h *History) candidates() []candidate {
 	recorded := map[string]bool{} // the ids of objects
 	for _, d := range h.earlier.All() {
 		c, follows := candidate{delta: d}, next.Number == d.Number+1
-		if added := next.Rows - d.Rows; follows && added >= minLoadRows {
-			c.loaded = added
+		if growth := next.Rows - d.Rows; follows && max(growth, -growth) >= minGrowth {
+			c.growth = growth
 		}
 		losesName := next.Name != d.Name || follows && !next.Time.Equal(d.Until)
-		c.weight, c.stays = max(d.lost, c.loaded), losesName || hasFullMinute(&d.Version)
+		c.weight, c.stays = max(d.lost, c.growth), losesName || hasFullMinute(&d.Version)
 		for _, o := range d.objects {
 			c.stays = c.stays || !recorded[o.ID]
 			recorded[o.ID] = true
 		}
 		if len(all) > 0 {
 			after := &all[len(all)-1]
-			after.weight, after.stays = max(after.weight, c.loaded), after.stays || losesName
+			after.weight, after.stays = max(after.weight, c.growth, -c.growth), after.stays || losesName
 		}
 		all, next = append(all, c), &d.Version
 	}
@@ -91,9 +92,10 @@ func hasFullMinute(v *timetravel.Version) bool {
 // keepLarge marks the versions at the large changes of an hour, which have ended all[lo:hi].
 func keepLarge(all []candidate, lo, hi int) {
 	maxLost := maxRoutine(all[lo:hi], func(c candidate) int64 { return c.lost })
-	maxLoaded := maxRoutine(all[lo:hi], func(c candidate) int64 { return c.loaded })
+	maxGrowth := maxRoutine(all[lo:hi], func(c candidate) int64 { return max(c.growth, 0) })
+	maxShrinkage := maxRoutine(all[lo:hi], func(c candidate) int64 { return max(-c.growth, 0) })
 	for i := lo; i < hi; i++ {
-		if all[i].loaded > maxLoaded {
+		if all[i].growth > maxGrowth || -all[i].growth > maxShrinkage {
 			all[i].stays, all[max(i-1, 0)].stays = true, true
 		} else if all[i].lost > maxLost {
 			all[i].stays = true

@@ -93,3 +93,24 @@ func TestThinningKeepsTheFirstAndTheLastTextOfAnObject(t *testing.T) {
 		t.Errorf("%d versions are left, and the oldest has %+v", h.Len(), o)
 	}
 }
+
+func TestRoutineUpdatesHideNoDelete(t *testing.T) {
+	const mistake = 30 // the second, and the number of the version before it
+	table, rows := newTable("t", 1).New, int64(50_000)
+	for second := range 600 {
+		v := timetravel.Version{Time: time.Unix(int64(second), 0), Deleted: 25_000}
+		if second == mistake {
+			rows -= v.Deleted
+		}
+		v.Rows = rows
+		table = addingVersion(t, table, v).New
+		if second%200 == 199 {
+			thinned, err := table.Thinned(table.History.Surplus(0, 0))
+			must(t, err)
+			table.History = thinned
+		}
+	}
+	if kept := table.History.Len(); table.RevisionOf(mistake) == 0 || kept != 10+2 {
+		t.Errorf("%d versions are left, want one a minute, and two around the DELETE", kept)
+	}
+}
