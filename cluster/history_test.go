@@ -129,3 +129,16 @@ func TestATableWithAHistoryChangesOnlyWithAMajority(t *testing.T) {
 		w.wantTables("t[0 1 2 3]")
 	})
 }
+
+func TestAVersionStandsOnlyForTheRestOfItsMinute(t *testing.T) {
+	all := timetravel.Timeline{
+		{Number: 1, Time: time.Unix(0, 0), Until: time.Unix(70, 0), Thinned: true},
+		{Number: 900, Time: time.Unix(9000, 0)},
+	}
+	for second, want := range map[int64]uint64{70: 1, 119: 1, 120: 0, 8999: 0, 9000: 900} {
+		v, err := all.Find(timetravel.Point{Time: new(time.Unix(second, 0))})
+		if v.Number != want || (err != nil) != (want == 0) {
+			t.Errorf("second %d finds version %d, want %d: %v", second, v.Number, want, err)
+		}
+	}
+}

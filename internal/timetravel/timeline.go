@@ -29,7 +29,8 @@ func (p Point) place(v Version) (before, after bool) {
 type Timeline []Version
 
 // Find returns the version at p. For a time whose version was discarded, that is the one before,
-// which has EndedBy then. If there is none, the error names the neighbours. l must not be empty.
+// which has EndedBy then, but only within a minute: release 4e2b92c8 has left gaps of any length.
+// If there is none, the error names the neighbours. l must not be empty.
 func (l Timeline) Find(p Point) (Version, error) {
 	last := l[len(l)-1]
 	if p == (Point{}) {
@@ -50,8 +51,8 @@ func (l Timeline) Find(p Point) (Version, error) {
 	if found != nil {
 		return *found, nil
 	}
-	isBetween := p.Time != nil && previous != nil && next != nil
-	if isBetween && previous.Thinned && previous.TableID == next.TableID {
+	isThinned := previous != nil && next != nil && previous.Thinned && previous.TableID == next.TableID
+	if isThinned && p.Time != nil && !previous.EndedBy(p.Time.Truncate(time.Minute)) {
 		return *previous, nil
 	}
 	wanted := p.Version

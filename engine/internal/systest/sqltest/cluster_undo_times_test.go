@@ -31,6 +31,7 @@ func TestATimeInAGapGivesTheEarlierVersion(t *testing.T) {
 		enginetest.Expect(t, e, fmt.Sprintf(count, 8, 31, "warning: this is version 511"))
 		enginetest.Expect(t, e, "FROM t AT (VERSION=>512) => error: version 511 ended")
 		enginetest.Expect(t, e, fmt.Sprintf(count, 17, 0, "error: has no version")) // t was dropped
+		enginetest.Expect(t, e, "RESTORE TABLE t AT (TIMESTAMP=>'2000-01-01 00:08:31') => warning: no longer kept")
 	})
 }
 
