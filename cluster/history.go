@@ -34,6 +34,9 @@ func (m Snapshot) Versions(name string) (all timetravel.Timeline) {
 		if c := changed[id]; c != nil {
 			table = c.Name
 		}
+		if name != "" && h.Len() > 0 {
+			all = slices.Grow(all, h.Len()+1)
+		}
 		next := h.Present
 		for v := range h.Versions {
 			v.TableID, v.Table = id, table
