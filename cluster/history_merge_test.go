@@ -105,8 +105,9 @@ func TestChunksThatRetentionHasDeletedAreMerged(t *testing.T) {
 }
 
 func TestTheChunksOfScatteredUpdatesAreBundled(t *testing.T) {
-	n := open(t, Options{})
-	n.compactor.close()
+	disk := vfstest.NewDisk()
+	n := openQuiet(t, disk)
+	defer func() { n.Close() }()
 	m := newHistoryModel(t, n)
 	m.expireRows(n, 12)
 	for range minBundle + 20 {
@@ -129,7 +130,13 @@ func TestTheChunksOfScatteredUpdatesAreBundled(t *testing.T) {
 	m.present = m.versions[100]
 	m.versions = append(m.versions, m.present)
 	m.expireRows(n, 7)
+	must(t, n.Vacuum(t.Context(), "t"))
+	disk = disk.Crash(vfstest.Forget, m.Rand)
+	n.Close()
+	n = openQuiet(t, disk)
 	m.check(n)
+	eraseVersions(t, n)
+	must(t, wantNoLeftovers(n, disk))
 }
 
 func TestFilesAndLogDoNotGrowWithCommits(t *testing.T) {
