@@ -51,7 +51,8 @@ func (l Timeline) Find(p Point) (Version, error) {
 	if found != nil {
 		return *found, nil
 	}
-	isThinned := previous != nil && next != nil && previous.Thinned && previous.TableID == next.TableID
+	inOneTable := previous != nil && next != nil && previous.TableID == next.TableID
+	isThinned := inOneTable && previous.Thinned
 	if isThinned && p.Time != nil && !previous.EndedBy(p.Time.Truncate(time.Minute)) {
 		return *previous, nil
 	}
