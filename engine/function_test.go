@@ -86,7 +86,9 @@ func rowsOf(t testing.TB, d *DataFrame) string {
 
 func TestPanicsOfFunctionsNameNodeAndRows(t *testing.T) {
 	nodes := randomNodes(t, 4, 800)
-	place := regexp.MustCompile(`^node node\d: panic in function TEST_BOOM for table t, chunk 8, rows from 0 on: boom \(engine/function_test.go:\d+\)$`)
+	const before = `(Select|Filter|GroupBy.Agg): panic in function TEST_BOOM for table t, `
+	const after = `, rows from 0 on: boom \(engine/function_test.go:\d+\) \((in column \w+, )?at row\)$`
+	place := regexp.MustCompile(`^node node\d: ` + before + "chunk 8" + after)
 	alone := Sample(t, 800, Options{Threads: 2})
 	for _, d := range []func(e *Engine) *DataFrame{
 		func(e *Engine) *DataFrame { return e.Table("t").Select(testBoom(Col("row"))) },
@@ -96,7 +98,7 @@ func TestPanicsOfFunctionsNameNodeAndRows(t *testing.T) {
 		for _, e := range append(nodes, alone) {
 			want := place
 			if e == alone {
-				want = regexp.MustCompile(`panic in function TEST_BOOM for table t, chunk 0, rows from 0 on: boom \(engine/function_test.go:\d+\)$`)
+				want = regexp.MustCompile(before + "chunk 0" + after)
 			}
 			rows, err := d(e).Collect(t.Context())
 			if err == nil {

@@ -22,7 +22,8 @@ func TwoPhase(g Agg, add func(first Agg, merge *aggregate.Func) Expr) Expr {
 	case aggregate.Count:
 		return Operator("COALESCE", add(g, aggregate.Sum), IntConst(0))
 	case aggregate.Avg:
-		sum := add(Agg{Func: aggregate.Sum, Args: []Expr{Convert(g.Args[0], column.Float)}, T: column.Float}, aggregate.Sum)
+		args := []Expr{Convert(g.Args[0], column.Float)}
+		sum := add(Agg{Func: aggregate.Sum, Args: args, T: column.Float, Label: g.Label}, aggregate.Sum)
 		return mean(sum, add(Agg{Func: aggregate.Count, Args: g.Args, T: column.Int}, aggregate.Sum))
 	}
 	return nil

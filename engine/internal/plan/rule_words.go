@@ -200,7 +200,7 @@ func (s wordSource) aggregate(n *Aggregate, in wordColumns) wordColumns {
 		}
 		col, replaced := len(n.Keys)+i, false
 		add := func(f *aggregate.Func, args ...Expr) Expr {
-			word := Agg{Func: f, Args: args, T: column.Int}
+			word := Agg{Func: f, Args: args, T: column.Int, Label: g.Label}
 			if !replaced {
 				a.Aggs[i], replaced = word, true
 				return NewColumn(col, a.Names[col], intType)

@@ -104,7 +104,7 @@ func (n *Aggregate) Split() *Aggregate {
 		b := branches[i]
 		switch values := b.cols[keys:]; {
 		case r == toDistinct:
-			g = Agg{Func: g.Func, Args: values, Param: g.Param, K: g.K, T: g.T}
+			g = Agg{Func: g.Func, Args: values, Param: g.Param, K: g.K, T: g.T, Label: g.Label}
 		case r == toCounts:
 			g = Agg{Func: aggregate.ArgMax, Args: values, T: g.T}
 		case r == toQuantile:
