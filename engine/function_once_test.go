@@ -22,6 +22,7 @@ func TestAGoFunctionRunsOnceForEachRow(t *testing.T) {
 		RunAll(t, e, "CREATE TABLE t AS FROM RANGE(100) r(i)")
 		d, i, n := FromTable(e, "t"), Col("i"), Col("n")
 		other, overflowing := d.Rename("i", "j"), d.With(i.Mul(int64(1)<<62).As("x"))
+		pairs := d.CrossJoin(other).Select(i.Add(Col("j")).As("i"))
 		const inSQL = "SELECT n FROM (SELECT successor_of(i) AS n FROM t) x WHERE n BETWEEN 1 AND 2"
 		for _, f := range []Expr{successorOf(i), Func1(countedSuccessor, i)} {
 			with := d.With(f.As("n"))
@@ -39,6 +40,15 @@ func TestAGoFunctionRunsOnceForEachRow(t *testing.T) {
 				"a right factor":  {other.CrossJoin(d).With(f.As("n")).Filter(n.Eq(Col("j"))), 4950, 100},
 				"two readers":     {with.Union(with), 10100, 100},
 				"a derived table": {FromSQL(e, inSQL), 3, 100},
+				"an alias":        {FromSQL(e, "SELECT successor_of(i) AS n FROM t WHERE n < 3"), 3, 100},
+				"BETWEEN":         {FromSQL(e, "SELECT i AS n FROM t WHERE successor_of(i) BETWEEN 2 AND 3"), 3, 100},
+				"OR":              {with.Filter(i.Lt(2).Or(n.Gt(99))), 103, 100},
+				"a chain":         {with.Filter(n.Lt(11)).With(successorOf(n).As("n")).Filter(n.Lt(4)), 5, 110},
+				"a union":         {d.Union(d).With(f.As("n")).Filter(n.Lt(3)), 6, 200},
+				"pairs":           {pairs.With(f.As("n")).Filter(n.Lt(3)), 5, 10000},
+				"groups":          {d.Union(d).Distinct().With(f.As("n")).Filter(n.Lt(3)), 3, 100},
+				"two halves":      {with.Filter(n.Lt(9)).Union(with.Filter(n.Ge(9))), 5050, 100},
+				"picky readers":   {with.Filter(i.Mul(i).Eq(4)).Union(with.Filter(i.Mul(i).Eq(9))), 7, 2},
 				"a guard":         {overflowing.With(f.As("n")).Filter(n.Lt(3)).Filter(Col("x").Ge(i)), 3, 100},
 			} {
 				successorCalls.Store(0)
@@ -48,6 +58,37 @@ func TestAGoFunctionRunsOnceForEachRow(t *testing.T) {
 					t.Errorf("%s: %d after %d calls, %v; want %d after %d", name, sum, calls, err, c.sum, c.calls)
 				}
 			}
+		}
+	}
+}
+
+var onlySmall = RegisterFunc("only_small", func(i int64) (int64, error) {
+	if i > 1 {
+		return 0, errRefusedRow
+	}
+	return i, nil
+})
+
+func TestSavingCallsRemovesNoGuard(t *testing.T) {
+	nodes := OpenNodes(t, 3, 1, Options{})
+	ForcePlans(nodes)
+	for _, e := range []*Engine{OpenEngine(t, Options{}), nodes[0]} {
+		RunAll(t, e, "CREATE TABLE t AS FROM RANGE(20) r(i)")
+		d, i, n, x := FromTable(e, "t"), Col("i"), Col("n"), Col("x")
+		next, ok := successorOf(i).As("n"), n.Lt(3)
+		risky := d.With(onlySmall(i).As("x"))
+		only := func(row int) *DataFrame { return risky.Select(When(i.Eq(row), x, 0).As("x")) }
+		for name, frame := range map[string]*DataFrame{
+			"a filter":       risky.Filter(i.Ne(5)).With(next).Filter(ok),
+			"an operand":     d.With(onlySmall(i).As("x"), i.Mul(i).As("i")).With(next).Filter(ok),
+			"a join":         risky.Join(d, "i").With(next).Filter(ok),
+			"groups":         risky.GroupBy(i).Agg(Max(x).As("x")).With(next).Filter(ok),
+			"a later column": d.With(next).With(onlySmall(i).As("x")).Filter(ok).Filter(x.Ge(0)),
+			"OR":             risky.Filter(i.Gt(1).Or(x.Gt(0))).With(next).Filter(ok),
+			"two readers":    risky.Filter(i.Mul(i).Eq(0)).Union(risky.Filter(i.Mul(i).Eq(1))),
+			"two CASEs":      only(0).Union(only(1)),
+		} {
+			t.Run(name, func(t *testing.T) { wantFrame(t, frame.GroupBy().Agg(Sum(x)), "sum INT; 1") })
 		}
 	}
 }

@@ -194,6 +194,10 @@ func CrossRows(n Node) float64 { return newEstimator(nil).crossRows(n) }
 func (s *estimator) crossRows(n Node) float64 {
 	rows := 0.0
 	switch n := n.(type) {
+	case *Filter:
+		if j := joinTestedBy(n); j != nil {
+			return max(s.crossRows(j.Left), s.crossRows(j.Right))
+		}
 	case *Limit:
 		return 0
 	case *Join:

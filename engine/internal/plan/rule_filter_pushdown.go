@@ -22,10 +22,7 @@ func PushFilters(n Node) Node {
 // copy.
 const maxPushed = 100_000
 
-type pusher struct {
-	budget   int
-	isolated map[*Project]bool // the projections that withColumn has made; may be nil
-}
+type pusher struct{ budget int }
 
 // push returns n with the conditions conds applied to it or below it. They refer to the columns of
 // n.
@@ -39,15 +36,9 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 		}
 		return n.Narrow(conds...)
 	case *Project:
-		n = p.isolateGoCalls(n, conds)
 		varies := varying(n.Exprs, conds)
-		guarded := false // a condition on a Go function stays, and may keep later ones from failing
 		through, stay := split(conds, func(e Expr) bool {
-			if refersTo(e, func(i int) bool { return varies[i] }) {
-				guarded = p.isolated[n]
-				return false
-			}
-			return (!guarded || cost(e) < mayFail) && p.charge(e, n.Exprs, 1)
+			return !refersTo(e, func(i int) bool { return varies[i] }) && p.charge(e, n.Exprs, 1)
 		})
 		for i, e := range through {
 			through[i] = Simplify(substitute(e, n.Exprs))
@@ -61,12 +52,13 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 		through, stay := split(conds, func(e Expr) bool {
 			return !refersTo(e, func(i int) bool { return i >= len(n.Keys) || varies[i] }) && p.charge(e, n.Keys, 1)
 		})
+		through, perGroup := splitPerGroup(n, through)
 		for i, e := range through {
 			through[i] = Simplify(substitute(e, n.Keys))
 		}
 		a := *n
 		a.Input = p.push(n.Input, through)
-		return filter(&a, stay)
+		return filter(&a, append(perGroup, stay...))
 	case *Sort:
 		if n.Limit < 0 && n.Offset == 0 {
 			s := *n
@@ -168,15 +160,15 @@ func split(conds []Expr, pass func(Expr) bool) (through, stay []Expr) {
 	return through, stay
 }
 
-// varying reports which of exprs have a function such as RAND or a Go function, and so must not be
-// copied. It returns nil if there are no conditions.
+// varying reports which of exprs have a function such as RAND. It returns nil if there are no
+// conditions.
 func varying(exprs, conds []Expr) []bool {
 	if len(conds) == 0 {
 		return nil
 	}
 	varies := make([]bool, len(exprs))
 	for i, e := range exprs {
-		varies[i] = VariesPerRow(e) || hasGoCall(e)
+		varies[i] = VariesPerRow(e)
 	}
 	return varies
 }

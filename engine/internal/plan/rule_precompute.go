@@ -26,7 +26,7 @@ func (s *estimator) precompute(n Node) Node {
 		return s.precomputeCondition(n)
 	case *Project, *Aggregate, *Filter, *Sort:
 		in := n.Inputs()[0]
-		if !repeatsRows(in) {
+		if !slices.ContainsFunc(Exprs(n), isCostly) || !repeatsRows(in) {
 			return n
 		}
 		h := hoister{estimator: s, input: in, evaluations: func() float64 { return s.rows(in) }}
@@ -142,14 +142,11 @@ func (h *hoister) withColumn(n Node, e Expr) Node {
 	if h.rows(n) > min(h.evaluations()/minRepeats, maxPrecomputedRows) {
 		return nil
 	}
-	return withLast(&Project{Input: n, Exprs: ColumnsOf(n), Names: NamesOf(n)}, MustCall(function.Speculate, e))
+	return withLast(identityOf(n), MustCall(function.Speculate, e))
 }
 
-// withLast returns p with a further expression.
-func withLast(p *Project, e Expr) *Project {
-	exprs, names := append(slices.Clip(p.Exprs), e), append(slices.Clip(p.Names), precomputedName)
-	return &Project{Input: p.Input, Exprs: exprs, Names: names}
-}
+// withLast returns p with a further precomputed column.
+func withLast(p *Project, e Expr) *Project { return extended(p, e, precomputedName) }
 
 // fromInput is withColumn for a column that an input of n computes. The result is a Project.
 func (h *hoister) fromInput(n Node, e Expr) Node {

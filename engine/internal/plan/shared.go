@@ -10,14 +10,17 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
+// Reasons says why an operator with several readers should run once.
+type Reasons struct {
+	Must      bool // it may return other rows each time, which its readers would notice
+	SavesTime bool // it has groups, windows, joins or recursions
+	CallsGo   bool // see SavesGoCalls
+}
+
 // Shared returns an operator of n that is used in several places, and should be materialized once,
 // or nil. It returns the innermost first, and none of those in skip. It looks at subqueries, too,
-// but not for operators that use the outer query.
-//
-// An operator must run once if it may return other rows each time, which its readers would notice.
-// Others should if they call Go functions. If costly is set, so should those with groups, windows,
-// joins or recursions.
-func Shared(n Node, costly bool, skip []Node) (part Node, must bool) {
+// but not for operators that use the outer query. SavesTime counts only if costly is set.
+func Shared(n Node, costly bool, skip []Node) (part Node, why Reasons) {
 	s := sharing{uses: map[Node]*use{}}
 	s.visit(n)
 	for _, part := range s.order {
@@ -26,13 +29,12 @@ func Shared(n Node, costly bool, skip []Node) (part Node, must bool) {
 			continue
 		}
 		savesTime := u.costly || u.recursive && !mayStopEarly(n, part, false)
-		savesCalls := u.callsGo && !mayStopEarly(n, part, false)
-		pays := savesCalls || costly && savesTime
-		if u.nondeterministic || pays {
-			return part, u.nondeterministic
+		why = Reasons{Must: u.nondeterministic, SavesTime: costly && savesTime, CallsGo: u.callsGo}
+		if why != (Reasons{}) {
+			return part, why
 		}
 	}
-	return nil, false
+	return nil, Reasons{}
 }
 
 // mayStopEarly reports whether n may need only the first rows of part. limited says that of n.

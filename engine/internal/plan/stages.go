@@ -27,7 +27,7 @@ func Renumber(n, input Node, at []int) Node {
 // some of the filter, which must run exactly once.
 func Stages(filter Expr, hasCodes func(col int) bool) (stages []Expr, complete bool) {
 	rank := func(e Expr) int {
-		if cost(e) > 3 {
+		if cost(e) == mayFail {
 			return 2
 		}
 		text := 0

@@ -111,12 +111,11 @@ func (pl *planner) Values(ctx context.Context, n plan.Node) (values []column.Val
 const maxSharedRows = 1 << 20
 
 // runShared materializes the common subplans of n that plan.Shared names. Their rows stay in memory
-// until the statement ends. One with a Go function is left to its readers if it fails, because
-// their conditions may exclude the row.
+// until the statement ends.
 func (pl *planner) runShared(ctx context.Context, n plan.Node, costly bool) (plan.Node, error) {
 	var skip []plan.Node
 	for {
-		part, must := plan.Shared(n, costly, skip)
+		part, why := plan.Shared(n, costly, skip)
 		if part == nil || ctx.Err() != nil {
 			return n, ctx.Err()
 		}
@@ -124,18 +123,38 @@ func (pl *planner) runShared(ctx context.Context, n plan.Node, costly bool) (pla
 		if len(part.Fields()) == 0 {
 			continue
 		}
-		needed, as := plan.Needed(n, part, func(n plan.Node) plan.Node { return fold(ctx, n) })
-		callsGo := plan.CallsGo(needed)
-		anySize := must || callsGo || plan.OnlyGroups(part)
-		if !anySize && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)))) > maxSharedRows {
-			continue
-		}
-		if rows, err := pl.materialize(ctx, needed, plan.OrderMatters(n, part), plan.ReadBySteps(n, part)); err == nil {
-			n = plan.Replace(n, part, as(rows))
-		} else if must || !callsGo && !errors.Is(err, exec.ErrOutOfMemory) {
+		var err error
+		if n, err = pl.share(ctx, n, part, why); err != nil {
 			return nil, err
 		}
 	}
+}
+
+// share returns n with part materialized, or n itself if that does not pay.
+func (pl *planner) share(ctx context.Context, n, part plan.Node, why plan.Reasons) (plan.Node, error) {
+	folded := func(n plan.Node) plan.Node { return fold(ctx, n) }
+	needed, as := plan.Needed(n, part, folded)
+	isSmall := func() bool { return plan.Rows(plan.OrderJoins(plan.PushFilters(folded(needed)))) <= maxSharedRows }
+	// A part that only saves calls is left to its readers if it fails, because their joins or CASEs
+	// may exclude the row. So it must run now, on the coordinator, and cannot be deferred.
+	tentative := false
+	switch {
+	case why.Must, why.SavesTime && (plan.OnlyGroups(part) || isSmall()):
+	case !why.CallsGo, plan.HasDeferred(needed), pl.core.Node.Clustered() && !isSmall():
+		return n, nil
+	case plan.SavesGoCalls(n, part, needed, folded):
+		tentative = true
+	default:
+		return n, nil
+	}
+	rows, err := pl.materialize(ctx, needed, plan.OrderMatters(n, part), tentative || plan.ReadBySteps(n, part))
+	switch {
+	case err == nil:
+		return plan.Replace(n, part, as(rows)), nil
+	case tentative, !why.Must && errors.Is(err, exec.ErrOutOfMemory):
+		return n, nil
+	}
+	return nil, err
 }
 
 // materialize runs n as a step unless it is deferred, and returns a plan that reads its rows.
