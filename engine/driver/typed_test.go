@@ -105,3 +105,36 @@ func TestTheTypesOfLibPQComeBack(t *testing.T) {
 		t.Errorf("without the option, JSON is %#v, %v", got, err)
 	}
 }
+
+func TestAnyTakesTheTextOfAnArray(t *testing.T) {
+	for _, dialect := range []string{"standard", "duckdb", "postgres"} {
+		db := open(t, "dialect="+dialect)
+		_, err := db.Exec(`CREATE TABLE t AS FROM (VALUES (5, 'a'), (6, 'b,c'), (7, '{"k":1}')) v(i, s)`)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, c := range []struct {
+			where string
+			arg   any
+			want  int
+		}{
+			{"s = ANY($1)", "a", 1}, // its plan must not serve the next
+			{"s = ANY($1)", pq.StringArray{"a", "b,c"}, 2},
+			{"s = ANY($1)", pq.StringArray{}, 0},
+			{"s = ANY($1)", pq.StringArray(nil), 0},
+			{"s = ANY($1)", `{"k":1}`, 1},
+			{"s <> ALL($1)", pq.StringArray{"a"}, 2},
+			{"s LIKE ANY($1)", pq.StringArray{"a%", "b%"}, 2},
+			{"i = ANY($1)", pq.Array([]int64{5, 7, 9}), 2},
+			{"i > ALL($1)", pq.Array([]int64{5, 6}), 1},
+		} {
+			for range 3 {
+				var got int
+				err := db.QueryRow("SELECT COUNT(*) FROM t WHERE "+c.where, c.arg).Scan(&got)
+				if err != nil || got != c.want {
+					t.Errorf("%s: %s with %v: %d rows, %v", dialect, c.where, c.arg, got, err)
+				}
+			}
+		}
+	}
+}

@@ -260,7 +260,11 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 		return nil, err
 	}
 	xs[1], xs[0] = b.argsOfList(xs[1], xs[0])
-	if xs[1], err = b.arrayLiteral(xs[1], sqltype.ListOf(plan.PartType(xs[0]))); err != nil {
+	asList := b.arrayLiteral
+	if elements.Lo == elements.Hi && b.hasArrayText(elements.Lo) {
+		asList = b.arrayInText
+	}
+	if xs[1], err = asList(xs[1], sqltype.ListOf(plan.PartType(xs[0]))); err != nil {
 		return nil, b.Wrap(elements.Lo, "", err)
 	}
 	if err := plan.CheckList(q.Word, xs[1]); err != nil {

@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -116,13 +117,33 @@ func (b *binder) orSample(v column.Value, x plan.Expr, e ast.Expr) column.Value 
 	return column.IntValue(1)
 }
 
-// listParam returns ANY ($1) with a typed parameter as ANY of a list, and any other q as it is.
+// listParam returns ANY ($1) as ANY of a list if the parameter is typed or has the text of an
+// array. It returns any other q as it is.
 func (b *binder) listParam(q *ast.Quantified) *ast.Quantified {
 	row, ok := q.X.(*ast.Row)
-	if !ok || q.Array || len(row.Items) != 1 || !b.isTyped(start(row.Items[0])) {
+	if !ok || q.Array || len(row.Items) != 1 {
+		return q
+	}
+	if at := start(row.Items[0]); !b.isTyped(at) && !b.hasArrayText(at) {
 		return q
 	}
 	return &ast.Quantified{Span: q.Span, Word: q.Word, X: &ast.Elements{Span: row.Items[0].Place(), X: row.Items[0]}}
+}
+
+// hasArrayText reports whether the parameter at token i is a string such as {a,b}, which is what
+// pq.Array makes of a slice.
+func (b *binder) hasArrayText(i int) bool {
+	a := b.params[i]
+	isString := a.Value.Valid && a.Value.Type == column.String && a.Kind.IsPlain()
+	if !isString || a.Typed || a.Go != nil {
+		return false
+	}
+	b.varies = true // another string may get the other answer
+	if !strings.HasPrefix(a.Value.Str, "{") {
+		return false
+	}
+	_, err := b.arrayInText(stringConst(a.Value.Str), sqltype.ListOf(stringType))
+	return err == nil
 }
 
 // QueryIn returns the query or the Change that a statement is or has. Both may be nil.
