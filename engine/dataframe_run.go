@@ -258,13 +258,13 @@ func describeQuery(ctx context.Context, q Querier, source *frame.Query) (names, 
 }
 
 // describeFiles returns the names of all columns of some files. DESCRIBE warns if it has seen only
-// their first rows. Then a query reads all, and returns none.
+// their first rows. A query without LIMIT has the columns of all.
 func describeFiles(ctx context.Context, q Querier, source *frame.Query) ([]string, error) {
 	names, warnings, err := describeQuery(ctx, q, source)
 	if err != nil || len(warnings) == 0 {
 		return names, err
 	}
-	rows, err := q.Query(ctx, source.Text+" LIMIT 1 OFFSET 1000000000000000", source.Values...)
+	rows, err := q.Query(ctx, source.Text+" WHERE FALSE", source.Values...)
 	if _, err := Finish(rows, err); err != nil {
 		return nil, innerError(err)
 	}
