@@ -15,6 +15,11 @@ import (
 // may use already, in all packages that they can import.
 func TestExportedNamesStay(t *testing.T) {
 	a := newAPI(importablePackages(t))
+	for line := range maps.Clone(a.lines) {
+		if strings.HasPrefix(line, "app: func ") { // a function of any type takes the Storable ones
+			a.lines[strings.Replace(line, "[T any]", "[T app.Storable]", 1)] = true
+		}
+	}
 	allStay(t, "api/go.txt", a.lines, a.resolve)
 }
 
