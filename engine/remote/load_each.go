@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/loaded"
 	"github.com/eau2db/eau2/sor"
 )
@@ -85,7 +86,11 @@ func sendWanted(ctx context.Context, put *wire.Put, list []byte, files []load.Li
 			if i >= uint(len(files)) {
 				return
 			}
-			end := append(make([]byte, frameHeader), errorText(sendListed(ctx, put, files[i]))...)
+			err := sendListed(ctx, put, files[i])
+			if err != nil && fileset.PathOf(err) == "" {
+				err = fileset.Wrap("read", files[i].Name, err)
+			}
+			end := append(make([]byte, frameHeader), errorText(err)...)
 			if sendFrame(put, frameEnd, end) != nil {
 				return
 			}
@@ -216,6 +221,8 @@ type clientSource struct {
 
 	mu   sync.Mutex // progress is sent, too
 	back func([]byte) error
+
+	files []load.Listed // the result of List
 }
 
 func (s *clientSource) send(b []byte) error {
@@ -243,7 +250,9 @@ func (s *clientSource) List(ctx context.Context) ([]load.Listed, error) {
 	if _, err := io.ReadFull(s.in, list); err != nil {
 		return nil, unexpectedEnd(err)
 	}
-	return decodeListing(list, s.reserve)
+	files, err := decodeListing(list, s.reserve)
+	s.files = files
+	return files, err
 }
 
 func (s *clientSource) Fetch(index int, to io.Writer) (failed error) {
@@ -256,8 +265,10 @@ func (s *clientSource) Fetch(index int, to io.Writer) (failed error) {
 		kind, data, s.broken = readFrame(s.in, data)
 		switch {
 		case s.broken != nil:
+		case kind == frameEnd && len(data) > 0:
+			return cmp.Or(failed, fileset.Named(s.files[index].Name, errorOfText(data)))
 		case kind == frameEnd:
-			return cmp.Or(failed, errorOfText(data))
+			return failed
 		case failed == nil: // otherwise the rest of the file is skipped
 			_, failed = to.Write(data)
 		}

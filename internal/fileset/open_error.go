@@ -23,7 +23,10 @@ func Wrap(op, path string, err error) error {
 	return &fileError{path, op + " " + path + ": " + err.Error(), err}
 }
 
-// PathOf returns the path that Wrap or OpenError has last put into an error, or "".
+// Named returns err with a path that its message has already, as after a trip over the network.
+func Named(path string, err error) error { return &fileError{path, err.Error(), err} }
+
+// PathOf returns the path that this package has last put into an error, or "".
 func PathOf(err error) string {
 	if e, ok := errors.AsType[*fileError](err); ok {
 		return e.path

@@ -11,6 +11,7 @@ func TestErrorsCarryTheirPaths(t *testing.T) {
 	for want, err := range map[string]error{
 		"a.csv": fmt.Errorf("first: %w", Wrap("read", "a.csv", fs.ErrNotExist)),
 		"b.csv": OpenError("b.csv", fs.ErrNotExist),
+		"d.csv": Named("d.csv", fs.ErrNotExist),
 		"":      fmt.Errorf("the value c.csv: %w", fs.ErrNotExist),
 	} {
 		if got := PathOf(err); got != want || !errors.Is(err, fs.ErrNotExist) {
