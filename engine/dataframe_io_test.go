@@ -168,3 +168,20 @@ func TestTheSQLOfAFrameGivesItsRows(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSQLOfAFrameWritesTimesForTheirPlaces(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "SET dialect = 'duckdb'", "SET TimeZone = 'Asia/Tokyo'",
+		"CREATE TABLE u (z TIMESTAMPTZ, p TIMESTAMP, d DATE)",
+		"INSERT INTO u VALUES ('2024-01-02 00:00:00', '2024-01-01 15:00:00', '2024-01-02')")
+	at := time.Date(2024, 1, 2, 0, 0, 0, 0, time.FixedZone("", 9*3600))
+	for _, name := range []string{"z", "p", "d"} {
+		d := FromTable(e, "u").Filter(Col(name).Eq(at)).Filter(Col(name).In([]time.Time{at, at.AddDate(1, 0, 0)}))
+		text := must(d.SQL(t.Context()))
+		got, want := rowsInOneLine(e.Query(t.Context(), text)), frameText(t, d)
+		if got != want || !strings.Contains(got, "2024") {
+			t.Errorf("%s\n got %s\nwant %s", text, got, want)
+		}
+	}
+}

@@ -102,7 +102,8 @@ func (d *DataFrame) InsertInto(ctx context.Context, name string) (Result, error)
 }
 
 // SQL returns the query of d in the dialect of its session, with all values as literals, so that
-// it runs as it is. A literal has the SQL type of its Go value, whatever stands beside it. Go rows
+// it runs as it is. A literal has the SQL type of its Go value, but an engine in this process
+// writes a time.Time as the TIMESTAMPTZ, DATE or TIME that stands beside it. Go rows
 // become VALUES. Func1, Func2, flat maps, Local, FromReader and FromFS have no text, and fail.
 func (d *DataFrame) SQL(ctx context.Context) (string, error) {
 	if _, err := d.Schema(ctx); err != nil {
@@ -116,7 +117,16 @@ func (d *DataFrame) SQL(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", asError(err)
 	}
-	text, err := query.Inline(ctx)
+	ctx, session, err := d.session(ctx)
+	if err != nil {
+		return "", asError(err)
+	}
+	var places frame.Places
+	var zone string
+	if session != nil {
+		places, zone = session.ParamPlaces, session.Settings().Zone()
+	}
+	text, err := query.Inline(ctx, places, zone)
 	return text, asError(err)
 }
 

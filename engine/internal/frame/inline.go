@@ -22,9 +22,48 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// Inline returns the text of q with its values in place of its parameters.
-func (q *Query) Inline(ctx context.Context) (string, error) {
-	s := speller{q.Dialect}
+// Places returns the types that a query asks of its n parameters.
+type Places func(ctx context.Context, text string, n int) ([]sqltype.Type, error)
+
+// Inline returns the text of q with its values in place of its parameters. A time.Time is written
+// for its place, in a session with a zone. If places is nil, it is always a TIMESTAMP.
+func (q *Query) Inline(ctx context.Context, places Places, zone string) (string, error) {
+	n := 0
+	text, err := q.spell(ctx, func(govalue.Argument) string {
+		n++
+		return fmt.Sprint("$", n)
+	})
+	if n == 0 || err != nil {
+		return text, err
+	}
+	types := slices.Repeat([]sqltype.Type{sqltype.Unknown}, n)
+	if places != nil {
+		if types, err = places(ctx, text, n); err != nil {
+			return "", err
+		}
+	}
+	return q.spell(ctx, func(a govalue.Argument) string {
+		place := types[0]
+		types = types[1:]
+		return timeLiteral(a, place, zone)
+	})
+}
+
+// timeLiteral returns the literal that means what a time.Time means in a place of some type.
+func timeLiteral(a govalue.Argument, place sqltype.Type, zone string) string {
+	if place.IsInstant() {
+		return "TIMESTAMPTZ " + stringLiteral(a.Value.Str+"+00")
+	}
+	if place.Of == column.Date || place.Of == column.Time {
+		if v, k, ok := a.As(place, zone, func(string) {}); ok {
+			return typeName(k.Type()) + " " + stringLiteral(v.Str)
+		}
+	}
+	return "TIMESTAMP " + stringLiteral(a.Value.Str)
+}
+
+func (q *Query) spell(ctx context.Context, goTime func(govalue.Argument) string) (string, error) {
+	s := speller{q.Dialect, goTime}
 	return q.Dialect.Inline(q.Text, q.Args, func(a syntax.Arg, at syntax.Place) (string, error) {
 		if a.Code == nil {
 			return s.argument(a, at), nil
@@ -36,7 +75,10 @@ func (q *Query) Inline(ctx context.Context) (string, error) {
 }
 
 // speller writes values as the literals of a dialect.
-type speller struct{ dialect syntax.Dialect }
+type speller struct {
+	dialect syntax.Dialect
+	goTime  func(govalue.Argument) string // writes a time.Time
+}
 
 func (s speller) argument(a syntax.Arg, at syntax.Place) string {
 	isSeveral := a.List != nil || a.Set != nil
@@ -86,6 +128,8 @@ func (s speller) scalar(a govalue.Argument) string {
 	case v.Type != column.String:
 	case a.IsBytes() && needsEscapes(v.Str) && !json.Valid([]byte(v.Str)):
 		t = sqltype.Blob.Type()
+	case t.Of == column.Timestamp && !t.IsInstant():
+		return s.goTime(a)
 	case t.Of.IsTime():
 		return typeName(t) + " " + stringLiteral(v.Str)
 	case !t.IsPlain():

@@ -231,3 +231,21 @@ func (s *Session) fixedColumns(ctx context.Context, st syntax.Statement, text st
 	r.Close() // an error would concern rows that nobody reads
 	return r.Schema, nil
 }
+
+// ParamPlaces returns the types that a query asks of its n parameters. Those that it cannot tell
+// are text or unknown, also if the query is wrong.
+func (s *Session) ParamPlaces(ctx context.Context, text string, n int) ([]sqltype.Type, error) {
+	types := slices.Repeat([]sqltype.Type{sqltype.Unknown}, n)
+	st, release, err := s.Prepare(ctx, text)
+	defer release()
+	query, ok := st.(*syntax.Select)
+	if err != nil || !ok {
+		return types, ctx.Err()
+	}
+	return types, s.preview(ctx, st, func(ctx context.Context, pl *planner) error {
+		_, _ = pl.bindStatement(ctx, query, text, func(q *syntax.Query) (*sql.Bound, error) {
+			return sql.BindTypes(ctx, q, pl, types) // a parameter that has become text may fail it
+		})
+		return ctx.Err()
+	})
+}
