@@ -20,7 +20,10 @@ import (
 )
 
 // frameValue is a stored DataFrame. Its rows are a table that belongs to its key.
-type frameValue struct{ table string }
+type frameValue struct {
+	isOrdered bool
+	table     string
+}
 
 // framePrefix begins the names of these tables.
 const framePrefix = "app_frame_"
@@ -29,11 +32,10 @@ const framePrefix = "app_frame_"
 const catalogueTime = 10 * time.Second
 
 func decodeFrame(body []byte) (frameValue, error) {
-	v := frameValue{string(body)}
-	if !strings.HasPrefix(v.table, framePrefix) {
+	if len(body) == 0 || body[0] > 1 || !bytes.HasPrefix(body[1:], []byte(framePrefix)) {
 		return frameValue{}, fmt.Errorf("%w: a DataFrame without its table", cluster.ErrCorrupt)
 	}
-	return v, nil
+	return frameValue{body[0] == 1, string(body[1:])}, nil
 }
 
 // frameAt returns the DataFrame of a key. It is zero for another value, and for none.
@@ -79,7 +81,10 @@ func (s *Store) putFrame(ctx context.Context, k Key, d *engine.DataFrame) error 
 // saveFrame stores the rows of d in a new table, and logs the warnings.
 func (s *Store) saveFrame(ctx context.Context, k Key, d *engine.DataFrame) (v frameValue, _ error) {
 	e := s.run.engine
-	argument := statement.Inside.Arg(d).(*syntax.GoCode).Value.(statement.FrameArgument)
+	code := statement.Inside.Arg(d).(*syntax.GoCode)
+	argument := code.Value.(statement.FrameArgument)
+	argument.IsOrdered = &v.isOrdered
+	code.Value = argument
 	if owner, _ := argument.Last.Owner().(*engine.Engine); owner != e {
 		return v, errors.New("the DataFrame must be one of Node.Engine, and not of a session or a transaction")
 	}
@@ -90,7 +95,7 @@ func (s *Store) saveFrame(ctx context.Context, k Key, d *engine.DataFrame) (v fr
 		return v, errors.New("a DataFrame without columns cannot be stored")
 	}
 	v.table = framePrefix + strings.ToLower(rand.Text())
-	r, err := e.Exec(ctx, "CREATE TABLE "+frame.TableName(names.Absolute(v.table))+" AS FROM $1", d)
+	r, err := e.Exec(ctx, "CREATE TABLE "+frame.TableName(names.Absolute(v.table))+" AS FROM $1", code)
 	for _, warning := range r.Warnings {
 		statement.Inside.Core(e).Logger.Warn(warning, "key", k.Name)
 	}
@@ -114,7 +119,11 @@ func (s *Store) openFrame(ctx context.Context, v frameValue) (*engine.DataFrame,
 	if err := s.awaitTable(ctx, v); err != nil {
 		return nil, err
 	}
-	return engine.FromTable(s.run.engine, names.Absolute(v.table)), nil
+	d := engine.FromTable(s.run.engine, names.Absolute(v.table))
+	if v.isOrdered { // a sort is stable, so this one makes later steps keep the order of the table
+		d = d.OrderBy(engine.Asc(engine.Lit(true)))
+	}
+	return d, nil
 }
 
 // sameFrames reports whether two DataFrames have the same columns, and the same rows in one order.

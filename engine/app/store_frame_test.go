@@ -51,6 +51,10 @@ func TestOneNodePutsAFrameAndOthersWaitForIt(t *testing.T) {
 			} else if got, want := show(got), show(d); got != want {
 				t.Errorf("\n got %.300s\nwant %.300s", got, want)
 			}
+			few := engine.FromSQL(e, "SELECT i FROM RANGE(5) r(i)")
+			if got, want := show(got.LeftJoin(few, "i").Limit(3)), show(d.Limit(3)); got != want {
+				t.Errorf("after a join:\n got %s\nwant %s", got, want)
+			}
 			if err := node.Barrier(ctx, "read"); err != nil || node.Index() != 0 {
 				return err
 			}

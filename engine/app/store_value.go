@@ -27,7 +27,7 @@ type Storable interface {
 //	int64, float64    eight bytes, little-endian
 //	string, []byte    its bytes
 //	[]bool …          a frame of column.AppendRows of one column, which has a checksum
-//	*DataFrame        the name of its table
+//	*DataFrame        a bool that says whether it is sorted, and the name of its table
 //	all others        the name of the type with its length, the SHA-256 of its gocodec.Layout, and
 //	                  what gocodec.Append writes
 const (
@@ -69,7 +69,7 @@ func encodeStored(v any) ([]byte, error) {
 	}
 	switch v := v.(type) {
 	case frameValue:
-		return append(head(storedFrame), v.table...), nil
+		return append(codec.AppendFlag(head(storedFrame), v.isOrdered), v.table...), nil
 	case goValue:
 		return slices.Concat(codec.AppendText(head(storedGo), v.typeName), v.layout[:], v.content), nil
 	case bool:

@@ -23,6 +23,8 @@ type Query struct {
 	Args    []syntax.Arg // the same, converted
 	Steps   sql.Steps
 
+	IsOrdered bool // a sort gives the rows their order
+
 	places []place // sorted in the order of Text
 }
 

@@ -50,6 +50,7 @@ func Generate(last *Step, t Target) (*Query, error) {
 		return nil, err
 	}
 	q.Steps.Renames, q.Steps.Names = true, in.names
+	q.IsOrdered = in.isOrdered
 	return q, nil
 }
 

@@ -81,6 +81,8 @@ type FrameArgument struct {
 	Last     *frame.Step
 	Standard bool     // see Session.Standard
 	Session  *Session // the frame's own session; nil if that is not in this process
+
+	IsOrdered *bool // gets that of the frame.Query; may be nil
 }
 
 // BindFrame implements sql.Runner.
@@ -96,6 +98,9 @@ func (pl *planner) BindFrame(ctx context.Context, argument any) (*sql.Bound, err
 		return nil, err
 	}
 	generated.Steps.IsArgument = true
+	if a.IsOrdered != nil {
+		*a.IsOrdered = generated.IsOrdered
+	}
 	b, err := pl.bindSteps(ctx, generated, false)
 	return b, generated.Locate(err)
 }
