@@ -15,7 +15,10 @@ import (
 // the directories of its nodes exist. Each value is stored on its home node, and on as many other
 // nodes as a chunk of a table. Any number of goroutines may use a Store; see Put, Get and
 // GetAndWait.
-type Store struct{ run *run }
+type Store struct {
+	run     *run
+	earlier *tableIndex
+}
 
 // Key names a value. It consists of a name, and of the id of the node that is its home, as returned
 // by Node.Key and Node.KeyAt. If Home is empty, a hash of the name chooses the node. Names that
@@ -28,7 +31,7 @@ var (
 	ErrValueExists = cluster.ErrValueExists // the key has another value
 )
 
-func newStore(r *run) *Store { return &Store{run: r} }
+func newStore(r *run) *Store { return &Store{run: r, earlier: new(tableIndex)} }
 
 func (s *Store) values() cluster.Store { return s.run.node.Store() }
 
@@ -90,6 +93,7 @@ func (s *Store) Delete(ctx context.Context, k Key) error {
 	if err != nil && !errors.Is(err, cluster.ErrCorrupt) { // a damaged value can be deleted
 		return err
 	}
+	s.dropOrphans(ctx, k.Name)
 	for _, k := range s.homes(k) {
 		if err = s.values().Delete(ctx, k); err == nil || !s.without(ctx, k, err) {
 			break

@@ -3,11 +3,9 @@ package app
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -54,6 +52,7 @@ func (s *Store) putFrame(ctx context.Context, k Key, d *engine.DataFrame) error 
 	if _, err := s.frameAt(ctx, k); err != nil { // no rows are computed for a key that cannot be used
 		return err
 	}
+	s.dropOrphans(ctx, k.Name)
 	own, err := s.saveFrame(ctx, k, d)
 	if err != nil {
 		return fmt.Errorf("put key %s: %w", k, err)
@@ -94,7 +93,7 @@ func (s *Store) saveFrame(ctx context.Context, k Key, d *engine.DataFrame) (v fr
 	} else if len(columns) == 0 {
 		return v, errors.New("a DataFrame without columns cannot be stored")
 	}
-	v.table = framePrefix + strings.ToLower(rand.Text())
+	v.table = s.newTableName(k)
 	r, err := e.Exec(ctx, "CREATE TABLE "+frame.TableName(names.Absolute(v.table))+" AS FROM $1", code)
 	for _, warning := range r.Warnings {
 		statement.Inside.Core(e).Logger.Warn(warning, "key", k.Name)

@@ -118,3 +118,21 @@ func TestStoredGoValuesKeepTheirBytes(t *testing.T) {
 		t.Errorf("got %q, %v", got, err)
 	}
 }
+
+func TestALaterRunDropsTablesWithoutKeys(t *testing.T) {
+	o := engine.Options{Dir: t.TempDir()}
+	for round := range 2 {
+		err := RunLocal(t.Context(), 1, ApplicationFunc(func(ctx context.Context, node *Node) error {
+			s, k, d := node.Store(), node.Key("frame"), engine.FromSQL(node.Engine(), "SELECT 5 AS a")
+			_, err := s.saveFrame(ctx, k, d) // as if the node died before it stored the key
+			err = errors.Join(err, Put(ctx, s, k, d))
+			if tables, _ := node.Engine().Tables(ctx); len(tables) != 2 {
+				t.Errorf("run %d has %v, want the table of the key and its own orphan", round, tables)
+			}
+			return err
+		}), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}

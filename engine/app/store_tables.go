@@ -1,0 +1,73 @@
+package app
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/codec"
+)
+
+// A node that dies within Put or Delete may leave a table without a key. So the name of a table
+// says for which keys and in which run it was made: app_frame_KEYS_RUN_RANDOM.
+
+// keysTag stands for the keys with a name on the nodes of this run.
+func (s *Store) keysTag(name string) string {
+	b := codec.AppendText(nil, name)
+	for _, k := range s.homes(Key{Name: name}) {
+		b = codec.AppendText(b, k.Home)
+	}
+	return fmt.Sprintf("%.10x", sha256.Sum256(b))
+}
+
+func (r *run) tag() string { return fmt.Sprintf("%.4x", sha256.Sum256([]byte(r.id))) }
+
+func (s *Store) newTableName(k Key) string {
+	return framePrefix + s.keysTag(k.Name) + "_" + s.run.tag() + "_" + strings.ToLower(rand.Text()[:16])
+}
+
+// tableIndex has the earlierTables, from their first use on.
+type tableIndex struct {
+	once   sync.Once
+	tables map[string][]string
+}
+
+// earlierTables returns the tables that other runs have made for DataFrames, by their keysTag.
+func (r *run) earlierTables() map[string][]string {
+	tables, own := map[string][]string{}, r.tag()
+	for _, name := range r.node.Tables() {
+		rest, ok := strings.CutPrefix(name, framePrefix)
+		if tags := strings.Split(rest, "_"); ok && len(tags) == 3 && tags[1] != own {
+			tables[tags[0]] = append(tables[tags[0]], name)
+		}
+	}
+	return tables
+}
+
+// dropOrphans drops the tables that earlier runs made for the keys with a name, and that none of
+// these has. If a key cannot be read, all stay for a later run.
+func (s *Store) dropOrphans(ctx context.Context, name string) {
+	s.earlier.once.Do(func() { s.earlier.tables = s.run.earlierTables() })
+	orphans := slices.Clone(s.earlier.tables[s.keysTag(name)])
+	for _, k := range s.homes(Key{Name: name}) {
+		if len(orphans) == 0 {
+			return
+		}
+		v, err := s.frameAt(ctx, k)
+		if err != nil {
+			return
+		}
+		orphans = slices.DeleteFunc(orphans, func(table string) bool { return table == v.table })
+	}
+	for _, table := range orphans {
+		if err := s.run.engine.Drop(ctx, table); err != nil && !errors.Is(err, engine.ErrNoTable) {
+			s.run.log.Warn("a table without a key was not dropped", "table", table, "error", err)
+		}
+	}
+}
