@@ -296,6 +296,8 @@ func innerArgument(v any) any {
 	return &syntax.GoCode{What: "a DataFrame as an argument", Value: a, IsFrame: true}
 }
 
+func frameOfStep(last any) any { return &DataFrame{last: last.(*frame.Step)} }
+
 // innerError undoes asError.
 func innerError(err error) error {
 	if e, ok := err.(*Error); ok {

@@ -136,6 +136,7 @@ func init() {
 		return newTableWriter(ctx, name, columns, open, func(int64, error) {})
 	}
 	statement.Inside.Arg = innerArgument
+	statement.Inside.Frame = frameOfStep
 	statement.BeginTx = func(ctx context.Context, db any) (any, error) { return begin(ctx, db.(DB)) }
 }
 

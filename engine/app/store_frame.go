@@ -118,11 +118,11 @@ func (s *Store) openFrame(ctx context.Context, v frameValue) (*engine.DataFrame,
 	if err := s.awaitTable(ctx, v); err != nil {
 		return nil, err
 	}
-	d := engine.FromTable(s.run.engine, names.Absolute(v.table))
-	if v.isOrdered { // a sort is stable, so this one makes later steps keep the order of the table
-		d = d.OrderBy(engine.Asc(engine.Lit(true)))
+	e, name := s.run.engine, names.Absolute(v.table)
+	if v.isOrdered {
+		return statement.Inside.Frame(frame.SortedTable(e, name)).(*engine.DataFrame), nil
 	}
-	return d, nil
+	return engine.FromTable(e, name), nil
 }
 
 // sameFrames reports whether two DataFrames have the same columns, and the same rows in one order.

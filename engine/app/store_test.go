@@ -57,7 +57,7 @@ func FuzzDecodeStored(f *testing.F) {
 		}
 		f.Add(b)
 	}
-	for _, v := range []any{frameValue{framePrefix + "a"}, goValue{typeName: "int", content: []byte{2}}} {
+	for _, v := range []any{frameValue{true, framePrefix + "a"}, goValue{typeName: "int", content: []byte{2}}} {
 		b, _ := encodeStored(v)
 		f.Add(b)
 	}

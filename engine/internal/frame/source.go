@@ -24,6 +24,14 @@ func Table(owner any, name string) *Step {
 	}}
 }
 
+// SortedTable is Table for the stored result of a sort, whose order later steps keep.
+func SortedTable(owner any, name string) *Step {
+	return &Step{owner: owner, write: func(w *writer) {
+		Table(owner, name).write(w)
+		w.isOrdered = true
+	}}
+}
+
 // File reads a file, and gives names to its first columns.
 func File(owner any, path string, first []string) *Step {
 	return &Step{owner, "FromFile", func(w *writer) {

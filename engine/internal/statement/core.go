@@ -203,6 +203,8 @@ var Inside struct {
 	// Instant is Rows.Time, if the result has the time as a number.
 	Instant func(rows any, col int) (t time.Time, ok bool)
 	Arg     func(arg any) any // returns the inner value of an *engine.Set or engine.Value
+	// Frame returns the *engine.DataFrame that ends with a *frame.Step.
+	Frame func(last any) any
 }
 
 // Credentials are those of Remote.Connect. Each may be "".
