@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/internal/fileset"
 )
 
 func FuzzListedFiles(f *testing.F) {
@@ -21,8 +22,19 @@ func FuzzListedFiles(f *testing.F) {
 		}
 		var file bytes.Buffer
 		s := &clientSource{in: bytes.NewReader(b), back: func([]byte) error { return nil }}
+		s.files = []load.Listed{{Name: "a.sor"}}
 		if s.Fetch(0, &file) == nil && file.Len() > len(b)-frameHeader {
 			t.Error("a file without an end was accepted")
 		}
 	})
+}
+
+func TestTheErrorOfAClientKeepsItsFile(t *testing.T) {
+	const text = "read a.sor: EOF"
+	end := append([]byte{frameEnd, byte(len(text)), 0, 0, 0}, text...)
+	s := &clientSource{in: bytes.NewReader(end), back: func([]byte) error { return nil }}
+	s.files = []load.Listed{{Name: "a.sor"}}
+	if err := s.Fetch(0, io.Discard); fileset.PathOf(err) != "a.sor" || err.Error() != text {
+		t.Errorf("got %v", err)
+	}
 }
