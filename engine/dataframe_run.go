@@ -102,7 +102,8 @@ func (d *DataFrame) InsertInto(ctx context.Context, name string) (Result, error)
 }
 
 // SQL returns the query of d in the dialect of its session, with all values as literals, so that
-// it runs as it is. A literal has the SQL type of its Go value, whatever stands beside it. Go rows
+// it runs as it is. A literal has the SQL type of its Go value, but an engine in this process
+// writes a time.Time as the TIMESTAMPTZ, DATE or TIME that stands beside it. Go rows
 // become VALUES. Func1, Func2, flat maps, Local, FromReader and FromFS have no text, and fail.
 func (d *DataFrame) SQL(ctx context.Context) (string, error) {
 	if _, err := d.Schema(ctx); err != nil {
@@ -116,7 +117,16 @@ func (d *DataFrame) SQL(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", asError(err)
 	}
-	text, err := query.Inline(ctx)
+	ctx, session, err := d.session(ctx)
+	if err != nil {
+		return "", asError(err)
+	}
+	var places frame.Places
+	var zone string
+	if session != nil {
+		places, zone = session.ParamPlaces, session.Settings().Zone()
+	}
+	text, err := query.Inline(ctx, places, zone)
 	return text, asError(err)
 }
 
@@ -275,13 +285,13 @@ func describeQuery(ctx context.Context, q Querier, source *frame.Query) (names, 
 }
 
 // describeFiles returns the names of all columns of some files. DESCRIBE warns if it has seen only
-// their first rows. Then a query reads all, and returns none.
+// their first rows. A query without LIMIT has the columns of all.
 func describeFiles(ctx context.Context, q Querier, source *frame.Query) ([]string, error) {
 	names, warnings, err := describeQuery(ctx, q, source)
 	if err != nil || len(warnings) == 0 {
 		return names, err
 	}
-	rows, err := q.Query(ctx, source.Text+" LIMIT 1 OFFSET 1000000000000000", source.Values...)
+	rows, err := q.Query(ctx, source.Text+" WHERE FALSE", source.Values...)
 	if _, err := Finish(rows, err); err != nil {
 		return nil, innerError(err)
 	}
@@ -302,6 +312,8 @@ func innerArgument(v any) any {
 	a := statement.FrameArgument{Last: d.step(), Standard: d.isStandard(), Session: session}
 	return &syntax.GoCode{What: "a DataFrame as an argument", Value: a, IsFrame: true}
 }
+
+func frameOfStep(last any) any { return &DataFrame{last: last.(*frame.Step)} }
 
 // innerError undoes asError.
 func innerError(err error) error {

@@ -51,6 +51,10 @@ func TestOneNodePutsAFrameAndOthersWaitForIt(t *testing.T) {
 			} else if got, want := show(got), show(d); got != want {
 				t.Errorf("\n got %.300s\nwant %.300s", got, want)
 			}
+			few := engine.FromSQL(e, "SELECT i FROM RANGE(5) r(i)")
+			if got, want := show(got.LeftJoin(few, "i").Limit(3)), show(d.Limit(3)); got != want {
+				t.Errorf("after a join:\n got %s\nwant %s", got, want)
+			}
 			if err := node.Barrier(ctx, "read"); err != nil || node.Index() != 0 {
 				return err
 			}
@@ -112,5 +116,23 @@ func TestStoredGoValuesKeepTheirBytes(t *testing.T) {
 	want := "\x0b\x00\x00\x00\x00\x00\x00\x00\x05[]int" + string(layout[:]) + "\x02\x0a\x00"
 	if got, err := encodeValue([]int{5}); string(got) != want {
 		t.Errorf("got %q, %v", got, err)
+	}
+}
+
+func TestALaterRunDropsTablesWithoutKeys(t *testing.T) {
+	o := engine.Options{Dir: t.TempDir()}
+	for round := range 2 {
+		err := RunLocal(t.Context(), 1, ApplicationFunc(func(ctx context.Context, node *Node) error {
+			s, k, d := node.Store(), node.Key("frame"), engine.FromSQL(node.Engine(), "SELECT 5 AS a")
+			_, err := s.saveFrame(ctx, k, d) // as if the node died before it stored the key
+			err = errors.Join(err, Put(ctx, s, k, d))
+			if tables, _ := node.Engine().Tables(ctx); len(tables) != 2 {
+				t.Errorf("run %d has %v, want the table of the key and its own orphan", round, tables)
+			}
+			return err
+		}), o)
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
 }
