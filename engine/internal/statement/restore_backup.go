@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -254,14 +253,6 @@ func (r *restorer) store(tx *cluster.Tx, o restoredObject) error {
 		return s.core.Node.CreateView(s.ctx, o.Name, o.Text, columns, s.now().Has(o.Name))
 	}
 	return s.core.Node.CreateView(s.ctx, o.Name, o.Text, o.Fields(), s.now().Has(o.Name))
-}
-
-// savedDefinition is a type or a macro without its id in the backup, which a renamed one may have.
-type savedDefinition string
-
-// Encode implements catalog.Definition.
-func (d savedDefinition) Encode() (string, []column.Field) {
-	return string(d), []column.Field{{Name: "object"}}
 }
 
 func (r *restorer) storeTable(tx *cluster.Tx, o restoredObject) error {
