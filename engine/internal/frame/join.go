@@ -91,8 +91,7 @@ func (w *writer) joinInputs(kind JoinKind, left, right *cte) (_, _ *cte) {
 	if needsRight && right.isOrdered {
 		return w.renumbered(left), w.renumbered(right)
 	}
-	isOuter := kind == Right || kind == Full // only numbers put the NULLs of its rows last
-	if isOuter && len(left.positions) != 1 {
+	if kind == Right || kind == Full { // only numbers put the NULLs of its rows last
 		left = w.renumbered(left)
 	}
 	return w.numbered(left), w.unordered(right)
