@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -21,6 +22,7 @@ type Resolution struct {
 	columns []columnUse            // sorted in the order of the text
 	stars   map[ast.Span][]string  // the columns of each plain *, in SQL
 	unnamed map[ast.Span]string    // the names of the items of SELECT lists that have no alias
+	aliases map[int]*ast.Name      // of the items that are only a column, by the token of its name
 }
 
 // storedColumn is a column of a table or view in FROM.
@@ -61,6 +63,7 @@ func Resolve(ctx context.Context, view string, cat Catalogue) (*Resolution, erro
 func newResolution(q *syntax.Query) *Resolution {
 	return &Resolution{
 		query: q, sources: map[*ast.Source]string{}, stars: map[ast.Span][]string{}, unnamed: map[ast.Span]string{},
+		aliases: map[int]*ast.Name{},
 	}
 }
 
@@ -124,6 +127,8 @@ func (s *selectBinder) noteItems(e *ast.Item, items []item) {
 		s.noteStar(star, items)
 	} else if e.Alias == nil && e.Columns == nil && len(items) == 1 {
 		s.resolution.unnamed[e.X.Place()] = items[0].name
+	} else if name, ok := e.X.(*ast.Name); ok && e.Alias != nil && s.resolution.isAliasOf(e.Alias, name) {
+		s.resolution.aliases[name.Hi] = e.Alias
 	}
 }
 
@@ -148,4 +153,10 @@ func (s *selectBinder) noteStar(star *ast.Star, items []item) {
 	if anyStored {
 		s.resolution.stars[star.Span] = columns
 	}
+}
+
+// isAliasOf reports whether only the word AS stands between a column and its alias.
+func (r *Resolution) isAliasOf(alias, name *ast.Name) bool {
+	between := ast.Span{Lo: name.Hi + 1, Hi: alias.Lo - 1}
+	return between.Lo == between.Hi && strings.EqualFold(r.query.TextOf(between), "AS")
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -81,9 +80,18 @@ func (r *Resolution) Follow(c ColumnChange, resolve Resolver) (string, error) {
 
 // agrees reports whether now uses the same columns after a change as r, for the same result.
 func (r *Resolution) agrees(now *Resolution, c ColumnChange) bool {
-	// The name of a column may become that of a member of a struct.
-	keepsTypes := len(c.Renamed) == 0 || reflect.DeepEqual(r.result, now.result)
-	return keepsTypes && r.hasNamesOf(now) && slices.Equal(r.targets(c), now.targets(ColumnChange{}))
+	return r.hasNamesOf(now) && (len(c.Renamed) == 0 || r.hasShapesOf(now)) &&
+		slices.Equal(r.targets(c), now.targets(ColumnChange{}))
+}
+
+// hasShapesOf compares nested types, since the name of a column may become that of a member.
+func (r *Resolution) hasShapesOf(other *Resolution) bool {
+	for i := range r.result.Columns {
+		if t := r.result.Type(i); t.IsNested() && t.Shape != other.result.Type(i).Shape {
+			return false
+		}
+	}
+	return true
 }
 
 func (r *Resolution) hasNamesOf(other *Resolution) bool {
@@ -122,7 +130,11 @@ func (r *Resolution) renameEdits(c ColumnChange) (edits []syntax.Edit, ok bool) 
 		} else if !u.named {
 			return nil, false
 		}
-		edits = append(edits, q.Replacing(u.at, u.at, q.Dialect.QuoteName(to)))
+		last := u.at
+		if alias := r.aliases[u.at]; alias != nil && alias.Name == to { // a rename is undone
+			last = alias.Hi
+		}
+		edits = append(edits, q.Replacing(u.at, last, q.Dialect.QuoteName(to)))
 		for item, name := range unnamed {
 			if item.Lo <= u.at && u.at <= item.Hi {
 				edits = append(edits, q.After(item.Hi, " AS "+q.Dialect.QuoteName(name)))

@@ -100,7 +100,7 @@ func (r *restorer) checkType(o restoredObject) error {
 		isAdded := func(label string) bool { return !slices.Contains(saved.Labels, label) }
 		if slices.Equal(slices.DeleteFunc(slices.Clone(present.Labels), isAdded), saved.Labels) {
 			r.kept[o.Name] = true
-			if r.st.Of == names.Type {
+			if len(present.Labels) > len(saved.Labels) {
 				Warn(r.s.ctx, o.String()+" keeps the labels that it has gained since the backup")
 			}
 			return nil

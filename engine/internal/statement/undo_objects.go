@@ -45,12 +45,17 @@ func (c *Core) objectsOf(ctx context.Context, in cluster.Snapshot, table string)
 			all = append(all, d.Object)
 		}
 	}
-	return append(all, names.Schema.Of(names.SchemaOf(table)))
+	for _, name := range append(slices.Clone(all), table) {
+		if schema := names.Schema.Of(names.SchemaOf(name)); !slices.Contains(all, schema) {
+			all = append(all, schema)
+		}
+	}
+	return all
 }
 
-// restoreSchema makes the schema of a version again, if it is gone.
-func (s *statement) restoreSchema(from *openVersion, ref syntax.Ref) error {
-	ref.Name = names.SchemaOf(from.Name)
+// restoreSchema makes the schema of a version or of one of its objects again, if it is gone.
+func (s *statement) restoreSchema(from *openVersion, object string, ref syntax.Ref) error {
+	ref.Name = names.SchemaOf(object)
 	if s.catalog().FindSchema(ref.Name) != "" {
 		return nil
 	}
@@ -173,8 +178,14 @@ func (u *undo) restoreLabels(o timetravel.Object, name string) error {
 	return u.s.redefine(name, e.With(kept), true)
 }
 
-// placeOf returns a free name for a dropped object: in the schema of the table if its own is gone.
+// placeOf returns a free name for a dropped object. That is in the schema of the table, if both
+// have lost the same one, or if the role may not create its own again.
 func (u *undo) placeOf(o timetravel.Object) (string, error) {
+	if names.SchemaOf(o.Name) != names.SchemaOf(u.from.Name) {
+		if err := u.s.restoreSchema(u.from, o.Name, u.ref); err != nil && !errors.Is(err, access.ErrDenied) {
+			return "", err
+		}
+	}
 	kind, _ := names.KindOf(o.Name)
 	name := o.Name
 	if u.s.catalog().FindSchema(names.SchemaOf(name)) == "" {

@@ -102,7 +102,7 @@ func checkCommitted(now cluster.Snapshot, v timetravel.Version) error {
 func (s *statement) undropVersion(tx *cluster.Tx, from *openVersion, ref, as syntax.Ref) (*undo, error) {
 	target := cmp.Or(as, syntax.Ref{Name: names.Absolute(from.Name), Pos: ref.Pos})
 	if target != as {
-		if err := s.restoreSchema(from, ref); err != nil {
+		if err := s.restoreSchema(from, from.Name, ref); err != nil {
 			return nil, err
 		}
 	}

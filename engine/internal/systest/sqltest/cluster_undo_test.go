@@ -85,6 +85,17 @@ var undoScripts = map[string]string{
 		RESTORE TABLE t AT (VERSION=>1) => error: no history that would keep it
 		VACUUM (HISTORY) t
 		UNDROP TABLE t AS v => error: no dropped table`,
+	"a type comes back in its own schema": `
+		SET strict = true
+		CREATE SCHEMA s
+		CREATE TYPE s.e AS ENUM ('a')
+		CREATE TYPE e AS ENUM ('b')
+		CREATE TABLE t (x s.e, y e)
+		DROP TABLE t
+		DROP TYPE e
+		DROP SCHEMA s CASCADE
+		UNDROP TABLE t
+		INSERT INTO t VALUES ('a'::s.e, 'b'::e) RETURNING x => a`,
 	"sequences and types come back": `
 		SET strict = true
 		CREATE SCHEMA s
