@@ -162,8 +162,11 @@ func TestASharedVersionNamesAllItsUsers(t *testing.T) {
 			"GRANT INSERT ON t TO ann, bo", "BEGIN", "FROM t FOR UPDATE")
 		var all sync.WaitGroup
 		for _, role := range []string{"ann", "bo", "ann", "bo"} {
+			conn, err := NewSession(t.Context(), e)
+			if err != nil {
+				t.Fatal(err)
+			}
 			all.Go(func() {
-				conn := NewConn(e)
 				defer conn.Close()
 				Expect(t, conn, "SET ROLE "+role+"\nINSERT INTO t VALUES (1)")
 			})

@@ -39,7 +39,7 @@ func TestAllDialectsListGrants(t *testing.T) {
 }
 
 func TestGrantWarnsOfDroppedColumns(t *testing.T) {
-	e := OpenEngine(t, Options{})
+	e := NewConn(OpenEngine(t, Options{}))
 	Expect(t, e, `
 		CREATE ROLE ann
 		CREATE TABLE t WITH (history = '1 day') AS SELECT 1 AS a, 2 AS b, 3 AS c

@@ -20,9 +20,11 @@ func openScriptedDB(t *testing.T, nodes int, dialect string) *scriptedDB {
 	} else {
 		e = enginetest.OpenNodes(t, nodes, 2, engine.Options{})[0]
 	}
+	conn := engine.NewConn(e)
+	t.Cleanup(func() { conn.Close() })
 	db := &scriptedDB{fatalf: t.Fatalf}
 	db.query = func(stmt string) (all [][]string, _ error) {
-		rows, err := e.Query(t.Context(), stmt)
+		rows, err := conn.Query(t.Context(), stmt)
 		if err != nil {
 			return nil, err
 		}

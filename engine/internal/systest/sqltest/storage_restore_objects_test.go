@@ -59,7 +59,7 @@ func TestARestoredTypeIsNotItsRenamedOriginal(t *testing.T) {
 		INSERT INTO t VALUES ('a')
 		ALTER TYPE mood RENAME TO former
 		RESTORE TYPE mood FROM @
-		RESTORE TABLE t AT (VERSION => 3)
+		RESTORE TABLE t AT (VERSION=>3)
 		DROP TYPE mood
 		SELECT MAX(m) FROM t => a`)
 }
