@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -74,7 +75,7 @@ func (w *writer) haveTypes(types []string) []bool {
 		for i := range has {
 			got := found.Type(i).Base().FullName()
 			if isAnyDecimal {
-				has[i] = has[i] || decimalName.MatchString(got)
+				has[i] = has[i] || decimalName().MatchString(got)
 			} else {
 				has[i] = has[i] || got == wanted
 			}
@@ -83,7 +84,7 @@ func (w *writer) haveTypes(types []string) []bool {
 	return has
 }
 
-var decimalName = regexp.MustCompile(`^(DECIMAL|NUMERIC)[^\[]*$`)
+var decimalName = match.Regexp(`^(DECIMAL|NUMERIC)[^\[]*$`)
 
 // selected writes the current column of a selection. A step calls choose once for each key.
 func (w *writer) selected(key any, choose func(*writer) selection) {

@@ -92,7 +92,8 @@ func (u *undo) mayRepeat(name string) bool {
 // these, as with 'no. ' || NEXTVAL(…), it skips all that it gave before it was set back.
 func (u *undo) skipColumn(name string, col int) error {
 	q, _ := u.s.catalog().Sequence(name)
-	if rows := u.from.rows; hasBareValues(u.Columns[col]) {
+	if hasBareValues(u.Columns[col]) {
+		rows := u.from.rows
 		lo, hi, err := u.s.minMax(plan.AllOf(rows), col, rows.Kinds().At(col))
 		if err != nil || !hi.Valid {
 			return err
