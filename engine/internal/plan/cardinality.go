@@ -93,16 +93,21 @@ func (n *Scan) distinct(i int) float64 { return memoize(n, "distinct", i, n.dist
 
 // distinctCounts sums up the numbers of distinct values of a column in some chunks.
 type distinctCounts struct {
-	rows, values float64 // the most in one chunk
+	rows, values float64 // of the chunk with the most values
+	largest      float64 // the rows of the largest chunk
 	sum, spans   float64 // the values and the widths of the ranges of all chunks
 }
 
 func (c distinctCounts) merge(o distinctCounts) distinctCounts {
-	return distinctCounts{max(c.rows, o.rows), max(c.values, o.values), c.sum + o.sum, c.spans + o.spans}
+	if o.values > c.values || o.values == c.values && o.rows > c.rows {
+		c.rows, c.values = o.rows, o.values
+	}
+	c.largest, c.sum, c.spans = max(c.largest, o.largest), c.sum+o.sum, c.spans+o.spans
+	return c
 }
 
 func (n *Scan) countDistinct(i int, chunks []int) distinctCounts {
-	var rows, values, sum, spans float64
+	var counts distinctCounts
 	sampled := sync.OnceValue(func() float64 {
 		if sample := n.Table.Traits().SampleDistinct; sample != nil {
 			values, rows := sample(n.Cols[i])
@@ -115,19 +120,22 @@ func (n *Scan) countDistinct(i int, chunks []int) distinctCounts {
 		all, span := float64(n.Table.ChunkRows(chunk)), math.Inf(1)
 		if s.Min.Valid && s.Max.Valid && (s.Min.Type == column.Int || s.Min == s.Max) {
 			span = float64(s.Max.Int) - float64(s.Min.Int) + 1
-			spans += span
+			counts.spans += span
 		} else if s.Distinct == 0 {
 			span = sampled()
 		}
 		d := cmp.Or(float64(s.Distinct), min(all-float64(s.Nulls), span))
-		rows, values, sum = max(rows, all), max(values, d), sum+d
+		counts = counts.merge(distinctCounts{rows: all, values: d, largest: all, sum: d})
 	}
-	return distinctCounts{rows, values, sum, spans}
+	return counts
 }
 
 func (n *Scan) distinctInChunks(i int) float64 {
 	c := fold(n, "distinct", i, n.countDistinct, distinctCounts.merge)
 	d := population(c.values, c.rows)
+	if math.IsInf(d, 1) { // the chunk may be too small for its values to repeat
+		d = population(c.values, c.largest)
+	}
 	if b := n.bounds(i); b.Min.Valid && b.Min.Type == column.Int {
 		span := float64(b.Max.Int) - float64(b.Min.Int) + 1
 		// Chunks with other ranges have other values.
