@@ -174,3 +174,15 @@ func TestAScanThatNeedsPQNamesTheOption(t *testing.T) {
 		rows.Close()
 	}
 }
+
+func TestAnArrayOfBlobsKeepsItsBytes(t *testing.T) {
+	db, want := open(t, "dialect=postgres&pq=true"), pq.ByteaArray{{0, 255}, []byte(`\x41`), []byte("é")}
+	if _, err := db.Exec("CREATE TABLE t (b BYTEA[])"); err != nil {
+		t.Fatal(err)
+	}
+	var got pq.ByteaArray
+	err := db.QueryRow("INSERT INTO t VALUES ($1) RETURNING b", want).Scan(&got)
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %q, %v", got, err)
+	}
+}

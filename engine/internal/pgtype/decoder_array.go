@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 var errDimensions = sqlstate.New(sqlstate.FeatureNotSupported,
@@ -22,9 +23,8 @@ func (d *Decoder) addElement(data []byte) error {
 		d.buf = append(d.buf, "null"...)
 	case v.Type != column.String || d.elem.engine.IsNested():
 		d.buf = d.rounded(v).Append(d.buf)
-	case d.typ.Elem == Bytea && !isClean(v.Str):
-		d.lose("invalid UTF-8 may have been replaced in", v.Str, "the strings of a list are text")
-		fallthrough
+	case d.typ.Elem == Bytea:
+		d.buf = jsontext.AppendString(d.buf, sqltype.BlobText(v.Str))
 	default:
 		d.buf = jsontext.AppendString(d.buf, v.Str)
 	}
