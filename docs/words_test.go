@@ -22,7 +22,7 @@ func TestTheLibraryKnowsNoFlags(t *testing.T) {
 				return filepath.SkipDir
 			}
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") ||
-				path == "../engine/app/main.go" { // the flags of applications
+				path == "../engine/app/main.go" || path == "../internal/nodeflags/flags.go" { // these define flags
 				return err
 			}
 			files := token.NewFileSet()

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/nodeflags"
 )
 
 // flagAdvice says which flag helps against an error. The library does not know the flags of the
@@ -19,7 +20,7 @@ var flagAdvice = []struct {
 	{engine.OptionError("Dir"), "--dir DIR opens the tables of a directory", ""},
 	{engine.OptionError("Files"), "eau2sh serve --files DIR lets the node read those below DIR", ""},
 	{engine.OptionError("GossipKey"), "--gossip-key-file FILE has the key, which eau2sh keygen makes", ""},
-	{engine.OptionError("Insecure"), "the flags are --tls-cert, --tls-key and --tls-ca, --token-file, and --gossip-key-file; --insecure does without", ""},
+	{engine.OptionError("Insecure"), nodeflags.SecurityAdvice, ""},
 	{engine.OptionError("Join"), "leave out --join to return to the cluster of the directory", ""},
 	{engine.OptionError("Memory"), "--memory SIZE sets how much there is", "the node takes more if it starts with --memory SIZE"},
 	{engine.OptionError("TokenFile"), "eau2sh serve --token-file FILE has the tokens", ""},

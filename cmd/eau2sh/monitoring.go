@@ -49,7 +49,7 @@ func (o *serveOptions) startWeb(e *engine.Engine, node *remote.Member, stats *re
 	if err != nil {
 		return nil, fmt.Errorf("--http: %w", err)
 	}
-	if a, ok := l.Addr().(*net.TCPAddr); ok && !a.IP.IsLoopback() && !o.insecure {
+	if a, ok := l.Addr().(*net.TCPAddr); ok && !a.IP.IsLoopback() && !o.node.Insecure {
 		l.Close()
 		return nil, fmt.Errorf("--http %v is not a loopback address: anybody could read it, so it needs --insecure",
 			l.Addr())

@@ -23,6 +23,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/asynclog"
+	"github.com/eau2db/eau2/internal/nodeflags"
 )
 
 // Default addresses of a node.
@@ -37,24 +38,18 @@ const serveGrace = 6 * time.Second
 
 // serveOptions are the flags of serve.
 type serveOptions struct {
-	engine    engine.Options
-	cluster   remote.ClusterOptions
-	listen    string
-	postgres  string
-	tables    []string // files
-	bind      string
-	advertise string
-	keyPath   string // the file with the gossip key
-	http      string
-	pprof     bool
-	certFile  string
-	keyFile   string
-	caFile    string
-	tokenFile string
-	files     []string
-	attach    attachments
-	insecure  bool
-	queryLog  queryLog
+	engine   engine.Options
+	cluster  remote.ClusterOptions
+	listen   string
+	postgres string
+	tables   []string // files
+	bind     string
+	node     nodeflags.Flags
+	http     string
+	pprof    bool
+	files    []string
+	attach   attachments
+	queryLog queryLog
 }
 
 // commandError is an error of a command other than the shell, but not an error of usage.
@@ -120,22 +115,16 @@ On loopback you can omit them all: every user of this machine can then do everyt
 	f.StringVar(&o.bind, "bind", defaultBind, "gossip with other nodes at `IP:PORT`; port 0 means any free port")
 	f.StringSliceVar(&o.cluster.Join, "join", nil, "join the nodes that gossip at `HOST:PORT`,…")
 	f.DurationVar(&o.cluster.JoinTimeout, "join-timeout", time.Minute, "wait up to `TIME` for the nodes to join")
-	f.StringVar(&o.advertise, "advertise", "", "`HOST`, a name or IP address, where other nodes reach this one (default that of --listen and --bind)")
 	f.StringSliceVar(&o.files, "files", nil,
 		"let clients and other nodes read files below `DIR`,… (LOAD … WITH (from_node=true) or (from_all=true))")
 	o.attach.flag(f)
 	f.IntVar(&o.cluster.Replicas, "replicas", 0, "`N` nodes keep each chunk of a table (default 2)")
-	f.StringVar(&o.keyPath, "gossip-key-file", "", "`FILE` with the secret that all nodes share; eau2sh keygen makes one")
 	f.StringVar(&o.http, "http", "", "serve /healthz, /readyz, /replicatedz and /metrics at `HOST:PORT`")
 	f.BoolVar(&o.pprof, "pprof", false, "with --http: also serve /debug/pprof, which shows what the node works on")
 	engineFlags(c, &o.engine)
-	f.StringVar(&o.certFile, "tls-cert", "", "`FILE` with this node's certificate; clients must use TLS")
-	f.StringVar(&o.keyFile, "tls-key", "", "`FILE` with the key of the certificate")
-	f.StringVar(&o.caFile, "tls-ca", "", "`FILE` with the authority for the certificates of all nodes")
-	f.StringVar(&o.tokenFile, "token-file", "", "`FILE` with the tokens for clients; each line is TOKEN or read TOKEN")
+	o.node.Define(f)
 	f.StringVar(&o.queryLog.path, "query-log", "",
 		"write a line of JSON to `FILE` for each statement, login and refusal")
-	f.BoolVar(&o.insecure, "insecure", false, "accept anybody who can reach the addresses")
 	return c
 }
 
@@ -146,18 +135,15 @@ func (o *serveOptions) check() error {
 		return errors.New("--replicas must not be negative")
 	case o.cluster.JoinTimeout <= 0:
 		return errors.New("--join-timeout must be more than 0")
-	case net.ParseIP(o.advertise) == nil && strings.ContainsAny(o.advertise, ":/[], "):
-		return errors.New("--advertise takes a host name or an IP address, without a port")
 	case len(o.tables) > 0 && looksLikeAddress().MatchString(o.tables[0]) && !fileExists(o.tables[0]):
 		return fmt.Errorf("--postgres takes its address after =, as in --postgres=%s", o.tables[0])
 	case o.engine.Threads < 0:
 		return errors.New("--threads must not be negative")
 	case o.pprof && o.http == "":
 		return errors.New("--pprof goes with --http")
-	case (o.certFile == "") != (o.keyFile == ""):
-		return errors.New("--tls-cert and --tls-key go together")
-	case o.caFile != "" && o.certFile == "":
-		return errors.New("--tls-ca goes with --tls-cert and --tls-key")
+	}
+	if err := o.node.Check(); err != nil {
+		return err
 	}
 	return o.attach.check()
 }
@@ -228,7 +214,7 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 		}
 	}
 	name, address, gossip := node.Addresses()
-	log.Info("serving", "node", name, "address", address, "gossip", gossip, "dir", o.engine.Dir, "tls", serve.TLS != nil, "token", o.tokenFile != "", "version", versionText())
+	log.Info("serving", "node", name, "address", address, "gossip", gossip, "dir", o.engine.Dir, "tls", serve.TLS != nil, "token", o.node.TokenFile != "", "version", versionText())
 	web.ready.Store(true)
 	flush()
 	told := make(chan struct{})
@@ -253,8 +239,8 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 func (o *serveOptions) listenAt(serve remote.ServeOptions) (c remote.ClusterOptions, err error) {
 	c = o.cluster
 	c.Serve = serve
-	if o.keyPath != "" {
-		if c.GossipKey, err = remote.ReadGossipKey(o.keyPath); err != nil {
+	if o.node.GossipKeyFile != "" {
+		if c.GossipKey, err = remote.ReadGossipKey(o.node.GossipKeyFile); err != nil {
 			return c, err
 		}
 	}
@@ -262,21 +248,17 @@ func (o *serveOptions) listenAt(serve remote.ServeOptions) (c remote.ClusterOpti
 		return c, fmt.Errorf("--listen: %w", err)
 	}
 	c.Gossip = o.bind
-	if o.advertise != "" {
-		_, port, _ := net.SplitHostPort(c.Listener.Addr().String())
-		c.Advertise = net.JoinHostPort(o.advertise, port)
-		_, port, _ = net.SplitHostPort(o.bind)
-		c.GossipAdvertise = net.JoinHostPort(o.advertise, port)
-	}
+	c.Advertise = o.node.Advertised(c.Listener.Addr().String())
+	c.GossipAdvertise = o.node.Advertised(o.bind)
 	return c, nil
 }
 
 // serveOptions returns the options for serving clients. It reads the files given with flags.
 func (o *serveOptions) serveOptions(log *slog.Logger) (remote.ServeOptions, error) {
-	s := remote.ServeOptions{Insecure: o.insecure, TokenFile: o.tokenFile, Files: o.files, Grace: serveGrace, Logger: log, Stats: &remote.ServeStats{}}
+	s := remote.ServeOptions{Insecure: o.node.Insecure, TokenFile: o.node.TokenFile, Files: o.files, Grace: serveGrace, Logger: log, Stats: &remote.ServeStats{}}
 	var err error
-	if o.certFile != "" {
-		if s.TLS, err = remote.ServerTLS(o.certFile, o.keyFile, o.caFile); err != nil {
+	if o.node.CertFile != "" {
+		if s.TLS, err = remote.ServerTLS(o.node.CertFile, o.node.KeyFile, o.node.CAFile); err != nil {
 			return s, err
 		}
 	}

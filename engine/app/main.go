@@ -12,13 +12,13 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/nodeflags"
 )
 
 // Main runs an application with the flags of the command line. Call it in the main function of your
@@ -86,6 +86,10 @@ func runMain(ctx context.Context, flags *flag.FlagSet, args []string, stderr io.
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		return exitInterrupted
 	}
+	if errors.Is(err, engine.OptionError("Insecure")) && !errors.As(err, new(*NodeError)) {
+		fmt.Fprintln(stderr, nodeflags.SecurityAdvice)
+		return exitUsage
+	}
 	return exitError
 }
 
@@ -96,11 +100,8 @@ type mainFlags struct {
 	listen, bind, name     string
 	options                engine.Options
 
-	advertise                 string
-	gossipKeyFile, tokenFile  string
-	certFile, keyFile, caFile string
-	insecure                  bool
-	networkFlags              []string // the names of the flags that need other processes
+	node         nodeflags.Flags
+	networkFlags []string // the names of the flags that need other processes
 }
 
 func (m *mainFlags) add(f *flag.FlagSet) {
@@ -127,13 +128,7 @@ func (m *mainFlags) addOptional(to *flag.FlagSet) {
 		to.StringVar(&m.options.Dialect, "dialect", "", "`NAME` of the dialect: standard, duckdb, postgres or mysql")
 	}
 	var f flag.FlagSet
-	f.StringVar(&m.advertise, "advertise", "", "`HOST` where other nodes reach this one (default that of --listen)")
-	f.StringVar(&m.gossipKeyFile, "gossip-key-file", "", "`FILE` with the secret of all nodes, from eau2sh keygen")
-	f.StringVar(&m.certFile, "tls-cert", "", "`FILE` with this node's certificate")
-	f.StringVar(&m.keyFile, "tls-key", "", "`FILE` with the key of the certificate")
-	f.StringVar(&m.caFile, "tls-ca", "", "`FILE` with the authority for the certificates of all nodes")
-	f.StringVar(&m.tokenFile, "token-file", "", "`FILE` with the tokens for clients")
-	f.BoolVar(&m.insecure, "insecure", false, "accept anybody who can reach the addresses")
+	m.node.Define(&f)
 	f.VisitAll(func(f *flag.Flag) {
 		if to.Lookup(f.Name) == nil {
 			to.Var(f.Value, f.Name, f.Usage)
@@ -174,29 +169,10 @@ func (m *mainFlags) check(f *flag.FlagSet) error {
 			m.bind = "127.0.0.1:0"
 		}
 	}
-	return m.checkNetwork()
-}
-
-// securityFlags says what lets other machines reach a node.
-const securityFlags = "an address that is not loopback needs " +
-	"--gossip-key-file, --tls-cert, --tls-key, --tls-ca and --token-file, or --insecure"
-
-func (m *mainFlags) checkNetwork() error {
-	host, _, _ := net.SplitHostPort(m.bind) // "" after an error
-	isSecure := !slices.Contains([]string{m.gossipKeyFile, m.caFile, m.tokenFile}, "")
-	switch ip := net.ParseIP(host); {
-	case (m.certFile == "") != (m.keyFile == ""):
-		return errors.New("--tls-cert and --tls-key go together")
-	case m.caFile != "" && m.certFile == "":
-		return errors.New("--tls-ca goes with --tls-cert and --tls-key")
-	case net.ParseIP(m.advertise) == nil && strings.ContainsAny(m.advertise, ":/[], "):
-		return errors.New("--advertise takes a host name or an IP address, without a port")
-	case ip == nil:
+	if host, _, _ := net.SplitHostPort(m.bind); net.ParseIP(host) == nil {
 		return fmt.Errorf("--bind %s: this must be IP:PORT", m.bind)
-	case !ip.IsLoopback() && !isSecure && !m.insecure:
-		return fmt.Errorf("--bind %s: %s", m.bind, securityFlags)
 	}
-	return nil
+	return m.node.Check()
 }
 
 // run runs the application with the values of the flags.
@@ -213,38 +189,30 @@ func (m *mainFlags) run(ctx context.Context, stderr io.Writer, app Application) 
 	if err != nil {
 		return err
 	}
-	err = Run(ctx, RunOptions{Nodes: m.nodes, Options: o, Cluster: c}, app)
-	if errors.Is(err, engine.OptionError("Insecure")) {
-		return fmt.Errorf("%w\n%s", err, securityFlags)
-	}
-	return err
+	return Run(ctx, RunOptions{Nodes: m.nodes, Options: o, Cluster: c}, app)
 }
 
 // clusterOptions reads the files that the flags name, and listens at the node's address.
 func (m *mainFlags) clusterOptions() (c *remote.ClusterOptions, err error) {
 	c = &remote.ClusterOptions{Name: m.name, Gossip: m.bind, Replicas: m.replicas}
-	c.Serve = remote.ServeOptions{Insecure: m.insecure, TokenFile: m.tokenFile}
+	c.Serve = remote.ServeOptions{Insecure: m.node.Insecure, TokenFile: m.node.TokenFile}
 	if m.join != "" {
 		c.Join = strings.Split(m.join, ",")
 	}
-	if m.gossipKeyFile != "" {
-		if c.GossipKey, err = remote.ReadGossipKey(m.gossipKeyFile); err != nil {
+	if m.node.GossipKeyFile != "" {
+		if c.GossipKey, err = remote.ReadGossipKey(m.node.GossipKeyFile); err != nil {
 			return nil, fmt.Errorf("--gossip-key-file: %w", err)
 		}
 	}
-	if m.certFile != "" {
-		if c.Serve.TLS, err = remote.ServerTLS(m.certFile, m.keyFile, m.caFile); err != nil {
+	if m.node.CertFile != "" {
+		if c.Serve.TLS, err = remote.ServerTLS(m.node.CertFile, m.node.KeyFile, m.node.CAFile); err != nil {
 			return nil, err
 		}
 	}
 	if c.Listener, err = net.Listen("tcp", m.listen); err != nil {
 		return nil, fmt.Errorf("--listen: %w", err)
 	}
-	if m.advertise != "" {
-		_, port, _ := net.SplitHostPort(c.Listener.Addr().String())
-		c.Advertise = net.JoinHostPort(m.advertise, port)
-		_, port, _ = net.SplitHostPort(m.bind)
-		c.GossipAdvertise = net.JoinHostPort(m.advertise, port)
-	}
+	c.Advertise = m.node.Advertised(c.Listener.Addr().String())
+	c.GossipAdvertise = m.node.Advertised(m.bind)
 	return c, nil
 }
