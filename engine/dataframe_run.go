@@ -237,20 +237,13 @@ func targetOf(ctx context.Context, q Querier) (frame.Target, error) {
 	if !ok {
 		return frame.Target{}, fmt.Errorf("the session has the unknown dialect %q", name)
 	}
-	columns := func(source *frame.Query) ([]string, error) {
-		names, _, err := describeQuery(ctx, q, source)
-		return names, err
+	columns := func(source *frame.Query) ([]string, error) { return describeQuery(ctx, q, source) }
+	types := func(source *frame.Query) (sqltype.Schema, error) { return emptyResult(ctx, q, source, " LIMIT 0") }
+	ofFiles := func(source *frame.Query) ([]string, error) {
+		// DESCRIBE and LIMIT would see only the first rows of a large text file.
+		schema, err := emptyResult(ctx, q, source, " WHERE FALSE")
+		return sqltype.FieldNames(schema.Columns), err
 	}
-	types := func(source *frame.Query) (sqltype.Schema, error) {
-		rows, err := q.Query(ctx, source.Text+" LIMIT 0", source.Values...)
-		if err != nil {
-			return sqltype.Schema{}, innerError(err)
-		}
-		schema := rows.inside().Schema
-		_, err = Finish(rows, nil)
-		return schema, innerError(err)
-	}
-	ofFiles := func(source *frame.Query) ([]string, error) { return describeFiles(ctx, q, source) }
 	macro := func(name string) (string, error) { return macroText(ctx, q, name) }
 	return frame.Target{
 		Dialect: dialect, Arg: statement.Arg, Columns: columns, Types: types, Macro: macro, FileColumns: ofFiles,
@@ -271,35 +264,27 @@ func macroText(ctx context.Context, q Querier, name string) (text string, _ erro
 	return text, innerError(rows.Close())
 }
 
-// describeQuery returns the names of the columns of a query, and the warnings of its DESCRIBE.
-func describeQuery(ctx context.Context, q Querier, source *frame.Query) (names, warnings []string, _ error) {
+// describeQuery returns the names of the columns of a query.
+func describeQuery(ctx context.Context, q Querier, source *frame.Query) (names []string, _ error) {
 	rows, err := q.Query(ctx, "DESCRIBE "+source.Text, source.Values...)
 	if err != nil {
-		return nil, nil, innerError(err)
+		return nil, innerError(err)
 	}
 	for rows.Next() {
 		names = append(names, rows.Value(0).Str)
 	}
-	err = rows.Close()
-	return names, rows.Warnings(), innerError(err)
+	return names, innerError(rows.Close())
 }
 
-// describeFiles returns the names of all columns of some files. DESCRIBE warns if it has seen only
-// their first rows. A query without LIMIT has the columns of all.
-func describeFiles(ctx context.Context, q Querier, source *frame.Query) ([]string, error) {
-	names, warnings, err := describeQuery(ctx, q, source)
-	if err != nil || len(warnings) == 0 {
-		return names, err
+// emptyResult runs a query with a clause that leaves no rows, and returns its columns.
+func emptyResult(ctx context.Context, q Querier, source *frame.Query, clause string) (sqltype.Schema, error) {
+	rows, err := q.Query(ctx, source.Text+clause, source.Values...)
+	if err != nil {
+		return sqltype.Schema{}, innerError(err)
 	}
-	rows, err := q.Query(ctx, source.Text+" WHERE FALSE", source.Values...)
-	if _, err := Finish(rows, err); err != nil {
-		return nil, innerError(err)
-	}
-	names = nil
-	for _, c := range rows.Columns() {
-		names = append(names, c.Name)
-	}
-	return names, nil
+	schema := rows.inside().Schema
+	_, err = Finish(rows, nil)
+	return schema, innerError(err)
 }
 
 // innerArgument is inner for an argument of a statement, which may also be a DataFrame.
