@@ -3,6 +3,7 @@ package engine_test
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -127,6 +128,32 @@ func TestFramesReplaceAndExtendTables(t *testing.T) {
 			t.Error("InsertInto ignores ReadOnly")
 		}
 	})
+}
+
+func TestInsertIntoShowsNoGeneratedText(t *testing.T) {
+	t.Parallel()
+	var traced string
+	trace := func(ctx context.Context, s StatementInfo) (context.Context, func(StatementInfo)) {
+		traced = s.Kind
+		return ctx, func(StatementInfo) {}
+	}
+	e := OpenEngine(t, Options{Trace: trace})
+	RunAll(t, e, "CREATE TABLE u (a INT)")
+	d := FromSQL(e, "SELECT 5 AS b")
+	for _, c := range []struct {
+		d           *DataFrame
+		table, want string
+	}{
+		{d, "u", "has no column b"}, {d, "v", "unknown table v"}, {d.Drop("b"), "u", "without columns"},
+	} {
+		_, err := c.d.InsertInto(t.Context(), c.table)
+		if e, ok := errors.AsType[*Error](err); !ok || e.Pos >= 0 || !strings.Contains(e.Msg, c.want) {
+			t.Errorf("got %v, want %s", err, c.want)
+		}
+		if traced != "DataFrame" {
+			t.Errorf("the trace has the kind %s", traced)
+		}
+	}
 }
 
 func TestTheSQLOfAFrameGivesItsRows(t *testing.T) {

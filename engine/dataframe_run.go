@@ -86,19 +86,7 @@ func (d *DataFrame) save(ctx context.Context, name string, replace bool) (*DataF
 // InsertInto runs the pipeline and adds its rows to a table, all or none, as INSERT … BY NAME does:
 // the table must have each column of d, and its other columns get their defaults.
 func (d *DataFrame) InsertInto(ctx context.Context, name string) (Result, error) {
-	insert := "INSERT INTO " + frame.TableName(name) + " BY NAME "
-	_, session, err := d.session(ctx)
-	if err != nil {
-		return Result{}, asError(err)
-	} else if session == nil {
-		return Finish(d.send(ctx, action{before: insert}))
-	}
-	insert += "FROM $1"
-	r, err := Finish(d.last.Owner().(Querier).Query(ctx, insert, d))
-	if e, ok := err.(*Error); ok && e.Statement == insert { // the caller has written no such text
-		err = asError(syntax.NewCodedError(e.Code, "", -1, e.Msg, e.Hint, e.Err))
-	}
-	return r, err
+	return Finish(d.run(ctx, action{before: "INSERT INTO " + frame.TableName(name) + " BY NAME "}))
 }
 
 // SQL returns the query of d in the dialect of its session, with all values as literals, so that
@@ -165,8 +153,11 @@ func (d *DataFrame) fold(
 
 // action is a statement around the query of a DataFrame.
 type action struct {
-	before, after string                               // the SQL around the query
-	around        func(*syntax.Query) syntax.Statement // the same statement for an engine in this process
+	before, after string // the SQL around the query
+
+	// around returns the same statement for an engine in this process. It is nil for an INSERT,
+	// which has the query as an argument.
+	around func(*syntax.Query) syntax.Statement
 }
 
 // run runs an action. An engine in this process writes the query within the statement, and so with
@@ -178,10 +169,15 @@ func (d *DataFrame) run(ctx context.Context, a action) (*Rows, error) {
 	} else if session == nil {
 		return d.send(ctx, a)
 	}
-	if d.standard {
-		session = session.Standard()
+	var r *statement.Result
+	switch {
+	case a.around == nil:
+		r, err = session.InsertFrame(ctx, a.before, d.last, d.standard)
+	case d.standard:
+		r, err = session.Standard().RunFrame(ctx, d.last, a.around)
+	default:
+		r, err = session.RunFrame(ctx, d.last, a.around)
 	}
-	r, err := session.RunFrame(ctx, d.last, a.around)
 	if err != nil {
 		return nil, asError(err)
 	}

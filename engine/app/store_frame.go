@@ -82,16 +82,11 @@ func (s *Store) saveFrame(ctx context.Context, k Key, d *engine.DataFrame) (v fr
 	e := s.run.engine
 	code := statement.Inside.Arg(d).(*syntax.GoCode)
 	argument := code.Value.(statement.FrameArgument)
+	argument.IsStored = true
 	argument.IsOrdered = &v.isOrdered
 	code.Value = argument
 	if owner, _ := argument.Last.Owner().(*engine.Engine); owner != e {
 		return v, errors.New("the DataFrame must be one of Node.Engine, and not of a session or a transaction")
-	}
-	columns, err := d.Schema(ctx)
-	if err != nil {
-		return v, err
-	} else if len(columns) == 0 {
-		return v, errors.New("a DataFrame without columns cannot be stored")
 	}
 	v.table = s.newTableName(k)
 	r, err := e.Exec(ctx, "CREATE TABLE "+frame.TableName(names.Absolute(v.table))+" AS FROM $1", code)

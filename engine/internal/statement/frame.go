@@ -68,7 +68,7 @@ func (pl *planner) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound
 		return nil, err
 	}
 	if f.stores && len(f.generated.Steps.Names) == 0 {
-		return nil, errors.New("a DataFrame without columns cannot become a table or a file")
+		return nil, errFrameWithoutColumns
 	}
 	if f.hasPlan != nil && f.hasPlan() {
 		return new(sql.Bound), nil
@@ -76,12 +76,15 @@ func (pl *planner) bindFrame(ctx context.Context, q *syntax.Query) (_ *sql.Bound
 	return pl.bindSteps(ctx, f.generated, q.UniqueNames)
 }
 
+var errFrameWithoutColumns = errors.New("a DataFrame without columns cannot become a table or a file")
+
 // FrameArgument is a DataFrame as an argument of a statement, in whose session it then runs.
 type FrameArgument struct {
 	Last     *frame.Step
 	Standard bool     // see Session.Standard
 	Session  *Session // the frame's own session; nil if that is not in this process
 
+	IsStored  bool  // the rows go to a table, so they need columns with distinct names
 	IsOrdered *bool // gets that of the frame.Query; may be nil
 }
 
@@ -97,11 +100,14 @@ func (pl *planner) BindFrame(ctx context.Context, argument any) (*sql.Bound, err
 	if err != nil {
 		return nil, err
 	}
+	if a.IsStored && len(generated.Steps.Names) == 0 {
+		return nil, errFrameWithoutColumns
+	}
 	generated.Steps.IsArgument = true
 	if a.IsOrdered != nil {
 		*a.IsOrdered = generated.IsOrdered
 	}
-	b, err := pl.bindSteps(ctx, generated, false)
+	b, err := pl.bindSteps(ctx, generated, a.IsStored)
 	return b, generated.Locate(err)
 }
 

@@ -36,6 +36,7 @@ type Tokens struct {
 	NamesCTID  bool // a name in it is ctid, the hidden column of PostgreSQL
 	locks      bool // the statement has FOR UPDATE
 	parsed     bool
+	generated  bool // see Change.MarkGenerated
 	parsedArgs bool // the parser has looked at the value of a parameter
 	namedIndex bool // the statement has x[:n] with a parameter: see mayEndSlice
 
@@ -334,6 +335,9 @@ func (s *Tokens) isFile(i int) bool { return s.kind(i) == stringToken || s.kind(
 
 // Errorf returns an error at token i.
 func (s *Tokens) Errorf(i int, hint, format string, args ...any) *Error {
+	if s.generated {
+		return NewError("", -1, fmt.Sprintf(format, args...), hint, nil)
+	}
 	pos := -1
 	if i >= 0 && i < len(s.all) {
 		pos = s.Pos(i)

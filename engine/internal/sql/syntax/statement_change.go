@@ -81,6 +81,12 @@ type Key struct {
 	Columns []int
 }
 
+// MarkGenerated records that no user has written the text of c, so its errors have no position.
+func (c *Change) MarkGenerated() {
+	c.query.generated = true
+	c.Table.Pos = -1
+}
+
 // For returns the query of c for a table. Bind returns its Changes.
 func (c *Change) For(t *Target) *Query {
 	q := *c.query
