@@ -136,3 +136,15 @@ func TestALaterRunDropsTablesWithoutKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestNoValueHidesAFrame(t *testing.T) {
+	d := new(engine.DataFrame)
+	for _, v := range []any{*d, []any{5, d}, map[string]any{"d": &d}, &struct{ d any }{d}} {
+		if _, err := encodeValue(v); !strings.Contains(fmt.Sprint(err), "a key of its own") {
+			t.Errorf("%T: %v", v, err)
+		}
+	}
+	if _, err := encodeValue(struct{ Open func() *engine.DataFrame }{}); err != nil {
+		t.Errorf("a type that only mentions one: %v", err)
+	}
+}

@@ -3,9 +3,9 @@ package app
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"reflect"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine"
@@ -25,16 +25,14 @@ func encodeValue[T any](v T) ([]byte, error) {
 	if b, err := encodeStored(v); err != errNotStorable {
 		return b, err
 	}
-	layout := gocodec.Layout[T]()
-	if strings.Contains(layout, reflect.TypeFor[engine.DataFrame]().String()+" ") {
-		return nil, fmt.Errorf("a %T cannot be stored: each *engine.DataFrame needs a key of its own", v)
-	}
-	stored := goValue{typeName: reflect.TypeFor[T]().String(), layout: sha256.Sum256([]byte(layout))}
+	stored := goValue{typeName: reflect.TypeFor[T]().String(), layout: gocodec.Layout[T]()}
 	err := callUser(func() (err error) {
-		stored.content, err = gocodec.Append(nil, v)
+		stored.content, err = gocodec.AppendWithout(nil, v, reflect.TypeFor[engine.DataFrame]())
 		return err
 	})
-	if err != nil {
+	if errors.Is(err, gocodec.ErrRefused) {
+		return nil, fmt.Errorf("a %T cannot be stored: each *engine.DataFrame needs a key of its own", v)
+	} else if err != nil {
 		return nil, err
 	}
 	return encodeStored(stored)
@@ -63,7 +61,7 @@ func valueAs[T any](v any) (t T, err error) {
 		return t, fmt.Errorf(otherType, reflect.TypeOf(v), want)
 	case stored.typeName != want:
 		return t, fmt.Errorf(otherType, stored.typeName, want)
-	case stored.layout != sha256.Sum256([]byte(gocodec.Layout[T]())):
+	case stored.layout != gocodec.Layout[T]():
 		return t, fmt.Errorf("its value is a %s with another definition, or of another build of the program", want)
 	}
 	err = callUser(func() (err error) {

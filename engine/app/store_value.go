@@ -28,7 +28,7 @@ type Storable interface {
 //	string, []byte    its bytes
 //	[]bool …          a frame of column.AppendRows of one column, which has a checksum
 //	*DataFrame        a bool that says whether it is sorted, and the name of its table
-//	all others        the name of the type with its length, the SHA-256 of its gocodec.Layout, and
+//	all others        the name of the type with its length, its gocodec.Layout, and
 //	                  what gocodec.Append writes
 const (
 	storedBool byte = 1 + iota

@@ -29,12 +29,22 @@ func rootCoder(t reflect.Type) (*coder, error) {
 }
 
 // Append appends the bytes of v to b.
-func Append[T any](b []byte, v T) ([]byte, error) {
+func Append[T any](b []byte, v T) ([]byte, error) { return AppendWithout(b, v, nil) }
+
+// ErrRefused means that a value has a part of the type that AppendWithout was to refuse.
+var ErrRefused = errors.New("the value has a part that must not be copied")
+
+// AppendWithout is like Append, but fails if the type refused, which may be nil, is a part of T or
+// of the type of a value in an interface.
+func AppendWithout[T any](b []byte, v T, refused reflect.Type) ([]byte, error) {
 	c, err := rootCoder(reflect.TypeFor[T]())
 	if err != nil {
 		return nil, err
 	}
-	e := &encoder{b: b}
+	e := &encoder{b: b, refused: refused}
+	if e.refuses(site{typ: reflect.TypeFor[T]()}) {
+		return nil, ErrRefused
+	}
 	c.encode(e, unsafe.Pointer(&v))
 	e.appendTargets()
 	return e.b, e.err
@@ -68,7 +78,11 @@ type encoder struct {
 	depth   int
 	targets []target
 	numbers []uint32 // indexes into targets, plus 1: a hash table with linear probing
+
+	refused reflect.Type // see AppendWithout
 }
+
+func (e *encoder) refuses(s site) bool { return e.refused != nil && layoutOf(s).parts[e.refused] }
 
 // nested encodes a part of a slice, map or interface.
 func (e *encoder) nested(c *coder, p unsafe.Pointer) {

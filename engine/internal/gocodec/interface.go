@@ -46,6 +46,8 @@ func dynamic(s site) coder {
 			_, indexes := linkedTypes()
 			c, index := coderOf(s.part(v.Type())), indexes[v.Type()]
 			switch {
+			case e.refuses(s.part(v.Type())):
+				e.err = ErrRefused
 			case c.staysBehind, index == 0 && s.hiddenBy != "":
 				e.count(0)
 			case index == 0:

@@ -10,15 +10,24 @@ import (
 // version must grow when any coder writes other bytes. Stored values then need the old coders.
 const version = 1
 
-// Layout returns a text that two executables have in common only if each can decode the values of
-// type T that the other has written. It has the name of each type that is a part of T.
-func Layout[T any]() string {
-	l := layout{text: fmt.Append(nil, version), seen: map[site]int{}}
-	l.add(site{typ: reflect.TypeFor[T]()})
-	if l.isDynamic {
-		return fmt.Sprintf("%s %x", l.text, linkedDigest())
+// Layout returns a digest that two executables have in common only if each can decode the values of
+// type T that the other has written.
+func Layout[T any]() [sha256.Size]byte { return layoutOf(site{typ: reflect.TypeFor[T]()}).digest }
+
+var layouts sync.Map // caches the layout of each site
+
+func layoutOf(s site) *layout {
+	if l, ok := layouts.Load(s); ok {
+		return l.(*layout)
 	}
-	return string(l.text)
+	l := &layout{text: fmt.Append(nil, version), seen: map[site]int{}, parts: map[reflect.Type]bool{}}
+	l.add(s)
+	if l.isDynamic {
+		l.text = fmt.Appendf(l.text, " %x", linkedDigest())
+	}
+	l.digest = sha256.Sum256(l.text)
+	layouts.Store(s, l)
+	return l
 }
 
 // linkedDigest stands for all types that an interface may hold, with their indexes.
@@ -45,6 +54,9 @@ type layout struct {
 	text      []byte
 	seen      map[site]int // numbers the sites, since types may be recursive
 	isDynamic bool         // some part is an interface
+
+	parts  map[reflect.Type]bool // the types of the sites, and those that they point to
+	digest [sha256.Size]byte
 }
 
 func (l *layout) add(s site) {
@@ -54,6 +66,10 @@ func (l *layout) add(s site) {
 		return
 	}
 	l.seen[s] = len(l.seen)
+	l.parts[t] = true
+	if t.Kind() == reflect.Pointer { // the target of a resource is no site
+		l.parts[t.Elem()] = true
+	}
 	l.text = fmt.Appendf(l.text, "(%s %s ", t, t.Kind())
 	defer func() { l.text = append(l.text, ')') }()
 	if m := methodsOf(s); m != nil && t != timeType {
