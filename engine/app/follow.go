@@ -20,6 +20,7 @@ const (
 	askStarted = "started" // has Run begun on the asked node? If not, it must ignore the proposer
 	askFollow  = "follow"  // send the events of Run from At on; the run has begun on node From
 	askRefuse  = "refuse"  // give up: the run goes on without the asked node
+	askFrame   = "frame"   // send the value of Key if it is a DataFrame
 )
 
 type runRequest struct {
@@ -30,6 +31,7 @@ type runRequest struct {
 	Nodes []proposedNode `json:"nodes,omitempty"` // sorted by index
 
 	Program string `json:"program,omitempty"` // the proposer's program; see function.Program
+	Key     []byte `json:"key,omitempty"`     // the name of a key whose home is the asked node
 }
 
 type proposedNode struct {
@@ -73,6 +75,8 @@ func (r *run) serve(ctx context.Context, request []byte, out func([]byte) error)
 	case askRefuse:
 		r.refuseStart(errSurplus)
 		return nil
+	case askFrame:
+		return r.sendFrame(ctx, string(q.Key), out)
 	case askFollow:
 		if err := r.begun(q); err != nil {
 			return err

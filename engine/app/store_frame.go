@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -38,13 +39,42 @@ func decodeFrame(body []byte) (frameValue, error) {
 
 // frameAt returns the DataFrame of a key. It is zero for another value, and for none.
 func (s *Store) frameAt(ctx context.Context, k Key) (frameValue, error) {
-	b, err := s.get(ctx, k, cluster.Store.Get)
+	b, err := s.get(ctx, k, s.run.getFrame)
 	if body, ok := bytes.CutPrefix(b, head(storedFrame)); ok && err == nil {
 		return decodeFrame(body)
 	} else if errors.Is(err, ErrNoValue) {
 		err = nil
 	}
 	return frameValue{}, err
+}
+
+// getFrame is a getter that may return no bytes for a value that is no DataFrame. Such a value may
+// be large, so its home does not send it.
+func (r *run) getFrame(values cluster.Store, ctx context.Context, k Key) (b []byte, err error) {
+	home := slices.IndexFunc(r.members, func(m cluster.Member) bool { return m.ID == k.Home })
+	if home < 0 || home == r.index {
+		return values.Get(ctx, k)
+	}
+	request := cluster.Encode(runRequest{Ask: askFrame, Key: []byte(k.Name)})
+	err = r.node.Fetch(ctx, r.members[home], kindRun, request, func(block []byte) error {
+		b = slices.Clone(block)
+		return nil
+	})
+	if err != nil { // a replica may have the value
+		return values.Get(ctx, k)
+	}
+	return b, nil
+}
+
+// sendFrame answers getFrame.
+func (r *run) sendFrame(ctx context.Context, name string, out func([]byte) error) error {
+	b, err := r.node.Store().Get(ctx, Key{Name: name, Home: r.self})
+	if err == nil && bytes.HasPrefix(b, head(storedFrame)) {
+		return out(b)
+	} else if errors.Is(err, ErrNoValue) {
+		return nil
+	}
+	return err
 }
 
 // putFrame stores the table before the key, so whoever gets the key finds all rows.

@@ -148,3 +148,24 @@ func TestNoValueHidesAFrame(t *testing.T) {
 		t.Errorf("a type that only mentions one: %v", err)
 	}
 }
+
+func TestAHomeSendsOnlyFramesForDelete(t *testing.T) {
+	onNodes(t, 2, func(ctx context.Context, node *Node) error {
+		if node.Index() != 0 {
+			return nil
+		}
+		s, text, rows := node.Store(), node.KeyAt(1, "text"), node.KeyAt(1, "rows")
+		d := engine.FromSQL(node.Engine(), "SELECT 5 AS a")
+		if err := errors.Join(Put(ctx, s, text, "long"), Put(ctx, s, rows, d)); err != nil {
+			return err
+		}
+		if b, err := s.get(ctx, text, s.run.getFrame); len(b) > 0 || err != nil {
+			t.Errorf("got %q, %v", b, err)
+		}
+		err := errors.Join(s.Delete(ctx, text), s.Delete(ctx, rows))
+		if tables, _ := node.Engine().Tables(ctx); len(tables) > 0 {
+			t.Errorf("tables are left: %v", tables)
+		}
+		return err
+	})
+}
