@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"math/big"
 	"slices"
 	"time"
 
@@ -150,17 +151,19 @@ func (s *Store) openFrame(ctx context.Context, v frameValue) (*engine.DataFrame,
 	return engine.FromTable(e, name), nil
 }
 
-// sameFrames reports whether two DataFrames have the same columns, and the same rows in one order.
+// sameFrames reports whether two DataFrames have the same columns, and the same rows. Their
+// order counts only if one is sorted: that of a GROUP BY differs from run to run.
 func (s *Store) sameFrames(ctx context.Context, a, b frameValue) (bool, error) {
-	x, err := s.digestOf(ctx, a)
+	inOrder := a.isOrdered || b.isOrdered
+	x, err := s.digestOf(ctx, a, inOrder)
 	if err != nil {
 		return false, err
 	}
-	y, err := s.digestOf(ctx, b)
+	y, err := s.digestOf(ctx, b, inOrder)
 	return bytes.Equal(x, y), err
 }
 
-func (s *Store) digestOf(ctx context.Context, v frameValue) ([]byte, error) {
+func (s *Store) digestOf(ctx context.Context, v frameValue, inOrder bool) ([]byte, error) {
 	d, err := s.openFrame(ctx, v)
 	if err != nil {
 		return nil, err
@@ -174,12 +177,20 @@ func (s *Store) digestOf(ctx context.Context, v frameValue) ([]byte, error) {
 		fmt.Fprintf(digest, "%q%q", c.Name, rows.LogicalType(i))
 	}
 	var b []byte
+	var sum, term big.Int // a sum of the digests of the rows does not depend on their order
 	for row := range rows.All() {
+		b = b[:0]
 		for _, value := range row {
-			b = codec.AppendText(codec.AppendFlag(b[:0], value.Valid), value.String())
+			b = codec.AppendText(codec.AppendFlag(b, value.Valid), value.String())
+		}
+		if inOrder {
 			digest.Write(b)
+		} else {
+			ofRow := sha256.Sum256(b)
+			sum.Add(&sum, term.SetBytes(ofRow[:]))
 		}
 	}
+	digest.Write(sum.Bytes())
 	return digest.Sum(nil), rows.Close()
 }
 

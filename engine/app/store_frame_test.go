@@ -169,3 +169,25 @@ func TestAHomeSendsOnlyFramesForDelete(t *testing.T) {
 		return err
 	})
 }
+
+func TestUnsortedFramesAreEqualInAnyOrder(t *testing.T) {
+	onNodes(t, 1, func(ctx context.Context, node *Node) error {
+		put := func(rows ...int) error {
+			return Put(ctx, node.Store(), node.Key("rows"), engine.FromStructs(node.Engine(), rows))
+		}
+		err := errors.Join(put(5, 5, 6), put(6, 5, 5))
+		if err := put(7, 7, 6); !errors.Is(err, ErrValueExists) {
+			t.Errorf("other rows: %v", err)
+		}
+		return err
+	})
+}
+
+func TestPutRenamesNoColumn(t *testing.T) {
+	err := RunLocal(t.Context(), 1, ApplicationFunc(func(ctx context.Context, node *Node) error {
+		return Put(ctx, node.Store(), node.Key("rows"), engine.FromSQL(node.Engine(), "SELECT 5 AS a, 6 AS a"))
+	}), engine.Options{Dialect: "duckdb"})
+	if !strings.Contains(fmt.Sprint(err), "would be called a") {
+		t.Errorf("got %v", err)
+	}
+}
