@@ -325,7 +325,7 @@ func (e *Engine) FromRows(ctx context.Context, name string, columns []Column, ro
 }
 
 // WaitTable returns the table called name as soon as it exists. It waits until then, or until ctx
-// ends.
+// ends. The DataFrame is in the standard dialect; that of FromTable follows the session.
 func (e *Engine) WaitTable(ctx context.Context, name string) (*DataFrame, error) {
 	ctx, end, err := e.begin(ctx)
 	if err != nil {
