@@ -6,6 +6,8 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"math/big"
+	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -38,13 +40,42 @@ func decodeFrame(body []byte) (frameValue, error) {
 
 // frameAt returns the DataFrame of a key. It is zero for another value, and for none.
 func (s *Store) frameAt(ctx context.Context, k Key) (frameValue, error) {
-	b, err := s.get(ctx, k, cluster.Store.Get)
+	b, err := s.get(ctx, k, s.run.getFrame)
 	if body, ok := bytes.CutPrefix(b, head(storedFrame)); ok && err == nil {
 		return decodeFrame(body)
 	} else if errors.Is(err, ErrNoValue) {
 		err = nil
 	}
 	return frameValue{}, err
+}
+
+// getFrame is a getter that may return no bytes for a value that is no DataFrame. Such a value may
+// be large, so its home does not send it.
+func (r *run) getFrame(values cluster.Store, ctx context.Context, k Key) (b []byte, err error) {
+	home := slices.IndexFunc(r.members, func(m cluster.Member) bool { return m.ID == k.Home })
+	if home < 0 || home == r.index {
+		return values.Get(ctx, k)
+	}
+	request := cluster.Encode(runRequest{Ask: askFrame, Key: []byte(k.Name)})
+	err = r.node.Fetch(ctx, r.members[home], kindRun, request, func(block []byte) error {
+		b = slices.Clone(block)
+		return nil
+	})
+	if err != nil { // a replica may have the value
+		return values.Get(ctx, k)
+	}
+	return b, nil
+}
+
+// sendFrame answers getFrame.
+func (r *run) sendFrame(ctx context.Context, name string, out func([]byte) error) error {
+	b, err := r.node.Store().Get(ctx, Key{Name: name, Home: r.self})
+	if err == nil && bytes.HasPrefix(b, head(storedFrame)) {
+		return out(b)
+	} else if errors.Is(err, ErrNoValue) {
+		return nil
+	}
+	return err
 }
 
 // putFrame stores the table before the key, so whoever gets the key finds all rows.
@@ -82,16 +113,11 @@ func (s *Store) saveFrame(ctx context.Context, k Key, d *engine.DataFrame) (v fr
 	e := s.run.engine
 	code := statement.Inside.Arg(d).(*syntax.GoCode)
 	argument := code.Value.(statement.FrameArgument)
+	argument.IsStored = true
 	argument.IsOrdered = &v.isOrdered
 	code.Value = argument
 	if owner, _ := argument.Last.Owner().(*engine.Engine); owner != e {
 		return v, errors.New("the DataFrame must be one of Node.Engine, and not of a session or a transaction")
-	}
-	columns, err := d.Schema(ctx)
-	if err != nil {
-		return v, err
-	} else if len(columns) == 0 {
-		return v, errors.New("a DataFrame without columns cannot be stored")
 	}
 	v.table = s.newTableName(k)
 	r, err := e.Exec(ctx, "CREATE TABLE "+frame.TableName(names.Absolute(v.table))+" AS FROM $1", code)
@@ -125,17 +151,19 @@ func (s *Store) openFrame(ctx context.Context, v frameValue) (*engine.DataFrame,
 	return engine.FromTable(e, name), nil
 }
 
-// sameFrames reports whether two DataFrames have the same columns, and the same rows in one order.
+// sameFrames reports whether two DataFrames have the same columns, and the same rows. Their
+// order counts only if one is sorted: that of a GROUP BY differs from run to run.
 func (s *Store) sameFrames(ctx context.Context, a, b frameValue) (bool, error) {
-	x, err := s.digestOf(ctx, a)
+	inOrder := a.isOrdered || b.isOrdered
+	x, err := s.digestOf(ctx, a, inOrder)
 	if err != nil {
 		return false, err
 	}
-	y, err := s.digestOf(ctx, b)
+	y, err := s.digestOf(ctx, b, inOrder)
 	return bytes.Equal(x, y), err
 }
 
-func (s *Store) digestOf(ctx context.Context, v frameValue) ([]byte, error) {
+func (s *Store) digestOf(ctx context.Context, v frameValue, inOrder bool) ([]byte, error) {
 	d, err := s.openFrame(ctx, v)
 	if err != nil {
 		return nil, err
@@ -149,12 +177,20 @@ func (s *Store) digestOf(ctx context.Context, v frameValue) ([]byte, error) {
 		fmt.Fprintf(digest, "%q%q", c.Name, rows.LogicalType(i))
 	}
 	var b []byte
+	var sum, term big.Int // a sum of the digests of the rows does not depend on their order
 	for row := range rows.All() {
+		b = b[:0]
 		for _, value := range row {
-			b = codec.AppendText(codec.AppendFlag(b[:0], value.Valid), value.String())
+			b = codec.AppendText(codec.AppendFlag(b, value.Valid), value.String())
+		}
+		if inOrder {
 			digest.Write(b)
+		} else {
+			ofRow := sha256.Sum256(b)
+			sum.Add(&sum, term.SetBytes(ofRow[:]))
 		}
 	}
+	digest.Write(sum.Bytes())
 	return digest.Sum(nil), rows.Close()
 }
 

@@ -136,3 +136,58 @@ func TestALaterRunDropsTablesWithoutKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestNoValueHidesAFrame(t *testing.T) {
+	d := new(engine.DataFrame)
+	for _, v := range []any{*d, []any{5, d}, map[string]any{"d": &d}, &struct{ d any }{d}} {
+		if _, err := encodeValue(v); !strings.Contains(fmt.Sprint(err), "a key of its own") {
+			t.Errorf("%T: %v", v, err)
+		}
+	}
+	if _, err := encodeValue(struct{ Open func() *engine.DataFrame }{}); err != nil {
+		t.Errorf("a type that only mentions one: %v", err)
+	}
+}
+
+func TestAHomeSendsOnlyFramesForDelete(t *testing.T) {
+	onNodes(t, 2, func(ctx context.Context, node *Node) error {
+		if node.Index() != 0 {
+			return nil
+		}
+		s, text, rows := node.Store(), node.KeyAt(1, "text"), node.KeyAt(1, "rows")
+		d := engine.FromSQL(node.Engine(), "SELECT 5 AS a")
+		if err := errors.Join(Put(ctx, s, text, "long"), Put(ctx, s, rows, d)); err != nil {
+			return err
+		}
+		if b, err := s.get(ctx, text, s.run.getFrame); len(b) > 0 || err != nil {
+			t.Errorf("got %q, %v", b, err)
+		}
+		err := errors.Join(s.Delete(ctx, text), s.Delete(ctx, rows))
+		if tables, _ := node.Engine().Tables(ctx); len(tables) > 0 {
+			t.Errorf("tables are left: %v", tables)
+		}
+		return err
+	})
+}
+
+func TestUnsortedFramesAreEqualInAnyOrder(t *testing.T) {
+	onNodes(t, 1, func(ctx context.Context, node *Node) error {
+		put := func(rows ...int) error {
+			return Put(ctx, node.Store(), node.Key("rows"), engine.FromStructs(node.Engine(), rows))
+		}
+		err := errors.Join(put(5, 5, 6), put(6, 5, 5))
+		if err := put(7, 7, 6); !errors.Is(err, ErrValueExists) {
+			t.Errorf("other rows: %v", err)
+		}
+		return err
+	})
+}
+
+func TestPutRenamesNoColumn(t *testing.T) {
+	err := RunLocal(t.Context(), 1, ApplicationFunc(func(ctx context.Context, node *Node) error {
+		return Put(ctx, node.Store(), node.Key("rows"), engine.FromSQL(node.Engine(), "SELECT 5 AS a, 6 AS a"))
+	}), engine.Options{Dialect: "duckdb"})
+	if !strings.Contains(fmt.Sprint(err), "would be called a") {
+		t.Errorf("got %v", err)
+	}
+}
