@@ -3,7 +3,6 @@ package driver
 import (
 	"database/sql/driver"
 	"fmt"
-	"runtime"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
@@ -18,17 +17,6 @@ import (
 type pqColumn struct {
 	arrays *pgtype.Encoder // nil unless the column has lists
 	list   vector.Vec
-}
-
-// pqHint follows the name of such a column in an error of Scan, if the option is not set. The name
-// is the only part of that error that a driver can change without changing the value.
-const pqHint = " (for json.RawMessage or pq.Array, add pq=true to the data source)"
-
-// isCalledByScan reports whether sql.Rows.Scan has called the calling function. Scan asks for the
-// names of the columns only to write an error.
-func isCalledByScan() bool {
-	pc, _, _, ok := runtime.Caller(2)
-	return ok && runtime.FuncForPC(pc).Name() == "database/sql.(*Rows).scanLocked"
 }
 
 // pqColumns returns the columns with JSON or nested values, by their indexes.

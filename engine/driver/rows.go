@@ -23,7 +23,6 @@ type rows struct {
 	from      *engine.Rows
 	converted sqltype.Kinds     // the kinds of the columns that the option typed or times converts
 	pq        map[int]*pqColumn // the columns that the option pq converts instead
-	hasRow    bool              // Next has returned a row
 }
 
 func newRows(c *conn, from *engine.Rows) *rows {
@@ -48,13 +47,7 @@ var (
 
 // Columns returns the column names.
 func (r *rows) Columns() []string {
-	names := sqltype.FieldNames(r.from.Columns())
-	if r.hasRow && r.pq == nil && isCalledByScan() {
-		for i := range pqColumns(r.from) {
-			names[i] += pqHint
-		}
-	}
-	return names
+	return sqltype.FieldNames(r.from.Columns())
 }
 
 // Next puts the next row into dest. It returns io.EOF after the last.
@@ -62,7 +55,6 @@ func (r *rows) Next(dest []driver.Value) error {
 	if !r.from.Next() {
 		return cmp.Or(r.conn.note(r.from.Err()), io.EOF)
 	}
-	r.hasRow = true
 	for i := range dest {
 		var err error
 		if dest[i], err = r.value(i); err != nil {
@@ -124,18 +116,22 @@ func scanType(k sqltype.Kind) reflect.Type {
 // Close ends the statement if it still runs.
 func (r *rows) Close() error { return r.from.Close() }
 
-// ColumnTypeDatabaseTypeName returns UUID, BLOB or TIMESTAMPTZ for these types. For others it
-// returns BOOL, INT, FLOAT or STRING, or with the option typed the logical type.
+// ColumnTypeDatabaseTypeName returns BOOL, INT, FLOAT or STRING, or with the option typed the
+// logical type.
 func (r *rows) ColumnTypeDatabaseTypeName(i int) string {
-	hasOwnName := func(t sqltype.Type) bool { return t.Sub == sqltype.UUID || t.Sub == sqltype.Blob || t.IsInstant() }
-	t, typed := sqltype.TypeOfColumn(r.from, i), r.conn.from.source.typed
-	switch {
-	case t.HasScalar(hasOwnName) && (typed || !t.IsNested()):
-		return t.FullName()
-	case typed:
-		return r.from.LogicalType(i)
+	if r.conn.from.source.typed {
+		return r.logicalType(i)
 	}
 	return r.from.Columns()[i].Type.String()
+}
+
+// logicalType is Rows.LogicalType with the names UUID, BLOB and TIMESTAMPTZ.
+func (r *rows) logicalType(i int) string {
+	hasOwnName := func(t sqltype.Type) bool { return t.Sub == sqltype.UUID || t.Sub == sqltype.Blob || t.IsInstant() }
+	if t := sqltype.TypeOfColumn(r.from, i); t.HasScalar(hasOwnName) {
+		return t.FullName()
+	}
+	return r.from.LogicalType(i)
 }
 
 // ColumnTypePrecisionScale returns p and s of a DECIMAL(p, s).

@@ -2,10 +2,8 @@ package driver_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -138,40 +136,6 @@ func TestAnyTakesTheTextOfAnArray(t *testing.T) {
 				}
 			}
 		}
-	}
-}
-
-func TestUUIDsBlobsAndInstantsHaveTheirNamesWithoutAnOption(t *testing.T) {
-	rows, err := open(t, "dialect=duckdb").Query("SELECT NULL::UUID, NULL::BLOB, NULL::TIMESTAMPTZ, NULL::UUID[]")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer rows.Close()
-	types, _ := rows.ColumnTypes()
-	for i, want := range []string{"UUID", "BLOB", "TIMESTAMPTZ", "STRING"} {
-		if got := types[i].DatabaseTypeName(); got != want {
-			t.Errorf("got %s, want %s", got, want)
-		}
-	}
-}
-
-func TestAScanThatNeedsPQNamesTheOption(t *testing.T) {
-	for _, source := range []string{"", "typed=true"} {
-		rows, err := open(t, source).Query("SELECT '{}'::JSON AS doc, ['a'] AS tags, 'x' AS word")
-		if err != nil || !rows.Next() {
-			t.Fatal("no row:", err)
-		}
-		for i, to := range []any{new(json.RawMessage), new(pq.StringArray), new(int)} {
-			dest := []any{new(any), new(any), new(any)}
-			dest[i] = to
-			if err := rows.Scan(dest...); strings.Contains(fmt.Sprint(err), "pq=true") != (i < 2) {
-				t.Errorf("%T with %q: %v", to, source, err)
-			}
-		}
-		if names, _ := rows.Columns(); !slices.Equal(names, []string{"doc", "tags", "word"}) {
-			t.Errorf("the columns are %q", names)
-		}
-		rows.Close()
 	}
 }
 
