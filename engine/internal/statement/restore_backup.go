@@ -129,6 +129,7 @@ func (r *restorer) prepare(objects []backup.Object) error {
 	r.objects = slices.DeleteFunc(slices.Clone(r.objects), r.isNeedlessSchema)
 	for i := range r.objects {
 		r.omitForeignKeys(&r.objects[i])
+		r.omitRetention(&r.objects[i])
 	}
 	return r.checkConflicts()
 }
@@ -144,6 +145,11 @@ func (r *restorer) isNamed(o restoredObject) bool {
 		isInSchema := schema == "" || !r.st.Of.HasSchema() || names.SameSchema(schema, names.SchemaOf(stored))
 		return r.st.Of.Has(stored) && isInSchema && strings.EqualFold(own, names.Own(stored))
 	})
+}
+
+// isCopy reports whether AS gives o another name.
+func (r *restorer) isCopy(o restoredObject) bool {
+	return r.st.As.Name != "" && o.Name != o.original.Name
 }
 
 // replaces reports whether o may take the place of a present object.

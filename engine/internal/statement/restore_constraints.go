@@ -17,16 +17,15 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// This file has the constraints that RESTORE … FROM leaves out, so that the rows come back.
+// This file has what RESTORE … FROM leaves out, so that the rows come back.
 
 // omitForeignKeys removes those from a copy to other tables, and those to tables that were skipped.
 func (r *restorer) omitForeignKeys(o *restoredObject) {
-	isCopy := r.st.As.Name != "" && o.Name != o.original.Name
 	schema := *o.Schema
 	schema.ForeignKeys = nil
 	for i, k := range o.Schema.ForeignKeys {
 		switch {
-		case isCopy && o.original.Schema.ForeignKeys[i].Table != o.original.Name:
+		case r.isCopy(*o) && o.original.Schema.ForeignKeys[i].Table != o.original.Name:
 			Warn(r.s.ctx, fmt.Sprintf("the copy %s lacks the foreign key %s to %s", o.Name, k.Name, k.Table))
 		case r.st.SkipsDamaged && !r.has[k.Table] && !r.s.now().Has(k.Table):
 			Warn(r.s.ctx, fmt.Sprintf("%s lacks the foreign key %s to the missing table %s", o.Name, k.Name, k.Table))
@@ -35,6 +34,17 @@ func (r *restorer) omitForeignKeys(o *restoredObject) {
 		}
 	}
 	o.Schema = &schema
+}
+
+// omitRetention removes that of a copy, which would delete the rows that it was made to recover.
+func (r *restorer) omitRetention(o *restoredObject) {
+	if !r.isCopy(*o) || o.Schema.Retain == "" {
+		return
+	}
+	Warn(r.s.ctx, fmt.Sprintf("the copy %s has no retention: ALTER TABLE %s SET (%s) sets that of its original",
+		o.Name, syntax.Name(o.Name), retentionOf(o.Schema)))
+	o.Schema = new(*o.Schema)
+	retention{}.storeIn(o.Schema)
 }
 
 func hasExpressions(o backup.Object) bool {

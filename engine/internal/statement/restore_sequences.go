@@ -34,27 +34,31 @@ func (r *restorer) storeSequence(o restoredObject) error {
 }
 
 // copySequences gives the copy of a table its own sequences, and adds their names to renamed. A
-// sequence stays shared if it belongs to no table, or if a restored type or macro uses it.
+// sequence stays shared if a restored type or macro uses it.
 func (r *restorer) copySequences(objects []backup.Object, table backup.Object, renamed map[string]string) {
 	parts := r.s.catalog().Dependencies(table.Object)
 	for i, o := range objects {
-		q, _ := catalog.DecodeSequence(o.Text)
-		if !names.Sequence.Has(o.Name) || q.Table == "" {
+		q, ok := catalog.DecodeSequence(o.Text)
+		if !names.Sequence.Has(o.Name) || !ok {
 			continue
+		}
+		uses := func(d catalog.Dependency) bool { return d.Part == catalog.Default && d.On == o.Name }
+		if at := slices.IndexFunc(parts, uses); at >= 0 && q.Table != table.Name {
+			q.Table, q.Column = table.Name, parts[at].Name
 		}
 		shares := func(other backup.Object) bool {
 			isOnIt := func(d catalog.Dependency) bool { return d.On == o.Name }
 			return !other.IsTable() && slices.ContainsFunc(r.s.catalog().Dependencies(other.Object), isOnIt)
 		}
-		if slices.ContainsFunc(objects, shares) {
+		if q.Table == "" || slices.ContainsFunc(objects, shares) {
 			continue
 		}
-		renamed[o.Name] = r.sequenceOfCopy(renamed[table.Name], o.Name, renamed)
-		uses := func(d catalog.Dependency) bool { return d.Part == catalog.Default && d.On == o.Name }
-		if at := slices.IndexFunc(parts, uses); at >= 0 && q.Table != table.Name {
-			q.Table, q.Column = table.Name, parts[at].Name
-			objects[i].Text, _ = q.Encode()
+		advanced := q // the copy may take the place of its original, whose ids must not repeat
+		if present, exists := r.s.catalog().Sequence(o.Name); exists && advanced.AdvanceTo(present) {
+			q = advanced
 		}
+		objects[i].Text, _ = q.Encode()
+		renamed[o.Name] = r.sequenceOfCopy(renamed[table.Name], o.Name, renamed)
 	}
 }
 

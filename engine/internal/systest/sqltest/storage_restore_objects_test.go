@@ -204,3 +204,33 @@ func TestBackupsOfTheWrongDatabaseWarnAndDisplaceNone(t *testing.T) {
 		}
 	}
 }
+
+func TestARestoredCopyContinuesASequenceOfItsOwn(t *testing.T) {
+	for _, q := range emptyEngineAndClient(t) {
+		newBackupPlace(t).expect(q, `
+			CREATE SEQUENCE ids
+			CREATE TABLE t (id INT DEFAULT NEXTVAL('ids'), n INT)
+			INSERT INTO t (n) VALUES (1)
+			BACKUP INTO @
+			SELECT SETVAL('ids', 5000)
+			RESTORE TABLE t AS u FROM @
+			INSERT INTO u (n) VALUES (2) RETURNING id => 5001
+			SELECT NEXTVAL('ids') => 5001
+			DROP TABLE t
+			DROP SEQUENCE ids
+			RESTORE TABLE t AS u FROM @ REPLACE
+			INSERT INTO u (n) VALUES (2) RETURNING id > 5001 => true
+			DROP TABLE u
+			SELECT COUNT(*) FROM pg_sequences => 0`)
+	}
+}
+
+func TestARestoredCopyKeepsItsOldRows(t *testing.T) {
+	newBackupPlace(t).expect(OpenEngine(t, Options{}), `
+		CREATE TABLE t (day DATE) WITH (retain = '1 day', retain_by = day)
+		BACKUP INTO @
+		RESTORE TABLE t AS u FROM @ => warning: the copy u has no retention
+		INSERT INTO u VALUES ('2001-01-01')
+		VACUUM u
+		SELECT COUNT(*) FROM u => 1`)
+}
