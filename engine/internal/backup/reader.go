@@ -14,7 +14,7 @@ import (
 // Reader reads one backup. Ask for all chunks of its Objects in their order, and then close it.
 type Reader struct {
 	Index
-	Skipped []string // a warning for each empty backup, damaged index or table that was passed over
+	Skipped []string // a warning for each backup, index or object that was passed over
 
 	source source
 }
@@ -63,8 +63,23 @@ func (r *Reader) readIndex(ctx context.Context, p *Place, c Choice) error {
 	if x.Damage != nil {
 		r.Skipped = append(r.Skipped, x.Damage.Error())
 	}
+	if c == (Choice{}) {
+		r.warnOfLostIndexes(ctx, p, name)
+	}
 	r.Index = *x
 	return nil
+}
+
+// warnOfLostIndexes names the backups after the latest of which only the copy is left. They are not
+// read, since they may have been deleted on purpose, or never committed.
+func (r *Reader) warnOfLostIndexes(ctx context.Context, p *Place, latest string) {
+	copies, _ := p.folder.Names(ctx, copiesDir) // the chosen backup needs none
+	for _, name := range copies {
+		if name > latest && backupName().MatchString(name) {
+			r.Skipped = append(r.Skipped, fmt.Sprintf("a later backup has no index: to read it, copy %s/%s into %s/",
+				copiesDir, name, indexDir))
+		}
+	}
 }
 
 // Close releases r.

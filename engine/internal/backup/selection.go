@@ -18,16 +18,17 @@ type Selection struct {
 	Of    names.Kind
 	Names []string // as the statement writes them
 	Path  []string // the search path
+	Copy  bool     // the table gets another name
 	// Present returns the stored names of the engine's objects. It is called at most once.
 	Present func() ([]string, error)
 }
 
-// Select reduces x to the objects of a selection, and all that they need and the engine lacks. A
+// Select reduces r to the objects of a selection, and all that they need and the engine lacks. A
 // table always brings its types and sequences, which must fit its rows. A selection of tables
 // brings no other tables. One of roles keeps all definitions, for their rights, and no rows.
-func (x *Index) Select(ctx context.Context, selection Selection, rewrite catalog.Rewriter) error {
+func (r *Reader) Select(ctx context.Context, selection Selection, rewrite catalog.Rewriter) error {
 	s := &selector{Selection: selection, store: objectStore{}, wanted: map[string]bool{}}
-	for _, o := range x.Objects {
+	for _, o := range r.Objects {
 		s.store[o.Name] = o
 	}
 	s.catalog = catalog.New(s.store, catalog.NewIndex(rewrite))
@@ -37,9 +38,9 @@ func (x *Index) Select(ctx context.Context, selection Selection, rewrite catalog
 		}
 	}
 	if s.Of == names.Role {
-		x.Objects = slices.DeleteFunc(x.Objects, func(o Object) bool { return o.Damage != nil })
-		for i := range x.Objects {
-			x.Objects[i].Chunks = nil
+		r.Objects = slices.DeleteFunc(r.Objects, func(o Object) bool { return o.Damage != nil })
+		for i := range r.Objects {
+			r.Objects[i].Chunks = nil
 		}
 		return nil
 	}
@@ -48,7 +49,11 @@ func (x *Index) Select(ctx context.Context, selection Selection, rewrite catalog
 			return err
 		}
 	}
-	x.Objects = slices.DeleteFunc(x.Objects, func(o Object) bool { return !s.wanted[o.Name] })
+	r.Objects = slices.DeleteFunc(r.Objects, func(o Object) bool { return !s.wanted[o.Name] })
+	if lost := s.lostDependents(ctx); lost != nil {
+		r.Skipped = append(r.Skipped, names.Show("these depend on what was restored, and are still missing: "+
+			strings.Join(lost, ", ")+" (RESTORE brings back a view, and ALTER TABLE … ADD a foreign key)"))
+	}
 	return nil
 }
 
@@ -156,20 +161,55 @@ func (s *selector) addNeeds(ctx context.Context, o Object) error {
 }
 
 func (s *selector) addIfMissing(name string) error {
-	if s.present == nil {
-		all, err := s.Present()
-		if err != nil {
-			return err
-		}
-		s.present = map[string]bool{}
-		for _, name := range all {
-			s.present[names.Fold(name)] = true
-		}
+	if err := s.listPresent(); err != nil {
+		return err
 	}
-	if !s.present[names.Fold(name)] {
+	if s.isMissing(name) {
 		s.add(name)
 	}
 	return nil
+}
+
+func (s *selector) listPresent() error {
+	if s.present != nil {
+		return nil
+	}
+	all, err := s.Present()
+	if err != nil {
+		return err
+	}
+	s.present = map[string]bool{}
+	for _, name := range all {
+		s.present[names.Fold(name)] = true
+	}
+	return nil
+}
+
+// isMissing reports whether the engine lacks an object. Call listPresent first.
+func (s *selector) isMissing(name string) bool { return !s.present[names.Fold(name)] }
+
+// lostDependents describes the views and foreign keys that have gone with a wanted table or view,
+// as by DROP … CASCADE, and are not wanted.
+func (s *selector) lostDependents(ctx context.Context) (lost []string) {
+	for _, o := range s.queue {
+		if s.Copy || !names.Table.Has(o.Name) {
+			continue
+		}
+		for _, d := range s.catalog.Dependents(ctx, o.Name, true) {
+			if s.wanted[d.Object] {
+				continue
+			} else if s.listPresent() != nil { // a warning is no reason to go without the rows
+				return nil
+			}
+			isLostView := d.Part.IsQuery() && s.isMissing(d.Object)
+			isLostKey := d.Part == catalog.ForeignKey && !s.isMissing(d.Object)
+			if s.isMissing(o.Name) && (isLostView || isLostKey) {
+				lost = append(lost, d.String())
+			}
+		}
+	}
+	slices.Sort(lost)
+	return slices.Compact(lost)
 }
 
 // objectStore is the objects of an index as a catalog.Store, by their names.

@@ -207,6 +207,7 @@ func (s *Session) OpenBackup(
 	}
 	if !st.All {
 		selection := backup.Selection{Kind: st.Kind, Of: st.Of, Path: s.creationPath(), Present: present}
+		selection.Copy = st.As.Name != ""
 		for _, ref := range st.Names {
 			selection.Names = append(selection.Names, ref.Name)
 		}

@@ -3,6 +3,7 @@ package statement
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -220,8 +221,21 @@ func (r *restorer) install(tx *cluster.Tx) error {
 		if err := s.keepViews(views[o.Name], sql.ColumnChange{Table: o.Name}, r.st.Place, false); err != nil {
 			return err
 		}
+		r.warnIfUnbound(o)
 	}
 	return nil
+}
+
+// warnIfUnbound warns if o is a view whose query does not fit the present tables and macros.
+func (r *restorer) warnIfUnbound(o restoredObject) {
+	isAsSaved := r.st.All && !r.st.SkipsDamaged
+	isView := names.Table.Has(o.Name) && !o.IsTable() || catalog.IsMaterialized(o.Schema)
+	if isAsSaved || !isView {
+		return
+	}
+	if _, err := r.s.resolveView(r.s.catalog().Query(o.Name)); err != nil && !r.s.isTransient(err) {
+		Warn(r.s.ctx, fmt.Sprintf("%s is restored, but its query fails: %s", o, bindingProblem(err, o.Name)))
+	}
 }
 
 // otherViews returns the views that are not restored, by the objects that they must outlast.

@@ -234,3 +234,29 @@ func TestARestoredCopyKeepsItsOldRows(t *testing.T) {
 		VACUUM u
 		SELECT COUNT(*) FROM u => 1`)
 }
+
+func TestRestoreNamesWhatIsStillMissingOrBroken(t *testing.T) {
+	for _, q := range emptyEngineAndClient(t) {
+		newBackupPlace(t).expect(q, `
+			SET strict = true
+			CREATE TABLE p (id INT PRIMARY KEY, n INT)
+			CREATE TABLE c (id INT REFERENCES p)
+			CREATE VIEW v AS SELECT n FROM p
+			BACKUP INTO @
+			DROP TABLE p CASCADE
+			RESTORE TABLE p FROM @ => warning: still missing: the foreign key c_id_fkey of c, view v (
+			ALTER TABLE p DROP n
+			RESTORE VIEW v FROM @ => warning: view v is restored, but its query fails`)
+	}
+}
+
+func TestRestoreWarnsIfTheLatestIndexIsLost(t *testing.T) {
+	p, e := newBackupPlace(t), OpenEngine(t, Options{})
+	p.expect(e, "CREATE TABLE t AS SELECT 1 AS n\nBACKUP INTO @\nUPDATE t SET n = 2\nBACKUP INTO @")
+	indexes, _ := filepath.Glob(filepath.Join(p.dir, "index", "*"))
+	p.check(os.Remove(indexes[1]))
+	copied := "copies/" + filepath.Base(indexes[1])
+	p.expect(e, "RESTORE ALL FROM @ REPLACE => warning: "+copied+"\nFROM t => 1")
+	p.check(os.Rename(filepath.Join(p.dir, copied), indexes[1]))
+	p.expect(e, "RESTORE ALL FROM @ REPLACE\nFROM t => 2")
+}
