@@ -3,6 +3,7 @@ package statement
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -129,6 +130,7 @@ func (r *restorer) prepare(objects []backup.Object) error {
 	r.objects = slices.DeleteFunc(slices.Clone(r.objects), r.isNeedlessSchema)
 	for i := range r.objects {
 		r.omitForeignKeys(&r.objects[i])
+		r.omitRetention(&r.objects[i])
 	}
 	return r.checkConflicts()
 }
@@ -144,6 +146,11 @@ func (r *restorer) isNamed(o restoredObject) bool {
 		isInSchema := schema == "" || !r.st.Of.HasSchema() || names.SameSchema(schema, names.SchemaOf(stored))
 		return r.st.Of.Has(stored) && isInSchema && strings.EqualFold(own, names.Own(stored))
 	})
+}
+
+// isCopy reports whether AS gives o another name.
+func (r *restorer) isCopy(o restoredObject) bool {
+	return r.st.As.Name != "" && o.Name != o.original.Name
 }
 
 // replaces reports whether o may take the place of a present object.
@@ -214,8 +221,21 @@ func (r *restorer) install(tx *cluster.Tx) error {
 		if err := s.keepViews(views[o.Name], sql.ColumnChange{Table: o.Name}, r.st.Place, false); err != nil {
 			return err
 		}
+		r.warnIfUnbound(o)
 	}
 	return nil
+}
+
+// warnIfUnbound warns if o is a view whose query does not fit the present tables and macros.
+func (r *restorer) warnIfUnbound(o restoredObject) {
+	isAsSaved := r.st.All && !r.st.SkipsDamaged
+	isView := names.Table.Has(o.Name) && !o.IsTable() || catalog.IsMaterialized(o.Schema)
+	if isAsSaved || !isView {
+		return
+	}
+	if _, err := r.s.resolveView(r.s.catalog().Query(o.Name)); err != nil && !r.s.isTransient(err) {
+		Warn(r.s.ctx, fmt.Sprintf("%s is restored, but its query fails: %s", o, bindingProblem(err, o.Name)))
+	}
 }
 
 // otherViews returns the views that are not restored, by the objects that they must outlast.

@@ -204,3 +204,59 @@ func TestBackupsOfTheWrongDatabaseWarnAndDisplaceNone(t *testing.T) {
 		}
 	}
 }
+
+func TestARestoredCopyContinuesASequenceOfItsOwn(t *testing.T) {
+	for _, q := range emptyEngineAndClient(t) {
+		newBackupPlace(t).expect(q, `
+			CREATE SEQUENCE ids
+			CREATE TABLE t (id INT DEFAULT NEXTVAL('ids'), n INT)
+			INSERT INTO t (n) VALUES (1)
+			BACKUP INTO @
+			SELECT SETVAL('ids', 5000)
+			RESTORE TABLE t AS u FROM @
+			INSERT INTO u (n) VALUES (2) RETURNING id => 5001
+			SELECT NEXTVAL('ids') => 5001
+			DROP TABLE t
+			DROP SEQUENCE ids
+			RESTORE TABLE t AS u FROM @ REPLACE
+			INSERT INTO u (n) VALUES (2) RETURNING id > 5001 => true
+			DROP TABLE u
+			SELECT COUNT(*) FROM pg_sequences => 0`)
+	}
+}
+
+func TestARestoredCopyKeepsItsOldRows(t *testing.T) {
+	newBackupPlace(t).expect(OpenEngine(t, Options{}), `
+		CREATE TABLE t (day DATE) WITH (retain = '1 day', retain_by = day)
+		BACKUP INTO @
+		RESTORE TABLE t AS u FROM @ => warning: the copy u has no retention
+		INSERT INTO u VALUES ('2001-01-01')
+		VACUUM u
+		SELECT COUNT(*) FROM u => 1`)
+}
+
+func TestRestoreNamesWhatIsStillMissingOrBroken(t *testing.T) {
+	for _, q := range emptyEngineAndClient(t) {
+		newBackupPlace(t).expect(q, `
+			SET strict = true
+			CREATE TABLE p (id INT PRIMARY KEY, n INT)
+			CREATE TABLE c (id INT REFERENCES p)
+			CREATE VIEW v AS SELECT n FROM p
+			BACKUP INTO @
+			DROP TABLE p CASCADE
+			RESTORE TABLE p FROM @ => warning: still missing: the foreign key c_id_fkey of c, view v (
+			ALTER TABLE p DROP n
+			RESTORE VIEW v FROM @ => warning: view v is restored, but its query fails`)
+	}
+}
+
+func TestRestoreWarnsIfTheLatestIndexIsLost(t *testing.T) {
+	p, e := newBackupPlace(t), OpenEngine(t, Options{})
+	p.expect(e, "CREATE TABLE t AS SELECT 1 AS n\nBACKUP INTO @\nUPDATE t SET n = 2\nBACKUP INTO @")
+	indexes, _ := filepath.Glob(filepath.Join(p.dir, "index", "*"))
+	p.check(os.Remove(indexes[1]))
+	copied := "copies/" + filepath.Base(indexes[1])
+	p.expect(e, "RESTORE ALL FROM @ REPLACE => warning: "+copied+"\nFROM t => 1")
+	p.check(os.Rename(filepath.Join(p.dir, copied), indexes[1]))
+	p.expect(e, "RESTORE ALL FROM @ REPLACE\nFROM t => 2")
+}
