@@ -85,9 +85,16 @@ func (u *unnester) node(n Node) Node {
 	case *Join:
 		return u.join(n)
 	}
-	o := u.outer(n.Inputs()[0])
-	width := len(o.rows.Fields())
+	in := n.Inputs()[0]
+	width, keepsOrder := WidthOf(in), readsInOrder(n) && followsSort(in)
+	o := u.outer(in)
+	if keepsOrder { // the joins lose it
+		o.rows = Numbered(in)
+	}
 	n = MapExprs(n, o.replace)
+	if keepsOrder {
+		o.rows = &Sort{Input: o.rows, Keys: []SortKey{{Expr: ColumnsOf(o.rows)[width]}}, Limit: -1}
+	}
 	if w, ok := n.(*Window); ok {
 		return firstColumns(w.within(o.rows, nil), WidthOf(w))
 	}
@@ -99,6 +106,28 @@ func (u *unnester) node(n Node) Node {
 		return firstColumns(n, width)
 	}
 	return n
+}
+
+// readsInOrder reports whether n is a window, or has an aggregate such as FIRST.
+func readsInOrder(n Node) bool {
+	switch n := n.(type) {
+	case *Window:
+		return true
+	case *Aggregate:
+		return ordered(n)
+	}
+	return false
+}
+
+// followsSort reports whether a sort has given rows of n their order.
+func followsSort(n Node) bool {
+	switch n.(type) {
+	case *Sort:
+		return true
+	case *Filter, *Project, *Limit, *Window, *FlatMap, *Union:
+		return slices.ContainsFunc(n.Inputs(), followsSort)
+	}
+	return false
 }
 
 // Nested reports whether Unnest replaces the subquery: it is correlated, PerRound, or of kind
