@@ -13,7 +13,7 @@ import (
 // below an aggregate if they use only its keys. Conditions over one side of a join go to that side,
 // and those over both become part of the join.
 func PushFilters(n Node) Node {
-	p := &pusher{budget: maxPushed}
+	p := &pusher{budget: maxPushed, root: n}
 	return p.push(n, nil)
 }
 
@@ -22,7 +22,11 @@ func PushFilters(n Node) Node {
 // copy.
 const maxPushed = 100_000
 
-type pusher struct{ budget int }
+type pusher struct {
+	budget  int
+	root    Node
+	numbers sortNumbers // those of root; nil until they are needed
+}
 
 // push returns n with the conditions conds applied to it or below it. They refer to the columns of
 // n.

@@ -8,9 +8,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 )
 
-// pushWindow is push for a Window. Only a condition that removes whole partitions can pass it.
+// pushWindow is push for a Window. Only a condition that removes whole partitions can pass it,
+// unless its numbers are only sort keys.
 func (p *pusher) pushWindow(n *Window, conds []Expr) Node {
-	through, stay := split(conds, n.byPartition)
+	if p.numbers == nil && len(conds) > 0 && n.onlyNumbers() {
+		p.numbers = findSortNumbers(p.root)
+	}
+	through, stay := split(conds, func(e Expr) bool { return p.numbers[n] || n.byPartition(e) })
 	w := *n
 	w.Input = p.push(n.Input, through)
 	for _, c := range stay {
