@@ -29,6 +29,7 @@ type Outline struct {
 	Columns    []ColumnsCall
 	Calls      []OutlineCall
 	Names      []string // the other words that may be names
+	NameStarts []int    // the position of each of Names
 	HasWindow  bool
 	HasLambda  bool // or a path in JSON, which looks the same
 	Sorts      bool // there is an ORDER BY outside all parentheses
@@ -70,6 +71,7 @@ func (d Dialect) Outline(text string, names []string) (o Outline) {
 			o.Calls = append(o.Calls, OutlineCall{s.value(i), s.leadsToOver(i + 1)})
 		case s.mayBeColumn(i):
 			o.Names = append(o.Names, s.value(i))
+			o.NameStarts = append(o.NameStarts, s.Pos(i))
 		}
 	}
 	return o
@@ -103,9 +105,47 @@ func (s *Tokens) mayBeColumn(i int) bool {
 	case dotToken, numberToken, stringToken, paramToken, closeToken:
 		return false
 	}
+	if s.isName(i-1) && !s.precedesOperand(i-1) {
+		return false
+	}
+	if s.is(i, "case", "when", "current_date", "current_time", "current_timestamp") {
+		return false
+	}
 	isType := s.isOp(i-1, "::") || s.is(i-1, "as") || s.kind(i+1) == stringToken || s.is(i, "interval")
-	isUnit := s.is(i-2, "extract") && s.is(i+1, "from")
-	return !isType && !isUnit && s.kind(i+1) != assignToken
+	return !isType && !s.isUnitArgument(i) && !s.isMemberLabel(i)
+}
+
+// precedesOperand reports whether token i is a keyword that an expression may follow.
+func (s *Tokens) precedesOperand(i int) bool {
+	if s.isReserved(i) {
+		return !s.is(i, "null", "true", "false", "is")
+	}
+	return s.is(i, "case", "when", "then", "else", "interval", "zone", "div", "mod", "xor", "glob", "to", "by",
+		"escape", "for", "if", "both", "leading", "trailing", "placing", "binary", "symmetric", "all")
+}
+
+// isUnitArgument reports whether token i is the unit of EXTRACT, or of TIMESTAMPDIFF and its like.
+func (s *Tokens) isUnitArgument(i int) bool {
+	if s.is(i-2, "extract") {
+		return s.is(i+1, "from")
+	}
+	takesUnit := s.is(i-2, "timestampdiff", "timestampadd", "datediff", "date_diff", "dateadd")
+	if !takesUnit || s.kind(i-1) != openToken || s.kind(i+1) != commaToken {
+		return false
+	}
+	for j := i + 2; j < s.mate(i-1); j = s.mate(j) + 1 {
+		if s.kind(j) == commaToken { // DATEDIFF of two arguments has no unit
+			return true
+		}
+	}
+	return false
+}
+
+// isMemberLabel reports whether token i is the a of a := 1, or of the struct {a: 1}.
+func (s *Tokens) isMemberLabel(i int) bool {
+	open := int(s.token(i).up)
+	inStruct := s.kind(open) == braceToken && !s.is(open-1, "map")
+	return s.kind(i+1) == assignToken || inStruct && s.kind(i+1) == colonToken
 }
 
 // columnsCallAt returns the COLUMNS that begins at token i.
