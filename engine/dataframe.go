@@ -45,7 +45,8 @@ func (d *DataFrame) Select(exprs ...Expr) *DataFrame { return d.then(d.step().Se
 
 // With adds columns after the others, or replaces those of the same name. It loses no expression:
 // the last one of a name keeps it, and the others get the suffix _1, _2 and so on. So does an
-// earlier column, if both have only the default name of their function or operator.
+// earlier column, if both have only the default name of their function or operator. Columns
+// with such a suffix come last.
 func (d *DataFrame) With(exprs ...Expr) *DataFrame { return d.then(d.step().With(unwrap(exprs))) }
 
 // Drop removes all columns with some names, which must exist.

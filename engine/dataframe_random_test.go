@@ -547,13 +547,14 @@ func (g *chainMaker) crossJoin(m modelFrame) modelFrame {
 func (g *chainMaker) asOfJoin(m modelFrame) modelFrame {
 	key, at := g.name(m), g.fresh()
 	m = m.with(at, g.scalar(m))
-	o := g.other(m, key, at, g.fresh()).distinctOn(key, at) // so that one match is the nearest
+	o := g.other(m, key, at, g.fresh()).settled() // the last of the nearest rows is the match
 	keys, times := m.col(key).values, m.col(at).values
 	rows := m.shuffled().expanded(func(i int, cells []int64) [][]int64 {
 		nearest := o.nulls().cells
 		for _, r := range o.rows {
 			hasKey := keys[i] != nullCell && r.cells[0] == keys[i]
-			if hasKey && nearest[1] < r.cells[1] && r.cells[1] <= times[i] {
+			isEarlier := r.cells[1] != nullCell && r.cells[1] <= times[i]
+			if hasKey && isEarlier && nearest[1] <= r.cells[1] {
 				nearest = r.cells
 			}
 		}

@@ -75,6 +75,12 @@ func TestFrameStepsFollowTheOrder(t *testing.T) {
 			{down.Select(Lag(Call("mates", k), 1).Expr()), "lag: NULL; 1; 1"},
 			{down.GroupBy().Agg(CallAgg("LIST", SQLExpr("(SELECT MAX(o.i) FROM t o WHERE o.i = ?)", i.Add(4)))).
 				Select(Col("list").Index(2).As("x")), "x: 7"},
+			{down.Select(SQLExpr("LIST((SELECT MAX(n) FROM RANGE(5000) r(n) WHERE n = ?))[1]", i).As("x")), "x: 7"},
+			{down.Select(SQLExpr("LAG(mates(k)) OVER ()").As("x")), "x: NULL; 1; 1"},
+			{down.Over(PartitionBy("k"), Lag(i, 1), Rank()).Drop("k"), "i lag rank: 7, NULL, 1; 3, 7, 1; NULL, NULL, 1"},
+			{down.Select(Sum(i).Over(PartitionBy("k").Rows(-1, 0))), "sum: 7; 10; NULL"},
+			{down.With(RowNumber().Expr()).Join(keys, "k").Filter(i.Eq(3)), "i k row_number: 3, 2, 2"},
+			{down.Select(k).Distinct().GroupBy().Agg(Count()), "count: 2"},
 			{down.Select(SQLExpr("SUM(SUM(i)) OVER ()").As("x")), "x: 10"},
 			{down.With(i.Add(1).As("j")).Filter(k.Gt(1)).Join(keys, "k"), "i k j: 7, 2, 8; 3, 2, 4"},
 			{d.OrderBy(Asc(i)).Filter(k.Gt(1)).Join(keys, "k").FullJoin(keys, "k"), "i k: 3, 2; 7, 2; NULL, 1"},
@@ -148,6 +154,16 @@ func TestFramesSortOnlyWhereTheOrderIsObserved(t *testing.T) {
 		{d.Filter(Col("k").Gt(0)).Drop("i").LeftJoin(all, "k").Limit(2), "Sort", 1},
 		{d.Over(PartitionBy("k"), Count()), "Sort", 1},
 		{d.Over(Window{}, RowNumber()), "Sort", 1},
+		{d.Over(PartitionBy("k"), Lag(Col("i"), 1)), "Sort", 1},
+		{d.DistinctOn("k"), "Sort", 1},
+		{d.Select(Col("k")).Distinct(), "Sort", 1},
+		{d.Select(Col("k")).Distinct().GroupBy().Agg(Count()), "Window", 0},
+		{d.Sample(2, 1), "Sort", 1},
+		{d.OrderBy(Asc(Col("k"))), "Sort", 1},
+		{d.FullJoin(all.OrderBy(Asc(Col("f"))), "k"), "Sort", 1},
+		{d.Filter(SQLExpr("k > 1")).Join(all, "k"), "Sort", 1},
+		{all.Filter(Col("k").In(d.Select(Col("k")))), "Sort", 0},
+		{d.LeftJoin(all, "k").Filter(Col("i").Gt(3)), "Filter", 0}, // the scan has it
 		{d.GroupBy().Agg(Sum(Call("COALESCE", Col("i"), Col("k")))), "Sort", 0},
 		{d.Filter(Col("k").Gt(0)).Drop("i").Limit(2), "Top 2", 1},
 	} {
@@ -155,6 +171,24 @@ func TestFramesSortOnlyWhereTheOrderIsObserved(t *testing.T) {
 			t.Errorf("want %d times %s in\n%s", c.times, c.word, plan)
 		}
 	}
+}
+
+func TestFiltersChangeNoRowNumberWhoseValueIsUsed(t *testing.T) {
+	checkFrames(t, func(_, d *DataFrame) []frameCase {
+		i, n := Col("i"), Col("n")
+		numbered := d.With(RowNumber().As("n").Expr())
+		rest := numbered.Filter(i.Gt(0)) // the numbers 1 and 3
+		return []frameCase{
+			{rest.OrderBy(Desc(n)), "i k n: 7, 2, 3; 3, 2, 1"},
+			{rest.OrderBy(Desc(n)).Select(i), "i: 7; 3"},
+			{rest.OrderBy(Asc(Call("%", n, Lit(3)))).Select(i), "i: 7; 3"},
+			{rest.Filter(n.Eq(3)).Select(i), "i: 7"},
+			{d.SemiJoin(rest, i.Eq(n)).Select(i), "i: 3"},
+			{rest.Select(Sum(n).Expr()), "sum: 4"},
+			{rest.Select(Count().Over(Window{}.OrderBy(Asc(n)).Range(-1, 0))), "count: 1; 1"},
+			{rest.Union(numbered).OrderBy(Asc(n)).Select(i), "i: 3; 3; NULL; 7; 7"},
+		}
+	})
 }
 
 func TestFramesLoseNoExpressionToItsName(t *testing.T) {
@@ -165,10 +199,11 @@ func TestFramesLoseNoExpressionToItsName(t *testing.T) {
 			t.Errorf("Collect takes %v", got)
 		}
 		return []frameCase{
-			{one.With(i.Mul(2), k.Mul(2)), "i k *_1 *: 3, 2, 6, 4"},
-			{one.With(i.Mul(2)).With(k.Mul(2)), "i k *_1 *: 3, 2, 6, 4"},
+			{one.With(i.Mul(2), k.Mul(2)), "i k * *_1: 3, 2, 4, 6"},
+			{one.With(i.Mul(2)).With(k.Mul(2)), "i k * *_1: 3, 2, 4, 6"},
+			{one.With(i.As("z"), i.As("y"), k.As("z")), "i k z y z_1: 3, 2, 2, 3, 3"},
 			{one.With(i.Mul(2)).With(Col("*").Mul(2)), "i k *: 3, 2, 12"},
-			{one.With(Lit(8).As("i"), Lit(9).As("i"), k.As("i_1")), "i k i_2 i_1: 9, 2, 8, 2"},
+			{one.With(Lit(8).As("i"), Lit(9).As("i"), k.As("i_1")), "i k i_1 i_2: 9, 2, 2, 8"},
 			{twice.With(i.Add(1).As("i")), "i i: 4, 2"},
 			{one.Rename("i", "hidden:1").OrderBy(Asc(k)).Distinct(), "hidden:1 k: 3, 2"},
 		}
@@ -184,6 +219,12 @@ func TestSQLInAFrameCapturesNoArgument(t *testing.T) {
 			{d.Select(rowsWith(k)), "n: 1; 2; 2"},
 			{d.Select(rowsWith(SQLExpr("3 - k"))), "n: 2; 1; 1"},
 			{d.Select(rowsWith(SQLExpr("EXTRACT(day FROM DATE '2020-01-03') - k::INT"))), "n: 2; 1; 1"},
+			{d.Select(rowsWith(SQLExpr("CASE WHEN i > 3 THEN k ELSE k - (SELECT 1) END"))), "n: 0; 1; 2"},
+			{d.Select(rowsWith(SQLExpr("({k: k}).k"))), "n: 1; 2; 2"},
+			{d.Join(d, "i", rowsWith(SQLExpr("k + k_right - 3")).Eq(1)).Select(i), "i: 3; 7"},
+			{d.GroupBy("k").Agg(rowsWith(SQLExpr("k")).Agg()).OrderBy(Asc(k)), "k n: 1, 1; 2, 2"},
+			{all.Limit(1).With(Col("d").As("day")).
+				Select(rowsWith(SQLExpr("TIMESTAMPDIFF(day, day, day + INTERVAL k day)"))), "n: 2"},
 			{d.Filter(rowsWith(Count().Over(PartitionBy("k"))).Eq(1)), "i k: NULL, 1"},
 			{d.Join(d, "i", SQLExpr("LIST_TRANSFORM([5], k -> k + ? + ?)[1] = 9", k, Col("k_right"))).Select(i), "i: 3; 7"},
 			{all.Limit(1).Select(Call("LIST_TRANSFORM", Col("l"), SQLExpr("k -> k + ?", k)).As("l")), "l: '[12,22]'"},
@@ -248,6 +289,9 @@ func TestFramesAreReshapedAndCombined(t *testing.T) {
 			{one.UnionByName(one.Select(k, i.As("I"))), "i k I: 3, 2, NULL; NULL, 2, 3"},
 			{down.AsOfJoin(later, []string{"k", "i"}), "i k v: 7, 2, 3; 3, 2, NULL; NULL, 1, NULL"},
 			{down.AsOfJoin(later, "k", i.Le(Col("i_right"))).Select(Col("v")), "v: 7; 3; NULL"},
+			{one.AsOfJoin(d, "k"), "i k i_right: 3, 2, 7"},
+			{one.AsOfJoin(down, "k"), "i k i_right: 3, 2, 3"},
+			{one.AsOfJoin(down.SemiJoin(d, "k"), "k"), "i k i_right: 3, 2, 3"},
 			{d.Filter(k.Gt(1)).Summarize().Select(Col("column_name"), Col("max")), "column_name max: 'i', '7'; 'k', '2'"},
 			{one.Unpivot("n", "v", k.As("it's")).With(Col("n").Eq("it's").As("n")), "i n v: 3, true, 2"},
 			{d.Unpivot("i", "v", "k"), `!Unpivot: there is a column "i"`},

@@ -69,7 +69,8 @@ func When(cond Expr, then, otherwise any) Expr {
 //	engine.CallAgg("LIST", engine.SQLExpr("DISTINCT name ORDER BY name"))
 //
 // A Col among the arguments is a column of the DataFrame, whatever a subquery or a lambda in the
-// text calls so. COLUMNS(…) works as Cols does.
+// text calls so. So are the names in an SQLExpr among them, if all are columns and it has no
+// aggregate or lambda. COLUMNS(…) works as Cols does.
 func SQLExpr(text string, args ...any) Expr {
 	all := make([]frame.Argument, len(args))
 	for i, v := range args {

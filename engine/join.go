@@ -59,7 +59,8 @@ func (d *DataFrame) CrossJoin(o *DataFrame) *DataFrame {
 
 // AsOfJoin is a LeftJoin that gives each row of d only its nearest match. If on ends with a name,
 // that is the row of o with the greatest value there that is not above that of d. Otherwise
-// on needs a condition with Lt, Le, Gt or Ge, and the first one says what is near.
+// on needs a condition with Lt, Le, Gt or Ge, and the first one says what is near. Of rows that
+// are as near, the match is the last in the order of o.
 //
 //	trades.AsOfJoin(prices, "symbol", "at")
 //	trades.AsOfJoin(prices, "symbol", engine.Col("at").Le(engine.Col("at_right"))) // the next price

@@ -68,13 +68,15 @@ func (a Agg) function() *aggregate.Func {
 
 func ordersPeers(f *aggregate.Func) bool { return f != nil && (f.Ordered || f.SplitsPeers) }
 
+// seesOrder reports whether the result of a may depend on the order of its rows.
+func (a Agg) seesOrder() bool {
+	f := a.function()
+	return f == nil || f.User || ordersPeers(f)
+}
+
 // writeCall writes a without the clauses after it, with its arguments in a setting.
 func (a Agg) writeCall(w *writer, args setting) {
-	name, f := strings.ToUpper(a.Func), a.function()
-	isOpaque := f == nil || f.User
-	if isOpaque || ordersPeers(f) {
-		w.traits.seesOrder = true
-	}
+	name := strings.ToUpper(a.Func)
 	opening, closing := quote(a.Func)+"(", ")"
 	if a.Distinct {
 		opening += "DISTINCT "
@@ -100,6 +102,7 @@ func (a Agg) writeOfGroups(w *writer) {
 		w.fail(fmt.Errorf("%s is no aggregate: use Call", name))
 	}
 	w.traits.hasAggregate = true
+	w.traits.seesOrder = w.traits.seesOrder || a.seesOrder()
 	a.writeCall(w, setting{keys: w.setting.keys, isNested: true})
 	if filter := w.setting.filter; filter != nil {
 		w.printIn(setting{isNested: true, isShadowed: w.setting.isShadowed}, " FILTER (WHERE ", *filter, ")")

@@ -142,8 +142,8 @@ func IsNull(x Expr) Expr { return predicate(isOperation, x.operand(), " IS NULL"
 func In(x Expr, list []Expr) Expr {
 	if len(list) == 0 {
 		list = []Expr{Value([]int64{})}
-	} else if len(list) == 1 && list[0].form == isSubquery {
-		return predicate(isOperation, x.operand(), " IN ", list[0])
+	} else if len(list) == 1 && list[0].rows != nil {
+		return predicate(isOperation, x.operand(), " IN ", setOf(list[0].rows))
 	}
 	return predicate(isOperation, x.operand(), " IN (", list, ")")
 }

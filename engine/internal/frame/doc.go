@@ -19,8 +19,9 @@
 // The engine keeps the order of a CTE through filters, projections and UNION ALL, and its sorts are
 // stable. Before any other operator, ordered rows get their position as hidden columns: the keys of
 // their sort and a number for its ties, or else their number after it. Steps pass these on, until
-// one needs the rows in order and sorts by them. Last, the sorts and positions that nothing
-// observes are removed.
+// one needs the rows in order and sorts by them. A window that sorts anyway takes them as its last
+// keys. Last, the sorts and positions that nothing observes are removed. The optimizer moves
+// filters below a number that is only a sort key.
 //
 // Go code is a parameter too, of GO_CALL or GO_TABLE, which only an engine in this process can
 // bind. The rows and files of a program are parameters in FROM, which a client sends ahead.

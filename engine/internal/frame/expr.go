@@ -16,6 +16,7 @@ type Expr struct {
 	form   form
 	isBool bool  // whatever its operands are
 	whens  *Expr // the text between CASE and END
+	rows   *Step // the step of a Subquery
 
 	direction string // what follows a result of SortKey
 
@@ -167,8 +168,16 @@ func number(n int64) string { return strconv.FormatInt(n, 10) }
 
 // Subquery is the only value of a step, or its rows where SQL takes rows.
 func Subquery(s *Step) Expr {
-	return Expr{form: isSubquery, write: func(w *writer) {
+	return Expr{form: isSubquery, rows: s, write: func(w *writer) {
 		w.noteSubquery()
 		w.print("(SELECT * FROM ", w.observed(w.input(s)), ")")
+	}}
+}
+
+// setOf is Subquery where the order of the rows does not matter.
+func setOf(s *Step) Expr {
+	return Expr{write: func(w *writer) {
+		w.noteSubquery()
+		w.print("(SELECT * FROM ", w.unordered(w.input(s)), ")")
 	}}
 }

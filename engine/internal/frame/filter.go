@@ -43,12 +43,19 @@ func (s *Step) Distinct() *Step {
 			w.print("SELECT DISTINCT * FROM ", in)
 			return
 		}
-		if len(in.positions) != 1 {
-			in = w.renumbered(in)
-		}
-		all, first := strings.Join(in.ids, ", "), w.hiddenID()
-		w.print("SELECT "+all+", MIN("+in.positions[0].id+") AS "+first+" FROM ", in, " GROUP BY "+all)
-		w.order = order{true, []position{{first, byNumber}}}
+		in = w.numbered(in)
+		all := strings.Join(in.ids, ", ")
+		w.order = in.order
+		w.print("SELECT * FROM ", in, " QUALIFY ROW_NUMBER() OVER (PARTITION BY "+all)
+		w.orderBy(in.keys())
+		w.print(") <= 1")
+		w.unlessObserved(func() []piece {
+			list := "SELECT DISTINCT " + all
+			for _, p := range in.positions {
+				list += ", 0 AS " + p.id
+			}
+			return []piece{{text: list + " FROM "}, {input: in}}
+		})
 	})
 }
 

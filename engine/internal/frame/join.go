@@ -47,9 +47,9 @@ func (s *Step) Join(method string, kind JoinKind, o *Step, terms []JoinTerm) *St
 		}
 		left, right = w.joinInputs(kind, left, right)
 		joined, rightIDs := left.order, w.scope.ids[width:]
-		if right.isOrdered {
+		for _, p := range right.positions {
 			id := w.hiddenID() // both sides may be the same
-			joined = order{true, append(slices.Clip(left.positions), position{id, byNumber})}
+			joined = order{true, append(slices.Clip(joined.positions), position{id, p.direction})}
 			rightIDs = append(slices.Clip(rightIDs), id)
 		}
 		if len(keys) == 0 && min(width, len(right.names)) > 0 && !joined.isOrdered {
@@ -86,15 +86,22 @@ func (w *writer) joinTerms(terms []JoinTerm) (keys []string, conds []Expr, endsW
 // joinInputs returns the sides of a join with the positions that order its rows. Those of the right
 // side order the matches of a row, and the rows that only that side has.
 func (w *writer) joinInputs(kind JoinKind, left, right *cte) (_, _ *cte) {
-	hasMatches := kind != Semi && kind != Anti && kind != AsOf
-	needsRight := hasMatches && left.isOrdered || kind == Right
-	if needsRight && right.isOrdered {
-		return w.renumbered(left), w.renumbered(right)
+	hasMatches := kind != Semi && kind != Anti
+	switch {
+	case kind == AsOf: // the last of the nearest rows is the match
+		return w.numbered(left), w.observed(right)
+	case hasMatches && left.isOrdered, kind == Right:
+		right = w.bounded(right)
+	default:
+		right = w.unordered(right)
 	}
-	if kind == Right || kind == Full { // only numbers put the NULLs of its rows last
-		left = w.renumbered(left)
+	if right.isOrdered {
+		left = w.untied(left)
 	}
-	return w.numbered(left), w.unordered(right)
+	if kind == Right || kind == Full {
+		left = w.beforePadding(w.bounded(left))
+	}
+	return w.numbered(left), right
 }
 
 // joinedNames returns the names of both sides. One on the right gets a suffix if the left has it.

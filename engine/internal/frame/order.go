@@ -75,9 +75,16 @@ func (s *Step) OrderBy(keys []Expr) *Step {
 	}
 	return s.then("OrderBy", func(w *writer, in *cte) {
 		keys := w.expand(keys...)
+		if in.unsorted != nil && w.canDeferSort() { // one sort by the keys of both
+			in = in.unsorted()
+		}
 		w.sort(w.prepare(in), keys)
 	})
 }
+
+// canDeferSort reports whether the keys of the step can be columns. SQL text may be the number of
+// one.
+func (w *writer) canDeferSort() bool { return w.traits.isRepeatable() && !w.hasSQL }
 
 // sort writes a query that sorts in by some keys, and then by its positions, which it drops.
 func (w *writer) sort(in *cte, keys []Expr) {
@@ -101,7 +108,7 @@ func (w *writer) sort(in *cte, keys []Expr) {
 		return own.cte
 	})
 	w.isOrdered = true
-	if len(keys) > 0 && w.traits.isRepeatable() && len(in.positions) < maxPositions {
+	if len(keys) > 0 && w.canDeferSort() && len(in.positions) < maxPositions {
 		w.unsorted = withKeys
 	}
 	// The binder still checks the keys, and the optimizer drops them.
@@ -158,8 +165,37 @@ func (w *writer) numbered(in *cte) *cte {
 	if in.unsorted == nil {
 		return w.renumbered(in)
 	}
-	// The number keeps the sort stable. With an ORDER BY, groups are numbered by their keys.
-	return w.withNumber(in.unsorted(), "ORDER BY TRUE")
+	return w.withNumber(in.unsorted(), stableWindow)
+}
+
+// stableWindow numbers rows as a sort orders its ties: groups by their keys, others as they come.
+const stableWindow = "ORDER BY TRUE"
+
+// bounded is numbered for a step that adds further positions.
+func (w *writer) bounded(in *cte) *cte {
+	if len(in.positions) >= maxPositions {
+		return w.renumbered(in)
+	}
+	return w.numbered(in)
+}
+
+// untied is bounded with positions in which no rows tie.
+func (w *writer) untied(in *cte) *cte {
+	if n := len(in.positions); n > 0 && n < maxPositions {
+		return w.withNumber(in, stableWindow)
+	}
+	return w.bounded(in)
+}
+
+// beforePadding returns in with positions that are less than the NULLs which an outer join adds.
+func (w *writer) beforePadding(in *cte) *cte {
+	if len(in.positions) == 0 {
+		return in
+	}
+	own, id := w.over(in), w.hiddenID()
+	own.order = order{true, append([]position{{id, byNumber}}, in.positions...)}
+	own.print("SELECT "+strings.Join(in.ids, ", ")+", 0 AS "+id+in.moreItems()+" FROM ", in)
+	return own.cte
 }
 
 // renumbered is numbered with a single position, in which no rows tie. The rows come in its order.

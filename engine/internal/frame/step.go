@@ -48,7 +48,7 @@ func (s *Step) Select(items []Expr) *Step {
 }
 
 // With adds columns, or replaces the first one of the same name. A column that has only a default
-// name, and that the expression does not use, is kept under another.
+// name, and that the expression does not use, is kept under another, after all others.
 func (s *Step) With(added []Expr) *Step {
 	return s.then("With", func(w *writer, in *cte) {
 		added := w.expand(added...)
@@ -56,13 +56,9 @@ func (s *Step) With(added []Expr) *Step {
 		for i, e := range added {
 			names.last[e.Name] = i
 		}
-		for i, e := range added {
-			if names.last[e.Name] != i {
-				added[i].Name = names.like(e.Name)
-			}
-		}
+		added, displaced := names.lastOfEach(added)
 		if !slices.ContainsFunc(namesOf(added), in.has) {
-			w.extend(added, w.prepare(in))
+			w.extend(append(added, displaced...), w.prepare(in))
 			return
 		}
 		items := in.all()
@@ -73,15 +69,11 @@ func (s *Step) With(added []Expr) *Step {
 			case e.isAlias || !w.defaults[e.Name] || slices.Contains(w.dryRun(e), i):
 				items[i] = e
 			default:
-				for j := range in.names {
-					if in.names[j] == e.Name {
-						items[j].Name = names.like(e.Name)
-					}
-				}
-				items = append(items, e)
+				displaced = append(displaced, items[i].As(names.like(e.Name)))
+				items[i] = e
 			}
 		}
-		w.project(items, w.prepare(in))
+		w.project(append(items, displaced...), w.prepare(in))
 	})
 }
 
@@ -90,6 +82,24 @@ type freeNames struct {
 	in       columns
 	last     map[string]int // the last expression of each name
 	suffixes map[string]int
+}
+
+// lastOfEach returns the last expression of each name in the place of the first, and the other
+// expressions with free names.
+func (f freeNames) lastOfEach(all []Expr) (kept, displaced []Expr) {
+	seen := map[string]bool{}
+	for i, e := range all {
+		last := f.last[e.Name]
+		if !seen[e.Name] {
+			seen[e.Name] = true
+			kept = append(kept, all[last])
+		}
+		if i != last {
+			e.Name = f.like(e.Name)
+			displaced = append(displaced, e)
+		}
+	}
+	return kept, displaced
 }
 
 func (f freeNames) like(name string) string {

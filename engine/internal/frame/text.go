@@ -33,9 +33,12 @@ func Text(text string, args []Argument) Expr {
 		case w.source == nil: // the text is the query of a source
 			w.isOrdered = w.isOrdered || t.Sorts
 			t.writePart(w, 0, len(text))
-		case w.setting.isShadowed && !w.setting.isGrouped && t.namesOnly(w.scope):
+		case !w.setting.isShadowed || !t.namesOnly(w.scope):
+			t.write(w)
+		case t.HasWindow && !w.setting.isGrouped:
 			w.hoist(Expr{form: isText, write: t.write}.whole())
 		default:
+			t.qualifiesNames = true
 			t.write(w)
 		}
 	}}
@@ -47,6 +50,8 @@ type userText struct {
 	source *string // the pointer identifies the Text
 	parts  []syntax.Segment
 	args   []Argument
+
+	qualifiesNames bool // its Names are columns, which the text around it must not capture
 }
 
 // declaresNames reports whether a name may mean something else within t than around it.
@@ -56,7 +61,7 @@ func (t *userText) declaresNames() bool { return t.HasLambda || len(t.Subqueries
 // text may be meant as a part of the one whose argument it is.
 func (t *userText) namesOnly(c columns) bool {
 	aggregates := func(c syntax.OutlineCall) bool { return isAggregate(c.Name) }
-	if t.declaresNames() || len(t.Names) == 0 || slices.ContainsFunc(t.Calls, aggregates) {
+	if t.HasLambda || len(t.Names) == 0 || slices.ContainsFunc(t.Calls, aggregates) {
 		return false
 	}
 	return !slices.ContainsFunc(t.Names, func(name string) bool { return !c.hasFolded(name) })
@@ -73,6 +78,7 @@ func (t *userText) write(w *writer) {
 	}
 	if t.HasWindow {
 		w.traits.hasWindow, w.traits.seesOrder, w.traits.reorders = true, true, true
+		w.traits.hasRawWindow = true
 	}
 	if t.HasWindow || slices.ContainsFunc(t.Names, w.scope.hasFolded) {
 		w.notePerRow()
@@ -80,7 +86,6 @@ func (t *userText) write(w *writer) {
 	if len(t.Subqueries) > 0 {
 		w.noteSubquery()
 	}
-	w.traits.mayVary = true // as a key, the text may also be the number of a column
 	ofColumns.isShadowed = ofColumns.isShadowed || t.HasLambda
 	from := 0
 	for _, call := range t.Columns {
@@ -96,6 +101,20 @@ func (t *userText) write(w *writer) {
 
 // writePart writes the bytes of t from one position to another, which are between tokens.
 func (t *userText) writePart(w *writer, from, to int) {
+	if t.qualifiesNames && w.setting.isShadowed {
+		for i, start := range t.NameStarts {
+			if from <= start && start < to {
+				t.writeSegments(w, from, start)
+				w.qualify(w.scope.findFolded(t.Names[i]))
+				from = start
+			}
+		}
+	}
+	t.writeSegments(w, from, to)
+}
+
+// writeSegments is writePart with the names as they are.
+func (t *userText) writeSegments(w *writer, from, to int) {
 	for i, p := range t.parts {
 		end := len(*t.source)
 		if i+1 < len(t.parts) {

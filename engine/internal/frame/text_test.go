@@ -12,11 +12,13 @@ func FuzzText(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Add("COLUMNS(* REPLACE (?+1 AS a, COLUMNS(*) b) RENAME (a AS c))")
+	f.Add(`{a: b}.a + DATEDIFF(a, "b", ?)+a`)
 	f.Fuzz(func(t *testing.T, text string) {
-		last := Table(t, "t").Select([]Expr{Text(text, []Argument{{Expr: Column("a")}})})
+		e := Text(text, []Argument{{Expr: Column("a")}})
+		last := Table(t, "t").Select([]Expr{e, Text("(SELECT ?)", []Argument{{Expr: e}})})
 		columns := func(*Query) ([]string, error) { return []string{"a", "b"}, nil }
 		for _, d := range []syntax.Dialect{syntax.Standard, syntax.MySQL, syntax.Postgres, syntax.DuckDB} {
-			if q, err := Generate(last, Target{Dialect: d, Columns: columns}); err == nil && len(q.Steps.Names) == 0 {
+			if q, err := Generate(last, Target{Dialect: d, Columns: columns}); err == nil && len(q.Steps.Names) < 2 {
 				t.Errorf("%v: %q is lost in %s", d, text, q.Text)
 			}
 		}

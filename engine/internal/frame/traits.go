@@ -13,12 +13,15 @@ type traits struct {
 	calls             int  // the number of Aggs
 	hasAggregate      bool // one of them is outside all others, and has no window
 	hasWindow         bool
+	hasRawWindow      bool // one is in SQL text or in a macro
+	hasSubquery       bool
 	hasNestedSubquery bool // one is in an argument or a key of an Agg
 	reorders          bool // a window or a subquery may change the order of the rows
 	mayVary           bool // a function may give another value each time, or is Go code
 	isPerRow          bool // there is a window or a column outside all Aggs
 	collapses         bool // an aggregate in SQL text or in a Call makes one row of all
 	seesOrder         bool // the values may depend on the order of the rows
+	takesPositions    bool // see Agg.takesPositions
 	needsStage        bool // see hoist
 	needsAlias        bool // a column is written with inputAlias
 }
@@ -87,12 +90,13 @@ func (w *writer) noteCall(name string, hasWindow bool) {
 		w.traits.collapses = true
 	}
 	w.traits.reorders = w.traits.reorders || c.hasWindow
+	w.traits.hasRawWindow = w.traits.hasRawWindow || c.hasWindow
 	w.traits.seesOrder = w.traits.seesOrder || !w.setting.isNested
 }
 
 // noteSubquery notes a subquery, which may become a join.
 func (w *writer) noteSubquery() {
-	w.traits.reorders = true
+	w.traits.hasSubquery, w.traits.reorders = true, true
 	w.traits.hasNestedSubquery = w.traits.hasNestedSubquery || w.setting.isNested
 }
 
@@ -107,7 +111,16 @@ func (w *writer) notePerRow() { w.traits.isPerRow = w.traits.isPerRow || w.setti
 // prepare returns in as the expressions of the step need it. They must have been expanded.
 func (w *writer) prepare(in *cte) *cte {
 	t := &w.traits
+	if t.takesPositions && !t.seesOrder {
+		in = w.untied(in)
+		in.observe()
+		w.ties = in.keys()
+	}
 	if t.seesOrder {
+		if t.hasSubquery && (t.collapses || t.hasRawWindow) {
+			// The engine keeps the order around subqueries only above a sort, and in may be materialized.
+			in = w.numbered(in)
+		}
 		in = w.observed(in)
 	}
 	switch {

@@ -74,10 +74,16 @@ func (a Agg) writeOfWindow(w *writer) {
 	}
 	w.traits.hasWindow = true
 	readsInOrder := window.Unit == "ROWS" || ordersPeers(a.function())
-	if !readsInOrder || len(window.Partition)+len(window.Order)+len(s.keys) > 0 {
+	sorts := len(window.Partition)+len(window.Order)+len(s.keys) > 0
+	if !readsInOrder || sorts {
 		w.traits.reorders = true
 	}
-	w.traits.seesOrder = w.traits.seesOrder || window.Unit == "ROWS"
+	if sorts && !s.isGrouped && a.takesPositions(window) {
+		w.traits.takesPositions = true
+		window.Order = slices.Concat(window.Order, w.ties)
+	} else if window.Unit == "ROWS" || a.seesOrder() {
+		w.traits.seesOrder = true
+	}
 	args := setting{keys: s.keys, window: &Window{Partition: window.Partition}, isNested: true}
 	keys := setting{function: a.Func, isNested: true, isShadowed: s.isShadowed}
 	if s.isGrouped {
@@ -88,6 +94,20 @@ func (a Agg) writeOfWindow(w *writer) {
 	}
 	a.writeCall(w, args)
 	w.printIn(keys, " OVER (", Expr{write: window.write}, ")")
+}
+
+// takesPositions reports whether a ignores which rows are peers. Then the positions can end the
+// order of its window, and the rows need no sort before it.
+func (a Agg) takesPositions(window Window) bool {
+	f := a.function()
+	mayHaveOrderBy := slices.ContainsFunc(a.Args, func(e Expr) bool { return e.form == isText })
+	switch {
+	case f == nil, mayHaveOrderBy:
+		return false
+	case f.Framed():
+		return window.Unit == "ROWS"
+	}
+	return window.Unit == "" && (f.SplitsPeers || f.Offset)
 }
 
 func (w Window) write(to *writer) {

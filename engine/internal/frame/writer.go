@@ -119,10 +119,11 @@ type writer struct {
 	nesting    int       // the depth of the current expression
 	operations int
 
-	source     *cte // the first input; nil for a source
-	stage      *cte // see staged; may be nil
-	sortsStage bool // see inOrder
-	isDry      bool // see dryRun
+	source     *cte   // the first input; nil for a source
+	stage      *cte   // see staged; may be nil
+	sortsStage bool   // see inOrder
+	isDry      bool   // see dryRun
+	ties       []Expr // the last keys of the windows that take positions
 	traits     traits
 	setting    setting
 	expansion  *expansion // nil where an expression must be one column
@@ -269,6 +270,12 @@ func (w *writer) column(i int) {
 		*w.operands = append(*w.operands, name)
 	}
 	w.notePerRow()
+	w.qualify(i)
+	w.print(w.scope.ids[i])
+}
+
+// qualify writes the input of column i of the scope, where SQL text may capture its name.
+func (w *writer) qualify(i int) {
 	switch {
 	case !w.setting.isShadowed:
 	case i < len(w.source.names):
@@ -277,7 +284,6 @@ func (w *writer) column(i int) {
 	default:
 		w.print(rightAlias + ".")
 	}
-	w.print(w.scope.ids[i])
 }
 
 // The names of the inputs of a step, by which a subquery or a lambda cannot capture their columns.
