@@ -62,6 +62,35 @@ func TestAGoFunctionRunsOnceForEachRow(t *testing.T) {
 	}
 }
 
+func TestJoinsAndConditionalsRepeatNoGoFunction(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "CREATE TABLE t AS SELECT i, IF(i < 10, 0, NULL) AS k FROM RANGE(100) r(i)")
+	const next = "successor_of(a.i)"
+	for _, c := range []struct {
+		value, from string
+		sum, calls  int64
+	}{
+		{next, "t a LEFT JOIN t b ON b.i = " + next, 5050, 100},
+		{next, "t b RIGHT JOIN t a ON b.i = " + next, 5050, 100},
+		{next, "t a SEMI JOIN t b ON b.i = " + next, 4950, 100},
+		{next, "t a ANTI JOIN t b ON b.i = " + next, 100, 100},
+		{"b.i", "t a FULL JOIN t b ON a.i < b.i AND b.i = " + next, 4950, 100},
+		{next, "t a JOIN t b ON b.i > " + next, 161700, 10000},
+		{"n", "(SELECT k, " + next + " AS n FROM t a) x WHERE COALESCE(k, n) > 0", 4995, 100},
+		{"COALESCE(k, " + next + ", only_small(i))", "t a", 4995, 90},
+		{"IF(i < 4, NULLIF(" + next + ", 2), 0)", "t a", 8, 4},
+		{"IF(i < 2, NULLIF(only_small(i), 0), 0)", "t a", 1, 0},
+	} {
+		successorCalls.Store(0)
+		var sum int64
+		query := "SELECT SUM(" + c.value + ") FROM " + c.from
+		err := FirstRow(e.Query(t.Context(), query)).Scan(&sum)
+		if calls := successorCalls.Load(); err != nil || sum != c.sum || calls != c.calls {
+			t.Errorf("%s: %d after %d calls, %v; want %d after %d", query, sum, calls, err, c.sum, c.calls)
+		}
+	}
+}
+
 var onlySmall = RegisterFunc("only_small", func(i int64) (int64, error) {
 	if i > 1 {
 		return 0, errRefusedRow

@@ -54,7 +54,7 @@
 // once for each group if statistics exclude an overflow. A call on strings that an operator has
 // several times is computed once, and a costly function below the join that repeats its arguments.
 // A stored struct is grouped by its leaves. The result of a Go function in a condition becomes a
-// column if an equal call follows (rule_go_calls.go).
+// column if it is a join key, or if an equal call follows (rule_go_calls.go).
 //
 // An IN becomes a join if its outer query has few rows, which then filter the scans of the
 // subquery, or if it has many values that fit no bitmap. A subquery that is correlated by a list is

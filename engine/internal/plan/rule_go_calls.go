@@ -17,6 +17,39 @@ func reuseGoCalls(n Node) Node {
 	return m
 }
 
+// reuseGuardedCalls is reuseGoCalls within the expressions of a projection, for the calls that only
+// some rows reach. The binder repeats these for COALESCE, NULLIF and BETWEEN. Unused columns must
+// have been pruned, or their calls would run for the sake of others.
+func reuseGuardedCalls(n Node) Node {
+	p, ok := n.(*Project)
+	if !ok || !callsGo(p) {
+		return n
+	}
+	in := callInput{&callResults{calls: map[Expr]Expr{}, budget: maxCallSearch}, p.Input}
+	m := MapExprs(p, func(e Expr) Expr {
+		if in.budget <= 0 || !repeatsGoCall(p.Input, e) {
+			return e
+		}
+		return in.expr(e, boolean(true))
+	})
+	if !in.reused {
+		return n
+	}
+	return m.WithInputs([]Node{in.node})
+}
+
+// repeatsGoCall reports whether e may call a Go function twice for the same row of in.
+func repeatsGoCall(in Node, e Expr) bool {
+	var c callCounter
+	c.count(e, true)
+	for i, call := range c.calls {
+		if c.uses[i] > 1 && hasGoCall(call) && !isPerDictionary(in, call) {
+			return true
+		}
+	}
+	return false
+}
+
 const (
 	// maxCallSearch limits the columns and subexpressions that all searches for results visit.
 	maxCallSearch = 1 << 20
@@ -44,7 +77,7 @@ func (r *callResults) operator(n Node) Node {
 	case *Filter:
 		return r.filter(n.Input, Conjuncts(n.Cond))
 	case *Join:
-		if n.Kind == Inner && !n.KeepLeft && !n.KeepRight && repeatsRows(n) {
+		if n.Kind != Single && repeatsRows(n) {
 			return r.join(n)
 		}
 	case *Project, *Aggregate, *Sort:
@@ -69,7 +102,7 @@ func (r *callResults) filter(n Node, conds []Expr) Node {
 	return firstColumns(filter(in.node, pending), WidthOf(n))
 }
 
-// join keeps the results in the keys of an inner join below it, and those in its last tests above.
+// join keeps the results in the keys of a join below it, and those in its last tests above.
 func (r *callResults) join(n *Join) Node {
 	on, above := splitGoTests(n)
 	width, left, right := WidthOf(n.Left), callInput{r, n.Left}, callInput{r, n.Right}
@@ -79,6 +112,7 @@ func (r *callResults) join(n *Join) Node {
 			keys[i] = JoinKey{Left: left.expr(k.Left, boolean(true)), Right: right.expr(k.Right, boolean(true))}
 		}
 	}
+	r.reused = r.reused || len(keys) > 0 // the operator itself may evaluate a key twice
 	wider := WidthOf(left.node)
 	for i, c := range on {
 		if k, ok := keys[i]; ok {
@@ -93,20 +127,18 @@ func (r *callResults) join(n *Join) Node {
 	return r.filter(&Project{Input: &j, Exprs: columns, Names: NamesOf(n)}, above)
 }
 
-// splitGoTests separates the last conditions of n that call Go functions for each pair of rows.
+// splitGoTests separates the last conditions of an inner join that call Go functions for each pair
+// of rows.
 func splitGoTests(n *Join) (on, tests []Expr) {
 	on, width := slices.Clone(Conjuncts(n.On)), WidthOf(n.Left)
-	isKey := func(c Expr) bool {
-		_, ok := joinKey(c, width)
-		return ok
+	if n.Kind != Inner || n.KeepLeft || n.KeepRight {
+		return on, nil
 	}
-	hasKeys := slices.ContainsFunc(on, isKey) // otherwise a call on one side may make a range join
-	isPerPair := func(e Expr) bool { return isGoCall(e) && (hasKeys || sideOf(e, width) == leftSide|rightSide) }
 	for i := len(on) - 1; i >= 0; i-- {
-		if isKey(on[i]) || cost(on[i]) < mayFail {
+		if _, isKey := joinKey(on[i], width); isKey || cost(on[i]) < mayFail {
 			continue
 		}
-		if !AnySubexpr(on[i], isPerPair) {
+		if !AnySubexpr(on[i], isGoCall) {
 			break
 		}
 		tests = slices.Insert(tests, 0, on[i])
@@ -161,7 +193,8 @@ func (in *callInput) expr(e, needed Expr) Expr {
 	return &Case{Whens: []When{{ColumnsOf(in.node)[at[1]], value}}, Else: e, T: e.Type()}
 }
 
-// children applies expr to the children of e, each with the rows that reach it.
+// children applies expr to the children of e, each with the rows that reach it. A call evaluates
+// all its arguments: the binder has made a CASE of a COALESCE that must not.
 func (in *callInput) children(e, needed Expr) Expr {
 	var cond Expr // that of the current WHEN
 	r, _ := MapChildren(e, func(x Expr) (Expr, error) {
@@ -179,10 +212,6 @@ func (in *callInput) children(e, needed Expr) Expr {
 				needed = andThen(needed, &Not{X: x})
 			} else {
 				needed = andThen(needed, x)
-			}
-		case *Call:
-			if e.Func.Class == "conditional" {
-				needed = nil
 			}
 		}
 		return x, nil

@@ -71,6 +71,7 @@ func init() {
 		{"drop null keys", everywhere(dropNullKeys)}, // BreakTies must first see the columns in the keys
 		{"project Go operands", everywhere(projectGoOperands)},
 		{"share subexpressions", everywhere(shareSubexpressions)},
+		{"reuse guarded Go calls", everywhere(reuseGuardedCalls)},
 		{"hoist invariants", func(e *estimator, n Node) Node { return Transform(n, e.hoistInvariants) }},
 		{"unshare", plain(Unshare)},
 	}
