@@ -55,3 +55,21 @@ func TestErrorsAtRunTimeNameTheirStepAndColumn(t *testing.T) {
 		t.Errorf("%v has lost its cause", err)
 	}
 }
+
+func TestErrorsAtRunTimeHaveOnlyTheNamesOfTheUser(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "CREATE TABLE t AS SELECT i, i % 2 AS k FROM RANGE(8) r(i)")
+	d, i := FromTable(e, "t"), Col("i")
+	huge := i.Mul(int64(1) << 62)
+	for want, d := range map[string]*DataFrame{
+		`^Join: .* \(at i, i_right\)$`:     d.Join(d, huge.Lt(Col("i_right"))),
+		`^OrderBy: .* \(at i\)$`:           d.OrderBy(Asc(huge)).LeftJoin(d, "i"),
+		`^With: .* \(in column n, at i\)$`: d.With(SQLExpr("? + (SELECT 1 WHERE ? > 0)", huge, i).As("n")),
+		`Agg: .* \(in column n, at i\)$`:   d.GroupBy("k").Agg(Max(huge.Add(Max(i))).As("n")),
+	} {
+		if err := ErrorOf(d.Collect(t.Context())); !regexp.MustCompile(want).MatchString(fmt.Sprint(err)) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}

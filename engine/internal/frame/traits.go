@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
 // traits are what the expressions of a step need. A dry run finds them before the step is written.
@@ -183,7 +184,7 @@ func (w *writer) hoist(e Expr) {
 }
 
 // hiddenPrefix starts the ids of the hidden columns, and of no others.
-const hiddenPrefix = "hidden:"
+const hiddenPrefix = plan.HiddenPrefix
 
 func (g *generator) hiddenID() string {
 	g.hidden++

@@ -157,7 +157,7 @@ func (l Labeler) operator(n Node, step string, names map[int]string) Node {
 		}
 	}
 	labelAgg := func(g *Agg, col int) {
-		g.Label = &Label{step, names[col], operandNames(g.Args...)}
+		g.Label = &Label{step, names[col], operandNames(step, g.Args...)}
 		for _, x := range g.Args {
 			nameOf[x] = names[col]
 		}
@@ -193,17 +193,34 @@ func (l Labeler) expr(e Expr, step, name string) Expr {
 		e, _ = MapChildren(e, func(x Expr) (Expr, error) { return l.expr(x, step, name), nil })
 		return e
 	}
-	return labeling{&Label{step, name, operandNames(e)}, l, map[Expr]Expr{}}.expr(e)
+	return labeling{&Label{step, name, operandNames(step, e)}, l, map[Expr]Expr{}}.expr(e)
 }
 
-// operandNames lists the first columns that some expressions read.
-func operandNames(es ...Expr) string {
+// HiddenPrefix starts the names of the columns and tables that a DataFrame adds for its own use.
+const HiddenPrefix = "hidden:"
+
+// operandName returns the name of c as the user of a step knows it, or "" if c is hidden.
+func operandName(step string, c *Column) string {
+	name := c.Name
+	hasTable := strings.HasSuffix(step, "Join") || strings.HasPrefix(name, HiddenPrefix)
+	if _, own, ok := strings.Cut(name, "."); ok && hasTable {
+		name = own
+	}
+	if strings.Contains(name, HiddenPrefix) {
+		return ""
+	}
+	return name
+}
+
+// operandNames lists the first columns that some expressions of a step read.
+func operandNames(step string, es ...Expr) string {
 	const most = 5
 	var all []string
 	for _, e := range es {
 		eachColumn(e, func(c *Column) {
-			if len(all) <= most && !slices.Contains(all, c.Name) {
-				all = append(all, c.Name)
+			name := operandName(step, c)
+			if name != "" && len(all) <= most && !slices.Contains(all, name) {
+				all = append(all, name)
 			}
 		})
 	}

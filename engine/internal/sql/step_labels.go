@@ -53,7 +53,9 @@ func (b *binder) labeled(w *ast.With, r *rel) *rel {
 	}
 	names := make(map[int]string, len(r.cols))
 	for i, c := range r.cols {
-		names[i] = c.name
+		if !strings.HasPrefix(c.name, plan.HiddenPrefix) {
+			names[i] = c.name
+		}
 	}
 	own := *r
 	own.node = b.labels.labeler.Label(r.node, method, names)
