@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -31,6 +32,55 @@ func TestAFrameWithNewValuesIsNotBoundAgain(t *testing.T) {
 			wantFrame(t, build(n).Select(id), fmt.Sprint("id INT; ", n))
 			if got := Core(e).FrameBindings.Load() - before; (got == 0) != (n >= 2) {
 				t.Errorf("%s: %d bindings in run %d", name, got, n+1)
+			}
+		}
+	}
+}
+
+func TestTimesCastsAndFormulasAreInTheKeyOfAPlan(t *testing.T) {
+	t.Parallel()
+	id, day := Col("id"), Col("day")
+	for _, dialect := range []string{"standard", "duckdb", "postgres"} {
+		e := OpenEngine(t, Options{Dialect: dialect})
+		RunAll(t, e, "CREATE MACRO reaches(a, b) AS a >= b",
+			"CREATE TABLE t AS SELECT i AS id, CAST('2024-01-0' || i AS DATE) AS day FROM RANGE(1, 9) r(i)")
+		for name, atLeast := range map[string]func(n int) Expr{
+			"a time":    func(n int) Expr { return day.Ge(time.Date(2024, 1, n, 0, 0, 0, 0, time.UTC)) },
+			"a cast":    func(n int) Expr { return day.Ge(Lit(fmt.Sprint("2024-01-0", n)).Cast("DATE")) },
+			"a formula": func(n int) Expr { return Call("FDIV", id, Lit(n)).Ge(1) },
+			"a macro":   func(n int) Expr { return Call("reaches", id, Lit(n)) },
+		} {
+			for _, least := range []int{4, 6} {
+				for n := 1; n < 9; n++ {
+					before := Core(e).FrameBindings.Load()
+					ids, err := Collect[int](pointFrame(e, n).Filter(atLeast(least)).Select(id).Collect(t.Context()))
+					if err != nil || slices.Contains(ids, n) != (n >= least) {
+						t.Errorf("%s, %s: %d >= %d gives %v, %v", dialect, name, n, least, ids, err)
+					}
+					if n > 2 && Core(e).FrameBindings.Load() > before {
+						t.Errorf("%s, %s: bound again in run %d", dialect, name, n)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestACachedFrameFollowsItsSession(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	c, unseen := NewConn(e), 0
+	for _, change := range []string{
+		fmt.Sprintf(pointTable, 5), "BEGIN", "UPDATE t SET name = 'new'", "ALTER TABLE t ADD COLUMN n INT", "ROLLBACK",
+		"CREATE TEMP TABLE t AS SELECT 3 AS id", "DROP TABLE t",
+		"CREATE SCHEMA s", "CREATE TABLE s.t AS SELECT 2 AS id", "SET search_path = s", "RESET search_path",
+	} {
+		RunAll(t, c, change)
+		for _, q := range []Querier{e, c} {
+			for n := range 4 {
+				unseen++
+				query := fmt.Sprintf("SELECT * FROM t AS t%d WHERE id = %d", unseen, n)
+				wantFrame(t, pointFrame(q, n), frameText(t, FromSQL(q, query)))
 			}
 		}
 	}

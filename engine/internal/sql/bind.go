@@ -252,6 +252,7 @@ type binder struct {
 	params      map[int]syntax.Arg   // the value at the token of each parameter
 	fromArgs    map[*plan.Const]int  // the token of each constant that a parameter has become
 	settledArgs map[*plan.Const]bool // the constants of fromArgs that have been converted for a type
+	inspected   []plan.Expr          // see dependOn
 	tokenOf     map[plan.Expr]int    // the token of each column in an expression
 	asOID       map[ast.Expr]bool    // see keepOIDs; may be nil
 	labels      stepLabels

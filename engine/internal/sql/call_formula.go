@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -45,7 +44,7 @@ func (b *binder) byFormula(name string, e *ast.Call, args []plan.Expr, sc *scope
 		name = "TRY_" + name
 	}
 	for _, f := range callsOf(b.Dialect)[name].formulas {
-		b.varies = b.varies || slices.ContainsFunc(args, b.isArg) // applies may look at its value
+		b.dependOnArgs(args...) // applies may look at their values
 		if f.arity() == len(args) && (f.applies == nil || f.applies(e, args)) {
 			return f.bind(b, e, sc, args)
 		}
@@ -110,7 +109,7 @@ func (b *binder) formulaIn(
 	if err != nil {
 		return nil, err
 	}
-	b.varies = b.varies || len(b.params) > 0 // the formula may look at their values
+	b.dependOn(args...) // the formula may look at their values
 	text := storedText{
 		Query: q, kind: "function", name: strings.ToLower(b.NameAt(e.Lo)), reader: b.reader, keepsZone: true,
 		macro: &expansion{params: params[:len(args)], args: args, builtIn: true},

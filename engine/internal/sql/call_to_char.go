@@ -53,7 +53,7 @@ var dateFormat = match.Regexp(`(?i)^("[^"]*"|[^"])*(YY|DD|HH|MON|MM[^I])|^("[^"]
 func (b *binder) numberOrDateToChar(f *function.Func, at int, x, format plan.Expr) (plan.Expr, error) {
 	asNumber := numberToChar(x, format)
 	known, isKnown := format.(*plan.Const)
-	b.varies = b.varies || b.isArg(format) || b.isArg(x)
+	b.dependOnArgs(format, x)
 	if plan.AsDate(x) == x || isKnown && !dateFormat().MatchString(known.Value.Str) {
 		return asNumber, nil
 	}

@@ -56,7 +56,9 @@ func countVarying(x plan.Expr) (n int) {
 // convertByType is convert with a result that may use x several times.
 func (b *binder) convertByType(x plan.Expr, to sqltype.Type, how castContext) (y plan.Expr, err error) {
 	if how != assignmentCast {
-		b.varies = b.varies || b.Dialect.Rules().SizedCasts && b.isArg(x) // the checks depend on its value
+		if b.Dialect.Rules().SizedCasts {
+			b.dependOnArgs(x) // the checks depend on its value
+		}
 	} else if !b.strictCasts() || plan.IsAlwaysNull(x) {
 		return b.inZone(x, to), nil
 	}

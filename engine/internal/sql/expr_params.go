@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -72,7 +73,7 @@ func (b *binder) argAs(x plan.Expr, t sqltype.Type) plan.Expr {
 		return x
 	}
 	if a.Datum != nil && t.Of != column.NoKind { // another value might change, even if this one does not
-		b.varies = true
+		b.dependOn(x)
 	}
 	v, k, ok := a.As(t, b.zone.name, b.warnOfArg)
 	if !ok {
@@ -261,6 +262,46 @@ func isTimeOrLength(x plan.Expr) bool {
 	return of.IsTime() || of == column.Time || of == column.Interval
 }
 
+// dependOn notes that the plan depends on the values of the parameters in xs. A DataFrame has such
+// values in the key of its cached plan. The plan of any other statement is then not cached.
+func (b *binder) dependOn(xs ...plan.Expr) {
+	if b.steps != nil {
+		b.inspected = append(b.inspected, xs...)
+	} else if len(b.params) > 0 {
+		b.varies = true
+	}
+}
+
+// dependOnArgs is dependOn for those of xs that are parameters themselves.
+func (b *binder) dependOnArgs(xs ...plan.Expr) {
+	for _, x := range xs {
+		if b.isArg(x) {
+			b.dependOn(x)
+		}
+	}
+}
+
+// fixedArgs returns the indexes of the values that dependOn has noted.
+func (b *binder) fixedArgs() map[int]bool {
+	indexes, seen := map[int]bool{}, map[plan.Expr]bool{}
+	for todo := slices.Clone(b.inspected); len(todo) > 0; todo = todo[1:] {
+		x := todo[0]
+		if x == nil || seen[x] {
+			continue
+		}
+		seen[x], todo = true, append(todo, plan.Children(x)...)
+		switch x := x.(type) {
+		case *plan.Call:
+			todo = append(todo, x.Body)
+		case *plan.Const:
+			if tok, ok := b.fromArgs[x]; ok {
+				indexes[b.params[tok].Index] = true
+			}
+		}
+	}
+	return indexes
+}
+
 // argConstants returns Bound.Args.
 func (b *binder) argConstants() map[*plan.Const]int {
 	of, seen := map[*plan.Const]int{}, map[int]bool{}
@@ -270,5 +311,7 @@ func (b *binder) argConstants() map[*plan.Const]int {
 	if len(seen) < len(b.params) && b.steps == nil {
 		return nil
 	}
+	inspected := b.fixedArgs()
+	maps.DeleteFunc(of, func(_ *plan.Const, index int) bool { return inspected[index] })
 	return of
 }

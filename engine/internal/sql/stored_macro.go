@@ -142,7 +142,7 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o ou
 	if err != nil {
 		return o, true, err
 	}
-	b.varies = b.varies || len(b.params) > 0 // the macro may look at their values
+	b.dependOn(args...) // the macro may look at their values
 	// The text has no reader: even in a view, a macro has the rights of the caller.
 	text := storedText{Query: m.Query, kind: "macro", name: name, key: key, macro: newExpansion(m)}
 	o, err = b.bindStored(e.Lo, text, func(v *binder) (outcome, error) {
