@@ -2,7 +2,7 @@ package frame
 
 import (
 	"cmp"
-	"fmt"
+	"math"
 	"sort"
 	"strconv"
 	"strings"
@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/names"
 )
 
 // Query is the SQL of a DataFrame.
@@ -43,6 +42,7 @@ func render(last *cte, d syntax.Dialect) (*Query, error) {
 		return nil, err
 	}
 	r.prefix = r.freePrefix()
+	r.reserve()
 	before := "WITH "
 	for _, c := range r.order[:len(r.order)-1] {
 		r.text.WriteString(before + r.nameOf(c))
@@ -66,6 +66,20 @@ type renderer struct {
 	prefix string // the names of all CTEs start with this
 }
 
+// reserve makes room for the text and its places.
+func (r *renderer) reserve() {
+	const aroundCTE = 32 // a guess, in bytes
+	pieces, size := 0, aroundCTE*len(r.order)
+	for _, c := range r.order {
+		pieces += len(c.body)
+		for _, p := range c.body {
+			size += len(p.text)
+		}
+	}
+	r.places = make([]place, 0, pieces)
+	r.text.Grow(size)
+}
+
 func (r *renderer) nameOf(c *cte) string { return r.prefix + strconv.Itoa(r.nodes[c].number) }
 
 func (r *renderer) comment() string {
@@ -78,10 +92,11 @@ func (r *renderer) comment() string {
 
 // freePrefix returns a word that is nowhere in the text, so that the CTEs hide no table.
 func (r *renderer) freePrefix() string {
-	prefix, folded := "step", names.Fold("step")
+	prefix, folded := "step", "STEP"
 	for _, c := range r.order {
 		for _, p := range c.body {
-			for len(p.text) > len(prefix) && strings.Contains(names.Fold(p.text), folded) {
+			// For these letters, ToUpper is the same as the slower names.Fold.
+			for len(p.text) > len(prefix) && strings.Contains(strings.ToUpper(p.text), folded) {
 				prefix, folded = prefix+"_", folded+"_"
 			}
 		}
@@ -108,7 +123,8 @@ func (r *renderer) body(c *cte) {
 // open value it has only the type. It is "" if it would have more than limit bytes, and if the
 // query has a set, Go code or Go rows.
 func (q *Query) Key(limit int, isOpen func(arg int) bool) string {
-	key := codec.AppendText(codec.AppendText(nil, q.Text), q.Comment)
+	key := make([]byte, 0, 1024) // most keys fit, and need no heap
+	key = codec.AppendText(codec.AppendText(key, q.Text), q.Comment)
 	key = strconv.AppendBool(key, q.Steps.Renames)
 	for _, name := range q.Steps.Names {
 		key = codec.AppendText(append(key, ','), name)
@@ -126,16 +142,25 @@ func (q *Query) Key(limit int, isOpen func(arg int) bool) string {
 		if a.Set != nil || len(key)+len(a.List)+len(a.Value.Str) > limit {
 			return ""
 		}
-		key = fmt.Appendf(key, ";%t %d %q %q %q", a.List != nil, a.Kind.Byte(), a.Kind.Arg().Str, a.Kind.Details(),
-			a.Go.Encode())
-		for _, v := range append([]column.Value{a.Value}, a.List...) {
-			key = fmt.Appendf(key, ",%d %t %d %b %q", v.Type, v.Valid, v.Int, v.Float, v.Str)
+		key = codec.AppendFlag(append(key, ';', a.Kind.Byte()), a.List != nil)
+		key = codec.AppendText(codec.AppendText(key, a.Kind.Arg().Str), a.Kind.Details())
+		key = appendValue(codec.AppendText(key, string(a.Go.Encode())), a.Value)
+		for _, v := range a.List {
+			key = appendValue(key, v)
 		}
 	}
 	if len(key) > limit {
 		return ""
 	}
 	return string(key)
+}
+
+// appendValue appends all fields of v to a key.
+func appendValue(key []byte, v column.Value) []byte {
+	key = codec.AppendFlag(append(key, ',', byte(v.Type)), v.Valid)
+	key = append(strconv.AppendInt(key, v.Int, 16), ' ')
+	key = append(strconv.AppendUint(key, math.Float64bits(v.Float), 16), ' ')
+	return codec.AppendText(key, v.Str)
 }
 
 // Locate returns an error of a statement that has the text of q, with the method and the columns

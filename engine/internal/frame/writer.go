@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -42,7 +43,11 @@ func Generate(last *Step, t Target) (*Query, error) {
 			out.ids = append(out.ids, quote(name))
 		}
 	}
-	w.selectAs(in.all(), out)
+	if t.Local && len(out.ids) > 0 { // the same text, without the cost of an Expr for each column
+		w.print("SELECT " + strings.Join(out.ids, ", "))
+	} else {
+		w.selectAs(in.all(), out)
+	}
 	w.print(" FROM ", in)
 	if w.err != nil {
 		return nil, w.err
