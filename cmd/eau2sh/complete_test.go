@@ -40,7 +40,7 @@ func TestCompletion(t *testing.T) {
 		{"", "sel|", "select |", ""},
 		{"", "SEL|", "SELECT |", ""},
 		{"", "Sel|", "SELECT |", ""},
-		{"", "|", "|", "ALTER     BACKUP    CREATE    DETACH    EXPLAIN   LOAD      SHOW\nATTACH    COPY      DESCRIBE  DROP      KILL      SELECT    WITH\n"},
+		{"", "|", "|", "ALTER     COPY      DETACH    KILL      SELECT    WITH\nATTACH    CREATE    DROP      LOAD      SHOW\nBACKUP    DESCRIBE  EXPLAIN   RESTORE   UNDROP\n"},
 		{"", "ALTER CL|", "ALTER CLUSTER |", ""},
 		{"", "ALTER CLUSTER F|", "ALTER CLUSTER FORGET |", ""},
 		{"", "SELECT cluster F|", "SELECT cluster FROM |", ""},
@@ -90,7 +90,8 @@ func TestCompletion(t *testing.T) {
 		{"", ".once |le|", ".once |le|", ""},
 		{"", ".xyz a|", ".xyz a|", ""},
 		{"", "xyzzy|", "xyzzy|", ""},
-		{"", "SHOW |", "SHOW |", "CHUNKS     FUNCTIONS  NODES      QUERIES    REPLICAS   TABLES\n"},
+		{"", "SHOW |", "SHOW |", "CHUNKS     FUNCTIONS  HISTORY    NODES      QUERIES    REPLICAS   TABLES\n"},
+		{"", "undr|", "undrop |", ""},
 		{"", "select 1; show t|", "select 1; show tables |", ""},
 		{"", "select author fr|", "select author from |", ""}, // not FROM_DAYS(
 		{"", "select author from commits gr|", "select author from commits group |", ""},

@@ -12,7 +12,7 @@ var beforeTables = []string{"FROM", "JOIN", "INTO", "TABLE", "DESCRIBE", "SUMMAR
 // following maps a word to the keywords that can follow it, where nothing else can. "" is the
 // beginning of a statement.
 var following = map[string]string{
-	"":        "ALTER ATTACH BACKUP COPY CREATE DESCRIBE DETACH DROP EXPLAIN KILL LOAD SELECT SHOW WITH",
+	"":        "ALTER ATTACH BACKUP COPY CREATE DESCRIBE DETACH DROP EXPLAIN KILL LOAD RESTORE SELECT SHOW UNDROP WITH",
 	"ALTER":   "CLUSTER TABLE",
 	"CREATE":  "TABLE",
 	"CROSS":   "JOIN",
@@ -30,7 +30,8 @@ var following = map[string]string{
 	"ORDER":   "BY",
 	"OUTER":   "JOIN",
 	"RIGHT":   "JOIN OUTER",
-	"SHOW":    "CHUNKS FUNCTIONS NODES QUERIES REPLICAS TABLES",
+	"SHOW":    "CHUNKS FUNCTIONS HISTORY NODES QUERIES REPLICAS TABLES",
+	"UNDROP":  "SCHEMA TABLE",
 	"UNION":   "ALL SELECT",
 }
 
