@@ -12,7 +12,7 @@ import (
 )
 
 // compactNow does for table t what the compactor of n would.
-func compactNow(t *testing.T, n *Node) {
+func compactNow(t testing.TB, n *Node) {
 	id := n.Snapshot().ids.Get("t")
 	for {
 		merged, err := n.compactLogged(t.Context(), id)
@@ -74,13 +74,9 @@ func TestMergedVersionsAgreeWithAModel(t *testing.T) {
 		must(t, err)
 		m.check(n)
 		m.thin(n)
-		disk = disk.Crash(vfstest.Forget, m.Rand)
-		n.Close()
-		n = openQuiet(t, disk)
+		n, disk = m.crash(n, disk)
 	}
-	m.check(n)
-	eraseVersions(t, n)
-	must(t, wantNoLeftovers(n, disk))
+	m.checkAndErase(n, disk)
 }
 
 func TestChunksThatRetentionHasDeletedAreMerged(t *testing.T) {
@@ -131,12 +127,8 @@ func TestTheChunksOfScatteredUpdatesAreBundled(t *testing.T) {
 	m.versions = append(m.versions, m.present)
 	m.expireRows(n, 7)
 	must(t, n.Vacuum(t.Context(), "t"))
-	disk = disk.Crash(vfstest.Forget, m.Rand)
-	n.Close()
-	n = openQuiet(t, disk)
-	m.check(n)
-	eraseVersions(t, n)
-	must(t, wantNoLeftovers(n, disk))
+	n, disk = m.crash(n, disk)
+	m.checkAndErase(n, disk)
 }
 
 func TestFilesAndLogDoNotGrowWithCommits(t *testing.T) {

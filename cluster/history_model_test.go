@@ -187,6 +187,20 @@ func (m *historyModel) check(n *Node) (patched int) {
 	return patched
 }
 
+// crash cuts the power of n, and opens what is left on its disk.
+func (m *historyModel) crash(n *Node, disk *vfstest.Disk) (*Node, *vfstest.Disk) {
+	disk = disk.Crash(vfstest.Forget, m.Rand)
+	n.Close()
+	return openQuiet(m.T, disk), disk
+}
+
+// checkAndErase compares all versions, and checks that no file outlasts them.
+func (m *historyModel) checkAndErase(n *Node, disk *vfstest.Disk) {
+	m.check(n)
+	eraseVersions(m.T, n)
+	must(m, wantNoLeftovers(n, disk))
+}
+
 // eraseVersions removes all earlier versions, and checks that only the pieces of table t stay.
 func eraseVersions(t *testing.T, n *Node) {
 	for name := range n.Logged() {
@@ -212,9 +226,7 @@ func TestVersionsAgreeWithAModel(t *testing.T) {
 		m.thin(n)
 		must(t, n.Vacuum(t.Context(), "t"))
 		m.check(n)
-		disk = disk.Crash(vfstest.Forget, m.Rand)
-		n.Close()
-		n = openQuiet(t, disk)
+		n, disk = m.crash(n, disk)
 	}
 	if m.check(n) < 2 || len(m.removed) == 0 {
 		t.Error("the test has reached no earlier version with patches, or no gap")
