@@ -116,7 +116,8 @@
 // those that go, so all nodes keep the same.
 //
 // The last version with a definition records the ids of the objects that this names, and their
-// definitions (history_objects.go). Package statement finds them again by these ids.
+// definitions (history_objects.go). Package statement finds them again by these ids. The version
+// also records the views and foreign keys that its end took away (history_dependents.go).
 //
 // If such a table is dropped or replaced, it keeps its id and its versions. It loses its rows and
 // columns, and gets a hidden name that no list of tables has. Each version records its name, so

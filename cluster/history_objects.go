@@ -65,6 +65,9 @@ func (m Snapshot) endingObjects(ctx context.Context) map[string][]timetravel.Obj
 			all[id] = m.objectsOf(ctx, name)
 		}
 	}
+	if len(all) > 0 {
+		m.addLosses(ctx, all)
+	}
 	return all
 }
 

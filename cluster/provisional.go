@@ -119,6 +119,9 @@ func (n *Node) provisionally(ctx context.Context, next Entry, successor string) 
 // dependentsOf returns the ids of the objects that refer to the name of a table, which a provisional
 // change may have removed.
 func (n *Node) dependentsOf(ctx context.Context, table string) (ids []string) {
+	if names.Macro.Has(table) { // its callers do not prevent a DROP
+		return nil
+	}
 	now, needs, uses := n.Snapshot(), n.hooks.Needs, n.hooks.Uses
 	isTable := func(name string) bool { return strings.EqualFold(name, table) }
 	for _, l := range now.List() {

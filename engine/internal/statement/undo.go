@@ -129,7 +129,7 @@ func (s *statement) finishUndo(named []*undo) (*Result, error) {
 	return s.checkUndo(all)
 }
 
-// checkUndo checks restored tables when all are there.
+// checkUndo checks restored tables when all are there, and gives them back their dependents.
 func (s *statement) checkUndo(all []*undo) (*Result, error) {
 	var tables []*definition
 	for _, u := range all {
@@ -156,7 +156,11 @@ func (s *statement) checkUndo(all []*undo) (*Result, error) {
 		messages = append(messages, fmt.Sprintf("%s restored from version %d: %s", u.table, u.from.Number, rows))
 		r.Affected += u.from.Rows
 	}
-	r.Message = strings.Join(messages, "; ")
+	dependents, err := s.restoreDependents(all)
+	if err != nil {
+		return nil, s.at(all[0].ref, err)
+	}
+	r.Message = strings.Join(append(messages, dependents...), "; ")
 	return r, nil
 }
 

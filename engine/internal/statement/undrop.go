@@ -58,7 +58,7 @@ func (s *statement) tablesToUndrop(st *syntax.Undrop) (tables []syntax.Ref, _ er
 		return nil, syntax.NewCodedError(sqlstate.InvalidSchemaName, s.text, schema.Pos,
 			"no dropped table was in a schema "+schema.Name, onlyWithHistory, nil)
 	}
-	Warn(s.ctx, "views, and tables without a history, are not restored")
+	Warn(s.ctx, "tables without a history are not restored, nor are views that read no restored table")
 	return tables, nil
 }
 

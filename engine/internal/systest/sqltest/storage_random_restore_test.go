@@ -45,14 +45,22 @@ func (r *restoreTrial) undrop() {
 	r.db.run("DROP TABLE " + list + " CASCADE")
 	r.change(r.db, 8, randomRenames, r.other)
 	r.db.run("UNDROP TABLE " + list)
+	r.other.unpopulate()
 	want := r.other.state()
-	r.db.expect(want, withInitials(r.other.objects(), "sedqftrg")...) // Views stay dropped.
+	r.db.expect(want, r.other.objects()...)
 
-	r.db.run("DROP TABLE " + list)
+	r.db.run("DROP TABLE " + list + " CASCADE")
 	r.change(r.db, 6, []string{"DROP {MACRO <f>|{TYPE <e>|DOMAIN <d>|SEQUENCE <q>|SCHEMA <s>} CASCADE}"})
 	r.db.run("UNDROP TABLE " + list)
 	r.db.expect(want, slices.Concat(tables, r.db.objects())...) // Unused objects stay dropped.
 	r.db.expectNewIDs(tables)
+}
+
+// unpopulate leaves the materialized views as UNDROP does.
+func (db *scriptedDB) unpopulate() {
+	for _, name := range withInitials(db.objects(), "m") {
+		db.run("REFRESH MATERIALIZED VIEW " + name + " WITH NO DATA")
+	}
 }
 
 // undropSchema gets a schema back from its history, and then from a backup.
@@ -63,9 +71,11 @@ func (r *restoreTrial) undropSchema() {
 	r.change(r.db, 10, randomMistakes)
 	r.db.run("BACKUP INTO " + r.place)
 	want, tables := r.db.state(), withInitials(r.db.objects(), "t")
+	r.db.unpopulate()
+	unpopulated, views := r.db.state(), withInitials(r.db.objects(), "vm")
 	r.db.run("DROP SCHEMA s0 CASCADE")
 	r.db.run("UNDROP SCHEMA s0")
-	r.db.expect(want, slices.Concat(tables, r.db.objects())...)
+	r.db.expect(unpopulated, slices.Concat(tables, views, r.db.objects())...)
 	r.db.run("DROP SCHEMA s0 CASCADE")
 	r.db.run("RESTORE SCHEMA s0 FROM " + r.place + " WITH GRANTS")
 	r.db.expect(want)

@@ -146,6 +146,8 @@ func (db *scriptedDB) describe(name string) (lines []string) {
 		read("SELECT @(1), @(10)")
 	case "v", "m":
 		read("SHOW CREATE TABLE @")
+		// A type that was renamed and got its name back has gained its schema.
+		lines[0] = strings.ReplaceAll(lines[0], "AS public.e", "AS e")
 		ask("SELECT * FROM @") // The owner may lack a privilege.
 		ask("SELECT MAX(e1) FROM @")
 	case "t":

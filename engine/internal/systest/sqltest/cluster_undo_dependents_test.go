@@ -1,0 +1,132 @@
+package sqltest
+
+import (
+	"testing"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/enginetest"
+)
+
+var undoDependentScripts = map[string]string{
+	"views follow their tables, and come back once": `
+		CREATE TABLE t AS SELECT 1 AS a
+		CREATE TABLE u WITH (history = off) AS SELECT 2 AS b
+		CREATE MACRO twice(x) AS 2 * x
+		CREATE VIEW w AS SELECT twice(a + b) AS n FROM t, u
+		CREATE VIEW v AS SELECT n, a FROM w, t
+		CREATE MATERIALIZED VIEW m AS SELECT n FROM v
+		DROP TABLE t CASCADE
+		DROP MACRO twice
+		ALTER TABLE u RENAME TO x
+		CREATE TABLE u AS SELECT 9 AS b
+		BEGIN
+		UNDROP TABLE t
+		ROLLBACK
+		FROM v => error: unknown table
+		UNDROP TABLE t => warning: REFRESH MATERIALIZED VIEW m
+		REFRESH MATERIALIZED VIEW m
+		FROM v, m => 6 1 6
+		DROP VIEW v CASCADE
+		RESTORE TABLE t AT (VERSION=>1)
+		FROM v => error: unknown table`,
+	"a view waits for its last table": `
+		CREATE TABLE t AS SELECT 1 AS a
+		CREATE TABLE u AS SELECT 2 AS b
+		CREATE VIEW v AS SELECT a, b FROM t, u
+		DROP TABLE t, u CASCADE
+		UNDROP TABLE t => warning: view v stays dropped: it needs u
+		UNDROP TABLE u
+		FROM v => 1 2
+		DROP TABLE t CASCADE
+		UNDROP TABLE t AS x => warning: CREATE VIEW v AS SELECT a, b FROM t, u
+		FROM v => error: unknown table`,
+	"a view takes no name, and reads no other column": `
+		CREATE TABLE t AS SELECT 1 AS a
+		CREATE TABLE u AS SELECT 2 AS b, 3 AS c
+		CREATE VIEW v AS SELECT a FROM t
+		CREATE VIEW w AS SELECT a, b FROM t, u
+		DROP TABLE t CASCADE
+		CREATE VIEW v AS SELECT 7 AS n
+		ALTER TABLE u RENAME b TO d
+		ALTER TABLE u RENAME c TO b
+		UNDROP TABLE t => warning: another column of u is called b now
+		FROM v => 7`,
+	"a foreign key comes back if it holds": `
+		SET strict = true
+		CREATE TABLE p (id INT PRIMARY KEY)
+		CREATE TABLE c (x INT REFERENCES p ON DELETE CASCADE) WITH (history = off)
+		CREATE TABLE d (x INT REFERENCES p)
+		INSERT INTO p VALUES (1)
+		INSERT INTO c VALUES (1)
+		DROP TABLE p CASCADE
+		ALTER TABLE c RENAME x TO y
+		ALTER TABLE c RENAME TO e
+		INSERT INTO d VALUES (2)
+		UNDROP TABLE p => warning: ALTER TABLE d ADD CONSTRAINT d_x_fkey FOREIGN KEY (x) REFERENCES p(id)
+		INSERT INTO d VALUES (3)
+		INSERT INTO e VALUES (3) => error: would refer to
+		DELETE FROM p
+		SELECT COUNT(*) FROM e => 0`,
+	"dependents come back with a column or a key": `
+		SET strict = true
+		CREATE TABLE p (id INT PRIMARY KEY, n INT)
+		INSERT INTO p VALUES (1, 2)
+		CREATE TABLE c (x INT REFERENCES p)
+		CREATE VIEW v AS SELECT n FROM p
+		ALTER TABLE p DROP COLUMN n CASCADE
+		ALTER TABLE p DROP CONSTRAINT p_pkey CASCADE
+		RESTORE TABLE p AT (VERSION=>2)
+		FROM v => 2
+		INSERT INTO c VALUES (3) => error: would refer to`,
+	"a view keeps its owner and its grants": `
+		CREATE ROLE ann
+		CREATE ROLE gone
+		GRANT CREATE ON SCHEMA public TO ann
+		CREATE TABLE t AS SELECT 1 AS a
+		CREATE VIEW v AS FROM t
+		CREATE VIEW w AS FROM t
+		GRANT SELECT ON v TO ann
+		ALTER VIEW w OWNER TO gone
+		DROP TABLE t CASCADE
+		DROP ROLE gone
+		UNDROP TABLE t => warning: view w stays dropped: its owner was dropped
+		ALTER TABLE t OWNER TO ann
+		SET ROLE ann
+		FROM v => 1
+		DROP TABLE t CASCADE
+		UNDROP TABLE t => warning: view v stays dropped: it belongs to another role`,
+	"a macro was dropped beside its table": `
+		SET strict = true
+		CREATE MACRO fits(x) AS x < 5
+		CREATE TABLE t (n INT CHECK (fits(n)))
+		DROP MACRO fits
+		RESTORE TABLE t AT (VERSION=>1)
+		INSERT INTO t VALUES (4)
+		DROP MACRO fits
+		DROP TABLE t
+		UNDROP TABLE t
+		INSERT INTO t VALUES (5) => error: does not hold`,
+}
+
+func TestUndoRestoresDependents(t *testing.T) { runUndoScripts(t, undoDependentScripts) }
+
+func TestUndoRestoresDependentsAfterARestart(t *testing.T) {
+	o := engine.Options{Dir: t.TempDir(), History: "1 day"}
+	e := enginetest.OpenEngine(t, o)
+	enginetest.Expect(t, e, `
+		SET strict = true
+		CREATE SCHEMA s
+		CREATE TYPE s.e AS ENUM ('x')
+		CREATE TABLE s.p (id INT PRIMARY KEY)
+		INSERT INTO s.p VALUES (1)
+		CREATE TABLE c (p INT REFERENCES s.p)
+		CREATE VIEW s.v AS SELECT id, CAST('x' AS s.e) AS x FROM s.p
+		DROP SCHEMA s CASCADE`)
+	if err := e.Close(); err != nil {
+		t.Fatal(err)
+	}
+	enginetest.Expect(t, enginetest.OpenEngine(t, o), `
+		UNDROP SCHEMA s
+		FROM s.v => 1 x
+		INSERT INTO c VALUES (2) => error: would refer to`)
+}
