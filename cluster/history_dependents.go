@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/loaded"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/schemacodec"
@@ -49,7 +50,7 @@ func (m Snapshot) addLosses(ctx context.Context, objects map[string][]timetravel
 			clear(recorded)
 		}
 		if all := lost.appendOf(nil, name, recorded); all != nil {
-			o := timetravel.Loss{Columns: columns, Dependents: all}.Object()
+			o := storage.LossObject(timetravel.Loss{Columns: columns, Dependents: all})
 			objects[id] = append(objects[id], o)
 			bytes += len(o.Text)
 		}

@@ -65,7 +65,7 @@ func (m Snapshot) endingObjects(ctx context.Context) map[string][]timetravel.Obj
 			all[id] = m.objectsOf(ctx, name)
 		}
 	}
-	if len(all) > 0 {
+	if len(all) > 0 && m.HasVersions() {
 		m.addLosses(ctx, all)
 	}
 	return all

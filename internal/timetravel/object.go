@@ -9,7 +9,7 @@ import (
 )
 
 // Object is what a name meant in the definition of a version: a type, sequence, macro, parent table
-// or schema. The names of its fields are stored in a Loss.
+// or schema.
 type Object struct {
 	ID         string // see ObjectID; "" if release 4e2b92c8 has kept the object
 	Name, Text string // both are as they were stored
@@ -17,9 +17,7 @@ type Object struct {
 	Columns    []Column // only for a table
 	Changed    bool     // the commit that ended the version also dropped or changed the object
 
-	// These are not stored:
-	LatestText string `json:"-"` // the last Text that the history has for the ID
-	Earlier    bool   `json:"-"` // a macro that only earlier versions have recorded
+	LatestText string // the last Text that the history has for the ID; it is not stored
 }
 
 const idPrefix = "id "

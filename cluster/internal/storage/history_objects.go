@@ -14,7 +14,7 @@ const tagObjects tag = 16<<1 | ignorable
 
 // ObjectsOf returns the objects of a version, given those of the present one. Only the last version
 // with a definition has them, so each name means what it means in the nearest later version. The
-// rights are the latest ones. The macros of earlier versions follow: a call outlasts DROP MACRO.
+// rights are the latest ones.
 func (h *History) ObjectsOf(number uint64, present []timetravel.Object) []timetravel.Object {
 	latest := map[string]timetravel.Object{}
 	note := func(objects []timetravel.Object) {
@@ -24,13 +24,11 @@ func (h *History) ObjectsOf(number uint64, present []timetravel.Object) []timetr
 			}
 		}
 	}
-	objects := slices.Clip(present)
+	objects := present
 	note(present)
 	for _, d := range h.earlier.All() {
-		note(d.objects)
-		if d.Number < number {
-			objects = d.appendMacros(objects)
-		} else if d.objects != nil {
+		if d.Number >= number && d.objects != nil {
+			note(d.objects)
 			objects = d.objectsWith(objects)
 		}
 	}
@@ -40,18 +38,6 @@ func (h *History) ObjectsOf(number uint64, present []timetravel.Object) []timetr
 			o = latest[o.ID]
 		}
 		objects[i].LatestText, objects[i].Rights = o.Text, o.Rights
-	}
-	return objects
-}
-
-// appendMacros appends the macros of d whose names the objects of a later version lack.
-func (d *delta) appendMacros(objects []timetravel.Object) []timetravel.Object {
-	for _, o := range d.objects {
-		isSame := func(later timetravel.Object) bool { return later.Name == o.Name }
-		if names.Macro.Has(o.Name) && !slices.ContainsFunc(objects, isSame) {
-			o.Earlier = true
-			objects = append(objects, o)
-		}
 	}
 	return objects
 }

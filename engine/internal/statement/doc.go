@@ -40,5 +40,5 @@
 // Stored SQL has names, which a RENAME rewrites. A version of a table cannot be rewritten, so it
 // records the ids behind its names. versionNames.resolve (object_ids.go) gives their present names
 // to AT, RESTORE and UNDROP. The views and foreign keys that were dropped with a table come back
-// after it, each under a savepoint (undo_dependents.go).
+// after it with CASCADE, each under a savepoint (undo_dependents.go).
 package statement

@@ -24,7 +24,7 @@ func (s *statement) tryDrop(st *syntax.Drop) (*Result, error) {
 	if len(st.Names) == 1 {
 		if p, err := s.planDrop(st); err != nil {
 			return nil, err
-		} else if len(p.objects) <= 1 && p.altered == nil && s.historiesCalling(p) == nil {
+		} else if len(p.objects) <= 1 && p.altered == nil {
 			return s.dropInTurn(st, p)
 		}
 	}
@@ -147,9 +147,6 @@ func (s *statement) dropInTurn(st *syntax.Drop, p *dropPlan) (*Result, error) {
 		}
 	}
 	Warn(s.ctx, p.warnings...)
-	if err := s.recordMacros(p); err != nil {
-		return nil, err
-	}
 	for _, d := range p.altered {
 		if err := s.dropPart(d); err != nil {
 			return nil, err

@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/timetravel"
@@ -65,9 +64,6 @@ type versionNames struct {
 // is gone. If the history has no record of it, the object has only a name.
 func (v versionNames) resolve(d catalog.Dependency) (timetravel.Object, string) {
 	o := v.recorded(d.On)
-	if o.Earlier && (v.now.Has(o.Name) || sql.IsBuiltIn(names.Own(o.Name))) {
-		o = timetravel.Object{Name: o.Name}
-	}
 	if o.ID == "" {
 		return o, v.nameWithoutID(o, d)
 	} else if objectID(v.ctx, v.now, o.Name) == o.ID {

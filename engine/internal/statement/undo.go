@@ -26,6 +26,7 @@ type undo struct {
 
 	together []*undo           // all tables of the statement
 	renamed  map[string]string // the present names by those of the version
+	cascade  bool              // its lost dependents come back, too
 }
 
 func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
@@ -42,6 +43,7 @@ func (s *statement) restoreVersion(st *syntax.RestoreVersion) (*Result, error) {
 			if err != nil {
 				return nil, s.at(ref, err)
 			}
+			u.cascade = st.Cascade
 			all = append(all, u)
 		}
 		return s.finishRestoreAt(point, all)
@@ -129,7 +131,7 @@ func (s *statement) finishUndo(named []*undo) (*Result, error) {
 	return s.checkUndo(all)
 }
 
-// checkUndo checks restored tables when all are there, and gives them back their dependents.
+// checkUndo checks restored tables when all are there, and then sees to their lost dependents.
 func (s *statement) checkUndo(all []*undo) (*Result, error) {
 	var tables []*definition
 	for _, u := range all {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
@@ -13,6 +14,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/loaded"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/schemacodec"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/timetravel"
@@ -30,13 +33,20 @@ type lostDependent struct {
 // errNotLost means that a dependent needs neither a restore nor a warning.
 var errNotLost = errors.New("the dependent is not lost")
 
+// errNoCascade means that the statement has not asked for a dependent.
+var errNoCascade = errors.New("the statement has no CASCADE")
+
+// maxLostWarnings is how many dependents get a warning of their own. The others share one.
+const maxLostWarnings = 10
+
 // restoreDependents is called when all tables are back. It returns a message for each dependent.
 func (s *statement) restoreDependents(all []*undo) (messages []string, _ error) {
 	var lost []*lostDependent
 	for _, u := range all {
 		lost = append(lost, u.lostDependents()...)
 	}
-	tx := cluster.TxOf(s.ctx)
+	var left, refreshes []string
+	tx, needsCascade := cluster.TxOf(s.ctx), false
 	for _, d := range inOrderOfNeeds(lost) {
 		before, warned := tx.Savepoint(), s.countWarnings()
 		err := d.restore()
@@ -48,21 +58,47 @@ func (s *statement) restoreDependents(all []*undo) (messages []string, _ error) 
 		switch {
 		case err == nil:
 			messages = append(messages, d.title()+" restored")
+			if d.schema.Materialized.Query != "" {
+				refreshes = append(refreshes, "REFRESH MATERIALIZED VIEW "+syntax.Name(d.Name))
+			}
 		case s.isTransient(err), errors.Is(err, cluster.ErrStaleSnapshot), errors.Is(err, cluster.ErrNoMajority):
 			return nil, err
 		case !errors.Is(err, errNotLost):
-			why := bindingProblem(err, d.Name)
-			Warn(s.ctx, fmt.Sprintf("%s stays dropped: %s; it was: %s", d.title(), why, d.text()))
+			why := objstore.Redact(bindingProblem(err, d.Name))
+			left = append(left, fmt.Sprintf("%s stays dropped: %s; it was: %s", d.title(), why, d.text()))
+			needsCascade = needsCascade || errors.Is(err, errNoCascade)
 		}
 	}
+	if len(left) > maxLostWarnings {
+		rest := strings.Join(left[maxLostWarnings:], ";\n")
+		left = append(left[:maxLostWarnings], rest)
+	}
+	Warn(s.ctx, left...)
+	if refreshes != nil {
+		Warn(s.ctx, "a restored materialized view has no rows until "+strings.Join(refreshes, "; "))
+	}
+	if needsCascade {
+		Warn(s.ctx, cascadeAdvice(lost))
+	}
 	return messages, nil
+}
+
+// cascadeAdvice tells how to get dependents when their tables are back, and UNDROP no longer applies.
+func cascadeAdvice(lost []*lostDependent) string {
+	var statements []string
+	for _, d := range lost {
+		table := syntax.Name(names.Absolute(d.of.table))
+		statements = append(statements, fmt.Sprintf("RESTORE TABLE %s AT (VERSION => %d) CASCADE", table, d.of.from.Number))
+	}
+	return "CASCADE brings back such views and foreign keys; it would undo later changes, so before any, write " +
+		strings.Join(slices.Compact(statements), "; ")
 }
 
 // lostDependents returns those of the losses that u reverses, newest first.
 func (u *undo) lostDependents() (all []*lostDependent) {
 	losses, err := timetravel.Losses(u.from.objects)
 	if err != nil {
-		Warn(u.s.ctx, "the views and foreign keys that were dropped with "+u.table+" stay dropped: "+err.Error())
+		Warn(u.s.ctx, u.unreadableLoss())
 	}
 	for _, loss := range losses {
 		if !u.reverses(loss) {
@@ -73,7 +109,7 @@ func (u *undo) lostDependents() (all []*lostDependent) {
 			err := schemacodec.Decode(d.Schema, &d.schema, new(loaded.Files))
 			lacksKey := d.ForeignKey && (len(d.schema.ForeignKeys) != 1 || len(d.Needs) != 1)
 			if err != nil || lacksKey {
-				Warn(u.s.ctx, "what "+d.Name+" lost with "+u.table+" stays dropped: its definition cannot be read")
+				Warn(u.s.ctx, u.unreadableLoss())
 				continue
 			}
 			all = append(all, d)
@@ -82,18 +118,22 @@ func (u *undo) lostDependents() (all []*lostDependent) {
 	return all
 }
 
-// reverses reports whether u brings back what the table lost. If an earlier undo has done that,
-// the dependents may have been dropped on purpose since.
+func (u *undo) unreadableLoss() string {
+	return "some views or foreign keys on " + u.table + " stay dropped: their definitions cannot be read"
+}
+
+// reverses reports whether u brings back what the table lost. With CASCADE, an earlier undo
+// may have done that already.
 func (u *undo) reverses(loss timetravel.Loss) bool {
 	if u.from.IsDropped() {
 		return true
 	} else if len(loss.Columns) == 0 {
-		return len(u.Keys) > len(u.before.Keys)
+		return u.cascade || len(u.Keys) > len(u.before.Keys)
 	}
 	lacksAll := func(s *cluster.Schema) bool {
 		return len(timetravel.MissingColumns(loss.Columns, timetravel.ColumnsOf(s))) == len(loss.Columns)
 	}
-	return lacksAll(u.before) && !lacksAll(&u.Schema)
+	return (u.cascade || lacksAll(u.before)) && !lacksAll(&u.Schema)
 }
 
 // inOrderOfNeeds returns the first dependent with each title, after the views that it reads.
@@ -139,8 +179,11 @@ func (d *lostDependent) text() string {
 			pgcatalog.ForeignKeyText(k, syntax.Name(k.Table), syntax.Name)
 	}
 	in := versionNames{openVersion: &openVersion{objects: d.Needs}}
-	query := sqltext.Unmarked(storedQuery(catalog.Object{Text: d.Text, Schema: &d.schema}))
-	query = sql.RedactStored(query, func(macro string) string { return in.recorded(macro).Text })
+	stored := sqltext.Unmarked(storedQuery(catalog.Object{Text: d.Text, Schema: &d.schema}))
+	query := sql.RedactStored(stored, func(macro string) string { return in.recorded(macro).Text })
+	if query != stored {
+		Warn(d.s.ctx, redactedWarning)
+	}
 	if d.Text == "" {
 		return materializedText(d.Name, query, d.schema)
 	}
@@ -173,6 +216,8 @@ func (d *lostDependent) restoreForeignKey() (err error) {
 		return errNotLost
 	} else if err := s.allow(access.Own, child); err != nil {
 		return err
+	} else if !d.of.cascade {
+		return errNoCascade
 	} else if err := cluster.TxOf(s.ctx).LockSchema(s.ctx, child); err != nil {
 		return err
 	}

@@ -33,16 +33,19 @@ func (c *Core) objectsOf(ctx context.Context, in cluster.Snapshot, table string)
 			all = append(all, name)
 		}
 	}
-	if !names.Table.Has(table) {
+	mayComeBack := in.HasVersions() && names.Table.Has(table) && objects.Query(table) != ""
+	if o.Text != "" && !mayComeBack {
 		return all
 	}
-	if in.HasVersions() {
+	if mayComeBack || o.Schema != nil && o.Schema.History != "" {
 		isListed := func(name string) bool { return slices.Contains(all, name) }
 		all = append(all, slices.DeleteFunc(objects.Reachable(o), isListed)...)
 	}
-	for _, d := range objects.Dependents(ctx, table, false) {
-		if d.Part == catalog.Owner && !slices.Contains(all, d.Object) {
-			all = append(all, d.Object)
+	if o.Text == "" { // only a table owns sequences
+		for _, d := range objects.Dependents(ctx, table, false) {
+			if d.Part == catalog.Owner && !slices.Contains(all, d.Object) {
+				all = append(all, d.Object)
+			}
 		}
 	}
 	for _, name := range append(slices.Clone(all), table) {
@@ -51,38 +54,6 @@ func (c *Core) objectsOf(ctx context.Context, in cluster.Snapshot, table string)
 		}
 	}
 	return all
-}
-
-// historiesCalling returns the tables with a history that outlast p, and call one of its macros.
-// Nothing else ends their versions, which must record the macros.
-func (s *statement) historiesCalling(p *dropPlan) (tables []string) {
-	if !slices.ContainsFunc(slices.Collect(maps.Keys(p.objects)), names.Macro.Has) {
-		return nil
-	}
-	isDropped := func(name string) bool {
-		_, dropped := p.objects[name]
-		return dropped
-	}
-	for _, v := range s.now().Versions("") {
-		o := catalog.Object{Name: v.Table, Schema: s.now().LoggedSchema(v.Table)}
-		if !isDropped(o.Name) && slices.ContainsFunc(s.catalog().Reachable(o), isDropped) {
-			tables = append(tables, o.Name)
-		}
-	}
-	slices.Sort(tables)
-	return tables
-}
-
-// recordMacros gives the historiesCalling a new version. Without a majority it can only warn.
-func (s *statement) recordMacros(p *dropPlan) error {
-	for _, table := range s.historiesCalling(p) {
-		if cluster.TxOf(s.ctx) == nil {
-			Warn(s.ctx, "the history of "+table+" does not keep the dropped macro")
-		} else if err := s.editSchema(table, func(*cluster.Schema) {}); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // restoreSchema makes the schema of a version or of one of its objects again, if it is gone.
@@ -240,10 +211,9 @@ func (u *undo) placeOf(o timetravel.Object) (string, error) {
 // not do that, the version stays with the old name, which checkNeeds looks up.
 func (u *undo) recreate(o timetravel.Object) (string, error) {
 	kind, _ := names.KindOf(o.Name)
-	isOptional := o.ID != "" && (!o.Changed || kind == names.Macro)
 	name, err := u.placeOf(o)
 	switch {
-	case errors.Is(err, access.ErrDenied) && isOptional:
+	case errors.Is(err, access.ErrDenied) && !o.Changed && o.ID != "":
 		Warn(u.s.ctx, kind.String()+" "+o.Name+" was dropped, and is not restored: "+err.Error())
 		return "", nil
 	case err != nil:
@@ -279,7 +249,7 @@ func (u *undo) definitionOf(o timetravel.Object, name string) (catalog.Definitio
 	return catalog.DecodeType(translated.Text), err
 }
 
-// warnOfUnboundChecks tells of CHECKs whose macros are missing, or have other parameters by now.
+// warnOfUnboundChecks tells of CHECKs whose macros were dropped or replaced beside the live table.
 func (u *undo) warnOfUnboundChecks() error {
 	if !u.Strict || len(u.Checks) == 0 {
 		return nil

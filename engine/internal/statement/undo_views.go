@@ -32,6 +32,8 @@ func (d *lostDependent) restoreView() error {
 		return errors.New("its owner was dropped")
 	case s.session.isLimited(s.ctx) && !s.core.Roles(s.ctx).Allows(s.session.CurrentRole(s.ctx), access.Own, acl):
 		return access.Deniedf("it belongs to another role")
+	case !d.of.cascade:
+		return errNoCascade
 	}
 	u := &undo{
 		definition: definition{s: s, table: d.Name}, ref: d.of.ref, before: &cluster.Schema{},
@@ -132,6 +134,5 @@ func (d *lostDependent) storeView(o catalog.Object, rights access.Rights) error 
 	schema := *o.Schema
 	schema.Materialized.Unpopulated = true
 	w.Define(schema)
-	Warn(s.ctx, d.title()+" has no rows until REFRESH MATERIALIZED VIEW "+syntax.Name(o.Name))
 	return w.Commit(ctx)
 }

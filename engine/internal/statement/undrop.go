@@ -30,6 +30,7 @@ func (s *statement) undrop(st *syntax.Undrop) (*Result, error) {
 			if err != nil {
 				return nil, s.at(ref, err)
 			}
+			u.cascade = st.Cascade
 			all = append(all, u)
 		}
 		return s.finishUndo(all)
@@ -58,7 +59,11 @@ func (s *statement) tablesToUndrop(st *syntax.Undrop) (tables []syntax.Ref, _ er
 		return nil, syntax.NewCodedError(sqlstate.InvalidSchemaName, s.text, schema.Pos,
 			"no dropped table was in a schema "+schema.Name, onlyWithHistory, nil)
 	}
-	Warn(s.ctx, "tables without a history are not restored, nor are views that read no restored table")
+	if st.Cascade {
+		Warn(s.ctx, "tables without a history are not restored, nor are views that read no restored table")
+	} else {
+		Warn(s.ctx, "views, and tables without a history, are not restored")
+	}
 	return tables, nil
 }
 

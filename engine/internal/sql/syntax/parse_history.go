@@ -5,19 +5,22 @@ import (
 	"github.com/eau2db/eau2/internal/timetravel"
 )
 
-// RestoreVersion is RESTORE TABLE t, … AT (…).
+// RestoreVersion is RESTORE TABLE t, … AT (…) [CASCADE].
 type RestoreVersion struct {
-	Tables []Ref
-	Query  *Query // FROM t AT (…), with the last of them
+	Tables  []Ref
+	Query   *Query // FROM t AT (…), with the last of them
+	Cascade bool
 }
 
 // Properties implements Statement.
 func (*RestoreVersion) Properties() Properties { return writer("RESTORE") }
 
-// Undrop is UNDROP TABLE t, …, UNDROP TABLE t AS u, or UNDROP SCHEMA s.
+// Undrop is UNDROP TABLE t, …, UNDROP TABLE t AS u, or UNDROP SCHEMA s, each with an optional
+// CASCADE.
 type Undrop struct {
 	Tables     []Ref
 	As, Schema Ref
+	Cascade    bool
 }
 
 // Properties implements Statement.
@@ -29,7 +32,7 @@ type ShowHistory struct{ Table Ref }
 // Properties implements Statement.
 func (*ShowHistory) Properties() Properties { return reader("SHOW HISTORY") }
 
-const restoreVersionUsage = "RESTORE TABLE t, … AT (TIMESTAMP => '2024-01-31 12:00:00'), " +
+const restoreVersionUsage = "RESTORE TABLE t, … AT (TIMESTAMP => '2024-01-31 12:00:00') [CASCADE], " +
 	"or for one table AT (VERSION => 12)"
 
 // restoreVersion reads what follows RESTORE TABLE t, …. name is the first token of the last table.
@@ -37,7 +40,11 @@ func (p *parser) restoreVersion(tables []Ref, name int) (Statement, error) {
 	if !p.isAt() {
 		return nil, p.expected("AT (… => …)", restoreVersionUsage)
 	}
-	body, err := parseTokens(p.Tokens, name, p.end, func(q *queryParser) *ast.Query {
+	end, cascade := p.end, p.is(p.end-1, "cascade")
+	if cascade {
+		end--
+	}
+	body, err := parseTokens(p.Tokens, name, end, func(q *queryParser) *ast.Query {
 		t := &ast.Source{Of: q.qualified()}
 		q.atSnapshot(t)
 		t.Span = q.span(name)
@@ -46,11 +53,11 @@ func (p *parser) restoreVersion(tables []Ref, name int) (Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &RestoreVersion{tables, &Query{Tokens: p.Tokens, Body: body, Lo: name, Hi: p.end}}, nil
+	return &RestoreVersion{tables, &Query{Tokens: p.Tokens, Body: body, Lo: name, Hi: end}, cascade}, nil
 }
 
 func (p *parser) undrop() (_ Statement, err error) {
-	const usage = "UNDROP TABLE t [AS u], UNDROP TABLE t, u, or UNDROP SCHEMA s"
+	const usage = "UNDROP TABLE t [AS u], UNDROP TABLE t, u [CASCADE], or UNDROP SCHEMA s [CASCADE]"
 	st := &Undrop{}
 	switch {
 	case p.accept("schema"):
@@ -70,6 +77,7 @@ func (p *parser) undrop() (_ Statement, err error) {
 	if err != nil {
 		return nil, err
 	}
+	st.Cascade = p.accept("cascade")
 	return p.finish(st, usage)
 }
 

@@ -1,6 +1,8 @@
 package sqltest
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
@@ -8,7 +10,7 @@ import (
 )
 
 var undoDependentScripts = map[string]string{
-	"views follow their tables, and come back once": `
+	"views follow their tables": `
 		CREATE TABLE t AS SELECT 1 AS a
 		CREATE TABLE u WITH (history = off) AS SELECT 2 AS b
 		CREATE MACRO twice(x) AS 2 * x
@@ -20,10 +22,10 @@ var undoDependentScripts = map[string]string{
 		ALTER TABLE u RENAME TO x
 		CREATE TABLE u AS SELECT 9 AS b
 		BEGIN
-		UNDROP TABLE t
+		UNDROP TABLE t CASCADE
 		ROLLBACK
 		FROM v => error: unknown table
-		UNDROP TABLE t => warning: REFRESH MATERIALIZED VIEW m
+		UNDROP TABLE t CASCADE => warning: REFRESH MATERIALIZED VIEW m
 		REFRESH MATERIALIZED VIEW m
 		FROM v, m => 6 1 6
 		DROP VIEW v CASCADE
@@ -34,8 +36,8 @@ var undoDependentScripts = map[string]string{
 		CREATE TABLE u AS SELECT 2 AS b
 		CREATE VIEW v AS SELECT a, b FROM t, u
 		DROP TABLE t, u CASCADE
-		UNDROP TABLE t => warning: view v stays dropped: it needs u
-		UNDROP TABLE u
+		UNDROP TABLE t CASCADE => warning: view v stays dropped: it needs u
+		UNDROP TABLE u CASCADE
 		FROM v => 1 2
 		DROP TABLE t CASCADE
 		UNDROP TABLE t AS x => warning: CREATE VIEW v AS SELECT a, b FROM t, u
@@ -49,7 +51,7 @@ var undoDependentScripts = map[string]string{
 		CREATE VIEW v AS SELECT 7 AS n
 		ALTER TABLE u RENAME b TO d
 		ALTER TABLE u RENAME c TO b
-		UNDROP TABLE t => warning: another column of u is called b now
+		UNDROP TABLE t CASCADE => warning: another column of u is called b now
 		FROM v => 7`,
 	"a foreign key comes back if it holds": `
 		SET strict = true
@@ -62,7 +64,7 @@ var undoDependentScripts = map[string]string{
 		ALTER TABLE c RENAME x TO y
 		ALTER TABLE c RENAME TO e
 		INSERT INTO d VALUES (2)
-		UNDROP TABLE p => warning: ALTER TABLE d ADD CONSTRAINT d_x_fkey FOREIGN KEY (x) REFERENCES p(id)
+		UNDROP TABLE p CASCADE => warning: ALTER TABLE d ADD CONSTRAINT d_x_fkey FOREIGN KEY (x) REFERENCES p(id)
 		INSERT INTO d VALUES (3)
 		INSERT INTO e VALUES (3) => error: would refer to
 		DELETE FROM p
@@ -75,7 +77,7 @@ var undoDependentScripts = map[string]string{
 		CREATE VIEW v AS SELECT n FROM p
 		ALTER TABLE p DROP COLUMN n CASCADE
 		ALTER TABLE p DROP CONSTRAINT p_pkey CASCADE
-		RESTORE TABLE p AT (VERSION=>2)
+		RESTORE TABLE p AT (VERSION=>2) CASCADE
 		FROM v => 2
 		INSERT INTO c VALUES (3) => error: would refer to`,
 	"a view keeps its owner and its grants": `
@@ -89,23 +91,47 @@ var undoDependentScripts = map[string]string{
 		ALTER VIEW w OWNER TO gone
 		DROP TABLE t CASCADE
 		DROP ROLE gone
-		UNDROP TABLE t => warning: view w stays dropped: its owner was dropped
+		UNDROP TABLE t CASCADE => warning: view w stays dropped: its owner was dropped
 		ALTER TABLE t OWNER TO ann
 		SET ROLE ann
 		FROM v => 1
 		DROP TABLE t CASCADE
-		UNDROP TABLE t => warning: view v stays dropped: it belongs to another role`,
-	"a macro was dropped beside its table": `
+		UNDROP TABLE t CASCADE => warning: view v stays dropped: it belongs to another role`,
+	"without CASCADE they stay dropped, and the advice works": `
 		SET strict = true
-		CREATE MACRO fits(x) AS x < 5
-		CREATE TABLE t (n INT CHECK (fits(n)))
-		DROP MACRO fits
-		RESTORE TABLE t AT (VERSION=>1)
-		INSERT INTO t VALUES (4)
-		DROP MACRO fits
-		DROP TABLE t
-		UNDROP TABLE t
-		INSERT INTO t VALUES (5) => error: does not hold`,
+		CREATE TABLE t (a INT PRIMARY KEY)
+		CREATE TABLE c (x INT REFERENCES t)
+		CREATE VIEW v AS SELECT a FROM t
+		DROP TABLE t CASCADE
+		UNDROP TABLE t => warning: ALTER TABLE c ADD CONSTRAINT c_x_fkey FOREIGN KEY (x) REFERENCES t(a)
+		CREATE VIEW v AS SELECT 7 AS n
+		INSERT INTO c VALUES (1)
+		DELETE FROM c
+		RESTORE TABLE t AT (VERSION=>1) CASCADE => warning: view v stays dropped: its name is taken
+		INSERT INTO c VALUES (1) => error: would refer to
+		FROM v => 7`,
+}
+
+func TestUndropNamesEachLostViewInFewWarnings(t *testing.T) {
+	e := enginetest.OpenEngine(t, engine.Options{History: "1 day"})
+	enginetest.Expect(t, e, "CREATE TABLE t AS SELECT 1 AS a")
+	for i := range 20 {
+		enginetest.Expect(t, e, fmt.Sprintf("CREATE VIEW v%d AS SELECT a FROM t", i))
+	}
+	enginetest.Expect(t, e, "DROP TABLE t CASCADE")
+	r, err := e.Exec(t.Context(), "UNDROP TABLE t")
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := strings.Join(r.Warnings, "\n")
+	if len(r.Warnings) > 12 || strings.Count(all, "CREATE VIEW") != 20 {
+		t.Errorf("%d warnings:\n%s", len(r.Warnings), all)
+	}
+	_, advice, _ := strings.Cut(all, "write ")
+	if _, err := e.Exec(t.Context(), advice); err != nil {
+		t.Fatal(err)
+	}
+	enginetest.Expect(t, e, "SELECT v0.a + v19.a FROM v0, v19 => 2")
 }
 
 func TestUndoRestoresDependents(t *testing.T) { runUndoScripts(t, undoDependentScripts) }
@@ -126,7 +152,7 @@ func TestUndoRestoresDependentsAfterARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	enginetest.Expect(t, enginetest.OpenEngine(t, o), `
-		UNDROP SCHEMA s
+		UNDROP SCHEMA s CASCADE
 		FROM s.v => 1 x
 		INSERT INTO c VALUES (2) => error: would refer to`)
 }

@@ -136,7 +136,7 @@ var undoByIDScripts = map[string]string{
 		CREATE TABLE p (a INT UNIQUE, b INT UNIQUE)
 		CREATE TABLE c (x INT REFERENCES p (a))
 		CREATE TABLE t (n INT CHECK (fits(n)))
-		CREATE OR REPLACE MACRO fits(x, y) AS x < y
+		DROP MACRO fits
 		RESTORE TABLE t AT (VERSION=>1) => warning: t takes no rows until t_n_check can be bound
 		DROP TABLE c
 		ALTER TABLE p DROP a

@@ -44,14 +44,14 @@ func (r *restoreTrial) undrop() {
 	list := strings.Join(tables, ", ")
 	r.db.run("DROP TABLE " + list + " CASCADE")
 	r.change(r.db, 8, randomRenames, r.other)
-	r.db.run("UNDROP TABLE " + list)
+	r.db.run("UNDROP TABLE " + list + " CASCADE")
 	r.other.unpopulate()
 	want := r.other.state()
 	r.db.expect(want, r.other.objects()...)
 
 	r.db.run("DROP TABLE " + list + " CASCADE")
 	r.change(r.db, 6, []string{"DROP {MACRO <f>|{TYPE <e>|DOMAIN <d>|SEQUENCE <q>|SCHEMA <s>} CASCADE}"})
-	r.db.run("UNDROP TABLE " + list)
+	r.db.run("UNDROP TABLE " + list + " CASCADE")
 	r.db.expect(want, slices.Concat(tables, r.db.objects())...) // Unused objects stay dropped.
 	r.db.expectNewIDs(tables)
 }
@@ -74,7 +74,7 @@ func (r *restoreTrial) undropSchema() {
 	r.db.unpopulate()
 	unpopulated, views := r.db.state(), withInitials(r.db.objects(), "vm")
 	r.db.run("DROP SCHEMA s0 CASCADE")
-	r.db.run("UNDROP SCHEMA s0")
+	r.db.run("UNDROP SCHEMA s0 CASCADE")
 	r.db.expect(unpopulated, slices.Concat(tables, views, r.db.objects())...)
 	r.db.run("DROP SCHEMA s0 CASCADE")
 	r.db.run("RESTORE SCHEMA s0 FROM " + r.place + " WITH GRANTS")
