@@ -33,16 +33,19 @@ func (c *Core) objectsOf(ctx context.Context, in cluster.Snapshot, table string)
 			all = append(all, name)
 		}
 	}
-	if o.Text != "" { // only a table owns sequences
+	mayComeBack := in.HasVersions() && names.Table.Has(table) && objects.Query(table) != ""
+	if o.Text != "" && !mayComeBack {
 		return all
 	}
-	if o.Schema != nil && o.Schema.History != "" {
+	if mayComeBack || o.Schema != nil && o.Schema.History != "" {
 		isListed := func(name string) bool { return slices.Contains(all, name) }
 		all = append(all, slices.DeleteFunc(objects.Reachable(o), isListed)...)
 	}
-	for _, d := range objects.Dependents(ctx, table, false) {
-		if d.Part == catalog.Owner && !slices.Contains(all, d.Object) {
-			all = append(all, d.Object)
+	if o.Text == "" { // only a table owns sequences
+		for _, d := range objects.Dependents(ctx, table, false) {
+			if d.Part == catalog.Owner && !slices.Contains(all, d.Object) {
+				all = append(all, d.Object)
+			}
 		}
 	}
 	for _, name := range append(slices.Clone(all), table) {
