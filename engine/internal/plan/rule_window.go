@@ -14,7 +14,10 @@ func (p *pusher) pushWindow(n *Window, conds []Expr) Node {
 	if p.numbers == nil && len(conds) > 0 && n.onlyNumbers() {
 		p.numbers = findSortNumbers(p.root)
 	}
-	through, stay := split(conds, func(e Expr) bool { return p.numbers[n] || n.byPartition(e) })
+	through, stay := split(conds, func(e Expr) bool {
+		// Below a join, a condition might fail for rows that never reach the window.
+		return n.byPartition(e) || p.numbers[n] && (cost(e) < mayFail || Rescannable(n.Input))
+	})
 	w := *n
 	w.Input = p.push(n.Input, through)
 	for _, c := range stay {
