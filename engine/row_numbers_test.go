@@ -20,3 +20,17 @@ func TestAFilterAboveRowNumbersFailsForNoRowThatAJoinDrops(t *testing.T) {
 		t.Errorf("got %d, %v; want 3", got, err)
 	}
 }
+
+// A domain cannot have random values, so the query runs only if its condition is pulled up.
+func TestKeepingTheOrderInASubqueryNeedsNoDomain(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "CREATE TABLE t AS SELECT i, i % 3 AS k FROM RANGE(11) r(i)")
+	const query = `SELECT (SELECT FIRST((SELECT MAX(u.i) FROM t u WHERE u.i = x.i))
+			FROM (SELECT i FROM t WHERE k = o.zero ORDER BY i DESC) x)
+		FROM (SELECT CAST(FLOOR(RANDOM()) AS INT) AS zero FROM t) o`
+	var got int64
+	if err := FirstRow(e.Query(t.Context(), query)).Scan(&got); err != nil || got != 9 {
+		t.Errorf("got %d, %v; want 9", got, err)
+	}
+}

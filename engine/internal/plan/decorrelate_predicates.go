@@ -61,10 +61,27 @@ func pullUp(n Node) (Node, []Expr, bool) {
 			keys, conds, ok := keysOf(conds, len(n.Fields()))
 			return regroup(n, in, keys), conds, ok
 		}
+	case *Window:
+		return pullUpWindow(n)
 	case *Join:
 		return pullUpJoin(n)
 	}
 	return nil, nil, false
+}
+
+// pullUpWindow is pullUp for a Window. Conditions can only pass numbers that may have gaps.
+func pullUpWindow(n *Window) (Node, []Expr, bool) {
+	if !n.restoresOrder {
+		return nil, nil, false
+	}
+	in, conds, ok := pullUp(n.Input)
+	if !ok {
+		return nil, nil, false
+	}
+	for i, c := range conds {
+		conds[i] = makeRoom(c, WidthOf(n.Input), len(n.Calls))
+	}
+	return n.within(in, nil), conds, true
 }
 
 // column returns the column of p for column c of its input, and adds it if there is none.

@@ -89,7 +89,9 @@ func (u *unnester) node(n Node) Node {
 	width, keepsOrder := WidthOf(in), readsInOrder(n) && followsSort(in)
 	o := u.outer(in)
 	if keepsOrder { // the joins lose it
-		o.rows = Numbered(in)
+		numbered := Numbered(in)
+		numbered.restoresOrder = true
+		o.rows = numbered
 	}
 	n = MapExprs(n, o.replace)
 	if keepsOrder {

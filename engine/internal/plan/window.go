@@ -26,6 +26,9 @@ type Window struct {
 	// Positions says that the numbers of a Numbered need only ascend, so that each node can number
 	// its own rows.
 	Positions bool
+
+	// restoresOrder says that Unnest only sorts by the numbers of a Numbered, so they may have gaps.
+	restoresOrder bool
 }
 
 // WindowCall is an aggregate over a frame, or a call of one of aggregate.Windows.
