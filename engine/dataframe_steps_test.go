@@ -281,6 +281,24 @@ func TestFramesSelectManyColumns(t *testing.T) {
 	})
 }
 
+func TestColsMeansTheSameTypesInAllDialects(t *testing.T) {
+	const columns = `SELECT CAST(1 AS SMALLINT) AS a, CAST(1 AS BIGINT) AS b, CAST(1 AS FLOAT) AS c,
+		CAST(1 AS DOUBLE PRECISION) AS d, CAST(1 AS DECIMAL(5, 2)) AS e, CAST('x' AS VARCHAR(3)) AS f, 'x' AS g`
+	for _, dialect := range []string{"standard", "duckdb", "postgres", "mysql"} {
+		d := FromSQL(OpenEngine(t, Options{Dialect: dialect}), columns)
+		for typ, want := range map[string]string{"INT": "ab", "FLOAT": "cd", "REAL": "cd", "DECIMAL": "e", "TEXT": "fg"} {
+			chosen, err := d.Select(Cols("", typ)).Schema(t.Context())
+			got := ""
+			for _, c := range chosen {
+				got += c.Name
+			}
+			if got != want {
+				t.Errorf("%s in %s chooses %q (%v), want %q", typ, dialect, got, err, want)
+			}
+		}
+	}
+}
+
 func TestFramesAreReshapedAndCombined(t *testing.T) {
 	checkFrames(t, func(_, d *DataFrame) []frameCase {
 		i, k, one := Col("i"), Col("k"), d.Limit(1)

@@ -30,7 +30,7 @@ func unwrap(es []Expr) []frame.Expr {
 func Col(name string) Expr { return Expr{frame.Column(name)} }
 
 // Cols stands for each column in whose name a regular expression finds a match, and that has one of
-// the types, if any are given. "INT" is an integer of up to 64 bits, and "DECIMAL" has any scale.
+// the types, if any are given. "INT" and "FLOAT" have up to 64 bits, and "DECIMAL" has any scale.
 // It is a mistake if there is no such column.
 //
 // An expression, aggregate or key with Cols is repeated for each of them, and a condition must hold

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // selection is the columns of a step's input that Columns or COLUMNS(…) stands for.
@@ -70,10 +71,10 @@ func (w *writer) haveTypes(types []string) []bool {
 		return has
 	}
 	for j, name := range types {
-		wanted := found.Type(len(has) + j).Base().FullName()
+		wanted := nameWithoutWidth(found.Type(len(has) + j))
 		isAnyDecimal := strings.EqualFold(name, "DECIMAL") || strings.EqualFold(name, "NUMERIC")
 		for i := range has {
-			got := found.Type(i).Base().FullName()
+			got := nameWithoutWidth(found.Type(i))
 			if isAnyDecimal {
 				has[i] = has[i] || decimalName().MatchString(got)
 			} else {
@@ -82,6 +83,15 @@ func (w *writer) haveTypes(types []string) []bool {
 		}
 	}
 	return has
+}
+
+// nameWithoutWidth names integers of all widths alike, and floats too. FLOAT has 64 bits in some
+// dialects, and 32 in others.
+func nameWithoutWidth(t sqltype.Type) string {
+	if t.Sub == sqltype.Float32 {
+		t = t.Coarse()
+	}
+	return t.Base().FullName()
 }
 
 var decimalName = match.Regexp(`^(DECIMAL|NUMERIC)[^\[]*$`)
