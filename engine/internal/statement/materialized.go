@@ -149,10 +149,7 @@ func (d *definition) renameInQuery() error {
 // materializedText returns the statements that make a materialized view and its keys. query takes
 // the place of that in s.
 func materializedText(name, query string, s cluster.Schema) string {
-	if q, err := sql.ParseView(query); err == nil {
-		query = q.Text()
-	}
-	text := "CREATE MATERIALIZED VIEW " + syntax.Name(name) + " AS " + query
+	text := "CREATE MATERIALIZED VIEW " + syntax.Name(name) + " AS " + withoutDialect(query)
 	if s.Materialized.Unpopulated {
 		text += " WITH NO DATA"
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
@@ -32,7 +33,7 @@ func showCreate(ctx context.Context, now cluster.Snapshot, d syntax.Dialect, t p
 	text := "CREATE TABLE " + syntax.Name(t.Name()) + " " + definitionText(d, columns, s)
 	if view != "" {
 		query := redact(now, view)
-		text = "CREATE VIEW " + syntax.Name(t.Name()) + " AS " + query
+		text = viewText(t.Name(), query)
 		if catalog.IsMaterialized(&s) {
 			text = materializedText(t.Name(), query, s)
 		}
@@ -45,6 +46,19 @@ func showCreate(ctx context.Context, now cluster.Snapshot, d syntax.Dialect, t p
 	}
 	fields := []column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}
 	return table(fields, []any{names.Show(t.Name()), text + comments})
+}
+
+// viewText returns the statement that makes a view of a stored query.
+func viewText(name, query string) string {
+	return "CREATE VIEW " + syntax.Name(name) + " AS " + withoutDialect(query)
+}
+
+// withoutDialect returns a stored query without the name of the dialect before it.
+func withoutDialect(query string) string {
+	if q, err := sql.ParseView(query); err == nil {
+		return q.Text()
+	}
+	return query
 }
 
 // columnText returns the name and the type of a column in CREATE TABLE. The standard dialect leaves

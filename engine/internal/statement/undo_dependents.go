@@ -90,7 +90,7 @@ func cascadeAdvice(lost []*lostDependent) string {
 		table := syntax.Name(names.Absolute(d.of.table))
 		statements = append(statements, fmt.Sprintf("RESTORE TABLE %s AT (VERSION => %d) CASCADE", table, d.of.from.Number))
 	}
-	return "CASCADE brings back such views and foreign keys; it would undo later changes, so before any, write " +
+	return "to get these views and foreign keys back, before the tables change again, write " +
 		strings.Join(slices.Compact(statements), "; ")
 }
 
@@ -187,7 +187,7 @@ func (d *lostDependent) text() string {
 	if d.Text == "" {
 		return materializedText(d.Name, query, d.schema)
 	}
-	return "CREATE VIEW " + syntax.Name(d.Name) + " AS " + query
+	return viewText(d.Name, query)
 }
 
 func (d *lostDependent) restore() error {

@@ -31,6 +31,13 @@ var undoDependentScripts = map[string]string{
 		DROP VIEW v CASCADE
 		RESTORE TABLE t AT (VERSION=>1)
 		FROM v => error: unknown table`,
+	"the statement of a view has no name of a dialect": `
+		SET dialect = duckdb
+		CREATE TABLE t AS SELECT 1 AS a
+		CREATE VIEW v AS SELECT a FROM t
+		SHOW CREATE TABLE v => v CREATE VIEW v AS SELECT a FROM t
+		DROP TABLE t CASCADE
+		UNDROP TABLE t => warning: CREATE VIEW v AS SELECT a FROM t`,
 	"a view waits for its last table": `
 		CREATE TABLE t AS SELECT 1 AS a
 		CREATE TABLE u AS SELECT 2 AS b
