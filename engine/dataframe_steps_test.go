@@ -283,10 +283,13 @@ func TestFramesSelectManyColumns(t *testing.T) {
 
 func TestColsMeansTheSameTypesInAllDialects(t *testing.T) {
 	const columns = `SELECT CAST(1 AS SMALLINT) AS a, CAST(1 AS BIGINT) AS b, CAST(1 AS FLOAT) AS c,
-		CAST(1 AS DOUBLE PRECISION) AS d, CAST(1 AS DECIMAL(5, 2)) AS e, CAST('x' AS VARCHAR(3)) AS f, 'x' AS g`
+		CAST(1 AS DOUBLE PRECISION) AS d, CAST(1 AS DECIMAL(5, 2)) AS e, CAST('x' AS VARCHAR(3)) AS f, 'x' AS g,
+		[CAST(1 AS REAL)] AS h, [CAST(1 AS DOUBLE PRECISION)] AS i, [1] AS j`
 	for _, dialect := range []string{"standard", "duckdb", "postgres", "mysql"} {
 		d := FromSQL(OpenEngine(t, Options{Dialect: dialect}), columns)
-		for typ, want := range map[string]string{"INT": "ab", "FLOAT": "cd", "REAL": "cd", "DECIMAL": "e", "TEXT": "fg"} {
+		for typ, want := range map[string]string{
+			"INT": "ab", "FLOAT": "cd", "REAL": "cd", "DECIMAL": "e", "TEXT": "fg", "FLOAT[]": "hi", "INT[]": "j",
+		} {
 			chosen, err := d.Select(Cols("", typ)).Schema(t.Context())
 			got := ""
 			for _, c := range chosen {

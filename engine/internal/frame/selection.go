@@ -88,6 +88,9 @@ func (w *writer) haveTypes(types []string) []bool {
 // nameWithoutWidth names integers of all widths alike, and floats too. FLOAT has 64 bits in some
 // dialects, and 32 in others.
 func nameWithoutWidth(t sqltype.Type) string {
+	if t.IsList() {
+		return nameWithoutWidth(t.Elem()) + "[]"
+	}
 	if t.Sub == sqltype.Float32 {
 		t = t.Coarse()
 	}
