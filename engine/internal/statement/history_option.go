@@ -46,8 +46,8 @@ func (d *definition) setHistory(period string) error {
 	if period == "" && d.History != "" {
 		Warn(d.s.ctx, "the earlier versions of "+d.table+" are erased with the option history")
 		if slices.ContainsFunc(d.s.now().Versions(d.table), timetravel.Version.IsDropped) {
-			Warn(d.s.ctx,
-				"the history of "+d.table+" keeps the tables that it has replaced: VACUUM (HISTORY) erases it")
+			Warn(d.s.ctx, "the history of "+d.table+" keeps the tables that it has replaced: "+
+				"VACUUM (HISTORY) "+d.s.nameInAdvice(d.table)+" erases it")
 		}
 	}
 	d.History = period
@@ -140,8 +140,9 @@ func (s *statement) expireHistory(tables []string) {
 		versions := s.now().Versions(name)
 		isEarlier := func(v timetravel.Version) bool { return v.Table == name && !v.Until.IsZero() }
 		if slices.ContainsFunc(versions, isEarlier) {
-			Warn(s.ctx, fmt.Sprintf("the history of %s keeps deleted values: VACUUM (HISTORY) erases it",
-				versions[len(versions)-1].Name))
+			table := versions[len(versions)-1].Name
+			Warn(s.ctx, fmt.Sprintf("the history of %s keeps deleted values: VACUUM (HISTORY) %s erases it",
+				table, s.nameInAdvice(table)))
 		}
 	}
 }

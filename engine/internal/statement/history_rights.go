@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/timetravel"
 )
@@ -46,7 +45,7 @@ func (s *statement) warnOfDroppedColumns(name string) {
 		Warn(s.ctx, fmt.Sprintf("the history of %s may have dropped columns: %v", name, err))
 	} else if dropped != nil {
 		Warn(s.ctx, fmt.Sprintf("SELECT on %s also opens its history, which has dropped columns (%s): "+
-			"VACUUM (HISTORY) %s erases the earlier versions", name, strings.Join(dropped, ", "), syntax.Name(name)))
+			"VACUUM (HISTORY) %s erases the earlier versions", name, strings.Join(dropped, ", "), s.nameInAdvice(name)))
 	}
 }
 

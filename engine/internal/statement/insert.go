@@ -16,7 +16,8 @@ import (
 func (s *statement) noTable(ref syntax.Ref, err error) error {
 	err = s.at(ref, err)
 	if e := (*syntax.Error)(nil); errors.As(err, &e) && errors.Is(err, cluster.ErrNoTable) && e.Hint == "" {
-		e.Hint = fmt.Sprintf("CREATE TABLE %s AS SELECT …, or CREATE TABLE %[1]s (name TYPE, …), makes it", ref.Name)
+		e.Hint = fmt.Sprintf("CREATE TABLE %s AS SELECT …, or CREATE TABLE %[1]s (name TYPE, …), makes it",
+			syntax.Name(ref.Name))
 	}
 	return err
 }

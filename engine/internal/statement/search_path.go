@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // searchPath returns the schemas of the setting search_path.
@@ -84,6 +86,24 @@ func (s *Session) resolveOwn(now cluster.Snapshot, written string) (string, erro
 		return "", cluster.ErrNoTable
 	}
 	return stored, err
+}
+
+// nameInAdvice returns SQL that means the table with a stored name, and no other, in this session.
+func (s *statement) nameInAdvice(stored string) string {
+	if found, _ := s.session.resolveOwn(s.now(), stored); found != stored || !s.now().Has(stored) {
+		stored = names.Absolute(stored)
+	}
+	return exactName(stored)
+}
+
+// exactName is syntax.Name, but also quotes upper case, which the dialect postgres would fold.
+func exactName(name string) string {
+	return names.Quote(name, func(part string) string {
+		if part != strings.ToLower(part) {
+			return sqltext.QuoteName(part)
+		}
+		return syntax.Name(part)
+	})
 }
 
 func (s *Session) findInPath(now cluster.Snapshot, written string) (string, error) {

@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/loaded"
 	"github.com/eau2db/eau2/internal/names"
@@ -59,7 +58,7 @@ func (s *statement) restoreDependents(all []*undo) (messages []string, _ error) 
 		case err == nil:
 			messages = append(messages, d.title()+" restored")
 			if d.schema.Materialized.Query != "" {
-				refreshes = append(refreshes, "REFRESH MATERIALIZED VIEW "+syntax.Name(d.Name))
+				refreshes = append(refreshes, "REFRESH MATERIALIZED VIEW "+s.nameInAdvice(d.Name))
 			}
 		case s.isTransient(err), errors.Is(err, cluster.ErrStaleSnapshot), errors.Is(err, cluster.ErrNoMajority):
 			return nil, err
@@ -87,7 +86,7 @@ func (s *statement) restoreDependents(all []*undo) (messages []string, _ error) 
 func cascadeAdvice(lost []*lostDependent) string {
 	var statements []string
 	for _, d := range lost {
-		table := syntax.Name(names.Absolute(d.of.table))
+		table := exactName(names.Absolute(d.of.table))
 		statements = append(statements, fmt.Sprintf("RESTORE TABLE %s AT (VERSION => %d) CASCADE", table, d.of.from.Number))
 	}
 	return "to get these views and foreign keys back, before the tables change again, write " +
@@ -175,8 +174,8 @@ func (d *lostDependent) title() string {
 func (d *lostDependent) text() string {
 	if d.ForeignKey {
 		k := d.schema.ForeignKeys[0]
-		return "ALTER TABLE " + syntax.Name(d.Name) + " ADD CONSTRAINT " + syntax.Name(k.Name) + " " +
-			pgcatalog.ForeignKeyText(k, syntax.Name(k.Table), syntax.Name)
+		return "ALTER TABLE " + d.s.nameInAdvice(d.Name) + " ADD CONSTRAINT " + exactName(k.Name) + " " +
+			pgcatalog.ForeignKeyText(k, d.s.nameInAdvice(k.Table), exactName)
 	}
 	in := versionNames{openVersion: &openVersion{objects: d.Needs}}
 	stored := sqltext.Unmarked(storedQuery(catalog.Object{Text: d.Text, Schema: &d.schema}))

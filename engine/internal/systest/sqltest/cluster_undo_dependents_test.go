@@ -1,6 +1,7 @@
 package sqltest
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -139,6 +140,36 @@ func TestUndropNamesEachLostViewInFewWarnings(t *testing.T) {
 		t.Fatal(err)
 	}
 	enginetest.Expect(t, e, "SELECT v0.a + v19.a FROM v0, v19 => 2")
+}
+
+func TestUndoAdviceMeansNoOtherTable(t *testing.T) {
+	e := enginetest.OpenEngine(t, engine.Options{History: "1 day"})
+	enginetest.Expect(t, e, strings.ReplaceAll(`
+		SET dialect = postgres
+		SET strict = true
+		CREATE TABLE "Up" ("Id" INT PRIMARY KEY)
+		CREATE TABLE up (a INT, b INT)
+		CREATE TABLE c (x INT REFERENCES "Up")
+		DROP TABLE "Up" CASCADE
+		UNDROP TABLE "Up" => warning: RESTORE TABLE public.~Up~ AT
+		RESTORE TABLE public.~Up~ AT (VERSION=>1) CASCADE
+		DROP TABLE "Up" CASCADE
+		UNDROP TABLE "Up" => warning: REFERENCES ~Up~(~Id~)
+		CREATE MATERIALIZED VIEW m AS SELECT a FROM up
+		CREATE SCHEMA s
+		CREATE TABLE s.up (a INT)
+		SET search_path = s
+		DROP TABLE public.up CASCADE
+		UNDROP TABLE public.up CASCADE => warning: REFRESH MATERIALIZED VIEW public.m
+		ALTER TABLE public.up DROP COLUMN b
+		CREATE ROLE ann
+		GRANT SELECT ON public.up TO ann => warning: VACUUM (HISTORY) public.up erases
+		VACUUM public.up => warning: VACUUM (HISTORY) public.up erases`, "~", "`"))
+	_, err := e.Exec(t.Context(), `INSERT INTO s."no such table" VALUES (1)`)
+	var hinted interface{ Detail() string }
+	if !errors.As(err, &hinted) || !strings.Contains(hinted.Detail(), "CREATE TABLE s.`no such table` AS") {
+		t.Errorf("the hint does not quote the name: %#v", err)
+	}
 }
 
 func TestUndoRestoresDependents(t *testing.T) { runUndoScripts(t, undoDependentScripts) }
