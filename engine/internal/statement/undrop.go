@@ -2,6 +2,7 @@ package statement
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -84,7 +85,9 @@ func (s *statement) undropTable(tx *cluster.Tx, ref, as syntax.Ref) (*undo, erro
 	if !ok {
 		return nil, syntax.NewCodedError(sqlstate.UndefinedTable, s.text, ref.Pos,
 			"no dropped table is called "+ref.Name, onlyWithHistory, cluster.ErrNoTable)
-	} else if err := s.planner.allow(s.ctx, caller, access.Own, v.Table); err != nil {
+	} else if err := s.planner.allow(s.ctx, caller, access.Own, v.Table); errors.Is(err, access.ErrDenied) {
+		return nil, access.Deniedf("must be owner of table %s, which was dropped", names.Show(v.Name))
+	} else if err != nil {
 		return nil, err
 	}
 	from, err := s.planner.tables.openVersion(s.ctx, v)

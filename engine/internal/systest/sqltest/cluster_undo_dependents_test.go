@@ -39,6 +39,12 @@ var undoDependentScripts = map[string]string{
 		SHOW CREATE TABLE v => v CREATE VIEW v AS SELECT a FROM t
 		DROP TABLE t CASCADE
 		UNDROP TABLE t => warning: CREATE VIEW v AS SELECT a FROM t`,
+	"a refusal has the name that the table had": `
+		CREATE ROLE ann
+		CREATE TABLE t AS SELECT 1 AS a
+		DROP TABLE t
+		SET ROLE ann
+		UNDROP TABLE t => error: must be owner of table t, which`,
 	"a view waits for its last table": `
 		CREATE TABLE t AS SELECT 1 AS a
 		CREATE TABLE u AS SELECT 2 AS b
