@@ -14,8 +14,8 @@ const lossPrefix = "\x1floss "
 
 func init() { timetravel.Losses = losses }
 
-// LossObject returns l with a name and an id of its own, so that no other Loss hides it. What several
-// dependents need is stored once.
+// LossObject returns l with a name and an id of its own, so that no other Loss hides it. What
+// several dependents need is stored once.
 func LossObject(l timetravel.Loss) timetravel.Object {
 	var needed []timetravel.Object
 	positions := map[string]int{}

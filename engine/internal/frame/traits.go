@@ -119,7 +119,8 @@ func (w *writer) prepare(in *cte) *cte {
 	}
 	if t.seesOrder {
 		if t.hasSubquery && (t.collapses || t.hasRawWindow) {
-			// The engine keeps the order around subqueries only above a sort, and in may be materialized.
+			// The engine keeps the order around subqueries only above a sort, and in may be
+			// materialized.
 			in = w.numbered(in)
 		}
 		in = w.observed(in)

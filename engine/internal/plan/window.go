@@ -27,7 +27,8 @@ type Window struct {
 	// its own rows.
 	Positions bool
 
-	// restoresOrder says that Unnest only sorts by the numbers of a Numbered, so they may have gaps.
+	// restoresOrder says that Unnest only sorts by the numbers of a Numbered, so they may have
+	// gaps.
 	restoresOrder bool
 }
 

@@ -131,12 +131,7 @@ func (d *dump) addObject(name string) error {
 // dumpedName returns a stored name so that all dialects read it the same.
 func dumpedName(stored string) string {
 	_, name := names.KindOf(stored)
-	return names.Quote(name, func(part string) string {
-		if part != strings.ToLower(part) {
-			return sqltext.QuoteName(part)
-		}
-		return syntax.Name(part)
-	})
+	return exactName(name)
 }
 
 func (d *dump) addType(name string) error {

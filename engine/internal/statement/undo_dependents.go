@@ -57,7 +57,7 @@ func (s *statement) restoreDependents(all []*undo) (messages []string, _ error) 
 		switch {
 		case err == nil:
 			messages = append(messages, d.title()+" restored")
-			if d.schema.Materialized.Query != "" {
+			if catalog.IsMaterialized(&d.schema) {
 				refreshes = append(refreshes, "REFRESH MATERIALIZED VIEW "+s.nameInAdvice(d.Name))
 			}
 		case s.isTransient(err), errors.Is(err, cluster.ErrStaleSnapshot), errors.Is(err, cluster.ErrNoMajority):
@@ -82,7 +82,7 @@ func (s *statement) restoreDependents(all []*undo) (messages []string, _ error) 
 	return messages, nil
 }
 
-// cascadeAdvice tells how to get dependents when their tables are back, and UNDROP no longer applies.
+// cascadeAdvice tells how to get dependents once their tables are back, when UNDROP would fail.
 func cascadeAdvice(lost []*lostDependent) string {
 	var statements []string
 	for _, d := range lost {
