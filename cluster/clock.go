@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -99,22 +98,18 @@ func describeOffset(offset time.Duration, whose string) string {
 }
 
 // clockVoters returns the ids of the nodes whose clocks count: the voters, or all nodes while there
-// are none. Nodes of older releases do not tell their time.
+// are none.
 func (n *Node) clockVoters() (ids []string) {
-	all := slices.Concat(n.Members(), n.missing())
 	for id, role := range n.LogStatus().Roles {
 		if role != RoleLearner {
 			ids = append(ids, id)
 		}
 	}
 	if ids == nil {
-		for _, m := range all {
+		for _, m := range slices.Concat(n.Members(), n.missing()) {
 			ids = append(ids, m.ID)
 		}
 	}
-	ids = slices.DeleteFunc(ids, func(id string) bool {
-		return slices.ContainsFunc(all, func(m Member) bool { return m.ID == id && m.lacks(feature.Vitals) })
-	})
 	if len(ids) == 0 {
 		return []string{n.id}
 	}
@@ -150,7 +145,7 @@ func (n *Node) compareClocks(ctx context.Context, needsAll bool) clockComparison
 	began := time.Now()
 	var asking task.Group
 	for _, m := range n.Members() {
-		if m.ID == n.id || m.lacks(feature.Vitals) {
+		if m.ID == n.id {
 			continue
 		}
 		asking.Go(func() error {

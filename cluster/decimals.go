@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"context"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -15,11 +14,11 @@ import (
 
 // withDecimals adds to nested the kinds of the columns that w may store as column.Decimals. Those
 // of keys stay text, by which constraints find their rows.
-func (w *Writer) withDecimals(ctx context.Context, nested, found sqltype.Kinds, arrays []*column.Array) sqltype.Kinds {
+func (w *Writer) withDecimals(nested, found sqltype.Kinds, arrays []*column.Array) sqltype.Kinds {
 	all := slices.Clone(nested)
 	for col, k := range w.kindsBeside(found) {
 		gains := col < len(arrays) && shapes.TakesDecimals(k) && shapes.HasManyDigits(arrays[col])
-		if gains && !w.isInKey(col) && w.mayStoreBinary(ctx) {
+		if gains && !w.isInKey(col) {
 			all.Set(col, k)
 		}
 	}

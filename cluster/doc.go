@@ -82,12 +82,12 @@
 // from the chunk. A patch leaves the list when later ones have all its columns. Its piece is
 // committed, repaired and retained like any other, and earlier states stay valid. A patch has the
 // homes of its chunk, which its manifest names (storage.Bases). Until repair has brought the two
-// together, a reader fetches it. All nodes are its homes if protocol 8 wrote it, or has a member.
+// together, a reader fetches it. All nodes are its homes if protocol 8 wrote it.
 //
 // Replaced values stay in their files until the chunk is rewritten: by Vacuum, or by compaction
 // once they are a third of its bytes. The further copies of a patch on all nodes count, too.
-// Columns that would reach that at once get no patch, and none do until all nodes read format 12. A
-// compaction starts again if one of its chunks has got a patch meanwhile.
+// Columns that would reach that at once get no patch. A compaction starts again if one of its
+// chunks has got a patch meanwhile.
 //
 // # Sort keys
 //
@@ -392,9 +392,8 @@
 // # Protocols
 //
 // Nodes work together if their versions of the [Protocol] overlap. This release speaks version 9,
-// and works with version 8, that of the last release. features.go lists what that lacks. A feature
-// is used only when no member lacks it. Until then the nodes use the older form, or the coordinator
-// runs the query alone.
+// as the last release does, and works with no older one. What a new version adds is listed in
+// features.go, and used only when no member lacks it.
 //
 // A cluster of an earlier release is upgraded through the last one, or with all nodes stopped. If
 // it has no log yet, that starts when all nodes are up at once.

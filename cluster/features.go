@@ -7,22 +7,10 @@ import (
 )
 
 // firstProtocol has the protocol with which each feature came. When oldestProtocol reaches that,
-// remove the feature, and the code for the nodes that lack it. Log and TaggedFields stay, because
-// they start only once all nodes have been up together, and a Mesh may never have a log.
+// remove the feature, and the code for the nodes that lack it. Log stays, because it starts only
+// once all nodes have been up together, and a Mesh may never have it.
 var firstProtocol = [feature.Count]byte{
-	feature.Log:           7,
-	feature.TaggedFields:  8,
-	feature.KeptOrigins:   9,
-	feature.Vitals:        9,
-	feature.RetainZone:    9,
-	feature.StoredFilters: 9,
-	feature.FileCasts:     9,
-	feature.SharedChanges: 9,
-	feature.DenseStates:   9,
-	feature.PatchHomes:    9,
-	feature.Balancing:     9,
-	feature.SharedFiles:   9,
-	feature.IngestFields:  9,
+	feature.Log: 7,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

@@ -15,7 +15,7 @@ func TestEachFeatureIsLackedOnlyByOlderNodes(t *testing.T) {
 			t.Errorf("this release lacks feature %d", f)
 		}
 		older := Member{Protocol: oldestProtocol}
-		if f == feature.Log || f == feature.TaggedFields { // see firstProtocol
+		if f == feature.Log { // see firstProtocol
 			older.Protocol = firstProtocol[f] - 1
 		}
 		if !AnyLacks(append(current, older), f) {
@@ -25,12 +25,12 @@ func TestEachFeatureIsLackedOnlyByOlderNodes(t *testing.T) {
 }
 
 func TestATooOldNodeIsToldThroughWhichReleaseToUpgrade(t *testing.T) {
-	err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 7, Oldest: 2})
-	const advice = "upgrade b and all other old nodes to release 4e2b92c8 first"
+	err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 8, Oldest: 5})
+	const advice = "upgrade b and all other old nodes to release bfda4836 first"
 	if !errors.Is(err, ErrProtocol) || !strings.Contains(err.Error(), advice) {
-		t.Errorf("protocol 7: %v", err)
-	}
-	if err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 8, Oldest: 5}); err != nil {
 		t.Errorf("protocol 8: %v", err)
+	}
+	if err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 9, Oldest: 8}); err != nil {
+		t.Errorf("protocol 9: %v", err)
 	}
 }

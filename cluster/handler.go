@@ -49,7 +49,7 @@ const (
 	kindRevision  = "revision"   // Fetch: a revisionID; a state with that table
 	kindNulls     = "nulls"      // Fetch: a piece, a chunk, and the gaps between rows; see Table.countNulls
 
-	// Since feature.Vitals, with one block as their answer.
+	// These have one block as their answer.
 	kindClock = "clock" // Fetch: nothing; microseconds since 1970
 	kindDisk  = "disk"  // Fetch: nothing; Node.diskProblem
 

@@ -13,7 +13,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -198,7 +197,7 @@ func (n *Node) askHealth(ctx context.Context, m Member) report {
 	if err == nil {
 		err = n.ask(ctx, m.ID, kindLogIndex, &r.applied)
 	}
-	if err == nil && !m.lacks(feature.Vitals) {
+	if err == nil {
 		err = n.ask(ctx, m.ID, kindDisk, &r.disk)
 	}
 	if err != nil {

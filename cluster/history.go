@@ -82,9 +82,6 @@ func (m Snapshot) TableAt(ctx context.Context, v timetravel.Version) (*Table, []
 // That must have the columns of the version. Another table with the name is dropped. Restore copies
 // and checks no rows. It is for package engine.
 func (tx *Tx) Restore(ctx context.Context, v timetravel.Version, name string, s Schema) error {
-	if err := tx.node.allowSortKey(ctx, &s); err != nil {
-		return failTable("restore", name, err)
-	}
 	return failTable("restore", name, tx.restore(ctx, v, name, storage.CloneSchema(s)))
 }
 

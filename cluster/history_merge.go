@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -22,7 +21,6 @@ type versionMerge struct {
 	oldest  uint64 // before this version, the first one without a source ends the search
 
 	targets []mergeTarget
-	runs    bool // all nodes have feature.IngestFields
 }
 
 // mergeSource is a small chunk as it is copied.
@@ -88,7 +86,6 @@ func (n *Node) mergeWithVersions(ctx context.Context, t *Table, m *versionMerge)
 		n.removeValues(r.piece.stored)
 		return err
 	}
-	m.runs = n.enableFieldsOf(ctx, feature.IngestFields, confirmTimeout)
 	r.versions = m
 	return n.commitRewritten(ctx, t, r)
 }
@@ -126,7 +123,7 @@ func (m *versionMerge) readTargets(ctx context.Context, r *rewritten) error {
 // copy.
 func (m *versionMerge) record(old, next *storage.TableState, piece string) (record, error) {
 	e := revise(old, *next)
-	if err := e.MoveVersions(m.runs, m.move); err != nil {
+	if err := e.MoveVersions(m.move); err != nil {
 		return record{}, err
 	} else if !e.New.History.HasPiece(piece) && !slices.Contains(pieceIDs(next), piece) {
 		return record{}, errOutdated

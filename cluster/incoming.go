@@ -253,7 +253,7 @@ func (n *Node) prepareIncoming(id string, s storage.Sink, sizes []int64, body []
 	if err != nil {
 		return err
 	}
-	m, err := n.readManifest(b)
+	m, err := storage.ReadManifest(b)
 	if err != nil {
 		return err
 	}

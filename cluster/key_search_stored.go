@@ -5,17 +5,10 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/feature"
 )
 
 // sampledFilters is the number of chunks that show whether the values of a search are common.
 const sampledFilters = 32
-
-// omitsFilters reports whether an upgrade is under way. Until its end, this node keeps the format
-// of its directory, so that it can return to the release of the others.
-func (n *Node) omitsFilters() bool {
-	return AnyLacks(n.Members(), feature.StoredFilters) || AnyLacks(n.missing(), feature.StoredFilters)
-}
 
 // storedSearch asks the stored Bloom filters of a column for some values.
 type storedSearch struct {

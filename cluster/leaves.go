@@ -78,7 +78,7 @@ func (w *Writer) SkipLeaves() { w.skipsLeaves = true }
 func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Array, kinds sqltype.Kinds, dicts []*column.DictBuilder) error {
 	return w.write(ctx, seq, func() []*column.Array {
 		arrays = slices.Clone(arrays)
-		w.encodeUUIDs(ctx, arrays, kinds)
+		w.encodeUUIDs(arrays, kinds)
 		texts := func(col int) *column.Array {
 			if col >= len(arrays) || arrays[col].Type != column.String {
 				return nil
@@ -103,9 +103,7 @@ func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Arra
 			return append(withStored(arrays, nil, nil, texts), s.Split(arrays[0].N, func(int) *column.Array { return nil })...)
 		}
 		defer w.node.memory.Shrink(size)
-		stored, leaves := s.Store(arrays[0].N, w.withDecimals(ctx, nested, kinds, arrays), texts)
-		w.spellUUIDsIfUntagged(ctx, stored)
-		w.spellUUIDsIfUntagged(ctx, leaves)
+		stored, leaves := s.Store(arrays[0].N, w.withDecimals(nested, kinds, arrays), texts)
 		return append(withStored(w.withDigitTexts(arrays, stored, dicts), stored, nested, texts), leaves...)
 	})
 }

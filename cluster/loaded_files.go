@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/loaded"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -23,9 +22,6 @@ func (tx *Tx) ChangeLoadedFiles(ctx context.Context, name string, change func(*l
 		return err
 	}
 	if err := tx.Lock(ctx, name); err != nil {
-		return err
-	}
-	if err := tx.node.needFields(ctx, feature.IngestFields); err != nil {
 		return err
 	}
 	return tx.edit(ctx, name, false, func(t *Table, next *storage.TableState) error {

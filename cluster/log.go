@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/consensus"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // logMode says where a node commits records.
@@ -18,6 +19,9 @@ const (
 	replicatedLog                    // the group commits; see package cluster/replicate
 	noLog                            // the cluster has not started one; see tx_legacy.go
 )
+
+var errLogNotStarted = sqlstate.New(sqlstate.CannotConnectNow,
+	"this change needs the commit log, which starts when all nodes are up together")
 
 func (n *Node) logMode() logMode {
 	replicated := n.backend.Replica() != nil

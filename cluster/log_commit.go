@@ -32,9 +32,7 @@ func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string
 	n.change.Lock() // the lock orders a local commit among the changes of entries
 	r, err := n.buildRecord(ctx, mode, build)
 	if err == nil && mode == localLog {
-		if err = n.tagEdits(ctx, r.edits); err == nil {
-			err = n.commitLocally(r.edits, pieces)
-		}
+		err = n.commitLocally(r.edits, pieces)
 	}
 	if err != nil {
 		n.requireLog(n.hasLog())
@@ -45,9 +43,6 @@ func (n *Node) commitRecord(ctx context.Context, mode logMode, pieces map[string
 	}
 	g, err := n.logGroup()
 	if err != nil {
-		return err
-	}
-	if err := n.tagEdits(ctx, r.edits); err != nil {
 		return err
 	}
 	return g.Commit(ctx, storage.Proposal{Reads: r.reads, Record: storage.EncodeEdits(r.edits)})

@@ -61,7 +61,7 @@ func (h *logHost) View() (v consensus.View, changed <-chan struct{}) {
 	changed = h.net.Changed()
 	for _, m := range h.net.Members() {
 		if m.lacks(feature.Log) {
-			v.Older = true
+			v.Missing = append(v.Missing, logNode(m))
 		} else {
 			v.Live = append(v.Live, logNode(m))
 		}

@@ -152,7 +152,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		if o.ReadOnly {
 			n.reader = d
 		} else {
-			n.disk.directory, d.OmitsFilters = d, n.omitsFilters
+			n.disk.directory = d
 		}
 		n.adoptCatalogue(d)
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/feature"
 )
 
 // maxPatchShare limits the bytes that patches replace, as a part of the live ones. At this share a
@@ -21,20 +20,16 @@ const maxPatchShare = 0.5
 // w is nil if the rows should be deleted and appended instead: see Patches in the package's
 // documentation. Patch is for package engine.
 func (tx *Tx) Patch(ctx context.Context, t *Table, cols []int) (w *Writer, share float64, err error) {
-	n, g := tx.node, t.asVersion()
+	g := t.asVersion()
 	if len(cols) == 0 || slices.Min(cols) < 0 || slices.Max(cols) >= len(g.fields) {
 		return nil, 0, failTable("update", t.name, fmt.Errorf("it lacks the columns %v", cols))
 	}
-	var bases storage.Bases
-	if !AnyLacks(n.Members(), feature.PatchHomes) {
-		bases = g.bases()
-	}
-	share = g.shareOf(cols) * n.patchCopies(bases)
-	if share >= maxPatchShare || tx.logError() != nil || !n.enableFields(ctx) {
+	share = g.shareOf(cols)
+	if share >= maxPatchShare || tx.logError() != nil {
 		return nil, share, nil
 	}
 	w = newPatchWriter(t, cols)
-	w.bases = bases
+	w.bases = g.bases()
 	w.deliver = func(ctx context.Context, w *Writer, p *Table) error {
 		return failTable("update", t.name, tx.addPatch(ctx, t, p, w.schema))
 	}
@@ -50,16 +45,11 @@ func (l *layout) bases() (bases storage.Bases) {
 	return bases
 }
 
-// isOnAllNodes reports whether all members are homes of a piece of patches. An older release writes
-// no bases, and does not leave a cluster until all others have its patches.
-func isOnAllNodes(bases storage.Bases, members []Member) bool {
-	return bases == nil || AnyLacks(members, feature.PatchHomes)
-}
-
-// patchCopies returns how many copies a patch has for each of its chunk.
+// patchCopies returns how many copies a patch has for each of its chunk. Protocol 8 wrote no bases,
+// so its patches are on all nodes.
 func (n *Node) patchCopies(bases storage.Bases) float64 {
-	if members := n.Members(); isOnAllNodes(bases, members) {
-		return max(1, float64(len(members))/float64(n.replicas))
+	if bases == nil {
+		return max(1, float64(len(n.Members()))/float64(n.replicas))
 	}
 	return 1
 }

@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 var errNoPatch = errors.New("the columns can have no patch")
+
+// withoutBases is the key of a context in which patches are written as by protocol 8.
+type withoutBases struct{}
 
 // patch gives some columns of table t, which has the rows of m, values that follow from a number.
 // It does so in the transaction of ctx, for each chunk i with bit i%8 in chunks.
@@ -28,6 +30,9 @@ func (m modelTable) patch(ctx context.Context, cols []int, chunks uint8, number 
 	w, _, err := tx.Patch(ctx, t, cols)
 	if w == nil {
 		return m, errors.Join(err, errNoPatch)
+	}
+	if ctx.Value(withoutBases{}) == true {
+		w.bases = nil
 	}
 	patch, rows := modelTable{updates: map[[2]int]int{}}, make([][]int, t.Chunks())
 	maps.Copy(patch.updates, m.updates)
@@ -120,9 +125,9 @@ func (m modelTable) wantPatches(t *testing.T, nodes []*Node, ofAll bool) {
 }
 
 func TestRepairKeepsPatchesWithTheirChunks(t *testing.T) {
-	for _, protocol := range []byte{protocolVersion, firstProtocol[feature.PatchHomes] - 1} {
+	for _, isOld := range []bool{false, true} {
 		nodetest.Bubble(t, func(t *testing.T) {
-			c, ctx := startMeshOf(t, protocol, 3, 2, true), t.Context()
+			c, ctx := startMesh(t, 3, 2, true), context.WithValue(t.Context(), withoutBases{}, isOld)
 			m := rowsFrom(100, 40, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12)
 			must(t, errors.Join(m.store(ctx, c.nodes[0].Create, "t", 8), m.commitPatch(ctx, c.nodes[0], 0, 1)))
 			c.kill(2)
@@ -130,10 +135,10 @@ func TestRepairKeepsPatchesWithTheirChunks(t *testing.T) {
 			m.wantPieces(t, c.start(2), 3)
 			m.wantPieces(t, c.grow(true), 3)
 			c.repairAll()
-			m.wantPatches(t, c.alive(), protocol < protocolVersion)
+			m.wantPatches(t, c.alive(), isOld)
 			c.kill(1)
 			c.repairAll()
-			m.wantPatches(t, c.alive(), protocol < protocolVersion)
+			m.wantPatches(t, c.alive(), isOld)
 		})
 	}
 }
@@ -154,15 +159,10 @@ func TestLargePatchesAreWrittenToTheHomesOfTheirChunks(t *testing.T) {
 	})
 }
 
-func TestNoPatchesBesideOlderNodes(t *testing.T) {
-	first := firstProtocol[feature.TaggedFields]
-	for _, protocol := range []byte{first - 2, first - 1} {
-		nodetest.Bubble(t, func(t *testing.T) {
-			n, m := startMeshOf(t, protocol, 2, 2, true).nodes[0], rowsFrom(100, 40, 2, 3)
-			must(t, m.store(t.Context(), n.Create, "t", 20))
-			if err := m.commitPatch(t.Context(), n, 0, 1); !errors.Is(err, errNoPatch) {
-				t.Errorf("protocol %d: %v", protocol, err)
-			}
-		})
-	}
+func TestNoPatchesWithoutALog(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		n, m := startOlderMesh(t, 2, 2, true).nodes[0], rowsFrom(100, 40, 2, 3)
+		must(t, m.store(t.Context(), n.Create, "t", 20))
+		wantErr(t, m.commitPatch(t.Context(), n, 0, 1), errNoPatch)
+	})
 }

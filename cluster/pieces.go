@@ -19,7 +19,7 @@ func (n *Node) placementOf(p livePiece, members []Member) *placement {
 	if p.stored == nil || !p.stored.isPatch.Load() {
 		return n.placements.of(p.ID, members, p.Replicas)
 	}
-	if m := p.stored.manifest(); m != nil && !isOnAllNodes(m.Bases, members) {
+	if m := p.stored.manifest(); m != nil && m.Bases != nil {
 		return n.placements.ofPiece(p.ID, m.Bases, members, p.Replicas)
 	}
 	return n.placements.of(p.ID, members, math.MaxInt)

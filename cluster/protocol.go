@@ -21,10 +21,10 @@ import (
 // with an error. TestMessagesBetweenNodes in several packages fails when a message changes.
 const (
 	protocolVersion = 9
-	oldestProtocol  = 8
+	oldestProtocol  = 9
 
 	// oldestRelease speaks oldestProtocol. Clusters of earlier releases are upgraded through it.
-	oldestRelease = "4e2b92c8"
+	oldestRelease = "bfda4836"
 )
 
 // Protocol says which versions of the messages between nodes a program understands.

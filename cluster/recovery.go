@@ -10,7 +10,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -151,9 +150,6 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 	}
 	done := e
 	done.View = storage.ParseMark(e.View).Recovered().String()
-	if AnyLacks(slices.Concat(n.Members(), n.missing()), feature.KeptOrigins) {
-		done.View = string(storage.MarkRecovered)
-	}
 	if state := n.logged(table.ID); state != nil {
 		for _, row := range state.AdoptedRows.Positions(storage.ParseMark(e.View).Origin().Ranges(e.ID, t.Rows())) {
 			skip[row] = true

@@ -85,7 +85,7 @@ func (r *remote) valueAt(ctx context.Context, m Member, name string, request []b
 func (r *remote) content(ctx context.Context, id string) (*content, error) {
 	var m *storage.Manifest
 	err := r.value(ctx, id, storage.ValueID{Kind: storage.ManifestValue}, func(b []byte) (err error) {
-		m, err = r.node.readManifest(b)
+		m, err = storage.ReadManifest(b)
 		if err == nil && m.ID != id {
 			err = fmt.Errorf("%w: the manifest is that of table %s", ErrCorrupt, m.ID)
 		}

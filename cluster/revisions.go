@@ -10,6 +10,7 @@ import (
 	"weak"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/loaded"
 )
 
 // revisions has the states of logged tables that a query may name. The coordinator of a query holds
@@ -104,7 +105,9 @@ func (n *Node) serveRevision(id string) ([]byte, error) {
 	if t == nil {
 		return nil, ErrNoTable
 	}
-	return storage.StateOf(t).Encode(), nil
+	bare := *t
+	bare.History, bare.Loaded = nil, loaded.Files{} // they are large, and scans need neither
+	return storage.StateOf(&bare).Encode(), nil
 }
 
 // TableOf is like Table, but takes the id of a version of the table.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
@@ -297,7 +296,7 @@ func (t *Table) isWorthSharing(run chunkRange) bool {
 	if rows < minSharedRows || n.rewriter == nil || !n.replicatesLog() {
 		return false
 	}
-	return len(n.Members()) > 1 && !AnyLacks(n.Members(), feature.SharedChanges)
+	return len(n.Members()) > 1
 }
 
 // copyAtHolders is copyRuns by the Rewriter. w must have the columns of t.

@@ -28,7 +28,7 @@ func (n *Node) storeRoles(ctx context.Context, name, text string, columns []colu
 		return err
 	}
 	if tx.isLegacy() {
-		return errNeedsFields
+		return errLogNotStarted
 	} else if err := tx.logError(); err != nil {
 		return err
 	}

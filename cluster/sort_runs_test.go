@@ -1,14 +1,12 @@
 package cluster
 
 import (
-	"errors"
 	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 )
 
 // sortModel is a table of which only the runs are known.
@@ -72,17 +70,6 @@ func TestSortedRunsSkipMostRowsAfterAHundredAppends(t *testing.T) {
 			m.append(t, rows)
 		}
 		m.expectTenth(t)
-	}
-}
-
-func TestSortKeyWaitsForOlderNodes(t *testing.T) {
-	m := startMeshOf(t, firstProtocol[feature.IngestFields]-1, 2, 2, true)
-	m.protocol = 0
-	for i, want := range []error{errNeedsFields, nil} {
-		m.stop(i)
-		if err := m.start(i).allowSortKey(t.Context(), &Schema{ClusterBy: []string{"a"}}); !errors.Is(err, want) {
-			t.Errorf("with %d new nodes: got %v, want %v", i+1, err, want)
-		}
 	}
 }
 

@@ -228,9 +228,6 @@ func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 	if err := tx.LockSchema(ctx, name); err != nil {
 		return failTable("alter", name, err)
 	}
-	if err := tx.node.allowSortKey(ctx, &s); err != nil {
-		return failTable("alter", name, err)
-	}
 	s = storage.CloneSchema(s)
 	return failTable("alter", name, tx.editRows(ctx, name, func(_ *Table, next *storage.TableState) error {
 		if len(s.Columns) == 0 {

@@ -86,7 +86,7 @@ func checkShared(name string, s *Schema) error {
 	case s == nil:
 		return nil
 	case storage.NeedsFields(s):
-		return errNeedsFields
+		return errLogNotStarted
 	case slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Identity != NoIdentity }):
 		what = "an identity column"
 	case storage.IsExtended(s):

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/feature"
 )
 
 // Other nodes can read a version that only a transaction sees. Its id names the node of the
@@ -48,8 +47,6 @@ func (t *Table) Uncommitted() bool { return t.state() != nil && t.state().Revisi
 func (t *Table) Share() {
 	n, state := t.stored.node, t.state()
 	if !t.Uncommitted() || t.Shared() || !t.version.shared {
-		return
-	} else if AnyLacks(n.Members(), feature.SharedChanges) {
 		return
 	}
 	id, _, _ := strings.Cut(t.version.id, idSeparator)

@@ -37,8 +37,6 @@ type Writer struct {
 	tableLeaves    []shapes.Leaf         // the target's leaves; for a new table, further ones
 	skipsLeaves    bool
 	hasParts       bool // Share was called; there are no leaves unless SetLeaves is, too
-	asksForBinary  sync.Once
-	storesBinary   bool // see mayStoreBinary
 	leaves         *leafWriter
 
 	rights        *access.Rights     // a new table's rights, whatever Define gets; may be nil
@@ -56,7 +54,7 @@ type Writer struct {
 	isCopy   bool // the rows replace stored ones, and so must not get fewer replicas
 	isBlind  bool // deliver is appendAlone, only because the table has a history
 	isPatch  bool
-	bases    storage.Bases // see isOnAllNodes
+	bases    storage.Bases // the chunks that a patch belongs to
 	sortedBy []int         // see storage.Manifest
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
@@ -316,9 +314,6 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 		m.Schema.Columns = columnsOf(m.Schema.Columns, fields[:len(fields)-len(leaves)])
 	}
 	m.Declared, m.Leaves, m.Bases = w.declared, leaves, w.bases.For(m.Chunks)
-	if err := w.node.tagManifest(ctx, m); err != nil {
-		return nil, err
-	}
 	defer w.cancelWith(ctx)()
 	v, err := w.sink.Commit(m, dicts)
 	if err != nil {

@@ -98,7 +98,7 @@ func (w *Writer) Add(part []byte) error {
 	if w.done {
 		return failTable("load", w.name, ErrClosed)
 	}
-	m, err := w.node.readManifest(part)
+	m, err := storage.ReadManifest(part)
 	if err == nil && m.ID != w.id {
 		err = fmt.Errorf("%w: the part is of table %s", ErrGarbled, m.ID)
 	}

@@ -4,9 +4,6 @@ import (
 	"context"
 	"maps"
 	"time"
-
-	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/feature"
 )
 
 // stallLease is for how long a notice of a stall counts, as a multiple of Timing.Resend.
@@ -21,8 +18,7 @@ func (g *Gossip) ReportStall() {
 		return
 	}
 	for _, m := range g.Members() {
-		isOlder := cluster.AnyLacks([]cluster.Member{{Protocol: m.Protocol.Version}}, feature.Vitals)
-		if m.State == Alive && m.ID != g.self.ID && !isOlder {
+		if m.State == Alive && m.ID != g.self.ID {
 			g.outbox.send(m, g.message(kindStall).encode())
 		}
 	}

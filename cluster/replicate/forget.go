@@ -92,9 +92,6 @@ func (g *group) checkDead(ctx context.Context, silent []consensus.Node) error {
 func checkSurvivors(r *roster, view consensus.View, all reports, lost []string) error {
 	var needed []consensus.Node
 	if r.Group == 0 {
-		if view.Older {
-			return errors.New("a node runs an older release: upgrade it first")
-		}
 		needed = slices.Concat(view.Live, view.Missing)
 	}
 	for _, s := range r.Seats {

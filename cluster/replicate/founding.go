@@ -3,14 +3,12 @@ package replicate
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
@@ -23,8 +21,6 @@ func (g *group) checkFoundable() error {
 	}
 	if names != nil {
 		return errAway("the commit log is not replicated yet, which takes all nodes", names)
-	} else if view.Older {
-		return fmt.Errorf("%w: a node runs an older release, so upgrade it", cluster.ErrNoMajority)
 	}
 	return nil
 }
@@ -163,8 +159,7 @@ func importing(own, shared *storage.State, node string) (edits []storage.Edit) {
 			}
 		}
 		taken[imported.Name], renamed[t.Name] = true, imported.Name
-		tagged := storage.NeedsFields(t.Schema) || t.Loaded.Len() > 0
-		edits = append(edits, storage.Edit{ID: id, New: &imported, Tagged: tagged})
+		edits = append(edits, storage.Edit{ID: id, New: &imported})
 	}
 	for _, e := range edits {
 		schema := storage.CloneSchema(*e.New.Schema)

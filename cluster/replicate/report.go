@@ -64,7 +64,7 @@ func (g *group) answerReport(request envelope) (envelope, error) {
 		return envelope{}, cluster.ErrUnavailable
 	}
 	r := g.report()
-	if r.Roster.Group == 0 && !view.Older && len(view.Missing) == 0 {
+	if r.Roster.Group == 0 && len(view.Missing) == 0 {
 		r.Sees = idsOf(view.Live)
 	}
 	if slices.Equal(request.body, withDigest) {

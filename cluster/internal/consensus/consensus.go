@@ -23,8 +23,7 @@ type Node struct {
 // View is the cluster as gossip shows it.
 type View struct {
 	Live    []Node // the nodes that can replicate the log, this one included
-	Missing []Node // the nodes that are expected back
-	Older   bool   // a live node cannot replicate the log
+	Missing []Node // the nodes that are expected back, or cannot replicate it
 }
 
 // Host is what a Group needs of its node.

@@ -68,9 +68,6 @@ type Backend interface {
 	// cannot be read, it returns the other keys and an error.
 	Keys(prefix string) ([]Key, error)
 
-	// Tagged reports whether the log has tagged fields, or the directory has TaggedFormat.
-	Tagged() bool
-
 	// ClusterID returns the id of the node's cluster, or "".
 	ClusterID() string
 	SetClusterID(id string) error

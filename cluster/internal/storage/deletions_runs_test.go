@@ -73,49 +73,24 @@ func TestMovedVersionsFreeTheirPiecesAndGetNewRevisions(t *testing.T) {
 	hidden := func(number uint64) Chunk {
 		return Chunk{Piece: merged, Deleted: deletedRange(nil, int(number)*rows, versions*rows)}
 	}
-	for _, runs := range []bool{false, true} {
-		e := Edit{ID: "t", Old: old, New: new(next), Tagged: true}
-		must(t, e.MoveVersions(runs, func(number uint64, _ *TableState) ([]Chunk, bool) {
-			return []Chunk{hidden(number)}, true
-		}))
-		record := EncodeEdits([]Edit{e})
-		s, _, err := apply(StateOf(old), record)
-		must(t, err)
-		s, err = DecodeState(s.Encode())
-		must(t, err)
-		got := s.Tables.Get("t")
-		if h := got.History; h.PieceCount() > 0 || h.runs != runs || (len(record) < 100*versions) != runs {
-			t.Errorf("runs %v: %d pieces are kept by %d bytes", runs, h.PieceCount(), len(record))
-		}
-		for number := uint64(1); number < versions; number++ {
-			v, err := got.Earlier(got.RevisionOf(number))
-			must(t, err)
-			if v.Revision <= old.Revision || v.Revision >= got.Revision || !sameDeletions(v.Chunks[0], hidden(number)) {
-				t.Errorf("version %d has revision %d, and hides %d rows", number, v.Revision, v.Chunks[0].Deleted.Len())
-			}
-		}
+	e := Edit{ID: "t", Old: old, New: new(next)}
+	must(t, e.MoveVersions(func(number uint64, _ *TableState) ([]Chunk, bool) {
+		return []Chunk{hidden(number)}, true
+	}))
+	record := EncodeEdits([]Edit{e})
+	s, _, err := apply(StateOf(old), record)
+	must(t, err)
+	s, err = DecodeState(s.Encode())
+	must(t, err)
+	got := s.Tables.Get("t")
+	if h := got.History; h.PieceCount() > 0 || !h.runs || len(record) >= 100*versions {
+		t.Errorf("%d pieces are kept by %d bytes", h.PieceCount(), len(record))
 	}
-}
-
-func TestASortKeyThatOnlyAnEarlierVersionHasStillCounts(t *testing.T) {
-	table := newTable("t", 1).New
-	s := StateOf(table)
-	for i, key := range [][]string{nil, {"a"}, nil} {
-		next := *table
-		next.Revision++
-		next.Schema = new(*table.Schema)
-		next.Schema.ClusterBy = key
-		e := Edit{ID: table.ID, Old: table, New: &next, Tagged: true}
-		err := e.AddVersion(timetravel.Version{Name: "t", Number: uint64(i + 1)}, nil)
-		if err == nil {
-			s, _, err = apply(s, EncodeEdits([]Edit{e}))
+	for number := uint64(1); number < versions; number++ {
+		v, err := got.Earlier(got.RevisionOf(number))
+		must(t, err)
+		if v.Revision <= old.Revision || v.Revision >= got.Revision || !sameDeletions(v.Chunks[0], hidden(number)) {
+			t.Errorf("version %d has revision %d, and hides %d rows", number, v.Revision, v.Chunks[0].Deleted.Len())
 		}
-		if err == nil {
-			s, err = DecodeState(s.Encode())
-		}
-		if err != nil || s.HasIngestFields() != (i > 0) {
-			t.Fatalf("version %d has the wrong requirement: %v", i+1, err)
-		}
-		table = s.Tables.Get(table.ID)
 	}
 }

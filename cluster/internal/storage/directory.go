@@ -31,9 +31,6 @@ type Directory struct {
 	mapped    atomic.Int64 // packs of tables
 	unmapping unmapping
 
-	// OmitsFilters reports whether new chunks must do without Bloom filters. It may be nil.
-	OmitsFilters func() bool
-
 	format        atomic.Int64 // that of the node file from TaggedFormat on; 0 before
 	durableFormat atomic.Int64 // the same, once the node file and its copy have it on disk
 

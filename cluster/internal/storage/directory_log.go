@@ -80,7 +80,13 @@ func (d *Directory) appendToLog(record []byte, spare int) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
-	if err := d.withReserve(func() error { return d.prepareLog(logHeader + len(record) + spare) }); err != nil {
+	room := logHeader + len(record) + spare
+	if !l.hasRoom(room) {
+		if err := d.raiseFormatForSnapshot(); err != nil {
+			return err
+		}
+	}
+	if err := d.withReserve(func() error { return d.prepareLog(room) }); err != nil {
 		return err
 	}
 	b := withHeader(record, l.end)
@@ -115,11 +121,24 @@ func (l *commitLog) publish() {
 	l.currentReplica.Store(l.replica)
 }
 
+func (l *commitLog) hasRoom(bytes int) bool { return l.file != nil && l.end+bytes <= l.half }
+
+// raiseFormatForSnapshot raises the format if rewriteLog will write fields. It does so for terms
+// and the details of types, even if it has read them in an earlier form.
+func (d *Directory) raiseFormatForSnapshot() error {
+	l := &d.log
+	hasTerms := l.replica != nil && len(l.replica.TermChanges) > 0
+	if d.Tagged() || hasTerms || isTaggedRecord(snapshotRecord(l.state, nil)) {
+		return d.raiseFormat()
+	}
+	return nil
+}
+
 // prepareLog makes sure that there is a log with room further bytes, and that the node file
 // announces it.
 func (d *Directory) prepareLog(room int) error {
 	l := &d.log
-	if l.file == nil || l.end+room > l.half {
+	if !l.hasRoom(room) {
 		if err := d.rewriteLog(room); err != nil {
 			return err
 		}
@@ -230,10 +249,8 @@ func (d *Directory) recoverLog() (err error) {
 	case l.half == 0:
 		return nil
 	case !reopens:
-		if l.replica != nil && len(l.replica.TermChanges) > 0 { // the snapshot will have tagTerms
-			if err := d.raiseFormat(); err != nil {
-				return err
-			}
+		if err := d.raiseFormatForSnapshot(); err != nil {
+			return err
 		}
 		return d.rewriteLog(d.logReserve(l.state))
 	}

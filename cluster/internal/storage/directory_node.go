@@ -89,7 +89,7 @@ func (d *Directory) raiseFormatTo(format int64) error {
 
 // raiseFormatFor raises the format if a manifest needs that.
 func (d *Directory) raiseFormatFor(m *Manifest) error {
-	if !m.Tagged {
+	if len(m.taggedFields()) == 0 {
 		return nil
 	}
 	return d.needFormat(TaggedFormat)

@@ -15,7 +15,10 @@ func (d *Directory) RemoveChunks(id string, v Values, chunks map[int]bool) (Valu
 	if err := d.writable(); err != nil {
 		return nil, err
 	}
-	own := v.(*DirectoryValues) // a Backend gets only its own values
+	own := v.(*DirectoryValues)                            // a Backend gets only its own values
+	if err := d.raiseFormatFor(own.manifest); err != nil { // it is encoded anew
+		return nil, err
+	}
 	s := &chunkRemoval{d: d, id: id, chunks: chunks, manifest: own.manifest}
 	for _, p := range own.packs {
 		if err := s.read(p); err != nil {

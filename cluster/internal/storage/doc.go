@@ -118,12 +118,11 @@
 // # Tagged fields
 //
 // Manifests and records grow by fields, each with a tag that says whether a release may ignore it.
-// The caller sets Tagged in a [Manifest] or an [Edit] if all nodes read fields. The directory gets
-// [TaggedFormat] before it stores the first of these. Its node file then says if there is a log.
+// The directory gets [TaggedFormat] before its first field, and then records if there is a log.
 // A replicated log has its terms in a field, so the first write to it raises the format, too.
 //
 // Fields hold the details of a type, such as the precision of a wide DECIMAL or its declared name.
-// Until all nodes read fields, these are stored in a form that older ones accept: type_details.go.
+// type_details.go also reads the form that these had in earlier formats.
 //
 // # Order of writing
 //

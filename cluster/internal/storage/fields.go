@@ -90,9 +90,6 @@ func undecodable(err error) error {
 	return fmt.Errorf("%w: %w", ErrCorrupt, err)
 }
 
-// HasFields reports whether Tagged makes a difference to m.
-func (m *Manifest) HasFields() bool { return len(m.taggedFields()) > 0 }
-
 func (m *Manifest) taggedFields() []field {
 	fields := typeFields(m.Declared[:min(len(m.Declared), len(m.Fields))])
 	if m.SortedBy != nil {
@@ -109,7 +106,6 @@ func (m *Manifest) taggedFields() []field {
 
 // fields reads the fields at the end of a manifest.
 func (r *manifestReader) fields(m *Manifest) {
-	m.Tagged = true
 	for _, f := range readFields(&r.Reader, tag.isKnown) {
 		f.readValue(&r.Reader, func(value *codec.Reader) {
 			if f.tag == tagBinary {
@@ -125,15 +121,6 @@ func (r *manifestReader) fields(m *Manifest) {
 			}
 		})
 	}
-}
-
-// HasFields reports whether Tagged makes a difference to e.
-func (e Edit) HasFields() bool { return len(e.taggedFields(e.Old)) > 0 }
-
-// NeedsFields reports whether e must be Tagged.
-func (e Edit) NeedsFields() bool {
-	ofSchema := e.New != nil && NeedsFields(e.New.Schema)
-	return ofSchema || e.hasRoles() || e.changesLoaded()
 }
 
 func (e Edit) hasRoles() bool { return e.New != nil && names.Role.Has(e.New.Name) }
@@ -166,13 +153,17 @@ func (e Edit) taggedFields(old *TableState) (fields []field) {
 
 // appendRecordFields begins a tagged record: with a zero, which alone is a record without edits,
 // and the fields. Each value begins with the position of its edit. So a node can tell without a
-// State whether it understands the record. The fields in ofLog belong to no edit.
+// State whether it understands the record. The fields in ofLog belong to no edit. Without any
+// fields, it appends nothing.
 func appendRecordFields(b []byte, s *State, edits []Edit, ofLog ...field) []byte {
 	all := slices.Clone(ofLog)
 	for i, e := range edits {
 		for _, f := range e.taggedFields(s.Tables.Get(e.ID)) {
 			all = append(all, field{f.tag, append(appendCount(nil, i), f.value...)})
 		}
+	}
+	if len(all) == 0 {
+		return b
 	}
 	return appendFields(append(b, 0), all)
 }

@@ -21,13 +21,13 @@ var (
 
 func taggedManifest() *Manifest {
 	m, _ := NewManifest(NewID(), "home", "t", detailedFields, make([]*column.Dict, 3), nil) // they are valid
-	m.Declared, m.Tagged = detailed, true
+	m.Declared = detailed
 	return m
 }
 
 func taggedEdit() Edit {
 	e := newTable("t", 1)
-	e.New.Schema, e.Tagged = &Schema{}, true
+	e.New.Schema = &Schema{}
 	for col, f := range detailedFields {
 		e.New.Schema.Columns = append(e.New.Schema.Columns, Column{ID: col + 1, Field: f, Declared: detailed[col]})
 	}
@@ -44,7 +44,7 @@ func manifestWith(fields []byte) []byte {
 
 // recordWith returns the tagged record of some edits with other encoded fields.
 func recordWith(fields []byte, s *State, edits ...Edit) []byte {
-	return slices.Concat([]byte{0}, fields, appendEdits(nil, s, edits, true)[len(appendRecordFields(nil, s, edits)):])
+	return slices.Concat([]byte{0}, fields, appendRecord(nil, s, edits)[len(appendRecordFields(nil, s, edits)):])
 }
 
 func TestFieldsReplaceHiddenDetails(t *testing.T) {
@@ -52,7 +52,7 @@ func TestFieldsReplaceHiddenDetails(t *testing.T) {
 	for _, m.Schema = range []*Schema{nil, {Enforced: true}} {
 		got, err := ReadManifest(m.Encode())
 		must(t, err)
-		if !got.Tagged || !reflect.DeepEqual(got.Declared, detailed) || !reflect.DeepEqual(got.Schema, m.Schema) {
+		if !reflect.DeepEqual(got.Declared, detailed) || !reflect.DeepEqual(got.Schema, m.Schema) {
 			t.Errorf("got %+v", got)
 		}
 	}

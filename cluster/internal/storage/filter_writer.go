@@ -117,7 +117,7 @@ func (s *directorySink) writeCodedFilters(dicts []*column.Dict) error {
 }
 
 func (s *directorySink) storeFilters(entries []packEntry, frames []byte) error {
-	if len(entries) == 0 || s.d.OmitsFilters != nil && s.d.OmitsFilters() {
+	if len(entries) == 0 {
 		return nil
 	}
 	if err := s.d.needFormat(FilterFormat); err != nil {

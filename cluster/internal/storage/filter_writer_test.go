@@ -65,7 +65,7 @@ func newIDTable(t testing.TB, chunks, rows int) *idTable {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m.Tagged, table.manifest = true, m
+	table.manifest = m
 	return table
 }
 

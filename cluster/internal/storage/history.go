@@ -126,7 +126,7 @@ func (t *TableState) versioned() *TableState {
 
 // between returns d for the state own, and a successor.
 func (d delta) between(own, successor *TableState, runs bool) *delta {
-	d.record = EncodeEdits([]Edit{{Old: successor.versioned(), New: own.versioned(), Tagged: true, runs: runs}})
+	d.record = EncodeEdits([]Edit{{Old: successor.versioned(), New: own.versioned(), runs: runs}})
 	d.pieces = nil
 	later := piecesOf(Flatten(successor.Chunks))
 	for id, p := range piecesOf(Flatten(own.Chunks)) {
@@ -158,7 +158,7 @@ func (e Edit) AddVersion(v timetravel.Version, objects []timetravel.Object) erro
 	} else if h.Present.Number > 0 {
 		d := delta{Version: h.Present, revision: e.Old.Revision, lost: v.Deleted, objects: objects}
 		d.Until = v.Time
-		h.runs = e.Old.hasIngestFields() // the delta keeps them, even if the table loses them
+		h.runs = true
 		h.set(versionKey(d.Number), d.between(e.Old, e.New, h.runs))
 	}
 	h.Present, e.New.History = v, &h

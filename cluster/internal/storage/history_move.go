@@ -16,14 +16,13 @@ func (t *TableState) EachEarlier(f func(number uint64, version *TableState) bool
 // and all older ones stay as they are.
 type Move func(number uint64, version *TableState) (chunks []Chunk, ok bool)
 
-// MoveVersions gives e.New the versions of e.Old, in the chunks that move returns. runs says that
-// all nodes read tagRuns.
+// MoveVersions gives e.New the versions of e.Old, in the chunks that move returns.
 //
 // Nodes name a list of chunks by its revision. So the moved versions get new ones, and e.New that
 // after these.
-func (e Edit) MoveVersions(runs bool, move Move) error {
+func (e Edit) MoveVersions(move Move) error {
 	h := *e.Old.History
-	h.runs = h.runs || runs
+	h.runs = true
 	successor := e.New
 	var moved []*delta
 	err := e.Old.EachEarlier(func(number uint64, own *TableState) bool {
@@ -49,5 +48,5 @@ func (e Edit) MoveVersions(runs bool, move Move) error {
 
 // KeepVersion gives e.New the versions of e.Old, although it may have other chunks.
 func (e Edit) KeepVersion() error {
-	return e.MoveVersions(false, func(uint64, *TableState) ([]Chunk, bool) { return nil, false })
+	return e.MoveVersions(func(uint64, *TableState) ([]Chunk, bool) { return nil, false })
 }

@@ -11,7 +11,7 @@ import (
 
 // addingVersion returns the edit that adds a version with the next number.
 func addingVersion(t *testing.T, old *TableState, v timetravel.Version, objects ...timetravel.Object) Edit {
-	e := Edit{ID: old.ID, Old: old, New: new(*old), Tagged: true}
+	e := Edit{ID: old.ID, Old: old, New: new(*old)}
 	e.New.Revision++
 	v.Name, v.Number = old.Name, HistoryOf(old).Present.Number+1
 	must(t, e.AddVersion(v, objects))

@@ -13,8 +13,6 @@ func LoadedOf(t *TableState) loaded.Files {
 	return t.Loaded
 }
 
-func (e Edit) changesLoaded() bool { return e.New != nil && e.New.Loaded != LoadedOf(e.Old) }
-
 // loadedFields returns the field that makes next of old, unless they are equal.
 func loadedFields(old, next loaded.Files) []field {
 	if changes := loaded.AppendChanges(nil, old, next); changes != nil {

@@ -20,7 +20,7 @@ func TestRecordsAndVersionsHaveOnlyTheChangesOfLoadedFiles(t *testing.T) {
 			next.Loaded.Delete(fmt.Sprint("/inbox/", i/2))
 		}
 		e := Edit{ID: table.ID, Old: table, New: &next}
-		e.Tagged, want[next.Revision] = e.NeedsFields(), maps.Collect(next.Loaded.All())
+		want[next.Revision] = maps.Collect(next.Loaded.All())
 		err := e.AddVersion(timetravel.Version{Name: "t", Number: uint64(i + 1)}, nil)
 		record := EncodeEdits([]Edit{e})
 		if err != nil || len(record) > 300 {
@@ -32,8 +32,8 @@ func TestRecordsAndVersionsHaveOnlyTheChangesOfLoadedFiles(t *testing.T) {
 		table = s.Tables.Get(table.ID)
 	}
 	s, err := DecodeState(s.Encode())
-	if err != nil || !s.HasIngestFields() {
-		t.Fatalf("the snapshot has no files: %v", err)
+	if err != nil {
+		t.Fatal(err)
 	}
 	table = s.Tables.Get(table.ID)
 	for revision, files := range want {
@@ -45,7 +45,7 @@ func TestRecordsAndVersionsHaveOnlyTheChangesOfLoadedFiles(t *testing.T) {
 			t.Fatalf("revision %d has other files: %v", revision, err)
 		}
 	}
-	drop := EncodeEdits([]Edit{{ID: table.ID, Old: table, New: table.Ended(nil), Tagged: true}})
+	drop := EncodeEdits([]Edit{{ID: table.ID, Old: table, New: table.Ended(nil)}})
 	if s, _, err = apply(s, drop); err != nil || len(drop) > 300 || s.Tables.Get(table.ID).Loaded.Len() > 0 {
 		t.Errorf("a drop of %d bytes: %v", len(drop), err)
 	}

@@ -72,7 +72,7 @@ func snapshotRecord(s *State, dropped map[string]bool, ofLog ...field) []byte {
 	for _, id := range slices.Sorted(maps.Keys(dropped)) {
 		edits = append(edits, Edit{ID: id})
 	}
-	return appendEdits(nil, &State{}, edits, s.tagged || len(ofLog) > 0, ofLog...)
+	return appendRecord(nil, &State{}, edits, ofLog...)
 }
 
 // begin makes c the content of a new file with some room, and returns the first bytes of a half.

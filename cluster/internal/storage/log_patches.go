@@ -4,7 +4,7 @@ import "slices"
 
 func (c Chunk) hasPatches() bool { return len(c.Patches) > 0 }
 
-// HasPatches reports whether e leaves its table with Chunk.Patches. It must then be Tagged.
+// HasPatches reports whether e leaves its table with Chunk.Patches.
 func (e Edit) HasPatches() bool {
 	return e.New != nil && slices.ContainsFunc(e.New.Chunks, Chunk.hasPatches)
 }

@@ -60,7 +60,7 @@ func decodeProposal(b []byte) (Proposal, error) {
 // apply returns the state after p, and its edits. An error means that p is rejected.
 func (p Proposal) apply(s *State) (*State, []Edit, error) {
 	if p.Fence {
-		next := &State{Tables: s.Tables, ids: s.ids, tagged: s.tagged, ingest: s.ingest, Epochs: map[string]uint64{}}
+		next := &State{Tables: s.Tables, ids: s.ids, Epochs: map[string]uint64{}}
 		maps.Copy(next.Epochs, s.Epochs)
 		next.Epochs[p.Node]++
 		return next, nil, nil

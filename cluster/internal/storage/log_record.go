@@ -19,8 +19,6 @@ type Edit struct {
 	// Release, with a nil New, means that the table stays. The log forgets it, because an entry now
 	// says the same.
 	Release bool
-	// Tagged means that the record of the edit is written with fields; see TaggedFormat.
-	Tagged bool
 
 	runs bool // the edit is a delta of a History with tagRuns
 }
@@ -36,8 +34,6 @@ func (s *State) with(edits []Edit) (*State, error) {
 			return nil, fmt.Errorf("%w: table %s has changed", ErrConflict, cmp.Or(now, e.Old, &TableState{Name: e.ID}).Name)
 		}
 		edited[e.ID] = true
-		next.tagged = next.tagged || e.Tagged
-		next.ingest = next.ingest || e.New.hasIngestFields()
 		if e.New == nil {
 			next.Tables.Delete(e.ID)
 		} else {
@@ -84,14 +80,8 @@ const (
 )
 
 // appendRecord appends the record of edits that s.with accepts.
-func appendRecord(b []byte, s *State, edits []Edit) []byte {
-	return appendEdits(b, s, edits, slices.ContainsFunc(edits, func(e Edit) bool { return e.Tagged }))
-}
-
-func appendEdits(b []byte, s *State, edits []Edit, tagged bool, ofLog ...field) []byte {
-	if tagged {
-		b = appendRecordFields(b, s, edits, ofLog...)
-	}
+func appendRecord(b []byte, s *State, edits []Edit, ofLog ...field) []byte {
+	b = appendRecordFields(b, s, edits, ofLog...)
 	return appendList(b, edits, func(b []byte, e Edit) []byte {
 		old, t := cmp.Or(s.Tables.Get(e.ID), &TableState{}), e.New
 		b = binary.AppendUvarint(codec.AppendFlag(codec.AppendText(b, e.ID), e.Old != nil), old.Revision)
@@ -112,9 +102,6 @@ func appendEdits(b []byte, s *State, edits []Edit, tagged bool, ofLog ...field) 
 			b = codec.AppendFlag(b, t.Schema != nil)
 			if t.Schema != nil {
 				b = appendSchema(b, t.Schema)
-			}
-			if t.Schema != nil && !tagged {
-				b = appendSchemaDetails(b, t.Schema)
 			}
 		}
 		return appendSteps(b, Flatten(old.Chunks), Flatten(t.Chunks), e.runs)
@@ -259,9 +246,6 @@ func apply(s *State, record []byte) (*State, []Edit, error) {
 		return nil, nil, undecodable(err)
 	}
 	next, err := s.with(edits)
-	if err == nil && isTaggedRecord(record) {
-		next.tagged = true
-	}
 	return next, edits, err
 }
 

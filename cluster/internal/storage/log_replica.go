@@ -106,11 +106,9 @@ func (r *Replica) committing(index uint64) Batch {
 	return Batch{Term: r.Term, Vote: r.Vote, Commit: index}
 }
 
-// restore replaces the replica and the state. A snapshot with tagTerms makes its state tagged, so
-// all replicas begin like that, and encode equal states alike.
+// restore replaces the replica and the state.
 func (c *logContent) restore(r Replica, s *State) {
 	c.replica, c.state = &r, s.sharing(c.state)
-	c.state.tagged = true
 }
 
 // accept adds a batch that Replica.check allows, and applies what is committed.
@@ -188,7 +186,7 @@ func readReplica(in *codec.Reader) *Replica {
 // EncodeSnapshot returns what another node needs to continue a log after the applied entries of r.
 func EncodeSnapshot(r *Replica, s *State) []byte {
 	applied := &Replica{Term: r.AppliedTerm, Applied: r.Applied, AppliedTerm: r.AppliedTerm, Config: r.Config}
-	return appendState(appendReplica(nil, applied), r, withTermKeys(s, r.TermChanges), nil)
+	return appendState(appendReplica(nil, applied), r, s, nil)
 }
 
 // DecodeSnapshot reads what EncodeSnapshot wrote. The Replica has no ID.

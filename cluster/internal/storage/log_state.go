@@ -17,17 +17,7 @@ type State struct {
 	Tables immutable.Map[*TableState] // keyed by id
 	Epochs map[string]uint64          // how often each node was fenced, by its id; see Proposal
 
-	ids    immutable.Map[string] // the ids of the tables that have not ended, by name
-	tagged bool                  // a record was, so snapshots are, too
-	ingest bool                  // see HasIngestFields
-}
-
-// HasIngestFields reports whether a table has fields that came with protocol 9, or had some since s
-// was last decoded.
-func (s *State) HasIngestFields() bool { return s.ingest }
-
-func (t *TableState) hasIngestFields() bool {
-	return t != nil && (HasSortKey(t.Schema) || t.Loaded.Len() > 0 || HistoryOf(t).runs)
+	ids immutable.Map[string] // the ids of the tables that have not ended, by name
 }
 
 // StateOf returns a state with only one table.

@@ -64,14 +64,11 @@ func TestTermsAreStoredOnlyInTheirField(t *testing.T) {
 	}
 }
 
-func TestTermsAreExchangedWithProtocol8(t *testing.T) {
+func TestTermsOfProtocol8AreRead(t *testing.T) {
 	own := afterEntries([][2]uint64{{2, 0}, {2, 7}}...)
 	old := appendReplica(nil, &Replica{Term: 2, Applied: 3, AppliedTerm: 2})
 	old = append(codec.AppendText(append(old, 1), "term 0000000000000001 2"), 2)
 	sent := EncodeSnapshot(own, &State{})
-	if !bytes.HasPrefix(sent, old) {
-		t.Errorf("the snapshot %q does not begin with %q", sent, old)
-	}
 	for id, snapshot := range map[uint64][]byte{unknownTermID: append(old, 0), 7: sent} {
 		r, s, err := DecodeSnapshot(snapshot)
 		must(t, err)

@@ -31,8 +31,7 @@ type Manifest struct {
 
 	Declared  []sqltype.Declaration // indexed by column; may be nil
 	Legacy    bool                  // the manifest is written without kinds
-	Tagged    bool                  // the manifest is written with fields; see TaggedFormat
-	HasBinary bool                  // an array is column.UUIDs or column.Decimals, which needs Tagged
+	HasBinary bool                  // an array is column.UUIDs or column.Decimals
 	Leaves    []shapes.Leaf         // what the last of the Fields are
 	Schema    *Schema               // the table's first schema; nil without constraints or defaults
 	SortedBy  []int                 // the columns by which the rows were sorted, or nil
@@ -91,7 +90,6 @@ func NewPartialManifest(id, home, name string, fields []column.Field, chunks map
 			m.add(seq, c)
 		}
 	}
-	m.Tagged = m.HasFields()
 	return m, nil
 }
 
@@ -134,7 +132,7 @@ func bound(v column.Value) column.Value {
 //	from format 4 on, what appendKinds writes
 //	from format 7 on, what appendLeaves writes
 //	if there is a Schema: 1 more than the number of columns, and what appendSchema writes
-//	if it is Tagged: 2 more than the number of columns, and what appendFields writes
+//	if it has fields: 2 more than the number of columns, and what appendFields writes
 //
 // A type is its SQL name. A minimum or maximum is 0 if it is unknown. Otherwise it is 1 and the
 // value: a signed varint for BOOL and INT, eight bytes for FLOAT, a string for STRING.
@@ -142,7 +140,7 @@ func bound(v column.Value) column.Value {
 // Encode returns the manifest as a frame.
 func (m *Manifest) Encode() []byte {
 	var b []byte
-	for _, s := range []string{m.ID, m.Home, m.nameWithDetails()} {
+	for _, s := range []string{m.ID, m.Home, m.Name} {
 		b = codec.AppendText(b, s)
 	}
 	b = codec.AppendFlag(b, m.Distributed)
@@ -167,8 +165,8 @@ func (m *Manifest) Encode() []byte {
 	if m.Schema != nil {
 		b = appendSchema(appendCount(b, len(m.Fields)+1), m.Schema)
 	}
-	if m.Tagged {
-		b = appendFields(appendCount(b, len(m.Fields)+2), m.taggedFields())
+	if fields := m.taggedFields(); len(fields) > 0 {
+		b = appendFields(appendCount(b, len(m.Fields)+2), fields)
 	}
 	if m.Typed() {
 		return column.AppendTypedManifest(nil, b)
@@ -253,9 +251,7 @@ func (r *manifestReader) manifest() *Manifest {
 		r.column(m)
 	}
 	r.kinds(m)
-	if !m.Tagged {
-		m.takeDetails()
-	}
+	m.takeDetails()
 	return m
 }
 

@@ -39,8 +39,6 @@ func (m *memory) Commit(edits []Edit) (*State, error) {
 	return next, err
 }
 
-func (m *memory) Tagged() bool { return m.State().tagged }
-
 func (m *memory) Replica() *Replica {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -6,23 +6,11 @@ import (
 	"slices"
 )
 
-// This file has the encodings that release 4e2b92c8 uses in place of tagged fields. They are written
-// only for its nodes. The readers must stay for its directories.
-
 // termKey is the key under which the Index of a TermChange is among the epochs of a snapshot.
+// Release 4e2b92c8 stored that in place of tagTerms, and bfda4836 sends both.
 const termKey = "term %016x %x"
 
-// withTermKeys returns s with changes among its epochs.
-func withTermKeys(s *State, changes []TermChange) *State {
-	keyed := *s
-	keyed.Epochs = maps.Collect(maps.All(s.Epochs))
-	for _, c := range changes {
-		keyed.Epochs[fmt.Sprintf(termKey, c.From, c.To)] = c.Index
-	}
-	return &keyed
-}
-
-// takeTermKeys removes from epochs what withTermKeys has added, and returns it.
+// takeTermKeys removes the changes of terms from epochs, and returns them.
 func takeTermKeys(epochs map[string]uint64) (changes []TermChange) {
 	for _, key := range slices.Sorted(maps.Keys(epochs)) {
 		c := TermChange{Index: epochs[key]}

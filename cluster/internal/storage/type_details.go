@@ -62,25 +62,11 @@ func declarationsOf(s *Schema) []sqltype.Declaration {
 
 // Before TaggedFormat, details and declared names are a text in a place that releases before
 // protocol 6 read and do not use: after the Name of a manifest, and in a record as the id of a
-// piece without chunks. That is written only while a node may lack feature.TaggedFields.
+// piece without chunks. This release only reads it.
 //
 // The text begins with detailsMark. A line follows for each column that has details: its position,
 // the details of its kind, and its declared name, with tabs between them.
 const detailsMark = "\x00types\n"
-
-// encodeDetails returns the text for the declarations of some columns, or "" if they need none.
-func encodeDetails(columns []sqltype.Declaration) string {
-	var lines strings.Builder
-	for col, d := range columns {
-		if d.HasDetails() || d.Name != "" {
-			lines.WriteString(strconv.Itoa(col) + "\t" + d.Details() + "\t" + d.Name + "\n")
-		}
-	}
-	if lines.Len() == 0 {
-		return ""
-	}
-	return detailsMark + lines.String()
-}
 
 // addDetails adds the lines that follow detailsMark to the declarations of n columns. It passes
 // over what it does not know.
@@ -96,14 +82,6 @@ func addDetails(lines string, n int, declaration func(col int) *sqltype.Declarat
 	}
 }
 
-// nameWithDetails returns what is stored as the Name of m.
-func (m *Manifest) nameWithDetails() string {
-	if m.Tagged || m.Legacy && m.Schema == nil {
-		return m.Name
-	}
-	return m.Name + encodeDetails(m.Declared)
-}
-
 // takeDetails moves the details from the Name of a manifest that was just read to its columns.
 func (m *Manifest) takeDetails() {
 	var lines string
@@ -111,16 +89,7 @@ func (m *Manifest) takeDetails() {
 	addDetails(lines, len(m.Fields), m.declarationAt)
 }
 
-// appendSchemaDetails appends the step that follows a schema with details in a record.
-func appendSchemaDetails(b []byte, s *Schema) []byte {
-	details := encodeDetails(declarationsOf(s))
-	if details == "" {
-		return b
-	}
-	return appendPiece(appendCount(b, stepPiece), &Piece{ID: details})
-}
-
-// schemaDetails reads what appendSchemaDetails wrote.
+// schemaDetails reads the step that may follow a schema in a record without fields.
 func (r *recordReader) schemaDetails(s *Schema) {
 	ahead := *r
 	if ahead.Uvarint() != stepPiece {

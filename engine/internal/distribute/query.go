@@ -17,7 +17,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/liveness"
 )
 
@@ -118,7 +117,7 @@ func (q *query) options() fragment.Options {
 	}
 	o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read
 	if q.thrift < 2 && !q.opt.Trial.NoStages {
-		o.Arrays, o.Dict = !cluster.AnyLacks(q.nodes, feature.DenseStates), q.coveringDict
+		o.Dict = q.coveringDict
 		o.Cluster, o.Weights = q, q.slow.weights(q.nodes)
 		if q.consumer != nil && len(q.nonMembers()) == 0 {
 			o.ChunkRows = q.consumer.ChunkRows()

@@ -12,7 +12,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -65,9 +64,6 @@ func (q *query) Run(stage *fragment.Stage) error {
 		asked: make([]atomic.Bool, len(q.nodes)),
 	}
 	s.Weights = q.slow.weights(q.nodes)
-	if cluster.AnyLacks(q.nodes, feature.Balancing) {
-		s.Weights, s.Movable = nil, nil
-	}
 	q.stages = append(q.stages, s)
 	for _, chunks := range s.Chunks {
 		for node, some := range chunks {
@@ -152,7 +148,6 @@ func (q *query) request(s *stageRun, node int) (*stageRequest, error) {
 func (q *query) newRequest(s *stageRun, node int) (_ *stageRequest, err error) {
 	r := &stageRequest{Output: s.id, Node: node, Nodes: len(q.nodes), Dicts: s.dicts, Deliver: s.Deliver, Analyze: q.opt.Stats != nil}
 	r.Quota, r.Weights = q.opt.Memory.Quota(), s.Weights
-	r.BlockDicts = true
 	for _, scan := range plan.Leaves[*plan.Scan](s.Plan) {
 		var chunks []int
 		if all := s.Chunks[scan]; all != nil {

@@ -40,11 +40,9 @@ type stageRequest struct {
 	Dicts       []dictRef       `json:",omitempty"`
 	Marks       *fragment.Marks `json:",omitempty"`
 	Deliver     bool            `json:",omitempty"`
-	BlockDicts  bool            `json:",omitempty"` // always true; protocol 8 writes none without it
 	Analyze     bool            `json:",omitempty"`
 	Quota       exec.Quota      `json:",omitzero"`
 
-	// Since feature.Balancing.
 	Weights []int `json:",omitempty"` // see fragment.Stage
 	Movable bool  `json:",omitempty"` // a request of kindHandOver may follow
 

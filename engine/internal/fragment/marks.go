@@ -7,7 +7,7 @@ import (
 )
 
 // Marks says which expressions of a fragment report conversion losses, and what their errors are
-// labeled with. It travels beside the encoded plan. Nodes of protocol 8 ignore the labels.
+// labeled with. It travels beside the encoded plan.
 type Marks struct {
 	// ByExpr has the marks by the number of their Cast or Call, in the order of the encoding.
 	ByExpr map[int]Mark `json:",omitempty"`

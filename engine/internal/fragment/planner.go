@@ -27,9 +27,8 @@ type Options struct {
 	// ChunkRows is not 0 if a stage may Consume the result. It is the size of the chunks to write.
 	ChunkRows int
 
-	// Arrays says that all nodes can send the dense state of an aggregate as arrays. It needs Dict.
-	Arrays bool
 	// Dict returns the dictionary that nearly all rows of a column use on all nodes, or nil.
+	// If Dict is nil, the dense state of an aggregate is not sent as arrays.
 	Dict func(scan *plan.Scan, col int) *column.Dict
 	// ByChunk says that the rows end with a row id, and one node must consume all those of a chunk.
 	ByChunk bool

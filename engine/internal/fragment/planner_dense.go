@@ -26,7 +26,7 @@ const maxDomainValues = 1 << 24
 // arrayDomains returns the domains of the keys of n if its state should go to the coordinator as
 // arrays, and otherwise nil. That saves the stage in which all nodes merge. in is the input of n.
 func (p *planner) arrayDomains(n *plan.Aggregate, e group.Estimate, in pending) []plan.KeyDomain {
-	if !p.opt.Arrays || p.opt.Cluster == nil || p.opt.Frugal {
+	if p.opt.Dict == nil || p.opt.Cluster == nil || p.opt.Frugal {
 		return nil
 	}
 	needsRows := slices.ContainsFunc(n.Aggs, func(a plan.Agg) bool { return a.Func.Grows || a.Func.Ordered })

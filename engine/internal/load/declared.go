@@ -6,7 +6,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -59,9 +58,4 @@ func (o *Options) declareGiven() {
 			casts.Types[c.Name] = readoptions.Declare(givenType(c, *o))
 		}
 	}
-}
-
-// CastsDiffer reports whether some of the nodes would not convert fields as o says.
-func CastsDiffer(nodes []cluster.Member, o sor.Options) bool {
-	return len(o.SQL.Casts.Types) > 0 && cluster.AnyLacks(nodes, feature.FileCasts)
 }

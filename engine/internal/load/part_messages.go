@@ -56,11 +56,6 @@ type rangeRequest struct {
 	Name  string          `json:"name"` // the name of the coordinator
 	Path  []byte          `json:"path"`
 	Print sor.Fingerprint `json:"print"` // the file as the coordinator sees it
-
-	// In place of Setup, from a coordinator that lacks feature.SharedFiles:
-	Slice    sor.Slice   `json:"slice"`
-	Schema   *sor.Schema `json:"schema"`
-	Progress bool        `json:"progress"` // send notes of the progress
 }
 
 // HasValidShapes reports whether the nested types of a schema in a request can be taken apart.
@@ -80,10 +75,9 @@ func HasValidStrings(request any) bool {
 
 // partNote is a message of a worker about its part.
 type partNote struct {
-	Range    int           `json:"range,omitempty"`
-	Tally    []byte        `json:"tally,omitempty"`    // what that range adds to the report
-	Progress *sor.Progress `json:"progress,omitempty"` // see rangeRequest
-	Read     *partResult   `json:"read,omitempty"`     // set in the last note
+	Range int         `json:"range,omitempty"`
+	Tally []byte      `json:"tally,omitempty"` // what that range adds to the report
+	Read  *partResult `json:"read,omitempty"`  // set in the last note
 }
 
 // partResult describes the chunks that a worker has made.
@@ -100,10 +94,8 @@ type partResult struct {
 	Losses    []loss.Loss    `json:"losses,omitempty"`
 	Conformed *conformed     `json:"conformed,omitempty"`
 
-	// For ranges of a file. Only a coordinator that lacks feature.SharedFiles gets the first two.
-	Report *sor.Report  `json:"report,omitempty"`
-	Failed *sor.Problem `json:"failed,omitempty"` // the row that ends the load, instead of a report
-	Wider  bool         `json:"wider,omitempty"`  // a row does not fit the schema: sor.ErrWider
+	// For ranges of a file:
+	Wider bool `json:"wider,omitempty"` // a row does not fit the schema: sor.ErrWider
 }
 
 // chunkRun is a number of chunks of a part that are consecutive in the table. The table has the

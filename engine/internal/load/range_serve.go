@@ -21,7 +21,7 @@ func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte
 	if err := cluster.Decode(request, &q); err != nil {
 		return err
 	}
-	if q.Schema == nil && q.Setup == nil {
+	if q.Setup == nil {
 		return cluster.ErrGarbled
 	}
 	in, err := l.inputOf(ctx, &q)
@@ -41,11 +41,7 @@ func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte
 		Threads: l.Runner.ThreadsFor(ctx), ChunkRows: q.ChunkRows, Memory: p.memory,
 	}
 	o.SQL.Casts = q.Casts
-	read := q.readDealt
-	if q.Setup == nil {
-		read = q.readSlice
-	}
-	if err = read(ctx, in, l.withConverters(o), p, out); errors.Is(err, sor.ErrWider) {
+	if err = q.readDealt(ctx, in, l.withConverters(o), p, out); errors.Is(err, sor.ErrWider) {
 		return out(cluster.Encode(partNote{Read: &partResult{Wider: true}}))
 	}
 	return err
@@ -101,25 +97,6 @@ func (q *rangeRequest) readDealt(
 	leaves, leafDicts := w.Leaves()
 	result := &partResult{Rows: report.Rows, Runs: runs, Leaves: leaves}
 	return p.finish(ctx, result, report.Fields, append(dicts, leafDicts...), out)
-}
-
-// readSlice reads the only range that a coordinator without feature.SharedFiles gives to a node.
-func (q *rangeRequest) readSlice(
-	ctx context.Context, in *sor.Input, o sor.Options, p *partWriter, out func([]byte) error,
-) error {
-	o.From, o.Len, o.Schema = q.Slice.From, q.Slice.Len, q.Schema
-	if q.Progress {
-		// If out fails, the request has ended, and ends the read.
-		o.Progress = func(p sor.Progress) { _ = out(cluster.Encode(partNote{Progress: &p})) }
-	}
-	report, dicts, err := in.Read(ctx, o, func(c sor.Chunk) error { return p.add(c.Seq, c.Arrays) })
-	if row := (*sor.RowError)(nil); errors.As(err, &row) {
-		return out(cluster.Encode(partNote{Read: &partResult{Failed: &row.Problem}}))
-	}
-	if err != nil {
-		return err
-	}
-	return p.finish(ctx, &partResult{Rows: report.Rows, Report: report}, q.Schema.Fields, dicts, out)
 }
 
 // open opens the file, and returns an error if it is not the file that the coordinator sees.

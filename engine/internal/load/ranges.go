@@ -9,7 +9,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
@@ -101,12 +100,7 @@ func (l *rangeLoad) demandsAllNodes(ctx context.Context) bool {
 }
 
 // countNodes returns the number of nodes that can parse the text.
-func (l *rangeLoad) countNodes() int {
-	if nodes := l.w.Members(); !cluster.AnyLacks(nodes, feature.SharedFiles) {
-		return len(nodes)
-	}
-	return 1
-}
+func (l *rangeLoad) countNodes() int { return len(l.w.Members()) }
 
 // nodes returns the members of the table, with this node first.
 func (l *rangeLoad) nodes() []cluster.Member {

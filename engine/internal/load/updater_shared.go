@@ -10,7 +10,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -65,9 +64,7 @@ func (s *SharedUpdate) ByChunk() bool { return s.Updater != nil }
 // Members implements distribute.Consumer.
 func (s *SharedUpdate) Members() []cluster.Member {
 	members := s.Writer.Members()
-	if cluster.AnyLacks(members, feature.SharedChanges) {
-		return nil
-	} else if s.Updater == nil {
+	if s.Updater == nil {
 		return members
 	}
 	patching := s.Updater.patch.w.Members()
@@ -166,7 +163,7 @@ func (r *updateReply) fetch(ctx context.Context, node cluster.Member, q updateRe
 		} else if err := end(); err != nil || len(pieces) == 0 {
 			return cmp.Or(err, cluster.ErrGarbled)
 		}
-		read, end = pieces[0].receiver(ctx, q.Index, refuseFailure)
+		read, end = pieces[0].receiver(ctx, q.Index, func(partNote) error { return nil })
 		pieces = pieces[1:]
 		return nil
 	})
@@ -179,14 +176,6 @@ func (r *updateReply) fetch(ctx context.Context, node cluster.Member, q updateRe
 		return cluster.ErrGarbled
 	}
 	return end()
-}
-
-// refuseFailure returns an error for a note that only the reader of a file may send.
-func refuseFailure(n partNote) error {
-	if n.Read != nil && n.Read.Failed != nil {
-		return cluster.ErrGarbled
-	}
-	return nil
 }
 
 func (r *updateReply) read(block []byte) error {

@@ -75,9 +75,6 @@ func (c *Cache) layoutOf(ctx context.Context, s *sample, version uint64, all boo
 // shareText returns a table with some columns of the files of a sample, and their warnings. It
 // returns nil if one node must read them, which will also report any error.
 func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTable, []string) {
-	if load.CastsDiffer(c.loader.Runner.Node.Members(), s.loadOptions().Options) {
-		return nil, nil
-	}
 	key, _ := s.key() // the sample has had one
 	known, version := &c.entry(key).layout, versionOf(s.path, nil)
 	l := known.Load()

@@ -18,7 +18,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -49,7 +48,7 @@ type sharedExport struct {
 // newSharedExport returns nil if other nodes cannot encode the rows of p. sink may be nil.
 func (s *statement) newSharedExport(st *syntax.Copy, p resultPlan, sink FileSink) *sharedExport {
 	e := &sharedExport{core: s.core, format: st.Format, columns: p.schema.Columns, options: st.Options, sink: sink}
-	if sink == nil || len(e.Members()) < 2 || cluster.AnyLacks(e.Members(), feature.SharedFiles) {
+	if sink == nil || len(e.Members()) < 2 {
 		return nil
 	}
 	isSmall := plan.MaxRows(p.root) < 2*int64(e.ChunkRows())

@@ -8,7 +8,6 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -23,8 +22,8 @@ func (r *restorer) checkCluster(objects int) error {
 	switch err := node.CatchUp(r.s.ctx); {
 	case err != nil:
 		return err
-	case cluster.AnyLacks(node.Members(), feature.TaggedFields) || !node.CanCommit(r.s.ctx):
-		return r.refuse(sqlstate.CannotConnectNow, "", "RESTORE needs a majority, and no node of an older release")
+	case !node.CanCommit(r.s.ctx):
+		return r.refuse(sqlstate.CannotConnectNow, "", "RESTORE needs a majority")
 	case objects > maxRestoredObjects && len(node.Members()) > 1:
 		return r.refuse(sqlstate.ProgramLimitExceeded, "restore into a single node, and then let the others join",
 			"the backup has %d objects, and several nodes take %d at once", objects, maxRestoredObjects)

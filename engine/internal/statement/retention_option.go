@@ -11,7 +11,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -121,19 +120,11 @@ func (d *definition) finishRetention(parts []syntax.Alteration) error {
 		})
 	}
 	retypes := parts[0].Action == syntax.SetType && d.find(parts[0].Name.Name) == col
-	switch {
-	case sets("retain_zone"):
-		if r.zone != "" && d.s.core.lacksRetentionZones() {
-			Warn(d.s.ctx, "the retention of "+d.table+" pauses while a node of an older release is the leader")
-		}
-	case r.zone == "" && !r.kind.IsInstant() && (sets("retain") || sets("retain_by") || retypes):
+	isNew := sets("retain") || sets("retain_by") || retypes
+	if isNew && !sets("retain_zone") && r.zone == "" && !r.kind.IsInstant() {
 		d.chooseRetentionZone(r)
 	}
 	return nil
-}
-
-func (c *Core) lacksRetentionZones() bool {
-	return cluster.AnyLacks(c.Node.Members(), feature.RetainZone)
 }
 
 // chooseRetentionZone gives a table the zone of the session, if that is behind UTC. A zone ahead of
@@ -142,10 +133,7 @@ func (d *definition) chooseRetentionZone(r retention) {
 	switch zone := d.s.planner.Zone(); {
 	case isBehind("UTC", zone):
 		d.s.warnOfZone(d.table, r, "late")
-	case !isBehind(zone, "UTC"):
-	case d.s.core.lacksRetentionZones():
-		d.s.warnOfZone(d.table, r, "early")
-	default:
+	case isBehind(zone, "UTC"):
 		r.zone = zone
 		r.storeIn(&d.Schema)
 	}

@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -29,11 +28,8 @@ func sendsArrays(t *testing.T, e *Engine, q string) bool {
 func TestDenseStateTravelsInOneStageWithoutKeys(t *testing.T) {
 	t.Parallel()
 	nodes, mesh := OpenMesh(t, 2, 2, Options{Threads: 2})
-	one, asks, version := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2}), new(atomic.Uint32)
-	JoinMesh(t, asks, 2, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
-		net, err := mesh.Join("asks")(ctx, l)
-		return withProtocol{net, version}, err
-	})
+	one, asks := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2})
+	JoinMesh(t, asks, 2, mesh.Join("asks"))
 	CreateOn(t, "CREATE TABLE t AS "+denseRows(72_000), 6000, asks, one)
 	stages, pulls := watch(nodes, "stage"), watch(nodes, "pull")
 	for q, bits := range map[string]int64{
@@ -43,11 +39,6 @@ func TestDenseStateTravelsInOneStageWithoutKeys(t *testing.T) {
 		"SELECT s, COUNT(*) n FROM t GROUP BY s ORDER BY n DESC, s LIMIT 9":   6 * 9000,
 		"SELECT g, SUM(v) sum FROM t GROUP BY g ORDER BY sum DESC, g LIMIT 9": 16 * 9000,
 	} {
-		version.Store(8)
-		if sendsArrays(t, asks, q) {
-			t.Errorf("%s needs arrays of an older node", q)
-		}
-		version.Store(9)
 		SameAnswer(t, asks, one, q)
 		const framing = 2500
 		requests, bytes := stages.requests.Swap(0)+pulls.requests.Swap(0), stages.bytes.Swap(0)

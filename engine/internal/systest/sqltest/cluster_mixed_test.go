@@ -2,7 +2,6 @@ package sqltest
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // remoteParts returns the lines of the fragments and stages in the plan of a query.
@@ -52,33 +52,44 @@ func TestOlderNodesGetOnlyWhatTheyCanCompute(t *testing.T) {
 	}
 }
 
-func TestOlderNodesReadNoFilesWithDeclaredTypes(t *testing.T) {
+func TestOtherNodesReadFilesWithDeclaredTypes(t *testing.T) {
 	t.Parallel()
-	r, version := newRig(t, Options{Threads: 2}), new(atomic.Uint32)
-	asks := OpenEngine(t, Options{Threads: 2})
-	JoinMesh(t, asks, 2, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
-		net, err := r.mesh.Join("asks")(ctx, l)
-		return withProtocol{net, version}, err
-	})
+	r, asks := newRig(t, Options{Threads: 2}), OpenEngine(t, Options{Threads: 2})
+	JoinMesh(t, asks, 2, r.mesh.Join("asks"))
 	Core(asks).Folders, Core(asks).ChunkRows, Core(asks).RangeBytes = []string{r.dir}, 0, 1
 	Core(asks).ShareFilesAlways()
 	var requests atomic.Int64
 	r.before = func(int, string) { requests.Add(1) }
-	for _, v := range []uint32{8, 9} {
-		version.Store(v)
-		path := fmt.Sprintf("%s/%d.csv", r.dir, v)
-		put(t, path, "ok,n\n"+strings.Repeat("t,5.0\n", 60_000))
-		r.settle()
-		for _, statement := range []string{
-			"SELECT COUNT(ok), SUM(n) FROM read_csv('@', types = 'ok BOOL, n INT') => 60000 300000",
-			fmt.Sprintf("LOAD '@' INTO t%d WITH (from_all = true, types = 'ok BOOL, n INT')", v),
-		} {
-			requests.Store(0)
-			Expect(t, asks, strings.ReplaceAll(statement, "@", path))
-			if n := requests.Load(); (n > 0) != (v == 9) {
-				t.Errorf("with protocol %d, other nodes get %d requests for %s", v, n, statement)
-			}
+	path := r.dir + "/t.csv"
+	put(t, path, "ok,n\n"+strings.Repeat("t,5.0\n", 60_000))
+	r.settle()
+	for _, statement := range []string{
+		"SELECT COUNT(ok), SUM(n) FROM read_csv('@', types = 'ok BOOL, n INT') => 60000 300000",
+		"LOAD '@' INTO t WITH (from_all = true, types = 'ok BOOL, n INT')",
+	} {
+		requests.Store(0)
+		Expect(t, asks, strings.ReplaceAll(statement, "@", path))
+		if requests.Load() == 0 {
+			t.Errorf("other nodes get no request for %s", statement)
 		}
-		Expect(t, asks, fmt.Sprintf("SELECT COUNT(ok), SUM(n) FROM t%d => 60000 300000", v))
+	}
+	Expect(t, asks, "SELECT COUNT(ok), SUM(n) FROM t => 60000 300000")
+}
+
+func TestTheFirstUseOfAStoredFieldNeedsOnlyAMajority(t *testing.T) {
+	t.Parallel()
+	path := t.TempDir() + "/t.csv"
+	put(t, path, "a\n7\n")
+	for _, first := range []string{
+		"CREATE TABLE t (a INT) CLUSTER BY (a); INSERT INTO t VALUES (7)",
+		"CREATE TABLE t (a INT); LOAD '" + path + "' INTO t WITH (once)",
+		"CREATE MATERIALIZED VIEW t AS SELECT 7 AS a",
+	} {
+		nodetest.Bubble(t, func(t *testing.T) {
+			nodes, mesh := OpenMesh(t, 3, 2, Options{})
+			mesh.Kill(Core(nodes[2]).Node.ID())
+			RunAll(t, nodes[0], strings.Split(first, "; ")...)
+			Expect(t, nodes[1], "SELECT a FROM t => 7")
+		})
 	}
 }

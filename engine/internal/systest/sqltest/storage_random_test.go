@@ -64,9 +64,16 @@ func TestRandomSchemasComeBack(t *testing.T) {
 	}
 }
 
-// Release 4e2b92c8 has run 12-backup.sql, and then BACKUP INTO. The files must never change.
+// Release 4e2b92c8 has run 12-backup.sql, and then BACKUP INTO. So has bfda4836 with 13-backup.sql,
+// and also before its DELETE, so that the index has format 2. The files must never change.
 func TestABackupOfAReleaseHasAllObjectsAndRights(t *testing.T) {
-	script, err := os.ReadFile("testdata/formats/12-backup.sql")
+	for _, name := range []string{"12-backup", "13-backup"} {
+		t.Run(name, func(t *testing.T) { checkBackupOfRelease(t, "testdata/formats/"+name) })
+	}
+}
+
+func checkBackupOfRelease(t *testing.T, place string) {
+	script, err := os.ReadFile(place + ".sql")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,8 +81,8 @@ func TestABackupOfAReleaseHasAllObjectsAndRights(t *testing.T) {
 	for line := range strings.Lines(string(script)) {
 		built.run(strings.TrimSuffix(line, ";\n"))
 	}
-	restored.run("VERIFY BACKUP 'testdata/formats/12-backup'")
-	restored.run("RESTORE ALL FROM 'testdata/formats/12-backup' WITH GRANTS")
+	restored.run("VERIFY BACKUP '" + place + "'")
+	restored.run("RESTORE ALL FROM '" + place + "' WITH GRANTS")
 	restored.expect(built.state())
 	restored.expectNewIDs(withInitials(built.objects(), "t"))
 }

@@ -24,7 +24,7 @@ func init() {
 }
 
 // lastRelease is the only one whose nodes work with those of the current program.
-const lastRelease = "4e2b92c8"
+const lastRelease = "bfda4836"
 
 // releaseOf returns the commit of an old program.
 func releaseOf(program string) string { return strings.TrimPrefix(filepath.Base(program), "eau2sh-") }
@@ -108,9 +108,6 @@ func (u *upgrade) upgradeOneByOne() {
 	u.writeManyRows(c, b)
 	u.work()
 	u.renameAlone(c, a, b)
-	if max(a.format(u.t), b.format(u.t)) == filterFormat {
-		u.t.Error("a node stores Bloom filters during the upgrade, and so cannot return to the last release")
-	}
 	u.replace(c)
 	u.writeManyRows(c, a)
 	u.work()
@@ -142,9 +139,10 @@ func (u *upgrade) upgradeAllStopped() {
 	t, a, b, c := u.t, u.nodes[0], u.nodes[1], u.nodes[2]
 	u.writers.setRestarting(true)
 	c.stop(t)
+	before := c.format(t)
 	c.wantRefusal(t, u.current, "to release "+lastRelease+" first, or stop all nodes")
-	if c.format(t) >= taggedFormat {
-		t.Error("with this format, the refused node cannot join as one of the last release")
+	if c.format(t) > max(before, taggedFormat-1) {
+		t.Error("with this format, the refused node cannot be upgraded through the releases between")
 	}
 	b.stop(t)
 	a.stop(t)
@@ -184,6 +182,8 @@ func (u *upgrade) returnAsOld(n *node) {
 	u.nodes[0].run(u.t, "CREATE TABLE meanwhile (n SMALLINT, u UUID); INSERT INTO meanwhile VALUES (7, NULL)")
 	u.expect("SELECT n FROM meanwhile", "7")
 	u.patch(u.nodes[0])
+	u.nodes[0].run(u.t, "CREATE TABLE sorted (n INT) CLUSTER BY (n); INSERT INTO sorted VALUES (2), (1)")
+	u.expect("SELECT SUM(n) FROM sorted", "3")
 	n.start(u.t, u.old)
 	u.awaitMembers()
 	n.run(u.t, "DELETE FROM meanwhile WHERE n = 0") // it catches up with the log

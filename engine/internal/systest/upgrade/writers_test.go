@@ -10,9 +10,11 @@ import (
 	"time"
 )
 
-// writers insert numbered rows into the table events, one writer at each node.
+// writers insert numbered rows into the tables of the view written, one writer at each node.
 type writers struct {
-	stop func()
+	stop      func()
+	scripts   []string // they take turns; $row is the new row
+	hasLedger bool
 
 	mu           sync.Mutex
 	last         int      // the latest id
@@ -22,13 +24,13 @@ type writers struct {
 }
 
 func startWriters(t *testing.T, shell string, nodes []*node) *writers {
-	nodes[0].run(t, "CREATE TABLE events (id INT, price DECIMAL(9, 2), day DATE)")
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	w := &writers{stop: func() {
 		cancel()
 		running.Wait()
 	}}
+	w.makeTables(t, nodes[0])
 	for _, n := range nodes {
 		running.Go(func() {
 			for tick := time.Tick(250 * time.Millisecond); ctx.Err() == nil; <-tick {
@@ -39,12 +41,32 @@ func startWriters(t *testing.T, shell string, nodes []*node) *writers {
 	return w
 }
 
+func (w *writers) makeTables(t *testing.T, n *node) {
+	const columns = " (id INT, price DECIMAL(9, 2), day DATE)"
+	n.run(t, "CREATE TABLE events"+columns)
+	w.scripts = []string{"INSERT INTO events VALUES $row"}
+	w.hasLedger = releaseOf(n.Args[0]) == lastRelease
+	if !w.hasLedger {
+		n.run(t, "CREATE VIEW written AS SELECT * FROM events")
+		return
+	}
+	n.run(t, "CREATE TABLE versioned"+columns+" WITH (history = '1 day'); CREATE TABLE ledger"+columns+`;
+		CREATE TABLE total (n INT); INSERT INTO total VALUES (0);
+		CREATE VIEW written AS FROM events UNION ALL FROM versioned UNION ALL FROM ledger`)
+	w.scripts = append(w.scripts,
+		"INSERT INTO versioned VALUES $row",
+		"BEGIN; INSERT INTO events VALUES $row; COMMIT",
+		"BEGIN; INSERT INTO versioned VALUES $row; COMMIT",
+		"BEGIN; UPDATE total SET n = n + 1; INSERT INTO ledger VALUES $row; COMMIT")
+}
+
 func (w *writers) insert(t *testing.T, shell string, n *node) {
 	w.mu.Lock()
 	w.last++
 	id := w.last
 	w.mu.Unlock()
-	_, err := n.try(t, shell, fmt.Sprintf("INSERT INTO events VALUES (%d, %[1]d.25, '2024-02-29')", id))
+	row := fmt.Sprintf("(%d, %[1]d.25, '2024-02-29')", id)
+	_, err := n.try(t, shell, strings.ReplaceAll(w.scripts[id%len(w.scripts)], "$row", row))
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if err == nil {
@@ -72,10 +94,15 @@ func (w *writers) awaitProgress(t *testing.T) {
 	await(t, "further INSERTs", func() bool { return len(w.ids()) >= before+10 })
 }
 
-// check fails unless a node shows all acknowledged rows, and no row twice.
+// check fails unless a node shows all acknowledged rows, no row twice, and no partial commit.
 func (w *writers) check(t *testing.T, n *node) {
+	if w.hasLedger {
+		if surplus := n.run(t, "SELECT n - (SELECT COUNT(*) FROM ledger) FROM total"); surplus != "0" {
+			t.Errorf("at node %s, the total differs from the ledger by %s", n.name, surplus)
+		}
+	}
 	want, seen := w.ids(), map[string]bool{}
-	for id := range strings.FieldsSeq(n.run(t, "SELECT id FROM events WHERE price = id + 0.25 AND DAY(day) = 29")) {
+	for id := range strings.FieldsSeq(n.run(t, "SELECT id FROM written WHERE price = id + 0.25 AND DAY(day) = 29")) {
 		if seen[id] {
 			t.Errorf("node %s has row %s twice", n.name, id)
 		}

@@ -1,0 +1,10 @@
+SET dialect = 'duckdb';
+SET strict = true;
+SET history = '1 day';
+CREATE ROLE g1;
+CREATE TABLE t1 (k1 INT PRIMARY KEY, a1 INT DEFAULT 3, a2 INT CHECK (a2 > 0));
+CREATE TABLE t2 (k1 INT, a1 INT) CLUSTER BY (a1);
+INSERT INTO t1 SELECT i, i % 7, 1 + i * i % 1009 FROM range(5000) r (i);
+INSERT INTO t2 VALUES (1, 9), (2, 4);
+GRANT SELECT ON t1 TO g1;
+DELETE FROM t1 WHERE k1 % 1000 = 7;
