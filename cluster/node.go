@@ -370,9 +370,9 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 	}
 	w := &Writer{node: n, name: name, home: home, entry: e}
 	if tx != nil {
-		w.deliver, w.buffered = tx.create, true
+		w.publisher, w.buffered = logPublisher(tx.create), true
 	} else if n.touchesHistory(ctx, e) {
-		w.deliver = n.Begin().createAndCommit
+		w.publisher = logPublisher(n.Begin().createAndCommit)
 	}
 	w.history = timetravel.OptionOf(ctx)
 	if err := w.askCreator(ctx); err != nil {

@@ -30,9 +30,9 @@ func (tx *Tx) Patch(ctx context.Context, t *Table, cols []int) (w *Writer, share
 	}
 	w = newPatchWriter(t, cols)
 	w.bases = g.bases()
-	w.deliver = func(ctx context.Context, w *Writer, p *Table) error {
+	w.publisher = logPublisher(func(ctx context.Context, w *Writer, p *Table) error {
 		return failTable("update", t.name, tx.addPatch(ctx, t, p, w.schema))
-	}
+	})
 	return w, share, w.begin(ctx)
 }
 

@@ -185,7 +185,7 @@ func (r *Replacement) Create(ctx context.Context) (*Writer, error) {
 	}
 	w.replacement = r
 	if r.ownTx != nil {
-		w.deliver = r.ownTx.createAndCommit
+		w.publisher = logPublisher(r.ownTx.createAndCommit)
 	}
 	return w, nil
 }
@@ -197,7 +197,7 @@ func (n *Node) createLike(ctx context.Context, t *Table, replaces string) (*Writ
 		w.home = t.Home()
 	}
 	if tx := n.txOf(ctx); tx != nil {
-		w.deliver = tx.create
+		w.publisher = logPublisher(tx.create)
 	}
 	return w, w.begin(ctx)
 }

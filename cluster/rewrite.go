@@ -224,7 +224,7 @@ func newRewritten(t *Table, runs []chunkRange, piece *Table, ends []int) *rewrit
 func newCopyWriter(ctx context.Context, t *Table, buffered bool) (*Writer, error) {
 	w := &Writer{node: t.stored.node, name: t.name, fields: t.Fields(), tableLeaves: t.appendedLeaves()}
 	w.buffered, w.isCopy = buffered, true
-	w.deliver = func(context.Context, *Writer, *Table) error { return nil }
+	w.publisher = logPublisher(func(context.Context, *Writer, *Table) error { return nil })
 	return w, w.begin(ctx)
 }
 

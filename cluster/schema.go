@@ -219,7 +219,9 @@ func (w *Writer) Define(s Schema) {
 func (w *Writer) Schema() *Schema { return w.schema }
 
 // Plain reports whether w appends outside a transaction, and holds no lock while it writes.
-func (w *Writer) Plain() bool { return w.entry.Of != "" && (w.deliver == nil || w.isBlind) }
+func (w *Writer) Plain() bool {
+	return w.entry.Of != "" && (w.publisher == entryPublisher{} || w.isBlind)
+}
 
 // CheckKeys makes Commit check only these keys, because the new rows cannot violate the others.
 func (w *Writer) CheckKeys(keys []UniqueKey) {

@@ -70,10 +70,10 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (_ *Writer, er
 		}
 	}
 	if tx != nil {
-		w.deliver, w.buffered = tx.append, true
+		w.publisher, w.buffered = logPublisher(tx.append), true
 	} else if needsTx(w.schema) {
 		w.isBlind = appendsAreBlind(w.schema)
-		w.deliver, w.buffered = n.appendAlone, !w.isBlind // else it is stored before the lock
+		w.publisher, w.buffered = logPublisher(n.appendAlone), !w.isBlind // else it is stored before the lock
 	}
 	if home := storage.HomeOf(t.stored.id); n.isMember(home) {
 		w.home = home

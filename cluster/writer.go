@@ -47,15 +47,14 @@ type Writer struct {
 	mergedRows    []storage.RowRange // the rows of a merged segment
 	target        *appendTarget      // nil unless the rows follow their table when it is replaced
 	keys          []UniqueKey        // the keys that Commit checks
-	// deliver takes the piece if it is for the log, and gets no entry. If it needs the piece
-	// later, it adds a reference, and is responsible for the files.
-	deliver  func(context.Context, *Writer, *Table) error
-	buffered bool // the piece may stay in memory
-	isCopy   bool // the rows replace stored ones, and so must not get fewer replicas
-	isBlind  bool // deliver is appendAlone, only because the table has a history
-	isPatch  bool
-	bases    storage.Bases // the chunks that a patch belongs to
-	sortedBy []int         // see storage.Manifest
+
+	publisher publisher // begin makes it an entryPublisher, unless it is set
+	buffered  bool      // the piece may stay in memory
+	isCopy    bool      // the rows replace stored ones, and so must not get fewer replicas
+	isBlind   bool      // the publisher is appendAlone, only because the table has a history
+	isPatch   bool
+	bases     storage.Bases // the chunks that a patch belongs to
+	sortedBy  []int         // see storage.Manifest
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
 	done bool
@@ -80,19 +79,13 @@ func (w *Writer) begin(ctx context.Context) error {
 	if err := w.node.awaitDisk(ctx); err != nil {
 		return err
 	}
+	if w.publisher == nil {
+		w.publisher = entryPublisher{}
+	}
 	id := w.node.tableID(ctx) + w.home
-	var s storage.Sink
-	switch {
-	case w.deliver != nil:
-		s = w.newPieceSink(ctx, id)
-	case w.node.net == nil || w.node.hasLog() && w.node.commitsAlone():
-		s = w.node.backend.NewTable(id, w.entry.Of != "")
-	default:
-		var err error
-		lasting := context.WithoutCancel(ctx) // Commit gets a context of its own
-		if s, err = w.node.newReplicatingSink(lasting, id, w.node.writableMembers(ctx), w.homes()); err != nil {
-			return err
-		}
+	s, err := w.publisher.newSink(ctx, w, id)
+	if err != nil {
+		return err
 	}
 	w.node.noteLoad(w.id, false) // forgets an earlier attempt
 	w.id, w.sink, w.chunks, w.err = id, s, map[int]*storage.ChunkInfo{}, nil
@@ -219,53 +212,13 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	defer w.node.noteLoad(w.id, false)
 	defer w.resetLeaves()
 	defer w.stopFollowing()
-	appends := w.entry.Of != "" && w.entry.From == 0
-	if appends && w.deliver == nil {
-		w.node.stall(ctx, w.entry.Of)
-	}
-	checks := appends && w.deliver == nil && w.needsRowCheck(ctx)
-	if checks {
-		storage.MakeReadable(w.sink)
-	}
 	s, err := w.finish(ctx, fields, dicts)
 	if errors.Is(err, ErrConstraint) { // the error names the table
 		return nil, storage.WithCleanup(err, w.sink.Abort())
 	} else if err != nil {
 		return nil, failTable("load", w.name, storage.WithCleanup(err, w.sink.Abort()))
 	}
-	if w.deliver != nil {
-		if w.node.net != nil {
-			w.node.pending.add(s, w.sink.(*pieceSink))
-		}
-		t := &Table{stored: s, content: s.content.hold(), name: w.name}
-		if err := w.deliver(ctx, w, t); err != nil {
-			return nil, storage.WithCleanup(err, t.Release())
-		}
-		return t, nil
-	}
-	if checks {
-		if err := w.checkSegment(ctx, s); err != nil {
-			return nil, storage.WithCleanup(err, s.release(), w.sink.Abort())
-		}
-	}
-	s.size.Store(w.knownSize())
-	copies := 1
-	if spread, ok := w.sink.(*replicatingSink); ok {
-		copies = spread.placed.copies
-	}
-	t, err := w.node.publish(ctx, w, s, copies)
-	if errors.Is(err, ErrUnknownOutcome) { // the table stays prepared
-		return nil, failTable("load", w.name, storage.WithCleanup(err, s.release()))
-	} else if err != nil {
-		return nil, failTable("load", w.name, storage.WithCleanup(err, s.release(), w.sink.Abort()))
-	}
-	if appends {
-		w.node.scheduleCompaction(w.entry.Of)
-	}
-	if w.superseded != "" {
-		w.node.dropSuperseded(ctx, w.superseded, func(string) bool { return true })
-	}
-	return t, nil
+	return w.publisher.publish(ctx, w, s)
 }
 
 // knownSize returns the size of a segment that was merged or is too large for that, or else nil.
@@ -292,7 +245,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if err := w.checkEarly(ctx); err != nil {
+	if err := w.publisher.prepare(ctx, w); err != nil {
 		return nil, err
 	}
 	if w.fields != nil && !slices.Equal(fields, w.fields) {
@@ -323,18 +276,6 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 		return newStored(w.id, w.node, nil), nil
 	}
 	return newStored(w.id, w.node, &content{manifest: m, values: v}), nil
-}
-
-// checkEarly returns the error that publish would find only after all is stored.
-func (w *Writer) checkEarly(ctx context.Context) error {
-	switch {
-	case w.deliver != nil:
-		return nil
-	case w.target != nil:
-		return w.follow(ctx)
-	}
-	e := w.entry
-	return w.node.checkCommit(&e, w)
 }
 
 // formatFields returns the names and types of columns.
