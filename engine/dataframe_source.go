@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -23,6 +24,9 @@ import (
 func (e *Engine) Table(name string) *DataFrame {
 	return &DataFrame{last: frame.Table(e, name), standard: true}
 }
+
+// storedTable is Table for an exact name, whatever the search path.
+func (e *Engine) storedTable(name string) *DataFrame { return e.Table(names.Absolute(name)) }
 
 // FromTable returns the rows of a table or view; see Name for one in a schema. Whether it exists is
 // checked when the DataFrame runs. That is on q, with its transaction, dialect and other settings.

@@ -71,7 +71,7 @@ type Options struct {
 	// Deprecated: Use the function that Trace returns.
 	OnStatement func(StatementInfo)
 
-	// Trace is called when a statement begins: a SQL statement, a DataFrame, a Load, or the
+	// Trace is called when a statement begins: a SQL statement, a DataFrame, a Load, a Drop, or the
 	// TableWriter of Create or Append. Only Kind and Text are known then. It returns the context for
 	// the statement, which must be derived from ctx, and a function to call at its end, which may be
 	// nil. Both are called concurrently. Trace may be nil.
@@ -80,11 +80,11 @@ type Options struct {
 
 // StatementInfo describes a statement.
 type StatementInfo struct {
-	Text    string        // the SQL, or the name of the table for Load, Create and Append
+	Text    string        // the SQL, or the name of the table for Load, Create, Append and Drop
 	Elapsed time.Duration // including the time that the caller took to read its rows
 	Err     error         // nil on success
 	// Kind is SELECT, INSERT and so on, or "" for SQL that cannot be parsed. Calls in Go are
-	// DataFrame, Load, Create and Append.
+	// DataFrame, Load, Create, Append and Drop.
 	Kind   string
 	Rows   int64 // returned or written; 0 for a DataFrame that folds them
 	Memory int64 // peak bytes of Options.Memory that its operators used on this node
@@ -133,7 +133,7 @@ func init() {
 	sqltype.NamingOf = func(rows any) *sqltype.Naming { return &rows.(*Rows).inside().Naming }
 	sqltype.ShownScale = func(rows any, col int) int { return rows.(*Rows).inside().ShownScale(col) }
 	statement.Inside.Writer = func(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error)) (any, error) {
-		return newTableWriter(ctx, name, columns, open, func(int64, error) {})
+		return newTableWriter(ctx, name, columns, open)
 	}
 	statement.Inside.Arg = innerArgument
 	statement.Inside.Frame = frameOfStep
@@ -190,20 +190,6 @@ func (e *Engine) Close() error {
 func (e *Engine) begin(ctx context.Context) (_ context.Context, end func(), err error) {
 	ctx, end, err = e.inside().Begin(ctx)
 	return ctx, end, asError(err)
-}
-
-// beginTraced is begin for a statement that the hooks see.
-func (e *Engine) beginTraced(ctx context.Context, kind, table string) (_ context.Context, end func(rows int64, err error), err error) {
-	ctx, ended := e.inside().Watch(ctx, kind, table)
-	ctx, over, err := e.begin(ctx)
-	if err != nil {
-		ended(0, err)
-		return nil, nil, err
-	}
-	return ctx, func(rows int64, err error) {
-		over()
-		ended(rows, err)
-	}, nil
 }
 
 // refine returns the error of a statement as an *Error with a message for users.

@@ -2,9 +2,9 @@ package engine
 
 import (
 	"context"
-	"fmt"
+	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -92,7 +92,7 @@ type LoadReport struct {
 	Mismatches  []int64       // values that became NULL, by column
 	ExtraFields int64         // rows with more fields than the table has columns
 	Problems    []LoadProblem // the first 20 of all these
-	Warnings    []string      // about totals, encodings, and the sheets and cells of a workbook
+	Warnings    []string      // about totals, encodings, the cells of a workbook and the like
 }
 
 // LoadProblem is a dropped row, a value that became NULL, or a row with too many fields.
@@ -106,13 +106,7 @@ type LoadProblem struct {
 
 // Load reads a SoR, CSV or JSON file (plain, .gz or .zst; "-" is standard input) or a sheet of a
 // workbook into a new table. The table is created atomically.
-func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (_ *LoadReport, err error) {
-	ctx, end, err := e.beginTraced(ctx, "Load", name)
-	if err != nil {
-		return nil, err
-	}
-	var rows int64
-	defer func() { end(rows, err) }()
+func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (*LoadReport, error) {
 	var columns, types []sor.Column
 	for _, c := range o.Columns {
 		columns = append(columns, sor.Column(c))
@@ -123,21 +117,19 @@ func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (_ 
 	for name := range o.Kinds {
 		types = append(types, sor.Column{Name: name, Type: String, Typed: true})
 	}
-	in, err := e.core.Loader.Input(ctx, nil, path)
-	if err != nil {
-		return nil, err
-	}
-	ctx = e.core.Session().Creating(ctx)
-	report, _, err := e.core.Loader.Load(ctx, name, in, load.Options{Home: o.Home, FromAll: o.FromAll, Options: sor.Options{
+	st := &syntax.Load{Path: syntax.Ref{Name: path}, Table: syntax.Ref{Name: name}, Home: o.Home, FromAll: o.FromAll}
+	st.Options = sor.Options{
 		Format: o.Format, Delimiter: o.Delimiter, Header: o.Header, CSV: o.CSV, Types: types, Kinds: o.Kinds, Dates: o.Dates,
 		Columns: columns, OnError: o.OnError, OnMismatch: o.OnMismatch, Sample: o.Sample, From: o.From, Len: o.Len,
 		Sheet: o.Sheet, Range: o.Range, AllText: o.AllText,
-	}})
-	if err != nil {
-		return nil, refine(ctx, err)
 	}
-	rows = report.Rows
-	return loadReport(report), nil
+	r, err := e.inside().Load(ctx, st)
+	if err != nil {
+		return nil, asError(err)
+	}
+	report := loadReport(r.Loaded)
+	report.Warnings = slices.Concat(report.Warnings, r.Warnings)
+	return report, nil
 }
 
 func loadReport(from *sor.Report) *LoadReport {
@@ -163,13 +155,8 @@ func (r *Rows) Report() *LoadReport {
 // line. Its rows are the lines of one file after the other, without their line endings: \n or
 // \r\n. The table is created atomically. LoadLines returns it as a DataFrame.
 func (e *Engine) LoadLines(ctx context.Context, name string, paths ...string) (*DataFrame, error) {
-	ctx, end, err := e.begin(ctx)
-	if err != nil {
-		return nil, err
+	if err := e.inside().LoadLines(ctx, name, paths); err != nil {
+		return nil, asError(err)
 	}
-	defer end()
-	if err := e.core.Loader.Lines(e.core.Session().Creating(ctx), name, paths); err != nil {
-		return nil, refine(ctx, fmt.Errorf("load lines into %s: %w", name, err))
-	}
-	return e.Table(name), nil
+	return e.storedTable(name), nil
 }

@@ -13,32 +13,31 @@ import (
 	"github.com/eau2db/eau2/engine/internal/govalue"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // TableWriter makes a table of rows, or appends them to one, in the order in which it gets them:
 // one at a time by Row, or many at once by Slices. The rows are invisible until Commit. Several
 // goroutines may use a TableWriter; the rows of one call stay together. Call Commit or Abort at
-// the end. NaN and infinity become NULL: see Warnings.
+// the end. NaN and infinity become NULL: see Warnings. Strings become times as in an INSERT, in
+// the time zone of the session.
 type TableWriter struct {
 	name    string
 	columns []Column
 	kinds   sqltype.Kinds
 	ctx     context.Context
-	end     func(rows int64, err error) // the engine need not wait for it any more
-	ended   func() bool                 // cancels the abort at the end of ctx
-	silent  bool                        // nobody can read Warnings, so NaN and infinity are errors
+	ended   func() bool // cancels the abort at the end of ctx
+	silent  bool        // nobody can read Warnings, so NaN and infinity are errors
 
 	mu      sync.Mutex
 	w       load.Sink
 	row     []column.Value    // the next
-	targets []*govalue.Target // one for each column, from the first call of Row on
+	targets []*govalue.Target // one for each column, from the first rows on
 	losses  loss.Tally
 	lost    []string // the warnings of losses, after Commit
-	rows    int64
-	err     error // the first, which is that of Commit, too
+	err     error    // the first, which is that of Commit, too
 	done    bool
 }
 
@@ -52,19 +51,10 @@ func (e *Engine) Create(ctx context.Context, name string, columns []Column) (*Ta
 // long as it lives, so that Local reads all of the table there. home is the node's id, as
 // app.Node.ID returns it. With "" the rows are spread over the nodes.
 func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Column) (*TableWriter, error) {
-	ctx, end, err := e.beginTraced(ctx, "Create", name)
-	if err != nil {
-		return nil, err
+	if err := checkColumns(columns); err != nil {
+		return nil, asError(fmt.Errorf("create table %s: %w", name, err))
 	}
-	ctx = e.core.Session().WithUser(ctx)
-	w, err := newTableWriter(ctx, name, columns, func(columns []Column) (load.Sink, error) {
-		return e.core.Loader.NewWriter(e.core.Session().Creating(ctx), name, home, columns)
-	}, end)
-	if err != nil {
-		end(0, err)
-		return nil, refine(ctx, err)
-	}
-	return w, nil
+	return e.openWriter(ctx, statement.WriterTable{Name: name, Home: home, New: slices.Clone(columns)})
 }
 
 // Append starts an append to a table. Its rows are added at the end, atomically, when Commit
@@ -72,26 +62,21 @@ func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Colu
 // engine, aborts it. Append and Commit return ErrNoTable if there is no such table, and Commit also
 // if its columns or constraints have changed meanwhile.
 func (e *Engine) Append(ctx context.Context, name string) (*TableWriter, error) {
-	ctx, end, err := e.beginTraced(ctx, "Append", name)
-	if err != nil {
-		return nil, err
-	}
-	sink, err := e.core.Loader.Append(ctx, name)
-	if err != nil {
-		end(0, err)
-		return nil, refine(ctx, err)
-	}
-	ctx = e.core.Session().WithUser(ctx)
-	w, err := newTableWriter(ctx, name, sink.Seen(), func([]Column) (load.Sink, error) { return sink, nil }, end)
-	if err != nil {
-		end(0, err)
-		return nil, errors.Join(refine(ctx, err), sink.Abort())
-	}
-	return w, nil
+	return e.openWriter(ctx, statement.WriterTable{Name: name})
 }
 
-// newTableWriter returns a TableWriter for what open returns. end is called when it is over.
-func newTableWriter(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error), end func(int64, error)) (*TableWriter, error) {
+func (e *Engine) openWriter(ctx context.Context, t statement.WriterTable) (*TableWriter, error) {
+	sink, err := e.inside().OpenSink(ctx, t)
+	if err != nil {
+		return nil, asError(err)
+	}
+	return writerTo(sink.Context, sink, t.Name, sink.Seen()), nil
+}
+
+// newTableWriter checks columns, and returns a TableWriter for what open returns.
+func newTableWriter(
+	ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error),
+) (*TableWriter, error) {
 	if err := checkColumns(columns); err != nil {
 		return nil, fmt.Errorf("create table %s: %w", name, err)
 	}
@@ -100,11 +85,17 @@ func newTableWriter(ctx context.Context, name string, columns []Column, open fun
 	if err != nil {
 		return nil, err
 	}
-	w := &TableWriter{name: name, ctx: ctx, end: end, w: sink, kinds: sink.Kinds(), columns: columns, row: make([]column.Value, len(columns))}
+	return writerTo(ctx, sink, name, columns), nil
+}
+
+// writerTo returns a TableWriter that the end of ctx aborts.
+func writerTo(ctx context.Context, sink load.Sink, name string, columns []Column) *TableWriter {
+	w := &TableWriter{name: name, ctx: ctx, w: sink, kinds: sink.Kinds(), columns: columns}
+	w.row = make([]column.Value, len(columns))
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.ended = context.AfterFunc(ctx, func() { w.abort(refine(ctx, context.Cause(ctx))) })
-	return w, nil
+	return w
 }
 
 func checkColumns(columns []Column) error {
@@ -134,25 +125,28 @@ func (w *TableWriter) Row(values ...any) error {
 			return fmt.Errorf("%d values for %d columns", len(values), len(w.row))
 		}
 		for i, v := range values {
-			if i == len(w.targets) {
-				w.targets = append(w.targets, w.newTarget(i))
-			}
 			var err error
 			if w.row[i], err = w.targets[i].Convert(inner(v)); err != nil {
 				return fmt.Errorf("column %s: %w", w.columns[i].Name, err)
 			}
 		}
-		w.rows++
 		return w.w.Row(w.ctx, w.row)
 	})
 }
 
-func (w *TableWriter) newTarget(col int) *govalue.Target {
-	t := govalue.NewTarget(w.storedType(col))
-	if !w.silent {
-		t.AcceptNonFinite()
+// makeTargets fills w.targets, if that has not been done.
+func (w *TableWriter) makeTargets() error {
+	for col := len(w.targets); col < len(w.columns); col++ {
+		t, zone := govalue.NewTarget(w.storedType(col)), w.w.Zone()
+		if !w.silent {
+			t.AcceptNonFinite()
+		}
+		if err := t.SetZone(zone.Name, zone.Style); err != nil {
+			return err
+		}
+		w.targets = append(w.targets, t)
 	}
-	return t
+	return nil
 }
 
 // storedType returns the type in which the sink takes a column.
@@ -183,12 +177,13 @@ func (w *TableWriter) Slices(slices ...ColumnSlice) error {
 		for i, s := range slices {
 			if w.kinds.At(i).StoresDigits() {
 				slices[i] = s.asText()
+			} else if read := w.targets[i].ReadTimes(s.text, s.nulls); read != nil {
+				slices[i] = SliceNulls(s.column.Name, read, s.nulls)
 			}
 			if s.text != nil {
 				texts = append(texts, s.text)
 			}
 		}
-		w.rows += int64(n)
 		return w.w.Rows(w.ctx, n, texts, func(i int, b *column.Builder, lo, hi int) { slices[i].add(b, lo, hi) })
 	})
 }
@@ -202,7 +197,11 @@ func (w *TableWriter) add(f func() error) error {
 	if w.err != nil {
 		return w.err
 	}
-	if err := f(); err != nil {
+	err := w.makeTargets()
+	if err == nil {
+		err = f()
+	}
+	if err != nil {
 		w.fail(refine(w.ctx, err))
 	}
 	return w.err
@@ -227,7 +226,7 @@ func (w *TableWriter) Commit(ctx context.Context) error {
 	}
 	err := w.err
 	if err == nil {
-		err = refine(ctx, w.w.Commit(timetravel.WithUser(ctx, timetravel.UserOf(w.ctx))))
+		err = refine(ctx, w.w.Commit(ctx))
 	}
 	for i, t := range w.targets {
 		t.Report(&w.losses, w.columns[i].Name)
@@ -264,13 +263,8 @@ func (w *TableWriter) abort(why error) error {
 func (w *TableWriter) finish(why, failed error) error {
 	w.done = true
 	w.fail(why)
-	err := w.w.Abort()
 	w.ended()
-	if failed != nil {
-		w.rows = 0
-	}
-	w.end(w.rows, failed)
-	return err
+	return w.w.Abort(failed)
 }
 
 // FromSlices makes a table of columns, with Create and TableWriter.Slices. It has no warnings, so
@@ -292,7 +286,7 @@ func (e *Engine) FromSlices(ctx context.Context, name string, columns ...ColumnS
 	if err := w.Commit(ctx); err != nil {
 		return nil, err
 	}
-	return e.Table(name), nil
+	return e.storedTable(name), nil
 }
 
 // FromRows makes a table of rows. It may iterate over them until ctx ends.
@@ -321,7 +315,7 @@ func (e *Engine) FromRows(ctx context.Context, name string, columns []Column, ro
 	if err := w.Commit(ctx); err != nil {
 		return nil, err
 	}
-	return e.Table(name), nil
+	return e.storedTable(name), nil
 }
 
 // WaitTable returns the table called name as soon as it exists. It waits until then, or until ctx
@@ -336,16 +330,12 @@ func (e *Engine) WaitTable(ctx context.Context, name string) (*DataFrame, error)
 	if err != nil {
 		return nil, refine(ctx, err)
 	}
-	return e.Table(name), t.Release()
+	return e.storedTable(name), t.Release()
 }
 
-// Drop removes a table. Statements that read it continue. Drop returns ErrNoTable when there is
-// none.
+// Drop removes a table or view, with the foreign keys that refer to it, and the sequences that it
+// owns and nothing else uses. Views on it stay, and statements that read it continue. Drop returns
+// ErrNoTable when there is none.
 func (e *Engine) Drop(ctx context.Context, name string) error {
-	ctx, end, err := e.begin(ctx)
-	if err != nil {
-		return err
-	}
-	defer end()
-	return refine(ctx, e.core.Node.Drop(ctx, name))
+	return asError(e.inside().Drop(ctx, name))
 }

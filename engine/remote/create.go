@@ -41,15 +41,19 @@ type newColumn struct {
 // Create starts a new table on the node, as Engine.Create does on an Engine. If the name is taken,
 // Commit returns engine.ErrTableExists at the latest.
 func (c *Client) Create(ctx context.Context, name string, columns []engine.Column) (*engine.TableWriter, error) {
-	return c.write(ctx, newTable{Name: []byte(name), History: c.session.Settings().History}, columns, nil)
+	return c.write(ctx, newTable{Name: []byte(name), History: c.session.Settings().History}, columns, nil, "")
 }
 
 // Append starts appending rows to a table on the node, as Engine.Append does on an Engine.
 func (c *Client) Append(ctx context.Context, name string) (*engine.TableWriter, error) {
-	rows, err := c.Query(ctx, "SELECT * FROM "+sqltext.QuoteName(name)+" LIMIT 0")
+	written := name
+	if c.session.Settings().SearchPath != "" {
+		written = names.Absolute(name)
+	}
+	rows, err := c.Query(ctx, "SELECT * FROM "+sqltext.QuoteName(written)+" LIMIT 0")
 	if errors.Is(err, access.ErrDenied) { // INSERT is enough
-		if to, err := (nodeDestination{c}).AppendTarget(ctx, name); err == nil {
-			return c.write(ctx, newTable{Name: []byte(name), Append: true}, to.Seen().Columns, to.Kinds)
+		if to, err := (nodeDestination{c}).AppendTarget(ctx, written); err == nil {
+			return c.write(ctx, newTable{Name: []byte(name), Append: true}, to.Seen().Columns, to.Kinds, to.Zone)
 		}
 	}
 	if err != nil {
@@ -61,14 +65,17 @@ func (c *Client) Append(ctx context.Context, name string) (*engine.TableWriter, 
 	// Only the stored kinds tell which columns take digits. An older node does not send them, and
 	// any other error comes again with the rows.
 	kinds := statement.Inside.Result(rows).Kinds
-	stored, err := nodeDestination{c}.AppendTarget(ctx, name)
+	stored, err := nodeDestination{c}.AppendTarget(ctx, written)
 	if err == nil && slices.Equal(stored.Seen().Columns, rows.Columns()) {
 		kinds = stored.Kinds
 	}
-	return c.write(ctx, newTable{Name: []byte(name), Append: true}, rows.Columns(), kinds)
+	return c.write(ctx, newTable{Name: []byte(name), Append: true}, rows.Columns(), kinds, stored.Zone)
 }
 
-func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column, kinds sqltype.Kinds) (*engine.TableWriter, error) {
+// write starts sending rows. zone is that of the session as the node has named it, or "".
+func (c *Client) write(
+	ctx context.Context, t newTable, columns []engine.Column, kinds sqltype.Kinds, zone string,
+) (*engine.TableWriter, error) {
 	w, err := statement.Inside.Writer(ctx, string(t.Name), columns, func(columns []column.Field) (load.Sink, error) {
 		if c.conn == nil {
 			return nil, errNoClient
@@ -79,7 +86,10 @@ func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column,
 				columns[i].Type = column.String
 			}
 		}
-		s := &tableSender{client: c, kinds: kinds}
+		s := &tableSender{client: c, kinds: kinds, zone: c.session.Settings().ZoneOfTexts()}
+		if s.zone.Name != "" && zone != "" { // the role may have a default
+			s.zone.Name = zone
+		}
 		t.Columns = newColumns(columns)
 		for _, f := range columns {
 			s.builders = append(s.builders, column.NewBuilder(f.Type, nil))
@@ -98,6 +108,7 @@ func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column,
 type tableSender struct {
 	client   *Client
 	kinds    sqltype.Kinds
+	zone     load.Zone
 	warnings []string
 	rounded  string // a decimal that was sent as a FLOAT, which does not hold it
 	put      *wire.Put
@@ -112,6 +123,9 @@ const (
 
 // Kinds implements load.Sink.
 func (s *tableSender) Kinds() sqltype.Kinds { return s.kinds }
+
+// Zone implements load.Sink.
+func (s *tableSender) Zone() load.Zone { return s.zone }
 
 // Row implements load.Sink.
 func (s *tableSender) Row(ctx context.Context, row []column.Value) error {
@@ -197,7 +211,7 @@ func (s *tableSender) Commit(ctx context.Context) error {
 }
 
 // Abort implements load.Sink.
-func (s *tableSender) Abort() error {
+func (s *tableSender) Abort(error) error {
 	s.put.Abort()
 	return nil
 }
@@ -245,77 +259,52 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 		return nil, err
 	}
 	defer release()
-	ctx, over, err := s.Core.Begin(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer over()
 	fields, err := columnsOf(t.Columns)
 	if err != nil || len(fields) == 0 {
 		return nil, cluster.ErrGarbled
 	}
-	types := sqltype.FieldTypes(fields)
-	if err := t.allow(ctx, &c.Session); err != nil {
+	table, session := statement.WriterTable{Name: string(t.Name)}, c.Session
+	if !t.Append {
+		table.New = fields
+	}
+	session.Defaults.History = cmp.Or(t.History, session.Defaults.History)
+	r, err := session.Write(ctx, table, func(ctx context.Context, w *load.Writer) error {
+		if !slices.Equal(w.Seen(), fields) && !slices.Equal(w.Fields(), fields) { // the table was replaced
+			return fmt.Errorf("append to table %s: it has other columns now", t.Name)
+		}
+		defer func() { rows = w.Len() }()
+		return s.writeBlocks(ctx, w, in, sqltype.FieldTypes(fields))
+	})
+	if err != nil || len(r.Warnings) == 0 {
 		return nil, err
 	}
-	ctx = c.Writing(ctx)
-	w, err := s.writer(ctx, t, fields)
-	if err != nil {
-		return nil, err
-	}
-	defer w.Abort()
+	return cluster.Encode(r.Warnings), nil
+}
+
+// writeBlocks adds all rows that a client sends to a table.
+func (s *service) writeBlocks(ctx context.Context, w *load.Writer, in *wire.Receiver, types []column.Type) error {
 	for {
 		m, err := in.Next()
 		if errors.Is(err, io.EOF) {
-			if err := t.allow(ctx, &c.Session); err != nil { // the upload may have taken long
-				return nil, err
-			}
-			if err := w.Commit(ctx); err != nil || w.Warnings() == nil {
-				return nil, err
-			}
-			return cluster.Encode(w.Warnings()), nil
-		}
-		if err != nil {
-			return nil, err
+			return nil
+		} else if err != nil {
+			return err
 		}
 		s.Stats.LoadBytes.Add(int64(len(m.Block)))
-		n, err := writeBlock(ctx, w, m.Block, types)
-		if err != nil {
-			return nil, err
+		if err := cmp.Or(writeBlock(ctx, w, m.Block, types), ctx.Err()); err != nil {
+			return err
 		}
-		rows += int64(n)
 	}
 }
 
-// allow returns an error unless a session may make t, or append to it.
-func (t newTable) allow(ctx context.Context, s *statement.Session) error {
-	if t.Append {
-		return s.Allow(ctx, access.Insert, string(t.Name))
-	}
-	return s.AllowCreate(ctx, names.Table, string(t.Name))
-}
-
-func (s *service) writer(ctx context.Context, t newTable, fields []column.Field) (*load.Writer, error) {
-	if !t.Append {
-		session := s.conn(ctx).Session
-		session.Defaults.History = cmp.Or(t.History, session.Defaults.History)
-		return s.Core.Loader.NewWriter(session.WithHistory(ctx), string(t.Name), "", fields)
-	}
-	w, err := s.Core.Loader.Append(ctx, string(t.Name))
-	if err == nil && !slices.Equal(w.Seen(), fields) && !slices.Equal(w.Fields(), fields) { // the table was replaced
-		return nil, errors.Join(fmt.Errorf("append to table %s: it has other columns now", t.Name), w.Abort())
-	}
-	return w, err
-}
-
-// writeBlock adds the rows of a block to a table, and returns their number.
-func writeBlock(ctx context.Context, w *load.Writer, block []byte, types []column.Type) (int, error) {
+// writeBlock adds the rows of a block to a table.
+func writeBlock(ctx context.Context, w *load.Writer, block []byte, types []column.Type) error {
 	arrays, err := column.ReadRows(block, types, func(int) (*column.Dict, error) { return nil, cluster.ErrGarbled })
 	if err != nil {
-		return 0, fmt.Errorf("%w: %w", cluster.ErrGarbled, err)
+		return fmt.Errorf("%w: %w", cluster.ErrGarbled, err)
 	}
 	rows := exec.WindowRun(0, arrays, 0, arrays[0].N)
-	return arrays[0].N, rows.Read(func(b *vector.Batch) error {
+	return rows.Read(func(b *vector.Batch) error {
 		if err := checkFinite(b, types); err != nil {
 			return err
 		}

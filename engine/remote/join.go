@@ -142,7 +142,7 @@ func (c *ClusterOptions) join(ctx context.Context, core *statement.Core, m *Memb
 	if err != nil {
 		return err
 	}
-	core.Loader.Folders = files
+	core.ShareFolders(files)
 	joined := make(chan struct{})
 	clients := register(core, s, c.Serve, files, joined)
 	core.OnClose(clients.feeding.Wait)

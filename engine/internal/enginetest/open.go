@@ -41,7 +41,7 @@ func init() { shapes.MinStoredBytes = 64 }
 // Core returns the inside of an engine, for tests that need what users cannot see.
 func Core(e *engine.Engine) Layers {
 	c := statement.Inside.Core(e)
-	return Layers{Core: c, Loader: c.Loader, Runner: c.Runner, Node: c.Node, Memory: c.Memory, Begin: c.Begin}
+	return Layers{Core: c, Loader: c.LoaderForTests(), Runner: c.Runner, Node: c.Node, Memory: c.Memory, Begin: c.Begin}
 }
 
 // OpenEngine opens an engine that is closed at the end of the test.

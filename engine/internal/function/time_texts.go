@@ -225,6 +225,16 @@ func (c *TimeTexts) Read(s string, k sqltype.Kind) (_ string, dropped bool) {
 	return s, false
 }
 
+// ReadParts is Read for the JSON text of a nested value.
+func (c *TimeTexts) ReadParts(s string, t *sqltype.Tree) (_ string, dropped bool) {
+	if !jsontext.Valid(s) {
+		return s, false
+	}
+	c.dropped = false
+	text := c.appendParts(nil, s, t, (*TimeTexts).read)
+	return string(text), c.dropped
+}
+
 func (c *TimeTexts) read(dst []byte, s string, k *sqltype.Kind) (_ []byte, changed bool) {
 	if k.Of == column.Time {
 		if micros, zoned, ok := times.ParseLocalTimeOfDay(s); ok && zoned {

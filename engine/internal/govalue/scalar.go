@@ -43,6 +43,8 @@ func (w *writer) scalar(d *Datum, to *sqltype.Type) (column.Value, sqltype.Kind,
 		if jsontext.Valid(v.Str) {
 			return v, sqltype.AnyJSON.Kind, nil
 		}
+	case w.texts != nil && v.Valid && v.Type == column.String:
+		v.Str = w.texts.read(v.Str, to)
 	}
 	return v, sqltype.Kind{}, nil
 }

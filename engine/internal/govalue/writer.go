@@ -20,7 +20,8 @@ type writer struct {
 	typed  bool // the writer finds the types of nested values, which allocates
 	strict bool // a part that does not fit its type is an error, and not left to a later cast
 
-	zone *times.Zone // see Options.Zone; nil for UTC
+	zone  *times.Zone // see Options.Zone; nil for UTC
+	texts *timeTexts  // nil if strings stay as they are
 
 	text, scratch []byte
 	matches       matchCache
@@ -29,6 +30,7 @@ type writer struct {
 
 // report adds what w has lost since the last call to a Tally, under a name.
 func (w *writer) report(to *loss.Tally, name string) {
+	w.texts.report(to, name)
 	if w.cut != 0 {
 		to.Merge(loss.Loss{
 			Column: name, Effect: "only microseconds were kept of", Example: w.cut.String(), Rows: 1, AtLeast: true,

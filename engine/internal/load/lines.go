@@ -22,27 +22,27 @@ const lineBytes = 4 << 20
 
 // Lines makes a table from the lines of text files, with one STRING column, line. See
 // engine.LoadLines.
-func (l *Loader) Lines(ctx context.Context, name string, paths []string) error {
+func (l *Loader) Lines(ctx context.Context, name string, paths []string) (rows int64, err error) {
 	if name == "" {
-		return errors.New("load lines: the table needs a name")
+		return 0, errors.New("load lines: the table needs a name")
 	}
 	var ranges []lineRange
 	for _, path := range paths {
 		// Do not wait for a pipe: cutLines refuses it.
 		f, err := os.OpenFile(path, sor.ReadFlags, 0)
 		if err != nil {
-			return err
+			return 0, err
 		}
 		defer f.Close()
 		more, err := cutLines(ctx, f, cmp.Or(l.LineBytes, lineBytes))
 		if err != nil {
-			return fmt.Errorf("read %s: %w", path, err)
+			return 0, fmt.Errorf("read %s: %w", path, err)
 		}
 		ranges = append(ranges, more...)
 	}
 	w, err := l.Runner.Node.Create(ctx, name)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer w.Abort()
 	var next atomic.Int64
@@ -67,13 +67,13 @@ func (l *Loader) Lines(ctx context.Context, name string, paths []string) error {
 		})
 	}
 	if err := g.Wait(); err != nil {
-		return err
+		return 0, err
 	}
 	t, err := w.Commit(ctx, []column.Field{{Name: "line", Type: column.String}}, []*column.Dict{nil})
 	if err != nil {
-		return err
+		return 0, err
 	}
-	return t.Release()
+	return t.Rows(), t.Release()
 }
 
 // lineRange is a range of whole lines in a file.

@@ -17,11 +17,13 @@ import (
 // column.DictBuilder.
 const dictLimit = 1 << 20
 
-// Sink makes a new table from rows, or appends them to one: a Writer, or one on another node. Only
-// one goroutine may use it.
+// Sink passes the rows of an engine.TableWriter to its statement, in this process or on a node.
+// Only one goroutine may use it.
 type Sink interface {
 	// Kinds returns the kinds of the columns, as far as they are known.
 	Kinds() sqltype.Kinds
+	// Zone says how the caller must read texts for columns with times.
+	Zone() Zone
 	// Row adds a row.
 	Row(ctx context.Context, row []column.Value) error
 	// Rows adds n rows. texts are the strings of the STRING columns, and put appends the rows lo to
@@ -31,8 +33,8 @@ type Sink interface {
 	Commit(ctx context.Context) error
 	// Warnings says after Commit which values their columns have changed, or cannot read.
 	Warnings() []string
-	// Abort removes all that was written. After Commit it does nothing.
-	Abort() error
+	// Abort removes all that was written, because of an error. After Commit it does nothing.
+	Abort(why error) error
 }
 
 // Writer makes a new table from rows, or appends them to one. Only one goroutine may use it. Full
@@ -141,13 +143,13 @@ func (t *Writer) Len() int64 {
 	return t.written + int64(t.builders[0].Len())
 }
 
-// Kinds implements Sink.
+// Kinds returns the kinds of the columns, as far as they are known.
 func (t *Writer) Kinds() sqltype.Kinds { return t.kinds }
 
 // Declared returns what the maker of the table has said about a column.
 func (t *Writer) Declared(col int) sqltype.Declaration { return t.w.Declared(col) }
 
-// Warnings implements Sink.
+// Warnings says after Commit which values their columns have changed, or cannot read.
 func (t *Writer) Warnings() []string { return t.warnings }
 
 // From says that the values of a column have a kind, and are not plain text.

@@ -47,6 +47,9 @@ func (c *Core) AllowConnect(ctx context.Context, role catalog.RoleID) error {
 // checkedRole returns the role whose privileges s needs. For all superusers and for tokens that is
 // catalog.Superuser: only Principal.ReadOnly restricts them.
 func (s *Session) checkedRole(ctx context.Context) catalog.RoleID {
+	if s.isProgram && s.owner == 0 {
+		return catalog.Superuser
+	}
 	role := s.CurrentRole(ctx)
 	if role == s.Principal.Role && s.Principal.IsToken() || s.core.Roles(ctx).IsSuper(role) {
 		return catalog.Superuser

@@ -205,7 +205,7 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 	if err := tx.Alter(s.ctx, d.table, d.Schema); err != nil {
 		return err
 	}
-	w, err := s.core.Loader.Append(s.ctx, d.table)
+	w, err := s.core.loader.Append(s.ctx, d.table)
 	if err != nil {
 		return err
 	}

@@ -64,6 +64,7 @@ func (s *statement) authorizeWrite(st syntax.Statement) (err error) {
 		}
 	case *syntax.Refresh:
 		return s.require(access.Own, names.Table, st.Name)
+	case *call: // only that of a WriterTable comes from clients, and it checks its exact name
 	case *Repeated:
 		return s.authorize(st.First)
 	case *syntax.Truncate:

@@ -39,7 +39,7 @@ type Core struct {
 	Node   *cluster.Node      // has the tables
 	Memory *exec.Memory       // the budget of all statements
 	Runner *distribute.Runner // runs plans, with Node and Memory
-	Loader *load.Loader       // makes tables, with Runner
+	loader *load.Loader       // makes tables, with Runner
 
 	Logger  *slog.Logger
 	Watcher Watcher         // may be nil
@@ -108,20 +108,20 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	if o.Space != nil {
 		c.temp = &o.Space.Space
 	}
-	c.Loader = &load.Loader{Runner: c.Runner, BindCast: sql.BindCast, Screen: c.screenRows}
+	c.loader = &load.Loader{Runner: c.Runner, BindCast: sql.BindCast, Screen: c.screenRows}
 	if !o.ReadOnly {
-		c.Loader.Dir = o.Dir
+		c.loader.Dir = o.Dir
 	}
-	c.files = source.NewCache(c.Loader, c.temp)
+	c.files = source.NewCache(c.loader, c.temp)
 	c.Runner.File = c.files.Shared
 	c.attached.memory = tables
 	tables.SetEvict(func() bool { return c.attached.evict() || node.Evict() })
 	memory.SetEvict(func() bool { return c.files.Evict() || c.attached.evict() || node.Evict() })
 	node.SetKeyCheck(c.checkKeys)
 	node.SetRowCheck(c.checkRows)
-	node.SetRewriter(c.Loader.Rewrite, c.Loader.FullChunkRows)
+	node.SetRewriter(c.loader.Rewrite, c.loader.FullChunkRows)
 	c.Runner.Serve()
-	c.Loader.Serve()
+	c.loader.Serve()
 	c.Runner.Handle(kindEncode, c.serveEncode)
 	c.serveQueries()
 	warn := func(ctx context.Context, text string) { Warn(ctx, text) }
@@ -136,6 +136,13 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	}
 	return c, nil
 }
+
+// ShareFolders sets the folders whose files c reads for other nodes. Call it before they join.
+func (c *Core) ShareFolders(folders load.Folders) { c.loader.Folders = folders }
+
+// LoaderForTests returns the Loader, whose sizes and hooks tests set. All others write through
+// statements.
+func (c *Core) LoaderForTests() *load.Loader { return c.loader }
 
 // OnClose makes Close call f at its end.
 func (c *Core) OnClose(f func()) { c.closing = append(c.closing, f) }

@@ -92,7 +92,7 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 
 // save makes a new table of the rows of an optimized plan, and returns their number.
 func (c *Core) save(ctx context.Context, name string, n plan.Node, schema sqltype.Schema) (int64, error) {
-	w, err := c.Loader.NewWriter(ctx, name, "", schema.Columns, schema.OfResult()...)
+	w, err := c.loader.NewWriter(ctx, name, "", schema.Columns, schema.OfResult()...)
 	if err != nil {
 		return 0, err
 	}
@@ -207,7 +207,7 @@ func (s *statement) replaceTable(
 	if old != nil {
 		r.Read(old)
 	}
-	w, err := s.core.Loader.Replace(s.ctx, r, schema.Columns, schema.OfResult()...)
+	w, err := s.core.loader.Replace(s.ctx, r, schema.Columns, schema.OfResult()...)
 	if err != nil {
 		return "", 0, err
 	}
@@ -246,7 +246,7 @@ func (s *statement) replaceEmpty(ref syntax.Ref, d *definition) error {
 			return err
 		}
 		columns := d.columns()
-		w, err := s.core.Loader.Replace(ctx, r, columns.Columns, d.declarations()...)
+		w, err := s.core.loader.Replace(ctx, r, columns.Columns, d.declarations()...)
 		if err != nil {
 			return err
 		}

@@ -37,9 +37,6 @@ func writerOf(ctx context.Context) writer {
 // and get the default privileges of that.
 func (s *Session) Writing(ctx context.Context) context.Context { return writer{session: s}.attach(ctx) }
 
-// Creating returns the context for a table that s makes outside a statement.
-func (s *Session) Creating(ctx context.Context) context.Context { return s.Writing(s.WithHistory(ctx)) }
-
 // newRights is an access.Creator. An object that replaces another keeps its rights.
 func (s *Session) newRights(ctx context.Context, name string, replaces bool) (access.Rights, error) {
 	if replaces {

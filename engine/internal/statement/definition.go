@@ -114,7 +114,7 @@ func (d *definition) rename(name string) {
 // create stores the new table.
 func (d *definition) create(ctx context.Context) error {
 	columns := d.columns()
-	w, err := d.s.core.Loader.NewWriter(ctx, d.table, "", columns.Columns, d.declarations()...)
+	w, err := d.s.core.loader.NewWriter(ctx, d.table, "", columns.Columns, d.declarations()...)
 	if err != nil {
 		return err
 	}

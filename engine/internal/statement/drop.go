@@ -85,7 +85,7 @@ func (s *statement) planDrop(st *syntax.Drop) (*dropPlan, error) {
 
 // planDependents adds to p what cannot stay without its objects.
 func (s *statement) planDependents(st *syntax.Drop, p *dropPlan) error {
-	all := st.Cascade || s.planner.strict
+	all := (st.Cascade || s.planner.strict) && !st.Exact
 	for queue := slices.Sorted(maps.Keys(p.objects)); len(queue) > 0; queue = queue[1:] {
 		ref, seen := p.objects[queue[0]], s.dependentsOf(queue[0], all)
 		p.seen[queue[0]] = seen
@@ -98,6 +98,10 @@ func (s *statement) planDependents(st *syntax.Drop, p *dropPlan) error {
 			switch {
 			case gone, d.Part == catalog.Default && !all && !s.isStrictTable(d.Object):
 				continue
+			case st.Exact && d.Part.IsQuery():
+				continue
+			case st.Exact && d.Part == catalog.Owner && s.isUsedByOthers(d):
+				p.altered = append(p.altered, d)
 			case d.Part != catalog.Owner && !st.Cascade:
 				return s.stillNeeded(ref, d.String()+" depends on "+d.On)
 			case d.Part == catalog.Owner, d.Part == catalog.TypeDefinition, d.Part.IsQuery():
@@ -113,12 +117,18 @@ func (s *statement) planDependents(st *syntax.Drop, p *dropPlan) error {
 	return nil
 }
 
+// isUsedByOthers reports whether a sequence has a dependent besides its owner.
+func (s *statement) isUsedByOthers(owned catalog.Dependency) bool {
+	isOther := func(d catalog.Dependency) bool { return d.Object != owned.On }
+	return slices.ContainsFunc(s.catalog().Dependents(s.ctx, owned.Object, true), isOther)
+}
+
 func (s *statement) isStrictTable(name string) bool {
 	schema := s.now().LoggedSchema(name)
 	return schema != nil && schema.Strict
 }
 
-// dropPart drops a dependent part of a table.
+// dropPart drops a dependent part of a table, or the OWNED BY of a sequence.
 func (s *statement) dropPart(d catalog.Dependency) error {
 	part := syntax.Alteration{Action: syntax.DropKey, Name: syntax.Ref{Name: d.Name}, Optional: true, Cascade: true}
 	switch d.Part {
@@ -128,6 +138,10 @@ func (s *statement) dropPart(d catalog.Dependency) error {
 		part.Action = syntax.SetDefault
 	}
 	_, err := s.nested(s.ctx, func(s *statement) (*Result, error) {
+		if d.Part == catalog.Owner {
+			_, name := names.KindOf(names.Absolute(d.Object))
+			return s.defineSequence(&syntax.DefineSequence{Name: syntax.Ref{Name: name}, Alters: true, Owner: &syntax.Ref{}})
+		}
 		return s.alter(&syntax.AlterTable{Table: syntax.Ref{Name: names.Absolute(d.Object)},
 			Parts: []syntax.Alteration{part}})
 	})
@@ -185,6 +199,9 @@ func (s *statement) dropInTurn(st *syntax.Drop, p *dropPlan) (*Result, error) {
 
 // nameToDrop returns the name in the catalogue of what ref stands for in st.
 func (s *statement) nameToDrop(st *syntax.Drop, ref syntax.Ref) (name string, err error) {
+	if st.Exact {
+		return ref.Name, nil
+	}
 	if name, err = s.nameOf(st.Of.Of(ref.Name)); err != nil {
 		return "", err
 	}

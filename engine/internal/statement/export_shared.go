@@ -118,7 +118,7 @@ func (p *peekedBatches) Next() (b *vector.Batch, _ error) {
 }
 
 // ChunkRows implements distribute.Consumer.
-func (e *sharedExport) ChunkRows() int { return cmp.Or(e.core.Loader.ChunkRows, column.ChunkRows) }
+func (e *sharedExport) ChunkRows() int { return cmp.Or(e.core.loader.ChunkRows, column.ChunkRows) }
 
 // Members implements distribute.Consumer.
 func (e *sharedExport) Members() []cluster.Member { return e.core.Node.Members() }

@@ -28,7 +28,7 @@ func (s *Session) withHistoryOf(ctx context.Context, st syntax.Statement) contex
 		return timetravel.WithOption(s.WithHistory(ctx), syntax.HistoryOption(st.Parts))
 	case *syntax.CreateTableAs:
 		return timetravel.WithOption(s.WithHistory(ctx), st.History)
-	case *syntax.Load, *Ingest:
+	case *syntax.Load, *Ingest, *call:
 		return s.WithHistory(ctx)
 	}
 	return ctx

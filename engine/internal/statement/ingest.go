@@ -68,11 +68,11 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 	var w *load.Writer
 	var old *cluster.Replacement
 	if err == nil && !st.Replace {
-		w, err = s.core.Loader.NewWriter(s.ctx, name, "", stored.Columns, stored.OfResult()...)
+		w, err = s.core.loader.NewWriter(s.ctx, name, "", stored.Columns, stored.OfResult()...)
 	} else if err == nil {
 		if old, err = s.replacing(s.ctx, absolute, name, nil); err == nil {
 			defer old.End()
-			w, err = s.core.Loader.Replace(s.ctx, old, stored.Columns, stored.OfResult()...)
+			w, err = s.core.loader.Replace(s.ctx, old, stored.Columns, stored.OfResult()...)
 		}
 	}
 	if err != nil {

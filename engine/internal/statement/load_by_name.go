@@ -31,7 +31,7 @@ func (l *fileLoad) bindColumns(tx *cluster.Tx, name string, st *syntax.Load, in 
 	o.FileColumn = ""
 	if o.Columns == nil {
 		isFileColumn := func(f column.Field) bool { return strings.EqualFold(f.Name, fileColumn) }
-		err := l.core.Loader.NameColumns(l.ctx, in, o, slices.DeleteFunc(slices.Clone(t.Fields()), isFileColumn))
+		err := l.core.loader.NameColumns(l.ctx, in, o, slices.DeleteFunc(slices.Clone(t.Fields()), isFileColumn))
 		if o.Columns == nil || err != nil {
 			return nil, err
 		}

@@ -24,6 +24,7 @@ func (s *statement) runLoader(
 	st *syntax.Load, name string, in load.Input, subset *load.Subset,
 ) (report *sor.Report, warnings []string, err error) {
 	o := load.Options{Options: st.Options, FromAll: st.FromAll, Append: st.Append, Zone: s.zoneOfFiles(), Subset: subset}
+	o.Home = st.Home
 	o.Enum = func(name string) sqltype.Type {
 		if e, ok := s.catalog().Enum(name); ok {
 			return sqltype.EnumOf(name, e.Labels)
@@ -37,7 +38,7 @@ func (s *statement) runLoader(
 		tables, err = s.findRejectTables(&st.Options)
 	}
 	if err == nil {
-		report, warnings, err = s.core.Loader.Load(s.ctx, name, in, o)
+		report, warnings, err = s.core.loader.Load(s.ctx, name, in, o)
 	}
 	if err != nil || tables == nil {
 		return report, warnings, err

@@ -65,7 +65,7 @@ func (s *statement) storeMaterializedView(st *syntax.CreateMaterializedView, nam
 	if err := s.core.need(s.ctx, s.catalog().Needs(catalog.Object{Schema: &schema})...); err != nil {
 		return err
 	}
-	w, err := s.core.Loader.NewWriter(s.ctx, name, "", columns.Columns, columns.OfResult()...)
+	w, err := s.core.loader.NewWriter(s.ctx, name, "", columns.Columns, columns.OfResult()...)
 	if err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func (m *modifier) openMaterialized() (err error) {
 	if schema := m.now().LoggedSchema(m.name); schema != nil && schema.Materialized.Unpopulated {
 		return errUnpopulated(m.name)
 	}
-	m.w, err = m.core.Loader.AppendMaterialized(m.ctx, m.name)
+	m.w, err = m.core.loader.AppendMaterialized(m.ctx, m.name)
 	return err
 }
 

@@ -104,7 +104,7 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 
 // addRefreshed adds the rows of an optimized plan to a materialized view.
 func (s *statement) addRefreshed(name string, rows plan.Node) (*Result, error) {
-	w, err := s.core.Loader.Populate(s.ctx, name)
+	w, err := s.core.loader.Populate(s.ctx, name)
 	if err != nil {
 		return nil, err
 	}

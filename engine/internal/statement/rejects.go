@@ -121,7 +121,7 @@ func ordinalOrNull(index int64) column.Value {
 
 // write adds n rows to a table, which it creates if needed.
 func (t *rejectTables) write(name string, fields []column.Field, n int, row func(int) []column.Value) (err error) {
-	ctx, loader := t.s.ctx, t.s.core.Loader
+	ctx, loader := t.s.ctx, t.s.core.loader
 	var w *load.Writer
 	if t.s.now().Has(name) {
 		w, err = loader.Append(ctx, name)
@@ -149,7 +149,7 @@ func (pl *planner) storeRejects(ctx context.Context, path string, o *sor.Options
 	if err := pl.session.checkWrite(ctx, "store_rejects"); err != nil {
 		return err
 	}
-	s := &statement{core: pl.core, ctx: pl.session.Creating(ctx), session: pl.session, planner: pl}
+	s := &statement{core: pl.core, ctx: pl.session.Writing(pl.session.WithHistory(ctx)), session: pl.session, planner: pl}
 	tables, err := s.findRejectTables(o)
 	if err != nil {
 		return err

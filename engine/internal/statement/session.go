@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
@@ -40,6 +41,14 @@ type Settings struct {
 // Zone returns the time zone, as package times names it.
 func (s Settings) Zone() string { return s.Dialect.Rules().Zone(s.TimeZone) }
 
+// ZoneOfTexts returns how texts become times.
+func (s Settings) ZoneOfTexts() load.Zone {
+	if rules := s.Dialect.Rules(); rules.SessionZones {
+		return load.Zone{Name: s.Zone(), Style: rules.TimeStyle}
+	}
+	return load.Zone{}
+}
+
 // Session is the state in which statements run. An engine has one for its own process, a server
 // one for each connection, and a remote client one for its settings.
 //
@@ -62,6 +71,8 @@ type Session struct {
 	standard  bool           // see Standard
 	owner     catalog.RoleID // see asOwner; 0 in other sessions
 	unchecked bool           // the session keeps a foreign key, which needs no privileges on tables
+	inCall    bool           // the statement is a call
+	isProgram bool           // see programSession
 }
 
 // overrides are what SET, the login and other statements have changed.

@@ -372,7 +372,7 @@ func (s *Session) show(name string) (*Result, error) {
 // limitTime returns a context that ends after timeLimit, and an end that also frees it.
 func (s *Session) limitTime(ctx context.Context, end func()) (context.Context, func()) {
 	limit := s.timeLimit(ctx)
-	if limit == 0 {
+	if limit == 0 || s.inCall {
 		return ctx, end
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)

@@ -68,7 +68,7 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	}
 	result.kind = cmp.Or(result.kind, kindOf(st))
 	result.Warnings = append(result.Warnings, warned.all()...)
-	if c.unreported.Load() != nil {
+	if c.unreported.Load() != nil && !session.inCall {
 		if warnings := c.unreported.Swap(nil); warnings != nil {
 			result.Warnings = append(*warnings, result.Warnings...)
 		}
@@ -241,6 +241,8 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 		return s.modify(st)
 	case *Ingest:
 		return s.ingest(st)
+	case *call:
+		return st.run(s)
 	case *Fold:
 		return s.runFold(st)
 	case *Columns:
@@ -432,11 +434,11 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 	case client != nil && st.FromNode && st.Path.Name == "-":
 		err = errors.New("- is standard input, and a node has none: name a file")
 	case client != nil && st.FromNode:
-		in, err = s.core.Loader.Input(s.ctx, &client.Folders, st.Path.Name)
+		in, err = s.core.loader.Input(s.ctx, &client.Folders, st.Path.Name)
 	case client != nil:
 		in, err = client.input(s.ctx)
 	default:
-		in, err = s.core.Loader.Input(s.ctx, nil, st.Path.Name)
+		in, err = s.core.loader.Input(s.ctx, nil, st.Path.Name)
 	}
 	if err != nil {
 		return nil, s.at(st.Path, err)
@@ -479,24 +481,6 @@ func (s *statement) appendsInTransaction(name string) bool {
 	}
 	defer t.Release()
 	return t.AppendsNeedTx()
-}
-
-// loadInput reads the input of a LOAD into the table with an exact name.
-func (s *statement) loadInput(st *syntax.Load, name string, in load.Input, subset *load.Subset) (*Result, error) {
-	report, warnings, err := s.runLoader(st, name, in, subset)
-	if err != nil {
-		ref := st.Path
-		if errors.Is(err, cluster.ErrTableExists) || errors.Is(err, cluster.ErrNoTable) {
-			ref = st.Table
-		}
-		return nil, s.at(ref, err)
-	}
-	r := done("%s: %s loaded", st.Table.Name, plan.Plural(report.Rows, "row"))
-	r.Affected, r.Loaded = report.Rows, report
-	s.warnOfFewReplicas(st.Table.Name)
-	Warn(s.ctx, warnings...)
-	Warn(s.ctx, load.Warnings(objstore.Name(st.Path.Name), report)...)
-	return r, nil
 }
 
 // copyRows returns the rows that a COPY writes. It calls end when they are computed. If there are

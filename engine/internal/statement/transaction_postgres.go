@@ -57,7 +57,7 @@ func (s *Session) readsOnly() bool {
 		return s.Tx.readOnly
 	}
 	on, _ := s.changed("default_transaction_read_only")
-	return on == "on"
+	return on == "on" && !s.inCall
 }
 
 // level returns the isolation level of an open transaction.

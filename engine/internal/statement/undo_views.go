@@ -126,7 +126,7 @@ func (d *lostDependent) storeView(o catalog.Object, rights access.Rights) error 
 	if o.Text != "" {
 		return s.core.Node.CreateView(ctx, o.Name, o.Text, fields, false)
 	}
-	w, err := s.core.Loader.NewWriter(ctx, o.Name, "", fields, declared...)
+	w, err := s.core.loader.NewWriter(ctx, o.Name, "", fields, declared...)
 	if err != nil {
 		return err
 	}

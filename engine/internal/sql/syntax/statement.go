@@ -82,7 +82,8 @@ type Load struct {
 	// ByName is nil without that option. Otherwise it is an Into without columns; see IntoColumns.
 	ByName *Change
 
-	ClusterBy []Ref // the sort key of a new table
+	ClusterBy []Ref  // the sort key of a new table
+	Home      string // see engine.LoadOptions; SQL has no such option
 }
 
 // Properties implements Statement.
@@ -262,6 +263,9 @@ type Drop struct {
 	Cascade  bool
 
 	Materialized bool // like View, for materialized views
+	// Exact is for engine.Engine.Drop: the name is the stored one of a table or any view. Views on it
+	// stay, and so do those of its sequences that others use.
+	Exact bool
 
 	Signatures map[Ref]*CreateMacro // the parameters after the name of a function, or nil
 }

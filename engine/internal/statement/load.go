@@ -1,0 +1,29 @@
+package statement
+
+import (
+	"errors"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/objstore"
+)
+
+// loadInput reads the input of a LOAD into the table with an exact name.
+func (s *statement) loadInput(st *syntax.Load, name string, in load.Input, subset *load.Subset) (*Result, error) {
+	report, warnings, err := s.runLoader(st, name, in, subset)
+	if err != nil {
+		ref := st.Path
+		if errors.Is(err, cluster.ErrTableExists) || errors.Is(err, cluster.ErrNoTable) {
+			ref = st.Table
+		}
+		return nil, s.at(ref, err)
+	}
+	r := done("%s: %s loaded", st.Table.Name, plan.Plural(report.Rows, "row"))
+	r.Affected, r.Loaded = report.Rows, report
+	s.warnOfFewReplicas(st.Table.Name)
+	Warn(s.ctx, warnings...)
+	Warn(s.ctx, load.Warnings(objstore.Name(st.Path.Name), report)...)
+	return r, nil
+}
