@@ -17,7 +17,7 @@ func openWithVersions(t testing.TB, minutes int) *Node {
 	must(t, err)
 	t.Cleanup(func() { n.Close() })
 	n.compactor.close()
-	must(t, rowsFrom(0, 60).store(withHistory(ctx), n.Create, "t", 60))
+	must(t, rowsFrom(0, 60).store(ctx, withHistory(n), "t", 60))
 	id, start := n.Snapshot().ids.Get("t"), time.Now().Add(-time.Duration(minutes+1)*time.Minute)
 	for i := range minutes {
 		must(t, n.commitRecord(ctx, localLog, nil, func() (record, error) {

@@ -137,7 +137,7 @@ func TestFilesAndLogDoNotGrowWithCommits(t *testing.T) {
 		ctx, disk := t.Context(), vfstest.NewDisk()
 		n := openQuiet(t, disk)
 		defer n.Close()
-		createNumbers(t, withHistory(ctx), n, 1)
+		createNumbersWithHistory(t, ctx, n, 1)
 		first, end := 0, 1
 		for version := 2; version <= versions; version++ {
 			if old := end - window - first; window > 0 && old >= 10 {

@@ -16,8 +16,18 @@ import (
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
-func withHistory(ctx context.Context) context.Context {
-	return timetravel.WithOption(ctx, timetravel.Option{Period: "7 days"})
+// withHistory returns Node.Create for tables with a history.
+func withHistory(n *Node) func(context.Context, string) (*Writer, error) {
+	return func(ctx context.Context, name string) (*Writer, error) {
+		return n.CreateWith(ctx, name, TableOptions{History: "7 days"})
+	}
+}
+
+func createNumbersWithHistory(t *testing.T, ctx context.Context, n *Node, hi int) {
+	t.Helper()
+	w, err := withHistory(n)(ctx, "t")
+	must(t, err)
+	writeNumbers(t, ctx, w, 0, hi)
 }
 
 // restoreVersion restores a version as table t.
@@ -44,7 +54,7 @@ type historyModel struct {
 
 func newHistoryModel(t *testing.T, n *Node) *historyModel {
 	m := &historyModel{T: t, Rand: rand.New(rand.NewPCG(1, 1)), counter: 10, removed: map[uint64]bool{}}
-	m.create(withHistory(t.Context()), n.Create, "t")
+	m.create(t.Context(), withHistory(n), "t")
 	m.versions = append(m.versions, m.present)
 	return m
 }
@@ -128,7 +138,7 @@ func (m *historyModel) changeTable(n *Node) {
 		m.create(ctx, n.Replace, "t")
 	case 1:
 		must(m, n.Drop(ctx, "t"))
-		m.create(withHistory(ctx), n.Create, "t")
+		m.create(ctx, withHistory(n), "t")
 	case 2:
 		m.create(ctx, n.Create, "new")
 		m.inTx(n, func(ctx context.Context, _ *Tx) error {

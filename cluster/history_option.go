@@ -6,11 +6,10 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // A table gets its Schema.History from its definition, from the table whose name it takes in the
-// same transaction, or from the timetravel.Option of the context in which it is made.
+// same transaction, or from its TableOptions.
 
 func isPermanentTable(name, view string) bool {
 	return view == "" && names.Table.Has(name) && !names.IsTemp(names.SchemaOf(name))
@@ -18,24 +17,24 @@ func isPermanentTable(name, view string) bool {
 
 // touchesHistory reports whether a new table gets a history, or replaces a table with one. Only a
 // transaction can commit it then.
-func (n *Node) touchesHistory(ctx context.Context, e Entry) bool {
-	gets := timetravel.OptionOf(ctx).Period != "" && isPermanentTable(e.Name, e.View)
+func (n *Node) touchesHistory(e Entry, o TableOptions) bool {
+	gets := o.History != "" && isPermanentTable(e.Name, e.View)
 	return gets || e.Replaces != "" && n.Snapshot().hasHistory(e.Name)
 }
 
 // periodFor returns the Schema.History of a table that is about to take a name.
-func (m Snapshot) periodFor(name string, t *storage.TableState, o timetravel.Option) string {
+func (m Snapshot) periodFor(name string, t *storage.TableState, o TableOptions) string {
 	switch {
 	case t.Schema.History != "", t.Schema.Materialized.Query != "", !isPermanentTable(name, t.View):
 		return t.Schema.History
-	case o.Given:
-		return o.Period
+	case o.HistoryGiven:
+		return o.History
 	case m.changed.Get(name) != nil:
-		return cmp.Or(m.changed.Get(name).Schema.History, o.Period)
+		return cmp.Or(m.changed.Get(name).Schema.History, o.History)
 	case m.hasHistory(name):
 		return m.logged.Get(m.ids.Get(name)).Schema.History
 	}
-	return o.Period
+	return o.History
 }
 
 // inheritHistory is called before tx renames a table.
@@ -49,7 +48,7 @@ func (tx *Tx) inheritHistory(ctx context.Context, from, to string) error {
 		return err
 	}
 	defer t.Release()
-	s, period := t.Schema(), now.periodFor(to, t.newState(), timetravel.Option{})
+	s, period := t.Schema(), now.periodFor(to, t.newState(), TableOptions{})
 	if s.History == period {
 		return nil
 	}

@@ -32,7 +32,7 @@ func deleteAndCommit(t *testing.T, n *Node, match func(at int) bool) {
 
 func TestALargeDeleteIsUndoneAfterManySmallWrites(t *testing.T) {
 	ctx, n := t.Context(), open(t, Options{})
-	createNumbers(t, withHistory(ctx), n, 2000)
+	createNumbersWithHistory(t, ctx, n, 2000)
 	deleteAndCommit(t, n, func(at int) bool { return at%100 > 0 })
 	for i := range testsize.Of(520, 520, 2500) {
 		appendNumbers(t, ctx, n, i, i+1)
@@ -63,7 +63,7 @@ func TestAVersionTakesTheRoomOfItsChange(t *testing.T) {
 	const chunks, versions = 500, 20
 	n := open(t, Options{})
 	n.compactor.close()
-	must(t, rowsFrom(0, 2*chunks).store(withHistory(t.Context()), n.Create, "t", 2))
+	must(t, rowsFrom(0, 2*chunks).store(t.Context(), withHistory(n), "t", 2))
 	before := len(n.backend.State().Encode())
 	for i := range versions {
 		deleteAndCommit(t, n, func(at int) bool { return at == 10*i })
@@ -87,7 +87,7 @@ func TestHistoryIsErasedOnAFullDisk(t *testing.T) {
 	ctx, disk := t.Context(), vfstest.NewDisk()
 	n := serveDisk(t, disk)
 	defer n.Close()
-	must(t, rowsFrom(0, 100).store(withHistory(ctx), n.Create, "t", 10))
+	must(t, rowsFrom(0, 100).store(ctx, withHistory(n), "t", 10))
 	must(t, rowsFrom(0, 100).store(ctx, n.Replace, "t", 10))
 	deleteAndCommit(t, n, func(int) bool { return true })
 	fillDisk(disk)
@@ -112,11 +112,11 @@ func TestRunningAppendsNeverBypassAHistory(t *testing.T) {
 func TestATableWithAHistoryChangesOnlyWithAMajority(t *testing.T) {
 	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
 		ctx, n, rows := t.Context(), m[2].node, rowsFrom(0, 1)
-		must(t, rows.store(withHistory(ctx), n.Create, "u", 10))
+		must(t, rows.store(ctx, withHistory(n), "u", 10))
 		w.cutOff(m[2])
 		for i, err := range []error{
 			rows.store(ctx, n.Append, "u", 10), rows.store(ctx, n.Replace, "u", 10),
-			rows.store(withHistory(ctx), n.Create, "v", 10), n.Rename(ctx, "u", "v"), n.Drop(ctx, "u"),
+			rows.store(ctx, withHistory(n), "v", 10), n.Rename(ctx, "u", "v"), n.Drop(ctx, "u"),
 		} {
 			if !errors.Is(err, ErrNoMajority) {
 				t.Errorf("change %d: %v", i, err)

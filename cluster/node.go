@@ -16,7 +16,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/liveness"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // Options say where a Node stores its values. The zero value stores them in memory.
@@ -302,7 +301,7 @@ func (n *Node) Create(ctx context.Context, name string) (*Writer, error) {
 // one. Everybody sees either the old table or the new one under the name. If it returns an error,
 // the old table may have been replaced anyway.
 func (n *Node) Replace(ctx context.Context, name string) (*Writer, error) {
-	return n.create(ctx, Entry{Name: name, Replaces: anyTable}, "")
+	return n.create(ctx, Entry{Name: name, Replaces: anyTable}, TableOptions{})
 }
 
 // CreateView stores a query under a name, as a table without rows that has the columns of the
@@ -328,7 +327,7 @@ func (n *Node) CreateView(ctx context.Context, name, query string, columns []col
 }
 
 func (n *Node) writeView(ctx context.Context, e Entry, columns []column.Field) error {
-	w, err := n.create(ctx, e, "")
+	w, err := n.create(ctx, e, TableOptions{})
 	if err != nil {
 		return err
 	}
@@ -344,14 +343,28 @@ func (n *Node) writeView(ctx context.Context, e Entry, columns []column.Field) e
 // that node is a member. If it is no member now, the error is ErrUnavailable. If home is "" the
 // replicas are spread over all members.
 func (n *Node) CreateAt(ctx context.Context, name, home string) (*Writer, error) {
-	return n.create(ctx, Entry{Name: name}, home)
+	return n.CreateWith(ctx, name, TableOptions{Home: home})
 }
 
-func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error) {
+// TableOptions are what must be known of a new table before its first row.
+type TableOptions struct {
+	Home string // see CreateAt
+	// History is the Schema.History of a permanent table. That of a table whose name it takes comes
+	// first, unless HistoryGiven is set.
+	History      string
+	HistoryGiven bool
+}
+
+// CreateWith is Create with options.
+func (n *Node) CreateWith(ctx context.Context, name string, o TableOptions) (*Writer, error) {
+	return n.create(ctx, Entry{Name: name}, o)
+}
+
+func (n *Node) create(ctx context.Context, e Entry, o TableOptions) (*Writer, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	name := e.Name
+	name, home := e.Name, o.Home
 	err := storage.CheckName(name)
 	if err == nil && n.reader != nil {
 		err = ErrReadOnly
@@ -368,13 +381,12 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 	if err != nil {
 		return nil, failTable("load", name, err)
 	}
-	w := &Writer{node: n, name: name, home: home, entry: e}
+	w := &Writer{node: n, name: name, home: home, entry: e, options: o}
 	if tx != nil {
 		w.publisher, w.buffered = logPublisher(tx.create), true
-	} else if n.touchesHistory(ctx, e) {
+	} else if n.touchesHistory(e, o) {
 		w.publisher = logPublisher(n.Begin().createAndCommit)
 	}
-	w.history = timetravel.OptionOf(ctx)
 	if err := w.askCreator(ctx); err != nil {
 		return nil, err
 	}

@@ -25,6 +25,7 @@ import (
 type Replacement struct {
 	node    *Node
 	name    string
+	options TableOptions
 	seen    string // the version whose rows the new table has; "" if it is not made from the old one
 	version uint64 // the number of that version in the log
 	holds   bool   // others wait before they append
@@ -54,7 +55,12 @@ const (
 // Replacing starts a Replacement. Only one at a time runs for a name, and the table's segments are
 // not merged meanwhile. The caller must call End.
 func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error) {
-	r := &Replacement{node: n, name: name}
+	return n.ReplacingWith(ctx, name, TableOptions{})
+}
+
+// ReplacingWith is Replacing with options for the new table.
+func (n *Node) ReplacingWith(ctx context.Context, name string, o TableOptions) (*Replacement, error) {
+	r := &Replacement{node: n, name: name, options: o}
 	if tx := n.txOf(ctx); tx != nil {
 		r.holds, r.inTx = true, true
 		if err := tx.LockSchema(ctx, name); err != nil {
@@ -84,7 +90,7 @@ func (r *Replacement) begin(ctx context.Context) error {
 	if err := r.lock(ctx); err != nil {
 		return err
 	}
-	if r.node.touchesHistory(ctx, Entry{Name: r.name, Replaces: anyTable}) {
+	if r.node.touchesHistory(Entry{Name: r.name, Replaces: anyTable}, r.options) {
 		appenders.release()
 		return r.beginTx(ctx)
 	}
@@ -179,7 +185,7 @@ func (r *Replacement) Create(ctx context.Context) (*Writer, error) {
 	if r.ownTx != nil {
 		ctx = r.ownTx.Context(ctx)
 	}
-	w, err := r.node.Replace(ctx, r.name)
+	w, err := r.node.create(ctx, Entry{Name: r.name, Replaces: anyTable}, r.options)
 	if err != nil {
 		return nil, err
 	}

@@ -314,11 +314,11 @@ func TestOneWrongClockChangesNoTimeOfTheCluster(t *testing.T) {
 }
 
 func TestAVersionFromTheFutureDoesNotMoveThoseOfOtherTables(t *testing.T) {
-	ctx, n := withHistory(t.Context()), open(t, Options{})
+	ctx, n := t.Context(), open(t, Options{})
 	n.clocks.skew.Store(int64(time.Hour))
-	createNumbers(t, ctx, n, 1)
+	createNumbersWithHistory(t, ctx, n, 1)
 	n.clocks.skew.Store(0)
-	putNumbers(t, ctx, n.Create, "u", 0, 1)
+	putNumbers(t, ctx, withHistory(n), "u", 0, 1)
 	appendNumbers(t, ctx, n, 1, 2)
 	if made := n.Snapshot().Versions("u")[0].Time; made.After(time.Now()) {
 		t.Errorf("u was made at %v", made)

@@ -341,7 +341,7 @@ func (tx *Tx) create(ctx context.Context, w *Writer, p *Table) error {
 	}
 	state := p.newState()
 	state.Name, state.View = w.name, w.entry.View
-	state.Schema.History = tx.snapshot().periodFor(w.name, state, w.history)
+	state.Schema.History = tx.snapshot().periodFor(w.name, state, w.options)
 	return tx.set(w.name, &change{TableState: state})
 }
 

@@ -15,7 +15,6 @@ import (
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
-	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // Writer writes the chunks of a new table. Write may be called by several goroutines. The table is
@@ -41,7 +40,7 @@ type Writer struct {
 
 	rights        *access.Rights     // a new table's rights, whatever Define gets; may be nil
 	schema        *Schema            // see Schema
-	history       timetravel.Option  // the option of a new table
+	options       TableOptions       // those of a new table
 	schemaVersion uint64             // taken from the target of an append
 	columnIDs     []int              // likewise; see storage.Origin
 	mergedRows    []storage.RowRange // the rows of a merged segment

@@ -1,7 +1,6 @@
 package timetravel
 
 import (
-	"context"
 	"strings"
 	"time"
 	"unicode"
@@ -33,26 +32,4 @@ func Start(period string, end time.Time) time.Time {
 	days, micros := iv.Length()
 	const maxDays = 100 * 365 // no version is older, and a Duration holds it
 	return end.Add(-time.Duration(min(days, maxDays)*times.DayMicros+micros) * time.Microsecond)
-}
-
-// Option is the history of a new table.
-type Option struct {
-	Period string
-	Given  bool // the statement names the period; otherwise that of a replaced table comes first
-}
-
-type optionKey struct{}
-
-// WithOption returns a context in which new, permanent tables get o.
-func WithOption(ctx context.Context, o Option) context.Context {
-	if o == (Option{}) {
-		return ctx
-	}
-	return context.WithValue(ctx, optionKey{}, o)
-}
-
-// OptionOf returns what WithOption has added to ctx, or the zero value.
-func OptionOf(ctx context.Context) Option {
-	o, _ := ctx.Value(optionKey{}).(Option)
-	return o
 }

@@ -177,7 +177,7 @@ func (c *columnCopy) number(ctx context.Context, chunk int, found *castChunk) (s
 	}
 	seq = -1
 	if rows := c.r.ChunkRows(chunk) - len(dropped); err == nil && rows > 0 {
-		seq, err = c.written, c.o.Subset.fill(c.written, rows)
+		seq, err = c.written, c.o.subset.fill(c.written, rows)
 		c.written++
 	}
 	if err == nil { // an error ends the context of those who wait

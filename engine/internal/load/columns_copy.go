@@ -39,7 +39,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		return fail(err)
 	}
 	cols, err := chosen(r.Fields(), o.Columns)
-	if err != nil && o.Subset != nil && len(o.Columns) == len(r.Fields()) { // the list names them in their order
+	if err != nil && o.subset != nil && len(o.Columns) == len(r.Fields()) { // the list names them in their order
 		cols, err = plan.Identity(len(o.Columns)), nil
 	}
 	if err != nil {
@@ -50,12 +50,12 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	c.kinds, report.Sheets = report.Kinds, format.Warnings(r)
 	c.o, c.report, c.converters = &o, report, map[int]func() *converter{}
 	declared := r.Kinds()
-	isNewTable := o.conformer != nil && !o.Append
+	isNewTable := o.conformer != nil && !o.appends
 	var schema sqltype.Schema
 	var fileKinds sqltype.Kinds
 	for i, col := range cols {
 		f := r.Fields()[col]
-		if o.Subset != nil {
+		if o.subset != nil {
 			f.Name = o.Columns[i].Name
 		}
 		report.Fields = append(report.Fields, f)
@@ -111,12 +111,12 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	}
 	if c.conformer = cmp.Or(c.conformer, &conformer{w: w}); c.conformer.Columns == nil {
 		c.conformer.Schema = schema
-		if o.Subset != nil {
+		if o.subset != nil {
 			c.conformer.Schema = sqltype.Schema{Columns: w.Fields()}
 		}
 	}
 	for i, k := range fileKinds {
-		if col := o.Subset.column(i); c.conformer.from.At(col).Order == 0 {
+		if col := o.subset.column(i); c.conformer.from.At(col).Order == 0 {
 			c.conformer.from.Set(col, k)
 		}
 	}
@@ -126,14 +126,14 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		k := fileKinds.At(i)
 		c.isNested = append(c.isNested, k.IsNested() && !k.IsAnyJSON() && c.shapes.At(i) == k)
 		stored := c.shapes.At(i)
-		if o.Append {
-			stored = w.Kinds().At(o.Subset.column(i))
+		if o.appends {
+			stored = w.Kinds().At(o.subset.column(i))
 		}
 		c.numbers = append(c.numbers, newNumberColumn(r, col, k, stored))
 	}
 	for chunk := range r.Chunks() {
 		report.Rows += int64(r.ChunkRows(chunk))
-		if len(c.converters) > 0 || o.Subset != nil {
+		if len(c.converters) > 0 || o.subset != nil {
 			c.turns = append(c.turns, make(chan struct{}))
 		}
 	}
@@ -282,7 +282,7 @@ func (c *columnCopy) read(ctx context.Context, chunk, i int, storesTimes bool, b
 			b.AppendArray(a, 0, a.N)
 			return b.Finish(), err
 		}
-	case c.conformer.from.At(c.o.Subset.column(i)).Sub == sqltype.UUID:
+	case c.conformer.from.At(c.o.subset.column(i)).Sub == sqltype.UUID:
 		d.KeepsUUIDs = true
 		if a, err = decode(col); a != nil && a.Layout == column.UUIDs {
 			b.AppendArray(a, 0, a.N)

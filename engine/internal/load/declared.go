@@ -16,10 +16,10 @@ import (
 func (o *Options) takeColumns(w *cluster.Writer) {
 	o.Columns, o.Kinds = slices.Clone(o.Columns), maps.Collect(maps.All(o.Kinds))
 	if o.Columns == nil {
-		o.InOrder = o.Subset == nil
+		o.InOrder = o.subset == nil
 		clear(o.Kinds)
-		for i := range o.Subset.width(len(w.Fields())) {
-			col, s := o.Subset.column(i), w.Schema()
+		for i := range o.subset.width(len(w.Fields())) {
+			col, s := o.subset.column(i), w.Schema()
 			name := w.Fields()[col].Name
 			o.Columns = append(o.Columns, sor.Column{Name: name})
 			if s != nil && (s.Columns[col].Default != "" || s.Columns[col].Identity != cluster.NoIdentity) {
@@ -34,7 +34,7 @@ func (o *Options) takeColumns(w *cluster.Writer) {
 	}
 	table := sqltype.Schema{Columns: w.Fields(), Kinds: w.Kinds()}
 	for i, c := range o.Columns[:min(len(o.Columns), len(table.Columns))] {
-		col := o.Subset.column(i)
+		col := o.subset.column(i)
 		t := table.Type(col).AsDeclared(w.Declared(col).Name)
 		if !c.Typed {
 			o.Columns[i].Type, o.Columns[i].Typed, o.Kinds[c.Name] = t.Storage, true, t.Collation().Of

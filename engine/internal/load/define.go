@@ -6,9 +6,6 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// Define gives a new table its constraints and defaults.
-func (t *Writer) Define(s cluster.Schema) { t.w.Define(s) }
-
 // Conform returns v as a new column of type t stores it, and the warnings.
 func Conform(name string, t sqltype.Type, v column.Value) (column.Value, []string, error) {
 	c := &conformer{w: &cluster.Writer{}, foreign: map[int]bool{}, guessed: map[int]bool{}}

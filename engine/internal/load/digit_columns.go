@@ -49,14 +49,14 @@ func keepDigits(w *cluster.Writer, o *Options) {
 	maps.Copy(logical, o.Logical)
 	for name, encoded := range o.Logical {
 		t, err := sqltype.DecodeType(encoded)
-		if err == nil && !o.Append {
+		if err == nil && !o.appends {
 			logical[name] = t.Stored().EncodeFull()
 		}
 	}
 	o.Columns = slices.Clone(o.Columns)
 	for i, c := range o.Columns {
-		k := w.Kinds().At(o.Subset.column(i))
-		if o.Append && k.StoresDigits() && (!c.Typed || c.Type != column.Bool) {
+		k := w.Kinds().At(o.subset.column(i))
+		if o.appends && k.StoresDigits() && (!c.Typed || c.Type != column.Bool) {
 			o.Columns[i].Type, o.Columns[i].Typed = column.Float, true
 			logical[c.Name] = sqltype.Numeric.AsDigits().EncodeFull()
 		}

@@ -3,7 +3,7 @@
 //
 // Begin with [Loader.Load]. It reads a file on one node, or deals a large text to all nodes
 // (ranges.go). A [Writer] takes rows, or lets the nodes that compute them write them
-// (part_rows.go). parts.go describes how several nodes write one table.
+// (part_rows.go). parts.go describes how several nodes write one table. Each write has a [Target].
 //
 // # Threads
 //

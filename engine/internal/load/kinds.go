@@ -26,12 +26,12 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	for i := range declared {
 		declared[i] = r.Declaration(i)
 		declared[i].Order = cmp.Or(order, declared[i].Order)
-		if !o.Append && declared[i].Name == "" {
+		if !o.appends && declared[i].Name == "" {
 			declared[i].Name = o.partitions.DeclaredName(r.Fields[i].Name, declared[i].Kind)
 		}
 	}
 	fields := r.Fields
-	if s := o.Subset; s != nil {
+	if s := o.subset; s != nil {
 		fields, dicts = spread(s, slices.Clone(w.Fields()), fields), spread(s, dictionaries(s.dicts), dicts)
 		declared = spread(s, make([]sqltype.Declaration, len(fields)), declared)
 		for col, f := range w.Fields() {

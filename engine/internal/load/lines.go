@@ -22,8 +22,8 @@ const lineBytes = 4 << 20
 
 // Lines makes a table from the lines of text files, with one STRING column, line. See
 // engine.LoadLines.
-func (l *Loader) Lines(ctx context.Context, name string, paths []string) (rows int64, err error) {
-	if name == "" {
+func (l *Loader) Lines(ctx context.Context, to Target, paths []string) (rows int64, err error) {
+	if to.Name == "" {
 		return 0, errors.New("load lines: the table needs a name")
 	}
 	var ranges []lineRange
@@ -40,7 +40,7 @@ func (l *Loader) Lines(ctx context.Context, name string, paths []string) (rows i
 		}
 		ranges = append(ranges, more...)
 	}
-	w, err := l.Runner.Node.Create(ctx, name)
+	w, err := l.newPiece(ctx, to)
 	if err != nil {
 		return 0, err
 	}

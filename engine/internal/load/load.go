@@ -66,14 +66,13 @@ func (l *Loader) handlers() map[string]distribute.Handler {
 // resources.
 type Options struct {
 	sor.Options
-	Home    string // id of a node that must store a replica of all rows; "" if any nodes may
-	FromAll bool   // all nodes have the file, so its bytes need not be sent
-	Append  bool   // add the rows to an existing table
-	Zone    Zone   // the session's time zone
+	FromAll bool // all nodes have the file, so its bytes need not be sent
+	Zone    Zone // the session's time zone
 
-	Subset *Subset                        // nil if an appended file has all columns
-	Enum   func(name string) sqltype.Type // returns an enum of the table with its labels
+	Enum func(name string) sqltype.Type // returns an enum of the table with its labels
 
+	appends    bool               // the mode of the Target is Append
+	subset     *Subset            // that of the Target
 	conformer  *conformer         // nil except in Load
 	partitions *format.Partitions // those of the Input, for commit
 }
@@ -134,11 +133,13 @@ func PartitionsOf(path string) *format.Partitions {
 
 // Load makes a table from an input, or appends its rows to a table. It returns a report of what was
 // read, and warnings for the user.
-func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (report *sor.Report, warnings []string, err error) {
-	if name == "" {
+func (l *Loader) Load(
+	ctx context.Context, to Target, in Input, o Options,
+) (report *sor.Report, warnings []string, err error) {
+	if to.Name == "" {
 		return nil, nil, fmt.Errorf("load %s: a table needs a name", in.Name)
 	}
-	w, err := l.begin(ctx, name, &o)
+	w, err := l.begin(ctx, to, &o)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -148,13 +149,13 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	in = in.With(&o.Options)
 	var t *cluster.Table
 	o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
-	o.conformer.subset, o.conformer.zone = o.Subset, o.Zone
-	if o.Subset != nil {
-		o.Subset.begin(w)
-		o.SQL.Hooks.Numbered = o.Subset.fill
+	o.conformer.subset, o.conformer.zone = o.subset, o.Zone
+	if o.subset != nil {
+		o.subset.begin(w)
+		o.SQL.Hooks.Numbered = o.subset.fill
 	}
 	switch {
-	case len(l.Runner.Node.Members()) < 2, o.Subset != nil, o.FileColumn != "",
+	case len(l.Runner.Node.Members()) < 2, o.subset != nil, o.FileColumn != "",
 		in.Partitions != nil, in.Table != nil, in.hasColumns():
 		report, t, err = l.Read(ctx, w, in, o)
 	default:
@@ -165,7 +166,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	}
 	defer t.Release()
 	invalid := invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)
-	if o.Subset == nil {
+	if o.subset == nil {
 		report = seenReport(report, t, w.Kinds())
 	}
 	return report, slices.Concat(in.warnings, warnings, o.conformer.warnings(), invalid), nil
@@ -173,17 +174,18 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 
 // begin starts the table, or a new segment of one. The rows of a segment get the columns of the
 // table.
-func (l *Loader) begin(ctx context.Context, name string, o *Options) (*cluster.Writer, error) {
+func (l *Loader) begin(ctx context.Context, to Target, o *Options) (*cluster.Writer, error) {
+	o.appends, o.subset = to.Mode == Append, to.Subset
 	o.SQL.Casts.Types = maps.Collect(maps.All(o.SQL.Casts.Types)) // the statement may run again
-	if !o.Append {
+	if !o.appends {
 		o.declareGiven()
 		o.InOrder = true // the names of columns may be new, but not those of others in the file
-		return l.Runner.Node.CreateAt(ctx, name, o.Home)
+		return l.newPiece(ctx, to)
 	}
-	w, err := l.newSegment(ctx, name)
+	w, err := l.newPiece(ctx, to)
 	for i := 0; err == nil && o.CSV.Decimal != "" && i < len(w.Kinds()); i++ {
 		if k := w.Kinds()[i]; k.Of == column.Amount && k.Point != 0 && k.Point != o.CSV.Decimal[0] {
-			return nil, errors.Join(fmt.Errorf("the amounts in column %s of %s have decimal = '%c', and new rows cannot change that", w.Fields()[i].Name, name, k.Point), w.Abort())
+			return nil, errors.Join(fmt.Errorf("the amounts in column %s of %s have decimal = '%c', and new rows cannot change that", w.Fields()[i].Name, to.Name, k.Point), w.Abort())
 		}
 	}
 	if err == nil {

@@ -134,7 +134,7 @@ func TestPatternsAndPipesAreDealt(t *testing.T) {
 	for name, size := range map[string]int64{"large": 1000, "small": 1 << 20} {
 		Core(nodes[0]).RangeBytes = size
 		open := func() (*sor.Input, error) { return sor.FromReader("pipe", strings.NewReader(text)), nil }
-		r, _, err := Core(nodes[0]).Loader.Load(t.Context(), name, load.Input{Name: "pipe", Open: open}, load.Options{})
+		r, _, err := Core(nodes[0]).Loader.Load(t.Context(), load.Target{Name: name}, load.Input{Name: "pipe", Open: open}, load.Options{})
 		if err != nil || r.Rows != 9000 || counts.parsed.Swap(0) > 0 != (name == "large") {
 			t.Errorf("a %s pipe gives %+v, %v", name, r, err)
 		}

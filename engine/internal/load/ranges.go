@@ -96,7 +96,7 @@ func (l *rangeLoad) deal(ctx context.Context, text readoptions.DealtText) error 
 // other kinds of loads have never needed the file on all nodes.
 func (l *rangeLoad) demandsAllNodes(ctx context.Context) bool {
 	hasRareOptions := l.o.SQL.Rejects.Store || l.o.SQL.NeedsOneReader()
-	return !l.o.Append && !hasRareOptions && cluster.TxOf(ctx) == nil
+	return !l.o.appends && !hasRareOptions && cluster.TxOf(ctx) == nil
 }
 
 // countNodes returns the number of nodes that can parse the text.

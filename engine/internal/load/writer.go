@@ -40,7 +40,7 @@ type Sink interface {
 // Writer makes a new table from rows, or appends them to one. Only one goroutine may use it. Full
 // chunks are stored in the background, so that a later call may return their errors.
 type Writer struct {
-	table     string // the name that Append has got
+	table     string // the name of the target of an append
 	warnings  []string
 	w         *cluster.Writer
 	conformer *conformer
@@ -62,37 +62,6 @@ type Writer struct {
 
 	background *background
 	begun      chan struct{} // closed when the first chunk goes to w
-}
-
-// NewWriter starts a table. If home is not "", the node with that id stores a replica.
-func (l *Loader) NewWriter(ctx context.Context, name, home string, fields []column.Field, declared ...sqltype.Declaration) (*Writer, error) {
-	w, err := l.Runner.Node.CreateAt(ctx, name, home)
-	if err != nil {
-		return nil, err
-	}
-	w.Declare(declared)
-	return l.writer(ctx, w, fields), nil
-}
-
-// Replace starts the table of a Replacement.
-func (l *Loader) Replace(ctx context.Context, r *cluster.Replacement, fields []column.Field, declared ...sqltype.Declaration) (*Writer, error) {
-	w, err := r.Create(ctx)
-	if err != nil {
-		return nil, err
-	}
-	w.Declare(declared)
-	return l.writer(ctx, w, fields), nil
-}
-
-// Append returns a Writer whose rows become the last of a table.
-func (l *Loader) Append(ctx context.Context, name string) (*Writer, error) {
-	w, err := l.newSegment(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	t := l.writer(ctx, w, w.Fields())
-	t.table = name
-	return t, nil
 }
 
 func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.Field) *Writer {

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -205,7 +206,7 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 	if err := tx.Alter(s.ctx, d.table, d.Schema); err != nil {
 		return err
 	}
-	w, err := s.core.loader.Append(s.ctx, d.table)
+	w, err := s.core.loader.Open(s.ctx, load.Target{Name: d.table, Mode: load.Append})
 	if err != nil {
 		return err
 	}

@@ -62,7 +62,7 @@ func (c *Core) Load(ctx context.Context, st *syntax.Load) (*Result, error) {
 // LoadLines is Engine.LoadLines.
 func (c *Core) LoadLines(ctx context.Context, table string, paths []string) error {
 	run := func(s *statement) (*Result, error) {
-		rows, err := c.loader.Lines(s.ctx, table, paths)
+		rows, err := c.loader.Lines(s.ctx, s.newTable(table, nil), paths)
 		if err != nil {
 			return nil, fmt.Errorf("load lines into %s: %w", table, err)
 		}

@@ -5,10 +5,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // setSortKey applies CLUSTER BY. Without columns it removes the key.
@@ -37,52 +35,6 @@ func (d *definition) dropFromSortKey(name string) {
 		d.ClusterBy = slices.Concat(d.ClusterBy[:i], d.ClusterBy[i+1:])
 		Warn(d.s.ctx, d.table+" is no longer clustered by "+name)
 	}
-}
-
-// creatingSorted calls create, which fills a new table and then calls sortNewTable. With a key it
-// does so in a transaction, whose commit sorts the rows.
-func (s *statement) creatingSorted(at syntax.Ref, key []syntax.Ref, create func() (*Result, error)) (*Result, error) {
-	if key == nil {
-		return create()
-	}
-	return s.transact(at, func(*cluster.Tx) (*Result, error) { return create() })
-}
-
-// checkSortKey returns the error of sortNewTable before a table with some columns is filled.
-func (s *statement) checkSortKey(table string, columns sqltype.Schema, key []syntax.Ref) error {
-	if key == nil {
-		return nil
-	}
-	d := &definition{s: s, table: table}
-	for i, declared := range columns.Declarations() {
-		d.Columns = append(d.Columns, cluster.Column{Field: columns.Columns[i], Declared: declared})
-	}
-	return d.setSortKey(key)
-}
-
-// checkSortKeyOfLoad is checkSortKey if st lists all columns. Else the last row may bring another.
-func (s *statement) checkSortKeyOfLoad(st *syntax.Load, in load.Input) error {
-	o := &st.Options
-	if st.ClusterBy == nil || len(o.Columns) == 0 {
-		return nil
-	} else if o.FileColumn != "" || o.SQL.Renames() || in.With(o).Partitions != nil {
-		return nil
-	}
-	var columns sqltype.Schema
-	for _, c := range o.Columns {
-		columns.Add(c.Name, sqltype.Type{Storage: c.Type})
-	}
-	return s.checkSortKey(st.Table.Name, columns, st.ClusterBy)
-}
-
-// sortNewTable gives the table of creatingSorted its key, unless that is nil.
-func (s *statement) sortNewTable(name string, key []syntax.Ref) error {
-	if key == nil {
-		return nil
-	}
-	d, parts := &definition{s: s, table: name}, []syntax.Alteration{{Action: syntax.ClusterBy, Columns: key}}
-	_, err := d.step(cluster.TxOf(s.ctx), parts, parts)
-	return err
 }
 
 // changesSortKey reports whether one of some columns is in CLUSTER BY.

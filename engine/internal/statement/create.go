@@ -19,43 +19,41 @@ import (
 
 // createAs makes a table of the rows of a query.
 func (s *statement) createAs(st *syntax.CreateTableAs) (*Result, error) {
-	return s.creatingSorted(st.Name, st.ClusterBy, func() (*Result, error) {
+	return s.withOptions(st.Name, st.Parts, func() (name string, r *Result, err error) {
 		if st.Replace || st.NoData {
 			return s.createTable(st)
 		}
-		return s.restarting(func() (*Result, error) { return s.createTable(st) })
+		r, err = s.restarting(func() (r *Result, err error) {
+			name, r, err = s.createTable(st)
+			return r, err
+		})
+		return name, r, err
 	})
 }
 
-// createTable is one attempt of createAs.
-func (s *statement) createTable(st *syntax.CreateTableAs) (*Result, error) {
+// createTable is one attempt of createAs. It returns the stored name, if it has made a table.
+func (s *statement) createTable(st *syntax.CreateTableAs) (string, *Result, error) {
 	name, ref, err := s.newName(names.Table, st.Name, st.Temporary)
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	} else if st.IfNotExists && s.exists(ref.Name) {
-		return done("%s exists already", name), nil
-	}
-	if err := checkHistory(name, st.History.Period); err != nil {
-		return nil, s.at(st.Name, err)
+		return "", done("%s exists already", name), nil
 	}
 	name, n, err := s.fillTable(st, ref, name)
-	if err == nil {
-		err = s.sortNewTable(name, st.ClusterBy)
-	}
 	if errors.Is(err, cluster.ErrTableExists) {
 		if st.IfNotExists { // another node was faster
-			return done("%s exists already", name), nil
+			return "", done("%s exists already", name), nil
 		}
 		err = s.at(st.Name, err)
 	}
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
 	r := done("%s: %s", name, plan.Plural(n, "row"))
 	r.Affected = n
 	s.warnOfFewReplicas(name)
 	s.warnNotTemporary("table", name, st.Temporary)
-	return r, nil
+	return name, r, nil
 }
 
 // tableForms returns a bound plan for a new table of the rows of another, and the columns of that.
@@ -68,11 +66,12 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 		if st.Replace && !s.needsPlainCreate(name) {
 			return s.replaceTable(st, ref, forms)
 		}
-		rows, schema, err := s.rowsForTable(st, forms)
+		rows, schema, err := s.rowsForTable(st, name, forms)
 		if err != nil {
 			return name, 0, err
 		}
-		n, err := s.core.save(s.ctx, name, rows, schema)
+		fill := func(w *load.Writer) error { return s.core.write(s.ctx, w, rows) }
+		n, err := s.storeTable(s.ctx, ref, s.newTable(name, st.Parts).WithColumns(schema), false, fill)
 		return name, n, err
 	}
 	triedInts, warned := false, s.countWarnings()
@@ -90,31 +89,28 @@ func (s *statement) fillTable(st *syntax.CreateTableAs, ref syntax.Ref, name str
 	return made, n, err
 }
 
-// save makes a new table of the rows of an optimized plan, and returns their number.
-func (c *Core) save(ctx context.Context, name string, n plan.Node, schema sqltype.Schema) (int64, error) {
-	w, err := c.loader.NewWriter(ctx, name, "", schema.Columns, schema.OfResult()...)
+// rowsForTable is bindForTable for the query of st, and checks the options of the table with a
+// stored name. With NO DATA, no part of the query runs.
+func (s *statement) rowsForTable(
+	st *syntax.CreateTableAs, name string, forms tableForms,
+) (rows plan.Node, columns sqltype.Schema, err error) {
+	if st.NoData {
+		columns, err = s.columnsForTable(st.Query)
+		rows = &plan.Values{Schema: sqltype.Schema{Columns: columns.Columns}}
+	} else {
+		rows, columns, err = s.bindForTable(st.Query, forms)
+	}
 	if err != nil {
-		return 0, err
+		return nil, columns, err
 	}
-	defer w.Abort()
-	if err := c.write(ctx, w, n); err != nil {
-		return 0, err
+	options, err := s.checkOptions(name, columns, st.Parts)
+	if err != nil {
+		return nil, columns, s.at(st.Name, err)
 	}
-	rows := w.Len()
-	return rows, w.Commit(ctx)
-}
-
-// rowsForTable is bindForTable for the query of st. With NO DATA, no part of that runs.
-func (s *statement) rowsForTable(st *syntax.CreateTableAs, forms tableForms) (plan.Node, sqltype.Schema, error) {
-	if !st.NoData {
-		rows, columns, err := s.bindForTable(st.Query, forms)
-		if err == nil {
-			err = s.checkSortKey(st.Name.Name, columns, st.ClusterBy)
-		}
-		return rows, columns, err
+	if st.Replace {
+		s.core.warnOfLostRetention(s.ctx, name, options)
 	}
-	columns, err := s.columnsForTable(st.Query)
-	return &plan.Values{Schema: sqltype.Schema{Columns: columns.Columns}}, columns, err
+	return rows, columns, nil
 }
 
 // columnsForTable returns the columns that a table of the rows of a query would have.
@@ -189,7 +185,8 @@ func (s *statement) replaceTable(
 	if name, err = s.replaceable(ref); err != nil {
 		return "", 0, err
 	}
-	r, err := s.replacing(s.ctx, ref, name, nil)
+	target := s.newTable(name, st.Parts)
+	r, err := s.replacing(s.ctx, ref, target)
 	if err != nil {
 		return "", 0, err
 	}
@@ -199,7 +196,7 @@ func (s *statement) replaceTable(
 			return "", 0, err
 		}
 	}
-	rows, schema, err := s.rowsForTable(st, forms)
+	rows, schema, err := s.rowsForTable(st, name, forms)
 	if err != nil {
 		return "", 0, err
 	}
@@ -207,7 +204,8 @@ func (s *statement) replaceTable(
 	if old != nil {
 		r.Read(old)
 	}
-	w, err := s.core.loader.Replace(s.ctx, r, schema.Columns, schema.OfResult()...)
+	target.Replaces = r
+	w, err := s.core.loader.Open(s.ctx, target.WithColumns(schema))
 	if err != nil {
 		return "", 0, err
 	}
@@ -229,29 +227,32 @@ func (s *statement) replaceTable(
 	return name, n, w.Commit(s.ctx)
 }
 
-// replaceEmpty stores the table that d defines, in the place of the one that ref names.
-func (s *statement) replaceEmpty(ref syntax.Ref, d *definition) error {
-	name, err := s.replaceable(ref)
-	if err != nil {
-		return err
+// storeTable makes the table t, with the rows that fill adds. If replaces is set, it takes the
+// place of the one that ref names, whose rows must not matter to fill.
+func (s *statement) storeTable(
+	ctx context.Context, ref syntax.Ref, t load.Target, replaces bool, fill func(*load.Writer) error,
+) (rows int64, err error) {
+	if replaces {
+		if t.Replaces, err = s.replacing(ctx, ref, t); err != nil {
+			return 0, err
+		}
+		defer t.Replaces.End()
+		s.core.warnOfLostRetention(ctx, t.Name, t.Schema)
 	}
-	d.rename(name)
-	return s.core.Node.Retaining(s.ctx, &d.Schema, func(ctx context.Context) error {
-		r, err := s.replacing(ctx, ref, name, &d.Schema)
-		if err != nil {
-			return err
-		}
-		defer r.End()
-		if err := r.Hold(ctx); err != nil {
-			return err
-		}
-		columns := d.columns()
-		w, err := s.core.loader.Replace(ctx, r, columns.Columns, d.declarations()...)
-		if err != nil {
-			return err
-		}
-		return d.commit(ctx, w)
-	})
+	w, err := s.core.loader.Open(ctx, t)
+	if err != nil {
+		return 0, err
+	}
+	defer w.Abort()
+	err = fill(w)
+	if err == nil && replaces {
+		err = t.Replaces.Hold(ctx)
+	}
+	if err != nil {
+		return 0, err
+	}
+	rows = w.Len()
+	return rows, w.Commit(ctx)
 }
 
 // addLater adds the rows to w that others have appended to the old table. If w has other columns,
@@ -277,22 +278,19 @@ func (s *statement) replaceable(ref syntax.Ref) (string, error) {
 	return name, s.checkRelation(ref, plainTable)
 }
 
-// replacing locks a table in order to replace it. No foreign key may refer to it then. next is the
-// definition of the new table, or nil if that has only columns.
-func (s *statement) replacing(
-	ctx context.Context, ref syntax.Ref, name string, next *cluster.Schema,
-) (*cluster.Replacement, error) {
+// replacing locks a table in order to replace it by t. No foreign key may refer to it then.
+func (s *statement) replacing(ctx context.Context, ref syntax.Ref, t load.Target) (*cluster.Replacement, error) {
+	name := t.Name
 	if err := s.allowReplace(name); err != nil {
 		return nil, err
 	}
-	r, err := s.core.Node.Replacing(ctx, name)
+	r, err := s.core.Node.ReplacingWith(ctx, name, t.TableOptions)
 	if err != nil {
 		return nil, err
 	} else if err := cmp.Or(s.recheck(), s.checkNoChildren(ref, name)); err != nil {
 		r.End()
 		return nil, err
 	}
-	s.core.warnOfLostRetention(ctx, name, next)
 	s.warnOfLostFiles(name)
 	return r, nil
 }

@@ -65,10 +65,8 @@ func (s *statement) createEmpty(st *syntax.CreateTable) (*Result, error) {
 	if err = d.apply(d.foreignKeysLast(parts)...); err == nil {
 		err = d.finishRetention(parts)
 	}
-	if err == nil && st.Replace && !s.needsPlainCreate(name) {
-		err = s.replaceEmpty(ref, d)
-	} else if err == nil {
-		err = s.core.Node.Retaining(s.ctx, &d.Schema, d.create)
+	if err == nil {
+		err = d.create(st, ref)
 	}
 	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
 		return done("%s exists already", name), nil
@@ -111,14 +109,26 @@ func (d *definition) rename(name string) {
 	d.table = name
 }
 
-// create stores the new table.
-func (d *definition) create(ctx context.Context) error {
-	columns := d.columns()
-	w, err := d.s.core.loader.NewWriter(ctx, d.table, "", columns.Columns, d.declarations()...)
-	if err != nil {
-		return err
+// create stores the new table, which ref names in any search path.
+func (d *definition) create(st *syntax.CreateTable, ref syntax.Ref) error {
+	s := d.s
+	replaces := st.Replace && !s.needsPlainCreate(d.table)
+	if replaces {
+		name, err := s.replaceable(ref)
+		if err != nil {
+			return err
+		}
+		d.rename(name)
 	}
-	return d.commit(ctx, w)
+	t := s.newTable(d.table, st.Parts)
+	t.Columns, t.Declared, t.Schema = d.columns().Columns, d.declarations(), &d.Schema
+	return s.core.Node.Retaining(s.ctx, &d.Schema, func(ctx context.Context) error {
+		need := func(*load.Writer) error { return s.core.need(ctx, d.needs...) }
+		if _, err := s.storeTable(ctx, ref, t, replaces, need); err != nil || !d.Strict {
+			return err
+		}
+		return d.checkStrict(ctx, nil)
+	})
 }
 
 // columns returns the names and types of the columns.
@@ -136,19 +146,6 @@ func (d *definition) declarations() []sqltype.Declaration {
 		all[i].Name = c.Declared.Name
 	}
 	return all
-}
-
-// commit gives the new table of w its constraints, and commits it.
-func (d *definition) commit(ctx context.Context, w *load.Writer) error {
-	defer w.Abort()
-	if err := d.s.core.need(ctx, d.needs...); err != nil {
-		return err
-	}
-	w.Define(d.Schema)
-	if err := w.Commit(ctx); err != nil || !d.Strict {
-		return err
-	}
-	return d.checkStrict(ctx, nil)
 }
 
 // decide looks ahead for the parts that say whether constraints are enforced.

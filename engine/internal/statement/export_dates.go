@@ -13,12 +13,7 @@ import (
 )
 
 // zoneOfFiles returns how the session reads and writes the times of text files.
-func (s *statement) zoneOfFiles() load.Zone {
-	if rules := s.session.Settings().Dialect.Rules(); rules.SessionZones {
-		return load.Zone{Name: s.planner.Zone(), Style: rules.TimeStyle}
-	}
-	return load.Zone{}
-}
+func (s *statement) zoneOfFiles() load.Zone { return s.session.Settings().ZoneOfTexts() }
 
 // exportPlan returns the bound plan for the rows of a COPY. The keys of its partitions come first.
 func (s *statement) exportPlan(st *syntax.Copy) (plan.Node, error) {

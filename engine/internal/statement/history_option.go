@@ -15,25 +15,6 @@ import (
 	"github.com/eau2db/eau2/internal/timetravel"
 )
 
-// WithHistory returns a context in which new tables follow the setting history.
-func (s *Session) WithHistory(ctx context.Context) context.Context {
-	period, _ := timetravel.ParsePeriod(s.Settings().History) // SET has checked the period
-	return timetravel.WithOption(ctx, timetravel.Option{Period: period})
-}
-
-// withHistoryOf returns the context for a statement that may make a table.
-func (s *Session) withHistoryOf(ctx context.Context, st syntax.Statement) context.Context {
-	switch st := st.(type) {
-	case *syntax.CreateTable:
-		return timetravel.WithOption(s.WithHistory(ctx), syntax.HistoryOption(st.Parts))
-	case *syntax.CreateTableAs:
-		return timetravel.WithOption(s.WithHistory(ctx), st.History)
-	case *syntax.Load, *Ingest, *call:
-		return s.WithHistory(ctx)
-	}
-	return ctx
-}
-
 // checkHistory returns an error if the table with a stored name cannot have a period.
 func checkHistory(table, period string) error {
 	if period != "" && names.IsTemp(names.SchemaOf(table)) {

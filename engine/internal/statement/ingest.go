@@ -64,33 +64,20 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 	} else if err == nil {
 		name, err = s.nameOf(absolute.Name)
 	}
-	stored := load.StoredColumns(st.New)
-	var w *load.Writer
-	var old *cluster.Replacement
-	if err == nil && !st.Replace {
-		w, err = s.core.loader.NewWriter(s.ctx, name, "", stored.Columns, stored.OfResult()...)
-	} else if err == nil {
-		if old, err = s.replacing(s.ctx, absolute, name, nil); err == nil {
-			defer old.End()
-			w, err = s.core.loader.Replace(s.ctx, old, stored.Columns, stored.OfResult()...)
-		}
-	}
 	if err != nil {
 		return nil, s.at(ref, err)
 	}
-	defer w.Abort()
-	if err = st.each(s, st.New, func(b *vector.Batch) error { return w.Batch(s.ctx, b) }); err == nil && old != nil {
-		err = old.Hold(s.ctx)
-	}
+	var errOfRows error // this error is not about the table
+	target := s.newTable(name, nil).WithColumns(load.StoredColumns(st.New))
+	rows, err := s.storeTable(s.ctx, absolute, target, st.Replace, func(w *load.Writer) error {
+		errOfRows = st.each(s, st.New, func(b *vector.Batch) error { return w.Batch(s.ctx, b) })
+		return errOfRows
+	})
 	if err != nil {
-		return nil, err
+		return nil, cmp.Or(errOfRows, s.at(ref, err))
 	}
-	r := &Result{Affected: w.Len()}
 	s.warnOfFewReplicas(name)
-	if err := w.Commit(s.ctx); err != nil {
-		return nil, s.at(ref, err)
-	}
-	return r, nil
+	return &Result{Affected: rows}, nil
 }
 
 // each passes the rows to f.

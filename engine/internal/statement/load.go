@@ -7,8 +7,25 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 )
+
+// loadNewTable runs a LOAD that does not append.
+func (s *statement) loadNewTable(st *syntax.Load, in load.Input) (*Result, error) {
+	return s.withOptions(st.Table, st.Parts, func() (string, *Result, error) {
+		name, _, err := s.newName(names.Table, st.Table, false)
+		if err != nil {
+			return "", nil, err
+		}
+		if err := s.checkOptionsOfLoad(name, st, in); err != nil {
+			return "", nil, s.at(st.Table, err)
+		}
+		s.consumes = s.consumes || len(withoutHistory(st.Parts)) > 0
+		r, err := s.loadInput(st, name, in, nil)
+		return name, r, err
+	})
+}
 
 // loadInput reads the input of a LOAD into the table with an exact name.
 func (s *statement) loadInput(st *syntax.Load, name string, in load.Input, subset *load.Subset) (*Result, error) {

@@ -23,8 +23,12 @@ import (
 func (s *statement) runLoader(
 	st *syntax.Load, name string, in load.Input, subset *load.Subset,
 ) (report *sor.Report, warnings []string, err error) {
-	o := load.Options{Options: st.Options, FromAll: st.FromAll, Append: st.Append, Zone: s.zoneOfFiles(), Subset: subset}
-	o.Home = st.Home
+	target := load.Target{Name: name, Mode: load.Append, Subset: subset}
+	if !st.Append {
+		target = s.newTable(name, st.Parts)
+		target.Home = st.Home
+	}
+	o := load.Options{Options: st.Options, FromAll: st.FromAll, Zone: s.zoneOfFiles()}
 	o.Enum = func(name string) sqltype.Type {
 		if e, ok := s.catalog().Enum(name); ok {
 			return sqltype.EnumOf(name, e.Labels)
@@ -38,7 +42,7 @@ func (s *statement) runLoader(
 		tables, err = s.findRejectTables(&st.Options)
 	}
 	if err == nil {
-		report, warnings, err = s.core.loader.Load(s.ctx, name, in, o)
+		report, warnings, err = s.core.loader.Load(s.ctx, target, in, o)
 	}
 	if err != nil || tables == nil {
 		return report, warnings, err
@@ -48,6 +52,44 @@ func (s *statement) runLoader(
 		warnings = append(warnings, "the rejected rows were not stored: "+err.Error())
 	}
 	return report, warnings, nil
+}
+
+// bindList is bindSubset for the list of a COPY or of a LOAD that appends, and fits st to it. The
+// list of a LOAD only describes the file if that fills all columns of the table in their order.
+func (s *statement) bindList(tx *cluster.Tx, name string, st *syntax.Load, in load.Input) (*load.Subset, error) {
+	o := &st.Options
+	if st.Into == nil || o.Columns == nil {
+		return s.bindSubset(st.Into, tx, name)
+	}
+	t, err := s.peek(name)
+	if err != nil {
+		return nil, s.at(st.Table, err)
+	}
+	defer t.Release()
+	if o.FileColumn != "" || o.SQL.Parquet.RowNumbers || o.SQL.Renames() || fillsAll(o, in, t.Fields()) {
+		return nil, nil
+	}
+	if !slices.ContainsFunc(o.Columns, func(c sor.Column) bool { return c.Typed }) {
+		o.Columns = nil
+	}
+	return s.bindSubset(st.Into, tx, name)
+}
+
+// fillsAll reports whether the listed columns, and then those of partitions, are those of a table.
+func fillsAll(o *sor.Options, in load.Input, table []column.Field) bool {
+	var filled []string
+	for _, c := range o.Columns {
+		filled = append(filled, c.Name)
+	}
+	all := sqltype.FieldNames(table)
+	if p := in.With(o).Partitions; p != nil && len(filled) < len(all) {
+		for _, f := range p.Fields {
+			if !slices.Contains(filled, f.Name) {
+				filled = append(filled, f.Name)
+			}
+		}
+	}
+	return slices.Equal(filled, all)
 }
 
 // bindSubset returns the columns that COPY t (a, b) FROM names, and the defaults of the others.

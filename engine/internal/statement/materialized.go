@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -65,12 +66,11 @@ func (s *statement) storeMaterializedView(st *syntax.CreateMaterializedView, nam
 	if err := s.core.need(s.ctx, s.catalog().Needs(catalog.Object{Schema: &schema})...); err != nil {
 		return err
 	}
-	w, err := s.core.loader.NewWriter(s.ctx, name, "", columns.Columns, columns.OfResult()...)
+	w, err := s.core.loader.Open(s.ctx, load.Target{Name: name, Schema: &schema}.WithColumns(columns))
 	if err != nil {
 		return err
 	}
 	defer w.Abort()
-	w.Define(schema)
 	return w.Commit(s.ctx)
 }
 
@@ -112,7 +112,7 @@ func (m *modifier) openMaterialized() (err error) {
 	if schema := m.now().LoggedSchema(m.name); schema != nil && schema.Materialized.Unpopulated {
 		return errUnpopulated(m.name)
 	}
-	m.w, err = m.core.loader.AppendMaterialized(m.ctx, m.name)
+	m.w, err = m.core.loader.Open(m.ctx, load.Target{Name: m.name, Mode: load.Restore})
 	return err
 }
 

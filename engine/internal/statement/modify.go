@@ -352,7 +352,7 @@ func (m *modifier) openWriter() (err error) {
 	if m.restoresMaterialized() {
 		return m.openMaterialized()
 	}
-	if m.w, err = m.core.loader.Append(m.ctx, m.name); err != nil {
+	if m.w, err = m.core.loader.Open(m.ctx, load.Target{Name: m.name, Mode: load.Append}); err != nil {
 		return m.noTable(m.st.Table, err)
 	}
 	schema := m.w.Schema()

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -104,7 +105,7 @@ func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 
 // addRefreshed adds the rows of an optimized plan to a materialized view.
 func (s *statement) addRefreshed(name string, rows plan.Node) (*Result, error) {
-	w, err := s.core.loader.Populate(s.ctx, name)
+	w, err := s.core.loader.Open(s.ctx, load.Target{Name: name, Mode: load.Refresh})
 	if err != nil {
 		return nil, err
 	}

@@ -121,13 +121,12 @@ func ordinalOrNull(index int64) column.Value {
 
 // write adds n rows to a table, which it creates if needed.
 func (t *rejectTables) write(name string, fields []column.Field, n int, row func(int) []column.Value) (err error) {
-	ctx, loader := t.s.ctx, t.s.core.loader
-	var w *load.Writer
-	if t.s.now().Has(name) {
-		w, err = loader.Append(ctx, name)
-	} else {
-		w, err = loader.NewWriter(ctx, name, "", fields, sqltype.Schema{Columns: fields}.Declarations()...)
+	ctx, target := t.s.ctx, load.Target{Name: name, Mode: load.Append}
+	if !t.s.now().Has(name) {
+		target = t.s.newTable(name, nil)
+		target.Columns, target.Declared = fields, sqltype.Schema{Columns: fields}.Declarations()
 	}
+	w, err := t.s.core.loader.Open(ctx, target)
 	if err != nil {
 		return err
 	}
@@ -149,7 +148,7 @@ func (pl *planner) storeRejects(ctx context.Context, path string, o *sor.Options
 	if err := pl.session.checkWrite(ctx, "store_rejects"); err != nil {
 		return err
 	}
-	s := &statement{core: pl.core, ctx: pl.session.Writing(pl.session.WithHistory(ctx)), session: pl.session, planner: pl}
+	s := &statement{core: pl.core, ctx: pl.session.Writing(ctx), session: pl.session, planner: pl}
 	tables, err := s.findRejectTables(o)
 	if err != nil {
 		return err

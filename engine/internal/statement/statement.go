@@ -43,7 +43,7 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 	}
 	ctx, end = session.limitTime(ctx, end)
 	warned := new(warnings)
-	ctx = session.withHistoryOf(warned.attach(ctx), st)
+	ctx = warned.attach(ctx)
 	if mayUseTables(st) {
 		c.Node.CheckStale(ctx)
 	}
@@ -214,7 +214,7 @@ func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
 func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 	switch st := st.(type) {
 	case *syntax.Load:
-		return s.creatingSorted(st.Table, st.ClusterBy, func() (*Result, error) { return s.loadFile(st) })
+		return s.loadFile(st)
 	case *syntax.CreateTable:
 		return s.creatingWith(st.OnCommit, st.Name, func() (*Result, error) { return s.createEmpty(st) })
 	case *syntax.CreateTableAs:
@@ -444,25 +444,14 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 		return nil, s.at(st.Path, err)
 	}
 	if !st.Append {
-		name, _, err := s.newName(names.Table, st.Table, false)
-		if err != nil {
-			return nil, err
-		}
-		if err := s.checkSortKeyOfLoad(st, in); err != nil {
-			return nil, err
-		}
-		s.consumes = s.consumes || st.ClusterBy != nil
-		r, err := s.loadInput(st, name, in, nil)
-		if err != nil {
-			return nil, err
-		}
-		return orError(r, s.sortNewTable(name, st.ClusterBy))
+		return s.loadNewTable(st, in)
 	}
 	return s.appending(st.Table, func(tx *cluster.Tx, name string) (*Result, error) {
 		if tx == nil && s.appendsInTransaction(name) {
 			return nil, errNotPlain
 		}
-		subset, err := s.bindSubset(st.Into, tx, name)
+		st := new(*st)
+		subset, err := s.bindList(tx, name, st, in)
 		if err != nil {
 			return nil, err
 		}

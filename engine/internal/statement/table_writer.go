@@ -34,7 +34,7 @@ func (t WriterTable) write(s *statement, fill func(context.Context, *load.Writer
 	if err := t.authorize(s); err != nil {
 		return nil, err
 	}
-	w, err := t.open(s)
+	w, err := s.core.loader.Open(s.ctx, t.target(s))
 	if err != nil {
 		return nil, err
 	}
@@ -65,11 +65,13 @@ func (t WriterTable) authorize(s *statement) error {
 	return s.session.AllowCreate(s.ctx, names.Table, t.Name)
 }
 
-func (t WriterTable) open(s *statement) (*load.Writer, error) {
+func (t WriterTable) target(s *statement) load.Target {
 	if t.New == nil {
-		return s.core.loader.Append(s.ctx, t.Name)
+		return load.Target{Name: t.Name, Mode: load.Append}
 	}
-	return s.core.loader.NewWriter(s.ctx, t.Name, t.Home, t.New)
+	target := s.newTable(t.Name, nil)
+	target.Home, target.Columns = t.Home, t.New
+	return target
 }
 
 // LocalSink is a load.Sink for a Session.Write of this process. That statement waits in another

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
@@ -126,13 +127,12 @@ func (d *lostDependent) storeView(o catalog.Object, rights access.Rights) error 
 	if o.Text != "" {
 		return s.core.Node.CreateView(ctx, o.Name, o.Text, fields, false)
 	}
-	w, err := s.core.loader.NewWriter(ctx, o.Name, "", fields, declared...)
+	schema := *o.Schema
+	schema.Materialized.Unpopulated = true
+	w, err := s.core.loader.Open(ctx, load.Target{Name: o.Name, Columns: fields, Declared: declared, Schema: &schema})
 	if err != nil {
 		return err
 	}
 	defer w.Abort()
-	schema := *o.Schema
-	schema.Materialized.Unpopulated = true
-	w.Define(schema)
 	return w.Commit(ctx)
 }

@@ -14,10 +14,9 @@ func (p *parser) copyColumns(t Ref, lo int) (Statement, error) {
 	}
 	p.i = end
 	if p.accept("from") { // a change gives the other columns their defaults
-		return p.copyFrom(t, &Change{
-			Kind: "COPY", Table: t, Appends: true, At: open - 1, Alias: names.Own(t.Name),
-			query: &Query{Tokens: p.Tokens, Hi: p.end}, Body: &CopyStream{ColumnNames: columns},
-		})
+		into := p.copyInto(t, open-1)
+		into.Body = &CopyStream{ColumnNames: columns}
+		return p.copyFrom(t, into)
 	}
 	if !p.accept("to") {
 		return nil, p.expected("FROM or TO", copyUsage)
@@ -28,4 +27,12 @@ func (p *parser) copyColumns(t Ref, lo int) (Statement, error) {
 		body.Items = append(body.Items, &ast.Item{X: c})
 	}
 	return p.copyTo(&Query{Tokens: p.Tokens, Body: &ast.Query{Span: body.Span, Body: body}, Lo: lo, Hi: end})
+}
+
+// copyInto returns a Load.Into without columns. Its errors point at a token.
+func (p *parser) copyInto(t Ref, at int) *Change {
+	return &Change{
+		Kind: "COPY", Table: t, Appends: true, At: at, Alias: names.Own(t.Name),
+		query: &Query{Tokens: p.Tokens, Hi: p.end},
+	}
 }

@@ -152,22 +152,16 @@ func (p *parser) createEmpty(as *CreateTableAs) (_ Statement, err error) {
 	if st.Parts, err = p.tableElements(); err != nil {
 		return nil, err
 	}
-	var key []Ref
-	if err := p.clusterBy(&key); err != nil {
-		return nil, err
-	}
-	if p.accept("with") {
-		options, err := p.tableOptions(false, createUsage)
-		if err != nil {
-			return nil, err
+	err = p.tableClauses(&st.Parts, func() error {
+		if !p.accept("with") {
+			return nil
 		}
+		options, err := p.tableOptions(false, createUsage)
 		st.Parts = append(st.Parts, options...)
-	}
-	if err := p.clusterBy(&key); err != nil {
+		return err
+	})
+	if err != nil {
 		return nil, err
-	}
-	if key != nil {
-		st.Parts = append(st.Parts, Alteration{Action: ClusterBy, Columns: key})
 	}
 	if st.OnCommit, err = p.onCommit(&st.Name, st.Temporary); err != nil {
 		return nil, err

@@ -3,14 +3,14 @@ package syntax
 // createAs reads what follows the name in CREATE TABLE … AS.
 func (p *parser) createAs(st *CreateTableAs) (_ Statement, err error) {
 	st.NoData = p.cutDataClause()
+	with := func() (err error) {
+		if p.kind(p.i+1) == openToken && p.accept("with") { // any other WITH begins the query
+			st.Parts, err = p.tableOptions(false, createUsage)
+		}
+		return err
+	}
 	st.Query, err = p.definingQuery(true, func() (err error) {
-		if err := p.clusterBy(&st.ClusterBy); err != nil {
-			return err
-		}
-		if st.History, err = p.historyOption(); err != nil {
-			return err
-		}
-		if err := p.clusterBy(&st.ClusterBy); err != nil {
+		if err := p.tableClauses(&st.Parts, with); err != nil {
 			return err
 		}
 		st.OnCommit, err = p.onCommit(&st.Name, st.Temporary)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // Alteration is a part of ALTER TABLE, or of the definition in CREATE TABLE, which alters a table
@@ -294,39 +293,4 @@ func (s *Tokens) keyColumns(i int) (columns []Ref) {
 		}
 	}
 	return columns
-}
-
-const tableOptions = "(constraints = true, strict = true, history = '7 days', retain = '30 days', " +
-	"retain_by = column, retain_zone = 'UTC')"
-
-// tableOptions reads the options in parentheses after WITH, SET or RESET.
-func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err error) {
-	if !p.acceptKind(openToken) {
-		return nil, p.expected("options such as "+tableOptions, usage)
-	}
-	err = p.options(usage, func(o option) error {
-		switch {
-		case KeywordIn(o.name, "fillfactor", "autovacuum_enabled"): // options of PostgreSQL's storage
-			return nil
-		case !KeywordIn(o.name, "constraints", "strict", "history", "retain", "retain_by", "retain_zone"):
-			return p.Errorf(o.at, "", "a table has no option %s, only %s", o.name, tableOptions)
-		case reset:
-			o.value = ""
-		case o.name == "history":
-			period, err := timetravel.ParsePeriod(o.value)
-			if err != nil {
-				return p.Wrap(o.of, "", err)
-			}
-			o.value = period
-		case o.name == "constraints", o.name == "strict":
-			on, err := p.flag(o, "")
-			o.value = strconv.FormatBool(on)
-			if err != nil {
-				return err
-			}
-		}
-		all = append(all, Alteration{Action: SetOption, Name: Ref{Name: o.name, Pos: p.Pos(o.of)}, Text: o.value})
-		return nil
-	})
-	return all, err
 }

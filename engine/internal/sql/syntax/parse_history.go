@@ -2,7 +2,6 @@ package syntax
 
 import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/timetravel"
 )
 
 // RestoreVersion is RESTORE TABLE t, … AT (…) [CASCADE].
@@ -90,30 +89,4 @@ func (p *parser) showHistory() (_ Statement, err error) {
 		}
 	}
 	return p.finish(st, usage)
-}
-
-// HistoryOption returns the option history among the parts of a definition, or the zero value.
-func HistoryOption(parts []Alteration) timetravel.Option {
-	for _, a := range parts {
-		if a.Action == SetOption && a.Name.Name == "history" {
-			return timetravel.Option{Period: a.Text, Given: true}
-		}
-	}
-	return timetravel.Option{}
-}
-
-// historyOption reads the WITH (history = …) of CREATE TABLE … AS, if it follows.
-func (p *parser) historyOption() (timetravel.Option, error) {
-	at := p.i
-	if p.kind(at+1) != openToken || !p.accept("with") {
-		return timetravel.Option{}, nil
-	}
-	options, err := p.tableOptions(false, createUsage)
-	for _, o := range options {
-		if o.Name.Name != "history" {
-			err = p.Errorf(at, "ALTER TABLE … SET (…) gives it afterwards",
-				"CREATE TABLE … AS has no option %s", o.Name.Name)
-		}
-	}
-	return HistoryOption(options), err
 }

@@ -25,35 +25,47 @@ func (p *parser) load() (Statement, error) {
 	if st.Table, err = p.table(loadUsage); err != nil {
 		return nil, err
 	}
+	tableAt, hasList := p.i-1, p.kind(p.i) == openToken
 	if p.acceptKind(openToken) {
 		if st.Options.Columns, err = p.loadColumns(&st.Options); err != nil {
 			return nil, err
 		}
 	}
-	if err := p.clusterBy(&st.ClusterBy); err != nil {
+	if err := p.tableClauses(&st.Parts, func() error { return p.loadOptions(st) }); err != nil {
 		return nil, err
 	}
-	if p.accept("with") {
-		if !p.acceptKind(openToken) {
-			return nil, p.expected("( after WITH", loadUsage)
-		}
-		all := fileOptions{&st.Options, map[string]option{}}
-		if err := p.options(loadUsage, func(o option) error { return p.loadOption(st, all, o) }); err != nil {
-			return nil, err
-		}
-		if err := p.settleLoad(st, all); err != nil {
-			return nil, err
-		}
-	}
-	if err := p.clusterBy(&st.ClusterBy); err != nil {
-		return nil, err
-	}
-	if st.Append && st.ClusterBy != nil {
+	if st.Append && st.Parts != nil {
 		return nil, p.Errorf(0, "ALTER TABLE t CLUSTER BY (…) gives an existing table its key",
 			"a LOAD that appends has no CLUSTER BY")
 	}
+	if st.Append && hasList && st.ByName == nil {
+		st.Into = p.copyInto(st.Table, tableAt).withColumns(st.Options.Columns)
+	}
 	st.FromNode = st.FromNode || st.FromAll
 	return p.finish(st, loadUsage)
+}
+
+// loadOptions reads the WITH of a LOAD, if it follows.
+func (p *parser) loadOptions(st *Load) error {
+	if !p.accept("with") {
+		return nil
+	} else if !p.acceptKind(openToken) {
+		return p.expected("( after WITH", loadUsage)
+	}
+	all, at := fileOptions{&st.Options, map[string]option{}}, p.i
+	err := p.options(loadUsage, func(o option) error {
+		if known, err := p.addTableOption(&st.Parts, o, false); known {
+			return err
+		}
+		return p.loadOption(st, all, o)
+	})
+	if err != nil {
+		return err
+	} else if st.Append && st.Parts != nil {
+		return p.Errorf(at, "ALTER TABLE t SET (…) gives an existing table its options",
+			"a LOAD that appends has no option %s", st.Parts[0].Name.Name)
+	}
+	return p.settleLoad(st, all)
 }
 
 // loadColumns reads the list of columns, name [TYPE], …, and the closing parenthesis. It sets the

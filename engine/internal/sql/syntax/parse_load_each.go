@@ -2,7 +2,6 @@ package syntax
 
 import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -10,8 +9,11 @@ import (
 func (s *Load) ReadsEachFile() bool { return s.Once || s.ByName != nil }
 
 // IntoColumns returns the Into for some columns. ByName must be set.
-func (s *Load) IntoColumns(columns []sor.Column) *Change {
-	into, body := *s.ByName, &CopyStream{}
+func (s *Load) IntoColumns(columns []sor.Column) *Change { return s.ByName.withColumns(columns) }
+
+// withColumns returns a Change of copyInto with a list of columns.
+func (s *Change) withColumns(columns []sor.Column) *Change {
+	into, body := *s, &CopyStream{}
 	for _, c := range columns {
 		body.ColumnNames = append(body.ColumnNames, &ast.Name{Span: ast.Span{Lo: into.At, Hi: into.At}, Name: c.Name})
 	}
@@ -23,10 +25,7 @@ func (s *Load) IntoColumns(columns []sor.Column) *Change {
 func (p *parser) byNameOption(st *Load, given option) error {
 	isSet, err := p.flag(given, "")
 	if isSet {
-		st.ByName = &Change{
-			Kind: "COPY", Table: st.Table, Appends: true, At: given.at, Alias: names.Own(st.Table.Name),
-			query: &Query{Tokens: p.Tokens, Hi: p.end},
-		}
+		st.ByName = p.copyInto(st.Table, given.at)
 	}
 	return err
 }

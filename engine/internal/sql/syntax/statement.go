@@ -5,7 +5,6 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/timetravel"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -77,13 +76,14 @@ type Load struct {
 	FromAll  bool // all nodes have the file, and each reads a part
 	Append   bool // the rows are added to an existing table
 	// Into is nil, or binds the list of COPY t (column, …) FROM, as it does for a CopyStream.
+	// It also binds that of a LOAD that appends, which is in Options.Columns, too.
 	Into *Change
 	Once bool // only the files that the table has not had are loaded, and it records them
 	// ByName is nil without that option. Otherwise it is an Into without columns; see IntoColumns.
 	ByName *Change
 
-	ClusterBy []Ref  // the sort key of a new table
-	Home      string // see engine.LoadOptions; SQL has no such option
+	Parts []Alteration // the options of a new table, and then CLUSTER BY
+	Home  string       // see engine.LoadOptions; SQL has no such option
 }
 
 // Properties implements Statement.
@@ -227,8 +227,7 @@ func (*CreateTable) Properties() Properties { return writer("CREATE TABLE") }
 // CreateTableAs is CREATE [OR REPLACE] TABLE [IF NOT EXISTS] name [(column, …)] AS query.
 type CreateTableAs struct {
 	Name        Ref
-	History     timetravel.Option
-	ClusterBy   []Ref
+	Parts       []Alteration // the options, and then CLUSTER BY
 	IfNotExists bool
 	Replace     bool
 	Temporary   bool

@@ -16,6 +16,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -276,7 +277,7 @@ func TestAWideDecimalThatStoresFloatsWarns(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	var old sqltype.Schema
 	old.Add("x", sqltype.Decimal(38, 18))
-	w, err := Core(e).NewWriter(t.Context(), "t", "", old.Columns, old.OfResult()...)
+	w, err := Core(e).Open(t.Context(), load.Target{Name: "t"}.WithColumns(old))
 	if err == nil {
 		err = w.Commit(t.Context())
 	}
