@@ -68,7 +68,11 @@ func TestATableWriterReadsTimesAsAnInsertDoes(t *testing.T) {
 
 func compareWithInsert(t *testing.T, db DB, definition string, v any, write func(*TableWriter) error) {
 	RunAll(t, db, "CREATE OR REPLACE TABLE by_go "+definition, "CREATE OR REPLACE TABLE by_sql "+definition)
-	inserted, err := db.Exec(t.Context(), "INSERT INTO by_sql VALUES ($1)", v)
+	value, args := "$1", []any{v}
+	if text, ok := v.(string); ok {
+		value, args = "'"+text+"'", nil
+	}
+	inserted, err := db.Exec(t.Context(), "INSERT INTO by_sql VALUES ("+value+")", args...)
 	succeed(t, err)
 	w, err := db.Append(t.Context(), "by_go")
 	succeed(t, err)
@@ -77,6 +81,19 @@ func compareWithInsert(t *testing.T, db DB, definition string, v any, write func
 	if len(inserted.Warnings) > 0 && len(w.Warnings()) == 0 {
 		t.Errorf("%v: only INSERT warns: %q", v, inserted.Warnings)
 	}
+}
+
+func TestStringsWithinGoValuesAreLocalTimes(t *testing.T) {
+	type row struct{ X []string }
+	ctx, e, local := t.Context(), OpenEngine(t, Options{Dialect: "duckdb"}), []string{"1970-01-01 09:00:01"}
+	RunAll(t, e, "SET TimeZone = 'Asia/Tokyo'", "CREATE TABLE t (x TIMESTAMPTZ[])")
+	RowsOf(t, e, "INSERT INTO t VALUES (?)", local)
+	a, err := NewAppender[row](ctx, e, "t")
+	succeed(t, err)
+	succeed(t, a.Append(row{local}))
+	_, err = a.Commit(ctx)
+	succeed(t, err)
+	Expect(t, e, "SELECT epoch(x[1])::INT FROM t => 1; 1")
 }
 
 func TestMethodsMakeTheTablesThatSQLMakes(t *testing.T) {

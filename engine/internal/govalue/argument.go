@@ -169,13 +169,17 @@ func (a Argument) As(t sqltype.Type, zone string, warn func(string)) (_ column.V
 	}
 	to, w := treeOf(t), writer{typed: true, zone: times.SessionZone(zone)}
 	v, k, err := w.value(a.datum(), to)
+	if hasShape(to) && t.HasTimes() && sqltype.Merge(t, k.Type()).Is(t) { // a cast would cut nanoseconds
+		k = t.Kind.Base()
+		if w.zone != nil && err == nil {
+			w.texts = textsInZone(zone)
+			v, _, err = w.value(a.datum(), to)
+		}
+	}
 	var losses loss.Tally
 	w.report(&losses, "an argument")
 	for _, text := range losses.Warnings() {
 		warn(text)
-	}
-	if hasShape(to) && t.HasTimes() && sqltype.Merge(t, k.Type()).Is(t) { // a cast would cut nanoseconds
-		k = t.Kind.Base()
 	}
 	differs := v != a.Value || k.IsNested() && k != a.Kind
 	return v, k, err == nil && differs

@@ -16,6 +16,12 @@ type timeTexts struct {
 	lost loss.Loss // counts the strings that have lost an offset or digits
 }
 
+// textsInZone returns timeTexts that keep all digits. times.SessionZone must know the zone.
+func textsInZone(zone string) *timeTexts {
+	texts, _ := function.NewTimeTexts(zone, 0)
+	return &timeTexts{TimeTexts: texts}
+}
+
 // SetZone makes t read strings for times, at any depth, in the zone of a session. A time.Time has
 // its day there. It does nothing for the zone "".
 func (t *Target) SetZone(zone string, style function.TimeStyle) error {
