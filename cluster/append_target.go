@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -20,8 +21,9 @@ import (
 // appendTarget is the table of a running append, through renames and replacements. Node.mu guards
 // it.
 type appendTarget struct {
-	id   string // "" once the table is dropped
-	name string
+	id    string // "" once the table is dropped
+	name  string
+	given string // the name with which the append began
 }
 
 // addTarget starts to follow the table with a name, until removeTarget.
@@ -32,7 +34,7 @@ func (n *Node) addTarget(name string) *appendTarget {
 	if c.targets == nil {
 		c.targets = map[*appendTarget]bool{}
 	}
-	t := &appendTarget{id: c.ids.Get(name), name: name}
+	t := &appendTarget{id: c.ids.Get(name), name: name, given: name}
 	c.targets[t] = true
 	return t
 }
@@ -44,10 +46,13 @@ func (n *Node) removeTarget(t *appendTarget) {
 }
 
 // resolveTargets updates the targets after a change of the names. A table was replaced if another
-// one has got its name in the same step.
+// one has got its name in the same step, or after a rename: whoever rotates a table does not expect
+// further rows in the old one.
 func (c *catalogue) resolveTargets() {
 	for t := range c.targets {
-		if c.isNamed(t.id) && !names.Dropped.Has(c.name(t.id)) {
+		if next := c.ids.Get(t.given); next != "" && t.id != "" && c.renamed[t.id] == "" {
+			t.id, t.name = next, t.given
+		} else if c.isNamed(t.id) && !names.Dropped.Has(c.name(t.id)) {
 			t.name = c.name(t.id)
 		} else if t.id != "" {
 			t.id = c.ids.Get(t.name)
@@ -98,19 +103,31 @@ func (w *Writer) lockTarget(ctx context.Context) (release func(), err error) {
 	}
 }
 
-// lockTargetOf is Writer.lockTarget with the write lock.
-func (tx *Tx) lockTargetOf(ctx context.Context, w *Writer) error {
-	id := w.Of()
-	if err := tx.lockOrBypass(ctx, w.targetName()); err != nil {
-		return err
-	} else if err := w.follow(ctx); err != nil || !w.isBlind || w.Of() == id {
+// lockForWriter takes the locks with which tx, which has none, commits the rows of w.
+func (tx *Tx) lockForWriter(ctx context.Context, w *Writer) error {
+	if !appendsAreBlind(w.schema) || tx.node.AppendsNeedWriteLock() {
+		if err := tx.lockOrBypass(ctx, w.targetName()); err != nil {
+			return err
+		}
+		return w.follow(ctx)
+	}
+	if err := tx.node.settleNames(ctx); err != nil {
 		return err
 	}
-	if s := tx.snapshot().LoggedSchema(w.name); s == nil || !reflect.DeepEqual(s.Rights, w.schema.Rights) {
-		return ErrReplaced // the writer's privileges were checked before the wait
+	release, err := w.lockTarget(ctx)
+	if err != nil {
+		return err
+	} else if err := tx.keepLock(lockAppending+w.name, release); err != nil {
+		return err
 	}
-	return nil
+	tx.deferred = w.name
+	return tx.acquire(ctx, w.name, lockCommitting)
 }
+
+// AppendsNeedWriteLock reports whether an append that commits to the log waits for open changes,
+// because a member runs an older release. Its statement must not call ShareSchema then.
+// AppendsNeedWriteLock is for package engine.
+func (n *Node) AppendsNeedWriteLock() bool { return AnyLacks(n.Members(), feature.CommitLock) }
 
 // follow makes w append to the present successor of its table. The error is ErrReplaced if there is
 // none that can take the rows.
@@ -137,11 +154,18 @@ func (w *Writer) follow(ctx context.Context) error {
 		return err
 	}
 	defer t.Release()
-	if !w.fits(t) {
+	// The writer's privileges were checked on the old table. One with a history stays, hidden.
+	isOther := id != w.entry.Of && n.Snapshot().nameOf(w.entry.Of) != ""
+	if !w.fits(t) || isOther && !sameRights(w.schema, t.definition()) {
 		return ErrReplaced
 	}
 	w.entry.Of, w.schemaVersion, w.columnIDs = t.stored.id, schemaVersion(t.state()), columnIDs(t.state())
 	return nil
+}
+
+// sameRights compares two schemas, which may be nil.
+func sameRights(a, b *Schema) bool {
+	return reflect.DeepEqual(cmp.Or(a, &Schema{}).Rights, cmp.Or(b, &Schema{}).Rights)
 }
 
 // fits reports whether the rows of w are the same as if it had begun to append to t.

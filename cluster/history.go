@@ -3,7 +3,6 @@ package cluster
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
@@ -68,11 +67,8 @@ func (m Snapshot) TableAt(ctx context.Context, v timetravel.Version) (*Table, []
 	}
 	m.changed = changes{}
 	t, err := m.openPieces(ctx, m.nameOf(v.TableID), state, pieceIDs(state))
-	if m.tx != nil && errors.Is(err, ErrStaleSnapshot) {
-		err = errChanged(v.Name)
-	}
 	if err != nil {
-		return nil, nil, failTable("open", v.Name, err)
+		return nil, nil, failTable("open", v.Name, m.asConflict(v.Name, err))
 	}
 	t.name = v.Name
 	return t, present.History.ObjectsOf(v.Number, m.objectsOf(ctx, m.nameOf(v.TableID))), nil
@@ -90,6 +86,9 @@ func (tx *Tx) restore(ctx context.Context, v timetravel.Version, name string, s 
 		return err
 	} else if err := tx.Lock(ctx, v.Table); err != nil {
 		return err
+	}
+	if tx.hasTail(v.Table) {
+		return errTail(v.Name)
 	}
 	now := tx.snapshot()
 	present := now.logged.Get(v.TableID)

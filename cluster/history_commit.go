@@ -128,14 +128,15 @@ func (tx *Tx) versionNotes(ctx context.Context) (notes versionNotes, _ error) {
 		if c == nil || c.Schema.History == "" || c.Vacuumed > c.Version { // Vacuum makes no version
 			continue
 		}
-		t, err := now.unobserved().Table(ctx, name)
+		t, err := now.forWriting(name).Table(ctx, name)
 		if err != nil {
 			return notes, err
 		}
 		if notes.made == nil {
 			notes.made = map[string]timetravel.Version{}
 		}
-		notes.made[c.ID] = timetravel.Version{Rows: t.Rows(), Deleted: t.asVersion().deletedSince(now.logged.Get(c.ID))}
+		deleted := t.asVersion().deletedSince(now.forWriting(name).logged.Get(c.ID)) - c.moved
+		notes.made[c.ID] = timetravel.Version{Rows: t.Rows(), Deleted: max(deleted, 0)}
 		_ = t.Release() // tx or the node holds its pieces
 	}
 	notes.objects = now.endingObjects(ctx)

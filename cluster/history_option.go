@@ -43,7 +43,7 @@ func (tx *Tx) inheritHistory(ctx context.Context, from, to string) error {
 	if !now.hasHistory(to) {
 		return nil
 	}
-	t, err := now.unobserved().Table(ctx, from)
+	t, err := now.forWriting(from).Table(ctx, from)
 	if err != nil {
 		return err
 	}

@@ -87,6 +87,22 @@ func (m Snapshot) Strict(yield func(name string, s *Schema) bool) {
 
 // Peek is like Table, but a transaction does not conflict with later changes of the table.
 func (m Snapshot) Peek(ctx context.Context, name string) (*Table, error) {
-	t, err := m.unobserved().open(ctx, name)
+	m.preview = true
+	t, err := m.open(ctx, name)
 	return t, failTable("open", name, err)
+}
+
+// Definition returns the stored schema of a table, or nil if it has only columns. It opens no
+// segments, and a transaction does not come to depend on it. The caller must not change the schema.
+// Definition is for package engine.
+func (m Snapshot) Definition(ctx context.Context, name string) (*Schema, error) {
+	if s := m.LoggedSchema(name); s != nil {
+		return s, nil
+	}
+	t, err := m.openPieces(ctx, name, nil, []string{m.ids.Get(name)})
+	if err != nil {
+		return nil, failTable("open", name, err)
+	}
+	defer t.Release()
+	return t.definition(), nil
 }

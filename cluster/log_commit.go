@@ -68,12 +68,34 @@ func (n *Node) buildRecord(ctx context.Context, mode logMode, build func() (reco
 
 // commitLocally is commitRecord for a node without peers. n.change must be held.
 func (n *Node) commitLocally(edits []storage.Edit, pieces map[string]*stored) error {
+	for i := range edits {
+		edits[i].ApplyEffect(edits[i].Old)
+	}
 	state, err := n.backend.Commit(edits)
 	if err != nil {
 		return err
 	}
 	n.installState(state, pieces, edits...)
 	return nil
+}
+
+// commitRevision is commitRecord for a compaction of a table, whose write lock the caller holds.
+// keepsOrder is false if it sorts rows.
+func (n *Node) commitRevision(
+	ctx context.Context, mode logMode, name string, keepsOrder bool, pieces map[string]*stored, build func() (record, error),
+) error {
+	release, err := n.lockAtLeader(ctx, lockCommitting, name)
+	if err != nil {
+		return err
+	}
+	defer release()
+	return n.commitRecord(ctx, mode, pieces, func() (record, error) {
+		r, err := build()
+		for i := range r.edits {
+			r.edits[i].Effect.KeepsOrder = keepsOrder
+		}
+		return r, err
+	})
 }
 
 // mayHaveCommitted reports whether the files of a commit with an error must stay.

@@ -1,12 +1,15 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // commitRecord commits tx byLog.
@@ -16,7 +19,8 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 			return err
 		}
 	}
-	if err := tx.takeDeferredLock(ctx); err != nil {
+	effects, err := tx.prepare(ctx)
+	if err != nil {
 		return err
 	}
 	n, mode := tx.node, tx.node.logMode()
@@ -43,7 +47,7 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 		if err := tx.guard.check(ctx, n); err != nil {
 			return err
 		}
-		return n.commitRecord(ctx, mode, pieces, func() (record, error) { return tx.record(mode, notes) })
+		return tx.propose(ctx, mode, pieces, func() (record, error) { return tx.record(mode, notes, effects) })
 	})
 	for _, s := range pieces {
 		if !mayHaveCommitted(err) {
@@ -62,6 +66,84 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 		}
 	}
 	return err
+}
+
+// prepare takes the commit locks, and puts the changes of tx on the latest states of their tables.
+// It returns the effects that are no changes, by name.
+func (tx *Tx) prepare(ctx context.Context) (effects map[string]storage.Effect, err error) {
+	effects = map[string]storage.Effect{}
+	if name := tx.appendsTo(); tx.holds(lockCommitting+name) || name != "" && !tx.node.AppendsNeedWriteLock() {
+		if err = tx.lockAppendCommit(ctx, name); err == nil {
+			effects[name], err = tx.appendEffect(ctx, name)
+		}
+		return effects, err
+	}
+	if err := tx.takeDeferredLock(ctx); err != nil {
+		return nil, err
+	}
+	if err := tx.lockCommits(ctx); err != nil {
+		return nil, err
+	}
+	if c := tx.snapshot().changed.Get(tx.maintained); c != nil { // it has no tail, unless a lock was lost
+		if effects[tx.maintained], err = tx.maintenanceEffect(ctx, c); effects[tx.maintained].KeepsOrder || err != nil {
+			return effects, err
+		}
+	}
+	return effects, tx.carryTails(ctx)
+}
+
+// lockAppendCommit takes the locks with which an append commits, and moves its snapshot forward.
+func (tx *Tx) lockAppendCommit(ctx context.Context, name string) error {
+	if tx.holds(lockCommitting + name) { // see lockForWriter
+		return nil
+	}
+	if err := tx.node.settleNames(ctx); err != nil {
+		return err
+	}
+	return tx.acquire(ctx, name, sharing+lockSchema, lockCommitting) // takeDeferredLock may have failed
+}
+
+// lockCommits keeps the tails of the tables that tx has changed as they are. All commits take these
+// locks in the order of the names.
+func (tx *Tx) lockCommits(ctx context.Context) error {
+	now := tx.snapshot()
+	for name, c := range now.changed.All() {
+		var err error
+		switch {
+		case c == nil || now.nameOf(c.ID) == "":
+		case now.isRedefined(c) && tx.begin() == localLog: // the commit adopts the segments of the tail
+			err = tx.hold(ctx, lockCompacting, now.nameOf(c.ID))
+		case !tx.holds(lockAppending+now.nameOf(c.ID)) && appendsAreBlind(c.Schema):
+			err = tx.hold(ctx, lockCommitting, name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// propose is Node.commitRecord. A replicated log rejects a record if a table that tx has read is
+// written first. That may have been an append, so propose builds the record again, which tells.
+func (tx *Tx) propose(ctx context.Context, mode logMode, pieces map[string]*stored, build func() (record, error)) error {
+	var limit task.RestartLimit
+	for {
+		var r record
+		err := tx.node.commitRecord(ctx, mode, pieces, func() (_ record, err error) {
+			r, err = build()
+			return r, err
+		})
+		if !errors.Is(err, ErrConflict) || len(r.reads) == 0 || tx.node.CatchUp(ctx) != nil {
+			return err
+		}
+		now := tx.node.Snapshot()
+		if !slices.ContainsFunc(r.reads, func(r storage.Read) bool { return now.versionOf(r.ID).version != r.Version }) {
+			return err
+		}
+		if err := limit.Check(err); err != nil {
+			return err
+		}
+	}
 }
 
 // lockNewNames keeps entries from taking the names that tx gives or frees.
@@ -101,31 +183,43 @@ func (tx *Tx) takeUsedPieces() map[string]*stored {
 }
 
 // record returns the changes of tx for the log, unless they conflict with others.
-func (tx *Tx) record(mode logMode, notes versionNotes) (r record, err error) {
+func (tx *Tx) record(mode logMode, notes versionNotes, effects map[string]storage.Effect) (r record, err error) {
 	n := tx.node
 	now, changed, reads, err := tx.checkCommit(mode)
 	if err != nil {
 		return r, err
 	}
+	tx.mu.Lock()
+	dependencies := tx.dependencies()
+	tx.mu.Unlock()
 	byID := changesByID(changed)
 	for name, c := range changed.All() {
 		// A dropped table that tx has restored and dropped again stays as it is.
 		if id := now.ids.Get(name); id != "" && byID[id] == nil && !names.Dropped.Has(name) {
 			r.edits = append(r.edits, n.ending(mode, now, name, c != nil))
 		}
-		if c != nil && tx.compacts {
-			r.edits = append(r.edits, revise(now.logged.Get(c.ID), *c.TableState))
-		} else if c != nil {
-			e := n.changing(now.logged.Get(c.ID), *c.TableState)
-			isClean := !c.rewrites && c.Vacuumed == c.Version // nothing was ever deleted
-			if mode == replicatedLog && isClean && !storage.HasSortKey(c.Schema) {
-				e.New.Vacuumed = e.New.Version
-			}
+		if c != nil {
+			e := tx.editOf(mode, now.logged.Get(c.ID), c)
+			e.Effect = effects[name]
+			e.Effect.Reads = readsBeside(dependencies, c.ID)
 			r.edits = append(r.edits, e)
 		}
 	}
 	r.reads, r.notes = reads, notes
 	return r, nil
+}
+
+// editOf returns the edit from a state, which may be nil, to c.
+func (tx *Tx) editOf(mode logMode, old *storage.TableState, c *change) storage.Edit {
+	if tx.compacts {
+		return revise(old, *c.TableState)
+	}
+	e := tx.node.changing(old, *c.TableState)
+	isClean := !c.rewrites && c.Vacuumed == c.Version // nothing was ever deleted
+	if mode == replicatedLog && isClean && !storage.HasSortKey(c.Schema) {
+		e.New.Vacuumed = e.New.Version
+	}
+	return e
 }
 
 // changesByID returns the changes of the tables that are not dropped.
@@ -149,7 +243,7 @@ func (tx *Tx) checkCommit(mode logMode) (now nameIndex, _ changes, reads []stora
 	now = n.catalogue.nameIndex
 	if tx.ended {
 		return now, changes{}, nil, errTxEnded
-	} else if err := tx.checkReads(now); err != nil {
+	} else if err := cmp.Or(tx.checkReads(now), tx.checkSkew(now)); err != nil {
 		return now, changes{}, nil, err
 	}
 	for name := range now.unconfirmed {
@@ -164,18 +258,23 @@ func (tx *Tx) checkCommit(mode logMode) (now nameIndex, _ changes, reads []stora
 		next := byID[id]
 		// Segments that tx has not seen would be dropped, or have other columns.
 		redefined := next == nil || next.SchemaVersion != schemaVersion(now.logged.Get(id))
-		unseen := redefined && tx.hasGrown(tx.base.readVersion(name), now)
+		seen := tx.snapshotOf(id).versionOf(id)
+		if redefined && tx.hasGrown(seen, now) {
+			return now, changes{}, nil, errTail(name)
+		}
 		lacksPiece := c != nil && slices.ContainsFunc(piecesOf(c.TableState), gone)
-		if unseen || lacksPiece || now.logged.Get(id) != tx.base.logged.Get(id) {
+		if lacksPiece || now.logged.Get(id) != seen.state {
 			return now, changes{}, nil, errChanged(name)
 		}
 	}
 	if mode == localLog {
 		delete(n.transactions, tx) // tx need not retain what it replaces
 	}
-	for _, v := range tx.read {
-		if v.id != "" {
-			reads = append(reads, storage.Read{ID: v.id, Version: v.version})
+	for _, all := range []map[string]readVersion{tx.read, tx.sources} {
+		for name := range all {
+			if v := now.readVersion(name); v.id != "" {
+				reads = append(reads, storage.Read{ID: v.id, Version: v.version})
+			}
 		}
 	}
 	return now, tx.changed, reads, nil

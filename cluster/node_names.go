@@ -147,6 +147,11 @@ func (n *Node) rename(ctx context.Context, from, to string) error {
 		return err
 	}
 	defer release()
+	var appends heldLocks
+	defer appends.release()
+	if err := n.holdAppends(ctx, &appends, lockSchema, from); err != nil {
+		return err
+	}
 	return n.renameLocked(ctx, from, to)
 }
 

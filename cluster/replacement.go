@@ -46,6 +46,9 @@ const (
 	lockAppending  = "\xffappending " // held while a segment is published
 	lockSchema     = "\xffschema "    // shared by the statements that append; see Node.ShareSchema
 
+	lockCommitting  = "\xffcommitting "  // held while a record for the table is built and committed
+	lockSuperseding = "\xffsuperseding " // held by a Replacement; shared as lockDeferring is
+
 	lockChanging   = "\xffchanging "   // held while a transaction of this node has the write lock
 	lockNaming     = "\xffnaming "     // held to catch up with a table, or by confirmProvisional
 	lockRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
@@ -75,23 +78,16 @@ func (n *Node) ReplacingWith(ctx context.Context, name string, o TableOptions) (
 	return r, nil
 }
 
-// begin takes the locks of a Replacement outside a transaction. It waits for the transactions that
-// have deferred their lock. Later ones wait for lockCompacting instead, so that a Drop need not.
+// begin takes the locks of a Replacement outside a transaction. It excludes the transactions that
+// append by another lock than lockDeferring, so that a Drop need not wait.
 func (r *Replacement) begin(ctx context.Context) error {
-	var appenders heldLocks
-	defer appenders.release()
-	if r.node.commitsAlone() {
-		release, err := r.node.locks.lock(ctx, lockDeferring+r.name)
-		if err != nil {
-			return err
-		}
-		appenders.add(release)
+	if err := r.node.holdAppends(ctx, &r.locks, lockSuperseding, r.name); err != nil {
+		return err
 	}
 	if err := r.lock(ctx); err != nil {
 		return err
 	}
 	if r.node.touchesHistory(Entry{Name: r.name, Replaces: anyTable}, r.options) {
-		appenders.release()
 		return r.beginTx(ctx)
 	}
 	return r.hold(ctx, lockCompacting)
@@ -100,10 +96,12 @@ func (r *Replacement) begin(ctx context.Context) error {
 // lock takes the write lock: at the leader, or without one among the members.
 func (r *Replacement) lock(ctx context.Context) error {
 	if r.node.replicatesLog() {
-		if err := r.node.lockForWriting(ctx, &r.locks, r.name); !errors.Is(err, ErrNoMajority) {
+		var held heldLocks
+		r.locks.add(held.release)
+		if err := r.node.lockForWriting(ctx, &held, r.name); !errors.Is(err, ErrNoMajority) {
 			return err
 		}
-		r.locks.release()
+		held.release()
 	}
 	release, err := r.node.lock(ctx, lockReplacing+r.name)
 	if err == nil {

@@ -43,7 +43,7 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (_ *Writer, er
 		}()
 		t, err = n.Table(ctx, name)
 	} else if err = tx.lockForAppend(ctx, name); err == nil {
-		t, err = tx.snapshot().unobserved().Table(ctx, name)
+		t, err = tx.snapshot().forWriting(name).Table(ctx, name)
 	}
 	if err != nil {
 		return nil, err

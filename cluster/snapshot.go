@@ -15,9 +15,10 @@ import (
 type Snapshot struct {
 	node *Node
 	nameIndex
-	tx      *Tx     // may be nil
-	changed changes // the changes of tx
-	preview bool    // see Tx.Preview
+	tx       *Tx     // may be nil
+	changed  changes // the changes of tx
+	preview  bool    // see Tx.Preview
+	isLatest bool    // nameIndex is later than the snapshot of tx
 }
 
 // ErrStaleSnapshot means that a table was dropped, replaced or compacted after the Snapshot was
@@ -99,15 +100,31 @@ func (m Snapshot) Table(ctx context.Context, name string) (*Table, error) {
 	}
 	m.node.warnIfStale(ctx)
 	t, err := m.open(ctx, name)
+	return t, failTable("open", name, m.asConflict(name, err))
+}
+
+// asConflict replaces ErrStaleSnapshot in a transaction, which cannot take another snapshot.
+func (m Snapshot) asConflict(name string, err error) error {
 	if m.tx != nil && errors.Is(err, ErrStaleSnapshot) {
-		err = errChanged(name)
+		return errChanged(name)
 	}
-	return t, failTable("open", name, err)
+	return err
 }
 
 func (m Snapshot) open(ctx context.Context, name string) (*Table, error) {
 	if m.tx != nil && !m.preview {
 		m.tx.noteRead(m.nameIndex, name, true)
+	}
+	if m.tx != nil && !m.isLatest {
+		m = m.forReading(name)
+		if c := m.changed.Get(name); c != nil {
+			all, err := m.withLoggedTail(ctx, c)
+			if err != nil {
+				return nil, err
+			} else if all != c {
+				m.changed.Set(name, all)
+			}
+		}
 	}
 	state, ids := m.changedVersion(name)
 	if state != nil {
@@ -139,13 +156,6 @@ func (m Snapshot) openPieces(
 	return m.node.loggedVersion(ctx, name, state, ids, pieces)
 }
 
-// unobserved returns m for opening a locked table in order to write to it. The transaction does not
-// come to depend on its rows.
-func (m Snapshot) unobserved() Snapshot {
-	m.preview = true
-	return m
-}
-
 // changedVersion is version with the changes of the transaction. Segments that it has not accounted
 // for follow its state.
 func (m Snapshot) changedVersion(name string) (*storage.TableState, []string) {
@@ -153,15 +163,13 @@ func (m Snapshot) changedVersion(name string) (*storage.TableState, []string) {
 	if c == nil {
 		return m.version(name)
 	}
-	if c.SchemaVersion != schemaVersion(m.logged.Get(c.ID)) { // later segments have other columns
+	if m.isRedefined(c) { // later segments have other columns
 		return c.TableState, nil
 	}
-	later := difference(m.segments.Get(c.ID), c.segments)
 	if m.tx.isLegacy() {
-		return c.withoutMerged(m.segments.Get(c.ID)), later
+		return c.withoutMerged(m.segments.Get(c.ID)), difference(m.segments.Get(c.ID), c.segments)
 	}
-	later = slices.DeleteFunc(slices.Clone(later), func(id string) bool { return c.HasAdopted(id, m.origins.Get(id)) })
-	return c.TableState, m.segmentRefs(c.TableState, later)
+	return c.TableState, m.segmentRefs(c.TableState, m.segmentsAfter(c))
 }
 
 // version returns what the log says of a table, or nil, and references to its other pieces.

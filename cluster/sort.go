@@ -185,7 +185,7 @@ func (n *Node) compactLocked(ctx context.Context, t *Table, f func(*Tx) error) e
 	tx.compacts = true
 	waiting, cancel := context.WithTimeout(ctx, deadlockTimeout)
 	defer cancel()
-	if err := tx.Lock(waiting, t.name); err != nil {
+	if err := tx.LockForMaintenance(waiting, t.name); err != nil {
 		return err
 	}
 	err := tx.edit(ctx, t.name, false, func(now *Table, next *storage.TableState) error {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/immutable"
+	"github.com/eau2db/eau2/internal/loaded"
 )
 
 // Tx is a transaction. It reads one snapshot of all tables, and its changes take effect together at
@@ -17,19 +18,24 @@ type Tx struct {
 	node  *Node
 	guard guard
 
-	compacts bool // the commit changes no rows, and so makes no version
+	compacts   bool   // the commit changes no rows, and so makes no version
+	maintained string // see LockForMaintenance
 
 	mu         sync.Mutex // comes after Node.mu
 	ended      bool
-	mode       logMode                // the mode of the node at the first lock
-	bypass     error                  // why it cannot use the log; see tx_entries.go
-	deferred   string                 // the name whose write lock it has deferred; see tx_deferred.go
-	redefined  string                 // that name, if another has altered or replaced the table meanwhile
-	base       *nameIndex             // the snapshot; nil before the first read
-	births     uint64                 // Node.births when the snapshot was taken
-	read       map[string]readVersion // the tables that were read or locked, by name
-	newlyRead  []string               // the names in read that Refresh has yet to look at
-	exclusive  map[string]bool        // the names that it has locked with more than LockLocal
+	mode       logMode                   // the mode of the node at the first lock
+	bypass     error                     // why it cannot use the log; see tx_entries.go
+	deferred   string                    // the name whose write lock it has deferred; see tx_deferred.go
+	redefined  string                    // that name, if another has altered or replaced the table meanwhile
+	base       *nameIndex                // the snapshot; nil before the first read
+	births     uint64                    // Node.births when the snapshot was taken
+	read       map[string]readVersion    // the tables that were read or locked, by name
+	sources    map[string]readVersion    // see Snapshot.NoteSource
+	tables     map[string]*tableSnapshot // by id; most tables have none
+	spared     string                    // the id of the table of SpareUnread
+	locked     []string                  // the names that it has locked, in that order
+	newlyRead  []string                  // the names in read that Refresh has yet to look at
+	exclusive  map[string]bool           // the names that it has locked with more than LockLocal
 	changed    changes
 	locks      map[string]func() // the release of each held lock
 	savepoints map[*Savepoint]bool
@@ -50,6 +56,15 @@ type change struct {
 	// may have later ones.
 	segments []string
 	rewrites bool // the change is more than an append or a rename
+
+	loadedBefore loaded.Files // the committed files that Loaded accounts for
+	moved        int64        // the rows of the tail that were copied; a history must not count them
+}
+
+// withState returns a copy of c with another state.
+func (c change) withState(s storage.TableState) *change {
+	c.TableState = &s
+	return &c
 }
 
 // Begin starts a transaction. It takes its snapshot at the first read.
@@ -57,6 +72,7 @@ func (n *Node) Begin() *Tx {
 	return &Tx{
 		node: n, read: map[string]readVersion{}, locks: map[string]func(){}, savepoints: map[*Savepoint]bool{},
 		pending: map[string]*stored{}, retained: map[string]*stored{}, exclusive: map[string]bool{},
+		sources: map[string]readVersion{}, tables: map[string]*tableSnapshot{},
 	}
 }
 
@@ -85,13 +101,16 @@ func (n *Node) txOf(ctx context.Context) *Tx {
 var errTxEnded = fmt.Errorf("the transaction is %w", ErrClosed)
 
 // Savepoint is a state of a transaction.
-type Savepoint struct{ changed changes }
+type Savepoint struct {
+	changed changes
+	locked  int // the length of Tx.locked
+}
 
 // Savepoint returns the present state of tx, which is valid until Release.
 func (tx *Tx) Savepoint() *Savepoint {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	p := &Savepoint{tx.changed}
+	p := &Savepoint{tx.changed, len(tx.locked)}
 	tx.savepoints[p] = true
 	return p
 }
@@ -124,12 +143,13 @@ func (tx *Tx) Commit(ctx context.Context) error {
 	} else if changed.Len() == 0 {
 		return nil
 	}
-	if tx.logError() == nil && !tx.isPlain() {
+	if tx.logError() == nil && !tx.commitsSegment() {
 		before := tx.Savepoint()
 		err := tx.commitRecord(ctx, changed)
 		if !errors.Is(err, ErrNoMajority) {
 			return err
 		}
+		tx.unlock(lockCommitting + tx.appendsTo())
 		tx.RollbackTo(before)
 		tx.bypassLog(err)
 	}

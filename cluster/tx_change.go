@@ -21,40 +21,42 @@ func (tx *Tx) edit(ctx context.Context, name string, rewrites bool, f func(t *Ta
 	if err := tx.LockLocal(ctx, name); err != nil {
 		return err
 	}
-	now := tx.snapshot()
-	t, err := now.unobserved().Table(ctx, name)
+	now := tx.snapshot().forWriting(name)
+	t, err := now.Table(ctx, name)
 	if err != nil {
 		return err
 	}
 	defer t.Release()
-	next := t.newState()
-	tx.adopt(now, name, next)
-	if err := f(t, next); err != nil {
+	c := cmp.Or(now.changed.Get(name), &change{}).withState(*t.newState())
+	c.rewrites, c.loadedBefore = c.rewrites || rewrites, storage.LoadedOf(now.logged.Get(c.ID))
+	if !now.isRedefined(c) { // else t has no further segments
+		now.adopt(c.TableState, difference(now.segments.Get(c.ID), c.segments))
+		c.segments = now.segments.Get(c.ID)
+	}
+	if err := f(t, c.TableState); err != nil {
 		return err
 	}
-	if earlier := now.changed.Get(name); earlier != nil && earlier.rewrites {
-		rewrites = true
-	}
-	return tx.set(name, &change{next, now.segments.Get(next.ID), rewrites})
+	return tx.set(name, c)
 }
 
-// adopt notes in the next state of a table that it has the rows of the segments in a snapshot.
-func (tx *Tx) adopt(now Snapshot, name string, next *storage.TableState) {
-	if tx.isLegacy() {
+// adopt notes in the next state of a table that it has the rows of its last segments in m.
+func (m Snapshot) adopt(next *storage.TableState, segments []string) {
+	if m.tx == nil || m.tx.isLegacy() {
 		return
 	}
-	_, refs := now.changedVersion(name)
-	alone := tx.node.net == nil && tx.begin() == localLog
-	var segments []string
-	for _, ref := range refs {
-		if id := pieceID(ref); id != next.ID && (!alone || now.origins.Get(id) != nil) {
-			segments = append(segments, id)
-		}
+	next.AdoptedRows = m.adopting(next.AdoptedRows, slices.DeleteFunc(slices.Clone(segments), m.isAdoptedByStamp))
+	if m.adoptsByStamp() {
+		next.Adopted = max(next.Adopted, m.watermarks.Get(next.ID))
 	}
-	next.AdoptedRows = now.adopting(next.AdoptedRows, segments)
-	if alone {
-		next.Adopted = max(next.Adopted, now.watermarks.Get(next.ID))
-	}
+}
+
+// adoptsByStamp reports whether the transaction of m raises storage.TableState.Adopted.
+func (m Snapshot) adoptsByStamp() bool {
+	return m.node.net == nil && m.tx != nil && m.tx.begin() == localLog
+}
+
+func (m Snapshot) isAdoptedByStamp(segment string) bool {
+	return m.origins.Get(segment) == nil && m.adoptsByStamp()
 }
 
 // editRows is edit for a table that must not be a view.
@@ -222,56 +224,72 @@ func (tx *Tx) Truncate(ctx context.Context, name string) (rows int64, err error)
 // maxFill limits the length of Column.Fill, which an array may repeat for each of its rows.
 const maxFill = 1024
 
-// Alter gives a table another schema, and checks no rows. A column with the ID 0 is new; the others
-// keep their types and their Fill, and the table its Rights. Tables that are held stay as they are.
+// Alter gives a table another schema. It checks only the appended rows that tx does not see. A column
+// with the ID 0 is new; the others keep their types and their Fill, and the table its Rights. Tables
+// that are held stay as they are.
 func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 	if err := tx.LockSchema(ctx, name); err != nil {
 		return failTable("alter", name, err)
 	}
-	s = storage.CloneSchema(s)
-	return failTable("alter", name, tx.editRows(ctx, name, func(_ *Table, next *storage.TableState) error {
-		if len(s.Columns) == 0 {
-			return errors.New("a table needs a column")
-		}
-		old := map[int]Column{}
-		for _, c := range next.Schema.Columns {
-			old[c.ID] = c
-		}
-		for i := range s.Columns {
-			c := &s.Columns[i]
-			was, known := old[c.ID]
-			delete(old, c.ID)
-			switch {
-			case !utf8.ValidString(c.Name):
-				return fmt.Errorf("the name of column %d is not UTF-8: %q", i, c.Name)
-			case known:
-				was.Declared.Name = c.Declared.Name // no value depends on it
-				c.Type, c.Declared, c.Fill = was.Type, was.Declared, was.Fill
-			case c.ID != 0 || c.Fill.Valid && c.Fill.Type != c.Type:
-				return fmt.Errorf("column %s has a wrong id or a wrong value for older rows", c.Name)
-			case len(c.Fill.Str) > maxFill && len(next.Chunks) > 0:
-				return fmt.Errorf("the value of column %s for the existing rows is longer than %d bytes: add it without a default, and then use UPDATE", c.Name, maxFill)
-			default:
-				next.LastColumn++
-				if len(next.Chunks) == 0 {
-					c.Fill = column.Value{}
-				}
-				c.ID = next.LastColumn
-				was = tx.retypedColumn(next.Schema, &s, i)
+	before, hasTail := tx.Savepoint(), tx.hasTail(name)
+	defer tx.Release(before)
+	var old *Schema
+	err := tx.editRows(ctx, name, func(_ *Table, next *storage.TableState) error {
+		old = next.Schema
+		return tx.redefine(next, storage.CloneSchema(s), hasTail || len(next.Chunks) > 0)
+	})
+	if err == nil && hasTail {
+		err = tx.checkTail(ctx, name, old)
+	}
+	if err != nil {
+		tx.RollbackTo(before)
+	}
+	return failTable("alter", name, err)
+}
+
+// redefine gives the next state of a table the schema s.
+func (tx *Tx) redefine(next *storage.TableState, s Schema, hasRows bool) error {
+	if len(s.Columns) == 0 {
+		return errors.New("a table needs a column")
+	}
+	old := map[int]Column{}
+	for _, c := range next.Schema.Columns {
+		old[c.ID] = c
+	}
+	for i := range s.Columns {
+		c := &s.Columns[i]
+		was, known := old[c.ID]
+		delete(old, c.ID)
+		switch {
+		case !utf8.ValidString(c.Name):
+			return fmt.Errorf("the name of column %d is not UTF-8: %q", i, c.Name)
+		case known:
+			was.Declared.Name = c.Declared.Name // no value depends on it
+			c.Type, c.Declared, c.Fill = was.Type, was.Declared, was.Fill
+		case c.ID != 0 || c.Fill.Valid && c.Fill.Type != c.Type:
+			return fmt.Errorf("column %s has a wrong id or a wrong value for older rows", c.Name)
+		case len(c.Fill.Str) > maxFill && hasRows:
+			return fmt.Errorf("the value of column %s for the existing rows is longer than %d bytes: add it without a default, and then use UPDATE", c.Name, maxFill)
+		default:
+			next.LastColumn++
+			if !hasRows {
+				c.Fill = column.Value{}
 			}
-			storage.SetPredecessor(c, was)
+			c.ID = next.LastColumn
+			was = tx.retypedColumn(next.Schema, &s, i)
 		}
-		next.NextIdentity, s.NextIdentity = cmp.Or(s.NextIdentity, next.NextIdentity), 0
-		next.SchemaVersion++
-		if tx.node.net != nil && !acceptsEarlierRows(next.Schema, &s) {
-			next.OldestSchema = next.SchemaVersion
-		}
-		s.Rights, next.Schema = next.Schema.Rights, &s
-		for i, c := range next.Chunks {
-			next.Chunks[i].Patches = patchesInUse(c.Patches, &s)
-		}
-		return nil
-	}))
+		storage.SetPredecessor(c, was)
+	}
+	next.NextIdentity, s.NextIdentity = cmp.Or(s.NextIdentity, next.NextIdentity), 0
+	next.SchemaVersion++
+	if tx.node.net != nil && !acceptsEarlierRows(next.Schema, &s) {
+		next.OldestSchema = next.SchemaVersion
+	}
+	s.Rights, next.Schema = next.Schema.Rights, &s
+	for i, c := range next.Chunks {
+		next.Chunks[i].Patches = patchesInUse(c.Patches, &s)
+	}
+	return nil
 }
 
 // claim locks the name of a new table, which must be free unless the table replaces another.
@@ -376,22 +394,26 @@ func (tx *Tx) append(ctx context.Context, w *Writer, p *Table) error {
 
 // checkRows checks the rows that w has appended to its table, from firstChunk on.
 func (tx *Tx) checkRows(ctx context.Context, w *Writer, firstChunk int) error {
-	n, strict := tx.node, w.needsRowCheck(ctx)
-	if len(w.keys) > 0 && n.checkKeys == nil {
-		return errors.New("the table has enforced keys, which only package engine can check")
-	} else if strict && n.checkRows == nil {
-		return errNoRowCheck
-	}
-	t, err := tx.snapshot().unobserved().Table(ctx, w.name)
+	t, err := tx.snapshot().forWriting(w.name).Table(ctx, w.name)
 	if err != nil {
 		return err
 	}
 	defer t.Release()
-	if strict {
-		err = n.checkRows(tx.Context(ctx), t, firstChunk)
+	return tx.node.checkAppended(tx.Context(ctx), t, firstChunk, w.keys, w.needsRowCheck(ctx))
+}
+
+// checkAppended runs the KeyCheck, and if strict is set the RowCheck.
+func (n *Node) checkAppended(ctx context.Context, t *Table, firstChunk int, keys []UniqueKey, strict bool) (err error) {
+	switch {
+	case len(keys) > 0 && n.checkKeys == nil:
+		return errors.New("the table has enforced keys, which only package engine can check")
+	case strict && n.checkRows == nil:
+		return errNoRowCheck
+	case strict:
+		err = n.checkRows(ctx, t, firstChunk)
 	}
-	if err == nil && len(w.keys) > 0 {
-		err = n.checkKeys(ctx, t, firstChunk, w.keys)
+	if err == nil && len(keys) > 0 {
+		err = n.checkKeys(ctx, t, firstChunk, keys)
 	}
 	return err
 }
@@ -400,7 +422,7 @@ func (tx *Tx) checkRows(ctx context.Context, w *Writer, firstChunk int) error {
 func (n *Node) appendAlone(ctx context.Context, w *Writer, p *Table) error {
 	tx := n.Begin()
 	defer tx.Rollback()
-	if err := tx.lockTargetOf(ctx, w); err != nil {
+	if err := tx.lockForWriter(ctx, w); err != nil {
 		n.removeValues(p.stored)
 		return err
 	}

@@ -2,17 +2,19 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/names"
 )
 
-// Loads often come as transactions that only append to one table, and these should not wait for
-// each other. So a transaction that begins by appending defers the write lock. When it takes that,
-// at the latest to commit, its rows move to the present state of the table.
+// A transaction that only adds rows to one table, and reads none, is an append. It shares the locks
+// of the table's name, which keep new definitions out, and defers the write lock for as long as it
+// stays an append. At the commit, or with that lock, its rows move to the table's present state.
 //
 // In a cluster it should also work without a majority. So there it commits a plain segment, unless
-// the table has a history, or the transaction has read or changed something else.
+// the log has something to record.
 
 // lockDeferring is shared by the transactions that have deferred the write lock of a table. Whoever
 // would leave their rows without a place takes it before the write lock, which they may still need.
@@ -28,13 +30,13 @@ func (tx *Tx) deferLock(ctx context.Context, name string) (deferred bool, err er
 	blind := (deferred || len(tx.locks) == 0) && !tx.hasObserved()
 	tx.mu.Unlock()
 	if deferred && blind && tx.snapshot().hasHistory(name) {
-		return true, tx.advance("") // the other nodes do not retain merged pieces for long
+		return true, tx.advance() // the other nodes do not retain merged pieces for long
 	} else if deferred || !blind || tx.node.reader != nil {
 		return deferred, nil
 	} else if tx.begin() == noLog || !tx.takesBlindAppends(ctx, name) {
 		return false, nil
 	}
-	if err := tx.acquire(ctx, name, sharing+lockDeferring, sharing+lockSchema); err != nil {
+	if err := tx.acquire(ctx, name, sharing+lockSuperseding, sharing+lockDeferring, sharing+lockSchema); err != nil {
 		return false, err
 	}
 	tx.mu.Lock()
@@ -43,8 +45,8 @@ func (tx *Tx) deferLock(ctx context.Context, name string) (deferred bool, err er
 	return tx.takesBlindAppends(ctx, name), nil // acquire may have waited for an ALTER
 }
 
-// lockForAppend is LockLocal for Node.Append. It does not begin to defer a lock that the commit
-// needs, because its caller may read without LockBeforeRead, and would then get conflicts.
+// lockForAppend is LockLocal for Node.Append. It begins to defer the lock only for a segment,
+// because its caller may read without LockBeforeRead, and would then get conflicts.
 func (tx *Tx) lockForAppend(ctx context.Context, name string) error {
 	needsLock := tx.begin() == localLog || tx.node.Snapshot().hasHistory(name)
 	if needsLock && !tx.holds(sharing+lockDeferring+name) {
@@ -72,38 +74,50 @@ func withoutHistory(s Schema) *Schema {
 
 // hasObserved reports whether tx depends on the rows of a table. tx.mu must be held.
 func (tx *Tx) hasObserved() bool {
-	for _, v := range tx.read {
-		if v.observed {
+	for name, v := range tx.read {
+		if v.observed && names.Table.Has(name) {
 			return true
 		}
 	}
 	return false
 }
 
-// isPlain reports whether tx commits a plain segment.
-func (tx *Tx) isPlain() bool {
+// appendsTo returns the name of the table if tx is an append, and else "".
+func (tx *Tx) appendsTo() string {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	return tx.deferred != "" && !tx.needsDeferredLock() && !tx.hasObserved()
+	if tx.hasObserved() {
+		return ""
+	}
+	return tx.deferred
 }
 
-// needsDeferredLock reports whether tx has deferred a lock that any commit of it takes. tx.mu must
-// be held.
-func (tx *Tx) needsDeferredLock() bool {
-	return tx.deferred != "" && (tx.mode == localLog || tx.base.hasHistory(tx.deferred))
+// commitsSegment reports whether tx is an append that does without the log.
+func (tx *Tx) commitsSegment() bool {
+	name := tx.appendsTo()
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	c := tx.changed.Get(name)
+	return c != nil && tx.mode != localLog && !c.needsRecord() && len(tx.sources) == 0
 }
 
-// LockBeforeRead takes the write lock that tx would take to commit its appends, so that it does not
-// conflict with other inserters once it has read a table. It reports whether the snapshot may have
-// moved. LockBeforeRead is for package engine.
+// needsRecord reports whether a segment cannot stand for the append c.
+func (c *change) needsRecord() bool { return needsTx(c.Schema) || c.Loaded != c.loadedBefore }
+
+// LockBeforeRead takes the write lock that tx has deferred, because it is no append once it reads a
+// table. It reports whether the snapshot may have moved. LockBeforeRead is for package engine.
 func (tx *Tx) LockBeforeRead(ctx context.Context) (moved bool, err error) {
 	tx.mu.Lock()
-	needed := tx.needsDeferredLock()
+	needed := tx.deferred != ""
 	tx.mu.Unlock()
 	if !needed {
 		return false, nil
 	}
-	return true, tx.takeDeferredLock(ctx)
+	if err = tx.takeDeferredLock(ctx); errors.Is(err, ErrNoMajority) { // its rows may still become a segment
+		tx.bypassLog(err)
+		err = tx.takeDeferredLock(ctx)
+	}
+	return true, err
 }
 
 // takeDeferredLock takes the write lock that tx has deferred, if there is one.
@@ -119,6 +133,7 @@ func (tx *Tx) takeDeferredLock(ctx context.Context) error {
 		return err
 	}
 	tx.unlock(sharing + lockDeferring + name)
+	tx.unlock(sharing + lockSuperseding + name)
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	tx.deferred = ""
@@ -132,12 +147,12 @@ func (tx *Tx) canRebase(name string, now nameIndex) bool {
 	if name != tx.deferred || v.observed {
 		return false
 	}
-	if len(tx.pending) == 0 || tx.hasDefinitionOf(name, now) {
+	if len(tx.pending)+tx.changed.Len() == 0 || tx.hasDefinitionOf(name, now) {
 		return true
 	}
 	own, state := tx.changed.Get(name), now.logged.Get(now.ids.Get(name))
 	isAltered := own != nil && state != nil && state.ID == own.ID
-	return isAltered && tx.needsDeferredLock() && acceptsEarlierRows(own.Schema, withoutHistory(*state.Schema))
+	return isAltered && acceptsEarlierRows(own.Schema, withoutHistory(*state.Schema))
 }
 
 // hasDefinitionOf reports whether a table was neither altered nor replaced between the snapshot of
@@ -162,16 +177,13 @@ func (tx *Tx) errOutdatedWriter(name string) error {
 // held.
 func (tx *Tx) rebase(next nameIndex) {
 	name := tx.deferred
-	if name == "" {
+	if name == "" || tx.base == nil {
 		return
 	}
 	if !tx.hasDefinitionOf(name, next) {
 		tx.redefined = name
 	}
 	was, is := tx.read[name], next.readVersion(name)
-	is.observed, is.everObserved = was.observed, was.everObserved
-	is.missed = was.missed || was.everObserved && !was.same(is)
-	tx.read[name] = is
 	base, state := tx.base.logged.Get(is.id), next.logged.Get(is.id)
 	if state == nil || state == base {
 		return
@@ -184,7 +196,8 @@ func (tx *Tx) rebase(next nameIndex) {
 		if old == nil {
 			return all
 		}
-		c := &change{TableState: new(*state)}
+		c := &change{TableState: new(*state), loadedBefore: state.Loaded}
+		c.Loaded, _ = old.loadedWith(state) // checkReads has returned the error
 		own := slices.DeleteFunc(slices.Clone(old.Chunks), isCommitted)
 		if keepsSegments {
 			own = old.Chunks[len(base.Chunks):]

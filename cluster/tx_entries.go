@@ -76,7 +76,7 @@ func (tx *Tx) operationOf(c singleChange) operation {
 		return opAdd
 	case c.from != c.to:
 		return opRename
-	case c.replaces || needsTx(c.state.Schema) || tx.isExclusive(c.to):
+	case c.replaces || c.state.needsRecord() || tx.isExclusive(c.to):
 		return opChange
 	}
 	return opAdd
@@ -89,7 +89,7 @@ func (tx *Tx) commitEntries(ctx context.Context) error {
 	if err == nil && c.replaces {
 		err = tx.Lock(ctx, c.to)
 	}
-	if err = cmp.Or(err, tx.advance("")); err != nil {
+	if err = cmp.Or(err, tx.advance()); err != nil {
 		return err
 	}
 	if !c.replaces {
@@ -116,7 +116,7 @@ func (tx *Tx) commitEntries(ctx context.Context) error {
 
 // writeOut sends the changed table, or its new rows, to the cluster.
 func (tx *Tx) writeOut(ctx context.Context, now Snapshot, c singleChange) error {
-	t, err := now.unobserved().Table(ctx, c.to)
+	t, err := now.forWriting(c.to).Table(ctx, c.to)
 	if err != nil {
 		return err
 	}
@@ -160,7 +160,7 @@ func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
 	if exclusive {
 		w.entry.View = storage.CommitMark(tx.node.nextStamp().Count).String()
 	}
-	if p := tx.onlySpreadPiece(t, added); p != nil {
+	if p := tx.onlySpreadPiece(t, added); p != nil && slices.Equal(p.Fields(), w.fields) {
 		return tx.publishAsSegment(ctx, w, p)
 	}
 	return copyChunks(task.Checked(ctx), w, t, added)

@@ -3,7 +3,7 @@ package cluster
 import "context"
 
 // Refresh lets tx see what others have committed, as READ COMMITTED does between statements: also
-// their plain appends to the tables that it has locked. It forgets what it has read, except the
+// their appends to the tables that it has locked. It forgets what it has read, except the
 // versions of these tables; the error is ErrConflict if one of them has changed. Without locks, it
 // holds nothing until its next read.
 func (tx *Tx) Refresh() error {
@@ -18,7 +18,7 @@ func (tx *Tx) Refresh() error {
 			delete(tx.read, name)
 		}
 	}
-	tx.newlyRead = nil
+	tx.newlyRead, tx.spared = nil, ""
 	var retained map[string]*stored
 	locked := len(tx.locks) > 0
 	if !locked && !tx.ended {
@@ -46,7 +46,7 @@ func (tx *Tx) Advance() {
 func (tx *Tx) Holds() bool {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	return tx.base != nil || len(tx.locks) > 0
+	return tx.base != nil && !tx.ended || len(tx.locks) > 0
 }
 
 // CommitLatest is Refresh and Commit.

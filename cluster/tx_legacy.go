@@ -26,10 +26,8 @@ import (
 // had. They commit by the same protocol, as a segment with a commit mark. Unlike a plain append,
 // such a segment is a new version of the table for those who have read it.
 
-const (
-	lockEverywhere = "\xffeverywhere " // stands for lockReplacing and lockCompacting on all nodes
-	lockCommitting = "\xffcommitting " // held while a transaction of this node commits; see Tx.validate
-)
+// lockEverywhere stands for lockReplacing and lockCompacting on all nodes.
+const lockEverywhere = "\xffeverywhere "
 
 const untilUpgraded = "until all nodes are upgraded and have been up together"
 
@@ -122,7 +120,7 @@ func (tx *Tx) validate(ctx context.Context, name string) (release func(), member
 		return nil, nil, err
 	}
 	members = n.Members()
-	if err := cmp.Or(n.needAllNodes(), n.catchUp(ctx, members, tx.readNames(name)), tx.advance("")); err != nil {
+	if err := cmp.Or(n.needAllNodes(), n.catchUp(ctx, members, tx.readNames(name)), tx.advance()); err != nil {
 		release()
 		return nil, nil, err
 	}
@@ -133,7 +131,7 @@ func (tx *Tx) validate(ctx context.Context, name string) (release func(), member
 func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 	n, name := tx.node, t.name
 	now.changed = changes{}
-	old, err := now.unobserved().Table(ctx, name)
+	old, err := now.forWriting(name).Table(ctx, name)
 	if err != nil {
 		return err
 	}

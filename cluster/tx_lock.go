@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -47,7 +48,7 @@ func (tx *Tx) lockOrBypass(ctx context.Context, name string, further ...string) 
 	return err
 }
 
-// LockSchema is Lock, and makes plain appends wait, too. It waits for the statements that have
+// LockSchema is Lock, and makes appends wait, too. It waits for the statements that have
 // called Node.ShareSchema, and for the transactions that have appended.
 func (tx *Tx) LockSchema(ctx context.Context, name string) error {
 	return tx.lock(ctx, name, true, lockDeferring, lockSchema, lockAppending)
@@ -111,6 +112,9 @@ func (tx *Tx) acquire(ctx context.Context, name string, kinds ...string) error {
 	if tx.ended {
 		return errTxEnded
 	}
+	if len(taken) > 0 && !tx.hasLocked(name) {
+		tx.locked = append(tx.locked, name)
+	}
 	maps.Copy(tx.locks, taken)
 	clear(taken)
 	return nil
@@ -142,15 +146,68 @@ func (tx *Tx) wait(ctx context.Context, kind, name string) (release func(), err 
 	return release, err
 }
 
-// mayDeadlock reports whether the holder of a lock may wait for tx. Nobody waits for the write lock
-// of a table while sharing its schema. tx.mu must be held.
+// mayDeadlock reports whether the holder of a lock may wait for tx. An append waits for no write
+// lock, and a commit for none but those of other commits. tx.mu must be held.
 func (tx *Tx) mayDeadlock(kind, name string) bool {
-	for held := range tx.locks {
-		if kind != lockSchema || held != lockChanging+name && held != lockReplacing+name {
-			return tx.deferred == ""
+	if tx.deferred != "" || kind == lockCommitting || kind == lockCompacting {
+		return false
+	}
+	if kind == lockSchema || kind == lockAppending {
+		return slices.ContainsFunc(tx.locked, func(other string) bool { return other != name })
+	}
+	return len(tx.locks) > 0
+}
+
+// hold takes a lock until tx ends, and leaves the snapshot where it is.
+func (tx *Tx) hold(ctx context.Context, kind, name string) error {
+	release, err := tx.wait(ctx, kind, name)
+	if release == nil {
+		return err
+	}
+	return tx.keepLock(kind+name, release)
+}
+
+// keepLock makes the end of tx release a lock.
+func (tx *Tx) keepLock(lock string, release func()) error {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.ended {
+		release()
+		return errTxEnded
+	}
+	tx.locks[lock] = release
+	return nil
+}
+
+// AbortTo is RollbackTo for the last savepoint, and frees the tables that tx has first locked since
+// then. It is for package engine.
+func (tx *Tx) AbortTo(p *Savepoint) {
+	var freed heldLocks
+	defer freed.release()
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if !tx.savepoints[p] {
+		return
+	}
+	later := map[string]bool{}
+	for _, name := range tx.locked[p.locked:] {
+		later[name] = true
+		delete(tx.tables, tx.read[name].id)
+		delete(tx.exclusive, name)
+		if !tx.read[name].observed {
+			delete(tx.read, name)
 		}
 	}
-	return false
+	for lock, release := range tx.locks {
+		if _, name, _ := strings.Cut(lock, " "); later[name] {
+			freed.add(release)
+			delete(tx.locks, lock)
+		}
+	}
+	if later[tx.deferred] {
+		tx.deferred = ""
+	}
+	tx.changed, tx.locked = p.changed, tx.locked[:p.locked]
 }
 
 func (tx *Tx) isExclusive(name string) bool {
@@ -179,27 +236,19 @@ func (tx *Tx) unlock(lock string) {
 // takeLock takes one lock of a name for tx, wherever that kind is managed.
 func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), err error) {
 	n := tx.node
-	isFirst := kind == lockChanging || kind == sharing+lockDeferring
+	isFirst := kind == lockChanging || kind == sharing+lockSuperseding
 	if isFirst && tx.begin() != replicatedLog { // else lockForWriting does it
 		if err := n.confirmProvisional(ctx); err != nil {
 			return nil, err
 		}
 	}
-	if kind == sharing+lockSchema && tx.begin() == localLog { // see Replacement.begin
-		release, err := n.locks.lock(ctx, lockCompacting+name)
-		if err != nil {
-			return nil, err
-		}
-		release()
-	}
 	if shared, is := strings.CutPrefix(kind, sharing); is {
 		return n.locks.share(ctx, shared+name)
-	} else if kind == lockDeferring && !n.Snapshot().hasHistory(name) {
-		return n.locks.lock(ctx, kind+name) // the plain segments of other nodes need no write lock
 	}
-	local := kind == lockChanging || kind == lockReplacing && tx.logError() != nil
+	isOfLog := kind == lockReplacing || kind == lockCommitting || kind == lockDeferring
+	local := kind == lockChanging || kind == lockCompacting || isOfLog && tx.logError() != nil
 	// Only the node of its session appends to a temporary table.
-	private := kind != lockReplacing && names.IsTemp(names.SchemaOf(name))
+	private := kind != lockReplacing && kind != lockCommitting && names.IsTemp(names.SchemaOf(name))
 	alone := !tx.isLegacy() && (private || n.commitsAlone())
 	if local || alone {
 		return n.locks.lock(ctx, kind+name)
@@ -210,6 +259,10 @@ func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), 
 	switch {
 	case tx.isLegacy():
 		err = tx.lockAllNodes(held, &locks, kind, name)
+	case kind == lockCommitting:
+		if release, err = n.lockAtLeader(held, kind, name); err == nil {
+			locks.add(release)
+		}
 	case kind != lockReplacing:
 		err = n.holdAppends(held, &locks, kind, name)
 	default:

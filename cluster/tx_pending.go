@@ -79,7 +79,7 @@ func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
 	if !tx.node.onDisk() && mode == localLog {
 		return nil
 	}
-	now := tx.snapshot()
+	now := tx.snapshot().forWriting(name)
 	return tx.rewrite(ctx, name, false, func(g *tableVersion) (runs []chunkRange) {
 		copied := make([]bool, len(g.pieces))
 		earlier := storage.HistoryOf(now.logged.Get(g.state.ID))
@@ -143,7 +143,7 @@ func (tx *Tx) openChanged(ctx context.Context, name string) (*Table, error) {
 	if now.changed.Get(name) == nil { // Rollback has ended tx
 		return nil, errTxEnded
 	}
-	return now.unobserved().Table(ctx, name)
+	return now.forWriting(name).Table(ctx, name)
 }
 
 // putRewritten puts the chunks of r into a table that tx has changed, and releases their piece.
@@ -160,5 +160,5 @@ func (tx *Tx) putRewritten(ctx context.Context, name string, r *rewritten) error
 	if err != nil {
 		return err
 	}
-	return tx.set(name, &change{next, c.segments, c.rewrites})
+	return tx.set(name, c.withState(*next))
 }

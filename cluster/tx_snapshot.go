@@ -1,8 +1,9 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
-	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -11,8 +12,8 @@ import (
 
 // A transaction sees all tables as they were at one moment. That moment moves forward when the
 // transaction takes a lock, or at Refresh, but only if all that it has read is still the same then.
-// Plain appends take no lock and cause no conflict: a transaction that has read a table without
-// their rows comes before them, and so its snapshot stays where it is.
+// A transaction that has read a table comes before the appends and the retention that it has
+// missed, and so its snapshot stays where it is.
 
 // readVersion is what a snapshot has under a name.
 type readVersion struct {
@@ -30,8 +31,9 @@ type readVersion struct {
 	missed       bool // the snapshot has got rows since it was last observed
 }
 
-func (n nameIndex) readVersion(name string) readVersion {
-	id := n.ids.Get(name)
+func (n nameIndex) readVersion(name string) readVersion { return n.versionOf(n.ids.Get(name)) }
+
+func (n nameIndex) versionOf(id string) readVersion {
 	v := readVersion{
 		id: id, commit: n.commits.Get(id), watermark: n.watermarks.Get(id),
 		segments: n.segments.Get(id), origins: n.origins,
@@ -47,15 +49,23 @@ func (v readVersion) same(w readVersion) bool {
 	return v.id == w.id && v.version == w.version && v.commit == w.commit
 }
 
-// lacksAdopted reports whether a compaction has adopted appended rows that v does not have. now is
-// the present state of the table, and may be nil.
-func (v readVersion) lacksAdopted(now *storage.TableState) bool {
-	isRevised := now != nil && v.state != nil && now != v.state
-	if !isRevised || now.Version != v.version {
+// withSegments returns a state that accounts for the same appended rows as v. It is not for reading.
+func (v readVersion) withSegments() *storage.TableState {
+	state := *cmp.Or(v.state, &storage.TableState{})
+	state.AdoptedRows = nameIndex{origins: v.origins}.adopting(state.AdoptedRows, v.segments)
+	state.Adopted = max(state.Adopted, v.watermark)
+	return &state
+}
+
+// isBehind reports whether a later state of the table, which may be nil, has other rows than v.
+func (v readVersion) isBehind(now *storage.TableState) bool {
+	if now == nil || now == v.state {
 		return false
+	} else if now.Version != v.version {
+		return true
 	}
-	seen := nameIndex{origins: v.origins}.adopting(v.state.AdoptedRows, v.segments)
-	return now.Adopted > max(v.state.Adopted, v.watermark) || !seen.ContainsAll(now.AdoptedRows)
+	seen := v.withSegments()
+	return now.Adopted > seen.Adopted || !seen.AdoptedRows.ContainsAll(now.AdoptedRows)
 }
 
 // snapshot returns the catalogue as tx sees it. After its end, that is what everybody sees.
@@ -67,26 +77,41 @@ func (tx *Tx) snapshot() Snapshot {
 	case ended:
 		return tx.node.Snapshot()
 	case base == nil:
-		_ = tx.advance("") // tx has read nothing that could conflict
+		_ = tx.advance() // tx has read nothing that could conflict
 		return tx.snapshot()
 	}
 	return Snapshot{node: tx.node, nameIndex: *base, tx: tx, changed: changed}
 }
 
+// latest returns the present catalogue with the changes of tx, which retains its pieces.
+func (tx *Tx) latest() Snapshot {
+	tx.node.mu.RLock()
+	defer tx.node.mu.RUnlock()
+	return tx.latestLocked()
+}
+
+// latestLocked is latest for the holder of n.mu.
+func (tx *Tx) latestLocked() Snapshot {
+	n := tx.node
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	tx.births = n.births.Load()
+	return Snapshot{node: n, nameIndex: n.catalogue.nameIndex, tx: tx, changed: tx.changed, preview: true, isLatest: true}
+}
+
 // Preview returns the catalogue as the next statement of tx would see it, after a Lock if locks is
 // set. It is for looking at the columns of tables: tx does not come to depend on them.
 func (tx *Tx) Preview(locks bool) Snapshot {
-	now := tx.node.Snapshot()
 	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	if tx.base != nil && !locks {
-		now.nameIndex, now.tx = *tx.base, tx
+	base, changed := tx.base, tx.changed
+	tx.mu.Unlock()
+	switch {
+	case base != nil && !locks:
+		return Snapshot{node: tx.node, nameIndex: *base, tx: tx, changed: changed, preview: true}
+	case changed.Len() > 0:
+		return tx.latest()
 	}
-	now.preview = true
-	if tx.changed.Len() > 0 {
-		now.changed, now.tx = tx.changed, tx
-	}
-	return now
+	return tx.node.Snapshot()
 }
 
 // noteRead notes that tx depends on what a snapshot has under a name: on the version of the table,
@@ -107,17 +132,22 @@ func (tx *Tx) noteRead(in nameIndex, name string, observed bool) {
 // waits for the merges that are under way, which might remove segments of the new snapshot. Later
 // merges spare them. In a cluster they cannot; see Tx.flush.
 func (tx *Tx) advanceLocked(ctx context.Context, locking string) error {
-	if tx.begin() != localLog {
-		return tx.advance(locking)
-	}
-	for _, name := range tx.mayBeMerging(locking) {
-		release, err := tx.node.locks.lock(ctx, lockCompacting+name)
-		if err != nil {
-			return err
+	var merges heldLocks
+	defer merges.release()
+	if tx.begin() == localLog {
+		for _, name := range tx.mayBeMerging(locking) {
+			release, err := tx.node.locks.lock(ctx, lockCompacting+name)
+			if err != nil {
+				return err
+			}
+			merges.add(release)
 		}
-		defer release()
 	}
-	return tx.advance(locking)
+	moved, err := tx.tryAdvance()
+	if moved || err != nil || locking == "" || tx.holds(lockChanging+locking) {
+		return err
+	}
+	return tx.usePresentPieces(ctx, locking)
 }
 
 // mayBeMerging returns the name locking, unless it is "", and those of the other locked tables that
@@ -149,47 +179,48 @@ func (tx *Tx) mayBeMerging(locking string) (names []string) {
 // hasLocked reports whether tx has the write lock of a name, or has deferred it. tx.mu must be
 // held.
 func (tx *Tx) hasLocked(name string) bool {
-	return tx.locks[lockChanging+name] != nil || tx.locks[sharing+lockDeferring+name] != nil
+	return tx.locks[lockChanging+name] != nil || tx.locks[sharing+lockDeferring+name] != nil || name == tx.deferred
 }
 
-// advance moves the snapshot forward, if it can. The tables that tx has read must be unchanged. If
-// the snapshot stays, so must be the table that tx is locking, unless that name is "".
-func (tx *Tx) advance(locking string) error {
+// advance moves the snapshot forward, unless a table that tx has read was written. The error is
+// ErrConflict if that was a change.
+func (tx *Tx) advance() error {
+	_, err := tx.tryAdvance()
+	return err
+}
+
+// tryAdvance is advance, and reports whether the snapshot is the latest one.
+func (tx *Tx) tryAdvance() (moved bool, _ error) {
 	n := tx.node
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	if tx.ended {
-		return errTxEnded
+		return false, errTxEnded
 	}
 	next := n.catalogue.nameIndex
 	if tx.base != nil && tx.base.serial == next.serial { // tx may have read thousands of tables
-		return nil
+		return true, nil
 	}
-	if err := tx.checkReads(next); err != nil {
-		return err
-	}
-	if tx.base == nil || !tx.missesAppends(next) {
-		for name, v := range tx.read {
-			v.missed = v.missed || v.everObserved && tx.hasGrown(v, next)
-			v.segments, v.watermark, v.origins = next.segments.Get(v.id), next.watermarks.Get(v.id), next.origins
-			v.state = next.logged.Get(v.id)
-			tx.read[name] = v
-		}
-	} else if stays, unchanged := tx.withPresentPieces(*tx.base, locking); unchanged {
-		next = stays
-	} else {
-		return errChanged(locking)
+	if err := tx.checkReads(next); err != nil || tx.base != nil && tx.missesAppends(next) {
+		return false, err
 	}
 	tx.rebase(next)
+	for name, was := range tx.read {
+		is := next.readVersion(name)
+		is.observed, is.everObserved = was.observed, was.everObserved
+		is.missed = was.missed || was.everObserved && (was.id != is.id || tx.hasGrown(was, next))
+		tx.read[name] = is
+	}
+	maps.DeleteFunc(tx.tables, func(_ string, own *tableSnapshot) bool { return !own.queried })
 	tx.base, tx.births = &next, n.births.Load()
 	n.transactions[tx] = true
-	return nil
+	return true, nil
 }
 
-// missesAppends reports whether now has rows of plain appends that tx must not see. n.mu and tx.mu
-// must be held.
+// missesAppends reports whether now has writes that tx must not see. n.mu and tx.mu must
+// be held.
 func (tx *Tx) missesAppends(now nameIndex) bool {
 	for name, v := range tx.read {
 		if tx.hasGrown(v, now) && (v.observed || !tx.takesAppends(name, v, now)) {
@@ -199,9 +230,9 @@ func (tx *Tx) missesAppends(now nameIndex) bool {
 	return false
 }
 
-// hasGrown reports whether a table may have got plain appends since the version v.
+// hasGrown reports whether a table may have been written since the version v.
 func (tx *Tx) hasGrown(v readVersion, now nameIndex) bool {
-	if v.lacksAdopted(now.logged.Get(v.id)) {
+	if v.isBehind(now.logged.Get(v.id)) {
 		return true
 	}
 	if tx.mode == localLog {
@@ -220,17 +251,6 @@ func (tx *Tx) hasGrown(v readVersion, now nameIndex) bool {
 	return slices.ContainsFunc(added, func(id string) bool { return !seen.HasAdopted(id, now.origins.Get(id)) })
 }
 
-// checkSeenAll returns an error if a locked table has got rows since tx last read it. A client that
-// drops or replaces the table then would lose rows of which it has no copy.
-func (tx *Tx) checkSeenAll(name string) error {
-	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	if tx.read[name].missed {
-		return errChanged(name)
-	}
-	return nil
-}
-
 // takesAppends reports whether the present segments of a table fit what tx has made of it. v is
 // the version in its snapshot. tx.mu must be held.
 func (tx *Tx) takesAppends(name string, v readVersion, now nameIndex) bool {
@@ -242,7 +262,7 @@ func (tx *Tx) takesAppends(name string, v readVersion, now nameIndex) bool {
 		return false
 	}
 	// It may have deleted rows of segments that are merged by now.
-	return !tx.exclusive[name] || tx.mode == replicatedLog || len(difference(v.segments, now.segments.Get(v.id))) == 0
+	return !tx.exclusive[name] || tx.mode != noLog || len(difference(v.segments, now.segments.Get(v.id))) == 0
 }
 
 // difference returns the ids of a that b lacks.
@@ -255,45 +275,4 @@ func difference(a, b []string) []string {
 		has[id] = true
 	}
 	return slices.DeleteFunc(slices.Clone(a), func(id string) bool { return has[id] })
-}
-
-// withPresentPieces returns an earlier snapshot in which a table has the same rows, but in the
-// pieces that compaction has made of them, so that a transaction can commit a change of it.
-// unchanged is false if the table has another version now, or if these pieces have later rows, too.
-// name may be "". n.mu and tx.mu must be held.
-func (tx *Tx) withPresentPieces(earlier nameIndex, name string) (_ nameIndex, unchanged bool) {
-	n, was := tx.node, earlier.readVersion(name)
-	state := n.catalogue.logged.Get(was.id)
-	if !was.same(n.catalogue.readVersion(name)) || was.lacksAdopted(state) {
-		return earlier, false
-	}
-	setOrDelete(&earlier.logged, was.id, state)
-	isAdopted := func(id string) bool { return state != nil && state.HasAdopted(id, was.origins.Get(id)) }
-	if slices.ContainsFunc(was.segments, isAdopted) {
-		earlier.segments.Set(was.id, slices.DeleteFunc(slices.Clone(was.segments), isAdopted))
-	}
-	if was.id == "" || tx.mode != localLog {
-		return earlier, true
-	}
-	segments, whole := n.catalogue.segmentsUpTo(was.id, was.watermark)
-	earlier.segments.Set(was.id, segments)
-	for _, id := range segments {
-		setOrDelete(&earlier.origins, id, n.catalogue.origins.Get(id))
-	}
-	return earlier, whole
-}
-
-// checkReads returns an error if a table that tx has read has changed, other than by plain appends.
-// tx.mu must be held.
-func (tx *Tx) checkReads(now nameIndex) error {
-	for name, v := range tx.read {
-		if !v.same(now.readVersion(name)) && !tx.canRebase(name, now) {
-			return errChanged(name)
-		}
-	}
-	return nil
-}
-
-func errChanged(name string) error {
-	return fmt.Errorf("%w: table %s has changed since the transaction read it", ErrConflict, name)
 }

@@ -188,8 +188,8 @@ func (n *Node) entriesFor(r entryRequest) []Entry {
 	return entries
 }
 
-// holdAppends takes lockDeferring, lockSchema or lockAppending of a table on the members that
-// answer. After the last, this node has all their segments. Those of the others will be late.
+// holdAppends takes a lock that keeps appends from a table, on the members that answer. After
+// lockAppending, this node has all their segments. Those of the others will be late.
 func (n *Node) holdAppends(ctx context.Context, held *heldLocks, kind, table string) error {
 	var pulling task.Group
 	defer pulling.Wait()

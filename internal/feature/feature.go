@@ -6,7 +6,8 @@ type Feature int
 
 // The features, oldest first.
 const (
-	Log Feature = iota // the commit log is replicated
+	Log        Feature = iota // the commit log is replicated
+	CommitLock                // a commit carries over the appends that were logged beside its transaction
 
 	Count // the number of features
 )

@@ -143,6 +143,7 @@ func (e Edit) taggedFields(old *TableState) (fields []field) {
 	}
 	if e.New != nil {
 		fields = append(fields, loadedFields(LoadedOf(old), e.New.Loaded)...)
+		fields = append(fields, e.Effect.fields()...)
 	}
 	hasSchema := e.New != nil && e.New.Schema != nil
 	if !hasSchema || old != nil && old.Schema == e.New.Schema {
@@ -176,7 +177,7 @@ func readRecordFields(r *codec.Reader) []field {
 		return nil
 	}
 	r.Byte()
-	return readFields(r, func(t tag) bool { return t.isKnown() || t == tagTerms || t == tagRuns })
+	return readFields(r, func(t tag) bool { return t.isKnown() || t == tagTerms || t == tagRuns || t == tagEffect })
 }
 
 // readEditField adds a field to one of the edits that were just read for s.
@@ -187,6 +188,10 @@ func readEditField(value *codec.Reader, t tag, s *State, edits []Edit) {
 		return
 	}
 	if t == tagPatches || t == tagRoles {
+		return
+	}
+	if t == tagEffect {
+		edits[i].Effect = readEffect(value)
 		return
 	}
 	if t == tagLoaded {

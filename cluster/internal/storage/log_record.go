@@ -19,6 +19,7 @@ type Edit struct {
 	// Release, with a nil New, means that the table stays. The log forgets it, because an entry now
 	// says the same.
 	Release bool
+	Effect  Effect
 
 	runs bool // the edit is a delta of a History with tagRuns
 }
@@ -244,6 +245,9 @@ func apply(s *State, record []byte) (*State, []Edit, error) {
 	}
 	if err := r.End(); err != nil {
 		return nil, nil, undecodable(err)
+	}
+	for i := range edits {
+		edits[i].ApplyEffect(s.Tables.Get(edits[i].ID))
 	}
 	next, err := s.with(edits)
 	return next, edits, err

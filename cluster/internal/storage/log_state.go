@@ -54,6 +54,8 @@ type TableState struct {
 	Entry        Entry  // Name and View are empty; zero if the table has never been served
 	OldestSchema uint64 // segments of an earlier SchemaVersion no longer fit the table
 	Vacuumed     uint64 // the last Version that has no deleted values in its pieces
+
+	recent *recent // nil if nothing is known; see Edit.ApplyEffect
 }
 
 // Piece is a table or segment as it was written, in the role of a part of a table in the log. All
@@ -151,9 +153,15 @@ func (s *State) Contradicts(later *State) bool {
 func (s *State) sharing(earlier *State) *State {
 	same := *s
 	for id, t := range s.Tables.All() {
-		if old := earlier.Tables.Get(id); reflect.DeepEqual(old, t) {
+		if old := earlier.Tables.Get(id); old != nil && reflect.DeepEqual(old.stored(), t.stored()) {
 			same.Tables.Set(id, old)
 		}
 	}
 	return &same
+}
+
+// stored returns the part of t that a snapshot of the log has.
+func (t TableState) stored() TableState {
+	t.recent = nil
+	return t
 }

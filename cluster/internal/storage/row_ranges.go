@@ -3,6 +3,7 @@ package storage
 import (
 	"cmp"
 	"encoding/binary"
+	"iter"
 	"slices"
 	"sort"
 
@@ -15,6 +16,9 @@ type RowRange struct {
 	Stream uint64
 	Lo, Hi int64
 }
+
+// Len returns the number of rows.
+func (r RowRange) Len() int64 { return r.Hi - r.Lo }
 
 // RowRanges is a set of rows. Its ranges are sorted, and do not touch. It never changes.
 type RowRanges []RowRange
@@ -57,6 +61,35 @@ func (s RowRanges) ContainsAll(ranges []RowRange) bool {
 	return !slices.ContainsFunc(ranges, func(r RowRange) bool { return !s.Contains(r) })
 }
 
+// Split yields the parts of r in ascending order, and for each whether s has it.
+func (s RowRanges) Split(r RowRange) iter.Seq2[RowRange, bool] {
+	return func(yield func(RowRange, bool) bool) {
+		upTo := func(end int64, has bool) bool {
+			part := RowRange{r.Stream, r.Lo, min(end, r.Hi)}
+			r.Lo = max(r.Lo, part.Hi)
+			return part.Len() <= 0 || yield(part, has)
+		}
+		for _, has := range s.overlapping(r) {
+			if !upTo(has.Lo, false) || !upTo(has.Hi, true) {
+				return
+			}
+		}
+		upTo(r.Hi, false)
+	}
+}
+
+// Within returns the rows of s that other has, too.
+func (s RowRanges) Within(other RowRanges) (both RowRanges) {
+	for _, r := range s {
+		for part, has := range other.Split(r) {
+			if has {
+				both = append(both, part)
+			}
+		}
+	}
+	return both
+}
+
 // Positions returns where the rows of s are among those of a list of ranges, in ascending order.
 func (s RowRanges) Positions(list []RowRange) (positions []int) {
 	first := int64(0)
@@ -71,20 +104,22 @@ func (s RowRanges) Positions(list []RowRange) (positions []int) {
 	return positions
 }
 
-func appendRanges(b []byte, ranges []RowRange) []byte {
-	return appendList(b, ranges, func(b []byte, r RowRange) []byte {
-		return appendNumbers(binary.LittleEndian.AppendUint64(b, r.Stream), uint64(r.Lo), uint64(r.Hi))
-	})
+func appendRanges(b []byte, ranges []RowRange) []byte { return appendList(b, ranges, appendRange) }
+
+func appendRange(b []byte, r RowRange) []byte {
+	return appendNumbers(binary.LittleEndian.AppendUint64(b, r.Stream), uint64(r.Lo), uint64(r.Hi))
 }
 
 func readRanges(in *codec.Reader) []RowRange {
-	return readList(in, func() RowRange {
-		r := RowRange{in.Uint64(), in.Size(), in.Size()}
-		if r.Hi < r.Lo {
-			in.Failf("a range that ends before it begins")
-		}
-		return r
-	})
+	return readList(in, func() RowRange { return readRange(in) })
+}
+
+func readRange(in *codec.Reader) RowRange {
+	r := RowRange{in.Uint64(), in.Size(), in.Size()}
+	if r.Hi < r.Lo {
+		in.Failf("a range that ends before it begins")
+	}
+	return r
 }
 
 func appendNumbers(b []byte, numbers ...uint64) []byte {
