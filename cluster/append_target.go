@@ -105,7 +105,7 @@ func (w *Writer) lockTarget(ctx context.Context) (release func(), err error) {
 
 // lockForWriter takes the locks with which tx, which has none, commits the rows of w.
 func (tx *Tx) lockForWriter(ctx context.Context, w *Writer) error {
-	if !appendsAreBlind(w.schema) || tx.node.AppendsNeedWriteLock() {
+	if !TakesAppends(w.schema) || tx.node.AppendsNeedWriteLock() {
 		if err := tx.lockOrBypass(ctx, w.targetName()); err != nil {
 			return err
 		}

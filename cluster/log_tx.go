@@ -113,7 +113,7 @@ func (tx *Tx) lockCommits(ctx context.Context) error {
 		case c == nil || now.nameOf(c.ID) == "":
 		case now.isRedefined(c) && tx.begin() == localLog: // the commit adopts the segments of the tail
 			err = tx.hold(ctx, lockCompacting, now.nameOf(c.ID))
-		case !tx.holds(lockAppending+now.nameOf(c.ID)) && appendsAreBlind(c.Schema):
+		case !tx.holds(lockAppending+now.nameOf(c.ID)) && TakesAppends(c.Schema):
 			err = tx.hold(ctx, lockCommitting, name)
 		}
 		if err != nil {

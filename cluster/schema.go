@@ -186,10 +186,11 @@ func staysInLog(s *Schema) bool {
 }
 
 // needsTx reports whether rows can be appended only in a transaction. s may be nil.
-func needsTx(s *Schema) bool { return !appendsAreBlind(s) || s != nil && s.History != "" }
+func needsTx(s *Schema) bool { return !TakesAppends(s) || s != nil && s.History != "" }
 
-// appendsAreBlind reports whether new rows are valid whatever other rows there are. s may be nil.
-func appendsAreBlind(s *Schema) bool {
+// TakesAppends reports whether new rows are valid whatever other rows there are, so that inserts
+// need no write lock. s may be nil. TakesAppends is for package engine.
+func TakesAppends(s *Schema) bool {
 	if s == nil {
 		return true
 	}
@@ -199,8 +200,8 @@ func appendsAreBlind(s *Schema) bool {
 }
 
 // AppendsNeedTx reports whether each append to the table commits in a transaction, which
-// Writer.Commit begins if there is none. That takes the table's lock: for an enforced key, a
-// foreign key, a unique index or an identity column, and for a history, but then only to commit.
+// Writer.Commit begins if there is none. That takes the table's write lock for an enforced key, a
+// foreign key, a unique index or an identity column, but not for a history.
 func (t *Table) AppendsNeedTx() bool { return needsTx(t.definition()) }
 
 // Define gives a new table the constraints, defaults and retention of s, whose columns count by

@@ -72,7 +72,7 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (_ *Writer, er
 	if tx != nil {
 		w.publisher, w.buffered = logPublisher(tx.append), true
 	} else if needsTx(w.schema) {
-		w.isBlind = appendsAreBlind(w.schema)
+		w.isBlind = TakesAppends(w.schema)
 		w.publisher, w.buffered = logPublisher(n.appendAlone), !w.isBlind // else it is stored before the lock
 	}
 	if home := storage.HomeOf(t.stored.id); n.isMember(home) {

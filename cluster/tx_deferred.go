@@ -56,15 +56,12 @@ func (tx *Tx) lockForAppend(ctx context.Context, name string) error {
 }
 
 func (tx *Tx) takesBlindAppends(ctx context.Context, name string) bool {
-	if s := tx.node.Snapshot().LoggedSchema(name); s != nil {
-		return appendsAreBlind(s)
+	for {
+		s, err := tx.node.Snapshot().Definition(ctx, name)
+		if !errors.Is(err, ErrStaleSnapshot) || ctx.Err() != nil {
+			return err == nil && TakesAppends(s)
+		}
 	}
-	t, err := tx.node.Table(context.WithValue(ctx, txKey{}, nil), name)
-	if err != nil {
-		return false
-	}
-	defer t.Release()
-	return appendsAreBlind(t.definition())
 }
 
 func withoutHistory(s Schema) *Schema {

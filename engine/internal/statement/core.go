@@ -56,6 +56,7 @@ type Core struct {
 
 	local        *Session
 	transactions sync.Map // the keys are the *Transaction that have something to roll back
+	expiring     sync.Map // has each expiryJob that runs
 	connections  sync.Map // the keys are *Connection
 	temporary    sync.Map // the keys are the temporary schemas of the sessions that have not ended
 	sequences    blocks

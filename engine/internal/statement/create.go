@@ -23,7 +23,7 @@ func (s *statement) createAs(st *syntax.CreateTableAs) (*Result, error) {
 		if st.Replace || st.NoData {
 			return s.createTable(st)
 		}
-		r, err = s.restarting(func() (r *Result, err error) {
+		r, err = s.streamingFiles(func() (r *Result, err error) {
 			name, r, err = s.createTable(st)
 			return r, err
 		})

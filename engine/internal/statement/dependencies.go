@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // A DROP or RENAME shares no lock with a statement that makes a dependent. Instead each has a
@@ -67,27 +66,6 @@ func (s *statement) guarded(seen dependents, change func(context.Context) error)
 	}
 	s.core.Node.Guard(s.ctx, seen.check)
 	return nil
-}
-
-// replanning calls f, and undoes it and calls it again while it meets new dependents.
-func (s *statement) replanning(f func() (*Result, error)) (*Result, error) {
-	undo := func() {}
-	if tx := cluster.TxOf(s.ctx); tx != nil {
-		before := tx.Savepoint()
-		defer tx.Release(before)
-		undo = func() { tx.RollbackTo(before) }
-	}
-	var limit task.RestartLimit
-	for warned := s.countWarnings(); ; s.keepWarnings(warned) {
-		r, err := f()
-		if !errors.Is(err, errNewDependent) || s.ctx.Err() != nil {
-			return r, err
-		}
-		if err := limit.Check(err); err != nil {
-			return nil, err
-		}
-		undo()
-	}
 }
 
 // need makes the transaction of ctx, if there is one, fail at its commit if others have dropped or

@@ -17,7 +17,7 @@ import (
 // drop drops all objects of st with what depends on them, or none. Without a majority, where a
 // transaction changes only one table, it checks all names and then drops them in turn.
 func (s *statement) drop(st *syntax.Drop) (*Result, error) {
-	return s.replanning(func() (*Result, error) { return s.tryDrop(st) })
+	return s.retry(isNewDependent, func() (*Result, error) { return s.tryDrop(st) })
 }
 
 func (s *statement) tryDrop(st *syntax.Drop) (*Result, error) {

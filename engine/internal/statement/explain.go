@@ -95,7 +95,7 @@ func (s *statement) explainSteps(
 func (s *statement) explainedPlan(st *syntax.Explain) (plan.Node, error) {
 	q := st.Query
 	if st.Change != nil {
-		t, err := s.planner.changed(s.ctx, st.Change.Table)
+		t, err := s.planner.changed(s.ctx, st.Change.Table, "EXPLAIN")
 		if err != nil {
 			return nil, s.at(st.Change.Table, err)
 		}

@@ -13,7 +13,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // bindTables binds q, and reads of its files only what it needs.
@@ -57,22 +56,12 @@ func (pl *planner) FirstValue(call string, v column.Value) column.Value {
 	return v
 }
 
-// restarting runs a statement that changes nothing unless it succeeds, and so can take the rows of
+// streamingFiles runs a statement that changes nothing unless it succeeds, and so can take the rows of
 // a file while they are read. run must leave the tables to its caller.
-func (s *statement) restarting(run func() (*Result, error)) (*Result, error) {
+func (s *statement) streamingFiles(run func() (*Result, error)) (*Result, error) {
 	s.restarts = true
-	var limit task.RestartLimit
-	for warned := s.countWarnings(); ; s.keepWarnings(warned) {
-		r, err := run()
-		if s.planner.tables.files.Ended(err) {
-			if err := limit.Check(err); err != nil {
-				return nil, err
-			}
-			continue
-		}
-		Warn(s.ctx, s.planner.tables.files.Warnings()...)
-		return r, err
-	}
+	defer func() { Warn(s.ctx, s.planner.tables.files.Warnings()...) }()
+	return s.retry(s.fileNeedsRerun, run)
 }
 
 // materializedResult is a table with the rows of a plan, and what the binder knows of them.

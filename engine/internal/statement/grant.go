@@ -40,7 +40,7 @@ func (s *statement) changeRights(st *syntax.ChangeRights) (*Result, error) {
 		case *syntax.ReassignOwned:
 			return orError(done("owners changed"), s.reassignOwned(body))
 		}
-		return s.replanning(func() (*Result, error) { return s.dropOwned(st.Body.(*syntax.DropOwned)) })
+		return s.retry(isNewDependent, func() (*Result, error) { return s.dropOwned(st.Body.(*syntax.DropOwned)) })
 	})
 }
 

@@ -16,8 +16,8 @@ import (
 )
 
 // LOAD … WITH (once) commits its new files in batches. The transaction of a batch appends as any
-// other does, and needs the table's lock only at its end, to record the files. If another loader
-// has recorded one of them by then, the batch starts again without it.
+// other does, and its commit records the files. If another loader has recorded one of them by then,
+// the batch starts again without it.
 
 // A batch ends with the file that reaches one of these limits.
 const (

@@ -103,7 +103,7 @@ func (m *modifier) restoresMaterialized() bool {
 // openMaterialized is openWriter for such an INSERT. It needs the right and the lock of a refresh.
 func (m *modifier) openMaterialized() (err error) {
 	if m.tx == nil {
-		return errNotPlain
+		return cluster.ErrReplaced // it was a table when the statement began
 	} else if err := m.tx.Lock(m.ctx, m.name); err != nil {
 		return err
 	} else if err := m.allow(access.Own, m.name); err != nil {

@@ -3,7 +3,6 @@ package statement
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math"
 	"slices"
 	"strings"
@@ -23,38 +22,10 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// errNotPlain says that an INSERT needs a transaction. It has done nothing yet.
-var errNotPlain = errors.New("the table has enforced constraints")
-
-// modify runs a statement that changes rows. Only a plain INSERT goes without a transaction.
+// modify runs a statement that changes rows.
 func (s *statement) modify(st *syntax.Change) (*Result, error) {
-	if r, err := s.insertVersion(st); err != errNotPlain {
-		return r, err
-	}
 	return s.modifyWith(st, (*modifier).write)
 }
-
-// insertVersion runs an INSERT … VALUES into a table with a history outside a transaction, so that
-// it can join a group commit. It does not share the schema, because that commit takes the write
-// lock. After a change of the table it returns errNotPlain, as it does for all other statements.
-func (s *statement) insertVersion(st *syntax.Change) (*Result, error) {
-	if !st.OnlyValues() || cluster.TxOf(s.ctx) != nil || !s.now().HasVersions() {
-		return nil, errNotPlain
-	}
-	name, err := s.nameOf(st.Table.Name)
-	if err != nil || !hasHistory(s.now().LoggedSchema(name)) {
-		return nil, errNotPlain
-	}
-	warned := s.countWarnings()
-	r, err := (&modifier{statement: s, st: st, name: name, mayLock: true}).run((*modifier).write)
-	if errors.Is(err, cluster.ErrConflict) || errors.Is(err, cluster.ErrReplaced) {
-		s.keepWarnings(warned)
-		return nil, errNotPlain
-	}
-	return r, err
-}
-
-func hasHistory(s *cluster.Schema) bool { return s != nil && s.History != "" }
 
 // modifyWith is modify with a function that applies the rows of the bound query.
 func (s *statement) modifyWith(st *syntax.Change, write func(*modifier, plan.Node) error) (*Result, error) {
@@ -62,47 +33,13 @@ func (s *statement) modifyWith(st *syntax.Change, write func(*modifier, plan.Nod
 		onDelete := func(k childKey) (string, bool) { return k.OnDelete, true }
 		return s.truncate(&syntax.Truncate{Tables: []syntax.Ref{st.Table}}, access.Delete, onDelete)
 	}
-	isAppend := false
 	run := func(tx *cluster.Tx, name string) (*Result, error) {
-		m := &modifier{statement: s, st: st, tx: tx, name: name, isAppend: isAppend}
-		r, err := m.run(write)
-		isAppend = m.isAppend && tx == nil // a retry locks what it reads
-		return r, err
+		return (&modifier{statement: s, st: st, tx: tx, name: name}).run(write)
 	}
 	if !st.Appends {
 		return s.change(st.Table, false, run)
 	}
-	return s.appending(st.Table, run)
-}
-
-// appending runs f, which appends to a table and gets its exact name. Outside a transaction tx is
-// nil, and ALTER TABLE waits for f unless s yields. If f then returns errNotPlain, it runs again in
-// a transaction.
-func (s *statement) appending(table syntax.Ref, f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
-	plain := func() (*Result, error) {
-		name, err := s.nameOf(table.Name)
-		if err != nil {
-			return nil, s.at(table, err)
-		}
-		if s.yields {
-			return f(nil, name)
-		}
-		release, err := s.core.Node.ShareSchema(s.ctx, name)
-		if err != nil {
-			return nil, s.at(table, err)
-		}
-		defer release()
-		if err := s.recheck(); err != nil {
-			return nil, err
-		}
-		return f(nil, name)
-	}
-	if cluster.TxOf(s.ctx) == nil {
-		if r, err := plain(); err != errNotPlain {
-			return r, err
-		}
-	}
-	return s.changeWith((*cluster.Tx).LockLocal, table, f)
+	return s.inserting(st.Table, st.InsertsQuery(), run)
 }
 
 // truncate deletes all rows of some tables, in one transaction. It reads none of them. For action,
@@ -116,7 +53,7 @@ func (s *statement) truncate(
 		r := &Result{}
 		s.planner.tables.locks = true
 		for refs := slices.Clone(st.Tables); len(refs) > 0; refs = refs[1:] {
-			t, err := s.planner.changed(s.ctx, refs[0])
+			t, err := s.planner.changed(s.ctx, refs[0], "TRUNCATE")
 			if err == nil {
 				err = s.allow(needed, t.Name())
 			}
@@ -168,8 +105,8 @@ func (s *statement) empty(tx *cluster.Tx, t *cluster.Table, restart bool) (err e
 	return nil
 }
 
-// changed returns a table that the statement changes.
-func (pl *planner) changed(ctx context.Context, ref syntax.Ref) (*cluster.Table, error) {
+// changed returns a table that a kind of statement changes.
+func (pl *planner) changed(ctx context.Context, ref syntax.Ref, kind string) (*cluster.Table, error) {
 	name, err := pl.session.resolve(pl.tables.snapshot(), ref.Name)
 	if err == nil {
 		err = pl.tables.lock(ctx, name)
@@ -177,6 +114,7 @@ func (pl *planner) changed(ctx context.Context, ref syntax.Ref) (*cluster.Table,
 	if err != nil {
 		return nil, err
 	}
+	pl.spareUnread(ctx, name, kind)
 	t, err := pl.core.Node.Table(ctx, name)
 	if err != nil {
 		return nil, err
@@ -232,9 +170,6 @@ type modifier struct {
 	name   string
 	table  *cluster.Table // nil if the statement only appends
 	target *syntax.Target
-
-	mayLock  bool // see insertVersion
-	isAppend bool // the session has no transaction, and the table needs no lock before the commit
 
 	matched   cluster.RowSet // the rows with an id; without an updater, all of them are deleted
 	updater   *load.Updater  // nil unless there are Patched columns
@@ -321,7 +256,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		m.target = newTarget(m.w.Fields(), m.w.Kinds(), m.w.Schema())
 		m.target.Declaration = m.w.Declared
 		m.target.Name = m.name
-	} else if m.table, err = m.planner.changed(m.ctx, m.st.Table); err != nil {
+	} else if m.table, err = m.planner.changed(m.ctx, m.st.Table, m.st.Kind); err != nil {
 		return nil, m.at(m.st.Table, err)
 	} else {
 		m.target = targetOf(m.table)
@@ -355,23 +290,10 @@ func (m *modifier) openWriter() (err error) {
 	if m.w, err = m.core.loader.Open(m.ctx, load.Target{Name: m.name, Mode: load.Append}); err != nil {
 		return m.noTable(m.st.Table, err)
 	}
-	schema := m.w.Schema()
-	takesTurns := m.st.InsertsQuery() && serializesInserts(schema)
-	if m.tx == nil {
-		m.isAppend = m.w.Plain()
-		mustNotLock := hasHistory(schema) && !m.mayLock
-		if !m.isAppend || takesTurns || mustNotLock {
-			return errNotPlain
-		}
-	} else if takesTurns {
-		m.planner.tables.target, m.planner.tables.peeks = m.name, m.isAppend
+	if m.tx == nil && !m.w.Plain() { // the statement yields, and has lost a race with ALTER TABLE
+		return m.at(m.st.Table, cluster.ErrReplaced)
 	}
-	if m.mayLock {
-		if err := m.recheck(); err != nil { // nothing has kept the table from being replaced
-			return err
-		}
-	}
-	if schema != nil {
+	if schema := m.w.Schema(); schema != nil {
 		m.next = max(schema.NextIdentity, 1)
 		m.warnOfEarlyExpiry(m.name, schema)
 	}

@@ -95,7 +95,11 @@ func (pl *planner) table(ctx context.Context, ref sql.TableRef, allow readCheck)
 	if err != nil {
 		return nil, err
 	}
-	return pl.tables.open(ctx, name)
+	t, err := pl.tables.open(ctx, name)
+	if err == nil {
+		pl.noteQuery(name)
+	}
+	return t, err
 }
 
 // lookUp calls f, which asks for the tables of a statement. If one of them is gone before f asks

@@ -26,7 +26,7 @@ func (s *statement) rename(st *syntax.Rename) (*Result, error) {
 	if err := s.checkAltered(ref, st.Materialized); err != nil {
 		return nil, err
 	}
-	return s.replanning(func() (*Result, error) {
+	return s.retry(isNewDependent, func() (*Result, error) {
 		p, err := s.planRename(st, ref)
 		if err != nil {
 			return nil, err

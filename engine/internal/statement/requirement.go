@@ -72,7 +72,7 @@ func (s *statement) lockRequired() error {
 		if name, err := s.objectIn(s.now(), r.kind, r.ref); err == nil {
 			lock := tx.Lock
 			if r.anyOf == access.Own && names.Table.Has(name) {
-				lock = tx.LockSchema // open inserts need the write lock, so they must end first
+				lock = tx.LockSchema // open inserts may yet need the write lock, so they must end first
 			}
 			if err := lock(s.ctx, name); err != nil {
 				return err

@@ -79,15 +79,50 @@ func (c *Core) expire() {
 		return
 	}
 	for name := range histories {
-		err := task.Run(func() error { return c.expireVersions(ctx, name, now) })
+		c.startExpiry(expiryJob{table: name, versions: true}, now)
+	}
+	for _, name := range tables {
+		c.startExpiry(expiryJob{table: name}, now)
+	}
+}
+
+// expiryJob removes the old rows of a table, or its old versions.
+type expiryJob struct {
+	table    string
+	versions bool
+}
+
+// expiryPatience is how long a job holds up the next one. It may be waiting for a lock.
+const expiryPatience = time.Second
+
+// startExpiry starts a job, unless it still runs from an earlier round. Close waits for it.
+func (c *Core) startExpiry(job expiryJob, now time.Time) {
+	ctx, end, err := c.Begin(context.Background())
+	if err != nil {
+		return
+	}
+	if _, runs := c.expiring.LoadOrStore(job, nil); runs {
+		end()
+		return
+	}
+	running, done := context.WithCancel(ctx)
+	go func() {
+		defer end()
+		defer done()
+		defer c.expiring.Delete(job)
+		c.runExpiry(ctx, job, now)
+	}()
+	task.Sleep(running, expiryPatience)
+}
+
+func (c *Core) runExpiry(ctx context.Context, job expiryJob, now time.Time) {
+	if job.versions {
+		err := task.Run(func() error { return c.expireVersions(ctx, job.table, now) })
 		if err != nil && !errors.Is(err, cluster.ErrConflict) {
 			c.expiryFailed(ctx, "old versions are not removed", "error", names.Show(err.Error()))
 		}
-	}
-	for _, name := range tables {
-		if err := task.Run(func() error { return c.expireRows(ctx, name, now) }); err != nil {
-			c.expiryFailed(ctx, "retention has not deleted the old rows", "table", name, "error", err.Error())
-		}
+	} else if err := task.Run(func() error { return c.expireRows(ctx, job.table, now) }); err != nil {
+		c.expiryFailed(ctx, "retention has not deleted the old rows", "table", job.table, "error", err.Error())
 	}
 }
 
@@ -107,7 +142,7 @@ func (c *Core) expireRows(ctx context.Context, name string, now time.Time) error
 	defer func() { s.planner.tables.release() }()
 	var policy retention
 	var cutoff string
-	r, err := s.change(syntax.Ref{Name: names.Absolute(name)}, false, func(_ *cluster.Tx, name string) (*Result, error) {
+	r, err := s.changeWith((*cluster.Tx).LockForMaintenance, syntax.Ref{Name: names.Absolute(name)}, func(_ *cluster.Tx, name string) (*Result, error) {
 		t, err := c.Node.Table(s.ctx, name) // under the lock, because ALTER may change the options
 		if err != nil {
 			return nil, err

@@ -157,6 +157,9 @@ func (c *Core) checkPlanner(ctx context.Context, v violation, given plan.Table, 
 	pl := session.newPlanner(ReadOnly(ctx))
 	// The locks of foreign keys keep their tables consistent; see foreign_keys.go.
 	pl.tables.peeks = true
+	if tx := pl.tables.tx; tx != nil && v.ofKey { // its snapshot may be older than the lock
+		pl.tables.taken = new(tx.Preview(true))
+	}
 	if s := writerOf(ctx).statement; s != nil { // NOW() must be that of the new rows
 		pl.calls = maps.Clone(s.planner.calls)
 	}

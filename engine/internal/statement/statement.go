@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/govalue"
@@ -137,7 +136,7 @@ type statement struct {
 	end     func()
 	session *Session
 
-	restarts bool // see restarting
+	restarts bool // see streamingFiles
 	consumes bool // the statement has read rows of its client, and so cannot be retried
 	yields   bool // see Ingest.Yields
 	retrying bool // the statement is retried because others replaced its table
@@ -164,6 +163,8 @@ func (s *statement) run(st syntax.Statement) (*Result, error) {
 		}
 		return s.rowsOf(n, s.end)
 	}
+	_, exports := st.(*syntax.Copy)
+	s.planner.tables.copies = exports || st.Properties().Access == syntax.Writes
 	if c, ok := st.(*syntax.Copy); ok && s.session.Client != nil {
 		return s.copyRows(c, s.session.Client.Copy, s.end)
 	}
@@ -171,43 +172,15 @@ func (s *statement) run(st syntax.Statement) (*Result, error) {
 		st = syntax.WithHome(st)
 	}
 	defer s.end()
-	return s.runWithRetries(st)
-}
-
-// retryTime is how long after its first failure a write is retried while nodes are unavailable.
-const retryTime = 6 * time.Second
-
-// runWithRetries runs a statement. It retries it if it failed because a node was lost while it
-// changed tables, or because others replaced its table. It has changed nothing then.
-func (s *statement) runWithRetries(st syntax.Statement) (*Result, error) {
-	warned, p := s.countWarnings(), st.Properties()
-	retryable := p.Retryable && (s.session.Client == nil || !p.Uploads)
-	var limit task.RestartLimit
-	for failed := (time.Time{}); ; {
-		changed := s.core.Node.Changed()
-		r, err := s.dispatch(st)
-		s.planner.tables.release()
-		if s.session.Tx.Open() {
-			return r, err
+	isFirst := true
+	return s.retry(s.isInterrupted(st.Properties()), func() (*Result, error) {
+		if !isFirst {
+			s.planner = s.session.newPlanner(s.ctx)
 		}
-		s.retrying = errors.Is(err, cluster.ErrReplaced) && p.RetryOnConflict
-		if !s.retrying {
-			if failed = cmp.Or(failed, time.Now()); !errors.Is(err, cluster.ErrUnavailable) || !retryable || time.Since(failed) > retryTime {
-				return r, err
-			}
-			select {
-			case <-changed:
-			case <-time.After(200 * time.Millisecond):
-			case <-s.ctx.Done():
-				return r, err
-			}
-		}
-		if err := limit.Check(err); err != nil {
-			return nil, err
-		}
-		s.planner = s.session.newPlanner(s.ctx)
-		s.keepWarnings(warned)
-	}
+		isFirst = false
+		defer func() { s.planner.tables.release() }()
+		return s.dispatch(st)
+	})
 }
 
 // dispatch runs a statement that returns no rows of tables.
@@ -255,7 +228,7 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 		if !objstore.Is(st.Path.Name) && destination.InPlace(st.Path.Name) {
 			return s.copyTo(st)
 		}
-		return s.restarting(func() (*Result, error) { return s.copyTo(st) })
+		return s.streamingFiles(func() (*Result, error) { return s.copyTo(st) })
 	case syntax.BackupStatement:
 		return s.runBackup(st)
 	case *syntax.Explain:
@@ -446,10 +419,7 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 	if !st.Append {
 		return s.loadNewTable(st, in)
 	}
-	return s.appending(st.Table, func(tx *cluster.Tx, name string) (*Result, error) {
-		if tx == nil && s.appendsInTransaction(name) {
-			return nil, errNotPlain
-		}
+	return s.inserting(st.Table, false, func(tx *cluster.Tx, name string) (*Result, error) {
 		st := new(*st)
 		subset, err := s.bindList(tx, name, st, in)
 		if err != nil {
@@ -459,17 +429,6 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 		s.warnOfEarlyExpiry(name, s.now().LoggedSchema(name))
 		return s.loadInput(st, name, in, subset)
 	})
-}
-
-// appendsInTransaction reports whether an append to a table takes its lock. If the table cannot be
-// opened, the append will say so.
-func (s *statement) appendsInTransaction(name string) bool {
-	t, err := s.peek(name)
-	if err != nil {
-		return false
-	}
-	defer t.Release()
-	return t.AppendsNeedTx()
 }
 
 // copyRows returns the rows that a COPY writes. It calls end when they are computed. If there are
@@ -504,7 +463,7 @@ func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {
 		return nil, err
 	}
 	defer rows.Close()
-	rows.End = nil // see restarting
+	rows.End = nil // see streamingFiles
 	rows.SetDialect(s.session.Settings().Dialect)
 	r, err := rows.Export(s.ctx, s.session.CopyOf(st), file, s.core.Runner.ThreadsFor(s.ctx))
 	if err != nil && rows.Err() == nil {

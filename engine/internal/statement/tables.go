@@ -21,8 +21,11 @@ type Tables struct {
 	tx     *cluster.Tx // the transaction whose changes the statement sees; may be nil
 	peeks  bool        // tx does not come to depend on the tables
 	locks  bool        // tx locks each table before it is read
-	target string      // "", or the table of an INSERT in tx; see insert_target.go
+	target string      // "", or the table of an INSERT in tx; see write_kind.go
 	locked []string    // the tables whose locks tx has asked for
+
+	notesSources bool // the tables at which tx peeks are its sources; see queryAppend
+	copies       bool // the statement writes what it reads
 
 	mu    sync.Mutex
 	taken *cluster.Snapshot // nil until the first table is looked up

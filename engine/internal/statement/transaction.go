@@ -14,7 +14,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // ErrTxDone is the error of a statement whose transaction has ended.
@@ -146,6 +145,7 @@ func (t *Transaction) do(ctx context.Context, writes bool, f func(context.Contex
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	defer t.freeIfAborted()
 	switch {
 	case t.aborted.Load():
 		return errAborted
@@ -366,8 +366,11 @@ func (s *statement) change(table syntax.Ref, alters bool, f func(tx *cluster.Tx,
 func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) error, table syntax.Ref, f func(*cluster.Tx, string) (*Result, error)) (*Result, error) {
 	return s.transact(table, func(tx *cluster.Tx) (*Result, error) {
 		name, err := s.nameOf(table.Name)
-		if err == nil {
-			err = lock(tx, s.ctx, name)
+		for locked := ""; err == nil && name != locked; { // after a wait, the name may mean another table
+			if err = lock(tx, s.ctx, name); err == nil {
+				locked = name
+				name, err = s.nameOf(table.Name)
+			}
 		}
 		for i := 0; err == nil && i < len(s.lockFirst); i++ { // a read may pin the snapshot, so locks come first
 			err = s.planner.tables.lock(s.ctx, s.lockFirst[i])
@@ -385,12 +388,13 @@ func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result
 		s.renewPlanner(s.planner.tables.locks)
 		return locked(tx)
 	}
-	ctx, warned := s.ctx, s.countWarnings()
-	attempt := func(again bool) (*Result, error) {
+	ctx, again := s.ctx, false
+	return s.retry(s.isConflict, func() (*Result, error) {
 		tx := s.core.Node.Begin()
 		defer func() { tx.Rollback(); s.ctx = ctx }()
 		s.ctx = tx.Context(ctx)
 		s.renewPlanner(again) // a retry locks what it reads, or busy writers could starve it
+		again = true
 		r, err := locked(tx)
 		if err != nil {
 			return nil, err
@@ -400,18 +404,7 @@ func (s *statement) transact(table syntax.Ref, locked func(*cluster.Tx) (*Result
 			return nil, s.at(table, err)
 		}
 		return r, nil
-	}
-	var limit task.RestartLimit
-	for again := false; ; again = true {
-		r, err := attempt(again)
-		if !errors.Is(err, cluster.ErrConflict) || ctx.Err() != nil || s.consumes {
-			return r, err
-		}
-		if err := limit.Check(err); err != nil {
-			return nil, err
-		}
-		s.keepWarnings(warned)
-	}
+	})
 }
 
 // renewPlanner makes s look up its tables again, and lock them if locks is set.
@@ -422,8 +415,9 @@ func (s *statement) renewPlanner(locks bool) {
 		}
 	}
 	s.planner.tables.release()
+	copies := s.planner.tables.copies
 	s.planner = s.session.newPlanner(s.ctx)
-	s.planner.tables.locks = locks
+	s.planner.tables.locks, s.planner.tables.copies = locks, copies
 }
 
 // lock takes the write lock of a table that exists. That moves the snapshot forward.

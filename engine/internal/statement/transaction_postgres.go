@@ -21,8 +21,27 @@ func (t *Transaction) followsPostgres() bool { return t != nil && t.isolation.Lo
 // ROLLBACK TO. Session.Run does that after an error, and a protocol does it after its own. t may be
 // nil.
 func (t *Transaction) Fail() {
-	if t.followsPostgres() {
-		t.aborted.Store(true)
+	if !t.followsPostgres() {
+		return
+	}
+	t.aborted.Store(true)
+	if t.mu.TryLock() { // else the running statement does it
+		defer t.mu.Unlock()
+		t.freeIfAborted()
+	}
+}
+
+// freeIfAborted frees the locks of an aborted transaction that no savepoint needs. t.mu must be held.
+func (t *Transaction) freeIfAborted() {
+	switch {
+	case t.tx == nil || !t.aborted.Load():
+	case len(t.savepoints) == 0:
+		t.tx.Rollback()
+		t.advisory.Load().keepFirst(0)
+	default:
+		last := t.savepoints[len(t.savepoints)-1]
+		t.tx.AbortTo(last.at)
+		t.advisory.Load().keepFirst(last.locks)
 	}
 }
 
@@ -68,8 +87,9 @@ func (t *Transaction) level() string {
 	return "serializable"
 }
 
-// seesLatest reports whether t is READ COMMITTED: each statement has a snapshot of its own.
-func (t *Transaction) seesLatest() bool { return strings.HasSuffix(t.level(), "committed") }
+// seesLatest reports whether t is READ COMMITTED: each statement has a snapshot of its own. t may
+// be nil.
+func (t *Transaction) seesLatest() bool { return t != nil && strings.HasSuffix(t.level(), "committed") }
 
 // refresh ends the snapshot of a statement, if t is READ COMMITTED.
 func (t *Transaction) refresh() error {

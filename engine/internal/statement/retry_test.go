@@ -13,8 +13,8 @@ import (
 func TestNestedRestartsEndTogether(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, runs := &statement{ctx: t.Context()}, 0
-		_, err := s.replanning(func() (*Result, error) {
-			return s.replanning(func() (*Result, error) {
+		_, err := s.retry(isNewDependent, func() (*Result, error) {
+			return s.retry(isNewDependent, func() (*Result, error) {
 				runs++
 				time.Sleep(time.Second)
 				return nil, errNewDependent
