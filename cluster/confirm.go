@@ -17,6 +17,25 @@ type chunkBits []byte
 
 func (b chunkBits) has(i int) bool { return i/8 < len(b) && b[i/8]>>(i%8)&1 == 1 }
 
+// hasAll reports whether the first n bits are 1.
+func (b chunkBits) hasAll(n int) bool {
+	for i := range n {
+		if !b.has(i) {
+			return false
+		}
+	}
+	return true
+}
+
+// union returns the bits that b or other has. It may change b.
+func (b chunkBits) union(other chunkBits) chunkBits {
+	b = append(b, make(chunkBits, max(0, len(other)-len(b)))...)
+	for i, bits := range other {
+		b[i] |= bits
+	}
+	return b
+}
+
 // bitsOf returns a bit for each chunk of c: 1 if it is here.
 func bitsOf(c *content) chunkBits {
 	bits := make(chunkBits, (len(c.manifest.Chunks)+7)/8)
@@ -95,14 +114,19 @@ func (n *Node) askDurableChunks(ctx context.Context, id string, members []Member
 // killed or very slow while a table was loaded may have removed its part before the entry came. So
 // the coordinator of a load asks the others before it acknowledges it.
 
-// durableReplicas returns the number of members on which every chunk of a table is safe, and why a
-// member does not answer.
-func (n *Node) durableReplicas(ctx context.Context, s *stored, members []Member) (nodes int, err error) {
+// replicaCount is what the members have confirmed of a table.
+type replicaCount struct {
+	copies  int                  // the number of members on which every chunk is safe
+	holders map[string]chunkBits // see askDurableChunks
+}
+
+// durableReplicas asks members what is safe of a table. The error says why one does not answer.
+func (n *Node) durableReplicas(ctx context.Context, s *stored, members []Member) (replicaCount, error) {
 	kept, err := n.askDurableChunks(ctx, s.id, members)
 	if s.manifest() == nil { // a small segment that could not be stored
-		return 0, err
+		return replicaCount{holders: kept}, err
 	}
-	nodes = len(kept)
+	nodes := len(kept)
 	for c := range s.manifest().Chunks {
 		safe := 0
 		for _, b := range kept {
@@ -115,15 +139,15 @@ func (n *Node) durableReplicas(ctx context.Context, s *stored, members []Member)
 	if errors.Is(err, ErrNoTable) {
 		err = nil
 	}
-	return nodes, err
+	return replicaCount{nodes, kept}, err
 }
 
 // confirm returns an error that wraps ErrUnavailable if the new table s is safe on fewer than
 // copies nodes, and on how many it is.
-func (n *Node) confirm(ctx context.Context, s *stored, copies int) (nodes int, err error) {
+func (n *Node) confirm(ctx context.Context, s *stored, copies int) (nodes replicaCount, err error) {
 	nodes, err = n.durableReplicas(ctx, s, staying(n.Members()))
 	switch {
-	case nodes >= copies:
+	case nodes.copies >= copies:
 		return nodes, nil
 	case err != nil:
 		return nodes, fmt.Errorf("%w: %w", ErrUnavailable, err)
@@ -132,7 +156,7 @@ func (n *Node) confirm(ctx context.Context, s *stored, copies int) (nodes int, e
 }
 
 // liveReplicas returns on how many members all chunks of s are safe, even if ctx has ended.
-func (n *Node) liveReplicas(ctx context.Context, s *stored) int {
+func (n *Node) liveReplicas(ctx context.Context, s *stored) replicaCount {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
 	defer cancel()
 	nodes, _ := n.durableReplicas(ctx, s, staying(n.Members())) // one that does not answer does not count

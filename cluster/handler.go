@@ -46,6 +46,7 @@ const (
 	kindLogIndex  = "log index"  // Fetch: nothing; LogStatus.Applied
 	kindPiece     = "piece"      // Fetch: the id of a piece and the blocks of its load; nothing
 	kindEntries   = "entries"    // Fetch: an entryRequest; entries
+	kindSegments  = "segments"   // Fetch: a segmentRequest; a segmentReply
 	kindRevision  = "revision"   // Fetch: a revisionID; a state with that table
 	kindNulls     = "nulls"      // Fetch: a piece, a chunk, and the gaps between rows; see Table.countNulls
 
@@ -196,6 +197,8 @@ func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out fu
 		return n.evictIfFull(n.receivePiece(ctx, request))
 	case kindEntries:
 		return reply(n.serveEntries(request))
+	case kindSegments:
+		return reply(n.serveSegments(request))
 	case kindNulls:
 		return reply(n.serveNulls(ctx, request))
 	case kindRevision:

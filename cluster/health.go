@@ -78,10 +78,16 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 	for _, t := range n.findLogged(func(t *storage.TableState, e Entry) bool { return storage.HasValues(e) && len(t.Chunks) == 0 }) {
 		h.Tables = append(h.Tables, TableHealth{Name: t.name, Copies: max(t.entry.Replicas, 1)})
 	}
-	for _, e := range n.livePieces() {
+	pieces := n.livePieces()
+	n.completeReports(ctx, pieces, members, reports)
+	for _, e := range pieces {
 		err := n.tableHealth(ctx, e, members, reports, &h)
-		if err != nil && !errors.Is(err, ErrNoTable) {
-			h.Tables = append(h.Tables, TableHealth{Name: n.nameOf(e.ID), Err: err})
+		if err == nil || !n.isLive(e.ID) {
+			continue
+		}
+		h.Tables = append(h.Tables, TableHealth{Name: e.table, Err: err})
+		if errors.Is(err, ErrNoValue) { // no live node has even the manifest
+			h.FewestReplicas = 0
 		}
 	}
 	_, changed := n.provisionalChanges()
@@ -94,6 +100,43 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 		h.FewestReplicas = min(n.replicas, len(members))
 	}
 	return h, ctx.Err()
+}
+
+// completeReports asks the members for the pieces that their reports lack. Nodes do not learn of a
+// piece or its end at the same moment, but they store it before and retain it afterwards.
+func (n *Node) completeReports(ctx context.Context, pieces []livePiece, members []Member, reports []report) {
+	var asking task.Group
+	for i, r := range reports {
+		var ids []string
+		for _, p := range pieces {
+			if _, reported := r.have[p.ID]; !reported && r.err == nil {
+				ids = append(ids, p.ID)
+			}
+		}
+		asking.Go(func() error { return n.askPieces(ctx, members[i], ids, r.have) })
+	}
+	_ = asking.Wait() // an error counts as no chunks
+}
+
+// maxAskedPieces keeps a request of kindHave below maxRequest.
+const maxAskedPieces = 4096
+
+// askPieces adds the chunks that a member has of some pieces to have.
+func (n *Node) askPieces(ctx context.Context, m Member, ids []string, have map[string]chunkBits) error {
+	for some := range slices.Chunk(ids, maxAskedPieces) {
+		b, err := n.call(ctx, m, kindHave, []byte(strings.Join(some, idSeparator)))
+		if err != nil {
+			return atMember(m, err)
+		}
+		answer := codec.Reader{B: b}
+		for _, id := range some {
+			have[id] = have[id].union(answer.Bytes())
+		}
+		if answer.End() != nil {
+			return atMember(m, ErrGarbled)
+		}
+	}
+	return nil
 }
 
 // joinSegments adds the health of segments to that of their tables. They have the same name.
@@ -119,7 +162,11 @@ func (n *Node) tableHealth(ctx context.Context, e livePiece, members []Member, r
 	}
 	defer t.Release()
 	placed := n.placementOf(e, members)
-	all := TableHealth{Name: t.name, Chunks: t.Chunks(), Copies: max(e.Replicas, 1)}
+	all := TableHealth{Name: e.table, Chunks: t.Chunks(), Copies: max(e.Replicas, 1)}
+	if !n.isLive(e.ID) { // its rows have moved, so nodes may have removed it
+		h.Tables = append(h.Tables, all)
+		return nil
+	}
 	for c, chunk := range t.content.manifest.Chunks {
 		copies := 0
 		homes := placed.homes(chunk)

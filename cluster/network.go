@@ -213,11 +213,15 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 		return err
 	}
 	n.startDiskWatch()
+	isNew := n.backend.ClusterID() == ""
 	n.joining.Store(true)
 	err = net.Serve(ctx, (*handler)(n))
 	n.joining.Store(false)
 	if err != nil {
 		return err
+	}
+	if isNew { // further nodes may follow, which would move the chunks again
+		n.missed.Clear()
 	}
 	n.startRepair(repairDelay)
 	if err := n.startLog(ctx); err != nil {

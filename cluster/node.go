@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -74,6 +75,8 @@ type Node struct {
 	joining         atomic.Bool // the Network is fetching the entries of the others
 	pace            scrubPace
 	underReplicated underReplicated
+	missed          sync.Map // when an entry came without its values, by its id; see copyMissed
+	pulled          sync.Map // the arrivals of each node whose segments are here, by its id
 
 	checkKeys     KeyCheck
 	checkRows     RowCheck
@@ -95,6 +98,7 @@ type Node struct {
 	change        sync.Mutex // held while the catalogue is changed, on disk and in memory
 	mu            sync.RWMutex
 	catalogue     catalogue
+	arrivals      arrivals
 	streams       map[string]storage.RowRange // the last rows that it has appended, by the id of the table
 	tablesChanged chan struct{}               // closed when there is a new table or a new name
 	tables        map[string]*stored          // keyed by id; nil once closed
@@ -117,6 +121,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{tables: map[string]*stored{}, prepared: map[string]*prepared{}, replicas: max(o.Replicas, 1), commits: newCtxMutex()}
+	n.arrivals.Process = rand.Uint64()
 	n.tableID = func(context.Context) string { return storage.NewID() }
 	n.tablesChanged = make(chan struct{})
 	n.pieces, n.transactions = map[string]*stored{}, map[*Tx]bool{}
@@ -438,6 +443,7 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 	if err := n.backend.PutEntries(entries); err != nil {
 		return nil, err
 	}
+	n.checkQuorum(ctx, w.name, e, nil)
 	t, err := s.hold(ctx, cmp.Or(e.Name, n.nameOf(e.Of)))
 	if err != nil {
 		return nil, err

@@ -71,7 +71,7 @@ func (n *Node) stampEntry(e Entry) Entry {
 	if e.Made == (Stamp{}) {
 		e.Made = e.Named
 	}
-	e.Home, e.Maker, e.Replicas = n.id, n.net.Self().Name, n.replicas
+	e.Home, e.Maker, e.Replicas = n.id, n.net.Self().Name, n.replicasFor(e.Of)
 	return e
 }
 
@@ -115,7 +115,7 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 		send = n.announceReplacement
 	}
 	err = send(ctx, n.commitEntries(ctx, way, e, w.replacement))
-	confirmed := copies
+	confirmed := replicaCount{copies: copies}
 	if _, spread := w.sink.(*replicatingSink); err == nil && (spread || n.hasPeers()) {
 		confirmed, err = n.confirm(ctx, s, copies)
 	}
@@ -123,10 +123,9 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	if n.isInLog(e) { // a commit was faster, and has taken the rows with their replicas
 		return n.announced(ctx, w, s, copies, nil)
 	}
-	copies = confirmed
 	if here && !final && e.Of != "" && err != nil { // queries may have read the rows, so they stay if they can
-		copies = n.liveReplicas(ctx, s)
-		final = copies > 0 || n.replicatesLog() // a commit may be adopting them
+		confirmed = n.liveReplicas(ctx, s)
+		final = confirmed.copies > 0 || n.replicatesLog() // a commit may be adopting them
 	}
 	var few error
 	if here && final {
@@ -149,7 +148,8 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	if _, known := n.entry(e.ID); !known && !n.isInLog(e) { // the table that it was appended to was dropped meanwhile
 		return nil, ErrReplaced
 	}
-	return n.announced(ctx, w, s, copies, few)
+	n.checkQuorum(ctx, w.name, e, confirmed.holders)
+	return n.announced(ctx, w, s, confirmed.copies, few)
 }
 
 // announced returns the table s, which takes over the caller's reference.
@@ -358,7 +358,12 @@ func (n *Node) installEntries(entries []Entry) (late bool) {
 		}
 		s := n.tables[e.ID]
 		if s == nil {
+			if n.prepared[e.ID] == nil {
+				n.noteMissed(e.ID)
+			}
 			s = n.takePrepared(e.ID)
+			n.arrivals.Count++
+			s.arrival = n.arrivals.Count
 		}
 		n.setTable(e, s)
 	}

@@ -58,6 +58,7 @@ func (n *Node) patchCopies(bases storage.Bases) float64 {
 func newPatchWriter(t *Table, cols []int) *Writer {
 	schema, kinds := t.Schema(), t.Kinds()
 	w := &Writer{node: t.stored.node, name: t.name, isPatch: true, schema: &Schema{Enforced: schema.Enforced}}
+	w.partOf = t.stored.id
 	for i, col := range cols {
 		c := schema.Columns[col]
 		w.schema.Columns, w.fields = append(w.schema.Columns, c), append(w.fields, c.Field)

@@ -20,9 +20,10 @@ import (
 
 // pendingPiece is what a node of a cluster knows of a pending piece that it has written.
 type pendingPiece struct {
-	stored  *stored  // without a reference
-	members []Member // the nodes that have prepared it; nil if it is only here
-	small   bool     // see smallPiece
+	stored   *stored  // without a reference
+	members  []Member // the nodes that have prepared it; nil if it is only here
+	replicas int      // see Writer.homes
+	small    bool     // see smallPiece
 }
 
 func (p pendingPiece) isSpread() bool { return p.members != nil }
@@ -39,7 +40,7 @@ func (p *pendingPieces) get(id string) pendingPiece {
 
 // add adds a piece that a sink has committed.
 func (p *pendingPieces) add(s *stored, sink *pieceSink) {
-	piece := pendingPiece{stored: s, small: sink.small}
+	piece := pendingPiece{stored: s, replicas: sink.replicas, small: sink.small}
 	if spread, ok := sink.sink.(*replicatingSink); ok {
 		piece.members = spread.members
 	}
@@ -143,7 +144,7 @@ func countReplicas(ctx context.Context, s *stored) (copies int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	copies = s.node.replicas
+	copies = s.node.pending.get(s.id).replicas
 	stay := staying(s.node.Members()) // the others hand over only what is committed
 	leaves := func(m Member) bool { return !slices.ContainsFunc(stay, func(o Member) bool { return o.ID == m.ID }) }
 	for _, members := range holders {
@@ -180,7 +181,7 @@ func (r *replication) sendToAll(ctx context.Context) error {
 	}
 	err = sending.Wait()
 	r.sentTo = slices.DeleteFunc(slices.Clone(members), func(m Member) bool { return slices.Contains(failed, m.ID) })
-	r.copies = replicasOn(r.sentTo, n.replicas)
+	r.copies = replicasOn(r.sentTo, n.pending.get(r.piece.id).replicas)
 	return err
 }
 

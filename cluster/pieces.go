@@ -12,6 +12,7 @@ type livePiece struct {
 	ID       string
 	Replicas int
 	stored   *stored // without a reference; nil if the piece is pending
+	table    string  // the name of its table
 }
 
 // placementOf returns the placement of a piece, whose manifest must have been read.
@@ -33,7 +34,7 @@ func (n *Node) livePieces() (all []livePiece) {
 		for id, s := range some {
 			if !s.head {
 				replicas := n.catalogue.live()[n.entryID(id)].Replicas
-				all = append(all, livePiece{id, replicas, s})
+				all = append(all, livePiece{id, replicas, s, n.catalogue.name(n.entryID(id))})
 			}
 		}
 	}
@@ -56,13 +57,17 @@ func (n *Node) replicasOf(piece string) int {
 	return n.catalogue.live()[n.entryID(piece)].Replicas
 }
 
+// replicasFor returns the number of replicas for new rows of a table, given its id or that of one
+// of its pieces. For a new table, which may have the id "", that is the node's number.
+func (n *Node) replicasFor(id string) int { return cmp.Or(n.replicasOf(id), n.replicas) }
+
 // placementOfID is placementOf for the piece with an id.
 func (n *Node) placementOfID(id string, members []Member) *placement {
-	replicas := cmp.Or(n.replicasOf(id), n.replicas) // it may be pending
+	replicas := n.replicasFor(id) // it may be pending
 	n.mu.RLock()
 	s := n.piece(nil, id)
 	n.mu.RUnlock()
-	return n.placementOf(livePiece{id, replicas, s}, members)
+	return n.placementOf(livePiece{ID: id, Replicas: replicas, stored: s}, members)
 }
 
 // isLive reports whether the catalogue or the log has a piece.

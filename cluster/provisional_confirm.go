@@ -101,8 +101,7 @@ func (n *Node) pullFromMajority(ctx context.Context, changes []provisionalChange
 	var pulling task.Group
 	for _, m := range n.Members() {
 		pulling.Go(func() error {
-			votes := status.Roles[m.ID] == RoleVoter || status.Roles[m.ID] == RoleLeader
-			if (m.ID == n.id || n.pull(ctx, m.ID, request) == nil) && votes {
+			if (m.ID == n.id || n.pull(ctx, m.ID, request) == nil) && status.votes(m.ID) {
 				voters.Add(1)
 			}
 			return ctx.Err()

@@ -58,10 +58,14 @@ func decodeEntries(b []byte) (entries []Entry, err error) {
 	if err := Decode(b, &entries); err != nil {
 		return nil, err
 	}
+	return entries, checkEntries(entries)
+}
+
+func checkEntries(entries []Entry) error {
 	for _, e := range entries {
 		if err := e.Check(); err != nil {
-			return nil, fmt.Errorf("%w: %w", ErrGarbled, err)
+			return fmt.Errorf("%w: %w", ErrGarbled, err)
 		}
 	}
-	return entries, nil
+	return nil
 }

@@ -32,6 +32,9 @@ type repairer struct {
 	supersessions chan struct{} // the same for a table that is superseded
 	provisional   chan struct{} // the same for a provisional change
 	postponing    chan struct{} // the same for postponed entries
+	newMissed     chan struct{} // the same for Node.missed
+
+	copying ctxMutex // held by a repair, and by copyLoneReplicas
 
 	// Only one goroutine uses these:
 	attendance attendance
@@ -69,6 +72,7 @@ func (n *Node) startRepair(delay time.Duration) {
 	r := &repairer{node: n, delay: delay, done: make(chan struct{}), newTables: make(chan struct{}, 1), drained: make(chan struct{})}
 	r.supersessions, r.provisional = make(chan struct{}, 1), make(chan struct{}, 1)
 	r.postponing, r.attendance = make(chan struct{}, 1), attendance{}
+	r.newMissed, r.copying = make(chan struct{}, 1), newCtxMutex()
 	r.ctx, r.stop = context.WithCancel(context.Background())
 	n.mu.Lock()
 	n.repair = r
@@ -77,6 +81,7 @@ func (n *Node) startRepair(delay time.Duration) {
 		defer close(r.done)
 		var background sync.WaitGroup
 		background.Go(r.scrub)
+		background.Go(r.copyMissed)
 		background.Go(r.recoverOwn)
 		background.Go(r.confirm)
 		background.Go(r.mergePostponed)
@@ -179,6 +184,10 @@ func (r *repairer) updateProgress(f func(*Repair)) {
 
 // repairAmong repairs all tables and values, so that some members have their replicas.
 func (r *repairer) repairAmong(members []Member) error {
+	if err := r.copying.lock(r.ctx); err != nil {
+		return err
+	}
+	defer r.copying.unlock()
 	if !slices.Equal(members, r.members) {
 		r.members, r.healthy, r.valuesHealthy = members, map[string]bool{}, false
 	}

@@ -223,7 +223,7 @@ func newRewritten(t *Table, runs []chunkRange, piece *Table, ends []int) *rewrit
 // newCopyWriter begins a pending piece for rows of t.
 func newCopyWriter(ctx context.Context, t *Table, buffered bool) (*Writer, error) {
 	w := &Writer{node: t.stored.node, name: t.name, fields: t.Fields(), tableLeaves: t.appendedLeaves()}
-	w.buffered, w.isCopy = buffered, true
+	w.buffered, w.isCopy, w.partOf = buffered, true, t.stored.id
 	w.publisher = logPublisher(func(context.Context, *Writer, *Table) error { return nil })
 	return w, w.begin(ctx)
 }

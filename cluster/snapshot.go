@@ -47,6 +47,9 @@ func (n *Node) Tables() []string { return n.Snapshot().Tables() }
 // Table returns a table and holds it: its columns stay valid until Release. If there is no such
 // table the error is ErrNoTable.
 func (n *Node) Table(ctx context.Context, name string) (*Table, error) {
+	if tx := n.txOf(ctx); tx != nil {
+		tx.pullBeforeRead(ctx)
+	}
 	var limit task.RestartLimit
 	for {
 		t, err := n.SnapshotOf(ctx).Table(ctx, name)

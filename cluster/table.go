@@ -317,6 +317,8 @@ type stored struct {
 	of    string // the id of the table of a piece in Node.pieces, which Node.mu guards
 	birth uint64 // counts those of the node; see Node.handOver
 
+	arrival uint64 // the count of Node.arrivals when its entry came, which Node.mu guards
+
 	isPatch atomic.Bool // see storage.Piece
 
 	layout  atomic.Pointer[layout] // the layout of the version that was opened last

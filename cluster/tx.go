@@ -24,6 +24,7 @@ type Tx struct {
 	mu         sync.Mutex // comes after Node.mu
 	ended      bool
 	mode       logMode                   // the mode of the node at the first lock
+	pull       pullState                 // see segment_quorum.go
 	bypass     error                     // why it cannot use the log; see tx_entries.go
 	deferred   string                    // the name whose write lock it has deferred; see tx_deferred.go
 	redefined  string                    // that name, if another has altered or replaced the table meanwhile

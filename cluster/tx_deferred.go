@@ -108,7 +108,7 @@ func (tx *Tx) LockBeforeRead(ctx context.Context) (moved bool, err error) {
 	needed := tx.deferred != ""
 	tx.mu.Unlock()
 	if !needed {
-		return false, nil
+		return tx.pullBeforeRead(ctx), nil
 	}
 	if err = tx.takeDeferredLock(ctx); errors.Is(err, ErrNoMajority) { // its rows may still become a segment
 		tx.bypassLog(err)

@@ -266,7 +266,9 @@ func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), 
 	case kind != lockReplacing:
 		err = n.holdAppends(held, &locks, kind, name)
 	default:
-		err = n.lockForWriting(held, &locks, name)
+		if err = n.lockForWriting(held, &locks, name); err == nil {
+			err = tx.checkPulled()
+		}
 	}
 	if !stop() {
 		err = ctx.Err()

@@ -49,10 +49,11 @@ func (n *Node) OnUnderReplication(f func(context.Context, UnderReplication)) {
 // checkReplication notes if a new table has fewer replicas than the live nodes could store. err is
 // why the last one is missing, if the caller knows.
 func (n *Node) checkReplication(ctx context.Context, table, id string, copies int, err error) {
-	if copies >= n.replicas || copies > 0 && !n.hasPeers() {
+	replicas := n.replicasFor(id)
+	if copies >= replicas || copies > 0 && !n.hasPeers() {
 		return
 	}
-	wanted := replicasOn(staying(n.Members()), n.replicas)
+	wanted := replicasOn(staying(n.Members()), replicas)
 	if copies >= wanted {
 		return
 	}
@@ -105,5 +106,5 @@ func (n *Node) isUnderReplicated(ctx context.Context, id string) (bool, error) {
 	defer t.Release()
 	members := staying(n.Members())
 	safe, err := n.durableReplicas(ctx, t.stored, members)
-	return safe < replicasOn(members, n.replicasOf(id)), err
+	return safe.copies < replicasOn(members, n.replicasOf(id)), err
 }

@@ -62,6 +62,9 @@ func (n *Node) lockForWriting(ctx context.Context, held *heldLocks, table string
 		return err
 	}
 	held.add(release)
+	if err := n.awaitSegments(ctx, table); err != nil {
+		return err
+	}
 	return n.settleNames(ctx)
 }
 
@@ -151,9 +154,19 @@ func (n *Node) pull(ctx context.Context, node string, r entryRequest) error {
 	if err != nil {
 		return err
 	}
+	return n.mergePulled(entries)
+}
+
+// mergePulled is merge for entries of which most are known. It waits for no disk if all are.
+func (n *Node) mergePulled(entries []Entry) error {
 	n.mu.RLock()
-	entries = slices.DeleteFunc(entries, func(e Entry) bool { return e.Of != "" && n.isRetired(e.ID) })
+	entries = slices.DeleteFunc(entries, func(e Entry) bool {
+		return e == n.catalogue.live()[e.ID] || e.Of != "" && n.isRetired(e.ID)
+	})
 	n.mu.RUnlock()
+	if len(entries) == 0 {
+		return nil
+	}
 	return n.merge(entries)
 }
 

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,6 +54,7 @@ type Writer struct {
 	isBlind   bool      // the publisher is appendAlone, only because the table has a history
 	isPatch   bool
 	bases     storage.Bases // the chunks that a patch belongs to
+	partOf    string        // the id of the table of a patch or a copy
 	sortedBy  []int         // see storage.Manifest
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
@@ -99,7 +101,7 @@ func (w *Writer) homes() int {
 	if w.isPatch && w.bases == nil {
 		return math.MaxInt
 	}
-	return w.node.replicas
+	return w.node.replicasFor(cmp.Or(w.entry.Of, w.partOf))
 }
 
 // Restart removes everything that was written, and starts over with another id. After an error w

@@ -103,6 +103,7 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 	if len(others) > 0 {
 		all := append([]*waitingCommit{c}, others...)
 		ctx = timetravel.WithUser(ctx, usersOf(all))
+		ctx = context.WithValue(ctx, followersKey{}, others)
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithCancel(context.WithoutCancel(ctx))
 		defer cancel()
@@ -132,6 +133,18 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 		return err
 	}
 	return table.Release()
+}
+
+type followersKey struct{}
+
+// Followers returns the contexts of the other appends in the group commit that runs with ctx. Its
+// warnings are theirs, too.
+func Followers(ctx context.Context) (all []context.Context) {
+	others, _ := ctx.Value(followersKey{}).([]*waitingCommit)
+	for _, o := range others {
+		all = append(all, o.ctx)
+	}
+	return all
 }
 
 // usersOf lists the users of a group, for its version.

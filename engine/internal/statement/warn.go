@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/task"
@@ -41,6 +42,9 @@ func warningsOf(ctx context.Context) *warnings {
 func Warn(ctx context.Context, texts ...string) {
 	if len(texts) == 0 {
 		return
+	}
+	for _, follower := range load.Followers(ctx) {
+		Warn(follower, texts...)
 	}
 	w := warningsOf(ctx)
 	w.mu.Lock()
