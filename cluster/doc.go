@@ -144,7 +144,8 @@
 // A node numbers the rows that it appends, and a commit adopts ranges of these numbers. So a late
 // or merged segment shows exactly the rows that the log lacks. A commit copies the small segments
 // that it adopts, so that their node can merge them and remove their files without a majority. The
-// leader runs compaction and retention.
+// leader runs compaction and retention. A transaction gets the segments of a majority, and an
+// append warns if a majority may lack it (segment_quorum.go).
 //
 // Not every change goes by the log: entries (see The catalogue) need no majority. route.go decides:
 //
@@ -361,6 +362,9 @@
 // is copied again from the others. Nothing is lost while fewer nodes than Replicas are lost. A home
 // never removes its chunks, and if there are no more members than Replicas, all of them are homes
 // of everything.
+//
+// A node that gets an entry without its values stores the manifest at once, and copies the chunks
+// with a single replica (repair_missed.go). lost_rows.go gives up the chunks that no node has.
 //
 // A node whose disk is full or broken keeps working. New tables avoid it, and it buffers changes of
 // the catalogue in memory until it can write them (see the type suspects).

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/liveness"
+	"github.com/eau2db/eau2/internal/lostrows"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -57,7 +58,11 @@ func (r *remote) value(ctx context.Context, id string, p storage.ValueID, read f
 		}
 		members = again
 	}
-	return errors.Join(append([]error{sqlstate.Errorf(sqlstate.CannotConnectNow, "%w: no live node has it", ErrNoValue)}, errs...)...)
+	lost := sqlstate.Errorf(sqlstate.CannotConnectNow, "%w: no live node has it", ErrNoValue)
+	if table := r.node.nameOf(id); table != "" {
+		lost = fmt.Errorf("%w; %s", lost, lostrows.Advice(table))
+	}
+	return errors.Join(append([]error{lost}, errs...)...)
 }
 
 // valueAt reads a value from a member, which may be this node.

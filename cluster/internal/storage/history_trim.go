@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/internal/timetravel"
@@ -46,6 +47,21 @@ func (t *TableState) Thinned(surplus map[uint64]bool) (_ *History, err error) {
 		successor, objects = state, nil
 	}
 	return &next, nil
+}
+
+// VersionsWith returns the numbers of the earlier versions of t that have a chunk or a patch of
+// which f is true.
+func (t *TableState) VersionsWith(f func(Chunk) bool) (_ map[uint64]bool, err error) {
+	numbers, state := map[uint64]bool{}, t
+	for _, d := range HistoryOf(t).earlier.All() {
+		if state, err = d.undo(state); err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(Flatten(state.Chunks), f) {
+			numbers[d.Number] = true
+		}
+	}
+	return numbers, nil
 }
 
 // ThinnedLike does to h what Thinned has done to one of its predecessors. It returns h if others

@@ -59,7 +59,7 @@ func (r *Runner) local(ctx context.Context, s *plan.Scan) (*plan.Scan, error) {
 	owners := ownersOf(holders, t.Home())
 	for _, c := range s.ChunkList() {
 		if len(holders[c]) == 0 {
-			return nil, errNoReplica(t, c)
+			return nil, errNoHolder(t, c)
 		}
 		if owners[c] == r.Node.ID() {
 			local.Chunks = append(local.Chunks, c)

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/liveness"
+	"github.com/eau2db/eau2/internal/lostrows"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -117,6 +118,9 @@ func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 	if len(nodes) > 0 {
 		return r.preferAnswering(nodes), nil
 	}
+	if len(r.holders[chunk]) == 0 {
+		return nil, errNoHolder(r.table, chunk)
+	}
 	err := errNoReplica(r.table, chunk)
 	for _, m := range r.holders[chunk] {
 		err = fmt.Errorf("%w; node %s: %w", err, m.String(), r.lost[m.ID])
@@ -126,6 +130,14 @@ func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 
 func errNoReplica(t plan.Table, chunk int) error {
 	return sqlstate.Errorf(sqlstate.CannotConnectNow, "read table %s: no live node has chunk %d", t.Name(), chunk)
+}
+
+// errNoHolder is errNoReplica for a chunk that may be lost.
+func errNoHolder(t plan.Table, chunk int) error {
+	if _, stored := t.(*cluster.Table); !stored {
+		return errNoReplica(t, chunk)
+	}
+	return fmt.Errorf("%w; %s", errNoReplica(t, chunk), lostrows.Advice(t.Name()))
 }
 
 // localRows is the number of rows that cost the coordinator about as much as a request.

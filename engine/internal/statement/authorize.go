@@ -42,6 +42,8 @@ func (s *statement) authorize(st syntax.Statement) error {
 		*syntax.ShowBackup, *syntax.PruneBackups,
 		*syntax.Attach, *syntax.Detach, *syntax.ShowReplicas, *syntax.LeaveCluster, *syntax.ForgetNodes:
 		return errNoSuperuser(st.Properties().Kind)
+	case *syntax.ForgetLostRows:
+		return errNoSuperuser("FORGET LOST ROWS")
 	default:
 		return s.authorizeWrite(st)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/lostrows"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -58,8 +59,9 @@ func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
 		c.Node.CheckStale(ctx)
 	}
 	var held *HeldTables
+	damaged := c.Node.TablesWithLosses(ctx)
 	err := c.inPresent(ctx, func(now cluster.Snapshot) (err error) {
-		held, err = holdAll(ctx, now)
+		held, err = holdAll(ctx, now, damaged)
 		return err
 	})
 	if err == nil {
@@ -68,14 +70,30 @@ func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
 	return held, err
 }
 
-func holdAll(ctx context.Context, now cluster.Snapshot) (*HeldTables, error) {
+// openForBackup opens a table. If it is damaged, the rows that are lost for good are left out.
+func openForBackup(ctx context.Context, now cluster.Snapshot, name string, damaged bool) (*cluster.Table, error) {
+	if !damaged {
+		return now.Table(ctx, name)
+	}
+	t, lost, err := now.Salvage(ctx, name)
+	if err == nil && lost.Any() {
+		Warn(ctx, fmt.Sprintf("the backup lacks %s that %s has lost, so keep the earlier backups: %s",
+			lost, names.Show(name), lostrows.Remedy(name)))
+	}
+	return t, err
+}
+
+func holdAll(ctx context.Context, now cluster.Snapshot, damaged []string) (*HeldTables, error) {
 	held := &HeldTables{list: []TableInfo{}, tables: map[string]*cluster.Table{}, now: now}
 	for _, name := range now.Tables() {
 		if !backup.Includes(name) {
 			continue
 		}
-		t, err := now.Table(ctx, name)
-		if err != nil {
+		t, err := openForBackup(ctx, now, name, slices.Contains(damaged, name))
+		if errors.Is(err, lostrows.ErrAll) {
+			Warn(ctx, "the backup lacks a table, so keep the earlier backups: "+names.Show(err.Error()))
+			continue
+		} else if err != nil {
 			held.Release()
 			return nil, err
 		}

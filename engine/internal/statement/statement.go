@@ -322,6 +322,8 @@ func (s *statement) dispatch(st syntax.Statement) (*Result, error) {
 		return s.leaveCluster()
 	case *syntax.ForgetNodes:
 		return s.forgetNodes(st)
+	case *syntax.ForgetLostRows:
+		return s.forgetLostRows(st)
 	}
 	if r, err := s.session.Set(st); r != nil || err != nil {
 		return r, err

@@ -45,6 +45,15 @@ type ForgetNodes struct{ Names []string }
 // Properties implements Statement.
 func (*ForgetNodes) Properties() Properties { return Properties{Kind: "ALTER CLUSTER"} }
 
+// ForgetLostRows is ALTER TABLE … FORGET LOST ROWS, which gives up the rows that no node has.
+type ForgetLostRows struct {
+	Table    Ref
+	IfExists bool
+}
+
+// Properties implements Statement.
+func (*ForgetLostRows) Properties() Properties { return Properties{Kind: "ALTER TABLE"} }
+
 const forgetUsage = "ALTER CLUSTER FORGET a, 'b-2', with the names of nodes that are lost for good"
 
 func (p *parser) alterCluster() (Statement, error) {
@@ -105,6 +114,8 @@ func (p *parser) alter() (_ Statement, err error) {
 		return nil, p.expected("RENAME TO or SET SCHEMA", "")
 	case p.acceptWords("forget", "files"):
 		return p.forgetFiles(st)
+	case p.acceptWords("forget", "lost", "rows"):
+		return p.finish(&ForgetLostRows{st.Table, st.IfExists}, "ALTER TABLE t FORGET LOST ROWS")
 	}
 	for more := true; more; more = p.acceptKind(commaToken) {
 		parts := make([]Alteration, 1)
