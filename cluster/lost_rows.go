@@ -260,8 +260,9 @@ func (n *Node) commitSalvaged(ctx context.Context, name string) (none lostrows.C
 	if err != nil || s.state == nil {
 		return none, err
 	}
-	tx.adopt(now, name, s.state)
 	next := &change{TableState: s.state, segments: now.segments.Get(s.state.ID), rewrites: true}
+	next.loadedBefore = next.Loaded
+	now.adopt(s.state, next.segments)
 	if err := tx.set(name, next); err != nil {
 		return none, err
 	}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -106,30 +107,29 @@ func (n *Node) segmentsSince(since arrivals) segmentReply {
 	return reply
 }
 
-// askSegments asks a node for the segments that it has not sent yet. table may be "".
-func (n *Node) askSegments(ctx context.Context, node, table string) (reply segmentReply, err error) {
+// askSegments asks a member for the segments that it has not sent yet. table may be "".
+func (n *Node) askSegments(ctx context.Context, m Member, table string) (reply segmentReply, err error) {
 	r := segmentRequest{Name: table, ID: n.Snapshot().ids.Get(table)}
-	if last, known := n.pulled.Load(node); known {
-		r.Since = last.(arrivals)
-	}
-	b, err := n.exchange(ctx, node, kindSegments, Encode(r))
-	if err == nil {
-		err = Decode(b, &reply)
-		return reply, cmp.Or(err, checkEntries(reply.Entries))
-	} else if isLoss(err) {
+	if m.lacks(feature.SegmentQuorum) { // it can tell only of one table
+		b, err := n.exchange(ctx, m.ID, kindEntries, Encode(entryRequest{Name: r.Name, ID: r.ID}))
+		if err == nil {
+			reply.Entries, err = decodeEntries(b)
+		}
 		return reply, err
 	}
-	// An older node can tell only of one table.
-	b, err = n.exchange(ctx, node, kindEntries, Encode(entryRequest{Name: r.Name, ID: r.ID}))
-	if err == nil {
-		reply.Entries, err = decodeEntries(b)
+	if last, known := n.pulled.Load(m.ID); known {
+		r.Since = last.(arrivals)
 	}
-	return reply, err
+	b, err := n.exchange(ctx, m.ID, kindSegments, Encode(r))
+	if err == nil {
+		err = Decode(b, &reply)
+	}
+	return reply, cmp.Or(err, checkEntries(reply.Entries))
 }
 
 // otherVoters returns the other live voters, the leader first, and how many of them this node needs
 // for a majority.
-func (n *Node) otherVoters() (ids []string, needed int) {
+func (n *Node) otherVoters() (voters []Member, needed int) {
 	status := n.LogStatus()
 	needed = min(status.Voters, status.Voters/2+1)
 	for _, m := range n.Members() {
@@ -138,12 +138,12 @@ func (n *Node) otherVoters() (ids []string, needed int) {
 		case m.ID == n.id:
 			needed--
 		case status.Roles[m.ID] == RoleLeader:
-			ids = slices.Insert(ids, 0, m.ID)
+			voters = slices.Insert(voters, 0, m)
 		default:
-			ids = append(ids, m.ID)
+			voters = append(voters, m)
 		}
 	}
-	return ids, needed
+	return voters, needed
 }
 
 var errFewVoters = fmt.Errorf("%w: this node reaches too few voters to get their appended rows", ErrUnavailable)
@@ -159,18 +159,18 @@ func (n *Node) askMajority(ctx context.Context, table string) (map[string]segmen
 	replies := map[string]segmentReply{}
 	var mu sync.Mutex
 	var asking task.Group
-	for i, id := range voters {
+	for i, m := range voters {
 		if i >= needed && !task.Sleep(waiting, hedgeDelay) {
 			break
 		}
 		asking.Go(func() error {
-			reply, err := n.askSegments(waiting, id, table)
+			reply, err := n.askSegments(waiting, m, table)
 			if err != nil {
 				return err
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			replies[id] = reply
+			replies[m.ID] = reply
 			if len(replies) == needed {
 				stop()
 			}
@@ -253,7 +253,7 @@ func (tx *Tx) checkPulled() error {
 	defer tx.mu.Unlock()
 	if tx.pull == pullFailed {
 		for name, v := range tx.read {
-			if v.observed && (tx.hasGrown(v, now) || v.state != now.logged.Get(v.id)) {
+			if v.observed && tx.hasGrown(v, now) {
 				return errChanged(name)
 			}
 		}

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/statement"
 )
@@ -14,6 +15,8 @@ type Tx struct {
 	*Conn // serves only this transaction: after its end, statements fail with ErrTxDone
 	ctx   context.Context
 	stop  func() bool // cancels the rollback at the end of ctx
+
+	committed atomic.Pointer[Result]
 }
 
 // Begin starts a transaction. The end of ctx, or of the engine, rolls it back.
@@ -32,8 +35,17 @@ func begin(ctx context.Context, db DB) (*Tx, error) {
 // nothing has changed, unless the error is ErrUnknownOutcome.
 func (tx *Tx) Commit() error {
 	defer tx.Rollback()
-	_, err := tx.Exec(tx.ctx, "COMMIT")
+	r, err := tx.Exec(tx.ctx, "COMMIT")
+	tx.committed.CompareAndSwap(nil, &r)
 	return err
+}
+
+// Warnings returns those of Commit, such as that new rows have not reached a majority of the nodes.
+func (tx *Tx) Warnings() []string {
+	if r := tx.committed.Load(); r != nil {
+		return r.Warnings
+	}
+	return nil
 }
 
 // Rollback undoes the changes. It does nothing after the end of the transaction, so it can be

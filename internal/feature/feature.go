@@ -6,8 +6,9 @@ type Feature int
 
 // The features, oldest first.
 const (
-	Log        Feature = iota // the commit log is replicated
-	CommitLock                // a commit carries over the appends that were logged beside its transaction
+	Log           Feature = iota // the commit log is replicated
+	CommitLock                   // a commit carries over the appends that were logged beside its transaction
+	SegmentQuorum                // a node tells of the new segments of all tables
 
 	Count // the number of features
 )

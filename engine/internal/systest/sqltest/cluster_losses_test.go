@@ -110,4 +110,17 @@ func TestEveryAppendWarnsInAMinority(t *testing.T) {
 	}
 	r, err := a.Commit(ctx)
 	check("Appender", r.Warnings, err)
+	w, err := e.Append(ctx, "t")
+	if err != nil || w.Row(4) != nil {
+		t.Fatal("no row for the TableWriter: ", err)
+	}
+	err = w.Commit(ctx)
+	check("TableWriter", w.Warnings(), err)
+	tx, err := e.Begin(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	RunAll(t, tx, "INSERT INTO t VALUES (5)")
+	err = tx.Commit()
+	check("Tx", tx.Warnings(), err)
 }
