@@ -159,6 +159,16 @@ func (a Argument) IsDuration() bool {
 // then compare, cast or store it. ok is false if Value or List is that form, or if there is none.
 // zone is Options.Zone. warn is called if the form loses something.
 func (a Argument) As(t sqltype.Type, zone string, warn func(string)) (_ column.Value, _ sqltype.Kind, ok bool) {
+	return a.as(t, zone, false, warn)
+}
+
+// AsStored is As for a value that enters a column without a cast. So it reads the strings within a
+// nested value as times in the zone.
+func (a Argument) AsStored(t sqltype.Type, zone string, warn func(string)) (column.Value, sqltype.Kind, bool) {
+	return a.as(t, zone, true, warn)
+}
+
+func (a Argument) as(t sqltype.Type, zone string, stored bool, warn func(string)) (column.Value, sqltype.Kind, bool) {
 	adapts := a.Datum != nil || a.IsDuration()
 	if a.List != nil {
 		isSimple := a.Kind.IsPlain() || a.Kind.Of == column.Interval // else an older client sent no Datum
@@ -168,18 +178,17 @@ func (a Argument) As(t sqltype.Type, zone string, warn func(string)) (_ column.V
 		return column.Value{}, sqltype.Kind{}, false
 	}
 	to, w := treeOf(t), writer{typed: true, zone: times.SessionZone(zone)}
-	v, k, err := w.value(a.datum(), to)
-	if hasShape(to) && t.HasTimes() && sqltype.Merge(t, k.Type()).Is(t) { // a cast would cut nanoseconds
-		k = t.Kind.Base()
-		if w.zone != nil && err == nil {
-			w.texts = textsInZone(zone)
-			v, _, err = w.value(a.datum(), to)
-		}
+	if stored {
+		w.readPartsInZone(t, zone)
 	}
+	v, k, err := w.value(a.datum(), to)
 	var losses loss.Tally
 	w.report(&losses, "an argument")
 	for _, text := range losses.Warnings() {
 		warn(text)
+	}
+	if hasShape(to) && t.HasTimes() && sqltype.Merge(t, k.Type()).Is(t) { // a cast would cut nanoseconds
+		k = t.Kind.Base()
 	}
 	differs := v != a.Value || k.IsNested() && k != a.Kind
 	return v, k, err == nil && differs

@@ -38,9 +38,7 @@ func NewEncoder(f Field, name string, to sqltype.Type, o Options) (*Encoder, err
 	target := NewTarget(to)
 	target.reader = reader{nilAsNull: o.NilAsNull, borrows: true}
 	target.writer.strict, target.writer.zone = true, times.SessionZone(o.Zone)
-	if target.writer.zone != nil && to.IsNested() && to.HasTimes() { // no cast reads the parts
-		target.writer.texts = textsInZone(o.Zone)
-	}
+	target.writer.readPartsInZone(to, o.Zone)
 	return &Encoder{f, name, target, target.writer.encodeLoopFor(f.goType(), to, o)}, nil
 }
 

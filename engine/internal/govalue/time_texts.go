@@ -16,10 +16,13 @@ type timeTexts struct {
 	lost loss.Loss // counts the strings that have lost an offset or digits
 }
 
-// textsInZone returns timeTexts that keep all digits. times.SessionZone must know the zone.
-func textsInZone(zone string) *timeTexts {
-	texts, _ := function.NewTimeTexts(zone, 0)
-	return &timeTexts{TimeTexts: texts}
+// readPartsInZone makes w read the strings within values of a nested type as times in w.zone, which
+// has the given name.
+func (w *writer) readPartsInZone(to sqltype.Type, zone string) {
+	if w.zone != nil && to.IsNested() && to.HasTimes() {
+		texts, _ := function.NewTimeTexts(zone, 0) // the zone exists
+		w.texts = &timeTexts{TimeTexts: texts}
+	}
 }
 
 // SetZone makes t read strings for times, at any depth, in the zone of a session. A time.Time has

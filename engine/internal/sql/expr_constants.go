@@ -173,7 +173,7 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err err
 		if a := b.params[at]; a.List == nil {
 			given = a.Kind
 		}
-		if converted, k, ok := b.params[at].Argument().As(t, b.zone.name, b.warnOfArg); ok {
+		if converted, k, ok := b.params[at].Argument().AsStored(t, b.zone.name, b.warnOfArg); ok {
 			*v, given = converted, k
 		} else if b.zone.exists() && t.Of.IsTime() {
 			*v = b.paramInZone(at, t)
