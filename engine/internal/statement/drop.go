@@ -227,6 +227,9 @@ func (s *statement) nameToDrop(st *syntax.Drop, ref syntax.Ref) (name string, er
 }
 
 func (s *statement) dropError(st *syntax.Drop, ref syntax.Ref, err error) error {
+	if st.Exact { // there is no SQL to point at
+		return err
+	}
 	ref.Name = st.Of.Of(ref.Name)
 	return s.at(ref, err)
 }
