@@ -70,8 +70,4 @@ func TestALoadThatAppendsTakesAListOfColumns(t *testing.T) {
 			LOAD @ INTO whole (s, n) WITH (append)
 			FROM whole => x 2`))
 	}
-	Expect(t, OpenEngine(t, Options{}), strings.ReplaceAll(`
-		CREATE TABLE t (s TEXT, n INT, k INT)
-		LOAD '@/*/f.csv' INTO t (s, n) WITH (append)
-		FROM t => x 2 5`, "@", dir))
 }

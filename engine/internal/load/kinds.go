@@ -26,6 +26,9 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	for i := range declared {
 		declared[i] = r.Declaration(i)
 		declared[i].Order = cmp.Or(order, declared[i].Order)
+		if o.KeepsDomains {
+			declared[i].Name = cmp.Or(o.SQL.Casts.Types[r.Fields[i].Name].Domain, declared[i].Name)
+		}
 		if !o.appends && declared[i].Name == "" {
 			declared[i].Name = o.partitions.DeclaredName(r.Fields[i].Name, declared[i].Kind)
 		}

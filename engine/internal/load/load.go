@@ -68,6 +68,8 @@ type Options struct {
 	sor.Options
 	FromAll bool // all nodes have the file, so its bytes need not be sent
 	Zone    Zone // the session's time zone
+	// KeepsDomains gives a new table the limits of the given types, such as TINYINT or VARCHAR(5).
+	KeepsDomains bool
 
 	Enum func(name string) sqltype.Type // returns an enum of the table with its labels
 

@@ -20,7 +20,7 @@ import (
 // bindColumns is bindSubset for one file. With by_name, it fits st and in to the file's columns.
 func (l *fileLoad) bindColumns(tx *cluster.Tx, name string, st *syntax.Load, in *load.Input) (*load.Subset, error) {
 	if st.ByName == nil {
-		return l.bindList(tx, name, st, *in)
+		return l.bindList(tx, name, st)
 	}
 	t, err := l.peek(name)
 	if err != nil {

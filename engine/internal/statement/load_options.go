@@ -29,6 +29,7 @@ func (s *statement) runLoader(
 		target.Home = st.Home
 	}
 	o := load.Options{Options: st.Options, FromAll: st.FromAll, Zone: s.zoneOfFiles()}
+	o.KeepsDomains = slices.ContainsFunc(st.Parts, makesStrict)
 	o.Enum = func(name string) sqltype.Type {
 		if e, ok := s.catalog().Enum(name); ok {
 			return sqltype.EnumOf(name, e.Labels)
@@ -55,8 +56,9 @@ func (s *statement) runLoader(
 }
 
 // bindList is bindSubset for the list of a COPY or of a LOAD that appends, and fits st to it. The
-// list of a LOAD only describes the file if that fills all columns of the table in their order.
-func (s *statement) bindList(tx *cluster.Tx, name string, st *syntax.Load, in load.Input) (*load.Subset, error) {
+// list of a LOAD only describes the file if it has all columns of the table in their order, or if
+// options add or rename columns.
+func (s *statement) bindList(tx *cluster.Tx, name string, st *syntax.Load) (*load.Subset, error) {
 	o := &st.Options
 	if st.Into == nil || o.Columns == nil {
 		return s.bindSubset(st.Into, tx, name)
@@ -66,30 +68,14 @@ func (s *statement) bindList(tx *cluster.Tx, name string, st *syntax.Load, in lo
 		return nil, s.at(st.Table, err)
 	}
 	defer t.Release()
-	if o.FileColumn != "" || o.SQL.Parquet.RowNumbers || o.SQL.Renames() || fillsAll(o, in, t.Fields()) {
+	listsAll := slices.EqualFunc(o.Columns, t.Fields(), func(c sor.Column, f column.Field) bool { return c.Name == f.Name })
+	if listsAll || o.FileColumn != "" || o.SQL.Parquet.RowNumbers || o.SQL.Renames() {
 		return nil, nil
 	}
 	if !slices.ContainsFunc(o.Columns, func(c sor.Column) bool { return c.Typed }) {
 		o.Columns = nil
 	}
 	return s.bindSubset(st.Into, tx, name)
-}
-
-// fillsAll reports whether the listed columns, and then those of partitions, are those of a table.
-func fillsAll(o *sor.Options, in load.Input, table []column.Field) bool {
-	var filled []string
-	for _, c := range o.Columns {
-		filled = append(filled, c.Name)
-	}
-	all := sqltype.FieldNames(table)
-	if p := in.With(o).Partitions; p != nil && len(filled) < len(all) {
-		for _, f := range p.Fields {
-			if !slices.Contains(filled, f.Name) {
-				filled = append(filled, f.Name)
-			}
-		}
-	}
-	return slices.Equal(filled, all)
 }
 
 // bindSubset returns the columns that COPY t (a, b) FROM names, and the defaults of the others.

@@ -423,7 +423,7 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 	}
 	return s.inserting(st.Table, false, func(tx *cluster.Tx, name string) (*Result, error) {
 		st := new(*st)
-		subset, err := s.bindList(tx, name, st, in)
+		subset, err := s.bindList(tx, name, st)
 		if err != nil {
 			return nil, err
 		}

@@ -17,6 +17,10 @@ func isHistory(a syntax.Alteration) bool {
 	return a.Action == syntax.SetOption && a.Name.Name == "history"
 }
 
+func makesStrict(a syntax.Alteration) bool {
+	return a.Action == syntax.SetOption && a.Name.Name == "strict" && a.Text == "true"
+}
+
 func withoutHistory(parts []syntax.Alteration) []syntax.Alteration {
 	return slices.DeleteFunc(slices.Clone(parts), isHistory)
 }
