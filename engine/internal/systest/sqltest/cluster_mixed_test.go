@@ -82,7 +82,7 @@ func TestTheFirstUseOfAStoredFieldNeedsOnlyAMajority(t *testing.T) {
 	put(t, path, "a\n7\n")
 	for _, first := range []string{
 		"CREATE TABLE t (a INT) CLUSTER BY (a); INSERT INTO t VALUES (7)",
-		"CREATE TABLE t (a INT); LOAD '" + path + "' INTO t WITH (once)",
+		"CREATE TABLE t (a INT); LOAD '" + path + "' INTO t WITH (append, once)",
 		"CREATE MATERIALIZED VIEW t AS SELECT 7 AS a",
 	} {
 		nodetest.Bubble(t, func(t *testing.T) {
