@@ -14,7 +14,6 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/sor"
 )
 
 // wantNothing fails if a node has a table, or files of one.
@@ -209,24 +208,22 @@ func TestTheFirstBadRowEndsTheLoad(t *testing.T) {
 func TestBadAnswersOfARange(t *testing.T) {
 	path := WriteFile(t, "t.sor", strings.Repeat("<1><a>\n<0><b>\n", 200))
 	note := func(r load.RangeRead) []byte { return cluster.Encode(load.RangeNote{Read: &r}) }
-	report := &sor.Report{Mismatches: []int64{0, 0}}
 	for name, blocks := range map[string][][]byte{
 		"nothing":                 {},
 		"garbage":                 {[]byte("garbage")},
 		"a note of nothing":       {[]byte("{}")},
 		"a bad tally":             {cluster.Encode(load.RangeNote{Range: 1, Tally: []byte("{}")})},
-		"no report":               {note(load.RangeRead{Chunks: 1})},
-		"few chunks":              {note(load.RangeRead{Report: report, Chunks: -1})},
-		"no part":                 {note(load.RangeRead{Report: report, Chunks: 1})},
-		"a bad part":              {note(load.RangeRead{Report: report, Chunks: 1}), []byte("part")},
-		"two parts":               {note(load.RangeRead{Report: report, Chunks: 1}), []byte("part"), []byte("part")},
-		"a part of nothing":       {note(load.RangeRead{Report: report}), []byte("part")},
-		"no dictionary":           {note(load.RangeRead{Report: report, Dicts: []int{1}})},
-		"a bad dictionary":        {note(load.RangeRead{Report: report, Dicts: []int{1}}), []byte("dict")},
-		"a dictionary of numbers": {note(load.RangeRead{Report: report, Dicts: []int{0}}), []byte("dict")},
-		"of no column":            {note(load.RangeRead{Report: report, Dicts: []int{2}}), []byte("dict")},
-		"of a negative column":    {note(load.RangeRead{Report: report, Dicts: []int{-1}}), []byte("dict")},
-		"a report of one column":  {note(load.RangeRead{Report: &sor.Report{Mismatches: []int64{0}}})},
+		"few chunks":              {note(load.RangeRead{Chunks: -1})},
+		"no part":                 {note(load.RangeRead{Chunks: 1})},
+		"a bad part":              {note(load.RangeRead{Chunks: 1}), []byte("part")},
+		"two parts":               {note(load.RangeRead{Chunks: 1}), []byte("part"), []byte("part")},
+		"a part of nothing":       {note(load.RangeRead{}), []byte("part")},
+		"no dictionary":           {note(load.RangeRead{Dicts: []int{1}})},
+		"a bad dictionary":        {note(load.RangeRead{Dicts: []int{1}}), []byte("dict")},
+		"a dictionary of numbers": {note(load.RangeRead{Dicts: []int{0}}), []byte("dict")},
+		"of no column":            {note(load.RangeRead{Dicts: []int{2}}), []byte("dict")},
+		"of a negative column":    {note(load.RangeRead{Dicts: []int{-1}}), []byte("dict")},
+		"no range":                {note(load.RangeRead{})},
 	} {
 		nodes, _ := directories(t, 2)
 		Core(nodes[1]).Node.Handle("range", func(_ context.Context, _ []byte, out func([]byte) error) error {
@@ -274,8 +271,8 @@ func FuzzRequestOfARange(f *testing.F) {
 	}
 	e := OpenEngine(f, Options{})
 	Core(e).Folders = load.Folders{filepath.Dir(path)}
-	f.Add([]byte(`{"schema":{"Fields":[{"Name":"a","Type":1}],"Typed":[true],"RowBytes":4}}`))
-	f.Add([]byte(`{"schema":{}}`))
+	f.Add([]byte(`{"setup":{"Schema":{"Fields":[{"Name":"a","Type":1}],"Typed":[true],"RowBytes":4}}}`))
+	f.Add([]byte(`{"setup":{}}`))
 	f.Fuzz(func(t *testing.T, request []byte) {
 		var q load.RangeRequest
 		if cluster.Decode(request, &q) == nil {
