@@ -25,6 +25,7 @@ const Standard = "-"
 type File struct {
 	*os.File
 	replaces string // the path that gets the file; "" if it is written in place
+	grows    bool   // it is a regular file that is written in place
 	stop     func() bool
 
 	written, flushed int64      // bytes; the system was asked to flush the first of them
@@ -80,7 +81,7 @@ func Open(ctx context.Context, path string) (*File, error) {
 		return f, err
 	}
 	plain, err := os.Create(end)
-	return &File{File: plain}, err
+	return &File{File: plain, grows: true}, err
 }
 
 // InPlace reports whether others may see what is written to path before Commit, as with a pipe.
@@ -121,19 +122,23 @@ func open(ctx context.Context, path string) (f *File, end string, old fs.FileInf
 	return nil, end, old, writable.Close()
 }
 
-// Commit ends a successful output. A file replaces the old one now.
+// Commit ends a successful output. A file replaces the old one now, and is durable.
 func (f *File) Commit() error {
+	if f.grows {
+		return errors.Join(syncFile(f.File), f.end(), SyncDir(filepath.Dir(f.Name())))
+	}
 	if f.replaces == "" {
 		return f.end()
 	}
-	err := errors.Join(f.Sync(), f.end())
+	err := errors.Join(syncFile(f.File), f.end())
 	if err == nil {
 		err = replace(f.Name(), f.replaces)
 	}
 	if err != nil {
 		os.Remove(f.Name())
+		return err
 	}
-	return err
+	return SyncDir(filepath.Dir(f.replaces))
 }
 
 // Abort ends an output that has failed. A file stays as it was before. After Commit, Abort does

@@ -10,6 +10,9 @@ import (
 
 const noWait = 0
 
+// syncFlag opens a file that is only to be synced.
+const syncFlag = os.O_WRONLY
+
 var noReader = errors.New("no reader")
 
 // duplicate returns another File for an open file. Both write at the same offset.

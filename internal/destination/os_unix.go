@@ -12,6 +12,9 @@ import (
 // noWait makes opening a pipe that has no reader fail with noReader.
 const noWait = syscall.O_NONBLOCK
 
+// syncFlag opens a file that is only to be synced.
+const syncFlag = os.O_RDONLY
+
 const noReader = syscall.ENXIO
 
 // duplicate returns another File for an open file. Both write at the same offset.

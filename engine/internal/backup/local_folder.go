@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/eau2db/eau2/cluster/vfs"
+	"github.com/eau2db/eau2/internal/destination"
 )
 
 // localFolder is the objstore.Folder of a directory. It follows no link that leads out of it.
@@ -19,7 +20,7 @@ type localFolder struct{ root *os.Root }
 // makeDirectories makes those of a place, durably. Only their owner may read them.
 func makeDirectories(dir string) error {
 	for _, sub := range []string{indexDir, copiesDir, columnsDir} {
-		if err := os.MkdirAll(filepath.Join(dir, sub), 0o700); err != nil {
+		if err := destination.MkdirAll(filepath.Join(dir, sub), 0o700); err != nil {
 			return err
 		}
 	}

@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/lostrows"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/objstore"
@@ -365,7 +365,7 @@ func newDirectory(dir string, mode fs.FileMode, write func(temp string) error) e
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(temp))
 	}
-	return vfs.OS.SyncDir(filepath.Dir(dir))
+	return destination.SyncDir(filepath.Dir(dir))
 }
 
 // siblingDirectory makes a directory that can be renamed to dir. It removes dir if that is an empty

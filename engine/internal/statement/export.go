@@ -105,7 +105,11 @@ func (e *exporter) run(ctx context.Context) error {
 		return e.replaceFile(ctx)
 	}
 	return intoDirectory(st, func(temp string) error {
-		return (&partitions{exporter: e, create: createIn(temp)}).write(e.options.Threads.Threads() + 1)
+		files := &partitions{exporter: e, create: createIn(temp)}
+		if err := files.write(e.options.Threads.Threads() + 1); err != nil {
+			return err
+		}
+		return destination.SyncTree(ctx, temp) // faster than a sync after each file
 	})
 }
 

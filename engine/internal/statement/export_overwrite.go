@@ -9,19 +9,23 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/match"
 )
 
 // intoDirectory is newDirectory for a directory that may have files. These stay as they are until
-// write has put all new ones into temp.
+// write has put all new ones into temp, and synced them.
 func intoDirectory(st *syntax.Copy, write func(temp string) error) error {
 	dir, existing := st.Path.Name, st.Existing
 	info, err := os.Stat(dir)
 	if err != nil || !info.IsDir() || existing == syntax.RefuseExisting {
 		return newDirectory(dir, 0o777, write)
 	}
-	var old []os.DirEntry
+	if dir, err = filepath.EvalSymlinks(dir); err != nil { // filepath.Join would misread link/..
+		return err
+	}
+	var old destination.Tree
 	if existing == syntax.RemoveExisting {
 		if holdsDirectory(info, ".") {
 			return errors.New("OVERWRITE would remove all files of the working directory")
@@ -32,7 +36,7 @@ func intoDirectory(st *syntax.Copy, write func(temp string) error) error {
 		if err := checkOnlyExports(dir, st.Pattern); err != nil {
 			return err
 		}
-		if old, err = os.ReadDir(dir); err != nil {
+		if old, err = destination.ReadTree(dir); err != nil {
 			return err
 		}
 	}
@@ -41,11 +45,8 @@ func intoDirectory(st *syntax.Copy, write func(temp string) error) error {
 		return err
 	}
 	err = write(temp)
-	for i := 0; i < len(old) && err == nil; i++ {
-		err = os.RemoveAll(dir + string(filepath.Separator) + old[i].Name()) // Join would misread link/..
-	}
 	if err == nil {
-		err = moveFiles(temp, dir)
+		err = destination.Merge(temp, dir, old)
 	}
 	return errors.Join(err, os.RemoveAll(temp))
 }
@@ -86,17 +87,4 @@ func holdsDirectory(dir fs.FileInfo, path string) bool {
 		}
 		below = info
 	}
-}
-
-// moveFiles moves each file below one directory to the same place below another.
-func moveFiles(from, to string) error {
-	return fs.WalkDir(os.DirFS(from), ".", func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case entry.IsDir():
-			return os.MkdirAll(filepath.Join(to, name), 0o777)
-		}
-		return os.Rename(filepath.Join(from, name), filepath.Join(to, name))
-	})
 }

@@ -132,7 +132,7 @@ func (p *partitions) writeOne(o format.Options, hasRead func()) error {
 	if err == nil { // a file that has reached its size does not ask for more rows
 		hasRead()
 	}
-	return errors.Join(err, f.Close()) // syncing thousands of files would take long, and none replaces another
+	return errors.Join(err, f.Close())
 }
 
 // createNext makes the next file of a directory. Several partitions can have one directory, as

@@ -125,7 +125,7 @@ func (d savedQueries) save(ctx context.Context, in saveRequest) (any, error) {
 }
 
 func (d savedQueries) write(ctx context.Context, q savedQuery) error {
-	if err := os.MkdirAll(string(d), 0o700); err != nil {
+	if err := destination.MkdirAll(string(d), 0o700); err != nil {
 		return err
 	}
 	f, err := destination.Create(ctx, d.path(q.Revision))
