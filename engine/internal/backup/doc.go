@@ -15,6 +15,7 @@
 //	columns/HASH     a column of a chunk or a deletion vector, named by its SHA-256 in hexadecimal
 //	index/TIME-SUM   one backup, as in 20240131T020000.000000Z-0123456789abcdef
 //	copies/TIME-SUM  the same bytes, written first, and read if the index is damaged
+//	order/TIME-SUM   the earlier backups with later times, one a line; only after a wrong clock
 //	running/TIME-…   the marker of a Writer (.backup) or of a Prune (.prune)
 //
 // A file is written atomically, and never changes. An index is written after all its columns are

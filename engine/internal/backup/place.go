@@ -17,7 +17,7 @@ import (
 )
 
 // The subdirectories of a place.
-const indexDir, copiesDir, columnsDir, markersDir = "index", "copies", "columns", "running"
+const indexDir, copiesDir, columnsDir, markersDir, orderDir = "index", "copies", "columns", "running", "order"
 
 // parallelFiles is the number of files that are written or read at a time.
 const parallelFiles = 4
@@ -93,13 +93,6 @@ func TimeOf(name string) time.Time {
 	return at
 }
 
-// Backups returns their names, oldest first.
-func (p *Place) Backups(ctx context.Context) ([]string, error) {
-	names, err := p.folder.Names(ctx, indexDir)
-	slices.Sort(names)
-	return slices.DeleteFunc(names, func(name string) bool { return !backupName().MatchString(name) }), err
-}
-
 // Choice chooses a backup of a place. The zero value chooses the latest.
 type Choice struct {
 	Name string
@@ -118,9 +111,12 @@ func (p *Place) choose(ctx context.Context, c Choice) (string, error) {
 		return c.Name, nil
 	case c.Name != "":
 		return "", fmt.Errorf("it has no backup %s: SHOW BACKUPS lists their names", c.Name)
+	case c.Time == nil:
+		return names[len(names)-1], nil
 	}
+	slices.Sort(names)
 	for _, name := range slices.Backward(names) {
-		if c.Time == nil || !TimeOf(name).After(*c.Time) {
+		if !TimeOf(name).After(*c.Time) {
 			return name, nil
 		}
 	}

@@ -15,7 +15,7 @@ import (
 
 // Retention says which backups Prune keeps. The latest with a table stays, and all after it.
 type Retention struct {
-	Count int        // this many of the latest; those without tables do not count
+	Count int        // this many of the latest; those without tables or of the future do not count
 	Since *time.Time // all that have not begun before it
 }
 
@@ -24,6 +24,7 @@ type Pruned struct {
 	Kept, Removed int64  // backups
 	Files         int64  // the other files that were removed
 	Obstacle      string // "", or why unused files are left
+	Future        string // "", or a kept backup whose time has not come yet
 }
 
 // pruneBatch is the number of files that Prune removes before it looks for markers again.
@@ -55,7 +56,10 @@ func (p *Place) Prune(ctx context.Context, keep Retention) (Pruned, error) {
 		return Pruned{}, err
 	}
 	r.Kept, r.Removed = int64(len(r.kept)), int64(len(all)-len(r.kept))
-	for _, name := range all[:r.Removed] {
+	for _, name := range all {
+		if r.kept[name] {
+			continue
+		}
 		if err := p.remove(ctx, indexDir+"/"+name); err != nil {
 			return Pruned{}, err
 		}
@@ -81,10 +85,12 @@ func (r *pruner) plan(ctx context.Context, all []string, keep Retention) error {
 	}
 	var latest *Index // with a table
 	counted := 0
-	for _, name := range slices.Backward(all) {
-		isRecent := keep.Since != nil && !TimeOf(name).Before(*keep.Since)
+	inPeriod := func(name string) bool { return keep.Since != nil && !TimeOf(name).Before(*keep.Since) }
+	first := slices.IndexFunc(all, func(name string) bool { return inPeriod(name) && !isInFuture(name) })
+	for i, name := range slices.Backward(all) {
+		isRecent := inPeriod(name) || first >= 0 && i > first // its clock may have been slow
 		if counted >= max(keep.Count, 1) && !isRecent {
-			return r.checkFiles(ctx, latest) // this one may be the last that is intact
+			continue
 		}
 		x, err := r.Index(ctx, name)
 		if err != nil {
@@ -94,24 +100,30 @@ func (r *pruner) plan(ctx context.Context, all []string, keep Retention) error {
 			delete(r.unused, f.name())
 		}
 		delete(r.unused, copiesDir+"/"+name)
+		delete(r.unused, orderDir+"/"+name)
 		r.kept[name] = true
-		if x.Totals().Tables > 0 {
+		if isInFuture(name) {
+			r.Future = name
+		} else if x.Totals().Tables > 0 {
 			latest = cmp.Or(latest, x)
 			counted++
 		}
 	}
-	return nil
+	if len(r.kept) == len(all) {
+		return nil
+	}
+	return r.checkFiles(ctx, latest) // an earlier one may be the last that is intact
 }
 
 // findCandidates sets r.unused to the files that may go unless a kept backup needs them.
 func (r *pruner) findCandidates(ctx context.Context, backups []string) error {
-	copies, err := r.folder.Names(ctx, copiesDir)
-	if err != nil {
-		return err
-	}
-	for _, name := range copies {
-		if backupName().MatchString(name) {
-			r.unused[copiesDir+"/"+name] = true
+	for _, dir := range []string{copiesDir, orderDir} {
+		names, err := r.namesIn(ctx, dir)
+		if err != nil {
+			return err
+		}
+		for _, name := range names {
+			r.unused[dir+"/"+name] = true
 		}
 	}
 	lacksCopy := func(name string) bool { return !r.unused[copiesDir+"/"+name] }
@@ -214,7 +226,7 @@ func (r *pruner) findObstacle(ctx context.Context, own string) (string, error) {
 			return "a BACKUP is running; if it was killed, wait a day or delete " + markersDir + "/" + name, nil
 		}
 	}
-	backups, err := r.Backups(ctx)
+	backups, err := r.namesIn(ctx, indexDir)
 	isNew := func(name string) bool { return !r.kept[name] }
 	if slices.ContainsFunc(backups, isNew) || !slices.Contains(markers, own) {
 		return "a BACKUP has run meanwhile", err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -65,6 +66,9 @@ func (r *Reader) readIndex(ctx context.Context, p *Place, c Choice) error {
 	}
 	if c == (Choice{}) {
 		r.warnOfLostIndexes(ctx, p, name)
+		if isInFuture(name) {
+			r.Skipped = append(r.Skipped, "the backup "+name+" is dated in the future, and may not be the latest: is a clock wrong?")
+		}
 	}
 	r.Index = *x
 	return nil
@@ -73,9 +77,10 @@ func (r *Reader) readIndex(ctx context.Context, p *Place, c Choice) error {
 // warnOfLostIndexes names the backups after the latest of which only the copy is left. They are not
 // read, since they may have been deleted on purpose, or never committed.
 func (r *Reader) warnOfLostIndexes(ctx context.Context, p *Place, latest string) {
-	copies, _ := p.folder.Names(ctx, copiesDir) // the chosen backup needs none
+	copies, _ := p.namesIn(ctx, copiesDir) // the chosen backup needs none
+	indexes, _ := p.namesIn(ctx, indexDir)
 	for _, name := range copies {
-		if name > latest && backupName().MatchString(name) {
+		if name > latest && !slices.Contains(indexes, name) {
 			r.Skipped = append(r.Skipped, fmt.Sprintf("a later backup has no index: to read it, copy %s/%s into %s/",
 				copiesDir, name, indexDir))
 		}

@@ -21,7 +21,7 @@ type Writer struct {
 	Index
 	Written atomic.Int64 // bytes of the files that were new
 
-	Previous string // the name of the latest backup before this one, or ""
+	Ahead []string // the earlier backups that have later times, because a clock is wrong
 
 	place    *Place
 	progress Progress
@@ -94,7 +94,7 @@ func (w *Writer) readPrevious(ctx context.Context) error {
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	w.Previous = all[len(all)-1]
+	w.findAhead(all)
 	x, err := w.place.latestFilled(ctx)
 	if err != nil || x == nil { // a backup needs no other
 		return ctx.Err()
@@ -208,6 +208,8 @@ func (w *Writer) Commit(ctx context.Context) (name string, err error) {
 	index := w.encode()
 	name = nameOf(w.Time, index)
 	if err := w.putDurably(ctx, copiesDir, name, index); err != nil {
+		return "", err
+	} else if err := w.writeOrder(ctx, name); err != nil {
 		return "", err
 	} else if err := w.renewMarker(ctx); err != nil {
 		return "", err

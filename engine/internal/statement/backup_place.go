@@ -69,8 +69,8 @@ func tryBackupInto(ctx context.Context, place string, from Source) (*Result, err
 	r := done("backup %s: %s, %s written in %v", name, describeTotals(totals),
 		plan.Plural(w.Written.Load(), "byte"), time.Since(taken).Round(time.Millisecond))
 	r.Affected, r.Warnings = totals.Rows, w.Warnings
-	if w.Previous > name {
-		r.Warnings = append(r.Warnings, "RESTORE takes the backup "+w.Previous+" for later: is a clock wrong?")
+	if w.Ahead != nil {
+		r.Warnings = append(r.Warnings, "the earlier backup "+w.Ahead[len(w.Ahead)-1]+" has a later time: is a clock wrong?")
 	}
 	return r, nil
 }
@@ -117,6 +117,9 @@ func pruneBackups(ctx context.Context, st *syntax.PruneBackups) (*Result, error)
 		plan.Plural(pruned.Removed, "backup"), plan.Plural(pruned.Files, "file"), plan.Plural(pruned.Kept, "backup"))
 	if pruned.Obstacle != "" {
 		r.Warnings = []string{"unused files are left for the next PRUNE: " + pruned.Obstacle}
+	}
+	if pruned.Future != "" {
+		r.Warnings = append(r.Warnings, "the backup "+pruned.Future+" is dated in the future, so it stays and does not count: is a clock wrong?")
 	}
 	return r, nil
 }
