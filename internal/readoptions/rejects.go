@@ -65,3 +65,12 @@ func (r *Rejects) IsFull() bool {
 
 // Overflows reports whether r has reached MaxRejectBytes.
 func (r *Rejects) Overflows() bool { return r.bytes >= MaxRejectBytes }
+
+// Redact leaves only the position and the kind of each reject. The names of files go too, since
+// those of partitions have values.
+func (r *Rejects) Redact() {
+	for i, row := range r.Rows {
+		r.Rows[i] = Reject{Line: row.Line, Offset: row.Offset, Index: -1, Kind: row.Kind}
+	}
+	r.Layout.Files, r.Layout.Columns = nil, nil
+}

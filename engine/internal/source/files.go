@@ -55,6 +55,7 @@ type file struct {
 	shapes          sqltype.Kinds // the kinds that a stream has found in all rows; they outlast its sample
 	snapshot        *snapshot     // nil for plain files
 	estimate        *sample       // see Files.Columns; may be nil
+	redactedName    string        // the path for warnings after Files.Redact; else ""
 }
 
 // openFor sets the purpose of the files that are opened from now on. Those that are only partly
@@ -214,7 +215,7 @@ func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
 // Warnings returns what was lost when the files were read, and which schemas are estimates.
 func (s *Files) Warnings() (all []string) {
 	for _, f := range s.files {
-		all = append(append(all, f.found...), f.warnings...)
+		all = append(all, f.shownWarnings()...)
 		t := f.estimate
 		if own, ok := f.table.(*sample); ok && s.purpose == forSchema {
 			t = own

@@ -168,6 +168,9 @@ func (pl *planner) File(ctx context.Context, ref sql.FileRef) (plan.Table, error
 		open = pl.tables.files.Columns
 	}
 	t, err := open(ctx, address, load.WithAllDigits(ref.Options))
+	if ref.Reader.InView && pl.limited {
+		err = pl.tables.files.Redact(address, err)
+	}
 	if err != nil { // a cancel makes a listed file seem missing
 		return nil, cmp.Or(ctx.Err(), err)
 	}
