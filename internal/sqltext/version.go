@@ -24,7 +24,7 @@ const (
 type Marker struct {
 	Version Version
 	Dialect string // the dialect of a default; "" for the standard one
-	Zone    string // the time zone of a unique index; "" for UTC
+	Zone    string // the time zone of a unique index ("" for UTC), or of a materialized view
 }
 
 const markerStart, dialectTag, zoneTag, markerEnd = " /* rules ", " dialect ", " zone ", " */"

@@ -23,7 +23,7 @@ func ParseView(text string) (*syntax.Query, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Query.IsView, s.Query.Stored = true, &syntax.Stored{Version: marker.Version}
+	s.Query.IsView, s.Query.Stored = true, &syntax.Stored{Version: marker.Version, Zone: marker.Zone}
 	return s.Query, nil
 }
 

@@ -84,23 +84,62 @@ func (s *statement) becomeOwner(schema cluster.Schema) (restore func()) {
 	}
 }
 
+// refreshQuery is the query of a materialized view, with what bindRefresh has made of it.
+type refreshQuery struct {
+	*syntax.Query
+	plan    plan.Node
+	columns lineages
+}
+
+// bindRefresh binds the query of the view with a name.
+func (s *statement) bindRefresh(name string, q *refreshQuery) error {
+	b, err := s.bindFiles(func() (*sql.Bound, error) {
+		b, err := s.planner.bind(s.ctx, q.Query, nil)
+		if err == nil { // bindFiles may replace the plan by its result
+			q.columns = lineageTracer{}.trace(b.Plan)
+		}
+		return b, err
+	})
+	if err != nil {
+		return inStoredSQL("materialized view "+name, err)
+	}
+	Warn(s.ctx, b.Warnings...)
+	Warn(s.ctx, s.planner.tables.files.Warnings()...)
+	q.plan = b.Plan
+	return nil
+}
+
 // populate gives a locked materialized view the rows of its query, which runs as its owner.
 func (s *statement) populate(tx *cluster.Tx, name string) (*Result, error) {
 	schema := *s.now().LoggedSchema(name)
-	q, err := queryOfMaterialized(schema)
+	parsed, err := queryOfMaterialized(schema)
 	if err != nil {
 		return nil, err
 	}
 	defer s.becomeOwner(schema)()
-	rows, columns, err := s.bindForTable(q, lower.ForTable)
+	q := &refreshQuery{Query: parsed}
+	if err := s.bindRefresh(name, q); err != nil {
+		return nil, err
+	}
+	expiry, err := s.newExpiryCheck(name, q)
 	if err != nil {
+		return nil, err
+	}
+	rows, columns := lower.ForTable(q.plan)
+	if rows, err = s.optimized(rows); err != nil {
 		return nil, inStoredSQL("materialized view "+name, err)
 	} else if _, err := tx.Truncate(s.ctx, name); err != nil {
 		return nil, err
-	} else if err := s.adoptColumns(tx, name, schema, columns); err != nil {
+	} else if err := s.adoptColumns(tx, name, schema, s.domainsForTable(columns)); err != nil {
+		return nil, err
+	} else if err := s.recordZone(name, q); err != nil {
 		return nil, err
 	}
-	return s.addRefreshed(name, rows)
+	r, err := s.addRefreshed(name, rows)
+	if err != nil {
+		return nil, err
+	}
+	return orError(r, expiry.finish())
 }
 
 // addRefreshed adds the rows of an optimized plan to a materialized view.

@@ -15,7 +15,7 @@ import (
 // bound once, with the rights of the caller, and then also filters the rows of the owner's query.
 func (s *statement) refreshWhere(tx *cluster.Tx, name string, st *syntax.Change) (*Result, error) {
 	schema := *s.now().LoggedSchema(name)
-	q, err := queryOfMaterialized(schema)
+	parsed, err := queryOfMaterialized(schema)
 	if err != nil {
 		return nil, err
 	}
@@ -24,10 +24,40 @@ func (s *statement) refreshWhere(tx *cluster.Tx, name string, st *syntax.Change)
 		return nil, err
 	}
 	defer s.becomeOwner(schema)()
-	all, err := s.boundPlan(q)
-	if err != nil {
-		return nil, inStoredSQL("materialized view "+name, err)
+	q := &refreshQuery{Query: parsed}
+	if err := s.bindRefresh(name, q); err != nil {
+		return nil, err
 	}
+	if q.columns.readBy(cond).has(fromAggregate) {
+		Warn(s.ctx, "the condition reads an aggregate, so a group whose value has changed may now be in "+name+
+			" twice, or be missing: use the keys of GROUP BY")
+	}
+	keepsRows, err := s.viewHasRows(name)
+	if keepsRows {
+		err = s.matchZone(name, q, cond)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r, err := s.addWhere(tx, name, q.plan, cond)
+	if err != nil || keepsRows || r.Affected == 0 { // a dump goes on to insert rows of any zone
+		return r, err
+	}
+	return orError(r, s.recordZone(name, q))
+}
+
+func (s *statement) viewHasRows(name string) (bool, error) {
+	t, err := s.peek(name)
+	if err != nil {
+		return false, err
+	}
+	defer t.Release()
+	return t.Rows() > 0, nil
+}
+
+// addWhere adds those of all rows of a view's query for which cond holds.
+func (s *statement) addWhere(tx *cluster.Tx, name string, all plan.Node, cond plan.Expr) (*Result, error) {
+	schema := *s.now().LoggedSchema(name)
 	_, columns := lower.ForTable(all)
 	columns = s.domainsForTable(columns)
 	keepsColumns := !schema.Materialized.Unpopulated || plan.ColumnsIn(cond) != nil

@@ -43,6 +43,7 @@ type Stored struct {
 	Version sqltext.Version
 	Name    string         // Warnings call the object so: "view v".
 	Columns []column.Field // A view had these when it was made.
+	Zone    string         // The rows of a materialized view were computed in it; may be "".
 }
 
 // Version returns that of the rules for which the text was written.
@@ -114,7 +115,11 @@ func (q *Query) EditedViewText(edits []Edit) string {
 		columns := q.between(t.Columns[0].Lo, t.Columns[len(t.Columns)-1].Hi+1)
 		text = fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", text, q.raw(t.Alias.Lo), columns)
 	}
-	text = sqltext.Marker{Version: q.Version()}.Mark(text)
+	marker := sqltext.Marker{Version: q.Version()}
+	if q.Stored != nil {
+		marker.Zone = q.Stored.Zone
+	}
+	text = marker.Mark(text)
 	if q.Dialect == Standard {
 		return text
 	}
