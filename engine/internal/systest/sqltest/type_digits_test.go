@@ -277,7 +277,7 @@ func TestAWideDecimalThatStoresFloatsWarns(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	var old sqltype.Schema
 	old.Add("x", sqltype.Decimal(38, 18))
-	w, err := Core(e).Open(t.Context(), load.Target{Name: "t"}.WithColumns(old))
+	w, err := Core(e).Loader.Open(t.Context(), load.Target{Name: "t"}.WithColumns(old))
 	if err == nil {
 		err = w.Commit(t.Context())
 	}
