@@ -3,6 +3,7 @@ package statement
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,10 +24,18 @@ type advisoryLocks struct {
 
 // advisoryLock is held by a session, by one of its transactions, or by both.
 type advisoryLock struct {
-	owner    *overrides // the copies of a Session share it
-	count    int        // how often the session holds it
-	scope    *lockScope // the transaction that holds it, or nil
-	released chan struct{}
+	owner   *overrides         // the copies of a Session share it
+	count   int                // how often the session holds it
+	scope   *lockScope         // the transaction that holds it, or nil
+	waiters []*advisoryRequest // in the order of their arrival
+}
+
+// advisoryRequest asks for a lock.
+type advisoryRequest struct {
+	sessionLocks
+	key            string
+	forTransaction bool
+	answer         chan error // gets one value when the request leaves the queue
 }
 
 // excludes reports whether a statement of a session must wait for l. Several transactions may share
@@ -38,46 +47,84 @@ func (l *advisoryLock) excludes(owner *overrides, scope *lockScope) bool {
 	return l.owner != owner
 }
 
-// try takes a lock, or returns a channel that is closed when it is worth trying again.
-func (s sessionLocks) try(key string, forTransaction bool) (busy <-chan struct{}, err error) {
-	all := &s.session.core.advisory
+// try takes the lock if it is free. Otherwise it queues r, if that may wait.
+func (all *advisoryLocks) try(r *advisoryRequest, wait bool) (taken bool, err error) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	l := all.held[key]
+	l := all.held[r.key]
 	switch {
-	case forTransaction && s.scope.ended: // a query may outlast its transaction
-		return nil, ErrTxDone
-	case l != nil && l.excludes(s.session.set, s.scope):
-		return l.released, nil
+	case r.hasEnded():
+		return false, ErrTxDone
+	case l != nil && l.excludes(r.session.set, r.scope):
+		if wait {
+			r.answer = make(chan error, 1)
+			l.waiters = append(l.waiters, r)
+		}
+		return false, nil
 	case l != nil:
-	case len(all.held) >= maxAdvisoryLocks || len(key) > 50:
-		return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded,
+	case len(all.held) >= maxAdvisoryLocks || len(r.key) > 50:
+		return false, sqlstate.Errorf(sqlstate.ProgramLimitExceeded,
 			"a node has at most %d advisory locks, whose keys are one or two numbers", maxAdvisoryLocks)
 	default:
 		if all.held == nil {
 			all.held = map[string]*advisoryLock{}
 		}
-		l = &advisoryLock{owner: s.session.set, released: make(chan struct{})}
-		all.held[key] = l
+		l = &advisoryLock{}
+		all.held[r.key] = l
 	}
-	if !forTransaction {
-		l.count++
-	} else if l.scope == nil {
-		l.scope, s.scope.keys = s.scope, append(s.scope.keys, key)
-		s.scope.acquired.Store(true)
-	}
-	return nil, nil
+	l.grant(r)
+	return true, nil
 }
 
-// wake wakes the waiters of a lock that has lost a holder, and removes it if that was the last.
-// all.mu must be held.
+// hasEnded reports whether the query of r has outlasted the transaction that would hold the lock.
+func (r *advisoryRequest) hasEnded() bool { return r.forTransaction && r.scope.ended }
+
+func (l *advisoryLock) isFree() bool { return l.count == 0 && l.scope == nil }
+
+func (l *advisoryLock) grant(r *advisoryRequest) {
+	if l.isFree() {
+		l.owner = r.session.set
+	}
+	if !r.forTransaction {
+		l.count++
+	} else if l.scope == nil {
+		l.scope, r.scope.keys = r.scope, append(r.scope.keys, r.key)
+		r.scope.acquired.Store(true)
+	}
+}
+
+// wake passes a lock that has lost a holder to its first waiter, so that no later request can
+// overtake that. It removes a lock that stays free. all.mu must be held.
 func (all *advisoryLocks) wake(key string) {
 	l := all.held[key]
-	close(l.released)
-	if l.count == 0 && l.scope == nil {
+	var waiting []*advisoryRequest
+	for _, r := range l.waiters {
+		switch {
+		case r.ctx.Err() != nil:
+			r.answer <- context.Cause(r.ctx)
+		case r.hasEnded():
+			r.answer <- ErrTxDone
+		case l.isFree() || !l.excludes(r.session.set, r.scope):
+			l.grant(r)
+			r.answer <- nil
+		default:
+			waiting = append(waiting, r)
+		}
+	}
+	l.waiters = waiting
+	if l.isFree() {
 		delete(all.held, key)
-	} else {
-		l.released = make(chan struct{})
+	}
+}
+
+// refuse answers a queued request with err, unless it has its answer already.
+func (all *advisoryLocks) refuse(r *advisoryRequest, err error) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if len(r.answer) == 0 {
+		l := all.held[r.key]
+		l.waiters = slices.DeleteFunc(l.waiters, func(other *advisoryRequest) bool { return other == r })
+		r.answer <- err
 	}
 }
 
@@ -111,27 +158,25 @@ func (s sessionLocks) Lock(key string, wait, forTransaction bool) (bool, error) 
 	} else if s.session.Principal.ReadOnly {
 		return false, fmt.Errorf("%w: an advisory lock needs the right to write", access.ErrDenied)
 	}
-	var check <-chan time.Time
-	began := time.Now()
+	all := &s.session.core.advisory
+	r := &advisoryRequest{sessionLocks: s, key: key, forTransaction: forTransaction}
+	if taken, err := all.try(r, wait); taken || err != nil || !wait {
+		return taken, err
+	}
+	s.scope.setAwaited(key)
+	defer s.scope.setAwaited("")
+	began, check := time.Now(), time.Tick(deadlockCheckInterval)
 	for {
-		busy, err := s.try(key, forTransaction)
-		if busy == nil || !wait {
-			return busy == nil && err == nil, err
-		}
-		if check == nil {
-			check = time.Tick(deadlockCheckInterval)
-			s.scope.setAwaited(key)
-			defer s.scope.setAwaited("")
-		}
 		select {
-		case <-busy:
+		case err := <-r.answer:
+			return err == nil, err
 		case <-check:
 			if forTransaction && s.scope.breakDeadlock(began) {
-				return false, sqlstate.Errorf(sqlstate.DeadlockDetected,
-					"possible deadlock: the holder of advisory lock %s may be waiting for this transaction", key)
+				all.refuse(r, sqlstate.Errorf(sqlstate.DeadlockDetected,
+					"possible deadlock: the holder of advisory lock %s may be waiting for this transaction", key))
 			}
 		case <-s.ctx.Done():
-			return false, context.Cause(s.ctx)
+			all.refuse(r, context.Cause(s.ctx))
 		}
 	}
 }

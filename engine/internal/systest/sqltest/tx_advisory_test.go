@@ -1,6 +1,8 @@
 package sqltest
 
 import (
+	"context"
+	"fmt"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -62,4 +64,30 @@ func TestAnAdvisoryLockDoesNotMakeAReaderConflict(t *testing.T) {
 		FROM t => 7
 		UPDATE t SET a = 9 => error: changed
 		ROLLBACK`)
+}
+
+func TestAdvisoryWaitersAreServedInOrder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const lock = "SELECT pg_advisory_xact_lock(1)"
+		e := OpenEngine(t, Options{})
+		Expect(t, e, "CREATE SEQUENCE turns")
+		holder := transactionAfter(t, e, lock)
+		var waiting sync.WaitGroup
+		ctx, cancel := context.WithCancel(t.Context())
+		waiting.Go(func() {
+			if _, err := e.Exec(ctx, lock); err == nil {
+				t.Error("a cancelled waiter gets the lock")
+			}
+		})
+		for turn := 1; turn <= 8; turn++ {
+			synctest.Wait()
+			tx := transactionAfter(t, e, "SELECT 1")
+			waiting.Go(func() { Expect(t, tx, fmt.Sprintf("%s\nSELECT nextval('turns') => %d\nCOMMIT", lock, turn)) })
+		}
+		cancel()
+		synctest.Wait()
+		Expect(t, holder, "COMMIT")
+		Expect(t, transactionAfter(t, e, lock), "SELECT nextval('turns') => 9\nCOMMIT")
+		waiting.Wait()
+	})
 }
