@@ -72,6 +72,10 @@ func (q *query) probe(n *plan.Join, j *join.Join, s sink, stays bool, memory *Me
 			return s.finish(q.ctx)
 		}
 		u.base = c.morsels.Load()
+	} else if plan.AnySideEffects(probe) {
+		if _, err := q.count(probe); err != nil {
+			return err
+		}
 	}
 	nextRows()
 	morsels, err := j.Morsels()

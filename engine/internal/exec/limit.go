@@ -10,6 +10,9 @@ import (
 
 // limit runs a plan.Limit.
 func (q *query) limit(n *plan.Limit, s sink) error {
+	if n.Limit >= 0 && streamsSideEffects(n.Input) {
+		return q.exactLimit(n, s)
+	}
 	in, offset := n.Input, n.Offset
 	switch x := in.(type) {
 	case *plan.Sort:

@@ -34,7 +34,7 @@ type burst struct {
 // of a later round, which counts only if more rows are wanted.
 func (it *iteration) runAhead(q *query) (rows *round, failed error) {
 	b := &burst{iteration: it, until: min(2*it.rounds, plan.MaxRounds), room: min(vector.Size, q.rows)}
-	if it.rounds < firstBurst || !b.takesLast() {
+	if it.rounds < firstBurst || !b.takesLast() || plan.AnySideEffects(it.node.Next) {
 		return it.last, nil
 	}
 	for i := range it.last.batches[0].Width() {

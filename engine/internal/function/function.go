@@ -22,6 +22,8 @@ type Func struct {
 	Doc       string   // one line
 	Overloads []Overload
 	Varies    Volatility
+	// HasSideEffects says that a call matters even if nothing reads its result. Varies is PerRow.
+	HasSideEffects bool
 
 	// SentAs is empty, or another name that the function has in the plans that nodes send each
 	// other. It lets Name change while nodes of an earlier release are running.

@@ -25,7 +25,7 @@ func NewGenerator(state uint64) *Generator {
 	g.state.Store(state)
 	g.Rand = &Func{Name: "RAND", Class: classNumeric, Usage: "RAND()", Varies: PerRow,
 		Overloads: overloads(Overload{Result: column.Float, Eval: g.draw})}
-	g.SetSeed = &Func{Name: "SETSEED", Class: classNumeric, Usage: "SETSEED(x)", Varies: PerRow, Partial: true,
+	g.SetSeed = &Func{Name: "SETSEED", Class: classNumeric, Usage: "SETSEED(x)", Varies: PerRow, HasSideEffects: true, Partial: true,
 		Overloads: overloads(try1(g.seed))}
 	return g
 }

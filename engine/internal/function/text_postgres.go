@@ -30,7 +30,8 @@ var postgresTexts = []*Func{
 	{Name: "POSTGRES SUBSTRING", Class: classString, Usage: "SUBSTRING(…)",
 		Overloads: overloads(regexpOverload(column.String, nil, 0, -1, 1, firstGroup))},
 	{Name: "PG_SLEEP", SentAs: "POSTGRES PG_SLEEP", Class: classString, Usage: "PG_SLEEP(…)", Varies: PerRow,
-		Overloads: overloads(Overload{Args: []column.Type{column.Float}, Result: column.String, Eval: sleep})},
+		HasSideEffects: true,
+		Overloads:      overloads(Overload{Args: []column.Type{column.Float}, Result: column.String, Eval: sleep})},
 }
 
 func appendIdent(dst []byte, s string) ([]byte, error) { return append(dst, QuoteIdent(s)...), nil }

@@ -216,8 +216,10 @@ func signal(terminate bool) func(*Catalog, arguments) any {
 }
 
 // isVolatile reports whether a function makes or sees changes, and so must run for each row.
-func isVolatile(name string) bool {
-	return strings.HasSuffix(name, "_backend") || strings.Contains(name, "_advisory_") || name == "lastval"
+func isVolatile(name string) bool { return hasSideEffects(name) || name == "lastval" }
+
+func hasSideEffects(name string) bool {
+	return strings.HasSuffix(name, "_backend") || strings.Contains(name, "_advisory_")
 }
 
 func awaitLock(forTransaction bool) func(*Catalog, arguments) any {
@@ -340,7 +342,8 @@ func (c *Catalog) call(name string, r *routine, args ...plan.Expr) (plan.Expr, e
 			return nil
 		}
 		c.functions[signature] = &function.Func{Name: name, Class: function.Closure, Varies: choose(isVolatile(name), function.PerRow, function.Never),
-			Overloads: []function.Overload{{Args: types, Result: r.result, NullSafe: true, Eval: kernel}}}
+			HasSideEffects: hasSideEffects(name),
+			Overloads:      []function.Overload{{Args: types, Result: r.result, NullSafe: true, Eval: kernel}}}
 	}
 	f := c.functions[signature]
 	return &plan.Call{Func: f, Overload: &f.Overloads[0], Args: args}, nil

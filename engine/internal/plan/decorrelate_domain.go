@@ -25,20 +25,29 @@ func (o *outer) domain(s *Subquery) *domain {
 			rows = o.rows // x is the value of another subquery
 		}
 	}
+	canShare := !HasParams(rows) && !ReadsWorking(rows) && !slices.ContainsFunc(s.Args, VariesPerRow)
+	if canShare && AnySideEffects(rows) { // the rows have two readers, and so are materialized
+		return &domain{unnester: o.unnester, of: s, rows: distinctArgs(s, rows)}
+	}
 	return o.domainOf(s, superset(rows))
 }
 
 // domainOf returns the domain of the values that the arguments of s have in rows.
 func (o *outer) domainOf(s *Subquery, rows Node) *domain {
-	a := &Aggregate{Input: rows, Keys: s.Args}
-	for _, x := range s.Args {
-		a.Names = append(a.Names, x.String())
-	}
+	a := distinctArgs(s, prunable(rows))
 	d := &domain{unnester: o.unnester, of: s, rows: a}
 	if Varies(PruneColumns(a)) {
 		d.fail("a subquery cannot use a random value of the query around it in this way: store the rows as a table first")
 	}
 	return d
+}
+
+func distinctArgs(s *Subquery, rows Node) Node {
+	a := &Aggregate{Input: rows, Keys: s.Args}
+	for _, x := range s.Args {
+		a.Names = append(a.Names, x.String())
+	}
+	return a
 }
 
 // fail sets an error at the position of the subquery.

@@ -152,6 +152,9 @@ func firstColumns(n Node, width int) Node {
 // filter turns conditions such as EXISTS and NOT IN into Semi and Anti joins. It applies conditions
 // without subqueries first.
 func (u *unnester) filter(n *Filter) Node {
+	if first, last := splitSideEffects(Conjuncts(n.Cond)); first != nil && last != nil {
+		return u.node(filter(u.node(filter(n.Input, first)), last))
+	}
 	var plain, rest, conds []Expr
 	for _, c := range Conjuncts(Simplify(n.Cond)) {
 		if hasCorrelated(c) {

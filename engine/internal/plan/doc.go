@@ -56,6 +56,9 @@
 // A stored struct is grouped by its leaves. The result of a Go function in a condition becomes a
 // column if it is a join key, or if an equal call follows (rule_go_calls.go).
 //
+// A call with side effects stays even if nothing reads its result. As a condition it comes after
+// all others, and after a sort that has a limit (side_effects.go).
+//
 // An IN becomes a join if its outer query has few rows, which then filter the scans of the
 // subquery, or if it has many values that fit no bitmap. A subquery that is correlated by a list is
 // joined by the digest of the list, which would otherwise be hashed again for each element. UNNEST

@@ -36,10 +36,10 @@ func dropEmpty(n Node) Node {
 func dropEmptyJoin(n *Join) Node {
 	noLeft, noRight := hasNoRows(n.Left), hasNoRows(n.Right)
 	switch {
+	case !noLeft && !noRight, AnySideEffects(n):
+		return n
 	case noLeft && !n.KeepRight, noRight && (n.Kind == Semi || n.Kind != Anti && n.Kind != Mark && !n.KeepLeft):
 		return empty(n)
-	case !noLeft && !noRight:
-		return n
 	case n.Kind == Anti:
 		return n.Left
 	}

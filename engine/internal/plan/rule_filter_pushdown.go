@@ -33,7 +33,8 @@ type pusher struct {
 func (p *pusher) push(n Node, conds []Expr) Node {
 	switch n := n.(type) {
 	case *Filter:
-		return p.push(n.Input, slices.Concat(Conjuncts(n.Cond), conds))
+		first, last := splitSideEffects(slices.Concat(Conjuncts(n.Cond), conds))
+		return filter(p.push(n.Input, first), last)
 	case *Scan:
 		if len(conds) == 0 {
 			return n

@@ -32,6 +32,8 @@ func (p *pusher) pushJoin(n *Join, conds []Expr) Node {
 	for i, c := range append(on, derived...) {
 		// Rows without a match must stay on a preserved side.
 		switch s := sideOf(c, width); {
+		case j.Kind == Inner && !j.KeepLeft && !j.KeepRight && !j.AsOf && HasSideEffects(c):
+			stay = append(stay, c)
 		case VariesPerRow(c):
 			kept = append(kept, c)
 		case s&leftSide == 0 && !j.KeepRight:

@@ -15,7 +15,7 @@ func PushLimits(n Node) Node {
 			return pushLimit(n)
 		case *Aggregate:
 			// Most aggregates do not depend on the order of their input, so the sort is not needed.
-			if s, ok := n.Input.(*Sort); ok && s.Limit < 0 && s.Offset == 0 && !ordered(n) {
+			if s, ok := n.Input.(*Sort); ok && s.onlyOrders() && !ordered(n) && !OwnSideEffects(n) {
 				a := *n
 				a.Input = s.Input
 				return &a
@@ -28,7 +28,7 @@ func PushLimits(n Node) Node {
 				if n.Kind == Single && in == n.Left { // the join keeps the order of these rows
 					return in
 				}
-				if s, ok := in.(*Sort); ok && s.Limit < 0 && s.Offset == 0 {
+				if s, ok := in.(*Sort); ok && s.onlyOrders() {
 					return s.Input
 				}
 				return in
@@ -37,6 +37,8 @@ func PushLimits(n Node) Node {
 		return n
 	})
 }
+
+func (n *Sort) onlyOrders() bool { return n.Limit < 0 && n.Offset == 0 && !OwnSideEffects(n) }
 
 func ordered(n *Aggregate) bool {
 	return slices.ContainsFunc(n.Aggs, func(a Agg) bool { return a.Func.Ordered })
@@ -66,6 +68,9 @@ func pushLimit(n *Limit) Node {
 		s.Limit, s.Offset = combineLimits(n, in.Limit, in.Offset)
 		if s.Limit == 0 {
 			return empty(n)
+		}
+		if sorted := sortBeforeSideEffects(s.Input, s.Keys); sorted != nil {
+			return pushLimit(&Limit{Input: sorted, Limit: s.Limit, Offset: s.Offset})
 		}
 		return sortEachInput(&s)
 	case *Values:

@@ -1,7 +1,8 @@
 package plan
 
 // MergeProjects merges a projection with the projection or aggregate above it if no expression
-// would then be computed twice. It also removes projections that change nothing.
+// would then be computed twice, and none has side effects.
+// It also removes projections that change nothing.
 func MergeProjects(n Node) Node { return mergeProjects(n, true) }
 
 // mergeProjects merges the projections in n. It keeps the names of n's columns if names is set,
@@ -10,7 +11,8 @@ func mergeProjects(n Node, names bool) Node {
 	switch n := n.(type) {
 	case *Project:
 		p := &Project{Input: mergeProjects(n.Input, false), Exprs: n.Exprs, Names: n.Names}
-		if in, ok := p.Input.(*Project); ok && mergeable(in, p.Exprs) && !deeperThan(maxMergedDepth, in.Exprs) {
+		in, ok := p.Input.(*Project)
+		if ok && mergeable(in, p.Exprs) && !OwnSideEffects(in) && !deeperThan(maxMergedDepth, in.Exprs) {
 			exprs := make([]Expr, len(p.Exprs))
 			for i, e := range p.Exprs {
 				exprs[i] = Simplify(substitute(e, in.Exprs))
@@ -24,7 +26,7 @@ func mergeProjects(n Node, names bool) Node {
 	case *Aggregate:
 		a := *n
 		a.Input = mergeProjects(n.Input, false)
-		if in, ok := a.Input.(*Project); ok && mergeable(in, Exprs(&a)) {
+		if in, ok := a.Input.(*Project); ok && mergeable(in, Exprs(&a)) && !OwnSideEffects(in) {
 			over := a
 			over.Input = in.Input
 			return MapExprs(&over, func(e Expr) Expr { return Simplify(substitute(e, in.Exprs)) })

@@ -8,7 +8,7 @@ import (
 )
 
 // PruneColumns removes the columns that no operator above uses, so that scans do not read them. The
-// result keeps all its columns.
+// result keeps all its columns, and expressions with side effects stay.
 func PruneColumns(n Node) Node {
 	fields := n.Fields()
 	need := make([]bool, len(fields))
@@ -133,7 +133,7 @@ func pruneProject(n *Project, need []bool) (Node, []int) {
 	var kept []Expr
 	for i, e := range n.Exprs {
 		at[i] = len(kept)
-		if need[i] {
+		if need[i] || HasSideEffects(e) {
 			kept, p.Names = append(kept, e), append(p.Names, n.Names[i])
 		}
 	}
@@ -155,11 +155,14 @@ func pruneAggregate(n *Aggregate, need []bool) (Node, []int) {
 		col := len(n.Keys) + i
 		at[col] = len(a.Keys) + len(a.Aggs)
 		// LARGEST and SMALLEST change the number of rows.
-		if need[col] || g.Func.Param == aggregate.RowLimit {
+		if need[col] || g.Func.Param == aggregate.RowLimit || slices.ContainsFunc(g.Args, HasSideEffects) {
 			a.Aggs, a.Names = append(a.Aggs, g), append(a.Names, n.Names[col])
 		}
 	}
 	if len(a.Keys)+len(a.Aggs) == 0 {
+		if AnySideEffects(n) {
+			return MapInputs(n, PruneColumns), Identity(len(need))
+		}
 		return &Values{Rows: [][]column.Value{{}}}, at // one row, but none of its columns
 	}
 	in, inAt := pruneInput(n.Input, make([]bool, WidthOf(n.Input)), Exprs(a))
@@ -170,7 +173,8 @@ func pruneAggregate(n *Aggregate, need []bool) (Node, []int) {
 // pruneJoin prunes both sides to what the operators above and the conditions of n use.
 func pruneJoin(n *Join, need []bool) (Node, []int) {
 	left, right := WidthOf(n.Left), WidthOf(n.Right)
-	if n.keepsLeftRows() && !slices.Contains(need[left:], true) {
+	isUnread := n.keepsLeftRows() && !slices.Contains(need[left:], true)
+	if isUnread && !OwnSideEffects(n) && !AnySideEffects(n.Right) {
 		in, at := pruneColumns(n.Left, need[:left])
 		return in, append(at, make([]int, len(need)-left)...)
 	}

@@ -54,7 +54,7 @@ func firstValueOnly(a *Aggregate) Node {
 		return nil
 	}
 	g := a.Aggs[0]
-	if g.Func != aggregate.AnyValue || g.Distinct || len(g.OrderBy) > 0 || !isColumn(g.Args[0]) {
+	if g.Func != aggregate.AnyValue || g.Distinct || len(g.OrderBy) > 0 || !isColumn(g.Args[0]) || AnySideEffects(a) {
 		return nil
 	}
 	some := &Filter{Input: a.Input, Cond: &IsNull{X: g.Args[0], Negate: true}}

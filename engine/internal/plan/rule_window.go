@@ -55,6 +55,9 @@ func (n *Window) topOf(cond Expr) int64 {
 
 func pruneWindow(n *Window, need []bool) (Node, []int) {
 	w, width := *n, WidthOf(n.Input)
+	if OwnSideEffects(n) {
+		need = slices.Concat(need[:width], slices.Repeat([]bool{true}, len(n.Calls)))
+	}
 	w.Calls = nil
 	for i, c := range n.Calls {
 		if need[width+i] {

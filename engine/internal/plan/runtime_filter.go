@@ -15,6 +15,8 @@ func PushRuntimeFilter(n Node, col int, f func(s *Scan, col int)) {
 		}
 	case *Limit, *Top, *Exchange:
 		passes = false
+	case *Project:
+		passes = !OwnSideEffects(n)
 	case *FlatMap:
 		passes = n.Func == nil
 	case *Sort:

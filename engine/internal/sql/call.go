@@ -449,7 +449,8 @@ func nullIfForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 		return nil, err
 	}
 	t := xs[0].Type()
-	return &plan.Case{Whens: []plan.When{{Cond: eq, Then: &plan.Const{Value: column.Null(t)}}}, Else: xs[0], T: t}, nil
+	c := &plan.Case{Whens: []plan.When{{Cond: eq, Then: &plan.Const{Value: column.Null(t)}}}, Else: xs[0], T: t}
+	return callOnce(xs[0], c, sc), nil
 }
 
 func isNullForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {

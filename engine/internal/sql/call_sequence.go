@@ -65,6 +65,7 @@ func (b *binder) sequenceCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 		o.Args = append(o.Args, x.Type())
 	}
 	f := &function.Func{Name: strings.ToLower(e.Name), Class: function.Closure, Varies: function.PerRow, Partial: true, Overloads: []function.Overload{o}}
+	f.HasSideEffects = e.Name != "CURRVAL"
 	return &plan.Call{Func: f, Overload: &f.Overloads[0], Args: args}, nil
 }
 

@@ -347,7 +347,11 @@ func (b *binder) caseExpr(e *ast.Case, sc *scope) (plan.Expr, error) {
 		}
 		results = append(results, e.Else)
 	}
-	return b.unifyCase(c, func(i int) int { return start(results[i]) })
+	whole, err := b.unifyCase(c, func(i int) int { return start(results[i]) })
+	if err != nil {
+		return nil, err
+	}
+	return callOnce(subject, whole, sc), nil
 }
 
 // unifyCase converts the results of a Case to one type. at returns the token of result i.

@@ -386,7 +386,11 @@ func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.inList(x, list, func(i int) int { return start(items[i]) }, at)
+	whole, err := b.inList(x, list, func(i int) int { return start(items[i]) }, at)
+	if err != nil {
+		return nil, err
+	}
+	return callOnce(x, whole, sc), nil
 }
 
 // isListLike reports whether e is a slice that compares with the list x as a whole, because its

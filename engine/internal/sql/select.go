@@ -351,7 +351,7 @@ func (s *selectBinder) project() error {
 		s.node = plan.FirstRowsBy(s.node, on, keys)
 	}
 	if len(keys) > 0 {
-		s.node = &plan.Sort{Input: s.node, Keys: keys, Limit: -1}
+		s.sort(p, keys)
 	}
 	return nil
 }

@@ -28,6 +28,13 @@ func (pl *planner) countPercent(ctx context.Context, n plan.Node) (plan.Node, er
 	if !ok || l.Percent == 0 {
 		return n, nil
 	}
+	if plan.AnySideEffects(l.Input) { // it must not run twice
+		rows, err := pl.materialize(ctx, l.Input, true, true)
+		if err != nil {
+			return nil, err
+		}
+		l = l.WithInputs([]plan.Node{rows}).(*plan.Limit)
+	}
 	count := &plan.Aggregate{Input: l.Input, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: []string{"rows"}}
 	s, err := pl.newStep(ctx, count)
 	if err != nil {
