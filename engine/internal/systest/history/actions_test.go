@@ -87,7 +87,7 @@ func (s *session) maybeUndone(t *table, run statement) bool {
 
 // readTwice is a transaction that only reads.
 func readTwice(s *session) {
-	s.operation("read twice", pick(s, []isolation{readCommitted, serializable}), func() bool {
+	s.operation("read twice", s.anyLevel(), func() bool {
 		if !s.read(pick(s, s.defined)) {
 			return false
 		}
@@ -116,6 +116,34 @@ func changeChildren(s *session) {
 		s.pause(60 * time.Millisecond)
 		return pick(s, rowChanges)(s, children) && s.read(children)
 	}))
+}
+
+// closeBooks reads the first table and updates the second, in either order. bookSale does the
+// reverse, so one of the two must see the other.
+func closeBooks(s *session) {
+	sales, books := s.defined[0], s.defined[1]
+	s.operation("transaction", serializable, func() bool {
+		ok := (s.oneIn(2) || s.update(books)) && s.read(sales)
+		s.pause(30 * time.Millisecond)
+		return ok && s.update(books)
+	})
+}
+
+// bookSale inserts into the first table what it has read in the second.
+func bookSale(s *session) {
+	level := pick(s, []isolation{autocommit, autocommit, s.anyLevel()})
+	s.operation("INSERT … SELECT", level, func() bool { return s.insertFrom(s.defined[0], s.defined[1]) })
+	s.pause(100 * time.Millisecond)
+}
+
+// deleteElsewhere inserts rows, and after the answer deletes one of them at any node.
+func deleteElsewhere(s *session) {
+	t, other := pick(s, s.defined), s.elsewhere()
+	defer other.close()
+	if other.connect() {
+		other.remember(s.operation("INSERT", autocommit, func() bool { return s.insert(t) }))
+		other.operation("DELETE", autocommit, func() bool { return other.deleteRow(t) })
+	}
 }
 
 // dropAndCreate returns the action that makes a table again in a transaction.
@@ -160,7 +188,7 @@ func (s *session) changeColumns(name string, t *table, change func(t *table, dro
 		drop, added = added[0], added[1:]
 	}
 	st := change(t, drop, add)
-	st.locks, st.alters = t.name, true
+	st.locks, st.kind, st.alters = t.name, definitionKind, true
 	if drop != "" {
 		st.names = []string{drop}
 	}
@@ -188,7 +216,7 @@ func (s *session) awayAndBack(name, awayFormat, backFormat string) {
 		return
 	}
 	defer t.renaming.Unlock()
-	away := &step{sql: fmt.Sprintf(awayFormat, t.name), locks: t.name, rename: movesAway}
+	away := &step{sql: fmt.Sprintf(awayFormat, t.name), locks: t.name, kind: definitionKind, rename: movesAway}
 	o := s.operation(name, autocommit, func() bool { return s.exec(away) })
 	if o.outcome == aborted && o.failure.code != noTable {
 		return

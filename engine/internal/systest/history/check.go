@@ -26,6 +26,11 @@ const (
 	dependencyCycle   anomaly = "dependency cycle"
 	wrongTables       anomaly = "wrong tables"
 	forbiddenError    anomaly = "forbidden error"
+	needlessConflict  anomaly = "needless conflict"
+	needlessWait      anomaly = "needless wait"
+	missingWait       anomaly = "missing wait"
+	missedAppend      anomaly = "missed append"
+	skewedInsert      anomaly = "write skew"
 )
 
 // finding is a promise that was not kept.
@@ -69,6 +74,9 @@ type checker struct {
 	changes   map[*op]bool             // see op.isChange
 	forks     map[string]time.Duration // by table; see forked
 	sightings map[*op]time.Duration    // see committedBy
+	appends   map[*op]bool             // see mayCommitAsAppend
+	saw       map[*step]int            // see row.saw
+	longest   map[tableKey]version     // see checkOrders
 	graph     *graph
 	findings  []*finding
 }
@@ -77,17 +85,20 @@ type checker struct {
 // times the number of writes.
 func check(h *history) []*finding {
 	c := newChecker(h)
+	c.checkOrders()
 	for _, o := range h.ops {
 		for _, s := range o.steps {
 			c.checkListing(o, s)
+			c.checkDeletion(o, s)
+			c.checkSource(o, s)
 			for _, r := range s.reads {
 				c.checkRows(o, r)
 			}
 		}
 		c.checkSnapshots(o)
 		c.checkFailure(o)
+		c.checkWaits(o)
 	}
-	c.checkOrders()
 	c.orderByTime()
 	c.checkCycles()
 	return c.findings
@@ -97,6 +108,7 @@ func newChecker(h *history) *checker {
 	c := &checker{
 		history: h, effects: map[string][]effect{}, elements: map[int]effect{}, deletions: map[tableKey][]effect{},
 		changes: map[*op]bool{}, forks: map[string]time.Duration{}, sightings: map[*op]time.Duration{}, graph: newGraph(),
+		appends: map[*op]bool{}, saw: map[*step]int{}, longest: map[tableKey]version{},
 	}
 	for _, o := range h.ops {
 		c.index(o)
@@ -105,6 +117,9 @@ func newChecker(h *history) *checker {
 	for _, o := range h.ops {
 		for _, s := range o.steps {
 			c.indexSightings(o, s)
+			for _, r := range s.reads {
+				c.indexSources(r)
+			}
 		}
 	}
 	return c
@@ -112,6 +127,7 @@ func newChecker(h *history) *checker {
 
 func (c *checker) index(o *op) {
 	c.changes[o] = o.isChange()
+	c.appends[o] = c.mayCommitAsAppend(o)
 	for i, s := range o.steps {
 		for _, w := range s.writes {
 			e := effect{write: w, op: o, step: i}
@@ -126,10 +142,21 @@ func (c *checker) index(o *op) {
 	}
 }
 
-// report notes a finding. Its kinds are told apart, and forbidden errors also by their codes.
+// variant tells findings of one kind apart, by their first operation.
+func variant(kind anomaly, o *op) string {
+	switch kind {
+	case forbiddenError:
+		return o.failure.code
+	case needlessConflict:
+		return o.action
+	}
+	return ""
+}
+
+// report notes a finding, or counts it if there is one of its kind and variant.
 func (c *checker) report(kind anomaly, ops []*op, format string, args ...any) {
 	for _, f := range c.findings {
-		if f.kind == kind && (kind != forbiddenError || f.ops[0].failure.code == ops[0].failure.code) {
+		if f.kind == kind && variant(kind, f.ops[0]) == variant(kind, ops[0]) {
 			f.count++
 			return
 		}

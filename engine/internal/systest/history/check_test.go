@@ -37,6 +37,7 @@ func replaces(table string) *step { return &step{locks: table, replaces: true} }
 func plainInsert(start, end time.Duration, table string, element int) *op {
 	o := once(start, end, appends(table, element, element))
 	o.plain, o.last().plain = true, true
+	o.last().kind = appendKind
 	return o
 }
 
@@ -200,8 +201,8 @@ func TestCheckFindsEachAnomalyAndNothingElse(t *testing.T) {
 		{name: "a table is missing", want: wrongTables, ops: []*op{once(2, 3, lists("t"))}},
 		{name: "a table has both its names", want: wrongTables, ops: []*op{once(2, 3, lists("t", "t_away", "u"))}},
 
-		{name: "a transaction has a conflict", ops: []*op{fails(at(1, 2, serializable, appends("t", 1, 1)), conflict)}},
-		{name: "a plain INSERT has a conflict", want: forbiddenError, ops: []*op{fails(insertsInto("x"), conflict)}},
+		{name: "a transaction has a conflict", want: needlessConflict, ops: []*op{fails(at(1, 2, serializable, appends("t", 1, 1)), conflict)}},
+		{name: "a plain INSERT has a conflict", want: needlessConflict, ops: []*op{fails(insertsInto("x"), conflict)}},
 		{name: "a named column is dropped", ops: []*op{fails(insertsInto("x"), noColumn), once(2, 3, &step{locks: "t", drops: "x"})}},
 		{name: "another column is dropped", want: forbiddenError, ops: []*op{
 			fails(insertsInto("x"), noColumn), once(2, 3, &step{locks: "t", drops: "y"}),

@@ -17,7 +17,8 @@
 // read is of a whole table, so it shows which writes it has seen, and in which order. Statements
 // such as ALTER, VACUUM and CREATE OR REPLACE must change no list, and nor must a mistake with its
 // RESTORE, or a DROP with its UNDROP. A backup counts as one read, whether it is opened or restored
-// into the cluster. A query with AT counts as a read at the time of its version.
+// into the cluster. A query with AT counts as a read at the time of its version. An
+// INSERT … SELECT stores the last element that it has read in its rows.
 //
 // The files without _test are the checker, which knows nothing but the history:
 //
@@ -26,14 +27,33 @@
 //     and is of one moment;
 //   - order.go: all reads agree on the order of a list, and the dependencies have no cycle;
 //   - guarantees.go: which of these rules a disturbed cluster must keep for an operation;
-//   - failures.go: the manual allows each error.
+//   - kinds.go: appends, changes and definitions wait for each other as the manual says;
+//   - appends.go: a change has the appends that gave no warning, and no write skew with an INSERT;
+//   - failures.go: the manual allows each error;
+//   - conflicts.go: a rule and an overlapping operation explain each conflict.
 //
-// The checker asks no more than the manual promises. A plain INSERT may count as after a change
+// The checker asks no more than the manual promises. An append may count as after a change
 // that has missed it, and READ COMMITTED may miss anything that runs beside it. In a cluster, those
 // that only read may see concurrent changes in different orders. After a fault, or if a node was
-// too slow, a cluster is disturbed until the end of the round. Its queries may then be stale,
-// anything may miss plain INSERTs, and what a replacement has missed may be in table@recovered or
-// table@node. Its changes stay strictly serializable.
+// too slow, a cluster is disturbed until the end of the round. Its queries may then be stale, any
+// conflict or wait is excused, and what a replacement has missed may be in table@recovered or
+// table@node. Its changes stay strictly serializable. One that begins by locking a table may miss
+// only those earlier appends to it that have warned.
+//
+// # Jobs
+//
+// Among many changes, one always explains a conflict. So each job (jobs_test.go) has a table that
+// others only append to. There is a mix for each, and the mix jobs has all:
+//
+//	report     CREATE TABLE AS in a transaction; it also runs in the mix retention
+//	rotation   RENAME and CREATE in a transaction, which may copy the old table to an archive
+//	migration  UPDATE and ALTER in a transaction
+//	archiving  a copy to an archive, and DELETE or TRUNCATE
+//	waits      a transaction stays open while another statement arrives (waits_test.go)
+//
+// Each acknowledged row must end in exactly one table. A rotated table that was copied counts as
+// dropped, unless there were Go writers or faults. Strict tables, histories, LOAD once, Go writers,
+// BEGIN and the isolation level vary independently (appenders_test.go).
 //
 // # Large writes
 //
@@ -61,6 +81,11 @@
 //
 //   - fractured read, torn snapshot: a read has a part of a transaction, or has a row but lacks one
 //     that was acknowledged before that was sent;
+//   - missed append: a change lacks a row that was acknowledged before it without a warning;
+//   - needless conflict: no rule of the manual explains a conflict;
+//   - missing wait: a statement began and ended while one that it must wait for was open;
+//   - needless wait: a statement that need not wait ended only after a transaction which stayed
+//     open for it, for half the time of -within;
 //   - wrong tables: a table is missing, or there is another one;
 //   - leftover piece: a file of a large write stays although no table has it;
 //   - overruled commit: DDL at a node without a majority has destroyed a row, a renamed table, or
@@ -74,8 +99,7 @@
 //   - early expiry, wrong version: after a wrong clock, a fresh row is gone, or AT (TIMESTAMP) fails
 //     or reads another version;
 //   - forbidden error: any error but a conflict, a table or column that was changed meanwhile, or
-//     the effect of a fault. A plain INSERT must not conflict with VACUUM, ALTER or UPDATE, and
-//     neither it nor a query may need a majority;
+//     the effect of a fault. Neither a plain INSERT nor a query may need a majority;
 //   - node failure: a node panics, ends by itself, or does not start, leave or end when it should;
 //     or in the end it stays sick, cannot commit, or does not agree with the others.
 //
@@ -87,6 +111,7 @@
 //	kill-majority  the same for more than half of the nodes
 //	pause          SIGSTOP and SIGCONT
 //	cut            packets between some nodes and the others are dropped, one way or both
+//	link           the same between just two nodes, both ways
 //	join, leave    an empty node joins, or a node runs LEAVE CLUSTER
 //
 // The faults of the group sick are:
@@ -115,6 +140,7 @@
 //	empty-disk       a node joins again with its name, its address and an empty directory
 //	forget           a node changes tables alone, is forgotten, and starts again; it must end
 //	forget-majority  the same for more than half of the nodes
+//	lose             a node is lost with the only copy of a row; the other rows must stay readable
 //	leave-degraded   LEAVE CLUSTER while another node is down; the rest must still commit
 //	split-ddl        one node drops, renames or replaces what the others fill or refer to
 //

@@ -20,13 +20,21 @@ const (
 
 // checkFailure checks that the manual allows the error of an operation.
 func (c *checker) checkFailure(o *op) {
-	if o.failure != nil && !c.allowed(o) {
-		c.report(forbiddenError, append([]*op{o}, c.changesBeside(o)...), "%s: %s", o.failure.code, o.failure.message)
+	if o.failure == nil || c.allowed(o) {
+		return
 	}
+	kind := forbiddenError
+	if o.failure.code == conflict {
+		kind = needlessConflict
+	}
+	c.report(kind, append([]*op{o}, c.changesBeside(o)...), "%s: %s", o.failure.code, o.failure.message)
 }
 
 func (c *checker) allowed(o *op) bool {
 	if slices.Contains(o.last().expected, o.failure.code) {
+		return true
+	}
+	if o.last().fromGo && o.failure.code != noAnswer && c.definedBeside(o) {
 		return true
 	}
 	end := o.last().end
@@ -42,9 +50,8 @@ func (c *checker) allowed(o *op) bool {
 		return c.stale(end) && (mayNeedMajority(o) || !strings.Contains(o.failure.message, "majority"))
 	case unknownOutcome:
 		return c.stale(end)
-	case conflict: // a plain INSERT waits instead, unless what it writes to is gone
-		plainInsert := o.plain && o.level == autocommit
-		return !plainInsert || c.stale(end) || c.columnDropped(o) || c.tableReplaced(o) || c.tableAway(o)
+	case conflict:
+		return c.conflictExplained(o)
 	case noColumn:
 		return c.columnDropped(o) || c.stale(end) && len(o.last().names) > 0
 	case resultChanged:
@@ -59,7 +66,9 @@ func (c *checker) allowed(o *op) bool {
 
 // mayNeedMajority reports whether o has tried more than a cluster can do by gossip.
 func mayNeedMajority(o *op) bool {
-	return !o.gossiped() || slices.ContainsFunc(o.steps, func(s *step) bool { return s.undone })
+	dependsOnReads := len(o.lockingSteps()) > 0 && o.hasCountingReads()
+	changes := slices.ContainsFunc(o.steps, func(s *step) bool { return s.undone || s.kind == changeKind })
+	return !o.gossiped() || dependsOnReads || changes
 }
 
 // columnDropped reports whether a column that o names may have been dropped before its end.
@@ -87,12 +96,9 @@ func (c *checker) tableAltered(o *op) bool {
 // of a table run one after the other.
 func (c *checker) tableAway(o *op) bool {
 	away := map[string]bool{}
-	uses := func(table string) bool {
-		return slices.ContainsFunc(o.steps, func(s *step) bool { return slices.Contains(s.tables, table) })
-	}
 	for _, other := range c.ops {
 		s := other.last()
-		if s.rename == keepsName || other.outcome == aborted || !uses(s.locks) || other.start() > o.last().end {
+		if s.rename == keepsName || other.outcome == aborted || !o.uses(s.locks) || other.start() > o.last().end {
 			continue
 		}
 		if s.rename == movesAway {
@@ -107,7 +113,7 @@ func (c *checker) tableAway(o *op) bool {
 // changesBeside returns a few operations other than plain INSERTs and reads that ran beside o.
 func (c *checker) changesBeside(o *op) (ops []*op) {
 	for _, other := range c.ops {
-		locks := slices.ContainsFunc(other.steps, func(s *step) bool { return slices.Contains(o.last().tables, s.locks) })
+		locks := slices.ContainsFunc(other.steps, func(s *step) bool { return o.uses(s.locks) })
 		beside := other.start() < o.last().end && o.start() < other.last().end
 		if other != o && locks && beside && !other.plain && other.outcome != aborted {
 			ops = append(ops, other)

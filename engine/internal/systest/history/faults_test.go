@@ -23,6 +23,7 @@ const (
 	killMajority fault = "kill-majority"
 	pauseNode    fault = "pause"
 	cut          fault = "cut"
+	cutLink      fault = "link"
 	fullDisk     fault = "disk"
 	join         fault = "join"
 	leave        fault = "leave"
@@ -39,18 +40,19 @@ const (
 	emptyDisk      fault = "empty-disk"
 	forget         fault = "forget"
 	forgetMajority fault = "forget-majority"
+	loseNode       fault = "lose"
 	leaveDegraded  fault = "leave-degraded"
 	splitDDL       fault = "split-ddl"
 )
 
 var (
 	// mistakes are the faults of an operator. Each begins in a healthy cluster.
-	mistakes = []fault{oldImage, emptyDisk, forget, forgetMajority, leaveDegraded, splitDDL}
+	mistakes = []fault{oldImage, emptyDisk, forget, forgetMajority, loseNode, leaveDegraded, splitDDL}
 	// scenarios are the faults that check their own effects, and so have an episode to themselves.
 	scenarios = []fault{startFull, wrongClock, restart, restartFull, restartImage}
 	// slowFaults take too long for the first pass.
 	slowFaults = append([]fault{hangingDisk, flap}, scenarios...)
-	allFaults  = slices.Concat([]fault{kill, killMajority, pauseNode, cut, fullDisk, join, leave}, mistakes, slowFaults)
+	allFaults  = slices.Concat([]fault{kill, killMajority, pauseNode, cut, cutLink, fullDisk, join, leave}, mistakes, slowFaults)
 )
 
 func (f fault) isMistake() bool { return slices.Contains(mistakes, f) }
@@ -68,7 +70,7 @@ func (f fault) obstacle(program string) error {
 		return proctest.CanHoldSyncs()
 	case f == wrongClock:
 		return proctest.CanShiftClock(program)
-	case (f == cut || f.fillsDisk()) && !proctest.InWorld():
+	case (f == cut || f == cutLink || f.fillsDisk()) && !proctest.InWorld():
 		return errors.New("it needs namespaces")
 	}
 	return nil
@@ -130,7 +132,7 @@ func (r *run) planFaults(random *rand.Rand, m *mix, brief bool) (plan []episode)
 		return []episode{{faults: []fault{kill}}}
 	case brief:
 		f := oneOf(slices.DeleteFunc(slices.Clone(r.kinds), fault.isSlow))
-		if f == oldImage { // it may wait for a repair
+		if f == oldImage || f == loseNode { // these may wait for a repair
 			f = emptyDisk
 		}
 		return []episode{{faults: []fault{f}, hold: upTo(random, holds[0])}}
@@ -241,6 +243,10 @@ func (in *injector) inject(kind fault, hold time.Duration) bool {
 		in.undo = append(in.undo, func() { n.Signal(syscall.SIGCONT) })
 	case kind == cut:
 		in.cut(in.victims(kind, 1+in.rand.IntN(size/2)))
+	case kind == cutLink && len(in.healthy) >= 2:
+		ends := in.victims(kind, 2)
+		in.dropPackets(ends[:1], ends[1:])
+		in.dropPackets(ends[1:], ends[:1])
 	case kind == fullDisk:
 		in.fill(in.victims(kind, 1)[0])
 	case kind == hangingDisk:

@@ -125,5 +125,10 @@ func (s *session) readEverything() bool {
 		}
 		r.recovered = suffix != ""
 	}
+	for _, j := range s.mix.jobs {
+		if !s.readJobTables(s.jobTables[j]) {
+			return false
+		}
+	}
 	return true
 }

@@ -94,12 +94,12 @@ func (c *checker) committedBy(o *op) time.Duration {
 }
 
 // mayLag reports whether a read in a step may lack a write although that is committed. In a
-// disturbed cluster, only committed changes must be up to date.
+// disturbed cluster, only committed changes must be up to date. For appends, see mustSee.
 func (c *checker) mayLag(reader *op, step int, e effect) bool {
 	switch {
 	case reader.final || !c.stale(reader.steps[step].end):
 		return false
-	case !c.changes[reader] || reader.outcome != committed:
+	case !c.changes[reader] || reader.outcome != committed || c.appends[e.op]:
 		return true
 	}
 	return reader.level == readCommitted && c.committedBy(e.op) >= caughtUp(reader, step, e.table)
@@ -110,7 +110,7 @@ func (c *checker) mayLag(reader *op, step int, e effect) bool {
 func caughtUp(o *op, step int, table string) (at time.Duration) {
 	for _, s := range o.steps[:step+1] {
 		switch {
-		case s.locks == "" || s.plain || s.replaces:
+		case s.locks == "", s.plain, s.isAppend(), s.replaces:
 		case s.locks == table:
 			return s.start
 		case at == 0:

@@ -57,9 +57,12 @@ type op struct {
 	steps   []*step
 	outcome outcome
 	failure *failure // of its last step, or nil
-	// plain is set if it changes nothing but by plain INSERTs. Others can miss these rows, which then
-	// count as inserted after them.
+	// plain is set if it changes nothing but by plain INSERTs, which need no commit log.
 	plain bool
+	// warned is set if it was told that changes may miss its rows.
+	warned bool
+	// awaited is an operation that need not wait for this one, which has stayed open for it.
+	awaited *op
 	// logged is set if the tables have a history, so that all their writers go through the log.
 	logged bool
 	// final is set for a read after all sessions have ended, when the nodes agree.
@@ -98,13 +101,19 @@ type step struct {
 	alters     bool     // it adds a column to the table that it locks
 	drops      string   // the column that it drops, or ""
 	replaces   bool     // it puts another table in the place of the one that it locks
-	plain      bool     // it inserts new rows into a table without an enforced key
+	plain      bool     // it inserts new rows into a table without an enforced key or a history
 	undone     bool     // by ROLLBACK TO
 	expected   []string // SQLSTATEs that its session checks, instead of the checker
 	rename     rename
 	writes     []*write
 	reads      []*read
 	listing    []string // the names of all tables, if it has asked for them
+
+	kind         writeKind
+	source       string // the table that it reads to make new rows, or ""
+	sourceCounts bool   // its commit depends on that read
+	fromGo       bool   // it is a TableWriter, for which nobody waits
+	notFound     int    // the element of an acknowledged row that it has tried to delete in vain
 }
 
 // rename is what a step does to the name of the table that it locks.
@@ -147,6 +156,7 @@ type row struct {
 	key    int
 	list   []int
 	values []int // 0 for NULL
+	saw    int   // the last element of key 0 in the source of its INSERT, or 0
 }
 
 // fixedColumns are the columns in which each row has a value. ALTER TABLE adds and drops others.
@@ -168,6 +178,9 @@ func (o *op) format(rows bool) string {
 	fmt.Fprintf(&b, "op %d (%s, %s) of session %d at n%d: %s", o.id, o.action, o.level, o.session, o.node+1, o.outcome)
 	if o.failure != nil {
 		fmt.Fprintf(&b, ": %s: %s", o.failure.code, o.failure.message)
+	}
+	if o.warned {
+		b.WriteString(", with a warning")
 	}
 	for _, s := range o.steps {
 		sql := s.sql

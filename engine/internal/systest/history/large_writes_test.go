@@ -183,7 +183,7 @@ func writeLarge(s *session) {
 func (s *session) runLarge(w largeWrite, table string) *op {
 	level, expected := autocommit, []string{noTable}
 	if w.inTransaction {
-		level = pick(s, []isolation{readCommitted, serializable})
+		level = s.anyLevel()
 	}
 	if w.violatesKey {
 		expected = append(expected, uniqueViolation)

@@ -62,6 +62,9 @@ func (r *round) addNode() *node {
 	}
 	n := newNode(r.program, folder, r.addresses[index])
 	n.index, n.dir = index, filepath.Join(folder, "tables")
+	if len(r.mix.jobs) > 0 {
+		n.files = r.inbox()
+	}
 	if r.plans(forgetMajority) { // one replica survives
 		n.replicas = min(r.majority()+1, r.size)
 	}

@@ -26,9 +26,11 @@ func (in *injector) makeMistake(kind fault, hold time.Duration) error {
 	case kind == emptyDisk:
 		return in.replaceDisk(in.victims(kind, 1)[0], "", hold)
 	case kind == forget:
-		return in.forget(in.victims(kind, 1), hold)
+		return in.forget(in.victims(kind, 1), hold, in.divergeAndForget)
 	case kind == forgetMajority && size > in.majority():
-		return in.forget(in.victims(kind, in.majority()), hold)
+		return in.forget(in.victims(kind, in.majority()), hold, in.divergeAndForget)
+	case kind == loseNode && size >= 3:
+		return in.loseBeforeRepair(in.victims(kind, 1), hold)
 	case kind == leaveDegraded && in.mayShrink():
 		nodes := in.victims(kind, 2)
 		first := in.rand.IntN(2)
@@ -125,10 +127,10 @@ func (r *round) startWhenDead(n *node) error {
 	return r.startAll(n)
 }
 
-// forget lets the cluster forget nodes, which then return with their directories and must be
-// refused. At the end of the episode they join with empty ones.
-func (in *injector) forget(lost []*node, hold time.Duration) error {
-	if err := in.whileHealthy(func() error { return in.divergeAndForget(lost) }); err != nil {
+// forget calls lose to let the cluster forget nodes. These then return with their directories and
+// must be refused. At the end of the episode they join with empty ones.
+func (in *injector) forget(lost []*node, hold time.Duration, lose func([]*node) error) error {
+	if err := in.whileHealthy(func() error { return lose(lost) }); err != nil {
 		return err
 	}
 	time.Sleep(hold)
@@ -175,6 +177,40 @@ func (in *injector) divergeAndForget(lost []*node) error {
 		}
 	}
 	in.killAll(lost...)
+	return in.startWithout(lost)
+}
+
+// loseBeforeRepair loses a node with what may be the only copy of a row, of which the others have
+// heard. The other rows of that table must stay readable.
+func (in *injector) loseBeforeRepair(lost []*node, hold time.Duration) error {
+	table, err := in.createProbe("AS SELECT i AS id FROM RANGE(100) AS r (i)")
+	if err != nil {
+		return err
+	}
+	return in.forget(lost, hold, func(lost []*node) error {
+		survivors := in.membersExcept(lost...)
+		in.killAll(survivors...)
+		_, _ = in.attempt(lost[0], "INSERT INTO "+table+" VALUES (-1)") // the row may be lost anyway
+		if err := in.startAll(survivors...); err != nil {
+			return err
+		}
+		time.Sleep(hold / 2)
+		in.killAll(in.members()...)
+		if err := in.startWithout(lost); err != nil {
+			return err
+		}
+		isWhole := func(a *answer) bool { return len(a.Rows) == 100 }
+		if err := awaitAnswers(survivors, "SELECT id FROM "+table+" WHERE id >= 0", "rows are missing", isWhole); err != nil {
+			return err
+		}
+		_, err := in.insist(survivors[0], "DROP TABLE "+table)
+		return err
+	})
+}
+
+// startWithout starts all members but the lost ones, and lets them forget these.
+func (in *injector) startWithout(lost []*node) error {
+	survivors := in.membersExcept(lost...)
 	var names []string
 	for _, n := range lost {
 		n.left.Store(true)

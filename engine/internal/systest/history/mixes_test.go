@@ -17,6 +17,8 @@ type mix struct {
 	kills    int        // on a single node; a cluster then always has faults
 	retain   bool       // the tables have retention
 	undo     bool       // the tables have a history
+	strict   bool       // the tables are strict, which CREATE OR REPLACE would not keep
+	jobs     []job      // see withJobs
 	grants   bool       // there is a role for grantOrRevoke
 	large    bool       // sessions run writeLarge
 	// undisturbed rules out faults. A table that one side of a cut renames and the other replaces
@@ -85,14 +87,22 @@ func mixes(r *rand.Rand) []*mix {
 	upserts := append(bothLevels((*session).upsert), transaction(serializable, (*session).upsert), upsert)
 	rows := bothLevels(rowChanges...)
 	kept := []action{update, deleteRow, upsert, insert, vacuum, alter, rows[0], rows[1]}
+	maybe := func() bool { return r.IntN(2) == 0 }
+	jobMix := func(name string, appenders int, jobs ...job) *mix {
+		return (&mix{name: name, keys: one, kills: r.IntN(2) * 2}).withJobs(appenders, jobs...)
+	}
+	sales, deletions := []action{bookSale}, []action{deleteElsewhere}
+	retention := &mix{name: "retention", keys: two, retain: true, sessions: [][]action{kept, kept, loads, loads, reads, {backup}}}
 	return []*mix{
+		(&mix{name: "jobs", keys: one}).withJobs(1, report, rotation, migration, archiving, waits),
 		{name: "replace-in-transactions", keys: one, sessions: [][]action{
 			{transaction(readCommitted, (*session).insert, (*session).replace), dropAndCreate(readCommitted)}, loads, readsAndInserts,
 		}},
-		{name: "alter", keys: one, sessions: [][]action{{alter}, inserts, inserts, inserts, inserts, copies, copies, copies, loads, reads}},
+		{name: "alter", keys: one, strict: maybe(), sessions: [][]action{{alter}, inserts, inserts, inserts, inserts, copies, copies, copies, loads, reads}},
 		{name: "snapshots", keys: two, sessions: [][]action{
 			{parentThenChild}, {parentThenChild}, {changeChildren}, {changeChildren, rows[0], rows[1]}, reads,
 		}},
+		{name: "skew", keys: two, strict: r.IntN(4) > 0, undo: maybe(), sessions: [][]action{{closeBooks}, sales, sales, sales, reads}},
 		{name: "large", keys: one, large: true, kills: 2, sessions: [][]action{
 			{writeLarge}, {writeLarge}, {writeLarge}, {readLarge, insert, update},
 		}},
@@ -103,13 +113,13 @@ func mixes(r *rand.Rand) []*mix {
 		{name: "undo", keys: three, undo: true, grants: true, kills: 2, sessions: [][]action{
 			{spoilAndRestore}, {readPast}, {grantOrRevoke}, {backupAndRestore}, kept, {replace, update}, loads, reads,
 		}},
-		{name: "vacuum", keys: two, sessions: [][]action{{update, deleteRow, vacuum, insert}, copies, loads, loads, reads}},
+		{name: "vacuum", keys: two, strict: maybe(), undo: maybe(), sessions: [][]action{{update, deleteRow, vacuum, insert}, copies, loads, loads, reads}},
 		{name: "replace", keys: one, sessions: [][]action{inserts, inserts, inserts, {replace, replaceWithColumn}, loads, reads}},
 		{name: "everything", keys: three, kills: 2, sessions: [][]action{changes, changes, changes, loads, loads, reads, {backup}}},
 		{name: "backup", keys: three, sessions: [][]action{rows, rows, rows, inserts, {backup}}},
 		{name: "rename", keys: two, undisturbed: true, sessions: [][]action{{renameAndBack}, changes, changes, loads, loads, reads}},
 		randomMix(r, three),
-		{name: "transactions", keys: three, kills: 2, sessions: [][]action{rows, rows, rows, kept, kept, loads, reads}},
+		{name: "transactions", keys: three, strict: maybe(), undo: maybe(), kills: 2, sessions: [][]action{rows, rows, rows, kept, kept, loads, reads}},
 		{name: "rename-beside-changes", keys: three, sessions: [][]action{{renameAndBack}, kept, kept, loads, reads}},
 		{name: "undrop", keys: three, undo: true, grants: true, kills: 2, sessions: [][]action{
 			{dropAndUndrop}, {grantOrRevoke}, {spoilAndRestore}, kept, kept, loads, rowReads,
@@ -117,7 +127,15 @@ func mixes(r *rand.Rand) []*mix {
 		{name: "grants", keys: three, grants: true, kills: 2, sessions: [][]action{
 			{grantOrRevoke}, {backupAndRestore}, kept, {replace, vacuum}, loads, loads, reads,
 		}},
-		{name: "retention", keys: two, retain: true, sessions: [][]action{kept, kept, loads, loads, reads, {backup}}},
+		{name: "deletes", keys: two, strict: maybe(), kills: 2, sessions: [][]action{
+			deletions, deletions, deletions, deletions, deletions, deletions, rows,
+		}},
+		jobMix("report", 3, report),
+		jobMix("rotation", 3, rotation),
+		jobMix("migration", 3, migration),
+		jobMix("archiving", 3, archiving),
+		(&mix{name: "waits", keys: one, undisturbed: true}).withJobs(0, waits),
+		retention.withJobs(1, report),
 	}
 }
 

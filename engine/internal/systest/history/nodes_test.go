@@ -40,6 +40,7 @@ type node struct {
 	program, name, dir string
 
 	index    int
+	files    string         // the folder that clients may load from, or ""
 	disk     *proctest.Disk // nil unless the round fills disks
 	replicas int            // 0 for the default
 	image    string         // an earlier copy of dir, or ""
@@ -83,6 +84,9 @@ func (n *node) start(t *testing.T, members []*node) {
 		if other != n {
 			n.Args = append(n.Args, "--join", other.gossip)
 		}
+	}
+	if n.files != "" {
+		n.Args = append(n.Args, "--files", n.files)
 	}
 	if n.replicas > 0 {
 		n.Args = append(n.Args, "--replicas", fmt.Sprint(n.replicas))

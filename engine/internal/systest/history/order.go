@@ -17,17 +17,16 @@ type version struct {
 // checkOrders checks that of any two lists of a key one begins with the other. The longest gives
 // the order of the writers, which it adds to the graph.
 func (c *checker) checkOrders() {
-	longest := map[tableKey]version{}
 	for _, o := range c.ops {
 		for _, s := range o.steps {
 			for _, r := range s.reads {
 				if !r.recovered && !c.forked(r.table, s.end) {
-					c.compareLists(longest, o, s, r)
+					c.compareLists(o, s, r)
 				}
 			}
 		}
 	}
-	for _, v := range longest {
+	for _, v := range c.longest {
 		writers := c.writers(v.list)
 		for i := 1; i < len(writers); i++ {
 			c.graph.add(writers[i-1], writers[i], writeWrite)
@@ -35,19 +34,19 @@ func (c *checker) checkOrders() {
 	}
 }
 
-func (c *checker) compareLists(longest map[tableKey]version, reader *op, s *step, r *read) {
+func (c *checker) compareLists(reader *op, s *step, r *read) {
 	for _, row := range r.rows {
 		list := slices.DeleteFunc(slices.Clone(row.list), func(element int) bool {
 			e, written := c.elements[element]
 			return !written || e.op == reader || e.op.outcome == aborted || !c.counts(reader, s.end, e)
 		})
 		key := tableKey{r.table, row.key}
-		known := longest[key]
+		known := c.longest[key]
 		common := min(len(list), len(known.list))
 		if !slices.Equal(list[:common], known.list[:common]) {
 			c.report(incompatibleOrder, []*op{known.reader, reader}, "key %d of %s was read as %v and as %v", row.key, r.table, known.list, list)
 		} else if len(list) > common {
-			longest[key] = version{list, reader}
+			c.longest[key] = version{list, reader}
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -37,6 +38,8 @@ type round struct {
 	large    largeTables
 	brief    bool     // the round is one of a short first pass
 	findings []string // other than those of the checker
+
+	jobTables map[job]*table
 
 	acting sync.RWMutex // sessions share it during an action; see whileIdle
 
@@ -70,6 +73,9 @@ const slowRefusal = time.Second
 func (r *round) record(o *op) {
 	refused := o.failure != nil && (o.failure.code == unavailable || o.failure.code == unknownOutcome)
 	if refused && r.cluster && o.last().end-o.last().start > slowRefusal {
+		r.disturb(o.last().start)
+	}
+	if o.warned && r.cluster {
 		r.disturb(o.last().start)
 	}
 	r.mu.Lock()
@@ -125,6 +131,7 @@ func (r *round) play() error {
 	var working sync.WaitGroup
 	for i, actions := range r.mix.sessions {
 		s := r.newSession(i+1, nil)
+		s.serializable = s.oneIn(2)
 		working.Go(func() { s.work(actions) })
 	}
 	err := r.injectFaults()
@@ -153,6 +160,9 @@ func (r *round) play() error {
 // setUp starts the nodes and creates the tables. Half of the rounds with old images take the first
 // of these while the cluster has only two nodes.
 func (r *round) setUp() error {
+	if err := os.Mkdir(r.inbox(), 0o700); err != nil {
+		return err
+	}
 	if !r.plans(oldImage) || r.seed%2 == 0 {
 		return r.found(r.size)
 	}
@@ -187,12 +197,13 @@ func (r *round) found(size int) error {
 	}
 	s := r.newSession(0, r.nodes[0])
 	defer s.close()
-	var steps []*step
+	steps := s.defineJobTables()
 	if r.mix.grants {
 		steps = append(steps, &step{sql: "CREATE ROLE " + reader})
 	}
 	for i, key := range r.mix.keys {
 		t := &table{name: string("tuw"[i]), key: key, retain: r.mix.retain, undo: r.mix.undo, added: []string{"x", "y"}}
+		t.strict = r.mix.strict && key != declaredKey
 		r.defined, r.history.tables = append(r.defined, t), append(r.history.tables, t.name)
 		create := &step{sql: t.definition(slices.Concat(t.added, fixedColumns))}
 		fill, values := s.appending(t, 0)

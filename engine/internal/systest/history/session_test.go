@@ -25,6 +25,8 @@ type session struct {
 	op       *op            // the operation that runs
 	inserted []*write       // its acknowledged rows that it has not tried to delete
 	script   *largeScript   // nil before its first large write
+
+	serializable bool // also outside BEGIN; the default is READ COMMITTED
 }
 
 // connect reports whether the session has a connection to its node.
@@ -34,10 +36,34 @@ func (s *session) connect() bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), *within)
 	defer cancel()
-	conn, err := s.node.connect(ctx, nil)
+	conn, err := s.node.connect(ctx, func(_ *pgconn.PgConn, n *pgconn.Notice) { s.noteWarning(n.Message) })
 	s.conn = conn
-	return err == nil
+	if err == nil && s.serializable {
+		if _, failed := s.send("SET default_transaction_isolation = 'serializable'"); failed != nil {
+			s.close()
+		}
+	}
+	return s.conn != nil
 }
+
+func (s *session) noteWarning(text string) {
+	if s.op != nil && strings.Contains(text, "may miss these rows") {
+		s.op.warned = true
+	}
+}
+
+// elsewhere returns a second session of the same client at any node. The caller closes it.
+func (s *session) elsewhere() *session {
+	other := s.newSession(s.id, pick(s, s.members()))
+	other.rand = rand.New(rand.NewPCG(s.rand.Uint64(), 0))
+	other.serializable = s.oneIn(2)
+	return other
+}
+
+func (s *session) oneIn(n int) bool { return s.rand.IntN(n) == 0 }
+
+// anyLevel returns the level of a transaction.
+func (s *session) anyLevel() isolation { return pick(s, []isolation{readCommitted, serializable}) }
 
 func (s *session) close() {
 	if s.conn != nil {
@@ -79,7 +105,7 @@ func (s *session) operation(action string, level isolation, body func() bool) *o
 	return o
 }
 
-// isPlain reports whether the manual counts the changes of an operation as plain INSERTs. That
+// isPlain reports whether the changes of an operation may do without the commit log. That
 // includes a transaction that only inserts: as a load at READ COMMITTED, and in a cluster if it has
 // one table.
 func (s *session) isPlain(o *op) bool {
@@ -123,6 +149,9 @@ func (s *session) timed(st *step, run func() *failure) bool {
 	if st.locks != "" {
 		st.tables = append(st.tables, st.locks)
 	}
+	if st.source != "" {
+		st.tables = append(st.tables, st.source)
+	}
 	s.op.steps = append(s.op.steps, st)
 	st.start = s.now()
 	s.op.failure = run()
@@ -165,7 +194,7 @@ func failureOf(ctx context.Context, err error) *failure {
 func parseRows(table string, fields []pgconn.FieldDescription, rows [][][]byte) *read {
 	r := &read{table: table}
 	for _, f := range fields {
-		if !slices.Contains([]string{"source", "k", "list", "at"}, f.Name) {
+		if !slices.Contains([]string{"source", "k", "list", "at", "saw"}, f.Name) {
 			r.columns = append(r.columns, f.Name)
 		}
 	}
@@ -176,6 +205,8 @@ func parseRows(table string, fields []pgconn.FieldDescription, rows [][][]byte) 
 			case "source", "at":
 			case "k":
 				parsed.key = parseNumber(string(values[i]))
+			case "saw":
+				parsed.saw = parseNumber(string(values[i]))
 			case "list":
 				for element := range strings.FieldsSeq(string(values[i])) {
 					parsed.list = append(parsed.list, parseNumber(element))

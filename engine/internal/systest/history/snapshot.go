@@ -50,6 +50,7 @@ func (c *checker) observe(s *snapshot, step int, r *read) {
 	others := recoveredRows(reader, r.table)
 	_, recovered := contents(others...)
 	locked := lockedSince(reader, step, r.table)
+	disturbedChange := c.changes[reader] && c.stale(end)
 	for _, e := range c.effects[r.table] {
 		seen := elements[e.element]
 		if !keys[e.key] && (e.element == 0 || e.expired || c.mayBeDeleted(e, reader, end)) {
@@ -64,14 +65,17 @@ func (c *checker) observe(s *snapshot, step int, r *read) {
 			c.report(abortedRead, []*op{e.op, reader}, "%s was read, but not committed", e.write)
 		case seen && end < e.op.last().start:
 			c.report(dirtyRead, []*op{e.op, reader}, "%s was read before its COMMIT", e.write)
-		case e.op.outcome == aborted || e.undone || !c.counts(reader, end, e):
+		case e.op.outcome == aborted || e.undone:
+		case !seen && disturbedChange && c.mustSee(reader, e):
+			c.reportMissed(reader, e)
+		case !c.counts(reader, end, e):
 		case seen:
 			s.seen = append(s.seen, e)
 		case recovered[e.element] && !c.logged(e, end):
 		case e.element == 0 && c.forked(e.table, end) && anyLacks(others, e.key):
 		case c.mayLag(reader, step, e):
 			s.behind = append(s.behind, e)
-		case e.op.plain && e.op.end() > locked: // it may miss these in a table that it has locked
+		case c.appends[e.op] && e.op.end() > locked: // it may miss these in a table that it has locked
 		default:
 			s.missed = append(s.missed, e)
 		}
@@ -167,9 +171,11 @@ func (c *checker) checkSnapshot(s *snapshot) {
 		c.graph.add(e.op, reader, writeRead)
 	}
 	// In a cluster, only a transaction that changes a table is ordered against all other nodes.
-	ordered := !c.cluster || c.changes[reader] || !reader.plain && slices.ContainsFunc(reader.steps, func(s *step) bool { return len(s.writes) > 0 })
+	writes := slices.ContainsFunc(reader.lockingSteps(), func(s *step) bool { return len(s.writes) > 0 })
+	ordered := !c.cluster || c.changes[reader] || !c.appends[reader] && writes
 	for _, e := range s.missed {
-		if reader.level != readCommitted && ordered && !e.op.plain && !reader.final {
+		c.checkSkew(reader, e)
+		if reader.level != readCommitted && ordered && !c.appends[e.op] && !reader.final {
 			c.graph.add(reader, e.op, readWrite)
 		}
 	}

@@ -31,6 +31,9 @@ type table struct {
 	key    keyKind
 	retain bool
 	undo   bool // it has a history
+	strict bool
+
+	loadsOnce, goWriters bool // further ways in which the table of a job gets rows
 
 	granted, grantUnknown bool // the outcome of the last GRANT or REVOKE
 
@@ -56,6 +59,9 @@ func (t *table) setAddedColumns(columns []string) {
 // definition returns the statement that creates t with these columns of numbers.
 func (t *table) definition(columns []string) string {
 	key, options := "", fmt.Sprint("constraints = ", t.key == enforcedKey)
+	if t.strict {
+		options = "strict = true"
+	}
 	if t.key != noKey {
 		key = " PRIMARY KEY"
 	}
@@ -65,7 +71,7 @@ func (t *table) definition(columns []string) string {
 	if t.undo {
 		options += ", history = '1 day'"
 	}
-	return fmt.Sprintf("CREATE TABLE %s (k bigint%s, list text, at timestamp, %s bigint) WITH (%s)",
+	return fmt.Sprintf("CREATE TABLE %s (k bigint%s, list text, at timestamp, saw bigint, %s bigint) WITH (%s)",
 		t.name, key, strings.Join(columns, " bigint, "), options)
 }
 
@@ -83,6 +89,9 @@ func (s *session) readForUpdate(t *table) bool {
 // readAs returns the rows of a query for all rows of a table, or nil after an error.
 func (s *session) readAs(t *table, sql, locks string) *read {
 	st := &step{sql: sql, tables: []string{t.name}, locks: locks}
+	if locks != "" {
+		st.kind = changeKind
+	}
 	result, ok := s.query(st)
 	if !ok {
 		return nil
@@ -132,7 +141,10 @@ func (s *session) listTables(*table) bool {
 // newRows returns a step that adds up to three rows, the columns that it names, and the values of
 // each row. It names the columns of numbers in any order.
 func (s *session) newRows(t *table) (st *step, columns string, rows [][]string) {
-	st = &step{locks: t.name, plain: t.key != enforcedKey && !t.undo}
+	st = &step{locks: t.name, plain: t.key != enforcedKey && !t.undo, kind: appendKind}
+	if t.key == enforcedKey {
+		st.kind = changeKind
+	}
 	if s.rand.IntN(3) > 0 {
 		st.names = t.addedColumns()
 	}
@@ -168,12 +180,29 @@ func (s *session) insert(t *table) bool {
 	return s.exec(st)
 }
 
-// insertSelect inserts the rows of a query that reads the table and takes a few milliseconds.
+// insertSelect is insertFrom any table. Under a key it reads no other, because a retry would lock
+// the two in any order.
 func (s *session) insertSelect(t *table) bool {
+	if t.key == enforcedKey {
+		return s.insertFrom(t, t)
+	}
+	return s.insertFrom(t, pick(s, s.defined))
+}
+
+// insertFrom inserts the rows of a query that takes a few milliseconds. They keep the last element
+// that it has read in key 0 of source.
+func (s *session) insertFrom(t, source *table) bool {
 	st, columns, rows := s.newRows(t)
-	st.sql = fmt.Sprintf("INSERT INTO %s (%s) SELECT v.* FROM (%s) v "+
-		"WHERE (SELECT count(*) FROM %[1]s) + (SELECT count(*) FROM RANGE(%[4]d) AS r (i) WHERE i %% 7 = 1) >= 0",
-		t.name, columns, valuesClause(rows), s.rand.IntN(200_000))
+	checked := t.strict || t.undo || t.key == enforcedKey
+	if checked && source == t {
+		st.kind = changeKind
+	}
+	st.source = source.name
+	st.sourceCounts = s.op.level == serializable || s.op.level == autocommit && s.serializable && checked
+	st.sql = fmt.Sprintf("INSERT INTO %s (saw, %s) "+
+		"SELECT (SELECT max(split_part(list, ' ', -1)::bigint) FROM %s WHERE k = 0), v.* FROM (%s) v "+
+		"WHERE (SELECT count(*) FROM RANGE(%d) AS r (i) WHERE i %% 7 = 1) >= 0",
+		t.name, columns, source.name, valuesClause(rows), s.rand.IntN(200_000))
 	return s.exec(st)
 }
 
@@ -203,7 +232,7 @@ func (d delay) Read([]byte) (int, error) {
 // list, a and b if the row is new.
 func (s *session) appending(t *table, key int) (st *step, values string) {
 	w := &write{table: t.name, key: key, element: s.unique()}
-	return &step{locks: t.name, writes: []*write{w}}, fmt.Sprintf("%d, '%d', %d, %d", key, w.element, valueOf("a", key), valueOf("b", key))
+	return &step{locks: t.name, kind: changeKind, writes: []*write{w}}, fmt.Sprintf("%d, '%d', %d, %d", key, w.element, valueOf("a", key), valueOf("b", key))
 }
 
 func (s *session) update(t *table) bool {
@@ -232,12 +261,13 @@ func (s *session) deleteRow(t *table) bool {
 	if i < 0 {
 		return s.update(t)
 	}
-	key := s.inserted[i].key
+	key, element := s.inserted[i].key, s.inserted[i].element
 	s.inserted = slices.Delete(s.inserted, i, i+1)
-	st := &step{sql: fmt.Sprintf("DELETE FROM %s WHERE k = %d", t.name, key), locks: t.name, writes: []*write{{table: t.name, key: key}}}
+	st := writing(changeKind, t.name, "DELETE FROM %s WHERE k = "+strconv.Itoa(key))
+	st.writes = []*write{{table: t.name, key: key}}
 	result, ok := s.query(st)
-	if ok && result.CommandTag.RowsAffected() == 0 { // the row was lost, which the DELETE must not hide
-		st.writes = nil
+	if ok && result.CommandTag.RowsAffected() == 0 {
+		st.writes, st.notFound = nil, element
 	}
 	return ok
 }
@@ -247,7 +277,7 @@ func (s *session) replace(t *table) bool {
 	if t.key != noKey || t.retain {
 		return s.update(t)
 	}
-	return s.exec(&step{sql: fmt.Sprintf("CREATE OR REPLACE TABLE %s AS FROM %[1]s", t.name), locks: t.name, replaces: true})
+	return s.exec(&step{sql: fmt.Sprintf("CREATE OR REPLACE TABLE %s AS FROM %[1]s", t.name), locks: t.name, kind: definitionKind, replaces: true})
 }
 
 // recreate reads a table, drops it, and makes it again with these rows. It needs a transaction.
@@ -269,7 +299,7 @@ func (s *session) recreate(t *table) bool {
 		tuples = append(tuples, "("+strings.Join(values, ", ")+")")
 	}
 	fill := fmt.Sprintf("INSERT INTO %s (k, list, %s) VALUES %s", t.name, strings.Join(r.columns, ", "), strings.Join(tuples, ", "))
-	return s.exec(&step{sql: "DROP TABLE " + t.name, locks: t.name, replaces: true}) &&
+	return s.exec(&step{sql: "DROP TABLE " + t.name, locks: t.name, kind: definitionKind, replaces: true}) &&
 		s.exec(&step{sql: t.definition(r.columns), locks: t.name}) &&
 		s.exec(&step{sql: fill, locks: t.name})
 }

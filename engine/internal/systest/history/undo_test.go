@@ -36,12 +36,12 @@ func readPast(s *session) {
 }
 
 // spoilAndRestore is a transaction that makes a mistake, restores the version before it, and then
-// changes that.
+// changes that. It keeps appends out, since RESTORE would undo them too.
 func spoilAndRestore(s *session) {
 	t := pick(s, s.defined)
 	mistake := pick(s, []string{"DELETE FROM %s", "TRUNCATE %s", "UPDATE %s SET a = 1", "ALTER TABLE %s DROP b"})
-	s.remember(s.operation("RESTORE AT", pick(s, []isolation{readCommitted, serializable}), func() bool {
-		if !s.readForUpdate(t) {
+	s.remember(s.operation("RESTORE AT", s.anyLevel(), func() bool {
+		if !s.exec(writing(definitionKind, t.name, "LOCK TABLE %s")) || !s.read(t) {
 			return false
 		}
 		version, ok := s.presentVersion(t)
