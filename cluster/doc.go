@@ -51,19 +51,24 @@
 // minima and maxima become bounds. The small chunks that a Tx writes stay in memory and are merged,
 // so a thousand INSERTs make one file.
 //
-// Appends outside a transaction are plain: they stay segments, and come after the list. A commit
+// An append with nothing to record is plain: it stays a segment, and comes after the list. A commit
 // adopts the rows of those in its snapshot, so rows that it has not seen stay (segment_origin.go).
 // A node does not merge segments across the snapshot of its open transactions. A running append
 // follows its table to one that replaces it with the same definition, and else fails with
 // ErrReplaced. To make changes of the definition wait for it, call [Node.ShareSchema]. The types
 // and CHECKs of a strict table are checked before the segment gets its entry (writer_checks.go).
 //
-// While a transaction has only appended to one table, it may defer the write lock (tx_deferred.go).
-// Otherwise it locks each name that it changes, and then moves its snapshot forward, unless it has
-// read a table that has got plain appends since (tx_snapshot.go). The locks only prevent retries.
-// Commit checks that all tables which the transaction has read or written still have the same
-// version, so transactions are serializable. Pieces that leave the catalogue are unlinked at once,
-// and stay mapped for the snapshots that have them.
+// The log takes the appends that have a version, loaded files or reads to record, and on a node
+// alone those of transactions. They need no write lock either (tx_deferred.go): each builds its
+// record on the latest state, under the short commit lock of its table.
+//
+// Any other transaction locks each name that it changes, and then moves its snapshot forward,
+// unless a table that it has read was written since (tx_snapshot.go). The appended rows that it
+// misses are the table's tail, which its commit carries over (tx_tail.go). The write locks only
+// prevent retries: Commit applies the three rules of tx_conflict.go. For these, a record says what
+// it does to each table (tx_effect.go). One that does not say, as from an older node, counts as a
+// change. Pieces that leave the catalogue are unlinked at once, and stay mapped for the snapshots
+// that have them.
 //
 // Compaction rewrites chunks of the list in their places, without the lock. Its commit carries over
 // the deletions since then, and leaves the version as it is. [Node.Vacuum] rewrites them all.
@@ -99,7 +104,7 @@
 // Segments are never sorted, because their rows have numbers. When enough have come, the leader
 // adopts them by a commit that keeps the table's version, and then sorts the chunks of the list
 // without the lock. Deletions cannot be carried over, so after one it sorts again with the lock. A
-// transaction that has read the table without some of the adopted rows can no longer change it.
+// transaction that has read the table without some of the sorted rows can no longer change it.
 //
 // # History
 //
@@ -180,13 +185,14 @@
 //	lockRecovering  segment   this node   while its late rows are copied
 //	lockRecovering  table     one member  likewise
 //	lockRewriting   table     leader      by Vacuum, and by the compaction of a table in the log
+//	lockSuperseding name      each node   shared by its appending transactions; by a Replacement
 //	lockDeferring   name      each node   shared by its appending transactions; by a new definition
 //	lockChanging    name      each node   by its transactions; by Drop and Rename on all nodes
 //	lockReplacing   name      leader      by a transaction or a Replacement: the write lock
 //	lockCompacting  name      each node   by its merges; by a Replacement on all nodes
 //	lockSchema      name      each node   shared by its appends; by a new definition on all nodes
 //	lockAppending   name      each node   to publish a segment; to stop appends on all nodes
-//	lockCommitting  name      this node   during a commit without a log
+//	lockCommitting  name      leader      while a record is built and committed: the commit lock
 //	the bare name   name      one member  while the name is given or freed (Node.lock)
 //	lockGuarding    cluster   leader      from the check of a Guard to the commit
 //	Node.commits    node                  while a new table, segment or name is announced
@@ -201,8 +207,8 @@
 //
 //   - A transaction locks tables as its statements come, and gives up after deadlockTimeout.
 //   - On a node alone it waits for lockCompacting last. A merge takes no other named lock.
-//   - Without a log it takes lockCommitting before lockAppending to publish a segment. Its write
-//     lock on all nodes keeps out those who take them in the other order.
+//   - Without a log it takes its own node's lockCommitting before lockAppending. Its write lock
+//     on all nodes keeps out those who take them in the other order.
 //
 // A storage.Directory has its own locks, which come after Node.change: that of the log, of the
 // reserve, and of the Directory. Package replicate holds its group.mu while it writes the log.
@@ -395,8 +401,8 @@
 //
 // # Protocols
 //
-// Nodes work together if their versions of the [Protocol] overlap. This release speaks version 9,
-// as the last release does, and works with no older one. What a new version adds is listed in
+// Nodes work together if their versions of the [Protocol] overlap. This release speaks version 10,
+// and works with version 9, that of the last release. What a new version adds is listed in
 // features.go, and used only when no member lacks it.
 //
 // A cluster of an earlier release is upgraded through the last one, or with all nodes stopped. If

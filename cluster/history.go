@@ -87,10 +87,7 @@ func (tx *Tx) restore(ctx context.Context, v timetravel.Version, name string, s 
 	} else if err := tx.Lock(ctx, v.Table); err != nil {
 		return err
 	}
-	if tx.hasTail(v.Table) {
-		return errTail(v.Name)
-	}
-	now := tx.snapshot()
+	now, hasTail := tx.snapshot(), tx.hasTail(v.Table)
 	present := now.logged.Get(v.TableID)
 	revision := present.RevisionOf(v.Number)
 	if revision == 0 || now.Lookup(v.Table).BaseID != v.TableID {
@@ -100,7 +97,7 @@ func (tx *Tx) restore(ctx context.Context, v timetravel.Version, name string, s 
 	if err != nil {
 		return err
 	}
-	return tx.edit(ctx, v.Table, true, func(_ *Table, next *storage.TableState) error {
+	err = tx.edit(ctx, v.Table, true, func(_ *Table, next *storage.TableState) error {
 		next.NextIdentity, s.NextIdentity = max(next.NextIdentity, s.NextIdentity), 0
 		next.Name, next.Schema, next.Chunks = name, &s, slices.Clone(old.Chunks)
 		next.Loaded = old.Loaded
@@ -108,4 +105,8 @@ func (tx *Tx) restore(ctx context.Context, v timetravel.Version, name string, s 
 		next.OldestSchema = next.SchemaVersion // a running compaction must start again
 		return nil
 	})
+	if err != nil || !hasTail {
+		return err
+	}
+	return tx.noteLostTail(name)
 }

@@ -135,8 +135,7 @@ func (tx *Tx) versionNotes(ctx context.Context) (notes versionNotes, _ error) {
 		if notes.made == nil {
 			notes.made = map[string]timetravel.Version{}
 		}
-		deleted := t.asVersion().deletedSince(now.forWriting(name).logged.Get(c.ID)) - c.moved
-		notes.made[c.ID] = timetravel.Version{Rows: t.Rows(), Deleted: max(deleted, 0)}
+		notes.made[c.ID] = timetravel.Version{Rows: t.Rows(), Deleted: t.asVersion().deletedSince(c.base)}
 		_ = t.Release() // tx or the node holds its pieces
 	}
 	notes.objects = now.endingObjects(ctx)

@@ -32,12 +32,12 @@ func (n nameIndex) hasLoadedFiles(name string) bool {
 
 // loadedWith returns the loaded files of a later state, which may be nil, with the edits of c.
 func (c *change) loadedWith(now *storage.TableState) (files loaded.Files, err error) {
-	files = storage.LoadedOf(now)
-	for id := range c.Loaded.Diff(c.loadedBefore) {
+	files, before := storage.LoadedOf(now), storage.LoadedOf(c.base)
+	for id := range c.Loaded.Diff(before) {
 		switch {
 		case !c.Loaded.Has(id):
 			files.Delete(id)
-		case files.Has(id) && !c.loadedBefore.Has(id):
+		case files.Has(id) && !before.Has(id):
 			err = fmt.Errorf("%w: another statement has loaded %s meanwhile", ErrConflict, id)
 		default:
 			files.Set(id, c.Loaded.Get(id))

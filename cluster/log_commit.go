@@ -79,8 +79,7 @@ func (n *Node) commitLocally(edits []storage.Edit, pieces map[string]*stored) er
 	return nil
 }
 
-// commitRevision is commitRecord for a compaction of a table, whose write lock the caller holds.
-// keepsOrder is false if it sorts rows.
+// commitRevision is commitRecord for a compaction of a table. keepsOrder is false if it sorts rows.
 func (n *Node) commitRevision(
 	ctx context.Context, mode logMode, name string, keepsOrder bool, pieces map[string]*stored, build func() (record, error),
 ) error {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
@@ -61,13 +62,30 @@ func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err err
 	return err == nil, err
 }
 
+// mergePatience is how long a merge of small chunks waits for the write lock. Then it commits
+// without it, because appends go on adding chunks. The holder copies those that it needs.
+const mergePatience = 250 * time.Millisecond
+
+func (r *rewritten) isSmallMerge() bool {
+	isMerge := len(r.runs) == 1 && len(r.runs[0].from) > len(r.runs[0].to)
+	return isMerge && !r.isSorted() && r.piece.Rows() <= maxMergedRows
+}
+
 // commitRewritten puts the chunks of r into the present version of t, or else removes their files.
 func (n *Node) commitRewritten(ctx context.Context, t *Table, r *rewritten) error {
 	mode, piece := n.logMode(), r.piece.stored
 	pieces := map[string]*stored{piece.id: piece}
 	waiting, cancel := context.WithTimeout(ctx, deadlockTimeout) // the next commit schedules it again
 	defer cancel()
+	isOptional := r.isSmallMerge() && TakesAppends(t.definition()) && !n.AppendsNeedWriteLock()
+	if isOptional {
+		defer time.AfterFunc(mergePatience, cancel).Stop()
+	}
 	release, err := n.lockAtLeader(waiting, lockReplacing, t.name)
+	isReplacement := n.locks.isHeld(lockCompacting + t.name) // that would have to start again
+	if err != nil && isOptional && !isReplacement && ctx.Err() == nil {
+		release, err = func() {}, nil
+	}
 	if err == nil { // a home may leave during the wait, so the replicas are counted after it
 		build := func() (record, error) { return r.record(ctx, n.logged(t.stored.id)) }
 		err = n.withReplicas(ctx, mode, pieces, func() error {

@@ -23,6 +23,10 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 	if err != nil {
 		return err
 	}
+	notes, err := tx.versionNotes(ctx) // before flush moves rows to other chunks
+	if err != nil {
+		return err
+	}
 	n, mode := tx.node, tx.node.logMode()
 	for name, state := range changed.All() {
 		if state == nil {
@@ -31,10 +35,6 @@ func (tx *Tx) commitRecord(ctx context.Context, changed changes) error {
 		if err := tx.flush(ctx, mode, name); err != nil {
 			return err
 		}
-	}
-	notes, err := tx.versionNotes(ctx)
-	if err != nil {
-		return err
 	}
 	var newNames heldLocks
 	defer newNames.release()
@@ -108,16 +108,16 @@ func (tx *Tx) lockAppendCommit(ctx context.Context, name string) error {
 func (tx *Tx) lockCommits(ctx context.Context) error {
 	now := tx.snapshot()
 	for name, c := range now.changed.All() {
-		var err error
-		switch {
-		case c == nil || now.nameOf(c.ID) == "":
-		case now.isRedefined(c) && tx.begin() == localLog: // the commit adopts the segments of the tail
-			err = tx.hold(ctx, lockCompacting, now.nameOf(c.ID))
-		case !tx.holds(lockAppending+now.nameOf(c.ID)) && TakesAppends(c.Schema):
-			err = tx.hold(ctx, lockCommitting, name)
+		id := now.ids.Get(name)
+		if id != "" && names.Table.Has(name) && TakesAppends(cmp.Or(now.logged.Get(id), &storage.TableState{}).Schema) {
+			if err := tx.hold(ctx, lockCommitting, name); err != nil {
+				return err
+			}
 		}
-		if err != nil {
-			return err
+		if c != nil && now.isRedefined(c) && tx.begin() == localLog && tx.hasTail(name) { // the commit adopts its segments
+			if err := tx.hold(ctx, lockCompacting, now.nameOf(c.ID)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -263,7 +263,7 @@ func (tx *Tx) checkCommit(mode logMode) (now nameIndex, _ changes, reads []stora
 			return now, changes{}, nil, errTail(name)
 		}
 		lacksPiece := c != nil && slices.ContainsFunc(piecesOf(c.TableState), gone)
-		if lacksPiece || now.logged.Get(id) != seen.state {
+		if lacksPiece || next != nil && now.logged.Get(id) != seen.state {
 			return now, changes{}, nil, errChanged(name)
 		}
 	}

@@ -252,7 +252,7 @@ func (n *Node) ForgetLostRows(ctx context.Context, name string) (lostrows.Count,
 func (n *Node) commitSalvaged(ctx context.Context, name string) (none lostrows.Count, _ error) {
 	tx := n.Begin()
 	defer tx.Rollback()
-	if err := tx.Lock(ctx, name); err != nil {
+	if err := tx.lock(ctx, name, true, lockCommitting); err != nil { // a tail could not be opened
 		return none, err
 	}
 	now := tx.snapshot()
@@ -261,7 +261,7 @@ func (n *Node) commitSalvaged(ctx context.Context, name string) (none lostrows.C
 		return none, err
 	}
 	next := &change{TableState: s.state, segments: now.segments.Get(s.state.ID), rewrites: true}
-	next.loadedBefore = next.Loaded
+	next.base = now.logged.Get(next.ID)
 	now.adopt(s.state, next.segments)
 	if err := tx.set(name, next); err != nil {
 		return none, err

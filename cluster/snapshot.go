@@ -119,14 +119,9 @@ func (m Snapshot) open(ctx context.Context, name string) (*Table, error) {
 		m.tx.noteRead(m.nameIndex, name, true)
 	}
 	if m.tx != nil && !m.isLatest {
-		m = m.forReading(name)
-		if c := m.changed.Get(name); c != nil {
-			all, err := m.withLoggedTail(ctx, c)
-			if err != nil {
-				return nil, err
-			} else if all != c {
-				m.changed.Set(name, all)
-			}
+		var err error
+		if m, err = m.forReading(name).withTailOf(ctx, name); err != nil {
+			return nil, err
 		}
 	}
 	state, ids := m.changedVersion(name)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/immutable"
-	"github.com/eau2db/eau2/internal/loaded"
 )
 
 // Tx is a transaction. It reads one snapshot of all tables, and its changes take effect together at
@@ -58,8 +57,10 @@ type change struct {
 	segments []string
 	rewrites bool // the change is more than an append or a rename
 
-	loadedBefore loaded.Files // the committed files that Loaded accounts for
-	moved        int64        // the rows of the tail that were copied; a history must not count them
+	// base has the committed rows and loaded files that the state accounts for, as they were before
+	// the transaction. It is nil if the table was not in the log.
+	base      *storage.TableState
+	losesTail bool // the rows of the tail do not fit the state, so the commit conflicts
 }
 
 // withState returns a copy of c with another state.
@@ -137,17 +138,19 @@ func (tx *Tx) Release(p *Savepoint) {
 func (tx *Tx) Commit(ctx context.Context) error {
 	defer tx.Rollback()
 	tx.mu.Lock()
-	changed, ended := tx.changed, tx.ended
+	changed, ended, hasSources := tx.changed, tx.ended, len(tx.sources) > 0
 	tx.mu.Unlock()
 	if ended {
 		return errTxEnded
 	} else if changed.Len() == 0 {
 		return nil
 	}
-	if tx.logError() == nil && !tx.commitsSegment() {
+	if tx.logError() == nil && (hasSources || !tx.fitsSegment()) {
 		before := tx.Savepoint()
 		err := tx.commitRecord(ctx, changed)
-		if !errors.Is(err, ErrNoMajority) {
+		// A record copies the segments that it adopts, whose nodes may be down.
+		lacksNode := errors.Is(err, ErrUnavailable) && !mayHaveCommitted(err) && tx.fitsSegment()
+		if !errors.Is(err, ErrNoMajority) && !lacksNode {
 			return err
 		}
 		tx.unlock(lockCommitting + tx.appendsTo())

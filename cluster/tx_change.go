@@ -21,14 +21,17 @@ func (tx *Tx) edit(ctx context.Context, name string, rewrites bool, f func(t *Ta
 	if err := tx.LockLocal(ctx, name); err != nil {
 		return err
 	}
-	now := tx.snapshot().forWriting(name)
+	now, err := tx.snapshot().forWriting(name).withTailOf(ctx, name)
+	if err != nil {
+		return err
+	}
 	t, err := now.Table(ctx, name)
 	if err != nil {
 		return err
 	}
 	defer t.Release()
-	c := cmp.Or(now.changed.Get(name), &change{}).withState(*t.newState())
-	c.rewrites, c.loadedBefore = c.rewrites || rewrites, storage.LoadedOf(now.logged.Get(c.ID))
+	c := cmp.Or(now.changed.Get(name), &change{base: t.state()}).withState(*t.newState())
+	c.rewrites = c.rewrites || rewrites
 	if !now.isRedefined(c) { // else t has no further segments
 		now.adopt(c.TableState, difference(now.segments.Get(c.ID), c.segments))
 		c.segments = now.segments.Get(c.ID)

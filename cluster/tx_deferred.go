@@ -89,17 +89,17 @@ func (tx *Tx) appendsTo() string {
 	return tx.deferred
 }
 
-// commitsSegment reports whether tx is an append that does without the log.
-func (tx *Tx) commitsSegment() bool {
+// fitsSegment reports whether tx is an append that can do without the log of a cluster.
+func (tx *Tx) fitsSegment() bool {
 	name := tx.appendsTo()
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	c := tx.changed.Get(name)
-	return c != nil && tx.mode != localLog && !c.needsRecord() && len(tx.sources) == 0
+	return c != nil && tx.mode != localLog && !c.needsRecord()
 }
 
 // needsRecord reports whether a segment cannot stand for the append c.
-func (c *change) needsRecord() bool { return needsTx(c.Schema) || c.Loaded != c.loadedBefore }
+func (c *change) needsRecord() bool { return needsTx(c.Schema) || c.Loaded != storage.LoadedOf(c.base) }
 
 // LockBeforeRead takes the write lock that tx has deferred, because it is no append once it reads a
 // table. It reports whether the snapshot may have moved. LockBeforeRead is for package engine.
@@ -193,7 +193,7 @@ func (tx *Tx) rebase(next nameIndex) {
 		if old == nil {
 			return all
 		}
-		c := &change{TableState: new(*state), loadedBefore: state.Loaded}
+		c := &change{TableState: new(*state), base: state}
 		c.Loaded, _ = old.loadedWith(state) // checkReads has returned the error
 		own := slices.DeleteFunc(slices.Clone(old.Chunks), isCommitted)
 		if keepsSegments {

@@ -219,7 +219,7 @@ type txModel struct {
 
 type txState struct {
 	modelTable
-	altered   bool
+	dropped   bool // a column is gone
 	savepoint *Savepoint
 }
 
@@ -275,11 +275,11 @@ func (m *txModel) commit(t *rapid.T) {
 		return
 	}
 	err := m.tx.Commit(t.Context())
-	if !m.inTx.altered || m.late == nil {
+	if !m.inTx.dropped || m.late == nil {
 		noError(t, err)
 		m.committed = modelTable{m.inTx.columns, slices.Concat(m.inTx.rows, m.late), m.inTx.updates}
 	} else if !errors.Is(err, ErrConflict) {
-		t.Fatalf("an ALTER that has missed rows: %v", err)
+		t.Fatalf("a DROP COLUMN that has missed rows: %v", err)
 	}
 	m.tx = nil
 }
@@ -322,12 +322,12 @@ func (m *txModel) actions() map[string]func(*rapid.T) {
 		"alter": func(t *rapid.T) {
 			ctx, columns := m.begin(t), slices.Clone(m.inTx.columns)
 			if at := rapid.IntRange(0, 8).Draw(t, "column"); at < len(columns) && len(columns) > 1 {
-				columns = slices.Delete(columns, at, at+1)
+				columns, m.inTx.dropped = slices.Delete(columns, at, at+1), true
 			} else {
 				columns = append(columns, m.newRows(1)...)
 			}
 			noError(t, alterColumns(ctx, m.tx, "t", columns))
-			m.inTx.columns, m.inTx.altered, m.holds = columns, true, true
+			m.inTx.columns, m.holds = columns, true
 		},
 		"savepoint": func(t *rapid.T) {
 			m.begin(t)

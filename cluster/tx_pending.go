@@ -74,12 +74,13 @@ func (tx *Tx) mergePending(ctx context.Context, name string) error {
 
 // flush writes the pending pieces of a table that are not stored as a commit needs them. For a
 // replicated log it also copies the small segments that tx adopts: their maker may merge them and
-// remove their files before it hears of the commit.
+// remove their files before it hears of the commit. And it copies what is merged already.
 func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
-	if !tx.node.onDisk() && mode == localLog {
+	now := tx.snapshot().forWriting(name)
+	gone := tx.gonePieces(now.changed.Get(name))
+	if !tx.node.onDisk() && mode == localLog && len(gone) == 0 {
 		return nil
 	}
-	now := tx.snapshot().forWriting(name)
 	return tx.rewrite(ctx, name, false, func(g *tableVersion) (runs []chunkRange) {
 		copied := make([]bool, len(g.pieces))
 		earlier := storage.HistoryOf(now.logged.Get(g.state.ID))
@@ -94,11 +95,16 @@ func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
 			o := now.origins.Get(p.ID())
 			if tx.isPending(p.ID()) {
 				copied[i] = tx.node.needsFlush(p, mode)
+			} else if gone[p.ID()] {
+				copied[i] = true
 			} else if mode != localLog && !logged[p.ID()] && !earlier.HasPiece(p.ID()) {
 				copied[i] = !isLarge(p.Rows(), 0, 0) && (o == nil || !o.Final)
 			}
 		}
-		isCopiedPatch := func(p chunkRef) bool { return copied[p.piece] && tx.isPending(g.pieces[p.piece].ID()) }
+		isCopiedPatch := func(p chunkRef) bool {
+			id := g.pieces[p.piece].ID()
+			return gone[id] || copied[p.piece] && tx.isPending(id)
+		}
 		for i, c := range g.chunks[:len(g.state.Chunks)] {
 			if copied[c.piece] || slices.ContainsFunc(c.patches, isCopiedPatch) {
 				runs = addChunk(runs, i)
@@ -106,6 +112,24 @@ func (tx *Tx) flush(ctx context.Context, mode logMode, name string) error {
 		}
 		return runs
 	})
+}
+
+// gonePieces returns the ids of the pieces of c that have left the catalogue. c may be nil.
+func (tx *Tx) gonePieces(c *change) map[string]bool {
+	n, gone := tx.node, map[string]bool{}
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if c == nil || len(tx.retained) == 0 {
+		return nil
+	}
+	for _, p := range piecesOf(c.TableState) {
+		if tx.retained[p.ID] != nil && n.piece(nil, p.ID) == nil {
+			gone[p.ID] = true
+		}
+	}
+	return gone
 }
 
 // needsFlush reports whether a pending piece is only in the memory of a node with a directory, or

@@ -102,14 +102,31 @@ func (m Snapshot) withLoggedTail(ctx context.Context, c *change) (*change, error
 	if next.Loaded, err = c.loadedWith(now); err != nil {
 		return nil, err
 	}
-	next.loadedBefore = now.Loaded
 	next.AdoptedRows, next.Adopted = now.AdoptedRows.With(c.AdoptedRows...), max(now.Adopted, c.Adopted)
 	next.TakeVersion(now)
 	next.Vacuumed = now.Vacuumed
 	if c.Vacuumed > c.Version { // c is a Vacuum
 		next.Vacuumed = now.Version + 1
 	}
-	return next, m.appendTail(ctx, next, *now, tail)
+	if err := m.appendTail(ctx, next, *now, tail); err != nil {
+		return nil, err
+	}
+	next.base = new(*now)
+	next.base.Chunks = slices.Concat(cmp.Or(c.base, &storage.TableState{}).Chunks, next.Chunks[len(c.Chunks):])
+	return next, nil
+}
+
+// withTailOf returns m with withLoggedTail applied to a table, if the transaction has changed that.
+func (m Snapshot) withTailOf(ctx context.Context, name string) (Snapshot, error) {
+	c := m.changed.Get(name)
+	if c == nil {
+		return m, nil
+	}
+	all, err := m.withLoggedTail(ctx, c)
+	if err == nil && all != c {
+		m.changed.Set(name, all)
+	}
+	return m, err
 }
 
 // appendTail appends chunks of a state to c. It copies those whose pieces c has already, because
@@ -148,7 +165,6 @@ func (m Snapshot) appendTail(ctx context.Context, c *change, of storage.TableSta
 		return err
 	}
 	c.Chunks = slices.Concat(c.Chunks, copied.Chunks)
-	c.moved += r.piece.Rows()
 	return nil
 }
 
@@ -228,10 +244,10 @@ func (tx *Tx) checkTail(ctx context.Context, name string, old *Schema) error {
 	switch {
 	case seen == nil:
 		return errTxEnded
-	case tx.isLegacy(): // the commit conflicts
+	case tx.isLegacy(), seen.losesTail: // the commit conflicts
 		return nil
 	case losesTail(old, seen.Schema):
-		return errTail(name)
+		return tx.noteLostTail(name)
 	case acceptsEarlierRows(old, withoutHistory(*seen.Schema)):
 		return nil
 	}
@@ -247,6 +263,17 @@ func (tx *Tx) checkTail(ctx context.Context, name string, old *Schema) error {
 	t.name = name
 	first, keys := len(seen.Chunks), storage.EnforcedKeys(all.Schema)
 	return cmp.Or(checkNoNulls(t, first), n.checkAppended(tx.Context(ctx), t, first, keys, storage.ChecksRows(all.Schema)))
+}
+
+// noteLostTail makes the commit conflict, unless tx takes back its last change of a table.
+func (tx *Tx) noteLostTail(name string) error {
+	c := tx.snapshot().changed.Get(name)
+	if c == nil {
+		return errTxEnded
+	}
+	c = new(*c)
+	c.losesTail = true
+	return tx.set(name, c)
 }
 
 // checkNoNulls returns an error if t violates a NOT NULL from firstChunk on.
@@ -277,11 +304,12 @@ func (tx *Tx) carryTails(ctx context.Context) error {
 		if c == nil || latest.nameOf(c.ID) == "" {
 			continue
 		}
+		if c.losesTail {
+			return errTail(name)
+		}
 		next, err := latest.withTail(ctx, c)
 		if err != nil {
 			return err
-		} else if next == c {
-			continue
 		} else if err := tx.set(name, next); err != nil {
 			return err
 		}

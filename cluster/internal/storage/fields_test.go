@@ -204,6 +204,8 @@ func FuzzFields(f *testing.F) {
 	f.Add(appendFields(nil, []field{{tagFirstIDs, []byte{0, 1}}}))
 	f.Add(appendFields(nil, []field{{tagLoaded, []byte{1, 1, 'a', 1, 9, 2, 0, 3, 4, 5, 1, 'b', 0}}}))
 	f.Add(appendFields(nil, []field{{tagBases, Bases{{0, NewID(), 3}, {2, NewID(), 0}}.encode()}}))
+	effect := Effect{[]string{"t"}, true, []AppendedRows{{RowRange{7, 0, 3}, 1}}, 2, RowRanges{{0, 1, 4}}}
+	f.Add(appendFields(nil, []field{{tagEffect, append([]byte{1}, effect.fields()[0].value...)}}))
 	f.Add(appendRecordFields(nil, s, edits)[1:])
 	f.Fuzz(func(t *testing.T, fields []byte) {
 		m, err := ReadManifest(manifestWith(fields))

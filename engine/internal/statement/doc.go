@@ -15,6 +15,11 @@
 // with several readers is materialized. run.go optimizes and starts the rest. DataFrames share the
 // plan cache (frame_cache.go).
 //
+// # Writes
+//
+// write_kind.go decides how an insert locks, and statement.change (transaction.go) runs all other
+// writes in a cluster.Tx. retry.go lists why a statement or a part of it runs again.
+//
 // # Privileges
 //
 // Core.allow (allow.go) makes every check. A statement is checked before it takes locks, by its

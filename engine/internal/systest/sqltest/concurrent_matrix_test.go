@@ -35,7 +35,7 @@ func withWriters(t *testing.T, test func(w writers)) {
 					w := writers{t, NewConn(all[len(all)/2]), NewConn(all[len(all)-1]), options}
 					for _, c := range []*Conn{w.a, w.b} {
 						defer c.Close()
-						RunAll(t, c, "SET dialect = postgres")
+						RunAll(t, c, "SET dialect = postgres", "SET strict = true")
 					}
 					w.create("t (n INT, v INT)")
 					w.create("u (n INT)")
@@ -156,11 +156,11 @@ func TestAMigrationWaitsForOpenAppendsAndChecksTheirRows(t *testing.T) {
 		}
 		w.run(w.b, "COMMIT")
 		finish()
-		Expect(w, w.b, "SELECT SUM(v), SUM(x) FROM t => 5 6")
+		Expect(w, w.b, "SELECT MIN(v), MAX(v), COUNT(x) FROM t => 0 5 2")
 
 		for alter, problem := range map[string]string{
-			"ALTER x SET NOT NULL": "NOT NULL", "ADD CHECK (v < 9)": "does not hold", "ADD UNIQUE (n)": "t_n_key",
-			"DROP x": "would be lost", "ALTER v TYPE TEXT": "would be lost",
+			"ALTER x SET NOT NULL": "NOT NULL", "ADD CHECK (v < 9)": "does not hold", "ADD UNIQUE (n)": "twice",
+			"DROP x\nCOMMIT": "would be lost", "ALTER v TYPE TEXT\nCOMMIT": "would be lost",
 		} {
 			w.run(w.a, "DELETE FROM t WHERE v = 9; BEGIN; UPDATE t SET v = 0")
 			w.run(w.b, "INSERT INTO t VALUES (1, 9, NULL)")
@@ -189,9 +189,9 @@ func TestAnInsertOfAQueryHasNoWriteSkew(t *testing.T) {
 		w.run(w.b, "INSERT INTO t SELECT n, 0 FROM u")
 		Expect(w, w.a, "COMMIT => error: has read a table which the transaction writes")
 
-		w.run(w.a, "BEGIN; CREATE TABLE report AS SELECT SUM(n) AS total FROM t")
+		w.run(w.a, "BEGIN; CREATE TABLE report AS SELECT COUNT(*) AS total FROM t")
 		w.run(w.b, "INSERT INTO t SELECT n, 0 FROM u;"+w.loadOnce("<1><1>\n"))
-		Expect(w, w.a, "COMMIT\nSELECT total FROM report => 8")
+		Expect(w, w.a, "COMMIT\nSELECT total FROM report => 2")
 
 	})
 }

@@ -50,6 +50,7 @@ func (m *tailModel) feed() {
 			m.do(m.b, "INSERT INTO t VALUES (%s)", values)
 		}
 	}
+	time.Sleep(time.Duration(m.IntN(2)) * time.Second) // a merge stops waiting for the lock
 }
 
 func (m *tailModel) seeTail() {
@@ -142,4 +143,21 @@ func TestChangesSpareAppendsThroughCompactionAndRetention(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestATailIsMergedBesideALongChange(t *testing.T) {
+	withWriters(t, func(w writers) {
+		w.run(w.a, "INSERT INTO t VALUES (2, 0), (3, 0); BEGIN; DELETE FROM t WHERE n = 2")
+		for range 100 {
+			w.run(w.b, "BEGIN; INSERT INTO t VALUES (2, 1); COMMIT")
+		}
+		time.Sleep(time.Second)
+		if chunks := len(RowsOf(w, w.b, "SHOW CHUNKS FROM t")); chunks > 30 {
+			w.Errorf("t has %d chunks", chunks)
+		}
+		Expect(w, w.a, "COMMIT\nSELECT COUNT(*) FROM t => 102")
+		if w.options != "" {
+			Expect(w, w.a, "SELECT deleted FROM (SHOW HISTORY t) ORDER BY version DESC LIMIT 1 => 1")
+		}
+	})
 }
