@@ -17,10 +17,9 @@ const maxSets = 256
 // groupBy binds GROUP BY.
 func (s *selectBinder) groupBy() error {
 	es := s.stmt.Group
-	if len(es) == 0 && !s.stmt.GroupAll {
+	if !s.aggs.grouped {
 		return nil
 	}
-	s.aggs.grouped = true
 	if s.stmt.GroupAll {
 		for _, it := range s.items {
 			if !hasAggregate(it.expr) && !plan.HasExpr[*windowRef](it.expr) {
