@@ -87,7 +87,7 @@ func (tx *Tx) restore(ctx context.Context, v timetravel.Version, name string, s 
 	} else if err := tx.Lock(ctx, v.Table); err != nil {
 		return err
 	}
-	now, hasTail := tx.snapshot(), tx.hasTail(v.Table)
+	now, hasTail := tx.snapshot(), tx.HasTail(v.Table)
 	present := now.logged.Get(v.TableID)
 	revision := present.RevisionOf(v.Number)
 	if revision == 0 || now.Lookup(v.Table).BaseID != v.TableID {

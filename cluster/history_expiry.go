@@ -74,7 +74,7 @@ func (n *Node) trimHistory(ctx context.Context, id string, trim func(*storage.Hi
 		return err
 	}
 	defer release()
-	return n.commitRevision(ctx, n.logMode(), n.nameOf(id), true, nil, func() (record, error) {
+	return n.commitRevision(ctx, n.logMode(), id, true, nil, func() (record, error) {
 		old := n.logged(id)
 		if storage.HistoryOf(old).Len() == 0 {
 			return record{}, nil

@@ -81,14 +81,18 @@ func (n *Node) commitLocally(edits []storage.Edit, pieces map[string]*stored) er
 
 // commitRevision is commitRecord for a compaction of a table. keepsOrder is false if it sorts rows.
 func (n *Node) commitRevision(
-	ctx context.Context, mode logMode, name string, keepsOrder bool, pieces map[string]*stored, build func() (record, error),
+	ctx context.Context, mode logMode, id string, keepsOrder bool, pieces map[string]*stored, build func() (record, error),
 ) error {
+	name := n.nameOf(id)
 	release, err := n.lockAtLeader(ctx, lockCommitting, name)
 	if err != nil {
 		return err
 	}
 	defer release()
 	return n.commitRecord(ctx, mode, pieces, func() (record, error) {
+		if n.nameOf(id) != name {
+			return record{}, errChanged(name)
+		}
 		r, err := build()
 		for i := range r.edits {
 			r.edits[i].Effect.KeepsOrder = keepsOrder

@@ -89,7 +89,7 @@ func (n *Node) commitRewritten(ctx context.Context, t *Table, r *rewritten) erro
 	if err == nil { // a home may leave during the wait, so the replicas are counted after it
 		build := func() (record, error) { return r.record(ctx, n.logged(t.stored.id)) }
 		err = n.withReplicas(ctx, mode, pieces, func() error {
-			return n.commitRevision(ctx, mode, t.name, !r.isSorted(), pieces, build)
+			return n.commitRevision(ctx, mode, t.stored.id, !r.isSorted(), pieces, build)
 		})
 		release()
 	}

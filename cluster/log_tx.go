@@ -114,7 +114,7 @@ func (tx *Tx) lockCommits(ctx context.Context) error {
 				return err
 			}
 		}
-		if c != nil && now.isRedefined(c) && tx.begin() == localLog && tx.hasTail(name) { // the commit adopts its segments
+		if c != nil && now.isRedefined(c) && tx.begin() == localLog && tx.HasTail(name) { // the commit adopts its segments
 			if err := tx.hold(ctx, lockCompacting, now.nameOf(c.ID)); err != nil {
 				return err
 			}

@@ -32,6 +32,7 @@ type Tx struct {
 	read       map[string]readVersion    // the tables that were read or locked, by name
 	sources    map[string]readVersion    // see Snapshot.NoteSource
 	tables     map[string]*tableSnapshot // by id; most tables have none
+	unread     map[string]bool           // the ids of locked tables whose new rows no query or change has read
 	spared     string                    // the id of the table of SpareUnread
 	locked     []string                  // the names that it has locked, in that order
 	newlyRead  []string                  // the names in read that Refresh has yet to look at
@@ -74,7 +75,7 @@ func (n *Node) Begin() *Tx {
 	return &Tx{
 		node: n, read: map[string]readVersion{}, locks: map[string]func(){}, savepoints: map[*Savepoint]bool{},
 		pending: map[string]*stored{}, retained: map[string]*stored{}, exclusive: map[string]bool{},
-		sources: map[string]readVersion{}, tables: map[string]*tableSnapshot{},
+		sources: map[string]readVersion{}, tables: map[string]*tableSnapshot{}, unread: map[string]bool{},
 	}
 }
 
@@ -156,6 +157,9 @@ func (tx *Tx) Commit(ctx context.Context) error {
 		tx.unlock(lockCommitting + tx.appendsTo())
 		tx.RollbackTo(before)
 		tx.bypassLog(err)
+		if lacksNode {
+			tx.node.warn(ctx, "a node is missing, so the insert was not checked against the open changes of its sources")
+		}
 	}
 	return tx.commitEntries(ctx)
 }

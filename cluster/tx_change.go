@@ -234,11 +234,14 @@ func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 	if err := tx.LockSchema(ctx, name); err != nil {
 		return failTable("alter", name, err)
 	}
-	before, hasTail := tx.Savepoint(), tx.hasTail(name)
+	before, hasTail := tx.Savepoint(), tx.HasTail(name)
 	defer tx.Release(before)
 	var old *Schema
 	err := tx.editRows(ctx, name, func(_ *Table, next *storage.TableState) error {
 		old = next.Schema
+		if len(s.Columns) < len(old.Columns) {
+			tx.warnOfUnread(ctx, name)
+		}
 		return tx.redefine(next, storage.CloneSchema(s), hasTail || len(next.Chunks) > 0)
 	})
 	if err == nil && hasTail {
@@ -326,7 +329,7 @@ func (tx *Tx) drop(ctx context.Context, name string) error {
 	if !tx.snapshot().Has(name) {
 		return ErrNoTable
 	}
-	if err := tx.checkSeenAll(name); err != nil {
+	if err := tx.checkSeenAll(ctx, name); err != nil {
 		return err
 	}
 	return tx.set(name, nil)
@@ -340,6 +343,7 @@ func (tx *Tx) rename(ctx context.Context, from, to string) error {
 		if err := tx.claim(ctx, to, false); err != nil {
 			return failTable("to", to, err)
 		}
+		tx.passMissed(from, to)
 		if err := tx.inheritHistory(ctx, from, to); err != nil {
 			return err
 		}
@@ -356,7 +360,7 @@ func (tx *Tx) create(ctx context.Context, w *Writer, p *Table) error {
 		return err
 	}
 	if tx.snapshot().Has(w.name) {
-		if err := tx.checkSeenAll(w.name); err != nil {
+		if err := tx.checkSeenAll(ctx, w.name); err != nil {
 			return err
 		}
 	}

@@ -212,6 +212,9 @@ func (tx *Tx) tryAdvance() (moved bool, _ error) {
 		is.observed, is.everObserved = was.observed, was.everObserved
 		is.missed = was.missed || was.everObserved && (was.id != is.id || tx.hasGrown(was, next))
 		tx.read[name] = is
+		if is.missed {
+			tx.unread[is.id] = true
+		}
 	}
 	maps.DeleteFunc(tx.tables, func(_ string, own *tableSnapshot) bool { return !own.queried })
 	tx.base, tx.births = &next, n.births.Load()

@@ -89,20 +89,41 @@ func (m Snapshot) NoteQuery(name string, copies bool) {
 	}
 	own := cmp.Or(tx.tables[id], &tableSnapshot{nameIndex: m.nameIndex})
 	tx.tables[id], own.queried = own, true
+	delete(tx.unread, id)
 	if copies && !own.copied {
 		own.copied, own.grown = true, false
 	}
 }
 
 // SpareUnread makes a locked table show only the rows of its last NoteQuery, until Refresh or the
-// next call. It reports whether that query has seen rows which an earlier one has not. SpareUnread
-// is for package engine.
-func (tx *Tx) SpareUnread(name string) (grown bool) {
+// next call. It warns if that query has seen rows which an earlier one has not. SpareUnread is for
+// package engine.
+func (tx *Tx) SpareUnread(ctx context.Context, name string) {
 	id := tx.snapshot().idOf(name)
 	tx.mu.Lock()
-	defer tx.mu.Unlock()
+	own := tx.tables[id]
 	tx.spared = id
-	return tx.tables[id] != nil && tx.tables[id].grown
+	if own == nil { // the change reads all rows
+		delete(tx.unread, id)
+	}
+	grown := own != nil && own.grown
+	tx.mu.Unlock()
+	if grown {
+		tx.warnOfUnread(ctx, name)
+	}
+}
+
+// warnOfUnread warns a statement that removes values of a table, if the earlier statements of tx may
+// have missed some of its rows.
+func (tx *Tx) warnOfUnread(ctx context.Context, name string) {
+	id := tx.snapshot().idOf(name)
+	tx.mu.Lock()
+	unread := tx.unread[id] || tx.tables[id] != nil && tx.tables[id].grown
+	tx.mu.Unlock()
+	if unread {
+		tx.node.warn(ctx, "this statement also affects rows that others have added to "+name+" during the transaction: "+
+			"if these were to be copied first, run ROLLBACK, and begin with LOCK TABLE")
+	}
 }
 
 // usePresentPieces lets tx change a table that it has just locked, if its snapshot has stayed

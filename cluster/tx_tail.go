@@ -123,10 +123,17 @@ func (m Snapshot) withTailOf(ctx context.Context, name string) (Snapshot, error)
 		return m, nil
 	}
 	all, err := m.withLoggedTail(ctx, c)
-	if err == nil && all != c {
-		m.changed.Set(name, all)
+	if err != nil || all == c {
+		return m, err
 	}
-	return m, err
+	m.changed.Set(name, all)
+	tx := m.tx
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.changed.Get(name) == c && tx.snapshotOf(c.ID).serial == m.serial { // an edit must find the same chunks
+		tx.changed.Set(name, all)
+	}
+	return m, nil
 }
 
 // appendTail appends chunks of a state to c. It copies those whose pieces c has already, because
@@ -209,8 +216,9 @@ func (n nameIndex) segmentsAfter(c *change) []string {
 	return slices.DeleteFunc(later, func(id string) bool { return c.HasAdopted(id, n.origins.Get(id)) })
 }
 
-// hasTail reports whether others have appended rows to a locked table that tx has not seen.
-func (tx *Tx) hasTail(name string) bool {
+// HasTail reports whether others have appended rows to a locked table that tx has not seen.
+// HasTail is for package engine.
+func (tx *Tx) HasTail(name string) bool {
 	id, now := tx.snapshot().idOf(name), tx.node.Snapshot().nameIndex
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
@@ -219,13 +227,23 @@ func (tx *Tx) hasTail(name string) bool {
 
 // checkSeenAll returns an error if a locked table has got rows since tx last read it. A client that
 // drops or replaces the table then would lose rows of which it has no copy.
-func (tx *Tx) checkSeenAll(name string) error {
+func (tx *Tx) checkSeenAll(ctx context.Context, name string) error {
+	tx.warnOfUnread(ctx, name)
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	if tx.read[name].missed {
 		return errTail(name)
 	}
 	return nil
+}
+
+// passMissed lets checkSeenAll find a table under its new name.
+func (tx *Tx) passMissed(from, to string) {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	v := tx.read[to]
+	v.missed = tx.read[from].missed
+	tx.read[to] = v
 }
 
 // losesTail reports whether rows that were written for old lack values under next, or lose some.
@@ -239,7 +257,7 @@ func losesTail(old, next *Schema) bool {
 
 // checkTail checks the tail of a table that tx has altered from old against the new definition.
 func (tx *Tx) checkTail(ctx context.Context, name string, old *Schema) error {
-	n, latest := tx.node, tx.latest()
+	latest := tx.latest()
 	seen := latest.changed.Get(name)
 	switch {
 	case seen == nil:
@@ -255,14 +273,27 @@ func (tx *Tx) checkTail(ctx context.Context, name string, old *Schema) error {
 	if err != nil {
 		return err
 	}
-	t, err := latest.openState(ctx, all.ID, all.TableState, nil)
-	if err != nil {
+	next := seen.withState(*seen.TableState)
+	if next.NextIdentity, err = latest.checkRowsOf(ctx, all, len(seen.Chunks)); err != nil {
 		return err
 	}
+	return tx.set(name, next)
+}
+
+// checkRowsOf checks all constraints for the rows of c from firstChunk on, and returns the next
+// value of its identity column.
+func (m Snapshot) checkRowsOf(ctx context.Context, c *change, firstChunk int) (nextIdentity int64, _ error) {
+	t, err := m.openState(ctx, c.ID, c.TableState, nil)
+	if err != nil {
+		return 0, err
+	}
 	defer t.Release()
-	t.name = name
-	first, keys := len(seen.Chunks), storage.EnforcedKeys(all.Schema)
-	return cmp.Or(checkNoNulls(t, first), n.checkAppended(tx.Context(ctx), t, first, keys, storage.ChecksRows(all.Schema)))
+	t.name = c.Name
+	if err := checkNoNulls(t, firstChunk); err != nil {
+		return 0, err
+	}
+	keys, strict := storage.EnforcedKeys(c.Schema), storage.ChecksRows(c.Schema)
+	return t.Schema().NextIdentity, m.node.checkAppended(m.tx.Context(ctx), t, firstChunk, keys, strict)
 }
 
 // noteLostTail makes the commit conflict, unless tx takes back its last change of a table.
@@ -314,6 +345,15 @@ func (tx *Tx) carryTails(ctx context.Context) error {
 			return err
 		}
 		tx.setSnapshotOf(c.ID, latest.nameIndex)
+	}
+	for name, c := range tx.snapshot().changed.All() { // statements after an ALTER have not seen the tail
+		before := latest.changed.Get(name)
+		if c == nil || TakesAppends(c.Schema) || len(c.Chunks) == len(before.Chunks) {
+			continue
+		}
+		if _, err := latest.checkRowsOf(ctx, c, len(before.Chunks)); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -297,8 +297,10 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 	}
 	d.Columns = append(d.Columns, newColumn(a.Name.Name, a))
 	d.Columns[len(d.Columns)-1].Comment = a.Text
-	if err := d.apply(a.Parts...); err != nil || d.old == nil || d.old.Rows() == 0 {
+	if err := d.apply(a.Parts...); err != nil || d.old == nil {
 		return err
+	} else if d.old.Rows() == 0 && !cluster.TxOf(d.s.ctx).HasTail(d.table) {
+		return nil
 	}
 	c := &d.Columns[len(d.Columns)-1]
 	initial, err := d.bindDefault(c, a.Type.Base())

@@ -154,12 +154,11 @@ func (pl *planner) noteQuery(name string) {
 	}
 }
 
-// spareUnread keeps a DELETE, TRUNCATE or UPDATE at READ COMMITTED from the rows that were appended
-// to a locked table after the transaction last queried it.
+// spareUnread keeps a DELETE, TRUNCATE, UPDATE or MERGE at READ COMMITTED from the rows that were
+// appended to a locked table after the transaction last queried it.
 func (pl *planner) spareUnread(ctx context.Context, name, kind string) {
-	spares := kind == "DELETE" || kind == "TRUNCATE" || kind == "UPDATE"
-	if spares && pl.session.Tx.seesLatest() && pl.tables.tx.SpareUnread(name) {
-		Warn(ctx, "others have added rows to "+name+" between two queries of this transaction, and this statement "+
-			"does not spare them: if they were to be copied first, run ROLLBACK, and begin with LOCK TABLE")
+	spares := kind == "DELETE" || kind == "TRUNCATE" || kind == "UPDATE" || kind == "MERGE"
+	if spares && pl.session.Tx.seesLatest() {
+		pl.tables.tx.SpareUnread(ctx, name)
 	}
 }

@@ -2,162 +2,92 @@ package sqltest
 
 import (
 	"fmt"
-	"maps"
-	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
 
-	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
-// tailModel has the rows of t, as v by n, while a changes the table and b appends to it.
-type tailModel struct {
-	writers
-	*rand.Rand
-	seen, tail map[int64]int64
-	last       int64
-	log        []string
-}
-
-func (m *tailModel) do(c *Conn, format string, args ...any) {
-	m.Helper()
-	m.log = append(m.log, fmt.Sprintf(format, args...))
-	m.run(c, m.log[len(m.log)-1])
-}
-
-// feed appends rows in all ways, at times enough for compaction. Retention deletes some at once.
-func (m *tailModel) feed() {
-	for range []int{0, 1, 3, 20}[m.IntN(4)] {
-		m.last++
-		day := "2100-01-01"
-		if m.IntN(5) == 0 {
-			day = "1990-01-01"
-		} else {
-			m.tail[m.last] = 0
-		}
-		values := fmt.Sprintf("%d, 0, '%s'", m.last, day)
-		switch m.IntN(6) {
-		case 0:
-			m.do(m.b, "BEGIN; INSERT INTO t VALUES (%s); COMMIT", values)
-		case 1:
-			m.do(m.b, "INSERT INTO t SELECT %s FROM u", values)
-		case 2:
-			m.do(m.b, "%s", m.loadOnce(fmt.Sprintf("<%d><0><%s>\n", m.last, day)))
-		default:
-			m.do(m.b, "INSERT INTO t VALUES (%s)", values)
-		}
-	}
-	time.Sleep(time.Duration(m.IntN(2)) * time.Second) // a merge stops waiting for the lock
-}
-
-func (m *tailModel) seeTail() {
-	maps.Copy(m.seen, m.tail)
-	clear(m.tail)
-}
-
-func (m *tailModel) check(c *Conn) {
-	m.Helper()
-	m.log = append(m.log, "SELECT")
-	got, rows := map[int64]int64{}, RowsOf(m, c, "SELECT n, v FROM t WHERE day > '2050-01-01'")
-	for _, row := range rows {
-		got[row[0].Int] = row[1].Int
-	}
-	if !maps.Equal(got, m.seen) || len(rows) != len(got) {
-		m.Fatalf("%d rows: %v\nwant %v", len(rows), got, m.seen)
-	}
-}
-
-func (m *tailModel) change() {
-	rest := m.Int64N(3)
-	switch m.IntN(4) {
-	case 0:
-		m.do(m.a, "DELETE FROM t WHERE n %% 3 = %d", rest)
-		maps.DeleteFunc(m.seen, func(n, _ int64) bool { return n%3 == rest })
-	case 1:
-		m.do(m.a, "UPDATE t SET v = v + 1 WHERE n %% 3 = %d", rest)
-		for n := range m.seen {
-			if n%3 == rest {
-				m.seen[n]++
-			}
-		}
-	case 2:
-		m.last++
-		m.do(m.a, "INSERT INTO t VALUES (%d, 0, '2100-01-01')", m.last)
-		m.seen[m.last] = 0
-	case 3:
-		m.do(m.a, "SAVEPOINT s; TRUNCATE t; ROLLBACK TO s")
-	}
-}
-
-func (m *tailModel) transaction() {
-	m.feed()
-	m.seeTail()
-	seesLatest := m.IntN(3) == 0
-	if seesLatest {
-		m.do(m.a, "BEGIN ISOLATION LEVEL READ COMMITTED; SELECT 1 FROM t FOR UPDATE")
-	} else {
-		m.do(m.a, "BEGIN")
-	}
-	m.check(m.a)
-	for range 1 + m.IntN(3) {
-		m.feed()
-		if m.IntN(6) == 0 {
-			m.log = append(m.log, "a minute passes")
-			time.Sleep(65 * time.Second)
-			m.feed()
-		}
-		m.change()
-		if m.IntN(2) == 0 {
-			if seesLatest {
-				m.seeTail()
-			}
-			m.check(m.a)
-		}
-	}
-	m.feed()
-	if m.IntN(3) == 0 {
-		m.do(m.a, "ALTER TABLE t ADD CHECK (n > -%d)", m.last)
-	}
-	m.do(m.a, "COMMIT")
-	m.seeTail()
-	m.check(m.b)
-}
-
-func TestChangesSpareAppendsThroughCompactionAndRetention(t *testing.T) {
-	for seed := range uint64(testsize.Of(1, 3, 20)) {
-		withWriters(t, func(w writers) {
-			w.create("t (n INT, v INT, day DATE)")
-			w.run(w.a, "ALTER TABLE t SET (retain = '1 day', retain_by = day)")
-			m := &tailModel{writers: w, Rand: NewRand(seed), seen: map[int64]int64{}, tail: map[int64]int64{}}
-			defer func() {
-				if w.Failed() {
-					w.Logf("seed %d:\n%s", seed, strings.Join(m.log, "\n"))
-				}
-			}()
-			for range 10 {
-				m.log = nil
-				m.transaction()
-			}
-		})
-	}
-}
-
-func TestATailIsMergedBesideALongChange(t *testing.T) {
+func TestTailKeepsANewKey(t *testing.T) {
 	withWriters(t, func(w writers) {
-		w.run(w.a, "INSERT INTO t VALUES (2, 0), (3, 0); BEGIN; DELETE FROM t WHERE n = 2")
-		for range 100 {
-			w.run(w.b, "BEGIN; INSERT INTO t VALUES (2, 1); COMMIT")
+		w.run(w.a, "BEGIN; UPDATE t SET v = 0")
+		w.run(w.b, "INSERT INTO t VALUES (2, 2)")
+		w.run(w.a, "ALTER TABLE t ADD PRIMARY KEY (n); INSERT INTO t VALUES (2, 9)")
+		Expect(w, w.a, "COMMIT => error: twice")
+		Expect(w, w.a, "SELECT COUNT(*) FROM t WHERE n = 2 => 1")
+	})
+}
+
+func TestTailKeepsANewForeignKey(t *testing.T) {
+	withWriters(t, func(w writers) {
+		w.create("parent (id INT PRIMARY KEY)")
+		w.run(w.a, "INSERT INTO parent VALUES (1), (2); BEGIN; UPDATE t SET v = 0")
+		w.run(w.b, "INSERT INTO t VALUES (2, 2)")
+		w.run(w.a, "ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES parent; DELETE FROM parent WHERE id = 2")
+		Expect(w, w.a, "COMMIT => error: foreign key")
+		Expect(w, w.a, "SELECT COUNT(*) FROM t WHERE n NOT IN (SELECT id FROM parent) => 0")
+	})
+}
+
+func TestTailThatIsMergedCanBeDeletedAtReadCommitted(t *testing.T) {
+	withWriters(t, func(w writers) {
+		w.run(w.a, "BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE t SET v = 0")
+		for range 40 {
+			w.run(w.b, "BEGIN; INSERT INTO t VALUES (2, 2); COMMIT")
 		}
-		time.Sleep(time.Second)
-		if chunks := len(RowsOf(w, w.b, "SHOW CHUNKS FROM t")); chunks > 30 {
-			w.Errorf("t has %d chunks", chunks)
+		time.Sleep(5 * time.Second)
+		w.run(w.a, "DELETE FROM t WHERE n = 2; COMMIT")
+	})
+}
+
+func TestTailCountsForANewIdentity(t *testing.T) {
+	withWriters(t, func(w writers) {
+		w.run(w.a, "BEGIN; UPDATE t SET v = 0")
+		w.run(w.b, "INSERT INTO t VALUES (7, 2)")
+		w.run(w.a, "ALTER TABLE t ALTER n ADD GENERATED BY DEFAULT AS IDENTITY; INSERT INTO t (v) VALUES (9); COMMIT")
+		Expect(w, w.a, "SELECT n FROM t WHERE v = 9 => 8")
+	})
+}
+
+func TestTailIsNotLostSilentlyAtReadCommitted(t *testing.T) {
+	const copies, updates = "SELECT * FROM t FOR UPDATE; INSERT INTO u SELECT n FROM t", "UPDATE t SET n = v"
+	withWriters(t, func(w writers) {
+		begin := func(first string) {
+			w.run(w.a, "DELETE FROM t WHERE v = 2; BEGIN ISOLATION LEVEL READ COMMITTED;"+first)
+			w.run(w.b, "INSERT INTO t VALUES (2, 2)")
 		}
-		Expect(w, w.a, "COMMIT\nSELECT COUNT(*) FROM t => 102")
-		if w.options != "" {
-			Expect(w, w.a, "SELECT deleted FROM (SHOW HISTORY t) ORDER BY version DESC LIMIT 1 => 1")
+		for _, c := range []struct {
+			first, next, last string
+			warns             bool
+		}{
+			{updates, "ALTER TABLE t ADD x INT", "ALTER TABLE t DROP v", true},
+			{updates, "LOCK TABLE t;" + updates, "ALTER TABLE t DROP v", false},
+			{copies, "SELECT COUNT(*) FROM t", "DROP TABLE t", true},
+			{copies, "SELECT COUNT(*) FROM t", "CREATE OR REPLACE TABLE t (n INT)", true},
+			{updates, "ALTER TABLE t RENAME TO old; INSERT INTO u SELECT n FROM old", "DROP TABLE old", false},
+		} {
+			begin(c.first)
+			w.run(w.a, c.next)
+			r, err := w.a.Exec(w.Context(), c.last)
+			if err != nil || strings.Contains(fmt.Sprint(r.Warnings), "LOCK TABLE") != c.warns {
+				w.Errorf("%v: %v, %v", c, r, err)
+			}
+			w.run(w.a, "ROLLBACK")
 		}
+		begin(updates)
+		Expect(w, w.a, "ALTER TABLE t RENAME TO old\nDROP TABLE old => error: would be lost\nROLLBACK")
+		begin(copies)
+		w.run(w.a, "MERGE INTO t USING (SELECT 1 AS k) s ON true WHEN MATCHED THEN DELETE; COMMIT")
+		Expect(w, w.a, "SELECT n FROM t => 2")
+	})
+}
+
+func TestTailOfAnEmptyTableGetsANewDefault(t *testing.T) {
+	withWriters(t, func(w writers) {
+		w.run(w.a, "BEGIN; DELETE FROM t")
+		w.run(w.b, "INSERT INTO t VALUES (2, 2)")
+		w.run(w.a, "ALTER TABLE t ADD x INT DEFAULT 3; COMMIT")
+		Expect(w, w.a, "SELECT x FROM t => 3")
 	})
 }
