@@ -93,6 +93,7 @@ type Node struct {
 	compactor     compactor
 	sorter        compactor // sorts take long, and appends may wait for merges
 	retention     retention
+	copying       ctxMutex   // held by a repair, and by copyLoneReplicas
 	commits       ctxMutex   // serializes commits and renames in a cluster
 	locks         lockTable  // the locks that this node manages, for other nodes too
 	change        sync.Mutex // held while the catalogue is changed, on disk and in memory
@@ -121,7 +122,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{tables: map[string]*stored{}, prepared: map[string]*prepared{}, replicas: max(o.Replicas, 1), commits: newCtxMutex()}
-	n.arrivals.Process = rand.Uint64()
+	n.arrivals.Process, n.copying = rand.Uint64(), newCtxMutex()
 	n.tableID = func(context.Context) string { return storage.NewID() }
 	n.tablesChanged = make(chan struct{})
 	n.pieces, n.transactions = map[string]*stored{}, map[*Tx]bool{}

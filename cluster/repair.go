@@ -34,8 +34,6 @@ type repairer struct {
 	postponing    chan struct{} // the same for postponed entries
 	newMissed     chan struct{} // the same for Node.missed
 
-	copying ctxMutex // held by a repair, and by copyLoneReplicas
-
 	// Only one goroutine uses these:
 	attendance attendance
 	members    []Member        // the members for which healthy and valuesHealthy hold
@@ -72,7 +70,7 @@ func (n *Node) startRepair(delay time.Duration) {
 	r := &repairer{node: n, delay: delay, done: make(chan struct{}), newTables: make(chan struct{}, 1), drained: make(chan struct{})}
 	r.supersessions, r.provisional = make(chan struct{}, 1), make(chan struct{}, 1)
 	r.postponing, r.attendance = make(chan struct{}, 1), attendance{}
-	r.newMissed, r.copying = make(chan struct{}, 1), newCtxMutex()
+	r.newMissed = make(chan struct{}, 1)
 	r.ctx, r.stop = context.WithCancel(context.Background())
 	n.mu.Lock()
 	n.repair = r
@@ -184,10 +182,10 @@ func (r *repairer) updateProgress(f func(*Repair)) {
 
 // repairAmong repairs all tables and values, so that some members have their replicas.
 func (r *repairer) repairAmong(members []Member) error {
-	if err := r.copying.lock(r.ctx); err != nil {
+	if err := r.node.copying.lock(r.ctx); err != nil {
 		return err
 	}
-	defer r.copying.unlock()
+	defer r.node.copying.unlock()
 	if !slices.Equal(members, r.members) {
 		r.members, r.healthy, r.valuesHealthy = members, map[string]bool{}, false
 	}

@@ -41,10 +41,10 @@ func (r *repairer) copyMissed() {
 // copyLoneReplicas stores the manifest and the dictionaries of a piece, and the chunks that belong
 // here and have no second replica.
 func (r *repairer) copyLoneReplicas(id string) error {
-	if err := r.copying.lock(r.ctx); err != nil {
+	if err := r.node.copying.lock(r.ctx); err != nil {
 		return err
 	}
-	defer r.copying.unlock()
+	defer r.node.copying.unlock()
 	n := r.node
 	if !n.isLive(id) {
 		return nil
