@@ -177,7 +177,8 @@ func (n *Node) askMajority(ctx context.Context, table string) (map[string]segmen
 			return nil
 		})
 	}
-	if err := asking.Wait(); len(replies) < needed {
+	err := asking.Wait()
+	if len(replies) < needed {
 		return nil, cmp.Or(ctx.Err(), fmt.Errorf("%w: %v", errFewVoters, err))
 	}
 	return replies, nil
