@@ -212,8 +212,13 @@ func (n *Node) holdAppends(ctx context.Context, held *heldLocks, kind, table str
 			return err
 		}
 		held.add(release)
-		if granted && kind == lockAppending && m.ID != n.id {
+		switch {
+		case kind != lockAppending || m.ID == n.id:
+		case granted:
 			pulling.Go(func() error { return n.pullEntries(ctx, m.ID, table) })
+		default:
+			n.warn(ctx, "node "+m.String()+" does not answer, so its inserts into "+table+" do not wait: "+
+				"this statement may miss these rows")
 		}
 	}
 	return nil
