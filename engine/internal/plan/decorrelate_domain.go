@@ -34,7 +34,7 @@ func (o *outer) domain(s *Subquery) *domain {
 
 // domainOf returns the domain of the values that the arguments of s have in rows.
 func (o *outer) domainOf(s *Subquery, rows Node) *domain {
-	a := distinctArgs(s, prunable(rows))
+	a := distinctArgs(s, Prunable(rows))
 	d := &domain{unnester: o.unnester, of: s, rows: a}
 	if Varies(PruneColumns(a)) {
 		d.fail("a subquery cannot use a random value of the query around it in this way: store the rows as a table first")

@@ -23,8 +23,8 @@ func OwnSideEffects(n Node) bool { return slices.ContainsFunc(Exprs(n), HasSideE
 // AnySideEffects reports whether n or an operator below it has side effects.
 func AnySideEffects(n Node) bool { return anyNode(n, OwnSideEffects) }
 
-// prunable returns n for a second run, in which the calls that nothing reads must not be repeated.
-func prunable(n Node) Node {
+// Prunable returns n for a second run, in which the calls that nothing reads must not be repeated.
+func Prunable(n Node) Node {
 	var unmark func(e Expr) Expr
 	unmark = func(e Expr) Expr {
 		call, ok := e.(*Call)

@@ -65,7 +65,8 @@ func (b *binder) sequenceCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 		o.Args = append(o.Args, x.Type())
 	}
 	f := &function.Func{Name: strings.ToLower(e.Name), Class: function.Closure, Varies: function.PerRow, Partial: true, Overloads: []function.Overload{o}}
-	f.HasSideEffects = e.Name != "CURRVAL"
+	// A reader may use the other columns of a view with NEXTVAL.
+	f.HasSideEffects = e.Name == "SETVAL" || e.Name == "NEXTVAL" && (q == nil || !q.ReadOnly())
 	return &plan.Call{Func: f, Overload: &f.Overloads[0], Args: args}, nil
 }
 

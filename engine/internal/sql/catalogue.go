@@ -114,6 +114,8 @@ type Sequence interface {
 	Set(value int64, called bool) error
 	// State returns what Set would have to get.
 	State() (value int64, called bool)
+	// ReadOnly reports whether Next and Set are refused.
+	ReadOnly() bool
 }
 
 // EmptyCatalogue has no tables, files or session. A Catalogue with only some of these embeds it.

@@ -210,6 +210,9 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 	}
 	x := columnOf(r.cols, 0)
 	n, order := r.node, plan.OrderKeyOf(x)
+	if k.Query == nil && plan.AnySideEffects(n) { // the pivot reads these rows again
+		n = plan.Prunable(n)
+	}
 	if k.Query != nil { // the first row of each value
 		w := &plan.Window{Input: &plan.Filter{Input: n, Cond: &plan.IsNull{X: x, Negate: true}}}
 		number := w.Add(plan.WindowCall{Agg: plan.Agg{Func: aggregate.RowNumber, T: column.Int}}, w.Result)

@@ -41,6 +41,8 @@ type Core struct {
 	Runner *distribute.Runner // runs plans, with Node and Memory
 	loader *load.Loader       // makes tables, with Runner
 
+	readOnly bool // see Options
+
 	Logger  *slog.Logger
 	Watcher Watcher         // may be nil
 	temp    *tempfile.Space // the context of each statement has this space
@@ -113,6 +115,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	if !o.ReadOnly {
 		c.loader.Dir = o.Dir
 	}
+	c.readOnly = o.ReadOnly
 	c.files = source.NewCache(c.loader, c.temp)
 	c.Runner.File = c.files.Shared
 	c.attached.memory = tables

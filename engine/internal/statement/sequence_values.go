@@ -124,6 +124,9 @@ func (pl *planner) sequenceUse(ctx context.Context) sequenceUse {
 	return sequenceUse{ctx, pl, pl.session.checkWrite(ctx, "a change of a sequence")}
 }
 
+// ReadOnly implements sql.Sequence.
+func (u sequenceUse) ReadOnly() bool { return u.refusal != nil || u.planner.core.readOnly }
+
 // sequence is a stored sequence in a statement.
 type sequence struct {
 	sequenceUse

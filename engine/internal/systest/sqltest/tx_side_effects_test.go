@@ -89,3 +89,19 @@ func TestAWorkerLocksOnlyTheJobThatItGets(t *testing.T) {
 		}
 	})
 }
+
+func TestAPivotHasItsSideEffectsOnce(t *testing.T) {
+	Expect(t, OpenEngine(t, Options{}), `
+		CREATE SEQUENCE s
+		PIVOT (SELECT nextval('s') AS n, i % 2 AS odd FROM range(5) r (i)) ON odd USING SUM(n) => 9 6`)
+}
+
+func TestAReaderCanUseAViewWithoutItsNextval(t *testing.T) {
+	Expect(t, OpenEngine(t, Options{}), `
+		CREATE SEQUENCE s
+		CREATE VIEW v AS SELECT nextval('s') AS n, i FROM range(5) r (i)
+		SET default_transaction_read_only = on
+		SELECT SUM(i) FROM v => 10
+		SELECT SUM(n) FROM v => error: READ ONLY
+		SELECT 1 FROM (SELECT setval('s', 7)) => error: READ ONLY`)
+}
