@@ -26,6 +26,8 @@ func (s *statement) tryDrop(st *syntax.Drop) (*Result, error) {
 			return nil, err
 		} else if len(p.objects) <= 1 && p.altered == nil {
 			return s.dropInTurn(st, p)
+		} else if st.Exact && !p.altersTables() && !s.core.Node.CanCommit(s.ctx) {
+			return s.dropAlone(st.Names[0].Name)
 		}
 	}
 	return s.atomically(st.Names[0], func() (*Result, error) {
@@ -35,6 +37,12 @@ func (s *statement) tryDrop(st *syntax.Drop) (*Result, error) {
 		}
 		return s.dropInTurn(st, p)
 	})
+}
+
+// dropAlone is Engine.Drop where the sequences of a table cannot be changed.
+func (s *statement) dropAlone(name string) (*Result, error) {
+	Warn(s.ctx, "without a majority, the sequences of "+name+" stay: drop them later")
+	return orError(done("%s dropped", name), s.core.Node.Drop(s.ctx, name))
 }
 
 // dropPlan is what a DROP does.
@@ -56,6 +64,10 @@ func (p *dropPlan) needsMajority() bool {
 		}
 	}
 	return false
+}
+
+func (p *dropPlan) altersTables() bool {
+	return slices.ContainsFunc(p.altered, func(d catalog.Dependency) bool { return d.Part != catalog.Owner })
 }
 
 func (s *statement) planDrop(st *syntax.Drop) (*dropPlan, error) {

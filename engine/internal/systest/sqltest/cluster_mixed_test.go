@@ -2,6 +2,7 @@ package sqltest
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -90,6 +91,27 @@ func TestTheFirstUseOfAStoredFieldNeedsOnlyAMajority(t *testing.T) {
 			mesh.Kill(Core(nodes[2]).Node.ID())
 			RunAll(t, nodes[0], strings.Split(first, "; ")...)
 			Expect(t, nodes[1], "SELECT a FROM t => 7")
+		})
+	}
+}
+
+func TestTheMethodDropWithoutAMajority(t *testing.T) {
+	t.Parallel()
+	for dependent, want := range map[string]error{
+		"CREATE SEQUENCE s OWNED BY t.id":      nil,
+		"CREATE TABLE c (id INT REFERENCES t)": ErrNoMajority, // a provisional drop would have no effect
+	} {
+		nodetest.Bubble(t, func(t *testing.T) {
+			nodes, mesh := OpenMesh(t, 3, 3, Options{Dialect: "duckdb"})
+			RunAll(t, nodes[0], "CREATE TABLE t (id INT PRIMARY KEY)", dependent)
+			mesh.Kill(Core(nodes[1]).Node.ID())
+			mesh.Kill(Core(nodes[2]).Node.ID())
+			if err := nodes[0].Drop(t.Context(), "t"); !errors.Is(err, want) {
+				t.Fatalf("%s: got %v, want %v", dependent, err, want)
+			}
+			if want == nil {
+				Expect(t, nodes[0], "FROM t => error: unknown table")
+			}
 		})
 	}
 }
