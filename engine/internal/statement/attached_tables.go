@@ -182,7 +182,7 @@ func (pl *planner) readOnce(ctx context.Context, n plan.Node, repeated bool) (_ 
 		if err != nil {
 			return nil, err
 		}
-		return plan.NewScan(materializedResult{t, plan.Kinds(n)}), nil
+		return plan.NewScan(&materializedResult{t, plan.Kinds(n)}), nil
 	}
 	if !plan.Has[*plan.Read](n) {
 		return n, nil

@@ -34,7 +34,7 @@ func (m *modifier) applyOnce(n, bound plan.Node) error {
 	if err != nil || m.inserted < 2 {
 		return err
 	}
-	scan := plan.NewScan(materializedResult{keys, schema.Kinds})
+	scan := plan.NewScan(&materializedResult{keys, schema.Kinds})
 	key, err := plan.NewUniqueKey(scan, all)
 	if err := cmp.Or(err, keys.Flush()); err != nil {
 		return err

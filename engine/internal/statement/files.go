@@ -92,7 +92,7 @@ func (pl *planner) materializeResult(ctx context.Context, n plan.Node) (_ plan.N
 	if err != nil {
 		return nil, err
 	}
-	return plan.NewScan(materializedResult{t, stored.Kinds}).Seen(), nil
+	return plan.NewScan(&materializedResult{t, stored.Kinds}).Seen(), nil
 }
 
 // sampleSuffices reports whether n has the same result on whole files as on their samples, and if

@@ -15,7 +15,11 @@ const (
 	fromAggregate    lineage = 1 << iota // an aggregate or a window function
 	fromZone                             // a function of instants, which may use the time zone
 	fromRetainColumn                     // the time by which the rows of a table expire
+	isCount                              // a count, or a function of nothing else
+	isSum                                // likewise for a sum
 )
+
+var totals = map[*aggregate.Func]lineage{aggregate.Count: isCount, aggregate.CountIf: isCount, aggregate.Sum: isSum}
 
 func (l lineage) has(flag lineage) bool { return l&flag != 0 }
 
@@ -30,15 +34,28 @@ func (ls lineages) all() (union lineage) {
 	return union
 }
 
-// readBy returns the union for the columns that some expressions read.
-func (ls lineages) readBy(exprs ...plan.Expr) (union lineage) {
-	for _, col := range plan.ColumnsIn(exprs...) {
+// with returns the columns that have a flag.
+func (ls lineages) with(flag lineage) (cols []int) {
+	for col, l := range ls {
+		if l.has(flag) {
+			cols = append(cols, col)
+		}
+	}
+	return cols
+}
+
+// of returns the union for some columns.
+func (ls lineages) of(cols []int) (union lineage) {
+	for _, col := range cols {
 		if col < len(ls) { // a view may have more columns than its query has now
 			union |= ls[col]
 		}
 	}
 	return union
 }
+
+// readBy returns the union for the columns that some expressions read.
+func (ls lineages) readBy(exprs ...plan.Expr) lineage { return ls.of(plan.ColumnsIn(exprs...)) }
 
 // lineageTracer remembers its results, since a plan may use a subplan many times.
 type lineageTracer map[plan.Node]lineages
@@ -60,7 +77,7 @@ func (t lineageTracer) trace(n plan.Node) lineages {
 	case *plan.Aggregate:
 		t.traceExprs(n.Keys, in, out)
 		for i, a := range n.Aggs {
-			out[len(n.Keys)+i] = fromAggregate
+			out[len(n.Keys)+i] = fromAggregate | totals[a.Func]
 			if key := shownKey(a, n.Keys); key >= 0 {
 				out[len(n.Keys)+i] = out[key]
 			}
@@ -87,7 +104,10 @@ func shownKey(a plan.Agg, keys []plan.Expr) int {
 	}
 	args := plan.CallOf(function.Sortable, a.Args[0])
 	if args == nil {
-		return -1
+		return slices.IndexFunc(keys, func(key plan.Expr) bool {
+			nested, _ := plan.GroupedNested([]plan.Expr{key}, a.Args[0])
+			return nested != nil
+		})
 	}
 	return slices.IndexFunc(keys, func(key plan.Expr) bool { return plan.Equal(key, plan.KeyOf(args[0])) })
 }
@@ -105,6 +125,9 @@ func traceScan(n *plan.Scan, out lineages) {
 func (t lineageTracer) traceExprs(exprs []plan.Expr, in, out lineages) {
 	for i, e := range exprs {
 		out[i] = in.readBy(e)
+		if len(plan.ColumnsIn(e)) > 1 {
+			out[i] &^= isCount | isSum
+		}
 		if _, isColumn := e.(*plan.Column); !isColumn && plan.AnySubexpr(e, plan.IsInstant) {
 			out[i] |= fromZone
 		}

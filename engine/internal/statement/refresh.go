@@ -89,6 +89,7 @@ type refreshQuery struct {
 	*syntax.Query
 	plan    plan.Node
 	columns lineages
+	key     groupKey // nil if the columns do not tell the groups apart
 }
 
 // bindRefresh binds the query of the view with a name.
@@ -96,7 +97,7 @@ func (s *statement) bindRefresh(name string, q *refreshQuery) error {
 	b, err := s.bindFiles(func() (*sql.Bound, error) {
 		b, err := s.planner.bind(s.ctx, q.Query, nil)
 		if err == nil { // bindFiles may replace the plan by its result
-			q.columns = lineageTracer{}.trace(b.Plan)
+			q.columns, q.key = lineageTracer{}.trace(b.Plan), groupKeyOf(b.Plan)
 		}
 		return b, err
 	})

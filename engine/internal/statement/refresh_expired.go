@@ -14,23 +14,26 @@ import (
 )
 
 // expiryCheck finds out whether a refresh of all rows erases totals whose source has expired. It
-// compares only the earliest row of the view, or without times the number of its rows.
+// compares the earliest row of the view, or without times the number of its rows, and then the
+// counts or sums of its groups. It misses a loss that new rows make up for.
 type expiryCheck struct {
 	s            *statement
 	view, source string    // source is "" if none has a retention
 	cutoff       time.Time // earlier rows of source expire
 	times, keys  []string  // the columns that are no aggregates; times come from retain_by
 	before       viewSummary
+	query        *refreshQuery
 }
 
 type viewSummary struct {
+	all      plan.Node
 	rows     int64
 	earliest []column.Value // the times, and then all columns; nil if there is no such row
 }
 
 // newExpiryCheck looks at a view before q replaces its rows.
 func (s *statement) newExpiryCheck(view string, q *refreshQuery) (c *expiryCheck, err error) {
-	c = &expiryCheck{s: s, view: view}
+	c = &expiryCheck{s: s, view: view, query: q}
 	for _, asked := range s.planner.asked {
 		if asked.table == nil || asked.table.Schema().Retain == "" {
 			continue
@@ -62,11 +65,44 @@ func (c *expiryCheck) finish() error {
 		return nil
 	}
 	after, err := c.summarize()
-	if err == nil && c.hasLost(after) {
+	if err != nil {
+		return err
+	}
+	if c.hasLost(after) {
 		Warn(c.s.ctx, fmt.Sprintf("%s no longer includes the rows that have expired from %s; "+
 			"a REFRESH with WHERE keeps earlier totals", c.view, c.source))
+	} else if c.hasShrunk(after) {
+		Warn(c.s.ctx, fmt.Sprintf("totals of %s have shrunk, perhaps by rows that have expired from %s", c.view, c.source))
 	}
-	return err
+	return nil
+}
+
+// hasShrunk reports whether a group has a smaller count now, or without counts a smaller sum. It is
+// false if that cannot be computed: a warning is not worth a failed refresh.
+func (c *expiryCheck) hasShrunk(after viewSummary) bool {
+	if old := c.before.earliest; old != nil {
+		if at, ok := sqltype.Timestamp.Time(old[0].Str); ok && !at.UTC().Before(c.cutoff) {
+			return false
+		}
+	}
+	cols := c.query.columns.with(isCount)
+	if cols == nil {
+		cols = c.query.columns.with(isSum)
+	}
+	if cols == nil || c.query.key == nil || !slices.Equal(c.before.all.Fields(), after.all.Fields()) {
+		return false
+	}
+	j, err := c.query.key.join(plan.Semi, c.before.all, after.all)
+	if err != nil {
+		return false
+	}
+	shrunk, err := compareSides(j, ">", cols[0])
+	if err != nil {
+		return false
+	}
+	j.On = plan.And(j.On, shrunk)
+	row, _ := c.onlyRow(&plan.Limit{Input: j, Limit: 1})
+	return row != nil
 }
 
 func (c *expiryCheck) hasLost(after viewSummary) bool {
@@ -85,26 +121,30 @@ func (c *expiryCheck) summarize() (summary viewSummary, err error) {
 	if err != nil {
 		return summary, err
 	}
-	defer t.Release()
-	summary.rows = t.Rows()
-	n := c.earliestRow(plan.AllOf(t))
-	if n == nil || summary.rows == 0 {
-		return summary, nil
+	c.s.planner.tables.hold(t)
+	summary.all, summary.rows = plan.AllOf(t), t.Rows()
+	if n := c.earliestRow(summary.all); n != nil && summary.rows > 0 {
+		summary.earliest, err = c.onlyRow(n)
 	}
+	return summary, err
+}
+
+// onlyRow runs a plan of at most one row.
+func (c *expiryCheck) onlyRow(n plan.Node) (row []column.Value, err error) {
 	n, _ = lower.Results(n)
 	st, err := c.s.planner.newStep(c.s.ctx, n)
 	if err != nil {
-		return summary, err
+		return nil, err
 	}
 	err = c.s.core.runStep(c.s.ctx, st, func(b *vector.Batch) error {
 		for col := 0; col < b.Width() && b.Len() > 0; col++ {
 			v := b.Col(col).Value(0)
 			v.Str = strings.Clone(v.Str)
-			summary.earliest = append(summary.earliest, v)
+			row = append(row, v)
 		}
 		return nil
 	})
-	return summary, err
+	return row, err
 }
 
 // earliestRow returns the plan for viewSummary.earliest, or nil if rows lacks the columns.

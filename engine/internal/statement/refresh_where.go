@@ -19,7 +19,7 @@ func (s *statement) refreshWhere(tx *cluster.Tx, name string, st *syntax.Change)
 	if err != nil {
 		return nil, err
 	}
-	cond, err := s.deleteOutdated(tx, name, st)
+	old, err := s.findOutdated(tx, name, st)
 	if err != nil {
 		return nil, err
 	}
@@ -28,42 +28,48 @@ func (s *statement) refreshWhere(tx *cluster.Tx, name string, st *syntax.Change)
 	if err := s.bindRefresh(name, q); err != nil {
 		return nil, err
 	}
-	if q.columns.readBy(cond).has(fromAggregate) {
+	chosenBy := q.columns.readBy(old.where.Cond)
+	byGroups := chosenBy.has(fromAggregate) && q.key != nil && !q.columns.of(q.key).has(fromAggregate)
+	if byGroups {
+		chosenBy |= q.columns.of(q.key)
+		Warn(s.ctx, "the condition reads an aggregate, so it replaces each group of "+name+" whose old or new row meets it")
+	} else if chosenBy.has(fromAggregate) {
 		Warn(s.ctx, "the condition reads an aggregate, so a group whose value has changed may now be in "+name+
 			" twice, or be missing: use the keys of GROUP BY")
 	}
-	keepsRows, err := s.viewHasRows(name)
-	if keepsRows {
-		err = s.matchZone(name, q, cond)
+	keepsRows := old.table.Rows() > int64(old.matched.Len())
+	if keepsRows || byGroups && old.table.Rows() > 0 {
+		if err := s.matchZone(name, q, chosenBy); err != nil {
+			return nil, err
+		}
 	}
-	if err != nil {
-		return nil, err
-	}
-	r, err := s.addWhere(tx, name, q.plan, cond)
+	r, err := s.replaceOutdated(old, q, byGroups)
 	if err != nil || keepsRows || r.Affected == 0 { // a dump goes on to insert rows of any zone
 		return r, err
 	}
 	return orError(r, s.recordZone(name, q))
 }
 
-func (s *statement) viewHasRows(name string) (bool, error) {
-	t, err := s.peek(name)
-	if err != nil {
-		return false, err
-	}
-	defer t.Release()
-	return t.Rows() > 0, nil
-}
-
-// addWhere adds those of all rows of a view's query for which cond holds.
-func (s *statement) addWhere(tx *cluster.Tx, name string, all plan.Node, cond plan.Expr) (*Result, error) {
+// replaceOutdated deletes old, and adds the rows of q that meet its condition. For byGroups, see
+// outdatedRows.extendToGroups.
+func (s *statement) replaceOutdated(old *outdatedRows, q *refreshQuery, byGroups bool) (_ *Result, err error) {
+	tx, name, cond := old.tx, old.name, old.where.Cond
 	schema := *s.now().LoggedSchema(name)
-	_, columns := lower.ForTable(all)
+	_, columns := lower.ForTable(q.plan)
 	columns = s.domainsForTable(columns)
 	keepsColumns := !schema.Materialized.Unpopulated || plan.ColumnsIn(cond) != nil
 	if keepsColumns && !fitsColumns(columns, schema.Columns) {
 		return nil, sqlstate.Errorf(sqlstate.ObjectNotInPrerequisiteState,
 			"the query of %s has other columns or types now: only a refresh of all rows can adopt them", name)
+	}
+	var added plan.Node = &plan.Filter{Input: q.plan, Cond: cond}
+	if byGroups && old.table.Rows() > 0 {
+		if added, err = old.extendToGroups(q); err != nil {
+			return nil, inStoredSQL("materialized view "+name, err)
+		}
+	}
+	if err := tx.Delete(s.ctx, old.table, &old.matched); err != nil {
+		return nil, err
 	}
 	if schema.Materialized.Unpopulated {
 		if err := s.adoptColumns(tx, name, schema, columns); err != nil {
@@ -74,7 +80,7 @@ func (s *statement) addWhere(tx *cluster.Tx, name string, all plan.Node, cond pl
 	for i, c := range s.now().LoggedSchema(name).Columns {
 		kinds.Set(i, c.Declared.Kind)
 	}
-	rows, err := s.optimized(lower.ForColumns(&plan.Filter{Input: all, Cond: cond}, kinds))
+	rows, err := s.optimized(lower.ForColumns(added, kinds))
 	if err != nil {
 		return nil, inStoredSQL("materialized view "+name, err)
 	}
@@ -92,9 +98,16 @@ func fitsColumns(query sqltype.Schema, stored []cluster.Column) bool {
 	})
 }
 
-// deleteOutdated runs the DELETE of a refresh. It returns its bound condition, which keeps its
-// meaning as long as the planner of s has its tables.
-func (s *statement) deleteOutdated(tx *cluster.Tx, name string, st *syntax.Change) (plan.Expr, error) {
+// outdatedRows is the DELETE of a refresh, which has matched its rows.
+type outdatedRows struct {
+	*modifier
+	ids   plan.Node // projects the ids of the rows of where
+	where *plan.Filter
+}
+
+// findOutdated finds the rows that st deletes. The bound condition keeps its meaning as long as the
+// planner of s has its tables.
+func (s *statement) findOutdated(tx *cluster.Tx, name string, st *syntax.Change) (*outdatedRows, error) {
 	s.renewPlanner(false)
 	s.planner.tables.peeks = true // see becomeOwner
 	s.planner.tables.files.ReadWhole()
@@ -111,7 +124,7 @@ func (s *statement) deleteOutdated(tx *cluster.Tx, name string, st *syntax.Chang
 	Warn(s.ctx, b.Warnings...)
 	Warn(s.ctx, s.planner.tables.files.Warnings()...)
 	m.Changes = b.Changes
-	where := b.Plan.Inputs()[0].(*plan.Filter) // the plan projects the ids of these rows
+	where := b.Plan.Inputs()[0].(*plan.Filter)
 	if where.Cond, err = plan.Map(where.Cond, s.materializeSubquery); err != nil {
 		return nil, err
 	}
@@ -120,11 +133,8 @@ func (s *statement) deleteOutdated(tx *cluster.Tx, name string, st *syntax.Chang
 		return nil, sqlstate.New(sqlstate.FeatureNotSupported,
 			"the condition of a refresh must choose old and new rows alike, so it cannot use RANDOM(), ctid or the like")
 	}
-	cond := where.Cond
-	if err := m.stream(b.Plan); err != nil {
-		return nil, err
-	}
-	return cond, tx.Delete(s.ctx, t, &m.matched)
+	old := &outdatedRows{m, b.Plan, new(*where)}
+	return old, m.stream(b.Plan)
 }
 
 // materializeSubquery runs x if it is an uncorrelated subquery, and returns one that reads the

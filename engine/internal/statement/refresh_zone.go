@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/sqltext"
 )
 
@@ -27,9 +26,9 @@ func (s *statement) recordZone(name string, q *refreshQuery) error {
 	})
 }
 
-// matchZone binds q again, in the zone of the rows that stay in a view, if cond would otherwise
-// choose rows that overlap them or leave a gap.
-func (s *statement) matchZone(name string, q *refreshQuery, cond plan.Expr) error {
+// matchZone binds q again, in the zone of the rows that stay in a view, if the chosen rows would
+// otherwise overlap them or leave a gap.
+func (s *statement) matchZone(name string, q *refreshQuery, chosenBy lineage) error {
 	stored, own := q.Stored.Zone, s.planner.Zone()
 	switch {
 	case !q.usesZone() || stored == own:
@@ -37,7 +36,7 @@ func (s *statement) matchZone(name string, q *refreshQuery, cond plan.Expr) erro
 		Warn(s.ctx, fmt.Sprintf("%s had no recorded time zone, and now has %s: "+
 			"if its rows were computed in another, refresh all of them", name, own))
 		return s.recordZone(name, q)
-	case q.columns.readBy(cond).has(fromZone):
+	case chosenBy.has(fromZone):
 		Warn(s.ctx, fmt.Sprintf("%s is refreshed in the time zone of its other rows, %s, and not in %s", name, stored, own))
 		s.planner.zone.name = stored
 		return s.bindRefresh(name, q)

@@ -156,3 +156,61 @@ func TestARefreshWarnsWhenItErasesExpiredTotals(t *testing.T) {
 		})
 	}
 }
+
+func TestAConditionOnAnAggregateRefreshesWholeGroups(t *testing.T) {
+	for _, key := range []string{
+		"k", "k::TEXT", "k::DECIMAL(38, 2)", "string_split(k::TEXT, ',')",
+		"DATE '2024-01-01' + k", "date_trunc('day', to_timestamp(k * 86400))",
+	} {
+		inThreePlaces(t, func(t *testing.T, db DB) {
+			t.Log(key)
+			Expect(t, db, `
+				SET dialect = 'duckdb'
+				SET TimeZone = 'UTC'
+				CREATE TABLE e (k INT)
+				INSERT INTO e VALUES (1), (2), (NULL)
+				CREATE MATERIALIZED VIEW m AS SELECT COUNT(*) AS n, `+key+` AS g FROM e GROUP BY g ORDER BY n
+				DELETE FROM e WHERE k = 1
+				INSERT INTO e VALUES (2), (NULL), (NULL), (3)
+				SET TimeZone = 'Asia/Tokyo'
+				REFRESH MATERIALIZED VIEW m WHERE n > (SELECT MIN(n) FROM m)
+				SELECT n FROM m ORDER BY n => 1; 2; 3
+				INSERT INTO e VALUES (2), (2), (3)
+				REFRESH MATERIALIZED VIEW m WHERE n = 2
+				SELECT n FROM m ORDER BY n => 1; 2; 3; 4`)
+		})
+	}
+}
+
+func TestARefreshKeepsTheRowsOfGroupsThatItCannotTellApart(t *testing.T) {
+	for _, shown := range []string{"0", "k // 10"} {
+		Expect(t, OpenEngine(t, Options{Dialect: "duckdb"}), `
+			CREATE TABLE e AS SELECT 1 AS k
+			CREATE MATERIALIZED VIEW m AS SELECT `+shown+` AS g, MIN(k) AS least FROM e GROUP BY k
+			UPDATE e SET k = 2
+			REFRESH MATERIALIZED VIEW m WHERE least > 1 => warning: twice
+			SELECT least FROM m ORDER BY 1 => 1; 2`)
+	}
+}
+
+func TestARefreshWarnsWhenTotalsShrink(t *testing.T) {
+	for _, list := range []string{
+		"COUNT(*)", "k, SUM(k::DECIMAL(38, 2))", "k, COUNT(*), SUM(-k)", "date_trunc('millennium', ts), k, COUNT(*)",
+	} {
+		inThreePlaces(t, func(t *testing.T, db DB) {
+			t.Log(list)
+			Expect(t, db, `
+				SET dialect = 'duckdb'
+				CREATE TABLE e (ts TIMESTAMPTZ, k INT) WITH (retain = '500 years', retain_by = ts)
+				INSERT INTO e VALUES ('2020-01-01', 2), (NOW(), 1), (NOW(), 2)
+				CREATE MATERIALIZED VIEW m AS SELECT `+list+` FROM e GROUP BY ALL
+				INSERT INTO e VALUES (NOW(), 2)`)
+			refreshQuietly(t, db, "m")
+			Expect(t, db, `
+				ALTER TABLE e SET (retain = '30 days')
+				DELETE FROM e WHERE ts < '2021-01-01'
+				REFRESH MATERIALIZED VIEW m => warning: expired from e`)
+			refreshQuietly(t, db, "m")
+		})
+	}
+}
