@@ -21,8 +21,8 @@ import (
 // TableWriter makes a table of rows, or appends them to one, in the order in which it gets them:
 // one at a time by Row, or many at once by Slices. The rows are invisible until Commit. Several
 // goroutines may use a TableWriter; the rows of one call stay together. Call Commit or Abort at
-// the end. NaN and infinity become NULL: see Warnings. Strings become times as in an INSERT, in
-// the time zone of the session.
+// the end. NaN and infinity become NULL: see Warnings. Strings become times in the time zone
+// of the session.
 type TableWriter struct {
 	name    string
 	columns []Column
@@ -137,11 +137,11 @@ func (w *TableWriter) Row(values ...any) error {
 // makeTargets fills w.targets, if that has not been done.
 func (w *TableWriter) makeTargets() error {
 	for col := len(w.targets); col < len(w.columns); col++ {
-		t, zone := govalue.NewTarget(w.storedType(col)), w.w.Zone()
+		t := govalue.NewTarget(w.storedType(col))
 		if !w.silent {
 			t.AcceptNonFinite()
 		}
-		if err := t.SetZone(zone.Name, zone.Style); err != nil {
+		if err := t.SetZone(w.w.Zone().Name); err != nil {
 			return err
 		}
 		w.targets = append(w.targets, t)

@@ -27,11 +27,11 @@ func (w *writer) readPartsInZone(to sqltype.Type, zone string) {
 
 // SetZone makes t read strings for times, at any depth, in the zone of a session. A time.Time has
 // its day there. It does nothing for the zone "".
-func (t *Target) SetZone(zone string, style function.TimeStyle) error {
+func (t *Target) SetZone(zone string) error {
 	if zone == "" || !t.tree.HasTimes() {
 		return nil
 	}
-	texts, err := function.NewTimeTexts(zone, style)
+	texts, err := function.NewTimeTexts(zone, 0) // nanoseconds stay, as those of a time.Time do
 	t.writer.texts, t.writer.zone = &timeTexts{TimeTexts: texts}, times.SessionZone(zone)
 	return err
 }
