@@ -33,9 +33,27 @@ func insertBehind(t *testing.T, insert string, end ...string) *Engine {
 	return e
 }
 
+// holdCommits makes the commits to table t wait until release, as retention does.
+func holdCommits(t *testing.T, e *Engine) (release func()) {
+	tx := Core(e).Node.Begin()
+	if err := tx.LockForMaintenance(t.Context(), "t"); err != nil {
+		t.Fatal(err)
+	}
+	return tx.Rollback
+}
+
 func TestWaitingInsertsShareAVersion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		e := insertBehind(t, "INSERT INTO t VALUES (1)", "COMMIT")
+		e := OpenEngine(t, Options{})
+		RunAll(t, e, "CREATE TABLE t (n INT) WITH (history = '1 day')")
+		release := holdCommits(t, e)
+		var all sync.WaitGroup
+		for range 10 {
+			all.Go(func() { Expect(t, e, "INSERT INTO t VALUES (1)") })
+		}
+		synctest.Wait()
+		release()
+		all.Wait()
 		versions, rows := len(RowsOf(t, e, "SHOW HISTORY t")), answer(t, e, "SELECT COUNT(*) FROM t")
 		if versions > 3 || rows != "10" {
 			t.Errorf("%s rows in %d versions", rows, versions)
@@ -157,9 +175,8 @@ func BenchmarkAfterManyCommits(b *testing.B) {
 func TestASharedVersionNamesAllItsUsers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{History: "1 day"})
-		holder := NewConn(e)
-		RunAll(t, holder, "CREATE TABLE t (n INT)", "CREATE ROLE ann", "CREATE ROLE bo",
-			"GRANT INSERT ON t TO ann, bo", "BEGIN", "FROM t FOR UPDATE")
+		RunAll(t, e, "CREATE TABLE t (n INT)", "CREATE ROLE ann", "CREATE ROLE bo", "GRANT INSERT ON t TO ann, bo")
+		release := holdCommits(t, e)
 		var all sync.WaitGroup
 		for _, role := range []string{"ann", "bo", "ann", "bo"} {
 			conn, err := NewSession(t.Context(), e)
@@ -172,7 +189,7 @@ func TestASharedVersionNamesAllItsUsers(t *testing.T) {
 			})
 			synctest.Wait()
 		}
-		RunAll(t, holder, "COMMIT")
+		release()
 		all.Wait()
 		Expect(t, e, "SELECT h.user FROM (SHOW HISTORY) h => eau2 as ann, eau2 as bo")
 	})

@@ -202,15 +202,15 @@ func TestCheckedAppendsNeedNoMajority(t *testing.T) {
 func TestCheckedAppendsShareAVersion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{Strict: true})
-		c := NewConn(e)
-		RunAll(t, c, "CREATE TABLE t (n SMALLINT CHECK (n > 0)) WITH (history = '1 day')", "BEGIN", "FROM t FOR UPDATE")
+		RunAll(t, e, "CREATE TABLE t (n SMALLINT CHECK (n > 0)) WITH (history = '1 day')")
+		release := holdCommits(t, e)
 		var all sync.WaitGroup
 		for range 10 {
 			all.Go(func() { Expect(t, e, "INSERT INTO t VALUES (1)") })
 			all.Go(func() { Expect(t, e, "INSERT INTO t VALUES (0) => error: does not hold") })
 		}
 		synctest.Wait()
-		RunAll(t, c, "COMMIT")
+		release()
 		all.Wait()
 		Expect(t, e, "SELECT COUNT(*) FROM t => 10")
 		if versions := len(RowsOf(t, e, "SHOW HISTORY t")); versions > 3 {
