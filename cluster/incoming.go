@@ -149,6 +149,14 @@ func (n *Node) receive(ctx context.Context, id string, next func() ([]byte, erro
 	if !storage.IsTableID(id) {
 		return fmt.Errorf("%w: the id %q of a table", ErrGarbled, id)
 	}
+	release, err := n.locks.share(ctx, lockStoring+id)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if n.isLive(id) { // the coordinator has given up on this node
+		return errLoadEnded
+	}
 	s, err := n.beginIncoming(id)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -12,6 +13,10 @@ import (
 
 // missedRetry is the pause after which it tries again: an entry may come before its node answers.
 const missedRetry = 500 * time.Millisecond
+
+// lockStoring precedes the id of a piece. A node that was paused may still be receiving that when
+// the entry comes, and a copy would write the same files.
+const lockStoring = "\xffstoring "
 
 // noteMissed notes a piece that was not prepared here. n.mu must be held.
 func (n *Node) noteMissed(id string) {
@@ -46,7 +51,15 @@ func (r *repairer) copyLoneReplicas(id string) error {
 	}
 	defer r.node.copying.unlock()
 	n := r.node
-	if !n.isLive(id) {
+	release, free := n.locks.tryLock(lockStoring + id)
+	if !free {
+		return fmt.Errorf("table %s is being loaded", id)
+	}
+	defer release()
+	n.mu.RLock()
+	isReceived := n.prepared[id] != nil
+	n.mu.RUnlock()
+	if isReceived || !n.isLive(id) {
 		return nil
 	}
 	t, err := n.TableOf(r.ctx, id)

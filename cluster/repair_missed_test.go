@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"io"
 	"testing"
 	"time"
 
@@ -89,5 +90,13 @@ func TestHealthReportsNoLossBesideWrites(t *testing.T) {
 				t.Fatalf("%d replicas, %+v, %v", h.FewestReplicas, h.Tables, err)
 			}
 		}
+	})
+}
+
+func TestALateLoadLeavesTheFilesOfItsTableAlone(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		n, id := m[1].node, m[1].node.Snapshot().ids.Get("t")
+		wantErr(t, n.receive(t.Context(), id, func() ([]byte, error) { return nil, io.EOF }), errLoadEnded)
+		w.wantTables("t[0 1 2 3]")
 	})
 }

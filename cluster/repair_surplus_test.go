@@ -263,6 +263,10 @@ func wantWithout(t *testing.T, disk *vfstest.Disk, s sample, goes map[int]bool, 
 
 // copyLacks copies the chunks that a node lacks, and removes nothing.
 func (n *Node) copyLacks() error {
+	if err := n.copying.lock(n.repair.ctx); err != nil {
+		return err
+	}
+	defer n.copying.unlock()
 	n.repair.members, n.repair.healthy = n.Members(), map[string]bool{}
 	tables, err := n.repair.tables()
 	for _, t := range tables {

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -107,5 +108,20 @@ func TestOneOfTwoNodesAppendsWithoutAWarning(t *testing.T) {
 		must(t, m[0].start())
 		m[0].delete(9)
 		w.wantTables("t[0 1 2 3]")
+	})
+}
+
+func TestADefinitionWarnsOfANodeWhoseAppendsDoNotWait(t *testing.T) {
+	inWorld(t, 3, func(t *testing.T, w *world, m []*machine) {
+		w.wantVoters(3, 3)
+		followers := slices.DeleteFunc(slices.Clone(m), func(m *machine) bool { return m.node.LogStatus().Role == RoleLeader })
+		w.network.Cut(followers[0].ip, followers[1].ip)
+		var warnings string
+		tx := followers[0].node.Begin()
+		defer tx.Rollback()
+		must(t, tx.LockSchema(context.WithValue(t.Context(), warningsKey{}, &warnings), "t"))
+		if !strings.Contains(warnings, "do not wait") {
+			t.Errorf("the warnings are %q", warnings)
+		}
 	})
 }
