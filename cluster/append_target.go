@@ -117,11 +117,32 @@ func (tx *Tx) lockForWriter(ctx context.Context, w *Writer) error {
 	release, err := w.lockTarget(ctx)
 	if err != nil {
 		return err
-	} else if err := tx.keepLock(lockAppending+w.name, release); err != nil {
-		return err
 	}
 	tx.deferred = w.name
-	return tx.acquire(ctx, w.name, lockCommitting)
+	return tx.lockCommitAfter(ctx, w.name, release)
+}
+
+// sortUnlocked is sortPending without the locks of lockForWriter, for which other appends would
+// wait.
+func (tx *Tx) sortUnlocked(ctx context.Context, name string) error {
+	tx.unlock(lockCommitting + name)
+	tx.unlock(lockAppending + name)
+	if err := tx.sortPending(ctx, name); err != nil {
+		return err
+	}
+	release, err := tx.node.locks.lock(ctx, lockAppending+name)
+	if err != nil {
+		return err
+	}
+	return tx.lockCommitAfter(ctx, name, release)
+}
+
+// lockCommitAfter takes over this node's lockAppending of a table, and adds its commit lock.
+func (tx *Tx) lockCommitAfter(ctx context.Context, name string, releaseAppending func()) error {
+	if err := tx.keepLock(lockAppending+name, releaseAppending); err != nil {
+		return err
+	}
+	return tx.acquire(ctx, name, lockCommitting)
 }
 
 // AppendsNeedWriteLock reports whether an append that commits to the log waits for open changes,

@@ -13,7 +13,8 @@ import (
 func (t *Table) LoadedFiles() loaded.Files { return storage.LoadedOf(t.state()) }
 
 // ChangeLoadedFiles lets change edit the LoadedFiles of a table. If others load one of the added
-// files before tx commits, it conflicts. To remove files, call Lock first. It is for package engine.
+// files before tx commits, it conflicts. To remove files, call Lock first. It is for package
+// engine.
 func (tx *Tx) ChangeLoadedFiles(ctx context.Context, name string, change func(*loaded.Files) error) error {
 	if tx.begin() == noLog {
 		return sqlstate.New(sqlstate.FeatureNotSupported, "a cluster without a commit log cannot record loaded files")

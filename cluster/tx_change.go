@@ -227,9 +227,9 @@ func (tx *Tx) Truncate(ctx context.Context, name string) (rows int64, err error)
 // maxFill limits the length of Column.Fill, which an array may repeat for each of its rows.
 const maxFill = 1024
 
-// Alter gives a table another schema. It checks only the appended rows that tx does not see. A column
-// with the ID 0 is new; the others keep their types and their Fill, and the table its Rights. Tables
-// that are held stay as they are.
+// Alter gives a table another schema. It checks only the appended rows that tx does not see. A
+// column with the ID 0 is new; the others keep their types and their Fill, and the table its
+// Rights. Tables that are held stay as they are.
 func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 	if err := tx.LockSchema(ctx, name); err != nil {
 		return failTable("alter", name, err)
@@ -435,6 +435,11 @@ func (n *Node) appendAlone(ctx context.Context, w *Writer, p *Table) error {
 	}
 	if err := tx.append(ctx, w, p); err != nil {
 		return err
+	}
+	if p.Chunks() >= minCommitChunks && storage.HasSortKey(w.schema) && tx.appendsTo() != "" {
+		if err := tx.sortUnlocked(ctx, w.name); err != nil {
+			return err
+		}
 	}
 	return tx.Commit(ctx)
 }

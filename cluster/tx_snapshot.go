@@ -49,7 +49,8 @@ func (v readVersion) same(w readVersion) bool {
 	return v.id == w.id && v.version == w.version && v.commit == w.commit
 }
 
-// withSegments returns a state that accounts for the same appended rows as v. It is not for reading.
+// withSegments returns a state that accounts for the same appended rows as v. It is not for
+// reading.
 func (v readVersion) withSegments() *storage.TableState {
 	state := *cmp.Or(v.state, &storage.TableState{})
 	state.AdoptedRows = nameIndex{origins: v.origins}.adopting(state.AdoptedRows, v.segments)

@@ -113,8 +113,8 @@ func (tx *Tx) SpareUnread(ctx context.Context, name string) {
 	}
 }
 
-// warnOfUnread warns a statement that removes values of a table, if the earlier statements of tx may
-// have missed some of its rows.
+// warnOfUnread warns a statement that removes values of a table, if the earlier statements of tx
+// may have missed some of its rows.
 func (tx *Tx) warnOfUnread(ctx context.Context, name string) {
 	id := tx.snapshot().idOf(name)
 	tx.mu.Lock()

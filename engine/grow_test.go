@@ -57,8 +57,15 @@ func TestInsertIntoATableThatIsReplacedMeanwhile(t *testing.T) {
 			"ALTER TABLE t RENAME TO u":               "",
 		} {
 			RowsOf(t, nodes[0], "CREATE TABLE t AS SELECT 1 n")
-			testDuring = func() { RowsOf(t, nodes[len(nodes)-1], change) }
+			var changing sync.WaitGroup
+			testDuring = func() {
+				changing.Go(func() { Expect(t, nodes[len(nodes)-1], change) })
+				if !strings.HasPrefix(change, "ALTER") { // that waits for the insert
+					changing.Wait()
+				}
+			}
 			_, err := nodes[0].Exec(t.Context(), "INSERT INTO t SELECT TEST_DURING(2)")
+			changing.Wait()
 			if (err != nil) != (want != "") || err != nil && (!strings.Contains(err.Error(), want) || !errors.Is(err, ErrNoTable)) {
 				t.Errorf("%s: %v", change, err)
 			}

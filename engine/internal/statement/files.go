@@ -56,8 +56,8 @@ func (pl *planner) FirstValue(call string, v column.Value) column.Value {
 	return v
 }
 
-// streamingFiles runs a statement that changes nothing unless it succeeds, and so can take the rows of
-// a file while they are read. run must leave the tables to its caller.
+// streamingFiles runs a statement that changes nothing unless it succeeds, and so can take the rows
+// of a file while they are read. run must leave the tables to its caller.
 func (s *statement) streamingFiles(run func() (*Result, error)) (*Result, error) {
 	s.restarts = true
 	defer func() { Warn(s.ctx, s.planner.tables.files.Warnings()...) }()

@@ -55,7 +55,8 @@ func (s *statement) fileNeedsRerun(err error) bool { return s.planner.tables.fil
 const retryTime = 6 * time.Second
 
 // isInterrupted returns the reason for a statement that has lost a node, or whose table others have
-// replaced. It has changed nothing then. After a loss, the reason waits for a change of the members.
+// replaced. It has changed nothing then. After a loss, the reason waits for a change of the
+// members.
 func (s *statement) isInterrupted(p syntax.Properties) retryReason {
 	changed, failed := s.core.Node.Changed(), time.Time{}
 	hasInput := s.session.Client == nil || !p.Uploads

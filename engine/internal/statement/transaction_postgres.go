@@ -31,7 +31,8 @@ func (t *Transaction) Fail() {
 	}
 }
 
-// freeIfAborted frees the locks of an aborted transaction that no savepoint needs. t.mu must be held.
+// freeIfAborted frees the locks of an aborted transaction that no savepoint needs. t.mu must be
+// held.
 func (t *Transaction) freeIfAborted() {
 	switch {
 	case t.tx == nil || !t.aborted.Load():

@@ -51,7 +51,8 @@ func isChecked(s *cluster.Schema) bool { return s != nil && (s.Enforced || s.Str
 
 func hasHistory(s *cluster.Schema) bool { return s != nil && s.History != "" }
 
-// inserting runs f, which adds rows to a table and gets its exact name. tx is nil for a plainAppend.
+// inserting runs f, which adds rows to a table and gets its exact name. tx is nil for a
+// plainAppend.
 func (s *statement) inserting(table syntax.Ref, hasQuery bool, f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
 	facts := insertFacts{inTransaction: cluster.TxOf(s.ctx) != nil, hasQuery: hasQuery}
 	if !facts.inTransaction {

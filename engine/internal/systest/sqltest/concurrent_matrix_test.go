@@ -146,6 +146,21 @@ func TestRotationSendsWaitingRowsToTheNewTable(t *testing.T) {
 	})
 }
 
+func TestARenameWaitsForARunningInsert(t *testing.T) {
+	withWriters(t, func(w writers) {
+		w.run(w.a, "SET strict = false")
+		w.create("t (n INT)")
+		_, inserted := w.start(w.b, "INSERT INTO t SELECT 2 FROM (SELECT pg_sleep(30)) s")
+		waits, renamed := w.start(w.a, "ALTER TABLE t RENAME TO old")
+		inserted()
+		renamed()
+		if !waits {
+			w.Error("it has not waited")
+		}
+		Expect(w, w.a, "SELECT n FROM old => 2")
+	})
+}
+
 func TestAMigrationWaitsForOpenAppendsAndChecksTheirRows(t *testing.T) {
 	withWriters(t, func(w writers) {
 		w.run(w.b, "BEGIN; INSERT INTO t VALUES (2, 5)")
