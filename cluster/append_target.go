@@ -105,7 +105,10 @@ func (w *Writer) lockTarget(ctx context.Context) (release func(), err error) {
 
 // lockForWriter takes the locks with which tx, which has none, commits the rows of w.
 func (tx *Tx) lockForWriter(ctx context.Context, w *Writer) error {
-	if !TakesAppends(w.schema) || tx.node.AppendsNeedWriteLock() {
+	// The holder of the write lock may wait for a statement that shares the schema. That began
+	// before the older node came.
+	takesTurns := tx.node.AppendsNeedWriteLock() && !tx.node.locks.isHeld(lockSchema+w.targetName())
+	if !TakesAppends(w.schema) || takesTurns {
 		if err := tx.lockOrBypass(ctx, w.targetName()); err != nil {
 			return err
 		}
