@@ -2,7 +2,6 @@ package sor
 
 import (
 	"bytes"
-	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -30,6 +29,7 @@ func (w *worker) noteAltered(j int, text []byte) {
 		w.tally.altered = map[int]string{}
 	}
 	w.tally.altered[j] = strings.ReplaceAll(excerpt(text), `"`, "")
+	w.tally.findings.AddAltered(j, w.place())
 }
 
 // isAltered reports whether the number v lacks digits of its text.
@@ -133,32 +133,4 @@ func (r *Report) addAltered(examples map[int]string) {
 			r.Altered[col] = text
 		}
 	}
-}
-
-// alteredWarnings returns one warning for all columns with altered numbers, or none.
-func (r *Report) alteredWarnings() []string {
-	const maxExamples = 3
-	var examples, types []string
-	for col, f := range r.Fields {
-		text := r.Altered[col]
-		if text == "" {
-			continue
-		}
-		effect, kind := "are rounded", column.LongDigits
-		if hasLeadingZero([]byte(text)) {
-			effect = "lose their leading zeros"
-		}
-		if f.Type == column.Int {
-			kind = column.Digits
-		}
-		if len(examples) < maxExamples {
-			examples = append(examples, fmt.Sprintf("numbers such as %s in column %s %s", text, f.Name, effect))
-		}
-		types = append(types, f.Name+" "+kind.String())
-	}
-	if types == nil {
-		return nil
-	}
-	return []string{fmt.Sprintf("%s; LOAD … WITH (types=%s) keeps all digits, and read_sor takes the same option",
-		strings.Join(examples, ", and "), quoted(strings.Join(types, ", ")))}
 }

@@ -66,6 +66,7 @@ func (w *worker) castQueued(j int, set func(row int, v column.Value)) {
 		if i > 0 && q.rows[i] < q.rows[i-1] { // the screened rows may have earlier problems
 			w.found = 0
 		}
+		w.atRow(q.rows[i])
 		if c.Misfit {
 			w.nullMismatch(j, q.rows[i])
 		} else if c.Effect != "" {

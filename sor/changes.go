@@ -1,7 +1,7 @@
 package sor
 
 import (
-	"fmt"
+	"context"
 	"slices"
 	"strings"
 
@@ -40,6 +40,7 @@ func (w *worker) noteBareNaNs(v *vector) {
 		before = strings.TrimSuffix(strings.TrimRight(before, " "), `"`)
 		j := slices.Index(names, before[strings.LastIndexByte(before, '"')+1:])
 		if isValue && j >= 0 && w.hasNumbers(j) {
+			w.current = v.lines[v.n-1].hi - len(rest) - len("NaN")
 			w.noteChange(j, readoptions.NonFinite, "NaN")
 		}
 	}
@@ -49,22 +50,64 @@ func (w *worker) hasNumbers(j int) bool {
 	return w.types[j] == column.Int || w.types[j] == column.Float || w.kinds[j].IsNumber()
 }
 
+// atRow makes a row of the vector the current one.
+func (w *worker) atRow(row int) { w.current = w.scanner.vector.at(row) }
+
+// place returns the place of the current row. That takes a pass over the block.
+func (w *worker) place() readoptions.Place { return w.describe(w.current, -1, "").place() }
+
+// isBefore reports whether the current row comes before a place. Casts do not keep to the order of
+// the rows.
+func (w *worker) isBefore(p readoptions.Place) bool {
+	return w.block.offset+int64(w.current-w.block.lo) < p.Offset
+}
+
+// noteChange counts a value of column j in the current row that fits only with a loss.
 func (w *worker) noteChange(j int, effect, text string) {
-	if !w.unused[j] {
-		w.tally.findings.Count(w.rd.schema.Fields[j].Name, effect, 1, func() string { return excerpt([]byte(text)) })
+	if w.unused[j] {
+		return
+	}
+	c, isNew := w.tally.findings.Count(w.rd.schema.Fields[j].Name, effect, 1)
+	if isNew || w.isBefore(c.First) {
+		c.Example, c.First = excerpt([]byte(text)), w.place()
 	}
 }
 
-// changeWarnings returns a warning for each of the first changes.
-func (r *Report) changeWarnings() (warnings []string) {
-	const most = 10
-	for _, c := range r.SQL.Changes {
-		warnings = append(warnings, fmt.Sprintf("column %s: %s such as %s %s",
-			c.Column, count(c.Values, "value"), c.Example, c.Effect))
+// noteMismatch counts a value of column j in the current row that becomes NULL.
+func (w *worker) noteMismatch(j int, text []byte) {
+	w.tally.mismatches[j]++
+	m, isKnown := w.tally.findings.Mismatches[j]
+	if !isKnown || w.isBefore(m.First) {
+		m.First = w.place()
+	} else if m.Class == readoptions.TextClass {
+		return
 	}
-	slices.Sort(warnings) // the order of the changes depends on where the parts begin
-	if more := len(warnings) - most; more > 1 {
-		return append(warnings[:most], fmt.Sprintf("%d more columns have values that were changed", more))
+	m.Class = readoptions.ClassOf(w.castText(text, false))
+	w.tally.findings.AddMismatch(j, m)
+}
+
+// locateFindings gives the findings in joined files their files and lines.
+func (rd *reader) locateFindings(ctx context.Context) error {
+	found := &rd.report.SQL
+	if rd.in.joined == nil || rd.o.SQL.Lines == readoptions.No || !found.HasPlaces() {
+		return nil
 	}
-	return warnings
+	var offsets []int64
+	found.MapPlaces(func(p readoptions.Place) readoptions.Place {
+		offsets = append(offsets, p.Offset)
+		return p
+	})
+	slices.Sort(offsets)
+	rows := make([]Problem, len(offsets))
+	for i, offset := range offsets {
+		rows[i].Offset = offset
+	}
+	if err := rd.in.joined.locateAll(ctx, rows); err != nil {
+		return err
+	}
+	found.MapPlaces(func(p readoptions.Place) readoptions.Place {
+		i, _ := slices.BinarySearch(offsets, p.Offset)
+		return rows[i].place()
+	})
+	return nil
 }

@@ -361,6 +361,7 @@ func (w *worker) unusual(j, row int, s, e uint32) column.Value {
 		w.nulls = append(w.nulls, row)
 		return column.Value{}
 	}
+	w.atRow(row)
 	text := w.scanner.buf[s:e]
 	quoted := text[0] == '"' && w.scanner.quoted(s, e)
 	if quoted {
@@ -393,12 +394,13 @@ func (w *worker) nullMismatch(j, row int) {
 		w.giveUp = true
 		return
 	}
-	w.tally.mismatches[j]++
+	text, _ := w.field(j, row)
+	w.atRow(row)
+	w.noteMismatch(j, text)
 	w.nulls = append(w.nulls, row)
 	// Later mismatches of this column cannot be among the first problems of all columns.
 	if w.found < maxProblems && !w.tally.full() || w.tally.mismatches[j] == 1 {
 		w.found++
-		text, _ := w.field(j, row)
 		w.misfits = append(w.misfits, misfit{row, j, w.mismatch(j, text, "NULL instead")})
 	}
 }

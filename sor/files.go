@@ -262,7 +262,7 @@ func (s *joinedStream) Close() error {
 	return text.Close()
 }
 
-// locate changes the position of a problem to that in its file. In a stream it stays as it is.
+// locate changes the position of a problem to that in its file.
 func (j *joined) locate(ctx context.Context, p *Problem) error {
 	one := []Problem{*p}
 	err := j.locateAll(ctx, one)

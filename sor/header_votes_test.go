@@ -53,7 +53,7 @@ func TestAllColumnsDecideOnTheHeader(t *testing.T) {
 		{",0,1,2 / 0,0.5,1.5,0.1 / 1,0.2,0.3,0.9", "c0, 0, 1, 2", 2, taken},
 		{"id,weight,0.5 / 1,70,0.1 / 2,80,0.7", "id, weight, 0.5", 2, taken},
 		{"name,age,,Rate,0.2 / Ann,5,,, / Bob,6,,,", "name, age, c2, Rate, 0.2", 2, ""},
-		{"town,2022,2023 / Ulm,5,6 / town,2022,2023 / Hof,7,8", "town, 2022, 2023", 2, "names of the columns again"},
+		{"town,2022,2023 / Ulm,5,6 / town,2022,2023 / Hof,7,8", "town, 2022, 2023", 2, "names of the columns came again"},
 
 		{"1,2,3 / 10,20,35 / 7,9,8", "c0, c1, c2", 3, ""},
 		{"Ann,5 / Bob,3000", "c0, c1", 2, ""},

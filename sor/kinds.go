@@ -93,11 +93,13 @@ func (w *worker) mayBeCode(j int, s, e uint32) bool {
 }
 
 // firstWithLeadingZero returns the first integer of column j that has one, or nil.
+// Its row becomes the current one.
 func (w *worker) firstWithLeadingZero(j int) []byte {
 	v := &w.scanner.vector
 	place, stride := v.column(j), 2*v.stride
 	for i := range v.n {
 		if text := v.buf[place[i*stride]+2 : place[i*stride+1]]; hasLeadingZero(text) && shapeOf(text) == shapeInt {
+			w.atRow(i)
 			return text
 		}
 	}
@@ -165,6 +167,7 @@ func (w *worker) checkDigits(j int, starts, ends []uint32) bool {
 			return false
 		}
 		if !v.Valid {
+			w.atRow(i)
 			w.noteNull(j, buf[s:e])
 			ends[i] = s - 1
 		} else if e-s < 16 {

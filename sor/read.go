@@ -160,6 +160,9 @@ func (rd *reader) locateProblems(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := rd.locateFindings(ctx); err != nil {
+		return err
+	}
 	return rd.in.joined.locateAll(ctx, rd.report.Problems)
 }
 
@@ -484,7 +487,7 @@ func (rd *reader) countFromTop(ctx context.Context, before int64, err error) err
 	var row *RowError
 	failed := errors.As(err, &row)
 	hasLines := len(rd.report.Suspects) > 0 || len(rd.report.Problems) > 0 || rd.report.Loose+rd.report.Invalid > 0
-	if rd.o.From == 0 || !failed && !hasLines {
+	if rd.o.From == 0 || !failed && !hasLines && !rd.report.SQL.HasPlaces() {
 		return err
 	}
 	if rd.in.source != nil {
@@ -503,6 +506,7 @@ func (rd *reader) countFromTop(ctx context.Context, before int64, err error) err
 	for i, all := 0, rd.o.SQL.Hooks.Rejects; all != nil && i < len(all.Rows); i++ {
 		all.Rows[i].Line += before
 	}
+	rd.report.SQL.MapPlaces(func(p readoptions.Place) readoptions.Place { return p.After(before) })
 	if rd.report.Loose > 0 {
 		rd.report.LooseLine += before
 	}

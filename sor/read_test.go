@@ -259,9 +259,8 @@ line 1004 (byte 8917), column c0: "x1" is not INT: NULL instead`)
 	}
 	want = strings.TrimSpace(`
 30 malformed rows dropped
-30 values of column c0 did not fit INT and became NULL: sample=all, or a type given to c0 by hand, would keep them
-30 values of column c1 did not fit BOOL and became NULL: sample=all, or a type given to c1 by hand, would keep them
-30 rows had more than 2 fields, and the rest were dropped: sample=all, or more named columns, would keep them`)
+line 1001: column c0: values that are not INT became NULL in 30 rows; likewise 30 values in c1; the option sample=all keeps them
+more fields than columns in 30 rows; the rest were dropped; sample=all, or more named columns, would keep them`)
 	if got := strings.Join(r.Warnings(), "\n"); got != want {
 		t.Errorf("warnings are\n%s\nwant\n%s", got, want)
 	}

@@ -96,15 +96,7 @@ func (rd *reader) completeRejects(ctx context.Context, sheets sheets) error {
 	for i, r := range all.Rows {
 		places[i] = Problem{Line: r.Line, Offset: r.Offset}
 	}
-	j := rd.in.joined
-	locate := j.locateAll
-	if j != nil && j.size == 0 && j.shifts == nil {
-		locate = j.locateInStream
-		if err := locate(ctx, rd.report.Problems); err != nil { // locateAll has left these out
-			return err
-		}
-	}
-	if err := locate(ctx, places); err != nil {
+	if err := rd.in.joined.locateAll(ctx, places); err != nil {
 		return err
 	}
 	if err := rd.restoreTexts(ctx, places, all.Rows); err != nil {
@@ -140,11 +132,13 @@ func (rd *reader) describeLayout() (l readoptions.Layout) {
 
 // locateAll is locate for problems in the order of the text. It reads each file only once.
 func (j *joined) locateAll(ctx context.Context, problems []Problem) error {
-	if j != nil && j.shifts != nil {
-		return j.locateInUnion(ctx, problems)
-	}
-	if j == nil || j.size == 0 {
+	switch {
+	case j == nil:
 		return nil
+	case j.shifts != nil:
+		return j.locateInUnion(ctx, problems)
+	case j.size == 0:
+		return j.locateInStream(ctx, problems)
 	}
 	var last Problem
 	for i := range problems {
@@ -167,13 +161,18 @@ func (j *joined) locateAll(ctx context.Context, problems []Problem) error {
 
 // locateInStream is locateAll for files that were read as one stream, and must be unpacked again.
 func (j *joined) locateInStream(ctx context.Context, problems []Problem) error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if len(j.starts) == 0 {
+		return nil
+	}
 	stream := &joinedStream{joined: &joined{files: j.files}, ctx: ctx, read: new(atomic.Int64)}
 	stream.skips = make([]int64, len(j.files)) // the lines of the headers count
 	defer stream.Close()
 	file, at, lines := -1, int64(0), lineCounter{}
 	for i := range problems {
 		p := &problems[i]
-		if next := j.at(p.Offset); next != file {
+		if next := j.at(p.Offset); next != file || p.Offset-j.starts[file]+j.skips[file] < at {
 			file, stream.at, at = next, next, 0
 			if err := errors.Join(stream.Close(), stream.next()); err != nil {
 				return err
@@ -181,7 +180,7 @@ func (j *joined) locateInStream(ctx context.Context, problems []Problem) error {
 			lines = lineCounter{r: &interrupted{ctx, stream.text}}
 		}
 		p.File, p.Offset = j.files[file].name, p.Offset-j.starts[file]+j.skips[file]
-		if _, err := io.CopyN(io.Discard, &lines, p.Offset-at); err != nil {
+		if _, err := io.CopyN(io.Discard, &lines, p.Offset-at); err != nil && !errors.Is(err, io.EOF) {
 			return err
 		}
 		p.Line, at = lines.lines+1, p.Offset

@@ -1,11 +1,9 @@
 package sor
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
+	"strconv"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/readoptions"
@@ -71,6 +69,9 @@ type Report struct {
 	// SQL has what the engine's conversions have found. TextWarnings describes it.
 	SQL readoptions.Findings `json:",omitzero"`
 
+	workbooks []workbookWarnings // what Sheets was made of
+
+	format    Format
 	invalidAt int64    // offset of InvalidLine
 	typed     []bool   // columns whose type the caller gave
 	unclear   []string // names of the FLOATs whose points may separate thousands
@@ -133,6 +134,10 @@ func (p Problem) String() string {
 	return fmt.Sprintf("line %d (byte %d), column %s: %s", p.Line, p.Offset, p.Column, p.Reason)
 }
 
+func (p Problem) place() readoptions.Place {
+	return readoptions.Place{File: p.File, Line: p.Line, Offset: p.Offset}
+}
+
 // causedProblem is a Problem with the error that its Reason comes from, or nil.
 type causedProblem struct {
 	Problem
@@ -161,78 +166,16 @@ func (e *RowError) Error() string { return e.Problem.String() }
 // then have kept the values that did not fit.
 func (r *Report) Sampled(column int) bool { return !r.all && column < len(r.typed) && !r.typed[column] }
 
-// Warnings returns a few sentences that say what was lost and which option would have kept it. It
-// returns none if nothing was lost.
-func (r *Report) Warnings() []string {
-	var w []string
-	if r.Latin {
-		w = append(w, "read as Windows-1252, because the text is not UTF-8")
-	}
-	w = append(w, r.TextWarnings()...)
-	if r.Headers > 0 {
-		w = append(w, fmt.Sprintf("%s left out that had the names of the columns again", count(r.Headers, "line")))
-	}
-	if r.Loose > 0 {
-		w = append(w, fmt.Sprintf("%s kept the quote that it begins with, because no quote ends it, first in line %d", count(r.Loose, "value"), r.LooseLine))
-	}
-	if r.Malformed > 0 {
-		w = append(w, fmt.Sprintf("%s dropped", count(r.Malformed, "malformed row")))
-	}
-	if n := r.Dropped - r.Malformed; n > 0 {
-		w = append(w, fmt.Sprintf("%s dropped because a value did not fit its column: "+
-			"sample=all, or types given by hand, would keep them", count(n, "row")))
-	}
-	for i, n := range r.Mismatches {
-		if n == 0 {
-			continue
-		}
-		f := r.Fields[i]
-		keep := fmt.Sprintf("another type given to %s would keep them", f.Name)
-		if r.Sampled(i) {
-			keep = fmt.Sprintf("sample=all, or a type given to %s by hand, would keep them", f.Name)
-		}
-		w = append(w, fmt.Sprintf("%s of column %s did not fit %s and became NULL: %s",
-			count(n, "value"), f.Name, cmp.Or(r.SQL.TypeNames[f.Name], f.Type.String()), keep))
-	}
-	if r.ExtraFields > 0 {
-		w = append(w, fmt.Sprintf("%s had more than %s, and the rest were dropped: "+
-			"sample=all, or more named columns, would keep them",
-			count(r.ExtraFields, "row"), count(int64(len(r.Fields)), "field")))
-	}
-	return w
-}
-
-// TextWarnings returns those of the Warnings that are about workbooks, headers, rows of totals,
-// notes, separators of thousands, altered numbers and invalid bytes.
-func (r *Report) TextWarnings() []string {
-	w := slices.Concat(r.Sheets, r.Doubts, totalsWarnings(r.Totals, cmp.Or(r.options, csvOptions)))
-	w = slices.Concat(w, r.alteredWarnings(), r.changeWarnings())
-	for _, s := range r.Suspects {
-		w = append(w, s.warning())
-	}
-	if r.unclear != nil {
-		w = append(w, fmt.Sprintf("numbers such as 1.250 in %s were read as fractions; if the point separates thousands, write decimal = ',' in read_csv(…) "+
-			"or LOAD … WITH (…), and else decimal = '.'", strings.Join(r.unclear, ", ")))
-	}
-	if r.Long > 0 {
-		w = append(w, "the declared DECIMAL is exact up to 15 digits, which is too few for "+count(r.Long, "value")+"; DECIMAL(38, s) keeps 38 digits")
-	}
-	if r.Invalid == 0 {
-		return w
-	}
-	first := cmp.Or(r.InvalidFile, fmt.Sprint("line ", r.InvalidLine))
-	what := "bytes that are not UTF-8, or no characters of the encoding given, show as \ufffd"
-	if r.Repaired {
-		what = "values that are not UTF-8 were read as Windows-1252"
-	}
-	return append(w, fmt.Sprintf("%s in %s, first in %s; for a CSV, the option encoding=… names another encoding", what, count(r.Invalid, "row"), first))
-}
-
+// count returns a number with separators of thousands, and a noun.
 func count(n int64, what string) string {
 	if n == 1 {
 		return "1 " + what
 	}
-	return fmt.Sprintf("%d %ss", n, what)
+	s := strconv.FormatInt(n, 10)
+	for i := len(s) - 3; i > 0; i -= 3 {
+		s = s[:i] + "," + s[i:]
+	}
+	return s + " " + what + "s"
 }
 
 // tally is what one part adds to the report. The lines of its problems count from the part's first
@@ -312,7 +255,7 @@ func (s *runningTotal) add(t *tally) error {
 	r.Invalid += t.invalid
 	r.Long += t.long
 	r.addAltered(t.altered)
-	r.SQL.Add(t.findings)
+	r.SQL.Add(t.findings, s.lines)
 	for i, n := range t.mismatches {
 		r.Mismatches[i] += n
 	}

@@ -47,7 +47,7 @@ func splitRow(line []byte, fields []field) ([]field, error) {
 				return fields, fmt.Errorf("field %d not closed: %s", len(fields)+1, excerpt(line[open:]))
 			}
 			if hasBlank(line[f.start:f.end]) {
-				return fields, fmt.Errorf("white space inside unquoted field %d: %s",
+				return fields, fmt.Errorf("white space inside unquoted field %d: %s; such text needs quotes, as in <\"a b\">",
 					len(fields)+1, excerpt(line[f.start:f.end]))
 			}
 		}

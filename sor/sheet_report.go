@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/workbook"
 )
 
@@ -116,8 +117,11 @@ func (all sheets) report(r *Report, o *Options) {
 	for i := range r.Totals { // the cells have no quotes
 		r.Totals[i].Row = strings.ReplaceAll(r.Totals[i].Row, `\"`, "")
 	}
-	var first []sheetWarning
-	files := map[string]int64{}
+	r.SQL.MapPlaces(func(at readoptions.Place) readoptions.Place {
+		p := Problem{File: at.File, Line: at.Line, Offset: at.Offset}
+		all.locate(&p)
+		return p.place()
+	})
 	for _, s := range all {
 		warnings := s.warnings()
 		if t := s.subtotals; t.n > 0 && !slices.ContainsFunc(r.Totals, func(t Totals) bool { return t.Among }) {
@@ -131,8 +135,26 @@ func (all sheets) report(r *Report, o *Options) {
 				ofColumns = append(ofColumns, s.columns[at].warnings(r, i, o)...)
 			}
 		}
-		warnings = append(warnings, joinColumns(ofColumns)...)
-		for _, w := range warnings {
+		r.workbooks = append(r.workbooks, workbookWarnings{s.file, warnings, ofColumns})
+	}
+	r.Sheets = append(r.Sheets, joinWorkbooks(r.workbooks, readoptions.Statement{})...)
+}
+
+// workbookWarnings has all warnings about one workbook.
+type workbookWarnings struct {
+	file      string
+	ofSheet   []sheetWarning
+	ofColumns []columnWarning
+}
+
+// joinWorkbooks returns one warning for each topic that concerns a statement.
+func joinWorkbooks(all []workbookWarnings, statement readoptions.Statement) (joined []string) {
+	var first []sheetWarning
+	files := map[string]int64{}
+	isUnread := func(w columnWarning) bool { return !statement.Reads(w.column) }
+	for _, s := range all {
+		ofColumns := joinColumns(slices.DeleteFunc(slices.Clone(s.ofColumns), isUnread))
+		for _, w := range slices.Concat(s.ofSheet, ofColumns) {
 			if files[w.topic]++; files[w.topic] == 1 && len(all) > 1 {
 				first = append(first, sheetWarning{w.topic, s.file + ": " + w.text})
 			} else if files[w.topic] == 1 {
@@ -144,8 +166,9 @@ func (all sheets) report(r *Report, o *Options) {
 		if n := files[w.topic] - 1; n > 0 {
 			w.text += "; likewise in " + count(n, "other file")
 		}
-		r.Sheets = append(r.Sheets, w.text)
+		joined = append(joined, w.text)
 	}
+	return joined
 }
 
 const sheetOptions = "in read_xlsx(…) or LOAD … WITH (…)"

@@ -181,7 +181,7 @@ func (s *Schema) check() error {
 func (s *Schema) report() *Report {
 	r := &Report{
 		Fields: s.Fields, Kinds: s.Kinds, Mismatches: make([]int64, len(s.Fields)), typed: s.Typed, all: s.All,
-		Totals: s.Totals, Doubts: s.Layout.Doubts, Repaired: s.Layout.repairs(),
+		Totals: s.Totals, Doubts: s.Layout.Doubts, Repaired: s.Layout.repairs(), format: s.Layout.Format,
 	}
 	if len(s.Logical) > 0 {
 		r.Types = maps.Clone(s.Logical)

@@ -77,6 +77,7 @@ type worker struct {
 	chunks   []Chunk // the chunks of the part, without their numbers
 	base     int64   // line breaks of the part before the block
 	block    *block
+	current  int // the position in the block of the row whose value is being converted
 
 	scanner  scanner
 	digits   digits
@@ -375,6 +376,7 @@ func (w *worker) row(at int, line []byte) {
 		return
 	}
 	misfit := false
+	w.current = at
 	w.changes = append(w.changes[:0], w.tally.findings.Changes...)
 	for i, t := range w.types {
 		w.values[i], w.fits[i] = column.Null(t), fits
@@ -477,7 +479,7 @@ func (w *worker) keep(at int, line []byte) bool {
 			w.fail(at, i, w.mismatch(i, text, "it does not fit the column"))
 			return false
 		}
-		w.tally.mismatches[i]++
+		w.noteMismatch(i, text)
 		w.reject(at, i, readoptions.FailedCast, w.mismatch(i, text, "NULL instead"))
 	}
 	return true

@@ -92,11 +92,15 @@ func (c *columnCopy) cast(
 				to.Append(v.Value(row))
 			default:
 				show := func() string { return fmt.Sprintf("%.40q", v.Value(row).String()) }
+				at := readoptions.Place{Line: int64(lo+row) + 1}
 				if r := results[0]; r.Misfit {
+					found.AddMismatch(i, readoptions.Mismatch{First: at, Class: readoptions.ClassOf(v.Value(row).String())})
 					found.NameType(name, cmp.Or(with.TypeName(), to.Type().String()))
 					found.misfits = append(found.misfits, castMisfit{lo + row, i, show()})
 				} else if r.Effect != "" {
-					found.Count(name, r.Effect, 1, show)
+					if change, isNew := found.Count(name, r.Effect, 1); isNew {
+						change.Example, change.First = show(), at
+					}
 				}
 				to.Append(results[0].Value)
 				rows, results = rows[1:], results[1:]
@@ -133,7 +137,7 @@ const maxProblems = 20
 func (c *columnCopy) account(chunk int, found *castChunk) (dropped []int, err error) {
 	r, first := c.report, c.accounted
 	c.accounted += int64(c.r.ChunkRows(chunk))
-	r.SQL.Add(found.Findings)
+	r.SQL.Add(found.Findings, first)
 	slices.SortStableFunc(found.misfits, func(a, b castMisfit) int { return a.row - b.row })
 	if c.o.OnMismatch == sor.MismatchSkip {
 		found.misfits = slices.CompactFunc(found.misfits, func(a, b castMisfit) bool { return a.row == b.row })

@@ -16,7 +16,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
@@ -257,50 +256,4 @@ func (l *Loader) readOptions(ctx context.Context, o Options) sor.Options {
 	o.Memory = l.Runner.Memory.Capped(exec.MemoryOf(ctx, nil).Caps())
 	o.ForTable = true
 	return l.withConverters(o.Options)
-}
-
-// Warnings returns a line for each thing that was lost when a file was read. what is the name of
-// the file.
-func Warnings(what string, r *sor.Report) []string {
-	var w []string
-	if r.Latin {
-		w = append(w, fmt.Sprintf("%s: read as Windows-1252, because the text is not UTF-8; WITH (encoding=…) names another", what))
-	}
-	for _, text := range r.TextWarnings() {
-		w = append(w, what+": "+text)
-	}
-	if r.Headers > 0 {
-		w = append(w, fmt.Sprintf("%s: the names of the columns came again, and were left out: %s", what, plan.Plural(r.Headers, "line")))
-	}
-	if r.Loose > 0 {
-		w = append(w, fmt.Sprintf("%s:%d: a quote that begins a value and does not enclose it was kept, as in %s; WITH (quote=none) keeps all quotes",
-			what, r.LooseLine, plan.Plural(r.Loose, "value")))
-	}
-	if r.Dropped > 0 {
-		w = append(w, fmt.Sprintf("%s: %s dropped", what, plan.Plural(r.Dropped, "row")))
-	}
-	for _, p := range r.Problems {
-		file := cmp.Or(p.File, what)
-		s := fmt.Sprintf("%s:%d: %s", file, p.Line, p.Reason)
-		if p.Column != "" {
-			s = fmt.Sprintf("%s:%d: column %s: %s", file, p.Line, p.Column, p.Reason)
-		}
-		w = append(w, s)
-	}
-	for i, n := range r.Mismatches {
-		if n > 0 {
-			f, all := r.Fields[i], ""
-			if r.Sampled(i) {
-				all = "WITH (sample=all) or "
-			}
-			w = append(w, fmt.Sprintf("%s: column %s: values that are not %s became NULL in %s; LOAD … %s(%s STRING) keeps them",
-				what, f.Name, cmp.Or(r.SQL.TypeNames[f.Name], r.Kinds[i].String(), f.Type.String()),
-				plan.Plural(n, "row"), all, f.Name))
-		}
-	}
-	if r.ExtraFields > 0 {
-		w = append(w, fmt.Sprintf("%s: more fields than columns in %s; the rest were dropped",
-			what, plan.Plural(r.ExtraFields, "row")))
-	}
-	return w
 }

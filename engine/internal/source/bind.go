@@ -43,11 +43,11 @@ func (s *Files) Bind(ctx context.Context, bind func() (Binding, error), run Runn
 	for round := 0; round <= bindingsPerFile*min(len(s.files), maxCountedFiles); round++ {
 		b, err := bind()
 		if !s.Provisional() {
-			return b.Plan, err
+			return s.accept(b, err)
 		}
 		if err != nil { // later rows may have what is missing
 			if !s.prune(nil, run) {
-				s.ReadWhole()
+				s.openFor(forAllRows)
 			}
 			continue
 		}
@@ -56,15 +56,19 @@ func (s *Files) Bind(ctx context.Context, bind func() (Binding, error), run Runn
 		}
 		suffices, early := run.SampleSuffices(b.Plan)
 		if suffices {
-			return b.Plan, nil
+			return s.accept(b, nil)
 		}
 		if b.ShowsTypes {
-			s.ReadWhole()
+			s.openFor(forAllRows)
 			continue
 		}
 		n := s.load(ctx, b.Plan, consumer{early: early, restarts: run.Restarts, allMembers: b.AllMembers})
 		if n == nil {
 			continue
+		}
+		s.NoteReads(b.Plan)
+		if s.stream != nil && run.Restarts {
+			s.stream.file.lost = nil // Ended counts those of all rows, which include the sample
 		}
 		if s.stream == nil || run.Materialize == nil {
 			return n, nil
@@ -74,8 +78,15 @@ func (s *Files) Bind(ctx context.Context, bind func() (Binding, error), run Runn
 			return n, err
 		}
 	}
-	s.ReadWhole()
-	b, err := bind()
+	s.openFor(forAllRows)
+	return s.accept(bind())
+}
+
+// accept returns the plan of the last binding.
+func (s *Files) accept(b Binding, err error) (plan.Node, error) {
+	if err == nil && b.Plan != nil { // a DataFrame with a cached plan has none, and no files
+		s.NoteReads(b.Plan)
+	}
 	return b.Plan, err
 }
 
@@ -85,7 +96,7 @@ func (s *Files) Describe(look func() error) (estimated bool, err error) {
 	s.openFor(forSchema)
 	err = look()
 	if err != nil && s.Provisional() { // later rows may have what is missing
-		s.ReadWhole()
+		s.openFor(forAllRows)
 		err = look()
 	}
 	return s.Provisional(), err
@@ -157,12 +168,12 @@ func (s *Files) load(ctx context.Context, n plan.Node, to consumer) plan.Node {
 func (s *Files) share(ctx context.Context, n plan.Node, to consumer) (some bool) {
 	for _, f := range s.files {
 		if t, ok := f.table.(*sample); ok && f.state.allows(asShared) && s.Cache.isLarge(t.size) && !(to.early && f.state.allows(asStream)) {
-			shared, warnings := s.Cache.shareText(ctx, t, neededColumns(n, t))
+			shared, lost := s.Cache.shareText(ctx, t, neededColumns(n, t))
 			if shared == nil {
 				f.note(notShareable)
 				continue
 			}
-			f.replace(shared, warnings)
+			f.replace(shared, lost)
 			some = true
 		}
 	}
@@ -186,7 +197,7 @@ func (s *Files) project(ctx context.Context, f *file, t *sample, n plan.Node, to
 	pays := len(cols) < len(p.fields) && (p.textBytes > largeText || !load.CachePolicyOf(ctx).AllColumns)
 	f.note(sampleUsedUp)
 	if suffices && pays {
-		f.table, f.warnings, _ = s.Cache.text(ctx, f.fileSet, p)
+		f.table, f.lost, _ = s.Cache.text(ctx, f.fileSet, p)
 	}
 }
 
@@ -255,13 +266,14 @@ func (s *Files) Ended(err error) (again bool) {
 	if st == nil {
 		return false
 	}
+	st.file.lost = st.lost
 	if err != nil {
 		st.file.shapes = st.shapes
 		st.file.note(s.failureOf(st))
 		return true
 	}
 	if st.report != nil {
-		st.file.warnings = load.Warnings(st.file.name(), st.report)
+		st.file.lost = &losses{report: st.report}
 		if st.err == nil {
 			s.entry(st).streamed.Store(true)
 		}

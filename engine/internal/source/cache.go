@@ -62,12 +62,12 @@ type cached struct {
 	set     fileSet
 	pending bool // the other columns should be loaded when the engine is idle
 
-	warnings []string      // what was lost when the file was read
-	stamp    sor.Stamp     // the file's stamp before it was read
-	settled  bool          // the file was old enough for its stamp to show every later change
-	disk     *cluster.Node // caches the unpacked columns; nil if the table is in memory
-	used     int           // number of its last use
-	usedAt   time.Time
+	lost    *losses       // what was lost when the file was read
+	stamp   sor.Stamp     // the file's stamp before it was read
+	settled bool          // the file was old enough for its stamp to show every later change
+	disk    *cluster.Node // caches the unpacked columns; nil if the table is in memory
+	used    int           // number of its last use
+	usedAt  time.Time
 }
 
 // NewCache returns a Cache that takes up to half of the memory of l. The rest is for what queries
@@ -86,11 +86,11 @@ func NewCache(l *load.Loader, temp *tempfile.Space) *Cache {
 	return c
 }
 
-// text returns the table of some text files, with all columns if some is nil, and warnings about
-// what was lost when they were read. The caller must release the table. Standard input, and any
+// text returns the table of some text files, with all columns if some is nil, and what was lost
+// when they were read. The caller must release the table. Standard input, and any
 // other pipe that this process was given, can be read only once, so later statements see the same
 // rows.
-func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table, []string, error) {
+func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table, *losses, error) {
 	path := set.path
 	stamp, err := sor.StampOf(path)
 	if err != nil {
@@ -115,8 +115,8 @@ func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table,
 	if once && f.reads > 0 && f.how != set.options() {
 		return nil, nil, fmt.Errorf("read %s: it can be read only once, and it has been read with other options", path)
 	}
-	if t, warnings, err := c.find(ctx, key, set, stamp, some != nil); t != nil || err != nil {
-		return t, warnings, err
+	if t, lost, err := c.find(ctx, key, set, stamp, some != nil); t != nil || err != nil {
+		return t, lost, err
 	}
 	if once && f.lost != nil && f.lost.SameFile(stamp) {
 		return nil, nil, fmt.Errorf("read %s: it can be read only once, and the statement that read it has failed", path)
@@ -134,7 +134,7 @@ func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table,
 		return nil, nil, err
 	}
 	if !stamp.Regular && !once { // the next writer to the pipe may write something else
-		return k.table, k.warnings, nil
+		return k.table, k.lost, nil
 	}
 	return c.add(ctx, f, k)
 }
@@ -159,7 +159,7 @@ func (c *Cache) readFile(ctx context.Context, k *cached, name string) error {
 			r, t, err = c.loader.Read(ctx, w, k.set.input(), k.set.loadOptions())
 		}
 		if err == nil {
-			k.table, k.warnings = t, load.Warnings(k.set.name(), r)
+			k.table, k.lost = t, &losses{report: r}
 		}
 		return r, t, err
 	}
@@ -273,7 +273,7 @@ func (c *Cache) unique(what string) string {
 
 // find returns the table of a file, or nil if there is none or the file has changed. With some set,
 // it may lack columns. The caller must release the table.
-func (c *Cache) find(ctx context.Context, key string, set fileSet, now sor.Stamp, some bool) (Table, []string, error) {
+func (c *Cache) find(ctx context.Context, key string, set fileSet, now sor.Stamp, some bool) (Table, *losses, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f := c.files[key]
@@ -290,7 +290,7 @@ func (c *Cache) find(ctx context.Context, key string, set fileSet, now sor.Stamp
 }
 
 // use returns the table in k. The caller must release it, and hold c.mu.
-func (c *Cache) use(ctx context.Context, k *cached, set fileSet) (Table, []string, error) {
+func (c *Cache) use(ctx context.Context, k *cached, set fileSet) (Table, *losses, error) {
 	c.uses++
 	k.used, k.usedAt = c.uses, time.Now()
 	if k.columns != nil {
@@ -301,19 +301,19 @@ func (c *Cache) use(ctx context.Context, k *cached, set fileSet) (Table, []strin
 	if err != nil {
 		return nil, nil, err
 	} else if k.some == nil {
-		return set.counted(t), k.warnings, nil
+		return set.counted(t), k.lost, nil
 	}
 	if k.pending && load.CachePolicyOf(ctx).CompleteWhenIdle {
 		c.idle.wanted.Store(true)
 	}
-	return &projected{t, set, k.some}, k.warnings, nil
+	return &projected{t, set, k.some}, k.lost, nil
 }
 
 // maxOpen is the number of files that stay open. A system allows a process some thousand.
 const maxOpen = 100
 
 // add stores k in f, and returns its table as find does.
-func (c *Cache) add(ctx context.Context, f *entry, k *cached) (Table, []string, error) {
+func (c *Cache) add(ctx context.Context, f *entry, k *cached) (Table, *losses, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if f.cached != nil {

@@ -2,7 +2,6 @@ package source
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/format"
@@ -30,7 +29,8 @@ type Files struct {
 	purpose purpose
 	stream  *stream // the stream that the last plan reads, or nil
 
-	rejects *readoptions.Rejects // see TakeRejects
+	readsAll bool                 // see ReadWhole
+	rejects  *readoptions.Rejects // see TakeRejects
 }
 
 // purpose says what a statement does with its files.
@@ -48,14 +48,16 @@ const largeText = 16 << 20
 // file is a path with options.
 type file struct {
 	fileSet
-	written         string        // the path that the statement has
-	table           Table         // nil until the binder asks for it, or asks again
-	found, warnings []string      // about the choice of the files, and about their rows
-	state           state         // how it may still be read
-	shapes          sqltype.Kinds // the kinds that a stream has found in all rows; they outlast its sample
-	snapshot        *snapshot     // nil for plain files
-	estimate        *sample       // see Files.Columns; may be nil
-	redactedName    string        // the path for warnings after Files.Redact; else ""
+	written      string          // the path that the statement has
+	table        Table           // nil until the binder asks for it, or asks again
+	found        []string        // warnings about the choice of the files
+	lost         *losses         // those of table; may be nil
+	read         map[string]bool // see Files.NoteReads; nil stands for all columns
+	state        state           // how it may still be read
+	shapes       sqltype.Kinds   // the kinds that a stream has found in all rows; they outlast its sample
+	snapshot     *snapshot       // nil for plain files
+	estimate     *sample         // see Files.Columns; may be nil
+	redactedName string          // the path for warnings after Files.Redact; else ""
 }
 
 // openFor sets the purpose of the files that are opened from now on. Those that are only partly
@@ -72,8 +74,11 @@ func (s *Files) openFor(p purpose) {
 	}
 }
 
-// ReadWhole makes Table return all rows and columns from now on.
-func (s *Files) ReadWhole() { s.openFor(forAllRows) }
+// ReadWhole makes Table return all rows and columns from now on, and Warnings cover them.
+func (s *Files) ReadWhole() {
+	s.readsAll = true
+	s.openFor(forAllRows)
+}
 
 func (f *file) provisional() bool {
 	switch f.table.(type) {
@@ -86,11 +91,11 @@ func (f *file) provisional() bool {
 // Provisional reports whether some tables lack rows or columns of their files.
 func (s *Files) Provisional() bool { return slices.ContainsFunc(s.files, (*file).provisional) }
 
-func (f *file) replace(t Table, warnings []string) {
+func (f *file) replace(t Table, lost *losses) {
 	if f.table != nil {
 		_ = f.table.Release() // releasing a table that was only read loses nothing
 	}
-	f.table, f.warnings = t, warnings
+	f.table, f.lost = t, lost
 }
 
 // Table returns a file as a table. o says how to read it, and may be nil.
@@ -137,7 +142,7 @@ func (s *Files) table(ctx context.Context, address objstore.Address, o *sor.Opti
 			if f.table, err = s.Cache.columnTable(ctx, f, nil); err != nil {
 				return nil, err
 			}
-			f.warnings = columnsOf(f.table).Warnings()
+			f.lost = &losses{types: columnsOf(f.table).Warnings()}
 		}
 		i, s.files = len(s.files), append(s.files, f)
 	}
@@ -146,7 +151,7 @@ func (s *Files) table(ctx context.Context, address objstore.Address, o *sor.Opti
 		return f.estimate, nil
 	}
 	if f.table == nil {
-		f.table, f.warnings, err = s.open(ctx, f)
+		f.table, f.lost, err = s.open(ctx, f)
 	}
 	return f.table, err
 }
@@ -168,7 +173,7 @@ func (s *Files) isSlowToRead(f *file, stamp sor.Stamp) bool {
 }
 
 // open returns as little of a text file or a snapshot as the purpose needs at first.
-func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
+func (s *Files) open(ctx context.Context, f *file) (Table, *losses, error) {
 	if f.snapshot != nil {
 		return s.openSnapshot(f)
 	}
@@ -189,8 +194,8 @@ func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
 			return t, nil, nil
 		}
 		if key, err := f.key(); err == nil && stamp.Regular && f.state.allows(asProjection) {
-			if t, warnings, err := c.find(ctx, key, f.fileSet, stamp, true); t != nil || err != nil {
-				return t, warnings, err
+			if t, lost, err := c.find(ctx, key, f.fileSet, stamp, true); t != nil || err != nil {
+				return t, lost, err
 			}
 		}
 		if !load.CachePolicyOf(ctx).AllColumns { // a workbook is too slow to read again for other columns
@@ -206,25 +211,10 @@ func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
 	if size > 0 {
 		if t := c.sample(ctx, f.fileSet, size); t != nil {
 			t.shapes = f.shapes
-			return t, t.warnings, nil
+			return t, t.lost, nil
 		}
 	}
 	return c.prunedTable(ctx, f.fileSet)
-}
-
-// Warnings returns what was lost when the files were read, and which schemas are estimates.
-func (s *Files) Warnings() (all []string) {
-	for _, f := range s.files {
-		all = append(all, f.shownWarnings()...)
-		t := f.estimate
-		if own, ok := f.table.(*sample); ok && s.purpose == forSchema {
-			t = own
-		}
-		if t != nil {
-			all = append(all, fmt.Sprintf("%s: the columns are estimated from its first %s; SUMMARIZE reads all", f.name(), plan.Plural(t.first, "row")))
-		}
-	}
-	return append(all, s.unitWarnings()...)
 }
 
 // Release releases the tables.

@@ -123,15 +123,18 @@ func (f fileSet) openSampled() (*sor.Input, error) {
 
 // prunedTable is text for files of which some may be pruned. A fault in one of those, such as
 // other names of columns, does not fail the query.
-func (c *Cache) prunedTable(ctx context.Context, f fileSet) (Table, []string, error) {
-	t, warnings, err := c.text(ctx, f, nil)
+func (c *Cache) prunedTable(ctx context.Context, f fileSet) (Table, *losses, error) {
+	t, lost, err := c.text(ctx, f, nil)
 	if err == nil || f.among == nil || ctx.Err() != nil {
-		return t, warnings, err
+		return t, lost, err
 	}
 	why := fmt.Sprintf("%s: the columns and their types are only those of the files that the query needs: %v", f.name(), err)
 	f.among = nil
-	t, warnings, err = c.text(ctx, f, nil)
-	return t, append([]string{why}, warnings...), err
+	t, lost, err = c.text(ctx, f, nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	return t, &losses{texts: []string{why}, report: lost.report}, nil
 }
 
 // declarationIn returns what a load of f declares for a column of t, which stands for f.

@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
@@ -48,19 +47,15 @@ type redactedError struct {
 func (e *redactedError) Error() string { return e.file + " cannot be read; " + detailsHidden }
 func (e *redactedError) Unwrap() error { return e.cause }
 
-var droppedRows = match.Regexp(`^[\d,]+ rows? dropped$`)
-
-// shownWarnings returns the warnings of f. After Redact, these tell only how many rows are missing.
-func (f *file) shownWarnings() []string {
-	all := slices.Concat(f.found, f.warnings)
+// redacted returns the warnings of f to show. After Redact, these tell only how many rows are
+// missing.
+func (f *file) redacted(all []string) []string {
 	if f.redactedName == "" || len(all) == 0 {
 		return all
 	}
 	summary := "reading it gave warnings"
-	for _, w := range all {
-		if text := strings.TrimPrefix(w, f.name()+": "); droppedRows().MatchString(text) {
-			summary = text
-		}
+	if l := f.lost; l != nil && l.report != nil && !l.isSample && l.report.Dropped > 0 {
+		summary = plan.Plural(l.report.Dropped, "row") + " dropped"
 	}
 	return []string{f.redactedName + ": " + summary + "; " + detailsHidden}
 }

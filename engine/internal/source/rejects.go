@@ -8,7 +8,7 @@ import (
 )
 
 // readWithRejects reads all of f for this statement alone, since the cache has no rejected rows.
-func (s *Files) readWithRejects(ctx context.Context, f *file) (Table, []string, error) {
+func (s *Files) readWithRejects(ctx context.Context, f *file) (Table, *losses, error) {
 	stamp, err := sor.StampOf(f.path)
 	if err != nil {
 		return nil, nil, err
@@ -19,7 +19,7 @@ func (s *Files) readWithRejects(ctx context.Context, f *file) (Table, []string, 
 		return nil, nil, err
 	}
 	s.rejects = o.SQL.Hooks.Rejects
-	return k.table, k.warnings, nil
+	return k.table, k.lost, nil
 }
 
 // TakeRejects returns the rejected rows of the file that Table has just read, or nil.

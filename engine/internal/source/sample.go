@@ -31,8 +31,8 @@ var errSchemaChanged = errors.New("the first rows of the file are not like the o
 type sample struct {
 	*cluster.Table
 	*sampled
-	shapes   sqltype.Kinds // see checkShapes
-	warnings []string      // about the sheet of a workbook
+	shapes sqltype.Kinds // see checkShapes
+	lost   *losses
 }
 
 // Traits tells the binder that the files have more rows.
@@ -94,9 +94,7 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	if fileformat.Uncompressed(name) != name {
 		s.textBytes *= 4
 	}
-	shown := &sor.Report{Fields: report.Fields, Sheets: report.Sheets, Doubts: report.Doubts, Altered: report.Altered}
-	shown.SQL = report.SQL
-	return &sample{Table: t, sampled: s, warnings: load.Warnings(f.name(), shown)}
+	return &sample{Table: t, sampled: s, lost: &losses{report: report, isSample: true}}
 }
 
 // sameKind reports whether a reader's kinds are the same. The order of dates is not up to it, and

@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -72,9 +71,9 @@ func (c *Cache) layoutOf(ctx context.Context, s *sample, version uint64, all boo
 	return l
 }
 
-// shareText returns a table with some columns of the files of a sample, and their warnings. It
+// shareText returns a table with some columns of the files of a sample, and their losses. It
 // returns nil if one node must read them, which will also report any error.
-func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTable, []string) {
+func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTable, *losses) {
 	key, _ := s.key() // the sample has had one
 	known, version := &c.entry(key).layout, versionOf(s.path, nil)
 	l := known.Load()
@@ -90,7 +89,7 @@ func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTabl
 			t.decideKinds(s, l.report)
 			report := *l.report
 			report.Suspects = t.suspects
-			return t, load.Warnings(s.name(), &report)
+			return t, &losses{report: &report}
 		case errors.Is(err, sor.ErrWider) && l.schema.First:
 			l = c.layoutOf(ctx, s, version, true)
 		case !errors.Is(err, cluster.ErrUnavailable):

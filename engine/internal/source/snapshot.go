@@ -28,22 +28,22 @@ type snapshot struct {
 const describedFiles = 256
 
 // openSnapshot returns the schema of the table f, or the files that the purpose needs.
-func (s *Files) openSnapshot(f *file) (Table, []string, error) {
+func (s *Files) openSnapshot(f *file) (Table, *losses, error) {
 	snap := f.snapshot
 	if s.purpose == forQuery && !snap.planned || s.purpose == forSchema && snap.Count() > describedFiles {
 		return newSummaryTable(f), nil, nil
 	}
 	if snap.limit > 0 { // the first file often has enough rows
-		t, warnings, err := s.openSelection(f, lakehouse.Choice{{1}})
+		t, lost, err := s.openSelection(f, lakehouse.Choice{{1}})
 		if err != nil || t.Rows() >= snap.limit {
-			return t, warnings, err
+			return t, lost, err
 		}
 		_ = t.Release() // releasing a table that was only read loses nothing
 	}
 	return s.openSelection(f, snap.filter)
 }
 
-func (s *Files) openSelection(f *file, filter lakehouse.Filter) (Table, []string, error) {
+func (s *Files) openSelection(f *file, filter lakehouse.Filter) (Table, *losses, error) {
 	files, err := f.snapshot.Select(f.snapshot.ctx, filter)
 	if err != nil {
 		return nil, nil, err
@@ -52,7 +52,7 @@ func (s *Files) openSelection(f *file, filter lakehouse.Filter) (Table, []string
 	if err != nil {
 		return nil, nil, err
 	}
-	return t, columnsOf(t).Warnings(), nil
+	return t, &losses{types: columnsOf(t).Warnings()}, nil
 }
 
 // plan notes what n needs of t. n is nil if the query could not be bound.

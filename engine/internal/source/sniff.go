@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
@@ -22,7 +21,7 @@ type sniffed struct {
 func (s *sniffed) Dialect() *readoptions.Dialect { return s.dialect }
 
 // sniff reads the beginning of the first of some files.
-func (c *Cache) sniff(ctx context.Context, f fileSet) (Table, []string, error) {
+func (c *Cache) sniff(ctx context.Context, f fileSet) (Table, *losses, error) {
 	if paths := sor.Files(f.path); len(paths) > 1 {
 		f.some = paths[:1]
 	}
@@ -43,5 +42,5 @@ func (c *Cache) sniff(ctx context.Context, f fileSet) (Table, []string, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	return &sniffed{t, report.Dialect}, load.Warnings(f.name(), &sor.Report{Doubts: report.Doubts}), nil
+	return &sniffed{t, report.Dialect}, &losses{report: &sor.Report{Doubts: report.Doubts}}, nil
 }

@@ -60,7 +60,7 @@ func (pl *planner) FirstValue(call string, v column.Value) column.Value {
 // of a file while they are read. run must leave the tables to its caller.
 func (s *statement) streamingFiles(run func() (*Result, error)) (*Result, error) {
 	s.restarts = true
-	defer func() { Warn(s.ctx, s.planner.tables.files.Warnings()...) }()
+	defer s.warnOfFiles()
 	return s.retry(s.fileNeedsRerun, run)
 }
 

@@ -178,6 +178,7 @@ func (pl *planner) Materialize(ctx context.Context, n plan.Node) (plan.Node, err
 	if pl.tables.files.Provisional() {
 		return nil, errProvisional
 	}
+	pl.tables.files.NoteReads(n)
 	return pl.materializeResult(ctx, n)
 }
 

@@ -41,6 +41,6 @@ func (s *statement) loadInput(st *syntax.Load, name string, in load.Input, subse
 	r.Affected, r.Loaded = report.Rows, report
 	s.warnOfFewReplicas(st.Table.Name)
 	Warn(s.ctx, warnings...)
-	Warn(s.ctx, load.Warnings(objstore.Name(st.Path.Name), report)...)
+	Warn(s.ctx, s.loadWarnings(st, name, objstore.Name(st.Path.Name), report)...)
 	return r, nil
 }

@@ -189,7 +189,7 @@ func (l *fileLoad) read(tx *cluster.Tx, name string, f load.Listed) (t loadTally
 	} else if st.Once && report.Rows == 0 && report.Dropped > 0 {
 		return t, errAllDropped(report)
 	}
-	t.files, t.rows, t.warnings = 1, report.Rows, append(warnings, load.Warnings(f.Name, report)...)
+	t.files, t.rows, t.warnings = 1, report.Rows, append(warnings, l.loadWarnings(&st, name, f.Name, report)...)
 	return t, nil
 }
 

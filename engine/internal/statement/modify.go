@@ -272,7 +272,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		return nil, err
 	}
 	Warn(m.ctx, b.Warnings...)
-	Warn(m.ctx, m.planner.tables.files.Warnings()...)
+	m.warnOfFiles()
 	m.Changes = b.Changes
 	if m.w == nil && m.Width > 0 {
 		if err := m.openWriter(); err != nil {

@@ -105,7 +105,7 @@ func (s *statement) bindRefresh(name string, q *refreshQuery) error {
 		return inStoredSQL("materialized view "+name, err)
 	}
 	Warn(s.ctx, b.Warnings...)
-	Warn(s.ctx, s.planner.tables.files.Warnings()...)
+	s.warnOfFiles()
 	q.plan = b.Plan
 	return nil
 }

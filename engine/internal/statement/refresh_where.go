@@ -122,7 +122,7 @@ func (s *statement) findOutdated(tx *cluster.Tx, name string, st *syntax.Change)
 		return nil, err
 	}
 	Warn(s.ctx, b.Warnings...)
-	Warn(s.ctx, s.planner.tables.files.Warnings()...)
+	s.warnOfFiles()
 	m.Changes = b.Changes
 	where := b.Plan.Inputs()[0].(*plan.Filter)
 	if where.Cond, err = plan.Map(where.Cond, s.materializeSubquery); err != nil {

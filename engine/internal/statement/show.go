@@ -39,7 +39,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 		}
 		n := b.Plan
 		Warn(s.ctx, b.Warnings...)
-		Warn(s.ctx, s.planner.tables.files.Warnings()...)
+		s.warnOfFiles()
 		var rows [][]any
 		kinds := plan.Kinds(n)
 		for i, f := range n.Fields() {
@@ -62,7 +62,7 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 		return nil, err
 	}
 	if estimated {
-		Warn(s.ctx, s.planner.tables.files.Warnings()...)
+		s.warnOfFiles()
 	}
 	source, _ := n.(*plan.Scan)
 	scan := source != nil && source.Table == t

@@ -86,6 +86,7 @@ func (pl *planner) Summarize(ctx context.Context, n plan.Node, columns []sql.Des
 		pl.mode = describing
 		defer func() { pl.mode = planning }()
 	}
+	pl.tables.files.NoteReads(n)
 	rows, err := pl.summaryRows(ctx, n, true)
 	types := plan.SchemaOf(n)
 	for i, row := range rows {

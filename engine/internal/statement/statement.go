@@ -345,7 +345,7 @@ func (s *statement) bindWithWarnings(q *syntax.Query) (*sql.Bound, error) {
 	b, err := s.bindTables(q)
 	if err == nil {
 		Warn(s.ctx, b.Warnings...)
-		Warn(s.ctx, s.planner.tables.files.Warnings()...)
+		s.warnOfFiles()
 	}
 	return b, err
 }

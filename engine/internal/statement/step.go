@@ -88,6 +88,7 @@ func (pl *planner) Values(ctx context.Context, n plan.Node) (values []column.Val
 		pl.mode = describing
 		defer func() { pl.mode = planning }()
 	}
+	pl.tables.files.NoteReads(n)
 	lowered, wide := lower.Results(n)
 	st, err := pl.newStep(ctx, lowered)
 	if err != nil {

@@ -4,12 +4,18 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/sor"
 )
 
 // warningsKey is the key of a context's *warnings.
@@ -92,4 +98,42 @@ func (s *statement) warnOfFewReplicas(table string) {
 		Warn(s.ctx, fmt.Sprintf("%s has copies on %s instead of %d: there are no more nodes",
 			table, plan.Plural(int64(live), "node"), want))
 	}
+}
+
+// warnOfFiles warns of what was lost in the files that the queries of s have read.
+func (s *statement) warnOfFiles() { Warn(s.ctx, s.planner.tables.files.Warnings(s.quoteIfNeeded)...) }
+
+// loadWarnings returns the warnings about a file that a LOAD has read into a stored table.
+func (s *statement) loadWarnings(st *syntax.Load, table, file string, r *sor.Report) []string {
+	quote := s.quoteIfNeeded
+	if st.Append {
+		quote = func(column string) string { return s.quoteIfNeeded(s.spellingIn(table, column)) }
+	}
+	return r.WarningsFor(readoptions.Statement{
+		File: file, Table: names.Quote(st.Table.Name, s.quoteIfNeeded), Appends: st.Append,
+		HasList: st.Options.Columns != nil && st.Options.Types == nil, QuoteName: quote,
+	})
+}
+
+// spellingIn returns the name that a table has for a column of a file, which may differ in case.
+func (s *statement) spellingIn(table, column string) string {
+	t, err := s.peek(table)
+	if err != nil { // it was dropped after the load
+		return column
+	}
+	defer t.Release()
+	all := sqltype.FieldNames(t.Fields())
+	i := slices.IndexFunc(all, func(name string) bool { return strings.EqualFold(name, column) })
+	if i < 0 || slices.Contains(all, column) {
+		return column
+	}
+	return all[i]
+}
+
+// quoteIfNeeded returns a name for the SQL of the session, in quotes only if it may need them.
+func (s *statement) quoteIfNeeded(name string) string {
+	if syntax.Postgres.QuoteName(name) == name {
+		return name
+	}
+	return s.session.Settings().Dialect.QuoteName(name)
 }

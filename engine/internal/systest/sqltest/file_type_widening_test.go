@@ -49,8 +49,8 @@ func TestASampleDecidesOnTypes(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	path := WriteFile(t, "t.sor", zerosThen("<5>", "<7>"))
 	for stmt, want := range map[string]string{
-		"LOAD '" + path + "' INTO a WITH (sample=500)":       "LOAD … WITH (sample=all) or (c0 STRING) keeps them",
-		"LOAD '" + path + "' INTO b (x BOOL)":                "LOAD … (x STRING) keeps them",
+		"LOAD '" + path + "' INTO a WITH (sample=500)":       "LOAD … WITH (sample=all) keeps them",
+		"LOAD '" + path + "' INTO b (x BOOL)":                "x BIGINT in the list of columns keeps them",
 		"LOAD '" + path + "' INTO c WITH (sample=601)":       "",
 		"LOAD '" + path + "' INTO d (x) WITH (sample = all)": "",
 	} {

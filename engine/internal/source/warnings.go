@@ -1,0 +1,89 @@
+package source
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/sor"
+)
+
+// losses is what was lost when the table of a file was made. Each statement puts the part that
+// concerns it into words. Statements share it, so it never changes.
+type losses struct {
+	texts    []string    // about the file as a whole
+	types    []string    // see load.ColumnFile.Warnings
+	report   *sor.Report // nil for Parquet and Arrow
+	isSample bool        // the report is that of the first rows
+}
+
+// warnings returns the lines for a statement. l may be nil.
+func (l *losses) warnings(s readoptions.Statement) []string {
+	if l == nil {
+		return nil
+	}
+	all := slices.Clone(l.texts)
+	for _, w := range l.types {
+		if s.Columns == nil || namesOneOf(w, s.Columns) {
+			all = append(all, w)
+		}
+	}
+	if l.report == nil {
+		return all
+	}
+	s.IsSample = l.isSample
+	return append(all, l.report.WarningsFor(s)...)
+}
+
+func namesOneOf(warning string, columns map[string]bool) bool {
+	for name := range columns {
+		if strings.Contains(warning, ": column "+name+": ") {
+			return true
+		}
+	}
+	return false
+}
+
+// NoteReads notes which columns of the files a bound plan reads. Warnings leaves out the others.
+// Bind does that for the plan of a query, but not for those that run while it is bound.
+func (s *Files) NoteReads(n plan.Node) {
+	for _, f := range s.files {
+		isStreamed := s.stream != nil && s.stream.file == f
+		if f.table == nil || !isStreamed && f.lost.warnings(readoptions.Statement{File: f.name()}) == nil {
+			continue // the analysis takes as long as a small query
+		}
+		cols, scans := plan.ReadColumns(n, f.table)
+		if scans > 0 && f.read == nil {
+			f.read = map[string]bool{}
+		}
+		for col, field := range f.table.Fields() {
+			if _, found := slices.BinarySearch(cols, col); found {
+				f.read[field.Name] = true
+			}
+		}
+	}
+}
+
+// Warnings returns what was lost when the files were read, and which schemas are estimates.
+// quoteName writes the name of a column in advice.
+func (s *Files) Warnings(quoteName func(string) string) (all []string) {
+	for _, f := range s.files {
+		o := f.loadOptions()
+		query := readoptions.Statement{File: f.name(), HasList: o.Columns != nil && o.Types == nil, QuoteName: quoteName}
+		if !s.readsAll {
+			query.Columns = f.read
+		}
+		all = append(all, f.redacted(slices.Concat(f.found, f.lost.warnings(query)))...)
+		t := f.estimate
+		if own, ok := f.table.(*sample); ok && s.purpose == forSchema {
+			t = own
+		}
+		if t != nil {
+			all = append(all, fmt.Sprintf("%s: the columns are estimated from its first %s; SUMMARIZE reads all",
+				f.name(), plan.Plural(t.first, "row")))
+		}
+	}
+	return append(all, s.unitWarnings()...)
+}
