@@ -51,6 +51,7 @@ func dotCommands() []dotCommand {
 		{"tables", "[PATTERN]", "list the tables", (*shell).dotTables},
 		{"timer", "on|off", "show how long each statement takes", (*shell).dotTimer},
 		{"vertical", "on|off", "show each value on its own line, as \\G does", (*shell).dotVertical},
+		{"warnings", "", "list all of the latest warnings", (*shell).dotWarnings},
 		{"watch", "SECONDS", "run the last statement again and again, until Ctrl-C", (*shell).dotWatch},
 		{"width", "[N ...]", "widths of the first columns of tables; 0: what they need", (*shell).dotWidth},
 	}
@@ -119,6 +120,9 @@ func (sh *shell) runDot(ctx context.Context, line string) error {
 // findDotCommand finds a command by its name or an unambiguous prefix of it.
 func findDotCommand(name string) (dotCommand, error) {
 	name = strings.ToLower(name)
+	if name == "wa" { // scripts older than .warnings may have it
+		name = "watch"
+	}
 	var found, all []string
 	var command dotCommand
 	for _, c := range dotCommands() {

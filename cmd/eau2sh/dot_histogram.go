@@ -68,9 +68,7 @@ func (sh *shell) histogram(ctx context.Context, source string) (*list, error) {
 		return nil, err
 	}
 	d, err := p.Distribution(ctx, st, histogramBins)
-	for _, warning := range slices.Compact(slices.Sorted(slices.Values(warnings))) {
-		sh.note("warning: " + warning)
-	}
+	sh.warn(slices.Compact(slices.Sorted(slices.Values(warnings))))
 	if d.Kind == "sampled" {
 		sh.note("these are the most frequent values of a sample; the counts are of all rows")
 	}

@@ -124,6 +124,7 @@ func (sh *shell) runEntered(stmts []statement) {
 	if in, ok := sh.env.stdin.(*os.File); ok && !stmts[0].dot {
 		defer muteTerminal(int(in.Fd()))()
 	}
+	sh.warnings.isStale = true
 	sh.runAll(ctx, stmts, "")
 }
 

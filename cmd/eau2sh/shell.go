@@ -43,6 +43,7 @@ type shell struct {
 	once     string  // the argument of .once, which gets the next result, or ""
 	whole    bool    // show all of the next result, whatever its size
 	last     statement
+	warnings warningLog
 	splitter engine.Splitter // has the dialect of the next statement
 	read     map[string]bool // files that statements have used as tables
 	depth    int             // number of .read commands that run, each inside another
@@ -231,9 +232,7 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 	if message := rows.Message(); message != "" && !sh.quiet {
 		sh.note(message)
 	}
-	for _, warning := range rows.Warnings() {
-		sh.note("warning: " + warning)
-	}
+	sh.warn(rows.Warnings())
 	if sh.settings.timing {
 		took := fmt.Sprintf("%v, %s", roundDuration(time.Since(start)), plural(seen.rows, "row"))
 		if !seen.paged.IsZero() { // the rest is the user's time
