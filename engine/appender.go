@@ -64,7 +64,7 @@ func NewAppender[T any](ctx context.Context, q Querier, table string) (*Appender
 		return nil, refine(ctx, fmt.Errorf("append to %s: %w", table, err))
 	}
 	a.losses = new(loss.Tally)
-	a.batcher.Losses = a.losses
+	a.batcher.Losses, into.Losses = a.losses, a.losses
 	into.Table, into.Absolute = table, target.Absolute
 	tx := &conn.tx
 	if a.tx == 0 { // the statement must not join a later transaction

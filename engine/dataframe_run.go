@@ -38,6 +38,7 @@ func (d *DataFrame) Schema(ctx context.Context) ([]ColumnInfo, error) {
 	if err != nil {
 		return nil, err
 	}
+	rows.inside().IsProbe = true
 	columns := make([]ColumnInfo, len(rows.Columns()))
 	for i, c := range rows.Columns() {
 		columns[i] = ColumnInfo{c.Name, rows.declaredType(i)}
@@ -266,6 +267,7 @@ func describeQuery(ctx context.Context, q Querier, source *frame.Query) (names [
 	if err != nil {
 		return nil, innerError(err)
 	}
+	rows.inside().IsProbe = true
 	for rows.Next() {
 		names = append(names, rows.Value(0).Str)
 	}
@@ -278,6 +280,7 @@ func emptyResult(ctx context.Context, q Querier, source *frame.Query, clause str
 	if err != nil {
 		return sqltype.Schema{}, innerError(err)
 	}
+	rows.inside().IsProbe = true
 	schema := rows.inside().Schema
 	_, err = Finish(rows, nil)
 	return schema, innerError(err)

@@ -33,10 +33,19 @@ func (e *Engine) storedTable(name string) *DataFrame { return e.Table(names.Abso
 func FromTable(q Querier, name string) *DataFrame { return &DataFrame{last: frame.Table(q, name)} }
 
 // FromFile returns the rows of a file, directory, pattern or URL, as SELECT * FROM 'path' does.
-// columns, if there are any, are new names for its first columns. For options, use FromSQL with
-// read_csv and its like. A client sends the files each time that it runs.
+// columns, if there are any, are new names for its first columns. [DataFrame.Option] says how to
+// read it. A client sends the files each time that it runs.
 func FromFile(q Querier, path string, columns ...string) *DataFrame {
 	return &DataFrame{last: frame.File(q, path, slices.Clone(columns))}
+}
+
+// Option reads the files of d with an option of read_csv and its like; see docs/formats.md. It must
+// follow FromFile, FromReader, FromFS or another Option. This makes an error of a malformed row,
+// which is otherwise dropped with a warning:
+//
+//	engine.FromReader(eng, r, "events.jsonl").Option("on_error", "fail")
+func (d *DataFrame) Option(name, value string) *DataFrame {
+	return d.then(d.step().Option(name, value))
 }
 
 // FromSQL returns the rows of a SELECT. Its arguments are those of Query, or DataFrames of q, which

@@ -35,8 +35,10 @@ type Options struct {
 	// quarters of it. 0 is 70 % of what the machine, its container or GOMEMLIMIT allows, or less in
 	// a machine or container of under 2 GiB.
 	Memory  int64
-	Threads int          // workers per statement; 0 is one per core
-	Logger  *slog.Logger // nil logs nothing
+	Threads int // workers per statement; 0 is one per core
+	// Logger gets events of the engine, and each warning of this program's statements, but not of
+	// those of a node's clients. nil logs nothing.
+	Logger *slog.Logger
 
 	// TempDir is the directory for temporary files: rows that spill from Memory, and copies of
 	// streams. "" is Dir if that can be written, and else the system's directory for temporary files.
@@ -88,6 +90,8 @@ type StatementInfo struct {
 	Kind   string
 	Rows   int64 // returned or written; 0 for a DataFrame that folds them
 	Memory int64 // peak bytes of Options.Memory that its operators used on this node
+	// Warnings has those of Rows.Warnings with line breaks between them, or is "".
+	Warnings string
 }
 
 // watcher returns what calls the hooks, or nil if there are none.

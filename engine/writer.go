@@ -36,7 +36,7 @@ type TableWriter struct {
 	row     []column.Value    // the next
 	targets []*govalue.Target // one for each column, from the first rows on
 	losses  loss.Tally
-	lost    []string // the warnings of losses, after Commit
+	lost    []string // a client's warnings of losses, after Commit
 	err     error    // the first, which is that of Commit, too
 	done    bool
 }
@@ -224,14 +224,18 @@ func (w *TableWriter) Commit(ctx context.Context) error {
 	if w.done {
 		return w.err
 	}
+	for i, t := range w.targets {
+		t.Report(&w.losses, w.columns[i].Name)
+	}
+	if local, ok := w.w.(*statement.LocalSink); ok {
+		statement.Warn(local.Context, w.losses.Warnings()...)
+	} else {
+		w.lost = w.losses.Warnings()
+	}
 	err := w.err
 	if err == nil {
 		err = refine(ctx, w.w.Commit(ctx))
 	}
-	for i, t := range w.targets {
-		t.Report(&w.losses, w.columns[i].Name)
-	}
-	w.lost = w.losses.Warnings()
 	return errors.Join(err, w.finish(errWritten, err))
 }
 

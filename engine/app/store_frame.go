@@ -108,7 +108,7 @@ func (s *Store) putFrame(ctx context.Context, k Key, d *engine.DataFrame) error 
 	return errors.Join(err, s.dropFrame(ctx, own))
 }
 
-// saveFrame stores the rows of d in a new table, and logs the warnings.
+// saveFrame stores the rows of d in a new table.
 func (s *Store) saveFrame(ctx context.Context, k Key, d *engine.DataFrame) (v frameValue, _ error) {
 	e := s.run.engine
 	code := statement.Inside.Arg(d).(*syntax.GoCode)
@@ -120,10 +120,7 @@ func (s *Store) saveFrame(ctx context.Context, k Key, d *engine.DataFrame) (v fr
 		return v, errors.New("the DataFrame must be one of Node.Engine, and not of a session or a transaction")
 	}
 	v.table = s.newTableName(k)
-	r, err := e.Exec(ctx, "CREATE TABLE "+frame.TableName(names.Absolute(v.table))+" AS FROM $1", code)
-	for _, warning := range r.Warnings {
-		statement.Inside.Core(e).Logger.Warn(warning, "key", k.Name)
-	}
+	_, err := e.Exec(ctx, "CREATE TABLE "+frame.TableName(names.Absolute(v.table))+" AS FROM $1", code)
 	return v, err
 }
 

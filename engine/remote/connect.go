@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"strings"
 	"sync"
@@ -36,6 +37,8 @@ type ConnectOptions struct {
 	User, Password string
 
 	Dial func(ctx context.Context, addr string) (net.Conn, error) // nil connects over TCP
+
+	Logger *slog.Logger // gets each warning of a statement, DataFrame or Load; nil logs nothing
 }
 
 // ServerTLS returns the TLS configuration of a node, from the files with its certificate and key.
@@ -216,6 +219,7 @@ func (c *Client) Query(ctx context.Context, text string, args ...any) (*engine.R
 	if err != nil {
 		return nil, statement.Inside.Error(err)
 	}
+	r.LogWarnings(ctx, c.options.Logger)
 	return statement.Inside.Rows(r).(*engine.Rows), nil
 }
 

@@ -1,13 +1,10 @@
 package frame
 
 import (
-	"fmt"
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/names"
 )
 
@@ -32,21 +29,9 @@ func SortedTable(owner any, name string) *Step {
 	}}
 }
 
-// File reads a file, and gives names to its first columns.
-func File(owner any, path string, first []string) *Step {
-	return &Step{owner, "FromFile", func(w *writer) {
-		w.print("SELECT * FROM ", Value(path))
-		all := w.describeFiles(path)
-		if copy(all, first) < len(first) {
-			w.fail(fmt.Errorf("%d names for %s", len(first), plan.Plural(int64(len(all)), "column")))
-		}
-		w.rename(all)
-	}}
-}
-
 // SQL reads the rows of a query, which comes from Text.
 func SQL(owner any, query Expr) *Step {
-	return &Step{owner, "FromSQL", func(w *writer) {
+	return &Step{owner: owner, method: "FromSQL", write: func(w *writer) {
 		w.print(query)
 		w.rename(w.describe())
 	}}
@@ -54,13 +39,13 @@ func SQL(owner any, query Expr) *Step {
 
 // GoRows reads the rows that open returns.
 func GoRows(owner any, method string, open func() (*sql.GoRows, error)) *Step {
-	return &Step{owner, method, func(w *writer) {
+	return &Step{owner: owner, method: method, write: func(w *writer) {
 		rows, err := open()
 		if err != nil {
 			w.fail(err)
 			return
 		}
-		w.goSource(rows)
+		w.print("SELECT * FROM ", goSource(method, rows))
 		all := make([]string, len(rows.Schema.Columns))
 		for i, c := range rows.Schema.Columns {
 			all[i] = c.Name
@@ -69,27 +54,7 @@ func GoRows(owner any, method string, open func() (*sql.GoRows, error)) *Step {
 	}}
 }
 
-// GoFiles reads files of the program, or fails with err if that is not nil.
-func GoFiles(owner any, method string, files *sql.GoFiles, err error) *Step {
-	return &Step{owner, method, func(w *writer) {
-		w.fail(err)
-		w.goSource(files)
-		w.rename(w.describeFiles(files.Pattern))
-	}}
-}
-
-func (w *writer) goSource(v any) {
-	w.print("SELECT * FROM ", Value(&syntax.GoCode{What: w.method, Value: v, IsFrame: true}))
-}
-
-// describeFiles is describe for a query of the files at a path.
-func (w *writer) describeFiles(path string) []string {
-	format := fileformat.OfName(path)
-	if w.FileColumns == nil || format == fileformat.CSV || format == fileformat.TSV {
-		return w.describe()
-	}
-	usual := w.Columns
-	w.Columns = w.FileColumns
-	defer func() { w.Columns = usual }()
-	return w.describe()
+// goSource returns the parameter that stands for rows or files of the program.
+func goSource(method string, v any) Expr {
+	return Value(&syntax.GoCode{What: method, Value: v, IsFrame: true})
 }

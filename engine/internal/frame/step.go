@@ -14,6 +14,7 @@ type Step struct {
 	owner  any
 	method string // errors name this method
 	write  func(*writer)
+	files  *fileSource // nil unless the step reads files
 }
 
 // Owner returns what runs the first source of s, or nil. All its sources must have the same.
@@ -26,7 +27,7 @@ func (s *Step) Owner() any {
 
 // then returns a step that reads s. It has the same columns, unless write sets others.
 func (s *Step) then(method string, write func(w *writer, in *cte)) *Step {
-	return &Step{s.Owner(), method, func(w *writer) {
+	return &Step{owner: s.Owner(), method: method, write: func(w *writer) {
 		in := w.read(s)
 		if w.err == nil {
 			w.columns = in.columns

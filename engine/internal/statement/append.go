@@ -3,12 +3,14 @@ package statement
 import (
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
@@ -37,6 +39,8 @@ type AppendColumns struct {
 	Cast      []int                   // the indexes of the columns that the statement converts
 	Yields    bool                    // see Ingest
 	Conformed map[string]sqltype.Type // see Ingest; a node does not take a client's word for it
+	// Losses has those of the appender. A statement of this process takes them after the last row.
+	Losses *loss.Tally `json:"-"`
 }
 
 // NextRows returns rows in the storage types of their columns, or io.EOF. They are valid until the
@@ -142,7 +146,13 @@ func (s *Session) ParseAppend(into AppendColumns, next NextRows) (*Ingest, strin
 				return nil, fmt.Errorf("the columns of %s have changed since the appender was made", into.Table)
 			}
 		}
-		return func() (*vector.Batch, error) { return next(ctx) }, nil
+		return func() (*vector.Batch, error) {
+			b, err := next(ctx)
+			if err == io.EOF {
+				Warn(ctx, into.Losses.Warnings()...)
+			}
+			return b, err
+		}, nil
 	}
 	return &Ingest{
 		CopyStream: parsed, Append: true, Open: open,

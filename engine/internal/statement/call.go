@@ -27,7 +27,7 @@ func (c *call) Properties() syntax.Properties {
 func (s *Session) runCall(ctx context.Context, c *call) (*Result, error) {
 	own := *s
 	own.Tx, own.inCall = nil, true
-	return s.core.watched(Trusted(ctx), c.kind, c.table, func(ctx context.Context) (*Result, error) {
+	return s.watched(Trusted(ctx), c.kind, c.table, func(ctx context.Context) (*Result, error) {
 		return s.core.run(ctx, &own, c, c.kind+" "+names.Show(c.table), nil)
 	})
 }
@@ -54,7 +54,8 @@ func (c *Core) Load(ctx context.Context, st *syntax.Load) (*Result, error) {
 			return nil, err
 		}
 		s.warnOfFewReplicas(st.Table.Name)
-		return &Result{Affected: report.Rows, Loaded: report, Warnings: warnings}, nil
+		ofLoaded := s.loadWarnings(st, st.Table.Name, in.Name, report)
+		return &Result{Affected: report.Rows, Loaded: report, Warnings: warnings, ofLoaded: ofLoaded}, nil
 	}
 	return c.programSession().runCall(ctx, &call{kind: "Load", table: st.Table.Name, run: run})
 }
@@ -68,24 +69,18 @@ func (c *Core) LoadLines(ctx context.Context, table string, paths []string) erro
 		}
 		return &Result{Affected: rows}, nil
 	}
-	return c.runAndLog(ctx, &call{kind: "Load", table: table, run: run})
+	return c.runForError(ctx, &call{kind: "Load", table: table, run: run})
 }
 
 // Drop is Engine.Drop.
 func (c *Core) Drop(ctx context.Context, table string) error {
 	st := &syntax.Drop{Names: []syntax.Ref{{Name: table, Pos: -1}}, Cascade: true, Exact: true}
 	run := func(s *statement) (*Result, error) { return s.dispatch(st) }
-	return c.runAndLog(ctx, &call{kind: "Drop", table: table, retryable: true, run: run})
+	return c.runForError(ctx, &call{kind: "Drop", table: table, retryable: true, run: run})
 }
 
-// runAndLog runs the call of a method that cannot return warnings, and logs them.
-func (c *Core) runAndLog(ctx context.Context, st *call) error {
-	r, err := c.programSession().runCall(ctx, st)
-	if err != nil {
-		return err
-	}
-	for _, warning := range r.Warnings {
-		c.Logger.Warn(warning)
-	}
-	return nil
+// runForError runs the call of a method that returns only an error.
+func (c *Core) runForError(ctx context.Context, st *call) error {
+	_, err := c.programSession().runCall(ctx, st)
+	return err
 }

@@ -50,7 +50,7 @@ func (s *Session) RunFrame(
 	f := &frameQuery{last: last}
 	st := around(&syntax.Query{Tokens: new(syntax.Tokens), Frame: f})
 	f.stores = st.Properties().Access != syntax.ReadsTables
-	return s.core.watched(ctx, frameKind, frameText, func(ctx context.Context) (*Result, error) {
+	return s.watched(ctx, frameKind, frameText, func(ctx context.Context) (*Result, error) {
 		r, err := s.core.run(ctx, s, st, frameText, nil)
 		if err != nil {
 			return nil, f.locate(err)

@@ -12,7 +12,7 @@ import (
 func (s *Session) InsertFrame(ctx context.Context, insert string, last *frame.Step, standard bool) (*Result, error) {
 	rows := FrameArgument{Last: last, Standard: standard, Session: s, IsStored: true}
 	args := []syntax.Arg{{Code: &syntax.GoCode{What: frameText, Value: rows, IsFrame: true}}}
-	return s.core.watched(ctx, frameKind, frameText, func(ctx context.Context) (*Result, error) {
+	return s.watched(ctx, frameKind, frameText, func(ctx context.Context) (*Result, error) {
 		st, release, err := Parse(ctx, nil, s.Settings().Dialect, insert+"FROM $1", args)
 		defer release()
 		if err != nil {

@@ -30,6 +30,11 @@ type Result struct {
 	Loaded   *sor.Report   // the report of a LOAD
 	Warnings []string      // about dropped rows and lost values; complete after the last row
 
+	// IsProbe means that the statement only finds the columns for another, which has the warnings.
+	IsProbe  bool
+	logged   int      // the number of first Warnings that Open has logged
+	ofLoaded []string // the warnings about Loaded, if Warnings leaves them out
+
 	format.Style
 	fits64Bits bool // the plan shows that no HUGEINT needs Style.WideIntegers
 	LocalTimes bool // see format.Converter

@@ -2,21 +2,26 @@ package statement
 
 import (
 	"context"
+	"log/slog"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Info is what engine.StatementInfo says.
 type Info struct {
-	Text    string
-	Elapsed time.Duration
-	Err     error
-	Kind    string
-	Rows    int64
-	Memory  int64
+	Text     string
+	Elapsed  time.Duration
+	Err      error
+	Kind     string
+	Rows     int64
+	Memory   int64
+	Warnings string
 }
 
 // Watcher is called when a statement begins. It returns the context for the statement, and a
@@ -26,30 +31,62 @@ type Watcher func(context.Context, Info) (context.Context, func(Info))
 // Watch tells the Watcher of c that a statement begins. The statement must use the context that
 // Watch returns, and call ended once. ended is never nil.
 func (c *Core) Watch(ctx context.Context, kind, text string) (_ context.Context, ended func(rows int64, err error)) {
+	ctx, end := c.watch(ctx, kind, text)
+	return ctx, func(rows int64, err error) { end(rows, nil, err) }
+}
+
+// watch is Watch for a statement that may have warnings.
+func (c *Core) watch(ctx context.Context, kind, text string) (context.Context, func(int64, []string, error)) {
 	if c == nil || c.Watcher == nil {
-		return ctx, func(int64, error) {}
+		return ctx, func(int64, []string, error) {}
 	}
 	info, start, most := Info{Kind: kind, Text: objstore.Redact(text)}, time.Now(), new(atomic.Int64)
 	ctx, end := c.Watcher(ctx, info)
-	return exec.WithMemory(ctx, exec.MemoryOf(ctx, c.Memory).Measured(most)), func(rows int64, err error) {
+	ctx = exec.WithMemory(ctx, exec.MemoryOf(ctx, c.Memory).Measured(most))
+	return ctx, func(rows int64, warnings []string, err error) {
 		info.Elapsed, info.Rows, info.Memory, info.Err = time.Since(start), rows, most.Load(), err
+		info.Warnings = objstore.Redact(strings.Join(warnings, "\n"))
 		end(info)
 	}
 }
 
-// watched calls run between Watch and its end, which comes after the last row of the Result.
-func (c *Core) watched(ctx context.Context, kind, text string, run func(context.Context) (*Result, error)) (*Result, error) {
-	if c == nil || c.Watcher == nil {
+// watched calls run between Watch and its end, which comes after the last row of the Result. It
+// logs the warnings, unless a client gets them, or a node that starts prints them.
+func (s *Session) watched(
+	ctx context.Context, kind, text string, run func(context.Context) (*Result, error),
+) (*Result, error) {
+	c := s.core
+	if c == nil {
 		return run(ctx)
 	}
-	ctx, ended := c.Watch(ctx, kind, text)
+	ctx, ended := c.watch(ctx, kind, text)
 	r, err := run(ctx)
 	if err != nil {
-		ended(0, err)
-	} else {
-		r.AtEnd(ended)
+		ended(0, nil, err)
+		return r, err
 	}
-	return r, err
+	if s.Client == nil && !task.IsStarting(ctx) {
+		r.LogWarnings(ctx, c.Logger)
+	}
+	if c.Watcher != nil {
+		r.AtEnd(func(rows int64, err error) { ended(rows, slices.Concat(r.Warnings, r.ofLoaded), err) })
+	}
+	return r, nil
+}
+
+// LogWarnings logs the warnings of r when its statement has ended. log may be nil.
+func (r *Result) LogWarnings(ctx context.Context, log *slog.Logger) {
+	if log == nil || !log.Enabled(ctx, slog.LevelWarn) {
+		return
+	}
+	r.AtEnd(func(int64, error) {
+		if r.IsProbe {
+			return
+		}
+		for _, w := range slices.Concat(r.Warnings[r.logged:], r.ofLoaded) {
+			log.WarnContext(ctx, objstore.Redact(w))
+		}
+	})
 }
 
 // AtEnd calls f when the statement of r has ended, which may be now.

@@ -248,7 +248,8 @@ func (s *Tokens) computesFiles(i int) bool {
 		return true
 	case k == paramToken:
 		_, isString := s.ParamString(i)
-		return !isString || s.Args[i].Kind.IsList()
+		isOfProgram := s.Args[i].Code != nil && s.Args[i].Code.IsFrame
+		return !isString && !isOfProgram || s.Args[i].Kind.IsList()
 	case k == bracketToken:
 		for at := i + 1; at < s.mate(i); at++ {
 			if !s.isFile(at) && s.kind(at) != commaToken {
