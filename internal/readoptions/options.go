@@ -77,6 +77,9 @@ type Options struct {
 
 	Table Table `json:",omitzero"`
 
+	// Destination is set by LOAD and COPY into an existing table, and by INSERT … FROM a file.
+	Destination Destination `json:",omitzero"`
+
 	Casts   Casts         `json:",omitzero"`
 	Rejects RejectOptions `json:",omitzero"`
 	Hooks   Hooks         `json:"-"`

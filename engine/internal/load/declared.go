@@ -42,6 +42,7 @@ func (o *Options) takeColumns(w *cluster.Writer) {
 		if t.HasEnums() && o.Enum != nil {
 			t.Kind = t.MapEnums(o.Enum)
 		}
+		o.SQL.Destination = append(o.SQL.Destination, readoptions.Column{Name: c.Name, Type: readoptions.Declare(t)})
 		widens := t.IsNested() && !w.Declared(col).Given || t.Of == column.JSON
 		if !widens {
 			casts.Types[c.Name] = readoptions.Declare(t)

@@ -112,7 +112,7 @@ func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table,
 	case <-ctx.Done():
 		return nil, nil, context.Cause(ctx)
 	}
-	if once && f.reads > 0 && f.how != set.options() {
+	if once && f.reads > 0 && f.how != set.writtenOptions() {
 		return nil, nil, fmt.Errorf("read %s: it can be read only once, and it has been read with other options", path)
 	}
 	if t, lost, err := c.find(ctx, key, set, stamp, some != nil); t != nil || err != nil {
@@ -122,7 +122,7 @@ func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table,
 		return nil, nil, fmt.Errorf("read %s: it can be read only once, and the statement that read it has failed", path)
 	}
 	f.reads++
-	f.how = set.options()
+	f.how = set.writtenOptions()
 	name := fmt.Sprintf("%s#%d", key, f.reads)
 	if set.some != nil || set.how != nil || objstore.Is(path) { // the key is long
 		name = c.unique(set.name())

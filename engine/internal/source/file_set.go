@@ -78,6 +78,16 @@ func (f fileSet) options() string {
 	return fmt.Sprintf("%+v", *f.how)
 }
 
+// writtenOptions is options without what an INSERT adds about its table.
+func (f fileSet) writtenOptions() string {
+	o := f.loadOptions().Options
+	o.SQL.Destination = nil
+	if o.SQL.Casts.Types == nil {
+		o.SQL.Casts.Dialect = ""
+	}
+	return fmt.Sprintf("%+v", o)
+}
+
 // name returns the path for messages.
 func (f fileSet) name() string { return objstore.Name(f.path) }
 

@@ -1,0 +1,11 @@
+package readoptions
+
+// Destination has the columns of an existing table that the columns of a file go into, in the order
+// of the file. It is evidence of how the file is written, and converts no value.
+type Destination []Column
+
+// Column is a column of a Destination.
+type Column struct {
+	Name string
+	Type Declared
+}
