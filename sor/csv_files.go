@@ -87,6 +87,11 @@ func (c csvFiles) sameDialect(ctx context.Context, f *Input) (own *reader, blank
 	if ok && l.Names == nil {
 		h := splitRows(append(text[n:], '\n'), l.Delimiter, headLines)
 		ok = len(h.rows) > 0 && !h.returns && len(h.rows[0]) == l.Width && (own.o.Header == NoHeader || !hasNames(h.rows))
+		if t := c.first.target; ok && t != nil {
+			m, line := t.match(h.rows[0]), h.text[:h.lines[0].hi]
+			mayDiffer := m.misfits > 0 || c.first.o.Delimiter == 0 && otherDelimiters(line, l.Delimiter) != nil
+			ok = !m.isHeader() && !mayDiffer
+		}
 	}
 	l.Start = int64(n)
 	if !ok {
@@ -124,7 +129,11 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 		if names == nil {
 			names = l.Names
 		}
-		switch order = positions(want.Names, l.Names); {
+		order = positions(want.Names, l.Names)
+		if i == 0 && order == nil && c.decidesAlone(own) {
+			return c.alone(ctx, f, own)
+		}
+		switch {
 		case want.Names == nil && o.Header == AnyHeader && (l.Header != nil && l.Doubts == nil || positions(c.top, l.Names) != nil):
 			return nil, nil, errHasHeader
 		case order != nil, want.Names == nil && l.Names == nil && (l.Width == want.Width || i == len(tries)-1):
@@ -140,12 +149,69 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 			return own, order, nil
 		}
 	}
-	advice := "SELECT * FROM one file UNION ALL BY NAME SELECT * FROM the other has the columns of both"
+	advice := unionAdvice
 	if o.notes == nil { // no workbook
 		advice += ", and so has read_csv(…, union_by_name = true)"
 	}
-	return nil, nil, fmt.Errorf("%s has other names of columns than %s: %s instead of %s. %s",
-		f.name, c.first.in.name, excerpt([]byte(strings.Join(names, ","))), excerpt([]byte(strings.Join(want.Names, ","))), advice)
+	return nil, nil, otherNamesError(f, c.first.in, names, want.Names, advice)
+}
+
+const unionAdvice = "SELECT * FROM one file UNION ALL BY NAME SELECT * FROM the other has the columns of both"
+
+func otherNamesError(f, first *Input, names, want []string, advice string) error {
+	return fmt.Errorf("%s has other names of columns than %s: %s instead of %s. %s",
+		f.name, first.name, excerpt([]byte(strings.Join(names, ","))), excerpt([]byte(strings.Join(want, ","))), advice)
+}
+
+// decidesAlone reports whether a file that lacks the names of the first one keeps its own layout.
+// That needs a target. Two headers must still agree, and a first row that recurs is a header.
+func (c csvFiles) decidesAlone(own *reader) bool {
+	want, l := c.first.layout, own.layout
+	switch {
+	case !own.target.hasTypes() || own.o.Header != AnyHeader:
+		return false
+	case l.Names == nil:
+		return positions(want.Names, textsOf(own.top)) == nil
+	case want.Names == nil:
+		return positions(c.top, l.Names) == nil
+	}
+	hasOneHeader := c.first.guessed && c.first.topFits() || own.guessed && own.topFits()
+	return hasOneHeader && l.Width == want.Width
+}
+
+// topFits reports whether the header would also fit the target as a row.
+func (rd *reader) topFits() bool {
+	m := rd.target.match(rd.top)
+	return m.names == 0 && m.fitsAll()
+}
+
+func textsOf(row []headField) (texts []string) {
+	for _, f := range row {
+		texts = append(texts, f.text)
+	}
+	return texts
+}
+
+// alone is detect for a file that decidesAlone.
+func (c csvFiles) alone(ctx context.Context, f *Input, own *reader) (_ *reader, order []int, err error) {
+	l := own.layout
+	c.overruled = c.overruled || l.Names != nil || c.first.layout.Names != nil
+	if own.guessed && own.topFits() { // a header would be like that of the first file
+		c.addDoubts(f.name, []string{"read its first line as a row, although it may be the header; " +
+			"the option header=true or header=false tells"})
+		o := own.o
+		o.Header = NoHeader
+		own, err = detected(ctx, f, o)
+		return own, nil, err
+	}
+	c.addDoubts(f.name, l.Doubts)
+	order = positions(own.target.columnNames(), l.Names)
+	if order == nil && own.o.InOrder {
+		if err := l.checkOrder(own.o.Columns); err != nil {
+			return nil, nil, fmt.Errorf("%s: %w", f.name, err)
+		}
+	}
+	return own, order, nil
 }
 
 // positions returns the position of each of the names among others, or nil if these are not the
@@ -193,10 +259,11 @@ func (c csvFiles) add(ctx context.Context, f *Input, own *reader, order []int) (
 	} else if own.seeksTotals() {
 		f = f.as(own.withoutTotals)
 	}
-	skip := l.Start
+	c.overruled = c.overruled || own.overruled
+	skip, isDelimited := l.Start, l.Width > 1 || l.Delimiter == noDelimiter
 	if own == c.first {
 		skip = 0
-	} else if !slices.IsSorted(order) || l.Delimiter != want.Delimiter && l.Width > 1 || l.Tail && !want.Tail {
+	} else if !slices.IsSorted(order) || l.Delimiter != want.Delimiter && isDelimited || l.Tail && !want.Tail {
 		skip = l.Lines // blank lines replace the header, so that rows keep the numbers of their lines
 		f = f.as(func(r io.Reader) io.Reader {
 			header := bytes.NewReader(bytes.Repeat([]byte{'\n'}, int(l.Lines)))

@@ -25,6 +25,16 @@ type dialect struct {
 // rewrites reports whether only a rewriter can read the text.
 func (d *dialect) rewrites() bool { return d.CSVOptions.rewrites() || d.changesValues() }
 
+// with returns a text as csvText reads it, if it has a delimiter.
+func (d *dialect) with(delimiter byte, text []byte) []byte {
+	own := *d
+	own.Separator = string(delimiter)
+	if own.rewrites() {
+		return rewritten(text, own)
+	}
+	return text
+}
+
 func (d *dialect) changesValues() bool { return d.Null != "" || d.Nulls != nil || d.NotNull != nil }
 
 // isNull reports whether the options make a text stand for NULL.

@@ -23,6 +23,12 @@ type joined struct {
 	totals         []func() []Totals // the totals of each file of a CSV, when it has been read
 	readers        []*reader         // have the dialect of each file of a CSV
 
+	// doubts has the warnings about the layouts of single files, and moreDoubts counts further ones.
+	doubts     []string
+	moreDoubts int64
+	// overruled says that the files are not joined as a node of an older release would join them.
+	overruled bool
+
 	// shifts has for each file of a csvUnion the lines that it has more than its text here.
 	shifts []int64
 
@@ -67,7 +73,7 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 		o.Rows, o.SQL.InArray = "", readoptions.Default
 		o.SQL.JSON.Whole, o.SQL.JSON.Raw = false, false
 	default:
-		j.files = files
+		err = j.addSoR(ctx, files, *o)
 	}
 	if errors.Is(err, errHasHeader) {
 		o.Header = WithHeader
@@ -95,7 +101,7 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 		o.CSV.Escape = `\`
 		return in.concatenate(ctx, o)
 	}
-	if l.Width > 1 || first.rewrite != nil {
+	if l.Width > 1 || first.rewrite != nil || first.overruled {
 		o.Delimiter, o.comments = l.Delimiter, l.Comments
 	}
 	if l.Width < 2 && l.Names == nil && l.Start == 0 {
@@ -136,9 +142,25 @@ func (j *joined) place() error {
 	return nil
 }
 
+// addDoubts adds warnings about one of the files.
+func (j *joined) addDoubts(file string, doubts []string) {
+	const most = 5
+	for _, d := range doubts {
+		if len(j.doubts) < most {
+			j.doubts = append(j.doubts, file+": "+d)
+		} else {
+			j.moreDoubts++
+		}
+	}
+}
+
 // complete adds to a report the details of the individual files.
 func (j *joined) complete(r *Report) {
 	r.Latin, r.Problems = j.latin, append(r.Problems, j.headerWarnings...)
+	r.Doubts = slices.Concat(r.Doubts, j.doubts)
+	if j.moreDoubts > 0 {
+		r.Doubts = append(r.Doubts, count(j.moreDoubts, "more warning")+" about the headers and columns of its files")
+	}
 	for _, t := range j.totals {
 		r.Totals = append(r.Totals, t()...)
 	}

@@ -24,6 +24,11 @@ type head struct {
 	skipped int  // lines of the file before text
 	padded  bool // a short header lacks its last names, as null_padding says
 	renamed bool // the caller names the columns
+
+	target    *target     // may be nil
+	overruled bool        // the target has changed where the rows begin
+	top       []headField // the header, or else the first row; nil if the options tell which it is
+	guessed   bool        // see verdict.guessed
 }
 
 // headField is a value of the first rows.
@@ -159,21 +164,19 @@ func isFence(line string) bool {
 // ctrlA is the delimiter of Hive.
 const ctrlA = 1
 
+// delimiters are those that a read detects, in the order in which it prefers them.
+const delimiters = "\x01\t;|,"
+
 // delimiterOf returns the delimiter that gives most rows the same number of fields, and more than
 // one. A text with decimal commas between semicolons has both, so the semicolon comes first. Of a
 // comma and a bar, the one that gives more numbers wins.
 func delimiterOf(text []byte, o dialect) byte {
 	best, most, numbers := byte(','), 0, 0
-	for _, d := range []byte{ctrlA, '\t', ';', '|', ','} {
+	for _, d := range []byte(delimiters) {
 		if bytes.IndexByte(text, d) < 0 {
 			continue
 		}
-		as := text
-		o.Separator = string(d)
-		if o.rewrites() {
-			as = rewritten(text, o)
-		}
-		h := newHead(as, d)
+		h := newHead(o.with(d, text), d)
 		same, found := h.regular(func(f headField) bool { return !f.torn }), h.numbers()
 		if h.width > 1 && h.titles() >= 0 && (same > most || same == most && best == '|' && found > numbers) {
 			best, most, numbers = d, same, found
@@ -303,9 +306,10 @@ func filled(row []headField) (n int) {
 // names finds the header, unless the caller says that there are none. It returns the position of
 // the first row with values.
 func (h *head) names(l *Layout, given Header) (start int) {
-	row, rival := 0, 0
-	if given == AnyHeader {
-		row, rival = h.headerRow()
+	row, rival, v := 0, 0, verdict{names: true, clear: true}
+	if given == AnyHeader && len(h.rows) > 0 {
+		row, rival, v = h.findNames()
+		h.top, h.guessed = h.rows[row], v.guessed
 	}
 	if row > 0 {
 		start = h.lines[row-1].hi
@@ -314,26 +318,28 @@ func (h *head) names(l *Layout, given Header) (start int) {
 	l.Tail = h.width > 1 && !slices.ContainsFunc(rows, func(r []headField) bool {
 		return len(r) >= h.width && r[h.width-1] != headField{indented: r[h.width-1].indented}
 	})
+	if t := h.target; t != nil && t.isWhole && len(t.columns) == h.width {
+		l.Tail = false // the last column has only NULLs
+	}
 	if given == NoHeader || len(rows) == 0 {
 		return start
 	}
-	top, v := row, verdict{names: true, clear: true}
+	top := row
 	if given == AnyHeader {
-		v = judge(rows)
-		if !v.names && len(rows) > 1 && isRule(rows[1]) && !slices.ContainsFunc(rows[2:], isRule) {
-			v = verdict{names: true, close: true}
-		}
 		if v.names {
 			top = h.topOfHeader(row)
 		}
 		l.Doubts = h.doubtsAbove(top)
+		if l.Doubts == nil && !v.names && h.target.hasTypes() {
+			l.Doubts = h.doubtsOnTitles(row)
+		}
 	}
 	switch {
 	case rival > 0:
 		l.Doubts = append(l.Doubts, h.doubtOnRival(row, rival))
 	case top < row:
 		l.Doubts = append(l.Doubts, h.doubtOnRows(top, row))
-	case v.close:
+	case v.close, v.guessed:
 		l.Doubts = append(l.Doubts, h.doubtOnRow(row, v))
 	}
 	if !v.names {

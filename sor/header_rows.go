@@ -18,9 +18,6 @@ const maxHeaderRows = 3
 // headerRow returns the number of the row with the names, or of the first row with values. rival is
 // a later row that may have the names instead, or 0.
 func (h *head) headerRow() (row, rival int) {
-	if len(h.rows) == 0 {
-		return 0, 0
-	}
 	top := max(h.titles(), 0)
 	row = h.lowestOfHeader(top)
 	if upper := h.aboveSideNote(row); upper >= 0 {
@@ -196,6 +193,10 @@ func (h *head) excerpt(i int) string {
 
 // doubtOnRow returns the warning for a close verdict on row i.
 func (h *head) doubtOnRow(i int, v verdict) string {
+	if v.guessed {
+		return fmt.Sprintf("took %s as the header, although the columns have other names; "+
+			"header=false %s reads it as a row, and %s confirms it", h.excerpt(i), csvOptions, h.optionsFor(i))
+	}
 	if v.names {
 		return fmt.Sprintf("took %s as the header, although it may have values; header=false %s reads it as a row", h.excerpt(i), csvOptions)
 	}

@@ -23,6 +23,10 @@ func (h *head) endOfHeader(names int, given Header) (last int, doubts []string) 
 		if what == "" || !sure && given != AnyHeader || slices.Equal(h.rows[i], h.rows[names]) {
 			break
 		}
+		if h.isRowOfTarget(i) {
+			h.overruled = true
+			break
+		}
 		if !sure || given != AnyHeader {
 			advice := fmt.Sprintf(", and skip=%d, header=false, names=[…] leaves it out", h.linesBefore(i)+1)
 			return last, append(doubts, h.doubtOnRival(names, i)+advice)

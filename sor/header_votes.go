@@ -25,6 +25,8 @@ type verdict struct {
 	names bool
 	close bool // the other answer is plausible, too
 	clear bool // the row has names, and differs too much from the rows below to be one of them
+	// guessed says that the row was taken for names, and a target does not confirm that.
+	guessed bool
 }
 
 // hasNames reports whether the first of the rows is a header.

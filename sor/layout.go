@@ -93,7 +93,7 @@ func (l *Layout) followOptions(o *Options) error {
 		format Format
 		reason string
 	}{
-		{o.CSV != CSVOptions{} || o.SQL.NeedsCSV(), CSV, "options such as quote and skip are for separated values"},
+		{o.needsCSV(), CSV, "options such as quote and comment are for separated values"},
 		{o.Rows != "", JSON, "the option rows is for JSON"},
 		{o.SQL.NeedsJSON(), JSON, "options such as records and maximum_depth are for JSON"},
 	} {
@@ -104,6 +104,9 @@ func (l *Layout) followOptions(o *Options) error {
 			return fmt.Errorf("it is %s, and %s", l.Format, implied.reason)
 		}
 		l.Format = implied.format
+	}
+	if l.Format == JSON && o.hasLineOptions() {
+		return errors.New("it is json, and options such as quote and skip are for separated values")
 	}
 	if o.SQL.JSON.RareKeys {
 		l.Doubts = []string{"field_appearance_threshold has no effect: objects with rare keys are structs, too"}
@@ -116,6 +119,7 @@ func (rd *reader) detect(ctx context.Context) error {
 	l := &Layout{Format: rd.o.Format, Delimiter: rd.o.Delimiter}
 	l.Comma, l.Comments = rd.o.CSV.Decimal == ",", rd.o.comments
 	rd.layout, rd.decode, rd.rewrite, rd.written = l, nil, nil, nil
+	rd.target = newTarget(&rd.o)
 	defer func() { rd.use(l) }()
 	if l.Format == Any {
 		l.Format, l.Delimiter = byName(rd.in.name, l.Delimiter)
@@ -127,9 +131,14 @@ func (rd *reader) detect(ctx context.Context) error {
 		rd.useReturns()
 	}
 	if l.Format == SoR {
-		return nil
+		return rd.detectSoR(ctx)
 	}
 	text, err := rd.headText(ctx)
+	if err == nil && l.Format == Any && rd.o.hasLineOptions() {
+		if l.Format = rd.o.formatOfLines(text); l.Format == SoR {
+			return rd.detectSoR(ctx)
+		}
+	}
 	if err == nil {
 		err = rd.checkText(text)
 	}
@@ -150,8 +159,7 @@ func (rd *reader) detect(ctx context.Context) error {
 		return checkJSONForm(text, rd.o.SQL.InArray)
 	}
 	if l.Format == Any && (hasSoR(text) || len(bytes.TrimSpace(text)) == 0 || bytes.IndexByte(text, 0) >= 0) {
-		l.Format = SoR
-		return nil
+		return rd.detectSoR(ctx)
 	}
 	below := rd.below()
 	if text, err = rd.decoded(text, below); err != nil {
@@ -199,6 +207,7 @@ func (rd *reader) findHeader(text []byte) {
 	_, n := separatorLine(text[from:])
 	from += n
 	h := newHead(text[from:], l.Delimiter)
+	h.target = rd.target
 	h.skipped = bytes.Count(text[:from], []byte{'\n'})
 	h.padded, h.renamed = rd.o.SQL.Padding == readoptions.Yes, len(rd.o.Columns)+len(rd.o.SQL.Names) >= h.width
 	if rd.o.notes != nil && len(h.rows) > 0 { // the text of a sheet needs no guesses
@@ -206,10 +215,14 @@ func (rd *reader) findHeader(text []byte) {
 	}
 	given := rd.o.Header
 	if l.Format == Any && h.width < 2 && given == AnyHeader && !numbersBelow(h.rows) {
-		given = NoHeader // a list of anything, such as ls writes it
+		h.overruled = h.target != nil && len(h.rows) > 0 && h.target.match(h.rows[0]).isHeader()
+		if !h.overruled {
+			given = NoHeader // a list of anything, such as ls writes it
+		}
 	}
 	l.Format, l.Width = CSV, h.width
 	l.Start = int64(from + h.names(l, given))
+	rd.top, rd.guessed, rd.overruled = h.top, h.guessed, rd.overruled || h.overruled
 	l.Lines = int64(bytes.Count(text[:l.Start], []byte{'\n'}))
 }
 
@@ -227,7 +240,9 @@ func (rd *reader) plain(text, below []byte) (_ []byte, doubts []string) {
 		l.Delimiter, rest = cmp.Or(l.Delimiter, d), rest[n:]
 	}
 	if l.Delimiter == 0 {
-		l.Delimiter = delimiterOf(rest, *o)
+		guess := delimiterOf(rest, *o)
+		l.Delimiter, doubts = rd.delimiterFor(rest, guess)
+		rd.overruled = l.Delimiter != guess
 	}
 	if o.Separator == "" {
 		o.Separator = string([]byte{l.Delimiter})
@@ -240,9 +255,9 @@ func (rd *reader) plain(text, below []byte) (_ []byte, doubts []string) {
 		h = newHead(rest, l.Delimiter)
 	}
 	if !o.rewrites() && !h.returns {
-		return text, nil
+		return text, doubts
 	}
-	doubts = o.settleQuotedNulls(text)
+	doubts = append(doubts, o.settleQuotedNulls(text)...)
 	rd.useDialect()
 	rd.toStream()
 	l.Comments, l.Stream = o.Comment != "", true
@@ -284,20 +299,23 @@ func byName(name string, delimiter byte) (Format, byte) {
 	return Any, delimiter
 }
 
+// fromTop returns a reader of the text from its beginning.
+func (rd *reader) fromTop(ctx context.Context) (io.Reader, error) {
+	if rd.in.source != nil {
+		return &interrupted{ctx, &sourceReader{source: rd.in.source}}, nil
+	}
+	text, err := rd.open(ctx, false)
+	return &interrupted{ctx, text}, err
+}
+
 // headText returns the first lines of the text.
 func (rd *reader) headText(ctx context.Context) ([]byte, error) {
-	var r io.Reader
-	if rd.in.source != nil {
-		r = &sourceReader{source: rd.in.source}
-	} else {
-		text, err := rd.open(ctx, false)
-		if err != nil {
-			return nil, err
-		}
-		if rd.in.again {
-			defer rd.meter.bytes.Store(0)
-		}
-		r = &interrupted{ctx, text}
+	r, err := rd.fromTop(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if rd.in.source == nil && rd.in.again {
+		defer rd.meter.bytes.Store(0)
 	}
 	text := make([]byte, headBytes)
 	n, err := io.ReadFull(r, text)
@@ -333,7 +351,8 @@ func hasSoR(text []byte) bool {
 	return false
 }
 
-// Header says whether the first row of a CSV is a header with the column names.
+// Header says whether the first row is a header with the column names. SoR has one only with
+// WithHeader.
 type Header uint8
 
 // The values of Header.

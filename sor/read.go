@@ -201,6 +201,12 @@ type reader struct {
 
 	dictBytes atomic.Int64 // taken from the budget
 
+	target    *target     // nil if there is none, or the caller has given the Schema
+	overruled bool        // the target has changed the layout
+	guessed   bool        // see verdict.guessed
+	top       []headField // see head.top
+	endsEarly bool        // a SoR file ends within its skipped lines, or before its header
+
 	dialect       dialect              // set for a CSV
 	sniffed       *readoptions.Dialect // see Report.Dialect
 	hasAllRejects atomic.Bool          // the caller keeps no more

@@ -10,7 +10,7 @@ import (
 )
 
 // CSVOptions describe the dialect of a CSV, where it cannot be detected. The zero value detects
-// it.
+// it. Null and Skip also apply to SoR.
 type CSVOptions struct {
 	Separator string // between fields, of any length
 	Quote     string // the character around values, if it is no double quote; or NoQuote

@@ -203,10 +203,13 @@ func (s *sample) rowBytes() int64 {
 
 // schema returns the fields of the table, and whether the caller gave the type of each.
 func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []bool, err error) {
-	if o.InOrder && l.Format == CSV {
+	if o.InOrder && l.Format != JSON {
 		if err := l.checkOrder(o.Columns); err != nil {
 			return nil, nil, err
 		}
+	}
+	if s.rows == 0 && len(l.Names)+len(o.Columns) == 0 {
+		l.Names = o.namesOfEmpty()
 	}
 	if l.Format == JSON && len(l.Names) == 0 {
 		l.Names = []string{"json"} // a table has columns, even if no object has a key
@@ -223,7 +226,7 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 	switch {
 	case len(o.Columns) > 0:
 		width = len(o.Columns)
-	case o.widens() && l.Format == CSV && (!l.Tail || width > l.Width):
+	case l.Format == SoR, o.widens() && l.Format == CSV && (!l.Tail || width > l.Width):
 		width = max(width, len(l.Names))
 	case l.Tail && s.empty(l.Width-1):
 		width = l.Width - 1
@@ -244,6 +247,9 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 		if s.empty(i) || i < len(s.words) && s.words[i] && fields[i].Type != column.Bool {
 			fields[i].Type = column.String // no value, or words and numbers
 		}
+		if s.rows == 0 && l.Names != nil { // a query may use it as any type, also in SoR
+			fields[i].Type = column.String
+		}
 		if o.notesOf(i)&(hasText|hasTextNumber) != 0 || o.AllText {
 			fields[i].Type, typed[i] = column.String, o.AllText
 		}
@@ -258,17 +264,32 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 			fields[i].Type, typed[i] = c.Type, true
 		}
 	}
-	if err := o.rename(fields, l.Format); err != nil {
-		return nil, nil, err
+	if s.rows > 0 || l.Format != JSON {
+		if err := o.rename(fields, l.Format); err != nil {
+			return nil, nil, err
+		}
+	}
+	return fields, typed, o.giveTypes(fields, typed)
+}
+
+// giveTypes gives the Types to their fields.
+func (o *Options) giveTypes(fields []column.Field, typed []bool) error {
+	if o.SQL.TypeList != nil {
+		if o.SQL.Hooks.Named == nil { // the caller only wants the names
+			return nil
+		}
+		if err := o.SQL.Hooks.Named(fields, o.Kinds); err != nil {
+			return err
+		}
 	}
 	for _, c := range o.Types {
 		i := slices.IndexFunc(fields, func(f column.Field) bool { return strings.EqualFold(f.Name, c.Name) })
 		if i < 0 {
-			return nil, nil, sqlstate.Errorf(sqlstate.UndefinedColumn, "there is no column %s to give a type to: the columns are %s", c.Name, namesOf(fields))
+			return sqlstate.Errorf(sqlstate.UndefinedColumn, "there is no column %s to give a type to: the columns are %s", c.Name, namesOf(fields))
 		}
 		fields[i].Type, typed[i] = c.Type, true
 	}
-	return fields, typed, nil
+	return nil
 }
 
 // namesOf returns the column names, for a message.

@@ -16,25 +16,31 @@ import (
 func (s *sheet) begin() error {
 	rows := s.release()
 	var upper []workbook.Row // the upper rows of a header of several rows
-	rival := 0
+	rival, t := 0, newTarget(s.o)
 	if s.area.Top == 0 && s.o.Header != NoHeader {
 		var first int
 		first, rival = headerAmong(rows)
+		if t != nil && s.o.Header == AnyHeader {
+			if own := t.firstRowOfSheet(rows, first); own != first {
+				first, rival = own, 0
+			}
+		}
 		s.above.addRows(rows[:first])
 		upper, rows = upperRows(rows[:first], rows[first].Number), rows[first:]
 	}
 	var names workbook.Row
 	used := usedColumns(rows)
 	s.header = rows[0].Number - 1
-	if s.o.Header == WithHeader || s.o.Header == AnyHeader && beginsWithNames(rows) {
+	hasHeader := s.o.Header == WithHeader
+	if s.o.Header == AnyHeader {
+		hasHeader, s.doubt = judgeSheet(rows, t)
+	}
+	if hasHeader {
 		names, rows, s.header = rows[0], rows[1:], rows[0].Number
 	} else {
 		upper = nil
 	}
-	if s.o.Header == AnyHeader {
-		s.doubt = doubtOn(names, rows)
-	}
-	if rival > 0 && s.doubt == "" {
+	if hasHeader && rival > 0 && s.doubt == "" {
 		s.doubt = fmt.Sprintf("took row %d as the header, and row %d as values; skip = %d %s takes the names from that", s.header, rival, rival-1, sheetOptions)
 	}
 	header := slices.Concat(upper, []workbook.Row{names})
@@ -43,6 +49,10 @@ func (s *sheet) begin() error {
 		return fmt.Errorf("the table in %s has more than %d columns: the option range chooses some", s.table, maxFields)
 	}
 	s.names = s.namesIn(header)
+	fillsTable := t != nil && t.isTable && s.o.Types == nil
+	if !hasHeader && fillsTable { // as in other workbooks with a header
+		copy(s.names, t.columnNames())
+	}
 	var line []byte
 	for _, name := range s.names {
 		line = append(appendQuoted(line, []byte(name)), ',')
@@ -52,6 +62,32 @@ func (s *sheet) begin() error {
 		err = s.add(rows[i])
 	}
 	return err
+}
+
+// firstRowOfSheet is firstRow for the rows of a sheet.
+func (t *target) firstRowOfSheet(rows []workbook.Row, chosen int) int {
+	h, index := headOfRows(rows)
+	next, _ := slices.BinarySearch(index, chosen+1)
+	return index[t.firstRow(&h, next-1)]
+}
+
+// judgeSheet reports whether the first row is a header, with a warning or "". t may be nil.
+func judgeSheet(rows []workbook.Row, t *target) (hasHeader bool, doubt string) {
+	v := verdict{names: beginsWithNames(rows), close: true}
+	if t != nil {
+		h, _ := headOfRows(rows)
+		v = t.judge(h.rows, v)
+	}
+	switch {
+	case v.guessed:
+		return true, fmt.Sprintf("took row %d as the header, although the columns have other names; "+
+			"header = false %s reads it as values, and header = true confirms it", rows[0].Number, sheetOptions)
+	case !v.close:
+		return v.names, ""
+	case v.names:
+		return true, doubtOn(rows[0], rows[1:])
+	}
+	return false, doubtOn(workbook.Row{}, rows)
 }
 
 // headerAmong returns the position of the header, or of the first row with values. rival is the

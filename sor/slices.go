@@ -71,6 +71,9 @@ func (in *Input) Concatenate(ctx context.Context, o *Options) (all *Input, size 
 	if err != nil || in.source == nil {
 		return nil, 0, cmp.Or(err, errNotSliced)
 	}
+	if j := in.joined; j != nil && (j.overruled || j.doubts != nil) {
+		return nil, 0, errNotSliced
+	}
 	in.unpacked = true
 	return in, in.source.Size(), nil
 }
@@ -116,6 +119,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 			return nil, sqlstate.Errorf(sqlstate.UndefinedColumn, "it has no column %s; INSERT INTO … (column, …) SELECT … FROM the file fills the others with their defaults", c.Name)
 		}
 	}
+	rd.layout.Doubts = append(rd.layout.Doubts, rd.doubtOnWidth()...)
 	// Rows beyond the sample may span lines, which a later Read would discover too late.
 	rd.layout.OpenRows = rd.layout.Spread || rd.layout.Stream || rd.layout.Format == CSV && (rd.layout.OpenRows || rd.sample.openRows || !first && !open)
 	rd.sample.chooseTypes(o, rd.layout, fields, typed)

@@ -34,7 +34,7 @@ type Column struct {
 type Options struct {
 	Format    Format // the zero value detects it
 	Delimiter byte   // between the fields of a CSV; 0 detects it
-	Header    Header // applies to a CSV
+	Header    Header // applies to CSV and SoR
 	CSV       CSVOptions
 	// Rows, if not "", is a key of the outermost objects of a JSON. The rows are the elements of its
 	// array, such as the features of GeoJSON.

@@ -53,6 +53,11 @@ func (d Declared) Type() sqltype.Type {
 type Hooks struct {
 	// NewConverter returns the Converter of a column with a given type, or nil if it needs none.
 	NewConverter func(name string, storage column.Type) Converter
+	// NewFit returns a test of whether a text can be cast to a type, for one goroutine.
+	NewFit func(sqltype.Type) func(text string) bool
+	// Named gets the columns of a text, and gives their names to the types of a TypeList, also among
+	// the reader's kinds.
+	Named func(_ []column.Field, kinds map[string]column.TextKind) error
 	// Numbered is called for one chunk after the other, in their order, before they are emitted.
 	Numbered func(seq, rows int) error
 	// Inferred gets the inferred columns and the sor.Format. It must end the read with an error.

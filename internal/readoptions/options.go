@@ -40,7 +40,8 @@ type Options struct {
 	// AllowsNoFiles lets a pattern match no file.
 	AllowsNoFiles bool `json:",omitzero"`
 
-	// TypeList has the SQL of the types of the first columns, until the binder knows their names.
+	// TypeList has the SQL of the types of the first columns, until their names are known. Meanwhile
+	// sor.Options.Types may have them in this order, under other names.
 	TypeList []string `json:",omitzero"`
 	// Candidates limits the types that are inferred.
 	Candidates Candidates `json:",omitzero"`
@@ -79,6 +80,8 @@ type Options struct {
 
 	// Destination is set by LOAD and COPY into an existing table, and by INSERT … FROM a file.
 	Destination Destination `json:",omitzero"`
+	// ByName says that the file has chosen these columns.
+	ByName bool `json:",omitzero"`
 
 	Casts   Casts         `json:",omitzero"`
 	Rejects RejectOptions `json:",omitzero"`

@@ -74,7 +74,7 @@ func (l *Loader) namedFields(
 		err = sqlstate.New(sqlstate.FeatureNotSupported, "by_name cannot rename the keys of JSON")
 	case format == sor.JSON: // a key may appear only in the last object
 		fields, _, err = l.inferFields(ctx, from, *o, -1)
-	case o.SQL.Renames():
+	case o.SQL.Renames(), o.Header == sor.WithHeader:
 	case format != sor.CSV || o.Header == sor.NoHeader:
 		if len(fields) < len(inOrder) { // a later row may be longer
 			fields, _, err = l.inferFields(ctx, from, *o, -1)

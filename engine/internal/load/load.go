@@ -147,6 +147,7 @@ func (l *Loader) Load(
 	defer w.Abort()
 	ctx = task.WithTeam(ctx, task.NewTeam(l.Runner.ThreadsFor(ctx)))
 	keepDigits(w, &o)
+	o.awaitNames()
 	in = in.With(&o.Options)
 	var t *cluster.Table
 	o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
@@ -254,6 +255,6 @@ func (l *Loader) TextOptions(ctx context.Context, from Input, o Options) sor.Opt
 func (l *Loader) readOptions(ctx context.Context, o Options) sor.Options {
 	o.Threads, o.ChunkRows, o.Temp = l.Runner.ThreadsFor(ctx), l.ChunkRows, l.Dir
 	o.Memory = l.Runner.Memory.Capped(exec.MemoryOf(ctx, nil).Caps())
-	o.ForTable = true
+	o.ForTable, o.SQL.Hooks.NewFit = true, l.fitsIn(o.SQL.Casts.Dialect)
 	return l.withConverters(o.Options)
 }

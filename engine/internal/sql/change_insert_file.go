@@ -24,7 +24,7 @@ func wholeSource(n ast.Node) *ast.Source {
 			return wholeSource(n.Body)
 		}
 	case *ast.Select:
-		usesNames := n.Where != nil || n.On != nil || n.Group != nil || n.Having != nil || n.Qualify != nil
+		usesNames := cmp.Or(n.Where, n.Having, n.Qualify) != nil || len(n.On)+len(n.Group) > 0
 		if usesNames || len(n.Items) != 1 {
 			return nil
 		}

@@ -66,6 +66,9 @@ func (b *binder) withTypeList(e *ast.Source, name string, at int) (*ast.Source, 
 	own, head := *e, *e.Options
 	head.SQL.Sniff, head.Sample = true, 0
 	own.Options = &head
+	if err := b.NumberTypes(&head, at); err != nil { // the types help to find the header
+		return nil, err
+	}
 	t, err := b.fileTable(&own, name, at)
 	if err != nil {
 		return nil, err

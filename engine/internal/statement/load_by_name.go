@@ -28,7 +28,7 @@ func (l *fileLoad) bindColumns(tx *cluster.Tx, name string, st *syntax.Load, in 
 	}
 	defer t.Release()
 	o, fileColumn := &st.Options, st.Options.FileColumn
-	o.FileColumn = ""
+	o.FileColumn, o.SQL.ByName = "", true
 	if o.Columns == nil {
 		isFileColumn := func(f column.Field) bool { return strings.EqualFold(f.Name, fileColumn) }
 		err := l.core.loader.NameColumns(l.ctx, in, o, slices.DeleteFunc(slices.Clone(t.Fields()), isFileColumn))

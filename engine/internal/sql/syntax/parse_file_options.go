@@ -27,6 +27,7 @@ const parquetOptionsHint = "the options are filename=true|false|name, union_by_n
 	"binary_as_string=true|false and file_row_number=true|false"
 
 const sorOptionsHint = "the options for SoR are names=['a', …], types={'a': 'TYPE', …}, columns={'a': 'TYPE', …}, " +
+	"header=true|false, skip=lines, null=text, " +
 	"sample=rows|all, on_error=skip|fail, on_mismatch=null|skip|fail, from=bytes, len=bytes, dates=dmy|mdy " +
 	"and filename=true|false|name"
 

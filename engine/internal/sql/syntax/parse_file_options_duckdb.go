@@ -214,5 +214,8 @@ func (p *parser) settleLoad(st *Load, o fileOptions) error {
 	if err := p.checkLoadEach(st); err != nil {
 		return err
 	}
+	if err := p.NumberTypes(o.Options, 0); err != nil {
+		return err
+	}
 	return p.checkLoadOptions(st, o)
 }

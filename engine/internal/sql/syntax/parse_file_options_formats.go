@@ -164,9 +164,6 @@ func (p *parser) checkLoadOptions(st *Load, o fileOptions) error {
 	if o.SQL.AllowsNoFiles {
 		names = append(names, "allow_empty")
 	}
-	if o.SQL.TypeList != nil {
-		names = append(names, "types", "dtypes", "column_types")
-	}
 	for _, name := range names {
 		if given, ok := o.given[name]; ok {
 			return p.CodedErrorf(sqlstate.FeatureNotSupported, given.at,

@@ -2,6 +2,7 @@ package syntax
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -76,6 +77,24 @@ func (s *Tokens) NameTypes(o sor.Options, names []string, at int) (_ *sor.Option
 	o.SQL.TypeList = nil
 	o.Types, err = (&parser{Tokens: s}).types(&o, option{name: "types", value: strings.Join(list, ", "), at: at, of: at})
 	return &o, err
+}
+
+// NumberTypes gives o the Types of its list of types, if it has one, with numbers for their names.
+func (s *Tokens) NumberTypes(o *sor.Options, at int) error {
+	list := o.SQL.TypeList
+	if list == nil {
+		return nil
+	}
+	names := make([]string, len(list))
+	for i := range names {
+		names[i] = " " + strconv.Itoa(i+1) // no name in a header begins with a blank
+	}
+	numbered, err := s.NameTypes(*o, names, at)
+	if err == nil {
+		*o = *numbered
+		o.SQL.TypeList = list
+	}
+	return err
 }
 
 // typeCandidates returns the value of auto_type_candidates.

@@ -87,7 +87,7 @@ func TestOptionsForCSV(t *testing.T) {
 		SELECT count(*) FROM read_csv('none*.csv', allow_empty = true) => 0
 		FROM read_csv('long.csv', file_row_number = true) => error: for Parquet
 		FROM read_csv('long.csv', records = false) => error: for JSON
-		LOAD 'long.csv' INTO t WITH (types = ['INT']) => error: only a query`)
+		LOAD 'long.csv' INTO t WITH (auto_type_candidates = ['INT']) => error: only a query`)
 }
 
 func TestOptionsForJSON(t *testing.T) {
