@@ -330,8 +330,9 @@ func (h *head) names(l *Layout, given Header) (start int) {
 			top = h.topOfHeader(row)
 		}
 		l.Doubts = h.doubtsAbove(top)
-		if l.Doubts == nil && !v.names && h.target.hasTypes() {
-			l.Doubts = h.doubtsOnTitles(row)
+		isSure := v.names && !v.guessed
+		if l.Doubts == nil && !isSure && h.target.hasTypes() {
+			l.Doubts = h.doubtsOnTitles(top)
 		}
 	}
 	switch {

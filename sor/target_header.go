@@ -48,7 +48,9 @@ func (t *target) provesValues(rows [][]headField, m rowMatch) bool {
 	case m.values > 0:
 		return true
 	}
-	return hasNull && 2*commonNames(row) <= filled(row) // pandas gives its index no name
+	common := commonNames(row)
+	mayLackName := common > 1 || row[0].text == "" // pandas gives its index none
+	return hasNull && !(mayLackName && 2*common > filled(row))
 }
 
 func hasSeries(rows [][]headField) bool {
@@ -100,8 +102,8 @@ func (t *target) namedRow(h *head, chosen int) int {
 	return -1
 }
 
-// doubtsOnTitles returns a warning if a line with one value is left out above row i, which is not a
-// header. It may as well be a short row.
+// doubtsOnTitles returns a warning if a line with one value is left out above row i, which is not
+// known to be a header. It may as well be a short row.
 func (h *head) doubtsOnTitles(i int) []string {
 	at := slices.IndexFunc(h.rows[:i], func(r []headField) bool {
 		return filled(r) > 0 && (!isComment(r) || len(r) >= h.width)

@@ -40,9 +40,7 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 			cols = append(cols, scopeCol{t: b.Target.Type(col).Seen()})
 		}
 		b.wantColumns(in.Query, cols)
-		if source := wholeSource(in.Query); source != nil {
-			b.inserted = &insertedSource{source.Span, of}
-		}
+		b.inserted = insertedSources{wholeSources(in.Query), of}
 		if r, err = b.query(in.Query, nil); err == nil && mayBeFewer {
 			of = of[:min(len(of), len(r.cols))]
 		}

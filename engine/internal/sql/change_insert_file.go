@@ -2,6 +2,7 @@ package sql
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/readoptions"
@@ -9,19 +10,26 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// insertedSource is a source whose columns an INSERT takes as they are.
-type insertedSource struct {
-	span    ast.Span
-	columns []int // the column of the table for each
+// insertedSources has the sources whose columns an INSERT takes as they are.
+type insertedSources struct {
+	spans   []ast.Span // they stand for the sources, of which the binder makes copies
+	columns []int      // the column of the table for each of theirs
 }
 
-// wholeSource returns the source of a query such as SELECT * FROM 'file', or nil if the query may
-// depend on the names of its columns.
-func wholeSource(n ast.Node) *ast.Source {
+// wholeSources returns the sources of a query such as SELECT * FROM 'file', except those on whose
+// column names it may depend.
+func wholeSources(n ast.Node) (spans []ast.Span) {
 	switch n := n.(type) {
+	case *ast.Source:
+		return append(wholeSources(n.Of), n.Span)
+	case *ast.Set: // a list of files is one, too
+		spans = wholeSources(n.First)
+		for _, operand := range n.Rest {
+			spans = append(spans, wholeSources(operand.Body)...)
+		}
 	case *ast.Query:
 		if n.Order == nil {
-			return wholeSource(n.Body)
+			return wholeSources(n.Body)
 		}
 	case *ast.Select:
 		usesNames := cmp.Or(n.Where, n.Having, n.Qualify) != nil || len(n.On)+len(n.Group) > 0
@@ -29,17 +37,16 @@ func wholeSource(n ast.Node) *ast.Source {
 			return nil
 		}
 		if star, ok := n.Items[0].X.(*ast.Star); ok && star.Of == nil && star.Changes == nil {
-			source, _ := n.From.(*ast.Source)
-			return source
+			return wholeSources(n.From)
 		}
 	}
-	return nil
+	return spans
 }
 
 // withDestination returns e, which is a file, with options that name the columns that an INSERT
 // fills with it.
 func (b *binder) withDestination(e *ast.Source) *ast.Source {
-	if b.inserted == nil || b.inserted.span != e.Span { // e may be a copy
+	if !slices.Contains(b.inserted.spans, e.Span) {
 		return e
 	}
 	own, o := *e, *cmp.Or(e.Options, &sor.Options{})

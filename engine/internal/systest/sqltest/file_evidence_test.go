@@ -41,6 +41,9 @@ func TestTheTableDecidesHeaderAndDelimiter(t *testing.T) {
 	for _, c := range []struct{ name, columns, text, rows, warning string }{
 		{"empty field", visits, "Eva,\nIda,5\n", "Eva NULL; Ida 5", ""},
 		{"only empty fields", visits, "Eva,\nIda,\n", "Eva NULL; Ida NULL", ""},
+		{"a common word", visits, "State,\nIda,5\n", "State NULL; Ida 5", ""},
+		{"index", "n INT, who TEXT", ",name\n0,Ida\n", "0 Ida", "header=false"},
+		{"title above a guess", codes + ", s TEXT", "SE,,\nNO,Norway,x\nFI,Finland,y\n", "FI Finland y", "as a title"},
 		{"one row", paid, "Eva,no", "Eva false", ""},
 		{"placeholder", visits, "Eva,n/a\nIda,5\n", "Eva NULL; Ida 5", ""},
 		{"enum", "who TEXT, m mood", "Eva,glad\nIda,sad\n", "Eva glad; Ida sad", ""},
@@ -71,6 +74,7 @@ func TestTheTableDecidesHeaderAndDelimiter(t *testing.T) {
 			for _, load := range []string{
 				"COPY t FROM 'f.csv'", "LOAD '*.csv' INTO t WITH (append, once)", "INSERT INTO t FROM 'f.csv'",
 				"INSERT INTO t SELECT * FROM read_csv('f.csv', sample = 10)",
+				"INSERT INTO t FROM read_csv(['f.csv'])", "INSERT INTO t FROM read_csv(['f' || '.csv'])",
 				"CREATE OR REPLACE TABLE t AS FROM read_csv('f.csv', columns = '" + c.columns + "')",
 			} {
 				RunAll(t, e, "CREATE OR REPLACE TABLE t ("+c.columns+")")
@@ -102,6 +106,7 @@ func TestEachFileOfAPatternMayHaveAHeader(t *testing.T) {
 		Core(n).ShareFilesAlways()
 	}
 	Expect(t, ServeTo(t, OpenEngine(t, Options{}), remote.ServeOptions{}), `
+		SET dialect = duckdb
 		CREATE TABLE t (who TEXT, ok BOOLEAN)
 		COPY t FROM 'a1.csv'
 		LOAD 'a?.csv' INTO t WITH (append, once)
