@@ -29,6 +29,9 @@ func dropSkips(n Node) Node {
 	})
 }
 
+// MakesTimes reports whether e computes times, and so has no other strings.
+func MakesTimes(e Expr) bool { return onlyTimes(nil, e) }
+
 // onlyTimes reports whether e is known to have no other strings. n has its columns, and may be nil.
 func onlyTimes(n Node, e Expr) bool {
 	switch e := e.(type) {

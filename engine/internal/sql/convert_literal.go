@@ -2,6 +2,7 @@ package sql
 
 import (
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -111,8 +112,8 @@ func (b *binder) typeQuoted(at int, xs []plan.Expr) (err error) {
 	return nil
 }
 
-// comparable is typeLiterals for the operands of a comparison. With readsTimes, also for times.
-func (b *binder) comparable(at int, xs []plan.Expr, readsTimes bool) (err error) {
+// comparable is typeLiterals for the operands of a comparison. It also reads literals beside times.
+func (b *binder) comparable(at int, op string, xs []plan.Expr) error {
 	b.argsCompared(xs)
 	comparedAsInts(xs)
 	b.decimalParams(xs)
@@ -122,8 +123,15 @@ func (b *binder) comparable(at int, xs []plan.Expr, readsTimes bool) (err error)
 		return nil
 	}
 	k := plan.CommonKind(xs...)
-	for i := 0; i < len(xs) && readsTimes; i++ {
-		if xs[i], err = b.timeLiteral(xs[i], k); err != nil {
+	isEquality := op == "=" || op == "<>" || op == "<=>"
+	for i := 0; i < len(xs) && op != equalInNullIf; i++ {
+		x, err := b.timeLiteral(xs[i], k)
+		if err == nil {
+			xs[i] = x
+			continue
+		}
+		mayHold := func(other plan.Expr) bool { return b.mayHold(other, textOfConst(xs[i])) }
+		if !isEquality || !slices.ContainsFunc(xs, mayHold) {
 			return b.Wrap(at, "", err)
 		}
 	}

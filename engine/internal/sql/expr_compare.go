@@ -85,15 +85,15 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 		return nil, b.Errorf(at, "", "a slice can be compared only with a list, or be the right side of IN: x IN ?")
 	}
 	sides := []plan.Expr{l, r}
-	readsTimes := true
 	switch name {
-	case equalInNullIf:
-		name, readsTimes = "=", false
 	case "<", "<=", ">", ">=":
 		b.warnOfTextOrder(sides)
 	}
-	if err := b.comparable(at, sides, readsTimes); err != nil {
+	if err := b.comparable(at, name, sides); err != nil {
 		return nil, err
+	}
+	if name == equalInNullIf {
+		name = "="
 	}
 	if name == "=" || name == "<>" || name == "<=>" {
 		b.textsAsNumbers(sides)
@@ -430,7 +430,7 @@ const manyInts = 1000
 // comparison, joined by OR.
 func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at int) (plan.Expr, error) {
 	all := append([]plan.Expr{x}, list...)
-	if err := b.comparable(at, all, true); err != nil {
+	if err := b.comparable(at, "=", all); err != nil {
 		return nil, err
 	}
 	b.textsAsNumbers(all)

@@ -59,14 +59,19 @@ func (b *binder) partitionTimesAsTexts(xs []plan.Expr) {
 
 // isPartitionColumn reports whether x is a column with the name of one that comes from directories.
 func (b *binder) isPartitionColumn(x plan.Expr) bool {
-	var name string
+	name := nameOfColumn(x)
+	return name != "" && b.cat.HasPartitionColumn(name)
+}
+
+// nameOfColumn returns the name of x without its table, or "" unless x is a column.
+func nameOfColumn(x plan.Expr) (name string) {
 	switch x := x.(type) {
 	case *plan.Column:
 		name = x.Name
 	case *plan.Param:
 		name = x.Name
 	}
-	return name != "" && b.cat.HasPartitionColumn(name[strings.LastIndexByte(name, '.')+1:])
+	return name[strings.LastIndexByte(name, '.')+1:]
 }
 
 // asTextHint returns the hint for a number x where a string is needed.

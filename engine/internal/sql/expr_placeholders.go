@@ -1,9 +1,13 @@
 package sql
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/summary"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // withoutPlaceholders returns x for a test for NULL. Among dates, NA and the like are NULL there,
@@ -13,12 +17,7 @@ func (b *binder) withoutPlaceholders(x plan.Expr) plan.Expr {
 	if !b.Dialect.Rules().CanonicalText || !plan.KindOf(x).Shown().IsTime() {
 		return x
 	}
-	found := b.Target != nil && b.Target.Rows != nil && mayHavePlaceholders(b.Target.Rows)
-	for name, t := range b.tables {
-		isChecked := names.Macro.Has(name) // constraints see the values that are stored
-		found = found || !isChecked && mayHavePlaceholders(t)
-	}
-	if !found {
+	if !b.anyTimeColumn(mayHavePlaceholders) && !slices.ContainsFunc(b.readTables(), isSample) {
 		return x
 	}
 	if present := plan.PresentTime(x); present != x {
@@ -27,20 +26,62 @@ func (b *binder) withoutPlaceholders(x plan.Expr) plan.Expr {
 	return x
 }
 
-// mayHavePlaceholders reports whether a column of times of t may have other strings.
-func mayHavePlaceholders(t plan.Table) bool {
-	if t == nil || t.Traits().Typed {
+// mayHold reports whether x may have a text that is no time from a column of times. A column is
+// found by its name; under another name, it may be any of the statement. The rows after a sample
+// count as having the usual placeholders. For other texts, the error has the whole file read.
+func (b *binder) mayHold(x plan.Expr, text string) bool {
+	if !plan.KindOf(x).Of.IsTime() || isConstant(x) || plan.MakesTimes(x) {
 		return false
 	}
-	for col, k := range t.Kinds() {
-		hasOdd := func(chunk int) bool {
-			notes := t.ChunkStats(chunk, col).Times
-			return notes != nil && notes.Odd != ""
+	name := nameOfColumn(x)
+	isNamed := func(t plan.Table, col int) bool { return strings.EqualFold(t.Fields()[col].Name, name) }
+	isKnown := b.anyTimeColumn(isNamed)
+	return b.anyTimeColumn(func(t plan.Table, col int) bool {
+		if isKnown && !isNamed(t, col) {
+			return false
 		}
-		key := summary.Key{Name: "has placeholders", Col: col}
-		if k.Of.IsTime() && summary.Any(t.Traits().Summaries, key, summary.Chunks(t.Chunks()), hasOdd) {
-			return true
+		return mayHavePlaceholders(t, col) || isSample(t) && times.IsMissing(text)
+	})
+}
+
+// readTables returns the tables that the statement has used so far.
+func (b *binder) readTables() (tables []plan.Table) {
+	if b.Target != nil && b.Target.Rows != nil {
+		tables = append(tables, b.Target.Rows)
+	}
+	for name, t := range b.tables {
+		isChecked := names.Macro.Has(name) // constraints see the values that are stored
+		if t != nil && !isChecked {
+			tables = append(tables, t)
 		}
 	}
-	return t.Traits().Sample
+	return tables
+}
+
+// anyTimeColumn reports whether a column of times of the readTables passes a test.
+func (b *binder) anyTimeColumn(test func(t plan.Table, col int) bool) bool {
+	for _, t := range b.readTables() {
+		for col, k := range t.Kinds() {
+			if k.Of.IsTime() && test(t, col) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isSample reports whether t has only some rows of a file without types.
+func isSample(t plan.Table) bool { return t.Traits().Sample && !t.Traits().Typed }
+
+// mayHavePlaceholders reports whether a column of times may have other strings.
+func mayHavePlaceholders(t plan.Table, col int) bool {
+	if t.Traits().Typed {
+		return false
+	}
+	hasOdd := func(chunk int) bool {
+		notes := t.ChunkStats(chunk, col).Times
+		return notes != nil && notes.Odd != ""
+	}
+	key := summary.Key{Name: "has placeholders", Col: col}
+	return summary.Any(t.Traits().Summaries, key, summary.Chunks(t.Chunks()), hasOdd)
 }

@@ -169,7 +169,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 // as it is written.
 func (b *binder) operandsOfIn(x, col plan.Expr, at int) []plan.Expr {
 	sides := []plan.Expr{x, col}
-	if b.comparable(at, sides, true) != nil {
+	if b.comparable(at, "=", sides) != nil {
 		return []plan.Expr{x, col}
 	}
 	b.textsAsNumbers(sides)
