@@ -4,9 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/fileset"
@@ -24,15 +22,7 @@ func Files(path string) []string {
 	if paths != nil {
 		return paths
 	}
-	info, err := os.Stat(path)
-	if path == "-" || err == nil && !info.IsDir() || err != nil && !strings.ContainsAny(path, fileset.Wildcards) {
-		return []string{path}
-	}
-	paths = fileset.Files(fileset.Disk{}, filepath.ToSlash(path))
-	for i, p := range paths {
-		paths[i] = filepath.Clean(p)
-	}
-	return paths
+	return fileset.Disk{}.Files(path)
 }
 
 // errNoFiles returns the error for a path that stands for no files.

@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/loaded"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -45,7 +46,7 @@ func (c *Client) loadEach(ctx context.Context, st *syntax.Load, q query) (*state
 	}
 	list := encodeListing(files)
 	q.Size = int64(len(list))
-	wanted, progress := make(chan uint, 1), passProgress(ctx)
+	wanted, progress := make(chan note, 1), passProgress(ctx)
 	put, err := c.conn.Put(ctx, nameLoadEach+q.suffix, cluster.Encode(q), func(b []byte) {
 		var n note
 		if cluster.Decode(b, &n) != nil || n.Fetch == nil {
@@ -53,7 +54,7 @@ func (c *Client) loadEach(ctx context.Context, st *syntax.Load, q query) (*state
 			return
 		}
 		select {
-		case wanted <- *n.Fetch:
+		case wanted <- n:
 		default: // a node waits for each file
 		}
 	})
@@ -72,19 +73,24 @@ func (c *Client) loadEach(ctx context.Context, st *syntax.Load, q query) (*state
 }
 
 // sendWanted sends a list and the wanted files, until the put ends. Finish then says why.
-func sendWanted(ctx context.Context, put *wire.Put, list []byte, files []load.Listed, wanted <-chan uint) {
+func sendWanted(ctx context.Context, put *wire.Put, list []byte, files []load.Listed, wanted <-chan note) {
 	for part := range slices.Chunk(list, maxFrameBytes) {
 		if put.Block(part, nil) != nil {
 			return
 		}
 	}
+	var window objstore.Window
 	for {
 		select {
 		case <-put.Done():
 			return
-		case i := <-wanted:
+		case n := <-wanted:
+			i := *n.Fetch
 			if i >= uint(len(files)) {
 				return
+			}
+			if n.Prefetch != nil {
+				load.Prefetch(&window, files, n.Prefetch)
 			}
 			err := sendListed(ctx, put, files[i])
 			if err != nil && fileset.PathOf(err) == "" {
@@ -222,7 +228,8 @@ type clientSource struct {
 	mu   sync.Mutex // progress is sent, too
 	back func([]byte) error
 
-	files []load.Listed // the result of List
+	files    []load.Listed // the result of List
+	prefetch []int         // goes with the next Fetch
 }
 
 func (s *clientSource) send(b []byte) error {
@@ -255,9 +262,12 @@ func (s *clientSource) List(ctx context.Context) ([]load.Listed, error) {
 	return files, err
 }
 
+func (s *clientSource) Prefetch(indexes []int) { s.prefetch = indexes }
+
 func (s *clientSource) Fetch(index int, to io.Writer) (failed error) {
 	if s.broken == nil {
-		s.broken = s.send(cluster.Encode(note{Fetch: new(uint(index))}))
+		s.broken = s.send(cluster.Encode(note{Fetch: new(uint(index)), Prefetch: s.prefetch}))
+		s.prefetch = nil
 	}
 	var kind byte
 	var data []byte

@@ -118,10 +118,11 @@ type param struct {
 // note is a message of a node about a statement, besides its rows.
 type note struct {
 	Progress *exec.Progress `json:"progress,omitempty"`
-	Outcome  *outcome       `json:"outcome,omitempty"` // complete in the last note
-	Done     bool           `json:"done,omitempty"`    // no more rows follow
-	Reset    bool           `json:"reset,omitempty"`   // the client must drop the blocks of its file so far
-	Fetch    *uint          `json:"fetch,omitempty"`   // the client must send this file of its list
+	Outcome  *outcome       `json:"outcome,omitempty"`  // complete in the last note
+	Done     bool           `json:"done,omitempty"`     // no more rows follow
+	Reset    bool           `json:"reset,omitempty"`    // the client must drop the blocks of its file so far
+	Fetch    *uint          `json:"fetch,omitempty"`    // the client must send this file of its list
+	Prefetch []int          `json:"prefetch,omitempty"` // with Fetch: that file and the next ones
 	// Digits has the vector.Vec.Digits of each column of the record that the note comes with.
 	Digits [][]string `json:"digits,omitempty"`
 }

@@ -58,7 +58,7 @@ func (c *Client) runWithFiles(ctx context.Context, st syntax.Statement, q query)
 	var losses loss.Tally
 	sending, stop := context.WithCancel(loss.With(ctx, &losses))
 	defer stop()
-	files, unsent := listFiles(sending, refs)
+	files, warnings, unsent := listFiles(sending, refs)
 	files = append(files, q.sources...)
 	if files != nil {
 		var err error
@@ -74,7 +74,7 @@ func (c *Client) runWithFiles(ctx context.Context, st syntax.Statement, q query)
 	}
 	r, err := c.run(ctx, st, q) // the statement may not need the files that were not sent
 	if err == nil {
-		r.Warnings = append(r.Warnings, losses.Warnings()...)
+		r.Warnings = slices.Concat(warnings, r.Warnings, losses.Warnings())
 	}
 	if e := (*syntax.Error)(nil); unsent != nil && errors.Is(err, statement.ErrClientFile) && errors.As(err, &e) {
 		const hint = "from_node=true in read_parquet(…) or read_csv(…) names a file of the node"
@@ -108,14 +108,15 @@ func (c *Client) pathVariables() (own []syntax.Arg) {
 }
 
 // listFiles returns the files that refs stand for, and the first reason why one stands for none.
-func listFiles(ctx context.Context, refs []syntax.Ref) (files []sentFile, unsent error) {
+func listFiles(ctx context.Context, refs []syntax.Ref) (files []sentFile, warnings []string, unsent error) {
 	seen := map[string]bool{}
 	for _, ref := range refs {
 		if seen[ref.Name] {
 			continue
 		}
 		seen[ref.Name] = true
-		found, _, err := findPlainFiles(ctx, objstore.ExpandHome(ref.Name), readoptions.Table{})
+		found, more, err := findPlainFiles(ctx, objstore.ExpandHome(ref.Name), readoptions.Table{})
+		warnings = append(warnings, more...)
 		if err == nil {
 			_, err = sor.StampOf(found)
 		}
@@ -137,7 +138,7 @@ func listFiles(ctx context.Context, refs []syntax.Ref) (files []sentFile, unsent
 			files = append(files, sentFile{[]byte(ref.Name), []byte(objstore.Name(path)), pathSender(path)})
 		}
 	}
-	return files, unsent
+	return files, warnings, unsent
 }
 
 // sendFiles returns the id under which the node holds some files until ctx ends.

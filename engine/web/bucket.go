@@ -45,7 +45,14 @@ func connect(ctx context.Context, address objstore.Address) (b *bucket, key stri
 }
 
 func (b *bucket) useRegion(region string) error {
-	t := s3Transport{}
+	c, err := b.newClient(region, s3Transport{})
+	if err == nil {
+		b.client.Store(c)
+	}
+	return err
+}
+
+func (b *bucket) newClient(region string, t s3Transport) (*regional, error) {
 	o := &minio.Options{Creds: b.keys, Secure: b.endpoint.Scheme != "http", MaxRetries: 1, Region: region, BucketLookup: b.lookup}
 	if t.prefix = strings.TrimRight(b.endpoint.Path, "/"); t.prefix != "" {
 		t.keys, t.region = b.keys, cmp.Or(region, "us-east-1")
@@ -53,10 +60,7 @@ func (b *bucket) useRegion(region string) error {
 	}
 	o.Transport = t
 	c, err := minio.NewCore(b.endpoint.Host, o)
-	if err == nil {
-		b.client.Store(&regional{c, o.Region})
-	}
-	return err
+	return &regional{c, o.Region}, err
 }
 
 var regionName = match.Regexp(`^[\w-]+$`)
@@ -98,9 +102,13 @@ type refusedKey struct{}
 type s3Transport struct {
 	prefix, region string
 	keys           *credentials.Credentials
+	ctx            context.Context // replaces that of each request, unless it is nil
 }
 
 func (t s3Transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if t.ctx != nil {
+		r = r.WithContext(t.ctx)
+	}
 	if t.prefix != "" {
 		keys, err := t.keys.GetWithContext(&credentials.CredContext{Context: r.Context()})
 		if err != nil {

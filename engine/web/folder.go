@@ -26,17 +26,13 @@ func (buckets) Folder(ctx context.Context, address objstore.Address) (objstore.F
 
 func (f folder) Names(ctx context.Context, dir string) (names []string, err error) {
 	prefix := f.prefix + dir + "/"
-	err = f.call(ctx, func(ctx context.Context, c *minio.Core) error {
-		names = nil
-		for info := range c.ListObjectsIter(ctx, f.name, minio.ListObjectsOptions{Prefix: prefix}) {
-			if info.Err != nil {
-				return info.Err
-			}
-			names = append(names, strings.TrimPrefix(info.Key, prefix))
+	for info, err := range f.entries(ctx, prefix, "/") {
+		if err != nil {
+			return nil, err
 		}
-		return ctx.Err()
-	})
-	return names, err
+		names = append(names, strings.TrimPrefix(info.Key, prefix))
+	}
+	return names, nil
 }
 
 func (f folder) Has(ctx context.Context, name string, size int64, _ [32]byte) (bool, error) {

@@ -16,14 +16,15 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"github.com/eau2db/eau2/internal/fileset"
+	"github.com/eau2db/eau2/internal/loaded"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // buckets is the Store for S3, and for S3-compatible servers.
 type buckets struct{}
 
-// maxFiles is the largest number of files for one URL.
-const maxFiles = 100_000
+// maxFiles is the largest number of files for one URL: as many as a table may record.
+const maxFiles = loaded.MaxFiles
 
 func (buckets) List(ctx context.Context, address objstore.Address, _ bool) ([]objstore.Object, error) {
 	b, key, err := connect(ctx, address)
@@ -85,33 +86,37 @@ var (
 // list returns the files that a key, directory or pattern stands for. All of them begin with
 // prefix.
 func (b *bucket) list(ctx context.Context, prefix, name string) (objects []objstore.Object, err error) {
-	found, others := map[string]objstore.Object{}, false
-	err = b.call(ctx, func(ctx context.Context, c *minio.Core) error {
-		clear(found)
-		for info := range c.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
-			switch {
-			case info.Err != nil:
-				return info.Err
-			case fileset.Files(fileset.Keys{info.Key}, name) == nil:
-				others = true
-			case len(found) == maxFiles:
-				return errTooMany
-			default:
-				found[info.Key] = b.object(ctx, info.Key, info.Size, info.ETag)
+	found, none, passedOver := map[string]objstore.Object{}, fs.ErrNotExist, ""
+	folder, _ := path.Split(prefix)
+	for info, err := range b.entries(ctx, prefix, "") {
+		switch {
+		case statusOf(err) == http.StatusNotFound:
+			return nil, &fileset.NoFilesError{Err: err, Reason: "there is no bucket " + b.name}
+		case err != nil:
+			return nil, err
+		case fileset.Files(fileset.Keys{info.Key}, name) == nil:
+			if !strings.ContainsAny(name, fileset.Wildcards) {
+				none = errNoData
 			}
+			if passedOver == "" && fileset.MayBeData(strings.TrimPrefix(info.Key, folder)) {
+				passedOver = info.Key
+			}
+		case len(found) == maxFiles:
+			return nil, errTooMany
+		default:
+			found[info.Key] = b.object(ctx, info.Key, info.Size, info.ETag)
 		}
-		return ctx.Err()
-	})
-	if err != nil {
-		return nil, err
 	}
 	for _, key := range fileset.Files(fileset.Keys(slices.Sorted(maps.Keys(found))), name) {
 		objects = append(objects, found[key])
 	}
-	if objects == nil && others && !strings.ContainsAny(name, fileset.Wildcards) {
-		return nil, errNoData
+	switch {
+	case objects != nil:
+		return objects, nil
+	case passedOver != "":
+		return nil, &fileset.NoFilesError{Err: none, Reason: fileset.PassedOver(name, passedOver)}
 	}
-	return objects, nil
+	return nil, none
 }
 
 // object returns a file of the bucket. Without an ETag, that of the first response counts.
@@ -152,17 +157,17 @@ func (b *bucket) object(ctx context.Context, key string, size int64, etag string
 }
 
 // HasFiles ignores markers such as _SUCCESS.
-func (buckets) HasFiles(ctx context.Context, folder objstore.Address) (has bool) {
+func (buckets) HasFiles(ctx context.Context, folder objstore.Address) bool {
 	b, prefix, err := connect(ctx, folder.Join("/"))
-	return err == nil && b.call(ctx, func(ctx context.Context, c *minio.Core) error {
-		for info := range c.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
-			_, name := path.Split(info.Key)
-			if has = name != "" && name[0] != '.' && name[0] != '_'; has || info.Err != nil {
-				return info.Err
-			}
+	if err != nil {
+		return false
+	}
+	for info := range b.entries(ctx, prefix, "") { // an error has no key
+		if _, name := path.Split(info.Key); name != "" && name[0] != '.' && name[0] != '_' {
+			return true
 		}
-		return nil
-	}) == nil && has
+	}
+	return false
 }
 
 func (buckets) Put(ctx context.Context, address objstore.Address, content *io.SectionReader) error {

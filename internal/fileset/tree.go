@@ -2,8 +2,11 @@ package fileset
 
 import (
 	"cmp"
+	"errors"
+	"io/fs"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -23,18 +26,47 @@ type Entry struct {
 }
 
 // Disk is the Tree of the file system.
-type Disk struct{}
-
-// IsFile implements Tree.
-func (Disk) IsFile(name string) bool {
-	info, err := os.Stat(name)
-	return err == nil && !info.IsDir()
+type Disk struct {
+	Unreadable *Unreadable // may be nil
 }
 
+// Files is the function Files for a path of the system. One that is neither a directory nor a
+// pattern stands for itself, even if it does not exist.
+func (d Disk) Files(path string) []string {
+	info, err := os.Stat(path)
+	if path == "-" || err == nil && !info.IsDir() || err != nil && !strings.ContainsAny(path, Wildcards) {
+		return []string{path}
+	}
+	paths := Files(d, filepath.ToSlash(path))
+	for i, p := range paths {
+		paths[i] = filepath.Clean(p)
+	}
+	return paths
+}
+
+// IsFile implements Tree.
+func (d Disk) IsFile(name string) bool { return d.is(name, false) }
+
 // IsFolder implements Tree.
-func (Disk) IsFolder(folder string) bool {
-	info, err := os.Stat(folder)
-	return err == nil && info.IsDir()
+func (d Disk) IsFolder(folder string) bool { return d.is(folder, true) }
+
+func (d Disk) is(name string, dir bool) bool {
+	info, err := os.Stat(name)
+	if d.Unreadable != nil && errors.Is(err, fs.ErrPermission) {
+		d.Unreadable.Add(visiblePart(name), err)
+	}
+	return err == nil && info.IsDir() == dir
+}
+
+// visiblePart returns a path up to the directory or link that the process may not pass.
+func visiblePart(path string) string {
+	for path != filepath.Dir(path) {
+		if _, err := os.Lstat(path); err == nil {
+			break
+		}
+		path = filepath.Dir(path)
+	}
+	return path
 }
 
 // Entries implements Tree.
@@ -42,7 +74,8 @@ func (d Disk) Entries(folder string) (entries []Entry) {
 	if folder = cmp.Or(folder, "."); !d.IsFolder(folder) { // opening a pipe would block
 		return nil
 	}
-	all, _ := os.ReadDir(folder)
+	all, err := os.ReadDir(folder)
+	d.Unreadable.Add(folder, err)
 	for _, e := range all {
 		entries = append(entries, Entry{e.Name(), e.IsDir()})
 	}

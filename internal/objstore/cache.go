@@ -99,6 +99,19 @@ func (c *cache) put(file string, at int64, b []byte) {
 	c.extents[file] = append(c.extents[file], extent{at, content})
 }
 
+// evict drops the extents of a file. Those in the temporary file keep their space.
+func (c *cache) evict(file string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.extents[file] {
+		content, _, n := e.Outer()
+		if _, isInMemory := content.(*bytes.Reader); isInMemory {
+			c.memory -= n
+		}
+	}
+	delete(c.extents, file)
+}
+
 // spill writes b to the temporary file, or returns nil. c.mu must be held.
 func (c *cache) spill(b []byte) *io.SectionReader {
 	if c.file == nil {

@@ -1,6 +1,7 @@
 package objstore
 
 import (
+	"context"
 	"sync/atomic"
 
 	"golang.org/x/sync/semaphore"
@@ -18,32 +19,74 @@ const footerBytes = 64 << 10
 // Prefetch fetches in parallel what it takes to open files that were found: all of a small file,
 // and both ends of a large one. It ignores local paths. An error recurs when the file is read.
 func Prefetch(paths []string) {
-	var g task.Group
 	var failed atomic.Bool
+	inParallel(paths, func(ctx context.Context, o Object) {
+		for _, part := range ends(o) {
+			if !failed.Load() && fetchPart(ctx, o, part[0], part[1]) != nil {
+				failed.Store(true)
+			}
+		}
+	})
+}
+
+// The most that a Window holds.
+const (
+	WindowFiles = 256
+	WindowBytes = extentMemory
+)
+
+// Window holds the next files of a statement that reads them one by one. It is for one goroutine.
+type Window struct{ held []Object }
+
+// Move evicts the files of w from the cache, and is Prefetch for the whole of others, as far as
+// they fit. The error of one file does not stop the rest.
+func (w *Window) Move(paths []string) {
+	for _, o := range w.held {
+		o.cache.evict(o.key)
+	}
+	w.held = nil
+	room := int64(WindowBytes)
+	for _, path := range paths[:min(len(paths), WindowFiles)] {
+		found := Found(path)
+		if found == nil || found[0].cache == nil || found[0].Size > room {
+			break
+		}
+		room -= found[0].Size
+		w.held = append(w.held, found[0])
+	}
+	inParallel(paths[:len(w.held)], func(ctx context.Context, o Object) {
+		_ = fetchPart(ctx, o, 0, o.Size) // the error recurs when the file is read
+	})
+}
+
+// fetchPart puts n bytes of a file into its cache, if that lacks them and has room.
+func fetchPart(ctx context.Context, o Object, at, n int64) error {
+	if n == 0 || o.cache.get(o.key, make([]byte, 1), at) || !o.cache.hasRoom(n) {
+		return nil
+	}
+	r := reader{Object: o}
+	b, err := r.fetch(ctx, o.cache, at, n)
+	if err == nil {
+		o.cache.put(o.key, at, b)
+	}
+	return err
+}
+
+// inParallel calls fetch for files that were found, up to the first local one, and waits.
+func inParallel(paths []string, fetch func(context.Context, Object)) {
+	var g task.Group
 	var spare atomic.Int64
 	spare.Store(maxRequests - initialRequests)
 	slots := semaphore.NewWeighted(maxRequests)
 	slots.TryAcquire(spare.Load())
 	for _, path := range paths {
 		found, ctx := lookUp(path)
-		if found == nil || found[0].cache == nil || failed.Load() || slots.Acquire(ctx, 1) != nil {
+		if found == nil || found[0].cache == nil || slots.Acquire(ctx, 1) != nil {
 			break
 		}
 		g.Go(func() error {
 			defer slots.Release(1)
-			r := reader{Object: found[0]}
-			for _, part := range ends(r.Object) {
-				at, n := part[0], part[1]
-				if r.cache.get(r.key, make([]byte, 1), at) || !r.cache.hasRoom(n) {
-					continue
-				}
-				b, err := r.fetch(ctx, r.cache, at, n)
-				if err != nil {
-					failed.Store(true)
-					return err
-				}
-				r.cache.put(r.key, at, b)
-			}
+			fetch(ctx, found[0])
 			if spare.Add(-1) >= 0 {
 				slots.Release(1)
 			}

@@ -77,7 +77,7 @@ func findAny(ctx context.Context, address objstore.Address, o readoptions.Table)
 	if missing != nil && !errors.Is(missing, fs.ErrNotExist) || objstore.IsHTTP(name) {
 		return nil, nil, missing // HTTP has no directories
 	}
-	files := sor.Files(name)
+	files, unreadable := PlainFiles(ctx, name)
 	if missing == nil && len(files) == 1 && files[0] == name {
 		return nil, nil, nil
 	}
@@ -99,9 +99,20 @@ func findAny(ctx context.Context, address objstore.Address, o readoptions.Table)
 		}
 	}
 	if missing != nil {
-		return nil, nil, missing
+		return nil, unreadable, missing
 	}
-	return nil, partOfTable(ctx, name, root, files), nil
+	return nil, append(unreadable, partOfTable(ctx, name, root, files)...), nil
+}
+
+// PlainFiles is sor.Files with a warning of the directories that cannot be read. ctx is that of
+// objstore.Find.
+func PlainFiles(ctx context.Context, name string) (files, warnings []string) {
+	if objstore.Is(name) {
+		return sor.Files(name), fileset.UnreadableOf(ctx).Warnings()
+	}
+	disk := fileset.Disk{Unreadable: new(fileset.Unreadable)}
+	files = disk.Files(name)
+	return files, disk.Unreadable.Warnings()
 }
 
 // IsTable reports whether an address is the directory of a table. ctx must end.

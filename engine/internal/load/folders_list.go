@@ -26,7 +26,8 @@ func (f Folders) Confine(ctx context.Context, address objstore.Address) (context
 	} else if slices.Contains(f, path) || slices.Contains(f, path+"/") {
 		address = address.Join("/") // the directory, and not a key beside it
 	}
-	return objstore.Confine(ctx, func(a objstore.Address) ([]objstore.Object, error) {
+	unreadable := new(fileset.Unreadable)
+	return objstore.Confine(unreadable.Context(ctx), func(a objstore.Address) ([]objstore.Object, error) {
 		if len(f) == 0 {
 			return nil, errNoFolders
 		}
@@ -36,7 +37,7 @@ func (f Folders) Confine(ctx context.Context, address objstore.Address) (context
 			} else if _, ok := below(folder, a.String()); !ok {
 				continue
 			}
-			if objects, err := listBelow(folder, a.String(), space); err != nil {
+			if objects, err := listBelow(folder, a.String(), space, unreadable); err != nil {
 				return nil, fmt.Errorf("open %s: below %s: %w", a, folder, reason(err))
 			} else if objects != nil {
 				return objects, nil
@@ -47,8 +48,8 @@ func (f Folders) Confine(ctx context.Context, address objstore.Address) (context
 }
 
 // listBelow returns the files that a path stands for below a directory.
-func listBelow(folder, path, space string) (objects []objstore.Object, err error) {
-	t := &tree{folder: folder}
+func listBelow(folder, path, space string, unreadable *fileset.Unreadable) (objects []objstore.Object, err error) {
+	t := &tree{folder: folder, unreadable: unreadable}
 	if t.root, err = os.OpenRoot(folder); err != nil {
 		return nil, err
 	}
@@ -76,6 +77,23 @@ func listBelow(folder, path, space string) (objects []objstore.Object, err error
 	return objects, t.err
 }
 
+// whyNoFiles is fileset.WhyNoFiles for a local path below the Folders.
+func (f Folders) whyNoFiles(path string) string {
+	var trees []fileset.Tree
+	for _, folder := range f {
+		if _, ok := below(folder, path); !ok {
+			continue
+		}
+		root, err := os.OpenRoot(folder)
+		if err != nil {
+			return folder + ": " + reason(err).Error()
+		}
+		defer root.Close()
+		trees = append(trees, &tree{folder: folder, root: root})
+	}
+	return fileset.WhyNoFiles(path, trees...)
+}
+
 // readBelow fills p from the file that want describes. No file stays open, so there can be many.
 func readBelow(folder, name string, want fs.FileInfo, p []byte, at int64) error {
 	f, err := openBelow(folder, name)
@@ -95,6 +113,8 @@ type tree struct {
 	folder string
 	root   *os.Root
 	err    error // a file exists but may not be read, such as a link that leads out
+
+	unreadable *fileset.Unreadable
 }
 
 func (t *tree) is(path string, dir bool) bool {
@@ -115,7 +135,8 @@ func (t *tree) IsFolder(folder string) bool { return t.is(folder, true) }
 func (t *tree) Entries(folder string) (entries []fileset.Entry) {
 	name, _ := below(t.folder, folder)
 	if t.IsFolder(folder) {
-		all, _ := fs.ReadDir(t.root.FS(), filepath.ToSlash(name)) // see fileset.Tree
+		all, err := fs.ReadDir(t.root.FS(), filepath.ToSlash(name))
+		t.unreadable.Add(folder, err)
 		for _, e := range all {
 			entries = append(entries, fileset.Entry{Name: e.Name(), Folder: e.IsDir()})
 		}

@@ -31,8 +31,8 @@ type Listed struct {
 	Err      error  // why it has no ID and no Version
 }
 
-// List returns the files that an address stands for. A pattern or a directory may have none.
-// folders is as in Locate. ctx must end.
+// List returns the files that an address stands for. A pattern or a directory may have none,
+// with a warning unless the folder is just empty. folders is as in Locate. ctx must end.
 func List(ctx context.Context, folders *Folders, written string) (files []Listed, warnings []string, _ error) {
 	address := objstore.Parse(written)
 	shown := address.String()
@@ -49,7 +49,7 @@ func List(ctx context.Context, folders *Folders, written string) (files []Listed
 	case table != nil:
 		return nil, nil, errNotPlainFile(shown)
 	case errors.Is(err, fs.ErrNotExist) && mayBeEmpty:
-		return nil, nil, nil
+		return nil, warnOfNoFiles(warnings, folders, shown, err), nil
 	case err != nil:
 		return nil, nil, err
 	}
@@ -59,7 +59,40 @@ func List(ctx context.Context, folders *Folders, written string) (files []Listed
 		f.ID, f.Version, f.Err = identify(path)
 		files = append(files, f)
 	}
+	if files == nil {
+		warnings = warnOfNoFiles(warnings, folders, shown, nil)
+	}
 	return files, warnings, nil
+}
+
+// warnOfNoFiles returns the warnings for a directory or pattern without files, given the warnings
+// and the error of the search.
+func warnOfNoFiles(warnings []string, folders *Folders, name string, err error) []string {
+	why := ""
+	switch e, isKnown := errors.AsType[*fileset.NoFilesError](err); {
+	case isKnown:
+		why = e.Reason
+	case warnings != nil, objstore.Is(name):
+	case folders != nil:
+		why = folders.whyNoFiles(filepath.ToSlash(name))
+	default:
+		why = fileset.WhyNoFiles(filepath.ToSlash(name), fileset.Disk{})
+	}
+	if why == "" {
+		return warnings
+	}
+	return append(warnings, name+": "+why)
+}
+
+// Prefetch moves a window to the files with some indexes. It ignores those that files lacks.
+func Prefetch(w *objstore.Window, files []Listed, indexes []int) {
+	var paths []string
+	for _, i := range indexes {
+		if 0 <= i && i < len(files) {
+			paths = append(paths, files[i].Path)
+		}
+	}
+	w.Move(paths)
 }
 
 func errNotPlainFile(name string) error {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
@@ -22,6 +23,8 @@ import (
 type FileSource interface {
 	// List returns the files. Call it once. Reading from the client fails when ctx ends.
 	List(ctx context.Context) ([]load.Listed, error)
+	// Prefetch announces the files that the next calls of Fetch ask for.
+	Prefetch(indexes []int)
 	// Fetch writes the file with an index. It fails if that has changed since it was listed.
 	Fetch(index int, to io.Writer) error
 }
@@ -34,6 +37,9 @@ type fileLoad struct {
 	source FileSource // nil if this process opens the files
 
 	former map[fingerprint]string // see formerPaths
+
+	window     objstore.Window
+	prefetched []int // the indexes of the files in the window, or in that of the client
 }
 
 // loadTally is the outcome of loading some files.
@@ -66,9 +72,14 @@ func (s *statement) loadEach(st *syntax.Load) (*Result, error) {
 	} else if len(l.files) == 0 {
 		return nil, s.at(st.Path, fileset.OpenError(objstore.Name(st.Path.Name), fs.ErrNotExist))
 	}
+	indexes := make([]int, len(l.files))
+	for i := range indexes {
+		indexes[i] = i
+	}
 	return l.inTransaction(func(tx *cluster.Tx, name string) (*Result, error) {
 		var all loadTally
 		for i := range l.files {
+			l.prefetch(indexes[i:])
 			one, err := l.appendFile(tx, name, i)
 			if err != nil {
 				return nil, s.at(st.Path, err)
@@ -96,6 +107,24 @@ func (l *fileLoad) list() (err error) {
 	l.files, warnings, err = load.List(l.ctx, folders, l.st.Path.Name)
 	Warn(l.ctx, warnings...)
 	return err
+}
+
+// prefetch fetches the first of some remote files together with the next, unless that is done.
+func (l *fileLoad) prefetch(indexes []int) {
+	if !objstore.Is(l.files[indexes[0]].ID) || slices.Contains(l.prefetched, indexes[0]) {
+		return
+	}
+	n, room := 0, int64(objstore.WindowBytes)
+	for n < min(len(indexes), objstore.WindowFiles) && l.files[indexes[n]].Version.Size <= room {
+		room -= l.files[indexes[n]].Version.Size
+		n++
+	}
+	l.prefetched = indexes[:n]
+	if l.source != nil {
+		l.source.Prefetch(l.prefetched)
+	} else {
+		load.Prefetch(&l.window, l.files, l.prefetched)
+	}
 }
 
 // inTransaction runs f in a transaction that may append to the table.

@@ -109,14 +109,16 @@ func (l *fileLoad) loadBatch(tx *cluster.Tx, name string, indexes []int) (t load
 		return t, err
 	}
 	var added loaded.Files
-	for _, i := range indexes {
+	indexes = slices.DeleteFunc(slices.Clone(indexes), func(i int) bool { return had.Has(l.files[i].ID) })
+	for at, i := range indexes {
 		f := l.files[i]
-		if had.Has(f.ID) || added.Has(f.ID) { // several links may lead to one file
+		if added.Has(f.ID) { // several links may lead to one file
 			continue
 		}
 		var one loadTally
 		err := checkRoom(f, had.Len()+added.Len())
 		if err == nil {
+			l.prefetch(indexes[at:])
 			one, err = l.appendFile(tx, name, i)
 		}
 		switch {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/objstore"
@@ -30,7 +31,9 @@ func (pl *planner) ListFiles(
 	if pattern, err = objstore.Find(ctx, address); err != nil {
 		return nil, err
 	}
-	for _, path := range sor.Files(pattern) {
+	paths, warnings := lakehouse.PlainFiles(ctx, pattern)
+	Warn(ctx, warnings...)
+	for _, path := range paths {
 		row := []column.Value{column.StringValue(objstore.Name(path))}
 		if content {
 			text, err := pl.tables.texts.read(ctx, path)
