@@ -202,10 +202,12 @@ func (c *conformer) noteRounded(col int, v column.Value) {
 	c.note(col, "has rounded", advice, v)
 }
 
+// floatDigits is the number of digits that every FLOAT holds.
+const floatDigits = 15
+
 // noteIfLong counts a value with more digits than every FLOAT holds. Its column is a wide DECIMAL
 // that stores FLOATs, as older releases made them.
 func (c *conformer) noteIfLong(col int, v column.Value) {
-	const floatDigits = 15
 	if n := decimal.OfFloat(v.Float); n.Magnitude()+n.Scale() > floatDigits {
 		advice := "after ALTER TABLE … ALTER COLUMN … TYPE " + typeName(c.Type(col)) + ", new values keep all digits"
 		c.note(col, "is stored as FLOAT in this table, and may have rounded", advice, v)

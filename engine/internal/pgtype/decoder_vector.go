@@ -2,8 +2,6 @@ package pgtype
 
 import (
 	"math"
-	"strconv"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -17,8 +15,8 @@ func (d *Decoder) Set(v *vector.Vec, row int, data []byte) error {
 	case data == nil:
 	case oid == Text:
 		v.Str[row], ok = s, isClean(s)
-	case oid == Bool && len(s) == 1:
-		v.Bool[row], ok = s[0] == 1 || s[0] == 't', d.binary && s[0] < 2 || !d.binary && (s[0] == 't' || s[0] == 'f')
+	case d.binary && oid == Bool && len(s) == 1:
+		v.Bool[row], ok = s[0] != 0, true
 	case d.binary && oid == Int8 && len(s) == 8:
 		v.Int[row], ok = int64(be.Uint64(data)), true
 	case d.binary && oid == Float8 && len(s) == 8:
@@ -29,12 +27,6 @@ func (d *Decoder) Set(v *vector.Vec, row int, data []byte) error {
 	case d.binary && oid == Timestamp && len(s) == 8:
 		v.Str[row], ok = d.finiteInstant(int64(be.Uint64(data)))
 	case d.binary:
-	case oid == Int8:
-		n, err := strconv.Atoi(s)
-		v.Int[row], ok = int64(n), err == nil
-	case oid == Float8:
-		x, err := strconv.ParseFloat(s, 64)
-		v.Float[row], ok = x, err == nil && x != 0 && x-x == 0 && strings.IndexByte(s, '_') < 0
 	case oid == Date || oid == Timestamp:
 		v.Str[row], ok = s, isPlain(s, oid)
 	}

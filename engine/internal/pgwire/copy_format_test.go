@@ -219,3 +219,12 @@ func FuzzCopy(f *testing.F) {
 		writeCopy(t, st, copyTypes, whole)
 	})
 }
+
+func TestCopyNamesTheFirstBadValue(t *testing.T) {
+	good := strings.Repeat("a,1,2,t,,b\n", vector.Size)
+	data := good + "\"a\n\",1,2,t,,b\n" + "a,1,x,x,,b\n" + "a,x,2,t,x,b\n" + "short\n"
+	_, err := readCopy(parseCopy(t, "COPY t FROM STDIN CSV"), copyTypes, data, 1000)
+	if want := fmt.Sprintf("line %d, column c:", vector.Size+3); !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("%v, want %s", err, want)
+	}
+}

@@ -9,24 +9,18 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
-	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 const (
 	maxCopyRow    = 64 << 20  // bytes
-	copyText      = 256 << 10 // bytes of strings that end a batch
+	copyText      = 256 << 10 // bytes of data that end a batch
 	copySignature = "PGCOPY\n\xff\r\n\x00"
 
 	// In the text format, a backslash and one of the letters stands for a control character.
@@ -40,9 +34,10 @@ type copyReader struct {
 	*syntax.CopyStream
 	receive func() ([]byte, error)  // returns more data, or io.EOF from the end on
 	reserve func(bytes int64) error // is told how much memory the reader needs in all
-	columns []copyColumn
-	vecs    []*vector.Vec
-	text    []byte // the strings of vecs
+	columns []*copyColumn
+	text    []byte  // the lines of a batch
+	lines   []int64 // the number of each of them
+	bytes   int     // of the data of a batch
 
 	space, unread []byte         // unread lies in space
 	fields        [][]byte       // the fields of the last line; nil is NULL
@@ -50,44 +45,20 @@ type copyReader struct {
 	lineEnd       byte           // \n or \r, as after the first line; 0 until then
 	zone          string         // the session's time zone
 	dialect       syntax.Dialect // the session's dialect
-	losses        *loss.Tally    // may be nil
 	line          int64
 	column        string // the column whose value is wrong
-}
-
-type copyColumn struct {
-	*pgtype.Decoder
-	name               string
-	narrow             map[int]*pgtype.Decoder // decoders by size: ADBC sends the types of its CREATE TABLE
-	stored             sqltype.Type
-	cast               load.TextCast // gets what the Decoder rejects; may be nil
-	neverNull, mayNull bool          // FORCE_NOT_NULL and FORCE_NULL
 }
 
 // open prepares r for some columns, and reads the header.
 func (r *copyReader) open(s sqltype.Schema, losses *loss.Tally) error {
 	r.special[r.Quote], r.special['\\'] = r.CSV, !r.CSV || r.Quote == '\\'
 	r.special[r.Delimiter], r.special['\r'], r.special['\n'] = true, true, true
-	r.losses = losses
 	neverNull, err1 := forced(r.ForceNotNull, s)
 	mayNull, err2 := forced(r.ForceNull, s)
 	for i, f := range s.Columns {
-		decoder := func(oid pgtype.OID) *pgtype.Decoder { return pgtype.NewDecoder(oid, r.Binary, f.Name, losses) }
-		oid, _ := pgtype.Of(s.Type(i).Seen())
-		if oid == pgtype.Float4 { // the column holds all digits of a double
-			oid = pgtype.Float8
-		} else if oid == pgtype.UUID && !r.Binary { // the column keeps other text, with a warning
-			oid = pgtype.Text
-		}
-		c := copyColumn{Decoder: decoder(oid).InZone(r.zone), name: f.Name, stored: s.Type(i), neverNull: neverNull[i], mayNull: mayNull[i]}
-		if !r.Binary {
-			c.cast = load.NewTextCast(sql.BindCast, r.dialect.String(), r.zone, c.stored)
-		} else if oid == pgtype.Int8 {
-			c.narrow = map[int]*pgtype.Decoder{2: decoder(pgtype.Int2), 4: decoder(pgtype.Int4)}
-		} else if oid == pgtype.Float8 {
-			c.narrow = map[int]*pgtype.Decoder{4: decoder(pgtype.Float4)}
-		}
-		r.columns, r.vecs = append(r.columns, c), append(r.vecs, &vector.Vec{Type: f.Type})
+		c := r.newColumn(f.Name, s.Type(i), losses)
+		c.neverNull, c.mayNull = neverNull[i], mayNull[i]
+		r.columns = append(r.columns, c)
 	}
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
@@ -151,69 +122,56 @@ func (r *copyReader) header() error {
 
 // next returns the next rows, which are valid until the next call, or io.EOF.
 func (r *copyReader) next() (_ *vector.Batch, err error) {
-	n, most, read := 0, min(vector.Size, 1+copyText/8/len(r.vecs)), r.textRow
-	for _, v := range r.vecs {
-		v.Reset(v.Type, most)
-		v.Borrowed = true
+	n, most, read := 0, min(vector.Size, 1+copyText/8/len(r.columns)), r.textRow
+	for _, c := range r.columns {
+		c.reset(most)
 	}
-	r.text = r.text[:0]
+	r.text, r.lines, r.bytes = r.text[:0], r.lines[:0], 0
 	if r.Binary {
 		read = r.binaryRow
 	}
-	for err == nil && n < most && len(r.text) < copyText {
+	for err == nil && n < most && r.bytes < copyText {
 		if err = read(n); err == nil {
 			n++
 		}
 	}
+	if !r.Binary {
+		err = cmp.Or(r.convert(n), err)
+	}
 	if err != nil && (err != io.EOF || n == 0) {
 		return nil, r.located(err)
 	}
-	cols := make([]*vector.Vec, len(r.vecs))
-	for i, v := range r.vecs {
+	cols, held := make([]*vector.Vec, len(r.columns)), len(r.space)+cap(r.text)
+	for i, c := range r.columns {
 		cols[i] = new(vector.Vec)
-		cols[i].Slice(v, 0, n)
+		cols[i].Slice(&c.values, 0, n)
+		held += cap(c.text)
 	}
-	return vector.NewBatch(n, cols), r.reserve(int64(len(r.space) + cap(r.text)))
+	return vector.NewBatch(n, cols), r.reserve(int64(held))
 }
 
-// set decodes a value. nil is NULL.
+// convert makes values of the fields of n rows. It returns the error of the first bad one.
+func (r *copyReader) convert(n int) (first error) {
+	for _, c := range r.columns {
+		if n == 0 {
+			break
+		}
+		if row, err := c.convert(n); err != nil {
+			n, first = row, err
+			r.line, r.column = r.lines[row], c.name
+		}
+	}
+	return first
+}
+
+// set decodes a value of the binary format. nil is NULL.
 func (r *copyReader) set(col, row int, data []byte) error {
-	c := &r.columns[col]
-	d := c.Decoder
-	if c.narrow != nil && len(data) < 8 {
-		d = cmp.Or(c.narrow[len(data)], d)
+	r.bytes += len(data)
+	err := r.columns[col].setBinary(row, data)
+	if err != nil {
+		r.column = r.columns[col].name
 	}
-	v := r.vecs[col]
-	if err := d.Store(v, row, data, &c.stored); err != nil && !r.setByCast(col, row, data) {
-		r.column = c.name
-		return err
-	}
-	at := len(r.text)
-	if v.Type == column.String && v.Str[row] != "" {
-		r.text = append(r.text, v.Str[row]...)
-		v.Str[row] = unsafe.String(&r.text[at], len(r.text)-at)
-	}
-	return nil
-}
-
-// setByCast is set for a text that the decoder has rejected. It returns false if CAST does so, too.
-func (r *copyReader) setByCast(col, row int, data []byte) bool {
-	c := &r.columns[col]
-	if c.cast == nil || !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
-		return false
-	}
-	result := c.cast(string(data))
-	if result.Misfit {
-		return false
-	}
-	if result.Effect == readoptions.Rounded && r.losses != nil {
-		r.losses.Sum(loss.Loss{
-			Column: c.name, Effect: "its type has rounded", Example: fmt.Sprintf("'%.40s'", data), Rows: 1,
-			Advice: "a DOUBLE keeps the fraction",
-		})
-	}
-	r.vecs[col].Set(row, result.Value)
-	return true
+	return err
 }
 
 // fill appends the data of a message to r.unread, which may move.
@@ -287,13 +245,23 @@ func (r *copyReader) binaryRow(row int) error {
 
 func (r *copyReader) textRow(row int) error {
 	line, err := r.readLine()
-	if err == nil {
-		err = r.split(line, true)
+	if err != nil {
+		return err
 	}
-	for col := 0; col < len(r.fields) && err == nil; col++ {
-		err = r.set(col, row, r.fields[col])
+	r.text = append(append(r.text, line...), '\n') // so that an empty line is not nil
+	line, r.bytes = r.text[r.bytes:len(r.text)-1], len(r.text)
+	if err := r.split(line, true); err != nil {
+		return err
 	}
-	return err
+	r.lines = append(r.lines, r.line)
+	for col, field := range r.fields {
+		v := &r.columns[col].fields
+		v.Str[row] = view(field)
+		if field == nil {
+			v.SetNull(row)
+		}
+	}
+	return nil
 }
 
 // readLine returns the text of the next row, without its line break.
@@ -402,7 +370,7 @@ func (r *copyReader) split(line []byte, force bool) (err error) {
 		if len(r.fields) == len(r.columns) {
 			return errorf(sqlstate.BadCopyFileFormat, "there is data after the last column")
 		}
-		c, i := &r.columns[len(r.fields)], start
+		c, i := r.columns[len(r.fields)], start
 		for i < len(line) && !r.special[line[i]] {
 			i++
 		}
