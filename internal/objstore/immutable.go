@@ -42,8 +42,6 @@ func Assume(ctx context.Context, files []Immutable) error {
 		return err
 	}
 	useCache(ctx, objects)
-	for i, o := range objects {
-		note(ctx, o.Address, objects[i:i+1])
-	}
+	noteEach(ctx, objects)
 	return nil
 }

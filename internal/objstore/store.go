@@ -126,16 +126,28 @@ func Find(ctx context.Context, address Address) (path string, err error) {
 	if err != nil {
 		return "", err
 	}
-	for i, o := range objects {
-		note(ctx, o.Address, objects[i:i+1])
-	}
+	noteEach(ctx, objects)
 	if objects[0].Address != path {
-		note(ctx, path, objects)
+		context.AfterFunc(ctx, note(path, objects))
 	}
 	return path, nil
 }
 
-func note(ctx context.Context, path string, objects []Object) {
+// noteEach notes objects under their own paths until ctx ends. One goroutine then forgets all.
+func noteEach(ctx context.Context, objects []Object) {
+	all := make([]func(), len(objects))
+	for i, o := range objects {
+		all[i] = note(o.Address, objects[i:i+1])
+	}
+	context.AfterFunc(ctx, func() {
+		for _, forget := range all {
+			forget()
+		}
+	})
+}
+
+// note makes Found return objects for a path, until forget is called.
+func note(path string, objects []Object) (forget func()) {
 	mu.Lock()
 	defer mu.Unlock()
 	f, u := found[path], &user{objects: objects}
@@ -145,13 +157,13 @@ func note(ctx context.Context, path string, objects []Object) {
 		found[path] = f
 	}
 	f.users = append(f.users, u)
-	context.AfterFunc(ctx, func() {
+	return func() {
 		for _, gone := range f.leave(path, u) {
 			if o := gone.objects[0]; o.Address == path {
 				o.Release()
 			}
 		}
-	})
+	}
 }
 
 // leave ends a user, and returns the users whose objects no statement can see any more.
