@@ -13,6 +13,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.Log:           7,
 	feature.CommitLock:    10,
 	feature.SegmentQuorum: 10,
+	feature.Spellings:     10,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

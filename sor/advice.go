@@ -35,31 +35,60 @@ func (w *warningList) quotedName(col int) string {
 	return w.statement.QuoteName(w.Fields[col].Name)
 }
 
-// adviceForTypes says how the statement gives types, each of which is written as "name TYPE".
-func (w *warningList) adviceForTypes(types []string) string {
-	list := strings.Join(types, ", ")
-	if w.statement.HasList {
-		return list + " in the list of columns"
+// adviceForTypes says how the statement gives other types to some columns.
+func (w *warningList) adviceForTypes(cols []int, typeOf func(col int) string) string {
+	var parts []string
+	for _, col := range cols {
+		if w.statement.Appends {
+			parts = append(parts, "ALTER COLUMN "+w.quotedName(col)+" TYPE "+typeOf(col))
+		} else {
+			parts = append(parts, w.quotedName(col)+" "+typeOf(col))
+		}
 	}
-	return w.option("types=" + quoted(list))
+	switch list := strings.Join(parts, ", "); {
+	case w.statement.Appends:
+		return "ALTER TABLE " + w.statement.Table + " " + list + " before the load"
+	case w.statement.HasList:
+		return list + " in the list of columns"
+	default:
+		return w.option("types=" + quoted(list))
+	}
 }
 
 // adviceForMismatches says what would have kept the values that did not fit some columns.
 func (w *warningList) adviceForMismatches(cols []int) string {
-	var parts []string
-	switch {
-	case w.statement.Appends:
-		for _, col := range cols {
-			parts = append(parts, "ALTER COLUMN "+w.quotedName(col)+" TYPE "+w.widerType(col))
+	if slices.ContainsFunc(cols, func(col int) bool { return !w.Sampled(col) }) {
+		return w.adviceForTypes(cols, w.widerType)
+	}
+	return w.option("sample=all")
+}
+
+// adviceForChanges returns the clause that says how to avoid changes with one effect, or "".
+func (w *warningList) adviceForChanges(changes []readoptions.Change) string {
+	switch changes[0].Effect {
+	case readoptions.PointAssumed, readoptions.OtherSeparator:
+		return "; " + w.option("decimal=','") + " or decimal='.' tells what numbers such as 1.250 mean"
+	case readoptions.Rounded:
+		var cols []int
+		for col, f := range w.Fields {
+			isRounded := func(c readoptions.Change) bool { return c.Column == f.Name }
+			if w.statement.Appends && f.Type == column.Int && slices.ContainsFunc(changes, isRounded) {
+				cols = append(cols, col)
+			}
 		}
-		return "ALTER TABLE " + w.statement.Table + " " + strings.Join(parts, ", ") + " before the load"
-	case !slices.ContainsFunc(cols, func(col int) bool { return !w.Sampled(col) }):
-		return w.option("sample=all")
+		if cols != nil {
+			return "; " + w.adviceForTypes(cols, func(int) string { return "DOUBLE" }) + " keeps fractions"
+		}
 	}
-	for _, col := range cols {
-		parts = append(parts, w.quotedName(col)+" "+w.widerType(col))
+	return ""
+}
+
+// digitsType returns the type that keeps all digits of the numbers of a column.
+func (r *Report) digitsType(col int) string {
+	if r.Fields[col].Type == column.Int {
+		return column.Digits.String()
 	}
-	return w.adviceForTypes(parts)
+	return column.LongDigits.String()
 }
 
 // adviceForFields returns the clause that says how to keep further fields. A statement needs none,

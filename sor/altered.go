@@ -16,11 +16,20 @@ import (
 // floatDigits is the number of digits that every FLOAT holds.
 const floatDigits = 15
 
+// reportsAltered reports whether values have chosen the type of column j: those of this SoR file, or
+// those from which its table was made. A caller who gives a type has asked for the conversion.
+func (rd *reader) reportsAltered(j int) bool {
+	if !rd.schema.Typed[j] {
+		return rd.layout.Format == SoR && rd.schema.Kinds != nil
+	}
+	declared := rd.o.SQL.Casts.Types[rd.schema.Fields[j].Name]
+	return declared.IsInferred && declared.Type().Of == column.NoKind
+}
+
 // seeksAltered reports whether an altered number of column j would be the first of the part to
-// report. A caller who gives a type has asked for the conversion.
+// report.
 func (w *worker) seeksAltered(j int) bool {
-	inferred := w.rd.schema.Kinds != nil && !w.rd.schema.Typed[j]
-	return w.rd.layout.Format == SoR && inferred && !w.unused[j] && w.tally.altered[j] == ""
+	return w.reportsAltered[j] && !w.unused[j] && w.tally.altered[j] == ""
 }
 
 // noteAltered notes a number of column j that has lost digits.

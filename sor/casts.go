@@ -2,6 +2,7 @@ package sor
 
 import (
 	"bytes"
+	"fmt"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
@@ -41,7 +42,7 @@ func (w *worker) castText(text []byte, quoted bool) string {
 	if quoted && bytes.ContainsAny(text, `"\`) {
 		text = w.scanner.format.unescape(nil, text)
 	}
-	return borrow(csvText{comma: w.rd.layout.Comma}.number(trimBlanks(text)))
+	return borrow(trimBlanks(text))
 }
 
 // field returns a field of the vector without its quotes.
@@ -67,7 +68,9 @@ func (w *worker) castQueued(j int, set func(row int, v column.Value)) {
 			w.found = 0
 		}
 		w.atRow(q.rows[i])
-		if c.Misfit {
+		if c.Refusal != "" {
+			w.giveUp = true // a row that is read alone ends the read
+		} else if c.Misfit {
 			w.nullMismatch(j, q.rows[i])
 		} else if c.Effect != "" {
 			w.noteChange(j, c.Effect, q.texts[i])
@@ -140,6 +143,7 @@ func (w *worker) castStrings(j int, text []byte, starts, ends []uint32) []byte {
 
 // castValue is value for a row that is read alone, with the cast.
 func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) {
+	text, quoted = w.plainNumber(j, text, quoted)
 	v, fit := w.value(j, text, quoted)
 	if quoted && w.hasJSONValues(j) && !w.holdsNested(text) {
 		v.Str = `"` + string(text) + `"`
@@ -160,6 +164,7 @@ func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) 
 		return v, fit
 	}
 	c := w.converters[j].Convert(q.texts)[0]
+	w.tally.refusal = c.Refusal
 	if c.Misfit {
 		return c.Value, misfits
 	}
@@ -168,6 +173,21 @@ func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) 
 	}
 	return c.Value, fits
 }
+
+// refusalOf returns the reason why the table does not take a field for column j.
+func (w *worker) refusalOf(j int, text []byte) string {
+	return fmt.Sprintf("%s does not fit the type %s; with on_mismatch = 'null' such values become NULL, "+
+		"and store_rejects drops and lists their rows", excerpt(text), w.converters[j].TypeName())
+}
+
+// refusal is the RowError for such a field.
+type refusal struct {
+	RowError
+	code string
+}
+
+func (e *refusal) Unwrap() error    { return &e.RowError }
+func (e *refusal) SQLState() string { return e.code }
 
 // needsCast screens a single value of column j.
 func (w *worker) needsCast(j int, v *column.Value) bool {

@@ -167,7 +167,7 @@ func (w *worker) floats(j int) {
 	if w.converters[j] != nil {
 		defer w.castFloats(j, slots)
 	}
-	if w.rd.layout.Comma { // 1.234 is an integer
+	if w.spelling(j).PointsGroup { // 1.234 is an integer
 		for i := range slots {
 			slots[i] = w.unusual(j, i, place[i*stride]+2, place[i*stride+1]).Float
 		}
@@ -333,7 +333,7 @@ func (w *worker) typed(j int, text []byte, quoted bool) (column.Value, fit) {
 
 // typedAs is typed for a column that is read as the type t.
 func (w *worker) typedAs(j int, t column.Type, text []byte, quoted bool) (column.Value, fit) {
-	v, fit := w.scanner.format.convert(text, quoted, t)
+	v, fit := w.formatOf(j).convert(text, quoted, t)
 	isNumber := v.Valid && (v.Type == column.Int || v.Type == column.Float)
 	if isNumber && w.changesKind(j, text, v) {
 		return column.Null(v.Type), misfits
@@ -347,9 +347,6 @@ func (w *worker) typedAs(j int, t column.Type, text []byte, quoted bool) (column
 	}
 	if fit == misfits && t == column.Bool && w.digitsAreBools(j) {
 		return convert(text, quoted, column.Bool)
-	}
-	if fit == misfits && t != column.Bool && w.rd.schema.Typed[j] && w.rd.schema.Notes != nil && w.scanner.format != sorFormat {
-		return w.asPlain(t, text)
 	}
 	return v, fit
 }
@@ -367,7 +364,8 @@ func (w *worker) unusual(j, row int, s, e uint32) column.Value {
 	if quoted {
 		text = text[1 : len(text)-1]
 	}
-	castsFloats := w.converters[j] != nil && w.types[j] == column.Int && !w.rd.layout.Comma
+	text, quoted = w.plainNumber(j, text, quoted)
+	castsFloats := w.converters[j] != nil && w.types[j] == column.Int
 	// A whole column may have 5.0. In other formats such a number can make its row malformed.
 	if castsFloats && w.rd.layout.Format == CSV && shapeOf(text) == shapeFloat {
 		w.queue.add(row, borrow(text))

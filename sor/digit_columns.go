@@ -34,11 +34,12 @@ func (w *worker) digitStrings(j int) {
 	v, k := &w.scanner.vector, w.rounded[j]
 	starts, ends := w.starts[:v.n], w.ends[:v.n]
 	place, stride := v.column(j), 2*v.stride
+	groups := w.spelling(j).PointsGroup
 	text := append(w.text[:0], 0) // NULL ends before it starts
 	for i := range starts {
 		s, e := place[i*stride]+2, place[i*stride+1]
 		digits, ok := k.TrimDigits(unsafe.String(unsafe.SliceData(v.buf[s:e]), e-s))
-		if !ok || w.rd.layout.Comma {
+		if !ok || groups {
 			digits = w.unusual(j, i, s, e).Str
 		}
 		starts[i], ends[i] = uint32(len(text)), 0
@@ -64,7 +65,7 @@ func (w *worker) asDecimal(j int, text []byte, quoted bool) (column.Value, fit) 
 	if !v.Valid {
 		return column.Null(column.String), fit
 	}
-	k, digits := w.rounded[j], w.allDigits(text, v.Float)
+	k, digits := w.rounded[j], allDigits(text, v.Float)
 	if _, whole, _ := decimal.Parse(digits); whole { // a query that must round the others warns
 		var exact bool
 		if digits, exact, _ = k.Fit(digits); !exact && k.SeenAs == column.Int {
@@ -75,14 +76,11 @@ func (w *worker) asDecimal(j int, text []byte, quoted bool) (column.Value, fit) 
 }
 
 // allDigits returns those of a field that has been read as the FLOAT x.
-func (w *worker) allDigits(text []byte, x float64) string {
+func allDigits(text []byte, x float64) string {
 	if len(text) > floatDigits {
-		number := csvText{comma: w.rd.layout.Comma}.number(trimBlanks(text))
-		amount, _ := sqltype.ParseAmount(string(text), w.point())
-		for _, s := range [...]string{string(number), amount.Plain()} {
-			if _, _, ok := decimal.Parse(s); ok && parsesAs(s, x) {
-				return s
-			}
+		s := string(trimBlanks(text))
+		if _, _, ok := decimal.Parse(s); ok && parsesAs(s, x) {
+			return s
 		}
 	}
 	return decimal.OfFloat(x).String()

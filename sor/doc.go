@@ -23,6 +23,9 @@
 // line, as if a single worker had read the text. A [Writer] writes rows so that they read back
 // equal.
 //
+// The decimal separator and the order of day and month are decided once for each column of an
+// input, also if the caller gives its type (spelling.go).
+//
 // # The header of a CSV
 //
 // All columns vote on whether the first row is a header (header_votes.go). A word above numbers or

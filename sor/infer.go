@@ -160,7 +160,7 @@ func (rd *reader) inferAll(ctx context.Context) error {
 	err := g.Wait()
 	if errors.Is(err, errOpenRow) {
 		rd.layout.OpenRows = true
-		rd.sample = &sample{format: rd.format, lines: rd.layout.Lines, text: rd.sample.text, header: rd.layout.Header}
+		rd.sample = &sample{format: rd.format, lines: rd.layout.Lines, text: rd.sample.text, header: rd.layout.Header, evidence: rd.sample.evidence}
 		return rd.inferAll(ctx)
 	}
 	if err != nil {
@@ -173,7 +173,7 @@ func (rd *reader) inferAll(ctx context.Context) error {
 		}
 		rd.format = f
 	}
-	rd.sample = &sample{format: rd.format, text: rd.sample.text, header: rd.layout.Header}
+	rd.sample = &sample{format: rd.format, text: rd.sample.text, header: rd.layout.Header, evidence: rd.sample.evidence}
 	for _, s := range surveys {
 		s.sample.openRows = s.scanner.openRows
 		rd.sample.merge(&s.sample)

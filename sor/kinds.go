@@ -2,11 +2,9 @@ package sor
 
 import (
 	"bytes"
-	"cmp"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // Postcodes and long ids look like numbers, but an INT would lose their leading zeros, and a FLOAT
@@ -108,7 +106,7 @@ func (w *worker) firstWithLeadingZero(j int) []byte {
 
 // asDigits returns a field as a value of column j, whose kind is one of numbers.
 func (w *worker) asDigits(j int, text []byte, quoted bool) (column.Value, fit) {
-	v, number := w.scanner.format.parse(text, quoted && !w.rd.schema.Typed[j]), trimBlanks(text)
+	v, number := w.formatOf(j).parse(text, quoted && !w.rd.schema.Typed[j]), trimBlanks(text)
 	switch kind := w.kinds[j]; {
 	case !v.Valid:
 		return column.Null(column.String), fits
@@ -118,7 +116,7 @@ func (w *worker) asDigits(j int, text []byte, quoted bool) (column.Value, fit) {
 	case kind == column.Amount: // a text among them stays, as among dates
 		return w.scanner.format.convert(text, quoted, column.String)
 	case v.Type == column.String:
-	case shapeOf(number) == shapeInt || kind == column.LongDigits && shapeOf(number) == shapeFloat && !w.rd.layout.Comma:
+	case shapeOf(number) == shapeInt || kind == column.LongDigits && shapeOf(number) == shapeFloat && (w.givenNumbers[j] || !w.rd.layout.Comma):
 		if k := w.rounded.At(j); k.RoundsDigits() {
 			digits, _, _ := k.Fit(string(number))
 			return column.StringValue(digits), fits
@@ -127,21 +125,6 @@ func (w *worker) asDigits(j int, text []byte, quoted bool) (column.Value, fit) {
 	}
 	return column.Null(column.String), misfits
 }
-
-// asPlain returns an amount as a value of a column that has been given the type t, INT or FLOAT.
-// Its decimal separator must be that of the plain numbers.
-func (w *worker) asPlain(t column.Type, text []byte) (column.Value, fit) {
-	point := w.point()
-	a, _ := sqltype.ParseAmount(string(text), point)
-	if a.Point != 0 && a.Point != cmp.Or(point, '.') {
-		return column.Null(t), misfits
-	}
-	v, fit := convert([]byte(a.Plain()), false, t)
-	return v, min(fit, misfits)
-}
-
-// point returns the decimal separator of the options, or 0.
-func (w *worker) point() byte { return (w.o.CSV.Decimal + "\x00")[0] }
 
 // checkDigits checks the fields of column j, whose kind is one of numbers, and makes missing ones
 // NULL. It returns false if the rows must be read one by one.
@@ -162,12 +145,13 @@ func (w *worker) checkDigits(j int, starts, ends []uint32) bool {
 		} else if _, ok := textOf(buf).digits(e, e-s); ok && e > s && (!quoted || w.rd.layout.Format == CSV) {
 			continue
 		}
-		v, fit := w.asDigits(j, buf[s:e], quoted)
-		if fit != fits || v.Valid && v.Str != string(buf[s:e]) && (len(v.Str) != int(e-s) || w.rounded.At(j).RoundsDigits()) {
+		w.atRow(i)
+		text, quoted := w.plainNumber(j, buf[s:e], quoted)
+		v, fit := w.asDigits(j, text, quoted)
+		if fit != fits || v.Valid && v.Str != string(buf[s:e]) {
 			return false
 		}
 		if !v.Valid {
-			w.atRow(i)
 			w.noteNull(j, buf[s:e])
 			ends[i] = s - 1
 		} else if e-s < 16 {

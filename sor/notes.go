@@ -183,10 +183,17 @@ func (s *sample) note(i int, n notes) {
 // fileNotes returns the notes that all columns get from the file and the options.
 func (s *sample) fileNotes(o *Options, l *Layout) notes {
 	all := when(l.Format == CSV && l.Delimiter != ',', allowsCommas) | when(l.Comma, readsCommas|hasComma) | when(o.CSV.Decimal == ".", hasPoint)
-	for i, n := range s.notes {
-		if s.types[i] == column.Float || n.kind().Of == column.Amount {
-			all |= when(n&hasPoint != 0, filePoint) | when(n&hasComma != 0, fileComma)
-		}
+	for i := range s.notes {
+		all |= s.separatorsOf(i)
 	}
 	return all
+}
+
+// separatorsOf returns filePoint and fileComma, as far as column i has numbers that show them.
+func (s *sample) separatorsOf(i int) notes {
+	n := s.notesOf(i)
+	if n == 0 || s.types[i] != column.Float && n.kind().Of != column.Amount {
+		return 0
+	}
+	return when(n&hasPoint != 0, filePoint) | when(n&hasComma != 0, fileComma)
 }

@@ -196,6 +196,9 @@ type reader struct {
 
 	causes map[int64]error // the errors of the report's malformed lines of JSON, by offset
 
+	spellings *spellings // nil unless this reader decides them
+	revisions int        // restarts for readoptions.ErrSpelling
+
 	totals footer // a stream's totals are known only at its end
 	end    int64  // see Schema.End
 
@@ -307,6 +310,10 @@ func (rd *reader) read(ctx context.Context) error {
 		rd.o.SQL.Hooks.Dealer = nil
 		return rd.restart(ctx)
 	}
+	if errors.Is(err, readoptions.ErrSpelling) {
+		rd.revisions++
+		return rd.restart(ctx)
+	}
 	return err
 }
 
@@ -372,6 +379,7 @@ func (rd *reader) look(ctx context.Context, limit int64) (fields []column.Field,
 	more := true
 	for looks := 0; more && looks < maxPasses; looks++ {
 		rd.sample = &sample{format: rd.format, lines: rd.layout.Lines, text: text, header: rd.layout.Header, fieldCount: rd.fieldCount}
+		rd.sample.collectsEvidence = rd.o.ForTable && len(rd.o.Columns)+len(rd.o.Types) > 0
 		if err := rd.inferOnce(ctx, limit); err != nil {
 			return nil, nil, err
 		}
@@ -454,7 +462,7 @@ func (rd *reader) rows(ctx context.Context) error {
 	}
 	rd.resetRejects()
 	rd.causes = map[int64]error{}
-	state := &runningTotal{report: rd.report, causes: rd.causes}
+	state := &runningTotal{report: rd.report, causes: rd.causes, spellings: rd.spellings}
 	if rd.o.From == 0 {
 		state.lines = rd.layout.Lines
 	}
@@ -472,6 +480,7 @@ func (rd *reader) rows(ctx context.Context) error {
 		return err
 	}
 	rd.report.Lines = state.lines
+	rd.spellings.report(rd.report)
 	if rd.o.Schema != nil {
 		return nil
 	}

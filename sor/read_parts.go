@@ -29,8 +29,9 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 		workers = min(workers, most)
 		st := newStream(state, workers+1)
 		source = st
+		mayRestart := rd.schema.First || rd.spellings != nil && rd.spellings.mayRevise
 		g.Go(func() (err error) {
-			before, err = rd.runStream(gctx, st, int(min(chunk, maxStreamPart)), !rd.schema.First)
+			before, err = rd.runStream(gctx, st, int(min(chunk, maxStreamPart)), !mayRestart)
 			return err
 		})
 	}

@@ -196,10 +196,13 @@ type tally struct {
 
 	findings readoptions.Findings
 	rejects  readoptions.Rejects
+	evidence []evidence
+	refusal  string // the SQLSTATE of a failure that the table's type has caused
 }
 
 func (t *tally) reset(width int) {
 	*t = tally{mismatches: t.mismatches[:0], problems: t.problems[:0], plain: t.plain[:0]}
+	t.evidence = make([]evidence, width)
 	for range width {
 		t.mismatches, t.plain = append(t.mismatches, 0), append(t.plain, false)
 	}
@@ -216,11 +219,15 @@ type runningTotal struct {
 	chunks int
 	shapes sqltype.Kinds // the shapes of the nested columns so far
 
-	causes map[int64]error // the reader's causes, or nil
+	causes    map[int64]error // the reader's causes, or nil
+	spellings *spellings      // likewise
 }
 
 // add adds the next part. If a problem ends the read, add returns it as an error.
 func (s *runningTotal) add(t *tally) error {
+	if err := s.spellings.add(t.evidence); err != nil {
+		return err
+	}
 	r := s.report
 	if s.causes != nil && len(r.Problems) < maxProblems {
 		for _, p := range t.causes {
@@ -236,6 +243,9 @@ func (s *runningTotal) add(t *tally) error {
 	if t.failure != nil {
 		p := *t.failure
 		p.Line += s.lines
+		if t.refusal != "" {
+			return &refusal{RowError{Problem: p}, t.refusal}
+		}
 		return &RowError{Problem: p}
 	}
 	r.Rows += t.rows

@@ -37,6 +37,9 @@ type sample struct {
 	header   []byte  // see Layout.Header
 
 	fieldCount fieldCount
+
+	collectsEvidence bool
+	evidence         []evidence
 }
 
 // block adds rows of a block from source until there are limit, and reports whether more are
@@ -118,6 +121,7 @@ func (s *sample) widen(line []byte) error {
 	if err != nil {
 		return err
 	}
+	s.addEvidence(line)
 	for i, f := range s.fields {
 		if i == len(s.types) {
 			s.types = append(s.types, column.Bool)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -31,6 +32,8 @@ type Schema struct {
 	// End, if not 0, is the offset of a row of totals or of notes. No rows follow it.
 	End    int64    `json:",omitempty"`
 	Totals []Totals `json:",omitempty"` // see Report.Totals
+	// Spellings says how to read the numbers and dates of the columns with given types. It may be nil.
+	Spellings []readoptions.Spelling `json:",omitempty"`
 }
 
 // Schema infers the columns of the whole input, as Read does. If o has no Sample and is not for a
@@ -127,11 +130,13 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	for i := range empty {
 		empty[i] = first && !typed[i] && rd.sample.empty(i)
 	}
-	return rd.sample.addKinds(o, &Schema{
+	s := rd.sample.addKinds(o, &Schema{
 		Fields: fields, Typed: typed, All: o.Sample <= 0, First: first, Empty: empty,
 		Named:    len(o.Columns) > 0 || rd.layout.Format == CSV && rd.layout.Names != nil && !o.widens(),
 		RowBytes: rd.sample.rowBytes(), Layout: *rd.layout, End: rd.end, Totals: rd.totals.found(""),
-	}), nil
+	})
+	rd.decideSpellings(s)
+	return s, nil
 }
 
 // whole reports whether o selects the whole input.
@@ -172,6 +177,9 @@ func (s *Schema) check() error {
 	if len(s.Fields) == 0 || len(s.Fields) > maxFields || len(s.Typed) != len(s.Fields) || s.RowBytes < 0 {
 		return fmt.Errorf("not a valid schema: %d columns, %d entries in Typed, rows of %d bytes",
 			len(s.Fields), len(s.Typed), s.RowBytes)
+	}
+	if s.Spellings != nil && len(s.Spellings) != len(s.Fields) {
+		return fmt.Errorf("not a valid schema: %d columns, and %d spellings", len(s.Fields), len(s.Spellings))
 	}
 	for _, f := range s.Fields {
 		if f.Type > column.String {

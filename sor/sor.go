@@ -166,6 +166,8 @@ type Chunk struct {
 	// Arrays.
 	Shapes sqltype.Kinds         // the shapes of the rows so far, with Options.ForTable
 	Dicts  []*column.DictBuilder // the dictionaries of the Arrays with codes
+
+	Spellings []readoptions.Spelling // those of the Schema
 }
 
 // Budget limits the memory for data. A Read reserves memory before it allocates it, and releases

@@ -180,7 +180,8 @@ func (w *warningList) addChanges() {
 			others.add(c.Column, c.Values)
 		}
 		c := byEffect[effect][0]
-		w.addAt(c.First, "column %s: %s such as %s %s%s", c.Column, count(c.Values, "value"), c.Example, effect, others)
+		w.addAt(c.First, "column %s: %s such as %s %s%s%s",
+			c.Column, count(c.Values, "value"), c.Example, effect, others, w.adviceForChanges(byEffect[effect]))
 	}
 }
 
@@ -212,19 +213,17 @@ func (r *Report) typeName(col int) string {
 // addAlteredNumbers adds one line for all columns with altered numbers.
 func (w *warningList) addAlteredNumbers() {
 	const maxExamples = 3
-	var examples, types []string
+	var examples []string
+	var cols []int
 	var first readoptions.Place
 	for col, f := range w.Fields {
 		text := w.Altered[col]
 		if text == "" || !w.statement.Reads(f.Name) {
 			continue
 		}
-		effect, kind := "are rounded", column.LongDigits
+		effect := "are rounded"
 		if hasLeadingZero([]byte(text)) {
 			effect = "lose their leading zeros"
-		}
-		if f.Type == column.Int {
-			kind = column.Digits
 		}
 		if examples == nil {
 			first = w.SQL.Altered[col]
@@ -232,10 +231,10 @@ func (w *warningList) addAlteredNumbers() {
 		if len(examples) < maxExamples {
 			examples = append(examples, fmt.Sprintf("numbers such as %s in column %s %s", text, f.Name, effect))
 		}
-		types = append(types, w.quotedName(col)+" "+kind.String())
+		cols = append(cols, col)
 	}
-	if types != nil {
-		w.addAt(first, "%s; %s keeps all digits", strings.Join(examples, ", and "), w.adviceForTypes(types))
+	if cols != nil {
+		w.addAt(first, "%s; %s keeps all digits", strings.Join(examples, ", and "), w.adviceForTypes(cols, w.digitsType))
 	}
 }
 

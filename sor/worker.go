@@ -88,11 +88,14 @@ type worker struct {
 	values   []column.Value // the values of the last row read alone
 	text     []byte         // values without escapes
 
-	converters []readoptions.Converter // nil for the columns without one
-	queue      castQueue
-	screened   []int
-	single     singleValue
-	fits       []fit // whether each of values fits its column
+	converters     []readoptions.Converter // nil for the columns without one
+	givenNumbers   []bool                  // see Schema.hasGivenNumbers
+	reportsAltered []bool                  // see reader.reportsAltered
+	numbers        []byte                  // the results of plainNumber
+	queue          castQueue
+	screened       []int
+	single         singleValue
+	fits           []fit // whether each of values fits its column
 
 	// The rest describes the vector being converted.
 	starts, ends []uint32
@@ -110,6 +113,11 @@ func newWorker(rd *reader) *worker {
 	w.lines.blind = !rd.layout.OpenRows || rd.guessesCuts()
 	for i, f := range rd.report.Fields {
 		w.types, w.converters = append(w.types, f.Type), append(w.converters, rd.newConverter(i))
+		w.givenNumbers = append(w.givenNumbers, rd.schema.hasGivenNumbers(i))
+		w.reportsAltered = append(w.reportsAltered, rd.reportsAltered(i))
+		if c, order := w.converters[i], w.spelling(i).Order; c != nil && order != 0 {
+			c.SetOrder(order)
+		}
 		w.rowBytes += slotBytes[f.Type]
 		b := column.NewBuilder(f.Type, rd.dicts[i]).AllowTimes()
 		if rd.o.streams() {
@@ -261,7 +269,7 @@ func (w *worker) cut(last bool) {
 		return
 	}
 	rows := w.builders[0].Len()
-	c := Chunk{Arrays: make([]*column.Array, len(w.builders))}
+	c := Chunk{Arrays: make([]*column.Array, len(w.builders)), Spellings: w.rd.schema.Spellings}
 	for i, b := range w.builders {
 		if w.unused[i] {
 			c.Arrays[i] = &column.Array{N: rows}
@@ -279,6 +287,7 @@ func (w *worker) cut(last bool) {
 				w.tally.long += t.Round(c.Arrays[i])
 			}
 		}
+		w.findOrder(i, c.Arrays[i])
 		w.made += c.Arrays[i].Size()
 	}
 	c.Arrays = put(&w.rd.files, c.Arrays, func(i int) *column.Array { return w.files[i].Finish() })
@@ -312,6 +321,8 @@ func (w *worker) rows() bool {
 	}
 	v := &w.scanner.vector
 	w.noteSuspects(v)
+	w.findSeparators(v)
+	w.numbers = w.numbers[:0]
 	if w.repair = w.checkBytes(v); w.repair || !w.convert(v) {
 		w.noteBareNaNs(v)
 		for row := range v.n {
@@ -395,6 +406,10 @@ func (w *worker) row(at int, line []byte) {
 				return
 			}
 			w.malformed(at, errTooLarge(text))
+			return
+		}
+		if w.tally.refusal != "" {
+			w.fail(at, i, w.refusalOf(i, text))
 			return
 		}
 		misfit = misfit || fit == misfits

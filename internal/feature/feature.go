@@ -9,6 +9,7 @@ const (
 	Log           Feature = iota // the commit log is replicated
 	CommitLock                   // a commit carries over the appends that were logged beside its transaction
 	SegmentQuorum                // a node tells of the new segments of all tables
+	Spellings                    // a node reads a part of a file as the coordinator has decided for the whole
 
 	Count // the number of features
 )

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Casts says how values get the types that were declared for their columns. It is plain data, so
@@ -16,6 +17,11 @@ type Casts struct {
 	Into    Target
 	// HasPolicy means that an option says what happens to a value that does not fit.
 	HasPolicy bool
+}
+
+// ShiftsNewTimes reports whether local times are read in another zone than UTC for a new table.
+func (c *Casts) ShiftsNewTimes() bool {
+	return c.Into == NewTable && c.Zone != "" && !times.IsUTC(c.Zone)
 }
 
 // Target says where the rows of a file go.
@@ -33,14 +39,20 @@ const (
 func (t Target) Exists() bool { return t >= LenientTable }
 
 // Declared is an encoded type with its domain.
-type Declared struct{ Encoded, Domain string }
+type Declared struct {
+	Encoded, Domain string
+	// Widens says that the column is nested, and takes JSON of any shape.
+	Widens bool `json:",omitempty"`
+	// IsInferred says that earlier values have chosen the type, and not a user.
+	IsInferred bool `json:",omitempty"`
+}
 
 // Declare encodes a type.
 func Declare(t sqltype.Type) Declared {
 	if t.HasEnums() {
 		return Declared{Encoded: t.EncodeDomains()}
 	}
-	return Declared{t.EncodeFull(), t.DeclaredName()}
+	return Declared{Encoded: t.EncodeFull(), Domain: t.DeclaredName()}
 }
 
 // Type decodes the type. One that this version does not know is text.
@@ -72,6 +84,8 @@ type Hooks struct {
 // Converter casts fields to the declared type of a column, for one goroutine. A parser passes it
 // the fields that it cannot read, and those that a Screen method has appended to rows.
 type Converter interface {
+	// SetOrder gives the order of day and month that the file has shown.
+	SetOrder(times.Order)
 	ScreenInts(rows []int, values []int64) []int
 	ScreenFloats(rows []int, values []float64) []int
 	// ScreenTexts looks at text[starts[i]:ends[i]]. A NULL ends before it starts.
@@ -92,6 +106,8 @@ type Converted struct {
 	Value  column.Value
 	Misfit bool   // the type has no such value, so Value is NULL
 	Effect string // see Change; "" if nothing is lost
+	// Refusal is the SQLSTATE with which a strict table refuses the value, or "". It ends the read.
+	Refusal string
 }
 
 // The effects of a Change.
@@ -101,6 +117,9 @@ const (
 	NonFinite   = "read as NULL, because there is no NaN and no infinity"
 	Placeholder = "read as NULL"
 	Hexadecimal = "read as two digits for each byte; if DuckDB wrote the file, read it as VARCHAR and cast to BLOB"
+
+	PointAssumed   = "read with the point as the decimal separator, which no other value shows"
+	OtherSeparator = "written with another decimal separator than the rows before"
 )
 
 // MapTypes returns c with the types that f makes of its own.

@@ -12,8 +12,10 @@ import (
 // Declaration is what the maker of a table has said about a column. With the zero value the
 // values decide.
 type Declaration struct {
-	Kind       // Kind.Order applies even without Given
-	Given bool // Of counts even if the values are times
+	Kind // Kind.Order applies even without Given
+	// Given says that values no longer decide the kind, whoever has chosen it. How new values are
+	// converted must not depend on it, except that the shape of a nested column widens without it.
+	Given bool
 	// Name has the domains of the type, of which Kind is the Base: see Kind.DeclaredName.
 	Name string
 }

@@ -81,6 +81,9 @@ func (r *reporter) report(b *vector.Batch, out *vector.Vec, args ...*vector.Vec)
 		check = c.Check
 		if c.Func == function.OfUnits { // the argument would mean nothing to users
 			args = []*vector.Vec{out}
+		} else if c.Func == function.SameNumber {
+			r.reportNarrowed(b, out, args)
+			return
 		} else if c.Func.Class == function.ClassWide && c.Func != function.WideOfText {
 			r.reportWide(b, c, out, args)
 			return
@@ -128,6 +131,20 @@ func (r *reporter) reportWide(b *vector.Batch, c *plan.Call, out *vector.Vec, ar
 	}
 	l := loss.Loss{Column: columnName(c), Example: lost.example.String(), Rows: lost.rows}
 	l.Effect, l.Advice = c.Func.DescribeWide()
+	b.Lose(r, l)
+}
+
+// reportNarrowed is report for function.SameNumber.
+func (r *reporter) reportNarrowed(b *vector.Batch, out *vector.Vec, args []*vector.Vec) {
+	var lost lostRows
+	for _, row := range out.Lost {
+		lost.add(args[0].Value(int(row)))
+	}
+	l := loss.Loss{Column: args[2].Text(0), Effect: "the type INT has rounded", Advice: args[3].Text(0), Rows: lost.rows}
+	if out.Type == column.Bool {
+		l.Effect = "the type BOOL stores true for"
+	}
+	l.Example = strings.TrimSuffix(lost.example.String(), ".0")
 	b.Lose(r, l)
 }
 

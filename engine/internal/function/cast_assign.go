@@ -42,3 +42,21 @@ func sameID(from, to column.Type) Overload {
 		return nil
 	}}
 }
+
+// SameNumber takes a FLOAT, the BOOL or INT that it was converted to for a column, the name of that
+// column, and advice. It returns the second, and notes the rows in which that is another number.
+var SameNumber = since(10, withKind("SAME NUMBER", sameNumber(column.Bool), sameNumber(column.Int)))
+
+func sameNumber(to column.Type) Overload {
+	types := []column.Type{column.Float, to, column.String, column.String}
+	return Overload{Args: types, Result: to, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+		copy(out.Bool, args[1].Bool)
+		copy(out.Int, args[1].Int)
+		for i, x := range args[0].Float[:out.Len()] {
+			if (x != math.Trunc(x) || to == column.Bool && x != 0 && x != 1) && !out.IsNull(i) {
+				out.Lost = append(out.Lost, int32(i))
+			}
+		}
+		return nil
+	}}
+}

@@ -19,7 +19,7 @@ func (f *Func) MayLose(o *Overload) bool {
 	case classDecimal:
 		return f != AsWhole
 	case "kind":
-		return slices.Contains([]*Func{AmountOf, ToUUID, SameID, OneUnit, ReadTimes}, f) || f.ReadsNested()
+		return slices.Contains([]*Func{AmountOf, ToUUID, SameID, SameNumber, OneUnit, ReadTimes}, f) || f.ReadsNested()
 	case ClassList, classInterval:
 		return true
 	case ClassWide:

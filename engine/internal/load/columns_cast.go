@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
@@ -43,6 +44,8 @@ func (c *converter) castsColumn() bool {
 	from, to := c.from, c.to
 	_, err := plan.Assign(plan.NewColumn(0, "x", from), to)
 	switch {
+	case c.widens:
+		return c.hasTexts()
 	case err != nil:
 		return true
 	case to.Sub == sqltype.Blob: // a file without types has the bytes as strings
@@ -66,6 +69,7 @@ type castChunk struct {
 type castMisfit struct {
 	row, col int
 	value    string
+	refusal  string // see readoptions.Converted
 }
 
 // cast reads column i of a chunk, and converts it into the builder to.
@@ -93,10 +97,10 @@ func (c *columnCopy) cast(
 			default:
 				show := func() string { return fmt.Sprintf("%.40q", v.Value(row).String()) }
 				at := readoptions.Place{Line: int64(lo+row) + 1}
-				if r := results[0]; r.Misfit {
+				if r := results[0]; r.Misfit || r.Refusal != "" {
 					found.AddMismatch(i, readoptions.Mismatch{First: at, Class: readoptions.ClassOf(v.Value(row).String())})
 					found.NameType(name, cmp.Or(with.TypeName(), to.Type().String()))
-					found.misfits = append(found.misfits, castMisfit{lo + row, i, show()})
+					found.misfits = append(found.misfits, castMisfit{lo + row, i, show(), r.Refusal})
 				} else if r.Effect != "" {
 					if change, isNew := found.Count(name, r.Effect, 1); isNew {
 						change.Example, change.First = show(), at
@@ -144,6 +148,10 @@ func (c *columnCopy) account(chunk int, found *castChunk) (dropped []int, err er
 	}
 	for _, m := range found.misfits {
 		p := sor.Problem{Line: first + int64(m.row) + 1, Column: r.Fields[m.col].Name}
+		if m.refusal != "" {
+			return nil, sqlstate.Errorf(m.refusal, "row %d, column %s: %s does not fit the type %s",
+				p.Line, p.Column, m.value, r.SQL.TypeNames[p.Column])
+		}
 		p.Reason = m.value + " is not " + r.SQL.TypeNames[p.Column]
 		switch c.o.OnMismatch {
 		case sor.MismatchFail:

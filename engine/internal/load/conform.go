@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
@@ -29,8 +31,9 @@ type conformer struct {
 	casts  bool          // numbers may have another storage type
 	losses loss.Tally
 
-	subset *Subset // the columns that come from a file
-	zone   Zone
+	readsFile bool
+	subset    *Subset // the columns that come from a file
+	zone      Zone
 
 	unchanged map[int]bool          // see Writer.Unchanged
 	widths    map[int]*sqltype.Tree // the full types of the nested columns that a query has made
@@ -65,8 +68,10 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 }
 
 // chunk returns the columns of a chunk as the table takes them. dicts has the dictionaries of those
-// with codes.
-func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (_ []*column.Array, err error) {
+// with codes. spellings are those of a text file; without them the chunk's own values decide.
+func (c *conformer) chunk(
+	arrays []*column.Array, dicts []*column.DictBuilder, spellings ...readoptions.Spelling,
+) (_ []*column.Array, err error) {
 	if c == nil || len(arrays) != len(c.Columns) {
 		return arrays, nil
 	}
@@ -79,8 +84,13 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		if !addDict(&a, col, dicts) {
 			continue
 		}
-		if t.Of == column.Amount && t.Point != 0 && from.Of == column.NoKind && a.Type == column.String {
-			from.Kind = otherSeparator(&a, t.Point)
+		var spelling readoptions.Spelling
+		if col < len(spellings) {
+			spelling = spellings[col]
+		}
+		a.Stats.Times = withOrder(a.Stats.Times, spelling.Order)
+		if t.Of == column.Amount && from.Of == column.NoKind && a.Type == column.String {
+			from.Kind = otherSeparator(&a, spelling, t.Point)
 		}
 		var changed *column.Array
 		switch {
@@ -94,6 +104,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		case c.readsInZone(col):
 			var read *column.Array
 			if read, err = c.inZone(col, &a); err == nil {
+				read.Stats.Times = withOrder(read.Stats.Times, spelling.Order)
 				changed, err = c.dateColumn(col, read)
 			}
 			if changed == nil && read != &a {
@@ -101,6 +112,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 			}
 		case t.Of.IsTime():
 			changed, err = c.dateColumn(col, &a)
+		case c.shapes[col] == nil && c.isScreened(col) && (t.IsAnyJSON() || t.Of == column.Interval):
 		case c.shapes[col] != nil || t.IsAnyJSON():
 			changed, err = c.openColumn(col, &a, from)
 		case (t.Of == column.Time || t.Of == column.Interval) && allStrings(&a, t.Has):
@@ -138,7 +150,7 @@ func addDict(a *column.Array, col int, dicts []*column.DictBuilder) bool {
 // openColumn notes the shape of nested values for a column that declares none. It returns nil if
 // they can stay. Quoted numbers in the place of DECIMALs cannot, since these parts do not widen.
 func (c *conformer) openColumn(col int, a *column.Array, from sqltype.Type) (*column.Array, error) {
-	own := shapeOf(a, from, c.Type(col), func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
+	own := shapeOf(a, from, c.Type(col), func(v column.Value) { c.noteUnreadable(col, v) })
 	if c.shapes[col] == nil {
 		return nil, nil
 	}
@@ -182,9 +194,14 @@ func areRounded(values []float64, scale int) bool {
 	return scale <= 15
 }
 
-// otherSeparator returns the kind of amounts if some show another decimal separator than point, and
-// none shows that. Otherwise it returns the zero Kind.
-func otherSeparator(a *column.Array, point byte) (k sqltype.Kind) {
+// otherSeparator returns the kind of amounts that have another decimal separator than point, the
+// column's. Otherwise it returns the zero Kind. Unless their file has decided, the values do.
+func otherSeparator(a *column.Array, s readoptions.Spelling, point byte) (k sqltype.Kind) {
+	if s.Point != 0 && s.Point != cmp.Or(point, '.') {
+		return sqltype.Kind{Of: column.Amount, Point: s.Point}
+	} else if s.IsFinal || point == 0 {
+		return k
+	}
 	for row := range a.N {
 		switch amount, _ := sqltype.ParseAmount(a.Value(row).Str, point); amount.Point {
 		case 0:
@@ -229,6 +246,14 @@ func rebuild(a *column.Array, t sqltype.Type, f func(v *vector.Vec, to *column.B
 // note counts a value that a column has changed or does not understand.
 func (c *conformer) note(col int, effect, advice string, v column.Value) {
 	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + typeName(c.Type(col)) + " " + effect, Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
+}
+
+// noteUnreadable counts a text that is no value of its column's type. For a text file, the converter
+// has done so, with its line.
+func (c *conformer) noteUnreadable(col int, v column.Value) {
+	if !c.isScreened(col) {
+		c.note(col, "cannot read", "they stay as they are", v)
+	}
 }
 
 // noteBeyondRange counts a value that a cast refuses, but that tables have always taken.
@@ -316,7 +341,7 @@ func (c *conformer) unreadable(col int, v column.Value) column.Value {
 		micros, _ := times.Micro.Number(t)
 		return column.StringValue(string(times.AppendTimeOfDay(nil, micros-day*times.DayMicros)))
 	}
-	c.note(col, "cannot read", "they stay as they are", v)
+	c.noteUnreadable(col, v)
 	return v
 }
 

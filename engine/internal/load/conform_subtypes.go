@@ -18,7 +18,7 @@ func (c *conformer) respelled(col int, a *column.Array) (*column.Array, error) {
 			x := v.Value(i)
 			x.Str, ok = sqltype.UsualUUID(x.Str)
 			if x.Valid && !ok {
-				c.note(col, "cannot read", "they stay as they are", x)
+				c.noteUnreadable(col, x)
 			}
 			to.Append(x)
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// Zone says how a dialect with time zones reads the times of a file for declared columns, as a cast
+// Zone says how a dialect with time zones reads the times of a file for a table, as a cast
 // does. The zero Zone leaves them as they are.
 type Zone struct {
 	Name  string
@@ -21,7 +21,7 @@ type Zone struct {
 }
 
 // hasZone reports whether a column comes from a file, in a dialect with time zones.
-func (c *conformer) hasZone(col int) bool { return c.zone.Name != "" && !c.subset.lacks(col) }
+func (c *conformer) hasZone(col int) bool { return c.zone.Name != "" && c.isFromFile(col) }
 
 // readsPartsInZone reports whether the Zone applies within the nested values of a column.
 func (c *conformer) readsPartsInZone(col int, from sqltype.Type) bool {
@@ -30,7 +30,7 @@ func (c *conformer) readsPartsInZone(col int, from sqltype.Type) bool {
 
 // readsInZone reports whether the Zone applies to a column.
 func (c *conformer) readsInZone(col int) bool {
-	if !c.hasZone(col) || !c.Kinds.At(col).Of.IsTime() || !c.w.Declared(col).Given {
+	if !c.hasZone(col) || !c.Kinds.At(col).Of.IsTime() {
 		return false
 	}
 	return !c.hasTypedTimes(col) || !times.IsUTC(c.zone.Name) && c.from.At(col).IsInstant() != c.Kinds[col].IsInstant()
@@ -72,7 +72,10 @@ func (c *conformer) inZone(col int, a *column.Array) (*column.Array, error) {
 		return a, nil
 	}
 	from := to
-	from.Order = cmp.Or(c.from.At(col).Order, n.Orders, to.Order)
+	if n.Orders.Known() || n.Orders.Unclear() {
+		from.Order = n.Orders
+	}
+	from.Order = cmp.Or(c.from.At(col).Order, from.Order|n.Orders)
 	return rebuild(a, to.Type(), func(v *vector.Vec, b *column.Builder) error {
 		lost := loss.Loss{Column: c.Columns[col].Name}
 		for i := range v.Len() {

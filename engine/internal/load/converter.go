@@ -31,7 +31,10 @@ type converter struct {
 	bindCast BindCast
 	from, to sqltype.Type
 	order    times.Order // the option dates
+	shown    times.Order // that option, or else the order that the file has shown
 	format   string      // the format with which the query will parse the times, or ""
+
+	widens bool // see readoptions.Declared
 
 	domains   *sqltype.Tree
 	passes    func(string) bool // see newScreen
@@ -40,6 +43,7 @@ type converter struct {
 
 	cast    *eval.Evaluator // nil until a value needs it
 	number  *eval.Evaluator // the FLOAT of an amount; nil for other types
+	check   *tableCheck     // nil until a value needs it
 	losses  loss.Tally
 	results []readoptions.Converted
 }
@@ -70,11 +74,13 @@ func (l *Loader) newConverter(o *sor.Options, name string, storage column.Type) 
 		return nil
 	}
 	c := &converter{Casts: o.SQL.Casts, bindCast: l.BindCast, from: textType, to: to, domains: sqltype.NewTree(to)}
+	c.widens = declared.Widens
 	c.HasPolicy = c.HasPolicy || o.OnMismatch != sor.MismatchNull
 	if c.Into == readoptions.NewTable && !c.HasPolicy && c.hasParts() {
 		c.to = to.Base() // the table has no widths for the parts
 	}
 	c.order, _ = times.ParseOrder(o.Dates) // commit reports the error
+	c.shown = c.order
 	if c.Into == readoptions.Query && to.Of == column.Date {
 		c.format = o.SQL.DateFormat
 	} else if c.Into == readoptions.Query && to.Of == column.Timestamp {
@@ -114,6 +120,8 @@ func (c *converter) hasParts() bool { return c.to.IsNested() && !c.to.IsAnyJSON(
 
 // isParsed reports whether the parsers read the values, and do not only pass their texts on.
 func (c *converter) isParsed() bool { return c.to.Storage != column.String || c.to.Of.IsNumber() }
+
+func (c *converter) SetOrder(o times.Order) { c.shown = o }
 
 func (c *converter) IsJSON() bool { return c.to.IsAnyJSON() }
 
@@ -158,13 +166,30 @@ func (c *converter) bind() (err error) {
 }
 
 func (c *converter) Convert(texts []string) []readoptions.Converted {
+	if c.ShiftsNewTimes() && c.to.IsInstant() {
+		texts = c.withYearsFirst(texts)
+	}
 	results := c.castAll(&vector.Vec{Type: column.String, Str: texts})
 	if !c.isParsed() {
 		for i, text := range texts {
 			results[i] = c.settle(text, results[i])
 		}
 	}
+	if c.Into.Exists() && !c.HasPolicy {
+		c.askTable(texts, results)
+	}
 	return results
+}
+
+// withYearsFirst returns local times in a form that the cast reads without an order.
+func (c *converter) withYearsFirst(texts []string) []string {
+	texts = slices.Clone(texts)
+	for i, s := range texts {
+		if t, zoned, ok := times.ParseLocal(s, c.shown); ok && !zoned && !function.IsTime(s) {
+			texts[i] = string(times.Full.Append(nil, t))
+		}
+	}
+	return texts
 }
 
 // castAll casts values that are not NULL.
@@ -266,6 +291,8 @@ func (c *converter) settle(text string, cast readoptions.Converted) readoptions.
 	switch {
 	case c.to.Sub == sqltype.Blob:
 		return settleBlob(text, cast)
+	case c.widens && cast.Effect != "", c.to.IsAnyJSON() && !c.checks():
+		return kept
 	case c.keepsTexts() && (cast.Misfit || cast.Effect != ""):
 		return kept
 	case cast.Misfit && c.isPlaceholder(text):

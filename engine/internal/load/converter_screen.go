@@ -15,8 +15,11 @@ import (
 // A screen is a cheap test that lets the usual values of a type pass without a cast. It rejects
 // nothing itself: the cast decides on the others.
 
+// checksRanges reports whether a value outside of the domain is a mismatch, or is refused.
+func (c *converter) checksRanges() bool { return c.checks() || c.Into == readoptions.StrictTable }
+
 func (c *converter) ScreenInts(rows []int, values []int64) []int {
-	if !c.checks() || c.to.Domain == sqltype.NoDomain {
+	if !c.checksRanges() || c.to.Domain == sqltype.NoDomain {
 		return rows
 	}
 	least, greatest := c.to.IntRange()
@@ -30,7 +33,7 @@ func (c *converter) ScreenInts(rows []int, values []int64) []int {
 
 func (c *converter) ScreenFloats(rows []int, values []float64) []int {
 	isShort, limit := c.to.Sub == sqltype.Float32, math.MaxFloat32
-	if !c.checks() || !isShort && c.to.WholeDigits() < 0 {
+	if !c.checksRanges() || isShort && !c.checks() || !isShort && c.to.WholeDigits() < 0 {
 		return rows
 	}
 	if !isShort {
@@ -48,8 +51,8 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 	if c.passes == nil {
 		return rows
 	}
-	skipsRuns := c.to.Of.IsTime() && c.checks() && len(starts) > 1
-	skipsDigits := c.to.Of.IsTime() && !c.checks() // isLeftToTable, without a call for each row
+	skipsRuns := c.to.Of.IsTime() && !c.keepsTexts() && len(starts) > 1
+	skipsDigits := c.to.Of.IsTime() && c.keepsTexts() // staysAsItIs, without a call for each row
 	c.collector.Reset()
 	for row := 0; row < len(starts); row++ {
 		if ends[row] < starts[row] {
@@ -76,30 +79,30 @@ func (c *converter) newScreen() func(string) bool {
 	switch t := c.to; {
 	case t.Storage != column.String, c.format != "" && !c.HasPolicy:
 		return nil
+	case c.widens:
+		return jsontext.Valid
 	case c.format != "", c.hasParts() && (c.HasPolicy || c.Into == readoptions.NewTable):
 		return func(string) bool { return false }
 	case c.hasParts():
 		return jsontext.Valid
 	case t.Sub == sqltype.Blob:
 		return func(s string) bool { return !strings.Contains(s, `\x`) }
-	case t.Sub == sqltype.UUID && (c.checks() || c.keepsTexts()):
-		return sqltype.IsUsualUUID
 	case t.Sub == sqltype.UUID:
-		return func(s string) bool { return len(s) >= 32 } // the conformer reads these
+		return sqltype.IsUsualUUID
 	case t.Of.IsTime():
-		return func(s string) bool { return c.isLeftToTable(s) || c.isUsualTime(s) }
+		return func(s string) bool { return c.staysAsItIs(s) || c.isUsualTime(s) }
 	case t.Of == column.Time:
 		return c.isUsualTimeOfDay
 	case t.Of == column.Interval:
-		return func(s string) bool { return c.isLeftToTable(s) || t.Has(s) }
+		return func(s string) bool { return c.staysAsItIs(s) || t.Has(s) }
 	case t.IsPlain() && t.Length > 0 && c.Into == readoptions.StrictTable:
 		return func(s string) bool { return len(s) <= int(t.Length) || c.isInDomain(s) }
-	case !c.checks():
+	case t.IsAnyJSON() && !c.keepsTexts():
+		return jsontext.Valid
+	case !c.checksRanges():
 		return nil
 	case t.IsEnum():
 		return c.isInDomain
-	case t.IsAnyJSON():
-		return jsontext.Valid
 	case t.RoundsDigits() && c.to.WholeDigits() >= 0:
 		digits, unsigned := c.to.WholeDigits(), t.Definition().Unsigned
 		return func(s string) bool {
@@ -115,13 +118,20 @@ func (c *converter) isInDomain(s string) bool {
 	return !outside
 }
 
-// isLeftToTable reports whether a time is no word, and the table will check it.
-func (c *converter) isLeftToTable(s string) bool { return !c.checks() && s != "" && s[0]-'0' <= 9 }
+// staysAsItIs reports whether a time is no word, and is kept even if it is invalid.
+func (c *converter) staysAsItIs(s string) bool { return c.keepsTexts() && s != "" && s[0]-'0' <= 9 }
 
 // isUsualTime is the screen of dates and timestamps. They keep their spelling, because the order of
 // day and month may depend on other rows.
 func (c *converter) isUsualTime(s string) bool {
 	t, ok := c.reader.Read(unsafe.Slice(unsafe.StringData(s), len(s)))
+	if !ok && c.shown != 0 {
+		if _, zoned, isTime := times.ParseLocal(s, c.shown); isTime && c.Into.Exists() {
+			return true
+		} else if isTime && !zoned && c.ShiftsNewTimes() && c.to.IsInstant() {
+			return false
+		}
+	}
 	if !ok {
 		t, ok = times.Parse(s, 0)
 	}
@@ -154,12 +164,12 @@ func (c *converter) isOrderedTime(s string) bool {
 }
 
 func (c *converter) isUsualTimeOfDay(s string) bool {
-	if len(s) == len("10:00:00") && s[5] == ':' && c.isLeftToTable(s) {
+	if len(s) == len("10:00:00") && s[5] == ':' && c.staysAsItIs(s) {
 		return true
 	}
 	_, zoned, ok := times.ParseLocalTimeOfDay(s)
 	if !ok {
-		return c.isLeftToTable(s)
+		return c.staysAsItIs(s)
 	}
 	return !zoned || c.Zone == "" || c.Into == readoptions.Query
 }

@@ -43,9 +43,11 @@ func (o *Options) takeColumns(w *cluster.Writer) {
 			t.Kind = t.MapEnums(o.Enum)
 		}
 		o.SQL.Destination = append(o.SQL.Destination, readoptions.Column{Name: c.Name, Type: readoptions.Declare(t)})
-		widens := t.IsNested() && !w.Declared(col).Given || t.Of == column.JSON
-		if !widens {
-			casts.Types[c.Name] = readoptions.Declare(t)
+		if t.Of != column.JSON {
+			d := readoptions.Declare(t)
+			d.Widens = t.IsNested() && !w.Declared(col).Given
+			d.IsInferred = w.Declared(col).MayBeInferred(casts.Into == readoptions.StrictTable)
+			casts.Types[c.Name] = d
 		}
 	}
 }

@@ -24,7 +24,8 @@
 // The parsers read the usual values of a type, and screens find those that are outside its domain
 // (converter_screen.go). All others go to the binder's cast, a vector at a time (converter.go), as
 // do the columns of Parquet and Arrow that have another type (columns_cast.go). This happens while
-// the line of a value is known, and before the conformer. A [Subset] then adds the defaults.
+// the line of a value is known, and before the conformer. So does the check of a strict table
+// (converter_table.go). A [Subset] then adds the defaults.
 //
 // # Updates
 //

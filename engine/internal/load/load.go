@@ -150,8 +150,7 @@ func (l *Loader) Load(
 	o.awaitNames()
 	in = in.With(&o.Options)
 	var t *cluster.Table
-	o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
-	o.conformer.subset, o.conformer.zone = o.subset, o.Zone
+	o.conformer = newFileConformer(w, &o)
 	if o.subset != nil {
 		o.subset.begin(w)
 		o.SQL.Hooks.Numbered = o.subset.fill
@@ -167,11 +166,16 @@ func (l *Loader) Load(
 		return nil, nil, err
 	}
 	defer t.Release()
-	invalid := invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)
+	if !o.appends { // the converters of an append have reported these
+		warnings = append(warnings, invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)...)
+	}
+	for _, text := range o.conformer.warnings() {
+		warnings = append(warnings, in.Name+": column "+text)
+	}
 	if o.subset == nil {
 		report = seenReport(report, t, w.Kinds())
 	}
-	return report, slices.Concat(in.warnings, warnings, o.conformer.warnings(), invalid), nil
+	return report, slices.Concat(in.warnings, warnings), nil
 }
 
 // begin starts the table, or a new segment of one. The rows of a segment get the columns of the
@@ -221,7 +225,11 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 // readText reads an open text into w, and commits the table.
 func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
-	so.Restart, so.LendsNested = func() error { return w.Restart(ctx) }, true
+	so.LendsNested = true
+	so.Restart = func() error {
+		o.conformer.restart()
+		return w.Restart(ctx)
+	}
 	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return o.conformer.writeChunk(ctx, w, c) })
 	if err != nil {
 		return nil, nil, fileset.Wrap("load", from.Name, err)

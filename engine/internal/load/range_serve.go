@@ -81,10 +81,7 @@ func (q *rangeRequest) readDealt(
 	o.ForTable, o.LendsNested = true, true
 	o.SQL.Hooks.Hand = &readoptions.Hand{Setup: q.Setup, Next: p.fetchText, Parsed: parsed}
 	report, dicts, err := in.Read(ctx, o, func(chunk sor.Chunk) error {
-		c := newConformer(w, q.Dates)
-		if c != nil {
-			c.zone = q.Zone
-		}
+		c := newFileConformer(w, &Options{Options: o, Zone: q.Zone})
 		err := c.writeChunk(ctx, w, chunk)
 		mu.Lock()
 		defer mu.Unlock()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
@@ -84,7 +85,7 @@ func (l *rangeLoad) deal(ctx context.Context, text readoptions.DealtText) error 
 	err := l.run(ctx, d)
 	l.isDealt = err == nil
 	switch {
-	case errors.As(d.failed, new(*sor.RowError)):
+	case errors.As(d.failed, new(*sor.RowError)), errors.Is(d.failed, readoptions.ErrSpelling):
 		return d.failed
 	case err == nil, ctx.Err() != nil, errors.Is(err, sor.ErrWider), text.InFile && l.demandsAllNodes(ctx):
 		return err
@@ -100,7 +101,12 @@ func (l *rangeLoad) demandsAllNodes(ctx context.Context) bool {
 }
 
 // countNodes returns the number of nodes that can parse the text.
-func (l *rangeLoad) countNodes() int { return len(l.w.Members()) }
+func (l *rangeLoad) countNodes() int {
+	if len(l.o.SQL.Casts.Types) > 0 && cluster.AnyLacks(l.w.Members(), feature.Spellings) {
+		return 1
+	}
+	return len(l.w.Members())
+}
 
 // nodes returns the members of the table, with this node first.
 func (l *rangeLoad) nodes() []cluster.Member {

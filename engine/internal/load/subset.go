@@ -1,13 +1,13 @@
 package load
 
 import (
-	"context"
 	"slices"
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
@@ -18,6 +18,8 @@ type Subset struct {
 	// Defaults returns the values of the other columns for the next rows, by their positions in the
 	// table. It is called in the order of the rows, by one goroutine at a time.
 	Defaults func(rows int) ([]*vector.Vec, error)
+	// Restart says that the next rows are the first again. It may be nil.
+	Restart func()
 
 	builders []*column.Builder // nil for the Columns
 	dicts    []*column.DictBuilder
@@ -100,18 +102,7 @@ func (s *Subset) widen(c sor.Chunk) sor.Chunk {
 	defaults, _ := s.filled.LoadAndDelete(c.Seq)
 	c.Arrays = spread(s, defaults.([]*column.Array), c.Arrays)
 	c.Shapes = spread(s, make(sqltype.Kinds, len(s.dicts)), c.Shapes)
+	c.Spellings = spread(s, make([]readoptions.Spelling, len(s.dicts)), c.Spellings)
 	c.Dicts = spread(s, slices.Clone(s.dicts), c.Dicts)
 	return c
-}
-
-// writeChunk converts a chunk of a file for its table, and writes it.
-func (c *conformer) writeChunk(ctx context.Context, w *cluster.Writer, chunk sor.Chunk) error {
-	if c != nil {
-		chunk = c.subset.widen(chunk)
-	}
-	arrays, err := c.chunk(chunk.Arrays, chunk.Dicts)
-	if err != nil {
-		return err
-	}
-	return w.WriteNested(ctx, chunk.Seq, arrays, chunk.Shapes, chunk.Dicts)
 }

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -322,8 +323,8 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 	return x, nil
 }
 
-// convertFor is convert for a column of the table.
-func (b *binder) convertFor(x plan.Expr, col int) (plan.Expr, error) {
+// convertToColumn is convertFor without the warning about a narrow column.
+func (b *binder) convertToColumn(x plan.Expr, col int) (plan.Expr, error) {
 	switch t := b.Target.Type(col); {
 	case b.Target.Declaration == nil:
 	case t.IsNested() && !t.IsAnyJSON() && !b.Target.Declaration(col).Given: // its type widens instead
@@ -356,19 +357,22 @@ func (b *binder) evalCell(x plan.Expr, col, at int) (column.Value, error) {
 		v, err = t.Convert(v)
 	}
 	if err != nil {
-		return v, b.Wrap(at, "", fmt.Errorf("column %s: %w", name, err))
+		return v, b.Wrap(at, b.wideningFor(x, col), fmt.Errorf("column %s: %w", name, err))
 	}
 	return b.valueWithoutPadding(v, col), nil
 }
 
 // assignable returns x for a column of the table, which its type must fit.
 func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
+	advice := b.wideningFor(x, col)
 	x, err := b.convertFor(x, col)
 	if err == nil {
 		x, err = plan.Assign(x, b.Target.Type(col))
 	}
 	if err != nil {
-		return nil, b.callError(at, fmt.Errorf("column %s %w", b.Target.Columns[col].Name, err))
+		e := b.callError(at, fmt.Errorf("column %s %w", b.Target.Columns[col].Name, err))
+		e.Hint = cmp.Or(advice, e.Hint)
+		return nil, e
 	}
 	return b.withoutPadding(x, col), nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -191,7 +192,7 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err err
 			c.Kind = given
 		}
 		x, err := b.convertFor(c, col)
-		if _, isCall := x.(*plan.Call); isCall && t.IsNested() {
+		if _, isCall := x.(*plan.Call); isCall && (t.IsNested() || plan.CallOf(function.SameNumber, x) != nil) {
 			*v, err = eval.Cell(x, name, b.losses)
 		} else if err == nil {
 			*v, err = eval.Constant(x)
@@ -205,8 +206,9 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err err
 	if isPlain && fits {
 		return nil
 	}
+	written := *v
 	if *v, err = t.Convert(*v); err != nil {
-		return b.Wrap(at, "", fmt.Errorf("column %s: %w", name, err))
+		return b.Wrap(at, b.wideningFor(&plan.Const{Value: written}, col), fmt.Errorf("column %s: %w", name, err))
 	}
 	*v = withWrittenScale(*v, t, l)
 	return nil

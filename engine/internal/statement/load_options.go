@@ -103,6 +103,8 @@ func (s *statement) bindSubset(into *syntax.Change, tx *cluster.Tx, name string)
 		}
 	}
 	subset.Defaults = func(rows int) ([]*vector.Vec, error) { return m.computeDefaults(defaults, rows) }
+	firstIdentity := m.next
+	subset.Restart = func() { m.next = firstIdentity }
 	return subset, nil
 }
 

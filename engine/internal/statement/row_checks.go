@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // A strict table is checked by queries. Each looks for one row that violates something, among the
@@ -246,6 +247,9 @@ func misfitError(code, table string, c cluster.Column, typ sqltype.Type, v colum
 		name = fmt.Sprintf("DECIMAL(%d, %d)", typ.Precision, typ.Scale)
 	} else if typ.Depth() > 0 {
 		name = typ.DeclaredText(syntax.Name)
+	}
+	if typ.Of.IsTime() && times.OrdersOf(v.Str).Unclear() {
+		name += ", because nothing shows the order of day and month; " + plan.OrderHint
 	}
 	value := (&plan.Const{Value: v}).String()
 	return sqlstate.Errorf(code, "column %s of %s: %.100s does not fit the type %s", c.Name, table, value, name)

@@ -101,16 +101,19 @@ func (s *statement) warnOfFewReplicas(table string) {
 }
 
 // warnOfFiles warns of what was lost in the files that the queries of s have read.
-func (s *statement) warnOfFiles() { Warn(s.ctx, s.planner.tables.files.Warnings(s.quoteIfNeeded)...) }
+func (s *statement) warnOfFiles() {
+	Warn(s.ctx, s.planner.tables.files.Warnings(s.session.Settings().Dialect.NameInAdvice)...)
+}
 
 // loadWarnings returns the warnings about a file that a LOAD has read into a stored table.
 func (s *statement) loadWarnings(st *syntax.Load, table, file string, r *sor.Report) []string {
-	quote := s.quoteIfNeeded
+	dialect := s.session.Settings().Dialect
+	quote := dialect.NameInAdvice
 	if st.Append {
-		quote = func(column string) string { return s.quoteIfNeeded(s.spellingIn(table, column)) }
+		quote = func(column string) string { return dialect.NameInAdvice(s.spellingIn(table, column)) }
 	}
 	return r.WarningsFor(readoptions.Statement{
-		File: file, Table: names.Quote(st.Table.Name, s.quoteIfNeeded), Appends: st.Append,
+		File: file, Table: names.Quote(st.Table.Name, dialect.NameInAdvice), Appends: st.Append,
 		HasList: st.Options.Columns != nil && st.Options.Types == nil, QuoteName: quote,
 	})
 }
@@ -128,12 +131,4 @@ func (s *statement) spellingIn(table, column string) string {
 		return column
 	}
 	return all[i]
-}
-
-// quoteIfNeeded returns a name for the SQL of the session, in quotes only if it may need them.
-func (s *statement) quoteIfNeeded(name string) string {
-	if syntax.Postgres.QuoteName(name) == name {
-		return name
-	}
-	return s.session.Settings().Dialect.QuoteName(name)
 }

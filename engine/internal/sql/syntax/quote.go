@@ -39,3 +39,11 @@ func (d Dialect) QuoteName(name string) string {
 	}
 	return function.QuoteIdent(name)
 }
+
+// NameInAdvice returns a name for SQL that a message suggests, in quotes only if it may need them.
+func (d Dialect) NameInAdvice(name string) string {
+	if Postgres.QuoteName(name) == name {
+		return name
+	}
+	return d.QuoteName(name)
+}

@@ -1,0 +1,66 @@
+package load
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/sor"
+)
+
+// newFileConformer returns the conformer for the chunks of a file. It is never nil.
+func newFileConformer(w *cluster.Writer, o *Options) *conformer {
+	c := cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
+	c.readsFile, c.subset, c.zone = true, o.subset, o.Zone
+	if o.SQL.Casts.Into != readoptions.StrictTable { // the table keeps what it can store
+		c.zone.Style &^= function.CutNanos | function.RoundNanos
+	}
+	return c
+}
+
+// isFromFile reports whether the values of a column come from a file.
+func (c *conformer) isFromFile(col int) bool { return c.readsFile && !c.subset.lacks(col) }
+
+// isScreened reports whether a converter has checked the texts of a column.
+func (c *conformer) isScreened(col int) bool {
+	return c.isFromFile(col) && c.from.At(col).Of == column.NoKind && c.Kinds.At(col).Of != column.JSON
+}
+
+// writeChunk converts a chunk of a file for its table, and writes it.
+func (c *conformer) writeChunk(ctx context.Context, w *cluster.Writer, chunk sor.Chunk) error {
+	if c != nil {
+		chunk = c.subset.widen(chunk)
+	}
+	arrays, err := c.chunk(chunk.Arrays, chunk.Dicts, chunk.Spellings...)
+	if err != nil {
+		return err
+	}
+	return w.WriteNested(ctx, chunk.Seq, arrays, chunk.Shapes, chunk.Dicts)
+}
+
+// withOrder returns the notes on a chunk of dates with the order that the rest of its file shows.
+func withOrder(n *times.Notes, order times.Order) *times.Notes {
+	if n == nil || order == 0 || n.Orders.Known() || n.Orders.Unclear() {
+		return n
+	}
+	own := *n
+	own.Orders |= order
+	return &own
+}
+
+// restart forgets the chunks so far, since the file is read again.
+func (c *conformer) restart() {
+	if c == nil {
+		return
+	}
+	c.losses.Take()
+	clear(c.foreign)
+	clear(c.guessed)
+	if c.subset != nil && c.subset.Restart != nil {
+		c.subset.Restart()
+	}
+}

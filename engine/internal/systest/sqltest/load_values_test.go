@@ -1,0 +1,188 @@
+package sqltest
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
+
+// loadersOf returns an engine, a client and a cluster, which read a few thousand rows in many parts.
+func loadersOf(t *testing.T, dialect string) map[string]Querier {
+	o := Options{Dialect: dialect}
+	all := append(OpenNodes(t, 3, 1, o), OpenEngine(t, o), OpenEngine(t, o))
+	for _, e := range all {
+		Core(e).Loader.ChunkRows, Core(e).Loader.RangeBytes = 1024, 1024
+	}
+	client := ServeTo(t, all[4], ServeOptions{})
+	RunAll(t, client, "SET dialect = '"+dialect+"'")
+	return map[string]Querier{"nodes": all[0], "engine": all[3], "client": client}
+}
+
+// warningsOfLoad runs a statement, and returns its warnings.
+func warningsOfLoad(t *testing.T, q Querier, statement string) string {
+	t.Helper()
+	done, err := Finish(q.Query(t.Context(), statement))
+	if err != nil {
+		t.Errorf("%s: %v", statement, err)
+	}
+	return strings.Join(done.Warnings, "\n")
+}
+
+func TestOneValueDecidesForItsWholeFile(t *testing.T) {
+	const rows = 4000
+	loaders := loadersOf(t, "duckdb")
+	padding := strings.Repeat("x", 40)
+	for _, c := range []struct{ typ, usual, telling, want string }{
+		{"DECIMAL(12, 2)", "2.500", "0,50", "2500"},
+		{"DECIMAL(30, 2)", "2.500", "1.250,50 €", "2500"},
+		{"DECIMAL(30, 0)", "2.500", "1.250.000", "2500"},
+		{"DOUBLE", "2,500", "0,5", "2.5"},
+		{"DOUBLE", "2,500", "0.5", "2500"},
+		{"DOUBLE", "2.500", "0.5", "2.5"},
+		{"INTEGER", "2.500", "1.250.000", "2500"},
+		{"INTEGER", "2,500", "7", "2500"},
+		{"AMOUNT", "2.500", "0,50", "2500"},
+		{"DATE", "01/02/2024", "31/12/2023", "DATE '2024-02-01'"},
+		{"DATE", "01/02/2024", "12/31/2023", "DATE '2024-01-02'"},
+		{"TIMESTAMPTZ", "01/02/2024 10:00", "31/12/2023 10:00", "TIMESTAMPTZ '2024-02-01 01:00:00+00'"},
+	} {
+		usual, telling := strings.Repeat(padding+";"+c.usual+"\n", rows), "y;"+c.telling+"\n"
+		first, last := WriteFile(t, "first.csv", "s;v\n"+telling+usual), WriteFile(t, "last.csv", "s;v\n"+usual+telling)
+		for name, q := range loaders {
+			check := func(load string, copies int) {
+				t.Helper()
+				warnings := warningsOfLoad(t, q, load)
+				got := RowsOf(t, q, "SELECT COUNT(*) FROM t WHERE v = "+c.want)[0][0].Int
+				if got != int64(copies*rows) || warnings != "" {
+					t.Errorf("%s, %v: %s gives %d right values of %d\n%s", name, c, load, got, copies*rows, warnings)
+				}
+			}
+			RunAll(t, q, "SET TIME ZONE 'Asia/Tokyo'")
+			for _, file := range []string{first, last} {
+				RunAll(t, q, "DROP TABLE IF EXISTS t")
+				check(fmt.Sprintf("LOAD '%s' INTO t (s TEXT, v %s)", file, c.typ), 1)
+				check("COPY t FROM '"+file+"'", 2)
+				RunAll(t, q, "CREATE OR REPLACE TABLE t (s TEXT, v "+c.typ+")", "INSERT INTO t VALUES ('', "+c.want+")",
+					"DELETE FROM t")
+				check("COPY t FROM '"+file+"'", 1)
+			}
+			RunAll(t, q, "CREATE OR REPLACE TABLE t (id INT GENERATED ALWAYS AS IDENTITY, s TEXT, v "+c.typ+")")
+			check("COPY t (s, v) FROM '"+last+"'", 1)
+			if most := RowsOf(t, q, "SELECT MAX(id) FROM t")[0][0].Int; most != rows+1 {
+				t.Errorf("%s, %v: the last identity is %d", name, c, most)
+			}
+		}
+	}
+}
+
+func TestASeparatorInDoubtGetsAWarning(t *testing.T) {
+	for _, c := range []struct{ rows, sum, warning string }{
+		{"1;2.500\n", "2.5", "decimal = ','"},
+		{"1;2,500\n", "2500.0", `f.csv:2: column b: 1 value such as "2,500" read with the point`},
+		{"0,5;2.500\n", "2500.0", ""},
+		{"0.5;2,500\n", "2500.0", ""},
+		{"1;$1.50\n1;2,50 €\n", "4.0", `f.csv:3: column b: 1 value such as "2,50 €" written with another`},
+	} {
+		e := OpenEngine(t, Options{})
+		RunAll(t, e, "CREATE TABLE t (a DOUBLE, b DOUBLE)")
+		warnings := warningsOfLoad(t, e, "COPY t FROM '"+WriteFile(t, "f.csv", "a;b\n"+c.rows)+"'")
+		sum := RowsOf(t, e, "SELECT SUM(b) FROM t")[0][0].String()
+		if sum != c.sum || !strings.Contains(warnings, c.warning) || c.warning == "" && warnings != "" {
+			t.Errorf("%q: the sum is %s, with the warnings %q", c, sum, warnings)
+		}
+	}
+}
+
+func TestABadValueHasItsPlace(t *testing.T) {
+	for name, q := range loadersOf(t, "duckdb") {
+		RunAll(t, q, "CREATE TYPE mood AS ENUM ('glad')")
+		for _, c := range []struct {
+			typ, good, bad, code string
+			isUnreadable         bool
+		}{
+			{"TIMESTAMPTZ", "2024-01-05T10:00:00Z", "soon", "22007", true},
+			{"DATE", "2024-01-05", "2024-13-45", "22007", true},
+			{"DATE", "31/12/2023", "31/02/2023", "22007", true},
+			{"TIME", "10:00:00", "25:99:00", "22007", true},
+			{"INTERVAL", "1 day", "1 while", "22007", true},
+			{"UUID", strings.Repeat("a", 32), strings.Repeat("z", 32), "22P02", true},
+			{"JSON", "[1]", "[1", "22P02", true},
+			{"mood", "glad", "sad", "22P02", false},
+			{"VARCHAR(3)", "abc", "abcd", "22001", false},
+			{"TINYINT", "1", "300", "22003", false},
+			{"DECIMAL(4, 1)", "999.9", "1234.5", "22003", false},
+			{"DECIMAL(20, 18)", "1.5", "123.5", "22003", false},
+		} {
+			file := WriteFile(t, "f.csv", "id,v\n"+strings.Repeat("1,"+c.good+"\n", 1500)+"2,"+c.bad+"\n")
+			RunAll(t, q, "CREATE OR REPLACE TABLE t (id INT, v "+c.typ+")", "CREATE OR REPLACE TABLE lenient AS FROM t")
+			err := ErrorOf(q.Query(t.Context(), "COPY t FROM '"+file+"'"))
+			for _, part := range []string{"f.csv", "line 1502", "column v", c.bad} {
+				if err == nil || !strings.Contains(err.Error(), part) || sqlstate.Of(err) != c.code {
+					t.Errorf("%s, %v: the error lacks %q or its code: %s %v", name, c, part, sqlstate.Of(err), err)
+					break
+				}
+			}
+			warnings := warningsOfLoad(t, q, "COPY lenient FROM '"+file+"'")
+			if strings.Contains(warnings, "f.csv:1502: column v") != c.isUnreadable || strings.Contains(warnings, "\n") {
+				t.Errorf("%s, %v: the warnings are %q", name, c, warnings)
+			}
+		}
+	}
+}
+
+func TestAnInferredTypeLosesNothingSilently(t *testing.T) {
+	for _, c := range []struct{ first, later string }{
+		{"1", "7"}, {"1", "0.5"}, {"5", "2.5"}, {"5", "02134"}, {"0.5", "9007199254740993"},
+	} {
+		first, later := WriteFile(t, "1.sor", "<"+c.first+">\n"), WriteFile(t, "2.sor", "<"+c.later+">\n")
+		writes := []string{`COPY "a b" FROM '` + later + "'"}
+		if len(c.later) <= len("2.5") {
+			writes = append(writes, `INSERT INTO "a b" FROM '`+later+"'", `INSERT INTO "a b" VALUES (`+c.later+")",
+				`UPDATE "a b" SET c0 = `+c.later, `UPDATE "a b" SET c0 = `+c.later+" + (RANDOM() > 2)::INT")
+		}
+		for _, create := range []string{`LOAD '%s' INTO "a b"`, `CREATE TABLE "a b" AS FROM '%s'`} {
+			for _, write := range writes {
+				e := OpenEngine(t, Options{Dialect: "duckdb"})
+				RunAll(t, e, fmt.Sprintf(create, first))
+				warnings := warningsOfLoad(t, e, write)
+				alter := regexp.MustCompile(`ALTER TABLE .* TYPE \w+`).FindString(warnings)
+				if alter == "" {
+					t.Errorf("%v, %s: %s names no ALTER: %q", c, create, write, warnings)
+					continue
+				}
+				RunAll(t, e, alter)
+				warnings = warningsOfLoad(t, e, write)
+				if rows := RowsOf(t, e, `FROM "a b" WHERE c0::TEXT = ?`, c.later); len(rows) == 0 || warnings != "" {
+					t.Errorf("%v: after %s, %s still loses the value: %q", c, alter, write, warnings)
+				}
+			}
+		}
+	}
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "CREATE TABLE t (b BOOLEAN, n BIGINT)")
+	if warnings := warningsOfLoad(t, e, "INSERT INTO t VALUES (7, 2.5)"); warnings != "" {
+		t.Errorf("declared types warn: %s", warnings)
+	}
+}
+
+func TestAnAppendDoesNotDependOnTheTablesPast(t *testing.T) {
+	first := WriteFile(t, "1.jsonl", `{"id": 1, "at": "2024-03-01T00:00:00Z", "item": {"n": 1, "s": "fig"}}`)
+	later := WriteFile(t, "2.csv", "id,at,item\n2,2024-03-02 09:00:00.000000001,\"{'n': 5, 's': pear}\"\n")
+	for _, create := range []string{"LOAD '%s' INTO t", "LOAD '%s' INTO t CLUSTER BY (id)", "CREATE TABLE t AS FROM '%s'"} {
+		for _, change := range []string{"SELECT 1", "UPDATE t SET id = 0", "DELETE FROM t", "VACUUM t"} {
+			e := OpenEngine(t, Options{Dialect: "duckdb"})
+			RunAll(t, e, "SET TIME ZONE 'Asia/Tokyo'", fmt.Sprintf(create, first), change)
+			warnings := warningsOfLoad(t, e, "COPY t FROM '"+later+"'")
+			got := fmt.Sprint(Cells(RowsOf(t, e, `SELECT "at"::TEXT, item.n, item.s FROM t WHERE id = 2`)[0]))
+			if got != "['2024-03-02 09:00:00.000000001+09' 5 'pear']" || warnings != "" {
+				t.Errorf("%s; %s: got %s %s", create, change, got, warnings)
+			}
+		}
+	}
+}
