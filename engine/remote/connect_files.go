@@ -23,13 +23,21 @@ import (
 )
 
 // load sends a file to the node, which makes a table from it.
-func (c *Client) load(ctx context.Context, st *syntax.Load, q query) (*statement.Result, error) {
+func (c *Client) load(ctx context.Context, st *syntax.Load, q query) (r *statement.Result, err error) {
 	at := func(err error) error { return syntax.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err) }
 	finding, forget := context.WithCancel(ctx)
 	defer forget()
 	path, warnings, err := findPlainFiles(finding, st.Path.Name, st.Options.SQL.Table)
 	if err != nil {
 		return nil, at(err)
+	}
+	defer func() {
+		if err == nil {
+			r.Warnings = append(warnings, r.Warnings...)
+		}
+	}()
+	if paths := sor.Files(path); len(paths) > 1 {
+		return c.loadSeveral(ctx, st.Path.Name, paths, q)
 	}
 	f, err := sor.OpenRaw(path)
 	if err != nil {
@@ -40,15 +48,24 @@ func (c *Client) load(ctx context.Context, st *syntax.Load, q query) (*statement
 	if f.Size > 0 && st.Options.Sample == 0 { // a pipe has no size
 		q.Sending = firstUpload
 	}
-	r, err := c.send(ctx, q, f, at)
+	r, err = c.send(ctx, q, f, at)
 	if errors.Is(err, sor.ErrNotKept) {
 		q.Sending = secondUpload
 		r, err = c.send(ctx, q, f, at)
 	}
-	if err == nil {
-		r.Warnings = append(warnings, r.Warnings...)
-	}
 	return r, err
+}
+
+// loadSeveral is load for the files of a pattern or a directory. They go ahead, as those of a query.
+func (c *Client) loadSeveral(
+	ctx context.Context, written string, paths []string, q query,
+) (_ *statement.Result, err error) {
+	sending, stop := context.WithCancel(ctx)
+	defer stop()
+	if q.Files, err = c.sendFiles(sending, sentFiles(written, paths)); err != nil {
+		return nil, c.refine(ctx, err, string(q.Text))
+	}
+	return c.stream(ctx, q)
 }
 
 // findPlainFiles returns the path under which package sor finds some files until ctx ends.

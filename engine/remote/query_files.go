@@ -134,11 +134,17 @@ func listFiles(ctx context.Context, refs []syntax.Ref) (files []sentFile, warnin
 		if paths == nil {
 			unsent = cmp.Or(unsent, fmt.Errorf("open %s: it has no files with rows", objstore.Name(found)))
 		}
-		for _, path := range paths {
-			files = append(files, sentFile{[]byte(ref.Name), []byte(objstore.Name(path)), pathSender(path)})
-		}
+		files = append(files, sentFiles(ref.Name, paths)...)
 	}
 	return files, warnings, unsent
+}
+
+// sentFiles describes the files at some paths, for which a statement has one name.
+func sentFiles(written string, paths []string) (files []sentFile) {
+	for _, path := range paths {
+		files = append(files, sentFile{[]byte(written), []byte(objstore.Name(path)), pathSender(path)})
+	}
+	return files
 }
 
 // sendFiles returns the id under which the node holds some files until ctx ends.

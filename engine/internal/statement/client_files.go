@@ -7,8 +7,11 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
+	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
@@ -105,6 +108,19 @@ func (p *sentPath) list(a objstore.Address) ([]objstore.Object, error) {
 		return nil, fmt.Errorf("open %s: %w", a, fs.ErrNotExist)
 	}
 	return p.objects, nil
+}
+
+// input returns the files of a LOAD, which has one path. ctx must end.
+func (f *SentFiles) input(ctx context.Context) (load.Input, error) {
+	sent := slices.Collect(maps.Values(f.paths))
+	if len(sent) != 1 || sent[0].objects == nil {
+		return load.Input{}, errNoUpload
+	}
+	path, err := objstore.Find(objstore.Confine(ctx, sent[0].list), sent[0].address)
+	if err != nil {
+		return load.Input{}, err
+	}
+	return load.Found(path, nil), nil
 }
 
 // sentPath returns what the client has sent for ref, or nil. A view gets none of it: a client could

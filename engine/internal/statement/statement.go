@@ -411,6 +411,10 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 		err = errors.New("- is standard input, and a node has none: name a file")
 	case client != nil && st.FromNode:
 		in, err = s.core.loader.Input(s.ctx, &client.Folders, st.Path.Name)
+	case client != nil && client.Files != nil:
+		in, err = client.Files.input(s.ctx)
+		st = new(*st)
+		st.FromAll = false // only this node has the files
 	case client != nil:
 		in, err = client.input(s.ctx)
 	default:
