@@ -6,6 +6,7 @@ import (
 	"unicode"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -45,7 +46,11 @@ func judge(rows [][]headField) verdict {
 	if !b.figures {
 		// Words are names unless something speaks against it: most tables of text have a header.
 		names := b.value == 0 || b.aboveFigures || usual(rows[0]) || b.name >= b.value+sign
-		return verdict{names: names, close: !names && (b.name > 0 || !b.recurs), clear: b.aboveFigures}
+		isClose := b.name > 0 || !b.recurs
+		if names {
+			isClose = b.name == 0 && hasGapAboveFigures(rows)
+		}
+		return verdict{names: names, close: isClose, clear: b.aboveFigures}
 	}
 	if b.wholes > 0 { // a header that has one such number is likely to have more
 		b.value += strong + (b.wholes-1)*hint
@@ -75,6 +80,9 @@ func (b *ballot) vote(i int) {
 	f := &b.rows[0][i]
 	switch {
 	case f.text == "":
+	case f.shape() != aNumber && haveOneCurrency(f, firstBelow(b.rows, i)):
+		b.value += strong
+		b.figures = true
 	case f.missing || f.name() && !f.isFigure():
 		b.voteWord(i)
 	case f.shape() == aNumber:
@@ -394,6 +402,26 @@ func (f *headField) name() bool {
 
 // numeric reports whether the value begins like a number.
 func (f *headField) numeric() bool { return strings.ContainsRune("0123456789+-.", rune(f.text[0])) }
+
+// hasGapAboveFigures reports whether the first row is empty where a name would show a header. The
+// row numbers of pandas and R have no name.
+func hasGapAboveFigures(rows [][]headField) bool {
+	for i, f := range rows[0] {
+		if f.text != "" || !figuresBelow(rows, i, true) {
+			continue
+		}
+		if next := firstBelow(rows, i); i > 0 || next != nil && next.text != "0" && next.text != "1" {
+			return true
+		}
+	}
+	return false
+}
+
+// haveOneCurrency reports whether two values are amounts such as CHF 36 and -CHF 94.70. b may be nil.
+func haveOneCurrency(a, b *headField) bool {
+	x, ok := sqltype.ParseAmount(a.text, 0)
+	return ok && b != nil && x.Unit != "" && x.Unit == sqltype.UnitOf(b.text)
+}
 
 // isFigure reports whether the value is not a word: a number or a BOOL, or an amount or a time in
 // any spelling, such as $1,250.00, 15-Jan-24 or 10:30.

@@ -21,6 +21,9 @@ func (s *sample) addKinds(o *Options, to *Schema) *Schema {
 	file := s.fileNotes(o, &to.Layout)
 	for i := range to.Fields {
 		f, n := &to.Fields[i], s.notesOf(i)|o.notesOf(i)|file
+		if to.Layout.Format == CSV && o.notes == nil {
+			n = n.withTable(o.SQL.Destination, i)
+		}
 		to.Notes[i] = uint32(n)
 		switch {
 		case to.Typed[i] && f.Type == column.String:

@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -149,6 +150,19 @@ func (n notes) amount() sqltype.Kind {
 	}
 	k.Whole = n&(hasUnit|hasLong|when(k.Point == ',', commaSplits)|when(k.Point != ',', pointSplits)) == 0
 	return k
+}
+
+// withTable returns the notes on column i with the decimal separator of the amounts that it joins
+// in a table, in place of that of the file.
+func (n notes) withTable(table readoptions.Destination, i int) notes {
+	if i >= len(table) {
+		return n
+	}
+	t := table[i].Type.Type()
+	if t.Of != column.Amount || t.Point == 0 {
+		return n
+	}
+	return n&^(filePoint|fileComma) | when(t.Point == '.', filePoint) | when(t.Point == ',', fileComma)
 }
 
 // notesOf returns the notes on column i so far.

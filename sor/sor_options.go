@@ -108,7 +108,7 @@ func (rd *reader) findTopLines(ctx context.Context) error {
 	return nil
 }
 
-// takeNames gives the layout the names in a line of SoR, unless it is plainly a row of the table:
+// takeNames gives the layout the names in a line of SoR, unless it may be a row of the table:
 // COPY … TO accepts HEADER for SoR, and writes none.
 func (rd *reader) takeNames(line []byte) error {
 	if len(line) > rd.o.MaxRow {
@@ -127,9 +127,8 @@ func (rd *reader) takeNames(line []byte) error {
 	}
 	l, isDoubtful := rd.layout, !onlyLabels(row)
 	if t := rd.target; t != nil && t.isTable {
-		m := t.match(row)
-		isDoubtful = m.names == 0 && m.fitsAll()
-		if isDoubtful && m.values > 0 {
+		isDoubtful = false
+		if m := t.match(row); m.names == 0 && m.fitsAll() {
 			l.Doubts = append(l.Doubts, fmt.Sprintf("read %s as a row despite header=true, because it fits the table; "+
 				"skip=%d in its place leaves it out", excerpt(line), l.Lines+1))
 			return nil

@@ -278,6 +278,10 @@ func floatOf(v column.Value) (x float64, ok bool) {
 		return v.Float, true
 	case column.String:
 		x, err := strconv.ParseFloat(v.Str, 64)
+		if err != nil {
+			a, _ := sqltype.ParseAmount(v.Str, 0)
+			x, err = strconv.ParseFloat(a.Plain(), 64)
+		}
 		return x, err == nil
 	}
 	return float64(v.Int), true
