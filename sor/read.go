@@ -2,6 +2,7 @@ package sor
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +29,11 @@ import (
 func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r *Report, dicts []*column.Dict, err error) {
 	defer func() {
 		if err != nil {
-			r, dicts, err = nil, nil, fmt.Errorf("read %s: %w", in.name, err)
+			name := in.name
+			if row := (*RowError)(nil); errors.As(err, &row) {
+				name = cmp.Or(row.Problem.File, name)
+			}
+			r, dicts, err = nil, nil, fmt.Errorf("read %s: %w", name, err)
 		}
 	}()
 	if o, err = o.filled(); err != nil {

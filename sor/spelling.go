@@ -37,7 +37,7 @@ func (e evidence) with(later evidence) evidence {
 
 // addNumber adds a field that may be a number.
 func (e *evidence) addNumber(text []byte) {
-	if e.Point != 0 || !slices.ContainsFunc(text, func(c byte) bool { return c == '.' || c == ',' }) {
+	if e.Point != 0 || !hasSeparator(text) {
 		return
 	}
 	text = trimBlanks(text)
@@ -46,6 +46,15 @@ func (e *evidence) addNumber(text []byte) {
 	} else if a, ok := sqltype.ParseAmount(borrow(text), 0); ok && !a.Irregular && !a.Doubtful {
 		e.Point = a.Point
 	}
+}
+
+func hasSeparator(text []byte) bool {
+	for _, c := range text {
+		if c == '.' || c == ',' {
+			return true
+		}
+	}
+	return false
 }
 
 // isUnclearFloat reports whether a text is a plain number whose point may separate thousands.

@@ -21,11 +21,21 @@ func (w *worker) spelling(j int) readoptions.Spelling {
 // the vector's rows. Integers need no such pass: all that have a separator come to plainNumber.
 func (w *worker) findSeparators(v *vector) {
 	for j, s := range w.rd.schema.Spellings {
-		if s.IsFinal || !w.givenNumbers[j] || w.types[j] == column.Int {
-			continue
+		if !s.IsFinal && w.givenNumbers[j] && w.types[j] != column.Int {
+			w.findSeparator(v, j)
 		}
-		for e, row := &w.tally.evidence[j], 0; e.Point == 0 && row < v.n; row++ {
-			text, _ := w.field(j, row)
+	}
+}
+
+func (w *worker) findSeparator(v *vector, j int) {
+	place, stride, e := v.column(j), 2*v.stride, &w.tally.evidence[j]
+	for row := 0; e.Point == 0 && row < v.n; row++ {
+		text := v.buf[place[row*stride]+2 : place[row*stride+1]]
+		// A whole column may have three decimal places, or none.
+		point := len(text) - len(".250")
+		isLikeEarlier := e.HasUnclearNumber && uint(point-1) < 3 && text[point] == '.' && text[0]-'1' < 9
+		if !isLikeEarlier && hasSeparator(text) {
+			text, _ = w.field(j, row)
 			e.addNumber(text)
 		}
 	}

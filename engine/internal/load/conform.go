@@ -112,7 +112,7 @@ func (c *conformer) chunk(
 			}
 		case t.Of.IsTime():
 			changed, err = c.dateColumn(col, &a)
-		case c.shapes[col] == nil && c.isScreened(col) && (t.IsAnyJSON() || t.Of == column.Interval):
+		case c.shapes[col] == nil && c.isScreened(col) && (t.IsAnyJSON() || t.Of == column.Interval || t.Of == column.Time):
 		case c.shapes[col] != nil || t.IsAnyJSON():
 			changed, err = c.openColumn(col, &a, from)
 		case (t.Of == column.Time || t.Of == column.Interval) && allStrings(&a, t.Has):

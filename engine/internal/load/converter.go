@@ -38,6 +38,7 @@ type converter struct {
 
 	domains   *sqltype.Tree
 	passes    func(string) bool // see newScreen
+	cache     *screenCache      // may be nil
 	reader    times.Reader
 	collector times.Collector
 

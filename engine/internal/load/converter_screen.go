@@ -47,6 +47,9 @@ func (c *converter) ScreenFloats(rows []int, values []float64) []int {
 	return rows
 }
 
+// minCachedRows is the length of a vector from which a screenCache pays.
+const minCachedRows = 256
+
 func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int {
 	if c.passes == nil {
 		return rows
@@ -54,6 +57,9 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 	skipsRuns := c.to.Of.IsTime() && !c.keepsTexts() && len(starts) > 1
 	skipsDigits := c.to.Of.IsTime() && c.keepsTexts() // staysAsItIs, without a call for each row
 	c.collector.Reset()
+	if c.cache == nil && len(starts) >= minCachedRows && (skipsRuns || c.to.IsEnum() || c.to.Of == column.Interval) {
+		c.cache = new(screenCache)
+	}
 	for row := 0; row < len(starts); row++ {
 		if ends[row] < starts[row] {
 			continue
@@ -62,9 +68,18 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 		if skipsDigits && len(s) > 0 && s[0]-'0' <= 9 {
 			continue
 		}
+		slot, key := c.cache.slot(s)
+		if slot != nil && *slot == key {
+			continue
+		}
 		if !c.passes(unsafe.String(unsafe.SliceData(s), len(s))) {
 			rows = append(rows, row)
-		} else if skipsRuns { // valid times in the form of one that has passed do so, too
+			continue
+		}
+		if slot != nil {
+			*slot = key
+		}
+		if skipsRuns { // valid times in the form of one that has passed do so, too
 			if len(c.collector.Codes) == 0 {
 				c.collector.Add(s)
 			}
@@ -164,7 +179,7 @@ func (c *converter) isOrderedTime(s string) bool {
 }
 
 func (c *converter) isUsualTimeOfDay(s string) bool {
-	if len(s) == len("10:00:00") && s[5] == ':' && c.staysAsItIs(s) {
+	if len(s) == len("10:00:00") && s[5] == ':' && (isClock(s) || c.staysAsItIs(s)) {
 		return true
 	}
 	_, zoned, ok := times.ParseLocalTimeOfDay(s)
@@ -172,4 +187,10 @@ func (c *converter) isUsualTimeOfDay(s string) bool {
 		return c.staysAsItIs(s)
 	}
 	return !zoned || c.Zone == "" || c.Into == readoptions.Query
+}
+
+// isClock reports whether eight bytes are a time of day such as 23:59:59.
+func isClock(s string) bool {
+	isHour := s[0]-'0' < 2 && s[1]-'0' <= 9 || s[0] == '2' && s[1]-'0' < 4
+	return isHour && s[2] == ':' && s[3]-'0' < 6 && s[4]-'0' <= 9 && s[5] == ':' && s[6]-'0' < 6 && s[7]-'0' <= 9
 }

@@ -186,3 +186,20 @@ func TestAnAppendDoesNotDependOnTheTablesPast(t *testing.T) {
 		}
 	}
 }
+
+func TestAnErrorNamesTheFileOfItsRow(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, extension := range []string{".csv", ".csv.gz"} {
+		writeWarningFile(t, "a"+extension, "n\n1\n2\n")
+		writeWarningFile(t, "b"+extension, "n\n3\n300\n")
+		for name, q := range loadersOf(t, "duckdb") {
+			RunAll(t, q, "CREATE TABLE t (n TINYINT)")
+			for _, options := range []string{"", " (on_mismatch 'fail')"} {
+				err := ErrorOf(q.Query(t.Context(), "COPY t FROM '*"+extension+"'"+options))
+				if err == nil || !strings.Contains(err.Error(), "b"+extension+": line 3 ") {
+					t.Errorf("%s%s: %v", name, options, err)
+				}
+			}
+		}
+	}
+}
