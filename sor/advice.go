@@ -66,7 +66,7 @@ func (w *warningList) adviceForMismatches(cols []int) string {
 // adviceForChanges returns the clause that says how to avoid changes with one effect, or "".
 func (w *warningList) adviceForChanges(changes []readoptions.Change) string {
 	switch changes[0].Effect {
-	case readoptions.PointAssumed, readoptions.OtherSeparator:
+	case readoptions.PointAssumed, readoptions.CommaAssumed, readoptions.OtherSeparator:
 		return "; " + w.option("decimal=','") + " or decimal='.' tells what numbers such as 1.250 mean"
 	case readoptions.Rounded:
 		var cols []int

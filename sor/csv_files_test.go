@@ -84,7 +84,7 @@ func TestFilesThatDiffer(t *testing.T) {
 		{"a INT, A INT; 1|2; 4|3", []string{"a,A\n1,2\n", "A,a\n3,4\n"}},
 		{"land STRING, 2023 INT, 2024 INT; de|1|2", []string{"land,2023,2024\n", "land,2023,2024\nde,1,2\n"}},
 		{"c0 INT, c1 STRING; 1|x; 2|y; 3|NULL", []string{"1,x\n", "2;y\n", "3\n"}},
-		{"; 1|2; 4|3; NULL|5; 7|6\na row of 1.csv: " + shortRow + "\n1 line left out",
+		{"; 1|2; 4|3; NULL|5; 7|6\na row of 1.csv: " + shortRow + "\nthe names of the columns came again, and were left out: 1 line",
 			[]string{"a,b\n1,2\n", "b,a\n3,4\n5\nb,a\n6,7\n"}},
 		{"; 1|Köln; 2|Köln\nread as Windows-1252", []string{"id,town\n1,Köln\n", "town,id\nK\xf6ln,2\n"}},
 		{"; 1|Köln; 2|Köln", []string{"id,town\n1,K\xf6ln\n", "\xff\xfei\x00d\x00,\x00t\x00o\x00w\x00n\x00\n\x002\x00,\x00K\x00\xf6\x00l\x00n\x00"}},

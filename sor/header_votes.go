@@ -48,7 +48,7 @@ func judge(rows [][]headField) verdict {
 		names := b.value == 0 || b.aboveFigures || usual(rows[0]) || b.name >= b.value+sign
 		isClose := b.name > 0 || !b.recurs
 		if names {
-			isClose = b.name == 0 && hasGapAboveFigures(rows)
+			isClose = b.name < sign && hasGapAboveFigures(rows)
 		}
 		return verdict{names: names, close: isClose, clear: b.aboveFigures}
 	}
@@ -407,10 +407,11 @@ func (f *headField) numeric() bool { return strings.ContainsRune("0123456789+-."
 // row numbers of pandas and R have no name.
 func hasGapAboveFigures(rows [][]headField) bool {
 	for i, f := range rows[0] {
-		if f.text != "" || !figuresBelow(rows, i, true) {
+		next := firstBelow(rows, i)
+		if f.text != "" || next == nil || !next.isFigure() {
 			continue
 		}
-		if next := firstBelow(rows, i); i > 0 || next != nil && next.text != "0" && next.text != "1" {
+		if i > 0 || next.text != "0" && next.text != "1" {
 			return true
 		}
 	}
@@ -420,7 +421,8 @@ func hasGapAboveFigures(rows [][]headField) bool {
 // haveOneCurrency reports whether two values are amounts such as CHF 36 and -CHF 94.70. b may be nil.
 func haveOneCurrency(a, b *headField) bool {
 	x, ok := sqltype.ParseAmount(a.text, 0)
-	return ok && b != nil && x.Unit != "" && x.Unit == sqltype.UnitOf(b.text)
+	hasUnit := ok && x.Unit != ""
+	return hasUnit && b != nil && x.Unit == sqltype.UnitOf(b.text)
 }
 
 // isFigure reports whether the value is not a word: a number or a BOOL, or an amount or a time in

@@ -283,7 +283,16 @@ func check(t failer, text []byte, o Options, stream bool) {
 		return
 	}
 	checkSlices(t, text, o, got)
-	got.report.typed, got.report.all = nil, false
+	for _, p := range want.report.Problems {
+		col := slices.IndexFunc(want.report.Fields, func(f column.Field) bool { return f.Name == p.Column })
+		if col < 0 || want.report.Mismatches[col] == 0 {
+			continue
+		}
+		if first := got.report.SQL.Mismatches[col].First; first.Line < 1 || first.Line > p.Line {
+			t.Fatalf("%s\nthe first mismatch is at %+v, although there is %v", context, first, p)
+		}
+	}
+	got.report.typed, got.report.all, got.report.format, got.report.SQL.Mismatches = nil, false, Any, nil
 	if !reflect.DeepEqual(*got.report, want.report) {
 		t.Fatalf("%s\nreport is  %+v\nit should be %+v", context, *got.report, want.report)
 	}

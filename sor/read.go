@@ -202,7 +202,6 @@ type reader struct {
 	causes map[int64]error // the errors of the report's malformed lines of JSON, by offset
 
 	spellings *spellings // nil unless this reader decides them
-	revisions int        // restarts for readoptions.ErrSpelling
 
 	totals footer // a stream's totals are known only at its end
 	end    int64  // see Schema.End
@@ -316,7 +315,6 @@ func (rd *reader) read(ctx context.Context) error {
 		return rd.restart(ctx)
 	}
 	if errors.Is(err, readoptions.ErrSpelling) {
-		rd.revisions++
 		return rd.restart(ctx)
 	}
 	return err

@@ -225,7 +225,7 @@ type runningTotal struct {
 
 // add adds the next part. If a problem ends the read, add returns it as an error.
 func (s *runningTotal) add(t *tally) error {
-	if err := s.spellings.add(t.evidence); err != nil {
+	if err := s.spellings.add(t); err != nil {
 		return err
 	}
 	r := s.report

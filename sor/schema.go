@@ -40,6 +40,8 @@ type sample struct {
 
 	collectsEvidence bool
 	evidence         []evidence
+	// visit, if not nil, gets the rows in place of inference.
+	visit func(offset int64, line []byte, fields []field)
 }
 
 // block adds rows of a block from source until there are limit, and reports whether more are
@@ -86,7 +88,9 @@ func (s *sample) row(line []byte, offset int64, err error) (ok bool) {
 	if err == nil {
 		err = s.fieldCount.check(s.fields)
 	}
-	if err == nil {
+	if err == nil && s.visit != nil {
+		s.visit(offset, line, s.fields)
+	} else if err == nil {
 		err = s.widen(line)
 	}
 	if err != nil {
@@ -121,7 +125,9 @@ func (s *sample) widen(line []byte) error {
 	if err != nil {
 		return err
 	}
-	s.addEvidence(line)
+	if s.collectsEvidence && s.rows <= DefaultSample {
+		s.evidence = addRow(s.evidence, line, s.fields)
+	}
 	for i, f := range s.fields {
 		if i == len(s.types) {
 			s.types = append(s.types, column.Bool)

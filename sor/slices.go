@@ -135,8 +135,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 		Named:    len(o.Columns) > 0 || rd.layout.Format == CSV && rd.layout.Names != nil && !o.widens(),
 		RowBytes: rd.sample.rowBytes(), Layout: *rd.layout, End: rd.end, Totals: rd.totals.found(""),
 	})
-	rd.decideSpellings(s)
-	return s, nil
+	return s, rd.decideSpellings(ctx, s)
 }
 
 // whole reports whether o selects the whole input.

@@ -167,7 +167,7 @@ type Chunk struct {
 	Shapes sqltype.Kinds         // the shapes of the rows so far, with Options.ForTable
 	Dicts  []*column.DictBuilder // the dictionaries of the Arrays with codes
 
-	Spellings []readoptions.Spelling // those of the Schema
+	Spellings []readoptions.Spelling // see Schema.Spellings
 }
 
 // Budget limits the memory for data. A Read reserves memory before it allocates it, and releases

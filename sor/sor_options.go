@@ -108,7 +108,7 @@ func (rd *reader) findTopLines(ctx context.Context) error {
 	return nil
 }
 
-// takeNames gives the layout the names in a line of SoR, unless it may be a row of the table:
+// takeNames gives the layout the names in a line of SoR, unless it may be a row:
 // COPY … TO accepts HEADER for SoR, and writes none.
 func (rd *reader) takeNames(line []byte) error {
 	if len(line) > rd.o.MaxRow {
@@ -125,18 +125,15 @@ func (rd *reader) takeNames(line []byte) error {
 		names = append(names, string(text))
 		row = append(row, headField{text: string(text), value: csvText{}.parse(text, false)})
 	}
-	l, isDoubtful := rd.layout, !onlyLabels(row)
+	l, isRow := rd.layout, !onlyLabels(row)
 	if t := rd.target; t != nil && t.isTable {
-		isDoubtful = false
-		if m := t.match(row); m.names == 0 && m.fitsAll() {
-			l.Doubts = append(l.Doubts, fmt.Sprintf("read %s as a row despite header=true, because it fits the table; "+
-				"skip=%d in its place leaves it out", excerpt(line), l.Lines+1))
-			return nil
-		}
+		m := t.match(row)
+		isRow = m.names == 0 && m.fitsAll()
 	}
-	if isDoubtful {
-		l.Doubts = append(l.Doubts, fmt.Sprintf("took %s as the header, although it may have values; "+
-			"header=false reads it as a row", excerpt(line)))
+	if isRow {
+		l.Doubts = append(l.Doubts, fmt.Sprintf("read %s as a row despite header=true, because it has values; "+
+			"skip=%d in its place leaves it out", excerpt(line), l.Lines+1))
+		return nil
 	}
 	l.Names = uniqueNames(names)
 	return nil

@@ -1,8 +1,9 @@
 package sor
 
 import (
-	"bytes"
 	"cmp"
+	"context"
+	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -15,92 +16,8 @@ import (
 // given type. A read decides that from its sample, and the workers go on collecting evidence. If
 // that changes a decision, the read restarts. So all rows of a file are read in one way.
 
-// maxRevisions limits the restarts for that. Values that contradict the last decision get a warning.
-const maxRevisions = 4
-
-// evidence is what some values of a column show of their spelling.
-type evidence struct {
-	Point  byte        // that of the first number that allows only one decimal separator
-	Orders times.Order // those of the dates that allow only one
-
-	HasUnclearNumber bool // a plain number such as 1.250
-	HasUnclearDate   bool
-}
-
-// with returns e with the evidence of later values.
-func (e evidence) with(later evidence) evidence {
-	e.Point, e.Orders = cmp.Or(e.Point, later.Point), e.Orders|later.Orders
-	e.HasUnclearNumber = e.HasUnclearNumber || later.HasUnclearNumber
-	e.HasUnclearDate = e.HasUnclearDate || later.HasUnclearDate
-	return e
-}
-
-// addNumber adds a field that may be a number.
-func (e *evidence) addNumber(text []byte) {
-	if e.Point != 0 || !hasSeparator(text) {
-		return
-	}
-	text = trimBlanks(text)
-	if isUnclearFloat(text) {
-		e.HasUnclearNumber = true
-	} else if a, ok := sqltype.ParseAmount(borrow(text), 0); ok && !a.Irregular && !a.Doubtful {
-		e.Point = a.Point
-	}
-}
-
-func hasSeparator(text []byte) bool {
-	for _, c := range text {
-		if c == '.' || c == ',' {
-			return true
-		}
-	}
-	return false
-}
-
-// isUnclearFloat reports whether a text is a plain number whose point may separate thousands.
-func isUnclearFloat(text []byte) bool {
-	text = bytes.TrimPrefix(text, []byte{'-'})
-	point := len(text) - len(".250")
-	if point < 1 || point > 3 || text[point] != '.' || text[0] == '0' {
-		return false
-	}
-	for i, c := range text {
-		if i != point && !isDigit(c) {
-			return false
-		}
-	}
-	return true
-}
-
-// addDate adds a field that may be a date.
-func (e *evidence) addDate(text []byte) {
-	text = trimBlanks(text)
-	mayNeedOrder := len(text) >= len("1/2/24") && isDigit(text[0]) && !(isDigit(text[1]) && isDigit(text[2]))
-	if e.Orders != 0 || !mayNeedOrder {
-		return
-	}
-	if orders := times.OrdersOf(borrow(text)); orders.Known() {
-		e.Orders = orders
-	} else if orders != 0 {
-		e.HasUnclearDate = true
-	}
-}
-
-// addEvidence adds the fields of a row of the sample.
-func (s *sample) addEvidence(line []byte) {
-	if !s.collectsEvidence || s.rows > DefaultSample {
-		return
-	}
-	for i, f := range s.fields {
-		if i == len(s.evidence) {
-			s.evidence = append(s.evidence, evidence{})
-		}
-		if e := &s.evidence[i]; !f.missing() && e.Point == 0 && e.Orders == 0 {
-			e.addNumber(line[f.start:f.end])
-			e.addDate(line[f.start:f.end])
-		}
-	}
-}
+// maxRevisions is the number of such restarts after which a read looks at all rows first.
+const maxRevisions = 3
 
 // hasGivenNumbers reports whether column j has a given type that takes amounts.
 func (s *Schema) hasGivenNumbers(j int) bool {
@@ -108,14 +25,16 @@ func (s *Schema) hasGivenNumbers(j int) bool {
 		return false
 	}
 	t := s.Fields[j].Type
-	return t == column.Int || t == column.Float || s.Kinds[j] == column.Amount || s.Kinds[j] == column.LongDigits
+	keepsText := s.Kinds[j] == column.Amount || s.Kinds[j] == column.LongDigits
+	return t == column.Int || t == column.Float || keepsText
 }
 
 // needsOrder reports whether the dates of column j are converted chunk by chunk: for an existing
 // table, or to apply a time zone. Otherwise the texts stay, and their order is decided at the end.
 func (o *Options) needsOrder(s *Schema, j int) bool {
 	casts := &o.SQL.Casts
-	return s.Kinds[j].IsTime() && o.Dates == "" && (casts.Into.Exists() || casts.ShiftsNewTimes())
+	converts := casts.Into.Exists() || casts.ShiftsNewTimes()
+	return s.Kinds[j].IsTime() && o.Dates == "" && converts
 }
 
 // spellings makes the decisions of a read.
@@ -126,17 +45,24 @@ type spellings struct {
 	stored    sqltype.Kinds // those of the table's amounts and times
 	inferred  notes         // filePoint and fileComma of the columns without a given type
 	mayRevise bool          // the read can restart
+	revisions int
+	files     *joined // nil for a single file
+
+	needsAllRows bool // the next pass begins with decideByAllRows
+	// byFile has the decisions of each file, by its offset, if these differ.
+	byFile map[int64][]readoptions.Spelling
 }
 
 // decideSpellings sets the Spellings of an inferred schema. The evidence of an earlier pass counts.
-func (rd *reader) decideSpellings(s *Schema) {
+func (rd *reader) decideSpellings(ctx context.Context, s *Schema) error {
 	if s.Kinds == nil || !slices.Contains(s.Typed, true) {
-		return
+		return nil
 	}
-	all := &spellings{o: &rd.o, schema: s, columns: make([]evidence, len(s.Fields))}
+	all := &spellings{o: &rd.o, schema: s, files: rd.in.joined, columns: make([]evidence, len(s.Fields))}
 	copy(all.columns, rd.sample.evidence)
 	if rd.spellings != nil {
 		copy(all.columns, rd.spellings.columns)
+		all.revisions, all.needsAllRows = rd.spellings.revisions+1, rd.spellings.needsAllRows
 	}
 	for j, f := range s.Fields {
 		if s.Kinds[j] == column.Amount || s.Kinds[j].IsTime() {
@@ -147,9 +73,73 @@ func (rd *reader) decideSpellings(s *Schema) {
 		}
 	}
 	s.Spellings, rd.spellings = all.decide(), all
+	if all.needsAllRows {
+		return rd.decideByAllRows(ctx)
+	}
 	// A pipe is copied only if a restart is likely.
 	isRepeatable := rd.spool == nil || s.First || all.areOpen()
-	all.mayRevise = isRepeatable && rd.o.Restart != nil && rd.revisions < maxRevisions
+	all.mayRevise = isRepeatable && rd.o.Restart != nil
+	return nil
+}
+
+// decideByAllRows makes the last decisions, in a slow pass of its own.
+func (rd *reader) decideByAllRows(ctx context.Context) error {
+	s, first, byFile := rd.spellings, rd.sample, map[int64][]evidence{}
+	defer func() { rd.sample = first }()
+	rd.sample = &sample{format: rd.format, header: rd.layout.Header, fieldCount: rd.fieldCount}
+	rd.sample.visit = func(offset int64, line []byte, fields []field) {
+		_, start := rd.in.fileAt(offset)
+		if byFile[start] == nil {
+			byFile[start] = make([]evidence, len(s.columns))
+		}
+		addRow(byFile[start], line, fields[:min(len(fields), len(s.columns))])
+	}
+	if err := rd.inferOnce(ctx, math.MaxInt64); err != nil {
+		return err
+	}
+	for _, columns := range byFile {
+		s.merge(columns)
+	}
+	s.schema.Spellings = s.decide()
+	if !s.filesMayDiffer() {
+		return nil
+	}
+	s.byFile = map[int64][]readoptions.Spelling{}
+	for start, columns := range byFile {
+		one := spellings{o: s.o, schema: s.schema, columns: columns, stored: s.stored}
+		s.byFile[start] = one.decide()
+		for j, e := range s.columns {
+			s.byFile[start][j].IsOfOneFile = e.Orders.Unclear()
+		}
+	}
+	return nil
+}
+
+// filesMayDiffer reports whether one of several files is no evidence for the others.
+func (s *spellings) filesMayDiffer() bool {
+	if s.files == nil {
+		return false
+	}
+	hasOtherDelimiter := func(rd *reader) bool { return rd.layout.Delimiter != s.schema.Layout.Delimiter }
+	for j, e := range s.columns {
+		switch {
+		case s.o.needsOrder(s.schema, j) && e.Orders.Unclear():
+			return true
+		case !s.schema.hasGivenNumbers(j) || s.o.point() != 0 || !e.HasComma:
+		case e.HasPoint, slices.ContainsFunc(s.files.readers, hasOtherDelimiter):
+			return true
+		}
+	}
+	return false
+}
+
+// differByFile reports whether each file has its own decisions. s may be nil.
+func (s *spellings) differByFile() bool { return s != nil && s.byFile != nil }
+
+func (s *spellings) merge(more []evidence) {
+	for j, e := range more {
+		s.columns[j] = s.columns[j].with(e)
+	}
 }
 
 // decide returns the spelling of each column by the evidence so far. An option comes first, and
@@ -164,9 +154,14 @@ func (s *spellings) decide() []readoptions.Spelling {
 		case s.o.needsOrder(s.schema, j) && e.Orders.Known():
 			to.Order = e.Orders
 		case s.schema.hasGivenNumbers(j):
-			own := cmp.Or(s.o.point(), e.Point)
+			own := e.point()
+			if e.HasPoint && e.HasComma {
+				own = cmp.Or(s.stored.At(j).Point, own)
+			}
+			own = cmp.Or(s.o.point(), own)
 			to.Point, to.IsFinal = cmp.Or(own, s.stored.At(j).Point, ofFile), own != 0
-			to.PointsGroup = l.Comma || to.Point == ',' && isFreeText && (to.IsFinal || l.Delimiter != ',')
+			mayGroup := isFreeText && (to.IsFinal || l.Delimiter != ',')
+			to.PointsGroup = l.Comma || to.Point == ',' && mayGroup
 		}
 	}
 	return all
@@ -177,7 +172,7 @@ func (s *spellings) pointOfFile() byte {
 	all := s.inferred
 	for j, e := range s.columns {
 		if s.schema.hasGivenNumbers(j) {
-			all |= when(e.Point == '.', filePoint) | when(e.Point == ',', fileComma)
+			all |= when(e.HasPoint, filePoint) | when(e.HasComma, fileComma)
 		}
 	}
 	return all.amount().Point
@@ -195,7 +190,8 @@ func (s *spellings) areOpen() bool {
 		}
 		mayHaveCommas := l.Format == CSV && (l.Delimiter == ';' || s.schema.Fields[j].Type != column.Int)
 		first := s.schema.Spellings[j]
-		if mayHaveCommas && s.schema.hasGivenNumbers(j) && (first.Point == 0 || !first.IsFinal && e.HasUnclearNumber) {
+		isOpen := first.Point == 0 || !first.IsFinal && e.HasUnclearNumber
+		if mayHaveCommas && s.schema.hasGivenNumbers(j) && isOpen {
 			return true
 		}
 	}
@@ -203,25 +199,38 @@ func (s *spellings) areOpen() bool {
 }
 
 // add adds the evidence of the next part, and fails if the read must restart. s may be nil.
-func (s *spellings) add(part []evidence) error {
-	if s == nil || len(part) != len(s.columns) {
+func (s *spellings) add(part *tally) error {
+	if s == nil || len(part.evidence) != len(s.columns) {
 		return nil
 	}
-	for j, e := range part {
-		s.columns[j] = s.columns[j].with(e)
-	}
+	s.merge(part.evidence)
 	if !s.mayRevise {
 		return nil
+	}
+	// A value may have failed only because it was misread.
+	if s.filesMayDiffer() || part.failure != nil && s.isAssumed(part.failure.Column) {
+		s.needsAllRows = true
+		return readoptions.ErrSpelling
 	}
 	for j, now := range s.decide() {
 		was, stored := s.schema.Spellings[j], s.stored.At(j).Order
 		isSameNumber := (was.Point == ',') == (now.Point == ',') && was.PointsGroup == now.PointsGroup
 		isSameDate := cmp.Or(was.Order, stored)|times.ShortYears == cmp.Or(now.Order, stored)|times.ShortYears
 		if !isSameNumber || !isSameDate {
+			s.needsAllRows = s.revisions >= maxRevisions
 			return readoptions.ErrSpelling
 		}
 	}
 	return nil
+}
+
+// isAssumed reports whether numbers of a column have been read that later ones may explain.
+func (s *spellings) isAssumed(name string) bool {
+	j := slices.IndexFunc(s.schema.Fields, func(f column.Field) bool { return f.Name == name })
+	if j < 0 || !s.schema.hasGivenNumbers(j) || s.decide()[j].IsFinal {
+		return false
+	}
+	return s.columns[j].AssumesPoint || s.columns[j].HasUnclearNumber
 }
 
 // report gives r the separators of amounts, and keeps the warnings about those that nothing has
@@ -234,11 +243,15 @@ func (s *spellings) report(r *Report) {
 	for j, last := range s.decide() {
 		name := s.schema.Fields[j].Name
 		isDecided[name] = last.Point != 0
+		for _, ofFile := range s.byFile {
+			isDecided[name] = isDecided[name] && ofFile[j].Point != 0
+		}
 		if s.schema.Typed[j] && s.schema.Kinds[j] == column.Amount {
 			r.SetType(j, sqltype.Kind{Of: column.Amount, Point: last.Point}.Type())
 			continue
 		}
-		isInDoubt := last.Point == 0 && s.columns[j].HasUnclearNumber && s.schema.Layout.Delimiter == ';'
+		mayGroup := s.schema.Layout.Delimiter == ';' || s.differByFile()
+		isInDoubt := !isDecided[name] && s.columns[j].HasUnclearNumber && mayGroup
 		if isInDoubt && s.schema.hasGivenNumbers(j) {
 			r.unclear = append(r.unclear, name)
 		}

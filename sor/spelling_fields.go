@@ -3,6 +3,7 @@ package sor
 import (
 	"bytes"
 	"cmp"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/readoptions"
@@ -11,17 +12,46 @@ import (
 
 // spelling returns the decisions for column j.
 func (w *worker) spelling(j int) readoptions.Spelling {
-	if all := w.rd.schema.Spellings; all != nil && w.rd.schema.Typed[j] {
-		return all[j]
+	if w.spellings != nil && w.rd.schema.Typed[j] {
+		return w.spellings[j]
 	}
 	return readoptions.Spelling{Point: w.o.point(), IsFinal: true, PointsGroup: w.rd.layout.Comma}
 }
 
-// findSeparators looks for the decimal separators that the schema has left open, in the order of
-// the vector's rows. Integers need no such pass: all that have a separator come to plainNumber.
+// useSpellings makes some decisions those for the next rows.
+func (w *worker) useSpellings(all []readoptions.Spelling) {
+	w.spellings = all
+	for j, c := range w.converters {
+		if c != nil {
+			c.SetOrder(w.spelling(j).Order)
+		}
+	}
+}
+
+// followFile takes the decisions of the file that has a row of the vector, if each has its own. It
+// reports whether they hold for the rest of the vector.
+func (w *worker) followFile(v *vector, row int) bool {
+	if !w.rd.spellings.differByFile() || v.n == 0 {
+		return true
+	}
+	startOfFile := func(row int) int64 {
+		_, start := w.rd.in.fileAt(w.block.offset + int64(v.at(row)-w.block.lo))
+		return start
+	}
+	start := startOfFile(row)
+	if own := w.rd.spellings.byFile[start]; !slices.Equal(own, w.spellings) {
+		w.cut(false) // a chunk has one spelling
+		w.useSpellings(own)
+	}
+	return start == startOfFile(v.n-1)
+}
+
+// findSeparators collects the evidence in the plain numbers of columns that are still open. The
+// kernels read these, and all others come to plainNumber.
 func (w *worker) findSeparators(v *vector) {
-	for j, s := range w.rd.schema.Spellings {
-		if !s.IsFinal && w.givenNumbers[j] && w.types[j] != column.Int {
+	for j, s := range w.spellings {
+		usesKernel := w.types[j] == column.Float || w.rounded.At(j).StoresDigits()
+		if !s.IsFinal && w.givenNumbers[j] && usesKernel {
 			w.findSeparator(v, j)
 		}
 	}
@@ -29,12 +59,12 @@ func (w *worker) findSeparators(v *vector) {
 
 func (w *worker) findSeparator(v *vector, j int) {
 	place, stride, e := v.column(j), 2*v.stride, &w.tally.evidence[j]
-	for row := 0; e.Point == 0 && row < v.n; row++ {
+	for row := 0; e.point() == 0 && row < v.n; row++ {
 		text := v.buf[place[row*stride]+2 : place[row*stride+1]]
 		// A whole column may have three decimal places, or none.
 		point := len(text) - len(".250")
-		isLikeEarlier := e.HasUnclearNumber && uint(point-1) < 3 && text[point] == '.' && text[0]-'1' < 9
-		if !isLikeEarlier && hasSeparator(text) {
+		isUnclear := uint(point-1) < 3 && text[point] == '.' && text[0]-'1' < 9
+		if !(isUnclear && e.HasUnclearNumber) && hasSeparator(text) {
 			text, _ = w.field(j, row)
 			e.addNumber(text)
 		}
@@ -52,26 +82,36 @@ func (w *worker) findOrder(j int, a *column.Array) {
 // an amount loses its unit and its separators of thousands, and gets a decimal point. Any other
 // field stays as it is. The result is valid until the next vector.
 func (w *worker) plainNumber(j int, text []byte, quoted bool) (_ []byte, isQuoted bool) {
-	if !w.givenNumbers[j] || w.kinds[j] == column.Amount {
+	if !w.givenNumbers[j] {
 		return text, quoted
 	}
 	s, number := w.spelling(j), trimBlanks(text)
 	if w.rd.layout.Format == JSON && quoted && bytes.IndexByte(text, '\\') >= 0 {
 		number = w.scanner.format.unescape(nil, number)
 	}
-	if !s.IsFinal {
-		w.tally.evidence[j].addNumber(number)
+	shape, e := shapeOf(number), &w.tally.evidence[j]
+	if shape == shapeInt {
+		return text, quoted
 	}
 	groups := s.PointsGroup
 	if w.rd.layout.Format != CSV { // only a string can be an amount
 		groups = s.Point == ',' && quoted
 	}
 	isBareJSON := w.rd.layout.Format == JSON && !quoted
-	if shape := shapeOf(number); shape == shapeInt || shape == shapeFloat && !groups || isBareJSON {
+	if shape == shapeFloat && !groups || isBareJSON {
+		if !s.IsFinal {
+			e.addNumber(number)
+		}
 		return text, quoted
 	}
 	a, ok := sqltype.ParseAmount(borrow(number), s.Point)
-	if !ok || !w.takesAmount(j, &a, number) {
+	if ok {
+		e.addAmount(&a)
+		e.AssumesPoint = e.AssumesPoint || a.Point == 0 && hasSeparator(number)
+	}
+	if w.kinds[j] == column.Amount {
+		return text, quoted
+	} else if !ok || !w.takesAmount(j, &a, number) {
 		return csvText{comma: w.rd.layout.Comma}.number(text), quoted
 	}
 	start := len(w.numbers)
@@ -90,9 +130,11 @@ func (w *worker) takesAmount(j int, a *sqltype.Amount, text []byte) bool {
 			return false
 		}
 		w.noteChange(j, readoptions.OtherSeparator, borrow(text))
-		return a.Unit != "" || !s.IsFinal && w.tally.evidence[j].Point == a.Point
+		return a.Unit != "" || !s.IsFinal && w.tally.evidence[j].point() == a.Point
 	case a.Unclear && w.types[j] != column.Int: // an integer has no fraction
 		w.noteChange(j, readoptions.PointAssumed, borrow(text))
+	case w.o.point() == 0 && w.rd.layout.Delimiter != ';' && isUnclearFloat(text):
+		w.noteChange(j, readoptions.CommaAssumed, borrow(text)) // the comma may be a slip
 	}
 	return true
 }

@@ -79,6 +79,8 @@ func (t *target) countFitting(rows [][]headField) (n int) {
 	return n
 }
 
+func isSplit(row []headField) bool { return len(row) > 1 }
+
 func isLoose(f headField) bool { return f.loose }
 
 // delimiterOfOne is delimiterFor for a single column. It gets the first rows as the guess splits
@@ -92,10 +94,16 @@ func (t *target) delimiterOfOne(guess byte, rows, lines [][]headField) (_ byte, 
 	c := &t.columns[0]
 	if c.takesAnyText() {
 		isProse := func(r []headField) bool { return r[1].indented }
-		if isTable && (numbersBelow(rows) || !slices.ContainsFunc(rows, isProse)) {
+		split := slices.DeleteFunc(slices.Clone(rows), func(r []headField) bool { return filled(r[1:]) == 0 })
+		hasFields := width > 1 && (numbersBelow(rows) || !slices.ContainsFunc(split, isProse))
+		hasTails := len(split) == 0 && slices.ContainsFunc(rows, isSplit)
+		if hasFields || hasTails {
 			return guess, nil
 		}
 		return noDelimiter, nil
+	}
+	if c.typ.Storage == column.Int && !slices.ContainsFunc(rows, isSplit) {
+		return guess, nil
 	}
 	for _, line := range lines {
 		if f := &line[0]; strings.IndexByte(f.text, guess) >= 0 && !t.fitsExactly(f) {

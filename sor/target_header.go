@@ -21,6 +21,7 @@ func (t *target) judge(rows [][]headField, votes verdict) verdict {
 		return verdict{close: votes.close && (m.values == 0 || !m.fitsAll())}
 	case m.labels > 0 && m.values == 0:
 		return votes
+	case filled(row) == len(row) && m.unknown == 0 && t.hasOnlyCommonNames(row):
 	case m.names == 0 && t.provesValues(rows, m):
 		return verdict{close: m.misfits > 0 || m.values > 0 && hasSeries(rows)}
 	case m.unknown > 0 && votes.clear:
@@ -28,6 +29,19 @@ func (t *target) judge(rows [][]headField, votes verdict) verdict {
 	}
 	votes.guessed = true
 	return votes
+}
+
+// hasOnlyCommonNames reports whether a row has words such as name or region in all columns of text.
+func (t *target) hasOnlyCommonNames(row []headField) (found bool) {
+	for i := range row[:min(len(row), len(t.columns))] {
+		if t.columns[i].takesAnyText() {
+			if !row[i].isCommonName() {
+				return false
+			}
+			found = true
+		}
+	}
+	return found
 }
 
 // provesValues reports whether the first of some rows, which has none of the names, is a row of
@@ -71,12 +85,13 @@ func (t *target) firstRow(h *head, chosen int) int {
 		return chosen
 	}
 	isNamed := t.judge(h.rows[chosen:], judge(h.rows[chosen:])).names
+	hasLabels := m.labels > 0 || m.misfits > 1 && m.values == 0
 	for i, r := range h.rows[:chosen] {
 		above := t.match(r)
 		if len(r) < h.width || isComment(r) && above.values == 0 {
 			continue
 		}
-		outweighs := above.values > 0 && m.labels == 0 && !h.apart(chosen)
+		outweighs := above.values > 0 && !hasLabels && !h.apart(chosen)
 		if above.fitsAll() && (!isNamed || outweighs) {
 			return i
 		}

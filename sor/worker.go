@@ -89,6 +89,7 @@ type worker struct {
 	text     []byte         // values without escapes
 
 	converters     []readoptions.Converter // nil for the columns without one
+	spellings      []readoptions.Spelling  // those of the rows in the builders
 	givenNumbers   []bool                  // see Schema.hasGivenNumbers
 	reportsAltered []bool                  // see reader.reportsAltered
 	numbers        []byte                  // the results of plainNumber
@@ -115,9 +116,6 @@ func newWorker(rd *reader) *worker {
 		w.types, w.converters = append(w.types, f.Type), append(w.converters, rd.newConverter(i))
 		w.givenNumbers = append(w.givenNumbers, rd.schema.hasGivenNumbers(i))
 		w.reportsAltered = append(w.reportsAltered, rd.reportsAltered(i))
-		if c, order := w.converters[i], w.spelling(i).Order; c != nil && order != 0 {
-			c.SetOrder(order)
-		}
 		w.rowBytes += slotBytes[f.Type]
 		b := column.NewBuilder(f.Type, rd.dicts[i]).AllowTimes()
 		if rd.o.streams() {
@@ -140,6 +138,7 @@ func newWorker(rd *reader) *worker {
 		w.checks = w.checks || f.Type == column.String && !w.unused[i] && rd.layout.Format != SoR
 		w.builders, w.kinds = append(w.builders, b), append(w.kinds, rd.schema.Kinds[i])
 	}
+	w.useSpellings(rd.schema.Spellings)
 	w.files = rd.files.builders()
 	w.values, w.fits = make([]column.Value, len(w.types)), make([]fit, len(w.types))
 	w.memory.budget = rd.o.Memory
@@ -269,7 +268,7 @@ func (w *worker) cut(last bool) {
 		return
 	}
 	rows := w.builders[0].Len()
-	c := Chunk{Arrays: make([]*column.Array, len(w.builders)), Spellings: w.rd.schema.Spellings}
+	c := Chunk{Arrays: make([]*column.Array, len(w.builders)), Spellings: w.spellings}
 	for i, b := range w.builders {
 		if w.unused[i] {
 			c.Arrays[i] = &column.Array{N: rows}
@@ -321,11 +320,13 @@ func (w *worker) rows() bool {
 	}
 	v := &w.scanner.vector
 	w.noteSuspects(v)
+	isOneFile := w.followFile(v, 0)
 	w.findSeparators(v)
 	w.numbers = w.numbers[:0]
-	if w.repair = w.checkBytes(v); w.repair || !w.convert(v) {
+	if w.repair = w.checkBytes(v); w.repair || !isOneFile || !w.convert(v) {
 		w.noteBareNaNs(v)
 		for row := range v.n {
+			w.followFile(v, row)
 			w.row(v.at(row), v.line(row))
 			if w.tally.failure != nil || w.err != nil {
 				return false

@@ -84,7 +84,7 @@ type Hooks struct {
 // Converter casts fields to the declared type of a column, for one goroutine. A parser passes it
 // the fields that it cannot read, and those that a Screen method has appended to rows.
 type Converter interface {
-	// SetOrder gives the order of day and month that the file has shown.
+	// SetOrder gives the order of day and month that the file has shown, or 0.
 	SetOrder(times.Order)
 	ScreenInts(rows []int, values []int64) []int
 	ScreenFloats(rows []int, values []float64) []int
@@ -119,7 +119,8 @@ const (
 	Hexadecimal = "read as two digits for each byte; if DuckDB wrote the file, read it as VARCHAR and cast to BLOB"
 
 	PointAssumed   = "read with the point as the decimal separator, which no other value shows"
-	OtherSeparator = "written with another decimal separator than the rows before"
+	CommaAssumed   = "read as thousands, because other numbers have a decimal comma"
+	OtherSeparator = "written with another decimal separator than other rows"
 )
 
 // MapTypes returns c with the types that f makes of its own.

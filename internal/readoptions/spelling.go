@@ -12,6 +12,8 @@ type Spelling struct {
 	Order times.Order `json:",omitempty"` // the order of day and month
 	// IsFinal says that an option or the column's own values have given Point.
 	IsFinal bool `json:",omitempty"`
+	// IsOfOneFile says that other files of the input may have another Order.
+	IsOfOneFile bool `json:",omitempty"`
 	// PointsGroup says that even a plain 1.250 has a separator of thousands.
 	PointsGroup bool `json:",omitempty"`
 }

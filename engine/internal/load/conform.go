@@ -105,14 +105,14 @@ func (c *conformer) chunk(
 			var read *column.Array
 			if read, err = c.inZone(col, &a); err == nil {
 				read.Stats.Times = withOrder(read.Stats.Times, spelling.Order)
-				changed, err = c.dateColumn(col, read)
+				changed, err = c.dateColumn(col, read, spelling)
 			}
 			if changed == nil && read != &a {
 				changed = read
 			}
 		case t.Of.IsTime():
-			changed, err = c.dateColumn(col, &a)
-		case c.shapes[col] == nil && c.isScreened(col) && (t.IsAnyJSON() || t.Of == column.Interval || t.Of == column.Time):
+			changed, err = c.dateColumn(col, &a, spelling)
+		case c.isConverted(col):
 		case c.shapes[col] != nil || t.IsAnyJSON():
 			changed, err = c.openColumn(col, &a, from)
 		case (t.Of == column.Time || t.Of == column.Interval) && allStrings(&a, t.Has):
@@ -346,13 +346,14 @@ func (c *conformer) unreadable(col int, v column.Value) column.Value {
 }
 
 // dateColumn returns a column of dates or timestamps, or nil if its notes show that it can stay.
-func (c *conformer) dateColumn(col int, a *column.Array) (*column.Array, error) {
+func (c *conformer) dateColumn(col int, a *column.Array, s readoptions.Spelling) (*column.Array, error) {
 	to, given, n := c.Kinds[col], c.from.At(col).Order, sqltype.NotesOf(a.Stats)
 	if n == nil {
 		return nil, nil
 	}
 	from := sqltype.Kind{Order: to.Order | n.Orders&times.ShortYears}
 	open := to.Unclear() || to.Order == 0 && c.w.First() && given == 0 // the new rows decide the order
+	open = open && !s.IsOfOneFile
 	c.mu.Lock()
 	switch {
 	case given.Known():

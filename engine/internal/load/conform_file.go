@@ -16,8 +16,8 @@ import (
 func newFileConformer(w *cluster.Writer, o *Options) *conformer {
 	c := cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
 	c.readsFile, c.subset, c.zone = true, o.subset, o.Zone
-	if o.SQL.Casts.Into != readoptions.StrictTable { // the table keeps what it can store
-		c.zone.Style &^= function.CutNanos | function.RoundNanos
+	if o.SQL.Casts.Into != readoptions.StrictTable { // the file that has made the table has kept them, too
+		c.zone.Style &^= function.CutNanos
 	}
 	return c
 }
@@ -27,7 +27,15 @@ func (c *conformer) isFromFile(col int) bool { return c.readsFile && !c.subset.l
 
 // isScreened reports whether a converter has checked the texts of a column.
 func (c *conformer) isScreened(col int) bool {
-	return c.isFromFile(col) && c.from.At(col).Of == column.NoKind && c.Kinds.At(col).Of != column.JSON
+	hasTexts := !c.casts || c.from.At(col).IsPlain()
+	return c.isFromFile(col) && hasTexts && c.Kinds.At(col).Of != column.JSON
+}
+
+// isConverted reports whether that converter has left nothing to do.
+func (c *conformer) isConverted(col int) bool {
+	t := c.Type(col)
+	isComplete := t.IsAnyJSON() || t.Of == column.Interval || t.Of == column.Time
+	return isComplete && c.shapes[col] == nil && c.isScreened(col)
 }
 
 // writeChunk converts a chunk of a file for its table, and writes it.
@@ -44,7 +52,7 @@ func (c *conformer) writeChunk(ctx context.Context, w *cluster.Writer, chunk sor
 
 // withOrder returns the notes on a chunk of dates with the order that the rest of its file shows.
 func withOrder(n *times.Notes, order times.Order) *times.Notes {
-	if n == nil || order == 0 || n.Orders.Known() || n.Orders.Unclear() {
+	if n == nil || order == 0 || n.Orders&^times.ShortYears != 0 {
 		return n
 	}
 	own := *n

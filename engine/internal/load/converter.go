@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -122,7 +123,7 @@ func (c *converter) hasParts() bool { return c.to.IsNested() && !c.to.IsAnyJSON(
 // isParsed reports whether the parsers read the values, and do not only pass their texts on.
 func (c *converter) isParsed() bool { return c.to.Storage != column.String || c.to.Of.IsNumber() }
 
-func (c *converter) SetOrder(o times.Order) { c.shown = o }
+func (c *converter) SetOrder(o times.Order) { c.shown, c.cache = cmp.Or(c.order, o), nil }
 
 func (c *converter) IsJSON() bool { return c.to.IsAnyJSON() }
 
@@ -132,6 +133,8 @@ func (c *converter) TypeName() string {
 	switch t := c.to; {
 	case t.HasDomains():
 		return t.DeclaredText(func(name string) string { return name })
+	case t.IsInstant():
+		return "TIMESTAMPTZ"
 	case t.IsPlain():
 		return ""
 	}
@@ -167,7 +170,7 @@ func (c *converter) bind() (err error) {
 }
 
 func (c *converter) Convert(texts []string) []readoptions.Converted {
-	if c.ShiftsNewTimes() && c.to.IsInstant() {
+	if c.shiftsInstants() {
 		texts = c.withYearsFirst(texts)
 	}
 	results := c.castAll(&vector.Vec{Type: column.String, Str: texts})
@@ -181,6 +184,9 @@ func (c *converter) Convert(texts []string) []readoptions.Converted {
 	}
 	return results
 }
+
+// shiftsInstants reports whether the cast moves local times by the offset of the session's zone.
+func (c *converter) shiftsInstants() bool { return c.ShiftsNewTimes() && c.to.IsInstant() }
 
 // withYearsFirst returns local times in a form that the cast reads without an order.
 func (c *converter) withYearsFirst(texts []string) []string {
@@ -298,7 +304,12 @@ func (c *converter) settle(text string, cast readoptions.Converted) readoptions.
 		return settleBlob(text, cast)
 	case c.widens && cast.Effect != "", c.to.IsAnyJSON() && !c.checks():
 		return kept
-	case c.keepsTexts() && (cast.Misfit || cast.Effect != ""):
+	case c.keepsTexts() && cast.Misfit:
+		if c.Into == readoptions.NewTable && c.to.Of.IsTime() {
+			kept.Effect = c.unreadable()
+		}
+		return kept
+	case c.keepsTexts() && cast.Effect != "", c.to.Of.IsTime() && c.staysAsItIs(text):
 		return kept
 	case cast.Misfit && c.isPlaceholder(text):
 		if function.IsBlank(text) {

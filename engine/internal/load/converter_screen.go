@@ -33,7 +33,11 @@ func (c *converter) ScreenInts(rows []int, values []int64) []int {
 
 func (c *converter) ScreenFloats(rows []int, values []float64) []int {
 	isShort, limit := c.to.Sub == sqltype.Float32, math.MaxFloat32
-	if !c.checksRanges() || isShort && !c.checks() || !isShort && c.to.WholeDigits() < 0 {
+	hasRange := c.checksRanges() && c.to.WholeDigits() >= 0
+	if isShort { // a strict table takes any FLOAT
+		hasRange = c.checks()
+	}
+	if !hasRange {
 		return rows
 	}
 	if !isShort {
@@ -54,10 +58,11 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 	if c.passes == nil {
 		return rows
 	}
-	skipsRuns := c.to.Of.IsTime() && !c.keepsTexts() && len(starts) > 1
-	skipsDigits := c.to.Of.IsTime() && c.keepsTexts() // staysAsItIs, without a call for each row
+	skipsDigits := c.to.Of.IsTime() && c.trustsDigits() // without a call for each row
+	skipsRuns := c.to.Of.IsTime() && !skipsDigits && len(starts) > 1
 	c.collector.Reset()
-	if c.cache == nil && len(starts) >= minCachedRows && (skipsRuns || c.to.IsEnum() || c.to.Of == column.Interval) {
+	repeats := skipsRuns || c.to.IsEnum() || c.to.Of == column.Interval
+	if c.cache == nil && len(starts) >= minCachedRows && repeats {
 		c.cache = new(screenCache)
 	}
 	for row := 0; row < len(starts); row++ {
@@ -105,7 +110,7 @@ func (c *converter) newScreen() func(string) bool {
 	case t.Sub == sqltype.UUID:
 		return sqltype.IsUsualUUID
 	case t.Of.IsTime():
-		return func(s string) bool { return c.staysAsItIs(s) || c.isUsualTime(s) }
+		return func(s string) bool { return c.trustsDigits() && c.staysAsItIs(s) || c.isUsualTime(s) }
 	case t.Of == column.Time:
 		return c.isUsualTimeOfDay
 	case t.Of == column.Interval:
@@ -136,6 +141,10 @@ func (c *converter) isInDomain(s string) bool {
 // staysAsItIs reports whether a time is no word, and is kept even if it is invalid.
 func (c *converter) staysAsItIs(s string) bool { return c.keepsTexts() && s != "" && s[0]-'0' <= 9 }
 
+// trustsDigits reports whether a date that staysAsItIs needs no look. A query warns where it uses
+// an invalid one.
+func (c *converter) trustsDigits() bool { return c.keepsTexts() && c.Into == readoptions.Query }
+
 // isUsualTime is the screen of dates and timestamps. They keep their spelling, because the order of
 // day and month may depend on other rows.
 func (c *converter) isUsualTime(s string) bool {
@@ -143,7 +152,7 @@ func (c *converter) isUsualTime(s string) bool {
 	if !ok && c.shown != 0 {
 		if _, zoned, isTime := times.ParseLocal(s, c.shown); isTime && c.Into.Exists() {
 			return true
-		} else if isTime && !zoned && c.ShiftsNewTimes() && c.to.IsInstant() {
+		} else if isTime && !zoned && c.shiftsInstants() {
 			return false
 		}
 	}
@@ -156,7 +165,7 @@ func (c *converter) isUsualTime(s string) bool {
 	case c.Into.Exists(), c.Into == readoptions.Query && c.Zone != "": // the zone is applied later
 		return true
 	case c.to.Of == column.Date:
-		return !t.Clock
+		return !t.Clock || c.staysAsItIs(s)
 	case c.Zone == "":
 		return true
 	case c.to.IsInstant():
@@ -179,7 +188,8 @@ func (c *converter) isOrderedTime(s string) bool {
 }
 
 func (c *converter) isUsualTimeOfDay(s string) bool {
-	if len(s) == len("10:00:00") && s[5] == ':' && (isClock(s) || c.staysAsItIs(s)) {
+	hasSeconds := len(s) == len("10:00:00") && s[5] == ':'
+	if hasSeconds && (isClock(s) || c.staysAsItIs(s)) {
 		return true
 	}
 	_, zoned, ok := times.ParseLocalTimeOfDay(s)
@@ -191,6 +201,13 @@ func (c *converter) isUsualTimeOfDay(s string) bool {
 
 // isClock reports whether eight bytes are a time of day such as 23:59:59.
 func isClock(s string) bool {
-	isHour := s[0]-'0' < 2 && s[1]-'0' <= 9 || s[0] == '2' && s[1]-'0' < 4
-	return isHour && s[2] == ':' && s[3]-'0' < 6 && s[4]-'0' <= 9 && s[5] == ':' && s[6]-'0' < 6 && s[7]-'0' <= 9
+	return s[2] == ':' && isBelow(s, 24) && isMinutesAndSeconds(s[3:])
+}
+
+func isMinutesAndSeconds(s string) bool { return isBelow(s, 60) && s[2] == ':' && isBelow(s[3:], 60) }
+
+// isBelow reports whether s begins with two digits that are less than limit.
+func isBelow(s string, limit byte) bool {
+	tens, ones := s[0]-'0', s[1]-'0'
+	return tens <= 9 && ones <= 9 && 10*tens+ones < limit
 }

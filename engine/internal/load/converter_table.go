@@ -45,7 +45,8 @@ func (t *tableCheck) fails(v column.Value) bool {
 // askTable marks the results that the table refuses, or keeps as text.
 func (c *converter) askTable(texts []string, results []readoptions.Converted) {
 	isStrict := c.Into == readoptions.StrictTable
-	if c.hasParts() && !c.widens || c.isParsed() && !isStrict {
+	isLeftToConformer := c.hasParts() && !c.widens
+	if isLeftToConformer || c.isParsed() && !isStrict {
 		return
 	}
 	if c.check == nil {
@@ -61,11 +62,16 @@ func (c *converter) askTable(texts []string, results []readoptions.Converted) {
 		case !r.Value.Valid, c.isParsed() && !c.to.Overflows(r.Value):
 		case !c.isParsed() && c.passes(r.Value.Str):
 		case c.widens || !isStrict && c.check.fails(r.Value):
-			r.Effect = "cannot be read as " + c.TypeName() + ", so the text stays as it is"
+			r.Effect = c.unreadable()
 		case isStrict && c.check.fails(r.Value):
 			r.Refusal = c.check.code
 		}
 	}
+}
+
+// unreadable returns the effect for a text that is kept.
+func (c *converter) unreadable() string {
+	return "cannot be read as " + c.TypeName() + ", so the text stays as it is"
 }
 
 // storedNumber returns a plain number as a column stores it, whatever its range, or else NULL.

@@ -166,9 +166,12 @@ func (l *Loader) Load(
 		return nil, nil, err
 	}
 	defer t.Release()
-	if !o.appends { // the converters of an append have reported these
-		warnings = append(warnings, invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)...)
-	}
+	warnings = append(warnings, invalidTimes(w, t.Fields(), t.Chunks(), func(chunk, col int) (none column.Stats) {
+		if o.conformer.isScreened(col) { // its converter has warned, with the line
+			return none
+		}
+		return t.ChunkStats(chunk, col)
+	})...)
 	for _, text := range o.conformer.warnings() {
 		warnings = append(warnings, in.Name+": column "+text)
 	}

@@ -59,11 +59,22 @@ func (s *Files) NoteReads(n plan.Node) {
 			f.read = map[string]bool{}
 		}
 		for col, field := range f.table.Fields() {
-			if _, found := slices.BinarySearch(cols, col); found {
+			if _, found := slices.BinarySearch(cols, col); found || scans > 0 && hasOnlyNulls(f.table, col) {
 				f.read[field.Name] = true
 			}
 		}
 	}
+}
+
+// hasOnlyNulls reports whether the binder may have replaced a column by NULL. The plan then does not
+// show its use.
+func hasOnlyNulls(t Table, col int) bool {
+	for chunk := range t.Chunks() {
+		if s := t.ChunkStats(chunk, col); s.Rows == 0 || s.Nulls < s.Rows {
+			return false
+		}
+	}
+	return true
 }
 
 // Warnings returns what was lost when the files were read, and which schemas are estimates.

@@ -42,6 +42,7 @@ func TestOneValueDecidesForItsWholeFile(t *testing.T) {
 		{"DECIMAL(12, 2)", "2.500", "0,50", "2500"},
 		{"DECIMAL(30, 2)", "2.500", "1.250,50 €", "2500"},
 		{"DECIMAL(30, 0)", "2.500", "1.250.000", "2500"},
+		{"DECIMAL(5, 3)", "2,500", "0,5", "2.5"},
 		{"DOUBLE", "2,500", "0,5", "2.5"},
 		{"DOUBLE", "2,500", "0.5", "2500"},
 		{"DOUBLE", "2.500", "0.5", "2.5"},
@@ -85,6 +86,7 @@ func TestASeparatorInDoubtGetsAWarning(t *testing.T) {
 	for _, c := range []struct{ rows, sum, warning string }{
 		{"1;2.500\n", "2.5", "decimal = ','"},
 		{"1;2,500\n", "2500.0", `f.csv:2: column b: 1 value such as "2,500" read with the point`},
+		{"1;1.125\n1;3,5\n1;2.5\n", "7.125", `f.csv:3: column b: 1 value such as "3,5" written with another`},
 		{"0,5;2.500\n", "2500.0", ""},
 		{"0.5;2,500\n", "2500.0", ""},
 		{"1;$1.50\n1;2,50 €\n", "4.0", `f.csv:3: column b: 1 value such as "2,50 €" written with another`},
@@ -200,6 +202,41 @@ func TestAnErrorNamesTheFileOfItsRow(t *testing.T) {
 					t.Errorf("%s%s: %v", name, options, err)
 				}
 			}
+		}
+	}
+}
+
+func TestEachFileOfAPatternHasItsSpelling(t *testing.T) {
+	for _, extension := range []string{".csv", ".csv.gz"} {
+		t.Chdir(t.TempDir())
+		const rows = 1500
+		writeWarningFile(t, "de"+extension, "x;day\n"+strings.Repeat("2.500;01/02/2024\n", rows)+"0,5;31/12/2023\n")
+		writeWarningFile(t, "plain"+extension, "x,day\n1.125,2024-03-01\n")
+		writeWarningFile(t, "us"+extension, "x,day\n"+strings.Repeat("\"2,500\",02/01/2024\n", rows)+"0.5,12/31/2023\n")
+		for name, q := range loadersOf(t, "duckdb") {
+			for _, start := range []string{"SELECT 1", "INSERT INTO t VALUES (NULL, '2020-01-01')"} {
+				RunAll(t, q, "CREATE OR REPLACE TABLE t (x DOUBLE, day DATE)", start, "COPY t FROM '*"+extension+"'")
+				got := fmt.Sprint(RowsOf(t, q, "SELECT x, day::TEXT, COUNT(*) FROM t WHERE x > 0 GROUP BY ALL ORDER BY ALL"))
+				if got != "[[0.5 2023-12-31 2] [1.125 2024-03-01 1] [2500.0 2024-02-01 3000]]" {
+					t.Errorf("%s, %s, %s: got %s", name, extension, start, got)
+				}
+			}
+		}
+	}
+}
+
+func TestATableDoesNotOverruleAPlainLayout(t *testing.T) {
+	for _, c := range []struct{ columns, text, want string }{
+		{"a TEXT, b INT, c INT", "country,2023,2024\nDE,5,6\nFR,7,8\n", "[[DE 5 6] [FR 7 8]]"},
+		{"a TEXT, b BOOLEAN", "Name,Y\nAnn,true\nBob,false\n", "[[Ann true] [Bob false]]"},
+		{"a TEXT, b INT, c INT", "Sales report,2024,\nVerk,Stk,Wrt\nAnn,1,2\nBob,3,4\n", "[[Ann 1 2] [Bob 3 4]]"},
+		{"e TEXT", "e\nAnn,\nBob,\n", "[[Ann] [Bob]]"},
+		{"e TEXT", "Ann,1\nBob,2,x\nCy,3\n", "[[Ann] [Bob] [Cy]]"},
+	} {
+		e := OpenEngine(t, Options{Dialect: "duckdb"})
+		RunAll(t, e, "CREATE TABLE t ("+c.columns+")", "COPY t FROM '"+WriteFile(t, "f.csv", c.text)+"'")
+		if got := fmt.Sprint(RowsOf(t, e, "FROM t")); got != c.want {
+			t.Errorf("%q: got %s", c.text, got)
 		}
 	}
 }

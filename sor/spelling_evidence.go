@@ -1,0 +1,110 @@
+package sor
+
+import (
+	"bytes"
+
+	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// evidence is what some values of a column show of their spelling.
+type evidence struct {
+	HasPoint, HasComma bool        // some number allows only this decimal separator
+	Orders             times.Order // those of the dates that allow only one
+
+	HasUnclearNumber bool // a plain number such as 1.250
+	HasUnclearDate   bool
+	AssumesPoint     bool // a worker has read an amount such as 1,250 before its column had decided
+}
+
+// with returns e with the evidence of later values.
+func (e evidence) with(later evidence) evidence {
+	e.HasPoint, e.HasComma = e.HasPoint || later.HasPoint, e.HasComma || later.HasComma
+	e.Orders |= later.Orders
+	e.AssumesPoint = e.AssumesPoint || later.AssumesPoint
+	e.HasUnclearNumber = e.HasUnclearNumber || later.HasUnclearNumber
+	e.HasUnclearDate = e.HasUnclearDate || later.HasUnclearDate
+	return e
+}
+
+// point returns the decimal separator, or 0. If there are both, plain numbers keep their meaning.
+func (e evidence) point() byte {
+	switch {
+	case e.HasPoint:
+		return '.'
+	case e.HasComma:
+		return ','
+	}
+	return 0
+}
+
+// addNumber adds a field that may be a number.
+func (e *evidence) addNumber(text []byte) {
+	if e.HasPoint || !hasSeparator(text) {
+		return
+	}
+	text = trimBlanks(text)
+	if isUnclearFloat(text) {
+		e.HasUnclearNumber = true
+	} else if a, ok := sqltype.ParseAmount(borrow(text), 0); ok {
+		e.addAmount(&a)
+	}
+}
+
+func (e *evidence) addAmount(a *sqltype.Amount) {
+	if !a.Irregular && !a.Doubtful {
+		e.HasPoint, e.HasComma = e.HasPoint || a.Point == '.', e.HasComma || a.Point == ','
+	}
+}
+
+func hasSeparator(text []byte) bool {
+	for _, c := range text {
+		if c == '.' || c == ',' {
+			return true
+		}
+	}
+	return false
+}
+
+// isUnclearFloat reports whether a text is a plain number whose point may separate thousands.
+func isUnclearFloat(text []byte) bool {
+	text = bytes.TrimPrefix(text, []byte{'-'})
+	point := len(text) - len(".250")
+	if uint(point-1) >= 3 || text[point] != '.' || text[0] == '0' {
+		return false
+	}
+	for i, c := range text {
+		if i != point && !isDigit(c) {
+			return false
+		}
+	}
+	return true
+}
+
+// addDate adds a field that may be a date.
+func (e *evidence) addDate(text []byte) {
+	text = trimBlanks(text)
+	mayNeedOrder := len(text) >= len("1/2/24") && isDigit(text[0]) && shapeOf(text[:3]) != shapeInt
+	if e.Orders != 0 || !mayNeedOrder {
+		return
+	}
+	if orders := times.OrdersOf(borrow(text)); orders.Known() {
+		e.Orders = orders
+	} else if orders != 0 {
+		e.HasUnclearDate = true
+	}
+}
+
+// addRow adds the fields of a row to the evidence of their columns.
+func addRow(columns []evidence, line []byte, fields []field) []evidence {
+	for i, f := range fields {
+		if i == len(columns) {
+			columns = append(columns, evidence{})
+		}
+		if !f.missing() {
+			columns[i].addNumber(line[f.start:f.end])
+			columns[i].addDate(line[f.start:f.end])
+		}
+	}
+	return columns
+}
