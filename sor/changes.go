@@ -3,10 +3,12 @@ package sor
 import (
 	"context"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -82,8 +84,24 @@ func (w *worker) noteMismatch(j int, text []byte) {
 	} else if m.Class == readoptions.TextClass {
 		return
 	}
-	m.Class = readoptions.ClassOf(w.castText(text, false))
+	m.Class = classOfNumber(w.castText(text, false))
 	w.tally.findings.AddMismatch(j, m)
+}
+
+// classOfNumber is readoptions.ClassOf for a field that may be an integer such as 3e9 or $3,000.
+func classOfNumber(field string) readoptions.Class {
+	if class := readoptions.ClassOf(field); class != readoptions.TextClass {
+		return class
+	}
+	a, ok := sqltype.ParseAmount(field, 0)
+	if isOdd := a.Doubtful || a.Irregular || a.Unit == "%"; !ok || isOdd {
+		return readoptions.TextClass
+	}
+	x, err := strconv.ParseFloat(string(a.Append(nil)), 64)
+	if err != nil || readoptions.ClassOf(strconv.FormatFloat(x, 'f', -1, 64)) != readoptions.IntegerClass {
+		return readoptions.TextClass
+	}
+	return readoptions.IntegerClass
 }
 
 // locateFindings gives the findings in joined files their files and lines.

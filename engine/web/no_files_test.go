@@ -38,6 +38,8 @@ func TestLoadOnceSaysWhyItFindsNoFiles(t *testing.T) {
 		warnings[root+"/deep/"] = "deep/05/a.csv; a pattern with /**"
 		warnings[root+"/other/*.csv"] = "other/a.tsv"
 		warnings[root+"/other/b*.tsv"] = ""
+		warnings[root+"/deep/*.csv"] = ""
+		warnings[root+"/deep/*/*.tsv"] = "deep/05/a.csv"
 		warnings[root+"/idle/"] = ""
 		warnings[root+"/idle/*.csv"] = ""
 	}
@@ -77,6 +79,7 @@ func TestAnUnreadableFolderGetsAWarning(t *testing.T) {
 		warns("FROM '@'", "/*/a.csv") // the file is cached
 		if _, isEmbedded := q.(*engine.Engine); isEmbedded {
 			warns("FROM glob('@')", "/*/*")
+			Expect(t, q, strings.Replace(load, "@", shut, 1)+" => error: shut: no permission")
 		}
 		warns(load, "/shut/below/*.csv")
 	})

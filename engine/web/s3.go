@@ -98,7 +98,8 @@ func (b *bucket) list(ctx context.Context, prefix, name string) (objects []objst
 			if !strings.ContainsAny(name, fileset.Wildcards) {
 				none = errNoData
 			}
-			if passedOver == "" && fileset.MayBeData(strings.TrimPrefix(info.Key, folder)) {
+			mayBeData := fileset.MayBeData(strings.TrimPrefix(info.Key, folder))
+			if passedOver == "" && mayBeData && !fileset.IsTooDeep(name, info.Key) {
 				passedOver = info.Key
 			}
 		case len(found) == maxFiles:

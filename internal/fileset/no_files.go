@@ -25,7 +25,7 @@ func WhyNoFiles(name string, trees ...Tree) string {
 		if i := strings.IndexAny(name, Wildcards+`\`); i >= 0 && !t.IsFolder(folder) {
 			folder, prefix = path.Split(name[:i])
 		}
-		if file := firstFile(t, folder, prefix); file != "" {
+		if file := firstFile(t, name, folder, prefix); file != "" {
 			return PassedOver(name, file)
 		}
 		exists = exists || folder == "" || t.IsFolder(folder)
@@ -41,11 +41,26 @@ func PassedOver(name, file string) string {
 	if strings.ContainsAny(name, Wildcards) {
 		return "it matches none of the files there, such as " + file
 	}
-	return "it leaves out all files there, such as " + file + "; a pattern with /** takes all files below a folder"
+	return "it leaves out all files there, such as " + file + subfolderAdvice
 }
 
-// firstFile returns a file that MayBeData, among or below the entries with a prefix, or "".
-func firstFile(t Tree, folder, prefix string) string {
+const subfolderAdvice = "; a pattern with /** takes all files below a folder"
+
+// IsAboutSubfolders reports whether a warning ends with the reason of PassedOver for a directory.
+func IsAboutSubfolders(warning string) bool { return strings.HasSuffix(warning, subfolderAdvice) }
+
+// IsTooDeep reports whether name is a pattern that cannot reach the folder of a file.
+func IsTooDeep(name, file string) bool {
+	hasFixedDepth := strings.ContainsAny(name, Wildcards) && !strings.Contains(name, "**")
+	return hasFixedDepth && strings.Count(file, "/") > strings.Count(name, "/")
+}
+
+// firstFile returns a file that MayBeData, among or below the entries with a prefix, or "". It
+// leaves out those that are too deep for name.
+func firstFile(t Tree, name, folder, prefix string) string {
+	if IsTooDeep(name, folder) {
+		return ""
+	}
 	for _, e := range t.Entries(folder) {
 		if !strings.HasPrefix(e.Name, prefix) || !MayBeData(e.Name) {
 			continue
@@ -56,7 +71,7 @@ func firstFile(t Tree, folder, prefix string) string {
 		if !e.Folder {
 			continue
 		}
-		if file := firstFile(t, folder+e.Name+"/", ""); file != "" {
+		if file := firstFile(t, name, folder+e.Name+"/", ""); file != "" {
 			return file
 		}
 	}

@@ -34,7 +34,9 @@ type Disk struct {
 // pattern stands for itself, even if it does not exist.
 func (d Disk) Files(path string) []string {
 	info, err := os.Stat(path)
-	if path == "-" || err == nil && !info.IsDir() || err != nil && !strings.ContainsAny(path, Wildcards) {
+	isFile := err == nil && !info.IsDir()
+	isMissing := err != nil && !strings.ContainsAny(path, Wildcards)
+	if path == "-" || isFile || isMissing {
 		return []string{path}
 	}
 	paths := Files(d, filepath.ToSlash(path))

@@ -32,7 +32,8 @@ func (d Declaration) Widened(chunks iter.Seq[column.Stats]) Declaration {
 // MayBeInferred reports whether a file or a query may have chosen the type of a column of numbers or
 // BOOLs, and not a user. strict describes its table.
 func (d Declaration) MayBeInferred(strict bool) bool {
-	return strings.HasSuffix(d.Name, widensMark) || d.Name == "" && !(strict && d.Given)
+	isDeclared := d.Name != "" || strict && d.Given
+	return strings.HasSuffix(d.Name, widensMark) || !isDeclared
 }
 
 // IsNarrow reports whether t is an integer with fewer bits than INT.

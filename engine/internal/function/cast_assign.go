@@ -53,7 +53,8 @@ func sameNumber(to column.Type) Overload {
 		copy(out.Bool, args[1].Bool)
 		copy(out.Int, args[1].Int)
 		for i, x := range args[0].Float[:out.Len()] {
-			if (x != math.Trunc(x) || to == column.Bool && x != 0 && x != 1) && !out.IsNull(i) {
+			isNoBool := to == column.Bool && x != 0 && x != 1
+			if (x != math.Trunc(x) || isNoBool) && !out.IsNull(i) {
 				out.Lost = append(out.Lost, int32(i))
 			}
 		}

@@ -87,6 +87,8 @@ func findAny(ctx context.Context, address objstore.Address, o readoptions.Table)
 		format, metadata, err := formatOf(ctx, root)
 		switch {
 		case err != nil && missing != nil: // what may not be listed counts as missing
+		case errors.Is(err, fs.ErrPermission) && files == nil && unreadable != nil:
+			return nil, nil, fileset.OpenError(objstore.Name(name), fs.ErrPermission)
 		case err != nil:
 			return nil, nil, err
 		case format != nil:

@@ -84,6 +84,21 @@ func warnOfNoFiles(warnings []string, folders *Folders, name string, err error) 
 	return append(warnings, name+": "+why)
 }
 
+// HasFileOf reports whether a record has a file that lay directly in a directory.
+func HasFileOf(record loaded.Files, written string) bool {
+	folder := objstore.Parse(written).String()
+	if resolved, err := realPath(folder); err == nil {
+		folder = filepath.ToSlash(resolved)
+	}
+	folder = strings.TrimSuffix(folder, "/") + "/"
+	for id := range record.All() {
+		if name, ok := strings.CutPrefix(filepath.ToSlash(id), folder); ok && !strings.Contains(name, "/") {
+			return true
+		}
+	}
+	return false
+}
+
 // Prefetch moves a window to the files with some indexes. It ignores those that files lacks.
 func Prefetch(w *objstore.Window, files []Listed, indexes []int) {
 	var paths []string

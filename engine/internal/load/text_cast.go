@@ -36,13 +36,13 @@ func NewTextCast(bind BindCast, dialect, zone string, to sqltype.Type) *TextCast
 
 // Plain sets the rows of values whose fields are NULL, or numbers and booleans as programs write
 // them, and returns the other rows. The table rounds and checks the values. Plain rewrites a field
-// such as 2.500 if the column has shown only decimal commas.
+// such as 2.500 if the column has shown that points separate thousands.
 func (c *TextCast) Plain(fields, values *vector.Vec) (rest []int) {
 	c.castPlain(fields, values)
 	to := &c.all.to
 	mayShowSeparator := len(c.rest) > 0 || to.Storage == column.Float && !c.separators.hasPoint
 	isNumber := to.Storage == column.Int || to.Storage == column.Float || to.RoundsDigits()
-	if isNumber && mayShowSeparator && c.separators.rewrite(fields.Str) {
+	if isNumber && mayShowSeparator && c.rewrite(fields.Str) {
 		c.castPlain(fields, values)
 	}
 	return c.rest
@@ -59,9 +59,10 @@ func (c *TextCast) castPlain(fields, values *vector.Vec) {
 	isDecimal := c.all.to.Of == column.Decimal
 	c.rest = c.rest[:0]
 	for row, s := range fields.Str {
+		isTooLong := isDecimal && len(s) > floatDigits
 		if fields.IsNull(row) {
 			values.Set(row, column.Null(values.Type))
-		} else if cast == nil || cast.IsNull(row) || isDecimal && len(s) > floatDigits {
+		} else if cast == nil || cast.IsNull(row) || isTooLong {
 			c.rest = append(c.rest, row)
 		}
 	}
@@ -75,28 +76,45 @@ func (c *TextCast) All(texts []string) []readoptions.Converted {
 	return c.all.castAll(&vector.Vec{Type: column.String, Str: texts})
 }
 
-// TakeMisread returns a field that was read with another decimal separator than others have shown
-// since, and forgets it. It returns "" if there is none.
-func (c *TextCast) TakeMisread() (field string) {
-	switch s := &c.separators; {
-	case s.hasComma && s.readWithPoint != "":
-		field, s.readWithPoint = s.readWithPoint, ""
-	case s.hasPoint && s.readWithComma != "":
-		field, s.readWithComma = s.readWithComma, ""
+// TakeGuess returns a field that can be read with both decimal separators, if others have shown the
+// comma, and forgets it. It returns "" if there is none.
+func (c *TextCast) TakeGuess() (field string) {
+	if s := &c.separators; s.hasComma {
+		field, s.unclear = s.unclear, ""
 	}
 	return field
 }
 
-// separators follows the decimal separator of a column whose rows cannot be read twice.
-type separators struct {
-	hasPoint, hasComma           bool   // some amount can be read only with it
-	readWithPoint, readWithComma string // an amount that can be read with both, or ""
+// rewrite makes plain numbers of the fields that can be read with both separators, if points
+// separate thousands. It leaves those that fail, so that an error is about what was written.
+func (c *TextCast) rewrite(fields []string) (changed bool) {
+	unclear := c.separators.learn(fields)
+	if c.separators.hasPoint || !c.separators.hasThousands {
+		return false
+	}
+	var pairs []string
+	for _, row := range unclear {
+		a, _ := sqltype.ParseAmount(fields[row], ',')
+		pairs = append(pairs, fields[row], string(a.Append(nil)))
+	}
+	results := c.All(pairs)
+	for i, row := range unclear {
+		if !results[2*i].Misfit && !results[2*i+1].Misfit {
+			fields[row], changed = pairs[2*i+1], true
+		}
+	}
+	return changed
 }
 
-// rewrite notes what the next fields show. If that is the comma, it makes plain numbers of those
-// that can be read with both separators, and reports whether there are any.
-func (s *separators) rewrite(fields []string) (changed bool) {
-	var unclear []int
+// separators follows the decimal separator of a column whose rows cannot be read twice.
+type separators struct {
+	hasPoint, hasComma bool   // some amount can be read only with it
+	hasThousands       bool   // in some amount, a point can only separate thousands
+	unclear            string // an amount that can be read with both, or ""
+}
+
+// learn notes what the next fields show, and returns those that can be read with both separators.
+func (s *separators) learn(fields []string) (unclear []int) {
 	hasCommas := s.hasComma || slices.ContainsFunc(fields, func(f string) bool { return strings.Contains(f, ",") })
 	for row, field := range fields {
 		if !hasCommas && !s.mayLearnFrom(field) {
@@ -104,24 +122,19 @@ func (s *separators) rewrite(fields []string) (changed bool) {
 		}
 		a, ok := sqltype.ParseAmount(field, 0)
 		s.hasPoint = s.hasPoint || ok && a.Point == '.'
-		s.hasComma = s.hasComma || ok && a.Point == ','
+		if ok && a.Point == ',' {
+			s.hasComma = true
+			digits := strings.TrimFunc(field, func(r rune) bool { return r < '0' || r > '9' })
+			s.hasThousands = s.hasThousands || strings.Contains(digits, ".")
+		}
 		if ok && a.Unclear {
 			unclear = append(unclear, row)
 		}
 	}
-	if unclear == nil {
-		return false
+	if unclear != nil {
+		s.unclear = strings.Clone(fields[unclear[0]])
 	}
-	if s.hasPoint || !s.hasComma {
-		s.readWithPoint = strings.Clone(fields[unclear[0]])
-		return false
-	}
-	s.readWithComma = strings.Clone(fields[unclear[0]])
-	for _, row := range unclear {
-		a, _ := sqltype.ParseAmount(fields[row], ',')
-		fields[row] = string(a.Append(nil))
-	}
-	return true
+	return unclear
 }
 
 // mayLearnFrom is a fast test for a field without commas that may change s.
@@ -130,6 +143,7 @@ func (s *separators) mayLearnFrom(field string) bool {
 		return false
 	}
 	at := strings.IndexByte(field, '.')
-	isLikeThousands := 0 < at && at == len(field)-len(".000") && at <= len("-999") && field[0] != '0'
-	return at >= 0 && !(isLikeThousands && s.readWithPoint != "")
+	beginsWithGroup := 0 < at && at <= len("-999") && field[0] != '0'
+	isLikeThousands := beginsWithGroup && at == len(field)-len(".000")
+	return at >= 0 && !(isLikeThousands && s.unclear != "")
 }

@@ -303,8 +303,7 @@ func (c *conn) noteDatabase(name string) {
 
 // passWarnings sends the warnings that r has got since the last call.
 func (c *conn) passWarnings(r *statement.Result) {
-	c.warn(r.Warnings)
-	r.Warnings = nil
+	c.warn(r.TakeWarnings())
 }
 
 // clean returns a text that a message can hold.

@@ -97,10 +97,11 @@ func (c *copyColumn) convert(n int) (bad int, _ error) {
 			rejected, texts = append(rejected, row), append(texts, s)
 		}
 	}
-	if amount := c.cast.TakeMisread(); amount != "" {
+	if amount := c.cast.TakeGuess(); amount != "" {
 		c.warn(amount, loss.Loss{
-			Effect: "thousands and decimals may have been confused in", AtLeast: true,
-			Advice: "other rows show another decimal separator; write plain numbers, such as 1250.5",
+			Column: "amounts in " + c.name, // a Tally keeps one effect for each name
+			Effect: "the decimal separator was guessed for", AtLeast: true,
+			Advice: "other rows have a decimal comma; write plain numbers, such as 1250.5",
 		})
 	}
 	for i, result := range c.cast.All(texts) {
@@ -109,7 +110,7 @@ func (c *copyColumn) convert(n int) (bad int, _ error) {
 			return row, c.decode(row, s) // clients know PostgreSQL's errors
 		}
 		if result.Effect == readoptions.Rounded {
-			c.warn(s, loss.Loss{Effect: "its type has rounded", Advice: "a DOUBLE keeps the fraction"})
+			c.warn(s, loss.Loss{Column: c.name, Effect: "its type has rounded", Advice: "a DOUBLE keeps the fraction"})
 		}
 		c.values.Set(row, result.Value)
 	}
@@ -132,7 +133,7 @@ func (c *copyColumn) decode(row int, s string) error {
 // warn counts the loss of a field.
 func (c *copyColumn) warn(field string, l loss.Loss) {
 	if c.losses != nil {
-		l.Column, l.Example, l.Rows = c.name, fmt.Sprintf("'%.40s'", field), 1
-		c.losses.Sum(l)
+		l.Example, l.Rows = fmt.Sprintf("'%.40s'", field), 1
+		c.losses.Add(c, l)
 	}
 }

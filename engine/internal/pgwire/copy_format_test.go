@@ -228,3 +228,13 @@ func TestCopyNamesTheFirstBadValue(t *testing.T) {
 		t.Errorf("%v, want %s", err, want)
 	}
 }
+
+func TestCopyQuotesABadAmountAsItWasWritten(t *testing.T) {
+	for _, other := range []string{"0,5", "1.000,5"} {
+		data := "a;1,250;2;t;;b\n" + "a;" + other + ";2;t;;b\n" + "a;x;2;t;;b\n"
+		_, err := readCopy(parseCopy(t, "COPY t FROM STDIN (FORMAT csv, DELIMITER ';')"), copyTypes, data, 1000)
+		if err == nil || strings.Contains(err.Error(), "1.25") {
+			t.Errorf("beside %s: %v", other, err)
+		}
+	}
+}

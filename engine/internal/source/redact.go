@@ -54,7 +54,9 @@ func (f *file) redacted(all []string) []string {
 		return all
 	}
 	summary := "reading it gave warnings"
-	if l := f.lost; l != nil && l.report != nil && !l.isSample && l.report.Dropped > 0 {
+	l := f.lost
+	hasFullReport := l != nil && l.report != nil && !l.isSample
+	if hasFullReport && l.report.Dropped > 0 {
 		summary = plan.Plural(l.report.Dropped, "row") + " dropped"
 	}
 	return []string{f.redactedName + ": " + summary + "; " + detailsHidden}

@@ -26,7 +26,7 @@ func (l *losses) warnings(s readoptions.Statement) []string {
 	}
 	all := slices.Clone(l.texts)
 	for _, w := range l.types {
-		if s.Columns == nil || namesOneOf(w, s.Columns) {
+		if !isAboutUnread(w, s.Columns) {
 			all = append(all, w)
 		}
 	}
@@ -37,13 +37,18 @@ func (l *losses) warnings(s readoptions.Statement) []string {
 	return append(all, l.report.WarningsFor(s)...)
 }
 
-func namesOneOf(warning string, columns map[string]bool) bool {
-	for name := range columns {
-		if strings.Contains(warning, ": column "+name+": ") {
-			return true
+// isAboutUnread reports whether a warning is about a column that is not read. nil means all.
+func isAboutUnread(warning string, read map[string]bool) bool {
+	_, rest, _ := strings.Cut(warning, ": column ")
+	if read == nil || !strings.Contains(rest, ": ") {
+		return false
+	}
+	for name := range read {
+		if strings.Contains(warning, "column "+name+": ") || strings.Contains(warning, "column "+name+" ") {
+			return false
 		}
 	}
-	return false
+	return true
 }
 
 // NoteReads notes which columns of the files a bound plan reads. Warnings leaves out the others.

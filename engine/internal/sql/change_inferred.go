@@ -20,7 +20,8 @@ func (b *binder) wideningFor(x plan.Expr, col int) string {
 		number = from.NumberType()
 	}
 	isNarrower := t.Storage <= column.Int && t.Storage < number && number <= column.Float
-	if !isNarrower || b.Target.Name == "" || b.Target.Declaration == nil || plan.IsAlwaysNull(x) {
+	isStored := b.Target.Name != "" && b.Target.Declaration != nil
+	if !isNarrower || !isStored || plan.IsAlwaysNull(x) {
 		return ""
 	}
 	if !b.Target.Declaration(col).MayBeInferred(b.Target.Strict) {

@@ -27,8 +27,9 @@ func (b *binder) withoutPlaceholders(x plan.Expr) plan.Expr {
 }
 
 // mayHold reports whether x may have a text that is no time from a column of times. A column is
-// found by its name; under another name, it may be any of the statement. The rows after a sample
-// count as having the usual placeholders. For other texts, the error has the whole file read.
+// found by its name; under another name, it may be any of the statement. The usual placeholders
+// count wherever text can be stored, so that a statement still runs when it has removed them. For
+// other texts, the error has the whole file of a sample read.
 func (b *binder) mayHold(x plan.Expr, text string) bool {
 	if !plan.KindOf(x).Of.IsTime() || isConstant(x) || plan.MakesTimes(x) {
 		return false
@@ -40,7 +41,7 @@ func (b *binder) mayHold(x plan.Expr, text string) bool {
 		if isKnown && !isNamed(t, col) {
 			return false
 		}
-		return mayHavePlaceholders(t, col) || isSample(t) && times.IsMissing(text)
+		return mayHavePlaceholders(t, col) || !t.Traits().Typed && times.IsMissing(text)
 	})
 }
 

@@ -42,26 +42,6 @@ type fileLoad struct {
 	prefetched []int // the indexes of the files in the window, or in that of the client
 }
 
-// loadTally is the outcome of loading some files.
-type loadTally struct {
-	files, rows int64
-	warnings    []string
-	unshown     int64 // the warnings beyond maxFileWarnings
-	failures    []error
-	checksum    uint64 // only in the tally of a single file
-}
-
-const maxFileWarnings = 100
-
-func (t *loadTally) add(more loadTally) {
-	t.files += more.files
-	t.rows += more.rows
-	t.failures = append(t.failures, more.failures...)
-	shown := min(len(more.warnings), maxFileWarnings-len(t.warnings))
-	t.warnings = append(t.warnings, more.warnings[:shown]...)
-	t.unshown += more.unshown + int64(len(more.warnings)-shown)
-}
-
 // loadEach runs such a LOAD.
 func (s *statement) loadEach(st *syntax.Load) (*Result, error) {
 	l := &fileLoad{statement: s, st: st}
@@ -105,6 +85,9 @@ func (l *fileLoad) list() (err error) {
 	}
 	var warnings []string
 	l.files, warnings, err = load.List(l.ctx, folders, l.st.Path.Name)
+	if slices.ContainsFunc(warnings, fileset.IsAboutSubfolders) && l.hasLoadedFromFolder() {
+		warnings = slices.DeleteFunc(warnings, fileset.IsAboutSubfolders) // loaded files are often moved there
+	}
 	Warn(l.ctx, warnings...)
 	return err
 }
@@ -141,10 +124,7 @@ func (l *fileLoad) inTransaction(f func(tx *cluster.Tx, name string) (*Result, e
 
 // result returns the Result for a tally, and gives its warnings to the statement.
 func (l *fileLoad) result(t loadTally) *Result {
-	Warn(l.ctx, t.warnings...)
-	if t.unshown > 0 {
-		Warn(l.ctx, "the files have "+plan.Plural(t.unshown, "further warning"))
-	}
+	Warn(l.ctx, t.lines()...)
 	r := done("%s: %s loaded from %s", l.st.Table.Name, plan.Plural(t.rows, "row"), plan.Plural(t.files, "file"))
 	r.Affected = t.rows
 	return r
@@ -203,7 +183,7 @@ func (l *fileLoad) read(tx *cluster.Tx, name string, f load.Listed) (t loadTally
 	if t.checksum, err = f.Checksum(l.ctx); err != nil {
 		return t, err
 	} else if path := l.former[fingerprintOf(f.ID, f.Version, t.checksum)]; path != "" {
-		t.warnings = []string{f.Name + " was loaded as " + path + ", and is not loaded again"}
+		t.warn(f.Name, f.Name+" was loaded as "+path+", and is not loaded again")
 		return t, nil
 	}
 	st, in := *l.st, f.Input()
@@ -218,7 +198,11 @@ func (l *fileLoad) read(tx *cluster.Tx, name string, f load.Listed) (t loadTally
 	} else if st.Once && report.Rows == 0 && report.Dropped > 0 {
 		return t, errAllDropped(report)
 	}
-	t.files, t.rows, t.warnings = 1, report.Rows, append(warnings, l.loadWarnings(&st, name, f.Name, report)...)
+	t.files, t.rows, t.dropped = 1, report.Rows, report.Dropped
+	for _, n := range report.Mismatches {
+		t.mismatches += n
+	}
+	t.warn(f.Name, append(warnings, l.loadWarnings(&st, name, f.Name, report)...)...)
 	return t, nil
 }
 

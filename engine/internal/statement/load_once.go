@@ -95,6 +95,16 @@ func (l *fileLoad) newFiles() (pending []int, _ error) {
 	return pending, nil
 }
 
+// hasLoadedFromFolder reports whether the table has recorded a file of the statement's directory.
+func (l *fileLoad) hasLoadedFromFolder() bool {
+	name, err := l.nameOf(l.st.Table.Name)
+	if err != nil {
+		return false // the load reports it
+	}
+	had, err := l.loadedFiles(name)
+	return err == nil && load.HasFileOf(had, l.st.Path.Name)
+}
+
 func (l *fileLoad) batchLength(pending []int) (n int) {
 	for bytes := int64(0); n < min(len(pending), batchFiles) && bytes < batchBytes; n++ {
 		bytes += l.files[pending[n]].Version.Size
@@ -171,9 +181,22 @@ func (l *fileLoad) partialFailure(t loadTally, what string) error {
 	for _, w := range warningsOf(l.ctx).all() {
 		warnings = append(warnings, "warning: "+w)
 	}
-	lines := slices.Concat(firstLines(failures, "further error"), firstLines(warnings, "further warning"))
-	return syntax.NewCodedError(sqlstate.Of(first), l.text, l.st.Path.Pos, message, strings.Join(lines, "\n"), first)
+	shown := firstLines(warnings, "further warning")
+	if !slices.Equal(shown, warnings) {
+		shown = append(shown, t.totals()...)
+	}
+	hint := strings.Join(slices.Concat(firstLines(failures, "further error"), shown), "\n")
+	cause := &partialError{first, warningsOf(l.ctx).all()}
+	return syntax.NewCodedError(sqlstate.Of(first), l.text, l.st.Path.Pos, message, hint, cause)
 }
+
+// partialError carries the warnings about committed files to the Watcher and the Logger.
+type partialError struct {
+	error
+	warnings []string
+}
+
+func (e *partialError) Unwrap() error { return e.error }
 
 // firstLines returns the lines that fit in half of a report, and one that counts the others.
 func firstLines(lines []string, noun string) []string {

@@ -33,6 +33,7 @@ type Result struct {
 	// IsProbe means that the statement only finds the columns for another, which has the warnings.
 	IsProbe  bool
 	logged   int      // the number of first Warnings that Open has logged
+	taken    []string // see TakeWarnings
 	ofLoaded []string // the warnings about Loaded, if Warnings leaves them out
 
 	format.Style

@@ -27,7 +27,9 @@ import (
 // Run runs a parsed statement of any kind. A query still runs while its rows are read. A statement
 // without rows is complete when Run returns.
 func (s *Session) Run(ctx context.Context, st syntax.Statement, text string, args []syntax.Arg) (*Result, error) {
-	return s.watched(ctx, st.Properties().Kind, text, func(ctx context.Context) (*Result, error) { return s.core.run(ctx, s, st, text, args) })
+	return s.watched(ctx, st.Properties().Kind, text, func(ctx context.Context) (*Result, error) {
+		return s.core.run(ctx, s, st, text, args)
+	})
 }
 
 func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, text string, args []syntax.Arg) (result *Result, err error) {

@@ -39,6 +39,7 @@ func (s *statement) summarize(st *syntax.Summarize) (*Result, error) {
 		in, err = s.boundPlan(st.Query)
 	} else {
 		t, in, err = s.scan(st.Table)
+		s.warnOfFiles()
 	}
 	if err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package statement
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"strings"
@@ -61,17 +62,33 @@ func (s *Session) watched(
 	}
 	ctx, ended := c.watch(ctx, kind, text)
 	r, err := run(ctx)
+	logs := s.Client == nil && !task.IsStarting(ctx)
 	if err != nil {
-		ended(0, nil, err)
+		var committed Result
+		if partial, ok := errors.AsType[*partialError](err); ok {
+			committed.Warnings = partial.warnings
+		}
+		if logs {
+			committed.LogWarnings(ctx, c.Logger)
+		}
+		ended(0, committed.Warnings, err)
 		return r, err
 	}
-	if s.Client == nil && !task.IsStarting(ctx) {
+	if logs {
 		r.LogWarnings(ctx, c.Logger)
 	}
 	if c.Watcher != nil {
-		r.AtEnd(func(rows int64, err error) { ended(rows, slices.Concat(r.Warnings, r.ofLoaded), err) })
+		r.AtEnd(func(rows int64, err error) { ended(rows, slices.Concat(r.taken, r.Warnings, r.ofLoaded), err) })
 	}
 	return r, nil
+}
+
+// TakeWarnings returns r.Warnings, and empties it. The Watcher still gets them.
+func (r *Result) TakeWarnings() []string {
+	warnings := r.Warnings
+	r.taken = append(r.taken, warnings...)
+	r.Warnings, r.logged = nil, 0
+	return warnings
 }
 
 // LogWarnings logs the warnings of r when its statement has ended. log may be nil.

@@ -159,3 +159,57 @@ func TestTheAdviceOfAWarningWorks(t *testing.T) {
 		}
 	}
 }
+
+func TestManyWarningsOfFilesHideNoDroppedRow(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for i := range 120 {
+		writeWarningFile(t, fmt.Sprintf("a%03d.sor", i), "<5><2>\n")
+		writeWarningFile(t, fmt.Sprintf("b%03d.sor", i), fmt.Sprintf("<5><2><3>\n<x%d><2><3>\n", i))
+	}
+	writeWarningFile(t, "z.sor", "<5><2><3>\n<6\n")
+	for pattern, want := range map[string]string{
+		"[az]*": "likewise in 115 further files\nz.sor: 1 row dropped\nz.sor:2",
+		"[bz]*": "in all files: 1 row dropped, and 120 values became NULL",
+	} {
+		e := OpenEngine(t, Options{})
+		RunAll(t, e, "CREATE TABLE t (a INT, b INT, c INT)")
+		done, err := Finish(e.Query(t.Context(), "LOAD '"+pattern+"' INTO t WITH (append, once, on_mismatch = 'null')"))
+		if err != nil || !strings.Contains(strings.Join(done.Warnings, "\n"), want) {
+			t.Errorf("%s: %q, %v", pattern, done.Warnings, err)
+		}
+	}
+}
+
+func TestLoadedFilesMayMoveToASubfolder(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.MkdirAll("in/done", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	writeWarningFile(t, "in/a.sor", "<5>\n")
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "CREATE TABLE t (a INT)", "CREATE TABLE u (a INT)", "LOAD 'in' INTO t WITH (append, once)")
+	if err := os.Rename("in/a.sor", "in/done/a.sor"); err != nil {
+		t.Fatal(err)
+	}
+	matchWarnings(t.Context(), t, e, "LOAD 'in' INTO t WITH (append, once)")
+	matchWarnings(t.Context(), t, e, "LOAD 'in' INTO u WITH (append, once)", "…in/done/a.sor…")
+}
+
+func TestAQueryWarnsOfFilesWithTimesAndNumbers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "COPY (SELECT DATE '2024-01-01' AS v) TO 'a.parquet'", "COPY (SELECT 5 AS v) TO 'b.parquet'")
+	Expect(t, e, "SELECT * FROM '*.parquet' => warning: column v has times in")
+}
+
+func TestLargeIntegersInAnySpellingAreAdvisedBigint(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, number := range []string{"3e9", "$3,000,000,000"} {
+		writeWarningFile(t, "n.csv", "k,n\n1,5\n2,\""+number+"\"\n")
+		Expect(t, OpenEngine(t, Options{Dialect: "duckdb"}), `CREATE TABLE t (k INT, n INT)
+			LOAD 'n.csv' INTO t WITH (append, on_mismatch = 'null') => warning: n TYPE BIGINT
+			ALTER TABLE t ALTER COLUMN n TYPE BIGINT
+			LOAD 'n.csv' INTO t WITH (append)
+			SELECT MAX(n) FROM t => 3000000000`)
+	}
+}

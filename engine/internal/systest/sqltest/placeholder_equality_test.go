@@ -41,3 +41,12 @@ func TestEqualityFindsTextsAmongDates(t *testing.T) {
 			SELECT SUM(k)::INT, COUNT(CAST(paid AS TEXT)) FROM t => 23 2`)
 	}
 }
+
+func TestAPlaceholderCanBeSoughtWhenNoneIsLeft(t *testing.T) {
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	file := WriteFile(t, "a.csv", "k,due\n1,2023-05-01\n2,n/a\n3,2023-05-02\n")
+	const clean = "UPDATE t SET due = NULL WHERE due = 'n/a'"
+	RunAll(t, e, "LOAD '"+file+"' INTO t", "CREATE VIEW v AS FROM t WHERE due <> 'n/a'", clean, "VACUUM t", clean)
+	Expect(t, e, `SELECT COUNT(*) FROM v => 2
+		SELECT COUNT(*) FROM v WHERE due = 'n/a' => 0`)
+}

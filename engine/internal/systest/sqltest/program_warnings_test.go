@@ -70,6 +70,13 @@ func TestEachWarningReachesTheLoggerAndTraceOnce(t *testing.T) {
 	defer db.Close()
 	check(nil, db.QueryRow("FROM ?", path).Scan(new(int)))
 
+	check(e.Exec(ctx, "SUMMARIZE '"+path+"'"))
+	writeWarningFile(t, path+".bad.jsonl", "{\"a\" 2}\n")
+	if _, err := e.Exec(ctx, "LOAD '"+path+"*' INTO loaded WITH (append, once)"); err == nil {
+		t.Error("a file without a good row was loaded")
+	}
+	check(nil, nil)
+
 	part = "1 value"
 	check(e.Exec(ctx, "SELECT CAST(a || 'x' AS INT) FROM saved WHERE a = 1"))
 	w, err := e.Create(ctx, "floats", []Column{{Name: "x", Type: Float}})
