@@ -167,18 +167,30 @@ const ctrlA = 1
 // delimiters are those that a read detects, in the order in which it prefers them.
 const delimiters = "\x01\t;|,"
 
+// isOneSentence reports whether the only row has a blank and a word after its first delimiter.
+func (h *head) isOneSentence() bool {
+	if len(h.rows) != 1 || len(h.rows[0]) < 2 {
+		return false
+	}
+	return h.rows[0][1].indented && h.rows[0][1].name()
+}
+
 // delimiterOf returns the delimiter that gives most rows the same number of fields, and more than
 // one. A text with decimal commas between semicolons has both, so the semicolon comes first. Of a
 // comma and a bar, the one that gives more numbers wins.
 func delimiterOf(text []byte, o dialect) byte {
 	best, most, numbers := byte(','), 0, 0
+	proseWidth := 0 // the width with best, if that may be punctuation
 	for _, d := range []byte(delimiters) {
 		if bytes.IndexByte(text, d) < 0 {
 			continue
 		}
 		h := newHead(o.with(d, text), d)
 		same, found := h.regular(func(f headField) bool { return !f.torn }), h.numbers()
-		if h.width > 1 && h.titles() >= 0 && (same > most || same == most && best == '|' && found > numbers) {
+		mayYield := best == '|' || proseWidth > 0 && h.width > proseWidth
+		winsTie := same == most && mayYield && found > numbers
+		if h.width > 1 && h.titles() >= 0 && (same > most || winsTie) {
+			proseWidth = h.width * oneIf(h.isOneSentence())
 			best, most, numbers = d, same, found
 		}
 	}

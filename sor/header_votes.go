@@ -406,6 +406,9 @@ func (f *headField) numeric() bool { return strings.ContainsRune("0123456789+-."
 // hasGapAboveFigures reports whether the first row is empty where a name would show a header. The
 // row numbers of pandas and R have no name.
 func hasGapAboveFigures(rows [][]headField) bool {
+	if len(rows) == 1 {
+		return filled(rows[0]) < len(rows[0])
+	}
 	for i, f := range rows[0] {
 		next := firstBelow(rows, i)
 		if f.text != "" || next == nil || !next.isFigure() {

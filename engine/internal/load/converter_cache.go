@@ -15,10 +15,10 @@ type shortText struct {
 }
 
 // slot returns the place of a text, and what that holds once the text has passed. The place is nil
-// if c is nil, or does not take the text.
+// if the text is empty or too long.
 func (c *screenCache) slot(text []byte) (_ *shortText, key shortText) {
 	switch key.size = len(text); {
-	case c == nil || key.size == 0 || key.size > 16:
+	case key.size == 0 || key.size > 16:
 		return nil, key
 	case key.size >= 8:
 		key.first, key.last = binary.LittleEndian.Uint64(text), binary.LittleEndian.Uint64(text[key.size-8:])

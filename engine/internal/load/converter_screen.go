@@ -73,9 +73,12 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 		if skipsDigits && len(s) > 0 && s[0]-'0' <= 9 {
 			continue
 		}
-		slot, key := c.cache.slot(s)
-		if slot != nil && *slot == key {
-			continue
+		var slot *shortText
+		var key shortText
+		if c.cache != nil {
+			if slot, key = c.cache.slot(s); slot != nil && *slot == key {
+				continue
+			}
 		}
 		if !c.passes(unsafe.String(unsafe.SliceData(s), len(s))) {
 			rows = append(rows, row)

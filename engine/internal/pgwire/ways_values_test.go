@@ -95,7 +95,7 @@ var documentedDifferences = []struct{ pattern, page, quote string }{
 	{`bytea by .* which CAST refuses`, "types.md", "A computed text that a cast refuses is stored as its bytes"},
 	{`(JSON|json) by .*(FROM|of) json: "([^[{]|{broken)`, "loading.md", "a string of JSON, for a JSON column"},
 	{`numeric\([13]8.*"1,5"`, "types.md", "reads the computed text `1,5`"},
-	{`(FROM|of) (csv|json|sor|xlsx): "1,5", which CAST refuses, is ."1.5"`, "loading.md", "among numbers | the number"},
+	{`(FROM|of) (csv|json|sor|xlsx): "1,5", which CAST refuses, is ."1.50*"`, "loading.md", "among numbers | the number"},
 	{`by DEFAULT: "[-\d.]+", which CAST refuses`, "types.md", "a number in quotes as that number"},
 	{`by a list: .* which CAST refuses`, "nested.md", "CAST keeps a part that is outside the range of its type"},
 	{`postgres text by COPY .* TO tsv: ""`, "writing.md", "In tsv both are empty"},

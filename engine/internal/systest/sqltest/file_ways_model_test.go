@@ -232,7 +232,12 @@ func (m *fileModel) randomFile(r *rand.Rand) savedFile {
 		file[i] = m.randomRow(r, clearShare, 0.1)
 	}
 	if clearShare == 0 && r.IntN(4) > 0 {
-		file[len(file)-1] = m.randomRow(r, 1, 0)
+		for i, f := range m.randomRow(r, 1, 0) {
+			// Only the first 1,000 values are sure to decide whether a column has offsets: see types.md.
+			if len(file) < many || m.columns[i].name != "seen" {
+				file[len(file)-1][i] = f
+			}
+		}
 	}
 	return file
 }
