@@ -67,6 +67,9 @@ func (w *warningList) adviceForMismatches(cols []int) string {
 func (w *warningList) adviceForChanges(changes []readoptions.Change) string {
 	switch changes[0].Effect {
 	case readoptions.PointAssumed, readoptions.CommaAssumed, readoptions.OtherSeparator:
+		if w.format != CSV { // the others have no such option
+			return "; read the column as TEXT, and give PARSE_NUMBER its separator"
+		}
 		return "; " + w.option("decimal=','") + " or decimal='.' tells what numbers such as 1.250 mean"
 	case readoptions.Rounded:
 		var cols []int

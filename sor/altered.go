@@ -16,8 +16,8 @@ import (
 // floatDigits is the number of digits that every FLOAT holds.
 const floatDigits = 15
 
-// reportsAltered reports whether values have chosen the type of column j: those of this SoR file, or
-// those from which its table was made. A caller who gives a type has asked for the conversion.
+// reportsAltered reports whether values have chosen the type of column j: those of this SoR file,
+// or those from which its table was made. A caller who gives a type has asked for the conversion.
 func (rd *reader) reportsAltered(j int) bool {
 	if !rd.schema.Typed[j] {
 		return rd.layout.Format == SoR && rd.schema.Kinds != nil

@@ -421,7 +421,8 @@ func hasGapAboveFigures(rows [][]headField) bool {
 	return false
 }
 
-// haveOneCurrency reports whether two values are amounts such as CHF 36 and -CHF 94.70. b may be nil.
+// haveOneCurrency reports whether two values are amounts such as CHF 36 and -CHF 94.70. b may be
+// nil.
 func haveOneCurrency(a, b *headField) bool {
 	x, ok := sqltype.ParseAmount(a.text, 0)
 	hasUnit := ok && x.Unit != ""

@@ -230,7 +230,7 @@ func (s *spellings) isAssumed(name string) bool {
 	if j < 0 || !s.schema.hasGivenNumbers(j) || s.decide()[j].IsFinal {
 		return false
 	}
-	return s.columns[j].AssumesPoint || s.columns[j].HasUnclearNumber
+	return s.columns[j].HasUnclearAmount || s.columns[j].HasUnclearNumber
 }
 
 // report gives r the separators of amounts, and keeps the warnings about those that nothing has

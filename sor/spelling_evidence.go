@@ -14,14 +14,14 @@ type evidence struct {
 
 	HasUnclearNumber bool // a plain number such as 1.250
 	HasUnclearDate   bool
-	AssumesPoint     bool // a worker has read an amount such as 1,250 before its column had decided
+	HasUnclearAmount bool // such as 1,250; only workers note it
 }
 
 // with returns e with the evidence of later values.
 func (e evidence) with(later evidence) evidence {
 	e.HasPoint, e.HasComma = e.HasPoint || later.HasPoint, e.HasComma || later.HasComma
 	e.Orders |= later.Orders
-	e.AssumesPoint = e.AssumesPoint || later.AssumesPoint
+	e.HasUnclearAmount = e.HasUnclearAmount || later.HasUnclearAmount
 	e.HasUnclearNumber = e.HasUnclearNumber || later.HasUnclearNumber
 	e.HasUnclearDate = e.HasUnclearDate || later.HasUnclearDate
 	return e

@@ -107,7 +107,7 @@ func (w *worker) plainNumber(j int, text []byte, quoted bool) (_ []byte, isQuote
 	a, ok := sqltype.ParseAmount(borrow(number), s.Point)
 	if ok {
 		e.addAmount(&a)
-		e.AssumesPoint = e.AssumesPoint || a.Point == 0 && hasSeparator(number)
+		e.HasUnclearAmount = e.HasUnclearAmount || a.Point == 0 && hasSeparator(number)
 	}
 	if w.kinds[j] == column.Amount {
 		return text, quoted

@@ -56,7 +56,8 @@ func (c *Client) load(ctx context.Context, st *syntax.Load, q query) (r *stateme
 	return r, err
 }
 
-// loadSeveral is load for the files of a pattern or a directory. They go ahead, as those of a query.
+// loadSeveral is load for the files of a pattern or a directory. They go ahead, as those of a
+// query.
 func (c *Client) loadSeveral(
 	ctx context.Context, written string, paths []string, q query,
 ) (_ *statement.Result, err error) {

@@ -29,8 +29,8 @@ func (d Declaration) Widened(chunks iter.Seq[column.Stats]) Declaration {
 	return d
 }
 
-// MayBeInferred reports whether a file or a query may have chosen the type of a column of numbers or
-// BOOLs, and not a user. strict describes its table.
+// MayBeInferred reports whether a file or a query may have chosen the type of a column of numbers
+// or BOOLs, and not a user. strict describes its table.
 func (d Declaration) MayBeInferred(strict bool) bool {
 	isDeclared := d.Name != "" || strict && d.Given
 	return strings.HasSuffix(d.Name, widensMark) || !isDeclared

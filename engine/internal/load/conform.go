@@ -248,8 +248,8 @@ func (c *conformer) note(col int, effect, advice string, v column.Value) {
 	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + typeName(c.Type(col)) + " " + effect, Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
 }
 
-// noteUnreadable counts a text that is no value of its column's type. For a text file, the converter
-// has done so, with its line.
+// noteUnreadable counts a text that is no value of its column's type. For a text file, the
+// converter has done so, with its line.
 func (c *conformer) noteUnreadable(col int, v column.Value) {
 	if !c.isScreened(col) {
 		c.note(col, "cannot read", "they stay as they are", v)

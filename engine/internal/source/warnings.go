@@ -71,8 +71,8 @@ func (s *Files) NoteReads(n plan.Node) {
 	}
 }
 
-// hasOnlyNulls reports whether the binder may have replaced a column by NULL. The plan then does not
-// show its use.
+// hasOnlyNulls reports whether the binder may have replaced a column by NULL. The plan then does
+// not show its use.
 func hasOnlyNulls(t Table, col int) bool {
 	for chunk := range t.Chunks() {
 		if s := t.ChunkStats(chunk, col); s.Rows == 0 || s.Nulls < s.Rows {

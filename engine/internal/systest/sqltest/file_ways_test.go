@@ -193,7 +193,8 @@ type fileResult struct {
 	err      error
 }
 
-// needsCastToBool reports whether an INSERT has refused yes or 1, as those of the default dialect do.
+// needsCastToBool reports whether an INSERT has refused yes or 1, as those of the default dialect
+// do.
 func (r fileResult) needsCastToBool() bool {
 	return r.err != nil && strings.Contains(r.err.Error(), "is BOOL, and the query returns")
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// loadersOf returns an engine, a client and a cluster, which read a few thousand rows in many parts.
+// loadersOf returns an engine, a client and a cluster, which read a few thousand rows in many
+// parts.
 func loadersOf(t *testing.T, dialect string) map[string]Querier {
 	o := Options{Dialect: dialect}
 	all := append(OpenNodes(t, 3, 1, o), OpenEngine(t, o), OpenEngine(t, o))
@@ -238,5 +239,14 @@ func TestATableDoesNotOverruleAPlainLayout(t *testing.T) {
 		if got := fmt.Sprint(RowsOf(t, e, "FROM t")); got != c.want {
 			t.Errorf("%q: got %s", c.text, got)
 		}
+	}
+}
+
+func TestAdviceOnSeparatorsSuitsTheFormat(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "CREATE TABLE t (x DOUBLE)")
+	warnings := warningsOfLoad(t, e, "COPY t FROM '"+WriteFile(t, "f.sor", "<2,500>\n")+"'")
+	if !strings.Contains(warnings, "PARSE_NUMBER") || strings.Contains(warnings, "decimal=") {
+		t.Errorf("the warnings are %q", warnings)
 	}
 }
