@@ -66,7 +66,11 @@ func TestEachWarningReachesTheLoggerAndTraceOnce(t *testing.T) {
 	conn := NewConn(e)
 	defer conn.Close()
 	check(conn.Exec(ctx, "COPY loaded FROM '"+path+"'"))
-	db := sql.OpenDB(driver.NewConnector(e))
+	connector, err := driver.OpenConnector(e, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	db := sql.OpenDB(connector)
 	defer db.Close()
 	check(nil, db.QueryRow("FROM ?", path).Scan(new(int)))
 
