@@ -85,6 +85,31 @@ func TestChangesOfAllNodesOverlap(t *testing.T) {
 	})
 }
 
+// withoutValues is a network over which no values can be read.
+type withoutValues struct{ Network }
+
+func (n withoutValues) Fetch(ctx context.Context, node, kind string, request []byte, out func([]byte) error) error {
+	if kind == kindValues {
+		return ErrUnavailable
+	}
+	return n.Network.Fetch(ctx, node, kind, request, out)
+}
+
+func TestVacuumSaysThatItCannotReadAChunk(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		m := startMeshOf(t, protocolVersion, 3, 1, true)
+		createNumbers(t, t.Context(), m.nodes[0], 36_000)
+		must(t, deleting(t, m.nodes[0], 0).Commit(t.Context()))
+		synctest.Wait()
+		m.nodes[0].net = withoutValues{m.nodes[0].net}
+		for m.nodes[0].Evict() {
+		}
+		if err := m.nodes[0].Vacuum(t.Context(), "t"); !errors.Is(err, ErrNoValue) || errors.Is(err, ErrUnavailable) {
+			t.Errorf("got %v", err)
+		}
+	})
+}
+
 func TestVacuumWaitsForQueriesOfAllNodes(t *testing.T) {
 	withAndWithoutLog(t, func(t *testing.T, m *mesh) {
 		ctx := t.Context()

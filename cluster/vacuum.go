@@ -96,12 +96,22 @@ func (n *Node) rewriteInPlace(ctx context.Context, name string) error {
 			return all
 		})
 	}
-	if errors.Is(err, ErrUnavailable) { // from Vacuum, that would mean that only Purge has failed
-		return sqlstate.Errorf(sqlstate.Of(err), "%v", err)
+	if errors.Is(err, ErrUnavailable) {
+		return rewriteError{err}
 	} else if err != nil {
 		return err
 	}
 	return tx.Commit(ctx)
+}
+
+// rewriteError is all that its cause is, apart from ErrUnavailable. From Vacuum, that would mean
+// that only Purge has failed.
+type rewriteError struct{ cause error }
+
+func (e rewriteError) Error() string    { return e.cause.Error() }
+func (e rewriteError) SQLState() string { return sqlstate.Of(e.cause) }
+func (e rewriteError) Is(target error) bool {
+	return target != ErrUnavailable && errors.Is(e.cause, target)
 }
 
 // makePlain replaces a table by a copy.
