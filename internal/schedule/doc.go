@@ -1,0 +1,35 @@
+// Package schedule shares the threads and the memory of an engine among its statements.
+//
+// A statement, a compaction or a repair is a [Job]. Each goroutine that computes for it has a
+// [Worker] as its context. A job that runs alone is neither timed nor limited.
+//
+//	ctx, job := scheduler.Begin(ctx, schedule.Ticket{User: id}, 0)
+//	defer job.End()
+//	err := schedule.Work(ctx, func(ctx context.Context) error {
+//		for ctx.Err() == nil { … } // waits there for its turn
+//	})
+//
+// # Threads
+//
+// There is one turn for each thread, and it lasts for a time slice. The next turn goes to the user
+// who has had the least CPU time of late. Among that user's jobs, priority falls with CPU time, as
+// in a multilevel feedback queue (compare Wagner, Kohn and Neumann, "Self-Tuning Query Scheduling
+// for Analytical Workloads", 2021). A fifth of the time goes round robin, so nothing starves.
+//
+// A worker gives up its turn when it asks its context for Done, as each wait for a client, a node
+// or a lock does. Other waits cannot be seen: a page fault, a mutex, a function of the user's
+// program. So a turn that is not renewed in time is revoked.
+//
+// # Memory
+//
+// One job at a time owns the budget, and may use what it would use alone. All others together get
+// less than a third, of which a part is only for small jobs. A job that needs more waits until it
+// is the oldest that waits and the owner is done. The quota of a user is shared in the same way.
+// This package only decides who waits; package exec enforces the limits.
+//
+// Ownership ends with the plan, which in a cluster is a stage. A job that keeps much memory between
+// stages holds up only younger jobs, and all nodes have the same order, that of the [Ticket].
+//
+// Nobody waits for a job that has stalled, which means that it hardly computes. That covers an
+// open cursor, a lock, and any cycle of waits that passes through the user's program.
+package schedule

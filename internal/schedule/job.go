@@ -1,0 +1,147 @@
+package schedule
+
+import (
+	"cmp"
+	"context"
+	"sync/atomic"
+	"time"
+)
+
+// Job is the work of a statement on one node, or work in the background. A nil Job never waits.
+type Job struct {
+	scheduler *Scheduler
+	user      *user
+	ticket    Ticket
+	used      atomic.Int64 // bytes of memory
+	allowed   atomic.Int64 // used may grow to this without asking
+
+	parts   int // the calls of Begin that have no End yet
+	cpu     time.Duration
+	turns   int       // the workers that have a turn
+	workers []*Worker // those that wait for one
+
+	plans      int           // the calls of BeginPlan that have no EndPlan yet
+	reserved   int64         // bytes that were granted
+	reservedAt time.Duration // cpu at that time
+	request    *request      // nil unless the job waits for a grant
+	blocked    int           // the goroutines in AwaitRelease
+	stalled    bool
+	checked    bool          // the monitor has seen the job at the start of its period
+	activity   time.Duration // activeTime then
+	wanted     chan struct{} // see Wanted; may be nil
+	isWanted   bool
+
+	reason Reason
+	since  time.Duration // when waits was brought up to date
+	waits  Waits
+	remote Waits // see AddWaits
+}
+
+type jobKey struct{}
+
+// JobOf returns the job of ctx, or nil.
+func JobOf(ctx context.Context) *Job {
+	j, _ := ctx.Value(jobKey{}).(*Job)
+	return j
+}
+
+// compareTicket is negative if j is older than the job of t.
+func compareTicket(j *Job, t Ticket) int {
+	return cmp.Or(cmp.Compare(j.ticket.Order, t.Order), cmp.Compare(j.ticket.User, t.User))
+}
+
+func (j *Job) isOlder(other *Job) bool { return compareTicket(j, other.ticket) < 0 }
+
+// Ticket returns the ticket with which other nodes work for j.
+func (j *Job) Ticket() Ticket {
+	if j == nil {
+		return Ticket{}
+	}
+	j.scheduler.mu.Lock()
+	defer j.scheduler.mu.Unlock()
+	return Ticket{User: j.ticket.User, Order: j.ticket.Order, CPU: j.cpu}
+}
+
+// End ends a part of the job. After the last one, its memory no longer counts.
+func (j *Job) End() {
+	if j == nil {
+		return
+	}
+	s := j.scheduler
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	j.parts--
+	if j.parts == 0 {
+		j.endRequest()
+		j.user.quota.remove(j)
+		s.memory.remove(j)
+	}
+	if len(s.memory.jobs) == 0 {
+		s.shared.Store(false)
+	}
+	if j.parts == 0 || j.plans == 0 {
+		j.releaseMemory()
+	}
+}
+
+// Reason is what a job waits for, in the words that users see. It is "" if the job does not wait.
+type Reason string
+
+// The reasons. A job waits for a thread if none of its workers has a turn.
+const (
+	ForThread Reason = "thread"
+	ForMemory Reason = "memory"
+)
+
+// Waits is how long a job has waited for each reason.
+type Waits struct{ Thread, Memory time.Duration }
+
+func (w *Waits) add(reason Reason, d time.Duration) {
+	switch reason {
+	case ForThread:
+		w.Thread += d
+	case ForMemory:
+		w.Memory += d
+	}
+}
+
+// Since returns what was added to earlier.
+func (w Waits) Since(earlier Waits) Waits {
+	return Waits{w.Thread - earlier.Thread, w.Memory - earlier.Memory}
+}
+
+// AddWaits counts what j has waited on other nodes.
+func (j *Job) AddWaits(w Waits) {
+	if j == nil || w == (Waits{}) {
+		return
+	}
+	j.scheduler.mu.Lock()
+	defer j.scheduler.mu.Unlock()
+	j.remote = Waits{j.remote.Thread + w.Thread, j.remote.Memory + w.Memory}
+}
+
+// Waits returns what j waits for on this node now, and how long it has waited so far.
+func (j *Job) Waits() (Reason, Waits) {
+	if j == nil {
+		return "", Waits{}
+	}
+	j.scheduler.mu.Lock()
+	defer j.scheduler.mu.Unlock()
+	j.updateWaits(j.scheduler.now())
+	return j.reason, Waits{j.waits.Thread + j.remote.Thread, j.waits.Memory + j.remote.Memory}
+}
+
+// updateWaits must follow each change of what j waits for.
+func (j *Job) updateWaits(now time.Duration) {
+	j.waits.add(j.reason, now-j.since)
+	j.scheduler.waited.add(j.reason, now-j.since)
+	j.since = now
+	switch {
+	case j.request != nil || j.blocked > 0:
+		j.reason = ForMemory
+	case j.turns == 0 && len(j.workers) > 0:
+		j.reason = ForThread
+	default:
+		j.reason = ""
+	}
+}

@@ -1,0 +1,174 @@
+package schedule
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// runPlan takes some bytes, calls f, and releases them.
+func runPlan(ctx context.Context, j *Job, bytes int64, f func()) error {
+	defer j.EndPlan()
+	if err := j.BeginPlan(ctx, func() int64 { return 0 }); err != nil {
+		return err
+	}
+	if err := j.Reserve(ctx, bytes); err != nil {
+		return err
+	}
+	j.Use(bytes)
+	defer j.Use(-bytes)
+	f()
+	return nil
+}
+
+// startPlan starts a job that computes with some bytes. The channel is closed when it has got them.
+func (m *machine) startPlan(ctx context.Context, user, bytes int64, cpu time.Duration) chan struct{} {
+	began := make(chan struct{})
+	m.start(ctx, user, func(ctx context.Context, j *Job) {
+		_ = runPlan(ctx, j, bytes, func() {
+			close(began)
+			m.compute(ctx, cpu)
+		})
+	})
+	synctest.Wait()
+	return began
+}
+
+func waitTime(began chan struct{}) time.Duration {
+	start := time.Now()
+	<-began
+	return time.Since(start)
+}
+
+func TestLargeJobsRunOneAfterTheOtherAndSmallOnesPass(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		var large []chan struct{}
+		for range 4 {
+			large = append(large, m.startPlan(ctx, 1, 1000, time.Second))
+		}
+		if s := m.Stats(); s.ForMemory != 3 || s.Memory != 1000 {
+			t.Errorf("%+v", s)
+		}
+		for _, bytes := range []int64{200, 20} {
+			if waited := waitTime(m.startPlan(ctx, 1, bytes, 10*time.Millisecond)); waited > 0 {
+				t.Errorf("%d bytes wait for %v", bytes, waited)
+			}
+		}
+		for i, began := range large[1:] {
+			if waited := waitTime(began); waited < time.Second || waited > 1100*time.Millisecond {
+				t.Errorf("job %d begins %v after the one before", i+1, waited)
+			}
+		}
+	})
+}
+
+func TestAUserDoesNotWaitForAllLargeJobsOfAnother(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		for range 50 {
+			m.startPlan(ctx, 1, 1000, time.Second)
+		}
+		if waited := waitTime(m.startPlan(ctx, 2, 1000, time.Second)); waited > 2100*time.Millisecond {
+			t.Errorf("the other user waits for %v", waited)
+		}
+	})
+}
+
+func TestNobodyWaitsForAJobThatHasStalled(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		m.start(ctx, 1, func(ctx context.Context, j *Job) {
+			_ = runPlan(ctx, j, 1000, func() {
+				<-j.Wanted()
+				<-ctx.Done()
+			})
+		})
+		synctest.Wait()
+		if waited := waitTime(m.startPlan(ctx, 1, 500, time.Millisecond)); waited > 2*stallPeriod {
+			t.Errorf("the wait takes %v", waited)
+		}
+	})
+}
+
+func TestTheEndOfAContextEndsTheWaitForMemory(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		m.startPlan(ctx, 1, 1000, time.Hour)
+		ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
+		defer cancel()
+		ctx, job := m.Begin(ctx, Ticket{User: 1}, 0)
+		defer job.End()
+		err := runPlan(ctx, job, 1000, func() { t.Error("the job has got its memory") })
+		reason, waits := job.Waits()
+		if !errors.Is(err, context.DeadlineExceeded) || reason != "" || waits.Memory != 3*time.Second {
+			t.Errorf("%v, %q, %+v", err, reason, waits)
+		}
+	})
+}
+
+func TestTheJobsOfAUserShareTheQuota(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		began := make([]chan struct{}, 2)
+		for i := range began {
+			began[i] = make(chan struct{})
+			ctx, job := m.Begin(ctx, Ticket{User: 1}, 200)
+			m.running.Go(func() {
+				defer job.End()
+				_ = runPlan(ctx, job, 120, func() {
+					close(began[i])
+					m.compute(ctx, time.Second)
+				})
+			})
+			synctest.Wait()
+		}
+		if waited := waitTime(m.startPlan(ctx, 2, 120, time.Millisecond)); waited > 0 {
+			t.Errorf("another user waits for %v", waited)
+		}
+		if waited := waitTime(began[1]); waited < time.Second {
+			t.Errorf("the second job waits only for %v", waited)
+		}
+	})
+}
+
+// Each job has two stages, and keeps its memory on all nodes until the second has ended everywhere.
+// The requests reach the nodes in any order.
+func TestJobsOnSeveralNodesEndInAnyCase(t *testing.T) {
+	for seed := range uint64(30) {
+		simulate(t, 2, func(ctx context.Context, first *machine) {
+			r := rand.New(rand.NewPCG(seed, 0))
+			nodes := []*machine{first, {Scheduler: New(2, 1600)}, {Scheduler: New(2, 1600)}}
+			ctx, cancel := context.WithTimeout(ctx, time.Minute)
+			defer cancel()
+			var jobs sync.WaitGroup
+			for i := range 12 {
+				ticket := Ticket{User: r.Int64N(2), Order: int64(i + 1)}
+				sizes, delays := r.Perm(700)[:2*len(nodes)], r.Perm(20)[:len(nodes)]
+				jobs.Go(func() { runStages(ctx, nodes, ticket, sizes, delays) })
+			}
+			jobs.Wait()
+			if ctx.Err() != nil || slices.ContainsFunc(nodes, func(m *machine) bool { return m.Stats().Memory != 0 }) {
+				t.Errorf("seed %d: %v", seed, ctx.Err())
+			}
+		})
+	}
+}
+
+func runStages(ctx context.Context, nodes []*machine, ticket Ticket, sizes, delays []int) {
+	for stage := range 2 {
+		var parts sync.WaitGroup
+		for i, m := range nodes {
+			ctx, job := m.Begin(ctx, ticket, 0)
+			defer job.End()
+			bytes := int64(sizes[stage*len(nodes)+i])
+			defer job.Use(-bytes / 2)
+			parts.Go(func() {
+				time.Sleep(time.Duration(delays[i]) * time.Millisecond)
+				_ = runPlan(ctx, job, bytes, func() { m.compute(ctx, 5*time.Millisecond) })
+				job.Use(bytes / 2) // the output
+			})
+		}
+		parts.Wait()
+	}
+}
