@@ -398,6 +398,8 @@ func (t *compactor) run(ctx context.Context, n *Node) {
 		t.queue = t.queue[1:]
 		t.mu.Unlock()
 		err := task.Run(func() (err error) {
+			ctx, job := n.beginJob(ctx)
+			defer job.End()
 			if t == &n.sorter {
 				merged, err = n.sortNext(ctx, of)
 				return err

@@ -14,6 +14,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.CommitLock:    10,
 	feature.SegmentQuorum: 10,
 	feature.Spellings:     10,
+	feature.Tickets:       10,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

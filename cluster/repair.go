@@ -344,11 +344,13 @@ func (r *repairer) copy(t *Table, chunks []int) (err error) {
 			err = storage.WithCleanup(err, s.Abort())
 		}
 	}()
-	g, ctx := task.WithContext(r.ctx)
+	ctx, job := n.beginJob(r.ctx)
+	defer job.End()
+	g, ctx := task.WithContext(ctx)
 	g.SetLimit(copyConcurrency)
 	lost := make([]error, len(chunks))
 	for k, i := range chunks {
-		g.Go(func() error {
+		g.Work(ctx, func(ctx context.Context) error {
 			err := r.chunk(ctx, m, i, s)
 			if errors.Is(err, ErrNoValue) && ctx.Err() == nil {
 				lost[k], err = err, nil // the others should get their replicas anyway
@@ -397,6 +399,9 @@ func (r *repairer) chunk(ctx context.Context, m *storage.Manifest, i int, s stor
 		if err != nil {
 			return err
 		}
+	}
+	if err := ctx.Err(); err != nil { // waits for a turn
+		return err
 	}
 	if err := s.WriteFrames(m.Chunks[i], sizes, all); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
@@ -81,6 +82,10 @@ func (c *copier) close() {
 
 // add copies a range of the chunks of t.
 func (c *copier) add(ctx context.Context, t *Table, chunks chunkRange) error {
+	return schedule.Work(ctx, func(ctx context.Context) error { return c.copyChunks(ctx, t, chunks) })
+}
+
+func (c *copier) copyChunks(ctx context.Context, t *Table, chunks chunkRange) error {
 	from, arrays := t.newCursor(), make([]*column.Array, len(c.fields))
 	from.ownCodes = true
 	for chunk := chunks.lo; chunk < chunks.hi; chunk++ {
@@ -91,6 +96,9 @@ func (c *copier) add(ctx context.Context, t *Table, chunks chunkRange) error {
 			}
 		}
 		for lo, n := 0, t.ChunkRows(chunk); lo < n; {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
 			hi := min(n, lo+copyRows, lo+column.ChunkRows-c.builders[0].Len())
 			for _, a := range arrays {
 				hi = endOfText(a, lo, hi, min(c.limit, column.ChunkText))

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
@@ -167,7 +168,11 @@ func (w *Writer) add(ctx context.Context, seq int, arrays []*column.Array) error
 		return err
 	}
 	defer w.cancelWith(ctx)()
-	storage.SetTeam(w.sink, task.TeamOf(ctx))
+	team := task.TeamOf(ctx)
+	storage.SetTeam(w.sink, team)
+	if team != nil { // that takes turns of its own
+		schedule.Pause(ctx)
+	}
 	return w.sink.Write(seq, arrays)
 }
 

@@ -174,9 +174,10 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 		return nil, err
 	}
 	core.Watcher = o.watcher()
-	core.Runner.Handle(kindFold, func(ctx context.Context, request []byte, out func([]byte) error) error {
+	fold := func(ctx context.Context, request []byte, out func([]byte) error) error {
 		return foldRequested(ctx, core, request, out)
-	})
+	}
+	core.Runner.Handle(kindFold, core.Runner.AsJob(fold))
 	return &Engine{core: core}, nil
 }
 
@@ -240,6 +241,19 @@ func (e *Engine) Tables(ctx context.Context) ([]TableInfo, error) {
 // MemoryUsed returns the bytes that statements and tables in memory use now, including cached
 // files, and their limit.
 func (e *Engine) MemoryUsed() (used, limit int64) { return e.core.Memory.Used(), e.core.Memory.Limit() }
+
+// Waits says how the statements of an engine wait for each other. Compaction and repair count as
+// statements.
+type Waits struct {
+	ForMemory, ForThread   int           // the statements that wait now
+	MemoryTime, ThreadTime time.Duration // the sums of all waits since Open
+}
+
+// Waits returns the current figures.
+func (e *Engine) Waits() Waits {
+	s := e.core.Runner.Scheduler.Stats()
+	return Waits{s.ForMemory, s.ForThread, s.Waited.Memory, s.Waited.Thread}
+}
 
 // Expired returns how many rows retention has deleted since Open, how many versions of tables have
 // expired, and how often either has failed. In a cluster this is the work of the leader.

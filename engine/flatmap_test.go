@@ -115,7 +115,7 @@ func TestFlatMapsGiveTheSameOnAnyNumberOfNodes(t *testing.T) {
 	if got := rowsOf(t, repeated(nodes[1]).Filter(Col("row").Lt(0))); got != "" {
 		t.Errorf("no rows give\n%s", Head(got))
 	}
-	forge(nodes[1:], "fragment", "test repeat", "test repeal")
+	forge(nodes[1:], "marked fragment", "test repeat", "test repeal")
 	rest, err := repeated(nodes[0]).Collect(t.Context())
 	if err == nil {
 		for rest.Next() {

@@ -155,7 +155,7 @@ func (rd *reader) inferAll(ctx context.Context) error {
 	g, gctx := task.WithContext(ctx)
 	for i := range surveys {
 		surveys[i] = newSurvey(rd.sample, &rd.o)
-		g.Go(func() error { return rd.survey(gctx, source, surveys[i]) })
+		g.Work(gctx, func(ctx context.Context) error { return rd.survey(ctx, source, surveys[i]) })
 	}
 	err := g.Wait()
 	if errors.Is(err, errOpenRow) {

@@ -36,7 +36,7 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 		})
 	}
 	for range workers {
-		g.Go(func() error { return newWorker(rd).run(gctx, source) })
+		g.Work(gctx, func(ctx context.Context) error { return newWorker(rd).run(ctx, source) })
 	}
 	err = g.Wait()
 	return before, err

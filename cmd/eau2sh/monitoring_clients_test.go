@@ -33,6 +33,7 @@ func TestMetricsCountBackupsAndFailedLogins(t *testing.T) {
 	write(t, filepath.Join(p.dir, "password"), "p\n")
 	p.run("--connect", s.addr, "--user", "ann", "--password-file", "password", "-e", "BACKUP TO 'c'") // she may not report
 	want("backups_total 0", "backups_failed_total 1", never, "retention_failures_total 0")
+	want(`statements_waiting{reason="memory"} 0`, `wait_seconds_total{reason="memory"} 0`)
 	p.run("--connect", s.addr, "--token-file", "token", "-e", "BACKUP INTO 'a'; BACKUP TO 'b'; VERIFY BACKUP 'a'")
 	want("backups_total 2", "backups_failed_total 1", "logins_failed_total 0")
 	if strings.Contains(get(t, s.web+"/metrics"), never) {

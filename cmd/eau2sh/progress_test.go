@@ -29,6 +29,7 @@ func TestProgressLine(t *testing.T) {
 		{read, 30, "SELECT  10.0 M rows read  3s"},
 		{engine.Progress{Statement: "BACKUP", Rows: 6e6, TotalRows: 1e7, Elapsed: 3 * time.Second}, 100, "BACKUP   60%  [############........]  2s to go  6.00 M rows  2.00 M rows/s  3s"},
 		{ending, 62, "LOAD   90%  [##################..]  1s to go  900 MB  429 MB/s"},
+		{engine.Progress{Statement: "INSERT", Rows: 5, Waiting: "memory", Elapsed: time.Second}, 40, "INSERT  waiting for memory  1s"},
 		{stream, 100, "LOAD  10 rows  999 B  1.43 kB/s  700ms"},
 		{engine.Progress{Statement: "SELECT", Elapsed: 90 * time.Second}, 100, "SELECT  1m30s"},
 		{engine.Progress{Statement: "LOAD", Bytes: 20, Total: 10, Elapsed: time.Second}, 30, "LOAD  100%  20 B  20 B/s  1s"},

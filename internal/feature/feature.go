@@ -10,6 +10,7 @@ const (
 	CommitLock                   // a commit carries over the appends that were logged beside its transaction
 	SegmentQuorum                // a node tells of the new segments of all tables
 	Spellings                    // a node reads a part of a file as the coordinator has decided for the whole
+	Tickets                      // a node schedules a fragment as a part of its statement
 
 	Count // the number of features
 )

@@ -7,7 +7,8 @@ import (
 
 // ForEach calls f for the numbers below n, until a call fails or ctx ends. Each of up to workers
 // goroutines takes the next number when it is free, and tells f which worker it is. A single worker
-// runs in the caller's goroutine, since a new one would take longer than a small job.
+// runs in the caller's goroutine, since a new one would take longer than a small job. Several each
+// take turns of the scheduler.
 func ForEach(ctx context.Context, workers, n int, f func(ctx context.Context, worker, i int) error) error {
 	var next atomic.Int64
 	work := func(ctx context.Context, worker int) error {
@@ -26,7 +27,7 @@ func ForEach(ctx context.Context, workers, n int, f func(ctx context.Context, wo
 	}
 	g, ctx := WithContext(ctx)
 	for worker := range min(workers, n) {
-		g.Go(func() error { return work(ctx, worker) })
+		g.Work(ctx, func(ctx context.Context) error { return work(ctx, worker) })
 	}
 	return g.Wait()
 }

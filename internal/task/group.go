@@ -3,6 +3,8 @@ package task
 import (
 	"context"
 	"sync"
+
+	"github.com/eau2db/eau2/internal/schedule"
 )
 
 // Group is a set of goroutines that work on one task. Its zero value has no limit and cancels
@@ -31,6 +33,12 @@ func (g *Group) Go(f func() error) {
 		g.room <- struct{}{}
 	}
 	Go(&g.wg, f, g.ended)
+}
+
+// Work is Go for a goroutine that computes. It takes turns of the scheduler when f calls the method
+// Err of its context.
+func (g *Group) Work(ctx context.Context, f func(context.Context) error) {
+	g.Go(func() error { return schedule.Work(ctx, f) })
 }
 
 func (g *Group) ended(err error) {

@@ -6,11 +6,13 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/schedule"
 )
 
 func TestNestedLoopsStayWithinTheirTeam(t *testing.T) {
 	for _, threads := range []int{1, 3} {
-		team := NewTeam(threads)
+		team := NewTeam(t.Context(), threads)
 		var busy, sum atomic.Int64
 		inner := func(i int) error {
 			defer busy.Add(-1)
@@ -21,7 +23,9 @@ func TestNestedLoopsStayWithinTheirTeam(t *testing.T) {
 			sum.Add(int64(i))
 			return nil
 		}
-		outer := func() error { return team.Each(5, func(int) error { return team.Each(10, inner) }) }
+		outer := func(w *schedule.Worker) error {
+			return team.Each(w, 5, func(int) error { return team.Nested(10, inner) })
+		}
 		var g Group
 		for range 4 {
 			g.Go(func() error { return team.Do(outer) })
@@ -33,12 +37,12 @@ func TestNestedLoopsStayWithinTheirTeam(t *testing.T) {
 }
 
 func TestIdleThreadsJoinALoopAndSurviveItsPanic(t *testing.T) {
-	team := NewTeam(3)
+	team := NewTeam(t.Context(), 3)
 	for range 2 {
 		var all sync.WaitGroup
 		all.Add(3)
-		err := team.Do(func() error {
-			return team.Each(3, func(int) error {
+		err := team.Do(func(w *schedule.Worker) error {
+			return team.Each(w, 3, func(int) error {
 				all.Done()
 				all.Wait()
 				panic("in each")

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -128,7 +129,7 @@ func (s *directorySink) packer(col int) *column.Packer {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for len(s.packers) <= col {
-		s.packers = append(s.packers, &column.Packer{Each: s.team.Each})
+		s.packers = append(s.packers, &column.Packer{Each: s.team.Nested})
 	}
 	return s.packers[col]
 }
@@ -202,7 +203,7 @@ func (s *directorySink) writePacked(
 	if size < minSharedBytes {
 		sharers = nil
 	}
-	if err := s.team.Do(func() error { return sharers.Each(columns, add) }); err != nil {
+	if err := s.team.Do(func(w *schedule.Worker) error { return sharers.Each(w, columns, add) }); err != nil {
 		return 0, err
 	}
 	return len(*all), s.store(entries, *all)
@@ -327,8 +328,8 @@ func PackDicts(m *Manifest, dicts []*column.Dict, team *task.Team) ([][]byte, er
 	frames := make([][]byte, len(dicts))
 	for col, d := range dicts {
 		if d != nil {
-			pack := func() (err error) {
-				if frames[col], err = (&column.Packer{Each: team.Each}).AppendDict(nil, d); err != nil {
+			pack := func(*schedule.Worker) (err error) {
+				if frames[col], err = (&column.Packer{Each: team.Nested}).AppendDict(nil, d); err != nil {
 					return fmt.Errorf("dictionary of column %s: %w", m.Fields[col].Name, err)
 				}
 				return nil

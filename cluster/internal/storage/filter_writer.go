@@ -61,7 +61,7 @@ var hashBuffers = sync.Pool{New: func() any { return new([]uint64) }}
 func (s *directorySink) writeFilters(chunk, columns, size int, array func(col int) *column.Array) error {
 	var entries []packEntry
 	var frames []byte
-	_ = s.team.Do(func() error {
+	s.team.Run(func() {
 		all := s.filters.choose(chunk, columns, array)
 		shareBytes(all, size/filterShare)
 		for _, ids := range all {
@@ -75,7 +75,6 @@ func (s *directorySink) writeFilters(chunk, columns, size int, array func(col in
 			}
 			hashBuffers.Put(ids.hashes)
 		}
-		return nil
 	})
 	return s.storeFilters(entries, frames)
 }

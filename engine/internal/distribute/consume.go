@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -105,6 +106,13 @@ func (q *query) consume(s *stageRun) error {
 	}
 	q.consumer = nil
 	return errRestart
+}
+
+// JoinShare is JoinJob for the statement of a share.
+func (r *Runner) JoinShare(ctx context.Context, request []byte) (_ context.Context, end func()) {
+	q, in := new(stageRequest), codec.Reader{B: request}
+	_ = cluster.Decode(in.Bytes(), q) // ReadShare reports the error
+	return r.JoinJob(ctx, q.Quota)
 }
 
 // ReadShare calls push for the rows of a share in order. They must have the types of fields. The

@@ -9,12 +9,15 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/feature"
+	"github.com/eau2db/eau2/internal/schedule"
 )
 
 // A request with fragment.Marks asks for the losses of its fragment. They follow the last block of
 // rows, so they count only if the rows do.
 
-// kindMarkedFragment is kindFragment preceded by a fragmentHeader.
+// kindMarkedFragment is kindFragment preceded by a fragmentHeader. It is the usual request, because
+// the header has the ticket of the statement.
 const kindMarkedFragment = "marked fragment"
 
 type fragmentHeader struct {
@@ -31,6 +34,8 @@ func (r *Runner) markedFragmentRequested(ctx context.Context, request []byte, ou
 	if err := cluster.Decode(in.Bytes(), header); err != nil {
 		return err
 	}
+	ctx, end := r.JoinJob(ctx, header.Quota)
+	defer end()
 	ctx, marks := r.within(ctx, header.Quota), &header.Marks
 	if header.NoLosses {
 		marks = nil
@@ -40,7 +45,11 @@ func (r *Runner) markedFragmentRequested(ctx context.Context, request []byte, ou
 
 // fetchFragment lets a node run a fragment. request is that of kindFragment.
 func (r *Runner) fetchFragment(ctx context.Context, node cluster.Member, request []byte, marks *fragment.Marks, out func([]byte) error) error {
-	if quota := exec.MemoryOf(ctx, nil).Quota(); marks != nil || quota != (exec.Quota{}) {
+	quota := exec.MemoryOf(ctx, nil).Quota()
+	if cluster.AnyLacks([]cluster.Member{node}, feature.Tickets) {
+		quota.Ticket = schedule.Ticket{}
+	}
+	if marks != nil || quota != (exec.Quota{}) {
 		header := fragmentHeader{*cmp.Or(marks, &fragment.Marks{}), quota, marks == nil}
 		marked := append(codec.AppendText(nil, string(cluster.Encode(header))), request...)
 		return r.Node.Fetch(ctx, node, kindMarkedFragment, marked, out)

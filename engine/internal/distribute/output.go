@@ -47,13 +47,12 @@ func (r *Runner) newOutput(o exec.Options, parts int) *output {
 
 // add adds a block to a partition, and keeps it.
 func (o *output) add(part int, data []byte) (*block, error) {
-	b, room := &block{data: data, size: len(data)}, int64(0)
-	if o.space != nil { // outputs cannot give memory back, so they leave a third to the operators
-		room = o.held.Load() / 2
-	}
+	b := &block{data: data, size: len(data)}
 	var refusal error = &exec.ErrMemory{What: outputRows}
-	if !o.toDisk || o.space == nil {
-		refusal = o.memory.GrowLeaving(int64(b.size), room, outputRows)
+	if o.space == nil {
+		refusal = o.memory.Grow(int64(b.size), outputRows)
+	} else if !o.toDisk { // outputs cannot give memory back, so they leave a third to the operators
+		refusal = o.memory.GrowLeaving(int64(b.size), o.held.Load()/2, outputRows)
 	}
 	if refusal == nil {
 		o.held.Add(int64(b.size))

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -22,7 +23,10 @@ type Runner struct {
 	Memory  *exec.Memory
 	Space   *spool.Space // nil if nothing goes to disk
 	Threads int          // 0 means one per core
-	// Begin starts a statement. end must be called before the engine closes.
+	// Scheduler shares Threads and Memory. It may be nil.
+	Scheduler *schedule.Scheduler
+	// Begin starts a statement without a job: see JoinJob. end must be called before the engine
+	// closes.
 	Begin func(context.Context) (_ context.Context, end func(), err error)
 	// File returns the File with an ID as this node has opened it, or nil.
 	File func(id string) OpenFile
@@ -44,7 +48,8 @@ var ErrClosed = errors.New("the engine is closed")
 // Handler answers requests of other nodes.
 type Handler = func(ctx context.Context, request []byte, out func([]byte) error) error
 
-// Handle calls f for requests of a kind. Each request is a statement of its own.
+// Handle calls f for requests of a kind. Each request is a statement of its own. If f computes, it
+// calls JoinJob, or comes from AsJob.
 func (r *Runner) Handle(kind string, f Handler) {
 	r.Node.Handle(kind, func(ctx context.Context, request []byte, out func([]byte) error) error {
 		ctx, end, err := r.Begin(ctx)
@@ -58,14 +63,23 @@ func (r *Runner) Handle(kind string, f Handler) {
 	})
 }
 
+// AsJob returns f for requests without a ticket, each of which is a job of its own.
+func (r *Runner) AsJob(f Handler) Handler {
+	return func(ctx context.Context, request []byte, out func([]byte) error) error {
+		ctx, end := r.JoinJob(ctx, exec.Quota{})
+		defer end()
+		return f(ctx, request, out)
+	}
+}
+
 // Serve begins to answer the requests of other runners.
 func (r *Runner) Serve() {
-	r.Handle(kindFragment, r.fragmentRequested)
+	r.Handle(kindFragment, r.AsJob(r.fragmentRequested))
 	r.Handle(kindMarkedFragment, r.markedFragmentRequested)
 	r.Handle(kindStage, r.stageRequested)
 	r.Handle(kindPull, r.pullRequested)
 	r.Handle(kindHandOver, r.handOverRequested)
-	r.Handle(kindSample, r.sampleRequested)
+	r.Handle(kindSample, r.AsJob(r.sampleRequested))
 }
 
 // Options returns the options with which exec runs one plan, as its coordinator.
@@ -85,12 +99,20 @@ func (r *Runner) ThreadsFor(ctx context.Context) int {
 	return exec.MemoryOf(ctx, nil).Caps().LimitThreads(r.Threads)
 }
 
+// JoinJob makes the work of ctx a part of the job that q.Ticket names. Without a ticket, it is a
+// new job. The caller must call end after it has released its memory.
+func (r *Runner) JoinJob(ctx context.Context, q exec.Quota) (_ context.Context, end func()) {
+	q.Ticket.User = cmp.Or(q.Ticket.User, q.User)
+	ctx, job := r.Scheduler.Begin(ctx, q.Ticket, q.Bytes)
+	return exec.WithMemory(ctx, exec.MemoryOf(ctx, r.Memory).For(ctx)), job.End
+}
+
 // within returns the context for a request of a user with a quota.
 func (r *Runner) within(ctx context.Context, q exec.Quota) context.Context {
-	if q == (exec.Quota{}) {
+	if q.Bytes == 0 && q.Caps == (exec.Caps{}) {
 		return ctx
 	}
-	return exec.WithMemory(ctx, r.Memory.Of(q).Capped(q.Caps))
+	return exec.WithMemory(ctx, r.Memory.Of(q).Capped(q.Caps).For(ctx))
 }
 
 // partOptions returns the options with which exec runs a fragment over some chunks of its one scan.

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -70,7 +71,21 @@ func (q *query) runParts(ctx context.Context, s *stageRun) (err error) {
 		return err
 	}
 	q.runner.speeds.record(c.timings(), q.slow)
+	schedule.JobOf(ctx).AddWaits(c.remoteWaits())
 	return nil
+}
+
+// remoteWaits returns how much longer than the coordinator another node has waited.
+func (c *scheduler) remoteWaits() schedule.Waits {
+	var longest, own schedule.Waits
+	for _, p := range c.stage.runs {
+		waits := p.reply.Queued
+		longest = schedule.Waits{Thread: max(longest.Thread, waits.Thread), Memory: max(longest.Memory, waits.Memory)}
+		if p.node == c.self {
+			own = waits
+		}
+	}
+	return longest.Since(own)
 }
 
 // start starts a part, on this node or another.
@@ -205,7 +220,8 @@ func (c *scheduler) timings() (all []timing) {
 		for scan, chunks := range c.stage.Chunks {
 			rows += c.tables[idOf(scan)].rowsOf(chunks[p.node])
 		}
-		all = append(all, timing{c.nodes[p.node].ID, rows, rows - p.yielded, p.took - max(p.reply.Waited, 0)})
+		idle := max(p.reply.Waited, 0) + max(p.reply.Queued.Thread+p.reply.Queued.Memory, 0)
+		all = append(all, timing{c.nodes[p.node].ID, rows, rows - p.yielded, max(p.took-idle, 0)})
 	}
 	return all
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/machine"
+	"github.com/eau2db/eau2/internal/schedule"
 )
 
 // kindStage is the request to run a node's part of a stage. It holds a stageRequest, the encoded
@@ -54,6 +55,8 @@ type stageReply struct {
 	Held   bool          `json:",omitempty"` // no blocks follow
 	Losses []loss.Loss   `json:",omitempty"`
 	Waited time.Duration `json:",omitempty"` // for the inputs, which may be the fault of other nodes
+
+	Queued schedule.Waits `json:",omitzero"` // how long it waited for other statements
 
 	// For EXPLAIN ANALYZE.
 	CPU       time.Duration   `json:",omitempty"` // the time of the whole process
@@ -117,6 +120,8 @@ func (r *Runner) stageRequested(ctx context.Context, request []byte, out func([]
 	if err != nil {
 		return err
 	}
+	ctx, end := r.JoinJob(ctx, q.Quota)
+	defer end()
 	rows, reply, err := r.produce(ctx, q, s, r.workerOptions(r.within(ctx, q.Quota)))
 	defer rows.close()
 	if err != nil {
@@ -139,6 +144,8 @@ func (r *Runner) stageRequested(ctx context.Context, request []byte, out func([]
 // produce runs this node's part of a stage. The output must be closed, also after an error.
 func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage, o exec.Options) (rows *output, reply stageReply, err error) {
 	var began time.Duration
+	job := schedule.JobOf(ctx)
+	_, queued := job.Waits()
 	o.Node, o.Chunks, o.Stats = q.Node, map[*plan.Scan][]int{}, nil
 	if q.Analyze {
 		o.Stats, began = &exec.Stats{}, machine.CPUTime()
@@ -183,12 +190,14 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 	if q.consume != nil {
 		err = q.consume(counting, o)
 	} else {
+		o.KeepsResult = true
 		err = scatter(counting, s, o, dicts, rows)
 	}
 	if err != nil {
 		return rows, reply, err
 	}
-	reply.Rows = rows.rows
+	_, all := job.Waits()
+	reply.Rows, reply.Queued = rows.rows, all.Since(queued)
 	if losses != nil {
 		reply.Losses = losses.Take()
 	}

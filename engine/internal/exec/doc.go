@@ -63,6 +63,11 @@
 // first, and the results are sorted by these numbers. An aggregate with a group that is too large
 // hands DISTINCT, MODE and quantiles to operators that can spill (plan/spill.go).
 //
-// A query that has more than an eighth of the budget leaves the last eighth to others. Large
-// concurrent queries each stay within a share, and wait for it instead of failing.
+// # Several queries
+//
+// Package schedule decides which workers compute, and which queries wait for memory. So a worker
+// may wait whenever it checks its context, and in [Memory.Grow]. A query that has more than an
+// eighth of the budget leaves the last eighth to others, and what others have does not count
+// against it (memory_grow.go). A result whose reader holds up other queries goes to disk
+// (result_overflow.go).
 package exec

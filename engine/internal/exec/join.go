@@ -69,7 +69,7 @@ func (q *query) probe(n *plan.Join, j *join.Join, s sink, stays bool, memory *Me
 			return err
 		}
 		if c.stopped.Load() {
-			return s.finish(q.ctx)
+			return q.finish(s)
 		}
 		u.base = c.morsels.Load()
 	} else if plan.AnySideEffects(probe) {
@@ -83,12 +83,12 @@ func (q *query) probe(n *plan.Join, j *join.Join, s sink, stays bool, memory *Me
 		return err
 	}
 	if morsels == 0 && u.workers[0] != nil {
-		return s.finish(q.ctx)
+		return q.finish(s)
 	}
 	if err := q.run(n, unmatchedSource{j, morsels}, u); err != nil {
 		return err
 	}
-	return s.finish(q.ctx)
+	return q.finish(s)
 }
 
 // buildSink collects the build side of a join.

@@ -12,7 +12,8 @@ func (m *Memory) Capped(c Caps) *Memory {
 	if c == (Caps{}) {
 		return m
 	}
-	part := &Memory{limit: m.limit, parent: m, caps: c}
+	part := m.child()
+	part.caps = c
 	if c.Bytes > 0 {
 		part.limit = min(m.limit, c.Bytes)
 	}

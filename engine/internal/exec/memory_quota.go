@@ -1,12 +1,18 @@
 package exec
 
-import "sync"
+import (
+	"sync"
+
+	"github.com/eau2db/eau2/internal/schedule"
+)
 
 // Quota is the memory that the statements of a user may take on each node. The zero value is no
 // limit.
 type Quota struct {
 	User, Bytes int64
 	Caps        Caps `json:",omitzero"` // the further limits of one statement; older nodes ignore them
+
+	Ticket schedule.Ticket `json:",omitzero"` // the statement's place in the order of all
 }
 
 // userBudgets has the part of a node's budget for each Quota.User.
@@ -25,7 +31,8 @@ func (m *Memory) Of(q Quota) *Memory {
 	defer m.users.mu.Unlock()
 	part := m.users.all[q.User]
 	if part == nil || part.limit != q.Bytes {
-		part = &Memory{limit: q.Bytes, parent: m, user: q.User}
+		part = m.Part(q.Bytes)
+		part.user = q.User
 		m.users.all[q.User] = part
 	}
 	return part
@@ -33,11 +40,20 @@ func (m *Memory) Of(q Quota) *Memory {
 
 // Quota returns the one within which m lies, for the other nodes of a statement.
 func (m *Memory) Quota() Quota {
-	caps := m.Caps()
+	q := Quota{Caps: m.Caps()}
+	q.User, q.Bytes = m.User()
+	if m != nil {
+		q.Ticket = m.job.Ticket()
+	}
+	return q
+}
+
+// User returns the User and the Bytes of the Quota within which m lies.
+func (m *Memory) User() (user, bytes int64) {
 	for ; m != nil; m = m.parent {
 		if m.user != 0 {
-			return Quota{m.user, m.limit, caps}
+			return m.user, m.limit
 		}
 	}
-	return Quota{Caps: caps}
+	return 0, 0
 }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/schedule"
 )
 
 // ordered restores the order of the rows. It passes the morsels on one after the other, by Seq, to
@@ -16,6 +17,7 @@ import (
 // limit more.
 type ordered struct {
 	ctx           context.Context // cancellation wakes the waiting workers
+	job           *schedule.Job
 	down          sink
 	detach        func(*vector.Batch) *vector.Batch
 	window        uint64 // number of morsels that a worker may be ahead
@@ -52,7 +54,7 @@ func newOrdered(q *query, limit, offset int64, down sink) *ordered {
 		want = limit + offset
 	}
 	o := &ordered{
-		ctx: q.ctx, down: down, window: uint64(4 * q.threads), want: want, limit: limit, offset: offset,
+		ctx: q.ctx, job: q.job, down: down, window: uint64(4 * q.threads), want: want, limit: limit, offset: offset,
 		pending: map[uint64]held{}, most: q.opt.Memory.readAhead(heldBytes * int64(q.threads)), memory: q.opt.Memory,
 	}
 	o.turn.L, o.detach = &o.mu, (*vector.Batch).Detach
@@ -94,7 +96,7 @@ func (w *orderedWorker) push(b *vector.Batch) error {
 	d := w.o.detach(b)
 	n := d.Bytes()
 	w.batches, w.bytes = append(w.batches, d), w.bytes+n
-	refused := w.o.memory.Grow(n, "rows that wait")
+	refused := w.o.memory.TryGrow(n, "rows that wait")
 	if refused == nil {
 		w.taken += n
 	}
@@ -129,6 +131,7 @@ func (o *ordered) done(seq uint64, h held) error {
 		o.drain()
 	}
 	for o.err == nil && seq >= o.next+o.window {
+		o.job.Pause()
 		o.turn.Wait()
 	}
 	return o.err
@@ -170,6 +173,7 @@ func (o *ordered) passEarly(seq uint64, h held) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for o.err == nil && (o.busy || o.next != seq) {
+		o.job.Pause()
 		o.turn.Wait()
 	}
 	if o.err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -36,12 +37,13 @@ func (q *query) pipeline(src source, s sink) (err error) {
 	var all sync.WaitGroup
 	for w := range workers {
 		work := func() error {
+			own, lost := &workers[w].ctx, &workers[w].losses
+			own.Begin(ctx, q.job)
+			defer own.End()
 			sw, err := s.worker(w)
 			if err != nil {
 				return err
 			}
-			own, lost := &workers[w].ctx, &workers[w].losses
-			own.Context, own.before = ctx, q.before
 			if !counted {
 				lost = nil
 			}
@@ -64,16 +66,19 @@ func (q *query) pipeline(src source, s sink) (err error) {
 	if err := context.Cause(ctx); err != nil && !errors.Is(err, errStop) {
 		return cmp.Or(context.Cause(q.ctx), err)
 	}
-	if err := s.finish(&yielding{Context: q.ctx, before: q.before}); err != nil {
+	if err := q.finish(s); err != nil {
 		return cmp.Or(context.Cause(q.ctx), err)
 	}
 	return nil
 }
 
+// finish finishes s, which may take as long as its pipeline.
+func (q *query) finish(s sink) error { return q.job.Work(q.ctx, s.finish) }
+
 // pipelineWorker is the state of a worker. All of a pipeline take one allocation, because a
 // recursion runs two pipelines in each round.
 type pipelineWorker struct {
-	ctx    yielding
+	ctx    schedule.Worker
 	losses loss.Tally
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/schedule"
 )
 
 // query is a running plan.
@@ -22,7 +23,8 @@ type query struct {
 	opt        Options
 	number     uint64 // no other query of the process has it
 	threads    int
-	before     uint64          // see paced
+	job        *schedule.Job   // may be nil
+	hasBegun   bool            // job.BeginPlan was called
 	rows       int             // rows of a batch; fewer than vector.Size for a large plan
 	background *sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 
@@ -42,11 +44,10 @@ var queryCount atomic.Uint64
 
 // newQuery returns a query. The caller must end it.
 func newQuery(ctx context.Context, cancel context.CancelCauseFunc, o Options) *query {
-	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), before: begun.Load(), background: &sync.WaitGroup{}, losses: loss.From(ctx)}
-	q.number = queryCount.Add(1)
-	if q.opt.Memory = o.Memory.child(); q.opt.Memory != nil {
-		q.opt.Memory.query, q.opt.Memory.ended = true, ctx.Done()
-		q.disk = &spillState{memory: q.opt.Memory}
+	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), background: &sync.WaitGroup{}, losses: loss.From(ctx)}
+	q.number, q.job = queryCount.Add(1), schedule.JobOf(ctx)
+	if q.opt.Memory = o.Memory.For(ctx); q.opt.Memory != nil {
+		q.opt.Memory.query, q.disk = true, &spillState{}
 	}
 	return q
 }
@@ -72,6 +73,11 @@ func (q *query) start(n plan.Node, last func(plan.Node) sink) (err error) {
 	}
 	const rowBytes = 16 // memory for a value of a vector
 	bytes := int64(plan.Size(n)*q.threads) * rowBytes
+	q.hasBegun = true
+	err = q.job.BeginPlan(q.ctx, func() int64 { return bytes*vector.Size + plan.Memory(n, q.opt.KeepsResult) })
+	if err != nil {
+		return err
+	}
 	for q.rows = cmp.Or(q.opt.Trial.BatchRows, vector.Size); ; q.rows /= 2 {
 		share := bytes * int64(q.rows)
 		if m := q.opt.Memory; m != nil && share > m.limit/4 && q.rows > 1 {
@@ -81,7 +87,7 @@ func (q *query) start(n plan.Node, last func(plan.Node) sink) (err error) {
 		if err == nil {
 			return q.feed(n, last(n))
 		}
-		if q.rows == 1 {
+		if q.rows == 1 || q.ctx.Err() != nil {
 			return err
 		}
 	}
@@ -92,6 +98,9 @@ func (q *query) end() {
 	q.cancel(nil)
 	q.background.Wait()
 	q.opt.Memory.close()
+	if q.hasBegun {
+		q.job.EndPlan()
+	}
 }
 
 // feed runs n, pushes its rows into s, and finishes s.
@@ -208,7 +217,7 @@ func (q *query) union(n *plan.Union, s sink, observed bool) error {
 		}
 		u.base += c.morsels.Load()
 	}
-	return s.finish(q.ctx)
+	return q.finish(s)
 }
 
 // Each runs n and calls f for its batches, in no particular order, from several workers at the same
@@ -287,6 +296,10 @@ type Options struct {
 	ExactOrder bool
 	// HoldArrays lets the batches of a Stream refer to the arrays of tables: see vector.Batch.Hold.
 	HoldArrays bool
+	// KeepsResult says that the caller keeps the whole result in memory if it can.
+	KeepsResult bool
+	// MayStall says that the reader of a Stream is a user, who may pause for long: see overflow.
+	MayStall bool
 
 	Done func() // called when the query and its goroutines have ended; may be nil
 

@@ -48,6 +48,7 @@ func (q *query) read(n *plan.Read, s sink) error {
 				arrays[i] = arrays[i].Owned()
 			}
 			c := readChunk{rows, arrays, make(chan struct{})}
+			q.job.Pause() // the turn of this goroutine passes to a worker
 			for to := r.chunk(number); ; to = nil {
 				select {
 				case to <- c:

@@ -1,13 +1,12 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"sync"
 	"sync/atomic"
-
-	"golang.org/x/sync/semaphore"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -21,8 +20,9 @@ type Stream struct {
 	fields []column.Field
 	cancel context.CancelCauseFunc
 	ch     chan waiting
-	most   int64               // number of bytes that may wait in ch
-	bytes  *semaphore.Weighted // counts the bytes that wait in ch
+	most   int64         // number of bytes that may wait in ch
+	bytes  atomic.Int64  // those that do
+	read   chan struct{} // has an element after the reader has taken a batch
 	memory *Memory
 	begun  bool  // a batch has been written to ch
 	err    error // set before ch is closed
@@ -33,7 +33,7 @@ type Stream struct {
 // waiting is a batch that is buffered for the reader of a Stream.
 type waiting struct {
 	*vector.Batch
-	bytes int64 // the share acquired from Stream.bytes
+	bytes int64 // what it counts in Stream.bytes
 	taken int64 // bytes reserved from the memory budget
 }
 
@@ -50,17 +50,19 @@ const (
 // once. Its tables then find the values elsewhere, or say what is damaged.
 func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 	ctx, cancel := context.WithCancelCause(ctx)
-	s := &Stream{fields: n.Fields(), cancel: cancel, ch: make(chan waiting, 16), memory: o.Memory}
+	s := &Stream{fields: n.Fields(), cancel: cancel, ch: make(chan waiting, 16), memory: o.Memory.For(ctx)}
 	s.most = o.Memory.readAhead(waitingBytes)
-	s.bytes = semaphore.NewWeighted(s.most)
+	s.read = make(chan struct{}, 1)
+	end := &chanSink{Stream: s}
 	run := func() error {
 		ctx, cancel := context.WithCancelCause(ctx)
 		q := newQuery(ctx, cancel, o)
 		defer q.end()
+		end.q = q
 		return task.Run(func() error {
 			return q.start(n, func(n plan.Node) sink {
 				q.result = n
-				rows := newOrdered(q, -1, 0, q.observe(n, nil, &chanSink{q, s}))
+				rows := newOrdered(q, -1, 0, q.observe(n, nil, end))
 				if o.HoldArrays {
 					rows.detach = (*vector.Batch).Hold
 				}
@@ -69,6 +71,7 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 		})
 	}
 	task.Go(&s.running, func() error {
+		defer end.overflow.close()
 		err := run()
 		if task.IsFault(err) && !s.begun {
 			err = run()
@@ -76,7 +79,7 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 		for errors.Is(err, ErrOutOfMemory) && !s.begun && o.Remote != nil && o.Remote.SaveMemory() {
 			err = run()
 		}
-		return err
+		return cmp.Or(err, end.sendOverflow(ctx, true))
 	}, func(err error) {
 		s.err = err
 		cancel(nil)
@@ -132,8 +135,12 @@ func (s *Stream) Close() error {
 
 // release releases the memory of a batch that no longer waits.
 func (s *Stream) release(w waiting) {
-	s.bytes.Release(w.bytes)
+	s.bytes.Add(-w.bytes)
 	s.memory.Shrink(w.taken)
+	select {
+	case s.read <- struct{}{}:
+	default:
+	}
 }
 
 // chanSink is the end of the last pipeline. It follows an ordered sink, so only one goroutine
@@ -141,6 +148,7 @@ func (s *Stream) release(w waiting) {
 type chanSink struct {
 	q *query
 	*Stream
+	overflow overflow
 }
 
 func (c *chanSink) worker(int) (sinkWorker, error) { return c, nil }
@@ -148,37 +156,60 @@ func (c *chanSink) finish(context.Context) error   { return nil }
 func (c *chanSink) morselDone(uint64) error        { return nil }
 
 func (c *chanSink) push(b *vector.Batch) error {
+	c.q.withGlobalSeq(b)
+	if !c.overflow.hasRows() {
+		if err := c.send(c.q.ctx, b, true); err != errWanted {
+			return err
+		}
+	}
+	return c.pushOverflow(b)
+}
+
+// send hands b to the reader. If mayOverflow is set, it may return errWanted instead of waiting.
+func (c *chanSink) send(ctx context.Context, b *vector.Batch, mayOverflow bool) error {
 	n := b.Bytes()
 	w := waiting{b, min(n, c.most), n}
-	refused := c.memory.Grow(n, "the result")
+	refused := c.memory.TryGrow(n, "the result")
 	if refused != nil {
 		w.bytes, w.taken = c.most, 0 // wait until no other batch waits
 	}
-	if c.bytes.Acquire(c.q.ctx, w.bytes) != nil {
+	if err := c.awaitRoom(ctx, w.bytes, mayOverflow); err != nil {
 		c.memory.Shrink(w.taken)
-		return context.Cause(c.q.ctx)
+		return err
 	}
 	if refused != nil && n > freeBytes {
 		if err := c.memory.Grow(n, "the result"); err != nil {
-			c.bytes.Release(w.bytes)
 			if b.Len() == 1 {
 				return err
 			}
 			// The operator that made the rows may still count them, as a sort does.
-			if err := c.push(b.Part(0, b.Len()/2).Detach()); err != nil {
+			if err := c.send(ctx, b.Part(0, b.Len()/2).Detach(), false); err != nil {
 				return err
 			}
-			return c.push(b.Part(b.Len()/2, b.Len()).Detach())
+			return c.send(ctx, b.Part(b.Len()/2, b.Len()).Detach(), false)
 		}
 		w.taken = n
 	}
-	c.q.withGlobalSeq(b)
-	select {
-	case c.ch <- w:
-		c.begun = true
-		return nil
-	case <-c.q.ctx.Done():
-		c.release(w)
-		return context.Cause(c.q.ctx)
+	c.bytes.Add(w.bytes)
+	c.begun = true
+	c.ch <- w
+	return nil
+}
+
+// awaitRoom waits until ch can take a batch of some bytes.
+func (c *chanSink) awaitRoom(ctx context.Context, bytes int64, mayOverflow bool) error {
+	for ctx.Err() == nil && (len(c.ch) == cap(c.ch) || c.bytes.Load()+bytes > c.most) {
+		var wanted <-chan struct{}
+		if mayOverflow && c.canOverflow() {
+			wanted = c.q.job.Wanted()
+		}
+		c.q.job.Pause()
+		select {
+		case <-c.read:
+		case <-ctx.Done():
+		case <-wanted:
+			return errWanted
+		}
 	}
+	return context.Cause(ctx)
 }

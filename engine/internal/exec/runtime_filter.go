@@ -93,16 +93,22 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 	}
 }
 
+// addRuntimeFilter is narrowScan for a filter that EXPLAIN ANALYZE shows.
 func (q *query) addRuntimeFilter(s *plan.Scan, cond plan.Expr, selectivity float64) {
+	q.narrowScan(s, cond, selectivity)
+	if q.opt.Stats != nil {
+		f := q.opt.Stats.Node(s)
+		f.RuntimeFilters = append(f.RuntimeFilters, cond)
+	}
+}
+
+// narrowScan lets s drop the rows that fail cond.
+func (q *query) narrowScan(s *plan.Scan, cond plan.Expr, selectivity float64) {
 	if q.runtimeFilters == nil {
 		q.runtimeFilters = map[*plan.Scan][]runtimeFilter{}
 	}
 	q.runtimeFilters[s] = append(slices.Clip(q.runtimeFilters[s]), runtimeFilter{cond, selectivity})
 	slices.SortStableFunc(q.runtimeFilters[s], func(a, b runtimeFilter) int { return cmp.Compare(a.selectivity, b.selectivity) })
-	if q.opt.Stats != nil {
-		f := q.opt.Stats.Node(s)
-		f.RuntimeFilters = append(f.RuntimeFilters, cond)
-	}
 }
 
 // filterBy runs a join that only makes runtime filters. It does without them if its build rows do
@@ -155,10 +161,10 @@ func valuesOf(build *vector.Batch, k join.KeyColumns, limits filterLimits, memor
 	switch {
 	case encoded && a.Type == column.Int:
 		bytes := int64((uint64(k.Hi) - uint64(k.Lo)) / 8)
-		if bytes <= max(bitmapBytes*int64(a.N), limits.cheapBytes) && memory.Grow(bytes, "a join") == nil {
+		if bytes <= max(bitmapBytes*int64(a.N), limits.cheapBytes) && memory.TryGrow(bytes, "a join") == nil {
 			return &plan.In{Set: bitmapOf(build, a, k, limits.inRanges)}
 		}
-		if a.N <= limits.sparseRows && memory.Grow(sparseBytes*int64(a.N), "a join") == nil {
+		if a.N <= limits.sparseRows && memory.TryGrow(sparseBytes*int64(a.N), "a join") == nil {
 			numbers := set.NewCollector(1, 0)
 			CollectInts(numbers, build, k.Build)
 			return &plan.In{Set: set.Union(numbers)}

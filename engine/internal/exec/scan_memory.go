@@ -51,7 +51,7 @@ func (m *Memory) reserveChunk(size int64, workers, sharers int) (taken int64, ok
 		return 0, true
 	}
 	taken = size / int64(min(workers, sharers))
-	if !m.fitsChunk(size, workers*chunkWorkers/sharers) || m.Grow(taken, unpackedRows) != nil {
+	if !m.fitsChunk(size, workers*chunkWorkers/sharers) || m.TryGrow(taken, unpackedRows) != nil {
 		return 0, false
 	}
 	return taken, true
@@ -61,7 +61,7 @@ func (m *Memory) reserveChunk(size int64, workers, sharers int) (taken int64, ok
 // of it was taken from the budget.
 func (m *Memory) reserveRanges(workers int) (memory, taken int64) {
 	for memory = m.limit / chunkDivisor / int64(workers); memory > smallChunk; memory /= 2 {
-		if m.Grow(memory, unpackedRows) == nil {
+		if m.TryGrow(memory, unpackedRows) == nil {
 			return memory, memory
 		}
 	}

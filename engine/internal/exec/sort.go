@@ -236,10 +236,10 @@ func (s *sorter) finish(ctx context.Context) error {
 		return err
 	}
 	defer s.mem.Shrink(n)
-	if err := rows.useUUIDs(s.threads, ctx.Err); err != nil {
+	if err := rows.useUUIDs(onThreads(ctx, s.threads)); err != nil {
 		return err
 	}
-	c, err := rows.comparer(s.threads, ctx.Err)
+	c, err := rows.comparer(onThreads(ctx, s.threads))
 	if err != nil {
 		return err
 	}
@@ -252,7 +252,7 @@ func (s *sorter) finish(ctx context.Context) error {
 		order = order[:min(int64(len(order)), s.node.Limit)]
 	}
 	s.order = order
-	s.columns, err = rows.columns(c, s.threads)
+	s.columns, err = rows.columns(ctx, c, s.threads)
 	return err
 }
 

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"context"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
@@ -58,24 +59,18 @@ func (s *sortedColumn) gather(order []key.Entry) *vector.Vec {
 }
 
 // columns returns all columns, ready for gathering.
-func (r *sortedRows) columns(c *comparer, threads int) ([]sortedColumn, error) {
+func (r *sortedRows) columns(ctx context.Context, c *comparer, threads int) ([]sortedColumn, error) {
 	if len(r.parts) == 0 {
 		return nil, nil
 	}
 	cols := make([]sortedColumn, len(r.parts[0].arrays))
-	var g task.Group
-	g.SetLimit(threads)
-	for i := range cols {
-		if r.n < morselRows {
-			cols[i] = r.column(c, i)
-			continue
-		}
-		g.Go(func() error {
-			cols[i] = r.column(c, i)
-			return nil
-		})
+	if r.n < morselRows {
+		threads = 1
 	}
-	return cols, g.Wait()
+	return cols, task.ForEach(ctx, threads, len(cols), func(_ context.Context, _, i int) error {
+		cols[i] = r.column(c, i)
+		return nil
+	})
 }
 
 func (r *sortedRows) column(c *comparer, i int) sortedColumn {

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"cmp"
+	"context"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -25,21 +26,20 @@ type comparer struct {
 	packed bool            // the first key stands for several: see pack
 }
 
-// comparer returns a comparer for the rows, with the words of all keys. It uses several goroutines,
-// and stops when stop returns an error.
-func (r *sortedRows) comparer(threads int, stop func() error) (*comparer, error) {
+// comparer returns a comparer for the rows, with the words of all keys.
+func (r *sortedRows) comparer(each forEach) (*comparer, error) {
 	n := len(r.by)
 	c := &comparer{rows: r, keys: r.by, exact: make([]bool, n), text: make([]bool, n), words: make([][][]uint64, n), vecs: make([][]*vector.Vec, n)}
 	for k := range r.by {
-		if err := c.makeWords(k, threads, stop); err != nil {
+		if err := c.makeWords(k, each); err != nil {
 			return nil, err
 		}
 	}
-	return c, c.pack(threads, stop)
+	return c, c.pack(each)
 }
 
 // makeWords computes the words of key k.
-func (c *comparer) makeWords(k, threads int, stop func() error) error {
+func (c *comparer) makeWords(k int, each forEach) error {
 	dict, exact := c.rows.keyForm(k)
 	c.exact[k] = exact
 	c.words[k] = make([][]uint64, len(c.rows.parts))
@@ -50,7 +50,7 @@ func (c *comparer) makeWords(k, threads int, stop func() error) error {
 		dict.Rank()
 	}
 	c.text[k] = dict == nil && c.keys[k].Expr.Type() == column.String
-	return inParallel(threads, len(c.rows.parts), stop, func(p int) {
+	return each(len(c.rows.parts), func(p int) {
 		v := c.rows.key(p, k)
 		if !exact {
 			c.vecs[k][p] = v
@@ -101,35 +101,40 @@ func (p *sortPart) form(e plan.Expr, k int) (dict *column.Dict, null, text bool)
 	return v.Dict, v.Null != nil, v.Type == column.String
 }
 
-// inParallel calls f for the numbers below n, split evenly over goroutines. It stops when stop
-// returns an error.
-func inParallel(threads, n int, stop func() error, f func(i int)) error {
-	if n < 2*threads {
-		threads = 1
-	}
-	var g task.Group
-	for t := range threads {
-		g.Go(func() (err error) {
-			for i := t * n / threads; i < (t+1)*n/threads; i++ {
-				if err := stop(); err != nil {
-					return err
-				}
-				f(i)
-			}
+// forEach calls f for the numbers below n. It fails if the query ends meanwhile.
+type forEach func(n int, f func(i int)) error
+
+// onThreads returns a forEach with several goroutines.
+func onThreads(ctx context.Context, threads int) forEach {
+	return func(n int, f func(int)) error {
+		return task.ForEach(ctx, min(threads, n/2), n, func(_ context.Context, _, i int) error {
+			f(i)
 			return nil
 		})
 	}
-	return g.Wait()
+}
+
+// serially returns a forEach in the caller's goroutine, which ends when stop returns an error.
+func serially(stop func() error) forEach {
+	return func(n int, f func(int)) error {
+		for i := range n {
+			if err := stop(); err != nil {
+				return err
+			}
+			f(i)
+		}
+		return nil
+	}
 }
 
 // entries returns all rows in the order of their numbers.
-func (c *comparer) entries(threads int, stop func() error) ([]key.Entry, error) {
+func (c *comparer) entries(each forEach) ([]key.Entry, error) {
 	starts := make([]int, len(c.rows.parts))
 	for p := 1; p < len(starts); p++ {
 		starts[p] = starts[p-1] + c.rows.parts[p-1].n
 	}
 	out := make([]key.Entry, c.rows.n)
-	return out, inParallel(threads, len(starts), stop, func(p int) {
+	return out, each(len(starts), func(p int) {
 		out := out[starts[p]:][:c.rows.parts[p].n]
 		for i := range out {
 			out[i].Row = uint32(p*sortStride + i)

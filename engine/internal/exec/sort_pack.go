@@ -9,7 +9,7 @@ import (
 
 // pack replaces leading keys with few values by one, whose words have theirs side by side. Rows
 // that tie in a word cost a cache miss each for the next one.
-func (c *comparer) pack(threads int, stop func() error) error {
+func (c *comparer) pack(each forEach) error {
 	if len(c.keys) < 2 || c.rows.n < vector.Size {
 		return nil
 	}
@@ -26,7 +26,7 @@ func (c *comparer) pack(threads int, stop func() error) error {
 	if n < 2 {
 		return nil
 	}
-	err := inParallel(threads, len(c.rows.parts), stop, func(p int) {
+	err := each(len(c.rows.parts), func(p int) {
 		all := c.words[0][p]
 		for k, f := range fields {
 			null := c.nullsOf(k, p)

@@ -36,7 +36,7 @@ const (
 
 // sortParallel returns all rows of c, sorted.
 func sortParallel(ctx context.Context, threads int, c *comparer) ([]key.Entry, error) {
-	all, err := c.entries(threads, ctx.Err)
+	all, err := c.entries(onThreads(ctx, threads))
 	if err != nil || len(c.keys) == 0 {
 		return all, err
 	}
@@ -86,8 +86,11 @@ func (s *sorting) split(rows, tmp []key.Entry, at wordPlace, home bool) error {
 		}
 		at = next
 	}
-	s.sorts.Go(func() (err error) {
-		err = s.sort(rows, tmp, at, s.ctx.Err)
+	s.sorts.Work(s.ctx, func(ctx context.Context) error {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		err := s.sort(rows, tmp, at, ctx.Err)
 		if !home {
 			copy(tmp, rows)
 		}
@@ -180,7 +183,7 @@ func (s *sorting) each(n int, f func(t, from, to int)) error {
 	part := (n + s.threads - 1) / s.threads
 	g, ctx := task.WithContext(s.ctx)
 	for t := range s.threads {
-		g.Go(func() (err error) {
+		g.Work(ctx, func(ctx context.Context) error {
 			for from, end := min(t*part, n), min((t+1)*part, n); from < end; from += stepRows {
 				if err := ctx.Err(); err != nil {
 					return err

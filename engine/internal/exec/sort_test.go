@@ -99,11 +99,11 @@ func TestASortIsLeftSoon(t *testing.T) {
 		}
 		looks := 0
 		run := func(stop func() error) error {
-			c, err := rows.comparer(1, stop)
+			c, err := rows.comparer(serially(stop))
 			if err != nil {
 				return err
 			}
-			order, err := c.entries(1, stop)
+			order, err := c.entries(serially(stop))
 			if err != nil {
 				return err
 			}

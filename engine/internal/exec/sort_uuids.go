@@ -30,7 +30,7 @@ func (r *sortedRows) allUUIDs(i int) bool { return r.n > 0 && r.uuidRows(i) == r
 
 // useUUIDs replaces each key of UUIDs by two INTs. Before that, it parses the few texts in columns
 // that mostly have bytes: small chunks store no bytes.
-func (r *sortedRows) useUUIDs(threads int, stop func() error) error {
+func (r *sortedRows) useUUIDs(each forEach) error {
 	if r.n == 0 {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (r *sortedRows) useUUIDs(threads int, stop func() error) error {
 		}
 		by.Expr = &plan.Const{Value: column.IntValue(0)} // only the type of a computed key counts
 		r.by = slices.Concat(r.by[:k], []plan.SortKey{by, by}, r.by[k+1:])
-		err := inParallel(threads, len(r.parts), stop, func(at int) {
+		err := each(len(r.parts), func(at int) {
 			p := &r.parts[at]
 			p.keys = slices.Concat(p.keys[:k], uuidKeys(p.own[c.Index]), p.keys[k+1:])
 		})

@@ -32,7 +32,6 @@ const (
 // spillState is what a query knows about its spilled rows. Only the goroutine that calls feed uses
 // it.
 type spillState struct {
-	memory  *Memory                  // the query's budget
 	refused map[plan.Node]*ErrMemory // the operators that did not fit
 	parts   map[*plan.Exchange]*partition
 	writing int // spools whose Writers have memory while the operators below them run
@@ -146,8 +145,9 @@ func (q *query) fill(n, input plan.Node, s sink, memory *Memory) (fits bool, err
 // isolated calls f with a query whose error does not end q, and that leaves nothing behind.
 func (q *query) isolated(f func(*query) error) error {
 	inner := *q
+	inner.hasBegun = false
 	inner.ctx, inner.cancel = context.WithCancelCause(q.ctx)
-	inner.background, inner.opt.Memory, inner.runtimeFilters = &sync.WaitGroup{}, q.opt.Memory.child(), maps.Clone(q.runtimeFilters)
+	inner.background, inner.opt.Memory, inner.runtimeFilters = &sync.WaitGroup{}, q.opt.Memory.For(inner.ctx), maps.Clone(q.runtimeFilters)
 	defer inner.end()
 	return f(&inner)
 }
@@ -187,9 +187,7 @@ type spiller struct {
 
 // spill runs n, which did not fit in memory, into s.
 func (q *query) spill(n plan.Node, s sink) error {
-	q.disk.memory.contend()
-	q.disk.memory.mayWait.Store(true)
-	p := &spiller{query: q, node: n, refusal: q.disk.refused[n], buffer: min(q.opt.Memory.share()/6/int64(q.threads), maxWriteBuffer)}
+	p := &spiller{query: q, node: n, refusal: q.disk.refused[n], buffer: min(q.opt.Memory.available()/6/int64(q.threads), maxWriteBuffer)}
 	p.buffer >>= min(q.disk.writing, 4) // otherwise nested operators leave nothing to the innermost
 	p.parts = min(max(1<<bits.Len64(uint64(p.buffer/blockSize)), 16), maxPartitions)
 	p.prefix = orderedPrefix(s)

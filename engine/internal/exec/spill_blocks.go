@@ -50,7 +50,7 @@ func (p *spiller) writeBlocks(in plan.Node, build bool) ([]plan.Node, error) {
 	if build {
 		const indexBytes, columnBytes, fewest = 100, 24, 4
 		bytes := float64(plan.Rows(in) * float64(indexBytes+columnBytes*len(in.Fields())))
-		blocks = int(min(max(2*bytes/float64(p.opt.Memory.share()), fewest), float64(p.parts)))
+		blocks = int(min(max(2*bytes/float64(p.opt.Memory.available()), fewest), float64(p.parts)))
 	}
 	return p.write(in, nil, blocks, false, func(*Memory) router {
 		next := 0

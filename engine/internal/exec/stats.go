@@ -25,6 +25,7 @@ type NodeStats struct {
 	Busy    atomic.Int64 // nanoseconds of its own work, summed over the workers
 	Memory  atomic.Int64 // peak bytes of materialized rows
 	Spilled atomic.Int64 // bytes that it spilled
+	Passes  atomic.Int64 // how often it ran for a part of its rows, because all did not fit in memory
 	// RuntimeFilters are the runtime filters that joins pushed down to a scan. They do not change
 	// after the query.
 	RuntimeFilters []plan.Expr
@@ -75,6 +76,13 @@ func (s *Stats) spilled(n plan.Node, bytes int64) {
 	}
 }
 
+// passed counts a pass of n.
+func (s *Stats) passed(n plan.Node) {
+	if s != nil {
+		s.Node(n).Passes.Add(1)
+	}
+}
+
 // forget clears what n and its inputs have returned, before they are retried.
 func (s *Stats) forget(n plan.Node) {
 	if s == nil {
@@ -92,7 +100,9 @@ func (q *query) memory(n plan.Node) *Memory {
 	if q.opt.Stats == nil {
 		return q.opt.Memory
 	}
-	return &Memory{limit: math.MaxInt64, parent: q.opt.Memory, peak: &q.opt.Stats.Node(n).Memory}
+	m := q.opt.Memory.Part(math.MaxInt64)
+	m.peak = &q.opt.Stats.Node(n).Memory
+	return m
 }
 
 // observe returns s, the sink of the operator to, with statistics. It counts the rows that the

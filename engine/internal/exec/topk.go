@@ -332,7 +332,7 @@ func (t *top) finish(ctx context.Context) error {
 		return err
 	}
 	defer t.mem.Shrink(n)
-	c, err := rows.comparer(t.threads, ctx.Err)
+	c, err := rows.comparer(onThreads(ctx, t.threads))
 	if err != nil {
 		return err
 	}

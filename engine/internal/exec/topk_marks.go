@@ -66,11 +66,11 @@ func (r *sortedRows) firstRows(n int, stop func() error) ([]key.Entry, error) {
 	if err := r.number(); err != nil {
 		return nil, err
 	}
-	c, err := r.comparer(1, stop)
+	c, err := r.comparer(serially(stop))
 	if err != nil {
 		return nil, err
 	}
-	order, err := c.entries(1, stop)
+	order, err := c.entries(serially(stop))
 	if err != nil {
 		return nil, err
 	}

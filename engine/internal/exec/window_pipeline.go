@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/schedule"
 )
 
 // pipelinedWindow runs a window for which window.Pipelines is true.
@@ -82,6 +83,7 @@ func (s *windowSink) advance(w *windowWorker, seq uint64, complete bool) (window
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for s.ctx.Err() == nil && s.next != seq {
+		schedule.JobOf(s.ctx).Pause()
 		s.turn.Wait()
 	}
 	if err := context.Cause(s.ctx); err != nil {
@@ -116,7 +118,7 @@ func (w *windowWorker) push(b *vector.Batch) error {
 	}
 	piece := w.s.pipeline.Retain(b)
 	w.pieces = append(w.pieces, piece)
-	if w.taken+piece.Bytes > w.s.most || w.s.memory.Grow(piece.Bytes, "rows that wait") != nil {
+	if w.taken+piece.Bytes > w.s.most || w.s.memory.TryGrow(piece.Bytes, "rows that wait") != nil {
 		return w.pass(b.Seq, false)
 	}
 	w.taken += piece.Bytes

@@ -33,7 +33,7 @@ func (plain) Close() error { return nil }
 type compressor struct {
 	w       io.Writer
 	isGzip  bool
-	gate    task.Gate
+	team    *task.Team
 	part    *Part // gets the size and the sum, if the text is only a part of a file
 	begun   bool  // a block has ended
 	current *compressedBlock
@@ -60,7 +60,7 @@ func (c *compressor) Write(b []byte) (n int, _ error) {
 		}
 		c.endBlock(false)
 		c.current = new(compressedBlock)
-		if len(c.pending) > c.gate.Threads() {
+		if len(c.pending) > c.team.Threads() {
 			old := c.writeOldest()
 			c.current.text, c.current.packed = old.text[:0], old.packed[:0]
 		}
@@ -83,7 +83,7 @@ func (c *compressor) endBlock(isLast bool) {
 	}
 	c.begun = true
 	b.packing.Go(func() (err error) {
-		c.gate.Do(func() { err = pack() })
+		c.team.Run(func() { err = pack() })
 		return err
 	})
 }

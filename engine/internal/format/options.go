@@ -40,7 +40,7 @@ type Options struct {
 	// Macros marks xlsx as a workbook that may have macros, as the extension .xlsm requires.
 	Macros bool
 	// Threads limits the goroutines that encode and compress.
-	Threads task.Gate `json:"-"`
+	Threads *task.Team `json:"-"`
 	// Converter has the kinds of the columns, and says which of them arrow and parquet convert. json
 	// and jsonl write nested values without quotes.
 	Converter
@@ -140,7 +140,7 @@ func (f *Format) copy(
 	if f.Open == nil { // the others compress their parts
 		packed := compress(w, o.Compression)
 		if c, ok := packed.(*compressor); ok {
-			c.gate, c.part = o.Threads, part
+			c.team, c.part = o.Threads, part
 		}
 		defer func() {
 			closed := packed.Close()

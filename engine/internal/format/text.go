@@ -93,10 +93,10 @@ const (
 
 var partBuffers = sync.Pool{New: func() any { return new([]byte) }}
 
-func (t *text) part(formatting *sync.WaitGroup, gate task.Gate, b *vector.Batch, bytes int64) *textPart {
+func (t *text) part(formatting *sync.WaitGroup, team *task.Team, b *vector.Batch, bytes int64) *textPart {
 	p := &textPart{rows: b.Len(), bytes: bytes, done: make(chan struct{})}
 	task.Go(formatting, func() error {
-		gate.Do(func() {
+		team.Run(func() {
 			p.columns = t.columnsOf(b)
 			p.b = partBuffers.Get().(*[]byte)
 			*p.b, p.made = appendRows((*p.b)[:0], t.fields, p.columns, 0, p.rows, partBytes+2*int(bytes))
@@ -111,8 +111,8 @@ func (t *text) part(formatting *sync.WaitGroup, gate task.Gate, b *vector.Batch,
 
 // writeAll writes the batches that next returns. The text of several is made at the same time.
 // There must have been a row before them.
-func (t *text) writeAll(gate task.Gate, next func() (*vector.Batch, error)) (rows int64, err error) {
-	threads := gate.Threads()
+func (t *text) writeAll(team *task.Team, next func() (*vector.Batch, error)) (rows int64, err error) {
+	threads := team.Threads()
 	most := int64(partsRoom * (threads + 1))
 	parts, room := make(chan *textPart, 4*threads), semaphore.NewWeighted(most)
 	g, ctx := task.WithContext(context.Background()) // ends when the output fails
@@ -129,7 +129,7 @@ func (t *text) writeAll(gate task.Gate, next func() (*vector.Batch, error)) (row
 		}
 		rows += int64(b.Len())
 		select {
-		case parts <- t.part(&formatting, gate, b, n):
+		case parts <- t.part(&formatting, team, b, n):
 		case <-ctx.Done():
 		}
 	}

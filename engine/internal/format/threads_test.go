@@ -13,7 +13,7 @@ import (
 func TestEncodersWaitForAThread(t *testing.T) {
 	for _, name := range []string{"t.csv", "t.parquet", "t.sor.gz"} {
 		synctest.Test(t, func(t *testing.T) {
-			o, batches := Options{Threads: make(task.Gate, 1), Compression: CompressionOf(name)}, 0
+			o, batches := Options{Threads: task.NewTeam(t.Context(), 1), Compression: CompressionOf(name)}, 0
 			next := func() (*vector.Batch, error) {
 				if batches++; batches > 3 {
 					return nil, nil
@@ -21,7 +21,7 @@ func TestEncodersWaitForAThread(t *testing.T) {
 				return vector.NewBatch(1, []*vector.Vec{vector.Make(column.Int, 1)}), nil
 			}
 			ended := make(chan error, 1)
-			o.Threads.Do(func() {
+			o.Threads.Run(func() {
 				go func() {
 					_, err := OfFile(name).Copy(io.Discard, []column.Field{{Name: "a", Type: column.Int}}, o, next)
 					ended <- err

@@ -145,7 +145,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	var lost loss.Tally
 	g, gctx := task.WithContext(loss.With(ctx, &lost))
 	for range min(max(r.Chunks(), 1), l.Runner.ThreadsFor(ctx)) {
-		g.Go(func() error { return c.run(gctx) })
+		g.Work(gctx, c.run)
 	}
 	if err := g.Wait(); err != nil {
 		return fail(err)
@@ -231,7 +231,10 @@ func (c *columnCopy) run(ctx context.Context) error {
 		arrays := make([]*column.Array, len(builders))
 		var found castChunk
 		for i, b := range builders {
-			var err error
+			err := ctx.Err()
+			if err != nil {
+				return err
+			}
 			if converters[i] != nil {
 				arrays[i], err = c.cast(ctx, chunk, i, converters[i], b, &found)
 			} else {

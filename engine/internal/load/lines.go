@@ -48,7 +48,7 @@ func (l *Loader) Lines(ctx context.Context, to Target, paths []string) (rows int
 	var next atomic.Int64
 	g, gctx := task.WithContext(ctx)
 	for range min(l.Runner.ThreadsFor(ctx), len(ranges)) {
-		g.Go(func() error {
+		g.Work(gctx, func(gctx context.Context) error {
 			r := lineReader{builder: column.NewBuilder(column.String, nil), memory: l.Runner.Memory}
 			defer func() { r.memory.Shrink(r.held) }()
 			for {

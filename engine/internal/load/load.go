@@ -56,8 +56,8 @@ func (l *Loader) Serve() {
 
 func (l *Loader) handlers() map[string]distribute.Handler {
 	return map[string]distribute.Handler{
-		kindRange: l.serveRange, kindText: l.serveText, kindRows: l.serveRows, kindCodes: l.serveCodes,
-		kindUpdate: l.serveUpdate,
+		kindRange: l.Runner.AsJob(l.serveRange), kindText: l.serveText, kindRows: l.serveRows,
+		kindCodes: l.serveCodes, kindUpdate: l.serveUpdate,
 	}
 }
 
@@ -145,7 +145,7 @@ func (l *Loader) Load(
 		return nil, nil, err
 	}
 	defer w.Abort()
-	ctx = task.WithTeam(ctx, task.NewTeam(l.Runner.ThreadsFor(ctx)))
+	ctx = task.WithTeam(ctx, task.NewTeam(ctx, l.Runner.ThreadsFor(ctx)))
 	keepDigits(w, &o)
 	o.awaitNames()
 	in = in.With(&o.Options)

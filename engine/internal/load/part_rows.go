@@ -38,7 +38,7 @@ func (t *Writer) Members() []cluster.Member { return t.w.Members() }
 // Restart implements distribute.Consumer.
 func (t *Writer) Restart(ctx context.Context) error {
 	t.release()
-	t.begin()
+	t.begin(t.background.team)
 	return t.w.Restart(ctx)
 }
 
@@ -106,6 +106,8 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 	if err := cluster.Decode(request, &q); err != nil {
 		return err
 	}
+	ctx, end := l.Runner.JoinShare(ctx, q.Rows)
+	defer end()
 	p, err := l.newRowsPart(ctx, q)
 	if err != nil {
 		return err

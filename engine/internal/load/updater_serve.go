@@ -35,6 +35,8 @@ func (l *Loader) serveUpdate(ctx context.Context, request []byte, out func([]byt
 	if err := cluster.Decode(request, &q); err != nil {
 		return err
 	}
+	ctx, end := l.Runner.JoinShare(ctx, q.Rows)
+	defer end()
 	t, err := l.Runner.Node.TableOf(ctx, q.Table)
 	if err != nil {
 		return err

@@ -70,13 +70,13 @@ func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.
 		builders: make([]*columnBuilder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)),
 		chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Runner.Memory),
 	}
-	t.begin()
+	t.begin(task.NewTeam(ctx, t.memory.Caps().LimitThreads(l.Runner.Threads)))
 	return t
 }
 
 // begin makes the builders for the first chunk.
-func (t *Writer) begin() {
-	t.background = newBackground(t.memory.Caps().LimitThreads(t.loader.Runner.Threads), t.memory)
+func (t *Writer) begin(team *task.Team) {
+	t.background = newBackground(team, t.memory)
 	t.begun, t.packed = make(chan struct{}), nil
 	for i, f := range t.fields {
 		if f.Type == column.String {

@@ -24,10 +24,11 @@ type background struct {
 	cancel context.CancelCauseFunc
 }
 
-func newBackground(threads int, memory *exec.Memory) *background {
+func newBackground(team *task.Team, memory *exec.Memory) *background {
 	// The columns of a chunk keep several threads busy, and each further chunk takes memory.
+	threads := team.Threads()
 	return &background{
-		team: task.NewTeam(threads), memory: memory, enough: int64(threads) * 32 << 20,
+		team: team, memory: memory, enough: int64(threads) * 32 << 20,
 		running: make(chan struct{}, 2+threads/4), ended: make(chan struct{}, 1),
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -198,13 +199,14 @@ func (t *Writer) build(ctx context.Context, c, before *queuedChunk, col int) (a 
 		to = t.newColumn(col)
 		close(c.turns[col])
 	}
-	err = t.background.team.Do(func() error {
+	err = t.background.team.Do(func(w *schedule.Worker) error {
 		to.Reserve(c.rows)
 		if first := c.parts[0]; c.text[col] > 0 && !first.IsNested(col) && !first.SharesStrings(col) {
 			to.ReserveText(c.rows-to.Len(), int(c.text[col])-to.TextLen())
 		}
 		var rows vector.Batch
 		for _, p := range c.parts {
+			w.Yield()
 			if err := context.Cause(ctx); err != nil {
 				return err
 			}

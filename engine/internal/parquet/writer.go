@@ -38,7 +38,7 @@ type Writer struct {
 	pending []*pendingGroup // complete row groups that are not written yet
 	begun   int             // row groups
 	threads int
-	gate    task.Gate
+	team    *task.Team
 	room    *semaphore.Weighted // limits the bytes of waiting stripes
 	tasks   *task.Group
 	ctx     context.Context // ends when a task fails
@@ -69,9 +69,9 @@ func NewWriter(out io.Writer, columns []Column) *Writer {
 	return w
 }
 
-// LimitThreads makes the encoders pass a gate. Call it before the first Write.
-func (w *Writer) LimitThreads(gate task.Gate) {
-	w.gate, w.threads = gate, gate.Threads()
+// LimitThreads makes the encoders use the threads of a team. Call it before the first Write.
+func (w *Writer) LimitThreads(team *task.Team) {
+	w.team, w.threads = team, team.Threads()
 	w.room = semaphore.NewWeighted(int64(waitingBytes * w.threads))
 }
 

@@ -115,7 +115,7 @@ func (g *pendingGroup) encode(col int, queue <-chan *stripe, convert func(*vecto
 		case <-w.ctx.Done():
 			return
 		}
-		w.gate.Do(func() {
+		w.team.Run(func() {
 			space := workspaces.Get().(*workspace)
 			for _, e := range leaves {
 				e.workspace = space

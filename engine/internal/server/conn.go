@@ -40,7 +40,9 @@ func (c *Conn) Run(ctx context.Context, st syntax.Statement, text string, args [
 	if c.server.QueryLog == nil {
 		return c.run(ctx, st, text, args)
 	}
-	ended := c.beginLine(st.Properties().Kind, c.loggedText(st, text))
+	ctx, job := c.server.Core.BeginJob(ctx, c.Client)
+	defer job.End()
+	ended := c.beginLine(st.Properties().Kind, c.loggedText(st, text), job)
 	r, err := c.run(ctx, st, text, args)
 	logResult(ended, r, err)
 	return r, err

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -34,6 +35,9 @@ type logLine struct {
 	Duration float64 `json:"duration"` // seconds
 	SQLState string  `json:"sqlstate"`
 	Error    string  `json:"error,omitempty"`
+
+	MemoryWait float64 `json:"memory_wait,omitempty"` // seconds of Duration
+	ThreadWait float64 `json:"thread_wait,omitempty"`
 }
 
 // Lengths in bytes above which a line has only the beginning and the end.
@@ -47,7 +51,7 @@ const (
 // push one out, and a killed process has logged all that it has acknowledged.
 func (s *Server) writeLine(line logLine, begun time.Time, err error) {
 	line.Time = begun.UTC().Format("2006-01-02T15:04:05.000000Z")
-	line.Duration = float64(time.Since(begun).Microseconds()) / 1e6
+	line.Duration = seconds(time.Since(begun))
 	line.User, line.Role = shorten(line.User, maxLoggedName), shorten(line.Role, maxLoggedName)
 	line.Text, line.SQLState = shorten(line.Text, maxLoggedText), sqlstate.SuccessfulCompletion
 	if err != nil {
@@ -59,6 +63,8 @@ func (s *Server) writeLine(line logLine, begun time.Time, err error) {
 	defer s.logging.Unlock()
 	_ = task.Run(func() error { return encoder.Encode(line) }) // the writer reports its own failures
 }
+
+func seconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1e6 }
 
 func shorten(text string, limit int) string {
 	if len(text) <= limit {
@@ -89,7 +95,7 @@ func (c *Conn) Log(kind, text string) (ended func(rows int64, err error)) {
 	if c.server.QueryLog == nil {
 		return func(int64, error) {}
 	}
-	return c.beginLine(kind, objstore.Redact(text))
+	return c.beginLine(kind, objstore.Redact(text), nil)
 }
 
 // loggedText returns the text of a parsed statement without its secrets. Redact hides all that may
@@ -117,12 +123,13 @@ func hasCredentials(st syntax.Statement) bool {
 	return false
 }
 
-// beginLine is Log for a text without secrets.
-func (c *Conn) beginLine(kind, text string) (ended func(rows int64, err error)) {
+// beginLine is Log for a text without secrets. The line has the waits of job, which may be nil.
+func (c *Conn) beginLine(kind, text string, job *schedule.Job) (ended func(rows int64, err error)) {
 	begun := time.Now()
 	line := logLine{User: c.LoggedUser(), Role: c.Identity().String(), Address: c.Client.Addr, Kind: kind, Text: text}
 	return func(rows int64, err error) {
-		line.Rows = rows
+		_, waits := job.Waits()
+		line.Rows, line.MemoryWait, line.ThreadWait = rows, seconds(waits.Memory), seconds(waits.Thread)
 		c.server.writeLine(line, begun, err)
 	}
 }

@@ -76,7 +76,7 @@ func NewCache(l *load.Loader, temp *tempfile.Space) *Cache {
 	c := &Cache{loader: l, budget: l.Runner.Memory.Part(l.Runner.Memory.Limit() / 2), temp: temp, files: map[string]*entry{}}
 	c.idle.delay = 500 * time.Millisecond
 	l.Runner.Handle(kindOpen, c.serveOpen)
-	l.Runner.Handle(kindSurvey, c.serveSurvey)
+	l.Runner.Handle(kindSurvey, l.Runner.AsJob(c.serveSurvey))
 	c.budget.SetEvict(func() bool { return c.evict(true) })
 	temp.Evict = func() bool {
 		c.mu.Lock()

@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/machine"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
@@ -91,6 +92,8 @@ type Core struct {
 // there.
 func Open(ctx context.Context, o Options) (*Core, error) {
 	memory := exec.NewMemory(o.Memory)
+	scheduler := schedule.New(exec.Options{Threads: o.Threads}.ThreadCount(), o.Memory)
+	memory.SetScheduler(scheduler)
 	tables := memory.Part(o.Memory - o.Memory/4)
 	node, err := cluster.Open(ctx, cluster.Options{Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: tables})
 	if err != nil {
@@ -106,7 +109,8 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	}
 	c.local = NewSession(c)
 	c.local.Defaults, c.local.Memory, c.local.Principal = o.Settings, memory, WriteToken
-	c.Runner = &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads, Begin: c.Begin}
+	c.Runner = &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads}
+	c.Runner.Scheduler, c.Runner.Begin = scheduler, c.beginRequest
 	c.temp = new(tempfile.Space)
 	if o.Space != nil {
 		c.temp = &o.Space.Space

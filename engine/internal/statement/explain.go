@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -77,8 +78,10 @@ func (s *statement) explainSteps(
 	}
 	if err != nil {
 		return nil, err
-	} else if st.Format != syntax.OperatorTable {
-		return newPostgresPlan(st, steps, planTime, elapsed-planTime).result(st)
+	}
+	_, waits := schedule.JobOf(s.ctx).Waits()
+	if st.Format != syntax.OperatorTable {
+		return newPostgresPlan(st, steps, planTime, elapsed-planTime, waits).result(st)
 	}
 	r := s.operatorTable(st, steps)
 	if st.Analyze {
@@ -87,6 +90,7 @@ func (s *statement) explainSteps(
 		if n := loss.From(s.ctx).TakeTimeTexts(); n > 0 {
 			r.Message += "; " + plan.Plural(n, "time") + " parsed or formatted"
 		}
+		r.Message += waitsText(waits)
 	}
 	return r, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/schedule"
 )
 
 // postgresPlan is the result of EXPLAIN (…) in PostgreSQL's shape. Times are milliseconds.
@@ -19,6 +20,8 @@ type postgresPlan struct {
 	PlanningTime  *float64   `json:"Planning Time,omitempty"`
 	Triggers      []struct{} `json:",omitzero"`
 	ExecutionTime *float64   `json:"Execution Time,omitempty"`
+	MemoryWait    float64    `json:"Memory Wait Time,omitempty"`
+	ThreadWait    float64    `json:"Thread Wait Time,omitempty"`
 }
 
 // postgresNode is an operator, under the name of PostgreSQL's nearest one.
@@ -87,7 +90,9 @@ type actualRows struct {
 }
 
 // newPostgresPlan returns the plan of the last step, with the earlier ones as its InitPlans.
-func newPostgresPlan(st *syntax.Explain, steps []*operator, planning, execution time.Duration) postgresPlan {
+func newPostgresPlan(
+	st *syntax.Explain, steps []*operator, planning, execution time.Duration, waits schedule.Waits,
+) postgresPlan {
 	p := postgresPlan{Plan: newPostgresNode(st, steps[len(steps)-1])}
 	for _, op := range steps[:len(steps)-1] {
 		first := newPostgresNode(st, op)
@@ -99,6 +104,7 @@ func newPostgresPlan(st *syntax.Explain, steps []*operator, planning, execution 
 	}
 	if st.Summary && st.Analyze {
 		p.Triggers, p.ExecutionTime = []struct{}{}, new(milliseconds(execution))
+		p.MemoryWait, p.ThreadWait = milliseconds(waits.Memory), milliseconds(waits.Thread)
 	}
 	return p
 }
@@ -128,6 +134,12 @@ func (p postgresPlan) print(add func(line string)) {
 	p.Plan.print("", add)
 	if p.PlanningTime != nil {
 		add(fmt.Sprintf("Planning Time: %.3f ms", *p.PlanningTime))
+	}
+	if p.MemoryWait > 0 {
+		add(fmt.Sprintf("Memory Wait Time: %.3f ms", p.MemoryWait))
+	}
+	if p.ThreadWait > 0 {
+		add(fmt.Sprintf("Thread Wait Time: %.3f ms", p.ThreadWait))
 	}
 	if p.ExecutionTime != nil {
 		add(fmt.Sprintf("Execution Time: %.3f ms", *p.ExecutionTime))

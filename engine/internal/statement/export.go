@@ -28,7 +28,7 @@ import (
 func (r *Result) Export(ctx context.Context, st *syntax.Copy, encoded *EncodedFile, threads int) (*Result, error) {
 	path := objstore.Parse(st.Path.Name).String()
 	e := &exporter{Result: r, copy: st, options: st.Options}
-	e.options.Threads = task.NewGate(threads)
+	e.options.Threads = task.NewTeam(ctx, threads)
 	var err error
 	if encoded != nil && r.Affected > 0 {
 		err = e.commit(encoded)

@@ -93,10 +93,12 @@ func (c *Core) serveEncode(ctx context.Context, request []byte, out func([]byte)
 	if err != nil || !load.HasValidShapes(schema) || !f.HasParts(q.Options) {
 		return cluster.ErrGarbled
 	}
+	ctx, end := c.Runner.JoinShare(ctx, q.Rows)
+	defer end()
 	g, ctx := task.WithContext(ctx)
 	e := &shareEncoder{ctx: ctx, format: f, columns: schema.Columns, options: q.Options}
-	e.options.Kinds, e.options.Threads = schema.Kinds, task.NewGate(q.Quota.Caps.LimitThreads(c.Runner.Threads))
-	e.memory = c.Memory.Of(q.Quota).Capped(q.Quota.Caps)
+	e.options.Kinds, e.options.Threads = schema.Kinds, task.NewTeam(ctx, q.Quota.Caps.LimitThreads(c.Runner.Threads))
+	e.memory = c.Memory.Of(q.Quota).Capped(q.Quota.Caps).For(ctx)
 	e.batches = make(chan placedBatch)
 	e.blocks = make(chan []byte, min(e.memory.Limit()/8, maxEncodedAhead)/load.BlockBytes)
 	p := resultPlan{schema: schema, wide: q.Wide, highs: q.Highs, numerics: q.Numerics, staysWide: q.StaysWide}

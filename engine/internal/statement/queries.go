@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/schedule"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -31,12 +32,13 @@ var ErrKilled = errors.New("the statement was killed by a KILL")
 type running struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
+	memory *exec.Memory
+	job    *schedule.Job // nil for the request of another node
 
 	text   string         // "" if SHOW QUERIES does not list the statement; then nothing below is set
 	client string         // the client's address, or "local"
 	user   catalog.RoleID // see Client.User
 	begun  time.Time
-	memory *exec.Memory
 	number int // a part of the id; 0 until SHOW QUERIES first lists the statement, so that ids stay short
 }
 
@@ -54,21 +56,39 @@ func (c *Core) begin(ctx context.Context, text string, client *Client) (_ contex
 	if c == nil {
 		return nil, nil, asError(errNoEngine)
 	}
-	if err := c.Node.Refresh(); err != nil {
-		return nil, nil, asError(err)
-	}
-	exec.Begun()
 	r := &running{ctx: ctx, text: text}
 	if text != "" {
 		r.begun, r.client = time.Now(), "local"
-		if client != nil {
-			r.client, r.user = client.Addr, client.User
-		}
-		all := exec.MemoryOf(ctx, c.Memory)
-		r.memory = all.Part(all.Limit())
-		ctx = exec.WithMemory(ctx, r.memory)
-	} else {
-		ctx = exec.WithMemory(ctx, exec.MemoryOf(ctx, c.Memory))
+	}
+	if client != nil {
+		r.client, r.user = client.Addr, client.User
+	}
+	ctx, r.job = c.BeginJob(ctx, client)
+	if ctx, end, err = c.register(ctx, r); err != nil {
+		r.job.End()
+	}
+	return ctx, end, err
+}
+
+// BeginJob begins the job of the next statement of ctx, for a caller who wants its waits. The
+// caller must end it. client may be nil.
+func (c *Core) BeginJob(ctx context.Context, client *Client) (context.Context, *schedule.Job) {
+	user, quota := exec.MemoryOf(ctx, c.Memory).User()
+	if client != nil {
+		user = cmp.Or(user, int64(client.User))
+	}
+	return c.Runner.Scheduler.Begin(ctx, schedule.Ticket{User: user}, quota)
+}
+
+// beginRequest is Begin without a job, for work that belongs to a statement of another node.
+func (c *Core) beginRequest(ctx context.Context) (_ context.Context, end func(), err error) {
+	return c.register(ctx, &running{ctx: ctx})
+}
+
+// register adds r to the running statements, and gives it a budget.
+func (c *Core) register(ctx context.Context, r *running) (_ context.Context, end func(), err error) {
+	if err := c.Node.Refresh(); err != nil {
+		return nil, nil, asError(err)
 	}
 	crowded := false
 	defer func() {
@@ -89,7 +109,9 @@ func (c *Core) begin(ctx context.Context, text string, client *Client) (_ contex
 	c.active.Add(1)
 	ctx, r.cancel = context.WithCancelCause(tempfile.WithSpace(ctx, c.temp))
 	c.running[r] = true
-	return ctx, sync.OnceFunc(func() {
+	r.memory = exec.MemoryOf(ctx, c.Memory).For(ctx)
+	return exec.WithMemory(ctx, r.memory), sync.OnceFunc(func() {
+		r.job.End()
 		c.mu.Lock()
 		delete(c.running, r)
 		if len(c.running) == 0 {
@@ -112,11 +134,15 @@ func (c *Core) Running() int {
 const (
 	kindQueries = "queries" // nothing; the node's list of queries
 	kindKill    = "kill"    // the number of a query; whether it was running
+	kindWaiting = "waiting" // nothing; what the node's jobs wait for, by their Ticket.Order
 )
 
 func (c *Core) serveQueries() {
 	c.Runner.Handle(kindQueries, func(_ context.Context, _ []byte, out func([]byte) error) error {
 		return out(cluster.Encode(c.queries()))
+	})
+	c.Runner.Handle(kindWaiting, func(_ context.Context, _ []byte, out func([]byte) error) error {
+		return out(cluster.Encode(c.Runner.Scheduler.Waiting()))
 	})
 	c.Runner.Handle(kindKill, func(_ context.Context, request []byte, out func([]byte) error) error {
 		var number int
@@ -135,6 +161,7 @@ type query struct {
 	Memory  int64   // bytes that it has taken
 	Text    string
 	User    catalog.RoleID `json:",omitzero"` // see Client.User
+	Order   int64          `json:",omitzero"` // that of its ticket
 }
 
 // queries returns the running statements of this node.
@@ -155,7 +182,10 @@ func (c *Core) queries() []query {
 			r.number = c.numbered
 		}
 		text := oneLine(objstore.Redact(r.text))
-		all[i] = query{r.number, r.client, time.Since(r.begun).Seconds(), r.memory.Used(), text, r.user}
+		all[i] = query{
+			Number: r.number, Client: r.client, Seconds: time.Since(r.begun).Seconds(), Memory: r.memory.Used(),
+			Text: text, User: r.user, Order: r.job.Ticket().Order,
+		}
 	}
 	return all
 }
@@ -227,10 +257,13 @@ func (s *statement) showQueries() (*Result, error) {
 	defer cancel()
 	members := s.core.Node.Members()
 	lists, errs := make([][]query, len(members)), make([]error, len(members))
+	waits := make([]waiting, len(members))
 	var asking sync.WaitGroup
 	for i, m := range members {
 		task.Go(&asking, func() (err error) {
-			lists[i], err = s.core.queriesOf(ctx, m)
+			if lists[i], err = s.core.queriesOf(ctx, m); err == nil {
+				waits[i], err = s.core.waitingAt(ctx, m)
+			}
 			return err
 		}, func(err error) { errs[i] = err })
 	}
@@ -250,13 +283,15 @@ func (s *statement) showQueries() (*Result, error) {
 				q.Client = user.Name + "@" + q.Client
 			}
 			id := prefix(m, members) + strconv.Itoa(q.Number)
-			rows = append(rows, []any{id, m.String(), q.Client, math.Round(q.Seconds*1000) / 1000, q.Memory, q.Text})
+			seconds, reason := math.Round(q.Seconds*1000)/1000, describeWait(q, m, members, waits)
+			rows = append(rows, []any{id, m.String(), q.Client, seconds, q.Memory, q.Text, reason})
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b []any) int { return cmp.Compare(b[3].(float64), a[3].(float64)) })
 	r := table([]column.Field{
 		{Name: "id", Type: column.String}, {Name: "node", Type: column.String}, {Name: "client", Type: column.String},
 		{Name: "seconds", Type: column.Float}, {Name: "memory", Type: column.Int}, {Name: "statement", Type: column.String},
+		{Name: "waiting", Type: column.String},
 	}, rows...)
 	return r, nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 	"unsafe"
@@ -19,7 +18,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // start runs an optimized plan. It calls end when the plan has stopped. The tables are released
@@ -31,6 +29,7 @@ func (pl *planner) start(ctx context.Context, p resultPlan, end func()) *Result 
 func (pl *planner) startWith(ctx context.Context, p resultPlan, o exec.Options, end func()) *Result {
 	ctx, stop := pl.core.report(ctx, p.root, &o)
 	o.Done, o.HoldArrays = func() { stop(); end() }, p.holdsArrays
+	o.MayStall = true
 	r := p.result(exec.Start(ctx, p.root, o))
 	r.Refine = func(err error) error { return pl.core.refine(ctx, err) }
 	r.End, r.nanos = pl.tables.release, plan.NanoColumns(p.root)
@@ -288,24 +287,9 @@ func (c *Core) report(ctx context.Context, n plan.Node, o *exec.Options) (runnin
 	total := scanRows(n)
 	start := time.Now()
 	o.Rows = &atomic.Int64{}
-	tick := time.NewTicker(100 * time.Millisecond)
-	done := make(chan struct{})
-	var reporting sync.WaitGroup
-	task.Go(&reporting, func() error {
-		for {
-			select {
-			case <-tick.C:
-				progress(exec.Progress{Statement: "SELECT", Rows: o.Rows.Load(), TotalRows: total, Elapsed: time.Since(start)})
-			case <-done:
-				return nil
-			}
-		}
-	}, cancel)
-	return running, func() {
-		tick.Stop()
-		close(done)
-		reporting.Wait()
-	}
+	return running, everyPause(cancel, func() {
+		progress(exec.Progress{Statement: "SELECT", Rows: o.Rows.Load(), TotalRows: total, Elapsed: time.Since(start)})
+	})
 }
 
 // scanRows returns the number of rows that the scans of n read.

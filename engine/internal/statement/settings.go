@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -376,7 +377,8 @@ func (s *Session) limitTime(ctx context.Context, end func()) (context.Context, f
 		return ctx, end
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
-	return ctx, func() { end(); cancel() }
+	memory := exec.MemoryOf(ctx, nil).For(ctx) // the limit also ends a wait for memory
+	return exec.WithMemory(ctx, memory), func() { end(); cancel() }
 }
 
 // Setting implements sql.Session.

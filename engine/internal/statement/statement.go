@@ -43,6 +43,7 @@ func (c *Core) run(ctx context.Context, session *Session, st syntax.Statement, t
 		return nil, err
 	}
 	ctx, end = session.limitTime(ctx, end)
+	ctx, end = reportWaits(ctx, st.Properties().Kind, end)
 	warned := new(warnings)
 	ctx = warned.attach(ctx)
 	if mayUseTables(st) {

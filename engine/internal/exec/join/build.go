@@ -21,7 +21,7 @@ type builder struct {
 	room    *vector.Room // memory for strings in the keys
 }
 
-// Build stores the rows of b, a batch of worker w.
+// Build stores the rows of b, a batch of worker w. After an error, it has none of them.
 func (j *Join) Build(w int, b *vector.Batch) error {
 	k := &j.builders[w]
 	d := b.Retain()
@@ -35,7 +35,11 @@ func (j *Join) Build(w int, b *vector.Batch) error {
 	if j.survey == nil {
 		return nil
 	}
-	return k.room.Run(d)
+	err := k.room.Run(d)
+	if err != nil {
+		k.batches = k.batches[:len(k.batches)-1]
+	}
+	return err
 }
 
 // surveyKeys adds b, the last batch of k or a part of it, to the survey.
@@ -81,7 +85,7 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 	fields := build.Fields()
 	arrays, vecs := make([]*column.Array, len(fields)), make([]*vector.Vec, len(fields))
 	wantsCodes := func() bool { return n > 0 && n <= maxDictRows && plan.Rows(j.node) >= 3*float64(n) }
-	gather := func(i int) (err error) {
+	gather := func(ctx context.Context, _, i int) (err error) {
 		if arrays[i] = vector.GatherNested(all, i); arrays[i] != nil {
 			return nil
 		}
@@ -96,11 +100,11 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 		}
 		return err
 	}
-	var team *task.Team
+	workers := 1
 	if n > vector.Size { // else a goroutine takes longer than a column
-		team = task.NewTeam(j.threads)
+		workers = j.threads
 	}
-	if err := team.Do(func() error { return team.Each(len(fields), gather) }); err != nil {
+	if err := task.ForEach(ctx, workers, len(fields), gather); err != nil {
 		return err
 	}
 	j.build = vector.NewRows(n, arrays, vecs)

@@ -41,7 +41,10 @@ func beginSorts(ctx context.Context, g *task.Group, entries, tmp []key.Entry, st
 		run := start[:max(fit, 2)]
 		start = start[len(run)-1:]
 		if fit > 1 {
-			g.Go(func() error {
+			g.Work(ctx, func(ctx context.Context) error {
+				if err := ctx.Err(); err != nil {
+					return err
+				}
 				sortEach(entries, tmp, run)
 				return nil
 			})

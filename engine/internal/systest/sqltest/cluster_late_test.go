@@ -67,7 +67,7 @@ func TestASlowNodeGetsSmallerShares(t *testing.T) {
 	nodes, one := OpenNodes(t, 3, 2, Options{Threads: 2}), OpenEngine(t, Options{Threads: 1})
 	createStageTables(t, 200, nodes[0], one)
 	Core(nodes[0]).AssumeSlow(Core(nodes[2]).Node.ID())
-	fast, slow := watch(nodes[1:2], "fragment"), watch(nodes[2:], "fragment")
+	fast, slow := watch(nodes[1:2], "marked fragment"), watch(nodes[2:], "marked fragment")
 	SameAnswer(t, nodes[0], one, "SELECT id, s FROM wide")
 	if 2*slow.bytes.Load() >= fast.bytes.Load() {
 		t.Errorf("the slow node sends %d bytes, and a fast one %d", slow.bytes.Load(), fast.bytes.Load())

@@ -31,7 +31,7 @@ func TestMessagesBetweenNodes(t *testing.T) {
 	var last []byte
 	answers := Handlers(nodes[0])
 	for _, n := range nodes {
-		for _, kind := range []string{"fragment", "stage"} {
+		for _, kind := range []string{"marked fragment", "stage"} {
 			answer := Handlers(n)[kind]
 			Core(n).Node.Handle(kind, func(ctx context.Context, request []byte, out func([]byte) error) error {
 				mu.Lock()
@@ -46,8 +46,8 @@ func TestMessagesBetweenNodes(t *testing.T) {
 		QueryAll(t, asks, d.Input)
 		r, kind := codec.Reader{B: last}, "fragment"
 		var request []byte // for both chunks
+		r.Bytes()          // the header
 		if d.Cmd == "stage" {
-			r.Bytes()
 			kind, request = "stage", codec.AppendText(nil, `{"Output":"o","Node":1,"Nodes":3,"Chunks":[[0,1]],"Deliver":true}`)
 		} else {
 			for range r.Uvarint() {

@@ -250,13 +250,13 @@ func TestExplainTellsWhereFragmentsRun(t *testing.T) {
 	if !want.MatchString(got) {
 		t.Errorf("EXPLAIN gives\n%s", got)
 	}
-	fragment := Handlers(nodes[1])["fragment"]
-	Core(nodes[1]).Node.Handle("fragment", func(context.Context, []byte, func([]byte) error) error { return ErrClosed })
+	fragment := Handlers(nodes[1])["marked fragment"]
+	Core(nodes[1]).Node.Handle("marked fragment", func(context.Context, []byte, func([]byte) error) error { return ErrClosed })
 	got = Text(t, nodes[0], "EXPLAIN ANALYZE SELECT row FROM t WHERE w > 0", false)
 	if !strings.Contains(got, "no live node has chunk") {
 		t.Errorf("EXPLAIN ANALYZE gives\n%s", got)
 	}
-	Core(nodes[1]).Node.Handle("fragment", fragment)
+	Core(nodes[1]).Node.Handle("marked fragment", fragment)
 	got = Text(t, nodes[0], "EXPLAIN ANALYZE SELECT row FROM t WHERE w > 0", false)
 	want = regexp.MustCompile(`Remote; node0: \d+ chunks, \d+ rows, 0 bytes sent; node1: \d+ chunks, \d+ rows, \d+ bytes sent`)
 	if !want.MatchString(got) {

@@ -38,7 +38,7 @@ func watch(nodes []*Engine, kind string) *traffic {
 func TestOneRequestGetsTheRowsOfManyChunks(t *testing.T) {
 	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
 	CreateOn(t, "CREATE TABLE t AS SELECT i, i * 7 % 1000 k FROM range(6000) r (i)", 100, nodes[0], one)
-	seen := watch(nodes, "fragment")
+	seen := watch(nodes, "marked fragment")
 	for _, q := range []string{"SELECT * FROM t", "SELECT i + 1 FROM t WHERE k < 30", "SELECT i FROM t WHERE k * 2 = 1 + i % 2 * 2"} {
 		SameAnswer(t, nodes[0], one, q) // in the order of the table
 		if n := seen.requests.Swap(0); n != 2 {

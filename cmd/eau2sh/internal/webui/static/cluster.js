@@ -43,6 +43,7 @@ const sheets = {
   queries: { empty: 'Nothing is running.', fields: [
     ['Node', '', (q) => q.node ?? ''], ['Client', '', (q) => q.client ?? ''], ['Time', 'number', (q) => duration(Number(q.seconds))],
     ['Memory', 'number', (q) => `${thousands(Math.ceil(Number(q.memory) / 1e6))} MB`], ['Statement', 'wide', (q) => html('code', {}, q.statement)],
+    ['Waiting for', '', (q) => q.waiting ?? ''],
     ['', '', (q) => html('button', { 'data-id': q.id, 'aria-label': `Kill ${q.id}` }, 'Kill')],
   ] },
 };

@@ -1,0 +1,54 @@
+package exec
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/eau2db/eau2/internal/optionerr"
+)
+
+// errors.Is finds ErrOutOfMemory in every *ErrMemory.
+var ErrOutOfMemory = errors.New("out of memory")
+
+// Is reports whether target is ErrOutOfMemory.
+func (e *ErrMemory) Is(target error) bool { return target == ErrOutOfMemory }
+
+// ErrMemory is the error of a query that needs more memory than the budget has left.
+type ErrMemory struct {
+	What        string
+	Want, Limit int64
+	Disk        string `json:",omitempty"` // why the rows could not be spilled, or ""
+	OfUser      bool   `json:",omitempty"` // the limit is that of a Quota
+	OfSession   bool   `json:",omitempty"` // the limit is that of Caps
+}
+
+// Unwrap returns the option that raises the limit, if there is one.
+func (e *ErrMemory) Unwrap() error {
+	if e.OfUser || e.OfSession {
+		return nil
+	}
+	return optionerr.Option("Memory")
+}
+
+// Error returns a message that names the operator.
+func (e *ErrMemory) Error() string {
+	budget := fmt.Sprintf("the budget of %d MB", e.Limit>>20)
+	if e.OfUser {
+		budget = "the user's max_user_memory"
+	} else if e.OfSession {
+		budget = "the session's memory_limit"
+	}
+	if e.Disk != "" {
+		return fmt.Sprintf("out of memory: %s does not fit in %s, nor on disk: %s", e.What, budget, e.Disk)
+	}
+	more := "more"
+	if mb := e.Want >> 20; mb > 0 {
+		more = fmt.Sprintf("%d MB more", mb)
+	}
+	return fmt.Sprintf("out of memory: %s needs %s than %s leaves", e.What, more, budget)
+}
+
+func (m *Memory) refusal(n int64, what string) error {
+	return &ErrMemory{What: what, Want: n, Limit: m.limit, OfUser: m.limit > 0 && m.Quota().Bytes == m.limit,
+		OfSession: m.limit > 0 && m.Caps().Bytes == m.limit}
+}

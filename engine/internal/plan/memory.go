@@ -1,0 +1,52 @@
+package plan
+
+import "slices"
+
+// held returns the operator whose rows n keeps in memory, or nil if n streams.
+func held(n Node) Node {
+	switch n := n.(type) {
+	case *Join:
+		if n.BuildLeft {
+			return n.Left
+		}
+		return n.Right
+	case *Partial:
+		return n.Aggregate
+	case *Merge:
+		return n.Input
+	case *Aggregate, *Sort, *Window, *Exchange:
+		return n
+	}
+	return nil
+}
+
+// HoldsRows reports whether an operator of n keeps rows in memory.
+func HoldsRows(n Node) bool { return held(n) != nil || slices.ContainsFunc(n.Inputs(), HoldsRows) }
+
+// Memory estimates the bytes of the largest operator of n, or of its result if that counts.
+func Memory(n Node, withResult bool) int64 {
+	if !withResult && !HoldsRows(n) {
+		return 0
+	}
+	s := newEstimator(nil)
+	bytes := s.memory(n)
+	if withResult {
+		bytes = max(bytes, s.bytesInMemory(n))
+	}
+	return int64(min(bytes, 1<<60))
+}
+
+func (s *estimator) memory(n Node) (bytes float64) {
+	if rows := held(n); rows != nil {
+		bytes = s.bytesInMemory(rows)
+	}
+	for _, in := range n.Inputs() {
+		bytes = max(bytes, s.memory(in))
+	}
+	return bytes
+}
+
+func (s *estimator) bytesInMemory(n Node) float64 {
+	const valueBytes = 16 // with its share of a hash table
+	return s.rows(n) * float64(WidthOf(n)*valueBytes)
+}

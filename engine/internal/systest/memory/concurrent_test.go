@@ -1,0 +1,145 @@
+package memory
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/tools/testsize"
+)
+
+// These keep most of sharedMemory. The list of the first cannot spill.
+const (
+	sharedMemory = 24 << 20
+	longList     = "SELECT LENGTH(GROUP_CONCAT('the row with the number ' || i)) FROM RANGE(130000) r(i)"
+	manyGroups   = "SELECT COUNT(*), SUM(n) FROM (SELECT 'row ' || i, COUNT(*) n FROM RANGE(120000) r(i) GROUP BY 1)"
+	sortedRows   = "SELECT i, 'the row with the number ' || i FROM RANGE(90000) r(i) ORDER BY i * 7919 % 90001"
+)
+
+func TestQueriesThatFitAloneNeitherFailNorSpillTogether(t *testing.T) {
+	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 2})
+	spills := CountSpills(t, e)
+	queries := []string{longList, manyGroups}
+	want := []string{Text(t, e, queries[0], false), Text(t, e, queries[1], false)}
+	if strings.Contains(fmt.Sprint(want), "error") || spills.Load() > 0 {
+		t.Fatal(want, spills.Load())
+	}
+	var clients sync.WaitGroup
+	for i := range testsize.Of(6, 24, 200) {
+		clients.Go(func() {
+			if got := Text(t, e, queries[i%2], false); got != want[i%2] {
+				t.Errorf("%s: %s", queries[i%2], got)
+			}
+		})
+	}
+	clients.Wait()
+	if w := e.Waits(); w.MemoryTime == 0 || w.ForMemory+w.ForThread != 0 || MemoryUsed(e) != 0 {
+		t.Errorf("%+v, and %d bytes are left", w, MemoryUsed(e))
+	}
+}
+
+func TestOpenCursorsHoldUpNobody(t *testing.T) {
+	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 2})
+	want := Text(t, e, longList, false)
+	var cursors []*Rows
+	for range testsize.Of(2, 6, 20) {
+		rows, err := e.Query(t.Context(), sortedRows)
+		if err != nil || !rows.Next() {
+			t.Fatal(err, rows.Err())
+		}
+		cursors = append(cursors, rows)
+		if got := Text(t, e, longList, false); got != want {
+			t.Fatalf("beside %d cursors: %s", len(cursors), got)
+		}
+	}
+	for _, rows := range cursors {
+		n := int64(1)
+		for ; rows.Next(); n++ {
+			if key := rows.Value(0).Int * 7919 % 90001; key < n || key > n+1 {
+				t.Fatalf("row %d has the key %d", n, key)
+			}
+		}
+		if err := rows.Close(); err != nil || n != 90000 {
+			t.Errorf("%d rows, %v", n, err)
+		}
+	}
+	checkNothingLeft(t, e, 0)
+}
+
+// startHog runs a statement that keeps most of the memory and computes until stop is called.
+func startHog(t *testing.T, e *Engine) (stop func()) {
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() {
+		_ = ErrorOf(e.Query(ctx, "SELECT COUNT(*) FROM RANGE(1000000000000) a(i) JOIN (SELECT i * 1000003 k FROM RANGE(200000) r(i)) b ON a.i * 3 + 1 = b.k"))
+	})
+	WaitFor(t, func() bool { used, _ := e.MemoryUsed(); return used > sharedMemory/4 })
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+func TestAWaitForMemoryIsVisibleAndCanBeEnded(t *testing.T) {
+	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 2})
+	stop := startHog(t, e)
+	defer stop()
+	waiting := func() (id string) {
+		WaitFor(t, func() bool {
+			rows := RowsOf(t, e, "SHOW QUERIES")
+			i := slices.IndexFunc(rows, func(row []Value) bool { return row[6].Str == "memory" })
+			if i >= 0 {
+				id = rows[i][0].Str
+			}
+			return i >= 0
+		})
+		return id
+	}
+	var reported atomic.Bool
+	ctx := WithProgress(t.Context(), func(p Progress) { reported.CompareAndSwap(false, p.Waiting == "memory") })
+	ended := make(chan error)
+	go func() { ended <- ErrorOf(e.Query(ctx, "CREATE TABLE t AS "+longList)) }()
+	id := waiting()
+	WaitFor(t, reported.Load)
+	RunAll(t, e, "KILL "+id)
+	if err := <-ended; !errors.Is(err, ErrKilled) {
+		t.Errorf("after KILL: %v", err)
+	}
+
+	RunAll(t, e, "SET statement_timeout = '50ms'")
+	if err := ErrorOf(e.Query(t.Context(), longList)); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("after the time-out: %v", err)
+	}
+	RunAll(t, e, "RESET statement_timeout")
+
+	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	client, summary := ServeTo(t, e, remote.ServeOptions{QueryLog: log}), ""
+	go func() {
+		r, err := client.Exec(t.Context(), "EXPLAIN ANALYZE "+longList)
+		summary = r.Message
+		ended <- err
+	}()
+	waiting()
+	stop()
+	if err := <-ended; err != nil || !strings.Contains(summary, " ms for memory") {
+		t.Errorf("%s, %v", summary, err)
+	}
+	WaitFor(t, func() bool {
+		lines, _ := os.ReadFile(log.Name())
+		return strings.Contains(string(lines), `"memory_wait":`)
+	})
+}
