@@ -52,6 +52,7 @@ func (a groupBy) worker(w int) (sinkWorker, error) { return aggregateWorker{a.Wo
 func (a groupBy) finish(ctx context.Context) error { return a.Finish(ctx) }
 func (a groupBy) morsels() int                     { return a.Morsels() }
 
+// release may be called twice.
 func (a groupBy) release() {
 	a.Release()
 	a.memory.close()

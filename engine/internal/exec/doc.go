@@ -51,9 +51,19 @@
 //
 // # Spilling
 //
-// An operator that is refused memory has emitted no row yet, and tables never change, so it can
-// restart. Its input goes to a temporary file in up to 128 partitions, and the same operator runs
-// on one after the other. Rows are partitioned by the hashes of their keys, or for a sort by
+// An operator that is refused memory has emitted no row yet. It does the first of these that it
+// can:
+//
+//  1. It goes on, and writes only what it has no room for (spill_overflow.go). An aggregate writes
+//     blocks of groups, and the rows whose strings it has not seen yet. A join writes its build side.
+//  2. If it needs only a few times its memory, it runs in passes (spill_passes.go). Each pass scans
+//     cheap inputs again, and takes the rows of some partitions. A costly probe side is read once,
+//     and only the rows of the later passes are written.
+//  3. It writes its input to a temporary file in up to 128 partitions, and runs for one after the
+//     other. For that it restarts, which is possible because tables never change. So does an
+//     operator whose input is refused memory.
+//
+// Rows are partitioned by the hashes of their keys, by ranges of dense keys, or for a sort by
 // splitters from a sample. A partition that is still too large is split again. A join without keys
 // cuts one side into blocks, and probes each with all of the other side.
 //

@@ -28,6 +28,8 @@ type Input interface {
 func (q *query) exchange(n *plan.Exchange, s sink) error {
 	if p := q.partitionOf(n); p != nil {
 		return q.run(n, p, s)
+	} else if r := q.routedOf(n); r != nil {
+		return r.feed(q, s, n)
 	}
 	in := q.opt.Inputs[n]
 	if in == nil {

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // join builds from one input of n, probes with the other, and then adds the unmatched or matched
@@ -36,11 +37,21 @@ func (q *query) join(n *plan.Join, s sink) error {
 	if !stays {
 		defer j.Release()
 	}
-	if fits, err := q.fill(n, build, buildSink{j, ordered}, memory); err != nil {
+	var overflow *divertedRows
+	if !ordered {
+		overflow = q.newBuildOverflow(n, memory)
+		defer overflow.close()
+	}
+	switch fits, err := q.fill(n, build, buildSink{j, ordered, overflow}, memory, overflow != nil); {
+	case err != nil:
 		return err
-	} else if !fits {
+	case !fits:
 		j.Release()
+		overflow.close()
 		return q.spill(n, s)
+	case overflow.hasBegun():
+		j.Release()
+		return q.joinDiverted(overflow, s)
 	}
 	j.Interleave = ordered
 	return q.probe(n, j, s, stays, memory)
@@ -61,7 +72,7 @@ func (q *query) probe(n *plan.Join, j *join.Join, s sink, stays bool, memory *Me
 		if !stays {
 			filters := memory.child()
 			defer filters.close()
-			q.addRuntimeFilters(j, build, probe, filters)
+			q.addRuntimeFilters(j, build, q.rescanned(probe), filters)
 			q.addRangeFilters(n, j)
 		}
 		c := &countSink{sink: q.observe(probe, n, probeSink{j, u})}
@@ -93,21 +104,48 @@ func (q *query) probe(n *plan.Join, j *join.Join, s sink, stays bool, memory *Me
 
 // buildSink collects the build side of a join.
 type buildSink struct {
-	j       *join.Join
-	ordered bool // the order of the rows of the join is observable
+	j        *join.Join
+	ordered  bool          // the order of the rows of the join is observable
+	overflow *divertedRows // takes all rows if they do not fit in memory; may be nil
 }
 
 func (k buildSink) Ordered() bool                    { return k.ordered }
-func (k buildSink) worker(w int) (sinkWorker, error) { return buildWorker{k.j, w}, nil }
-func (k buildSink) finish(ctx context.Context) error { return k.j.Finish(ctx) }
+func (k buildSink) worker(w int) (sinkWorker, error) { return buildWorker{k, w}, nil }
+
+func (k buildSink) finish(ctx context.Context) error {
+	if !k.overflow.hasBegun() {
+		err := k.overflow.beginAfter(k.j.Finish(ctx))
+		if err != nil || !k.overflow.hasBegun() {
+			return err
+		}
+	}
+	rows := k.j.TakeRows()
+	return task.ForEach(ctx, k.overflow.q.threads, len(rows), func(ctx context.Context, w, i int) error {
+		b := rows[i]
+		rows[i], b.Stop, b.Losses = nil, ctx.Err, nil
+		return k.overflow.push(w, b)
+	})
+}
 
 type buildWorker struct {
-	j *join.Join
+	buildSink
 	w int
 }
 
-func (k buildWorker) push(b *vector.Batch) error { return k.j.Build(k.w, b) }
-func (k buildWorker) morselDone(uint64) error    { return nil }
+func (k buildWorker) push(b *vector.Batch) error {
+	if !k.overflow.hasBegun() {
+		err := k.j.Build(k.w, b)
+		if err == nil {
+			return k.overflow.beginAfter(k.overflow.trialRefusal())
+		}
+		if err := k.overflow.beginAfter(err); err != nil {
+			return err
+		}
+	}
+	return k.overflow.push(k.w, b)
+}
+
+func (k buildWorker) morselDone(uint64) error { return nil }
 
 // probeSink probes the join with its rows, and passes on the matches.
 type probeSink struct {

@@ -48,6 +48,16 @@ func (e *ErrMemory) Error() string {
 	return fmt.Sprintf("out of memory: %s needs %s than %s leaves", e.What, more, budget)
 }
 
+// withDisk returns e for rows that could not be spilled because of err. It returns nil for nil.
+func (e *ErrMemory) withDisk(err error) error {
+	if err == nil {
+		return nil
+	}
+	failed := *e
+	failed.Disk = err.Error()
+	return &failed
+}
+
 func (m *Memory) refusal(n int64, what string) error {
 	return &ErrMemory{What: what, Want: n, Limit: m.limit, OfUser: m.limit > 0 && m.Quota().Bytes == m.limit,
 		OfSession: m.limit > 0 && m.Caps().Bytes == m.limit}

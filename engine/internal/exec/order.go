@@ -15,7 +15,7 @@ const allRows = math.MaxInt64
 func orderedPrefix(s sink) int64 {
 	for rowByRow := true; ; s = downstream(s) {
 		switch k := s.(type) {
-		case *filterSink, *flatSink, probeSink, *ownerSink:
+		case *filterSink, *flatSink, probeSink, *ownerSink, *routeSink:
 			rowByRow = false
 		case *ordered:
 			if rowByRow {
@@ -55,6 +55,8 @@ func downstream(s sink) sink {
 	case *flatSink:
 		return k.down
 	case *ownerSink:
+		return k.down
+	case *routeSink:
 		return k.down
 	case probeSink:
 		return k.down

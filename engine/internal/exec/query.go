@@ -44,8 +44,8 @@ var queryCount atomic.Uint64
 
 // newQuery returns a query. The caller must end it.
 func newQuery(ctx context.Context, cancel context.CancelCauseFunc, o Options) *query {
-	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), background: &sync.WaitGroup{}, losses: loss.From(ctx)}
-	q.number, q.job = queryCount.Add(1), schedule.JobOf(ctx)
+	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), background: &sync.WaitGroup{}}
+	q.number, q.job, q.losses = queryCount.Add(1), schedule.JobOf(ctx), loss.From(ctx)
 	if q.opt.Memory = o.Memory.For(ctx); q.opt.Memory != nil {
 		q.opt.Memory.query, q.disk = true, &spillState{}
 	}
@@ -197,29 +197,6 @@ func (q *query) run(n plan.Node, src source, s sink) error {
 	return q.pipeline(q.observeSource(n, src), s)
 }
 
-// union runs the inputs one after the other. The morsels of each input are numbered after those of
-// the inputs before.
-func (q *query) union(n *plan.Union, s sink, observed bool) error {
-	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
-	nextInput, done := q.sumLosses()
-	defer done()
-	for _, in := range n.Ins {
-		nextInput()
-		c := &countSink{sink: u}
-		if observed {
-			c.sink = q.observe(in, n, u)
-		}
-		if err := q.feed(in, c); err != nil {
-			return err
-		}
-		if c.stopped.Load() {
-			break
-		}
-		u.base += c.morsels.Load()
-	}
-	return q.finish(s)
-}
-
 // Each runs n and calls f for its batches, in no particular order, from several workers at the same
 // time. The query owns the batches, and they are valid until f returns. w is the number of the
 // worker, from 0 up.
@@ -310,6 +287,7 @@ type Options struct {
 type Trial struct {
 	BatchRows   int     // the most rows of a batch; 0 means vector.Size
 	Spill       int     // how often each operator partitions its rows to disk, even if they fit
+	Gradual     int64   // if not 0, operators spill gradually, and aggregates keep about that many bytes
 	Useful      float64 // overrides maxSelectivity unless it is 0
 	RangeGroups int64   // overrides minRangeGroups unless it is 0
 	NoStages    bool    // other nodes run only plan.Remote

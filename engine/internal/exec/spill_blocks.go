@@ -17,8 +17,10 @@ func spillsByBlocks(n *plan.Join) bool {
 
 // partitionJoin writes both sides of n to disk, and returns a plan for its rows.
 func (p *spiller) partitionJoin(n *plan.Join, ordered bool) (plan.Node, error) {
-	if keysOf(n) != nil {
-		return p.byHash(n, ordered)
+	if keysOf(n) != nil && ordered {
+		return p.byKeys(n, true)
+	} else if keysOf(n) != nil {
+		return p.inAnyOrder(n, false)
 	}
 	j := *n
 	j.BuildLeft = n.Kind != plan.Inner || n.KeepLeft || n.BuildLeft && !n.KeepRight
@@ -52,7 +54,7 @@ func (p *spiller) writeBlocks(in plan.Node, build bool) ([]plan.Node, error) {
 		bytes := float64(plan.Rows(in) * float64(indexBytes+columnBytes*len(in.Fields())))
 		blocks = int(min(max(2*bytes/float64(p.opt.Memory.available()), fewest), float64(p.parts)))
 	}
-	return p.write(in, nil, blocks, false, func(*Memory) router {
+	inTurn := func(*Memory) router {
 		next := 0
 		return func(_ []*vector.Vec, parts []uint8) error {
 			for i := range parts {
@@ -61,7 +63,12 @@ func (p *spiller) writeBlocks(in plan.Node, build bool) ([]plan.Node, error) {
 			next += len(parts)
 			return nil
 		}
-	})
+	}
+	rows, err := p.write(in, routing{nil, blocks, inTurn}, false)
+	if err != nil {
+		return nil, err
+	}
+	return rows.each(), nil
 }
 
 // blockJoins returns plans for the rows of j, also if its kind cannot have BuildLeft.

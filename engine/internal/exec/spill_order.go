@@ -1,14 +1,11 @@
 package exec
 
 import (
-	"math/bits"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // Hash partitioning reorders the rows. If their order is observable, they are numbered before they
@@ -30,11 +27,11 @@ func (p *spiller) join(n *plan.Join) (plan.Node, error) {
 		return nil, err
 	}
 	cols := plan.ColumnsOf(all)
-	keys, rows := []plan.Expr{cols[width]}, p.rows[0]
+	keys, rows := []plan.Expr{cols[width]}, total(p.spools[0])
 	if pairs {
 		keys, cols = append(keys, cols[len(cols)-1]), cols[:len(cols)-1]
 		if n.BuildLeft {
-			keys[0], keys[1], rows = keys[1], keys[0], p.rows[1]
+			keys[0], keys[1], rows = keys[1], keys[0], total(p.spools[1])
 		}
 		if keys[0], err = plan.NewCall("COALESCE", keys[0], &plan.Const{Value: column.IntValue(rows + 1)}); err != nil {
 			return nil, err
@@ -46,12 +43,16 @@ func (p *spiller) join(n *plan.Join) (plan.Node, error) {
 // aggregate returns the plan for all partitions of n. Groups in a hash table have no order, but
 // those in an array have that of their keys.
 func (p *spiller) aggregate(n *plan.Aggregate) (all plan.Node, err error) {
-	if e := group.EstimateOf(n); n.Splits() && (keysOf(n) == nil || p.skewed() || e.Groups < maxPartitions/2) {
+	e, isDense := group.EstimateOf(n), group.MayBeDense(n)
+	switch {
+	case n.Splits() && (keysOf(n) == nil || p.skewed() || e.Groups < maxPartitions/2):
 		all, err = p.split(n)
-	} else {
-		all, err = p.byHash(n, e.Order)
+	case !isDense || p.prefix == 0 && e.Grows: // each pass would have the whole array
+		all, err = p.inAnyOrder(n, e.Order)
+	default:
+		all, err = p.byKeys(n, e.Order)
 	}
-	if err != nil || p.prefix == 0 || !group.MayBeDense(n) {
+	if err != nil || p.prefix == 0 || !isDense {
 		return all, err
 	}
 	cols, b := plan.ColumnsOf(all), plan.BoundsOf(n.Input, n.Keys[0])
@@ -82,32 +83,17 @@ func (p *spiller) split(n *plan.Aggregate) (plan.Node, error) {
 // first key is NULL, or an INT from lo to hi.
 func (p *spiller) sorted(in plan.Node, cols, keys []plan.Expr, lo, hi int64) (plan.Node, error) {
 	const fewest = 1 << 8 // keys in a partition
-	route := p.intRouter(lo, max(uint64(hi-lo), fewest*uint64(p.parts)))
-	parts, err := p.write(in, keys[:1], p.parts, false, func(*Memory) router { return route })
+	ranges := &keyRanges{lo, max(uint64(hi-lo), fewest*uint64(p.parts)), p.parts}
+	rows, err := p.write(in, same(keys[:1], p.parts, ranges.route), false)
 	if err != nil {
 		return nil, err
 	}
 	p.close(len(p.spools) - 1)
 	all := &plan.Union{}
-	for i, part := range parts {
+	for i, part := range rows.each() {
 		if i == 0 || plan.MaxRows(part) > 0 {
 			all.Ins = append(all.Ins, &plan.Sort{Input: part, Keys: plan.Ascending(keys), Limit: -1})
 		}
 	}
 	return &plan.Project{Input: p.counted(all), Exprs: cols, Names: plan.NamesOf(p.node)}, nil
-}
-
-// intRouter returns a router whose partitions are ranges of the INTs from lo to lo+span, in their
-// order. NULLs go to the first partition, and other INTs to any.
-func (p *spiller) intRouter(lo int64, span uint64) router {
-	shift, mask := bits.Len64(span/uint64(p.parts)), uint64(p.parts-1)
-	return func(keys []*vector.Vec, parts []uint8) error {
-		for i, x := range keys[0].Int[:len(parts)] {
-			parts[i] = uint8(uint64(x-lo) >> shift & mask)
-		}
-		if keys[0].Null != nil {
-			kernel.Fill(parts, parts, keys[0].Null, 0)
-		}
-		return nil
-	}
 }

@@ -11,31 +11,48 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// byRange range-partitions the input of a sort, and returns the plan for all partitions. Each odd
-// partition has the rows that equal one of the splitters, and needs no sort.
-func (p *spiller) byRange() (plan.Node, error) {
+// byRange range-partitions the input of a sort, and returns the plan for all partitions.
+func (p *spiller) byRange() (all plan.Node, err error) {
 	n := p.node.(*plan.Sort)
-	in, keys := n.Input, plan.Exprs(n)
-	if !plan.Rescannable(in) {
-		whole, err := p.writeWhole(in, true)
-		if err != nil {
+	whole := &plan.Sort{Input: n.Input, Keys: n.Keys, Limit: -1}
+	if !plan.Rescannable(n.Input) {
+		if whole.Input, err = p.writeWhole(n.Input, true); err != nil {
 			return nil, err
 		}
-		in = whole
 	}
-	splitters, err := p.splitters(in, n.Keys)
+	if all, err = p.sortRanges(whole); err != nil || n.Limit < 0 && n.Offset == 0 {
+		return all, err
+	}
+	return &plan.Limit{Input: all, Limit: n.Limit, Offset: n.Offset}, nil
+}
+
+// sortRanges is byRange for a sort without a limit, whose input can be read again. Each odd
+// partition has the rows that equal one of the splitters, and needs no sort.
+func (p *spiller) sortRanges(n *plan.Sort) (plan.Node, error) {
+	keys := plan.Exprs(n)
+	count := p.passCount(n.Input, plan.Rows(n.Input))
+	inPasses := p.mayRescan(n.Input, keys, count)
+	if inPasses {
+		p.parts = 3 * maxPasses // each pass searches the splitters again
+	}
+	splitters, err := p.splitters(n.Input, n.Keys)
 	if err != nil {
 		return nil, err
 	}
-	parts, err := p.write(in, keys, 2*len(splitters)+1, true, func(*Memory) router { return RangeRouter(n.Keys, splitters) })
+	r := routing{keys, 2*len(splitters) + 1, func(*Memory) router { return RangeRouter(n.Keys, splitters) }}
+	if inPasses {
+		in := &passInput{node: n.Input, routing: r, rescans: true}
+		return &passes{Node: n, spiller: p, inputs: []*passInput{in}, used: r.parts, count: count}, nil
+	}
+	rows, err := p.write(n.Input, r, true)
+	if err != nil {
+		return nil, err
+	}
+	parts := rows.each()
 	for i := 0; i < len(parts); i += 2 {
 		parts[i] = &plan.Sort{Input: parts[i], Keys: n.Keys, Limit: -1}
 	}
-	all := p.counted(&plan.Union{Ins: parts})
-	if n.Limit >= 0 || n.Offset > 0 {
-		all = &plan.Limit{Input: all, Limit: n.Limit, Offset: n.Offset}
-	}
-	return all, err
+	return p.counted(&plan.Union{Ins: parts}), nil
 }
 
 // compareKeys compares the keys that value returns with those of a splitter.

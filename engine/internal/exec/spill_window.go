@@ -15,11 +15,11 @@ func (p *spiller) window(n *plan.Window) (plan.Node, error) {
 	width := len(n.Input.Fields())
 	streams := window.Streams(n) && (keysOf(n) == nil || p.skewed() || width == 0)
 	if !streams && p.prefix == 0 {
-		return p.byHash(n, true)
+		return p.inAnyOrder(n, true)
 	}
 	run := p.stream
 	if !streams {
-		run = func(n plan.Node) (plan.Node, error) { return p.byHash(n, true) }
+		run = func(n plan.Node) (plan.Node, error) { return p.byKeys(n, true) }
 	}
 	all, err := run(n.WithInputs([]plan.Node{number(n.Input)}))
 	if err != nil {
@@ -30,7 +30,7 @@ func (p *spiller) window(n *plan.Window) (plan.Node, error) {
 	if p.prefix == 0 {
 		return &plan.Project{Input: all, Exprs: own, Names: plan.NamesOf(n)}, nil
 	}
-	return p.sorted(all, own, cols[width:width+1], 0, p.rows[0])
+	return p.sorted(all, own, cols[width:width+1], 0, total(p.spools[0]))
 }
 
 // stream returns a plan with the rows of a window in the order of its partitions. It has further

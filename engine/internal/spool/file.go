@@ -1,7 +1,10 @@
 package spool
 
 import (
+	"errors"
 	"fmt"
+
+	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/tempfile"
@@ -57,8 +60,36 @@ func (f *File) Write(arrays []*column.Array, buffer *[]byte) (b Block, err error
 // Read returns the columns of a block, which have the given types. They have no statistics.
 func (f *File) Read(b Block, types []column.Type) ([]*column.Array, error) {
 	frame := uninit.Buffer(b.size)[:b.size]
-	if _, err := f.storage.ReadAt(frame, b.at); err != nil {
-		return nil, fmt.Errorf("read a temporary file: %w", err)
+	if err := f.readAt(frame, b.at); err != nil {
+		return nil, err
 	}
 	return column.ReadRows(frame, types, func(i int) (*column.Dict, error) { return b.dicts[i], nil })
+}
+
+func (f *File) readAt(b []byte, at int64) error {
+	if _, err := f.storage.ReadAt(b, at); err != nil {
+		return fmt.Errorf("read a temporary file: %w", err)
+	}
+	return nil
+}
+
+// Raw says where some bytes are in a File.
+type Raw struct {
+	at  int64
+	sum uint64
+}
+
+// WriteRaw adds bytes that are no rows.
+func (f *File) WriteRaw(b []byte) (Raw, error) {
+	at, err := f.storage.Append(b)
+	return Raw{at, xxh3.Hash(b)}, err
+}
+
+// ReadRaw reads them into b, which must have their length.
+func (f *File) ReadRaw(r Raw, b []byte) error {
+	err := f.readAt(b, r.at)
+	if err == nil && xxh3.Hash(b) != r.sum {
+		err = errors.New("read a temporary file: wrong checksum")
+	}
+	return err
 }

@@ -221,6 +221,9 @@ func (op *operator) addStats() {
 		}
 		op.text += fmt.Sprintf(", narrowed by %s to %s", in.X, plan.Plural(values, "value"))
 	}
+	if passes := f.Passes.Load(); passes > 1 {
+		op.text += fmt.Sprintf(", in %d passes", passes)
+	}
 	if b := f.Spilled.Load(); b > 0 {
 		op.text += fmt.Sprintf(", %.1f MB to disk", float64(b)/1e6)
 	}

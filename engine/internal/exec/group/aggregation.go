@@ -31,6 +31,9 @@ type Aggregation struct {
 	asIDs     []bool         // a child's keys that its parent reads as ids
 	counted   bool           // the parent needs only the number of values of the last key
 
+	overflow     Overflow     // may be nil
+	spilledWords atomic.Int64 // of the records that it has
+
 	stores     []*store // indexed by store number, with room for the stores of shards
 	storeCount atomic.Int32
 

@@ -63,6 +63,14 @@
 // own. A shard that cannot keep up gets replicas, so a frequent key makes no worker wait. Read
 // merges the records of shards like those of workers, so each batch may take either way.
 //
+// # Too many groups
+//
+// With an [Overflow], an aggregation keeps what fits in memory. Once a worker gets no further
+// blocks for its partitions, it writes full ones to disk and uses them again, from the last
+// partition down. Read loads them, and merges a large partition in several passes. Once there is no
+// room for more strings of a key, the groups that have their ids stay. Rows with any other string
+// are diverted, and the caller aggregates them afterwards. No group is in both results.
+//
 // # Partial results
 //
 // Updating and merging are separate, and a merge needs only two records and their pools. A

@@ -22,6 +22,7 @@ const (
 // grouping has the records of one worker, or of a replica of a shard, in one layout.
 type grouping struct {
 	*layout
+	store      *store
 	memory     *key.Account
 	slots      int  // dense: larger than the index of any row so far
 	hasSlots   bool // dense: not all rows are in parts
@@ -200,8 +201,13 @@ func (g *grouping) extend(array *[]uint64, n int) error {
 		if g.slots > g.Slots || old != nil { // more will follow
 			size = max(n+n/2, min(4*n, maxDenseWords))
 		}
-		if err := g.memory.Use(8 * int64(size-cap(old))); err != nil {
-			return err
+		if optional := g.store.optional; optional == nil || optional.Use(8*int64(size-cap(old))) != nil {
+			if optional != nil { // the strings will soon be diverted
+				size = min(size, n+n/16)
+			}
+			if err := g.memory.Use(8 * int64(size-cap(old))); err != nil {
+				return err
+			}
 		}
 		*array = append(wordArrays.zeros(size)[:0], old...)
 		wordArrays.putOutgrown(old)
@@ -273,6 +279,9 @@ func (g *grouping) review(a *Aggregation) {
 func (g *grouping) partitioned(stride int) *partitioned {
 	if g.parts == nil {
 		g.parts = &partitioned{stride: stride, slabs: slabs{memory: g.memory}}
+		if !g.Dense {
+			g.parts.store = g.store
+		}
 	}
 	return g.parts
 }

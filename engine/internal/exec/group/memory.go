@@ -17,9 +17,12 @@ type slabs struct {
 const firstSlab, slabSizes = 1 << 13, 8
 
 // take returns n words. Their contents are undefined.
-func (s *slabs) take(n int) ([]uint64, error) {
+func (s *slabs) take(n int) ([]uint64, error) { return s.takeFrom(s.memory, n) }
+
+// takeFrom is take with another account.
+func (s *slabs) takeFrom(memory *key.Account, n int) ([]uint64, error) {
 	if n > len(s.free) {
-		if err := s.more(n); err != nil {
+		if err := s.more(memory, n); err != nil {
 			return nil, err
 		}
 	}
@@ -28,15 +31,18 @@ func (s *slabs) take(n int) ([]uint64, error) {
 	return w, nil
 }
 
-func (s *slabs) more(n int) error {
-	class := min(max(len(s.taken), bits.Len(uint(n-1)/firstSlab)), slabSizes-1)
-	size := max(n, firstSlab<<class)
-	if err := s.memory.Use(8 * int64(size)); err != nil {
-		return err
+// more adds a slab for at least n words. If memory is short, that is a smaller one.
+func (s *slabs) more(memory *key.Account, n int) (err error) {
+	least := min(bits.Len(uint(n-1)/firstSlab), slabSizes-1)
+	for class := min(max(len(s.taken), least), slabSizes-1); class >= least; class-- {
+		size := max(n, firstSlab<<class)
+		if err = memory.Use(8 * int64(size)); err == nil {
+			s.free, _ = wordArrays.take(size)
+			s.taken = append(s.taken, s.free)
+			break
+		}
 	}
-	s.free, _ = wordArrays.take(size)
-	s.taken = append(s.taken, s.free)
-	return nil
+	return err
 }
 
 // release releases the memory. It must not be used afterwards.

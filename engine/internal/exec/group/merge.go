@@ -12,13 +12,7 @@ import (
 // merge merges the records of p with the same key into one, in r.table. It may instead emit a
 // record that is alone in its group.
 func (r *reader) merge(p *morsel) error {
-	t := &r.table
-	if t.stride != p.stride || t.words != p.Words {
-		r.memory.Free(t.bytes())
-		*t = table{words: p.Words, stride: p.stride, memory: &r.memory}
-		r.keys = make([][]uint64, p.Words)
-	}
-	t.empty()
+	r.emptyTable(p)
 	all := wordsIn(p.blocks) / p.stride
 	filter, alone := r.unique && all <= maxFiltered, 0
 	if filter {
@@ -49,8 +43,19 @@ func (r *reader) merge(p *morsel) error {
 			}
 		}
 	}
-	r.unique = 8*(alone+t.count) > 7*all
+	r.unique = 8*(alone+r.table.count) > 7*all
 	return nil
+}
+
+// emptyTable prepares r.table for the records of p.
+func (r *reader) emptyTable(p *morsel) {
+	t := &r.table
+	if t.stride != p.stride || t.words != p.Words {
+		r.memory.Free(t.bytes())
+		*t = table{words: p.Words, stride: p.stride, memory: &r.memory}
+		r.keys = make([][]uint64, p.Words)
+	}
+	t.empty()
 }
 
 // maxFiltered is the number of records up to which their filter stays in the cache.

@@ -11,6 +11,9 @@ type partitioned struct {
 	hashes []uint64
 	last   [partitions][]uint64   // the blocks that are being filled
 	full   [partitions][][]uint64 // the blocks before them
+
+	store   *store         // nil if no block may go to disk
+	spilled *spilledBlocks // nil while the budget has room
 }
 
 const (
@@ -80,7 +83,7 @@ func (p *partitioned) grow(q int) error {
 		p.full[q] = append(p.full[q], b)
 		size = max(size, min(2*cap(b), lastBlock/p.stride*p.stride))
 	}
-	b, err := p.slabs.take(size)
+	b, err := p.newBlock(size)
 	p.last[q] = b[:0]
 	return err
 }

@@ -193,6 +193,17 @@ func (a *Aggregation) ReadTop(ctx context.Context, w, m int, c Cutoff, push func
 		return r.readDense(p)
 	}
 	r.collectBlocks(p)
+	defer func() { p.blocks = nil }()
+	if extents, words := p.extents(); extents != nil {
+		if all := words + wordsIn(p.blocks); all > a.mergeWords() {
+			return r.readInPasses(p, extents, all)
+		}
+		loaded, err := r.load(extents, words)
+		if err != nil {
+			return err
+		}
+		p.blocks = append(p.blocks, loaded)
+	}
 	blocks := p.blocks
 	if p.merge {
 		if err := r.merge(p); err != nil {
@@ -201,17 +212,24 @@ func (a *Aggregation) ReadTop(ctx context.Context, w, m int, c Cutoff, push func
 		blocks = [][]uint64{r.table.recs}
 	}
 	for _, b := range blocks {
-		for o := 0; o < len(b); {
-			r.off = r.off[:0]
-			for ; o < len(b) && len(r.off) < vector.Size; o += p.stride {
-				r.off = append(r.off, uint32(o))
-			}
-			if err := r.emit(p.layout, b); err != nil {
-				return err
-			}
+		if err := r.emitAll(p, b); err != nil {
+			return err
 		}
 	}
-	p.blocks = nil
+	return nil
+}
+
+// emitAll emits packed records, each of which is a whole group.
+func (r *reader) emitAll(p *morsel, recs []uint64) error {
+	for o := 0; o < len(recs); {
+		r.off = r.off[:0]
+		for ; o < len(recs) && len(r.off) < vector.Size; o += p.stride {
+			r.off = append(r.off, uint32(o))
+		}
+		if err := r.emit(p.layout, recs); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
@@ -281,6 +299,9 @@ type reader struct {
 	vecs    []*vector.Vec
 	batch   vector.Batch
 	checks  int
+
+	loaded      []uint64 // memory for records from disk
+	mergedWords int      // of the groups of a partition, in the last call of readInPasses
 
 	order     entryOrder
 	listBytes int64 // see takeForLists

@@ -31,10 +31,7 @@ type shard struct {
 }
 
 // replica has records of a shard. One worker at a time updates them.
-type replica struct {
-	grouping
-	store *store
-}
+type replica struct{ grouping }
 
 // slotInShard returns the place of a dense slot among those of its shard.
 func slotInShard(slot int) int {
@@ -68,7 +65,7 @@ func (s *shard) take(a *Aggregation, l *layout) (r *replica, parcels []parcel) {
 		return r, parcels
 	}
 	own := a.newStore()
-	r = &replica{grouping{layout: l, memory: &own.memory}, own}
+	r = &replica{grouping{layout: l, store: own, memory: &own.memory}}
 	s.replicas = append(s.replicas, r)
 	return r, parcels
 }

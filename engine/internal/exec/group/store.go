@@ -8,6 +8,9 @@ import (
 // store has the state that some records keep outside of their words: those of a worker, or of a
 // shard. Their handles have its number. One goroutine at a time may change it.
 type store struct {
+	aggregation *Aggregation
+	optional    *key.Account // see Overflow; nil if there is none
+
 	number int
 	memory key.Account
 	pool   pool
@@ -22,6 +25,7 @@ const maxStores = 1 << (64 - poolShift)
 // newStore returns an empty store. a.stores must have room for it.
 func (a *Aggregation) newStore() *store {
 	s := &store{
+		aggregation: a, optional: a.optionalAccount(),
 		number: int(a.storeCount.Add(1)) - 1,
 		memory: key.NewAccount(a.budget, operator, &a.used),
 		strs:   make([]*stringHandles, len(a.exprs)),

@@ -29,7 +29,8 @@ type Worker struct {
 	// positions are the positions of the rows of a parcel, or of those for which the rows of a
 	// child's batch stand. They are nil for other batches, whose rows come in order.
 	positions []int64
-	split     [2][]int32 // the rows of the batch for each layout
+	split     [3][]int32 // the rows of the batch for each layout, and those that are diverted
+	thread    int
 	sub       vector.Batch
 	argRow    []int32       // rows of the last args; nil for all
 	batch     *vector.Batch // the batch that is being added
@@ -69,7 +70,7 @@ type Worker struct {
 }
 
 func (a *Aggregation) newWorker(n int) *Worker {
-	w := &Worker{a: a, store: a.newStore()}
+	w := &Worker{a: a, store: a.newStore(), thread: n}
 	w.enc.Memory = &w.memory
 	w.room = vector.NewRoom(a.budget, w.push)
 	w.enter(0)
@@ -143,9 +144,12 @@ func (w *Worker) add(b *vector.Batch) error {
 	if w.enc.OutOfRange == nil {
 		return w.addTo(0, b)
 	}
-	w.split[0], w.split[1] = w.split[0][:0], w.split[1][:0]
-	for i, bad := range vector.BoolBytes(w.enc.OutOfRange) {
-		w.split[bad] = append(w.split[bad], int32(i))
+	const diverted = 2
+	w.split[0], w.split[1], w.split[diverted] = w.split[0][:0], w.split[1][:0], w.split[diverted][:0]
+	places := vector.BoolBytes(w.enc.OutOfRange)
+	w.enc.MarkUnknown(w.a.layouts[0].Layout, places, diverted)
+	for i, place := range places {
+		w.split[place] = append(w.split[place], int32(i))
 	}
 	for table, sel := range w.split {
 		if len(sel) == 0 {
@@ -154,6 +158,9 @@ func (w *Worker) add(b *vector.Batch) error {
 		w.sub.Sub(b, sel)
 		w.sub.Within(nil)  // the budget had room for all of b
 		w.sub.Losses = nil // the losses have been counted
+		if table == diverted {
+			return w.a.overflow.Divert(w.thread, &w.sub)
+		}
 		w.begin(len(sel), sel)
 		if err := w.load(&w.sub, w.a.keys); err != nil {
 			return err
@@ -203,7 +210,7 @@ func (w *Worker) addTo(table int, b *vector.Batch) error {
 // grouping returns the records of w in one of the layouts.
 func (w *Worker) grouping(table int) *grouping {
 	if w.groups[table] == nil {
-		w.groups[table] = &grouping{layout: w.a.layouts[table], memory: &w.memory}
+		w.groups[table] = &grouping{layout: w.a.layouts[table], store: w.store, memory: &w.memory}
 	}
 	return w.groups[table]
 }

@@ -42,6 +42,13 @@ func (j *Join) Build(w int, b *vector.Batch) error {
 	return err
 }
 
+// TakeRows returns all build rows, in place of Finish or after that has failed.
+func (j *Join) TakeRows() []*vector.Batch {
+	all := append(j.unfinished, j.batches()...)
+	j.unfinished, j.build, j.index = nil, nil, nil
+	return all
+}
+
 // surveyKeys adds b, the last batch of k or a part of it, to the survey.
 func (j *Join) surveyKeys(k *builder, b *vector.Batch) error {
 	if err := j.survey.Add(&k.enc, b); err != nil || b != k.batches[len(k.batches)-1] {

@@ -28,9 +28,10 @@ type Join struct {
 	node        *plan.Join
 	threads     int
 	memory      column.Budget
-	taken       atomic.Int64 // bytes of memory
-	builders    []builder    // one for each worker
-	probers     []*Prober    // each worker's from an earlier round of a recursion, or nil
+	taken       atomic.Int64    // bytes of memory
+	builders    []builder       // one for each worker
+	probers     []*Prober       // each worker's from an earlier round of a recursion, or nil
+	unfinished  []*vector.Batch // the build rows, if Finish has failed
 	build       *vector.Batch
 	index       index
 	on, test    *eval.Program // residual conditions for candidates; nil if there are none
@@ -118,9 +119,14 @@ func Sides(n *plan.Join) (build, probe plan.Node) {
 }
 
 // Finish makes the build rows ready for Probers.
-func (j *Join) Finish(ctx context.Context) error {
+func (j *Join) Finish(ctx context.Context) (err error) {
 	defer j.stringIDs.Clear()
 	all := j.batches()
+	defer func() {
+		if err != nil {
+			j.unfinished = all
+		}
+	}()
 	n := 0
 	for _, b := range all {
 		n += b.Len()
@@ -215,7 +221,7 @@ func (j *Join) Release() {
 		j.memory.Shrink(j.taken.Swap(0))
 	}
 	j.stringIDs.Clear()
-	j.build, j.builders, j.index, j.matched = nil, nil, nil, nil
+	j.build, j.builders, j.unfinished, j.index, j.matched = nil, nil, nil, nil, nil
 }
 
 // combine makes b the rows p of the probe side next to the rows k of the build side.

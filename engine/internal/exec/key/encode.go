@@ -13,6 +13,7 @@ import (
 type Encoder struct {
 	Operands    []*Operand // the inputs of the layouts' components
 	Memory      *Account   // the budget for interned strings
+	Optional    *Account   // if not nil, that for new strings; once it refuses, they get no ids: see MarkUnknown
 	CopyStrings bool       // the strings of the batch must be copied when they are interned
 	Surveyed    [][]uint32 // the result of IDs for the next batch; may be nil
 
@@ -71,7 +72,7 @@ func (e *Encoder) prepare(comps []Component) {
 	e.numbers = make([][]uint32, len(comps))
 	for i := range comps {
 		if comps[i].typ == column.String {
-			e.interns[i] = &internWorker{ids: comps[i].ids, memory: e.Memory}
+			e.interns[i] = &internWorker{ids: comps[i].ids, memory: e.Memory, optional: e.Optional}
 		}
 	}
 }
@@ -103,6 +104,23 @@ func (e *Encoder) Check(l *Layout, n int) error {
 		}
 	}
 	return nil
+}
+
+// MarkUnknown sets marks to a value for the rows with a string that has no id, because Optional has
+// refused the memory. These strings never get one, in any Encoder. Check must have been called.
+func (e *Encoder) MarkUnknown(l *Layout, marks []uint8, value uint8) {
+	for i, ids := range e.numbers {
+		c := &l.Comps[i]
+		if e.Optional == nil || ids == nil || !c.ids.full.Load() {
+			continue
+		}
+		null := e.Operands[c.operand].Null
+		for row, id := range ids {
+			if id == unknownID && (null == nil || !null[row]) {
+				marks[row] = value
+			}
+		}
+	}
 }
 
 // outOfRangeBytes returns OutOfRange as bytes. If it is nil, no row of n is out of range yet.

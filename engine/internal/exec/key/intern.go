@@ -39,6 +39,8 @@ type stringIDs struct {
 	// If complete is true, a string without an id gets unknownID, and is not interned. No worker
 	// may be using the stringIDs when this changes.
 	complete bool
+	// full has the same effect. It is set under growing, when there is no memory for more strings.
+	full atomic.Bool
 	// These are set when the table is seeded: see uuids.go.
 	binary      bool
 	binaryCodes []string // the binary forms of the base dictionary's strings

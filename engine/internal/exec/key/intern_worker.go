@@ -1,6 +1,7 @@
 package key
 
 import (
+	"cmp"
 	"sync/atomic"
 	"unsafe"
 
@@ -14,6 +15,7 @@ type internWorker struct {
 
 	ids       *stringIDs
 	memory    *Account
+	optional  *Account // see Encoder.Optional
 	seeded    bool
 	sieve     sieve
 	next, end uint32    // the unused ids of its page
@@ -239,16 +241,20 @@ func (w *internWorker) insert(str string, h uint64, copyStrings bool) (uint32, e
 				return uint32(slot) - 1, nil
 			}
 			at++
-		case s.complete:
+		case s.complete || s.full.Load():
 			return unknownID, nil
 		case w.next == w.end:
-			if err := w.takePage(); err != nil {
+			if err := w.takePage(); err != nil && !w.markFull() {
 				return 0, err
 			}
 			at = home(s.slots, h)
 		case !kept:
 			if err := w.keep(str, copyStrings); err != nil {
-				return 0, err
+				if !w.markFull() {
+					return 0, err
+				}
+				at = home(s.slots, h)
+				continue
 			}
 			kept = true
 			fallthrough
@@ -261,11 +267,28 @@ func (w *internWorker) insert(str string, h uint64, copyStrings bool) (uint32, e
 	}
 }
 
+// markFull ends the interning of new strings for all workers, and reports whether that is allowed.
+// Others may add strings until it returns.
+func (w *internWorker) markFull() bool {
+	if w.optional == nil {
+		return false
+	}
+	w.ids.growing.RUnlock()
+	defer w.ids.growing.RLock()
+	w.ids.growing.Lock()
+	defer w.ids.growing.Unlock()
+	w.ids.full.Store(true)
+	return true
+}
+
+// account returns that for new strings.
+func (w *internWorker) account() *Account { return cmp.Or(w.optional, w.memory) }
+
 // takePage gets more ids. The table may grow meanwhile.
 func (w *internWorker) takePage() error {
 	w.ids.growing.RUnlock()
 	defer w.ids.growing.RLock()
-	first, err := w.ids.takePage(w.memory, w.inline)
+	first, err := w.ids.takePage(w.account(), w.inline)
 	if err == nil {
 		w.next, w.end = first, first+pageIDs
 	}
@@ -280,13 +303,13 @@ func (w *internWorker) keep(str string, copyString bool) error {
 		w.ids.uuids[id/pageIDs][id%pageIDs] = *uuidIn(str)
 		return nil
 	case !copyString || str == "":
-		if err := w.memory.Use(int64(len(str))); err != nil {
+		if err := w.account().Use(int64(len(str))); err != nil {
 			return err
 		}
 	default:
 		if len(str) > len(w.arena) {
 			n := max(len(str), 1<<10, min(w.copied/2, 16<<20))
-			if err := w.memory.Use(int64(n)); err != nil {
+			if err := w.account().Use(int64(n)); err != nil {
 				return err
 			}
 			w.arena = column.MakeHuge[byte](n)

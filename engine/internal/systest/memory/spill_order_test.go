@@ -59,6 +59,7 @@ func TestSpillingKeepsTheOrderThatOperatorsSee(t *testing.T) {
 			q = strings.NewReplacer("@", "("+q+")", "#", fmt.Sprint(2+r.IntN(8))).Replace(orderLevels[level])
 		}
 		checkOnDisk(t, e, "SELECT ROW_NUMBER() OVER (), * FROM ("+q+")", exec.Trial{Spill: 1 + r.IntN(8)/7, BatchRows: []int{0, 16}[r.IntN(2)]})
+		checkOnDisk(t, e, "SELECT ROW_NUMBER() OVER (), * FROM ("+q+")", exec.Trial{Gradual: 1, BatchRows: 16})
 	}
 	for _, q := range []string{
 		"SELECT a, COUNT(*) FROM o GROUP BY a ORDER BY 2 DESC LIMIT 20",

@@ -38,6 +38,9 @@ func vary(nodes []*Engine, r *rand.Rand) *string {
 	latest := ""
 	keys := r.IntN(3) > 0
 	trial := exec.Trial{BatchRows: []int{1, 3, 0}[r.IntN(3)], Useful: []float64{1e-9, 1e9, 0}[r.IntN(3)], Spill: []int{0, 0, 0, 0, 1, 2}[r.IntN(6)]}
+	if trial.Spill == 0 {
+		trial.Gradual = []int64{0, 1, 20 << 10}[r.IntN(3)]
+	}
 	for _, e := range nodes {
 		Core(e).Trial = trial
 		Core(e).Optimize = func(n plan.Node) plan.Node {

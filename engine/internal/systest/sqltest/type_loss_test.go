@@ -139,6 +139,7 @@ func TestLostValuesAreCounted(t *testing.T) {
 			return nodes[0]
 		}},
 		{"on disk", false, func(t *testing.T) Querier { return one(t, func(e *Engine) { Core(e).Trial.Spill = 1 }) }},
+		{"in passes", false, func(t *testing.T) Querier { return one(t, func(e *Engine) { Core(e).Trial.Gradual = 1 }) }},
 	} {
 		t.Run(place.name, func(t *testing.T) {
 			q := place.open(t)
