@@ -15,6 +15,8 @@
 //	go run . -only ^logs/                     logs that arrive in appends, also beside ClickHouse
 //	go run . -only ^lakehouse                 Iceberg and Delta, beside plain Parquet
 //	go run . -only ^frames                    TPC-H as DataFrames, beside its SQL
+//	go run . -only ^clients/                  many clients at once
+//	go run . -only ^spill/                    queries with half of the memory that they need
 //	go run . -only ^go/                       the Go API, beside duckdb-go
 //	go run . -only ^tpch -parameters 7        TPC-H with other parameters than the usual ones
 //	go run . -only ^beyond -beyond 100000000  a hundred million rows with 1 GB of memory
@@ -148,6 +150,22 @@
 //
 // The suite attach/postgres reads -n such rows through ATTACH, and compares that with psql by the
 // clock. Its answers are compared with PostgreSQL's.
+//
+// # Many clients
+//
+// eau2 is a node with a directory, whose clients use PostgreSQL's protocol. DuckDB has its file,
+// and a connection for each client in this process. All times are by the clock.
+//
+// In clients/total, the clients share two passes over all queries of a suite in a random order,
+// after one pass to warm up. 200 clients get as many passes as give each a query, and their time is
+// scaled to two. A query that fails, or gives another number of rows, counts as failed.
+//
+// In clients/short, one client scans a column for a new constant every 10 ms, for eight times
+// -patience. The others run joins or large aggregates without a pause. With appends, a further
+// client inserts 100 rows into the largest table every 50 ms.
+//
+// In spill/half, a query needs what EXPLAIN ANALYZE shows for its largest operator. It runs in turn
+// with half of that as its memory_limit, and without one.
 //
 // # Many threads
 //

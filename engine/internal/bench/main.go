@@ -149,6 +149,9 @@ func (o options) bench(ctx context.Context, head, out io.Writer) error {
 	if err := errors.Join(o.lakehouse(ctx, out), o.frames(ctx, out), o.goAPIs(ctx, out)); err != nil {
 		r.failures = append(r.failures, err.Error())
 	}
+	if err := errors.Join(s.clients(ctx, out), o.spill(ctx, out)); err != nil {
+		r.failures = append(r.failures, err.Error())
+	}
 	err := r.summary(ctx, head)
 	if o.chart != "" {
 		err = errors.Join(err, os.WriteFile(o.chart, chart(r.means), 0o666))

@@ -116,15 +116,24 @@ func (o options) folderOf(n int, how nodeSetup) string {
 	return fmt.Sprint("nodes_", n)
 }
 
-// open starts n nodes. It loads their tables only if no earlier run has left its directories.
+// open starts n nodes with the tables of the suite.
 func (r *nodesReport) open(ctx context.Context, n int, how nodeSetup) (*nodes, error) {
-	o := r.options
-	dir := filepath.Join(o.data, o.folderOf(n, how), cmp.Or(r.source.name, "empty"))
-	err := makeOnce(dir, func(dir string) error {
-		if r.source.name == "" {
+	dir, err := r.options.loadNodes(ctx, r.source, n, how)
+	if err != nil {
+		return nil, err
+	}
+	return r.options.startNodes(ctx, dir, n, how)
+}
+
+// loadNodes returns the folder with the directories of n nodes. It loads their tables only if no
+// earlier run has left them.
+func (o options) loadNodes(ctx context.Context, from source, n int, how nodeSetup) (string, error) {
+	dir := filepath.Join(o.data, o.folderOf(n, how), cmp.Or(from.name, "empty"))
+	return dir, makeOnce(dir, func(dir string) error {
+		if from.name == "" {
 			return os.MkdirAll(dir, 0o777)
 		}
-		tables, err := r.source.tables(ctx, o)
+		tables, err := from.tables(ctx, o)
 		if err != nil {
 			return err
 		}
@@ -134,10 +143,6 @@ func (r *nodesReport) open(ctx context.Context, n int, how nodeSetup) (*nodes, e
 		}
 		return errors.Join(err, all.Close())
 	})
-	if err != nil {
-		return nil, err
-	}
-	return o.startNodes(ctx, dir, n, how)
 }
 
 func (r *nodesReport) close() error {

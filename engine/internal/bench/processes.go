@@ -40,6 +40,7 @@ type nodeSetup struct {
 	memory     int64         // the limit in bytes, or 0 for the default
 	baseline   bool          // the program is that of -baseline
 	delay      time.Duration // of each message between nodes
+	postgres   string        // the port at which the first node accepts clients of PostgreSQL, or ""
 }
 
 // startNodes starts n nodes that keep their tables in folders below dir, and waits until the first
@@ -68,6 +69,9 @@ func (o options) startNodes(ctx context.Context, dir string, n int, how nodeSetu
 			return nil, err
 		}
 		args = append(args, addresses...)
+		if i == 0 && how.postgres != "" {
+			args = append(args, "--postgres=127.0.0.1:"+how.postgres)
+		}
 		if how.pinned {
 			args = append([]string{"taskset", "-c", strconv.Itoa(i)}, args...)
 		}

@@ -76,7 +76,7 @@ func (o options) suites() []suite {
 		graph     = sized("edges", o.rows, graphTables)
 		shop      = computed("shop", o.rows, 0, shopTable)
 		tpch      = o.tpch()
-		pageViews = generated("pageviews", o.rows*3/10, "pageviews=pageviews.parquet")
+		pageViews = o.pageViews()
 		events    = generated("events", o.rows/10, "events=events.jsonl")
 		baskets   = generated("baskets", o.rows/10, "baskets=baskets.parquet")
 		orders    = generated("orders", o.rows*3/10, "orders_csv=orders.csv", "orders_gzip=orders_part.csv.gz",
@@ -144,6 +144,10 @@ func (o options) suites() []suite {
 
 // tpch returns the tables of TPC-H as DuckDB generates them, with DATE and DECIMAL.
 func (o options) tpch() source { return inParquet("dbgen", o.scale, tpchTables) }
+
+func (o options) pageViews() source {
+	return generated("pageviews", o.rows*3/10, "pageviews=pageviews.parquet")
+}
 
 const tpchTables = "region nation supplier customer part partsupp orders lineitem"
 
