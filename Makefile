@@ -49,7 +49,7 @@ WITHOUT     = $(if $(wildcard /proc/cpuinfo),$(shell grep -owm1 avx512f /proc/cp
 STAGES      = MAKE='$(MAKE)' sh $(SCRIPTS)/stages.sh
 
 .PHONY: help build run run-cluster test check long test-long lint modules vet-modules race race-short race-packages \
-	fuzz fuzz-packages web s3 cover wasm processors arm arm-packages arm-long stress repeat chaos history upgrade \
+	fuzz fuzz-packages web s3 cover wasm processors arm arm-packages arm-long stress repeat chaos crowd history upgrade \
 	bench bench-threads bench-cluster release clean
 help: ## show this list
 	@awk -F '[ :].*## ' '/^[a-z0-9 -]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
@@ -77,8 +77,8 @@ check: ## run lint, vet-modules, race-short, web, arm, and briefly history and f
 long: ## run the slow stages, except those that have passed on this commit
 	@$(STAGES) long
 
-test-long: ## run all tests at their long sizes, except those of s3, chaos, history and stress
-	$(SLOWEST) $(GO) $(TEST) -timeout 2h -skip '^Test(S3|Chaos|History)$$|UnderAttack|TestSimulation|DuringADay' $(PACKAGES)
+test-long: ## run all tests at their long sizes, except those of s3, chaos, crowd, history and stress
+	$(SLOWEST) $(GO) $(TEST) -timeout 2h -skip '^Test(S3|Chaos|Crowd|History)$$|UnderAttack|TestSimulation|DuringADay' $(PACKAGES)
 lint: ## gofmt, go vet, staticcheck, go.mod
 	@unformatted=$$(gofmt -l .) && if [ -n "$$unformatted" ]; then echo "not gofmt'ed:" $$unformatted; exit 1; fi
 	$(GO) vet ./...
@@ -127,7 +127,9 @@ repeat: ## run the tests of the commit log REPEATS (100) times, since elections 
 	$(GO) test -short -vet off -timeout 0 -count $(REPEATS) ./cluster \
 		-run "^($$(grep -hEo '^func Test[A-Za-z0-9_]+' cluster/log*_test.go | cut -d' ' -f2 | paste -sd'|' -))\$$"
 chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries with known answers; SEED=n repeats faults
-	$(GO) test -v -vet off -timeout 0 $(SYSTEST)/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
+	$(GO) test -v -vet off -timeout 0 $(SYSTEST)/chaos -run TestChaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
+crowd: ## let 64 clients query, write, cancel and stall for MINUTES (2) on three nodes, one of which is killed; SEED=n
+	$(GO) test -v -vet off -timeout 0 $(SYSTEST)/chaos -run TestCrowd -minutes $(MINUTES) -seed $(SEED)
 history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, then 3), and check what they saw; SEED=n
 	$(GO) test -v -vet off -timeout 0 $(SYSTEST)/history -run TestHistory \
 		-minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)" -mixes "$(MIXES)"

@@ -43,6 +43,7 @@ long() {
 
 long_timed() {
 	stage chaos WITHIN="${WITHIN:-30s}"
+	stage crowd
 	stage history
 	stage upgrade
 	stage s3

@@ -29,6 +29,11 @@
 // their connections and disks stay whole. Clocks are not changed, because that needs a library in
 // the process: the simulation in package cluster/gossip has clocks that jump.
 //
+// `make crowd` runs a second test, of many clients on three nodes with little memory. They run
+// large and small queries, insert, cancel statements and stop reading results, while one node is
+// killed and comes back. No answer may be wrong, no statement may fail otherwise or hang, and in
+// the end all memory must be free.
+//
 // Three runs of 30 minutes on two cores, with the seeds 1 to 3, had 189 faults and 376,256
 // statements. No answer was wrong, and nothing acknowledged was lost. After a node was killed,
 // queries worked again within 2.7 seconds, and after it was paused, within 7.1. The longest
