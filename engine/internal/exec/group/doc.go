@@ -66,10 +66,11 @@
 // # Too many groups
 //
 // With an [Overflow], an aggregation keeps what fits in memory. Once a worker gets no further
-// blocks for its partitions, it writes full ones to disk and uses them again, from the last
-// partition down. Read loads them, and merges a large partition in several passes. Once there is no
-// room for more strings of a key, the groups that have their ids stay. Rows with any other string
-// are diverted, and the caller aggregates them afterwards. No group is in both results.
+// blocks for its partitions, it merges the records of a partition if that frees some.
+// Otherwise it writes full blocks to disk and uses them again, from the last partition down. Read
+// loads them, and merges a large partition in several passes. Once there is no room for more
+// strings of a key, the groups that have their ids stay. Rows with any other string are diverted,
+// and the caller aggregates them afterwards. No group is in both results.
 //
 // # Partial results
 //

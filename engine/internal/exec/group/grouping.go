@@ -280,7 +280,7 @@ func (g *grouping) partitioned(stride int) *partitioned {
 	if g.parts == nil {
 		g.parts = &partitioned{stride: stride, slabs: slabs{memory: g.memory}}
 		if !g.Dense {
-			g.parts.store = g.store
+			g.parts.store, g.parts.layout = g.store, g.layout
 		}
 	}
 	return g.parts

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"context"
 	"math"
 	"slices"
 
@@ -58,11 +59,19 @@ type spilledBlocks struct {
 	extents [partitions][]extent
 	free    [][]uint64 // their memory
 	refusal error      // that of the budget
+
+	merger *reader         // nil until the first compaction
+	merged [partitions]int // the full blocks of each partition after its last compaction
+	pause  int             // the number of times that blocks are written before the next compaction
 }
 
 const (
 	// Blocks of fewer words are not worth a write.
 	minSpilledBlock = lastBlock / 4
+
+	// A partition is compacted when it has minCompacted blocks, and twice as many as after the last
+	// time. If that saves less than a quarter, none is for compactionPause writes.
+	minCompacted, compactionPause = 4, 64
 
 	// maxMergePasses limits how often the records of a partition are read. If there would be more
 	// passes, the aggregation fails, and its caller partitions the rows instead.
@@ -86,6 +95,11 @@ func (p *partitioned) newBlock(words int) ([]uint64, error) {
 		p.spilled = &spilledBlocks{refusal: err}
 	}
 	s := p.spilled
+	if len(s.free) == 0 && p.store.aggregation.small {
+		if err := p.compactNext(); err != nil {
+			return nil, err
+		}
+	}
 	for q := partitions - 1; q >= 0 && len(s.free) == 0; q-- { // the first partitions stay in memory
 		if err := p.spill(q); err != nil {
 			return nil, err
@@ -117,7 +131,54 @@ func (p *partitioned) spill(q int) error {
 		}
 		s.extents[q], s.free = append(s.extents[q], extent{at, len(b)}), append(s.free, b)
 	}
-	p.full[q] = short
+	p.full[q], s.merged[q] = short, 0
+	return nil
+}
+
+// compactNext compacts a partition if that is likely to free blocks. So frequent groups need no
+// disk.
+func (p *partitioned) compactNext() error {
+	s := p.spilled
+	if s.pause > 0 {
+		s.pause--
+		return nil
+	}
+	for q, blocks := range &p.full {
+		if len(blocks) >= max(2*s.merged[q], minCompacted) && wordsIn(blocks) >= minCompacted*minSpilledBlock {
+			return p.compact(q)
+		}
+	}
+	return nil
+}
+
+// compact merges the records with equal keys in the full blocks of partition q.
+func (p *partitioned) compact(q int) error {
+	s, blocks, all := p.spilled, p.full[q], &morsel{layout: p.layout}
+	if s.merger == nil {
+		s.merger = p.store.aggregation.newReader()
+		s.merger.ctx = context.Background() // a partition is small
+	}
+	s.merger.emptyTable(all)
+	for _, b := range blocks {
+		if err := s.merger.mergePass(all, b, 0, 1); err != nil {
+			return err
+		}
+	}
+	recs := s.merger.table.recs
+	if 4*len(recs) > 3*wordsIn(blocks) {
+		s.pause = compactionPause
+	}
+	p.full[q] = blocks[:0]
+	for _, b := range blocks {
+		n := copy(b[:cap(b)], recs)
+		recs = recs[n:]
+		if n > 0 {
+			p.full[q] = append(p.full[q], b[:n])
+		} else if cap(b) >= minSpilledBlock {
+			s.free = append(s.free, b)
+		}
+	}
+	s.merged[q] = len(p.full[q])
 	return nil
 }
 

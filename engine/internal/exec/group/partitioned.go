@@ -13,6 +13,7 @@ type partitioned struct {
 	full   [partitions][][]uint64 // the blocks before them
 
 	store   *store         // nil if no block may go to disk
+	layout  *layout        // set with store
 	spilled *spilledBlocks // nil while the budget has room
 }
 

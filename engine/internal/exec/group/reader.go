@@ -180,11 +180,8 @@ func (a *Aggregation) Read(ctx context.Context, w, m int, push func(*vector.Batc
 func (a *Aggregation) ReadTop(ctx context.Context, w, m int, c Cutoff, push func(*vector.Batch) error) error {
 	r := a.readers[w]
 	if r == nil {
-		r = &reader{a: a, unique: len(a.morsels) >= partitions}
-		if !a.partial {
-			r.dec.AsIDs = a.asIDs
-		}
-		r.memory = key.NewAccount(a.budget, operator, &a.used)
+		r = a.newReader()
+		r.unique = len(a.morsels) >= partitions
 		a.readers[w] = r
 	}
 	r.ctx, r.push, r.cutoff = ctx, push, c
@@ -319,6 +316,14 @@ type reader struct {
 	tops   map[*topListResult]*topValues // the values of each result's last record
 
 	lists map[*listState]*listWalk // the positions in the lists that are partly written
+}
+
+func (a *Aggregation) newReader() *reader {
+	r := &reader{a: a, memory: key.NewAccount(a.budget, operator, &a.used)}
+	if !a.partial {
+		r.dec.AsIDs = a.asIDs
+	}
+	return r
 }
 
 // cancelled returns the error of the context. It checks the context only now and then.

@@ -75,6 +75,22 @@ func TestOperatorsKeepWhatFitsAndReadTheirInputOnce(t *testing.T) {
 	}
 }
 
+func TestGroupsAreSpilledRatherThanRows(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Threads: 1})
+	const q = `SELECT COUNT(*), SUM(a * n), SUM(b), SUM(c) FROM (SELECT i * 48271 % 250007 * 1000003 k, COUNT(*) n,
+		SUM(i) a, MIN(i) b, MAX(i) c FROM RANGE(3000000) r(i) GROUP BY 1)`
+	want := Text(t, e, q, false)
+	RunAll(t, e, "SET memory_limit = '48MB'")
+	if got := Text(t, e, q, false); got != want || strings.Contains(got, "error") {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	const groupsMB = 250007 * 40 / 1e6 // the rows would take twelve times as much
+	if plan := Text(t, e, "EXPLAIN ANALYZE "+q, false); spilledMB(plan) > groupsMB {
+		t.Error(plan)
+	}
+}
+
 func TestCheapInputsAreReadAgainInsteadOfWritten(t *testing.T) {
 	t.Parallel()
 	e := withKeys(t, 300_000, 2)
