@@ -91,9 +91,7 @@ func (rd *reader) findTopLines(ctx context.Context) error {
 			break
 		}
 		if l.Lines >= int64(rd.o.CSV.Skip) && len(bytes.TrimSpace(line)) > 0 {
-			if err := rd.takeNames(withoutBreak(line)); err != nil {
-				return fmt.Errorf("the header in line %d: %w", l.Lines+1, err)
-			}
+			rd.takeNames(withoutBreak(line))
 			seeks = false
 			if l.Names == nil {
 				break
@@ -110,13 +108,13 @@ func (rd *reader) findTopLines(ctx context.Context) error {
 
 // takeNames gives the layout the names in a line of SoR, unless it may be a row:
 // COPY … TO accepts HEADER for SoR, and writes none.
-func (rd *reader) takeNames(line []byte) error {
-	if len(line) > rd.o.MaxRow {
-		return errTooLong(rd.o.MaxRow)
-	}
+func (rd *reader) takeNames(line []byte) {
+	l := rd.layout
 	fields, err := splitRow(line, nil)
-	if err != nil {
-		return err
+	if err != nil || len(line) > rd.o.MaxRow {
+		l.Doubts = append(l.Doubts, fmt.Sprintf("line %d is no header, because it is malformed; "+
+			"skip=%[1]d leaves it out", l.Lines+1))
+		return
 	}
 	var names []string
 	var row []headField
@@ -125,7 +123,7 @@ func (rd *reader) takeNames(line []byte) error {
 		names = append(names, string(text))
 		row = append(row, headField{text: string(text), value: csvText{}.parse(text, false)})
 	}
-	l, isRow := rd.layout, !onlyLabels(row)
+	isRow := !onlyLabels(row)
 	if t := rd.target; t != nil && t.isTable {
 		m := t.match(row)
 		isRow = m.names == 0 && m.fitsAll()
@@ -133,10 +131,9 @@ func (rd *reader) takeNames(line []byte) error {
 	if isRow {
 		l.Doubts = append(l.Doubts, fmt.Sprintf("read %s as a row despite header=true, because it has values; "+
 			"skip=%d in its place leaves it out", excerpt(line), l.Lines+1))
-		return nil
+		return
 	}
 	l.Names = uniqueNames(names)
-	return nil
 }
 
 // appendLine appends the next line with its line break, or a part of it that exceeds a limit.
@@ -208,7 +205,7 @@ func (j *joined) addSoR(ctx context.Context, files []*Input, o Options) error {
 	for i, f := range files {
 		start := int64(0)
 		if o.hasTopLines() {
-			own, err := detected(ctx, f, o)
+			own, err := detectedBelow(ctx, f, o, names)
 			if err != nil {
 				return err
 			}
@@ -238,6 +235,24 @@ func (j *joined) addSoR(ctx context.Context, files []*Input, o Options) error {
 		j.files, j.skips = append(j.files, f), append(j.skips, start)
 	}
 	return nil
+}
+
+// detectedBelow is detected for a file of SoR that follows one with some names, or none. A first row
+// that has none of them is no header.
+func detectedBelow(ctx context.Context, f *Input, o Options, names []string) (*reader, error) {
+	own, err := detected(ctx, f, o)
+	isKnown := func(name string) bool {
+		return slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) })
+	}
+	if err != nil || names == nil || own.layout.Names == nil || slices.ContainsFunc(own.layout.Names, isKnown) {
+		return own, err
+	}
+	o.Header = NoHeader
+	if own, err = detected(ctx, f, o); err == nil {
+		own.layout.Doubts = append(own.layout.Doubts,
+			"read its first line as a row despite header=true, because it has no name of the first file")
+	}
+	return own, err
 }
 
 // widthOfSoR returns the most fields in the first rows from an offset on. It stops at a full row.

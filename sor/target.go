@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/readoptions"
@@ -14,19 +15,21 @@ import (
 // target is what a statement says about the columns of a file: those of its table, or those that it
 // declares. It is evidence for the header and the delimiter, and is for one goroutine.
 type target struct {
-	columns []targetColumn  // the first columns of the file
-	isWhole bool            // the file should have no others
-	isTable bool            // they are those of an existing table
-	names   map[string]bool // the nameKey of each
-	needed  []string        // names that the option types expects of the header
-	newFit  func(sqltype.Type) func(text string) bool
+	columns   []targetColumn  // the first columns of the file
+	isWhole   bool            // the file should have no others
+	isTable   bool            // they are those of an existing table
+	isChecked bool            // see readoptions.Column
+	names     map[string]bool // the nameKey of each
+	needed    []string        // names that the option types expects of the header
+	newFit    func(sqltype.Type) func(text string) bool
 }
 
 type targetColumn struct {
-	name  string
-	typ   sqltype.Type
-	typed bool
-	casts func(text string) bool // nil until a value needs it
+	name    string
+	typ     sqltype.Type
+	typed   bool
+	notNull bool
+	casts   func(text string) bool // nil until a value needs it
 }
 
 // newTarget returns the target of a read, or nil if there is none.
@@ -36,6 +39,7 @@ func newTarget(o *Options) *target {
 	}
 	t := &target{newFit: o.SQL.Hooks.NewFit, isTable: o.SQL.Destination != nil, names: map[string]bool{}}
 	t.addColumns(o)
+	t.addConstraints(o.SQL.Destination)
 	for i, c := range o.Types {
 		at := i
 		if o.SQL.TypeList == nil {
@@ -91,6 +95,15 @@ func (t *target) addColumns(o *Options) {
 	}
 }
 
+func (t *target) addConstraints(table readoptions.Destination) {
+	for i := range t.columns {
+		at := slices.IndexFunc(table, func(c readoptions.Column) bool { return c.Name == t.columns[i].name })
+		if at >= 0 {
+			t.columns[i].notNull, t.isChecked = table[at].NotNull, table[at].IsChecked
+		}
+	}
+}
+
 // insertedColumns returns the Destination without the last columns, which the path of a file fills.
 func (o *Options) insertedColumns() readoptions.Destination {
 	n := len(o.SQL.Destination) - len(o.FileFields) - oneIf(o.FileColumn != "")
@@ -137,6 +150,11 @@ func (t *target) hasTypes() bool {
 func (c *targetColumn) takesAnyText() bool {
 	isText := c.typ.IsOnly(column.String) && !c.typ.IsEnum()
 	return !c.typed || isText || c.typ.Sub == sqltype.Blob
+}
+
+// isTooLong reports whether a text exceeds the length of a VARCHAR.
+func (c *targetColumn) isTooLong(text string) bool {
+	return c.typ.IsPlain() && c.typ.Length > 0 && utf8.RuneCountInString(text) > int(c.typ.Length)
 }
 
 func (c *targetColumn) hasNumbers() bool {

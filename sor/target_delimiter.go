@@ -97,7 +97,8 @@ func (t *target) delimiterOfOne(guess byte, rows, lines [][]headField) (_ byte, 
 		split := slices.DeleteFunc(slices.Clone(rows), func(r []headField) bool { return filled(r[1:]) == 0 })
 		hasFields := width > 1 && (numbersBelow(rows) || !slices.ContainsFunc(split, isProse))
 		hasTails := len(split) == 0 && slices.ContainsFunc(rows, isSplit)
-		if hasFields || hasTails {
+		isRefused := func(r []headField) bool { return strings.IndexByte(r[0].text, guess) >= 0 && c.isTooLong(r[0].text) }
+		if hasFields || hasTails || slices.ContainsFunc(lines, isRefused) {
 			return guess, nil
 		}
 		return noDelimiter, nil

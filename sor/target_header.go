@@ -23,7 +23,7 @@ func (t *target) judge(rows [][]headField, votes verdict) verdict {
 		return votes
 	case filled(row) == len(row) && m.unknown == 0 && t.hasOnlyCommonNames(row):
 	case m.names == 0 && t.provesValues(rows, m):
-		return verdict{close: m.misfits > 0 || m.values > 0 && hasSeries(rows)}
+		return verdict{close: m.misfits > 0 || m.values > 0 && hasSeries(rows) || mayBeTitle(rows)}
 	case m.unknown > 0 && votes.clear:
 		return votes
 	}
@@ -64,7 +64,7 @@ func (t *target) provesValues(rows [][]headField, m rowMatch) bool {
 	}
 	common := commonNames(row)
 	mayLackName := common > 1 || row[0].text == "" // pandas gives its index none
-	return hasNull && !(mayLackName && 2*common > filled(row))
+	return hasNull && !(mayLackName && 2*common > filled(row)) && !t.isTitle(rows)
 }
 
 func hasSeries(rows [][]headField) bool {
@@ -88,7 +88,7 @@ func (t *target) firstRow(h *head, chosen int) int {
 	hasLabels := m.labels > 0 || m.misfits > 1 && m.values == 0
 	for i, r := range h.rows[:chosen] {
 		above := t.match(r)
-		if len(r) < h.width || isComment(r) && above.values == 0 {
+		if len(r) < h.width || isComment(r) && above.values == 0 || h.isTitle(i) {
 			continue
 		}
 		outweighs := above.values > 0 && !hasLabels && !h.apart(chosen)
@@ -109,8 +109,8 @@ func (t *target) namedRow(h *head, chosen int) int {
 				return i
 			}
 		}
-		mayBeTitle := filled(r) < 2 && h.width > 1 && t.match(r).values == 0
-		if i >= chosen && !mayBeTitle {
+		isSparse := filled(r) < 2 && h.width > 1 && t.match(r).values == 0
+		if i >= chosen && !isSparse {
 			break
 		}
 	}
@@ -143,6 +143,9 @@ func (h *head) findNames() (row, rival int, v verdict) {
 	}
 	votes := v
 	v = h.target.judge(h.rows[row:], votes)
+	if votes.names && !v.names && h.isTitle(row) {
+		v = verdict{names: true, guessed: true}
+	}
 	h.overruled = h.overruled || v.names != votes.names
 	if !v.names || rival > 0 && h.isRowOfTarget(rival) {
 		rival = 0

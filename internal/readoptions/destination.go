@@ -6,6 +6,9 @@ type Destination []Column
 
 // Column is a column of a Destination.
 type Column struct {
-	Name string
-	Type Declared
+	Name    string
+	Type    Declared
+	NotNull bool `json:",omitempty"`
+	// IsChecked says that the table has a CHECK or a key, which may refuse a value of the type.
+	IsChecked bool `json:",omitempty"`
 }

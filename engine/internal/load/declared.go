@@ -42,14 +42,25 @@ func (o *Options) takeColumns(w *cluster.Writer) {
 		if t.HasEnums() && o.Enum != nil {
 			t.Kind = t.MapEnums(o.Enum)
 		}
-		o.SQL.Destination = append(o.SQL.Destination, readoptions.Column{Name: c.Name, Type: readoptions.Declare(t)})
+		d := readoptions.Declare(t)
+		into := DestinationOf(w.Schema(), col)
+		into.Name, into.Type = c.Name, d
+		o.SQL.Destination = append(o.SQL.Destination, into)
 		if t.Of != column.JSON {
-			d := readoptions.Declare(t)
 			d.Widens = t.IsNested() && !w.Declared(col).Given
 			d.IsInferred = w.Declared(col).MayBeInferred(casts.Into == readoptions.StrictTable)
 			casts.Types[c.Name] = d
 		}
 	}
+}
+
+// DestinationOf returns the constraints of a column, without its name and type. s may be nil.
+func DestinationOf(s *cluster.Schema, col int) (c readoptions.Column) {
+	if s != nil {
+		c.NotNull = s.Enforced && s.Columns[col].NotNull
+		c.IsChecked = len(s.Checks)+len(s.ForeignKeys)+len(s.Indexes) > 0 || s.Enforced && len(s.Keys) > 0
+	}
+	return c
 }
 
 // declareGiven declares the types that a program has given to the columns of a new table.

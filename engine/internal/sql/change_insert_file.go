@@ -58,7 +58,11 @@ func (b *binder) withDestination(e *ast.Source) *ast.Source {
 	for _, col := range b.inserted.columns {
 		t := b.Target.DeclaredType(col)
 		t.Kind = t.MapEnums(b.enumOrText)
-		c := readoptions.Column{Name: b.Target.Columns[col].Name, Type: readoptions.Declare(t)}
+		var c readoptions.Column
+		if b.Target.Constraints != nil {
+			c = b.Target.Constraints(col)
+		}
+		c.Name, c.Type = b.Target.Columns[col].Name, readoptions.Declare(t)
 		o.SQL.Destination = append(o.SQL.Destination, c)
 	}
 	return &own

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -151,6 +152,7 @@ func newTarget(fields []column.Field, kinds sqltype.Kinds, schema *cluster.Schem
 		return t
 	}
 	t.Strict = schema.Strict
+	t.Constraints = func(col int) readoptions.Column { return load.DestinationOf(schema, col) }
 	for i, c := range schema.Columns {
 		t.Defaults, t.Declared = append(t.Defaults, c.Default), append(t.Declared, c.Declared.Name)
 		if c.Identity != cluster.NoIdentity {

@@ -5,6 +5,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -54,6 +55,8 @@ type Target struct {
 	Rows     contract.Table // the table, with the ids of its rows as a last column
 	// Declaration returns how a column was declared, even if Declared is nil. It may be nil.
 	Declaration func(col int) sqltype.Declaration
+	// Constraints returns those of a column for the reader of a file. It may be nil.
+	Constraints func(col int) readoptions.Column
 	// Patches reports whether an update of some columns in about this many rows can do without the
 	// values of the other columns. It may be nil.
 	Patches func(cols []int, rows float64) (bool, error)

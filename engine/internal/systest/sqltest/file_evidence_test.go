@@ -50,7 +50,7 @@ func TestTheTableDecidesHeaderAndDelimiter(t *testing.T) {
 		{"word above codes", "k TEXT, ok BOOLEAN", "x,t\n12,f\n", "x true; 12 false", ""},
 		{"row of NULLs", visits, ",\nIda,5\n", "NULL NULL; Ida 5", ""},
 		{"like a title", paid + ", s TEXT", "Eva Lund,,\nIda,yes,a\nUte,no,b\n",
-			"Eva Lund NULL NULL; Ida true a; Ute false b", ""},
+			"Eva Lund NULL NULL; Ida true a; Ute false b", "header=true"},
 		{"a name as a value", visits, "who,1\nIda,5\n", "who 1; Ida 5", ""},
 		{"names", paid, "Who,OK?\nEva,yes\n", "Eva true", ""},
 		{"only names", paid, "who,ok\n", "", ""},
@@ -216,7 +216,7 @@ func TestSoRObeysHeaderSkipAndNull(t *testing.T) {
 	Expect(t, e, `
 		SELECT count(c0) FROM read_sor('f.sor', skip = 3, nullstr = ['NA', 'not known']) => 1
 		FROM read_sor('f.sor', skip = 3, null = 'NA') => warning: f.sor:5:
-		FROM read_sor('f.sor', header = true) => error: the header in line 1
+		FROM read_sor('f.sor', header = true) => warning: line 1 is no header
 		FROM read_sor('f.sor', comment = '#') => error: for separated values
 		FROM read_sor('long.sor', skip = 20000) => warning: long.sor:20002:
 		FROM read_sor('blank.sor', skip = 1) => warning: blank.sor:3:
