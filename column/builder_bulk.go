@@ -93,6 +93,12 @@ func (b *Builder) ExtendStrings(text []byte, start, end []uint32) {
 	}
 }
 
+// Codes returns the dictionary codes of the rows so far. ok is false unless the chunk has codes at
+// present. That of a NULL is undefined. The result is valid until b changes.
+func (b *Builder) Codes() (codes []uint32, ok bool) {
+	return b.codes, b.typ == String && !b.plain && !b.times.on && !b.uuids.on
+}
+
 // markNulls marks those of the next rows that end before they start, and returns their number.
 func (b *Builder) markNulls(start, end []uint32) (nulls int) {
 	for i, s := range start {

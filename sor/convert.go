@@ -230,10 +230,11 @@ func (w *worker) strings(j int) {
 		text = w.unescape(starts, ends)
 	}
 	if casts {
-		if w.extendTimes(j, text, starts, ends) {
+		if w.extendTimes(j, text, starts, ends) || w.extendScreened(j, text, starts, ends) {
 			return
 		}
 		text = w.castStrings(j, text, starts, ends)
+		w.screenedCodes[j].isOff = len(w.screened) > 0
 	}
 	if w.unused[j] {
 		w.builders[j].ExtendBools(v.n)

@@ -24,6 +24,7 @@ func (w *worker) useSpellings(all []readoptions.Spelling) {
 	for j, c := range w.converters {
 		if c != nil {
 			c.SetOrder(w.spelling(j).Order)
+			clear(w.screenedCodes[j].passed)
 		}
 	}
 }

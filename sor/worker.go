@@ -95,6 +95,7 @@ type worker struct {
 	numbers        []byte                  // the results of plainNumber
 	queue          castQueue
 	screened       []int
+	screenedCodes  []screenedCodes
 	single         singleValue
 	fits           []fit // whether each of values fits its column
 
@@ -117,12 +118,16 @@ func newWorker(rd *reader) *worker {
 		w.givenNumbers = append(w.givenNumbers, rd.schema.hasGivenNumbers(i))
 		w.reportsAltered = append(w.reportsAltered, rd.reportsAltered(i))
 		w.rowBytes += slotBytes[f.Type]
-		b := column.NewBuilder(f.Type, rd.dicts[i]).AllowTimes()
+		b := column.NewBuilder(f.Type, rd.dicts[i])
 		if rd.o.streams() {
 			b.Brief()
 		}
-		if rd.schema.Kinds != nil {
+		switch {
+		case w.rounded.At(i).RoundsDigits(): // long numbers would be parsed as times
+		case rd.schema.Kinds != nil:
 			b.FindTimes(rd.schema.Kinds[i])
+		default:
+			b.AllowTimes()
 		}
 		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String || w.skips(i) {
 			b = column.NewBuilder(column.Bool, nil) // the builder only counts the rows
@@ -138,6 +143,7 @@ func newWorker(rd *reader) *worker {
 		w.checks = w.checks || f.Type == column.String && !w.unused[i] && rd.layout.Format != SoR
 		w.builders, w.kinds = append(w.builders, b), append(w.kinds, rd.schema.Kinds[i])
 	}
+	w.screenedCodes = make([]screenedCodes, len(w.types))
 	w.useSpellings(rd.schema.Spellings)
 	w.files = rd.files.builders()
 	w.values, w.fits = make([]column.Value, len(w.types)), make([]fit, len(w.types))

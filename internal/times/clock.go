@@ -24,6 +24,12 @@ func ParseTimeOfDay(s string) (micros int64, ok bool) {
 	return int64(sec)*1e6 + int64(nano/1e3), !p.bad && p.s == ""
 }
 
+// IsPlainTimeOfDay reports whether s is a time of day in the usual form, such as 09:30:00.5.
+func IsPlainTimeOfDay(s string) bool {
+	_, ok := parsePlainClock(s)
+	return ok
+}
+
 // parsePlainClock is ParseTimeOfDay for the usual text, 09:30:00 with up to six more digits.
 func parsePlainClock(s string) (micros int64, ok bool) {
 	const whole, longest = len("09:30:00"), len("09:30:00.123456")

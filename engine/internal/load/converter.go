@@ -39,7 +39,6 @@ type converter struct {
 
 	domains   *sqltype.Tree
 	passes    func(string) bool // see newScreen
-	cache     *screenCache      // may be nil
 	reader    times.Reader
 	collector times.Collector
 
@@ -123,7 +122,7 @@ func (c *converter) hasParts() bool { return c.to.IsNested() && !c.to.IsAnyJSON(
 // isParsed reports whether the parsers read the values, and do not only pass their texts on.
 func (c *converter) isParsed() bool { return c.to.Storage != column.String || c.to.Of.IsNumber() }
 
-func (c *converter) SetOrder(o times.Order) { c.shown, c.cache = cmp.Or(c.order, o), nil }
+func (c *converter) SetOrder(o times.Order) { c.shown = cmp.Or(c.order, o) }
 
 func (c *converter) IsJSON() bool { return c.to.IsAnyJSON() }
 

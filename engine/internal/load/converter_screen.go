@@ -51,9 +51,6 @@ func (c *converter) ScreenFloats(rows []int, values []float64) []int {
 	return rows
 }
 
-// minCachedRows is the length of a vector from which a screenCache pays.
-const minCachedRows = 256
-
 func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int {
 	if c.passes == nil {
 		return rows
@@ -61,10 +58,6 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 	skipsDigits := c.to.Of.IsTime() && c.trustsDigits() // without a call for each row
 	skipsRuns := c.to.Of.IsTime() && !skipsDigits && len(starts) > 1
 	c.collector.Reset()
-	repeats := skipsRuns || c.to.IsEnum() || c.to.Of == column.Interval
-	if c.cache == nil && len(starts) >= minCachedRows && repeats {
-		c.cache = new(screenCache)
-	}
 	for row := 0; row < len(starts); row++ {
 		if ends[row] < starts[row] {
 			continue
@@ -73,19 +66,9 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 		if skipsDigits && len(s) > 0 && s[0]-'0' <= 9 {
 			continue
 		}
-		var slot *shortText
-		var key shortText
-		if c.cache != nil {
-			if slot, key = c.cache.slot(s); slot != nil && *slot == key {
-				continue
-			}
-		}
 		if !c.passes(unsafe.String(unsafe.SliceData(s), len(s))) {
 			rows = append(rows, row)
 			continue
-		}
-		if slot != nil {
-			*slot = key
 		}
 		if skipsRuns { // valid times in the form of one that has passed do so, too
 			if len(c.collector.Codes) == 0 {
@@ -110,6 +93,8 @@ func (c *converter) newScreen() func(string) bool {
 		return jsontext.Valid
 	case t.Sub == sqltype.Blob:
 		return func(s string) bool { return !strings.Contains(s, `\x`) }
+	case t.Sub == sqltype.UUID && c.Into.Exists(): // the conformer respells them
+		return isUUID
 	case t.Sub == sqltype.UUID:
 		return sqltype.IsUsualUUID
 	case t.Of.IsTime():
@@ -134,6 +119,11 @@ func (c *converter) newScreen() func(string) bool {
 		}
 	}
 	return nil
+}
+
+func isUUID(s string) bool {
+	_, ok := sqltype.ParseUUID(s)
+	return ok
 }
 
 func (c *converter) isInDomain(s string) bool {
@@ -191,8 +181,7 @@ func (c *converter) isOrderedTime(s string) bool {
 }
 
 func (c *converter) isUsualTimeOfDay(s string) bool {
-	hasSeconds := len(s) == len("10:00:00") && s[5] == ':'
-	if hasSeconds && (isClock(s) || c.staysAsItIs(s)) {
+	if times.IsPlainTimeOfDay(s) {
 		return true
 	}
 	_, zoned, ok := times.ParseLocalTimeOfDay(s)
@@ -200,17 +189,4 @@ func (c *converter) isUsualTimeOfDay(s string) bool {
 		return c.staysAsItIs(s)
 	}
 	return !zoned || c.Zone == "" || c.Into == readoptions.Query
-}
-
-// isClock reports whether eight bytes are a time of day such as 23:59:59.
-func isClock(s string) bool {
-	return s[2] == ':' && isBelow(s, 24) && isMinutesAndSeconds(s[3:])
-}
-
-func isMinutesAndSeconds(s string) bool { return isBelow(s, 60) && s[2] == ':' && isBelow(s[3:], 60) }
-
-// isBelow reports whether s begins with two digits that are less than limit.
-func isBelow(s string, limit byte) bool {
-	tens, ones := s[0]-'0', s[1]-'0'
-	return tens <= 9 && ones <= 9 && 10*tens+ones < limit
 }
