@@ -53,6 +53,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	isNewTable := o.conformer != nil && !o.appends
 	var schema sqltype.Schema
 	var fileKinds sqltype.Kinds
+	screened := map[int]bool{}
 	for i, col := range cols {
 		f := r.Fields()[col]
 		if o.subset != nil {
@@ -78,7 +79,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 			create := func() *converter { return l.columnConverter(&o.Options, given.Name, ofFile, storage) }
 			if with := create(); with != nil {
 				c.converters[i], own = create, with.resultType()
-				c.dicts[i] = nil
+				c.dicts[i], screened[o.subset.column(i)] = nil, with.hasTexts()
 				if storage == column.String {
 					c.dicts[i] = column.NewDictBuilder(0)
 				} else {
@@ -120,7 +121,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 			c.conformer.from.Set(col, k)
 		}
 	}
-	c.conformer.casts = true
+	c.conformer.casts, c.conformer.screened = true, screened
 	for i, col := range cols {
 		c.shapes.Set(i, report.Declaration(i).Kind)
 		k := fileKinds.At(i)

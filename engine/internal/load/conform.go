@@ -34,6 +34,7 @@ type conformer struct {
 	readsFile bool
 	subset    *Subset // the columns that come from a file
 	zone      Zone
+	screened  map[int]bool // a converter has checked the texts, by column
 
 	unchanged map[int]bool          // see Writer.Unchanged
 	widths    map[int]*sqltype.Tree // the full types of the nested columns that a query has made
@@ -251,7 +252,7 @@ func (c *conformer) note(col int, effect, advice string, v column.Value) {
 // noteUnreadable counts a text that is no value of its column's type. For a text file, the
 // converter has done so, with its line.
 func (c *conformer) noteUnreadable(col int, v column.Value) {
-	if !c.isScreened(col) {
+	if !c.screened[col] {
 		c.note(col, "cannot read", "they stay as they are", v)
 	}
 }

@@ -14,23 +14,29 @@ import (
 func newFileConformer(w *cluster.Writer, o *Options) *conformer {
 	c := cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
 	c.readsFile, c.subset, c.zone = true, o.subset, o.Zone
+	c.screened = map[int]bool{}
 	return c
 }
 
 // isFromFile reports whether the values of a column come from a file.
 func (c *conformer) isFromFile(col int) bool { return c.readsFile && !c.subset.lacks(col) }
 
-// isScreened reports whether a converter has checked the texts of a column.
-func (c *conformer) isScreened(col int) bool {
-	hasTexts := !c.casts || c.from.At(col).IsPlain()
-	return c.isFromFile(col) && hasTexts && c.Kinds.At(col).Of != column.JSON
+// expectText notes which columns get a converter, if a text is read with the options so. c may be
+// nil.
+func (c *conformer) expectText(so *sor.Options) {
+	if c == nil || !so.SQL.Casts.Into.Exists() {
+		return
+	}
+	for col, f := range c.Columns {
+		c.screened[col] = c.isFromFile(col) && !isFromPath(so, f.Name) && takesCasts(c.Kinds.At(col))
+	}
 }
 
-// isConverted reports whether that converter has left nothing to do.
+// isConverted reports whether the converter of a column has left nothing to do.
 func (c *conformer) isConverted(col int) bool {
 	t := c.Type(col)
 	isComplete := t.IsAnyJSON() || t.Of == column.Interval || t.Of == column.Time
-	return isComplete && c.shapes[col] == nil && c.isScreened(col)
+	return isComplete && c.shapes[col] == nil && c.screened[col]
 }
 
 // writeChunk converts a chunk of a file for its table, and writes it.

@@ -202,12 +202,17 @@ func (c *converter) withYearsFirst(texts []string) []string {
 func (c *converter) castAll(v *vector.Vec) []readoptions.Converted {
 	c.results = slices.Grow(c.results[:0], v.Len())[:v.Len()]
 	for i := range c.results {
-		c.results[i] = readoptions.Converted{Value: column.Null(c.to.Storage), Misfit: true}
+		c.results[i] = c.misfit()
 	}
 	if c.cast != nil || c.bind() == nil {
 		c.castRows(v, 0, v.Len())
 	}
+	c.dropRefused(c.results)
 	return c.results
+}
+
+func (c *converter) misfit() readoptions.Converted {
+	return readoptions.Converted{Value: column.Null(c.to.Storage), Misfit: true}
 }
 
 // castRows sets the results of the rows lo to hi that fit. A cast that fails, or loses parts, does
@@ -234,13 +239,13 @@ func (c *converter) castRows(v *vector.Vec, lo, hi int) {
 	isExact := c.to.Storage == column.Int || c.to.Of == column.Decimal || c.to.RoundsDigits()
 	for i := range hi - lo {
 		y := out.Value(i)
-		if !y.Valid || c.HasPolicy && c.isRefused(y) {
+		if !y.Valid {
 			continue
 		}
 		if y.Type == column.Bool && c.hasTexts() && isRounded(in.Value(i), y) { // in SoR, 2 is no BOOL
 			continue
 		}
-		y.Str = strings.Clone(y.Str)
+		y.Str = strings.Clone(c.withoutPadding(y.Str))
 		c.results[lo+i] = readoptions.Converted{Value: y}
 		if lostParts {
 			c.results[lo+i].Effect = readoptions.Shortened
@@ -248,19 +253,6 @@ func (c *converter) castRows(v *vector.Vec, lo, hi int) {
 			c.results[lo+i].Effect = readoptions.Rounded
 		}
 	}
-}
-
-// isRefused reports whether a strict table refuses a value that the session's cast has let pass.
-func (c *converter) isRefused(v column.Value) bool {
-	switch {
-	case c.Into != readoptions.StrictTable || v.Type == column.Bool:
-		return false
-	case v.Type != column.String || c.to.RoundsDigits():
-		return c.to.Overflows(v)
-	case c.IsJSON():
-		return !jsontext.Valid(v.Str)
-	}
-	return !c.isInDomain(c.withoutPadding(v.Str))
 }
 
 // withoutPadding cuts off blanks beyond the length of a text, as an INSERT does.
@@ -325,8 +317,6 @@ func (c *converter) settle(text string, cast readoptions.Converted) readoptions.
 		}
 	case c.to.Of.IsTime() || c.to.Of == column.Time:
 		return c.settleTime(text, cast)
-	default:
-		cast.Value.Str = c.withoutPadding(cast.Value.Str)
 	}
 	return cast
 }

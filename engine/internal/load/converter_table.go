@@ -1,7 +1,9 @@
 package load
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -11,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/sor"
 )
 
 // Without an option, an existing table decides on a value that its column could store, but its type
@@ -31,15 +34,63 @@ func newTableCheck(t sqltype.Type) *tableCheck {
 	return &tableCheck{eval.New(lower.Expr(misfit)), code}
 }
 
-// fails reports whether the type has no such value. An error is left to the commit.
-func (t *tableCheck) fails(v column.Value) bool {
+// failing returns those of some results whose values the type has not. An error is left to the
+// commit.
+func (t *tableCheck) failing(results []readoptions.Converted, among []int) []int {
 	if t.misfit == nil {
-		return false
+		return nil
 	}
-	in := vector.Make(v.Type, 1)
-	in.Set(0, v)
-	out, err := t.misfit.Eval(vector.NewBatch(1, []*vector.Vec{in}))
-	return err == nil && out.Value(0).Bool()
+	in := vector.Make(results[among[0]].Value.Type, len(among))
+	for row, i := range among {
+		in.Set(row, results[i].Value)
+	}
+	out, err := t.misfit.Eval(vector.NewBatch(len(among), []*vector.Vec{in}))
+	failing := among[:0]
+	for row := 0; err == nil && row < len(among); row++ {
+		if out.Value(row).Bool() {
+			failing = append(failing, among[row])
+		}
+	}
+	return failing
+}
+
+// outsideOfType returns the results that a strict table refuses, and those that are no JSON for a
+// column that widens.
+func (c *converter) outsideOfType(results []readoptions.Converted) []int {
+	var open []int
+	for i := range results {
+		if c.mayBeOutside(results[i].Value) {
+			open = append(open, i)
+		}
+	}
+	if open == nil || c.widens && !c.HasPolicy {
+		return open
+	}
+	if c.check == nil {
+		c.check = newTableCheck(c.to)
+	}
+	return c.check.failing(results, open)
+}
+
+func (c *converter) mayBeOutside(v column.Value) bool {
+	switch {
+	case !v.Valid || v.Type == column.Bool:
+		return false
+	case c.isParsed():
+		return c.to.Overflows(v)
+	}
+	return c.passes != nil && !c.passes(v.Str)
+}
+
+// dropRefused makes misfits of the results that the session's cast has let pass, but that a strict
+// table refuses. An option says what becomes of these.
+func (c *converter) dropRefused(results []readoptions.Converted) {
+	if c.Into != readoptions.StrictTable || !c.HasPolicy {
+		return
+	}
+	for _, i := range c.outsideOfType(results) {
+		results[i] = c.misfit()
+	}
 }
 
 // askTable marks the results that the table refuses, or keeps as text.
@@ -49,24 +100,44 @@ func (c *converter) askTable(texts []string, results []readoptions.Converted) {
 	if isLeftToConformer || c.isParsed() && !isStrict {
 		return
 	}
-	if c.check == nil {
-		c.check = newTableCheck(c.to)
-	}
 	for i, text := range texts {
-		r := &results[i]
-		if r.Misfit {
+		if r := &results[i]; r.Misfit {
 			r.Value = storedNumber(text, c.to.Storage)
 			r.Misfit = !r.Value.Valid
 		}
-		switch {
-		case !r.Value.Valid, c.isParsed() && !c.to.Overflows(r.Value):
-		case !c.isParsed() && c.passes(r.Value.Str):
-		case c.widens || !isStrict && c.check.fails(r.Value):
-			r.Effect = c.unreadable()
-		case isStrict && c.check.fails(r.Value):
-			r.Refusal = c.check.code
+	}
+	for _, i := range c.outsideOfType(results) {
+		if isStrict && !c.widens {
+			results[i].Refusal = c.check.code
+		} else {
+			results[i].Effect = c.unreadable()
 		}
 	}
+}
+
+// checksAllTexts reports whether a strict table is sure to take what c lets pass. Dates and digits
+// may still change in the conformer.
+func (c *converter) checksAllTexts() bool {
+	mayChange := c.widens || c.hasParts() || c.IsTime() || c.isParsed()
+	return c.Into == readoptions.StrictTable && c.passes != nil && !mayChange
+}
+
+// checkedColumns returns the columns of the table whose types need no check at the commit, after a
+// text has been read with the options so.
+func (l *Loader) checkedColumns(so *sor.Options, r *sor.Report, subset *Subset) (cols []int) {
+	for i, f := range r.Fields[:min(len(r.Fields), subset.width(len(r.Fields)))] {
+		c := l.newConverter(so, f.Name, f.Type)
+		if c != nil && c.checksAllTexts() && !isFromPath(so, f.Name) {
+			cols = append(cols, subset.column(i))
+		}
+	}
+	return cols
+}
+
+// isFromPath reports whether the path of a file gives the values of a column.
+func isFromPath(so *sor.Options, name string) bool {
+	isIt := func(f column.Field) bool { return strings.EqualFold(f.Name, name) }
+	return strings.EqualFold(name, so.FileColumn) || slices.ContainsFunc(so.FileFields, isIt)
 }
 
 // unreadable returns the effect for a text that is kept.

@@ -71,6 +71,9 @@ type Options struct {
 	KeepsDomains bool
 
 	Enum func(name string) sqltype.Type // returns an enum of the table with its labels
+	// Checked returns the context for the commit of rows that are sure to fit the types of some
+	// columns of a strict table. It may be nil.
+	Checked func(ctx context.Context, cols []int) context.Context
 
 	appends    bool               // the mode of the Target is Append
 	subset     *Subset            // that of the Target
@@ -167,7 +170,7 @@ func (l *Loader) Load(
 	}
 	defer t.Release()
 	warnings = append(warnings, invalidTimes(w, t.Fields(), t.Chunks(), func(chunk, col int) (none column.Stats) {
-		if o.conformer.isScreened(col) { // its converter has warned, with the line
+		if !o.appends || o.conformer.screened[col] { // a converter has warned, with the line
 			return none
 		}
 		return t.ChunkStats(chunk, col)
@@ -229,6 +232,7 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
 	so.LendsNested = true
+	o.conformer.expectText(&so)
 	so.Restart = func() error {
 		o.conformer.restart()
 		return w.Restart(ctx)
@@ -238,6 +242,9 @@ func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input,
 		return nil, nil, fileset.Wrap("load", from.Name, err)
 	}
 	o.partitions = from.Partitions
+	if o.Checked != nil && o.SQL.Casts.Into == readoptions.StrictTable {
+		ctx = o.Checked(ctx, l.checkedColumns(&so, report, o.subset))
+	}
 	t, err := commit(ctx, w, report, dicts, o)
 	return report, t, err
 }

@@ -82,6 +82,7 @@ func (q *rangeRequest) readDealt(
 	o.SQL.Hooks.Hand = &readoptions.Hand{Setup: q.Setup, Next: p.fetchText, Parsed: parsed}
 	report, dicts, err := in.Read(ctx, o, func(chunk sor.Chunk) error {
 		c := newFileConformer(w, &Options{Options: o, Zone: q.Zone})
+		c.expectText(&o)
 		err := c.writeChunk(ctx, w, chunk)
 		mu.Lock()
 		defer mu.Unlock()

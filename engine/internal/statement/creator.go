@@ -3,6 +3,7 @@ package statement
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
@@ -15,6 +16,10 @@ import (
 type writer struct {
 	session   *Session
 	statement *statement // nil outside a statement
+
+	// The reader of a file has checked the types of these columns of a table.
+	checkedTable   string
+	checkedColumns []int
 }
 
 type writerKey struct{}
@@ -25,6 +30,21 @@ func (w writer) attach(ctx context.Context) context.Context {
 		return ctx
 	}
 	return access.WithCreator(ctx, w.session.newRights)
+}
+
+// withCheckedColumns returns the context for the commit of rows that are sure to fit the types of
+// some columns of a table.
+func withCheckedColumns(ctx context.Context, table string, cols []int) context.Context {
+	w := writerOf(ctx)
+	if w.session == nil {
+		return ctx
+	}
+	w.checkedTable, w.checkedColumns = table, cols
+	return w.attach(ctx)
+}
+
+func (w writer) hasChecked(table string, col int) bool {
+	return table == w.checkedTable && slices.Contains(w.checkedColumns, col)
 }
 
 // writerOf returns the writer of ctx, or the zero value.

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"context"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
@@ -30,6 +31,7 @@ func (s *statement) runLoader(
 	}
 	o := load.Options{Options: st.Options, FromAll: st.FromAll, Zone: s.zoneOfFiles()}
 	o.KeepsDomains = slices.ContainsFunc(st.Parts, makesStrict)
+	o.Checked = func(ctx context.Context, cols []int) context.Context { return withCheckedColumns(ctx, name, cols) }
 	o.Enum = func(name string) sqltype.Type {
 		if e, ok := s.catalog().Enum(name); ok {
 			return sqltype.EnumOf(name, e.Labels)

@@ -143,7 +143,7 @@ func restoreDefinitions(ctx context.Context, x *backup.Index, like Settings) (le
 	}
 	defer end()
 	s := &statement{core: core, session: core.local, planner: core.local.newPlanner(ctx)}
-	s.ctx = writer{s.session, s}.attach(ctx)
+	s.ctx = writer{session: s.session, statement: s}.attach(ctx)
 	defer func() { s.planner.tables.release() }()
 	from := &backup.Reader{Index: backup.Index{Objects: slices.Clone(x.Objects)}}
 	for i := range from.Objects {

@@ -203,7 +203,8 @@ func (c *Core) checkTypes(ctx context.Context, t *cluster.Table, schema *cluster
 	for col, typ := range types {
 		kinds.Set(col, typ.Kind)
 		isOpen := func(chunk int) bool { return !fitsByStats(t.ChunkStats(chunk, col), typ) }
-		if cols != nil && !slices.Contains(cols, col) || !slices.ContainsFunc(chunks, isOpen) {
+		isExempt := cols != nil && !slices.Contains(cols, col) || writerOf(ctx).hasChecked(t.Name(), col)
+		if isExempt || !slices.ContainsFunc(chunks, isOpen) {
 			continue
 		}
 		if few == nil || !c.screenType(ctx, few, col, typ) {

@@ -211,7 +211,7 @@ func (s *statement) runInSession(st syntax.Statement) (r *Result, err error) {
 			s.planner.tables.locks = ok && q.Locks()
 		}
 		if p.Access == syntax.Writes {
-			ctx = writer{s.session, s}.attach(ctx)
+			ctx = writer{session: s.session, statement: s}.attach(ctx)
 		}
 		s.ctx, s.planner.tables.tx = ctx, tx
 		if tx != nil { // the transaction may have changed the roles
