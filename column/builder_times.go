@@ -42,8 +42,8 @@ func (b *Builder) FindTimes(kind TextKind) *Builder {
 }
 
 // ExtendLikeTimes is ExtendStrings for valid times in the ISO form of the last one that b has
-// collected; their fractions may differ. If there is any other string, it appends nothing and
-// returns false.
+// collected; their fractions may differ. If there is any other string, or the first time with
+// nanoseconds, it appends nothing and returns false.
 func (b *Builder) ExtendLikeTimes(text []byte, start, end []uint32) bool {
 	if !b.times.on || !b.times.AddAllLike(text, start, end) {
 		return false

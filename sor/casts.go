@@ -100,12 +100,16 @@ func (w *worker) castFloats(j int, slots []float64) {
 // extendTimes appends a column of times that need no cast, and reports whether it has. Only the
 // first is screened: the builder has to parse them all, and finds those in another form.
 func (w *worker) extendTimes(j int, text []byte, starts, ends []uint32) bool {
-	if w.unused[j] || !w.converters[j].IsTime() {
+	c := w.converters[j]
+	if w.unused[j] {
 		return false
 	}
 	for i := range starts {
 		if starts[i] <= ends[i] {
-			w.screened = w.converters[j].ScreenTexts(w.screened[:0], text, starts[i:i+1], ends[i:i+1])
+			if !c.PassesAllLike(text[starts[i]:ends[i]]) {
+				return false
+			}
+			w.screened = c.ScreenTexts(w.screened[:0], text, starts[i:i+1], ends[i:i+1])
 			return len(w.screened) == 0 && w.builders[j].ExtendLikeTimes(text, starts, ends)
 		}
 	}
@@ -150,6 +154,9 @@ func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) 
 	}
 	if w.repair {
 		v.Str = repaired(v.Str)
+	}
+	if v.Valid && w.seeksUnclearDate[j] {
+		w.noteUnclearDate(j, text)
 	}
 	q := &w.queue
 	defer q.clear()

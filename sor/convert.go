@@ -230,7 +230,11 @@ func (w *worker) strings(j int) {
 		text = w.unescape(starts, ends)
 	}
 	if casts {
-		if w.extendTimes(j, text, starts, ends) || w.extendScreened(j, text, starts, ends) {
+		if w.extendTimes(j, text, starts, ends) {
+			return
+		}
+		w.findUnclearDate(j, text, starts, ends)
+		if w.extendScreened(j, text, starts, ends) {
 			return
 		}
 		text = w.castStrings(j, text, starts, ends)

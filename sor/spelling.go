@@ -109,7 +109,8 @@ func (rd *reader) decideByAllRows(ctx context.Context) error {
 		one := spellings{o: s.o, schema: s.schema, columns: columns, stored: s.stored}
 		s.byFile[start] = one.decide()
 		for j, e := range s.columns {
-			s.byFile[start][j].IsOfOneFile = e.Orders.Unclear()
+			own := &s.byFile[start][j]
+			own.Order, own.IsOfOneFile = cmp.Or(own.Order, s.schema.Spellings[j].Order), e.Orders.Unclear()
 		}
 	}
 	return nil

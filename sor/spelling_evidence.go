@@ -108,3 +108,11 @@ func addRow(columns []evidence, line []byte, fields []field) []evidence {
 	}
 	return columns
 }
+
+// isUnclearDate reports whether a field is a date such as 01/02/2024, in more than one order.
+func isUnclearDate(text []byte) bool {
+	text = trimBlanks(text)
+	mark := 1 + oneIf(len(text) > 1 && isDigit(text[1]))
+	hasMark := len(text) >= len("1/2/24") && (text[mark] == '/' || text[mark] == '-')
+	return hasMark && isDigit(text[mark+1]) && times.OrdersOf(borrow(text)).Unclear()
+}

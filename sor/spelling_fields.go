@@ -25,8 +25,44 @@ func (w *worker) useSpellings(all []readoptions.Spelling) {
 		if c != nil {
 			c.SetOrder(w.spelling(j).Order)
 			clear(w.screenedCodes[j].passed)
+			w.seeksUnclearDate[j] = w.lacksOrder(j)
 		}
 	}
+}
+
+// lacksOrder reports whether column j has dates for an existing table, and neither that nor the
+// file has shown an order of day and month.
+func (w *worker) lacksOrder(j int) bool {
+	casts, s := &w.o.SQL.Casts, w.rd.schema
+	isOpen := casts.Into.Exists() && w.o.needsOrder(s, j) && w.spelling(j).Order == 0
+	return isOpen && !casts.Types[w.o.givenName(s.Fields[j].Name)].Type().Order.Known()
+}
+
+// findUnclearDate is noteUnclearDate for a vector.
+func (w *worker) findUnclearDate(j int, text []byte, starts, ends []uint32) {
+	if !w.seeksUnclearDate[j] || w.hasUnclearDate(j) {
+		return
+	}
+	for row, s := range starts {
+		if s < ends[row] && isUnclearDate(text[s:ends[row]]) {
+			w.atRow(row)
+			w.noteUnclearDate(j, text[s:ends[row]])
+			return
+		}
+	}
+}
+
+// noteUnclearDate notes the first date of the part that needs the order which column j lacks.
+func (w *worker) noteUnclearDate(j int, text []byte) {
+	if !w.hasUnclearDate(j) && isUnclearDate(text) {
+		w.noteChange(j, readoptions.UnclearOrder, borrow(text))
+	}
+}
+
+func (w *worker) hasUnclearDate(j int) bool {
+	return slices.ContainsFunc(w.tally.findings.Changes, func(c readoptions.Change) bool {
+		return c.Effect == readoptions.UnclearOrder && c.Column == w.rd.schema.Fields[j].Name
+	})
 }
 
 // followFile takes the decisions of the file that has a row of the vector, if each has its own. It

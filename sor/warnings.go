@@ -180,9 +180,22 @@ func (w *warningList) addChanges() {
 			others.add(c.Column, c.Values)
 		}
 		c := byEffect[effect][0]
+		if effect == readoptions.UnclearOrder {
+			w.addUnclearDates(c, others.fields)
+			continue
+		}
 		w.addAt(c.First, "column %s: %s such as %s %s%s%s",
 			c.Column, count(c.Values, "value"), c.Example, effect, others, w.adviceForChanges(byEffect[effect]))
 	}
+}
+
+func (w *warningList) addUnclearDates(first readoptions.Change, others []column.Field) {
+	likewise := ""
+	if others != nil {
+		likewise = "; likewise in " + namesOf(others)
+	}
+	w.addAt(first.First, "column %s: %s in dates such as %s, so they stay as text%s; %s, 'mdy' or 'ymd' says which",
+		first.Column, first.Effect, first.Example, likewise, w.option("dates='dmy'"))
 }
 
 // addMismatches adds one line for all columns with values that became NULL.

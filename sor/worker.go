@@ -88,16 +88,17 @@ type worker struct {
 	values   []column.Value // the values of the last row read alone
 	text     []byte         // values without escapes
 
-	converters     []readoptions.Converter // nil for the columns without one
-	spellings      []readoptions.Spelling  // those of the rows in the builders
-	givenNumbers   []bool                  // see Schema.hasGivenNumbers
-	reportsAltered []bool                  // see reader.reportsAltered
-	numbers        []byte                  // the results of plainNumber
-	queue          castQueue
-	screened       []int
-	screenedCodes  []screenedCodes
-	single         singleValue
-	fits           []fit // whether each of values fits its column
+	converters       []readoptions.Converter // nil for the columns without one
+	spellings        []readoptions.Spelling  // those of the rows in the builders
+	givenNumbers     []bool                  // see Schema.hasGivenNumbers
+	reportsAltered   []bool                  // see reader.reportsAltered
+	numbers          []byte                  // the results of plainNumber
+	queue            castQueue
+	screened         []int
+	screenedCodes    []screenedCodes
+	seeksUnclearDate []bool // see lacksOrder
+	single           singleValue
+	fits             []fit // whether each of values fits its column
 
 	// The rest describes the vector being converted.
 	starts, ends []uint32
@@ -143,7 +144,7 @@ func newWorker(rd *reader) *worker {
 		w.checks = w.checks || f.Type == column.String && !w.unused[i] && rd.layout.Format != SoR
 		w.builders, w.kinds = append(w.builders, b), append(w.kinds, rd.schema.Kinds[i])
 	}
-	w.screenedCodes = make([]screenedCodes, len(w.types))
+	w.screenedCodes, w.seeksUnclearDate = make([]screenedCodes, len(w.types)), make([]bool, len(w.types))
 	w.useSpellings(rd.schema.Spellings)
 	w.files = rd.files.builders()
 	w.values, w.fits = make([]column.Value, len(w.types)), make([]fit, len(w.types))

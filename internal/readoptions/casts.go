@@ -96,9 +96,9 @@ type Converter interface {
 	TypeName() string
 	// IsJSON reports whether the type is JSON.
 	IsJSON() bool
-	// IsTime reports whether the type is a date or a timestamp. If one valid time then passes the
-	// screen, so do all in its ISO form.
-	IsTime() bool
+	// PassesAllLike reports whether all valid times in the ISO form of a text pass the screen, if
+	// that text does.
+	PassesAllLike(text []byte) bool
 }
 
 // Converted is the result of a cast.
@@ -117,6 +117,12 @@ const (
 	NonFinite   = "read as NULL, because there is no NaN and no infinity"
 	Placeholder = "read as NULL"
 	Hexadecimal = "read as two digits for each byte; if DuckDB wrote the file, read it as VARCHAR and cast to BLOB"
+
+	DroppedTime   = "read without the time of day, which a TIMESTAMP column keeps"
+	DroppedOffset = "read without the offset, which a TIMESTAMPTZ column applies"
+	DroppedNanos  = "shortened to microseconds"
+	// UnclearOrder has no count: a read finds only the first such date.
+	UnclearOrder = "nothing shows the order of day and month"
 
 	PointAssumed   = "read with the point as the decimal separator, which no other value shows"
 	CommaAssumed   = "read as thousands, because other numbers have a decimal comma"

@@ -131,7 +131,8 @@ func (c *Collector) AddLike(text []byte, start, end []uint32) (n int) {
 }
 
 // AddAllLike adds the strings text[start[i]:end[i]] if all are times whose forms differ from that
-// of the last time at most in their fractions, and otherwise none. A NULL ends before it starts.
+// of the last time at most in their fractions, and otherwise none. It does not add the first
+// nanoseconds. A NULL ends before it starts.
 func (c *Collector) AddAllLike(text []byte, start, end []uint32) bool {
 	if !c.some {
 		return false
@@ -152,7 +153,8 @@ func (c *Collector) AddAllLike(text []byte, start, end []uint32) bool {
 func (c *Collector) addIfLike(text []byte) bool {
 	t, ok := c.reader.Read(text)
 	f := &c.reader.Form
-	return ok && c.forms[c.last].like(f) && c.add(t, f, f.isPadded(text))
+	addsNanos := f.Digits > 6 && c.unit != Nano
+	return ok && !addsNanos && c.forms[c.last].like(f) && c.add(t, f, f.isPadded(text))
 }
 
 // isPadded reports whether the fraction of a text that was read in the form f ends with a zero.

@@ -113,7 +113,7 @@ func (c *conformer) chunk(
 			}
 		case t.Of.IsTime():
 			changed, err = c.dateColumn(col, &a, spelling)
-		case c.isConverted(col):
+		case c.isConverted(col, &a):
 		case c.shapes[col] != nil || t.IsAnyJSON():
 			changed, err = c.openColumn(col, &a, from)
 		case (t.Of == column.Time || t.Of == column.Interval) && allStrings(&a, t.Has):
@@ -187,12 +187,16 @@ func (c *conformer) noteWidths(col int, a column.Array, dicts []*column.DictBuil
 func areRounded(values []float64, scale int) bool {
 	p := math.Pow10(scale)
 	for _, x := range values {
-		units := math.RoundToEven(x * p)
-		if !(math.Abs(units) < function.MaxUnits/10) || math.Float64bits(units/p+0) != math.Float64bits(x) {
+		if !(math.Abs(x*p) < function.MaxUnits/10) || !isMultiple(x, p) {
 			return false
 		}
 	}
 	return scale <= 15
+}
+
+// isMultiple reports whether x is a whole number divided by a power of ten, and not -0.
+func isMultiple(x, power float64) bool {
+	return math.Float64bits(math.RoundToEven(x*power)/power+0) == math.Float64bits(x)
 }
 
 // otherSeparator returns the kind of amounts that have another decimal separator than point, the
@@ -366,16 +370,19 @@ func (c *conformer) dateColumn(col int, a *column.Array, s readoptions.Spelling)
 	}
 	c.mu.Unlock()
 	respell := !open && (from.Order|n.Orders|to.Order != to.Order || to.Order == 0 && n.NeedOrder > 0)
-	if !respell && !(to.Of == column.Date && n.Clock) {
+	isISO := n.Unit != 0 && !slices.ContainsFunc(n.Forms, times.Form.Verbatim)
+	hasOnlyMidnights := isISO && c.screened[col] // the converter has cut the other times
+	if !respell && !(to.Of == column.Date && n.Clock && !hasOnlyMidnights) {
 		return nil, nil
 	}
 	text := make([]byte, 0, 40)
+	isReported := c.screened[col] && !c.casts && s.Order == 0 && !to.Order.Known() // by the reader, with a line
 	return rebuild(a, to.Type(), func(v *vector.Vec, b *column.Builder) error {
 		for i := range v.Len() {
 			x := v.Value(i)
 			t, ok := from.Time(x.Str)
 			if !ok {
-				if t, ok = times.Parse(x.Str, times.OrdersOf(x.Str)); !ok && respell && times.OrdersOf(x.Str) != 0 {
+				if t, ok = times.Parse(x.Str, times.OrdersOf(x.Str)); !ok && respell && !isReported && times.OrdersOf(x.Str) != 0 {
 					c.note(col, "does not know the order of day and month in", "they stay as they are, so write the year first; "+plan.OrderHint, x)
 				}
 			}

@@ -33,8 +33,12 @@ func (c *conformer) expectText(so *sor.Options) {
 }
 
 // isConverted reports whether the converter of a column has left nothing to do.
-func (c *conformer) isConverted(col int) bool {
+func (c *conformer) isConverted(col int, a *column.Array) bool {
 	t := c.Type(col)
+	if isShortDecimal(t) && a.Type == column.Float && !c.casts { // it rounds within the range
+		isKnown := a.Stats.Min.Valid && a.Stats.Max.Valid
+		return c.screened[col] && isKnown && max(-a.Stats.Min.Float, a.Stats.Max.Float) <= greatestOf(t)
+	}
 	isComplete := t.IsAnyJSON() || t.Of == column.Interval || t.Of == column.Time
 	return isComplete && c.shapes[col] == nil && c.screened[col]
 }

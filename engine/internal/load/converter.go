@@ -126,8 +126,6 @@ func (c *converter) SetOrder(o times.Order) { c.shown = cmp.Or(c.order, o) }
 
 func (c *converter) IsJSON() bool { return c.to.IsAnyJSON() }
 
-func (c *converter) IsTime() bool { return c.to.Of.IsTime() }
-
 func (c *converter) TypeName() string {
 	switch t := c.to; {
 	case t.HasDomains():
@@ -169,7 +167,7 @@ func (c *converter) bind() (err error) {
 }
 
 func (c *converter) Convert(texts []string) []readoptions.Converted {
-	if c.shiftsInstants() {
+	if c.shiftsInstants() || c.Into.Exists() && c.to.Of.IsTime() {
 		texts = c.withYearsFirst(texts)
 	}
 	results := c.castAll(&vector.Vec{Type: column.String, Str: texts})
@@ -182,20 +180,6 @@ func (c *converter) Convert(texts []string) []readoptions.Converted {
 		c.askTable(texts, results)
 	}
 	return results
-}
-
-// shiftsInstants reports whether the cast moves local times by the offset of the session's zone.
-func (c *converter) shiftsInstants() bool { return c.ShiftsNewTimes() && c.to.IsInstant() }
-
-// withYearsFirst returns local times in a form that the cast reads without an order.
-func (c *converter) withYearsFirst(texts []string) []string {
-	texts = slices.Clone(texts)
-	for i, s := range texts {
-		if t, zoned, ok := times.ParseLocal(s, c.shown); ok && !zoned && !function.IsTime(s) {
-			texts[i] = string(times.Full.Append(nil, t))
-		}
-	}
-	return texts
 }
 
 // castAll casts values that are not NULL.
@@ -317,17 +301,6 @@ func (c *converter) settle(text string, cast readoptions.Converted) readoptions.
 		}
 	case c.to.Of.IsTime() || c.to.Of == column.Time:
 		return c.settleTime(text, cast)
-	}
-	return cast
-}
-
-// settleTime is settle for a time that the cast has taken.
-func (c *converter) settleTime(text string, cast readoptions.Converted) readoptions.Converted {
-	given, isTime := times.Parse(text, 0)
-	made, _ := times.Parse(cast.Value.Str, 0)
-	differs := isTime && given.Sec != made.Sec
-	if _, zoned, _ := times.ParseLocalTimeOfDay(text); zoned || differs && !c.to.IsInstant() {
-		cast.Effect = readoptions.Shortened
 	}
 	return cast
 }

@@ -37,18 +37,34 @@ func (c *converter) ScreenFloats(rows []int, values []float64) []int {
 	if isShort { // a strict table takes any FLOAT
 		hasRange = c.checks()
 	}
-	if !hasRange {
+	rounds := c.Into.Exists() && isShortDecimal(c.to)
+	if !hasRange && !rounds {
 		return rows
 	}
 	if !isShort {
-		limit = math.Pow10(c.to.WholeDigits()) - math.Pow10(-int(c.to.Scale))
+		limit = greatestOf(c.to)
 	}
+	power := math.Pow10(int(c.to.Scale))
 	for row, x := range values {
 		if math.Abs(x) > limit {
+			if hasRange {
+				rows = append(rows, row)
+			}
+		} else if rounds && !isMultiple(x, power) {
 			rows = append(rows, row)
 		}
 	}
 	return rows
+}
+
+// isShortDecimal reports whether t is a DECIMAL whose values a FLOAT holds with all digits.
+func isShortDecimal(t sqltype.Type) bool {
+	return t.Of == column.Decimal && t.WholeDigits() >= 0 && t.DeclaredPrecision() <= floatDigits
+}
+
+// greatestOf returns the greatest value of a DECIMAL.
+func greatestOf(t sqltype.Type) float64 {
+	return math.Pow10(t.WholeDigits()) - math.Pow10(-int(t.Scale))
 }
 
 func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int {
@@ -70,7 +86,7 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 			rows = append(rows, row)
 			continue
 		}
-		if skipsRuns { // valid times in the form of one that has passed do so, too
+		if skipsRuns && c.PassesAllLike(s) { // valid times in the form of one that has passed do so, too
 			if len(c.collector.Codes) == 0 {
 				c.collector.Add(s)
 			}
@@ -141,11 +157,13 @@ func (c *converter) trustsDigits() bool { return c.keepsTexts() && c.Into == rea
 // isUsualTime is the screen of dates and timestamps. They keep their spelling, because the order of
 // day and month may depend on other rows.
 func (c *converter) isUsualTime(s string) bool {
+	if c.Into.Exists() { // the conformer applies the zone
+		effect, ok := c.lossOfTime(s)
+		return effect == "" && (ok || c.isOrderedTime(s) || times.Infinity(s) != "")
+	}
 	t, ok := c.reader.Read(unsafe.Slice(unsafe.StringData(s), len(s)))
-	if !ok && c.shown != 0 {
-		if _, zoned, isTime := times.ParseLocal(s, c.shown); isTime && c.Into.Exists() {
-			return true
-		} else if isTime && !zoned && c.shiftsInstants() {
+	if !ok && c.shown != 0 && c.shiftsInstants() {
+		if _, zoned, isTime := times.ParseLocal(s, c.shown); isTime && !zoned {
 			return false
 		}
 	}
@@ -155,7 +173,7 @@ func (c *converter) isUsualTime(s string) bool {
 	switch {
 	case !ok:
 		return c.isOrderedTime(s) || times.Infinity(s) != ""
-	case c.Into.Exists(), c.Into == readoptions.Query && c.Zone != "": // the zone is applied later
+	case c.Into == readoptions.Query && c.Zone != "": // the zone is applied later
 		return true
 	case c.to.Of == column.Date:
 		return !t.Clock || c.staysAsItIs(s)

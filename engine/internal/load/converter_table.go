@@ -118,7 +118,7 @@ func (c *converter) askTable(texts []string, results []readoptions.Converted) {
 // checksAllTexts reports whether a strict table is sure to take what c lets pass. Dates and digits
 // may still change in the conformer.
 func (c *converter) checksAllTexts() bool {
-	mayChange := c.widens || c.hasParts() || c.IsTime() || c.isParsed()
+	mayChange := c.widens || c.hasParts() || c.to.Of.IsTime() || c.isParsed()
 	return c.Into == readoptions.StrictTable && c.passes != nil && !mayChange
 }
 

@@ -42,8 +42,7 @@ func WithAllDigits(o *sor.Options) *sor.Options {
 	return &own
 }
 
-// keepDigits makes a reader keep all digits for the columns of w that store them. It rounds those
-// of a new table, and leaves the others to the conformer, which warns.
+// keepDigits makes a reader keep the digits of the columns of w that store them, to their scale.
 func keepDigits(w *cluster.Writer, o *Options) {
 	logical := map[string]string{}
 	maps.Copy(logical, o.Logical)
@@ -58,7 +57,7 @@ func keepDigits(w *cluster.Writer, o *Options) {
 		k := w.Kinds().At(o.subset.column(i))
 		if o.appends && k.StoresDigits() && (!c.Typed || c.Type != column.Bool) {
 			o.Columns[i].Type, o.Columns[i].Typed = column.Float, true
-			logical[c.Name] = sqltype.Numeric.AsDigits().EncodeFull()
+			logical[c.Name] = k.Type().EncodeFull()
 		}
 	}
 	if len(logical) > 0 {

@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
@@ -246,7 +247,27 @@ func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input,
 		ctx = o.Checked(ctx, l.checkedColumns(&so, report, o.subset))
 	}
 	t, err := commit(ctx, w, report, dicts, o)
+	if sqlstate.Of(err) == sqlstate.InvalidDatetimeFormat { // only now is it sure that no row has the order
+		if c := firstChange(report, readoptions.UnclearOrder); c != nil {
+			err = fmt.Errorf("%s: line %d: %w", cmp.Or(c.First.File, from.Name), c.First.Line, err)
+		}
+	}
 	return report, t, err
+}
+
+func isBefore(a, b readoptions.Place) bool {
+	return a.File < b.File || a.File == b.File && a.Line < b.Line
+}
+
+// firstChange returns the earliest change with one of some effects, or nil.
+func firstChange(r *sor.Report, effects ...string) (first *readoptions.Change) {
+	for i := range r.SQL.Changes {
+		c := &r.SQL.Changes[i]
+		if slices.Contains(effects, c.Effect) && (first == nil || isBefore(c.First, first.First)) {
+			first = c
+		}
+	}
+	return first
 }
 
 // TextOptions returns the options with which a text file is read on this node alone.
