@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -30,6 +31,8 @@ type conformer struct {
 	from   sqltype.Kinds // the new rows' kinds, as far as a file or the user has said
 	casts  bool          // numbers may have another storage type
 	losses loss.Tally
+
+	hasUnreadable atomic.Bool // see noteUnreadable
 
 	readsFile bool
 	subset    *Subset // the columns that come from a file
@@ -257,6 +260,7 @@ func (c *conformer) note(col int, effect, advice string, v column.Value) {
 // converter has done so, with its line.
 func (c *conformer) noteUnreadable(col int, v column.Value) {
 	if !c.screened[col] {
+		c.hasUnreadable.Store(true)
 		c.note(col, "cannot read", "they stay as they are", v)
 	}
 }
@@ -383,6 +387,7 @@ func (c *conformer) dateColumn(col int, a *column.Array, s readoptions.Spelling)
 			t, ok := from.Time(x.Str)
 			if !ok {
 				if t, ok = times.Parse(x.Str, times.OrdersOf(x.Str)); !ok && respell && !isReported && times.OrdersOf(x.Str) != 0 {
+					c.hasUnreadable.Store(true)
 					c.note(col, "does not know the order of day and month in", "they stay as they are, so write the year first; "+plan.OrderHint, x)
 				}
 			}

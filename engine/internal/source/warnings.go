@@ -1,10 +1,12 @@
 package source
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
@@ -80,6 +82,24 @@ func hasOnlyNulls(t Table, col int) bool {
 		}
 	}
 	return true
+}
+
+// FindBadValue describes the first value of a text file that does not fit the table into which an
+// INSERT takes it whole. It returns "" if there is none, or if the file cannot be read again.
+func (s *Files) FindBadValue(ctx context.Context) string {
+	for _, f := range s.files {
+		isText := f.snapshot == nil && !format.HasColumns(f.path)
+		if f.how == nil || f.how.SQL.Destination == nil || !isText || f.table == nil || f.redactedName != "" {
+			continue
+		}
+		if stamp, err := sor.StampOf(f.path); err != nil || !stamp.Regular {
+			continue
+		}
+		if found := s.Cache.loader.FindBadValue(ctx, f.input(), f.loadOptions(), f.table.Fields()); found != "" {
+			return found
+		}
+	}
+	return ""
 }
 
 // Warnings returns what was lost when the files were read, and which schemas are estimates.

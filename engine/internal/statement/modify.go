@@ -35,7 +35,8 @@ func (s *statement) modifyWith(st *syntax.Change, write func(*modifier, plan.Nod
 		return s.truncate(&syntax.Truncate{Tables: []syntax.Ref{st.Table}}, access.Delete, onDelete)
 	}
 	run := func(tx *cluster.Tx, name string) (*Result, error) {
-		return (&modifier{statement: s, st: st, tx: tx, name: name}).run(write)
+		r, err := (&modifier{statement: s, st: st, tx: tx, name: name}).run(write)
+		return r, s.withPlaceInFile(err)
 	}
 	if !st.Appends {
 		return s.change(st.Table, false, run)
@@ -233,6 +234,9 @@ func (m *modifier) commit() (err error) {
 		warnings = m.updater.Warnings()
 	}
 	Warn(m.ctx, warnings...)
+	if err == nil && m.w != nil && m.w.HasKeptBadValues() {
+		m.warnOfPlaceInFile()
+	}
 	if err == nil && m.matched.Len() > 0 {
 		err = m.keepReferences(m.action, m.table)
 	}
