@@ -90,11 +90,11 @@ func (w *worker) settle() {
 	v := &w.scanner.vector
 	for _, r := range v.wide {
 		w.tally.extra++
-		if !w.tally.full() {
+		if w.describes(-1) {
 			w.misfits = append(w.misfits, misfit{r.row, len(w.types), w.extra(r.fields)})
 		}
 	}
-	if len(w.misfits) == 0 || w.tally.full() {
+	if len(w.misfits) == 0 {
 		return
 	}
 	slices.SortFunc(w.misfits, func(a, b misfit) int {
@@ -402,7 +402,7 @@ func (w *worker) nullMismatch(j, row int) {
 	w.noteMismatch(j, text)
 	w.nulls = append(w.nulls, row)
 	// Later mismatches of this column cannot be among the first problems of all columns.
-	if w.found < maxProblems && !w.tally.full() || w.tally.mismatches[j] == 1 {
+	if w.found < maxProblems && w.describes(j) || w.tally.mismatches[j] == 1 {
 		w.found++
 		w.misfits = append(w.misfits, misfit{row, j, w.mismatch(j, text, "NULL instead")})
 	}

@@ -156,7 +156,7 @@ func (j *joined) addDoubts(file string, doubts []string) {
 
 // complete adds to a report the details of the individual files.
 func (j *joined) complete(r *Report) {
-	r.Latin, r.Problems = j.latin, append(r.Problems, j.headerWarnings...)
+	r.Latin, r.Problems = j.latin, slices.Concat(j.headerWarnings, r.Problems)
 	r.Doubts = slices.Concat(r.Doubts, j.doubts)
 	if j.moreDoubts > 0 {
 		r.Doubts = append(r.Doubts, count(j.moreDoubts, "more warning")+" about the headers and columns of its files")

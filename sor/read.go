@@ -391,7 +391,7 @@ func (rd *reader) rows(ctx context.Context) error {
 	}
 	rd.resetRejects()
 	rd.causes = map[int64]error{}
-	state := &runningTotal{report: rd.report, causes: rd.causes, spellings: rd.spellings}
+	state := &runningTotal{report: rd.report, causes: rd.causes, spellings: rd.spellings, limit: rd.o.newProblemLimit()}
 	if rd.o.From == 0 {
 		state.lines = rd.layout.Lines
 	}

@@ -23,9 +23,6 @@ var (
 	ErrWider = errors.New("a row does not fit the types of the first rows")
 )
 
-// maxProblems is the number of problems that a Report describes. It only counts the others.
-const maxProblems = 20
-
 // Report says what was read and what was lost.
 type Report struct {
 	Fields []column.Field
@@ -208,15 +205,13 @@ func (t *tally) reset(width int) {
 	}
 }
 
-// full reports whether there are enough problems, so that others need no description.
-func (t *tally) full() bool { return len(t.problems) >= maxProblems }
-
 // runningTotal is the running state that passes from part to part in the order of the input. It
 // accounts for all parts before the one that has it.
 type runningTotal struct {
 	report *Report
 	lines  int64 // line breaks so far
 	chunks int
+	limit  problemLimit
 	shapes sqltype.Kinds // the shapes of the nested columns so far
 
 	causes    map[int64]error // the reader's causes, or nil
@@ -229,15 +224,15 @@ func (s *runningTotal) add(t *tally) error {
 		return err
 	}
 	r := s.report
-	if s.causes != nil && len(r.Problems) < maxProblems {
+	if s.causes != nil && s.limit.hasRoom(r.Problems, "") {
 		for _, p := range t.causes {
 			s.causes[p.Offset] = p.cause
 		}
 	}
 	for _, p := range t.problems {
-		if len(r.Problems) < maxProblems {
+		if s.limit.hasRoom(r.Problems, p.Column) {
 			p.Line += s.lines
-			r.Problems = append(r.Problems, p)
+			r.Problems = s.limit.add(r.Problems, p)
 		}
 	}
 	if t.failure != nil {

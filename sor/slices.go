@@ -229,7 +229,7 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 	if err := o.Schema.check(); err != nil {
 		return nil, err
 	}
-	state := &runningTotal{report: o.Schema.report()}
+	state := &runningTotal{report: o.Schema.report(), limit: o.newProblemLimit()}
 	state.report.Problems = o.Schema.absent()
 	for _, s := range slices {
 		if len(s.Mismatches) != len(o.Schema.Fields) {

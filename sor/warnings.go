@@ -140,16 +140,20 @@ func (w *warningList) addDroppedRows() {
 	}
 }
 
-// addProblems adds the Problems, after the number of dropped rows and a clause about it.
+// addProblems adds the first Problems, after the number of dropped rows and a clause about it.
 func (w *warningList) addProblems(clause string) {
 	if w.Dropped > 0 {
 		w.add(count(w.Dropped, "row") + " dropped" + clause)
 	}
 	valuesDropRows := w.Dropped > w.Malformed
+	last := len(w.lines) + maxProblems
 	for _, p := range w.Problems {
-		if p.Column == "" {
+		switch {
+		case len(w.lines) == last:
+			return
+		case p.Column == "":
 			w.addAt(p.place(), "%s", p.Reason)
-		} else if valuesDropRows || w.statement.Reads(p.Column) {
+		case valuesDropRows || w.statement.Reads(p.Column):
 			w.addAt(p.place(), "column %s: %s", p.Column, p.Reason)
 		}
 	}

@@ -74,8 +74,9 @@ type worker struct {
 	files    []*column.Builder // build the columns whose values depend on the file
 	lines    *lineReader
 	tally    tally
-	chunks   []Chunk // the chunks of the part, without their numbers
-	base     int64   // line breaks of the part before the block
+	limit    problemLimit // for the problems of the tally
+	chunks   []Chunk      // the chunks of the part, without their numbers
+	base     int64        // line breaks of the part before the block
 	block    *block
 	current  int // the position in the block of the row whose value is being converted
 
@@ -189,6 +190,7 @@ func (w *worker) run(ctx context.Context, source parts) error {
 func (w *worker) read(ctx context.Context, blocks blocks) error {
 	w.ctx, w.err = ctx, nil
 	w.tally.reset(len(w.types))
+	w.limit = w.o.newProblemLimit()
 	w.chunks, w.base = w.chunks[:0], 0
 	for w.tally.failure == nil {
 		b, err := blocks.next(ctx)
@@ -365,7 +367,7 @@ func (w *worker) odd(at int, line []byte, fields []field) (taken, more bool) {
 }
 
 // early implements rowSink: problems are reported in the order of the rows.
-func (w *worker) early() bool { return !w.tally.full() || w.o.OnError == FailLoad || w.keepsRejects() }
+func (w *worker) early() bool { return w.describes(-1) || w.o.OnError == FailLoad || w.keepsRejects() }
 
 // row reads a single row, which begins at the given position of the block. It defines what reading
 // a row means. scan and convert do the same for many rows together, as long as none must be
@@ -516,7 +518,7 @@ func (w *worker) malformed(at int, err error) bool {
 	}
 	w.tally.dropped++
 	w.tally.malformed++
-	if w.rd.layout.Format == JSON && !w.tally.full() {
+	if w.rd.layout.Format == JSON && w.describes(-1) {
 		w.tally.causes = append(w.tally.causes, causedProblem{w.describe(at, -1, err.Error()), err})
 	}
 	w.reject(at, -1, w.kindOfMalformed(at, err), err.Error())
@@ -526,8 +528,8 @@ func (w *worker) malformed(at int, err error) bool {
 // problem reports a problem with the row at the given position of the block. column is -1 if the
 // problem concerns no single column.
 func (w *worker) problem(at, column int, reason string) {
-	if !w.tally.full() {
-		w.tally.problems = append(w.tally.problems, w.describe(at, column, reason))
+	if w.describes(column) {
+		w.tally.problems = w.limit.add(w.tally.problems, w.describe(at, column, reason))
 	}
 }
 
