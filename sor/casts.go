@@ -157,6 +157,8 @@ func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) 
 	}
 	if v.Valid && w.seeksUnclearDate[j] {
 		w.noteUnclearDate(j, text)
+	} else if w.types[j] == column.Bool {
+		w.tally.evidence[j].addBool(text)
 	}
 	q := &w.queue
 	defer q.clear()

@@ -114,19 +114,25 @@ func (w *worker) bools(j int) {
 	slots := w.builders[j].ExtendBools(v.n)
 	place, stride := v.column(j), 2*v.stride
 	digits, words := w.digitsAreBools(j), w.scanner.format != sorFormat
+	found, hasWord := &w.tally.evidence[j], false
 	for i := range slots {
 		s, e := place[i*stride]+2, place[i*stride+1]
 		switch c := v.buf[s] - '0'; {
 		case digits && e-s == 1 && c <= 1:
 			slots[i] = c == 1
 		case words && e-s == 4 && string(v.buf[s:e]) == "true":
-			slots[i] = true
+			slots[i], hasWord = true, true
 		case words && e-s == 5 && string(v.buf[s:e]) == "false":
-			slots[i] = false
+			slots[i], hasWord = false, true
 		default:
 			slots[i] = w.unusual(j, i, s, e).Bool()
+			if s < e && !found.HasWord {
+				text, _ := w.field(j, i)
+				found.addBool(text)
+			}
 		}
 	}
+	found.HasWord = found.HasWord || hasWord
 	w.castQueued(j, func(row int, v column.Value) { slots[row] = v.Bool() })
 }
 

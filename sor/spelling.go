@@ -243,6 +243,9 @@ func (s *spellings) report(r *Report) {
 	isDecided := map[string]bool{}
 	for j, last := range s.decide() {
 		name := s.schema.Fields[j].Name
+		if m, ok := r.SQL.Mismatches[j]; ok && s.columns[j].HasWord { // no type of numbers has these
+			r.SQL.AddMismatch(j, readoptions.Mismatch{First: m.First, Class: readoptions.TextClass})
+		}
 		isDecided[name] = last.Point != 0
 		for _, ofFile := range s.byFile {
 			isDecided[name] = isDecided[name] && ofFile[j].Point != 0

@@ -15,6 +15,7 @@ type evidence struct {
 	HasUnclearNumber bool // a plain number such as 1.250
 	HasUnclearDate   bool
 	HasUnclearAmount bool // such as 1,250; only workers note it
+	HasWord          bool // a BOOL such as true; likewise
 }
 
 // with returns e with the evidence of later values.
@@ -24,6 +25,7 @@ func (e evidence) with(later evidence) evidence {
 	e.HasUnclearAmount = e.HasUnclearAmount || later.HasUnclearAmount
 	e.HasUnclearNumber = e.HasUnclearNumber || later.HasUnclearNumber
 	e.HasUnclearDate = e.HasUnclearDate || later.HasUnclearDate
+	e.HasWord = e.HasWord || later.HasWord
 	return e
 }
 
@@ -79,6 +81,13 @@ func isUnclearFloat(text []byte) bool {
 		}
 	}
 	return true
+}
+
+// addBool adds a field of a BOOL column.
+func (e *evidence) addBool(text []byte) {
+	if text = trimBlanks(text); !e.HasWord && len(text) > 0 {
+		e.HasWord = text[0] >= 'A' && !isMissing(text)
+	}
 }
 
 // addDate adds a field that may be a date.
