@@ -155,11 +155,7 @@ func (s *spellings) decide() []readoptions.Spelling {
 		case s.o.needsOrder(s.schema, j) && e.Orders.Known():
 			to.Order = e.Orders
 		case s.schema.hasGivenNumbers(j):
-			own := e.point()
-			if e.HasPoint && e.HasComma {
-				own = cmp.Or(s.stored.At(j).Point, own)
-			}
-			own = cmp.Or(s.o.point(), own)
+			own := cmp.Or(s.o.point(), e.Point(s.stored.At(j).Point))
 			to.Point, to.IsFinal = cmp.Or(own, s.stored.At(j).Point, ofFile), own != 0
 			mayGroup := isFreeText && (to.IsFinal || l.Delimiter != ',')
 			to.PointsGroup = l.Comma || to.Point == ',' && mayGroup

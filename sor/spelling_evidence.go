@@ -9,8 +9,8 @@ import (
 
 // evidence is what some values of a column show of their spelling.
 type evidence struct {
-	HasPoint, HasComma bool        // some number allows only this decimal separator
-	Orders             times.Order // those of the dates that allow only one
+	sqltype.Separators
+	Orders times.Order // those of the dates that allow only one
 
 	HasUnclearNumber bool // a plain number such as 1.250
 	HasUnclearDate   bool
@@ -20,24 +20,13 @@ type evidence struct {
 
 // with returns e with the evidence of later values.
 func (e evidence) with(later evidence) evidence {
-	e.HasPoint, e.HasComma = e.HasPoint || later.HasPoint, e.HasComma || later.HasComma
+	e.Separators = e.Separators.With(later.Separators)
 	e.Orders |= later.Orders
 	e.HasUnclearAmount = e.HasUnclearAmount || later.HasUnclearAmount
 	e.HasUnclearNumber = e.HasUnclearNumber || later.HasUnclearNumber
 	e.HasUnclearDate = e.HasUnclearDate || later.HasUnclearDate
 	e.HasWord = e.HasWord || later.HasWord
 	return e
-}
-
-// point returns the decimal separator, or 0. If there are both, plain numbers keep their meaning.
-func (e evidence) point() byte {
-	switch {
-	case e.HasPoint:
-		return '.'
-	case e.HasComma:
-		return ','
-	}
-	return 0
 }
 
 // addNumber adds a field that may be a number.
@@ -49,13 +38,7 @@ func (e *evidence) addNumber(text []byte) {
 	if isUnclearFloat(text) {
 		e.HasUnclearNumber = true
 	} else if a, ok := sqltype.ParseAmount(borrow(text), 0); ok {
-		e.addAmount(&a)
-	}
-}
-
-func (e *evidence) addAmount(a *sqltype.Amount) {
-	if !a.Irregular && !a.Doubtful {
-		e.HasPoint, e.HasComma = e.HasPoint || a.Point == '.', e.HasComma || a.Point == ','
+		e.Add(&a)
 	}
 }
 

@@ -96,7 +96,7 @@ func (w *worker) findSeparators(v *vector) {
 
 func (w *worker) findSeparator(v *vector, j int) {
 	place, stride, e := v.column(j), 2*v.stride, &w.tally.evidence[j]
-	for row := 0; e.point() == 0 && row < v.n; row++ {
+	for row := 0; e.Point(0) == 0 && row < v.n; row++ {
 		text := v.buf[place[row*stride]+2 : place[row*stride+1]]
 		// A whole column may have three decimal places, or none.
 		point := len(text) - len(".250")
@@ -143,7 +143,7 @@ func (w *worker) plainNumber(j int, text []byte, quoted bool) (_ []byte, isQuote
 	}
 	a, ok := sqltype.ParseAmount(borrow(number), s.Point)
 	if ok {
-		e.addAmount(&a)
+		e.Add(&a)
 		e.HasUnclearAmount = e.HasUnclearAmount || a.Point == 0 && hasSeparator(number)
 	}
 	if w.kinds[j] == column.Amount {
@@ -167,7 +167,7 @@ func (w *worker) takesAmount(j int, a *sqltype.Amount, text []byte) bool {
 			return false
 		}
 		w.noteChange(j, readoptions.OtherSeparator, borrow(text))
-		return a.Unit != "" || !s.IsFinal && w.tally.evidence[j].point() == a.Point
+		return a.Unit != "" || !s.IsFinal && w.tally.evidence[j].Point(0) == a.Point
 	case a.Unclear && w.types[j] != column.Int: // an integer has no fraction
 		w.noteChange(j, readoptions.PointAssumed, borrow(text))
 	case w.o.point() == 0 && w.rd.layout.Delimiter != ';' && isUnclearFloat(text):

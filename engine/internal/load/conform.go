@@ -210,14 +210,13 @@ func otherSeparator(a *column.Array, s readoptions.Spelling, point byte) (k sqlt
 	} else if s.IsFinal || point == 0 {
 		return k
 	}
-	for row := range a.N {
-		switch amount, _ := sqltype.ParseAmount(a.Value(row).Str, point); amount.Point {
-		case 0:
-		case point:
-			return sqltype.Kind{}
-		default:
-			k = sqltype.Kind{Of: column.Amount, Point: amount.Point}
-		}
+	var shown sqltype.Separators
+	for row := 0; row < a.N && shown.Point(point) != point; row++ {
+		amount, _ := sqltype.ParseAmount(a.Value(row).Str, point)
+		shown.Add(&amount)
+	}
+	if own := shown.Point(point); own != 0 && own != point {
+		return sqltype.Kind{Of: column.Amount, Point: own}
 	}
 	return k
 }

@@ -40,7 +40,7 @@ func NewTextCast(bind BindCast, dialect, zone string, to sqltype.Type) *TextCast
 func (c *TextCast) Plain(fields, values *vector.Vec) (rest []int) {
 	c.castPlain(fields, values)
 	to := &c.all.to
-	mayShowSeparator := len(c.rest) > 0 || to.Storage == column.Float && !c.separators.hasPoint
+	mayShowSeparator := len(c.rest) > 0 || to.Storage == column.Float && !c.separators.HasPoint
 	isNumber := to.Storage == column.Int || to.Storage == column.Float || to.RoundsDigits()
 	if isNumber && mayShowSeparator && c.rewrite(fields.Str) {
 		c.castPlain(fields, values)
@@ -79,7 +79,7 @@ func (c *TextCast) All(texts []string) []readoptions.Converted {
 // TakeGuess returns a field that can be read with both decimal separators, if others have shown the
 // comma, and forgets it. It returns "" if there is none.
 func (c *TextCast) TakeGuess() (field string) {
-	if s := &c.separators; s.hasComma {
+	if s := &c.separators; s.HasComma {
 		field, s.unclear = s.unclear, ""
 	}
 	return field
@@ -89,7 +89,7 @@ func (c *TextCast) TakeGuess() (field string) {
 // separate thousands. It leaves those that fail, so that an error is about what was written.
 func (c *TextCast) rewrite(fields []string) (changed bool) {
 	unclear := c.separators.learn(fields)
-	if c.separators.hasPoint || !c.separators.hasThousands {
+	if c.separators.HasPoint || !c.separators.hasThousands {
 		return false
 	}
 	var pairs []string
@@ -108,26 +108,28 @@ func (c *TextCast) rewrite(fields []string) (changed bool) {
 
 // separators follows the decimal separator of a column whose rows cannot be read twice.
 type separators struct {
-	hasPoint, hasComma bool   // some amount can be read only with it
-	hasThousands       bool   // in some amount, a point can only separate thousands
-	unclear            string // an amount that can be read with both, or ""
+	sqltype.Separators
+	hasThousands bool   // in some amount, a point can only separate thousands
+	unclear      string // an amount that can be read with both, or ""
 }
 
 // learn notes what the next fields show, and returns those that can be read with both separators.
 func (s *separators) learn(fields []string) (unclear []int) {
-	hasCommas := s.hasComma || slices.ContainsFunc(fields, func(f string) bool { return strings.Contains(f, ",") })
+	hasCommas := s.HasComma || slices.ContainsFunc(fields, func(f string) bool { return strings.Contains(f, ",") })
 	for row, field := range fields {
 		if !hasCommas && !s.mayLearnFrom(field) {
 			continue
 		}
 		a, ok := sqltype.ParseAmount(field, 0)
-		s.hasPoint = s.hasPoint || ok && a.Point == '.'
-		if ok && a.Point == ',' {
-			s.hasComma = true
+		if !ok {
+			continue
+		}
+		s.Add(&a)
+		if a.Point == ',' && s.HasComma {
 			digits := strings.TrimFunc(field, func(r rune) bool { return r < '0' || r > '9' })
 			s.hasThousands = s.hasThousands || strings.Contains(digits, ".")
 		}
-		if ok && a.Unclear {
+		if a.Unclear {
 			unclear = append(unclear, row)
 		}
 	}
@@ -139,7 +141,7 @@ func (s *separators) learn(fields []string) (unclear []int) {
 
 // mayLearnFrom is a fast test for a field without commas that may change s.
 func (s *separators) mayLearnFrom(field string) bool {
-	if s.hasPoint {
+	if s.HasPoint {
 		return false
 	}
 	at := strings.IndexByte(field, '.')
