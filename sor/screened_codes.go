@@ -15,8 +15,8 @@ type screenedCodes struct {
 	codes, starts, ends []uint32 // the texts of a vector that are new
 }
 
-// extendScreened appends a column of texts that need no cast, and reports whether it has. It screens
-// only those whose codes are new.
+// extendScreened appends a column of texts that need no cast, and reports whether it has. It
+// screens only those whose codes are new.
 func (w *worker) extendScreened(j int, text []byte, starts, ends []uint32) bool {
 	b, s := w.builders[j], &w.screenedCodes[j]
 	before := b.Len()

@@ -166,7 +166,24 @@ func (c *converter) bind() (err error) {
 	return err
 }
 
+// respellUUIDs sets the results to the usual texts of UUIDs, and reports whether all are such. A
+// whole column may be in upper case, for which the cast is slow.
+func (c *converter) respellUUIDs(texts []string) bool {
+	c.results = c.results[:0]
+	for _, text := range texts {
+		usual, ok := sqltype.UsualUUID(text)
+		if !ok {
+			return false
+		}
+		c.results = append(c.results, readoptions.Converted{Value: column.StringValue(usual)})
+	}
+	return true
+}
+
 func (c *converter) Convert(texts []string) []readoptions.Converted {
+	if c.to.Sub == sqltype.UUID && c.respellUUIDs(texts) {
+		return c.results
+	}
 	if c.shiftsInstants() || c.Into.Exists() && c.to.Of.IsTime() {
 		texts = c.withYearsFirst(texts)
 	}

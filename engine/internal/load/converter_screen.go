@@ -109,8 +109,6 @@ func (c *converter) newScreen() func(string) bool {
 		return jsontext.Valid
 	case t.Sub == sqltype.Blob:
 		return func(s string) bool { return !strings.Contains(s, `\x`) }
-	case t.Sub == sqltype.UUID && c.Into.Exists(): // the conformer respells them
-		return isUUID
 	case t.Sub == sqltype.UUID:
 		return sqltype.IsUsualUUID
 	case t.Of.IsTime():
@@ -135,11 +133,6 @@ func (c *converter) newScreen() func(string) bool {
 		}
 	}
 	return nil
-}
-
-func isUUID(s string) bool {
-	_, ok := sqltype.ParseUUID(s)
-	return ok
 }
 
 func (c *converter) isInDomain(s string) bool {
