@@ -23,7 +23,7 @@ type joined struct {
 	totals         []func() []Totals // the totals of each file of a CSV, when it has been read
 	readers        []*reader         // have the dialect of each file of a CSV
 
-	// doubts has the warnings about the layouts of single files, and moreDoubts counts further ones.
+	// doubts has the warnings about the layouts of single files. moreDoubts counts further ones.
 	doubts     []string
 	moreDoubts int64
 	// overruled says that the files are not joined as a node of an older release would join them.

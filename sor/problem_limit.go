@@ -9,8 +9,8 @@ const maxProblems = 20
 const maxColumnProblems = 20 * maxProblems
 
 // problemLimit says which problems a list takes. The queries of the engine share a Report, and each
-// shows only the columns that it reads. So for them each column has its own maxProblems, as have the
-// rows as a whole.
+// shows only the columns that it reads. So for them each column has its own maxProblems, as have
+// the rows as a whole.
 type problemLimit struct {
 	byColumn map[string]int // nil if the first problems are enough; "" stands for the rows
 }

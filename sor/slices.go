@@ -32,7 +32,7 @@ type Schema struct {
 	// End, if not 0, is the offset of a row of totals or of notes. No rows follow it.
 	End    int64    `json:",omitempty"`
 	Totals []Totals `json:",omitempty"` // see Report.Totals
-	// Spellings says how to read the numbers and dates of the columns with given types. It may be nil.
+	// Spellings says how to read numbers and dates in columns with given types. It may be nil.
 	Spellings []readoptions.Spelling `json:",omitempty"`
 }
 

@@ -237,8 +237,8 @@ func (j *joined) addSoR(ctx context.Context, files []*Input, o Options) error {
 	return nil
 }
 
-// detectedBelow is detected for a file of SoR that follows one with some names, or none. A first row
-// that has none of them is no header.
+// detectedBelow is detected for a file of SoR that follows one with some names, or none. A first
+// row that has none of them is no header.
 func detectedBelow(ctx context.Context, f *Input, o Options, names []string) (*reader, error) {
 	own, err := detected(ctx, f, o)
 	isKnown := func(name string) bool {

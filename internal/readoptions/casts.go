@@ -67,8 +67,8 @@ type Hooks struct {
 	NewConverter func(name string, storage column.Type) Converter
 	// NewFit returns a test of whether a text can be cast to a type, for one goroutine.
 	NewFit func(sqltype.Type) func(text string) bool
-	// Named gets the columns of a text, and gives their names to the types of a TypeList, also among
-	// the reader's kinds.
+	// Named gets the columns of a text, and gives their names to the types of a TypeList, also
+	// among the reader's kinds.
 	Named func(_ []column.Field, kinds map[string]column.TextKind) error
 	// Numbered is called for one chunk after the other, in their order, before they are emitted.
 	Numbered func(seq, rows int) error

@@ -40,8 +40,8 @@ type Options struct {
 	// AllowsNoFiles lets a pattern match no file.
 	AllowsNoFiles bool `json:",omitzero"`
 
-	// TypeList has the SQL of the types of the first columns, until their names are known. Meanwhile
-	// sor.Options.Types may have them in this order, under other names.
+	// TypeList has the SQL of the types of the first columns, until their names are known.
+	// Meanwhile sor.Options.Types may have them in this order, under other names.
 	TypeList []string `json:",omitzero"`
 	// Candidates limits the types that are inferred.
 	Candidates Candidates `json:",omitzero"`

@@ -12,7 +12,7 @@ type Statement struct {
 	HasList bool
 	// Columns has the names of the columns that a query reads. nil stands for all.
 	Columns map[string]bool
-	// IsSample means that only the first rows were read. Later ones may settle what these leave open.
+	// IsSample means that only the first rows were read. Later ones may settle their doubts.
 	IsSample bool
 	// QuoteName returns the name of a column for the statement's dialect. It may be nil.
 	QuoteName func(string) string
