@@ -47,6 +47,7 @@ type converter struct {
 	check   *tableCheck     // nil until a value needs it
 	losses  loss.Tally
 	results []readoptions.Converted
+	text    []byte // the strings of respellAll
 }
 
 // withConverters returns o with the hook that casts fields to their declared types.
@@ -166,25 +167,11 @@ func (c *converter) bind() (err error) {
 	return err
 }
 
-// respellUUIDs sets the results to the usual texts of UUIDs, and reports whether all are such. A
-// whole column may be in upper case, for which the cast is slow.
-func (c *converter) respellUUIDs(texts []string) bool {
-	c.results = c.results[:0]
-	for _, text := range texts {
-		usual, ok := sqltype.UsualUUID(text)
-		if !ok {
-			return false
-		}
-		c.results = append(c.results, readoptions.Converted{Value: column.StringValue(usual)})
-	}
-	return true
-}
-
 func (c *converter) Convert(texts []string) []readoptions.Converted {
-	if c.to.Sub == sqltype.UUID && c.respellUUIDs(texts) {
+	if c.respellAll(texts) {
 		return c.results
 	}
-	if c.shiftsInstants() || c.Into.Exists() && c.to.Of.IsTime() {
+	if c.shiftsInstants() || c.Into.Exists() && c.to.Of.IsTime() && c.knownOrder() != 0 {
 		texts = c.withYearsFirst(texts)
 	}
 	results := c.castAll(&vector.Vec{Type: column.String, Str: texts})

@@ -46,6 +46,11 @@ func (c *converter) lossOfTime(s string) (effect string, ok bool) {
 		}
 		ahead = local.Sec - t.Sec
 	}
+	return c.lossOf(t, ahead), true
+}
+
+// lossOf is lossOfTime for an instant whose text is some seconds ahead of UTC.
+func (c *converter) lossOf(t times.Time, ahead int64) (effect string) {
 	switch {
 	case c.to.Of == column.Date:
 		const daySeconds = times.DayMicros / 1_000_000
@@ -53,15 +58,15 @@ func (c *converter) lossOfTime(s string) (effect string, ok bool) {
 			t.Sec += ahead
 		}
 		if t.Sec%daySeconds != 0 || t.Nano != 0 {
-			return readoptions.DroppedTime, true
+			return readoptions.DroppedTime
 		}
 	case c.Zone == "":
 	case t.Nano%1e3 != 0:
-		return readoptions.DroppedNanos, true
+		return readoptions.DroppedNanos
 	case ahead != 0 && !c.to.IsInstant():
-		return readoptions.DroppedOffset, true
+		return readoptions.DroppedOffset
 	}
-	return "", true
+	return ""
 }
 
 // shiftsInstants reports whether the cast moves local times by the offset of the session's zone.
@@ -71,9 +76,6 @@ func (c *converter) shiftsInstants() bool { return c.ShiftsNewTimes() && c.to.Is
 func (c *converter) withYearsFirst(texts []string) []string {
 	texts = slices.Clone(texts)
 	for i, s := range texts {
-		if _, isISO := c.reader.Read(unsafe.Slice(unsafe.StringData(s), len(s))); isISO {
-			continue
-		}
 		if t, zoned, ok := times.ParseLocal(s, c.knownOrder()); ok && !zoned && !function.IsTime(s) {
 			texts[i] = string(times.Full.Append(nil, t))
 		}
