@@ -233,7 +233,7 @@ func (m *fileModel) randomFile(r *rand.Rand) savedFile {
 	}
 	if clearShare == 0 && r.IntN(4) > 0 {
 		for i, f := range m.randomRow(r, 1, 0) {
-			// Only the first 1,000 values are sure to decide whether a column has offsets: see types.md.
+			// Only the first 1,000 values are sure to decide on offsets: see types.md.
 			if len(file) < many || m.columns[i].name != "seen" {
 				file[len(file)-1][i] = f
 			}
