@@ -34,7 +34,7 @@ func (s *Schema) hasGivenNumbers(j int) bool {
 func (o *Options) needsOrder(s *Schema, j int) bool {
 	casts := &o.SQL.Casts
 	converts := casts.Into.Exists() || casts.ShiftsNewTimes()
-	return s.Kinds[j].IsTime() && o.Dates == "" && converts
+	return s.Kinds[j].IsTime() && o.Dates == "" && converts && casts.FormatOf(s.Kinds[j]) == ""
 }
 
 // spellings makes the decisions of a read.

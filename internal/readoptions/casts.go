@@ -17,6 +17,20 @@ type Casts struct {
 	Into    Target
 	// HasPolicy means that an option says what happens to a value that does not fit.
 	HasPolicy bool
+	// DateFormat and TimestampFormat are formats of STRPTIME for an append. They are "" if the
+	// order of day and month says as much.
+	DateFormat, TimestampFormat string `json:",omitempty"`
+}
+
+// FormatOf returns the format for a kind of columns, or "".
+func (c *Casts) FormatOf(k column.TextKind) string {
+	switch k {
+	case column.Date:
+		return c.DateFormat
+	case column.Timestamp:
+		return c.TimestampFormat
+	}
+	return ""
 }
 
 // ShiftsNewTimes reports whether local times are read in another zone than UTC for a new table.

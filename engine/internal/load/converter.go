@@ -44,6 +44,7 @@ type converter struct {
 
 	cast    *eval.Evaluator // nil until a value needs it
 	number  *eval.Evaluator // the FLOAT of an amount; nil for other types
+	parser  *converter      // makes ISO times of those in the format of an append; nil without one
 	check   *tableCheck     // nil until a value needs it
 	losses  loss.Tally
 	results []readoptions.Converted
@@ -87,6 +88,9 @@ func (l *Loader) newConverter(o *sor.Options, name string, storage column.Type) 
 		c.format = o.SQL.DateFormat
 	} else if c.Into == readoptions.Query && to.Of == column.Timestamp {
 		c.format = o.SQL.TimestampFormat
+	}
+	if format := c.FormatOf(to.Of); format != "" {
+		c.parser = &converter{bindCast: l.BindCast, from: textType, to: textType, format: format}
 	}
 	c.passes = c.newScreen()
 	return c
@@ -168,6 +172,13 @@ func (c *converter) bind() (err error) {
 }
 
 func (c *converter) Convert(texts []string) []readoptions.Converted {
+	if c.parser != nil {
+		return c.convertFormatted(texts)
+	}
+	return c.convert(texts)
+}
+
+func (c *converter) convert(texts []string) []readoptions.Converted {
 	if c.respellAll(texts) {
 		return c.results
 	}

@@ -103,7 +103,7 @@ func (c *converter) newScreen() func(string) bool {
 		return nil
 	case c.widens:
 		return jsontext.Valid
-	case c.format != "", c.hasParts() && (c.HasPolicy || c.Into == readoptions.NewTable):
+	case c.format != "", c.parser != nil, c.hasParts() && (c.HasPolicy || c.Into == readoptions.NewTable):
 		return func(string) bool { return false }
 	case c.hasParts():
 		return jsontext.Valid

@@ -3,10 +3,12 @@ package load
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -67,6 +69,30 @@ func (c *converter) lossOf(t times.Time, ahead int64) (effect string) {
 		return readoptions.DroppedOffset
 	}
 	return ""
+}
+
+// convertFormatted is Convert for times in the format of an append. As in a query, a text in
+// another form is a mismatch.
+func (c *converter) convertFormatted(texts []string) []readoptions.Converted {
+	parsed := c.parser.castAll(&vector.Vec{Type: column.String, Str: texts})
+	utc := ""
+	if format := c.parser.format; strings.Contains(format, "%z") || strings.Contains(format, "%Z") {
+		utc = "Z"
+	}
+	iso := make([]string, len(texts))
+	for i, p := range parsed {
+		iso[i] = texts[i]
+		if !p.Misfit {
+			iso[i] = p.Value.Str + utc
+		}
+	}
+	results := c.convert(iso)
+	for i, p := range parsed {
+		if p.Misfit && results[i].Value.Valid {
+			results[i] = c.misfit()
+		}
+	}
+	return results
 }
 
 // shiftsInstants reports whether the cast moves local times by the offset of the session's zone.

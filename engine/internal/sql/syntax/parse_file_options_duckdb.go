@@ -206,7 +206,13 @@ func (p *parser) settleLoad(st *Load, o fileOptions) error {
 	}
 	for _, name := range []string{"dateformat", "date_format", "timestampformat", "timestamp_format"} {
 		given, ok := o.given[name]
-		if ok && !strings.EqualFold(given.value, "iso") && (o.Dates == "" || orderOfFormat(given.value) != o.Dates) {
+		switch {
+		case !ok, strings.EqualFold(given.value, "iso"), o.Dates != "" && orderOfFormat(given.value) == o.Dates:
+		case st.Append && strings.HasPrefix(name, "date"):
+			o.SQL.Casts.DateFormat = given.value
+		case st.Append:
+			o.SQL.Casts.TimestampFormat = given.value
+		default:
 			return p.Errorf(given.of, "INSERT INTO … or CREATE TABLE … AS SELECT * FROM read_csv('file', "+name+" = …) converts any format",
 				"a load keeps the text of dates, and takes only one order of day, month and year in digits, such as '%%d/%%m/%%Y'")
 		}

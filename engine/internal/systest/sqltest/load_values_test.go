@@ -251,3 +251,18 @@ func TestAdviceOnSeparatorsSuitsTheFormat(t *testing.T) {
 		t.Errorf("the warnings are %q", warnings)
 	}
 }
+
+func TestAnAppendTakesAnyFormatOfDates(t *testing.T) {
+	const formats = " (dateformat '%Y|%d|%m', timestampformat '%d/%m/%y %Hh%M %z', delimiter ',')"
+	file := WriteFile(t, "f.csv", "d,ts\n"+strings.Repeat("2024|01|02,01/02/24 10h30 +0200\n", 3000)+"2024-01-13,\n")
+	local := WriteFile(t, "local.csv", "d,ts\n,20240201-1730\n")
+	for _, q := range loadersOf(t, "duckdb") {
+		RunAll(t, q, "SET TIME ZONE 'Asia/Tokyo'", "CREATE TABLE t (d DATE, ts TIMESTAMPTZ)")
+		matchWarnings(t.Context(), t, q, "COPY t FROM '"+file+"'"+formats,
+			`…f.csv:3002: column d: "2024-01-13" is not DATE: NULL instead`, "…became NULL in 1 row…")
+		matchWarnings(t.Context(), t, q, "COPY t FROM '"+local+"' (timestampformat '%Y%m%d-%H%M')")
+		Expect(t, q, `
+			SELECT d::TEXT, count(*) FROM t WHERE d IS NOT NULL GROUP BY d => 2024-02-01 3000
+			SELECT count(*) FROM t WHERE ts = TIMESTAMPTZ '2024-02-01 08:30:00+00' => 3001`)
+	}
+}
