@@ -375,17 +375,20 @@ func (c *conformer) dateColumn(col int, a *column.Array, s readoptions.Spelling)
 	respell := !open && (from.Order|n.Orders|to.Order != to.Order || to.Order == 0 && n.NeedOrder > 0)
 	isISO := n.Unit != 0 && !slices.ContainsFunc(n.Forms, times.Form.Verbatim)
 	hasOnlyMidnights := isISO && c.screened[col] // the converter has cut the other times
-	if !respell && !(to.Of == column.Date && n.Clock && !hasOnlyMidnights) {
+	dropsTimes := to.Of == column.Date && n.Clock && !hasOnlyMidnights
+	if !respell && !dropsTimes {
 		return nil, nil
 	}
 	text := make([]byte, 0, 40)
-	isReported := c.screened[col] && !c.casts && s.Order == 0 && !to.Order.Known() // by the reader, with a line
+	lacksOrder := s.Order == 0 && !to.Order.Known()
+	isReported := lacksOrder && c.screened[col] && !c.casts // by the reader, with a line
+	warnsOfOrder := respell && !isReported
 	return rebuild(a, to.Type(), func(v *vector.Vec, b *column.Builder) error {
 		for i := range v.Len() {
 			x := v.Value(i)
 			t, ok := from.Time(x.Str)
 			if !ok {
-				if t, ok = times.Parse(x.Str, times.OrdersOf(x.Str)); !ok && respell && !isReported && times.OrdersOf(x.Str) != 0 {
+				if t, ok = times.Parse(x.Str, times.OrdersOf(x.Str)); !ok && warnsOfOrder && times.OrdersOf(x.Str) != 0 {
 					c.hasUnreadable.Store(true)
 					c.note(col, "does not know the order of day and month in", "they stay as they are, so write the year first; "+plan.OrderHint, x)
 				}

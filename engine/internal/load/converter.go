@@ -182,7 +182,8 @@ func (c *converter) convert(texts []string) []readoptions.Converted {
 	if c.respellAll(texts) {
 		return c.results
 	}
-	if c.shiftsInstants() || c.Into.Exists() && c.to.Of.IsTime() && c.knownOrder() != 0 {
+	appendsInOrder := c.Into.Exists() && c.to.Of.IsTime() && c.knownOrder() != 0
+	if c.shiftsInstants() || appendsInOrder {
 		texts = c.withYearsFirst(texts)
 	}
 	results := c.castAll(&vector.Vec{Type: column.String, Str: texts})

@@ -152,7 +152,10 @@ func (c *converter) trustsDigits() bool { return c.keepsTexts() && c.Into == rea
 func (c *converter) isUsualTime(s string) bool {
 	if c.Into.Exists() { // the conformer applies the zone
 		effect, ok := c.lossOfTime(s)
-		return effect == "" && (ok || c.isOrderedTime(s) || times.Infinity(s) != "")
+		if !ok {
+			return c.isOrderedTime(s) || times.Infinity(s) != ""
+		}
+		return effect == ""
 	}
 	t, ok := c.reader.Read(unsafe.Slice(unsafe.StringData(s), len(s)))
 	if !ok && c.shown != 0 && c.shiftsInstants() {

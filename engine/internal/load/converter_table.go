@@ -118,8 +118,9 @@ func (c *converter) askTable(texts []string, results []readoptions.Converted) {
 // checksAllTexts reports whether a strict table is sure to take what c lets pass. Dates and digits
 // may still change in the conformer.
 func (c *converter) checksAllTexts() bool {
-	mayChange := c.widens || c.hasParts() || c.to.Of.IsTime() || c.isParsed()
-	return c.Into == readoptions.StrictTable && c.passes != nil && !mayChange
+	isNested, mayChange := c.widens || c.hasParts(), c.to.Of.IsTime() || c.isParsed()
+	isScreened := c.Into == readoptions.StrictTable && c.passes != nil
+	return isScreened && !isNested && !mayChange
 }
 
 // checkedColumns returns the columns of the table whose types need no check at the commit, after a

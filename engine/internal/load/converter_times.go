@@ -20,7 +20,8 @@ func (c *converter) PassesAllLike(text []byte) bool {
 		return c.to.Of.IsTime()
 	}
 	t, ok := c.reader.Read(text)
-	return ok && !(c.to.Of == column.Date && t.Clock) && (c.Zone == "" || c.reader.Form.Digits <= 6)
+	mayLoseTime, mayLoseDigits := c.to.Of == column.Date && t.Clock, c.Zone != "" && c.reader.Form.Digits > 6
+	return ok && !mayLoseTime && !mayLoseDigits
 }
 
 // knownOrder returns the order of day and month of the file, or else that of the table, or 0.
@@ -41,7 +42,8 @@ func (c *converter) lossOfTime(s string) (effect string, ok bool) {
 		if !isTime {
 			return "", false
 		}
-		if t = local; zoned {
+		t = local
+		if zoned {
 			if t, ok = times.Parse(s, 0); !ok { // the cast knows no order, so the conformer reads it
 				return "", local.InRange()
 			}

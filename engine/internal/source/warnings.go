@@ -89,7 +89,8 @@ func hasOnlyNulls(t Table, col int) bool {
 func (s *Files) FindBadValue(ctx context.Context) string {
 	for _, f := range s.files {
 		isText := f.snapshot == nil && !format.HasColumns(f.path)
-		if f.how == nil || f.how.SQL.Destination == nil || !isText || f.table == nil || f.redactedName != "" {
+		isInserted := f.table != nil && f.loadOptions().SQL.Destination != nil
+		if !isInserted || !isText || f.redactedName != "" {
 			continue
 		}
 		if stamp, err := sor.StampOf(f.path); err != nil || !stamp.Regular {
