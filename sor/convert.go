@@ -90,11 +90,11 @@ func (w *worker) settle() {
 	v := &w.scanner.vector
 	for _, r := range v.wide {
 		w.tally.extra++
-		if !w.tally.full() {
+		if w.describes(-1) {
 			w.misfits = append(w.misfits, misfit{r.row, len(w.types), w.extra(r.fields)})
 		}
 	}
-	if len(w.misfits) == 0 || w.tally.full() {
+	if len(w.misfits) == 0 {
 		return
 	}
 	slices.SortFunc(w.misfits, func(a, b misfit) int {
@@ -114,19 +114,25 @@ func (w *worker) bools(j int) {
 	slots := w.builders[j].ExtendBools(v.n)
 	place, stride := v.column(j), 2*v.stride
 	digits, words := w.digitsAreBools(j), w.scanner.format != sorFormat
+	found, hasWord := &w.tally.evidence[j], false
 	for i := range slots {
 		s, e := place[i*stride]+2, place[i*stride+1]
 		switch c := v.buf[s] - '0'; {
 		case digits && e-s == 1 && c <= 1:
 			slots[i] = c == 1
 		case words && e-s == 4 && string(v.buf[s:e]) == "true":
-			slots[i] = true
+			slots[i], hasWord = true, true
 		case words && e-s == 5 && string(v.buf[s:e]) == "false":
-			slots[i] = false
+			slots[i], hasWord = false, true
 		default:
 			slots[i] = w.unusual(j, i, s, e).Bool()
+			if s < e && !found.HasWord {
+				text, _ := w.field(j, i)
+				found.addBool(text)
+			}
 		}
 	}
+	found.HasWord = found.HasWord || hasWord
 	w.castQueued(j, func(row int, v column.Value) { slots[row] = v.Bool() })
 }
 
@@ -233,7 +239,12 @@ func (w *worker) strings(j int) {
 		if w.extendTimes(j, text, starts, ends) {
 			return
 		}
+		w.findUnclearDate(j, text, starts, ends)
+		if w.extendScreened(j, text, starts, ends) {
+			return
+		}
 		text = w.castStrings(j, text, starts, ends)
+		w.screenedCodes[j].isOff = len(w.screened) > 0
 	}
 	if w.unused[j] {
 		w.builders[j].ExtendBools(v.n)
@@ -397,7 +408,7 @@ func (w *worker) nullMismatch(j, row int) {
 	w.noteMismatch(j, text)
 	w.nulls = append(w.nulls, row)
 	// Later mismatches of this column cannot be among the first problems of all columns.
-	if w.found < maxProblems && !w.tally.full() || w.tally.mismatches[j] == 1 {
+	if w.found < maxProblems && w.describes(j) || w.tally.mismatches[j] == 1 {
 		w.found++
 		w.misfits = append(w.misfits, misfit{row, j, w.mismatch(j, text, "NULL instead")})
 	}

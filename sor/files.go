@@ -23,7 +23,7 @@ type joined struct {
 	totals         []func() []Totals // the totals of each file of a CSV, when it has been read
 	readers        []*reader         // have the dialect of each file of a CSV
 
-	// doubts has the warnings about the layouts of single files, and moreDoubts counts further ones.
+	// doubts has the warnings about the layouts of single files. moreDoubts counts further ones.
 	doubts     []string
 	moreDoubts int64
 	// overruled says that the files are not joined as a node of an older release would join them.
@@ -156,7 +156,7 @@ func (j *joined) addDoubts(file string, doubts []string) {
 
 // complete adds to a report the details of the individual files.
 func (j *joined) complete(r *Report) {
-	r.Latin, r.Problems = j.latin, append(r.Problems, j.headerWarnings...)
+	r.Latin, r.Problems = j.latin, slices.Concat(j.headerWarnings, r.Problems)
 	r.Doubts = slices.Concat(r.Doubts, j.doubts)
 	if j.moreDoubts > 0 {
 		r.Doubts = append(r.Doubts, count(j.moreDoubts, "more warning")+" about the headers and columns of its files")

@@ -32,7 +32,7 @@ type Schema struct {
 	// End, if not 0, is the offset of a row of totals or of notes. No rows follow it.
 	End    int64    `json:",omitempty"`
 	Totals []Totals `json:",omitempty"` // see Report.Totals
-	// Spellings says how to read the numbers and dates of the columns with given types. It may be nil.
+	// Spellings says how to read numbers and dates in columns with given types. It may be nil.
 	Spellings []readoptions.Spelling `json:",omitempty"`
 }
 
@@ -229,7 +229,7 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 	if err := o.Schema.check(); err != nil {
 		return nil, err
 	}
-	state := &runningTotal{report: o.Schema.report()}
+	state := &runningTotal{report: o.Schema.report(), limit: o.newProblemLimit()}
 	state.report.Problems = o.Schema.absent()
 	for _, s := range slices {
 		if len(s.Mismatches) != len(o.Schema.Fields) {

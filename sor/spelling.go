@@ -34,7 +34,7 @@ func (s *Schema) hasGivenNumbers(j int) bool {
 func (o *Options) needsOrder(s *Schema, j int) bool {
 	casts := &o.SQL.Casts
 	converts := casts.Into.Exists() || casts.ShiftsNewTimes()
-	return s.Kinds[j].IsTime() && o.Dates == "" && converts
+	return s.Kinds[j].IsTime() && o.Dates == "" && converts && casts.FormatOf(s.Kinds[j]) == ""
 }
 
 // spellings makes the decisions of a read.
@@ -109,7 +109,8 @@ func (rd *reader) decideByAllRows(ctx context.Context) error {
 		one := spellings{o: s.o, schema: s.schema, columns: columns, stored: s.stored}
 		s.byFile[start] = one.decide()
 		for j, e := range s.columns {
-			s.byFile[start][j].IsOfOneFile = e.Orders.Unclear()
+			own := &s.byFile[start][j]
+			own.Order, own.IsOfOneFile = cmp.Or(own.Order, s.schema.Spellings[j].Order), e.Orders.Unclear()
 		}
 	}
 	return nil
@@ -154,11 +155,7 @@ func (s *spellings) decide() []readoptions.Spelling {
 		case s.o.needsOrder(s.schema, j) && e.Orders.Known():
 			to.Order = e.Orders
 		case s.schema.hasGivenNumbers(j):
-			own := e.point()
-			if e.HasPoint && e.HasComma {
-				own = cmp.Or(s.stored.At(j).Point, own)
-			}
-			own = cmp.Or(s.o.point(), own)
+			own := cmp.Or(s.o.point(), e.Point(s.stored.At(j).Point))
 			to.Point, to.IsFinal = cmp.Or(own, s.stored.At(j).Point, ofFile), own != 0
 			mayGroup := isFreeText && (to.IsFinal || l.Delimiter != ',')
 			to.PointsGroup = l.Comma || to.Point == ',' && mayGroup
@@ -242,6 +239,9 @@ func (s *spellings) report(r *Report) {
 	isDecided := map[string]bool{}
 	for j, last := range s.decide() {
 		name := s.schema.Fields[j].Name
+		if m, ok := r.SQL.Mismatches[j]; ok && s.columns[j].HasWord { // no type of numbers has these
+			r.SQL.AddMismatch(j, readoptions.Mismatch{First: m.First, Class: readoptions.TextClass})
+		}
 		isDecided[name] = last.Point != 0
 		for _, ofFile := range s.byFile {
 			isDecided[name] = isDecided[name] && ofFile[j].Point != 0

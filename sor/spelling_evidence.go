@@ -9,33 +9,24 @@ import (
 
 // evidence is what some values of a column show of their spelling.
 type evidence struct {
-	HasPoint, HasComma bool        // some number allows only this decimal separator
-	Orders             times.Order // those of the dates that allow only one
+	sqltype.Separators
+	Orders times.Order // those of the dates that allow only one
 
 	HasUnclearNumber bool // a plain number such as 1.250
 	HasUnclearDate   bool
 	HasUnclearAmount bool // such as 1,250; only workers note it
+	HasWord          bool // a BOOL such as true; likewise
 }
 
 // with returns e with the evidence of later values.
 func (e evidence) with(later evidence) evidence {
-	e.HasPoint, e.HasComma = e.HasPoint || later.HasPoint, e.HasComma || later.HasComma
+	e.Separators = e.Separators.With(later.Separators)
 	e.Orders |= later.Orders
 	e.HasUnclearAmount = e.HasUnclearAmount || later.HasUnclearAmount
 	e.HasUnclearNumber = e.HasUnclearNumber || later.HasUnclearNumber
 	e.HasUnclearDate = e.HasUnclearDate || later.HasUnclearDate
+	e.HasWord = e.HasWord || later.HasWord
 	return e
-}
-
-// point returns the decimal separator, or 0. If there are both, plain numbers keep their meaning.
-func (e evidence) point() byte {
-	switch {
-	case e.HasPoint:
-		return '.'
-	case e.HasComma:
-		return ','
-	}
-	return 0
 }
 
 // addNumber adds a field that may be a number.
@@ -47,13 +38,7 @@ func (e *evidence) addNumber(text []byte) {
 	if isUnclearFloat(text) {
 		e.HasUnclearNumber = true
 	} else if a, ok := sqltype.ParseAmount(borrow(text), 0); ok {
-		e.addAmount(&a)
-	}
-}
-
-func (e *evidence) addAmount(a *sqltype.Amount) {
-	if !a.Irregular && !a.Doubtful {
-		e.HasPoint, e.HasComma = e.HasPoint || a.Point == '.', e.HasComma || a.Point == ','
+		e.Add(&a)
 	}
 }
 
@@ -79,6 +64,13 @@ func isUnclearFloat(text []byte) bool {
 		}
 	}
 	return true
+}
+
+// addBool adds a field of a BOOL column.
+func (e *evidence) addBool(text []byte) {
+	if text = trimBlanks(text); !e.HasWord && len(text) > 0 {
+		e.HasWord = text[0] >= 'A' && !isMissing(text)
+	}
 }
 
 // addDate adds a field that may be a date.
@@ -107,4 +99,12 @@ func addRow(columns []evidence, line []byte, fields []field) []evidence {
 		}
 	}
 	return columns
+}
+
+// isUnclearDate reports whether a field is a date such as 01/02/2024, in more than one order.
+func isUnclearDate(text []byte) bool {
+	text = trimBlanks(text)
+	mark := 1 + oneIf(len(text) > 1 && isDigit(text[1]))
+	hasMark := len(text) >= len("1/2/24") && (text[mark] == '/' || text[mark] == '-')
+	return hasMark && isDigit(text[mark+1]) && times.OrdersOf(borrow(text)).Unclear()
 }

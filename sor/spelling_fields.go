@@ -24,8 +24,45 @@ func (w *worker) useSpellings(all []readoptions.Spelling) {
 	for j, c := range w.converters {
 		if c != nil {
 			c.SetOrder(w.spelling(j).Order)
+			clear(w.screenedCodes[j].passed)
+			w.seeksUnclearDate[j] = w.lacksOrder(j)
 		}
 	}
+}
+
+// lacksOrder reports whether column j has dates for an existing table, and neither that nor the
+// file has shown an order of day and month.
+func (w *worker) lacksOrder(j int) bool {
+	casts, s := &w.o.SQL.Casts, w.rd.schema
+	isOpen := casts.Into.Exists() && w.o.needsOrder(s, j) && w.spelling(j).Order == 0
+	return isOpen && !casts.Types[w.o.givenName(s.Fields[j].Name)].Type().Order.Known()
+}
+
+// findUnclearDate is noteUnclearDate for a vector.
+func (w *worker) findUnclearDate(j int, text []byte, starts, ends []uint32) {
+	if !w.seeksUnclearDate[j] || w.hasUnclearDate(j) {
+		return
+	}
+	for row, s := range starts {
+		if s < ends[row] && isUnclearDate(text[s:ends[row]]) {
+			w.atRow(row)
+			w.noteUnclearDate(j, text[s:ends[row]])
+			return
+		}
+	}
+}
+
+// noteUnclearDate notes the first date of the part that needs the order which column j lacks.
+func (w *worker) noteUnclearDate(j int, text []byte) {
+	if !w.hasUnclearDate(j) && isUnclearDate(text) {
+		w.noteChange(j, readoptions.UnclearOrder, borrow(text))
+	}
+}
+
+func (w *worker) hasUnclearDate(j int) bool {
+	return slices.ContainsFunc(w.tally.findings.Changes, func(c readoptions.Change) bool {
+		return c.Effect == readoptions.UnclearOrder && c.Column == w.rd.schema.Fields[j].Name
+	})
 }
 
 // followFile takes the decisions of the file that has a row of the vector, if each has its own. It
@@ -59,7 +96,7 @@ func (w *worker) findSeparators(v *vector) {
 
 func (w *worker) findSeparator(v *vector, j int) {
 	place, stride, e := v.column(j), 2*v.stride, &w.tally.evidence[j]
-	for row := 0; e.point() == 0 && row < v.n; row++ {
+	for row := 0; e.Point(0) == 0 && row < v.n; row++ {
 		text := v.buf[place[row*stride]+2 : place[row*stride+1]]
 		// A whole column may have three decimal places, or none.
 		point := len(text) - len(".250")
@@ -106,7 +143,7 @@ func (w *worker) plainNumber(j int, text []byte, quoted bool) (_ []byte, isQuote
 	}
 	a, ok := sqltype.ParseAmount(borrow(number), s.Point)
 	if ok {
-		e.addAmount(&a)
+		e.Add(&a)
 		e.HasUnclearAmount = e.HasUnclearAmount || a.Point == 0 && hasSeparator(number)
 	}
 	if w.kinds[j] == column.Amount {
@@ -130,7 +167,7 @@ func (w *worker) takesAmount(j int, a *sqltype.Amount, text []byte) bool {
 			return false
 		}
 		w.noteChange(j, readoptions.OtherSeparator, borrow(text))
-		return a.Unit != "" || !s.IsFinal && w.tally.evidence[j].point() == a.Point
+		return a.Unit != "" || !s.IsFinal && w.tally.evidence[j].Point(0) == a.Point
 	case a.Unclear && w.types[j] != column.Int: // an integer has no fraction
 		w.noteChange(j, readoptions.PointAssumed, borrow(text))
 	case w.o.point() == 0 && w.rd.layout.Delimiter != ';' && isUnclearFloat(text):

@@ -140,16 +140,20 @@ func (w *warningList) addDroppedRows() {
 	}
 }
 
-// addProblems adds the Problems, after the number of dropped rows and a clause about it.
+// addProblems adds the first Problems, after the number of dropped rows and a clause about it.
 func (w *warningList) addProblems(clause string) {
 	if w.Dropped > 0 {
 		w.add(count(w.Dropped, "row") + " dropped" + clause)
 	}
 	valuesDropRows := w.Dropped > w.Malformed
+	last := len(w.lines) + maxProblems
 	for _, p := range w.Problems {
-		if p.Column == "" {
+		switch {
+		case len(w.lines) == last:
+			return
+		case p.Column == "":
 			w.addAt(p.place(), "%s", p.Reason)
-		} else if valuesDropRows || w.statement.Reads(p.Column) {
+		case valuesDropRows || w.statement.Reads(p.Column):
 			w.addAt(p.place(), "column %s: %s", p.Column, p.Reason)
 		}
 	}
@@ -180,9 +184,22 @@ func (w *warningList) addChanges() {
 			others.add(c.Column, c.Values)
 		}
 		c := byEffect[effect][0]
+		if effect == readoptions.UnclearOrder {
+			w.addUnclearDates(c, others.fields)
+			continue
+		}
 		w.addAt(c.First, "column %s: %s such as %s %s%s%s",
 			c.Column, count(c.Values, "value"), c.Example, effect, others, w.adviceForChanges(byEffect[effect]))
 	}
+}
+
+func (w *warningList) addUnclearDates(first readoptions.Change, others []column.Field) {
+	likewise := ""
+	if others != nil {
+		likewise = "; likewise in " + namesOf(others)
+	}
+	w.addAt(first.First, "column %s: %s in dates such as %s, so they stay as text%s; %s, 'mdy' or 'ymd' says which",
+		first.Column, first.Effect, first.Example, likewise, w.option("dates='dmy'"))
 }
 
 // addMismatches adds one line for all columns with values that became NULL.

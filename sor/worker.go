@@ -74,8 +74,9 @@ type worker struct {
 	files    []*column.Builder // build the columns whose values depend on the file
 	lines    *lineReader
 	tally    tally
-	chunks   []Chunk // the chunks of the part, without their numbers
-	base     int64   // line breaks of the part before the block
+	limit    problemLimit // for the problems of the tally
+	chunks   []Chunk      // the chunks of the part, without their numbers
+	base     int64        // line breaks of the part before the block
 	block    *block
 	current  int // the position in the block of the row whose value is being converted
 
@@ -88,15 +89,17 @@ type worker struct {
 	values   []column.Value // the values of the last row read alone
 	text     []byte         // values without escapes
 
-	converters     []readoptions.Converter // nil for the columns without one
-	spellings      []readoptions.Spelling  // those of the rows in the builders
-	givenNumbers   []bool                  // see Schema.hasGivenNumbers
-	reportsAltered []bool                  // see reader.reportsAltered
-	numbers        []byte                  // the results of plainNumber
-	queue          castQueue
-	screened       []int
-	single         singleValue
-	fits           []fit // whether each of values fits its column
+	converters       []readoptions.Converter // nil for the columns without one
+	spellings        []readoptions.Spelling  // those of the rows in the builders
+	givenNumbers     []bool                  // see Schema.hasGivenNumbers
+	reportsAltered   []bool                  // see reader.reportsAltered
+	numbers          []byte                  // the results of plainNumber
+	queue            castQueue
+	screened         []int
+	screenedCodes    []screenedCodes
+	seeksUnclearDate []bool // see lacksOrder
+	single           singleValue
+	fits             []fit // whether each of values fits its column
 
 	// The rest describes the vector being converted.
 	starts, ends []uint32
@@ -117,12 +120,16 @@ func newWorker(rd *reader) *worker {
 		w.givenNumbers = append(w.givenNumbers, rd.schema.hasGivenNumbers(i))
 		w.reportsAltered = append(w.reportsAltered, rd.reportsAltered(i))
 		w.rowBytes += slotBytes[f.Type]
-		b := column.NewBuilder(f.Type, rd.dicts[i]).AllowTimes()
+		b := column.NewBuilder(f.Type, rd.dicts[i])
 		if rd.o.streams() {
 			b.Brief()
 		}
-		if rd.schema.Kinds != nil {
+		switch {
+		case w.rounded.At(i).RoundsDigits(): // long numbers would be parsed as times
+		case rd.schema.Kinds != nil:
 			b.FindTimes(rd.schema.Kinds[i])
+		default:
+			b.AllowTimes()
 		}
 		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String || w.skips(i) {
 			b = column.NewBuilder(column.Bool, nil) // the builder only counts the rows
@@ -138,6 +145,7 @@ func newWorker(rd *reader) *worker {
 		w.checks = w.checks || f.Type == column.String && !w.unused[i] && rd.layout.Format != SoR
 		w.builders, w.kinds = append(w.builders, b), append(w.kinds, rd.schema.Kinds[i])
 	}
+	w.screenedCodes, w.seeksUnclearDate = make([]screenedCodes, len(w.types)), make([]bool, len(w.types))
 	w.useSpellings(rd.schema.Spellings)
 	w.files = rd.files.builders()
 	w.values, w.fits = make([]column.Value, len(w.types)), make([]fit, len(w.types))
@@ -182,6 +190,7 @@ func (w *worker) run(ctx context.Context, source parts) error {
 func (w *worker) read(ctx context.Context, blocks blocks) error {
 	w.ctx, w.err = ctx, nil
 	w.tally.reset(len(w.types))
+	w.limit = w.o.newProblemLimit()
 	w.chunks, w.base = w.chunks[:0], 0
 	for w.tally.failure == nil {
 		b, err := blocks.next(ctx)
@@ -358,7 +367,7 @@ func (w *worker) odd(at int, line []byte, fields []field) (taken, more bool) {
 }
 
 // early implements rowSink: problems are reported in the order of the rows.
-func (w *worker) early() bool { return !w.tally.full() || w.o.OnError == FailLoad || w.keepsRejects() }
+func (w *worker) early() bool { return w.describes(-1) || w.o.OnError == FailLoad || w.keepsRejects() }
 
 // row reads a single row, which begins at the given position of the block. It defines what reading
 // a row means. scan and convert do the same for many rows together, as long as none must be
@@ -509,7 +518,7 @@ func (w *worker) malformed(at int, err error) bool {
 	}
 	w.tally.dropped++
 	w.tally.malformed++
-	if w.rd.layout.Format == JSON && !w.tally.full() {
+	if w.rd.layout.Format == JSON && w.describes(-1) {
 		w.tally.causes = append(w.tally.causes, causedProblem{w.describe(at, -1, err.Error()), err})
 	}
 	w.reject(at, -1, w.kindOfMalformed(at, err), err.Error())
@@ -519,8 +528,8 @@ func (w *worker) malformed(at int, err error) bool {
 // problem reports a problem with the row at the given position of the block. column is -1 if the
 // problem concerns no single column.
 func (w *worker) problem(at, column int, reason string) {
-	if !w.tally.full() {
-		w.tally.problems = append(w.tally.problems, w.describe(at, column, reason))
+	if w.describes(column) {
+		w.tally.problems = w.limit.add(w.tally.problems, w.describe(at, column, reason))
 	}
 }
 

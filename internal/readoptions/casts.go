@@ -17,6 +17,20 @@ type Casts struct {
 	Into    Target
 	// HasPolicy means that an option says what happens to a value that does not fit.
 	HasPolicy bool
+	// DateFormat and TimestampFormat are formats of STRPTIME for an append. They are "" if the
+	// order of day and month says as much.
+	DateFormat, TimestampFormat string `json:",omitempty"`
+}
+
+// FormatOf returns the format for a kind of columns, or "".
+func (c *Casts) FormatOf(k column.TextKind) string {
+	switch k {
+	case column.Date:
+		return c.DateFormat
+	case column.Timestamp:
+		return c.TimestampFormat
+	}
+	return ""
 }
 
 // ShiftsNewTimes reports whether local times are read in another zone than UTC for a new table.
@@ -67,8 +81,8 @@ type Hooks struct {
 	NewConverter func(name string, storage column.Type) Converter
 	// NewFit returns a test of whether a text can be cast to a type, for one goroutine.
 	NewFit func(sqltype.Type) func(text string) bool
-	// Named gets the columns of a text, and gives their names to the types of a TypeList, also among
-	// the reader's kinds.
+	// Named gets the columns of a text, and gives their names to the types of a TypeList, also
+	// among the reader's kinds.
 	Named func(_ []column.Field, kinds map[string]column.TextKind) error
 	// Numbered is called for one chunk after the other, in their order, before they are emitted.
 	Numbered func(seq, rows int) error
@@ -96,9 +110,9 @@ type Converter interface {
 	TypeName() string
 	// IsJSON reports whether the type is JSON.
 	IsJSON() bool
-	// IsTime reports whether the type is a date or a timestamp. If one valid time then passes the
-	// screen, so do all in its ISO form.
-	IsTime() bool
+	// PassesAllLike reports whether all valid times in the ISO form of a text pass the screen, if
+	// that text does.
+	PassesAllLike(text []byte) bool
 }
 
 // Converted is the result of a cast.
@@ -117,6 +131,12 @@ const (
 	NonFinite   = "read as NULL, because there is no NaN and no infinity"
 	Placeholder = "read as NULL"
 	Hexadecimal = "read as two digits for each byte; if DuckDB wrote the file, read it as VARCHAR and cast to BLOB"
+
+	DroppedTime   = "read without the time of day, which a TIMESTAMP column keeps"
+	DroppedOffset = "read without the offset, which a TIMESTAMPTZ column applies"
+	DroppedNanos  = "shortened to microseconds"
+	// UnclearOrder has no count: a read finds only the first such date.
+	UnclearOrder = "nothing shows the order of day and month"
 
 	PointAssumed   = "read with the point as the decimal separator, which no other value shows"
 	CommaAssumed   = "read as thousands, because other numbers have a decimal comma"

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -31,9 +32,12 @@ type conformer struct {
 	casts  bool          // numbers may have another storage type
 	losses loss.Tally
 
+	hasUnreadable atomic.Bool // see noteUnreadable
+
 	readsFile bool
 	subset    *Subset // the columns that come from a file
 	zone      Zone
+	screened  map[int]bool // a converter has checked the texts, by column
 
 	unchanged map[int]bool          // see Writer.Unchanged
 	widths    map[int]*sqltype.Tree // the full types of the nested columns that a query has made
@@ -112,7 +116,7 @@ func (c *conformer) chunk(
 			}
 		case t.Of.IsTime():
 			changed, err = c.dateColumn(col, &a, spelling)
-		case c.isConverted(col):
+		case c.isConverted(col, &a):
 		case c.shapes[col] != nil || t.IsAnyJSON():
 			changed, err = c.openColumn(col, &a, from)
 		case (t.Of == column.Time || t.Of == column.Interval) && allStrings(&a, t.Has):
@@ -186,12 +190,16 @@ func (c *conformer) noteWidths(col int, a column.Array, dicts []*column.DictBuil
 func areRounded(values []float64, scale int) bool {
 	p := math.Pow10(scale)
 	for _, x := range values {
-		units := math.RoundToEven(x * p)
-		if !(math.Abs(units) < function.MaxUnits/10) || math.Float64bits(units/p+0) != math.Float64bits(x) {
+		if !(math.Abs(x*p) < function.MaxUnits/10) || !isMultiple(x, p) {
 			return false
 		}
 	}
 	return scale <= 15
+}
+
+// isMultiple reports whether x is a whole number divided by a power of ten, and not -0.
+func isMultiple(x, power float64) bool {
+	return math.Float64bits(math.RoundToEven(x*power)/power+0) == math.Float64bits(x)
 }
 
 // otherSeparator returns the kind of amounts that have another decimal separator than point, the
@@ -202,14 +210,13 @@ func otherSeparator(a *column.Array, s readoptions.Spelling, point byte) (k sqlt
 	} else if s.IsFinal || point == 0 {
 		return k
 	}
-	for row := range a.N {
-		switch amount, _ := sqltype.ParseAmount(a.Value(row).Str, point); amount.Point {
-		case 0:
-		case point:
-			return sqltype.Kind{}
-		default:
-			k = sqltype.Kind{Of: column.Amount, Point: amount.Point}
-		}
+	var shown sqltype.Separators
+	for row := 0; row < a.N && shown.Point(point) != point; row++ {
+		amount, _ := sqltype.ParseAmount(a.Value(row).Str, point)
+		shown.Add(&amount)
+	}
+	if own := shown.Point(point); own != 0 && own != point {
+		return sqltype.Kind{Of: column.Amount, Point: own}
 	}
 	return k
 }
@@ -251,7 +258,8 @@ func (c *conformer) note(col int, effect, advice string, v column.Value) {
 // noteUnreadable counts a text that is no value of its column's type. For a text file, the
 // converter has done so, with its line.
 func (c *conformer) noteUnreadable(col int, v column.Value) {
-	if !c.isScreened(col) {
+	if !c.screened[col] {
+		c.hasUnreadable.Store(true)
 		c.note(col, "cannot read", "they stay as they are", v)
 	}
 }
@@ -365,16 +373,23 @@ func (c *conformer) dateColumn(col int, a *column.Array, s readoptions.Spelling)
 	}
 	c.mu.Unlock()
 	respell := !open && (from.Order|n.Orders|to.Order != to.Order || to.Order == 0 && n.NeedOrder > 0)
-	if !respell && !(to.Of == column.Date && n.Clock) {
+	isISO := n.Unit != 0 && !slices.ContainsFunc(n.Forms, times.Form.Verbatim)
+	hasOnlyMidnights := isISO && c.screened[col] // the converter has cut the other times
+	dropsTimes := to.Of == column.Date && n.Clock && !hasOnlyMidnights
+	if !respell && !dropsTimes {
 		return nil, nil
 	}
 	text := make([]byte, 0, 40)
+	lacksOrder := s.Order == 0 && !to.Order.Known()
+	isReported := lacksOrder && c.screened[col] && !c.casts // by the reader, with a line
+	warnsOfOrder := respell && !isReported
 	return rebuild(a, to.Type(), func(v *vector.Vec, b *column.Builder) error {
 		for i := range v.Len() {
 			x := v.Value(i)
 			t, ok := from.Time(x.Str)
 			if !ok {
-				if t, ok = times.Parse(x.Str, times.OrdersOf(x.Str)); !ok && respell && times.OrdersOf(x.Str) != 0 {
+				if t, ok = times.Parse(x.Str, times.OrdersOf(x.Str)); !ok && warnsOfOrder && times.OrdersOf(x.Str) != 0 {
+					c.hasUnreadable.Store(true)
 					c.note(col, "does not know the order of day and month in", "they stay as they are, so write the year first; "+plan.OrderHint, x)
 				}
 			}

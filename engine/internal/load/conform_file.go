@@ -6,8 +6,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
 )
@@ -16,26 +14,33 @@ import (
 func newFileConformer(w *cluster.Writer, o *Options) *conformer {
 	c := cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
 	c.readsFile, c.subset, c.zone = true, o.subset, o.Zone
-	if o.SQL.Casts.Into != readoptions.StrictTable { // the file that has made the table has kept them, too
-		c.zone.Style &^= function.CutNanos
-	}
+	c.screened = map[int]bool{}
 	return c
 }
 
 // isFromFile reports whether the values of a column come from a file.
 func (c *conformer) isFromFile(col int) bool { return c.readsFile && !c.subset.lacks(col) }
 
-// isScreened reports whether a converter has checked the texts of a column.
-func (c *conformer) isScreened(col int) bool {
-	hasTexts := !c.casts || c.from.At(col).IsPlain()
-	return c.isFromFile(col) && hasTexts && c.Kinds.At(col).Of != column.JSON
+// expectText notes which columns get a converter, if a text is read with the options so. c may be
+// nil.
+func (c *conformer) expectText(so *sor.Options) {
+	if c == nil || !so.SQL.Casts.Into.Exists() {
+		return
+	}
+	for col, f := range c.Columns {
+		c.screened[col] = c.isFromFile(col) && !isFromPath(so, f.Name) && takesCasts(c.Kinds.At(col))
+	}
 }
 
-// isConverted reports whether that converter has left nothing to do.
-func (c *conformer) isConverted(col int) bool {
+// isConverted reports whether the converter of a column has left nothing to do.
+func (c *conformer) isConverted(col int, a *column.Array) bool {
 	t := c.Type(col)
+	if isShortDecimal(t) && a.Type == column.Float && !c.casts { // it rounds within the range
+		isKnown := a.Stats.Min.Valid && a.Stats.Max.Valid
+		return c.screened[col] && isKnown && max(-a.Stats.Min.Float, a.Stats.Max.Float) <= greatestOf(t)
+	}
 	isComplete := t.IsAnyJSON() || t.Of == column.Interval || t.Of == column.Time
-	return isComplete && c.shapes[col] == nil && c.isScreened(col)
+	return isComplete && c.shapes[col] == nil && c.screened[col]
 }
 
 // writeChunk converts a chunk of a file for its table, and writes it.

@@ -39,15 +39,16 @@ type converter struct {
 
 	domains   *sqltype.Tree
 	passes    func(string) bool // see newScreen
-	cache     *screenCache      // may be nil
 	reader    times.Reader
 	collector times.Collector
 
 	cast    *eval.Evaluator // nil until a value needs it
 	number  *eval.Evaluator // the FLOAT of an amount; nil for other types
+	parser  *converter      // makes ISO times of those in the format of an append; nil without one
 	check   *tableCheck     // nil until a value needs it
 	losses  loss.Tally
 	results []readoptions.Converted
+	text    []byte // the strings of respellAll
 }
 
 // withConverters returns o with the hook that casts fields to their declared types.
@@ -88,6 +89,9 @@ func (l *Loader) newConverter(o *sor.Options, name string, storage column.Type) 
 	} else if c.Into == readoptions.Query && to.Of == column.Timestamp {
 		c.format = o.SQL.TimestampFormat
 	}
+	if format := c.FormatOf(to.Of); format != "" {
+		c.parser = &converter{bindCast: l.BindCast, from: textType, to: textType, format: format}
+	}
 	c.passes = c.newScreen()
 	return c
 }
@@ -123,11 +127,9 @@ func (c *converter) hasParts() bool { return c.to.IsNested() && !c.to.IsAnyJSON(
 // isParsed reports whether the parsers read the values, and do not only pass their texts on.
 func (c *converter) isParsed() bool { return c.to.Storage != column.String || c.to.Of.IsNumber() }
 
-func (c *converter) SetOrder(o times.Order) { c.shown, c.cache = cmp.Or(c.order, o), nil }
+func (c *converter) SetOrder(o times.Order) { c.shown = cmp.Or(c.order, o) }
 
 func (c *converter) IsJSON() bool { return c.to.IsAnyJSON() }
-
-func (c *converter) IsTime() bool { return c.to.Of.IsTime() }
 
 func (c *converter) TypeName() string {
 	switch t := c.to; {
@@ -170,7 +172,18 @@ func (c *converter) bind() (err error) {
 }
 
 func (c *converter) Convert(texts []string) []readoptions.Converted {
-	if c.shiftsInstants() {
+	if c.parser != nil {
+		return c.convertFormatted(texts)
+	}
+	return c.convert(texts)
+}
+
+func (c *converter) convert(texts []string) []readoptions.Converted {
+	if c.respellAll(texts) {
+		return c.results
+	}
+	appendsInOrder := c.Into.Exists() && c.to.Of.IsTime() && c.knownOrder() != 0
+	if c.shiftsInstants() || appendsInOrder {
 		texts = c.withYearsFirst(texts)
 	}
 	results := c.castAll(&vector.Vec{Type: column.String, Str: texts})
@@ -185,30 +198,21 @@ func (c *converter) Convert(texts []string) []readoptions.Converted {
 	return results
 }
 
-// shiftsInstants reports whether the cast moves local times by the offset of the session's zone.
-func (c *converter) shiftsInstants() bool { return c.ShiftsNewTimes() && c.to.IsInstant() }
-
-// withYearsFirst returns local times in a form that the cast reads without an order.
-func (c *converter) withYearsFirst(texts []string) []string {
-	texts = slices.Clone(texts)
-	for i, s := range texts {
-		if t, zoned, ok := times.ParseLocal(s, c.shown); ok && !zoned && !function.IsTime(s) {
-			texts[i] = string(times.Full.Append(nil, t))
-		}
-	}
-	return texts
-}
-
 // castAll casts values that are not NULL.
 func (c *converter) castAll(v *vector.Vec) []readoptions.Converted {
 	c.results = slices.Grow(c.results[:0], v.Len())[:v.Len()]
 	for i := range c.results {
-		c.results[i] = readoptions.Converted{Value: column.Null(c.to.Storage), Misfit: true}
+		c.results[i] = c.misfit()
 	}
 	if c.cast != nil || c.bind() == nil {
 		c.castRows(v, 0, v.Len())
 	}
+	c.dropRefused(c.results)
 	return c.results
+}
+
+func (c *converter) misfit() readoptions.Converted {
+	return readoptions.Converted{Value: column.Null(c.to.Storage), Misfit: true}
 }
 
 // castRows sets the results of the rows lo to hi that fit. A cast that fails, or loses parts, does
@@ -235,13 +239,13 @@ func (c *converter) castRows(v *vector.Vec, lo, hi int) {
 	isExact := c.to.Storage == column.Int || c.to.Of == column.Decimal || c.to.RoundsDigits()
 	for i := range hi - lo {
 		y := out.Value(i)
-		if !y.Valid || c.HasPolicy && c.isRefused(y) {
+		if !y.Valid {
 			continue
 		}
 		if y.Type == column.Bool && c.hasTexts() && isRounded(in.Value(i), y) { // in SoR, 2 is no BOOL
 			continue
 		}
-		y.Str = strings.Clone(y.Str)
+		y.Str = strings.Clone(c.withoutPadding(y.Str))
 		c.results[lo+i] = readoptions.Converted{Value: y}
 		if lostParts {
 			c.results[lo+i].Effect = readoptions.Shortened
@@ -249,19 +253,6 @@ func (c *converter) castRows(v *vector.Vec, lo, hi int) {
 			c.results[lo+i].Effect = readoptions.Rounded
 		}
 	}
-}
-
-// isRefused reports whether a strict table refuses a value that the session's cast has let pass.
-func (c *converter) isRefused(v column.Value) bool {
-	switch {
-	case c.Into != readoptions.StrictTable || v.Type == column.Bool:
-		return false
-	case v.Type != column.String || c.to.RoundsDigits():
-		return c.to.Overflows(v)
-	case c.IsJSON():
-		return !jsontext.Valid(v.Str)
-	}
-	return !c.isInDomain(c.withoutPadding(v.Str))
 }
 
 // withoutPadding cuts off blanks beyond the length of a text, as an INSERT does.
@@ -326,19 +317,6 @@ func (c *converter) settle(text string, cast readoptions.Converted) readoptions.
 		}
 	case c.to.Of.IsTime() || c.to.Of == column.Time:
 		return c.settleTime(text, cast)
-	default:
-		cast.Value.Str = c.withoutPadding(cast.Value.Str)
-	}
-	return cast
-}
-
-// settleTime is settle for a time that the cast has taken.
-func (c *converter) settleTime(text string, cast readoptions.Converted) readoptions.Converted {
-	given, isTime := times.Parse(text, 0)
-	made, _ := times.Parse(cast.Value.Str, 0)
-	differs := isTime && given.Sec != made.Sec
-	if _, zoned, _ := times.ParseLocalTimeOfDay(text); zoned || differs && !c.to.IsInstant() {
-		cast.Effect = readoptions.Shortened
 	}
 	return cast
 }

@@ -37,22 +37,35 @@ func (c *converter) ScreenFloats(rows []int, values []float64) []int {
 	if isShort { // a strict table takes any FLOAT
 		hasRange = c.checks()
 	}
-	if !hasRange {
+	rounds := c.Into.Exists() && isShortDecimal(c.to)
+	if !hasRange && !rounds {
 		return rows
 	}
 	if !isShort {
-		limit = math.Pow10(c.to.WholeDigits()) - math.Pow10(-int(c.to.Scale))
+		limit = greatestOf(c.to)
 	}
+	power := math.Pow10(int(c.to.Scale))
 	for row, x := range values {
 		if math.Abs(x) > limit {
+			if hasRange {
+				rows = append(rows, row)
+			}
+		} else if rounds && !isMultiple(x, power) {
 			rows = append(rows, row)
 		}
 	}
 	return rows
 }
 
-// minCachedRows is the length of a vector from which a screenCache pays.
-const minCachedRows = 256
+// isShortDecimal reports whether t is a DECIMAL whose values a FLOAT holds with all digits.
+func isShortDecimal(t sqltype.Type) bool {
+	return t.Of == column.Decimal && t.WholeDigits() >= 0 && t.DeclaredPrecision() <= floatDigits
+}
+
+// greatestOf returns the greatest value of a DECIMAL.
+func greatestOf(t sqltype.Type) float64 {
+	return math.Pow10(t.WholeDigits()) - math.Pow10(-int(t.Scale))
+}
 
 func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int {
 	if c.passes == nil {
@@ -61,10 +74,6 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 	skipsDigits := c.to.Of.IsTime() && c.trustsDigits() // without a call for each row
 	skipsRuns := c.to.Of.IsTime() && !skipsDigits && len(starts) > 1
 	c.collector.Reset()
-	repeats := skipsRuns || c.to.IsEnum() || c.to.Of == column.Interval
-	if c.cache == nil && len(starts) >= minCachedRows && repeats {
-		c.cache = new(screenCache)
-	}
 	for row := 0; row < len(starts); row++ {
 		if ends[row] < starts[row] {
 			continue
@@ -73,21 +82,11 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 		if skipsDigits && len(s) > 0 && s[0]-'0' <= 9 {
 			continue
 		}
-		var slot *shortText
-		var key shortText
-		if c.cache != nil {
-			if slot, key = c.cache.slot(s); slot != nil && *slot == key {
-				continue
-			}
-		}
 		if !c.passes(unsafe.String(unsafe.SliceData(s), len(s))) {
 			rows = append(rows, row)
 			continue
 		}
-		if slot != nil {
-			*slot = key
-		}
-		if skipsRuns { // valid times in the form of one that has passed do so, too
+		if skipsRuns && c.PassesAllLike(s) { // valid times in the form of one that has passed do so, too
 			if len(c.collector.Codes) == 0 {
 				c.collector.Add(s)
 			}
@@ -104,7 +103,7 @@ func (c *converter) newScreen() func(string) bool {
 		return nil
 	case c.widens:
 		return jsontext.Valid
-	case c.format != "", c.hasParts() && (c.HasPolicy || c.Into == readoptions.NewTable):
+	case c.format != "", c.parser != nil, c.hasParts() && (c.HasPolicy || c.Into == readoptions.NewTable):
 		return func(string) bool { return false }
 	case c.hasParts():
 		return jsontext.Valid
@@ -151,11 +150,16 @@ func (c *converter) trustsDigits() bool { return c.keepsTexts() && c.Into == rea
 // isUsualTime is the screen of dates and timestamps. They keep their spelling, because the order of
 // day and month may depend on other rows.
 func (c *converter) isUsualTime(s string) bool {
+	if c.Into.Exists() { // the conformer applies the zone
+		effect, ok := c.lossOfTime(s)
+		if !ok {
+			return c.isOrderedTime(s) || times.Infinity(s) != ""
+		}
+		return effect == ""
+	}
 	t, ok := c.reader.Read(unsafe.Slice(unsafe.StringData(s), len(s)))
-	if !ok && c.shown != 0 {
-		if _, zoned, isTime := times.ParseLocal(s, c.shown); isTime && c.Into.Exists() {
-			return true
-		} else if isTime && !zoned && c.shiftsInstants() {
+	if !ok && c.shown != 0 && c.shiftsInstants() {
+		if _, zoned, isTime := times.ParseLocal(s, c.shown); isTime && !zoned {
 			return false
 		}
 	}
@@ -165,7 +169,7 @@ func (c *converter) isUsualTime(s string) bool {
 	switch {
 	case !ok:
 		return c.isOrderedTime(s) || times.Infinity(s) != ""
-	case c.Into.Exists(), c.Into == readoptions.Query && c.Zone != "": // the zone is applied later
+	case c.Into == readoptions.Query && c.Zone != "": // the zone is applied later
 		return true
 	case c.to.Of == column.Date:
 		return !t.Clock || c.staysAsItIs(s)
@@ -191,8 +195,7 @@ func (c *converter) isOrderedTime(s string) bool {
 }
 
 func (c *converter) isUsualTimeOfDay(s string) bool {
-	hasSeconds := len(s) == len("10:00:00") && s[5] == ':'
-	if hasSeconds && (isClock(s) || c.staysAsItIs(s)) {
+	if times.IsPlainTimeOfDay(s) {
 		return true
 	}
 	_, zoned, ok := times.ParseLocalTimeOfDay(s)
@@ -200,17 +203,4 @@ func (c *converter) isUsualTimeOfDay(s string) bool {
 		return c.staysAsItIs(s)
 	}
 	return !zoned || c.Zone == "" || c.Into == readoptions.Query
-}
-
-// isClock reports whether eight bytes are a time of day such as 23:59:59.
-func isClock(s string) bool {
-	return s[2] == ':' && isBelow(s, 24) && isMinutesAndSeconds(s[3:])
-}
-
-func isMinutesAndSeconds(s string) bool { return isBelow(s, 60) && s[2] == ':' && isBelow(s[3:], 60) }
-
-// isBelow reports whether s begins with two digits that are less than limit.
-func isBelow(s string, limit byte) bool {
-	tens, ones := s[0]-'0', s[1]-'0'
-	return tens <= 9 && ones <= 9 && 10*tens+ones < limit
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/internal/fileset"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
@@ -71,6 +72,9 @@ type Options struct {
 	KeepsDomains bool
 
 	Enum func(name string) sqltype.Type // returns an enum of the table with its labels
+	// Checked returns the context for the commit of rows that are sure to fit the types of some
+	// columns of a strict table. It may be nil.
+	Checked func(ctx context.Context, cols []int) context.Context
 
 	appends    bool               // the mode of the Target is Append
 	subset     *Subset            // that of the Target
@@ -167,7 +171,7 @@ func (l *Loader) Load(
 	}
 	defer t.Release()
 	warnings = append(warnings, invalidTimes(w, t.Fields(), t.Chunks(), func(chunk, col int) (none column.Stats) {
-		if o.conformer.isScreened(col) { // its converter has warned, with the line
+		if !o.appends || o.conformer.screened[col] { // a converter has warned, with the line
 			return none
 		}
 		return t.ChunkStats(chunk, col)
@@ -229,6 +233,7 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
 	so.LendsNested = true
+	o.conformer.expectText(&so)
 	so.Restart = func() error {
 		o.conformer.restart()
 		return w.Restart(ctx)
@@ -238,8 +243,31 @@ func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input,
 		return nil, nil, fileset.Wrap("load", from.Name, err)
 	}
 	o.partitions = from.Partitions
+	if o.Checked != nil && o.SQL.Casts.Into == readoptions.StrictTable {
+		ctx = o.Checked(ctx, l.checkedColumns(&so, report, o.subset))
+	}
 	t, err := commit(ctx, w, report, dicts, o)
+	if sqlstate.Of(err) == sqlstate.InvalidDatetimeFormat { // only now is it sure that no row has the order
+		if c := firstChange(report, readoptions.UnclearOrder); c != nil {
+			err = fmt.Errorf("%s: line %d: %w", cmp.Or(c.First.File, from.Name), c.First.Line, err)
+		}
+	}
 	return report, t, err
+}
+
+func isBefore(a, b readoptions.Place) bool {
+	return a.File < b.File || a.File == b.File && a.Line < b.Line
+}
+
+// firstChange returns the earliest change with one of some effects, or nil.
+func firstChange(r *sor.Report, effects ...string) (first *readoptions.Change) {
+	for i := range r.SQL.Changes {
+		c := &r.SQL.Changes[i]
+		if slices.Contains(effects, c.Effect) && (first == nil || isBefore(c.First, first.First)) {
+			first = c
+		}
+	}
+	return first
 }
 
 // TextOptions returns the options with which a text file is read on this node alone.

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -34,7 +35,8 @@ func (s *statement) modifyWith(st *syntax.Change, write func(*modifier, plan.Nod
 		return s.truncate(&syntax.Truncate{Tables: []syntax.Ref{st.Table}}, access.Delete, onDelete)
 	}
 	run := func(tx *cluster.Tx, name string) (*Result, error) {
-		return (&modifier{statement: s, st: st, tx: tx, name: name}).run(write)
+		r, err := (&modifier{statement: s, st: st, tx: tx, name: name}).run(write)
+		return r, s.withPlaceInFile(err)
 	}
 	if !st.Appends {
 		return s.change(st.Table, false, run)
@@ -151,6 +153,7 @@ func newTarget(fields []column.Field, kinds sqltype.Kinds, schema *cluster.Schem
 		return t
 	}
 	t.Strict = schema.Strict
+	t.Constraints = func(col int) readoptions.Column { return load.DestinationOf(schema, col) }
 	for i, c := range schema.Columns {
 		t.Defaults, t.Declared = append(t.Defaults, c.Default), append(t.Declared, c.Declared.Name)
 		if c.Identity != cluster.NoIdentity {
@@ -231,6 +234,9 @@ func (m *modifier) commit() (err error) {
 		warnings = m.updater.Warnings()
 	}
 	Warn(m.ctx, warnings...)
+	if err == nil && m.w != nil && m.w.HasKeptBadValues() {
+		m.warnOfPlaceInFile()
+	}
 	if err == nil && m.matched.Len() > 0 {
 		err = m.keepReferences(m.action, m.table)
 	}

@@ -176,14 +176,15 @@ func TestAnInferredTypeLosesNothingSilently(t *testing.T) {
 
 func TestAnAppendDoesNotDependOnTheTablesPast(t *testing.T) {
 	first := WriteFile(t, "1.jsonl", `{"id": 1, "at": "2024-03-01T00:00:00Z", "item": {"n": 1, "s": "fig"}}`)
-	later := WriteFile(t, "2.csv", "id,at,item\n2,2024-03-02 09:00:00.000000001,\"{'n': 5, 's': pear}\"\n")
+	later := WriteFile(t, "2.csv", "id,at,item\n2,2024-03-02 09:00:00.000001001,\"{'n': 5, 's': pear}\"\n")
 	for _, create := range []string{"LOAD '%s' INTO t", "LOAD '%s' INTO t CLUSTER BY (id)", "CREATE TABLE t AS FROM '%s'"} {
 		for _, change := range []string{"SELECT 1", "UPDATE t SET id = 0", "DELETE FROM t", "VACUUM t"} {
 			e := OpenEngine(t, Options{Dialect: "duckdb"})
 			RunAll(t, e, "SET TIME ZONE 'Asia/Tokyo'", fmt.Sprintf(create, first), change)
 			warnings := warningsOfLoad(t, e, "COPY t FROM '"+later+"'")
 			got := fmt.Sprint(Cells(RowsOf(t, e, `SELECT "at"::TEXT, item.n, item.s FROM t WHERE id = 2`)[0]))
-			if got != "['2024-03-02 09:00:00.000000001+09' 5 'pear']" || warnings != "" {
+			warnsOfDigits := strings.Contains(warnings, "microseconds") && !strings.Contains(warnings, "\n")
+			if got != "['2024-03-02 09:00:00.000001+09' 5 'pear']" || !warnsOfDigits {
 				t.Errorf("%s; %s: got %s %s", create, change, got, warnings)
 			}
 		}
@@ -248,5 +249,20 @@ func TestAdviceOnSeparatorsSuitsTheFormat(t *testing.T) {
 	warnings := warningsOfLoad(t, e, "COPY t FROM '"+WriteFile(t, "f.sor", "<2,500>\n")+"'")
 	if !strings.Contains(warnings, "PARSE_NUMBER") || strings.Contains(warnings, "decimal=") {
 		t.Errorf("the warnings are %q", warnings)
+	}
+}
+
+func TestAnAppendTakesAnyFormatOfDates(t *testing.T) {
+	const formats = " (dateformat '%Y|%d|%m', timestampformat '%d/%m/%y %Hh%M %z', delimiter ',')"
+	file := WriteFile(t, "f.csv", "d,ts\n"+strings.Repeat("2024|01|02,01/02/24 10h30 +0200\n", 3000)+"2024-01-13,\n")
+	local := WriteFile(t, "local.csv", "d,ts\n,20240201-1730\n")
+	for _, q := range loadersOf(t, "duckdb") {
+		RunAll(t, q, "SET TIME ZONE 'Asia/Tokyo'", "CREATE TABLE t (d DATE, ts TIMESTAMPTZ)")
+		matchWarnings(t.Context(), t, q, "COPY t FROM '"+file+"'"+formats,
+			`…f.csv:3002: column d: "2024-01-13" is not DATE: NULL instead`, "…became NULL in 1 row…")
+		matchWarnings(t.Context(), t, q, "COPY t FROM '"+local+"' (timestampformat '%Y%m%d-%H%M')")
+		Expect(t, q, `
+			SELECT d::TEXT, count(*) FROM t WHERE d IS NOT NULL GROUP BY d => 2024-02-01 3000
+			SELECT count(*) FROM t WHERE ts = TIMESTAMPTZ '2024-02-01 08:30:00+00' => 3001`)
 	}
 }
