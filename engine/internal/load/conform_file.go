@@ -6,6 +6,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
 )
@@ -15,6 +17,9 @@ func newFileConformer(w *cluster.Writer, o *Options) *conformer {
 	c := cmp.Or(newConformer(w, o.Dates), &conformer{w: w})
 	c.readsFile, c.subset, c.zone = true, o.subset, o.Zone
 	c.screened = map[int]bool{}
+	if o.SQL.Casts.Into != readoptions.StrictTable { // the file that has made the table has kept them, too
+		c.zone.Style &^= function.CutNanos
+	}
 	return c
 }
 

@@ -84,7 +84,10 @@ func (c *conformer) inZone(col int, a *column.Array) (*column.Array, error) {
 			if dropped {
 				if lost.Rows == 0 {
 					lost.Example = function.Quote(x.Str)
-					lost.Effect, lost.Advice = loss.OfTimeInput(x.Str)
+					lost.Effect, lost.Advice = loss.OffsetIgnored, loss.OffsetAdvice
+					if c.zone.Style&(function.CutNanos|function.RoundNanos) != 0 {
+						lost.Effect, lost.Advice = loss.OfTimeInput(x.Str)
+					}
 				}
 				lost.Rows++
 			}

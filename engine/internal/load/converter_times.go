@@ -20,8 +20,13 @@ func (c *converter) PassesAllLike(text []byte) bool {
 		return c.to.Of.IsTime()
 	}
 	t, ok := c.reader.Read(text)
-	mayLoseTime, mayLoseDigits := c.to.Of == column.Date && t.Clock, c.Zone != "" && c.reader.Form.Digits > 6
+	mayLoseTime, mayLoseDigits := c.to.Of == column.Date && t.Clock, c.dropsNanos() && c.reader.Form.Digits > 6
 	return ok && !mayLoseTime && !mayLoseDigits
+}
+
+// dropsNanos reports whether the table takes only microseconds: see newFileConformer.
+func (c *converter) dropsNanos() bool {
+	return c.Zone != "" && (c.Into == readoptions.StrictTable || c.Dialect != "duckdb")
 }
 
 // knownOrder returns the order of day and month of the file, or else that of the table, or 0.
@@ -65,7 +70,7 @@ func (c *converter) lossOf(t times.Time, ahead int64) (effect string) {
 			return readoptions.DroppedTime
 		}
 	case c.Zone == "":
-	case t.Nano%1e3 != 0:
+	case t.Nano%1e3 != 0 && c.dropsNanos():
 		return readoptions.DroppedNanos
 	case ahead != 0 && !c.to.IsInstant():
 		return readoptions.DroppedOffset

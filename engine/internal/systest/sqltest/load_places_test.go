@@ -33,6 +33,11 @@ func TestAValueThatItsTableChangesHasItsLine(t *testing.T) {
 			file := writeWithOddLine(t, c.usual, c.odd)
 			for _, table := range []string{"t", "lenient"} {
 				t.Run(fmt.Sprint(name, c, table), func(t *testing.T) {
+					if table == "lenient" && c.effect == "microseconds" {
+						matchWarnings(t.Context(), t, q, "COPY lenient FROM '"+file+"'")
+						Expect(t, q, "SELECT count(*) FROM lenient WHERE v::TEXT LIKE '%.123456789%' => 1")
+						return
+					}
 					matchWarnings(t.Context(), t, q, "COPY "+table+" FROM '"+file+"'",
 						`…f.csv:1502: column v: 1 value such as "`+c.odd+`" …`+c.effect+"…")
 					Expect(t, q, "SELECT v::TEXT FROM "+table+" WHERE id = 2 => "+c.want)

@@ -176,15 +176,14 @@ func TestAnInferredTypeLosesNothingSilently(t *testing.T) {
 
 func TestAnAppendDoesNotDependOnTheTablesPast(t *testing.T) {
 	first := WriteFile(t, "1.jsonl", `{"id": 1, "at": "2024-03-01T00:00:00Z", "item": {"n": 1, "s": "fig"}}`)
-	later := WriteFile(t, "2.csv", "id,at,item\n2,2024-03-02 09:00:00.000001001,\"{'n': 5, 's': pear}\"\n")
+	later := WriteFile(t, "2.csv", "id,at,item\n2,2024-03-02 09:00:00.000000001,\"{'n': 5, 's': pear}\"\n")
 	for _, create := range []string{"LOAD '%s' INTO t", "LOAD '%s' INTO t CLUSTER BY (id)", "CREATE TABLE t AS FROM '%s'"} {
 		for _, change := range []string{"SELECT 1", "UPDATE t SET id = 0", "DELETE FROM t", "VACUUM t"} {
 			e := OpenEngine(t, Options{Dialect: "duckdb"})
 			RunAll(t, e, "SET TIME ZONE 'Asia/Tokyo'", fmt.Sprintf(create, first), change)
 			warnings := warningsOfLoad(t, e, "COPY t FROM '"+later+"'")
 			got := fmt.Sprint(Cells(RowsOf(t, e, `SELECT "at"::TEXT, item.n, item.s FROM t WHERE id = 2`)[0]))
-			warnsOfDigits := strings.Contains(warnings, "microseconds") && !strings.Contains(warnings, "\n")
-			if got != "['2024-03-02 09:00:00.000001+09' 5 'pear']" || !warnsOfDigits {
+			if got != "['2024-03-02 09:00:00.000000001+09' 5 'pear']" || warnings != "" {
 				t.Errorf("%s; %s: got %s %s", create, change, got, warnings)
 			}
 		}
