@@ -35,7 +35,7 @@ type Options struct {
 	// quarters of it. 0 is 70 % of what the machine, its container or GOMEMLIMIT allows, or less in
 	// a machine or container of under 2 GiB.
 	Memory  int64
-	Threads int // workers per statement; 0 is one per core
+	Threads int // workers that compute at a time, for all statements; 0 is one per core
 	// Logger gets events of the engine, and each warning of this program's statements, but not of
 	// those of a node's clients. nil logs nothing.
 	Logger *slog.Logger

@@ -310,7 +310,7 @@ func engineFlags(c *cobra.Command, o *engine.Options) {
 	f := c.Flags()
 	f.Var(sizeFlag{&o.Memory}, "memory", "`SIZE` for queries, and for tables in memory, such as 4GB (default 70% of the machine or container)")
 	tempFlags(f, o)
-	f.IntVar(&o.Threads, "threads", 0, "`N` threads for a query (default one per core)")
+	f.IntVar(&o.Threads, "threads", 0, "`N` threads for all queries (default one per core)")
 	dialectFlag(c, &o.Dialect)
 	f.StringVar(&o.History, "history", "", "let new tables keep their versions for an `INTERVAL` such as '7 days'")
 	f.BoolVar(&o.Strict, "strict", false, "enforce declared types and all constraints, fail on bad casts, and give files and clients real types")

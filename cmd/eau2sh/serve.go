@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
@@ -13,7 +12,6 @@ import (
 	"net"
 	"os"
 	"os/signal"
-	"runtime"
 	"strings"
 	"sync"
 	"syscall"
@@ -182,7 +180,6 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 	if err != nil {
 		return err
 	}
-	o.engine.Threads = keepThreadFree(o.engine.Threads)
 	e, err := engine.Open(ctx, o.engine)
 	if err != nil {
 		return errors.Join(err, cluster.Listener.Close())
@@ -236,20 +233,6 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 	web.ready.Store(false)
 	log.Info("ending", "running", serve.Stats.Running.Load())
 	return errors.Join(node.Err(), node.Leave())
-}
-
-// cores is GOMAXPROCS as the process has begun with it.
-var cores = runtime.GOMAXPROCS(0)
-
-// keepThreadFree lets Go run one goroutine more than there are workers, and returns their number.
-// While all its threads are busy, Go looks at the network only every 10 ms. Clients, gossip and
-// Raft would wait that long for each message. A GOMAXPROCS in the environment stays as it is.
-func keepThreadFree(threads int) int {
-	threads = cmp.Or(threads, cores)
-	if threads >= cores && os.Getenv("GOMAXPROCS") == "" {
-		runtime.GOMAXPROCS(cores + 1)
-	}
-	return threads
 }
 
 // listenAt listens at the node's address, and returns what makes the engine a node.

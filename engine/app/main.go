@@ -117,7 +117,7 @@ func (m *mainFlags) add(f *flag.FlagSet) {
 		m.options.Memory, err = engine.ParseSize(s)
 		return err
 	})
-	f.IntVar(&m.options.Threads, "threads", 0, "`N` threads for a query (default one per core)")
+	f.IntVar(&m.options.Threads, "threads", 0, "`N` threads for all queries (default one per core)")
 	m.networkFlags = []string{"nodes", "name", "listen", "bind", "join"}
 	m.addOptional(f)
 }

@@ -16,6 +16,8 @@
 // in a multilevel feedback queue (compare Wagner, Kohn and Neumann, "Self-Tuning Query Scheduling
 // for Analytical Workloads", 2021). A fifth of the time goes round robin, so nothing starves.
 //
+// Goroutines without turns, such as those of gossip and Raft, run between two slices.
+//
 // A worker gives up its turn when it asks its context for Done, as each wait for a client, a node
 // or a lock does. Other waits cannot be seen: a page fault, a mutex, a function of the user's
 // program. So a turn that is not renewed in time is revoked.
@@ -31,5 +33,7 @@
 // stages holds up only younger jobs, and all nodes have the same order, that of the [Ticket].
 //
 // Nobody waits for a job that has stalled, which means that it hardly computes. That covers an
-// open cursor, a lock, and any cycle of waits that passes through the user's program.
+// open cursor, a lock, and any cycle of waits that passes through the user's program. But it keeps
+// its memory. If that leaves too little for a job, this waits as long as there is hope
+// (release.go).
 package schedule

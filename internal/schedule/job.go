@@ -25,6 +25,7 @@ type Job struct {
 	reservedAt time.Duration // cpu at that time
 	request    *request      // nil unless the job waits for a grant
 	blocked    int           // the goroutines in AwaitRelease
+	idleWait   time.Duration // the time in it since a job with much memory was last seen computing
 	stalled    bool
 	checked    bool          // the monitor has seen the job at the start of its period
 	activity   time.Duration // activeTime then
@@ -75,9 +76,6 @@ func (j *Job) End() {
 		j.endRequest()
 		j.user.quota.remove(j)
 		s.memory.remove(j)
-	}
-	if len(s.memory.jobs) == 0 {
-		s.shared.Store(false)
 	}
 	if j.parts == 0 || j.plans == 0 {
 		j.releaseMemory()

@@ -2,7 +2,6 @@ package schedule
 
 import (
 	"context"
-	"time"
 )
 
 // request is what the goroutines of a job wait for.
@@ -162,32 +161,6 @@ func (j *Job) disown() {
 			b.owner = nil
 		}
 	}
-}
-
-// AwaitRelease waits until some plan or job has ended, or for a short time. Meanwhile j may stall,
-// so that the jobs go on whose memory it needs.
-func (j *Job) AwaitRelease(ctx context.Context) error {
-	s := j.scheduler
-	s.mu.Lock()
-	if s.released == nil {
-		s.released = make(chan struct{})
-	}
-	released := s.released
-	j.blocked++
-	j.pause()
-	j.updateWaits(s.now())
-	s.markWanted()
-	s.mu.Unlock()
-	select {
-	case <-released:
-	case <-time.After(stallPeriod):
-	case <-ctx.Done():
-	}
-	s.mu.Lock()
-	j.blocked--
-	j.updateWaits(s.now())
-	s.mu.Unlock()
-	return context.Cause(ctx)
 }
 
 func (j *Job) await(ctx context.Context, need request) error {

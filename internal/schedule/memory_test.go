@@ -93,6 +93,43 @@ func TestNobodyWaitsForAJobThatHasStalled(t *testing.T) {
 	})
 }
 
+// awaitInVain runs a job with some bytes that never gets more. The channel is closed when it gives
+// up.
+func (m *machine) awaitInVain(ctx context.Context, bytes int64) chan struct{} {
+	gaveUp := make(chan struct{})
+	m.start(ctx, 1, func(ctx context.Context, j *Job) {
+		defer close(gaveUp)
+		j.Use(bytes)
+		defer j.Use(-bytes)
+		for again := true; again; {
+			again, _ = j.AwaitRelease(ctx)
+		}
+	})
+	synctest.Wait()
+	return gaveUp
+}
+
+func TestAJobWaitsForAReleaseAsLongAsThereIsHope(t *testing.T) {
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		m.start(ctx, 1, func(ctx context.Context, j *Job) {
+			_ = runPlan(ctx, j, 1000, func() {
+				m.compute(ctx, 40*time.Second)
+				<-ctx.Done()
+			})
+		})
+		synctest.Wait()
+		if waited := waitTime(m.awaitInVain(ctx, 500)).Round(5 * time.Second); waited != 40*time.Second+maxIdleWait {
+			t.Errorf("beside one that computes for 40 s and then stalls, the job waits for %v", waited)
+		}
+	})
+	simulate(t, 2, func(ctx context.Context, m *machine) {
+		older := m.awaitInVain(ctx, 900)
+		if waited := waitTime(m.awaitInVain(ctx, 900)); waited > 0 || waitTime(older) == 0 {
+			t.Errorf("of two that wait for each other, the younger gives up after %v", waited)
+		}
+	})
+}
+
 func TestTheEndOfAContextEndsTheWaitForMemory(t *testing.T) {
 	simulate(t, 2, func(ctx context.Context, m *machine) {
 		m.startPlan(ctx, 1, 1000, time.Hour)

@@ -3,6 +3,7 @@ package schedule
 import (
 	"context"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -12,16 +13,24 @@ import (
 // Scheduler has the jobs of an engine. Any number of goroutines may use it and them.
 type Scheduler struct {
 	threads int
+	procs   int // GOMAXPROCS
 	epoch   time.Time
-	shared  atomic.Bool // two jobs have overlapped since there last was none
+
+	shared    atomic.Bool  // jobs are timed, because two have overlapped of late
+	saturated atomic.Bool  // the workers leave Go no thread for other goroutines
+	polled    atomic.Int64 // when a worker last let Go poll the network
 
 	mu     sync.Mutex // guards the fields below, and those of jobs and workers
 	users  map[int64]*user
 	waited Waits // of all jobs so far
 
+	overlapped time.Duration // when a job last began beside another
+
 	running       []*Worker     // those with a turn
 	ready         []*Job        // those with workers that wait for a turn, in round-robin order
 	sinceRotation time.Duration // the CPU time since the last round-robin turn
+	rotated       *Job          // the job that had it
+	burst         int           // the number of further turns that this may have
 	virtualTime   time.Duration // the greatest user.cpu that has won a turn by priority
 	revoker       alarm
 
@@ -40,7 +49,7 @@ type user struct {
 // New returns a scheduler for a number of threads, and a budget in bytes.
 func New(threads int, memory int64) *Scheduler {
 	s := &Scheduler{threads: threads, epoch: time.Now(), users: map[int64]*user{}}
-	s.memory.limit = memory
+	s.memory.limit, s.procs = memory, runtime.GOMAXPROCS(0)
 	s.revoker = alarm{mu: &s.mu, delay: gracePeriod, ring: s.revokeTurns}
 	s.monitor = alarm{mu: &s.mu, delay: stallPeriod, ring: s.findStalls}
 	return s
@@ -102,14 +111,27 @@ func (s *Scheduler) findOrAdd(t Ticket, quota int64) *Job {
 	}
 	j := &Job{scheduler: s, user: u, ticket: t, since: now.Sub(s.epoch)}
 	j.allowed.Store(j.freeBytes())
-	if len(s.memory.jobs) == 1 && !s.shared.Load() {
-		first := s.memory.jobs[0]
-		first.cpu += j.since - first.since // it has not been timed
-		s.shared.Store(true)
-	}
+	s.noteArrival(j.since)
 	u.quota.add(j)
 	s.memory.add(j)
 	return j
+}
+
+// sharedTime is how long after an overlap a job is timed although it begins alone. So it does not
+// keep the next statement from arriving.
+const sharedTime = 500 * time.Millisecond
+
+// noteArrival decides whether jobs are timed, before a new one is added.
+func (s *Scheduler) noteArrival(now time.Duration) {
+	switch {
+	case len(s.memory.jobs) > 0:
+		if first := s.memory.jobs[0]; !s.shared.Swap(true) {
+			first.cpu += now - first.since // it has not been timed
+		}
+		s.overlapped = now
+	case now-s.overlapped > sharedTime:
+		s.shared.Store(false)
+	}
 }
 
 // orderJitter keeps two coordinators from giving the same order to the next job of a user.

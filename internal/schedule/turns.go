@@ -12,6 +12,11 @@ const (
 	rotation    = 5 * timeSlice         // the CPU time in which one slice goes round robin
 	firstLevel  = 2 * time.Millisecond  // the CPU time with the highest priority
 	userCredit  = 50 * time.Millisecond // the most that a user saves up by being idle
+
+	// A job fills the caches in its first slice. So unless a short job waits, the round-robin turn is
+	// followed by further ones, and the next round comes that much later.
+	maxBurst    = 15
+	shortLevels = 3
 )
 
 // level is the priority of j, where less is better. It rises whenever the CPU time has doubled.
@@ -76,6 +81,7 @@ func (s *Scheduler) dispatch(now time.Duration) {
 		s.dequeue(w)
 		j.updateWaits(now)
 	}
+	s.saturated.Store(len(s.running) >= s.procs)
 	if len(s.ready) > 0 {
 		s.revoker.set()
 	}
@@ -84,13 +90,17 @@ func (s *Scheduler) dispatch(now time.Duration) {
 func (s *Scheduler) nextJob() *Job {
 	best := s.ready[0]
 	if s.sinceRotation >= rotation && len(s.ready) > 1 {
-		s.sinceRotation = 0
+		s.sinceRotation, s.rotated, s.burst = 0, best, maxBurst
 		return best
 	}
 	for _, j := range s.ready[1:] {
 		if j.precedes(best) {
 			best = j
 		}
+	}
+	if s.burst > 0 && len(s.rotated.workers) > 0 && best.level() >= shortLevels {
+		s.burst, s.sinceRotation = s.burst-1, s.sinceRotation-rotation
+		return s.rotated
 	}
 	s.virtualTime = max(s.virtualTime, best.user.cpu)
 	return best

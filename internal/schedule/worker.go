@@ -106,10 +106,8 @@ func (w *Worker) renew() {
 	if stopped < until || w.ended.Load() {
 		return
 	}
-	if until != 0 {
-		// Goroutines without turns parse statements, answer clients and send heartbeats. Go would
-		// preempt the worker for them only after 10 ms.
-		runtime.Gosched()
+	if until != 0 && s.saturated.Load() {
+		s.letOthersRun(stopped)
 	}
 	queued := s.requestTurn(w, stopped)
 	if queued == nil {
@@ -122,5 +120,19 @@ func (w *Worker) renew() {
 		defer s.mu.Unlock()
 		s.dequeue(w)
 		w.job.updateWaits(s.now())
+	}
+}
+
+// pollPeriod is the time between two polls of the network by workers.
+const pollPeriod = time.Millisecond
+
+// letOthersRun is for the goroutines without turns, which parse statements, answer clients and send
+// heartbeats. While all its threads are busy, Go would preempt a worker for them, and poll the
+// network, only every 10 ms.
+func (s *Scheduler) letOthersRun(now time.Duration) {
+	last := s.polled.Load()
+	isDue := now-time.Duration(last) >= pollPeriod && s.polled.CompareAndSwap(last, int64(now))
+	if !isDue || !pollNetwork() {
+		runtime.Gosched()
 	}
 }

@@ -190,7 +190,7 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 	if q.consume != nil {
 		err = q.consume(counting, o)
 	} else {
-		o.KeepsResult = true
+		o.KeepsResult, o.ReaderKeepsLittle = true, true
 		err = scatter(counting, s, o, dicts, rows)
 	}
 	if err != nil {

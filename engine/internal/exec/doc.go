@@ -63,9 +63,10 @@
 //     other. For that it restarts, which is possible because tables never change. So does an
 //     operator whose input is refused memory.
 //
-// Rows are partitioned by the hashes of their keys, by ranges of dense keys, or for a sort by
-// splitters from a sample. A partition that is still too large is split again. A join without keys
-// cuts one side into blocks, and probes each with all of the other side.
+// The first two keep most of the budget while they emit rows, so their sink must need little, or be
+// able to spill. Rows are partitioned by the hashes of their keys, by ranges of dense keys, or for
+// a sort by splitters from a sample. A partition that is still too large is split again. A join
+// without keys cuts one side into blocks, and probes each with all of the other side.
 //
 // An aggregate by a key by which its table is clustered needs no disk (aggregate_ranges.go).
 //

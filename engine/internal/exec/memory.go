@@ -66,6 +66,13 @@ func (m *Memory) For(ctx context.Context) *Memory {
 	return part
 }
 
+// Pause gives up the turns of the job of m, for a function that is about to wait. m may be nil.
+func (m *Memory) Pause() {
+	if m != nil {
+		m.job.Pause()
+	}
+}
+
 // Measured returns a child budget of m that records its high-water mark in peak.
 func (m *Memory) Measured(peak *atomic.Int64) *Memory {
 	part := m.child()
@@ -123,6 +130,16 @@ func (m *Memory) root() *Memory {
 		m = m.parent
 	}
 	return m
+}
+
+// canSpill reports whether m is that of an operator which spills if it is refused. m may be nil.
+func (m *Memory) canSpill() bool {
+	for ; m != nil; m = m.parent {
+		if m.headroom > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // Staged returns the counter of the bytes that the outputs of stages have of the whole budget.

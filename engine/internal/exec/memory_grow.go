@@ -1,8 +1,8 @@
 package exec
 
 import (
+	"cmp"
 	"math"
-	"time"
 
 	"github.com/eau2db/eau2/internal/schedule"
 )
@@ -14,10 +14,6 @@ const (
 
 	// A query that would fail because of others may exceed the budget by 1/overdraftDivisor.
 	overdraftDivisor = 4
-
-	// maxReleaseWait is how long it waits if even that is not enough. Those who have the memory
-	// have stalled, and may be waiting for this very query.
-	maxReleaseWait = 30 * time.Second
 )
 
 // growth is a request for memory, on its way up through the budgets.
@@ -53,13 +49,13 @@ func (m *Memory) grow(g growth) error {
 	if err := m.job.Own(m.ctx); err != nil {
 		return err
 	}
-	for began := time.Now(); ; {
-		cause, err = m.take(g)
-		if cause != othersBeyondOverdraft || time.Since(began) > maxReleaseWait {
-			return err
+	for {
+		cause, refusal := m.take(g)
+		if cause != othersBeyondOverdraft {
+			return refusal
 		}
-		if err := m.job.AwaitRelease(m.ctx); err != nil {
-			return err
+		if again, err := m.job.AwaitRelease(m.ctx); !again {
+			return cmp.Or(err, refusal)
 		}
 	}
 }

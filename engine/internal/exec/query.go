@@ -275,6 +275,8 @@ type Options struct {
 	HoldArrays bool
 	// KeepsResult says that the caller keeps the whole result in memory if it can.
 	KeepsResult bool
+	// ReaderKeepsLittle says that it keeps few rows within the budget, or can spill them.
+	ReaderKeepsLittle bool
 	// MayStall says that the reader of a Stream is a user, who may pause for long: see overflow.
 	MayStall bool
 

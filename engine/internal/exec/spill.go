@@ -99,7 +99,7 @@ func (q *query) blocking(n plan.Node, s sink, begin func(*Memory) (breaker, erro
 		defer b.release()
 		var overflow *groupOverflow
 		if a, ok := b.(groupBy); ok {
-			overflow = q.newGroupOverflow(n.(*plan.Aggregate), a, memory)
+			overflow = q.newGroupOverflow(n.(*plan.Aggregate), a, s)
 			defer overflow.close()
 		}
 		if fits, err = q.fill(n, n.Inputs()[0], b, memory, overflow != nil); !fits || err != nil {
@@ -180,6 +180,8 @@ type spiller struct {
 	prefix   int64    // rows of the result whose order matters
 	diverted *spooled // the build side of a join, if that has been written; may be nil
 	spools   []*spool.Spool
+
+	keepsMost bool // see mayKeepMost
 }
 
 // newSpiller returns the spiller of n, whose writers may take some bytes together.
@@ -199,7 +201,7 @@ func (q *query) spill(n plan.Node, s sink) error {
 		return errPassTooLarge
 	}
 	p := q.newSpiller(n, q.disk.refused[n], q.spillBuffers())
-	p.prefix = orderedPrefix(s)
+	p.prefix, p.keepsMost = orderedPrefix(s), q.mayKeepMost(s)
 	defer func() { p.close(len(p.spools)) }()
 	return p.run(s)
 }

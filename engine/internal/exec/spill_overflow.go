@@ -17,6 +17,28 @@ import (
 // An aggregate or a join that runs out of memory goes on with its input, and writes to disk what
 // it has no room for.
 
+// mayKeepMost reports whether an operator that spills may have most of the budget while its rows go
+// to s. Otherwise s may need the memory, and cannot spill.
+func (q *query) mayKeepMost(s sink) bool {
+	switch k := consumerOf(s).(type) {
+	case *ordered:
+		return q.mayKeepMost(k.down)
+	case groupBy:
+		return k.memory.canSpill() || k.IsSmall()
+	case *sorter:
+		return k.mem.canSpill() || k.keep >= 0 && k.keep <= vector.Size
+	case buildSink:
+		return k.memory.canSpill()
+	case windowed:
+		return k.memory.canSpill()
+	case spillSink, *routeSink:
+		return true
+	case *chanSink, eachSink, anyOrder:
+		return q.opt.ReaderKeepsLittle && q.loop == nil
+	}
+	return false
+}
+
 // divertedRows are the rows of an input that an operator could not take. They are partitioned by
 // its keys. The spool is made for the first of them, by whichever worker comes first.
 type divertedRows struct {
@@ -95,9 +117,9 @@ type groupOverflow struct {
 	fileErr  error
 }
 
-// newGroupOverflow gives a, the breaker of n, an overflow if it can have one. memory is its budget.
-func (q *query) newGroupOverflow(n *plan.Aggregate, a groupBy, memory *Memory) *groupOverflow {
-	if memory == nil || memory.headroom == 0 || len(n.Keys) == 0 {
+// newGroupOverflow gives a, the breaker of n, an overflow if it can have one. Its rows go to s.
+func (q *query) newGroupOverflow(n *plan.Aggregate, a groupBy, s sink) *groupOverflow {
+	if len(n.Keys) == 0 || !a.memory.canSpill() || !q.mayKeepMost(s) {
 		return nil
 	}
 	o := &groupOverflow{divertedRows: divertedRows{q: q, node: n, memory: a.memory}}
@@ -191,7 +213,7 @@ func (n *finished) feed(q *query, s sink) error {
 // newBuildOverflow returns the place for the build rows of n if they do not fit in memory. It is
 // nil if they are as quickly read again.
 func (q *query) newBuildOverflow(n *plan.Join, memory *Memory) *divertedRows {
-	if memory == nil || memory.headroom == 0 || q.depth(n) > 0 {
+	if !memory.canSpill() || q.depth(n) > 0 {
 		return nil
 	}
 	build, _ := join.Sides(n)
@@ -233,6 +255,6 @@ func (q *query) joinDiverted(d *divertedRows, s sink) error {
 	if err != nil {
 		return err
 	}
-	d.spiller.diverted = rows
+	d.spiller.diverted, d.spiller.keepsMost = rows, q.mayKeepMost(s)
 	return d.spiller.run(s)
 }

@@ -27,10 +27,10 @@ var errPassTooLarge = errors.New("exec: a pass does not fit in memory")
 
 // passCount estimates the passes for some rows of in.
 func (p *spiller) passCount(in plan.Node, rows float64) int {
-	if p.opt.Trial.Gradual > 0 {
-		return 3
-	} else if p.opt.Trial.Spill > 0 || p.isPass(p.node) {
+	if !p.keepsMost || p.opt.Trial.Spill > 0 || p.isPass(p.node) {
 		return math.MaxInt
+	} else if p.opt.Trial.Gradual > 0 {
+		return 3
 	}
 	const rowBytes, numberBytes, textBytes = 24, 12, 64
 	bytes := int64(rowBytes)
@@ -117,6 +117,10 @@ func (p *spiller) inPasses(n plan.Node) (plan.Node, error) {
 		return nil, nil
 	}
 	if isJoin {
+		probe := all.inputs[1-buildInput(j)]
+		if !probe.rescans && (p.disk.writing > 0 || !runsInLittle(probe.node)) {
+			return nil, nil // it would not run well beside the first pass
+		}
 		all.useRanges(j)
 	}
 	if !kept.rescans && kept.rows == nil {
@@ -126,6 +130,20 @@ func (p *spiller) inPasses(n plan.Node) (plan.Node, error) {
 		}
 	}
 	return all, nil
+}
+
+// runsInLittle reports whether all operators of n need little memory, or can spill.
+func runsInLittle(n plan.Node) bool {
+	switch n := n.(type) {
+	case *plan.Scan, *plan.Read, *plan.Exchange, *plan.Filter, *plan.Project, *plan.Union:
+	case *plan.Join:
+		if keysOf(n) == nil {
+			return false
+		}
+	default:
+		return false
+	}
+	return !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !runsInLittle(in) })
 }
 
 // useRanges lets the scans of a join skip the chunks of other passes.

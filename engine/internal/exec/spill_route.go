@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"errors"
 
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
@@ -54,8 +55,11 @@ type routeSink struct {
 func (k *routeSink) addWriters(rows *spool.Spool, n int) error {
 	for range n {
 		buffer := k.spiller.buffer
-		for k.memory.Grow(buffer, onDisk) != nil { // tables or other operators have most of the memory
-			if buffer /= 4; buffer < blockSize/16 {
+		for err := k.memory.Grow(buffer, onDisk); err != nil; err = k.memory.Grow(buffer, onDisk) {
+			if !errors.Is(err, ErrOutOfMemory) {
+				return err
+			}
+			if buffer /= 4; buffer < blockSize/16 { // tables or other operators have most of the memory
 				return k.spiller.refusal
 			}
 		}

@@ -19,14 +19,15 @@ func (q *query) window(n *plan.Window, s sink) error {
 	}
 	return q.blocking(n, s, func(m *Memory) (breaker, error) {
 		w, columns := window.New(n, q.threads, m)
-		return windowed{newProject(columns, q.opt.Memory, eachSink(w.Keep)), w}, nil
+		return windowed{newProject(columns, q.opt.Memory, eachSink(w.Keep)), w, m}, nil
 	})
 }
 
 // windowed is the breaker of a plan.Window.
 type windowed struct {
 	sink
-	w *window.Window
+	w      *window.Window
+	memory *Memory
 }
 
 func (b windowed) finish(ctx context.Context) error { return b.w.Finish(ctx) }

@@ -166,6 +166,9 @@ func firstGroup(out *vector.Vec, i int, e *match.Expression, s string, at []int,
 	return regexpExtract(out, i, e, s, at, args)
 }
 
+// sleepStep is the time after which sleep checks whether its statement has ended.
+const sleepStep = 20 * time.Millisecond
+
 // sleep waits for a number of seconds in each row, or until the statement is stopped.
 func sleep(args []*vector.Vec, out *vector.Vec) error {
 	return eachString(out, func(dst []byte, i int) (_ []byte, err error) {
@@ -173,7 +176,9 @@ func sleep(args []*vector.Vec, out *vector.Vec) error {
 			if out.Stop == nil {
 				return nil, errors.New("it cannot wait here")
 			}
-			time.Sleep(5 * time.Millisecond)
+			out.Pause()
+			left := args[0].Float[i] - time.Since(start).Seconds()
+			time.Sleep(time.Duration(min(left, sleepStep.Seconds()) * float64(time.Second)))
 		}
 		return dst, err
 	})

@@ -49,7 +49,7 @@ func (l *Loader) Lines(ctx context.Context, to Target, paths []string) (rows int
 	g, gctx := task.WithContext(ctx)
 	for range min(l.Runner.ThreadsFor(ctx), len(ranges)) {
 		g.Work(gctx, func(gctx context.Context) error {
-			r := lineReader{builder: column.NewBuilder(column.String, nil), memory: l.Runner.Memory}
+			r := lineReader{builder: column.NewBuilder(column.String, nil), memory: l.Runner.Memory.For(gctx)}
 			defer func() { r.memory.Shrink(r.held) }()
 			for {
 				i := int(next.Add(1) - 1)

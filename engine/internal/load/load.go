@@ -293,7 +293,7 @@ func (l *Loader) TextOptions(ctx context.Context, from Input, o Options) sor.Opt
 
 func (l *Loader) readOptions(ctx context.Context, o Options) sor.Options {
 	o.Threads, o.ChunkRows, o.Temp = l.Runner.ThreadsFor(ctx), l.ChunkRows, l.Dir
-	o.Memory = l.Runner.Memory.Capped(exec.MemoryOf(ctx, nil).Caps())
+	o.Memory = l.Runner.Memory.Capped(exec.MemoryOf(ctx, nil).Caps()).For(ctx)
 	o.ForTable, o.SQL.Hooks.NewFit = true, l.fitsIn(o.SQL.Casts.Dialect)
 	return l.withConverters(o.Options)
 }

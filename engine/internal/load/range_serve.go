@@ -34,7 +34,7 @@ func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte
 		return err
 	}
 	defer p.close(&err)
-	p.memory = l.Runner.Memory.Capped(q.Caps)
+	p.memory = l.Runner.Memory.Capped(q.Caps).For(ctx)
 	ctx = exec.WithMemory(ctx, p.memory)
 	o := sor.Options{
 		OnError: q.OnError, OnMismatch: q.OnMismatch, Types: q.Types, Dates: q.Dates,

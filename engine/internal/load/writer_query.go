@@ -20,7 +20,7 @@ func (t *Writer) Query(ctx context.Context, n plan.Node, o exec.Options) error {
 
 // QueryWith is Query, and first shows each batch to see. The plan may have further columns for it.
 func (t *Writer) QueryWith(ctx context.Context, n plan.Node, o exec.Options, see func(*vector.Batch) error) error {
-	o.HoldArrays = true
+	o.HoldArrays, o.ReaderKeepsLittle = true, t.loader.Dir != ""
 	q := &queryWriter{t: t}
 	err := exec.InOrder(ctx, n, o, func(b *vector.Batch) error {
 		if err := see(b); err != nil {

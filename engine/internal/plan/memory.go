@@ -14,7 +14,7 @@ func held(n Node) Node {
 		return n.Aggregate
 	case *Merge:
 		return n.Input
-	case *Aggregate, *Sort, *Window, *Exchange:
+	case *Aggregate, *Sort, *Window, *Recursion, *Exchange:
 		return n
 	}
 	return nil

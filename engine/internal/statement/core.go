@@ -30,7 +30,7 @@ type Options struct {
 	Dir      string       // "" is in memory
 	ReadOnly bool         // change nothing in Dir
 	Memory   int64        // bytes for all statements together, and for tables in memory
-	Threads  int          // workers a statement; 0 is one per core
+	Threads  int          // workers that compute at a time; 0 is one per core
 	Logger   *slog.Logger
 	Settings Settings // the settings of the local session, until SET changes them
 }

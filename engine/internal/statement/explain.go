@@ -36,6 +36,7 @@ func (s *statement) explain(st *syntax.Explain) (*Result, error) {
 	}
 	last, planTime, total := s.planner.addStep(root), time.Since(start), int64(0)
 	if st.Analyze {
+		last.keepsLittle = true
 		err = s.core.runStep(s.ctx, last, func(b *vector.Batch) error {
 			total += int64(b.Len())
 			return nil

@@ -29,7 +29,7 @@ func (pl *planner) start(ctx context.Context, p resultPlan, end func()) *Result 
 func (pl *planner) startWith(ctx context.Context, p resultPlan, o exec.Options, end func()) *Result {
 	ctx, stop := pl.core.report(ctx, p.root, &o)
 	o.Done, o.HoldArrays = func() { stop(); end() }, p.holdsArrays
-	o.MayStall = true
+	o.MayStall, o.ReaderKeepsLittle = true, true
 	r := p.result(exec.Start(ctx, p.root, o))
 	r.Refine = func(err error) error { return pl.core.refine(ctx, err) }
 	r.End, r.nanos = pl.tables.release, plan.NanoColumns(p.root)

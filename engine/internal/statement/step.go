@@ -27,6 +27,8 @@ type step struct {
 	transient bool        // the batches may come in any order, and are not kept
 	stats     *exec.Stats // the counters for EXPLAIN ANALYZE, or nil
 	trace     *distribute.Trace
+
+	keepsLittle bool // see exec.Options.ReaderKeepsLittle
 }
 
 // newStep prepares a lowered plan as the next step of a statement.
@@ -56,7 +58,7 @@ func (s *step) pending() plan.Table {
 // runStep passes the rows of a step to push, one batch at a time.
 func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) error) error {
 	o := c.Runner.Options(ctx)
-	o.ExactOrder = s.exact
+	o.ExactOrder, o.ReaderKeepsLittle = s.exact, s.keepsLittle
 	if s.stats != nil {
 		o.Stats, o.Remote = s.stats, s.trace
 	}

@@ -198,6 +198,16 @@ func (v *Vec) Take(n int) error {
 	return v.room.Take(n)
 }
 
+// Pause lets other queries have the thread of the function that computes v, until it calls Stop.
+func (v *Vec) Pause() {
+	if v.room == nil {
+		return
+	}
+	if scheduled, ok := v.room.budget.(interface{ Pause() }); ok {
+		scheduled.Pause()
+	}
+}
+
 // For prepares v to be computed for b from args.
 func (v *Vec) For(b *Batch, args ...*Vec) {
 	v.Stop, v.Losses, v.room = b.Stop, b.Losses, b.room

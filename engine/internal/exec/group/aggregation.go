@@ -95,6 +95,9 @@ func newAggregation(n *plan.Aggregate, threads int, budget column.Budget, local 
 	return a, nil
 }
 
+// IsSmall reports whether there is only one group, whose state does not grow with its rows.
+func (a *Aggregation) IsSmall() bool { return len(a.keys) == 0 && !EstimateOf(a.node).Grows }
+
 // rowsPerState is how many rows a row of state counts as when the layout is chosen.
 const rowsPerState = 16
 

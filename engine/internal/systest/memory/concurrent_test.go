@@ -76,6 +76,17 @@ func TestOpenCursorsHoldUpNobody(t *testing.T) {
 	checkNothingLeft(t, e, 0)
 }
 
+func TestSleepersHoldUpNobody(t *testing.T) {
+	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 1})
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer cancel()
+	running.Go(func() { _ = ErrorOf(e.Query(ctx, "SELECT PG_SLEEP(3600 + i) FROM ("+sortedRows+" OFFSET 1)")) })
+	WaitFor(t, func() bool { used, _ := e.MemoryUsed(); return used > sharedMemory/4 })
+	RunAll(t, e, longList)
+}
+
 // startHog runs a statement that keeps most of the memory and computes until stop is called.
 func startHog(t *testing.T, e *Engine) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())

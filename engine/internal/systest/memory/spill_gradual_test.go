@@ -75,6 +75,13 @@ func TestOperatorsKeepWhatFitsAndReadTheirInputOnce(t *testing.T) {
 	}
 }
 
+func TestAnOperatorThatSpillsLeavesRoomForOneThatCannot(t *testing.T) {
+	t.Parallel()
+	const groups = "SELECT i * 48271 % 500009 * 1000003 k, COUNT(*) n, MIN(i) a, MAX(i) b FROM RANGE(500000) r(i) GROUP BY 1"
+	RunAll(t, OpenEngine(t, Options{Threads: 2, Memory: 18 << 20}), "CREATE TABLE u AS "+groups)
+	RunAll(t, OpenEngine(t, Options{Threads: 2, Memory: 18 << 20}), "SELECT LEN(LIST(k)) FROM ("+groups+") WHERE (a + b) % 3 = n")
+}
+
 func TestGroupsAreSpilledRatherThanRows(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{Threads: 1})
