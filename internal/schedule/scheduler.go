@@ -125,7 +125,8 @@ const sharedTime = 500 * time.Millisecond
 func (s *Scheduler) noteArrival(now time.Duration) {
 	switch {
 	case len(s.memory.jobs) > 0:
-		if first := s.memory.jobs[0]; !s.shared.Swap(true) {
+		if !s.shared.Swap(true) {
+			first := s.memory.jobs[0]
 			first.cpu += now - first.since // it has not been timed
 		}
 		s.overlapped = now

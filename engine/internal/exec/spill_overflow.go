@@ -123,7 +123,7 @@ func (q *query) newGroupOverflow(n *plan.Aggregate, a groupBy, s sink) *groupOve
 		return nil
 	}
 	o := &groupOverflow{divertedRows: divertedRows{q: q, node: n, memory: a.memory}}
-	o.buffers = func() int64 { return max(o.Margin()/2, int64(q.threads)*blockSize/2) }
+	o.buffers = func() int64 { return max(o.Margin()/3, int64(q.threads)*blockSize/2) }
 	a.SetOverflow(o, keysOf(n) != nil && !a.Ordered() && !plan.OwnSideEffects(n))
 	return o
 }
@@ -133,7 +133,7 @@ var _ group.Overflow = (*groupOverflow)(nil)
 // Margin is for the writers of diverted rows, the arrays of the groups that stay, and the merge.
 func (o *groupOverflow) Margin() int64 {
 	used := o.memory.Used()
-	return used/8 + min(used/8, 4<<20)
+	return used/8 + min(used/2, int64(o.q.threads)*2<<20)
 }
 
 func (o *groupOverflow) Grow(n int64, what string) (err error) {

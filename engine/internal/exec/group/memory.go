@@ -31,6 +31,17 @@ func (s *slabs) takeFrom(memory *key.Account, n int) ([]uint64, error) {
 	return w, nil
 }
 
+// takeAlone is take for a shortage of memory, in which a whole slab would be too much.
+func (s *slabs) takeAlone(n int) ([]uint64, error) {
+	if n <= len(s.free) {
+		return s.take(n)
+	}
+	if err := s.memory.Use(8 * int64(n)); err != nil {
+		return nil, err
+	}
+	return make([]uint64, n), nil
+}
+
 // more adds a slab for at least n words. If memory is short, that is a smaller one.
 func (s *slabs) more(memory *key.Account, n int) (err error) {
 	least := min(bits.Len(uint(n-1)/firstSlab), slabSizes-1)

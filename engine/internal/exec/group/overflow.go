@@ -60,8 +60,11 @@ type spilledBlocks struct {
 	free    [][]uint64 // their memory
 	refusal error      // that of the budget
 
+	resident int // the partitions below this have no blocks on disk
+
 	merger *reader         // nil until the first compaction
-	merged [partitions]int // the full blocks of each partition after its last compaction
+	merged [partitions]int // the words of each partition after its last compaction
+	turn   int             // the partition that was last looked at
 	pause  int             // the number of times that blocks are written before the next compaction
 }
 
@@ -69,9 +72,10 @@ const (
 	// Blocks of fewer words are not worth a write.
 	minSpilledBlock = lastBlock / 4
 
-	// A partition is compacted when it has minCompacted blocks, and twice as many as after the last
-	// time. If that saves less than a quarter, none is for compactionPause writes.
-	minCompacted, compactionPause = 4, 64
+	// A partition is compacted when it has grown by a quarter. If that saves less than an eighth,
+	// none is for compactionPause writes.
+	compactionPause = 64
+	compactionTries = 8 // the partitions that may be compacted for one free block
 
 	// maxMergePasses limits how often the records of a partition are read. If there would be more
 	// passes, the aggregation fails, and its caller partitions the rows instead.
@@ -84,21 +88,30 @@ const (
 // newBlock returns an empty block of about some words. If memory is short, that is one whose
 // records have gone to disk.
 func (p *partitioned) newBlock(words int) ([]uint64, error) {
-	if p.store == nil || p.store.optional == nil || words < minSpilledBlock {
+	switch {
+	case p.store == nil || p.store.optional == nil:
 		return p.slabs.take(words)
+	case words < minSpilledBlock && p.spilled == nil:
+		if b, err := p.slabs.takeFrom(p.store.optional, words); err == nil {
+			return b, nil
+		}
+		fallthrough
+	case words < minSpilledBlock:
+		return p.slabs.takeAlone(words)
 	}
 	if p.spilled == nil {
 		b, err := p.slabs.takeFrom(p.store.optional, words)
 		if err == nil {
 			return b, nil
 		}
-		p.spilled = &spilledBlocks{refusal: err}
+		p.spilled = &spilledBlocks{refusal: err, resident: partitions}
 	}
 	s := p.spilled
-	if len(s.free) == 0 && p.store.aggregation.small {
-		if err := p.compactNext(); err != nil {
-			return nil, err
-		}
+	if len(s.free) == 0 {
+		s.pause--
+	}
+	for try := 0; try < compactionTries && len(s.free) == 0; try++ {
+		p.compactNext()
 	}
 	for q := partitions - 1; q >= 0 && len(s.free) == 0; q-- { // the first partitions stay in memory
 		if err := p.spill(q); err != nil {
@@ -106,7 +119,7 @@ func (p *partitioned) newBlock(words int) ([]uint64, error) {
 		}
 	}
 	if len(s.free) == 0 {
-		return p.slabs.take(words)
+		return p.slabs.takeAlone(words)
 	}
 	b := s.free[len(s.free)-1]
 	s.free = s.free[:len(s.free)-1]
@@ -131,28 +144,27 @@ func (p *partitioned) spill(q int) error {
 		}
 		s.extents[q], s.free = append(s.extents[q], extent{at, len(b)}), append(s.free, b)
 	}
-	p.full[q], s.merged[q] = short, 0
+	p.full[q], s.resident = short, min(s.resident, q)
 	return nil
 }
 
-// compactNext compacts a partition if that is likely to free blocks. So frequent groups need no
-// disk.
-func (p *partitioned) compactNext() error {
+// compactNext compacts the partition whose turn it is, if that is likely to free blocks. So
+// frequent groups need no disk.
+func (p *partitioned) compactNext() {
 	s := p.spilled
-	if s.pause > 0 {
-		s.pause--
-		return nil
+	if s.pause > 0 || s.resident == 0 || !p.store.aggregation.small {
+		return
 	}
-	for q, blocks := range &p.full {
-		if len(blocks) >= max(2*s.merged[q], minCompacted) && wordsIn(blocks) >= minCompacted*minSpilledBlock {
-			return p.compact(q)
-		}
+	s.turn = (s.turn + 1) % s.resident
+	words := wordsIn(p.full[s.turn])
+	isDue := words >= max(s.merged[s.turn]/4*5, minSpilledBlock)
+	if isDue && words <= p.store.aggregation.mergeWords() {
+		p.compact(s.turn)
 	}
-	return nil
 }
 
 // compact merges the records with equal keys in the full blocks of partition q.
-func (p *partitioned) compact(q int) error {
+func (p *partitioned) compact(q int) {
 	s, blocks, all := p.spilled, p.full[q], &morsel{layout: p.layout}
 	if s.merger == nil {
 		s.merger = p.store.aggregation.newReader()
@@ -160,15 +172,16 @@ func (p *partitioned) compact(q int) error {
 	}
 	s.merger.emptyTable(all)
 	for _, b := range blocks {
-		if err := s.merger.mergePass(all, b, 0, 1); err != nil {
-			return err
+		if s.merger.mergePass(all, b, 0, 1) != nil { // there is no memory for that
+			s.pause = compactionPause
+			return
 		}
 	}
 	recs := s.merger.table.recs
-	if 4*len(recs) > 3*wordsIn(blocks) {
+	if 8*len(recs) > 7*wordsIn(blocks) {
 		s.pause = compactionPause
 	}
-	p.full[q] = blocks[:0]
+	p.full[q], s.merged[q] = blocks[:0], len(recs)
 	for _, b := range blocks {
 		n := copy(b[:cap(b)], recs)
 		recs = recs[n:]
@@ -178,8 +191,6 @@ func (p *partitioned) compact(q int) error {
 			s.free = append(s.free, b)
 		}
 	}
-	s.merged[q] = len(p.full[q])
-	return nil
 }
 
 // mergeWords returns how many words of records each reader can merge at a time.

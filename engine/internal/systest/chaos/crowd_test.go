@@ -198,7 +198,8 @@ func (c *crowd) step(ctx context.Context, n *node, r *rand.Rand) (what string, e
 		short, cancel := context.WithTimeout(ctx, time.Duration(r.IntN(2000))*time.Millisecond)
 		defer cancel()
 		deadline, _ := short.Deadline()
-		if err = c.check(short, n, i); time.Until(deadline) < 100*time.Millisecond {
+		err = c.check(short, n, i)
+		if time.Until(deadline) < 100*time.Millisecond {
 			err = nil
 		}
 		return crowdQueries[i], err

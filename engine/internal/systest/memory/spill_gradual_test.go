@@ -51,8 +51,8 @@ func TestOperatorsKeepWhatFitsAndReadTheirInputOnce(t *testing.T) {
 	const rows = 400_000
 	e := withKeys(t, rows, 2)
 	for _, c := range []struct{ memory, query string }{
-		{"12MB", "SELECT COUNT(*), SUM(n * s), MAX(far) FROM (SELECT far, few, COUNT(*) n, SUM(SEEN(id)) s, MAX(id) FROM k GROUP BY 1, 2)"},
-		{"12MB", "SELECT COUNT(*), SUM(n * s), MAX(w) FROM (SELECT word || '.' w, COUNT(*) n, SUM(SEEN(id)) s FROM k GROUP BY 1)"},
+		{"16MB", "SELECT COUNT(*), SUM(n * s), MAX(far) FROM (SELECT far, few, COUNT(*) n, SUM(SEEN(id)) s, MAX(id) FROM k GROUP BY 1, 2)"},
+		{"16MB", "SELECT COUNT(*), SUM(n * s), MAX(w) FROM (SELECT word || '.' w, COUNT(*) n, SUM(SEEN(id)) s FROM k GROUP BY 1)"},
 		{"20MB", "SELECT COUNT(*), SUM(a.x * b.few) FROM (SELECT far, few, SEEN(id) x FROM k) a JOIN (SELECT far, few, ABS(id) x FROM k) b " +
 			"ON a.far = b.far AND a.x <= b.x"},
 	} {
@@ -64,7 +64,7 @@ func TestOperatorsKeepWhatFitsAndReadTheirInputOnce(t *testing.T) {
 			t.Errorf("%s\n%s\nwant %s", c.query, got, want)
 		}
 		if seen := seenRows.Load(); seen != rows {
-			t.Errorf("%s has read %d rows", c.query, seen)
+			t.Errorf("%d rows were read for\n%s", seen, Text(t, e, "EXPLAIN ANALYZE "+c.query, false))
 		}
 		some := spilledMB(Text(t, e, "EXPLAIN ANALYZE "+c.query, false))
 		Core(e).Trial = exec.Trial{Spill: 1}
@@ -88,7 +88,7 @@ func TestGroupsAreSpilledRatherThanRows(t *testing.T) {
 	const q = `SELECT COUNT(*), SUM(a * n), SUM(b), SUM(c) FROM (SELECT i * 48271 % 250007 * 1000003 k, COUNT(*) n,
 		SUM(i) a, MIN(i) b, MAX(i) c FROM RANGE(3000000) r(i) GROUP BY 1)`
 	want := Text(t, e, q, false)
-	RunAll(t, e, "SET memory_limit = '48MB'")
+	RunAll(t, e, "SET memory_limit = '72MB'")
 	if got := Text(t, e, q, false); got != want || strings.Contains(got, "error") {
 		t.Errorf("got %s, want %s", got, want)
 	}
