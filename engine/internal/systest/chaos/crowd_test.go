@@ -22,6 +22,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 const (
@@ -92,9 +93,13 @@ func startCrowd(t *testing.T) *crowd {
 	if err := cmp.Or(os.Mkdir(dir, 0o700), os.Symlink("../eau2sh", filepath.Join(dir, "eau2sh"))); err != nil {
 		t.Fatal(err)
 	}
-	c := &crowd{t: t, nodes: newNodes(t, 3, dir, nil)}
+	var world *proctest.World
+	if proctest.InWorld() {
+		world = proctest.NewWorld(t)
+	}
+	c := &crowd{t: t, nodes: newNodes(t, 3, dir, world)}
 	for _, n := range c.nodes {
-		n.Args = append(n.Args, "--memory", "150MB")
+		n.Args = append(n.Args, "--memory", "150MB", "--temp-dir", dir) // its own disk is small
 		n.start(t)
 		t.Cleanup(func() {
 			if panics := n.Panics(); panics != nil {
