@@ -27,6 +27,7 @@ type Memory struct {
 	// headroom is above 0 for an operator that can spill. It must then leave 1/headroom of its own
 	// bytes free for the operators around it.
 	headroom int64
+	buffered atomic.Int64 // the bytes of used that wait for the readers of Streams
 	staged   atomic.Int64 // root budget only; see Staged
 	high     atomic.Int64 // root budget only: the most that was used since collectGarbage last acted
 }
@@ -113,6 +114,24 @@ func (m *Memory) readAhead(limit int64) int64 {
 		return limit
 	}
 	return min(limit, max(m.limit/16, 1))
+}
+
+// addBuffered counts n more bytes as buffered for a reader, or fewer if n is negative.
+func (m *Memory) addBuffered(n int64) {
+	for budget := m; budget != nil; budget = budget.parent {
+		budget.buffered.Add(n)
+	}
+}
+
+// mayReadAhead reports whether the rows that are buffered for other readers take at most an eighth
+// of each budget. Without this limit, a few open cursors could keep all memory.
+func (m *Memory) mayReadAhead() bool {
+	for budget := m; budget != nil; budget = budget.parent {
+		if budget.buffered.Load()-m.buffered.Load() > budget.limit/8 {
+			return false
+		}
+	}
+	return true
 }
 
 // close releases all bytes that are still reserved.

@@ -136,6 +136,7 @@ func (s *Stream) Close() error {
 // release releases the memory of a batch that no longer waits.
 func (s *Stream) release(w waiting) {
 	s.bytes.Add(-w.bytes)
+	s.memory.addBuffered(-w.taken)
 	s.memory.Shrink(w.taken)
 	select {
 	case s.read <- struct{}{}:
@@ -169,15 +170,15 @@ func (c *chanSink) push(b *vector.Batch) error {
 func (c *chanSink) send(ctx context.Context, b *vector.Batch, mayOverflow bool) error {
 	n := b.Bytes()
 	w := waiting{b, min(n, c.most), n}
-	refused := c.memory.TryGrow(n, "the result")
-	if refused != nil {
+	refused := !c.memory.mayReadAhead() || c.memory.TryGrow(n, "the result") != nil
+	if refused {
 		w.bytes, w.taken = c.most, 0 // wait until no other batch waits
 	}
 	if err := c.awaitRoom(ctx, w.bytes, mayOverflow); err != nil {
 		c.memory.Shrink(w.taken)
 		return err
 	}
-	if refused != nil && n > freeBytes {
+	if refused && n > freeBytes {
 		if err := c.memory.Grow(n, "the result"); err != nil {
 			if b.Len() == 1 {
 				return err
@@ -191,6 +192,7 @@ func (c *chanSink) send(ctx context.Context, b *vector.Batch, mayOverflow bool) 
 		w.taken = n
 	}
 	c.bytes.Add(w.bytes)
+	c.memory.addBuffered(w.taken)
 	c.begun = true
 	c.ch <- w
 	return nil

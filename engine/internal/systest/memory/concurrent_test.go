@@ -52,7 +52,7 @@ func TestOpenCursorsHoldUpNobody(t *testing.T) {
 	e := OpenEngine(t, Options{Memory: sharedMemory, Threads: 2})
 	want := Text(t, e, longList, false)
 	var cursors []*Rows
-	for range testsize.Of(2, 6, 20) {
+	for range testsize.Of(2, 20, 60) {
 		rows, err := e.Query(t.Context(), sortedRows)
 		if err != nil || !rows.Next() {
 			t.Fatal(err, rows.Err())
