@@ -133,7 +133,7 @@ var _ group.Overflow = (*groupOverflow)(nil)
 // Margin is for the writers of diverted rows, the arrays of the groups that stay, and the merge.
 func (o *groupOverflow) Margin() int64 {
 	used := o.memory.Used()
-	return used/8 + min(used/2, int64(o.q.threads)*2<<20)
+	return used/8 + min(used, int64(o.q.threads)*2<<20)
 }
 
 func (o *groupOverflow) Grow(n int64, what string) (err error) {
