@@ -57,10 +57,20 @@ func (w *warningList) adviceForTypes(cols []int, typeOf func(col int) string) st
 
 // adviceForMismatches says what would have kept the values that did not fit some columns.
 func (w *warningList) adviceForMismatches(cols []int) string {
-	if slices.ContainsFunc(cols, func(col int) bool { return !w.Sampled(col) }) {
-		return w.adviceForTypes(cols, w.widerType)
+	switch {
+	case slices.ContainsFunc(cols, w.mustNotBeText):
+		return w.option("store_rejects") + " drops their rows instead, and lists them"
+	case slices.ContainsFunc(cols, func(col int) bool { return !w.Sampled(col) }):
+		return w.adviceForTypes(cols, w.widerType) + " keeps them"
 	}
-	return w.option("sample=all")
+	return w.option("sample=all") + " keeps them"
+}
+
+// mustNotBeText reports whether only TEXT has the values that did not fit a column, but a
+// constraint needs its type.
+func (w *warningList) mustNotBeText(col int) bool {
+	isConstrained := w.statement.IsConstrained
+	return isConstrained != nil && w.widerType(col) == "TEXT" && isConstrained(w.Fields[col].Name)
 }
 
 // adviceForChanges returns the clause that says how to avoid changes with one effect, or "".

@@ -260,8 +260,9 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 		if s.rows == 0 && l.Names != nil { // a query may use it as any type, also in SoR
 			fields[i].Type = column.String
 		}
-		if o.notesOf(i)&(hasText|hasTextNumber) != 0 || o.AllText {
-			fields[i].Type, typed[i] = column.String, o.AllText
+		isText := o.AllText || o.insertsAsText(i)
+		if isText || o.notesOf(i)&(hasText|hasTextNumber) != 0 {
+			fields[i].Type, typed[i] = column.String, isText
 		}
 		if i >= len(o.Columns) {
 			continue

@@ -110,6 +110,13 @@ func (o *Options) insertedColumns() readoptions.Destination {
 	return o.SQL.Destination[:max(n, 0)]
 }
 
+// insertsAsText reports whether an INSERT puts column i into one of texts or labels, in which 1.10
+// is not 1.1.
+func (o *Options) insertsAsText(i int) bool {
+	into := o.insertedColumns()
+	return o.Columns == nil && i < len(into) && into[i].Type.Type().IsOnly(column.String)
+}
+
 // positionOf returns the position of a column whose name needs no header, or -1.
 func (o *Options) positionOf(name string) (at int) {
 	if o.Columns != nil {

@@ -218,7 +218,7 @@ func (w *warningList) addMismatches() {
 		others.add(w.Fields[col].Name, w.Mismatches[col])
 	}
 	first := cols[0]
-	w.addAt(w.SQL.Mismatches[first].First, "column %s: values that are not %s became NULL in %s%s; %s keeps them",
+	w.addAt(w.SQL.Mismatches[first].First, "column %s: values that are not %s became NULL in %s%s; %s",
 		w.Fields[first].Name, w.typeName(first), count(w.Mismatches[first], "row"), others, w.adviceForMismatches(cols))
 }
 

@@ -1,7 +1,8 @@
 package readoptions
 
 // Destination has the columns of an existing table that the columns of a file go into, in the order
-// of the file. It is evidence of how the file is written, and converts no value.
+// of the file. It is evidence of how the file is written, and its columns of text keep the spelling
+// of their fields. It converts no value.
 type Destination []Column
 
 // Column is a column of a Destination.

@@ -16,6 +16,9 @@ type Statement struct {
 	IsSample bool
 	// QuoteName returns the name of a column for the statement's dialect. It may be nil.
 	QuoteName func(string) string
+	// IsConstrained reports whether a key, a CHECK or an index of the table needs the type of a
+	// column. It may be nil.
+	IsConstrained func(column string) bool
 }
 
 // Reads reports whether the statement uses the values of a column.

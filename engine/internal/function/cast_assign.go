@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -60,4 +61,27 @@ func sameNumber(to column.Type) Overload {
 		}
 		return nil
 	}}
+}
+
+// ExactNumber takes a FLOAT, and the end of an error message. It returns the BOOL or INT that is
+// the same number, and fails if there is none.
+var ExactNumber = since(10, withKind("EXACT NUMBER", try2(exactBool), try2(exactInt)))
+
+func exactBool(x float64, context string) (bool, error) {
+	if x != 0 && x != 1 {
+		return false, errInexact(x, column.Bool, context)
+	}
+	return x == 1, nil
+}
+
+func exactInt(x float64, context string) (int64, error) {
+	if x != math.Trunc(x) || math.Abs(x) >= 1<<53 { // a larger FLOAT may have lost digits
+		return 0, errInexact(x, column.Int, context)
+	}
+	return int64(x), nil
+}
+
+func errInexact(x float64, to column.Type, context string) error {
+	number := strings.TrimSuffix(column.FloatValue(x).String(), ".0")
+	return sqlstate.Errorf(sqlstate.DatatypeMismatch, "%s does not fit the %s %s", number, to, context)
 }

@@ -22,7 +22,7 @@ var internal = [][]*Func{
 	{FromText, ToText, InRange, InDomains, CutPadding, ToUUID, StoredUUID, ToBytea, ToFloat32, ShortDigits, TID},
 	{RespellAmount, SameID, NestedCast, DecimalParts, RoundedInt, TryRoundedInt, ByteaText, ServerParts},
 	{BareText, ReadBareText, BareCast, FloatText, EscapeBytes, UnescapeBytes, PartsAsText, CanonicalJSON},
-	{TryFromText, TryBytea, GroupedNumber, TryGroupedNumber, SignedParts, CastParts, SameNumber},
+	{TryFromText, TryBytea, GroupedNumber, TryGroupedNumber, SignedParts, CastParts, SameNumber, ExactNumber},
 
 	// Numbers.
 	{AmountOf, UnitOf, OneUnit, EqualBins, AsDecimal, AsWhole, Units, OfUnits},

@@ -40,7 +40,7 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 			cols = append(cols, scopeCol{t: b.Target.Type(col).Seen()})
 		}
 		b.wantColumns(in.Query, cols)
-		b.inserted = insertedSources{wholeSources(in.Query), of}
+		b.inserted = insertedSources{sources: wholeSources(in.Query), columns: of}
 		if r, err = b.query(in.Query, nil); err == nil && mayBeFewer {
 			of = of[:min(len(of), len(r.cols))]
 		}
@@ -102,6 +102,9 @@ func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
 		values[of[i]] = x
 		if in.Query != nil {
 			x = b.selectedArgAs(x, r.node, i, b.Target.Type(of[i]))
+			if b.inserted.hasFile {
+				x = b.fileValueFor(x, of[i])
+			}
 			if values[of[i]], err = b.assignable(x, of[i], b.Change.At); err != nil {
 				return nil, err
 			}

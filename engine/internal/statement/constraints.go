@@ -323,9 +323,8 @@ func (d *definition) dropStrict(name string) bool {
 	return had
 }
 
-// dropStrictOf drops the CHECKs, foreign keys and indexes that use a column.
-func (d *definition) dropStrictOf(column string) {
-	var uses []string
+// strictUses returns the names of the CHECKs, foreign keys and indexes that use a column.
+func (d *definition) strictUses(column string) (uses []string) {
 	for _, c := range d.Checks {
 		if slices.Contains(d.columnsIn(c.Dialect, c.Condition), column) {
 			uses = append(uses, c.Name)
@@ -341,7 +340,12 @@ func (d *definition) dropStrictOf(column string) {
 			uses = append(uses, x.Name)
 		}
 	}
-	for _, name := range uses {
+	return uses
+}
+
+// dropStrictOf drops the strictUses of a column.
+func (d *definition) dropStrictOf(column string) {
+	for _, name := range d.strictUses(column) {
 		d.dropStrict(name)
 		Warn(d.s.ctx, name+" was dropped with the column")
 	}

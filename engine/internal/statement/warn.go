@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -108,14 +109,27 @@ func (s *statement) warnOfFiles() {
 // loadWarnings returns the warnings about a file that a LOAD has read into a stored table.
 func (s *statement) loadWarnings(st *syntax.Load, table, file string, r *sor.Report) []string {
 	dialect := s.session.Settings().Dialect
-	quote := dialect.NameInAdvice
-	if st.Append {
-		quote = func(column string) string { return dialect.NameInAdvice(s.spellingIn(table, column)) }
-	}
-	return r.WarningsFor(readoptions.Statement{
+	load := readoptions.Statement{
 		File: file, Table: names.Quote(st.Table.Name, dialect.NameInAdvice), Appends: st.Append,
-		HasList: st.Options.Columns != nil && st.Options.Types == nil, QuoteName: quote,
-	})
+		HasList: st.Options.Columns != nil && st.Options.Types == nil, QuoteName: dialect.NameInAdvice,
+	}
+	if st.Append {
+		load.QuoteName = func(column string) string { return dialect.NameInAdvice(s.spellingIn(table, column)) }
+		load.IsConstrained = func(column string) bool { return s.isConstrained(table, s.spellingIn(table, column)) }
+	}
+	return r.WarningsFor(load)
+}
+
+// isConstrained reports whether a key, a CHECK or an index of a table uses a column.
+func (s *statement) isConstrained(table, column string) bool {
+	t, err := s.peek(table)
+	if err != nil { // it was dropped after the load
+		return false
+	}
+	defer t.Release()
+	d := &definition{Schema: t.Schema(), s: s, table: table}
+	hasIt := func(k cluster.UniqueKey) bool { return slices.Contains(k.Columns, column) }
+	return d.RetainBy == column || slices.ContainsFunc(d.Keys, hasIt) || d.strictUses(column) != nil
 }
 
 // spellingIn returns the name that a table has for a column of a file, which may differ in case.

@@ -167,9 +167,6 @@ func checkFileWays(t *testing.T, sessions []fileSession, reference fileSession, 
 			}
 			statements := w.statements(variables)
 			result := s.run(t, statements)
-			if s.dialect == "standard" && strings.HasPrefix(w.load, "INSERT") && result.needsCastToBool() {
-				continue
-			}
 			problem := m.problem(w, result, s.dialect == "duckdb" && m.usesZone(t, reference, w, variables))
 			if problem == "" {
 				continue
@@ -191,12 +188,6 @@ type fileResult struct {
 	rows     [][]string
 	messages string // all warnings, and the error
 	err      error
-}
-
-// needsCastToBool reports whether an INSERT has refused yes or 1, as those of the default dialect
-// do.
-func (r fileResult) needsCastToBool() bool {
-	return r.err != nil && strings.Contains(r.err.Error(), "is BOOL, and the query returns")
 }
 
 func (s fileSession) run(t *testing.T, statements []string) (result fileResult) {

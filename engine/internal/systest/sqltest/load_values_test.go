@@ -265,3 +265,77 @@ func TestAnAppendTakesAnyFormatOfDates(t *testing.T) {
 			SELECT count(*) FROM t WHERE ts = TIMESTAMPTZ '2024-02-01 08:30:00+00' => 3001`)
 	}
 }
+
+func TestInsertAndCopyTakeTheSameValues(t *testing.T) {
+	for _, c := range []struct{ format, text, typ, want string }{
+		{"csv", "1.10\n1e3", "TEXT", "1.10; 1e3"},
+		{"csv", "TRUE\nfalse", "VARCHAR(5)", "TRUE; false"},
+		{"csv", "13/02/2024\n01/02/2024", "TEXT", "13/02/2024; 01/02/2024"},
+		{"csv", "7\nNA", "TEXT", "7; NA"},
+		{"csv", "yes\nNo", "BOOLEAN", "true; false"},
+		{"csv", "1\n0", "BOOLEAN", "true; false"},
+		{"csv", "5.0\n1e+02", "INTEGER", "5; 100"},
+		{"sor", "1\n0", "TEXT", "1; 0"},
+		{"sor", "1\n0", "INTEGER", "1; 0"},
+		{"sor", "1\n0", "DOUBLE", "1.0; 0.0"},
+		{"jsonl", "1.10\n2", "TEXT", "1.10; 2"},
+		{"jsonl", "\"5\"\n\"6\"", "INTEGER", "5; 6"},
+	} {
+		row := map[string]string{"csv": "x,$0", "sor": "<x><$0>", "jsonl": `{"s": "x", "v": $0}`}[c.format]
+		text := regexp.MustCompile(".+").ReplaceAllString(c.text, row)
+		if c.format == "csv" {
+			text = "s,v\n" + text
+		}
+		file := WriteFile(t, "f."+c.format, text)
+		for _, dialect := range []string{"standard", "duckdb", "postgres"} {
+			if dialect == "postgres" && strings.HasPrefix(c.text, "5.0") {
+				continue // its cast refuses that
+			}
+			e := OpenEngine(t, Options{Dialect: dialect})
+			for _, load := range []string{"COPY t", "INSERT INTO t SELECT *"} {
+				RunAll(t, e, "CREATE OR REPLACE TABLE t (s TEXT, v "+c.typ+")")
+				warnings := warningsOfLoad(t, e, load+" FROM '"+file+"'")
+				var got []string
+				for _, row := range RowsOf(t, e, "SELECT v FROM t") {
+					got = append(got, row[0].String())
+				}
+				if strings.Join(got, "; ") != c.want || warnings != "" {
+					t.Errorf("%s, %v: %s gives %q %s", dialect, c, load, got, warnings)
+				}
+			}
+		}
+	}
+}
+
+func TestInsertRefusesOnlyTheBadValuesOfAFile(t *testing.T) {
+	Expect(t, amongFiles(t, map[string]string{
+		"seven.csv": "ok,n\n1,2.0\n7,3\n", "half.csv": "ok,n\n1,2.0\n0,2.5\n", "word.csv": "ok,n\nyes,2\nmaybe,3\n",
+	}), `
+		SET dialect = standard
+		CREATE TABLE t (ok BOOLEAN, n INT)
+		INSERT INTO t FROM 'seven.csv' => error: 7 does not fit the BOOL column ok; ALTER TABLE t ALTER COLUMN ok TYPE BIGINT
+		INSERT INTO t FROM 'seven.csv' => error: seven.csv:3: column ok
+		INSERT INTO t FROM 'half.csv' => error: 2.5 does not fit the INT column n; ALTER TABLE t ALTER COLUMN n TYPE DOUBLE
+		INSERT INTO t FROM 'word.csv' => error: word.csv:3: column ok
+		INSERT INTO t SELECT ok, n FROM 'half.csv' => error: the query returns INT for it
+		SELECT count(*) FROM t => 0
+		CREATE TABLE texts (a TEXT, b TEXT)
+		SET dialect = postgres
+		INSERT INTO texts SELECT * FROM 'half.csv' UNION ALL SELECT 1, 1.5
+		INSERT INTO texts SELECT * FROM 'half.csv' UNION ALL SELECT * FROM 'word.csv'
+		SELECT count(*), count(DISTINCT a) FROM texts => 7 4`)
+}
+
+func TestAdviceRespectsTheConstraintsOfTheTable(t *testing.T) {
+	Expect(t, amongFiles(t, map[string]string{"f.csv": "N\n1\nsome\n"}), `
+		CREATE TABLE parent (n INT PRIMARY KEY)
+		INSERT INTO parent VALUES (1)
+		CREATE TABLE checked (n INT CHECK (n > 0))
+		CREATE TABLE child (n INT REFERENCES parent)
+		CREATE TABLE free (n INT, m INT CHECK (m > 0))
+		COPY checked FROM 'f.csv' => warning: WITH (store_rejects) drops their rows instead
+		COPY child FROM 'f.csv' => warning: WITH (store_rejects) drops their rows instead
+		COPY child FROM 'f.csv' WITH (store_rejects)
+		SELECT csv_line FROM reject_errors => some
+		COPY free FROM 'f.csv' WITH (by_name) => warning: ALTER TABLE free ALTER COLUMN n TYPE TEXT`)
+}
