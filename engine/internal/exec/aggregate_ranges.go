@@ -2,6 +2,7 @@ package exec
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -14,32 +15,40 @@ import (
 // chunks. It then needs the memory of one range, and spills nothing.
 
 const (
-	minRangeGroups = 1 << 22 // fewer groups are not worth it
-	rangeChunks    = 8       // chunks in a range, for each worker
+	minRangeGroups = 1 << 22 // fewer groups are not worth it, if they fit in memory
+	rangeChunks    = 8       // chunks in a range, for each worker, if its groups fit
 )
 
 // byKeyRanges returns the union of n over ranges of a key, or nil if n should run as it is.
 func (q *query) byKeyRanges(n *plan.Aggregate) plan.Node {
-	least := cmp.Or(q.opt.Trial.RangeGroups, minRangeGroups)
 	isFragment := q.opt.Chunks != nil || q.opt.GlobalSeq
-	if len(n.Keys) == 0 || q.loop != nil || isFragment {
+	if len(n.Keys) == 0 || q.loop != nil || isFragment || !scansOnly(n.Input) {
 		return nil
 	}
-	isLargeScan := scansOnly(n.Input) && plan.MaxRows(n.Input) >= least
-	if !isLargeScan || !plan.Rescannable(n.Input) || q.hasRuntimeFilter(n.Input) {
+	fitting := q.fittingGroups(n)
+	least := min(cmp.Or(q.opt.Trial.RangeGroups, minRangeGroups), fitting)
+	if plan.MaxRows(n.Input) < least || !plan.Rescannable(n.Input) || q.hasRuntimeFilter(n.Input) {
 		return nil
 	}
 	for _, key := range n.Keys {
 		ranges := plan.Ranges(n.Input, key)
-		if len(ranges) < 3*rangeChunks*q.threads || !plan.BoundsOf(n.Input, key).NonNull {
+		if len(ranges) < 3*q.threads || !plan.BoundsOf(n.Input, key).NonNull {
 			continue
 		}
-		if min(group.EstimateOf(n).Groups, plan.Rows(n.Input)) < float64(least) || group.MayBeDense(n) {
+		groups := min(group.EstimateOf(n).Groups, plan.Rows(n.Input))
+		if groups < float64(least) || group.MayBeDense(n) {
 			return nil
+		}
+		step, rereads := rangeChunks*q.threads, len(ranges)/4
+		if share := float64(fitting) / groups; share < 1 { // a second read is faster than spilling
+			chunksEach := int(share * float64(len(ranges)/q.threads))
+			step, rereads = min(max(chunksEach, 1)*q.threads, step), len(ranges)
+		} else if len(ranges) < 3*step {
+			continue
 		}
 		scan, col := plan.ScanOf(n.Input, key)
 		all := &plan.Union{}
-		for _, part := range splitScan(scan, col, ranges, rangeChunks*q.threads) {
+		for _, part := range splitScan(scan, col, ranges, step, rereads) {
 			all.Ins = append(all.Ins, q.withScan(n, part))
 		}
 		if len(all.Ins) > 1 {
@@ -47,6 +56,14 @@ func (q *query) byKeyRanges(n *plan.Aggregate) plan.Node {
 		}
 	}
 	return nil
+}
+
+// fittingGroups estimates how many groups of n fit in memory.
+func (q *query) fittingGroups(n *plan.Aggregate) int64 {
+	if q.opt.Memory == nil {
+		return math.MaxInt64
+	}
+	return q.opt.Memory.available() / 3 * 2 / keptBytes(n.Fields())
 }
 
 // scansOnly reports whether n is a scan below filters and projections.
@@ -61,8 +78,8 @@ func scansOnly(n plan.Node) bool {
 }
 
 // splitScan returns scans of about step chunks each, which have disjoint ranges of an INT column
-// without NULLs. It returns nil if too many chunks would be read more than once.
-func splitScan(scan *plan.Scan, col int, ranges []plan.ChunkRange, step int) (parts []*plan.Scan) {
+// without NULLs. It returns nil if chunks would be read again more than rereads times.
+func splitScan(scan *plan.Scan, col int, ranges []plan.ChunkRange, step, rereads int) (parts []*plan.Scan) {
 	var starts []int64 // the smallest key of each part but the first
 	for i := step; i < len(ranges); i += step {
 		starts = append(starts, ranges[i].From)
@@ -81,7 +98,7 @@ func splitScan(scan *plan.Scan, col int, ranges []plan.ChunkRange, step int) (pa
 		for i := partOf(s.Min); i <= partOf(s.Max); i++ {
 			chunks[i], reads = append(chunks[i], c), reads+1
 		}
-		if !s.Min.Valid || !s.Max.Valid || reads > len(all)+len(all)/4 {
+		if !s.Min.Valid || !s.Max.Valid || reads > len(all)+rereads {
 			return nil
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -47,7 +48,8 @@ type divertedRows struct {
 	input  int     // the index among the inputs of node
 	memory *Memory // that of the operator
 
-	buffers func() int64 // returns the bytes that the writers may take
+	buffers  func() int64 // returns the bytes that the writers may take
+	computed []plan.Expr  // the keys that follow the columns of the input
 
 	begun   atomic.Bool
 	once    sync.Once
@@ -64,13 +66,25 @@ func (d *divertedRows) begin(refusal *ErrMemory) error {
 		q := d.q
 		p := q.newSpiller(d.node, refused{refusal, d.memory.Used() + refusal.Want}, d.buffers())
 		d.spiller, d.workers = p, make([]sinkWorker, q.threads)
-		d.sink = &routeSink{routing: p.routings(d.node)[d.input], spiller: p, memory: q.opt.Memory.child()}
+		d.sink = &routeSink{routing: d.routing(), spiller: p, memory: q.opt.Memory.child()}
 		if d.rows, d.err = p.newSpool(d.node.Inputs()[d.input], p.parts); d.err == nil {
 			d.err = d.sink.addWriters(d.rows, q.threads)
 		}
 		d.begun.Store(true)
 	})
 	return d.err
+}
+
+// routing returns that of the input, which reads the keys that have been computed.
+func (d *divertedRows) routing() routing {
+	r, width := d.spiller.routings(d.node)[d.input], len(d.node.Inputs()[d.input].Fields())
+	r.keys = slices.Clone(r.keys)
+	for i, k := range r.keys {
+		if at := plan.IndexOf(d.computed, k); at >= 0 {
+			r.keys[i] = plan.ColumnFor(k, width+at, "")
+		}
+	}
+	return r
 }
 
 // push takes rows of a worker, after begin.
@@ -122,7 +136,7 @@ func (q *query) newGroupOverflow(n *plan.Aggregate, a groupBy, s sink) *groupOve
 	if len(n.Keys) == 0 || !a.memory.canSpill() || !q.mayKeepMost(s) {
 		return nil
 	}
-	o := &groupOverflow{divertedRows: divertedRows{q: q, node: n, memory: a.memory}}
+	o := &groupOverflow{divertedRows: divertedRows{q: q, node: n, memory: a.memory, computed: a.ComputedStrings()}}
 	o.buffers = func() int64 { return max(o.Margin()/3, int64(q.threads)*blockSize/2) }
 	a.SetOverflow(o, keysOf(n) != nil && !a.Ordered() && !plan.OwnSideEffects(n))
 	return o

@@ -32,16 +32,21 @@ func (p *spiller) passCount(in plan.Node, rows float64) int {
 	} else if p.opt.Trial.Gradual > 0 {
 		return 3
 	}
+	bytes, fits := keptBytes(in.Fields()), min(p.opt.Memory.available()/6*5, p.refusedAt)
+	return int(min(max(math.Ceil(rows*float64(bytes)/float64(fits+1)), 2), math.MaxInt32))
+}
+
+// keptBytes estimates the memory of a row that an operator keeps.
+func keptBytes(fields []column.Field) int64 {
 	const rowBytes, numberBytes, textBytes = 24, 12, 64
 	bytes := int64(rowBytes)
-	for _, f := range in.Fields() {
+	for _, f := range fields {
 		bytes += numberBytes
 		if f.Type == column.String {
 			bytes += textBytes - numberBytes
 		}
 	}
-	fits := min(p.opt.Memory.available()/6*5, p.refusedAt)
-	return int(min(max(math.Ceil(rows*float64(bytes)/float64(fits+1)), 2), math.MaxInt32))
+	return bytes
 }
 
 // isCheap reports whether in is a scan with simple operators, which may be repeated. None must lose

@@ -70,7 +70,8 @@
 // Otherwise it writes full blocks to disk and uses them again, from the last partition down. Read
 // loads them, and merges a large partition in several passes. Once there is no room for more
 // strings of a key, the groups that have their ids stay. Rows with any other string are diverted,
-// and the caller aggregates them afterwards. No group is in both results.
+// and the caller aggregates them afterwards. A Bloom filter finds most of them. No group is in both
+// results.
 //
 // # Partial results
 //

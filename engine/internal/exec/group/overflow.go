@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -22,7 +23,8 @@ type Overflow interface {
 	WriteRecords(b []byte) (spool.Raw, error)
 	ReadRecords(at spool.Raw, b []byte) error
 
-	// Divert takes rows of a worker. The Aggregation will never have a group with their keys.
+	// Divert takes rows of a worker. The Aggregation will never have a group with their keys. The
+	// columns of the input are followed by those of the ComputedStrings.
 	Divert(worker int, b *vector.Batch) error
 }
 
@@ -38,6 +40,37 @@ func (a *Aggregation) SetOverflow(o Overflow, mayDivert bool) {
 	for _, ph := range a.phases[1:] {
 		ph.child.SetOverflow(o, false)
 	}
+}
+
+// ComputedStrings returns the keys that are strings, but no columns of the input.
+func (a *Aggregation) ComputedStrings() (keys []plan.Expr) {
+	for _, i := range a.keys {
+		if a.isComputedString(i) {
+			keys = append(keys, a.exprs[i])
+		}
+	}
+	return keys
+}
+
+func (p *program) isComputedString(operand int) bool {
+	_, isColumn := p.exprs[operand].(*plan.Column)
+	return !isColumn && p.exprs[operand].Type() == column.String
+}
+
+// divert passes some rows of b to the Overflow. The operands must have loaded b.
+func (w *Worker) divert(b *vector.Batch, rows []int32) error {
+	width := len(w.a.node.Input.Fields())
+	computed, from := make([]*vector.Vec, width), make([]int, width)
+	for i := range from {
+		from[i] = i
+	}
+	for _, i := range w.a.keys {
+		if w.a.isComputedString(i) {
+			computed = append(computed, w.operands[i].Computed())
+		}
+	}
+	w.withKeys.Project(b, computed, from)
+	return w.a.overflow.Divert(w.thread, w.subset(&w.withKeys, rows))
 }
 
 // optionalAccount returns an account with the budget of the Overflow, or nil if there is none.
@@ -72,8 +105,9 @@ const (
 	// Blocks of fewer words are not worth a write.
 	minSpilledBlock = lastBlock / 4
 
-	// A partition is compacted when it has grown by a quarter. If that saves less than an eighth,
-	// none is for compactionPause writes.
+	// Merging a record takes about a third of the time of writing and reading it. So a partition is
+	// compacted when it has doubled. If that saves less than a quarter, none is for compactionPause
+	// writes.
 	compactionPause = 64
 	compactionTries = 8 // the partitions that may be compacted for one free block
 
@@ -157,7 +191,7 @@ func (p *partitioned) compactNext() {
 	}
 	s.turn = (s.turn + 1) % s.resident
 	words := wordsIn(p.full[s.turn])
-	isDue := words >= max(s.merged[s.turn]/4*5, minSpilledBlock)
+	isDue := words >= max(2*s.merged[s.turn], minSpilledBlock)
 	if isDue && words <= p.store.aggregation.mergeWords() {
 		p.compact(s.turn)
 	}
@@ -178,7 +212,7 @@ func (p *partitioned) compact(q int) {
 		}
 	}
 	recs := s.merger.table.recs
-	if 8*len(recs) > 7*wordsIn(blocks) {
+	if 4*len(recs) > 3*wordsIn(blocks) {
 		s.pause = compactionPause
 	}
 	p.full[q], s.merged[q] = blocks[:0], len(recs)

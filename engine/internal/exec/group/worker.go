@@ -32,6 +32,7 @@ type Worker struct {
 	split     [3][]int32 // the rows of the batch for each layout, and those that are diverted
 	thread    int
 	sub       vector.Batch
+	withKeys  vector.Batch  // see divert
 	argRow    []int32       // rows of the last args; nil for all
 	batch     *vector.Batch // the batch that is being added
 	room      *vector.Room
@@ -151,28 +152,41 @@ func (w *Worker) add(b *vector.Batch) error {
 	for i, place := range places {
 		w.split[place] = append(w.split[place], int32(i))
 	}
-	for table, sel := range w.split {
+	for table, sel := range w.split[:diverted] {
 		if len(sel) == 0 {
 			continue
 		}
-		w.sub.Sub(b, sel)
-		w.sub.Within(nil)  // the budget had room for all of b
-		w.sub.Losses = nil // the losses have been counted
-		if table == diverted {
-			return w.a.overflow.Divert(w.thread, &w.sub)
-		}
-		w.begin(len(sel), sel)
-		if err := w.load(&w.sub, w.a.keys); err != nil {
-			return err
-		}
-		if err := w.enc.Subset(w.a.layouts[table].Layout, sel); err != nil {
-			return err
-		}
-		if err := w.addTo(table, &w.sub); err != nil {
+		if err := w.addSome(table, b, sel); err != nil {
 			return err
 		}
 	}
-	return nil
+	if len(w.split[diverted]) == 0 {
+		return nil
+	}
+	return w.divert(b, w.split[diverted])
+}
+
+// addSome adds some rows of b, whose keys have been checked, to one of the groupings.
+func (w *Worker) addSome(table int, b *vector.Batch, rows []int32) error {
+	some := w.subset(b, rows)
+	w.begin(len(rows), rows)
+	for _, i := range w.a.keys {
+		if err := w.operands[i].LoadSubset(some, rows); err != nil {
+			return err
+		}
+	}
+	if err := w.enc.Subset(w.a.layouts[table].Layout, rows); err != nil {
+		return err
+	}
+	return w.addTo(table, some)
+}
+
+// subset returns some rows of b, the batch that is being added.
+func (w *Worker) subset(b *vector.Batch, rows []int32) *vector.Batch {
+	w.sub.Sub(b, rows)
+	w.sub.Within(nil)  // the budget had room for all of b
+	w.sub.Losses = nil // the losses have been counted
+	return &w.sub
 }
 
 // begin forgets the operands of the batch before.

@@ -40,7 +40,8 @@ type stringIDs struct {
 	// may be using the stringIDs when this changes.
 	complete bool
 	// full has the same effect. It is set under growing, when there is no memory for more strings.
-	full atomic.Bool
+	full   atomic.Bool
+	filter bloomFilter // of all strings, once it is full; guarded by growing, and may be nil
 	// These are set when the table is seeded: see uuids.go.
 	binary      bool
 	binaryCodes []string // the binary forms of the base dictionary's strings

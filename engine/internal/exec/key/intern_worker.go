@@ -158,6 +158,10 @@ func (w *internWorker) intern(ids []uint32, strs []string, rows []int32, copyStr
 		for k, i := range part {
 			hashes[k] = hashString(strs[i])
 		}
+		if s.filter != nil {
+			n = s.filter.keep(ids, part, hashes)
+			part, hashes = part[:n], hashes[:n]
+		}
 		for k, i := range part[:w.find(ids, strs, part, hashes)] {
 			var err error
 			if ids[i], err = w.insert(strs[i], hashes[k], copyStrings); err != nil {
@@ -277,7 +281,9 @@ func (w *internWorker) markFull() bool {
 	defer w.ids.growing.RLock()
 	w.ids.growing.Lock()
 	defer w.ids.growing.Unlock()
-	w.ids.full.Store(true)
+	if !w.ids.full.Swap(true) {
+		w.ids.filter = newBloomFilter(w.ids.slots, w.memory)
+	}
 	return true
 }
 

@@ -33,9 +33,11 @@ type Operand struct {
 
 	col             int // column of the input, or -1
 	eval            *eval.Evaluator
-	dense           bool       // All has a whole range of an array, whose strings are never overwritten
-	loaded, compact bool       // All and Some belong to the current batch
-	buf             [3]Buffers // memory for All, Some and zeroed
+	computed        *vector.Vec // the last result of eval
+	subset          vector.Vec  // some of its rows
+	dense           bool        // All has a whole range of an array, whose strings are never overwritten
+	loaded, compact bool        // All and Some belong to the current batch
+	buf             [3]Buffers  // memory for All, Some and zeroed
 	zeroed          Values
 	boolBuf         []bool
 	nullBuf         []bool
@@ -86,8 +88,8 @@ func (o *Operand) Load(b *vector.Batch) error {
 		if err != nil {
 			return err
 		}
-		o.fromVec(v)
-		o.Borrowed = o.Borrowed || o.KeepsFew && v.Dict == nil
+		o.computed = v
+		o.fromComputed(v)
 		return nil
 	}
 	if o.KeepsNested && b.IsNested(o.col) {
@@ -110,6 +112,26 @@ func (o *Operand) Load(b *vector.Batch) error {
 	}
 	o.fromArray(a, lo, b.Len(), sel)
 	return nil
+}
+
+// LoadSubset is Load for b, which has some rows of the batch of the last Load. It computes nothing
+// again. KeepsNested must not be set.
+func (o *Operand) LoadSubset(b *vector.Batch, rows []int32) error {
+	if o.loaded || o.col >= 0 {
+		return o.Load(b)
+	}
+	o.loaded = true
+	o.subset.Gather(o.computed, rows)
+	o.fromComputed(&o.subset)
+	return nil
+}
+
+// Computed returns the values of the last Load. The expression must not be a column.
+func (o *Operand) Computed() *vector.Vec { return o.computed }
+
+func (o *Operand) fromComputed(v *vector.Vec) {
+	o.fromVec(v)
+	o.Borrowed = o.computed.Borrowed || o.KeepsFew && v.Dict == nil
 }
 
 // Reset must be called before the next batch.

@@ -98,6 +98,20 @@ func TestGroupsAreSpilledRatherThanRows(t *testing.T) {
 	}
 }
 
+func TestGroupsOfAClusteredKeyAreNotSpilled(t *testing.T) {
+	t.Parallel()
+	e := withKeys(t, 400_000, 2)
+	const q = "SELECT COUNT(*), SUM(id * s % 1000) FROM (SELECT id, far, SUM(few) s, MAX(mixed) m FROM k GROUP BY 1, 2) WHERE m > 9"
+	want := Text(t, e, q, false)
+	RunAll(t, e, "SET memory_limit = '14MB'")
+	if got := Text(t, e, q, false); got != want || strings.Contains(got, "error") {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if plan := Text(t, e, "EXPLAIN ANALYZE "+q, false); spilledMB(plan) > 0 || strings.Contains(plan, " passes") {
+		t.Error(plan)
+	}
+}
+
 func TestCheapInputsAreReadAgainInsteadOfWritten(t *testing.T) {
 	t.Parallel()
 	e := withKeys(t, 300_000, 2)
