@@ -22,7 +22,8 @@ const (
 // byKeyRanges returns the union of n over ranges of a key, or nil if n should run as it is.
 func (q *query) byKeyRanges(n *plan.Aggregate) plan.Node {
 	isFragment := q.opt.Chunks != nil || q.opt.GlobalSeq
-	if len(n.Keys) == 0 || q.loop != nil || isFragment || !scansOnly(n.Input) {
+	groupsScan := len(n.Keys) > 0 && scansOnly(n.Input)
+	if !groupsScan || q.loop != nil || isFragment {
 		return nil
 	}
 	fitting := q.fittingGroups(n)
@@ -63,7 +64,8 @@ func (q *query) fittingGroups(n *plan.Aggregate) int64 {
 	if q.opt.Memory == nil {
 		return math.MaxInt64
 	}
-	return q.opt.Memory.available() / 3 * 2 / keptBytes(n.Fields())
+	bytes := q.opt.Memory.available() - int64(q.threads)*workerMargin
+	return max(bytes, 0) / 3 * 2 / keptBytes(n.Fields())
 }
 
 // scansOnly reports whether n is a scan below filters and projections.

@@ -144,10 +144,13 @@ func (q *query) newGroupOverflow(n *plan.Aggregate, a groupBy, s sink) *groupOve
 
 var _ group.Overflow = (*groupOverflow)(nil)
 
+// workerMargin is the memory that a worker of an aggregate may need beside its groups.
+const workerMargin = 2 << 20
+
 // Margin is for the writers of diverted rows, the arrays of the groups that stay, and the merge.
 func (o *groupOverflow) Margin() int64 {
 	used := o.memory.Used()
-	return used/8 + min(used, int64(o.q.threads)*2<<20)
+	return used/8 + min(used, int64(o.q.threads)*workerMargin)
 }
 
 func (o *groupOverflow) Grow(n int64, what string) (err error) {

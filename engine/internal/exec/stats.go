@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -100,9 +101,7 @@ func (q *query) memory(n plan.Node) *Memory {
 	if q.opt.Stats == nil {
 		return q.opt.Memory
 	}
-	m := q.opt.Memory.Part(math.MaxInt64)
-	m.peak = &q.opt.Stats.Node(n).Memory
-	return m
+	return cmp.Or(q.opt.Memory, &Memory{limit: math.MaxInt64}).Measured(&q.opt.Stats.Node(n).Memory)
 }
 
 // observe returns s, the sink of the operator to, with statistics. It counts the rows that the

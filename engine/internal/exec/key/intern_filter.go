@@ -14,7 +14,8 @@ func newBloomFilter(slots []uint64, memory *Account) bloomFilter {
 	}
 	f := make(bloomFilter, words)
 	for _, slot := range slots {
-		if h := slot >> 32 << 32; slot != 0 {
+		if slot != 0 {
+			h := slot >> 32 << 32
 			f[home(f, h)] |= filterBits(h)
 		}
 	}

@@ -20,7 +20,7 @@ func TestMemoryBudget(t *testing.T) {
 	for _, stmt := range []string{
 		"SELECT * FROM t ORDER BY w, x",
 		"SELECT row, COUNT(*), SUM(w), MIN(x), MAX(w) FROM t GROUP BY row",
-		"SELECT DISTINCT row, w, x FROM t",
+		"SELECT DISTINCT -row, w, x FROM t", // ranges of a clustered key would fit
 		"SELECT COUNT(DISTINCT row + w) FROM t",
 		"SELECT a, MEDIAN(w), QUANTILE(x, 0.1) FROM t GROUP BY a",
 		"SELECT GROUP_CONCAT(u, u, u, u, u, u, u, u) FROM t",

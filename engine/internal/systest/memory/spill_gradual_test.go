@@ -103,7 +103,7 @@ func TestGroupsOfAClusteredKeyAreNotSpilled(t *testing.T) {
 	e := withKeys(t, 400_000, 2)
 	const q = "SELECT COUNT(*), SUM(id * s % 1000) FROM (SELECT id, far, SUM(few) s, MAX(mixed) m FROM k GROUP BY 1, 2) WHERE m > 9"
 	want := Text(t, e, q, false)
-	RunAll(t, e, "SET memory_limit = '14MB'")
+	RunAll(t, e, "SET memory_limit = '18MB'")
 	if got := Text(t, e, q, false); got != want || strings.Contains(got, "error") {
 		t.Errorf("got %s, want %s", got, want)
 	}
