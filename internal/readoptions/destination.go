@@ -1,8 +1,7 @@
 package readoptions
 
 // Destination has the columns of an existing table that the columns of a file go into, in the order
-// of the file. It is evidence of how the file is written, and its columns of text keep the spelling
-// of their fields. It converts no value.
+// of the file. It is evidence of how the file is written, and converts no value.
 type Destination []Column
 
 // Column is a column of a Destination.
@@ -12,4 +11,18 @@ type Column struct {
 	NotNull bool `json:",omitempty"`
 	// IsChecked says that the table has a CHECK or a key, which may refuse a value of the type.
 	IsChecked bool `json:",omitempty"`
+	// IsRestricted says that a CHECK or a foreign key may look at this very column.
+	IsRestricted bool `json:",omitempty"`
+	// AsText says which column of the file is read as text for it, so that 1.10 does not become 1.1.
+	AsText Match `json:",omitempty"`
 }
+
+// Match says how a column of a file belongs to one of a table.
+type Match uint8
+
+// The values of Match. A file without names is always matched by position.
+const (
+	NoMatch Match = iota
+	ByPosition
+	ByName
+)

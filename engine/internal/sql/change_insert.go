@@ -40,7 +40,8 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 			cols = append(cols, scopeCol{t: b.Target.Type(col).Seen()})
 		}
 		b.wantColumns(in.Query, cols)
-		b.inserted = insertedSources{sources: wholeSources(in.Query), columns: of}
+		b.inserted = insertedSources{columns: of}
+		b.inserted.add(in.Query)
 		if r, err = b.query(in.Query, nil); err == nil && mayBeFewer {
 			of = of[:min(len(of), len(r.cols))]
 		}

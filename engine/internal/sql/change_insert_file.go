@@ -3,13 +3,11 @@ package sql
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -17,67 +15,47 @@ import (
 
 // insertedSources has the sources whose columns an INSERT takes as they are.
 type insertedSources struct {
-	sources []*ast.Source
-	columns []int // the column of the table for each of theirs
-	hasFile bool  // one of them is a file
+	spans   []ast.Span // they stand for the sources, of which the binder makes copies
+	columns []int      // the column of the table for each of theirs
+	hasFile bool       // one of them is a file
+
+	unitesByName bool
+	needsTypes   bool // the query compares rows, or unites them with those of any other source
 }
 
-// wholeSources returns the sources of a query such as SELECT * FROM 'file'. It returns nil if the
-// query may depend on the names or the types of their columns.
-func wholeSources(n ast.Node) []*ast.Source {
+// add adds the sources of a query such as SELECT * FROM 'file', except those on whose column names
+// it may depend.
+func (s *insertedSources) add(n ast.Node) {
 	switch n := n.(type) {
 	case *ast.Source:
-		return append(wholeSources(n.Of), n)
-	case *ast.Set: // a list of files is one, too
-		all := wholeFiles(n.First)
+		s.spans = append(s.spans, n.Span)
+		s.add(n.Of)
+	case *ast.Set:
+		s.add(n.First)
 		for _, operand := range n.Rest {
-			more := wholeFiles(operand.Body)
-			if all == nil || more == nil {
-				return nil
-			}
-			all = append(all, more...)
+			s.add(operand.Body)
 		}
-		return all
+		s.unitesByName, s.needsTypes = true, s.needsTypes || !n.IsFileList
 	case *ast.Query:
 		if n.Order == nil {
-			return wholeSources(n.Body)
+			s.add(n.Body)
 		}
 	case *ast.Select:
 		usesNames := cmp.Or(n.Where, n.Having, n.Qualify) != nil || len(n.On)+len(n.Group) > 0
 		if usesNames || len(n.Items) != 1 {
-			return nil
+			return
 		}
 		if star, ok := n.Items[0].X.(*ast.Star); ok && star.Of == nil && star.Changes == nil {
-			return wholeSources(n.From)
+			s.needsTypes = s.needsTypes || n.Distinct
+			s.add(n.From)
 		}
 	}
-	return nil
 }
 
-// wholeFiles is wholeSources, but returns nil unless the rows come from files.
-func wholeFiles(n ast.Node) []*ast.Source {
-	all := wholeSources(n)
-	if all == nil {
-		return nil
-	}
-	switch innermost := all[0].Of.(type) {
-	case *ast.Name:
-		if innermost.IsFile() {
-			return all
-		}
-	case *ast.Call:
-		if syntax.Readers[strings.ToLower(innermost.Name)] {
-			return all
-		}
-	}
-	return nil
-}
-
-// withDestination returns e, which is a file, with options that name the columns that an INSERT
-// fills with it.
-func (b *binder) withDestination(e *ast.Source) *ast.Source {
-	isIt := func(s *ast.Source) bool { return s.Span == e.Span } // the binder makes copies
-	if !slices.ContainsFunc(b.inserted.sources, isIt) {
+// withDestination returns e, which is a file or a list of them, with options that name the columns
+// that an INSERT fills with it.
+func (b *binder) withDestination(e *ast.Source, isList bool) *ast.Source {
+	if !slices.Contains(b.inserted.spans, e.Span) {
 		return e
 	}
 	own, o := *e, *cmp.Or(e.Options, &sor.Options{})
@@ -86,6 +64,10 @@ func (b *binder) withDestination(e *ast.Source) *ast.Source {
 	}
 	own.Options, b.inserted.hasFile = &o, true
 	o.SQL.Casts.Dialect = b.Dialect.String()
+	match := readoptions.ByPosition
+	if isList || b.inserted.unitesByName {
+		match = readoptions.ByName
+	}
 	for _, col := range b.inserted.columns {
 		t := b.Target.DeclaredType(col)
 		t.Kind = t.MapEnums(b.enumOrText)
@@ -94,9 +76,20 @@ func (b *binder) withDestination(e *ast.Source) *ast.Source {
 			c = b.Target.Constraints(col)
 		}
 		c.Name, c.Type = b.Target.Columns[col].Name, readoptions.Declare(t)
+		if b.takesAnySpelling(t) && !c.IsRestricted && !b.inserted.needsTypes {
+			c.AsText = match
+		}
 		o.SQL.Destination = append(o.SQL.Destination, c)
 	}
 	return &own
+}
+
+// takesAnySpelling reports whether a column has text, and takes 1.500 if it takes 1.5. Others have
+// always got the text of a cast, and might refuse that of the file.
+func (b *binder) takesAnySpelling(t sqltype.Type) bool {
+	const longestNumber = 20
+	isShort := b.Target.Strict && t.Length > 0 && t.Length < longestNumber
+	return t.IsOnly(column.String) && !t.IsEnum() && !isShort
 }
 
 // fileValueFor converts x, a column of an inserted file, if the dialect would ask for a CAST. The

@@ -36,6 +36,8 @@ type Set struct {
 	Span
 	First Node // see Query.Body
 	Rest  []SetOperand
+
+	IsFileList bool // it stands for a list of files
 }
 
 // SetOperand is an operator of a Set with its right side.

@@ -281,7 +281,7 @@ func UnionOfFiles(t *ast.Source, at ast.Span, files []*ast.Name) *ast.Query {
 		rows := selectAll(&ast.Source{Span: name.Span, Of: name, Options: t.Options, FromNode: t.FromNode})
 		all = append(all, ast.SetOperand{Op: "UNION", All: true, ByName: true, Body: rows.Body})
 	}
-	return &ast.Query{Span: at, Body: &ast.Set{Span: at, First: all[0].Body, Rest: all[1:]}}
+	return &ast.Query{Span: at, Body: &ast.Set{Span: at, First: all[0].Body, Rest: all[1:], IsFileList: true}}
 }
 
 const sampleHint = "write USING SAMPLE 10% or USING SAMPLE 100 ROWS"

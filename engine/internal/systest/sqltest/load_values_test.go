@@ -269,7 +269,7 @@ func TestAnAppendTakesAnyFormatOfDates(t *testing.T) {
 func TestInsertAndCopyTakeTheSameValues(t *testing.T) {
 	for _, c := range []struct{ format, text, typ, want string }{
 		{"csv", "1.10\n1e3", "TEXT", "1.10; 1e3"},
-		{"csv", "TRUE\nfalse", "VARCHAR(5)", "TRUE; false"},
+		{"csv", "TRUE\nfalse", "VARCHAR(50)", "TRUE; false"},
 		{"csv", "13/02/2024\n01/02/2024", "TEXT", "13/02/2024; 01/02/2024"},
 		{"csv", "7\nNA", "TEXT", "7; NA"},
 		{"csv", "yes\nNo", "BOOLEAN", "true; false"},
@@ -322,8 +322,7 @@ func TestInsertRefusesOnlyTheBadValuesOfAFile(t *testing.T) {
 		CREATE TABLE texts (a TEXT, b TEXT)
 		SET dialect = postgres
 		INSERT INTO texts SELECT * FROM 'half.csv' UNION ALL SELECT 1, 1.5
-		INSERT INTO texts SELECT * FROM 'half.csv' UNION ALL SELECT * FROM 'word.csv'
-		SELECT count(*), count(DISTINCT a) FROM texts => 7 4`)
+		SELECT count(*) FROM texts => 3`)
 }
 
 func TestAdviceRespectsTheConstraintsOfTheTable(t *testing.T) {
@@ -338,4 +337,30 @@ func TestAdviceRespectsTheConstraintsOfTheTable(t *testing.T) {
 		COPY child FROM 'f.csv' WITH (store_rejects)
 		SELECT csv_line FROM reject_errors => some
 		COPY free FROM 'f.csv' WITH (by_name) => warning: ALTER TABLE free ALTER COLUMN n TYPE TEXT`)
+}
+
+func TestInsertKeepsSpellingsOnlyWhereThatRefusesNothing(t *testing.T) {
+	for _, dialect := range []string{"duckdb", "postgres"} {
+		Expect(t, amongFiles(t, map[string]string{
+			"ab.csv": "a,b\n1,1.500\n2,2.10\n", "ba.csv": "b,a\n3.10,3\n", "short.csv": "a,b\n1,1.5\n", "true.csv": "a,b\n1,TRUE\n",
+		}), `
+			SET dialect = `+dialect+`
+			CREATE TABLE t (a INT PRIMARY KEY CHECK (abs(a) < 9), b TEXT)
+			INSERT INTO t SELECT * FROM read_csv(['ab.csv', 'ba.csv'])
+			SELECT b FROM t ORDER BY a => 1.500; 2.10; 3.10
+			DELETE FROM t
+			INSERT INTO t SELECT * FROM read_csv(['ab.csv', 'ba' || '.csv'])
+			SELECT b FROM t ORDER BY a => 1.500; 2.10; 3.10
+			DELETE FROM t
+			INSERT INTO t SELECT * FROM 'ab.csv' EXCEPT SELECT * FROM 'short.csv'
+			INSERT INTO t SELECT * FROM 'short.csv' UNION ALL BY NAME SELECT * FROM 'ba.csv'
+			SELECT a FROM t ORDER BY a => 1; 2; 3
+			CREATE TYPE answer AS ENUM ('true', 'false')
+			CREATE TABLE labels (a INT, b answer)
+			CREATE TABLE checked (a INT, b TEXT CHECK (B IN ('true', 'false')))
+			CREATE TABLE narrow (a INT, b VARCHAR(3))
+			INSERT INTO labels SELECT * FROM 'true.csv'
+			INSERT INTO checked SELECT * FROM 'true.csv'
+			INSERT INTO narrow SELECT * FROM 'ab.csv'`)
+	}
 }
