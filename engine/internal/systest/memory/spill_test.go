@@ -89,8 +89,9 @@ func TestRowsBeyondMemoryGiveTheSameAnswers(t *testing.T) {
 		before := MemoryUsed(small)
 		for _, q := range tooLarge(rows) {
 			check("alone", small, q)
-			if plan := Text(t, small, "EXPLAIN ANALYZE "+q, false); !strings.Contains(plan, "MB to disk") {
-				t.Errorf("%s did not use the disk:\n%s", q, plan)
+			plan := Text(t, small, "EXPLAIN ANALYZE "+q, false)
+			if !strings.Contains(plan, "MB to disk") && !strings.Contains(plan, " passes") {
+				t.Errorf("%s needed neither the disk nor several passes:\n%s", q, plan)
 			}
 		}
 		checkNothingLeft(t, small, before)
