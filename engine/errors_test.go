@@ -124,7 +124,7 @@ func TestErrorsOfPipelinesAreErrors(t *testing.T) {
 		"no column":            {ErrorOf(d.Select(Col("nowhere")).Collect(t.Context())), nil},
 		"overflow":             {ErrorOf(d.Select(Col("row").Mul(int64(1) << 62)).Collect(t.Context())), nil},
 		"a fold with overflow": {count(d.Filter(Col("row").Mul(int64(1) << 62).Gt(1))), nil},
-		"memory":               {ErrorOf(d.GroupBy("row", "u").Agg(Count(), Max(Col("u"))).Collect(t.Context())), nil},
+		"memory":               {ErrorOf(d.GroupBy("w", "u").Agg(Count(), Max(Col("u"))).Collect(t.Context())), nil},
 		"a panic":              {count(d.Filter(testBoom(Col("row")).Gt(1))), nil},
 		"Save":                 {func() error { _, err := d.Save(t.Context(), "t"); return err }(), ErrTableExists},
 		"Drop":                 {e.Drop(t.Context(), "none"), ErrNoTable},
