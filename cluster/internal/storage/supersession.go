@@ -122,11 +122,8 @@ func (m Mark) Supersession() *Supersession {
 			r.Version = spans.Uvarint()
 		case rowsKey:
 			r.Rows = readSeenRows(&spans)
-		}
-		for last := uint64(0); len(spans.B) > 0 && spans.Err == nil; {
-			s := Span{first: last + spans.Uvarint()}
-			s.last, s.Rows, s.Hash = s.first+spans.Uvarint(), spans.Size(), spans.Uvarint()
-			r.Seen[node], last = append(r.Seen[node], s), s.last
+		default:
+			r.readSpans(node, &spans)
 		}
 		if spans.Err != nil {
 			in.Fail(spans.Err)
@@ -136,6 +133,14 @@ func (m Mark) Supersession() *Supersession {
 		return &Supersession{}
 	}
 	return r
+}
+
+func (r *Supersession) readSpans(node string, in *codec.Reader) {
+	for last := uint64(0); len(in.B) > 0 && in.Err == nil; {
+		s := Span{first: last + in.Uvarint()}
+		s.last, s.Rows, s.Hash = s.first+in.Uvarint(), in.Size(), in.Uvarint()
+		r.Seen[node], last = append(r.Seen[node], s), s.last
+	}
 }
 
 func readSeenRows(in *codec.Reader) RowRanges {

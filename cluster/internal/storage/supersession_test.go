@@ -29,6 +29,7 @@ func FuzzSupersession(f *testing.F) {
 		f.Errorf("%+v, want %+v", got, r)
 	}
 	f.Add(r.Mark().String())
+	f.Add("\x00 EgEBYgWATm93cxkHABEA////////////AQD//////////38AAAUIIAQ8Qc") // bytes follow the version
 	f.Fuzz(func(t *testing.T, mark string) {
 		r := ParseMark(mark).Supersession()
 		for node, spans := range r.Seen {
