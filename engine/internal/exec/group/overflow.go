@@ -60,16 +60,16 @@ func (p *program) isComputedString(operand int) bool {
 // divert passes some rows of b to the Overflow. The operands must have loaded b.
 func (w *Worker) divert(b *vector.Batch, rows []int32) error {
 	width := len(w.a.node.Input.Fields())
-	computed, from := make([]*vector.Vec, width), make([]int, width)
-	for i := range from {
-		from[i] = i
+	for i := len(w.inputCols); i < width; i++ {
+		w.inputCols, w.computed = append(w.inputCols, i), append(w.computed, nil)
 	}
+	w.computed = w.computed[:width]
 	for _, i := range w.a.keys {
 		if w.a.isComputedString(i) {
-			computed = append(computed, w.operands[i].Computed())
+			w.computed = append(w.computed, w.operands[i].Computed())
 		}
 	}
-	w.withKeys.Project(b, computed, from)
+	w.withKeys.Project(b, w.computed, w.inputCols)
 	return w.a.overflow.Divert(w.thread, w.subset(&w.withKeys, rows))
 }
 

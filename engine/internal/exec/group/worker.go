@@ -33,6 +33,8 @@ type Worker struct {
 	thread    int
 	sub       vector.Batch
 	withKeys  vector.Batch  // see divert
+	inputCols []int         // the columns that withKeys takes from its batch
+	computed  []*vector.Vec // nil for each of these, and then the computed keys
 	argRow    []int32       // rows of the last args; nil for all
 	batch     *vector.Batch // the batch that is being added
 	room      *vector.Room
