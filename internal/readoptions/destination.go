@@ -11,8 +11,6 @@ type Column struct {
 	NotNull bool `json:",omitempty"`
 	// IsChecked says that the table has a CHECK or a key, which may refuse a value of the type.
 	IsChecked bool `json:",omitempty"`
-	// IsRestricted says that a CHECK or a foreign key may look at this very column.
-	IsRestricted bool `json:",omitempty"`
 	// AsText says which column of the file is read as text for it, so that 1.10 does not become 1.1.
 	AsText Match `json:",omitempty"`
 }

@@ -3,8 +3,6 @@ package load
 import (
 	"maps"
 	"slices"
-	"strings"
-	"unicode"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -64,22 +62,8 @@ func DestinationOf(s *cluster.Schema, col int) (c readoptions.Column) {
 	if s != nil {
 		c.NotNull = s.Enforced && s.Columns[col].NotNull
 		c.IsChecked = len(s.Checks)+len(s.ForeignKeys)+len(s.Indexes) > 0 || s.Enforced && len(s.Keys) > 0
-		c.IsRestricted = mayRestrict(s, s.Columns[col].Name)
 	}
 	return c
-}
-
-// mayRestrict reports whether a foreign key has a column, or a CHECK has its name as a word.
-func mayRestrict(s *cluster.Schema, name string) bool {
-	hasColumn := func(k cluster.ForeignKey) bool { return slices.Contains(k.Columns, name) }
-	hasName := func(c cluster.Check) bool { return strings.Contains(spacedWords(c.Condition), spacedWords(name)) }
-	return slices.ContainsFunc(s.ForeignKeys, hasColumn) || slices.ContainsFunc(s.Checks, hasName)
-}
-
-// spacedWords returns the words of a text in lower case, each between blanks.
-func spacedWords(text string) string {
-	isOther := func(c rune) bool { return c != '_' && !unicode.IsLetter(c) && !unicode.IsDigit(c) }
-	return " " + strings.Join(strings.FieldsFunc(strings.ToLower(text), isOther), " ") + " "
 }
 
 // declareGiven declares the types that a program has given to the columns of a new table.

@@ -103,10 +103,11 @@ func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
 		values[of[i]] = x
 		if in.Query != nil {
 			x = b.selectedArgAs(x, r.node, i, b.Target.Type(of[i]))
-			if b.inserted.hasFile {
-				x = b.fileValueFor(x, of[i])
+			values[of[i]], err = b.assignable(x, of[i], b.Change.At)
+			if err != nil && b.inserted.hasFile {
+				values[of[i]], err = b.assignable(b.fileValueFor(x, of[i]), of[i], b.Change.At)
 			}
-			if values[of[i]], err = b.assignable(x, of[i], b.Change.At); err != nil {
+			if err != nil {
 				return nil, err
 			}
 		}

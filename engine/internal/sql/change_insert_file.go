@@ -76,7 +76,7 @@ func (b *binder) withDestination(e *ast.Source, isList bool) *ast.Source {
 			c = b.Target.Constraints(col)
 		}
 		c.Name, c.Type = b.Target.Columns[col].Name, readoptions.Declare(t)
-		if b.takesAnySpelling(t) && !c.IsRestricted && !b.inserted.needsTypes {
+		if !b.inserted.needsTypes && b.takesAnySpelling(col, t) {
 			c.AsText = match
 		}
 		o.SQL.Destination = append(o.SQL.Destination, c)
@@ -86,19 +86,17 @@ func (b *binder) withDestination(e *ast.Source, isList bool) *ast.Source {
 
 // takesAnySpelling reports whether a column has text, and takes 1.500 if it takes 1.5. Others have
 // always got the text of a cast, and might refuse that of the file.
-func (b *binder) takesAnySpelling(t sqltype.Type) bool {
+func (b *binder) takesAnySpelling(col int, t sqltype.Type) bool {
 	const longestNumber = 20
 	isShort := b.Target.Strict && t.Length > 0 && t.Length < longestNumber
-	return t.IsOnly(column.String) && !t.IsEnum() && !isShort
+	isText := t.IsOnly(column.String) && !t.IsEnum() && !isShort
+	return isText && (b.Target.IsRestricted == nil || !b.Target.IsRestricted(col))
 }
 
-// fileValueFor converts x, a column of an inserted file, if the dialect would ask for a CAST. The
+// fileValueFor converts x, a column of an inserted file for which the dialect asks for a CAST. The
 // types of a file follow from its values, so only a value can be wrong, and that is an error.
 func (b *binder) fileValueFor(x plan.Expr, col int) plan.Expr {
 	to := b.Target.Type(col).Seen()
-	if _, err := b.assignable(x, col, noToken); err == nil {
-		return x
-	}
 	number := plan.AsNumber(x)
 	switch {
 	case x.Type() == column.Bool && (to.Storage != column.String || to.Of.IsNumber()):

@@ -160,10 +160,11 @@ func (pl *planner) bindStatement(
 			if err == nil && (!ok || target.View() != "") {
 				err = sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a view, and only a table can be changed", t.Name())
 			}
+			s := &statement{ctx: ctx, text: text, session: pl.session, planner: pl}
 			if err != nil {
-				return (&statement{ctx: ctx, text: text, planner: pl}).noTable(change.Table, err)
+				return s.noTable(change.Table, err)
 			}
-			q = change.For(targetOf(target))
+			q = change.For(s.targetOf(target))
 		}
 		if q != nil {
 			b, err = bind(q)

@@ -104,7 +104,7 @@ func (s *statement) explainedPlan(st *syntax.Explain) (plan.Node, error) {
 		if err != nil {
 			return nil, s.at(st.Change.Table, err)
 		}
-		target := targetOf(t)
+		target := s.targetOf(t)
 		target.Patches = func(cols []int, rows float64) (bool, error) { return mayPatch(t, cols, rows), nil }
 		q = st.Change.For(target)
 	}

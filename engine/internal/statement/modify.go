@@ -136,10 +136,10 @@ func errViewChanged(name string) error {
 }
 
 // targetOf returns a table as the target of a syntax.Change.
-func targetOf(t *cluster.Table) *syntax.Target {
+func (s *statement) targetOf(t *cluster.Table) *syntax.Target {
 	schema := t.Schema()
-	target := newTarget(t.Fields(), t.Kinds(), &schema)
-	target.Name, target.Rows, target.Declaration = t.Name(), t.WithRowIDs(), t.Declaration
+	target := s.newTarget(t.Name(), t.Fields(), t.Kinds(), &schema)
+	target.Rows, target.Declaration = t.WithRowIDs(), t.Declaration
 	for _, k := range schema.Keys {
 		target.Keys = append(target.Keys, keyOf(t, k))
 	}
@@ -147,13 +147,20 @@ func targetOf(t *cluster.Table) *syntax.Target {
 }
 
 // newTarget returns a target without rows. schema may be nil.
-func newTarget(fields []column.Field, kinds sqltype.Kinds, schema *cluster.Schema) *syntax.Target {
-	t := &syntax.Target{Schema: sqltype.Schema{Columns: fields, Kinds: kinds}, Identity: -1}
+func (s *statement) newTarget(
+	name string, fields []column.Field, kinds sqltype.Kinds, schema *cluster.Schema,
+) *syntax.Target {
+	t := &syntax.Target{Name: name, Schema: sqltype.Schema{Columns: fields, Kinds: kinds}, Identity: -1}
 	if schema == nil {
 		return t
 	}
 	t.Strict = schema.Strict
 	t.Constraints = func(col int) readoptions.Column { return load.DestinationOf(schema, col) }
+	t.IsRestricted = func(col int) bool {
+		d := &definition{Schema: *schema, s: s, table: name}
+		d.Indexes = nil
+		return d.strictUses(schema.Columns[col].Name) != nil
+	}
 	for i, c := range schema.Columns {
 		t.Defaults, t.Declared = append(t.Defaults, c.Default), append(t.Declared, c.Declared.Name)
 		if c.Identity != cluster.NoIdentity {
@@ -259,13 +266,12 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		if err := m.openWriter(); err != nil {
 			return nil, err
 		}
-		m.target = newTarget(m.w.Fields(), m.w.Kinds(), m.w.Schema())
+		m.target = m.newTarget(m.name, m.w.Fields(), m.w.Kinds(), m.w.Schema())
 		m.target.Declaration = m.w.Declared
-		m.target.Name = m.name
 	} else if m.table, err = m.planner.changed(m.ctx, m.st.Table, m.st.Kind); err != nil {
 		return nil, m.at(m.st.Table, err)
 	} else {
-		m.target = targetOf(m.table)
+		m.target = m.targetOf(m.table)
 		if m.table.Rows() >= int64(load.MinPatchRows) {
 			m.target.Patches = m.openUpdater
 		}

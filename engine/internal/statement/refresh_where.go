@@ -116,7 +116,7 @@ func (s *statement) findOutdated(tx *cluster.Tx, name string, st *syntax.Change)
 		return nil, err
 	}
 	s.planner.tables.hold(t)
-	m := &modifier{statement: s, st: st, tx: tx, name: name, table: t, target: targetOf(t)}
+	m := &modifier{statement: s, st: st, tx: tx, name: name, table: t, target: s.targetOf(t)}
 	b, err := s.planner.bind(s.ctx, st.For(m.target), s.args)
 	if err != nil {
 		return nil, err

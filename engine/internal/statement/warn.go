@@ -113,32 +113,26 @@ func (s *statement) loadWarnings(st *syntax.Load, table, file string, r *sor.Rep
 		File: file, Table: names.Quote(st.Table.Name, dialect.NameInAdvice), Appends: st.Append,
 		HasList: st.Options.Columns != nil && st.Options.Types == nil, QuoteName: dialect.NameInAdvice,
 	}
-	if st.Append {
-		load.QuoteName = func(column string) string { return dialect.NameInAdvice(s.spellingIn(table, column)) }
-		load.IsConstrained = func(column string) bool { return s.isConstrained(table, s.spellingIn(table, column)) }
+	if !st.Append {
+		return r.WarningsFor(load)
+	}
+	if t, err := s.peek(table); err == nil { // else it was dropped after the load
+		defer t.Release()
+		load.QuoteName = func(column string) string { return dialect.NameInAdvice(spellingIn(t, column)) }
+		load.IsConstrained = func(column string) bool { return s.isConstrained(t, spellingIn(t, column)) }
 	}
 	return r.WarningsFor(load)
 }
 
 // isConstrained reports whether a key, a CHECK or an index of a table uses a column.
-func (s *statement) isConstrained(table, column string) bool {
-	t, err := s.peek(table)
-	if err != nil { // it was dropped after the load
-		return false
-	}
-	defer t.Release()
-	d := &definition{Schema: t.Schema(), s: s, table: table}
+func (s *statement) isConstrained(t *cluster.Table, column string) bool {
+	d := &definition{Schema: t.Schema(), s: s, table: t.Name()}
 	hasIt := func(k cluster.UniqueKey) bool { return slices.Contains(k.Columns, column) }
 	return d.RetainBy == column || slices.ContainsFunc(d.Keys, hasIt) || d.strictUses(column) != nil
 }
 
 // spellingIn returns the name that a table has for a column of a file, which may differ in case.
-func (s *statement) spellingIn(table, column string) string {
-	t, err := s.peek(table)
-	if err != nil { // it was dropped after the load
-		return column
-	}
-	defer t.Release()
+func spellingIn(t *cluster.Table, column string) string {
 	all := sqltype.FieldNames(t.Fields())
 	i := slices.IndexFunc(all, func(name string) bool { return strings.EqualFold(name, column) })
 	if i < 0 || slices.Contains(all, column) {
