@@ -2,11 +2,13 @@ package sor
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math"
 	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // SoR defines <02134> as an INT, and a number of any length as a FLOAT. Unlike those of a CSV, such
@@ -123,6 +125,13 @@ func unitsOf(text []byte) (units uint64, scale int, ok bool) {
 
 // withDigits appends the first digits of a text to n, until that has 19.
 func withDigits(n uint64, text []byte) (_ uint64, rest []byte) {
+	for len(text) >= 8 && n < 1e11 {
+		eight, ok := kernel.EightDigits(binary.LittleEndian.Uint64(text), 8)
+		if !ok {
+			break
+		}
+		n, text = 1e8*n+eight, text[8:]
+	}
 	for i, c := range text {
 		if !isDigit(c) || n >= 1e18 {
 			return n, text[i:]

@@ -32,29 +32,36 @@ func (w *worker) convert(v *vector) bool {
 	w.changes = append(w.changes[:0], w.tally.findings.Changes...)
 	w.misfits, w.giveUp = w.misfits[:0], false
 	mayHaveNaN := false
+	w.chooseLate()
+	late := w.late.cols
 	for j, t := range w.types {
 		w.nulls, w.found = w.nulls[:0], 0
-		if w.skips(j) {
+		isLate := len(late) > 0 && late[0] == j
+		if isLate {
+			late = late[1:]
+		} else if w.defers(v, j) {
+			continue
+		} else {
+			padWithNulls(w.builders[j], before)
+		}
+		switch {
+		case isLate:
+			w.giveUp = !w.checkStrings(j)
+		case w.ignores(j):
 			w.builders[j].ExtendBools(v.n)
-			continue
-		}
-		if w.defers(v, j) {
-			continue
-		}
-		padWithNulls(w.builders[j], before)
-		switch t {
-		case column.Bool:
+			w.giveUp = w.hasTooLarge(j)
+		case t == column.Bool:
 			w.bools(j)
-		case column.Int:
+		case t == column.Int:
 			w.ints(j)
-		case column.Float:
+		case t == column.Float:
 			w.floats(j)
-		case column.String:
-			if w.rounded.At(j).StoresDigits() {
-				w.digitStrings(j)
-			} else {
-				w.strings(j)
-			}
+		case w.rounded.At(j).StoresDigits():
+			w.digitStrings(j)
+		case w.checkStrings(j):
+			w.strings(j)
+		default:
+			w.giveUp = true
 		}
 		if w.giveUp {
 			for _, b := range w.builders[:j+1] {
@@ -68,8 +75,10 @@ func (w *worker) convert(v *vector) bool {
 		for _, row := range w.nulls {
 			w.builders[j].SetNull(before + row)
 		}
+		w.copyForFilter(j)
 		mayHaveNaN = mayHaveNaN || len(w.nulls) > 0 || w.kinds[j].IsNumber()
 	}
+	w.addLate(before)
 	if mayHaveNaN {
 		w.noteBareNaNs(v)
 	}
@@ -112,6 +121,7 @@ func (w *worker) settle() {
 func (w *worker) bools(j int) {
 	v := &w.scanner.vector
 	slots := w.builders[j].ExtendBools(v.n)
+	w.converted.bools = slots
 	place, stride := v.column(j), 2*v.stride
 	digits, words := w.digitsAreBools(j), w.scanner.format != sorFormat
 	found, hasWord := &w.tally.evidence[j], false
@@ -136,29 +146,38 @@ func (w *worker) bools(j int) {
 	w.castQueued(j, func(row int, v column.Value) { slots[row] = v.Bool() })
 }
 
+// unreadRows yields the rows whose fields a kernel has just left to other code.
+func (w *worker) unreadRows(yield func(row int) bool) {
+	for k, rows := range w.unread[:(w.scanner.n+7)/8] {
+		for ; rows != 0; rows &= rows - 1 {
+			if !yield(8*k + bits.TrailingZeros8(rows)) {
+				return
+			}
+		}
+	}
+}
+
 // ints reads an INT column.
 func (w *worker) ints(j int) {
-	v, d := &w.scanner.vector, &w.digits
+	v := &w.scanner.vector
 	slots := w.builders[j].ExtendInts(v.n)
+	w.converted.ints = slots
 	place, stride, text := v.column(j), 2*v.stride, textOf(v.buf)
-	d.gather(text, place, stride, v.n)
-	d.Read(slots)
-	w.giveUp = d.zeros && w.watches(j) && w.firstWithLeadingZero(j) != nil
-	if d.zeros && w.seeksAltered(j) {
-		if code := w.firstWithLeadingZero(j); code != nil {
+	v.fields(j).ReadInts(slots, w.unread[:])
+	if watches := w.watches(j); watches || w.seeksAltered(j) {
+		code := w.firstWithLeadingZero(j)
+		w.giveUp = watches && code != nil
+		if code != nil && w.seeksAltered(j) {
 			w.noteAltered(j, code)
 		}
 	}
-	for k, bad := range d.Bad[:(v.n+7)/8] {
-		for ; bad != 0; bad &= bad - 1 {
-			i := k*8 + bits.TrailingZeros8(bad)
-			s, e := place[i*stride]+2, place[i*stride+1]
-			n, ok := text.int(s, e)
-			if !ok || text.byte(s) == '+' && w.mayBeCode(j, s, e) {
-				n = w.unusual(j, i, s, e).Int
-			}
-			slots[i] = n
+	for i := range w.unreadRows {
+		s, e := place[i*stride]+2, place[i*stride+1]
+		n, ok := text.int(s, e)
+		if !ok || text.byte(s) == '+' && w.mayBeCode(j, v.buf[s:e]) {
+			n = w.unusual(j, i, s, e).Int
 		}
+		slots[i] = n
 	}
 	if w.converters[j] != nil {
 		w.castInts(j, slots)
@@ -167,8 +186,9 @@ func (w *worker) ints(j int) {
 
 // floats reads a FLOAT column.
 func (w *worker) floats(j int) {
-	v, d := &w.scanner.vector, &w.decimals
+	v := &w.scanner.vector
 	slots := w.builders[j].ExtendFloats(v.n)
+	w.converted.floats = slots
 	place, stride, text := v.column(j), 2*v.stride, textOf(v.buf)
 	if w.converters[j] != nil {
 		defer w.castFloats(j, slots)
@@ -180,50 +200,39 @@ func (w *worker) floats(j int) {
 		return
 	}
 	seeks := w.seeksAltered(j)
-	d.gather(text, place, stride, v.n)
-	d.Read(slots)
-	for k, bad := range d.Bad[:(v.n+7)/8] {
-		for ; bad != 0; bad &= bad - 1 {
-			i := k*8 + bits.TrailingZeros8(bad)
-			s, e := place[i*stride]+2, place[i*stride+1]
-			f, ok := text.float(s, e)
-			if !ok && seeks {
-				f, ok = unroundedFloat(v.buf[s:e])
-			}
-			if !ok || seeks && hasLeadingZero(v.buf[s:e]) || w.mayBeCode(j, s, e) {
-				f = w.unusual(j, i, s, e).Float
-				seeks = seeks && w.seeksAltered(j)
-			}
-			slots[i] = f
+	v.fields(j).ReadFloats(slots, w.unread[:])
+	for i := range w.unreadRows {
+		s, e := place[i*stride]+2, place[i*stride+1]
+		number := v.buf[s:e]
+		f, ok := text.float(s, e)
+		if !ok && (seeks || bytes.IndexByte(number, '.') > 0) { // without a point, it may be a code
+			f, ok = unroundedFloat(number)
 		}
+		if !ok || seeks && hasLeadingZero(number) || w.mayBeCode(j, number) {
+			f = w.unusual(j, i, s, e).Float
+			seeks = seeks && w.seeksAltered(j)
+		}
+		slots[i] = f
 	}
 }
 
-// strings reads a STRING column.
+// checkStrings reports whether the fields of a STRING column can be read together.
+func (w *worker) checkStrings(j int) bool {
+	if w.empty(j) && !w.absent(j) {
+		return false
+	}
+	if w.rd.layout.Format != JSON {
+		return true
+	}
+	w.tally.plain[j] = w.tally.plain[j] || w.hasPlain(j)
+	return !w.hasMalformedWord(j)
+}
+
+// strings reads a STRING column that has passed checkStrings.
 func (w *worker) strings(j int) {
 	v := &w.scanner.vector
 	starts, ends := w.starts[:v.n], w.ends[:v.n]
-	place, stride, json := v.column(j), 2*v.stride, w.rd.layout.Format == JSON
-	if w.giveUp = w.empty(j) && !w.absent(j); w.giveUp {
-		return
-	}
-	if json && !w.tally.plain[j] {
-		w.tally.plain[j] = w.hasPlain(j)
-	}
-	quoted := false
-	for i := range starts {
-		s, e := place[i*stride]+2, place[i*stride+1]
-		switch {
-		case e == s:
-			e-- // NULL
-		case v.quotes && v.buf[s] == '"' && v.quoted(s, e):
-			s, e, quoted = s+1, e-1, true
-		case json && v.buf[s] != '{' && v.buf[s] != '[' && !isJSONWord(v.buf[s:e]):
-			w.giveUp = true // the row is malformed
-			return
-		}
-		starts[i], ends[i] = s, e
-	}
+	quoted := v.values(j, 0, starts, ends)
 	if w.giveUp = w.kinds[j].IsNumber() && !w.checkDigits(j, starts, ends); w.giveUp {
 		return
 	}
@@ -251,6 +260,23 @@ func (w *worker) strings(j int) {
 		return
 	}
 	w.builders[j].ExtendStrings(text, starts, ends)
+	w.converted.text = text
+}
+
+// hasMalformedWord reports whether a field of column j in the vector is no value of JSON.
+func (w *worker) hasMalformedWord(j int) bool {
+	v := &w.scanner.vector
+	place, stride := v.column(j), 2*v.stride
+	for i := range v.n {
+		s, e := place[i*stride]+2, place[i*stride+1]
+		if c := v.buf[s]; c == '"' && !v.loose || c == '{' || c == '[' || s == e {
+			continue
+		}
+		if !(v.buf[s] == '"' && v.quoted(s, e)) && !isJSONWord(v.buf[s:e]) {
+			return true
+		}
+	}
+	return false
 }
 
 // noExtraFields reports whether no row of the vector has a value after the last column.

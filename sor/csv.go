@@ -7,7 +7,6 @@ import (
 	"math/bits"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // csvText is the format of separated values, as RFC 4180 describes it, and as it occurs in
@@ -241,7 +240,6 @@ func (csvText) unescape(to, text []byte) []byte {
 // nearQuote returns the index of the first quote among the first eight bytes of a longer text, or
 // else -1.
 func nearQuote(text []byte) int {
-	const ones = 0x0101010101010101
 	if len(text) <= 8 {
 		return -1
 	}
@@ -250,83 +248,4 @@ func nearQuote(text []byte) int {
 		return bits.TrailingZeros64(found) / 8
 	}
 	return -1
-}
-
-// scan goes through the text in steps of 64 bytes. A row is ordinary if all of the following holds;
-// scan leaves all other rows to the slow path, odd:
-//
-//   - it is not blank, and a carriage return comes only before its line break;
-//   - a quote opens at the beginning of a field, and closes before a delimiter, the end of the
-//     line, or a second quote, which opens again.
-//
-// An unclosed quote makes scan go on to the next quote, and come back for the rows between. No
-// text is between two of these pairs, so it is read twice at most.
-func (f csvText) scan(s *scanner, buf []byte, lo, hi int) bool {
-	s.begin(buf, lo)
-	c, steps := rowStart, 1 // few after an odd row, since the next one discards what follows it
-	for base := lo; base < hi; {
-		masks := s.masks[:min(steps, (hi-base+63)/64)]
-		kernel.FindMasks(masks, buf[base:], f.delimiter, '\r')
-		live := ^uint64(0) >> max(0, base+64*len(masks)-hi)
-		last := &masks[len(masks)-1]
-		last.Open, last.Close, last.Quote, last.Line = last.Open&live, last.Close&live, last.Quote&live, last.Line&live
-		n, bad := c.csvMarks(s, masks)
-		ordinary, more := true, true
-		for i := 0; i < n && ordinary && more; i, base = i+1, base+64 {
-			if m := &masks[i]; m.Line != 0 {
-				ordinary, more = s.marks(base, m.Open, m.Line)
-			} else {
-				s.emit(base, m.Open)
-				ordinary = s.next <= s.row+s.stride
-			}
-		}
-		steps = min(2*steps, len(s.masks))
-		if more && (bad || !ordinary) {
-			base, more = s.odd(hi) // the last row may continue after the block
-			c, steps = rowStart, 2
-		}
-		if !more {
-			return false
-		}
-	}
-	return s.flush()
-}
-
-// rowStart is the carry before the first byte of a row of a CSV.
-var rowStart = carry{close: 1, line: 1}
-
-// csvMarks changes n of the masks: Open gets the delimiters and line breaks outside of quotes, and
-// Line these line breaks. If bad is set, they end before a byte that makes a row odd.
-func (c *carry) csvMarks(s *scanner, masks []kernel.Masks) (n int, bad bool) {
-	for i := range masks {
-		m := &masks[i]
-		mark, line, ret, odd := m.Open|m.Line, m.Line, m.Close, uint64(0)
-		if quote := m.Quote; s.quotes || quote != 0 {
-			s.quotes = true
-			in := prefixXor(quote) ^ c.inside
-			left, right := quote&in, quote&^in
-			closed := right<<1 | c.closed
-			if left&closed != 0 {
-				s.escapes = true
-			}
-			if line&in != 0 {
-				s.openRows = true
-			}
-			mark, line, ret = mark&^in, line&^in, ret&^in
-			odd = left&^(mark<<1|c.close|closed) | closed&^(mark|ret|left)
-			c.inside, c.closed = uint64(int64(in)>>63), right>>63
-		}
-		odd |= (line<<1 | c.line) & (line | ret)
-		if s.returns || ret != 0 {
-			odd |= (ret<<1 | c.ret) &^ line
-			s.returns, c.ret = true, ret>>63
-		}
-		c.close, c.line = mark>>63, line>>63
-		if odd != 0 {
-			m.Open, m.Line = mark&(odd&-odd-1), line&(odd&-odd-1)
-			return i + 1, true
-		}
-		m.Open, m.Line = mark, line
-	}
-	return len(masks), false
 }

@@ -120,7 +120,7 @@ func (o *objectReader) add(n int) error {
 		if slashes {
 			quote &^= escaped(o.slash[i].Open, &o.escape)
 		}
-		in := prefixXor(quote) ^ o.inside
+		in := kernel.PrefixXor(quote) ^ o.inside
 		torn := uint64(0)                     // ends of lines within quotes
 		for open := m.Line & in; open != 0; { // a quote that is not closed ends with its line
 			torn |= open & -open

@@ -39,13 +39,14 @@ func (k *jsonKey) short(t text, place uint32) bool {
 // the same blanks. Rows may leave out some of them. All other rows take the slow path, odd.
 func (f *jsonText) scan(s *scanner, buf []byte, lo, hi int) bool {
 	s.begin(buf, lo)
-	s.quotes, f.brackets.to = true, 0
+	f.brackets.to = 0
 	f.expect(buf[lo:hi], s.width)
 	for s.start < hi {
 		end := s.start + bytes.IndexByte(buf[s.start:hi], '\n')
 		more := true
 		if end-s.start <= s.maxRow && f.row(s, end) {
 			s.take(end)
+			s.breaks++
 			if s.n == s.limit {
 				more = s.flush()
 				s.escapes = false
@@ -220,7 +221,7 @@ func (b *brackets) end(buf []byte, start, stop int) int {
 		if b.slashes {
 			slash = b.slash[i].Open & live
 		}
-		in := prefixXor(curly.Quote&live&^escaped(slash, &escape)) ^ inside
+		in := kernel.PrefixXor(curly.Quote&live&^escaped(slash, &escape)) ^ inside
 		if slash&^in != 0 { // a backslash escapes nothing outside a string
 			return nestedEnd(buf[:stop], start)
 		}

@@ -87,18 +87,20 @@ func (w *worker) changesKind(j int, text []byte, v column.Value) bool {
 	return more != n && (more.kind() != n.kind() || more&hasText != 0)
 }
 
-// mayBeCode reports whether the number of column j between s and e needs a look by changesKind.
-func (w *worker) mayBeCode(j int, s, e uint32) bool {
-	text := w.scanner.vector.buf[s:e]
-	return w.watches(j) && (hasLeadingZero(text) || isPhone(text) || text[0] == '+' && w.rd.schema.notes(j)&(hasMinus|hasFraction) == 0)
+// mayBeCode reports whether a number of column j needs a look by changesKind.
+func (w *worker) mayBeCode(j int, text []byte) bool {
+	if text[0] != '+' {
+		return hasLeadingZero(text) && w.watches(j)
+	}
+	return w.watches(j) && (isPhone(text) || w.rd.schema.notes(j)&(hasMinus|hasFraction) == 0)
 }
 
-// firstWithLeadingZero returns the first integer of column j that has one, or nil.
-// Its row becomes the current one.
+// firstWithLeadingZero returns the first integer of column j that has one, or nil. The
+// kernel must just have read the column. That integer's row becomes the current one.
 func (w *worker) firstWithLeadingZero(j int) []byte {
 	v := &w.scanner.vector
 	place, stride := v.column(j), 2*v.stride
-	for i := range v.n {
+	for i := range w.unreadRows {
 		if text := v.buf[place[i*stride]+2 : place[i*stride+1]]; hasLeadingZero(text) && shapeOf(text) == shapeInt {
 			w.atRow(i)
 			return text

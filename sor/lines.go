@@ -40,16 +40,13 @@ func (b *block) drop(n int) {
 	b.size -= int64(n)
 }
 
-// lines returns the number of line breaks of the block in the input.
-func (b *block) lines() int64 {
-	n := int64(bytes.Count(b.text(), []byte{'\n'}))
-	switch {
-	case b.long && !b.open:
-		n++
-	case b.open && !b.long:
-		n--
+// lines returns the number of line breaks of the block in the input. s must just have scanned it,
+// unless it is long.
+func (b *block) lines(s *scanner) int64 {
+	if b.long {
+		return int64(oneIf(!b.open))
 	}
-	return n
+	return int64(s.breaks - oneIf(b.open))
 }
 
 // lineReader cuts text into blocks.

@@ -50,21 +50,6 @@ func TestMasks(t *testing.T) {
 	}
 }
 
-func TestPrefixXor(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 2))
-	for range 1000 {
-		x := r.Uint64() & r.Uint64()
-		want, odd := uint64(0), uint64(0)
-		for i := range 64 {
-			odd ^= x >> i & 1
-			want |= odd << i
-		}
-		if got := prefixXor(x); got != want {
-			t.Fatalf("prefixXor(%x) = %x, want %x", x, got, want)
-		}
-	}
-}
-
 func BenchmarkMasks(b *testing.B) {
 	text := h2o(1000)
 	m := make([]kernel.Masks, len(text)/64)

@@ -8,6 +8,11 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
+const (
+	ones  = 0x0101010101010101
+	highs = 0x8080808080808080
+)
+
 // text reads numbers from a buffer, eight bytes at a time. It may read up to 16 bytes before and
 // after a number, so blocks have padding on both sides.
 type text struct{ p unsafe.Pointer }
@@ -19,6 +24,15 @@ func (t text) byte(i uint32) byte { return *(*byte)(unsafe.Add(t.p, uintptr(i)))
 // load returns the eight bytes from i on, the first in the low bits.
 func (t text) load(i uint32) uint64 {
 	return binary.LittleEndian.Uint64((*[8]byte)(unsafe.Add(t.p, uintptr(i)))[:])
+}
+
+// hasLetter reports whether the text between s and e may have one.
+func (t text) hasLetter(s, e uint32) bool {
+	var all uint64
+	for ; s+8 < e; s += 8 {
+		all |= t.load(s)
+	}
+	return (all|t.load(s)<<(64-8*(e-s)))&(0x40*ones) != 0
 }
 
 // digits returns the number in the n bytes before end. ok is false if one of them is not a digit,
@@ -64,13 +78,16 @@ var (
 	intPowers   = [...]uint64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16}
 )
 
+// longestExact is the length above which a number seldom has digits below 2^53.
+const longestExact = 18
+
 // float reads the text between s and e as a FLOAT: an optional sign, and digits with an optional
 // point within the first eight bytes. ok is false for any other text, and if all digits together
 // are 2^53 or more. Below that, the digits and the power of ten to divide by are exact as float64.
 // Their quotient is rounded only once, which gives the float nearest to the text (Clinger, "How to
 // read floating point numbers accurately", 1990).
 func (t text) float(s, e uint32) (v float64, ok bool) {
-	if e <= s {
+	if e <= s || e-s > longestExact {
 		return 0, false
 	}
 	neg := false

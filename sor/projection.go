@@ -42,10 +42,24 @@ func (w *worker) ignores(j int) bool {
 	return w.unused[j] && w.open(j) && w.rd.layout.Format != JSON
 }
 
-// skips reports whether the fields of column j need no look. In SoR, a number may be too large for
-// any type.
-func (w *worker) skips(j int) bool {
-	return w.ignores(j) && (w.types[j] == column.String || w.rd.layout.Format == CSV)
+// hasTooLarge reports whether a field of column j in the vector is a number of SoR that is beyond
+// FLOAT. That drops its row, whether the column is used or not.
+func (w *worker) hasTooLarge(j int) bool {
+	const finiteDigits = 308
+	v := &w.scanner.vector
+	mayHaveOne := v.mayOverflow || v.longest > finiteDigits
+	if !mayHaveOne || w.types[j] == column.String || w.rd.layout.Format != SoR {
+		return false
+	}
+	place, stride, text := v.column(j), 2*v.stride, textOf(v.buf)
+	for i := range v.n {
+		if s, e := place[i*stride]+2, place[i*stride+1]; e-s > finiteDigits || text.hasLetter(s, e) {
+			if _, fit := convert(v.buf[s:e], false, w.types[j]); fit == tooLarge {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // dictsSoFar has the dictionaries for the chunks of a read with a Use.

@@ -380,6 +380,9 @@ func (rd *reader) from() int64 { return max(rd.o.From, rd.layout.Start-1) }
 func (rd *reader) rows(ctx context.Context) error {
 	chunk := min(rd.schema.RowBytes, maxRowLimit) * int64(min(rd.o.ChunkRows, maxRowLimit))
 	most := int64(64 << 20)
+	if rd.o.streams() { // its chunk should still be in the processor's cache when it is consumed
+		most = 4 << 20
+	}
 	// A part takes several times the memory of its text, until all parts before it are accounted
 	// for.
 	if m := rd.o.Memory; m != nil {

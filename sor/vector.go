@@ -2,7 +2,6 @@ package sor
 
 import (
 	"bytes"
-	"math/bits"
 	"unsafe"
 
 	"github.com/eau2db/eau2/internal/kernel"
@@ -11,7 +10,7 @@ import (
 // A vector has up to vectorRows rows, or fewer if they are wide. It is small enough to stay in the
 // nearest cache, and large enough to convert each column in a long loop.
 const (
-	vectorRows  = kernel.TextRows
+	vectorRows  = 512
 	vectorSlots = 4096
 )
 
@@ -39,14 +38,14 @@ type vector struct {
 	lines   []span    // the bounds of the rows
 	start   int       // first byte of the row being read
 	row     int       // the first slot of that row
-	next    int       // first free slot
-	quotes  bool      // some fields may have quotes
 	escapes bool      // some fields may have two quotes that stand for one
 	loose   bool      // some fields begin with a quote that is part of their text; see quoted
-	returns bool      // some rows may end with a carriage return, which is not part of the last field
 	wide    []wideRow // rows with more fields than the table
 	least   int       // see reader.leastFields
 	short   []int     // rows with fewer fields than that
+
+	longest     int  // no row that a kernel has marked is longer
+	mayOverflow bool // in SoR, some fields may have an exponent
 }
 
 // span is a range of positions.
@@ -60,10 +59,10 @@ func newVector(f format, width, rows int) vector {
 	if f == sorFormat {
 		stride, shift = width+1, 0
 	}
-	rows = min(rows, max(vectorSlots/(width+1), 16))
+	rows = min(rows, max(vectorSlots/(width+1)&^7, 16)) // the kernels take eight at a time
 	return vector{
-		width: width, stride: stride, shift: shift, room: rows, limit: rows, lines: make([]span, rows),
-		slots: make([]uint64, (rows+1)*stride+2*64),
+		width: width, stride: stride, shift: shift, room: rows, limit: rows, lines: make([]span, rows+kernel.MarkSlack),
+		slots: make([]uint64, (rows+1)*stride+1+kernel.MarkSlack),
 	}
 }
 
@@ -80,10 +79,42 @@ func (v *vector) places(from int) []uint32 {
 // 2*stride further.
 func (v *vector) column(j int) []uint32 { return v.places(2*j + 1) }
 
+// fields returns column j for the kernels.
+func (v *vector) fields(j int) kernel.Fields {
+	return kernel.Fields{Text: v.buf, Bounds: v.column(j), Stride: 2 * v.stride}
+}
+
+// values sets the bounds of the values of column j from a row on, without their quotes. It reports
+// whether one has quotes. A missing value ends before it starts.
+func (v *vector) values(j, first int, starts, ends []uint32) (quoted bool) {
+	place, stride, t := v.column(j)[2*v.stride*first:], 2*v.stride, textOf(v.buf)
+	_ = place[(len(starts)-1)*stride+1]
+	ends = ends[:len(starts)]
+	var some uint32
+	for i, at := 0, uintptr(0); i < len(starts); i, at = i+1, at+uintptr(4*stride) {
+		bounds := (*[2]uint32)(unsafe.Add(unsafe.Pointer(&place[0]), at))
+		s, e := bounds[0]+2, bounds[1]
+		quote := quoteCounts[t.byte(s)]
+		if s == e {
+			e, quote = e-1, 0
+		}
+		starts[i], ends[i], some = s+uint32(quote), e-uint32(quote), some|uint32(quote)
+	}
+	for i := 0; v.loose && i < len(starts); i++ {
+		if s, e := place[i*stride]+2, place[i*stride+1]; starts[i] != s && !v.quoted(s, e) {
+			starts[i], ends[i] = s, e
+		}
+	}
+	return some != 0
+}
+
+// quoteCounts has 1 for a quote. Unlike a branch, it costs the same if only some values have one.
+var quoteCounts = [256]uint8{'"': 1}
+
 // begin prepares v for the rows of buf from lo on.
 func (v *vector) begin(buf []byte, lo int) {
-	v.buf, v.n, v.start, v.row, v.next = buf, 0, lo, 0, 1
-	v.quotes, v.escapes, v.returns, v.loose = false, false, false, false
+	v.buf, v.n, v.start, v.row = buf, 0, lo, 0
+	v.escapes, v.loose, v.mayOverflow, v.longest = false, false, false, 0
 	if buf[lo-1] == '"' { // the quote is left from an earlier text
 		buf[lo-1] = '\n'
 	}
@@ -112,21 +143,17 @@ func (v *vector) hasLine(header []byte) bool {
 
 // clear drops the collected rows, but keeps the row being read.
 func (v *vector) clear() {
-	copy(v.slots, v.slots[v.row:v.next])
-	v.next -= v.row
+	v.slots[0] = v.slots[v.row]
 	v.n, v.row = 0, 0
 	v.wide, v.short = v.wide[:0], v.short[:0]
 }
 
-// emit fills slots with the positions of marks, which are bits for the 64 bytes at base.
-func (v *vector) emit(base int, marks uint64) {
-	slots := (*[64]uint64)(v.slots[v.next:])
-	k := 0
-	for ; marks != 0; marks &= marks - 1 {
-		slots[k&63] = v.mark(base + bits.TrailingZeros64(marks))
-		k++
+// dropReturn lets the last field of a CSV end before a carriage return. The mark of its line break
+// is in slot at.
+func (v *vector) dropReturn(at int) {
+	if v.shift != 0 && v.buf[uint32(v.slots[at])-1] == '\r' {
+		v.slots[at]--
 	}
-	v.next += k
 }
 
 // end ends the row being read at the line break at the position end, whose mark is in slot at.
@@ -160,6 +187,7 @@ func (v *vector) add(fields []field, end int) {
 		v.short = append(v.short, v.n)
 	}
 	p, start := v.places(2*v.row), uint32(v.start)
+	v.mayOverflow = true
 	for j := range v.width {
 		var f field
 		if j < len(fields) {
@@ -167,7 +195,7 @@ func (v *vector) add(fields []field, end int) {
 		}
 		if f.quoted {
 			f.start, f.end = f.start-1, f.end+1
-			v.quotes, v.escapes = true, v.shift != 0
+			v.escapes = v.shift != 0
 		} else if f.start < f.end && v.buf[v.start+f.start] == '"' {
 			v.loose = true
 		}
@@ -200,5 +228,5 @@ func (v *vector) quoted(s, e uint32) bool {
 // skip leaves out the row being read. end is the position of its line break.
 func (v *vector) skip(end int) {
 	v.places(2 * v.row)[1] = uint32(v.mark(end) >> 32)
-	v.start, v.next = end+1, v.row+1
+	v.start = end + 1
 }

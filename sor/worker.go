@@ -80,14 +80,13 @@ type worker struct {
 	block    *block
 	current  int // the position in the block of the row whose value is being converted
 
-	scanner  scanner
-	digits   digits
-	decimals decimals
-	tail     bool           // each row ends with a delimiter, after the last column
-	checks   bool           // the text has strings that may not be valid; see checkBytes
-	repair   bool           // some of the vector's are not
-	values   []column.Value // the values of the last row read alone
-	text     []byte         // values without escapes
+	scanner scanner
+	unread  [vectorRows / 8]uint8 // a bit for each field that a kernel has not read
+	tail    bool                  // each row ends with a delimiter, after the last column
+	checks  bool                  // the text has strings that may not be valid; see checkBytes
+	repair  bool                  // some of the vector's are not
+	values  []column.Value        // the values of the last row read alone
+	text    []byte                // values without escapes
 
 	converters       []readoptions.Converter // nil for the columns without one
 	spellings        []readoptions.Spelling  // those of the rows in the builders
@@ -107,8 +106,10 @@ type worker struct {
 	changes      []readoptions.Change // likewise
 	misfits      []misfit
 	giveUp       bool
-	nulls        []int // NULL rows of the column
-	found        int   // mismatches of the column
+	nulls        []int     // NULL rows of the column
+	converted    converted // the values of the column
+	late         lateStrings
+	found        int // mismatches of the column
 }
 
 func newWorker(rd *reader) *worker {
@@ -131,7 +132,7 @@ func newWorker(rd *reader) *worker {
 		default:
 			b.AllowTimes()
 		}
-		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String || w.skips(i) {
+		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String || w.ignores(i) {
 			b = column.NewBuilder(column.Bool, nil) // the builder only counts the rows
 		}
 		if o := &rd.o; o.isQuerySlice() { // growing would take as long as parsing
@@ -159,6 +160,7 @@ func newWorker(rd *reader) *worker {
 	w.scanner.least = rd.leastFields()
 	w.starts, w.ends = make([]uint32, w.scanner.room), make([]uint32, w.scanner.room)
 	w.setLimit()
+	w.useFilter()
 	return w
 }
 
@@ -210,7 +212,7 @@ func (w *worker) read(ctx context.Context, blocks blocks) error {
 			return w.err
 		}
 		w.tally.bytes += b.size
-		w.base += b.lines()
+		w.base += b.lines(&w.scanner)
 		w.tally.lines = w.base
 		w.rd.meter.add(b.size, w.tally.rows-rows)
 		if err := ctx.Err(); err != nil {

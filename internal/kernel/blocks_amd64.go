@@ -92,10 +92,13 @@ func hexBlocks(variant int, n int, dst *byte, src *byte, digits *byte)
 func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64)
 
 //go:noescape
-func digitsBlocks(variant int, n int, dst *byte, m *byte, low *byte, high *byte, length *byte)
+func sorBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64) (length int, slots int, lines int, bad uint64, special uint64)
 
 //go:noescape
-func decimalsBlocks(variant int, n int, dst *byte, m *byte, whole *byte, fraction *byte, wholeDigits *byte, fractDigits *byte, scale *byte)
+func csvBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64, delimiter uint64) (length int, slots int, lines int, bad uint64, special uint64)
+
+//go:noescape
+func numbersBlocks(variant int, n int, dst *byte, m *byte, text *byte, bounds *byte, stride int)
 
 //go:noescape
 func snappyBlocks(n int, first *byte, dst *byte, dstEnd *byte, src *byte, tables *byte, notes *byte, left int, reach int) (written int, read int)

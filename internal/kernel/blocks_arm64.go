@@ -98,10 +98,13 @@ func hexBlocks(variant, n int, dst, src, digits *byte)
 func utf8Blocks(variant, n int, src, tables *byte) (failed uint64)
 
 //go:noescape
-func digitsBlocks(variant, n int, dst, m, low, high, length *byte)
-
-//go:noescape
-func decimalsBlocks(variant, n int, dst, m, whole, fraction, wholeDigits, fractDigits, scale *byte)
-
-//go:noescape
 func concatBlocks(variant, n int, dst, off, src, start, end *byte, at int)
+
+//go:noescape
+func sorBlocks(variant, n int, dst, src *byte, room int, first uint64) (length, slots, lines int, bad, special uint64)
+
+//go:noescape
+func csvBlocks(variant, n int, dst, src *byte, room int, first uint64, delimiter uint64) (length, slots, lines int, bad, special uint64)
+
+//go:noescape
+func numbersBlocks(variant, n int, dst, m, text, bounds *byte, stride int)

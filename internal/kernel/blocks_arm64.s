@@ -7368,328 +7368,6 @@ ascii3:
 other1:
 	UNDEF
 
-TEXT ·digitsBlocks(SB), NOSPLIT, $0-56
-	MOVD variant+0(FP), R0
-	CMP $0, R0
-	BNE other1
-	MOVD dst+16(FP), R0
-	MOVD m+24(FP), R1
-	MOVD low+32(FP), R2
-	MOVD high+40(FP), R3
-	MOVD length+48(FP), R4
-	MOVD $0xff, R15
-	VDUP R15, V0.B16
-	MOVD $0x30, R15
-	VDUP R15, V1.B16
-	MOVD $0x9, R15
-	VDUP R15, V2.B16
-	MOVD $0xa01, R15
-	VDUP R15, V3.H8
-	MOVD $0x8040201008040201, R15
-	VDUP R15, V4.D2
-	MOVD $0x64, R15
-	VDUP R15, V5.H8
-	MOVD $0xffffffffffff9c01, R15
-	VDUP R15, V6.H8
-	MOVD $0x2710, R15
-	VDUP R15, V7.S4
-	MOVD $0xffffffffd8f00001, R15
-	VDUP R15, V8.S4
-	MOVD $0x40, R15
-	VDUP R15, V9.D2
-	MOVD $0x80, R15
-	VDUP R15, V10.D2
-	MOVD $0x5f5e100, R15
-	VDUP R15, V11.S4
-	MOVD n+8(FP), R5
-
-loop2:
-	VLD1.P 64(R4), [V20.B16, V21.B16, V22.B16, V23.B16]
-	VSHL $3, V20.D2, V20.D2
-	VSHL $3, V21.D2, V21.D2
-	VSHL $3, V22.D2, V22.D2
-	VSHL $3, V23.D2, V23.D2
-	WORD $0x6ef42d3c // uqsub v28.2d, v9.2d, v20.2d
-	WORD $0x6ef52d3d // uqsub v29.2d, v9.2d, v21.2d
-	WORD $0x6ef62d3e // uqsub v30.2d, v9.2d, v22.2d
-	WORD $0x6ef72d3f // uqsub v31.2d, v9.2d, v23.2d
-	WORD $0x6efc441c // ushl v28.2d, v0.2d, v28.2d
-	WORD $0x6efd441d // ushl v29.2d, v0.2d, v29.2d
-	WORD $0x6efe441e // ushl v30.2d, v0.2d, v30.2d
-	WORD $0x6eff441f // ushl v31.2d, v0.2d, v31.2d
-	VLD1.P 64(R2), [V12.B16, V13.B16, V14.B16, V15.B16]
-	WORD $0x6e211d8c // eor v12.16b, v12.16b, v1.16b
-	WORD $0x6e211dad // eor v13.16b, v13.16b, v1.16b
-	WORD $0x6e211dce // eor v14.16b, v14.16b, v1.16b
-	WORD $0x6e211def // eor v15.16b, v15.16b, v1.16b
-	WORD $0x4e3c1d8c // and v12.16b, v12.16b, v28.16b
-	WORD $0x4e3d1dad // and v13.16b, v13.16b, v29.16b
-	WORD $0x4e3e1dce // and v14.16b, v14.16b, v30.16b
-	WORD $0x4e3f1def // and v15.16b, v15.16b, v31.16b
-	WORD $0x6ef42d5c // uqsub v28.2d, v10.2d, v20.2d
-	WORD $0x6ef52d5d // uqsub v29.2d, v10.2d, v21.2d
-	WORD $0x6ef62d5e // uqsub v30.2d, v10.2d, v22.2d
-	WORD $0x6ef72d5f // uqsub v31.2d, v10.2d, v23.2d
-	WORD $0x6efc441c // ushl v28.2d, v0.2d, v28.2d
-	WORD $0x6efd441d // ushl v29.2d, v0.2d, v29.2d
-	WORD $0x6efe441e // ushl v30.2d, v0.2d, v30.2d
-	WORD $0x6eff441f // ushl v31.2d, v0.2d, v31.2d
-	VLD1.P 64(R3), [V16.B16, V17.B16, V18.B16, V19.B16]
-	WORD $0x6e211e10 // eor v16.16b, v16.16b, v1.16b
-	WORD $0x6e211e31 // eor v17.16b, v17.16b, v1.16b
-	WORD $0x6e211e52 // eor v18.16b, v18.16b, v1.16b
-	WORD $0x6e211e73 // eor v19.16b, v19.16b, v1.16b
-	WORD $0x4e3c1e10 // and v16.16b, v16.16b, v28.16b
-	WORD $0x4e3d1e31 // and v17.16b, v17.16b, v29.16b
-	WORD $0x4e3e1e52 // and v18.16b, v18.16b, v30.16b
-	WORD $0x4e3f1e73 // and v19.16b, v19.16b, v31.16b
-	WORD $0x6e306598 // umax v24.16b, v12.16b, v16.16b
-	WORD $0x6e3165b9 // umax v25.16b, v13.16b, v17.16b
-	WORD $0x6e3265da // umax v26.16b, v14.16b, v18.16b
-	WORD $0x6e3365fb // umax v27.16b, v15.16b, v19.16b
-	WORD $0x6e39a718 // umaxp v24.16b, v24.16b, v25.16b
-	WORD $0x6e3ba759 // umaxp v25.16b, v26.16b, v27.16b
-	WORD $0x6e39a718 // umaxp v24.16b, v24.16b, v25.16b
-	WORD $0x6e38a718 // umaxp v24.16b, v24.16b, v24.16b
-	WORD $0x6e223718 // cmhi v24.16b, v24.16b, v2.16b
-	WORD $0x4e241f18 // and v24.16b, v24.16b, v4.16b
-	VADDV V24.B8, V24
-	MOVBU (R1), R6
-	FMOVD F24, R15
-	ORR R15, R6
-	MOVB.P R6, 1(R1)
-	WORD $0x4e639d8c // mul v12.8h, v12.8h, v3.8h
-	WORD $0x4e639dad // mul v13.8h, v13.8h, v3.8h
-	WORD $0x4e639dce // mul v14.8h, v14.8h, v3.8h
-	WORD $0x4e639def // mul v15.8h, v15.8h, v3.8h
-	WORD $0x4e0d598c // uzp2 v12.16b, v12.16b, v13.16b
-	WORD $0x4e0f59cd // uzp2 v13.16b, v14.16b, v15.16b
-	WORD $0x6f18058e // ushr v14.8h, v12.8h, #8
-	WORD $0x6f1805af // ushr v15.8h, v13.8h, #8
-	WORD $0x4e659d8c // mul v12.8h, v12.8h, v5.8h
-	WORD $0x4e659dad // mul v13.8h, v13.8h, v5.8h
-	WORD $0x4e6695cc // mla v12.8h, v14.8h, v6.8h
-	WORD $0x4e6695ed // mla v13.8h, v15.8h, v6.8h
-	WORD $0x6f30058e // ushr v14.4s, v12.4s, #16
-	WORD $0x6f3005af // ushr v15.4s, v13.4s, #16
-	WORD $0x4ea79d8c // mul v12.4s, v12.4s, v7.4s
-	WORD $0x4ea79dad // mul v13.4s, v13.4s, v7.4s
-	WORD $0x4ea895cc // mla v12.4s, v14.4s, v8.4s
-	WORD $0x4ea895ed // mla v13.4s, v15.4s, v8.4s
-	WORD $0x2f20a598 // uxtl v24.2d, v12.2s
-	WORD $0x6f20a599 // uxtl2 v25.2d, v12.4s
-	WORD $0x2f20a5ba // uxtl v26.2d, v13.2s
-	WORD $0x6f20a5bb // uxtl2 v27.2d, v13.4s
-	WORD $0x4e639e10 // mul v16.8h, v16.8h, v3.8h
-	WORD $0x4e639e31 // mul v17.8h, v17.8h, v3.8h
-	WORD $0x4e639e52 // mul v18.8h, v18.8h, v3.8h
-	WORD $0x4e639e73 // mul v19.8h, v19.8h, v3.8h
-	WORD $0x4e115a10 // uzp2 v16.16b, v16.16b, v17.16b
-	WORD $0x4e135a51 // uzp2 v17.16b, v18.16b, v19.16b
-	WORD $0x6f180612 // ushr v18.8h, v16.8h, #8
-	WORD $0x6f180633 // ushr v19.8h, v17.8h, #8
-	WORD $0x4e659e10 // mul v16.8h, v16.8h, v5.8h
-	WORD $0x4e659e31 // mul v17.8h, v17.8h, v5.8h
-	WORD $0x4e669650 // mla v16.8h, v18.8h, v6.8h
-	WORD $0x4e669671 // mla v17.8h, v19.8h, v6.8h
-	WORD $0x6f300612 // ushr v18.4s, v16.4s, #16
-	WORD $0x6f300633 // ushr v19.4s, v17.4s, #16
-	WORD $0x4ea79e10 // mul v16.4s, v16.4s, v7.4s
-	WORD $0x4ea79e31 // mul v17.4s, v17.4s, v7.4s
-	WORD $0x4ea89650 // mla v16.4s, v18.4s, v8.4s
-	WORD $0x4ea89671 // mla v17.4s, v19.4s, v8.4s
-	WORD $0x2eab8218 // umlal v24.2d, v16.2s, v11.2s
-	WORD $0x6eab8219 // umlal2 v25.2d, v16.4s, v11.4s
-	WORD $0x2eab823a // umlal v26.2d, v17.2s, v11.2s
-	WORD $0x6eab823b // umlal2 v27.2d, v17.4s, v11.4s
-	VST1.P [V24.B16, V25.B16, V26.B16, V27.B16], 64(R0)
-	SUBS $8, R5
-	BGT loop2
-	RET
-
-other1:
-	UNDEF
-
-TEXT ·decimalsBlocks(SB), NOSPLIT, $0-72
-	MOVD variant+0(FP), R0
-	CMP $0, R0
-	BNE other1
-	MOVD dst+16(FP), R0
-	MOVD m+24(FP), R1
-	MOVD scale+64(FP), R2
-	MOVD whole+32(FP), R3
-	MOVD wholeDigits+48(FP), R4
-	MOVD fraction+40(FP), R5
-	MOVD fractDigits+56(FP), R6
-	MOVD $0xff, R15
-	VDUP R15, V0.B16
-	MOVD $0x30, R15
-	VDUP R15, V1.B16
-	MOVD $0x9, R15
-	VDUP R15, V2.B16
-	MOVD $0xa01, R15
-	VDUP R15, V3.H8
-	MOVD $0x8040201008040201, R15
-	VDUP R15, V4.D2
-	MOVD $0x64, R15
-	VDUP R15, V5.H8
-	MOVD $0xffffffffffff9c01, R15
-	VDUP R15, V6.H8
-	MOVD $0x2710, R15
-	VDUP R15, V7.S4
-	MOVD $0xffffffffd8f00001, R15
-	VDUP R15, V8.S4
-	MOVD $0x40, R15
-	VDUP R15, V9.D2
-	MOVD $0x4340000000000000, R15
-	VDUP R15, V10.D2
-	MOVD n+8(FP), R7
-
-loop2:
-	VLD1.P 64(R4), [V19.B16, V20.B16, V21.B16, V22.B16]
-	VSHL $3, V19.D2, V19.D2
-	VSHL $3, V20.D2, V20.D2
-	VSHL $3, V21.D2, V21.D2
-	VSHL $3, V22.D2, V22.D2
-	WORD $0x6ef32d37 // uqsub v23.2d, v9.2d, v19.2d
-	WORD $0x6ef42d38 // uqsub v24.2d, v9.2d, v20.2d
-	WORD $0x6ef52d39 // uqsub v25.2d, v9.2d, v21.2d
-	WORD $0x6ef62d3a // uqsub v26.2d, v9.2d, v22.2d
-	WORD $0x6ef74417 // ushl v23.2d, v0.2d, v23.2d
-	WORD $0x6ef84418 // ushl v24.2d, v0.2d, v24.2d
-	WORD $0x6ef94419 // ushl v25.2d, v0.2d, v25.2d
-	WORD $0x6efa441a // ushl v26.2d, v0.2d, v26.2d
-	VLD1.P 64(R3), [V11.B16, V12.B16, V13.B16, V14.B16]
-	WORD $0x6e211d6b // eor v11.16b, v11.16b, v1.16b
-	WORD $0x6e211d8c // eor v12.16b, v12.16b, v1.16b
-	WORD $0x6e211dad // eor v13.16b, v13.16b, v1.16b
-	WORD $0x6e211dce // eor v14.16b, v14.16b, v1.16b
-	WORD $0x4e371d6b // and v11.16b, v11.16b, v23.16b
-	WORD $0x4e381d8c // and v12.16b, v12.16b, v24.16b
-	WORD $0x4e391dad // and v13.16b, v13.16b, v25.16b
-	WORD $0x4e3a1dce // and v14.16b, v14.16b, v26.16b
-	VLD1.P 64(R6), [V19.B16, V20.B16, V21.B16, V22.B16]
-	VSHL $3, V19.D2, V19.D2
-	VSHL $3, V20.D2, V20.D2
-	VSHL $3, V21.D2, V21.D2
-	VSHL $3, V22.D2, V22.D2
-	WORD $0x6ef32d37 // uqsub v23.2d, v9.2d, v19.2d
-	WORD $0x6ef42d38 // uqsub v24.2d, v9.2d, v20.2d
-	WORD $0x6ef52d39 // uqsub v25.2d, v9.2d, v21.2d
-	WORD $0x6ef62d3a // uqsub v26.2d, v9.2d, v22.2d
-	WORD $0x6ef74417 // ushl v23.2d, v0.2d, v23.2d
-	WORD $0x6ef84418 // ushl v24.2d, v0.2d, v24.2d
-	WORD $0x6ef94419 // ushl v25.2d, v0.2d, v25.2d
-	WORD $0x6efa441a // ushl v26.2d, v0.2d, v26.2d
-	VLD1.P 64(R5), [V15.B16, V16.B16, V17.B16, V18.B16]
-	WORD $0x6e211def // eor v15.16b, v15.16b, v1.16b
-	WORD $0x6e211e10 // eor v16.16b, v16.16b, v1.16b
-	WORD $0x6e211e31 // eor v17.16b, v17.16b, v1.16b
-	WORD $0x6e211e52 // eor v18.16b, v18.16b, v1.16b
-	WORD $0x4e371def // and v15.16b, v15.16b, v23.16b
-	WORD $0x4e381e10 // and v16.16b, v16.16b, v24.16b
-	WORD $0x4e391e31 // and v17.16b, v17.16b, v25.16b
-	WORD $0x4e3a1e52 // and v18.16b, v18.16b, v26.16b
-	WORD $0x6e2f6573 // umax v19.16b, v11.16b, v15.16b
-	WORD $0x6e306594 // umax v20.16b, v12.16b, v16.16b
-	WORD $0x6e3165b5 // umax v21.16b, v13.16b, v17.16b
-	WORD $0x6e3265d6 // umax v22.16b, v14.16b, v18.16b
-	WORD $0x4e639d6b // mul v11.8h, v11.8h, v3.8h
-	WORD $0x4e639d8c // mul v12.8h, v12.8h, v3.8h
-	WORD $0x4e639dad // mul v13.8h, v13.8h, v3.8h
-	WORD $0x4e639dce // mul v14.8h, v14.8h, v3.8h
-	WORD $0x4e0c596b // uzp2 v11.16b, v11.16b, v12.16b
-	WORD $0x4e0e59ac // uzp2 v12.16b, v13.16b, v14.16b
-	WORD $0x6f18056d // ushr v13.8h, v11.8h, #8
-	WORD $0x6f18058e // ushr v14.8h, v12.8h, #8
-	WORD $0x4e659d6b // mul v11.8h, v11.8h, v5.8h
-	WORD $0x4e659d8c // mul v12.8h, v12.8h, v5.8h
-	WORD $0x4e6695ab // mla v11.8h, v13.8h, v6.8h
-	WORD $0x4e6695cc // mla v12.8h, v14.8h, v6.8h
-	WORD $0x6f30056d // ushr v13.4s, v11.4s, #16
-	WORD $0x6f30058e // ushr v14.4s, v12.4s, #16
-	WORD $0x4ea79d6b // mul v11.4s, v11.4s, v7.4s
-	WORD $0x4ea79d8c // mul v12.4s, v12.4s, v7.4s
-	WORD $0x4ea895ab // mla v11.4s, v13.4s, v8.4s
-	WORD $0x4ea895cc // mla v12.4s, v14.4s, v8.4s
-	WORD $0x2f20a577 // uxtl v23.2d, v11.2s
-	WORD $0x6f20a578 // uxtl2 v24.2d, v11.4s
-	WORD $0x2f20a599 // uxtl v25.2d, v12.2s
-	WORD $0x6f20a59a // uxtl2 v26.2d, v12.4s
-	WORD $0x4e61daf7 // scvtf v23.2d, v23.2d
-	WORD $0x4e61db18 // scvtf v24.2d, v24.2d
-	WORD $0x4e61db39 // scvtf v25.2d, v25.2d
-	WORD $0x4e61db5a // scvtf v26.2d, v26.2d
-	VLD1.P 64(R2), [V27.B16, V28.B16, V29.B16, V30.B16]
-	WORD $0x4ee0fb6b // fabs v11.2d, v27.2d
-	WORD $0x4ee0fb8c // fabs v12.2d, v28.2d
-	WORD $0x4ee0fbad // fabs v13.2d, v29.2d
-	WORD $0x4ee0fbce // fabs v14.2d, v30.2d
-	WORD $0x6e6bdef7 // fmul v23.2d, v23.2d, v11.2d
-	WORD $0x6e6cdf18 // fmul v24.2d, v24.2d, v12.2d
-	WORD $0x6e6ddf39 // fmul v25.2d, v25.2d, v13.2d
-	WORD $0x6e6edf5a // fmul v26.2d, v26.2d, v14.2d
-	WORD $0x4e639def // mul v15.8h, v15.8h, v3.8h
-	WORD $0x4e639e10 // mul v16.8h, v16.8h, v3.8h
-	WORD $0x4e639e31 // mul v17.8h, v17.8h, v3.8h
-	WORD $0x4e639e52 // mul v18.8h, v18.8h, v3.8h
-	WORD $0x4e1059ef // uzp2 v15.16b, v15.16b, v16.16b
-	WORD $0x4e125a30 // uzp2 v16.16b, v17.16b, v18.16b
-	WORD $0x6f1805f1 // ushr v17.8h, v15.8h, #8
-	WORD $0x6f180612 // ushr v18.8h, v16.8h, #8
-	WORD $0x4e659def // mul v15.8h, v15.8h, v5.8h
-	WORD $0x4e659e10 // mul v16.8h, v16.8h, v5.8h
-	WORD $0x4e66962f // mla v15.8h, v17.8h, v6.8h
-	WORD $0x4e669650 // mla v16.8h, v18.8h, v6.8h
-	WORD $0x6f3005f1 // ushr v17.4s, v15.4s, #16
-	WORD $0x6f300612 // ushr v18.4s, v16.4s, #16
-	WORD $0x4ea79def // mul v15.4s, v15.4s, v7.4s
-	WORD $0x4ea79e10 // mul v16.4s, v16.4s, v7.4s
-	WORD $0x4ea8962f // mla v15.4s, v17.4s, v8.4s
-	WORD $0x4ea89650 // mla v16.4s, v18.4s, v8.4s
-	WORD $0x2f20a5eb // uxtl v11.2d, v15.2s
-	WORD $0x6f20a5ec // uxtl2 v12.2d, v15.4s
-	WORD $0x2f20a60d // uxtl v13.2d, v16.2s
-	WORD $0x6f20a60e // uxtl2 v14.2d, v16.4s
-	WORD $0x4e61d96b // scvtf v11.2d, v11.2d
-	WORD $0x4e61d98c // scvtf v12.2d, v12.2d
-	WORD $0x4e61d9ad // scvtf v13.2d, v13.2d
-	WORD $0x4e61d9ce // scvtf v14.2d, v14.2d
-	WORD $0x4e6bd6f7 // fadd v23.2d, v23.2d, v11.2d
-	WORD $0x4e6cd718 // fadd v24.2d, v24.2d, v12.2d
-	WORD $0x4e6dd739 // fadd v25.2d, v25.2d, v13.2d
-	WORD $0x4e6ed75a // fadd v26.2d, v26.2d, v14.2d
-	WORD $0x6e7bfeeb // fdiv v11.2d, v23.2d, v27.2d
-	WORD $0x6e7cff0c // fdiv v12.2d, v24.2d, v28.2d
-	WORD $0x6e7dff2d // fdiv v13.2d, v25.2d, v29.2d
-	WORD $0x6e7eff4e // fdiv v14.2d, v26.2d, v30.2d
-	VST1.P [V11.B16, V12.B16, V13.B16, V14.B16], 64(R0)
-	WORD $0x6e6ae6f7 // fcmge v23.2d, v23.2d, v10.2d
-	WORD $0x6e6ae718 // fcmge v24.2d, v24.2d, v10.2d
-	WORD $0x6e6ae739 // fcmge v25.2d, v25.2d, v10.2d
-	WORD $0x6e6ae75a // fcmge v26.2d, v26.2d, v10.2d
-	WORD $0x4eb71e73 // orr v19.16b, v19.16b, v23.16b
-	WORD $0x4eb81e94 // orr v20.16b, v20.16b, v24.16b
-	WORD $0x4eb91eb5 // orr v21.16b, v21.16b, v25.16b
-	WORD $0x4eba1ed6 // orr v22.16b, v22.16b, v26.16b
-	WORD $0x6e34a673 // umaxp v19.16b, v19.16b, v20.16b
-	WORD $0x6e36a6b4 // umaxp v20.16b, v21.16b, v22.16b
-	WORD $0x6e34a673 // umaxp v19.16b, v19.16b, v20.16b
-	WORD $0x6e33a673 // umaxp v19.16b, v19.16b, v19.16b
-	WORD $0x6e223673 // cmhi v19.16b, v19.16b, v2.16b
-	WORD $0x4e241e73 // and v19.16b, v19.16b, v4.16b
-	VADDV V19.B8, V19
-	MOVBU (R1), R8
-	FMOVD F19, R15
-	ORR R15, R8
-	MOVB.P R8, 1(R1)
-	SUBS $8, R7
-	BGT loop2
-	RET
-
-other1:
-	UNDEF
-
 TEXT ·concatBlocks(SB), NOSPLIT, $0-64
 	MOVD variant+0(FP), R0
 	CMP $0, R0
@@ -7750,4 +7428,1087 @@ step6:
 	RET
 
 other4:
+	UNDEF
+
+TEXT ·sorBlocks(SB), NOSPLIT, $0-88
+	MOVD variant+0(FP), R0
+	CMP $0, R0
+	BNE other1
+	MOVD dst+16(FP), R0
+	MOVD src+24(FP), R1
+	MOVD room+32(FP), R2
+	MOVD first+40(FP), R3
+	MOVD $0x22, R15
+	VDUP R15, V8.B16
+	MOVD $0xa, R15
+	VDUP R15, V9.B16
+	MOVD $0, R6
+	MOVD $0, R7
+	MOVD $0, R9
+	MOVD $0, R10
+	ADD R2<<3, R0, R2
+	MOVD $0x20, R15
+	VDUP R15, V10.B16
+	MOVD $0x3c, R15
+	VDUP R15, V11.B16
+	MOVD $0x3e, R15
+	VDUP R15, V12.B16
+	MOVD $0x65, R15
+	VDUP R15, V13.B16
+	MOVD $0, R12
+	MOVD $0, R13
+	MOVD $1, R14
+	MOVD n+8(FP), R20
+
+loop3:
+	VLD4.P 64(R1), [V0.B16, V1.B16, V2.B16, V3.B16]
+	WORD $0x6e208d04 // cmeq v4.16b, v8.16b, v0.16b
+	WORD $0x6e218d05 // cmeq v5.16b, v8.16b, v1.16b
+	WORD $0x6e228d06 // cmeq v6.16b, v8.16b, v2.16b
+	WORD $0x6e238d07 // cmeq v7.16b, v8.16b, v3.16b
+	WORD $0x6f0f4485 // sri v5.16b, v4.16b, #1
+	WORD $0x6f0f44c7 // sri v7.16b, v6.16b, #1
+	WORD $0x6f0e44a7 // sri v7.16b, v5.16b, #2
+	WORD $0x6f0c44e7 // sri v7.16b, v7.16b, #4
+	WORD $0x0f0c84e7 // shrn v7.8b, v7.8h, #4
+	FMOVD F7, R4
+	EOR R4<<1, R4, R5
+	EOR R5<<2, R5
+	EOR R5<<4, R5
+	EOR R5<<8, R5
+	EOR R5<<16, R5
+	EOR R5<<32, R5
+	EOR R6, R5
+	ASR $63, R5, R6
+	WORD $0x6e208d64 // cmeq v4.16b, v11.16b, v0.16b
+	WORD $0x6e218d65 // cmeq v5.16b, v11.16b, v1.16b
+	WORD $0x6e228d66 // cmeq v6.16b, v11.16b, v2.16b
+	WORD $0x6e238d67 // cmeq v7.16b, v11.16b, v3.16b
+	WORD $0x6f0f4485 // sri v5.16b, v4.16b, #1
+	WORD $0x6f0f44c7 // sri v7.16b, v6.16b, #1
+	WORD $0x6f0e44a7 // sri v7.16b, v5.16b, #2
+	WORD $0x6f0c44e7 // sri v7.16b, v7.16b, #4
+	WORD $0x0f0c84e7 // shrn v7.8b, v7.8h, #4
+	FMOVD F7, R19
+	BIC R5, R19
+	ORR R19<<1, R12, R15
+	LSR $63, R19, R12
+	AND R5, R4, R11
+	BIC R15, R11
+	BIC R5, R4
+	WORD $0x6e208d84 // cmeq v4.16b, v12.16b, v0.16b
+	WORD $0x6e218d85 // cmeq v5.16b, v12.16b, v1.16b
+	WORD $0x6e228d86 // cmeq v6.16b, v12.16b, v2.16b
+	WORD $0x6e238d87 // cmeq v7.16b, v12.16b, v3.16b
+	WORD $0x6f0f4485 // sri v5.16b, v4.16b, #1
+	WORD $0x6f0f44c7 // sri v7.16b, v6.16b, #1
+	WORD $0x6f0e44a7 // sri v7.16b, v5.16b, #2
+	WORD $0x6f0c44e7 // sri v7.16b, v7.16b, #4
+	WORD $0x0f0c84e7 // shrn v7.8b, v7.8h, #4
+	FMOVD F7, R8
+	BIC R5, R8
+	ORR R4<<1, R7, R15
+	LSR $63, R4, R7
+	BIC R8, R15
+	ORR R15, R11
+	WORD $0x4eaa1c04 // orr v4.16b, v0.16b, v10.16b
+	WORD $0x4eaa1c25 // orr v5.16b, v1.16b, v10.16b
+	WORD $0x4eaa1c46 // orr v6.16b, v2.16b, v10.16b
+	WORD $0x4eaa1c67 // orr v7.16b, v3.16b, v10.16b
+	WORD $0x6e2d8c84 // cmeq v4.16b, v4.16b, v13.16b
+	WORD $0x6e2d8ca5 // cmeq v5.16b, v5.16b, v13.16b
+	WORD $0x6e2d8cc6 // cmeq v6.16b, v6.16b, v13.16b
+	WORD $0x6e2d8ce7 // cmeq v7.16b, v7.16b, v13.16b
+	WORD $0x6f0f4485 // sri v5.16b, v4.16b, #1
+	WORD $0x6f0f44c7 // sri v7.16b, v6.16b, #1
+	WORD $0x6f0e44a7 // sri v7.16b, v5.16b, #2
+	WORD $0x6f0c44e7 // sri v7.16b, v7.16b, #4
+	WORD $0x0f0c84e7 // shrn v7.8b, v7.8h, #4
+	FMOVD F7, R15
+	BIC R5, R15
+	ORR R15, R10
+	WORD $0x6e203d44 // cmhs v4.16b, v10.16b, v0.16b
+	WORD $0x6e213d45 // cmhs v5.16b, v10.16b, v1.16b
+	WORD $0x6e223d46 // cmhs v6.16b, v10.16b, v2.16b
+	WORD $0x6e233d47 // cmhs v7.16b, v10.16b, v3.16b
+	WORD $0x6f0f4485 // sri v5.16b, v4.16b, #1
+	WORD $0x6f0f44c7 // sri v7.16b, v6.16b, #1
+	WORD $0x6f0e44a7 // sri v7.16b, v5.16b, #2
+	WORD $0x6f0c44e7 // sri v7.16b, v7.16b, #4
+	WORD $0x0f0c84e7 // shrn v7.8b, v7.8h, #4
+	FMOVD F7, R4
+	BIC R5, R4
+	WORD $0x6e208d24 // cmeq v4.16b, v9.16b, v0.16b
+	WORD $0x6e218d25 // cmeq v5.16b, v9.16b, v1.16b
+	WORD $0x6e228d26 // cmeq v6.16b, v9.16b, v2.16b
+	WORD $0x6e238d27 // cmeq v7.16b, v9.16b, v3.16b
+	WORD $0x6f0f4485 // sri v5.16b, v4.16b, #1
+	WORD $0x6f0f44c7 // sri v7.16b, v6.16b, #1
+	WORD $0x6f0e44a7 // sri v7.16b, v5.16b, #2
+	WORD $0x6f0c44e7 // sri v7.16b, v7.16b, #4
+	WORD $0x0f0c84e7 // shrn v7.8b, v7.8h, #4
+	FMOVD F7, R5
+	WORD $0x4e2058e7 // cnt v7.16b, v7.16b
+	VADDV V7.B8, V7
+	FMOVD F7, R15
+	ADD R15, R9
+	ORR R5, R8
+	ORR R5, R4
+	EOR R4, R5
+	ORR R5<<1, R13, R15
+	LSR $63, R5, R13
+	AND R19, R15
+	ORR R15, R11
+	ORR R4, R19
+	ORR R8, R4
+	ORR R4<<1, R14, R15
+	LSR $63, R4, R14
+	EOR R19, R15
+	ORR R15, R11
+	CBZ R8, done5
+
+next4:
+	RBIT R8, R4
+	CLZ R4, R4
+	SUB $1, R8, R15
+	ANDS R15, R8
+	ADD R4, R3, R15
+	ADD R4<<32, R15
+	MOVD.P R15, 8(R0)
+	BNE next4
+
+done5:
+	ADD $0x4000000040, R3
+	CBNZ R11, end2
+	CMP R2, R0
+	BHI end2
+	SUBS $64, R20
+	BGT loop3
+
+end2:
+	MOVD src+24(FP), R15
+	SUB R15, R1
+	MOVD dst+16(FP), R15
+	SUB R15, R0
+	LSR $3, R0
+	MOVD R1, length+48(FP)
+	MOVD R0, slots+56(FP)
+	MOVD R9, lines+64(FP)
+	MOVD R11, bad+72(FP)
+	MOVD R10, special+80(FP)
+	RET
+
+other1:
+	UNDEF
+
+TEXT ·csvBlocks(SB), NOSPLIT, $0-96
+	MOVD variant+0(FP), R0
+	CMP $0, R0
+	BNE other1
+	MOVD dst+16(FP), R0
+	MOVD src+24(FP), R1
+	MOVD room+32(FP), R2
+	MOVD first+40(FP), R3
+	MOVD $0x22, R15
+	VDUP R15, V8.B16
+	MOVD $0xa, R15
+	VDUP R15, V9.B16
+	MOVD $0, R6
+	MOVD $0, R7
+	MOVD $0, R9
+	MOVD $0, R10
+	ADD R2<<3, R0, R2
+	MOVD delimiter+48(FP), R15
+	VDUP R15, V10.B16
+	MOVD $0xd, R15
+	VDUP R15, V11.B16
+	MOVD $0, R12
+	MOVD $1, R13
+	MOVD n+8(FP), R20
+
+loop3:
+	VLD4.P 64(R1), [V0.B16, V1.B16, V2.B16, V3.B16]
+	WORD $0x6e208d04 // cmeq v4.16b, v8.16b, v0.16b
+	WORD $0x6e218d05 // cmeq v5.16b, v8.16b, v1.16b
+	WORD $0x6e228d06 // cmeq v6.16b, v8.16b, v2.16b
+	WORD $0x6e238d07 // cmeq v7.16b, v8.16b, v3.16b
+	WORD $0x6f0f4485 // sri v5.16b, v4.16b, #1
+	WORD $0x6f0f44c7 // sri v7.16b, v6.16b, #1
+	WORD $0x6f0e44a7 // sri v7.16b, v5.16b, #2
+	WORD $0x6f0c44e7 // sri v7.16b, v7.16b, #4
+	WORD $0x0f0c84e7 // shrn v7.8b, v7.8h, #4
+	FMOVD F7, R4
+	EOR R4<<1, R4, R5
+	EOR R5<<2, R5
+	EOR R5<<4, R5
+	EOR R5<<8, R5
+	EOR R5<<16, R5
+	EOR R5<<32, R5
+	EOR R6, R5
+	ASR $63, R5, R6
+	WORD $0x6e208d24 // cmeq v4.16b, v9.16b, v0.16b
+	WORD $0x6e218d25 // cmeq v5.16b, v9.16b, v1.16b
+	WORD $0x6e228d26 // cmeq v6.16b, v9.16b, v2.16b
+	WORD $0x6e238d27 // cmeq v7.16b, v9.16b, v3.16b
+	WORD $0x6f0f4485 // sri v5.16b, v4.16b, #1
+	WORD $0x6f0f44c7 // sri v7.16b, v6.16b, #1
+	WORD $0x6f0e44a7 // sri v7.16b, v5.16b, #2
+	WORD $0x6f0c44e7 // sri v7.16b, v7.16b, #4
+	WORD $0x0f0c84e7 // shrn v7.8b, v7.8h, #4
+	FMOVD F7, R14
+	WORD $0x4e2058e7 // cnt v7.16b, v7.16b
+	VADDV V7.B8, V7
+	FMOVD F7, R15
+	ADD R15, R9
+	WORD $0x6e208d64 // cmeq v4.16b, v11.16b, v0.16b
+	WORD $0x6e218d65 // cmeq v5.16b, v11.16b, v1.16b
+	WORD $0x6e228d66 // cmeq v6.16b, v11.16b, v2.16b
+	WORD $0x6e238d67 // cmeq v7.16b, v11.16b, v3.16b
+	WORD $0x6f0f4485 // sri v5.16b, v4.16b, #1
+	WORD $0x6f0f44c7 // sri v7.16b, v6.16b, #1
+	WORD $0x6f0e44a7 // sri v7.16b, v5.16b, #2
+	WORD $0x6f0c44e7 // sri v7.16b, v7.16b, #4
+	WORD $0x0f0c84e7 // shrn v7.8b, v7.8h, #4
+	FMOVD F7, R19
+	BIC R5, R19
+	ORR R19<<1, R12, R15
+	LSR $63, R19, R12
+	BIC R14, R15, R11
+	WORD $0x6e208d44 // cmeq v4.16b, v10.16b, v0.16b
+	WORD $0x6e218d45 // cmeq v5.16b, v10.16b, v1.16b
+	WORD $0x6e228d46 // cmeq v6.16b, v10.16b, v2.16b
+	WORD $0x6e238d47 // cmeq v7.16b, v10.16b, v3.16b
+	WORD $0x6f0f4485 // sri v5.16b, v4.16b, #1
+	WORD $0x6f0f44c7 // sri v7.16b, v6.16b, #1
+	WORD $0x6f0e44a7 // sri v7.16b, v5.16b, #2
+	WORD $0x6f0c44e7 // sri v7.16b, v7.16b, #4
+	WORD $0x0f0c84e7 // shrn v7.8b, v7.8h, #4
+	FMOVD F7, R8
+	ORR R14, R8
+	BIC R5, R8
+	ORR R4, R8, R14
+	AND R4, R5
+	EOR R5, R4
+	ORR R14<<1, R13, R15
+	LSR $63, R14, R13
+	MVN R15, R15
+	AND R5, R15
+	ORR R15, R11
+	ORR R4<<1, R7, R15
+	LSR $63, R4, R7
+	AND R15, R5
+	ORR R5, R10
+	ORR R14, R19
+	BIC R19, R15
+	ORR R15, R11
+	CBZ R8, done5
+
+next4:
+	RBIT R8, R4
+	CLZ R4, R4
+	SUB $1, R8, R15
+	ANDS R15, R8
+	ADD R4, R3, R15
+	ADD R4<<32, R15
+	MOVD.P R15, 8(R0)
+	BNE next4
+
+done5:
+	ADD $0x4000000040, R3
+	CBNZ R11, end2
+	CMP R2, R0
+	BHI end2
+	SUBS $64, R20
+	BGT loop3
+
+end2:
+	MOVD src+24(FP), R15
+	SUB R15, R1
+	MOVD dst+16(FP), R15
+	SUB R15, R0
+	LSR $3, R0
+	MOVD R1, length+56(FP)
+	MOVD R0, slots+64(FP)
+	MOVD R9, lines+72(FP)
+	MOVD R11, bad+80(FP)
+	MOVD R10, special+88(FP)
+	RET
+
+other1:
+	UNDEF
+
+TEXT ·numbersBlocks(SB), NOSPLIT, $0-56
+	MOVD variant+0(FP), R0
+	CMP $0, R0
+	BNE other1
+	MOVD dst+16(FP), R0
+	MOVD m+24(FP), R1
+	MOVD text+32(FP), R3
+	MOVD bounds+40(FP), R4
+	MOVD stride+48(FP), R5
+	MOVD $0x706050403020100, R15
+	VDUP R15, V11.D2
+	MOVD $0xf0e0d0c0b0a0908, R15
+	VMOV R15, V11.D[1]
+	MOVD $0x303030303030302d, R15
+	VDUP R15, V12.D2
+	MOVD $0x3030303030303030, R15
+	VMOV R15, V12.D[1]
+	MOVD $0x30, R15
+	VDUP R15, V13.B16
+	MOVD $0xa01, R15
+	VDUP R15, V14.H8
+	MOVD $0x64, R15
+	VDUP R15, V15.H8
+	MOVD $0xffffffffffff9c01, R15
+	VDUP R15, V16.H8
+	MOVD $0x2710, R15
+	VDUP R15, V17.S4
+	MOVD $0xffffffffd8f00001, R15
+	VDUP R15, V18.S4
+	MOVD n+8(FP), R8
+
+loop2:
+	MOVD ZR, R2
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F0
+	VMOV R7, V8.S[0]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F1
+	VMOV R7, V8.S[1]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F2
+	VMOV R7, V8.S[2]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F3
+	VMOV R7, V8.S[3]
+	MOVD $0xff, R15
+	VDUP R15, V19.S4
+	WORD $0x4e811804 // uzp1 v4.4s, v0.4s, v1.4s
+	WORD $0x4e831845 // uzp1 v5.4s, v2.4s, v3.4s
+	WORD $0x4e851884 // uzp1 v4.4s, v4.4s, v5.4s
+	WORD $0x4e331c85 // and v5.16b, v4.16b, v19.16b
+	MOVD $0x2d, R15
+	VDUP R15, V20.S4
+	WORD $0x6eb48ca9 // cmeq v9.4s, v5.4s, v20.4s
+	MOVD $0xf8, R15
+	VDUP R15, V21.S4
+	WORD $0x4e351d25 // and v5.16b, v9.16b, v21.16b
+	WORD $0x6ea54484 // ushl v4.4s, v4.4s, v5.4s
+	MOVD $0x10, R15
+	VDUP R15, V22.S4
+	WORD $0x6eb6350a // cmhi v10.4s, v8.4s, v22.4s
+	WORD $0x4ea98505 // add v5.4s, v8.4s, v9.4s
+	MOVD $0x1, R15
+	VDUP R15, V23.S4
+	WORD $0x4ea536e5 // cmgt v5.4s, v23.4s, v5.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	WORD $0x6e2d1c85 // eor v5.16b, v4.16b, v13.16b
+	MOVD $0xffff0900, R15
+	VDUP R15, V24.S4
+	WORD $0x6e382ca5 // uqsub v5.16b, v5.16b, v24.16b
+	VMOVI $0, V25.B16
+	WORD $0x6eb98ca5 // cmeq v5.4s, v5.4s, v25.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	WORD $0x4e331c85 // and v5.16b, v4.16b, v19.16b
+	MOVD $0x2e, R15
+	VDUP R15, V26.S4
+	WORD $0x6eba8ca5 // cmeq v5.4s, v5.4s, v26.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	MOVD $0x10, R15
+	VDUP R15, V19.B16
+	WORD $0x6e2c8c04 // cmeq v4.16b, v0.16b, v12.16b
+	WORD $0x6e2c8c25 // cmeq v5.16b, v1.16b, v12.16b
+	WORD $0x6e2c8c46 // cmeq v6.16b, v2.16b, v12.16b
+	WORD $0x6e2c8c67 // cmeq v7.16b, v3.16b, v12.16b
+	WORD $0x6e2d1c00 // eor v0.16b, v0.16b, v13.16b
+	WORD $0x6e2d1c21 // eor v1.16b, v1.16b, v13.16b
+	WORD $0x6e2d1c42 // eor v2.16b, v2.16b, v13.16b
+	WORD $0x6e2d1c63 // eor v3.16b, v3.16b, v13.16b
+	WORD $0x6e242c00 // uqsub v0.16b, v0.16b, v4.16b
+	WORD $0x6e252c21 // uqsub v1.16b, v1.16b, v5.16b
+	WORD $0x6e262c42 // uqsub v2.16b, v2.16b, v6.16b
+	WORD $0x6e272c63 // uqsub v3.16b, v3.16b, v7.16b
+	WORD $0x6e338573 // sub v19.16b, v11.16b, v19.16b
+	VDUP V8.B[0], V4.B16
+	VDUP V8.B[4], V5.B16
+	VDUP V8.B[8], V6.B16
+	VDUP V8.B[12], V7.B16
+	WORD $0x4e338484 // add v4.16b, v4.16b, v19.16b
+	WORD $0x4e3384a5 // add v5.16b, v5.16b, v19.16b
+	WORD $0x4e3384c6 // add v6.16b, v6.16b, v19.16b
+	WORD $0x4e3384e7 // add v7.16b, v7.16b, v19.16b
+	VTBL V4.B16, [V0.B16], V0.B16
+	VTBL V5.B16, [V1.B16], V1.B16
+	VTBL V6.B16, [V2.B16], V2.B16
+	VTBL V7.B16, [V3.B16], V3.B16
+	WORD $0x6e21a413 // umaxp v19.16b, v0.16b, v1.16b
+	WORD $0x6e23a454 // umaxp v20.16b, v2.16b, v3.16b
+	WORD $0x6e34a673 // umaxp v19.16b, v19.16b, v20.16b
+	MOVD $0x9, R15
+	VDUP R15, V21.B16
+	WORD $0x6e352e73 // uqsub v19.16b, v19.16b, v21.16b
+	WORD $0x4eb31d4a // orr v10.16b, v10.16b, v19.16b
+	WORD $0x4eaa8d4a // cmtst v10.4s, v10.4s, v10.4s
+	MOVD $0x200000001, R15
+	VDUP R15, V22.D2
+	MOVD $0x800000004, R15
+	VMOV R15, V22.D[1]
+	WORD $0x4e361d4a // and v10.16b, v10.16b, v22.16b
+	VADDV V10.S4, V10
+	FMOVD F10, R15
+	ORR R15<<0, R2
+	MOVD $0x5f5e100, R15
+	VDUP R15, V19.S4
+	WORD $0x4e6e9c00 // mul v0.8h, v0.8h, v14.8h
+	WORD $0x4e6e9c21 // mul v1.8h, v1.8h, v14.8h
+	WORD $0x4e6e9c42 // mul v2.8h, v2.8h, v14.8h
+	WORD $0x4e6e9c63 // mul v3.8h, v3.8h, v14.8h
+	WORD $0x4e015800 // uzp2 v0.16b, v0.16b, v1.16b
+	WORD $0x4e035841 // uzp2 v1.16b, v2.16b, v3.16b
+	WORD $0x6f180402 // ushr v2.8h, v0.8h, #8
+	WORD $0x6f180423 // ushr v3.8h, v1.8h, #8
+	WORD $0x4e6f9c00 // mul v0.8h, v0.8h, v15.8h
+	WORD $0x4e6f9c21 // mul v1.8h, v1.8h, v15.8h
+	WORD $0x4e709440 // mla v0.8h, v2.8h, v16.8h
+	WORD $0x4e709461 // mla v1.8h, v3.8h, v16.8h
+	WORD $0x6f300402 // ushr v2.4s, v0.4s, #16
+	WORD $0x6f300423 // ushr v3.4s, v1.4s, #16
+	WORD $0x4eb19c00 // mul v0.4s, v0.4s, v17.4s
+	WORD $0x4eb19c21 // mul v1.4s, v1.4s, v17.4s
+	WORD $0x4eb29440 // mla v0.4s, v2.4s, v18.4s
+	WORD $0x4eb29461 // mla v1.4s, v3.4s, v18.4s
+	WORD $0x4e811802 // uzp1 v2.4s, v0.4s, v1.4s
+	WORD $0x4e815803 // uzp2 v3.4s, v0.4s, v1.4s
+	WORD $0x2f20a460 // uxtl v0.2d, v3.2s
+	WORD $0x6f20a461 // uxtl2 v1.2d, v3.4s
+	WORD $0x2eb38040 // umlal v0.2d, v2.2s, v19.2s
+	WORD $0x6eb38041 // umlal2 v1.2d, v2.4s, v19.4s
+	WORD $0x0f20a522 // sxtl v2.2d, v9.2s
+	WORD $0x4f20a523 // sxtl2 v3.2d, v9.4s
+	WORD $0x6e221c00 // eor v0.16b, v0.16b, v2.16b
+	WORD $0x6e231c21 // eor v1.16b, v1.16b, v3.16b
+	WORD $0x6ee28400 // sub v0.2d, v0.2d, v2.2d
+	WORD $0x6ee38421 // sub v1.2d, v1.2d, v3.2d
+	VST1.P [V0.B16, V1.B16], 32(R0)
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F0
+	VMOV R7, V8.S[0]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F1
+	VMOV R7, V8.S[1]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F2
+	VMOV R7, V8.S[2]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F3
+	VMOV R7, V8.S[3]
+	MOVD $0xff, R15
+	VDUP R15, V19.S4
+	WORD $0x4e811804 // uzp1 v4.4s, v0.4s, v1.4s
+	WORD $0x4e831845 // uzp1 v5.4s, v2.4s, v3.4s
+	WORD $0x4e851884 // uzp1 v4.4s, v4.4s, v5.4s
+	WORD $0x4e331c85 // and v5.16b, v4.16b, v19.16b
+	MOVD $0x2d, R15
+	VDUP R15, V20.S4
+	WORD $0x6eb48ca9 // cmeq v9.4s, v5.4s, v20.4s
+	MOVD $0xf8, R15
+	VDUP R15, V21.S4
+	WORD $0x4e351d25 // and v5.16b, v9.16b, v21.16b
+	WORD $0x6ea54484 // ushl v4.4s, v4.4s, v5.4s
+	MOVD $0x10, R15
+	VDUP R15, V22.S4
+	WORD $0x6eb6350a // cmhi v10.4s, v8.4s, v22.4s
+	WORD $0x4ea98505 // add v5.4s, v8.4s, v9.4s
+	MOVD $0x1, R15
+	VDUP R15, V23.S4
+	WORD $0x4ea536e5 // cmgt v5.4s, v23.4s, v5.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	WORD $0x6e2d1c85 // eor v5.16b, v4.16b, v13.16b
+	MOVD $0xffff0900, R15
+	VDUP R15, V24.S4
+	WORD $0x6e382ca5 // uqsub v5.16b, v5.16b, v24.16b
+	VMOVI $0, V25.B16
+	WORD $0x6eb98ca5 // cmeq v5.4s, v5.4s, v25.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	WORD $0x4e331c85 // and v5.16b, v4.16b, v19.16b
+	MOVD $0x2e, R15
+	VDUP R15, V26.S4
+	WORD $0x6eba8ca5 // cmeq v5.4s, v5.4s, v26.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	MOVD $0x10, R15
+	VDUP R15, V19.B16
+	WORD $0x6e2c8c04 // cmeq v4.16b, v0.16b, v12.16b
+	WORD $0x6e2c8c25 // cmeq v5.16b, v1.16b, v12.16b
+	WORD $0x6e2c8c46 // cmeq v6.16b, v2.16b, v12.16b
+	WORD $0x6e2c8c67 // cmeq v7.16b, v3.16b, v12.16b
+	WORD $0x6e2d1c00 // eor v0.16b, v0.16b, v13.16b
+	WORD $0x6e2d1c21 // eor v1.16b, v1.16b, v13.16b
+	WORD $0x6e2d1c42 // eor v2.16b, v2.16b, v13.16b
+	WORD $0x6e2d1c63 // eor v3.16b, v3.16b, v13.16b
+	WORD $0x6e242c00 // uqsub v0.16b, v0.16b, v4.16b
+	WORD $0x6e252c21 // uqsub v1.16b, v1.16b, v5.16b
+	WORD $0x6e262c42 // uqsub v2.16b, v2.16b, v6.16b
+	WORD $0x6e272c63 // uqsub v3.16b, v3.16b, v7.16b
+	WORD $0x6e338573 // sub v19.16b, v11.16b, v19.16b
+	VDUP V8.B[0], V4.B16
+	VDUP V8.B[4], V5.B16
+	VDUP V8.B[8], V6.B16
+	VDUP V8.B[12], V7.B16
+	WORD $0x4e338484 // add v4.16b, v4.16b, v19.16b
+	WORD $0x4e3384a5 // add v5.16b, v5.16b, v19.16b
+	WORD $0x4e3384c6 // add v6.16b, v6.16b, v19.16b
+	WORD $0x4e3384e7 // add v7.16b, v7.16b, v19.16b
+	VTBL V4.B16, [V0.B16], V0.B16
+	VTBL V5.B16, [V1.B16], V1.B16
+	VTBL V6.B16, [V2.B16], V2.B16
+	VTBL V7.B16, [V3.B16], V3.B16
+	WORD $0x6e21a413 // umaxp v19.16b, v0.16b, v1.16b
+	WORD $0x6e23a454 // umaxp v20.16b, v2.16b, v3.16b
+	WORD $0x6e34a673 // umaxp v19.16b, v19.16b, v20.16b
+	MOVD $0x9, R15
+	VDUP R15, V21.B16
+	WORD $0x6e352e73 // uqsub v19.16b, v19.16b, v21.16b
+	WORD $0x4eb31d4a // orr v10.16b, v10.16b, v19.16b
+	WORD $0x4eaa8d4a // cmtst v10.4s, v10.4s, v10.4s
+	MOVD $0x200000001, R15
+	VDUP R15, V22.D2
+	MOVD $0x800000004, R15
+	VMOV R15, V22.D[1]
+	WORD $0x4e361d4a // and v10.16b, v10.16b, v22.16b
+	VADDV V10.S4, V10
+	FMOVD F10, R15
+	ORR R15<<4, R2
+	MOVD $0x5f5e100, R15
+	VDUP R15, V19.S4
+	WORD $0x4e6e9c00 // mul v0.8h, v0.8h, v14.8h
+	WORD $0x4e6e9c21 // mul v1.8h, v1.8h, v14.8h
+	WORD $0x4e6e9c42 // mul v2.8h, v2.8h, v14.8h
+	WORD $0x4e6e9c63 // mul v3.8h, v3.8h, v14.8h
+	WORD $0x4e015800 // uzp2 v0.16b, v0.16b, v1.16b
+	WORD $0x4e035841 // uzp2 v1.16b, v2.16b, v3.16b
+	WORD $0x6f180402 // ushr v2.8h, v0.8h, #8
+	WORD $0x6f180423 // ushr v3.8h, v1.8h, #8
+	WORD $0x4e6f9c00 // mul v0.8h, v0.8h, v15.8h
+	WORD $0x4e6f9c21 // mul v1.8h, v1.8h, v15.8h
+	WORD $0x4e709440 // mla v0.8h, v2.8h, v16.8h
+	WORD $0x4e709461 // mla v1.8h, v3.8h, v16.8h
+	WORD $0x6f300402 // ushr v2.4s, v0.4s, #16
+	WORD $0x6f300423 // ushr v3.4s, v1.4s, #16
+	WORD $0x4eb19c00 // mul v0.4s, v0.4s, v17.4s
+	WORD $0x4eb19c21 // mul v1.4s, v1.4s, v17.4s
+	WORD $0x4eb29440 // mla v0.4s, v2.4s, v18.4s
+	WORD $0x4eb29461 // mla v1.4s, v3.4s, v18.4s
+	WORD $0x4e811802 // uzp1 v2.4s, v0.4s, v1.4s
+	WORD $0x4e815803 // uzp2 v3.4s, v0.4s, v1.4s
+	WORD $0x2f20a460 // uxtl v0.2d, v3.2s
+	WORD $0x6f20a461 // uxtl2 v1.2d, v3.4s
+	WORD $0x2eb38040 // umlal v0.2d, v2.2s, v19.2s
+	WORD $0x6eb38041 // umlal2 v1.2d, v2.4s, v19.4s
+	WORD $0x0f20a522 // sxtl v2.2d, v9.2s
+	WORD $0x4f20a523 // sxtl2 v3.2d, v9.4s
+	WORD $0x6e221c00 // eor v0.16b, v0.16b, v2.16b
+	WORD $0x6e231c21 // eor v1.16b, v1.16b, v3.16b
+	WORD $0x6ee28400 // sub v0.2d, v0.2d, v2.2d
+	WORD $0x6ee38421 // sub v1.2d, v1.2d, v3.2d
+	VST1.P [V0.B16, V1.B16], 32(R0)
+	MOVB.P R2, 1(R1)
+	SUBS $8, R8
+	BGT loop2
+	RET
+
+other1:
+	CMP $64, R0
+	BNE other3
+	MOVD dst+16(FP), R0
+	MOVD m+24(FP), R1
+	MOVD text+32(FP), R3
+	MOVD bounds+40(FP), R4
+	MOVD stride+48(FP), R5
+	MOVD $0x706050403020100, R15
+	VDUP R15, V11.D2
+	MOVD $0xf0e0d0c0b0a0908, R15
+	VMOV R15, V11.D[1]
+	MOVD $0x303030303030302d, R15
+	VDUP R15, V12.D2
+	MOVD $0x3030303030303030, R15
+	VMOV R15, V12.D[1]
+	MOVD $0x30, R15
+	VDUP R15, V13.B16
+	MOVD $0xa01, R15
+	VDUP R15, V14.H8
+	MOVD $0x64, R15
+	VDUP R15, V15.H8
+	MOVD $0xffffffffffff9c01, R15
+	VDUP R15, V16.H8
+	MOVD $0x2710, R15
+	VDUP R15, V17.S4
+	MOVD $0xffffffffd8f00001, R15
+	VDUP R15, V18.S4
+	MOVD n+8(FP), R8
+
+loop4:
+	MOVD ZR, R2
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F0
+	VMOV R7, V8.S[0]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F1
+	VMOV R7, V8.S[1]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F2
+	VMOV R7, V8.S[2]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F3
+	VMOV R7, V8.S[3]
+	MOVD $0xff, R15
+	VDUP R15, V19.S4
+	WORD $0x4e811804 // uzp1 v4.4s, v0.4s, v1.4s
+	WORD $0x4e831845 // uzp1 v5.4s, v2.4s, v3.4s
+	WORD $0x4e851884 // uzp1 v4.4s, v4.4s, v5.4s
+	WORD $0x4e331c85 // and v5.16b, v4.16b, v19.16b
+	MOVD $0x2d, R15
+	VDUP R15, V20.S4
+	WORD $0x6eb48ca9 // cmeq v9.4s, v5.4s, v20.4s
+	MOVD $0xf8, R15
+	VDUP R15, V21.S4
+	WORD $0x4e351d25 // and v5.16b, v9.16b, v21.16b
+	WORD $0x6ea54484 // ushl v4.4s, v4.4s, v5.4s
+	MOVD $0xf, R15
+	VDUP R15, V22.S4
+	WORD $0x6eb6350a // cmhi v10.4s, v8.4s, v22.4s
+	WORD $0x4ea98505 // add v5.4s, v8.4s, v9.4s
+	MOVD $0x1, R15
+	VDUP R15, V23.S4
+	WORD $0x4ea536e5 // cmgt v5.4s, v23.4s, v5.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	WORD $0x6e2d1c85 // eor v5.16b, v4.16b, v13.16b
+	MOVD $0xffff0900, R15
+	VDUP R15, V24.S4
+	WORD $0x6e382ca5 // uqsub v5.16b, v5.16b, v24.16b
+	VMOVI $0, V25.B16
+	WORD $0x6eb98ca5 // cmeq v5.4s, v5.4s, v25.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	WORD $0x4e331c85 // and v5.16b, v4.16b, v19.16b
+	MOVD $0x2e, R15
+	VDUP R15, V26.S4
+	WORD $0x6eba8ca5 // cmeq v5.4s, v5.4s, v26.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	MOVD $0x10, R15
+	VDUP R15, V19.B16
+	WORD $0x6e2c8c04 // cmeq v4.16b, v0.16b, v12.16b
+	WORD $0x6e2c8c25 // cmeq v5.16b, v1.16b, v12.16b
+	WORD $0x6e2c8c46 // cmeq v6.16b, v2.16b, v12.16b
+	WORD $0x6e2c8c67 // cmeq v7.16b, v3.16b, v12.16b
+	WORD $0x6e2d1c00 // eor v0.16b, v0.16b, v13.16b
+	WORD $0x6e2d1c21 // eor v1.16b, v1.16b, v13.16b
+	WORD $0x6e2d1c42 // eor v2.16b, v2.16b, v13.16b
+	WORD $0x6e2d1c63 // eor v3.16b, v3.16b, v13.16b
+	WORD $0x6e242c00 // uqsub v0.16b, v0.16b, v4.16b
+	WORD $0x6e252c21 // uqsub v1.16b, v1.16b, v5.16b
+	WORD $0x6e262c42 // uqsub v2.16b, v2.16b, v6.16b
+	WORD $0x6e272c63 // uqsub v3.16b, v3.16b, v7.16b
+	WORD $0x6e338573 // sub v19.16b, v11.16b, v19.16b
+	VDUP V8.B[0], V4.B16
+	VDUP V8.B[4], V5.B16
+	VDUP V8.B[8], V6.B16
+	VDUP V8.B[12], V7.B16
+	WORD $0x4e338484 // add v4.16b, v4.16b, v19.16b
+	WORD $0x4e3384a5 // add v5.16b, v5.16b, v19.16b
+	WORD $0x4e3384c6 // add v6.16b, v6.16b, v19.16b
+	WORD $0x4e3384e7 // add v7.16b, v7.16b, v19.16b
+	VTBL V4.B16, [V0.B16], V0.B16
+	VTBL V5.B16, [V1.B16], V1.B16
+	VTBL V6.B16, [V2.B16], V2.B16
+	VTBL V7.B16, [V3.B16], V3.B16
+	MOVD $0x1, R15
+	VDUP R15, V23.B16
+	MOVD $0x1e, R15
+	VDUP R15, V24.B16
+	WORD $0x6e388c04 // cmeq v4.16b, v0.16b, v24.16b
+	WORD $0x6e388c25 // cmeq v5.16b, v1.16b, v24.16b
+	WORD $0x6e388c46 // cmeq v6.16b, v2.16b, v24.16b
+	WORD $0x6e388c67 // cmeq v7.16b, v3.16b, v24.16b
+	WORD $0x4e378576 // add v22.16b, v11.16b, v23.16b
+	WORD $0x4e361c93 // and v19.16b, v4.16b, v22.16b
+	WORD $0x4e361cb4 // and v20.16b, v5.16b, v22.16b
+	WORD $0x4e361cd5 // and v21.16b, v6.16b, v22.16b
+	WORD $0x4e361cf6 // and v22.16b, v7.16b, v22.16b
+	VADDV V19.B16, V19
+	VDUP V19.B[0], V19.B16
+	VADDV V20.B16, V20
+	VDUP V20.B[0], V20.B16
+	VADDV V21.B16, V21
+	VDUP V21.B[0], V21.B16
+	VADDV V22.B16, V22
+	VDUP V22.B[0], V22.B16
+	WORD $0x6e2b3673 // cmhi v19.16b, v19.16b, v11.16b
+	WORD $0x6e2b3694 // cmhi v20.16b, v20.16b, v11.16b
+	WORD $0x6e2b36b5 // cmhi v21.16b, v21.16b, v11.16b
+	WORD $0x6e2b36d6 // cmhi v22.16b, v22.16b, v11.16b
+	WORD $0x4e2b8673 // add v19.16b, v19.16b, v11.16b
+	WORD $0x4e2b8694 // add v20.16b, v20.16b, v11.16b
+	WORD $0x4e2b86b5 // add v21.16b, v21.16b, v11.16b
+	WORD $0x4e2b86d6 // add v22.16b, v22.16b, v11.16b
+	VTBL V19.B16, [V0.B16], V0.B16
+	VTBL V20.B16, [V1.B16], V1.B16
+	VTBL V21.B16, [V2.B16], V2.B16
+	VTBL V22.B16, [V3.B16], V3.B16
+	WORD $0x4e371c84 // and v4.16b, v4.16b, v23.16b
+	WORD $0x4e371ca5 // and v5.16b, v5.16b, v23.16b
+	WORD $0x4e371cc6 // and v6.16b, v6.16b, v23.16b
+	WORD $0x4e371ce7 // and v7.16b, v7.16b, v23.16b
+	WORD $0x6e21a413 // umaxp v19.16b, v0.16b, v1.16b
+	WORD $0x6e23a454 // umaxp v20.16b, v2.16b, v3.16b
+	WORD $0x6e34a673 // umaxp v19.16b, v19.16b, v20.16b
+	MOVD $0x9, R15
+	VDUP R15, V21.B16
+	WORD $0x6e352e73 // uqsub v19.16b, v19.16b, v21.16b
+	WORD $0x4eb31d4a // orr v10.16b, v10.16b, v19.16b
+	WORD $0x4eaa8d4a // cmtst v10.4s, v10.4s, v10.4s
+	MOVD $0x200000001, R15
+	VDUP R15, V22.D2
+	MOVD $0x800000004, R15
+	VMOV R15, V22.D[1]
+	WORD $0x4e361d4a // and v10.16b, v10.16b, v22.16b
+	VADDV V10.S4, V10
+	FMOVD F10, R15
+	ORR R15<<0, R2
+	MOVD $0x5f5e100, R15
+	VDUP R15, V19.S4
+	WORD $0x4e6e9c00 // mul v0.8h, v0.8h, v14.8h
+	WORD $0x4e6e9c21 // mul v1.8h, v1.8h, v14.8h
+	WORD $0x4e6e9c42 // mul v2.8h, v2.8h, v14.8h
+	WORD $0x4e6e9c63 // mul v3.8h, v3.8h, v14.8h
+	WORD $0x4e015800 // uzp2 v0.16b, v0.16b, v1.16b
+	WORD $0x4e035841 // uzp2 v1.16b, v2.16b, v3.16b
+	WORD $0x6f180402 // ushr v2.8h, v0.8h, #8
+	WORD $0x6f180423 // ushr v3.8h, v1.8h, #8
+	WORD $0x4e6f9c00 // mul v0.8h, v0.8h, v15.8h
+	WORD $0x4e6f9c21 // mul v1.8h, v1.8h, v15.8h
+	WORD $0x4e709440 // mla v0.8h, v2.8h, v16.8h
+	WORD $0x4e709461 // mla v1.8h, v3.8h, v16.8h
+	WORD $0x6f300402 // ushr v2.4s, v0.4s, #16
+	WORD $0x6f300423 // ushr v3.4s, v1.4s, #16
+	WORD $0x4eb19c00 // mul v0.4s, v0.4s, v17.4s
+	WORD $0x4eb19c21 // mul v1.4s, v1.4s, v17.4s
+	WORD $0x4eb29440 // mla v0.4s, v2.4s, v18.4s
+	WORD $0x4eb29461 // mla v1.4s, v3.4s, v18.4s
+	WORD $0x4e811802 // uzp1 v2.4s, v0.4s, v1.4s
+	WORD $0x4e815803 // uzp2 v3.4s, v0.4s, v1.4s
+	WORD $0x2f20a460 // uxtl v0.2d, v3.2s
+	WORD $0x6f20a461 // uxtl2 v1.2d, v3.4s
+	WORD $0x2eb38040 // umlal v0.2d, v2.2s, v19.2s
+	WORD $0x6eb38041 // umlal2 v1.2d, v2.4s, v19.4s
+	WORD $0x0f20a522 // sxtl v2.2d, v9.2s
+	WORD $0x4f20a523 // sxtl2 v3.2d, v9.4s
+	MOVD $0x5f5e100, R15
+	VDUP R15, V19.S4
+	WORD $0x4e6e9c84 // mul v4.8h, v4.8h, v14.8h
+	WORD $0x4e6e9ca5 // mul v5.8h, v5.8h, v14.8h
+	WORD $0x4e6e9cc6 // mul v6.8h, v6.8h, v14.8h
+	WORD $0x4e6e9ce7 // mul v7.8h, v7.8h, v14.8h
+	WORD $0x4e055884 // uzp2 v4.16b, v4.16b, v5.16b
+	WORD $0x4e0758c5 // uzp2 v5.16b, v6.16b, v7.16b
+	WORD $0x6f180486 // ushr v6.8h, v4.8h, #8
+	WORD $0x6f1804a7 // ushr v7.8h, v5.8h, #8
+	WORD $0x4e6f9c84 // mul v4.8h, v4.8h, v15.8h
+	WORD $0x4e6f9ca5 // mul v5.8h, v5.8h, v15.8h
+	WORD $0x4e7094c4 // mla v4.8h, v6.8h, v16.8h
+	WORD $0x4e7094e5 // mla v5.8h, v7.8h, v16.8h
+	WORD $0x6f300486 // ushr v6.4s, v4.4s, #16
+	WORD $0x6f3004a7 // ushr v7.4s, v5.4s, #16
+	WORD $0x4eb19c84 // mul v4.4s, v4.4s, v17.4s
+	WORD $0x4eb19ca5 // mul v5.4s, v5.4s, v17.4s
+	WORD $0x4eb294c4 // mla v4.4s, v6.4s, v18.4s
+	WORD $0x4eb294e5 // mla v5.4s, v7.4s, v18.4s
+	WORD $0x4e851886 // uzp1 v6.4s, v4.4s, v5.4s
+	WORD $0x4e855887 // uzp2 v7.4s, v4.4s, v5.4s
+	WORD $0x2f20a4e4 // uxtl v4.2d, v7.2s
+	WORD $0x6f20a4e5 // uxtl2 v5.2d, v7.4s
+	WORD $0x2eb380c4 // umlal v4.2d, v6.2s, v19.2s
+	WORD $0x6eb380c5 // umlal2 v5.2d, v6.4s, v19.4s
+	MOVD $0x3ff0000000000000, R15
+	VDUP R15, V19.D2
+	WORD $0x4e61d800 // scvtf v0.2d, v0.2d
+	WORD $0x4e61d821 // scvtf v1.2d, v1.2d
+	WORD $0x4e61d884 // scvtf v4.2d, v4.2d
+	WORD $0x4e61d8a5 // scvtf v5.2d, v5.2d
+	WORD $0x4e73f484 // fmax v4.2d, v4.2d, v19.2d
+	WORD $0x4e73f4a5 // fmax v5.2d, v5.2d, v19.2d
+	WORD $0x6e64fc00 // fdiv v0.2d, v0.2d, v4.2d
+	WORD $0x6e65fc21 // fdiv v1.2d, v1.2d, v5.2d
+	MOVD $0x8000000000000000, R15
+	VDUP R15, V20.D2
+	WORD $0x4e341c42 // and v2.16b, v2.16b, v20.16b
+	WORD $0x4e341c63 // and v3.16b, v3.16b, v20.16b
+	WORD $0x4ea21c00 // orr v0.16b, v0.16b, v2.16b
+	WORD $0x4ea31c21 // orr v1.16b, v1.16b, v3.16b
+	VST1.P [V0.B16, V1.B16], 32(R0)
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F0
+	VMOV R7, V8.S[0]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F1
+	VMOV R7, V8.S[1]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F2
+	VMOV R7, V8.S[2]
+	LDPW (R4), (R6, R7)
+	ADD R5, R4
+	ADD $2, R6
+	SUB R6, R7
+	ADD R3, R6
+	FMOVQ (R6), F3
+	VMOV R7, V8.S[3]
+	MOVD $0xff, R15
+	VDUP R15, V19.S4
+	WORD $0x4e811804 // uzp1 v4.4s, v0.4s, v1.4s
+	WORD $0x4e831845 // uzp1 v5.4s, v2.4s, v3.4s
+	WORD $0x4e851884 // uzp1 v4.4s, v4.4s, v5.4s
+	WORD $0x4e331c85 // and v5.16b, v4.16b, v19.16b
+	MOVD $0x2d, R15
+	VDUP R15, V20.S4
+	WORD $0x6eb48ca9 // cmeq v9.4s, v5.4s, v20.4s
+	MOVD $0xf8, R15
+	VDUP R15, V21.S4
+	WORD $0x4e351d25 // and v5.16b, v9.16b, v21.16b
+	WORD $0x6ea54484 // ushl v4.4s, v4.4s, v5.4s
+	MOVD $0xf, R15
+	VDUP R15, V22.S4
+	WORD $0x6eb6350a // cmhi v10.4s, v8.4s, v22.4s
+	WORD $0x4ea98505 // add v5.4s, v8.4s, v9.4s
+	MOVD $0x1, R15
+	VDUP R15, V23.S4
+	WORD $0x4ea536e5 // cmgt v5.4s, v23.4s, v5.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	WORD $0x6e2d1c85 // eor v5.16b, v4.16b, v13.16b
+	MOVD $0xffff0900, R15
+	VDUP R15, V24.S4
+	WORD $0x6e382ca5 // uqsub v5.16b, v5.16b, v24.16b
+	VMOVI $0, V25.B16
+	WORD $0x6eb98ca5 // cmeq v5.4s, v5.4s, v25.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	WORD $0x4e331c85 // and v5.16b, v4.16b, v19.16b
+	MOVD $0x2e, R15
+	VDUP R15, V26.S4
+	WORD $0x6eba8ca5 // cmeq v5.4s, v5.4s, v26.4s
+	WORD $0x4ea51d4a // orr v10.16b, v10.16b, v5.16b
+	MOVD $0x10, R15
+	VDUP R15, V19.B16
+	WORD $0x6e2c8c04 // cmeq v4.16b, v0.16b, v12.16b
+	WORD $0x6e2c8c25 // cmeq v5.16b, v1.16b, v12.16b
+	WORD $0x6e2c8c46 // cmeq v6.16b, v2.16b, v12.16b
+	WORD $0x6e2c8c67 // cmeq v7.16b, v3.16b, v12.16b
+	WORD $0x6e2d1c00 // eor v0.16b, v0.16b, v13.16b
+	WORD $0x6e2d1c21 // eor v1.16b, v1.16b, v13.16b
+	WORD $0x6e2d1c42 // eor v2.16b, v2.16b, v13.16b
+	WORD $0x6e2d1c63 // eor v3.16b, v3.16b, v13.16b
+	WORD $0x6e242c00 // uqsub v0.16b, v0.16b, v4.16b
+	WORD $0x6e252c21 // uqsub v1.16b, v1.16b, v5.16b
+	WORD $0x6e262c42 // uqsub v2.16b, v2.16b, v6.16b
+	WORD $0x6e272c63 // uqsub v3.16b, v3.16b, v7.16b
+	WORD $0x6e338573 // sub v19.16b, v11.16b, v19.16b
+	VDUP V8.B[0], V4.B16
+	VDUP V8.B[4], V5.B16
+	VDUP V8.B[8], V6.B16
+	VDUP V8.B[12], V7.B16
+	WORD $0x4e338484 // add v4.16b, v4.16b, v19.16b
+	WORD $0x4e3384a5 // add v5.16b, v5.16b, v19.16b
+	WORD $0x4e3384c6 // add v6.16b, v6.16b, v19.16b
+	WORD $0x4e3384e7 // add v7.16b, v7.16b, v19.16b
+	VTBL V4.B16, [V0.B16], V0.B16
+	VTBL V5.B16, [V1.B16], V1.B16
+	VTBL V6.B16, [V2.B16], V2.B16
+	VTBL V7.B16, [V3.B16], V3.B16
+	MOVD $0x1, R15
+	VDUP R15, V23.B16
+	MOVD $0x1e, R15
+	VDUP R15, V24.B16
+	WORD $0x6e388c04 // cmeq v4.16b, v0.16b, v24.16b
+	WORD $0x6e388c25 // cmeq v5.16b, v1.16b, v24.16b
+	WORD $0x6e388c46 // cmeq v6.16b, v2.16b, v24.16b
+	WORD $0x6e388c67 // cmeq v7.16b, v3.16b, v24.16b
+	WORD $0x4e378576 // add v22.16b, v11.16b, v23.16b
+	WORD $0x4e361c93 // and v19.16b, v4.16b, v22.16b
+	WORD $0x4e361cb4 // and v20.16b, v5.16b, v22.16b
+	WORD $0x4e361cd5 // and v21.16b, v6.16b, v22.16b
+	WORD $0x4e361cf6 // and v22.16b, v7.16b, v22.16b
+	VADDV V19.B16, V19
+	VDUP V19.B[0], V19.B16
+	VADDV V20.B16, V20
+	VDUP V20.B[0], V20.B16
+	VADDV V21.B16, V21
+	VDUP V21.B[0], V21.B16
+	VADDV V22.B16, V22
+	VDUP V22.B[0], V22.B16
+	WORD $0x6e2b3673 // cmhi v19.16b, v19.16b, v11.16b
+	WORD $0x6e2b3694 // cmhi v20.16b, v20.16b, v11.16b
+	WORD $0x6e2b36b5 // cmhi v21.16b, v21.16b, v11.16b
+	WORD $0x6e2b36d6 // cmhi v22.16b, v22.16b, v11.16b
+	WORD $0x4e2b8673 // add v19.16b, v19.16b, v11.16b
+	WORD $0x4e2b8694 // add v20.16b, v20.16b, v11.16b
+	WORD $0x4e2b86b5 // add v21.16b, v21.16b, v11.16b
+	WORD $0x4e2b86d6 // add v22.16b, v22.16b, v11.16b
+	VTBL V19.B16, [V0.B16], V0.B16
+	VTBL V20.B16, [V1.B16], V1.B16
+	VTBL V21.B16, [V2.B16], V2.B16
+	VTBL V22.B16, [V3.B16], V3.B16
+	WORD $0x4e371c84 // and v4.16b, v4.16b, v23.16b
+	WORD $0x4e371ca5 // and v5.16b, v5.16b, v23.16b
+	WORD $0x4e371cc6 // and v6.16b, v6.16b, v23.16b
+	WORD $0x4e371ce7 // and v7.16b, v7.16b, v23.16b
+	WORD $0x6e21a413 // umaxp v19.16b, v0.16b, v1.16b
+	WORD $0x6e23a454 // umaxp v20.16b, v2.16b, v3.16b
+	WORD $0x6e34a673 // umaxp v19.16b, v19.16b, v20.16b
+	MOVD $0x9, R15
+	VDUP R15, V21.B16
+	WORD $0x6e352e73 // uqsub v19.16b, v19.16b, v21.16b
+	WORD $0x4eb31d4a // orr v10.16b, v10.16b, v19.16b
+	WORD $0x4eaa8d4a // cmtst v10.4s, v10.4s, v10.4s
+	MOVD $0x200000001, R15
+	VDUP R15, V22.D2
+	MOVD $0x800000004, R15
+	VMOV R15, V22.D[1]
+	WORD $0x4e361d4a // and v10.16b, v10.16b, v22.16b
+	VADDV V10.S4, V10
+	FMOVD F10, R15
+	ORR R15<<4, R2
+	MOVD $0x5f5e100, R15
+	VDUP R15, V19.S4
+	WORD $0x4e6e9c00 // mul v0.8h, v0.8h, v14.8h
+	WORD $0x4e6e9c21 // mul v1.8h, v1.8h, v14.8h
+	WORD $0x4e6e9c42 // mul v2.8h, v2.8h, v14.8h
+	WORD $0x4e6e9c63 // mul v3.8h, v3.8h, v14.8h
+	WORD $0x4e015800 // uzp2 v0.16b, v0.16b, v1.16b
+	WORD $0x4e035841 // uzp2 v1.16b, v2.16b, v3.16b
+	WORD $0x6f180402 // ushr v2.8h, v0.8h, #8
+	WORD $0x6f180423 // ushr v3.8h, v1.8h, #8
+	WORD $0x4e6f9c00 // mul v0.8h, v0.8h, v15.8h
+	WORD $0x4e6f9c21 // mul v1.8h, v1.8h, v15.8h
+	WORD $0x4e709440 // mla v0.8h, v2.8h, v16.8h
+	WORD $0x4e709461 // mla v1.8h, v3.8h, v16.8h
+	WORD $0x6f300402 // ushr v2.4s, v0.4s, #16
+	WORD $0x6f300423 // ushr v3.4s, v1.4s, #16
+	WORD $0x4eb19c00 // mul v0.4s, v0.4s, v17.4s
+	WORD $0x4eb19c21 // mul v1.4s, v1.4s, v17.4s
+	WORD $0x4eb29440 // mla v0.4s, v2.4s, v18.4s
+	WORD $0x4eb29461 // mla v1.4s, v3.4s, v18.4s
+	WORD $0x4e811802 // uzp1 v2.4s, v0.4s, v1.4s
+	WORD $0x4e815803 // uzp2 v3.4s, v0.4s, v1.4s
+	WORD $0x2f20a460 // uxtl v0.2d, v3.2s
+	WORD $0x6f20a461 // uxtl2 v1.2d, v3.4s
+	WORD $0x2eb38040 // umlal v0.2d, v2.2s, v19.2s
+	WORD $0x6eb38041 // umlal2 v1.2d, v2.4s, v19.4s
+	WORD $0x0f20a522 // sxtl v2.2d, v9.2s
+	WORD $0x4f20a523 // sxtl2 v3.2d, v9.4s
+	MOVD $0x5f5e100, R15
+	VDUP R15, V19.S4
+	WORD $0x4e6e9c84 // mul v4.8h, v4.8h, v14.8h
+	WORD $0x4e6e9ca5 // mul v5.8h, v5.8h, v14.8h
+	WORD $0x4e6e9cc6 // mul v6.8h, v6.8h, v14.8h
+	WORD $0x4e6e9ce7 // mul v7.8h, v7.8h, v14.8h
+	WORD $0x4e055884 // uzp2 v4.16b, v4.16b, v5.16b
+	WORD $0x4e0758c5 // uzp2 v5.16b, v6.16b, v7.16b
+	WORD $0x6f180486 // ushr v6.8h, v4.8h, #8
+	WORD $0x6f1804a7 // ushr v7.8h, v5.8h, #8
+	WORD $0x4e6f9c84 // mul v4.8h, v4.8h, v15.8h
+	WORD $0x4e6f9ca5 // mul v5.8h, v5.8h, v15.8h
+	WORD $0x4e7094c4 // mla v4.8h, v6.8h, v16.8h
+	WORD $0x4e7094e5 // mla v5.8h, v7.8h, v16.8h
+	WORD $0x6f300486 // ushr v6.4s, v4.4s, #16
+	WORD $0x6f3004a7 // ushr v7.4s, v5.4s, #16
+	WORD $0x4eb19c84 // mul v4.4s, v4.4s, v17.4s
+	WORD $0x4eb19ca5 // mul v5.4s, v5.4s, v17.4s
+	WORD $0x4eb294c4 // mla v4.4s, v6.4s, v18.4s
+	WORD $0x4eb294e5 // mla v5.4s, v7.4s, v18.4s
+	WORD $0x4e851886 // uzp1 v6.4s, v4.4s, v5.4s
+	WORD $0x4e855887 // uzp2 v7.4s, v4.4s, v5.4s
+	WORD $0x2f20a4e4 // uxtl v4.2d, v7.2s
+	WORD $0x6f20a4e5 // uxtl2 v5.2d, v7.4s
+	WORD $0x2eb380c4 // umlal v4.2d, v6.2s, v19.2s
+	WORD $0x6eb380c5 // umlal2 v5.2d, v6.4s, v19.4s
+	MOVD $0x3ff0000000000000, R15
+	VDUP R15, V19.D2
+	WORD $0x4e61d800 // scvtf v0.2d, v0.2d
+	WORD $0x4e61d821 // scvtf v1.2d, v1.2d
+	WORD $0x4e61d884 // scvtf v4.2d, v4.2d
+	WORD $0x4e61d8a5 // scvtf v5.2d, v5.2d
+	WORD $0x4e73f484 // fmax v4.2d, v4.2d, v19.2d
+	WORD $0x4e73f4a5 // fmax v5.2d, v5.2d, v19.2d
+	WORD $0x6e64fc00 // fdiv v0.2d, v0.2d, v4.2d
+	WORD $0x6e65fc21 // fdiv v1.2d, v1.2d, v5.2d
+	MOVD $0x8000000000000000, R15
+	VDUP R15, V20.D2
+	WORD $0x4e341c42 // and v2.16b, v2.16b, v20.16b
+	WORD $0x4e341c63 // and v3.16b, v3.16b, v20.16b
+	WORD $0x4ea21c00 // orr v0.16b, v0.16b, v2.16b
+	WORD $0x4ea31c21 // orr v1.16b, v1.16b, v3.16b
+	VST1.P [V0.B16, V1.B16], 32(R0)
+	MOVB.P R2, 1(R1)
+	SUBS $8, R8
+	BGT loop4
+	RET
+
+other3:
 	UNDEF

@@ -70,11 +70,15 @@ func masksBlocks(variant int, n int, m *byte, src *byte, open uint64, closing ui
 	panic(noAssembly)
 }
 
-func digitsBlocks(variant int, n int, dst *byte, m *byte, low *byte, high *byte, length *byte) {
+func sorBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64) (length int, slots int, lines int, bad uint64, special uint64) {
 	panic(noAssembly)
 }
 
-func decimalsBlocks(variant int, n int, dst *byte, m *byte, whole *byte, fraction *byte, wholeDigits *byte, fractDigits *byte, scale *byte) {
+func csvBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64, delimiter uint64) (length int, slots int, lines int, bad uint64, special uint64) {
+	panic(noAssembly)
+}
+
+func numbersBlocks(variant int, n int, dst *byte, m *byte, text *byte, bounds *byte, stride int) {
 	panic(noAssembly)
 }
 

@@ -1,7 +1,6 @@
 package kernel
 
 import (
-	"encoding/binary"
 	"math"
 	"math/rand"
 	"reflect"
@@ -183,30 +182,7 @@ func TestTextsAgree(t *testing.T) {
 	agree(t, "texts", func(r *rand.Rand, n int) []any {
 		m := make([]Masks, n/64)
 		FindMasks(m, mixed[byte](r, n), byte(r.Intn(256)), '>')
-		word := func() uint64 {
-			var b [8]byte
-			for k := range b {
-				b[k] = byte('0' + r.Intn(10))
-				if r.Intn(60) == 0 {
-					b[k] = "/:\x00\xb5"[r.Intn(4)]
-				}
-			}
-			return binary.LittleEndian.Uint64(b[:])
-		}
-		n = min(n, TextRows)
-		d, e, ints, floats := &Digits{}, &Decimals{}, make([]int64, n), make([]float64, n)
-		for i := range n {
-			d.Low[i], d.High[i], d.Length[i] = word(), word(), uint64(r.Intn(20))
-			e.Whole[i], e.Fraction[i], e.WholeDigits[i], e.FractDigits[i] = word(), word(), uint64(r.Intn(9)), uint64(r.Intn(9))
-			e.Scale[i] = math.Copysign(math.Pow10(int(e.FractDigits[i])), r.NormFloat64())
-		}
-		d.Read(ints)
-		e.Read(floats)
-		for i := range n { // bad strings have no value
-			ints[i] *= int64(^d.Bad[i/8] >> (i % 8) & 1)
-			floats[i] *= float64(^e.Bad[i/8] >> (i % 8) & 1)
-		}
-		return []any{m, d.Bad, e.Bad, ints, floats}
+		return []any{m}
 	})
 }
 

@@ -81,14 +81,20 @@ func (b batch) callTexts() {
 	}
 	b.run("Candidates", func() { Candidates(m, text, "word") })
 
-	b.rows = min(b.rows, TextRows)
-	d, e, ints, floats := &Digits{}, &Decimals{}, output[int64](b), output[float64](b)
+	marker := Marker{Slots: guarded(b, make([]uint64, b.rows/4+MarkSlack))}
+	text = guarded(b, bytes.Repeat([]byte("12,\"some text\",\n"), b.rows/16))
+	b.run("Marker.CSV", func() { marker.CSV(text, ',') })
+	text = guarded(b, bytes.Repeat([]byte("<12><\"a text\">\r\n"), b.rows/16))
+	b.run("Marker.SoR", func() { marker.SoR(text) })
+
+	bounds := make([]uint32, 2*b.rows+2)
 	for i := range b.rows {
-		d.Low[i], d.High[i], d.Length[i] = '1'*ones, '2'*ones, uint64(1+i%10)
-		e.Whole[i], e.Fraction[i], e.WholeDigits[i], e.FractDigits[i], e.Scale[i] = '1'*ones, '2'*ones, 5, 2, 100
+		bounds[2*i+1] = uint32(3 + i%10)
 	}
-	b.run("Digits.Read", func() { d.Read(ints) })
-	b.run("Decimals.Read", func() { e.Read(floats) })
+	fields := Fields{guarded(b, []byte("><1234567890.12345")), guarded(b, bounds), 2}
+	ints, floats, bad := output[int64](b), output[float64](b), guarded(b, make([]uint8, b.rows/8))
+	b.run("Fields.ReadInts", func() { fields.ReadInts(ints, bad) })
+	b.run("Fields.ReadFloats", func() { fields.ReadFloats(floats, bad) })
 }
 
 func (b batch) callDecoders() {

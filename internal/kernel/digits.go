@@ -2,65 +2,85 @@ package kernel
 
 import "math"
 
-// TextRows is the number of strings in Digits and Decimals.
-const TextRows = 512
-
-// Digits is a batch of strings to read as unsigned numbers. Of each string it has the last eight
-// bytes, the eight bytes before those, and the length. A string is bad if it is not a number of 1
-// to 16 digits.
-type Digits struct {
-	Low, High, Length [TextRows]uint64
-	Bad               [TextRows / 8]uint8 // a bit for each string
+// Fields are the values of one column, where they lie in a text. Field i begins two bytes after
+// position Bounds[i*Stride], and ends at Bounds[i*Stride+1]. The text must have FieldSlack bytes
+// from the beginning of each field, and Bounds two more elements after the last.
+type Fields struct {
+	Text   []byte
+	Bounds []uint32
+	Stride int
 }
 
-// Read sets out to the numbers, and marks strings as bad that have other bytes than digits.
-func (d *Digits) Read(out []int64) {
-	done := blocks(min(len(out), TextRows))
-	if done > 0 {
-		digitsBlocks(width, done, start(out), start(d.Bad[:]), start(d.Low[:]), start(d.High[:]), start(d.Length[:]))
-	}
-	for i := done; i < len(out); i++ {
-		n := d.Length[i]
-		v, ok := EightDigits(d.Low[i], min(n, 8))
-		if n > 8 {
-			high, okHigh := EightDigits(d.High[i], min(n-8, 8))
-			v += high * 1e8
-			ok = ok && okHigh
+// FieldSlack is the number of bytes that are loaded for a field, however short it is.
+const FieldSlack = 16
+
+// The lengths of the longest fields that are read. The digits of a FLOAT stay below 2^52.
+const longestInt, longestFloat = 16, 15
+
+// ReadInts sets out to the first fields, and bad to a bit for each that it does not read. It reads
+// up to 16 bytes: an optional minus, and digits without a leading zero.
+func (f Fields) ReadInts(out []int64, bad []uint8) {
+	for i := f.readBlocks(0, len(out), start(out), bad); i < len(out); i++ {
+		digits, scale, sign := f.number(i, longestInt)
+		out[i] = sign * digits
+		if scale != 0 {
+			bad[i/8] |= 1 << (i % 8)
 		}
-		if !ok {
-			d.Bad[i>>3] |= 1 << (i & 7)
-		}
-		out[i] = int64(v)
 	}
 }
 
-// Decimals is a batch of strings to read as FLOATs with up to eight digits before the point and up
-// to eight after it.
-type Decimals struct {
-	Whole, Fraction          [TextRows]uint64 // eight bytes before the point, and before the end
-	WholeDigits, FractDigits [TextRows]uint64
-	Scale                    [TextRows]float64 // 10^FractDigits, with the number's sign
-	Bad                      [TextRows / 8]uint8
+// ReadFloats is ReadInts for up to 15 bytes, which may have a point after the first digit. The
+// results are exact: so are the digits and the power of ten as float64, and their quotient is
+// rounded only once (Clinger, "How to read floating point numbers accurately", 1990).
+func (f Fields) ReadFloats(out []float64, bad []uint8) {
+	for i := f.readBlocks(option, len(out), start(out), bad); i < len(out); i++ {
+		digits, scale, sign := f.number(i, longestFloat)
+		out[i] = math.Copysign(float64(digits)/float64(max(scale, 1)), float64(sign))
+		if scale < 0 {
+			bad[i/8] |= 1 << (i % 8)
+		}
+	}
 }
 
-// Read sets out to the numbers, and marks strings as bad that it cannot read. The results are
-// exact: all digits together are below 2^53, so they and the scale are exact as float64. Their
-// quotient is rounded only once, which gives the float nearest to the text (Clinger, "How to read
-// floating point numbers accurately", 1990).
-func (d *Decimals) Read(out []float64) {
-	done := blocks(min(len(out), TextRows))
-	if done > 0 {
-		decimalsBlocks(width, done, start(out), start(d.Bad[:]), start(d.Whole[:]), start(d.Fraction[:]), start(d.WholeDigits[:]), start(d.FractDigits[:]), start(d.Scale[:]))
+// readBlocks reads some of n fields in assembly, and returns their number. The bits of the others
+// are cleared.
+func (f Fields) readBlocks(variant, n int, out *byte, bad []uint8) int {
+	clear(bad[:(n+7)/8])
+	done := min(n&^7, longest)
+	if !fast || done == 0 {
+		return 0
 	}
-	for i := done; i < len(out); i++ {
-		whole, ok1 := EightDigits(d.Whole[i], d.WholeDigits[i])
-		fraction, ok2 := EightDigits(d.Fraction[i], d.FractDigits[i])
-		all := float64(float64(whole)*math.Abs(d.Scale[i])) + float64(fraction)
-		if !ok1 || !ok2 || all >= 1<<53 {
-			d.Bad[i>>3] |= 1 << (i & 7)
+	bounds := f.Bounds[:(done-1)*f.Stride+4]
+	numbersBlocks(width|variant, done, out, start(bad), start(f.Text), start(bounds), 4*f.Stride)
+	return done
+}
+
+// number returns field i as sign * digits / scale. scale is 0 if the field has no point, and
+// negative if it is not read.
+func (f Fields) number(i, longest int) (digits, scale, sign int64) {
+	from, to := f.Bounds[i*f.Stride]+2, f.Bounds[i*f.Stride+1]
+	if to-from > uint32(longest) {
+		return 0, -1, 0
+	}
+	sign = 1
+	if from < to && f.Text[from] == '-' {
+		from, sign = from+1, -1
+	}
+	hasLeadingZero := f.Text[from] == '0' && f.Text[from+1]-'0' <= 9
+	if from == to || f.Text[from] == '.' || hasLeadingZero {
+		return 0, -1, 0
+	}
+	for _, c := range f.Text[from:to] {
+		switch {
+		case c-'0' <= 9:
+			digits, scale = 10*digits+int64(c-'0'), 10*scale
+		case c == '.' && scale == 0:
+			scale = 1
+		default:
+			return 0, -1, 0
 		}
-		out[i] = all / d.Scale[i]
 	}
+	return digits, scale, sign
 }
 
 // EightDigits reads the last n of the eight digits in w, whose first digit is in the low bits. ok

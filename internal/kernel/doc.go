@@ -1,5 +1,5 @@
 // Package kernel has the vectorized inner loops on values and strings: conversions, arithmetic,
-// logarithms, sums, extremes, filters, and number parsing.
+// logarithms, sums, extremes, filters, the first pass over SoR and CSV, and number parsing.
 //
 // A function passes whole blocks of 64 values to assembly: on amd64 in AVX-512 or AVX2 as the
 // processor allows, and on arm64 in NEON. Its plain loop does the rest. On other processors, with

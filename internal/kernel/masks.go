@@ -4,8 +4,8 @@ import "encoding/binary"
 
 // Masks say which of 64 bytes of text matter for its layout. Bit i stands for byte i.
 type Masks struct {
-	Open  uint64 // < in SoR, the delimiter in CSV
-	Close uint64 // > in SoR, a carriage return in CSV
+	Open  uint64 // one byte of the caller's choice, such as {
+	Close uint64 // another one
 	Quote uint64 // "
 	Line  uint64 // line break
 	Blank uint64 // space and all lower bytes, including the line break
@@ -26,18 +26,28 @@ func FindMasks(m []Masks, text []byte, open, closing byte) {
 		m, text = m[n/64:], text[n:]
 	}
 	for i := range m {
-		b := text[64*i : 64*i+64]
-		var r Masks
-		for k := range 8 {
-			w := binary.LittleEndian.Uint64(b[8*k:])
-			r.Open |= gather(equal(w, open)) << (8 * k)
-			r.Close |= gather(equal(w, closing)) << (8 * k)
-			r.Quote |= gather(equal(w, '"')) << (8 * k)
-			r.Line |= gather(equal(w, '\n')) << (8 * k)
-			r.Blank |= gather(^((w&lows+(0x7f-' ')*ones)|w)&highs) << (8 * k)
-		}
-		m[i] = r
+		b := text[64*i:]
+		m[i] = Masks{bitsOf(b, open), bitsOf(b, closing), bitsOf(b, '"'), bitsOf(b, '\n'), blanksOf(b)}
 	}
+}
+
+// bitsOf returns a bit for each of the first 64 bytes of text that is c.
+func bitsOf(text []byte, c byte) (bits uint64) {
+	block := (*[64]byte)(text)
+	for at := 0; at < 64; at += 8 {
+		bits |= gather(equal(binary.LittleEndian.Uint64(block[at:]), c)) << at
+	}
+	return bits
+}
+
+// blanksOf is bitsOf for the space and all lower bytes.
+func blanksOf(text []byte) (bits uint64) {
+	block := (*[64]byte)(text)
+	for at := 0; at < 64; at += 8 {
+		w := binary.LittleEndian.Uint64(block[at:])
+		bits |= gather(^((w&lows+(0x7f-' ')*ones)|w)&highs) << at
+	}
+	return bits
 }
 
 // equal sets the high bit of the bytes of w that are c, and clears all other bits.

@@ -28,8 +28,13 @@ func detect() (fast bool, width int) {
 	if x.HasAVX512F && x.HasAVX512BW && x.HasAVX512DQ && x.HasAVX512VL {
 		width = avx512
 	}
-	return neon || hasAssembly && x.HasAVX2 && x.HasFMA && x.HasPOPCNT, width
+	hasScalars := x.HasPOPCNT && x.HasBMI1 && x.HasBMI2 && x.HasPCLMULQDQ
+	return neon || hasAssembly && hasScalars && x.HasAVX2 && x.HasFMA, width
 }
+
+// lightWidth is avx512 if the processor keeps its clock when it uses wide registers, as those with
+// VBMI2 do. On an earlier Xeon, a scan that only finds marks is a tenth faster with AVX2.
+var lightWidth = avx512 * int(bit64(cpu.X86.HasAVX512VBMI2))
 
 // Instructions names the instructions that the kernels use in this process.
 func Instructions() string {

@@ -84,6 +84,8 @@ type Hooks struct {
 	// Named gets the columns of a text, and gives their names to the types of a TypeList, also
 	// among the reader's kinds.
 	Named func(_ []column.Field, kinds map[string]column.TextKind) error
+	// NewRowFilter returns the filter of the query that takes the chunks.
+	NewRowFilter func() RowFilter
 	// Numbered is called for one chunk after the other, in their order, before they are emitted.
 	Numbered func(seq, rows int) error
 	// Inferred gets the inferred columns and the sor.Format. It must end the read with an error.

@@ -30,6 +30,8 @@ func main() {
 	logarithms()
 	filters()
 	texts()
+	marks()
+	fields()
 	snappy()
 	unpacking()
 	Generate()

@@ -38,6 +38,8 @@ func main() {
 	reductions()
 	filters()
 	texts()
+	marks()
+	fields()
 	for name, text := range map[string][]byte{"../blocks_arm64.s": assembly.Bytes(), "../blocks_arm64.go": stubs.Bytes()} {
 		if err := os.WriteFile(name, text, 0o644); err != nil {
 			log.Fatal(err)

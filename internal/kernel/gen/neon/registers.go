@@ -13,13 +13,12 @@ type scalar string
 // scratch holds a value for a few instructions. The helpers of this file overwrite it.
 const scratch scalar = "R15"
 
+// scalars has the numbers of the others that are free. The linker and the platform own 16 to 18.
+var scalars = []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 19, 20, 21, 22, 23, 24, 25}
+
 func newScalar() scalar {
-	r := scalar(fmt.Sprint("R", usedScalars))
-	if r == scratch {
-		panic("out of general registers")
-	}
 	usedScalars++
-	return r
+	return scalar(fmt.Sprint("R", scalars[usedScalars-1]))
 }
 
 func slot(name string) string { return fmt.Sprintf("%s+%d(FP)", name, 8*slices.Index(frame, name)) }

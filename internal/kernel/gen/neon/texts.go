@@ -5,25 +5,28 @@ func texts() {
 	function("candidates", "m, first, middle, last *byte, a, b, c uint64)", only, 1, candidates)
 	function("hex", "dst, src, digits *byte)", only, 1, hex)
 	function("utf8", "src, tables *byte) (failed uint64)", only, 1, utf8)
-	function("digits", "dst, m, low, high, length *byte)", only, 1, digits)
-	function("decimals", "dst, m, whole, fraction, wholeDigits, fractDigits, scale *byte)", only, 1, decimals)
 	function("concat", "dst, off, src, start, end *byte, at int)", only, 2, concat)
 }
 
-// masks loads byte i into register i%4. Shifts then join the flags of four neighbors in one lane.
+// joinFlags returns the register whose first word has a bit for each byte of flags. Byte i must be
+// in register i%4, so that shifts join four neighbors in one lane.
+func joinFlags(flags group) int {
+	joined := flags[3:]
+	sri(1, flags.odd(), flags.even(), 1)
+	sri(1, joined, flags[1:2], 2)
+	sri(1, joined, joined, 4)
+	shrn(joined, joined, 4)
+	return joined[0]
+}
+
 func masks(variant) {
 	m, src, x, flags := argument("m"), argument("src"), vectors(4), vectors(4)
 	wanted := []group{all(1, "open"), all(1, "closing"), constant(1, '"'), constant(1, '\n'), constant(1, ' ')}
 	loop(64, func() {
 		emit("VLD4.P 64(%s), %s", src, x)
 		for k, compare := range []binary{cmeq, cmeq, cmeq, cmeq, cmhs} {
-			joined := flags[3:]
 			compare(1, flags, wanted[k], x)
-			sri(1, flags.odd(), flags.even(), 1)
-			sri(1, joined, flags[1:2], 2)
-			sri(1, joined, joined, 4)
-			shrn(joined, joined, 4)
-			emit("FMOVD.P F%d, 8(%s)", joined[0], m)
+			emit("FMOVD.P F%d, 8(%s)", joinFlags(flags), m)
 		}
 	})
 }
@@ -103,115 +106,6 @@ func utf8(variant) {
 		place(ascii)
 	})
 	result("failed", nonZero(faults))
-}
-
-// digitReader has the constants for reading eight strings at a time.
-type digitReader struct {
-	ones, zeros, nines, tens, powers group
-	factors                          map[int][2]group // keyed by lane size: see join
-}
-
-func newDigitReader() digitReader {
-	factors := func(size int, base uint64) [2]group {
-		return [2]group{constant(size, base), constant(size, 1-base<<(4*size))}
-	}
-	return digitReader{
-		constant(1, 255), constant(1, '0'), constant(1, 9), constant(2, 10<<8|1), powersOfTwo(),
-		map[int][2]group{2: factors(2, 100), 4: factors(4, 10000)},
-	}
-}
-
-// loadBits loads lengths in bytes, and converts them to bits.
-func loadBits(length group, src scalar) {
-	load(length, src)
-	for _, r := range length {
-		emit("VSHL $3, V%d.D2, V%d.D2", r, r)
-	}
-}
-
-// load sets x to the digits of words that begin distance bits before the ends of their strings.
-// The bytes before a string become 0.
-func (r digitReader) load(x group, src scalar, distance, length group) {
-	keep := vectors(4)
-	defer release(keep)
-	uqsub(8, keep, distance, length)
-	ushl(8, keep, r.ones, keep)
-	load(x, src)
-	eor(x, x, r.zeros)
-	and(x, x, keep)
-}
-
-// join turns the digits of x into numbers of 32 bits, in its first two registers. A lane with the
-// halves a and b becomes base*a + b: the product of the whole lane, corrected by a multiple of b.
-func (r digitReader) join(x group) group {
-	numbers, upper := x[:2], x[2:]
-	mul(2, x, x, r.tens)
-	uzp2(1, numbers, x.even(), x.odd())
-	for _, size := range []int{2, 4} {
-		ushr(size, upper, numbers, 4*size)
-		mul(size, numbers, numbers, r.factors[size][0])
-		mla(size, numbers, upper, r.factors[size][1])
-	}
-	return numbers
-}
-
-// markBad sets the bits in the next byte of m for the words of x with a byte above 9.
-func (r digitReader) markBad(m scalar, x group) {
-	bad, old := x[:1], newScalar()
-	fold(umaxp, x)
-	cmhi(1, bad, bad, r.nines)
-	and(bad, bad, r.powers)
-	emit("VADDV V%d.B8, V%d", bad[0], bad[0])
-	emit("MOVBU (%s), %s", m, old)
-	emit("ORR %s, %s", lowWord(bad), old)
-	emit("MOVB.P %s, 1(%s)", old, m)
-}
-
-func digits(variant) {
-	dst, m, low, high, lengths := argument("dst"), argument("m"), argument("low"), argument("high"), argument("length")
-	r, oneWord, twoWords, e8 := newDigitReader(), constant(8, 64), constant(8, 128), constant(4, 1e8)
-	x, y, length, out := vectors(4), vectors(4), vectors(4), vectors(4)
-	loop(8, func() {
-		loadBits(length, lengths)
-		r.load(x, low, oneWord, length)
-		r.load(y, high, twoWords, length)
-		umax(1, out, x, y)
-		r.markBad(m, out)
-		uxtl(4, out, r.join(x))
-		umlal(4, out, r.join(y), e8)
-		store(out, dst)
-	})
-}
-
-func decimals(variant) {
-	dst, m, scales := argument("dst"), argument("m"), argument("scale")
-	whole, wholeDigits := argument("whole"), argument("wholeDigits")
-	fraction, fractDigits := argument("fraction"), argument("fractDigits")
-	r, oneWord, inexact := newDigitReader(), constant(8, 64), float(1<<53)
-	x, y, length := vectors(4), vectors(4), vectors(4)
-	loop(8, func() {
-		loadBits(length, wholeDigits)
-		r.load(x, whole, oneWord, length)
-		loadBits(length, fractDigits)
-		r.load(y, fraction, oneWord, length)
-
-		bad, sum, scale := length, vectors(4), vectors(4)
-		umax(1, bad, x, y)
-		uxtl(4, sum, r.join(x))
-		scvtf(sum, sum)
-		load(scale, scales)
-		fabs(x, scale)
-		fmul(sum, sum, x)
-		uxtl(4, x, r.join(y))
-		scvtf(x, x)
-		fadd(sum, sum, x)
-		fdiv(x, sum, scale)
-		store(x, dst)
-
-		fcmge(sum, sum, inexact)
-		orr(bad, bad, sum)
-		r.markBad(m, bad)
-	})
 }
 
 // concat copies any number of strings, in steps of 32<<option bytes.
