@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"math"
 	"slices"
+
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // Collector splits the strings of a chunk into numbers and forms. Call Reset first.
@@ -17,6 +19,7 @@ type Collector struct {
 	some   bool   // some form is not verbatim
 	last   int    // the form of the last time
 	reader Reader
+	months *months // nil until AddLike needs them
 }
 
 // FewTexts is the number of distinct strings, such as n/a, that a chunk may have before its first
@@ -25,7 +28,7 @@ const FewTexts = 4
 
 // Reset empties c for the next chunk.
 func (c *Collector) Reset() {
-	*c = Collector{Numbers: c.Numbers[:0], Codes: c.Codes[:0], unit: Day, reader: c.reader}
+	*c = Collector{Numbers: c.Numbers[:0], Codes: c.Codes[:0], unit: Day, reader: c.reader, months: c.months}
 }
 
 // AddNull adds the slot of a NULL.
@@ -80,28 +83,49 @@ func (c *Collector) add(t Time, f *Form, padded bool) bool {
 // AddLike adds the strings text[start[i]:end[i]] for as long as they have the form of the last
 // time, and returns their number. It is faster than Add, and leaves rare forms to that.
 func (c *Collector) AddLike(text []byte, start, end []uint32) (n int) {
-	if !c.some {
+	if !c.some || len(start) == 0 {
 		return 0
 	}
-	f, r := &c.forms[c.last], &c.reader
+	f := &c.forms[c.last]
 	if f.Len == minuteLen || f.Digits > 6 || f.Ahead != 0 || f.unit() != c.unit {
 		return 0
 	}
+	if c.months == nil {
+		c.months = new(months)
+	}
+	at := len(c.Numbers)
+	numbers := slices.Grow(c.Numbers, len(start))[:at+len(start)]
+	if f.Len == dateLen && f.Tail == "" {
+		n = c.months.readDates(numbers[at:], f.separator(), text, start, end)
+	} else if f.HasClock() {
+		n = c.readLike(numbers[at:], f, text, start, end)
+	}
+	c.Numbers, c.Codes = numbers[:at+n], append(c.Codes, make([]int8, n)...)
+	for i := at; c.last != 0 && i < at+n; i++ {
+		c.Codes[i] = int8(c.last)
+	}
+	return n
+}
+
+// readLike sets the numbers of the first times that have the form f, which is the last one and has
+// seconds. It returns how many there are.
+func (c *Collector) readLike(numbers []int64, f *Form, text []byte, start, end []uint32) (n int) {
 	tail, between := int(f.Len)+int(f.Digits)+int(min(f.Digits, 1)), byte(' ')
 	if f.T {
 		between = 'T'
 	}
 	perSecond, perDigit := int64(Second/c.unit), int64(lastDigit[f.Digits])/int64(c.unit)
-	numbers, size := slices.Grow(c.Numbers, len(start)), uint32(tail+len(f.Tail))
+	size, separator := uint32(tail+len(f.Tail)), f.separator()
 	for ; n < len(start) && end[n]-start[n] == size; n++ {
 		s := text[start[n]:end[n]]
-		ym, d := binary.LittleEndian.Uint64(s), uint64(binary.LittleEndian.Uint16(s[8:]))
-		if (ym != r.yearMonth || d != r.day) && !r.readDate(ym, d) || r.Form.Slash != f.Slash || tail < len(s) && string(s[tail:]) != f.Tail {
+		yearMonth := binary.LittleEndian.Uint64(s)
+		m := c.months.of(yearMonth)
+		if m.text != yearMonth && !m.set(yearMonth) || s[7] != separator {
 			break
 		}
-		if tail < secondLen {
-			numbers = append(numbers, r.sec/daySeconds)
-			continue
+		day, ok := m.day(s[8], s[9])
+		if !ok || tail < len(s) && string(s[tail:]) != f.Tail {
+			break
 		}
 		// The colons become 0 and the digits their values. A sum overflows if its byte is too large.
 		x := binary.LittleEndian.Uint64(s[11:secondLen]) ^ colons
@@ -109,7 +133,7 @@ func (c *Collector) AddLike(text []byte, start, end []uint32) (n int) {
 		if (x|(x+0x767a7f767a7f767d))&0x8080808080808080 != 0 || byte(pairs) > 23 || s[10] != between {
 			break
 		}
-		number := r.sec + int64(pairs&0xff*3600+pairs>>24&0xff*60+pairs>>48&0xff)
+		number := day*daySeconds + int64(pairs&0xff*3600+pairs>>24&0xff*60+pairs>>48&0xff)
 		if tail > secondLen {
 			fraction, bad := int64(0), s[secondLen] != '.'
 			for _, digit := range s[secondLen+1 : tail] {
@@ -120,13 +144,8 @@ func (c *Collector) AddLike(text []byte, start, end []uint32) (n int) {
 			}
 			number, c.padded[c.last] = number*perSecond+fraction*perDigit, c.padded[c.last] || s[tail-1] == '0'
 		}
-		numbers = append(numbers, number)
+		numbers[n] = number
 	}
-	codes := slices.Grow(c.Codes, n)[:len(numbers)]
-	for i := len(c.Codes); i < len(codes); i++ {
-		codes[i] = int8(c.last)
-	}
-	c.Numbers, c.Codes = numbers, codes
 	return n
 }
 
@@ -287,7 +306,8 @@ func (c *Collector) AppendText(dst []byte, row int) []byte {
 // that no row has any more are dropped.
 func (c *Collector) Notes(isNull func(row int) bool) (n *Notes, iso int) {
 	if iso = len(c.Numbers); iso > 0 && isNull == nil && c.some && len(c.forms) == 1 {
-		return OfOneForm(c.forms[0], c.unit, slices.Min(c.Numbers), slices.Max(c.Numbers), int64(iso)), iso
+		lo, hi := kernel.MinMax(c.Numbers)
+		return OfOneForm(c.forms[0], c.unit, lo, hi, int64(iso)), iso
 	}
 	n, iso = &Notes{Unit: c.unit, Lo: math.MaxInt64, Hi: math.MinInt64}, 0
 	var used [maxForms]bool

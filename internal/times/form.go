@@ -191,22 +191,15 @@ var lastDigit = [...]int32{1e9, 1e8, 1e7, 1e6, 1e5, 1e4, 1e3, 100, 10, 1}
 
 // readDate reads the first eight and the last two bytes of a date.
 func (r *Reader) readDate(yearMonth, day uint64) bool {
-	// The separators become 0 and the digits their values. All other bytes give more than 9.
-	const six, high = 0x0606060606060606, 0xf0f0f0f0f0f0f0f0
-	a, b, slash := yearMonth^dashes, day^0x3030, yearMonth>>56 == '/'
-	if slash {
-		a = yearMonth ^ slashes
-	}
-	if (a|(a+six)|b|(b+six))&high != 0 || a>>32&0xff|a>>56 != 0 {
+	var m month
+	if !m.set(yearMonth) {
 		return false
 	}
-	y := int(a&0xf*1000 + a>>8&0xf*100 + a>>16&0xf*10 + a>>24&0xf)
-	m, d := int(a>>40&0xf*10+a>>48&0xf), int(b&0xf*10+b>>8)
-	if m < 1 || m > 12 || d < 1 || d > calendar.DaysInMonth(y, m) {
-		return false
+	number, ok := m.day(byte(day), byte(day>>8))
+	if ok {
+		r.yearMonth, r.day, r.sec, r.Form.Slash = yearMonth, day, number*daySeconds, yearMonth>>56 == '/'
 	}
-	r.yearMonth, r.day, r.sec, r.Form.Slash = yearMonth, day, int64(calendar.Day(y, m, d))*daySeconds, slash
-	return true
+	return ok
 }
 
 func (r *Reader) readZone(tail []byte) bool {

@@ -33,7 +33,8 @@ type Notes struct {
 
 // Sample counts the next value of the chunk, and reports whether more are wanted.
 func (n *Notes) Sample(s string) (more bool) {
-	if strings.TrimLeft(s, " \t") == "" || n.Seen == SampleSize || IsMissing(s) || Infinity(s) != "" || strings.HasPrefix(s, "0000-00-00") {
+	isBlank := s == "" || s[0] <= ' ' && strings.TrimLeft(s, " \t") == ""
+	if isBlank || n.Seen == SampleSize || IsMissing(s) || Infinity(s) != "" || strings.HasPrefix(s, "0000-00-00") {
 		return n.Seen < SampleSize
 	}
 	n.Seen++
@@ -69,7 +70,8 @@ func (n *Notes) sampleClock(s string) bool {
 
 // inAnyOrder is Parse with the first Order that makes s a time. Digits alone are rather a code.
 func inAnyOrder(s string) (t Time, ok bool) {
-	if len(s) > 2*maxTail || !mayBegin(s) || strings.TrimLeft(s, "0123456789") == "" {
+	const shortest = len("1/1/24")
+	if len(s) < shortest || len(s) > 2*maxTail || !mayBegin(s) || strings.TrimLeft(s, "0123456789") == "" {
 		return t, false
 	}
 	for _, o := range [...]Order{MonthFirst, DayFirst, YearFirst} {
