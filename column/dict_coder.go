@@ -11,6 +11,9 @@ type dictEncoder struct {
 	rows  int       // rows looked up since then
 	added int       // new strings in this chunk
 
+	short   *shortCache // nil until it is used
+	hasLong bool        // some string is too long for it
+
 	keys []key
 	miss []int32
 	seen []byte // scratch for used
@@ -49,6 +52,8 @@ func (c *dictEncoder) unlock() {
 // Each step is a loop of its own without dependencies between rows, so that the processor handles
 // the cache misses of many rows at once.
 func (c *dictEncoder) codes(dst []uint32, text []byte, start, end []uint32) bool {
+	n := c.shortCodes(dst, text, start, end)
+	dst, start, end = dst[n:], start[n:], end[n:]
 	if len(c.keys) < len(dst) { // allocated as needed: with many columns, few rows come at a time
 		c.keys = make([]key, len(dst))
 		c.miss = make([]int32, len(dst))
