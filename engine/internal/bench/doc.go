@@ -17,6 +17,7 @@
 //	go run . -only ^frames                    TPC-H as DataFrames, beside its SQL
 //	go run . -only ^clients/                  many clients at once
 //	go run . -only ^spill/                    queries with half of the memory that they need
+//	go run . -only ^texts/                    the first query on SoR and CSV, also beside Polars
 //	go run . -only ^go/                       the Go API, beside duckdb-go
 //	go run . -only ^tpch -parameters 7        TPC-H with other parameters than the usual ones
 //	go run . -only ^beyond -beyond 100000000  a hundred million rows with 1 GB of memory
@@ -166,6 +167,10 @@
 //
 // In spill/half, a query needs what EXPLAIN ANALYZE shows for its largest operator. It runs in turn
 // with half of that as its memory_limit, and without one.
+//
+// In texts/once, each run is a process, and is timed from its start to its end. The peers read the
+// CSV. Polars runs if $EAU2_PYTHON, or else python3, has it; it leaves dates as strings, and its
+// answers are not compared. "At the prompt" is the query on SoR with another statement after it.
 //
 // # Many threads
 //
