@@ -25,7 +25,7 @@
 // ones if the budget demands it (scan_cursor.go). The columns of the filter come first, beginning
 // with the cheapest conditions and the threshold of a top-k (scan_stages.go). Equality and IN look
 // at strings while they are compressed. Later columns are read only for the rows that are left, if
-// these are few.
+// these are few. The reader of a text file gets the same stages (read_filter.go).
 //
 // ORDER BY with LIMIT begins with the chunks whose statistics promise the first rows, so most rows
 // are never read. It sorts only its keys and the ids of the rows, and fetches the other columns at

@@ -34,16 +34,23 @@ type readChunk struct {
 	done   chan struct{}
 }
 
-// read runs n into s.
-func (q *query) read(n *plan.Read, s sink) error {
+// read runs n into s. Unless cond is nil, s discards the rows for which that is not true.
+func (q *query) read(n *plan.Read, cond plan.Expr, s sink) error {
 	ctx, cancel := context.WithCancel(q.ctx)
 	r := &reading{done: make([]chan struct{}, q.threads), chunks: map[int]chan readChunk{}, ended: make(chan struct{})}
 	lends := lendingTo(s) == lendAll || lendToTopK(s)
+	stream := n.File.Stream
+	if file, ok := n.File.(plan.PrefilteredStreamer); ok {
+		f := q.prefilter(ctx, n, cond)
+		stream = func(ctx context.Context, s *plan.Scan, emit func(int, int, []*column.Array) error) error {
+			return file.StreamWith(ctx, s, f, emit)
+		}
+	}
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer cancel()
 	task.Go(&running, func() error {
-		return n.File.Stream(ctx, n.Sample, func(number, rows int, arrays []*column.Array) error {
+		return stream(ctx, n.Sample, func(number, rows int, arrays []*column.Array) error {
 			for i := 0; i < len(arrays) && !lends; i++ {
 				arrays[i] = arrays[i].Owned()
 			}

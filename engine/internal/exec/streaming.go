@@ -23,6 +23,9 @@ func (q *query) filter(n *plan.Filter, s sink) error {
 		return &filterSink{cond: eval.Prepare(n.Cond), memory: q.opt.Memory, kept: kept}
 	})
 	f.down = s
+	if read, ok := n.Input.(*plan.Read); ok {
+		return q.read(read, n.Cond, q.observe(read, n, f))
+	}
 	return q.feed(n.Input, q.observe(n.Input, n, f))
 }
 

@@ -208,6 +208,7 @@ type pruner struct {
 	column           int            // column of the scan that is the first key
 	keys             []plan.SortKey // over the scan: this column, perhaps after an IS NULL of it
 	desc, nullsFirst bool
+	callsUser        bool // a user-defined function sees them on their way
 	lossy            bool // the rows may give warnings on their way to the sort
 }
 
@@ -223,7 +224,10 @@ func newPruner(s *sorter, n plan.Node) *pruner {
 			break
 		}
 		b.lossy = b.lossy || plan.Reporters(plan.Exprs(n)...) > 0
+		b.callsUser = b.callsUser || slices.ContainsFunc(plan.Exprs(n), plan.CallsUser)
 		switch in := n.(type) {
+		case *plan.Read:
+			n = in.Sample
 		case *plan.Scan:
 			b.scan, b.column = in, c.Index
 			b.keys = keysOver(c, keys)
@@ -300,13 +304,18 @@ func (b *pruner) canSkip(p scanMorsel) bool {
 // that is cheaper than a filter.
 func (b *pruner) stage(p scanMorsel) plan.Expr {
 	t, ties := b.cutoff(p)
-	if t == nil || b.lossy || b.keys[len(b.keys)-1].Expr.Type() == column.String {
+	if t == nil || !b.hasStage() {
 		return nil
 	}
 	if cond := sortsBefore(b.keys, t.keys, ties); plan.ColumnsIn(cond) != nil {
 		return cond
 	}
 	return nil
+}
+
+// hasStage reports whether stage may return a condition.
+func (b *pruner) hasStage() bool {
+	return !b.lossy && b.keys[len(b.keys)-1].Expr.Type() != column.String
 }
 
 // top is the breaker of a plan.Top. It selects rows like a sort, but keeps them in the order of the

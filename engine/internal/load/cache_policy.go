@@ -13,13 +13,14 @@ type CachePolicy struct {
 	KeepColumns bool
 	// Copying says that the rows go to a table or a file. It defers KeepColumns to a second read.
 	Copying bool
-	// KeepTables makes a table of a text file that fits in the cache, even if a stream would do.
+	// KeepTables makes a table of a text file that fits in the cache, even if a stream would do. The
+	// first query on a large local file still streams it.
 	KeepTables bool
 	// AllColumns loads all columns of a small text file or a workbook, even if some would do.
 	AllColumns bool
 	// SplitLeaves gives the table of a text file the leaves of its nested columns.
 	SplitLeaves bool
-	// CompleteWhenIdle loads the other columns of a text file when the engine is idle.
+	// CompleteWhenIdle loads all columns of a text file when the engine is idle.
 	CompleteWhenIdle bool
 }
 

@@ -26,6 +26,25 @@ type Streamer interface {
 	Stream(ctx context.Context, s *Scan, emit func(number, rows int, arrays []*column.Array) error) error
 }
 
+// PrefilteredStreamer is a Streamer that can save work on the rows that a query will discard.
+type PrefilteredStreamer interface {
+	// StreamWith is Stream, but a row that f does not keep may have NULL in other columns than those of
+	// f. f may be nil.
+	StreamWith(ctx context.Context, s *Scan, f Prefilter, emit func(number, rows int, arrays []*column.Array) error) error
+}
+
+// Prefilter tells from some columns of a Read which rows the query may need.
+type Prefilter interface {
+	// Columns returns the positions of these columns.
+	Columns() []int
+	// New returns the test for one goroutine.
+	New() KeepRows
+}
+
+// KeepRows takes an array for each column of a Prefilter, with up to vector.Size rows. It returns
+// the rows to keep, which are valid until the next call. ok is false if it cannot tell.
+type KeepRows func(rows int, arrays []*column.Array) (kept []int32, ok bool)
+
 // Fields returns the columns that are read.
 func (n *Read) Fields() []column.Field { return n.Sample.Fields() }
 

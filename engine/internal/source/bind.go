@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // Binding is a query as it was bound to the tables that its files have so far.
@@ -207,7 +208,7 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to consumer) *stream {
 	var st *stream
 	for _, f := range s.files {
 		if t, ok := f.table.(*sample); ok && (st == nil || t.textBytes > st.textBytes) {
-			st = &stream{sample: t, file: f, strings: !f.state.allows(withTimesAsNumbers)}
+			st = &stream{sample: t, file: f, strings: !f.state.allows(withTimesAsNumbers), policy: load.CachePolicyOf(ctx)}
 		}
 	}
 	if st == nil || !st.file.state.allows(asStream) || !streams(n, st.sample, to.restarts) {
@@ -226,9 +227,11 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to consumer) *stream {
 		return nil
 	case !to.early && slices.ContainsFunc(st.used, func(c int) bool { return kinds.At(c).Unclear() }):
 		return nil // later rows may show the order of day and month
-	case !load.CachePolicyOf(ctx).KeepTables:
-	case st.size > s.Cache.budget.Limit() && (s.Cache.loader.Runner.Space == nil || !s.entry(st).streamed.Load()):
+	case !st.policy.KeepTables:
+	case st.size > s.Cache.budget.Limit() && (s.Cache.loader.Runner.Space == nil || !s.wasStreamed(st)):
 		// The second query gets a table on disk.
+	case st.textBytes > largeText && !objstore.Is(st.path) && !s.wasStreamed(st):
+		// The first answer should not wait for a table. That follows when the engine is idle.
 	case to.early: // later queries should have a table if the rows are far from the start
 		st.maxRows = max(st.size/16, smallSample) / st.rowBytes
 	default:
@@ -258,6 +261,12 @@ func (s *Files) entry(st *stream) *entry {
 	return s.Cache.entry(key)
 }
 
+// wasStreamed reports whether a query has streamed the files of st, as they are now, to their end.
+func (s *Files) wasStreamed(st *stream) bool {
+	stamp := s.entry(st).streamed.Load()
+	return stamp != nil && *stamp == st.stamp
+}
+
 // Ended takes the error of a plan that has run. It reports whether the query must be bound and run
 // again. That is so after any error of a plan that streams, since the types may have caused it.
 func (s *Files) Ended(err error) (again bool) {
@@ -275,7 +284,7 @@ func (s *Files) Ended(err error) (again bool) {
 	if st.report != nil {
 		st.file.lost = &losses{report: st.report}
 		if st.err == nil {
-			s.entry(st).streamed.Store(true)
+			s.Cache.noteStreamed(s.entry(st), st)
 		}
 	}
 	return false

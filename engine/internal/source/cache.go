@@ -48,10 +48,13 @@ type entry struct {
 	reads    int
 	how      string                     // the options of the last read
 	lost     *sor.Stamp                 // the pipe, if reading it has failed
-	streamed atomic.Bool                // a query has streamed it to its end
+	streamed atomic.Pointer[sor.Stamp]  // that of the file when a query last streamed it to its end
 	layout   atomic.Pointer[textLayout] // nil unless it has been shared
 
-	cached *cached // nil if there is none; guarded by the mu of Cache
+	// The mu of Cache guards these.
+	cached     *cached  // nil if there is none
+	pending    *sampled // the files to load when the engine is idle, or nil
+	pendingUse int      // the number of the use that asked for that
 }
 
 // cached is the table of a text file, or an open Parquet or Arrow file.
@@ -60,7 +63,6 @@ type cached struct {
 	columns *load.ColumnFile // a columnar file, in place of table
 	some    *projection      // nil if table has all columns
 	set     fileSet
-	pending bool // the other columns should be loaded when the engine is idle
 
 	lost    *losses       // what was lost when the file was read
 	stamp   sor.Stamp     // the file's stamp before it was read
@@ -303,9 +305,6 @@ func (c *Cache) use(ctx context.Context, k *cached, set fileSet) (Table, *losses
 	} else if k.some == nil {
 		return set.counted(t), k.lost, nil
 	}
-	if k.pending && load.CachePolicyOf(ctx).CompleteWhenIdle {
-		c.idle.wanted.Store(true)
-	}
 	return &projected{t, set, k.some}, k.lost, nil
 }
 
@@ -326,7 +325,10 @@ func (c *Cache) add(ctx context.Context, f *entry, k *cached) (Table, *losses, e
 		_ = c.files[key].release()
 		delete(c.files, key)
 	}
-	f.cached, k.pending = k, k.some != nil && !objstore.Is(k.set.path)
+	f.cached, f.pending = k, nil
+	if k.some != nil {
+		c.loadWhenIdle(f, k.some.sampled, load.CachePolicyOf(ctx))
+	}
 	return c.use(ctx, k, k.set)
 }
 
@@ -357,7 +359,7 @@ func (c *Cache) releaseOnDisk() bool {
 // release empties f.
 func (f *entry) release() error {
 	k := f.cached
-	f.cached = nil
+	f.cached, f.pending = nil, nil
 	if k.columns != nil {
 		return k.columns.Release()
 	}

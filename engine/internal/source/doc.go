@@ -17,8 +17,12 @@
 // result is held back until the file has ended, or goes to a file or table that nobody sees before.
 // So the query can restart: with times as strings, with the nested types of all rows, with a larger
 // sample, or on a loaded table. Each of these happens at most once for a file.
-// Other files are loaded with the columns in use. The rest follow when a query needs them, or when
-// the engine has been idle for half a second, if the file is local and fits in memory.
+// A filter or a top-k lets the reader leave out the strings of the rows that it will discard
+// (stream_filter.go).
+//
+// Other files are loaded with the columns in use, and so is a file that has been streamed before.
+// The rest follow when a query needs them, or when the engine has been idle for half a second, if
+// the file is local and fits in memory.
 //
 // Package sor writes the table of a workbook to a temporary CSV, with the types of the cells as
 // notes for inference. A statement that no other follows samples and streams that text (sheet.go),

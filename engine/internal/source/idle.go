@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
-// idleLoad loads the columns that the first query on a file did not use, or only in part. It runs
+// idleLoad loads what the first queries on a file did not keep: all of it, or some columns. It runs
 // only while no statement does, so it takes neither time nor memory from them.
 type idleLoad struct {
 	wanted  atomic.Bool
@@ -45,20 +46,41 @@ func (c *Cache) Busy() {
 	}
 }
 
-// loadPending replaces tables that lack columns by complete ones, where the budget has room.
+// loadWhenIdle asks for a complete table of some files, if they are local and later statements may
+// use it. The caller must hold c.mu.
+func (c *Cache) loadWhenIdle(f *entry, s *sampled, policy load.CachePolicy) {
+	if policy.CompleteWhenIdle && !objstore.Is(s.path) {
+		f.pending, f.pendingUse = s, c.uses
+		c.idle.wanted.Store(true)
+	}
+}
+
+// noteStreamed notes that a query has streamed some files to their end.
+func (c *Cache) noteStreamed(f *entry, s *stream) {
+	f.streamed.Store(new(s.stamp))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if f.cached == nil {
+		c.loadWhenIdle(f, s.sampled, s.policy)
+	}
+}
+
+// loadPending makes the complete tables that have been asked for, where the budget has room.
 func (c *Cache) loadPending(ctx context.Context) {
 	c.idle.loading.Store(true)
 	defer c.idle.loading.Store(false)
-	for k := c.nextPending(); k != nil; k = c.nextPending() {
-		if k.some.textBytes < c.budget.Limit()-c.budget.Used() {
-			if t, _, err := c.text(ctx, k.set, nil); err == nil { // the query that needs it reports an error
+	for f, s := c.nextPending(); f != nil; f, s = c.nextPending() {
+		if s.textBytes < c.budget.Limit()-c.budget.Used() {
+			if t, _, err := c.text(ctx, s.fileSet, nil); err == nil { // the query that needs it reports an error
 				_ = t.Release()
 			} else if ctx.Err() != nil {
 				c.idle.delay *= 2
 				return
 			}
 		}
-		k.pending = false
+		c.mu.Lock()
+		f.pending = nil
+		c.mu.Unlock()
 	}
 	for _, f := range c.localColumnFiles() {
 		f.Complete(ctx)
@@ -80,11 +102,14 @@ func (c *Cache) localColumnFiles() (files []*load.ColumnFile) {
 	return files
 }
 
-func (c *Cache) nextPending() *cached {
+// nextPending returns the entry that has waited longest for its table, or nil.
+func (c *Cache) nextPending() (oldest *entry, s *sampled) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if key, n := c.oldest(func(k *cached) bool { return k.pending }); n > 0 {
-		return c.files[key].cached
+	for _, f := range c.files {
+		if f.pending != nil && (oldest == nil || f.pendingUse < oldest.pendingUse) {
+			oldest, s = f, f.pending
+		}
 	}
-	return nil
+	return oldest, s
 }

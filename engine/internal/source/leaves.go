@@ -46,6 +46,16 @@ func (s *stream) newLeafReader(cols []int) *leafReader {
 	return r
 }
 
+// hasLeavesOf reports whether r takes the texts of a column apart.
+func (r *leafReader) hasLeavesOf(col int) bool {
+	for i, at := range r.leaf {
+		if at >= 0 && r.read[i] == col {
+			return true
+		}
+	}
+	return false
+}
+
 // split replaces the texts in arrays by the leaves that they were read for.
 func (r *leafReader) split(rows int, arrays []*column.Array) error {
 	if r.splitter == nil {

@@ -49,6 +49,7 @@ type sampled struct {
 	loader    *load.Loader
 	fields    []column.Field
 	declared  []sqltype.Declaration
+	stamp     sor.Stamp
 	first     int64 // rows of the sample
 	rowBytes  int64 // the mean length of a row
 	size      int64 // the total size of the files
@@ -86,7 +87,7 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	if err != nil {
 		return nil
 	}
-	s := &sampled{fileSet: f, loader: c.loader, fields: t.Fields(), first: t.Rows(), size: stamp.Size(), textBytes: stamp.Size()}
+	s := &sampled{fileSet: f, loader: c.loader, fields: t.Fields(), stamp: stamp, first: t.Rows(), size: stamp.Size(), textBytes: stamp.Size()}
 	s.rowBytes = max(1, report.Bytes/max(1, s.first))
 	for col := range s.fields {
 		s.declared = append(s.declared, t.Declaration(col))

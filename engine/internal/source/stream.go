@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/times"
@@ -32,16 +33,21 @@ type stream struct {
 	maxRows int64 // rows to read, about; 0 for all
 	strings bool  // times are not read as numbers
 
-	mu     sync.Mutex
-	stats  map[int][]column.Stats // the statistics of the read columns, by the numbers of the chunks so far
-	rows   int64                  // the rows in those chunks
-	report *sor.Report            // the report of the last read, or of its rows so far if the query ended it
-	err    error                  // the error of the last read
+	policy load.CachePolicy // that of the statement
+	late   lateColumns
+
+	mu      sync.Mutex
+	counted int                    // the chunks whose values late has
+	stats   map[int][]column.Stats // the statistics of the read columns, by the numbers of the chunks so far
+	rows    int64                  // the rows in those chunks
+	report  *sor.Report            // the report of the last read, or of its rows so far if the query ended it
+	err     error                  // the error of the last read
 }
 
 var (
-	_ plan.Streamer      = (*stream)(nil)
-	_ contract.LeafTable = (*stream)(nil)
+	_ plan.Streamer            = (*stream)(nil)
+	_ plan.PrefilteredStreamer = (*stream)(nil)
+	_ contract.LeafTable       = (*stream)(nil)
 )
 
 // Name returns the path of the file.
@@ -73,16 +79,23 @@ func (s *stream) ChunkStats(chunk, col int) column.Stats {
 
 // Stream implements plan.Streamer.
 func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, rows int, arrays []*column.Array) error) error {
+	return s.StreamWith(ctx, scan, nil, emit)
+}
+
+// StreamWith implements plan.PrefilteredStreamer.
+func (s *stream) StreamWith(
+	ctx context.Context, scan *plan.Scan, f plan.Prefilter, emit func(number, rows int, arrays []*column.Array) error,
+) error {
 	cols := slices.Concat(scan.Cols, s.used)
 	leaves := s.newLeafReader(cols)
 	o := s.readOptions(ctx, leaves.read)
-	o.Use.Shapeless = leaves.shapeless
+	o.Use.Shapeless, o.SQL.Hooks.NewRowFilter = leaves.shapeless, s.newRowFilters(scan, leaves, f)
 	o.ChunkRows, o.Use.Borrows = streamRows, true
 	if s.maxRows > 0 {
 		o.Threads = 1 // one thread shows the query all rows before the limit is reached
 	}
 	o.Use.Stopped = func(r *sor.Report) { s.report = r }
-	s.stats, s.rows = map[int][]column.Stats{}, 0
+	s.stats, s.rows, s.counted = map[int][]column.Stats{}, 0, 0
 	report, _, err := s.read(ctx, o, func(seq, rows int, arrays []*column.Array) (err error) {
 		if err := leaves.split(rows, arrays); err != nil {
 			return err
@@ -90,12 +103,8 @@ func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, 
 		if err := s.add(seq, rows, cols, arrays); err != nil {
 			return err
 		}
-		for i, c := range scan.Cols {
-			if scan.Views != nil && !s.fits(scan.Views[i].Scale, c, arrays[i]) {
-				return errScale
-			}
-			arrays[i].Transient = true
-			if arrays[i], err = scan.Viewed(i, arrays[i]); err != nil {
+		for i := range scan.Cols {
+			if arrays[i], err = s.viewed(scan, i, arrays[i]); err != nil {
 				return err
 			}
 		}
@@ -112,6 +121,15 @@ func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, 
 		s.report = report
 	}
 	return err
+}
+
+// viewed returns the values that a reader has for column i of a scan, as that returns them.
+func (s *stream) viewed(scan *plan.Scan, i int, a *column.Array) (*column.Array, error) {
+	if scan.Views != nil && !s.fits(scan.Views[i].Scale, scan.Cols[i], a) {
+		return nil, errScale
+	}
+	a.Transient = true
+	return scan.Viewed(i, a)
 }
 
 // fits reports whether a scale of a column, which may be nil, has numbers for all values of a.
@@ -141,6 +159,9 @@ func (s *stream) add(seq, rows int, cols []int, arrays []*column.Array) error {
 		return errScanLimit
 	}
 	s.stats[seq] = stats
+	for ; s.stats[s.counted] != nil; s.counted++ {
+		s.late.count(s.stats[s.counted])
+	}
 	if seq&(seq-1) == 0 && !s.sameKinds(cols) { // each check scans all chunks
 		return errSchemaChanged
 	}

@@ -161,8 +161,8 @@ func TestAStreamIsJoinedToATableOfACluster(t *testing.T) {
 	}
 }
 
-func TestTheFirstQueryLoadsOnlyItsColumns(t *testing.T) {
-	t.Parallel()
+// wideNotes returns a CSV of more than 16 MB, most of which is in one column.
+func wideNotes(t *testing.T) string {
 	var text strings.Builder
 	text.WriteString("id,note\n")
 	for i := range 18_000 {
@@ -170,6 +170,12 @@ func TestTheFirstQueryLoadsOnlyItsColumns(t *testing.T) {
 	}
 	file := WriteFile(t, "wide.csv", text.String())
 	settle(t, file)
+	return file
+}
+
+func TestTheSecondQueryLoadsOnlyItsColumns(t *testing.T) {
+	t.Parallel()
+	file := wideNotes(t)
 	for _, waits := range []bool{false, true} {
 		e := OpenEngine(t, Options{})
 		_, end, err := Core(e).Begin(t.Context()) // so that the engine is not idle
@@ -179,6 +185,7 @@ func TestTheFirstQueryLoadsOnlyItsColumns(t *testing.T) {
 		defer end()
 		var plans []string
 		used := func() int64 { n, _ := e.MemoryUsed(); return n }
+		RowsOf(t, e, "SELECT COUNT(*) FROM '"+file+"'")
 		if got := answer(t, e, "SELECT SUM(id) FROM '"+file+"'"); got != "161991000" || !Core(e).HasCached(file) {
 			t.Fatalf("the sum is %s", got)
 		}
