@@ -231,8 +231,18 @@ func lendingTo(s sink) lending {
 		return lendAll
 	case buildSink:
 		return lendNumbers
+	case windowed, *sorter: // these would refer to whole arrays, but a pass gives them only some rows
+		if isRouted(s) {
+			return lendNumbers
+		}
 	}
 	return lendNothing
+}
+
+// isRouted reports whether the rows of s are partitioned on their way.
+func isRouted(s sink) bool {
+	_, ok := s.(*routeSink)
+	return ok || s != nil && isRouted(downstream(s))
 }
 
 // consumerOf returns the first sink from s on that may keep rows: the end of the pipeline, or a

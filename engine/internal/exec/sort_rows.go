@@ -41,7 +41,7 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 	p := sortPart{seq: b.Seq, n: b.Len(), keys: keys, arrays: make([]*column.Array, b.Width())}
 	for i := range p.arrays {
 		a, lo, sel, stored := b.Array(i)
-		if stored && sel == nil {
+		if stored && sel == nil && !a.Reused {
 			p.arrays[i], p.lo, bytes = a, lo, bytes+vector.KeptBytes(a, p.n)
 			continue
 		}
