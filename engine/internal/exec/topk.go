@@ -208,8 +208,8 @@ type pruner struct {
 	column           int            // column of the scan that is the first key
 	keys             []plan.SortKey // over the scan: this column, perhaps after an IS NULL of it
 	desc, nullsFirst bool
-	callsUser        bool // a user-defined function sees them on their way
 	lossy            bool // the rows may give warnings on their way to the sort
+	callsUser        bool // a user-defined function sees them on that way
 }
 
 // newPruner returns nil if s has no limit, or if its first key is not a column of a scan below n,

@@ -230,10 +230,10 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to consumer) *stream {
 	case !st.policy.KeepTables:
 	case st.size > s.Cache.budget.Limit() && (s.Cache.loader.Runner.Space == nil || !s.wasStreamed(st)):
 		// The second query gets a table on disk.
-	case st.textBytes > largeText && !objstore.Is(st.path) && !s.wasStreamed(st):
-		// The first answer should not wait for a table. That follows when the engine is idle.
 	case to.early: // later queries should have a table if the rows are far from the start
 		st.maxRows = max(st.size/16, smallSample) / st.rowBytes
+	case st.textBytes > largeText && !objstore.Is(st.path) && !s.wasStreamed(st):
+		// The first answer should not wait for a table. That follows when the engine is idle.
 	default:
 		return nil
 	}

@@ -68,7 +68,7 @@ type lateColumns []*lateColumn
 
 type lateColumn struct {
 	position int          // among the statistics of a chunk
-	values   atomic.Int64 // those that are not NULL, in the chunks before the first missing one
+	values   atomic.Int64 // those that count for its type, in the chunks before the first missing one
 }
 
 func (all lateColumns) with(col, position, width int) lateColumns {
@@ -83,7 +83,7 @@ func (all lateColumns) with(col, position, width int) lateColumns {
 func (all lateColumns) count(stats []column.Stats) {
 	for _, c := range all {
 		if c != nil {
-			c.values.Add(stats[c.position].Rows - stats[c.position].Nulls)
+			c.values.Add(int64(sqltype.SampleOf(stats[c.position]).Seen))
 		}
 	}
 }

@@ -86,14 +86,23 @@ func TestFiltersAndLimitsOfAStreamGiveWhatATableGives(t *testing.T) {
 // The first thousand values of a column decide whether it has times, wherever they are.
 func TestAColumnIsNotLateBeforeItsTypeIsKnown(t *testing.T) {
 	t.Parallel()
-	text := "id,s\n1,one\n" + strings.Repeat("2,\n", lateRows) + strings.Repeat("3,2024-01-05\n", 2000)
-	file := WriteFile(t, "f.csv", text)
-	e := OpenEngine(t, Options{Threads: 1})
-	rows, err := e.Query(Once(t.Context()), "FROM '"+file+"' WHERE id = 1")
-	got := outcome(rows, err)
-	RowsOf(t, e, "SUMMARIZE '"+file+"'")
-	if want := outcome(e.Query(t.Context(), "FROM '"+file+"' WHERE id = 1")); got != want || !strings.Contains(got, "DATE") {
-		t.Errorf("got %s, want %s", got, want)
+	for _, noValue := range []string{"", "0000-00-00"} {
+		text := "id,s\n1,one\n" + strings.Repeat("2,"+noValue+"\n", lateRows) + strings.Repeat("3,2024-01-05\n", 2000)
+		file := WriteFile(t, "f.csv", text)
+		e, q := OpenEngine(t, Options{Threads: 1}), "FROM '"+file+"' WHERE id = 1"
+		got := outcome(e.Query(Once(t.Context()), q))
+		RowsOf(t, e, "SUMMARIZE '"+file+"'")
+		if want := outcome(e.Query(t.Context(), q)); got != want || !strings.Contains(got, "DATE") {
+			t.Errorf("after %q: got %s, want %s", noValue, got, want)
+		}
+	}
+}
+
+func TestALimitFarFromTheStartOfALargeFileLoadsIt(t *testing.T) {
+	t.Parallel()
+	file, e := wideNotes(t), OpenEngine(t, Options{Threads: 1})
+	if got := answer(t, e, "SELECT id FROM '"+file+"' WHERE id = 12000 LIMIT 1"); got != "12000" || !Core(e).HasCached(file) {
+		t.Errorf("got %s; there is a table: %v", got, Core(e).HasCached(file))
 	}
 }
 
