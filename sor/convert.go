@@ -46,7 +46,7 @@ func (w *worker) convert(v *vector) bool {
 		}
 		switch {
 		case isLate:
-			w.giveUp = !w.checkStrings(j)
+			w.giveUp = !w.classifyStrings(j)
 		case w.ignores(j):
 			w.builders[j].ExtendBools(v.n)
 			w.giveUp = w.hasTooLarge(j)
@@ -58,7 +58,7 @@ func (w *worker) convert(v *vector) bool {
 			w.floats(j)
 		case w.rounded.At(j).StoresDigits():
 			w.digitStrings(j)
-		case w.checkStrings(j):
+		case w.classifyStrings(j):
 			w.strings(j)
 		default:
 			w.giveUp = true
@@ -216,8 +216,9 @@ func (w *worker) floats(j int) {
 	}
 }
 
-// checkStrings reports whether the fields of a STRING column can be read together.
-func (w *worker) checkStrings(j int) bool {
+// classifyStrings notes what the fields of a STRING column show of its kind, and reports whether
+// they can be read together.
+func (w *worker) classifyStrings(j int) bool {
 	if w.empty(j) && !w.absent(j) {
 		return false
 	}
@@ -228,7 +229,7 @@ func (w *worker) checkStrings(j int) bool {
 	return !w.hasMalformedWord(j)
 }
 
-// strings reads a STRING column that has passed checkStrings.
+// strings reads a STRING column that has passed classifyStrings.
 func (w *worker) strings(j int) {
 	v := &w.scanner.vector
 	starts, ends := w.starts[:v.n], w.ends[:v.n]

@@ -1,6 +1,7 @@
 package sor
 
 import (
+	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/internal/kernel"
@@ -83,12 +84,16 @@ func (s *scanner) addMarked(marks []uint64, found kernel.Marked) (needsOdd, more
 // each row has that many and none is odd.
 func (s *scanner) addFullRows(marks []uint64) bool {
 	lines := s.lines[s.n:][:len(marks)/s.stride]
-	longest, hasBlanks, ok := findLines(lines, textOf(s.buf), s.start, marks[s.stride-1:], s.stride)
+	longest, leastLast, ok := findLines(lines, textOf(s.buf), s.start, marks[s.stride-1:], s.stride)
 	if !ok || longest > s.maxRow {
 		return false
 	}
 	lines = lines[:min(len(lines), s.limit-s.n)]
-	if hasBlanks {
+	blank := byte(' ')
+	if s.shift != 0 && s.stride > 1 { // the last field of a CSV may end with a blank
+		blank = '\r'
+	}
+	if leastLast <= blank || lines[0].lo == lines[0].hi {
 		for _, line := range lines {
 			if !s.isOrdinary(line, s.stride) {
 				return false
@@ -104,20 +109,20 @@ func (s *scanner) addFullRows(marks []uint64) bool {
 }
 
 // findLines sets the bounds of lines, the first of which begins at start. Each ends with one of every
-// stride marks, and ok is false if that is no line break. hasBlanks says that some end with a blank
-// or a control character, or are empty.
-func findLines(lines []span, t text, start int, marks []uint64, stride int) (longest int, hasBlanks, ok bool) {
-	least := uint8(' ' + 1)
+// stride marks, and ok is false if that is no line break. leastLast is the least of the bytes
+// before these.
+func findLines(lines []span, t text, start int, marks []uint64, stride int) (longest int, leastLast byte, ok bool) {
+	least := uint32(math.MaxUint8)
 	for i := range lines {
 		end := uint32(marks[i*stride])
 		if t.byte(end) != '\n' {
-			return 0, false, false
+			return 0, 0, false
 		}
 		lines[i] = span{start, int(end)}
-		longest, least = max(longest, int(end)-start), min(least, t.byte(end-1))
+		longest, least = max(longest, int(end)-start), min(least, uint32(t.byte(end-1)))
 		start = int(end) + 1
 	}
-	return longest, least <= ' ' || lines[0].lo == lines[0].hi, true
+	return longest, byte(least), true
 }
 
 // addRow adds the row being read, which has some marks. It reports whether the rowSink wants more.

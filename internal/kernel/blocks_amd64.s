@@ -6162,26 +6162,32 @@ variant0:
 	MOVQ         n+8(FP), DX
 
 variant0_loop:
-	VMOVUPS      2(CX)(AX*1), Y8
-	VMOVUPS      3(CX)(AX*1), Y9
-	VPSRLW       $0x04, Y8, Y10
-	VPAND        Y3, Y10, Y10
-	VPSHUFB      Y10, Y0, Y10
-	VPAND        Y3, Y8, Y8
-	VPSHUFB      Y8, Y1, Y8
-	VPAND        Y10, Y8, Y8
-	VPSRLW       $0x04, Y9, Y9
-	VPAND        Y3, Y9, Y9
-	VPSHUFB      Y9, Y2, Y9
-	VPAND        Y8, Y9, Y8
-	VMOVUPS      1(CX)(AX*1), Y9
-	VPSUBUSB     Y6, Y9, Y9
-	VMOVUPS      (CX)(AX*1), Y10
-	VPSUBUSB     Y7, Y10, Y10
-	VPOR         Y9, Y10, Y9
-	VPAND        Y4, Y9, Y9
-	VPXOR        Y8, Y9, Y8
-	VPOR         Y8, Y5, Y5
+	VMOVUPS   3(CX)(AX*1), Y8
+	VPOR      (CX)(AX*1), Y8, Y9
+	VPMOVMSKB Y9, BX
+	TESTL     BX, BX
+	JEQ       variant0_ascii
+	VMOVUPS   2(CX)(AX*1), Y9
+	VPSRLW    $0x04, Y9, Y10
+	VPAND     Y3, Y10, Y10
+	VPSHUFB   Y10, Y0, Y10
+	VPAND     Y3, Y9, Y9
+	VPSHUFB   Y9, Y1, Y9
+	VPAND     Y10, Y9, Y9
+	VPSRLW    $0x04, Y8, Y8
+	VPAND     Y3, Y8, Y8
+	VPSHUFB   Y8, Y2, Y8
+	VPAND     Y9, Y8, Y8
+	VMOVUPS   1(CX)(AX*1), Y9
+	VPSUBUSB  Y6, Y9, Y9
+	VMOVUPS   (CX)(AX*1), Y10
+	VPSUBUSB  Y7, Y10, Y10
+	VPOR      Y9, Y10, Y9
+	VPAND     Y4, Y9, Y9
+	VPXOR     Y8, Y9, Y8
+	VPOR      Y8, Y5, Y5
+
+variant0_ascii:
 	ADDQ         $0x00000020, AX
 	CMPQ         AX, DX
 	JLT          variant0_loop
@@ -6220,26 +6226,32 @@ variant32:
 	MOVQ         n+8(FP), DX
 
 variant32_loop:
-	VMOVUPS      2(CX)(AX*1), Z8
-	VMOVUPS      3(CX)(AX*1), Z9
-	VPSRLW       $0x04, Z8, Z10
-	VPANDQ       Z3, Z10, Z10
-	VPSHUFB      Z10, Z0, Z10
-	VPANDQ       Z3, Z8, Z8
-	VPSHUFB      Z8, Z1, Z8
-	VPANDQ       Z10, Z8, Z8
-	VPSRLW       $0x04, Z9, Z9
-	VPANDQ       Z3, Z9, Z9
-	VPSHUFB      Z9, Z2, Z9
-	VPANDQ       Z8, Z9, Z8
-	VMOVUPS      1(CX)(AX*1), Z9
-	VPSUBUSB     Z6, Z9, Z9
-	VMOVUPS      (CX)(AX*1), Z10
-	VPSUBUSB     Z7, Z10, Z10
-	VPORQ        Z9, Z10, Z9
-	VPANDQ       Z4, Z9, Z9
-	VPXORQ       Z8, Z9, Z8
-	VPORQ        Z8, Z5, Z5
+	VMOVUPS  3(CX)(AX*1), Z8
+	VPORQ    (CX)(AX*1), Z8, Z9
+	VPMOVB2M Z9, K1
+	KORTESTQ K1, K1
+	JEQ      variant32_ascii
+	VMOVUPS  2(CX)(AX*1), Z9
+	VPSRLW   $0x04, Z9, Z10
+	VPANDQ   Z3, Z10, Z10
+	VPSHUFB  Z10, Z0, Z10
+	VPANDQ   Z3, Z9, Z9
+	VPSHUFB  Z9, Z1, Z9
+	VPANDQ   Z10, Z9, Z9
+	VPSRLW   $0x04, Z8, Z8
+	VPANDQ   Z3, Z8, Z8
+	VPSHUFB  Z8, Z2, Z8
+	VPANDQ   Z9, Z8, Z8
+	VMOVUPS  1(CX)(AX*1), Z9
+	VPSUBUSB Z6, Z9, Z9
+	VMOVUPS  (CX)(AX*1), Z10
+	VPSUBUSB Z7, Z10, Z10
+	VPORQ    Z9, Z10, Z9
+	VPANDQ   Z4, Z9, Z9
+	VPXORQ   Z8, Z9, Z8
+	VPORQ    Z8, Z5, Z5
+
+variant32_ascii:
 	ADDQ         $0x00000040, AX
 	CMPQ         AX, DX
 	JLT          variant32_loop

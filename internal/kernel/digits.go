@@ -57,9 +57,9 @@ func (f Fields) readBlocks(variant, n int, out *byte, bad []uint8) int {
 
 // number returns field i as sign * digits / scale. scale is 0 if the field has no point, and
 // negative if it is not read.
-func (f Fields) number(i, longest int) (digits, scale, sign int64) {
+func (f Fields) number(i, maxLength int) (digits, scale, sign int64) {
 	from, to := f.Bounds[i*f.Stride]+2, f.Bounds[i*f.Stride+1]
-	if to-from > uint32(longest) {
+	if to-from > uint32(maxLength) {
 		return 0, -1, 0
 	}
 	sign = 1

@@ -59,7 +59,7 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 	var seen, clear, needOrder, ofDay float64
 	clock, zoned := false, false
 	for s := range first {
-		n := cmp.Or(s.Times, &times.Notes{Seen: int(min(s.Rows-s.Nulls, times.SampleSize))})
+		n := SampleOf(s)
 		part := min(1, (times.SampleSize-seen)/float64(max(n.Seen, 1)))
 		seen, clear, needOrder = seen+float64(part*float64(n.Seen)), clear+float64(part*float64(n.Clear)), needOrder+float64(part*float64(n.NeedOrder))
 		ofDay += float64(part * float64(n.OfDay))
@@ -144,4 +144,9 @@ func NotesOf(s column.Stats) *times.Notes {
 	}
 	scale, numbers := s.Time.Scale(), s.Numbers(s.Time)
 	return times.OfOneForm(scale.Forms[0], scale.Unit, numbers.Min.Int, numbers.Max.Int, s.Rows-s.Nulls)
+}
+
+// SampleOf returns what Decide takes from the first values of a chunk of strings.
+func SampleOf(s column.Stats) *times.Notes {
+	return cmp.Or(s.Times, &times.Notes{Seen: int(min(s.Rows-s.Nulls, times.SampleSize))})
 }

@@ -47,7 +47,21 @@ func hex(v *variant) {
 	})
 }
 
-// utf8 checks the bytes from the fourth on, each with the three before it: see ValidUTF8.
+func (v *variant) skipIfASCII(x vec) {
+	if v.wide {
+		high := K()
+		VPMOVB2M(x, high)
+		KORTESTQ(high, high)
+	} else {
+		high := GP32()
+		VPMOVMSKB(x, high)
+		TESTL(high, high)
+	}
+	JEQ(LabelRef(v.name + "_ascii"))
+}
+
+// utf8 checks the bytes from the fourth on, each with the three before it: see ValidUTF8. It skips
+// blocks of ASCII.
 func utf8(v *variant) {
 	src, tables := v.values("src", 1), Mem{Base: argument("tables")}
 	firstHigh, firstLow, secondHigh := v.load(tables), v.load(tables.Offset(64)), v.load(tables.Offset(128))
@@ -55,11 +69,14 @@ func utf8(v *variant) {
 	three, four := v.constant(1, 0xe0-0x80), v.constant(1, 0xf0-0x80)
 	high := func(x vec) vec { return v.do(v.and, nibble, v.do(VPSRLW, U8(4), x)) }
 	v.loop(v.bytes, func() {
-		first, second := v.load(src.Offset(2)), v.load(src.Offset(3))
+		second := v.load(src.Offset(3))
+		v.skipIfASCII(v.do(v.or, src, second))
+		first := v.load(src.Offset(2))
 		pair := v.do(v.and, v.do(VPSHUFB, high(first), firstHigh), v.do(VPSHUFB, v.do(v.and, nibble, first), firstLow))
 		pair = v.do(v.and, pair, v.do(VPSHUFB, high(second), secondHigh))
 		long := v.do(v.or, v.do(VPSUBUSB, three, v.load(src.Offset(1))), v.do(VPSUBUSB, four, v.load(src)))
 		v.or(v.do(v.xor, pair, v.do(v.and, top, long)), faults, faults)
+		Label(v.name + "_ascii")
 	})
 	Store(v.nonZero(faults, v.constant(1, 0)), Return("failed"))
 }
