@@ -20,8 +20,8 @@ type shortSlot struct {
 	code uint32
 }
 
-// shortCodes is codes for the first strings, for as long as they are short and few. It returns their
-// number.
+// shortCodes is codes for the first strings, for as long as they are short and few. It returns
+// their number.
 func (c *dictEncoder) shortCodes(dst []uint32, text []byte, start, end []uint32) (n int) {
 	if c.hasLong || len(dst) < leastShortRows {
 		return 0

@@ -8,8 +8,8 @@ import (
 )
 
 // With a readoptions.RowFilter, the columns of plain text are converted last. If the filter keeps
-// few rows of the vector, only these get their strings. Numbers and times are always converted: that
-// costs little more than the check that their types need anyway.
+// few rows of the vector, only these get their strings. Numbers and times are always converted:
+// that costs little more than the check that their types need anyway.
 
 const (
 	// fewKept is the divisor for the rows of a vector up to which their strings are added one by one.

@@ -7,10 +7,10 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// SoR and CSV are scanned in passes, each of which begins with a row. A kernel writes the marks into
-// the free slots of the vector, until that is full or a byte is irregular. If all rows have all
-// fields, the slots are then right as they are. The row with that byte is odd, and the next pass
-// begins after it.
+// SoR and CSV are scanned in passes, each of which begins with a row. A kernel writes the marks
+// into the free slots of the vector, until that is full or a byte is irregular. If all rows have
+// all fields, the slots are then right as they are. The row with that byte is odd, and the next
+// pass begins after it.
 
 // marker is a format with a kernel that finds its marks.
 type marker interface {
@@ -80,8 +80,8 @@ func (s *scanner) addMarked(marks []uint64, found kernel.Marked) (needsOdd, more
 	return found.IsNextOdd, more
 }
 
-// addFullRows is addMarked for stride marks to each line. It adds nothing, and returns false, unless
-// each row has that many and none is odd.
+// addFullRows is addMarked for stride marks to each line. It adds nothing, and returns false,
+// unless each row has that many and none is odd.
 func (s *scanner) addFullRows(marks []uint64) bool {
 	lines := s.lines[s.n:][:len(marks)/s.stride]
 	longest, leastLast, ok := findLines(lines, textOf(s.buf), s.start, marks[s.stride-1:], s.stride)
@@ -108,8 +108,8 @@ func (s *scanner) addFullRows(marks []uint64) bool {
 	return true
 }
 
-// findLines sets the bounds of lines, the first of which begins at start. Each ends with one of every
-// stride marks, and ok is false if that is no line break. leastLast is the least of the bytes
+// findLines sets the bounds of lines, the first of which begins at start. Each ends with one of
+// every stride marks, and ok is false if that is no line break. leastLast is the least of the bytes
 // before these.
 func findLines(lines []span, t text, start int, marks []uint64, stride int) (longest int, leastLast byte, ok bool) {
 	least := uint32(math.MaxUint8)

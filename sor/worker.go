@@ -132,7 +132,8 @@ func newWorker(rd *reader) *worker {
 		default:
 			b.AllowTimes()
 		}
-		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String || w.ignores(i) {
+		w.unused = append(w.unused, rd.o.unused(i))
+		if w.unused[i] && f.Type == column.String || w.ignores(i) {
 			b = column.NewBuilder(column.Bool, nil) // the builder only counts the rows
 		}
 		if o := &rd.o; o.isQuerySlice() { // growing would take as long as parsing

@@ -17,8 +17,8 @@ type month struct {
 	days   uint32
 }
 
-// of returns the entry for a text. The product adds up 120, 12, 10 and 1 times the last two digits of
-// the year and those of the month, so that twenty years share no entry.
+// of returns the entry for a text. The product adds up 120, 12, 10 and 1 times the last two digits
+// of the year and those of the month, so that twenty years share no entry.
 func (all *months) of(text uint64) *month {
 	return &all[text*(120<<40|12<<32|10<<16|1<<8)>>56]
 }
@@ -38,8 +38,8 @@ func (m *month) day(tens, ones byte) (number int64, ok bool) {
 	return int64(m.before) + int64(d), ones-'0' <= 9 && d-1 < m.days
 }
 
-// readDates sets the days of the first strings that are dates with a separator, and returns how many
-// there are.
+// readDates sets the days of the first strings that are dates with a separator, and returns how
+// many there are.
 func (all *months) readDates(days []int64, separator byte, text []byte, start, end []uint32) (n int) {
 	for {
 		n += all.readKnown(days[n:], separator, text, start[n:], end[n:])

@@ -28,8 +28,8 @@ type Streamer interface {
 
 // PrefilteredStreamer is a Streamer that can save work on the rows that a query will discard.
 type PrefilteredStreamer interface {
-	// StreamWith is Stream, but a row that f does not keep may have NULL in other columns than those of
-	// f. f may be nil.
+	// StreamWith is Stream, but a row that f does not keep may have NULL in other columns than those
+	// of f. f may be nil.
 	StreamWith(ctx context.Context, s *Scan, f Prefilter, emit func(number, rows int, arrays []*column.Array) error) error
 }
 

@@ -33,7 +33,7 @@ func (s *stream) newRowFilters(scan *plan.Scan, leaves *leafReader, f plan.Prefi
 		return nil
 	}
 	for i, col := range leaves.read {
-		isPlainText := s.fields[col].Type == column.String && kinds.At(col) == sqltype.Kind{}
+		isPlainText := sqltype.NewType(s.fields[col].Type, kinds.At(col)).IsOnly(column.String)
 		if isPlainText && !slices.Contains(cols, col) && !leaves.hasLeavesOf(col) {
 			s.late = s.late.with(col, i, len(s.fields))
 		}
@@ -50,7 +50,8 @@ func (f *rowFilter) HasTimes(col int) bool { return f.Kinds().At(col).Of.IsTime(
 
 // IsLate waits for the first values of a column, which decide whether it has times.
 func (f *rowFilter) IsLate(col int) bool {
-	return f.late[col] != nil && f.late[col].values.Load() >= times.SampleSize
+	mayBe := col < len(f.late) && f.late[col] != nil // the file may have changed since its sample
+	return mayBe && f.late[col].values.Load() >= times.SampleSize
 }
 
 func (f *rowFilter) Keep(rows int, arrays []*column.Array) (kept []int32, ok bool) {

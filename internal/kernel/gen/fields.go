@@ -16,7 +16,8 @@ func fields() {
 }
 
 // lanes are two registers with 16 bytes for each field: the first has the even fields, and the
-// second the odd ones. So an instruction that packs or unpacks both gives a word for each, in order.
+// second the odd ones. So an instruction that packs or unpacks both gives a word for each, in
+// order.
 type lanes [2]vec
 
 func (l lanes) each(f func(x vec, k int) vec) lanes { return lanes{f(l[0], 0), f(l[1], 1)} }

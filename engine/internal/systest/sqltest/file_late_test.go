@@ -15,8 +15,8 @@ import (
 // lateRows are several chunks of a stream, so that the last ones have late columns.
 const lateRows = 60_000
 
-// purchases returns a file with the columns c0 to c6. Column c5 has dates only in its first and last
-// rows. odd replaces a value of the row before the last.
+// purchases returns a file with the columns c0 to c6. Column c5 has dates only in its first and
+// last rows. odd replaces a value of the row before the last.
 func purchases(t *testing.T, format string, odd map[int]string) string {
 	pattern := map[string]string{
 		"sor": "<%v><%v><%v><%v><%v><%v><%v>\n", "csv": "%v,%v,%v,%v,%v,%v,%v\n",
