@@ -86,8 +86,8 @@ func TestFiltersAndLimitsOfAStreamGiveWhatATableGives(t *testing.T) {
 // The first thousand values of a column decide whether it has times, wherever they are.
 func TestAColumnIsNotLateBeforeItsTypeIsKnown(t *testing.T) {
 	t.Parallel()
-	for _, noValue := range []string{"", "0000-00-00"} {
-		text := "id,s\n1,one\n" + strings.Repeat("2,"+noValue+"\n", lateRows) + strings.Repeat("3,2024-01-05\n", 2000)
+	for first, noValue := range map[string]string{"one": "", "0000-00-00": "0000-00-00"} {
+		text := "id,s\n1," + first + "\n" + strings.Repeat("2,"+noValue+"\n", lateRows) + strings.Repeat("3,2024-01-05\n", 2000)
 		file := WriteFile(t, "f.csv", text)
 		e, q := OpenEngine(t, Options{Threads: 1}), "FROM '"+file+"' WHERE id = 1"
 		got := outcome(e.Query(Once(t.Context()), q))
