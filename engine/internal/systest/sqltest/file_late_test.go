@@ -45,7 +45,8 @@ func purchases(t *testing.T, format string, odd map[int]string) string {
 
 func TestFiltersAndLimitsOfAStreamGiveWhatATableGives(t *testing.T) {
 	t.Parallel()
-	lowerBound := regexp.MustCompile(`at least \d+`) // that of a top-k's warning depends on the threads
+	// Which values a top-k compares, and so warns of, depends on the chunks and the threads.
+	compared := regexp.MustCompile(`at least \d+ values, such as '.*?'`)
 	queries := []string{
 		"FROM $ WHERE c0 % 9001 = 5",
 		"FROM $ WHERE c0 > 59990 OR c1 IS NULL AND c0 % 100 = 1",
@@ -75,7 +76,7 @@ func TestFiltersAndLimitsOfAStreamGiveWhatATableGives(t *testing.T) {
 				}
 				q, e := strings.ReplaceAll(q, "$", "'"+file+"'"), OpenEngine(t, Options{Threads: 1 + k%2})
 				got, want := outcome(e.Query(Once(t.Context()), q)), outcome(whole.Query(t.Context(), q))
-				if lowerBound.ReplaceAllString(got, "") != lowerBound.ReplaceAllString(want, "") {
+				if compared.ReplaceAllString(got, "") != compared.ReplaceAllString(want, "") {
 					t.Errorf("with %v, %s returns\n%s\nwant\n%s", odd, q, got, want)
 				}
 			}
