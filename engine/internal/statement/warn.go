@@ -116,12 +116,28 @@ func (s *statement) loadWarnings(st *syntax.Load, table, file string, r *sor.Rep
 	if !st.Append {
 		return r.WarningsFor(load)
 	}
-	if t, err := s.peek(table); err == nil { // else it was dropped after the load
-		defer t.Release()
-		load.QuoteName = func(column string) string { return dialect.NameInAdvice(spellingIn(t, column)) }
-		load.IsConstrained = func(column string) bool { return s.isConstrained(t, spellingIn(t, column)) }
+	var t *cluster.Table           // nil if it was dropped after the load
+	open := sync.OnceFunc(func() { // most loads have no advice, and need no table
+		if found, err := s.peek(table); err == nil {
+			t = found
+		}
+	})
+	load.QuoteName = func(column string) string {
+		open()
+		if t != nil {
+			column = spellingIn(t, column)
+		}
+		return dialect.NameInAdvice(column)
 	}
-	return r.WarningsFor(load)
+	load.IsConstrained = func(column string) bool {
+		open()
+		return t != nil && s.isConstrained(t, spellingIn(t, column))
+	}
+	warnings := r.WarningsFor(load)
+	if t != nil {
+		_ = t.Release() // it was only read
+	}
+	return warnings
 }
 
 // isConstrained reports whether a key, a CHECK or an index of a table uses a column.
