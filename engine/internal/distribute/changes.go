@@ -6,13 +6,14 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // shareChanges lets other nodes read the tables of n that a transaction has changed, if each of
 // their scans returns many rows. A lookup, or the check of a few new keys, is faster without them.
 func (r *Runner) shareChanges(n plan.Node) {
 	scans := unsharedScans(n, nil)
-	isSmall := func(s *plan.Scan) bool { return s.Rows() <= column.ChunkRows || plan.Rows(s) <= column.ChunkRows }
+	isSmall := func(s *plan.Scan) bool { return s.Rows() <= column.ChunkRows || optimize.Rows(s) <= column.ChunkRows }
 	if r.Force == 0 && slices.ContainsFunc(scans, isSmall) {
 		return
 	}

@@ -299,7 +299,7 @@ func (q *query) pull(n plan.Node, o *exec.Options) (inputs, error) {
 const maxProbeRows = 1 << 12
 
 // read returns the first rows of a plan that helps to choose another one, or all rows of an
-// Exchange. It is a plan.Reader.
+// Exchange. It is an optimize.Reader.
 func (q *query) read(n plan.Node) (rows [][]column.Value, ok bool) {
 	ctx := loss.With(q.ctx, nil)
 	if _, all := n.(*plan.Exchange); !all {

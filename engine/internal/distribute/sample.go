@@ -28,7 +28,7 @@ type sampleCache struct {
 	counts map[[sha256.Size]byte]sampleCount
 }
 
-// Sample is a plan.Sampler. The nodes that have the rows count them, so that a plan does not depend
+// Sample is an optimize.Sampler. The nodes that have the rows count them, so that a plan does not depend
 // on its coordinator. If they cannot run the scan, it uses the chunks of this one.
 func (r *Runner) Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 	return exec.Sample(s, func(s *plan.Scan) (rows, passed int) { // the query will report errors

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -42,7 +43,7 @@ func (d *distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node,
 
 // units is Units for a fragment whose encoding is text.
 func (d *distributor) units(ctx context.Context, n *plan.Remote, what plan.Node, text []byte, marks *fragment.Marks, room int) ([]exec.Unit, error) {
-	scan := leaf(what).WithRuntimeFilter()
+	scan := optimize.WithRuntimeFilter(leaf(what))
 	at, err := d.runner.replicasOf(ctx, scan)
 	if err != nil {
 		return nil, err
@@ -82,7 +83,7 @@ const (
 
 // chunksPerRequest returns the number of chunks that a request for the rows of a scan should have.
 func (r *fragmentRun) chunksPerRequest(scan *plan.Scan) int {
-	values := plan.Rows(scan) / float64(max(len(scan.ChunkList()), 1)) * float64(1+len(r.node.Fields()))
+	values := optimize.Rows(scan) / float64(max(len(scan.ChunkList()), 1)) * float64(1+len(r.node.Fields()))
 	return min(max(2, int(min(responseValues/values, maxChunksPerRequest)), len(r.text)/requestBytes), maxChunksPerRequest)
 }
 

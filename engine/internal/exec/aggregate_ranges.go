@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // A table that is clustered by a key, as by an id or a time, is partitioned by it already. So an
@@ -36,7 +37,7 @@ func (q *query) byKeyRanges(n *plan.Aggregate) plan.Node {
 		if len(ranges) < 3*q.threads || !plan.BoundsOf(n.Input, key).NonNull {
 			continue
 		}
-		groups := min(group.EstimateOf(n).Groups, plan.Rows(n.Input))
+		groups := min(group.EstimateOf(n).Groups, optimize.Rows(n.Input))
 		if groups < float64(least) || group.MayBeDense(n) {
 			return nil
 		}
@@ -114,7 +115,7 @@ func splitScan(scan *plan.Scan, col int, ranges []plan.ChunkRange, step, rereads
 			within = append(within, compared("<", key, column.IntValue(starts[i])))
 		}
 		if some != nil {
-			parts = append(parts, scan.Within(some).Narrow(within...))
+			parts = append(parts, optimize.Narrow(scan.Within(some), within...))
 		}
 	}
 	return parts

@@ -3,6 +3,7 @@ package exec
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -14,7 +15,7 @@ const bitsPerRow = 64
 // have. It returns lo > hi if they are not known, or too sparse for the number of rows.
 func IntBounds(n plan.Node) (lo, hi int64) {
 	b := plan.BoundsOf(n, &plan.Column{})
-	if from, to := plan.LikelyBounds(n, plan.ColumnsOf(n)[0]); !b.Min.Valid && max(-from, to) < 1<<53 && to-from <= bitsPerRow*plan.Rows(n) {
+	if from, to := optimize.LikelyBounds(n, plan.ColumnsOf(n)[0]); !b.Min.Valid && max(-from, to) < 1<<53 && to-from <= bitsPerRow*optimize.Rows(n) {
 		return int64(from), int64(to)
 	}
 	if lo, hi = b.Min.Int, b.Max.Int; !b.Min.Valid || (uint64(hi)-uint64(lo))/bitsPerRow > uint64(plan.MaxRows(n)) {

@@ -72,7 +72,7 @@
 //
 // If the order of the result is visible (order.go), the rows of a window or join are numbered
 // first, and the results are sorted by these numbers. An aggregate with a group that is too large
-// hands DISTINCT, MODE and quantiles to operators that can spill (plan/spill.go).
+// hands DISTINCT, MODE and quantiles to operators that can spill (optimize/spill.go).
 //
 // # Several queries
 //

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/task"
@@ -80,7 +81,7 @@ func (q *query) fetchLate(n *plan.Sort, s sink) (*plan.Sort, sink) {
 	if !costs || p.Exprs == nil {
 		return n, s
 	}
-	p = plan.PruneColumns(p).(*plan.Project)
+	p = optimize.PruneColumns(p).(*plan.Project)
 	ids := withRowIDs{p.Input.(*plan.Scan)}
 	p = &plan.Project{Input: ids, Exprs: append(p.Exprs, &plan.Column{Index: len(ids.Cols), T: column.Int}), Names: append(p.Names, "")}
 	top := plan.Renumber(n, p, f.from).(*plan.Sort)

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -42,7 +43,7 @@ func distinctPrefix(a *plan.Aggregate, n *plan.Limit) plan.Node {
 		return nil
 	}
 	rows := max(rowsPerValue*float64(n.Limit), vector.Size)
-	if share*rows > plan.Rows(a.Input) || plan.Rows(a) < 8*rows {
+	if share*rows > optimize.Rows(a.Input) || optimize.Rows(a) < 8*rows {
 		return nil
 	}
 	return a.WithInputs([]plan.Node{&plan.Limit{Input: a.Input, Limit: int64(rows)}})

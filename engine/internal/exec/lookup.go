@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -260,7 +261,7 @@ func (l *Lookup) result(w *lookupWorker, values []column.Value, most int64) (*ve
 	b.Losses = &w.losses
 	b.Within(vector.ShortRoom(lookupText))
 	if l.rest != nil {
-		rows, err := eval.New(plan.FillExpr(l.rest, values)).Filter(b)
+		rows, err := eval.New(optimize.FillExpr(l.rest, values)).Filter(b)
 		if err != nil || len(rows) == 0 {
 			return nil, err
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/schedule"
@@ -74,7 +75,7 @@ func (q *query) start(n plan.Node, last func(plan.Node) sink) (err error) {
 	const rowBytes = 16 // memory for a value of a vector
 	bytes := int64(plan.Size(n)*q.threads) * rowBytes
 	q.hasBegun = true
-	err = q.job.BeginPlan(q.ctx, func() int64 { return bytes*vector.Size + plan.Memory(n, q.opt.KeepsResult) })
+	err = q.job.BeginPlan(q.ctx, func() int64 { return bytes*vector.Size + optimize.Memory(n, q.opt.KeepsResult) })
 	if err != nil {
 		return err
 	}

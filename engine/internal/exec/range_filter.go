@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -22,7 +23,7 @@ func (q *query) addRangeFilters(n *plan.Join, j *join.Join) {
 		return
 	}
 	_, probe := join.Sides(n)
-	conds, _ := n.Inequalities()
+	conds, _ := optimize.Inequalities(n)
 	for _, c := range conds {
 		if n.BuildLeft {
 			c = c.Flipped()
@@ -36,12 +37,12 @@ func (q *query) addRangeFilters(n *plan.Join, j *join.Join) {
 			sign, direction = ">=", -1
 		}
 		limit := sync.OnceValue(func() column.Value { return q.extreme(c.Right, build, direction) })
-		plan.PushRuntimeFilter(probe, col.Index, func(s *plan.Scan, at int) {
+		optimize.PushRuntimeFilter(probe, col.Index, func(s *plan.Scan, at int) {
 			if s.Rows() < 16*int64(build.Len()) || !limit().Valid {
 				return
 			}
 			cond := compared(sign, plan.ColumnsOf(s)[at], limit())
-			if part := plan.Selectivity(s, cond); part < cmp.Or(q.opt.Trial.Useful, maxSelectivity) {
+			if part := optimize.Selectivity(s, cond); part < cmp.Or(q.opt.Trial.Useful, maxSelectivity) {
 				q.addRuntimeFilter(s, cond, part)
 			}
 		})

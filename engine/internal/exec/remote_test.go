@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -37,7 +38,7 @@ func optimised(t *testing.T, query string, tab *memTable) plan.Node {
 	if err != nil {
 		t.Fatalf("%s\n%v", query, err)
 	}
-	return plan.Optimize(b.Plan)
+	return optimize.Optimize(b.Plan)
 }
 
 // fragment_test.go sets these, because package fragment imports this one.

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -55,7 +55,7 @@ func (c *chanSink) canOverflow() bool {
 	if !o.MayStall || o.Space == nil || c.overflow.isFull {
 		return false
 	}
-	return len(c.fields) > 0 && plan.HoldsRows(c.q.result)
+	return len(c.fields) > 0 && optimize.HoldsRows(c.q.result)
 }
 
 // pushOverflow is push by way of the disk. Without room there, it waits for the reader after all.

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -50,10 +51,10 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 	for _, k := range by {
 		var in *plan.In
 		whole := false // the build rows are a whole table, which probably has all foreign keys
-		plan.PushRuntimeFilter(from, k.Build, func(s *plan.Scan, _ int) { whole = whole || s.Table.Rows() == int64(build.Len()) })
-		plan.PushRuntimeFilter(probe, k.Probe, func(s *plan.Scan, col int) {
+		optimize.PushRuntimeFilter(from, k.Build, func(s *plan.Scan, _ int) { whole = whole || s.Table.Rows() == int64(build.Len()) })
+		optimize.PushRuntimeFilter(probe, k.Probe, func(s *plan.Scan, col int) {
 			c := &plan.Column{Index: col, Name: s.Field(col).Name, T: s.Field(col).Type}
-			all := plan.Distinct(s, c) * share
+			all := optimize.Distinct(s, c) * share
 			maxValues := cmp.Or(q.opt.Trial.Useful, maxSelectivity) * all
 			if whole && float64(build.Len()) > maxValues/8 && plan.Ranges(s, c) != nil {
 				return // the estimate for a sorted column is too high if it has runs of equal values

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/contract"
 )
@@ -76,7 +77,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	if chunks := q.opt.Chunks[node]; chunks != nil {
 		own = own.Within(chunks)
 	}
-	src := newScan(q.ctx, own.WithRuntimeFilter(), q.opt, n != node)
+	src := newScan(q.ctx, optimize.WithRuntimeFilter(own), q.opt, n != node)
 	defer func() {
 		for _, c := range src.cursors {
 			c.Close()
@@ -101,7 +102,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 		}
 	}
 	if q.opt.GlobalSeq && q.opt.Chunks[node] != nil {
-		seqs := src.globalSeqs(node.WithRuntimeFilter()) // Seqs must not depend on this node's own filters
+		seqs := src.globalSeqs(optimize.WithRuntimeFilter(node)) // Seqs must not depend on this node's own filters
 		q.globalSeq = func(m uint64) uint64 { return seqs[m] }
 	}
 	if q.pruner != nil && q.pruner.scan == node {

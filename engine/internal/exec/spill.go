@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/exec/window"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/spool"
 )
 
@@ -84,7 +85,7 @@ func spills(n plan.Node) bool {
 	}
 	a, groups := n.(*plan.Aggregate)
 	_, sorts := n.(*plan.Sort)
-	return (sorts || groups && a.Splits() || keysOf(n) != nil) && len(n.Inputs()[0].Fields()) > 0
+	return (sorts || groups && optimize.CanSplitAggregate(a) || keysOf(n) != nil) && len(n.Inputs()[0].Fields()) > 0
 }
 
 // blocking runs a blocking operator: in memory if its input fits, and otherwise by spilling.

@@ -3,6 +3,7 @@ package exec
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -41,7 +42,7 @@ func (p *spiller) partitionJoin(n *plan.Join, ordered bool) (plan.Node, error) {
 	}
 	if n.KeepRight && n.KeepLeft {
 		j.Left = &plan.Union{Ins: left}
-		all.Ins = append(all.Ins, j.UnmatchedRight(n.On))
+		all.Ins = append(all.Ins, optimize.UnmatchedRight(&j, n.On))
 	}
 	return p.counted(all), nil
 }
@@ -51,7 +52,7 @@ func (p *spiller) writeBlocks(in plan.Node, build bool) ([]plan.Node, error) {
 	blocks := 1
 	if build {
 		const indexBytes, columnBytes, fewest = 100, 24, 4
-		bytes := float64(plan.Rows(in) * float64(indexBytes+columnBytes*len(in.Fields())))
+		bytes := float64(optimize.Rows(in) * float64(indexBytes+columnBytes*len(in.Fields())))
 		blocks = int(min(max(2*bytes/float64(p.opt.Memory.available()), fewest), float64(p.parts)))
 	}
 	inTurn := func(*Memory) router {

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // Hash partitioning reorders the rows. If their order is observable, they are numbered before they
@@ -45,7 +46,7 @@ func (p *spiller) join(n *plan.Join) (plan.Node, error) {
 func (p *spiller) aggregate(n *plan.Aggregate) (all plan.Node, err error) {
 	e, isDense := group.EstimateOf(n), group.MayBeDense(n)
 	switch {
-	case n.Splits() && (keysOf(n) == nil || p.skewed() || e.Groups < maxPartitions/2):
+	case optimize.CanSplitAggregate(n) && (keysOf(n) == nil || p.skewed() || e.Groups < maxPartitions/2):
 		all, err = p.split(n)
 	case !isDense || p.prefix == 0 && e.Grows: // each pass would have the whole array
 		all, err = p.inAnyOrder(n, e.Order)
@@ -58,7 +59,7 @@ func (p *spiller) aggregate(n *plan.Aggregate) (all plan.Node, err error) {
 	cols, b := plan.ColumnsOf(all), plan.BoundsOf(n.Input, n.Keys[0])
 	keys := slices.Clone(cols[:len(n.Keys)])
 	keys[0] = plan.Convert(keys[0], column.Int)
-	if n.Unnests() {
+	if optimize.Unnests(n) {
 		all = number(all)
 		keys = append(keys, plan.ColumnsOf(all)[len(cols)])
 	}
@@ -67,7 +68,7 @@ func (p *spiller) aggregate(n *plan.Aggregate) (all plan.Node, err error) {
 
 // split returns the plan for an aggregate with groups that are too large.
 func (p *spiller) split(n *plan.Aggregate) (plan.Node, error) {
-	all := n.Split()
+	all := optimize.SplitAggregate(n)
 	plain, args := plan.OverColumns(n, []plan.Expr{&plan.Const{Value: column.BoolValue(true)}}) // a spool needs a column
 	if len(all.Input.Inputs()) == 1 || plan.Rescannable(args) {
 		return all, nil
@@ -76,7 +77,7 @@ func (p *spiller) split(n *plan.Aggregate) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return plain.WithInputs([]plan.Node{whole}).(*plan.Aggregate).Split(), nil
+	return optimize.SplitAggregate(plain.WithInputs([]plan.Node{whole}).(*plan.Aggregate)), nil
 }
 
 // sorted returns the columns cols of the rows of in, in the order of keys, which have no ties. The

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -78,7 +79,7 @@ func (p *spiller) mayRescan(in plan.Node, keys []plan.Expr, passes int) bool {
 	if passes > maxPasses || !p.isCheap(in) || slices.ContainsFunc(keys, isCostly) {
 		return false
 	}
-	return float64(passes)*float64(plan.MaxRows(in)) <= rescanRatio*plan.Rows(in) || p.opt.Trial.Gradual > 0
+	return float64(passes)*float64(plan.MaxRows(in)) <= rescanRatio*optimize.Rows(in) || p.opt.Trial.Gradual > 0
 }
 
 // passInput is an input of an operator that runs in passes.
@@ -110,7 +111,7 @@ func (p *spiller) inPasses(n plan.Node) (plan.Node, error) {
 	if isJoin {
 		kept = all.inputs[buildInput(j)]
 	}
-	rows := plan.Rows(kept.node)
+	rows := optimize.Rows(kept.node)
 	if kept.rows = p.diverted; kept.rows != nil {
 		rows = float64(total(kept.rows.Spool))
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -35,7 +36,7 @@ func (p *spiller) denseRanges(n plan.Node) *keyRanges {
 	}
 	keys := keysOf(j)[0]
 	r := p.rangesOf(j.Left, keys[0])
-	if r == nil || len(keys) > 1 || float64(r.span) > 4*plan.Distinct(j.Left, keys[0]) {
+	if r == nil || len(keys) > 1 || float64(r.span) > 4*optimize.Distinct(j.Left, keys[0]) {
 		return nil
 	}
 	return r
@@ -76,7 +77,7 @@ func (r *keyRanges) narrow(q *query, in plan.Node, key plan.Expr, lo, hi int) {
 	}
 	start := func(part int) column.Value { return column.IntValue(r.lo + int64(part)<<r.shift()) }
 	share := min(float64(hi-lo)/float64(r.used()), 1)
-	plan.PushRuntimeFilter(in, c.Index, func(s *plan.Scan, col int) {
+	optimize.PushRuntimeFilter(in, c.Index, func(s *plan.Scan, col int) {
 		c := plan.ColumnsOf(s)[col]
 		if lo > 0 {
 			q.narrowScan(s, compared(">=", c, start(lo)), share)

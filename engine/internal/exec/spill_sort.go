@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -30,7 +31,7 @@ func (p *spiller) byRange() (all plan.Node, err error) {
 // partition has the rows that equal one of the splitters, and needs no sort.
 func (p *spiller) sortRanges(n *plan.Sort) (plan.Node, error) {
 	keys := plan.Exprs(n)
-	count := p.passCount(n.Input, plan.Rows(n.Input))
+	count := p.passCount(n.Input, optimize.Rows(n.Input))
 	inPasses := p.mayRescan(n.Input, keys, count)
 	if inPasses {
 		p.parts = 3 * maxPasses // each pass searches the splitters again

@@ -59,7 +59,7 @@
 // keys, and the nodes that made the rows partition them again, by ranges cut from the sample. In
 // a join, the many rows of a hot key go to any node, and their matches to all. An aggregate with a
 // hot key exchanges the states of its groups instead, and finds its quantiles by selection. A
-// window cuts a hot partition into slices: see plan.SlicedWindow.
+// window cuts a hot partition into slices: see optimize.SlicedWindow.
 //
 // # Order
 //

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -85,7 +86,7 @@ func optimised(t testing.TB, query string) plan.Node {
 	if err != nil {
 		t.Fatalf("%s\n%v", query, err)
 	}
-	return plan.Optimize(b.Plan)
+	return optimize.Optimize(b.Plan)
 }
 
 func col(i int, t column.Type) *plan.Column { return &plan.Column{Index: i, Name: "c", T: t} }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // Options say where a plan can run.
@@ -21,7 +22,7 @@ type Options struct {
 	Frugal      bool                  // workers may run only operators that can spill
 	Exact       bool                  // the order of the result must be that of one node, also after a join
 	Memory      int64                 // bytes that the query may use on a node; 0 if there is no limit
-	Read        plan.Reader           // runs the plans that measure groups; may be nil
+	Read        optimize.Reader       // runs the plans that measure groups; may be nil
 	Force       uint64                // a test's seed for a random choice among all valid plans, or 0
 
 	// ChunkRows is not 0 if a stage may Consume the result. It is the size of the chunks to write.
@@ -59,7 +60,7 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 		last = p.consume
 	}
 	p.mayGather = true
-	n = last(p.place(memoized(plan.Unshare(n)), all), all).node
+	n = last(p.place(memoized(optimize.Unshare(n)), all), all).node
 	return n, p.err
 }
 
@@ -124,7 +125,7 @@ type need struct {
 	order    order
 	streams  bool // the rows go to the client as they come
 	limited  bool // the client needs only the first rows
-	numbered bool // a column has the order of the rows: see plan.ByPositions
+	numbered bool // a column has the order of the rows: see optimize.ByPositions
 }
 
 // pending is a fragment that has not run.
@@ -144,7 +145,7 @@ func known(rows float64) func() float64 { return func() float64 { return rows } 
 
 // onCoordinator returns a fragment that the coordinator runs.
 func onCoordinator(n plan.Node) pending {
-	return pending{node: n, ordered: true, rows: func() float64 { return plan.Rows(n) }}
+	return pending{node: n, ordered: true, rows: func() float64 { return optimize.Rows(n) }}
 }
 
 // with returns f with n, an operator with one input, on top.
@@ -174,7 +175,7 @@ func (p *planner) place(n plan.Node, want need) pending {
 		if !portable(n) {
 			return onCoordinator(p.withoutFilter(n))
 		}
-		return pending{node: n, spread: true, ordered: true, driver: n, rows: sync.OnceValue(func() float64 { return plan.Rows(n) })}
+		return pending{node: n, spread: true, ordered: true, driver: n, rows: sync.OnceValue(func() float64 { return optimize.Rows(n) })}
 	case *plan.Exchange:
 		return p.readKept(n)
 	case *plan.Filter, *plan.Project, *plan.FlatMap:
@@ -218,10 +219,10 @@ func (p *planner) rowByRow(n plan.Node, want need) pending {
 	case *plan.Project:
 		f.by = in.by.through(n.Exprs)
 	case *plan.Filter:
-		f.rows = func() float64 { return in.rows() * plan.Selectivity(n.Input, n.Cond) }
+		f.rows = func() float64 { return in.rows() * optimize.Selectivity(n.Input, n.Cond) }
 	case *plan.FlatMap:
 		f.ordered = f.ordered || want.order == required
-		f.rows = func() float64 { return in.rows() * plan.Rows(n) / plan.Rows(n.Input) }
+		f.rows = func() float64 { return in.rows() * optimize.Rows(n) / optimize.Rows(n.Input) }
 	}
 	return f
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // minReduction is the number of rows for each group on a node from which it is cheaper to send
@@ -16,7 +17,7 @@ const minReduction = 2
 func groupsOf(n plan.Node, keys []plan.Expr) float64 {
 	groups := 1.0
 	for _, k := range keys {
-		groups *= plan.Distinct(n, k)
+		groups *= optimize.Distinct(n, k)
 	}
 	return groups
 }
@@ -33,7 +34,7 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	if e.Order {
 		want.order = required
 	} else if e.Grows && domains == nil && p.splitsDistinct(n, e) {
-		return p.aggregate(plan.Unshare(n.Split()).(*plan.Aggregate))
+		return p.aggregate(optimize.Unshare(optimize.SplitAggregate(n)).(*plan.Aggregate))
 	}
 	in := p.place(n.Input, want)
 	if !in.spread || !portable(n) || p.opt.Frugal && (len(n.Keys) > 0 || e.Grows) && !p.canPartition(n.Keys) {
@@ -90,7 +91,7 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 		}
 	}
 	f := in.with(n)
-	f.by, f.ordered, f.driver, f.rows = in.by.through(n.Keys), n.Unnests(), nil, known(groups)
+	f.by, f.ordered, f.driver, f.rows = in.by.through(n.Keys), optimize.Unnests(n), nil, known(groups)
 	if count == asEstimated {
 		p.confirmed = f.node
 	}
@@ -106,7 +107,7 @@ func groupsStayTogether(n plan.Node, keys []plan.Expr, rows float64) bool {
 	}
 	var side plan.Node
 	for _, k := range keys {
-		if plan.Distinct(n, k) <= 256 {
+		if optimize.Distinct(n, k) <= 256 {
 			continue
 		}
 		from := plan.Source{Input: n, Expr: k}
@@ -168,7 +169,7 @@ func (p *planner) merge(n *plan.Aggregate, in pending, many bool) pending {
 	if keys == nil || p.prefer(states.rows() < minExchangeRows) {
 		states = p.gather(states, need{})
 	}
-	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread || n.Unnests(), rows: known(min(max(groups, states.rows()/p.nodes), states.rows()))}
+	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread || optimize.Unnests(n), rows: known(min(max(groups, states.rows()/p.nodes), states.rows()))}
 	if areKeysOf(n, keys) {
 		f.by = states.by.through(keys)
 	}
@@ -193,7 +194,7 @@ func (p *planner) routeStates(n *plan.Aggregate, partial pending, s *Stage, keys
 // splitsDistinct reports whether the DISTINCT aggregates of n should be aggregations of their own,
 // by the keys and their arguments. Those spread over the nodes, however few groups n has.
 func (p *planner) splitsDistinct(n *plan.Aggregate, e group.Estimate) bool {
-	if p.opt.Cluster == nil || !n.Splits() || plan.Reporters(plan.Exprs(n)...) > 0 {
+	if p.opt.Cluster == nil || !optimize.CanSplitAggregate(n) || plan.Reporters(plan.Exprs(n)...) > 0 {
 		return false
 	}
 	tuples, once := 0.0, true

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // These costs are in the nanoseconds of costPerStage.
@@ -68,7 +69,7 @@ func (p *planner) domainOf(n plan.Node, key plan.Expr, driver *plan.Scan) (d pla
 		if scan, col := plan.ScanOf(n, key); scan != nil && scan == driver {
 			d.Dict = p.opt.Dict(scan, col)
 		}
-		if d.Dict != nil && plan.Distinct(n, key) <= 2*float64(d.Dict.Len()) {
+		if d.Dict != nil && optimize.Distinct(n, key) <= 2*float64(d.Dict.Len()) {
 			d.Values = d.Dict.Len()
 		}
 	}

@@ -3,6 +3,7 @@ package fragment
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // maxSelectivity is the largest fraction of a column's values that a worthwhile filter lets pass.
@@ -28,7 +29,7 @@ func (j *joiner) addKeyFilters(probe plan.Node) (added []*keyFilter) {
 		if key == nil || to == nil || j.nullSafe[i] || key.T != column.Int && key.T != column.String {
 			continue
 		}
-		plan.PushRuntimeFilter(probe, to.Index, func(s *plan.Scan, col int) {
+		optimize.PushRuntimeFilter(probe, to.Index, func(s *plan.Scan, col int) {
 			k := &keyFilter{scan: s, column: col, join: j, key: key}
 			k.estimate()
 			if j.prefer(k.selectivity <= maxSelectivity && j.build.rows()*costPerKey < float64(s.Rows())/j.nodes*(1-k.selectivity)*costPerRow) {
@@ -42,8 +43,8 @@ func (j *joiner) addKeyFilters(probe plan.Node) (added []*keyFilter) {
 // estimate sets the selectivity of k from what is known of the build rows.
 func (k *keyFilter) estimate() {
 	build := k.join.build
-	values := max(min(build.rows(), plan.Distinct(build.node, k.key)), 1)
-	k.selectivity = min(values/plan.Distinct(k.scan, plan.ColumnsOf(k.scan)[k.column]), 1)
+	values := max(min(build.rows(), optimize.Distinct(build.node, k.key)), 1)
+	k.selectivity = min(values/optimize.Distinct(k.scan, plan.ColumnsOf(k.scan)[k.column]), 1)
 }
 
 // flow estimates the rows that f returns if it runs now, with its key filters.

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // minMeasuredRows is the number of rows from which it pays to measure their groups.
@@ -44,10 +45,10 @@ func (p *planner) measuresFew(n *plan.Aggregate, in pending, rows float64) bool 
 	if len(n.Keys) < 2 || p.opt.Read == nil || rows < minMeasuredRows || !p.streams(in.node) || 8*rows < float64(in.driver.Rows()) {
 		return false
 	}
-	if slices.ContainsFunc(n.Keys, func(k plan.Expr) bool { return plan.Distinct(n.Input, k)*minReduction >= rows/p.nodes }) {
+	if slices.ContainsFunc(n.Keys, func(k plan.Expr) bool { return optimize.Distinct(n.Input, k)*minReduction >= rows/p.nodes }) {
 		return false
 	}
-	_, high, ok := plan.MeasureGroups(n, p.opt.Read)
+	_, high, ok := optimize.MeasureGroups(n, p.opt.Read)
 	return ok && high*float64(in.driver.Rows())*minReduction < rows/p.nodes
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // joiner places one join, whose build side runs first, unless each node can run all of it.
@@ -138,7 +139,7 @@ func (p *planner) replicable(n plan.Node) bool {
 			return false
 		}
 	case *plan.Join:
-		if keys, _ := n.Keys(); len(keys) == 0 && plan.MaxRows(n) > minExchangeRows || plan.Rows(n) > column.ChunkRows {
+		if keys, _ := n.Keys(); len(keys) == 0 && plan.MaxRows(n) > minExchangeRows || optimize.Rows(n) > column.ChunkRows {
 			return false
 		}
 	case *plan.Filter, *plan.Project:
@@ -150,7 +151,7 @@ func (p *planner) replicable(n plan.Node) bool {
 
 // replicate returns a copy of n that each node runs over all chunks.
 func (p *planner) replicate(n plan.Node) pending {
-	return pending{ordered: true, rows: known(plan.Rows(n)), node: plan.Transform(n, func(n plan.Node) plan.Node {
+	return pending{ordered: true, rows: known(optimize.Rows(n)), node: plan.Transform(n, func(n plan.Node) plan.Node {
 		if s, ok := n.(*plan.Scan); ok {
 			c := *s
 			p.whole[&c] = true

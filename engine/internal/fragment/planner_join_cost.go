@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // Plans are compared by the nanoseconds of CPU time that they cost the busiest node.
@@ -37,7 +38,7 @@ func rowBytes(n plan.Node) (bytes float64) {
 func moveCost(n plan.Node) (cost float64) {
 	for _, c := range plan.ColumnsOf(n) {
 		bytes := typeBytes[c.Type()]
-		if scan, _ := plan.ScanOf(n, c); scan != nil && c.Type() == column.String && plan.Distinct(n, c) <= 1<<10 {
+		if scan, _ := plan.ScanOf(n, c); scan != nil && c.Type() == column.String && optimize.Distinct(n, c) <= 1<<10 {
 			bytes = 2 // a code
 		}
 		cost += costPerByte * bytes

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // minKeyValues is the number of values for each node from which one key spreads rows evenly, unless
@@ -24,7 +25,7 @@ func (p *planner) spreadingKeys(n plan.Node, keys []plan.Expr) (at []int) {
 		if scan == nil || len(keys) == 1 {
 			continue
 		}
-		values := min(plan.Distinct(n, k), plan.Rows(scan))
+		values := min(optimize.Distinct(n, k), optimize.Rows(scan))
 		if !p.prefer(values >= minKeyValues*p.nodes) {
 			continue
 		}
@@ -57,7 +58,7 @@ func (p *planner) denseRanges(n plan.Node, keys []plan.Expr, others ...plan.Boun
 	}
 	b := plan.BoundsOf(n, keys[0])
 	span := spanOf(b)
-	if !b.Min.Valid || span > math.MaxInt64/2 || !p.prefer(span >= 2*p.nodes && span <= 4*plan.Distinct(n, keys[0])) {
+	if !b.Min.Valid || span > math.MaxInt64/2 || !p.prefer(span >= 2*p.nodes && span <= 4*optimize.Distinct(n, keys[0])) {
 		return nil
 	}
 	for _, o := range others {

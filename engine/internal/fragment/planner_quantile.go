@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // The values of a hot key do not travel for its quantiles. The coordinator takes pivots around the
@@ -49,13 +50,13 @@ func (p *planner) withHotQuantiles(n *plan.Aggregate, in pending) pending {
 	if hot == nil {
 		return p.partitionedAggregate(n, in)
 	}
-	index := plan.IndexAmong(n.Keys, hot)
+	index := optimize.IndexAmong(n.Keys, hot)
 	others, cols := &plan.Aggregate{Input: n.Input, Keys: n.Keys, Names: n.Names, Aggs: slices.Clone(n.Aggs)}, plan.ColumnsOf(n)
 	for i, g := range n.Aggs {
 		if isQuantile(g) {
 			value := &plan.Case{Else: &plan.Const{Value: column.Null(g.T)}, T: g.T}
 			for k, key := range hot {
-				value.Whens = append(value.Whens, plan.When{Cond: plan.HasValues(cols[:len(n.Keys)], key), Then: &plan.Const{Value: quantiles[k][i]}})
+				value.Whens = append(value.Whens, plan.When{Cond: optimize.HasValues(cols[:len(n.Keys)], key), Then: &plan.Const{Value: quantiles[k][i]}})
 			}
 			others.Aggs[i], cols[len(n.Keys)+i] = plan.Agg{Func: aggregate.Count, T: column.Int}, value
 		}
@@ -110,7 +111,7 @@ func (p *planner) quantilesOf(n *plan.Aggregate, in pending, key []column.Value)
 		if slices.IndexFunc(n.Aggs, sameValues) != first {
 			continue
 		}
-		rows := again(in).with(&plan.Filter{Cond: plan.And(plan.HasValues(n.Keys, key), &plan.IsNull{X: g.Args[0], Negate: true})})
+		rows := again(in).with(&plan.Filter{Cond: plan.And(optimize.HasValues(n.Keys, key), &plan.IsNull{X: g.Args[0], Negate: true})})
 		values := p.materialize(rows.with(&plan.Project{Exprs: []plan.Expr{plan.Convert(g.Args[0], column.Float)}, Names: []string{"value"}}), need{})
 		positions, byRank := map[int]float64{}, map[int64]float64{}
 		for i, o := range n.Aggs {

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // byPositions returns n so that the partitioned windows below it can run on all nodes, although
@@ -17,7 +18,7 @@ func (p *planner) byPositions(n plan.Node, want need) plan.Node {
 		return nil
 	}
 	large := func(s *plan.Scan) bool { return s.Rows() >= minExchangeRows }
-	if numbered := plan.ByPositions(n); numbered != nil && p.prefer(slices.ContainsFunc(plan.Leaves[*plan.Scan](n), large) || plan.Has[*plan.Exchange](n)) {
+	if numbered := optimize.ByPositions(n); numbered != nil && p.prefer(slices.ContainsFunc(plan.Leaves[*plan.Scan](n), large) || plan.Has[*plan.Exchange](n)) {
 		return numbered
 	}
 	return nil
@@ -83,7 +84,7 @@ func (p *planner) topOnEachNode(n *plan.Window, in pending) pending {
 }
 
 const (
-	// slicingCost is the work of a plan.SlicedWindow, as a multiple of that of the plain one.
+	// slicingCost is the work of an optimize.SlicedWindow, as a multiple of that of the plain one.
 	slicingCost = 1.3
 	// minSlicedRows is the number of rows from which it pays for its stages.
 	minSlicedRows = 1 << 16
@@ -107,7 +108,7 @@ func (p *planner) sliced(n *plan.Window, in pending, want need) (_ pending, ok b
 		keys = append(keys, plan.SortKey{Expr: &plan.Column{Index: len(columns.Exprs), Name: "random", T: column.Float}})
 		columns.Exprs, columns.Names = append(columns.Exprs, p.call("RAND")), append(columns.Names, "random")
 	}
-	s, to := plan.SliceWindow(w), BySplitters{}
+	s, to := optimize.SliceWindow(w), BySplitters{}
 	for _, k := range keys {
 		c, isColumn := k.Expr.(*plan.Column)
 		if s == nil || !isColumn {

@@ -11,7 +11,7 @@ import (
 
 // A date function computes on a dateTime. Its overloads for SQL parse and format text around that.
 // Each has a native form that takes and returns times as microseconds since 1970-01-01, and that
-// the planner calls wherever a time is a number: see plan/time_native.go. A native form
+// the planner calls wherever a time is a number: see optimize/time_native.go. A native form
 //
 //   - has an INT wherever its overload has a time, and otherwise the same types,
 //   - needs constants for its other strings, such as a unit, a zone or a format, except for one

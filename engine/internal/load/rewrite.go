@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
@@ -52,7 +53,7 @@ func sortedBy(scan *plan.Scan, key []int) plan.Node {
 	for _, col := range key {
 		sorted.Keys = append(sorted.Keys, plan.SortKey{Expr: plan.KeyOf(columns[col])})
 	}
-	return plan.Optimize(sorted)
+	return optimize.Optimize(sorted)
 }
 
 // FullChunkRows returns the number of rows that fill a chunk.

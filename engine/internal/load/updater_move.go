@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -85,7 +86,7 @@ func (u *Updater) readOthers(ctx context.Context, chunk int, ids []int64) ([]*co
 	}
 	o, found := u.moved.loader.Runner.Options(ctx), make([]int64, 0, len(ids))
 	o.ExactOrder = true
-	err := exec.InOrder(ctx, scan.Within([]int{chunk}).Narrow(wanted), o, func(b *vector.Batch) error {
+	err := exec.InOrder(ctx, optimize.Narrow(scan.Within([]int{chunk}), wanted), o, func(b *vector.Batch) error {
 		for i, to := range builders {
 			to.put(b, i, 0, b.Len(), u.moved.takesChildren(b, i, scan.Cols[i], &to.nested))
 		}

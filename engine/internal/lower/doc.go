@@ -7,7 +7,7 @@
 //
 // A plan is lowered once, before all rules and before it is cut into steps:
 //
-//	n := plan.Optimize(lower.Plan(bound))
+//	n := optimize.Optimize(lower.Plan(bound))
 //
 // number.go has the forms of a value. exprs.go and arithmetic.go choose them for expressions,
 // aggregates.go and window.go for aggregates, and nested.go and lambda.go for the parts of nested
@@ -15,7 +15,7 @@
 //
 // The STRING of a wide value sorts as its number, so joins, sorts and spilling need no further
 // type. Where a table has long numbers as one or two INTs (see package shapes), comparisons, sorts,
-// SUM, MIN, MAX, LAG, CASE, UNION ALL, +, - and * work on those (plan/rule_words.go), and a table
+// SUM, MIN, MAX, LAG, CASE, UNION ALL, +, - and * work on those (optimize/rule_words.go), and a table
 // gets them without text. A SUM that may pass 64 bits yields two INTs, too.
 //
 // CREATE TABLE AS first tries to store such sums as INTs, and starts again with digits if one

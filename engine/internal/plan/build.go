@@ -257,3 +257,39 @@ func Ascending(es []Expr) (keys []SortKey) {
 	}
 	return keys
 }
+
+// AllOf returns a plan for all rows of t, with the types that queries see.
+func AllOf(t Table) Node { return RowsOf(t, t.Kinds()) }
+
+// RowsOf is AllOf for columns with some kinds, whose Base is that of the table.
+func RowsOf(t Table, kinds sqltype.Kinds) Node {
+	n := (&Scan{Table: t, Kinds: kinds, Cols: Identity(len(t.Fields()))}).Seen()
+	if f, ok := t.(Foreign); ok {
+		return ReadInstead(n, t, f, t.Rows())
+	}
+	return n
+}
+
+// BoolConst returns TRUE or FALSE.
+func BoolConst(b bool) Expr { return &Const{Value: column.BoolValue(b)} }
+
+// Conjoin returns conds, and replaces each nested OR (or AND) in it by its arguments.
+func Conjoin(or bool, conds []Expr) []Expr {
+	var all []Expr
+	for _, c := range conds {
+		if l, ok := c.(*Logic); ok && l.Or == or {
+			all = append(all, l.Args...)
+		} else if c != nil {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// ConstAt returns an argument that is a constant, and else NULL.
+func ConstAt(c *Call, arg int) column.Value {
+	if k, ok := c.Args[arg].(*Const); ok {
+		return k.Value
+	}
+	return column.Value{}
+}

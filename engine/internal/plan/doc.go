@@ -1,6 +1,6 @@
 // Package plan holds the typed logical plan: expressions ([Expr]) and operators ([Node]) as trees.
-// The binder makes plans from SQL, which DataFrames write too. Rules optimize
-// them, and package exec runs them.
+// The binder makes plans from SQL, which DataFrames write too. Package optimize rewrites them, and
+// package exec runs them.
 //
 // Except for [Read], which streams a file, a plan is plain data, with no goroutines, files or
 // pointers into chunks. A [Scan] names a table and a list of chunks, so the same plan can run
@@ -9,91 +9,15 @@
 // The operators in exchange.go and remote.go connect the stages into which package fragment cuts a
 // plan for a cluster.
 //
-// [Optimize] applies the rules. Each rule is a pure function from plan to plan in a file of its
-// own, rule_*.go. A rule never changes the rows of the result. At the root, it also keeps their
-// order and the names of the columns. The engine calls [FoldConstants] before the rules, because it
-// needs an evaluator.
-//
-// [Unnest] runs before all of them, and decorrelates subqueries into joins: decorrelate_subquery.go
-// and decorrelate_outer.go choose the join, decorrelate_predicates.go pulls the correlated
-// predicates up into it, and decorrelate_domain.go joins the subquery with its distinct outer
-// values where they cannot be pulled up.
-//
 // While a plan is made, its expressions and columns have logical types (type_*.go): [TypeOf] and
 // [SchemaOf]. Rules and operators need only the storage types, because [Apply], [Keys] and
-// [Grouped] write the collation keys of the kinds into the plan (type_collate.go). [UseScales] then
-// replaces the strings of times and their keys by integers (time_*.go, view.go): time_scales.go
-// carries them through the operators, time_native.go through date functions, and time_merge.go
-// through CASE, COALESCE and UNION. Before all rules, package lower chooses the forms in which
-// DECIMALs are computed.
+// [Grouped] write the collation keys of the kinds into the plan (type_collate.go). The optimizer
+// then replaces the strings of times and their keys by integers (scaled.go, view.go). Before all
+// rules, package lower chooses the forms in which DECIMALs are computed.
 //
-// [Origin] says where the values of a column come from. [Shared] finds the common subplans that
-// should be materialized. [Lateral] and [AsOf] rewrite these joins in terms of other operators.
-// [ShareInRounds] is Shared within a recursion, and [WithLets] within an expression.
+// Plans never change: [Transform] and [Rewrite] make new ones. [Origin] says where the values of a
+// column come from. [WithLets] computes the common parts of an expression once.
 //
-// Join order depends on cardinality estimates, which only decide how a query runs. The bounds in
-// statistics.go are guaranteed, so results may depend on them. Code that needs the statistics of
-// all chunks of a scan uses the summaries of its table (scan_summary.go), and pruning tests a group
-// of chunks before its members.
-//
-// # What the rules do
-//
-// Rules push filters down to the scans, prune columns, and prune chunks whose statistics exclude
-// them, also through monotonic functions. A join passes what is known of one column to those that
-// equal it. An attached table is told its columns, filter and limit (foreign.go).
-//
-// The order of inner joins does not depend on how the query is written. Up to 10,000 pairs of sets
-// of tables are compared; beyond that, the two parts with the smallest result are joined first.
-// Estimates come from statistics, and from trying each filter on up to 16,000 rows, since no
-// statistics know how many rows pass a LIKE. A Parquet or Arrow file is sampled in one chunk. A
-// cross product is considered if it lets a comparison of three tables become a join key.
-//
-// An aggregate moves below a join if few groups are then left to join (eager aggregation), also
-// below both sides, with counts as weights. The levels of a ROLLUP are computed from each other.
-// Keys that follow from other keys, and several sums of one column plus constants, are computed
-// once for each group if statistics exclude an overflow. A call on strings that an operator has
-// several times is computed once, and a costly function below the join that repeats its arguments.
-// A stored struct is grouped by its leaves. The result of a Go function in a condition becomes a
-// column if it is a join key, or if an equal call follows (rule_go_calls.go).
-//
-// A call with side effects stays even if nothing reads its result. As a condition it comes after
-// all others, and after a sort that has a limit (side_effects.go).
-//
-// An IN becomes a join if its outer query has few rows, which then filter the scans of the
-// subquery, or if it has many values that fit no bitmap. A subquery that is correlated by a list is
-// joined by the digest of the list, which would otherwise be hashed again for each element. UNNEST
-// (flatmap.go) returns only the parts of the elements that are used, and repeats other columns only
-// where they are read.
-//
-// # Where text is parsed
-//
-// Times are strings to the binder, so no answer depends on how they are stored. A chunk stores them
-// as numbers if they have the year first, two digits for month, day and hour, and at most 127
-// formats, such as offsets. Each string that is no time uses up one format. The optimizer merges
-// what the chunks say into one numbering for the column, its scale (see package times). A function
-// of a date is then computed once for each day. Kernels compute in UTC, and the binder puts the
-// zone of the session around them. For times in stored lists, a first pass finds the scale
-// (statement/list_times.go). Package shapes describes the hidden columns, or leaves, that have the
-// numbers of other values.
-//
-// In these cases a query parses strings instead, which is slower and gives the same answers:
-//
-//   - Times with a value leaf are parsed if one value has another format, or if the first chunk
-//     does not show the order of day and month. GROUP BY, MIN and MAX parse such timestamps,
-//     because they return their text.
-//   - Times of day and intervals are parsed in files other than Parquet. Intervals with months are
-//     also parsed in comparisons, and in a table that was created empty.
-//   - Times in lists are parsed in a cluster, if the query reads few rows, and in files, except for
-//     the timestamps of Parquet.
-//   - A date function parses its argument if the format or width is no constant, or if it returns a
-//     time and the column has both infinity and other words.
-//   - Times have no scale beside a string that sorts among them, such as 2024-02-30, with
-//     nanoseconds and years before 1907 or after 2190, and in files with years beyond 0 to 9999.
-//   - Times without statistics (in lists, Arrow and INT96) need a first pass to find their range.
-//     There is none for files that several nodes read, for Arrow files of more than 16 columns, or
-//     in an object store for a statement that no other follows.
-//   - Wide decimals are parsed in lists and if they have no fixed scale, and LONG_DIGITS by GROUP
-//     BY, joins, MIN and MAX. So are rows without units leaves, until the table is rewritten: those
-//     of an older release, of an added column, and of a column whose first thousands of values all
-//     fit FLOATs.
+// The bounds in statistics.go are guaranteed, so results may depend on them. Code that needs the
+// statistics of all chunks of a scan uses the summaries of its table (scan_summary.go).
 package plan

@@ -22,7 +22,7 @@ func Equal(a, b Expr) bool {
 	case *Call:
 		b, ok := b.(*Call)
 		sameKernel := ok && a.Func == b.Func && a.Overload == b.Overload
-		return sameKernel && a.IsExact() == b.IsExact() && equalAll(a.Args, b.Args) && Equal(a.Body, b.Body)
+		return sameKernel && a.IsExact() == b.IsExact() && EqualAll(a.Args, b.Args) && Equal(a.Body, b.Body)
 	case *Cast:
 		b, ok := b.(*Cast)
 		sameType := ok && a.To == b.To && (a.Kind.Of == column.Decimal) == (b.Kind.Of == column.Decimal)
@@ -30,7 +30,7 @@ func Equal(a, b Expr) bool {
 		return sameType && Equal(a.X, b.X)
 	case *Logic:
 		b, ok := b.(*Logic)
-		return ok && a.Or == b.Or && equalAll(a.Args, b.Args)
+		return ok && a.Or == b.Or && EqualAll(a.Args, b.Args)
 	case *Not:
 		b, ok := b.(*Not)
 		return ok && Equal(a.X, b.X)
@@ -39,13 +39,13 @@ func Equal(a, b Expr) bool {
 		return ok && a.Negate == b.Negate && Equal(a.X, b.X)
 	case *Case:
 		b, ok := b.(*Case)
-		return ok && a.T == b.T && equalAll(Children(a), Children(b))
+		return ok && a.T == b.T && EqualAll(Children(a), Children(b))
 	case *In:
 		b, ok := b.(*In)
 		return ok && a.HasNull == b.HasNull && a.Set == b.Set && slices.Equal(a.List, b.List) && Equal(a.X, b.X)
 	case *Subquery:
 		b, ok := b.(*Subquery)
-		return ok && a.Kind == b.Kind && a.T == b.T && equalAll(Children(a), Children(b)) && Equal(a.Test, b.Test) && equalNodes(a.Plan, b.Plan)
+		return ok && a.Kind == b.Kind && a.T == b.T && EqualAll(Children(a), Children(b)) && Equal(a.Test, b.Test) && equalNodes(a.Plan, b.Plan)
 	case *Param:
 		b, ok := b.(*Param)
 		return ok && a.Index == b.Index && a.T == b.T
@@ -75,10 +75,10 @@ func equalNodes(a, b Node) bool {
 		same = ok && Equal(a.Cond, b.Cond)
 	case *Project:
 		b, ok := b.(*Project)
-		same = ok && equalAll(a.Exprs, b.Exprs)
+		same = ok && EqualAll(a.Exprs, b.Exprs)
 	case *Aggregate:
 		b, ok := b.(*Aggregate)
-		same = ok && equalAll(a.Keys, b.Keys) && slices.EqualFunc(a.Aggs, b.Aggs, EqualAgg)
+		same = ok && EqualAll(a.Keys, b.Keys) && slices.EqualFunc(a.Aggs, b.Aggs, EqualAgg)
 	case *Sort:
 		b, ok := b.(*Sort)
 		same = ok && a.Limit == b.Limit && a.Offset == b.Offset && slices.EqualFunc(a.Keys, b.Keys, equalKey)
@@ -87,7 +87,7 @@ func equalNodes(a, b Node) bool {
 		same = ok && a.Limit == b.Limit && a.Offset == b.Offset
 	case *Window:
 		b, ok := b.(*Window)
-		same = ok && a.SortsAs(b) && slices.EqualFunc(a.Calls, b.Calls, WindowCall.equal)
+		same = ok && a.SortsAs(b) && slices.EqualFunc(a.Calls, b.Calls, WindowCall.Equal)
 	case *FlatMap:
 		b, ok := b.(*FlatMap)
 		same = ok && a.Func == nil && a.Outer == b.Outer && slices.EqualFunc(a.Lists, b.Lists, List.equal) && slices.Equal(a.Parts, b.Parts)
@@ -103,11 +103,12 @@ func equalNodes(a, b Node) bool {
 
 func equalKey(a, b SortKey) bool { return a.Desc == b.Desc && Equal(a.Expr, b.Expr) }
 
-func equalAll(a, b []Expr) bool { return slices.EqualFunc(a, b, Equal) }
+// EqualAll is Equal for lists of expressions.
+func EqualAll(a, b []Expr) bool { return slices.EqualFunc(a, b, Equal) }
 
 // EqualAgg reports whether a and b are the same aggregate over the same input.
 func EqualAgg(a, b Agg) bool {
 	return a.Func == b.Func && a.Distinct == b.Distinct && a.Param == b.Param && a.K == b.K && a.As == b.As &&
-		a.Separator == b.Separator && a.T == b.T && equalAll(a.Args, b.Args) && Reporters(a.Args...) == Reporters(b.Args...) &&
+		a.Separator == b.Separator && a.T == b.T && EqualAll(a.Args, b.Args) && Reporters(a.Args...) == Reporters(b.Args...) &&
 		slices.EqualFunc(a.OrderBy, b.OrderBy, equalKey)
 }

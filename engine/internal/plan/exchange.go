@@ -119,7 +119,7 @@ func (n *Colocated) Strays(chunks []int, node int) (_ *Union, least map[*Scan]in
 				continue
 			}
 			one.Filter = And(Or(conds...), scan.Filter)
-			if s.Nulls == 0 && scan.view(n.Column).Scale == nil {
+			if s.Nulls == 0 && scan.View(n.Column).Scale == nil {
 				least[&one] = from[i]
 			}
 		}

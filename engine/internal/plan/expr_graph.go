@@ -79,7 +79,7 @@ func (g *exprGraph) intern(e Expr, children []*vertex) *vertex {
 		g.volatile = g.volatile || e.Func == function.Speculate // Speculate catches the errors of its argument
 		isMemberOfInput := e.Func == function.Path && children[0].input && KindOf(children[0].op).IsStruct()
 		if isMemberOfInput { // a scan may read it without its struct
-			v.op, v.input = withChildren(e, []Expr{children[0].op, e.Args[1], e.Args[2]}), true
+			v.op, v.input = WithChildren(e, []Expr{children[0].op, e.Args[1], e.Args[2]}), true
 		}
 	default:
 		v.input = true
@@ -133,10 +133,10 @@ func (g *exprGraph) member(e Expr, children []*vertex) *vertex {
 			return nil
 		}
 	}
-	switch kind := kindOf(e); {
+	switch kind := DeclaredKind(e); {
 	case v.op.Type() != e.Type():
 		return nil
-	case kind != kindOf(v.op):
+	case kind != DeclaredKind(v.op):
 		return g.intern(&Cast{X: v.op, To: e.Type(), Kind: kind}, []*vertex{v})
 	}
 	return v
@@ -162,9 +162,9 @@ func memberAt(literal *vertex, step jsontext.Step) *vertex {
 	if literal == nil || step.Array {
 		return nil
 	}
-	members, _ := structParts(literal.op)
+	members, _ := StructParts(literal.op)
 	i := slices.IndexFunc(members, func(m sqltype.Member) bool { return m.Name == step.Key })
-	if i < 0 || !isScalar(members[i].Type) && !members[i].Type.IsStruct() {
+	if i < 0 || !IsScalar(members[i].Type) && !members[i].Type.IsStruct() {
 		return nil
 	}
 	return literal.children[1+i]

@@ -19,7 +19,7 @@ func (n *Scan) Fields() []column.Field {
 // Field returns Fields()[i], without making the others.
 func (n *Scan) Field(i int) column.Field {
 	f := FieldOf(n.Table, n.Cols[i])
-	if n.view(i).Scale != nil {
+	if n.View(i).Scale != nil {
 		f.Type = column.Int
 	} else if n.HidesDigits(i) {
 		f.Type = n.Kinds[n.Cols[i]].SeenAs

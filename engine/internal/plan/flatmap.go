@@ -6,7 +6,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -62,8 +61,8 @@ const (
 
 // NewList returns the List with the elements of x, and the Part that has them whole.
 func NewList(x Expr) (List, Part) {
-	if args := CallOf(lookup("STRING_SPLIT"), x); args != nil && TypeOf(x).Elem().Is(stringType) && constAt(x.(*Call), 1).Str != "" {
-		return List{X: args[0], Separator: constAt(x.(*Call), 1).Str}, Part{Of: Text, Type: stringType}
+	if args := CallOf(LookupFunc("STRING_SPLIT"), x); args != nil && TypeOf(x).Elem().Is(StringType) && ConstAt(x.(*Call), 1).Str != "" {
+		return List{X: args[0], Separator: ConstAt(x.(*Call), 1).Str}, Part{Of: Text, Type: StringType}
 	}
 	return List{X: x}, Part{Path: "$", Type: TypeOf(x).Elem()}
 }
@@ -73,10 +72,11 @@ func (n *FlatMap) Add(l List, p Part) *Column {
 	if p.List = slices.IndexFunc(n.Lists, l.equal); p.List < 0 {
 		p.List, n.Lists = len(n.Lists), append(n.Lists, l)
 	}
-	return n.addPart(p)
+	return n.AddPart(p)
 }
 
-func (n *FlatMap) addPart(p Part) *Column {
+// AddPart is Add for a part of a list that n has.
+func (n *FlatMap) AddPart(p Part) *Column {
 	i := slices.Index(n.Parts, p)
 	if i < 0 {
 		i, n.Parts = len(n.Parts), append(slices.Clip(n.Parts), p)
@@ -126,48 +126,4 @@ func (n *FlatMap) String() string {
 		s += ": " + strings.Join(NamesOf(n)[WidthOf(n.Input):], ", ")
 	}
 	return s
-}
-
-// unnestOf returns n if it is an UNNEST, and else nil.
-func unnestOf(n Node) *FlatMap {
-	if f, ok := n.(*FlatMap); ok && f.Func == nil {
-		return f
-	}
-	return nil
-}
-
-// usualElements is the estimated length of a list.
-const usualElements = 4
-
-// elements estimates the rows that n returns for each row of its input.
-func (n *FlatMap) elements() float64 {
-	if c, ok := n.Lists[0].X.(*Const); ok && n.Lists[0].Separator == "" {
-		return float64(jsontext.Len(c.Value.Str))
-	}
-	return usualElements
-}
-
-// pruneUnnest drops unused parts. It also drops the columns that only the lists need, because an
-// operator above would keep a copy of them for each element.
-func pruneUnnest(n *FlatMap, need []bool) (Node, []int) {
-	width := WidthOf(n.Input)
-	if n.Aligned {
-		n = n.withUsedLists(need[width:])
-	}
-	in, at := pruneInput(n.Input, need[:width], Exprs(n))
-	m := MapExprs(n, func(e Expr) Expr { return remap(e, at) }).WithInputs([]Node{in}).(*FlatMap)
-	m.Parts = nil
-	p := &Project{Input: m}
-	for i, f := range n.Fields() {
-		switch {
-		case !need[i]:
-			continue
-		case i < width:
-			p.Exprs = append(p.Exprs, &Column{Index: at[i], Name: f.Name, T: f.Type})
-		default:
-			p.Exprs = append(p.Exprs, m.addPart(n.Parts[i-width]))
-		}
-		p.Names = append(p.Names, f.Name)
-	}
-	return p, prunedIndexes(need)
 }

@@ -60,12 +60,12 @@ type JoinKey struct {
 	NullSafe    bool
 }
 
-// over returns k as a condition of a join whose left side has width columns.
-func (k JoinKey) over(width int) Expr {
+// Over returns k as a condition of a join whose left side has width columns.
+func (k JoinKey) Over(width int) Expr {
 	if k.NullSafe {
-		return Operator("<=>", k.Left, shift(k.Right, width))
+		return Operator("<=>", k.Left, Shift(k.Right, width))
 	}
-	return Operator("=", k.Left, shift(k.Right, width))
+	return Operator("=", k.Left, Shift(k.Right, width))
 }
 
 // Keys splits On into the equalities between the two sides and the rest, which is nil if there is
@@ -74,7 +74,7 @@ func (n *Join) Keys() (keys []JoinKey, rest Expr) {
 	width := WidthOf(n.Left)
 	var others []Expr
 	for _, c := range Conjuncts(n.On) {
-		if k, ok := joinKey(c, width); ok {
+		if k, ok := JoinKeyOf(c, width); ok {
 			keys = append(keys, k)
 		} else {
 			others = append(others, c)
@@ -91,22 +91,23 @@ func (n *Join) ResidualOnlyGuards() bool {
 		return false
 	}
 	keys, rest := n.Keys()
-	return len(keys) == n.GuardedKeys && rest != nil && sideOf(rest, WidthOf(n.Left)) == leftSide
+	return len(keys) == n.GuardedKeys && rest != nil && SideOf(rest, WidthOf(n.Left)) == LeftSide
 }
 
-func joinKey(e Expr, width int) (k JoinKey, ok bool) {
+// JoinKeyOf returns e as a key of a join whose left side has width columns, if it is one.
+func JoinKeyOf(e Expr, width int) (k JoinKey, ok bool) {
 	c, ok := e.(*Call)
 	if !ok || !c.Func.Equality || VariesPerRow(e) {
 		return k, false
 	}
 	l, r := c.Args[0], c.Args[1]
-	if sideOf(l, width) == rightSide {
+	if SideOf(l, width) == RightSide {
 		l, r = r, l
 	}
-	if sideOf(l, width) != leftSide || sideOf(r, width) != rightSide {
+	if SideOf(l, width) != LeftSide || SideOf(r, width) != RightSide {
 		return k, false
 	}
-	return JoinKey{Left: l, Right: shift(r, -width), NullSafe: c.Func.Name == "<=>"}, true
+	return JoinKey{Left: l, Right: Shift(r, -width), NullSafe: c.Func.Name == "<=>"}, true
 }
 
 // PreservesProbe reports whether unmatched probe rows are part of the result.
@@ -126,31 +127,31 @@ func (n *Join) EmitsBuild() bool {
 	return n.KeepRight
 }
 
-// side says which inputs of a Join an expression uses.
-type side uint8
+// Side says which inputs of a Join an expression uses.
+type Side uint8
 
 const (
-	noSide    side = 0
-	leftSide  side = 1
-	rightSide side = 2
-	bothSides side = 3
+	NoSide    Side = 0
+	LeftSide  Side = 1
+	RightSide Side = 2
+	BothSides Side = 3
 )
 
-// sideOf returns the sides that e uses, if the first width columns are those of the left side.
-func sideOf(e Expr, width int) side {
-	s := noSide
-	eachColumn(e, func(c *Column) {
+// SideOf returns the sides that e uses, if the first width columns are those of the left side.
+func SideOf(e Expr, width int) Side {
+	s := NoSide
+	EachColumn(e, func(c *Column) {
 		if c.Index < width {
-			s |= leftSide
+			s |= LeftSide
 		} else {
-			s |= rightSide
+			s |= RightSide
 		}
 	})
 	return s
 }
 
-// shift returns e with by added to the indexes of its columns.
-func shift(e Expr, by int) Expr {
+// Shift returns e with by added to the indexes of its columns.
+func Shift(e Expr, by int) Expr {
 	return Rewrite(e, func(e Expr) Expr {
 		if c, ok := e.(*Column); ok && by != 0 {
 			return &Column{Index: c.Index + by, Name: c.Name, T: c.T, Kind: c.Kind}
@@ -211,4 +212,17 @@ func (n *Join) String() string {
 		s.WriteString(", left side in memory")
 	}
 	return s.String()
+}
+
+// NearestRows is the Name of a join that KeepsNearest.
+const NearestRows = "nearest"
+
+// KeepsNearest reports whether n is a Semi on keys and one inequality that may also drop a left row
+// if all its matches have a nearer one.
+func (n *Join) KeepsNearest() bool { return n.Kind == Semi && n.Name == NearestRows && !n.BuildLeft }
+
+// Widened returns n over sides that have further columns after their own.
+func (n *Join) Widened(left, right Node) Node {
+	width := WidthOf(n.Left)
+	return MapExprs(n, func(e Expr) Expr { return MakeRoom(e, width, WidthOf(left)-width) }).WithInputs([]Node{left, right})
 }

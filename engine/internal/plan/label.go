@@ -139,7 +139,7 @@ func namesOfInput(n Node, names map[int]string) map[int]string {
 	case *Project:
 		below := map[int]string{}
 		for i, e := range slices.Backward(n.Exprs) {
-			eachColumn(e, func(c *Column) { below[c.Index] = names[i] })
+			EachColumn(e, func(c *Column) { below[c.Index] = names[i] })
 		}
 		return below
 	}
@@ -151,7 +151,7 @@ func (l Labeler) operator(n Node, step string, names map[int]string) Node {
 	nameOf := map[Expr]string{}
 	name := func(es []Expr) {
 		for i, e := range es {
-			if !isColumn(e) {
+			if !IsColumn(e) {
 				nameOf[e] = names[i]
 			}
 		}
@@ -217,7 +217,7 @@ func operandNames(step string, es ...Expr) string {
 	const most = 5
 	var all []string
 	for _, e := range es {
-		eachColumn(e, func(c *Column) {
+		EachColumn(e, func(c *Column) {
 			name := operandName(step, c)
 			if name != "" && len(all) <= most && !slices.Contains(all, name) {
 				all = append(all, name)

@@ -68,7 +68,7 @@ func (l *Lambda) Call(f *function.Func, result sqltype.Type, list, body Expr, mo
 	body = Rewrite(body, func(e Expr) Expr { return checkComparison(nil, e) })
 	c.Body = l.capture(body, false)
 	if VariesPerRow(c.Body) || CallsUser(c.Body) { // rules see only Args, and must not repeat the call
-		l.args = append(l.args, MustCall(lookup("RAND")))
+		l.args = append(l.args, MustCall(LookupFunc("RAND")))
 	}
 	c.Args = l.args
 	return c, cmp.Or(l.err, checkShape(result))
@@ -131,7 +131,7 @@ func BodyFields(args []Expr) ([]column.Field, error) {
 	}
 	fields[function.LambdaIndex].Type = column.Int
 	for i, param := range []int{function.LambdaElement, function.LambdaResult} {
-		t, err := sqltype.DecodeType(constAt(&Call{Args: args}, 1+i).Str)
+		t, err := sqltype.DecodeType(ConstAt(&Call{Args: args}, 1+i).Str)
 		if err != nil {
 			return nil, err
 		}
@@ -144,8 +144,8 @@ func BodyFields(args []Expr) ([]column.Field, error) {
 func lambdaString(c *Call) string {
 	more := c.Args[function.LambdaParams:len(c.Overload.Args)]
 	reads := 0 // a body with several is no mere conversion of the element
-	eachColumn(c.Body, func(*Column) { reads++ })
-	if c.Func.Name == "LIST_AGGREGATE" && reads <= 1 && constAt(c, function.LambdaParams+1).Float == 0 { // a hint can show this form
+	EachColumn(c.Body, func(*Column) { reads++ })
+	if c.Func.Name == "LIST_AGGREGATE" && reads <= 1 && ConstAt(c, function.LambdaParams+1).Float == 0 { // a hint can show this form
 		return c.Func.Name + "(" + list([]Expr{c.Args[0], more[0]}) + ")"
 	}
 	return c.Func.Name + "(" + list(append([]Expr{c.Args[0]}, more...)) + ", lambda: " + c.Body.String() + ")"

@@ -24,11 +24,11 @@ func Ranges(n Node, e Expr) []ChunkRange {
 	if scan == nil || e.Type() != column.Int {
 		return nil
 	}
-	return memoize(scan, "ranges", col, scan.ranges)
+	return Memoize(scan, "ranges", col, scan.ranges)
 }
 
 func (n *Scan) ranges(col int) []ChunkRange {
-	cache := summariesFor(n.Table, n.Table.Chunks())
+	cache := SummariesFor(n.Table, n.Table.Chunks())
 	if cache == nil || n.Chunks != nil {
 		return n.sortRanges(col)
 	}

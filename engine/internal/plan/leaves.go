@@ -1,14 +1,12 @@
 package plan
 
 import (
+	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
-	"github.com/eau2db/eau2/internal/sqltype"
 )
 
 // LeavesOf returns the leaves of t, if it has any.
@@ -35,308 +33,44 @@ func FieldOf(t Table, col int) column.Field {
 // ColumnCount returns the number of columns and leaves of t.
 func ColumnCount(t Table) int { return len(t.Fields()) + len(LeavesOf(t)) }
 
-// UseLeaves makes scans read leaves in place of the constant paths and the lengths that operators
-// above compute from nested columns. PruneColumns then removes the texts that nothing else needs.
-func UseLeaves(n Node) Node {
-	if !hasLeaves(n) {
-		return n
-	}
-	m, at, _ := useLeaves(n, nil)
-	if WidthOf(m) == len(at) {
-		return m
-	}
-	p := &Project{Input: m, Names: NamesOf(n)}
-	for _, c := range ColumnsOf(n) {
-		p.Exprs = append(p.Exprs, remap(c, at))
-	}
-	return p
+// Units describes the units leaves of a column.
+type Units struct {
+	Scale  int
+	Most   float64 // a limit for the absolute values of the numbers
+	Leaves []int   // the columns of the table that are needed; the low word comes last
 }
 
-func hasLeaves(n Node) bool {
-	switch n := n.(type) {
-	case *Scan:
-		return LeavesOf(n.Table) != nil
-	case *Read:
-		return hasLeaves(n.Sample)
-	case *Project:
-		if slices.ContainsFunc(n.Exprs, isStructLiteral) {
-			return true
-		}
-	}
-	return unnestOf(n) != nil || slices.ContainsFunc(n.Inputs(), hasLeaves)
-}
+// FitInt reports whether an INT holds the units of all rows.
+func (u *Units) FitInt() bool { return len(u.Leaves) == 1 }
 
-// part is a path in a nested column of an operator, or the length of the value there.
-type part struct {
-	col    int
-	path   string
-	length bool
-}
-
-// leafColumns has the columns of an operator that are parts of its others.
-type leafColumns map[part]*Column
-
-// useLeaves returns n with further columns for those of the wanted parts that scans have, and the
-// new index of each of its columns.
-func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
-	switch n := n.(type) {
-	case *Scan:
-		s, found := n.useLeaves(wanted)
-		return s, Identity(len(n.Cols)), found
-	case *Read:
-		s, found := n.Sample.useLeaves(wanted)
-		return n.with(s), Identity(len(n.Sample.Cols)), found
-	case *Project:
-		p, found := n.useLeaves(wanted)
-		return p, Identity(len(n.Exprs)), found
-	case *Aggregate:
-		a, found := n.useLeaves(wanted)
-		return a, Identity(WidthOf(n)), found
-	}
-	passed, ok := passedColumns(n)
-	if !ok {
-		return MapInputs(n, UseLeaves), Identity(WidthOf(n)), nil
-	}
-	var members []part
-	unnest := unnestOf(n)
-	if unnest != nil {
-		members = unnest.wantedMembers(wanted, passed)
-	}
-	m, at, found := overLeaves(n, append(slices.DeleteFunc(slices.Clone(wanted), func(p part) bool { return p.col >= passed }), members...))
-	now, _ := passedColumns(m)
-	at = at[:passed]
-	for i := range WidthOf(n) - passed {
-		at = append(at, now+i)
-	}
-	for p := range found {
-		if p.col >= passed {
-			delete(found, p)
-		}
-	}
-	if f := unnestOf(m); f != nil {
-		lists := f.addLeaves(members, found)
-		f.addPaths(wanted, passed, found, func(path string) int {
-			leaf, _ := unnest.memberLeaf(path)
-			return lists[leaf]
-		})
-	}
-	return m, at, found
-}
-
-// passedColumns returns how many columns of its inputs n begins with. ok is false unless n works on
-// inputs with further columns, too.
-func passedColumns(n Node) (passed int, ok bool) {
-	switch n := n.(type) {
-	case *FlatMap:
-		return WidthOf(n.Input), n.Func == nil
-	case *Filter, *Sort, *Limit, *Window:
-		return WidthOf(n.Inputs()[0]), true
-	case *Join:
-		if n.Kind == Inner || n.Kind == Single {
-			return WidthOf(n), true
-		}
-		return WidthOf(n.Left), true
-	}
-	return 0, false
-}
-
-// overLeaves returns n over inputs that have the wanted parts and its own. The other results are
-// those of useLeaves for its inputs side by side.
-func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
-	for _, e := range Exprs(n) {
-		Walk(e, func(e Expr) bool {
-			if p, ok := partOf(e); ok {
-				wanted = append(wanted, p)
-			}
-			if p, _, ok := listPartOf(e); ok {
-				wanted = append(wanted, p)
-			}
-			wanted = append(wanted, wantedInstants(e)...)
-			wanted = append(wanted, partsOfInterval(e)...)
-			return true
-		})
-	}
-	ins, width, found := slices.Clone(n.Inputs()), 0, leafColumns{}
-	for i, in := range ins {
-		var own []part
-		first, columns := len(at), WidthOf(in)
-		for _, p := range wanted {
-			if p.col -= first; p.col >= 0 && p.col < columns {
-				own = append(own, p)
-			}
-		}
-		m, moved, leaves := useLeaves(in, own)
-		for _, to := range moved {
-			at = append(at, width+to)
-		}
-		for p, c := range leaves {
-			p.col += first
-			found[p] = NewColumn(width+c.Index, c.Name, TypeOf(c))
-		}
-		ins[i], width = m, width+WidthOf(m)
-	}
-	var replace func(e Expr) (Expr, error)
-	replace = func(e Expr) (Expr, error) {
-		if c, ok := e.(*Column); ok {
-			return remap(c, at), nil
-		}
-		if leaf := found.compute(e); leaf != nil {
-			return leaf, nil
-		}
-		if leaf := found.computeOfList(e); leaf != nil {
-			return leaf, nil
-		}
-		if leaf := found.computeOfInterval(e); leaf != nil {
-			return leaf, nil
-		}
-		replaced, _ := MapChildren(e, replace)
-		return found.useInstants(e, replaced), nil
-	}
-	m := MapExprs(n, func(e Expr) Expr { e, _ = replace(e); return e }).WithInputs(ins)
-	return m, at, found
-}
-
-func (n *Scan) useLeaves(wanted []part) (*Scan, leafColumns) {
-	if len(wanted) == 0 || n.Views != nil {
-		return n, nil
-	}
-	s, found := *n, leafColumns{}
-	s.Cols = slices.Clip(n.Cols)
-	fields := n.Table.Fields()
-	for i, l := range LeavesOf(n.Table) {
-		if p := (part{slices.Index(n.Cols, l.Col), l.Path, l.Length}); !l.Unused && slices.Contains(wanted, p) {
-			found[p] = NewColumn(len(s.Cols), l.Field(fields).Name, l.Type)
-			s.Cols = append(s.Cols, len(fields)+i)
-		}
-	}
-	return &s, found
-}
-
-func (n *Project) useLeaves(wanted []part) (*Project, leafColumns) {
-	var above, below []part
-	for _, p := range wanted {
-		if col, path, ok := placeOf(n.Exprs[p.col]); ok && !slices.Contains(above, p) {
-			above, below = append(above, p), append(below, part{col, path + p.path[1:], p.length})
-		}
-	}
-	n, found := n.withMembers(wanted)
-	m, _, leaves := overLeaves(n, slices.Clip(below))
-	p := *m.(*Project)
-	p.Exprs, p.Names = slices.Clip(p.Exprs), slices.Clip(p.Names)
-	for i, from := range below {
-		if c := leaves[from]; c != nil {
-			found[above[i]] = ColumnFor(c, len(p.Exprs), c.Name)
-			p.Exprs, p.Names = append(p.Exprs, c), append(p.Names, c.Name)
-		}
-	}
-	return &p, found
-}
-
-// pathCall returns the arguments of e if it takes a constant path. asJSON says that it returns the
-// part as it is written.
-func pathCall(e Expr) (x Expr, path jsontext.Path, asJSON, ok bool) {
-	if x, path, t, ok := PathOf(e); ok {
-		return x, path, t.IsNested(), true
-	}
-	c, ok := e.(*Call)
-	if !ok || c.Func.JSON.Extracts == function.NoPart || !constAt(c, 1).Valid {
-		return nil, nil, false, false
-	}
-	path, err := jsontext.ParsePath(constAt(c, 1).Str)
-	return c.Args[0], path, c.Func.JSON.Extracts == function.PartAsJSON, err == nil
-}
-
-// placeOf returns the column and the path in it whose JSON text e is.
-func placeOf(e Expr) (col int, path string, ok bool) {
-	if c, ok := e.(*Column); ok {
-		return c.Index, "$", true
-	}
-	x, steps, asJSON, ok := pathCall(e)
-	if !ok || !asJSON {
-		return 0, "", false
-	}
-	col, path, ok = placeOf(x)
-	return col, path + steps.String()[1:], ok
-}
-
-// partOf returns the part from which a leaf could compute e.
-func partOf(e Expr) (p part, ok bool) {
-	if args := CallOf(function.Cardinality, e); args != nil {
-		p.col, p.path, ok = placeOf(args[0])
-		p.length = true
-	} else if x, steps, asJSON, isPath := pathCall(e); isPath && !asJSON {
-		p.col, p.path, ok = placeOf(x)
-		p.path += steps.String()[1:]
-	}
-	return p, ok
-}
-
-// listPartOf returns the leaf with the elements of a list from which e, a path, can be computed. e
-// is that list if index is nil, and else one element of it.
-func listPartOf(e Expr) (p part, index jsontext.Path, ok bool) {
-	x, steps, t, ok := PathOf(e)
-	if !ok {
-		return p, nil, false
-	}
-	p.col, p.path, ok = placeOf(x)
-	at := slices.IndexFunc(steps, func(s jsontext.Step) bool { return s.Array })
-	if at < 0 {
-		p.path += steps.String()[1:] + shapes.Elements
-		return p, nil, ok && t.IsList()
-	}
-	p.path += steps[:at].String()[1:] + shapes.Elements + steps[at+1:].String()[1:]
-	return p, steps[at : at+1], ok && !t.IsNested()
-}
-
-// computeOfList is compute for the leaves of lists.
-func (leaves leafColumns) computeOfList(e Expr) Expr {
-	if len(leaves) == 0 {
+// UnitsOf returns the units of column i of n, or nil if no leaves have them all.
+func (n *Scan) UnitsOf(i int) *Units {
+	leaves := LeavesOf(n.Table)
+	first := slices.IndexFunc(leaves, func(l shapes.Leaf) bool { return l.Col == n.Cols[i] && l.IsUnits() })
+	if first < 0 || n.Table.Traits().Sample || IsStream(n.Table) {
 		return nil
 	}
-	p, index, ok := listPartOf(e)
-	leaf := leaves[p]
-	switch {
-	case !ok || leaf == nil:
-		return nil
-	case index == nil:
-		return ColumnFor(e, leaf.Index, leaf.Name)
+	word, scale := leaves[first].Word()
+	u := &Units{Scale: scale}
+	for _, l := range shapes.UnitsLeaves(n.Cols[i], scale, word == shapes.OnlyWord) {
+		at := slices.Index(leaves, l) // an Unused leaf is not found
+		if at < 0 {
+			return nil
+		}
+		if u.Most == 0 { // a high word of zeros
+			u.Leaves = nil
+		}
+		u.Most, u.Leaves = float64(u.Most*0x1p64)+n.LargestIn(at), append(u.Leaves, len(n.Table.Fields())+at)
 	}
-	element := *e.(*Call)
-	element.Args = []Expr{leaf, TextConst(index.String()), element.Args[2]}
-	return &element
+	u.Most /= math.Pow10(scale)
+	return u
 }
 
-// compute returns e as an expression over a leaf, or nil if it is none.
-func (leaves leafColumns) compute(e Expr) Expr {
-	if len(leaves) == 0 {
-		return nil
+// LargestIn returns a limit for the absolute values in a leaf of numbers of the table.
+func (n *Scan) LargestIn(leaf int) float64 {
+	b := (&Scan{Table: n.Table, Cols: []int{len(n.Table.Fields()) + leaf}}).Bounds(0)
+	if !b.Min.Valid {
+		return 1 << 63
 	}
-	cast, _ := e.(*Cast)
-	if cast != nil {
-		e = cast.X
-	}
-	p, ok := partOf(e)
-	leaf := leaves[p]
-	if !ok || leaf == nil {
-		return nil
-	}
-	has, want := TypeOf(leaf), sqltype.Type{Storage: e.Type()}
-	if _, _, t, typed := PathOf(e); typed {
-		want = t
-	}
-	isText := func(t sqltype.Type) bool { return t.Storage == column.String && t.Of <= column.LongDigits }
-	switch {
-	case cast != nil:
-		if isText(want) && cast.Kind.Of == column.NoKind && (has.Storage == cast.To && cast.To != column.String || has.Storage == column.Int && cast.To == column.Float) {
-			return Convert(leaf, cast.To)
-		}
-	case has.Coarse() == want.Coarse() && (has.Sub == sqltype.Blob) == (want.Sub == sqltype.Blob):
-		return ColumnFor(e, leaf.Index, leaf.Name)
-	case has.Sub == sqltype.Blob || want.Sub == sqltype.Blob:
-	case isText(want) && has.Storage == column.String:
-		return ColumnFor(e, leaf.Index, leaf.Name)
-	case isText(want) && has.Storage == column.Int:
-		return &Cast{X: leaf, To: column.String}
-	}
-	return nil
+	return max(-float64(b.Min.Int), float64(b.Max.Int), -b.Min.Float, b.Max.Float)
 }

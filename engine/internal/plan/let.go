@@ -71,7 +71,7 @@ func graphOf(e Expr) (*exprGraph, *vertex) {
 }
 
 func withTypeOf(e, x Expr) Expr {
-	if k := kindOf(e); k != kindOf(x) {
+	if k := DeclaredKind(e); k != DeclaredKind(x) {
 		return WithKind(x, k)
 	}
 	return x
@@ -178,7 +178,7 @@ func (w *letWriter) expr(v *vertex, s *letScope) Expr {
 			children[i] = w.expr(c, s)
 		}
 	}
-	return withChildren(v.op, children)
+	return WithChildren(v.op, children)
 }
 
 // nestLaterConditions splits a CASE, AND or OR before the first condition that needs a Let, which

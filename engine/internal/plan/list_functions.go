@@ -15,8 +15,8 @@ import (
 )
 
 var (
-	boolType  = sqltype.Type{Storage: column.Bool}
-	intType   = sqltype.Type{Storage: column.Int}
+	BoolType  = sqltype.Type{Storage: column.Bool}
+	IntType   = sqltype.Type{Storage: column.Int}
 	floatType = sqltype.Type{Storage: column.Float}
 )
 
@@ -49,7 +49,7 @@ type listCall struct {
 
 // applyList is Apply for the functions of function.ClassList.
 func applyList(f *function.Func, args []Expr) (Expr, error) {
-	c, shortest := &listCall{f: f, args: args}, boolean(false)
+	c, shortest := &listCall{f: f, args: args}, BoolConst(false)
 	switch last := len(args) - 1; f.Name {
 	case "MAP":
 		if last < 0 {
@@ -99,16 +99,16 @@ func (c *listCall) result(x Expr) (Expr, error) {
 func (c *listCall) byRule(shortest Expr) Expr {
 	switch f, args := c.f, c.args; f.Name {
 	case "LIST_CONTAINS":
-		return c.search(boolType, "=", &IsNull{X: args[1]})
+		return c.search(BoolType, "=", &IsNull{X: args[1]})
 	case "LIST_POSITION":
-		return c.search(intType, "<=>")
+		return c.search(IntType, "<=>")
 	case "LIST_HAS_ANY":
 		if x := c.hasAnyConstant(); x != nil {
 			return x
 		}
 		return c.apply(">", lengthOf(c.apply("LIST_INTERSECT", args...)), IntConst(0))
 	case "LIST_HAS_ALL":
-		return c.ofTwo(boolType)
+		return c.ofTwo(BoolType)
 	case "LIST_INTERSECT":
 		return c.ofTwo(sqltype.ListOf(ElementType(args[0], c.elem(1))))
 	case "LIST_DISTINCT":
@@ -124,9 +124,9 @@ func (c *listCall) byRule(shortest Expr) Expr {
 	case "LIST_PREPEND":
 		return c.apply("LIST_CONCAT", c.singleton(args[0], c.elem(1)), args[1])
 	case "LIST_SELECT":
-		return c.choose(intType)
+		return c.choose(IntType)
 	case "LIST_WHERE":
-		return c.choose(boolType)
+		return c.choose(BoolType)
 	case "LIST_RESIZE":
 		return c.resize()
 	case "FLATTEN":
@@ -138,8 +138,8 @@ func (c *listCall) byRule(shortest Expr) Expr {
 		}
 		return c.typed(sqltype.ListOf(sqltype.StructOf(members...)), append([]Expr{shortest}, args...)...)
 	case "ARRAY_TO_STRING":
-		l := NewLambda(ElementType(args[0], stringType), true)
-		return c.check(l.Call(f, stringType, args[0], Convert(l.Element("x"), column.String), Convert(args[1], column.String)))
+		l := NewLambda(ElementType(args[0], StringType), true)
+		return c.check(l.Call(f, StringType, args[0], Convert(l.Element("x"), column.String), Convert(args[1], column.String)))
 	case "LIST_FIRST":
 		return NewPath(Convert(args[0], column.String), jsontext.Path{{Array: true}}, c.elem(0))
 	case "LIST_LAST":
@@ -154,7 +154,7 @@ func (c *listCall) byRule(shortest Expr) Expr {
 		return c.apply("LIST_CONTAINS", c.apply("MAP_KEYS", args[0]), args[1])
 	case "MAP_EXTRACT":
 		l, at := NewLambda(c.elem(0), true), c.apply("LIST_POSITION", c.apply("MAP_KEYS", args[0]), args[1])
-		return c.check(l.Call(lookup("LIST_FILTER"), c.listType(0), c.apply("MAP_VALUES", args[0]), c.apply("=", l.Param(function.LambdaIndex, "i", intType), at)))
+		return c.check(l.Call(LookupFunc("LIST_FILTER"), c.listType(0), c.apply("MAP_VALUES", args[0]), c.apply("=", l.Param(function.LambdaIndex, "i", IntType), at)))
 	case "MAP_CONCAT":
 		return c.concatMaps()
 	case "MAP_KEYS":
@@ -199,7 +199,7 @@ func (c *listCall) concatMaps() Expr {
 func (c *listCall) ofEntries(elem sqltype.Type) Expr {
 	key := TypeOf(c.args[0]).KeyType()
 	quoted := key.Storage == column.String && (!key.IsNested() || key.IsAnyJSON())
-	return c.typed(sqltype.ListOf(elem), c.args[0], boolean(quoted))
+	return c.typed(sqltype.ListOf(elem), c.args[0], BoolConst(quoted))
 }
 
 // checkArgs compares the arguments with the Params of the function.
@@ -220,7 +220,7 @@ func (c *listCall) checkArgs() {
 	}
 }
 
-func (c *listCall) constant(arg int) column.Value { return constAt(&Call{Args: c.args}, arg) }
+func (c *listCall) constant(arg int) column.Value { return ConstAt(&Call{Args: c.args}, arg) }
 
 func (c *listCall) failf(format string, args ...any) { c.check(nil, fmt.Errorf(format, args...)) }
 
@@ -235,11 +235,11 @@ func (c *listCall) check(x Expr, err error) Expr {
 	return x
 }
 
-// lookup returns a built-in function, even if the program has registered one with its name.
-func lookup(name string) *function.Func { return function.BuiltIn(name) }
+// LookupFunc returns a built-in function, even if the program has registered one with its name.
+func LookupFunc(name string) *function.Func { return function.BuiltIn(name) }
 
 func (c *listCall) apply(name string, args ...Expr) Expr {
-	return c.check(Apply(lookup(name), args...))
+	return c.check(Apply(LookupFunc(name), args...))
 }
 
 func (c *listCall) elem(arg int) sqltype.Type     { return ElementType(c.args[arg], sqltype.AnyJSON) }
@@ -255,13 +255,13 @@ func lengthOf(list Expr) Expr { return MustCall(function.Cardinality, list) }
 // choice returns whether an optional argument is the second of two words.
 func (c *listCall) choice(arg int, first, second string) Expr {
 	if arg >= len(c.args) {
-		return boolean(false)
+		return BoolConst(false)
 	}
 	word := strings.ToUpper(c.constant(arg).Str)
 	if word != first && word != second {
 		c.failf("%s takes '%s' or '%s', not %s", c.f.Name, first, second, c.args[arg])
 	}
-	return boolean(word == second)
+	return BoolConst(word == second)
 }
 
 // search returns a call whose body compares the elements with the second argument.
@@ -289,7 +289,7 @@ func (c *listCall) byKeys(f *function.Func, result sqltype.Type, list Expr, elem
 func (c *listCall) hasAnyConstant() Expr {
 	const few = 8
 	literal, t := CallOf(function.MakeList, c.args[1]), c.elem(0)
-	if len(literal) < 2 || len(literal) > 1+few || !t.Is(c.elem(1)) || !t.Is(stringType) && !t.Is(intType) {
+	if len(literal) < 2 || len(literal) > 1+few || !t.Is(c.elem(1)) || !t.Is(StringType) && !t.Is(IntType) {
 		return nil
 	}
 	l := NewLambda(t, true)
@@ -300,7 +300,7 @@ func (c *listCall) hasAnyConstant() Expr {
 		}
 		tests = append(tests, c.apply("=", l.ElementOf(c.args[0]), x))
 	}
-	return c.check(l.Call(lookup("LIST_CONTAINS"), boolType, c.args[0], Or(tests...), boolean(false)))
+	return c.check(l.Call(LookupFunc("LIST_CONTAINS"), BoolType, c.args[0], Or(tests...), BoolConst(false)))
 }
 
 // ofTwo returns a call that compares the elements of two lists.
@@ -364,7 +364,7 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	if _, ok := f.Takes(column.String); !ok {
 		beside = floatType
 		if _, ok := f.Takes(column.Float); !ok {
-			beside = boolType
+			beside = BoolType
 		}
 	}
 	l := NewLambda(ElementType(list, beside), true)
@@ -378,7 +378,7 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	}
 	result := sqltype.NewType(g.T, g.Kind())
 	g, sortable := keyed(g)
-	x, err := l.Call(lookup("LIST_AGGREGATE"), result, list, checkAgg(nil, g).Args[0], TextConst(g.Func.Name), &Const{Value: column.FloatValue(g.Param)})
+	x, err := l.Call(LookupFunc("LIST_AGGREGATE"), result, list, checkAgg(nil, g).Args[0], TextConst(g.Func.Name), &Const{Value: column.FloatValue(g.Param)})
 	if sortable {
 		x = WithKind(MustCall(function.Original, x), result.Kind)
 	}
@@ -387,13 +387,13 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 
 // Transform returns LIST_TRANSFORM of a list and a body.
 func (l *Lambda) Transform(list, body Expr) (Expr, error) {
-	return l.Call(lookup("LIST_TRANSFORM"), sqltype.ListOf(PartType(body)), list, AsJSON(body))
+	return l.Call(LookupFunc("LIST_TRANSFORM"), sqltype.ListOf(PartType(body)), list, AsJSON(body))
 }
 
 // singleton returns the list of one element. A plain string takes the kind of the elements beside
 // it.
 func (c *listCall) singleton(x Expr, beside sqltype.Type) Expr {
-	if _, constant := x.(*Const); constant && TypeOf(x).Is(stringType) && beside.Storage == column.String && !beside.IsNested() {
+	if _, constant := x.(*Const); constant && TypeOf(x).Is(StringType) && beside.Storage == column.String && !beside.IsNested() {
 		x = WithKind(x, beside.Kind)
 	}
 	return c.check(ListLiteral([]Expr{x}))
@@ -408,10 +408,10 @@ func ValueAt(m, key Expr) (Expr, error) {
 // NewMap returns the map of two lists. Unless the keys must be unique, it is only some JSON object.
 func NewMap(keys, values Expr, unique bool) (Expr, error) {
 	c := &listCall{args: []Expr{keys, values}}
-	key, t := ElementType(keys, stringType), sqltype.AnyJSON
+	key, t := ElementType(keys, StringType), sqltype.AnyJSON
 	if unique {
 		t = sqltype.MapOf(key, c.elem(1))
 	}
-	x := c.byKeys(lookup("MAP"), t, keys, key, false, Convert(values, column.String), boolean(unique))
+	x := c.byKeys(LookupFunc("MAP"), t, keys, key, false, Convert(values, column.String), BoolConst(unique))
 	return x, c.err
 }

@@ -1,16 +1,18 @@
 package plan
 
-// passThrough is an operator with one input, whose columns it returns as its own first columns.
-type passThrough interface{ passes() Node }
+// PassThrough is an operator with one input, whose columns it returns as its own first columns.
+type PassThrough interface{ Passes() Node }
 
-func (n *Filter) passes() Node    { return n.Input }
-func (n *Sort) passes() Node      { return n.Input }
-func (n *Limit) passes() Node     { return n.Input }
-func (n *Top) passes() Node       { return n.Input }
-func (n *FlatMap) passes() Node   { return n.Input }
-func (n *Window) passes() Node    { return n.Input }
-func (n *Colocated) passes() Node { return n.Input }
-func (n *Remote) passes() Node    { return n.Fragment }
+var _ = []PassThrough{&Filter{}, &Sort{}, &Limit{}, &Top{}, &FlatMap{}, &Window{}, &Colocated{}, &Remote{}}
+
+func (n *Filter) Passes() Node    { return n.Input }
+func (n *Sort) Passes() Node      { return n.Input }
+func (n *Limit) Passes() Node     { return n.Input }
+func (n *Top) Passes() Node       { return n.Input }
+func (n *FlatMap) Passes() Node   { return n.Input }
+func (n *Window) Passes() Node    { return n.Input }
+func (n *Colocated) Passes() Node { return n.Input }
+func (n *Remote) Passes() Node    { return n.Fragment }
 
 // Source says where the values of a column come from.
 type Source struct {
@@ -22,8 +24,8 @@ type Source struct {
 // Origin returns the expression over an input of n that makes column c of n.
 func Origin(n Node, c *Column) Source {
 	switch n := n.(type) {
-	case passThrough:
-		if in := n.passes(); c.Index < WidthOf(in) {
+	case PassThrough:
+		if in := n.Passes(); c.Index < WidthOf(in) {
 			return Source{Input: in, Expr: c}
 		}
 	case *Exchange:
@@ -40,7 +42,7 @@ func Origin(n Node, c *Column) Source {
 		if width := WidthOf(n.Left); c.Index < width {
 			return Source{n.Left, c, n.KeepRight}
 		} else if n.Kind != Mark {
-			return Source{n.Right, shift(c, -width), n.KeepLeft}
+			return Source{n.Right, Shift(c, -width), n.KeepLeft}
 		}
 	}
 	return Source{}

@@ -15,19 +15,19 @@ func NewPath(x Expr, path jsontext.Path, t sqltype.Type) Expr {
 	if of, before, _, ok := PathOf(x); ok {
 		x, path = of, slices.Concat(before, path)
 	}
-	if args := CallOf(lookup("STRING_SPLIT"), x); args != nil && len(path) == 1 && path[0].Array && t.Is(stringType) {
+	if args := CallOf(LookupFunc("STRING_SPLIT"), x); args != nil && len(path) == 1 && path[0].Array && t.Is(StringType) {
 		return MustCall(function.SplitElement, args[0], args[1], IntConst(path[0].Index))
 	}
 	return TypedCall(function.Path, t, x, TextConst(path.String()), TypeArg(t))
 }
 
-// lengthOfSplit returns the length of a STRING_SPLIT as a call that makes no list, or nil if c is
+// LengthOfSplit returns the length of a STRING_SPLIT as a call that makes no list, or nil if c is
 // anything else.
-func lengthOfSplit(c *Call) Expr {
+func LengthOfSplit(c *Call) Expr {
 	if c.Func != function.Cardinality {
 		return nil
 	}
-	if args := CallOf(lookup("STRING_SPLIT"), c.Args[0]); args != nil {
+	if args := CallOf(LookupFunc("STRING_SPLIT"), c.Args[0]); args != nil {
 		return MustCall(function.SplitLength, args...)
 	}
 	return nil
@@ -39,9 +39,9 @@ func PathOf(e Expr) (x Expr, path jsontext.Path, t sqltype.Type, ok bool) {
 	if !ok || c.Func != function.Path {
 		return nil, nil, t, false
 	}
-	path, err := jsontext.ParsePath(constAt(c, 1).Str)
+	path, err := jsontext.ParsePath(ConstAt(c, 1).Str)
 	if err == nil {
-		t, err = sqltype.DecodeType(constAt(c, 2).Str)
+		t, err = sqltype.DecodeType(ConstAt(c, 2).Str)
 	}
 	return c.Args[0], path, t, err == nil
 }

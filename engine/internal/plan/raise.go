@@ -8,7 +8,7 @@ import (
 // Raise returns ERROR(message). Like NULL, it is a BOOL that takes the type of the values beside
 // it.
 func Raise(message Expr) Expr {
-	return TypedCall(function.Raise, boolType, Convert(message, column.String))
+	return TypedCall(function.Raise, BoolType, Convert(message, column.String))
 }
 
 func isRaise(e Expr) bool { return CallOf(function.Raise, e) != nil }

@@ -63,9 +63,6 @@ func (n *Read) String() string {
 	return line
 }
 
-// with returns n with the columns of another Scan of its sample.
-func (n *Read) with(sample Node) *Read { return &Read{n.File, sample.(*Scan), n.Estimate} }
-
 // ReadInstead returns n with a Read of an estimated number of rows from a file in place of its scan
 // of t.
 func ReadInstead(n Node, t Table, file Streamer, rows int64) Node {
@@ -76,4 +73,20 @@ func ReadInstead(n Node, t Table, file Streamer, rows int64) Node {
 		}
 		return &Read{file, &Scan{Table: file, Cols: s.Cols, Kinds: s.Kinds, AsNumbers: s.AsNumbers}, rows}
 	})
+}
+
+// Foreign is a table of another system. It has no sample, so only a Read can read it.
+type Foreign interface {
+	Streamer
+	// Push returns the table for a Read of s of which only those rows are needed that pass a filter,
+	// which may be nil, and only limit of them unless that is negative. It may still have others.
+	Push(s *Scan, filter Expr, limit int64) Foreign
+	// Pushed returns the clauses that the other system gets, each after a blank, for EXPLAIN.
+	Pushed() string
+}
+
+// IsStream reports whether t would make its leaves while it is read.
+func IsStream(t Table) bool {
+	_, ok := t.(Streamer)
+	return ok
 }

@@ -44,24 +44,25 @@ func ReadsWorking(n Node) bool { return len(WorkingTables(n)) > 0 }
 
 // WorkingTables returns the tables of the recursions around n that it reads, also in subqueries.
 func WorkingTables(n Node) (read []*Working) {
-	all, _ := countReaders(n)
+	all, _ := CountReaders(n)
 	for _, n := range all {
 		switch n := n.(type) {
 		case *Working:
 			read = append(read, n)
 		case *Recursion:
-			read = slices.DeleteFunc(read, n.owns)
+			read = slices.DeleteFunc(read, n.Owns)
 		}
 	}
 	return read
 }
 
-func (n *Recursion) owns(w *Working) bool {
+// Owns reports whether w is the working table of n, or one of its Tables.
+func (n *Recursion) Owns(w *Working) bool {
 	return w == n.Working || slices.ContainsFunc(n.Tables, func(t RoundTable) bool { return t.Working == w })
 }
 
-// newTable returns the next of n.Tables.
-func (n *Recursion) newTable(rows Node, estimate float64) RoundTable {
+// NewTable returns the next of n.Tables.
+func (n *Recursion) NewTable(rows Node, estimate float64) RoundTable {
 	w := &Working{Name: n.Working.Name, Schema: SchemaOf(rows), Number: len(n.Tables) + 1, Estimate: estimate}
 	return RoundTable{w, rows}
 }
@@ -113,4 +114,29 @@ func (n *Working) String() string {
 		return fmt.Sprintf("Shared rows %d of %s", n.Number, n.Name)
 	}
 	return "Last round of " + n.Name
+}
+
+// CountReaders returns the operators of n and its subqueries, each after its inputs, and how often
+// each is read.
+func CountReaders(n Node) (order []Node, readers map[Node]int) {
+	readers = map[Node]int{}
+	var visit func(n Node)
+	visit = func(n Node) {
+		readers[n]++
+		if readers[n] > 1 {
+			return
+		}
+		for _, in := range n.Inputs() {
+			visit(in)
+		}
+		for _, q := range Subqueries(n) {
+			visit(q.Plan)
+			if q.Kind == InRows || q.Kind == AnyRow { // NULLs take further joins: see splitDisjunction
+				readers[q.Plan]++
+			}
+		}
+		order = append(order, n)
+	}
+	visit(n)
+	return order, readers
 }

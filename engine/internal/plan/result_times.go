@@ -10,7 +10,7 @@ import (
 // TimeNumbers returns the arguments of an expression that formats whole dates or timestamps in ISO
 // forms. code is nil if the scale has only one form. The scale is nil for other expressions.
 func TimeNumbers(e Expr) (s *times.Scale, n, code Expr) {
-	t, ok := scaledOf(e)
+	t, ok := ScaledOf(e)
 	if !ok || t.OfLengths() {
 		return nil, nil, nil
 	}
@@ -20,18 +20,20 @@ func TimeNumbers(e Expr) (s *times.Scale, n, code Expr) {
 			return nil, nil, nil
 		}
 	}
-	return t.Scale, t.n, t.code
+	return t.Scale, t.Numbers, t.Code
 }
 
 // TimeText is the inverse of TimeNumbers.
-func TimeText(s *times.Scale, n, code Expr) Expr { return scaled{Scale: s, n: n, code: code}.text() }
+func TimeText(s *times.Scale, n, code Expr) Expr {
+	return Scaled{Scale: s, Numbers: n, Code: code}.Text()
+}
 
 // WithLengthDigits returns the columns of a result for a table, which takes the numbers of times of
 // day and intervals in place of their texts.
 func WithLengthDigits(exprs []Expr) []Expr {
 	exprs = slices.Clone(exprs)
 	for i, e := range exprs {
-		if t, ok := scaledOf(e); ok && t.OfLengths() && t.Scale != times.DurationKeys {
+		if t, ok := ScaledOf(e); ok && t.OfLengths() && t.Scale != times.DurationKeys {
 			exprs[i] = MustCall(function.LengthDigits, e.(*Call).Args...)
 		}
 	}

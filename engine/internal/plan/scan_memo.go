@@ -25,11 +25,12 @@ func (n *Scan) Memoized() *Scan {
 	return &c
 }
 
-func (n *Scan) isMemoized() bool { return n.memo != nil && n.memo.of == n }
+// IsMemoized reports whether n is a result of Memoized, and not a copy of one.
+func (n *Scan) IsMemoized() bool { return n.memo != nil && n.memo.of == n }
 
-// memoize returns the result of compute for a column, from the cache of n if it has one.
-func memoize[T any](n *Scan, name string, column int, compute func(column int) T) T {
-	if !n.isMemoized() {
+// Memoize returns the result of compute for a column, from the cache of n if it has one.
+func Memoize[T any](n *Scan, name string, column int, compute func(column int) T) T {
+	if !n.IsMemoized() {
 		return compute(column)
 	}
 	v, ok := n.memo.facts.Load(scanFact{name, column})
@@ -37,12 +38,4 @@ func memoize[T any](n *Scan, name string, column int, compute func(column int) T
 		v, _ = n.memo.facts.LoadOrStore(scanFact{name, column}, compute(column))
 	}
 	return v.(T)
-}
-
-// pruned is Prune for estimates. The result must not be changed.
-func (n *Scan) pruned() *Scan {
-	if !n.isMemoized() || n.Filter == nil {
-		return Prune(n)
-	}
-	return memoize(n, "pruned", 0, func(int) *Scan { return Prune(n).Memoized() })
 }

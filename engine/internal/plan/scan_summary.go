@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/internal/summary"
 )
 
-// summariesFor returns the summaries of t, or nil if they do not pay for a number of its chunks.
-func summariesFor(t Table, chunks int) *summary.Cache {
+// SummariesFor returns the summaries of t, or nil if they do not pay for a number of its chunks.
+func SummariesFor(t Table, chunks int) *summary.Cache {
 	if chunks < summary.MinChunks {
 		return nil
 	}
@@ -25,7 +25,7 @@ const (
 
 // summaryKey returns the key for a summary of the Stats of column i.
 func (n *Scan) summaryKey(name string, i int) summary.Key {
-	key, view := summary.Key{Name: name, Col: n.Cols[i], View: asStored}, n.view(i)
+	key, view := summary.Key{Name: name, Col: n.Cols[i], View: asStored}, n.View(i)
 	if n.HidesDigits(i) {
 		key.View = asHiddenDigits
 	} else if view.Scale != nil {
@@ -41,26 +41,26 @@ func (n *Scan) summaryKey(name string, i int) summary.Key {
 	return key
 }
 
-// fold is summary.Fold for column i in the chunks of a scan.
-func fold[T any](n *Scan, name string, i int, summarize func(i int, chunks []int) T, merge func(a, b T) T) T {
+// FoldChunks is summary.Fold for column i in the chunks of a scan.
+func FoldChunks[T any](n *Scan, name string, i int, summarize func(i int, chunks []int) T, merge func(a, b T) T) T {
 	chunks := n.ChunkList()
-	cache := summariesFor(n.Table, len(chunks))
+	cache := SummariesFor(n.Table, len(chunks))
 	if cache == nil {
 		return summarize(i, chunks)
 	}
 	return summary.Fold(cache, n.summaryKey(name, i), chunks, func(some []int) T { return summarize(i, some) }, merge)
 }
 
-// anyChunk reports whether a test of column i, which has a name, is true for a chunk of the scan.
-func (n *Scan) anyChunk(name string, i int, test func(chunk int) bool) bool {
-	return fold(n, name, i,
+// AnyChunk reports whether a test of column i, which has a name, is true for a chunk of the scan.
+func (n *Scan) AnyChunk(name string, i int, test func(chunk int) bool) bool {
+	return FoldChunks(n, name, i,
 		func(_ int, chunks []int) bool { return slices.ContainsFunc(chunks, test) },
 		func(a, b bool) bool { return a || b })
 }
 
 // SumChunks adds up a number for each of some chunks of t. A name always stands for one function.
 func SumChunks(t Table, name string, chunks []int, number func(chunk int) int) int64 {
-	return summary.Fold(summariesFor(t, len(chunks)), summary.Key{Name: name}, chunks, func(some []int) (sum int64) {
+	return summary.Fold(SummariesFor(t, len(chunks)), summary.Key{Name: name}, chunks, func(some []int) (sum int64) {
 		for _, c := range some {
 			sum += int64(number(c))
 		}
@@ -68,41 +68,41 @@ func SumChunks(t Table, name string, chunks []int, number func(chunk int) int) i
 	}, func(a, b int64) int64 { return a + b })
 }
 
-// zoneMap sums up the statistics of a column in some chunks.
+// ZoneMap sums up the statistics of a column in some chunks.
 type zoneMap struct {
-	incomplete   bool // a chunk does not count its NULLs, and the other fields mean nothing
-	rows, nulls  int64
+	Incomplete   bool // a chunk does not count its NULLs, and the other fields mean nothing
+	Rows, Nulls  int64
 	hasNullChunk bool // a chunk has only NULLs
 
 	// These describe the chunks with values. A bound is NULL if one of them lacks it.
-	min, max column.Value
-	loose    bool
+	Min, Max column.Value
+	Loose    bool
 }
 
-// zoneMapName is the summary.Key.Name of a zoneMap.
+// zoneMapName is the summary.Key.Name of a ZoneMap.
 const zoneMapName = "zone map"
 
-func (z *zoneMap) hasValues() bool { return z.nulls < z.rows }
+func (z *zoneMap) HasValues() bool { return z.Nulls < z.Rows }
 
 func (z *zoneMap) add(o *zoneMap) {
-	if o.hasValues() {
-		if !z.hasValues() || o.min.Compare(z.min) < 0 { // NULL is the least value
-			z.min = o.min
+	if o.HasValues() {
+		if !z.HasValues() || o.Min.Compare(z.Min) < 0 { // NULL is the least value
+			z.Min = o.Min
 		}
-		raises := z.max.Valid && (!o.max.Valid || o.max.Compare(z.max) > 0)
-		if !z.hasValues() || raises {
-			z.max = o.max
+		raises := z.Max.Valid && (!o.Max.Valid || o.Max.Compare(z.Max) > 0)
+		if !z.HasValues() || raises {
+			z.Max = o.Max
 		}
-		z.loose = z.loose || o.loose
+		z.Loose = z.Loose || o.Loose
 	}
-	z.rows, z.nulls = z.rows+o.rows, z.nulls+o.nulls
-	z.incomplete = z.incomplete || o.incomplete
+	z.Rows, z.Nulls = z.Rows+o.Rows, z.Nulls+o.Nulls
+	z.Incomplete = z.Incomplete || o.Incomplete
 	z.hasNullChunk = z.hasNullChunk || o.hasNullChunk
 }
 
-// zoneMap returns the zone map of column i in the chunks of the scan.
-func (n *Scan) zoneMap(i int) zoneMap {
-	return fold(n, zoneMapName, i, n.zoneMapOf, func(a, b zoneMap) zoneMap {
+// ZoneMap returns the zone map of column i in the chunks of the scan.
+func (n *Scan) ZoneMap(i int) zoneMap {
+	return FoldChunks(n, zoneMapName, i, n.zoneMapOf, func(a, b zoneMap) zoneMap {
 		a.add(&b)
 		return a
 	})
@@ -112,24 +112,24 @@ func (n *Scan) zoneMapOf(i int, chunks []int) (z zoneMap) {
 	for _, c := range chunks {
 		s := n.Stats(c, i)
 		if s.Rows != int64(n.Table.ChunkRows(c)) {
-			return zoneMap{incomplete: true}
+			return zoneMap{Incomplete: true}
 		}
 		z.add(&zoneMap{
-			rows: s.Rows, nulls: s.Nulls, hasNullChunk: s.Nulls == s.Rows, min: s.Min, max: s.Max, loose: s.Loose,
+			Rows: s.Rows, Nulls: s.Nulls, hasNullChunk: s.Nulls == s.Rows, Min: s.Min, Max: s.Max, Loose: s.Loose,
 		})
 	}
 	return z
 }
 
-// groupStats is Stats for the whole group of a chunk. It never tells more than each chunk does, so
+// GroupStats is Stats for the whole group of a chunk. It never tells more than each chunk does, so
 // that nodes with and without summaries prune alike, and so give morsels the same numbers.
-func (n *Scan) groupStats(cache *summary.Cache, chunk, i int) column.Stats {
+func (n *Scan) GroupStats(cache *summary.Cache, chunk, i int) column.Stats {
 	key := n.summaryKey(zoneMapName, i)
 	z := summary.Group(cache, key, chunk, func(chunks []int) zoneMap { return n.zoneMapOf(i, chunks) })
 	if z.hasNullChunk {
-		return column.Stats{Rows: z.rows, Nulls: z.nulls}
+		return column.Stats{Rows: z.Rows, Nulls: z.Nulls}
 	}
-	return column.Stats{Rows: z.rows, Nulls: z.nulls, Min: z.min, Max: z.max}
+	return column.Stats{Rows: z.Rows, Nulls: z.Nulls, Min: z.Min, Max: z.Max}
 }
 
 // SkipToValue returns some chunks from the first on in which the bounds of column i allow a value.
@@ -141,7 +141,7 @@ func (n *Scan) SkipToValue(chunks []int, i int, v column.Value) []int {
 	for len(chunks) > 0 {
 		c := chunks[0]
 		if c%summary.GroupChunks == 0 {
-			if cache := summariesFor(n.Table, len(chunks)); cache != nil && excludes(n.groupStats(cache, c, i)) {
+			if cache := SummariesFor(n.Table, len(chunks)); cache != nil && excludes(n.GroupStats(cache, c, i)) {
 				chunks = chunks[len(summary.Leading(chunks)):]
 				continue
 			}

@@ -1,6 +1,10 @@
 package plan
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+)
 
 // HasSideEffects reports whether e calls a function such as SETVAL, also in a lambda or a subquery.
 func HasSideEffects(e Expr) bool {
@@ -21,7 +25,7 @@ func HasSideEffects(e Expr) bool {
 func OwnSideEffects(n Node) bool { return slices.ContainsFunc(Exprs(n), HasSideEffects) }
 
 // AnySideEffects reports whether n or an operator below it has side effects.
-func AnySideEffects(n Node) bool { return anyNode(n, OwnSideEffects) }
+func AnySideEffects(n Node) bool { return AnyNode(n, OwnSideEffects) }
 
 // Prunable returns n for a second run, in which the calls that nothing reads must not be repeated.
 func Prunable(n Node) Node {
@@ -43,41 +47,32 @@ func Prunable(n Node) Node {
 	return Transform(n, func(n Node) Node { return MapExprs(n, func(e Expr) Expr { return Rewrite(e, unmark) }) })
 }
 
-// splitSideEffects separates the conditions that must see only the rows that pass all others. Those
-// that may observe the effects, as CURRVAL does, keep their places among them.
-func splitSideEffects(conds []Expr) (first, last []Expr) {
-	if !slices.ContainsFunc(conds, HasSideEffects) {
-		return conds, nil
-	}
-	return split(conds, func(e Expr) bool { return !HasSideEffects(e) })
+// Varies reports whether a function such as RAND is anywhere in n.
+func Varies(n Node) bool {
+	return slices.ContainsFunc(Exprs(n), VariesPerRow) || slices.ContainsFunc(n.Inputs(), Varies)
 }
 
-// sortBeforeSideEffects returns the sorted rows of n, with the sort below the filters that have
-// side effects, so that a limit can stop these early. It returns nil if it finds no such filter.
-func sortBeforeSideEffects(n Node, keys []SortKey) Node {
-	switch n := n.(type) {
-	case *Filter:
-		in := sortBeforeSideEffects(n.Input, keys)
-		if in != nil {
-			return n.WithInputs([]Node{in})
-		}
-		if OwnSideEffects(n) {
-			return n.WithInputs([]Node{&Sort{Input: n.Input, Keys: keys, Limit: -1}})
-		}
-	case *Project:
-		if OwnSideEffects(n) || !AnySideEffects(n.Input) {
-			return nil
-		}
-		below := slices.Clone(keys)
-		for i, k := range keys {
-			if refersTo(k.Expr, func(col int) bool { return volatile(n.Exprs[col]) }) {
-				return nil // the result must have the values by which it is sorted
-			}
-			below[i].Expr = substitute(k.Expr, n.Exprs)
-		}
-		if in := sortBeforeSideEffects(n.Input, below); in != nil {
-			return n.WithInputs([]Node{in})
-		}
+// VariesPerRow reports whether e has a function such as RAND, which must run exactly as often as
+// the query says.
+func VariesPerRow(e Expr) bool {
+	return AnySubexpr(e, func(e Expr) bool {
+		c, ok := e.(*Call)
+		return ok && c.Func.Varies == function.PerRow
+	})
+}
+
+// Rescannable reports whether n only scans, filters and projects, with the same result each time.
+func Rescannable(n Node) bool {
+	switch n.(type) {
+	case *Exchange:
+		return true
+	case *Scan, *Filter, *Project:
+		return !slices.ContainsFunc(Exprs(n), Volatile) && (len(n.Inputs()) == 0 || Rescannable(n.Inputs()[0]))
 	}
-	return nil
+	return false
+}
+
+// Volatile reports whether e may have another value when it is computed again.
+func Volatile(e Expr) bool {
+	return VariesPerRow(e) || AnySubexpr(e, func(e Expr) bool { c, ok := e.(*Call); return ok && c.Func.IsUser() })
 }

@@ -10,7 +10,7 @@ import (
 // ColumnsIn returns the indexes of the columns that some expressions read, in ascending order.
 func ColumnsIn(es ...Expr) (cols []int) {
 	for _, e := range es {
-		eachColumn(e, func(c *Column) { cols = append(cols, c.Index) })
+		EachColumn(e, func(c *Column) { cols = append(cols, c.Index) })
 	}
 	slices.Sort(cols)
 	return slices.Compact(cols)
@@ -18,7 +18,7 @@ func ColumnsIn(es ...Expr) (cols []int) {
 
 // Renumber returns n over another input, which has column i of the old one at at[i].
 func Renumber(n, input Node, at []int) Node {
-	return MapExprs(n, func(e Expr) Expr { return remap(e, at) }).WithInputs([]Node{input})
+	return MapExprs(n, func(e Expr) Expr { return Remap(e, at) }).WithInputs([]Node{input})
 }
 
 // Stages cuts a filter into stages that each read more columns than those before. Comparisons of
@@ -27,11 +27,11 @@ func Renumber(n, input Node, at []int) Node {
 // some of the filter, which must run exactly once.
 func Stages(filter Expr, hasCodes func(col int) bool) (stages []Expr, complete bool) {
 	rank := func(e Expr) int {
-		if cost(e) == mayFail {
+		if FilterCost(e) == MayFail {
 			return 2
 		}
 		text := 0
-		eachColumn(e, func(c *Column) {
+		EachColumn(e, func(c *Column) {
 			if c.T == column.String && !hasCodes(c.Index) {
 				text = 1
 			}
@@ -47,7 +47,7 @@ func Stages(filter Expr, hasCodes func(col int) bool) (stages []Expr, complete b
 			break
 		}
 		before := len(read)
-		eachColumn(cond, func(c *Column) { read[c.Index] = true })
+		EachColumn(cond, func(c *Column) { read[c.Index] = true })
 		if len(read) > before {
 			groups = append(groups, nil)
 		}

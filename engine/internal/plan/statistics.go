@@ -37,7 +37,8 @@ func (n *Scan) Within(chunks []int) *Scan {
 // Rows returns the number of rows that the scan reads, before its filter.
 func (n *Scan) Rows() int64 { return SumChunks(n.Table, "rows", n.ChunkList(), n.Table.ChunkRows) }
 
-func (n *Scan) view(i int) View {
+// View returns how column i of the scan is read.
+func (n *Scan) View(i int) View {
 	if n.Views == nil {
 		return View{}
 	}
@@ -50,7 +51,7 @@ func (n *Scan) Stats(chunk, i int) column.Stats {
 	if n.HidesDigits(i) { // the digits do not have the order of their numbers
 		return column.Stats{Rows: s.Rows, Nulls: s.Nulls}
 	}
-	return n.view(i).stats(s)
+	return n.View(i).stats(s)
 }
 
 // Column returns column i of the scan in one chunk. It may be a nested array.
@@ -63,7 +64,7 @@ func (n *Scan) Column(ctx context.Context, chunk, i int) (*column.Array, error) 
 }
 
 // Viewed returns an array of the table, or a slice of one, as column i of the scan.
-func (n *Scan) Viewed(i int, a *column.Array) (*column.Array, error) { return n.view(i).array(a) }
+func (n *Scan) Viewed(i int, a *column.Array) (*column.Array, error) { return n.View(i).array(a) }
 
 // Bounds are the limits of an expression's values, from statistics.
 type Bounds struct {
@@ -78,7 +79,7 @@ func BoundsOf(n Node, e Expr) Bounds {
 		return BoundsOf(n, c.X)
 	}
 	if args := CallOf(function.Units, e); args != nil {
-		b, p := BoundsOf(n, args[0]), math.Pow10(int(constAt(e.(*Call), 1).Int))
+		b, p := BoundsOf(n, args[0]), math.Pow10(int(ConstAt(e.(*Call), 1).Int))
 		b.Min.Float, b.Max.Float = math.RoundToEven(b.Min.Float*p), math.RoundToEven(b.Max.Float*p)
 		return b
 	}
@@ -93,7 +94,7 @@ func BoundsOf(n Node, e Expr) Bounds {
 		return b
 	}
 	if c, ok := e.(*Call); ok {
-		return boundsOfScaled(n, c)
+		return BoundsOfScaled(n, c)
 	}
 	c, ok := e.(*Column)
 	if !ok {
@@ -103,7 +104,7 @@ func BoundsOf(n Node, e Expr) Bounds {
 	case *Exchange:
 		return n.Limits[c.Index]
 	case *Scan:
-		return n.bounds(c.Index)
+		return n.Bounds(c.Index)
 	}
 	s := Origin(n, c)
 	if s.Input == nil {
@@ -114,20 +115,20 @@ func BoundsOf(n Node, e Expr) Bounds {
 	return b
 }
 
-// bounds returns the bounds of column i of the scan.
-func (n *Scan) bounds(i int) Bounds { return memoize(n, "bounds", i, n.boundsOfChunks) }
+// Bounds returns the bounds of column i of the scan.
+func (n *Scan) Bounds(i int) Bounds { return Memoize(n, "bounds", i, n.boundsOfChunks) }
 
 func (n *Scan) boundsOfChunks(i int) Bounds {
-	z := n.zoneMap(i)
-	if z.incomplete {
+	z := n.ZoneMap(i)
+	if z.Incomplete {
 		return Bounds{}
 	}
-	b := Bounds{NonNull: z.nulls == 0}
-	if !z.hasValues() {
+	b := Bounds{NonNull: z.Nulls == 0}
+	if !z.HasValues() {
 		none := column.Value{Type: n.Field(i).Type, Valid: true}
 		b.Min, b.Max = none, none
-	} else if z.min.Valid && z.max.Valid {
-		b.Min, b.Max = z.min, z.max
+	} else if z.Min.Valid && z.Max.Valid {
+		b.Min, b.Max = z.Min, z.Max
 	}
 	return b
 }
@@ -140,7 +141,7 @@ func MaxRows(n Node) int64 {
 	switch n := n.(type) {
 	case *Scan:
 		if t := DeferredOf(n); t != nil {
-			return t.most
+			return t.Most
 		}
 		return n.Rows()
 	case *Values:

@@ -186,7 +186,7 @@ func (n *Scan) String() string {
 	names := make([]string, len(n.Cols))
 	for i, f := range n.Fields() {
 		names[i] = f.Name
-		if n.view(i).Codes {
+		if n.View(i).Codes {
 			names[i] = "form of " + f.Name
 		}
 	}

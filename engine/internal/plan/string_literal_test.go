@@ -3,8 +3,12 @@ package plan
 import (
 	"testing"
 
+	"go.uber.org/goleak"
+
 	"github.com/eau2db/eau2/column"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestConstantsThatAreNoTextAreShownInHexadecimal(t *testing.T) {
 	for value, want := range map[string]string{"it's é": "'it''s é'", "\x80s\x00": "x'807300'"} {

@@ -20,11 +20,11 @@ func SummandsOf(n Node, g *Agg) aggregate.Summands {
 	return summands(n, g.Args[0], new(int))
 }
 
-// maxVisits limits the work on an expression, whose columns may stand for expressions, and so on.
-const maxVisits = 1000
+// MaxVisits limits the work on an expression, whose columns may stand for expressions, and so on.
+const MaxVisits = 1000
 
 func summands(n Node, e Expr, visits *int) (s aggregate.Summands) {
-	if *visits++; *visits > maxVisits {
+	if *visits++; *visits > MaxVisits {
 		return notRounded
 	}
 	add := func(o aggregate.Summands) { s = mergeSummands(s, o) }
@@ -37,7 +37,7 @@ func summands(n Node, e Expr, visits *int) (s aggregate.Summands) {
 		case *Read:
 			return summands(n.Sample, e, visits)
 		case *Scan:
-			return fold(n, "summands", x.Index, n.summands, mergeSummands)
+			return FoldChunks(n, "summands", x.Index, n.summands, mergeSummands)
 		case *Exchange:
 			if n.Summands != nil {
 				return n.Summands[x.Index]

@@ -52,7 +52,7 @@ func Assign(x Expr, to sqltype.Type) (Expr, error) {
 func Respell(x Expr, to sqltype.Kind) Expr {
 	switch from := KindOf(x); {
 	case from.Of.IsTime() && to.Of.IsTime() && from.Order.Known() && !to.Unclear() && from.Order|to.Order != to.Order:
-		iso := kindOf(x)
+		iso := DeclaredKind(x)
 		iso.Order = 0
 		return WithKind(wrap(function.ISO, x, from), iso)
 	case from.Of == column.Amount && to.Of.IsNumber() && from.Point != 0 && from.Point != to.Point:
@@ -141,7 +141,7 @@ func digitsFor(x Expr, t sqltype.Type) Expr {
 	if t.AnyScale {
 		return Spelled(x)
 	}
-	if isConst(x) {
+	if IsConst(x) {
 		return DigitsOf(x)
 	}
 	return MustCall(function.WideDigits, x, IntConst(0), IntConst(int64(t.Scale)))

@@ -55,7 +55,7 @@ func (n *Aggregate) addChecks() Node {
 	c.Aggs = slices.Clone(n.Aggs)
 	for i, g := range n.Aggs {
 		if g.Func == aggregate.Min && slices.ContainsFunc(n.Keys, func(k Expr) bool {
-			return equalAll(CallOf(function.Key, k), CallOf(function.Sortable, g.Args[0])) && CallOf(function.Key, k) != nil
+			return EqualAll(CallOf(function.Key, k), CallOf(function.Sortable, g.Args[0])) && CallOf(function.Key, k) != nil
 		}) {
 			continue // the aggregate only chooses the spelling of a group
 		}
@@ -117,7 +117,7 @@ func checkComparison(in Node, e Expr) Expr {
 func isTime(v column.Value) bool { return function.IsTime(v.Str) }
 
 func checkEquality(e Expr) Expr {
-	if args := CallOf(function.Key, e); args != nil && sqltype.OfArg(constAt(e.(*Call), 1)).Of.IsTime() {
+	if args := CallOf(function.Key, e); args != nil && sqltype.OfArg(ConstAt(e.(*Call), 1)).Of.IsTime() {
 		return withCheck(e.(*Call), function.CheckEquality)
 	}
 	return e
@@ -148,7 +148,7 @@ func stringCheck(n Node, e Expr) function.Check {
 	}
 	switch n := n.(type) {
 	case *Scan:
-		b := n.bounds(c.Index)
+		b := n.Bounds(c.Index)
 		check := function.CheckBetween(b.Min.Str, b.Max.Str)
 		if check == function.NoCheck && n.hasDates(c.Index) { // between words, such as - and Pending
 			check = function.CheckBetween("2000-01-01", b.Max.Str)
@@ -203,30 +203,30 @@ func checked(e Expr, check function.Check, scale *times.Scale) Expr {
 	return c
 }
 
-// checked returns t with numbers that report the unparsable strings that check names, if there are
+// Checked returns t with numbers that report the unparsable strings that check names, if there are
 // any.
-func (t scaled) checked(check function.Check) scaled {
-	if c, ok := t.n.(*Call); ok && c.Scale != nil && c.Check == check {
+func (t Scaled) Checked(check function.Check) Scaled {
+	if c, ok := t.Numbers.(*Call); ok && c.Scale != nil && c.Check == check {
 		return t
 	}
 	if slices.ContainsFunc(t.Below, check.Reports) || slices.ContainsFunc(t.Above, check.Reports) {
-		t.n = checked(t.n, check, t.Scale)
+		t.Numbers = checked(t.Numbers, check, t.Scale)
 	}
 	return t
 }
 
-// checkTimes returns a date function whose arguments report their unparsable strings themselves. On
+// CheckTimes returns a date function whose arguments report their unparsable strings themselves. On
 // numbers, the function never sees them.
-func checkTimes(c *Call) *Call {
+func CheckTimes(c *Call) *Call {
 	if c.Try || !c.Func.TakesTimes() {
 		return c
 	}
 	marked, changed := *c, false
 	marked.Args, marked.Try = slices.Clone(c.Args), true
 	for i, x := range c.Args {
-		if t, ok := scaledOf(x); ok {
-			if with := t.checked(function.CheckNull); with.n != t.n {
-				marked.Args[i], changed = with.text(), true
+		if t, ok := ScaledOf(x); ok {
+			if with := t.Checked(function.CheckNull); with.Numbers != t.Numbers {
+				marked.Args[i], changed = with.Text(), true
 			}
 		} else if _, constant := x.(*Const); !constant {
 			marked.Try = false

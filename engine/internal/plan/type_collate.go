@@ -37,7 +37,7 @@ func applyToKinds(f *function.Func, args []Expr) (Expr, error) {
 	if x := applyToLengths(f, args); x != nil {
 		return x, nil
 	}
-	if x := applyDecimal(f, args); x != nil {
+	if x := ApplyDecimal(f, args); x != nil {
 		return x, nil
 	}
 	var err error
@@ -114,7 +114,7 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 // unified returns es in one type if some have a kind, so that numeric strings mix with numbers.
 func unified(es []Expr) []Expr {
 	t, _, ok := Unify(es...)
-	hasEnum := t == column.String && slices.ContainsFunc(es, func(e Expr) bool { return kindOf(e).IsEnum() })
+	hasEnum := t == column.String && slices.ContainsFunc(es, func(e Expr) bool { return DeclaredKind(e).IsEnum() })
 	if !ok || CommonKind(es...).Of == column.NoKind && !hasEnum {
 		return es
 	}
@@ -178,7 +178,7 @@ func InISO(args []Expr) []Expr {
 			}
 		}
 		if x.Type() == column.String && k.Order.Known() {
-			args[i] = WithKind(wrap(function.ISO, x, k), sqltype.Kind{Of: k.Of}.WithZoneOf(kindOf(x)))
+			args[i] = WithKind(wrap(function.ISO, x, k), sqltype.Kind{Of: k.Of}.WithZoneOf(DeclaredKind(x)))
 		}
 	}
 	return args
@@ -335,7 +335,7 @@ func Grouped(a *Aggregate) Node {
 	g := &Aggregate{Input: a.Input, Keys: slices.Clone(a.Keys), Aggs: slices.Clone(a.Aggs), Names: slices.Clone(a.Names)}
 	p := &Project{Input: g, Exprs: ColumnsOf(a), Names: a.Names}
 	written := func(col, from int) {
-		p.Exprs[col] = WithKind(MustCall(function.Original, &Column{Index: from, Name: a.Names[col], T: column.String}), kindOf(p.Exprs[col]))
+		p.Exprs[col] = WithKind(MustCall(function.Original, &Column{Index: from, Name: a.Names[col], T: column.String}), DeclaredKind(p.Exprs[col]))
 	}
 	for i, agg := range a.Aggs {
 		var sortable bool
@@ -370,7 +370,7 @@ func keyed(a Agg) (_ Agg, sortable bool) {
 		case a.ordersEnum(j) && j == 1:
 			a.Args[j] = OrderKeyOf(x)
 		case a.ordersEnum(j):
-			a.Args[j], sortable = wrap(function.Sortable, x, kindOf(x)), true
+			a.Args[j], sortable = wrap(function.Sortable, x, DeclaredKind(x)), true
 		case !needsKey(x), k.IsCode() && !f.Picks():
 		case f.Counts && !f.User:
 			a.Args[j] = skipping(function.SkipMissing, x, k.Of.IsTime())
@@ -403,7 +403,7 @@ func wrap(f *function.Func, e Expr, k sqltype.Kind) Expr {
 // and its kind. It returns nil if e is anything else.
 func NestedIn(f *function.Func, e Expr) (Expr, sqltype.Kind) {
 	if args := CallOf(f, e); args != nil {
-		if k := sqltype.OfArg(constAt(e.(*Call), 1)); k.IsNested() {
+		if k := sqltype.OfArg(ConstAt(e.(*Call), 1)); k.IsNested() {
 			return args[0], k
 		}
 	}

@@ -75,9 +75,9 @@ func applyToTimes(f *function.Func, args []Expr) (Expr, error) {
 	}
 	if c, ok := x.(*Call); ok && c.Type() == column.String {
 		if f == function.InZone {
-			local = !times.IsUTC(constAt(c, 0).Str)
+			local = !times.IsUTC(ConstAt(c, 0).Str)
 		} else if f.Name == "CONVERT_TZ" {
-			local = !times.IsUTC(constAt(c, 2).Str)
+			local = !times.IsUTC(ConstAt(c, 2).Str)
 		}
 		c.Kind.Of, _ = f.KindOf(KnownOf(c.Args))
 		c.Kind.Local = local && c.Kind.Of.IsTime()

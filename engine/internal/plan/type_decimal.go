@@ -36,7 +36,7 @@ func Numeric(x Expr) Expr { return &Cast{X: x, To: column.Float, Kind: decimalTy
 
 // WholeOf returns the INT that Numeric has made x of, with all its digits, or nil.
 func WholeOf(x Expr) Expr {
-	if c, ok := x.(*Cast); ok && c.X.Type() == column.Int && kindOf(c).Of == column.Decimal {
+	if c, ok := x.(*Cast); ok && c.X.Type() == column.Int && DeclaredKind(c).Of == column.Decimal {
 		return c.X
 	}
 	return nil
@@ -78,7 +78,7 @@ func decimalOf(e Expr, t sqltype.Type) (_ sqltype.Type, ok bool) {
 		return sqltype.Numeric, true
 	case t.Storage == column.String:
 		return sqltype.Decimal(19, 0), t.Of == column.Digits
-	case t.Storage == column.Float && c == nil && kindOf(e).Domain == sqltype.Literal:
+	case t.Storage == column.Float && c == nil && DeclaredKind(e).Domain == sqltype.Literal:
 		return TypeOf(e).AsDecimal(), true
 	case t.Domain == sqltype.Literal:
 		return t.AsDecimal(), true
@@ -115,7 +115,7 @@ func FloatType(es ...Expr) sqltype.Type {
 // columnKind returns the kind of a column with the values of e. A constant has the type of a
 // literal by its value.
 func columnKind(e Expr) sqltype.Kind {
-	k := kindOf(e)
+	k := DeclaredKind(e)
 	switch e.(type) {
 	case *Const, *Case:
 		if e.Type() == column.Float && k.IsPlain() && k.Domain == sqltype.NoDomain {
@@ -175,10 +175,10 @@ func decimalType(whole, scale int) sqltype.Type {
 	return sqltype.Decimal(max(1, scale, min(whole+scale, maxScale)), scale)
 }
 
-// applyDecimal is Apply for a function that must know the scales of its arguments, or gives its
+// ApplyDecimal is Apply for a function that must know the scales of its arguments, or gives its
 // result one. It returns nil for all others. Arithmetic on literals alone is exact, too, but its
 // result is a literal again.
-func applyDecimal(f *function.Func, args []Expr) Expr {
+func ApplyDecimal(f *function.Func, args []Expr) Expr {
 	computes := f.Class == "operator" || f.Class == "numeric"
 	isLong := func(x Expr) bool { return computes && KindOf(x).Of == column.LongDigits }
 	if f.IsUser() || f.IsComparison() || !slices.ContainsFunc(args, func(x Expr) bool { return x.Type() == column.Float || isLong(x) }) {
@@ -311,14 +311,14 @@ func LiteralValue(n decimal.Number) column.Value {
 // decimalKind returns the kind of the result of a if that is a DECIMAL or huge, as its argument is.
 func (a Agg) decimalKind() sqltype.Kind {
 	if aggregate.WideBitwise[a.Func.Name] != nil && !a.Func.User && isHuge(a.Args[0]) {
-		return kindOf(a.Args[0])
+		return DeclaredKind(a.Args[0])
 	}
-	isWideMad := a.Func == aggregate.Mad && kindOf(a.Args[0]).IsWide()
+	isWideMad := a.Func == aggregate.Mad && DeclaredKind(a.Args[0]).IsWide()
 	isMedian := isWideMad || a.Func == aggregate.Quantile && a.Param == 0.5
 	if a.Func != aggregate.Sum && !isMedian {
 		return sqltype.Kind{}
 	}
-	switch k := kindOf(a.Args[0]); {
+	switch k := DeclaredKind(a.Args[0]); {
 	case k.IsHuge() && !isMedian:
 		return HugeInt.Kind
 	case k.Of != column.Decimal, k.AnyScale && isMedian:
@@ -346,17 +346,8 @@ func ExactArgument(f *aggregate.Func, x Expr) Expr {
 	return x
 }
 
-// mean returns sum / count. That of a DECIMAL is rounded only once, as its AVG is.
-func mean(sum, count Expr) Expr {
-	if k := kindOf(sum); k.Of == column.Decimal && k.Scale > 0 {
-		one := &Const{Value: LiteralValue(decimal.OfInt(1).Shift(int(k.Scale)))}
-		sum, count = applyDecimal(lookup("*"), []Expr{sum, one}), Operator("*", count, one)
-	}
-	return Operator("/", sum, count)
-}
-
 // HugeInt is the type HUGEINT: an INT whose arithmetic has 38 digits.
-var HugeInt = intType.In(sqltype.HugeInt)
+var HugeInt = IntType.In(sqltype.HugeInt)
 
 // Huge returns the number x as a HUGEINT.
 func Huge(x Expr) Expr { return OfDigits(x, HugeInt) }
@@ -371,14 +362,14 @@ func IsLongWhole(t sqltype.Type) bool {
 	return t.Of == column.Decimal && t.IsWide() && !hasFraction
 }
 
-func isHuge(x Expr) bool { return x.Type() == column.Int && kindOf(x).IsHuge() }
+func isHuge(x Expr) bool { return x.Type() == column.Int && DeclaredKind(x).IsHuge() }
 
 // asInteger returns x as a huge INT if it has the digits of declared whole numbers.
 func asInteger(x Expr) Expr {
 	switch t := TypeOf(x); {
 	case t.Of != column.LongDigits:
 	case t.Definition().Bits > 0:
-		return OfDigits(x, intType.In(t.Domain))
+		return OfDigits(x, IntType.In(t.Domain))
 	case t.Precision > 0 && t.Scale == 0:
 		return Huge(x)
 	}
@@ -416,7 +407,7 @@ func DigitsOf(x Expr) Expr {
 
 // Spelled is DigitsOf with zeros up to the display scale of x.
 func Spelled(x Expr) Expr {
-	k := kindOf(x)
+	k := DeclaredKind(x)
 	c, constant := x.(*Const)
 	q, isSubquery := x.(*Subquery)
 	switch {
@@ -439,8 +430,8 @@ func Spelled(x Expr) Expr {
 
 // UsesWideDecimals reports whether n calculates with wide numbers.
 func UsesWideDecimals(n Node) bool {
-	return anyNode(n, func(n Node) bool {
-		return anyAggregate(n, func(g Agg) bool { return g.Func == aggregate.WideSum }) ||
-			anyCall(n, func(c *Call) bool { return c.Func.Class == function.ClassWide })
+	return AnyNode(n, func(n Node) bool {
+		return AnyAggregate(n, func(g Agg) bool { return g.Func == aggregate.WideSum }) ||
+			AnyCall(n, func(c *Call) bool { return c.Func.Class == function.ClassWide })
 	})
 }

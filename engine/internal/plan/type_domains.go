@@ -13,14 +13,14 @@ import (
 
 // InDomain returns an expression with the values of e, in the domains of k as far as they fit.
 func InDomain(e Expr, k sqltype.Kind) Expr {
-	was := kindOf(e)
+	was := DeclaredKind(e)
 	k = sqltype.NewType(e.Type(), was.InDomainOf(k)).Kind
 	if k == was {
 		return e
 	}
 	sameOrder := !was.HasEnums() && !k.HasEnums() // Equal must tell two orders apart
 	narrows := was.IsHuge() && !k.IsHuge()
-	if sameOrder && !narrows || isConst(e) {
+	if sameOrder && !narrows || IsConst(e) {
 		own := ownKind(e).InDomainOf(k)
 		switch e := e.(type) {
 		case *Const, *Call:
@@ -41,7 +41,7 @@ func InDomain(e Expr, k sqltype.Kind) Expr {
 // CheckDomains returns x, a STRING, as a value of t. One that is outside its domains is an error,
 // or with try NULL.
 func CheckDomains(x Expr, t sqltype.Type, try bool) Expr {
-	c := TypedCall(function.InDomains, t, x, &Const{Value: column.StringValue(t.EncodeDomains()), Shown: t.Brief()}, boolean(try))
+	c := TypedCall(function.InDomains, t, x, &Const{Value: column.StringValue(t.EncodeDomains()), Shown: t.Brief()}, BoolConst(try))
 	c.Try = true
 	return c
 }
@@ -101,7 +101,7 @@ func holds(t sqltype.Type, v column.Value) bool {
 // enumKinds is comparisonKinds for the order of texts. It returns nil unless they are values of one
 // enum type, or literals. These must be labels.
 func enumKinds(es []Expr) ([]sqltype.Kind, error) {
-	at := slices.IndexFunc(es, func(e Expr) bool { return kindOf(e).IsEnum() })
+	at := slices.IndexFunc(es, func(e Expr) bool { return DeclaredKind(e).IsEnum() })
 	if at < 0 {
 		return nil, nil
 	}
@@ -119,7 +119,7 @@ func enumKinds(es []Expr) ([]sqltype.Kind, error) {
 
 // OrderKeyOf returns the collation key by which the values of e are sorted.
 func OrderKeyOf(e Expr) Expr {
-	if k := kindOf(e); k.IsEnum() {
+	if k := DeclaredKind(e); k.IsEnum() {
 		return key(e, k)
 	}
 	return KeyOf(e)
@@ -128,7 +128,7 @@ func OrderKeyOf(e Expr) Expr {
 // ordersEnum reports whether an argument of a is an enum whose order counts.
 func (a Agg) ordersEnum(arg int) bool {
 	compared := arg == 1 || len(a.Args) == 1 && !a.Func.Ordered
-	return a.Func.Picks() && compared && kindOf(a.Args[arg]).IsEnum()
+	return a.Func.Picks() && compared && DeclaredKind(a.Args[arg]).IsEnum()
 }
 
 func (a Agg) ordersEnums() bool { return len(a.Args) > 0 && a.ordersEnum(min(1, len(a.Args)-1)) }

@@ -76,12 +76,12 @@ func LengthOf(e Expr) Expr { return IntervalPart(e, function.LengthPart) }
 
 // Duration returns the interval of some microseconds. days is sqltype.Kind.Days.
 func Duration(micros Expr, days bool) Expr {
-	return WithKind(scaled{Scale: times.Durations, n: Convert(micros, column.Int)}.text(), sqltype.Kind{Of: column.Interval, Days: days})
+	return WithKind(Scaled{Scale: times.Durations, Numbers: Convert(micros, column.Int)}.Text(), sqltype.Kind{Of: column.Interval, Days: days})
 }
 
 // Clock returns the time of day that is some microseconds after a midnight.
 func Clock(micros Expr) Expr {
-	return WithKind(scaled{Scale: times.Clocks, n: IntervalPart(Convert(micros, column.Int), function.ClockPart)}.text(), sqltype.TimeOfDay)
+	return WithKind(Scaled{Scale: times.Clocks, Numbers: IntervalPart(Convert(micros, column.Int), function.ClockPart)}.Text(), sqltype.TimeOfDay)
 }
 
 // IntervalOf returns the interval of n units. function.IsUnit must know their name.
@@ -106,7 +106,7 @@ func AsInterval(e Expr) Expr {
 
 func countsDays(e Expr) bool {
 	c, ok := e.(*Call)
-	return ok && (c.Func.Name == "/" && (constAt(c, 1).Float == times.DayMicros || countsDays(c.Args[0])) ||
+	return ok && (c.Func.Name == "/" && (ConstAt(c, 1).Float == times.DayMicros || countsDays(c.Args[0])) ||
 		c.Func.Name == "*" && slices.ContainsFunc(c.Args, countsDays))
 }
 
@@ -220,7 +220,7 @@ func shifted(minus bool, x, by Expr) Expr {
 		return x
 	}
 	months, fixed, unit := IntervalPart(by, function.MonthsPart), IntervalPart(by, function.FixedPart), "MICROSECOND"
-	if _, ok := scaledOf(by); ok || KindOf(by).Of == column.Time {
+	if _, ok := ScaledOf(by); ok || KindOf(by).Of == column.Time {
 		months = IntConst(0)
 	} else if c, ok := by.(*Const); ok {
 		if iv, ok := times.ParseInterval(c.Value.Str); ok && iv.Micros == 0 {
@@ -245,7 +245,7 @@ func inOneUnit(e Expr) (n Expr, unit string) {
 	}
 	iv, factor := c.Func.Time.Counts, c.Args[len(c.Args)-1]
 	if c.Func == function.ScaleInterval {
-		iv, ok = times.ParseInterval(constAt(c, 0).Str)
+		iv, ok = times.ParseInterval(ConstAt(c, 0).Str)
 	}
 	if whole, isCast := factor.(*Cast); !ok || !isCast || whole.X.Type() != column.Int || iv == (times.Interval{}) {
 		return nil, ""
@@ -278,28 +278,4 @@ func checkIntervals(ordered bool, es []Expr) error {
 		}
 	}
 	return nil
-}
-
-// isTimeOfDay reports whether all strings of a length are times of day.
-func (t scaled) isTimeOfDay() bool { return t.Scale == times.Clocks || t.Scale == times.ShortDurations }
-
-// simplifyLength simplifies a call whose first argument is one of function.LengthText.
-func simplifyLength(c *Call) Expr {
-	switch t, ok := scaledOf(c.Args[0]); {
-	case !ok:
-	case c.Func == function.Key && t.hasKeys(c.Args[1]) && sqltype.OfArg(constAt(c, 1)).Of == column.Interval:
-		return scaled{Scale: times.DurationKeys, n: t.n}.text()
-	case c.Func == function.Key && t.hasKeys(c.Args[1]), c.Func.Name == "TIME" && t.isTimeOfDay():
-		return WithKind(scaled{Scale: times.Clocks, n: t.n}.text(), c.Kind)
-	case c.Func.Name == "HOUR" && t.isTimeOfDay(): // 24:00 has the hour 24
-		return Operator("DIV", t.n, IntConst(3600e6))
-	case c.Func.ReadsClock() && t.isTimeOfDay() && function.IsIntervalPart(c.Func.Name):
-		return IntervalPart(t.n, c.Func.Name)
-	case c.Func != function.IntervalPart:
-	case slices.Contains([]string{function.LengthPart, function.EpochPart, function.FixedPart}, constAt(c, 1).Str):
-		return t.n
-	case t.Scale == times.Durations:
-		return IntervalPart(t.n, constAt(c, 1).Str)
-	}
-	return c
 }

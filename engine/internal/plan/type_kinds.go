@@ -13,17 +13,18 @@ import (
 
 // TypeOf returns the logical type of an expression. Kinds are for the binder, which writes into the
 // plan what follows from them: see type_collate.go. Rules neither keep nor need them.
-func TypeOf(e Expr) sqltype.Type { return sqltype.Type{Storage: e.Type(), Kind: kindOf(e)} }
+func TypeOf(e Expr) sqltype.Type { return sqltype.Type{Storage: e.Type(), Kind: DeclaredKind(e)} }
 
 // KindOf returns the collation of an expression: the kind of a STRING, by which it is compared.
 func KindOf(e Expr) sqltype.Kind {
 	if e.Type() != column.String {
 		return sqltype.Kind{}
 	}
-	return kindOf(e).Collation()
+	return DeclaredKind(e).Collation()
 }
 
-func kindOf(e Expr) sqltype.Kind {
+// DeclaredKind returns the whole kind of e, of which KindOf has only the collation.
+func DeclaredKind(e Expr) sqltype.Kind {
 	if t := e.Type(); t != column.Bool {
 		return sqltype.NewType(t, ownKind(e)).Kind
 	}
@@ -97,7 +98,7 @@ func commonBase(es []Expr, types []sqltype.Type) sqltype.Kind {
 	for i, e := range es {
 		switch t := types[i]; {
 		case t.Of == column.NoKind && FitsAnyType(e):
-		case t.Coarse().IsPlain() && t.Storage == column.String && !isConst(e) && slices.ContainsFunc(types, func(t sqltype.Type) bool { return t.IsNested() }):
+		case t.Coarse().IsPlain() && t.Storage == column.String && !IsConst(e) && slices.ContainsFunc(types, func(t sqltype.Type) bool { return t.IsNested() }):
 			return sqltype.Kind{} // e may have any text
 		case first:
 			common, first = t, false
@@ -114,10 +115,10 @@ func SchemaOf(n Node) sqltype.Schema { return sqltype.Schema{Columns: n.Fields()
 // Kind returns the kind of the result.
 func (a Agg) Kind() sqltype.Kind {
 	if a.Func.Picks() || a.Func.KeepsWidth {
-		return kindOf(a.Args[0]).Computed()
+		return DeclaredKind(a.Args[0]).Computed()
 	}
 	if a.Func == aggregate.Histogram {
-		return sqltype.MapOf(TypeOf(a.Args[0]), intType.In(sqltype.UBigInt)).Kind
+		return sqltype.MapOf(TypeOf(a.Args[0]), IntType.In(sqltype.UBigInt)).Kind
 	}
 	return cmp.Or(a.As, a.decimalKind())
 }
@@ -151,15 +152,15 @@ func Kinds(n Node) (kinds sqltype.Kinds) {
 		for i, p := range n.Parts {
 			kinds.Set(width+i, p.Type.Kind)
 		}
-	case passThrough:
-		return Kinds(n.passes())
+	case PassThrough:
+		return Kinds(n.Passes())
 	case *Project:
 		for i, e := range n.Exprs {
 			kinds.Set(i, columnKind(e))
 		}
 	case *Aggregate:
 		for i, e := range n.Keys {
-			kinds.Set(i, kindOf(e))
+			kinds.Set(i, DeclaredKind(e))
 		}
 		for i, a := range n.Aggs {
 			kinds.Set(len(n.Keys)+i, a.Kind())
@@ -241,7 +242,8 @@ func KnownOf(args []Expr) (known []function.Known) {
 	return known
 }
 
-func isConst(e Expr) bool {
+// IsConst reports whether e is a Const.
+func IsConst(e Expr) bool {
 	_, ok := e.(*Const)
 	return ok
 }

@@ -13,12 +13,13 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-var stringType = sqltype.Type{Storage: column.String}
+// StringType is STRING without a kind.
+var StringType = sqltype.Type{Storage: column.String}
 
 // AsJSON returns x with the type JSON if its strings are JSON of no shape: those of a column of an
 // old table, and the results of JSON_EXTRACT on a plain string.
 func AsJSON(x Expr) Expr {
-	if kindOf(x).Is(sqltype.JSON) || isExtract(x) {
+	if DeclaredKind(x).Is(sqltype.JSON) || isExtract(x) {
 		return WithKind(x, sqltype.AnyJSON.Kind)
 	}
 	return x
@@ -114,7 +115,7 @@ func literalString(c *Call) string {
 	case function.MakeList:
 		return "[" + list(c.Args[1:]) + "]"
 	case function.MakeStruct:
-		t, _ := sqltype.DecodeType(constAt(c, 0).Str)
+		t, _ := sqltype.DecodeType(ConstAt(c, 0).Str)
 		var members []string
 		for i, m := range t.Members() {
 			members = append(members, TextConst(m.Name).String()+": "+c.Args[min(1+i, len(c.Args)-1)].String())
@@ -126,7 +127,7 @@ func literalString(c *Call) string {
 
 // Collected returns the aggregate LIST(x) with a separator.
 func Collected(x Expr, separator string) Agg {
-	g := Agg{Func: aggregate.Collect, Args: []Expr{boolean(true), x}, Separator: separator, T: column.String}
+	g := Agg{Func: aggregate.Collect, Args: []Expr{BoolConst(true), x}, Separator: separator, T: column.String}
 	if t := TypeOf(AsJSON(x)); t.IsNested() || t.AnyScale || t.Sub == sqltype.Blob {
 		g.Func, g.Args[1] = aggregate.CollectJSON, ToJSON(x)
 	}
@@ -202,7 +203,7 @@ func Unquoted(x Expr) Expr {
 	if t := TypeOf(x); !t.IsAnyJSON() && !t.IsUnknown() {
 		return x
 	}
-	return NewPath(x, nil, stringType)
+	return NewPath(x, nil, StringType)
 }
 
 // nestedKinds is comparisonKinds for values whose common kind is nested. Beside a plain string they
@@ -230,7 +231,7 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 	args = x.(*Call).Args
 	path := ""
 	if len(args) == 2 && !f.JSON.NoPath {
-		path = constAt(x.(*Call), 1).Str
+		path = ConstAt(x.(*Call), 1).Str
 	}
 	switch _, _, wildcard := function.CutWildcard(path); {
 	case wildcard != 0 && f.JSON.Extracts != function.NoPart:
@@ -238,9 +239,9 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 		if f.JSON.Extracts == function.PartAsJSON {
 			return all, nil
 		}
-		return ConvertNested(all, sqltype.ListOf(stringType))
+		return ConvertNested(all, sqltype.ListOf(StringType))
 	case strings.HasPrefix(path, "/"):
-		part := TypedCall(function.Pointer, stringType, args...)
+		part := TypedCall(function.Pointer, StringType, args...)
 		if f.Name == "JSON_EXISTS" {
 			return &IsNull{X: part, Negate: true}, nil
 		}
@@ -252,7 +253,7 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 	case f.HasShape():
 		return WithKind(x, f.Shape.Kind), nil
 	case f.JSON.Extracts == function.PartAsJSON && KindOf(args[0]).IsNested(): // parts of plain strings compare as text
-		return WithKind(x, sqltype.AnyJSON.InDomainOf(kindOf(args[0]))), nil
+		return WithKind(x, sqltype.AnyJSON.InDomainOf(DeclaredKind(args[0]))), nil
 	}
 	return x, nil
 }

@@ -7,33 +7,17 @@ import "github.com/eau2db/eau2/engine/internal/function"
 
 // skipping returns e with NULL for the strings that s drops, if its kind is one of times.
 func skipping(s *function.Skip, e Expr, isTime bool) Expr {
-	if _, constant := e.(*Const); constant || !isTime || onlyTimes(nil, e) {
+	if _, constant := e.(*Const); constant || !isTime || OnlyTimes(nil, e) {
 		return e
 	}
 	return withCheck(MustCall(s.Func, e).(*Call), s.Check)
 }
 
-// dropSkips removes the calls from skipping that the statistics show to do nothing.
-func dropSkips(n Node) Node {
-	in := n
-	if _, join := n.(*Join); !join && len(n.Inputs()) == 1 {
-		in = n.Inputs()[0]
-	}
-	return MapExprs(n, func(e Expr) Expr {
-		return Rewrite(e, func(e Expr) Expr {
-			if c, ok := e.(*Call); ok && function.SkipOf(c.Func) != nil && onlyTimes(in, c.Args[0]) {
-				return c.Args[0]
-			}
-			return e
-		})
-	})
-}
-
 // MakesTimes reports whether e computes times, and so has no other strings.
-func MakesTimes(e Expr) bool { return onlyTimes(nil, e) }
+func MakesTimes(e Expr) bool { return OnlyTimes(nil, e) }
 
-// onlyTimes reports whether e is known to have no other strings. n has its columns, and may be nil.
-func onlyTimes(n Node, e Expr) bool {
+// OnlyTimes reports whether e is known to have no other strings. n has its columns, and may be nil.
+func OnlyTimes(n Node, e Expr) bool {
 	switch e := e.(type) {
 	case *Call:
 		return e.Func.TakesTimes() && e.Func != function.TimeText && e.Kind.Of.IsTime()
@@ -42,7 +26,7 @@ func onlyTimes(n Node, e Expr) bool {
 			return false
 		}
 		if scan, ok := n.(*Scan); ok {
-			return !scan.anyChunk("has non-times", e.Index, func(chunk int) bool {
+			return !scan.AnyChunk("has non-times", e.Index, func(chunk int) bool {
 				s := scan.Stats(chunk, e.Index)
 				if s.Times != nil {
 					return s.Times.Odd != ""
@@ -51,14 +35,7 @@ func onlyTimes(n Node, e Expr) bool {
 			})
 		}
 		s := Origin(n, e)
-		return onlyTimes(s.Input, s.Expr)
+		return OnlyTimes(s.Input, s.Expr)
 	}
 	return false
-}
-
-// skip is skipping for the numbers of times.
-func (t scaled) skip(s *function.Skip) Expr {
-	less, _ := t.checked(s.Check).to(t.Without(s.Drops))
-	less.code = t.code
-	return less.text()
 }

@@ -13,14 +13,14 @@ import (
 // it is passed on by the few functions whose result is of the same sort.
 
 // SubtypeOf returns the subtype of an expression.
-func SubtypeOf(e Expr) sqltype.Subtype { return kindOf(e).Sub }
+func SubtypeOf(e Expr) sqltype.Subtype { return DeclaredKind(e).Sub }
 
 // withSubtype returns x, which is f of args, with the subtype that follows from theirs.
 func withSubtype(x Expr, f *function.Func, args []Expr) Expr {
 	has := func(s sqltype.Subtype) bool {
 		return slices.ContainsFunc(args, func(x Expr) bool { return SubtypeOf(x) == s })
 	}
-	k := kindOf(x)
+	k := DeclaredKind(x)
 	switch {
 	case f.IsUser() || x.Type() < column.Float:
 		return x
@@ -31,7 +31,7 @@ func withSubtype(x Expr, f *function.Func, args []Expr) Expr {
 	case f.Time.Zone == function.KeepsZone:
 		return WithZoneOf(x, args...)
 	}
-	if own := k.Sub.Type(); k == kindOf(x) || own.Storage != x.Type() || own.Of != k.Of {
+	if own := k.Sub.Type(); k == DeclaredKind(x) || own.Storage != x.Type() || own.Of != k.Of {
 		return x
 	}
 	return WithKind(x, k)
@@ -130,7 +130,7 @@ func withUsualUUIDs(es []Expr) []Expr {
 	}
 	es = slices.Clone(es)
 	for i, e := range es {
-		if isConst(e) || TypeOf(e).Is(stringType) {
+		if IsConst(e) || TypeOf(e).Is(StringType) {
 			es[i] = storedUUID(e)
 		}
 	}

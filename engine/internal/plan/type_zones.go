@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/times"
@@ -10,7 +9,7 @@ import (
 // A plan has the session's zone as a constant wherever it counts, so nodes need no setting.
 
 // IsInstant reports whether e is a TIMESTAMPTZ.
-func IsInstant(e Expr) bool { return kindOf(e).IsInstant() }
+func IsInstant(e Expr) bool { return DeclaredKind(e).IsInstant() }
 
 // IsGoTime reports whether e is a time.Time of a program: see sqltype.GoTime.
 func IsGoTime(e Expr) bool { return TypeOf(e).IsGoTime() }
@@ -18,7 +17,7 @@ func IsGoTime(e Expr) bool { return TypeOf(e).IsGoTime() }
 // WithZoneOf is sqltype.Kind.WithZoneOf for expressions.
 func WithZoneOf(e Expr, others ...Expr) Expr {
 	for _, o := range others {
-		if k := kindOf(e).WithZoneOf(TypeOf(o).Kind); k != kindOf(e) {
+		if k := DeclaredKind(e).WithZoneOf(TypeOf(o).Kind); k != DeclaredKind(e) {
 			e = WithKind(e, k)
 		}
 	}
@@ -61,7 +60,7 @@ func MovedInZone(e, interval Expr, direction int, zone string) Expr {
 // where it is if these are not finite.
 func MovedBy(e, from, to Expr, k sqltype.Kind) Expr {
 	all, unit := InISO([]Expr{e, from, to}), TextConst("MICROSECOND")
-	by := MustCall(function.Coalesce, silent(MustCall(function.BuiltIn("DATEDIFF"), unit, all[1], all[2])), IntConst(0))
+	by := MustCall(function.Coalesce, Silent(MustCall(function.BuiltIn("DATEDIFF"), unit, all[1], all[2])), IntConst(0))
 	return TypedCall(function.BuiltIn("DATE_ADD"), k.Type(), all[0], by, unit)
 }
 
@@ -89,29 +88,17 @@ func timeTexts(f *function.Func, e Expr, t sqltype.Type, zone string, style func
 	return TypedCall(f, TypeOf(e), e, TextConst(t.EncodeFull()), TextConst(zone), IntConst(int64(style)))
 }
 
-// simplifyTimeTexts returns a call of function.WriteTimes or ReadTimes without that function, if
-// its times are numbers.
-func simplifyTimeTexts(c *Call) Expr {
-	t, ok := scaledOf(c.Args[0])
-	of, _ := sqltype.DecodeType(constAt(c, 1).Str)
-	texts, err := function.NewTimeTexts(constAt(c, 2).Str, function.TimeStyle(constAt(c, 3).Int))
-	if !ok || err != nil || !t.Whole() {
-		return c
-	}
-	if c.Func == function.ReadTimes {
-		if texts.ReadsAsIs(t.Scale, of.Kind) {
-			return c.Args[0]
+// Silent returns an expression with the value of e that reports nothing.
+func Silent(e Expr) Expr {
+	return Rewrite(e, func(e Expr) Expr {
+		if !MayLose(e) {
+			return e
 		}
-		return c
-	}
-	unit := t.Unit
-	if of.Of == column.Date {
-		unit = times.Day
-	}
-	if form, ok := texts.WrittenForm(t.Scale, of.Kind); ok {
-		if t, ok = t.to(t.In(unit, form).WithOddOf(t.Scale)); ok {
-			return WithKind(t.text(), c.Kind)
+		if cast, ok := e.(*Cast); ok {
+			return &Cast{X: cast.X, To: cast.To, Kind: cast.Kind, Try: true}
 		}
-	}
-	return c
+		c := *e.(*Call)
+		c.Try, c.Check = true, function.NoCheck
+		return &c
+	})
 }

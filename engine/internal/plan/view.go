@@ -22,7 +22,7 @@ type View struct {
 
 // ScaleOf returns the scale of a STRING column, or nil if it has none.
 func ScaleOf(t Table, col int) *times.Scale {
-	cache, key := summariesFor(t, t.Chunks()), summary.Key{Name: "time notes", Col: col}
+	cache, key := SummariesFor(t, t.Chunks()), summary.Key{Name: "time notes", Col: col}
 	notes := summary.Fold(cache, key, summary.Chunks(t.Chunks()),
 		func(chunks []int) []*times.Notes { return timeNotes(t, col, chunks) },
 		func(a, b []*times.Notes) []*times.Notes { return times.Condense(slices.Concat(a, b)) })

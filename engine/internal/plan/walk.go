@@ -48,14 +48,15 @@ func Map(e Expr, f func(Expr) (Expr, error)) (Expr, error) {
 			kids[i], changed = k, changed || k != c
 		}
 		if changed {
-			e = withChildren(e, kids)
+			e = WithChildren(e, kids)
 		}
 	}
 	r, err := f(e)
 	return InheritLabel(e, r), err
 }
 
-func withChildren(e Expr, kids []Expr) Expr {
+// WithChildren returns a copy of e with other Children.
+func WithChildren(e Expr, kids []Expr) Expr {
 	switch e := e.(type) {
 	case *Call:
 		c := *e
@@ -120,19 +121,19 @@ func MapChildren(e Expr, f func(Expr) (Expr, error)) (Expr, error) {
 	if !changed {
 		return e, nil
 	}
-	return withChildren(e, kids), nil
+	return WithChildren(e, kids), nil
 }
 
-// anyNode reports whether f is true for n, or for a node below it, also in deferred tables.
-func anyNode(n Node, f func(Node) bool) bool {
-	if t := DeferredOf(n); t != nil && anyNode(t.Plan, f) {
+// AnyNode reports whether f is true for n, or for a node below it, also in deferred tables.
+func AnyNode(n Node, f func(Node) bool) bool {
+	if t := DeferredOf(n); t != nil && AnyNode(t.Plan, f) {
 		return true
 	}
-	return f(n) || slices.ContainsFunc(n.Inputs(), func(in Node) bool { return anyNode(in, f) })
+	return f(n) || slices.ContainsFunc(n.Inputs(), func(in Node) bool { return AnyNode(in, f) })
 }
 
-// anyCall reports whether f is true for a call in the expressions of n itself.
-func anyCall(n Node, f func(*Call) bool) bool {
+// AnyCall reports whether f is true for a call in the expressions of n itself.
+func AnyCall(n Node, f func(*Call) bool) bool {
 	found := func(e Expr) bool {
 		c, ok := e.(*Call)
 		return ok && f(c)
@@ -140,8 +141,8 @@ func anyCall(n Node, f func(*Call) bool) bool {
 	return slices.ContainsFunc(Exprs(n), func(e Expr) bool { return AnySubexpr(e, found) })
 }
 
-// anyAggregate reports whether f is true for an aggregate or a window function of n itself.
-func anyAggregate(n Node, f func(Agg) bool) bool {
+// AnyAggregate reports whether f is true for an aggregate or a window function of n itself.
+func AnyAggregate(n Node, f func(Agg) bool) bool {
 	switch n := n.(type) {
 	case *Aggregate:
 		return slices.ContainsFunc(n.Aggs, f)
@@ -193,4 +194,13 @@ func MapInputs(n Node, f func(Node) Node) Node {
 }
 
 // NeedsOtherQuery reports whether e has a subquery, or a column of the outer query.
-func NeedsOtherQuery(e Expr) bool { return hasParam(e) || HasSubquery(e) }
+func NeedsOtherQuery(e Expr) bool { return HasParam(e) || HasSubquery(e) }
+
+// IsNewerThan reports whether n calls a function that the nodes of a protocol lack.
+func IsNewerThan(n Node, protocol byte) bool {
+	var isNewer func(c *Call) bool
+	isNewer = func(c *Call) bool {
+		return c.Func.Since > protocol || c.Body != nil && AnyCall(&Project{Exprs: []Expr{c.Body}}, isNewer)
+	}
+	return AnyNode(n, func(n Node) bool { return AnyCall(n, isNewer) })
+}

@@ -27,9 +27,9 @@ type Window struct {
 	// its own rows.
 	Positions bool
 
-	// restoresOrder says that Unnest only sorts by the numbers of a Numbered, so they may have
+	// RestoresOrder says that Unnest only sorts by the numbers of a Numbered, so they may have
 	// gaps.
-	restoresOrder bool
+	RestoresOrder bool
 }
 
 // WindowCall is an aggregate over a frame, or a call of one of aggregate.Windows.
@@ -119,7 +119,7 @@ func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 	if !c.Framed() {
 		c.Frame = DefaultFrame
 	}
-	i := slices.IndexFunc(n.Calls, c.equal)
+	i := slices.IndexFunc(n.Calls, c.Equal)
 	if i < 0 {
 		i, n.Calls = len(n.Calls), append(n.Calls, c)
 	}
@@ -135,7 +135,8 @@ func (n *Window) Result(i int) Expr {
 	return &Column{Index: WidthOf(n.Input) + i, Name: c.Agg.String(), T: c.T, Kind: c.Kind()}
 }
 
-func (c WindowCall) equal(o WindowCall) bool {
+// Equal reports whether c and o compute the same.
+func (c WindowCall) Equal(o WindowCall) bool {
 	same := func(a, b Bound) bool { return a.Offset == b.Offset && Equal(a.Value, b.Value) }
 	f, g := c.Frame, o.Frame
 	return EqualAgg(c.Agg, o.Agg) && Equal(c.Only, o.Only) && f.Unit == g.Unit && f.Exclude == g.Exclude && same(f.From, g.From) && same(f.To, g.To)
@@ -143,7 +144,7 @@ func (c WindowCall) equal(o WindowCall) bool {
 
 // SortsAs reports whether two windows have the same partitions and order.
 func (n *Window) SortsAs(o *Window) bool {
-	return equalAll(n.Partition, o.Partition) && slices.EqualFunc(n.Order, o.Order, equalKey)
+	return EqualAll(n.Partition, o.Partition) && slices.EqualFunc(n.Order, o.Order, equalKey)
 }
 
 // Check returns an error if c cannot be computed in a window with the given order.
@@ -233,18 +234,15 @@ func (b Bound) String() string {
 	return fmt.Sprintf("%+d", b.Offset)
 }
 
-// FirstRowsBy returns the first row of each partition of in, in an order. Further columns
-// follow those of in. The optimizer gives its window a Top, so the other rows are not sorted.
-func FirstRowsBy(in Node, partition []Expr, order []SortKey) Node {
-	w := &Window{Input: in, Partition: partition}
-	for _, k := range order {
-		if !contains(partition, k.Expr) || VariesPerRow(k.Expr) {
-			w.Order = append(w.Order, k)
-		}
-	}
-	if w.Order == nil {
-		return FirstRows(in, WidthOf(in), partition)
-	}
-	number := w.Add(WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame}, w.Result)
-	return &Filter{Input: w, Cond: Operator("=", number, IntConst(1))}
+// OrdersPeers reports whether a result depends on the order of peers.
+func (n *Window) OrdersPeers() bool {
+	return slices.ContainsFunc(n.Calls, func(c WindowCall) bool {
+		return c.Func.Ordered || c.Func.SplitsPeers || c.Frame.Unit == ByRows
+	})
+}
+
+// Numbered returns the rows of n with one more column: their numbers, from 1.
+func Numbered(n Node) *Window {
+	number := WindowCall{Agg: Agg{Func: aggregate.RowNumber, T: column.Int}, Frame: DefaultFrame}
+	return &Window{Input: n, Calls: []WindowCall{number}}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
@@ -183,7 +184,7 @@ func (s *Files) share(ctx context.Context, n plan.Node, to consumer) (some bool)
 
 // neededColumns returns the columns of t that n uses, and at least one, to count the rows.
 func neededColumns(n plan.Node, t plan.Table) []int {
-	if cols, _ := plan.ReadColumns(n, t); len(cols) > 0 {
+	if cols, _ := optimize.ReadColumns(n, t); len(cols) > 0 {
 		return cols
 	}
 	return []int{0}
@@ -215,7 +216,7 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to consumer) *stream {
 		return nil
 	}
 	var scans int
-	st.used, scans = plan.ReadColumns(plan.UseLeaves(n), st.sample)
+	st.used, scans = optimize.ReadColumns(optimize.UseLeaves(n), st.sample)
 	kinds := st.Kinds()
 	for col, k := range kinds {
 		if to.allMembers && k.IsNested() {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -77,7 +78,7 @@ func (s *pruningTable) needed(n plan.Node) fileSet {
 	if n == nil {
 		return f
 	}
-	if chunks := plan.ReadChunks(n, s); len(chunks) < f.all {
+	if chunks := optimize.ReadChunks(n, s); len(chunks) < f.all {
 		f.among, f.some = s.files, s.files[:1] // the first file gives the columns if no file is needed
 		for i, c := range chunks {
 			f.some = append(f.some[:i:i], s.files[c])

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -224,6 +225,6 @@ func (t *textTable) loaded() []int { return t.cols }
 
 // serves reports whether t has all columns that n uses.
 func serves(t partial, n plan.Node) bool {
-	cols, _ := plan.ReadColumns(n, t)
+	cols, _ := optimize.ReadColumns(n, t)
 	return !slices.ContainsFunc(cols, func(c int) bool { return !slices.Contains(t.loaded(), c) })
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -59,7 +60,7 @@ func (s *Files) openSelection(f *file, filter lakehouse.Filter) (Table, *losses,
 func (s *snapshot) plan(n plan.Node, t *summaryTable, run Runner) {
 	s.planned = true
 	if n != nil {
-		s.filter, s.limit = scanFilter{t, plan.ConditionsOf(run.Fold(n), t)}, rowsNeeded(n)
+		s.filter, s.limit = scanFilter{t, optimize.ConditionsOf(run.Fold(n), t)}, rowsNeeded(n)
 	}
 }
 
@@ -98,7 +99,7 @@ func rowsNeeded(n plan.Node) (rows int64) {
 // scanFilter is the lakehouse.Filter for some scans of a summaryTable.
 type scanFilter struct {
 	table *summaryTable
-	scans [][]plan.Condition
+	scans [][]optimize.Condition
 }
 
 func (f scanFilter) Manifest(m int, s lakehouse.Summary) bool {

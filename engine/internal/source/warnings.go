@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
@@ -61,7 +62,7 @@ func (s *Files) NoteReads(n plan.Node) {
 		if f.table == nil || !isStreamed && f.lost.warnings(readoptions.Statement{File: f.name()}) == nil {
 			continue // the analysis takes as long as a small query
 		}
-		cols, scans := plan.ReadColumns(n, f.table)
+		cols, scans := optimize.ReadColumns(n, f.table)
 		if scans > 0 && f.read == nil {
 			f.read = map[string]bool{}
 		}

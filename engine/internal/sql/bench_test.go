@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
@@ -21,6 +21,6 @@ func BenchmarkQueryToPlan(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		plan.Optimize(bound.Plan)
+		optimize.Optimize(bound.Plan)
 	}
 }

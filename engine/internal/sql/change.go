@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -182,7 +183,7 @@ func (b *binder) bindChange() (*rel, error) {
 		}
 	}
 	if c.Repeats {
-		return &rel{node: plan.FirstRows(p, len(p.Fields()), plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
+		return &rel{node: optimize.FirstRows(p, len(p.Fields()), plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
 	}
 	return &rel{node: p}, nil
 }
@@ -192,7 +193,7 @@ func (b *binder) patchedColumns(rows *changedRows) ([]int, error) {
 	if b.Target.Patches == nil || rows.updated == nil {
 		return nil, nil
 	}
-	if ok, err := b.Target.Patches(rows.updated, plan.Rows(plan.PushFilters(rows.from.node))); !ok {
+	if ok, err := b.Target.Patches(rows.updated, optimize.Rows(optimize.PushFilters(rows.from.node))); !ok {
 		return nil, err
 	}
 	return rows.updated, nil

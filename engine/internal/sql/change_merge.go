@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -156,7 +157,7 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 		j.Right = withColumn(j.Right, yes)
 		chosen.prepend(&plan.IsNull{X: plan.ColumnsOf(j)[len(cols)]}, choices[ast.OnlyTarget].expr(column.Int))
 	}
-	n := withColumn(j.Narrowed(), chosen.expr(column.Int))
+	n := withColumn(optimize.NarrowJoin(j), chosen.expr(column.Int))
 	number := plan.ColumnsOf(n)[len(n.Exprs)-1]
 	rows.from = (&rel{node: n, cols: cols})
 	if choices[ast.Matched].last == nil || slices.ContainsFunc(actions, func(a action) bool { return !a.acts || a.cond != nil }) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -60,9 +61,9 @@ func (b *binder) upsert(u *ast.Upsert) (*changedRows, error) {
 	if err != nil {
 		return nil, err
 	}
-	keys, guaranteed := make([]plan.UniqueKey, len(regarded)), make([]bool, len(b.Target.Keys))
+	keys, guaranteed := make([]optimize.UniqueKey, len(regarded)), make([]bool, len(b.Target.Keys))
 	for i, k := range regarded {
-		if keys[i], err = plan.NewUniqueKey(b.targetRows().node, b.Target.Keys[k].Columns); err != nil {
+		if keys[i], err = optimize.NewUniqueKey(b.targetRows().node, b.Target.Keys[k].Columns); err != nil {
 			return nil, b.callError(u.At, err)
 		}
 		// The plan does not see the values that the writer generates or respells.
@@ -83,10 +84,10 @@ func (b *binder) upsert(u *ast.Upsert) (*changedRows, error) {
 }
 
 // unlessConflict returns the rows of an INSERT that have no key of the table or of an earlier one.
-func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *changedRows {
+func (b *binder) unlessConflict(given *changedRows, keys []optimize.UniqueKey) *changedRows {
 	source, written := b.excluded(given)
 	for _, k := range keys {
-		source = k.Join(plan.Anti, source, b.targetRows().node).Narrowed()
+		source = optimize.NarrowJoin(k.Join(plan.Anti, source, b.targetRows().node))
 	}
 	rows := &changedRows{from: relOf(source)}
 	for _, col := range written {
@@ -112,7 +113,7 @@ func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *chan
 
 // updateOnConflict returns the changes of an upsert that updates or replaces the rows with the same
 // key, which has the columns keyCols. keepsKey says that it leaves these as they are.
-func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.UniqueKey, keyCols []int) (_ *changedRows, keepsKey bool, err error) {
+func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key optimize.UniqueKey, keyCols []int) (_ *changedRows, keepsKey bool, err error) {
 	old, width := b.targetRows(), len(b.Target.Columns)
 	source, written := b.excluded(given)
 	first, cols := len(old.cols), old.cols

@@ -11,7 +11,7 @@
 //
 //	st, err := sql.Parse("SELECT author, COUNT(*) n FROM commits GROUP BY author ORDER BY n DESC")
 //	bound, err := sql.Bind(ctx, st.(*syntax.Select).Query, catalogue, nil)
-//	p := plan.Optimize(bound.Plan)
+//	p := optimize.Optimize(bound.Plan)
 //
 // The binder reads the tree of package ast. To it, a token is only a position: for errors, for the
 // names of columns, for the values of parameters, and for edits of stored SQL (stored_*.go).

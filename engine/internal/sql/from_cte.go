@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -103,7 +104,7 @@ func isWorthRunning(n plan.Node, size int) bool {
 		return false
 	}
 	const maxRows = 1 << 26 // rows that double with each CTE would only fail later
-	return plan.Rows(plan.PushFilters(n)) < maxRows && (plan.Has[*plan.Join](n) || plan.Has[*plan.Aggregate](n))
+	return optimize.Rows(optimize.PushFilters(n)) < maxRows && (plan.Has[*plan.Join](n) || plan.Has[*plan.Aggregate](n))
 }
 
 // withBody binds the query of w, which may use itself.

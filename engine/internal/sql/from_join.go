@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
@@ -71,10 +72,10 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	case lateral && (t.KeepRight || t.AsOf || t.Positional):
 		err = b.Errorf(tok, "", "the right side of a %s JOIN cannot use columns of the left side", strings.ToUpper(e.Kind))
 	case lateral:
-		both.node, err = plan.Lateral(n, around.args, tokenLocation{b.Tokens, tok})
+		both.node, err = optimize.Lateral(n, around.args, tokenLocation{b.Tokens, tok})
 	case t.AsOf:
 		var rows plan.Node
-		if rows, err = plan.AsOf(n); err != nil {
+		if rows, err = optimize.AsOf(n); err != nil {
 			return nil, b.Wrap(tok, "", err)
 		}
 		both.node = plan.Replace(both.node, n, rows) // USING may have put a Project above n

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -216,7 +217,7 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 	if k.Query != nil { // the first row of each value
 		w := &plan.Window{Input: &plan.Filter{Input: n, Cond: &plan.IsNull{X: x, Negate: true}}}
 		number := w.Add(plan.WindowCall{Agg: plan.Agg{Func: aggregate.RowNumber, T: column.Int}}, w.Result)
-		n = plan.FirstRows(w, 2, []plan.Expr{order})
+		n = optimize.FirstRows(w, 2, []plan.Expr{order})
 		if q.Order != nil || isSorted(r.node) {
 			order = number
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // A PIVOT with many values does not test each row for each of them. A join gives the row the number
-// of its cell, and plan.Spread aggregates by that number.
+// of its cell, and optimize.Spread aggregates by that number.
 
 // minNumberedCells is the number of values from which that is faster.
 const minNumberedCells = 24

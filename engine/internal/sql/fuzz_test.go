@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
@@ -130,7 +131,7 @@ func checkText(t *testing.T, text string) bool {
 		var b *Bound
 		if b, err = Bind(context.Background(), sel.Query, fuzzTables, args(sel.Query)); err == nil {
 			check(t, b.Plan)
-			check(t, plan.Optimize(b.Plan))
+			check(t, optimize.Optimize(b.Plan))
 			return true
 		}
 	}

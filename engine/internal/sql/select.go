@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -349,7 +350,7 @@ func (s *selectBinder) project() error {
 	case s.stmt.Distinct:
 		s.node = plan.DistinctRows(s.node)
 	case s.stmt.On != nil:
-		s.node = plan.FirstRowsBy(s.node, on, keys)
+		s.node = optimize.FirstRowsBy(s.node, on, keys)
 	}
 	if len(keys) > 0 {
 		s.sort(p, keys)

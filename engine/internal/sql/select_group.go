@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
@@ -74,7 +75,7 @@ func (a *aggregates) node(in plan.Node) plan.Node {
 		n.Names = append(n.Names, g.String())
 	}
 	if a.cell != nil {
-		return plan.Spread(n, a.cell)
+		return optimize.Spread(n, a.cell)
 	}
 	return plan.Grouped(n)
 }

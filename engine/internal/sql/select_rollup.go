@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // allSets returns the groups of in for each grouping set. The groups of a set are made of those of
@@ -53,7 +54,7 @@ func (a *aggregates) twoPhase() (parts, again *aggregates, results []plan.Expr) 
 	}
 	results = slices.Clone(again.keys)
 	for _, g := range a.list {
-		x := plan.TwoPhase(g, add)
+		x := optimize.TwoPhase(g, add)
 		if g.Func == grouping {
 			x = add(g, grouping)
 			last := &again.list[len(again.list)-1]

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -170,10 +171,10 @@ func unite(left, right plan.Node, all bool) plan.Node {
 // compareRows returns the rows of an INTERSECT or EXCEPT. It groups equal rows of both sides, and
 // counts how many of a group come from the right.
 func compareRows(left, right plan.Node, o ast.SetOperand) (plan.Node, error) {
-	if fewer := plan.RowsAmong(right, left); fewer != right {
+	if fewer := optimize.RowsAmong(right, left); fewer != right {
 		right = fewer
 	} else if o.Op == "INTERSECT" {
-		left = plan.RowsAmong(left, right)
+		left = optimize.RowsAmong(left, right)
 	}
 	side := func(n plan.Node, right bool) plan.Node {
 		return &plan.Project{Input: n, Exprs: append(plan.ColumnsOf(n), &plan.Const{Value: column.BoolValue(right)}), Names: append(plan.NamesOf(n), "right")}

@@ -48,7 +48,7 @@ type Core struct {
 	Watcher Watcher         // may be nil
 	temp    *tempfile.Space // the context of each statement has this space
 
-	// Optimize replaces plan.OptimizeWith, for tests that run a query by many plans.
+	// Optimize replaces optimize.OptimizeWith, for tests that run a query by many plans.
 	Optimize func(plan.Node) plan.Node
 
 	// Departed is called when the node has handed everything over and must end. nil without a

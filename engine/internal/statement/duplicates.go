@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -35,7 +36,7 @@ func (m *modifier) applyOnce(n, bound plan.Node) error {
 		return err
 	}
 	scan := plan.NewScan(&materializedResult{keys, schema.Kinds})
-	key, err := plan.NewUniqueKey(scan, all)
+	key, err := optimize.NewUniqueKey(scan, all)
 	if err := cmp.Or(err, keys.Flush()); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/schedule"
@@ -58,7 +59,7 @@ type estimate struct {
 
 func estimateOf(n plan.Node) *estimate {
 	const mostRows = 1e100 // JSON has no infinity
-	rows := math.Round(min(plan.Rows(n), mostRows))
+	rows := math.Round(min(optimize.Rows(n), mostRows))
 	return &estimate{TotalCost: float64(scanRows(n)) / 100, Rows: rows, Width: 8 * len(n.Fields())}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // withFileTimes returns n over Parquet and Arrow files whose dates and timestamps have scales,
@@ -80,9 +81,9 @@ func muchReadTimes(f *load.ColumnFile, s *plan.Scan) (cols []int) {
 // isMuchRead reports whether s reads its column i in at least about an eighth of the table's rows.
 func isMuchRead(s *plan.Scan, i int) bool {
 	const share = 8
-	rows := plan.Rows(s)
+	rows := optimize.Rows(s)
 	if s.Filter != nil && slices.Contains(plan.ColumnsIn(s.Filter), i) {
-		kept, _ := plan.Candidates(s)
+		kept, _ := optimize.Candidates(s)
 		rows = float64(s.Within(kept).Rows())
 	}
 	return share*rows >= float64(s.Table.Rows())

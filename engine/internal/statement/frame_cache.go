@@ -3,6 +3,7 @@ package statement
 import (
 	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqltype"
@@ -103,7 +104,7 @@ func (s *statement) frameEntry(q *frame.Query, b *sql.Bound) *cachedStatement {
 	if b.Varies || s.planner.uncacheable {
 		return nil
 	}
-	s.args, b.Args = q.Args, plan.PossibleParams(b.Plan, b.Args)
+	s.args, b.Args = q.Args, optimize.PossibleParams(b.Plan, b.Args)
 	if len(b.Args) > 0 && s.needsDigitsOfArgs(b.Plan) {
 		clear(b.Args)
 	}

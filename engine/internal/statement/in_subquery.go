@@ -5,10 +5,11 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // inByJoin returns q, an IN whose subquery has more rows than fit in memory, as an expression that
-// plan.Unnest turns into a join. That can spill.
+// optimize.Unnest turns into a join. That can spill.
 func (pl *planner) inByJoin(ctx context.Context, q *plan.Subquery) (plan.Expr, error) {
 	rows, err := pl.runWithin(ctx, q.Plan)
 	if err != nil {
@@ -50,7 +51,7 @@ func (pl *planner) planSubquery(ctx context.Context, q *plan.Subquery, anyOrder,
 	if q.Kind != plan.InRows || !forced && plan.MaxRows(q.Plan) < minJoinedValues {
 		return pl.runSubquery(ctx, q)
 	}
-	rows, values, repeatable := plan.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return pl.core.Runner.Sample(ctx, s) })
+	rows, values, repeatable := optimize.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return pl.core.Runner.Sample(ctx, s) })
 	_, plain := q.X.(*plan.Column)
 	large := anyOrder && plain && rows > 0 && (forced || values >= minJoinedInts || values >= minJoinedValues && q.X.Type() != column.Int)
 	spread := *q
@@ -83,15 +84,15 @@ func (pl *planner) joinedIn(ctx context.Context, q *plan.Subquery, filters bool)
 // estimates cannot tell whether it is large, its rows are materialized first.
 func (pl *planner) localIn(ctx context.Context, q *plan.Subquery, filters bool) (_ plan.Expr, err error) {
 	in := *q
-	isShort := func() bool { return plan.MaxRows(in.Plan) < minJoinedValues || plan.FitsBitmap(in.Plan) }
+	isShort := func() bool { return plan.MaxRows(in.Plan) < minJoinedValues || optimize.FitsBitmap(in.Plan) }
 	if isShort() || plan.VariesPerRow(q.X) {
 		return pl.runSubquery(ctx, q)
 	}
-	rows, values, repeatable := plan.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return pl.core.Runner.Sample(ctx, s) })
+	rows, values, repeatable := optimize.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return pl.core.Runner.Sample(ctx, s) })
 	switch {
 	case rows > 0 && rows < minJoinedValues:
 		return pl.runSubquery(ctx, q)
-	case rows > 0 && values < minJoinedValues && plan.CountsValues(q.Plan):
+	case rows > 0 && values < minJoinedValues && optimize.CountsValues(q.Plan):
 		in.Plan = &plan.Aggregate{Input: q.Plan, Keys: plan.ColumnsOf(q.Plan), Names: plan.NamesOf(q.Plan)}
 		return pl.runSubquery(ctx, &in)
 	case rows == 0 || !filters && !(repeatable && plan.Rescannable(q.Plan)):

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -33,7 +34,7 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 	old.Chunks, added.Chunks = chunks[:firstChunk], chunks[firstChunk:]
 	for _, k := range keys {
 		cols := keyOf(t, k).Columns
-		key, err := plan.NewUniqueKey(added, cols)
+		key, err := optimize.NewUniqueKey(added, cols)
 		if err != nil {
 			return err
 		}
@@ -42,7 +43,7 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 			twice, err = c.firstRow(ctx, key.Repeated(added))
 		}
 		if near := key.Overlapping(old, added); err == nil && twice == nil && len(near.Chunks) > 0 {
-			twice, err = c.firstRow(ctx, &plan.Project{Input: key.Join(plan.Semi, near, added).Narrowed(), Exprs: key.Columns, Names: key.Names})
+			twice, err = c.firstRow(ctx, &plan.Project{Input: optimize.NarrowJoin(key.Join(plan.Semi, near, added)), Exprs: key.Columns, Names: key.Names})
 		}
 		if err != nil {
 			return err

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -42,7 +43,7 @@ func (pl *planner) countPercent(ctx context.Context, n plan.Node) (plan.Node, er
 	}
 	limit := &plan.Limit{Input: l.Input, Offset: l.Offset}
 	if pl.mode == planning {
-		limit.Limit = int64(min(1+plan.Rows(l.Input)*l.Percent/100, 1e15))
+		limit.Limit = int64(min(1+optimize.Rows(l.Input)*l.Percent/100, 1e15))
 		return limit, nil
 	}
 	return limit, pl.core.runStep(ctx, s, func(b *vector.Batch) error {

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // lineage says what a column of a bound plan is computed from.
@@ -105,7 +106,7 @@ func shownKey(a plan.Agg, keys []plan.Expr) int {
 	args := plan.CallOf(function.Sortable, a.Args[0])
 	if args == nil {
 		return slices.IndexFunc(keys, func(key plan.Expr) bool {
-			nested, _ := plan.GroupedNested([]plan.Expr{key}, a.Args[0])
+			nested, _ := optimize.GroupedNested([]plan.Expr{key}, a.Args[0])
 			return nested != nil
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
@@ -41,7 +42,7 @@ func (c *Core) withListTimes(ctx context.Context, n, optimized plan.Node) plan.N
 	if len(scales) == 0 || len(c.Node.Members()) > 1 {
 		return nil
 	}
-	return plan.UseListScales(n, func(t plan.Table, col int, path jsontext.Path) *times.Scale {
+	return optimize.UseListScales(n, func(t plan.Table, col int, path jsontext.Path) *times.Scale {
 		at := tableColumn{t, col}
 		scale, known := scales[at][path.String()]
 		if !known && scales[at] != nil {

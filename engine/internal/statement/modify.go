@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -397,7 +398,7 @@ func (m *modifier) deleteChunks(n plan.Node) plan.Node {
 	if !ok || scan.Table != m.target.Rows {
 		return n
 	}
-	kept, open := plan.Candidates(scan)
+	kept, open := optimize.Candidates(scan)
 	for _, chunk := range kept {
 		if _, reads := slices.BinarySearch(open, chunk); !reads {
 			m.matched.AddChunk(chunk, m.table.ChunkRows(chunk))

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -197,12 +198,12 @@ func (s *statement) runAndCache(k *cachedStatement, b *sql.Bound) (_ *Result, er
 			break
 		}
 		p, _ = s.withDisplayScales(b.Plan, func(bound plan.Node) (resultPlan, error) {
-			n := plan.WithParams(bound, b.Args)
+			n := optimize.WithParams(bound, b.Args)
 			if n == nil {
 				return resultPlan{}, nil
 			}
 			n, wide := lower.Results(n)
-			return newResultPlan(bound, plan.Optimize(fold(s.ctx, plan.AddChecks(n))), wide), nil
+			return newResultPlan(bound, optimize.Optimize(fold(s.ctx, plan.AddChecks(n))), wide), nil
 		})
 	}
 	if p.root == nil || s.ctx.Err() != nil {
@@ -246,7 +247,7 @@ func (s *statement) emptyTemplate() (t *template, tables []plan.Table) {
 func (s *statement) newTemplate(p resultPlan) (*template, []plan.Table) {
 	t, tables := s.emptyTemplate()
 	t.plan = p
-	t.plan.root = plan.Template(p.root, func(table plan.Table) int { return slices.Index(tables, table) })
+	t.plan.root = optimize.Template(p.root, func(table plan.Table) int { return slices.Index(tables, table) })
 	isNoEnum := func(t plan.Table) bool { return !names.Type.Has(t.Name()) }
 	if len(tables) > 0 && isNoEnum(tables[0]) && !slices.ContainsFunc(tables[1:], isNoEnum) {
 		t.lookup = exec.NewLookup(t.plan.root)
@@ -317,7 +318,7 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 		}
 	}
 	p := t.plan
-	p.root = plan.Fill(p.root, tables, values)
+	p.root = optimize.Fill(p.root, tables, values)
 	return s.planner.start(s.ctx, p, s.end), nil
 }
 

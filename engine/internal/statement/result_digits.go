@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/shapes"
@@ -22,7 +23,7 @@ type resultPlan struct {
 	root   plan.Node
 	schema sqltype.Schema // the columns as users see them
 	wide   []bool         // the columns that root has as the keys of wide decimals; may be nil
-	highs  map[int]int    // the columns that the plan has as words instead; see plan.WithWordColumns
+	highs  map[int]int    // the columns that the plan has as words instead; see optimize.WithWordColumns
 	// numerics are the columns whose display scales root has as further columns.
 	numerics    []int
 	holdsArrays bool // see exec.Options
@@ -41,7 +42,7 @@ func newResultPlan(bound, root plan.Node, wide []bool) resultPlan {
 		p.schema.Columns[i].Type = f.Type
 	}
 	isInt := func(col, scale int) bool { return wide[col] && scale == 0 && p.schema.Columns[col].Type == column.Int }
-	p.root, p.highs = plan.WithWordColumns(root, isInt)
+	p.root, p.highs = optimize.WithWordColumns(root, isInt)
 	return p
 }
 
@@ -52,7 +53,7 @@ func (p resultPlan) forCopy(st *syntax.Copy) resultPlan {
 		_, hasWords := p.highs[col]
 		p.staysWide[col] = p.wide[col] && !hasWords && st.Format.TakesWide(st.Options.Typing, p.schema.Kinds.At(col))
 	}
-	root, highs := plan.WithWordColumns(p.root, func(col, scale int) bool {
+	root, highs := optimize.WithWordColumns(p.root, func(col, scale int) bool {
 		return p.staysWide[col] && scale == int(p.schema.Kinds.At(col).Scale)
 	})
 	maps.Copy(highs, p.highs)

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -56,16 +57,16 @@ func (pl *planner) optimizeResult(ctx context.Context, bound plan.Node) (resultP
 func (pl *planner) rewrite(ctx context.Context, n plan.Node) (plan.Node, error) {
 	n, err := pl.countPercent(ctx, n)
 	if err == nil {
-		n, err = pl.runShared(ctx, plan.ShareInRounds(n), true)
+		n, err = pl.runShared(ctx, optimize.ShareInRounds(n), true)
 	}
 	if err == nil {
 		n, err = pl.runSubqueries(ctx, n, false)
 	}
 	if err == nil {
-		n, err = plan.Unnest(n)
+		n, err = optimize.Unnest(n)
 	}
 	if err == nil {
-		n, err = pl.runShared(ctx, plan.ShareInRounds(n), false) // Unnest writes operators twice
+		n, err = pl.runShared(ctx, optimize.ShareInRounds(n), false) // Unnest writes operators twice
 	}
 	if err != nil {
 		return nil, err
@@ -81,15 +82,15 @@ func (pl *planner) rewrite(ctx context.Context, n plan.Node) (plan.Node, error) 
 	if pl.core.Optimize != nil {
 		return pl.core.Optimize(n), ctx.Err()
 	}
-	optimized := plan.OptimizeWith(n, sample)
+	optimized := optimize.OptimizeWith(n, sample)
 	if timed := pl.core.withFileTimes(ctx, n, optimized); timed != nil {
-		n, optimized = timed, plan.OptimizeWith(timed, sample)
+		n, optimized = timed, optimize.OptimizeWith(timed, sample)
 	}
 	if timed := pl.core.withListTimes(ctx, n, optimized); timed != nil {
-		optimized = plan.OptimizeWith(timed, sample)
+		optimized = optimize.OptimizeWith(timed, sample)
 	}
 	if plan.Has[*plan.Read](optimized) && ctx.Err() == nil {
-		return pl.readOnce(ctx, plan.PushToForeign(optimized), false)
+		return pl.readOnce(ctx, optimize.PushToForeign(optimized), false)
 	}
 	return optimized, ctx.Err()
 }
@@ -97,7 +98,7 @@ func (pl *planner) rewrite(ctx context.Context, n plan.Node) (plan.Node, error) 
 // fold replaces the constant expressions of n by their values.
 func fold(ctx context.Context, n plan.Node) plan.Node {
 	long := 0 // constants that were too long, which takes time to find out
-	return plan.FoldConstants(n, func(e plan.Expr) (column.Value, error) {
+	return optimize.FoldConstants(n, func(e plan.Expr) (column.Value, error) {
 		if err := ctx.Err(); err != nil || long > 10 {
 			return column.Value{}, cmp.Or(err, vector.ErrRoom)
 		}
@@ -110,9 +111,9 @@ func fold(ctx context.Context, n plan.Node) plan.Node {
 }
 
 // runSubqueries replaces the subqueries in the expressions of n by their results, except for those
-// that plan.Unnest replaces. anyOrder says that the order of the rows of n does not matter.
+// that optimize.Unnest replaces. anyOrder says that the order of the rows of n does not matter.
 func (pl *planner) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool) (plan.Node, error) {
-	in, anyOrder := n.Inputs(), plan.TakesAnyOrder(n, anyOrder)
+	in, anyOrder := n.Inputs(), optimize.TakesAnyOrder(n, anyOrder)
 	done := make([]plan.Node, len(in))
 	changed := false
 	for i, from := range in {
@@ -126,7 +127,7 @@ func (pl *planner) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool
 		n = n.WithInputs(done)
 	}
 	if f, ok := n.(*plan.Filter); ok && len(plan.Subqueries(f)) > 0 {
-		n = plan.JoinSubqueries(f, func(n plan.Node) plan.Node { return fold(ctx, n) })
+		n = optimize.JoinSubqueries(f, func(n plan.Node) plan.Node { return fold(ctx, n) })
 	}
 	// Without rows, nothing asks for the results.
 	needless := func() bool { return len(done) == 1 && plan.MaxRows(done[0]) == 0 }

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/decimal"
@@ -52,7 +53,7 @@ func (pl *planner) addStep(n plan.Node) *step {
 
 // pending returns the table that stands for the rows of a step that does not run.
 func (s *step) pending() plan.Table {
-	return &plan.Pending{Title: s.name, Schema: s.plan.Fields(), Estimate: int64(min(plan.Rows(s.plan), 1e15))}
+	return &plan.Pending{Title: s.name, Schema: s.plan.Fields(), Estimate: int64(min(optimize.Rows(s.plan), 1e15))}
 }
 
 // runStep passes the rows of a step to push, one batch at a time.
@@ -113,12 +114,12 @@ func (pl *planner) Values(ctx context.Context, n plan.Node) (values []column.Val
 // Groups have no limit: to compute them again takes at least as much memory.
 const maxSharedRows = 1 << 20
 
-// runShared materializes the common subplans of n that plan.Shared names. Their rows stay in memory
+// runShared materializes the common subplans of n that optimize.Shared names. Their rows stay in memory
 // until the statement ends.
 func (pl *planner) runShared(ctx context.Context, n plan.Node, costly bool) (plan.Node, error) {
 	var skip []plan.Node
 	for {
-		part, why := plan.Shared(n, costly, skip)
+		part, why := optimize.Shared(n, costly, skip)
 		if part == nil || ctx.Err() != nil {
 			return n, ctx.Err()
 		}
@@ -134,23 +135,25 @@ func (pl *planner) runShared(ctx context.Context, n plan.Node, costly bool) (pla
 }
 
 // share returns n with part materialized, or n itself if that does not pay.
-func (pl *planner) share(ctx context.Context, n, part plan.Node, why plan.Reasons) (plan.Node, error) {
+func (pl *planner) share(ctx context.Context, n, part plan.Node, why optimize.Reasons) (plan.Node, error) {
 	folded := func(n plan.Node) plan.Node { return fold(ctx, n) }
-	needed, as := plan.Needed(n, part, folded)
-	isSmall := func() bool { return plan.Rows(plan.OrderJoins(plan.PushFilters(folded(needed)))) <= maxSharedRows }
+	needed, as := optimize.Needed(n, part, folded)
+	isSmall := func() bool {
+		return optimize.Rows(optimize.OrderJoins(optimize.PushFilters(folded(needed)))) <= maxSharedRows
+	}
 	// A part that only saves calls is left to its readers if it fails, because their joins or CASEs
 	// may exclude the row. So it must run now, on the coordinator, and cannot be deferred.
 	tentative := false
 	switch {
-	case why.Must, why.SavesTime && (plan.OnlyGroups(part) || isSmall()):
+	case why.Must, why.SavesTime && (optimize.OnlyGroups(part) || isSmall()):
 	case !why.CallsGo, plan.HasDeferred(needed), pl.core.Node.Clustered() && !isSmall():
 		return n, nil
-	case plan.SavesGoCalls(n, part, needed, folded):
+	case optimize.SavesGoCalls(n, part, needed, folded):
 		tentative = true
 	default:
 		return n, nil
 	}
-	rows, err := pl.materialize(ctx, needed, plan.OrderMatters(n, part), tentative || plan.ReadBySteps(n, part))
+	rows, err := pl.materialize(ctx, needed, optimize.OrderMatters(n, part), tentative || optimize.ReadBySteps(n, part))
 	switch {
 	case err == nil:
 		return plan.Replace(n, part, as(rows)), nil
@@ -167,11 +170,11 @@ func (pl *planner) materialize(ctx context.Context, n plan.Node, exact, readBySt
 	if err != nil {
 		return nil, err
 	}
-	n, rows.Exprs = plan.Stored(n)
-	n, ties := plan.Tiebreakers(n, nil)
+	n, rows.Exprs = optimize.Stored(n)
+	n, ties := optimize.Tiebreakers(n, nil)
 	var t plan.Table
 	if pl.core.defers(n, readBySteps) {
-		t, pl.uncacheable = plan.Defer(n, exact), true
+		t, pl.uncacheable = optimize.Defer(n, exact), true
 	} else {
 		s := pl.addStep(n)
 		s.exact = exact
@@ -196,7 +199,7 @@ func (c *Core) defers(n plan.Node, readBySteps bool) bool {
 	if scanRows(n) >= 128*minDeferredRows { // the estimate may be far too low, and stages cost little
 		least = 16
 	}
-	return plan.HasDeferred(n) || !readBySteps && c.Runner.Spreads(n) && (c.Runner.Force != 0 || plan.Rows(n) >= least)
+	return plan.HasDeferred(n) || !readBySteps && c.Runner.Spreads(n) && (c.Runner.Force != 0 || optimize.Rows(n) >= least)
 }
 
 // fill runs a step, and returns a table with its rows, until the statement ends.

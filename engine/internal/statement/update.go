@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -97,7 +98,7 @@ func (m *modifier) mayShare(n plan.Node) bool {
 	if m.Returning != nil || m.planner.mode != executing || len(m.core.Node.Members()) < 2 {
 		return false
 	}
-	if plan.Rows(n)*estimateMargin < float64(m.w.ChunkRows()) {
+	if optimize.Rows(n)*estimateMargin < float64(m.w.ChunkRows()) {
 		return false
 	}
 	m.table.Share()

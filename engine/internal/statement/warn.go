@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/readoptions"
@@ -85,7 +86,7 @@ func (w *warnings) all() []string {
 const manyPairs = 1e10
 
 func crossJoinWarnings(n plan.Node) []string {
-	if rows := plan.CrossRows(n); rows > manyPairs {
+	if rows := optimize.CrossRows(n); rows > manyPairs {
 		return []string{fmt.Sprintf("a join without a condition makes about %.2g rows: is an ON missing?", rows)}
 	}
 	return nil

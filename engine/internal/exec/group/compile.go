@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
@@ -386,14 +387,14 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 	case aggregate.Count:
 		args := make([]int, len(a.Args))
 		for i, e := range a.Args {
-			if x, unit := plan.SmallUnits(p.input, e); unit > 0 && !a.Distinct {
+			if x, unit := optimize.SmallUnits(p.input, e); unit > 0 && !a.Distinct {
 				e = x
 			}
 			args[i] = p.operand(e)
 		}
 		return &countResult{p.count(ph, args...)}, nil
 	case aggregate.Sum:
-		if x, unit := plan.SmallUnits(p.input, a.Args[0]); unit > 0 && !a.Distinct {
+		if x, unit := optimize.SmallUnits(p.input, a.Args[0]); unit > 0 && !a.Distinct {
 			o := p.operand(x)
 			f := share(p, ph, &sumFloat{args: p.need(ph, o), unit: unit})
 			return &sumResult{agg: a, sum: sum{&f.slot, floatSum}, n: p.count(ph, o), unit: unit}, nil

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // Estimate is the cardinality estimate of an aggregation.
@@ -21,7 +22,7 @@ type Estimate struct {
 func EstimateOf(n *plan.Aggregate) Estimate {
 	e := Estimate{Rows: float64(plan.MaxRows(n.Input)), Groups: 1, Order: ordered(n)}
 	for _, k := range n.Keys {
-		e.Groups = min(e.Rows, e.Groups*plan.Distinct(n.Input, k))
+		e.Groups = min(e.Rows, e.Groups*optimize.Distinct(n.Input, k))
 	}
 	for _, a := range n.Aggs {
 		e.Grows = e.Grows || a.Func.Grows || a.Distinct

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
@@ -27,7 +28,7 @@ func (p *program) extremeNested(ph int, a *plan.Agg) *extremeNested {
 	f := &extremeNested{extremeString: extremeString{reverse: a.Func == aggregate.Min}}
 	x, kind := plan.NestedIn(function.Sortable, a.Args[0])
 	if x == nil {
-		x, kind = plan.GroupedNested(p.keyExprs, a.Args[0])
+		x, kind = optimize.GroupedNested(p.keyExprs, a.Args[0])
 		f.isKey = true
 	}
 	if x == nil {

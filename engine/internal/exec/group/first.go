@@ -19,7 +19,7 @@ type anyValue struct {
 }
 
 // filteredColumn returns the operand of e. If e is CASE WHEN c THEN column END, it returns that of
-// the column, and a filter that is NULL unless c is true. The aggregates of a plan.Spread share
+// the column, and a filter that is NULL unless c is true. The aggregates of an optimize.Spread share
 // both, and copy no values.
 func (p *program) filteredColumn(ph int, e plan.Expr) []int {
 	c, ok := e.(*plan.Case)

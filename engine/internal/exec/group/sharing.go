@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // sharing has the shards of a layout, and decides whether they take the rows. That costs a copy of
@@ -68,7 +68,7 @@ func (a *Aggregation) newSharing(w *Worker, l *layout) *sharing {
 			perRow, perGroup = perRow+textCost, perGroup+handleCost
 		}
 	}
-	s := &sharing{rows: plan.Rows(a.input), maxGroups: a.tableWords / l.stride, sample: map[uint64]struct{}{}}
+	s := &sharing{rows: optimize.Rows(a.input), maxGroups: a.tableWords / l.stride, sample: map[uint64]struct{}{}}
 	even := s.rows * float64(perRow) / float64(perGroup*(len(a.workers)-1)+1)
 	s.minGroups = int(min(max(even, minSharedGroups), math.MaxInt32))
 	s.on.Store(a.alwaysShares)

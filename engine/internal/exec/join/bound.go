@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -20,10 +20,10 @@ import (
 // A bound is an inequality of a join in one form for all types and signs: the word of a build row
 // must be at most the limit of the probe row.
 type bound struct {
-	plan.Inequality // Left is the build side
-	probe           *eval.Program
-	strings         []string // build values: first by row, later sorted and distinct
-	words           []uint64 // build words: first by row, later by position in the index
+	optimize.Inequality // Left is the build side
+	probe               *eval.Program
+	strings             []string // build values: first by row, later sorted and distinct
+	words               []uint64 // build words: first by row, later by position in the index
 
 	// These serve all bounds but the one by which the index is sorted.
 	least []uint64 // the running minimum of words within each slot

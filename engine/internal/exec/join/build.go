@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -91,7 +91,7 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 	build, _ := Sides(j.node)
 	fields := build.Fields()
 	arrays, vecs := make([]*column.Array, len(fields)), make([]*vector.Vec, len(fields))
-	wantsCodes := func() bool { return n > 0 && n <= maxDictRows && plan.Rows(j.node) >= 3*float64(n) }
+	wantsCodes := func() bool { return n > 0 && n <= maxDictRows && optimize.Rows(j.node) >= 3*float64(n) }
 	gather := func(ctx context.Context, _, i int) (err error) {
 		if arrays[i] = vector.GatherNested(all, i); arrays[i] != nil {
 			return nil

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -38,7 +39,7 @@ func (j *Join) sortIndex(ctx context.Context, all []*vector.Batch, n int) error 
 	if j.on == nil || j.OnlyFilters() || n == 0 || !x.nearest && x.table.crowding() < minSortedRows {
 		return nil
 	}
-	conds, rest := j.node.Inequalities()
+	conds, rest := optimize.Inequalities(j.node)
 	skipsMatched := j.node.BuildLeft && j.node.Kind != plan.Inner
 	if len(conds) == 0 && !skipsMatched {
 		return nil

@@ -11,6 +11,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -125,7 +126,7 @@ func TestTimesAreNumbersUpToTheResult(t *testing.T) {
 				continue
 			}
 			Core(numbers).Optimize = func(n plan.Node) plan.Node {
-				n = plan.Optimize(n)
+				n = optimize.Optimize(n)
 				if found := stringsIn(n); found != nil {
 					t.Errorf("after %s, %s has strings in %q", change, q, found)
 				}

@@ -9,6 +9,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
 
 // TestEveryPlanGivesTheSameAnswer runs each random query by several plans: with the joins in a
@@ -46,7 +47,7 @@ func vary(nodes []*Engine, r *rand.Rand) *string {
 		Core(e).Optimize = func(n plan.Node) plan.Node {
 			n = plan.Transform(n, filtered)
 			// Wrong estimates lead to any order of the joins.
-			n = plan.OptimizeWith(n, func(*plan.Scan) (float64, bool) { return math.Exp(-20 * r.Float64()), true })
+			n = optimize.OptimizeWith(n, func(*plan.Scan) (float64, bool) { return math.Exp(-20 * r.Float64()), true })
 			n = plan.Transform(n, func(n plan.Node) plan.Node {
 				j, ok := n.(*plan.Join)
 				if !ok {
@@ -76,7 +77,7 @@ func filtered(n plan.Node) plan.Node {
 		return n
 	}
 	x := plan.ColumnsOf(s)[0]
-	return s.Narrow(plan.Or(&plan.IsNull{X: x}, &plan.IsNull{X: x, Negate: true}))
+	return optimize.Narrow(s, plan.Or(&plan.IsNull{X: x}, &plan.IsNull{X: x, Negate: true}))
 }
 
 // withoutKeys returns a condition that is the same as on, but in which a join finds no keys.

@@ -18,6 +18,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
@@ -169,7 +170,7 @@ func TestWritersMakeTheSameOfNumbersAsOfStrings(t *testing.T) {
 	r := NewRand(*seed)
 	numbers, texts := OpenEngine(t, Options{Typed: true}), OpenEngine(t, Options{Typed: true})
 	Core(texts).Optimize = func(n plan.Node) plan.Node { // only a projection at the root hands on numbers
-		return &plan.Limit{Input: plan.Optimize(n), Limit: -1}
+		return &plan.Limit{Input: optimize.Optimize(n), Limit: -1}
 	}
 	for range testsize.Of(4, 15, 100) {
 		file := WriteFile(t, "t.csv", randomTimes(r, 200))

@@ -1,0 +1,40 @@
+package optimize_test
+
+import (
+	"testing"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
+)
+
+// unevenTable has chunks of different sizes, as compaction and appends leave them.
+type unevenTable struct {
+	sizedTable
+	chunks []column.Stats
+}
+
+func (t *unevenTable) Chunks() int                      { return len(t.chunks) }
+func (t *unevenTable) ChunkRows(c int) int              { return int(t.chunks[c].Rows) }
+func (t *unevenTable) ChunkStats(c, _ int) column.Stats { return t.chunks[c] }
+
+func TestOneChunkOfAnotherSizeHardlyChangesDistinct(t *testing.T) {
+	for name, c := range map[string]struct {
+		usual, other column.Stats
+		least, most  float64
+	}{
+		"large with few values": {column.Stats{Rows: 4000, Distinct: 3230}, column.Stats{Rows: 8000, Distinct: 2600}, 8500, 9500},
+		"small and unique":      {column.Stats{Rows: 4000, Distinct: 10}, column.Stats{Rows: 20, Distinct: 20}, 20, 30},
+	} {
+		table := &unevenTable{chunks: []column.Stats{c.other}}
+		table.fields, table.rows = []column.Field{{Name: "s", Type: column.String}}, int(c.other.Rows)
+		for range 50 {
+			table.chunks = append(table.chunks, c.usual)
+			table.rows += int(c.usual.Rows)
+		}
+		got := optimize.Distinct(&plan.Scan{Table: table, Cols: []int{0}}, &plan.Column{T: column.String})
+		if got < c.least || got > c.most {
+			t.Errorf("%s: %.0f values, want %.0f to %.0f", name, got, c.least, c.most)
+		}
+	}
+}

@@ -1,0 +1,116 @@
+package optimize
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// guard has the conditions of the CASEs around a subquery. A row for which one of them is not true
+// takes another branch, so the subquery must not fail for it.
+type guard []plan.Expr
+
+// with returns g with a further condition, unless a second evaluation of that could be noticed.
+func (g guard) with(cond plan.Expr) guard {
+	if plan.VariesPerRow(cond) || plan.CallsUser(cond) {
+		return g
+	}
+	return append(slices.Clip(g), cond)
+}
+
+// covers reports whether all rows that pass inner also pass g.
+func (g guard) covers(inner guard) bool {
+	return len(g) <= len(inner) && slices.Equal(g, inner[:len(g)])
+}
+
+// passes returns a condition that is true at least for the rows that reach the subquery, or nil for
+// all rows. It never fails, because it also sees rows that do not reach the CASE.
+func (g guard) passes() plan.Expr {
+	if len(g) == 0 {
+		return nil
+	}
+	reaches := plan.And(g...)
+	if plan.IsSafeArithmetic(reaches) {
+		return reaches
+	}
+	return plan.Operator("COALESCE", plan.TypedCall(function.Speculate, plan.BoolType, orFalse(reaches)), plan.BoolConst(true))
+}
+
+// orFalse returns cond with false in place of NULL.
+func orFalse(cond plan.Expr) plan.Expr {
+	if _, ok := cond.(*plan.IsNull); ok {
+		return cond
+	}
+	return plan.Operator("COALESCE", cond, plan.BoolConst(false))
+}
+
+// replaceInCase is replaceUnder for a CASE.
+func (o *outer) replaceInCase(e *plan.Case, g guard) plan.Expr {
+	c := *e
+	c.Whens = make([]plan.When, len(e.Whens))
+	for i, w := range e.Whens {
+		cond := o.replaceUnder(w.Cond, g)
+		c.Whens[i] = plan.When{Cond: cond, Then: o.replaceUnder(w.Then, g.with(cond))}
+		g = g.with(&plan.Not{X: orFalse(cond)})
+	}
+	c.Else = o.replaceUnder(e.Else, g)
+	return &c
+}
+
+// withGuardedArgs returns s with NULLs as the arguments of the rows that g excludes, if it may
+// reject their values. Otherwise it returns s.
+func (o *outer) withGuardedArgs(s *plan.Subquery, g guard) *plan.Subquery {
+	rejectsParam := func(c *plan.Call) bool { return rejectsValues(c) && plan.HasParam(c) }
+	if len(g) == 0 || !plan.AnyNode(s.Plan, func(n plan.Node) bool { return plan.AnyCall(n, rejectsParam) }) {
+		return s
+	}
+	if plan.AnyNode(s.Plan, mayRejectNullParams) {
+		return s
+	}
+	passes, width := g.passes(), plan.WidthOf(o.first)
+	if plan.Varies(o.first) || refersTo(passes, func(i int) bool { return i >= width }) {
+		return s // a domain would have to compute these columns again
+	}
+	guarded := *s
+	guarded.Args = make([]plan.Expr, len(s.Args))
+	for i, x := range s.Args {
+		guarded.Args[i] = plan.OnlyWhere(passes, x)
+	}
+	return &guarded
+}
+
+// mayRejectNullParams reports whether n may fail just because its Params are NULL, as
+// 1 / COALESCE(p, 0) and 1 / COUNT(p) do.
+func mayRejectNullParams(n plan.Node) bool {
+	computesWithParams := func(in plan.Node) bool {
+		_, isFilter := in.(*plan.Filter)
+		return in != n && !isFilter && slices.ContainsFunc(plan.Exprs(in), plan.HasParam)
+	}
+	return plan.AnyCall(n, func(c *plan.Call) bool {
+		return rejectsValues(c) && !isNullWithParams(c) && (plan.HasParam(c) || plan.AnyNode(n, computesWithParams))
+	})
+}
+
+// isNullWithParams reports whether e is known to be NULL if its Params are.
+func isNullWithParams(e plan.Expr) bool {
+	unused := slices.Max(append(plan.ColumnsIn(e), 0)) + 1
+	e = plan.Rewrite(e, func(e plan.Expr) plan.Expr {
+		if _, ok := e.(*plan.Param); ok {
+			return plan.ColumnFor(e, unused, "")
+		}
+		return e
+	})
+	return rejectsNulls(&plan.Not{X: &plan.IsNull{X: e}}, func(col int) bool { return col == unused })
+}
+
+// rejectsValues reports whether e is a call that fails for ordinary values, as a strict cast or a
+// division does.
+func rejectsValues(e plan.Expr) bool {
+	c, ok := e.(*plan.Call)
+	if !ok {
+		return false
+	}
+	divides := c.Func.Name == "DIV" || c.Func.Name == "%"
+	return c.Func.Class == function.ClassStrict || divides && !plan.IsConst(c.Args[1])
+}

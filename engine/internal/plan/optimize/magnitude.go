@@ -1,0 +1,153 @@
+package optimize
+
+import (
+	"math"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// neverFails reports whether g can be computed for any rows of in, also those without a match.
+func neverFails(in plan.Node, g plan.Agg) bool {
+	if _, plain := g.Args[0].(*plan.Column); plain && g.Func != aggregate.Sum {
+		return true
+	}
+	return sumFits(in, g.Args[0], plan.MaxRows(in))
+}
+
+// sumFits reports whether neither x, an expression over n, nor a sum of some of its values can
+// overflow.
+func sumFits(n plan.Node, x plan.Expr, values int64) bool {
+	if x := unwhole(x); x.Type() == column.Float {
+		return magnitude(n, x) < 1e200
+	}
+	return x.Type() != column.String && magnitude(n, x)*float64(min(max(values, 1), maxSummands)) < 1<<63-1<<20
+}
+
+// maxSummands is more rows than any node adds.
+const maxSummands = 1 << 39
+
+// unwhole returns the FLOATs that e has as INTs if it is a call of WholeInt, and else e.
+func unwhole(e plan.Expr) plan.Expr {
+	if args := plan.CallOf(function.WholeInt, e); args != nil {
+		return args[0]
+	}
+	return e
+}
+
+// magnitude returns a bound for the absolute values of a sum or product of columns and of its
+// parts, or infinity.
+func magnitude(n plan.Node, e plan.Expr) float64 { return magnitudeWithin(n, e, new(int)) }
+
+func magnitudeWithin(n plan.Node, e plan.Expr, visits *int) float64 {
+	if *visits++; *visits > plan.MaxVisits {
+		return math.Inf(1)
+	}
+	magnitude := func(n plan.Node, e plan.Expr) float64 { return magnitudeWithin(n, e, visits) }
+	size := func(v column.Value) float64 { return max(1, math.Abs(v.Float), math.Abs(float64(v.Int))) }
+	switch x := e.(type) {
+	case *plan.Const:
+		return size(x.Value)
+	case *plan.IsNull:
+		if plan.IsColumn(x.X) || magnitude(n, x.X) < 1<<62 {
+			return 1
+		}
+	case *plan.Cast:
+		if x.X.Type() < x.To && x.To != column.String {
+			if m := magnitude(n, x.X); m < 1<<62 { // else the INT may overflow
+				return m
+			}
+			if plan.IsColumn(x.X) {
+				return 1 << 63
+			}
+		}
+	case *plan.Call:
+		switch name := x.Func.Name; {
+		case e.Type() == column.String, len(x.Args) < 2, x.Args[0].Type() != e.Type():
+		case name == "+", name == "-", name == "COALESCE" && len(x.Args) == 2:
+			return magnitude(n, x.Args[0]) + magnitude(n, x.Args[1])
+		case name == "*":
+			return magnitude(n, x.Args[0]) * magnitude(n, x.Args[1])
+		case x.Func == function.Units:
+			return magnitude(n, x.Args[0]) * math.Pow10(int(plan.ConstAt(x, 1).Int))
+		case x.Func == function.OfUnits:
+			return max(1, magnitude(n, x.Args[0])/plan.ConstAt(x, 1).Float)
+		}
+	case *plan.Column:
+		if u, ok := n.(*plan.Union); ok {
+			most := 1.0
+			for _, in := range u.Ins {
+				most = max(most, magnitude(in, e))
+			}
+			return most
+		}
+		if a, ok := n.(*plan.Aggregate); ok && x.Index >= len(a.Keys) {
+			rows := float64(max(1, plan.MaxRows(a.Input)))
+			switch g := a.Aggs[x.Index-len(a.Keys)]; g.Func {
+			case aggregate.Count:
+				return rows
+			case aggregate.Sum:
+				return rows * magnitude(a.Input, unwhole(g.Args[0]))
+			}
+		}
+		if f, ok := n.(*plan.FlatMap); ok && f.Func == function.Series && x.Index == plan.WidthOf(f.Input) {
+			ends := plan.ColumnsOf(f.Input)
+			return max(magnitude(f.Input, ends[0]), magnitude(f.Input, ends[1]))
+		}
+		if from := plan.Origin(n, x); from.Input != nil {
+			return magnitude(from.Input, from.Expr)
+		}
+		if b := plan.BoundsOf(n, e); b.Min.Valid {
+			return max(size(b.Min), size(b.Max))
+		}
+	}
+	return math.Inf(1)
+}
+
+// spanOf estimates how far the INTs of e lie apart at most.
+func spanOf(n plan.Node, e plan.Expr) float64 {
+	lo, hi := LikelyBounds(n, e)
+	return hi - lo
+}
+
+// LikelyBounds estimates the bounds of an INT also where BoundsOf knows none. They may be infinite.
+func LikelyBounds(n plan.Node, e plan.Expr) (lo, hi float64) {
+	if b := plan.BoundsOf(n, e); b.Min.Valid {
+		return float64(b.Min.Int), float64(b.Max.Int)
+	}
+	switch x := e.(type) {
+	case *plan.Call:
+		if len(x.Args) != 2 || x.Args[0].Type() != column.Int || plan.ConstAt(x, 1).Int <= 0 {
+			break
+		}
+		lo, hi = LikelyBounds(n, x.Args[0])
+		switch by := float64(plan.ConstAt(x, 1).Int); x.Func.Name {
+		case "%":
+			return max(min(lo, 0), -by), by
+		case "DIV":
+			return lo / by, hi / by
+		case "*":
+			return lo * by, hi * by
+		case "+":
+			return lo + by, hi + by
+		case "-":
+			return lo - by, hi - by
+		}
+	case *plan.Column:
+		if u, ok := n.(*plan.Union); ok {
+			lo, hi = math.Inf(1), math.Inf(-1)
+			for _, in := range u.Ins {
+				from, to := LikelyBounds(in, e)
+				lo, hi = min(lo, from), max(hi, to)
+			}
+			return lo, hi
+		}
+		if from := plan.Origin(n, x); from.Input != nil {
+			return LikelyBounds(from.Input, from.Expr)
+		}
+	}
+	hi = magnitude(n, e)
+	return -hi, hi
+}

@@ -1,0 +1,85 @@
+package optimize
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// asOfFactor is how many right rows an ASOF join must have for each left one to drop some early.
+const asOfFactor = 4
+
+// pruneAsOf lets an ASOF join with few left rows sort only the right rows that may be nearest to
+// one of them. It reads the left side twice.
+func (s *estimator) pruneAsOf(n plan.Node) plan.Node {
+	j, ok := n.(*plan.Join)
+	if !ok || !j.AsOf || asOfFactor*s.rows(j.Left) > s.rows(j.Right) || !repeatable(j.Left) || plan.Reporters(plan.Conjuncts(j.On)...) > 0 {
+		return n
+	}
+	c := *j
+	c.Right = pruneIntervals(j, j.Right, plan.ColumnsOf(j.Right))
+	return &c
+}
+
+// pruneIntervals returns n, an operator of the right side of j, with the join below its window.
+// cols are the columns of that side as expressions over n.
+func pruneIntervals(j *plan.Join, n plan.Node, cols []plan.Expr) plan.Node {
+	switch n := n.(type) {
+	case *plan.Project:
+		for i, c := range cols {
+			cols[i] = substitute(c, n.Exprs)
+		}
+		return n.WithInputs([]plan.Node{pruneIntervals(j, n.Input, cols)})
+	case *plan.Filter:
+		return n.WithInputs([]plan.Node{pruneIntervals(j, n.Input, cols)})
+	case *plan.Window:
+		if on := nearestCondition(j, n, cols); on != nil {
+			return n.WithInputs([]plan.Node{&plan.Join{Kind: plan.Semi, Name: plan.NearestRows, Left: n.Input, Right: j.Left, On: on}})
+		}
+	}
+	return n
+}
+
+// nearestCondition returns the keys and the first inequality of j for a join of the input of w with
+// the left side. It returns nil if other rules have changed them, so that they no longer fit w.
+func nearestCondition(j *plan.Join, w *plan.Window, cols []plan.Expr) (on plan.Expr) {
+	keys, _ := j.Keys()
+	ranges, _ := Inequalities(j)
+	if len(keys) != len(w.Partition) || len(ranges) < 2 || !ranges[1].OpenRight || len(w.Order) != 1 || ranges[0].Greater == w.Order[0].Desc {
+		return nil
+	}
+	width := plan.WidthOf(w.Input)
+	for _, k := range keys {
+		on = plan.And(on, plan.JoinKey{Left: substitute(k.Right, cols), Right: k.Left, NullSafe: k.NullSafe}.Over(width))
+	}
+	sign := ">="
+	if ranges[0].Greater {
+		sign = "<="
+	}
+	if ranges[0].Strict {
+		sign = sign[:1]
+	}
+	value := substitute(ranges[0].Right, cols)
+	if !hasColumn(value) || !hasColumn(ranges[0].Left) {
+		return nil
+	}
+	return plan.And(on, plan.Operator(sign, value, plan.Shift(ranges[0].Left, width)))
+}
+
+// repeatable reports whether n can run several times, with the same rows and no further warnings.
+func repeatable(n plan.Node) bool {
+	return !plan.AnyNode(n, func(n plan.Node) bool {
+		switch n := n.(type) {
+		case *plan.Read, *plan.Recursion:
+			return true
+		case *plan.FlatMap:
+			if n.Func != nil && n.Func != function.Series && n.Func != function.Dates {
+				return true
+			}
+		case *plan.Limit:
+			return !plan.Rescannable(n.Input)
+		}
+		return nondeterministic(n) || plan.Reporters(plan.Exprs(n)...) > 0 || slices.ContainsFunc(plan.Exprs(n), plan.Volatile)
+	})
+}

@@ -1,0 +1,122 @@
+package optimize
+
+import "github.com/eau2db/eau2/engine/internal/plan"
+
+// Optimize returns a faster plan with the same result. It reads statistics but no data. It
+// simplifies expressions, moves filters to the scans, chooses the order of joins, skips chunks that
+// the statistics exclude, merges projections, turns ORDER BY with LIMIT into top-k, removes unused
+// columns, and computes aggregates from statistics if possible.
+func Optimize(n plan.Node) plan.Node { return OptimizeWith(n, nil) }
+
+// OptimizeWith is Optimize with better estimates from s, which reads some data.
+func OptimizeWith(n plan.Node, s Sampler) plan.Node { return OptimizeWithout(n, s, "") }
+
+// OptimizeWithout is OptimizeWith without the rule of a name, for tests that look for the rule at
+// fault. Subqueries that remain in expressions get all rules.
+func OptimizeWithout(n plan.Node, s Sampler, skipped string) plan.Node {
+	e := newEstimator(s)
+	for _, r := range rules {
+		if r.name != skipped {
+			n = r.apply(e, n)
+		}
+	}
+	return n
+}
+
+// rule is a step of the optimizer.
+type rule struct {
+	name  string
+	apply func(*estimator, plan.Node) plan.Node
+}
+
+// rules has the steps of the optimizer, in their order. init sets it, because the first one refers
+// to Optimize.
+var rules []rule
+
+func init() {
+	plain := func(f func(plan.Node) plan.Node) func(*estimator, plan.Node) plan.Node {
+		return func(_ *estimator, n plan.Node) plan.Node { return f(n) }
+	}
+	everywhere := func(f func(plan.Node) plan.Node) func(*estimator, plan.Node) plan.Node {
+		return func(_ *estimator, n plan.Node) plan.Node { return plan.Transform(n, f) }
+	}
+	rules = []rule{
+		{"optimize subqueries", plain(optimizeSubqueries)},
+		{"drop skips", everywhere(dropSkips)},
+		{"count dates", everywhere(countDates)},
+		{"split struct keys", everywhere(splitStructKeys)},
+		{"use leaves", plain(UseLeaves)},
+		{"use units", plain(unitsLeaves.useWords)},
+		{"use scales", plain(UseScales)},
+		{"simplify", plain(SimplifyAll)},
+		{"push filters", plain(PushFilters)},
+		{"window to join", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.windowToJoin) }},
+		{"order joins", (*estimator).order},
+		{"prune ASOF rows", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.pruneAsOf) }},
+		{"reduce groups", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.reduceGroups) }},
+		{"split disjunctions", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.splitDisjunction) }},
+		{"merge projects", plain(MergeProjects)},
+		{"round once", plain(RoundOnce)},
+		{"aggregate eagerly", (*estimator).aggregateEagerly},
+		{"reduce aggregates", plain(ReduceAggregates)},
+		{"split sums", plain(intSums.useWords)},
+		{"push limits", plain(PushLimits)},
+		{"prune chunks", plain(PruneChunks)},
+		{"drop empty", plain(DropEmpty)},
+		{"precompute", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.precompute) }},
+		{"reuse Go calls", plain(reuseGoCalls)},
+		{"prune columns", plain(PruneColumns)},
+		{"merge pruned projects", plain(MergeProjects)},
+		{"answer from statistics", plain(AnswerFromStats)},
+		{"choose build sides", (*estimator).chooseBuildSides},
+		{"break ties", plain(BreakTies)},
+		{"drop null keys", everywhere(dropNullKeys)}, // BreakTies must first see the columns in the keys
+		{"project Go operands", everywhere(projectGoOperands)},
+		{"share subexpressions", everywhere(shareSubexpressions)},
+		{"reuse guarded Go calls", everywhere(reuseGuardedCalls)},
+		{"hoist invariants", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.hoistInvariants) }},
+		{"unshare", plain(Unshare)},
+	}
+}
+
+// RuleNames returns the names of the rules, in the order in which they run.
+func RuleNames() []string {
+	names := make([]string, len(rules))
+	for i, r := range rules {
+		names[i] = r.name
+	}
+	return names
+}
+
+func optimizeSubqueries(n plan.Node) plan.Node {
+	return plan.Transform(n, func(n plan.Node) plan.Node {
+		return plan.MapExprs(n, func(e plan.Expr) plan.Expr {
+			return plan.Rewrite(e, func(e plan.Expr) plan.Expr {
+				s, ok := e.(*plan.Subquery)
+				if !ok || s.Step != "" {
+					return e
+				}
+				c := *s
+				switch s.Kind {
+				case plan.Exists:
+					c.Plan = &plan.Limit{Input: s.Plan, Limit: 1}
+				case plan.Scalar:
+					c.Plan = &plan.Limit{Input: s.Plan, Limit: 2} // a second row is enough for the error
+				}
+				c.Plan = Optimize(c.Plan)
+				return &c
+			})
+		})
+	})
+}
+
+// substitute returns e with each column replaced by its expression in exprs, the expressions of a
+// Project.
+func substitute(e plan.Expr, exprs []plan.Expr) plan.Expr {
+	return plan.Rewrite(e, func(e plan.Expr) plan.Expr {
+		if c, ok := e.(*plan.Column); ok {
+			return exprs[c.Index]
+		}
+		return e
+	})
+}
