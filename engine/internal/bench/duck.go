@@ -104,6 +104,10 @@ func plain(v any) (any, error) {
 		return instantText(v.UTC().Format("2006-01-02 15:04:05.999999999")), nil
 	case duckdb.Decimal:
 		return v.Float64(), nil
+	case []byte: // a UUID, since no query returns a BLOB
+		if len(v) == len(duckdb.UUID{}) {
+			return new(duckdb.UUID(v)).String(), nil
+		}
 	case int16:
 		return int64(v), nil
 	case int32:
