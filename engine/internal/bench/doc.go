@@ -11,6 +11,7 @@
 //	go run . -n 1000000 -scale 0.1            everything at a tenth of the size
 //	go run . -only ^pageviews/file/           the page views, from Parquet
 //	go run . -only '^tpch/hot/tpch(9|11)$'    two queries
+//	go run . -only ^market                    forty reports on skewed tables, also with UUIDs
 //	go run . -only _large/                    tables that are larger than memory
 //	go run . -only ^logs/                     logs that arrive in appends, also beside ClickHouse
 //	go run . -only ^lakehouse                 Iceberg and Delta, beside plain Parquet
@@ -31,7 +32,8 @@
 // # Modes
 //
 //	hot     The tables are loaded, and the query has run before. DuckDB has them in memory and in a
-//	        file, and its better time counts. eau2 has them in memory, the page views in a directory.
+//	        file, and its better time counts. eau2 has them in memory, but the page views and the
+//	        marketplace in a directory.
 //	disk    Each run has a new engine, which opens eau2's directory or DuckDB's file. A load ends
 //	        when its tables are on stable storage.
 //	memory  Each run loads into the memory of a new engine.
@@ -99,6 +101,18 @@
 // for being slow. Joins that take DuckDB quadratic time use only some thousand rows.
 //
 // The times of TPC-H are no results in the sense of the TPC.
+//
+// # Reports on a marketplace
+//
+// The suites market/hot, market_uuid/hot and market/file have the same forty reports, each of 4 to
+// 15 tables. They are worded as dashboards, ORMs and language models write them, and none is
+// reworded for eau2, which runs them in the dialect duckdb. Their constants keep DuckDB to about
+// two seconds on two cores. The targets for the geometric means are 3, 2 and 1.5, in that order.
+//
+// DuckDB generates the 18 tables with sql/make/market.sql. The largest has about 0.2 n rows.
+// Foreign keys follow Zipf's law, and some are often NULL, or 0 or the empty string for "unknown".
+// Columns are correlated, also across tables. Once loaded, six tables get a primary key, which both
+// systems enforce. market_uuid has the same rows, with a random UUID for each key.
 //
 // # Changes
 //

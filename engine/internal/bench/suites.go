@@ -137,7 +137,7 @@ func (o options) suites() []suite {
 		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
 	}
 	manyViews := generated("pageviews_tenfold", o.rows*3/10, "pageviews=*.parquet").after(pageViews)
-	return slices.Concat(usual,
+	return slices.Concat(usual, o.marketSuites(),
 		largeSuites("tpch", "TPC-H", inParquet("dbgen", 10*o.scale, tpchTables), o.tpchQueries(10*o.scale)),
 		largeSuites("pageviews", "Page views", manyViews, views))
 }
@@ -152,12 +152,12 @@ func (o options) pageViews() source {
 const tpchTables = "region nation supplier customer part partsupp orders lineitem"
 
 // inParquet returns the tables that a script writes, each to a Parquet file of its name.
-func inParquet(script string, scale float64, names string) source {
+func inParquet(script string, size any, names string) source {
 	var tables []string
 	for _, t := range strings.Fields(names) {
 		tables = append(tables, t+"="+t+".parquet")
 	}
-	return generated(script, scale, tables...)
+	return generated(script, size, tables...)
 }
 
 // chosen returns the queries whose full names -only matches. prefix is "suite/mode" or "suite".
