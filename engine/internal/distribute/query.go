@@ -16,7 +16,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/liveness"
 )
 
@@ -315,15 +314,6 @@ func (q *query) read(n plan.Node) (rows [][]column.Value, ok bool) {
 	if err != nil {
 		return nil, false
 	}
-	err = exec.InOrder(ctx, n, o, func(b *vector.Batch) error {
-		for i := range b.Len() {
-			row := make([]column.Value, b.Width())
-			for c := range row {
-				row[c] = b.Col(c).Value(i)
-			}
-			rows = append(rows, row)
-		}
-		return nil
-	})
+	rows, err = readRows(ctx, n, o)
 	return rows, err == nil // the query itself will report the error
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -35,11 +36,12 @@ type Runner struct {
 	// Trial changes how plans run, for tests.
 	Trial exec.Trial
 
-	outputs outputs
-	running sync.Map // the *exec.Claims of the movable parts of stages, by the ids of their outputs
-	holders replicaCache
-	samples sampleCache
-	speeds  speeds
+	outputs  outputs
+	running  sync.Map // the *exec.Claims of the movable parts of stages, by the ids of their outputs
+	holders  replicaCache
+	samples  resultCache[sampleCount]
+	measured resultCache[[][]column.Value]
+	speeds   speeds
 }
 
 // ErrClosed is the error of Begin after the engine has closed.

@@ -4,12 +4,17 @@ import (
 	"context"
 	"crypto/sha256"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
+	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // kindSample is the request to count the sample of a scan, in a fragment of AtData. The response is
@@ -19,13 +24,68 @@ const kindSample = "sample"
 // sampleCount has the rows of a sample, and those that pass its filter.
 type sampleCount [2]int
 
-// maxCachedSamples limits the size of a sampleCache.
-const maxCachedSamples = 1 << 12
+// maxCachedResults limits the size of a resultCache.
+const maxCachedResults = 1 << 12
 
-// sampleCache has counts by the hash of the encoded scan, which names the version of its table.
-type sampleCache struct {
-	mu     sync.Mutex
-	counts map[[sha256.Size]byte]sampleCount
+// resultCache has results by the hash of their encoded plan, which names the versions of its tables.
+type resultCache[T any] struct {
+	mu  sync.Mutex
+	all map[[sha256.Size]byte]T
+}
+
+// get returns the result of n. It calls run if it has none, and each time for a plan that cannot be
+// encoded.
+func (c *resultCache[T]) get(n plan.Node, run func() (T, error)) (T, error) {
+	text, err := fragment.Encode(n)
+	if err != nil {
+		return run()
+	}
+	key := sha256.Sum256(text)
+	c.mu.Lock()
+	result, ok := c.all[key]
+	c.mu.Unlock()
+	if ok {
+		return result, nil
+	}
+	if result, err = run(); err != nil {
+		return result, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.all)%maxCachedResults == 0 {
+		c.all = map[[sha256.Size]byte]T{}
+	}
+	c.all[key] = result
+	return result, nil
+}
+
+// Measures returns the options with which the optimizer reads the data of a statement.
+func (r *Runner) Measures(ctx context.Context) optimize.Options {
+	return optimize.Options{
+		Sample: func(s *plan.Scan) (float64, bool) { return r.Sample(ctx, s) },
+		Read: func(n plan.Node) ([][]column.Value, bool) {
+			rows, err := r.measured.get(n, func() ([][]column.Value, error) {
+				return readRows(ctx, n, r.Options(ctx))
+			})
+			return rows, err == nil // the query itself will report the error
+		},
+	}
+}
+
+// readRows runs n, without warnings.
+func readRows(ctx context.Context, n plan.Node, o exec.Options) (rows [][]column.Value, err error) {
+	err = exec.InOrder(loss.With(ctx, nil), n, o, func(b *vector.Batch) error {
+		for i := range b.Len() {
+			row := make([]column.Value, b.Width())
+			for c := range row {
+				row[c] = b.Col(c).Value(i)
+				row[c].Str = strings.Clone(row[c].Str) // it must not keep a chunk alive
+			}
+			rows = append(rows, row)
+		}
+		return nil
+	})
+	return rows, err
 }
 
 // Sample is an optimize.Sampler. The nodes that have the rows count them, so that a plan does not depend
@@ -33,7 +93,7 @@ type sampleCache struct {
 func (r *Runner) Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 	return exec.Sample(s, func(s *plan.Scan) (rows, passed int) { // the query will report errors
 		if shared(s) && r.Streams(s) {
-			count, _ := r.sampleAtData(ctx, s)
+			count, _ := r.samples.get(s, func() (sampleCount, error) { return r.sampleAtData(ctx, s) })
 			return count[0], count[1]
 		}
 		t, stored := s.Table.(*cluster.Table)
@@ -44,14 +104,6 @@ func (r *Runner) Sample(ctx context.Context, s *plan.Scan) (part float64, ok boo
 }
 
 func (r *Runner) sampleAtData(ctx context.Context, s *plan.Scan) (sum sampleCount, err error) {
-	text, err := fragment.Encode(s)
-	key, cache := sha256.Sum256(text), &r.samples
-	cache.mu.Lock()
-	sum, ok := cache.counts[key]
-	cache.mu.Unlock()
-	if ok || err != nil {
-		return sum, err
-	}
 	counts, err := atData(ctx, r, s, s, func(ctx context.Context, o exec.Options) (sampleCount, error) {
 		rows, passed, err := exec.CountSample(ctx, s, o.Chunks[s])
 		return sampleCount{rows, passed}, err
@@ -65,12 +117,6 @@ func (r *Runner) sampleAtData(ctx context.Context, s *plan.Scan) (sum sampleCoun
 	for _, c := range counts {
 		sum = sampleCount{sum[0] + c[0], sum[1] + min(c[0], c[1])}
 	}
-	cache.mu.Lock()
-	defer cache.mu.Unlock()
-	if len(cache.counts)%maxCachedSamples == 0 {
-		cache.counts = map[[sha256.Size]byte]sampleCount{}
-	}
-	cache.counts[key] = sum
 	return sum, nil
 }
 

@@ -45,6 +45,9 @@ func Sample(s *plan.Scan, count func(*plan.Scan) (rows, passed int)) (part float
 		some.Chunks[i] = all[(2*i+1)*len(all)/(2*len(some.Chunks))]
 	}
 	rows, passed := count(&some)
+	if passed == 0 && len(some.Chunks) == 1 && len(all) > 1 { // the other chunks may be unlike it
+		return 0, false
+	}
 	return max(0.5, float64(passed)) / float64(rows), rows > 0
 }
 

@@ -37,3 +37,19 @@ func (f *Func) IsCostly() bool {
 	}
 	return f.ReadsNested()
 }
+
+var plainStringFuncs = []string{"LENGTH", "UPPER", "LOWER", "TRIM", "LTRIM", "RTRIM", "STARTS_WITH", "ENDS_WITH", "CONTAINS"}
+
+// NeverFails reports whether f is known to return no error for any values. It may lose some: see
+// MayLose.
+func (f *Func) NeverFails() bool {
+	switch {
+	case f.IsUser():
+		return false
+	case f.IsComparison(), f.Class == classConditional:
+		return true
+	case f.Class == classString:
+		return slices.Contains(plainStringFuncs, f.Name)
+	}
+	return slices.Contains([]*Func{Key, Sortable, Original, TimeText, Rescale, Speculate}, f)
+}

@@ -78,16 +78,16 @@ func (pl *planner) rewrite(ctx context.Context, n plan.Node) (plan.Node, error) 
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	sample := func(s *plan.Scan) (float64, bool) { return pl.core.Runner.Sample(ctx, s) }
 	if pl.core.Optimize != nil {
 		return pl.core.Optimize(n), ctx.Err()
 	}
-	optimized := optimize.OptimizeWith(n, sample)
+	data := pl.core.Runner.Measures(ctx)
+	optimized := optimize.OptimizeWith(n, data)
 	if timed := pl.core.withFileTimes(ctx, n, optimized); timed != nil {
-		n, optimized = timed, optimize.OptimizeWith(timed, sample)
+		n, optimized = timed, optimize.OptimizeWith(timed, data)
 	}
 	if timed := pl.core.withListTimes(ctx, n, optimized); timed != nil {
-		optimized = optimize.OptimizeWith(timed, sample)
+		optimized = optimize.OptimizeWith(timed, data)
 	}
 	if plan.Has[*plan.Read](optimized) && ctx.Err() == nil {
 		return pl.readOnce(ctx, optimize.PushToForeign(optimized), false)

@@ -176,16 +176,15 @@ func population(distinct, rows float64) float64 {
 	return hi
 }
 
-// Sampler estimates the selectivity of a scan's filter from a sample of its rows. It returns false
-// if it cannot tell.
-type Sampler func(*plan.Scan) (part float64, ok bool)
-
 // estimator computes and caches cardinality estimates: how many rows operators return.
 type estimator struct {
-	sample  Sampler // may be nil
+	Options
 	cache   map[plan.Node]float64
 	sampled map[sampledFilter]float64
-	grouped map[plan.Node]bool // the sides of joins that eager aggregation has made
+	grouped map[plan.Node]bool
+
+	lookUnique, areUnique map[tableColumn]bool
+	frequent              map[tableColumn]frequencies
 }
 
 type sampledFilter struct {
@@ -193,16 +192,19 @@ type sampledFilter struct {
 	filter string
 }
 
-func newEstimator(s Sampler) *estimator {
-	return &estimator{sample: s, cache: map[plan.Node]float64{}, sampled: map[sampledFilter]float64{}, grouped: map[plan.Node]bool{}}
+func newEstimator(o Options) *estimator {
+	return &estimator{
+		Options: o, cache: map[plan.Node]float64{}, sampled: map[sampledFilter]float64{}, grouped: map[plan.Node]bool{},
+		lookUnique: map[tableColumn]bool{}, areUnique: map[tableColumn]bool{}, frequent: map[tableColumn]frequencies{},
+	}
 }
 
 // Rows estimates how many rows n returns.
-func Rows(n plan.Node) float64 { return newEstimator(nil).rows(n) }
+func Rows(n plan.Node) float64 { return newEstimator(Options{}).rows(n) }
 
 // CrossRows estimates the rows of the largest join in n that has no condition and that no LIMIT
 // ends early. It returns 0 if there is no such join.
-func CrossRows(n plan.Node) float64 { return newEstimator(nil).crossRows(n) }
+func CrossRows(n plan.Node) float64 { return newEstimator(Options{}).crossRows(n) }
 
 func (s *estimator) crossRows(n plan.Node) float64 {
 	rows := 0.0
@@ -234,8 +236,8 @@ func (s *estimator) scanRows(n *plan.Scan) float64 {
 	f := sampledFilter{n.Table, n.Filter.String()}
 	part, ok := s.sampled[f]
 	if !ok {
-		if s.sample != nil {
-			part, ok = s.sample(n)
+		if s.Sample != nil {
+			part, ok = s.Sample(n)
 		}
 		if !ok {
 			part = Selectivity(n, n.Filter)
@@ -249,7 +251,11 @@ func (s *estimator) scanRows(n *plan.Scan) float64 {
 func (s *estimator) rows(n plan.Node) float64 {
 	r, ok := s.cache[n]
 	if !ok {
-		r = max(1, s.estimate(n))
+		r = s.estimate(n)
+		if s.Distort != nil {
+			r = s.Distort(r)
+		}
+		r = max(1, r)
 		s.cache[n] = r
 	}
 	return r
@@ -269,11 +275,7 @@ func (s *estimator) estimate(n plan.Node) float64 {
 	case *plan.Sort, *plan.Limit:
 		return min(s.rows(n.Inputs()[0]), float64(plan.MaxRows(n)))
 	case *plan.Aggregate:
-		rows, groups := s.rows(n.Input), 1.0
-		for _, k := range n.Keys {
-			groups = min(rows, groups*s.domain(n.Input, k))
-		}
-		return groups
+		return s.groups(n.Input, n.Keys)
 	case *plan.Union:
 		rows := 0.0
 		for _, in := range n.Ins {
@@ -317,38 +319,110 @@ func seriesRows(v *plan.Values) float64 {
 	return rows
 }
 
-// joinRows estimates the rows of a join.
-func (s *estimator) joinRows(n *plan.Join) float64 {
+// groups estimates how many distinct values some keys have together in the rows of n.
+func (s *estimator) groups(n plan.Node, keys []plan.Expr) float64 {
+	keys = slices.Clone(keys)
+	values := make(map[plan.Expr]float64, len(keys))
+	for _, k := range keys {
+		values[k] = s.combinations(n, []plan.Expr{k})
+	}
+	slices.SortStableFunc(keys, func(a, b plan.Expr) int { return cmp.Compare(values[b], values[a]) })
+	var independent []plan.Expr
+	known := columnsAmong(n)
+	for i, k := range keys {
+		if i > 0 && known.computes(k) {
+			continue
+		}
+		independent = append(independent, k)
+		if known.add(k) && i < min(len(keys)-1, maxDeterminingKeys) {
+			known = s.likelyClosure(n, known).columns
+		}
+	}
+	return s.combinations(n, independent)
+}
+
+// maxDeterminingKeys is the number of keys of an aggregate of which groups asks what they determine.
+const maxDeterminingKeys = 4
+
+// combinations is groups for independent keys. Those from one input have no more combinations than
+// it has rows.
+func (s *estimator) combinations(n plan.Node, keys []plan.Expr) float64 {
+	if len(keys) == 0 {
+		return 1
+	}
+	all, inputs := 1.0, n.Inputs()
+	below := make([][]plan.Expr, len(inputs))
+	for _, k := range keys {
+		all *= s.domain(n, k)
+		if c, ok := k.(*plan.Column); ok {
+			if from := plan.Origin(n, c); slices.Contains(inputs, from.Input) {
+				i := slices.Index(inputs, from.Input)
+				below[i] = append(below[i], from.Expr)
+			}
+		}
+	}
+	passed, fromBelow := 0, 1.0
+	for i, in := range inputs {
+		passed, fromBelow = passed+len(below[i]), fromBelow*s.combinations(in, below[i])
+	}
+	if passed == len(keys) {
+		all = min(all, fromBelow)
+	}
+	return min(all, s.rows(n))
+}
+
+// matches describes a join by its sides.
+type matches struct {
+	pairs       float64 // the number of pairs of rows that match
+	left, right float64 // the fraction of the rows of each side whose keys have a match
+	residual float64 // the selectivity of the conditions beside the keys
+}
+
+// matchesOf estimates how the sides of n match.
+func (s *estimator) matchesOf(n *plan.Join) matches {
 	left, right := s.rows(n.Left), s.rows(n.Right)
 	keys, rest := n.Keys()
-	match := 1.0 // fraction of the left rows with a match
+	m := matches{left: 1, right: 1}
 	l, r := compositeKey{rows: float64(plan.MaxRows(n.Left))}, compositeKey{rows: float64(plan.MaxRows(n.Right))}
 	for _, k := range keys {
 		d := s.keyDomains(n.Inputs(), []plan.Expr{k.Left, k.Right})
 		l.keys, r.keys = append(l.keys, d[0]), append(r.keys, d[1])
-		match *= min(1, d[1]/d[0])
+		m.left, m.right = m.left*min(1, d[1]/d[0]), m.right*min(1, d[0]/d[1])
 	}
-	match = min(match, right/r.distinct())
-	others := math.Pow(defaultSelectivity, float64(len(plan.Conjuncts(rest))))
-	switch n.Kind {
-	case plan.Semi:
-		return left * match
-	case plan.Anti:
-		return left * max(0.1, 1-match)
-	case plan.Mark:
+	m.left, m.right = min(m.left, right/r.distinct()), min(m.right, left/l.distinct())
+	selectivity := 1 / joinDivisor(l, r)
+	if len(keys) == 1 && n.Kind == plan.Inner {
+		if skew := s.skewOf(n.Inputs(), []plan.Expr{keys[0].Left, keys[0].Right}); skew != nil {
+			selectivity = max(selectivity, skew.selectivity([]int{0, 1}, func(int) float64 { return math.Inf(1) }))
+		}
+	}
+	m.residual = math.Pow(defaultSelectivity, float64(len(plan.Conjuncts(rest))))
+	m.pairs = left * right * selectivity * m.residual
+	return m
+}
+
+// joinRows estimates the rows of a join.
+func (s *estimator) joinRows(n *plan.Join) float64 {
+	left := s.rows(n.Left)
+	if n.Kind == plan.Mark {
 		return left
 	}
-	rows := left * right / joinDivisor(l, r) * others
-	if n.Kind == plan.Single {
-		rows = min(rows, left)
+	m := s.matchesOf(n)
+	switch n.Kind {
+	case plan.Semi:
+		return left * m.left
+	case plan.Anti:
+		return left * max(0.1, 1-m.left*m.residual)
+	case plan.Single:
+		m.pairs = min(m.pairs, left)
 	}
 	if n.KeepLeft {
-		rows = max(rows, left)
+		m.pairs = max(m.pairs, left)
 	}
 	if n.KeepRight {
-		rows = max(rows, right)
+		m.pairs = max(m.pairs, s.rows(n.Right))
 	}
-	return rows
+	return m.pairs
 }
 
 // domain estimates how many distinct values e has in n before conditions on other columns. These

@@ -15,4 +15,4 @@ func Pairs(neighbours []uint64) int {
 }
 
 // ChooseBuildSides applies that rule alone.
-func ChooseBuildSides(n plan.Node) plan.Node { return newEstimator(nil).chooseBuildSides(n) }
+func ChooseBuildSides(n plan.Node) plan.Node { return newEstimator(Options{}).chooseBuildSides(n) }

@@ -32,7 +32,7 @@ func Memory(n plan.Node, withResult bool) int64 {
 	if !withResult && !HoldsRows(n) {
 		return 0
 	}
-	s := newEstimator(nil)
+	s := newEstimator(Options{})
 	bytes := s.memory(n)
 	if withResult {
 		bytes = max(bytes, s.bytesInMemory(n))

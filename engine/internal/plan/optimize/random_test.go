@@ -174,7 +174,7 @@ func comparePlan(t *testing.T, seed int64, query string, ordered bool, plain pla
 	plans := map[string]plan.Node{"Optimize": optimize.Optimize(plain), "Fold and Optimize": folded, "Optimize twice": optimize.Optimize(folded)}
 	rules := optimize.RuleNames()
 	skipped := rules[seed%int64(len(rules))] // no rule may need another one to be right
-	plans["Optimize without "+skipped] = optimize.OptimizeWithout(plain, nil, skipped)
+	plans["Optimize without "+skipped] = optimize.OptimizeWith(plain, optimize.Options{Skip: skipped})
 	for name, n := range plans {
 		got, err := run(n)
 		if err != nil {

@@ -57,7 +57,7 @@ func InValues(n plan.Node, sample Sampler) (rows, values float64, repeatable boo
 	if hasSubqueries(n) {
 		return 0, 0, false
 	}
-	known, repeatable, s := true, true, newEstimator(sample)
+	known, repeatable, s := true, true, newEstimator(Options{Sample: sample})
 	n = plan.Transform(PushFilters(n), func(n plan.Node) plan.Node {
 		_, filter := n.(*plan.Filter)
 		known = known && !(filter && (plan.Has[*plan.Aggregate](n) || plan.Has[*plan.Window](n)))

@@ -22,9 +22,8 @@ func (g *joinGraph) exact() []*joinTree {
 		}
 		left &^= set
 		e := &enumeration{joinGraph: g}
-		e.all(set)
-		if len(e.pairs) <= maxPairs && e.sets <= maxPairs {
-			parts = append(parts, e.best(set))
+		if t := e.best(set); t != nil {
+			parts = append(parts, t)
 			continue
 		}
 		for s := set; s != 0; s &= s - 1 {
@@ -90,8 +89,16 @@ func (e *enumeration) others(s relations) {
 	}
 }
 
-// best returns the cheapest joins of the relations in s.
+// best returns the cheapest joins of the relations in s. It returns nil if they have too many
+// orders, if they need others, and if greedy is as good because they only add to the rows of one.
 func (e *enumeration) best(s relations) *joinTree {
+	if dropping := e.dropping(s); dropping&(dropping-1) == 0 {
+		return nil
+	}
+	e.all(s)
+	if len(e.pairs) > maxPairs || e.sets > maxPairs {
+		return nil
+	}
 	slices.SortStableFunc(e.pairs, func(a, b [2]relations) int {
 		return cmp.Compare(bits.OnesCount64(uint64(a[0]|a[1])), bits.OnesCount64(uint64(b[0]|b[1])))
 	})
@@ -101,6 +108,9 @@ func (e *enumeration) best(s relations) *joinTree {
 	}
 	for _, p := range e.pairs {
 		a, b, set := trees[p[0]], trees[p[1]], p[0]|p[1]
+		if a == nil || b == nil || !e.canJoin(a.set, b.set) {
+			continue
+		}
 		old := trees[set]
 		if old == nil {
 			trees[set] = e.join(a, b, e.estimate(set))
@@ -116,12 +126,16 @@ func (g *joinGraph) single(s relations) *joinTree {
 	return &joinTree{set: s, rows: g.rows[bits.TrailingZeros64(uint64(s))]}
 }
 
-// join returns the join of a and b. The one with fewer rows is on the right. Its cost is that of a
-// and b, its candidates, and the rows that it keeps in memory.
+// join returns the join of a and b. The one with fewer rows is on the right, unless one is a
+// dependent relation. Its cost is that of a and b, its candidates, and the rows that it keeps in
+// memory.
 func (g *joinGraph) join(a, b *joinTree, rows float64) *joinTree {
 	if a.rows < b.rows || a.rows == b.rows && a.set > b.set {
 		a, b = b, a
 	}
 	cost := a.cost + b.cost + math.Exp(g.candidates(a.set, b.set, rows)) + math.Exp(b.rows)
+	if g.joinOf(a.set) != nil {
+		a, b = b, a
+	}
 	return &joinTree{set: a.set | b.set, rows: rows, cost: cost, left: a, right: b}
 }

@@ -17,6 +17,7 @@ type joinGraph struct {
 	values        []classDistinct // one for each class
 	pairs         []correlation
 	selectivities []float64 // selectivity of each condition
+	factors       []float64 // by which each relation multiplies the rows of a join, before conditions
 
 	hyperedges []int           // indexes of conditions
 	surplus    map[cut]float64 // caches surplusOf
@@ -24,8 +25,10 @@ type joinGraph struct {
 
 // classDistinct has the number of distinct values that each relation has in the columns of a class.
 type classDistinct struct {
-	uses   relations
-	values [maxRelations]float64
+	uses     relations
+	values   [maxRelations]float64
+	skew     keySkew               // for each relation; may be nil
+	frequent map[relations]float64 // caches the selectivities that skew gives
 }
 
 // correlation is the factor by which the join of two relations that share several classes is larger
@@ -40,6 +43,14 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 	all := r.relations[0]
 	for i, rel := range r.relations {
 		g.rows[i] = math.Log(s.rows(rel))
+		g.factors = append(g.factors, g.rows[i])
+		if d := r.joins[i]; d != nil {
+			g.factors[i] = math.Log(s.growth(d.written, rel))
+			g.link(d.uses | 1<<i)
+			if d.written.Kind == plan.Mark { // the region numbers the mark after the columns of rel
+				rel = &plan.Join{Kind: plan.Mark, Left: rel, Right: rel}
+			}
+		}
 		if i > 0 {
 			all = &plan.Join{Left: all, Right: rel}
 		}
@@ -58,6 +69,12 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 			c.values[owner] = values
 			c.uses |= 1 << owner
 		}
+		if skew := s.skewOf(ins, keys); skew != nil {
+			c.skew, c.frequent = make(keySkew, len(r.relations)), map[relations]float64{}
+			for i, col := range class {
+				c.skew[r.owners[col]] = skew[i]
+			}
+		}
 		g.values = append(g.values, c)
 		g.link(c.uses)
 	}
@@ -73,6 +90,16 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 	}
 	g.findPairs()
 	return g
+}
+
+// growth estimates the rows that a dependent join returns for each row of the side that it keeps.
+// other replaces its other side.
+func (s *estimator) growth(n *plan.Join, other plan.Node) float64 {
+	kept, sides := n.Left, []plan.Node{n.Left, other}
+	if n.KeepRight {
+		kept, sides = n.Right, []plan.Node{other, n.Right}
+	}
+	return s.joinRows(n.WithInputs(sides).(*plan.Join)) / s.rows(kept)
 }
 
 func (g *joinGraph) link(s relations) {
@@ -108,23 +135,13 @@ func (g *joinGraph) findPairs() {
 func (g *joinGraph) estimate(s relations) float64 {
 	rows := 0.0
 	for t := uint64(s); t != 0; t &= t - 1 {
-		rows += g.rows[bits.TrailingZeros64(t)]
+		rows += g.factors[bits.TrailingZeros64(t)]
 	}
 	for i := range g.values {
-		// The relation with the fewest values has all others' values, too, or they have no match.
-		c := &g.values[i]
-		least := math.Inf(1)
-		for t := uint64(s & c.uses); t != 0; t &= t - 1 {
-			v := c.values[bits.TrailingZeros64(t)]
-			rows -= v
-			least = min(least, v)
-		}
-		if s&c.uses != 0 {
-			rows += least
-		}
+		rows += g.values[i].selectivity(s)
 	}
 	for i, c := range g.conds {
-		if c.uses.in(s) {
+		if c.needs.in(s) {
 			rows += g.selectivities[i]
 		}
 	}
@@ -136,6 +153,33 @@ func (g *joinGraph) estimate(s relations) float64 {
 		}
 	}
 	return rows
+}
+
+// selectivity returns the logarithm of the fraction of the cross product of s in which the columns
+// of the class are equal.
+func (c *classDistinct) selectivity(s relations) float64 {
+	s &= c.uses
+	if s&(s-1) == 0 {
+		return 0
+	}
+	// The relation with the fewest values has all others' values, too, or they have no match.
+	all, least := 0.0, math.Inf(1)
+	for t := s; t != 0; t &= t - 1 {
+		all, least = all+c.values[t.first()], min(least, c.values[t.first()])
+	}
+	if c.skew == nil {
+		return least - all
+	}
+	frequent, ok := c.frequent[s]
+	if !ok {
+		var members []int
+		for t := s; t != 0; t &= t - 1 {
+			members = append(members, t.first())
+		}
+		frequent = math.Log(c.skew.selectivity(members, func(i int) float64 { return math.Exp(c.values[i]) }))
+		c.frequent[s] = frequent
+	}
+	return max(least-all, frequent)
 }
 
 // greedy joins the two parts whose join has the fewest rows, until there is one part. It makes a
@@ -151,7 +195,7 @@ func (g *joinGraph) greedy(parts []*joinTree) *joinTree {
 		for i, p := range parts {
 			for j, q := range parts[:i] {
 				connected := neighbours[i]&q.set != 0
-				if linked && !connected {
+				if linked && !connected || !g.canJoin(p.set, q.set) {
 					continue
 				}
 				rows := p.rows + q.rows
@@ -162,7 +206,7 @@ func (g *joinGraph) greedy(parts []*joinTree) *joinTree {
 						known[p.set|q.set] = rows
 					}
 				}
-				if rows < best || connected && !linked {
+				if rows < best || connected && !linked || a == b {
 					a, b, best, linked = j, i, rows, connected
 				}
 			}

@@ -6,17 +6,32 @@ import "github.com/eau2db/eau2/engine/internal/plan"
 // simplifies expressions, moves filters to the scans, chooses the order of joins, skips chunks that
 // the statistics exclude, merges projections, turns ORDER BY with LIMIT into top-k, removes unused
 // columns, and computes aggregates from statistics if possible.
-func Optimize(n plan.Node) plan.Node { return OptimizeWith(n, nil) }
+func Optimize(n plan.Node) plan.Node { return OptimizeWith(n, Options{}) }
 
-// OptimizeWith is Optimize with better estimates from s, which reads some data.
-func OptimizeWith(n plan.Node, s Sampler) plan.Node { return OptimizeWithout(n, s, "") }
+// Options let the optimizer read some data. The zero value reads none.
+type Options struct {
+	Sample Sampler
+	// Read runs the plans that find unique columns and frequent values. The same plan gives the same
+	// rows each time, so it may cache them.
+	Read Reader
 
-// OptimizeWithout is OptimizeWith without the rule of a name, for tests that look for the rule at
-// fault. Subqueries that remain in expressions get all rules.
-func OptimizeWithout(n plan.Node, s Sampler, skipped string) plan.Node {
-	e := newEstimator(s)
+	// The other fields are for tests.
+
+	// Distort changes each estimate, so that any valid plan may be chosen.
+	Distort func(rows float64) float64
+	// Skip names a rule to leave out. Subqueries that remain in expressions get all rules.
+	Skip string
+}
+
+// Sampler estimates the selectivity of a scan's filter from a sample of its rows. It returns false
+// if it cannot tell.
+type Sampler func(*plan.Scan) (part float64, ok bool)
+
+// OptimizeWith is Optimize with options.
+func OptimizeWith(n plan.Node, o Options) plan.Node {
+	e := newEstimator(o)
 	for _, r := range rules {
-		if r.name != skipped {
+		if r.name != o.Skip {
 			n = r.apply(e, n)
 		}
 	}

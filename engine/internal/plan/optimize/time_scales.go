@@ -130,9 +130,13 @@ func projectScales(n *plan.Project) (plan.Node, []plan.Expr) {
 	var columns []plan.Expr
 	p := *n
 	for i, e := range n.Exprs {
+		sortable := plan.CallOf(function.Sortable, e) // as MIN and MAX return it
+		if sortable != nil && e.(*plan.Call).Check == function.NoCheck {
+			e = sortable[0]
+		}
 		t, ok := scaledOf(e)
 		l, isList := scaledListOf(e)
-		if !ok && !isList {
+		if !ok && (!isList || e != n.Exprs[i]) {
 			continue
 		}
 		if columns == nil {
@@ -149,6 +153,9 @@ func projectScales(n *plan.Project) (plan.Node, []plan.Expr) {
 			t.Code = plan.ColumnFor(t.Code, len(p.Exprs)-1, n.Names[i])
 		}
 		columns[i] = t.text()
+		if e != n.Exprs[i] {
+			columns[i] = plan.WithChildren(n.Exprs[i], []plan.Expr{columns[i], sortable[1]})
+		}
 	}
 	return &p, columns
 }

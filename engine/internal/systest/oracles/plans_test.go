@@ -47,7 +47,7 @@ func vary(nodes []*Engine, r *rand.Rand) *string {
 		Core(e).Optimize = func(n plan.Node) plan.Node {
 			n = plan.Transform(n, filtered)
 			// Wrong estimates lead to any order of the joins.
-			n = optimize.OptimizeWith(n, func(*plan.Scan) (float64, bool) { return math.Exp(-20 * r.Float64()), true })
+			n = optimize.OptimizeWith(n, optimize.Options{Distort: func(rows float64) float64 { return rows * math.Exp(20*r.Float64()-10) }})
 			n = plan.Transform(n, func(n plan.Node) plan.Node {
 				j, ok := n.(*plan.Join)
 				if !ok {
