@@ -59,8 +59,8 @@ func (c *resultCache[T]) get(n plan.Node, run func() (T, error)) (T, error) {
 	return result, nil
 }
 
-// Measures returns the options with which the optimizer reads the data of a statement.
-func (r *Runner) Measures(ctx context.Context) optimize.Options {
+// OptimizerOptions returns the options with which the optimizer reads the data of a statement.
+func (r *Runner) OptimizerOptions(ctx context.Context) optimize.Options {
 	return optimize.Options{
 		Sample: func(s *plan.Scan) (float64, bool) { return r.Sample(ctx, s) },
 		Read: func(n plan.Node) ([][]column.Value, bool) {

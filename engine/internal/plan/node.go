@@ -82,7 +82,7 @@ type Aggregate struct {
 type SortKey struct {
 	Expr Expr
 	Desc bool
-	Tie  bool // BreakTies has added the key, which only few rows may need
+	Tie  bool // the optimizer has added the key, which only few rows may need
 }
 
 // Sort is a stable sort. Unless Limit is negative, it skips the first Offset rows and returns at

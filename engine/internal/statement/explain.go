@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/names"
@@ -73,9 +75,9 @@ func (s *statement) analyzeChange(st *syntax.Explain) (r *Result, _ error) {
 func (s *statement) explainSteps(
 	st *syntax.Explain, total int64, planTime, elapsed time.Duration,
 ) (_ *Result, err error) {
-	steps := make([]*operator, len(s.planner.steps))
+	steps, estimate := make([]*operator, len(s.planner.steps)), optimize.Estimator(s.core.Runner.OptimizerOptions(s.ctx))
 	for i := 0; i < len(steps) && err == nil; i++ {
-		steps[i], err = s.planner.steps[i].operators(s.ctx, st.Analyze)
+		steps[i], err = s.planner.steps[i].operators(s.ctx, st.Analyze, estimate)
 	}
 	if err != nil {
 		return nil, err
@@ -120,13 +122,13 @@ func (s *statement) explainedPlan(st *syntax.Explain) (plan.Node, error) {
 func (s *statement) operatorTable(st *syntax.Explain, steps []*operator) *Result {
 	var rows [][]any
 	for _, op := range steps[:len(steps)-1] {
-		rows = op.appendRows(append(rows, []any{"First, as " + op.step.name, nil, nil, nil}), 1)
+		rows = op.appendRows(append(rows, []any{"First, as " + op.step.name, nil, nil, nil}), 1, st.Analyze)
 	}
 	last := steps[len(steps)-1]
-	rows = last.appendRows(rows, 0)
+	rows = last.appendRows(rows, 0, st.Analyze)
 	forPostgres := s.planner.strict && s.session.set.login != nil
 	if forPostgres && !st.Analyze {
-		rows[0][0] = fmt.Sprintf("%s  %s", rows[0][0], estimateOf(last.step.plan))
+		rows[0][0] = fmt.Sprintf("%s  %s", rows[0][0], last.estimate())
 	}
 	columns := explainColumns(st).Columns
 	for i := range rows {
@@ -163,23 +165,29 @@ type operator struct {
 	text   string
 	inputs []*operator
 
+	estimated func() float64 // the rows that the optimizer expects
+
 	// If it has run:
 	rows, memory int64
 	busy         time.Duration // excludes the time of the inputs
 }
 
 // operators returns the root of those of s.
-func (s *step) operators(ctx context.Context, hasRun bool) (*operator, error) {
+func (s *step) operators(ctx context.Context, hasRun bool, estimate func(plan.Node) float64) (*operator, error) {
 	if !hasRun {
 		if err := s.trace.Estimate(ctx, s.plan); err != nil {
 			return nil, err
 		}
 	}
-	return s.operator(ctx, cmp.Or(s.trace.Plan, s.plan), hasRun)
+	return s.operator(ctx, cmp.Or(s.trace.Plan, s.plan), hasRun, estimate)
 }
 
-func (s *step) operator(ctx context.Context, n plan.Node, hasRun bool) (*operator, error) {
+func (s *step) operator(ctx context.Context, n plan.Node, hasRun bool, estimate func(plan.Node) float64) (*operator, error) {
 	op := &operator{step: s, node: n, text: names.Show(withRowID(n.String()))}
+	op.estimated = func() float64 {
+		const mostRows = 1e18 // JSON has no infinity
+		return math.Round(min(estimate(n), mostRows))
+	}
 	if hasRun {
 		op.addStats()
 	} else {
@@ -194,7 +202,7 @@ func (s *step) operator(ctx context.Context, n plan.Node, hasRun bool) (*operato
 		inputs = append([]plan.Node{x.Input}, inputs...)
 	}
 	for _, in := range inputs {
-		input, err := s.operator(ctx, in, hasRun)
+		input, err := s.operator(ctx, in, hasRun, estimate)
 		if err != nil {
 			return nil, err
 		}
@@ -241,14 +249,18 @@ func (op *operator) totalBusy() time.Duration {
 }
 
 // appendRows appends the rows of EXPLAIN ANALYZE for op and its inputs.
-func (op *operator) appendRows(rows [][]any, depth int) [][]any {
+func (op *operator) appendRows(rows [][]any, depth int, withEstimates bool) [][]any {
 	var memory any // NULL if it took none
 	if op.memory > 0 {
 		memory = op.memory
 	}
-	rows = append(rows, []any{strings.Repeat("  ", depth) + op.text, op.rows, milliseconds(op.busy), memory})
+	text := strings.Repeat("  ", depth) + op.text
+	if _, passesAll := op.node.(*plan.Project); withEstimates && !passesAll {
+		text += " (expected " + plan.Plural(int64(op.estimated()), "row") + ")"
+	}
+	rows = append(rows, []any{text, op.rows, milliseconds(op.busy), memory})
 	for _, input := range op.inputs {
-		rows = input.appendRows(rows, depth+1)
+		rows = input.appendRows(rows, depth+1, withEstimates)
 	}
 	return rows
 }

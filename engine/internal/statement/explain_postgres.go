@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/schedule"
@@ -57,16 +56,14 @@ type estimate struct {
 	Width       int     `json:"Plan Width"`
 }
 
-func estimateOf(n plan.Node) *estimate {
-	const mostRows = 1e100 // JSON has no infinity
-	rows := math.Round(min(optimize.Rows(n), mostRows))
-	return &estimate{TotalCost: float64(scanRows(n)) / 100, Rows: rows, Width: 8 * len(n.Fields())}
+func (op *operator) estimate() *estimate {
+	return &estimate{TotalCost: op.cost(), Rows: op.estimated(), Width: 8 * len(op.node.Fields())}
 }
 
-// cost is that of estimateOf, but includes the stages below op.
+// cost counts the rows that op and the stages below it read.
 func (op *operator) cost() (total float64) {
 	if op.inputs == nil {
-		return estimateOf(op.node).TotalCost
+		return float64(scanRows(op.node)) / 100
 	}
 	for _, input := range op.inputs {
 		total += input.cost()
@@ -176,8 +173,7 @@ func newPostgresNode(st *syntax.Explain, op *operator) *postgresNode {
 	p := &postgresNode{Operator: op.text}
 	p.describe(op.node)
 	if st.Costs {
-		p.estimate = estimateOf(op.node)
-		p.TotalCost = op.cost()
+		p.estimate = op.estimate()
 	}
 	if st.Verbose {
 		for _, name := range plan.NamesOf(op.node) {

@@ -55,6 +55,10 @@ func (pl *planner) optimizeResult(ctx context.Context, bound plan.Node) (resultP
 // rewrite replaces the subqueries of a lowered plan by their results or by joins, folds constants,
 // and applies the rules.
 func (pl *planner) rewrite(ctx context.Context, n plan.Node) (plan.Node, error) {
+	return pl.rewriteWith(ctx, n, pl.core.Runner.OptimizerOptions(ctx))
+}
+
+func (pl *planner) rewriteWith(ctx context.Context, n plan.Node, o optimize.Options) (plan.Node, error) {
 	n, err := pl.countPercent(ctx, n)
 	if err == nil {
 		n, err = pl.runShared(ctx, optimize.ShareInRounds(n), true)
@@ -81,13 +85,12 @@ func (pl *planner) rewrite(ctx context.Context, n plan.Node) (plan.Node, error) 
 	if pl.core.Optimize != nil {
 		return pl.core.Optimize(n), ctx.Err()
 	}
-	data := pl.core.Runner.Measures(ctx)
-	optimized := optimize.OptimizeWith(n, data)
+	optimized := optimize.OptimizeWith(n, o)
 	if timed := pl.core.withFileTimes(ctx, n, optimized); timed != nil {
-		n, optimized = timed, optimize.OptimizeWith(timed, data)
+		n, optimized = timed, optimize.OptimizeWith(timed, o)
 	}
 	if timed := pl.core.withListTimes(ctx, n, optimized); timed != nil {
-		optimized = optimize.OptimizeWith(timed, data)
+		optimized = optimize.OptimizeWith(timed, o)
 	}
 	if plan.Has[*plan.Read](optimized) && ctx.Err() == nil {
 		return pl.readOnce(ctx, optimize.PushToForeign(optimized), false)

@@ -166,7 +166,9 @@ func (pl *planner) share(ctx context.Context, n, part plan.Node, why optimize.Re
 // materialize runs n as a step unless it is deferred, and returns a plan that reads its rows.
 func (pl *planner) materialize(ctx context.Context, n plan.Node, exact, readBySteps bool) (plan.Node, error) {
 	rows := &plan.Project{Names: plan.NamesOf(n)}
-	n, err := pl.rewrite(ctx, n)
+	o := pl.core.Runner.OptimizerOptions(ctx)
+	o.KeepsGroups = true
+	n, err := pl.rewriteWith(ctx, n, o)
 	if err != nil {
 		return nil, err
 	}

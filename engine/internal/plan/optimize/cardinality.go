@@ -179,9 +179,12 @@ func population(distinct, rows float64) float64 {
 // estimator computes and caches cardinality estimates: how many rows operators return.
 type estimator struct {
 	Options
+	acrossStages bool // see Estimator
+
 	cache   map[plan.Node]float64
+	domains map[nodeColumn]float64
 	sampled map[sampledFilter]float64
-	grouped map[plan.Node]bool
+	costs   map[plan.Node]float64
 
 	lookUnique, areUnique map[tableColumn]bool
 	frequent              map[tableColumn]frequencies
@@ -194,13 +197,22 @@ type sampledFilter struct {
 
 func newEstimator(o Options) *estimator {
 	return &estimator{
-		Options: o, cache: map[plan.Node]float64{}, sampled: map[sampledFilter]float64{}, grouped: map[plan.Node]bool{},
+		Options: o, cache: map[plan.Node]float64{}, sampled: map[sampledFilter]float64{}, costs: map[plan.Node]float64{},
+		domains:    map[nodeColumn]float64{},
 		lookUnique: map[tableColumn]bool{}, areUnique: map[tableColumn]bool{}, frequent: map[tableColumn]frequencies{},
 	}
 }
 
 // Rows estimates how many rows n returns.
 func Rows(n plan.Node) float64 { return newEstimator(Options{}).rows(n) }
+
+// Estimator returns Rows with the estimates that OptimizeWith has with some options. They ignore how a
+// plan has since been cut into stages.
+func Estimator(o Options) func(plan.Node) float64 {
+	s := newEstimator(o)
+	s.acrossStages = true
+	return s.rows
+}
 
 // CrossRows estimates the rows of the largest join in n that has no condition and that no LIMIT
 // ends early. It returns 0 if there is no such join.
@@ -276,6 +288,18 @@ func (s *estimator) estimate(n plan.Node) float64 {
 		return min(s.rows(n.Inputs()[0]), float64(plan.MaxRows(n)))
 	case *plan.Aggregate:
 		return s.groups(n.Input, n.Keys)
+	case *plan.Merge:
+		if s.acrossStages {
+			return s.rows(n.Aggregate)
+		}
+	case *plan.Partial:
+		if s.acrossStages {
+			return s.rows(n.Aggregate)
+		}
+	case *plan.Exchange:
+		if s.acrossStages && n.Input != nil {
+			return s.rows(n.Input)
+		}
 	case *plan.Union:
 		rows := 0.0
 		for _, in := range n.Ins {
@@ -353,20 +377,18 @@ func (s *estimator) combinations(n plan.Node, keys []plan.Expr) float64 {
 	all, inputs := 1.0, n.Inputs()
 	below := make([][]plan.Expr, len(inputs))
 	for _, k := range keys {
-		all *= s.domain(n, k)
+		var from plan.Source
 		if c, ok := k.(*plan.Column); ok {
-			if from := plan.Origin(n, c); slices.Contains(inputs, from.Input) {
-				i := slices.Index(inputs, from.Input)
-				below[i] = append(below[i], from.Expr)
-			}
+			from = plan.Origin(n, c)
+		}
+		if i := slices.Index(inputs, from.Input); i >= 0 {
+			below[i] = append(below[i], from.Expr)
+		} else {
+			all *= s.domain(n, k)
 		}
 	}
-	passed, fromBelow := 0, 1.0
 	for i, in := range inputs {
-		passed, fromBelow = passed+len(below[i]), fromBelow*s.combinations(in, below[i])
-	}
-	if passed == len(keys) {
-		all = min(all, fromBelow)
+		all *= s.combinations(in, below[i])
 	}
 	return min(all, s.rows(n))
 }
@@ -375,7 +397,7 @@ func (s *estimator) combinations(n plan.Node, keys []plan.Expr) float64 {
 type matches struct {
 	pairs       float64 // the number of pairs of rows that match
 	left, right float64 // the fraction of the rows of each side whose keys have a match
-	residual float64 // the selectivity of the conditions beside the keys
+	residual    float64 // the selectivity of the conditions beside the keys
 }
 
 // matchesOf estimates how the sides of n match.
@@ -416,23 +438,39 @@ func (s *estimator) joinRows(n *plan.Join) float64 {
 	case plan.Single:
 		m.pairs = min(m.pairs, left)
 	}
+	rows := m.pairs
 	if n.KeepLeft {
-		m.pairs = max(m.pairs, left)
+		rows += left - min(left*m.left, m.pairs)
 	}
 	if n.KeepRight {
-		m.pairs = max(m.pairs, s.rows(n.Right))
+		right := s.rows(n.Right)
+		rows += right - min(right*m.right, m.pairs)
 	}
-	return m.pairs
+	return rows
 }
 
 // domain estimates how many distinct values e has in n before conditions on other columns. These
 // remove rows from both sides of a join, but not values from its domain.
 func (s *estimator) domain(n plan.Node, e plan.Expr) float64 {
-	d := Distinct(n, e)
 	c, ok := e.(*plan.Column)
 	if !ok {
-		return d
+		return Distinct(n, e)
 	}
+	d, ok := s.domains[nodeColumn{n, c.Index}]
+	if !ok {
+		d = columnDomain(n, c)
+		s.domains[nodeColumn{n, c.Index}] = d
+	}
+	return d
+}
+
+type nodeColumn struct {
+	node plan.Node
+	col  int
+}
+
+func columnDomain(n plan.Node, c *plan.Column) float64 {
+	d := Distinct(n, c)
 	var about []plan.Expr
 	eachFact(n, 0, func(f plan.Expr) {
 		if x := comparedColumn(f); x != nil && x.Index == c.Index && !contains(about, f) {

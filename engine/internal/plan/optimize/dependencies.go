@@ -2,6 +2,7 @@ package optimize
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
@@ -70,38 +71,45 @@ type derivation struct {
 
 // likelyClosure returns what known probably determines in n. It serves estimates.
 func (s *estimator) likelyClosure(n plan.Node, known columnSet) closure {
-	d := derivation{isUnique: s.looksUnique}
-	return d.closure(n, known, make(columnSet, len(known)))
+	return ask(question{of: n, known: known}, s.looksUnique)
 }
 
 // question asks for the closure of some columns.
 type question struct {
 	of      plan.Node
 	known   columnSet
-	notNull columnSet // rows with a NULL in one of these do not count; may be nil
-	gain    float64   // the rows whose work an answer can save
+	notNull columnSet      // rows with a NULL in one of these do not count; may be nil
+	gain    func() float64 // the rows whose work an answer can save
 }
 
-// ask returns the closure for q, if isUnique says which columns are unique that could be proven so.
-func (s *estimator) ask(q question, isUnique func(*plan.Scan, int) bool) closure {
-	d := derivation{isUnique: func(scan *plan.Scan, col int) bool {
-		return s.canProveUnique(scan, col, q.gain) && isUnique(scan, col)
-	}}
+// about returns the question what those of es that are columns determine in n.
+func (s *estimator) about(n plan.Node, es ...plan.Expr) question {
+	const scanShare = 8 // estimates may be far too low
+	gain := func() float64 { return max(s.rows(n), scannedRows(n)/scanShare) }
+	return question{of: n, known: columnsAmong(n, es...), gain: sync.OnceValue(gain)}
+}
+
+// ask returns the closure for q, if isUnique says which columns of tables are unique.
+func ask(q question, isUnique func(*plan.Scan, int) bool) closure {
+	d := derivation{isUnique: isUnique}
 	if q.notNull == nil {
 		q.notNull = make(columnSet, len(q.known))
 	}
 	return d.closure(q.of, q.known, q.notNull)
 }
 
-// expects reports whether proves will probably be true. It reads no rows.
-func (s *estimator) expects(q question, holds func(closure) bool) bool {
-	return holds(s.ask(q, s.looksUnique))
+// knows reports whether the closure for q surely has a property, without reading any rows.
+func (s *estimator) knows(q question, holds func(closure) bool) bool {
+	return holds(ask(q, s.isKnownUnique))
 }
 
-// proves reports whether the closure for q surely has a property. It reads columns of tables only
-// if that is likely to succeed.
+// proves is knows, but reads columns of tables if that is likely to succeed.
 func (s *estimator) proves(q question, holds func(closure) bool) bool {
-	return s.expects(q, holds) && (holds(s.ask(q, s.isKnownUnique)) || holds(s.ask(q, s.proveUnique)))
+	likely := func(scan *plan.Scan, col int) bool {
+		return s.isKnownUnique(scan, col) || s.looksUnique(scan, col) && s.canProveUnique(scan, col, q.gain())
+	}
+	proven := func(scan *plan.Scan, col int) bool { return likely(scan, col) && s.proveUnique(scan, col) }
+	return holds(ask(q, likely)) && (s.knows(q, holds) || holds(ask(q, proven)))
 }
 
 func isUniqueKey(c closure) bool { return c.unique }
@@ -131,6 +139,7 @@ func (d *derivation) closure(n plan.Node, known, notNull columnSet) closure {
 		}
 	case *plan.Filter:
 		addConstants(known, n.Cond)
+		addFirstRowNumbers(known, n)
 		return d.closure(n.Input, known, notNull)
 	case *plan.Sort, *plan.Limit:
 		if plan.MaxRows(n) <= 1 {
@@ -156,8 +165,23 @@ func (d *derivation) closure(n plan.Node, known, notNull columnSet) closure {
 // addConstants adds the columns that cond compares with a constant for equality.
 func addConstants(known columnSet, cond plan.Expr) {
 	for _, e := range plan.Conjuncts(cond) {
-		if c, ok := e.(*plan.Call); ok && c.Func.Equality && plan.IsConst(c.Args[1]) && c.Args[0].Type() != column.Float {
+		c, ok := e.(*plan.Call)
+		isEquality := ok && c.Func.Equality
+		if isEquality && plan.IsConst(c.Args[1]) && c.Args[0].Type() != column.Float {
 			known.add(c.Args[0])
+		}
+	}
+}
+
+// addFirstRowNumbers adds the ROW_NUMBERs below n that it allows to be only 1.
+func addFirstRowNumbers(known columnSet, n *plan.Filter) {
+	w, ok := n.Input.(*plan.Window)
+	if !ok {
+		return
+	}
+	for i, c := range w.Calls {
+		if c.Func == aggregate.RowNumber && contains(plan.Conjuncts(n.Cond), plan.Operator("<=", w.Result(i), plan.IntConst(1))) {
+			known.add(w.Result(i))
 		}
 	}
 }
@@ -166,7 +190,10 @@ func (d *derivation) scan(n *plan.Scan, known, notNull columnSet) closure {
 	addConstants(known, n.Filter)
 	for _, t := range []column.Type{column.Int, column.String} { // INTs are quicker to prove
 		for i, isKnown := range known {
-			if isKnown && n.Field(i).Type == t && (notNull[i] || n.Bounds(i).NonNull) && d.isUnique(n, i) {
+			if !isKnown || n.Field(i).Type != t {
+				continue
+			}
+			if (notNull[i] || n.Bounds(i).NonNull) && d.isUnique(n, i) {
 				return uniqueKey(len(known))
 			}
 		}
@@ -199,7 +226,9 @@ func (d *derivation) window(n *plan.Window, known, notNull columnSet) closure {
 	width := plan.WidthOf(n.Input)
 	in := d.closure(n.Input, known[:width], notNull[:width])
 	for i, c := range n.Calls {
-		in.unique = in.unique || c.Func == aggregate.RowNumber && known[width+i] && determining(n.Partition...)(in)
+		if c.Func == aggregate.RowNumber && known[width+i] && determining(n.Partition...)(in) {
+			in.unique = true
+		}
 	}
 	if in.unique {
 		return uniqueKey(len(known))

@@ -27,5 +27,18 @@ func isSafeOperator(c *plan.Call) bool {
 	if c.Implicit && c.Func.Class == "operator" {
 		return true
 	}
-	return (c.Func.Name == "%" || c.Func.Name == "DIV") && c.Type() == column.Int && plan.ConstAt(c, 1).Int > 0
+	divides := c.Func.Name == "%" || c.Func.Name == "DIV"
+	return divides && c.Type() == column.Int && plan.ConstAt(c, 1).Int > 0
+}
+
+// testsParsedText reports whether cond has a strict cast of a text, and cannot be the key of a join.
+// Such casts fail often, and a condition like this loses little if it waits for other joins.
+func testsParsedText(cond plan.Expr) bool {
+	if c, ok := cond.(*plan.Call); ok && c.Func.Equality {
+		return false
+	}
+	return plan.AnySubexpr(cond, func(e plan.Expr) bool {
+		isNumber := e.Type() == column.Int || e.Type() == column.Float
+		return isNumber && rejectsValues(e) && e.(*plan.Call).Args[0].Type() == column.String
+	})
 }

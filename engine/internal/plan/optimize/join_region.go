@@ -67,16 +67,23 @@ func (f flattened) all() (s relations) {
 // isInner reports whether n is an inner join whose sides may go to other joins.
 func isInner(n plan.Node) bool {
 	j, ok := n.(*plan.Join)
-	return ok && j.Kind == plan.Inner && !j.KeepLeft && !j.KeepRight && (j.On == nil || !plan.VariesPerRow(j.On))
+	return ok && isPlainInner(j) && !plan.VariesPerRow(j.On)
 }
+
+func isPlainInner(n *plan.Join) bool { return n.Kind == plan.Inner && !n.KeepLeft && !n.KeepRight }
+
+func isFull(n *plan.Join) bool { return n.KeepLeft && n.KeepRight }
+
+// isMovableJoin reports whether rules may give n other inputs with the same matches.
+func isMovableJoin(n *plan.Join) bool { return !n.AsOf && !n.KeepsNearest() && !isFixed(n) }
 
 // isDependent reports whether n is a left, right, semi, anti or mark join that may move.
 func isDependent(n plan.Node) bool {
 	j, ok := n.(*plan.Join)
-	if !ok || j.Kind == plan.Single || j.AsOf || j.KeepsNearest() || isFixed(j) {
+	if !ok || j.Kind == plan.Single || !isMovableJoin(j) {
 		return false
 	}
-	return j.Kind != plan.Inner || j.KeepLeft != j.KeepRight
+	return !isPlainInner(j) && !isFull(j)
 }
 
 // isFixed reports whether the expressions of n must be computed for just the rows that it gets.
@@ -84,11 +91,18 @@ func isFixed(n plan.Node) bool {
 	return slices.ContainsFunc(plan.Exprs(n), func(e plan.Expr) bool { return plan.Volatile(e) || plan.HasSubquery(e) })
 }
 
+// maxViewDepth is the number of filters and projections through which a region reaches.
+const maxViewDepth = 16
+
 // hasJoins reports whether n is a join of a region, perhaps below filters and projections.
-func hasJoins(n plan.Node) bool {
-	switch n.(type) {
-	case *plan.Filter, *plan.Project:
-		return hasJoins(n.Inputs()[0]) && !isFixed(n)
+func hasJoins(n plan.Node) bool { return hasJoinsWithin(n, maxViewDepth) }
+
+func hasJoinsWithin(n plan.Node, depth int) bool {
+	switch n := n.(type) {
+	case *plan.Filter:
+		return depth > 0 && hasJoinsWithin(n.Input, depth-1) && !isFixed(n)
+	case *plan.Project:
+		return depth > 0 && hasJoinsWithin(n.Input, depth-1) && !isFixed(n)
 	}
 	return isInner(n) || isDependent(n)
 }
@@ -195,7 +209,7 @@ func (r *region) addConds(cond plan.Expr, in flattened) {
 		c.needs = c.uses
 		if canFail(c.Expr) {
 			for _, block := range in.blocks {
-				if block&c.uses != 0 {
+				if block&c.uses != 0 || testsParsedText(c.Expr) {
 					c.needs |= r.dropping(block)
 				}
 			}

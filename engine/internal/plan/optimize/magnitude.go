@@ -11,10 +11,10 @@ import (
 
 // neverFails reports whether g can be computed for any rows of in, also those without a match.
 func neverFails(in plan.Node, g plan.Agg) bool {
-	if _, plain := g.Args[0].(*plan.Column); plain && g.Func != aggregate.Sum {
-		return true
+	if g.Func == aggregate.Sum {
+		return sumFits(in, g.Args[0], plan.MaxRows(in))
 	}
-	return sumFits(in, g.Args[0], plan.MaxRows(in))
+	return !canFail(g.Args[0]) || sumFits(in, g.Args[0], 1)
 }
 
 // sumFits reports whether neither x, an expression over n, nor a sum of some of its values can
@@ -54,6 +54,15 @@ func magnitudeWithin(n plan.Node, e plan.Expr, visits *int) float64 {
 		if plan.IsColumn(x.X) || magnitude(n, x.X) < 1<<62 {
 			return 1
 		}
+	case *plan.Case:
+		most := magnitude(n, x.Else)
+		for _, w := range x.Whens {
+			if canFail(w.Cond) {
+				return math.Inf(1)
+			}
+			most = max(most, magnitude(n, w.Then))
+		}
+		return most
 	case *plan.Cast:
 		if x.X.Type() < x.To && x.To != column.String {
 			if m := magnitude(n, x.X); m < 1<<62 { // else the INT may overflow

@@ -51,12 +51,13 @@ func (s *estimator) looksUnique(scan *plan.Scan, col int) bool {
 
 // A column is read for a proof if it has up to proofFactor times the rows whose work that can save,
 // or at most cheapProofRows. It is never read if it has more than maxProofRows.
-const proofFactor, cheapProofRows, maxProofRows = 4, 1 << 16, 1 << 25
+const proofFactor, cheapProofRows, maxProofRows = 4, 1 << 13, 1 << 25
 
 // canProveUnique reports whether reading a column pays, if that can save the work on some rows. It
 // does not for a file, since no later query could use the answer.
 func (s *estimator) canProveUnique(scan *plan.Scan, col int, gain float64) bool {
-	if s.Read == nil || scan.Table.Traits().BaseID == "" || scan.View(col) != (plan.View{}) || scan.HidesDigits(col) {
+	isPlain := scan.View(col) == plan.View{} && !scan.HidesDigits(col)
+	if s.Read == nil || scan.Table.Traits().BaseID == "" || !isPlain {
 		return false
 	}
 	return float64(scan.Table.Rows()) <= min(max(proofFactor*gain, cheapProofRows), maxProofRows)
@@ -71,14 +72,14 @@ func (s *estimator) isKnownUnique(scan *plan.Scan, col int) bool {
 func (s *estimator) proveUnique(scan *plan.Scan, col int) bool {
 	key := columnOf(scan, col)
 	unique, ok := s.areUnique[key]
-	if !ok && s.looksUnique(scan, col) {
+	if !ok {
 		whole := wholeColumn(scan, col)
 		count := plan.Agg{Func: aggregate.Count, Args: plan.ColumnsOf(whole), T: column.Int}
 		distinct := count
 		distinct.Distinct = true
 		rows, ok := s.Read(&plan.Aggregate{Input: whole, Aggs: []plan.Agg{count, distinct}, Names: []string{"all", "distinct"}})
 		unique = ok && rows[0][0] == rows[0][1]
-		s.areUnique[key] = unique
+		s.areUnique[key], s.lookUnique[key] = unique, unique
 	}
 	return unique
 }
@@ -97,7 +98,7 @@ const (
 // that the filter of its scan excludes.
 func (s *estimator) frequentValues(n plan.Node, e plan.Expr) frequencies {
 	scan, col := plan.ScanOf(n, e)
-	if s.Read == nil || scan == nil || plan.DeferredOf(scan) != nil || e.Type() == column.Float {
+	if scan == nil || plan.DeferredOf(scan) != nil || e.Type() == column.Float {
 		return nil
 	}
 	all, ok := s.frequent[columnOf(scan, col)]

@@ -12,23 +12,11 @@ import (
 // searchAsIn returns LIST_CONTAINS(list, x) or x = ANY(list) as an In if the list is a constant.
 // It returns nil for other calls. eval computes constants.
 func searchAsIn(c *plan.Call, eval func(plan.Expr) (column.Value, error)) plan.Expr {
-	equal, ok := c.Body.(*plan.Call)
-	if !ok || equal.Func.Name != "=" || c.Func != function.AnyElement && c.Func != plan.LookupFunc("LIST_CONTAINS") {
+	element, x := searchedBy(c)
+	if x == nil {
 		return nil
 	}
-	element, x := equal.Args[0], equal.Args[1]
-	if c.Func == function.AnyElement {
-		element, x = x, element
-	}
-	param, ok := x.(*plan.Column)
-	plan.EachColumn(element, func(c *plan.Column) { ok = ok && c.Index == function.LambdaElement })
-	if !ok || param.Index < function.LambdaParams || plan.VariesPerRow(c) {
-		return nil
-	}
-	in := &plan.In{X: c.Args[param.Index]}
-	if c.Func != function.AnyElement && !isNullOf(c.Args[function.LambdaParams], in.X) {
-		return nil
-	}
+	in := &plan.In{X: x}
 	values := constantElements(c)
 	for i := 0; values != nil && i < values.Len(); i++ {
 		v, err := values.Value(i), error(nil)
@@ -48,6 +36,29 @@ func searchAsIn(c *plan.Call, eval func(plan.Expr) (column.Value, error)) plan.E
 		return nil
 	}
 	return in
+}
+
+// searchedBy returns the sides of the equality that LIST_CONTAINS(list, x) or x = ANY(list) tests:
+// one over the element, and one over the row. They are nil for other calls.
+func searchedBy(c *plan.Call) (element, x plan.Expr) {
+	equal, ok := c.Body.(*plan.Call)
+	if !ok || equal.Func.Name != "=" || c.Func != function.AnyElement && c.Func != plan.LookupFunc("LIST_CONTAINS") {
+		return nil, nil
+	}
+	element, x = equal.Args[0], equal.Args[1]
+	if c.Func == function.AnyElement {
+		element, x = x, element
+	}
+	param, ok := x.(*plan.Column)
+	plan.EachColumn(element, func(c *plan.Column) { ok = ok && c.Index == function.LambdaElement })
+	if !ok || param.Index < function.LambdaParams || plan.VariesPerRow(c) {
+		return nil, nil
+	}
+	x = c.Args[param.Index]
+	if c.Func != function.AnyElement && !isNullOf(c.Args[function.LambdaParams], x) {
+		return nil, nil
+	}
+	return element, x
 }
 
 // isNullOf reports whether test is true just where x is NULL.

@@ -3,279 +3,174 @@ package optimize
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/decimal"
 )
-
-// TwoPhase returns the result of g as a two-phase aggregation, or nil if that is not possible. add
-// must compute an aggregate in the first phase, apply merge to its results in the second, and
-// return the result of that.
-func TwoPhase(g plan.Agg, add func(first plan.Agg, merge *aggregate.Func) plan.Expr) plan.Expr {
-	if g.Distinct {
-		return nil
-	}
-	if g.Func.Composes {
-		return add(g, g.Func)
-	}
-	switch g.Func {
-	case aggregate.Count:
-		return plan.Operator("COALESCE", add(g, aggregate.Sum), plan.IntConst(0))
-	case aggregate.Avg:
-		args := []plan.Expr{plan.Convert(g.Args[0], column.Float)}
-		sum := add(plan.Agg{Func: aggregate.Sum, Args: args, T: column.Float, Label: g.Label}, aggregate.Sum)
-		return mean(sum, add(plan.Agg{Func: aggregate.Count, Args: g.Args, T: column.Int}, aggregate.Sum))
-	}
-	return nil
-}
 
 const (
-	// An aggregate goes below a join if its groups there have eagerMinRows rows each, and if there are
-	// at most eagerMaxGroups of them, which then fit in a cache.
-	eagerMinRows, eagerMaxGroups = 12, 1 << 17
-	// If a join has multiplyingFactor times the rows of its larger side, two rows in a group suffice.
-	multiplyingFactor = 6
+	// minEagerRows is the size of a join below which it costs less than a further aggregate.
+	minEagerRows = 1 << 10
+	// minEagerGain is the factor by which a plan with further aggregates must seem cheaper.
+	minEagerGain = 1.2
+	// minGainPerRow is the cost that it must save for each row of the scans, which costs leave out.
+	minGainPerRow = 0.5
+	// maxEagerSteps limits the aggregates that are tried below one of the query.
+	maxEagerSteps = 200
 )
 
-// aggregateEagerly is eager aggregation (Yan and Larson, 1995): it groups a side of a join by the
-// columns that the join and the aggregate above it need. The join then gets groups instead of rows,
-// and their counts weigh the values of the other side, which may be grouped in turn.
+// aggregateEagerly is eager aggregation (Yan and Larson, 1995): it groups one or both sides of a join
+// by what the join and the aggregate above it need. The join then gets groups instead of rows, and
+// their counts weigh the values of the other side. The new aggregates may move on in turn, so each
+// child of a parent is aggregated before it meets its siblings. Costs decide.
 func (s *estimator) aggregateEagerly(n plan.Node) plan.Node {
 	a, ok := n.(*plan.Aggregate)
 	if !ok {
-		return plan.MapInputs(n, s.aggregateEagerly)
+		return n
 	}
-	if j, ok := a.Input.(*plan.Join); ok && j.Kind == plan.Inner && !slices.ContainsFunc(append(plan.Exprs(a), plan.Exprs(j)...), plan.VariesPerRow) {
-		large := 0
-		if s.rows(j.Right) > s.rows(j.Left) {
-			large = 1
+	p := &placer{estimator: s, tried: map[plan.Node][]placement{}}
+	return p.place(a)
+}
+
+// placer looks for the cheapest places for an aggregate.
+type placer struct {
+	*estimator
+	tried map[plan.Node][]placement // by the input of the aggregate
+	steps int
+}
+
+// placement is the best plan for an aggregate.
+type placement struct {
+	of   *plan.Aggregate
+	best plan.Node
+}
+
+// place returns the cheapest plan with the rows of a.
+func (p *placer) place(a *plan.Aggregate) plan.Node {
+	for _, t := range p.tried[a.Input] {
+		if plan.EqualAll(t.of.Keys, a.Keys) && slices.EqualFunc(t.of.Aggs, a.Aggs, plan.EqualAgg) {
+			return t.best
 		}
-		multiplies := s.rows(j) > max(multiplyingFactor*s.rows(j.Inputs()[large]), minMultipliedRows)
-		if multiplies {
-			a, j = withKeyColumns(a, j)
-		}
-		early := s.aggregateBelowJoin(a, j, large, multiplies)
-		if early == nil && multiplies {
-			early = s.aggregateBelowJoin(a, j, 1-large, multiplies)
-		}
-		if early != nil {
-			return plan.MapInputs(early, s.aggregateEagerly)
-		}
 	}
-	return plan.MapInputs(n, s.aggregateEagerly)
+	best := p.cheapest(p.withoutNeedlessDistinct(a))
+	p.tried[a.Input] = append(p.tried[a.Input], placement{a, best})
+	return best
 }
 
-// withKeyColumns returns a over j with computed keys as further columns of the sides, so that these
-// can be grouped by them. It leaves the keys of whose values nothing is known.
-func withKeyColumns(a *plan.Aggregate, j *plan.Join) (*plan.Aggregate, *plan.Join) {
-	keys, rest := j.Keys()
-	c := *j
-	asColumn := func(side *plan.Node, x plan.Expr) plan.Expr {
-		if plan.IsColumn(x) || Distinct(*side, x) == unknownDistinct {
-			return x
-		}
-		*side = selectColumns(*side, plan.ColumnsOf(*side), []plan.Expr{x})
-		return plan.ColumnsOf(*side)[plan.WidthOf(*side)-1]
+func (p *placer) cheapest(a *plan.Aggregate) plan.Node {
+	written := overJoin(a)
+	if written == nil || p.rows(written.join) < minEagerRows {
+		return a
 	}
-	for i, k := range keys {
-		keys[i].Left, keys[i].Right = asColumn(&c.Left, k.Left), asColumn(&c.Right, k.Right)
-	}
-	if c.Left == j.Left && c.Right == j.Right {
-		return a, j
-	}
-	moved := func(e plan.Expr) plan.Expr {
-		return plan.MakeRoom(e, plan.WidthOf(j.Left), plan.WidthOf(c.Left)-plan.WidthOf(j.Left))
-	}
-	c.On = nil
-	for _, k := range keys {
-		c.On = plan.And(c.On, k.Over(plan.WidthOf(c.Left)))
-	}
-	c.On = plan.And(c.On, moved(rest))
-	return plan.MapExprs(a, moved).WithInputs([]plan.Node{&c}).(*plan.Aggregate), &c
-}
-
-// minMultipliedRows is the size of a join below which it costs less than a further aggregate.
-const minMultipliedRows = 1 << 10
-
-// aggregateBelowJoin groups one input of j. It returns nil if that is impossible, or does not pay.
-func (s *estimator) aggregateBelowJoin(a *plan.Aggregate, j *plan.Join, side int, multiplies bool) plan.Node {
-	e := &eager{join: j, first: &plan.Aggregate{Input: j.Inputs()[side]}, from: side * plan.WidthOf(j.Left), multiplies: multiplies}
-	e.padded = side == 0 && j.KeepRight || side == 1 && j.KeepLeft
-	e.second = &plan.Aggregate{Keys: a.Keys, Names: slices.Clone(a.Names[:len(a.Keys)])}
-	if s.isGrouped(e.first.Input) || !multiplies && (e.padded || len(a.Aggs) == 0) {
-		return nil
-	}
-	out := plan.ColumnsOf(a)
-	for i, g := range a.Aggs {
-		out[len(a.Keys)+i] = e.split(g)
-	}
-	if e.impossible {
-		return nil
-	}
-	moved := e.chooseKeys()
-	rows, groups := s.rows(e.first.Input), s.rows(e.first)
-	few := e.first.Keys != nil && groups <= eagerMaxGroups && groups*eagerMinRows <= min(s.rows(j), rows)
-	if !few && !(multiplies && 2*groups <= rows) {
-		return nil
-	}
-	ins := j.Inputs()
-	ins[side] = e.first
-	if e.first.Keys == nil { // no rows must give no group
-		ins[side] = &plan.Filter{Input: e.first, Cond: plan.Operator(">", plan.Shift(moved(e.count()), -e.from), plan.IntConst(0))}
-	}
-	s.grouped[ins[side]] = true
-	grouped := plan.MapExprs(j, moved).WithInputs(ins).(*plan.Join)
-	grouped.Ungrouped = max(j.Ungrouped, s.rows(j))
-	e.second.Input = grouped
-	return &plan.Project{Input: plan.MapExprs(e.second, moved), Exprs: out, Names: a.Names}
-}
-
-// isGrouped reports whether eager aggregation has made n.
-func (s *estimator) isGrouped(n plan.Node) bool {
-	p, ok := n.(*plan.Project)
-	return s.grouped[n] || ok && s.isGrouped(p.Input)
-}
-
-// eager is an aggregate on its way to two phases, below and above a join. The results of the first
-// are columns after those of the join, until its keys are known.
-type eager struct {
-	join          *plan.Join
-	from          int  // the first column of the side that is grouped
-	padded        bool // an outer join adds NULLs to that side
-	multiplies    bool
-	first, second *plan.Aggregate
-	impossible    bool
-}
-
-func (e *eager) isGrouped(col int) bool {
-	return col >= e.from && col < e.from+plan.WidthOf(e.first.Input)
-}
-
-// split returns the result of g over the columns of the second phase.
-func (e *eager) split(g plan.Agg) plan.Expr {
-	if x := TwoPhase(g, e.twoPhase); x != nil {
-		return x
-	}
-	ignoresRepeats := g.Distinct || g.Func.Idempotent
-	e.impossible = e.impossible || !e.multiplies || !ignoresRepeats || g.Func.Ordered || g.Func.User || severalRows(g)
-	return e.addSecond(g, g.String())
-}
-
-// twoPhase is for TwoPhase.
-func (e *eager) twoPhase(g plan.Agg, merge *aggregate.Func) plan.Expr {
-	x := e.partial(g)
-	if x == nil {
-		e.impossible = true
-		return e.addSecond(g, "")
-	}
-	return e.addSecond(plan.Agg{Func: merge, Args: []plan.Expr{x}, T: x.Type(), Label: g.Label}, g.String())
-}
-
-// partial returns the result of g for the pairs for which a row of the new join stands, or nil.
-func (e *eager) partial(g plan.Agg) plan.Expr {
-	if len(g.Args) == 0 {
-		return e.weight()
-	}
-	of := func(x plan.Expr) plan.Agg {
-		return plan.Agg{Func: g.Func, Args: []plan.Expr{x}, T: g.T, Label: g.Label}
-	}
-	x := g.Args[0]
-	if c, ok := x.(*plan.Case); ok && len(c.Whens) == 1 && plan.IsNullConst(c.Else) && len(g.Args) == 1 {
-		return plan.OnlyWhere(c.Whens[0].Cond, e.partial(of(c.Whens[0].Then)))
-	}
-	adds := g.Func == aggregate.Sum || g.Func == aggregate.WideSum
-	switch {
-	case len(g.Args) > 1:
-		return nil
-	case e.goesBelow(g):
-		return e.addFirst(of(plan.Shift(x, -e.from)))
-	case !e.multiplies && (!adds || refersTo(x, e.isGrouped)), plan.Volatile(x):
-		return nil
-	case g.Func.Idempotent:
-		return x
-	case g.Func == aggregate.Count:
-		return plan.Operator("*", plan.Convert(&plan.IsNull{X: x, Negate: true}, column.Int), e.weight())
-	case g.Func == aggregate.WideSum && neverFails(e.join, g):
-		return plan.MustCall(function.WideMul, x, e.weight(), plan.IntConst(0))
-	case g.Func != aggregate.Sum || !sumFits(e.join, x, plan.MaxRows(e.first.Input)):
-		return nil
-	}
-	if c, ok := x.(*plan.Call); ok && c.Func.Name == "*" {
-		for i, factor := range c.Args {
-			if other := c.Args[1-i]; e.goesBelow(of(factor)) && !refersTo(other, e.isGrouped) {
-				return plan.Operator("*", e.addFirst(of(plan.Shift(factor, -e.from))), other)
+	best, least := plan.Node(a), min(p.cost(a)/minEagerGain, p.cost(a)-minGainPerRow*scannedRows(a))
+	for _, e := range append([]*aggregatedJoin{written}, written.rotations()...) {
+		for _, sides := range [][2]bool{{true, true}, {false, true}, {true, false}} {
+			p.steps++
+			if p.steps > maxEagerSteps {
+				return best
+			}
+			if n := p.groupSides(e, sides, least); n != nil && p.cost(n) < least {
+				best, least = n, p.cost(n)
 			}
 		}
 	}
-	return plan.Operator("*", x, e.weight())
+	return best
 }
 
-// goesBelow reports whether the first phase can compute g, an aggregate over the join.
-func (e *eager) goesBelow(g plan.Agg) bool {
-	x := g.Args[0]
-	if refersTo(x, func(col int) bool { return !e.isGrouped(col) }) || e.padded && !rejectsNulls(&plan.IsNull{X: x, Negate: true}, e.isGrouped) {
-		return false
+// aggregatedJoin is an aggregate over a join, perhaps with a filter between them. The expressions of
+// all three are over the columns of both sides.
+type aggregatedJoin struct {
+	top    *plan.Aggregate // its Input does not count
+	filter plan.Expr       // may be nil
+	join   *plan.Join
+}
+
+// overJoin returns a as an aggregatedJoin, or nil if it cannot move below a join.
+func overJoin(a *plan.Aggregate) *aggregatedJoin {
+	if Unnests(a) || slices.ContainsFunc(plan.Exprs(a), plan.VariesPerRow) {
+		return nil
 	}
-	return neverFails(e.first.Input, plan.Agg{Func: g.Func, Args: []plan.Expr{plan.Shift(x, -e.from)}})
-}
-
-func (e *eager) count() plan.Expr { return e.addFirst(plan.Agg{Func: aggregate.Count, T: column.Int}) }
-
-// weight returns for how many pairs a row of the new join stands.
-func (e *eager) weight() plan.Expr {
-	if e.padded {
-		return plan.Operator("COALESCE", e.count(), plan.IntConst(1))
+	e, in := &aggregatedJoin{top: a}, a.Input
+	if p, ok := in.(*plan.Project); ok && canRepeat(p) {
+		e.top = plan.MapExprs(a, func(x plan.Expr) plan.Expr { return substitute(x, p.Exprs) }).(*plan.Aggregate)
+		in = p.Input
 	}
-	return e.count()
-}
-
-func (e *eager) addFirst(g plan.Agg) plan.Expr {
-	i := slices.IndexFunc(e.first.Aggs, func(o plan.Agg) bool { return plan.EqualAgg(g, o) })
-	if i < 0 {
-		i, e.first.Aggs = len(e.first.Aggs), append(e.first.Aggs, g)
+	if f, ok := in.(*plan.Filter); ok && !isFixed(f) {
+		e.filter, in = f.Cond, f.Input
 	}
-	return &plan.Column{Index: plan.WidthOf(e.join) + i, Name: g.String(), T: g.T}
-}
-
-func (e *eager) addSecond(g plan.Agg, name string) plan.Expr {
-	e.second.Aggs, e.second.Names = append(e.second.Aggs, g), append(e.second.Names, name)
-	return &plan.Column{Index: len(e.second.Names) - 1, Name: name, T: g.T}
-}
-
-// chooseKeys groups the first phase by the columns that are used above it. It returns the function
-// that moves expressions to the columns of the new join.
-func (e *eager) chooseKeys() (moved func(plan.Expr) plan.Expr) {
-	first, used := e.first, map[int]bool{}
-	for _, x := range append(plan.Exprs(e.second), plan.Exprs(e.join)...) {
-		plan.EachColumn(x, func(c *plan.Column) { used[c.Index] = true })
+	j, ok := in.(*plan.Join)
+	if !ok || j.Kind == plan.Single || j.Kind == plan.Mark {
+		return nil
 	}
-	at := plan.Identity(plan.WidthOf(e.join))
-	for i, c := range plan.ColumnsOf(first.Input) {
-		if used[e.from+i] {
-			at[e.from+i] = e.from + len(first.Keys)
-			first.Keys, first.Names = append(first.Keys, c), append(first.Names, c.String())
+	if j.KeepsNearest() || plan.VariesPerRow(j.On) {
+		return nil
+	}
+	e.join = j
+	return e
+}
+
+// canRepeat reports whether p is over a join, and its expressions may replace each use of its columns.
+func canRepeat(p *plan.Project) bool {
+	return hasJoins(p) && isLiftable(p) && plan.Reporters(p.Exprs...) == 0
+}
+
+// rotations returns e with (A B) C joined as A (B C), if all keys of the groups come from A. The
+// rows of B and C can then be grouped by their key to A. OrderJoins does not know that.
+func (e *aggregatedJoin) rotations() (all []*aggregatedJoin) {
+	if len(e.top.Keys) == 0 {
+		return nil
+	}
+	for ab, outer := range e.join.Inputs() {
+		lower, ok := outer.(*plan.Join)
+		if !ok || !keepsSide(e.join, ab) {
+			continue
+		}
+		for a := range lower.Inputs() {
+			if r := e.rotate(ab, a); r != nil {
+				all = append(all, r)
+			}
 		}
 	}
-	if first.Keys == nil {
-		e.count()
-	}
-	for _, g := range first.Aggs {
-		at = append(at, e.from+len(first.Names))
-		first.Names = append(first.Names, g.String())
-	}
-	for i := e.from + plan.WidthOf(first.Input); i < plan.WidthOf(e.join); i++ {
-		at[i] += len(first.Names) - plan.WidthOf(first.Input)
-	}
-	return func(x plan.Expr) plan.Expr { return plan.Remap(x, at) }
+	return all
 }
 
-// mean returns sum / count. That of a DECIMAL is rounded only once, as its AVG is.
-func mean(sum, count plan.Expr) plan.Expr {
-	if k := plan.DeclaredKind(sum); k.Of == column.Decimal && k.Scale > 0 {
-		one := &plan.Const{Value: plan.LiteralValue(decimal.OfInt(1).Shift(int(k.Scale)))}
-		sum, count = plan.ApplyDecimal(plan.LookupFunc("*"), []plan.Expr{sum, one}), plan.Operator("*", count, one)
+// keepsSide reports whether n is an inner join, or a left join whose left input is side.
+func keepsSide(n *plan.Join, side int) bool {
+	return isPlainInner(n) || side == 0 && isLeftJoin(n)
+}
+
+func isLeftJoin(n *plan.Join) bool { return n.Kind == plan.Inner && n.KeepLeft && !n.KeepRight }
+
+// rotate is one of the rotations, or nil. Input ab of the join is (A B), and its input a is A.
+func (e *aggregatedJoin) rotate(ab, a int) *aggregatedJoin {
+	upper := e.join
+	lower := upper.Inputs()[ab].(*plan.Join)
+	if !keepsSide(lower, a) {
+		return nil
 	}
-	return plan.Operator("/", sum, count)
+	nodes := [3]plan.Node{lower.Inputs()[a], lower.Inputs()[1-a], upper.Inputs()[1-ab]}
+	base := ab * plan.WidthOf(upper.Left)
+	starts := [3]int{base + a*plan.WidthOf(lower.Left), base + (1-a)*plan.WidthOf(lower.Left), (1 - ab) * plan.WidthOf(upper.Left)}
+	at, next := make([]int, plan.WidthOf(upper)), 0
+	for i, n := range nodes {
+		for col := range plan.WidthOf(n) {
+			at[starts[i]+col], next = next, next+1
+		}
+	}
+	widthA, widthB := plan.WidthOf(nodes[0]), plan.WidthOf(nodes[1])
+	inA := func(col int) bool { return at[col] < widthA }
+	inB := func(col int) bool { return !inA(col) && at[col] < widthA+widthB }
+	usesOthers := func(k plan.Expr) bool { return refersTo(k, func(col int) bool { return !inA(col) }) }
+	switch {
+	case upper.On == nil, refersTo(upper.On, inA), slices.ContainsFunc(e.top.Keys, usesOthers):
+		return nil
+	case canFail(upper.On), canFail(lower.On):
+		return nil
+	case lower.KeepLeft && !(upper.KeepLeft && rejectsNulls(upper.On, inB)):
+		return nil
+	}
+	moved := func(x plan.Expr) plan.Expr { return plan.Remap(x, at) }
+	bc := &plan.Join{KeepLeft: upper.KeepLeft, Left: nodes[1], Right: nodes[2], On: plan.Shift(moved(upper.On), -widthA)}
+	return &aggregatedJoin{
+		top: plan.MapExprs(e.top, moved).(*plan.Aggregate), filter: moved(e.filter),
+		join: &plan.Join{KeepLeft: lower.KeepLeft, Left: nodes[0], Right: bc, On: moved(plan.Shift(lower.On, base))},
+	}
 }

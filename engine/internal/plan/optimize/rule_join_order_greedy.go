@@ -206,7 +206,8 @@ func (g *joinGraph) greedy(parts []*joinTree) *joinTree {
 						known[p.set|q.set] = rows
 					}
 				}
-				if rows < best || connected && !linked || a == b {
+				isFirst := a == b || connected && !linked
+				if rows < best || isFirst {
 					a, b, best, linked = j, i, rows, connected
 				}
 			}

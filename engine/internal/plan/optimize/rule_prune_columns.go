@@ -165,11 +165,6 @@ func pruneAggregate(n *plan.Aggregate, need []bool) (plan.Node, []int) {
 // pruneJoin prunes both sides to what the operators above and the conditions of n use.
 func pruneJoin(n *plan.Join, need []bool) (plan.Node, []int) {
 	left, right := plan.WidthOf(n.Left), plan.WidthOf(n.Right)
-	isUnread := keepsLeftRows(n) && !slices.Contains(need[left:], true)
-	if isUnread && !plan.OwnSideEffects(n) && !plan.AnySideEffects(n.Right) {
-		in, at := pruneColumns(n.Left, need[:left])
-		return in, append(at, make([]int, len(need)-left)...)
-	}
 	all := make([]bool, left+right)
 	switch n.Kind {
 	case plan.Inner, plan.Single:
@@ -204,36 +199,6 @@ func pruneUnion(n *plan.Union, need []bool) (plan.Node, []int) {
 		u.Ins[i] = pruneExactly(in, need)
 	}
 	return u, prunedIndexes(need)
-}
-
-// keepsLeftRows reports whether n is known to have exactly one row for each left row.
-func keepsLeftRows(n *plan.Join) bool {
-	if !n.KeepLeft || n.KeepRight {
-		return n.Kind == plan.Mark
-	}
-	var right []plan.Expr
-	keys, _ := n.Keys()
-	for _, k := range keys {
-		right = append(right, k.Right)
-	}
-	return n.AsOf || isUnique(n.Right, right)
-}
-
-// isUnique reports whether the rows of n are groups whose keys are all among es.
-func isUnique(n plan.Node, es []plan.Expr) bool {
-	switch n := n.(type) {
-	case *plan.Filter:
-		return isUnique(n.Input, es)
-	case *plan.Project:
-		below := slices.DeleteFunc(slices.Clone(es), func(e plan.Expr) bool { return !plan.IsColumn(e) })
-		for i, e := range below {
-			below[i] = substitute(e, n.Exprs)
-		}
-		return isUnique(n.Input, below)
-	case *plan.Aggregate:
-		return !Unnests(n) && !slices.ContainsFunc(plan.ColumnsOf(n)[:len(n.Keys)], func(k plan.Expr) bool { return !contains(es, k) })
-	}
-	return false
 }
 
 // pruneUnnest drops unused parts. It also drops the columns that only the lists need, because an

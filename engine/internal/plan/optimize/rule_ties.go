@@ -7,11 +7,20 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// BreakTies adds the keys of groups to the orders that read them. Sorts are stable, but groups come
+// breakAllTies adds the keys of groups to the orders that read them. Sorts are stable, but groups come
 // in an order that depends on the threads and nodes, and so would their ties. The build sides must
 // have been chosen.
-func BreakTies(n plan.Node) plan.Node {
-	if broken := plan.Transform(n, breakTies); broken != n {
+func (s *estimator) breakAllTies(n plan.Node) plan.Node {
+	broken := plan.Transform(n, func(n plan.Node) plan.Node {
+		if sort, ok := n.(*plan.Sort); ok && plan.Has[*plan.Join](n) {
+			q := s.about(sort.Input, plan.Exprs(sort)...)
+			if s.knows(q, isUniqueKey) {
+				return n
+			}
+		}
+		return breakTies(n)
+	})
+	if broken != n {
 		return MergeProjects(broken)
 	}
 	return n

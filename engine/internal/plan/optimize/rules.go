@@ -14,6 +14,8 @@ type Options struct {
 	// Read runs the plans that find unique columns and frequent values. The same plan gives the same
 	// rows each time, so it may cache them.
 	Read Reader
+	// KeepsGroups says that the caller passes the result to Tiebreakers, which must see its aggregates.
+	KeepsGroups bool
 
 	// The other fields are for tests.
 
@@ -55,6 +57,11 @@ func init() {
 	everywhere := func(f func(plan.Node) plan.Node) func(*estimator, plan.Node) plan.Node {
 		return func(_ *estimator, n plan.Node) plan.Node { return plan.Transform(n, f) }
 	}
+	estimated := func(f func(*estimator, plan.Node) plan.Node) func(*estimator, plan.Node) plan.Node {
+		return func(e *estimator, n plan.Node) plan.Node {
+			return plan.Transform(n, func(n plan.Node) plan.Node { return f(e, n) })
+		}
+	}
 	rules = []rule{
 		{"optimize subqueries", plain(optimizeSubqueries)},
 		{"drop skips", everywhere(dropSkips)},
@@ -65,31 +72,38 @@ func init() {
 		{"use scales", plain(UseScales)},
 		{"simplify", plain(SimplifyAll)},
 		{"push filters", plain(PushFilters)},
-		{"window to join", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.windowToJoin) }},
+		{"window to join", estimated((*estimator).windowToJoin)},
+		{"drop unread joins", (*estimator).dropUnreadJoins},
+		{"join on elements", estimated((*estimator).joinOnElements)},
+		{"push limits", plain(PushLimits)},
+		{"push top-k", estimated((*estimator).pushTopK)},
 		{"order joins", (*estimator).order},
-		{"prune ASOF rows", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.pruneAsOf) }},
-		{"reduce groups", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.reduceGroups) }},
-		{"split disjunctions", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.splitDisjunction) }},
+		{"prune ASOF rows", estimated((*estimator).pruneAsOf)},
+		{"reduce groups", estimated((*estimator).reduceGroups)},
+		{"split disjunctions", estimated((*estimator).splitDisjunction)},
 		{"merge projects", plain(MergeProjects)},
 		{"round once", plain(RoundOnce)},
-		{"aggregate eagerly", (*estimator).aggregateEagerly},
+		{"aggregate eagerly", estimated((*estimator).aggregateEagerly)},
+		{"drop unique groups", (*estimator).dropUniqueGroups},
+		{"merge ungrouped projects", plain(MergeProjects)},
+		{"push top-k of groups", estimated((*estimator).pushTopK)},
 		{"reduce aggregates", plain(ReduceAggregates)},
 		{"split sums", plain(intSums.useWords)},
-		{"push limits", plain(PushLimits)},
+		{"push new limits", plain(PushLimits)},
 		{"prune chunks", plain(PruneChunks)},
 		{"drop empty", plain(DropEmpty)},
-		{"precompute", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.precompute) }},
+		{"precompute", estimated((*estimator).precompute)},
 		{"reuse Go calls", plain(reuseGoCalls)},
 		{"prune columns", plain(PruneColumns)},
 		{"merge pruned projects", plain(MergeProjects)},
 		{"answer from statistics", plain(AnswerFromStats)},
 		{"choose build sides", (*estimator).chooseBuildSides},
-		{"break ties", plain(BreakTies)},
-		{"drop null keys", everywhere(dropNullKeys)}, // BreakTies must first see the columns in the keys
+		{"break ties", (*estimator).breakAllTies},
+		{"drop null keys", everywhere(dropNullKeys)}, // breakTies must first see the columns in the keys
 		{"project Go operands", everywhere(projectGoOperands)},
 		{"share subexpressions", everywhere(shareSubexpressions)},
 		{"reuse guarded Go calls", everywhere(reuseGuardedCalls)},
-		{"hoist invariants", func(e *estimator, n plan.Node) plan.Node { return plan.Transform(n, e.hoistInvariants) }},
+		{"hoist invariants", estimated((*estimator).hoistInvariants)},
 		{"unshare", plain(Unshare)},
 	}
 }
