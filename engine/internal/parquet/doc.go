@@ -20,7 +20,9 @@
 // Statistics are used only as far as they can be trusted. MIN and MAX read a text column unless the
 // file says that its bounds are exact, and COUNT reads the files of programs that are known to
 // count NULLs wrong. The bounds of strings from pyarrow before 11 and parquet-rs before 5.2 are
-// ignored, and so are all bounds from arrow2, which early versions of Polars used.
+// ignored, and so are all bounds from arrow2, which early versions of Polars used. The bounds of
+// decimals in byte arrays count only for eau2, DuckDB, parquet-mr, pyarrow from 4 and parquet-rs
+// from 14 on.
 //
 // A [Writer] passes stripes of rows to a goroutine for each column (writer_group.go). That converts
 // them to [Typed] values, computes the levels of their leaves (shred.go), and adds them to the

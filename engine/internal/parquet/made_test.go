@@ -54,6 +54,14 @@ func ints64(values ...int64) (b []byte) {
 	return b
 }
 
+// fixed returns the 16 bytes of each of some decimals.
+func fixed(units ...int64) (b []byte) {
+	for _, v := range units {
+		b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, uint64(v>>63)), uint64(v))
+	}
+	return b
+}
+
 func float64s(values ...float64) (b []byte) {
 	for _, v := range values {
 		b = binary.LittleEndian.AppendUint64(b, math.Float64bits(v))
@@ -75,10 +83,10 @@ func flat(defs string, values []byte, s madeStats) madeColumn {
 }
 
 // leafKinds are the types in a schema.
-var leafKinds = map[string]physical{"boolean": boolean, "int32": int32s, "int64": int64s, "int96": int96s, "float": floats, "double": doubles, "binary": byteArrays, "interval": fixedArrays, "uuid": fixedArrays}
+var leafKinds = map[string]physical{"boolean": boolean, "int32": int32s, "int64": int64s, "int96": int96s, "float": floats, "double": doubles, "binary": byteArrays, "interval": fixedArrays, "uuid": fixedArrays, "fixed": fixedArrays}
 
 // meanings are the converted types in a schema.
-var meanings = map[string]int{"(UTF8)": 0, "(MAP)": 1, "(MAP_KEY_VALUE)": 2, "(LIST)": 3, "(DATE)": 6, "(TIME_MILLIS)": 7, "(TIME_MICROS)": 8, "(TIMESTAMP_MILLIS)": 9, "(UINT_64)": 14}
+var meanings = map[string]int{"(UTF8)": 0, "(MAP)": 1, "(MAP_KEY_VALUE)": 2, "(LIST)": 3, "(DECIMAL)": 5, "(DATE)": 6, "(TIME_MILLIS)": 7, "(TIME_MICROS)": 8, "(TIMESTAMP_MILLIS)": 9, "(UINT_64)": 14}
 
 // logicals are the logical types in a schema that have no converted type.
 var logicals = map[string]int{"(ENUM)": 4, "(BSON)": 13, "(VARIANT)": 16, "(GEOMETRY)": 17, "(FUTURE)": 27}
@@ -130,7 +138,7 @@ func elements(t *thriftWriter, words []string) (all, top int, leaves []physical)
 		case "interval":
 			t.int32(2, 12)
 			meaning, ok = 21, true
-		case "uuid":
+		case "uuid", "fixed":
 			t.int32(2, 16)
 		}
 		t.int32(3, repetition)
@@ -140,6 +148,10 @@ func elements(t *thriftWriter, words []string) (all, top int, leaves []physical)
 		}
 		if ok {
 			t.int32(6, meaning)
+		}
+		if ok && meaning == meanings["(DECIMAL)"] { // DECIMAL(38, 2)
+			t.int32(7, 2)
+			t.int32(8, 38)
 		}
 		if kind == "uuid" {
 			logical = 14

@@ -44,7 +44,8 @@ func (f *File) largest(n *node) (most float64) {
 	for _, g := range f.groups {
 		s := &g.columns[n.leaf].stats
 		lo, hi := flat.bound(s.min), flat.bound(s.max)
-		if !isKnown || !lo.Valid || !hi.Valid {
+		isBounded := lo.Valid && hi.Valid
+		if !isKnown || !isBounded || f.hasBadDecimals(n, s) {
 			return math.Inf(1)
 		}
 		most = max(most, math.Abs(lo.Float+float64(lo.Int)), math.Abs(hi.Float+float64(hi.Int)))

@@ -17,6 +17,11 @@ type quirks struct {
 	badBounds  bool // values can lie outside the bounds
 	badStrings bool // the same for byte arrays, whose number of NULLs can be wrong, too
 	shortSize  bool // the size of a column lacks the header of its dictionary
+
+	// Many writers have compared the bytes of decimals in a wrong order: parquet-cpp (PARQUET-1655),
+	// Polars (polars issue 29347), ClickHouse. So only the bounds of some writers count.
+	fixedDecimals  bool // those of decimals in byte arrays of a fixed length are right
+	binaryDecimals bool // the same for byte arrays of any length
 }
 
 // quirksOf returns the quirks of the writer that created_by names.
@@ -29,6 +34,7 @@ func quirksOf(createdBy string) (a quirks) {
 		name = "polars"
 	}
 	a.distinct = slices.Contains([]string{"eau2", "duckdb", "parquet-cpp-arrow", "parquet-mr"}, name)
+	a.fixedDecimals = slices.Contains([]string{"eau2", "duckdb", "parquet-cpp-arrow", "parquet-mr"}, name)
 	switch name {
 	case "eau2":
 		a.exact = true
@@ -46,8 +52,11 @@ func quirksOf(createdBy string) (a quirks) {
 	case "parquet-rs":
 		a.miscounts = before(5, 0, 0)  // 0 if all rows are NULL (arrow-rs issue 306)
 		a.badStrings = before(5, 2, 0) // shorter strings came first (arrow-rs issue 641)
+		// See arrow-rs pull request 1621, and issue 11073 for byte arrays of any length.
+		a.fixedDecimals = !before(14, 0, 0)
 	case "parquet-mr":
 		a.shortSize = before(1, 2, 9) // PARQUET-816
+		a.binaryDecimals = true
 	case "polars":
 		a.miscounts = true // once for each page (polars issue 29321)
 	case "arrow2 - native rust implementation of arrow": // older Polars; it gives no version

@@ -3,6 +3,7 @@ package parquet
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/typetext"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // ChunkStats returns what the footer says about a column in a chunk. Min and Max are those of the
@@ -28,14 +29,17 @@ func (f *File) ChunkStats(chunk, col int) column.Stats {
 	case nulls == 0 || nulls > 0 && int(rows) == p.n:
 		s.Rows, s.Nulls = int64(p.n), nulls
 	}
-	if f.quirks.badBounds || f.hasBadStrings(n) {
+	if f.quirks.badBounds || f.hasBadStrings(n) || f.hasBadDecimals(n, from) {
 		return s
 	}
 	lo, hi := from.min, from.max
 	if !f.ordered(n) {
 		lo, hi = nil, nil
 	}
-	if (lo == nil || hi == nil) && (t == column.Int || t == column.Float) && !n.unsigned {
+	// The deprecated bounds of byte arrays do not have the order of decimals.
+	isNumber := t == column.Int || t == column.Float
+	hasOldOrder := isNumber && !n.unsigned && !n.hasDecimalBytes()
+	if (lo == nil || hi == nil) && hasOldOrder {
 		lo, hi = from.oldMin, from.oldMax
 	}
 	if min, max := n.bound(lo), n.bound(hi); min.Valid && max.Valid && min.Compare(max) <= 0 {
@@ -47,6 +51,22 @@ func (f *File) ChunkStats(chunk, col int) column.Stats {
 // hasBadStrings reports whether a column has strings whose statistics the writer is known to get
 // wrong.
 func (f *File) hasBadStrings(n *node) bool { return f.quirks.badStrings && n.kind == byteArrays }
+
+// hasDecimalBytes reports whether a column has decimals that are stored as big-endian bytes.
+func (n *node) hasDecimalBytes() bool { return n.logical == decimal && n.kind >= byteArrays }
+
+// hasBadDecimals reports whether a column has such decimals, and their bounds may be wrong.
+func (f *File) hasBadDecimals(n *node, s *statistics) bool {
+	switch {
+	case !n.hasDecimalBytes():
+		return false
+	case s.minExact == inexact || s.maxExact == inexact: // a prefix of the bytes is no bound
+		return true
+	case n.kind == byteArrays:
+		return !f.quirks.binaryDecimals || len(s.min) == 0 || len(s.max) == 0
+	}
+	return !f.quirks.fixedDecimals
+}
 
 // nulls returns the number of NULLs of a column in a row group, or -1 if it is not known.
 func (f *File) nulls(n *node, s *statistics, rows int64) int64 {
@@ -111,8 +131,11 @@ func (n *node) readBound(v *values, b []byte) bool {
 func (n *node) bound(b []byte) column.Value {
 	null := column.Null(n.typ())
 	var v values
-	if n.kind == int96s || n.logical == interval || n.logical == decimal && n.kind >= byteArrays || n.width == typetext.WideDigits || !n.readBound(&v, b) {
+	if n.kind == int96s || n.logical == interval || n.width == typetext.WideDigits || !n.readBound(&v, b) {
 		return null
+	}
+	if n.word != shapes.NoWord && len(b) > 8 {
+		return null // one word of the units does not have the order of the decimals
 	}
 	if n.logical == timeOfDay && !(&typetext.Times{Digits: n.unit}).OfOneDay(v.ints[0]) {
 		return null // the order of such times is not that of their strings

@@ -4,7 +4,11 @@ import (
 	"bytes"
 	"fmt"
 	"math"
+	"math/rand/v2"
+	"slices"
 	"testing"
+
+	"github.com/eau2db/eau2/column"
 )
 
 // TestStatisticsAreUsedAsFarAsTheyCanBeTrusted makes files of two rows. The statistics of a chunk
@@ -18,6 +22,9 @@ func TestStatisticsAreUsedAsFarAsTheyCanBeTrusted(t *testing.T) {
 	}
 	nulls := func(s madeStats, n int) madeStats { return with(s, func(s *madeStats) { s.nulls = n }) }
 	flagged := func(s madeStats, flag byte) madeStats { return with(s, func(s *madeStats) { s.flag = flag }) }
+	decimals := func(lo, hi int64) madeStats { return madeStats{min: fixed(lo), max: fixed(hi)} }
+	const pyarrow, spark = "parquet-cpp-arrow version 14.0.1", "parquet-mr version 1.13.1"
+	const fixedDecimal, binaryDecimal = "optional fixed a (DECIMAL)", "optional binary a (DECIMAL)"
 	for _, test := range []struct {
 		name, quirks string
 		order        int
@@ -50,6 +57,19 @@ func TestStatisticsAreUsedAsFarAsTheyCanBeTrusted(t *testing.T) {
 		{"times of a day", "", 1, "optional int32 a (TIME_MILLIS)", madeStats{min: ints32(0), max: ints32(3_600_000)}, "2 0 00:00:00 01:00:00 false"},
 		{"NaN", "", 1, "optional double a", madeStats{min: float64s(0), max: float64s(math.NaN())}, "0 0 NULL NULL false"},
 		{"floats", "", 2, "optional double a", madeStats{min: float64s(0), max: float64s(1)}, "0 0 0.0 1.0 false"},
+		{"decimals of pyarrow 14", pyarrow, 1, fixedDecimal, decimals(-129, 12850), "2 0 -1.29 128.5 false"},
+		{"decimals of pyarrow 3", "parquet-cpp version 1.5.1-SNAPSHOT", 1, fixedDecimal, decimals(128, 383), "0 0 NULL NULL false"},
+		{"decimals of Polars", "Polars", 1, fixedDecimal, decimals(1, 5), "0 0 NULL NULL false"},
+		{"decimals of an unknown writer", "some program", 1, fixedDecimal, decimals(1, 5), "2 0 NULL NULL false"},
+		{"decimals of parquet-rs 12", "parquet-rs version 12.0.0", 1, fixedDecimal, decimals(1, 5), "2 0 NULL NULL false"},
+		{"decimals of parquet-rs 53", "parquet-rs version 53.0.0", 1, fixedDecimal, decimals(1, 5), "2 0 0.01 0.05 false"},
+		{"decimals in the order of their bytes", pyarrow, 1, fixedDecimal, decimals(1, -1), "2 0 NULL NULL false"},
+		{"old bounds of decimals", spark, 0, fixedDecimal, madeStats{oldMin: fixed(128), oldMax: fixed(383)}, "2 0 NULL NULL false"},
+		{"decimals of any length", spark, 1, binaryDecimal, texts("\xff", "\x01\x00"), "2 0 -0.01 2.56 false"},
+		{"decimals of any length of parquet-rs", "parquet-rs version 53.0.0", 1, binaryDecimal, texts("\x01", "\x02"), "2 0 NULL NULL false"},
+		{"cut decimals", spark, 1, binaryDecimal, flagged(texts("\x01", "\x02"), kindFalse), "2 0 NULL NULL false"},
+		{"a decimal without bytes", spark, 1, binaryDecimal, texts("", "\x02"), "2 0 NULL NULL false"},
+		{"decimals with more digits than a FLOAT", pyarrow, 1, fixedDecimal, decimals(0, math.MaxInt64), "2 0 NULL NULL false"},
 		{"a category of pyarrow 3", "parquet-cpp version 1.5.1-SNAPSHOT", 1, "optional int64 a", numbers(1, 5), "0 0 1 5 true"},
 		{"a category of pyarrow 5", "parquet-cpp-arrow version 5.0.0", 1, "optional int64 a", numbers(1, 5), "0 0 1 5 true"},
 		{"a category of pyarrow 6", "parquet-cpp-arrow version 6.0.0", 1, "optional int64 a", numbers(1, 5), "2 0 1 5 false"},
@@ -121,5 +141,46 @@ func TestLargeNumbersThatWereComparedWithASign(t *testing.T) {
 	}
 	if typ, s := f.Fields()[0].Type, f.ChunkStats(0, 0); typ.String() != "STRING" || s.Max.Valid {
 		t.Errorf("%s, up to %s", typ, s.Max)
+	}
+}
+
+// The bounds of random decimals in bytes are the least and the greatest value that is read. Those
+// of the leaves with their units, if they have any, hold too.
+func TestBoundsOfDecimalsHoldTheirValues(t *testing.T) {
+	rng, bounded := rand.New(rand.NewPCG(1, 98)), 0
+	for range 500 {
+		units, shift := make([]int64, 5), rng.IntN(64)
+		for i := range units {
+			units[i] = int64(rng.Uint64()) >> shift
+		}
+		stats := madeStats{min: fixed(slices.Min(units)), max: fixed(slices.Max(units))}
+		file := made{quirks: "parquet-cpp-arrow version 14.0.1", order: typeOrder, rows: len(units),
+			schema: "required fixed a (DECIMAL)", columns: []madeColumn{flat("", fixed(units...), stats)}}.file(t)
+		f, err := Open(bytes.NewReader(file), int64(len(file)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for col := range f.columns {
+			s := f.ChunkStats(0, col)
+			if !s.Min.Valid {
+				continue
+			}
+			a, err := f.Decode(t.Context(), new(Decoder), 0, col, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var values []column.Value
+			for row := range a.N {
+				values = append(values, a.Value(row))
+			}
+			slices.SortFunc(values, column.Value.Compare)
+			if s.Min != values[0] || s.Max != values[a.N-1] {
+				t.Errorf("column %d of %v is not from %s to %s", col, units, s.Min, s.Max)
+			}
+			bounded++
+		}
+	}
+	if bounded < 300 {
+		t.Errorf("only %d columns have bounds", bounded)
 	}
 }
