@@ -13,15 +13,7 @@ type constants struct {
 	bools [2]bool
 	nums  set.Numbers // INT, or the bits of FLOAT
 	strs  map[string]struct{}
-	hints [256]bool // whether one of strs has this hint
-}
-
-// hint is a hash that needs no call.
-func hint(s string) uint8 {
-	if s == "" {
-		return 0
-	}
-	return uint8(len(s)) + 31*s[0] + 7*s[len(s)/2] + 73*s[len(s)-1]
+	sieve vector.Sieve // of strs
 }
 
 // newSet returns the values of list, which must have type t.
@@ -42,10 +34,10 @@ func newSet(t column.Type, list []column.Value) *constants {
 			}
 		}
 	case column.String:
-		s.strs = make(map[string]struct{}, len(list))
+		s.strs, s.sieve = make(map[string]struct{}, len(list)), vector.NewSieve(len(list))
 		for _, v := range list {
 			s.strs[v.Str] = struct{}{}
-			s.hints[hint(v.Str)] = true
+			s.sieve.Add(vector.Fingerprint(v.Str))
 		}
 	}
 	return s
@@ -73,7 +65,7 @@ func (s *constants) find(r []bool, v *vector.Vec) {
 	case column.String:
 		for i, x := range v.Strings() {
 			r[i] = false
-			if s.hints[hint(x)] {
+			if s.sieve.Passes(vector.Fingerprint(x)) != 0 {
 				_, r[i] = s.strs[x]
 			}
 		}
@@ -83,7 +75,8 @@ func (s *constants) find(r []bool, v *vector.Vec) {
 // in is X IN (list).
 type in struct {
 	x       node
-	set     *constants
+	list    []column.Value
+	set     *constants // of list; made on first use, because a mask may do all the work
 	table   *set.Table // used instead of set if not nil
 	hasNull bool
 	out     vector.Vec
@@ -100,6 +93,9 @@ func (n *in) eval(b *vector.Batch) (*vector.Vec, error) {
 			n.out.Bool[i] = n.table.Has(x)
 		}
 	} else {
+		if n.set == nil {
+			n.set = newSet(v.Type, n.list)
+		}
 		n.set.find(n.out.Bool, v)
 	}
 	n.out.AddNulls(v.Null)
