@@ -19,7 +19,8 @@ type UUIDSet struct {
 // uuidSeed protects against hash flooding.
 var uuidSeed = [2]uint64{rand.Uint64(), rand.Uint64()}
 
-func hashOfUUID(id *[UUIDBytes]byte) uint64 {
+// HashOfUUID returns a hash in the upper half of a word. It differs between processes.
+func HashOfUUID(id *[UUIDBytes]byte) uint64 {
 	hi, lo := bits.Mul64(binary.LittleEndian.Uint64(id[:])^uuidSeed[0], binary.LittleEndian.Uint64(id[8:])^uuidSeed[1])
 	return (hi ^ lo) * 0x9e3779b97f4a7c15 >> 32 << 32
 }
@@ -35,13 +36,13 @@ func (s *UUIDSet) slotOf(id *[UUIDBytes]byte, hash uint64) *uint64 {
 }
 
 // Has reports whether id was added. s must not be empty.
-func (s *UUIDSet) Has(id *[UUIDBytes]byte) bool { return *s.slotOf(id, hashOfUUID(id)) != 0 }
+func (s *UUIDSet) Has(id *[UUIDBytes]byte) bool { return *s.slotOf(id, HashOfUUID(id)) != 0 }
 
 // Add adds ids, and sets numbers to theirs. Those that are null, which may be empty, get 0.
 func (s *UUIDSet) Add(numbers []uint32, ids [][UUIDBytes]byte, null []bool) {
 	s.Grow(len(ids))
 	for i := range ids { // two loops only prefetch, so that the cache misses overlap
-		numbers[i] = uint32(s.slots[hashOfUUID(&ids[i])>>(s.shift&63)])
+		numbers[i] = uint32(s.slots[HashOfUUID(&ids[i])>>(s.shift&63)])
 	}
 	for i, all := 0, s.All[:cap(s.All)]; i < len(ids); i++ {
 		numbers[i] = uint32(all[numbers[i]-min(numbers[i], 1)][0])
@@ -51,7 +52,7 @@ func (s *UUIDSet) Add(numbers []uint32, ids [][UUIDBytes]byte, null []bool) {
 			numbers[i] = 0
 			continue
 		}
-		hash := hashOfUUID(&ids[i])
+		hash := HashOfUUID(&ids[i])
 		slot := s.slotOf(&ids[i], hash)
 		if *slot == 0 {
 			s.All = append(s.All, ids[i])

@@ -10,6 +10,7 @@ import (
 	"weak"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -45,6 +46,8 @@ type stringIDs struct {
 	// These are set when the table is seeded: see uuids.go.
 	binary      bool
 	binaryCodes []string // the binary forms of the base dictionary's strings
+
+	textSieve, binarySieve sharedSieve // once it is complete
 
 	// growing is held for reading while a batch is looked up and inserted, and for writing to
 	// replace slots and pages.
@@ -104,6 +107,44 @@ func probe(slots []uint64, at int, h uint64) (slot uint64, _ int) {
 			return slot, at
 		}
 	}
+}
+
+// probeAll sets found to the slots that probe returns from the homes of up to probeRows hashes. It
+// goes on by one slot in each round, so that cache misses overlap and no branch is mispredicted.
+func probeAll(found, slots, hashes []uint64) {
+	for k, h := range hashes {
+		found[k] = atomic.LoadUint64(&slots[home(slots, h)])
+	}
+	var open [probeRows]uint8
+	n := 0
+	for k, h := range hashes {
+		open[uint8(n)] = uint8(k)
+		n += isOther(found[k], h)
+	}
+	for step := 1; n > 0; step++ {
+		n = probeNext(found, slots, hashes, open[:n], step)
+	}
+}
+
+// probeNext is a round of probeAll. It keeps the hashes in open that need another one, and returns
+// their number.
+func probeNext(found, slots, hashes []uint64, open []uint8, step int) (n int) {
+	for _, k := range open {
+		h := hashes[k]
+		at := home(slots, h) + step
+		if at >= len(slots) {
+			at -= len(slots)
+		}
+		slot := atomic.LoadUint64(&slots[at])
+		found[k], open[n] = slot, k
+		n += isOther(slot, h)
+	}
+	return n
+}
+
+// isOther returns 1 if a slot is taken by another hash than h, and else 0.
+func isOther(slot, h uint64) int {
+	return int((-((slot ^ h) >> 32) & -uint64(uint32(slot))) >> 63)
 }
 
 // prefetch loads the first slots of hashes. Its loop is so short that many cache misses overlap.
@@ -247,7 +288,11 @@ func (s *stringIDs) insertCodes(lo, hi int) {
 	for ; lo < hi; lo += probeRows {
 		hashes := buf[:min(probeRows, hi-lo)]
 		for i := range hashes {
-			hashes[i] = hashString(s.value(uint32(lo + i)))
+			if str := s.value(uint32(lo + i)); s.binary && len(str) == len(UUID{}) {
+				hashes[i] = kernel.HashOfUUID(uuidIn(str))
+			} else {
+				hashes[i] = hashString(str)
+			}
 		}
 		prefetch(s.slots, hashes)
 		for i, h := range hashes {

@@ -12,12 +12,13 @@ import (
 // internWorker gives one worker access to a stringIDs.
 type internWorker struct {
 	rows, added int // strings that were looked up so far, and those that were new
+	misses      int // strings that a complete table has lacked
+	sievePause  int // batches until the sieve is tried again
 
 	ids       *stringIDs
 	memory    *Account
 	optional  *Account // see Encoder.Optional
 	seeded    bool
-	sieve     sieve
 	next, end uint32    // the unused ids of its page
 	inline    bool      // the current page has UUIDs
 	other     [2]uint32 // next and end of its page of the other sort
@@ -29,13 +30,15 @@ type internWorker struct {
 
 	whole, subset []uint32 // the ids of a batch, and of some of its rows: see Encoder.Subset
 
-	binary bool     // the strings of the batch are the bytes of UUIDs
-	others []string // see inOtherForm
-	text   []byte
+	others              []string // see inOtherForm
+	text                []byte
+	parsed              []UUID // see internAsBinary
+	uuidRows, otherRows []int32
 
 	buf, codes []uint32
 	some       []int32
 	missing    []int32
+	unsifted   []int32
 	strs       []string
 	touched    byte // keeps the compiler from dropping the loads that prefetch strings
 }
@@ -44,8 +47,7 @@ type internWorker struct {
 // any id. If copyStrings is true, strings must be copied to keep them.
 func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint32, error) {
 	w.buf, w.some = Resize(w.buf, v.N), Resize(w.some, v.N)
-	w.binary = v.Form == UUIDs
-	if w.binary {
+	if v.Form == UUIDs {
 		return w.numberUUIDs(v.IDs, null)
 	}
 	if v.Dict != nil {
@@ -111,7 +113,8 @@ func (w *internWorker) translate(v *Values, copyStrings bool) ([]uint32, error) 
 			*at, rows, w.strs[i] = c+1, append(rows, i), v.Dict.Value(c)
 		}
 	}
-	if err := w.intern(w.buf, w.strs, rows, copyStrings); err != nil {
+	w.unsifted = append(w.unsifted[:0], rows...)
+	if err := w.intern(w.buf, w.strs, w.sift(w.strs, w.unsifted), copyStrings); err != nil {
 		return nil, err
 	}
 	for _, i := range rows {
@@ -135,16 +138,28 @@ func gatherIDs(ids, trans, codes []uint32) bool {
 
 // intern sets ids[i] to the id of strs[i], for each i in rows.
 func (w *internWorker) intern(ids []uint32, strs []string, rows []int32, copyStrings bool) error {
+	if err := w.seed(false); err != nil {
+		return err
+	}
+	if w.ids.binary {
+		return w.internAsBinary(ids, strs, rows)
+	}
+	return w.internAsIs(ids, strs, rows, copyStrings)
+}
+
+// seed prepares the table for the first lookup. The first worker decides whether it is binary.
+func (w *internWorker) seed(binary bool) error {
+	if w.seeded {
+		return nil
+	}
+	err := w.ids.seed(w.memory, binary)
+	w.seeded = err == nil
+	return err
+}
+
+// internAsIs is intern for strings in the form of the table, other than the bytes of UUIDs.
+func (w *internWorker) internAsIs(ids []uint32, strs []string, rows []int32, copyStrings bool) error {
 	s := w.ids
-	if !w.seeded {
-		if err := s.seed(w.memory, w.binary); err != nil {
-			return err
-		}
-		w.seeded = true
-	}
-	if w.binary != s.binary {
-		strs, copyStrings = w.inOtherForm(strs, rows), true
-	}
 	w.rows += len(rows)
 	s.growing.RLock()
 	defer s.growing.RUnlock()
@@ -192,7 +207,8 @@ func (w *internWorker) prefetchScattered(strs []string, rows []int32) {
 // loop of its own, so that its cache misses overlap.
 func (w *internWorker) find(ids []uint32, strs []string, rows []int32, hashes []uint64) (missed int) {
 	s, slots := w.ids, w.ids.slots
-	prefetch(slots, hashes)
+	var probed [probeRows]uint64
+	probeAll(probed[:len(hashes)], slots, hashes)
 	var hits [probeRows]struct {
 		row  int32
 		id   uint32
@@ -201,7 +217,7 @@ func (w *internWorker) find(ids []uint32, strs []string, rows []int32, hashes []
 	}
 	n := 0
 	for k, h := range hashes {
-		slot, _ := probe(slots, home(slots, h), h)
+		slot := probed[k]
 		hit, found := &hits[uint8(n)], int(min(slot, 1))
 		hit.row, hit.id, hit.hash = rows[k], uint32(slot)-1, h
 		rows[missed], hashes[missed] = rows[k], h
@@ -246,6 +262,7 @@ func (w *internWorker) insert(str string, h uint64, copyStrings bool) (uint32, e
 			}
 			at++
 		case s.complete || s.full.Load():
+			w.misses++
 			return unknownID, nil
 		case w.next == w.end:
 			if err := w.takePage(); err != nil && !w.markFull() {

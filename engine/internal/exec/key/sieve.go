@@ -1,77 +1,104 @@
 package key
 
 import (
-	"encoding/binary"
-	"unsafe"
+	"math"
+	"sync"
 
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
 const (
-	sieveBits       = 17
-	maxSieveStrings = 1 << 13
+	maxSieveStrings = 1 << 20
+	minSieveMisses  = 1 << 12
 	sievePause      = 32 // batches without the sieve after one that it has hardly reduced
 )
 
-// sieve is a Bloom filter over the lengths and the ends of the few strings of a complete table. It
-// spares most other strings their hash.
-type sieve struct {
-	bits  []uint64
-	pause int
+// sharedSieve has the strings of a complete table in one form, as texts or as binary strings.
+type sharedSieve struct {
+	once  sync.Once
+	sieve *vector.Sieve // nil if memory has refused it
+}
+
+// sieve returns the sieve for the next batch, or nil. It is made once a worker has looked up as
+// many strings in vain as the table has, so a join whose rows all match pays nothing.
+func (w *internWorker) sieve(binary bool) *vector.Sieve {
+	s := w.ids
+	if !s.complete || s.span() > maxSieveStrings || w.misses < max(int(s.span()), minSieveMisses) {
+		return nil
+	}
+	if w.sievePause > 0 {
+		w.sievePause--
+		return nil
+	}
+	shared := &s.textSieve
+	if binary {
+		shared = &s.binarySieve
+	}
+	shared.once.Do(func() {
+		if w.memory.Use(vector.SieveBytes(int(s.span()))) == nil {
+			shared.sieve = s.newSieve(binary)
+		}
+	})
+	return shared.sieve
+}
+
+// newSieve returns the sieve of all strings in one form.
+func (s *stringIDs) newSieve(binary bool) *vector.Sieve {
+	sieve := vector.NewSieve(int(s.span()))
+	var other []byte
+	for id := range s.span() {
+		if id >= s.known() && id < uint64(s.codes) {
+			continue
+		}
+		str := s.value(uint32(id))
+		if binary != s.binary {
+			other = appendOther(other[:0], str, s.binary)
+			str = stringOf(other)
+		}
+		sieve.Add(vector.Fingerprint(str))
+	}
+	return &sieve
 }
 
 // sift returns the rows whose strings may have an id, and gives the others unknownID.
 func (w *internWorker) sift(strs []string, rows []int32) []int32 {
-	s := &w.sieve
-	if !w.ids.complete || w.ids.span() > maxSieveStrings || w.rows < maxSieveStrings {
+	shared := w.sieve(false)
+	if shared == nil {
 		return rows
 	}
-	if s.pause > 0 {
-		s.pause--
-		return rows
-	}
-	if s.bits == nil {
-		s.fill(w.ids)
-	}
-	kept := rows[:0]
+	sieve, ids, n := *shared, w.buf, uint64(0)
 	for _, i := range rows {
-		w.buf[i] = unknownID
-		if bit := sieveBit(strs[i]); s.bits[bit/64]>>(bit%64)&1 != 0 {
-			kept = append(kept, i)
+		ids[i], rows[n] = unknownID, i
+		n += sieve.Passes(vector.Fingerprint(strs[i]))
+	}
+	return w.sifted(rows[:n], len(rows))
+}
+
+// siftUUIDs is sift for all rows of the form UUIDs.
+func (w *internWorker) siftUUIDs(uuids []UUID) []int32 {
+	var memory [vector.Size / 64]uint64
+	passing, shared := Resize(memory[:], (len(uuids)+63)/64), w.sieve(true)
+	for i := range passing {
+		some := uuids[64*i : min(64*i+64, len(uuids))]
+		passing[i] = math.MaxUint64 >> (64 - len(some))
+		if shared != nil {
+			passing[i] = shared.PassingUUIDs(some)
 		}
 	}
-	if len(kept) > len(rows)/3 {
-		s.pause = sievePause
+	w.some = Resize(w.some, 64*len(passing)+kernel.RowsSlack)
+	rows := w.some[:kernel.Rows(w.some, passing)]
+	if shared == nil {
+		return rows
+	}
+	kernel.Affine32(w.buf, w.buf, 0, unknownID)
+	return w.sifted(rows, len(uuids))
+}
+
+// sifted returns the rows that the sieve has kept of some, and pauses it if they are many.
+func (w *internWorker) sifted(kept []int32, of int) []int32 {
+	if len(kept) > of/3 {
+		w.sievePause = sievePause
 	}
 	return kept
-}
-
-func (s *sieve) fill(ids *stringIDs) {
-	s.bits = make([]uint64, 1<<sieveBits/64)
-	var other []byte
-	for id := range ids.span() {
-		if id < ids.known() || id >= uint64(ids.codes) {
-			str := ids.value(uint32(id))
-			s.add(str)
-			if ids.binary || len(str) == kernel.UUIDText { // a batch may have either form
-				other = appendOther(other[:0], str, ids.binary)
-				s.add(stringOf(other))
-			}
-		}
-	}
-}
-
-func (s *sieve) add(str string) {
-	bit := sieveBit(str)
-	s.bits[bit/64] |= 1 << (bit % 64)
-}
-
-func sieveBit(s string) uint64 {
-	const factor = 0x9e3779b97f4a7c15
-	if len(s) < 8 {
-		return PrefixWord(s) >> 8 * factor >> (64 - sieveBits)
-	}
-	b := unsafe.Slice(unsafe.StringData(s), len(s))
-	ends := binary.LittleEndian.Uint64(b)*factor + binary.BigEndian.Uint64(b[len(b)-8:])
-	return (ends + uint64(len(b))) * factor >> (64 - sieveBits)
 }

@@ -1,6 +1,8 @@
 package key
 
 import (
+	"bytes"
+	"encoding/binary"
 	"slices"
 	"unsafe"
 
@@ -65,33 +67,162 @@ func (s *stringIDs) makeBinary(memory *Account) error {
 	return memory.Use(int64(16*n + cap(all)))
 }
 
+// wordsOf returns the two words of a UUID.
+func wordsOf(id *UUID) (first, second uint64) {
+	return binary.LittleEndian.Uint64(id[:8]), binary.LittleEndian.Uint64(id[8:])
+}
+
+// difference returns 0 if two UUIDs are equal.
+func difference(x, y *UUID) uint64 {
+	a, b := wordsOf(x)
+	c, d := wordsOf(y)
+	return (a ^ c) | (b ^ d)
+}
+
 // numberUUIDs is numbers for the form UUIDs. Of equal neighbours, it looks up only the first.
-func (w *internWorker) numberUUIDs(ids []UUID, null []bool) ([]uint32, error) {
-	w.strs = Resize(w.strs, len(ids))
-	firsts, repeats := w.some[:0], w.missing[:0]
-	for i := range ids {
+func (w *internWorker) numberUUIDs(uuids []UUID, null []bool) ([]uint32, error) {
+	err := w.seed(true)
+	if err != nil {
+		return nil, err
+	}
+	rows := w.siftUUIDs(uuids)
+	firsts, repeats := rows[:0], w.missing[:0]
+	for _, i := range rows {
 		switch {
 		case null != nil && null[i]:
-		case i > 0 && ids[i] == ids[i-1] && (null == nil || !null[i-1]):
-			repeats = append(repeats, int32(i))
+		case i > 0 && difference(&uuids[i], &uuids[i-1]) == 0 && (null == nil || !null[i-1]):
+			repeats = append(repeats, i)
 		default:
-			firsts, w.strs[i] = append(firsts, int32(i)), stringOf(ids[i][:])
+			firsts = append(firsts, i)
 		}
 	}
 	w.missing = repeats
-	err := w.intern(w.buf, w.strs, w.sift(w.strs, firsts), true)
+	if w.ids.binary {
+		err = w.internUUIDs(w.buf, uuids, firsts)
+	} else {
+		w.strs = Resize(w.strs, len(uuids))
+		for _, i := range firsts {
+			w.strs[i] = stringOf(uuids[i][:])
+		}
+		err = w.internAsIs(w.buf, w.inOtherForm(w.strs, firsts, true), firsts, true)
+	}
 	for _, i := range repeats {
 		w.buf[i] = w.buf[i-1]
 	}
 	return w.buf, err
 }
 
+// internAsBinary is intern for a binary table.
+func (w *internWorker) internAsBinary(ids []uint32, texts []string, rows []int32) error {
+	w.parsed, w.uuidRows, w.otherRows = Resize(w.parsed, len(texts)), w.uuidRows[:0], w.otherRows[:0]
+	for part := range slices.Chunk(rows, probeRows) {
+		w.prefetchScattered(texts, part)
+		for _, i := range part {
+			if kernel.ParseUUID(&w.parsed[i], texts[i]) {
+				w.uuidRows = append(w.uuidRows, i)
+			} else {
+				w.otherRows = append(w.otherRows, i)
+			}
+		}
+	}
+	if err := w.internUUIDs(ids, w.parsed, w.uuidRows); err != nil || len(w.otherRows) == 0 {
+		return err
+	}
+	return w.internAsIs(ids, w.inOtherForm(texts, w.otherRows, false), w.otherRows, true)
+}
+
+// internUUIDs is intern for UUIDs and a binary table.
+func (w *internWorker) internUUIDs(ids []uint32, uuids []UUID, rows []int32) error {
+	s := w.ids
+	w.rows += len(rows)
+	s.growing.RLock()
+	defer s.growing.RUnlock()
+	var buf [probeRows]uint64
+	var rowBuf [probeRows]int32
+	for len(rows) > 0 {
+		n := copy(rowBuf[:], rows)
+		part, hashes := rowBuf[:n], buf[:n]
+		rows = rows[n:]
+		for k, i := range part {
+			hashes[k] = kernel.HashOfUUID(&uuids[i])
+		}
+		if s.filter != nil {
+			n = s.filter.keep(ids, part, hashes)
+			part, hashes = part[:n], hashes[:n]
+		}
+		for k, i := range part[:w.findUUIDs(ids, uuids, part, hashes)] {
+			var err error
+			if ids[i], err = w.insert(stringOf(uuids[i][:]), hashes[k], true); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// findUUIDs is find for UUIDs. A row whose hash a complete table lacks gets unknownID at once.
+func (w *internWorker) findUUIDs(ids []uint32, uuids []UUID, rows []int32, hashes []uint64) (missed int) {
+	s := w.ids
+	var slots [probeRows]uint64
+	probeAll(slots[:len(hashes)], s.slots, hashes)
+	var hits [probeRows]uint8
+	n := 0
+	for k, i := range rows {
+		ids[i], hits[uint8(n)] = uint32(slots[k])-1, uint8(k) // unknownID for a free slot
+		n += int(min(slots[k], 1))
+	}
+	var known [probeRows]UUID
+	s.uuidsIn(known[:n], &slots, hits[:n])
+	var again [probeRows]uint8 // 1 for the rows that insert must look at
+	if s.complete {
+		w.misses += len(rows) - n
+	} else if n < len(rows) {
+		for k := range rows {
+			again[k] = uint8(1 - min(slots[k], 1))
+		}
+	}
+	for j, k := range hits[:n] {
+		if difference(&known[j], &uuids[rows[k]]) != 0 || slots[k] == 0 {
+			again[k] = 1
+		}
+	}
+	if bytes.IndexByte(again[:len(rows)], 1) < 0 {
+		return 0
+	}
+	for k := range rows {
+		rows[missed], hashes[missed] = rows[k], hashes[k]
+		missed += int(again[k])
+	}
+	return missed
+}
+
+// uuidsIn sets dst to the UUIDs of some slots of a binary table. It clears those of the slots that
+// have other strings. It first finds all places, so that the cache misses overlap.
+func (s *stringIDs) uuidsIn(dst []UUID, slots *[probeRows]uint64, which []uint8) {
+	var places [probeRows]*UUID
+	for j, k := range which {
+		id := uint32(slots[k]) - 1
+		if own := id - s.codes; id >= s.codes && s.uuids[own/pageIDs] != nil {
+			places[j] = &s.uuids[own/pageIDs][own%pageIDs]
+		} else if str := s.value(id); len(str) == len(UUID{}) {
+			places[j] = uuidIn(str)
+		} else {
+			places[j], slots[k] = &noUUID, 0
+		}
+	}
+	for j, place := range places[:len(dst)] {
+		dst[j] = *place
+	}
+}
+
+var noUUID UUID // never changes
+
 // inOtherForm returns strs with appendOther of some rows. It is valid until the next call.
-func (w *internWorker) inOtherForm(strs []string, rows []int32) []string {
+func (w *internWorker) inOtherForm(strs []string, rows []int32, areBinary bool) []string {
 	w.others, w.text = Resize(w.others, len(strs)), w.text[:0]
 	for _, i := range rows {
 		at := len(w.text)
-		w.text = appendOther(w.text, strs[i], w.binary)
+		w.text = appendOther(w.text, strs[i], areBinary)
 		w.others[i] = stringOf(w.text[at:])
 	}
 	return w.others
