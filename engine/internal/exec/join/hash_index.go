@@ -222,6 +222,15 @@ func (s *keySearch) begin(b *vector.Batch) error {
 	s.row, s.rows = 0, append(s.rows[:0], each[:n]...)
 	s.from, s.to = key.Resize(s.from, n), key.Resize(s.to, n)
 	start := s.table.start
+	if s.layout.Dense && s.enc.OutOfRange != nil {
+		s.rows = key.RowsWith(s.rows, s.enc.OutOfRange, false)
+		s.from = s.from[:len(s.rows)]
+		for i, row := range s.rows {
+			slot := s.enc.Off[row]
+			s.from[i], s.to[i] = start[slot], start[slot+1]
+		}
+		return nil
+	}
 	if s.layout.Dense {
 		for i, slot := range s.enc.Off {
 			s.from[i], s.to[i] = start[slot], start[slot+1]

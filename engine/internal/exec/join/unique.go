@@ -44,11 +44,17 @@ type uniqueSearch struct {
 	*hashIndex
 	enc   key.Encoder
 	slots []uint32 // the slots of the remaining probe rows
+	rows  []int32  // the numbers of these if most others are out of range, and else empty
 }
 
 func (s *uniqueSearch) begin(b *vector.Batch) error {
 	err := s.encode(&s.enc, b)
-	s.slots = s.enc.Off
+	s.slots, s.rows = s.enc.Off, s.rows[:0]
+	if misfits := s.enc.OutOfRange; err == nil && 2*kernel.Sum(vector.BoolBytes(misfits)) > int64(b.Len()) {
+		s.rows = key.RowsWith(s.rows, misfits, false)
+		s.slots = s.slots[:len(s.rows)]
+		kernel.Gather(s.slots, s.enc.Off, s.rows) // the rows ascend, so none is overwritten too soon
+	}
 	return err
 }
 
@@ -73,6 +79,9 @@ func (s *uniqueSearch) next(p, k []int32) int {
 		row := k[i]
 		p[n], k[n] = int32(i), row
 		n += int(^uint32(row) >> 31) // a branch would often be mispredicted
+	}
+	if len(s.rows) > 0 {
+		kernel.Gather(p[:n], s.rows, p[:n])
 	}
 	s.slots = nil
 	return n
