@@ -91,7 +91,7 @@ func searchedStrings(n *plan.Scan, build *vector.Batch, i int) (values []column.
 	var valueOf func(row int) column.Value
 	if a, _, _, encoded := build.AnyArray(i); !encoded {
 		valueOf = build.Col(i).Value
-	} else if a.Layout == column.Plain || a.Layout == column.UUIDs {
+	} else if a.Layout == column.Plain {
 		valueOf = a.Value
 	} else {
 		return nil

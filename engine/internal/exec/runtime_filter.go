@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // Once a join is built, it knows which probe rows can have a match. So the scans of the probe side
@@ -23,12 +24,14 @@ const (
 	// maxFilterStrings is the largest number of strings in a runtime filter.
 	maxFilterStrings = 1 << 16
 	// maxSparseRows is the largest number of build rows from which a filter is made if their keys are
-	// sparse. Making a larger set takes longer than the join.
+	// sparse numbers or UUIDs. Making a larger set takes longer than the join.
 	maxSparseRows = 1 << 12
 	// maxRemoteSparseRows is the same for a scan on other nodes, whose dropped rows need not travel.
 	maxRemoteSparseRows = 1 << 19
 	// sparseBytes is the maximum memory per number in a sparse set.
 	sparseBytes = 160
+	// uuidBytes is the memory per UUID in a list, with the sets that a scan makes of it.
+	uuidBytes = 256
 	// A filter is a bitmap if that takes up to bitmapBytes for each build row, or if it fits in
 	// cachedBytes and has fewer bytes than the scan has rows.
 	bitmapBytes, cachedBytes = 32, 1 << 20
@@ -154,11 +157,11 @@ func bitmapOf(build *vector.Batch, a *column.Array, k join.KeyColumns, inRanges 
 	return numbers.Set()
 }
 
-// valuesOf returns an In with the values of a build column, which may be an INT or have a
-// dictionary. It returns an empty In for other columns, if there are too many values, and if memory
-// has no room for them.
+// valuesOf returns an In with the values of a build column, which may be an INT, or have a
+// dictionary or the bytes of UUIDs. It returns an empty In for other columns, if there are too many
+// values, and if memory has no room for them.
 func valuesOf(build *vector.Batch, k join.KeyColumns, limits filterLimits, memory *Memory) *plan.In {
-	a, _, _, encoded := build.Array(k.Build)
+	a, _, _, encoded := build.AnyArray(k.Build)
 	switch {
 	case encoded && a.Type == column.Int:
 		bytes := int64((uint64(k.Hi) - uint64(k.Lo)) / 8)
@@ -172,6 +175,10 @@ func valuesOf(build *vector.Batch, k join.KeyColumns, limits filterLimits, memor
 		}
 	case encoded && a.Dict != nil:
 		return &plan.In{List: usedStrings(build, k.Build, a, int(min(limits.values, maxFilterStrings)))}
+	case encoded && a.Layout == column.UUIDs:
+		if a.N <= min(limits.sparseRows, maxFilterStrings) && memory.TryGrow(uuidBytes*int64(a.N), "a join") == nil {
+			return &plan.In{List: distinctUUIDs(a)}
+		}
 	}
 	return &plan.In{}
 }
@@ -182,7 +189,7 @@ func usedStrings(b *vector.Batch, i int, a *column.Array, most int) []column.Val
 	if codes.Load(b) != nil {
 		return nil
 	}
-	used, values := make([]bool, a.Dict.Len()), []column.Value{}
+	used, values := make([]bool, a.Dict.Len()), []string{}
 	for k := range a.N {
 		c := codes.All.Code(k)
 		if used[c] || a.IsNull(k) {
@@ -192,7 +199,31 @@ func usedStrings(b *vector.Batch, i int, a *column.Array, most int) []column.Val
 		if len(values) == most {
 			return nil
 		}
-		values = append(values, column.StringValue(a.Dict.Value(c)))
+		values = append(values, a.Dict.Value(c))
+	}
+	slices.Sort(values) // several times faster than the sort of Values by which a scan skips chunks
+	return stringValues(values)
+}
+
+// distinctUUIDs returns the texts of an array of UUIDs in their order, each once.
+func distinctUUIDs(a *column.Array) []column.Value {
+	var ids []key.UUID
+	for row, id := range vector.UUIDsOf(a)[:a.N] {
+		if !a.IsNull(row) {
+			ids = append(ids, id)
+		}
+	}
+	slices.SortFunc(ids, func(x, y key.UUID) int { return kernel.WordsOfUUID(&x).Compare(kernel.WordsOfUUID(&y)) })
+	ids = slices.Compact(ids)
+	texts := make([]string, len(ids))
+	vector.FormatUUIDs(texts, ids)
+	return stringValues(texts)
+}
+
+func stringValues(strs []string) []column.Value {
+	values := make([]column.Value, len(strs))
+	for i, s := range strs {
+		values[i] = column.StringValue(s)
 	}
 	return values
 }
