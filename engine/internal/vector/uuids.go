@@ -28,8 +28,14 @@ func UUIDsOf(a *column.Array) [][kernel.UUIDBytes]byte {
 
 // NewUUIDs returns such an array with n zeros, for the caller to set. null may be nil.
 func NewUUIDs(n int, null []bool) *column.Array {
+	return ArrayOfUUIDs(column.MakeHuge[[kernel.UUIDBytes]byte](n), null)
+}
+
+// ArrayOfUUIDs returns such an array in the memory of ids. null may be nil.
+func ArrayOfUUIDs(ids [][kernel.UUIDBytes]byte, null []bool) *column.Array {
+	n := len(ids)
 	a := &column.Array{Type: column.String, Layout: column.UUIDs, N: n, Transient: true}
-	a.Data = column.MakeHuge[byte](n * kernel.UUIDBytes)
+	a.Data = unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(ids))), n*kernel.UUIDBytes)
 	a.Stats = column.Stats{Rows: int64(n), Min: column.Null(column.String), Max: column.Null(column.String)}
 	setNulls(a, null)
 	return a

@@ -77,7 +77,8 @@ func newAggregation(n *plan.Aggregate, threads int, budget column.Budget, local 
 	a.baseDicts, a.stores = make([]baseDict, len(p.exprs)), make([]*store, threads)
 	a.kept = make([]keptRows, len(p.exprs))
 	for range a.exprs {
-		a.strings = append(a.strings, &key.Strings{})
+		// With ids, lists are not merged, and the tuples of a child find their groups in an array.
+		a.strings = append(a.strings, &key.Strings{InternsRuns: !a.small || len(a.phases) > 1})
 	}
 	for _, ph := range a.phases[1:] {
 		for i, k := range a.keys {

@@ -14,11 +14,12 @@
 //     each possible group. With a single STRING key, the array grows as strings are interned. If a
 //     filter may leave few rows for many slots, the first rows wait as records of their own, and
 //     the array is made only if more follow;
-//   - packed: the key is one or more words, and a hash table finds the record.
+//   - packed: the key is one or more words, and a hash table finds the record. UUIDs without a
+//     dictionary take two words, and leave as bytes again.
 //
-// A guessed range may be too narrow. A row with a code outside of it goes to a second table, whose
-// layout takes any key. This is safe because only the key decides whether it fits, so no group is
-// in both tables.
+// A guessed range may be too narrow, and other strings may follow the UUIDs. Such a row goes to a
+// second table, whose layout takes any key. This is safe because only the key decides whether it
+// fits, so no group is in both tables.
 //
 // # Records
 //

@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -297,6 +299,10 @@ type reader struct {
 	batch   vector.Batch
 	checks  int
 
+	arrayOf       []*column.Array // by key, its UUIDs or nil
+	computed      []*vector.Vec   // vecs, with nil for these keys
+	window, mixed vector.Batch    // the batch of arrayOf, and that of both
+
 	loaded      []uint64 // memory for records from disk
 	mergedWords int      // of the groups of a partition, in the last call of readInPasses
 
@@ -489,8 +495,13 @@ func (r *reader) emitSingle(state []uint64) error {
 
 func (r *reader) emitRows(l *layout, recs []uint64, off []uint32) error {
 	r.turn++
+	r.arrayOf, r.computed = key.Resize(r.arrayOf, len(r.a.keys)), append(r.computed[:0], r.vecs...)
 	for i := range r.a.keys {
-		r.dec.Decode(l.Layout, i, recs, off, l.stride, r.first, r.vecs[i])
+		if r.arrayOf[i] = r.dec.UUIDs(l.Layout, i, recs, off); r.arrayOf[i] != nil {
+			r.computed[i] = nil
+		} else {
+			r.dec.Decode(l.Layout, i, recs, off, l.stride, r.first, r.vecs[i])
+		}
 	}
 	for i, res := range r.a.results {
 		out := r.vecs[len(r.a.keys)+i]
@@ -499,6 +510,11 @@ func (r *reader) emitRows(l *layout, recs []uint64, off []uint32) error {
 		} else if err := res.emit(r, recs[l.Words:], off, out); err != nil {
 			return r.a.labels[i].Wrap(err)
 		}
+	}
+	if slices.Contains(r.computed, nil) { // UUIDs are formatted only if somebody needs their text
+		r.window.SetWindow(r.arrayOf, 0, len(off))
+		r.mixed.Project(&r.window, r.computed, plan.Identity(len(r.computed)))
+		return r.push(&r.mixed)
 	}
 	r.batch.SetCols(len(off), r.vecs)
 	return r.push(&r.batch)

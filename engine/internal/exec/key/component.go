@@ -20,6 +20,8 @@ type Component struct {
 	nullable bool
 	guessed  bool       // lo and span may be too narrow
 	ids      *stringIDs // the ids of a STRING
+	wide     bool       // the code of a STRING is the two words of a UUID: see uuid_words.go
+	uuids    bool       // it is wide in every layout but that from AnyLayout
 
 	word  int // packed: position of the code
 	shift uint
@@ -38,8 +40,13 @@ const floatNull = 0x7FF8_0000_DEAD_BEEF
 
 // Strings lets several components share the ids of their strings. Its zero value is ready for use.
 type Strings struct {
-	once sync.Once
-	ids  *stringIDs
+	// InternsRuns says that ids are worth more than one lookup for each run of equal UUIDs. So UUIDs
+	// that come in runs get no wide component.
+	InternsRuns bool
+
+	once  sync.Once
+	ids   *stringIDs
+	uuids bool // the components are wide
 }
 
 // NewComponent returns the component of a key with these bounds. If the bounds of an INT are
@@ -51,8 +58,11 @@ func NewComponent(o *Operand, operand int, b plan.Bounds, strs *Strings) Compone
 	case column.Bool:
 		c.span = 2
 	case column.String:
-		strs.once.Do(func() { strs.ids = newStringIDs(o.All.Dict) })
-		c.ids, c.span = strs.ids, maxStringID
+		strs.once.Do(func() {
+			strs.ids = newStringIDs(o.All.Dict)
+			strs.uuids = o.All.Form == UUIDs && !(strs.InternsRuns && comeInRuns(o.All.IDs))
+		})
+		c.ids, c.span, c.uuids, c.wide = strs.ids, maxStringID, strs.uuids, strs.uuids
 		if c.ids.codes > 0 {
 			c.span = uint64(c.ids.codes)
 		}
@@ -103,11 +113,14 @@ func (c *Component) guess(o *Operand) {
 	c.grow(3*width + 32)
 }
 
-// Interned reports whether c is a STRING without a base dictionary.
-func (c *Component) Interned() bool { return c.ids != nil && c.ids.codes == 0 }
+// Interned reports whether c is a STRING whose codes are ids, without a base dictionary.
+func (c *Component) Interned() bool { return c.ids != nil && c.ids.codes == 0 && !c.wide }
 
 // codes returns the number of codes, or 0 if there are 2^64 or more.
 func (c *Component) codes() uint64 {
+	if c.wide {
+		return 0
+	}
 	if c.span == 0 || !c.nullable {
 		return c.span
 	}
@@ -130,7 +143,7 @@ func (c *Component) grow(span uint64) {
 	c.span = span
 }
 
-// width returns the number of bits of the codes.
+// width returns the number of bits of the codes, or of their first words.
 func (c *Component) width() uint {
 	n := c.codes()
 	if c.typ == column.Float || n == 0 {

@@ -12,8 +12,10 @@ import (
 // Decoder turns the codes of keys back into values, for one reader.
 type Decoder struct {
 	// AsIDs says for the first keys whether they become the ids of their strings, as INTs. An Encoder
-	// takes these in place of the strings, for a component with the same Strings.
+	// takes these in place of the strings, for a component with the same Strings. Keys with a wide
+	// component stay strings, because it has no ids.
 	AsIDs []bool
+	uuids [][]UUID // by key, the memory of the arrays that are reused
 	codes []uint64
 }
 
@@ -21,6 +23,10 @@ type Decoder struct {
 // a packed layout, they begin with their keys. In a dense layout, first is the index of the first
 // record.
 func (d *Decoder) Decode(l *Layout, i int, recs []uint64, off []uint32, stride, first int, out *vector.Vec) {
+	if a := d.UUIDs(l, i, recs, off); a != nil {
+		vector.Load(out, a, 0, a.N, nil)
+		return
+	}
 	c := &l.Comps[i]
 	d.codes = Resize(d.codes, len(off))
 	if l.Dense && len(l.Comps) == 1 {
@@ -42,7 +48,7 @@ func (d *Decoder) Decode(l *Layout, i int, recs []uint64, off []uint32, stride, 
 			d.codes[r] = w[o] >> (c.shift & 63) & mask
 		}
 	}
-	if i < len(d.AsIDs) && d.AsIDs[i] {
+	if i < len(d.AsIDs) && d.AsIDs[i] && !c.uuids {
 		c = &Component{typ: column.Int, nullable: c.nullable}
 	}
 	c.values(d.codes, out)

@@ -21,6 +21,11 @@
 // of the first dictionary enter it only when another string appears. Of any other dictionary, only
 // the entries that rows have are looked up, each once.
 //
+// UUIDs are interned as their 16 bytes. If the first batch of [NewComponent] has these bytes, they
+// are mostly not interned at all, but are two words of a packed key (uuid_words.go).
+//
+// Once a join has looked up many strings in vain, a sieve rules out most others (sieve.go).
+//
 // # Ranges
 //
 // Codes are small if the ranges of the values are known. An operator that must encode the first row

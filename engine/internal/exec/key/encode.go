@@ -91,6 +91,11 @@ func (e *Encoder) Check(l *Layout, n int) error {
 		}
 		switch c.typ {
 		case column.String:
+			if c.wide {
+				e.numbers[i] = nil
+				e.loadWide(c, i)
+				continue
+			}
 			if e.Surveyed != nil {
 				e.numbers[i] = e.Surveyed[i]
 			} else if err := e.number(c, i); err != nil {
@@ -100,6 +105,13 @@ func (e *Encoder) Check(l *Layout, n int) error {
 		case column.Int:
 			if !o.within(c) {
 				checkRange(e, o.All.Ints(&e.buf), c.lo, c.span, o.Null)
+			}
+		}
+	}
+	for i := range l.Comps {
+		if c := &l.Comps[i]; c.wide && e.OutOfRange != nil {
+			if err := e.numberMisfits(c, i); err != nil {
+				return err
 			}
 		}
 	}
@@ -134,14 +146,19 @@ func (e *Encoder) outOfRangeBytes(n int) []uint8 {
 }
 
 // number sets the ids of the strings of a key.
-func (e *Encoder) number(c *Component, i int) (err error) {
+func (e *Encoder) number(c *Component, i int) error {
+	return e.numberBut(c, i, e.Operands[c.operand].Null)
+}
+
+// numberBut is number, but may pass over the rows that are skipped, which may be nil.
+func (e *Encoder) numberBut(c *Component, i int, skipped []bool) (err error) {
 	e.numbers[i] = nil
 	if o := e.Operands[c.operand]; o.All.Dict == nil || o.All.Dict != c.ids.baseDict {
 		// If most strings are interned, copies would free little of the text that they are borrowed from.
 		// The dictionary of a vector may be that of a single chunk.
 		w := e.interns[i]
 		borrowed := o.Borrowed || o.array == nil && o.All.Dict != nil
-		e.numbers[i], err = w.numbers(&o.All, o.Null, e.CopyStrings || borrowed && !(o.dense && 2*w.added > w.rows))
+		e.numbers[i], err = w.numbers(&o.All, skipped, e.CopyStrings || borrowed && !(o.dense && 2*w.added > w.rows))
 		w.whole = e.numbers[i]
 	}
 	return err
@@ -153,6 +170,10 @@ func (e *Encoder) Subset(l *Layout, rows []int32) error {
 	e.OutOfRange = nil
 	for i, w := range e.interns {
 		if w == nil {
+			continue
+		}
+		if l.Comps[i].wide {
+			e.loadWide(&l.Comps[i], i)
 			continue
 		}
 		if e.numbers[i] != nil && w.whole != nil {
@@ -268,6 +289,10 @@ func (e *Encoder) Pack(l *Layout, n int) {
 		o := e.Operands[c.operand]
 		if c.typ == column.Float {
 			packFloats(e.Keys[c.word], o.All.F64, o.Null)
+			continue
+		}
+		if c.wide {
+			packWide(e.Keys[c.word], e.Keys[c.word+1], e.interns[i].wide, o.Null)
 			continue
 		}
 		e.t64 = target64{e.Keys[c.word], c.shift}

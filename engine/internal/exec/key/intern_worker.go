@@ -35,6 +35,9 @@ type internWorker struct {
 	parsed              []UUID // see internAsBinary
 	uuidRows, otherRows []int32
 
+	wide, wideBuf []UUID // the values of a wide component, and memory for them
+	skipped       []bool // see Encoder.numberMisfits
+
 	buf, codes []uint32
 	some       []int32
 	missing    []int32

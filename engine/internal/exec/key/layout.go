@@ -81,7 +81,7 @@ func AnyLayout(comps []Component) *Layout {
 	l := &Layout{Comps: slices.Clone(comps)}
 	for i := range l.Comps {
 		c := &l.Comps[i]
-		c.guessed, c.nullable = false, true
+		c.guessed, c.nullable, c.wide = false, true, false
 		switch c.typ {
 		case column.Int:
 			c.lo, c.span = math.MinInt64, 0
@@ -161,6 +161,9 @@ func (l *Layout) pack() {
 		c.bits = c.width()
 		c.split = c.typ == column.Int && c.span == 0 && c.nullable
 		c.word, c.shift = place(c.bits)
+		if c.wide {
+			place(64) // the next word
+		}
 		if c.split {
 			c.nullWord, c.nullShift = place(1)
 		}

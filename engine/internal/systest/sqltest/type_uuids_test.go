@@ -36,6 +36,9 @@ var uuidQueries = []string{
 	"SELECT a.* FROM $t a JOIN (" + otherTexts + ") o ON a.u::TEXT = o.u",
 	"SELECT a.u, b.u FROM texts a FULL JOIN (FROM $t WHERE id % 50 < 2) b ON a.u = b.u::TEXT",
 	"SELECT SUM(a.id) FROM $t a JOIN $t b ON a.id = b.id - b.id % 3 WHERE a.u < b.u OR a.id < 99 AND NOT a.u <> b.u",
+	"SELECT SUM(a.id) FROM $t a JOIN $t b USING (u) WHERE b.id % 40 = 5",
+	"SELECT u, SUM(id) FROM $t GROUP BY u ORDER BY u NULLS FIRST LIMIT 5",
+	"SELECT u, n, t.id FROM (SELECT u, COUNT(DISTINCT id % 3) AS n FROM $t GROUP BY u) FULL JOIN $t t USING (u)",
 	`WITH RECURSIVE r AS (SELECT * FROM $t WHERE id < 6 UNION ALL SELECT id + 9, u FROM r WHERE id < 9) FROM r`,
 }
 
@@ -86,5 +89,28 @@ func TestUUIDsAsBytesAnswerAsTheirTexts(t *testing.T) {
 			QueryAll(t, e, withUUIDs(change, "texts"))
 		}
 		sameAsTexts(t, e, "ids", i+2)
+	}
+}
+
+func TestAJoinNarrowsAScanToItsUUIDs(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	QueryAll(t, e, "CREATE TABLE ids AS FROM "+uuidRows)
+	const query = "SELECT COUNT(*) FROM ids a JOIN ids b USING (u) WHERE b.id < 900"
+	if plan := Text(t, e, "EXPLAIN ANALYZE "+query, false); !strings.Contains(plan, "narrowed by u to 800 values") {
+		t.Error(plan)
+	}
+	Expect(t, e, query+" => 800")
+}
+
+// The groups of UUIDs go to disk. Other strings fill the memory, so that their rows are diverted.
+func TestGroupsOfUUIDsAndOtherStringsSpill(t *testing.T) {
+	e := OpenEngine(t, Options{Dir: t.TempDir(), Threads: 2, Memory: 12 << 20})
+	spills := CountSpills(t, e)
+	QueryAll(t, e, "CREATE TABLE ids AS SELECT id, MD5(id::TEXT)::UUID AS u FROM RANGE(200000) r(id)")
+	const rows = "SELECT u::TEXT AS u FROM ids UNION ALL SELECT IF(id % 2 = 0, u::TEXT, u || '!') FROM ids"
+	Expect(t, e, "SELECT COUNT(*), SUM(n * n), SUM(LENGTH(u)) FROM (SELECT u, COUNT(*) AS n FROM ("+rows+") GROUP BY u)"+
+		" => 300000 600000 10900000")
+	if spills.Load() == 0 {
+		t.Error("nothing was spilled")
 	}
 }
