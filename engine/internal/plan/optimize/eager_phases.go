@@ -193,7 +193,7 @@ func (ph *phases) sideOf(g plan.Agg) *groupedSide {
 		return nil
 	}
 	for _, s := range ph.sides {
-		stays := func(x plan.Expr) bool { return !s.has(x) || canFail(x) || !s.isNullIfPadded(x) }
+		stays := func(x plan.Expr) bool { return !s.has(x) || canFailOrWarn(x) || !s.isNullIfPadded(x) }
 		if s != nil && !slices.ContainsFunc(plan.Exprs(&plan.Aggregate{Aggs: []plan.Agg{g}}), stays) {
 			return s
 		}
@@ -317,7 +317,7 @@ func (ph *phases) computedKeys() (all []plan.Expr) {
 	for _, k := range keys { // the join computes these for all rows, too
 		candidates = append(candidates, k.Left, plan.Shift(k.Right, plan.WidthOf(ph.join.Left)))
 	}
-	candidates = append(candidates, slices.DeleteFunc(slices.Clone(ph.top.Keys), canFail)...)
+	candidates = append(candidates, slices.DeleteFunc(slices.Clone(ph.top.Keys), canFailOrWarn)...)
 	for _, e := range candidates {
 		computes := func(s *groupedSide) bool {
 			return s != nil && s.has(e) && s.isNullIfPadded(e)

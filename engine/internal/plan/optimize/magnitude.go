@@ -14,7 +14,7 @@ func neverFails(in plan.Node, g plan.Agg) bool {
 	if g.Func == aggregate.Sum {
 		return sumFits(in, g.Args[0], plan.MaxRows(in))
 	}
-	return !canFail(g.Args[0]) || sumFits(in, g.Args[0], 1)
+	return !canFailOrWarn(g.Args[0]) || sumFits(in, g.Args[0], 1)
 }
 
 // sumFits reports whether neither x, an expression over n, nor a sum of some of its values can
@@ -57,7 +57,7 @@ func magnitudeWithin(n plan.Node, e plan.Expr, visits *int) float64 {
 	case *plan.Case:
 		most := magnitude(n, x.Else)
 		for _, w := range x.Whens {
-			if canFail(w.Cond) {
+			if canFailOrWarn(w.Cond) {
 				return math.Inf(1)
 			}
 			most = max(most, magnitude(n, w.Then))

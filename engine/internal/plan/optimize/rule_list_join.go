@@ -54,7 +54,7 @@ func membershipIn(cond plan.Expr) *membership {
 		return nil
 	}
 	key, x := searchedBy(c)
-	if x == nil || plan.AnySubexpr(c, rejectsValues) || canFail(key) {
+	if x == nil || plan.AnySubexpr(c, rejectsValues) || canFailOrWarn(key) {
 		return nil
 	}
 	t, err := sqltype.DecodeType(plan.ConstAt(c, 1).Str)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -192,6 +193,9 @@ func (g *joinTrees) query() (sql string, ordered bool) {
 	return "SELECT " + keys + ", " + aggs + from + " GROUP BY ALL", false
 }
 
+// crossJoinWarning depends on the estimates.
+var crossJoinWarning = regexp.MustCompile("warning: a join without a condition.*\n")
+
 // With any estimates, the optimizer keeps the answer of a tree of joins, and adds no error.
 func TestOptimizedJoinTreesGiveTheSameAnswers(t *testing.T) {
 	t.Parallel()
@@ -231,7 +235,7 @@ func TestOptimizedJoinTreesGiveTheSameAnswers(t *testing.T) {
 		}
 		compared++
 		for _, e := range []*Engine{one, one, nodes[0]}[:2+i%4/3] {
-			got := Text(t, e, q, !ordered)
+			got := crossJoinWarning.ReplaceAllString(Text(t, e, q, !ordered), "")
 			if got != want && !(strings.Contains(got, "'bad'") && slices.ContainsFunc(g.parts, fails)) {
 				t.Fatalf("query %d: %s\ngot\n%s\nwant\n%s\nplan\n%s", i, q, got, want, latest)
 			}
