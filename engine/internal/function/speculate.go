@@ -38,7 +38,9 @@ func (f *Func) IsCostly() bool {
 	return f.ReadsNested()
 }
 
-var plainStringFuncs = []string{"LENGTH", "UPPER", "LOWER", "TRIM", "LTRIM", "RTRIM", "STARTS_WITH", "ENDS_WITH", "CONTAINS"}
+var plainStringFuncs = []string{
+	"LENGTH", "UPPER", "LOWER", "TRIM", "LTRIM", "RTRIM", "STARTS_WITH", "ENDS_WITH", "CONTAINS", "STRING_SPLIT",
+}
 
 // NeverFails reports whether f is known to return no error for any values. It may lose some: see
 // MayLose.

@@ -29,6 +29,7 @@ type File struct {
 	arrow    string            // see ArrowSchema
 
 	begun sync.Map // the number of rows that begin in a page of a list, by its offset, once known
+	stats sync.Map // the results of ChunkStats by chunk and column, if there are few chunks
 
 	mu     sync.Mutex            // guards shared
 	shared map[int64]*sharedPage // pages in use, by offset

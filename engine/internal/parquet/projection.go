@@ -50,6 +50,7 @@ func OpenAs(r io.ReaderAt, size int64, fields []*Field) (f *File, columns []int,
 	if !hasIDs && !hasNames && slices.ContainsFunc(fields, func(f *Field) bool { return f.HasID }) {
 		return nil, nil, errors.New("its columns have no field ids, and the table has no name mapping")
 	}
+	f.stats.Clear()
 	if f.columns, columns, err = project(f.columns, fields); err != nil {
 		return nil, nil, err
 	}

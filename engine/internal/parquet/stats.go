@@ -9,6 +9,20 @@ import (
 // ChunkStats returns what the footer says about a column in a chunk. Min and Max are those of the
 // whole row group. Rows is 0 if the number of NULLs is not known.
 func (f *File) ChunkStats(chunk, col int) column.Stats {
+	// The optimizer asks often, which counts beside the rows of a small file.
+	const maxCachedChunks = 64
+	if len(f.chunks) > maxCachedChunks {
+		return f.readStats(chunk, col)
+	}
+	key := col*maxCachedChunks + chunk
+	s, ok := f.stats.Load(key)
+	if !ok {
+		s, _ = f.stats.LoadOrStore(key, f.readStats(chunk, col))
+	}
+	return s.(column.Stats)
+}
+
+func (f *File) readStats(chunk, col int) column.Stats {
 	n, p := f.columns[col], f.chunks[chunk]
 	if n.take == magnitude {
 		return n.magnitudeStats(p.n)

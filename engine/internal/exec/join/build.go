@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
@@ -91,7 +92,9 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 	build, _ := Sides(j.node)
 	fields := build.Fields()
 	arrays, vecs := make([]*column.Array, len(fields)), make([]*vector.Vec, len(fields))
-	wantsCodes := func() bool { return n > 0 && n <= maxDictRows && optimize.Rows(j.node) >= 3*float64(n) }
+	wantsCodes := sync.OnceValue(func() bool {
+		return n > 0 && n <= maxDictRows && optimize.Rows(j.node) >= 3*float64(n)
+	})
 	gather := func(ctx context.Context, _, i int) (err error) {
 		if arrays[i] = vector.GatherNested(all, i); arrays[i] != nil {
 			return nil

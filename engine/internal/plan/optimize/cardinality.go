@@ -456,6 +456,12 @@ func (s *estimator) domain(n plan.Node, e plan.Expr) float64 {
 	if !ok {
 		return Distinct(n, e)
 	}
+	switch n.(type) {
+	case *plan.Project, *plan.Join: // they add no conditions on one column
+		if from := plan.Origin(n, c); from.Input != nil {
+			return s.domain(from.Input, from.Expr)
+		}
+	}
 	d, ok := s.domains[nodeColumn{n, c.Index}]
 	if !ok {
 		d = columnDomain(n, c)

@@ -194,7 +194,10 @@ func (ph *phases) sideOf(g plan.Agg) *groupedSide {
 	}
 	for _, s := range ph.sides {
 		stays := func(x plan.Expr) bool { return !s.has(x) || canFailOrWarn(x) || !s.isNullIfPadded(x) }
-		if s != nil && !slices.ContainsFunc(plan.Exprs(&plan.Aggregate{Aggs: []plan.Agg{g}}), stays) {
+		if s == nil || slices.ContainsFunc(plan.Exprs(&plan.Aggregate{Aggs: []plan.Agg{g}}), stays) {
+			continue
+		}
+		if g.Func != aggregate.Avg || sumFits(s.first.Input, plan.Convert(plan.Shift(g.Args[0], -s.from), column.Float), 1) {
 			return s
 		}
 	}

@@ -2,15 +2,18 @@ package optimize
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
 // canFail reports whether e may raise an error for some values. A rule must not give such an
 // expression values that it would not see as the query is written.
 func canFail(e plan.Expr) bool {
-	return plan.AnySubexpr(e, func(e plan.Expr) bool {
+	return anyUnguarded(e, func(e plan.Expr) bool {
 		switch e := e.(type) {
 		case *plan.Call:
 			return !e.Func.NeverFails() && !isSafeOperator(e) && !isSafeDateCall(e)
@@ -46,14 +49,24 @@ func isSafeOperator(c *plan.Call) bool {
 	return divides && c.Type() == column.Int && plan.ConstAt(c, 1).Int > 0
 }
 
-// testsParsedText reports whether cond has a strict cast of a text, and cannot be the key of a join.
-// Such casts fail often, and a condition like this loses little if it waits for other joins.
-func testsParsedText(cond plan.Expr) bool {
-	if c, ok := cond.(*plan.Call); ok && c.Func.Equality {
+// oftenFails reports whether e has a strict cast of a text to a number, or divides by a column. Queries
+// rely on their joins to keep bad values from these, so even a condition must not see other rows.
+func oftenFails(e plan.Expr) bool {
+	return anyUnguarded(e, func(e plan.Expr) bool {
+		c, ok := e.(*plan.Call)
+		if !ok || c.Type() != column.Int && c.Type() != column.Float {
+			return false
+		}
+		name := strings.TrimPrefix(c.Func.Name, "STRICT ")
+		divides := slices.Contains([]string{"/", "%", "DIV"}, name) && !plan.IsConst(c.Args[1])
+		return c.Func.Class == function.ClassStrict && (divides || c.Args[0].Type() == column.String)
+	})
+}
+
+// anyUnguarded is plan.AnySubexpr without the arguments of function.Speculate, whose errors give NULL.
+func anyUnguarded(e plan.Expr, is func(plan.Expr) bool) bool {
+	if plan.CallOf(function.Speculate, e) != nil {
 		return false
 	}
-	return plan.AnySubexpr(cond, func(e plan.Expr) bool {
-		isNumber := e.Type() == column.Int || e.Type() == column.Float
-		return isNumber && rejectsValues(e) && e.(*plan.Call).Args[0].Type() == column.String
-	})
+	return is(e) || slices.ContainsFunc(plan.Children(e), func(x plan.Expr) bool { return anyUnguarded(x, is) })
 }

@@ -38,7 +38,9 @@ type regionCond struct {
 	plan.Expr
 	uses  relations // those with its columns
 	needs relations // those that must be joined before it is tested
-	done  bool
+	// blocks are the parts of needs that must each be on one side, if it is to be a key of the join.
+	blocks []relations
+	done   bool
 }
 
 // dependentJoin is a left, semi, anti or mark join. It commutes with the other joins of its region,
@@ -123,7 +125,7 @@ func (r *region) add(n plan.Node) flattened {
 		return flattened{substituteAll(n.Exprs, in.columns), []relations{in.all()}}
 	case *plan.Filter:
 		in := r.add(n.Input)
-		r.addConds(n.Cond, in)
+		r.addConds(n.Cond, in, []relations{in.all()})
 		return flattened{in.columns, []relations{in.all()}}
 	}
 	j := n.(*plan.Join)
@@ -132,7 +134,7 @@ func (r *region) add(n plan.Node) flattened {
 	}
 	left, right := r.add(j.Left), r.add(j.Right)
 	both := flattened{slices.Concat(left.columns, right.columns), slices.Concat(left.blocks, right.blocks)}
-	r.addConds(j.On, both)
+	r.addConds(j.On, both, []relations{left.all(), right.all()})
 	return both
 }
 
@@ -202,20 +204,31 @@ func (r *region) addColumn(c plan.Expr) plan.Expr {
 	return added
 }
 
-func (r *region) addConds(cond plan.Expr, in flattened) {
-	for _, c := range plan.Conjuncts(cond) {
-		c := regionCond{Expr: withColumns(c, in.columns)}
+// addConds adds a condition over the columns of in. inputs are the relations of each input of its
+// operator.
+func (r *region) addConds(cond plan.Expr, in flattened, inputs []relations) {
+	for _, e := range plan.Conjuncts(cond) {
+		c := regionCond{Expr: withColumns(e, in.columns)}
 		c.uses = r.usedBy(c.Expr)
 		c.needs = c.uses
-		if canFail(c.Expr) {
-			for _, block := range in.blocks {
-				if block&c.uses != 0 || testsParsedText(c.Expr) {
-					c.needs |= r.dropping(block)
-				}
-			}
+		switch {
+		case oftenFails(c.Expr) && !c.linksRelations():
+			c.blocks = slices.Clone(inputs)
+		case canFail(c.Expr):
+			c.blocks = slices.DeleteFunc(slices.Clone(in.blocks), func(b relations) bool { return b&c.uses == 0 })
+		}
+		for i, b := range c.blocks {
+			c.blocks[i] = r.dropping(b) | b&c.uses
+			c.needs |= c.blocks[i]
 		}
 		r.conds = append(r.conds, c)
 	}
+}
+
+// linksRelations reports whether c may be the key of a join, without which that has all pairs.
+func (c regionCond) linksRelations() bool {
+	call, ok := c.Expr.(*plan.Call)
+	return ok && call.Func.Equality && c.uses&(c.uses-1) != 0
 }
 
 func (r *region) addDependent(j *plan.Join) flattened {

@@ -18,9 +18,12 @@ import (
 type tableColumn struct {
 	table plan.Table
 	col   int
+	view  plan.View
 }
 
-func columnOf(s *plan.Scan, col int) tableColumn { return tableColumn{s.Table, s.Cols[col]} }
+func columnOf(s *plan.Scan, col int) tableColumn {
+	return tableColumn{s.Table, s.Cols[col], s.View(col)}
+}
 
 // wholeColumn returns a scan of all rows of one column of s.
 func wholeColumn(s *plan.Scan, col int) *plan.Scan {

@@ -21,6 +21,11 @@ func (s *estimator) splitDisjunction(n plan.Node) plan.Node {
 	if !ok || j.Kind == plan.Single || slices.ContainsFunc(plan.Exprs(j), plan.Volatile) {
 		return n
 	}
+	// OrderJoins has kept such a condition from its side, to which the new joins would push it.
+	waits := func(e plan.Expr) bool { return plan.SideOf(e, plan.WidthOf(j.Left)) != plan.BothSides && canFail(e) }
+	if isPlainInner(j) && slices.ContainsFunc(plan.Conjuncts(j.On), waits) {
+		return n
+	}
 	conds := alternativesOf(j, j.On)
 	if len(conds) == 1 && j.Test == nil {
 		c := *j
@@ -140,7 +145,7 @@ func filteringRight(n *plan.Join) plan.Node {
 	width := plan.WidthOf(n.Left)
 	right, on := split(plan.Conjuncts(n.On), func(e plan.Expr) bool { return plan.SideOf(e, width) == plan.RightSide })
 	if len(right) > 0 {
-		n.Right, n.On = PushFilters(&plan.Filter{Input: n.Right, Cond: plan.Shift(plan.And(right...), -width)}), plan.And(on...)
+		n.Right, n.On = filterOrdered(n.Right, plan.Shift(plan.And(right...), -width)), plan.And(on...)
 	}
 	return n
 }

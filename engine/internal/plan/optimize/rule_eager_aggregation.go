@@ -13,8 +13,9 @@ const (
 	minEagerGain = 1.2
 	// minGainPerRow is the cost that it must save for each row of the scans, which costs leave out.
 	minGainPerRow = 0.5
-	// maxEagerSteps limits the aggregates that are tried below one of the query.
-	maxEagerSteps = 200
+	// maxEagerSteps limits the plans that are tried for one aggregate of the query, and maxEagerWork the
+	// sum of their aggregates times their columns.
+	maxEagerSteps, maxEagerWork = 200, 1 << 17
 )
 
 // aggregateEagerly is eager aggregation (Yan and Larson, 1995): it groups one or both sides of a join
@@ -34,7 +35,8 @@ func (s *estimator) aggregateEagerly(n plan.Node) plan.Node {
 type placer struct {
 	*estimator
 	tried map[plan.Node][]placement // by the input of the aggregate
-	steps int
+
+	steps, work int
 }
 
 // placement is the best plan for an aggregate.
@@ -63,8 +65,8 @@ func (p *placer) cheapest(a *plan.Aggregate) plan.Node {
 	best, least := plan.Node(a), min(p.cost(a)/minEagerGain, p.cost(a)-minGainPerRow*scannedRows(a))
 	for _, e := range append([]*aggregatedJoin{written}, written.rotations()...) {
 		for _, sides := range [][2]bool{{true, true}, {false, true}, {true, false}} {
-			p.steps++
-			if p.steps > maxEagerSteps {
+			p.steps, p.work = p.steps+1, p.work+(1+len(e.top.Aggs))*plan.WidthOf(e.join)
+			if p.steps > maxEagerSteps || p.work > maxEagerWork && p.steps > 1 {
 				return best
 			}
 			if n := p.groupSides(e, sides, least); n != nil && p.cost(n) < least {

@@ -16,12 +16,22 @@ func PushFilters(n plan.Node) plan.Node {
 	return p.push(n, nil)
 }
 
+// filterOrdered returns n with a further condition, after OrderJoins. Conditions that can fail stay
+// above the joins for which they wait.
+func filterOrdered(n plan.Node, cond plan.Expr) plan.Node {
+	n = &plan.Filter{Input: n, Cond: cond}
+	p := &pusher{budget: maxPushed, root: n, isOrdered: true}
+	return p.push(n, nil)
+}
+
 // maxPushed limits the total size of all moved conditions. Their size can double at each
 // projection, as for a condition on x, where x is y+y, and y is z+z. Each input of a union needs a
 // copy.
 const maxPushed = 100_000
 
 type pusher struct {
+	isOrdered bool // see filterOrdered
+
 	budget  int
 	root    plan.Node
 	numbers sortNumbers // those of root; nil until they are needed

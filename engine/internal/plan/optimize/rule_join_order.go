@@ -12,37 +12,37 @@ import (
 func OrderJoins(n plan.Node) plan.Node { return newEstimator(Options{}).order(n) }
 
 func (s *estimator) order(n plan.Node) plan.Node {
-	top := n
 	switch n.(type) {
 	case *plan.Project, *plan.Aggregate:
-		top = n.Inputs()[0]
+		p := s.orderRegion(n.Inputs()[0])
+		switch {
+		case p == nil:
+		case slices.ContainsFunc(p.Exprs, isComputed):
+			return n.WithInputs([]plan.Node{p})
+		default: // n can take the columns from their new places
+			return plan.MapExprs(n, func(e plan.Expr) plan.Expr { return withColumns(e, p.Exprs) }).WithInputs(p.Inputs())
+		}
 	}
-	joins, columns := s.orderRegion(top)
-	if joins == nil {
+	switch p := s.orderRegion(n); {
+	case p == nil:
 		return plan.MapInputs(n, s.order)
+	case trivial(p, true):
+		return p.Input
+	default:
+		return p
 	}
-	if top != n && !slices.ContainsFunc(columns, isComputed) {
-		return plan.MapExprs(n, func(e plan.Expr) plan.Expr { return withColumns(e, columns) }).WithInputs([]plan.Node{joins})
-	}
-	if p := (&plan.Project{Input: joins, Exprs: columns, Names: plan.NamesOf(top)}); !trivial(p, true) {
-		joins = p
-	}
-	if top != n {
-		return n.WithInputs([]plan.Node{joins})
-	}
-	return joins
 }
 
-// orderRegion returns the joins of n in the best order, and the columns of n as expressions over
-// them. It returns nil if n is not the top of a region.
-func (s *estimator) orderRegion(n plan.Node) (plan.Node, []plan.Expr) {
+// orderRegion returns the columns of n over its joins in the best order. It returns nil if n is not
+// the top of a region.
+func (s *estimator) orderRegion(n plan.Node) *plan.Project {
 	if _, isProject := n.(*plan.Project); isProject || !hasJoins(n) {
-		return nil, nil
+		return nil
 	}
 	r := &region{joins: map[int]*dependentJoin{}}
 	columns := r.add(n).columns
 	if len(r.relations) > maxRelations {
-		return nil, nil
+		return nil
 	}
 	for i, rel := range r.relations {
 		r.relations[i] = s.order(rel)
@@ -54,7 +54,7 @@ func (s *estimator) orderRegion(n plan.Node) (plan.Node, []plan.Expr) {
 	for i, e := range columns {
 		columns[i] = plan.Remap(e, at)
 	}
-	return top, columns
+	return &plan.Project{Input: top, Exprs: columns, Names: plan.NamesOf(n)}
 }
 
 // joinTree says which relations are joined first. A leaf has one relation.
@@ -77,18 +77,22 @@ func (r *region) build(t *joinTree) (plan.Node, []int) {
 	j := &plan.Join{Left: left, Right: right}
 	d := r.joinOf(t.right.set)
 	if d == nil {
-		j.On = plan.Remap(plan.And(append(r.equalities(t), r.takeConds(t.set)...)...), at)
-		return j, order
+		// A join computes its keys for all rows of a side.
+		isOnSides := func(c regionCond) bool {
+			return !slices.ContainsFunc(c.blocks, func(b relations) bool { return !b.in(t.left.set) && !b.in(t.right.set) })
+		}
+		j.On = plan.Remap(plan.And(append(r.equalities(t), r.takeConds(t.set, isOnSides)...)...), at)
+	} else {
+		j.Kind, j.KeepLeft, j.Name = d.written.Kind, d.written.Kind == plan.Inner, d.written.Name
+		j.On, j.Test = plan.Remap(d.on, at), plan.Remap(d.test, at)
 	}
-	j.Kind, j.KeepLeft, j.Name = d.written.Kind, d.written.Kind == plan.Inner, d.written.Name
-	j.On, j.Test = plan.Remap(d.on, at), plan.Remap(d.test, at)
 	switch j.Kind {
 	case plan.Semi, plan.Anti:
 		order = a
 	case plan.Mark:
 		order = append(a, slices.Index(r.owners, t.right.set.first())+len(b))
 	}
-	if cond := plan.And(r.takeConds(t.set)...); cond != nil {
+	if cond := plan.And(r.takeConds(t.set, func(regionCond) bool { return true })...); cond != nil {
 		return &plan.Filter{Input: j, Cond: plan.Remap(cond, r.positions(order))}, order
 	}
 	return j, order
@@ -114,10 +118,10 @@ func (r *region) equalities(t *joinTree) (on []plan.Expr) {
 	return on
 }
 
-// takeConds returns the conditions that the join of s is the first to be able to test.
-func (r *region) takeConds(s relations) (conds []plan.Expr) {
+// takeConds returns some of the conditions that the join of s is the first to be able to test.
+func (r *region) takeConds(s relations, wanted func(regionCond) bool) (conds []plan.Expr) {
 	for i, c := range r.conds {
-		if !c.done && c.needs.in(s) {
+		if !c.done && c.needs.in(s) && wanted(c) {
 			conds = append(conds, c.Expr)
 			r.conds[i].done = true
 		}
@@ -144,7 +148,7 @@ func (r *region) leaf(i int) (plan.Node, []int) {
 	if len(conds) == 0 {
 		return r.relations[i], order
 	}
-	return PushFilters(&plan.Filter{Input: r.relations[i], Cond: plan.And(conds...)}), order
+	return filterOrdered(r.relations[i], plan.And(conds...)), order
 }
 
 // member returns the first column of a class that belongs to a relation of s, or nil.

@@ -16,9 +16,11 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 		return p.push(padded, slices.Concat(conds[:i], conds[i+1:]))
 	}
 	var left, right, on, stay []plan.Expr
-	for _, c := range conds {
+	for _, c := range withLenientCopies(conds, width, !keepsLeft(j)) {
 		switch s := plan.SideOf(c, width); {
-		case plan.VariesPerRow(c):
+		case plan.VariesPerRow(c), p.isOrdered && canFail(c):
+			stay = append(stay, c)
+		case oftenFails(c) && s != plan.BothSides && !keepsLeft(j):
 			stay = append(stay, c)
 		case s&plan.RightSide == 0 && !j.KeepRight:
 			left = append(left, c)
@@ -30,7 +32,7 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 			stay = append(stay, c)
 		}
 	}
-	on = append(plan.Conjuncts(j.On), on...)
+	on = append(withLenientCopies(plan.Conjuncts(j.On), width, true), on...)
 	derived := p.derive(j, left, right, on)
 	var kept []plan.Expr
 	for i, c := range append(on, derived...) {
@@ -38,8 +40,12 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 		switch s := plan.SideOf(c, width); {
 		case j.Kind == plan.Inner && !j.KeepLeft && !j.KeepRight && !j.AsOf && plan.HasSideEffects(c):
 			stay = append(stay, c)
-		case plan.VariesPerRow(c):
+		case plan.VariesPerRow(c), p.isOrdered && canFail(c) && i < len(on):
 			kept = append(kept, c)
+		case oftenFails(c):
+			if i < len(on) {
+				kept = append(kept, c)
+			}
 		case s&plan.LeftSide == 0 && !j.KeepRight:
 			right = append(right, plan.Shift(c, -width))
 		case s&plan.RightSide == 0 && !j.KeepLeft && j.Kind != plan.Anti && j.Kind != plan.Mark:
@@ -51,6 +57,19 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 	j.On = plan.And(kept...)
 	j.Left, j.Right = p.push(j.Left, left), p.push(j.Right, right)
 	return filter(j, stay)
+}
+
+// withLenientCopies returns the conditions over a join, and if wanted, for each one that oftenFails
+// and uses only one side, a copy that is true instead of failing. Only the copy can go to that side.
+func withLenientCopies(conds []plan.Expr, width int, wanted bool) []plan.Expr {
+	all := slices.Clip(conds)
+	for _, c := range conds {
+		isCandidate := wanted && oftenFails(c) && plan.SideOf(c, width) != plan.BothSides
+		if isCandidate && !plan.IsUnrepeatable(c) {
+			all = append(all, guard{c}.passes())
+		}
+	}
+	return all
 }
 
 // simplifyOuterJoin returns a copy of n that no longer preserves a side if conds, the conditions

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/internal/sqltype"
 )
 
-// minListPairs is the size of a cross product below which a join may as well search each list.
-const minListPairs = 1 << 10
+// minListSearches is the number of searches in each list from which it pays to unnest them.
+const minListSearches = 32
 
 // joinOnElements gives a join without keys the key x = element, if it tests whether x of one side is
 // in a list of the other. That side gets a row for each distinct element.
@@ -18,21 +18,29 @@ func (s *estimator) joinOnElements(n plan.Node) plan.Node {
 	if !ok || isFull(j) || !isMovableJoin(j) {
 		return n
 	}
-	if keys, _ := j.Keys(); keys != nil || j.On == nil || s.rows(j.Left)*s.rows(j.Right) < minListPairs {
+	if keys, _ := j.Keys(); keys != nil || j.On == nil {
 		return n
 	}
 	width, conds := plan.WidthOf(j.Left), plan.Conjuncts(j.On)
 	for i, cond := range conds {
 		m := membershipIn(cond)
-		if m == nil || plan.SideOf(m.list, width)^plan.SideOf(m.x, width) != plan.BothSides {
+		if m == nil || i > 0 && (canFailOrWarn(m.list) || canFailOrWarn(m.x)) { // the others may guard it
 			continue
 		}
-		if side := plan.SideOf(m.list, width); side == plan.LeftSide || side == plan.RightSide {
-			rest := *j
-			rest.On = plan.And(slices.Concat(conds[:i], conds[i+1:])...)
-			if joined := m.join(&rest, side == plan.LeftSide); joined != nil {
-				return joined
-			}
+		var searching plan.Node
+		switch [2]plan.Side{plan.SideOf(m.list, width), plan.SideOf(m.x, width)} {
+		case [2]plan.Side{plan.LeftSide, plan.RightSide}:
+			searching = j.Right
+		case [2]plan.Side{plan.RightSide, plan.LeftSide}:
+			searching = j.Left
+		}
+		if searching == nil || s.rows(searching) < minListSearches {
+			continue
+		}
+		rest := *j
+		rest.On = plan.And(slices.Concat(conds[:i], conds[i+1:])...)
+		if joined := m.join(&rest, plan.SideOf(m.list, width) == plan.LeftSide); joined != nil {
+			return joined
 		}
 	}
 	return n
@@ -47,14 +55,14 @@ type membership struct {
 }
 
 // membershipIn returns the parts of LIST_CONTAINS(list, x) or x = ANY(list), or nil if cond is
-// anything else, or may fail.
+// anything else.
 func membershipIn(cond plan.Expr) *membership {
 	c, ok := cond.(*plan.Call)
 	if !ok {
 		return nil
 	}
 	key, x := searchedBy(c)
-	if x == nil || plan.AnySubexpr(c, rejectsValues) || canFailOrWarn(key) {
+	if x == nil || canFailOrWarn(key) {
 		return nil
 	}
 	t, err := sqltype.DecodeType(plan.ConstAt(c, 1).Str)
@@ -96,7 +104,7 @@ func (m *membership) join(n *plan.Join, listIsLeft bool) plan.Node {
 // withKeys returns the rows of n once for each distinct element of a list, whose key is the last
 // column. It unnests below the inner joins of n, so that these can still be reordered.
 func (m *membership) withKeys(n plan.Node, list plan.Expr) plan.Node {
-	if j, ok := n.(*plan.Join); ok && isInner(j) {
+	if j, ok := n.(*plan.Join); ok && isInner(j) && !canFailOrWarn(list) {
 		width := plan.WidthOf(j.Left)
 		switch plan.SideOf(list, width) {
 		case plan.RightSide:

@@ -6,91 +6,118 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// pushTopK sorts first and computes last. It moves ORDER BY with LIMIT or OFFSET below costly
+// pushTopK sorts first and computes last. It moves ORDER BY with LIMIT below costly
 // projections, and below the joins that return each left row once, such as lookups and subqueries.
 //
-// Rows that tie must have the same order on each page of a result. So whether a sort moves below a
-// join does not depend on its limit, and the rows keep the order that it gives them.
+// Rows that tie must have the same order on each page of a result, and in the whole of it. So with any
+// limit or none, they get the order of the left rows of these joins.
 func (s *estimator) pushTopK(n plan.Node) plan.Node {
 	sort, ok := n.(*plan.Sort)
-	if l, isLimit := n.(*plan.Limit); isLimit {
-		if sort, ok = l.Input.(*plan.Sort); !ok || !onlyOrders(sort) || l.Limit >= 0 {
-			return n
-		}
-	} else if !ok || sort.Limit < 0 {
+	if !ok {
 		return n
 	}
-	over := func(in plan.Node, keys []plan.SortKey) plan.Node {
-		moved := &plan.Sort{Input: in, Keys: keys, Limit: sort.Limit, Offset: sort.Offset}
-		if n != plan.Node(sort) {
-			return n.WithInputs([]plan.Node{moved})
+	lookups, keys := s.lookupsBelow(sort)
+	if len(lookups) == 0 {
+		return sortBelowProject(sort)
+	}
+	if sort.Limit < 0 {
+		if s.knows(s.about(sort.Input, plan.Exprs(sort)...), isUniqueKey) {
+			return n
 		}
-		return moved
+		if !slices.ContainsFunc(lookups, s.hasSmallerLeft) {
+			return sort.WithInputs([]plan.Node{inLeftOrder(lookups)})
+		}
 	}
-	if pushed := s.sortBelowJoins(sort.Input, sort.Keys, over); pushed != nil {
-		return restoreOrder(pushed)
+	first := &plan.Sort{Input: lookups[len(lookups)-1].Inputs()[0], Keys: keys, Limit: sort.Limit, Offset: sort.Offset}
+	rows := plan.Node(plan.Numbered(sortBelowProject(first)))
+	for _, n := range slices.Backward(lookups) {
+		rows = s.withPositions(n, rows)
 	}
-	return sortBelowProject(n, sort)
+	return restoreOrder(rows)
 }
 
-// sorter returns the first rows of in by some keys.
-type sorter func(in plan.Node, keys []plan.SortKey) plan.Node
+// maxLookups is the number of joins and projections below which a sort moves.
+const maxLookups = 48
 
-// sortBelowJoins returns n with the sort below at least one join, and with the positions of the sorted
-// rows as a last column. It returns nil if that is not possible.
-func (s *estimator) sortBelowJoins(n plan.Node, keys []plan.SortKey, sort sorter) plan.Node {
-	if slices.ContainsFunc(keys, func(k plan.SortKey) bool { return plan.IsUnrepeatable(k.Expr) }) {
+// lookupsBelow returns the operators from the input of n down to the last join below which n can move,
+// and the keys of n over the left side of that join.
+func (s *estimator) lookupsBelow(n *plan.Sort) (lookups []plan.Node, below []plan.SortKey) {
+	var path []plan.Node
+	keys := n.Keys
+	for in := n.Input; len(path) < maxLookups; in = in.Inputs()[0] {
+		path = append(path, in)
+		if p, ok := in.(*plan.Project); ok {
+			if keys = keysBelow(p, keys); keys != nil {
+				continue
+			}
+		}
+		j, ok := in.(*plan.Join)
+		if !ok || !s.isLookup(j, keys) {
+			break
+		}
+		lookups, below = path, keys
+	}
+	return lookups, below
+}
+
+// keysBelow returns sort keys over the input of p, or nil if a sort cannot move there.
+func keysBelow(p *plan.Project, keys []plan.SortKey) (below []plan.SortKey) {
+	if slices.ContainsFunc(p.Exprs, plan.VariesPerRow) {
 		return nil
 	}
-	switch n := n.(type) {
-	case *plan.Project:
-		if !hasLookups(n) || slices.ContainsFunc(n.Exprs, plan.VariesPerRow) {
+	for _, k := range keys {
+		if plan.ExprSize(k.Expr, p.Exprs, maxLiftedSize) > maxLiftedSize {
 			return nil
 		}
-		below := slices.Clone(keys)
-		for i, k := range keys {
-			if plan.ExprSize(k.Expr, n.Exprs, maxLiftedSize) > maxLiftedSize {
-				return nil
-			}
-			below[i].Expr = substitute(k.Expr, n.Exprs)
-		}
-		if in := s.sortBelowJoins(n.Input, below, sort); in != nil {
-			return extended(n.WithInputs([]plan.Node{in}).(*plan.Project), lastColumn(in), positionName)
-		}
-	case *plan.Join:
-		width := plan.WidthOf(n.Left)
-		usesRight := func(k plan.SortKey) bool { return plan.SideOf(k.Expr, width)&plan.RightSide != 0 }
-		if !keepsLeft(n) || slices.ContainsFunc(keys, usesRight) || isFixed(n) {
-			return nil
-		}
-		matchesOnce := s.matchesOnce(n)
-		if !matchesOnce && n.Kind != plan.Single {
-			return nil
-		}
-		left := s.sortBelowJoins(n.Left, keys, sort)
-		if left == nil {
-			left = plan.Numbered(s.pushTopK(sort(n.Left, keys)))
-		}
-		j := n.Widened(left, n.Right).(*plan.Join)
-		if j.Kind == plan.Single && !j.AsOf && matchesOnce { // a left join can filter its right side
-			j.Kind, j.GuardedKeys = plan.Inner, 0
-		}
-		all := plan.ColumnsOf(j)
-		exprs := slices.Concat(all[:width], all[width+1:], all[width:width+1])
-		return &plan.Project{Input: j, Exprs: exprs, Names: append(plan.NamesOf(n), positionName)}
+		k.Expr = substitute(k.Expr, p.Exprs)
+		below = append(below, k)
 	}
-	return nil
+	return below
 }
 
-// hasLookups reports whether the first operator below some projections is a join that keepsLeft.
-func hasLookups(n plan.Node) bool {
-	for range maxViewDepth {
-		if p, ok := n.(*plan.Project); ok {
-			n = p.Input
+// isLookup reports whether n returns each left row once, and that side can compute the keys.
+func (s *estimator) isLookup(n *plan.Join, keys []plan.SortKey) bool {
+	stays := func(k plan.SortKey) bool {
+		return plan.SideOf(k.Expr, plan.WidthOf(n.Left))&plan.RightSide != 0 || plan.IsUnrepeatable(k.Expr)
+	}
+	if !keepsLeft(n) || isFixed(n) || slices.ContainsFunc(keys, stays) {
+		return false
+	}
+	return n.Kind == plan.Single || s.matchesOnce(n)
+}
+
+// hasSmallerLeft reports whether n is a left join that should keep its left side in memory.
+func (s *estimator) hasSmallerLeft(n plan.Node) bool {
+	j, ok := n.(*plan.Join)
+	return ok && j.Kind == plan.Inner && s.rows(j.Left) < s.rows(j.Right)
+}
+
+// inLeftOrder returns the first of some lookups with single joins, which keep the order of their rows.
+func inLeftOrder(lookups []plan.Node) plan.Node {
+	rows := lookups[len(lookups)-1].Inputs()[0]
+	for _, n := range slices.Backward(lookups) {
+		rows = n.WithInputs(append([]plan.Node{rows}, n.Inputs()[1:]...))
+		if j, ok := rows.(*plan.Join); ok && j.Kind == plan.Inner {
+			j.Kind = plan.Single
 		}
 	}
-	j, ok := n.(*plan.Join)
-	return ok && keepsLeft(j)
+	return rows
+}
+
+// withPositions returns n, one of the lookups, over in. The last column of both has the positions of
+// the sorted rows.
+func (s *estimator) withPositions(n, in plan.Node) plan.Node {
+	old, ok := n.(*plan.Join)
+	if !ok {
+		return extended(n.WithInputs([]plan.Node{in}).(*plan.Project), lastColumn(in), positionName)
+	}
+	j, width := old.Widened(in, old.Right).(*plan.Join), plan.WidthOf(old.Left)
+	if j.Kind == plan.Single && !j.AsOf && s.matchesOnce(old) { // a left join can filter its right side
+		j.Kind, j.GuardedKeys = plan.Inner, 0
+	}
+	all := plan.ColumnsOf(j)
+	exprs := slices.Concat(all[:width], all[width+1:], all[width:width+1])
+	return &plan.Project{Input: j, Exprs: exprs, Names: append(plan.NamesOf(n), positionName)}
 }
 
 const positionName = "position"
@@ -102,13 +129,12 @@ func restoreOrder(n plan.Node) plan.Node {
 	return firstColumns(&plan.Sort{Input: n, Keys: []plan.SortKey{{Expr: lastColumn(n)}}, Limit: -1}, plan.WidthOf(n)-1)
 }
 
-// sortBelowProject computes the costly columns that a top-k does not sort by only for its result. n
-// is the sort, or a Limit above it.
-func sortBelowProject(n plan.Node, sort *plan.Sort) plan.Node {
+// sortBelowProject computes the costly columns that a top-k does not sort by only for its result.
+func sortBelowProject(sort *plan.Sort) plan.Node {
 	const minRowsPerKept = 8
 	p, ok := sort.Input.(*plan.Project)
 	if !ok || sort.Limit < 0 || slices.ContainsFunc(p.Exprs, plan.VariesPerRow) {
-		return n
+		return sort
 	}
 	isKey := columnsAmong(p)
 	isKey.addUsed(plan.Exprs(sort)...)
@@ -123,7 +149,7 @@ func sortBelowProject(n plan.Node, sort *plan.Sort) plan.Node {
 		}
 	}
 	if !saves || sort.Limit > plan.MaxRows(p)/minRowsPerKept {
-		return n
+		return sort
 	}
 	moved := plan.MapExprs(sort, func(e plan.Expr) plan.Expr { return withColumns(e, late.Exprs) })
 	late.Input = moved.WithInputs([]plan.Node{early})

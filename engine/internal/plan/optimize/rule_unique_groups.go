@@ -23,15 +23,13 @@ func (s *estimator) dropGroups(n plan.Node, mayDrop bool) plan.Node {
 			return s.dropBelowOrder(n, mayDrop)
 		}
 		mayDrop = false
-	case *plan.Join:
-		mayDrop = true
 	case *plan.Aggregate:
 		x = s.withoutNeedlessDistinct(x)
 		if mayDrop && s.hasUniqueKeys(x) {
 			return &plan.Project{Input: s.dropGroups(x.Input, true), Exprs: rowValues(x), Names: x.Names}
 		}
 		n, mayDrop = x, !ordered(x)
-	case *plan.Filter, *plan.Project, *plan.Limit, *plan.FlatMap, *plan.Union:
+	case *plan.Filter, *plan.Project, *plan.Limit, *plan.FlatMap, *plan.Union, *plan.Join:
 	default:
 		mayDrop = false
 	}
@@ -86,23 +84,23 @@ func (s *estimator) hasUniqueValues(a *plan.Aggregate, g plan.Agg) bool {
 	}
 	q := s.about(a.Input, append([]plan.Expr{g.Args[0]}, a.Keys...)...)
 	q.notNull = columnsAmong(a.Input, g.Args[0])
-	return s.isUniqueIn(q, len(a.Keys) > 0 && g.Args[0].Type() == column.Int)
+	return s.isUniqueIn(q, plan.Has[*plan.Join](a) || len(a.Keys) > 0 && g.Args[0].Type() == column.Int)
 }
 
 func (s *estimator) hasUniqueKeys(a *plan.Aggregate) bool {
-	return rowValues(a) != nil && s.isUniqueIn(s.about(a.Input, a.Keys...), false)
+	hasJoin := plan.Has[*plan.Join](a)
+	return rowValues(a) != nil && s.isUniqueIn(s.about(a.Input, a.Keys...), hasJoin && len(a.Keys) > 1)
 }
 
 // minProvenRows is the size of an aggregate below which it costs less than a proof.
 const minProvenRows = 1 << 10
 
-// isUniqueIn reports whether q is about a unique key of the input of an aggregate. Without a join, a
-// proof is about the work of that aggregate, unless the caller knows that it is cheap.
-func (s *estimator) isUniqueIn(q question, isCheap bool) bool {
+// isUniqueIn reports whether q is about a unique key of the input of an aggregate. mayRead says that a
+// proof is less work than that aggregate.
+func (s *estimator) isUniqueIn(q question, mayRead bool) bool {
 	if !ask(q, s.looksUnique).unique {
 		return false
 	}
-	mayRead := isCheap || plan.Has[*plan.Join](q.of)
 	if s.knows(q, isUniqueKey) {
 		return true
 	}

@@ -27,7 +27,7 @@ type joinTrees struct {
 type fromItem struct {
 	sql                 string
 	keys, values, texts []string
-	failing             []string // columns that cast a text, which no condition may use
+	failing             []string // columns that cast a text
 	lists               []string
 	isJoin              bool
 }
@@ -77,7 +77,7 @@ func (g *joinTrees) on(l, r fromItem) string {
 	x, y := g.oneOf(l.keys), g.oneOf(r.keys)
 	on := Choose(g.Rand, fmt.Sprintf("{%[1]s = %[2]s|%[1]s = %[2]s|%[1]s = %[2]s|%[1]s = %[2]s|%[1]s = %[2]s|"+
 		"{%[1]s IS NOT DISTINCT FROM %[2]s|COALESCE(%[1]s, 1) = %[2]s|%[1]s %% 3 = %[2]s|%[1]s > %[2]s + 3}}", x, y))
-	switch g.IntN(14) {
+	switch g.IntN(16) {
 	case 0:
 		return fmt.Sprintf("list_contains(%s, %s)", g.oneOf(l.lists), y)
 	case 1:
@@ -85,8 +85,12 @@ func (g *joinTrees) on(l, r fromItem) string {
 	case 2:
 		return fmt.Sprintf("%s = %s AND CAST(%s AS BIGINT) >= %s", x, y, g.oneOf(l.texts), g.oneOf(r.values))
 	case 3:
-		return on + " AND " + g.oneOf(l.values) + " <= " + g.oneOf(r.values)
+		return on + " AND CAST(" + g.oneOf(slices.Concat(l.texts, r.texts)) + " AS BIGINT) > 1"
 	case 4:
+		return on + " AND " + g.oneOf(slices.Concat(l.failing, l.values)) + " = " + g.oneOf(r.values)
+	case 5:
+		return on + " AND " + g.oneOf(l.values) + " <= " + g.oneOf(r.values)
+	case 6:
 		return on + " AND " + g.oneOf(slices.Concat(l.values, r.values)) + " > 0"
 	}
 	return on
@@ -125,7 +129,7 @@ func (g *joinTrees) subquery(in fromItem) (string, fromItem) {
 }
 
 func (g *joinTrees) where(in fromItem) string {
-	v, k := g.oneOf(in.values), g.oneOf(in.keys)
+	v, k := g.oneOf(slices.Concat(in.values, in.failing)), g.oneOf(in.keys)
 	from, t := g.subquery(in)
 	return Choose(g.Rand, fmt.Sprintf("{||| WHERE {%[1]s > 0|%[1]s IS NULL|COALESCE(%[1]s, 1) = 1|%[1]s > 1 OR %[2]s < 3|"+
 		"EXISTS (%[3]s)|NOT EXISTS (%[3]s)|%[1]s > 1 OR EXISTS (%[3]s)|%[1]s {|NOT} IN (SELECT %[4]s %[3]s)}}", v, k, from, t.values[0]))
@@ -205,6 +209,7 @@ func TestOptimizedJoinTreesGiveTheSameAnswers(t *testing.T) {
 	Core(plain).Optimize = func(n plan.Node) plan.Node { return n }
 	g := &joinTrees{Rand: NewRand(*seed)}
 	latest, compared, failed := "", 0, 0
+	Core(one).Trial.Useful = 1e-9 // runtime filters would hide errors
 	for _, e := range []*Engine{one, nodes[0]} {
 		Core(e).Optimize = func(n plan.Node) plan.Node {
 			o := Core(e).OptimizerOptions(t.Context())
