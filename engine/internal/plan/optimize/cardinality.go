@@ -185,6 +185,7 @@ type estimator struct {
 	domains map[nodeColumn]float64
 	sampled map[sampledFilter]float64
 	costs   map[plan.Node]float64
+	ordered map[plan.Node]plan.Node // the results of order for relations
 
 	lookUnique, areUnique map[tableColumn]bool
 	frequent              map[tableColumn]frequencies
@@ -198,7 +199,7 @@ type sampledFilter struct {
 func newEstimator(o Options) *estimator {
 	return &estimator{
 		Options: o, cache: map[plan.Node]float64{}, sampled: map[sampledFilter]float64{}, costs: map[plan.Node]float64{},
-		domains:    map[nodeColumn]float64{},
+		ordered: map[plan.Node]plan.Node{}, domains: map[nodeColumn]float64{},
 		lookUnique: map[tableColumn]bool{}, areUnique: map[tableColumn]bool{}, frequent: map[tableColumn]frequencies{},
 	}
 }

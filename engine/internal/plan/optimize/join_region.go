@@ -31,6 +31,9 @@ type region struct {
 	dependent relations              // the right sides of left, semi, anti and mark joins
 	joins     map[int]*dependentJoin // the join of each of these
 	adding    relations              // the dependent relations whose joins drop no rows
+
+	lifted   map[relations][]plan.Node // the projections over some relations
+	unlifted []plan.Node               // those that are to be relations instead
 }
 
 // regionCond is a condition over the columns of a region.
@@ -116,12 +119,13 @@ func (r *region) add(n plan.Node) flattened {
 		in := r.add(p.Input)
 		return flattened{substituteAll(p.Exprs, in.columns), in.blocks}
 	}
-	if !hasJoins(n) || isProject && !isLiftable(p) {
+	if !hasJoins(n) || isProject && !r.lifts(p) {
 		return r.addRelation(n)
 	}
 	switch n := n.(type) {
 	case *plan.Project: // its expressions are computed after all joins, for some of the same values
 		in := r.add(n.Input)
+		r.lifted[in.all()] = append(r.lifted[in.all()], n)
 		return flattened{substituteAll(n.Exprs, in.columns), []relations{in.all()}}
 	case *plan.Filter:
 		in := r.add(n.Input)
@@ -136,6 +140,10 @@ func (r *region) add(n plan.Node) flattened {
 	both := flattened{slices.Concat(left.columns, right.columns), slices.Concat(left.blocks, right.blocks)}
 	r.addConds(j.On, both, []relations{left.all(), right.all()})
 	return both
+}
+
+func (r *region) lifts(p *plan.Project) bool {
+	return isLiftable(p) && !slices.Contains(r.unlifted, plan.Node(p))
 }
 
 func isComputed(e plan.Expr) bool { return !plan.IsColumn(e) }

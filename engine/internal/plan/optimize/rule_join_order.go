@@ -39,22 +39,55 @@ func (s *estimator) orderRegion(n plan.Node) *plan.Project {
 	if _, isProject := n.(*plan.Project); isProject || !hasJoins(n) {
 		return nil
 	}
-	r := &region{joins: map[int]*dependentJoin{}}
-	columns := r.add(n).columns
-	if len(r.relations) > maxRelations {
+	r := &region{}
+	columns, tree := s.chooseOrder(r, n)
+	if tree == nil {
 		return nil
 	}
-	for i, rel := range r.relations {
-		r.relations[i] = s.order(rel)
+	if views := r.costlyViews(tree, tree.rows); views != nil {
+		r = &region{unlifted: views}
+		columns, tree = s.chooseOrder(r, n)
 	}
-	r.connect()
-	g := newJoinGraph(r, s)
-	top, order := r.build(g.greedy(g.exact()))
+	top, order := r.build(tree)
 	at := r.positions(order)
 	for i, e := range columns {
 		columns[i] = plan.Remap(e, at)
 	}
 	return &plan.Project{Input: top, Exprs: columns, Names: plan.NamesOf(n)}
+}
+
+// chooseOrder flattens n into r. It returns the columns of n and the best joins, which are nil if
+// there are too many.
+func (s *estimator) chooseOrder(r *region, n plan.Node) ([]plan.Expr, *joinTree) {
+	r.joins, r.lifted = map[int]*dependentJoin{}, map[relations][]plan.Node{}
+	columns := r.add(n).columns
+	if len(r.relations) > maxRelations {
+		return nil, nil
+	}
+	for i, rel := range r.relations {
+		if s.ordered[rel] == nil {
+			s.ordered[rel] = s.order(rel)
+		}
+		r.relations[i] = s.ordered[rel]
+	}
+	r.connect()
+	g := newJoinGraph(r, s)
+	return columns, g.greedy(g.exact())
+}
+
+// costlyViews returns the lifted projections with costly expressions that had better stay: t joins
+// their relations first in any case, and these have fewer rows than all joins.
+func (r *region) costlyViews(t *joinTree, rows float64) (views []plan.Node) {
+	if t.left == nil {
+		return nil
+	}
+	for _, p := range r.lifted[t.set] {
+		if t.rows < rows && slices.ContainsFunc(plan.Exprs(p), isCostly) {
+			views = append(views, p)
+		}
+	}
+	views = append(views, r.costlyViews(t.left, rows)...)
+	return append(views, r.costlyViews(t.right, rows)...)
 }
 
 // joinTree says which relations are joined first. A leaf has one relation.
