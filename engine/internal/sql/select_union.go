@@ -176,6 +176,11 @@ func compareRows(left, right plan.Node, o ast.SetOperand) (plan.Node, error) {
 	} else if o.Op == "INTERSECT" {
 		left = optimize.RowsAmong(left, right)
 	}
+	if o.Op == "EXCEPT" && !o.All && slices.ContainsFunc(plan.Kinds(left), sqltype.Kind.IsNested) {
+		if slices.Equal(plan.Kinds(left), plan.Kinds(right)) {
+			return exceptByJoin(left, right)
+		}
+	}
 	side := func(n plan.Node, right bool) plan.Node {
 		return &plan.Project{Input: n, Exprs: append(plan.ColumnsOf(n), &plan.Const{Value: column.BoolValue(right)}), Names: append(plan.NamesOf(n), "right")}
 	}
@@ -214,6 +219,24 @@ func compareRows(left, right plan.Node, o ast.SetOperand) (plan.Node, error) {
 		out = &plan.FlatMap{Input: counted, Func: function.Repeat, Name: "row"}
 	}
 	return &plan.Project{Input: out, Exprs: plan.ColumnsOf(out)[:width], Names: names[:width]}, nil
+}
+
+// exceptByJoin returns the rows of an EXCEPT whose sides have the same kinds. A group would keep each
+// nested value beside its key. So only the rows that remain are grouped, or none if they have a key.
+func exceptByJoin(left, right plan.Node) (plan.Node, error) {
+	j := &plan.Join{Kind: plan.Anti, Left: left, Right: right}
+	width, cols := plan.WidthOf(left), plan.ColumnsOf(&plan.Join{Left: left, Right: right})
+	for i, x := range cols[:width] {
+		same, err := plan.NewCall("<=>", plan.KeyOf(x), plan.KeyOf(cols[width+i]))
+		if x.Type() != column.String { // a decimal may have more digits
+			same, err = plan.ApplyNamed("<=>", x, cols[width+i])
+		}
+		if err != nil {
+			return nil, err
+		}
+		j.On = plan.And(j.On, same)
+	}
+	return plan.DistinctRows(j), nil
 }
 
 // coerce returns n with its columns converted to types.

@@ -118,6 +118,25 @@ func inScaled(in *plan.In, t scaled) plan.Expr {
 	return c
 }
 
+// simplifyAge returns a part or the key of an AGE from the numbers of its times, or nil.
+func simplifyAge(c *plan.Call) plan.Expr {
+	age := c.Args[0].(*plan.Call)
+	part := func(name plan.Expr) plan.Expr {
+		part := plan.MustCall(function.AgePart, age.Args[0], age.Args[1], name).(*plan.Call)
+		part.Try = age.Try
+		return toNative(part)
+	}
+	switch {
+	case c.Func == function.IntervalPart:
+		return part(c.Args[1])
+	case c.Func == function.Key && sqltype.OfArg(plan.ConstAt(c, 1)).Of == column.Interval:
+		if length := part(plan.TextConst(function.LengthPart)); length != nil {
+			return scaled{Scale: times.DurationKeys, Numbers: length}.text()
+		}
+	}
+	return nil
+}
+
 // simplifyScaled simplifies a call that is no comparison.
 func simplifyScaled(c *plan.Call) plan.Expr {
 	if c.Func == function.Original {
@@ -134,10 +153,10 @@ func simplifyScaled(c *plan.Call) plan.Expr {
 	if len(c.Args) > 0 && plan.CallOf(function.LengthText, c.Args[0]) != nil {
 		return simplifyLength(c)
 	}
-	if args := plan.CallOf(function.BuiltIn("AGE"), firstArg(c)); args != nil && c.Func == function.IntervalPart {
-		part := plan.MustCall(function.AgePart, args[0], args[1], c.Args[1]).(*plan.Call)
-		part.Try = c.Args[0].(*plan.Call).Try
-		return cmp.Or(toNative(part), plan.Expr(c))
+	if plan.CallOf(function.BuiltIn("AGE"), firstArg(c)) != nil {
+		if x := simplifyAge(c); x != nil {
+			return x
+		}
 	}
 	at := slices.IndexFunc(c.Args, func(x plan.Expr) bool { return plan.CallOf(function.TimeText, x) != nil })
 	if at < 0 {

@@ -146,3 +146,33 @@ func TestNoRuleGivesAnExpressionValuesThatAJoinExcludes(t *testing.T) {
 		SELECT SUM(mean) FROM (SELECT id, AVG(x) AS mean FROM c LEFT JOIN m ON k = id GROUP BY id) => 300.0
 		SELECT COUNT(*) FROM c LEFT JOIN b ON c.id < 3 AND list_contains([c.id * 4000000000000000000], b.k) => 300`)
 }
+
+func TestAgesAreComparedWithoutTheirTexts(t *testing.T) {
+	t.Parallel()
+	const table = "CREATE TABLE t AS SELECT TIMESTAMP '1990-01-31' + TO_SECONDS(i * 777777) AS born FROM range(2000) r(i)"
+	plain, e := openDuckDB(t, table), openDuckDB(t, table)
+	Core(plain).Optimize = func(n plan.Node) plan.Node { return n }
+	for _, test := range []string{
+		"BETWEEN INTERVAL 18 YEAR AND INTERVAL '25 years 30 days'", "< INTERVAL '-3 months'", "= INTERVAL 30 YEAR",
+		"> AGE(born, TIMESTAMP '1990-01-01')",
+	} {
+		q := "SELECT COUNT(*) FROM t WHERE AGE(TIMESTAMP '2020-01-31', born) " + test
+		SameAnswer(t, e, plain, q)
+		if got := Text(t, e, "EXPLAIN ANALYZE "+q, false); strings.Contains(got, "parsed or formatted") {
+			t.Errorf("%s uses texts:\n%s", q, got)
+		}
+	}
+}
+
+func TestExceptOfNestedRowsAgreesWithExceptAll(t *testing.T) {
+	t.Parallel()
+	e := openDuckDB(t, `CREATE TABLE t AS SELECT i, IF(i % 11 = 0, NULL, [i % 3, NULLIF(i % 2, 0)]) AS l, {'a': i % 4 / 2, 'b': NULLIF(i % 5, 0)} AS s,
+		(i % 2)::DECIMAL(30, 2) / 100 + 1000000000000000000000000 AS d, DATE '2020-01-01' + NULLIF(i % 3, 1)::INT AS day FROM range(3000) r(i)`)
+	for _, columns := range []string{"l", "l, s, d, day", "i, l, s"} {
+		left, right := "SELECT "+columns+" FROM t", "SELECT "+columns+" FROM t WHERE i % 6 < 2 AND i < 2000"
+		want := Text(t, e, "("+strings.Replace(left, "SELECT", "SELECT DISTINCT", 1)+") EXCEPT ALL "+right, true)
+		if got := Text(t, e, left+" EXCEPT "+right, true); got != want || strings.Count(got, "\n") < 3 {
+			t.Errorf("%s: got\n%s\nwant\n%s", columns, Head(got), Head(want))
+		}
+	}
+}
