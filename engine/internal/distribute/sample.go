@@ -27,7 +27,8 @@ type sampleCount [2]int
 // maxCachedResults limits the size of a resultCache.
 const maxCachedResults = 1 << 12
 
-// resultCache has results by the hash of their encoded plan, which names the versions of its tables.
+// resultCache has results by the hash of their encoded plan, which names the versions of its
+// tables.
 type resultCache[T any] struct {
 	mu  sync.Mutex
 	all map[[sha256.Size]byte]T

@@ -207,8 +207,8 @@ func newEstimator(o Options) *estimator {
 // Rows estimates how many rows n returns.
 func Rows(n plan.Node) float64 { return newEstimator(Options{}).rows(n) }
 
-// Estimator returns Rows with the estimates that OptimizeWith has with some options. They ignore how a
-// plan has since been cut into stages.
+// Estimator returns Rows with the estimates that OptimizeWith has with some options. They ignore
+// how a plan has since been cut into stages.
 func Estimator(o Options) func(plan.Node) float64 {
 	s := newEstimator(o)
 	s.acrossStages = true
@@ -366,7 +366,8 @@ func (s *estimator) groups(n plan.Node, keys []plan.Expr) float64 {
 	return s.combinations(n, independent)
 }
 
-// maxDeterminingKeys is the number of keys of an aggregate of which groups asks what they determine.
+// maxDeterminingKeys is the number of keys of an aggregate of which groups asks what they
+// determine.
 const maxDeterminingKeys = 4
 
 // combinations is groups for independent keys. Those from one input have no more combinations than

@@ -5,7 +5,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// The costs of joins and aggregates, in about nanoseconds. They only compare the places of aggregates.
+// The costs of joins and aggregates, in about nanoseconds. They only compare the places of
+// aggregates.
 const (
 	buildCost, probeCost, pairCost = 12, 3, 3 // for each row of a join
 

@@ -29,14 +29,26 @@
 // them, also through monotonic functions. A join passes what is known of one column to those that
 // equal it. An attached table is told its columns, filter and limit (foreign.go).
 //
-// The order of inner joins does not depend on how the query is written. Up to 10,000 pairs of sets
-// of tables are compared; beyond that, the two parts with the smallest result are joined first.
-// Estimates come from statistics, and from trying each filter on up to 16,000 rows, since no
-// statistics know how many rows pass a LIKE. A Parquet or Arrow file is sampled in one chunk. A
-// cross product is considered if it lets a comparison of three tables become a join key.
+// The order of joins does not depend on how the query is written. A region (join_region.go) has the
+// inner, left, semi, anti and mark joins of a query block and of its views, whose computed columns
+// are lifted out. The right side of a join that is not inner waits only for the relations that its
+// condition needs, which is a simple form of the conflict rules of Moerkotte, Fender and Eich
+// (2013). Up to 10,000 pairs of sets of tables are compared; beyond that, the two parts with the
+// smallest result are joined first. A cross product is considered if it lets a comparison of three
+// tables become a join key. What can fail waits for the joins that the query puts before it
+// (failure.go).
 //
-// An aggregate moves below a join if few groups are then left to join (eager aggregation), also
-// below both sides, with counts as weights. The levels of a ROLLUP are computed from each other.
+// Estimates come from statistics, and from trying each filter on up to 16,000 rows, since no
+// statistics know how many rows pass a LIKE. A Parquet or Arrow file is sampled in one chunk. If
+// both sides of a join repeat their keys, a sample also shows the frequent ones (measure.go).
+//
+// dependencies.go derives what some columns determine, and whether they are a unique key. Estimates
+// take a column of a table for unique if its statistics say so. A rule needs a proof, for which the
+// column is read. Such rules drop the aggregates of single rows and the joins that nothing reads,
+// and move a top-k below lookups.
+//
+// An aggregate moves below one or both sides of a join, with counts as weights, where that costs
+// less (rule_eager_aggregation.go, cost.go). The levels of a ROLLUP are computed from each other.
 // Keys that follow from other keys, and several sums of one column plus constants, are computed
 // once for each group if statistics exclude an overflow. A call on strings that an operator has
 // several times is computed once, and a costly function below the join that repeats its arguments.

@@ -43,7 +43,8 @@ func (s *groupedSide) isNullIfPadded(e plan.Expr) bool {
 	return !s.padded || rejectsNulls(&plan.IsNull{X: e, Negate: true}, s.hasColumn)
 }
 
-// way is how the phases compute an aggregate. Each aggregate gets the first one that is right for it.
+// way is how the phases compute an aggregate. Each aggregate gets the first one that is right for
+// it.
 type way uint8
 
 const (
@@ -57,7 +58,8 @@ const (
 	inGeneral
 )
 
-// minEagerReduction is the number of rows for each group from which grouping a side may pay by itself.
+// minEagerReduction is the number of rows for each group from which grouping a side may pay by
+// itself.
 const minEagerReduction = 1.5
 
 // groupSides returns e with some sides of its join grouped, or nil if that is impossible or
@@ -92,8 +94,8 @@ func (p *placer) groupSides(e *aggregatedJoin, sides [2]bool, limit float64) pla
 }
 
 // mayPay reports whether a, which groups one side of e, has far fewer groups than rows, or may make
-// the final groups or a DISTINCT needless. It also sets the estimate of a, which is better with the other side:
-// see keyDomains.
+// the final groups or a DISTINCT needless. It also sets the estimate of a, which is better with the
+// other side: see keyDomains.
 func (p *placer) mayPay(a *plan.Aggregate, e *aggregatedJoin, side int) bool {
 	j := e.join
 	if keys, _ := j.Keys(); len(keys) == 1 && len(a.Keys) == 1 {

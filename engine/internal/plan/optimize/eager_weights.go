@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// After eager aggregation, a row of the join stands for several pairs of rows. The functions in this
-// file return the result of an aggregate for these pairs, which the second phase then merges.
+// After eager aggregation, a row of the join stands for several pairs of rows. The functions in
+// this file return the result of an aggregate for these pairs, which the second phase then merges.
 
 // twoPhase is for TwoPhase.
 func (ph *phases) twoPhase(g plan.Agg, merge *aggregate.Func) plan.Expr {
@@ -78,7 +78,8 @@ func ofOneRow(g plan.Agg, x plan.Expr) plan.Expr {
 	return x
 }
 
-// inGroups returns the result of g for each group of s, or nil unless the first phase can compute it.
+// inGroups returns the result of g for each group of s, or nil unless the first phase can compute
+// it.
 func (ph *phases) inGroups(s *groupedSide, g plan.Agg) plan.Expr {
 	x := g.Args[0]
 	if s == nil || !s.has(x) || !neverFails(s.first.Input, plan.Agg{Func: g.Func, Args: []plan.Expr{plan.Shift(x, -s.from)}}) {
@@ -144,14 +145,15 @@ func (ph *phases) weighted(g plan.Agg, v plan.Expr, own *groupedSide) plan.Expr 
 	return plan.Operator("*", v, w)
 }
 
-// isNeverNegative reports whether x has only INTs from 0 up. No part of their sum is then larger than
-// the whole.
+// isNeverNegative reports whether x has only INTs from 0 up. No part of their sum is then larger
+// than the whole.
 func isNeverNegative(n plan.Node, x plan.Expr) bool {
 	b := plan.BoundsOf(n, x)
 	return x.Type() == column.Int && b.Min.Valid && b.Min.Int >= 0
 }
 
-// weight returns the product of the sizes of the groups of all sides but one, or nil if there is none.
+// weight returns the product of the sizes of the groups of all sides but one, or nil if there is
+// none.
 func (ph *phases) weight(except *groupedSide) (w plan.Expr) {
 	for _, s := range ph.sides {
 		if s == nil || s == except {

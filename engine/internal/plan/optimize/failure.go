@@ -26,11 +26,12 @@ func canFail(e plan.Expr) bool {
 	})
 }
 
-// canFailOrWarn is canFail, also for warnings. Conditions warn of rows that a join drops in any case,
-// but what is computed from the rows of a result must not.
+// canFailOrWarn is canFail, also for warnings. Conditions warn of rows that a join drops in any
+// case, but what is computed from the rows of a result must not.
 func canFailOrWarn(e plan.Expr) bool { return canFail(e) || plan.Reporters(e) > 0 }
 
-// isSafeDateCall reports whether c takes a part of a time, or its start. A bad value gives NULL there.
+// isSafeDateCall reports whether c takes a part of a time, or its start. A bad value gives NULL
+// there.
 func isSafeDateCall(c *plan.Call) bool {
 	onText, _ := c.Func.OnText(c.Overload)
 	f := cmp.Or(onText, c.Func)
@@ -49,8 +50,9 @@ func isSafeOperator(c *plan.Call) bool {
 	return divides && c.Type() == column.Int && plan.ConstAt(c, 1).Int > 0
 }
 
-// oftenFails reports whether e has a strict cast of a text to a number, or divides by a column. Queries
-// rely on their joins to keep bad values from these, so even a condition must not see other rows.
+// oftenFails reports whether e has a strict cast of a text to a number, or divides by a column.
+// Queries rely on their joins to keep bad values from these, so even a condition must not see other
+// rows.
 func oftenFails(e plan.Expr) bool {
 	return anyUnguarded(e, func(e plan.Expr) bool {
 		c, ok := e.(*plan.Call)
@@ -63,7 +65,8 @@ func oftenFails(e plan.Expr) bool {
 	})
 }
 
-// anyUnguarded is plan.AnySubexpr without the arguments of function.Speculate, whose errors give NULL.
+// anyUnguarded is plan.AnySubexpr without the arguments of function.Speculate, whose errors give
+// NULL.
 func anyUnguarded(e plan.Expr, is func(plan.Expr) bool) bool {
 	if plan.CallOf(function.Speculate, e) != nil {
 		return false

@@ -13,15 +13,15 @@ const (
 	minEagerGain = 1.2
 	// minGainPerRow is the cost that it must save for each row of the scans, which costs leave out.
 	minGainPerRow = 0.5
-	// maxEagerSteps limits the plans that are tried for one aggregate of the query, and maxEagerWork the
-	// sum of their aggregates times their columns.
+	// maxEagerSteps limits the plans that are tried for one aggregate of the query, and maxEagerWork
+	// the sum of their aggregates times their columns.
 	maxEagerSteps, maxEagerWork = 200, 1 << 17
 )
 
-// aggregateEagerly is eager aggregation (Yan and Larson, 1995): it groups one or both sides of a join
-// by what the join and the aggregate above it need. The join then gets groups instead of rows, and
-// their counts weigh the values of the other side. The new aggregates may move on in turn, so each
-// child of a parent is aggregated before it meets its siblings. Costs decide.
+// aggregateEagerly is eager aggregation (Yan and Larson, 1995): it groups one or both sides of a
+// join by what the join and the aggregate above it need. The join then gets groups instead of rows,
+// and their counts weigh the values of the other side. The new aggregates may move on in turn, so
+// each child of a parent is aggregated before it meets its siblings. Costs decide.
 func (s *estimator) aggregateEagerly(n plan.Node) plan.Node {
 	a, ok := n.(*plan.Aggregate)
 	if !ok {
@@ -77,8 +77,8 @@ func (p *placer) cheapest(a *plan.Aggregate) plan.Node {
 	return best
 }
 
-// aggregatedJoin is an aggregate over a join, perhaps with a filter between them. The expressions of
-// all three are over the columns of both sides.
+// aggregatedJoin is an aggregate over a join, perhaps with a filter between them. The expressions
+// of all three are over the columns of both sides.
 type aggregatedJoin struct {
 	top    *plan.Aggregate // its Input does not count
 	filter plan.Expr       // may be nil
@@ -109,7 +109,8 @@ func overJoin(a *plan.Aggregate) *aggregatedJoin {
 	return e
 }
 
-// canRepeat reports whether p is over a join, and its expressions may replace each use of its columns.
+// canRepeat reports whether p is over a join, and its expressions may replace each use of its
+// columns.
 func canRepeat(p *plan.Project) bool {
 	return hasJoins(p) && isLiftable(p) && plan.Reporters(p.Exprs...) == 0
 }

@@ -60,7 +60,8 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 }
 
 // withLenientCopies returns the conditions over a join, and if wanted, for each one that oftenFails
-// and uses only one side, a copy that is true instead of failing. Only the copy can go to that side.
+// and uses only one side, a copy that is true instead of failing. Only the copy can go to that
+// side.
 func withLenientCopies(conds []plan.Expr, width int, wanted bool) []plan.Expr {
 	all := slices.Clip(conds)
 	for _, c := range conds {

@@ -11,8 +11,8 @@ import (
 // minListSearches is the number of searches in each list from which it pays to unnest them.
 const minListSearches = 32
 
-// joinOnElements gives a join without keys the key x = element, if it tests whether x of one side is
-// in a list of the other. That side gets a row for each distinct element.
+// joinOnElements gives a join without keys the key x = element, if it tests whether x of one side
+// is in a list of the other. That side gets a row for each distinct element.
 func (s *estimator) joinOnElements(n plan.Node) plan.Node {
 	j, ok := n.(*plan.Join)
 	if !ok || isFull(j) || !isMovableJoin(j) {
@@ -91,7 +91,8 @@ func (m *membership) join(n *plan.Join, listIsLeft bool) plan.Node {
 	case !repeatable(n.Left) || plan.Size(n.Left) > maxSplitSize:
 		return nil
 	}
-	// The left rows must not be repeated. So the right rows first find the distinct lists that have them.
+	// The left rows must not be repeated. So the right rows first find the distinct lists that have
+	// them.
 	lists := &plan.Aggregate{Input: n.Left, Keys: []plan.Expr{m.list}, Names: []string{"list"}}
 	found := &plan.Join{Left: n.Right, Right: m.withKeys(lists, lastColumn(lists))}
 	found.On = plan.Operator("=", plan.Shift(m.x, -width), lastColumn(found))

@@ -38,8 +38,9 @@ func (s *estimator) reduceGroups(n plan.Node) plan.Node {
 // maxReducingRows is the largest limit of a top-k that reduceByTopK computes twice.
 const maxReducingRows = 1 << 12
 
-// reduceByTopK is semi-join reduction for the subqueries of the rows of a top-k, where a runtime filter
-// is not enough: for groups of joined rows, and for joins that must keep their right side in memory.
+// reduceByTopK is semi-join reduction for the subqueries of the rows of a top-k, where a runtime
+// filter is not enough: for groups of joined rows, and for joins that must keep their right side in
+// memory.
 func reduceByTopK(n plan.Node) plan.Node {
 	j, ok := n.(*plan.Join)
 	if !ok || !keepsLeft(j) || !isMovableJoin(j) {
@@ -64,8 +65,9 @@ func reduceByTopK(n plan.Node) plan.Node {
 	return j.WithInputs([]plan.Node{j.Left, right})
 }
 
-// topKWith returns the top-k below n from which the left sides of some keys come, if it gives the same
-// rows each time. It also returns these keys, with their sides exchanged and the right one over it.
+// topKWith returns the top-k below n from which the left sides of some keys come, if it gives the
+// same rows each time. It also returns these keys, with their sides exchanged and the right one
+// over it.
 func topKWith(n plan.Node, keys []plan.JoinKey) (plan.Node, []plan.JoinKey) {
 	if len(keys) == 0 || len(n.Inputs()) == 0 {
 		return nil, nil

@@ -7,9 +7,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// breakAllTies adds the keys of groups to the orders that read them. Sorts are stable, but groups come
-// in an order that depends on the threads and nodes, and so would their ties. The build sides must
-// have been chosen.
+// breakAllTies adds the keys of groups to the orders that read them. Sorts are stable, but groups
+// come in an order that depends on the threads and nodes, and so would their ties. The build sides
+// must have been chosen.
 func (s *estimator) breakAllTies(n plan.Node) plan.Node {
 	broken := plan.Transform(n, func(n plan.Node) plan.Node {
 		if sort, ok := n.(*plan.Sort); ok && plan.Has[*plan.Join](n) {

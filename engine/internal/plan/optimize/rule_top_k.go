@@ -9,8 +9,8 @@ import (
 // pushTopK sorts first and computes last. It moves ORDER BY with LIMIT below costly
 // projections, and below the joins that return each left row once, such as lookups and subqueries.
 //
-// Rows that tie must have the same order on each page of a result, and in the whole of it. So with any
-// limit or none, they get the order of the left rows of these joins.
+// Rows that tie must have the same order on each page of a result, and in the whole of it. So with
+// any limit or none, they get the order of the left rows of these joins.
 func (s *estimator) pushTopK(n plan.Node) plan.Node {
 	sort, ok := n.(*plan.Sort)
 	if !ok {
@@ -39,8 +39,8 @@ func (s *estimator) pushTopK(n plan.Node) plan.Node {
 // maxLookups is the number of joins and projections below which a sort moves.
 const maxLookups = 48
 
-// lookupsBelow returns the operators from the input of n down to the last join below which n can move,
-// and the keys of n over the left side of that join.
+// lookupsBelow returns the operators from the input of n down to the last join below which n can
+// move, and the keys of n over the left side of that join.
 func (s *estimator) lookupsBelow(n *plan.Sort) (lookups []plan.Node, below []plan.SortKey) {
 	var path []plan.Node
 	keys := n.Keys
@@ -92,7 +92,8 @@ func (s *estimator) hasSmallerLeft(n plan.Node) bool {
 	return ok && j.Kind == plan.Inner && s.rows(j.Left) < s.rows(j.Right)
 }
 
-// inLeftOrder returns the first of some lookups with single joins, which keep the order of their rows.
+// inLeftOrder returns the first of some lookups with single joins, which keep the order of their
+// rows.
 func inLeftOrder(lookups []plan.Node) plan.Node {
 	rows := lookups[len(lookups)-1].Inputs()[0]
 	for _, n := range slices.Backward(lookups) {
@@ -104,8 +105,8 @@ func inLeftOrder(lookups []plan.Node) plan.Node {
 	return rows
 }
 
-// withPositions returns n, one of the lookups, over in. The last column of both has the positions of
-// the sorted rows.
+// withPositions returns n, one of the lookups, over in. The last column of both has the positions
+// of the sorted rows.
 func (s *estimator) withPositions(n, in plan.Node) plan.Node {
 	old, ok := n.(*plan.Join)
 	if !ok {

@@ -15,7 +15,8 @@ func (s *estimator) dropUniqueGroups(n plan.Node) plan.Node {
 }
 
 // dropGroups is dropUniqueGroups. Groups that tie in a sort come in the order of their keys, so
-// breakTies must see their aggregate. mayDrop says that it has, or that nothing sorts the rows of n.
+// breakTies must see their aggregate. mayDrop says that it has, or that nothing sorts the rows of
+// n.
 func (s *estimator) dropGroups(n plan.Node, mayDrop bool) plan.Node {
 	switch x := n.(type) {
 	case *plan.Sort, *plan.Window:
@@ -95,8 +96,8 @@ func (s *estimator) hasUniqueKeys(a *plan.Aggregate) bool {
 // minProvenRows is the size of an aggregate below which it costs less than a proof.
 const minProvenRows = 1 << 10
 
-// isUniqueIn reports whether q is about a unique key of the input of an aggregate. mayRead says that a
-// proof is less work than that aggregate.
+// isUniqueIn reports whether q is about a unique key of the input of an aggregate. mayRead says
+// that a proof is less work than that aggregate.
 func (s *estimator) isUniqueIn(q question, mayRead bool) bool {
 	if !ask(q, s.looksUnique).unique {
 		return false
@@ -107,8 +108,8 @@ func (s *estimator) isUniqueIn(q question, mayRead bool) bool {
 	return mayRead && s.rows(q.of) >= minProvenRows && s.proves(q, isUniqueKey)
 }
 
-// withoutNeedlessDistinct returns a without the DISTINCT of the counts whose values are unique in each
-// group.
+// withoutNeedlessDistinct returns a without the DISTINCT of the counts whose values are unique in
+// each group.
 func (s *estimator) withoutNeedlessDistinct(a *plan.Aggregate) *plan.Aggregate {
 	for i, g := range a.Aggs {
 		if s.hasUniqueValues(a, g) {

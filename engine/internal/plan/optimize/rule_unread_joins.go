@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// dropUnreadJoins removes the outer and mark joins of whose other side nothing is read, if they keep
-// each row once or if repeated rows do not count. The columns of that side become NULLs.
+// dropUnreadJoins removes the outer and mark joins of whose other side nothing is read, if they
+// keep each row once or if repeated rows do not count. The columns of that side become NULLs.
 func (s *estimator) dropUnreadJoins(n plan.Node) plan.Node {
 	if !plan.Has[*plan.Join](n) {
 		return n
@@ -16,8 +16,8 @@ func (s *estimator) dropUnreadJoins(n plan.Node) plan.Node {
 	return s.dropUnread(n, allColumns(plan.WidthOf(n)), true)
 }
 
-// dropUnread is dropUnreadJoins if only some columns of n are read. countsRepeats says that it matters
-// how often a row occurs.
+// dropUnread is dropUnreadJoins if only some columns of n are read. countsRepeats says that it
+// matters how often a row occurs.
 func (s *estimator) dropUnread(n plan.Node, read columnSet, countsRepeats bool) plan.Node {
 	if j, ok := n.(*plan.Join); ok {
 		return s.dropUnreadJoin(j, read, countsRepeats)

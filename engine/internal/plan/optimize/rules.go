@@ -14,7 +14,8 @@ type Options struct {
 	// Read runs the plans that find unique columns and frequent values. The same plan gives the same
 	// rows each time, so it may cache them.
 	Read Reader
-	// KeepsGroups says that the caller passes the result to Tiebreakers, which must see its aggregates.
+	// KeepsGroups says that the caller passes the result to Tiebreakers, which must see its
+	// aggregates.
 	KeepsGroups bool
 
 	// The other fields are for tests.
