@@ -54,10 +54,14 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 	for _, k := range by {
 		var in *plan.In
 		whole := false // the build rows are a whole table, which probably has all foreign keys
-		optimize.PushRuntimeFilter(from, k.Build, func(s *plan.Scan, _ int) { whole = whole || s.Table.Rows() == int64(build.Len()) })
+		keys := 0.0 // the distinct values of that table
+		optimize.PushRuntimeFilter(from, k.Build, func(s *plan.Scan, col int) {
+			whole = whole || s.Table.Rows() == int64(build.Len())
+			keys = max(keys, optimize.Distinct(s, plan.ColumnsOf(s)[col]))
+		})
 		optimize.PushRuntimeFilter(probe, k.Probe, func(s *plan.Scan, col int) {
 			c := &plan.Column{Index: col, Name: s.Field(col).Name, T: s.Field(col).Type}
-			all := optimize.Distinct(s, c) * share
+			all := foreignKeys(s, c, keys) * share
 			maxValues := cmp.Or(q.opt.Trial.Useful, maxSelectivity) * all
 			if whole && float64(build.Len()) > maxValues/8 && plan.Ranges(s, c) != nil {
 				return // the estimate for a sorted column is too high if it has runs of equal values
@@ -95,6 +99,16 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 			q.addRuntimeFilter(s, &cond, values/all)
 		})
 	}
+}
+
+// foreignKeys estimates the distinct values of a column that refers to some keys. Statistics count far
+// too few if some values are frequent. So an INT is taken to have all keys within its bounds.
+func foreignKeys(s *plan.Scan, c *plan.Column, keys float64) float64 {
+	values := optimize.Distinct(s, c)
+	if b := plan.BoundsOf(s, c); b.Min.Valid && c.T == column.Int {
+		values = max(values, min(keys, float64(b.Max.Int)-float64(b.Min.Int)+1, float64(s.Rows())))
+	}
+	return values
 }
 
 // addRuntimeFilter is narrowScan for a filter that EXPLAIN ANALYZE shows.
