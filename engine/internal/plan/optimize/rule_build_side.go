@@ -17,6 +17,9 @@ func (s *estimator) chooseBuildSides(n plan.Node) plan.Node {
 		}
 		c := *j
 		c.BuildLeft = bytes(j.Left) < bytes(j.Right)
+		if s.filtersGroups(j, 1-buildSide(&c)) {
+			c.BuildLeft = !c.BuildLeft
+		}
 		if !recursive {
 			return &c
 		}
@@ -25,4 +28,29 @@ func (s *estimator) chooseBuildSides(n plan.Node) plan.Node {
 		}
 		return &c
 	})
+}
+
+func buildSide(n *plan.Join) int {
+	if n.BuildLeft {
+		return 0
+	}
+	return 1
+}
+
+// filtersGroups reports whether one side of n should be built even if it is the larger: its runtime
+// filter would drop most of the many rows from which the other side makes groups.
+func (s *estimator) filtersGroups(n *plan.Join, side int) bool {
+	const minRowsPerKey = 16
+	build, probe := n.Inputs()[side], n.Inputs()[1-side]
+	keepsProbe := [2]bool{n.KeepRight, n.KeepLeft || n.Kind == plan.Anti}[side]
+	keys, _ := n.Keys()
+	if keepsProbe || len(keys) != 1 || !filtersAtRuntime(keys[0]) {
+		return false
+	}
+	for p, ok := probe.(*plan.Project); ok; p, ok = probe.(*plan.Project) {
+		probe = p.Input
+	}
+	groups, ok := probe.(*plan.Aggregate)
+	key := [2]plan.Expr{keys[0].Left, keys[0].Right}[side]
+	return ok && minRowsPerKey*s.rows(build) <= s.rows(groups.Input) && 2*s.rows(build) <= Distinct(build, key)
 }
