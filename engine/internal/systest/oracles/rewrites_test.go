@@ -24,7 +24,8 @@ func TestAggregatesBelowJoinsThatMultiplyRows(t *testing.T) {
 		below[strings.Count(g.explain(t, q), "Aggregate")-1]++
 	}
 	both := g.explain(t, "SELECT x.s, y.b, SUM(x.lo), AVG(y.f) FROM many x, many y GROUP BY ALL")
-	if below[1]+below[2] == 0 || strings.Count(both, "Aggregate") != 3 {
+	_, sides, _ := strings.Cut(both, "Cross join")
+	if below[1]+below[2] == 0 || strings.Count(sides, "Aggregate") != 2 {
 		t.Errorf("plans by their grouped sides: %v\n%s", below, both)
 	}
 }
