@@ -57,7 +57,7 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 		keys := 0.0 // the distinct values of that table
 		optimize.PushRuntimeFilter(from, k.Build, func(s *plan.Scan, col int) {
 			whole = whole || s.Table.Rows() == int64(build.Len())
-			keys = max(keys, optimize.Distinct(s, plan.ColumnsOf(s)[col]))
+			keys = max(keys, optimize.Distinct(s, &plan.Column{Index: col, T: s.Field(col).Type}))
 		})
 		optimize.PushRuntimeFilter(probe, k.Probe, func(s *plan.Scan, col int) {
 			c := &plan.Column{Index: col, Name: s.Field(col).Name, T: s.Field(col).Type}

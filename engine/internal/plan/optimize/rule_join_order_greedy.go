@@ -69,7 +69,11 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 			c.values[owner] = values
 			c.uses |= 1 << owner
 		}
-		if skew := s.skewOf(ins, keys); skew != nil {
+		var skew keySkew
+		if len(r.classes) <= maxRelations { // with so many keys, one frequent value does no harm
+			skew = s.skewOf(ins, keys)
+		}
+		if skew != nil {
 			c.skew, c.frequent = make(keySkew, len(r.relations)), map[relations]float64{}
 			for i, col := range class {
 				c.skew[r.owners[col]] = skew[i]
