@@ -54,7 +54,7 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 	for _, k := range by {
 		var in *plan.In
 		whole := false // the build rows are a whole table, which probably has all foreign keys
-		keys := 0.0 // the distinct values of that table
+		keys := 0.0    // the distinct values of that table
 		optimize.PushRuntimeFilter(from, k.Build, func(s *plan.Scan, col int) {
 			whole = whole || s.Table.Rows() == int64(build.Len())
 			keys = max(keys, optimize.Distinct(s, &plan.Column{Index: col, T: s.Field(col).Type}))
@@ -101,8 +101,8 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 	}
 }
 
-// foreignKeys estimates the distinct values of a column that refers to some keys. Statistics count far
-// too few if some values are frequent. So an INT is taken to have all keys within its bounds.
+// foreignKeys estimates the distinct values of a column that refers to some keys. Statistics count
+// far too few if some values are frequent. So an INT is taken to have all keys within its bounds.
 func foreignKeys(s *plan.Scan, c *plan.Column, keys float64) float64 {
 	values := optimize.Distinct(s, c)
 	if b := plan.BoundsOf(s, c); b.Min.Valid && c.T == column.Int {
