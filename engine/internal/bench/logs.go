@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	logsMemory  = 2_000_000_000
-	logsTenants = 2000 // as in sql/make/logs.sql
+	logsMemory             = 2_000_000_000
+	logsTenants, logsUsers = 5000, 2_000_000 // as in sql/make/logs.sql
 
-	logsTable = `CREATE TABLE logs (ts TIMESTAMP, tenant TEXT, trace_id TEXT, service TEXT, level TEXT,
-		status INTEGER, duration INTEGER, message TEXT)`
+	logsTable = `CREATE TABLE logs (ts TIMESTAMP, tenant TEXT, trace_id TEXT, user_id INTEGER, service TEXT,
+		level TEXT, status INTEGER, duration INTEGER, message TEXT)`
 	logsTableInClickHouse = `CREATE TABLE logs (ts DateTime64(6, 'UTC'), tenant LowCardinality(String),
-		trace_id String, service LowCardinality(String), level LowCardinality(String),
+		trace_id String, user_id Int32, service LowCardinality(String), level LowCardinality(String),
 		status Int32, duration Int32, message String,
 		INDEX traces trace_id TYPE bloom_filter(0.001) GRANULARITY 1) ENGINE MergeTree ORDER BY (tenant, ts)`
 )
@@ -118,7 +118,7 @@ func (s *session) logsInClickHouse(ctx context.Context, out io.Writer, from sour
 // logFiles returns the file of the table incidents, and then one for each append to logs.
 func logFiles(ctx context.Context, o options) ([]dataset, error) {
 	rows := o.logRows()
-	dir := filepath.Join(o.data, fmt.Sprint("logs_", rows))
+	dir := filepath.Join(o.data, fmt.Sprint("logs_with_users_", rows))
 	files := []dataset{{File: filepath.Join(dir, "incidents.parquet")}}
 	text := script("make/macros", rows) + script("make/logs", rows)
 	appends := max(1, min(1000, rows/3000))
@@ -175,6 +175,7 @@ func (o options) withLogConstants(sql string, seed int) (texts []string) {
 			"$ten_traces", strings.Join(traces, ", "),
 			"$start", "TIMESTAMP '"+start.Format(time.DateTime)+"'",
 			"$day_later", "TIMESTAMP '"+start.AddDate(0, 0, 1).Format(time.DateTime)+"'",
+			"$user", fmt.Sprint(r.IntN(logsUsers)),
 			"$number", fmt.Sprint(r.IntN(1000)),
 		).Replace(sql)
 		if !slices.Contains(texts, text) || draws > 10*o.logPasses() {

@@ -37,3 +37,13 @@ SELECT service, status, count(*), avg(duration) FROM logs WHERE duration > $numb
 
 -- name: worst_tenants
 SELECT tenant, count(*) AS n FROM logs WHERE status >= 500 OR duration > 1000 + $number GROUP BY tenant ORDER BY n DESC, tenant LIMIT 10;
+
+-- name: user
+SELECT * FROM logs WHERE user_id = $user ORDER BY ts;
+
+-- name: day_top_traces
+SELECT trace_id, count(*), sum(duration) AS total FROM logs WHERE ts >= $start AND ts < $day_later
+GROUP BY trace_id ORDER BY total DESC, trace_id LIMIT 10;
+
+-- name: tenant_latest_errors
+SELECT * FROM logs WHERE tenant = $tenant AND level = 'error' ORDER BY ts DESC LIMIT 100;

@@ -1,9 +1,10 @@
 -- Log lines of 30 days in the order of time, no two at the same instant. A trace has five lines of
--- one tenant, among those of 99 other traces. logs.go writes the files, and computes the same names
+-- one tenant and user, among those of 99 other traces. logs.go writes the files, and computes the same names
 -- and ids for its queries.
 CREATE MACRO log_lines(lo, hi) AS TABLE
 SELECT make_timestamp(1735689600000000 + i * (2592000000000 // $size) + below(i, 1, 2592000000000 // $size)) AS ts,
-	concat('tenant-', zipf(trace, 2, 2000) * 7919 % 2000) AS tenant, md5(trace::VARCHAR) AS trace_id,
+	concat('tenant-', zipf(trace, 2, 5000) * 7919 % 5000) AS tenant, md5(trace::VARCHAR) AS trace_id,
+	below(trace, 14, 2000000)::INTEGER AS user_id,
 	pick(i, 3, ['gateway', 'auth', 'catalog', 'search', 'cart', 'orders', 'billing', 'shipping', 'mail', 'export']) AS service,
 	CASE WHEN outcome < 2 THEN 'error' WHEN outcome < 8 THEN 'warn' WHEN outcome < 80 THEN 'info' ELSE 'debug' END AS level,
 	(CASE WHEN outcome < 2 THEN pick(i, 4, [500, 503, 504]) WHEN outcome < 8 THEN pick(i, 4, [404, 401, 429])
