@@ -11,7 +11,9 @@ import (
 const (
 	sampleRows             = 32
 	minIDBytes, maxIDBytes = 8, 64
-	minIDSpread            = 1 << 29 // numbers that lie closer together are taken for measures
+	// minIDGap is the mean distance between the INTs of an array from which a filter is made. It then
+	// excludes the array for most numbers within its bounds.
+	minIDGap = 8
 )
 
 // Sample returns some evenly spread rows of a that are not NULL, in ascending order.
@@ -28,9 +30,10 @@ func Sample(a *column.Array) (rows []int32) {
 	return rows
 }
 
-// LooksLikeIDs reports whether the rows of a Sample of INTs or strings are scattered ids. Sorted
-// values and times are found by their bounds, and few queries look for a measure or a whole text.
-func LooksLikeIDs(sample *column.Array) bool {
+// LooksLikeIDs reports whether the rows of a Sample of INTs or strings are scattered ids, if their
+// array has about so many distinct values. Sorted values and times are found by their bounds, and
+// few queries look for a whole text.
+func LooksLikeIDs(sample *column.Array, distinct int) bool {
 	var values []column.Value
 	for row := range sample.N {
 		if v := sample.Value(row); v.Int != 0 || len(v.Str) >= minIDBytes { // 0 or "-" is no id
@@ -56,7 +59,7 @@ func LooksLikeIDs(sample *column.Array) bool {
 	}
 	slices.SortFunc(values, column.Value.Compare)
 	lo, hi := float64(values[n/8].Int), float64(values[n-1-n/8].Int)
-	return hi-lo >= max(minIDSpread, math.Abs(hi)/16) // times since 1970 are close for their size
+	return hi-lo >= max(minIDGap*float64(distinct), math.Abs(hi)/16) // times since 1970 are close for their size
 }
 
 // Distinct estimates the number of different hashes. It counts the smallest ones, and so finds all

@@ -75,7 +75,8 @@ func TestOnlyScatteredIDsLookLikeIDs(t *testing.T) {
 		"sorted numbers": func(i int64) any { return i << 40 },
 		"sorted strings": func(i int64) any { return fmt.Sprintf("%016x", i) },
 		"nanoseconds":    func(int64) any { return 17e17 + r.Int64N(1e15) },
-		"measures":       func(int64) any { return r.Int64N(1e7) },
+		"id of 21 bits":  func(int64) any { return r.Int64N(2e6) },
+		"dense numbers":  func(int64) any { return r.Int64N(2000) },
 		"zeros":          func(int64) any { return int64(0) },
 		"sentences":      func(int64) any { return fmt.Sprint("it took ", r.Int32()) },
 		"long strings":   func(int64) any { return fmt.Sprintf("%090x", r.Uint64()) },
@@ -93,7 +94,7 @@ func TestOnlyScatteredIDsLookLikeIDs(t *testing.T) {
 			}
 		}
 		a := b.Finish()
-		if got := LooksLikeIDs(a.Gather(Sample(a))); got != strings.HasPrefix(name, "id") {
+		if got := LooksLikeIDs(a.Gather(Sample(a)), int(a.Stats.Distinct)); got != strings.HasPrefix(name, "id") {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -90,7 +90,7 @@ func (s *directorySink) writeCodedFilters(dicts []*column.Dict) error {
 		}
 		for _, ids := range c.arrays {
 			ids.sample.Dict = dicts[col]
-			if !bloom.LooksLikeIDs(ids.sample) {
+			if !bloom.LooksLikeIDs(ids.sample, ids.count) {
 				continue
 			}
 			hashes = hashes[:0]
@@ -217,7 +217,7 @@ func mayHaveIDs(a *column.Array) bool {
 	case column.Code16, column.Code32:
 		return true
 	case column.Int32, column.Int64, column.Plain, column.UUIDs:
-		return bloom.LooksLikeIDs(a.Gather(bloom.Sample(a)))
+		return bloom.LooksLikeIDs(a.Gather(bloom.Sample(a)), cmp.Or(int(a.Stats.Distinct), a.N))
 	}
 	return false
 }
