@@ -222,6 +222,10 @@ func (s *keySearch) isDue(ctx context.Context, chunk int, columns []byte, filter
 func (s *keySearch) Rows(ctx context.Context, chunk int) (rows []int32, ok bool) {
 	columns := s.appendColumns(make([]byte, 0, 16), chunk)
 	f, known := s.cached(chunk, columns)
+	if !known && columns != nil && s.isFirstSearch(ctx, chunk, columns) {
+		rows, ok = s.matchingRows(ctx, chunk)
+		return s.locate(chunk).deleted.LiveNumbers(rows), ok
+	}
 	if !known && columns != nil {
 		f, known = s.build(ctx, chunk)
 		if known {
@@ -240,6 +244,13 @@ func (s *keySearch) Rows(ctx context.Context, chunk int) (rows []int32, ok bool)
 		rows = s.withoutFalseMatches(ctx, chunk, rows)
 	}
 	return at.deleted.LiveNumbers(rows), true
+}
+
+// isFirstSearch reports whether a stored filter has chosen a chunk that few searches have read. A
+// filter for the cache would take longer to build than one search of the rows.
+func (s *keySearch) isFirstSearch(ctx context.Context, chunk int, columns []byte) bool {
+	const searchesPerFilter = 3
+	return !s.declared && s.stored.isRare() && s.locate(chunk).countScan(ctx, columns) <= searchesPerFilter
 }
 
 // locate returns where a chunk stores the first column of its filter.

@@ -25,16 +25,44 @@ type rowHasher struct {
 // be hashed. The scan then reports damage, or warns of invalid values. known is false if another
 // try may succeed.
 func (s *keySearch) build(ctx context.Context, chunk int) (f *bloom.Filter, known bool) {
+	known = s.withHashes(ctx, chunk, func(hashes []uint64) { f = bloom.New(hashes) })
+	return f, known
+}
+
+// matchingRows returns the stored rows of a chunk that have the hash of a key. ok is false if they
+// are many, or cannot be hashed.
+func (s *keySearch) matchingRows(ctx context.Context, chunk int) (rows []int32, ok bool) {
+	var wanted [1 << 10]bool // by the lowest bits of a hash
+	for _, h := range s.hashes {
+		wanted[h%uint64(len(wanted))] = true
+	}
+	s.withHashes(ctx, chunk, func(hashes []uint64) {
+		for row, h := range hashes {
+			if !wanted[h%uint64(len(wanted))] {
+				continue
+			}
+			if _, found := slices.BinarySearch(s.hashes, h); found {
+				rows = append(rows, int32(row))
+			}
+		}
+		ok = len(rows) <= maxFoundRows
+	})
+	return rows, ok
+}
+
+// withHashes calls use with the hash of each stored row of a chunk, if it can. It returns false if
+// it could not, but another try may succeed.
+func (s *keySearch) withHashes(ctx context.Context, chunk int, use func(hashes []uint64)) (known bool) {
 	at, memory := s.locate(chunk), s.table.stored.node.memory
 	size := 8 * int64(at.piece.ChunkRows(at.chunk))
 	for _, c := range s.conditions {
 		size += at.piece.UnpackedSize(at.chunk, s.table.locate(chunk, c.Col).col)
 	}
 	if size > unpackedBytes(memory)/4 {
-		return nil, true
+		return true
 	}
 	if memory.Grow(size, "the keys of a chunk") != nil {
-		return nil, false
+		return false
 	}
 	defer memory.Shrink(size)
 	h, _ := s.hashers.Get().(*rowHasher)
@@ -47,9 +75,10 @@ func (s *keySearch) build(ctx context.Context, chunk int) (f *bloom.Filter, know
 	}
 	h.hashes = append(h.hashes[:0], make([]uint64, at.piece.ChunkRows(at.chunk))...)
 	if !s.hashRows(ctx, h, chunk, nil) {
-		return nil, h.err == nil
+		return h.err == nil
 	}
-	return bloom.New(h.hashes), true
+	use(h.hashes)
+	return true
 }
 
 // withoutFalseMatches returns those of some stored rows whose whole hash is that of a key.
