@@ -13,7 +13,7 @@ import (
 // is also true for the chunks of other nodes, for which a Cursor saves nothing.
 func (t *Table) Cached(chunk, col int) bool {
 	at := t.locate(chunk, col)
-	if at.col < 0 { // a cursor makes only the rows that are needed
+	if at.col < 0 || t.hasManyStrings(col) { // a cursor makes only the rows that are needed
 		return false
 	}
 	if at.deleted != nil {
@@ -21,6 +21,16 @@ func (t *Table) Cached(chunk, col int) bool {
 		return cached.deleted == at.deleted
 	}
 	return at.piece.content.values.Cached(at.chunk, at.col)
+}
+
+// manyStringsBytes is the size of the dictionaries of a column from which cursors do not merge
+// them. That takes seconds, and the strings that a merged one has no room for are copied chunk by
+// chunk. Only tests change it.
+var manyStringsBytes int64 = 24 << 20
+
+// hasManyStrings reports whether the pieces of t have that much in the dictionaries of a column.
+func (t *Table) hasManyStrings(col int) bool {
+	return t.MergedDictSize(col) >= dictCopies*manyStringsBytes
 }
 
 // Cursor returns a cursor that unpacks only the rows that are asked for. It caches an array that is
@@ -47,7 +57,8 @@ type cursor struct {
 // cursorColumn is what a cursor keeps for a column.
 type cursorColumn struct {
 	storage.ColumnReader
-	recoder recoder
+	recoder  recoder
+	ownCodes bool // that of the cursor, or the column hasManyStrings
 
 	// An array that had to be read whole serves the further ranges of its chunk.
 	chunk        int
@@ -61,7 +72,7 @@ func (c *cursor) column(chunk, col int) *cursorColumn {
 		k = new(cursorColumn)
 		k.Streams, k.Copied, c.columns[col] = &c.streams, c.copies, k
 	}
-	k.Expected, k.Query = c.expected, c.query
+	k.Expected, k.Query, k.ownCodes = c.expected, c.query, c.ownCodes || c.table.hasManyStrings(col)
 	if k.chunk != chunk {
 		k.chunk, k.live, k.stored = chunk, nil, nil
 	}
@@ -120,6 +131,9 @@ func (c *cursor) ReadRange(ctx context.Context, chunk, col, lo, n int, rows []in
 	k := c.column(chunk, col)
 	if k.live == nil {
 		if a := c.read(ctx, k, p); a != nil {
+			if k.ownCodes && hasFewOfItsStrings(a) {
+				a = withOwnDict(a)
+			}
 			return forReader(ctx, a)
 		}
 		// Column finds damage too, names it, and asks other nodes.
@@ -134,6 +148,13 @@ func (c *cursor) ReadRange(ctx context.Context, chunk, col, lo, n int, rows []in
 	return forReader(ctx, a)
 }
 
+// hasFewOfItsStrings reports whether a has codes, and so few rows that it should not keep its
+// dictionary.
+func hasFewOfItsStrings(a *column.Array) bool {
+	const fewRows, stringsPerRow = 256, 1024
+	return storage.IsCoded(a.Layout) && a.N <= fewRows && a.Dict.Len() > stringsPerRow*a.N
+}
+
 // read returns nil if Table.Column is the better way, and after an error.
 func (c *cursor) read(ctx context.Context, k *cursorColumn, p storage.Part) *column.Array {
 	t, at := c.table, c.table.locate(p.Chunk, p.Col)
@@ -143,13 +164,13 @@ func (c *cursor) read(ctx context.Context, k *cursorColumn, p storage.Part) *col
 		return c.unstored(p)
 	case at.deleted == nil:
 		return c.readStored(ctx, k, at, at.storedPart(p), p.Col)
-	case !c.ownCodes && (t.Cached(p.Chunk, p.Col) || t.admitsLiveRows(ctx, at, all)):
+	case !k.ownCodes && (t.Cached(p.Chunk, p.Col) || t.admitsLiveRows(ctx, at, all)):
 		return nil
 	case !all:
 		return c.readStored(ctx, k, at, at.storedPart(p), p.Col)
 	}
 	a := c.readStored(ctx, k, at, at.whole(), p.Col)
-	if a == nil && !c.ownCodes {
+	if a == nil && !k.ownCodes {
 		whole := t.version.source(p.Chunk, p.Col)
 		whole.deleted = nil
 		a, _ = t.version.arrayOf(ctx, whole, p.Col)
@@ -183,10 +204,10 @@ func (c *cursor) readStored(ctx context.Context, k *cursorColumn, at location, p
 	}
 	a, err := k.Read(ctx, at.piece.content.values, p)
 	fewLive := p.Rows != nil && at.deleted != nil // a few rows are not worth a copy of all live rows
-	merges := !c.ownCodes && c.table.version != nil
+	merges := !k.ownCodes && c.table.version != nil
 	switch {
 	case err != nil:
-	case a == nil && (c.ownCodes || fewLive):
+	case a == nil && (k.ownCodes || fewLive):
 		if k.stored, err = at.piece.array(ctx, at.chunk, at.col); err == nil {
 			a = p.Of(k.stored)
 		}

@@ -143,6 +143,28 @@ func TestCursorReadsSegments(t *testing.T) {
 	}
 }
 
+func TestCursorsMergeNoLargeDictionaries(t *testing.T) {
+	defer func(old int64) { manyStringsBytes = old }(manyStringsBytes)
+	manyStringsBytes = 1 << 10
+	n := open(t, Options{Dir: dataDir, FS: vfstest.NewDisk()})
+	commitPages(t, n.Create)
+	commitPages(t, n.Append)
+	tab, err := n.Table(t.Context(), "t")
+	must(t, err)
+	defer tab.Release()
+	for range 3 { // later reads find the arrays in the cache
+		first := readPages(t.Context(), t, tab, tab.Rows(), 0, 1, nil).Dict
+		if second := readPages(t.Context(), t, tab, tab.Rows(), pageChunks, 1, nil).Dict; first == second {
+			t.Error("two segments have one dictionary")
+		}
+		for chunk := range tab.Chunks() {
+			if a := readPages(t.Context(), t, tab, 1, chunk, 1, []int32{5, 4000}); a.Dict != nil && a.Dict.Len() > 2 {
+				t.Errorf("two rows of chunk %d keep %d strings", chunk, a.Dict.Len())
+			}
+		}
+	}
+}
+
 func TestCursorUsesNoDamagedPage(t *testing.T) {
 	tab := commitPages(t, open(t, Options{Dir: dataDir, FS: vfstest.NewDisk()}).Create)
 	dict := tab.content.values.(*storage.DirectoryValues).InPlace(storage.ValueID{Kind: storage.DictValue, Col: 1})

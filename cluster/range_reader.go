@@ -29,6 +29,10 @@ func (t *Table) Unpacks() bool {
 	return t.content.values.InPacks()
 }
 
+// dictCopies is how often merging has the text of a dictionary in memory, since it grows by
+// appending.
+const dictCopies = 2
+
 // MergedDictSize returns about how much memory Dict may take to merge the dictionaries of segments
 // in a directory.
 func (t *Table) MergedDictSize(col int) int64 {
@@ -37,7 +41,7 @@ func (t *Table) MergedDictSize(col int) int64 {
 	}
 	m := t.version.columns[col]
 	m.sizing.Do(func() {
-		const copies, mostText = 2, 64 << 20 // the text grows by appending, up to a dictionary's limit
+		const mostText = 64 << 20 // the limit of a dictionary
 		size, grows := int64(0), false
 		for i, p := range t.version.pieces {
 			at := t.version.positions[i][col]
@@ -48,7 +52,7 @@ func (t *Table) MergedDictSize(col int) int64 {
 			}
 		}
 		if grows {
-			m.size = copies * min(size, mostText)
+			m.size = dictCopies * min(size, mostText)
 		}
 	})
 	return m.size

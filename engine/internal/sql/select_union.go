@@ -221,8 +221,9 @@ func compareRows(left, right plan.Node, o ast.SetOperand) (plan.Node, error) {
 	return &plan.Project{Input: out, Exprs: plan.ColumnsOf(out)[:width], Names: names[:width]}, nil
 }
 
-// exceptByJoin returns the rows of an EXCEPT whose sides have the same kinds. A group would keep each
-// nested value beside its key. So only the rows that remain are grouped, or none if they have a key.
+// exceptByJoin returns the rows of an EXCEPT whose sides have the same kinds. A group would keep
+// each nested value beside its key. So only the rows that remain are grouped, or none if they have
+// a key.
 func exceptByJoin(left, right plan.Node) (plan.Node, error) {
 	j := &plan.Join{Kind: plan.Anti, Left: left, Right: right}
 	width, cols := plan.WidthOf(left), plan.ColumnsOf(&plan.Join{Left: left, Right: right})
