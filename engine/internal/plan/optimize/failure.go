@@ -65,6 +65,9 @@ func oftenFails(e plan.Expr) bool {
 	})
 }
 
+// lenient returns a copy of a condition that is true instead of failing.
+func lenient(cond plan.Expr) plan.Expr { return guard{cond}.passes() }
+
 // anyUnguarded is plan.AnySubexpr without the arguments of function.Speculate, whose errors give
 // NULL.
 func anyUnguarded(e plan.Expr, is func(plan.Expr) bool) bool {

@@ -21,11 +21,6 @@ func (s *estimator) splitDisjunction(n plan.Node) plan.Node {
 	if !ok || j.Kind == plan.Single || slices.ContainsFunc(plan.Exprs(j), plan.Volatile) {
 		return n
 	}
-	// OrderJoins has kept such a condition from its side, to which the new joins would push it.
-	waits := func(e plan.Expr) bool { return plan.SideOf(e, plan.WidthOf(j.Left)) != plan.BothSides && canFail(e) }
-	if isPlainInner(j) && slices.ContainsFunc(plan.Conjuncts(j.On), waits) {
-		return n
-	}
 	conds := alternativesOf(j, j.On)
 	if len(conds) == 1 && j.Test == nil {
 		c := *j
@@ -140,10 +135,15 @@ func needsAllPairs(n *plan.Join, cond plan.Expr) bool {
 }
 
 // filteringRight returns n, which keeps no unmatched right row, with the conditions on that side
-// pushed down.
+// pushed down. One that can fail stays, because it must not see the rows without a match.
 func filteringRight(n *plan.Join) plan.Node {
 	width := plan.WidthOf(n.Left)
 	right, on := split(plan.Conjuncts(n.On), func(e plan.Expr) bool { return plan.SideOf(e, width) == plan.RightSide })
+	for i, c := range right {
+		if canFail(c) && !plan.IsUnrepeatable(c) {
+			right[i], on = lenient(c), append(on, c)
+		}
+	}
 	if len(right) > 0 {
 		n.Right, n.On = filterOrdered(n.Right, plan.Shift(plan.And(right...), -width)), plan.And(on...)
 	}

@@ -51,7 +51,7 @@ func (p *pusher) push(n plan.Node, conds []plan.Expr) plan.Node {
 		return Narrow(n, conds...)
 	case *plan.Project:
 		varies := varying(n.Exprs, conds)
-		through, stay := split(conds, func(e plan.Expr) bool {
+		through, stay := splitForInput(conds, func(e plan.Expr) bool {
 			return !refersTo(e, func(i int) bool { return varies[i] }) && p.charge(e, n.Exprs, 1)
 		})
 		for i, e := range through {
@@ -63,7 +63,7 @@ func (p *pusher) push(n plan.Node, conds []plan.Expr) plan.Node {
 			break
 		}
 		varies := varying(n.Keys, conds)
-		through, stay := split(conds, func(e plan.Expr) bool {
+		through, stay := splitForInput(conds, func(e plan.Expr) bool {
 			return !refersTo(e, func(i int) bool { return i >= len(n.Keys) || varies[i] }) && p.charge(e, n.Keys, 1)
 		})
 		through, perGroup := splitPerGroup(n, through)
@@ -80,7 +80,7 @@ func (p *pusher) push(n plan.Node, conds []plan.Expr) plan.Node {
 			return &s
 		}
 	case *plan.Union:
-		through, stay := split(conds, func(e plan.Expr) bool { return p.charge(e, nil, len(n.Ins)-1) })
+		through, stay := splitForInput(conds, func(e plan.Expr) bool { return p.charge(e, nil, len(n.Ins)-1) })
 		u := &plan.Union{Ins: make([]plan.Node, len(n.Ins))}
 		for i, in := range n.Ins {
 			u.Ins[i] = p.push(in, through)
@@ -89,7 +89,7 @@ func (p *pusher) push(n plan.Node, conds []plan.Expr) plan.Node {
 	case *plan.FlatMap:
 		if n.Func == nil {
 			width := plan.WidthOf(n.Input)
-			through, stay := split(conds, func(e plan.Expr) bool { return !refersTo(e, func(i int) bool { return i >= width }) })
+			through, stay := splitForInput(conds, func(e plan.Expr) bool { return !refersTo(e, func(i int) bool { return i >= width }) })
 			return filter(n.WithInputs([]plan.Node{p.push(n.Input, through)}), stay)
 		}
 	case *plan.Window:
@@ -131,6 +131,23 @@ func split(conds []plan.Expr, pass func(plan.Expr) bool) (through, stay []plan.E
 			through = append(through, c)
 		} else {
 			stay = append(stay, c)
+		}
+	}
+	return through, stay
+}
+
+// splitForInput is split for the conditions that go below an operator. One that oftenFails does not
+// overtake another, which may exclude its bad values. It stays too, and a lenient copy passes.
+func splitForInput(conds []plan.Expr, pass func(plan.Expr) bool) (through, stay []plan.Expr) {
+	passing, stay := split(conds, pass)
+	if len(stay) == 0 {
+		return passing, nil
+	}
+	for _, c := range passing {
+		if oftenFails(c) && !plan.IsUnrepeatable(c) {
+			through, stay = append(through, lenient(c)), append(stay, c)
+		} else {
+			through = append(through, c)
 		}
 	}
 	return through, stay

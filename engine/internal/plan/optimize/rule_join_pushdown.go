@@ -16,11 +16,14 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 		return p.push(padded, slices.Concat(conds[:i], conds[i+1:]))
 	}
 	var left, right, on, stay []plan.Expr
-	for _, c := range withLenientCopies(conds, width, !keepsLeft(j)) {
+	dropsLeftRows := !keepsLeft(j) || slices.ContainsFunc(conds, func(c plan.Expr) bool {
+		return plan.SideOf(c, width)&plan.RightSide != 0 || plan.VariesPerRow(c) // it stays above
+	})
+	for _, c := range withLenientCopies(conds, width, dropsLeftRows) {
 		switch s := plan.SideOf(c, width); {
 		case plan.VariesPerRow(c), p.isOrdered && canFail(c):
 			stay = append(stay, c)
-		case oftenFails(c) && s != plan.BothSides && !keepsLeft(j):
+		case oftenFails(c) && s != plan.BothSides && dropsLeftRows:
 			stay = append(stay, c)
 		case s&plan.RightSide == 0 && !j.KeepRight:
 			left = append(left, c)
@@ -60,14 +63,13 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 }
 
 // withLenientCopies returns the conditions over a join, and if wanted, for each one that oftenFails
-// and uses only one side, a copy that is true instead of failing. Only the copy can go to that
-// side.
+// and uses only one side, a lenient copy. Only the copy can go to that side.
 func withLenientCopies(conds []plan.Expr, width int, wanted bool) []plan.Expr {
 	all := slices.Clip(conds)
 	for _, c := range conds {
 		isCandidate := wanted && oftenFails(c) && plan.SideOf(c, width) != plan.BothSides
 		if isCandidate && !plan.IsUnrepeatable(c) {
-			all = append(all, guard{c}.passes())
+			all = append(all, lenient(c))
 		}
 	}
 	return all

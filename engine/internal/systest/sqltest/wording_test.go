@@ -147,6 +147,27 @@ func TestNoRuleGivesAnExpressionValuesThatAJoinExcludes(t *testing.T) {
 		SELECT COUNT(*) FROM c LEFT JOIN b ON c.id < 3 AND list_contains([c.id * 4000000000000000000], b.k) => 300`)
 }
 
+func TestACastDoesNotOvertakeTheFilterOfAView(t *testing.T) {
+	t.Parallel()
+	e := openDuckDB(t, "CREATE TABLE a AS FROM (VALUES (1, '1'), (2, '1'), (3, 'bad')) v(id, s)")
+	Expect(t, e, `
+		SELECT COUNT(*) FROM (SELECT a.s FROM a LEFT JOIN a b USING (id) WHERE b.id < 2 OR a.id < 3) WHERE s::INT > 0 => 2
+		SELECT COUNT(*) FROM (FROM a WHERE id < 2 OR EXISTS (FROM a b WHERE b.id = a.id + 1)) WHERE s::INT > 0 => 2
+		SELECT COUNT(*) FROM (SELECT s FROM a GROUP BY s HAVING COUNT(*) > 1) WHERE s::INT > 0 => 1
+		SELECT COUNT(*) FROM (FROM a QUALIFY COUNT(*) OVER (PARTITION BY s) > 1) WHERE s::INT > 0 => 2
+		SELECT COUNT(*) FROM (FROM a, UNNEST([id]) u(x) WHERE x < 3) WHERE s::INT > 0 => 2
+		SELECT COUNT(*) FROM (FROM (SELECT s, id + RANDOM() / 2 AS r FROM a) WHERE r < 3) WHERE s::INT > 0 => 2`)
+}
+
+func TestAJoinThatIsSplitAtAnOrCastsOnlyItsMatches(t *testing.T) {
+	t.Parallel()
+	e := openDuckDB(t, "CREATE TABLE a AS SELECT i, i % 4 AS k FROM range(4000) r(i)",
+		"CREATE TABLE b AS SELECT i, i % 5 AS k, IF(i % 5 = 4, 'bad', (i % 100)::TEXT) AS s FROM range(2000) r(i)")
+	Expect(t, e, `
+		SELECT COUNT(*) FROM a JOIN b USING (k) WHERE s::INT > 97 OR a.i = b.i => 20400
+		SELECT COUNT(*) FROM b JOIN a USING (k) WHERE s::INT > 97 OR a.i = b.i => 20400`)
+}
+
 func TestAgesAreComparedWithoutTheirTexts(t *testing.T) {
 	t.Parallel()
 	const table = "CREATE TABLE t AS SELECT TIMESTAMP '1990-01-31' + TO_SECONDS(i * 777777) AS born FROM range(2000) r(i)"
