@@ -222,6 +222,7 @@ func (r *region) addConds(cond plan.Expr, in flattened, inputs []relations) {
 		switch {
 		case oftenFails(c.Expr) && !c.linksRelations():
 			c.blocks = slices.Clone(inputs)
+			c.needs |= r.usedBy(withColumns(cond, in.columns)) // the other conjuncts may exclude bad values
 		case canFail(c.Expr):
 			c.blocks = slices.DeleteFunc(slices.Clone(in.blocks), func(b relations) bool { return b&c.uses == 0 })
 		}

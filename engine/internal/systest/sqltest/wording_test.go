@@ -159,6 +159,15 @@ func TestACastDoesNotOvertakeTheFilterOfAView(t *testing.T) {
 		SELECT COUNT(*) FROM (FROM (SELECT s, id + RANDOM() / 2 AS r FROM a) WHERE r < 3) WHERE s::INT > 0 => 2`)
 }
 
+func TestACastWaitsForAKeyThatALeftJoinSupplies(t *testing.T) {
+	t.Parallel()
+	e := openDuckDB(t, "CREATE TABLE a AS FROM range(3) r(id)",
+		"CREATE TABLE b AS SELECT i % 3 AS k, i % 2 AS id FROM range(30000) r(i)",
+		"CREATE TABLE c AS FROM (VALUES (0, '1'), (1, '2'), (7, 'bad')) v(id, s)")
+	Expect(t, e, `
+		SELECT COUNT(*) FROM a LEFT JOIN b ON a.id = b.k JOIN c ON COALESCE(b.id, 0) = c.id AND s::INT > a.id => 15000`)
+}
+
 func TestAJoinThatIsSplitAtAnOrCastsOnlyItsMatches(t *testing.T) {
 	t.Parallel()
 	e := openDuckDB(t, "CREATE TABLE a AS SELECT i, i % 4 AS k FROM range(4000) r(i)",
