@@ -24,6 +24,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/bandwidth"
 )
 
 // ClientOptions say how to connect to a node. The zero value connects without TLS.
@@ -71,7 +72,8 @@ type Conn struct {
 	waiting    atomic.Int64 // calls that wait for a message of the node
 	gone       atomic.Bool  // closed by Pool.Gone
 	link       atomic.Pointer[link]
-	linking    atomic.Bool // a goroutine opens or runs the link
+	meter      atomic.Pointer[bandwidth.Meter] // that of gRPC's connection
+	linking    atomic.Bool                     // a goroutine opens or runs the link
 	mu         sync.Mutex
 	connecting error // the error of the last attempt to connect, or nil
 	silent     error // why the last connection ended, if nothing came from the node
@@ -220,6 +222,7 @@ func (w watched) ClientHandshake(ctx context.Context, host string, raw net.Conn)
 	if err != nil {
 		return conn, info, err
 	}
+	w.conn.meter.Store(bandwidth.NewMeter(raw))
 	return watchedConn{conn, w.conn}, info, err
 }
 

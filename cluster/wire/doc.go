@@ -46,6 +46,12 @@
 //
 // On Linux, busy sockets bypass Go's scheduler (socket_linux.go).
 //
+// # Compression
+//
+// On a slow network (package bandwidth), the blocks on a link and those of a put are compressed
+// (compress.go). Both ends agree on that for each link, and for each put over gRPC. The goroutine
+// that sends a block compresses it. Windows and limits count the bytes before that.
+//
 // # Cancellation
 //
 // A call ends with its context, on both sides at once. The context of the handler also ends when

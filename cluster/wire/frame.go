@@ -23,6 +23,8 @@ type frame struct {
 	gone     gone     // closed when the body has been sent, which must be one piece; may be nil
 	err      error    // set if the received bytes are not a FlightData message
 
+	compressed mem.Buffer // is sent in place of the body, once; see compressedFor
+
 	spare []byte // memory that unmarshal may use for the body
 }
 
@@ -32,6 +34,7 @@ const (
 	fieldHeader     = 2
 	fieldMetadata   = 3
 	fieldBody       = 1000
+	fieldCompressed = 1001 // not Arrow's: only a receiver that has agreed gets it
 
 	fieldKind    = 1
 	fieldCommand = 2
@@ -69,6 +72,10 @@ func (f *frame) marshal() mem.BufferSlice {
 	}
 	if len(f.metadata) > 0 {
 		b = appendField(b, fieldMetadata, f.metadata)
+	}
+	if f.compressed != nil {
+		b = binary.AppendUvarint(b, fieldCompressed<<3|typeBytes)
+		return mem.BufferSlice{mem.SliceBuffer(binary.AppendUvarint(b, uint64(f.compressed.Len()))), f.compressed}
 	}
 	n := f.bodyBytes()
 	if n == 0 {
@@ -116,19 +123,27 @@ func (f *frame) unmarshal(r source) error {
 		case fieldMetadata:
 			f.metadata, err = readBytes(r, n)
 		case fieldBody:
-			if cap(f.spare) < n || n == 0 {
-				f.spare = uninit.Buffer(n)
-			}
-			body := f.spare[:n]
-			f.spare = nil
+			body := f.newBody(n)
 			if _, err = io.ReadFull(r, body); err == nil {
 				f.body = [][]byte{body}
 			}
+		case fieldCompressed:
+			err = f.readCompressed(r, n)
 		default:
 			err = skip(r, n)
 		}
 		return err
 	})
+}
+
+// newBody returns n bytes for the body, which must all be overwritten.
+func (f *frame) newBody(n int) []byte {
+	if cap(f.spare) < n || n == 0 {
+		f.spare = uninit.Buffer(n)
+	}
+	body := f.spare[:n]
+	f.spare = nil
+	return body
 }
 
 // commandOf returns the command of a FlightDescriptor.

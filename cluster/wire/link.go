@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/internal/bandwidth"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -59,6 +60,8 @@ type link struct {
 	last       atomic.Uint64 // the number of the client's latest stream
 	unanswered atomic.Int64  // pings since the latest packet
 	putLimit   uint64        // the size of the messages that the server takes in puts; 0 if it has no puts
+
+	meter *bandwidth.Meter // nil unless the other end reads compressed bodies
 }
 
 func newLink(ctx context.Context) *link {
@@ -145,7 +148,7 @@ func (c *Conn) runLink() {
 
 func (c *Conn) connectLink(l *link) error {
 	late := time.AfterFunc(dialTime, func() { l.fail(nil) })
-	k, err := c.ask(l.ctx, linkName, nil)
+	k, err := c.ask(l.ctx, linkName, []byte{offersCompression})
 	if err != nil {
 		return err
 	}
@@ -154,13 +157,18 @@ func (c *Conn) connectLink(l *link) error {
 	if err := k.receive(&ticket); err != nil {
 		return err
 	}
-	l.putLimit, _ = binary.Uvarint(bytes.Join(ticket.body, nil))
+	terms := bytes.NewReader(bytes.Join(ticket.body, nil))
+	l.putLimit, _ = binary.ReadUvarint(terms) // what an older server leaves out is 0
+	offer, _ := terms.ReadByte()
 	go func() { l.fail(k.stream.RecvMsg(new(frame))) }()
 	raw, err := c.opt.Dial(l.ctx, c.addr)
 	if err != nil {
 		return err
 	}
 	context.AfterFunc(l.ctx, func() { raw.Close() })
+	if offer&offersCompression != 0 {
+		l.meter = bandwidth.NewMeter(raw)
+	}
 	conn, _, err := credentialsOf(renewed(c.opt.TLS)).ClientHandshake(l.ctx, c.addr, newSocket(raw))
 	if err != nil {
 		return err
@@ -246,9 +254,9 @@ type peeked struct {
 
 func (p peeked) Read(b []byte) (int, error) { return p.r.Read(b) }
 
-// serveLink sends a ticket and the link's putLimit. It answers the requests on the connection that
-// presents the ticket.
-func (s *Server) serveLink(ctx context.Context, _ []byte, out *Sender) error {
+// serveLink sends a ticket, the link's putLimit, and its own offer. It answers the requests on the
+// connection that presents the ticket.
+func (s *Server) serveLink(ctx context.Context, offer []byte, out *Sender) error {
 	defer s.links.Add(-1)
 	// A link keeps two connections busy. Half of all are left to others.
 	if s.links.Add(1) > int64(s.opt.MaxConns/4) || CallerOf(ctx).Right < RightNode {
@@ -263,13 +271,17 @@ func (s *Server) serveLink(ctx context.Context, _ []byte, out *Sender) error {
 			close(accepted)
 		}
 	})()
-	_ = out.Block(binary.AppendUvarint(nil, uint64(s.opt.MaxMessage)), ticket[:]) // an error ends ctx
+	terms := append(binary.AppendUvarint(nil, uint64(s.opt.MaxMessage)), offersCompression)
+	_ = out.Block(terms, ticket[:]) // an error ends ctx
 	conn := <-accepted
 	if conn == nil {
 		return ctx.Err()
 	}
 	l, raw := newLink(ctx), conn.RemoteAddr().(callerAddr).conn
 	defer raw.begin()()
+	if len(offer) > 0 && offer[0]&offersCompression != 0 {
+		l.meter = bandwidth.NewMeter(raw.Conn)
+	}
 	context.AfterFunc(l.ctx, func() { raw.Close() }) // closing TLS could wait for the other end
 	defer context.AfterFunc(s.draining, func() { s.closeIfDrained(l) })()
 	var tasks sync.WaitGroup
@@ -306,7 +318,7 @@ func (s *Server) take(l *link, p *packet, tasks *sync.WaitGroup) error {
 // start starts the handler of a request.
 func (s *Server) start(l *link, p *packet, tasks *sync.WaitGroup) {
 	name, request, _ := parseAddress(p.frame.metadata) // no handler has the name ""
-	stream := l.open(l.ctx, p.stream, p.kind)
+	stream := l.open(bandwidth.With(l.ctx, l.meter), p.stream, p.kind)
 	note := func(metadata []byte) error { return stream.send(&frame{metadata: metadata}) }
 	task.Go(tasks, func() error {
 		defer noteRequest(time.Now())

@@ -66,7 +66,7 @@ func (s *linkStream) send(f *frame) error {
 		case <-s.ctx.Done():
 		}
 	}
-	return s.link.send(s.ctx, packetMessage, s.number, *f)
+	return s.link.send(s.ctx, packetMessage, s.number, f.compressedFor(s.link.meter))
 }
 
 // end follows the last message. failure is an encoded error, or nil.

@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"github.com/apache/arrow-go/v18/arrow/flight"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/internal/bandwidth"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -110,25 +113,32 @@ func (c *Conn) openPut(ctx context.Context, name string, request []byte) (putCal
 	if l := c.linkFor(ctx, request); l != nil && l.putLimit > 0 {
 		return linkPut{c.callOn(ctx, l, packetPut, address(name, request))}, nil
 	}
+	if c.meter.Load() != nil {
+		ctx = metadata.AppendToOutgoingContext(ctx, compressionKey, "1")
+	}
 	k, err := c.open(ctx, methodDoPut)
 	if err != nil {
 		return nil, err
 	}
-	return grpcPut{k}, k.sendFirst(&frame{command: address(name, request)})
+	return &grpcPut{call: k}, k.sendFirst(&frame{command: address(name, request)})
 }
 
-type grpcPut struct{ *call }
+type grpcPut struct {
+	*call
+	meter atomic.Pointer[bandwidth.Meter] // nil until the server has accepted compression
+}
 
-func (k grpcPut) close() { k.end() }
+func (k *grpcPut) close() { k.end() }
 
-func (k grpcPut) put(f *frame) error {
-	if err := k.stream.SendMsg(f); err != nil {
+func (k *grpcPut) put(f *frame) error {
+	sent := f.compressedFor(k.meter.Load())
+	if err := k.stream.SendMsg(&sent); err != nil {
 		return k.fail(err, nil)
 	}
 	return nil
 }
 
-func (k grpcPut) finish() {
+func (k *grpcPut) finish() {
 	if k.ctx.Err() != nil {
 		k.end()
 		return
@@ -136,7 +146,13 @@ func (k grpcPut) finish() {
 	k.stream.CloseSend() // errors come with the result
 }
 
-func (k grpcPut) result() ([]byte, error) {
+func (k *grpcPut) result() ([]byte, error) {
+	k.conn.waiting.Add(1)
+	header, _ := k.stream.Header() // receive returns the error
+	k.conn.waiting.Add(-1)
+	if header[compressionKey] != nil {
+		k.meter.Store(k.conn.meter.Load())
+	}
 	var r flight.PutResult
 	err := k.receive(&r)
 	return r.AppMetadata, err

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/mem"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
 	"github.com/eau2db/eau2/cluster"
@@ -191,6 +192,9 @@ func (s *service) DoPut(stream flight.FlightService_DoPutServer) error {
 	return s.handle(stream, name, func(ctx context.Context) error {
 		if first.err != nil {
 			return first.err
+		}
+		if metadata.ValueFromIncomingContext(ctx, compressionKey) != nil {
+			_ = stream.SendHeader(metadata.Pairs(compressionKey, "1")) // the next read fails, too
 		}
 		next := func(f *frame) error { return s.next(ctx, stream, f) }
 		return s.put(ctx, name, request, next, func(b []byte) error { return stream.Send(&flight.PutResult{AppMetadata: b}) })
