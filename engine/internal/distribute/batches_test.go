@@ -1,6 +1,7 @@
 package distribute
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -83,7 +84,7 @@ func rowTexts(b *vector.Batch) (rows []string) {
 
 func TestBatchesAreReadAsWritten(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	unknown := column.NewDict([]string{"d", "e"})
+	unknown, packed := column.NewDict([]string{"d", "e"}), 0
 	for round, batches := range slices.Repeat([]int{0, 1, 2, 3, 40}, 6) {
 		words := make([]string, []int{3, 300, 70000}[round%3])
 		for i := range words {
@@ -120,6 +121,13 @@ func TestBatchesAreReadAsWritten(t *testing.T) {
 			if err := in.close(); !errors.Is(err, cluster.ErrGarbled) {
 				t.Errorf("after %d of %d blocks: %v", i, len(blocks), err)
 			}
+			small := packBlock(b)
+			if len(small) < len(b) {
+				packed++
+			}
+			if same, err := unpackBlock(small); err != nil || !bytes.Equal(same, b) {
+				t.Fatalf("block %d differs after a slow link: %v", i, err)
+			}
 			runs, err := in.read(b)
 			if err != nil {
 				t.Fatal(err)
@@ -133,6 +141,9 @@ func TestBatchesAreReadAsWritten(t *testing.T) {
 		if err := in.close(); err != nil || !slices.Equal(got, want) {
 			t.Errorf("%d batches: %d rows of %d, %v", batches, len(got), len(want), err)
 		}
+	}
+	if packed == 0 {
+		t.Error("no block was packed")
 	}
 }
 

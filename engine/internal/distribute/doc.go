@@ -16,7 +16,8 @@
 //
 // Rows travel in the narrow layouts of storage, and are read in place. Strings travel as codes if
 // they come from the dictionary of a table, and with a dictionary for each block if they come from
-// another one.
+// another one. On a slow link, their numbers are bit-packed for the way (batches_packed.go), and
+// package wire compresses the rest.
 //
 // # Late nodes
 //

@@ -304,7 +304,7 @@ func (r *Runner) pull(ctx, pulling context.Context, n plan.Node, specs []inputSp
 		spec := specs[i]
 		in := r.newInput(readerWith(ctx, x.Schema, spec.Dicts), len(spec.Sources)+1, *o)
 		all, o.Inputs[x] = append(all, in), in
-		q := pullRequest{Output: spec.Output, Part: o.Node, Take: !x.All && !x.Again}
+		q := pullRequest{Output: spec.Output, Part: o.Node, Take: !x.All && !x.Again, Packed: true}
 		if x.All {
 			q.Part = allParts
 		}
@@ -338,7 +338,8 @@ func (r *Runner) pull(ctx, pulling context.Context, n plan.Node, specs []inputSp
 // pullFrom gets the blocks of source k of an input.
 func (r *Runner) pullFrom(ctx context.Context, from source, q pullRequest, in *input, k int) (err error) {
 	if from.Node != r.Node.ID() {
-		err = r.Node.Fetch(ctx, cluster.Member{ID: from.Node}, kindPull, cluster.Encode(q), func(data []byte) error { return in.receive(k, data) })
+		receive := unpacking(func(data []byte) error { return in.receive(k, data) })
+		err = r.Node.Fetch(ctx, cluster.Member{ID: from.Node}, kindPull, cluster.Encode(q), receive)
 	} else if own, gone := r.outputs.find(q.Output); gone != nil {
 		err = gone
 	} else {

@@ -193,9 +193,10 @@ type pullRequest struct {
 	Output string
 	Part   int  // a partition, or allParts
 	Take   bool // nobody else needs the blocks
+	Packed bool `json:",omitempty"` // they may be of kind blockPacked
 }
 
-func (r *Runner) pullRequested(_ context.Context, request []byte, out func([]byte) error) error {
+func (r *Runner) pullRequested(ctx context.Context, request []byte, out func([]byte) error) error {
 	var q pullRequest
 	if err := cluster.Decode(request, &q); err != nil {
 		return err
@@ -204,5 +205,5 @@ func (r *Runner) pullRequested(_ context.Context, request []byte, out func([]byt
 	if err != nil {
 		return err
 	}
-	return o.send(q.Part, q.Take, out)
+	return o.send(q.Part, q.Take, packing(ctx, q.Packed, out))
 }

@@ -147,7 +147,7 @@ func (q *query) request(s *stageRun, node int) (*stageRequest, error) {
 // newRequest is request for a node that takes part.
 func (q *query) newRequest(s *stageRun, node int) (_ *stageRequest, err error) {
 	r := &stageRequest{Output: s.id, Node: node, Nodes: len(q.nodes), Dicts: s.dicts, Deliver: s.Deliver, Analyze: q.opt.Stats != nil}
-	r.Quota, r.Weights = q.opt.Memory.Quota(), s.Weights
+	r.Quota, r.Weights, r.Packed = q.opt.Memory.Quota(), s.Weights, s.Deliver
 	for _, scan := range plan.Leaves[*plan.Scan](s.Plan) {
 		var chunks []int
 		if all := s.Chunks[scan]; all != nil {
@@ -243,7 +243,9 @@ func (q *query) ask(ctx context.Context, s *stageRun, p *partRun, r *stageReques
 		_, err := s.inline.add(part, block)
 		return err
 	}
-	task.Go(&q.holding, func() error { return q.runner.Node.Fetch(ctx, q.nodes[r.Node], kindStage, r.bytes(text), receive) }, func(err error) {
+	task.Go(&q.holding, func() error {
+		return q.runner.Node.Fetch(ctx, q.nodes[r.Node], kindStage, r.bytes(text), unpacking(receive))
+	}, func(err error) {
 		if answered { // the nodes that pull the output notice if it is gone
 			return
 		}

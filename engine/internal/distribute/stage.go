@@ -46,6 +46,7 @@ type stageRequest struct {
 
 	Weights []int `json:",omitempty"` // see fragment.Stage
 	Movable bool  `json:",omitempty"` // a request of kindHandOver may follow
+	Packed  bool  `json:",omitempty"` // the blocks of the response may be of kind blockPacked
 
 	consume func(context.Context, exec.Options) error // runs the plan if it has no output
 }
@@ -138,7 +139,7 @@ func (r *Runner) stageRequested(ctx context.Context, request []byte, out func([]
 		<-ctx.Done()
 		return nil
 	}
-	return rows.send(allParts, true, out)
+	return rows.send(allParts, true, packing(ctx, q.Packed, out))
 }
 
 // produce runs this node's part of a stage. The output must be closed, also after an error.
