@@ -214,8 +214,9 @@
 // replicas. They share its cores and caches, so the figures are processor time. The ceiling, the
 // time of a single node divided by that of the busiest of the cluster, is the greatest speed-up on
 // separate machines. It hides that a stage waits for the one before it; the sum of the stages'
-// longest times, from EXPLAIN ANALYZE, does not. The bytes sent are all traffic on loopback, so
-// other programs should be quiet. The suite clock pins two nodes to cores 0 and 1 with taskset. The
+// longest times, from EXPLAIN ANALYZE, does not. The bytes sent are all traffic in the network
+// namespaces that the program enters. Without unshare they are those on loopback, so other programs
+// should be quiet. The suite clock pins two nodes to cores 0 and 1 with taskset. The
 // suite crowded measures the single node again while the cluster runs the same query. A ceiling
 // times that inflation estimates what it would be if each node had a machine of its own.
 //
@@ -240,6 +241,8 @@
 //     nodes, the others are not ten times as fast as the slow one.
 //   - latency puts a proxy in front of each node, which delays both directions by at least 1 ms. It
 //     compares wall time with a cluster of the baseline, so the machine must be quiet.
+//   - gigabit_load and gigabit_tpch give each node a namespace, whose link tc limits to 1 Gbit/s in
+//     both directions, as it does the client's. They compare with a cluster of the baseline.
 //   - chunks has n / 250 chunks of ten rows, and also compares with a cluster of the baseline.
 //
 // # Changes on three nodes

@@ -14,6 +14,8 @@ import (
 	"runtime/pprof"
 	"strings"
 	"time"
+
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // options are the program's flags.
@@ -37,6 +39,8 @@ type options struct {
 	onlyChanges bool
 	onlyPG      bool
 	oneProcess  bool // all sides run in this process, so their memory is not measured
+
+	network *network // nil unless this process has a network of its own
 }
 
 func main() {
@@ -74,7 +78,12 @@ func main() {
 		fmt.Fprintln(os.Stderr, "bench: -runs must be positive, -nodes not 1, -patience not negative, and -systems name eau2 or duckdb")
 		os.Exit(2)
 	}
-	o.oneProcess = o.cpuprofile != ""
+	if o.nodes > 0 && !proctest.InWorld() {
+		if code, err := proctest.EnterWorld(); err == nil {
+			os.Exit(code)
+		}
+	}
+	o.oneProcess, o.network = o.cpuprofile != "", newNetwork()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	exitOn(o.main(ctx))

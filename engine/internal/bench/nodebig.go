@@ -97,11 +97,15 @@ func (r *nodesReport) largeWrites(ctx context.Context) error {
 	var results []string
 	for _, q := range r.queries {
 		q.SQL = strings.ReplaceAll(q.SQL, "$big", tables[0].SoR)
-		c, err := r.writeInTurns(ctx, q)
+		best, err := r.options.writeInTurns(ctx, q, r.groups()...)
+		if err == nil {
+			err = r.checkAnswers(best)
+		}
 		if err != nil {
 			r.failures = append(r.failures, q.Name+": "+err.Error())
 			continue
 		}
+		c := comparisonOf(best)
 		t.row(c.cells(q.Name, milliseconds(c.one.client), milliseconds(c.many.client))...)
 		text := fmt.Sprintf("%s: ceiling **%.2f**", q.Name, c.ceiling())
 		if r.baseline != nil {
@@ -116,13 +120,13 @@ func (r *nodesReport) largeWrites(ctx context.Context) error {
 	return nil
 }
 
-func (r *nodesReport) writeInTurns(ctx context.Context, q query) (comparison, error) {
-	var best []usage
-	for run := range r.options.runs {
-		for i, n := range r.groups() {
-			u, err := n.write(ctx, r.options, q, run == 0)
+// writeInTurns is measureInTurns for a large write.
+func (o options) writeInTurns(ctx context.Context, q query, groups ...*nodes) (best []usage, err error) {
+	for run := range o.runs {
+		for i, n := range groups {
+			u, err := n.write(ctx, o, q, run == 0)
 			if err != nil {
-				return comparison{}, err
+				return nil, err
 			}
 			if run == 0 {
 				best = append(best, u)
@@ -130,7 +134,7 @@ func (r *nodesReport) writeInTurns(ctx context.Context, q query) (comparison, er
 			best[i] = best[i].least(u)
 		}
 	}
-	return comparisonOf(best), r.checkAnswers(best)
+	return best, nil
 }
 
 // write measures one run of a large write, and removes what it has made.

@@ -61,6 +61,8 @@ func (o options) nodeSuites(ctx context.Context) ([]nodeSuite, error) {
 		{"slow", "A node that runs a tenth of the time", big, longScan, (*nodesReport).slow, 0},
 		{"frozen", "A frozen node", big, simpleQueries[:1], (*nodesReport).frozen, 0},
 		{"latency", "1 ms between the nodes", source{}, shortStatements, (*nodesReport).latency, 0},
+		{"gigabit_load", bigRows("LOAD over links of 1 Gbit/s"), big, largeWrites[:1], (*nodesReport).overLinks, 0},
+		{"gigabit_tpch", scale("TPC-H", o.scale) + " over links of 1 Gbit/s", o.tpch(), decisions, (*nodesReport).overLinks, 0},
 		{"chunks", fmt.Sprint(o.tinyChunks(), " chunks on four nodes"), chunks, smallJoins, (*nodesReport).manyChunks, 0},
 	}, err
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -40,6 +41,7 @@ type nodeSetup struct {
 	memory     int64         // the limit in bytes, or 0 for the default
 	baseline   bool          // the program is that of -baseline
 	delay      time.Duration // of each message between nodes
+	limited    bool          // each is on a host of the network
 	postgres   string        // the port at which the first node accepts clients of PostgreSQL, or ""
 }
 
@@ -64,11 +66,17 @@ func (o options) startNodes(ctx context.Context, dir string, n int, how nodeSetu
 	}
 	for i := range n {
 		args := append([]string{o.eau2sh, "serve", "--dir", filepath.Join(dir, strconv.Itoa(i))}, flags...)
-		addresses, err := all.addressFlags(how.delay)
-		if err != nil {
+		if how.limited {
+			host, err := o.network.host(i)
+			if err != nil {
+				return nil, err
+			}
+			args = slices.Concat(host.Enter, args, []string{"--insecure", "--listen", host.IP + ":0", "--bind", host.IP + ":0"})
+		} else if addresses, err := all.addressFlags(how.delay); err != nil {
 			return nil, err
+		} else {
+			args = append(args, addresses...)
 		}
-		args = append(args, addresses...)
 		if i == 0 && how.postgres != "" {
 			args = append(args, "--postgres=127.0.0.1:"+how.postgres)
 		}

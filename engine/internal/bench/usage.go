@@ -7,7 +7,6 @@ import (
 	"os"
 	"regexp"
 	"strconv"
-	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -16,7 +15,7 @@ import (
 // A usage is what a statement costs a group of nodes.
 type usage struct {
 	took, busiest, all time.Duration   // wall time; CPU time of the busiest node, and of all
-	sent               int64           // bytes over loopback, by any process
+	sent               int64           // see sentBytes
 	each               []time.Duration // CPU time of each node
 	client             time.Duration   // CPU time of this process
 	answer             *answer
@@ -46,9 +45,9 @@ func (n *nodes) use(f func() error) (u usage, err error) {
 	for _, p := range n.list {
 		before = append(before, p.cpu())
 	}
-	sent, client, start := loopbackBytes(), cpuOf(os.Getpid()), time.Now()
+	sent, client, start := sentBytes(), cpuOf(os.Getpid()), time.Now()
 	err = f()
-	u.took, u.client, u.sent = time.Since(start), cpuOf(os.Getpid())-client, loopbackBytes()-sent
+	u.took, u.client, u.sent = time.Since(start), cpuOf(os.Getpid())-client, sentBytes()-sent
 	for i, p := range n.list {
 		used := p.cpu() - before[i]
 		u.busiest, u.all, u.each = max(u.busiest, used), u.all+used, append(u.each, used)
@@ -89,12 +88,6 @@ func cpuOf(pid int) time.Duration {
 	var t unix.Timespec
 	_ = unix.ClockGettime(int32(^pid<<3|exact), &t) // the query fails anyway if the process has died
 	return time.Duration(t.Nano())
-}
-
-func loopbackBytes() int64 {
-	text, _ := os.ReadFile("/sys/class/net/lo/statistics/tx_bytes")
-	n, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
-	return n
 }
 
 // measure returns the answer of a first run of q, and the least of each figure in that and further

@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"strings"
-	"testing"
 )
 
 // World is a private network of hosts whose connections a test can cut. It is in namespaces that
@@ -20,6 +19,12 @@ type Host struct {
 	Enter []string // a command that runs its further arguments on the host
 
 	name, mac string
+}
+
+// Reporter gets the failures of a World. It is usually a test.
+type Reporter interface {
+	Helper()
+	Fatalf(format string, args ...any)
 }
 
 const (
@@ -52,10 +57,11 @@ func InWorld() bool { return os.Getpid() == 1 && os.Getenv(worldVariable) != "" 
 
 // configure runs a command that changes the network or the mounts. Its last arguments may contain
 // spaces.
-func configure(t testing.TB, command string, last ...string) {
+func configure(t Reporter, command string, last ...string) {
 	t.Helper()
 	if !InWorld() {
 		t.Fatalf("%s: the process is not in the namespaces of EnterWorld", command)
+		return
 	}
 	words := append(strings.Fields(command), last...)
 	if out, err := exec.Command(words[0], words[1:]...).CombinedOutput(); err != nil {
@@ -64,7 +70,7 @@ func configure(t testing.TB, command string, last ...string) {
 }
 
 // NewWorld returns a world without hosts. It needs InWorld, and a process can have only one.
-func NewWorld(t testing.TB) *World {
+func NewWorld(t Reporter) *World {
 	configure(t, "mount -t tmpfs world /run")
 	configure(t, "ip link set lo up")
 	// A bridge without an address of its own changes it when hosts are added.
@@ -75,7 +81,7 @@ func NewWorld(t testing.TB) *World {
 }
 
 // AddHost returns a new host that is connected to all others.
-func (w *World) AddHost(t testing.TB) *Host {
+func (w *World) AddHost(t Reporter) *Host {
 	number := len(w.hosts) + 1
 	h := &Host{IP: fmt.Sprint("10.77.0.", number), name: fmt.Sprint("host", number), mac: fmt.Sprintf("02:00:00:00:00:%02x", number)}
 	h.Enter = []string{"nsenter", "--net=/run/netns/" + h.name}
@@ -89,8 +95,20 @@ func (w *World) AddHost(t testing.TB) *Host {
 	return h
 }
 
+// Limit gives the link of each host a rate such as 1gbit, in both directions. What the test itself
+// sends gets that rate, too. It needs tc.
+func (w *World) Limit(t Reporter, rate string) {
+	// A smaller bucket would split the kernel's large packets, and lose time with each late timer.
+	bucket := " root tbf burst 256kb latency 20ms rate " + rate
+	configure(t, "tc qdisc replace dev world"+bucket)
+	for _, h := range w.hosts {
+		configure(t, "tc qdisc replace dev "+h.name+bucket)
+		configure(t, "tc -n "+h.name+" qdisc replace dev eth0"+bucket)
+	}
+}
+
 // Heal ends all cuts.
-func (w *World) Heal(t testing.TB) {
+func (w *World) Heal(t Reporter) {
 	for _, from := range w.hosts {
 		for _, to := range w.hosts {
 			if from != to {
@@ -101,13 +119,13 @@ func (w *World) Heal(t testing.TB) {
 }
 
 // Cut drops all packets that h sends to another host, and none in the other direction.
-func (h *Host) Cut(t testing.TB, to *Host) { h.setNeighbour(t, to, unusedMAC) }
+func (h *Host) Cut(t Reporter, to *Host) { h.setNeighbour(t, to, unusedMAC) }
 
 // Reconnect undoes Cut.
-func (h *Host) Reconnect(t testing.TB, to *Host) { h.setNeighbour(t, to, to.mac) }
+func (h *Host) Reconnect(t Reporter, to *Host) { h.setNeighbour(t, to, to.mac) }
 
-func (h *Host) setNeighbour(t testing.TB, to *Host, mac string) {
+func (h *Host) setNeighbour(t Reporter, to *Host, mac string) {
 	h.configure(t, fmt.Sprintf("neigh replace %s lladdr %s dev eth0 nud permanent", to.IP, mac))
 }
 
-func (h *Host) configure(t testing.TB, args string) { configure(t, "ip -n "+h.name+" "+args) }
+func (h *Host) configure(t Reporter, args string) { configure(t, "ip -n "+h.name+" "+args) }
