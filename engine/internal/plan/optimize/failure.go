@@ -65,7 +65,8 @@ func oftenFails(e plan.Expr) bool {
 	})
 }
 
-// lenient returns a copy of a condition that is true instead of failing.
+// lenient returns a copy of a condition that is true instead of failing. It is then also true for
+// the other rows of the batch, so it can only be an additional filter.
 func lenient(cond plan.Expr) plan.Expr { return guard{cond}.passes() }
 
 // anyUnguarded is plan.AnySubexpr without the arguments of function.Speculate, whose errors give

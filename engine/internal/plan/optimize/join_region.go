@@ -215,6 +215,7 @@ func (r *region) addColumn(c plan.Expr) plan.Expr {
 // addConds adds a condition over the columns of in. inputs are the relations of each input of its
 // operator.
 func (r *region) addConds(cond plan.Expr, in flattened, inputs []relations) {
+	allUse := r.usedBy(withColumns(cond, in.columns))
 	for _, e := range plan.Conjuncts(cond) {
 		c := regionCond{Expr: withColumns(e, in.columns)}
 		c.uses = r.usedBy(c.Expr)
@@ -222,7 +223,7 @@ func (r *region) addConds(cond plan.Expr, in flattened, inputs []relations) {
 		switch {
 		case oftenFails(c.Expr) && !c.linksRelations():
 			c.blocks = slices.Clone(inputs)
-			c.needs |= r.usedBy(withColumns(cond, in.columns)) // the other conjuncts may exclude bad values
+			c.needs |= allUse // the other conjuncts may exclude bad values
 		case canFail(c.Expr):
 			c.blocks = slices.DeleteFunc(slices.Clone(in.blocks), func(b relations) bool { return b&c.uses == 0 })
 		}

@@ -21,6 +21,11 @@ func (s *estimator) splitDisjunction(n plan.Node) plan.Node {
 	if !ok || j.Kind == plan.Single || slices.ContainsFunc(plan.Exprs(j), plan.Volatile) {
 		return n
 	}
+	// Such a condition may protect an alternative, which would become a key and see all rows.
+	guards := func(e plan.Expr) bool { return plan.SideOf(e, plan.WidthOf(j.Left)) != plan.BothSides && canFail(e) }
+	if isPlainInner(j) && slices.ContainsFunc(plan.Conjuncts(j.On), guards) {
+		return n
+	}
 	conds := alternativesOf(j, j.On)
 	if len(conds) == 1 && j.Test == nil {
 		c := *j
@@ -154,8 +159,8 @@ func filteringRight(n *plan.Join) plan.Node {
 func antiJoins(left, right plan.Node, conds []plan.Expr) plan.Node {
 	for _, c := range conds {
 		j := &plan.Join{Kind: plan.Anti, Left: left, Right: right, On: c}
-		needsOneRow := plan.SideOf(c, plan.WidthOf(left)) != plan.BothSides
 		left = filteringRight(j)
+		needsOneRow := plan.SideOf(j.On, plan.WidthOf(j.Left))&plan.RightSide == 0
 		if needsOneRow && plan.ReadsWorking(right) { // each round would otherwise index its left rows
 			j.Right = &plan.Limit{Input: j.Right, Limit: 1}
 		}

@@ -19,7 +19,7 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 	dropsLeftRows := !keepsLeft(j) || slices.ContainsFunc(conds, func(c plan.Expr) bool {
 		return plan.SideOf(c, width)&plan.RightSide != 0 || plan.VariesPerRow(c) // it stays above
 	})
-	for _, c := range withLenientCopies(conds, width, dropsLeftRows) {
+	for _, c := range withLenientCopies(conds, width, dropsLeftRows && !j.KeepRight, !j.KeepLeft && j.Kind == plan.Inner) {
 		switch s := plan.SideOf(c, width); {
 		case plan.VariesPerRow(c), p.isOrdered && canFail(c):
 			stay = append(stay, c)
@@ -35,7 +35,7 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 			stay = append(stay, c)
 		}
 	}
-	on = append(withLenientCopies(plan.Conjuncts(j.On), width, true), on...)
+	on = append(withLenientCopies(plan.Conjuncts(j.On), width, true, true), on...)
 	derived := p.derive(j, left, right, on)
 	var kept []plan.Expr
 	for i, c := range append(on, derived...) {
@@ -62,13 +62,14 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 	return filter(j, stay)
 }
 
-// withLenientCopies returns the conditions over a join, and if wanted, for each one that oftenFails
-// and uses only one side, a lenient copy. Only the copy can go to that side.
-func withLenientCopies(conds []plan.Expr, width int, wanted bool) []plan.Expr {
+// withLenientCopies returns the conditions over a join, and a lenient copy of each that oftenFails
+// and uses only a side for which copies are wanted. Only the copy can go to that side.
+func withLenientCopies(conds []plan.Expr, width int, forLeft, forRight bool) []plan.Expr {
 	all := slices.Clip(conds)
 	for _, c := range conds {
-		isCandidate := wanted && oftenFails(c) && plan.SideOf(c, width) != plan.BothSides
-		if isCandidate && !plan.IsUnrepeatable(c) {
+		s := plan.SideOf(c, width)
+		isWanted := forLeft && s&plan.RightSide == 0 || forRight && s&plan.LeftSide == 0
+		if isWanted && oftenFails(c) && !plan.IsUnrepeatable(c) {
 			all = append(all, lenient(c))
 		}
 	}

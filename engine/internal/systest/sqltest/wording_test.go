@@ -174,7 +174,18 @@ func TestAJoinThatIsSplitAtAnOrCastsOnlyItsMatches(t *testing.T) {
 		"CREATE TABLE b AS SELECT i, i % 5 AS k, IF(i % 5 = 4, 'bad', (i % 100)::TEXT) AS s FROM range(2000) r(i)")
 	Expect(t, e, `
 		SELECT COUNT(*) FROM a JOIN b USING (k) WHERE s::INT > 97 OR a.i = b.i => 20400
-		SELECT COUNT(*) FROM b JOIN a USING (k) WHERE s::INT > 97 OR a.i = b.i => 20400`)
+		SELECT COUNT(*) FROM b JOIN a USING (k) WHERE s::INT > 97 OR a.i = b.i => 20400
+		SELECT COUNT(*) FROM a JOIN b ON a.k = b.k AND s::INT > 0 AND (s::INT = a.i OR a.i = b.i) => 741`)
+}
+
+// The texts are too long for the copy of the condition that cannot fail, so it passes all rows.
+func TestARoundOfARecursionFindsTheOneRowThatMatchesAnOr(t *testing.T) {
+	t.Parallel()
+	e := openDuckDB(t, "CREATE TABLE t AS FROM range(100, 3100) r(k)",
+		"CREATE TABLE seed AS SELECT k, IF(k = 5, '99', '0') AS s FROM range(90) r(k)")
+	Expect(t, e, "WITH RECURSIVE w(k, s, d) AS (SELECT k, s, 0 FROM seed UNION ALL SELECT t.k, '99', 1 FROM t "+
+		"WHERE NOT EXISTS (FROM w WHERE w.k = t.k OR LENGTH(REPEAT(w.s, 100000)) > 150000) AND EXISTS (FROM w WHERE d = 0)) "+
+		"SELECT COUNT(*) FROM w => 90")
 }
 
 func TestAgesAreComparedWithoutTheirTexts(t *testing.T) {
