@@ -73,11 +73,13 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 				} else if s.Table.Traits().ReadsFile { // dropped rows are not decoded
 					maxSparse = max(maxSparse, int(min(s.Rows()/128, maxRemoteSparseRows)))
 				}
-				cheapBytes := min(s.Rows(), cachedBytes)
+				cheapBytes, isSorted := min(s.Rows(), cachedBytes), plan.Ranges(s, c) != nil
 				if share < 1 || j.OnlyFilters() { // the keys are spread thinly, or the rows would travel
-					cheapBytes = max(cheapBytes, s.Rows())
+					cheapBytes = s.Rows()
+				} else if isSorted { // the bitmap is read in its order, so it need not fit in the cache
+					cheapBytes = max(cheapBytes, s.Rows()/2)
 				}
-				in = valuesOf(build, k, filterLimits{maxValues, maxSparse, cheapBytes, share < 0.5 && plan.Ranges(s, c) != nil}, memory)
+				in = valuesOf(build, k, filterLimits{maxValues, maxSparse, cheapBytes, share < 0.5 && isSorted}, memory)
 			}
 			if in.List == nil && c.T == column.String {
 				in.List = searchedStrings(s, build, k.Build)

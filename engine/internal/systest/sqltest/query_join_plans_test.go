@@ -46,6 +46,19 @@ func TestJoinsOfFilesArePlannedAsThoseOfTables(t *testing.T) {
 	}
 }
 
+// The bitmap of these keys exceeds the processor's cache, and they are too many for a hash set.
+func TestSparseKeysNarrowALargeSortedColumn(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "CREATE TABLE big AS SELECT i * 3 AS k FROM range(3000000) r(i)",
+		"CREATE TABLE few AS SELECT i * 1500 AS k FROM range(6000) r(i)")
+	const query = "SELECT COUNT(*) FROM big JOIN few USING (k)"
+	if plan := Text(t, e, "EXPLAIN ANALYZE "+query, false); !strings.Contains(plan, "narrowed by k to 6,000 values") {
+		t.Error(plan)
+	}
+	Expect(t, e, query+" => 6000")
+}
+
 func TestFewRowsNarrowTheSubqueryOfAnIn(t *testing.T) {
 	t.Parallel()
 	e := shop(t)
