@@ -3,6 +3,7 @@ package column
 import (
 	"encoding/binary"
 	"fmt"
+	"sync"
 	"unsafe"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -22,6 +23,9 @@ import (
 // mostPackedFrame limits a frame of rows that is packed.
 const mostPackedFrame = 64 << 20
 
+// spareValues has memory for the packed values of one buffer.
+var spareValues = sync.Pool{New: func() any { return new([]byte) }}
+
 // AppendPackedRows appends a frame that [AppendRows] wrote in a smaller form. It returns false, and
 // dst as it was, if that saves less than an eighth. The frame must begin at a multiple of eight.
 func AppendPackedRows(dst, frame []byte) (_ []byte, ok bool) {
@@ -33,6 +37,8 @@ func AppendPackedRows(dst, frame []byte) (_ []byte, ok bool) {
 		return dst, false
 	}
 	packed, done := binary.AppendUvarint(dst, uint64(len(frame))), 0
+	values := spareValues.Get().(*[]byte)
+	defer spareValues.Put(values)
 	for _, c := range r.columns {
 		numbers, n := batchColumn{typ: c.typ}, r.rows
 		numbers.buffers[1] = c.buffers[1]
@@ -40,12 +46,12 @@ func AppendPackedRows(dst, frame []byte) (_ []byte, ok bool) {
 			numbers.typ, n = arrow.INT32, n+1
 		}
 		at, size := offsetIn(frame, c.buffers[1]), n*(&packedColumn{typ: numbers.typ}).widthOfType()
-		if size == 0 || at < done || at+size > len(frame) {
+		if size == 0 || size > 8*n || at < done || at+size > len(frame) {
 			continue
 		}
-		head := binary.AppendUvarint(appendWithLength(packed, frame[done:at]), uint64(n))
-		if longer, err := numbers.appendPacked(head, n, nil); err == nil {
-			packed, done = longer, at+size
+		if *values, err = numbers.appendPacked((*values)[:0], n, nil); err == nil {
+			packed = binary.AppendUvarint(appendWithLength(packed, frame[done:at]), uint64(n))
+			packed, done = append(packed, *values...), at+size
 		}
 	}
 	packed = append(appendWithLength(packed, frame[done:]), 0)

@@ -112,7 +112,7 @@ func (s *segmentScratch) compress(segment []byte) (codec byte, data []byte) {
 func (f *frame) readCompressed(r source, n int) error {
 	rest := r.Remaining() - n
 	size, err := binary.ReadUvarint(r)
-	if err != nil || size > maxCompressedBytes {
+	if err != nil || size > maxCompressedBytes || f.body != nil { // many bodies would multiply the work
 		return fmt.Errorf("%w: a compressed body of %d bytes", cluster.ErrGarbled, size)
 	}
 	s := spareScratch.Get().(*segmentScratch)

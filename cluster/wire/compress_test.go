@@ -75,6 +75,14 @@ func TestACompressedBodyArrivesAsItWas(t *testing.T) {
 	}
 }
 
+func TestAMessageHasOneCompressedBody(t *testing.T) {
+	sent := frame{body: [][]byte{make([]byte, pieceBytes)}}.compressedFor(bandwidth.NewMeter(distant{}))
+	twice := bytes.Repeat(sent.marshal().Materialize(), 2)
+	if err := new(frame).unmarshal(sliced(twice, 100).Reader()); !errors.Is(err, cluster.ErrGarbled) {
+		t.Error(err)
+	}
+}
+
 func TestEachSegmentGetsTheBetterCodec(t *testing.T) {
 	for want, body := range bodies(segmentBytes) {
 		if got, _ := spareScratch.Get().(*segmentScratch).compress(body); int(got) != want {

@@ -113,19 +113,21 @@ func (c *Conn) openPut(ctx context.Context, name string, request []byte) (putCal
 	if l := c.linkFor(ctx, request); l != nil && l.putLimit > 0 {
 		return linkPut{c.callOn(ctx, l, packetPut, address(name, request))}, nil
 	}
-	if c.meter.Load() != nil {
+	offers := c.meter.Load() != nil
+	if offers {
 		ctx = metadata.AppendToOutgoingContext(ctx, compressionKey, "1")
 	}
 	k, err := c.open(ctx, methodDoPut)
 	if err != nil {
 		return nil, err
 	}
-	return &grpcPut{call: k}, k.sendFirst(&frame{command: address(name, request)})
+	return &grpcPut{call: k, hasOffered: offers}, k.sendFirst(&frame{command: address(name, request)})
 }
 
 type grpcPut struct {
 	*call
-	meter atomic.Pointer[bandwidth.Meter] // nil until the server has accepted compression
+	hasOffered bool                            // compression, and has no answer yet
+	meter      atomic.Pointer[bandwidth.Meter] // nil until the server has accepted compression
 }
 
 func (k *grpcPut) close() { k.end() }
@@ -147,15 +149,22 @@ func (k *grpcPut) finish() {
 }
 
 func (k *grpcPut) result() ([]byte, error) {
-	k.conn.waiting.Add(1)
-	header, _ := k.stream.Header() // receive returns the error
-	k.conn.waiting.Add(-1)
-	if header[compressionKey] != nil {
-		k.meter.Store(k.conn.meter.Load())
+	if k.hasOffered {
+		k.hasOffered = false
+		k.awaitAcceptance()
 	}
 	var r flight.PutResult
 	err := k.receive(&r)
 	return r.AppMetadata, err
+}
+
+// awaitAcceptance reads the server's answer to the offer of compression.
+func (k *grpcPut) awaitAcceptance() {
+	k.conn.waiting.Add(1)
+	defer k.conn.waiting.Add(-1)
+	if header, _ := k.stream.Header(); header[compressionKey] != nil { // the next read has any error
+		k.meter.Store(k.conn.meter.Load())
+	}
 }
 
 type linkPut struct{ *linkCall }
