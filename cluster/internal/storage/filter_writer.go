@@ -62,9 +62,9 @@ func (s *directorySink) writeFilters(chunk, columns, size int, array func(col in
 	var entries []packEntry
 	var frames []byte
 	s.team.Run(func() {
-		all := s.filters.choose(chunk, columns, array)
-		shareBytes(all, size/filterShare)
-		for _, ids := range all {
+		likely, small := s.filters.choose(chunk, columns, array)
+		shareEvenly(small, shareBytes(likely, size/filterShare))
+		for _, ids := range slices.Concat(likely, small) {
 			if ids.hashes == nil {
 				s.filters.postpone(ids)
 				continue
@@ -137,7 +137,7 @@ func (ids *idArray) bytesAt(bitsPerID int) int { return ids.count * bitsPerID / 
 
 // shareBytes divides the bytes for the filters of a chunk. Arrays with codes may turn out to have
 // no ids, so they get at most a third if the others need the rest.
-func shareBytes(all []*idArray, bytes int) {
+func shareBytes(all []*idArray, bytes int) (left int) {
 	var coded, hashed []*idArray
 	spare, aboveLeast := bytes, bytes
 	for _, ids := range all {
@@ -150,7 +150,7 @@ func shareBytes(all []*idArray, bytes int) {
 		}
 	}
 	forCodes := max(min(bytes/3, aboveLeast), spare, 0)
-	shareEvenly(hashed, bytes-forCodes+shareEvenly(coded, forCodes))
+	return shareEvenly(hashed, bytes-forCodes+shareEvenly(coded, forCodes))
 }
 
 // shareEvenly divides some bytes. What the arrays with few ids leave goes to the others.
@@ -163,37 +163,66 @@ func shareEvenly(all []*idArray, bytes int) (left int) {
 	return bytes
 }
 
-// choose returns the arrays of a chunk that should get a filter.
-func (w *filterWriter) choose(chunk, columns int, array func(col int) *column.Array) (all []*idArray) {
-	for col, hashed := 0, 0; col < columns && hashed < maxHashedArrays; col++ {
+// choose returns the arrays of a chunk that should get a filter. Small integers may as well be
+// measures, which few queries look for, so they come last.
+func (w *filterWriter) choose(chunk, columns int, array func(col int) *column.Array) (likely, small []*idArray) {
+	hashed, later := 0, map[int]*column.Array{}
+	add := func(all []*idArray, col int, a *column.Array) []*idArray {
+		if !IsCoded(a.Layout) {
+			hashed++
+		}
+		if ids := idsOf(a, ValueID{Kind: FilterValue, Chunk: chunk, Col: col}); ids != nil {
+			all = append(all, ids)
+		}
+		return all
+	}
+	for col := 0; col < columns && hashed < maxHashedArrays; col++ {
 		if w.isCommon(col) {
 			continue
 		}
-		a := array(col)
-		if a == nil || a.N < MinFilterRows || !mayHaveIDs(a) {
-			continue
-		}
-		ids := &idArray{id: ValueID{Kind: FilterValue, Chunk: chunk, Col: col}, rows: a.N - int(a.Stats.Nulls)}
-		if IsCoded(a.Layout) {
-			noteCodes(ids, a, a.C16)
-			noteCodes(ids, a, a.C32)
-			ids.sample = a.Gather(bloom.Sample(a))
-			ids.sample.Dict, ids.sample.Stats = nil, column.Stats{} // they would keep memory alive
-		} else {
-			ids.hashes = hashBuffers.Get().(*[]uint64)
-			*ids.hashes = append((*ids.hashes)[:0], make([]uint64, a.N)...)
-			bloom.AddArray(*ids.hashes, a, 1)
-			*ids.hashes = slices.Compact(*ids.hashes) // the rows of an id are often neighbours
-			ids.count = bloom.Distinct(*ids.hashes)
-			hashed++
-		}
-		if ids.count >= minIDs && isNearlyUnique(a, int64(ids.count)) {
-			all = append(all, ids)
-		} else if ids.hashes != nil {
-			hashBuffers.Put(ids.hashes)
+		switch a := array(col); {
+		case a == nil || a.N < MinFilterRows || !mayHaveIDs(a):
+		case !hasSmallIntegers(a):
+			likely = add(likely, col, a)
+		case len(later) < maxHashedArrays:
+			later[col] = a
 		}
 	}
-	return all
+	for _, col := range slices.Sorted(maps.Keys(later)) {
+		if hashed < maxHashedArrays {
+			small = add(small, col, later[col])
+		}
+	}
+	return likely, small
+}
+
+func hasSmallIntegers(a *column.Array) bool {
+	const maxSpread = 1 << 29
+	return a.Type == column.Int && a.Stats.Min.Valid && uint64(a.Stats.Max.Int-a.Stats.Min.Int) < maxSpread
+}
+
+// idsOf returns what the filter of a is made from, or nil if its values repeat too often.
+func idsOf(a *column.Array, id ValueID) *idArray {
+	ids := &idArray{id: id, rows: a.N - int(a.Stats.Nulls)}
+	if IsCoded(a.Layout) {
+		noteCodes(ids, a, a.C16)
+		noteCodes(ids, a, a.C32)
+		ids.sample = a.Gather(bloom.Sample(a))
+		ids.sample.Dict, ids.sample.Stats = nil, column.Stats{} // they would keep memory alive
+	} else {
+		ids.hashes = hashBuffers.Get().(*[]uint64)
+		*ids.hashes = append((*ids.hashes)[:0], make([]uint64, a.N)...)
+		bloom.AddArray(*ids.hashes, a, 1)
+		*ids.hashes = slices.Compact(*ids.hashes) // the rows of an id are often neighbours
+		ids.count = bloom.Distinct(*ids.hashes)
+	}
+	if ids.count >= minIDs && isNearlyUnique(a, int64(ids.count)) {
+		return ids
+	}
+	if ids.hashes != nil {
+		hashBuffers.Put(ids.hashes)
+	}
+	return nil
 }
 
 func isNearlyUnique(a *column.Array, distinct int64) bool {

@@ -168,7 +168,8 @@ func TestIDsInAllChunksOfAPieceWaitWithinTheBudget(t *testing.T) {
 	for lines, waits := range map[int]bool{20: true, 40: false} {
 		w := filterWriter{budget: budget}
 		for chunk := range lines / 2 {
-			for _, ids := range w.choose(chunk, 1, func(int) *column.Array { return a }) {
+			likely, _ := w.choose(chunk, 1, func(int) *column.Array { return a })
+			for _, ids := range likely {
 				w.postpone(ids)
 			}
 		}
@@ -191,6 +192,23 @@ func TestCodesLeaveRoomForTheFilterOfPlainIDs(t *testing.T) {
 	shareBytes([]*idArray{{count: 60_000}, trace}, 110_000)
 	if trace.size < trace.bytesAt(minBitsPerID) {
 		t.Errorf("in a narrow chunk, the ids get %d bytes, which make no filter", trace.size)
+	}
+}
+
+func TestSmallIntegersLeaveTheFiltersToOtherIDs(t *testing.T) {
+	array := func(col int) *column.Array {
+		numbers := make([]int64, 3*MinFilterRows)
+		for row := range numbers {
+			numbers[row] = idValue(3*(row+col<<20), 0).Int
+			if col < maxHashedArrays {
+				numbers[row] &= 1<<24 - 1
+			}
+		}
+		return column.FromInts(numbers, nil)
+	}
+	likely, small := new(filterWriter).choose(0, maxHashedArrays+1, array)
+	if len(likely) != 1 || likely[0].id.Col != maxHashedArrays || len(small) != maxHashedArrays-1 {
+		t.Errorf("%d arrays with ids, and %d with small integers", len(likely), len(small))
 	}
 }
 
