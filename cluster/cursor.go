@@ -132,7 +132,7 @@ func (c *cursor) ReadRange(ctx context.Context, chunk, col, lo, n int, rows []in
 	if k.live == nil {
 		if a := c.read(ctx, k, p); a != nil {
 			if k.ownCodes && hasFewOfItsStrings(a) {
-				a = withOwnDict(a)
+				a = withOwnDict(a.Owned())
 			}
 			return forReader(ctx, a)
 		}

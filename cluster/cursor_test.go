@@ -165,6 +165,31 @@ func TestCursorsMergeNoLargeDictionaries(t *testing.T) {
 	}
 }
 
+func TestRowsWithTheirOwnDictionaryOwnTheirNulls(t *testing.T) {
+	defer func(old int64) { manyStringsBytes = old }(manyStringsBytes)
+	manyStringsBytes = 1 << 10
+	n := open(t, Options{Dir: dataDir, FS: vfstest.NewDisk()})
+	commitPages(t, n.Create)
+	commitPages(t, n.Append)
+	tab, err := n.Table(t.Context(), "t")
+	must(t, err)
+	defer tab.Release()
+	ctx := task.Once(t.Context())
+	c := tab.Cursor(ctx).(*cursor)
+	defer c.Close()
+	c.Expect(tab.Rows())
+	first, err := c.ReadRange(ctx, 0, 1, 0, 8, nil)
+	must(t, err)
+	first = first.Owned()
+	_, err = c.ReadRange(ctx, 0, 1, 8, 8, nil)
+	must(t, err)
+	for row := range first.N {
+		if got := first.Value(row); got != pageValue(0, row, 1) {
+			t.Errorf("row %d has become %v", row, got)
+		}
+	}
+}
+
 func TestCursorUsesNoDamagedPage(t *testing.T) {
 	tab := commitPages(t, open(t, Options{Dir: dataDir, FS: vfstest.NewDisk()}).Create)
 	dict := tab.content.values.(*storage.DirectoryValues).InPlace(storage.ValueID{Kind: storage.DictValue, Col: 1})

@@ -152,7 +152,7 @@ func (s *keySearch) Read(ctx context.Context, chunk, col int, rows []int32) (*co
 }
 
 // withOwnDict returns a with a dictionary of only its strings, so that no operator sorts a large
-// one for a few rows.
+// one for a few rows. The result shares the bitmap of a, which must not be Reused.
 func withOwnDict(a *column.Array) *column.Array {
 	var strings []string
 	known, codes := map[string]uint32{}, make([]uint32, a.N)
