@@ -70,8 +70,8 @@ func offsetIn(whole, part []byte) int {
 	return int(uintptr(unsafe.Pointer(unsafe.SliceData(part))) - uintptr(unsafe.Pointer(unsafe.SliceData(whole))))
 }
 
-// UnpackRows returns the frame of which [AppendPackedRows] made packed, with a capacity for at least
-// extra more bytes. Only [ReadRows] verifies its checksum. The error wraps ErrCorrupt.
+// UnpackRows returns the frame of which [AppendPackedRows] made packed, with a capacity for at
+// least extra more bytes. Only [ReadRows] verifies its checksum. The error wraps ErrCorrupt.
 func UnpackRows(packed []byte, extra int) ([]byte, error) {
 	in := &codec.Reader{B: packed}
 	size := in.Count(mostPackedFrame)

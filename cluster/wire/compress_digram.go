@@ -23,8 +23,8 @@ type digramCoder struct {
 	counts [1 << 16]uint16 // all are 0 between two calls
 }
 
-// learn chooses the codes by a sample of less than 128 KiB, and returns the bytes that it takes with
-// them.
+// learn chooses the codes by a sample of less than 128 KiB, and returns the bytes that it takes
+// with them.
 func (d *digramCoder) learn(sample []byte) (size int) {
 	for _, pair := range d.pairs {
 		d.codes[pair] = 0

@@ -11,8 +11,8 @@ import (
 const (
 	sampleRows             = 32
 	minIDBytes, maxIDBytes = 8, 64
-	// minIDGap is the mean distance between the INTs of an array from which a filter is made. It then
-	// excludes the array for most numbers within its bounds.
+	// minIDGap is the mean distance between the INTs of an array from which a filter is made. It
+	// then excludes the array for most numbers within its bounds.
 	minIDGap = 8
 )
 

@@ -89,8 +89,8 @@ func readRows(ctx context.Context, n plan.Node, o exec.Options) (rows [][]column
 	return rows, err
 }
 
-// Sample is an optimize.Sampler. The nodes that have the rows count them, so that a plan does not depend
-// on its coordinator. If they cannot run the scan, it uses the chunks of this one.
+// Sample is an optimize.Sampler. The nodes that have the rows count them, so that a plan does not
+// depend on its coordinator. If they cannot run the scan, it uses the chunks of this one.
 func (r *Runner) Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 	return exec.Sample(s, func(s *plan.Scan) (rows, passed int) { // the query will report errors
 		if shared(s) && r.Streams(s) {

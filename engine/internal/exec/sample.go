@@ -18,8 +18,8 @@ const sampleWindows = 8
 // sampleRoom is the number of bytes that the strings of a filter may take in a batch.
 const sampleRoom = 1 << 20
 
-// Sample is an optimize.Sampler that uses rows from all parts of the table, or from one chunk of a file.
-// It calls count with a scan of the chunks that have them, which must add up the results of
+// Sample is an optimize.Sampler that uses rows from all parts of the table, or from one chunk of a
+// file. It calls count with a scan of the chunks that have them, which must add up the results of
 // CountSample. It does not run functions of the user's program.
 func Sample(s *plan.Scan, count func(*plan.Scan) (rows, passed int)) (part float64, ok bool) {
 	plan.Walk(s.Filter, func(e plan.Expr) bool {

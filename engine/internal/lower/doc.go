@@ -15,8 +15,8 @@
 //
 // The STRING of a wide value sorts as its number, so joins, sorts and spilling need no further
 // type. Where a table has long numbers as one or two INTs (see package shapes), comparisons, sorts,
-// SUM, MIN, MAX, LAG, CASE, UNION ALL, +, - and * work on those (optimize/rule_words.go), and a table
-// gets them without text. A SUM that may pass 64 bits yields two INTs, too.
+// SUM, MIN, MAX, LAG, CASE, UNION ALL, +, - and * work on those (optimize/rule_words.go), and a
+// table gets them without text. A SUM that may pass 64 bits yields two INTs, too.
 //
 // CREATE TABLE AS first tries to store such sums as INTs, and starts again with digits if one
 // overflows. With 128 bits, products of two long numbers, %, ROUND, and the keys of joins and

@@ -18,8 +18,9 @@ type quirks struct {
 	badStrings bool // the same for byte arrays, whose number of NULLs can be wrong, too
 	shortSize  bool // the size of a column lacks the header of its dictionary
 
-	// Many writers have compared the bytes of decimals in a wrong order: parquet-cpp (PARQUET-1655),
-	// Polars (polars issue 29347), ClickHouse. So only the bounds of some writers count.
+	// Many writers have compared the bytes of decimals in a wrong order: parquet-cpp
+	// (PARQUET-1655), Polars (polars issue 29347), ClickHouse. So only the bounds of some writers
+	// count.
 	fixedDecimals  bool // those of decimals in byte arrays of a fixed length are right
 	binaryDecimals bool // the same for byte arrays of any length
 }

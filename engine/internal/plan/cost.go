@@ -19,8 +19,8 @@ func Size(n Node) int {
 	return s
 }
 
-// ExprSize returns the number of subexpressions of e. If exprs is not nil, each column counts as its
-// expression in exprs. size stops soon after it reaches limit.
+// ExprSize returns the number of subexpressions of e. If exprs is not nil, each column counts as
+// its expression in exprs. size stops soon after it reaches limit.
 func ExprSize(e Expr, exprs []Expr, limit int) int {
 	n := 1
 	switch e := e.(type) {
@@ -44,8 +44,8 @@ func ExprSize(e Expr, exprs []Expr, limit int) int {
 	return n
 }
 
-// FilterCost returns 0 for conditions that compare a column with constants, 1 for those that look it up
-// in a set, 2 for those that compare two columns, and 3 for safe arithmetic. They are cheap,
+// FilterCost returns 0 for conditions that compare a column with constants, 1 for those that look
+// it up in a set, 2 for those that compare two columns, and 3 for safe arithmetic. They are cheap,
 // cannot fail, and come first.
 func FilterCost(e Expr) int {
 	plain := func(e Expr) bool {

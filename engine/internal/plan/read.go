@@ -78,8 +78,9 @@ func ReadInstead(n Node, t Table, file Streamer, rows int64) Node {
 // Foreign is a table of another system. It has no sample, so only a Read can read it.
 type Foreign interface {
 	Streamer
-	// Push returns the table for a Read of s of which only those rows are needed that pass a filter,
-	// which may be nil, and only limit of them unless that is negative. It may still have others.
+	// Push returns the table for a Read of s of which only those rows are needed that pass a
+	// filter, which may be nil, and only limit of them unless that is negative. It may still have
+	// others.
 	Push(s *Scan, filter Expr, limit int64) Foreign
 	// Pushed returns the clauses that the other system gets, each after a blank, for EXPLAIN.
 	Pushed() string

@@ -114,8 +114,8 @@ func (pl *planner) Values(ctx context.Context, n plan.Node) (values []column.Val
 // Groups have no limit: to compute them again takes at least as much memory.
 const maxSharedRows = 1 << 20
 
-// runShared materializes the common subplans of n that optimize.Shared names. Their rows stay in memory
-// until the statement ends.
+// runShared materializes the common subplans of n that optimize.Shared names. Their rows stay in
+// memory until the statement ends.
 func (pl *planner) runShared(ctx context.Context, n plan.Node, costly bool) (plan.Node, error) {
 	var skip []plan.Node
 	for {

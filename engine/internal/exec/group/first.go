@@ -19,8 +19,8 @@ type anyValue struct {
 }
 
 // filteredColumn returns the operand of e. If e is CASE WHEN c THEN column END, it returns that of
-// the column, and a filter that is NULL unless c is true. The aggregates of an optimize.Spread share
-// both, and copy no values.
+// the column, and a filter that is NULL unless c is true. The aggregates of an optimize.Spread
+// share both, and copy no values.
 func (p *program) filteredColumn(ph int, e plan.Expr) []int {
 	c, ok := e.(*plan.Case)
 	takesOnlyRows := p.local && ph == 0

@@ -40,8 +40,8 @@ const floatNull = 0x7FF8_0000_DEAD_BEEF
 
 // Strings lets several components share the ids of their strings. Its zero value is ready for use.
 type Strings struct {
-	// InternsRuns says that ids are worth more than one lookup for each run of equal UUIDs. So UUIDs
-	// that come in runs get no wide component.
+	// InternsRuns says that ids are worth more than one lookup for each run of equal UUIDs. So
+	// UUIDs that come in runs get no wide component.
 	InternsRuns bool
 
 	once  sync.Once

@@ -88,9 +88,9 @@ func distinctOfCall(n plan.Node, c *plan.Call) float64 {
 	return unknownDistinct
 }
 
-// scanDistinct estimates the number of distinct values of column i from the numbers in its chunks. A
-// chunk that does not know its number has as many as its rows and its bounds allow, or
-// as a sample suggests if the table offers one.
+// scanDistinct estimates the number of distinct values of column i from the numbers in its chunks.
+// A chunk that does not know its number has as many as its rows and its bounds allow, or as a
+// sample suggests if the table offers one.
 func scanDistinct(n *plan.Scan, i int) float64 {
 	return plan.Memoize(n, "distinct", i, func(i int) float64 { return distinctInChunks(n, i) })
 }

@@ -61,8 +61,8 @@
 // An IN becomes a join if its outer query has few rows, which then filter the scans of the
 // subquery, or if it has many values that fit no bitmap. A subquery that is correlated by a list is
 // joined by the digest of the list, which would otherwise be hashed again for each element. UNNEST
-// (plan.FlatMap) returns only the parts of the elements that are used, and repeats other columns only
-// where they are read.
+// (plan.FlatMap) returns only the parts of the elements that are used, and repeats other columns
+// only where they are read.
 //
 // # Where text is parsed
 //

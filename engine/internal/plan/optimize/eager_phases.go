@@ -51,8 +51,8 @@ const (
 	// fromOneGroup computes an average, or an aggregate that ignores repeated values, in the first
 	// phase. Each final group must have only one group of that, though perhaps several times.
 	fromOneGroup way = iota
-	// byAddingCounts adds the distinct counts of the first phase. Each of its groups must occur only
-	// once in a final group, and have other values than the others there.
+	// byAddingCounts adds the distinct counts of the first phase. Each of its groups must occur
+	// only once in a final group, and have other values than the others there.
 	byAddingCounts
 	// inGeneral uses weights, or else makes the arguments keys of the first phase.
 	inGeneral

@@ -109,8 +109,8 @@ func (d *domain) unnest(n *plan.FlatMap) plan.Node {
 	return flatMapOver(plan.MapExprs(n, func(e plan.Expr) plan.Expr { return d.bind(e, cols[keys:]) }).(*plan.FlatMap), in, cols[:keys])
 }
 
-// flatMapOver returns the columns of n, and then more, over an input that has further columns after its
-// own.
+// flatMapOver returns the columns of n, and then more, over an input that has further columns after
+// its own.
 func flatMapOver(n *plan.FlatMap, in plan.Node, more []plan.Expr) plan.Node {
 	out := n.WithInputs([]plan.Node{in})
 	cols := plan.ColumnsOf(out)

@@ -41,7 +41,8 @@ type regionCond struct {
 	plan.Expr
 	uses  relations // those with its columns
 	needs relations // those that must be joined before it is tested
-	// blocks are the parts of needs that must each be on one side, if it is to be a key of the join.
+	// blocks are the parts of needs that must each be on one side, if it is to be a key of the
+	// join.
 	blocks []relations
 	done   bool
 }
@@ -57,8 +58,8 @@ type dependentJoin struct {
 // flattened is an operator that has become a part of a region.
 type flattened struct {
 	columns []plan.Expr // over those of the region
-	// blocks divides its relations. The query joins those of a block before any other, and drops the
-	// rows that they exclude. So a condition that can fail must wait for the whole block.
+	// blocks divides its relations. The query joins those of a block before any other, and drops
+	// the rows that they exclude. So a condition that can fail must wait for the whole block.
 	blocks []relations
 }
 

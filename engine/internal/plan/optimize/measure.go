@@ -91,7 +91,8 @@ func (s *estimator) proveUnique(scan *plan.Scan, col int) bool {
 type frequencies map[column.Value]float64
 
 const (
-	// Frequent values are counted in frequencyRows rows, which come from up to frequencyChunks chunks.
+	// Frequent values are counted in frequencyRows rows, which come from up to frequencyChunks
+	// chunks.
 	frequencyRows, frequencyChunks = 4096, 4
 	// A frequent value has at least one in rarestFrequent of these.
 	rarestFrequent = 128

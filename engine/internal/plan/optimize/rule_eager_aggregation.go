@@ -13,8 +13,8 @@ const (
 	minEagerGain = 1.2
 	// minGainPerRow is the cost that it must save for each row of the scans, which costs leave out.
 	minGainPerRow = 0.5
-	// maxEagerSteps limits the plans that are tried for one aggregate of the query, and maxEagerWork
-	// the sum of their aggregates times their columns.
+	// maxEagerSteps limits the plans that are tried for one aggregate of the query, and
+	// maxEagerWork the sum of their aggregates times their columns.
 	maxEagerSteps, maxEagerWork = 200, 1 << 17
 )
 

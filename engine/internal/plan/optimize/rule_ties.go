@@ -134,8 +134,8 @@ func moveLast(n, old plan.Node, ties []plan.Expr) (plan.Node, []plan.Expr) {
 	return selectColumns(n, cols), ties
 }
 
-// joinTiebreakers is Tiebreakers for a join, whose rows have the order of its probe side and then of
-// its build side. The matches of a row are equal in the keys of the join.
+// joinTiebreakers is Tiebreakers for a join, whose rows have the order of its probe side and then
+// of its build side. The matches of a row are equal in the keys of the join.
 func joinTiebreakers(n *plan.Join, known []plan.Expr) (plan.Node, []plan.Expr) {
 	var right, leftTies, rightTies []plan.Expr
 	for _, c := range known {
@@ -165,8 +165,8 @@ func joinTiebreakers(n *plan.Join, known []plan.Expr) (plan.Node, []plan.Expr) {
 	return moveLast(n.Widened(j.Left, j.Right), n, append(leftTies, rightTies...))
 }
 
-// unionTiebreakers is Tiebreakers for a union: the number of the input, and then its own tiebreakers.
-// Those of different inputs share a column if their types allow it.
+// unionTiebreakers is Tiebreakers for a union: the number of the input, and then its own
+// tiebreakers. Those of different inputs share a column if their types allow it.
 func unionTiebreakers(n *plan.Union, known []plan.Expr) (plan.Node, []plan.Expr) {
 	u, own, slots := &plan.Union{}, make([][]plan.Expr, len(n.Ins)), []plan.Expr{plan.IntConst(0)}
 	for i, in := range n.Ins {

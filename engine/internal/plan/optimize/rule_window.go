@@ -107,8 +107,8 @@ func windowScales(n *plan.Window) (plan.Node, []plan.Expr) {
 	return w, columns
 }
 
-// windowWithin returns n over in, which has the columns of its input and then others, with more keys of
-// its partitions. The result has the columns of n and then the others.
+// windowWithin returns n over in, which has the columns of its input and then others, with more
+// keys of its partitions. The result has the columns of n and then the others.
 func windowWithin(n *plan.Window, in plan.Node, more []plan.Expr) plan.Node {
 	w := *n
 	w.Input, w.Partition = in, slices.Concat(more, n.Partition)

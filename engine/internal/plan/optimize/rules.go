@@ -11,8 +11,8 @@ func Optimize(n plan.Node) plan.Node { return OptimizeWith(n, Options{}) }
 // Options let the optimizer read some data. The zero value reads none.
 type Options struct {
 	Sample Sampler
-	// Read runs the plans that find unique columns and frequent values. The same plan gives the same
-	// rows each time, so it may cache them.
+	// Read runs the plans that find unique columns and frequent values. The same plan gives the
+	// same rows each time, so it may cache them.
 	Read Reader
 	// KeepsGroups says that the caller passes the result to Tiebreakers, which must see its
 	// aggregates.

@@ -48,9 +48,9 @@ type branch struct {
 	own  map[int]plan.Expr
 }
 
-// SplitAggregate returns n over a Union. Operators in its inputs keep the values that DISTINCT, MODE and
-// quantiles need, and these can spill however large a group is. Each input reads that of n, and has
-// NULLs for the arguments of the others, which aggregates ignore.
+// SplitAggregate returns n over a Union. Operators in its inputs keep the values that DISTINCT,
+// MODE and quantiles need, and these can spill however large a group is. Each input reads that of
+// n, and has NULLs for the arguments of the others, which aggregates ignore.
 func SplitAggregate(n *plan.Aggregate) *plan.Aggregate {
 	var branches []*branch
 	var empty []plan.Expr // a NULL for each column after the keys

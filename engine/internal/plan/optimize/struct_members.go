@@ -44,8 +44,9 @@ func withMembers(n *plan.Project, wanted []part) (*plan.Project, leafColumns) {
 	return &m, found
 }
 
-// aggregateLeaves gives n a further ARG_MAX or ARG_MIN of a leaf for each wanted part of such a result.
-// These leave out NULLs, so the leaf must have none. The parts of a grouped struct may be keys.
+// aggregateLeaves gives n a further ARG_MAX or ARG_MIN of a leaf for each wanted part of such a
+// result. These leave out NULLs, so the leaf must have none. The parts of a grouped struct may be
+// keys.
 func aggregateLeaves(n *plan.Aggregate, wanted []part) (*plan.Aggregate, leafColumns) {
 	var above, below []part
 	found := leafColumns{}
