@@ -63,7 +63,7 @@ func (s *directorySink) writeFilters(chunk, columns, size int, array func(col in
 	var frames []byte
 	s.team.Run(func() {
 		likely, small := s.filters.choose(chunk, columns, array)
-		shareEvenly(small, shareBytes(likely, size/filterShare))
+		shareBytes(slices.Concat(likely, small[:roomFor(small, likely, size/filterShare)]), size/filterShare)
 		for _, ids := range slices.Concat(likely, small) {
 			if ids.hashes == nil {
 				s.filters.postpone(ids)
@@ -135,9 +135,25 @@ func (ids *idArray) frame(hashes []uint64) []byte {
 
 func (ids *idArray) bytesAt(bitsPerID int) int { return ids.count * bitsPerID / 8 }
 
+// roomFor returns how many of the arrays with small integers can get a filter from some bytes, if
+// the other hashed arrays keep good ones.
+func roomFor(small, others []*idArray, bytes int) int {
+	for _, ids := range others {
+		if ids.hashes != nil {
+			bytes -= ids.bytesAt(2 * minBitsPerID)
+		}
+	}
+	for i, ids := range small {
+		if bytes -= ids.bytesAt(minBitsPerID); bytes < 0 {
+			return i
+		}
+	}
+	return len(small)
+}
+
 // shareBytes divides the bytes for the filters of a chunk. Arrays with codes may turn out to have
 // no ids, so they get at most a third if the others need the rest.
-func shareBytes(all []*idArray, bytes int) (left int) {
+func shareBytes(all []*idArray, bytes int) {
 	var coded, hashed []*idArray
 	spare, aboveLeast := bytes, bytes
 	for _, ids := range all {
@@ -150,7 +166,7 @@ func shareBytes(all []*idArray, bytes int) (left int) {
 		}
 	}
 	forCodes := max(min(bytes/3, aboveLeast), spare, 0)
-	return shareEvenly(hashed, bytes-forCodes+shareEvenly(coded, forCodes))
+	shareEvenly(hashed, bytes-forCodes+shareEvenly(coded, forCodes))
 }
 
 // shareEvenly divides some bytes. What the arrays with few ids leave goes to the others.

@@ -210,6 +210,9 @@ func TestSmallIntegersLeaveTheFiltersToOtherIDs(t *testing.T) {
 	if len(likely) != 1 || likely[0].id.Col != maxHashedArrays || len(small) != maxHashedArrays-1 {
 		t.Errorf("%d arrays with ids, and %d with small integers", len(likely), len(small))
 	}
+	if n := roomFor(small, likely, likely[0].bytesAt(3*minBitsPerID+1)); n != 1 {
+		t.Errorf("there is room for %d of them", n)
+	}
 }
 
 func TestIDsAreFoundAmongPlaceholders(t *testing.T) {
