@@ -175,11 +175,12 @@ func (f *fetchSink) fetch(ids []int64, memory *Memory) ([][]column.Value, error)
 // fetchRanges fetches column i from a chunk that does not fit in memory.
 func (f *fetchSink) fetchRanges(p *fetchPart, i int, values []column.Value, memory *Memory) error {
 	ctx := task.Once(task.WithChildren(f.q.ctx))
-	c := f.scan.Table.(contract.RangeTable).Cursor(ctx).(contract.RangeCursor)
+	c := newCursor(ctx, f.scan.Table.(contract.CursorTable), int64(len(values))).(contract.RangeCursor)
 	defer c.Close()
 	c.Limit(1)
-	for k, row := range p.rows {
-		a, err := c.ReadRange(ctx, p.chunk, f.scan.Cols[i], int(row), 1, nil)
+	for k := range p.rows {
+		// A row of the whole chunk is looked up in a dictionary, which a range would unpack.
+		a, err := c.ReadRange(ctx, p.chunk, f.scan.Cols[i], 0, f.scan.Table.ChunkRows(p.chunk), p.rows[k:k+1])
 		if err == nil {
 			a, err = f.scan.Viewed(i, a)
 		}

@@ -93,6 +93,23 @@ func TestAFileLargerThanMemoryObeysTheSettingsOfTemporaryFiles(t *testing.T) {
 	}
 }
 
+func TestATopKLooksUpItsRowsInDictionariesThatExceedTheBudget(t *testing.T) {
+	const rows = "SELECT x * 7919 % 10007 AS x, (x DIV 3 + ?) || REPEAT('a', 150) AS a FROM generate_series(1, 120000) g(x)"
+	dir := t.TempDir()
+	e := OpenEngine(t, Options{Dir: dir})
+	QueryAll(t, e, "CREATE TABLE t AS "+rows, 0)
+	QueryAll(t, e, "INSERT INTO t "+rows, 50000)
+	const query = "SELECT * FROM t ORDER BY x LIMIT 20"
+	small, want := OpenEngine(t, Options{Dir: dir, ReadOnly: true, Memory: 128 << 20, Threads: 2}), Text(t, e, query, false)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	got := Text(t, small, query, false)
+	runtime.ReadMemStats(&after)
+	if mb := (after.TotalAlloc - before.TotalAlloc) >> 20; got != want || mb > 5 { // a dictionary has 6
+		t.Errorf("%d MB give\n%.300s", mb, got)
+	}
+}
+
 // A top-k drops the rows that it no longer needs before they fill a small budget.
 func TestATopKOfLongStringsFitsASmallBudget(t *testing.T) {
 	dir := t.TempDir()
