@@ -76,10 +76,19 @@ func addUUIDs(hashes []uint64, ids []byte) {
 }
 
 func addCodes[T kernel.Unsigned](hashes []uint64, a *column.Array, codes []T) {
+	// A large dictionary misses the cache for each string, and the rows of an id are often close.
+	const slots = 1 << 10
+	var recent [slots]struct{ codePlusOne, hash uint64 }
 	for row, h := range hashes {
-		if !a.IsNull(row) { // or a search for the first string would find all NULLs
-			hashes[row] = AddString(h, a.Dict.Value(uint32(codes[row])))
+		if a.IsNull(row) { // or a search for the first string would find all NULLs
+			continue
 		}
+		code := uint64(codes[row])
+		slot := &recent[code%slots]
+		if slot.codePlusOne != code+1 {
+			slot.codePlusOne, slot.hash = code+1, xxh3.HashString(a.Dict.Value(uint32(code)))
+		}
+		hashes[row] = mix(h, slot.hash)
 	}
 }
 

@@ -7,9 +7,9 @@ const (
 	// Each read earns an array a share of fullCredit, with which it is cached.
 	fullCredit = 1 << 30
 
-	// That takes smallReads reads of one row, or of up to fewRows if the array and its dictionary are
-	// large. All other reads count as scans.
-	smallReads, fewRows, largeArray = 64, 16, 2 << 20
+	// That takes smallReads reads of at most one row in rowsPerFew, or of up to fewRows if the array
+	// and its dictionary are large. All other reads count as scans.
+	smallReads, rowsPerFew, fewRows, largeArray = 64, 1024, 16, 2 << 20
 
 	// A column is cached from the second query on. So that none is much slower for it, each
 	// caches only a step of it: 1/stepShare of the cache, within these bounds.
@@ -37,7 +37,7 @@ func (v *DirectoryValues) admits(r *ColumnReader, p Part, dictSize int64) bool {
 	if r.Query != 0 && l.lastQuery.Swap(r.Query) == r.Query {
 		return false
 	}
-	isFew := rows == 1 || rows <= fewRows && size+dictSize > largeArray
+	isFew := rows <= max(1, n/rowsPerFew) || rows <= fewRows && size+dictSize > largeArray
 	steps := 1 + all/min(max(limit/stepShare, minStep), maxStep)
 	earned := creditOfRead(int64(p.Chunk), steps, isFew && rows < n, isText)
 	credit := l.credit.Add(earned)

@@ -43,6 +43,7 @@ type Operand struct {
 	nullBuf         []bool
 	rowBuf          []int32
 	array           *column.Array // the array of which All is a window; may be nil
+	expected        int64         // see vector.Batch
 }
 
 // ColumnOperand returns an operand that reads a column, for one worker.
@@ -76,7 +77,7 @@ func (o *Operand) Load(b *vector.Batch) error {
 	if o.loaded {
 		return nil
 	}
-	o.loaded, o.array = true, nil
+	o.loaded, o.array, o.expected = true, nil, b.Expected
 	if o.col < 0 {
 		evaluate := o.eval.Eval
 		if o.KeepsNested {
@@ -124,6 +125,17 @@ func (o *Operand) LoadSubset(b *vector.Batch, rows []int32) error {
 	o.subset.Gather(o.computed, rows)
 	o.fromComputed(&o.subset)
 	return nil
+}
+
+// baseDict returns the dictionary of the loaded batch, unless it has far more strings than the scan
+// will bring rows. The first string from elsewhere would put all of them into a hash table.
+func (o *Operand) baseDict() *column.Dict {
+	const manyStrings, stringsPerRow = 1 << 16, 16
+	d := o.All.Dict
+	if d != nil && d.Len() >= manyStrings && o.expected > 0 && o.expected*stringsPerRow < int64(d.Len()) {
+		return nil
+	}
+	return d
 }
 
 // Computed returns the values of the last Load. The expression must not be a column.
