@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/eau2db/eau2/cluster/internal/bloom"
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -20,6 +21,9 @@ type rowHasher struct {
 	hashes []uint64
 	err    error // that of the last read
 }
+
+// spareHashes spares short searches the new memory for a chunk, which costs more than filling it.
+var spareHashes = sync.Pool{New: func() any { return new([]uint64) }}
 
 // build returns the filter of a chunk, or nil if the budget has no room for its keys or they cannot
 // be hashed. The scan then reports damage, or warns of invalid values. known is false if another
@@ -73,7 +77,10 @@ func (s *keySearch) withHashes(ctx context.Context, chunk int, use func(hashes [
 	if s.stored.isRare() { // few chunks are not worth a large dictionary
 		h.cursor.Expect(int64(at.piece.ChunkRows(at.chunk)))
 	}
-	h.hashes = append(h.hashes[:0], make([]uint64, at.piece.ChunkRows(at.chunk))...)
+	hashes := spareHashes.Get().(*[]uint64)
+	defer spareHashes.Put(hashes)
+	*hashes = append((*hashes)[:0], make([]uint64, at.piece.ChunkRows(at.chunk))...)
+	h.hashes = *hashes
 	if !s.hashRows(ctx, h, chunk, nil) {
 		return h.err == nil
 	}

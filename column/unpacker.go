@@ -6,6 +6,8 @@ import (
 	"io"
 	"math/bits"
 	"slices"
+
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // The buffers of an Unpacker that follow those for the values of the two columns of a batch.
@@ -122,6 +124,31 @@ func (u *Unpacker) LookUp(a *Array, dict []byte) (_ *Array, err error) {
 	if u.dict.symbols == nil || top >= u.dict.rows {
 		return nil, fmt.Errorf("%w: the dictionary has no string for code %d", ErrCorrupt, top)
 	}
+	rows := renumber(codes, top)
+	off, text, err := new(Unpacker).someStrings(u.dict, rows, nil)
+	if err != nil {
+		return nil, fmt.Errorf("read dictionary: %w", err)
+	}
+	r := NarrowCodes(codes, slices.Clone(a.Valid), newTextDict(off, text))
+	r.Stats, r.Transient = a.Stats, true
+	return r, nil
+}
+
+// renumber returns the distinct codes in ascending order, and replaces each by its index there. top
+// is the greatest.
+func renumber(codes []uint32, top int) []int32 {
+	const codesPerSorted = 2048 // a bitmap of so many takes as long as sorting one
+	if len(codes)*codesPerSorted < top {
+		rows := make([]int32, len(codes))
+		kernel.Convert(rows, codes)
+		slices.Sort(rows)
+		rows = slices.Compact(rows)
+		for i, c := range codes {
+			at, _ := slices.BinarySearch(rows, int32(c))
+			codes[i] = uint32(at)
+		}
+		return rows
+	}
 	used, before := make([]uint64, top/64+1), make([]uint32, top/64+1)
 	for _, c := range codes {
 		used[c/64] |= 1 << (c % 64)
@@ -135,13 +162,7 @@ func (u *Unpacker) LookUp(a *Array, dict []byte) (_ *Array, err error) {
 	for i, c := range codes {
 		codes[i] = before[c/64] + uint32(bits.OnesCount64(used[c/64]&(1<<(c%64)-1)))
 	}
-	off, text, err := new(Unpacker).someStrings(u.dict, rows, nil)
-	if err != nil {
-		return nil, fmt.Errorf("read dictionary: %w", err)
-	}
-	r := NarrowCodes(codes, slices.Clone(a.Valid), newTextDict(off, text))
-	r.Stats, r.Transient = a.Stats, true
-	return r, nil
+	return rows
 }
 
 // batch checks a frame, and returns its record batch: of a packed one only the given rows.

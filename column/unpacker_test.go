@@ -307,3 +307,13 @@ func TestCraftedPagesAreReadOrRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestFewAndManyCodesAreRenumberedAlike(t *testing.T) {
+	for _, last := range []uint32{100, 1 << 20} {
+		codes := []uint32{last, 7, 0, 7, 64}
+		rows := renumber(codes, int(last))
+		if !slices.Equal(rows, []int32{0, 7, 64, int32(last)}) || !slices.Equal(codes, []uint32{3, 1, 0, 1, 2}) {
+			t.Errorf("rows %v and codes %v", rows, codes)
+		}
+	}
+}
