@@ -46,7 +46,8 @@ func TestALinkIsFastOnlyAfterManyFastSamples(t *testing.T) {
 				slow++
 			}
 		}
-		if rate = 125e6; slow != fastSamples-1 || !m.IsSlow() {
+		rate = 125e6
+		if slow != fastSamples-1 || !m.IsSlow() {
 			t.Fatalf("%d fast samples count as slow, or a slow one as fast", slow)
 		}
 		rate = 1250e6

@@ -9,7 +9,7 @@ const (
 
 	// That takes smallReads reads of at most one row in rowsPerFew, or of up to fewRows if the array
 	// and its dictionary are large. All other reads count as scans.
-	smallReads, rowsPerFew, fewRows, largeArray = 64, 1024, 16, 2 << 20
+	smallReads, rowsPerFew, fewRows, largeArray = 64, 2048, 16, 2 << 20
 
 	// A column is cached from the second query on. So that none is much slower for it, each
 	// caches only a step of it: 1/stepShare of the cache, within these bounds.
