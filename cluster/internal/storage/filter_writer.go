@@ -18,6 +18,7 @@ const MinFilterRows = 4096
 const (
 	filterShare                = 20 // the filters of a chunk take up to this part of its bytes
 	minBitsPerID, maxBitsPerID = 6, 24
+	goodBitsPerID              = 12 // about one absent id in 200 passes
 	minIDs                     = 256
 	maxRowsPerID               = 32      // the highest mean in a chunk
 	maxChunksPerID             = 4       // above this mean, maxRowsPerID holds for the whole piece
@@ -49,6 +50,7 @@ type idArray struct {
 	count  int // distinct values
 	rows   int // without NULLs
 	size   int // the bytes that the filter may take
+	bits   int // the most for each id; 0 means maxBitsPerID
 	hashes *[]uint64
 	codes  []byte // the steps between the distinct codes, from 0 upwards, as varints
 	top    int    // the greatest code
@@ -130,17 +132,19 @@ func (ids *idArray) frame(hashes []uint64) []byte {
 	if ids.size < ids.bytesAt(minBitsPerID) {
 		return nil
 	}
-	return column.AppendFrame(nil, ids.id.frame(), bloom.NewStored(hashes, min(ids.size, ids.bytesAt(maxBitsPerID))))
+	return column.AppendFrame(nil, ids.id.frame(), bloom.NewStored(hashes, min(ids.size, ids.mostBytes())))
 }
 
 func (ids *idArray) bytesAt(bitsPerID int) int { return ids.count * bitsPerID / 8 }
+
+func (ids *idArray) mostBytes() int { return ids.bytesAt(cmp.Or(ids.bits, maxBitsPerID)) }
 
 // roomFor returns how many of the arrays with small integers can get a filter from some bytes, if
 // the other hashed arrays keep good ones.
 func roomFor(small, others []*idArray, bytes int) int {
 	for _, ids := range others {
 		if ids.hashes != nil {
-			bytes -= ids.bytesAt(2 * minBitsPerID)
+			bytes -= ids.bytesAt(goodBitsPerID)
 		}
 	}
 	for i, ids := range small {
@@ -161,7 +165,7 @@ func shareBytes(all []*idArray, bytes int) {
 			coded = append(coded, ids)
 		} else {
 			hashed = append(hashed, ids)
-			spare -= ids.bytesAt(maxBitsPerID)
+			spare -= ids.mostBytes()
 			aboveLeast -= ids.bytesAt(minBitsPerID)
 		}
 	}
@@ -173,7 +177,7 @@ func shareBytes(all []*idArray, bytes int) {
 func shareEvenly(all []*idArray, bytes int) (left int) {
 	slices.SortStableFunc(all, func(a, b *idArray) int { return cmp.Compare(a.count, b.count) })
 	for i, ids := range all {
-		ids.size = min(max(bytes/(len(all)-i), ids.bytesAt(minBitsPerID)), ids.bytesAt(maxBitsPerID), bytes)
+		ids.size = min(max(bytes/(len(all)-i), ids.bytesAt(minBitsPerID)), ids.mostBytes(), bytes)
 		bytes -= ids.size
 	}
 	return bytes
@@ -208,6 +212,9 @@ func (w *filterWriter) choose(chunk, columns int, array func(col int) *column.Ar
 		if hashed < maxHashedArrays {
 			small = add(small, col, later[col])
 		}
+	}
+	for _, ids := range small {
+		ids.bits = goodBitsPerID // a chunk that passes in vain costs little
 	}
 	return likely, small
 }
