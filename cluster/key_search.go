@@ -77,8 +77,25 @@ func (t *Table) SearchKeys(conditions []contract.KeyCondition) contract.KeySearc
 	if len(s.conditions) == 0 {
 		return nil
 	}
-	s.hashes = hashesOf(s.conditions)
+	s.hashes, s.strings = hashesOf(s.conditions), fewStringsOf(s.conditions)
 	return s
+}
+
+// fewStringsOf returns the keys if they are single strings that are compared by their bytes, and so
+// few that their first and last bytes exclude most others.
+func fewStringsOf(conditions []contract.KeyCondition) (strings []string) {
+	const most = 256
+	c := conditions[0]
+	if len(conditions) > 1 || len(c.Values) > most || c.TimeUnit != 0 || c.Collation.Of != column.NoKind {
+		return nil
+	}
+	for _, v := range c.Values {
+		if v.Type != column.String {
+			return nil
+		}
+		strings = append(strings, v.Str)
+	}
+	return strings
 }
 
 func (s *keySearch) isOnlyOf(col int) bool {
@@ -166,6 +183,7 @@ type keySearch struct {
 	declared   bool                    // the searched columns belong to a key
 	unique     bool                    // the columns are the whole key
 	hashes     []uint64                // the hashes of the keys, in ascending order
+	strings    []string                // see fewStringsOf
 	hashers    sync.Pool               // holds *rowHasher, to build one filter after the other
 }
 

@@ -36,6 +36,12 @@ func (s *keySearch) build(ctx context.Context, chunk int) (f *bloom.Filter, know
 // matchingRows returns the stored rows of a chunk that have the hash of a key. ok is false if they
 // are many, or cannot be hashed.
 func (s *keySearch) matchingRows(ctx context.Context, chunk int) (rows []int32, ok bool) {
+	if rows, ok = s.candidates(chunk); ok && len(rows) == 0 {
+		return nil, true
+	} else if ok && len(rows) <= maxFoundRows {
+		return s.withoutFalseMatches(ctx, chunk, rows), true
+	}
+	rows, ok = nil, false
 	var wanted [1 << 10]bool // by the lowest bits of a hash
 	for _, h := range s.hashes {
 		wanted[h%uint64(len(wanted))] = true
@@ -54,6 +60,27 @@ func (s *keySearch) matchingRows(ctx context.Context, chunk int) (rows []int32, 
 	return rows, ok
 }
 
+// candidates returns the stored rows of a chunk that may have a key, if it can tell from compressed
+// strings.
+func (s *keySearch) candidates(chunk int) (rows []int32, ok bool) {
+	if s.strings == nil {
+		return nil, false
+	}
+	at := s.locate(chunk)
+	h := s.hasherFor(at.piece)
+	defer s.hashers.Put(h)
+	return h.cursor.column(at.chunk, at.col).Candidates(at.piece.content.values, at.whole(), s.strings)
+}
+
+// hasherFor returns a rowHasher for a piece, which the caller should put back into s.hashers.
+func (s *keySearch) hasherFor(piece *Table) *rowHasher {
+	h, _ := s.hashers.Get().(*rowHasher)
+	if h == nil || h.cursor.table != piece {
+		h = &rowHasher{cursor: piece.newCursor()}
+	}
+	return h
+}
+
 // withHashes calls use with the hash of each stored row of a chunk, if it can. It returns false if
 // it could not, but another try may succeed.
 func (s *keySearch) withHashes(ctx context.Context, chunk int, use func(hashes []uint64)) (known bool) {
@@ -69,10 +96,7 @@ func (s *keySearch) withHashes(ctx context.Context, chunk int, use func(hashes [
 		return false
 	}
 	defer memory.Shrink(size)
-	h, _ := s.hashers.Get().(*rowHasher)
-	if h == nil || h.cursor.table != at.piece {
-		h = &rowHasher{cursor: at.piece.newCursor()}
-	}
+	h := s.hasherFor(at.piece)
 	defer s.hashers.Put(h)
 	if s.stored.isRare() { // few chunks are not worth a large dictionary
 		h.cursor.Expect(int64(at.piece.ChunkRows(at.chunk)))

@@ -3,6 +3,7 @@ package column
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -50,6 +51,44 @@ func (u *Unpacker) Narrow(candidates []uint64, lo int, values []string) error {
 	if p.symbols == nil || lo%packedBlock != 0 || len(values) == 0 {
 		return nil
 	}
+	return u.filterFor(p, values).narrowFrom(lo, candidates)
+}
+
+// Candidates is Narrow for an array whose codes are those of the dictionary in a frame. It returns
+// the rows that may have one of the strings. ok is false if the frame is not paged. The frame must
+// stay valid while u is in use.
+func (u *Unpacker) Candidates(a *Array, dict []byte, values []string) (rows []int32, ok bool, err error) {
+	if !IsPacked(dict) || versionOf(dict) != pagedVersion || len(values) == 0 {
+		return nil, false, nil
+	}
+	codes := a.C32
+	if a.Layout != Code32 {
+		codes = slices.Concat(widen(a.C8), widen(a.C16))
+	}
+	top, err := u.openDict(dict, codes)
+	if err != nil {
+		return nil, false, err
+	}
+	const blockWords = packedBlock / 64
+	used, f := make([]uint64, top/64+1), u.filterFor(u.dict, values)
+	for _, c := range codes {
+		used[c/64] |= 1 << (c % 64)
+	}
+	for at := 0; at < len(used) && err == nil; at += blockWords {
+		if block := used[at:min(at+blockWords, len(used))]; slices.Max(block) != 0 {
+			err = f.narrowFrom(64*at, block)
+		}
+	}
+	for row, c := range codes {
+		if used[c/64]&(1<<(c%64)) != 0 && !a.IsNull(row) {
+			rows = append(rows, int32(row))
+		}
+	}
+	return rows, err == nil, err
+}
+
+// filterFor returns the filter for some values in the strings of p.
+func (u *Unpacker) filterFor(p *Packed, values []string) *stringFilter {
 	if u.filter == nil || &u.filter.values[0] != &values[0] || len(u.filter.values) != len(values) {
 		u.filter = newStringFilter(values)
 	}
@@ -58,6 +97,12 @@ func (u *Unpacker) Narrow(candidates []uint64, lo int, values []string) error {
 		f.frame = p
 		clear(f.roles[:])
 	}
+	return f
+}
+
+// narrowFrom is Unpacker.Narrow for the frame of f.
+func (f *stringFilter) narrowFrom(lo int, candidates []uint64) error {
+	p := f.frame
 	return p.eachBlock(&p.columns[0], span{lo: lo, n: min(64*len(candidates), p.rows-lo)}, func(b *blockRows) {
 		f.narrow(candidates[b.at/64:(b.at+b.wanted+63)/64], b)
 	})

@@ -112,17 +112,10 @@ func (u *Unpacker) LookUp(a *Array, dict []byte) (_ *Array, err error) {
 	if !IsPacked(dict) || versionOf(dict) != pagedVersion {
 		return nil, nil
 	}
-	if u.dictAt != &dict[0] {
-		p, err := openPacked(dict, KindDict, checkPages, nil)
-		if err != nil {
-			return nil, err
-		}
-		u.dict, u.dictAt = p, &dict[0]
-	}
 	codes := slices.Concat(widen(a.C8), widen(a.C16), a.C32)
-	top := int(maxCode(codes))
-	if u.dict.symbols == nil || top >= u.dict.rows {
-		return nil, fmt.Errorf("%w: the dictionary has no string for code %d", ErrCorrupt, top)
+	top, err := u.openDict(dict, codes)
+	if err != nil {
+		return nil, err
 	}
 	rows := renumber(codes, top)
 	off, text, err := new(Unpacker).someStrings(u.dict, rows, nil)
@@ -132,6 +125,22 @@ func (u *Unpacker) LookUp(a *Array, dict []byte) (_ *Array, err error) {
 	r := NarrowCodes(codes, slices.Clone(a.Valid), newTextDict(off, text))
 	r.Stats, r.Transient = a.Stats, true
 	return r, nil
+}
+
+// openDict makes a paged frame u.dict, and returns the greatest of some of its codes.
+func (u *Unpacker) openDict(dict []byte, codes []uint32) (top int, err error) {
+	if u.dictAt != &dict[0] {
+		p, err := openPacked(dict, KindDict, checkPages, nil)
+		if err != nil {
+			return 0, err
+		}
+		u.dict, u.dictAt = p, &dict[0]
+	}
+	top = int(maxCode(codes))
+	if u.dict.symbols == nil || top >= u.dict.rows {
+		return 0, fmt.Errorf("%w: the dictionary has no string for code %d", ErrCorrupt, top)
+	}
+	return top, nil
 }
 
 // renumber returns the distinct codes in ascending order, and replaces each by its index there. top

@@ -317,3 +317,34 @@ func TestFewAndManyCodesAreRenumberedAlike(t *testing.T) {
 		}
 	}
 }
+
+func TestCandidatesHaveAllRowsWithAString(t *testing.T) {
+	r := rand.New(rand.NewPCG(5, 6))
+	strs, codes := make([]string, 70_001), make([]uint32, 9000)
+	for i := range strs {
+		strs[i] = fmt.Sprintf("%016x", r.Uint64())
+	}
+	strs[0] = ""
+	d := NewDict(strs)
+	frame, err := d.AppendBytes(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	frame = AppendPaged(nil, frame)
+	for _, top := range []int{200, 3000, len(strs)} {
+		for i := range codes {
+			codes[i] = uint32(top - 1 - r.IntN(min(top, 2500)))
+		}
+		codes[7], codes[8] = 0, uint32(top-1)
+		values := []string{"", strs[top-1], strs[codes[100]], "absent"}
+		rows, ok, err := new(Unpacker).Candidates(NarrowCodes(codes, nil, d), frame, values)
+		if !ok || len(rows) > len(codes)/20 {
+			t.Fatalf("%d codes give %d rows: %v", top, len(rows), err)
+		}
+		for row, c := range codes {
+			if slices.Contains(values, strs[c]) && !slices.Contains(rows, int32(row)) {
+				t.Errorf("%d codes: row %d is missing", top, row)
+			}
+		}
+	}
+}

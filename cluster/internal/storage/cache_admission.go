@@ -7,8 +7,8 @@ const (
 	// Each read earns an array a share of fullCredit, with which it is cached.
 	fullCredit = 1 << 30
 
-	// That takes smallReads reads of at most one row in rowsPerFew, or of up to fewRows if the array
-	// and its dictionary are large. All other reads count as scans.
+	// That takes smallReads reads of at most one row in rowsPerFew, or of up to fewRows if the
+	// array and its dictionary are large. All other reads count as scans.
 	smallReads, rowsPerFew, fewRows, largeArray = 64, 2048, 16, 2 << 20
 
 	// A column is cached from the second query on. So that none is much slower for it, each

@@ -242,6 +242,24 @@ func (r *ColumnReader) Narrow(values Values, p Part, strings []string, candidate
 	})
 }
 
+// Candidates is column.Unpacker.Candidates for a whole array. ok is false unless that has codes of
+// a large dictionary that is still packed, and after damage.
+func (r *ColumnReader) Candidates(values Values, p Part, strings []string) (rows []int32, ok bool) {
+	v, isStored := values.(*DirectoryValues)
+	if !isStored || v.Cached(p.Chunk, p.Col) || v.uncachedDictSize(p.Col) <= smallDict {
+		return nil, false
+	}
+	a, err := r.unpack(v.array(p.Chunk, p.Col), p.N, p, true)
+	if err != nil || !IsCoded(a.Layout) || a.N != p.N {
+		return nil, false
+	}
+	err = v.dicts[p.Col].at.Read(func(frame []byte) (err error) {
+		rows, ok, err = r.unpacker.Candidates(a, frame, strings)
+		return err
+	})
+	return rows, ok && err == nil // Read finds the damage, too
+}
+
 // looksUp reports whether a scan of chunks with the expected rows, which reads a part like p of
 // each, should unpack only its own strings of a dictionary. No budget counts these, and unlike the
 // whole dictionary they cannot go to a temporary file, so they must be few.
