@@ -249,8 +249,12 @@ func (r *ColumnReader) Candidates(values Values, p Part, strings []string) (rows
 	if !isStored || v.Cached(p.Chunk, p.Col) || v.uncachedDictSize(p.Col) <= smallDict {
 		return nil, false
 	}
-	a, err := r.unpack(v.array(p.Chunk, p.Col), p.N, p, true)
-	if err != nil || !IsCoded(a.Layout) || a.N != p.N {
+	l := v.array(p.Chunk, p.Col)
+	if first, err := r.unpack(l, p.N, Part{N: p.N, Rows: []int32{0}}, false); err != nil || !IsCoded(first.Layout) {
+		return nil, false // plain strings could take much memory
+	}
+	a, err := r.unpack(l, p.N, p, true)
+	if err != nil || a.N != p.N {
 		return nil, false
 	}
 	err = v.dicts[p.Col].at.Read(func(frame []byte) (err error) {
