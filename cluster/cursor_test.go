@@ -143,15 +143,22 @@ func TestCursorReadsSegments(t *testing.T) {
 	}
 }
 
-func TestCursorsMergeNoLargeDictionaries(t *testing.T) {
-	defer func(old int64) { manyStringsBytes = old }(manyStringsBytes)
+// tableWithManyStrings returns a table of two segments, whose dictionaries cursors do not merge.
+func tableWithManyStrings(t *testing.T) *Table {
+	old := manyStringsBytes
+	t.Cleanup(func() { manyStringsBytes = old })
 	manyStringsBytes = 1 << 10
 	n := open(t, Options{Dir: dataDir, FS: vfstest.NewDisk()})
 	commitPages(t, n.Create)
 	commitPages(t, n.Append)
 	tab, err := n.Table(t.Context(), "t")
 	must(t, err)
-	defer tab.Release()
+	t.Cleanup(func() { _ = tab.Release() })
+	return tab
+}
+
+func TestCursorsMergeNoLargeDictionaries(t *testing.T) {
+	tab := tableWithManyStrings(t)
 	for range 3 { // later reads find the arrays in the cache
 		first := readPages(t.Context(), t, tab, tab.Rows(), 0, 1, nil).Dict
 		if second := readPages(t.Context(), t, tab, tab.Rows(), pageChunks, 1, nil).Dict; first == second {
@@ -166,14 +173,7 @@ func TestCursorsMergeNoLargeDictionaries(t *testing.T) {
 }
 
 func TestRowsWithTheirOwnDictionaryOwnTheirNulls(t *testing.T) {
-	defer func(old int64) { manyStringsBytes = old }(manyStringsBytes)
-	manyStringsBytes = 1 << 10
-	n := open(t, Options{Dir: dataDir, FS: vfstest.NewDisk()})
-	commitPages(t, n.Create)
-	commitPages(t, n.Append)
-	tab, err := n.Table(t.Context(), "t")
-	must(t, err)
-	defer tab.Release()
+	tab := tableWithManyStrings(t)
 	ctx := task.Once(t.Context())
 	c := tab.Cursor(ctx).(*cursor)
 	defer c.Close()

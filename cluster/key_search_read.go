@@ -36,12 +36,12 @@ func (s *keySearch) build(ctx context.Context, chunk int) (f *bloom.Filter, know
 // matchingRows returns the stored rows of a chunk that have the hash of a key. ok is false if they
 // are many, or cannot be hashed.
 func (s *keySearch) matchingRows(ctx context.Context, chunk int) (rows []int32, ok bool) {
-	if rows, ok = s.candidates(chunk); ok && len(rows) == 0 {
+	switch some, known := s.candidates(chunk); {
+	case known && len(some) == 0:
 		return nil, true
-	} else if ok && len(rows) <= maxFoundRows {
-		return s.withoutFalseMatches(ctx, chunk, rows), true
+	case known && len(some) <= maxFoundRows:
+		return s.withoutFalseMatches(ctx, chunk, some), true
 	}
-	rows, ok = nil, false
 	var wanted [1 << 10]bool // by the lowest bits of a hash
 	for _, h := range s.hashes {
 		wanted[h%uint64(len(wanted))] = true

@@ -146,7 +146,7 @@ func (u *Unpacker) openDict(dict []byte, codes []uint32) (top int, err error) {
 // renumber returns the distinct codes in ascending order, and replaces each by its index there. top
 // is the greatest.
 func renumber(codes []uint32, top int) []int32 {
-	const codesPerSorted = 2048 // a bitmap of so many takes as long as sorting one
+	const codesPerSorted = 2048 // sorting one code takes as long as this many bits of a bitmap
 	if len(codes)*codesPerSorted < top {
 		rows := make([]int32, len(codes))
 		kernel.Convert(rows, codes)

@@ -83,7 +83,7 @@ func nextUncoded(codes []byte, i int) int {
 	return len(codes)
 }
 
-// decodeDigrams fills text, and reports whether data is an encoding of so many bytes.
+// decodeDigrams fills text, and reports whether data encodes exactly len(text) bytes.
 func decodeDigrams(text, data []byte) bool {
 	n := len(text) / 2
 	if len(data) == 0 || len(data) < 1+2*int(data[0])+n {

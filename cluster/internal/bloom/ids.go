@@ -30,9 +30,9 @@ func Sample(a *column.Array) (rows []int32) {
 	return rows
 }
 
-// LooksLikeIDs reports whether the rows of a Sample of INTs or strings are scattered ids, if their
-// array has about so many distinct values. Sorted values and times are found by their bounds, and
-// few queries look for a whole text.
+// LooksLikeIDs reports whether the rows of a Sample of INTs or strings are scattered ids. distinct
+// estimates the distinct values of their array. Sorted values and times are found by their bounds,
+// and few queries look for a whole text.
 func LooksLikeIDs(sample *column.Array, distinct int) bool {
 	var values []column.Value
 	for row := range sample.N {

@@ -70,7 +70,7 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 			c.uses |= 1 << owner
 		}
 		var skew keySkew
-		if len(r.classes) <= maxRelations { // with so many keys, one frequent value does no harm
+		if len(r.classes) <= maxRelations { // with more keys, one frequent value does no harm
 			skew = s.skewOf(ins, keys)
 		}
 		if skew != nil {
