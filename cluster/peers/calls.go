@@ -20,6 +20,7 @@ const (
 	nodeCalls = "node.call"
 	nodeFetch = "node.fetch"
 	nodeSend  = "node.send"
+	nodePost  = "node.post"
 )
 
 // NodeNames begins the names of all handlers that only nodes may call.
@@ -117,6 +118,12 @@ func (p *peers) Fetch(ctx context.Context, node, kind string, request []byte, f 
 			return err
 		}
 	}
+}
+
+// Post serves cluster.Node.Post.
+func (p *peers) Post(ctx context.Context, node, kind string, pieces [][]byte) bool {
+	c, err := p.conn(node)
+	return err == nil && c.Post(ctx, nodePost, p.address(node, kind, nil), pieces...)
 }
 
 func (p *peers) Send(ctx context.Context, node, kind string, request []byte) (cluster.Outgoing, error) {

@@ -264,6 +264,11 @@ func (p *peers) Serve(ctx context.Context, h cluster.Handler) error {
 		}
 		return h.Fetch(ctx, kind, body, func(b []byte) error { return sendBlock(out, b) })
 	})
+	s.HandlePost(nodePost, func(ctx context.Context, request, body []byte) {
+		if kind, _, err := p.unpack(request); err == nil {
+			_ = h.Fetch(ctx, kind, body, func([]byte) error { return cluster.ErrGarbled }) // nobody waits for it
+		}
+	})
 	s.HandlePut(nodeSend, func(ctx context.Context, request []byte, in *wire.Receiver, _ func([]byte) error) ([]byte, error) {
 		kind, body, err := p.unpack(request)
 		if err != nil {

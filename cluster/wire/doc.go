@@ -42,7 +42,7 @@
 // same TLS. The caller gets a one-time ticket for it from a call that only nodes may make. The link
 // lasts as long as this call, so gRPC still authenticates the node and notices its failure. Each
 // stream has its own window. gRPC carries them while there is no link that can, and those
-// with requests of more than 1 MiB.
+// with requests of more than 1 MiB. Only a link carries a message without a reply ([Conn.Post]).
 //
 // On Linux, busy sockets bypass Go's scheduler (socket_linux.go).
 //

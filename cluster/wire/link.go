@@ -32,6 +32,7 @@ const (
 	packetClose   // the server shuts down, and its streams have ended
 	packetPing    // the server answers with the same
 	packetPut     // like packetRequest
+	packetPost    // like packetRequest, but with a body and without a stream
 )
 
 const (
@@ -60,6 +61,7 @@ type link struct {
 	last       atomic.Uint64 // the number of the client's latest stream
 	unanswered atomic.Int64  // pings since the latest packet
 	putLimit   uint64        // the size of the messages that the server takes in puts; 0 if it has no puts
+	takesPosts bool          // the server knows packetPost
 
 	meter *bandwidth.Meter // nil unless the other end reads compressed bodies
 }
@@ -160,6 +162,7 @@ func (c *Conn) connectLink(l *link) error {
 	terms := bytes.NewReader(bytes.Join(ticket.body, nil))
 	l.putLimit, _ = binary.ReadUvarint(terms) // what an older server leaves out is 0
 	offer, _ := terms.ReadByte()
+	l.takesPosts = offer&offersPosts != 0
 	go func() { l.fail(k.stream.RecvMsg(new(frame))) }()
 	raw, err := c.opt.Dial(l.ctx, c.addr)
 	if err != nil {
@@ -271,7 +274,7 @@ func (s *Server) serveLink(ctx context.Context, offer []byte, out *Sender) error
 			close(accepted)
 		}
 	})()
-	terms := append(binary.AppendUvarint(nil, uint64(s.opt.MaxMessage)), offersCompression)
+	terms := append(binary.AppendUvarint(nil, uint64(s.opt.MaxMessage)), offersCompression|offersPosts)
 	_ = out.Block(terms, ticket[:]) // an error ends ctx
 	conn := <-accepted
 	if conn == nil {
@@ -303,6 +306,8 @@ func (s *Server) take(l *link, p *packet, tasks *sync.WaitGroup) error {
 	switch stream, running := l.streams.Load(p.stream); {
 	case p.kind == packetPing:
 		l.send(l.ctx, packetPing, 0, frame{})
+	case p.kind == packetPost:
+		s.post(l, p)
 	case (p.kind == packetRequest || p.kind == packetPut) && !running && l.running.Load() < 2*maxLinkStreams:
 		s.start(l, p, tasks)
 	case p.kind < packetCredit || p.kind > packetEnd:

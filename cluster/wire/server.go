@@ -70,6 +70,7 @@ type Server struct {
 	calls   map[string]CallFunc
 	streams map[string]StreamFunc
 	puts    map[string]PutFunc
+	posts   map[string]PostFunc
 	tokens  *tokens
 	flight  flight.FlightServer // answers the calls of other programs
 	status  func(error) error   // returns a gRPC status for its errors
@@ -113,6 +114,7 @@ func New(o Options) (*Server, error) {
 	}
 	s := &Server{
 		opt: o, calls: map[string]CallFunc{}, streams: map[string]StreamFunc{}, puts: map[string]PutFunc{},
+		posts:   map[string]PostFunc{},
 		clients: newRequests(), nodes: newRequests(),
 		conns: &connections{Listener: o.Listener, max: o.MaxConns, open: map[*connection]struct{}{}},
 	}

@@ -19,3 +19,6 @@ func Buffer(n int) []byte {
 	at := alignment - int(uintptr(unsafe.Pointer(first))%alignment)
 	return unsafe.Slice(first, b.Cap())[at : at : at+n]
 }
+
+// IsAligned reports whether b begins at a multiple of 64, as a Buffer does.
+func IsAligned(b []byte) bool { return uintptr(unsafe.Pointer(unsafe.SliceData(b)))%alignment == 0 }

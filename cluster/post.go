@@ -1,0 +1,22 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+)
+
+// poster is a Network that can send a request without waiting for an answer.
+type poster interface {
+	// Post reports whether the request is on its way to Handler.Fetch of a node.
+	Post(ctx context.Context, node, kind string, pieces [][]byte) bool
+}
+
+// Post is Fetch for a request that has no answer, which saves a message if the Network allows it.
+// The request consists of pieces, which must not change any more. Its handler may keep it, and must
+// not wait. A request can be lost without an error. It is for package engine.
+func (n *Node) Post(ctx context.Context, to Member, kind string, pieces ...[]byte) error {
+	if p, ok := n.net.(poster); ok && p.Post(ctx, to.ID, kind, pieces) {
+		return nil
+	}
+	return n.Fetch(ctx, to, kind, slices.Concat(pieces...), func([]byte) error { return ErrGarbled })
+}
