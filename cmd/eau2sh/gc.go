@@ -14,14 +14,17 @@ import (
 )
 
 // A node whose tables are in mapped files has few live objects on its heap, so Go would collect
-// garbage several times in one query. Instead, the node collects when there are gcHeadroomBytes of
-// garbage, or a quarter of the live bytes if that is more. After an idleTime without work it
-// returns memory to the system.
+// garbage several times in one query. Instead, the node collects when its garbage fills a headroom,
+// or a quarter of the live bytes if that is more. The headroom is no larger than it must be for a
+// collection in each gcInterval of CPU time, because fresh pages cost more than a few collections.
+// After an idleTime without work the node returns memory to the system.
 const (
-	gcHeadroomBytes = 256 << 20
-	idleTime        = time.Minute
-	idleBytes       = 8 << 20  // allocations in that time that still count as idle
-	minReleaseBytes = 16 << 20 // less than this is not worth giving back
+	nodeHeadroomBytes = 32 << 20
+	maxHeadroomBytes  = 256 << 20
+	gcInterval        = 200 * time.Millisecond
+	idleTime          = time.Minute
+	idleBytes         = 8 << 20  // allocations in that time that still count as idle
+	minReleaseBytes   = 16 << 20 // less than this is not worth giving back
 )
 
 // setMemoryLimit makes the garbage collector run more often when the process is about to take much
@@ -48,27 +51,41 @@ const (
 const minHeadroomBytes = 16 << 20
 
 // limitGarbage keeps Go's rule for a heap of medium size, but does not let a large one double.
-var limitGarbage = sync.OnceFunc(func() { tuneGC(100) })
+var limitGarbage = sync.OnceFunc(func() { tuneGC(100, maxHeadroomBytes) })
 
 // tuneGC sets how much garbage there may be, up to most percent of the live bytes, and does so
-// again after each collection. GOGC in the environment has priority.
-func tuneGC(most int) {
+// again after each collection. The headroom stays at least minHeadroom. GOGC in the environment has
+// priority.
+func tuneGC(most int, minHeadroom uint64) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
 	type sentinel struct{ _ [16]byte }
 	var collected func(*sentinel)
+	headroom, last := minHeadroom, machine.CPUTime()-gcInterval
 	collected = func(s *sentinel) {
-		live := metric(metricLive)
-		debug.SetGCPercent(max(min(gcPercent(live), most), int(minHeadroomBytes*100/max(live, 4<<20))))
+		live, now := metric(metricLive), machine.CPUTime()
+		headroom, last = max(nextHeadroom(headroom, now-last), minHeadroom), now
+		debug.SetGCPercent(max(min(gcPercent(live, headroom), most), int(minHeadroomBytes*100/max(live, 4<<20))))
 		runtime.SetFinalizer(s, collected)
 	}
 	collected(&sentinel{})
 }
 
+// nextHeadroom returns the headroom after one that garbage has filled in some CPU time.
+func nextHeadroom(headroom uint64, took time.Duration) uint64 {
+	switch {
+	case took < gcInterval:
+		return min(2*headroom, maxHeadroomBytes)
+	case took > 4*gcInterval:
+		return headroom / 2
+	}
+	return headroom
+}
+
 // gcPercent returns how much garbage there may be, in percent of the live bytes.
-func gcPercent(live uint64) int {
-	return int(max(25, gcHeadroomBytes*100/max(live, 4<<20)))
+func gcPercent(live, headroom uint64) int {
+	return int(max(25, headroom*100/max(live, 4<<20)))
 }
 
 // metric returns a metric that is a number of bytes.

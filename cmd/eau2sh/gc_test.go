@@ -3,13 +3,22 @@ package main
 import (
 	gauges "runtime/metrics"
 	"testing"
+	"time"
 )
 
 func TestGarbageOfANode(t *testing.T) {
 	for live, want := range map[uint64]int{0: 6400, 16 << 20: 1600, 256 << 20: 100, 512 << 20: 50, 1 << 40: 25} {
-		if got := gcPercent(live); got != want {
+		if got := gcPercent(live, maxHeadroomBytes); got != want {
 			t.Errorf("with %d bytes that live: %d %%, want %d", live, got, want)
 		}
+	}
+	for took, want := range map[time.Duration]uint64{gcInterval / 2: 128 << 20, 2 * gcInterval: 64 << 20, time.Hour: 32 << 20} {
+		if got := nextHeadroom(64<<20, took); got != want {
+			t.Errorf("after %v: a headroom of %d, want %d", took, got, want)
+		}
+	}
+	if got := nextHeadroom(maxHeadroomBytes, 0); got != maxHeadroomBytes {
+		t.Errorf("the headroom grows to %d", got)
 	}
 	known := map[string]bool{}
 	for _, d := range gauges.All() {
