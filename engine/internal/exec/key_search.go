@@ -68,7 +68,11 @@ func listedValues(cond plan.Expr, params []column.Value, limit int) (x plan.Expr
 		if cond.Set == nil && len(cond.List) <= limit {
 			return cond.X, cond.List
 		}
-		if cond.Set != nil && cond.Set.Len() <= int64(limit) {
+		if cond.Set == nil {
+			break
+		}
+		if n := cond.Set.Len(); n <= int64(limit) {
+			values = make([]column.Value, 0, n)
 			for number := range cond.Set.All() {
 				values = append(values, column.IntValue(number))
 			}

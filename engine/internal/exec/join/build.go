@@ -87,6 +87,14 @@ func (j *Join) reserveWidened(all []*vector.Batch) (narrow int64, err error) {
 // matches.
 const maxDictRows = 1 << 18
 
+// hasUUIDs reports whether the first of some batches has the bytes of UUIDs in a column.
+func hasUUIDs(all []*vector.Batch, col int) (ok bool) {
+	if len(all) > 0 {
+		_, _, _, ok = all[0].UUIDs(col)
+	}
+	return ok
+}
+
 // gather makes one batch of all build rows, of which there are n.
 func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 	build, _ := Sides(j.node)
@@ -99,7 +107,7 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 		if arrays[i] = vector.GatherNested(all, i); arrays[i] != nil {
 			return nil
 		}
-		if fields[i].Type == column.String && !wantsCodes() {
+		if fields[i].Type == column.String && hasUUIDs(all, i) && !wantsCodes() {
 			if arrays[i] = vector.GatherUUIDs(all, i); arrays[i] != nil {
 				return nil
 			}
