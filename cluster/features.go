@@ -15,6 +15,8 @@ var firstProtocol = [feature.Count]byte{
 	feature.SegmentQuorum: 10,
 	feature.Spellings:     10,
 	feature.Tickets:       10,
+	feature.Pushes:        10,
+	feature.ArrayMerge:    10,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

@@ -11,6 +11,8 @@ const (
 	SegmentQuorum                // a node tells of the new segments of all tables
 	Spellings                    // a node reads a part of a file as the coordinator has decided for the whole
 	Tickets                      // a node schedules a fragment as a part of its statement
+	Pushes                       // a node sends small inputs of a stage to their readers, and takes those of others
+	ArrayMerge                   // a worker merges a range of the arrays of a GROUP BY
 
 	Count // the number of features
 )

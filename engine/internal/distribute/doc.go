@@ -4,8 +4,9 @@
 // Begin with [Runner], which stands for this node. [Runner.Options] lets exec distribute a plan.
 // A stage is one request to each node that takes part (query_stage.go is the coordinator's side,
 // and stage.go the worker's). Its rows are routed to partitions (route.go), and stay on the node as
-// blocks (output.go) until later stages have pulled them (input.go). If a node fails, all stages
-// start again on the others (query.go).
+// blocks (output.go) until a later stage reads them (input.go). When that begins, the nodes push
+// small partitions to their readers (push.go), and these pull the large ones. If a node fails, all
+// stages start again on the others (query.go).
 //
 // The rows of a plan.Remote stream to the coordinator instead, and the part of a node that fails is
 // retried on other replicas (units.go and fragments.go).
@@ -36,7 +37,7 @@
 //
 // No more than eight nodes have been measured, so these figures are estimates. A request takes
 // about 0.06 ms of CPU time on each side (BenchmarkFetch in cluster/peers). With N nodes, a stage
-// costs its coordinator N requests, and an exchange costs each node 2 × (N − 1).
+// costs its coordinator N requests, and a large exchange costs each node 2 × (N − 1).
 //
 // With 64 nodes that is 4 ms and 8 ms, so a query of six stages takes at least 75 ms. It gains half
 // of what 64 nodes could only if it takes one node five seconds. A table needs several chunks for

@@ -21,6 +21,7 @@ type inputSpec struct {
 	Sources []source  `json:",omitempty"`
 	Inline  int       `json:",omitempty"` // the number of further blocks, which come with the request
 	Own     bool      `json:",omitempty"` // all partitions of the Sources are read
+	Readers []string  `json:",omitempty"` // for each partition the node that waits for a push, or ""
 
 	inline [][]byte
 	local  *output // has the inline blocks on the coordinator
@@ -31,6 +32,7 @@ type source struct {
 	Node   string
 	Rows   int64
 	Output string `json:",omitempty"` // replaces that of the inputSpec, for chunks that were handed over
+	Pushes bool   `json:",omitempty"` // the node sends its rows unasked
 }
 
 // dictRef names the dictionary of a column of a table. Blocks have its number among those of their
@@ -290,16 +292,18 @@ func (all inputs) close() {
 }
 
 // pull gets the rows for the Exchanges of n, from all their sources at the same time, and sets
-// o.Inputs. The requests end with pulling, and the inputs can be read until ctx ends. The result
-// must be closed, also after an error.
-func (r *Runner) pull(ctx, pulling context.Context, n plan.Node, specs []inputSpec, o *exec.Options) (inputs, error) {
-	var all inputs
+// o.Inputs. stage is the id under which pushes arrive. The requests end with pulling, and the
+// inputs can be read until ctx ends. The result must be closed, also after an error.
+func (r *Runner) pull(
+	ctx, pulling context.Context, stage string, n plan.Node, specs []inputSpec, o *exec.Options,
+) (all inputs, err error) {
 	exchanges := plan.Leaves[*plan.Exchange](n)
 	if len(exchanges) != len(specs) {
 		return nil, cluster.ErrGarbled
 	}
 	o.Inputs = map[*plan.Exchange]exec.Input{}
 	g, pulling := task.WithContext(pulling)
+	var pushed []inputSource
 	for i, x := range exchanges {
 		spec := specs[i]
 		in := r.newInput(readerWith(ctx, x.Schema, spec.Dicts), len(spec.Sources)+1, *o)
@@ -309,24 +313,28 @@ func (r *Runner) pull(ctx, pulling context.Context, n plan.Node, specs []inputSp
 			q.Part = allParts
 		}
 		for k, from := range spec.Sources {
-			q := q
-			q.Output = cmp.Or(from.Output, q.Output)
+			s := inputSource{source: from, request: q, input: in, number: k, key: pushKey{stage, i, from.Node}}
+			s.request.Output = cmp.Or(from.Output, q.Output)
 			if spec.Own {
-				q.Part = allParts
+				s.request.Part = allParts
 			}
-			g.Go(func() error { return blame(pulling, from.Node, r.pullFrom(pulling, from, q, in, k)) })
+			if from.Pushes {
+				pushed = append(pushed, s)
+			} else {
+				g.Go(func() error { return r.readSource(pulling, s, nil) })
+			}
 		}
-		g.Go(func() (err error) {
-			if spec.local != nil {
-				return in.addOwn(len(spec.Sources), spec.local, q.Part)
-			}
-			for k := 0; k < len(spec.inline) && err == nil; k++ {
-				err = in.receive(len(spec.Sources), spec.inline[k])
-			}
-			return err
-		})
+		err = cmp.Or(err, in.addInline(spec, q.Part))
 	}
-	if err := g.Wait(); err != nil {
+	pushes := r.inboxes.collect(pulling, stage, len(pushed))
+	for _, s := range pushed {
+		if blocks := pushes[s.key]; blocks != nil {
+			err = cmp.Or(err, r.readSource(pulling, s, blocks))
+		} else {
+			g.Go(func() error { return r.readSource(pulling, s, nil) })
+		}
+	}
+	if err = cmp.Or(g.Wait(), err); err != nil {
 		return all, err
 	}
 	for i, in := range all {
@@ -335,18 +343,44 @@ func (r *Runner) pull(ctx, pulling context.Context, n plan.Node, specs []inputSp
 	return all, nil
 }
 
-// pullFrom gets the blocks of source k of an input.
-func (r *Runner) pullFrom(ctx context.Context, from source, q pullRequest, in *input, k int) (err error) {
-	if from.Node != r.Node.ID() {
-		receive := unpacking(func(data []byte) error { return in.receive(k, data) })
-		err = r.Node.Fetch(ctx, cluster.Member{ID: from.Node}, kindPull, cluster.Encode(q), receive)
-	} else if own, gone := r.outputs.find(q.Output); gone != nil {
-		err = gone
-	} else {
-		err = in.addOwn(k, own, q.Part)
+// addInline adds the blocks for a partition that have come with the request, as the last source.
+func (in *input) addInline(spec inputSpec, part int) (err error) {
+	if spec.local != nil {
+		return in.addOwn(len(spec.Sources), spec.local, part)
 	}
-	if err == nil && in.rows(k) != from.Rows {
-		return fmt.Errorf("%w: %d rows instead of %d", cluster.ErrGarbled, in.rows(k), from.Rows)
+	for k := 0; k < len(spec.inline) && err == nil; k++ {
+		err = in.receive(len(spec.Sources), spec.inline[k])
 	}
 	return err
+}
+
+// inputSource is a source of an input that is being filled.
+type inputSource struct {
+	source
+	input   *input
+	number  int // among the sources of the input
+	request pullRequest
+	key     pushKey
+}
+
+// readSource adds the blocks of a source to its input. Unless they were pushed, it gets them.
+func (r *Runner) readSource(ctx context.Context, s inputSource, pushed [][]byte) (err error) {
+	receive := unpacking(func(data []byte) error { return s.input.receive(s.number, data) })
+	switch {
+	case pushed != nil:
+		for k := 0; k < len(pushed) && err == nil; k++ {
+			err = receive(pushed[k])
+		}
+	case s.Node != r.Node.ID():
+		err = r.Node.Fetch(ctx, cluster.Member{ID: s.Node}, kindPull, cluster.Encode(s.request), receive)
+	default:
+		var own *output
+		if own, err = r.outputs.find(s.request.Output); err == nil {
+			err = s.input.addOwn(s.number, own, s.request.Part)
+		}
+	}
+	if rows := s.input.rows(s.number); err == nil && rows != s.Rows {
+		err = fmt.Errorf("%w: %d rows instead of %d", cluster.ErrGarbled, rows, s.Rows)
+	}
+	return blame(ctx, s.Node, err)
 }

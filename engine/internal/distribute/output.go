@@ -116,6 +116,17 @@ func (o *output) blocks(part int) (all []*block) {
 
 const allParts = -1
 
+// size returns the bytes of a partition, or of all.
+func (o *output) size(part int) (bytes int) {
+	blocks := o.blocks(part)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, b := range blocks {
+		bytes += b.size
+	}
+	return bytes
+}
+
 // read returns the bytes of a block, and whether they are in memory anyway. take frees the block.
 func (o *output) read(b *block, take bool) (data []byte, cached bool, err error) {
 	o.mu.Lock()

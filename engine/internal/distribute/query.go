@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/liveness"
 )
 
@@ -116,7 +117,8 @@ func (q *query) options() fragment.Options {
 	}
 	o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read
 	if q.thrift < 2 && !q.opt.Trial.NoStages {
-		o.Dict = q.coveringDict
+		o.Dict, o.Self = q.coveringDict, q.self
+		o.WorkersMerge = !cluster.AnyLacks(q.nodes, feature.ArrayMerge)
 		o.Cluster, o.Weights = q, q.slow.weights(q.nodes)
 		if q.consumer != nil && len(q.nonMembers()) == 0 {
 			o.ChunkRows = q.consumer.ChunkRows()
@@ -288,7 +290,7 @@ func (q *query) pull(n plan.Node, o *exec.Options) (inputs, error) {
 	o.Node = q.self
 	var ins inputs
 	err = q.watch(func(watched context.Context) (err error) {
-		ins, err = q.runner.pull(q.ctx, watched, n, specs, o)
+		ins, err = q.runner.pull(q.ctx, watched, "", n, specs, o)
 		return err
 	})
 	return ins, err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -176,7 +177,13 @@ func (r *router) bySplitters(b *vector.Batch, to fragment.BySplitters) error {
 func (r *router) byRanges(b *vector.Batch, to fragment.ByRanges) error {
 	keys := r.keysOf(b, to.Keys)
 	v := keys[0]
-	if len(keys) > 1 || v.Type != column.Int {
+	if r.stage.HasArrays() {
+		v = &r.hashes
+		v.Int = v.Int[:0]
+		for _, arrays := range keys[0].Strings() {
+			v.Int = append(v.Int, group.FirstSlot(arrays))
+		}
+	} else if len(keys) > 1 || v.Type != column.Int {
 		v = &r.hashes
 		v.Int = v.Int[:0]
 		for _, h := range r.hasher.Of(keys, b.Len()) {

@@ -37,6 +37,7 @@ type Runner struct {
 	Trial exec.Trial
 
 	outputs  outputs
+	inboxes  inboxes
 	running  sync.Map // the *exec.Claims of the movable parts of stages, by the ids of their outputs
 	holders  replicaCache
 	samples  resultCache[sampleCount]
@@ -80,6 +81,7 @@ func (r *Runner) Serve() {
 	r.Handle(kindMarkedFragment, r.markedFragmentRequested)
 	r.Handle(kindStage, r.stageRequested)
 	r.Handle(kindPull, r.pullRequested)
+	r.Node.Handle(kindPush, r.pushRequested)
 	r.Handle(kindHandOver, r.handOverRequested)
 	r.Handle(kindSample, r.AsJob(r.sampleRequested))
 }

@@ -56,6 +56,7 @@ func (q *query) runParts(ctx context.Context, s *stageRun) (err error) {
 			return err
 		}
 	}
+	q.planPushes(s, requests)
 	c.started = time.Now()
 	for node, r := range requests {
 		if r == nil {

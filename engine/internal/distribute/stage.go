@@ -151,6 +151,7 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 	if q.Analyze {
 		o.Stats, began = &exec.Stats{}, machine.CPUTime()
 	}
+	r.pushAll(ctx, q, plan.Leaves[*plan.Exchange](s.Plan))
 	scans := plan.Leaves[*plan.Scan](s.Plan)
 	if len(scans) != len(q.Chunks) {
 		return nil, reply, cluster.ErrGarbled
@@ -174,7 +175,7 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 		return nil, reply, err
 	}
 	pulling := time.Now()
-	ins, err := r.pull(ctx, ctx, s.Plan, q.Inputs, &o)
+	ins, err := r.pull(ctx, ctx, q.Output, s.Plan, q.Inputs, &o)
 	defer ins.close()
 	if err != nil {
 		return nil, reply, err

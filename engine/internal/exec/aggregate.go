@@ -105,7 +105,7 @@ func (q *query) partial(n *plan.Partial, s sink) error {
 	}
 	b := partial{p, q}
 	defer b.release()
-	domains, err := ownDomains(q.ctx, n)
+	domains, err := ownDomains(q.ctx, n.Aggregate, n.Domains)
 	if err != nil {
 		return err
 	}
@@ -115,6 +115,22 @@ func (q *query) partial(n *plan.Partial, s sink) error {
 	}
 	q.globalSeq = nil // the state of groups has no order
 	return q.run(n, b, s)
+}
+
+func (q *query) merge(n *plan.Merge, s sink) error {
+	domains, err := mergeDomains(q.ctx, n)
+	if err != nil {
+		return err
+	}
+	a, err := newMerge(n.Aggregate, q.threads, q.memory(n), s)
+	if err != nil {
+		return err
+	}
+	a.UseArrays(domains)
+	if domains == nil { // a row with arrays stands for many groups
+		a.ExpectStates(plan.MaxRows(n.Input))
+	}
+	return q.runBreaker(n, n.Input, a, s)
 }
 
 // merge is the breaker of a plan.Merge. It is an aggregate whose input is the state of groups.

@@ -124,6 +124,11 @@ func (emptyInput) Read(int, int, func(*Run) error) error { return nil }
 // colocated runs n into s.
 func (q *query) colocated(n *plan.Colocated, s sink) error {
 	if n.Moved != nil {
+		if scan, ok := n.Input.(*plan.Scan); ok && q.opt.Chunks[scan] == nil { // it names the chunks of all nodes
+			if own := n.Owned(q.opt.Node); own != nil {
+				q.narrowScan(scan, own, 1/float64(len(n.Owners.Nodes)))
+			}
+		}
 		return q.union(&plan.Union{Ins: []plan.Node{owned{n, n.Input}, n.Moved}}, s, true)
 	}
 	strays, bounds := n.Strays(q.opt.Chunks[n.Input.(*plan.Scan)], q.opt.Node)

@@ -169,15 +169,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Partial:
 		return q.partial(n, s)
 	case *plan.Merge:
-		a, err := newMerge(n.Aggregate, q.threads, q.memory(n), s)
-		if err != nil {
-			return err
-		}
-		a.UseArrays(n.Domains)
-		if n.Domains == nil { // a row with arrays stands for many groups
-			a.ExpectStates(plan.MaxRows(n.Input))
-		}
-		return q.runBreaker(n, n.Input, a, s)
+		return q.merge(n, s)
 	case *plan.Top:
 		return q.top(n, s)
 	}

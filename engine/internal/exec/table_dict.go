@@ -25,12 +25,24 @@ func TableDict(ctx context.Context, table plan.Table, col int) (*column.Dict, er
 	return t.Dict(ctx, col)
 }
 
-// ownDomains returns the domains of n with the dictionaries that this node has.
-func ownDomains(ctx context.Context, n *plan.Partial) ([]plan.KeyDomain, error) {
-	domains, keys := slices.Clone(n.Domains), group.KeysOf(n.Aggregate)
+// mergeDomains returns the domains of n with all their dictionaries, without which arrays cannot be
+// read.
+func mergeDomains(ctx context.Context, n *plan.Merge) ([]plan.KeyDomain, error) {
+	domains, err := ownDomains(ctx, n.Aggregate, n.Domains)
+	for i, d := range domains {
+		if d.Dict == nil && group.KeysOf(n.Aggregate)[i].Type() == column.String {
+			return nil, &ErrMemory{What: "the dictionary of a GROUP BY"}
+		}
+	}
+	return domains, err
+}
+
+// ownDomains returns the domains of the keys of n with the dictionaries that this node has.
+func ownDomains(ctx context.Context, n *plan.Aggregate, domains []plan.KeyDomain) ([]plan.KeyDomain, error) {
+	domains, keys := slices.Clone(domains), group.KeysOf(n)
 	for i := range domains {
 		scan, col := plan.ScanOf(n.Input, keys[i])
-		if scan == nil {
+		if scan == nil || domains[i].Dict != nil {
 			continue
 		}
 		d, err := TableDict(ctx, scan.Table, scan.Cols[col])

@@ -89,7 +89,9 @@ func (d planDecoder) node() plan.Node {
 	case nodeArrayPartial:
 		n = d.arrayPartial()
 	case nodeMerge:
-		n = d.merge()
+		n = d.merge(d.partial)
+	case nodeArrayMerge:
+		n = d.merge(d.arrayPartial)
 	case nodeRemote:
 		n = d.remote()
 	case nodeJoin, nodeRuntimeFilter:
@@ -326,16 +328,17 @@ func (d planDecoder) partial() plan.Node {
 	return p
 }
 
-func (d planDecoder) merge() plan.Node {
+// merge reads a Merge. partial reads the first half of its aggregate.
+func (d planDecoder) merge(partial func() plan.Node) plan.Node {
 	m := &plan.Merge{Input: d.node()}
-	p, ok := d.partial().(*plan.Partial)
+	p, ok := partial().(*plan.Partial)
 	if !ok || d.Err != nil {
 		return invalidNode
 	}
 	if !slices.Equal(m.Input.Fields(), p.Schema) {
 		d.Failf("a merge of other columns than the state of its aggregate has")
 	}
-	m.Aggregate = p.Aggregate
+	m.Aggregate, m.Domains = p.Aggregate, p.Domains
 	return m
 }
 

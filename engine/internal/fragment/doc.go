@@ -18,6 +18,7 @@
 // A fragment names all chunks of its scans, and each node reads a part of them. So all nodes see
 // the same statistics, from which the two halves of an aggregate choose the state of its groups.
 // If a join's probe side has too few chunks to spread evenly, their replicas share them by key.
+// Nodes without a replica then fetch and cache a chunk, too.
 //
 // A scan whose rows go straight to the coordinator is no stage, but a plan.Remote: its rows stream,
 // and each part can be retried on any node that has its chunks. Beside a node that lacks a
@@ -37,7 +38,9 @@
 //     exchange the states of their groups, or the rows if there are nearly as many groups. A small
 //     query counts some groups first, because statistics do not tell how keys are correlated.
 //   - Dense groups and DISTINCT values go to the coordinator as arrays instead, if merging them
-//     there costs less than the further stage. Many groups below a join stay spread.
+//     there costs less than the further stage. If the arrays of groups are large, each worker
+//     merges a range of them. Many groups below a join stay spread.
+//   - The rows of a single chunk are grouped on the node that reads it.
 //   - A window is partitioned by its PARTITION BY, else by ranges of its order, or else it runs on
 //     the coordinator.
 //   - For ORDER BY, each node sorts a range that is cut from a sample. With a LIMIT, each keeps its

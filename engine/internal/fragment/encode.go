@@ -46,6 +46,7 @@ const (
 	nodeColocated
 	nodeRuntimeFilter
 	nodeArrayPartial
+	nodeArrayMerge
 )
 
 const (
@@ -221,9 +222,7 @@ func (e *encoder) node(n plan.Node) {
 	case *plan.Partial:
 		e.partial(n)
 	case *plan.Merge:
-		e.byte(nodeMerge)
-		e.node(n.Input)
-		e.aggregate(n.Aggregate)
+		e.merge(n)
 	case *plan.Remote:
 		e.byte(nodeRemote)
 		e.node(n.Fragment)

@@ -53,13 +53,15 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	groups := min(e.Groups, rows)
 	reduces := !e.Grows && (groups*minReduction < rows/p.nodes || groupsStayTogether(in.node, n.Keys, rows))
 	few := rows < minExchangeRows || groups < 2*p.nodes || !e.Grows && groups*p.nodes < minExchangeRows
-	for i := 0; i < len(n.Keys) && !in.by.within(n.Keys) && p.prefer(!few); i++ {
+	alone := !few && p.onOneNode(in)
+	inPlace := func() bool { return alone || in.by.within(n.Keys) }
+	for i := 0; i < len(n.Keys) && !inPlace() && p.prefer(!few); i++ {
 		c := p.clustered(in, n.Keys[i])
 		if cost, ok := p.colocateCost(in, c, e.Order); ok && p.prefer(cost < costPerStage+groups*costPerRow/p.nodes) {
 			in = p.colocate(in, n.Keys[i], c)
 		}
 	}
-	if !in.by.within(n.Keys) {
+	if !inPlace() {
 		if !e.Grows && (!few || p.random != nil) {
 			domains = p.arrayDomains(in.with(n).node.(*plan.Aggregate), e, in)
 		}
@@ -70,11 +72,11 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	count := notFew
 	if reduces {
 		count = fewGroups
-	} else if !in.by.within(n.Keys) && !p.prefer(few) && !p.opt.Frugal && !e.Grows {
+	} else if !inPlace() && !p.prefer(few) && !p.opt.Frugal && !e.Grows {
 		count = p.countGroups(n, in, rows)
 	}
 	switch {
-	case in.by.within(n.Keys):
+	case inPlace():
 	case p.prefer(few) && !p.opt.Frugal: // an estimate that may be far too low, as beside a hot key
 		return p.merge(n, in, plan.MaxRows(in.node) >= 8*minExchangeRows && groupsOf(n.Input, n.Keys) >= 64*p.nodes)
 	case !p.opt.Frugal && p.prefer(count == fewGroups):

@@ -101,6 +101,9 @@ func (p *planner) shareChunks(scan *plan.Scan, col int) *plan.Placement {
 	sliced := *scan
 	sliced.Chunks = slices.Sorted(slices.Values(slices.Repeat(scan.ChunkList(), chunkSlices)))
 	readers, chunks := map[int][]int{}, p.chunksOf(&sliced)
+	if p.prefer(scan.Table.Chunks() < len(chunks) && !p.opt.Frugal && p.opt.Weights == nil) && evenOut(scan, chunks) {
+		p.whole[scan] = true // each node fetches and caches the chunks with its ranges that it lacks
+	}
 	for node, some := range chunks {
 		for _, c := range some {
 			readers[c] = append(readers[c], node)
@@ -118,6 +121,29 @@ func (p *planner) shareChunks(scan *plan.Scan, col int) *plan.Placement {
 		}
 	}
 	return owners
+}
+
+// evenOut gives slices of the busiest nodes to those that have none, and so no replica, until that
+// no longer helps. It reports whether it has moved any.
+func evenOut(scan *plan.Scan, slicesOf [][]int) (moved bool) {
+	rows := func(node int) (rows int) {
+		for _, c := range slicesOf[node] {
+			rows += scan.Table.ChunkRows(c)
+		}
+		return rows
+	}
+	nodes := plan.Identity(len(slicesOf))
+	idle := slices.DeleteFunc(slices.Clone(nodes), func(node int) bool { return len(slicesOf[node]) > 0 })
+	byRows := func(a, b int) int { return rows(a) - rows(b) }
+	for len(idle) > 0 {
+		from, to := slices.MaxFunc(nodes, byRows), slices.MinFunc(idle, byRows)
+		if len(slicesOf[from]) == 0 || rows(to)+scan.Table.ChunkRows(slicesOf[from][0]) >= rows(from) {
+			break
+		}
+		slicesOf[to], slicesOf[from] = append(slicesOf[to], slicesOf[from][0]), slicesOf[from][1:]
+		moved = true
+	}
+	return moved
 }
 
 // readers returns a placement that gives each value of a column to all nodes that read a chunk in

@@ -79,21 +79,31 @@ func (p *planner) domainOf(n plan.Node, key plan.Expr, driver *plan.Scan) (d pla
 // arraysPay reports whether the arrays for a number of rows cost the coordinator less than an
 // exchange of their groups, in which each node talks to each other.
 func (p *planner) arraysPay(sizes []group.ArraySize, rows float64) bool {
-	gather, exchange, states := 0.0, p.nodes*costPerStage, 0.0
+	exchange, states := p.nodes*costPerStage, 0.0
 	for _, s := range sizes {
 		own := min(s.Groups, rows/p.nodes)
-		merging := own * (s.Bytes*costPerByte + s.Words*costPerWord)
 		states += p.nodes * own
-		exchange += merging + own*costPerState
-		gather += p.nodes*(merging+s.Slots/8*costPerByte) + s.Slots*max(1, s.Words)*costPerSlot
+		exchange += own * (mergeCost(s) + costPerState)
+	}
+	return states >= minExchangeRows && p.gatherCost(sizes, rows) < exchange
+}
+
+// mergeCost returns the cost of receiving and merging the state of one group.
+func mergeCost(s group.ArraySize) float64 { return s.Bytes*costPerByte + s.Words*costPerWord }
+
+// gatherCost returns the cost of merging the arrays for a number of rows on one node.
+func (p *planner) gatherCost(sizes []group.ArraySize, rows float64) (cost float64) {
+	for _, s := range sizes {
+		own := min(s.Groups, rows/p.nodes)
+		cost += p.nodes*(own*mergeCost(s)+s.Slots/8*costPerByte) + s.Slots*max(1, s.Words)*costPerSlot
 		if s.Slots == 0 {
-			gather += p.nodes * own * costPerState
+			cost += p.nodes * own * costPerState
 		}
 		if !s.Counted {
-			gather += min(s.Groups, rows) * costPerGroup
+			cost += min(s.Groups, rows) * costPerGroup
 		}
 	}
-	return states >= minExchangeRows && gather < exchange
+	return cost
 }
 
 // distinctDomains is arrayDomains before the input of n is placed, when n can still be split.
@@ -105,8 +115,8 @@ func (p *planner) distinctDomains(n *plan.Aggregate, e group.Estimate) []plan.Ke
 	return p.arrayDomains(n, e, in)
 }
 
-// mergeArrays runs the partial half of n on the nodes of in, and merges their arrays on the
-// coordinator.
+// mergeArrays runs the partial half of n on the nodes of in, and merges their arrays: on the
+// coordinator, or a range of them on each worker if that pays for a further stage.
 func (p *planner) mergeArrays(n *plan.Aggregate, in pending, domains []plan.KeyDomain, groups float64) pending {
 	n = in.with(n).node.(*plan.Aggregate)
 	partial, err := group.PartialOf(n)
@@ -114,11 +124,47 @@ func (p *planner) mergeArrays(n *plan.Aggregate, in pending, domains []plan.KeyD
 		p.fail(err)
 		return onCoordinator(n)
 	}
+	owners := p.slotOwners(n, domains, p.flow(in))
 	in.node, in.rows = withDomains(partial, domains), known(groups)
-	states := readAll(p.run(in, &Stage{Deliver: true}, need{}, ""), "Gather arrays")
+	var states *plan.Exchange
+	if owners == nil {
+		states = readAll(p.run(in, &Stage{Deliver: true}, need{}, ""), "Gather arrays")
+	} else {
+		to := ByRanges{Keys: []int{len(in.node.Fields()) - 1}, Placement: owners}
+		routed := p.run(in, &Stage{Routing: to}, need{}, "Exchange arrays")
+		states = routed.node.(*plan.Exchange)
+		if states.Parts != nil && states.Parts[p.opt.Self] > 0 { // some groups are in arrays, too
+			states = readAll(routed, "Gather arrays")
+		}
+	}
 	states.Most = max(states.Most, int64(groups)) // estimates take a row of state for a group
 	merge := &plan.Merge{Aggregate: n, Input: states, Domains: domains}
-	return pending{node: merge, ordered: true, rows: known(groups)}
+	return pending{node: merge, spread: !states.All, ordered: states.All || optimize.Unnests(n), rows: known(groups)}
+}
+
+// slotOwners returns the worker that should merge each range of the slots of n, or nil if the
+// coordinator should merge all. The coordinator gets the groups that travel as rows.
+func (p *planner) slotOwners(n *plan.Aggregate, domains []plan.KeyDomain, rows float64) *plan.Placement {
+	hasDistinct := len(domains) > len(n.Keys) // the values of a group would be in several ranges
+	if !p.opt.WorkersMerge || p.nodes < 2 || hasDistinct {
+		return nil
+	}
+	sizes := group.ArraySizes(n, domains)
+	if len(sizes) != 1 || sizes[0].Slots <= 1 {
+		return nil
+	}
+	ranges := int(math.Ceil(sizes[0].Slots / group.RangeSlots))
+	workers := min(ranges, int(p.nodes)-1)
+	saved := p.gatherCost(sizes, rows) * (1 - 1/float64(workers))
+	if !p.prefer(saved > costPerStage*(1+p.nodes/4)) {
+		return nil
+	}
+	owners := &plan.Placement{}
+	owners.Add(0, p.opt.Self)
+	for i := range workers {
+		owners.Add(int64(i*ranges/workers*group.RangeSlots), (p.opt.Self+1+i)%int(p.nodes))
+	}
+	return owners
 }
 
 func withDomains(n *plan.Partial, domains []plan.KeyDomain) *plan.Partial {
@@ -132,7 +178,22 @@ func (e *encoder) partial(n *plan.Partial) {
 		e.byte(nodeArrayPartial)
 	}
 	e.aggregate(n.Aggregate)
-	for _, d := range n.Domains {
+	e.domains(n.Domains)
+}
+
+func (e *encoder) merge(n *plan.Merge) {
+	if n.Domains == nil {
+		e.byte(nodeMerge)
+	} else {
+		e.byte(nodeArrayMerge)
+	}
+	e.node(n.Input)
+	e.aggregate(n.Aggregate)
+	e.domains(n.Domains)
+}
+
+func (e *encoder) domains(domains []plan.KeyDomain) {
+	for _, d := range domains {
 		e.number(d.Min)
 		e.count(d.Values)
 		e.flag(d.Nullable)

@@ -40,6 +40,12 @@ func isOneOf(e plan.Expr, cols []int) bool {
 // within reports whether rows with equal values of exprs are on the same node.
 func (b *partitioning) within(exprs []plan.Expr) bool { return b.among(exprs) != nil }
 
+// onOneNode reports whether all rows of f come from one chunk. They then need no exchange, which
+// would cost all other nodes more than their share of the work.
+func (p *planner) onOneNode(f pending) bool {
+	return f.spread && f.driver != nil && len(f.driver.ChunkList()) == 1 && p.prefer(true)
+}
+
 // common returns the partitioning of the rows of b and o together, or nil. Both may be nil.
 func (b *partitioning) common(o *partitioning) *partitioning {
 	if b == nil || o == nil || !b.placement.Equal(o.placement) || !slices.EqualFunc(b.keys, o.keys, slices.Equal) {

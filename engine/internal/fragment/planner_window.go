@@ -42,7 +42,7 @@ func (p *planner) window(n *plan.Window, above need) pending {
 		return in.with(n)
 	case above.order == required && in.ordered: // the rows of a window lose their global Seq
 		in = p.gather(in, want)
-	case in.by.within(n.Partition):
+	case in.by.within(n.Partition) || len(n.Partition) > 0 && p.flow(in) >= minExchangeRows && p.onOneNode(in):
 		if below != nil && below.Positions { // the positions need that Seq
 			in = p.materialize(in, want)
 		}

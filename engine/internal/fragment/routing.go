@@ -17,7 +17,7 @@ type Routing interface{ message() routingMessage }
 type ByHash struct{ Keys []int }
 
 // ByRanges sends a row to the nodes that a placement gives to its key if that is one INT, and
-// otherwise to the hash of its keys.
+// otherwise to the hash of its keys. If the stage HasArrays, it is their group.FirstSlot.
 type ByRanges struct {
 	Keys      []int
 	Placement *plan.Placement
@@ -62,6 +62,13 @@ func (r BySplitters) message() routingMessage {
 
 // HasKeys reports whether the values of a row choose its partition.
 func (s *Stage) HasKeys() bool { return s.Routing != nil && s.Routing.message().keys != nil }
+
+// HasArrays reports whether s routes the state of a Partial by its arrays.
+func (s *Stage) HasArrays() bool {
+	p, isPartial := s.Plan.(*plan.Partial)
+	to, byRanges := s.Routing.(ByRanges)
+	return isPartial && byRanges && p.Domains != nil && to.Keys[0] == len(p.Schema)-1
+}
 
 func (e *encoder) routing(r Routing) {
 	var m routingMessage

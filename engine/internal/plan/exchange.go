@@ -128,6 +128,27 @@ func (n *Colocated) Strays(chunks []int, node int) (_ *Union, least map[*Scan]in
 	return all, least
 }
 
+// Owned returns the condition for the rows that belong to a node, or nil if that is none or all.
+func (n *Colocated) Owned(node int) Expr {
+	key, from := ColumnsOf(n.Input)[n.Column], n.Owners.From
+	var conds []Expr
+	for i, owners := range n.Owners.Nodes {
+		switch {
+		case owners[0] != node || len(from) == 0:
+		case i == 0:
+			conds = append(conds, Operator("<", key, IntConst(from[0])))
+			if !BoundsOf(n.Input, key).NonNull {
+				conds = append(conds, &IsNull{X: key})
+			}
+		case i == len(from):
+			conds = append(conds, Operator(">=", key, IntConst(from[i-1])))
+		default:
+			conds = append(conds, And(Operator(">=", key, IntConst(from[i-1])), Operator("<", key, IntConst(from[i]))))
+		}
+	}
+	return Or(conds...)
+}
+
 // Fields returns the input's columns.
 func (n *Colocated) Fields() []column.Field { return n.Input.Fields() }
 

@@ -37,7 +37,7 @@ type KeyDomain struct {
 type Merge struct {
 	*Aggregate
 	Input   Node
-	Domains []KeyDomain // those of the Partial; only the coordinator merges arrays
+	Domains []KeyDomain // those of the Partial
 }
 
 // Top returns the K rows that a Sort by Keys would put first, but in the order of its input. It is

@@ -34,6 +34,19 @@ var ArraysField = column.Field{Name: "arrays", Type: column.String}
 
 const pageSlots = vector.Size
 
+// RangeSlots is the number of slots of a morsel. The arrays of a row lie within one such range.
+const RangeSlots = denseRange
+
+// FirstSlot returns a slot of the range of some arrays, or -1 for a row without arrays.
+func FirstSlot(arrays string) int64 {
+	in := codec.Reader{B: unsafe.Slice(unsafe.StringData(arrays), len(arrays))}
+	_, page := in.Uvarint(), in.Count(math.MaxInt32)
+	if in.Err != nil {
+		return -1
+	}
+	return int64(page) * pageSlots
+}
+
 // KeysOf returns the expressions that need a domain: the keys of n and the arguments of its
 // DISTINCT aggregates.
 func KeysOf(n *plan.Aggregate) []plan.Expr {
@@ -251,7 +264,7 @@ func (w *Worker) addArrays(b *vector.Batch) error {
 	w.begin(b.Len(), nil)
 	w.a.once.Do(func() { w.a.arrange(w) })
 	g := w.grouping(0)
-	g.slots, g.hasSlots = max(g.slots, g.Slots), true
+	g.slots = max(g.slots, g.Slots)
 	for _, s := range b.Col(b.Width() - 1).Strings() {
 		in := &codec.Reader{B: unsafe.Slice(unsafe.StringData(s), len(s))[:max(0, len(s)-kernel.Padding)]}
 		if slots := in.Uvarint(); slots != uint64(g.Slots) {
@@ -280,6 +293,10 @@ func (g *grouping) addPage(w *Worker, in *codec.Reader) error {
 		in.Failf("a page without groups, or with more than there are")
 		return nil
 	}
+	if g.mergedRanges == nil {
+		g.mergedRanges = map[int]bool{}
+	}
+	g.mergedRanges[first/denseRange] = true
 	if w.a.isSet() {
 		return g.mark(first, &groups)
 	}

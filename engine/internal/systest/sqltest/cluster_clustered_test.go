@@ -33,6 +33,27 @@ func TestReplicasShareTheChunksOfASmallProbeSide(t *testing.T) {
 	}
 }
 
+func TestNodesWithoutAReplicaShareTheChunksOfASmallProbeSide(t *testing.T) {
+	t.Parallel()
+	nodes, one := OpenNodes(t, 5, 1, Options{Threads: 2}), OpenEngine(t, Options{})
+	CreateOn(t, "CREATE TABLE customers AS SELECT i - 50 id, 'c' || i AS name FROM range(400) r (i)", 100, nodes[0], one)
+	CreateOn(t, "CREATE TABLE orders AS SELECT i, NULLIF(i * 37 % 400 - 100, 11) customer FROM range(200) r (i)", 20, nodes[0], one)
+	const q = "SELECT COUNT(*), COUNT(id), MAX(name), SUM(i * id) FROM customers JOIN orders ON id = customer"
+	for force := uint64(1); force < 500; force++ {
+		Core(nodes[0]).Force = force
+		if !strings.Contains(Text(t, nodes[0], "EXPLAIN "+q, false), "Replicas share chunks") {
+			continue
+		}
+		SameAnswer(t, nodes[0], one, q)
+		for line := range strings.Lines(Text(t, nodes[0], "EXPLAIN ANALYZE "+q, false)) {
+			if strings.Contains(line, "Gather; ") && strings.Contains(line, "of 5 nodes") {
+				return
+			}
+		}
+	}
+	t.Error("no plan joins four chunks on five nodes")
+}
+
 func TestStraysAreFoundInSortedChunksAndInOthers(t *testing.T) {
 	t.Parallel()
 	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})

@@ -75,6 +75,9 @@ func FuzzStageRequests(f *testing.F) {
 	id := []byte(heldTable(f, nodes[1], "t").ID())
 	anyID := bytes.Repeat([]byte("?"), len(id)) // each process of the fuzzer has a table of its own
 	for _, m := range messages {
+		if bytes.Contains(m.request, []byte("Pushes")) { // each would wait a second for them
+			continue
+		}
 		f.Add(m.kind == "pull", bytes.ReplaceAll(m.request, id, anyID))
 	}
 	f.Add(true, []byte(`{"Output":"o","Chunks":[1,-1]}`))

@@ -77,7 +77,7 @@ func TestAStageOutlivesANodeAndEndsWithItsQuery(t *testing.T) {
 		r := NewRand(*seed + round)
 		for n, q := range queriesInStages {
 			want := Text(t, one, q, false)
-			for k, kind := range []string{"stage", "pull", ""} {
+			for k, kind := range []string{"stage", "pull", "", "push"} {
 				if !InShare(n+k, 5, 3) {
 					continue
 				}
@@ -132,7 +132,7 @@ func TestAStageOutlivesANodeAndEndsWithItsQuery(t *testing.T) {
 			}
 		}
 	}
-	if len(tried) < 3 {
+	if len(tried) < 4 {
 		t.Errorf("there were only the events %v", tried)
 	}
 }

@@ -17,8 +17,8 @@ import (
 
 // These tests are about what travels between nodes.
 
-// traffic counts the requests of one kind that nodes answer, and the bytes of their answers.
-type traffic struct{ requests, bytes atomic.Int64 }
+// traffic counts the requests of one kind that nodes answer, their bytes and those of the answers.
+type traffic struct{ requests, requestBytes, bytes atomic.Int64 }
 
 func watch(nodes []*Engine, kind string) *traffic {
 	seen := &traffic{}
@@ -26,6 +26,7 @@ func watch(nodes []*Engine, kind string) *traffic {
 		f := Handlers(e)[kind]
 		Core(e).Node.Handle(kind, func(ctx context.Context, request []byte, out func([]byte) error) error {
 			seen.requests.Add(1)
+			seen.requestBytes.Add(int64(len(request)))
 			return f(ctx, request, func(b []byte) error {
 				seen.bytes.Add(int64(len(b)))
 				return out(b)
@@ -77,7 +78,7 @@ func TestRowsInTheOrderOfTheirKeysStayWhereTheyAre(t *testing.T) {
 	CreateOn(t, `CREATE TABLE t AS SELECT i, IF(i % 997 = 0, NULL, (i + i % 5 * 10) // 3 - 3000) id, i * 0.37 f
 		FROM range(`+strconv.Itoa(rows)+`) r (i)`, rows/30, nodes[0], one)
 	CreateOn(t, "CREATE TABLE mixed AS SELECT * FROM t ORDER BY i * 7919 % 240007", rows/30, nodes[0], one)
-	seen := watch(nodes, "pull")
+	pulled, pushed := watch(nodes, "pull"), watch(nodes, "push")
 	for n, q := range []string{
 		"SELECT COUNT(*), MAX(m), SUM(n * id) FROM (SELECT id, COUNT(*) n, MEDIAN(f) m FROM $ GROUP BY id)",
 		"SELECT COUNT(*), MAX(s), SUM(k * id) FROM (SELECT i % 2 k, id, MAX(f) s FROM $ WHERE i % 7 > 0 GROUP BY k, id)",
@@ -89,7 +90,7 @@ func TestRowsInTheOrderOfTheirKeysStayWhereTheyAre(t *testing.T) {
 		var bytes [2]int64
 		for i, table := range []string{"t", "mixed"} {
 			SameAnswer(t, nodes[1], one, strings.ReplaceAll(q, "$", table))
-			bytes[i] = seen.bytes.Swap(0)
+			bytes[i] = pulled.bytes.Swap(0) + pushed.requestBytes.Swap(0)
 		}
 		if 4*bytes[0] >= bytes[1] {
 			t.Errorf("%s: %d bytes travel if the rows are in order, and %d if not", q, bytes[0], bytes[1])
