@@ -133,6 +133,9 @@ func (c *cursor) ReadRange(ctx context.Context, chunk, col, lo, n int, rows []in
 		if a := c.read(ctx, k, p); a != nil {
 			if k.ownCodes && hasFewOfItsStrings(a) {
 				a = withOwnDict(a.Owned())
+			} else if a.Dict != nil && t.hasManyStrings(col) {
+				marked := *a // a may be in the cache
+				a, marked.OtherDicts = &marked, true
 			}
 			return forReader(ctx, a)
 		}

@@ -265,9 +265,9 @@ func (s *keySearch) Rows(ctx context.Context, chunk int) (rows []int32, ok bool)
 }
 
 // isFirstSearch reports whether a stored filter has chosen a chunk that few searches have read. A
-// filter for the cache would take longer to build than one search of the rows.
+// filter for the cache takes as long to build as that many searches of the rows.
 func (s *keySearch) isFirstSearch(ctx context.Context, chunk int, columns []byte) bool {
-	const searchesPerFilter = 3
+	const searchesPerFilter = 6
 	return !s.declared && s.stored.isRare() && s.locate(chunk).countScan(ctx, columns) <= searchesPerFilter
 }
 

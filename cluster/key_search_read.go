@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -36,7 +37,7 @@ func (s *keySearch) build(ctx context.Context, chunk int) (f *bloom.Filter, know
 // matchingRows returns the stored rows of a chunk that have the hash of a key. ok is false if they
 // are many, or cannot be hashed.
 func (s *keySearch) matchingRows(ctx context.Context, chunk int) (rows []int32, ok bool) {
-	switch some, known := s.candidates(chunk); {
+	switch some, known := s.candidates(ctx, chunk); {
 	case known && len(some) == 0:
 		return nil, true
 	case known && len(some) <= maxFoundRows:
@@ -60,16 +61,76 @@ func (s *keySearch) matchingRows(ctx context.Context, chunk int) (rows []int32, 
 	return rows, ok
 }
 
-// candidates returns the stored rows of a chunk that may have a key, if it can tell from compressed
-// strings.
-func (s *keySearch) candidates(chunk int) (rows []int32, ok bool) {
+// candidates returns the stored rows of a chunk that may have a key, if it can tell from the
+// strings of a dictionary without hashing them.
+func (s *keySearch) candidates(ctx context.Context, chunk int) (rows []int32, ok bool) {
 	if s.strings == nil {
 		return nil, false
 	}
 	at := s.locate(chunk)
 	h := s.hasherFor(at.piece)
 	defer s.hashers.Put(h)
-	return h.cursor.column(at.chunk, at.col).Candidates(at.piece.content.values, at.whole(), s.strings)
+	values := at.piece.content.values
+	if rows, ok = h.cursor.column(at.chunk, at.col).Candidates(values, at.whole(), s.strings); ok {
+		return rows, true
+	}
+	size, memory := at.piece.UnpackedSize(at.chunk, at.col), s.table.stored.node.memory
+	if !at.piece.content.manifest.HasDict[at.col] || memory.Grow(size, "the keys of a chunk") != nil {
+		return nil, false
+	}
+	defer memory.Shrink(size)
+	h.cursor.Expect(int64(at.piece.ChunkRows(at.chunk)))
+	a, err := h.cursor.Read(task.Once(ctx), at.chunk, at.col, nil)
+	if err != nil || a.Layout != column.Code32 {
+		return nil, false
+	}
+	return rowsWithStrings(a, s.strings)
+}
+
+// rowsWithStrings returns the rows of a, which has codes of 32 bits, that have one of some strings.
+// It compares all strings between the least and the greatest code, since they lie together. ok is
+// false if those are far more than the rows.
+func rowsWithStrings(a *column.Array, wanted []string) (rows []int32, ok bool) {
+	lo, hi := kernel.MinMax(a.C32)
+	if int(hi-lo) > 2*a.N || int(hi) >= a.Dict.Len() {
+		return nil, false
+	}
+	var ends [1 << 16]bool
+	for _, s := range wanted {
+		ends[firstAndLast(s)] = true
+	}
+	var codes []uint32
+	var block [256]string
+	for first := int(lo); first <= int(hi); first += len(block) {
+		some := block[:min(len(block), int(hi)+1-first)]
+		a.Dict.Values(some, first)
+		for i, s := range some {
+			if ends[firstAndLast(s)] && slices.Contains(wanted, s) {
+				codes = append(codes, uint32(first+i))
+			}
+		}
+	}
+	if codes == nil {
+		return nil, true
+	}
+	least, span := codes[0], codes[len(codes)-1]-codes[0]
+	for row, code := range a.C32 {
+		if code-least > span || a.IsNull(row) {
+			continue
+		}
+		if _, found := slices.BinarySearch(codes, code); found {
+			rows = append(rows, int32(row))
+		}
+	}
+	return rows, true
+}
+
+// firstAndLast returns the first and the last byte of a string as one number.
+func firstAndLast(s string) uint16 {
+	if s == "" {
+		return 0
+	}
+	return uint16(s[0])<<8 | uint16(s[len(s)-1])
 }
 
 // hasherFor returns a rowHasher for a piece, which the caller should put back into s.hashers.

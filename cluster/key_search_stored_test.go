@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -52,12 +53,39 @@ func TestAStoredIDIsFoundWithoutUnpackingItsDictionary(t *testing.T) {
 	defer table.Release()
 	keys := []column.Value{column.StringValue(id(5, 4000)), column.StringValue("absent")}
 	s := table.SearchKeys([]contract.KeyCondition{{Values: keys}}).(*keySearch)
-	if some, ok := s.candidates(5); !ok || len(some) > rows/100 {
+	if some, ok := s.candidates(t.Context(), 5); !ok || len(some) > rows/100 {
 		t.Errorf("%d rows are candidates: %v", len(some), ok)
 	}
 	for chunk, want := range map[int][]int32{5: {3999, 4000, 4001}, 6: nil} {
 		if got, ok := s.Rows(t.Context(), chunk); !ok || !slices.Equal(got, want) {
 			t.Errorf("chunk %d has the rows %v: %v", chunk, got, ok)
+		}
+	}
+}
+
+func TestRowsAreFoundByTheStringsOfTheirCodes(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	strs := []string{""}
+	for i := range 70_000 {
+		strs = append(strs, fmt.Sprint("id", i))
+	}
+	dict := column.NewDict(strs)
+	for range 50 {
+		first, codes := r.IntN(2)*r.IntN(69_000), make([]uint32, 800)
+		valid := bytes.Repeat([]byte{byte(r.IntN(255))}, len(codes)/8)
+		for row := range codes {
+			codes[row] = uint32(first + r.IntN(600))
+		}
+		a := &column.Array{Type: column.String, Layout: column.Code32, N: len(codes), C32: codes, Valid: valid, Dict: dict}
+		wanted := []string{"", "absent", strs[first+r.IntN(600)], strs[first+r.IntN(600)], strs[codes[0]]}
+		var want []int32
+		for row := range a.N {
+			if v := a.Value(row); v.Valid && slices.Contains(wanted, v.Str) {
+				want = append(want, int32(row))
+			}
+		}
+		if got, ok := rowsWithStrings(a, wanted); !ok || !slices.Equal(got, want) {
+			t.Fatalf("%q are in the rows %v, want %v: %v", wanted, got, want, ok)
 		}
 	}
 }

@@ -74,6 +74,8 @@ type Array struct {
 	// Reused means that a Cursor will overwrite the values, the validity and the plain strings, so
 	// whoever retains any must copy them. It implies Transient. A Dict is never overwritten.
 	Reused bool
+	// OtherDicts means that a Cursor returns the other chunks of the column with other dictionaries.
+	OtherDicts bool
 }
 
 // Stats describes the values of an Array. Min and Max are NULL if there is no value, and may be

@@ -2,6 +2,7 @@ package column
 
 import (
 	"encoding/binary"
+	"math"
 	"math/bits"
 	"slices"
 
@@ -70,14 +71,14 @@ func (u *Unpacker) Candidates(a *Array, dict []byte, values []string) (rows []in
 		return nil, false, err
 	}
 	const blockWords = packedBlock / 64
-	used, f := make([]uint64, top/64+1), u.filterFor(u.dict, values)
-	for _, c := range codes {
-		used[c/64] |= 1 << (c % 64)
-	}
+	used, f := usedCodes(codes, int(top)), u.filterFor(u.dict, values)
 	for at := 0; at < len(used) && err == nil; at += blockWords {
 		if block := used[at:min(at+blockWords, len(used))]; slices.Max(block) != 0 {
 			err = f.narrowFrom(64*at, block)
 		}
+	}
+	if slices.Max(used) == 0 {
+		return nil, err == nil, err
 	}
 	for row, c := range codes {
 		if used[c/64]&(1<<(c%64)) != 0 && !a.IsNull(row) {
@@ -85,6 +86,25 @@ func (u *Unpacker) Candidates(a *Array, dict []byte, values []string) (rows []in
 		}
 	}
 	return rows, err == nil, err
+}
+
+// usedCodes returns a bit for each code up to top, which is set at least for some codes. If those
+// lie together, all between them are set.
+func usedCodes(codes []uint32, top int) []uint64 {
+	used := make([]uint64, top/64+1)
+	if len(codes) > 0 {
+		if least, _ := kernel.MinMax(codes); top-int(least) < len(codes)/2 {
+			for i := int(least) / 64; i < len(used); i++ {
+				used[i] = math.MaxUint64
+			}
+			used[top/64] >>= 63 - top%64
+			return used
+		}
+	}
+	for _, c := range codes {
+		used[c/64] |= 1 << (c % 64)
+	}
+	return used
 }
 
 // filterFor returns the filter for some values in the strings of p.

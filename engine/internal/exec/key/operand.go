@@ -127,11 +127,15 @@ func (o *Operand) LoadSubset(b *vector.Batch, rows []int32) error {
 	return nil
 }
 
-// baseDict returns the dictionary of the loaded batch, unless it has far more strings than the scan
-// will bring rows. The first string from elsewhere would put all of them into a hash table.
+// baseDict returns the dictionary of the loaded batch, unless it has more strings than the scan will
+// bring rows. The first string from elsewhere would put all of them into a hash table. If such a
+// string is unlikely, it must have far more.
 func (o *Operand) baseDict() *column.Dict {
-	const manyStrings, stringsPerRow = 1 << 16, 16
-	d := o.All.Dict
+	const manyStrings = 1 << 16
+	d, stringsPerRow := o.All.Dict, int64(16)
+	if o.array != nil && o.array.OtherDicts {
+		stringsPerRow = 1
+	}
 	if d != nil && d.Len() >= manyStrings && o.expected > 0 && o.expected*stringsPerRow < int64(d.Len()) {
 		return nil
 	}
