@@ -32,12 +32,12 @@ EAU2SH  = bin/eau2sh --dialect duckdb --load files=$(SAMPLE):$(COLUMNS)
 # ENGINE test the whole engine, and their ANSWERS use all kernels. In PACKAGES, the slowest start first.
 ENGINE    = $(SYSTEST)/sqltest $(SYSTEST)/oracles $(SYSTEST)/memory ./engine
 ANSWERS   = Suite$$|SuiteOnNodes|Answer|AllRows|FullSort
-PACKAGES  = ./cmd/eau2sh ./cluster ./docs $(ENGINE) ./...
-KERNELS   = ./column ./sor $(addprefix ./engine/internal/,eval exec/... function/... vector)
+PACKAGES  = ./cmd/eau2sh ./cluster ./docs/check $(ENGINE) ./...
+KERNELS   = ./column ./sor $(addprefix ./engine/internal/,exec/... function/... vector)
 # The emulator cannot run tests that start programs. A Cortex-A53 has only ARMv8.0.
-ARM_SHORT = ./internal/kernel ./internal/times
-ARM_LONG  = $(KERNELS) ./cluster/internal/bloom $(addprefix ./internal/,sqltype decimal match shapes) \
-	./engine/internal/parquet $(SYSTEST)/oracles
+ARM_SHORT = ./internal/kernel ./internal/types/times
+ARM_LONG  = $(KERNELS) ./cluster/internal/bloom $(addprefix ./internal/,types/sqltype types/decimal match types/shapes) \
+	./engine/internal/files/parquet $(SYSTEST)/oracles
 
 # Tests of real processes often wait, so a small machine takes one more package at a time.
 TEST        = test -vet off $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN)),-p 3)

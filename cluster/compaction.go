@@ -12,7 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // A table to which single rows are appended soon has many segments, and each costs a file, and time

@@ -98,8 +98,9 @@
 //
 // A table whose Schema has ClusterBy is in the log, and consists of runs in the order of arrival.
 // A run is a piece that the [Rewriter] has sorted, as its manifest says. Only compaction reads that
-// mark: queries trust the statistics. sort_runs.go chooses the runs for compaction, for Vacuum, and
-// for the commit of a transaction that adds many rows. Background sorts have their own goroutine.
+// mark: queries trust the statistics. compaction_sort_runs.go chooses the runs for compaction, for
+// Vacuum, and for the commit of a transaction that adds many rows. Background sorts have their own
+// goroutine.
 //
 // Segments are never sorted, because their rows have numbers. When enough have come, the leader
 // adopts them by a commit that keeps the table's version, and then sorts the chunks of the list
@@ -138,8 +139,8 @@
 //
 // One node and many commit the same records (log_commit.go). With peers, package cluster/replicate
 // orders them, and each node installs the resulting states (log_install.go). A transaction takes
-// its locks at the leader (write_lock.go). Pieces that leave the log are retained for the queries
-// of other nodes, which name a revision of the table (revisions.go).
+// its locks at the leader (tx_write_lock.go). Pieces that leave the log are retained for the
+// queries of other nodes, which name a revision of the table (table_revisions.go).
 //
 // A transaction writes many rows as a load does: straight to their homes, and from several nodes
 // (see Several nodes). They stay prepared there until its record names them, and other nodes can
@@ -152,7 +153,8 @@
 // leader runs compaction and retention. A transaction gets the segments of a majority, and an
 // append warns if a majority may lack it (segment_quorum.go).
 //
-// Not every change goes by the log: entries (see The catalogue) need no majority. route.go decides:
+// Not every change goes by the log: entries (see The catalogue) need no majority.
+// catalogue_route.go decides:
 //
 //	operation  table    alone    majority  no log   no majority   full disks
 //	add        any      entries  entries   entries  entries       entries
@@ -170,8 +172,8 @@
 // storage.NeedsLog holds has no provisional changes. A transaction that has taken a write lock
 // counts as a change; only if it cannot use the log does it matter what it has done.
 // Entries override what the log says of their table (log_override.go). A provisional change waits
-// for a majority to confirm it (provisional.go). There is no log in a [Mesh] whose program lacks
-// package cluster/replicate (tx_legacy.go).
+// for a majority to confirm it (catalogue_provisional.go). There is no log in a [Mesh] whose
+// program lacks package cluster/replicate (tx_legacy.go).
 //
 // A commit that a majority has acknowledged is undone only by a statement that has seen it, or by
 // [Node.Forget]. A node that may miss such commits warns; see [Node.CheckStale].
@@ -370,7 +372,8 @@
 // of everything.
 //
 // A node that gets an entry without its values stores the manifest at once, and copies the chunks
-// with a single replica (repair_missed.go). lost_rows.go gives up the chunks that no node has.
+// with a single replica (repair_missed.go). replica_lost_rows.go gives up the chunks that no node
+// has.
 //
 // A node whose disk is full or broken keeps working. New tables avoid it, and it buffers changes of
 // the catalogue in memory until it can write them (see the type suspects).
@@ -386,24 +389,24 @@
 //
 // # Sick nodes
 //
-// A node observes each write to its disk (disk.go). If these are late for some seconds, it tells
-// the others, and they treat it as lost: requests to it fail, its locks end, and repair replaces
-// it. So no wait for another node needs a time limit of its own, and a hanging disk has no failure
-// modes but those of a partition. The node refuses new writes, and its queries warn. It returns
-// when a probe is quick again.
+// A node observes each write to its disk (node_disk.go). If these are late for some seconds, it
+// tells the others, and they treat it as lost: requests to it fail, its locks end, and repair
+// replaces it. So no wait for another node needs a time limit of its own, and a hanging disk has no
+// failure modes but those of a partition. The node refuses new writes, and its queries warn. It
+// returns when a probe is quick again.
 //
 // A leader whose disk has returned an error hands over, because it runs compaction and retention.
 // Repair leaves out a node that keeps restarting (repair_members.go).
 //
-// Nodes ask each other for the time when the members change, and when they need it (clock.go). A
-// commit has the time on which a majority of the voters agrees, and whatever expires uses
+// Nodes ask each other for the time when the members change, and when they need it (node_clock.go).
+// A commit has the time on which a majority of the voters agrees, and whatever expires uses
 // [Node.MajorityTime].
 //
 // # Protocols
 //
 // Nodes work together if their versions of the [Protocol] overlap. This release speaks version 10,
 // and works with version 9, that of the last release. What a new version adds is listed in
-// features.go, and used only when no member lacks it.
+// protocol_features.go, and used only when no member lacks it.
 //
 // A cluster of an earlier release is upgraded through the last one, or with all nodes stopped. If
 // it has no log yet, that starts when all nodes are up at once.
@@ -428,4 +431,27 @@
 // ([ErrForeign]), or one of a newer version ([ErrVersion]). In a directory of eau2 it leaves files
 // alone whose names are not listed above. Links and pipes with such names count as damaged files:
 // they are never followed or waited for.
+//
+// # Source files
+//
+// The first word of a file's name says what it is about:
+//
+//	node_        a node, its background work and its health
+//	network_     members and the requests between them
+//	protocol_    what nodes of other releases understand
+//	catalogue_   the names of tables, and changes of them by gossip
+//	table_       a table, its versions and its pieces
+//	cursor_      reading some rows of a chunk
+//	key_         finding rows by Bloom filters
+//	values_      how typed and nested values are stored
+//	writer_      writing the chunks of a table
+//	piece_       the parts of which a table consists
+//	segment_     appends
+//	tx_          transactions
+//	log_         the commit log
+//	history_     earlier versions of tables
+//	compaction_  rewriting and sorting chunks
+//	replica_     where chunks are stored
+//	repair_      restoring replicas
+//	kv_          key-value pairs
 package cluster

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // hasHistory reports whether the committed table with a name keeps its versions.

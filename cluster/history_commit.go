@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // versionNotes are what a transaction knows of the versions that it makes and ends, by table id.

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/loaded"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/schemacodec"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/loaded"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/schemacodec"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // Each table records all its lost dependents, so that the tables can come back in any order. After

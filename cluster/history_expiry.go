@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // The arguments of storage.History.Surplus.

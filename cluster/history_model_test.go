@@ -11,7 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // The definition of a table names other objects, and a commit that renames one rewrites it. So the

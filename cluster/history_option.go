@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // A table gets its Schema.History from its definition, from the table whose name it takes in the

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 

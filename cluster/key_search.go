@@ -15,11 +15,11 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/shapes"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/task"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/tables/contract"
+	"github.com/eau2db/eau2/internal/types/shapes"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // A search skips the chunks whose stored Bloom filters exclude its keys. It hashes the keys of the

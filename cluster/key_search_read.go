@@ -8,9 +8,9 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/bloom"
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 // A keySearch reads from the pieces themselves. It neither merges their dictionaries nor copies the

@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 // sampledFilters is the number of chunks that show whether the values of a search are common.

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 func TestStoredFiltersAreWrittenWhileANodeIsAway(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Gossip may bring the end of a table before the log brings the next one with that name. So a node

@@ -15,8 +15,8 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/liveness"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/system/liveness"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // Options say where a Node stores its values. The zero value stores them in memory.

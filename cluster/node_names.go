@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // Drop removes a table, as soon as no transaction has locked it. Queries that hold it can finish.

@@ -15,7 +15,7 @@ import (
 //
 // Raise oldestProtocol too, unless nodes of this version still send the older ones what those
 // understand. While it stays, both versions work together and nodes can be upgraded one by one.
-// What the older ones lack gets a row in features.go.
+// What the older ones lack gets a row in protocol_features.go.
 //
 // Neither must be raised for a new function, operator, or kind of request: older nodes answer it
 // with an error. TestMessagesBetweenNodes in several packages fails when a message changes.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // repairDelay is how long the members must stay the same before chunks are copied. In this time a

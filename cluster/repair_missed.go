@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // A node that was away gets the entries of tables and segments without their values. These may have

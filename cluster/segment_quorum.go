@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/feature"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // A change sees each append that was acknowledged without a warning, because two quorums overlap.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/summary"
+	"github.com/eau2db/eau2/internal/tables/summary"
 )
 
 // summaries returns the cache for what follows from ChunkRows and ChunkStats, or nil.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/summary"
+	"github.com/eau2db/eau2/internal/tables/contract"
+	"github.com/eau2db/eau2/internal/tables/summary"
 )
 
 // checkSummaries compares the summaries of t with its statistics. It returns the most chunks that

@@ -11,8 +11,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // edit locks a table, and calls f with it and with its next state, which f changes. rewrites

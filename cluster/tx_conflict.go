@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // Apart from deadlocks, a transaction that writes conflicts only if, since its snapshot,

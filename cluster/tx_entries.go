@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // A transaction that cannot use the log, because there is none or it has no majority, may still

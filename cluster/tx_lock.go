@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // deadlockTimeout is how long a transaction that holds a lock waits for another.

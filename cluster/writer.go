@@ -12,11 +12,11 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/schedule"
-	"github.com/eau2db/eau2/internal/shapes"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/schedule"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/types/shapes"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Writer writes the chunks of a new table. Write may be called by several goroutines. The table is

@@ -10,8 +10,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/shapes"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/shapes"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // sharedLoad is what other nodes must know to write chunks of a table.

@@ -3,7 +3,7 @@ package column
 import (
 	"unsafe"
 
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // Layout says how the values of an Array are encoded in memory. An Array has the narrowest layout

@@ -5,7 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/uninit"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // ChunkRows is the number of rows at which a chunk is full.

@@ -2,7 +2,7 @@ package column
 
 import (
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // AppendArray adds the rows of a from lo up to hi. a must be of the column's type. Only the strings

@@ -3,7 +3,7 @@ package column
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // timeRows collects the rows of a STRING column as the numbers of times, for as long as they are

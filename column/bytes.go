@@ -8,10 +8,10 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"github.com/eau2db/eau2/internal/arrowipc"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/files/arrowipc"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // Keys of the schema metadata of an array's Arrow IPC stream.

@@ -1,6 +1,6 @@
 package column
 
-import "github.com/eau2db/eau2/internal/decimal"
+import "github.com/eau2db/eau2/internal/types/decimal"
 
 // An array with the layout Decimals has numbers in place of their digits. These have at most Scale
 // digits after the point, no exponent, and no zero that could be left out. Its Children have its

@@ -5,7 +5,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"github.com/eau2db/eau2/internal/arrowipc"
+	"github.com/eau2db/eau2/internal/files/arrowipc"
 )
 
 // AppendBytes appends d to dst as a frame of KindDict. The payload is an Arrow IPC stream of one

@@ -28,7 +28,7 @@
 //   - If parts of a table are made separately, each has its own dictionaries. A [DictMerger] merges
 //     the dictionaries of a column, and [Array.Recode] gives the chunks their new codes.
 //
-// UUIDs take 16 bytes each (uuids.go) if they hardly repeat, or only as a few equal neighbours.
+// UUIDs take 16 bytes each (uuid.go) if they hardly repeat, or only as a few equal neighbours.
 // Other UUIDs get a dictionary, which makes loads slower and groups faster. The first
 // two slots that a string may have in a dictionary are in one cache line, because cache misses are
 // the main cost of a load.
@@ -55,6 +55,6 @@
 // A [Packer] makes such frames directly, with several threads.
 //
 // A frame is packed only if that saves an eighth. A short text uses zstd. A large frame has blocks
-// of 1,024 rows, and its strings are codes of a symbol table (symbols.go). These decode as fast as
+// of 1,024 rows, and its strings are codes of a symbol table (symbol.go). These decode as fast as
 // LZ4, and take about as much room as blocks of zstd.
 package column

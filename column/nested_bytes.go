@@ -8,7 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // The frame of a nested array has only one form, which counts as packed. Its payload is a sequence

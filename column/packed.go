@@ -23,7 +23,7 @@ import (
 //
 // Integers and codes are bit-packed in blocks, FLOATs are decimals (see packed_numbers.go), and
 // strings are their lengths, in blocks, and then their text in zstd. A paged frame has symbols
-// instead (see symbols.go), and ends with an index (see pages.go).
+// instead (see symbol.go), and ends with an index (see packed_pages.go).
 
 // Limits of what is packed.
 const (

@@ -6,9 +6,9 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"github.com/eau2db/eau2/internal/arrowipc"
+	"github.com/eau2db/eau2/internal/files/arrowipc"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/uninit"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // Rows are sent from one node to another in arrays that are as narrow as those of a chunk, but

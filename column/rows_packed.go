@@ -9,7 +9,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/uninit"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // Packed rows are a frame of KindRows in fewer bytes, for a slow network. The buffers with numbers,

@@ -3,7 +3,7 @@ package column
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // TimeForm is one of the usual ways to write a date with its time of day: with a space or T, with

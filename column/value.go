@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 // Value is one value of one of the four types, or a typed NULL. The zero Value is a NULL of type

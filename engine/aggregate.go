@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/frame"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
-	"github.com/eau2db/eau2/engine/internal/gocodec"
+	"github.com/eau2db/eau2/engine/internal/goapi/frame"
+	"github.com/eau2db/eau2/engine/internal/goapi/gocodec"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/eau2db/eau2/engine/internal/govalue"
-	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/goapi/govalue"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Appender adds Go values to a table, and is the fastest way to do so. T is a struct, whose fields

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/task"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 

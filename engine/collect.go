@@ -8,9 +8,9 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/govalue"
+	"github.com/eau2db/eau2/engine/internal/goapi/govalue"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Collect reads a result to its end, each row as a T, and closes it. It takes what Query returns:

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/goapi/frame"
 )
 
 // DataFrame is a lazy pipeline over tables, files, queries or Go values. It runs as one SQL

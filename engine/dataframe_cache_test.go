@@ -7,7 +7,7 @@ import (
 	"time"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 const pointTable = "CREATE TABLE t AS SELECT i AS id, 'n' || i AS name, i >= 0 AS ok FROM RANGE(%d) r(i)"

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/goapi/frame"
 	"github.com/eau2db/eau2/engine/internal/sql"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // FromFS is FromFile for a file, directory or pattern of fsys, such as an embed.FS or a zip.Reader.

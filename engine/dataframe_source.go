@@ -8,14 +8,14 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
-	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/engine/internal/frame"
-	"github.com/eau2db/eau2/engine/internal/govalue"
-	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/goapi/frame"
+	"github.com/eau2db/eau2/engine/internal/goapi/govalue"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Table is like FromTable, but a pipeline over such tables alone is always in the standard dialect.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/engine/internal/tpch"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+	"github.com/eau2db/eau2/engine/internal/systest/tpch"
 )
 
 func TestFramesOfTPCHAnswerAsItsSQL(t *testing.T) {

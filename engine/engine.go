@@ -9,15 +9,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/exec/spool"
+	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/tempfile"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/system/tempfile"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Options of an Engine. The zero value keeps tables in memory, works on all cores, and takes up to

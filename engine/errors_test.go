@@ -10,9 +10,9 @@ import (
 	"time"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/function"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/goapi/frame"
 	"github.com/eau2db/eau2/engine/internal/statement"
 )
 

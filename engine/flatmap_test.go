@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/function"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // testRepeat gives the numbers below column 0 modulo 5; none for rows that are divisible by it.

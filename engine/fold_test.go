@@ -13,8 +13,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/function"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // testWords counts the strings of a column; its result has no methods.

@@ -2,7 +2,7 @@ package engine
 
 import (
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/gocodec"
+	"github.com/eau2db/eau2/engine/internal/goapi/gocodec"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/govalue"
+	"github.com/eau2db/eau2/engine/internal/goapi/govalue"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // params are the parameters of a Go function whose argument is an A.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
-	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/goapi/frame"
 	"github.com/eau2db/eau2/engine/internal/sql"
 )
 

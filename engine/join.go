@@ -3,7 +3,7 @@ package engine
 import (
 	"fmt"
 
-	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/goapi/frame"
 )
 
 // Join returns each row of d next to each row of o that matches it. Both must have the same

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // wantNonFinite expects one warning for each column, with its number of NaNs and infinities.

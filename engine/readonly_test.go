@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )

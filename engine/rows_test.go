@@ -13,7 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 func TestScanConvertsToTheDestinationsType(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/engine/internal/govalue"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/goapi/govalue"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Scan copies the current row into dest, one pointer per column: to a bool, number, string, []byte,

@@ -7,10 +7,10 @@ import (
 	"iter"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/goapi/frame"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/engine/internal/vector/set"
 )
 
 // Set is a set of INTs, of any size: millions of members are a compressed bitmap. It is the right

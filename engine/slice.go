@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 // ColumnSlice is the values of a column, as Slice makes it.

@@ -2,8 +2,8 @@ package engine
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/set"
-	"github.com/eau2db/eau2/internal/machine"
+	"github.com/eau2db/eau2/engine/internal/vector/set"
+	"github.com/eau2db/eau2/internal/system/machine"
 )
 
 // Type is the type of a column: Bool, Int, Float or String.

@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/goapi/frame"
 )
 
 // Window says which rows a call of DataFrame.Over sees, as OVER (…) does in SQL. In the zero Window

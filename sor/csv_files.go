@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 )
 
 // csvFiles normalizes several CSV files, so that they can be read as one text: all get the

@@ -36,4 +36,21 @@
 // date like those below it suggests values. A row that has only words is a header, unless they
 // recur in their columns, or are codes or addresses like those below. Above columns of text, common
 // names and the gaps of merged cells show which row of a header is the lowest.
+//
+// # Source files
+//
+// The first word of a file's name says what it is about:
+//
+//	input_     files, streams and their bytes
+//	read_      a read, its parts and its workers
+//	scan_      finding rows and fields
+//	schema_    inferring columns and their types
+//	convert_   fields to typed values
+//	spelling_  what 2.500 and 01/02/2024 mean in a column
+//	header_    the rows above the values
+//	target_    what a statement says about the columns
+//	csv_       CSV
+//	json_      JSON
+//	sheet_     the tables of workbooks
+//	report_    what was lost, changed or rejected
 package sor

@@ -6,8 +6,8 @@ import (
 	"unicode"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // Whether a row is a header is decided by all of its columns together. Each compares its first

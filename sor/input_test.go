@@ -19,7 +19,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )

@@ -15,7 +15,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
 // jsonText is the JSON Lines format: one object per line. A key is a column, wherever it stands in

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"errors"
 
-	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 )
 
 // checkJSONForm returns an error if a JSON that begins with text is not laid out as the option

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
 // arrayReader returns the arrays that the objects of a JSON text have under one key, and nothing

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
 // valueReader turns JSON values of any type into lines with an object each, for the options Whole

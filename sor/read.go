@@ -13,9 +13,9 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/readoptions"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/system/tempfile"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Read reads the input in parallel and passes its chunks to emit. Several goroutines call emit,

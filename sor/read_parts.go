@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // maxStreamPart limits the usual part of a stream, whose whole text is in memory.

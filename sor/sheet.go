@@ -9,7 +9,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/workbook"
 )
 
 // sheet finds the table among the cells of a sheet, and writes it as CSV with a header.

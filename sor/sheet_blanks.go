@@ -7,8 +7,8 @@ import (
 	"io"
 	"slices"
 
-	"github.com/eau2db/eau2/internal/tempfile"
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/workbook"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // A cell that looks empty, such as that of a formula that gives "", is NULL among dates, as it is

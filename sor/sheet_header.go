@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/workbook"
 )
 
 // begin finds the table in the first rows, and writes them.

@@ -5,7 +5,7 @@ import (
 	"math"
 	"strconv"
 
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/workbook"
 )
 
 // subtotals finds the rows of totals that stay in the table of a sheet. Unlike totalsFinder it sees

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 )
 
 // SoR has no header and no word for NULL, but the options header, skip and null give it these.

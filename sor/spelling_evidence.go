@@ -3,8 +3,8 @@ package sor
 import (
 	"bytes"
 
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // evidence is what some values of a column show of their spelling.

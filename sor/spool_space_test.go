@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 func TestCopyOfAStreamIsInTheSpaceOfItsContext(t *testing.T) {

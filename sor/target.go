@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/readoptions"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // target is what a statement says about the columns of a file: those of its table, or those that it

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 // Writer writes rows as SoR so that they read back equal. Strings are in quotes, missing values are

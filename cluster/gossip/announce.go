@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // asked tracks the acknowledgements of pending requests.

@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/internal/optionerr"
-	"github.com/eau2db/eau2/internal/uninit"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // Names of requests, which only nodes may send.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/eau2db/eau2/internal/writeback"
+	"github.com/eau2db/eau2/internal/system/writeback"
 )
 
 // OS is the operating system's file system.

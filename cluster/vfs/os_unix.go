@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/eau2db/eau2/internal/writeback"
+	"github.com/eau2db/eau2/internal/system/writeback"
 )
 
 // openFlags are the flags for opening files that must be regular.

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/mem"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/bandwidth"
+	"github.com/eau2db/eau2/internal/system/bandwidth"
 )
 
 // A compressed body is its length as a varint, and then a segment for each segmentBytes of it. A

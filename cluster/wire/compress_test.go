@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/bandwidth"
+	"github.com/eau2db/eau2/internal/system/bandwidth"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 

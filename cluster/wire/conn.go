@@ -23,8 +23,8 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/bandwidth"
+	"github.com/eau2db/eau2/internal/system/bandwidth"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // ClientOptions say how to connect to a node. The zero value connects without TLS.

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // Errors of calls and streams.

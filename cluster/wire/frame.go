@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/mem"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/uninit"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // frame is a FlightData message. Sending does not copy its body. Receiving copies the body once,

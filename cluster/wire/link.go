@@ -18,8 +18,8 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/bandwidth"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/bandwidth"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // The kinds of packets on a link. Each has the number of a stream, and a frame.

@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/bandwidth"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/bandwidth"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Put is the sending end of a stream that ends with a reply. Call Finish or Abort.

@@ -20,7 +20,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // descriptorPrefix begins the descriptors for handlers of eau2. A name, a zero byte and the

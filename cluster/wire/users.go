@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
-	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // authenticator is a handler of HandleFlight that knows users with passwords.

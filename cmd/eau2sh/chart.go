@@ -11,7 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // A chart has at most chartRows rows of bars; a line has all rows. It is chartWidth columns wide

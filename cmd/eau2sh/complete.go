@@ -11,7 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // maxCandidates is the number of completions that are shown at once.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // qualifierPattern matches a name, perhaps in quotes and with subscripts, and the dot after it.

@@ -13,15 +13,15 @@
 //	session.go   the session is an engine in this process; tests have another one
 //	show.go      the rows go to a renderer
 //	render.go    rows become text; each family of modes has a file (render_*.go, chart.go)
-//	output.go    the text goes to standard output, a file or a command
-//	footer.go    a line says what a terminal left out, which last.go shows in a pager (pager.go)
-//	progress.go  meanwhile, a terminal shows the progress
+//	render_output.go    the text goes to standard output, a file or a command
+//	render_footer.go    a line says what a terminal left out, which dot_last.go shows in a pager (terminal_pager.go)
+//	terminal_progress.go  meanwhile, a terminal shows the progress
 //
-// At a prompt, repl.go reads the statements through the interface in line.go, which also has a
-// plain line editor. The real one is chzyer/readline, whose line holds a whole statement. keys.go
-// translates its input and handles pasting, and view.go paints its line; history.go, highlight.go
-// and complete*.go add to it. The commands that begin with a dot are in dot.go, dot_*.go and
-// settings.go.
+// At a prompt, repl.go reads the statements through the interface in terminal_line.go, which also
+// has a plain line editor. The real one is chzyer/readline, whose line holds a whole statement.
+// terminal_keys.go translates its input and handles pasting, and render_view.go paints its line;
+// terminal_history.go, terminal_highlight.go and complete*.go add to it. The commands that begin
+// with a dot are in dot.go, dot_*.go and settings.go.
 //
 // With --web, web.go lends the completion and the history to package internal/webui, which serves
 // the page instead of a prompt.

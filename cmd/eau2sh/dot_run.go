@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/internal/destination"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/files/destination"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // readDepth is how deep scripts may read each other.

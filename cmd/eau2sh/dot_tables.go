@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 func (sh *shell) dotTables(ctx context.Context, pattern string) error {

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/eau2db/eau2/internal/fileformat"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 // load is a file that is loaded as a table before anything else runs.

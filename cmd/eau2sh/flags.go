@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 // version is printed by --version. A release sets it when it is linked.

@@ -14,7 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/asynclog"
+	"github.com/eau2db/eau2/internal/system/asynclog"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")

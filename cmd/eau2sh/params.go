@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 // param is a value for the parameter :name of statements. A number as its name is the position of

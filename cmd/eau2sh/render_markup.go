@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // markdown writes a table in GitHub's Markdown.

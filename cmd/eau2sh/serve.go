@@ -22,8 +22,8 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/asynclog"
 	"github.com/eau2db/eau2/internal/nodeflags"
+	"github.com/eau2db/eau2/internal/system/asynclog"
 )
 
 // Default addresses of a node.

@@ -11,9 +11,9 @@ import (
 	"syscall"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 const defaultPostgres = "127.0.0.1:5432"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/match"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Application is a program that runs on all nodes of a cluster at the same time. The nodes share

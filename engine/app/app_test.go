@@ -12,7 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // runAll runs an application on n nodes and returns the result of each.

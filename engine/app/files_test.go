@@ -10,7 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // openIn returns the files below a directory that this process has open or mapped.

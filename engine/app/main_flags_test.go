@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 func TestMainSetsTheDialectAndLeavesAProgramItsFlags(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/gocodec"
+	"github.com/eau2db/eau2/engine/internal/goapi/gocodec"
 	"github.com/eau2db/eau2/internal/codec"
 )
 

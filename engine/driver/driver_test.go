@@ -19,7 +19,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/driver"
-	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -6,9 +6,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/engine/internal/pg/pgtype"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // pqColumn converts JSON or nested values to the bytes that lib/pq returns for them. That needs an

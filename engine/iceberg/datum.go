@@ -6,10 +6,10 @@ import (
 	"math"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/engine/internal/typetext"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/engine/internal/files/parquet"
+	"github.com/eau2db/eau2/engine/internal/files/typetext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // datum is a value in the binary single-value serialization, or nil for NULL. Its length tells the

@@ -8,6 +8,6 @@
 // github.com/apache/iceberg. Tables on S3 also need engine/web. See docs/lakehouse.md.
 package iceberg
 
-import "github.com/eau2db/eau2/engine/internal/lakehouse"
+import "github.com/eau2db/eau2/engine/internal/files/lakehouse"
 
 func init() { lakehouse.ReadIceberg = read }

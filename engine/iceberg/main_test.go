@@ -11,7 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	_ "github.com/eau2db/eau2/engine/iceberg"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/internal/tools/icebergtest"
 	"github.com/eau2db/eau2/sor"
 )

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/avro/ocf"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/lakehouse"
-	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
+	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/sor"
 )
 

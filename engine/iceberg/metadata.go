@@ -17,10 +17,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/engine/internal/lakehouse"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/readoptions"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
+	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 

@@ -13,10 +13,10 @@ import (
 	"github.com/twmb/murmur3"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/lakehouse"
-	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
+	"github.com/eau2db/eau2/engine/internal/files/parquet"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 type partitionSpec struct {

@@ -8,11 +8,11 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/engine/internal/pg/pgtype"
 	"github.com/eau2db/eau2/internal/sqltext"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/decimal"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // attribute is a column of a table.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // block has whole rows, and at least one.

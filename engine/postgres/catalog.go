@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/engine/internal/pg/pgtype"
 )
 
 // catalog is the database as of one snapshot.

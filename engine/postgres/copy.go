@@ -7,12 +7,12 @@ import (
 	"math"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/typetext"
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/engine/internal/typetext"
+	"github.com/eau2db/eau2/engine/internal/pg/pgtype"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // The binary format of COPY has a header, rows and a trailer. A row has the number of its fields in

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/engine/internal/pg/pgtype"
 )
 
 func FuzzCopy(f *testing.F) {

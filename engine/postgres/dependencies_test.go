@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 

@@ -17,9 +17,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/foreign"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/internal/tools/proctest/pgtest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )

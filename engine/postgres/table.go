@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/sqltext"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/task"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // table is a table or view. It is a foreign.Scanner.

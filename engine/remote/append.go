@@ -13,12 +13,12 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/exec/spool"
 	"github.com/eau2db/eau2/engine/internal/server"
-	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/system/tempfile"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // appendRequest is about the table of an engine.Appender. Its rows follow as a stream of package

@@ -18,10 +18,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // newTable is a table that a client makes, or appends rows to. Blocks follow, each with rows as

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
 )
 

@@ -24,8 +24,8 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/asynclog"
 	"github.com/eau2db/eau2/internal/optionerr"
+	"github.com/eau2db/eau2/internal/system/asynclog"
 )
 
 // ClusterOptions says how an Engine joins a cluster, which is a group of nodes that act as one. The

@@ -18,9 +18,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/fileset"
-	"github.com/eau2db/eau2/internal/loaded"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/fileset"
+	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/tables/loaded"
 	"github.com/eau2db/eau2/sor"
 )
 

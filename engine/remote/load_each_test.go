@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/internal/fileset"
+	"github.com/eau2db/eau2/internal/files/fileset"
 )
 
 func FuzzListedFiles(f *testing.F) {

@@ -16,8 +16,8 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/server"
-	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // A call has a user's password in its header authorization, or the bearer token that Handshake has

@@ -11,13 +11,13 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/engine/internal/exec/spool"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/fileset"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/files/fileset"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // The rows and files that a program gives a DataFrame travel as the files of its query. Their

@@ -14,10 +14,10 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/engine/internal/pgwire"
+	"github.com/eau2db/eau2/engine/internal/pg/pgwire"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/asynclog"
+	"github.com/eau2db/eau2/internal/system/asynclog"
 )
 
 // ServeOptions says who may use an engine over the network, and how much of it. The zero value

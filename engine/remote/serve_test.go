@@ -21,8 +21,8 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )

@@ -16,7 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
 )
 

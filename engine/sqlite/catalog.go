@@ -14,8 +14,8 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 func init() {

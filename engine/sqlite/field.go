@@ -8,9 +8,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/engine/internal/pg/pgtype"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // field converts the values of one column in a scan.

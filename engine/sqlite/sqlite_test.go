@@ -17,7 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	_ "github.com/eau2db/eau2/engine/sqlite"
 	"github.com/eau2db/eau2/internal/tools/proctest"
 	"github.com/eau2db/eau2/internal/tools/testsize"

@@ -14,8 +14,8 @@ import (
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 	"github.com/minio/minio-go/v7/pkg/signer"
 
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // bucket is a connection to one bucket. Any number of goroutines may use it.

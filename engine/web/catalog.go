@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/foreign"
-	"github.com/eau2db/eau2/internal/fileformat"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 func init() {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 // FuzzLoadedTable checks that no answer of a remote catalogue leads to a file on this machine, or

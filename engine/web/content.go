@@ -16,7 +16,7 @@ import (
 	"github.com/klauspost/compress/zlib"
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/match"
 )
 

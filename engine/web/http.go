@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 func init() {

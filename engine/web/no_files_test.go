@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // folderWith returns a new folder with some files of one row, and the same files for a bucket.

@@ -15,7 +15,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 const (

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/engine/internal/lakehouse"
+	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/tools/icebergtest"
 	"github.com/eau2db/eau2/internal/tools/proctest"
 	"github.com/eau2db/eau2/internal/tools/testsize"

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // store is a server of S3 with the bucket "data" in the region eu-west-1.

@@ -16,7 +16,7 @@ import (
 	"github.com/klauspost/compress/flate"
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/workbook"
 )
 
 // book is an open workbook.

@@ -14,7 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	_ "github.com/eau2db/eau2/engine/xlsx"
 )
 

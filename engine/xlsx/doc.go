@@ -9,8 +9,8 @@
 package xlsx
 
 import (
-	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/internal/files/workbook"
 )
 
 func init() { workbook.Read, format.XLSX.NewWriter = read, newWriter }

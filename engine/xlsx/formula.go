@@ -3,7 +3,7 @@ package xlsx
 import (
 	"bytes"
 
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/workbook"
 )
 
 // termsOf returns the cells that a formula in a column adds up or otherwise summarizes, if all are

@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/tempfile"
-	"github.com/eau2db/eau2/internal/workbook"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+	"github.com/eau2db/eau2/internal/files/workbook"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 	"github.com/eau2db/eau2/sor"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/eau2db/eau2/internal/times"
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/workbook"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // numberFormat is what the format of a cell makes of its number. Only the format tells dates from

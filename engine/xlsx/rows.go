@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strconv"
 
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/workbook"
 )
 
 // rowReader reads the rows of a sheet. It ignores the dimension that the sheet states, which

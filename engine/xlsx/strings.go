@@ -3,8 +3,8 @@ package xlsx
 import (
 	"slices"
 
-	"github.com/eau2db/eau2/internal/tempfile"
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/workbook"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // heldText is the number of bytes of shared strings that stay in memory. Programs list the strings

@@ -15,9 +15,9 @@ import (
 	"github.com/klauspost/compress/flate"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/workbook"
 )
 
 // writer writes a workbook with one sheet. Its strings are inline, so that it holds no rows.

@@ -1,5 +1,5 @@
-// Package feature names what the nodes of older releases cannot do. A table in cluster/features.go
-// says with which protocol each feature came.
+// Package feature names what the nodes of older releases cannot do. A table in
+// cluster/protocol_features.go says with which protocol each feature came.
 //
 //	if cluster.AnyLacks(node.Members(), feature.Log) {
 //		// Do only what the older nodes understand.

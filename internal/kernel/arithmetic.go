@@ -4,7 +4,7 @@ import (
 	"math"
 	"math/bits"
 
-	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/types/calendar"
 )
 
 // operate lets assembly compute the first values of the nth operator below. It returns the rest.

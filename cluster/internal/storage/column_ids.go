@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // A column gets a new ID with a new type, since its arrays differ. Versions know it by its first.

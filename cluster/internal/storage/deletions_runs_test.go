@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // deletedRange returns d with the rows from lo to before hi.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // entryJSON is an entry of the catalogue. Each table has a file with its entry, written after all

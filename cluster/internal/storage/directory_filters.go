@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/bloom"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // locateFilter notes where a Bloom filter is. It may be in another pack than its array, so after a

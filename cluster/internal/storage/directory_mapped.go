@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/cluster/vfs"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // A process has a limited number of mappings, 65,530 on Linux, and many tables may have some dozen

@@ -10,7 +10,7 @@ import (
 	"weak"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // Most values in a directory are packed (see column.AppendPaged). Those that are unpacked whole

@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/schedule"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/schedule"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 const packSize = 256 << 20

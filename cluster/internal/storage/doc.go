@@ -59,7 +59,7 @@
 // Scans read packed arrays with a [ColumnReader], which reuses its buffers. For a few rows it
 // checks only their pages. Otherwise it reads the column's next arrays ahead, and checks the whole
 // array: again after a minute, after it has left the page cache, and once its file was written to
-// (page_cache.go).
+// (directory_page_cache.go).
 //
 // An array that is read again and again is unpacked whole for the [Cache] (cache_admission.go). It
 // stays there until its memory is needed, and its mapped pages are released. A statement that no
@@ -122,7 +122,7 @@
 // A replicated log has its terms in a field, so the first write to it raises the format, too.
 //
 // Fields hold the details of a type, such as the precision of a wide DECIMAL or its declared name.
-// type_details.go also reads the form that these had in earlier formats.
+// schema_type_details.go also reads the form that these had in earlier formats.
 //
 // # Order of writing
 //

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/internal/immutable"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // History has the versions of a table. It never changes, and shares its memory with the History

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // tagHistory has Schema.History.

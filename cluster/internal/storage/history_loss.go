@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // lossPrefix begins no stored name.

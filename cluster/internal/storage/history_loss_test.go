@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // sampleLoss has text that is not UTF-8.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // tagObjects is only for records, and follows tagVersions. It has the number of one earlier version

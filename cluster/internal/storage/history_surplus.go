@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // A change is large unless it is routine: its hour has many others of at least half its size.

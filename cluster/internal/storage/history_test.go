@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 

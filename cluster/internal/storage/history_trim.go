@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // Since returns h without the versions that have ended before a time. It is h if there are none.

@@ -2,7 +2,7 @@ package storage
 
 import (
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // tagUsers follows tagVersions, and has the number and the User of versions that are new in that.

@@ -1,6 +1,6 @@
 package storage
 
-import "github.com/eau2db/eau2/internal/loaded"
+import "github.com/eau2db/eau2/internal/tables/loaded"
 
 // tagLoaded has the changes of TableState.Loaded in a record, and all of it in a backup.
 const tagLoaded tag = 15<<1 | required

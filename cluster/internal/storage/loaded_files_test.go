@@ -5,8 +5,8 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/eau2db/eau2/internal/loaded"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/loaded"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 func TestRecordsAndVersionsHaveOnlyTheChangesOfLoadedFiles(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // logFile has two halves with the same bytes: records, and then zeros. Before each record is a

@@ -13,8 +13,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/shapes"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/shapes"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 func sampleSchema() *Schema {

@@ -8,7 +8,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/internal/immutable"
-	"github.com/eau2db/eau2/internal/loaded"
+	"github.com/eau2db/eau2/internal/tables/loaded"
 )
 
 // State is what the commit log says of the tables that it has changed. It overrides their entries.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/shapes"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/shapes"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Columns returns the Fields without the leaves.

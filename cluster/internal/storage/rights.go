@@ -3,8 +3,8 @@ package storage
 import (
 	"math"
 
-	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 const tagRights tag = 6<<1 | required

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Schema is the definition of a table: its columns and constraints.

@@ -2,9 +2,9 @@ package storage
 
 import (
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/loaded"
-	"github.com/eau2db/eau2/internal/schemacodec"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/tables/loaded"
+	"github.com/eau2db/eau2/internal/tables/schemacodec"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 func init() {

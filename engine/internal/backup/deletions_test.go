@@ -13,8 +13,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/loaded"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/tables/loaded"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // floatTable is a Table of one column, by chunks.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/schemacodec"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/schemacodec"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/eau2db/eau2/cluster/vfs"
-	"github.com/eau2db/eau2/internal/destination"
+	"github.com/eau2db/eau2/internal/files/destination"
 )
 
 // localFolder is the objstore.Folder of a directory. It follows no link that leads out of it.

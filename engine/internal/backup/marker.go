@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // The endings of the markers of running statements. See "Pruning" in the package's comment.

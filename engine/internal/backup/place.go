@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // The subdirectories of a place.

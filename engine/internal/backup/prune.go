@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Retention says which backups Prune keeps. The latest with a table stays, and all after it.

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 func (p *testPlace) prune(keep Retention) Pruned {

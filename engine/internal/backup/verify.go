@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Report is what Verify has found intact.

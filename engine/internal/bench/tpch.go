@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/tpch"
+	"github.com/eau2db/eau2/engine/internal/systest/tpch"
 )
 
 // tpchWithParameters returns the queries of TPC-H with the parameters that -parameters chooses.

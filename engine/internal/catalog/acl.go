@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // DatabaseName is the stored name of the object that carries the rights of the database. It exists

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // Index finds the objects of a store by their names in any case, by their schemas, by their

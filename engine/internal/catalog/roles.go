@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // RolesName is the stored name of the one object that has all roles. So one lock orders their

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // RoleMatch relates the roles of a backup to the present ones by their names, because an id in a

@@ -7,9 +7,9 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/bandwidth"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/uninit"
+	"github.com/eau2db/eau2/internal/system/bandwidth"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // blockPacked is the kind of a block on its way over a slow link. It has the first frame of another

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/eau2db/eau2/engine/internal/distribute/fragment"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/summary"
+	"github.com/eau2db/eau2/internal/tables/summary"
 )
 
 // assignment is the summary that says which nodes read all chunks of a table.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/summary"
+	"github.com/eau2db/eau2/internal/tables/contract"
+	"github.com/eau2db/eau2/internal/tables/summary"
 )
 
 const longChunks = 3 * summary.GroupChunks

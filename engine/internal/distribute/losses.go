@@ -5,12 +5,12 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/distribute/fragment"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/fragment"
-	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/feature"
-	"github.com/eau2db/eau2/internal/schedule"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // A request with fragment.Marks asks for the losses of its fragment. They follow the last block of

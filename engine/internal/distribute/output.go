@@ -9,8 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/spool"
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/engine/internal/exec/spool"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // output has blocks of rows in partitions: in memory, or in a temporary file if memory is short.

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/feature"
-	"github.com/eau2db/eau2/internal/uninit"
+	"github.com/eau2db/eau2/internal/system/uninit"
 )
 
 // A pull takes two messages and a handler, which cost more than a few blocks do. So if a node holds

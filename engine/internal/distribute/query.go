@@ -12,12 +12,12 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/distribute/fragment"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/fragment"
-	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/feature"
-	"github.com/eau2db/eau2/internal/liveness"
+	"github.com/eau2db/eau2/internal/system/liveness"
 )
 
 // distributor is the exec.Distributor of one plan.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/distribute/fragment"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/distribute/fragment"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/fragment"
-	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/machine"
-	"github.com/eau2db/eau2/internal/schedule"
+	"github.com/eau2db/eau2/internal/system/machine"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // kindStage is the request to run a node's part of a stage. It holds a stageRequest, the encoded

@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // flatSink computes the rows of a plan.FlatMap.

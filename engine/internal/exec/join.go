@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // join builds from one input of n, probes with the other, and then adds the unmatched or matched

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 )
 
 // countLosses adds the values that the workers of a pipeline could not convert to the tally of the

@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync/atomic"
 
-	"github.com/eau2db/eau2/internal/schedule"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // Memory is a budget that the queries of an engine share.

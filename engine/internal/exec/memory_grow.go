@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"github.com/eau2db/eau2/internal/schedule"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 const (

@@ -3,7 +3,7 @@ package exec
 import (
 	"sync"
 
-	"github.com/eau2db/eau2/internal/schedule"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // Quota is the memory that the statements of a user may take on each node. The zero value is no

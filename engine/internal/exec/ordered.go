@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/schedule"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // ordered restores the order of the rows. It passes the morsels on one after the other, by Seq, to

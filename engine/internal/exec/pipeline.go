@@ -7,10 +7,10 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/schedule"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/system/schedule"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // pipeline moves all rows of src into s, with as many workers as the query has threads, and

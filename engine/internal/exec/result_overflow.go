@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/spool"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
-	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 

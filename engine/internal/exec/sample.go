@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/exec/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 // sampleWindows is the number of batches that Sample looks at. It takes some 0.1 ms.

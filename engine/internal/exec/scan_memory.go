@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 // The chunks of a directory may have been made with much more memory than a query has. So a scan

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // sorting sorts the rows of a comparer with several goroutines. It distributes the rows over

@@ -9,10 +9,10 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/exec/join"
+	"github.com/eau2db/eau2/engine/internal/exec/spool"
 	"github.com/eau2db/eau2/engine/internal/exec/window"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
-	"github.com/eau2db/eau2/engine/internal/spool"
 )
 
 const (

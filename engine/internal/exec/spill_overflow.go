@@ -10,8 +10,8 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
+	"github.com/eau2db/eau2/engine/internal/exec/spool"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 

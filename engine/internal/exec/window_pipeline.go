@@ -7,10 +7,10 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/exec/window"
-	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/schedule"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/system/schedule"
 )
 
 // pipelinedWindow runs a window for which window.Pipelines is true.

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/fileformat"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 // Drivers has the Driver for each TYPE. It must be changed only while the program starts.

@@ -6,13 +6,13 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/files/typetext"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // Scanner reads a table of a system that answers SQL. Several scans may run at once, and one must

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // The functions in this file suggest what to write instead of a conversion that failed. x is how to

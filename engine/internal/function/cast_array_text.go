@@ -3,8 +3,8 @@ package function
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 const arrayBlanks = " \t\n\r\v\f"

@@ -2,8 +2,8 @@ package function
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // DecimalParts takes a nested value, its type, and the same type with DECIMALs for some parts. It

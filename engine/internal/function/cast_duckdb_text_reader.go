@@ -5,9 +5,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // ReadBareText takes a text as BareText writes it, and a nested type. It returns JSON with strings

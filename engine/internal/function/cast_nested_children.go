@@ -2,9 +2,9 @@ package function
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/engine/internal/vector/nested"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // children converts a nested vector child by child. It leaves out as it is if a part would be lost,

@@ -8,8 +8,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
 	"github.com/eau2db/eau2/internal/tools/testsize"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // sloppyText returns a text that mostly has the structure of a type, in any syntax.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Whatever a text has, its cast is JSON that a second cast leaves as it is.

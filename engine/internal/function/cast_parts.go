@@ -8,9 +8,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/decimal"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/decimal"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // PartRules say which kernels of scalars convert the parts of a nested value. With any of them, a

@@ -4,9 +4,9 @@ import (
 	"encoding/hex"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/decimal"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/decimal"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // These conversions give values the spellings of PostgreSQL. Only plans name them.

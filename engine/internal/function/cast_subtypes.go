@@ -1,8 +1,8 @@
 package function
 
 import (
-	"github.com/eau2db/eau2/engine/internal/pgtype"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/engine/internal/pg/pgtype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // The functions that convert text to the subtypes of STRING.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // MayLose reports whether a NULL from o may mean that f could not convert a value. It does not for

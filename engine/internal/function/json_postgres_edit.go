@@ -5,10 +5,10 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/jsonb"
+	"github.com/eau2db/eau2/engine/internal/function/jsonb"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
 var jsonbEdits = []*Func{

@@ -2,7 +2,7 @@ package function
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/jsonb"
+	"github.com/eau2db/eau2/engine/internal/function/jsonb"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )

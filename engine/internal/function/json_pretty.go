@@ -2,7 +2,7 @@ package function
 
 import (
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
 // prettyJSON appends s with a line for each member and element, indented by four spaces a level.

@@ -5,7 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
 // sharedSearch lets the calls that take paths from the same JSON texts read them once. The first

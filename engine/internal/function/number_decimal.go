@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/decimal"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // ParseFloat reads a number as SQL writes it. Strings such as nan, inf, 0x10 and 1_000 are not

@@ -7,9 +7,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/decimal"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // A DECIMAL is the FLOAT that is nearest to its digits. The functions of this class keep it so.

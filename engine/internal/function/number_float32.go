@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // A FLOAT32 is a FLOAT with the exact value of its 32 bits, so 0.1 is 0.10000000149011612.

@@ -1,7 +1,7 @@
 package function
 
 import (
-	"github.com/eau2db/eau2/engine/internal/numformat"
+	"github.com/eau2db/eau2/engine/internal/function/numformat"
 )
 
 var postgresNumberFormats = []*Func{

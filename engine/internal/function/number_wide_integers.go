@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 // WideIntegers has the functions of two INTs for wide numbers, by their names. They take the

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/nested"
-	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/engine/internal/vector/nested"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 func TestWideNumbersAreWrittenAsTheFloatsThatHoldThem(t *testing.T) {

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/eau2db/eau2/engine/internal/jsonb"
-	"github.com/eau2db/eau2/engine/internal/numformat"
-	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/engine/internal/function/jsonb"
+	"github.com/eau2db/eau2/engine/internal/function/numformat"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 func FuzzNumberFormats(f *testing.F) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/engine/internal/pg/pgtype"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 var postgresEncodings = []*Func{

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/engine/internal/vector/nested"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
 // The functions in this file make lists and structs of the parts of a string.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/calendar"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/calendar"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // ageOf returns the time from n to m. Missing days are borrowed from the month of the earlier one,

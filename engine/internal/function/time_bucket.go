@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/calendar"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/calendar"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // parseWidth reads the width of a bucket, such as '15 minutes' or '1h 30m'.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/types/calendar"
 )
 
 // TestDaysOfTheCalendar compares days from the year 0 to the year 9999 with package time.

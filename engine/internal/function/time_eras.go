@@ -1,6 +1,6 @@
 package function
 
-import "github.com/eau2db/eau2/internal/calendar"
+import "github.com/eau2db/eau2/internal/types/calendar"
 
 // ofYear returns the overloads of a function of the year of a date. The year 0 is 1 BC.
 func ofYear(f func(year int64) int64) []Overload {

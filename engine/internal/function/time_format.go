@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/calendar"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/calendar"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // resolutionOf returns a unit within which a format writes all times alike.

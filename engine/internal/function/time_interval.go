@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/types/calendar"
 )
 
 // interval is an amount of time: months, and microseconds.

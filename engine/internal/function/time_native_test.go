@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/internal/tools/testsize"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // constants has something for each string that is no time: units, widths, zones, amounts, formats.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/eau2db/eau2/internal/calendar"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/calendar"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // date returns the day, or false if it does not exist or parts of it are missing.

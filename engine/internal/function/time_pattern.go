@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/calendar"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/calendar"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // formatLanguage is a language of formats for times, such as that of STRFTIME.

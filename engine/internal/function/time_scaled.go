@@ -5,9 +5,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/kernel"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/calendar"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // These functions work on integer timestamps. A constant argument says what the numbers mean: an

@@ -6,10 +6,10 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/calendar"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // shifts returns the overloads of DATE_ADD (sign is 1) or DATE_SUB (sign is -1).

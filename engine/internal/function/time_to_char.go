@@ -6,9 +6,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/calendar"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // These are TO_CHAR with all of PostgreSQL's patterns for times: of a timestamp, of an instant,

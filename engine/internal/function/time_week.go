@@ -1,6 +1,6 @@
 package function
 
-import "github.com/eau2db/eau2/internal/calendar"
+import "github.com/eau2db/eau2/internal/types/calendar"
 
 // weekday returns 0 for Monday to 6 for Sunday.
 func weekday(days int) int {

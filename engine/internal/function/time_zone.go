@@ -4,7 +4,7 @@ import (
 	_ "time/tzdata" // some machines and containers have no zones
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // converter finds what clocks show in one zone when they show a time in another.

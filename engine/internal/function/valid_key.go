@@ -2,7 +2,7 @@ package function
 
 import (
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // AppendValidKey appends what Key returns for s. ok is false if Key would warn, because s is no

@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
 

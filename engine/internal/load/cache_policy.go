@@ -3,7 +3,7 @@ package load
 import (
 	"context"
 
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // CachePolicy says which work a statement does on its files for the sake of later statements. The

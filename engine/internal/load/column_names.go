@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/fileset"
-	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/files/fileset"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )

@@ -10,11 +10,11 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/fileset"
-	"github.com/eau2db/eau2/internal/readoptions"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/internal/files/fileset"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/tables/contract"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 

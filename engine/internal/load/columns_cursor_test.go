@@ -7,9 +7,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // Every way to read a column gives the same values, and only some of them fill the cache.

@@ -7,12 +7,12 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 // timedFile is a ColumnFile for one plan. Some columns of dates or timestamps, for which the file

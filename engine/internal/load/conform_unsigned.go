@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 // unsignedLimit returns the greatest value of a UBIGINT or UHUGEINT column, and "" for others.

@@ -4,13 +4,13 @@ import (
 	"cmp"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/exec/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // Zone says how a dialect with time zones reads the times of a file for a table, as a cast

@@ -7,16 +7,16 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/exec/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/loss"
-	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/lower"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/readoptions"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 	"github.com/eau2db/eau2/sor"
 )
 

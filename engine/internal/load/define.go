@@ -3,7 +3,7 @@ package load
 import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Conform returns v as a new column of type t stores it, and the warnings.

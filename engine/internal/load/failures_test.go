@@ -12,8 +12,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/load"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // wantNothing fails if a node has a table, or files of one.

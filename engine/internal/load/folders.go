@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/optionerr"
 	"github.com/eau2db/eau2/sor"
 )

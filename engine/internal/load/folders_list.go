@@ -12,8 +12,8 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/eau2db/eau2/internal/fileset"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/fileset"
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/sor"
 )
 

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/task"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // Group commit: small appends to a table that wait at the same time become one segment, or one

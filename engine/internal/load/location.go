@@ -3,9 +3,9 @@ package load
 import (
 	"context"
 
-	"github.com/eau2db/eau2/engine/internal/lakehouse"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
+	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
 

@@ -8,10 +8,10 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/distribute"
-	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // rowsRequest asks a node to write its share of the result of a query.

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/distribute"
-	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/types/shapes"
 )
 
 // parts is the coordinator's side of a table that several nodes write, each one part: ranges of a

@@ -9,8 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
 

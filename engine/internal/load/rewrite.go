@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // Rewrite is a cluster.Rewriter. It copies chunks as INSERT … SELECT would.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/decimal"
-	"github.com/eau2db/eau2/internal/shapes"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/decimal"
+	"github.com/eau2db/eau2/internal/types/shapes"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // overlay is an array of n rows, of which some have new values.

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // background stores the chunks of a Writer while that gets further rows. The first error ends the

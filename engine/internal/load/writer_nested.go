@@ -3,7 +3,7 @@ package load
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/types/shapes"
 )
 
 // nestedRows has the rows of a column of the current chunk that came as children. The builder of

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/schedule"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/schedule"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Query runs an optimized plan, and adds its rows in their order. The caller's goroutine only

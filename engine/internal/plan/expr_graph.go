@@ -8,8 +8,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // exprGraph has expressions with one vertex for equal subexpressions (hash consing). It has no

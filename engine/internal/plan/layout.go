@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/summary"
+	"github.com/eau2db/eau2/internal/tables/summary"
 )
 
 // ChunkRange is a chunk and the bounds of a column in it.

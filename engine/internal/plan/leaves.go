@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/tables/contract"
+	"github.com/eau2db/eau2/internal/types/shapes"
 )
 
 // LeavesOf returns the leaves of t, if it has any.

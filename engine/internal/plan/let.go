@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // IsLet reports whether e is a call of function.Let.

@@ -3,7 +3,7 @@ package plan
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // choose returns LIST_SELECT or LIST_WHERE, whose second list has elements of the type want.

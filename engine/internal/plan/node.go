@@ -2,8 +2,8 @@ package plan
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/tables/contract"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Table is what a Scan reads. Package contract declares it, and what only some tables can do.

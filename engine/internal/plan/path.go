@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // NewPath returns the part of a nested value x at a path, which has the type t. A path of a path is

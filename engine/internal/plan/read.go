@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // Read returns the rows of a text file or a Foreign table while it is read. Nothing is known of

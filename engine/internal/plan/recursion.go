@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Recursion is a recursive CTE. It returns the rows of First, and then those of Next, repeatedly,

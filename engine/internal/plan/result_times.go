@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // TimeNumbers returns the arguments of an expression that formats whole dates or timestamps in ISO

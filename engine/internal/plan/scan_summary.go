@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/summary"
+	"github.com/eau2db/eau2/internal/tables/summary"
 )
 
 // SummariesFor returns the summaries of t, or nil if they do not pay for a number of its chunks.

@@ -6,8 +6,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // Intervals and times of day are texts. Those that are computed from timestamps are bound as

@@ -2,7 +2,7 @@ package plan
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // TypeName returns the name of the type of e for an error, such as DATE or DECIMAL(10, 2).

@@ -9,9 +9,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/summary"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/tables/summary"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // View says how a Scan reads a column. The zero View reads its values.

@@ -15,12 +15,12 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/engine/internal/pg/pgtype"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // client is a session in the dialect postgres.

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/scram"
+	"github.com/eau2db/eau2/engine/internal/pg/scram"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // User returns the role that a client logs in with if it gives a name. Other names are for tokens.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 func TestOnlyAFreshBearerOfThisServerCounts(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/schedule"
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/schedule"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // The kinds of lines in the query log that are no kinds of statements.

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/task"
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 var classStates = [...]string{

@@ -6,8 +6,8 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
 // structUpdate binds STRUCT_UPDATE(s, a := 1). A member keeps its place, and a new one comes last.

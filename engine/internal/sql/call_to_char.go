@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // toNumber binds TO_NUMBER(s, format).

@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/decimal"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/decimal"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // typeForm binds TYPEOF(x), which does not depend on the value.

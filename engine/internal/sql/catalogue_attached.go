@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // inDatabase returns the catalogue in which the query of a view is bound. That of an attached

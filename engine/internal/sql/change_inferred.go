@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // A column that a file or a query has made is BOOL or INT only because its first values were. A

@@ -7,8 +7,8 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // This file binds the expressions of the rules StarExpressions and MoreReferences.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 // This file has the table functions with which DuckDB lists the catalogue.

@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 func isPlainText(x plan.Expr) bool { return isText(x) && plan.SubtypeOf(x) == sqltype.NoSubtype }

@@ -5,10 +5,10 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/decimal"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/engine/internal/vector/nested"
+	"github.com/eau2db/eau2/internal/types/decimal"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // decimalConst returns the value of a decimal parameter as a DECIMAL with its own scale.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
 // jsonPart binds x -> path and x ->> path. The path is a string, or an index of an array.

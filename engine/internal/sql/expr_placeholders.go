@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/summary"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/summary"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // withoutPlaceholders returns x for a test for NULL. Among dates, NA and the like are NULL there,

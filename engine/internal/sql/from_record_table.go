@@ -8,9 +8,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // structTables has the functions that are an UNNEST of structs. In FROM, the members are columns.

@@ -3,11 +3,11 @@ package sql
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 const tableFunctionsHint = "a file is read with FROM 'file'; functions in FROM include READ_SOR, READ_CSV, READ_JSON, " +

@@ -2,7 +2,7 @@ package sql
 
 import (
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 

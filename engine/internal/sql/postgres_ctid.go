@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 // ctid is PostgreSQL's system column with the address of a row.

@@ -4,7 +4,7 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // columnIndex finds the columns of a wide scope by their names. Without it, a statement that names

@@ -6,7 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // storedText is SQL that a statement uses but does not contain: a view, a macro, a formula or a

@@ -9,9 +9,9 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // This file keeps SQL working that was written for the rules of release 7a2b02c6. What does not bind

@@ -6,7 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 func TestStoredTextsFollowRenamedObjects(t *testing.T) {

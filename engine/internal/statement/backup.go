@@ -17,12 +17,12 @@ import (
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/destination"
-	"github.com/eau2db/eau2/internal/lostrows"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/destination"
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/tables/lostrows"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // Source takes a snapshot of the engine whose tables a backup copies.

@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // showBackup lists the objects of a backup by kind, schema and name. It reads no rows.

@@ -12,10 +12,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/times"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // inPlace adds the name of a place to an error, without its secrets.

@@ -13,15 +13,15 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/exec/spool"
+	"github.com/eau2db/eau2/engine/internal/files/source"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/source"
-	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/sql"
-	"github.com/eau2db/eau2/internal/machine"
-	"github.com/eau2db/eau2/internal/schedule"
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/system/machine"
+	"github.com/eau2db/eau2/internal/system/schedule"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // Options are the options of a Core.

@@ -10,10 +10,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // dump collects the statements that make some objects again.

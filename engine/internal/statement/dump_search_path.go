@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // A macro looks up names in the search path of its caller, and stores none. So a dump has to find a

@@ -11,15 +11,15 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/destination"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/task"
-	"github.com/eau2db/eau2/internal/tempfile"
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/files/destination"
+	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/files/workbook"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // Export writes the rows, which are those of a COPY, to its file. It returns the Result of the

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // fileName returns the name that a FILENAME_PATTERN gives to file i of a directory.

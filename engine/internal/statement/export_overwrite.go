@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/destination"
-	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/files/destination"
+	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/match"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/destination"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/files/destination"
+	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // EncodedFile is the FileSink of the process that writes the file of a COPY. Result.Export commits

@@ -3,7 +3,7 @@ package statement
 import (
 	"context"
 
-	"github.com/eau2db/eau2/engine/internal/frame"
+	"github.com/eau2db/eau2/engine/internal/goapi/frame"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/internal/loaded"
+	"github.com/eau2db/eau2/internal/tables/loaded"
 )
 
 // fingerprint is what a local file keeps when its folder moves, or is mounted elsewhere.

@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/loaded"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/loaded"
 )
 
 // LOAD … WITH (once) commits its new files in batches. The transaction of a batch appends as any

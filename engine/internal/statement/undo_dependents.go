@@ -9,15 +9,15 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/loaded"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/schemacodec"
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/sqltext"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/tables/loaded"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/schemacodec"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // lostDependent is a view or foreign key that was dropped with what an undo brings back. The rows

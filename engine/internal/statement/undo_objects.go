@@ -11,14 +11,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
-// A version knows the objects that it names by id (object_ids.go), and keeps their definitions. Its
-// types, sequences and macros come back with it if they were dropped.
+// A version knows the objects that it names by id (undo_object_ids.go), and keeps their
+// definitions. Its types, sequences and macros come back with it if they were dropped.
 
 // objectsOf is cluster.Hooks.Needs, for an object of any kind. It includes tables that do not
 // exist, since a provisional change may hide them.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // Each table numbers its own versions, so only a time names a state of several.

@@ -13,10 +13,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // restoreView stores a view with its rights. Its objects come back like those of a table.

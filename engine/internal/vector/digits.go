@@ -5,7 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 // OfKeys returns the numbers of a vector with the keys of wide decimals as a vector of type t,

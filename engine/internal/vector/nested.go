@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/types/shapes"
 )
 
 // Nested is the form of a STRING vector whose values are rows of a nested array. Batch.Col and

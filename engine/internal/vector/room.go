@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 

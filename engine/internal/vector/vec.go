@@ -2,7 +2,7 @@ package vector
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 

@@ -9,7 +9,7 @@ shift
 # These packages start no goroutines, or test programs that they build themselves.
 : "${NO_RACE:=pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec
 	fileformat fileset machine generate slowest immutable radix objects bloom calendar sqltype decimal
-	names readoptions shapes sqlstate workbook docs chaos history upgrade arm}"
+	names readoptions shapes sqlstate workbook check chaos history upgrade arm}"
 packages=$($GO list "$@")
 packages=$(echo "$packages" | grep -Ev "/($(echo $NO_RACE | tr ' ' '|'))\$" | sed "s|^$($GO list -m)|.|")
 

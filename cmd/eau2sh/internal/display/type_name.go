@@ -2,7 +2,7 @@ package display
 
 import (
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // IsBlob reports whether a TypeName is that of a column of bytes.

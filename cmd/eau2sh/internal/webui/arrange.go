@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/sqltext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // arrangeRequest asks for the rows of a query in another order, or for some of them. It gives

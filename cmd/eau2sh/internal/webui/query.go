@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 // The page gets at most maxRows rows and about maxResultSize bytes of a result, and maxCellSize

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/display"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // hexPrefix begins the text of a BLOB.

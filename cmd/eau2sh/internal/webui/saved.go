@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/destination"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/destination"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 // savedQueries is the directory with the queries of the editor's tabs, or "" if there is none. The

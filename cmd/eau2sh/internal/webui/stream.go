@@ -12,7 +12,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 // maxRequestSize bounds the JSON of a request, and so the length of a script.

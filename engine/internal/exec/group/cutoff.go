@@ -1,7 +1,7 @@
 package group
 
 import (
-	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/exec/eval"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 

@@ -5,10 +5,10 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/exec/eval"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/types/shapes"
 )
 
 // keepsNested reports whether an operand may have the form key.Nested.

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 const (

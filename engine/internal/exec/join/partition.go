@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // partition has the build rows whose slots are in a range, in their order. One worker fills that

@@ -8,7 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // maxSortRows is the number of entries that a worker sorts without looking at its context.

@@ -5,10 +5,10 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/engine/internal/vector/nested"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // frameLists is the result of LIST. It has only the frames, and Read makes the lists of a few rows

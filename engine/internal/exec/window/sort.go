@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/radix"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // entry is a row with the codes of its keys.

@@ -6,8 +6,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/decimal"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 var bitwiseAggregates = []*Func{

@@ -1,6 +1,6 @@
 package aggregate
 
-import "github.com/eau2db/eau2/internal/decimal"
+import "github.com/eau2db/eau2/internal/types/decimal"
 
 // These aggregates return a word of their result.
 var (

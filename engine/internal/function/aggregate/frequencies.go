@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
 // frequencies is the state of MODE and HISTOGRAM: the count of each value.

@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/engine/internal/vector/nested"
 	"github.com/eau2db/eau2/internal/codec"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // These aggregates are computed from the number of rows of each value.

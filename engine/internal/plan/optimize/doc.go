@@ -27,7 +27,7 @@
 //
 // Rules push filters down to the scans, prune columns, and prune chunks whose statistics exclude
 // them, also through monotonic functions. A join passes what is known of one column to those that
-// equal it. An attached table is told its columns, filter and limit (foreign.go).
+// equal it. An attached table is told its columns, filter and limit (scan_foreign.go).
 //
 // The order of joins does not depend on how the query is written. A region (join_region.go) has the
 // inner, left, semi, anti and mark joins of a query block and of its views, whose computed columns
@@ -40,7 +40,8 @@
 //
 // Estimates come from statistics, and from trying each filter on up to 16,000 rows, since no
 // statistics know how many rows pass a LIKE. A Parquet or Arrow file is sampled in one chunk. If
-// both sides of a join repeat their keys, a sample also shows the frequent ones (measure.go).
+// both sides of a join repeat their keys, a sample also shows the frequent ones
+// (estimate_measure.go).
 //
 // dependencies.go derives what some columns determine, and whether they are a unique key. Estimates
 // take a column of a table for unique if its statistics say so. A rule needs a proof, for which the
@@ -48,12 +49,12 @@
 // and move a top-k below lookups.
 //
 // An aggregate moves below one or both sides of a join, with counts as weights, where that costs
-// less (rule_eager_aggregation.go, cost.go). The levels of a ROLLUP are computed from each other.
-// Keys that follow from other keys, and several sums of one column plus constants, are computed
-// once for each group if statistics exclude an overflow. A call on strings that an operator has
-// several times is computed once, and a costly function below the join that repeats its arguments.
-// A stored struct is grouped by its leaves. The result of a Go function in a condition becomes a
-// column if it is a join key, or if an equal call follows (rule_go_calls.go).
+// less (rule_eager_aggregation.go, estimate_cost.go). The levels of a ROLLUP are computed from each
+// other. Keys that follow from other keys, and several sums of one column plus constants, are
+// computed once for each group if statistics exclude an overflow. A call on strings that an
+// operator has several times is computed once, and a costly function below the join that repeats
+// its arguments. A stored struct is grouped by its leaves. The result of a Go function in a
+// condition becomes a column if it is a join key, or if an equal call follows (rule_go_calls.go).
 //
 // A call with side effects stays even if nothing reads its result. As a condition it comes after
 // all others, and after a sort that has a limit (plan/side_effects.go).
@@ -72,8 +73,8 @@
 // what the chunks say into one numbering for the column, its scale (see package times). A function
 // of a date is then computed once for each day. Kernels compute in UTC, and the binder puts the
 // zone of the session around them. For times in stored lists, a first pass finds the scale
-// (statement/list_times.go). Package shapes describes the hidden columns, or leaves, that have the
-// numbers of other values.
+// (statement/query_list_times.go). Package shapes describes the hidden columns, or leaves, that
+// have the numbers of other values.
 //
 // In these cases a query parses strings instead, which is slower and gives the same answers:
 //
@@ -95,4 +96,19 @@
 //     BY, joins, MIN and MAX. So are rows without units leaves, until the table is rewritten: those
 //     of an older release, of an added column, and of a column whose first thousands of values all
 //     fit FLOATs.
+//
+// # Source files
+//
+// The first word of a file's name says what it is about:
+//
+//	rule_         a rewrite rule each
+//	decorrelate_  subqueries to joins
+//	estimate_     rows, distinct values and costs
+//	scan_         what scans read and skip
+//	leaves_       hidden columns in place of texts
+//	shared_       operators with several readers
+//	time_         times as numbers
+//	words_        wide numbers as INTs
+//	join_         join regions and inequalities
+//	eager_        aggregates below joins
 package optimize

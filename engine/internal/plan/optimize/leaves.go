@@ -6,9 +6,9 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/jsontext"
-	"github.com/eau2db/eau2/internal/shapes"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+	"github.com/eau2db/eau2/internal/types/shapes"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // UseLeaves makes scans read leaves in place of the constant paths and the lengths that operators

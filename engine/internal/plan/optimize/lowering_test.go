@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/lower"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/lower"
 )
 
 // usesUnits reports whether an expression of n counts DECIMALs in units.

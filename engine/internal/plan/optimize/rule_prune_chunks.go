@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/sqltype"
-	"github.com/eau2db/eau2/internal/summary"
+	"github.com/eau2db/eau2/internal/tables/summary"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // PruneChunks removes the chunks from a scan in which no row passes the filter, according to the

@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // mappedRange returns the range of a monotonic function of numbers in a chunk, from its values at

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // Condition is a part of the filter of a scan, to be tried on the chunks of other tables with the

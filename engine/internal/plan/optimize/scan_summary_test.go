@@ -10,9 +10,9 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
-	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/summary"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/tables/contract"
+	"github.com/eau2db/eau2/internal/tables/summary"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // longTable has only the statistics of many chunks, and counts how often they are read.

@@ -4,7 +4,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/decimal"
+	"github.com/eau2db/eau2/internal/types/decimal"
 )
 
 // TwoPhase returns the result of g as a two-phase aggregation, or nil if that is not possible. add

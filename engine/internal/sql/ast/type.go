@@ -2,7 +2,7 @@ package ast
 
 import (
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Type is a type as a statement writes it. Its enums have their written names, and no labels.

@@ -3,7 +3,7 @@ package syntax
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Dialect decides what quotes, backslashes and some operators and functions mean. Code asks

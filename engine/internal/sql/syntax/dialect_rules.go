@@ -2,7 +2,7 @@ package syntax
 
 import (
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Rules are all that dialects differ in. A field is named for its rule, so that any dialect can

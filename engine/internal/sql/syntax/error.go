@@ -9,10 +9,10 @@ import (
 
 	"github.com/mattn/go-runewidth"
 
+	address "github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/names"
-	address "github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // Error is an error in a statement: its position in the text, a message, and a hint if there is

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	address "github.com/eau2db/eau2/internal/objstore"
+	address "github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 

@@ -4,9 +4,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/readoptions"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // BackupStatement writes or reads a backup, whose files are those of the client.

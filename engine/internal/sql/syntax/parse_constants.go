@@ -4,7 +4,7 @@ import (
 	"iter"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Long lists of constants get no nodes in the syntax tree, which would take many times their

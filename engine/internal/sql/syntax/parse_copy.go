@@ -3,7 +3,7 @@ package syntax
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/files/format"
 )
 
 const copyUsage = "COPY t TO 'file' [(option value, …)], or COPY (SELECT …) TO 'file' …"

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/files/parquet"
 )
 
 // csvOutOption sets an option with which COPY writes csv and tsv.

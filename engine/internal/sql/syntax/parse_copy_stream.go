@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 const copyStreamUsage = "COPY t [(column, …)] FROM STDIN [(option, …)], or COPY {t [(column, …)] | (SELECT …)} TO STDOUT [(option, …)]"

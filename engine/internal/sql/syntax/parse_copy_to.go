@@ -6,12 +6,12 @@ import (
 	"math"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/destination"
-	"github.com/eau2db/eau2/internal/machine"
-	address "github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/destination"
+	address "github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/system/machine"
 )
 
 // CopyFiles says which files a COPY makes.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Alteration is a part of ALTER TABLE, or of the definition in CREATE TABLE, which alters a table

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/files/workbook"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/times"
-	"github.com/eau2db/eau2/internal/workbook"
+	"github.com/eau2db/eau2/internal/types/times"
 	"github.com/eau2db/eau2/sor"
 )
 

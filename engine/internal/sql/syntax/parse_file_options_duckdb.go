@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )

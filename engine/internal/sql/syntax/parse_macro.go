@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // CreateMacro is CREATE [OR REPLACE] MACRO name(a, b := default) AS expression, or AS TABLE query.

@@ -2,8 +2,8 @@ package syntax
 
 import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // CreateMaterializedView is CREATE MATERIALIZED VIEW [IF NOT EXISTS] name [(column, …)] AS query

@@ -4,7 +4,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // NamedType is the part of CREATE TYPE or CREATE DOMAIN that defines no enum.

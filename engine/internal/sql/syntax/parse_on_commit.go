@@ -1,8 +1,8 @@
 package syntax
 
 import (
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // OnCommit says what becomes of a temporary table when a transaction commits.

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/govalue"
-	"github.com/eau2db/eau2/engine/internal/set"
+	"github.com/eau2db/eau2/engine/internal/goapi/govalue"
+	"github.com/eau2db/eau2/engine/internal/vector/set"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // paramNumber returns the number of a parameter such as $1, or 0 for ? and :name.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 func TestRandomOperatorsGiveAWholeTreeOrAnError(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/names"
-	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/sor"
 )
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/access"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 const (

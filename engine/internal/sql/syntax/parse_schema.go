@@ -5,8 +5,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // CreateSchema is CREATE SCHEMA [IF NOT EXISTS] name.

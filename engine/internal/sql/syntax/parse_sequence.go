@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strconv"
 
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // DefineSequence is CREATE SEQUENCE or ALTER SEQUENCE. An option that is nil was not given.

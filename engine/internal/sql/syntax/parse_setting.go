@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/machine"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/system/machine"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // Setting is a setting of a session: one of eau2, or one of PostgreSQL that its clients use.

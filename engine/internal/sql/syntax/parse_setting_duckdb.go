@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/eau2db/eau2/internal/machine"
+	"github.com/eau2db/eau2/internal/system/machine"
 )
 
 // The settings with which a session limits its own statements, and their first value.

@@ -3,7 +3,7 @@ package syntax
 import (
 	"cmp"
 
-	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 // ShowGrants is SHOW GRANTS [ON object] [FOR role].

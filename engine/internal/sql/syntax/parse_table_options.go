@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/timetravel"
+	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
 // tableOption describes an option of CREATE TABLE, CREATE TABLE AS, LOAD and ALTER TABLE.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	address "github.com/eau2db/eau2/internal/objstore"
+	address "github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 

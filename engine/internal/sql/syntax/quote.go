@@ -5,8 +5,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // Name returns a name for SQL, which may have a schema, in backticks if it needs them.

@@ -3,8 +3,8 @@ package syntax
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/sor"
 )
 

@@ -3,10 +3,10 @@ package syntax
 import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/access"
-	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/internal/readoptions"
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/tables/access"
+	"github.com/eau2db/eau2/internal/tables/contract"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // Change is a statement that changes the rows of a table, such as INSERT, UPDATE or DELETE. It

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/files/objstore"
 )
 
 // WithHome returns st with objstore.ExpandHome of the path that it loads, writes or attaches. It

@@ -8,8 +8,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/names"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // Query is a parsed SELECT, with its WITH and UNIONs, that is not bound to tables yet. Several

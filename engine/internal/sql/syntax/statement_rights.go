@@ -1,6 +1,6 @@
 package syntax
 
-import "github.com/eau2db/eau2/internal/access"
+import "github.com/eau2db/eau2/internal/tables/access"
 
 // ChangeRights is a statement that changes owners or privileges.
 type ChangeRights struct {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 const Utc = "UTC"

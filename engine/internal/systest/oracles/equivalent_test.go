@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // agree checks that two queries, which take different paths, have the same rows.

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // randomEvents returns lines with an id and a nested column d. odd is the d of the last line.

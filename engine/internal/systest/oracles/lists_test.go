@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // The functions of lists agree with the operators on the rows from which the lists were made. Some

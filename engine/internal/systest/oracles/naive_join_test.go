@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // relation is a table or query as SQL, and a function that returns its rows. A query may use the

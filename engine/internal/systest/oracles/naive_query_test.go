@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // naiveQuery is a random query: its text, and its answer worked out row by row.

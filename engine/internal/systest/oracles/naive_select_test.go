@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // statement makes a query over several tables, with WITH sometimes. Its rows have no order.

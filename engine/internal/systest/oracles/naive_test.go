@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // naive is an expression as SQL and as a function of one row: what the engine's vectors are

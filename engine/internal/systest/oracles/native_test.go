@@ -9,10 +9,10 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
-	"github.com/eau2db/eau2/internal/times"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // eventRows is enough for value leaves, and for the dictionaries of days.

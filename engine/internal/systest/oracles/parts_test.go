@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // TestRowsOfAConditionAndOfItsOppositeAreAllRows checks queries over tables that are too large for

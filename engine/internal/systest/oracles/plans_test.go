@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // TestEveryPlanGivesTheSameAnswer runs each random query by several plans: with the joins in a

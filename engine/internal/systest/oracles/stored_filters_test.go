@@ -9,8 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/contract"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
 const traceChunks, traceChunkRows = 4, 4500

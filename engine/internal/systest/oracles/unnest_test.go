@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/files/parquet"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // randomOrders returns JSON lines with null, empty and missing values at each level.

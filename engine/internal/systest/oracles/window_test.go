@@ -11,9 +11,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )

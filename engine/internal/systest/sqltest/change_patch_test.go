@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/internal/shapes"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
+	"github.com/eau2db/eau2/internal/types/shapes"
 )
 
 // patchFrom sets the updated rows from which a chunk gets a patch. t must not run in parallel.

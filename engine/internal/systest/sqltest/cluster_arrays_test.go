@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // These tests are about the dense state of aggregates, which travels as arrays.

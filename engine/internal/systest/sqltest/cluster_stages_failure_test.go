@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // watchIdle returns a function that waits until the nodes answer no request, and have no more

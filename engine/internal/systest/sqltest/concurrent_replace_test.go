@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // TestAReplacedTableKeepsWhatOthersInsert replaces a table by what a query makes of it, while

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 func TestTailKeepsANewKey(t *testing.T) {

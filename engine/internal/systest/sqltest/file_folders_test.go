@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/tables/access"
 )
 
 func put(t *testing.T, path, text string) {

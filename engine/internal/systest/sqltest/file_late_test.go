@@ -9,7 +9,7 @@ import (
 	"time"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // lateRows are several chunks of a stream, so that the last ones have late columns.

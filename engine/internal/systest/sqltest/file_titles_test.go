@@ -3,7 +3,7 @@ package sqltest
 import (
 	"testing"
 
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 func TestATitleAboveRowsIsNoRowOfTheTable(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // A locale is how the programs of a country write values.

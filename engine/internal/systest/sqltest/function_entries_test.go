@@ -9,11 +9,11 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // inEachDialect runs f with an engine that has the objects of testdata/calls.txt.

@@ -14,10 +14,10 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/loaded"
+	"github.com/eau2db/eau2/internal/tables/loaded"
 )
 
 // inbox is a folder in which files arrive.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // Tables that are replaced by empty ones or dropped together follow their transaction, and stay so

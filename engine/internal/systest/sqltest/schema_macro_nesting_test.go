@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 func nestedCalls(name string, depth int, x string) string {

@@ -8,9 +8,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/names"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 func openWithOneRow(t *testing.T, dialect string) *engine.Engine {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // eachOf returns a list with a pattern for each of n columns, whose number replaces the #.

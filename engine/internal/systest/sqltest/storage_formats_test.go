@@ -10,7 +10,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // TestDirectoriesOfEarlierFormats runs the scripts in testdata/formats, each on a copy of the

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // These are templates for enginetest.Choose, with placeholders:

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/tools/proctest"
 )

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/eau2db/eau2/internal/sqltype"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 type (

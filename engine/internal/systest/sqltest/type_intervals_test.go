@@ -8,7 +8,7 @@ import (
 	"time"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // Differences and times of day of stored timestamps are numbers inside. A table of them has texts.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // productsInLists has aggregates of lists, and the same of the rows that these were made of.

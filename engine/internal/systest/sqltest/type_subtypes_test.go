@@ -13,7 +13,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 const someUUID = "00010203-0405-0607-0809-0a0b0c0d0e0f"

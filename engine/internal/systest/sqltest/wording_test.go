@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
 // skewedTables have 2,000 clients, of which the first ones have most purchases and tickets.

@@ -1,0 +1,266 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/system/task"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
+	"github.com/eau2db/eau2/sor"
+)
+
+// Before a query on shared text files is bound for the last time, the nodes survey them: each
+// parses its ranges, and all get the statistics of all. So types, kinds and bounds are facts when
+// the plan is made, and no row is returned from a file that only one node can read properly.
+
+// kindSurvey is the request to answer a surveyRequest, with the statistics of its Ranges.
+const kindSurvey = "survey files"
+
+type surveyRequest struct {
+	ID     string
+	Ranges []int
+	Stats  []byte // the statistics of all ranges, once known; the answer then has the suspects
+}
+
+const (
+	rangeBytes = 8 << 20 // the largest size of a range
+	rangeUnit  = 48      // divides the number of ranges, so that most clusters get equal shares
+)
+
+// textLayout is what the coordinator knows about a version of some text files without a survey.
+type textLayout struct {
+	version uint64
+	size    int64
+	schema  *sor.Schema
+	report  *sor.Report // has no rows, but the columns and the warnings about the whole
+}
+
+// layoutOf infers the schema from the rows of a sample, or from all. It returns nil if the files
+// cannot be read in ranges.
+func (c *Cache) layoutOf(ctx context.Context, s *sample, version uint64, all bool) *textLayout {
+	in, err := c.openText(ctx, s.fileSet, version)
+	if err != nil {
+		return nil
+	}
+	l, o := &textLayout{version: version, size: in.size}, in.options
+	o.Use = (&sor.Use{First: int(s.first)})
+	if all {
+		o.Sample = -1
+	}
+	l.schema, err = in.Schema(ctx, o)
+	if err != nil || l.schema.Layout.Absent != nil || l.schema.Layout.OpenRows && l.schema.First {
+		return nil
+	}
+	l.schema.Layout.OpenRows = false // a guess does not count; a range fails if its last row does not end
+	o.Schema, o.From = l.schema, l.size
+	if l.report, _, err = in.Read(ctx, o, nil); err != nil {
+		return nil
+	}
+	//lint:ignore SA1019 Kind reads it, and without rows every column would seem nested
+	l.report.Nested = nil
+	return l
+}
+
+// shareText returns a table with some columns of the files of a sample, and their losses. It
+// returns nil if one node must read them, which will also report any error.
+func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTable, *losses) {
+	key, _ := s.key() // the sample has had one
+	known, version := &c.entry(key).layout, versionOf(s.path, nil)
+	l := known.Load()
+	if l == nil || l.version != version {
+		l = c.layoutOf(ctx, s, version, false)
+	}
+	for tries := 0; l != nil && tries < 3; tries++ {
+		known.Store(l)
+		d, step := describeText(s.fileSet, cols), min(rangeBytes, c.loader.Runner.Memory.Limit()/8, l.schema.RowBytes*column.ChunkRows)
+		d.Schema, d.Fields, d.Size, d.Ranges = l.schema, l.report.Fields, l.size, int(l.size/(step*rangeUnit+1)+1)*rangeUnit
+		switch t, err := c.survey(ctx, s.path, description{ID: newID(), Path: s.name(), Version: version, Text: d}); {
+		case err == nil:
+			t.decideKinds(s, l.report)
+			report := *l.report
+			report.Suspects = t.suspects
+			return t, &losses{report: &report}
+		case errors.Is(err, sor.ErrWider) && l.schema.First:
+			l = c.layoutOf(ctx, s, version, true)
+		case !errors.Is(err, cluster.ErrUnavailable):
+			return nil, nil
+		}
+	}
+	return nil, nil
+}
+
+// survey shares the table of a description, and gives it its statistics on all nodes.
+func (c *Cache) survey(ctx context.Context, path string, d description) (*textTable, error) {
+	t, err := c.newTextTable(ctx, path, d)
+	if err != nil {
+		return nil, err
+	} else if t.readers, err = c.share(ctx, d, t); err != nil {
+		return nil, err
+	}
+	requests := make([]surveyRequest, len(t.readers))
+	for r, node := range t.owners(t.readers) {
+		requests[node].Ranges = append(requests[node].Ranges, r)
+	}
+	stats, err := t.ask(ctx, requests)
+	if err != nil {
+		return nil, err
+	}
+	for i := range requests {
+		requests[i].Stats = stats
+	}
+	suspects, err := t.ask(ctx, requests)
+	if err != nil {
+		return nil, err
+	}
+	return t, t.setSuspects(ctx, suspects)
+}
+
+// answerWider is the answer to a survey that has ended with sor.ErrWider. It is part of the
+// protocol.
+const answerWider = "a row does not fit the types of the first rows"
+
+// ask sends each reader its request, and returns all answers.
+func (t *textTable) ask(ctx context.Context, requests []surveyRequest) ([]byte, error) {
+	answers, node := make([][]byte, len(requests)), t.cache.loader.Runner.Node
+	g, ctx := task.WithContext(ctx)
+	for i, m := range t.readers {
+		requests[i].ID = t.id
+		request, out := cluster.Encode(requests[i]), func(b []byte) error {
+			answers[i] = append(answers[i], b...)
+			if string(b) == answerWider {
+				return sor.ErrWider
+			}
+			return nil
+		}
+		g.Go(func() error {
+			if m.ID == node.ID() {
+				return t.cache.serveSurvey(ctx, request, out)
+			}
+			return node.Fetch(ctx, m, kindSurvey, request, out)
+		})
+	}
+	err := g.Wait()
+	return slices.Concat(answers...), err
+}
+
+func (c *Cache) serveSurvey(ctx context.Context, request []byte, out func([]byte) error) error {
+	var q surveyRequest
+	if err := cluster.Decode(request, &q); err != nil {
+		return err
+	}
+	found, _ := c.shared.Load(q.ID)
+	t, ok := found.(*textTable)
+	if !ok || slices.ContainsFunc(q.Ranges, func(r int) bool { return r < 0 || r >= t.Chunks() }) {
+		return cluster.ErrGarbled
+	} else if q.Stats != nil {
+		if err := t.setStats(q.Stats); err != nil {
+			return err
+		}
+		return t.sendSuspects(q.Ranges, out)
+	}
+	answers := make([][]byte, len(q.Ranges))
+	g, ctx := task.WithContext(ctx)
+	g.SetLimit(c.loader.Runner.Options(ctx).ThreadCount())
+	for i, r := range q.Ranges {
+		g.Go(func() error {
+			columns, err := t.read(ctx, r, false)
+			answers[i] = binary.AppendUvarint(nil, uint64(r))
+			for _, col := range columns {
+				answers[i] = appendStats(answers[i], col.stats)
+			}
+			return err
+		})
+	}
+	if err := g.Wait(); errors.Is(err, sor.ErrWider) {
+		return out([]byte(answerWider))
+	} else if err != nil || len(answers) == 0 {
+		return err
+	}
+	return out(slices.Concat(answers...))
+}
+
+func appendStats(b []byte, s column.Stats) []byte {
+	for _, n := range [...]int64{s.Rows, s.Nulls, s.Distinct, int64(s.Time)} {
+		b = binary.AppendUvarint(b, uint64(n))
+	}
+	for _, v := range [...]column.Value{s.Min, s.Max} {
+		b = codec.AppendFlag(b, v.Valid)
+		if v.Valid {
+			b = aggregate.AppendValue(b, v)
+		}
+	}
+	return s.Times.Append(codec.AppendFlag(b, s.Loose))
+}
+
+func readBound(r *codec.Reader, t column.Type) column.Value {
+	if !r.Flag() {
+		return column.Null(t)
+	}
+	v := aggregate.ReadValue(r)
+	if v.Type != t {
+		r.Fail(cluster.ErrGarbled)
+	}
+	return v
+}
+
+// setStats reads the answers of all nodes to a survey.
+func (t *textTable) setStats(b []byte) error {
+	r, all := &codec.Reader{B: b}, make([][]column.Stats, t.Chunks())
+	for i := 0; i < len(all) && r.Err == nil; i++ {
+		stats := &all[r.Count(len(all)-1)]
+		for _, col := range t.cols {
+			typ := t.fields[col].Type
+			*stats = append(*stats, column.Stats{Rows: int64(r.Count(2 * column.ChunkRows)), Nulls: r.Size(), Distinct: r.Size(),
+				Time: column.TimeForm(r.Count(math.MaxUint8)), Min: readBound(r, typ), Max: readBound(r, typ), Loose: r.Flag(), Times: times.ReadNotes(r)})
+		}
+	}
+	if r.End() != nil || slices.ContainsFunc(all, func(s []column.Stats) bool { return s == nil }) {
+		return cluster.ErrGarbled
+	}
+	t.stats = all
+	return nil
+}
+
+// decideKinds sets the kinds of t as a table of all rows would. report declares its columns.
+func (t *textTable) decideKinds(s *sample, report *sor.Report) {
+	order, _ := times.ParseOrder(s.loadOptions().Dates) // the sample has had it
+	for col, k := range s.Kinds() {
+		if col < len(t.fields) && t.fields[col] == s.fields[col] {
+			t.kinds.Set(col, k)
+		}
+	}
+	for i, col := range t.cols {
+		all := func(yield func(column.Stats) bool) {
+			for r := 0; r < len(t.stats) && yield(t.stats[r][i]); r++ {
+			}
+		}
+		d := report.Declaration(col)
+		d.Order = cmp.Or(order, d.Order)
+		if t.fields[col].Type == column.String {
+			t.kinds.Set(col, d.Decide(all, all))
+		} else {
+			t.kinds.Set(col, sqltype.NewType(t.fields[col].Type, d.Kind).Kind)
+		}
+	}
+}
+
+func (t *textTable) Spreads(*plan.Scan) bool { return true }
+
+// Assign gives each range to the node that has surveyed it.
+func (t *textTable) Assign(chunks []int, nodes []cluster.Member) []int {
+	return pick(t.owners(nodes), chunks)
+}
+
+func (t *textTable) owners(nodes []cluster.Member) []int {
+	return assign(t.Name(), (&plan.Scan{Table: t}).ChunkList(), func(int) int { return 1 }, nodes)
+}

@@ -1,0 +1,127 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/optimize"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/sor"
+)
+
+// losses is what was lost when the table of a file was made. Each statement puts the part that
+// concerns it into words. Statements share it, so it never changes.
+type losses struct {
+	texts    []string    // about the file as a whole
+	types    []string    // see load.ColumnFile.Warnings
+	report   *sor.Report // nil for Parquet and Arrow
+	isSample bool        // the report is that of the first rows
+}
+
+// warnings returns the lines for a statement. l may be nil.
+func (l *losses) warnings(s readoptions.Statement) []string {
+	if l == nil {
+		return nil
+	}
+	all := slices.Clone(l.texts)
+	for _, w := range l.types {
+		if !isAboutUnread(w, s.Columns) {
+			all = append(all, w)
+		}
+	}
+	if l.report == nil {
+		return all
+	}
+	s.IsSample = l.isSample
+	return append(all, l.report.WarningsFor(s)...)
+}
+
+// isAboutUnread reports whether a warning is about a column that is not read. nil means all.
+func isAboutUnread(warning string, read map[string]bool) bool {
+	_, rest, _ := strings.Cut(warning, ": column ")
+	if read == nil || !strings.Contains(rest, ": ") {
+		return false
+	}
+	for name := range read {
+		if strings.Contains(warning, "column "+name+": ") || strings.Contains(warning, "column "+name+" ") {
+			return false
+		}
+	}
+	return true
+}
+
+// NoteReads notes which columns of the files a bound plan reads. Warnings leaves out the others.
+// Bind does that for the plan of a query, but not for those that run while it is bound.
+func (s *Files) NoteReads(n plan.Node) {
+	for _, f := range s.files {
+		isStreamed := s.stream != nil && s.stream.file == f
+		if f.table == nil || !isStreamed && f.lost.warnings(readoptions.Statement{File: f.name()}) == nil {
+			continue // the analysis takes as long as a small query
+		}
+		cols, scans := optimize.ReadColumns(n, f.table)
+		if scans > 0 && f.read == nil {
+			f.read = map[string]bool{}
+		}
+		for col, field := range f.table.Fields() {
+			if _, found := slices.BinarySearch(cols, col); found || scans > 0 && hasOnlyNulls(f.table, col) {
+				f.read[field.Name] = true
+			}
+		}
+	}
+}
+
+// hasOnlyNulls reports whether the binder may have replaced a column by NULL. The plan then does
+// not show its use.
+func hasOnlyNulls(t Table, col int) bool {
+	for chunk := range t.Chunks() {
+		if s := t.ChunkStats(chunk, col); s.Rows == 0 || s.Nulls < s.Rows {
+			return false
+		}
+	}
+	return true
+}
+
+// FindBadValue describes the first value of a text file that does not fit the table into which an
+// INSERT takes it whole. It returns "" if there is none, or if the file cannot be read again.
+func (s *Files) FindBadValue(ctx context.Context) string {
+	for _, f := range s.files {
+		isText := f.snapshot == nil && !format.HasColumns(f.path)
+		isInserted := f.table != nil && f.loadOptions().SQL.Destination != nil
+		if !isInserted || !isText || f.redactedName != "" {
+			continue
+		}
+		if stamp, err := sor.StampOf(f.path); err != nil || !stamp.Regular {
+			continue
+		}
+		if found := s.Cache.loader.FindBadValue(ctx, f.input(), f.loadOptions(), f.table.Fields()); found != "" {
+			return found
+		}
+	}
+	return ""
+}
+
+// Warnings returns what was lost when the files were read, and which schemas are estimates.
+// quoteName writes the name of a column in advice.
+func (s *Files) Warnings(quoteName func(string) string) (all []string) {
+	for _, f := range s.files {
+		o := f.loadOptions()
+		query := readoptions.Statement{File: f.name(), HasList: o.Columns != nil && o.Types == nil, QuoteName: quoteName}
+		if !s.readsAll {
+			query.Columns = f.read
+		}
+		all = append(all, f.redacted(slices.Concat(f.found, f.lost.warnings(query)))...)
+		t := f.estimate
+		if own, ok := f.table.(*sample); ok && s.purpose == forSchema {
+			t = own
+		}
+		if t != nil {
+			all = append(all, fmt.Sprintf("%s: the columns are estimated from its first %s; SUMMARIZE reads all",
+				f.name(), plan.Plural(t.first, "row")))
+		}
+	}
+	return append(all, s.unitWarnings()...)
+}

@@ -1,0 +1,590 @@
+package optimize
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/types/jsontext"
+)
+
+// unknownDistinct is the assumed number of distinct values of an expression without statistics.
+const unknownDistinct = 1000
+
+// Distinct estimates the number of distinct values of e in the rows of n. It does not know which of
+// them a condition removes.
+func Distinct(n plan.Node, e plan.Expr) float64 {
+	if e.Type() == column.Bool {
+		return 2
+	}
+	switch x := e.(type) {
+	case *plan.Const:
+		return 1
+	case *plan.Cast:
+		return Distinct(n, x.X)
+	case *plan.Call:
+		if x.Func == function.Key || x.Func == function.TimeText {
+			return Distinct(n, x.Args[0])
+		}
+		if b := plan.BoundsOfScaled(n, x); b.Min.Valid {
+			return min(Distinct(n, x.Args[0]), float64(b.Max.Int-b.Min.Int+1))
+		}
+		return distinctOfCall(n, x)
+	}
+	c, ok := e.(*plan.Column)
+	if !ok {
+		return unknownDistinct
+	}
+	switch n := n.(type) {
+	case *plan.Scan:
+		return scanDistinct(n, c.Index)
+	case *plan.Read:
+		return max(1, min(population(scanDistinct(n.Sample, c.Index), float64(n.Sample.Rows())), float64(n.Estimate)))
+	case *plan.FlatMap:
+		if n.Func == function.Series && c.Index == plan.WidthOf(n.Input) && plan.MaxRows(n.Input) == 1 {
+			return Rows(n)
+		}
+	case *plan.Union:
+		most := 1.0
+		for _, in := range n.Ins {
+			most = max(most, Distinct(in, e))
+		}
+		return most
+	}
+	if s := plan.Origin(n, c); s.Input != nil {
+		return Distinct(s.Input, s.Expr)
+	}
+	return unknownDistinct
+}
+
+// datePartValues has the number of values of the parts of times. That of years is a guess.
+var datePartValues = map[string]float64{
+	"YEAR": 16, "QUARTER": 4, "MONTH": 12, "WEEK": 53, "WEEKOFYEAR": 53, "DAY": 31, "DAYOFYEAR": 366,
+	"DAYOFWEEK": 7, "WEEKDAY": 7, "ISODOW": 7, "HOUR": 24, "MINUTE": 60, "SECOND": 60,
+}
+
+// distinctOfCall is Distinct for a function. It knows some of one argument and constants.
+func distinctOfCall(n plan.Node, c *plan.Call) float64 {
+	at := slices.IndexFunc(c.Args, plan.IsVariable)
+	if at < 0 || slices.ContainsFunc(c.Args[at+1:], plan.IsVariable) {
+		return unknownDistinct
+	}
+	onText, _ := c.Func.OnText(c.Overload)
+	if values, ok := datePartValues[cmp.Or(onText, c.Func).Name]; ok {
+		return values
+	}
+	switch c.Func.Name {
+	case "+", "-", "*", "/", "NEG", "LOWER", "UPPER", "TRIM", "CONCAT", "MD5", "COALESCE":
+		return Distinct(n, c.Args[at])
+	case "%", "DIV":
+		if at == 0 && c.Type() == column.Int {
+			return max(1, min(Distinct(n, c.Args[0]), spanOf(n, c)))
+		}
+	}
+	return unknownDistinct
+}
+
+// scanDistinct estimates the number of distinct values of column i from the numbers in its chunks.
+// A chunk that does not know its number has as many as its rows and its bounds allow, or as a
+// sample suggests if the table offers one.
+func scanDistinct(n *plan.Scan, i int) float64 {
+	return plan.Memoize(n, "distinct", i, func(i int) float64 { return distinctInChunks(n, i) })
+}
+
+// distinctCounts sums up the numbers of distinct values of a column in some chunks.
+type distinctCounts struct {
+	rows, values float64 // of the chunk with the most values
+	largest      float64 // the rows of the largest chunk
+	sum, spans   float64 // the values and the widths of the ranges of all chunks
+}
+
+func (c distinctCounts) merge(o distinctCounts) distinctCounts {
+	if o.values > c.values || o.values == c.values && o.rows > c.rows {
+		c.rows, c.values = o.rows, o.values
+	}
+	c.largest, c.sum, c.spans = max(c.largest, o.largest), c.sum+o.sum, c.spans+o.spans
+	return c
+}
+
+func countDistinct(n *plan.Scan, i int, chunks []int) distinctCounts {
+	var counts distinctCounts
+	sampled := sync.OnceValue(func() float64 {
+		if sample := n.Table.Traits().SampleDistinct; sample != nil {
+			values, rows := sample(n.Cols[i])
+			return population(float64(values), float64(rows))
+		}
+		return math.Inf(1)
+	})
+	for _, chunk := range chunks {
+		s := n.Stats(chunk, i)
+		all, span := float64(n.Table.ChunkRows(chunk)), math.Inf(1)
+		if s.Min.Valid && s.Max.Valid && (s.Min.Type == column.Int || s.Min == s.Max) {
+			span = float64(s.Max.Int) - float64(s.Min.Int) + 1
+			counts.spans += span
+		} else if s.Distinct == 0 {
+			span = sampled()
+		}
+		d := cmp.Or(float64(s.Distinct), min(all-float64(s.Nulls), span))
+		counts = counts.merge(distinctCounts{rows: all, values: d, largest: all, sum: d})
+	}
+	return counts
+}
+
+func distinctInChunks(n *plan.Scan, i int) float64 {
+	count := func(i int, chunks []int) distinctCounts { return countDistinct(n, i, chunks) }
+	c := plan.FoldChunks(n, "distinct", i, count, distinctCounts.merge)
+	d := population(c.values, c.rows)
+	if math.IsInf(d, 1) { // the chunk may be too small for its values to repeat
+		d = population(c.values, c.largest)
+	}
+	if b := n.Bounds(i); b.Min.Valid && b.Min.Type == column.Int {
+		span := float64(b.Max.Int) - float64(b.Min.Int) + 1
+		// Chunks with other ranges have other values.
+		d *= max(1, span*float64(len(n.ChunkList()))/max(c.spans, 1)/2)
+		d = min(d, span)
+	}
+	return max(min(d, c.sum), 1)
+}
+
+// lacksDistinctCount reports whether e is a column of a table that does not know its number of
+// distinct values, as many Parquet files do not. Distinct returns an upper bound then.
+func lacksDistinctCount(n plan.Node, e plan.Expr) bool {
+	scan, col := plan.ScanOf(n, e)
+	counts := func(chunk int) bool { return scan.Stats(chunk, col).Distinct > 0 }
+	return scan != nil && !scan.AnyChunk("counts distinct", col, counts)
+}
+
+// population estimates the number of values from which rows were drawn at random, given the number
+// of distinct values among them.
+func population(distinct, rows float64) float64 {
+	if distinct >= 0.99*rows {
+		return math.Inf(1)
+	}
+	lo, hi := distinct, 1e3*rows
+	for range 60 { // distinct = n (1 - exp(-rows/n)), which grows with n
+		n := (lo + hi) / 2
+		if -n*math.Expm1(-rows/n) < distinct {
+			lo = n
+		} else {
+			hi = n
+		}
+	}
+	return hi
+}
+
+// estimator computes and caches cardinality estimates: how many rows operators return.
+type estimator struct {
+	Options
+	acrossStages bool // see Estimator
+
+	cache   map[plan.Node]float64
+	domains map[nodeColumn]float64
+	sampled map[sampledFilter]float64
+	costs   map[plan.Node]float64
+	ordered map[plan.Node]plan.Node // the results of order for relations
+
+	lookUnique, areUnique map[tableColumn]bool
+	frequent              map[tableColumn]frequencies
+}
+
+type sampledFilter struct {
+	table  plan.Table
+	filter string
+}
+
+func newEstimator(o Options) *estimator {
+	return &estimator{
+		Options: o, cache: map[plan.Node]float64{}, sampled: map[sampledFilter]float64{}, costs: map[plan.Node]float64{},
+		ordered: map[plan.Node]plan.Node{}, domains: map[nodeColumn]float64{},
+		lookUnique: map[tableColumn]bool{}, areUnique: map[tableColumn]bool{}, frequent: map[tableColumn]frequencies{},
+	}
+}
+
+// Rows estimates how many rows n returns.
+func Rows(n plan.Node) float64 { return newEstimator(Options{}).rows(n) }
+
+// Estimator returns Rows with the estimates that OptimizeWith has with some options. They ignore
+// how a plan has since been cut into stages.
+func Estimator(o Options) func(plan.Node) float64 {
+	s := newEstimator(o)
+	s.acrossStages = true
+	return s.rows
+}
+
+// CrossRows estimates the rows of the largest join in n that has no condition and that no LIMIT
+// ends early. It returns 0 if there is no such join.
+func CrossRows(n plan.Node) float64 { return newEstimator(Options{}).crossRows(n) }
+
+func (s *estimator) crossRows(n plan.Node) float64 {
+	rows := 0.0
+	switch n := n.(type) {
+	case *plan.Filter:
+		if j := joinTestedBy(n); j != nil {
+			return max(s.crossRows(j.Left), s.crossRows(j.Right))
+		}
+	case *plan.Limit:
+		return 0
+	case *plan.Join:
+		if n.Kind == plan.Inner && n.On == nil {
+			rows = max(s.rows(n.Left)*s.rows(n.Right), n.Ungrouped)
+		}
+	}
+	for _, in := range n.Inputs() {
+		rows = max(rows, s.crossRows(in))
+	}
+	return rows
+}
+
+// scanRows returns how many rows pass the filter of n.
+func (s *estimator) scanRows(n *plan.Scan) float64 {
+	n = prunedScan(n)
+	rows := float64(n.Rows())
+	if n.Filter == nil || rows == 0 {
+		return rows
+	}
+	f := sampledFilter{n.Table, n.Filter.String()}
+	part, ok := s.sampled[f]
+	if !ok {
+		if s.Sample != nil {
+			part, ok = s.Sample(n)
+		}
+		if !ok {
+			part = Selectivity(n, n.Filter)
+		}
+		s.sampled[f] = part
+	}
+	return rows * part
+}
+
+// rows returns how many rows n returns, but at least 1.
+func (s *estimator) rows(n plan.Node) float64 {
+	r, ok := s.cache[n]
+	if !ok {
+		r = s.estimate(n)
+		if s.Distort != nil {
+			r = s.Distort(r)
+		}
+		r = max(1, r)
+		s.cache[n] = r
+	}
+	return r
+}
+
+func (s *estimator) estimate(n plan.Node) float64 {
+	switch n := n.(type) {
+	case *plan.Scan:
+		return s.scanRows(n)
+	case *plan.Read:
+		return float64(n.Estimate)
+	case *plan.Filter:
+		if r, ok := n.Input.(*plan.Read); ok && plan.Subqueries(n) == nil {
+			return s.rows(r) * max(0.5, s.scanRows(Narrow(r.Sample, plan.Conjuncts(n.Cond)...))) / float64(max(1, r.Sample.Rows()))
+		}
+		return s.rows(n.Input) * Selectivity(n.Input, n.Cond)
+	case *plan.Sort, *plan.Limit:
+		return min(s.rows(n.Inputs()[0]), float64(plan.MaxRows(n)))
+	case *plan.Aggregate:
+		return s.groups(n.Input, n.Keys)
+	case *plan.Merge:
+		if s.acrossStages {
+			return s.rows(n.Aggregate)
+		}
+	case *plan.Partial:
+		if s.acrossStages {
+			return s.rows(n.Aggregate)
+		}
+	case *plan.Exchange:
+		if s.acrossStages && n.Input != nil {
+			return s.rows(n.Input)
+		}
+	case *plan.Union:
+		rows := 0.0
+		for _, in := range n.Ins {
+			rows += s.rows(in)
+		}
+		return rows
+	case *plan.Working:
+		if n.Number > 0 {
+			return n.Estimate
+		}
+		return unknownDistinct
+	case *plan.Recursion:
+		return s.rows(n.First) + 10*s.rows(n.Next)
+	case *plan.Join:
+		return s.joinRows(n)
+	case *plan.FlatMap:
+		if n.Func == nil {
+			return s.rows(n.Input) * elementsOf(n)
+		}
+		if v := constantRows(n.Input); v != nil && n.Func == function.Series {
+			return seriesRows(v)
+		}
+		if n.Func == function.Dates || n.Func == function.StepwiseDates {
+			return s.rows(n.Input) * unknownDistinct
+		}
+	}
+	if in := n.Inputs(); len(in) > 0 {
+		return s.rows(in[0])
+	}
+	return float64(plan.MaxRows(n))
+}
+
+// seriesRows returns how many INTs the function Series returns for the rows of v.
+func seriesRows(v *plan.Values) float64 {
+	rows := 0.0
+	for _, r := range v.Rows {
+		if step := float64(r[2].Int); step != 0 {
+			rows += max(0, (float64(r[1].Int)-float64(r[0].Int))/step)
+		}
+	}
+	return rows
+}
+
+// groups estimates how many distinct values some keys have together in the rows of n.
+func (s *estimator) groups(n plan.Node, keys []plan.Expr) float64 {
+	keys = slices.Clone(keys)
+	values := make(map[plan.Expr]float64, len(keys))
+	for _, k := range keys {
+		values[k] = s.combinations(n, []plan.Expr{k})
+	}
+	slices.SortStableFunc(keys, func(a, b plan.Expr) int { return cmp.Compare(values[b], values[a]) })
+	var independent []plan.Expr
+	known := columnsAmong(n)
+	for i, k := range keys {
+		if i > 0 && known.computes(k) {
+			continue
+		}
+		independent = append(independent, k)
+		if known.add(k) && i < min(len(keys)-1, maxDeterminingKeys) {
+			known = s.likelyClosure(n, known).columns
+		}
+	}
+	return s.combinations(n, independent)
+}
+
+// maxDeterminingKeys is the number of keys of an aggregate of which groups asks what they
+// determine.
+const maxDeterminingKeys = 4
+
+// combinations is groups for independent keys. Those from one input have no more combinations than
+// it has rows.
+func (s *estimator) combinations(n plan.Node, keys []plan.Expr) float64 {
+	if len(keys) == 0 {
+		return 1
+	}
+	all, inputs := 1.0, n.Inputs()
+	below := make([][]plan.Expr, len(inputs))
+	for _, k := range keys {
+		var from plan.Source
+		if c, ok := k.(*plan.Column); ok {
+			from = plan.Origin(n, c)
+		}
+		if i := slices.Index(inputs, from.Input); i >= 0 {
+			below[i] = append(below[i], from.Expr)
+		} else {
+			all *= s.domain(n, k)
+		}
+	}
+	for i, in := range inputs {
+		all *= s.combinations(in, below[i])
+	}
+	return min(all, s.rows(n))
+}
+
+// matches describes a join by its sides.
+type matches struct {
+	pairs       float64 // the number of pairs of rows that match
+	left, right float64 // the fraction of the rows of each side whose keys have a match
+	residual    float64 // the selectivity of the conditions beside the keys
+}
+
+// matchesOf estimates how the sides of n match.
+func (s *estimator) matchesOf(n *plan.Join) matches {
+	left, right := s.rows(n.Left), s.rows(n.Right)
+	keys, rest := n.Keys()
+	m := matches{left: 1, right: 1}
+	l, r := compositeKey{rows: float64(plan.MaxRows(n.Left))}, compositeKey{rows: float64(plan.MaxRows(n.Right))}
+	for _, k := range keys {
+		d := s.keyDomains(n.Inputs(), []plan.Expr{k.Left, k.Right})
+		l.keys, r.keys = append(l.keys, d[0]), append(r.keys, d[1])
+		m.left, m.right = m.left*min(1, d[1]/d[0]), m.right*min(1, d[0]/d[1])
+	}
+	m.left, m.right = min(m.left, right/r.distinct()), min(m.right, left/l.distinct())
+	selectivity := 1 / joinDivisor(l, r)
+	if len(keys) == 1 && n.Kind == plan.Inner {
+		if skew := s.skewOf(n.Inputs(), []plan.Expr{keys[0].Left, keys[0].Right}); skew != nil {
+			selectivity = max(selectivity, skew.selectivity([]int{0, 1}, func(int) float64 { return math.Inf(1) }))
+		}
+	}
+	m.residual = math.Pow(defaultSelectivity, float64(len(plan.Conjuncts(rest))))
+	m.pairs = left * right * selectivity * m.residual
+	return m
+}
+
+// joinRows estimates the rows of a join.
+func (s *estimator) joinRows(n *plan.Join) float64 {
+	left := s.rows(n.Left)
+	if n.Kind == plan.Mark {
+		return left
+	}
+	m := s.matchesOf(n)
+	switch n.Kind {
+	case plan.Semi:
+		return left * m.left
+	case plan.Anti:
+		return left * max(0.1, 1-m.left*m.residual)
+	case plan.Single:
+		m.pairs = min(m.pairs, left)
+	}
+	rows := m.pairs
+	if n.KeepLeft {
+		rows += left - min(left*m.left, m.pairs)
+	}
+	if n.KeepRight {
+		right := s.rows(n.Right)
+		rows += right - min(right*m.right, m.pairs)
+	}
+	return rows
+}
+
+// domain estimates how many distinct values e has in n before conditions on other columns. These
+// remove rows from both sides of a join, but not values from its domain.
+func (s *estimator) domain(n plan.Node, e plan.Expr) float64 {
+	c, ok := e.(*plan.Column)
+	if !ok {
+		return Distinct(n, e)
+	}
+	switch n.(type) {
+	case *plan.Project, *plan.Join: // they add no conditions on one column
+		if from := plan.Origin(n, c); from.Input != nil {
+			return s.domain(from.Input, from.Expr)
+		}
+	}
+	d, ok := s.domains[nodeColumn{n, c.Index}]
+	if !ok {
+		d = columnDomain(n, c)
+		s.domains[nodeColumn{n, c.Index}] = d
+	}
+	return d
+}
+
+type nodeColumn struct {
+	node plan.Node
+	col  int
+}
+
+func columnDomain(n plan.Node, c *plan.Column) float64 {
+	d := Distinct(n, c)
+	var about []plan.Expr
+	eachFact(n, 0, func(f plan.Expr) {
+		if x := comparedColumn(f); x != nil && x.Index == c.Index && !contains(about, f) {
+			about = append(about, f)
+		}
+	})
+	if cond := plan.And(about...); cond != nil {
+		d *= Selectivity(n, cond)
+	}
+	return max(1, d)
+}
+
+// overlap returns how many INTs lie within all bounds, as far as these are known.
+func overlap(bounds ...plan.Bounds) float64 {
+	lo, hi := math.Inf(-1), math.Inf(1)
+	for _, b := range bounds {
+		if b.Min.Valid && b.Min.Type == column.Int {
+			lo, hi = max(lo, float64(b.Min.Int)), min(hi, float64(b.Max.Int))
+		}
+	}
+	return max(hi-lo+1, 1)
+}
+
+// keyDomains returns the domains of keys that must be equal, each over one of ins. A column of
+// which little more is known than its number of rows is taken for a foreign key: it has no more
+// values than any of the others.
+func (s *estimator) keyDomains(ins []plan.Node, keys []plan.Expr) []float64 {
+	bounds, domains := make([]plan.Bounds, len(ins)), make([]float64, len(ins))
+	for i, in := range ins {
+		bounds[i] = plan.BoundsOf(in, keys[i])
+	}
+	for i, in := range ins {
+		domains[i] = s.domainIn(in, keys[i], overlap(bounds...))
+		if scan, col := plan.ScanOf(in, keys[i]); lacksDistinctCount(in, keys[i]) && 2*scanDistinct(scan, col) > float64(scan.Rows()) {
+			for k, other := range ins {
+				domains[i] = min(domains[i], Distinct(other, keys[k]))
+			}
+		}
+	}
+	return domains
+}
+
+// domainIn is domain for the key of a join, of which only some values can match. Conditions usually
+// choose among those: a calendar has 200 years, but a query asks for one of the five with sales.
+func (s *estimator) domainIn(n plan.Node, e plan.Expr, matching float64) float64 {
+	d := s.domain(n, e)
+	if scan, ok := n.(*plan.Scan); ok && d > matching {
+		return max(matching, min(d, Distinct(n, e)*s.rows(n)/float64(max(1, scan.Rows()))))
+	}
+	if c, ok := e.(*plan.Column); ok && d > matching {
+		if from := plan.Origin(n, c); from.Input != nil {
+			return min(d, s.domainIn(from.Input, from.Expr, matching))
+		}
+	}
+	return d
+}
+
+// compositeKey describes the join key on one side: the number of distinct values of each column,
+// and the unfiltered row count.
+type compositeKey struct {
+	keys []float64
+	rows float64
+}
+
+func (c compositeKey) distinct() float64 {
+	d := 1.0
+	for _, k := range c.keys {
+		d *= k
+	}
+	return min(d, max(1, c.rows))
+}
+
+// joinDivisor returns the factor by which an equi-join of two sides is smaller than their cross
+// join.
+func joinDivisor(l, r compositeKey) float64 {
+	most := 1.0
+	for i := range l.keys {
+		most *= max(l.keys[i], r.keys[i])
+	}
+	if len(l.keys) < 2 {
+		return most
+	}
+	// Several columns have fewer combinations than the product of their values, and not more than
+	// there are rows: an order has few of all parts.
+	a, b := l.distinct(), r.distinct()
+	if a == l.rows && b == r.rows {
+		return min(most, a, b)
+	}
+	return min(most, max(a, b))
+}
+
+// usualElements is the estimated length of a list.
+const usualElements = 4
+
+// elementsOf estimates the rows that n returns for each row of its input.
+func elementsOf(n *plan.FlatMap) float64 {
+	if c, ok := n.Lists[0].X.(*plan.Const); ok && n.Lists[0].Separator == "" {
+		return float64(jsontext.Len(c.Value.Str))
+	}
+	return usualElements
+}
+
+// prunedScan is Prune for estimates. The result must not be changed.
+func prunedScan(n *plan.Scan) *plan.Scan {
+	if !n.IsMemoized() || n.Filter == nil {
+		return Prune(n)
+	}
+	return plan.Memoize(n, "pruned", 0, func(int) *plan.Scan { return Prune(n).Memoized() })
+}

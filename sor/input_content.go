@@ -1,0 +1,85 @@
+package sor
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/internal/system/tempfile"
+)
+
+// Name returns the name of the input in messages.
+func (in *Input) Name() string { return in.name }
+
+// Files returns an Input for each file that the input stands for. They are closed with the input.
+func (in *Input) Files() []*Input {
+	if in.files == nil {
+		return []*Input{in}
+	}
+	return in.files
+}
+
+// readCloser combines a Reader with a separate Closer.
+type readCloser struct {
+	io.Reader
+	io.Closer
+}
+
+// Start returns the first n bytes of the content, or all if there are fewer.
+func (in *Input) Start(ctx context.Context, n int) ([]byte, error) {
+	if in.source != nil {
+		start := make([]byte, min(int64(n), in.source.Size()+1)) // most of many files are small
+		n, err := in.source.ReadAt(start, 0)
+		if errors.Is(err, io.EOF) {
+			err = nil
+		}
+		return start[:n], err
+	}
+	text, err := in.stream(ctx, new(atomic.Int64))
+	if err != nil {
+		return nil, err
+	}
+	b := bufio.NewReaderSize(text, n)
+	start, err := b.Peek(n)
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	if in.again {
+		return start, errors.Join(err, text.Close())
+	}
+	in.stream = func(_ context.Context, read *atomic.Int64) (io.ReadCloser, error) {
+		return readCloser{&counter{r: b, n: read}, text}, nil
+	}
+	return start, err
+}
+
+// Content returns the bytes of the input, for formats that are not text. It copies a stream to a
+// temporary file in the directory temp; "" means the system's. The Source is valid until Close. An
+// input of several files has none, but each of its Files has.
+func (in *Input) Content(ctx context.Context, temp string) (Source, error) {
+	if in.files != nil {
+		return nil, errors.New("it stands for several files")
+	}
+	if in.source != nil {
+		return in.source, nil
+	}
+	r, err := in.stream(ctx, &atomic.Int64{})
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	f, err := tempfile.SpaceOf(ctx, temp).CreateTemp()
+	if err != nil {
+		return nil, err
+	}
+	closeInput := in.close
+	in.close = func() error { return errors.Join(closeInput(), f.Close()) }
+	size, err := io.Copy(f, r)
+	if err != nil {
+		return nil, err
+	}
+	in.source = io.NewSectionReader(f, 0, size)
+	return in.source, nil
+}

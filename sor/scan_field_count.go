@@ -1,0 +1,75 @@
+package sor
+
+import (
+	"fmt"
+
+	"github.com/eau2db/eau2/internal/files/readoptions"
+)
+
+// fieldCount is the rule for the number of fields in a row of a CSV. The zero value allows any.
+type fieldCount struct {
+	want        int
+	short, long bool // such rows are malformed
+	tail        bool // see Layout.Tail
+}
+
+// fieldCountOf returns the rule that options give for a text.
+func fieldCountOf(o *Options, l *Layout) fieldCount {
+	if l.Format != CSV || l.Width == 0 || !o.SQL.ChecksFields() || o.notes != nil { // the rows of a sheet have cells, not fields
+		return fieldCount{}
+	}
+	c := fieldCount{want: l.Width, short: o.SQL.Padding != readoptions.Yes, tail: l.Tail}
+	c.long = c.short || o.SQL.IgnoreErrors != readoptions.Default && !o.widens()
+	if o.SQL.Strict != readoptions.Default {
+		c.long = o.SQL.Strict == readoptions.Yes && !o.widens()
+	}
+	switch {
+	case len(o.Columns) > 0:
+		c.want = len(o.Columns)
+	case l.Tail:
+		c.want--
+	case l.Names != nil:
+		c.want = len(l.Names)
+	}
+	return c
+}
+
+// widens reports whether fields beyond the names of a header make columns.
+func (o *Options) widens() bool { return o.SQL.Padding == readoptions.Yes && len(o.Columns) == 0 }
+
+func (c fieldCount) refusesSome() bool { return c.short || c.long }
+
+// check returns an error if a row with these fields is malformed. A blank line has none.
+func (c fieldCount) check(fields []field) error {
+	n := len(fields)
+	if c.tail && n == c.want+1 && fields[c.want].missing() {
+		return nil
+	}
+	if c.short && n > 0 && n < c.want || c.long && n > c.want {
+		return fmt.Errorf("%s instead of %d", count(int64(n), "field"), c.want)
+	}
+	return nil
+}
+
+// hasRefusedRow reports whether the number of fields may make a row of the vector malformed.
+func (w *worker) hasRefusedRow(v *vector) bool {
+	c := w.rd.fieldCount
+	if c.long && (len(v.wide) > 0 || len(w.types) > c.want) {
+		return true
+	}
+	if !c.short {
+		return false
+	}
+	var fields []field
+	place, stride := v.column(min(c.want, len(w.types))-1), 2*v.stride
+	for row := range v.n {
+		if place[row*stride]+2 != place[row*stride+1] { // the last field has a value
+			continue
+		}
+		var err error
+		if fields, err = w.scanner.format.split(v.line(row), fields[:0]); err != nil || c.check(fields) != nil {
+			return true
+		}
+	}
+	return false
+}
