@@ -183,7 +183,8 @@ func (t *Table) Damage() error {
 	if e, _ := t.stored.node.entry(id); !damaged || e.Name != id {
 		return nil
 	}
-	return storage.Wrap(Error{Op: "open", Table: id, Chunk: -1, File: d.File}, fmt.Errorf("%w; it was loaded as %s, and is called %s until it is renamed", d.Err, m.Name, id))
+	return storage.Wrap(Error{Op: "open", Table: id, Chunk: -1, File: d.File},
+		fmt.Errorf("%w; it was loaded as %s, and is called %s until it is renamed", d.Err, m.Name, id))
 }
 
 // damages returns the damaged tables, by id.

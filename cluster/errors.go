@@ -64,7 +64,8 @@ var (
 
 // ErrStandalone means that two nodes cannot join, because one has a commit log and cannot replicate
 // it, since its program does not import package cluster/replicate.
-var ErrStandalone = errors.New("has changes that only a single node can store: before it forms a cluster, end its transactions, turn off retention, and run VACUUM")
+var ErrStandalone = errors.New("has changes that only a single node can store: before it forms a cluster, end its " +
+	"transactions, turn off retention, and run VACUUM")
 
 // ErrClosed is returned for an object that was closed, committed, aborted or released, and for a
 // change at a node that has left its cluster.
@@ -100,8 +101,10 @@ var registry = struct {
 }{
 	values: map[string]error{
 		"canceled": context.Canceled, "deadline": context.DeadlineExceeded, "not exist": fs.ErrNotExist, "permission": fs.ErrPermission,
-		"no table": ErrNoTable, "replaced": ErrReplaced, "table exists": ErrTableExists, "no value": ErrNoValue, "value exists": ErrValueExists, "no node": ErrNoNode,
-		"moved": ErrMoved, "read only": ErrReadOnly, "corrupt": ErrCorrupt, "version": ErrVersion, "garbled": ErrGarbled, "node closed": ErrClosed, "node unavailable": ErrUnavailable,
+		"no table": ErrNoTable, "replaced": ErrReplaced, "table exists": ErrTableExists,
+		"no value": ErrNoValue, "value exists": ErrValueExists, "no node": ErrNoNode,
+		"moved": ErrMoved, "read only": ErrReadOnly, "corrupt": ErrCorrupt, "version": ErrVersion,
+		"garbled": ErrGarbled, "node closed": ErrClosed, "node unavailable": ErrUnavailable,
 		"conflict": ErrConflict, "constraint": ErrConstraint, "unknown outcome": ErrUnknownOutcome, "no majority": ErrNoMajority,
 		"log not started": errStarting,
 	},

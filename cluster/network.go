@@ -200,7 +200,8 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 	if n.reader != nil {
 		return storage.Wrap(Error{Op: "join a cluster", Chunk: -1}, ErrReadOnly)
 	}
-	net, err := join(ctx, Local{ID: n.id, Cluster: n.backend.ClusterID(), SetCluster: n.backend.SetClusterID, Known: n.backend.Peers(), SetKnown: n.backend.SetPeers})
+	net, err := join(ctx, Local{ID: n.id, Cluster: n.backend.ClusterID(), SetCluster: n.backend.SetClusterID,
+		Known: n.backend.Peers(), SetKnown: n.backend.SetPeers})
 	if err != nil {
 		return err
 	}

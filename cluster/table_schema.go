@@ -251,7 +251,8 @@ func (n *Node) SetRowCheck(f RowCheck) { n.checkRows = f }
 func (w *Writer) checkNotNull(m *storage.Manifest) error {
 	for col := 0; w.schema != nil && w.schema.Enforced && col < min(len(w.schema.Columns), len(m.Fields)); col++ {
 		if w.schema.Columns[col].NotNull && slices.ContainsFunc(m.Stats[col], func(s column.Stats) bool { return s.Nulls > 0 }) {
-			return sqlstate.Errorf(sqlstate.NotNullViolation, "%w: column %s of %s is NOT NULL, and a row has no value for it", ErrConstraint, m.Fields[col].Name, w.name)
+			return sqlstate.Errorf(sqlstate.NotNullViolation,
+				"%w: column %s of %s is NOT NULL, and a row has no value for it", ErrConstraint, m.Fields[col].Name, w.name)
 		}
 	}
 	return nil

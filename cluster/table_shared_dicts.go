@@ -67,7 +67,8 @@ func (g *sharedDicts) column(key dictKey) *growingDict {
 
 // merge returns the dictionary of a column of all pieces, and the codes there of each piece. dictOf
 // returns the dictionary of a piece.
-func (g *sharedDicts) merge(ctx context.Context, pieces []*Table, shared bool, key dictKey, dictOf func(piece int) (*column.Dict, error)) (*column.Dict, []*recoding, error) {
+func (g *sharedDicts) merge(ctx context.Context, pieces []*Table, shared bool, key dictKey,
+	dictOf func(piece int) (*column.Dict, error)) (*column.Dict, []*recoding, error) {
 	d := g.column(key)
 	if err := d.mu.lock(ctx); err != nil {
 		return nil, nil, err

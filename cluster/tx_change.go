@@ -275,7 +275,8 @@ func (tx *Tx) redefine(next *storage.TableState, s Schema, hasRows bool) error {
 		case c.ID != 0 || c.Fill.Valid && c.Fill.Type != c.Type:
 			return fmt.Errorf("column %s has a wrong id or a wrong value for older rows", c.Name)
 		case len(c.Fill.Str) > maxFill && hasRows:
-			return fmt.Errorf("the value of column %s for the existing rows is longer than %d bytes: add it without a default, and then use UPDATE", c.Name, maxFill)
+			return fmt.Errorf("the value of column %s for the existing rows is longer than %d bytes: add it without a "+
+				"default, and then use UPDATE", c.Name, maxFill)
 		default:
 			next.LastColumn++
 			if !hasRows {

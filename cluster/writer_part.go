@@ -146,7 +146,8 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	s.placed = new(placements).ofPiece(sh.ID, sh.Bases, sh.Members, sh.Replicas)
 	s.packs = n.onDisk()
 	s.begin(ctx)
-	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local, share: &sh}, nil
+	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{},
+		chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local, share: &sh}, nil
 }
 
 // Buffer returns a Writer that knows what the coordinator's knows of the table, given its columns,

@@ -169,7 +169,10 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if err != nil {
 		return nil, err
 	}
-	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Typing: format.TypingOf(o.Times, o.Typed), Constraints: o.Constraints, Strict: o.Strict, History: period}})
+	core, err := statement.Open(ctx,
+		statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory,
+			Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect,
+				Typing: format.TypingOf(o.Times, o.Typed), Constraints: o.Constraints, Strict: o.Strict, History: period}})
 	if err != nil {
 		return nil, err
 	}

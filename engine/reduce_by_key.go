@@ -24,7 +24,8 @@ import (
 //
 // Each worker holds one pair for each of its distinct keys, and so does the coordinator at the
 // end. For very many keys write the pairs to a table, and GROUP BY.
-func RegisterReduceByKey[A any, K Native, V any](name string, emit func(arg A, c Batch, emit func(K, V)) error, combine func(a, b V) V) RegisteredFold[A, map[K]V] {
+func RegisterReduceByKey[A any, K Native, V any](name string, emit func(arg A, c Batch, emit func(K, V)) error,
+	combine func(a, b V) V) RegisteredFold[A, map[K]V] {
 	clone := func(k K) K { return k }
 	if f, ok := any(strings.Clone).(func(K) K); ok {
 		clone = f

@@ -57,7 +57,8 @@ func (n notes) with(text []byte, v column.Value) notes {
 	s := unsafe.String(unsafe.SliceData(text), len(text))
 	if v.Type == column.String || shapeOf(text) != shapeInt {
 		e := max(bytes.IndexByte(text, 'e'), bytes.IndexByte(text, 'E'))
-		n |= when(bytes.IndexByte(text, '.') >= 0, pointSplits) | when(bytes.IndexByte(text, ',') >= 0, commaSplits) | when(e > 0 || len(text) > 23, pointSplits|commaSplits)
+		n |= when(bytes.IndexByte(text, '.') >= 0, pointSplits) | when(bytes.IndexByte(text, ',') >= 0,
+			commaSplits) | when(e > 0 || len(text) > 23, pointSplits|commaSplits)
 		if v.Type == column.String {
 			return n.withAmount(s, true)
 		}
@@ -70,7 +71,8 @@ func (n notes) with(text []byte, v column.Value) notes {
 		return n | hasFraction
 	}
 	return n | when(hasLeadingZero(text), hasZero) | when(text[0] == '+' && len(text) > 4, hasPlus) | when(text[0] == '-', hasMinus) |
-		when(len(text) > 18 && parse(text).Type == column.Float, hasLong) | when(len(text) <= 3, hasShort) | when(len(text) > 15 && n&hasWide == 0 && isWide(s), hasWide)
+		when(len(text) > 18 && parse(text).Type == column.Float, hasLong) | when(len(text) <= 3,
+		hasShort) | when(len(text) > 15 && n&hasWide == 0 && isWide(s), hasWide)
 }
 
 // cover reports quickly whether a number without an exponent has nothing to add to n, apart from

@@ -123,7 +123,8 @@ func newCSVUnion(ctx context.Context, files []*Input, o Options) (*csvUnion, err
 		}
 	}
 	if len(u.names) > maxFields {
-		return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the files have %d columns together, and a row has at most %d fields", len(u.names), maxFields)
+		return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded,
+			"the files have %d columns together, and a row has at most %d fields", len(u.names), maxFields)
 	}
 	return u, nil
 }

@@ -276,7 +276,8 @@ func (h *head) belowPreamble() int {
 		switch {
 		case i == 0 || len(r) != h.width || n <= h.width/2 || full > 0 && !apart || !hasNames(rows):
 		case full > 0:
-			if numbersBelow(rows) && !numbersBelow(h.rows[:i]) && slices.ContainsFunc(slices.Concat(h.rows[:i]...), func(f headField) bool { return f.isFigure() }) {
+			if numbersBelow(rows) && !numbersBelow(h.rows[:i]) &&
+				slices.ContainsFunc(slices.Concat(h.rows[:i]...), func(f headField) bool { return f.isFigure() }) {
 				return i
 			}
 		case n > most && (numbersBelow(rows) || apart && (!named || most <= h.width/2) || len(rows) > 1 && most == 1 && h.width > 2):
@@ -298,7 +299,8 @@ func (h *head) belowPreamble() int {
 // next two rows are complete.
 func (h *head) hasTitles(i int) bool {
 	for _, r := range h.rows[:i] {
-		if filled(r) > 1 && (filled(r) > h.width/2 || len(r) == h.width) || filled(r) == 1 && (r[0].text == "" || h.width == 2 && !strings.Contains(r[0].text, " ") && !isFence(r[0].text)) {
+		if filled(r) > 1 && (filled(r) > h.width/2 || len(r) == h.width) || filled(r) == 1 &&
+			(r[0].text == "" || h.width == 2 && !strings.Contains(r[0].text, " ") && !isFence(r[0].text)) {
 			return false
 		}
 	}

@@ -19,7 +19,8 @@ type encoding func(io.Reader) io.Reader
 
 // encodingAliases has the aliases of character sets, as simpleName returns them.
 var encodingAliases = map[string]string{
-	"latin1": "windows1252", "iso88591": "windows1252", "ansi": "windows1252", "latin2": "iso88592", "latin5": "iso88599", "latin9": "iso885915", "macroman": "macintosh",
+	"latin1": "windows1252", "iso88591": "windows1252", "ansi": "windows1252", "latin2": "iso88592",
+	"latin5": "iso88599", "latin9": "iso885915", "macroman": "macintosh",
 }
 
 // encodingOf returns the encoding with a name. It is nil for UTF-8 and for no name.

@@ -119,7 +119,8 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	for i, c := range o.Columns {
 		beyond := rd.layout.Format != JSON && rd.sample.rows > rd.sample.malformed && i >= max(len(rd.sample.types), len(rd.layout.Names))
 		if slices.Contains(o.Required, c.Name) && (beyond || slices.Contains(rd.layout.Absent, c.Name)) {
-			return nil, sqlstate.Errorf(sqlstate.UndefinedColumn, "it has no column %s; INSERT INTO … (column, …) SELECT … FROM the file fills the others with their defaults", c.Name)
+			return nil, sqlstate.Errorf(sqlstate.UndefinedColumn,
+				"it has no column %s; INSERT INTO … (column, …) SELECT … FROM the file fills the others with their defaults", c.Name)
 		}
 	}
 	rd.layout.Doubts = append(rd.layout.Doubts, rd.doubtOnWidth()...)

@@ -326,7 +326,8 @@ func (s *sample) empty(i int) bool {
 func (l *Layout) checkOrder(columns []Column) error {
 	for i, c := range columns {
 		if at := slices.Index(l.Names, c.Name); at >= 0 && at != i {
-			return fmt.Errorf("column %s is number %d in the file and number %d in the table. The file has %s; INSERT INTO … (column, …) SELECT … FROM the file puts each in its place",
+			return fmt.Errorf("column %s is number %d in the file and number %d in the table. The file has %s; INSERT INTO … "+
+				"(column, …) SELECT … FROM the file puts each in its place",
 				c.Name, at+1, i+1, strings.Join(l.Names, ", "))
 		}
 	}
@@ -336,7 +337,8 @@ func (l *Layout) checkOrder(columns []Column) error {
 // noGoodRow returns the error for a text whose first rows, or all, are malformed.
 func (l *Layout) noGoodRow(rows int64, first causedProblem) error {
 	if l.Format == JSON && errors.Is(first.cause, errLongRow) {
-		return fmt.Errorf("%s; if it is a document with a large array, such as the features of GeoJSON, the option rows='features' makes a row of each element", first)
+		return fmt.Errorf("%s; if it is a document with a large array, such as the features of GeoJSON, the option "+
+			"rows='features' makes a row of each element", first)
 	}
 	if l.Format == CSV {
 		return fmt.Errorf("none of its first %s fits the columns; %s", count(rows, "line"), first)

@@ -24,7 +24,8 @@ type survey struct {
 // newSurvey returns a survey of rows that are mostly as wide as those of head, which are among
 // them.
 func newSurvey(head *sample, o *Options) *survey {
-	s := &survey{sample: sample{types: slices.Clone(head.types), notes: slices.Clone(head.notes), offsets: slices.Clone(head.offsets), text: head.text, header: head.header}}
+	s := &survey{sample: sample{types: slices.Clone(head.types), notes: slices.Clone(head.notes),
+		offsets: slices.Clone(head.offsets), text: head.text, header: head.header}}
 	s.scanner = newScanner(head.format, s, max(len(head.types), 1), o)
 	s.sample.format = s.scanner.format
 	return s

@@ -126,7 +126,8 @@ func (all sheets) report(r *Report, o *Options) {
 		warnings := s.warnings()
 		if t := s.subtotals; t.n > 0 && !slices.ContainsFunc(r.Totals, func(t Totals) bool { return t.Among }) {
 			warnings = append(warnings, sheetWarning{"subtotals", fmt.Sprintf(
-				"%s may have totals or subtotals, which sums count again; a WHERE must leave out all such rows, and totals = 'keep' %s says that they are meant",
+				"%s may have totals or subtotals, which sums count again; a WHERE must leave out all such rows, and totals = "+
+					"'keep' %s says that they are meant",
 				t.describe("row"), sheetOptions)})
 		}
 		var ofColumns []columnWarning

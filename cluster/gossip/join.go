@@ -219,7 +219,8 @@ func belongs(own string, o Options, seed reply) error {
 	if len(names) > 0 {
 		with = " (of " + strings.Join(names, ", ") + ")"
 	}
-	return optionerr.With(fmt.Errorf("%s %w, %s, and the directory of this node to cluster %s%s; without seeds it returns to that one, and with an empty directory it can join",
+	return optionerr.With(fmt.Errorf("%s %w, %s, and the directory of this node to cluster %s%s; without seeds it "+
+		"returns to that one, and with an empty directory it can join",
 		seed.seed, ErrOtherCluster, seed.cluster, own, with), "Join")
 }
 

@@ -183,7 +183,8 @@ func (r *received) next() ([]byte, error) {
 	r.release()
 	return nextBlock(r.in, func(size uint64) error {
 		if size > uint64(r.peers.opt.Memory) {
-			return optionerr.With(fmt.Errorf("%w: %d bytes of a chunk or value, and the node has memory for %d", wire.ErrTooLarge, size, r.peers.opt.Memory), "Memory")
+			return optionerr.With(fmt.Errorf("%w: %d bytes of a chunk or value, and the node has memory for %d",
+				wire.ErrTooLarge, size, r.peers.opt.Memory), "Memory")
 		}
 		if err := r.peers.room.Acquire(r.ctx, int64(size)); err != nil {
 			return err

@@ -411,5 +411,6 @@ func (h hello) check(client hello) error {
 	if old.Protocol >= cmp.Or(later.Oldest, later.Protocol) {
 		return nil
 	}
-	return fmt.Errorf("it speaks version %d of the protocol for clients, and this program version %d; use a client of the same release as the node", h.Protocol, client.Protocol)
+	return fmt.Errorf("it speaks version %d of the protocol for clients, and this program version %d; use a client of "+
+		"the same release as the node", h.Protocol, client.Protocol)
 }

@@ -335,7 +335,8 @@ func mentioned(tables []engine.TableInfo, qualifier, text string) []engine.Table
 		if qualifier != "" && isCalled(t, qualifier, text) {
 			return []engine.TableInfo{t}
 		}
-		if words[strings.ToLower(name)] || !isPlainName(name) && (strings.Contains(text, "`"+name+"`") || strings.Contains(text, `"`+name+`"`) || strings.Contains(text, "'"+name+"'")) {
+		if words[strings.ToLower(name)] || !isPlainName(name) &&
+			(strings.Contains(text, "`"+name+"`") || strings.Contains(text, `"`+name+`"`) || strings.Contains(text, "'"+name+"'")) {
 			named = append(named, t)
 		}
 	}

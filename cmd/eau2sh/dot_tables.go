@@ -66,7 +66,8 @@ func (sh *shell) overview(ctx context.Context, tables []engine.TableInfo) *list 
 		if more := len(columns) - overviewColumns; more > 1 && len(tables) > 1 {
 			columns = append(columns[:overviewColumns], fmt.Sprintf("and %d more: .schema %s", more, names.Show(t.Name)))
 		}
-		l.add(stringOf(names.Show(t.Name)), stringOf(fmt.Sprintf("%*s", digits, rows)), stringOf(fmt.Sprintf("%7s", size)), stringOf(strings.Join(columns, ", ")))
+		l.add(stringOf(names.Show(t.Name)), stringOf(fmt.Sprintf("%*s", digits, rows)),
+			stringOf(fmt.Sprintf("%7s", size)), stringOf(strings.Join(columns, ", ")))
 	}
 	return l
 }

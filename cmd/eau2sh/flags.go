@@ -117,7 +117,8 @@ func (o *options) flags(c *cobra.Command) {
 	script := &stepFlag{add: func(s string) { o.steps = append(o.steps, step{file: objstore.ExpandHome(s)}) }}
 	f.VarP(script, "file", "f", "run a script `FILE` and exit; - is standard input")
 	f.StringVar(&o.engine.Dir, "dir", "", "keep tables in `DIR`; without it they are in memory and nothing is written")
-	f.BoolVar(&o.engine.ReadOnly, "read-only", false, "with --dir: read its tables, even while another process has them open, and change none; COPY TO and the like still write files")
+	f.BoolVar(&o.engine.ReadOnly, "read-only", false,
+		"with --dir: read its tables, even while another process has them open, and change none; COPY TO and the like still write files")
 	o.node.flags(f)
 	f.BoolVar(&o.web, "web", false, "open a page in the browser instead of the prompt")
 	f.IntVar(&o.webPort, "web-port", 0, "with --web: the `PORT` of the page on 127.0.0.1 (default a free one)")

@@ -217,7 +217,8 @@ func (w *web) metrics(e *engine.Engine, node *remote.Member, stats *remote.Serve
 	})
 	total("repair_chunks_copied_total", "Chunks that repair has copied to this node.", func() int64 { return node.Repair().AllCopied })
 	total("repair_bytes_copied_total", "Bytes of the chunks that repair has copied to this node.", func() int64 { return node.Repair().AllBytes })
-	total("repair_tables_renewed_total", "Tables whose files on this node were damaged, and that it has copied again.", func() int64 { return node.Repair().Renewed })
+	total("repair_tables_renewed_total", "Tables whose files on this node were damaged, and that it has copied again.",
+		func() int64 { return node.Repair().Renewed })
 	total("repair_chunks_removed_total", "Surplus chunks that repair has removed from this node.", func() int64 { return node.Repair().Removed })
 	r.MustRegister(vitalsCollector(node.Vitals), waitsCollector(e.Waits))
 	r.MustRegister(logCollector(node.LogStatus), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))

@@ -55,7 +55,8 @@ func standardOutput(env environment) *output {
 
 // openOutput opens a file with open, which is destination.Create or destination.Open, or starts a
 // command if target begins with |. hasMode says that the user has chosen a mode.
-func openOutput(ctx context.Context, env environment, target string, hasMode bool, open func(context.Context, string) (*destination.File, error)) (*output, error) {
+func openOutput(ctx context.Context, env environment, target string, hasMode bool,
+	open func(context.Context, string) (*destination.File, error)) (*output, error) {
 	if command, ok := strings.CutPrefix(target, "|"); ok {
 		return openCommand(env, strings.TrimSpace(command))
 	}

@@ -214,7 +214,8 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 		}
 	}
 	name, address, gossip := node.Addresses()
-	log.Info("serving", "node", name, "address", address, "gossip", gossip, "dir", o.engine.Dir, "tls", serve.TLS != nil, "token", o.node.TokenFile != "", "version", versionText())
+	log.Info("serving", "node", name, "address", address, "gossip", gossip, "dir", o.engine.Dir, "tls",
+		serve.TLS != nil, "token", o.node.TokenFile != "", "version", versionText())
 	web.ready.Store(true)
 	flush()
 	told := make(chan struct{})
@@ -255,7 +256,8 @@ func (o *serveOptions) listenAt(serve remote.ServeOptions) (c remote.ClusterOpti
 
 // serveOptions returns the options for serving clients. It reads the files given with flags.
 func (o *serveOptions) serveOptions(log *slog.Logger) (remote.ServeOptions, error) {
-	s := remote.ServeOptions{Insecure: o.node.Insecure, TokenFile: o.node.TokenFile, Files: o.files, Grace: serveGrace, Logger: log, Stats: &remote.ServeStats{}}
+	s := remote.ServeOptions{Insecure: o.node.Insecure, TokenFile: o.node.TokenFile, Files: o.files,
+		Grace: serveGrace, Logger: log, Stats: &remote.ServeStats{}}
 	var err error
 	if o.node.CertFile != "" {
 		if s.TLS, err = remote.ServerTLS(o.node.CertFile, o.node.KeyFile, o.node.CAFile); err != nil {

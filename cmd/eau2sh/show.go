@@ -105,7 +105,8 @@ func (sh *shell) write(p *page, rows result, st statement, stop func()) (seen sh
 		}
 	}
 	if m.make == nil {
-		seen.rows, err = rows.Write(p, engine.WriteOptions{Format: m.name, NoHeader: !o.header, Delimiter: set.separator, MaxRows: limit, EscapeFormulas: m.arg == escapeFormulas})
+		seen.rows, err = rows.Write(p, engine.WriteOptions{Format: m.name, NoHeader: !o.header,
+			Delimiter: set.separator, MaxRows: limit, EscapeFormulas: m.arg == escapeFormulas})
 	} else {
 		r := m.make(o)
 		g, isTable := r.(*grid)

@@ -35,7 +35,7 @@ func TestImportsPointDown(t *testing.T) {
 		for _, imported := range names[1:] {
 			if below, ours := strings.CutPrefix(imported, module); ours && slices.Index(order, below) <= place {
 				t.Errorf("%s imports %s, which is not below it", name, below)
-			} else if ours && inTree(below, "cluster") && knowsOnlyContracts(name) {
+			} else if ours && inTree(below, "cluster") && below != "cluster/vfs" && knowsOnlyContracts(name) {
 				t.Errorf("%s imports %s: it should know tables only by internal/tables/contract", name, below)
 			} else if name == "engine/internal/sql/syntax" && below == "engine/internal/plan" {
 				t.Errorf("%s imports %s: only the binder makes plans", name, below)

@@ -51,7 +51,8 @@ var (
 
 func init() {
 	for name, err := range map[string]error{
-		"run other": errNotRunning, "run unready": errNotReady, "run busy": errBusy, "run surplus": errSurplus, "run sizes": errSizes, "run programs": errPrograms,
+		"run other": errNotRunning, "run unready": errNotReady, "run busy": errBusy, "run surplus": errSurplus,
+		"run sizes": errSizes, "run programs": errPrograms,
 		"run gone": ErrNodeGone,
 	} {
 		cluster.RegisterError(name, err)

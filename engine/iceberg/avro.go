@@ -19,7 +19,8 @@ const maxBlockBytes = 16 << 20
 // readAvro calls begin with the header of an Avro file, and then yield with each record.
 func readAvro[T any](ctx context.Context, s sor.Source, begin func(*ocf.Reader) error, yield func(*T) error) error {
 	options := []avro.SchemaOpt{avro.WithLaxNames(nil)} // partition fields have the names of columns
-	for _, logical := range []string{"date", "time-micros", "timestamp-micros", "timestamp-nanos", "local-timestamp-micros", "local-timestamp-nanos", "decimal", "uuid"} {
+	for _, logical := range []string{"date", "time-micros", "timestamp-micros", "timestamp-nanos",
+		"local-timestamp-micros", "local-timestamp-nanos", "decimal", "uuid"} {
 		options = append(options, avro.CustomType{LogicalType: logical}) // keeps the stored values
 	}
 	buffered := bufio.NewReaderSize(io.NewSectionReader(s, 0, s.Size()), int(min(s.Size(), 1<<20)))

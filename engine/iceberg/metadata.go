@@ -250,5 +250,6 @@ func (v versions) find(name string) (string, error) {
 	case 1:
 		return files[0], nil
 	}
-	return "", fmt.Errorf("both %s and %s have the version %s: give iceberg_scan the path of one, or attach the catalogue", path.Base(files[0]), path.Base(files[1]), name)
+	return "", fmt.Errorf("both %s and %s have the version %s: give iceberg_scan the path of one, or attach the catalogue",
+		path.Base(files[0]), path.Base(files[1]), name)
 }

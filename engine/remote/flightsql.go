@@ -286,7 +286,8 @@ func (f *flightSQL) DoPutCommandStatementUpdate(ctx context.Context, u flightsql
 
 // CreatePreparedStatement stores a statement. It returns the columns only if the statement has no
 // parameters.
-func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.ActionCreatePreparedStatementRequest) (out flightsql.ActionCreatePreparedStatementResult, err error) {
+func (f *flightSQL) CreatePreparedStatement(ctx context.Context,
+	r flightsql.ActionCreatePreparedStatementRequest) (out flightsql.ActionCreatePreparedStatementResult, err error) {
 	c, p := f.conn(ctx), statement.Prepared{Text: r.GetQuery(), Transaction: string(r.GetTransactionId())}
 	if p.Names, err = syntax.Params(p.Text); err != nil {
 		return out, err
@@ -344,7 +345,8 @@ func (f *flightSQL) ClosePreparedStatement(ctx context.Context, r flightsql.Acti
 }
 
 // DoPutPreparedStatementQuery stores the values of the parameters, which come as one row.
-func (f *flightSQL) DoPutPreparedStatementQuery(ctx context.Context, q flightsql.PreparedStatementQuery, r flight.MessageReader, _ flight.MetadataWriter) ([]byte, error) {
+func (f *flightSQL) DoPutPreparedStatementQuery(ctx context.Context, q flightsql.PreparedStatementQuery,
+	r flight.MessageReader, _ flight.MetadataWriter) ([]byte, error) {
 	handle := q.GetPreparedStatementHandle()
 	p, err := f.statement(ctx, handle)
 	if err != nil {
@@ -361,7 +363,8 @@ func (f *flightSQL) DoPutPreparedStatementQuery(ctx context.Context, q flightsql
 }
 
 // GetFlightInfoPreparedStatement tells the client how to fetch the rows of a prepared statement.
-func (f *flightSQL) GetFlightInfoPreparedStatement(ctx context.Context, q flightsql.PreparedStatementQuery, d *flight.FlightDescriptor) (*flight.FlightInfo, error) {
+func (f *flightSQL) GetFlightInfoPreparedStatement(ctx context.Context, q flightsql.PreparedStatementQuery,
+	d *flight.FlightDescriptor) (*flight.FlightInfo, error) {
 	p, err := f.statement(ctx, q.GetPreparedStatementHandle())
 	if err != nil {
 		return nil, err
@@ -374,7 +377,8 @@ func (f *flightSQL) GetFlightInfoPreparedStatement(ctx context.Context, q flight
 }
 
 // GetSchemaPreparedStatement returns the columns of a prepared statement.
-func (f *flightSQL) GetSchemaPreparedStatement(ctx context.Context, q flightsql.PreparedStatementQuery, _ *flight.FlightDescriptor) (*flight.SchemaResult, error) {
+func (f *flightSQL) GetSchemaPreparedStatement(ctx context.Context, q flightsql.PreparedStatementQuery,
+	_ *flight.FlightDescriptor) (*flight.SchemaResult, error) {
 	p, err := f.statement(ctx, q.GetPreparedStatementHandle())
 	if err != nil {
 		return nil, err

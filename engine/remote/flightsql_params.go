@@ -42,7 +42,8 @@ func (f *flightSQL) receive(ctx context.Context, n int64, what string, read func
 }
 
 // readParams sets p.Args to the first row of values, and calls several if there are more.
-func (f *flightSQL) readParams(ctx context.Context, p *statement.Prepared, r flight.MessageReader, several func(context.Context, *server.Conn, *paramRows) error) error {
+func (f *flightSQL) readParams(ctx context.Context, p *statement.Prepared, r flight.MessageReader,
+	several func(context.Context, *server.Conn, *paramRows) error) error {
 	return f.receive(ctx, paramBytes, "the message with parameters", func(ctx context.Context, c *server.Conn) (err error) {
 		rows := &paramRows{names: p.Names, records: r}
 		if p.Args, err = rows.next(); err != nil {

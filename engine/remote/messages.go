@@ -195,7 +195,8 @@ func encodeParams(args []syntax.Arg) (ps []param, err error) {
 			continue
 		}
 		if a.List != nil {
-			p := param{Name: a.Name, Type: listType, Kind: a.Kind.Byte(), Logical: a.Kind.Arg().Str, Details: a.Kind.Details(), List: make([]param, len(a.List))}
+			p := param{Name: a.Name, Type: listType, Kind: a.Kind.Byte(), Logical: a.Kind.Arg().Str,
+				Details: a.Kind.Details(), List: make([]param, len(a.List))}
 			p.Go = a.Go.Encode()
 			for i, v := range a.List {
 				p.List[i] = encodeValue(v)

@@ -37,7 +37,8 @@ const rollbackTime = 2 * time.Second
 // forward calls run with a context whose calls are part of the transaction of an engine.Conn or
 // engine.Tx, if ctx comes from one. suffix belongs after the names of calls that may write. So a
 // node without transactions, which has taken the place of the first, refuses them.
-func (c *Client) forward(ctx context.Context, st syntax.Statement, run func(ctx context.Context, suffix string) (*statement.Result, error)) (*statement.Result, error) {
+func (c *Client) forward(ctx context.Context, st syntax.Statement,
+	run func(ctx context.Context, suffix string) (*statement.Result, error)) (*statement.Result, error) {
 	ctx, session := c.session.Detach(ctx)
 	ctx = withIdentity(ctx, session)
 	return session.Forward(ctx, st, func(id string, begins bool) (*statement.Result, error) {

@@ -43,7 +43,8 @@ func newRESTClient(o map[string]string) (*restClient, error) {
 	authorization, delegation := strings.ToLower(o["authorization_type"]), strings.ToLower(o["access_delegation_mode"])
 	switch {
 	case !isPlainURL(c.endpoint):
-		return nil, errors.New("TYPE iceberg needs ENDPOINT 'https://host/path', without a login or a query; FROM 'directory' reads a table without a catalogue")
+		return nil, errors.New("TYPE iceberg needs ENDPOINT 'https://host/path', without a login or a query; FROM " +
+			"'directory' reads a table without a catalogue")
 	case !isPlainURL(c.tokenURL):
 		return nil, errors.New("OAUTH2_SERVER_URI must be a URL without a login or a query")
 	case authorization != "" && authorization != "oauth2" && authorization != "none":

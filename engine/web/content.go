@@ -26,11 +26,13 @@ const (
 	zstdWindow    = 128 << 20 // the most that the zstd tool takes by default
 )
 
-var errPage = permanentError{errors.New("the server sends a web page (HTML) instead of the file: it may want a login, or the address is not that of the raw file")}
+var errPage = permanentError{errors.New("the server sends a web page (HTML) instead of the file: it may want a " +
+	"login, or the address is not that of the raw file")}
 
 var (
-	pageStart = match.Regexp(`(?is)^\x{feff}?\s*(<\?xml[^>]*>\s*|<!--.*?-->\s*)*<(!doctype\s+html|html\s+\w+\s*=|html[^>]*>\s*<(head|body|title|meta|script)\b)`)
-	pageTag   = match.Regexp(`(?is)^\x{feff}?\s*<.*(</(html|head|body|title|form|script|h1|p|div)>|meta\s+http-equiv)`)
+	pageStart = match.Regexp(`(?is)^\x{feff}?\s*(<\?xml[^>]*>\s*|<!--.*?-->\s*)*` +
+		`<(!doctype\s+html|html\s+\w+\s*=|html[^>]*>\s*<(head|body|title|meta|script)\b)`)
+	pageTag = match.Regexp(`(?is)^\x{feff}?\s*<.*(</(html|head|body|title|form|script|h1|p|div)>|meta\s+http-equiv)`)
 )
 
 // isHTMLPage reports whether a file that begins with start is HTML. The type alone does not tell:

@@ -34,7 +34,8 @@ var process = &environment{
 	ofProfile: func(name string) credentials.Provider { return &credentials.FileAWSCredentials{Profile: name} },
 	ofRole: func() credentials.Provider {
 		if os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "" {
-			return &credentials.IAM{Client: &http.Client{Timeout: time.Minute, Transport: redirectChecker{http.DefaultTransport}}, Endpoint: os.Getenv("AWS_ENDPOINT_URL_STS")}
+			return &credentials.IAM{Client: &http.Client{Timeout: time.Minute, Transport: redirectChecker{http.DefaultTransport}},
+				Endpoint: os.Getenv("AWS_ENDPOINT_URL_STS")}
 		}
 		return &credentials.IAM{Client: localClient(10 * time.Second)}
 	},
@@ -64,7 +65,8 @@ func (e *environment) findKeys(name string, p profile, host string) (keys *crede
 	source = "with the profile " + name
 	for _, kind := range []string{"role_arn", "source_profile", "credential_source", "web_identity_token_file", "login_session"} {
 		if p[kind] != "" {
-			return nil, "", fmt.Errorf(`profile %s has %s, which eau2 cannot use: eval "$(aws configure export-credentials --format env)" puts its keys into the environment`, name, kind)
+			return nil, "", fmt.Errorf(`profile %s has %s, which eau2 cannot use: `+
+				`eval "$(aws configure export-credentials --format env)" puts its keys into the environment`, name, kind)
 		}
 	}
 	id, secret = p["aws_access_key_id"], p["aws_secret_access_key"]

@@ -95,7 +95,8 @@ func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64)
 func sorBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64) (length int, slots int, lines int, bad uint64, special uint64)
 
 //go:noescape
-func csvBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64, delimiter uint64) (length int, slots int, lines int, bad uint64, special uint64)
+func csvBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64, delimiter uint64) (length int,
+	slots int, lines int, bad uint64, special uint64)
 
 //go:noescape
 func numbersBlocks(variant int, n int, dst *byte, m *byte, text *byte, bounds *byte, stride int)

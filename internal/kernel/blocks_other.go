@@ -74,7 +74,8 @@ func sorBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64)
 	panic(noAssembly)
 }
 
-func csvBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64, delimiter uint64) (length int, slots int, lines int, bad uint64, special uint64) {
+func csvBlocks(variant int, n int, dst *byte, src *byte, room int, first uint64, delimiter uint64) (length int,
+	slots int, lines int, bad uint64, special uint64) {
 	panic(noAssembly)
 }
 

@@ -100,7 +100,8 @@ func (r *manifestReader) extension(s *Schema) {
 	}
 	s.Checks = readList(&r.Reader, func() Check { return Check{Name: r.Text(), Dialect: r.Text(), Condition: r.Text()} })
 	s.ForeignKeys = readList(&r.Reader, func() ForeignKey {
-		return ForeignKey{Name: r.Text(), Table: r.Text(), OnDelete: r.Text(), OnUpdate: r.Text(), Columns: texts(), Referenced: texts(), Deferrable: r.Flag(), Deferred: r.Flag()}
+		return ForeignKey{Name: r.Text(), Table: r.Text(), OnDelete: r.Text(), OnUpdate: r.Text(),
+			Columns: texts(), Referenced: texts(), Deferrable: r.Flag(), Deferred: r.Flag()}
 	})
 	s.Indexes = readList(&r.Reader, func() Index {
 		return Index{Name: r.Text(), Dialect: r.Text(), Where: r.Text(), Keys: texts(), Unique: r.Flag()}

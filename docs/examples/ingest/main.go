@@ -66,7 +66,8 @@ func run(ctx context.Context, out io.Writer, period time.Duration) error {
 
 // take makes a table of the measurements of one period, as they come.
 func (m *measurements) take(ctx context.Context, name string, period time.Duration) error {
-	w, err := m.eng.Create(ctx, name, []engine.Column{{Name: "at", Type: engine.String}, {Name: "sensor", Type: engine.Int}, {Name: "value", Type: engine.Float}})
+	w, err := m.eng.Create(ctx, name,
+		[]engine.Column{{Name: "at", Type: engine.String}, {Name: "sensor", Type: engine.Int}, {Name: "value", Type: engine.Float}})
 	if err != nil {
 		return err
 	}

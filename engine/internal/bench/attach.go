@@ -72,7 +72,8 @@ func (o options) attach(ctx context.Context, out io.Writer) error {
 			}
 		}
 	}
-	fmt.Fprintf(out, "%s, eau2 %s. Whole processes by the clock, and their processor time without the server's.\n\n", time.Now().Format(time.DateOnly), version())
+	fmt.Fprintf(out, "%s, eau2 %s. Whole processes by the clock, and their processor time without the server's.\n\n",
+		time.Now().Format(time.DateOnly), version())
 	t := newTable(out, 42, "ms", "clock", "processor", "times faster")
 	for _, c := range cases {
 		t.row(c.title, milliseconds(c.best.clock), milliseconds(c.best.cpu), ratioText(float64(cases[0].best.clock), float64(c.best.clock)))

@@ -132,7 +132,8 @@ func commitTables(_ context.Context, o options) ([]dataset, error) {
 }
 
 // shopTable makes a table with prices, dates and names. DuckDB has its own types for them.
-const shopTable = `CREATE TABLE sales AS SELECT i AS id, CAST(h % 100000 / 100 AS DECIMAL(9, 2)) AS price, CAST(DATE '2020-01-01' + INTERVAL (h // 7 % 1800) DAY AS DATE) AS day,
+const shopTable = `CREATE TABLE sales AS SELECT i AS id, CAST(h % 100000 / 100 AS DECIMAL(9, 2)) AS price,
+	CAST(DATE '2020-01-01' + INTERVAL (h // 7 % 1800) DAY AS DATE) AS day,
 	'customer ' || h // 11 % 50000 AS name FROM (SELECT i, i * i % 2147483647 * 48271 % 2147483647 AS h FROM RANGE($n) t(i))`
 
 // A rowWriter appends the fields of the next row to b, with commas between them.

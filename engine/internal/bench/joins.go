@@ -14,7 +14,8 @@ var joins = []query{
 	{Name: "j2", SQL: "SELECT x.*, medium.id1 AS medium_id1, medium.id4 AS medium_id4, medium.id5 AS medium_id5, v2 FROM x JOIN medium USING (id2)"},
 	{Name: "j3", SQL: "SELECT x.*, medium.id1 AS medium_id1, medium.id4 AS medium_id4, medium.id5 AS medium_id5, v2 FROM x LEFT JOIN medium USING (id2)"},
 	{Name: "j4", SQL: "SELECT x.*, medium.id1 AS medium_id1, medium.id2 AS medium_id2, medium.id4 AS medium_id4, v2 FROM x JOIN medium USING (id5)"},
-	{Name: "j5", SQL: "SELECT x.*, big.id1 AS big_id1, big.id2 AS big_id2, big.id4 AS big_id4, big.id5 AS big_id5, big.id6 AS big_id6, v2 FROM x JOIN big USING (id3)"},
+	{Name: "j5", SQL: "SELECT x.*, big.id1 AS big_id1, big.id2 AS big_id2, big.id4 AS big_id4, big.id5 AS big_id5, " +
+		"big.id6 AS big_id6, v2 FROM x JOIN big USING (id3)"},
 	{Name: "j1_group", SQL: "SELECT small.id4, SUM(v1) AS v1, SUM(v2) AS v2 FROM x JOIN small USING (id1) GROUP BY small.id4"},
 	{Name: "j2_group", SQL: "SELECT medium.id4, SUM(v1) AS v1, SUM(v2) AS v2 FROM x JOIN medium USING (id2) GROUP BY medium.id4"},
 	{Name: "j3_group", SQL: "SELECT medium.id4, SUM(v1) AS v1, SUM(v2) AS v2 FROM x LEFT JOIN medium USING (id2) GROUP BY medium.id4"},

@@ -129,7 +129,8 @@ func (o options) lakePoint(ctx context.Context, out io.Writer, dir string) error
 	if err := errors.Join(err, writeDeltaLog(t, adds)); err != nil {
 		return err
 	}
-	took, err := o.fastest(ctx, fmt.Sprint("FROM # WHERE id = ", wanted*rows+5), []string{"iceberg_scan('" + dir + "')", "delta_scan('" + dir + "')"}, 0, []uint64{wanted*rows + 5})
+	took, err := o.fastest(ctx, fmt.Sprint("FROM # WHERE id = ", wanted*rows+5),
+		[]string{"iceberg_scan('" + dir + "')", "delta_scan('" + dir + "')"}, 0, []uint64{wanted*rows + 5})
 	if err == nil {
 		fmt.Fprintf(out, "A point query in %d files opens one: %s ms in Iceberg, and %s ms in Delta.\n\n", files, milliseconds(took[0]), milliseconds(took[1]))
 	}
@@ -172,7 +173,8 @@ func (o options) writeDeleted(ctx context.Context, dir string) error {
 	for i := range lakeFiles {
 		name, first := fmt.Sprint("rows", i, ".parquet"), i*o.rows/lakeFiles
 		deleted := fmt.Sprintf("SELECT id - %d AS pos, '%s' AS file_path FROM '%s/data/%s' WHERE amount < 10", first, icebergtest.Path(name), dir, name)
-		if err := errors.Join(writeData(ctx, t, name, fmt.Sprintf(lakeRows, first, (i+1)*o.rows/lakeFiles)), writeData(ctx, t, "deleted_"+name, deleted)); err != nil {
+		if err := errors.Join(writeData(ctx, t, name, fmt.Sprintf(lakeRows, first, (i+1)*o.rows/lakeFiles)),
+			writeData(ctx, t, "deleted_"+name, deleted)); err != nil {
 			return err
 		}
 		rows, _, err := once(ctx, deleted)
@@ -184,8 +186,10 @@ func (o options) writeDeleted(ctx context.Context, dir string) error {
 			return err
 		}
 		data, vectors = append(data, icebergtest.File{Name: name}), append(vectors, v)
-		positions = append(positions, icebergtest.File{Name: "deleted_" + name, Content: 1, More: icebergtest.Object{"referenced_data_file": icebergtest.Path(name)}})
-		adds = append(adds, fmt.Sprintf(`{"add": {"path": "data/%s", "deletionVector": {"storageType": "p", "pathOrInlineDv": "data/%s", "offset": %d, "sizeInBytes": %d, "cardinality": %d}}}`,
+		positions = append(positions,
+			icebergtest.File{Name: "deleted_" + name, Content: 1, More: icebergtest.Object{"referenced_data_file": icebergtest.Path(name)}})
+		adds = append(adds, fmt.Sprintf(`{"add": {"path": "data/%s", "deletionVector": {"storageType": "p", `+
+			`"pathOrInlineDv": "data/%s", "offset": %d, "sizeInBytes": %d, "cardinality": %d}}}`,
 			name, v.Name, v.More["content_offset"], v.More["content_size_in_bytes"].(int)-8, len(rows)))
 	}
 	ids := icebergtest.File{Name: "ids.parquet", Content: 2, More: icebergtest.Object{"equality_ids": []int{1}}}

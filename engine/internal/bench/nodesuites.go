@@ -113,7 +113,8 @@ var (
 	parquetScans = []query{
 		{Name: "groups", SQL: `SELECT l_returnflag, l_linestatus, SUM(l_quantity), SUM(l_extendedprice * (1 - l_discount))
 			FROM read_parquet('$lineitem', from_node=true) GROUP BY 1, 2`},
-		{Name: "filter", SQL: "SELECT SUM(l_extendedprice) FROM read_parquet('$lineitem', from_node=true) WHERE l_shipdate < DATE '1993-01-01' AND l_quantity < 24"},
+		{Name: "filter", SQL: "SELECT SUM(l_extendedprice) FROM read_parquet('$lineitem', from_node=true) WHERE " +
+			"l_shipdate < DATE '1993-01-01' AND l_quantity < 24"},
 		{Name: "like", SQL: "SELECT COUNT(*) FROM read_parquet('$orders', from_node=true) WHERE o_comment LIKE '%special%requests%'"},
 	}
 	csvScans = []query{

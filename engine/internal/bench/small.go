@@ -87,7 +87,8 @@ func (s service) besideLongQuery(pause time.Duration) (float64, error) {
 	long := make(chan error)
 	go func() {
 		_, err := repeat(1, s.while, 0, func() error {
-			return s.QueryRow("SELECT COUNT(*) FROM (SELECT (id * 31 + i) % 100003, SUM(credit) FROM users, RANGE(20) r(i) GROUP BY 1 HAVING SUM(credit) > 0)").Scan(new(int))
+			return s.QueryRow("SELECT COUNT(*) FROM (SELECT (id * 31 + i) % 100003, SUM(credit) FROM users, RANGE(20) r(i) " +
+				"GROUP BY 1 HAVING SUM(credit) > 0)").Scan(new(int))
 		})
 		long <- err
 	}()
@@ -151,7 +152,8 @@ func (o options) small(ctx context.Context, out io.Writer) error {
 				return err
 			}
 			names := []string{""}
-			for _, d := range [][3]string{{"eau2", "dir=" + filepath.Join(dir, "eau2"), eau2Dir.Name}, {"duckdb", filepath.Join(dir, "duck.db"), duckFile.Name}} {
+			for _, d := range [][3]string{{"eau2", "dir=" + filepath.Join(dir, "eau2"), eau2Dir.Name},
+				{"duckdb", filepath.Join(dir, "duck.db"), duckFile.Name}} {
 				if strings.Contains(o.systems, d[0]) {
 					s, err := openService(ctx, d[0], d[1])
 					if err != nil {

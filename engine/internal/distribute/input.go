@@ -163,7 +163,8 @@ type piece struct {
 
 // newInput returns an input without rows, for the blocks of a number of sources. It must be closed.
 func (r *Runner) newInput(reader *batchReader, sources int, o exec.Options) *input {
-	return &input{reader: *reader, pulled: r.newOutput(o, 1), sources: make([][]inputBlock, sources), recent: make([]map[*inputBlock][]exec.Run, o.ThreadCount())}
+	return &input{reader: *reader, pulled: r.newOutput(o, 1), sources: make([][]inputBlock, sources),
+		recent: make([]map[*inputBlock][]exec.Run, o.ThreadCount())}
 }
 
 // receive stores a block of a source. Each source may have a goroutine of its own.

@@ -42,7 +42,8 @@ const outputRows = "the rows between two stages" // out-of-memory errors show th
 var errGone = fmt.Errorf("%w: the output of a stage is gone", cluster.ErrUnavailable)
 
 func (r *Runner) newOutput(o exec.Options, parts int) *output {
-	return &output{memory: o.Memory, held: o.Memory.Staged(), space: o.Space, toDisk: o.Trial.Spill > 0, parts: make([][]*block, parts), rows: make([]int64, parts)}
+	return &output{memory: o.Memory, held: o.Memory.Staged(), space: o.Space, toDisk: o.Trial.Spill > 0,
+		parts: make([][]*block, parts), rows: make([]int64, parts)}
 }
 
 // add adds a block to a partition, and keeps it.

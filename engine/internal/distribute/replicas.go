@@ -336,7 +336,8 @@ func (r *replicas) exists(ctx context.Context) bool {
 // retriable reports whether another node may succeed where one has failed: the node did not answer,
 // sent something invalid, or has lost or damaged its chunk.
 func retriable(err error) bool {
-	for _, what := range []error{cluster.ErrUnavailable, cluster.ErrNoTable, cluster.ErrNoValue, cluster.ErrMoved, cluster.ErrCorrupt, cluster.ErrGarbled, cluster.ErrClosed, ErrClosed} {
+	for _, what := range []error{cluster.ErrUnavailable, cluster.ErrNoTable, cluster.ErrNoValue,
+		cluster.ErrMoved, cluster.ErrCorrupt, cluster.ErrGarbled, cluster.ErrClosed, ErrClosed} {
 		if errors.Is(err, what) {
 			return true
 		}
@@ -348,7 +349,8 @@ func retriable(err error) bool {
 // the chunks. It calls here for the part of this node, and there for the parts of other nodes,
 // which must read the fragment with Open. It returns all results. If a node fails, its part is
 // retried on other replicas.
-func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(context.Context, exec.Options) (R, error), there func(_ context.Context, node cluster.Member, fragment []byte) (R, error)) ([]R, error) {
+func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(context.Context, exec.Options) (R, error),
+	there func(_ context.Context, node cluster.Member, fragment []byte) (R, error)) ([]R, error) {
 	return atData(ctx, r, n, nil, here, there)
 }
 

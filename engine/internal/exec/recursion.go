@@ -93,7 +93,9 @@ func (it *iteration) collect(q *query, in plan.Node, add eachSink) error {
 // step runs one round.
 func (it *iteration) step(q *query, in plan.Node) error {
 	if it.rounds > plan.MaxRounds {
-		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the recursive query %s has not ended after %d rounds: end it with a condition, or use UNION without ALL if its rows repeat", it.node.Working.Name, plan.MaxRounds)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded,
+			"the recursive query %s has not ended after %d rounds: end it with a condition, or use UNION without ALL if its "+
+				"rows repeat", it.node.Working.Name, plan.MaxRounds)
 	}
 	q.runtimeFilters = maps.Clone(it.filters)
 	it.working.rows = it.last

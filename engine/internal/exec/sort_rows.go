@@ -169,7 +169,8 @@ func (r *sortedRows) pick(order []key.Entry) sortedRows {
 }
 
 func (p *sortPart) pick(sel []int32) sortPart {
-	out := sortPart{seq: p.seq, n: len(sel), arrays: make([]*column.Array, len(p.arrays)), vecs: make([]*vector.Vec, len(p.arrays)), keys: make([]*vector.Vec, len(p.keys))}
+	out := sortPart{seq: p.seq, n: len(sel), arrays: make([]*column.Array, len(p.arrays)),
+		vecs: make([]*vector.Vec, len(p.arrays)), keys: make([]*vector.Vec, len(p.keys))}
 	for i, a := range p.arrays {
 		out.vecs[i] = &vector.Vec{}
 		if a != nil && (!a.Transient || a.Layout != column.Plain) {

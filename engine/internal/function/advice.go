@@ -41,7 +41,8 @@ func (f *Func) Advice(x string, v column.Value) string {
 		return decimalAdvice
 	case v.Type != column.String:
 	case f.Class == ClassList:
-		return "it is not the list or map that the function needs, or an element has another type; TRY_CAST(" + x + " AS type[]) makes such parts NULL without a warning"
+		return "it is not the list or map that the function needs, or an element has another type; TRY_CAST(" +
+			x + " AS type[]) makes such parts NULL without a warning"
 	case f.Class == classInterval && !isInterval(v.Str):
 		return "write numbers with units, such as '90 minutes'; TRY_CAST gives NULL without a warning"
 	case f.Class == classJSON:

@@ -12,14 +12,15 @@ import (
 
 // ReadBareText takes a text as BareText writes it, and a nested type. It returns JSON with strings
 // for the scalars, which NestedCast converts. JSON and malformed texts stay as they are.
-var ReadBareText = strict("READ BARE TEXT", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t sqltype.Type) Kernel {
-	tree := sqltype.NewTree(t)
-	var r bareReader
-	return func(args []*vector.Vec, out *vector.Vec) error {
-		texts := args[0].Strings()
-		return eachString(out, func(dst []byte, i int) ([]byte, error) { return r.append(dst, texts[i], tree), nil })
-	}
-})})
+var ReadBareText = strict("READ BARE TEXT",
+	Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t sqltype.Type) Kernel {
+		tree := sqltype.NewTree(t)
+		var r bareReader
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			texts := args[0].Strings()
+			return eachString(out, func(dst []byte, i int) ([]byte, error) { return r.append(dst, texts[i], tree), nil })
+		}
+	})})
 
 // BareCast is the NestedCast of ReadBareText in one step. After the text, its arguments are whether
 // that is a part of JSON, where null is NULL, the error for a text that is no value, and the type.

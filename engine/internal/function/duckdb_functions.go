@@ -239,7 +239,8 @@ func binomial(n, k int64) (int64, error) {
 var byteUnits = [...]struct {
 	name string
 	size float64
-}{{"b", 1}, {"byte", 1}, {"bytes", 1}, {"kb", 1e3}, {"mb", 1e6}, {"gb", 1e9}, {"tb", 1e12}, {"kib", 1 << 10}, {"mib", 1 << 20}, {"gib", 1 << 30}, {"tib", 1 << 40}}
+}{{"b", 1}, {"byte", 1}, {"bytes", 1}, {"kb", 1e3}, {"mb", 1e6}, {"gb", 1e9}, {"tb", 1e12},
+	{"kib", 1 << 10}, {"mib", 1 << 20}, {"gib", 1 << 30}, {"tib", 1 << 40}}
 
 // parseBytes reads a size such as 1.5 MiB.
 func parseBytes(s string) (int64, error) {

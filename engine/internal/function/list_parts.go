@@ -26,7 +26,8 @@ var (
 	// JoinedLists returns the elements of two lists as one.
 	JoinedLists = withKind("JOINED LISTS", moving(listConcat, column.String, column.String))
 	// AsPart returns a nested value as a part of another one. Its second argument is its type.
-	AsPart = withKind("AS PART", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, NullSafe: true, Nested: true, Prepare: WithType(1, asPart)})
+	AsPart = withKind("AS PART", Overload{Args: []column.Type{column.String, column.String},
+		Result: column.String, NullSafe: true, Nested: true, Prepare: WithType(1, asPart)})
 )
 
 func asPart(t sqltype.Type) Kernel {
@@ -51,10 +52,11 @@ func asPart(t sqltype.Type) Kernel {
 func elementOverloads() (all []Overload) {
 	for result := column.Bool; result <= column.String; result++ {
 		for _, by := range []column.Type{column.Int, column.String} {
-			all = append(all, Overload{Args: []column.Type{column.String, by, column.String}, Result: result, Nested: true, Prepare: WithType(2, func(t sqltype.Type) Kernel {
-				t.Storage = result
-				return (&elementFinder{t: t}).find
-			})})
+			all = append(all, Overload{Args: []column.Type{column.String, by, column.String},
+				Result: result, Nested: true, Prepare: WithType(2, func(t sqltype.Type) Kernel {
+					t.Storage = result
+					return (&elementFinder{t: t}).find
+				})})
 		}
 	}
 	return all
@@ -156,25 +158,26 @@ func StepTo(v column.Value) (_ jsontext.Step, ok bool) {
 	return jsontext.Step{Index: v.Int, Array: true}, v.Valid && v.Int < 0
 }
 
-var textSlice = Overload{Args: []column.Type{column.String, column.Int, column.Int, column.Int}, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
-	if steps := args[3]; steps.Const && out.Len() > 0 && steps.Int[0] == 1 {
-		for i, s := range args[0].Strings() {
-			from, to, n := args[1].Int[i], args[2].Int[i], int64(len(s))
-			if min(from, to) < 0 {
-				n = length(s)
+var textSlice = Overload{Args: []column.Type{column.String, column.Int, column.Int, column.Int},
+	Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+		if steps := args[3]; steps.Const && out.Len() > 0 && steps.Int[0] == 1 {
+			for i, s := range args[0].Strings() {
+				from, to, n := args[1].Int[i], args[2].Int[i], int64(len(s))
+				if min(from, to) < 0 {
+					n = length(s)
+				}
+				first, last := sliceBounds(from, to, 1, n)
+				out.Str[i] = take(skip(s, first-1), max(last, 0)-first+1)
 			}
-			first, last := sliceBounds(from, to, 1, n)
-			out.Str[i] = take(skip(s, first-1), max(last, 0)-first+1)
+			return nil
 		}
-		return nil
-	}
-	var characters []string
-	return eachString(out, func(dst []byte, i int) ([]byte, error) {
-		characters = slices.AppendSeq(characters[:0], strings.SplitSeq(args[0].Text(i), ""))
-		err := eachOfSlice(args, i, len(characters), func(at int) { dst = append(dst, characters[at]...) })
-		return dst, err
-	})
-}}
+		var characters []string
+		return eachString(out, func(dst []byte, i int) ([]byte, error) {
+			characters = slices.AppendSeq(characters[:0], strings.SplitSeq(args[0].Text(i), ""))
+			err := eachOfSlice(args, i, len(characters), func(at int) { dst = append(dst, characters[at]...) })
+			return dst, err
+		})
+	}}
 
 // sliceBounds returns the positions, from 1, at which a slice of n elements begins and ends.
 func sliceBounds(from, to, step, n int64) (first, last int64) {

@@ -23,28 +23,29 @@ var (
 )
 
 func pathOf(result column.Type) Overload {
-	return Overload{Args: []column.Type{column.String, column.String, column.String}, Result: result, Nested: true, Prepare: WithType(2, func(t sqltype.Type) Kernel {
-		var path jsontext.Path
-		var finder nested.Finder
-		t.Storage = result // a plan from another node may claim anything
-		return func(args []*vector.Vec, out *vector.Vec) (err error) {
-			if path == nil {
-				if path, err = jsontext.ParsePath(strings.Clone(args[1].Text(0))); err != nil {
-					return err
+	return Overload{Args: []column.Type{column.String, column.String, column.String}, Result: result,
+		Nested: true, Prepare: WithType(2, func(t sqltype.Type) Kernel {
+			var path jsontext.Path
+			var finder nested.Finder
+			t.Storage = result // a plan from another node may claim anything
+			return func(args []*vector.Vec, out *vector.Vec) (err error) {
+				if path == nil {
+					if path, err = jsontext.ParsePath(strings.Clone(args[1].Text(0))); err != nil {
+						return err
+					}
 				}
-			}
-			if v := args[0]; v.IsNested() {
-				finder.Begin(v.Nested.Array, v.Nested.Rows, out.Null)
-				finder.Follow(path)
-				finder.Load(out, &t)
-				return nil
-			}
-			return eachRow(out, func(i int) error {
-				if part, _, broken := path.Search(args[0].Text(i)); !nested.Set(out, i, part, &t) || broken {
-					return errNull
+				if v := args[0]; v.IsNested() {
+					finder.Begin(v.Nested.Array, v.Nested.Rows, out.Null)
+					finder.Follow(path)
+					finder.Load(out, &t)
+					return nil
 				}
-				return nil
-			})
-		}
-	})}
+				return eachRow(out, func(i int) error {
+					if part, _, broken := path.Search(args[0].Text(i)); !nested.Set(out, i, part, &t) || broken {
+						return errNull
+					}
+					return nil
+				})
+			}
+		})}
 }

@@ -186,7 +186,8 @@ func boundsOfDates(b *vector.Batch, row int, step int64) (from, to dateTime, ok 
 
 // forRows pushes the series of each row without NULLs. fill writes the values of a row from number
 // n on to dst. It returns how many these are, and whether more may follow.
-func forRows[T value](b *vector.Batch, push func(rows []int32, values *vector.Vec) error, fill func(row int, n int64, dst []T) (count int, more bool, err error)) error {
+func forRows[T value](b *vector.Batch, push func(rows []int32, values *vector.Vec) error,
+	fill func(row int, n int64, dst []T) (count int, more bool, err error)) error {
 	var out vector.Vec
 	rows, values := make([]int32, vector.Size), make([]T, vector.Size)
 	flush := func(count int) error {

@@ -104,5 +104,6 @@ func (f *Func) DescribeAmount(x, s string) (effect, advice string) {
 const pointAssumed = "a decimal point, and commas between thousands, were assumed for"
 
 func pointAdvice(x string) string {
-	return "decimal = '.' or decimal = ',' in read_csv and LOAD says what the separator means, as does PARSE_NUMBER(" + x + ", '.') or PARSE_NUMBER(" + x + ", ',')"
+	return "decimal = '.' or decimal = ',' in read_csv and LOAD says what the separator means, as does PARSE_NUMBER(" +
+		x + ", '.') or PARSE_NUMBER(" + x + ", ',')"
 }

@@ -26,7 +26,8 @@ func decimalFunc(name string, os ...Overload) *Func {
 var (
 	// AsDecimal rounds a FLOAT to a scale, as ROUND does. A third argument is the string that the
 	// FLOAT was read from, which may have more digits.
-	AsDecimal = decimalFunc("AS DECIMAL", Overload{Args: []column.Type{column.Float, column.Int, column.String}, Optional: 1, Result: column.Float, Eval: asDecimal})
+	AsDecimal = decimalFunc("AS DECIMAL",
+		Overload{Args: []column.Type{column.Float, column.Int, column.String}, Optional: 1, Result: column.Float, Eval: asDecimal})
 	// AsWhole is AsDecimal for the scale 0. It returns all digits.
 	AsWhole = decimalFunc("AS WHOLE", try2(func(x float64, s string) (string, error) { return roundText(x, s, 0), nil }))
 	// Units returns a DECIMAL as a whole number of its last digit. It also takes what a few

@@ -76,7 +76,8 @@ func regexpExtractAll(out *vector.Vec, i int, e *match.Expression, s string, mat
 // withEmptyMatches returns matches with those of no characters that directly follow another. It
 // finds none for a pattern that may look at the text before a match.
 func withEmptyMatches(e *match.Expression, pattern, s string, matches []int) []int {
-	if len(matches) == 0 || !e.MatchesEmpty() || strings.Count(pattern, "^") > strings.Count(pattern, "[^") || strings.Contains(pattern, `\b`) || strings.Contains(pattern, `\B`) || strings.Contains(pattern, `\A`) {
+	if len(matches) == 0 || !e.MatchesEmpty() || strings.Count(pattern, "^") > strings.Count(pattern, "[^") ||
+		strings.Contains(pattern, `\b`) || strings.Contains(pattern, `\B`) || strings.Contains(pattern, `\A`) {
 		return matches
 	}
 	var all []int
@@ -110,36 +111,37 @@ var noMatch [64]int
 // of those of all. After s, the pattern and the flags, its arguments are the names of the groups.
 // With nulls, a group that takes no part in a match is NULL, and all empty matches count.
 func regexpGroups(all, nulls bool) Overload {
-	o := regexpOverload(column.String, []column.Type{column.String, column.String}, 0, 2, map[bool]int{false: 1, true: -1}[all], func(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
-		names, b := args[3:], out.Tail()
-		if len(names) > e.Groups() {
-			return fmt.Errorf("the pattern has no group %d", len(names))
-		}
-		if all && nulls {
-			matches = withEmptyMatches(e, args[1].Text(i), s, matches)
-		}
-		if all {
-			b = append(b, '[')
-		} else if len(matches) == 0 {
-			matches = slices.Grow(noMatch[:0], 2+2*e.Groups())[:2+2*e.Groups()]
-		}
-		for at := range slices.Chunk(matches, 2+2*e.Groups()) {
-			b = append(b, '{')
-			for k := 0; k < len(names) && len(b) <= vector.MaxString; k++ {
-				b = append(jsontext.AppendBytes(b, names[k].Text(i)), ':')
-				if nulls && at[2*k+2] < 0 {
-					b = append(b, "null,"...)
-					continue
-				}
-				b = append(jsontext.AppendBytes(b, s[max(at[2*k+2], 0):max(at[2*k+3], 0)]), ',')
+	o := regexpOverload(column.String, []column.Type{column.String, column.String}, 0, 2, map[bool]int{false: 1, true: -1}[all],
+		func(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
+			names, b := args[3:], out.Tail()
+			if len(names) > e.Groups() {
+				return fmt.Errorf("the pattern has no group %d", len(names))
 			}
-			b = append(b[:len(b)-1], "},"...)
-		}
-		if all {
-			return out.SetText(i, jsontext.CloseList(b))
-		}
-		return out.SetText(i, b[:len(b)-1])
-	})
+			if all && nulls {
+				matches = withEmptyMatches(e, args[1].Text(i), s, matches)
+			}
+			if all {
+				b = append(b, '[')
+			} else if len(matches) == 0 {
+				matches = slices.Grow(noMatch[:0], 2+2*e.Groups())[:2+2*e.Groups()]
+			}
+			for at := range slices.Chunk(matches, 2+2*e.Groups()) {
+				b = append(b, '{')
+				for k := 0; k < len(names) && len(b) <= vector.MaxString; k++ {
+					b = append(jsontext.AppendBytes(b, names[k].Text(i)), ':')
+					if nulls && at[2*k+2] < 0 {
+						b = append(b, "null,"...)
+						continue
+					}
+					b = append(jsontext.AppendBytes(b, s[max(at[2*k+2], 0):max(at[2*k+3], 0)]), ',')
+				}
+				b = append(b[:len(b)-1], "},"...)
+			}
+			if all {
+				return out.SetText(i, jsontext.CloseList(b))
+			}
+			return out.SetText(i, b[:len(b)-1])
+		})
 	o.Variadic = true
 	return o
 }

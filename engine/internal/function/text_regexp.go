@@ -25,7 +25,8 @@ func (c regexpCache) compile(pat, flags string, few bool) (*match.Expression, er
 		return e, nil
 	}
 	if len(pat) > maxPattern {
-		return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "a regular expression of %d bytes is too long: the limit is %d; write several with OR", len(pat), maxPattern)
+		return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded,
+			"a regular expression of %d bytes is too long: the limit is %d; write several with OR", len(pat), maxPattern)
 	}
 	ignoreCase, set := "", ""
 	for _, f := range flags {
@@ -40,7 +41,8 @@ func (c regexpCache) compile(pat, flags string, few bool) (*match.Expression, er
 			set += "s" // the dot also matches line ends
 		case 'u', 'g': // only \n ends a line, and all matches are replaced; this is always so
 		default:
-			return nil, fmt.Errorf("unknown flag %q: the flags are c (case matters), i (it does not), m (lines), n or s (dot matches line ends), g (replace all), u (only \\n ends a line)", f)
+			return nil, fmt.Errorf("unknown flag %q: the flags are c (case matters), i (it does not), m (lines), n or s (dot "+
+				"matches line ends), g (replace all), u (only \\n ends a line)", f)
 		}
 	}
 	pat = strings.Clone(pat) // the expression has substrings of it

@@ -50,7 +50,8 @@ func formatter[W valueWriter](parse func(string) (W, error), compile func(t *tem
 			})
 		}
 	}
-	return Overload{Args: []column.Type{column.String, column.String}, Optional: 1, Variadic: true, AsText: true, WritesNumbers: true, Result: column.String, Prepare: prepare}
+	return Overload{Args: []column.Type{column.String, column.String}, Optional: 1, Variadic: true,
+		AsText: true, WritesNumbers: true, Result: column.String, Prepare: prepare}
 }
 
 func (t *template) add(arg int, w valueWriter) {

@@ -267,25 +267,33 @@ func timeFunctions() []*Func {
 	all := []*Func{
 		{Name: "ISOYEAR", Usage: "ISOYEAR(date)", Doc: "the year to which the ISO week belongs",
 			Overloads: ofDate(func(m dateTime) int64 { _, y := weekOf(m.days, weekMode(3)); return int64(y) })},
-		{Name: "MILLISECOND", Usage: "MILLISECOND(time)", Doc: "the milliseconds since the start of the minute", Overloads: partOfClock(func(t int64) int64 { return t % minute / 1000 })},
-		{Name: "EPOCH_US", Time: TimeTraits{LengthUnit: 1, Zone: OfInstant}, Usage: "EPOCH_US(date)", Doc: "the microseconds since 1970-01-01, of a date in UTC", Overloads: ofInstant(dateTime.sinceEpoch)},
-		{Name: "EPOCH_NS", Time: TimeTraits{Zone: OfInstant}, Usage: "EPOCH_NS(date)", Doc: "the nanoseconds since 1970-01-01, of a date in UTC", Overloads: overloads(try1(func(s string) (int64, error) {
-			if t, ok := times.Parse(s, 0); ok && max(t.Sec, -t.Sec) < math.MaxInt64/int64(times.Second) {
-				return t.UTC().UnixNano(), nil
-			}
-			return 0, errNull
-		}))},
-		{Name: "MAKE_TIME", Returns: column.Time, Usage: "MAKE_TIME(hour, minute, second)", Doc: "the time of day of these parts; NULL if there is none", Overloads: overloads(text3(timeFromParts))},
-		{Name: "MAKE_TIMESTAMP", Returns: column.Timestamp, Usage: "MAKE_TIMESTAMP(year, month, day, hour, minute, second) or MAKE_TIMESTAMP(n)", Doc: "the timestamp of these parts, or n microseconds after 1970-01-01",
-			Overloads: overloads(dateOfNumbers([]column.Type{column.Int, column.Int, column.Int, column.Int, column.Int, column.Float}, timestampFromParts), fromUnits(1))},
+		{Name: "MILLISECOND", Usage: "MILLISECOND(time)", Doc: "the milliseconds since the start of the minute",
+			Overloads: partOfClock(func(t int64) int64 { return t % minute / 1000 })},
+		{Name: "EPOCH_US", Time: TimeTraits{LengthUnit: 1, Zone: OfInstant}, Usage: "EPOCH_US(date)",
+			Doc: "the microseconds since 1970-01-01, of a date in UTC", Overloads: ofInstant(dateTime.sinceEpoch)},
+		{Name: "EPOCH_NS", Time: TimeTraits{Zone: OfInstant}, Usage: "EPOCH_NS(date)",
+			Doc: "the nanoseconds since 1970-01-01, of a date in UTC", Overloads: overloads(try1(func(s string) (int64, error) {
+				if t, ok := times.Parse(s, 0); ok && max(t.Sec, -t.Sec) < math.MaxInt64/int64(times.Second) {
+					return t.UTC().UnixNano(), nil
+				}
+				return 0, errNull
+			}))},
+		{Name: "MAKE_TIME", Returns: column.Time, Usage: "MAKE_TIME(hour, minute, second)",
+			Doc: "the time of day of these parts; NULL if there is none", Overloads: overloads(text3(timeFromParts))},
+		{Name: "MAKE_TIMESTAMP", Returns: column.Timestamp,
+			Usage: "MAKE_TIMESTAMP(year, month, day, hour, minute, second) or MAKE_TIMESTAMP(n)",
+			Doc:   "the timestamp of these parts, or n microseconds after 1970-01-01",
+			Overloads: overloads(dateOfNumbers([]column.Type{column.Int, column.Int, column.Int,
+				column.Int, column.Int, column.Float}, timestampFromParts), fromUnits(1))},
 	}
 	for _, units := range strings.Fields("years months weeks hours minutes seconds milliseconds microseconds") {
 		name := "TO_" + strings.ToUpper(units)
 		u, _ := times.IntervalUnit(units)
-		all = append(all, &Func{Name: name, Returns: column.Interval, Time: TimeTraits{Counts: u}, Usage: name + "(n)", Doc: "the interval of n " + units, Overloads: overloads(text1(func(dst []byte, n float64) ([]byte, error) {
-			iv, ok := u.Times(n)
-			return intervalText(dst, iv, ok)
-		}))})
+		all = append(all, &Func{Name: name, Returns: column.Interval, Time: TimeTraits{Counts: u}, Usage: name + "(n)",
+			Doc: "the interval of n " + units, Overloads: overloads(text1(func(dst []byte, n float64) ([]byte, error) {
+				iv, ok := u.Times(n)
+				return intervalText(dst, iv, ok)
+			}))})
 	}
 	return inClass(classDate, all)
 }

@@ -71,7 +71,8 @@ func findUnit(name string) (unit, error) {
 	if u, ok := units[cmp.Or(unitNames[n], unitNames[strings.TrimSuffix(n, "S")])]; ok {
 		return u, nil
 	}
-	return unit{}, fmt.Errorf("unknown unit '%s': the units are MICROSECOND, SECOND, MINUTE, HOUR, DAY, WEEK, MONTH, QUARTER, YEAR and pairs such as DAY_HOUR", name)
+	return unit{}, fmt.Errorf("unknown unit '%s': the units are MICROSECOND, SECOND, MINUTE, HOUR, DAY, WEEK, MONTH, "+
+		"QUARTER, YEAR and pairs such as DAY_HOUR", name)
 }
 
 // Parts returns the single units of a composite unit such as DAY_HOUR, the largest first. It

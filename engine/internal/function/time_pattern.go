@@ -113,7 +113,8 @@ func cReader(format string) (*dateReader, error) {
 // pattern is the beginning of another one, it comes later.
 var patterns = []struct{ pattern, code string }{
 	{"FMDD", "%e"}, {"FMMM", "%c"}, {"FM", ""}, {"YYYY", "%Y"}, {"YY", "%y"}, {"IYYY", "%x"}, {"IW", "%v"}, {"MONTH", "%M"}, {"MON", "%b"}, {"MM", "%m"},
-	{"DDD", "%j"}, {"DD", "%d"}, {"DAY", "%W"}, {"DY", "%a"}, {"HH24", "%H"}, {"HH12", "%h"}, {"HH", "%h"}, {"MI", "%i"}, {"SS", "%s"}, {"MS", "%f"}, {"US", "%f"},
+	{"DDD", "%j"}, {"DD", "%d"}, {"DAY", "%W"}, {"DY", "%a"}, {"HH24", "%H"}, {"HH12", "%h"},
+	{"HH", "%h"}, {"MI", "%i"}, {"SS", "%s"}, {"MS", "%f"}, {"US", "%f"},
 	{"AM", "%p"}, {"PM", "%p"}, {"Q", ""}, {"WW", ""}, {"W", ""}, {"D", ""}, {"%", "%%"},
 }
 

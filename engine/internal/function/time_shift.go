@@ -204,7 +204,8 @@ func operand(s string) (dateTime, error) {
 	if !ok && times.Infinity(s) != "" {
 		return m, errNull
 	} else if !ok {
-		return m, sqlstate.Errorf(sqlstate.InvalidDatetimeFormat, "'%s' is not a date; + and - take numbers or dates: CAST(x AS DOUBLE) makes a number of a text", s)
+		return m, sqlstate.Errorf(sqlstate.InvalidDatetimeFormat,
+			"'%s' is not a date; + and - take numbers or dates: CAST(x AS DOUBLE) makes a number of a text", s)
 	}
 	return m, nil
 }

@@ -103,8 +103,9 @@ func (from Input) reader(ctx context.Context, in *sor.Input, temp string, memory
 		return nil, 0, err
 	}
 	if from.Table == nil {
-		return format.Open(ctx, in, format.OpenOptions{FileColumn: o.FileColumn, Partitions: from.Partitions, LikeFirst: o.SQL.UnionByName == readoptions.No, Temp: temp,
-			Parquet: o.SQL.Parquet})
+		return format.Open(ctx, in,
+			format.OpenOptions{FileColumn: o.FileColumn, Partitions: from.Partitions, LikeFirst: o.SQL.UnionByName == readoptions.No, Temp: temp,
+				Parquet: o.SQL.Parquet})
 	}
 	if o.SQL.Partitions == readoptions.No {
 		return nil, 0, errors.New("the metadata of a table gives its partition columns: leave out hive_partitioning")

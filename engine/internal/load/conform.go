@@ -55,7 +55,8 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 	if w.Fields() == nil || len(w.Kinds()) == 0 {
 		return nil
 	}
-	c := &conformer{Schema: sqltype.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w, unchanged: map[int]bool{}, foreign: map[int]bool{}, guessed: map[int]bool{}, shapes: map[int]*shapes.Tree{}}
+	c := &conformer{Schema: sqltype.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w,
+		unchanged: map[int]bool{}, foreign: map[int]bool{}, guessed: map[int]bool{}, shapes: map[int]*shapes.Tree{}}
 	c.wider, c.widths = map[int]bool{}, map[int]*sqltype.Tree{}
 	order, _ := times.ParseOrder(dates) // commit reports the error
 	for col, k := range c.Kinds {
@@ -82,7 +83,9 @@ func (c *conformer) chunk(
 	arrays = slices.Clone(arrays)
 	for col := 0; col < len(c.Columns) && err == nil; col++ {
 		a, t, from := *arrays[col], c.Type(col), sqltype.NewType(arrays[col].Type, c.from.At(col))
-		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind && t.Sub != sqltype.UUID || c.unchanged[col]) || a.Type != t.Storage && !c.casts { // Commit refuses another type
+		// Commit refuses another type.
+		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind && t.Sub != sqltype.UUID ||
+			c.unchanged[col]) || a.Type != t.Storage && !c.casts {
 			continue
 		}
 		if !addDict(&a, col, dicts) {
@@ -252,7 +255,8 @@ func rebuild(a *column.Array, t sqltype.Type, f func(v *vector.Vec, to *column.B
 
 // note counts a value that a column has changed or does not understand.
 func (c *conformer) note(col int, effect, advice string, v column.Value) {
-	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + typeName(c.Type(col)) + " " + effect, Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
+	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + typeName(c.Type(col)) + " " + effect,
+		Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
 }
 
 // noteUnreadable counts a text that is no value of its column's type. For a text file, the
@@ -296,7 +300,8 @@ func (c *conformer) converted(col int, a *column.Array, from sqltype.Type) (_ *c
 		x = plan.ToDecimal(plan.CodeAsNumber(x), t)
 	case t.IsNested():
 		if name := shapeOf(a, from, t, func(column.Value) {}).MemberBeyond(t); name != "" {
-			c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "its type has no place for", Rows: 1, AtLeast: true, Example: "the member " + times.Quote(name),
+			c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "its type has no place for",
+				Rows: 1, AtLeast: true, Example: "the member " + times.Quote(name),
 				Advice: "it is left out; a column of the type JSON keeps all members"})
 		}
 		if c.readsPartsInZone(col, from) {
@@ -424,7 +429,8 @@ func (c *conformer) declare(declared []sqltype.Declaration, others ...*conformer
 	declared = append(declared, make([]sqltype.Declaration, max(0, len(c.Columns)-len(declared)))...)
 	for col, f := range c.Columns {
 		if c.foreign[col] && c.guessed[col] {
-			return nil, fmt.Errorf("column %s: only some of the new rows show that day and month have another order than in the table; %s", f.Name, plan.OrderHint)
+			return nil, fmt.Errorf("column %s: only some of the new rows show that day and month have another order than in "+
+				"the table; %s", f.Name, plan.OrderHint)
 		}
 		if shape := c.shapes[col]; shape != nil {
 			for _, o := range others {

@@ -198,7 +198,8 @@ func (l *Loader) begin(ctx context.Context, to Target, o *Options) (*cluster.Wri
 	w, err := l.newPiece(ctx, to)
 	for i := 0; err == nil && o.CSV.Decimal != "" && i < len(w.Kinds()); i++ {
 		if k := w.Kinds()[i]; k.Of == column.Amount && k.Point != 0 && k.Point != o.CSV.Decimal[0] {
-			return nil, errors.Join(fmt.Errorf("the amounts in column %s of %s have decimal = '%c', and new rows cannot change that", w.Fields()[i].Name, to.Name, k.Point), w.Abort())
+			return nil, errors.Join(fmt.Errorf("the amounts in column %s of %s have decimal = '%c', and new rows cannot "+
+				"change that", w.Fields()[i].Name, to.Name, k.Point), w.Abort())
 		}
 	}
 	if err == nil {

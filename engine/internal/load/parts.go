@@ -189,7 +189,8 @@ func (s *parts) chooseLeaves() {
 	var leaves []shapes.Leaf
 	for _, l := range all[0].result.Leaves {
 		same := func(o shapes.Leaf) bool { return used(o) == used(l) }
-		if l.Col < 0 || l.Col >= len(s.dicts) || l.Path == "" || slices.ContainsFunc(all, func(p *part) bool { return !slices.ContainsFunc(p.result.Leaves, same) }) {
+		if l.Col < 0 || l.Col >= len(s.dicts) || l.Path == "" ||
+			slices.ContainsFunc(all, func(p *part) bool { return !slices.ContainsFunc(p.result.Leaves, same) }) {
 			continue
 		}
 		for _, p := range all {

@@ -154,7 +154,8 @@ func (c *listCall) byRule(shortest Expr) Expr {
 		return c.apply("LIST_CONTAINS", c.apply("MAP_KEYS", args[0]), args[1])
 	case "MAP_EXTRACT":
 		l, at := NewLambda(c.elem(0), true), c.apply("LIST_POSITION", c.apply("MAP_KEYS", args[0]), args[1])
-		return c.check(l.Call(LookupFunc("LIST_FILTER"), c.listType(0), c.apply("MAP_VALUES", args[0]), c.apply("=", l.Param(function.LambdaIndex, "i", IntType), at)))
+		return c.check(l.Call(LookupFunc("LIST_FILTER"), c.listType(0), c.apply("MAP_VALUES", args[0]),
+			c.apply("=", l.Param(function.LambdaIndex, "i", IntType), at)))
 	case "MAP_CONCAT":
 		return c.concatMaps()
 	case "MAP_KEYS":

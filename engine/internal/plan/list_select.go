@@ -9,7 +9,8 @@ import (
 // choose returns LIST_SELECT or LIST_WHERE, whose second list has elements of the type want.
 func (c *listCall) choose(want sqltype.Type) Expr {
 	if t := ElementType(c.args[1], want); !t.IsUnknown() && t.Storage != want.Storage {
-		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "the second list of %s must be %s[], not %s", c.f.Name, want.Storage, TypeOf(c.args[1]).Brief()))
+		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "the second list of %s must be %s[], not %s",
+			c.f.Name, want.Storage, TypeOf(c.args[1]).Brief()))
 	}
 	return c.typed(c.listType(0), c.args...)
 }

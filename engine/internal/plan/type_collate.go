@@ -277,7 +277,8 @@ func orderOf(s string) (times.Order, error) {
 	if a == b {
 		return times.DayFirst, nil
 	}
-	return 0, sqlstate.Errorf(sqlstate.InvalidDatetimeFormat, "'%s' can be %s or %s; write the year first", s, times.Date.Append(nil, a), times.Date.Append(nil, b))
+	return 0, sqlstate.Errorf(sqlstate.InvalidDatetimeFormat, "'%s' can be %s or %s; write the year first",
+		s, times.Date.Append(nil, a), times.Date.Append(nil, b))
 }
 
 func key(e Expr, k sqltype.Kind) Expr {

@@ -98,7 +98,8 @@ func decimalOf(e Expr, t sqltype.Type) (_ sqltype.Type, ok bool) {
 		}
 		whole, fraction, _ := strings.Cut(strings.TrimLeft(digits, "-0"), ".")
 		n := len(whole) + len(fraction)
-		return sqltype.Decimal(max(1, n), len(fraction)), n <= 15 && !math.IsInf(c.Value.Float, 0) || t.Storage != column.Float || c.Value.Str != "" && n <= 2*maxScale
+		return sqltype.Decimal(max(1, n), len(fraction)), n <= 15 && !math.IsInf(c.Value.Float, 0) ||
+			t.Storage != column.Float || c.Value.Str != "" && n <= 2*maxScale
 	}
 	return sqltype.Decimal(19, 0), t.Storage != column.Float
 }

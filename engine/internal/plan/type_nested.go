@@ -145,7 +145,8 @@ func DistinctByValue(list, x Expr) (Expr, error) {
 
 func checkShape(t sqltype.Type) error {
 	if len(t.Shape) > maxShape || t.Depth() > sqltype.MaxDepth {
-		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the type is too large: the limits are %d levels and %d MiB of names", sqltype.MaxDepth, maxShape>>20)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded,
+			"the type is too large: the limits are %d levels and %d MiB of names", sqltype.MaxDepth, maxShape>>20)
 	}
 	return nil
 }

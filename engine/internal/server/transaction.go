@@ -16,7 +16,8 @@ const (
 	IdleTime        = 60 * time.Second // a transaction that is idle for this long is rolled back
 )
 
-var errLost = statement.MustRollBack("the transaction has ended: a node rolls it back when its connection is lost, and after 60 idle seconds", statement.ErrTxDone)
+var errLost = statement.MustRollBack("the transaction has ended: a node rolls it back when its connection is lost, "+
+	"and after 60 idle seconds", statement.ErrTxDone)
 
 // transaction is a transaction of a client. Server.mu guards its own fields.
 type transaction struct {

@@ -318,14 +318,17 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 		parts = []string{name}
 	}
 	if parts == nil {
-		return nil, b.Errorf(start(args[0]), "common units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.NameAt(tok)))
+		return nil, b.Errorf(start(args[0]),
+			"common units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs "+
+				"such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.NameAt(tok)))
 	}
 	x, err := b.expr(args[1], sc)
 	if err != nil {
 		return nil, err
 	}
 	if x = plan.AsDate(plan.AsInterval(x)); x.Type() != column.String && !plan.IsAlwaysNull(x) {
-		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds",
+		return nil, b.CodedErrorf(sqlstate.UndefinedFunction, start(args[1]),
+			"a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds",
 			"%s needs a date, not %s", strings.ToUpper(b.NameAt(tok)), plan.TypeName(x))
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {

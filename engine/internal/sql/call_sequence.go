@@ -31,7 +31,8 @@ func (b *binder) sequenceCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	if sc.outer != nil && e.Name != "CURRVAL" && sc.clause != inDefault {
-		return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, e.Lo, "call it in the outer query", "%s cannot stand in a subquery of an expression, whose rows may share values", e.Name)
+		return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, e.Lo, "call it in the outer query",
+			"%s cannot stand in a subquery of an expression, whose rows may share values", e.Name)
 	}
 	args, err := b.setvalArgs(e.Args[1:], sc)
 	if err != nil {

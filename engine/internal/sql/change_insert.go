@@ -117,7 +117,8 @@ func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
 
 // generatedAlways returns the error for a value that the identity column refuses.
 func (b *binder) generatedAlways() error {
-	return b.CodedErrorf(sqlstate.GeneratedAlways, b.Change.At, "leave the column out", "column %s is GENERATED ALWAYS, and takes values only after OVERRIDING SYSTEM VALUE", b.Target.Columns[b.Target.Identity].Name)
+	return b.CodedErrorf(sqlstate.GeneratedAlways, b.Change.At, "leave the column out",
+		"column %s is GENERATED ALWAYS, and takes values only after OVERRIDING SYSTEM VALUE", b.Target.Columns[b.Target.Identity].Name)
 }
 
 // addDefaults completes the values of a new row, in which the missing ones are nil.

@@ -25,7 +25,8 @@ func (b *binder) mergeInto(m *ast.Merge) (*changedRows, error) {
 		return nil, err
 	}
 	if (&scope{cols: source.cols}).hasTable(b.Change.Alias) {
-		return nil, b.Errorf(start(m.Source), "give one of them another name: "+b.Change.Alias+" AS x", "the table and the source are both called %s", b.Change.Alias)
+		return nil, b.Errorf(start(m.Source), "give one of them another name: "+b.Change.Alias+" AS x",
+			"the table and the source are both called %s", b.Change.Alias)
 	}
 	target, width := b.targetRows(), len(b.Target.Columns)
 	r := &rel{cols: slices.Concat(target.cols, source.cols)}

@@ -62,7 +62,8 @@ func (b *binder) warnOfOtherOrder(given, table []scopeCol) {
 			continue
 		}
 		if named, _ := (&scope{cols: table}).find("", c.name); named >= 0 && named != i {
-			b.warn(fmt.Sprintf("MERGE assigns by position, so column %s of the source goes to %s; INSERT BY NAME and UPDATE BY NAME go by names", c.name, table[i].name))
+			b.warn(fmt.Sprintf("MERGE assigns by position, so column %s of the source goes to %s; INSERT BY NAME and UPDATE "+
+				"BY NAME go by names", c.name, table[i].name))
 			return
 		}
 	}

@@ -15,7 +15,8 @@ func (b *binder) assignAll(a *ast.Assignments, old []plan.Expr, sc *scope) (valu
 	for i := 0; i < len(of) && err == nil; i++ {
 		col, e := of[i], a.Values[i]
 		if col == b.Target.Identity && (b.Target.Always || isDefault(e)) {
-			return nil, nil, b.CodedErrorf(sqlstate.GeneratedAlways, start(e), "", "the identity column %s gets its value when a row is inserted", a.Columns[i].Name)
+			return nil, nil, b.CodedErrorf(sqlstate.GeneratedAlways, start(e), "",
+				"the identity column %s gets its value when a row is inserted", a.Columns[i].Name)
 		}
 		unchanged[col] = false
 		if path := a.Paths[a.Columns[i]]; path != nil {

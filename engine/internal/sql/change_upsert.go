@@ -23,7 +23,8 @@ func (b *binder) conflictKeys(u *ast.Upsert, values []plan.Expr) ([]int, error) 
 	var all, given []int
 	for i, k := range b.Target.Keys {
 		same := func(o int) bool { return sameColumns(k.Columns, b.Target.Keys[o].Columns) }
-		if u.Columns != nil && !sameColumns(k.Columns, named) || u.Constraint != nil && !strings.EqualFold(u.Constraint.Name, k.Name) || slices.ContainsFunc(all, same) {
+		if u.Columns != nil && !sameColumns(k.Columns, named) ||
+			u.Constraint != nil && !strings.EqualFold(u.Constraint.Name, k.Name) || slices.ContainsFunc(all, same) {
 			continue
 		}
 		all = append(all, i)
@@ -45,7 +46,8 @@ func (b *binder) conflictKeys(u *ast.Upsert, values []plan.Expr) ([]int, error) 
 		columns = b.TextOf(ast.Span{Lo: u.Columns[0].Lo, Hi: u.Columns[len(u.Columns)-1].Hi})
 		what = " (" + columns + ")"
 	}
-	return nil, b.CodedErrorf(sqlstate.InvalidColumnReference, u.At, "ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)
+	return nil, b.CodedErrorf(sqlstate.InvalidColumnReference, u.At,
+		"ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)
 }
 
 func sameColumns(a, b []int) bool {
@@ -146,7 +148,8 @@ func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key optimiz
 		case plan.Equal(x, excluded[col]) && col == b.Target.Identity: // no value is generated for a match
 			update.values[col], _ = plan.NewCall("COALESCE", x, own)
 		case generated && slices.Contains(plan.ColumnsIn(plan.Or(x, update.cond)), first+b.Target.Identity):
-			return nil, false, b.Errorf(u.At, "", "excluded.%s has no value, because it is generated only for rows that are inserted", b.Target.Columns[b.Target.Identity].Name)
+			return nil, false, b.Errorf(u.At, "",
+				"excluded.%s has no value, because it is generated only for rows that are inserted", b.Target.Columns[b.Target.Identity].Name)
 		case plan.Equal(x, excluded[col]):
 			update.values[col] = insert.values[col]
 		case !plan.Equal(x, own) && slices.Contains(keyCols, col):

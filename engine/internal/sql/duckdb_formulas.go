@@ -80,7 +80,8 @@ func duckDBFormulas() []sqlFormula {
 		{"CONTAINS(l, x)", "LIST_CONTAINS(l, x)", ofList},
 		{"CONTAINS(m, x)", "MAP_CONTAINS(m, x)", ofMap},
 		{"REPEAT(l, n)", "IF(l IS NULL, NULL, FLATTEN(LIST_TRANSFORM(RANGE(n), lambda i: l)))", ofList},
-		{"LIST_DISTANCE(a, b)", "IF(`STRICT REFUSAL`(LIST_COUNT(a) < LEN(a) OR LIST_COUNT(b) < LEN(b), 'a vector has a NULL element'), NULL, LIST_DISTANCE(a, b))", ofLists},
+		{"LIST_DISTANCE(a, b)", "IF(`STRICT REFUSAL`(LIST_COUNT(a) < LEN(a) OR LIST_COUNT(b) < LEN(b), 'a vector has a " +
+			"NULL element'), NULL, LIST_DISTANCE(a, b))", ofLists},
 		{"LIST_AGGREGATE(l, f)", "LIST_AGGREGATE(l, 'stddev_pop') / SQRT(LIST_COUNT(l))", ofAggregate("sem")},
 		{"LIST_AGGREGATE(l, f)", "IF(LIST_COUNT(l) = 0, 0, LIST_AGGREGATE(l, 'entropy'))", ofAggregate("entropy")},
 		{"LIST_AGGREGATE(l, f)", "IF(LEN(l) > 0, l, NULL)", ofAggregate("list", "array_agg")},

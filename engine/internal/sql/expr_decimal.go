@@ -48,7 +48,8 @@ func (b *binder) withDecimals(sides ...*rel) (l, r *rel) {
 				continue
 			}
 			if out[k] == side {
-				out[k] = &rel{node: &plan.Project{Input: side.node, Exprs: plan.ColumnsOf(side.node), Names: plan.NamesOf(side.node)}, cols: slices.Clone(side.cols)}
+				out[k] = &rel{node: &plan.Project{Input: side.node, Exprs: plan.ColumnsOf(side.node),
+					Names: plan.NamesOf(side.node)}, cols: slices.Clone(side.cols)}
 			}
 			out[k].node.(*plan.Project).Exprs[i], out[k].cols[i].t = x, plan.TypeOf(x)
 		}

@@ -99,7 +99,8 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 		if !first.Kind.Local {
 			x = first.Args[1]
 		} else if !plan.Equal(first.Args[0], zone) {
-			return nil, b.Errorf(tok, fmt.Sprintf("write CONVERT_TZ(%s, %s, %s)", first.Args[1], first.Args[0], zone), "AT TIME ZONE takes a time in UTC, and this is one in %s", first.Args[0])
+			return nil, b.Errorf(tok, fmt.Sprintf("write CONVERT_TZ(%s, %s, %s)", first.Args[1], first.Args[0], zone),
+				"AT TIME ZONE takes a time in UTC, and this is one in %s", first.Args[0])
 		}
 	}
 	if _, ok := zone.(*plan.Const); ok { // a trial gives the error a position

@@ -248,7 +248,8 @@ func (b *binder) inElements(left ast.Expr, e *ast.Elements, sc *scope) (plan.Exp
 	case t.IsMap():
 		name = "MAP_CONTAINS"
 	case !t.IsNested() && t.Of != column.JSON && !plan.IsAlwaysNull(list):
-		return nil, b.Errorf(e.Lo, "write x IN (a, b), CONTAINS(s, part) for a string, or LIST_CONTAINS(s, x) for an array in JSON", "IN needs a list, but %s is %s", list, t)
+		return nil, b.Errorf(e.Lo, "write x IN (a, b), CONTAINS(s, part) for a string, or LIST_CONTAINS(s, x) for an array in JSON",
+			"IN needs a list, but %s is %s", list, t)
 	}
 	return b.applyFunc(function.BuiltIn(name), e.Lo, []plan.Expr{list, x})
 }

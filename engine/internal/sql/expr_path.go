@@ -77,7 +77,8 @@ func (b *binder) member(x plan.Expr, name string, at int) (plan.Expr, error) {
 		m, err := b.findMember(t, name, at)
 		return newPath(x, jsontext.Step{Key: m.Name}, m.Type), err
 	case t.IsList():
-		return nil, b.CodedErrorf(sqlstate.UndefinedColumn, at, "choose an element with [1], or make a row of each with UNNEST", "a list has no member %s", name)
+		return nil, b.CodedErrorf(sqlstate.UndefinedColumn, at,
+			"choose an element with [1], or make a row of each with UNNEST", "a list has no member %s", name)
 	case !hasParts(x):
 		return nil, b.CodedErrorf(sqlstate.UndefinedColumn, at, "", "%s is %s, which has no member %s", x, t, name)
 	}
@@ -139,7 +140,8 @@ func (s *selectBinder) starOf(e *ast.Star, sc *scope) (items []item, err error) 
 	}
 	t := plan.TypeOf(x)
 	if !t.IsStruct() {
-		return nil, s.Errorf(e.Lo, "CAST it to a STRUCT that names the members; JSON_KEYS lists those of a value", "%s.* needs a STRUCT, not %s", s.TextOf(e.Of), t.Brief())
+		return nil, s.Errorf(e.Lo, "CAST it to a STRUCT that names the members; JSON_KEYS lists those of a value",
+			"%s.* needs a STRUCT, not %s", s.TextOf(e.Of), t.Brief())
 	}
 	s.allMembers = true
 	for _, m := range t.Members() {

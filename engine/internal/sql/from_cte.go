@@ -56,7 +56,8 @@ func (b *binder) with(w *ast.With, name *ast.Name, outer *scope) (*rel, error) {
 	var between []*scope
 	for ; outer != known.outer; outer = outer.outer {
 		if outer == nil {
-			return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, name.Lo, "", "%s uses columns of the query around it, which is not possible here", name.Name)
+			return nil, b.CodedErrorf(sqlstate.FeatureNotSupported, name.Lo, "",
+				"%s uses columns of the query around it, which is not possible here", name.Name)
 		}
 		between = append(between, outer)
 	}
@@ -202,7 +203,8 @@ func (b *binder) rename(r *rel, name *ast.Name, columns []*ast.Name) (*rel, erro
 		return r, nil
 	}
 	if len(columns) > len(r.cols) || len(columns) < len(r.cols) && !b.Dialect.Rules().FewerNames {
-		return nil, b.CodedErrorf(sqlstate.InvalidColumnReference, columns[0].Lo, "", "%s has %s, but its query returns %s", name.Name, syntax.Count(len(columns), "column name"), syntax.Count(len(r.cols), "column"))
+		return nil, b.CodedErrorf(sqlstate.InvalidColumnReference, columns[0].Lo, "", "%s has %s, but its query returns %s",
+			name.Name, syntax.Count(len(columns), "column name"), syntax.Count(len(r.cols), "column"))
 	}
 	n := *r
 	n.cols = slices.Clone(r.cols)

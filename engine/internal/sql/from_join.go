@@ -171,7 +171,8 @@ func (b *binder) oneColumn(sc *scope, name string, at int) (int, error) {
 	case ambiguous:
 		return 0, b.ambiguous(sc, name, at)
 	case i < 0:
-		return 0, b.CodedErrorf(sqlstate.UndefinedColumn, at, "USING needs columns that both sides have", "there is no column %s in %s", name, cmp.Or(strings.Join(tablesOf(sc.cols), ", "), "one side"))
+		return 0, b.CodedErrorf(sqlstate.UndefinedColumn, at, "USING needs columns that both sides have",
+			"there is no column %s in %s", name, cmp.Or(strings.Join(tablesOf(sc.cols), ", "), "one side"))
 	}
 	return i, nil
 }

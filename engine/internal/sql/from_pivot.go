@@ -197,7 +197,8 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 	}
 	at, q := k.X.Place(), k.Query
 	if q == nil {
-		q = &ast.Query{Span: at, Body: &ast.Select{Span: at, Distinct: true, Items: []*ast.Item{{X: k.X}}, From: from, Where: &ast.Is{Span: at, Not: true, What: "NULL", X: k.X}}}
+		q = &ast.Query{Span: at, Body: &ast.Select{Span: at, Distinct: true, Items: []*ast.Item{{X: k.X}},
+			From: from, Where: &ast.Is{Span: at, Not: true, What: "NULL", X: k.X}}}
 	}
 	r, err := b.query(q, outer)
 	if err != nil {

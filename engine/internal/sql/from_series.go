@@ -132,7 +132,8 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 	}
 	for i, x := range args {
 		if want := []column.Type{t, t, column.Int}[i]; x.Type() != want && !plan.IsAlwaysNull(x) || (unit != nil) != (t == column.String) {
-			return nil, values, b.CodedErrorf(sqlstate.UndefinedFunction, tok, "write "+f+"(1, 10, 2) or "+f+"('2024-01-01', '2024-12-01', INTERVAL 1 MONTH)", "%s takes INTs, or two dates and an INTERVAL", f)
+			return nil, values, b.CodedErrorf(sqlstate.UndefinedFunction, tok,
+				"write "+f+"(1, 10, 2) or "+f+"('2024-01-01', '2024-12-01', INTERVAL 1 MONTH)", "%s takes INTs, or two dates and an INTERVAL", f)
 		}
 	}
 	args = append(args, constant(column.BoolValue(f == "RANGE")))

@@ -112,7 +112,8 @@ func cellOf(row plan.Expr, cells []plan.Expr, first int) plan.Expr {
 		return cells[0]
 	}
 	before, _ := plan.NewCall("<", row, &plan.Const{Value: column.IntValue(int64(first + half))})
-	return &plan.Case{Whens: []plan.When{{Cond: before, Then: cellOf(row, cells[:half], first)}}, Else: cellOf(row, cells[half:], first+half), T: cells[0].Type()}
+	return &plan.Case{Whens: []plan.When{{Cond: before, Then: cellOf(row, cells[:half], first)}},
+		Else: cellOf(row, cells[half:], first+half), T: cells[0].Type()}
 }
 
 // isComputedCell reports whether a value of VALUES cannot become a constant.

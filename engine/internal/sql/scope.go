@@ -220,7 +220,8 @@ func (b *binder) namedItem(sc *scope, name string, at int) (plan.Expr, error) {
 		}
 		switch {
 		case hasAggregate(x) && (sc.inAgg || sc.aggs == nil):
-			return nil, b.CodedErrorf(sqlstate.GroupingError, at, "filter in HAVING, or use a derived table", "%s is an aggregate, which cannot be used here", name)
+			return nil, b.CodedErrorf(sqlstate.GroupingError, at, "filter in HAVING, or use a derived table",
+				"%s is an aggregate, which cannot be used here", name)
 		case sc.windows == nil && plan.HasExpr[*windowRef](x):
 			return nil, b.noWindow(at, name, sc)
 		case plan.VariesPerRow(x):

@@ -26,7 +26,8 @@ func (b *binder) selectStmt(s *ast.Select, around *ast.Query, outer *scope) (*re
 	if err != nil {
 		return nil, err
 	}
-	sel := &selectBinder{binder: b, stmt: s, enclosing: around, source: in.node, node: in.node, cols: in.cols, starCols: in.starIndexes(), outer: outer, at: s.Lo, before: before}
+	sel := &selectBinder{binder: b, stmt: s, enclosing: around, source: in.node, node: in.node,
+		cols: in.cols, starCols: in.starIndexes(), outer: outer, at: s.Lo, before: before}
 	sel.windows.named = s.Windows
 	sel.aggs.grouped = len(s.Group) > 0 || s.GroupAll
 	steps := []func() error{sel.where, sel.list, sel.groupBy, sel.having, sel.orderBy, sel.qualify, sel.aggregate, sel.addWindows, sel.unnest, sel.project}

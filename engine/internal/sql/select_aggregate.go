@@ -118,7 +118,8 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 		g.Func, g.Param = g.Func.Is, g.Func.At
 	}
 	if sc.over == nil && onlyOuter(g.Args) {
-		return nil, b.CodedErrorf(sqlstate.GroupingError, tok, "join the tables, or compute it in a derived table in FROM", "%s is an aggregate of the outer query, which a subquery cannot use", g)
+		return nil, b.CodedErrorf(sqlstate.GroupingError, tok, "join the tables, or compute it in a derived table in FROM",
+			"%s is an aggregate of the outer query, which a subquery cannot use", g)
 	}
 	if sc.filter != nil {
 		if len(g.Args) == 0 {
@@ -149,7 +150,8 @@ func (b *binder) addTo(sc *scope, g plan.Agg, tok int) (plan.Expr, error) {
 	if g.Func.Param == aggregate.RowLimit {
 		for _, old := range sc.aggs.list {
 			if old.Func.Param == aggregate.RowLimit && !plan.EqualAgg(old, g) {
-				return nil, b.Errorf(tok, "write a query for each, and combine them with UNION ALL", "a SELECT can have only one LARGEST or SMALLEST, because they return several rows for each group")
+				return nil, b.Errorf(tok, "write a query for each, and combine them with UNION ALL",
+					"a SELECT can have only one LARGEST or SMALLEST, because they return several rows for each group")
 			}
 		}
 	}

@@ -56,7 +56,8 @@ func (b *binder) asList(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	case plan.IsAlwaysNull(x):
 		return &plan.Const{Value: column.Null(column.String), Kind: sqltype.ListOf(sqltype.Unknown).Kind}, nil
 	case t.IsStruct():
-		return nil, b.Errorf(start(e), "UNNEST of a struct stands alone in the SELECT list; JSON_EACH makes rows of its members", "%s is a struct, not a list", b.TextOf(e))
+		return nil, b.Errorf(start(e), "UNNEST of a struct stands alone in the SELECT list; JSON_EACH makes rows of its members",
+			"%s is a struct, not a list", b.TextOf(e))
 	case t.IsMap():
 		return nil, b.Errorf(start(e), "take its MAP_KEYS, MAP_VALUES or MAP_ENTRIES", "%s is a map, not a list", b.TextOf(e))
 	case t.Storage != column.String || !t.IsNested() && t.Collation().Of != column.NoKind:

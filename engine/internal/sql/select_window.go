@@ -47,7 +47,8 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 	case f == nil && !entry.exists():
 		return nil, b.unknownFunction(e.Name, e.Lo)
 	case f == nil:
-		return nil, b.CodedErrorf(sqlstate.WrongObjectType, e.Lo, "OVER follows the call of the aggregate itself", "%s is no aggregate or window function", e.Name)
+		return nil, b.CodedErrorf(sqlstate.WrongObjectType, e.Lo, "OVER follows the call of the aggregate itself",
+			"%s is no aggregate or window function", e.Name)
 	case !isAggregate && (e.Distinct || e.Filter != nil):
 		return nil, b.Errorf(e.Lo, "", "DISTINCT and FILTER work only with aggregates, and %s is not one", e.Name)
 	case e.Order != nil && f.WindowOnly() && !f.Picks():

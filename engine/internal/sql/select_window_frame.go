@@ -120,7 +120,8 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 	}
 	for _, x := range []*plan.Expr{&key, &value} {
 		if err == nil && (*x).Type() == column.String {
-			*x, err = b.apply(at, "TIMESTAMPDIFF", &plan.Const{Value: column.StringValue("MICROSECOND")}, &plan.Const{Value: column.StringValue("1970-01-01")}, *x)
+			*x, err = b.apply(at, "TIMESTAMPDIFF", &plan.Const{Value: column.StringValue("MICROSECOND")},
+				&plan.Const{Value: column.StringValue("1970-01-01")}, *x)
 		}
 	}
 	return key, value, err

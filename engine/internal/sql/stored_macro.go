@@ -135,7 +135,8 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o ou
 	case m.Function != nil && m.Query.Expr == nil:
 		return o, true, b.Errorf(e.Lo, "", "%s returns rows, so it stands in FROM", name).Because(errMacroCall)
 	case table != (m.Query.Expr == nil):
-		return o, true, b.Errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name).Because(errMacroCall)
+		return o, true, b.Errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions",
+			"macro %s cannot stand here", name).Because(errMacroCall)
 	}
 	m = m.Overload(len(e.Args))
 	args, err := b.macroArgs(m, e, sc)

@@ -216,7 +216,8 @@ func (d *definition) addForeignKey(a syntax.Alteration) (err error) {
 	}
 	switch {
 	case !hasKey(parent.Schema, k.Referenced):
-		return d.codedErrorf(sqlstate.InvalidForeignKey, to.Table, "", "a foreign key needs an enforced PRIMARY KEY or UNIQUE of %s with the columns that it refers to", parent.table)
+		return d.codedErrorf(sqlstate.InvalidForeignKey, to.Table, "",
+			"a foreign key needs an enforced PRIMARY KEY or UNIQUE of %s with the columns that it refers to", parent.table)
 	case len(k.Referenced) != len(k.Columns):
 		return d.codedErrorf(sqlstate.InvalidForeignKey, to.Table, "", "a foreign key must have as many columns as it refers to")
 	case names.IsTemp(names.SchemaOf(parent.table)) != names.IsTemp(names.SchemaOf(d.table)):
@@ -308,10 +309,12 @@ func (d *definition) checkStrict(ctx context.Context, passed []cluster.Check) er
 // addsChecks reports whether the rows of a table may violate d, although they obey before.
 func (d *definition) addsChecks(before cluster.Schema) bool {
 	isNew := func(c cluster.Column) bool {
-		return c.ID == 0 && c.Fill.Valid || slices.ContainsFunc(before.Columns, func(b cluster.Column) bool { return b.ID == c.ID && b.Declared.Name != c.Declared.Name })
+		return c.ID == 0 && c.Fill.Valid ||
+			slices.ContainsFunc(before.Columns, func(b cluster.Column) bool { return b.ID == c.ID && b.Declared.Name != c.Declared.Name })
 	}
 	newIndex := len(d.Indexes) > len(before.Indexes) && d.Indexes[len(d.Indexes)-1].Unique
-	return d.Strict && (!before.Strict || len(d.Checks) > len(before.Checks) || len(d.ForeignKeys) > len(before.ForeignKeys) || newIndex || slices.ContainsFunc(d.Columns, isNew))
+	return d.Strict && (!before.Strict || len(d.Checks) > len(before.Checks) ||
+		len(d.ForeignKeys) > len(before.ForeignKeys) || newIndex || slices.ContainsFunc(d.Columns, isNew))
 }
 
 // dropStrict drops the CHECK, foreign key or index with a name, and reports whether there is one.

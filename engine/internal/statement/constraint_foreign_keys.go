@@ -70,8 +70,10 @@ func isOrphan(k cluster.ForeignKey) string {
 }
 
 func keyViolation(child string, k cluster.ForeignKey) violation {
-	return violation{ofKey: true, query: "SELECT " + eachColumn(k, "c.%s", ", ") + fromGiven("c") + " WHERE " + isOrphan(k), err: func(row []column.Value) error {
-		return sqlstate.Errorf(sqlstate.ForeignKeyViolation, "%w: the foreign key %s of %s would refer to %s, which %s would not have", cluster.ErrConstraint, k.Name, child, keyText(row), k.Table)
+	return violation{ofKey: true, query: "SELECT " + eachColumn(k, "c.%s", ", ") + fromGiven("c") +
+		" WHERE " + isOrphan(k), err: func(row []column.Value) error {
+		return sqlstate.Errorf(sqlstate.ForeignKeyViolation,
+			"%w: the foreign key %s of %s would refer to %s, which %s would not have", cluster.ErrConstraint, k.Name, child, keyText(row), k.Table)
 	}}
 }
 
@@ -161,7 +163,8 @@ func (s *statement) keepReferences(action func(childKey) (string, bool), before 
 		p = new(pendingKeys)
 	}
 	if p.depth++; p.depth > maxActionDepth {
-		return sqlstate.New(sqlstate.ProgramLimitExceeded, "the actions of foreign keys cause each other more than 1,000 times: delete the rows at the end of the chain first")
+		return sqlstate.New(sqlstate.ProgramLimitExceeded,
+			"the actions of foreign keys cause each other more than 1,000 times: delete the rows at the end of the chain first")
 	}
 	defer func() { p.depth-- }()
 	for _, parent := range before {
@@ -215,7 +218,8 @@ func (s *statement) act(ctx context.Context, k childKey, action string, before *
 
 // action returns what the foreign key k does after the statement of m, for keepReferences.
 func (m *modifier) action(k childKey) (string, bool) {
-	keepsKey := m.Width == 0 || m.Unchanged != nil && !slices.ContainsFunc(keyOf(m.table, cluster.UniqueKey{Columns: k.Referenced}).Columns, func(col int) bool { return !m.Unchanged[col] })
+	keepsKey := m.Width == 0 || m.Unchanged != nil &&
+		!slices.ContainsFunc(keyOf(m.table, cluster.UniqueKey{Columns: k.Referenced}).Columns, func(col int) bool { return !m.Unchanged[col] })
 	switch deletes := m.st.Kind == "DELETE" || m.st.Kind == "MERGE"; {
 	case keepsKey:
 		return k.OnDelete, deletes

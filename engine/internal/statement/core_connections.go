@@ -39,7 +39,8 @@ func (c *Core) activity(ctx context.Context, viewer *Session) (all []pgcatalog.A
 	for key := range c.connections.Range {
 		conn := key.(*Connection)
 		s := conn.Session
-		a := pgcatalog.Activity{ProcessID: int64(s.Client.ProcessID), Addr: s.Client.Addr, Begun: conn.begun, User: s.set.login["session_authorization"], Database: s.set.login["database"]}
+		a := pgcatalog.Activity{ProcessID: int64(s.Client.ProcessID), Addr: s.Client.Addr, Begun: conn.begun,
+			User: s.set.login["session_authorization"], Database: s.set.login["database"]}
 		a.TLS = s.Client.TLS
 		a.Application, _ = s.changed("application_name")
 		a.State = map[byte]string{'I': "idle", 'T': "idle in transaction", 'E': "idle in transaction (aborted)"}[s.Tx.Status()]

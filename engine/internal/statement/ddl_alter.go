@@ -167,7 +167,8 @@ func (d *definition) checkRows(before cluster.Schema) error {
 		}
 		for chunk := range t.Chunks() {
 			if t.ChunkStats(chunk, col).Nulls > 0 {
-				return sqlstate.Errorf(sqlstate.NotNullViolation, "%w: column %s of %s cannot be NOT NULL, because some rows have NULL there", cluster.ErrConstraint, c.Name, d.table)
+				return sqlstate.Errorf(sqlstate.NotNullViolation,
+					"%w: column %s of %s cannot be NOT NULL, because some rows have NULL there", cluster.ErrConstraint, c.Name, d.table)
 			}
 		}
 	}
@@ -223,7 +224,8 @@ func (d *definition) rewrite(tx *cluster.Tx, a syntax.Alteration) error {
 		return d.errorf(a.Name, "correct such values first, or add USING TRY_CAST(… AS "+to+")",
 			"column %s cannot become %s: %.100s would be NULL", a.Name.Name, to, example)
 	}
-	rounded := loss.Loss{Column: d.Columns[col].Name, Effect: "the type " + a.Type.Brief() + " has rounded", Advice: "USING CAST(… AS " + a.Type.NameIn(sqltype.AllDialects) + ") does so without a warning"}
+	rounded := loss.Loss{Column: d.Columns[col].Name, Effect: "the type " + a.Type.Brief() + " has rounded",
+		Advice: "USING CAST(… AS " + a.Type.NameIn(sqltype.AllDialects) + ") does so without a warning"}
 	err = exec.InOrder(loss.With(s.ctx, losses), n, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
 		vecs := make([]*vector.Vec, len(d.Columns))
 		for i := range vecs {

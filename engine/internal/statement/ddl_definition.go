@@ -310,7 +310,8 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 	case c.Identity != cluster.NoIdentity:
 		return d.errorf(a.Name, "make a new table with it, and insert the rows there", "an identity column cannot be added to a table with rows")
 	case initial.Varies:
-		return d.errorf(a.Name, "add the column without it, UPDATE the rows, and then use ALTER COLUMN … SET DEFAULT", "the default of %s varies, so it cannot be given to the existing rows", c.Name)
+		return d.errorf(a.Name, "add the column without it, UPDATE the rows, and then use ALTER COLUMN … SET DEFAULT",
+			"the default of %s varies, so it cannot be given to the existing rows", c.Name)
 	}
 	fill, warnings, err := load.Conform(c.Name, a.Type, initial.Value)
 	c.Fill = fill
@@ -531,7 +532,8 @@ func (d *definition) addKey(a syntax.Alteration) (err error) {
 	_, asked := d.s.session.changed("constraints")
 	if d.enforce && !d.insists && !d.strict && !asked && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.core.Node.Clustered() {
 		k.Unchecked = true
-		Warn(d.s.ctx, keyName(k)+" is not checked, so that INSERT needs no majority of the cluster: it accepts duplicates, unless it has ON CONFLICT; WITH (constraints = true) enforces the key")
+		Warn(d.s.ctx, keyName(k)+" is not checked, so that INSERT needs no majority of the cluster: it accepts "+
+			"duplicates, unless it has ON CONFLICT; WITH (constraints = true) enforces the key")
 	}
 	d.Keys = append(d.Keys, k)
 	d.constrain(a.Text)

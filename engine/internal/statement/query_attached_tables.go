@@ -129,7 +129,8 @@ func (pl *planner) listAttached(ctx context.Context, databases []string) (all []
 			tables, err = c.List(ctx)
 		}
 		if err != nil {
-			all = append(all, TableInfo{Name: names.Qualified(database, "*"), Rows: -1, Problem: fmt.Sprintf("the tables of %s cannot be listed: %v", database, err)})
+			all = append(all, TableInfo{Name: names.Qualified(database, "*"), Rows: -1,
+				Problem: fmt.Sprintf("the tables of %s cannot be listed: %v", database, err)})
 		}
 		for _, t := range tables {
 			all = append(all, TableInfo{Name: t.In(database), Columns: t.Columns, Rows: -1})

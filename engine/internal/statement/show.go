@@ -127,7 +127,9 @@ func (s *statement) describe(st *syntax.Describe) (*Result, error) {
 			rows[i][4] = hi.String()
 		}
 	}
-	r := table([]column.Field{{Name: "column", Type: column.String}, {Name: "type", Type: column.String}, {Name: "nulls", Type: column.Int}, {Name: "min", Type: column.String}, {Name: "max", Type: column.String}, {Name: "kind", Type: column.String}}, rows...)
+	r := table([]column.Field{{Name: "column", Type: column.String}, {Name: "type", Type: column.String},
+		{Name: "nulls", Type: column.Int}, {Name: "min", Type: column.String}, {Name: "max", Type: column.String},
+		{Name: "kind", Type: column.String}}, rows...)
 	return s.withTypeNames(r, declaredSchema(t, n)), nil
 }
 
@@ -209,7 +211,8 @@ func (s *statement) showTables(st *syntax.ShowTables) (*Result, error) {
 		}
 		rows = append(rows, row)
 	}
-	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "rows", Type: column.Int}, {Name: "columns", Type: column.Int}, {Name: "chunks", Type: column.Int}, {Name: "bytes", Type: column.Int}}, rows...)
+	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "rows", Type: column.Int},
+		{Name: "columns", Type: column.Int}, {Name: "chunks", Type: column.Int}, {Name: "bytes", Type: column.Int}}, rows...)
 	return r, nil
 }
 
@@ -266,7 +269,8 @@ func (s *statement) showFunctions(st *syntax.ShowFunctions) *Result {
 			rows = append(rows, []any{f.Name, f.Class, f.Usage, f.Doc})
 		}
 	}
-	return table([]column.Field{{Name: "function", Type: column.String}, {Name: "class", Type: column.String}, {Name: "usage", Type: column.String}, {Name: "does", Type: column.String}}, rows...)
+	return table([]column.Field{{Name: "function", Type: column.String}, {Name: "class", Type: column.String},
+		{Name: "usage", Type: column.String}, {Name: "does", Type: column.String}}, rows...)
 }
 
 func (s *statement) showNodes() (*Result, error) {
@@ -452,7 +456,8 @@ func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableI
 			infos = append(infos, TableInfo{Name: name, Problem: err.Error()})
 			continue
 		}
-		info := TableInfo{Name: name, Columns: sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns, Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes()}
+		info := TableInfo{Name: name, Columns: sqltype.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Seen().Columns,
+			Rows: t.Rows(), Chunks: t.Chunks(), Bytes: t.Bytes()}
 		info.View = sqltext.Unmarked(catalog.DecodeView(t.View()).Query)
 		if err := t.Damage(); err != nil {
 			info.Problem = err.Error()

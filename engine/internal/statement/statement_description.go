@@ -67,7 +67,8 @@ func (s *Session) Describe(ctx context.Context, st syntax.Statement, text string
 	cached := s.core.plans.find(statementKey{dialect: dialect, text: text})
 	err = s.preview(ctx, st, func(ctx context.Context, pl *planner) error {
 		if cached != nil {
-			if d = cached.description.Load(); d != nil && d.strict == pl.strict && slices.Equal(d.declared, declared) && pl.versions(ctx, d.tables, pl.allowRead) != nil {
+			if d = cached.description.Load(); d != nil && d.strict == pl.strict &&
+				slices.Equal(d.declared, declared) && pl.versions(ctx, d.tables, pl.allowRead) != nil {
 				return nil
 			}
 			pl.asked = nil

@@ -16,7 +16,8 @@ func Parse(ctx context.Context, m *exec.Memory, d syntax.Dialect, text string, a
 	})
 }
 
-func parseWithin(ctx context.Context, m *exec.Memory, parse func(check func(int64) error) (syntax.Statement, error)) (st syntax.Statement, release func(), err error) {
+func parseWithin(ctx context.Context, m *exec.Memory,
+	parse func(check func(int64) error) (syntax.Statement, error)) (st syntax.Statement, release func(), err error) {
 	held := int64(0)
 	release = func() { m.Shrink(held) }
 	st, err = parse(func(bytes int64) error {

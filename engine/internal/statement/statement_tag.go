@@ -10,7 +10,8 @@ import (
 // tags are the command tags that differ from the kinds of their statements. A count follows those
 // that end with a space.
 var tags = map[string]string{"INSERT": "INSERT 0 ", "UPDATE": "UPDATE ", "DELETE": "DELETE ", "MERGE": "MERGE ", "COPY": "COPY ", "LOAD": "COPY ",
-	newTableRows: "SELECT ", "TRUNCATE": "TRUNCATE TABLE", "SHOW": "SHOW", "EXPLAIN": "EXPLAIN", syntax.RollbackTo: syntax.Rollback, syntax.SetTransaction: "SET",
+	newTableRows: "SELECT ", "TRUNCATE": "TRUNCATE TABLE", "SHOW": "SHOW", "EXPLAIN": "EXPLAIN",
+	syntax.RollbackTo: syntax.Rollback, syntax.SetTransaction: "SET",
 	"ALTER MATERIALIZED": "ALTER MATERIALIZED VIEW"}
 
 // newTableRows is the kind of the statements that make a table of the rows of a query.

@@ -324,7 +324,8 @@ func (s *statement) savepoint(t *Transaction, st *syntax.Transaction) (*Result, 
 	name := st.Savepoint.Name
 	if st.Op == syntax.Savepoint {
 		if len(t.savepoints) == maxSavepoints {
-			return nil, sqlstate.New(sqlstate.ProgramLimitExceeded, "a transaction can have 10,000 savepoints at a time: RELEASE those that are no longer needed")
+			return nil, sqlstate.New(sqlstate.ProgramLimitExceeded,
+				"a transaction can have 10,000 savepoints at a time: RELEASE those that are no longer needed")
 		}
 		p := savepoint{strings.Clone(name), t.tx.Savepoint(), t.settings.Load(), t.advisory.Load().count()}
 		t.savepoints = append(t.savepoints, p)
@@ -363,7 +364,8 @@ func (s *statement) change(table syntax.Ref, alters bool, f func(tx *cluster.Tx,
 }
 
 // changeWith is change with a method of Tx that takes the lock.
-func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) error, table syntax.Ref, f func(*cluster.Tx, string) (*Result, error)) (*Result, error) {
+func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) error, table syntax.Ref,
+	f func(*cluster.Tx, string) (*Result, error)) (*Result, error) {
 	return s.transact(table, func(tx *cluster.Tx) (*Result, error) {
 		name, err := s.nameOf(table.Name)
 		for locked := ""; err == nil && name != locked; { // after a wait, the name may mean another table

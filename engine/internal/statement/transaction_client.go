@@ -41,7 +41,8 @@ func Ended(err error) *Transaction { return &Transaction{Single: true, failed: e
 // Forward runs a statement of a client whose transaction is on a node. st may be nil. send
 // gets the id of the transaction or "", and whether st begins it. rollBack ends a transaction whose
 // state the client does not know, if the node can be reached.
-func (s *Session) Forward(ctx context.Context, st syntax.Statement, send func(id string, begins bool) (*Result, error), rollBack func(id string)) (*Result, error) {
+func (s *Session) Forward(ctx context.Context, st syntax.Statement,
+	send func(id string, begins bool) (*Result, error), rollBack func(id string)) (*Result, error) {
 	t := s.Tx
 	p := syntax.Properties{Access: syntax.ReadsTables}
 	if st != nil {

@@ -503,7 +503,8 @@ func (m *modifier) identities(given *vector.Vec, b *vector.Batch) (*vector.Vec, 
 		if m.ID < 0 || b.Col(m.ID).IsNull(row) {
 			if v.IsNull(row) {
 				if m.next == math.MaxInt64 {
-					return nil, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "the identity column %s of %s has no more values", m.target.Columns[m.target.Identity].Name, m.name)
+					return nil, sqlstate.Errorf(sqlstate.NumericValueOutOfRange,
+						"the identity column %s of %s has no more values", m.target.Columns[m.target.Identity].Name, m.name)
 				}
 				v.Int[row], v.Null[row] = m.next, false
 				m.generated = m.next

@@ -281,7 +281,8 @@ func (pl *planner) identitySequence(ctx context.Context, written string) (*ident
 	return nil, fmt.Errorf("%w: %w", sql.ErrNoTable, cluster.ErrNoTable)
 }
 
-var errIdentitySequence = sqlstate.New(sqlstate.FeatureNotSupported, "only INSERT takes values from the sequence of an identity column, and RETURNING shows them; SETVAL and RESTART move it")
+var errIdentitySequence = sqlstate.New(sqlstate.FeatureNotSupported,
+	"only INSERT takes values from the sequence of an identity column, and RETURNING shows them; SETVAL and RESTART move it")
 
 func (*identitySequence) Next([]int64) error        { return errIdentitySequence }
 func (q *identitySequence) Current() (int64, error) { return q.planner.currentValue(q.id, q.table) }

@@ -54,7 +54,8 @@ func Go(wg *sync.WaitGroup, f func() error, end func(error)) {
 }
 
 // ErrExit is the cause of the error of a function that has ended its goroutine.
-var ErrExit = sqlstate.New(sqlstate.FeatureNotSupported, "a Go function ended its goroutine: runtime.Goexit, which t.Fatal and t.Skip call, is not possible here")
+var ErrExit = sqlstate.New(sqlstate.FeatureNotSupported,
+	"a Go function ended its goroutine: runtime.Goexit, which t.Fatal and t.Skip call, is not possible here")
 
 // Panic is the error for a panic, or for a function that has ended its goroutine.
 type Panic struct {

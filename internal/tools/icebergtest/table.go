@@ -140,7 +140,8 @@ func (t *Table) addManifest(n int, files []File) error {
 	name := fmt.Sprintf("/metadata/manifest%d.avro", n)
 	m := Object{"manifest_path": Location + name, "content": min(files[0].Content, 1), "sequence_number": n, "added_files_count": live}
 	if partitions != nil {
-		m["partition_spec_id"], m["partitions"] = 1, []Object{{"contains_null": false, "lower_bound": long(slices.Min(partitions)), "upper_bound": long(slices.Max(partitions))}}
+		m["partition_spec_id"], m["partitions"] = 1,
+			[]Object{{"contains_null": false, "lower_bound": long(slices.Min(partitions)), "upper_bound": long(slices.Max(partitions))}}
 	}
 	t.manifests = slices.Insert(t.manifests, 0, m)
 	return t.writeAvro(name, manifestSchema, entries)

@@ -105,7 +105,8 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 
 // oldSpelling matches the times among those of today that the releases without Notes knew. Other
 // columns of their tables stay text.
-var oldSpelling = match.Regexp(`(?i)^ *([a-z]+\W+)?(\d{4}[-/]\d+[-/]\d+|(\d\d?\W+\w+|[a-z]+\W+\d+)\W+\d{4})([t,: ] *\d[\d:., ]*([ap]m)? *(z|utc|gmt)?([-+][\w: ]*)?)? *$`)
+var oldSpelling = match.Regexp(`(?i)^ *([a-z]+\W+)?(\d{4}[-/]\d+[-/]\d+|(\d\d?\W+\w+|[a-z]+\W+\d+)\W+\d{4})` +
+	`([t,: ] *\d[\d:., ]*([ap]m)? *(z|utc|gmt)?([-+][\w: ]*)?)? *$`)
 
 // NoteOld gives Notes to chunks that were made without, as far as their statistics show times: by
 // the form of their numbers, or because the least and the greatest value of each are times.

@@ -69,7 +69,8 @@ func (t Type) Encode() string {
 	if t.IsNested() {
 		return t.Shape
 	}
-	if n := int(t.Order) | flag(t.Local)<<8 | flag(t.Of == column.JSON)<<9 | flag(t.Days)<<24 | flag(t.Whole)<<14 | flag(t.Units)<<15 | int(t.Point)<<16; n != 0 {
+	if n := int(t.Order) | flag(t.Local)<<8 | flag(t.Of == column.JSON)<<9 | flag(t.Days)<<24 |
+		flag(t.Whole)<<14 | flag(t.Units)<<15 | int(t.Point)<<16; n != 0 {
 		return t.String() + "#" + strconv.Itoa(n)
 	}
 	return t.String()
@@ -147,7 +148,8 @@ func partType(s string) Type {
 	}
 	name, details, _ := strings.Cut(s, "#")
 	n, _ := strconv.Atoi(details)
-	t := Type{column.String, Kind{Order: times.Order(n), Local: n>>8&1 != 0, Days: n>>24&1 != 0, Whole: n>>14&1 != 0, Units: n>>15&1 != 0, Point: byte(n >> 16)}}
+	t := Type{column.String,
+		Kind{Order: times.Order(n), Local: n>>8&1 != 0, Days: n>>24&1 != 0, Whole: n>>14&1 != 0, Units: n>>15&1 != 0, Point: byte(n >> 16)}}
 	if n>>9&1 != 0 {
 		t.Of = column.JSON
 	}

@@ -60,7 +60,8 @@ func (s *Server) arrange(ctx context.Context, in arrangeRequest, out *events) er
 		return err
 	}
 	if s.o.Shell.Volatile(in.SQL) {
-		out.send("warnings", []string{"the query has other rows each time it runs, so these are not the rows that were shown; CREATE TABLE … AS keeps one result"})
+		out.send("warnings", []string{"the query has other rows each time it runs, so these are not the rows that were " +
+			"shown; CREATE TABLE … AS keeps one result"})
 	}
 	// With a limit, a sort keeps only the first rows. One more row shows that there are others.
 	return s.statement(ctx, query, fmt.Sprint(" LIMIT ", maxRows+1), out)

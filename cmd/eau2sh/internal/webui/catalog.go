@@ -46,7 +46,8 @@ func (s *Server) tables(ctx context.Context, _ nothing) (any, error) {
 	}
 	tables := make([]table, len(infos))
 	for i, t := range infos {
-		tables[i] = table{t.Name, s.o.Shell.QuoteName(t.Name), t.View != "", t.Rows, make([]string, len(t.Columns)), objstore.Redact(t.Problem), names.Show(t.Name)}
+		tables[i] = table{t.Name, s.o.Shell.QuoteName(t.Name), t.View != "", t.Rows,
+			make([]string, len(t.Columns)), objstore.Redact(t.Problem), names.Show(t.Name)}
 		for c := range t.Columns {
 			tables[i].Columns[c] = t.Columns[c].Name
 		}

@@ -31,7 +31,8 @@ func (s *Server) profile(ctx context.Context, in profileRequest, out *events) er
 	}
 	notes := []string{}
 	if s.o.Shell.Volatile(in.SQL) {
-		notes = append(notes, "the query has other rows each time it runs, so this is not the profile of those in the grid; CREATE TABLE … AS keeps one result")
+		notes = append(notes, "the query has other rows each time it runs, so this is not the profile of those in the grid; "+
+			"CREATE TABLE … AS keeps one result")
 	}
 	p, err := profile.New(ctx, func(ctx context.Context, query string, read func(profile.Rows)) error {
 		return s.run(ctx, query, func(rows *engine.Rows) error {

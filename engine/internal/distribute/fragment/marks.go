@@ -92,7 +92,8 @@ func (d *decoder) mark(x plan.Expr) {
 		m := d.marks.ByExpr[d.marked]
 		x.Try, x.Check, x.Implicit = m.Try, m.Check, m.Implicit && len(x.Args) > 0
 		x.Label = d.marks.Labels[m.Label]
-		if m.Check != function.NoCheck && x.Func != function.Key && x.Func != function.Sortable && function.SkipOf(x.Func) == nil && (x.Func.Name != "COALESCE" || len(x.Args) != 1) {
+		if m.Check != function.NoCheck && x.Func != function.Key && x.Func != function.Sortable &&
+			function.SkipOf(x.Func) == nil && (x.Func.Name != "COALESCE" || len(x.Args) != 1) {
 			d.Failf("a check on %s", x.Func.Name)
 		}
 		if m.Scale != nil {

@@ -171,7 +171,8 @@ func (p *planner) merge(n *plan.Aggregate, in pending, many bool) pending {
 	if keys == nil || p.prefer(states.rows() < minExchangeRows) {
 		states = p.gather(states, need{})
 	}
-	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread || optimize.Unnests(n), rows: known(min(max(groups, states.rows()/p.nodes), states.rows()))}
+	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread ||
+		optimize.Unnests(n), rows: known(min(max(groups, states.rows()/p.nodes), states.rows()))}
 	if areKeysOf(n, keys) {
 		f.by = states.by.through(keys)
 	}

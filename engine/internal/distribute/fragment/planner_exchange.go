@@ -232,7 +232,8 @@ func (p *planner) partitionBy(f pending, keys []plan.Expr, want need) pending {
 // partition returns the rows of f on the nodes that a placement, or else the hash, gives their
 // keys.
 func (p *planner) partition(f pending, keys []plan.Expr, placement *plan.Placement, want need) pending {
-	if placement != nil && want.order != required && p.isSmallTable(f, keys) && !slices.ContainsFunc(placement.Nodes, func(to []int) bool { return len(to) != 1 }) {
+	if placement != nil && want.order != required && p.isSmallTable(f, keys) &&
+		!slices.ContainsFunc(placement.Nodes, func(to []int) bool { return len(to) != 1 }) {
 		return p.ownRanges(f, keys[0].(*plan.Column).Index, placement)
 	}
 	return p.route(f, &Stage{}, keys, ByRanges{Placement: placement}, want)

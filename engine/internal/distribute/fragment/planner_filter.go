@@ -70,7 +70,8 @@ func (p *planner) withKeyFilters(f pending) plan.Node {
 		for _, k := range p.filters[s] {
 			k.applied = true
 			keys := k.allKeys()
-			on, err := plan.NewCall("=", &plan.Column{Index: k.column, Name: s.Fields()[k.column].Name, T: k.key.T}, &plan.Column{Index: len(s.Cols), Name: k.key.Name, T: k.key.T})
+			on, err := plan.NewCall("=", &plan.Column{Index: k.column, Name: s.Fields()[k.column].Name, T: k.key.T},
+				&plan.Column{Index: len(s.Cols), Name: k.key.Name, T: k.key.T})
 			p.fail(err)
 			n = &plan.Join{Kind: plan.Semi, Left: n, Right: keys, On: on, OnlyFilters: true}
 		}

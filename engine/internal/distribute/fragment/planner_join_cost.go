@@ -177,7 +177,8 @@ func (j *joiner) clusteredStrategies(c joinCosts) (all []strategy) {
 			continue
 		}
 		if placement, copies := j.readers(j.probe.driver, by.column); placement != nil {
-			all = append(all, strategy{c.routeBuild + c.local + (copies-1)*c.wholeBuild/j.nodes - 1, copies < 2, func() pending { return j.toProbe([]int{i}, placement) }})
+			all = append(all, strategy{c.routeBuild + c.local + (copies-1)*c.wholeBuild/j.nodes - 1,
+				copies < 2, func() pending { return j.toProbe([]int{i}, placement) }})
 		}
 	}
 	return all

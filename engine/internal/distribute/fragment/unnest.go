@@ -36,7 +36,8 @@ func (d planDecoder) unnest() plan.Node {
 		}
 	}
 	for i := d.count(); i > 0 && d.Err == nil; i-- {
-		p := plan.Part{Name: d.shared(), List: d.index(len(n.Lists)+1, "list") - 1, Of: plan.PartKind(d.index(int(plan.Text)+1, "kind of part")), Path: d.shared()}
+		p := plan.Part{Name: d.shared(), List: d.index(len(n.Lists)+1, "list") - 1,
+			Of: plan.PartKind(d.index(int(plan.Text)+1, "kind of part")), Path: d.shared()}
 		var err error
 		p.Type, err = sqltype.DecodeType(d.shared())
 		want := []column.Type{p.Type.Storage, column.Int, column.Int, column.String, column.String}[p.Of]

@@ -357,7 +357,8 @@ func (n *call) apply(b *vector.Batch) (*vector.Vec, error) {
 		}
 	}
 	if err := n.kernel(n.args, &n.out); err != nil {
-		if n.f.Class != "operator" && n.f.Class != function.ClassStrict && n.f.Class != function.ClassWide && !n.f.IsUser() { // the errors of those have their names
+		// The errors of those have their names.
+		if n.f.Class != "operator" && n.f.Class != function.ClassStrict && n.f.Class != function.ClassWide && !n.f.IsUser() {
 			err = fmt.Errorf("%s: %w", n.f.Name, err)
 		}
 		return nil, n.label.Wrap(err)

@@ -67,7 +67,8 @@ func (ph *phase) onlyCounts() bool {
 }
 
 func compile(n *plan.Aggregate, threads int, budget column.Budget, local bool) (*program, error) {
-	p := &program{local: local, input: n.Input, keyExprs: n.Keys, rows: plan.MaxRows(n.Input), rowCount: &countRows{}, phases: make([]phase, 1), shareKey: map[shareKey][]accumulator{},
+	p := &program{local: local, input: n.Input, keyExprs: n.Keys, rows: plan.MaxRows(n.Input),
+		rowCount: &countRows{}, phases: make([]phase, 1), shareKey: map[shareKey][]accumulator{},
 		precise: map[*sumFloat]bool{}, listResults: map[*list]*listResults{}, formatted: map[int]bool{}}
 	for _, k := range n.Keys {
 		p.keys = append(p.keys, p.operand(k))

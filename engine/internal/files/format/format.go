@@ -102,7 +102,8 @@ func IsColumns(ctx context.Context, in *sor.Input) (bool, error) {
 	columns := f != nil && f.Open != nil
 	for _, other := range files[1:] {
 		if f := OfFile(other.Name()); f != nil && (f.Open != nil) != columns {
-			return false, fmt.Errorf("%s has another format than %s: a pattern such as '*%s' chooses files", other.Name(), files[0].Name(), path.Ext(other.Name()))
+			return false, fmt.Errorf("%s has another format than %s: a pattern such as '*%s' chooses files",
+				other.Name(), files[0].Name(), path.Ext(other.Name()))
 		}
 	}
 	return columns, nil

@@ -196,7 +196,8 @@ func (t *multiFile) warnOfNumbersAmongTimes(col int, files []fileTypes) {
 		}
 	}
 	if times >= 0 && numbers >= 0 {
-		t.warnings = append(t.warnings, fmt.Sprintf("column %s has times in %s and numbers in %s, which are read as text", t.fields[col].Name, t.names[times], t.names[numbers]))
+		t.warnings = append(t.warnings,
+			fmt.Sprintf("column %s has times in %s and numbers in %s, which are read as text", t.fields[col].Name, t.names[times], t.names[numbers]))
 	}
 }
 
@@ -245,10 +246,13 @@ func (t *multiFile) alignColumn(col int, files []fileTypes) {
 		}
 	}
 	if form.scaled {
-		t.warnings = append(t.warnings, fmt.Sprintf("column %s: the files have durations in different units, and all are read as %s", t.fields[col].Name, unitNames[form.unit]))
+		t.warnings = append(t.warnings,
+			fmt.Sprintf("column %s: the files have durations in different units, and all are read as %s", t.fields[col].Name, unitNames[form.unit]))
 	}
 	if form.unitless {
-		t.warnings = append(t.warnings, fmt.Sprintf("column %s: only some of the files have durations there, so the values of the others may have another unit", t.fields[col].Name))
+		t.warnings = append(t.warnings,
+			fmt.Sprintf("column %s: only some of the files have durations there, so the values of the others may have another unit",
+				t.fields[col].Name))
 	}
 }
 

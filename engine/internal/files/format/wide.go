@@ -112,7 +112,8 @@ func (t *multiFile) widen() {
 				numbers = own.Storage == column.Float || own.Coarse().Is(longDigits)
 			}
 		}
-		if numbers && mixed && (wide || f.Type == column.Float && slices.ContainsFunc(ints, func(file int) bool { return hasWideInts(t.readers[file], t.columns[file][col]) })) {
+		if numbers && mixed && (wide || f.Type == column.Float &&
+			slices.ContainsFunc(ints, func(file int) bool { return hasWideInts(t.readers[file], t.columns[file][col]) })) {
 			to := longDigits
 			if ints != nil {
 				digits = digits.With(sqltype.Type{Storage: column.Int})

@@ -177,7 +177,8 @@ func (s *stream) sameKinds(cols []int) bool {
 			for n := 0; s.stats[n] != nil && yield(s.stats[n][i]); n++ {
 			}
 		}
-		if s.stats[0] != nil && col < len(s.fields) && !kinds.At(col).IsNested() && s.fields[col].Type == column.String && s.declared[col].Decide(all, all) != kinds.At(col) {
+		if s.stats[0] != nil && col < len(s.fields) && !kinds.At(col).IsNested() &&
+			s.fields[col].Type == column.String && s.declared[col].Decide(all, all) != kinds.At(col) {
 			return false
 		}
 	}

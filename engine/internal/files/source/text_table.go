@@ -80,7 +80,8 @@ const maxRanges = 1 << 20
 func (c *Cache) newTextTable(ctx context.Context, path string, of description) (*textTable, error) {
 	d, files := *of.Text, sor.Files(path)
 	outside := func(n int) func(int) bool { return func(i int) bool { return i < 0 || i >= n } }
-	if d.Schema == nil || d.Ranges > maxRanges || len(d.Cols) == 0 || slices.ContainsFunc(d.Cols, outside(len(d.Fields))) || slices.ContainsFunc(d.Some, outside(len(files))) {
+	if d.Schema == nil || d.Ranges > maxRanges || len(d.Cols) == 0 ||
+		slices.ContainsFunc(d.Cols, outside(len(d.Fields))) || slices.ContainsFunc(d.Some, outside(len(files))) {
 		return nil, cluster.ErrGarbled
 	}
 	set := fileSet{path: path, partitions: load.PartitionsOf(path), all: len(files)}

@@ -128,21 +128,26 @@ var (
 
 // These functions have their own state types, or stand for expressions with others.
 var (
-	ArgMax = &Func{Name: "ARG_MAX", Aliases: []string{"MAX_BY", "ARGMAX"}, Usage: "ARG_MAX(x, y[, n])", Doc: "x in the row with the largest y, the first if there are several; or a list for n rows",
+	ArgMax = &Func{Name: "ARG_MAX", Aliases: []string{"MAX_BY", "ARGMAX"}, Usage: "ARG_MAX(x, y[, n])",
+		Doc:  "x in the row with the largest y, the first if there are several; or a list for n rows",
 		Args: 2, Types: likeArgument, Idempotent: true, Ordered: true, Best: MaxN, New: newArgExtreme(true)}
-	ArgMin = &Func{Name: "ARG_MIN", Aliases: []string{"MIN_BY", "ARGMIN"}, Usage: "ARG_MIN(x, y[, n])", Doc: "x in the row with the smallest y, the first if there are several; or a list for n rows",
+	ArgMin = &Func{Name: "ARG_MIN", Aliases: []string{"MIN_BY", "ARGMIN"}, Usage: "ARG_MIN(x, y[, n])",
+		Doc:  "x in the row with the smallest y, the first if there are several; or a list for n rows",
 		Args: 2, Types: likeArgument, Idempotent: true, Ordered: true, Best: MinN, New: newArgExtreme(false)}
-	ArrayAgg = &Func{Name: "ARRAY_AGG", Aliases: []string{"LIST", "JSON_ARRAYAGG", "JSON_GROUP_ARRAY", "JSON_AGG"}, Usage: "ARRAY_AGG([DISTINCT] x [ORDER BY y [DESC], …])", Doc: "the values, with NULLs, as a list",
+	ArrayAgg = &Func{Name: "ARRAY_AGG", Aliases: []string{"LIST", "JSON_ARRAYAGG", "JSON_GROUP_ARRAY", "JSON_AGG"},
+		Usage: "ARRAY_AGG([DISTINCT] x [ORDER BY y [DESC], …])", Doc: "the values, with NULLs, as a list",
 		Args: 1, Types: textual, Ordered: true, Joins: true, KeepsNulls: true, Rewritten: true}
 	CountIf = &Func{Name: "COUNT_IF", Aliases: []string{"COUNTIF"}, Usage: "COUNT_IF(condition)", Doc: "the number of rows for which the condition is true",
 		Args: 1, Types: Types{column.Bool: column.Int}, Counts: true, Rewritten: true}
 	First = &Func{Name: "FIRST", Usage: "FIRST(x [ORDER BY y [DESC], …])", Doc: "the first value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, Is: AnyValue, ByPosition: true}
-	GroupObject = &Func{Name: "JSON_GROUP_OBJECT", Usage: "JSON_GROUP_OBJECT(name, x [ORDER BY y [DESC], …])", Doc: "an object in JSON with a member for each row",
+	GroupObject = &Func{Name: "JSON_GROUP_OBJECT", Usage: "JSON_GROUP_OBJECT(name, x [ORDER BY y [DESC], …])",
+		Doc:  "an object in JSON with a member for each row",
 		Args: 2, Types: textual, Ordered: true}
 	Histogram = &Func{Name: "HISTOGRAM", Usage: "HISTOGRAM(x)", Doc: "how often each value comes, as a map",
 		Args: 1, Types: asText, Grows: true, New: newFrequencies((*frequencies).histogram)}
-	QuantileDisc = &Func{Name: "QUANTILE_DISC", Aliases: []string{"PERCENTILE_DISC"}, Usage: "QUANTILE_DISC(x, p)", Doc: "the smallest value up to which the part p of the values lies; a list of p gives a list",
+	QuantileDisc = &Func{Name: "QUANTILE_DISC", Aliases: []string{"PERCENTILE_DISC"}, Usage: "QUANTILE_DISC(x, p)",
+		Doc:  "the smallest value up to which the part p of the values lies; a list of p gives a list",
 		Args: 1, Types: likeArgument, Param: Fraction, Grows: true, New: func() PortableState { return &discrete{} }}
 	Last = &Func{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC], …])", Doc: "the last value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, ByPosition: true, New: newArgExtreme(true)}
@@ -172,19 +177,25 @@ var (
 		Args: 2, Types: floatResult}
 	Count = &Func{Name: "COUNT", Usage: "COUNT(*), COUNT(x) or COUNT(DISTINCT x, …)", Doc: "the number of rows, of values, or of distinct values",
 		Args: Several, Types: counts, Counts: true}
-	GroupConcat = &Func{Name: "GROUP_CONCAT", Aliases: []string{"STRING_AGG", "LISTAGG"}, Usage: "GROUP_CONCAT([DISTINCT] x[, 's'] [ORDER BY y [DESC], …] [SEPARATOR 's'])", Doc: "the values as one string, with a comma or s between them",
-		Args: 1, Types: textual, Ordered: true, Joins: true}
+	GroupConcat = &Func{Name: "GROUP_CONCAT", Aliases: []string{"STRING_AGG", "LISTAGG"},
+		Usage: "GROUP_CONCAT([DISTINCT] x[, 's'] [ORDER BY y [DESC], …] [SEPARATOR 's'])",
+		Doc:   "the values as one string, with a comma or s between them",
+		Args:  1, Types: textual, Ordered: true, Joins: true}
 	Largest = &Func{Name: "LARGEST", Usage: "LARGEST(x, k)", Doc: "the k largest values of each group, a row each",
 		Args: 1, Types: likeArgument, Param: RowLimit}
 	Max = &Func{Name: "MAX", Usage: "MAX(x[, n])", Doc: "the largest value, or a list of the n largest",
 		Args: 1, Types: likeArgument, Idempotent: true, Composes: true, Total: true, Extreme: 1, Best: MaxN}
 	Min = &Func{Name: "MIN", Usage: "MIN(x[, n])", Doc: "the smallest value, or a list of the n smallest",
 		Args: 1, Types: likeArgument, Idempotent: true, Composes: true, Total: true, Extreme: -1, Best: MinN}
-	Quantile = &Func{Name: "QUANTILE", Aliases: []string{"QUANTILE_CONT", "PERCENTILE_CONT", "APPROX_QUANTILE"}, Usage: "QUANTILE(x, p)", Doc: "the value below which the part p (0 to 1) of the values lies, interpolated; a list of p gives a list; also PERCENTILE_CONT(p) WITHIN GROUP (ORDER BY x)",
+	Quantile = &Func{Name: "QUANTILE", Aliases: []string{"QUANTILE_CONT", "PERCENTILE_CONT", "APPROX_QUANTILE"},
+		Usage: "QUANTILE(x, p)",
+		Doc: "the value below which the part p (0 to 1) of the values lies, interpolated; a list of p gives a list; also " +
+			"PERCENTILE_CONT(p) WITHIN GROUP (ORDER BY x)",
 		Args: 1, Types: floatResult, Param: Fraction, Grows: true, TakesLengths: true}
 	Smallest = &Func{Name: "SMALLEST", Usage: "SMALLEST(x, k)", Doc: "the k smallest values of each group, a row each",
 		Args: 1, Types: likeArgument, Param: RowLimit}
-	StddevSamp = &Func{Name: "STDDEV", Aliases: []string{"STD", "STDDEV_SAMP"}, Usage: "STDDEV(x)", Doc: "standard deviation of a sample (n - 1), as in DuckDB and PostgreSQL",
+	StddevSamp = &Func{Name: "STDDEV", Aliases: []string{"STD", "STDDEV_SAMP"}, Usage: "STDDEV(x)",
+		Doc:  "standard deviation of a sample (n - 1), as in DuckDB and PostgreSQL",
 		Args: 1, Types: floatResult}
 	StddevPop = &Func{Name: "STDDEV_POP", Usage: "STDDEV_POP(x)", Doc: "standard deviation of a whole population (n)",
 		Args: 1, Types: floatResult}

@@ -19,7 +19,8 @@ var (
 	Entropy = &Func{Name: "ENTROPY", Usage: "ENTROPY(x)", Doc: "Shannon's entropy of the values, in bits; 0 if there are none",
 		Args: 1, Types: Types{column.Bool: column.Float, column.Int: column.Float, column.Float: column.Float, column.String: column.Float},
 		Grows: true, New: newFrequencies((*frequencies).entropy)}
-	ApproxTopK = &Func{Name: "APPROX_TOP_K", Usage: "APPROX_TOP_K(x, k)", Doc: "a list of the k most frequent values, in limited memory; exact for up to 8,192 distinct values",
+	ApproxTopK = &Func{Name: "APPROX_TOP_K", Usage: "APPROX_TOP_K(x, k)",
+		Doc:  "a list of the k most frequent values, in limited memory; exact for up to 8,192 distinct values",
 		Args: 2, Types: asText, Rewritten: true}
 	// MostFrequent computes ApproxTopK. Its arguments are the value, k, and whether the value is
 	// nested. SQL cannot name it.

@@ -10,7 +10,8 @@ import (
 var (
 	GeoMean = &Func{Name: "GEOMEAN", Aliases: []string{"GEOMETRIC_MEAN"}, Usage: "GEOMEAN([DISTINCT] x)", Doc: "geometric mean; NULL if a value is negative",
 		Args: 1, Types: floatResult, Rewritten: true}
-	WeightedAvg = &Func{Name: "WEIGHTED_AVG", Aliases: []string{"WAVG"}, Usage: "WEIGHTED_AVG(x, weight)", Doc: "mean in which each x counts by its weight; NULL if the weights add up to 0",
+	WeightedAvg = &Func{Name: "WEIGHTED_AVG", Aliases: []string{"WAVG"}, Usage: "WEIGHTED_AVG(x, weight)",
+		Doc:  "mean in which each x counts by its weight; NULL if the weights add up to 0",
 		Args: 2, Types: floatResult, Rewritten: true}
 
 	RegrAvgX      = regression("REGR_AVGX", "mean of x in the rows that have both numbers")

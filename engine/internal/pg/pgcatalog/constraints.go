@@ -94,7 +94,8 @@ func IndexText(x cluster.Index, name, table string) string {
 
 // ForeignKeyText returns a foreign key as it is declared. parent is the name of its table in SQL.
 func ForeignKeyText(k cluster.ForeignKey, parent string, quote func(string) string) string {
-	return "FOREIGN KEY (" + strings.Join(mapped(k.Columns, quote), ", ") + ") REFERENCES " + parent + "(" + strings.Join(mapped(k.Referenced, quote), ", ") + ")" +
+	return "FOREIGN KEY (" + strings.Join(mapped(k.Columns, quote), ", ") + ") REFERENCES " + parent +
+		"(" + strings.Join(mapped(k.Referenced, quote), ", ") + ")" +
 		choose(k.OnUpdate == "", "", " ON UPDATE "+k.OnUpdate) + choose(k.OnDelete == "", "", " ON DELETE "+k.OnDelete) +
 		choose(k.Deferrable, " DEFERRABLE", "") + choose(k.Deferred, " INITIALLY DEFERRED", "")
 }

@@ -92,7 +92,8 @@ var layouts = []layout{
 		domain_catalog domain_schema domain_name udt_catalog udt_schema=pg_catalog udt_name scope_catalog scope_schema scope_name maximum_cardinality~
 		dtd_identifier is_self_referencing=NO is_identity identity_generation identity_start identity_increment identity_maximum identity_minimum
 		identity_cycle=NO is_generated=NEVER generation_expression is_updatable`},
-	{information + "table_constraints", 13411, constraintRows, ofConstraint + ofTable + "constraint_type is_deferrable=NO initially_deferred=NO enforced nulls_distinct"},
+	{information + "table_constraints", 13411, constraintRows,
+		ofConstraint + ofTable + "constraint_type is_deferrable=NO initially_deferred=NO enforced nulls_distinct"},
 	{information + "key_column_usage", 13329, keyColumnRows, ofConstraint + ofTable + "column_name ordinal_position# position_in_unique_constraint~"},
 	{information + "constraint_column_usage", 13300, usedColumnRows, ofTable + "column_name" + ofConstraint},
 	{information + "check_constraints", 13260, checkRows, ofConstraint + "check_clause"},

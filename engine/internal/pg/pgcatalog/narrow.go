@@ -12,7 +12,8 @@ import (
 
 // ownerColumns have the OID or name of the table to which their row belongs, or of one of its keys,
 // or 0. So two rows with the same value in such columns belong to the same table.
-var ownerColumns = strings.Fields("oid relname reltoastrelid attrelid adrelid indrelid indexrelid conrelid objoid seqrelid tablename viewname matviewname table_name")
+var ownerColumns = strings.Fields("oid relname reltoastrelid attrelid adrelid indrelid indexrelid conrelid objoid " +
+	"seqrelid tablename viewname matviewname table_name")
 
 // narrowing collects what the conditions of a plan say about its virtual tables.
 type narrowing struct {

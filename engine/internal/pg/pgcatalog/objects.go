@@ -194,7 +194,8 @@ type Activity struct {
 
 func (a Activity) row() row {
 	host, port, _ := net.SplitHostPort(a.Addr)
-	r := record{"pid": a.ProcessID, "usename": a.User, "datname": a.Database, "application_name": a.Application, "state": a.State, "query": a.Query, "client_addr": host,
+	r := record{"pid": a.ProcessID, "usename": a.User, "datname": a.Database, "application_name": a.Application,
+		"state": a.State, "query": a.Query, "client_addr": host,
 		"backend_type": "client backend", "ssl": a.TLS}
 	r["client_port"], _ = strconv.Atoi(port)
 	for column, t := range map[string]time.Time{"backend_start": a.Begun, "query_start": a.QueryBegun} {

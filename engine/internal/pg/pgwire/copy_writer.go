@@ -40,7 +40,8 @@ func newCopyWriter(st *syntax.CopyStream, s sqltype.Schema) (w *copyWriter, err 
 	usual := strings.IndexByte(",\t;|", st.Delimiter) >= 0 && st.Quote == '"' && (st.Null == "" || !st.CSV)
 	for i, f := range s.Columns {
 		oid, _ := pgtype.Of(s.Type(i))
-		w.plain = append(w.plain, usual && !w.quoted[i] && (f.Type != column.String || oid == pgtype.Date || oid == pgtype.Timestamp || oid == pgtype.Timestamptz || oid == pgtype.UUID))
+		w.plain = append(w.plain, usual && !w.quoted[i] &&
+			(f.Type != column.String || oid == pgtype.Date || oid == pgtype.Timestamp || oid == pgtype.Timestamptz || oid == pgtype.UUID))
 	}
 	return w, err
 }

@@ -173,7 +173,8 @@ func (c *conn) refuseGRPC(text string) {
 				hpack.NewEncoder(&block).WriteField(hpack.HeaderField{Name: field[0], Value: field[1], Sensitive: true})
 			}
 			var answer bytes.Buffer
-			http2.NewFramer(&answer, nil).WriteHeaders(http2.HeadersFrameParam{StreamID: h.StreamID, BlockFragment: block.Bytes(), EndStream: true, EndHeaders: true})
+			http2.NewFramer(&answer,
+				nil).WriteHeaders(http2.HeadersFrameParam{StreamID: h.StreamID, BlockFragment: block.Bytes(), EndStream: true, EndHeaders: true})
 			c.out = answer.Bytes()
 			return
 		}

@@ -74,7 +74,8 @@ func scaleOf(e plan.Expr, n number, most int) int {
 	return most
 }
 
-var wideOperators = map[string]*function.Func{"+": function.WideAdd, "-": function.WideSub, "*": function.WideMul, "%": function.WideMod, "DIV": function.WideDiv}
+var wideOperators = map[string]*function.Func{"+": function.WideAdd, "-": function.WideSub,
+	"*": function.WideMul, "%": function.WideMod, "DIV": function.WideDiv}
 
 // wideOperation returns n as the result of the operator of c for two wide numbers.
 func wideOperation(c *plan.Call, n, a, b number) number {
@@ -135,7 +136,8 @@ func numeric(e *plan.Call, args []number) (_ number, ok bool) {
 	}
 	someWide := slices.ContainsFunc(args, number.isWide)
 	if wideOperators[name] != nil && len(args) == 2 && x.exact && args[1].exact {
-		isDecimal := e.Kind.Of == column.Decimal || name == "DIV" && slices.ContainsFunc(e.Args, func(x plan.Expr) bool { return kindOf(x).Of == column.Decimal })
+		isDecimal := e.Kind.Of == column.Decimal ||
+			name == "DIV" && slices.ContainsFunc(e.Args, func(x plan.Expr) bool { return kindOf(x).Of == column.Decimal })
 		if !isDecimal && !(n.isHuge() && (someWide || n.most() >= maxIntUnits)) {
 			return n, false
 		}

@@ -286,7 +286,8 @@ func (w *widener) recursion(n *plan.Recursion) relation {
 			continue
 		}
 		if working == n.Working {
-			working = &plan.Working{Name: n.Working.Name, Schema: sqltype.Schema{Columns: slices.Clone(n.Working.Columns), Kinds: slices.Clone(n.Working.Kinds)}}
+			working = &plan.Working{Name: n.Working.Name,
+				Schema: sqltype.Schema{Columns: slices.Clone(n.Working.Columns), Kinds: slices.Clone(n.Working.Kinds)}}
 		}
 		working.Columns[i].Type = column.String
 		working.Kinds.Set(i, sqltype.Kind{})

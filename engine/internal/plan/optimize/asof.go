@@ -106,7 +106,8 @@ func (c asOf) byIntervals(n *plan.Join) plan.Node {
 	width := plan.WidthOf(n.Left)
 	eligible := append(c.onRight, &plan.IsNull{X: c.by.Right, Negate: true})
 	w := &plan.Window{Input: filter(n.Right, eligible), Order: []plan.SortKey{{Expr: c.by.Right, Desc: c.sign[0] == '<'}}}
-	j := &plan.Join{Kind: plan.Single, KeepLeft: n.KeepLeft, KeepRight: n.KeepRight, Left: n.Left, Right: w, AsOf: !n.KeepRight} // a Single keeps the order of its left side
+	// A Single keeps the order of its left side.
+	j := &plan.Join{Kind: plan.Single, KeepLeft: n.KeepLeft, KeepRight: n.KeepRight, Left: n.Left, Right: w, AsOf: !n.KeepRight}
 	on := []plan.Expr{plan.Operator(c.sign, c.by.Left, plan.Shift(c.by.Right, width))}
 	for _, k := range c.equal {
 		w.Partition = append(w.Partition, k.Right)

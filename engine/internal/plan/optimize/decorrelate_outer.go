@@ -207,7 +207,8 @@ func aggregateOf(n plan.Node) (*plan.Aggregate, plan.Expr) {
 	for {
 		switch x := n.(type) {
 		case *plan.Aggregate:
-			if len(x.Keys) > 0 || slices.ContainsFunc(x.Aggs, severalRows) || slices.ContainsFunc(plan.Exprs(x), plan.HasParam) || slices.ContainsFunc(plan.Exprs(x), plan.VariesPerRow) {
+			if len(x.Keys) > 0 || slices.ContainsFunc(x.Aggs, severalRows) ||
+				slices.ContainsFunc(plan.Exprs(x), plan.HasParam) || slices.ContainsFunc(plan.Exprs(x), plan.VariesPerRow) {
 				return nil, nil
 			}
 			return x, value

@@ -25,7 +25,8 @@ func Lateral(n *plan.Join, args []plan.Expr, at plan.Location) (plan.Node, error
 		if len(v.Rows) != 1 || len(v.Columns) > 0 {
 			in = &plan.Join{Left: in, Right: v}
 		}
-		return filter(&plan.Project{Input: in, Exprs: append(plan.ColumnsOf(n.Left), bindAll(exprs, args, plan.WidthOf(n.Left))...), Names: plan.NamesOf(n)}, plan.Conjuncts(n.On)), nil
+		return filter(&plan.Project{Input: in, Exprs: append(plan.ColumnsOf(n.Left), bindAll(exprs, args, plan.WidthOf(n.Left))...),
+			Names: plan.NamesOf(n)}, plan.Conjuncts(n.On)), nil
 	}
 	if rows := lateralUnnest(n, args); rows != nil {
 		return rows, nil

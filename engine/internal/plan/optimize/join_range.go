@@ -136,7 +136,8 @@ func solve(e, limit plan.Expr, greater bool, width int) []Inequality {
 	if ok && c.Func == function.OfUnits {
 		return solve(plan.Operator("/", &plan.Cast{X: c.Args[0], To: column.Float}, c.Args[1]), limit, greater, width)
 	}
-	if !ok || c.Func.IsUser() || slices.ContainsFunc(c.Args, func(x plan.Expr) bool { return x.Type() != e.Type() }) || plan.ExprSize(limit, nil, maxSolvedSize) >= maxSolvedSize {
+	if !ok || c.Func.IsUser() || slices.ContainsFunc(c.Args, func(x plan.Expr) bool { return x.Type() != e.Type() }) ||
+		plan.ExprSize(limit, nil, maxSolvedSize) >= maxSolvedSize {
 		return nil
 	}
 	moved := func(x plan.Expr, sign string, a, b plan.Expr, greater bool) []Inequality {

@@ -303,7 +303,8 @@ func (leaves leafColumns) compute(e plan.Expr) plan.Expr {
 	isText := func(t sqltype.Type) bool { return t.Storage == column.String && t.Of <= column.LongDigits }
 	switch {
 	case cast != nil:
-		if isText(want) && cast.Kind.Of == column.NoKind && (has.Storage == cast.To && cast.To != column.String || has.Storage == column.Int && cast.To == column.Float) {
+		if isText(want) && cast.Kind.Of == column.NoKind &&
+			(has.Storage == cast.To && cast.To != column.String || has.Storage == column.Int && cast.To == column.Float) {
 			return plan.Convert(leaf, cast.To)
 		}
 	case has.Coarse() == want.Coarse() && (has.Sub == sqltype.Blob) == (want.Sub == sqltype.Blob):

@@ -32,7 +32,8 @@ func (s *estimator) splitDisjunction(n plan.Node) plan.Node {
 		c.On = conds[0]
 		return &c
 	}
-	if !s.testsManyPairs(j) || plan.Size(j) > maxSplitSize || plan.Reporters(plan.Exprs(j)...) > 0 || !repeatable(j.Right) || j.Kind == plan.Inner && !repeatable(j.Left) {
+	if !s.testsManyPairs(j) || plan.Size(j) > maxSplitSize || plan.Reporters(plan.Exprs(j)...) > 0 ||
+		!repeatable(j.Right) || j.Kind == plan.Inner && !repeatable(j.Left) {
 		return n
 	}
 	switch j.Kind {

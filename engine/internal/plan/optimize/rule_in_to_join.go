@@ -18,7 +18,8 @@ func JoinSubqueries(n *plan.Filter, fold func(plan.Node) plan.Node) plan.Node {
 	conds, rows, changed := slices.Clone(plan.Conjuncts(n.Cond)), 0.0, false
 	for i, c := range conds {
 		q, ok := c.(*plan.Subquery)
-		if !ok || q.Kind != plan.InRows || q.Nested() || q.Step != "" || q.X.Type() != column.Int || !plan.Has[*plan.Join](q.Plan) && !plan.Has[*plan.Aggregate](q.Plan) {
+		if !ok || q.Kind != plan.InRows || q.Nested() || q.Step != "" || q.X.Type() != column.Int ||
+			!plan.Has[*plan.Join](q.Plan) && !plan.Has[*plan.Aggregate](q.Plan) {
 			continue
 		}
 		values := 0.0

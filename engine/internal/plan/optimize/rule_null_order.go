@@ -44,7 +44,8 @@ func dropNullKeys(n plan.Node) plan.Node {
 	case *plan.Window:
 		c := *n
 		if len(n.Order) > 1 {
-			c.Order = needed(n.Order, !slices.ContainsFunc(n.Calls, func(c plan.WindowCall) bool { return c.Frame.From.Value != nil || c.Frame.To.Value != nil }))
+			c.Order = needed(n.Order,
+				!slices.ContainsFunc(n.Calls, func(c plan.WindowCall) bool { return c.Frame.From.Value != nil || c.Frame.To.Value != nil }))
 			return &c
 		}
 	}

@@ -9,7 +9,8 @@ import (
 // Defer returns a table for the rows of an optimized plan.
 func Defer(n plan.Node, exact bool) *plan.Deferred {
 	rows := min(Rows(n), 1e15)
-	t := &plan.Deferred{Pending: plan.Pending{Title: "shared", Schema: n.Fields(), Estimate: int64(rows)}, Plan: n, Exact: exact, Most: plan.MaxRows(n), Groups: areGroups(n)}
+	t := &plan.Deferred{Pending: plan.Pending{Title: "shared", Schema: n.Fields(), Estimate: int64(rows)},
+		Plan: n, Exact: exact, Most: plan.MaxRows(n), Groups: areGroups(n)}
 	for _, c := range plan.ColumnsOf(n) {
 		t.Distinct = append(t.Distinct, int64(min(Distinct(n, c), rows)))
 	}

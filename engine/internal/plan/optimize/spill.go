@@ -135,6 +135,7 @@ func quantileIn(cols []plan.Expr, p float64) plan.Expr {
 	return &plan.Case{T: column.Float, Else: plan.Operator("+", lo, times(minus(hi, lo), part)), Whens: []plan.When{
 		{Cond: plan.Or(plan.Operator("<", part, float(0)), plan.Operator(">=", part, one)), Then: &plan.Const{Value: column.Null(column.Float)}},
 		{Cond: plan.Operator("=", part, float(0)), Then: lo},
-		{Cond: plan.Operator(">", minus(times(hi, half), times(lo, half)), float(math.MaxFloat64/2)), Then: plan.Operator("+", times(lo, minus(one, part)), times(hi, part))},
+		{Cond: plan.Operator(">", minus(times(hi, half), times(lo, half)), float(math.MaxFloat64/2)),
+			Then: plan.Operator("+", times(lo, minus(one, part)), times(hi, part))},
 	}}
 }

@@ -39,7 +39,8 @@ func (k UniqueKey) notNull() (cond plan.Expr) {
 
 // Repeated returns the values of the key that several rows of n have.
 func (k UniqueKey) Repeated(n plan.Node) plan.Node {
-	a := &plan.Aggregate{Input: &plan.Filter{Input: n, Cond: k.notNull()}, Keys: k.Exprs, Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: append(slices.Clone(k.Names), "rows")}
+	a := &plan.Aggregate{Input: &plan.Filter{Input: n, Cond: k.notNull()}, Keys: k.Exprs,
+		Aggs: []plan.Agg{{Func: aggregate.Count, T: column.Int}}, Names: append(slices.Clone(k.Names), "rows")}
 	count := &plan.Column{Index: len(k.Exprs), Name: "rows", T: column.Int}
 	p := &plan.Project{Input: &plan.Filter{Input: a, Cond: plan.Operator(">", count, plan.IntConst(1))}, Names: k.Names}
 	for i, c := range k.Columns {

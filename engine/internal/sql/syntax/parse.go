@@ -221,7 +221,8 @@ func (p *parser) query(usage string) (*Query, error) {
 	return q, err
 }
 
-var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN", "DESCRIBE", "SUMMARIZE", "SHOW", "CREATE", "INSERT", "UPDATE", "DELETE", "MERGE", "TRUNCATE", "DROP", "ALTER", "BEGIN", "COMMIT", "ROLLBACK", "SET", "KILL", "LEAVE"}
+var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN", "DESCRIBE", "SUMMARIZE", "SHOW", "CREATE",
+	"INSERT", "UPDATE", "DELETE", "MERGE", "TRUNCATE", "DROP", "ALTER", "BEGIN", "COMMIT", "ROLLBACK", "SET", "KILL", "LEAVE"}
 
 func (p *parser) statement() (Statement, error) {
 	if text := p.rewritten(); text != "" {
@@ -359,7 +360,8 @@ var refused = map[string]struct{ why, hint string }{
 
 const directories = "an engine has the tables of one directory"
 
-const showUsage = "SHOW TABLES [LIKE '…'], SHOW FUNCTIONS [LIKE '…'], SHOW SCHEMAS, SHOW COLUMNS FROM t, SHOW CREATE TABLE t, SHOW NODES, SHOW QUERIES, SHOW REPLICAS or SHOW CHUNKS FROM t"
+const showUsage = "SHOW TABLES [LIKE '…'], SHOW FUNCTIONS [LIKE '…'], SHOW SCHEMAS, SHOW COLUMNS FROM t, SHOW " +
+	"CREATE TABLE t, SHOW NODES, SHOW QUERIES, SHOW REPLICAS or SHOW CHUNKS FROM t"
 
 func (p *parser) show() (Statement, error) {
 	if p.is(p.i+1, "processlist", "columns", "fields") {
@@ -417,7 +419,8 @@ func (p *parser) show() (Statement, error) {
 		return p.describe(showUsage)
 	}
 	if p.is(p.i, "variables", "settings", "status") {
-		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "SHOW ALL lists the settings", "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
+		return nil, withOption(p.CodedErrorf(sqlstate.FeatureNotSupported, p.i, "SHOW ALL lists the settings",
+			"SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	return p.showSetting(p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage))
 }

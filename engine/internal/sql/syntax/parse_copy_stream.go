@@ -77,7 +77,8 @@ func (p *queryParser) copyStream() *CopyStream {
 		p.require("TO", copyStreamUsage)
 	}
 	if p.isString(p.i) || p.is(p.i, "program") {
-		err := p.Errorf(p.i, `\copy in psql takes a file of the client, and drivers send or receive the rows over the connection`, "COPY cannot use a file or program of the node")
+		err := p.Errorf(p.i, `\copy in psql takes a file of the client, and drivers send or receive the rows over the connection`,
+			"COPY cannot use a file or program of the node")
 		err.Code = sqlstate.InsufficientPrivilege
 		p.check(err)
 	}
@@ -125,7 +126,8 @@ func (p *queryParser) copyStreamOptions(st *CopyStream) {
 		}
 	}
 	if o, ok := given["format"]; ok {
-		if st.CSV, st.Binary = strings.EqualFold(o.value, "csv"), strings.EqualFold(o.value, "binary"); !st.CSV && !st.Binary && !strings.EqualFold(o.value, "text") {
+		if st.CSV, st.Binary = strings.EqualFold(o.value, "csv"), strings.EqualFold(o.value, "binary"); !st.CSV &&
+			!st.Binary && !strings.EqualFold(o.value, "text") {
 			p.check(p.bad(o, "text, csv or binary", ""))
 		}
 	}
@@ -189,7 +191,8 @@ func (p *parser) copyStreamOption(st *CopyStream, o option) (err error) {
 	case "force_quote", "force_not_null", "force_null":
 		fits = st.CSV && (o.name == "force_quote") == (st.Into == nil)
 	default:
-		return p.Errorf(o.at, "the options are FORMAT, DELIMITER, NULL, HEADER, QUOTE, ESCAPE, FORCE_QUOTE, FORCE_NOT_NULL, FORCE_NULL and ENCODING", "unknown option %s", o.name)
+		return p.Errorf(o.at, "the options are FORMAT, DELIMITER, NULL, HEADER, QUOTE, ESCAPE, FORCE_QUOTE, "+
+			"FORCE_NOT_NULL, FORCE_NULL and ENCODING", "unknown option %s", o.name)
 	}
 	switch {
 	case !fits:

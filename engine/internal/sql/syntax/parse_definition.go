@@ -178,7 +178,8 @@ func (s *Tokens) startsKey(i int) bool {
 func (s *Tokens) isNamed(i int) bool { return s.is(i, "constraint") && s.isName(i+1) }
 
 // constraintWords are the words that can follow the first one of a constraint.
-var constraintWords = []string{"key", "not", "null", "primary", "foreign", "unique", "check", "references", "on", "delete", "update", "set", "default", "cascade", "restrict", "no", "action",
+var constraintWords = []string{"key", "not", "null", "primary", "foreign", "unique", "check",
+	"references", "on", "delete", "update", "set", "default", "cascade", "restrict", "no", "action",
 	"match", "full", "simple", "deferrable", "initially", "deferred", "immediate", "asc", "desc", "enforced", "valid"}
 
 // constraint reads a constraint of a column, or of the table if of is zero. It ends before a word

@@ -50,7 +50,8 @@ func (p *parser) pragma() (Statement, error) {
 		return p.set()
 	}
 	if !p.is(1, "table_info") || p.kind(2) != openToken || !p.isName(3) && p.kind(3) != stringToken || p.kind(4) != closeToken {
-		return nil, p.CodedErrorf(sqlstate.FeatureNotSupported, 0, "PRAGMA table_info('t') is DESCRIBE t; SHOW ALL lists the settings", "this PRAGMA is not supported")
+		return nil, p.CodedErrorf(sqlstate.FeatureNotSupported, 0,
+			"PRAGMA table_info('t') is DESCRIBE t; SHOW ALL lists the settings", "this PRAGMA is not supported")
 	}
 	p.i = 5
 	return p.finish(&Describe{Table: Ref{Name: p.value(3), Pos: p.Pos(3)}}, describeUsage)

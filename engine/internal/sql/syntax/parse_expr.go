@@ -88,7 +88,8 @@ func (p *queryParser) infix() bool {
 		}
 		switch next := p.kind(p.i + 1); {
 		case p.peekWord("and", "or", "like", "regexp", "rlike", "between", "div", "mod"),
-			p.peekWord("escape") && (next == stringToken || next == doubleQuotedToken || next == paramToken || next == wordToken && p.Dialect.Rules().textKeywords && !p.followsOperand(p.i+1)):
+			p.peekWord("escape") && (next == stringToken || next == doubleQuotedToken || next == paramToken ||
+				next == wordToken && p.Dialect.Rules().textKeywords && !p.followsOperand(p.i+1)):
 			p.operator(p.raw(p.i), 1)
 			return true
 		case p.peekWord("ilike"), p.isGlob(p.i):

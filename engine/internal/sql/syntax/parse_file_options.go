@@ -15,7 +15,8 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-const fileOptionsHint = "format=sor|csv|json|xlsx, delimiter=text, header=true|false, quote=character|none, escape=character, comment=text, skip=lines, totals=keep|skip, null=text, " +
+const fileOptionsHint = "format=sor|csv|json|xlsx, delimiter=text, header=true|false, quote=character|none, " +
+	"escape=character, comment=text, skip=lines, totals=keep|skip, null=text, " +
 	"decimal=','|'.', dates=dmy|mdy, encoding=name, rows=key, sheet=name, range='B3:F100', types='column TYPE, …', all_varchar=true|false, " +
 	"names=['a', …], normalize_names=true|false, dateformat=text, timestampformat=text, null_padding=true|false, auto_detect=true|false, " +
 	"filename=true|false|name, union_by_name=true|false, hive_partitioning=true|false, from=bytes, len=bytes, " +
@@ -157,7 +158,8 @@ func (p *parser) fileOption(all fileOptions, given option) (known bool, err erro
 		err = choose("skip or fail", map[string]func(){"skip": func() { o.OnError = sor.SkipRow }, "fail": func() { o.OnError = sor.FailLoad }})
 	case "on_mismatch":
 		err = choose("null, skip or fail", map[string]func(){
-			"null": func() { o.OnMismatch = sor.MismatchNull }, "skip": func() { o.OnMismatch = sor.MismatchSkip }, "fail": func() { o.OnMismatch = sor.MismatchFail },
+			"null": func() { o.OnMismatch = sor.MismatchNull }, "skip": func() { o.OnMismatch = sor.MismatchSkip },
+			"fail": func() { o.OnMismatch = sor.MismatchFail },
 		})
 	case "sample", "sample_size":
 		o.Sample = -1
@@ -259,7 +261,8 @@ func (s *Tokens) readOptions(t *ast.Source, function string, lo, end int) error 
 	slices.SortFunc(all.SQL.Arguments, func(a, b readoptions.Argument) int { return cmp.Compare(a.Name, b.Name) })
 	isList := p.raw(lo-2) == "]" // what ends before the comma
 	if isList && all.SQL.UnionByName == readoptions.No {
-		return p.Errorf(all.given["union_by_name"].at, "leave out union_by_name, or write a pattern for the files", "the files of a list always have the columns of all")
+		return p.Errorf(all.given["union_by_name"].at, "leave out union_by_name, or write a pattern for the files",
+			"the files of a list always have the columns of all")
 	}
 	return p.settleOptions(all, formatOfFunction(function), false)
 }

@@ -98,7 +98,8 @@ func (s *Tokens) startsLimit(i int) bool {
 	}
 	k := s.kind(i + 1)
 	negative := s.isOp(i+1, "-") && s.kind(i-1) != commaToken // else it subtracts from a column
-	return s.is(i, "limit", "offset") && (k == numberToken || k == paramToken || k == stringToken || negative || s.is(i+1, "all", "null") || k == openToken && s.Dialect.Rules().LimitExpressions)
+	return s.is(i, "limit", "offset") && (k == numberToken || k == paramToken || k == stringToken ||
+		negative || s.is(i+1, "all", "null") || k == openToken && s.Dialect.Rules().LimitExpressions)
 }
 
 // startsTop reports whether token i is the TOP of SELECT TOP 3 *, and not a column.

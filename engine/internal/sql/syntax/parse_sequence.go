@@ -32,7 +32,8 @@ func (s *DefineSequence) Properties() Properties {
 	return writer("CREATE SEQUENCE")
 }
 
-const sequenceUsage = "CREATE SEQUENCE [IF NOT EXISTS] name, or ALTER SEQUENCE name, with AS type, START n, RESTART [n], INCREMENT n, MINVALUE n, MAXVALUE n, CYCLE or OWNED BY t.c"
+const sequenceUsage = "CREATE SEQUENCE [IF NOT EXISTS] name, or ALTER SEQUENCE name, with AS type, START n, RESTART " +
+	"[n], INCREMENT n, MINVALUE n, MAXVALUE n, CYCLE or OWNED BY t.c"
 
 // createSequence reads what follows CREATE SEQUENCE.
 func (p *parser) createSequence(replace, temporary bool) (_ Statement, err error) {

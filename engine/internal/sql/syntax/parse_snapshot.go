@@ -22,10 +22,11 @@ func tableFormatOf(function string) string {
 }
 
 const (
-	icebergOptionsHint = "the options are snapshot_from_id=id, snapshot_from_timestamp=time, version=name of the metadata, allow_moved_paths=true|false and filename=true|false|name"
-	deltaOptionsHint   = "the options are version=number and filename=true|false|name"
-	AtIsFor            = "AT is for Iceberg and Delta tables, and for those with the option history"
-	atHint             = "write AT (VERSION => 12) or AT (TIMESTAMP => '2024-01-31 12:00:00')"
+	icebergOptionsHint = "the options are snapshot_from_id=id, snapshot_from_timestamp=time, version=name of the " +
+		"metadata, allow_moved_paths=true|false and filename=true|false|name"
+	deltaOptionsHint = "the options are version=number and filename=true|false|name"
+	AtIsFor          = "AT is for Iceberg and Delta tables, and for those with the option history"
+	atHint           = "write AT (VERSION => 12) or AT (TIMESTAMP => '2024-01-31 12:00:00')"
 )
 
 // tableOption sets an option of ICEBERG_SCAN or DELTA_SCAN.

@@ -25,7 +25,8 @@ func (p *parser) unsupported(after bool) error {
 	next := s.kind(i + 1)
 	switch {
 	case s.is(i, "glob") && after && (next == stringToken || next == paramToken):
-		return s.CodedErrorf(sqlstate.FeatureNotSupported, i, `write LIKE, with % for * and _ for ?, and \% and \_ for these signs themselves; [a-z] needs REGEXP`, "GLOB is not supported")
+		return s.CodedErrorf(sqlstate.FeatureNotSupported, i,
+			`write LIKE, with % for * and _ for ?, and \% and \_ for these signs themselves; [a-z] needs REGEXP`, "GLOB is not supported")
 	case s.is(i, "over") && s.kind(i-1) == closeToken && (next == openToken || s.isName(i+1)):
 		return s.Errorf(i, "", "OVER must follow a call of an aggregate or a window function")
 	case s.is(i, "filter") && s.kind(i-1) == closeToken && next == openToken:
@@ -109,7 +110,8 @@ func (p *parser) syntaxError(at int, hint string) *Error {
 var clauseWords = []string{"FROM", "JOIN", "LIMIT", "OFFSET", "WHERE"}
 
 // infix has the words that stand between operands.
-var infix = map[string]bool{"and": true, "or": true, "in": true, "is": true, "like": true, "rlike": true, "regexp": true, "ilike": true, "between": true, "as": true}
+var infix = map[string]bool{"and": true, "or": true, "in": true, "is": true, "like": true, "rlike": true,
+	"regexp": true, "ilike": true, "between": true, "as": true}
 
 // Comparisons has the signs that compare two values.
 var Comparisons = map[string]bool{"=": true, "==": true, "<": true, ">": true, "<=": true, ">=": true, "<>": true, "!=": true, "<=>": true}

@@ -177,7 +177,8 @@ const (
 func scan(text string, limits Limits, d Dialect, escapes bool) (*Tokens, error) {
 	limits = limits.orDefaults()
 	if len(text) > limits.Bytes {
-		return nil, NewCodedError(sqlstate.ProgramLimitExceeded, text, -1, fmt.Sprintf("the statement is %d bytes long: the limit is %d", len(text), limits.Bytes),
+		return nil, NewCodedError(sqlstate.ProgramLimitExceeded, text, -1,
+			fmt.Sprintf("the statement is %d bytes long: the limit is %d", len(text), limits.Bytes),
 			"load long lists of values as a table", nil)
 	}
 	s := &Tokens{Source: text, Dialect: d, functions: limits.functions, escapes: escapes}

@@ -159,7 +159,8 @@ func ServeTo(t testing.TB, e *engine.Engine, o remote.ServeOptions) *remote.Clie
 	ctx, cancel := context.WithCancel(context.Background())
 	served := make(chan error, 1)
 	go func() { served <- remote.Serve(ctx, e, l, o) }()
-	c, err := remote.Connect(t.Context(), "node:1", remote.ConnectOptions{Token: o.Token, Dial: func(ctx context.Context, _ string) (net.Conn, error) { return l.DialContext(ctx) }})
+	c, err := remote.Connect(t.Context(), "node:1",
+		remote.ConnectOptions{Token: o.Token, Dial: func(ctx context.Context, _ string) (net.Conn, error) { return l.DialContext(ctx) }})
 	if err != nil {
 		t.Fatal(err)
 	}

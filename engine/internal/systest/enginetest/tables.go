@@ -38,8 +38,10 @@ func RandomTime(r *rand.Rand) string {
 // with many and with few different values, and with NULLs.
 func RandomTable(r *rand.Rand, rows int) Table {
 	t := Table{Columns: []engine.Column{
-		{Name: "row", Type: engine.Int}, {Name: "a", Type: engine.Int}, {Name: "w", Type: engine.Int}, {Name: "f", Type: engine.Float}, {Name: "x", Type: engine.Float},
-		{Name: "s", Type: engine.String}, {Name: "u", Type: engine.String}, {Name: "p", Type: engine.Bool}, {Name: "one", Type: engine.Int}, {Name: "none", Type: engine.Int}, {Name: "at", Type: engine.String},
+		{Name: "row", Type: engine.Int}, {Name: "a", Type: engine.Int}, {Name: "w", Type: engine.Int},
+		{Name: "f", Type: engine.Float}, {Name: "x", Type: engine.Float},
+		{Name: "s", Type: engine.String}, {Name: "u", Type: engine.String}, {Name: "p", Type: engine.Bool},
+		{Name: "one", Type: engine.Int}, {Name: "none", Type: engine.Int}, {Name: "at", Type: engine.String},
 	}}
 	times := NewRand(uint64(rows))
 	for i := range rows {
@@ -136,7 +138,8 @@ func Large(t testing.TB, rows int, o engine.Options) *engine.Engine {
 }
 
 // FrameColumns are the columns of the rows that FrameRow returns.
-var FrameColumns = []engine.Column{{Name: "b", Type: engine.Bool}, {Name: "i", Type: engine.Int}, {Name: "f", Type: engine.Float}, {Name: "s", Type: engine.String}}
+var FrameColumns = []engine.Column{{Name: "b", Type: engine.Bool}, {Name: "i", Type: engine.Int},
+	{Name: "f", Type: engine.Float}, {Name: "s", Type: engine.String}}
 
 // FrameRow returns row i of a test table. All values are NULL in every 7th row.
 func FrameRow(i int) []any {
@@ -162,7 +165,8 @@ func FrameSlices(lo, hi int) []engine.ColumnSlice {
 		sv, _ := r[3].(string)
 		b, x, f, s = append(b, bv), append(x, xv), append(f, fv), append(s, sv)
 	}
-	return []engine.ColumnSlice{engine.SliceNulls("b", b, nulls), engine.SliceNulls("i", x, nulls), engine.SliceNulls("f", f, nulls), engine.SliceNulls("s", s, nulls)}
+	return []engine.ColumnSlice{engine.SliceNulls("b", b, nulls), engine.SliceNulls("i", x, nulls),
+		engine.SliceNulls("f", f, nulls), engine.SliceNulls("s", s, nulls)}
 }
 
 // CheckFrame compares the table on every node with the first n rows.
