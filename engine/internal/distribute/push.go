@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"math"
 	"slices"
+	"sync"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -58,7 +59,9 @@ func (q *query) planPushes(s *stageRun, requests []*stageRequest) {
 }
 
 // pushAll sends what this node must push for a request whose plan has some Exchanges.
-func (r *Runner) pushAll(ctx context.Context, q *stageRequest, exchanges []*plan.Exchange) {
+// It returns a function that waits for those which take a round trip.
+func (r *Runner) pushAll(ctx context.Context, q *stageRequest, exchanges []*plan.Exchange) (wait func()) {
+	var pending sync.WaitGroup
 	for i, spec := range q.Inputs[:min(len(q.Inputs), len(exchanges))] {
 		key := pushKey{q.Output, i, r.Node.ID()}
 		var pieces [][]byte
@@ -72,10 +75,11 @@ func (r *Runner) pushAll(ctx context.Context, q *stageRequest, exchanges []*plan
 			} else if pieces == nil {
 				pieces = encodePush(key, r.blocksToPush(ctx, spec.Output, allParts))
 			}
-			// After an error the reader pulls, and so finds out which node is at fault.
-			_ = r.Node.Post(ctx, cluster.Member{ID: spec.Readers[part]}, kindPush, pieces...)
+			// If it is lost the reader pulls, and so finds out which node is at fault.
+			r.Node.Post(ctx, &pending, cluster.Member{ID: spec.Readers[part]}, kindPush, pieces...)
 		}
 	}
+	return pending.Wait
 }
 
 // blocksToPush returns the blocks of a partition of an output, or nil if they are too large or

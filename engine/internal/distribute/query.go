@@ -26,6 +26,7 @@ type distributor struct {
 	trace  *Trace // may be nil
 	used   bool   // other nodes have run something
 	thrift int    // how often memory has run out
+	merged bool   // workers have merged arrays, for which they may lack a dictionary
 
 	consumer Consumer // may be nil
 	consumed bool     // the consumer has the result
@@ -35,7 +36,8 @@ type distributor struct {
 // may have no disk, they only scan.
 func (d *distributor) SaveMemory() bool {
 	d.thrift++
-	return d.used && !d.consumed && d.thrift <= 2 && d.runner.Space != nil
+	helps := d.runner.Space != nil && d.thrift <= 2 || d.merged && d.thrift == 1
+	return d.used && !d.consumed && helps
 }
 
 func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Options) (rest *exec.Distributed, err error) {

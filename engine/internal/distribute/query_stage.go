@@ -65,6 +65,7 @@ func (q *query) Run(stage *fragment.Stage) error {
 	}
 	s.Weights = q.slow.weights(q.nodes)
 	q.stages = append(q.stages, s)
+	q.merged = q.merged || !s.Local && mergesArrays(s.Plan)
 	for _, chunks := range s.Chunks {
 		for node, some := range chunks {
 			if len(some) > 0 {
@@ -161,12 +162,15 @@ func (q *query) newRequest(s *stageRun, node int) (_ *stageRequest, err error) {
 	return r, nil
 }
 
+func mergesArrays(n plan.Node) bool {
+	m, ok := n.(*plan.Merge)
+	return ok && m.Domains != nil || slices.ContainsFunc(n.Inputs(), mergesArrays)
+}
+
 // readsOwnRanges reports whether each node gets rows of its own from a table that all of them read.
 func readsOwnRanges(n plan.Node, assigned map[*plan.Scan][][]int) bool {
-	if c, ok := n.(*plan.Colocated); ok {
-		if scan, ok := c.Input.(*plan.Scan); ok && assigned[scan] == nil {
-			return true
-		}
+	if c, ok := n.(*plan.Colocated); ok && c.Scan() != nil && assigned[c.Scan()] == nil {
+		return true
 	}
 	return slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return readsOwnRanges(in, assigned) })
 }

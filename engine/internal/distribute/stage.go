@@ -151,7 +151,8 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 	if q.Analyze {
 		o.Stats, began = &exec.Stats{}, machine.CPUTime()
 	}
-	r.pushAll(ctx, q, plan.Leaves[*plan.Exchange](s.Plan))
+	waitForPushes := r.pushAll(ctx, q, plan.Leaves[*plan.Exchange](s.Plan))
+	defer waitForPushes()
 	scans := plan.Leaves[*plan.Scan](s.Plan)
 	if len(scans) != len(q.Chunks) {
 		return nil, reply, cluster.ErrGarbled

@@ -124,7 +124,7 @@ func (emptyInput) Read(int, int, func(*Run) error) error { return nil }
 // colocated runs n into s.
 func (q *query) colocated(n *plan.Colocated, s sink) error {
 	if n.Moved != nil {
-		if scan, ok := n.Input.(*plan.Scan); ok && q.opt.Chunks[scan] == nil { // it names the chunks of all nodes
+		if scan := n.Scan(); scan != nil && q.opt.Chunks[scan] == nil { // it names the chunks of all nodes
 			if own := n.Owned(q.opt.Node); own != nil {
 				q.narrowScan(scan, own, 1/float64(len(n.Owners.Nodes)))
 			}

@@ -128,6 +128,16 @@ func (n *Colocated) Strays(chunks []int, node int) (_ *Union, least map[*Scan]in
 	return all, least
 }
 
+// Scan returns the scan whose rows Input passes on, perhaps through the filters of later joins.
+func (n *Colocated) Scan() *Scan {
+	in := n.Input
+	for j, ok := in.(*Join); ok && j.OnlyFilters; j, ok = in.(*Join) {
+		in = j.Left
+	}
+	scan, _ := in.(*Scan)
+	return scan
+}
+
 // Owned returns the condition for the rows that belong to a node, or nil if that is none or all.
 func (n *Colocated) Owned(node int) Expr {
 	key, from := ColumnsOf(n.Input)[n.Column], n.Owners.From

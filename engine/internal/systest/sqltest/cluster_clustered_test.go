@@ -54,6 +54,28 @@ func TestNodesWithoutAReplicaShareTheChunksOfASmallProbeSide(t *testing.T) {
 	t.Error("no plan joins four chunks on five nodes")
 }
 
+func TestSharedChunksKeepTheirRowsUnderTheKeyFilterOfALaterJoin(t *testing.T) {
+	t.Parallel()
+	nodes, one := OpenNodes(t, 5, 1, Options{Threads: 2}), OpenEngine(t, Options{})
+	CreateOn(t, "CREATE TABLE a AS SELECT i id, i * 7 % 50 g FROM range(300) r (i)", 100, nodes[0], one)
+	CreateOn(t, "CREATE TABLE b AS SELECT i * 7 % 20 k, i v FROM range(200) r (i)", 20, nodes[0], one)
+	CreateOn(t, "CREATE TABLE c AS SELECT i * 10 g FROM range(3) r (i)", 20, nodes[0], one)
+	for _, from := range []string{"a LEFT JOIN b ON id = k", "a WHERE NOT EXISTS (FROM b WHERE id = k)"} {
+		q := "SELECT COUNT(*), SUM(n) FROM (SELECT g, COUNT(*) n FROM " + from + " GROUP BY g) x JOIN c USING (g)"
+		shared := 0
+		for force := uint64(1); force < 1500 && shared < 25; force++ {
+			Core(nodes[0]).Force = force
+			if strings.Contains(Text(t, nodes[0], "EXPLAIN "+q, false), "Replicas share chunks") {
+				SameAnswer(t, nodes[0], one, q)
+				shared++
+			}
+		}
+		if shared == 0 {
+			t.Errorf("no plan for %s shares chunks", q)
+		}
+	}
+}
+
 func TestStraysAreFoundInSortedChunksAndInOthers(t *testing.T) {
 	t.Parallel()
 	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
