@@ -10,5 +10,5 @@ func FreeSpace(dir string) int64 {
 	if unix.Statfs(dir, &s) != nil {
 		return -1
 	}
-	return int64(s.Bavail) * int64(s.Bsize)
+	return int64(s.Bavail) * blockSize(&s)
 }

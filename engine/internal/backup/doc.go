@@ -34,7 +34,7 @@
 //     is gone does not commit. In a store that lists new files late, Prune misses its own marker
 //     and stops, and a Writer does not look for its own.
 //
-// Release 4e2b92c8 writes neither markers nor copies. So while a backup has no copy, Prune removes
+// Release 0.10 writes neither markers nor copies. So while a backup has no copy, Prune removes
 // only the columns that a removed index names.
 //
 // # The index, formats 1 and 2

@@ -3,6 +3,7 @@ package backup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -29,6 +30,9 @@ type Pruned struct {
 
 // pruneBatch is the number of files that Prune removes before it looks for markers again.
 const pruneBatch = 64
+
+// maxStall is how long Prune waits for a store that removes nothing.
+const maxStall = 5 * time.Minute
 
 var columnFileName = match.Regexp(`^[0-9a-f]{64}(\.unfinished-\w+)?$`)
 
@@ -195,24 +199,52 @@ func (r *pruner) sweep(ctx context.Context) error {
 		return err
 	}
 	defer r.unmark(ctx, marker)
-	for batch := range slices.Chunk(slices.Sorted(maps.Keys(r.unused)), pruneBatch) {
-		if err := r.removeBatch(ctx, batch, marker); err != nil || r.Obstacle != "" {
-			return err
+	progress := time.Now()
+	for left := slices.Sorted(maps.Keys(r.unused)); len(left) > 0 && r.Obstacle == ""; {
+		batch := left[:min(len(left), pruneBatch)]
+		rest, err := r.removeBatch(ctx, batch, marker)
+		if len(rest) < len(batch) {
+			progress = time.Now()
 		}
+		switch {
+		case err == nil:
+		case !errors.Is(err, errBatchTime):
+			return err
+		case time.Since(progress) > maxStall:
+			return fmt.Errorf("the store has removed no file for %v, and %d unused ones are left", maxStall, len(left))
+		}
+		left = left[len(batch)-len(rest):]
+		copy(left, rest)
 	}
 	return nil
 }
 
-func (r *pruner) removeBatch(ctx context.Context, batch []string, marker string) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, batchTimeout)
+// errBatchTime means that a batch must look for markers again before it goes on.
+var errBatchTime = errors.New("the time of a batch is over")
+
+// removeBatch returns the files that it has not removed.
+func (r *pruner) removeBatch(ctx context.Context, batch []string, marker string) (rest []string, err error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, batchTimeout, errBatchTime)
 	defer cancel()
-	if r.Obstacle, err = r.findObstacle(ctx, marker); err != nil || r.Obstacle != "" {
-		return err
+	rest = slices.Clone(batch)
+	obstacle, err := r.findObstacle(ctx, marker)
+	if err == nil && obstacle == "" {
+		err = task.ForEach(ctx, parallelFiles, len(batch), func(ctx context.Context, _, i int) error {
+			err := r.remove(ctx, batch[i])
+			if err == nil {
+				rest[i] = ""
+			}
+			return err
+		})
+	} else if err == nil {
+		r.Obstacle = obstacle
 	}
-	r.Files += int64(len(batch))
-	return task.ForEach(ctx, parallelFiles, len(batch), func(ctx context.Context, _, i int) error {
-		return r.remove(ctx, batch[i])
-	})
+	rest = slices.DeleteFunc(rest, func(name string) bool { return name == "" })
+	r.Files += int64(len(batch) - len(rest))
+	if err != nil && ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	return rest, err
 }
 
 // findObstacle lists the markers before the indexes, since a Writer removes its marker last.
