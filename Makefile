@@ -16,8 +16,13 @@ RELEASES  ?= 376bff11 7a2b02c6 4e2b92c8 bfda4836
 
 # All builds share their packages, also those that tests start. Compiling and linking are faster without
 # garbage collection, and without debug information, which stack traces and profiles do not need.
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w \
-	'-toolexec=env GOGC=off GOMEMLIMIT=1GiB'
+# COLD libraries handle no rows, so they need no inlining. The TAGS leave out a JSON library and gRPC's
+# page of traces, whose templates would make the linker keep all exported methods.
+COLD = github.com/minio/minio-go/... github.com/modelcontextprotocol/... github.com/google/jsonschema-go/... \
+	github.com/prometheus/... github.com/miekg/dns/... github.com/spf13/...
+TAGS = grpcnotrace,arrow_json_stdlib
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=$(TAGS) -gcflags=all=-dwarf=false -ldflags=-w \
+	$(COLD:%='-gcflags=%=-dwarf=false -l') '-toolexec=env GOGC=off GOMEMLIMIT=1GiB'
 # The program starts faster without cgo. Tests and benchmarks choose their dialects themselves.
 export CGO_ENABLED = 0
 unexport EAU2_DIALECT
@@ -84,7 +89,7 @@ lint: ## gofmt, go vet, staticcheck, go.mod
 	$(GO) vet ./...
 	$(STATICCHECK) ./...
 	$(GO) mod tidy -diff
-	$(GO) vet -tags purego ./internal/kernel
+	$(GO) vet -tags $(TAGS),purego ./internal/kernel
 	$(GO) vet -C internal/kernel/gen ./...
 modules: ## test the modules of their own: benchmarks, other clients, sqllogictest
 	sh $(SCRIPTS)/modules.sh test $(SIZES) -vet off -timeout 2h

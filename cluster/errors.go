@@ -181,7 +181,7 @@ type encodedError struct {
 	Is      []string          `json:"is,omitempty"` // registered errors
 	As      map[string][]byte `json:"as,omitempty"` // errors of registered types
 
-	// Coded is always set. Without it, release 4e2b92c8 would guess the SQLSTATE from the message.
+	// Coded is always set. Without it, release 0.10 would guess the SQLSTATE from the message.
 	Coded bool `json:"coded,omitempty"`
 }
 

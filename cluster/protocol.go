@@ -3,6 +3,8 @@ package cluster
 import (
 	"errors"
 	"fmt"
+
+	"github.com/eau2db/eau2/internal/release"
 )
 
 // The version of everything that nodes send each other. Raise protocolVersion when a node of the
@@ -24,7 +26,7 @@ const (
 	oldestProtocol  = 9
 
 	// oldestRelease speaks oldestProtocol. Clusters of earlier releases are upgraded through it.
-	oldestRelease = "bfda4836"
+	oldestRelease = release.Previous
 )
 
 // Protocol says which versions of the messages between nodes a program understands.

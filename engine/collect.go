@@ -19,9 +19,10 @@ import (
 //
 // A struct, or a pointer to one, takes each column into the exported field of the same name,
 // whatever its case and underscores, or whose tag names the column (`db:"column"`). Every column
-// must have a field. Any other T takes the only column, as Scan does, and so does a struct if that
-// is one, too. Of several columns with one name, a field gets the first in a DataFrame, as Col
-// does, and the last in SQL.
+// must have a field, except one that With has renamed. A map with strings as keys takes several
+// columns by their names. Any other T takes the only column, as Scan does, and so does a struct or
+// a map if that is one, too. Of several columns with one name, a field gets the first in a
+// DataFrame, as Col does, and the last in SQL.
 func Collect[T any](rows *Rows, err error) ([]T, error) {
 	if err != nil || rows == nil {
 		return nil, err
@@ -105,7 +106,7 @@ type rowDecoder struct {
 }
 
 func newRowDecoder(rows *Rows, t reflect.Type) (*rowDecoder, error) {
-	columns, err := govalue.RowDecoders(t, rows.inside().Schema)
+	columns, err := govalue.RowDecoders(t, rows.inside().Schema, rows.optional)
 	if errors.Is(err, govalue.ErrOneColumn) && !rows.More() {
 		err = nil // any type serves a statement without rows
 	}
@@ -113,7 +114,9 @@ func newRowDecoder(rows *Rows, t reflect.Type) (*rowDecoder, error) {
 		return nil, asError(fmt.Errorf("collect rows: %w", err))
 	}
 	for i, d := range columns {
-		d.Narrow = rows.narrowIn(i)
+		if d != nil {
+			d.Narrow = rows.narrowIn(i)
+		}
 	}
 	if rows.ofFrame {
 		seen := map[string]bool{}

@@ -16,9 +16,11 @@ import (
 
 // Collect runs the pipeline and returns its rows. Close them.
 func (d *DataFrame) Collect(ctx context.Context) (*Rows, error) {
-	rows, err := d.run(ctx, action{around: func(q *syntax.Query) syntax.Statement { return &syntax.Select{Query: q} }})
+	var displaced []string
+	selects := action{around: func(q *syntax.Query) syntax.Statement { return &syntax.Select{Query: q} }}
+	rows, err := d.then(d.step().NoteDisplaced(&displaced)).run(ctx, selects)
 	if err == nil {
-		rows.ofFrame = true
+		rows.ofFrame, rows.optional = true, displaced
 	}
 	return rows, err
 }
@@ -85,7 +87,8 @@ func (d *DataFrame) save(ctx context.Context, name string, replace bool) (*DataF
 }
 
 // InsertInto runs the pipeline and adds its rows to a table, all or none, as INSERT … BY NAME does:
-// the table must have each column of d, and its other columns get their defaults.
+// the table must have each column of d, and its other columns get their defaults. As in Collect,
+// case and underscores of names count only where several columns would match.
 func (d *DataFrame) InsertInto(ctx context.Context, name string) (Result, error) {
 	return Finish(d.run(ctx, action{before: "INSERT INTO " + frame.TableName(name) + " BY NAME "}))
 }

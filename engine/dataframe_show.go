@@ -28,7 +28,7 @@ func (d *DataFrame) Show(ctx context.Context, w io.Writer, rows int) error {
 		return asError(errors.New("Show: there is no writer"))
 	}
 	rows = min(max(rows, 0), math.MaxInt-1)
-	r, err := d.Limit(int64(rows) + 1).Collect(ctx)
+	r, err := d.then(d.step().Head(int64(rows) + 1)).Collect(ctx)
 	if err != nil {
 		return err
 	}

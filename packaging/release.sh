@@ -34,7 +34,7 @@ for platform in ${PLATFORMS:-linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 w
 	name=eau2-$version-$GOOS-$GOARCH dir=dist/$GOOS-$GOARCH
 	echo "building $name"
 	mkdir -p "$dir/completions"
-	$go build -trimpath -buildvcs=false -ldflags "-s -w -X main.version=$version" -o "$dir/" ./cmd/eau2sh
+	$go build -tags grpcnotrace,arrow_json_stdlib -trimpath -buildvcs=false -ldflags "-s -w -X main.version=$version" -o "$dir/" ./cmd/eau2sh
 	notices >"$dir/THIRD_PARTY_NOTICES"
 	add=
 	for ending in bash zsh fish ps1; do

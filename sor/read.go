@@ -240,7 +240,7 @@ func (rd *reader) growDict(bytes int64) error {
 	if rd.dictBytes.Load()+bytes > rd.o.Memory.Limit()/2 {
 		return errDict
 	}
-	err := rd.o.Memory.Grow(bytes, "reading SoR")
+	err := rd.o.Memory.Grow(bytes, "reading a file")
 	if err == nil {
 		rd.dictBytes.Add(bytes)
 	}

@@ -41,7 +41,7 @@ func (a *account) hold(n int64) error {
 		return nil
 	}
 	more := (n - a.held + accountStep - 1) / accountStep * accountStep
-	if err := a.budget.Grow(more, "reading SoR"); err != nil {
+	if err := a.budget.Grow(more, "reading a file"); err != nil {
 		return err
 	}
 	a.held += more

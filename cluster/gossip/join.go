@@ -237,7 +237,11 @@ func reasons(err error, replies []reply) error {
 		if r.address.IsValid() && r.address.String() != r.seed {
 			where += " (" + r.address.String() + ")"
 		}
-		if r.err != nil {
+		switch {
+		case r.err == nil:
+		case strings.Contains(r.err.Error(), "invalid msgType"): // memberlist has no error value for it
+			lines = append(lines, where+": it does not speak gossip: is it the port for clients?")
+		default:
 			lines = append(lines, where+": "+r.err.Error())
 		}
 	}

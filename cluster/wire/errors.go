@@ -140,7 +140,8 @@ func failure(ctx context.Context, addr string, trailer metadata.MD, connecting, 
 // a new release words it otherwise.
 func plain(message string) string {
 	if strings.Contains(message, "error reading server preface") {
-		return "it closes connections without a greeting; if it wants TLS, this side has to know its authority"
+		return "it closes connections without a greeting: " +
+			"it may be a port for gossip, or want TLS, whose authority this side has to know"
 	}
 	for {
 		_, inner, ok := strings.Cut(message, `desc = "`)

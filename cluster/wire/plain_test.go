@@ -13,7 +13,8 @@ import (
 func TestMessagesOfGRPCBecomePlain(t *testing.T) {
 	const ping = "\x00\x00\x08\x06\x00\x00\x00\x00\x00" + "12345678" // a frame of HTTP/2
 	for _, c := range []struct{ name, answer, want string }{
-		{"no answer", "", ": it closes connections without a greeting; if it wants TLS, this side has to know its authority"},
+		{"no answer", "", ": it closes connections without a greeting: " +
+			"it may be a port for gossip, or want TLS, whose authority this side has to know"},
 		{"no settings", ping, ": initial http2 frame from server is not a settings frame: *http2.PingFrame"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

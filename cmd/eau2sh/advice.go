@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/nodeflags"
@@ -29,6 +30,9 @@ var flagAdvice = []struct {
 // advise returns the advice for err on a new line, or "". connected means that it may come from a
 // node.
 func advise(err error, connected bool) string {
+	if errors.Is(err, engine.OptionError("Memory")) && !connected && strings.Contains(err.Error(), "a table in memory") {
+		return "\n--dir DIR keeps tables on disk, and --memory SIZE sets how much there is"
+	}
 	for _, a := range flagAdvice {
 		switch {
 		case !errors.Is(err, a.err):

@@ -155,6 +155,10 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 		if c.found == nil { // EXTRACT and IS DISTINCT have an expression after FROM
 			sh.addAfterDot(ctx, &c, append(files, tables...), path, text+after)
 		}
+	case quote == "" && beforeOption().MatchString(head):
+		for name := range strings.FieldsSeq(fileOptions) {
+			c.add(name, " ")
+		}
 	case wantsTable:
 		c.addTables(tables)
 		if c.found == nil && quote == "" {
@@ -183,6 +187,13 @@ func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 
 // beforeFile matches a text that the name of a file may follow.
 var beforeFile = match.Regexp(`(?i)(\b(attach|load|from|join|to|describe|summarize|read_\w+\s*\(\s*\[?)|,)\s*$`)
+
+// beforeOption matches a text that an option for reading a file may follow.
+var beforeOption = match.Regexp(`(?i)(\bread_\w+\s*\([^()]*,|\b(with|from\s+'[^']*')\s*\(([^()]*,)?)\s*$`)
+
+// fileOptions are the common ones.
+const fileOptions = "all_varchar columns comment dates decimal delimiter encoding escape filename format header nullstr " +
+	"on_error on_mismatch quote range sample sheet skip thousands totals types union_by_name"
 
 // fileName matches a file that a statement uses as a table.
 var fileName = match.Regexp(`(?i)\b(?:from|join)\s+'((?:[^']|'')+)'`)

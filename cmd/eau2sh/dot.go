@@ -155,20 +155,20 @@ func (sh *shell) dotQuit(context.Context, string) error {
 func (sh *shell) dotHelp(ctx context.Context, pattern string) error {
 	var text strings.Builder
 	pattern = strings.TrimPrefix(pattern, ".")
-	count := 0
 	for _, c := range dotCommands() {
 		if !matches(pattern, c.name) && !strings.Contains(c.doc, pattern) {
 			continue
 		}
-		count++
 		fmt.Fprintf(&text, "%-22s %s\n", strings.TrimSpace("."+c.name+" "+c.args), c.doc)
 	}
+	text.WriteString(helpOfStatements(pattern))
 	switch {
-	case count == 0:
+	case text.Len() == 0:
 		return fmt.Errorf("no command is like %q: .help lists them all", pattern)
 	case pattern == "":
 		text.WriteString(`
 A statement ends with a semicolon, or with \G to show a line for each value.
+.help sql shows common statements, and .help load those with that word.
 A file is a table: SELECT COUNT(*) FROM 'commits.sor';
 SHOW QUERIES lists what runs now, and KILL id ends it.
 Commands can be shortened: .t for .tables would be ambiguous, .ta is enough.

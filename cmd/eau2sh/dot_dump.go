@@ -27,7 +27,11 @@ func (sh *shell) dotDump(ctx context.Context, args string) (err error) {
 	var script []dumpStep
 	err = sh.readRows(ctx, text, func(rows result) error {
 		for rows.Next() {
-			script = append(script, dumpStep{strings.Clone(rows.Value(0).Str), strings.Clone(rows.Value(1).Str)})
+			step := dumpStep{statement: strings.Clone(rows.Value(0).Str), query: strings.Clone(rows.Value(1).Str)}
+			if len(rows.Columns()) > 2 { // a node of release 0.11 has no such column
+				step.asWritten = strings.Fields(strings.Clone(rows.Value(2).Str))
+			}
+			script = append(script, step)
 		}
 		return rows.Err()
 	})
@@ -43,7 +47,10 @@ func (sh *shell) dotDump(ctx context.Context, args string) (err error) {
 }
 
 // dumpStep is a statement, or the beginning of an INSERT for the rows of a query.
-type dumpStep struct{ statement, query string }
+type dumpStep struct {
+	statement, query string
+	asWritten        []string // see tuples
+}
 
 func (sh *shell) writeDump(p *page, script []dumpStep) error {
 	for _, step := range script {
@@ -51,15 +58,27 @@ func (sh *shell) writeDump(p *page, script []dumpStep) error {
 			p.text = append(p.text, step.statement+";\n"...)
 			continue
 		}
-		err := sh.readRows(p.ctx, step.query, func(rows result) error {
-			_, err := p.render(&bulkInsert{head: step.statement}, rows, 0)
-			return err
-		})
-		if err != nil {
+		if err := sh.dumpRows(p, step); err != nil {
 			return err
 		}
 	}
 	return p.flush()
+}
+
+// dumpRows writes the INSERTs of a step.
+func (sh *shell) dumpRows(p *page, step dumpStep) (err error) {
+	if own := sh.dialect(); step.asWritten != nil && own != defaultDialect { // others show dates in ISO form
+		if err := sh.readRows(p.ctx, "SET dialect = "+quoteString(defaultDialect), result.Err); err != nil {
+			return err
+		}
+		defer func() {
+			err = cmp.Or(err, sh.readRows(context.WithoutCancel(p.ctx), "SET dialect = "+quoteString(own), result.Err))
+		}()
+	}
+	return sh.readRows(p.ctx, step.query, func(rows result) error {
+		_, err := p.render(&bulkInsert{head: step.statement, tuples: tuples{asWritten: step.asWritten}}, rows, 0)
+		return err
+	})
 }
 
 // readRows runs a statement of the shell's own, passes its result to read, and shows its warnings.

@@ -97,6 +97,13 @@ func (l load) statement() string {
 	return loadStatement(l.path, l.table, l.columns)
 }
 
+// notLoaded says what to do if the table exists.
+func (l load) notLoaded() string {
+	path := quoteString(objstore.Redact(l.path))
+	return fmt.Sprintf("table %s exists already, so %s was not loaded\nthis replaces its rows: CREATE OR REPLACE TABLE %s AS FROM %s",
+		l.table, path, quoteTable(l.table), path)
+}
+
 // loadStatement returns LOAD 'path' INTO table (columns).
 func loadStatement(path, table string, columns []string) string {
 	text := "LOAD " + quoteString(path) + " INTO " + quoteName(table)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/release"
 )
 
 // version is printed by --version. A release sets it when it is linked.
@@ -59,6 +60,7 @@ func (e usageError) Unwrap() error { return e.error }
 // newCommand returns the command line. Its main command calls start with the options.
 func newCommand(start func(o options) error) *cobra.Command {
 	var o options
+	var showsVersion bool
 	c := &cobra.Command{
 		Use:   "eau2sh [FILE ...]",
 		Short: "SQL over big typed text data",
@@ -82,7 +84,11 @@ Exit status: 0 all went well, 1 a statement failed, 2 the command line is wrong,
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		DisableAutoGenTag: true,
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
+			if showsVersion {
+				fmt.Fprintln(c.OutOrStdout(), versionText())
+				return nil
+			}
 			for _, arg := range args {
 				if arg == "-" {
 					o.steps = append(o.steps, step{file: "-"})
@@ -95,8 +101,7 @@ Exit status: 0 all went well, 1 a statement failed, 2 the command line is wrong,
 	}
 	o.flags(c)
 	c.ValidArgsFunction = cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault) // files, beside the commands
-	c.Version = versionText()
-	c.SetVersionTemplate("{{.Version}}\n")
+	c.Flags().BoolVarP(&showsVersion, "version", "v", false, "version for eau2sh")     // cobra's own takes a template
 	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError{err} })
 	c.AddCommand(newServeCommand(), newStatusCommand(), newLeaveCommand(), newKeygenCommand(), newMCPCommand(openEngine))
 	c.AddCommand(&cobra.Command{
@@ -245,7 +250,7 @@ func versionText() string {
 			v = info.Main.Version
 		}
 	}
-	return fmt.Sprintf("eau2sh %s (%s %s/%s)", v, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	return fmt.Sprintf("eau2sh %s (%s %s/%s), release %s", v, runtime.Version(), runtime.GOOS, runtime.GOARCH, release.Number)
 }
 
 // stepFlag is a flag that may be repeated. Steps keep their order among all such flags.

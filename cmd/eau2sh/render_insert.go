@@ -3,6 +3,8 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -40,6 +42,8 @@ func (s *insert) end(b []byte) []byte { return b }
 // tuples writes the rows of one result as literals that mean the same in all dialects.
 type tuples struct {
 	types []string // the types of the columns in upper case; nil before the first row
+	// asWritten has the numbers, from 1, of the columns whose times keep their spelling.
+	asWritten []string
 }
 
 // appendTuple appends the current row, in parentheses.
@@ -59,7 +63,7 @@ func (t *tuples) appendTuple(b []byte, r result) []byte {
 			b = v.Append(b)
 		case typ == "BLOB" || typ == "BYTEA":
 			b = fmt.Appendf(b, "X'%X'", sqltype.BlobOfText(v.Str))
-		case r.Kind(i).IsTime():
+		case r.Kind(i).IsTime() && !slices.Contains(t.asWritten, strconv.Itoa(i+1)):
 			b = appendLiteral(b, unambiguousTime(r, i, v.Str, typ))
 		case r.Kind(i) == column.Amount:
 			b = appendLiteral(b, amountWithPoint(r, i, v.Str))

@@ -8,6 +8,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/release"
 )
 
 // prompt comes before the first line of a statement, and transactionPrompt within a transaction.
@@ -24,8 +26,7 @@ func nextPrompt(quote byte) string {
 
 // banner returns the line above the first prompt.
 func (sh *shell) banner() string {
-	program, _, _ := strings.Cut(versionText(), " (")
-	return program + ", dialect " + sh.dialect() + ": .help for help, Ctrl-D to leave"
+	return "eau2sh " + release.Number + ", dialect " + sh.dialect() + ": .help for help, Ctrl-D to leave"
 }
 
 // repl reads statements from a terminal and runs them until the user leaves. It returns an error
@@ -47,6 +48,9 @@ func (sh *shell) repl() error {
 		editor.close()
 	}()
 	sh.note(sh.banner())
+	if hint := sh.dialectHint(context.Background()); hint != "" {
+		sh.note(hint)
+	}
 
 	var entry strings.Builder // all lines since the last complete statement
 	for !sh.quit {

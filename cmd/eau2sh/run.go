@@ -196,9 +196,15 @@ func (sh *shell) loadAll(ctx context.Context, loads []load) error {
 			continue
 		}
 		var inStatement *engine.Error
-		if errors.As(err, &inStatement) { // the user has not written this statement
+		switch {
+		case errors.Is(err, engine.ErrTableExists) && sh.interactive:
+			sh.note(l.notLoaded())
+			continue
+		case errors.Is(err, engine.ErrTableExists):
+			sh.report(errors.New(l.notLoaded() + "\nwithout the file on the command line, the table is used as it is"))
+		case errors.As(err, &inStatement): // the user has not written this statement
 			sh.report(errors.New(inStatement.Msg))
-		} else {
+		default:
 			sh.report(err)
 		}
 		if first == nil {

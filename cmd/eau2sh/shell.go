@@ -44,6 +44,7 @@ type shell struct {
 	whole    bool    // show all of the next result, whatever its size
 	last     statement
 	warnings warningLog
+	noted    []int           // the differences that the user has been told
 	splitter engine.Splitter // has the dialect of the next statement
 	read     map[string]bool // files that statements have used as tables
 	depth    int             // number of .read commands that run, each inside another
@@ -233,6 +234,7 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 		sh.note(message)
 	}
 	sh.warn(rows.Warnings())
+	sh.noteDifferences(st.text)
 	if sh.settings.timing {
 		took := fmt.Sprintf("%v, %s", roundDuration(time.Since(start)), plural(seen.rows, "row"))
 		if !seen.paged.IsZero() { // the rest is the user's time

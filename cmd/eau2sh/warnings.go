@@ -19,6 +19,7 @@ const (
 // warningLog has the warnings that the prompt may have left out.
 type warningLog struct {
 	latest  []string        // those of the last input that had any, for .warnings
+	ofStart []string        // those of the files on the command line
 	isStale bool            // there has been another input since
 	ofFiles map[string]bool // those about files that the session has had
 }
@@ -43,6 +44,9 @@ func (sh *shell) warn(warnings []string) {
 		return
 	}
 	sh.warnings.add(warnings)
+	if sh.quiet {
+		sh.warnings.ofStart = append(sh.warnings.ofStart, warnings...)
+	}
 	omitted := 0
 	if sh.interactive && sh.depth == 0 {
 		fresh, repeated := sh.splitRepeated(warnings)

@@ -30,6 +30,7 @@ func (sh *shell) serveWeb(ctx context.Context, o options) (err error) {
 		DB: s.db, Conn: s.Conn, Shell: &webShell{sh: sh, views: o.opensViews(), readOnly: o.engine.ReadOnly}, Port: o.webPort,
 		Title: o.webTitle(), Cluster: o.node.addr != "", Dialect: sh.splitter.Dialect, Timeout: sh.settings.timeout,
 		TempDir:  o.engine.TempDir,
+		Warnings: sh.warnings.ofStart,
 		Queries:  queriesPath(sh.env.getenv),
 		NextLink: func(link string) { fmt.Fprintf(sh.env.stdout, "For another tab: %s\n", link) },
 	})

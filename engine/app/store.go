@@ -62,10 +62,19 @@ func Get[T any](ctx context.Context, s *Store, k Key) (T, error) {
 }
 
 // GetAndWait returns a value as Get does, but waits until somebody has put it. It returns an error
-// if ctx ends, or if the key's home dies.
+// if ctx ends, or if the key's home dies. After ten seconds, the log names the key.
 func GetAndWait[T any](ctx context.Context, s *Store, k Key) (T, error) {
+	if s.check() == nil {
+		warning := time.AfterFunc(longWait, func() {
+			s.run.log.Warn("this node still waits for a key; keys of one name and two homes differ", "key", k.String())
+		})
+		defer warning.Stop()
+	}
 	return get[T](ctx, s, k, cluster.Store.GetAndWait)
 }
+
+// longWait is how long GetAndWait waits without a word.
+const longWait = 10 * time.Second
 
 func get[T any](ctx context.Context, s *Store, k Key, from getter) (T, error) {
 	var zero T

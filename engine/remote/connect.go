@@ -202,6 +202,13 @@ func (c *Client) Functions(ctx context.Context) ([]engine.FunctionInfo, error) {
 	return c.functions, err
 }
 
+// NodeDialect returns the dialect with which the node was started. That of a client is standard
+// until it sets another. A node of release 0.11 or earlier returns an error.
+func (c *Client) NodeDialect(ctx context.Context) (name string, err error) {
+	err = c.call(ctx, nameDialect, &name)
+	return name, err
+}
+
 func (c *Client) call(ctx context.Context, name string, reply any, request ...byte) error {
 	if c.conn == nil {
 		return statement.Inside.Error(errNoClient)
@@ -390,7 +397,7 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 		return nil, c.refine(ctx, err, string(q.Text))
 	}
 	r := &statement.Result{Refine: func(err error) error { return c.refine(ctx, err, string(q.Text)) }}
-	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r, file: q.encoded}
+	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r, file: q.encoded, isCopy: q.isCopy}
 	settings := cmp.Or(q.session, c.session).Settings()
 	r.Typing = settings.Typing
 	r.SetDialect(settings.Dialect)
@@ -435,6 +442,7 @@ type remoteBatches struct {
 	at     int        // number of rows of record already returned
 	done   bool
 	file   *statement.EncodedFile // gets the blocks; may be nil
+	isCopy bool                   // the rows go into a file
 }
 
 // Next returns the next batch.
@@ -493,6 +501,9 @@ func (s *remoteBatches) read() error {
 	}
 	if n.Outcome != nil {
 		n.Outcome.apply(s.rows)
+		if s.isCopy {
+			s.rows.DeclareWide(n.Outcome.Wide)
+		}
 	}
 	s.done = n.Done
 	return nil

@@ -177,7 +177,7 @@ func copyFile(ctx context.Context, put *wire.Put, f *sor.Raw) error {
 
 // copyTo writes the rows of a COPY to a file of the client.
 func (c *Client) copyTo(ctx context.Context, st *syntax.Copy, q query) (*statement.Result, error) {
-	st = q.session.CopyOf(st)
+	st, q.isCopy = q.session.CopyOf(st), true
 	if q.encoded = statement.NewEncodedFile(ctx, st); q.encoded != nil {
 		q.Copy = &st.Options.Typing
 		defer q.encoded.Reset()

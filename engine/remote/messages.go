@@ -34,6 +34,7 @@ const (
 	nameRestore   = "sql/restore"   // put: receives a RESTORE and its backup, returns the outcome
 	nameTables    = "sql/tables"    // call: returns the tables
 	nameFunctions = "sql/functions" // call: returns the functions
+	nameDialect   = "sql/dialect"   // call: returns the dialect of the node's engine
 
 	inTransaction = "/transaction" // follows nameQuery, nameLoad, nameLoadEach, nameAppend and nameRestore
 )
@@ -73,6 +74,7 @@ type query struct {
 	// fileSender. Older nodes ignore it.
 	Copy    *format.Typing         `json:"copy,omitempty"`
 	encoded *statement.EncodedFile // gets that file
+	isCopy  bool                   // the client writes the rows to a file
 
 	session *statement.Session // the session of the client, with the settings of its transaction
 }
@@ -138,11 +140,13 @@ type outcome struct {
 
 	Types     []string `json:"types,omitempty"`     // see sqltype.Naming.Columns; Kinds has no domains
 	Described []string `json:"described,omitempty"` // see sqltype.Naming
+
+	Wide map[int]string `json:"wide,omitempty"` // see statement.Result.WideColumns
 }
 
 func outcomeOf(r *statement.Result) *outcome {
 	o := &outcome{Kinds: r.Kinds.Bytes(), Affected: r.Affected, LastID: r.LastInsertID, Loaded: r.Loaded, Message: []byte(r.Message)}
-	o.Described = r.Naming.Described
+	o.Described, o.Wide = r.Naming.Described, r.WideColumns()
 	if r.Naming.Vocabulary != 0 && slices.ContainsFunc(r.Naming.Declared, sqltype.Kind.HasDomains) {
 		for i := range r.Columns {
 			o.Types = append(o.Types, r.Naming.Name(i, r.Type(i)))

@@ -164,6 +164,7 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 	s.HandleCall(nameTarget, sv.appendTarget)
 	s.HandleCall(nameTables, sv.tables)
 	s.HandleCall(nameFunctions, sv.functions)
+	s.HandleCall(nameDialect, sv.dialect)
 	s.HandleFlight(flightWithUsers{newFlightSQL(sv), sv}, flightStatus)
 	return sv
 }

@@ -314,6 +314,10 @@ func (s *service) tables(ctx context.Context, request []byte) (reply []byte, err
 	return reply, err
 }
 
+func (s *service) dialect(context.Context, []byte) ([]byte, error) {
+	return json.Marshal(s.Core.Session().Settings().Dialect.String())
+}
+
 // functions returns all functions.
 func (s *service) functions(context.Context, []byte) ([]byte, error) {
 	return json.Marshal(sql.Functions())

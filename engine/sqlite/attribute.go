@@ -24,6 +24,7 @@ type attribute struct {
 	name      string
 	typ       sqltype.Type
 	inferred  bool // the type is inferred from the values
+	untyped   bool // neither its declaration nor a value shows the type
 	noNumbers bool // SQLite turns them into text
 }
 
@@ -61,6 +62,8 @@ func newAttribute(name, declared string) attribute {
 // infer sets the type by the widest storage class of the values, which is 0 if all are NULL.
 func (a *attribute) infer(widest sqlite3.Datatype) {
 	switch {
+	case widest == 0:
+		a.untyped = a.typ.Is(textType)
 	case widest == sqlite3.INTEGER:
 		a.typ = intType
 	case widest == sqlite3.FLOAT:

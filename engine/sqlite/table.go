@@ -98,6 +98,8 @@ func (t *table) Schema() (s sqltype.Schema, rows int64) {
 	return s, t.rows
 }
 
+func (t *table) IsUntyped(col int) bool { return t.columns[col].untyped }
+
 func (t *table) TimeUnit(int) times.Unit { return 0 }
 
 func (t *table) Condition(c foreign.Cond) (sql string, exact bool) {

@@ -10,7 +10,7 @@ import (
 type Version uint8
 
 const (
-	// NoVersion is the version of texts without that comment. Release 4e2b92c8 wrote them by
+	// NoVersion is the version of texts without that comment. Release 0.10 wrote them by
 	// version 2. Earlier ones had version 1, with another precedence in the dialects postgres and
 	// duckdb.
 	NoVersion Version = 0
@@ -28,6 +28,15 @@ type Marker struct {
 }
 
 const markerStart, dialectTag, zoneTag, markerEnd = " /* rules ", " dialect ", " zone ", " */"
+
+// Unversioned ends a statement of a dump whose SQL was stored with NoVersion. It is read by the
+// rules for such texts, and stored without a version again.
+const Unversioned = markerStart + "0" + markerEnd
+
+// IsUnversioned reports whether a statement ends with Unversioned.
+func IsUnversioned(statement string) bool {
+	return strings.HasSuffix(strings.TrimRight(statement, "; \t\r\n"), Unversioned)
+}
 
 // Mark returns a text as it is stored. The text must end with a token, or be empty.
 func (m Marker) Mark(text string) string {

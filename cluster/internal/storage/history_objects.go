@@ -42,7 +42,7 @@ func (h *History) ObjectsOf(number uint64, present []timetravel.Object) []timetr
 	return objects
 }
 
-// changedObjects returns the objects of d for tagVersions. Release 4e2b92c8 would take any others
+// changedObjects returns the objects of d for tagVersions. Release 0.10 would take any others
 // for sequences that it must restore.
 func (d *delta) changedObjects() []timetravel.Object {
 	return slices.DeleteFunc(slices.Clone(d.objects), func(o timetravel.Object) bool {

@@ -7,7 +7,7 @@ import (
 )
 
 // termKey is the key under which the Index of a TermChange is among the epochs of a snapshot.
-// Release 4e2b92c8 stored that in place of tagTerms, and bfda4836 sends both.
+// Release 0.10 stored that in place of tagTerms, and 0.11 sends both.
 const termKey = "term %016x %x"
 
 // takeTermKeys removes the changes of terms from epochs, and returns them.

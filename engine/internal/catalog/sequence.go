@@ -21,7 +21,7 @@ type Sequence struct {
 	// Peak is the furthest Last before a RESTART or SETVAL, if HasPeak is set.
 	Peak    int64 `json:",omitempty"`
 	HasPeak bool  `json:",omitempty"`
-	// Monotonic means that the sequence never went back. Release 4e2b92c8 loses this, and Peak.
+	// Monotonic means that the sequence never went back. Release 0.10 loses this, and Peak.
 	Monotonic bool `json:",omitempty"`
 }
 

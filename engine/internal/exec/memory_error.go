@@ -30,7 +30,7 @@ func (e *ErrMemory) Unwrap() error {
 	return optionerr.Option("Memory")
 }
 
-// Error returns a message that names the operator.
+// Error returns a message that names the operator. Want is only its next step, not all it lacks.
 func (e *ErrMemory) Error() string {
 	budget := fmt.Sprintf("the budget of %d MB", e.Limit>>20)
 	if e.OfUser {
@@ -41,11 +41,7 @@ func (e *ErrMemory) Error() string {
 	if e.Disk != "" {
 		return fmt.Sprintf("out of memory: %s does not fit in %s, nor on disk: %s", e.What, budget, e.Disk)
 	}
-	more := "more"
-	if mb := e.Want >> 20; mb > 0 {
-		more = fmt.Sprintf("%d MB more", mb)
-	}
-	return fmt.Sprintf("out of memory: %s needs %s than %s leaves", e.What, more, budget)
+	return fmt.Sprintf("out of memory: %s needs more than %s leaves", e.What, budget)
 }
 
 // withDisk returns e for rows that could not be spilled because of err. It returns nil for nil.

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/tables/contract"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/internal/types/times"
@@ -87,6 +88,14 @@ var _ plan.Foreign = (*scanned)(nil)
 
 func (t *scanned) Kinds() sqltype.Kinds { return t.kinds }
 func (t *scanned) Pushed() string       { return t.request.Clauses() }
+
+// Traits passes on the IsUntyped of a Scanner that infers types from values.
+func (t *scanned) Traits() (traits contract.Traits) {
+	if s, ok := t.scanner.(interface{ IsUntyped(col int) bool }); ok {
+		traits.IsUntyped = s.IsUntyped
+	}
+	return traits
+}
 
 // ChunkStats promises only that times are numbers, so that plans need not format and parse them.
 func (t *scanned) ChunkStats(_, col int) column.Stats {

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 // insertSource binds the rows that in inserts. of has the column of the table for each of their
@@ -18,7 +19,11 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 		if r, err = b.query(in.Query, nil); err != nil {
 			return nil, nil, err
 		}
-		if of, err = b.targetColumns(namesAt(b.Change.At, r.cols)); err != nil {
+		given := namesAt(b.Change.At, r.cols)
+		if b.IsGenerated() || methodsOfSteps(b.Source) != nil {
+			b.spellAsTarget(given)
+		}
+		if of, err = b.targetColumns(given); err != nil {
 			return nil, nil, err
 		}
 		return r, of, b.checkIdentity(in, of)
@@ -71,6 +76,22 @@ func namesAt(at int, cols []scopeCol) []*ast.Name {
 		names[i] = &ast.Name{Span: ast.Span{Lo: at, Hi: at}, Name: c.name}
 	}
 	return names
+}
+
+// spellAsTarget gives the columns of a DataFrame, which may be named after the fields of a Go
+// struct, the names of the table. Each must be like only one of these.
+func (b *binder) spellAsTarget(given []*ast.Name) {
+	for _, n := range given {
+		var alike []string
+		for _, c := range b.Target.Columns {
+			if names.Alike(c.Name, n.Name) {
+				alike = append(alike, c.Name)
+			}
+		}
+		if len(alike) == 1 {
+			n.Name = alike[0]
+		}
+	}
 }
 
 // checkIdentity returns an error if one of the columns of gets a value that it refuses.

@@ -73,6 +73,22 @@ func (b *binder) noBins(e *ast.Call, x plan.Expr) error {
 	return b.CodedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "a histogram of %s has no bins", plan.TypeOf(x).Brief())
 }
 
+// blobHistogram adds g, the HISTOGRAM of a BLOB. It counts hexadecimal digits, since the keys of
+// its result must be text.
+func (b *binder) blobHistogram(g plan.Agg, tok int, sc *scope) (plan.Expr, error) {
+	call := &ast.Call{Span: ast.Span{Lo: tok, Hi: tok}, Name: g.Func.Name}
+	digits, err := b.formula("HEX(a)", call, sc, g.Args[0])
+	if err != nil {
+		return nil, err
+	}
+	g.Args = []plan.Expr{digits}
+	counts, err := b.addTo(sc, g, tok)
+	if err != nil {
+		return nil, err
+	}
+	return b.formula("MAP(LIST_TRANSFORM(MAP_KEYS(a), lambda k: FROM_HEX(k)), MAP_VALUES(a))", call, sc, counts)
+}
+
 // binnedHistogram binds HISTOGRAM(x, upper bounds) and HISTOGRAM_EXACT(x, values).
 func (b *binder) binnedHistogram(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if len(e.Args) != 2 || e.Distinct || e.Over != nil {

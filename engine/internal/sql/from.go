@@ -356,6 +356,9 @@ func (r *rel) ofTable(t plan.Table) *rel {
 // isEmpty reports whether t has no value in column i that shows its type. A file without rows may
 // have types of its own, other than STRING.
 func isEmpty(t plan.Table, i int) bool {
+	if isUntyped := t.Traits().IsUntyped; isUntyped != nil {
+		return isUntyped(i)
+	}
 	for c := range t.Chunks() {
 		if t.ChunkStats(c, i).Nulls < int64(t.ChunkRows(c)) {
 			return false

@@ -151,7 +151,8 @@ func (b *binder) combinations(p *ast.Pivot, from boundFrom, outer *scope) ([]piv
 			return nil, err
 		}
 		if len(all)*len(values) > maxPivot {
-			return nil, b.Errorf(start(k.X), "write them: PIVOT t ON column IN (value, …)", "the column of PIVOT has too many values")
+			return nil, b.Errorf(start(k.X), "write them: PIVOT t ON column IN (value, …)",
+				"the column of PIVOT has too many values: the limit is %d", maxPivot)
 		}
 		var next []pivoted
 		for _, c := range all {

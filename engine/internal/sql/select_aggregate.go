@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
 // twoArgHints says what to write for an aggregate that other databases call with two arguments.
@@ -128,6 +129,9 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 		g.Args = append([]plan.Expr{plan.OnlyWhere(sc.filter, g.Args[0])}, g.Args[1:]...)
 	}
 	g = b.withAllDigits(g)
+	if g.Func == aggregate.Histogram && plan.TypeOf(g.Args[0]).Sub == sqltype.Blob {
+		return b.blobHistogram(g, tok, sc)
+	}
 	x, err := b.addTo(sc, g, tok)
 	if err == nil {
 		x, err = b.inOrderOfLabels(g, x, tok, sc)

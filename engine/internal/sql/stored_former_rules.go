@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
-// This file keeps SQL working that was written for the rules of release 7a2b02c6. What does not bind
+// This file keeps SQL working that was written for the rules of release 0.9. What does not bind
 // by the current rules is bound with the former types, or with the former precedence. Stored SQL
 // without a version may have been written for either precedence, so it is bound with both.
 

@@ -33,7 +33,7 @@ func (b *binder) hasMacro(name string, table bool) bool {
 	if err != nil {
 		return !errors.Is(err, ErrNoTable) // the call of the macro reports it
 	}
-	m, err := parseStored[*syntax.CreateMacro](t.Traits().View)
+	m, err := ParseMacro(t.Traits().View)
 	if err != nil {
 		return false
 	}

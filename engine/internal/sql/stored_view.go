@@ -19,7 +19,7 @@ import (
 // ParseView parses the text of a view. Its names without a schema are those of public.
 func ParseView(text string) (*syntax.Query, error) {
 	text, marker := sqltext.CutMarker(catalog.DecodeView(text).Query)
-	s, err := parseStored[*syntax.Select](text)
+	s, err := parseStored[*syntax.Select](text, marker.Version)
 	if err != nil {
 		return nil, err
 	}
@@ -30,7 +30,7 @@ func ParseView(text string) (*syntax.Query, error) {
 // ParseMacro parses the text of a macro.
 func ParseMacro(text string) (*syntax.CreateMacro, error) {
 	text, marker := sqltext.CutMarker(text)
-	m, err := parseStored[*syntax.CreateMacro](text)
+	m, err := parseStored[*syntax.CreateMacro](text, marker.Version)
 	if err != nil {
 		return nil, err
 	}
@@ -38,13 +38,13 @@ func ParseMacro(text string) (*syntax.CreateMacro, error) {
 	return m, nil
 }
 
-func parseStored[S syntax.Statement](text string) (s S, err error) {
+func parseStored[S syntax.Statement](text string, version sqltext.Version) (s S, err error) {
 	word, rest, _ := strings.Cut(text, " ")
 	d, ok := syntax.ParseDialect(word)
 	if ok {
 		text = rest
 	}
-	st, err := ParserOf(d).ParseStored(text)
+	st, err := ParserOf(d).ForVersion(version).ParseStored(text)
 	if s, ok = st.(S); err == nil && !ok {
 		err = fmt.Errorf("%s is not a query", st.Properties().Kind)
 	}

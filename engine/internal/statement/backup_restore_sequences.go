@@ -58,8 +58,22 @@ func (r *restorer) copySequences(objects []backup.Object, table backup.Object, r
 			q = advanced
 		}
 		objects[i].Text, _ = q.Encode()
+		if other := r.otherUserOf(o.Name, table.Name); other != "" {
+			Warn(r.s.ctx, fmt.Sprintf("%s shares %s with %s, but its copy gets a sequence of its own, "+
+				"so their keys can repeat: ALTER TABLE … SET DEFAULT shares it again", names.Show(table.Name), o, other))
+		}
 		renamed[o.Name] = r.sequenceOfCopy(renamed[table.Name], o.Name, renamed)
 	}
+}
+
+// otherUserOf returns another table whose default uses a sequence, or "".
+func (r *restorer) otherUserOf(sequence, table string) string {
+	for _, d := range r.s.catalog().Dependents(r.s.ctx, sequence, false) {
+		if d.Part == catalog.Default && d.Object != table {
+			return names.Show(d.Object)
+		}
+	}
+	return ""
 }
 
 // sequenceOfCopy returns a stored name that is free, or that the table with the name has already.

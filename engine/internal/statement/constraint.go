@@ -157,7 +157,7 @@ func (d *definition) storedExpr(a syntax.Alteration, dialect, expr string) strin
 func (d *definition) withMarker(a syntax.Alteration, expr string) string {
 	marker, settings := sqltext.Marker{Version: sqltext.CurrentVersion}, d.s.session.Settings()
 	switch {
-	case a.IsCopy:
+	case a.IsCopy, sqltext.IsUnversioned(d.s.text):
 		return expr
 	case a.Action == syntax.SetDefault && settings.Dialect.Rules().OwnDefaults:
 		marker.Dialect = settings.Dialect.String()

@@ -36,7 +36,8 @@ type scriptMode struct {
 type link struct{ statement, what, table string }
 
 // showDump returns a script that makes the objects whose names match, and all that they need. A
-// statement with a query beside it is the beginning of an INSERT for the rows of that query.
+// statement with a query beside it is the beginning of an INSERT for the rows of that query. The
+// third column lists those of the query whose times the INSERT should spell as they are stored.
 func (s *statement) showDump(st *syntax.Dump) (*Result, error) {
 	settings := s.session.Settings()
 	d := &dump{statement: s, own: scriptMode{settings.Dialect, settings.Strict}, visited: map[string]bool{}}
@@ -56,7 +57,8 @@ func (s *statement) showDump(st *syntax.Dump) (*Result, error) {
 	if d.mode != nil {
 		d.add(scriptMode{d.own.dialect, d.mode.strict}, "RESET strict")
 	}
-	fields := []column.Field{{Name: "statement", Type: column.String}, {Name: "query", Type: column.String}}
+	fields := []column.Field{{Name: "statement", Type: column.String}, {Name: "query", Type: column.String},
+		{Name: "as_written", Type: column.String}}
 	return table(fields, d.script...), nil
 }
 
@@ -81,12 +83,12 @@ func (d *dump) choose(patterns []string) (chosen []string) {
 // add adds a statement, after those that set its mode.
 func (d *dump) add(mode scriptMode, text string) {
 	if d.mode == nil || d.mode.dialect != mode.dialect {
-		d.script = append(d.script, []any{"SET dialect = " + syntax.QuoteString(mode.dialect.String()), nil})
+		d.script = append(d.script, []any{"SET dialect = " + syntax.QuoteString(mode.dialect.String()), nil, nil})
 	}
 	if d.mode == nil || d.mode.strict != mode.strict {
-		d.script = append(d.script, []any{fmt.Sprint("SET strict = ", mode.strict), nil})
+		d.script = append(d.script, []any{fmt.Sprint("SET strict = ", mode.strict), nil, nil})
 	}
-	d.mode, d.script = &mode, append(d.script, []any{text, nil})
+	d.mode, d.script = &mode, append(d.script, []any{text, nil, nil})
 }
 
 // addObject adds the object with a stored name after its prerequisites, unless it was added before.
@@ -193,7 +195,7 @@ func (d *dump) addMacro(name string) error {
 		return nil
 	}
 	mode, text := d.storedSQL(stored)
-	return d.addInPath(found, mode, text)
+	return d.addInPath(found, mode, text+versionOf(stored))
 }
 
 // leaveOut warns of an object whose statement would end the script with an error.
@@ -214,6 +216,25 @@ func (d *dump) storedSQL(stored string) (scriptMode, string) {
 		return scriptMode{dialect, d.own.strict || dialect.Rules().Strict}, rest
 	}
 	return scriptMode{syntax.Standard, d.own.strict}, text
+}
+
+// versionOf returns what must end a statement that defines some stored SQL, so that it is read by
+// the same rules.
+func versionOf(stored string) string {
+	if _, marker := sqltext.CutMarker(stored); marker.Version == sqltext.NoVersion {
+		return sqltext.Unversioned
+	}
+	return ""
+}
+
+// inZoneOf calls add between the statements that set and reset the time zone of some stored SQL.
+func (d *dump) inZoneOf(stored string, mode scriptMode, add func()) {
+	_, marker := sqltext.CutMarker(stored)
+	if marker.Zone != "" {
+		d.add(mode, "SET TimeZone = "+syntax.QuoteString(marker.Zone))
+		defer d.add(mode, "RESET TimeZone")
+	}
+	add()
 }
 
 // modeIn returns the mode for a part of a table whose dialect has a name, which may be "".

@@ -2,6 +2,7 @@ package statement
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
@@ -9,8 +10,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqltext"
+	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // columnsOf returns those of a table or view, as SHOW CREATE finds them.
@@ -25,8 +28,8 @@ func (d *dump) columnsOf(t *cluster.Table) (columns sqltype.Schema, err error) {
 	return columns, err
 }
 
-// addTable adds a table with its rows. Defaults and CHECKs of other dialects get statements of
-// their own, so that they keep their meaning.
+// addTable adds a table with its rows. Defaults and CHECKs of other dialects or rules get
+// statements of their own, so that they keep their meaning.
 func (d *dump) addTable(t *cluster.Table) error {
 	columns, err := d.columnsOf(t)
 	if err != nil {
@@ -41,11 +44,15 @@ func (d *dump) addTable(t *cluster.Table) error {
 	for i, c := range stored.Columns {
 		_, marker := sqltext.CutMarker(c.Default)
 		defaultModes[i] = modeIn(marker.Dialect, stored.Strict)
-		if defaultModes[i] != mode {
+		if defaultModes[i] != mode || versionOf(c.Default) != "" {
 			inline.Columns[i].Default = ""
 		}
 	}
-	isForeign := func(c cluster.Check) bool { return modeIn(c.Dialect, true) != mode }
+	versions := map[string]string{}
+	for _, c := range stored.Checks {
+		versions[c.Name] = versionOf(c.Condition)
+	}
+	isForeign := func(c cluster.Check) bool { return modeIn(c.Dialect, true) != mode || versions[c.Name] != "" }
 	inline.Checks, inline.ForeignKeys = slices.DeleteFunc(inline.Checks, isForeign), nil
 	d.add(mode, "CREATE TABLE "+name+" "+definitionText(mode.dialect, columns, inline))
 	d.addRows(t, columns, rowMode)
@@ -54,12 +61,14 @@ func (d *dump) addTable(t *cluster.Table) error {
 	}
 	for i, c := range shown.Columns {
 		if c.Default != inline.Columns[i].Default {
-			d.add(defaultModes[i], alter+" ALTER COLUMN "+dumpedName(c.Name)+" SET DEFAULT "+c.Default)
+			text := " SET DEFAULT " + c.Default + versionOf(stored.Columns[i].Default)
+			d.add(defaultModes[i], alter+" ALTER COLUMN "+dumpedName(c.Name)+text)
 		}
 	}
 	for _, c := range shown.Checks {
 		if isForeign(c) {
-			d.add(modeIn(c.Dialect, true), alter+" ADD CONSTRAINT "+dumpedName(c.Name)+" CHECK ("+c.Condition+")")
+			text := " CHECK (" + c.Condition + ")" + versions[c.Name]
+			d.add(modeIn(c.Dialect, true), alter+" ADD CONSTRAINT "+dumpedName(c.Name)+text)
 		}
 	}
 	for _, k := range shown.ForeignKeys {
@@ -117,7 +126,44 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 		text += " OVERRIDING SYSTEM VALUE"
 	}
 	d.add(mode, text+" VALUES")
-	d.script[len(d.script)-1][1] = "SELECT * FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
+	step := d.script[len(d.script)-1]
+	step[1] = "SELECT * FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
+	if mode.strict {
+		return
+	}
+	var asWritten []string
+	for col, c := range columns.Columns {
+		switch k := columns.Kinds.At(col); {
+		case !k.Of.IsTime() || !k.Order.Known():
+		case d.showsOrder(t, col):
+			asWritten = append(asWritten, strconv.Itoa(col+1))
+		default:
+			Warn(d.ctx, "the dump spells the times in "+t.Name()+"."+c.Name+
+				" with the year first, since none of them shows the order of day and month")
+		}
+	}
+	if asWritten != nil {
+		step[2] = strings.Join(asWritten, " ")
+	}
+}
+
+// showsOrder reports whether the times in a column of t would tell a new table whether their day or
+// their month comes first. It leaves errors to the query for the rows.
+func (d *dump) showsOrder(t *cluster.Table, col int) bool {
+	want := t.Kinds().At(col).Order &^ times.ShortYears
+	for chunk := range t.Chunks() {
+		a, err := t.Column(task.Once(d.ctx), chunk, col)
+		if err != nil {
+			return false
+		}
+		a = a.Texts()
+		for row := range a.N {
+			if v := a.Value(row); v.Valid && times.OrdersOf(v.Str)&^times.ShortYears == want {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // addView adds a view, which may be materialized.
@@ -133,25 +179,26 @@ func (d *dump) addView(t *cluster.Table) (err error) {
 			return nil
 		}
 	}
-	mode, query := d.storedSQL(d.catalog().Query(t.Name()))
+	stored := d.catalog().Query(t.Name())
+	mode, query := d.storedSQL(stored)
 	if t.View() != "" {
-		err = d.addInPath(found, mode, "CREATE VIEW "+dumpedName(t.Name())+" AS "+query)
+		err = d.addInPath(found, mode, "CREATE VIEW "+dumpedName(t.Name())+" AS "+query+versionOf(stored))
 	} else {
 		mode.strict = mode.strict || len(t.Schema().Keys) > 0
-		err = d.addMaterialized(t, mode, query)
+		d.inZoneOf(stored, mode, func() { err = d.addMaterialized(t, mode, query, versionOf(stored)) })
 	}
 	d.addIndexesAndComments(t)
 	return err
 }
 
 // addMaterialized adds a materialized view with its rows, which its sources may no longer yield.
-func (d *dump) addMaterialized(t *cluster.Table, mode scriptMode, query string) error {
+func (d *dump) addMaterialized(t *cluster.Table, mode scriptMode, query, version string) error {
 	schema := t.Schema()
 	if schema.Materialized.Unpopulated || !d.fitsQuery(schema) {
 		if !schema.Materialized.Unpopulated {
 			Warn(d.ctx, "the rows of "+t.Name()+" are left out and will be computed anew: they may not fit its query")
 		}
-		d.add(mode, materializedText(t.Name(), query, schema))
+		d.add(mode, materializedText(t.Name(), query, schema)+version)
 		return nil
 	}
 	columns, err := d.columnsOf(t)
@@ -159,7 +206,7 @@ func (d *dump) addMaterialized(t *cluster.Table, mode scriptMode, query string) 
 		return err
 	}
 	schema.Materialized.Unpopulated = true
-	d.add(mode, materializedText(t.Name(), query, schema))
+	d.add(mode, materializedText(t.Name(), query, schema)+version)
 	d.add(mode, "REFRESH MATERIALIZED VIEW "+dumpedName(t.Name())+" WHERE FALSE")
 	d.addRows(t, columns, scriptMode{d.own.dialect, schema.Strict})
 	return nil
@@ -179,8 +226,10 @@ func (d *dump) fitsQuery(schema cluster.Schema) bool {
 }
 
 func (d *dump) addIndexesAndComments(t *cluster.Table) {
-	for _, x := range catalog.Shown(t.Schema()).Indexes {
-		d.add(modeIn(x.Dialect, true), pgcatalog.IndexText(x, dumpedName(x.Name), dumpedName(t.Name())))
+	for i, x := range catalog.Shown(t.Schema()).Indexes {
+		mode, key := modeIn(x.Dialect, true), t.Schema().Indexes[i].Keys[0]
+		text := pgcatalog.IndexText(x, dumpedName(x.Name), dumpedName(t.Name())) + versionOf(key)
+		d.inZoneOf(key, mode, func() { d.add(mode, text) })
 	}
 	if comments, ok := strings.CutPrefix(commentStatements(t), ";\n"); ok {
 		d.add(scriptMode{d.own.dialect, true}, comments)

@@ -55,13 +55,16 @@ func (s *statement) newSharedExport(st *syntax.Copy, p resultPlan, sink FileSink
 	if isSmall || !hasParts(st) || plan.Has[*plan.Read](p.root) { // a pipe could not be read again
 		return nil
 	}
-	r := &Result{Schema: p.schema, fits64Bits: p.fits64Bits(), nanos: plan.NanoColumns(p.root)}
+	r := &Result{Schema: p.schema, narrow: p.narrowColumns(), nanos: plan.NanoColumns(p.root)}
 	if c := s.session.Client; c != nil { // the file must be the one that the client makes of rows
+		wide := r.WideColumns()
 		r = &Result{Schema: sqltype.Schema{Columns: e.columns, Kinds: sqltype.OfBytes(r.Kinds.Bytes())}}
+		r.DeclareWide(wide)
 		e.options.Typing, p.numerics = c.CopyTyping, nil
 	}
 	r.SetDialect(s.session.Settings().Dialect)
 	e.options.Converter = r.Converter(e.options.Typing)
+	r.Kinds = e.options.Kinds
 	e.options.Warn = func(text string) { e.warnings = append(e.warnings, text) }
 	e.request = encodeRequest{
 		Format: st.Format.Name, Options: e.options, Schema: r.Schema, Quota: exec.MemoryOf(s.ctx, nil).Quota(),

@@ -37,8 +37,8 @@ type Result struct {
 	ofLoaded []string // the warnings about Loaded, if Warnings leaves them out
 
 	format.Style
-	fits64Bits bool // the plan shows that no HUGEINT needs Style.WideIntegers
-	LocalTimes bool // see format.Converter
+	narrow     []bool // the plan shows that these HUGEINTs do not need Style.WideIntegers; may be nil
+	LocalTimes bool   // see format.Converter
 
 	Naming sqltype.Naming
 
@@ -159,10 +159,44 @@ func (r *Result) warnOf(losses *loss.Tally) {
 	}
 }
 
+// WideColumns returns the declared types of the columns that may have integers beyond 64 bits, by
+// their positions.
+func (r *Result) WideColumns() (declared map[int]string) {
+	for col := range r.Columns {
+		if t := r.Type(col); !r.isNarrow(col) && t.HasScalar(sqltype.Type.IsHuge) {
+			if declared == nil {
+				declared = map[int]string{}
+			}
+			declared[col] = t.DeclaredName()
+		}
+	}
+	return declared
+}
+
+// DeclareWide gives some columns the types that WideColumns has returned in another process.
+func (r *Result) DeclareWide(declared map[int]string) {
+	for col, name := range declared {
+		if 0 <= col && col < len(r.Columns) {
+			r.Kinds.Set(col, r.Type(col).AsDeclared(name).Kind)
+		}
+	}
+}
+
+func (r *Result) isNarrow(col int) bool { return col < len(r.narrow) && r.narrow[col] }
+
 // Converter returns what gives the columns types of their own. Its warnings become those of r.
 func (r *Result) Converter(y format.Typing) format.Converter {
 	c := format.Converter{Typing: y, Style: r.Style, Kinds: r.Kinds, Nanos: r.nanos, LocalTimes: r.LocalTimes}
-	c.WideIntegers = c.WideIntegers && !r.fits64Bits
+	if len(r.WideColumns()) == 0 {
+		c.WideIntegers = false
+	} else if c.WideIntegers && slices.Contains(r.narrow, true) {
+		c.Kinds = slices.Clone(c.Kinds)
+		for col := range c.Kinds {
+			if r.isNarrow(col) {
+				c.Kinds[col] = c.Kinds[col].Base()
+			}
+		}
+	}
 	c.Warn = func(text string) {
 		if !slices.Contains(r.Warnings, text) {
 			r.Warnings = append(r.Warnings, text)

@@ -83,19 +83,16 @@ func (p resultPlan) result(rows Batches) *Result {
 		rows = &wideBatches{rows, p}
 	}
 	schema := sqltype.Schema{Columns: slices.Clone(p.schema.Columns), Kinds: p.schema.Kinds}
-	return &Result{Schema: schema, Batches: rows, fits64Bits: p.fits64Bits()}
+	return &Result{Schema: schema, Batches: rows, narrow: p.narrowColumns()}
 }
 
-// fits64Bits reports whether the bounds of all HUGEINTs do so, as those of most sums do.
-func (p resultPlan) fits64Bits() bool {
+// narrowColumns reports for each column whether it is a HUGEINT whose bounds fit 64 bits, as those
+// of most sums do.
+func (p resultPlan) narrowColumns() (narrow []bool) {
 	for col := range p.schema.Columns {
-		t := p.schema.Type(col)
-		mayBeWide := t.IsNested() || p.wide != nil && p.wide[col]
-		if mayBeWide && t.HasScalar(sqltype.Type.IsHuge) {
-			return false
-		}
+		narrow = append(narrow, p.schema.Type(col).IsHuge() && (p.wide == nil || !p.wide[col]))
 	}
-	return true
+	return narrow
 }
 
 // wideBatches turns the keys of wide decimals into the types that their columns have for users.

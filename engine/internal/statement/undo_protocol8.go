@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
 
-// Release 4e2b92c8 records no ids. Its versions mean the objects with their names. Where a name is
+// Release 0.10 records no ids. Its versions mean the objects with their names. Where a name is
 // gone, the same part of the present definition has followed the RENAME.
 
 // nameWithoutID is the name for versionNames.resolve.

@@ -13,7 +13,8 @@ import (
 
 // Each table numbers its own versions, so only a time names a state of several.
 
-// finishRestoreAt is finishUndo for the versions at p. It warns if they never coexisted.
+// finishRestoreAt is finishUndo for the versions at p. It warns if they never coexisted, or if one
+// number stands for several.
 func (s *statement) finishRestoreAt(p timetravel.Point, all []*undo) (*Result, error) {
 	at := fmt.Sprintf("AT (TIMESTAMP => '%s+00')", timetravel.FormatTime(commonTime(p, all)))
 	r, err := s.finishUndo(all)
@@ -27,6 +28,8 @@ func (s *statement) finishRestoreAt(p timetravel.Point, all []*undo) (*Result, e
 	if ended := firstEndedBy(all, last.from.Time); ended != nil {
 		Warn(s.ctx, fmt.Sprintf("version %d of %s and version %d of %s were never current together: "+
 			"for the state of one time, write %s", ended.from.Number, ended.table, last.from.Number, last.table, at))
+	} else if p.Time == nil && len(all) > 1 {
+		Warn(s.ctx, "each table numbers its own versions: for the state of one time, write "+at)
 	}
 	return r, nil
 }

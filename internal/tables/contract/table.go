@@ -71,6 +71,9 @@ type Traits struct {
 	// SampleDistinct, unless it is nil, returns the number of distinct values in some rows of a
 	// column, and that of the rows. It is for chunks that do not count their own.
 	SampleDistinct func(col int) (values, rows int)
+	// IsUntyped, unless it is nil, reports whether a column has neither a declared type nor a
+	// value. It is for chunks that do not count their NULLs.
+	IsUntyped func(col int) bool
 }
 
 // LeafTable is a Table that has parts of its nested columns as further columns. Fields does not

@@ -11,7 +11,7 @@ import (
 // Object is what a name meant in the definition of a version: a type, sequence, macro, parent table
 // or schema.
 type Object struct {
-	ID         string // see ObjectID; "" if release 4e2b92c8 has kept the object
+	ID         string // see ObjectID; "" if release 0.10 has kept the object
 	Name, Text string // both are as they were stored
 	Rights     access.Rights
 	Columns    []Column // only for a table

@@ -29,7 +29,7 @@ func (p Point) place(v Version) (before, after bool) {
 type Timeline []Version
 
 // Find returns the version at p. For a time whose version was discarded, that is the one before,
-// which has EndedBy then, but only within a minute: release 4e2b92c8 has left gaps of any length.
+// which has EndedBy then, but only within a minute: release 0.10 has left gaps of any length.
 // If there is none, the error names the neighbours. l must not be empty.
 func (l Timeline) Find(p Point) (Version, error) {
 	last := l[len(l)-1]

@@ -1,6 +1,7 @@
 package webui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,7 +21,8 @@ type nothing struct{}
 
 // session returns what the page needs once.
 func (s *Server) session(context.Context, nothing) (any, error) {
-	return map[string]any{"title": s.o.Title, "cluster": s.o.Cluster, "keywords": s.o.Shell.Keywords()}, nil
+	return map[string]any{"title": s.o.Title, "cluster": s.o.Cluster, "keywords": s.o.Shell.Keywords(),
+		"warnings": append([]string{}, s.o.Warnings...)}, nil
 }
 
 func (s *Server) history(context.Context, nothing) (any, error) {
@@ -38,7 +40,7 @@ type table struct {
 	Label   string   `json:"label"` // the name as people write it
 }
 
-// tables lists the tables, and says whether a transaction is open.
+// tables lists the tables, with the dialect and whether a transaction is open.
 func (s *Server) tables(ctx context.Context, _ nothing) (any, error) {
 	infos, err := s.o.Conn.Tables(ctx)
 	if err != nil && !s.o.Conn.InTransaction() { // an aborted transaction may refuse everything
@@ -52,7 +54,10 @@ func (s *Server) tables(ctx context.Context, _ nothing) (any, error) {
 			tables[i].Columns[c] = t.Columns[c].Name
 		}
 	}
-	return map[string]any{"tables": tables, "transaction": s.o.Conn.InTransaction()}, nil
+	s.mu.Lock()
+	dialect := cmp.Or(s.dialect, "standard")
+	s.mu.Unlock()
+	return map[string]any{"tables": tables, "transaction": s.o.Conn.InTransaction(), "dialect": dialect}, nil
 }
 
 // countTime is how long counting the rows of a view may take. That is enough for Parquet files.

@@ -22,16 +22,17 @@ var static embed.FS
 
 // Options say what a Server serves. DB, Conn and Shell are required.
 type Options struct {
-	DB      engine.DB     // runs queries that must not wait for the user's transaction
-	Conn    *engine.Conn  // the connection to DB that all tabs share
-	Shell   Shell         // what the page shares with the prompt
-	Port    int           // the loopback port; 0 takes a free one
-	Title   string        // tells the user where the tables are stored
-	Cluster bool          // DB is a client of a node
-	Dialect string        // the initial dialect
-	Timeout time.Duration // the statement timeout; 0 is none
-	TempDir string        // holds uploaded files; "" is the system's default
-	Queries string        // the directory for the queries of the editor's tabs; "" saves none
+	DB       engine.DB     // runs queries that must not wait for the user's transaction
+	Conn     *engine.Conn  // the connection to DB that all tabs share
+	Shell    Shell         // what the page shares with the prompt
+	Port     int           // the loopback port; 0 takes a free one
+	Title    string        // tells the user where the tables are stored
+	Cluster  bool          // DB is a client of a node
+	Warnings []string      // those of the files that were loaded at the start
+	Dialect  string        // the initial dialect
+	Timeout  time.Duration // the statement timeout; 0 is none
+	TempDir  string        // holds uploaded files; "" is the system's default
+	Queries  string        // the directory for the queries of the editor's tabs; "" saves none
 	// NextLink gets a new link when the previous one has been used. It may be nil.
 	NextLink func(link string)
 }

@@ -102,7 +102,9 @@ func (a Agg) writeOfGroups(w *writer) {
 		w.fail(fmt.Errorf("%s is no aggregate: use Call", name))
 	}
 	w.traits.hasAggregate = true
-	w.traits.seesOrder = w.traits.seesOrder || a.seesOrder()
+	if a.seesOrder() {
+		w.traits.seesOrder, w.traits.readsOrder = true, true
+	}
 	a.writeCall(w, setting{keys: w.setting.keys, isNested: true})
 	if filter := w.setting.filter; filter != nil {
 		w.printIn(setting{isNested: true, isShadowed: w.setting.isShadowed}, " FILTER (WHERE ", *filter, ")")
@@ -129,6 +131,7 @@ func (w *writer) group(in *cte, keys, calls []Expr) {
 	in = w.prepare(in)
 	w.selectInOrder(slices.Concat(keys, calls), order{})
 	w.from(in)
+	w.cte.isGrouped = true
 	if len(keys) > 0 {
 		w.print(" GROUP BY ")
 	} else if !w.traits.hasAggregate {
@@ -177,6 +180,7 @@ func (s *Step) pivotOnAll(keys []Expr, on string, cell Expr) *Step {
 		w.scope = in.columns
 		w.print("PIVOT ", withKeys, w.alias(), " ON ", Column(on), " USING ", cell.whole(),
 			" GROUP BY "+strings.Join(withKeys.ids[len(in.ids):], ", "))
+		w.cte.isGrouped = true
 		names := w.describe()
 		copy(names, namesOf(groups))
 		w.rename(names)

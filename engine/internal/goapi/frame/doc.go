@@ -21,7 +21,8 @@
 // their sort and a number for its ties, or else their number after it. Steps pass these on, until
 // one needs the rows in order and sorts by them. A window that sorts anyway takes them as its last
 // keys. Last, the sorts and positions that nothing observes are removed. The optimizer moves
-// filters below a number that is only a sort key.
+// filters below a number that is only a sort key. Slices and files count as ordered where a step
+// reads their order after one that would lose it.
 //
 // Go code is a parameter too, of GO_CALL or GO_TABLE, which only an engine in this process can
 // bind. The rows and files of a program are parameters in FROM, which a client sends ahead.

@@ -63,6 +63,7 @@ func (f fileSource) write(w *writer) {
 		w.fail(fmt.Errorf("%d names for %s", len(f.first), plan.Plural(int64(len(all)), "column")))
 	}
 	w.rename(all)
+	w.hasOwnOrder()
 }
 
 // reader returns the function that takes the options. READ_CSV detects any other format.

@@ -30,9 +30,25 @@ func (s *Step) Offset(n int64) *Step { return s.cut("Offset", " OFFSET ", n) }
 
 func (s *Step) cut(method, keyword string, n int64) *Step {
 	return s.then(method, func(w *writer, in *cte) {
-		w.extend(nil, w.observed(in))
-		w.unsorted = nil
+		w.readOrder(in, direct)
+		if w.keepsOrder[w.step] && in.isOrdered { // a later rank needs the keys
+			in = w.untied(in)
+			in.observe()
+			w.extend(nil, in)
+			w.orderBy(in.keys())
+		} else {
+			w.extend(nil, w.observed(in))
+		}
+		w.unsorted, w.isCut, w.ordered = nil, true, w.step
 		w.print(keyword + number(max(n, 0)))
+	})
+}
+
+// Head keeps the first n rows as they come, so a join need not read all of a source.
+func (s *Step) Head(n int64) *Step {
+	return s.then("Show", func(w *writer, in *cte) {
+		w.extend(nil, w.observed(in))
+		w.print(" LIMIT " + number(n))
 	})
 }
 
@@ -41,6 +57,7 @@ func (s *Step) Distinct() *Step {
 	return s.then("Distinct", func(w *writer, in *cte) {
 		if !in.isOrdered {
 			w.print("SELECT DISTINCT * FROM ", in)
+			w.cte.reorders = true
 			return
 		}
 		in = w.numbered(in)
@@ -74,6 +91,7 @@ func (s *Step) Sample(n, seed int64) *Step {
 		row := Cast(sequence("ROW(", append(in.all(), sequence("0")), ")"), "TEXT")
 		hash := Call("HASHTEXTEXTENDED", row, Value(seed))
 		draw := Call("HASHINT8EXTENDED", rowNumber(Window{Partition: []Expr{hash}}), hash)
+		w.isSample = true
 		w.filter(in, amongFirst(n, Window{Order: []Expr{SortKey(draw, false, false)}}))
 	})
 }

@@ -46,10 +46,11 @@ func (s *Step) Join(method string, kind JoinKind, o *Step, terms []JoinTerm) *St
 			return
 		}
 		left, right = w.joinInputs(kind, left, right)
+		w.cte.reorders = true
 		joined, rightIDs := left.order, w.scope.ids[width:]
 		for _, p := range right.positions {
 			id := w.hiddenID() // both sides may be the same
-			joined = order{true, append(slices.Clip(joined.positions), position{id, p.direction})}
+			joined = order{true, append(slices.Clip(joined.positions), position{id, p.direction, p.isKey && !left.isOrdered})}
 			rightIDs = append(slices.Clip(rightIDs), id)
 		}
 		if len(keys) == 0 && min(width, len(right.names)) > 0 && !joined.isOrdered {
@@ -89,6 +90,7 @@ func (w *writer) joinInputs(kind JoinKind, left, right *cte) (_, _ *cte) {
 	hasMatches := kind != Semi && kind != Anti
 	switch {
 	case kind == AsOf: // the last of the nearest rows is the match
+		w.readOrder(right, direct)
 		return w.numbered(left), w.observed(right)
 	case hasMatches && left.isOrdered, kind == Right:
 		right = w.bounded(right)

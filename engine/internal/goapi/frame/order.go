@@ -15,7 +15,10 @@ type order struct {
 }
 
 // position is the number of a row, or a key of a sort that has been deferred.
-type position struct{ id, direction string }
+type position struct {
+	id, direction string
+	isKey         bool // it is a key of the last sort
+}
 
 // byNumber is the direction of row numbers, to which an outer join adds NULLs.
 const byNumber = " NULLS LAST"
@@ -79,6 +82,7 @@ func (s *Step) OrderBy(keys []Expr) *Step {
 			in = in.unsorted()
 		}
 		w.sort(w.prepare(in), keys)
+		w.isSort = true
 	})
 }
 
@@ -97,14 +101,17 @@ func (w *writer) sort(in *cte, keys []Expr) {
 		own := w.over(in)
 		own.print("SELECT *")
 		for i, key := range keys {
-			p := position{w.hiddenID(), key.direction}
+			p := position{w.hiddenID(), key.direction, true}
 			own.print(", ")
 			own.body = append(own.body, texts[i]...)
 			own.print(" AS " + p.id)
 			own.positions = append(own.positions, p)
 		}
 		own.print(" FROM ", in, w.alias())
-		own.order = order{true, append(own.positions, in.positions...)}
+		for _, p := range in.positions {
+			own.positions = append(own.positions, position{p.id, p.direction, false})
+		}
+		own.isOrdered = true
 		return own.cte
 	})
 	w.isOrdered = true
@@ -193,7 +200,7 @@ func (w *writer) beforePadding(in *cte) *cte {
 		return in
 	}
 	own, id := w.over(in), w.hiddenID()
-	own.order = order{true, append([]position{{id, byNumber}}, in.positions...)}
+	own.order = order{true, append([]position{{id, byNumber, false}}, in.positions...)}
 	own.print("SELECT "+strings.Join(in.ids, ", ")+", 0 AS "+id+in.moreItems()+" FROM ", in)
 	return own.cte
 }
@@ -209,7 +216,7 @@ func (w *writer) renumbered(in *cte) *cte {
 // withNumber returns in with the numbers of its rows in a window as its last position.
 func (w *writer) withNumber(in *cte, window string) *cte {
 	own, id := w.over(in), w.hiddenID()
-	own.order = order{true, append(slices.Clip(in.positions), position{id, byNumber})}
+	own.order = order{true, append(slices.Clip(in.positions), position{id, byNumber, false})}
 	list := "SELECT *"
 	if len(in.positions) > 0 {
 		list = "SELECT " + strings.Join(in.ids, ", ") + in.moreItems()

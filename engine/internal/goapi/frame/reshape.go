@@ -94,5 +94,6 @@ func (s *Step) Summarize() *Step {
 		}
 		w.print(" FROM ", in, ")")
 		w.rename(strings.Fields(summaryNames))
+		w.cte.isGrouped = true
 	})
 }

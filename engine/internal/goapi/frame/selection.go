@@ -99,13 +99,8 @@ func nameWithoutWidth(t sqltype.Type) string {
 
 var decimalName = match.Regexp(`^(DECIMAL|NUMERIC)[^\[]*$`)
 
-// selected writes the current column of a selection. A step calls choose once for each key.
-func (w *writer) selected(key any, choose func(*writer) selection) {
-	x := w.expansion
-	if x == nil || w.source == nil {
-		w.fail(errors.New("only one column is possible here: use Col"))
-		return
-	}
+// chosen returns a selection. A step calls choose once for each key.
+func (w *writer) chosen(key any, choose func(*writer) selection) selection {
 	s, ok := w.selections[key]
 	if !ok {
 		s = choose(w)
@@ -114,6 +109,26 @@ func (w *writer) selected(key any, choose func(*writer) selection) {
 		}
 		w.selections[key] = s
 	}
+	return s
+}
+
+// allSelected writes the columns of a selection as a list.
+func (w *writer) allSelected(key any, choose func(*writer) selection) {
+	s := w.chosen(key, choose)
+	for i, column := range s.columns {
+		w.print(comma(i))
+		w.selectedColumn(s, column)
+	}
+}
+
+// selected writes the current column of a selection.
+func (w *writer) selected(key any, choose func(*writer) selection) {
+	x := w.expansion
+	if x == nil || w.source == nil {
+		w.fail(errors.New("only one column is possible here: use Col"))
+		return
+	}
+	s := w.chosen(key, choose)
 	switch {
 	case x.first.columns == nil:
 		x.first, x.function = s, w.setting.function
@@ -122,14 +137,17 @@ func (w *writer) selected(key any, choose func(*writer) selection) {
 	case w.setting.function == "":
 		x.function = ""
 	}
-	if w.err != nil {
-		return
+	if w.err == nil {
+		w.selectedColumn(s, s.columns[x.index])
 	}
-	if e, ok := s.replaced[s.columns[x.index]]; ok {
-		w.used = append(w.used, s.columns[x.index])
+}
+
+func (w *writer) selectedColumn(s selection, i int) {
+	if e, ok := s.replaced[i]; ok {
+		w.used = append(w.used, i)
 		w.print(e)
 	} else {
-		w.column(s.columns[x.index])
+		w.column(i)
 	}
 }
 

@@ -51,6 +51,7 @@ func GoRows(owner any, method string, open func() (*sql.GoRows, error)) *Step {
 			all[i] = c.Name
 		}
 		w.rename(all)
+		w.hasOwnOrder()
 	}}
 }
 

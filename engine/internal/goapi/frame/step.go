@@ -58,6 +58,7 @@ func (s *Step) With(added []Expr) *Step {
 			names.last[e.Name] = i
 		}
 		added, displaced := names.lastOfEach(added)
+		w.displaced = append(w.displaced, namesOf(displaced)...)
 		if !slices.ContainsFunc(namesOf(added), in.has) {
 			w.extend(append(added, displaced...), w.prepare(in))
 			return
@@ -70,12 +71,19 @@ func (s *Step) With(added []Expr) *Step {
 			case e.isAlias || !w.defaults[e.Name] || slices.Contains(w.dryRun(e), i):
 				items[i] = e
 			default:
-				displaced = append(displaced, items[i].As(names.like(e.Name)))
+				kept := items[i].As(names.like(e.Name))
+				displaced, w.displaced = append(displaced, kept), append(w.displaced, kept.Name)
 				items[i] = e
 			}
 		}
 		w.project(append(items, displaced...), w.prepare(in))
 	})
+}
+
+// NoteDisplaced returns s as a step that sets *names to those under which With has kept a
+// column that has lost its name.
+func (s *Step) NoteDisplaced(names *[]string) *Step {
+	return s.then("", func(w *writer, in *cte) { w.cte, *names = in, w.displaced })
 }
 
 // freeNames makes names for the columns that lose theirs in With.

@@ -78,7 +78,7 @@ func (t *userText) write(w *writer) {
 	}
 	if t.HasWindow {
 		w.traits.hasWindow, w.traits.seesOrder, w.traits.reorders = true, true, true
-		w.traits.hasRawWindow = true
+		w.traits.hasRawWindow, w.traits.readsOrder = true, true
 	}
 	if t.HasWindow || slices.ContainsFunc(t.Names, w.scope.hasFolded) {
 		w.notePerRow()
@@ -89,11 +89,15 @@ func (t *userText) write(w *writer) {
 	ofColumns.isShadowed = ofColumns.isShadowed || t.HasLambda
 	from := 0
 	for _, call := range t.Columns {
-		t.writePart(w, from, call.From)
+		t.writePart(w, from, cmp.Or(call.Star, call.From))
 		if w.isDry && call.Replaced != nil { // a dry run sees only the first column
 			t.writePart(w, call.From, call.To)
 		}
-		w.printIn(ofColumns, "(", t.selection(call), ")")
+		if call.Star > 0 {
+			w.printIn(ofColumns, t.selection(call, (*writer).allSelected))
+		} else {
+			w.printIn(ofColumns, "(", t.selection(call, (*writer).selected), ")")
+		}
 		from = call.To
 	}
 	t.writePart(w, from, len(*t.source))
@@ -155,7 +159,7 @@ func (t *userText) describe(w *writer, parts ...syntax.Extent) []string {
 }
 
 // selection returns a call of COLUMNS. The target says which columns it stands for.
-func (t *userText) selection(call syntax.ColumnsCall) Expr {
+func (t *userText) selection(call syntax.ColumnsCall, write func(*writer, any, func(*writer) selection)) Expr {
 	choose := func(w *writer) (s selection) {
 		shown := t.describe(w, call.Extent)
 		chosen := shown
@@ -180,5 +184,5 @@ func (t *userText) selection(call syntax.ColumnsCall) Expr {
 		s.pattern, _ = regexp.Compile(call.Pattern) // the target has reported a mistake
 		return s
 	}
-	return Expr{write: func(w *writer) { w.selected([2]any{t.source, call.From}, choose) }}
+	return Expr{write: func(w *writer) { write(w, [2]any{t.source, call.From}, choose) }}
 }

@@ -22,6 +22,8 @@ type traits struct {
 	isPerRow          bool // there is a window or a column outside all Aggs
 	collapses         bool // an aggregate in SQL text or in a Call makes one row of all
 	seesOrder         bool // the values may depend on the order of the rows
+	readsOrder        bool // they do, or that of the peers in a window
+	ranks             bool // see Agg.ranksByFrame
 	takesPositions    bool // see Agg.takesPositions
 	needsStage        bool // see hoist
 	needsAlias        bool // a column is written with inputAlias
@@ -93,6 +95,7 @@ func (w *writer) noteCall(name string, hasWindow bool) {
 	w.traits.reorders = w.traits.reorders || c.hasWindow
 	w.traits.hasRawWindow = w.traits.hasRawWindow || c.hasWindow
 	w.traits.seesOrder = w.traits.seesOrder || !w.setting.isNested
+	w.traits.readsOrder = w.traits.readsOrder || c.hasWindow || isAggregate(name) && Agg{Func: name}.seesOrder()
 }
 
 // noteSubquery notes a subquery, which may become a join.
@@ -112,6 +115,17 @@ func (w *writer) notePerRow() { w.traits.isPerRow = w.traits.isPerRow || w.setti
 // prepare returns in as the expressions of the step need it. They must have been expanded.
 func (w *writer) prepare(in *cte) *cte {
 	t := &w.traits
+	switch {
+	case t.ranks && !t.collapses:
+		w.readOrder(in, ranking)
+		if in.isOrdered {
+			w.sortsStage = t.seesOrder && t.hasNestedSubquery
+			t.needsStage = t.needsStage || w.sortsStage
+			return w.staged(w.ranked(in))
+		}
+	case t.readsOrder && !w.isSample:
+		w.readOrder(in, direct)
+	}
 	if t.takesPositions && !t.seesOrder {
 		in = w.untied(in)
 		in.observe()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -78,11 +79,14 @@ func (a Agg) writeOfWindow(w *writer) {
 	if !readsInOrder || sorts {
 		w.traits.reorders = true
 	}
-	if sorts && !s.isGrouped && a.takesPositions(window) {
-		w.traits.takesPositions = true
+	switch {
+	case !s.isGrouped && a.ranksByFrame(window):
+		w.traits.ranks, window.Order = true, w.peers
+	case sorts && !s.isGrouped && a.takesPositions(window):
+		w.traits.takesPositions, w.traits.readsOrder = true, true
 		window.Order = slices.Concat(window.Order, w.ties)
-	} else if window.Unit == "ROWS" || a.seesOrder() {
-		w.traits.seesOrder = true
+	case window.Unit == "ROWS" || a.seesOrder():
+		w.traits.seesOrder, w.traits.readsOrder = true, true
 	}
 	args := setting{keys: s.keys, window: &Window{Partition: window.Partition}, isNested: true}
 	keys := setting{function: a.Func, isNested: true, isShadowed: s.isShadowed}
@@ -94,6 +98,14 @@ func (a Agg) writeOfWindow(w *writer) {
 	}
 	a.writeCall(w, args)
 	w.printIn(keys, " OVER (", Expr{write: window.write}, ")")
+}
+
+var rankFunctions = []string{"RANK", "DENSE_RANK", "PERCENT_RANK", "CUME_DIST"}
+
+// ranksByFrame reports whether a ranks rows by the order of the DataFrame, since its window has
+// none.
+func (a Agg) ranksByFrame(window Window) bool {
+	return len(window.Order) == 0 && window.Unit == "" && slices.Contains(rankFunctions, strings.ToUpper(a.Func))
 }
 
 // takesPositions reports whether a ignores which rows are peers. Then the positions can end the

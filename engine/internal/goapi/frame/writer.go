@@ -31,8 +31,13 @@ type Target struct {
 
 // Generate returns the query for the rows of a step.
 func Generate(last *Step, t Target) (*Query, error) {
-	w := &writer{generator: &generator{Target: t, owner: last.Owner(), done: map[*Step]*cte{}}, cte: new(cte)}
-	in := w.result(last)
+	var w *writer
+	var in *cte
+	for keepsOrder := map[*Step]bool{}; w == nil || w.isStale && w.err == nil; {
+		g := &generator{Target: t, owner: last.Owner(), done: map[*Step]*cte{}, keepsOrder: keepsOrder}
+		w = &writer{generator: g, cte: new(cte)}
+		in = w.result(last)
+	}
 	out := in.columns
 	if !t.Local {
 		out.ids = nil
@@ -75,9 +80,13 @@ type generator struct {
 	depth int   // the nesting of steps
 	err   error // the first one; nothing is written after it
 
+	keepsOrder map[*Step]bool // the sources whose order is read, and the cuts whose keys are
+	isStale    bool           // keepsOrder has grown, so the steps must be written again
+
 	hidden    int // the number of hidden columns
 	shortcuts []shortcut
 	macros    map[string]contents
+	displaced []string        // see NoteDisplaced
 	defaults  map[string]bool // the names that columns have got from their functions and operators
 }
 
@@ -94,6 +103,12 @@ type cte struct {
 	// unsorted returns the same rows without their last sort, with its keys as positions, which may
 	// stand anywhere among the columns. It may be nil.
 	unsorted func() *cte
+
+	// These are for readOrder.
+	ordered                  *Step // the step, if it is a slice, a file or a cut
+	isCut, isSort, isGrouped bool
+	reorders                 bool        // the rows may leave in another order than they come
+	readBy                   orderReader // one more than the greatest so far
 }
 
 // piece is a part of a query: a text, a parameter or the name of a CTE.
@@ -117,6 +132,7 @@ type param struct {
 type writer struct {
 	*generator
 	*cte
+	step       *Step     // nil for a further CTE of a step
 	scope      columns   // the columns that expressions can use
 	used       []int     // the columns that expressions have used
 	hasSQL     bool      // SQL text may have used other columns
@@ -129,6 +145,8 @@ type writer struct {
 	sortsStage bool   // see inOrder
 	isDry      bool   // see dryRun
 	ties       []Expr // the last keys of the windows that take positions
+	peers      []Expr // the keys of the ranks whose windows have none
+	isSample   bool   // the step gives the same rows for any order
 	traits     traits
 	setting    setting
 	expansion  *expansion // nil where an expression must be one column
@@ -157,10 +175,11 @@ func (w *writer) input(s *Step) *cte {
 		w.fail(sqlstate.Errorf(sqlstate.StatementTooComplex, "more than %d steps in a row: Save a part", maxDepth))
 	}
 	if w.err == nil && w.done[s] == nil {
-		own := &writer{generator: w.generator, cte: &cte{method: s.method}}
+		own := &writer{generator: w.generator, cte: &cte{method: s.method}, step: s}
 		w.depth++
 		s.write(own)
 		w.depth--
+		own.cte.reorders = own.cte.reorders || own.traits.reorders
 		w.done[s] = own.cte
 	}
 	if w.err != nil {

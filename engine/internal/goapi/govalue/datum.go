@@ -294,7 +294,7 @@ func (r reader) readNested(d *Datum, g *goType, v reflect.Value, depth int) erro
 
 func (r reader) readMap(d *Datum, g *goType, v reflect.Value, depth int) error {
 	d.setNested(mapForm, 2*v.Len())
-	entries, keyType := d.entries(), goTypeOf(g.Key())
+	entries, keyType := d.entries(), goTypeOf(g.Type.Key())
 	keys := r
 	keys.nonFinite = nil // a key cannot be NULL
 	for i, it := 0, v.MapRange(); i < len(entries) && it.Next(); i++ {

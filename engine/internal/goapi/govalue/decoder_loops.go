@@ -26,9 +26,9 @@ func decodeLoopFor(g *goType, from sqltype.Type) decodeLoop {
 	case loop == nil:
 		return nil
 	case g.class == pointerClass:
-		return pointerDecodeLoop(g.Elem(), loop)
+		return pointerDecodeLoop(g.Type.Elem(), loop)
 	default:
-		return nullableDecodeLoop(g.Field(1).Offset, loop)
+		return nullableDecodeLoop(g.Type.Field(1).Offset, loop)
 	}
 }
 
@@ -40,10 +40,10 @@ func scalarDecodeLoop(g *goType, from sqltype.Type) decodeLoop {
 	case from.Storage == column.Bool && g.class == boolClass:
 		return decodeBools
 	case from.Storage == column.Int:
-		return intDecoders[g.Kind()]
-	case from.Storage == column.Float && g.Kind() == reflect.Float64:
+		return intDecoders[g.Type.Kind()]
+	case from.Storage == column.Float && g.Type.Kind() == reflect.Float64:
 		return decodeFloats[float64]
-	case from.Storage == column.Float && g.Kind() == reflect.Float32:
+	case from.Storage == column.Float && g.Type.Kind() == reflect.Float32:
 		return decodeFloats[float32]
 	case from.Storage != column.String:
 	case g.class == stringClass:

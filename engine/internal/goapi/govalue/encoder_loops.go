@@ -30,13 +30,13 @@ func (w *writer) encodeLoopFor(g *goType, to sqltype.Type, o Options) encodeLoop
 	case within.valuer:
 	case c == boolClass && to.Storage == column.Bool:
 		return encodeWithNulls[bool](g, encodeBools)
-	case intEncoders[within.Kind()] != nil && to.Storage == column.Int:
-		return intEncoders[within.Kind()](g)
-	case within.Kind() == reflect.Float64 && isFloat:
+	case intEncoders[within.Type.Kind()] != nil && to.Storage == column.Int:
+		return intEncoders[within.Type.Kind()](g)
+	case within.Type.Kind() == reflect.Float64 && isFloat:
 		return encodeWithNulls[float64](g, encodeFloats[float64])
-	case within.Kind() == reflect.Float32 && isFloat && to.Of != column.Decimal:
+	case within.Type.Kind() == reflect.Float32 && isFloat && to.Of != column.Decimal:
 		return encodeWithNulls[float32](g, encodeFloats[float32])
-	case within.Kind() == reflect.Uint64 && to.Of == column.LongDigits:
+	case within.Type.Kind() == reflect.Uint64 && to.Of == column.LongDigits:
 		return encodeWithNulls[uint64](g, encodeDigits)
 	case c == stringClass && to.Seen().Storage == column.String && to.Sub != sqltype.UUID:
 		return encodeWithNulls[string](g, encodeStrings)
@@ -46,7 +46,7 @@ func (w *writer) encodeLoopFor(g *goType, to sqltype.Type, o Options) encodeLoop
 		return encodeWithNulls[time.Time](g, w.encodeDates)
 	case c == durationClass && to.Of == column.Interval:
 		return encodeWithNulls[time.Duration](g, w.encodeDurations)
-	case within.Kind() == reflect.Float64 && to.StoresDigits():
+	case within.Type.Kind() == reflect.Float64 && to.StoresDigits():
 		return encodeWithNulls[float64](g, encodeFloatDigits)
 	case g.class == bytesClass && to.Sub == sqltype.Blob:
 		return sliceEncoder(o, appendBytes)
@@ -58,7 +58,7 @@ func (w *writer) encodeLoopFor(g *goType, to sqltype.Type, o Options) encodeLoop
 func encodeWithNulls[T any](g *goType, loop encodeLoop) encodeLoop {
 	var validAt uintptr
 	if g.class == nullableClass {
-		validAt = g.Field(1).Offset
+		validAt = g.Type.Field(1).Offset
 	} else if g.class != pointerClass {
 		return loop
 	}

@@ -60,11 +60,11 @@ func appendBytes(text, b []byte) []byte { return append(text, b...) }
 // listLoopFor returns the loop for a slice of plain strings or integers, or nil.
 func listLoopFor(g *goType, to sqltype.Type, o Options) encodeLoop {
 	hasMethods := g.valuer || g.marshaler
-	if g.Kind() != reflect.Slice || hasMethods || !to.IsList() {
+	if g.Type.Kind() != reflect.Slice || hasMethods || !to.IsList() {
 		return nil
 	}
 	inner := sqltype.NewTree(to).Inner
-	switch elem := g.Elem(); {
+	switch elem := g.Type.Elem(); {
 	case elem == reflect.TypeFor[string]() && inner.IsOnly(column.String):
 		return listEncoder(o, jsontext.AppendBytes)
 	case !inner.IsOnly(column.Int):

@@ -5,11 +5,10 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
@@ -53,10 +52,10 @@ func (f Field) NeedsCast(to sqltype.Type) (own sqltype.Type, needs bool) {
 		needs = isText || to.Storage == column.Int || to.Storage == column.Float
 	case g.class == intClass, g.class == uintClass:
 		needs = isText || to.Storage == column.Bool
-		if isText && g.class == uintClass && g.Bits() == 64 {
+		if isText && g.class == uintClass && g.Type.Bits() == 64 {
 			own = digitsType // an INT holds only half of them
 		}
-	case g.Kind() == reflect.Float64:
+	case g.Type.Kind() == reflect.Float64:
 		needs = isText || to.Storage == column.Bool || to.Storage == column.Int
 	}
 	return own, needs
@@ -175,30 +174,14 @@ func (f *Field) rank(name string) int {
 	switch {
 	case f.Name == name && (f.tagged || f.GoName == name):
 		return 4
-	case !f.tagged && sameName(f.GoName, name):
+	case !f.tagged && names.Alike(f.GoName, name):
 		return 3
 	case f.Name == name:
 		return 2
-	case sameName(f.Name, name):
+	case names.Alike(f.Name, name):
 		return 1
 	}
 	return 0
-}
-
-// sameName reports whether a and b differ at most in case and underscores.
-func sameName(a, b string) bool {
-	for {
-		a, b = strings.TrimLeft(a, "_"), strings.TrimLeft(b, "_")
-		if a == "" || b == "" {
-			return a == b
-		}
-		x, xSize := utf8.DecodeRuneInString(a)
-		y, ySize := utf8.DecodeRuneInString(b)
-		if unicode.ToLower(x) != unicode.ToLower(y) {
-			return false
-		}
-		a, b = a[xSize:], b[ySize:]
-	}
 }
 
 // matchCache has the result of Match for each pair of a Go struct and a STRUCT.

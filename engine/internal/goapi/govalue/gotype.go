@@ -45,7 +45,7 @@ const (
 
 // goType is what the conversions know of a Go type.
 type goType struct {
-	reflect.Type
+	Type  reflect.Type // embedded, its MethodByName would make the linker keep all exported methods
 	class class
 	// elem returns the type within a pointer, nullable, list or map. It is lazy, for recursive types.
 	elem    func() *goType
@@ -55,6 +55,8 @@ type goType struct {
 	valuer, scanner        bool
 	marshaler, unmarshaler bool // the type has MarshalText, or UnmarshalText
 }
+
+func (g *goType) String() string { return g.Type.String() }
 
 var goTypes sync.Map // holds *goType, by reflect.Type
 
@@ -163,7 +165,7 @@ func (g *goType) isNested() bool { return g.class >= listClass }
 // name may mean something else by them.
 func (g *goType) isUUID() bool {
 	hasMethods := g.valuer || g.scanner || g.marshaler
-	return g.class == byteArrayClass && g.Len() == sqltype.UUIDBytes && (g.Name() == "UUID" || !hasMethods)
+	return g.class == byteArrayClass && g.Type.Len() == sqltype.UUIDBytes && (g.Type.Name() == "UUID" || !hasMethods)
 }
 
 // pointee returns the type behind all pointers.
@@ -188,7 +190,7 @@ func TakesNull(t reflect.Type) bool {
 }
 
 func (g *goType) canBeNil() bool {
-	switch g.Kind() {
+	switch g.Type.Kind() {
 	case reflect.Pointer, reflect.Interface, reflect.Slice, reflect.Map:
 		return true
 	}

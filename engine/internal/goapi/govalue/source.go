@@ -110,7 +110,7 @@ func allocate(g *goType, d reflect.Value) (*goType, reflect.Value, error) {
 		if g.class != pointerClass {
 			return g, d, nil
 		}
-		d.Set(reflect.New(g.Elem()))
+		d.Set(reflect.New(g.Type.Elem()))
 		g, d = g.elem(), d.Elem()
 	}
 	return g, d, errTooDeep
@@ -198,7 +198,7 @@ func (s *Source) assignUnmarshaler(g *goType, d reflect.Value, v column.Value, t
 		return nil
 	}
 	err := s.assignByClass(g, d, v, t)
-	isNumber := v.Type != column.String && g.Kind() <= reflect.Float64
+	isNumber := v.Type != column.String && g.Type.Kind() <= reflect.Float64
 	if err == nil || isNumber {
 		return err
 	}
@@ -216,7 +216,7 @@ func (s *Source) assignByClass(g *goType, d reflect.Value, v column.Value, t *sq
 	switch c := g.class; {
 	case c == stringClass:
 		d.SetString(v.String())
-	case c == anyClass && g.NumMethod() == 0:
+	case c == anyClass && g.Type.NumMethod() == 0:
 		d.Set(reflect.ValueOf(v.Any()))
 		return s.narrow(v)
 	case c == boolClass && v.Type == column.Bool:

@@ -67,8 +67,8 @@ func memberType(t *sqltype.Tree, name string) *sqltype.Tree {
 
 func (s *Source) assignMap(g *goType, d reflect.Value, text string, t *sqltype.Tree, depth int) error {
 	d.Set(reflect.MakeMapWithSize(g.Type, int(jsontext.Len(text))))
-	keyType := goTypeOf(g.Key())
-	key, value := reflect.New(g.Key()).Elem(), reflect.New(g.Elem()).Elem()
+	keyType := goTypeOf(g.Type.Key())
+	key, value := reflect.New(g.Type.Key()).Elem(), reflect.New(g.Type.Elem()).Elem()
 	for quoted, part := range jsontext.Members(text) {
 		name := jsontext.Text(quoted)
 		key.SetZero()
@@ -87,7 +87,7 @@ func (s *Source) assignMap(g *goType, d reflect.Value, text string, t *sqltype.T
 
 // assignKey assigns the key of a map, which is written as a string whatever its type.
 func (s *Source) assignKey(g *goType, d reflect.Value, name string, t *sqltype.Tree) error {
-	wantsNumber := g.Kind() <= reflect.Float64 || g.scanner && t.Storage != column.String
+	wantsNumber := g.Type.Kind() <= reflect.Float64 || g.scanner && t.Storage != column.String
 	isNumber := jsontext.IsNumber(name) || storageOf(name) <= column.Int
 	if wantsNumber && isNumber {
 		return s.assignPart(g, d, name, sqltype.AnyTree, 0)
@@ -148,7 +148,7 @@ func (s *Source) assignPart(g *goType, d reflect.Value, part string, t *sqltype.
 		return err
 	}
 	switch {
-	case g.class == anyClass && g.NumMethod() == 0:
+	case g.class == anyClass && g.Type.NumMethod() == 0:
 		generic := reflect.TypeFor[map[string]any]()
 		if first == '[' {
 			generic = reflect.TypeFor[[]any]()

@@ -48,9 +48,9 @@ func (g *goType) sqlType(outer []*goType) (sqltype.Type, error) {
 		return g.valuerType(append(outer, g))
 	case g.marshaler && (g.class == otherClass || g.class == byteArrayClass):
 		return textType, nil
-	case g.class == uintClass && g.Bits() == 64:
+	case g.class == uintClass && g.Type.Bits() == 64:
 		return digitsType.In(sqltype.UBigInt), nil
-	case g.Kind() == reflect.Float32:
+	case g.Type.Kind() == reflect.Float32:
 		return sqltype.Float32.Type(), nil
 	case g.class == pointerClass, g.class == nullableClass:
 		return g.elem().sqlType(append(outer, g))
@@ -94,7 +94,7 @@ func (g *goType) nestedType(outer []*goType) (sqltype.Type, error) {
 	if err != nil || g.class == listClass {
 		return sqltype.ListOf(elem), err
 	}
-	key, err := goTypeOf(g.Key()).sqlType(outer)
+	key, err := goTypeOf(g.Type.Key()).sqlType(outer)
 	if key.IsNested() {
 		key = textType
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -65,6 +66,12 @@ func (p Parser) ParseWithin(text string, args []Arg, check func(bytes int64) err
 // parameters.
 func (p Parser) ParseStored(text string) (Statement, error) { return p.ParseWithin(text, nil, nil) }
 
+// ForVersion returns a parser for texts that were stored with a version of the rules.
+func (p Parser) ForVersion(v sqltext.Version) Parser {
+	p.Limits.unversioned = v == sqltext.NoVersion
+	return p
+}
+
 // ParseAlone is ParseWithin without the values.
 func (p Parser) ParseAlone(text string, check func(bytes int64) error) (Statement, error) {
 	p.Limits.check = check
@@ -74,7 +81,7 @@ func (p Parser) ParseAlone(text string, check func(bytes int64) error) (Statemen
 // parse scans a text, and calls read for its tokens.
 func parse[T any](p Parser, text string, read func(*Tokens) (T, error)) (st T, err error) {
 	limits, d := p.Limits, p.Dialect
-	limits.functions = p.Functions
+	limits.functions, limits.unversioned = p.Functions, limits.unversioned || sqltext.IsUnversioned(text)
 	err = task.Run(func() error {
 		escapes, err := usesEscapes(text, d)
 		if err == nil {
@@ -101,6 +108,9 @@ func parseAs[T any](
 	s, err := scan(text, limits, d, escapes)
 	if err != nil {
 		return none, err
+	}
+	if limits.unversioned {
+		s.Stored = &Stored{Version: sqltext.NoVersion, Name: "the statement"}
 	}
 	return read(s)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -118,10 +119,11 @@ func (p *parser) settleCSV(o fileOptions) {
 	if fields.QuotedNulls == readoptions.Yes && o.CSV.Null == "" {
 		fields.Nulls = []string{""}
 	}
-	if fields.QuotedNulls == readoptions.Default && o.has("nullstr") && p.Dialect.Rules().WideCSVOptions {
+	isWide := p.Dialect.Rules().WideCSVOptions && p.Version() != sqltext.NoVersion // older views keep their rows
+	if fields.QuotedNulls == readoptions.Default && o.has("nullstr") && isWide {
 		fields.QuotedNulls, fields.WarnsOfQuoted = readoptions.Yes, true
 	}
-	if p.Dialect.Rules().WideCSVOptions {
+	if isWide {
 		fields.TrailingComments, o.SQL.Thousands = o.CSV.Comment != "", o.given["thousands"].value != ""
 	}
 	if o.SQL.Strict == readoptions.Yes {

@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// Up to release 7a2b02c6, the dialects postgres and duckdb had nearly the precedence of the standard
+// Up to release 0.9, the dialects postgres and duckdb had nearly the precedence of the standard
 // one. This file reads expressions with that former precedence. The binder chooses the reading.
 
 // hasPostgresPrecedence reports whether the rule of that name applies to the tokens.

@@ -103,7 +103,18 @@ func (p *parser) syntaxError(at int, hint string) *Error {
 	case k == wordToken && (w == "using" || w == "on"):
 		hint = "ON and USING follow the right side of a JOIN, and only once; a JOIN there needs parentheses"
 	}
+	if hint == "" {
+		hint = cmp.Or(p.misspeltClause(at), p.misspeltClause(at-1))
+	}
 	return p.Errorf(at, hint, "syntax error at %s", near)
+}
+
+// misspeltClause returns a hint if token i is nearly a word that begins a clause, or else "".
+func (p *parser) misspeltClause(i int) string {
+	if i < 1 || p.kind(i) != wordToken || len(p.raw(i)) < 3 || p.isReserved(i) {
+		return ""
+	}
+	return DidYouMean(strings.ToUpper(p.raw(i)), append([]string{"GROUP", "HAVING", "ORDER"}, clauseWords...))
 }
 
 // clauseWords are words that a string or number may follow, and that get misspelt.

@@ -9,6 +9,7 @@ type ColumnsCall struct {
 	Pattern  string // its argument, if that is a string
 	Rename   Extent // its RENAME clause, if To is not 0
 	Replaced []Replacement
+	Star     int // the position of the * that makes a list of its columns, or 0
 }
 
 // Replacement is an expression of REPLACE, with the name of its column.
@@ -152,6 +153,9 @@ func (s *Tokens) isMemberLabel(i int) bool {
 func (s *Tokens) columnsCallAt(i int) ColumnsCall {
 	last := s.mate(i + 1)
 	call := ColumnsCall{Extent: Extent{s.Pos(i), s.Pos(last) + 1}}
+	if i > 1 && s.startsUnpack(i-1) && s.isOp(i-1, "*") && (s.kind(i-2).opens() || s.kind(i-2) == commaToken) {
+		call.Star = s.Pos(i - 1)
+	}
 	if last == i+3 && s.kind(i+2) == stringToken {
 		call.Pattern = s.value(i + 2)
 	}

@@ -62,6 +62,7 @@ type Limits struct {
 	functions FunctionSet // may be nil
 
 	formerPrecedence bool
+	unversioned      bool // the text has sqltext.NoVersion
 }
 
 func (l Limits) orDefaults() Limits {
@@ -333,6 +334,9 @@ func (s *Tokens) isString(i int) bool {
 
 // isFile reports whether token i, which stands for a table, is the name of a file.
 func (s *Tokens) isFile(i int) bool { return s.kind(i) == stringToken || s.kind(i) == paramToken }
+
+// IsGenerated reports whether no user has written the statement.
+func (s *Tokens) IsGenerated() bool { return s.generated }
 
 // Errorf returns an error at token i.
 func (s *Tokens) Errorf(i int, hint, format string, args ...any) *Error {

@@ -62,7 +62,7 @@ async function start() {
     if (sql === null && (!reloaded || ['', preview].includes(editor.text()))) jobs.preview(preview);
     tables.expand(first);
   }
-  for (const warning of warnings) jobs.say('warning', warning);
+  for (const warning of [...session.warnings, ...warnings]) jobs.say('warning', warning);
 }
 
 tables.onChoice(({ table, column, index = 0 }) => {

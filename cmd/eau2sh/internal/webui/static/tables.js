@@ -71,6 +71,7 @@ export async function refresh() {
   const answer = await call('tables');
   tables = answer.tables;
   byId('transaction').hidden = !answer.transaction;
+  byId('dialect').textContent = `dialect ${answer.dialect}`;
   draw();
   (async () => {
     for (const table of tables) if (expanded.has(table.name)) await expand(table);

@@ -44,8 +44,8 @@
  * The answers to calls, by their names.
  * @typedef {object} Answers
  * @property {{token: string}} login
- * @property {{title: string, cluster: boolean, keywords: string[]}} session
- * @property {{tables: Table[], transaction: boolean}} tables
+ * @property {{title: string, cluster: boolean, keywords: string[], warnings: string[]}} session
+ * @property {{tables: Table[], transaction: boolean, dialect: string}} tables
  * @property {{columns: Column[], rows?: number}} columns
  * @property {{typed: number, candidates: Candidate[]}} complete
  * @property {string[]} history
