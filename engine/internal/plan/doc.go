@@ -18,6 +18,9 @@
 // Plans never change: [Transform] and [Rewrite] make new ones. [Origin] says where the values of a
 // column come from. [WithLets] computes the common parts of an expression once.
 //
+// Plans of joins rely on no declared keys. Where a rewrite needs a unique column, the optimizer
+// reads the stored column to prove that, once after each change of the table.
+//
 // The bounds in statistics.go are guaranteed, so results may depend on them. Code that needs the
 // statistics of all chunks of a scan uses the summaries of its table (scan_summary.go).
 package plan
