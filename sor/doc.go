@@ -37,6 +37,17 @@
 // recur in their columns, or are codes or addresses like those below. Above columns of text, common
 // names and the gaps of merged cells show which row of a header is the lowest.
 //
+// If the columns are declared, a first row with their names is the header, and so is one with a
+// common name that does not fit its column. A row that has none of the names and fits the types is
+// data. The vote decides the rest: bad values, columns that are all text, and titles.
+//
+// # Totals and notes
+//
+// A last row with a label such as Total is skipped if it has the sums of its columns. In a large
+// file it is enough that it exceeds the sums of the last 64 KiB (csv_totals.go). Notes are looked
+// for in the last 100 lines: text after an empty line or below numbers or dates, and lines that
+// begin with "Source:", "Note:" or "*".
+//
 // # Source files
 //
 // The first word of a file's name says what it is about:

@@ -4,6 +4,6 @@
 //	import _ "github.com/eau2db/eau2/engine/web"
 //
 // Statements can then make requests with the credentials of the process, as they can read its
-// files. See docs/formats.md. It also has the REST catalogues of Iceberg, for ATTACH; reading their
+// files. See docs/remote.md. It also has the REST catalogues of Iceberg, for ATTACH; reading their
 // tables needs engine/iceberg.
 package web

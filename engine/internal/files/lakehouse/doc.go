@@ -17,6 +17,12 @@
 // On S3, data files are opened by their sizes in the metadata, without a HEAD. Each statement lists
 // a Delta log, and fetches only the commits and checkpoints that are not cached.
 //
+// # Limits
+//
+// A statement reads up to 1,048,576 entries of Iceberg manifests, with 1 GB. A metadata file has up
+// to 128 MB and 4,194,304 values, a block of Avro 16 MB, and a deletion vector 256 MB. The bitmaps
+// of deleted rows and up to 32 MB of Delta logs are cached outside the memory budget.
+//
 // # Tables of other projects
 //
 // The test tables of other projects, as of August 2026, were compared with the rows that these
