@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http/httptest"
 	"os"
 	"strings"
 	"sync"
@@ -240,5 +241,14 @@ func TestCloseIsAtOnceAndTwiceIsOnce(t *testing.T) {
 	}
 	if err := a.Leave(t.Context()); !errors.Is(err, gossip.ErrClosed) {
 		t.Error(err)
+	}
+}
+
+func TestASeedOfAnotherProtocolMayBeThePortForClients(t *testing.T) {
+	server := httptest.NewServer(nil)
+	defer server.Close()
+	_, err := onSockets(t, "b", func(o *gossip.Options) { o.Seeds = []string{server.Listener.Addr().String()} })
+	if !errors.Is(err, gossip.ErrNoSeed) || !strings.Contains(err.Error(), "port for clients") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -39,6 +39,8 @@ func TestCompletion(t *testing.T) {
 	for _, c := range []struct{ pending, line, want, list string }{
 		{"", "sel|", "select |", ""},
 		{"", "SEL|", "SELECT |", ""},
+		{"", "FROM read_csv('a.csv', deli|", "FROM read_csv('a.csv', delimiter |", ""},
+		{"", "LOAD 'a.csv' INTO t WITH (header true, on_e|", "LOAD 'a.csv' INTO t WITH (header true, on_error |", ""},
 		{"", "Sel|", "SELECT |", ""},
 		{"", "|", "|", "ALTER     COPY      DETACH    KILL      SELECT    WITH\nATTACH    CREATE    DROP      LOAD      SHOW\nBACKUP    DESCRIBE  EXPLAIN   RESTORE   UNDROP\n"},
 		{"", "ALTER CL|", "ALTER CLUSTER |", ""},

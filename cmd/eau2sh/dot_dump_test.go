@@ -113,3 +113,14 @@ func TestADumpKeepsTheRowsOfAMaterializedView(t *testing.T) {
 		t.Errorf("got %q after\n%s", got, dump)
 	}
 }
+
+func TestADumpKeepsTheSpellingOfDates(t *testing.T) {
+	t.Parallel()
+	p, file := newProgram(t), filepath.Join(t.TempDir(), "f.csv")
+	write(t, file, "id,seen\n1,6/1/1930 22:00\n2,6/30/1931 20:00\n")
+	dump := p.outputOf(t, "LOAD '"+file+"' INTO t;\n"+
+		"CREATE VIEW v AS SELECT year(strptime(seen, '%m/%d/%Y %H:%M')), month(seen) FROM t;\n.dump")
+	if got := p.outputOf(t, dump+"FROM v;"); got != "1930,6\n1931,6\n" {
+		t.Errorf("got %q after\n%s", got, dump)
+	}
+}

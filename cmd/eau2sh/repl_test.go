@@ -449,3 +449,15 @@ func TestExitCodesOfTheProcess(t *testing.T) {
 		t.Errorf("with a closed pipe: %v, stderr %q", err, &stderr)
 	}
 }
+
+func TestThePromptTellsOfTheDialectUnlessOneIsChosen(t *testing.T) {
+	for args, want := range map[string]int{"--no-init": 1, "--dialect=standard": 0} {
+		term := startTerminal(t, 140, 40, args)
+		term.send(".mode csv\rSELECT 1 ORDER BY 1;\rSELECT 2 order by 1;\rSELECT 'GREATEST (';\r.help load\r")
+		term.awaitEnd("docs/loading.md\neau2> ▮")
+		shown := term.shown()
+		if strings.Count(shown, "--dialect duckdb") != want || strings.Count(shown, "note: ") != want {
+			t.Errorf("with %s:\n%s", args, shown)
+		}
+	}
+}

@@ -1,11 +1,16 @@
 package check
 
 import (
+	"bytes"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/tools/proctest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 // TestEngineLinksKnownModules makes a new dependency of embedding programs a decision. Measure it
@@ -19,6 +24,30 @@ func TestEngineLinksKnownModules(t *testing.T) {
 		if !known.MatchString(path) {
 			t.Errorf("engine links %s", path)
 		}
+	}
+}
+
+// TestTheLinkerDropsDeadCode fails if any code calls methods by their names, as templates do. The
+// linker then keeps all exported methods, which are 10 MB.
+func TestTheLinkerDropsDeadCode(t *testing.T) {
+	if testing.Short() || testsize.Race {
+		t.Skip("it links the shell once more")
+	}
+	const maxSize = 64_000_000
+	program := filepath.Join(t.TempDir(), "eau2sh")
+	build := proctest.Command(t, "go", "build", "-tags=grpcnotrace,arrow_json_stdlib", "-ldflags=-s -w -dumpdep",
+		"-o", program, "../../cmd/eau2sh")
+	graph, err := build.CombinedOutput()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range bytes.Lines(graph) {
+		if bytes.Contains(line, []byte("<ReflectMethod>")) {
+			t.Fatalf("this calls methods by reflection: %s", line)
+		}
+	}
+	if info, err := os.Stat(program); err != nil || info.Size() > maxSize {
+		t.Errorf("the stripped shell must have at most %d bytes: %+v, %v", maxSize, info, err)
 	}
 }
 

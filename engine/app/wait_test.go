@@ -181,3 +181,19 @@ func TestNodeThatWasGivenUpTellsTheOthers(t *testing.T) {
 		}
 	})
 }
+
+func TestALongWaitNamesItsKey(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		var told strings.Builder
+		wait := ApplicationFunc(func(ctx context.Context, node *Node) error {
+			ctx, cancel := context.WithTimeout(ctx, 2*longWait)
+			defer cancel()
+			_, err := GetAndWait[int](ctx, node.Store(), node.Key("subtotal"))
+			return err
+		})
+		err := RunLocal(t.Context(), 1, wait, Options{Logger: slog.New(slog.NewTextHandler(&told, nil))})
+		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(told.String(), "still waits for a key") {
+			t.Errorf("got %v, and the log has:\n%s", err, &told)
+		}
+	})
+}

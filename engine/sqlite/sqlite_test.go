@@ -73,6 +73,11 @@ func TestACompoundViewKeepsTheNumbersOfAllItsSelects(t *testing.T) {
 		FROM lite.appended => 0.25; 4.0`)
 }
 
+func TestAComputedColumnWithoutValuesFitsAnyType(t *testing.T) {
+	e, _ := attached(t, "CREATE TABLE a (k INT, x REAL); CREATE VIEW v AS SELECT k, SUM(x) AS total FROM a GROUP BY k")
+	enginetest.Expect(t, e, "SELECT COUNT(*) FROM lite.v WHERE total > 1.5 => 0\nSELECT COUNT(*) FROM lite.v WHERE total = 'x' => 0")
+}
+
 func TestPushdownChangesNoAnswer(t *testing.T) {
 	const numbers, words = "0|1|-1|10|0.1|1.5|9007199254740992|9007199254740993|1e300", `''|'a'|'A'|'a '|'é'|'ā'|'🙂'|'it''s'|'1'|'10'|'1.5'|'%'`
 	const moments = "'2024-01-01'|'2024-01-01T00:00:00Z'|'2024-01-01 01:00:00+02:00'"

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -159,4 +160,24 @@ func TestAStoreThatListsLateTakesBackupsAndLosesNoFile(t *testing.T) {
 	p.prune(Retention{Count: 1})
 	p.commit(w)
 	p.must(p.verify())
+}
+
+func TestPruneOutlastsASlowStoreButNotAStalledOne(t *testing.T) {
+	for slowCalls, fails := range map[int32]bool{3: false, 1000: true} {
+		synctest.Test(t, func(t *testing.T) {
+			var calls atomic.Int32
+			p := twoBackups(t)
+			pruned, err := p.pruneWith(func(name string) error {
+				if strings.HasPrefix(name, columnsDir) && calls.Add(1) <= slowCalls {
+					time.Sleep(batchTimeout + time.Second)
+					return context.DeadlineExceeded
+				}
+				return nil
+			})
+			if fails != (err != nil) || !fails && pruned.Files != 1 {
+				t.Errorf("after %d slow calls: %+v, %v", slowCalls, pruned, err)
+			}
+			p.must(p.verify())
+		})
+	}
 }

@@ -19,6 +19,7 @@ var restoreTrials = map[string]func(*restoreTrial){
 	"schema":  (*restoreTrial).undropSchema,
 	"all":     (*restoreTrial).restoreAll,
 	"objects": (*restoreTrial).restoreObjects,
+	"sql":     (*restoreTrial).replayDump,
 }
 
 // restoreAt compares with a twin that has had the renames and grants, but not the mistakes.
@@ -126,6 +127,45 @@ func (r *restoreTrial) restoreAll() {
 	r.db.run(restore)
 	r.db.expect(want, slices.Sorted(maps.Keys(want))...)
 	r.db.expectNewIDs(tables)
+}
+
+// replayDump runs the statements of .dump in an empty database. A dump has no roles and rights.
+func (r *restoreTrial) replayDump() {
+	r.build(r.db)
+	r.change(r.db, 12, slices.Concat(randomMistakes, randomRenames, randomMoves))
+	steps, err := r.db.query("SHOW CREATE ALL OBJECTS")
+	if err != nil {
+		r.db.fail("%v", err)
+	}
+	r.other.script = slices.Concat(r.db.script, []string{"-- In an empty database:"}, r.other.script)
+	for _, step := range steps {
+		statement, query := step[0], step[1]
+		if query == "NULL" {
+			r.other.run(statement)
+		} else if rows := r.db.read(query); rows != nil {
+			r.other.run(statement + " " + tuplesOf(rows))
+		}
+	}
+	r.other.run("SET strict = true")
+	for _, name := range withInitials(r.db.objects(), "edqftvm") {
+		want := r.db.describe(name)
+		if strings.Contains(strings.Join(want, " "), "SELECT * FROM "+name+": an error") {
+			continue // the owner of the view lacks a privilege
+		}
+		if got := r.other.describe(name); !slices.Equal(got, want) {
+			r.other.fail("%s differs\ngot:\n%s\nwant:\n%s", name, strings.Join(got, "\n"), strings.Join(want, "\n"))
+		}
+	}
+	r.other.expectNewIDs(withInitials(r.db.objects(), "t"))
+}
+
+// tuplesOf returns rows as they follow VALUES.
+func tuplesOf(rows [][]string) string {
+	var tuples []string
+	for _, row := range rows {
+		tuples = append(tuples, strings.ReplaceAll("('"+strings.Join(row, "', '")+"')", "'NULL'", "NULL"))
+	}
+	return strings.Join(tuples, ", ")
 }
 
 // restoreObjects damages and restores one object of each kind. Nothing else may change.
