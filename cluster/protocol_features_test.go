@@ -28,7 +28,7 @@ func TestEachFeatureIsLackedOnlyByOlderNodes(t *testing.T) {
 
 func TestATooOldNodeIsToldThroughWhichReleaseToUpgrade(t *testing.T) {
 	err := CheckProtocols("a", OwnProtocol(), "b", Protocol{Version: 8, Oldest: 5})
-	const advice = "upgrade b and all other old nodes to release bfda4836 first"
+	const advice = "upgrade b and all other old nodes to release 0.11 first"
 	if !errors.Is(err, ErrProtocol) || !strings.Contains(err.Error(), advice) {
 		t.Errorf("protocol 8: %v", err)
 	}

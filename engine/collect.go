@@ -19,10 +19,10 @@ import (
 //
 // A struct, or a pointer to one, takes each column into the exported field of the same name,
 // whatever its case and underscores, or whose tag names the column (`db:"column"`). Every column
-// must have a field, except one that With has renamed. A map with strings as keys takes several
-// columns by their names. Any other T takes the only column, as Scan does, and so does a struct or
-// a map if that is one, too. Of several columns with one name, a field gets the first in a
-// DataFrame, as Col does, and the last in SQL.
+// must have a field, except one that With has renamed. A map with strings as keys takes the columns
+// by their names, but a single text or nested column as its JSON. Any other T takes the only
+// column, as Scan does, and so does a struct if that is one, too. Of several columns with one name,
+// a field gets the first in a DataFrame, as Col does, and the last in SQL.
 func Collect[T any](rows *Rows, err error) ([]T, error) {
 	if err != nil || rows == nil {
 		return nil, err
@@ -106,7 +106,8 @@ type rowDecoder struct {
 }
 
 func newRowDecoder(rows *Rows, t reflect.Type) (*rowDecoder, error) {
-	columns, err := govalue.RowDecoders(t, rows.inside().Schema, rows.optional)
+	optional := cmp.Or(rows.ofFrame, &frameColumns{}).optional
+	columns, err := govalue.RowDecoders(t, rows.inside().Schema, optional)
 	if errors.Is(err, govalue.ErrOneColumn) && !rows.More() {
 		err = nil // any type serves a statement without rows
 	}
@@ -118,7 +119,7 @@ func newRowDecoder(rows *Rows, t reflect.Type) (*rowDecoder, error) {
 			d.Narrow = rows.narrowIn(i)
 		}
 	}
-	if rows.ofFrame {
+	if rows.ofFrame != nil {
 		seen := map[string]bool{}
 		for i, c := range rows.Columns()[:len(columns)] {
 			if seen[c.Name] {

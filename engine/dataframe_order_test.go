@@ -49,6 +49,9 @@ func TestRanksFollowTheOrderOfTheFrame(t *testing.T) {
 			{down.Select(rank), "rank: 1; 1; 3"},
 			{down.Drop("k").Select(i, DenseRank().Expr().As("r")), "i r: 3, 1; 7, 1; NULL, 2"},
 			{down.Limit(3).Select(rank), "rank: 1; 1; 3"},
+			{down.Limit(3).OrderBy(Desc(k)).Limit(3).OrderBy(Desc(k)).Limit(3).OrderBy(Desc(k)).Limit(3).Select(rank), "rank: 1; 1; 3"},
+			{down.With(Lag(i, 1).Expr().As("before")).Select(Col("before"), rank), "before rank: NULL, 1; 3, 1; 7, 3"},
+			{down.Filter(Call("RANDOM").Lt(2)).Select(rank), "rank: 1; 1; 3"},
 			{d.OrderBy(Desc(i)).OrderBy(Desc(k)).Select(i, rank), "i rank: 7, 1; 3, 1; NULL, 3"},
 			{down.Select(rank, Lag(i, 1).Expr().As("before")), "rank before: 1, NULL; 1, 3; 3, 7"},
 			{down.LeftJoin(d.Select(k).Distinct(), "k").Filter(rank.Eq(1)).Select(i), "i: 3; 7"},
@@ -81,4 +84,15 @@ func TestRowsGoIntoMapsAndStructsBackIntoTables(t *testing.T) {
 	}
 	Expect(t, e, "SELECT COUNT(*), SUM(page_views) FROM visits => 3 27\n"+
 		"INSERT INTO visits BY NAME SELECT 1 AS userid => error: has no column")
+}
+
+func TestARankWithoutKeysWarns(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
+		rows := must(FromSQL(q, "SELECT i % 2 FROM range(3) r(i) ORDER BY 1").Select(Rank().Expr()).Collect(t.Context()))
+		if got := must(Collect[int](rows, nil)); fmt.Sprint(got) != "[1 2 3]" || len(rows.Warnings()) != 1 {
+			t.Errorf("on %T: %v, with the warnings %q", q, got, rows.Warnings())
+		}
+	}
 }

@@ -20,9 +20,15 @@ func (d *DataFrame) Collect(ctx context.Context) (*Rows, error) {
 	selects := action{around: func(q *syntax.Query) syntax.Statement { return &syntax.Select{Query: q} }}
 	rows, err := d.then(d.step().NoteDisplaced(&displaced)).run(ctx, selects)
 	if err == nil {
-		rows.ofFrame, rows.optional = true, displaced
+		rows.ofFrame = &frameColumns{displaced}
 	}
 	return rows, err
+}
+
+// frameColumns is what Collect must know of the columns of a DataFrame. A repeated name means the
+// first of them, as in Col.
+type frameColumns struct {
+	optional []string // these need no field
 }
 
 // ColumnInfo describes a column of a DataFrame.
@@ -224,6 +230,7 @@ func (d *DataFrame) send(ctx context.Context, a action) (*Rows, error) {
 		return nil, asError(query.Locate(innerError(err)))
 	}
 	rows.inside().MapErrors(query.Locate)
+	rows.inside().Warnings = append(rows.inside().Warnings, query.Warnings...)
 	return rows, nil
 }
 

@@ -29,8 +29,7 @@ type Rows struct {
 
 	sources  *[]*govalue.Source // each column as Scan needs it; a pointer keeps Rows comparable
 	narrower *format.Converter  // see narrow; nil before its first call
-	optional []string           // the columns that need no field in Collect
-	ofFrame  bool               // a repeated name means its first column, as in Col
+	ofFrame  *frameColumns      // nil for the rows of SQL
 }
 
 // NewRows returns rows that the program has made itself: for Write, and to test code that takes

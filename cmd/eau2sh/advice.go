@@ -2,9 +2,9 @@ package main
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/nodeflags"
 )
 
@@ -27,11 +27,13 @@ var flagAdvice = []struct {
 	{engine.OptionError("TokenFile"), "eau2sh serve --token-file FILE has the tokens", ""},
 }
 
+var namesTable = match.Regexp(`out of memory: a (new table|table in memory)`)
+
 // advise returns the advice for err on a new line, or "". connected means that it may come from a
 // node.
 func advise(err error, connected bool) string {
-	if errors.Is(err, engine.OptionError("Memory")) && !connected && strings.Contains(err.Error(), "a table in memory") {
-		return "\n--dir DIR keeps tables on disk, and --memory SIZE sets how much there is"
+	if errors.Is(err, engine.OptionError("Memory")) && !connected && namesTable().MatchString(err.Error()) {
+		return "\n--dir DIR keeps tables on disk, and --memory SIZE sets how much memory there is"
 	}
 	for _, a := range flagAdvice {
 		switch {

@@ -114,6 +114,16 @@ func TestADumpKeepsTheRowsOfAMaterializedView(t *testing.T) {
 	}
 }
 
+func TestADumpKeepsUnclearDatesAmongOthers(t *testing.T) {
+	t.Parallel()
+	p, file, pad := newProgram(t), filepath.Join(t.TempDir(), "f.csv"), ","+strings.Repeat("x", 3000)+"\n"
+	write(t, file, "d,pad\n"+strings.Repeat("2024-01-02"+pad, 500)+strings.Repeat("03/04/2024"+pad, 500)+"25/04/2024"+pad)
+	dump := p.outputOf(t, "LOAD '"+file+"' INTO t WITH (dates = 'dmy');\n.dump")
+	if got := p.outputOf(t, dump+"SELECT month(d), count(*) FROM t GROUP BY 1 ORDER BY 1;"); got != "1,500\n4,501\n" {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestADumpKeepsTheSpellingOfDates(t *testing.T) {
 	t.Parallel()
 	p, file := newProgram(t), filepath.Join(t.TempDir(), "f.csv")

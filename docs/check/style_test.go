@@ -42,7 +42,7 @@ func eachGoFile(t *testing.T, f func(files *token.FileSet, file *ast.File, text 
 
 // The most that the code outside tests may have. Lower these as the counts fall; never raise them.
 const (
-	maxLongLines      = 2154 // of more than 120 characters
+	maxLongLines      = 1812 // of more than 120 characters
 	maxLongConditions = 1182 // of four or more terms
 )
 

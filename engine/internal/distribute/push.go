@@ -45,7 +45,8 @@ func (q *query) planPushes(s *stageRun, requests []*stageRequest) {
 			for k := 0; r != nil && k < len(r.Inputs[i].Sources); k++ {
 				from := &r.Inputs[i].Sources[k]
 				node := q.number(from.Node)
-				if node == reader || requests[node] == nil || from.Output != "" || from.Rows > maxRows {
+				isSmall := from.Output == "" && from.Rows <= maxRows
+				if node == reader || requests[node] == nil || !isSmall {
 					continue
 				}
 				sender := &requests[node].Inputs[i]

@@ -36,7 +36,8 @@ type distributor struct {
 // may have no disk, they only scan.
 func (d *distributor) SaveMemory() bool {
 	d.thrift++
-	helps := d.runner.Space != nil && d.thrift <= 2 || d.merged && d.thrift == 1
+	canSpill, needsNoArrays := d.runner.Space != nil && d.thrift <= 2, d.merged && d.thrift == 1
+	helps := canSpill || needsNoArrays
 	return d.used && !d.consumed && helps
 }
 

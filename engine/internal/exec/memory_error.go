@@ -32,7 +32,11 @@ func (e *ErrMemory) Unwrap() error {
 
 // Error returns a message that names the operator. Want is only its next step, not all it lacks.
 func (e *ErrMemory) Error() string {
-	budget := fmt.Sprintf("the budget of %d MB", e.Limit>>20)
+	megabytes := e.Limit >> 20
+	if e.Limit%1e6 == 0 { // as the user has written it
+		megabytes = e.Limit / 1e6
+	}
+	budget := fmt.Sprintf("the budget of %d MB", megabytes)
 	if e.OfUser {
 		budget = "the user's max_user_memory"
 	} else if e.OfSession {

@@ -139,7 +139,7 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 			asWritten = append(asWritten, strconv.Itoa(col+1))
 		default:
 			Warn(d.ctx, "the dump spells the times in "+t.Name()+"."+c.Name+
-				" with the year first, since none of them shows the order of day and month")
+				" with the year first, since their first rows do not show the order of day and month")
 		}
 	}
 	if asWritten != nil {
@@ -151,6 +151,7 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 // their month comes first. It leaves errors to the query for the rows.
 func (d *dump) showsOrder(t *cluster.Table, col int) bool {
 	want := t.Kinds().At(col).Order &^ times.ShortYears
+	var hasUnclear, hasOthers bool
 	for chunk := range t.Chunks() {
 		a, err := t.Column(task.Once(d.ctx), chunk, col)
 		if err != nil {
@@ -158,8 +159,18 @@ func (d *dump) showsOrder(t *cluster.Table, col int) bool {
 		}
 		a = a.Texts()
 		for row := range a.N {
-			if v := a.Value(row); v.Valid && times.OrdersOf(v.Str)&^times.ShortYears == want {
+			v := a.Value(row)
+			switch orders := times.OrdersOf(v.Str) &^ times.ShortYears; {
+			case !v.Valid:
+			case orders == want:
 				return true
+			case orders != 0:
+				hasUnclear = true
+			default:
+				hasOthers = true
+			}
+			if hasUnclear && hasOthers { // among dates in ISO form, an unclear one would be invalid
+				return false
 			}
 		}
 	}

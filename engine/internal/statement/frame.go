@@ -133,9 +133,13 @@ func (pl *planner) generate(
 		return names, err
 	}
 	macro := func(name string) (string, error) { return pl.macroText(ctx, name), nil }
-	return frame.Generate(last, frame.Target{
+	q, err := frame.Generate(last, frame.Target{
 		Dialect: d, Local: true, Arg: Arg, Columns: columns, Types: describe, Macro: macro,
 	})
+	if err == nil {
+		Warn(ctx, q.Warnings...)
+	}
+	return q, err
 }
 
 // macroText returns the statement of a macro, or "". It leaves errors to the binder.

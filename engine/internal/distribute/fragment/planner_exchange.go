@@ -43,7 +43,8 @@ func (b *partitioning) within(exprs []plan.Expr) bool { return b.among(exprs) !=
 // onOneNode reports whether all rows of f come from one chunk. They then need no exchange, which
 // would cost all other nodes more than their share of the work.
 func (p *planner) onOneNode(f pending) bool {
-	return f.spread && f.driver != nil && len(f.driver.ChunkList()) == 1 && p.prefer(true)
+	hasOneChunk := f.driver != nil && len(f.driver.ChunkList()) == 1
+	return f.spread && hasOneChunk && p.prefer(true)
 }
 
 // common returns the partitioning of the rows of b and o together, or nil. Both may be nil.

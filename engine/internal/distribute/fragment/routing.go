@@ -67,7 +67,8 @@ func (s *Stage) HasKeys() bool { return s.Routing != nil && s.Routing.message().
 func (s *Stage) HasArrays() bool {
 	p, isPartial := s.Plan.(*plan.Partial)
 	to, byRanges := s.Routing.(ByRanges)
-	return isPartial && byRanges && p.Domains != nil && to.Keys[0] == len(p.Schema)-1
+	hasArrays := isPartial && p.Domains != nil
+	return hasArrays && byRanges && to.Keys[0] == len(p.Schema)-1
 }
 
 func (e *encoder) routing(r Routing) {

@@ -88,7 +88,8 @@ func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 	for lo := 0; lo < slots; lo += size {
 		p, empty := morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+size)}, len(a.keys) > 0
 		for _, g := range groups {
-			empty = empty && !g.hasSlots && !g.mergedRanges[lo/denseRange] && !g.mergedRanges[(p.hi-1)/denseRange]
+			isMerged := g.mergedRanges[lo/denseRange] || g.mergedRanges[(p.hi-1)/denseRange]
+			empty = empty && !g.hasSlots && !isMerged
 			if lo < partitions*denseRange {
 				p.blocks = g.parts.appendBlocks(p.blocks, lo/denseRange)
 			}

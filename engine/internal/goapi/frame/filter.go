@@ -31,15 +31,15 @@ func (s *Step) Offset(n int64) *Step { return s.cut("Offset", " OFFSET ", n) }
 func (s *Step) cut(method, keyword string, n int64) *Step {
 	return s.then(method, func(w *writer, in *cte) {
 		w.readOrder(in, direct)
-		if w.keepsOrder[w.step] && in.isOrdered { // a later rank needs the keys
-			in = w.untied(in)
+		if w.keepsOrder[w.current] && in.isOrdered { // a later rank needs the keys
+			in = w.numbered(in)
 			in.observe()
 			w.extend(nil, in)
 			w.orderBy(in.keys())
 		} else {
 			w.extend(nil, w.observed(in))
 		}
-		w.unsorted, w.isCut, w.ordered = nil, true, w.step
+		w.unsorted = nil
 		w.print(keyword + number(max(n, 0)))
 	})
 }

@@ -111,7 +111,7 @@ func (w *writer) sort(in *cte, keys []Expr) {
 		for _, p := range in.positions {
 			own.positions = append(own.positions, position{p.id, p.direction, false})
 		}
-		own.isOrdered = true
+		own.isOrdered, own.isSort = true, len(keys) > 0
 		return own.cte
 	})
 	w.isOrdered = true

@@ -2,8 +2,9 @@ package frame
 
 // The rows of slices and files have an order of their own, which the engine keeps through filters
 // and projections. To keep it through a join or a window costs a number for each row and a sort, so
-// a source counts as ordered only if a later step reads the order. That is known once the steps are
-// written, and Generate then writes them again.
+// a source counts as ordered only if a later step reads the order. Likewise, the steps after a sort
+// keep its keys only for a rank. Both are known once the steps are written, and Generate then
+// writes them again.
 
 // orderReader is how a step reads the order of its rows.
 type orderReader int
@@ -26,9 +27,10 @@ func (g *generator) readOrder(c *cte, by orderReader) {
 	if c.reorders {
 		by = max(by, reordered)
 	}
-	needsMore := c.ordered != nil && (c.isCut && by == ranking || !c.isCut && by >= reordered)
-	if needsMore && !g.keepsOrder[c.ordered] {
-		g.keepsOrder[c.ordered], g.isStale = true, true
+	needsKeys, needsOrder := by == ranking && c.isOrdered, by >= reordered && c.isSource
+	needsMore := needsKeys || needsOrder
+	if needsMore && c.step != nil && !g.keepsOrder[c.step] {
+		g.keepsOrder[c.step], g.isStale = true, true
 	}
 	for _, p := range c.body {
 		if p.input != nil {
@@ -38,13 +40,18 @@ func (g *generator) readOrder(c *cte, by orderReader) {
 }
 
 // hasOwnOrder marks the step of w as a source whose rows have an order.
-func (w *writer) hasOwnOrder() { w.ordered, w.isOrdered = w.step, w.keepsOrder[w.step] }
+func (w *writer) hasOwnOrder() { w.isSource, w.isOrdered = true, w.keepsOrder[w.current] }
 
-// ranked returns in for a step that ranks its rows, and sets the keys in which peers are equal.
-// Without those of a sort, each row has its own rank.
-func (w *writer) ranked(in *cte) *cte {
-	in = w.untied(in)
-	if w.traits.seesOrder { // the rows must also come in their order
+// withKeys is prepare for an input that must keep its positions, since the step ranks its rows or a
+// later one does.
+func (w *writer) withKeys(in *cte) *cte {
+	t := &w.traits
+	if t.seesOrder || t.takesPositions {
+		in = w.untied(in)
+	} else {
+		in = w.numbered(in)
+	}
+	if t.seesOrder { // the rows must also come in their order
 		own := w.over(in)
 		own.order = in.order
 		own.print("SELECT * FROM ", in)
@@ -52,14 +59,16 @@ func (w *writer) ranked(in *cte) *cte {
 		in = own.cte
 	}
 	in.observe()
-	w.ties = in.keys()
+	w.ties, w.sortsStage = in.keys(), t.seesOrder && t.hasNestedSubquery
+	t.needsStage = t.needsStage || w.sortsStage
 	for i, p := range in.positions {
 		if p.isKey {
 			w.peers = w.ties[:i+1]
 		}
 	}
-	if w.peers == nil {
-		w.peers = w.ties
+	if t.ranks && w.peers == nil {
+		w.peers, w.warning = w.ties, w.method+": no rows tie in a rank, since it has no keys of an OrderBy: "+
+			"give it a window, as in Rank().Over(Window{}.OrderBy(…))"
 	}
-	return in
+	return w.staged(in)
 }

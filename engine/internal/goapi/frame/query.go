@@ -23,6 +23,7 @@ type Query struct {
 	Steps   sql.Steps
 
 	IsOrdered bool // a sort gives the rows their order
+	Warnings  []string
 
 	places []place // sorted in the order of Text
 }

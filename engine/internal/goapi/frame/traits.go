@@ -95,7 +95,8 @@ func (w *writer) noteCall(name string, hasWindow bool) {
 	w.traits.reorders = w.traits.reorders || c.hasWindow
 	w.traits.hasRawWindow = w.traits.hasRawWindow || c.hasWindow
 	w.traits.seesOrder = w.traits.seesOrder || !w.setting.isNested
-	w.traits.readsOrder = w.traits.readsOrder || c.hasWindow || isAggregate(name) && Agg{Func: name}.seesOrder()
+	isOrderedAggregate := isAggregate(name) && Agg{Func: name}.seesOrder()
+	w.traits.readsOrder = w.traits.readsOrder || c.hasWindow || isOrderedAggregate
 }
 
 // noteSubquery notes a subquery, which may become a join.
@@ -115,16 +116,14 @@ func (w *writer) notePerRow() { w.traits.isPerRow = w.traits.isPerRow || w.setti
 // prepare returns in as the expressions of the step need it. They must have been expanded.
 func (w *writer) prepare(in *cte) *cte {
 	t := &w.traits
-	switch {
-	case t.ranks && !t.collapses:
+	if t.ranks {
 		w.readOrder(in, ranking)
-		if in.isOrdered {
-			w.sortsStage = t.seesOrder && t.hasNestedSubquery
-			t.needsStage = t.needsStage || w.sortsStage
-			return w.staged(w.ranked(in))
-		}
-	case t.readsOrder && !w.isSample:
+	} else if t.readsOrder && !w.isSample {
 		w.readOrder(in, direct)
+	}
+	needsKeys := t.ranks || w.keepsOrder[w.current]
+	if needsKeys && in.isOrdered && !t.collapses {
+		return w.withKeys(in)
 	}
 	if t.takesPositions && !t.seesOrder {
 		in = w.untied(in)

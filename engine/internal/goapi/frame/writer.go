@@ -1,6 +1,7 @@
 package frame
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -63,6 +64,9 @@ func Generate(last *Step, t Target) (*Query, error) {
 	}
 	q.Steps.Renames, q.Steps.Names = true, in.names
 	q.IsOrdered = in.isOrdered
+	if w.warning != "" {
+		q.Warnings = []string{w.warning}
+	}
 	return q, nil
 }
 
@@ -80,9 +84,10 @@ type generator struct {
 	depth int   // the nesting of steps
 	err   error // the first one; nothing is written after it
 
-	keepsOrder map[*Step]bool // the sources whose order is read, and the cuts whose keys are
+	keepsOrder map[*Step]bool // the sources whose order is read, and the steps before a rank
 	isStale    bool           // keepsOrder has grown, so the steps must be written again
 
+	warning   string
 	hidden    int // the number of hidden columns
 	shortcuts []shortcut
 	macros    map[string]contents
@@ -105,10 +110,10 @@ type cte struct {
 	unsorted func() *cte
 
 	// These are for readOrder.
-	ordered                  *Step // the step, if it is a slice, a file or a cut
-	isCut, isSort, isGrouped bool
-	reorders                 bool        // the rows may leave in another order than they come
-	readBy                   orderReader // one more than the greatest so far
+	step                        *Step // nil unless the CTE is the last of its step
+	isSource, isSort, isGrouped bool
+	reorders                    bool        // the rows may leave in another order than they come
+	readBy                      orderReader // one more than the greatest so far
 }
 
 // piece is a part of a query: a text, a parameter or the name of a CTE.
@@ -132,7 +137,7 @@ type param struct {
 type writer struct {
 	*generator
 	*cte
-	step       *Step     // nil for a further CTE of a step
+	current    *Step     // nil in the writer of a further CTE
 	scope      columns   // the columns that expressions can use
 	used       []int     // the columns that expressions have used
 	hasSQL     bool      // SQL text may have used other columns
@@ -175,11 +180,11 @@ func (w *writer) input(s *Step) *cte {
 		w.fail(sqlstate.Errorf(sqlstate.StatementTooComplex, "more than %d steps in a row: Save a part", maxDepth))
 	}
 	if w.err == nil && w.done[s] == nil {
-		own := &writer{generator: w.generator, cte: &cte{method: s.method}, step: s}
+		own := &writer{generator: w.generator, cte: &cte{method: s.method}, current: s}
 		w.depth++
 		s.write(own)
 		w.depth--
-		own.cte.reorders = own.cte.reorders || own.traits.reorders
+		own.cte.step, own.cte.reorders = cmp.Or(own.cte.step, s), own.cte.reorders || own.traits.reorders
 		w.done[s] = own.cte
 	}
 	if w.err != nil {

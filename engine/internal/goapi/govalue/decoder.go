@@ -87,8 +87,7 @@ func (d *Decoder) canLoop(v *vector.Vec) bool {
 func RowDecoders(t reflect.Type, s sqltype.Schema, optional []string) ([]*Decoder, error) {
 	names := sqltype.FieldNames(s.Columns)
 	g := goTypeOf(t).pointee()
-	hasNames := t.Kind() == reflect.Map && t.Key().Kind() == reflect.String && !g.scanner && !g.unmarshaler
-	if hasNames && (len(names) > 1 || len(names) == 1 && s.Type(0).Storage != column.String) {
+	if takesEntries(t, s) {
 		return entryDecoders(t, names, s), nil
 	}
 	found := Match(g.fields, names)
@@ -108,6 +107,20 @@ func RowDecoders(t reflect.Type, s sqltype.Schema, optional []string) ([]*Decode
 		decoders[i] = NewDecoder(g.fields[at], names[i], s.Type(i))
 	}
 	return decoders, nil
+}
+
+// takesEntries reports whether a row of type t is a map with an entry for each column.
+func takesEntries(t reflect.Type, s sqltype.Schema) bool {
+	g := goTypeOf(t)
+	hasMethods := g.scanner || g.unmarshaler
+	if t.Kind() != reflect.Map || t.Key().Kind() != reflect.String || hasMethods {
+		return false
+	}
+	if len(s.Columns) != 1 {
+		return len(s.Columns) > 1
+	}
+	only := s.Type(0)
+	return only.Storage != column.String || only.Of.IsTime()
 }
 
 // entryDecoders is RowDecoders for a map.

@@ -111,7 +111,8 @@ func (p *parser) syntaxError(at int, hint string) *Error {
 
 // misspeltClause returns a hint if token i is nearly a word that begins a clause, or else "".
 func (p *parser) misspeltClause(i int) string {
-	if i < 1 || p.kind(i) != wordToken || len(p.raw(i)) < 3 || p.isReserved(i) {
+	isWord := i > 0 && p.kind(i) == wordToken
+	if !isWord || len(p.raw(i)) < 3 || p.isReserved(i) {
 		return ""
 	}
 	return DidYouMean(strings.ToUpper(p.raw(i)), append([]string{"GROUP", "HAVING", "ORDER"}, clauseWords...))

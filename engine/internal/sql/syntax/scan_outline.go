@@ -153,7 +153,8 @@ func (s *Tokens) isMemberLabel(i int) bool {
 func (s *Tokens) columnsCallAt(i int) ColumnsCall {
 	last := s.mate(i + 1)
 	call := ColumnsCall{Extent: Extent{s.Pos(i), s.Pos(last) + 1}}
-	if i > 1 && s.startsUnpack(i-1) && s.isOp(i-1, "*") && (s.kind(i-2).opens() || s.kind(i-2) == commaToken) {
+	isItem := i > 1 && (s.kind(i-2).opens() || s.kind(i-2) == commaToken)
+	if isItem && s.isOp(i-1, "*") && s.startsUnpack(i-1) {
 		call.Star = s.Pos(i - 1)
 	}
 	if last == i+3 && s.kind(i+2) == stringToken {

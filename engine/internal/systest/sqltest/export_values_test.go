@@ -57,11 +57,11 @@ func TestPartitionsKeepTheirValues(t *testing.T) {
 
 func TestHugeIntegersInTypedFiles(t *testing.T) {
 	for _, file := range []string{"'@/h.parquet'", "'@/h.arrow'"} {
-		for _, n := range []string{"-1", "9007199254740993", "-" + strings.Repeat("9", 38)} {
-			exportScript(t, strings.NewReplacer("$f", file, "$n", n).Replace(`
+		for n, own := range map[string]string{"-1": "BIGINT", "9007199254740993": "BIGINT", "-" + strings.Repeat("9", 38): "HUGEINT"} {
+			exportScript(t, strings.NewReplacer("$f", file, "$n", n, "$own", own).Replace(`
 				CREATE TABLE t AS SELECT '$n'::HUGEINT AS h, [h, 1, NULL] AS l, {a: h} AS s
 				COPY t TO $f
-				SELECT *, s.a, typeof(h), typeof(l) FROM $f => $n [$n,1,null] {"a":$n} $n HUGEINT HUGEINT[]`))
+				SELECT *, s.a, typeof(h), typeof(l) FROM $f => $n [$n,1,null] {"a":$n} $n $own HUGEINT[]`))
 		}
 	}
 }
