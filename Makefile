@@ -47,13 +47,16 @@ ARM_LONG  = $(KERNELS) ./cluster/internal/bloom $(addprefix ./internal/,types/sq
 # Tests of real processes often wait, so a small machine takes one more package at a time.
 TEST        = test -vet off $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN)),-p 3)
 SLOWEST     = $(GO) run ./internal/tools/slowest
+SLOW        = $(SCRIPTS)/slow-tests.txt
+SLOW_TESTS  = ^($(shell awk '/^\./ { print $$2 }' $(SLOW) | paste -sd'|' -))$$
+SLOW_PACKAGES = $(SYSTEST)/sqltest $(shell awk '/^\./ { print $$1 }' $(SLOW) | uniq)
 KEEP        = $(if $(TEST_BINARIES),-o '$(TEST_BINARIES)/')
 STATICCHECK = GOGC=300 $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ARM_TEST    = GOARCH=arm64 $(GO) test -short -vet off -timeout 1h -exec 'qemu-aarch64 -cpu cortex-a53'
 WITHOUT     = $(if $(wildcard /proc/cpuinfo),$(shell grep -owm1 avx512f /proc/cpuinfo),avx512f) avx2
 STAGES      = MAKE='$(MAKE)' sh $(SCRIPTS)/stages.sh
 
-.PHONY: help build run run-cluster test check long test-long lint modules vet-modules race race-short race-packages \
+.PHONY: help build run run-cluster test test-slow check long test-long lint modules vet-modules race race-short race-packages \
 	fuzz fuzz-packages web s3 cover wasm processors arm arm-packages arm-long stress repeat chaos crowd history upgrade \
 	bench bench-threads bench-cluster release clean
 help: ## show this list
@@ -72,12 +75,15 @@ $(SAMPLE):
 	@echo "Listing the files of this machine in $@."
 	@sh docs/examples/sample/make.sh $@
 
-test: ## run all tests at their short sizes, and the commands of the pages
-	$(SLOWEST) $(GO) $(TEST) $(KEEP) -timeout 40m -short $(PACKAGES)
+test: ## run the quick tests of all packages, at their short sizes
+	@echo "Building and running the tests. Those in $(SLOW) are left to make test-slow."
+	@$(SLOWEST) $(GO) $(TEST) $(KEEP) -timeout 40m -short -skip '$(SLOW_TESTS)' $(PACKAGES)
 	@command -v pg_ctl >/dev/null || ls /usr/lib/postgresql/*/bin/pg_ctl >/dev/null 2>&1 || \
 		echo "== SKIPPED: the tests of an attached PostgreSQL need its server (pg_ctl)"
 	@command -v sqlite3 >/dev/null || echo "== SKIPPED: the test of SQLite beside a writer needs the program sqlite3"
-check: ## run lint, vet-modules, race-short, web, arm, and briefly history and fuzz
+test-slow: ## run the tests that make test leaves out, such as the commands of the pages
+	@$(SLOWEST) $(GO) $(TEST) -timeout 40m -short -run '$(SLOW_TESTS)' $(SLOW_PACKAGES)
+check: ## run test-slow, lint, vet-modules, race-short, web, arm, and briefly history and fuzz
 	@$(STAGES) check
 long: ## run the slow stages, except those that have passed on this commit
 	@$(STAGES) long

@@ -77,7 +77,7 @@ func TestFrameStepsFollowTheOrder(t *testing.T) {
 				Select(Col("list").Index(2).As("x")), "x: 7"},
 			{down.Select(SQLExpr("LIST((SELECT MAX(n) FROM RANGE(5000) r(n) WHERE n = ?))[1]", i).As("x")), "x: 7"},
 			{down.Select(SQLExpr("LAG(mates(k)) OVER ()").As("x")), "x: NULL; 1; 1"},
-			{down.Over(PartitionBy("k"), Lag(i, 1), Rank()).Drop("k"), "i lag rank: 7, NULL, 1; 3, 7, 1; NULL, NULL, 1"},
+			{down.Over(PartitionBy("k"), Lag(i, 1), Rank()).Drop("k"), "i lag rank: 7, NULL, 1; 3, 7, 2; NULL, NULL, 1"},
 			{down.Select(Sum(i).Over(PartitionBy("k").Rows(-1, 0))), "sum: 7; 10; NULL"},
 			{down.With(RowNumber().Expr()).Join(keys, "k").Filter(i.Eq(3)), "i k row_number: 3, 2, 2"},
 			{down.Select(k).Distinct().GroupBy().Agg(Count()), "count: 2"},

@@ -18,7 +18,7 @@ func ExampleRunLocal() {
 		}
 		total := 0
 		for i := range node.Size() {
-			part, err := app.GetAndWait[int](ctx, node.Store(), node.KeyAt("part", i))
+			part, err := app.GetAndWait[int](ctx, node.Store(), node.KeyAt(i, "part"))
 			if err != nil {
 				return err
 			}

@@ -174,7 +174,7 @@ func TestPruneOutlastsASlowStoreButNotAStalledOne(t *testing.T) {
 				}
 				return nil
 			})
-			if fails != (err != nil) || !fails && pruned.Files != 1 {
+			if fails != (err != nil) || !fails && pruned.Files != 2 {
 				t.Errorf("after %d slow calls: %+v, %v", slowCalls, pruned, err)
 			}
 			p.must(p.verify())

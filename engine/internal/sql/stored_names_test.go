@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/tables/names"
 )
 
@@ -31,7 +32,7 @@ func TestStoredTextsFollowRenamedObjects(t *testing.T) {
 			o.Name = syntax.MacroName("f")
 		}
 		got, changed := o.Renamed(RewriteNames, renamed, existed)
-		if _, err := parseStored[syntax.Statement](got.Text); err != nil {
+		if _, err := parseStored[syntax.Statement](got.Text, sqltext.NoVersion); err != nil {
 			t.Errorf("%s: %v", got.Text, err)
 		} else if got.Text != c.want || changed != (c.text != c.want) {
 			t.Errorf("%s: got %s, %t", c.text, got.Text, changed)

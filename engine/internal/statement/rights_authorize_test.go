@@ -60,7 +60,7 @@ var handlerRules = map[string]string{
 		DoPutCommandStatementIngest DoPutPreparedStatementUpdate loadEach`,
 	"Allow or AllowCreate": "create appendTarget",
 	"NeedSuperuser":        "stored snapshot countBackup",
-	"no rows or statistics of these": `tables functions DoPutPreparedStatementQuery DoGetPrimaryKeys DoGetExportedKeys
+	"no rows or statistics of these": `tables functions dialect DoPutPreparedStatementQuery DoGetPrimaryKeys DoGetExportedKeys
 		DoGetImportedKeys DoGetCrossReference DoGetTables DoGetSqlInfo DoGetCatalogs DoGetDBSchemas DoGetTableTypes
 		holdFiles`,
 }

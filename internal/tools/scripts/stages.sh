@@ -15,6 +15,7 @@ settings=$(env | grep -E "^($variables)=" | sort | paste -sd' ' -)
 
 # The stages with time limits often wait. Compilers with a low priority take the time that is left.
 check() {
+	stage test-slow
 	together check_timed check_compiling
 	together check_queue check_queue
 }

@@ -104,6 +104,6 @@ func TestCheckAlwaysRunsEachStageOnce(t *testing.T) {
 	r := newTree(t)
 	for range 2 {
 		r.wantMade("sh stages.sh check", "arm", "arm-packages", "fuzz", "history", "lint",
-			"race-packages", "race-short", "vet-modules", "web")
+			"race-packages", "race-short", "test-slow", "vet-modules", "web")
 	}
 }

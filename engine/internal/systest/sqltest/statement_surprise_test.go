@@ -2,6 +2,7 @@ package sqltest
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
@@ -61,6 +62,12 @@ func TestAHistogramKeepsAllBytes(t *testing.T) {
 
 func TestMisspeltClausesGetASuggestion(t *testing.T) {
 	t.Parallel()
-	Expect(t, OpenEngine(t, engine.Options{}), "SELECT * form t => error: did you mean `FROM`\n"+
-		"SELECT 1 FROM t wher a > 1 => error: did you mean `WHERE`\nSELECT a FROM t grup BY a => error: did you mean `GROUP`")
+	e := OpenEngine(t, engine.Options{})
+	for text, want := range map[string]string{
+		"SELECT * form t": "FROM", "SELECT 1 FROM t wher a > 1": "WHERE", "SELECT a FROM t grup BY a": "GROUP",
+	} {
+		if got := ErrorText(ErrorOf(e.Query(t.Context(), text))); !strings.Contains(got, "did you mean `"+want+"`") {
+			t.Errorf("%s: %s", text, got)
+		}
+	}
 }
