@@ -13,7 +13,7 @@ import (
 
 // dialectHint returns the line below the banner, or "" if the user has chosen a dialect.
 func (sh *shell) dialectHint(ctx context.Context) string {
-	if sh.splitter.Dialect != "" {
+	if sh.choseDialect {
 		return ""
 	}
 	hint := "For the answers of DuckDB, start with --dialect duckdb, or put " + dialectVariable + "=duckdb in your environment."
@@ -52,10 +52,14 @@ var dateAndTime = match.Regexp(`^'\d{4}-\d\d-\d\d[ T]\d\d:\d\d`)
 
 // noteDifferences tells of each difference the first time that a statement has it.
 func (sh *shell) noteDifferences(text string) {
-	if !sh.interactive || sh.depth > 0 || sh.splitter.Dialect != "" {
+	if !sh.interactive || sh.choseDialect {
 		return
 	}
 	pairs := wordPairs(text)
+	sh.choseDialect = pairs["SET DIALECT"] || sh.dialect() != defaultDialect
+	if sh.choseDialect || sh.depth > 0 {
+		return
+	}
 	for i, d := range differences {
 		isMet := slices.ContainsFunc(d.words, func(w string) bool { return pairs[w] })
 		saysWhere := d.words[0] == "ORDER BY" && (pairs["NULLS FIRST"] || pairs["NULLS LAST"])

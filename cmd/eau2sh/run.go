@@ -108,6 +108,7 @@ func start(o options, env environment, open opener) (err error) {
 		return err
 	}
 	sh.interactive, sh.node, sh.splitter.Dialect = interactive, o.node, o.engine.Dialect
+	sh.choseDialect = o.engine.Dialect != ""
 	defer sh.watchSignals()()
 	ctx, done := sh.interruptible(context.Background())
 	if o.node.addr != "" {

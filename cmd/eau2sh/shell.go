@@ -39,17 +39,18 @@ type shell struct {
 	interactive bool
 	history     *history // nil without a prompt
 
-	output   *output // standard output, or what .output names
-	once     string  // the argument of .once, which gets the next result, or ""
-	whole    bool    // show all of the next result, whatever its size
-	last     statement
-	warnings warningLog
-	noted    []int           // the differences that the user has been told
-	splitter engine.Splitter // has the dialect of the next statement
-	read     map[string]bool // files that statements have used as tables
-	depth    int             // number of .read commands that run, each inside another
-	quit     bool            // .quit was given
-	quiet    bool            // do not show the messages of statements without rows
+	output       *output // standard output, or what .output names
+	once         string  // the argument of .once, which gets the next result, or ""
+	whole        bool    // show all of the next result, whatever its size
+	last         statement
+	warnings     warningLog
+	choseDialect bool            // by a flag, the environment or SET
+	noted        []int           // the differences that the user has been told
+	splitter     engine.Splitter // has the dialect of the next statement
+	read         map[string]bool // files that statements have used as tables
+	depth        int             // number of .read commands that run, each inside another
+	quit         bool            // .quit was given
+	quiet        bool            // do not show the messages of statements without rows
 
 	mu         sync.Mutex              // guards what signals change
 	cancel     context.CancelCauseFunc // ends what runs; nil if nothing does
