@@ -192,8 +192,8 @@ var beforeFile = match.Regexp(`(?i)(\b(attach|load|from|join|to|describe|summari
 var beforeOption = match.Regexp(`(?i)(\bread_\w+\s*\([^()]*,|\b(with|from\s+'[^']*')\s*\(([^()]*,)?)\s*$`)
 
 // fileOptions are the common ones.
-const fileOptions = "all_varchar columns comment dates decimal delimiter encoding escape filename format header nullstr " +
-	"on_error on_mismatch quote range sample sheet skip thousands totals types union_by_name"
+const fileOptions = "all_varchar columns comment dates decimal delimiter encoding escape filename format header names " +
+	"nullstr on_error on_mismatch quote sample skip store_rejects thousands totals types union_by_name"
 
 // fileName matches a file that a statement uses as a table.
 var fileName = match.Regexp(`(?i)\b(?:from|join)\s+'((?:[^']|'')+)'`)

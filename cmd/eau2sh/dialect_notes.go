@@ -16,7 +16,7 @@ func (sh *shell) dialectHint(ctx context.Context) string {
 	if sh.choseDialect {
 		return ""
 	}
-	hint := "For the answers of DuckDB, start with --dialect duckdb, or put " + dialectVariable + "=duckdb in your environment."
+	hint := "For the answers of DuckDB, " + howToChoose("duckdb")
 	s, _ := sh.session.(dbSession)
 	if node, ok := s.db.(interface {
 		NodeDialect(context.Context) (string, error)
@@ -24,11 +24,14 @@ func (sh *shell) dialectHint(ctx context.Context) string {
 		ctx, cancel := context.WithTimeout(ctx, connectTime)
 		defer cancel()
 		if name, err := node.NodeDialect(ctx); err == nil && name != defaultDialect {
-			hint = "The node's dialect is " + name + ". To use it, start with --dialect " + name +
-				", or put " + dialectVariable + "=" + name + " in your environment."
+			hint = "The node's dialect is " + name + ". To use it, " + howToChoose(name)
 		}
 	}
 	return hint
+}
+
+func howToChoose(dialect string) string {
+	return "type SET dialect = " + dialect + "; or for good, export " + dialectVariable + "=" + dialect
 }
 
 // difference is something to which the default dialect silently gives another answer than duckdb.
@@ -38,7 +41,7 @@ type difference struct {
 }
 
 var differences = []difference{
-	{[]string{"ORDER BY"}, "NULLs sort first, as the least values; in the dialect duckdb they come last"},
+	{[]string{"ORDER BY"}, "NULLs sort as the least values; in the dialect duckdb they come last, with or without DESC"},
 	{[]string{"GREATEST (", "LEAST ("}, "GREATEST and LEAST are NULL if an argument is; the dialect duckdb skips NULLs"},
 	{[]string{"REGEXP_REPLACE ("}, "REGEXP_REPLACE replaces all matches; the dialect duckdb replaces the first"},
 	{[]string{"DAYOFWEEK (", "WEEKDAY ("}, "Sunday is 1 for DAYOFWEEK and 6 for WEEKDAY; in the dialect duckdb it is 0"},

@@ -8,6 +8,7 @@ import (
 // statementHelp has an example of each common statement, and its page of the manual.
 var statementHelp = []struct{ example, page string }{
 	{"SELECT region, SUM(units) FROM sales WHERE price > 1 GROUP BY region ORDER BY 2 DESC LIMIT 10", "queries"},
+	{"SELECT * FROM read_sor('sales.sor', names = ['day', 'region'], on_error = 'fail')", "sor"},
 	{"PIVOT sales ON product USING SUM(units) GROUP BY region", "windows"},
 	{"LOAD 'sales.csv' INTO sales", "loading"},
 	{"COPY sales TO 'sales.parquet'", "writing"},

@@ -456,7 +456,7 @@ func TestThePromptTellsOfTheDialectUnlessOneIsChosen(t *testing.T) {
 		term.send(".mode csv\rSELECT * FROM 'a' ORDER BY 1;\rSELECT * FROM 'a' order by 1;\rSELECT 'GREATEST (';\r.help load\r")
 		term.awaitEnd("docs/loading.md\neau2> ▮")
 		shown := term.shown()
-		if strings.Count(shown, "--dialect duckdb") != want || strings.Count(shown, "note: ") != want {
+		if strings.Count(shown, "EAU2_DIALECT=duckdb") != want || strings.Count(shown, "note: ") != want {
 			t.Errorf("with %s:\n%s", args, shown)
 		}
 	}

@@ -1,6 +1,7 @@
 package distribute
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -26,8 +27,16 @@ type nodeTotal struct {
 // totalsOf returns the totals of all nodes that ran parts.
 func totalsOf(parts []doneUnit) []nodeTotal {
 	var all []nodeTotal
+	firstID, isShared := map[string]string{}, map[string]bool{} // by name
+	for _, p := range parts {
+		firstID[p.node.Name] = cmp.Or(firstID[p.node.Name], p.node.ID)
+		isShared[p.node.Name] = isShared[p.node.Name] || firstID[p.node.Name] != p.node.ID
+	}
 	for _, p := range parts {
 		name := p.node.String()
+		if isShared[p.node.Name] { // as nodes on one host are by default
+			name += " at " + p.node.Addr
+		}
 		i := slices.IndexFunc(all, func(s nodeTotal) bool { return s.node == name })
 		if i < 0 {
 			i = len(all)

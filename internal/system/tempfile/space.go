@@ -67,7 +67,7 @@ func (s *Space) Reserve(n int64) error {
 // Release releases bytes that Reserve has counted.
 func (s *Space) Release(n int64) { s.used.Add(-n) }
 
-func (s *Space) full() error { return fmt.Errorf("%w of %d MB", ErrFull, s.Limit>>20) }
+func (s *Space) full() error { return fmt.Errorf("%w of %d MB", ErrFull, (s.Limit+1<<19)>>20) }
 
 // CreateTemp returns an empty file, which must be closed.
 func (s *Space) CreateTemp() (*File, error) {
