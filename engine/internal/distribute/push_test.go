@@ -37,10 +37,10 @@ func TestAnInboxHoldsPushesWithinItsLimits(t *testing.T) {
 		began := time.Now()
 		got, want := all.collect(t.Context(), "s", 3), map[pushKey][][]byte{early: blocks, late: blocks, large: nil}
 		if !reflect.DeepEqual(got, want) || time.Since(began) != pushWait/2 {
-			t.Errorf("after %v the stage has %q", time.Since(began), got)
+			t.Errorf("after %v the stage has %v", time.Since(began), got)
 		}
 		if got := all.collect(t.Context(), "lost", 1); len(got) > 0 {
-			t.Errorf("a stage without pushes has %q", got)
+			t.Errorf("a stage without pushes has %v", got)
 		}
 		all.deliver(pushKey{"lost", 0, "late"}, blocks, 4)
 		time.Sleep(inboxTTL)
