@@ -222,12 +222,10 @@ func (m dateTime) addMicros(n int64) dateTime {
 // addMonths returns m moved by n months. If the new month does not have the day, the result is the
 // last day of this month.
 func (m dateTime) addMonths(n int) dateTime {
-	month, since := calendar.Month(m.days)
-	if month += n; month < 0 || month >= maxMonths {
+	var ok bool
+	if m.days, ok = calendar.AddMonths(m.days, n); !ok {
 		m.days = calendar.Last + 1
-		return m
 	}
-	m.days = min(calendar.FirstOf(month)+since, calendar.FirstOf(month+1)-1)
 	return m
 }
 

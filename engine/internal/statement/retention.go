@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/types/calendar"
 	"github.com/eau2db/eau2/internal/types/times"
 )
 
@@ -185,8 +186,10 @@ func (r retention) cutoff(now time.Time) (string, error) {
 	if !ok {
 		return "", fmt.Errorf("%s is not an interval", syntax.QuoteString(r.age))
 	}
-	t := subtractInterval(now.UTC(), age)
-	if t.Year() <= 1 {
+	today, clock := calendar.Divide(now.UnixMicro(), times.DayMicros)
+	day, ok := calendar.AddMonths(int(today), -int(age.Months))
+	t := time.UnixMicro(clock-age.Micros).UTC().AddDate(0, 0, day-int(age.Days))
+	if !ok || t.Year() <= 1 {
 		return time.Time{}.Format(time.DateTime), nil
 	}
 	ahead := min(zone.Ahead(t.UnixMicro()), zone.Ahead(t.Add(maxClockChange).UnixMicro()))
@@ -195,12 +198,4 @@ func (r retention) cutoff(now time.Time) (string, error) {
 		t = t.Truncate(24 * time.Hour)
 	}
 	return t.Format(time.DateTime), nil
-}
-
-// subtractInterval computes as SQL does, where a month before March 31 is the last day of February.
-func subtractInterval(t time.Time, iv times.Interval) time.Time {
-	first := t.AddDate(0, -int(iv.Months), 1-t.Day())
-	day := min(t.Day(), first.AddDate(0, 1, -1).Day())
-	t = first.AddDate(0, 0, day-1-int(iv.Days)-int(iv.Micros/times.DayMicros))
-	return t.Add(-time.Duration(iv.Micros%times.DayMicros) * time.Microsecond)
 }

@@ -17,3 +17,20 @@ func TestEveryDayIsThatOfGo(t *testing.T) {
 		}
 	}
 }
+
+func TestAddMonthsKeepsTheDayWithinTheMonth(t *testing.T) {
+	for _, c := range []struct{ from, months, want int }{
+		{Day(2024, 3, 31), -1, Day(2024, 2, 29)},
+		{Day(2024, 2, 29), 12, Day(2025, 2, 28)},
+		{Day(1969, 12, 15), 1, Day(1970, 1, 15)},
+	} {
+		if got, ok := AddMonths(c.from, c.months); got != c.want || !ok {
+			t.Errorf("%d months after day %d is day %d, %v; want %d", c.months, c.from, got, ok, c.want)
+		}
+	}
+	for from, months := range map[int]int{First: -1, Last: 1} {
+		if got, ok := AddMonths(from, months); ok {
+			t.Errorf("%d months after day %d is day %d", months, from, got)
+		}
+	}
+}
