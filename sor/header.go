@@ -354,7 +354,7 @@ func (h *head) names(l *Layout, given Header) (start int) {
 		l.Doubts = append(l.Doubts, h.doubtOnRival(row, rival))
 	case top < row:
 		l.Doubts = append(l.Doubts, h.doubtOnRows(top, row))
-	case v.close, v.guessed:
+	case v.close, v.guessed, v.unproven:
 		l.Doubts = append(l.Doubts, h.doubtOnRow(row, v))
 	}
 	if !v.names {

@@ -1,9 +1,11 @@
 package sor
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -26,6 +28,8 @@ type verdict struct {
 	names bool
 	close bool // the other answer is plausible, too
 	clear bool // the row has names, and differs too much from the rows below to be one of them
+	// unproven says that the row was taken for names, although it looks like the rows below.
+	unproven bool
 	// guessed says that the row was taken for names, and a target does not confirm that.
 	guessed bool
 }
@@ -50,7 +54,8 @@ func judge(rows [][]headField) verdict {
 		if names {
 			isClose = b.name < sign && hasGapAboveFigures(rows)
 		}
-		return verdict{names: names, close: isClose, clear: b.aboveFigures}
+		unproven := names && b.name == 0 && !usual(rows[0]) && looksLikeValues(rows)
+		return verdict{names: names, close: isClose, clear: b.aboveFigures, unproven: unproven}
 	}
 	if b.wholes > 0 { // a header that has one such number is likely to have more
 		b.value += strong + (b.wholes-1)*hint
@@ -59,6 +64,60 @@ func judge(rows [][]headField) verdict {
 	v.close = lead < strong && (b.name > 0 || b.unsure) || min(b.name, b.value) >= strong
 	v.clear = v.names && !v.close
 	return v
+}
+
+// looksLikeValues reports whether each word of the first row could be one of those below it.
+func looksLikeValues(rows [][]headField) bool {
+	for i, f := range rows[0] {
+		var below []string
+		for _, r := range rows[1:] {
+			if i < len(r) && r[i].text != "" {
+				below = append(below, r[i].text)
+			}
+		}
+		if f.isLikelyName() || f.text != "" && !looksLikeOneOf(f.text, below) {
+			return false
+		}
+	}
+	return true
+}
+
+// looksLikeOneOf reports whether a word has the style of most of some values, and about their
+// length. If these repeat a few words, it is none of them.
+func looksLikeOneOf(word string, values []string) bool {
+	const slack = 2 // characters
+	distinct := slices.Compact(slices.Sorted(slices.Values(values)))
+	if len(distinct) < 2 || 2*len(distinct) <= len(values) {
+		return false
+	}
+	alike, shortest, longest := 0, math.MaxInt, 0
+	for _, v := range distinct {
+		alike += oneIf(styleOf(v) == styleOf(word))
+		n := utf8.RuneCountInString(v)
+		shortest, longest = min(shortest, n), max(longest, n)
+	}
+	n := utf8.RuneCountInString(word)
+	return 2*alike > len(distinct) && shortest-slack <= n && n <= longest+slack
+}
+
+// wordStyle says which kinds of characters a text has.
+type wordStyle struct{ upper, lower, digit, underscore bool }
+
+func styleOf(text string) wordStyle {
+	return wordStyle{
+		upper: strings.ContainsFunc(text, unicode.IsUpper), lower: strings.ContainsFunc(text, unicode.IsLower),
+		digit: strings.ContainsFunc(text, unicode.IsDigit), underscore: strings.Contains(text, "_"),
+	}
+}
+
+// textNames has common names of columns of words. They do not vote, but leave no doubt.
+var textNames = setOf("answer author brand child color colour definition destination employee first from kind language last login " +
+	"manager meaning origin owner parent password question role source src subject tag target term to token translation word")
+
+// isLikelyName reports whether a word is far more often the name of a column than a value.
+func (f *headField) isLikelyName() bool {
+	text := strings.ToLower(f.text)
+	return len(text) == 1 || textNames[text] || strings.HasSuffix(text, "name")
 }
 
 // ballot collects the votes on the first of some rows.

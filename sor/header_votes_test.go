@@ -71,6 +71,18 @@ func TestAllColumnsDecideOnTheHeader(t *testing.T) {
 		{"Ann,ann@example.org / Bob,bob@example.org", "c0, c1", 2, kept},
 		{"SKU-104,red / SKU-221,blue", "c0, c1", 2, kept},
 		{"col1,col2 / val1,val2", "col1, col2", 1, ""},
+
+		{"Ann,Paris / Bob,Rome / Cy,Oslo", "Ann, Paris", 2, taken},
+		{"apple / banana / cherry", "apple", 2, taken},
+		{"John Smith,New York / Mary Jones,Boston / Al Brown,Denver", "John Smith, New York", 2, taken},
+		{"First,Last / Ann,Berg / Bob,Stone", "First, Last", 2, ""},
+		{"Vorname,Nachname / Annette,Bergmann / Robert,Steiner", "Vorname, Nachname", 2, ""},
+		{"Pupil,Town / Bob,Rome / Cy,Oslo", "Pupil, Town", 2, ""},
+		{"pupil,home / Bob,Rome / Cy,Oslo", "pupil, home", 2, ""},
+		{"FROM,TO / Ulm,Rome / Hof,Oslo", "FROM, TO", 2, ""},
+		{"first_word,second_word / breakfast,afternoon / lunchtime,overnight", "first_word, second_word", 2, ""},
+		{"Riddle,Answer / What has keys?,A piano / What has hands?,A clock", "Riddle, Answer", 2, ""},
+		{"door,mode / north,open / south,shut / east,open / west,shut", "door, mode", 4, ""},
 	} {
 		c.check(t, Options{})
 	}

@@ -84,10 +84,19 @@ func judgeSheet(rows []workbook.Row, t *target) (hasHeader bool, doubt string) {
 			"header = false %s reads it as values, and header = true confirms it", rows[0].Number, sheetOptions)
 	case !v.close:
 		return v.names, ""
+	case v.names && t == nil && looksLikeRow(rows):
+		return true, fmt.Sprintf("took row %d as the header, although it looks like the other rows; "+
+			"header = false %s reads it as values", rows[0].Number, sheetOptions)
 	case v.names:
 		return true, doubtOn(rows[0], rows[1:])
 	}
 	return false, doubtOn(workbook.Row{}, rows)
+}
+
+// looksLikeRow reports whether the first row has words like those below it.
+func looksLikeRow(rows []workbook.Row) bool {
+	h, _ := headOfRows(rows)
+	return len(h.rows) > 0 && judge(h.rows).unproven
 }
 
 // headerAmong returns the position of the header, or of the first row with values. rival is the

@@ -41,6 +41,7 @@ func TestTheTableIsFound(t *testing.T) {
 		{"name|1|2|3;x|8|7|8", "", "name|1|2|3;'x|8|7|8", nil},
 		{"Ann|2019|2020;Bob|2014|2015", "", "c0|c1|c2;'Ann|2019|2020;'Bob|2014|2015", []string{"no header"}},
 		{"rent|2000|2050;food|400|450;gas|100|120", "", "rent|2000|2050;'food|400|450;'gas|100|120", []string{"took row 1 as the header"}},
+		{"Ann|Paris;Bob|Rome;Cy|Oslo", "", "Ann|Paris;'Bob|'Rome;'Cy|'Oslo", []string{"it looks like the other rows"}},
 		{"a|b;---|---;x|y", "", "a|b;'---|'---;'x|'y", nil},
 		{"a|b;1|" + lines, "", "a|b;1|'" + lines, nil},
 		{"'007;'008", "", "c0;'007;'008", []string{"no header"}},
