@@ -110,6 +110,41 @@ func TestEndedStatementsGiveErrors(t *testing.T) {
 	}
 }
 
+func TestOutOfMemoryNamesTheOptionsThatHelp(t *testing.T) {
+	const (
+		table = "CREATE TABLE u AS SELECT MD5(CAST(i AS STRING)) AS s FROM RANGE(1000000) r(i)"
+		sort  = "SELECT MD5(CAST(i AS STRING)) AS s FROM RANGE(1000000) r(i) ORDER BY s"
+		texts = "CREATE TABLE u AS SELECT REPEAT('x', 3000000 + i) AS s FROM RANGE(3) r(i)"
+	)
+	for _, c := range []struct {
+		stmt    string
+		options Options
+		want    []OptionError
+	}{
+		{table, Options{}, []OptionError{"Memory", "Dir"}},
+		{texts, Options{Dir: t.TempDir()}, []OptionError{"Memory"}},
+		{sort, Options{TempLimit: 1 << 20}, []OptionError{"Memory", "TempLimit"}},
+	} {
+		c.options.Memory = 4 << 20
+		e, err := Open(t.Context(), c.options)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer e.Close()
+		rows, err := e.Query(t.Context(), c.stmt)
+		if err == nil {
+			for rows.Next() {
+			}
+			err = rows.Err()
+		}
+		for _, o := range []OptionError{"Memory", "Dir", "TempLimit"} {
+			if errors.Is(err, o) != slices.Contains(c.want, o) {
+				t.Errorf("%s: %v is wrong about %s; want %v", c.stmt, err, o, c.want)
+			}
+		}
+	}
+}
+
 // Pipelines fail as statements do.
 func TestErrorsOfPipelinesAreErrors(t *testing.T) {
 	e := Sample(t, 20000, Options{Memory: 1 << 20, TempLimit: -1})

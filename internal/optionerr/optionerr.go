@@ -7,8 +7,13 @@ type Option string
 // Error returns a message that is not meant for users, because With keeps that of the error.
 func (o Option) Error() string { return "option " + string(o) }
 
-// With returns err with the same message, and the option as a further cause.
-func With(err error, name Option) error { return &with{err, name} }
+// With returns err with the same message, and the option as a further cause. nil stays nil.
+func With(err error, name Option) error {
+	if err == nil {
+		return nil
+	}
+	return &with{err, name}
+}
 
 type with struct {
 	error

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/optionerr"
 )
 
 // memory stores everything in memory. Arrays stay as they are.
@@ -170,9 +171,15 @@ func (s *memorySink) WriteFrames(chunk int, sizes []int64, b []byte) error {
 	return nil
 }
 
+// growTable takes n bytes for a table from a budget. An error names the option that keeps tables
+// on disk.
+func growTable(budget column.Budget, n int64) error {
+	return optionerr.With(budget.Grow(n, "a table in memory"), "Dir")
+}
+
 // take takes n bytes from the budget. If n is negative it gives them back.
 func (s *memorySink) take(n int64) error {
-	if err := s.budget.Grow(max(n, 0), "a table in memory"); err != nil {
+	if err := growTable(s.budget, max(n, 0)); err != nil {
 		return err
 	}
 	s.budget.Shrink(max(-n, 0))
@@ -307,7 +314,7 @@ func (m *memory) RemoveChunks(_ string, v Values, chunks map[int]bool) (Values, 
 		}
 	}
 	// The budget counts both v and c until v is closed.
-	if err := c.budget.Grow(c.size, "a table in memory"); err != nil {
+	if err := growTable(c.budget, c.size); err != nil {
 		return nil, err
 	}
 	return c, nil

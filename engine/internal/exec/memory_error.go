@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/internal/optionerr"
+	"github.com/eau2db/eau2/internal/system/machine"
+	"github.com/eau2db/eau2/internal/system/tempfile"
 )
 
 // errors.Is finds ErrOutOfMemory in every *ErrMemory.
@@ -18,25 +20,29 @@ type ErrMemory struct {
 	What        string
 	Want, Limit int64
 	Disk        string `json:",omitempty"` // why the rows could not be spilled, or ""
+	TempIsFull  bool   `json:",omitempty"` // that reason is tempfile.ErrFull
 	OfUser      bool   `json:",omitempty"` // the limit is that of a Quota
 	OfSession   bool   `json:",omitempty"` // the limit is that of Caps
 }
 
-// Unwrap returns the option that raises the limit, if there is one.
+// Unwrap returns the options that raise the limits, if there are any.
 func (e *ErrMemory) Unwrap() error {
-	if e.OfUser || e.OfSession {
-		return nil
+	var options []error
+	if !e.OfUser && !e.OfSession {
+		options = append(options, optionerr.Option("Memory"))
 	}
-	return optionerr.Option("Memory")
+	if e.TempIsFull {
+		options = append(options, optionerr.Option("TempLimit"))
+	}
+	if len(options) == 1 {
+		return options[0]
+	}
+	return errors.Join(options...)
 }
 
 // Error returns a message that names the operator. Want is only its next step, not all it lacks.
 func (e *ErrMemory) Error() string {
-	megabytes := e.Limit >> 20
-	if e.Limit%1e6 == 0 { // as the user has written it
-		megabytes = e.Limit / 1e6
-	}
-	budget := fmt.Sprintf("the budget of %d MB", megabytes)
+	budget := "the budget of " + machine.Megabytes(e.Limit)
 	if e.OfUser {
 		budget = "the user's max_user_memory"
 	} else if e.OfSession {
@@ -54,7 +60,7 @@ func (e *ErrMemory) withDisk(err error) error {
 		return nil
 	}
 	failed := *e
-	failed.Disk = err.Error()
+	failed.Disk, failed.TempIsFull = err.Error(), errors.Is(err, tempfile.ErrFull)
 	return &failed
 }
 

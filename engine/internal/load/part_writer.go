@@ -62,7 +62,7 @@ func (p *partWriter) add(seq int, arrays []*column.Array) error {
 	onDisk := p.loader.Dir != ""
 	holds := p.memory != nil && (!onDisk || p.bytes <= p.memory.Limit()/8 && p.loader.Runner.Trial.Spill == 0)
 	if holds {
-		if refusal = p.memory.Grow(sizeOf(arrays), "a new table"); refusal == nil {
+		if refusal = p.loader.growTable(p.memory, sizeOf(arrays)); refusal == nil {
 			p.held[seq] = arrays
 		}
 	}

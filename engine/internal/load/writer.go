@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/optionerr"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -170,9 +171,18 @@ func (t *Writer) Conform(cols []*vector.Vec) error {
 
 // take reserves n bytes of memory.
 func (t *Writer) take(n int64) error {
-	err := t.memory.Grow(n, "a new table")
+	err := t.loader.growTable(t.memory, n)
 	if err == nil {
 		t.held.Add(n)
+	}
+	return err
+}
+
+// growTable reserves n bytes of m for a new table. Without a directory, an error names that option.
+func (l *Loader) growTable(m *exec.Memory, n int64) error {
+	err := m.Grow(n, "a new table")
+	if l.Dir == "" {
+		return optionerr.With(err, "Dir")
 	}
 	return err
 }

@@ -31,3 +31,13 @@ func ParseSize(s string) (int64, error) {
 	}
 	return int64(n), nil
 }
+
+// Megabytes returns a limit for a message, with the number that a user has written for it: both
+// 512MB and 512MiB give 512 MB.
+func Megabytes(limit int64) string {
+	const mebibyte = 1 << 20
+	if limit%1e6 == 0 && limit%mebibyte != 0 {
+		return fmt.Sprint(limit/1e6, " MB")
+	}
+	return fmt.Sprint(limit/mebibyte, " MB")
+}

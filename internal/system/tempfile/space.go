@@ -8,6 +8,8 @@ import (
 	"math"
 	"os"
 	"sync/atomic"
+
+	"github.com/eau2db/eau2/internal/system/machine"
 )
 
 // Space is the disk quota for all statements of an engine. Any number of goroutines may use it.
@@ -59,7 +61,7 @@ func (s *Space) Reserve(n int64) error {
 				return nil
 			}
 		case s.Evict == nil || !s.Evict():
-			return s.full()
+			return s.Full()
 		}
 	}
 }
@@ -67,12 +69,13 @@ func (s *Space) Reserve(n int64) error {
 // Release releases bytes that Reserve has counted.
 func (s *Space) Release(n int64) { s.used.Add(-n) }
 
-func (s *Space) full() error { return fmt.Errorf("%w of %d MB", ErrFull, (s.Limit+1<<19)>>20) }
+// Full returns ErrFull with the limit in its message.
+func (s *Space) Full() error { return fmt.Errorf("%w of %s", ErrFull, machine.Megabytes(s.Limit)) }
 
 // CreateTemp returns an empty file, which must be closed.
 func (s *Space) CreateTemp() (*File, error) {
 	if s.Limit == 0 {
-		return nil, s.full()
+		return nil, s.Full()
 	}
 	if s.Create != nil {
 		storage, err := s.Create()

@@ -177,8 +177,8 @@ func (c *Cache) readFile(ctx context.Context, k *cached, name string) error {
 		err = errors.Join(err, k.disk.Close())
 	}
 	if errors.Is(err, tempfile.ErrFull) {
-		why := fmt.Sprintf("%v of %d MB", tempfile.ErrFull, c.temp.Limit>>20)
-		return &exec.ErrMemory{What: k.set.name(), Limit: c.loader.Runner.Memory.Limit(), Disk: why}
+		return &exec.ErrMemory{What: k.set.name(), Limit: c.loader.Runner.Memory.Limit(),
+			Disk: c.temp.Full().Error(), TempIsFull: true}
 	}
 	return err
 }
