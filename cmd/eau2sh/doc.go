@@ -7,14 +7,14 @@
 //
 // A statement passes through these files:
 //
-//	flags.go     the command line becomes options and steps (-e, -f, standard input)
-//	script.go    text becomes statements and dot commands
-//	shell.go     a statement goes to the session
-//	session.go   the session is an engine in this process; tests have another one
-//	show.go      the rows go to a renderer
-//	render.go    rows become text; each family of modes has a file (render_*.go, chart.go)
-//	render_output.go    the text goes to standard output, a file or a command
-//	render_footer.go    a line says what a terminal left out, which dot_last.go shows in a pager (terminal_pager.go)
+//	flags.go              the command line becomes options and steps (-e, -f, standard input)
+//	script.go             text becomes statements and dot commands
+//	shell.go              a statement goes to the session
+//	session.go            the session is an engine in this process; tests have another one
+//	show.go               the rows go to a renderer
+//	render.go             rows become text, with a file for each family of modes
+//	render_output.go      the text goes to standard output, a file or a command
+//	render_footer.go      a line says what a terminal left out; dot_last.go shows that in a pager
 //	terminal_progress.go  meanwhile, a terminal shows the progress
 //
 // At a prompt, repl.go reads the statements through the interface in terminal_line.go, which also

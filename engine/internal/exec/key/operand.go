@@ -127,9 +127,9 @@ func (o *Operand) LoadSubset(b *vector.Batch, rows []int32) error {
 	return nil
 }
 
-// baseDict returns the dictionary of the loaded batch, unless it has more strings than the scan will
-// bring rows. The first string from elsewhere would put all of them into a hash table. If such a
-// string is unlikely, it must have far more.
+// baseDict returns the dictionary of the loaded batch, unless it has more strings than the scan
+// will bring rows. The first string from elsewhere would put all of them into a hash table. If such
+// a string is unlikely, it must have far more.
 func (o *Operand) baseDict() *column.Dict {
 	const manyStrings = 1 << 16
 	d, stringsPerRow := o.All.Dict, int64(16)
