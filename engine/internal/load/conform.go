@@ -406,7 +406,7 @@ func (c *conformer) dateColumn(col int, a *column.Array, s readoptions.Spelling)
 				if times.Day.Time(day) == t && read && own.Sec == t.Sec { // midnight is the date
 					break
 				} else if times.Day.Time(day) != t {
-					c.note(col, "has dropped the time of day of", "DATE(…) does so without a warning, and a TIMESTAMP column keeps it", x)
+					c.losses.Sum(loss.OfTimeOfDay(c.Columns[col].Name, (&plan.Const{Value: x}).String()))
 				}
 				x.Str = string(times.Date.Append(text, times.Day.Time(day)))
 			case respell && (!read || own != t) && t.Clock:

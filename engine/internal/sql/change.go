@@ -324,7 +324,7 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 	return x, nil
 }
 
-// convertToColumn is convertFor without the warning about a narrow column.
+// convertToColumn is convertFor without its warnings.
 func (b *binder) convertToColumn(x plan.Expr, col int) (plan.Expr, error) {
 	switch t := b.Target.Type(col); {
 	case b.Target.Declaration == nil:

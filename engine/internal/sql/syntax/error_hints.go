@@ -20,7 +20,8 @@ const NeedsNumber = "%s needs a whole number that is not negative, or a paramete
 var RowCountCodes = map[string]string{"LIMIT": sqlstate.InvalidLimit, "OFFSET": sqlstate.InvalidOffset}
 
 // AmountHint is the advice for text in the place of a number.
-const AmountHint = "CAST(x AS AMOUNT) reads 9.50, $1,250.00 and 1.250,00; in read_csv and LOAD, decimal = ',' or '.' says what 1,250 means"
+const AmountHint = "CAST(x AS AMOUNT) reads 9.50, $1,250.00 and 1.250,00; " +
+	"in read_csv and LOAD, decimal = ',' or '.' says what 1,250 means, and nullstr = 'n/a' which text is NULL"
 
 // ForeignFunctions says what to write instead of functions that other databases have.
 var ForeignFunctions = map[string]string{

@@ -169,8 +169,9 @@ func TestAnInferredTypeLosesNothingSilently(t *testing.T) {
 	}
 	e := OpenEngine(t, Options{Dialect: "duckdb"})
 	RunAll(t, e, "CREATE TABLE t (b BOOLEAN, n BIGINT)")
-	if warnings := warningsOfLoad(t, e, "INSERT INTO t VALUES (7, 2.5)"); warnings != "" {
-		t.Errorf("declared types warn: %s", warnings)
+	warnings := warningsOfLoad(t, e, "INSERT INTO t VALUES (7, 2.5)")
+	if strings.Count(warnings, "CAST(") != 2 || strings.Contains(warnings, "ALTER") {
+		t.Errorf("declared types must advise a cast, not: %s", warnings)
 	}
 }
 

@@ -18,3 +18,9 @@ func OfTimeInput(text string) (effect, advice string) {
 	}
 	return OffsetIgnored, OffsetAdvice
 }
+
+// OfTimeOfDay returns the loss of a timestamp that has entered a DATE column. example is a literal.
+func OfTimeOfDay(column, example string) Loss {
+	return Loss{Column: column, Effect: "the type DATE has dropped the time of day of", Example: example, Rows: 1,
+		Advice: "DATE(…) does so without a warning, and a TIMESTAMP column keeps it"}
+}

@@ -1,0 +1,133 @@
+package sql
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/tables/names"
+	"github.com/eau2db/eau2/internal/types/times"
+)
+
+// This file warns where a column changes a value: a number that a BOOL or INT column cannot hold,
+// and the time of day of a literal for a DATE. A column that a file or a query has made has its
+// type only because of its first values, so there the advice is the ALTER that widens it.
+
+// convertFor is convert for a column of the table. It warns of what the conversion loses.
+func (b *binder) convertFor(x plan.Expr, col int) (plan.Expr, error) {
+	y, err := b.convertToColumn(x, col)
+	switch t := b.Target.Type(col); {
+	case err != nil, y.Type() != t.Storage: // the column refuses x
+	case t.Of == column.Date:
+		b.warnOfDroppedTime(x, y, col)
+	case b.mayChangeNumber(x, col):
+		y = b.withNumberCheck(x, y, col)
+	}
+	return y, err
+}
+
+// mayChangeNumber reports whether a column of a stored table may hold another number than x.
+func (b *binder) mayChangeNumber(x plan.Expr, col int) bool {
+	to := b.Target.Type(col).Storage
+	if to > column.Int || !b.isStoredTarget() || plan.IsAlwaysNull(x) {
+		return false
+	}
+	switch c, isConst := x.(*plan.Const); {
+	case to == column.Bool:
+		return isWider(x, to)
+	case isConst && isText(x):
+		return strings.ContainsAny(c.Value.Str, ".eE") // a fraction needs a point or an exponent
+	case isText(x), plan.KindOf(x).IsAnyJSON():
+		return true
+	}
+	exact, isExact := plan.ExactType(x)
+	isWhole := isExact && exact.Scale == 0 && !exact.AnyScale
+	return isWider(x, to) && !isWhole
+}
+
+func (b *binder) isStoredTarget() bool { return b.Target.Name != "" && b.Target.Declaration != nil }
+
+// numberTypeOf returns the storage type of x, or of its number if it is digits or an amount.
+func numberTypeOf(x plan.Expr) column.Type {
+	if t := plan.TypeOf(x); t.Of.IsNumber() {
+		return t.NumberType()
+	}
+	return x.Type()
+}
+
+// isWider reports whether x is a number of a wider storage type than to, which is BOOL or INT.
+func isWider(x plan.Expr, to column.Type) bool {
+	number := numberTypeOf(x)
+	return to < number && number <= column.Float
+}
+
+var castAdvice = map[column.Type]string{
+	column.Bool: "CAST(… AS BOOLEAN) does so without a warning",
+	column.Int:  "CAST(… AS BIGINT) does so without a warning",
+}
+
+// withNumberCheck returns y, the value of x for a column, with a warning for the rows in which it
+// is another number.
+func (b *binder) withNumberCheck(x, y plan.Expr, col int) plan.Expr {
+	field, value := b.Target.Columns[col], x
+	if plan.Volatile(x) { // the check must see the value that is stored
+		value = plan.ColumnFor(x, function.LambdaParams, plan.ShortName(x))
+		shared := plan.Rewrite(y, func(e plan.Expr) plan.Expr {
+			if e == x {
+				return value
+			}
+			return e
+		})
+		if plan.Volatile(shared) { // y has only a part of x, such as the INT of a DECIMAL
+			return y
+		}
+		y = shared
+	}
+	number := plan.Try(plan.Convert(value, column.Float), value)
+	if x.Type() == column.String { // a cast to an integer reads more texts, such as 1_000
+		number = plan.MustCall(function.Coalesce, number, &plan.Const{Value: column.FloatValue(0)})
+	}
+	advice := cmp.Or(b.wideningFor(x, col), castAdvice[field.Type])
+	y = plan.TypedCall(function.SameNumber, plan.TypeOf(y), number, y, plan.TextConst(field.Name), plan.TextConst(advice))
+	if value != x {
+		return plan.NewLet([]plan.Expr{x}, y)
+	}
+	return y
+}
+
+// wideningFor returns the ALTER that lets a column hold the values of x, or "" if it needs none or
+// a user has chosen its type.
+func (b *binder) wideningFor(x plan.Expr, col int) string {
+	to := b.Target.Type(col).Storage
+	if to > column.Int || !isWider(x, to) || !b.isStoredTarget() || plan.IsAlwaysNull(x) {
+		return ""
+	}
+	if !b.Target.Declaration(col).MayBeInferred(b.Target.Strict) {
+		return ""
+	}
+	wider := "BIGINT"
+	if numberTypeOf(x) == column.Float {
+		wider = "DOUBLE"
+	}
+	return fmt.Sprintf("ALTER TABLE %s ALTER COLUMN %s TYPE %s widens the column for new values",
+		names.Quote(b.Target.Name, b.Dialect.NameInAdvice), b.Dialect.NameInAdvice(b.Target.Columns[col].Name), wider)
+}
+
+// warnOfDroppedTime warns if y, the value of the literal x for a DATE column, lacks its time of
+// day. The writer of the table does so for all other values.
+func (b *binder) warnOfDroppedTime(x, y plan.Expr, col int) {
+	written, isLiteral := b.quoted(x)
+	if !isLiteral || x == y {
+		return
+	}
+	t, _, ok := times.ParseLocal(written, 0)
+	day, _ := times.Day.Number(t)
+	isMidnight := t.Sec == times.Day.Time(day).Sec && t.Nano == 0
+	if _, isCut := y.(*plan.Const); ok && isCut && !isMidnight {
+		b.losses.Sum(loss.OfTimeOfDay(b.Target.Columns[col].Name, times.Quote(written)))
+	}
+}
