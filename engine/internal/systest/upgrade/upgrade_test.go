@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/eau2db/eau2/internal/release"
 	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
@@ -23,7 +24,7 @@ func init() {
 	})
 }
 
-// lastRelease is the only one whose nodes work with those of the current program.
+// lastRelease is the commit of release.Previous, the only one whose nodes work with current ones.
 const lastRelease = "bfda4836"
 
 // releaseOf returns the commit of an old program.
@@ -140,7 +141,7 @@ func (u *upgrade) upgradeAllStopped() {
 	u.writers.setRestarting(true)
 	c.stop(t)
 	before := c.format(t)
-	c.wantRefusal(t, u.current, "to release "+lastRelease+" first, or stop all nodes")
+	c.wantRefusal(t, u.current, "to release "+release.Previous+" first, or stop all nodes")
 	if c.format(t) > max(before, taggedFormat-1) {
 		t.Error("with this format, the refused node cannot be upgraded through the releases between")
 	}
