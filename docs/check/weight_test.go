@@ -36,10 +36,10 @@ func TestTheLinkerDropsDeadCode(t *testing.T) {
 	const maxSize = 64_000_000
 	program := filepath.Join(t.TempDir(), "eau2sh")
 	build := proctest.Command(t, "go", "build", "-tags=grpcnotrace,arrow_json_stdlib", "-ldflags=-s -w -dumpdep",
-		"-o", program, "../../cmd/eau2sh")
+		"-o", program, "../cmd/eau2sh")
 	graph, err := build.CombinedOutput()
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("%v: %.2000s", err, graph)
 	}
 	for line := range bytes.Lines(graph) {
 		if bytes.Contains(line, []byte("<ReflectMethod>")) {
