@@ -54,7 +54,8 @@ func judge(rows [][]headField) verdict {
 		if names {
 			isClose = b.name < sign && hasGapAboveFigures(rows)
 		}
-		unproven := names && b.name == 0 && !usual(rows[0]) && looksLikeValues(rows)
+		hasEvidence := b.name > 0 || usual(rows[0])
+		unproven := names && !hasEvidence && looksLikeValues(rows)
 		return verdict{names: names, close: isClose, clear: b.aboveFigures, unproven: unproven}
 	}
 	if b.wholes > 0 { // a header that has one such number is likely to have more

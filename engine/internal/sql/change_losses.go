@@ -33,10 +33,9 @@ func (b *binder) convertFor(x plan.Expr, col int) (plan.Expr, error) {
 // mayChangeNumber reports whether a column of a stored table may hold another number than x.
 func (b *binder) mayChangeNumber(x plan.Expr, col int) bool {
 	to := b.Target.Type(col).Storage
-	if to > column.Int || !b.isStoredTarget() || plan.IsAlwaysNull(x) {
-		return false
-	}
 	switch c, isConst := x.(*plan.Const); {
+	case !b.isStoredBoolOrInt(col), plan.IsAlwaysNull(x):
+		return false
 	case to == column.Bool:
 		return isWider(x, to)
 	case isConst && isText(x):
@@ -49,7 +48,10 @@ func (b *binder) mayChangeNumber(x plan.Expr, col int) bool {
 	return isWider(x, to) && !isWhole
 }
 
-func (b *binder) isStoredTarget() bool { return b.Target.Name != "" && b.Target.Declaration != nil }
+// isStoredBoolOrInt reports whether a column belongs to a stored table, and has one of these types.
+func (b *binder) isStoredBoolOrInt(col int) bool {
+	return b.Target.Name != "" && b.Target.Declaration != nil && b.Target.Type(col).Storage <= column.Int
+}
 
 // numberTypeOf returns the storage type of x, or of its number if it is digits or an amount.
 func numberTypeOf(x plan.Expr) column.Type {
@@ -102,8 +104,7 @@ func (b *binder) withNumberCheck(x, y plan.Expr, col int) plan.Expr {
 // wideningFor returns the ALTER that lets a column hold the values of x, or "" if it needs none or
 // a user has chosen its type.
 func (b *binder) wideningFor(x plan.Expr, col int) string {
-	to := b.Target.Type(col).Storage
-	if to > column.Int || !isWider(x, to) || !b.isStoredTarget() || plan.IsAlwaysNull(x) {
+	if !b.isStoredBoolOrInt(col) || !isWider(x, b.Target.Type(col).Storage) || plan.IsAlwaysNull(x) {
 		return ""
 	}
 	if !b.Target.Declaration(col).MayBeInferred(b.Target.Strict) {
