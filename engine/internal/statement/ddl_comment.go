@@ -53,9 +53,8 @@ func setComment(view *catalog.View, col int, text string) {
 	}
 }
 
-// commentStatements returns the statements that give a table or view its comments, each after a
-// semicolon.
-func commentStatements(t *cluster.Table) (text string) {
+// commentStatements returns the statements that give a table or view its comments.
+func commentStatements(t *cluster.Table) (all []string) {
 	what, schema := "TABLE", t.Schema()
 	if t.View() != "" {
 		c := catalog.DecodeView(t.View()).Comments
@@ -67,12 +66,13 @@ func commentStatements(t *cluster.Table) (text string) {
 		what = "MATERIALIZED VIEW"
 	}
 	if schema.Comment != "" {
-		text = ";\nCOMMENT ON " + what + " " + syntax.Name(t.Name()) + " IS " + syntax.QuoteString(schema.Comment)
+		all = append(all, "COMMENT ON "+what+" "+syntax.Name(t.Name())+" IS "+syntax.QuoteString(schema.Comment))
 	}
 	for _, c := range schema.Columns {
 		if c.Comment != "" {
-			text += ";\nCOMMENT ON COLUMN " + syntax.Name(t.Name()) + "." + syntax.Name(c.Name) + " IS " + syntax.QuoteString(c.Comment)
+			name := syntax.Name(t.Name()) + "." + syntax.Name(c.Name)
+			all = append(all, "COMMENT ON COLUMN "+name+" IS "+syntax.QuoteString(c.Comment))
 		}
 	}
-	return text
+	return all
 }

@@ -242,7 +242,7 @@ func (d *dump) addIndexesAndComments(t *cluster.Table) {
 		text := pgcatalog.IndexText(x, dumpedName(x.Name), dumpedName(t.Name())) + versionOf(key)
 		d.inZoneOf(key, mode, func() { d.add(mode, text) })
 	}
-	if comments, ok := strings.CutPrefix(commentStatements(t), ";\n"); ok {
-		d.add(scriptMode{d.own.dialect, true}, comments)
+	for _, comment := range commentStatements(t) {
+		d.add(scriptMode{d.own.dialect, true}, comment)
 	}
 }

@@ -24,7 +24,9 @@ func showCreate(ctx context.Context, now cluster.Snapshot, d syntax.Dialect, t p
 	s, view := cluster.Schema{Columns: make([]cluster.Column, len(columns.Columns))}, ""
 	comments := ""
 	if stored, ok := t.(*cluster.Table); ok {
-		comments = commentStatements(stored)
+		for _, comment := range commentStatements(stored) {
+			comments += ";\n" + comment
+		}
 		if view = sqltext.Unmarked(catalog.DecodeView(stored.View()).Query); view == "" {
 			s = catalog.Shown(stored.Schema())
 			view = s.Materialized.Query
