@@ -17,7 +17,7 @@ import (
 // maxCandidates is the number of completions that are shown at once.
 const maxCandidates = 50
 
-// completionTime is how long TAB may wait for the list of tables.
+// completionTime is how long TAB may wait for the list of tables, unless a test gives it more.
 const completionTime = 300 * time.Millisecond
 
 // completion is the result of TAB: the new line, and a list if there are several ways to continue.
@@ -140,7 +140,7 @@ func (sh *shell) candidates(text, after string) (word string, found []candidate)
 // follows, or "".
 func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
 	head, path := cutQualifiers(strings.TrimSuffix(text, quote+word))
-	ctx, cancel := context.WithTimeout(context.Background(), completionTime)
+	ctx, cancel := context.WithTimeout(context.Background(), sh.completionTime)
 	defer cancel()
 	tables, _ := sh.session.Tables(ctx) // keywords are still offered after an error
 	c := collector{word: word, quote: quote}
@@ -390,7 +390,7 @@ func (sh *shell) dotCandidates(before string) (word string, found []candidate) {
 		return "", nil
 	}
 	c.word = args
-	ctx, cancel := context.WithTimeout(context.Background(), completionTime)
+	ctx, cancel := context.WithTimeout(context.Background(), sh.completionTime)
 	defer cancel()
 	switch d.name {
 	case "read", "import", "output", "once":

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/eau2db/eau2/engine"
 )
@@ -21,7 +22,10 @@ func completed(sh *shell, pending, line string) (string, string) {
 
 func completionShell(t *testing.T) *shell {
 	env := environment{stdout: nil, getenv: func(string) string { return "" }}
-	return newShell(env, &fakeSession{tables: append(fakeTables(), engine.TableInfo{Name: "odd name", Columns: []engine.Column{{Name: "oddity"}}})}, settings{})
+	odd := engine.TableInfo{Name: "odd name", Columns: []engine.Column{{Name: "oddity"}}}
+	sh := newShell(env, &fakeSession{tables: append(fakeTables(), odd)}, settings{})
+	sh.completionTime = time.Minute // a busy machine must not change the candidates
+	return sh
 }
 
 func TestCompletion(t *testing.T) {

@@ -39,6 +39,8 @@ type shell struct {
 	interactive bool
 	history     *history // nil without a prompt
 
+	completionTime time.Duration
+
 	output       *output // standard output, or what .output names
 	once         string  // the argument of .once, which gets the next result, or ""
 	whole        bool    // show all of the next result, whatever its size
@@ -60,7 +62,8 @@ type shell struct {
 
 // newShell returns a shell on a session.
 func newShell(env environment, s session, o settings) *shell {
-	return &shell{env: env, session: s, settings: o, output: standardOutput(env), read: map[string]bool{}}
+	return &shell{env: env, session: s, settings: o, output: standardOutput(env), read: map[string]bool{},
+		completionTime: completionTime}
 }
 
 // close ends the output.
