@@ -15,7 +15,7 @@ import (
 )
 
 // mayFuse matches the files whose floats are only estimates of one node, or are drawn by the shell.
-var mayFuse = regexp.MustCompile(`^(cmd/|engine/internal/(fragment/planner|plan/(cardinality|selectivity|rule_join)))`)
+var mayFuse = regexp.MustCompile(`^(cmd/|engine/internal/(distribute/fragment/planner|plan/optimize/(estimate|eager|rule_eager)_))`)
 
 // intended matches the lines that are meant to fuse.
 var intended = regexp.MustCompile(`math\.FMA\(|// may fuse`)
