@@ -53,8 +53,8 @@ func (r *run) agree(ctx context.Context) error {
 	r.mu.Lock()
 	r.ready = true
 	r.mu.Unlock()
-	overdue := time.AfterFunc(overdueTime, r.warnOverdue)
-	defer overdue.Stop()
+	stopWarning := warnAfter(overdueTime, r.warnOverdue)
+	defer func() { stopWarning() }()
 	var expelled <-chan struct{}
 	if r.member != nil {
 		expelled = r.member.Done()
@@ -98,7 +98,8 @@ func (r *run) agree(ctx context.Context) error {
 		}
 		if text := waitsFor(members, r.n); text != said {
 			said = text
-			overdue.Reset(overdueTime)
+			stopWarning()
+			stopWarning = warnAfter(overdueTime, r.warnOverdue)
 			level := slog.LevelInfo
 			if len(members) < r.n { // perhaps somebody must start one
 				level = slog.LevelWarn
@@ -113,6 +114,21 @@ func (r *run) agree(ctx context.Context) error {
 			return cmp.Or(r.member.Err(), errors.New("this node has left its cluster"))
 		case <-ctx.Done():
 			return fmt.Errorf("the application waits for %s: %w", said, context.Cause(ctx))
+		}
+	}
+}
+
+// warnAfter calls warn after some time, unless stop comes first. stop waits for a call that has
+// begun, since the program may then read or close its log.
+func warnAfter(d time.Duration, warn func()) (stop func()) {
+	warned := make(chan struct{})
+	timer := time.AfterFunc(d, func() {
+		defer close(warned)
+		warn()
+	})
+	return func() {
+		if !timer.Stop() {
+			<-warned
 		}
 	}
 }

@@ -65,10 +65,10 @@ func Get[T any](ctx context.Context, s *Store, k Key) (T, error) {
 // if ctx ends, or if the key's home dies. After ten seconds, the log names the key.
 func GetAndWait[T any](ctx context.Context, s *Store, k Key) (T, error) {
 	if s.check() == nil {
-		warning := time.AfterFunc(longWait, func() {
+		stop := warnAfter(longWait, func() {
 			s.run.log.Warn("this node still waits for a key; keys of one name and two homes differ", "key", k.String())
 		})
-		defer warning.Stop()
+		defer stop()
 	}
 	return get[T](ctx, s, k, cluster.Store.GetAndWait)
 }
