@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/system/budget"
 	"github.com/eau2db/eau2/internal/system/tempfile"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -58,7 +59,10 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	rd := &reader{in: in, o: o, emit: emit}
 	rd.meter = newMeter(in, &o)
 	defer rd.release()
-	defer rd.forget()
+	if o.Memory != nil {
+		rd.dictMemory = budget.NewShare(o.Memory, o.Memory.Limit()/2, "reading a file")
+	}
+	defer rd.dictMemory.Release()
 	if o.SQL.Hooks.Hand != nil {
 		if err := rd.useSetup(); err != nil {
 			return nil, nil, err
@@ -149,7 +153,7 @@ func (rd *reader) readWithRestarts(ctx context.Context) error {
 // restart discards all chunks, and reads the input again.
 func (rd *reader) restart(ctx context.Context) error {
 	rd.meter.restart()
-	rd.forget()
+	rd.dictMemory.Release()
 	if err := rd.o.Restart(); err != nil {
 		return err
 	}
@@ -206,7 +210,7 @@ type reader struct {
 	totals footer // a stream's totals are known only at its end
 	end    int64  // see Schema.End
 
-	dictBytes atomic.Int64 // taken from the budget
+	dictMemory *budget.Share // nil without a budget
 
 	target    *target     // nil if there is none, or the caller has given the Schema
 	overruled bool        // the target has changed the layout
@@ -230,28 +234,6 @@ type reader struct {
 func newReader(in *Input, o Options) *reader {
 	o.Progress, o.partial = nil, in.part
 	return &reader{in: in, o: o, meter: newMeter(in, &o)}
-}
-
-var errDict = errors.New("the dictionaries have used up their share of the memory")
-
-// growDict reserves memory for a dictionary. All dictionaries together may take half of the
-// budget, because a column can do without a dictionary, but not without memory for its values.
-func (rd *reader) growDict(bytes int64) error {
-	if rd.dictBytes.Load()+bytes > rd.o.Memory.Limit()/2 {
-		return errDict
-	}
-	err := rd.o.Memory.Grow(bytes, "reading a file")
-	if err == nil {
-		rd.dictBytes.Add(bytes)
-	}
-	return err
-}
-
-// forget releases the memory that the dictionaries have taken.
-func (rd *reader) forget() {
-	if n := rd.dictBytes.Swap(0); n > 0 {
-		rd.o.Memory.Shrink(n)
-	}
 }
 
 func (rd *reader) release() {

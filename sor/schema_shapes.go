@@ -52,10 +52,10 @@ func (rd *reader) growDictOf(col int, bytes int64) error {
 	if _, shaped := rd.shaped.Load(col); shaped && bytes > small {
 		return errShaped
 	}
-	if rd.o.Memory == nil {
+	if rd.dictMemory == nil {
 		return nil
 	}
-	return rd.growDict(bytes)
+	return rd.dictMemory.Grow(bytes)
 }
 
 // shape returns the shape of a column in the rows so far.

@@ -3,6 +3,7 @@ package load
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
@@ -10,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/optionerr"
+	"github.com/eau2db/eau2/internal/system/budget"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -59,8 +61,8 @@ type Writer struct {
 	loader          *Loader
 	written         int64 // rows of the finished chunks
 	memory          *exec.Memory
-	held            atomic.Int64 // bytes of memory, until the end
-	rows            int64        // the part of held for rows of the current chunk
+	dictMemory      *budget.Share
+	rows            int64 // the bytes of memory for the rows of the current chunk
 
 	background *background
 	begun      chan struct{} // closed when the first chunk goes to w
@@ -72,6 +74,7 @@ func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.
 		builders: make([]*columnBuilder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)),
 		chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Runner.Memory),
 	}
+	t.dictMemory = budget.NewShare(t.memory, t.memory.Limit()/2, "a new table")
 	t.begin(task.NewTeam(ctx, t.memory.Caps().LimitThreads(l.Runner.Threads)))
 	return t
 }
@@ -83,7 +86,7 @@ func (t *Writer) begin(team *task.Team) {
 	for i, f := range t.fields {
 		if f.Type == column.String {
 			t.dicts[i] = column.NewDictBuilder(t.kinds.At(i).DictLimit(dictLimit))
-			t.dicts[i].Ask(t.take)
+			t.dicts[i].Ask(t.dictMemory.Grow)
 		}
 		t.builders[i] = t.newColumn(i)
 	}
@@ -169,15 +172,6 @@ func (t *Writer) Conform(cols []*vector.Vec) error {
 	return err
 }
 
-// take reserves n bytes of memory.
-func (t *Writer) take(n int64) error {
-	err := t.loader.growTable(t.memory, n)
-	if err == nil {
-		t.held.Add(n)
-	}
-	return err
-}
-
 // growTable reserves n bytes of m for a new table. Without a directory, an error names that option.
 func (l *Loader) growTable(m *exec.Memory, n int64) error {
 	err := m.Grow(n, "a new table")
@@ -190,7 +184,8 @@ func (l *Loader) growTable(m *exec.Memory, n int64) error {
 // release ends the work in the background, and releases all memory.
 func (t *Writer) release() {
 	t.background.stop()
-	t.memory.Shrink(t.held.Swap(0))
+	t.dictMemory.Release()
+	t.memory.Shrink(t.rows)
 	t.rows = 0
 }
 
@@ -245,19 +240,15 @@ func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
 
 // added writes the chunk if it is full. Call it when all builders have the same number of rows.
 func (t *Writer) added(ctx context.Context) error {
-	step := min(1<<20, t.memory.Limit()/16) // bytes to reserve at a time
 	bytes := int64(0)
 	for _, b := range t.builders {
 		bytes += 8*int64(b.Len()) + int64(b.TextLen()) + b.nested.weight
 	}
-	if more := bytes - t.rows; more > 0 {
-		more = max(more, step)
-		if err := t.take(more); err != nil {
-			return err
-		}
-		t.rows += more
+	hasRoom, err := t.reserve(bytes)
+	if err != nil {
+		return err
 	}
-	if t.verbatim && bytes >= t.memory.Limit()/16 { // a compaction leaves the memory to queries
+	if !hasRoom || t.verbatim && bytes >= t.memory.Limit()/16 { // a compaction leaves the memory to queries
 		return t.flush(ctx)
 	}
 	for _, b := range t.builders {
@@ -267,6 +258,25 @@ func (t *Writer) added(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// reserve takes memory for a chunk that has grown to some bytes, and reports whether it may grow
+// further. The query and the dictionaries may have left none. The chunk then ends early, but not
+// before it has one step. Only rows that far exceed the reserved memory are an error.
+func (t *Writer) reserve(bytes int64) (hasRoom bool, err error) {
+	if bytes <= t.rows {
+		return true, nil
+	}
+	step := min(1<<20, t.memory.Limit()/16) // bytes to reserve at a time
+	more := max(bytes-t.rows, step)
+	if err = t.loader.growTable(t.memory, more); err == nil {
+		t.rows += more
+		return true, nil
+	}
+	if _, isRefusal := errors.AsType[*exec.ErrMemory](err); isRefusal && more <= 2*step {
+		return bytes < step, nil
+	}
+	return false, err
 }
 
 // flush stores the current chunk, if it has rows: in the background, unless it is small or memory

@@ -2,13 +2,13 @@ package statement
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/backup"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/system/budget"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/names"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -53,38 +53,27 @@ func (r *restorer) stageTable(from *backup.Reader, o restoredObject, progress ba
 // stagingTable writes the chunks of a backup with shared dictionaries. They keep their bounds, so
 // the next backup finds their files.
 type stagingTable struct {
-	w      *cluster.Writer
-	dicts  []*column.DictBuilder
-	memory *exec.Memory
-	held   int64 // the memory for the dictionaries
+	w          *cluster.Writer
+	dicts      []*column.DictBuilder
+	dictMemory *budget.Share
 }
 
 // newStagingTable gives w only the types and keys of a schema, which decide how rows are stored.
 func newStagingTable(w *cluster.Writer, schema *cluster.Schema, memory *exec.Memory) *stagingTable {
-	t := &stagingTable{w: w, memory: memory, dicts: make([]*column.DictBuilder, len(schema.Columns))}
+	t := &stagingTable{w: w, dicts: make([]*column.DictBuilder, len(schema.Columns))}
+	t.dictMemory = budget.NewShare(memory, memory.Limit()/4, "the dictionaries of a table")
 	keys := cluster.Schema{Keys: schema.Keys, Enforced: schema.Enforced}
 	var declared []sqltype.Declaration
 	for col, c := range schema.Columns {
 		keys.Columns, declared = append(keys.Columns, cluster.Column{Field: c.Field}), append(declared, c.Declared)
 		if c.Type == column.String {
 			t.dicts[col] = column.NewDictBuilder(c.Declared.DictLimit(0))
-			t.dicts[col].Ask(t.growDicts)
+			t.dicts[col].Ask(t.dictMemory.Grow)
 		}
 	}
 	w.Declare(declared)
 	w.Define(keys)
 	return t
-}
-
-// growDicts reserves memory for a dictionary. After an error, further strings are stored plain.
-func (t *stagingTable) growDicts(bytes int64) error {
-	if t.held+bytes > t.memory.Limit()/4 {
-		return errors.New("the dictionaries have used up their share of the memory")
-	} else if err := t.memory.Grow(bytes, "the dictionaries of a table"); err != nil {
-		return err
-	}
-	t.held += bytes
-	return nil
 }
 
 // write overwrites arrays.
@@ -115,5 +104,5 @@ func (t *stagingTable) commit(ctx context.Context, fields []column.Field) error 
 // close removes the table unless it is committed.
 func (t *stagingTable) close() {
 	_ = t.w.Abort() // else the next Open removes the files
-	t.memory.Shrink(t.held)
+	t.dictMemory.Release()
 }
