@@ -44,14 +44,16 @@ func sameID(from, to column.Type) Overload {
 	}}
 }
 
-// SameNumber takes a FLOAT, the BOOL or INT that it was converted to for a column, the name of that
-// column, and advice. It returns the second, and notes the rows in which that is another number.
-var SameNumber = since(10, withKind("SAME NUMBER", sameNumber(column.Bool), sameNumber(column.Int)))
+// SameNumber takes a FLOAT, the BOOL, INT or whole FLOAT that it was converted to for a column, the
+// name of that column, and advice. It returns the second, and notes the rows in which that is
+// another number.
+var SameNumber = since(10, withKind("SAME NUMBER", sameNumber(column.Bool), sameNumber(column.Int), sameNumber(column.Float)))
 
 func sameNumber(to column.Type) Overload {
 	types := []column.Type{column.Float, to, column.String, column.String}
 	return Overload{Args: types, Result: to, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		copy(out.Bool, args[1].Bool)
+		copy(out.Float, args[1].Float)
 		copy(out.Int, args[1].Int)
 		for i, x := range args[0].Float[:out.Len()] {
 			isNoBool := to == column.Bool && x != 0 && x != 1

@@ -21,13 +21,21 @@ import (
 func (b *binder) convertFor(x plan.Expr, col int) (plan.Expr, error) {
 	y, err := b.convertToColumn(x, col)
 	switch t := b.Target.Type(col); {
-	case err != nil, y.Type() != t.Storage: // the column refuses x
+	case err != nil:
+	case t.Of == column.LongDigits && isRoundingOf(y, x): // else the writer rounds, and warns
+		y = b.withNumberCheck(x, y, col)
+	case y.Type() != t.Storage: // the column refuses x
 	case t.Of == column.Date:
 		b.warnOfDroppedTime(x, y, col)
 	case b.mayChangeNumber(x, col):
 		y = b.withNumberCheck(x, y, col)
 	}
 	return y, err
+}
+
+// isRoundingOf reports whether a conversion has made y by rounding the FLOAT x to a whole one.
+func isRoundingOf(y, x plan.Expr) bool {
+	return y != x && plan.CallOf(function.BuiltIn("ROUND").Strict, y) != nil
 }
 
 // mayChangeNumber reports whether a column of a stored table may hold another number than x.
@@ -50,7 +58,7 @@ func (b *binder) mayChangeNumber(x plan.Expr, col int) bool {
 
 // isStoredBoolOrInt reports whether a column belongs to a stored table, and has one of these types.
 func (b *binder) isStoredBoolOrInt(col int) bool {
-	return b.Target.Name != "" && b.Target.Declaration != nil && b.Target.Type(col).Storage <= column.Int
+	return b.Target.Declaration != nil && b.Target.Type(col).Storage <= column.Int
 }
 
 // numberTypeOf returns the storage type of x, or of its number if it is digits or an amount.
@@ -68,8 +76,9 @@ func isWider(x plan.Expr, to column.Type) bool {
 }
 
 var castAdvice = map[column.Type]string{
-	column.Bool: "CAST(… AS BOOLEAN) does so without a warning",
-	column.Int:  "CAST(… AS BIGINT) does so without a warning",
+	column.Bool:   "CAST(… AS BOOLEAN) does so without a warning",
+	column.Int:    "CAST(… AS BIGINT) does so without a warning",
+	column.String: "CAST(… AS HUGEINT) does so without a warning",
 }
 
 // withNumberCheck returns y, the value of x for a column, with a warning for the rows in which it
@@ -107,7 +116,8 @@ func (b *binder) wideningFor(x plan.Expr, col int) string {
 	if !b.isStoredBoolOrInt(col) || !isWider(x, b.Target.Type(col).Storage) || plan.IsAlwaysNull(x) {
 		return ""
 	}
-	if !b.Target.Declaration(col).MayBeInferred(b.Target.Strict) {
+	isNew := b.Target.Name == "" // see BindDefault
+	if isNew || !b.Target.Declaration(col).MayBeInferred(b.Target.Strict) {
 		return ""
 	}
 	wider := "BIGINT"

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -69,9 +70,10 @@ func BindDefault(
 	bind := func(session Session) (Default, error) {
 		b := newBinder(ctx, q, cat)
 		b.cat, b.zone = typeCatalogue{of: cat, session: session}, b.zoneIn(d)
+		b.losses = new(loss.Tally)
 		x, err := b.columnDefault(0, 0)
 		if c, ok := x.(*plan.Const); ok && err == nil {
-			return Default{Value: c.Value, Warnings: b.warnings}, nil
+			return Default{Value: c.Value, Warnings: append(b.warnings, b.losses.Warnings()...)}, nil
 		}
 		return Default{Varies: true}, err
 	}

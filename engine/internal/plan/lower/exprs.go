@@ -376,7 +376,7 @@ func (s rowScope) call(e *plan.Call) number {
 			n.x = s.onNarrow(e, args, number.nearest).x
 		}
 		return n
-	case f == function.SameNumber: // it returns no digits of its FLOAT
+	case f == function.SameNumber: // it returns no digits of its first argument
 		return s.onNarrow(e, args, number.nearest)
 	case f.IsComparison() && someWide && len(args) == 2 && args[1].isFarBeyond(args[0]):
 		return s.onNarrow(e, args, number.nearest)
