@@ -1,5 +1,7 @@
 package storage
 
+import "slices"
+
 // Unpacking an array into new memory costs several times as much as scanning it packed. So the
 // cache takes only arrays that are read again, and for which it has room.
 
@@ -29,7 +31,8 @@ const (
 func (v *DirectoryValues) admits(r *ColumnReader, p Part, dictSize int64) bool {
 	l, n, limit := v.array(p.Chunk, p.Col), v.manifest.Rows[p.Chunk], v.unpacked.limit
 	rows, size := p.Len()*n/max(p.N, 1), l.unpackedSize()
-	all, isText := size*int64(len(v.manifest.Chunks)), size > 10*int64(n) || l.nested.Load()
+	local := v.localChunks()
+	all, isText := size*int64(len(local)), size > 10*int64(n) || l.nested.Load()
 	copiesText := r.Copied && isText && rows == n
 	if copiesText && all <= limit && v.unpacked.hasRoom(size, 0) {
 		return true // see cache_frames.go
@@ -39,7 +42,8 @@ func (v *DirectoryValues) admits(r *ColumnReader, p Part, dictSize int64) bool {
 	}
 	isFew := rows <= max(1, n/rowsPerFew) || rows <= fewRows && size+dictSize > largeArray
 	steps := 1 + all/min(max(limit/stepShare, minStep), maxStep)
-	earned := creditOfRead(int64(p.Chunk), steps, isFew && rows < n, isText)
+	place, _ := slices.BinarySearch(local, p.Chunk)
+	earned := creditOfRead(int64(place), steps, isFew && rows < n, isText)
 	credit := l.credit.Add(earned)
 	if credit == earned {
 		l.firstRead.Store(uptime())
@@ -49,6 +53,19 @@ func (v *DirectoryValues) admits(r *ColumnReader, p Part, dictSize int64) bool {
 	}
 	l.credit.Store(0) // a refused or evicted array must earn its place again
 	return all <= limit && v.unpacked.hasRoom(size, l.firstRead.Load())
+}
+
+// localChunks returns the chunks that this node stores. Only these need room in its cache, and
+// only these take turns: by their numbers in the table, a whole step could fall on one node.
+func (v *DirectoryValues) localChunks() []int {
+	v.listing.Do(func() {
+		for i := range v.manifest.Chunks {
+			if v.Has(i) {
+				v.local = append(v.local, i)
+			}
+		}
+	})
+	return v.local
 }
 
 // creditOfRead returns what a read of few rows, or else a scan, earns a chunk of a column.

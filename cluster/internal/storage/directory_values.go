@@ -26,6 +26,9 @@ type DirectoryValues struct {
 	unpacked      *Cache
 	cached        atomic.Uint64 // part of the keys there; 0 before the first
 	unpackedDicts []unpackedDict
+
+	listing sync.Once
+	local   []int // see localChunks
 }
 
 // lazy is a value that is read when it is first needed.
