@@ -50,6 +50,7 @@ type cursor struct {
 	sieve    *column.Sieve // nil until a chunk has deletions
 	leaves   *cursor       // reads the piece of the last nested array
 	ownCodes bool          // arrays have the dictionaries of their pieces, so that none is merged
+	chunks   []int         // those of the scan, or nil if they are unknown
 	copies   bool          // see ExpectCopies
 	streams  int           // see storage.ColumnReader
 }
@@ -57,8 +58,9 @@ type cursor struct {
 // cursorColumn is what a cursor keeps for a column.
 type cursorColumn struct {
 	storage.ColumnReader
-	recoder  recoder
-	ownCodes bool // that of the cursor, or the column hasManyStrings
+	recoder    recoder
+	ownCodes   bool // that of the cursor, or the column hasManyStrings
+	otherDicts bool // see column.Array
 
 	// An array that had to be read whole serves the further ranges of its chunk.
 	chunk        int
@@ -69,7 +71,7 @@ type cursorColumn struct {
 func (c *cursor) column(chunk, col int) *cursorColumn {
 	k := c.columns[col]
 	if k == nil {
-		k = new(cursorColumn)
+		k = &cursorColumn{otherDicts: c.table.hasManyStrings(col) && !c.hasMainPiece(col)}
 		k.Streams, k.Copied, c.columns[col] = &c.streams, c.copies, k
 	}
 	k.Expected, k.Query, k.ownCodes = c.expected, c.query, c.ownCodes || c.table.hasManyStrings(col)
@@ -86,6 +88,22 @@ func (c *cursor) Expect(rows int64) { c.expected = rows }
 func (c *cursor) PreferCodes([]int) {}
 
 func (c *cursor) SetQuery(number uint64) { c.query = number }
+
+func (c *cursor) ExpectChunks(chunks []int) { c.chunks = chunks }
+
+// hasMainPiece reports whether one piece has a column in more than three quarters of the chunks of
+// the scan.
+func (c *cursor) hasMainPiece(col int) bool {
+	counts := map[*Table]int{}
+	for _, chunk := range c.chunks {
+		piece := c.table.locate(chunk, col).piece
+		counts[piece]++
+		if 4*counts[piece] > 3*len(c.chunks) {
+			return true
+		}
+	}
+	return false
+}
 
 func (c *cursor) ExpectCopies() { c.copies = true }
 
@@ -133,7 +151,7 @@ func (c *cursor) ReadRange(ctx context.Context, chunk, col, lo, n int, rows []in
 		if a := c.read(ctx, k, p); a != nil {
 			if k.ownCodes && hasFewOfItsStrings(a) {
 				a = withOwnDict(a.Owned())
-			} else if a.Dict != nil && t.hasManyStrings(col) {
+			} else if a.Dict != nil && k.otherDicts {
 				marked := *a // a may be in the cache
 				a, marked.OtherDicts = &marked, true
 			}

@@ -172,6 +172,31 @@ func TestCursorsMergeNoLargeDictionaries(t *testing.T) {
 	}
 }
 
+func TestACursorNeedsMemoryOnlyForTheDictionaryOfOneSegment(t *testing.T) {
+	tab := tableWithManyStrings(t)
+	a := readPages(t.Context(), t, tab, tab.Rows(), 0, 1, nil)
+	_, text := a.Dict.Text()
+	if size, merged := tab.CursorSize(0, 1), tab.UnpackedSize(0, 1); size < int64(len(text)) || size > merged/2 {
+		t.Errorf("a cursor needs %d bytes for %d of text, and Column %d", size, len(text), merged)
+	}
+}
+
+func TestOnlyAScanOfSeveralSegmentsHasOtherDictionaries(t *testing.T) {
+	tab := tableWithManyStrings(t)
+	for last, want := range map[int]bool{pageChunks - 1: false, pageChunks: false, pageChunks + 1: true} {
+		c := tab.newCursor()
+		for chunk := range last + 1 {
+			c.ExpectChunks(append(c.chunks, chunk))
+		}
+		a, err := c.Read(t.Context(), 0, 1, nil)
+		must(t, err)
+		if a.OtherDicts != want {
+			t.Errorf("up to chunk %d, OtherDicts is %t", last, a.OtherDicts)
+		}
+		c.Close()
+	}
+}
+
 func TestRowsWithTheirOwnDictionaryOwnTheirNulls(t *testing.T) {
 	tab := tableWithManyStrings(t)
 	ctx := task.Once(t.Context())

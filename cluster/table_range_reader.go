@@ -12,12 +12,28 @@ import (
 // the dictionaries of segments. It is 0 for one that is used in place. A RangeReader needs
 // less.
 func (t *Table) UnpackedSize(chunk, col int) int64 {
-	size, at := t.MergedDictSize(col), t.locate(chunk, col)
+	return t.MergedDictSize(col) + t.arraySize(chunk, col)
+}
+
+// CursorSize is UnpackedSize for a Cursor that reads the whole array. That is less if the
+// dictionaries of the segments are too large to merge.
+func (t *Table) CursorSize(chunk, col int) int64 {
+	at := t.locate(chunk, col)
+	if at.col < 0 || !t.hasManyStrings(col) {
+		return t.UnpackedSize(chunk, col)
+	}
+	dict, _ := at.piece.content.values.DictSize(at.col)
+	return dict + t.arraySize(chunk, col)
+}
+
+// arraySize is UnpackedSize without a dictionary.
+func (t *Table) arraySize(chunk, col int) (size int64) {
+	at := t.locate(chunk, col)
 	if at.col >= 0 {
-		size += at.piece.content.values.ArraySize(at.chunk, at.col)
+		size = at.piece.content.values.ArraySize(at.chunk, at.col)
 	}
 	if at.deleted != nil { // the live rows are copied
-		size += max(size-t.MergedDictSize(col), 8*int64(t.ChunkRows(chunk)))
+		size += max(size, 8*int64(t.ChunkRows(chunk)))
 	}
 	return size
 }

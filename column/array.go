@@ -74,7 +74,7 @@ type Array struct {
 	// Reused means that a Cursor will overwrite the values, the validity and the plain strings, so
 	// whoever retains any must copy them. It implies Transient. A Dict is never overwritten.
 	Reused bool
-	// OtherDicts means that a Cursor returns the other chunks of the column with other dictionaries.
+	// OtherDicts means that a Cursor returns much of its scan with other dictionaries.
 	OtherDicts bool
 }
 

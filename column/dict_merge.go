@@ -60,6 +60,9 @@ func (a *Array) Recode(codes []uint32) *Array {
 	var old []uint32
 	switch a.Layout {
 	case Code8:
+		if r := a.recodeBytes(codes); r != nil {
+			return r
+		}
 		old = widen(a.C8)
 	case Code16:
 		old = widen(a.C16)
@@ -92,6 +95,24 @@ func (a *Array) Recode(codes []uint32) *Array {
 	default:
 		r.Layout, r.C32 = Code32, fresh
 	}
+	return &r
+}
+
+// recodeBytes is Recode without wider copies, for Code8. It returns nil if a has NULLs, or a new
+// code may need more than a byte.
+func (a *Array) recodeBytes(codes []uint32) *Array {
+	var table [1 << 8]uint8
+	codes = codes[:min(len(codes), len(table))]
+	if a.Valid != nil || maxCode(codes) > math.MaxUint8 {
+		return nil
+	}
+	kernel.Convert(table[:len(codes)], codes)
+	fresh := make([]uint8, len(a.C8))
+	for i, c := range a.C8 {
+		fresh[i] = table[c]
+	}
+	r := *a
+	r.Dict, r.C8 = nil, fresh
 	return &r
 }
 

@@ -112,3 +112,15 @@ func TestRecodeLeavesNullsZero(t *testing.T) {
 		t.Errorf("array is %+v", got)
 	}
 }
+
+func TestRecodeWidensBytesOnlyIfItMust(t *testing.T) {
+	a := &Array{Type: String, Layout: Code8, N: 3, C8: []uint8{1, 0, 1}, Dict: NewDict([]string{"a", "b", "c"})}
+	for _, unused := range []uint32{0, 256, NoCode} {
+		if got := a.Recode([]uint32{7, 255, unused}); got.Dict != nil || !reflect.DeepEqual(got.C8, []uint8{255, 7, 255}) {
+			t.Errorf("array is %+v", got)
+		}
+	}
+	if got := a.Recode([]uint32{7, 256, 0}); !reflect.DeepEqual(got.C16, []uint16{256, 7, 256}) {
+		t.Errorf("array is %+v", got)
+	}
+}

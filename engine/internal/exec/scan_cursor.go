@@ -162,8 +162,11 @@ func (s *scan) idleReader(ctx context.Context) (r *chunkReader) {
 			c.PreferCodes(s.aggregated)
 			c.SetQuery(s.query)
 		}
-		if c, ok := c.(contract.RangeCursor); ok && s.copiesAll() {
-			c.ExpectCopies()
+		if c, ok := c.(contract.RangeCursor); ok {
+			c.ExpectChunks(s.node.ChunkList())
+			if s.copiesAll() {
+				c.ExpectCopies()
+			}
 		}
 		r.cursors = append(r.cursors, c)
 	}

@@ -18,14 +18,19 @@ const (
 	unpackedRows = "the columns of a chunk" // the label in out-of-memory errors
 )
 
-// unpackedSize returns the memory for some columns of the table of n in one chunk.
-func unpackedSize(n *plan.Scan, chunk int, cols ...int) (size int64) {
+// unpackedSize returns the memory for some columns of the table of n in one chunk, if a cursor
+// reads those that are not cached.
+func unpackedSize(n *plan.Scan, chunk int, cols ...int) int64 {
+	return sumSizes(contract.RangeTable.CursorSize, n, chunk, cols)
+}
+
+func sumSizes(size func(contract.RangeTable, int, int) int64, n *plan.Scan, chunk int, cols []int) (sum int64) {
 	if t, ok := n.Table.(contract.RangeTable); ok {
 		for _, col := range cols {
-			size += t.UnpackedSize(chunk, col)
+			sum += size(t, chunk, col)
 		}
 	}
-	return size
+	return sum
 }
 
 // fitsChunk reports whether this number of workers may unpack whole chunks of this size.
@@ -39,9 +44,9 @@ func FitsUnpacked(ctx context.Context, size int64) bool {
 	return size <= smallChunk || MemoryOf(ctx, nil).fitsChunk(size, 1)
 }
 
-// fitsStatement is FitsUnpacked for some columns of the table of n in one chunk.
+// fitsStatement is FitsUnpacked for some columns of a chunk that are read without a cursor.
 func fitsStatement(ctx context.Context, n *plan.Scan, chunk int, cols ...int) bool {
-	return FitsUnpacked(ctx, unpackedSize(n, chunk, cols...))
+	return FitsUnpacked(ctx, sumSizes(contract.RangeTable.UnpackedSize, n, chunk, cols))
 }
 
 // reserveChunk takes the share of one of the workers in a chunk, unless it must be read in ranges.

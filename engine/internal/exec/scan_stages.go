@@ -34,11 +34,12 @@ const (
 type stage struct {
 	cols    []int
 	program *eval.Program
+	mayFail bool
 	strings []string // unless it is nil, the only column must have one of these
 }
 
 func newStage(cond plan.Expr) *stage {
-	return &stage{cols: plan.ColumnsIn(cond), program: eval.Prepare(cond)}
+	return &stage{cols: plan.ColumnsIn(cond), program: eval.Prepare(cond), mayFail: plan.FilterCost(cond) == plan.MayFail}
 }
 
 // withStrings sets the strings of st, whose condition is cond.
@@ -147,7 +148,7 @@ func (r *chunkReader) runStages(ctx context.Context) error {
 	if r.cutoff == nil {
 		if cond := s.pruner.stage(r.morsel); cond != nil {
 			r.cutoff = newStage(cond)
-			r.stages = append([]*stage{r.cutoff}, r.stages...)
+			r.stages = withCutoff(r.cutoff, r.stages)
 		}
 	}
 	for _, st := range r.stages {
@@ -171,6 +172,16 @@ func (r *chunkReader) runStages(ctx context.Context) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// withCutoff returns the cutoff of a top-k and then the other stages. One that reads only the same
+// column comes second: it needs no further read, and often closes the other end of a narrow range.
+func withCutoff(cutoff *stage, stages []*stage) []*stage {
+	i := slices.IndexFunc(stages, func(st *stage) bool { return !st.mayFail && slices.Equal(st.cols, cutoff.cols) })
+	if i < 0 {
+		return append([]*stage{cutoff}, stages...)
+	}
+	return slices.Concat([]*stage{cutoff, stages[i]}, stages[:i], stages[i+1:])
 }
 
 // handOver copies the arrays that the sink may not borrow, and adds the ids of the rows.

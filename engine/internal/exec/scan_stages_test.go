@@ -154,6 +154,8 @@ var coldQueries = []string{
 	"SELECT * FROM t ORDER BY f, u LIMIT 2000 OFFSET 100",
 	"SELECT * FROM t ORDER BY i NULLS LAST LIMIT 5",
 	"SELECT * FROM t ORDER BY u DESC NULLS FIRST, f LIMIT 5",
+	"SELECT * FROM t WHERE b AND f < 50 ORDER BY f DESC, id LIMIT 5",
+	"SELECT id FROM t WHERE u <> '' AND id + i < id AND 9223372036854775807 + i > 0 ORDER BY i DESC, id LIMIT 5",
 }
 
 // outcome returns the rows, the warnings and the error of a plan.
@@ -228,6 +230,16 @@ func TestLateColumnsAreReadForFewRows(t *testing.T) {
 		if cold.values[u] > most {
 			t.Errorf("%s: %d values of u were read, want at most %d", query, cold.values[u], most)
 		}
+	}
+}
+
+func TestATopKFiltersItsKeyBeforeOtherColumns(t *testing.T) {
+	table := textTable(16000, 1000)
+	cold := newColdTable(table)
+	collect(t, cold.in(optimised(t, "SELECT id FROM t WHERE i = 3 AND f < 50 ORDER BY f DESC LIMIT 1", table)), 1)
+	i := slices.IndexFunc(table.fields, func(f column.Field) bool { return f.Name == "i" })
+	if cold.values[i] > 4000 {
+		t.Errorf("%d values of i were read", cold.values[i])
 	}
 }
 

@@ -115,6 +115,8 @@ type RangeTable interface {
 	CursorTable
 	// UnpackedSize returns about the memory that Column takes for an array.
 	UnpackedSize(chunk, col int) int64
+	// CursorSize is UnpackedSize for a cursor. It differs only for an array that is not Cached.
+	CursorSize(chunk, col int) int64
 }
 
 // RangeCursor reads a chunk in ranges of rows, which are the n rows from lo on. It is fast if those
@@ -130,6 +132,8 @@ type RangeCursor interface {
 	Narrow(chunk, col, lo int, values []string, candidates []uint64)
 	// Size returns about the memory that ReadRange takes.
 	Size(chunk, col, lo, n int) int64
+	// ExpectChunks names the chunks of the scan. It comes before the first read.
+	ExpectChunks(chunks []int)
 	// ExpectCopies says that the caller copies each array that is Reused, so that caching costs
 	// nothing more. It comes before the first read.
 	ExpectCopies()

@@ -358,18 +358,28 @@ func (r *reader) readDense(p *morsel) error {
 		}
 		r.off = r.off[:0]
 	}
-	for slot, slots := sent, p.hi-p.lo; slot < slots; slot++ {
-		if o := slot * p.stride; recs[o] != 0 || len(p.Comps) == 0 {
-			r.off = append(r.off, uint32(o))
-		}
-		if len(r.off) == vector.Size {
-			if err := r.emit(p.layout, recs); err != nil {
-				return err
-			}
-			r.off = r.off[:0]
+	if len(p.Comps) == 0 && sent < p.hi-p.lo { // the only group exists without rows, too
+		r.off = append(r.off, 0)
+		return r.emit(p.layout, recs)
+	}
+	for at, end := sent*p.stride, (p.hi-p.lo)*p.stride; at < end; {
+		r.off, at = usedRecords(key.Resize(r.off, min(vector.Size, p.hi-p.lo)), recs[:end], at, p.stride)
+		if err := r.emit(p.layout, recs); err != nil {
+			return err
 		}
 	}
-	return r.emit(p.layout, recs)
+	return nil
+}
+
+// usedRecords fills off with the offsets of the dense records that have rows, from the offset at
+// on. It returns these, and where to go on. No branch depends on a record.
+func usedRecords(off []uint32, recs []uint64, at, stride int) (used []uint32, next int) {
+	n := 0
+	for ; at < len(recs) && n < len(off); at += stride {
+		off[n] = uint32(at)
+		n += int((recs[at] | -recs[at]) >> 63)
+	}
+	return off[:n], at
 }
 
 // mergeDense returns the records lo to hi, merged from all workers.

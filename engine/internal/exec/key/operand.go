@@ -127,16 +127,17 @@ func (o *Operand) LoadSubset(b *vector.Batch, rows []int32) error {
 	return nil
 }
 
-// baseDict returns the dictionary of the loaded batch, unless it has more strings than the scan
-// will bring rows. The first string from elsewhere would put all of them into a hash table. If such
-// a string is unlikely, it must have far more.
+// baseDict returns the dictionary of the loaded batch. The first string from elsewhere would put
+// all its strings into a hash table. So a large one is left out if others will follow, or if it has
+// far more strings than the scan will bring rows.
 func (o *Operand) baseDict() *column.Dict {
-	const manyStrings = 1 << 16
-	d, stringsPerRow := o.All.Dict, int64(16)
-	if o.array != nil && o.array.OtherDicts {
-		stringsPerRow = 1
+	const manyStrings, stringsPerRow = 1 << 16, 16
+	d := o.All.Dict
+	if d == nil || d.Len() < manyStrings {
+		return d
 	}
-	if d != nil && d.Len() >= manyStrings && o.expected > 0 && o.expected*stringsPerRow < int64(d.Len()) {
+	hasFewRows := o.expected > 0 && o.expected*stringsPerRow < int64(d.Len())
+	if hasFewRows || o.array != nil && o.array.OtherDicts {
 		return nil
 	}
 	return d
