@@ -31,6 +31,8 @@ func newAggregate(n *plan.Aggregate, threads int, mem *Memory, s sink) (groupBy,
 // and the column of these rows that is its first key. It returns nil if that is a STRING.
 func sorterOf(s sink) (*sorter, int) {
 	switch s := s.(type) {
+	case *top:
+		return sorterOf(s.sorter)
 	case *sorter:
 		keys := leadingKeys(s.node.Keys)
 		if c, ok := keys[len(keys)-1].Expr.(*plan.Column); ok && c.T != column.String {

@@ -24,15 +24,16 @@ const maxGatheredGroups = 1 << 17
 // maxDomainValues is more than any dense layout has.
 const maxDomainValues = 1 << 24
 
-// arrayDomains returns the domains of the keys of n if its state should go to the coordinator as
-// arrays, and otherwise nil. That saves the stage in which all nodes merge. in is the input of n.
+// arrayDomains returns the domains of the keys of n if its state should travel as arrays, and
+// otherwise nil. in is the input of n.
 func (p *planner) arrayDomains(n *plan.Aggregate, e group.Estimate, in pending) []plan.KeyDomain {
 	if p.opt.Dict == nil || p.opt.Cluster == nil || p.opt.Frugal {
 		return nil
 	}
 	needsRows := slices.ContainsFunc(n.Aggs, func(a plan.Agg) bool { return a.Func.Grows || a.Func.Ordered })
-	staysSpread := e.Groups > maxGatheredGroups || !p.mayGather && e.Groups*p.nodes >= minExchangeRows
-	if needsRows || staysSpread {
+	needsPartitions := !p.mayGather && e.Groups*p.nodes >= minExchangeRows
+	needsWorkers := e.Groups > maxGatheredGroups
+	if needsRows || needsPartitions || needsWorkers && !p.workersMayMerge(n) {
 		return nil
 	}
 	rows := p.flow(in)
@@ -48,10 +49,33 @@ func (p *planner) arrayDomains(n *plan.Aggregate, e group.Estimate, in pending) 
 		domains = append(domains, d)
 	}
 	sizes := group.ArraySizes(n, domains)
-	if sizes == nil || !p.prefer(p.arraysPay(sizes, rows)) {
+	if sizes == nil {
+		return nil
+	}
+	pays := p.arraysPay(sizes, rows)
+	if needsWorkers {
+		pays = p.spreadArraysPay(sizes[0], rows)
+	}
+	if !p.prefer(pays) {
 		return nil
 	}
 	return domains
+}
+
+// workersMayMerge reports whether each worker can merge a range of the arrays of n.
+func (p *planner) workersMayMerge(n *plan.Aggregate) bool {
+	hasDistinct := len(group.KeysOf(n)) > len(n.Keys) // the values of a group would be in several ranges
+	return p.opt.WorkersMerge && p.nodes >= 2 && !hasDistinct
+}
+
+// spreadArraysPay reports whether arrays that the workers merge cost each of them less than an
+// exchange of the rows or of their groups. Both stages make an array of all slots.
+func (p *planner) spreadArraysPay(s group.ArraySize, rows float64) bool {
+	own, workers := min(s.Groups, rows/p.nodes), p.nodes-1
+	results := min(s.Groups, rows) * costPerGroup
+	arrays := 2*s.Slots*max(1, s.Words)*costPerSlot + (p.nodes*own*mergeCost(s)+results)/workers
+	exchange := min(rows/p.nodes*(costPerRoute+costPerBuild), own*(mergeCost(s)+costPerState)) + results/p.nodes
+	return workers > 1 && arrays < exchange
 }
 
 // domainOf returns the domain of a key in n. A STRING has one if it comes from the scan driver.
@@ -145,8 +169,7 @@ func (p *planner) mergeArrays(n *plan.Aggregate, in pending, domains []plan.KeyD
 // slotOwners returns the worker that should merge each range of the slots of n, or nil if the
 // coordinator should merge all. The coordinator gets the groups that travel as rows.
 func (p *planner) slotOwners(n *plan.Aggregate, domains []plan.KeyDomain, rows float64) *plan.Placement {
-	hasDistinct := len(domains) > len(n.Keys) // the values of a group would be in several ranges
-	if !p.opt.WorkersMerge || p.nodes < 2 || hasDistinct {
+	if !p.workersMayMerge(n) {
 		return nil
 	}
 	sizes := group.ArraySizes(n, domains)

@@ -497,16 +497,19 @@ func (g *grouping) drain(lo, hi int, recs []uint64) {
 	}
 }
 
+// drainField adds a field of hot records to full records. It also adds zeros, since a branch for
+// the records without rows would often be mispredicted.
 func (h *hotPlan) drainField(f *hotField, hot, recs []uint64, stride int) {
-	rows := &h.fields[0] // counts the rows
-	shift, mask := f.shift&63, uint64(math.MaxUint64)>>(64-f.bits)
-	for o, to := 0, f.of.start(); o < len(hot); o, to = o+h.stride, to+stride {
-		x := hot[o+f.word] >> shift & mask
-		if f.bias != 0 {
-			x += uint64(f.bias) * (hot[o+rows.word] >> rows.shift & (math.MaxUint64 >> (64 - rows.bits)))
-		}
-		if x != 0 { // few of the records may have rows
-			recs[to] += x
-		}
+	h.addField(recs, f.of.start(), stride, hot, f, 1)
+	if f.bias != 0 {
+		h.addField(recs, f.of.start(), stride, hot, &h.fields[0], uint64(f.bias)) // that counts the rows
+	}
+}
+
+// addField adds a multiple of a field of hot records to the word at of full records.
+func (h *hotPlan) addField(recs []uint64, at, stride int, hot []uint64, f *hotField, factor uint64) {
+	shift, mask, step := f.shift&63, uint64(math.MaxUint64)>>(64-f.bits), h.stride
+	for o := f.word; o < len(hot); o, at = o+step, at+stride {
+		recs[at] += factor * (hot[o] >> shift & mask)
 	}
 }

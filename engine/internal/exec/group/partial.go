@@ -2,6 +2,7 @@ package group
 
 import (
 	"context"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -34,6 +35,10 @@ func NewPartial(n *plan.Aggregate, threads int, budget column.Budget) (*Partial,
 	}
 	a.state()
 	a.partial = true
+	// The merge then finds the groups in the tuples, too. If a key is computed, that depends on its
+	// warnings, of which this node may not know.
+	isComputed := func(e plan.Expr) bool { return len(plan.Children(e)) > 0 }
+	a.onlyDistinct = a.onlyDistinct && !slices.ContainsFunc(n.Keys, isComputed)
 	for _, ph := range a.phases[1:] {
 		ph.child.partial = true
 	}

@@ -114,7 +114,7 @@ func (w *Worker) push(b *vector.Batch) error {
 	if !w.began || w.seq != b.Seq {
 		w.began, w.seq, w.done = true, b.Seq, 0
 	}
-	if w.phase > 0 || !w.a.onlyDistinct || w.a.partial {
+	if w.phase > 0 || !w.a.onlyDistinct {
 		if err := w.add(b); err != nil {
 			return err
 		}

@@ -95,3 +95,19 @@ func TestWorkersMergeRangesOfArrays(t *testing.T) {
 	CreateOn(t, "INSERT INTO t SELECT i, g, u, IF(i = 0, REPEAT('long', 500), s), b, v FROM t WHERE i < 50", 4000, nodes[0], one)
 	check(byString, " arrays")
 }
+
+func TestMoreGroupsThanTheCoordinatorMergesTravelAsArrays(t *testing.T) {
+	t.Parallel()
+	nodes, one := OpenNodes(t, 4, 2, Options{Threads: 2}), OpenEngine(t, Options{})
+	CreateOn(t, "CREATE TABLE t AS SELECT NULLIF(i * 7919 % 200003, 5) k, i % 1009 - 500 v FROM RANGE(1600000) r(i)", 100_000, nodes[0], one)
+	for _, q := range []string{
+		"SELECT k, COUNT(*), SUM(v) s FROM t GROUP BY k ORDER BY s DESC, k LIMIT 10 OFFSET 3",
+		"SELECT k, COUNT(*) n FROM t GROUP BY k ORDER BY n, k DESC LIMIT 100",
+		"SELECT COUNT(*), SUM(k * s) FROM (SELECT k, SUM(v) s FROM t GROUP BY k)",
+	} {
+		SameAnswer(t, nodes[0], one, q)
+		if plan := Text(t, nodes[0], "EXPLAIN ANALYZE "+q, false); !strings.Contains(plan, "Exchange arrays") {
+			t.Errorf("%s exchanges no arrays:\n%s", q, plan)
+		}
+	}
+}
