@@ -16,10 +16,12 @@ RELEASES  ?= 376bff11 7a2b02c6 4e2b92c8 bfda4836
 
 # All builds share their packages, also those that tests start. Compiling and linking are faster without
 # garbage collection, and without debug information, which stack traces and profiles do not need.
-# COLD libraries handle no rows, so they need no inlining. The TAGS leave out a JSON library and gRPC's
-# page of traces, whose templates would make the linker keep all exported methods.
+# COLD libraries handle no rows outside tests, so they need no inlining. The TAGS leave out a JSON library
+# and gRPC's page of traces, whose templates would make the linker keep all exported methods.
 COLD = github.com/minio/minio-go/... github.com/modelcontextprotocol/... github.com/google/jsonschema-go/... \
-	github.com/prometheus/... github.com/miekg/dns/... github.com/spf13/...
+	github.com/prometheus/... github.com/miekg/dns/... github.com/spf13/... github.com/tinylib/... \
+	github.com/segmentio/... github.com/chzyer/... github.com/jackc/pgx/v5/pgtype \
+	github.com/apache/arrow-go/v18/arrow/compute/... github.com/apache/arrow-go/v18/parquet/... github.com/apache/thrift/...
 TAGS = grpcnotrace,arrow_json_stdlib
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -tags=$(TAGS) -gcflags=all=-dwarf=false -ldflags=-w \
 	$(COLD:%='-gcflags=%=-dwarf=false -l') '-toolexec=env GOGC=off GOMEMLIMIT=1GiB'
