@@ -42,7 +42,7 @@ func (e *ErrMemory) Unwrap() error {
 
 // Error returns a message that names the operator. Want is only its next step, not all it lacks.
 func (e *ErrMemory) Error() string {
-	budget := "the budget of " + machine.Megabytes(e.Limit)
+	budget := "the budget of " + machine.FormatLimit(e.Limit)
 	if e.OfUser {
 		budget = "the user's max_user_memory"
 	} else if e.OfSession {

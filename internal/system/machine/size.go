@@ -32,12 +32,19 @@ func ParseSize(s string) (int64, error) {
 	return int64(n), nil
 }
 
-// Megabytes returns a limit for a message, with the number that a user has written for it: both
+// FormatLimit returns a limit for a message, with the number that a user has written for it: both
 // 512MB and 512MiB give 512 MB.
-func Megabytes(limit int64) string {
-	const mebibyte = 1 << 20
-	if limit%1e6 == 0 && limit%mebibyte != 0 {
-		return fmt.Sprint(limit/1e6, " MB")
+func FormatLimit(limit int64) string {
+	decimal, binary, unit := int64(1e6), int64(1<<20), " MB"
+	switch {
+	case limit <= 0:
+	case limit < 1e3:
+		return fmt.Sprint(limit, " bytes")
+	case limit < 1e6:
+		decimal, binary, unit = 1e3, 1<<10, " KB"
 	}
-	return fmt.Sprint(limit/mebibyte, " MB")
+	if limit < binary || limit%decimal == 0 && limit%binary != 0 {
+		return fmt.Sprint(limit/decimal, unit)
+	}
+	return fmt.Sprint(limit/binary, unit)
 }

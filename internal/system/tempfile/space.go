@@ -70,7 +70,7 @@ func (s *Space) Reserve(n int64) error {
 func (s *Space) Release(n int64) { s.used.Add(-n) }
 
 // Full returns ErrFull with the limit in its message.
-func (s *Space) Full() error { return fmt.Errorf("%w of %s", ErrFull, machine.Megabytes(s.Limit)) }
+func (s *Space) Full() error { return fmt.Errorf("%w of %s", ErrFull, machine.FormatLimit(s.Limit)) }
 
 // CreateTemp returns an empty file, which must be closed.
 func (s *Space) CreateTemp() (*File, error) {
