@@ -116,8 +116,8 @@ func (n *Node) provisionally(ctx context.Context, next Entry, successor string) 
 	return entries
 }
 
-// dependentsOf returns the ids of the objects that refer to the name of a table, which a provisional
-// change may have removed.
+// dependentsOf returns the ids of the objects that refer to the name of a table, which a
+// provisional change may have removed.
 func (n *Node) dependentsOf(ctx context.Context, table string) (ids []string) {
 	if names.Macro.Has(table) { // its callers do not prevent a DROP
 		return nil

@@ -50,19 +50,15 @@ func AppendPackedRows(dst, frame []byte) (_ []byte, ok bool) {
 			continue
 		}
 		if *values, err = numbers.appendPacked((*values)[:0], n, nil); err == nil {
-			packed = binary.AppendUvarint(appendWithLength(packed, frame[done:at]), uint64(n))
+			packed = binary.AppendUvarint(codec.AppendText(packed, frame[done:at]), uint64(n))
 			packed, done = append(packed, *values...), at+size
 		}
 	}
-	packed = append(appendWithLength(packed, frame[done:]), 0)
+	packed = append(codec.AppendText(packed, frame[done:]), 0)
 	if len(packed)-len(dst) > len(frame)-len(frame)/8 {
 		return dst, false
 	}
 	return packed, true
-}
-
-func appendWithLength(dst, b []byte) []byte {
-	return append(binary.AppendUvarint(dst, uint64(len(b))), b...)
 }
 
 // offsetIn returns where part begins in whole. It is out of range if part lies elsewhere.

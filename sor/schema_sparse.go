@@ -2,9 +2,9 @@ package sor
 
 import "github.com/eau2db/eau2/column"
 
-// JSON with thousands of keys has only a few of them in each row. A worker does not convert a column
-// that is missing in all rows of a vector. Its builder falls behind that of the first column, and
-// gets all its NULLs at once, before its next value or at the end of the chunk.
+// JSON with thousands of keys has only a few of them in each row. A worker does not convert a
+// column that is missing in all rows of a vector. Its builder falls behind that of the first
+// column, and gets all its NULLs at once, before its next value or at the end of the chunk.
 
 // sparseWidth is the number of columns from which looking for missing ones pays.
 const sparseWidth = 256

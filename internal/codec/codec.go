@@ -10,7 +10,7 @@ import (
 var errCut = errors.New("a value is cut off or too large")
 
 // AppendText appends the length of s and s.
-func AppendText(b []byte, s string) []byte {
+func AppendText[T string | []byte](b []byte, s T) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 

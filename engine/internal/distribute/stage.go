@@ -77,7 +77,7 @@ func (q *stageRequest) bytes(text []byte) []byte {
 	}
 	b := make([]byte, 0, size)
 	for _, p := range parts {
-		b = append(binary.AppendUvarint(b, uint64(len(p))), p...)
+		b = codec.AppendText(b, p)
 	}
 	return b
 }

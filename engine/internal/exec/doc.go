@@ -55,7 +55,8 @@
 // can:
 //
 //  1. It goes on, and writes only what it has no room for (spill_overflow.go). An aggregate writes
-//     blocks of groups, and the rows whose strings it has not seen yet. A join writes its build side.
+//     blocks of groups, and the rows whose strings it has not seen yet. A join writes its build
+//     side.
 //  2. If it needs only a few times its memory, it runs in passes (spill_passes.go). Each pass scans
 //     cheap inputs again, and takes the rows of some partitions. A costly probe side is read once,
 //     and only the rows of the later passes are written.

@@ -9,8 +9,8 @@ import (
 )
 
 // These functions remove the rounding error from arithmetic on FLOATs that stand for decimals. A
-// result within that error of a number of about 13 digits becomes this number, so 10.10 / 0.05 is 202
-// and not 201.99999999999997. Other results, such as a third, stay as they are.
+// result within that error of a number of about 13 digits becomes this number, so 10.10 / 0.05 is
+// 202 and not 201.99999999999997. Other results, such as a third, stay as they are.
 var (
 	// NearDecimal corrects a product or a quotient.
 	NearDecimal = quotientFunc("NEAR DECIMAL", twoFloats[:1], nearDecimals)

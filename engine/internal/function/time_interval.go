@@ -87,7 +87,7 @@ func Parts(name string) []string {
 
 // maxMonths and maxMicros are longer than the time from the year 0 to the year 9999.
 const (
-	maxMonths = 10000 * 12
+	maxMonths = calendar.Months
 	maxMicros = 10000 * 366 * day
 )
 

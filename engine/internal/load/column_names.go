@@ -13,9 +13,9 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// NameColumns prepares the load of a file by name: it sets o.Columns to the columns of the file. One
-// without names gets the first ones of inOrder, and one without rows may get none. The file must be
-// one that can be opened again.
+// NameColumns prepares the load of a file by name: it sets o.Columns to the columns of the file.
+// One without names gets the first ones of inOrder, and one without rows may get none. The file
+// must be one that can be opened again.
 func (l *Loader) NameColumns(ctx context.Context, file *Input, o *sor.Options, inOrder []column.Field) error {
 	from := file.With(o)
 	in, err := from.Open()

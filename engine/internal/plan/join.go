@@ -83,9 +83,9 @@ func (n *Join) Keys() (keys []JoinKey, rest Expr) {
 	return keys, And(others...)
 }
 
-// ResidualOnlyGuards reports whether the conditions beside the keys only prevent the error of a second
-// match, for rows whose match nobody reads. They are needless if the keys of Right are unique. It is
-// false once a rule has changed the shape of the join.
+// ResidualOnlyGuards reports whether the conditions beside the keys only prevent the error of a
+// second match, for rows whose match nobody reads. They are needless if the keys of Right are
+// unique. It is false once a rule has changed the shape of the join.
 func (n *Join) ResidualOnlyGuards() bool {
 	if n.GuardedKeys == 0 || !n.KeepLeft || n.BuildLeft {
 		return false

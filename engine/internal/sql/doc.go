@@ -4,8 +4,8 @@
 // [Bind] (bind.go) resolves the names of a query with a [Catalogue], and returns a [plan.Node]
 // with typed expressions. It binds a SELECT clause by clause (select.go), over the columns of
 // FROM (from.go, from_join.go), and collects the aggregates (select_aggregate.go). Then it
-// changes the expressions so that they refer to the results of the Aggregate (select_group.go), or of
-// several (select_grouping_sets.go). Calls with OVER are collected and replaced in the same way
+// changes the expressions so that they refer to the results of the Aggregate (select_group.go), or
+// of several (select_grouping_sets.go). Calls with OVER are collected and replaced in the same way
 // (select_window.go). One table leads from the name of a call to the code that binds it
 // (call_table.go).
 //

@@ -155,7 +155,8 @@ func hasCodes(codes string) func(*ast.Call, []plan.Expr) bool {
 	}
 }
 
-// mayLackDate tells the calls of STRPTIME whose format comes from a column, or has no code for a date.
+// mayLackDate tells the calls of STRPTIME whose format comes from a column, or has no code for a
+// date.
 func mayLackDate(_ *ast.Call, args []plan.Expr) bool {
 	if isList(args[1]) {
 		return false

@@ -165,8 +165,8 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 	return b.newSubquery(plan.Subquery{Kind: plan.AnyRow, Test: test, Plan: r.node, T: column.Bool}, q, around), nil
 }
 
-// operandsOfIn converts x and the column of a subquery as = does. A literal that = would refuse stays
-// as it is written.
+// operandsOfIn converts x and the column of a subquery as = does. A literal that = would refuse
+// stays as it is written.
 func (b *binder) operandsOfIn(x, col plan.Expr, at int) []plan.Expr {
 	sides := []plan.Expr{x, col}
 	if b.comparable(at, "=", sides) != nil {

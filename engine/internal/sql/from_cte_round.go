@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// round binds the query that each round of a recursion runs. What does not read the working table is
-// computed only once, so round makes the operators with functions such as RAND read it.
+// round binds the query that each round of a recursion runs. What does not read the working table
+// is computed only once, so round makes the operators with functions such as RAND read it.
 func (b *binder) round(q ast.Node, working *plan.Working, outer *scope) (*rel, error) {
 	defer func(was bool) { b.inRound = was }(b.inRound)
 	b.inRound = true

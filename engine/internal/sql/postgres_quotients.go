@@ -79,7 +79,8 @@ func isNumeric(x plan.Expr) bool {
 	return len(operands) > 0 && !slices.ContainsFunc(operands, func(x plan.Expr) bool { return !isNumeric(x) })
 }
 
-// uniteAsQuotients reports whether a column of a set operation has quotients, and else only numerics.
+// uniteAsQuotients reports whether a column of a set operation has quotients, and else only
+// numerics.
 func uniteAsQuotients(l, r *rel, col int) bool {
 	isDoublePart := func(t sqltype.Type) bool { return t.IsOnly(column.Float) && !t.IsQuotient() }
 	hasNumerics := func(side *rel) bool {

@@ -57,12 +57,14 @@ func FirstOf(month int) int {
 	return int(1461*year/4-century+century/4) + int((979*(sinceMarch%12)+18)/32) - daysBefore
 }
 
+// Months is the number of months from First to Last.
+const Months = 10000 * 12
+
 // AddMonths returns the day number n months later. If that month does not have the day, it returns
 // its last one. ok is false beyond First and Last.
 func AddMonths(days, n int) (_ int, ok bool) {
-	const months = 10000 * 12
 	month, since := Month(days)
-	if month += n; month < 0 || month >= months {
+	if month += n; month < 0 || month >= Months {
 		return 0, false
 	}
 	return min(FirstOf(month)+since, FirstOf(month+1)-1), true

@@ -226,7 +226,8 @@ func boundOfCall(e *plan.Call, args []number) func() float64 {
 	return nil
 }
 
-// withoutRoundingError returns x, the lowered form of e, corrected if it is arithmetic on quotients.
+// withoutRoundingError returns x, the lowered form of e, corrected if it is arithmetic on
+// quotients.
 func withoutRoundingError(e *plan.Call, args []number, x plan.Expr) plan.Expr {
 	if e.Kind.Domain != sqltype.Quotient {
 		return x

@@ -110,8 +110,8 @@ func hasShortLeaves(s *plan.Scan, col int, k sqltype.Kind) bool {
 	return k.IsNested() && k.HasWideParts() && covers("$", k)
 }
 
-// hasAllDigits reports whether a leaf has the exact numbers of a wide part of the kind k. Files have
-// no other leaves. But a table stores the nearest FLOAT there, and the digits in the column.
+// hasAllDigits reports whether a leaf has the exact numbers of a wide part of the kind k. Files
+// have no other leaves. But a table stores the nearest FLOAT there, and the digits in the column.
 func hasAllDigits(s *plan.Scan, leaf int, k sqltype.Kind) bool {
 	if t := s.Table.Traits(); t.ReadsFile || t.Sample || k.IsHuge() {
 		return true

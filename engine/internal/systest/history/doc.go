@@ -2,7 +2,7 @@
 // `make history` runs it for MINUTES (2), half on one node and half on three, and prints the seed:
 //
 //	make history MINUTES=60 SEED=7 NODES=5
-//	go test ./engine/internal/systest/history -v -nodes 3 -mixes alter,vacuum -program /usr/bin/eau2sh
+//	go test ./engine/internal/systest/history -v -nodes 3 -mixes alter,vacuum -program /opt/eau2sh
 //
 // A run is a series of rounds. Each starts processes of eau2sh serve with empty directories, lets
 // sessions run one mix of statements over PostgreSQL's protocol, may inject faults, and
@@ -96,8 +96,8 @@
 //     node is full or hangs;
 //   - hidden sickness: SHOW NODES does not list a node as sick, or one whose disk hangs is ready or
 //     answers without a warning;
-//   - early expiry, wrong version: after a wrong clock, a fresh row is gone, or AT (TIMESTAMP) fails
-//     or reads another version;
+//   - early expiry, wrong version: after a wrong clock, a fresh row is gone, or AT (TIMESTAMP)
+//     fails or reads another version;
 //   - forbidden error: any error but a conflict, a table or column that was changed meanwhile, or
 //     the effect of a fault. Neither a plain INSERT nor a query may need a majority;
 //   - node failure: a node panics, ends by itself, or does not start, leave or end when it should;
@@ -119,7 +119,7 @@
 //	disk           the disk of a node is full
 //	start-full     a node starts on a full disk
 //	hang           no fsync or fdatasync of a node returns
-//	clock          a node restarts with a clock that is between a minute and six weeks off, either way
+//	clock          a node restarts with a clock that is a minute to six weeks off, either way
 //	flap           a node is killed and started three to six times
 //	restart        all are killed, and start in any order; each takes appends before the next starts
 //	restart-full   the same, and the first has acknowledged appends while its disk was full

@@ -20,8 +20,8 @@ var storedRoutes = []route{
 	{"groups of structs", "(s).f", "(SELECT s, MIN(id) AS id FROM $t GROUP BY s) g"},
 }
 
-// checkLargeTable compares a small copy of a table, which stores nested values as text, with a large
-// one, which stores typed arrays.
+// checkLargeTable compares a small copy of a table, which stores nested values as text, with a
+// large one, which stores typed arrays.
 func (m *matrix) checkLargeTable(t *testing.T, table string) {
 	small, large := table+"_small", table+"_large"
 	for name, copies := range map[string]int{small: 1, large: 2100} {

@@ -13,7 +13,7 @@
 // vacuum tables of several chunks.
 //
 // Each old release also stores the expressions of testdata/expressions.txt as views, macros, CHECKs
-// and defaults, in all its dialects. The new one must give the same values, in that directory and in
-// its backup, unless the file cites a correction. Corrections name a release by its commit, so the
-// program must be called eau2sh-COMMIT.
+// and defaults, in all its dialects. The new one must give the same values, in that directory and
+// in its backup, unless the file cites a correction. Corrections name a release by its commit, so
+// the program must be called eau2sh-COMMIT.
 package upgrade
