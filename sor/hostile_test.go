@@ -15,17 +15,17 @@ import (
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
-// budget is a Budget of n bytes.
-type budget struct {
+// testBudget is a Budget of n bytes.
+type testBudget struct {
 	limit int64
 	held  atomic.Int64
 }
 
-func newBudget(limit int64) *budget { return &budget{limit: limit} }
+func newBudget(limit int64) *testBudget { return &testBudget{limit: limit} }
 
 var errBudget = errors.New("more than the budget")
 
-func (b *budget) Grow(n int64, _ string) error {
+func (b *testBudget) Grow(n int64, _ string) error {
 	held := b.held.Add(n)
 	if held > b.limit {
 		b.held.Add(-n)
@@ -34,8 +34,8 @@ func (b *budget) Grow(n int64, _ string) error {
 	return nil
 }
 
-func (b *budget) Shrink(n int64) { b.held.Add(-n) }
-func (b *budget) Limit() int64   { return b.limit }
+func (b *testBudget) Shrink(n int64) { b.held.Add(-n) }
+func (b *testBudget) Limit() int64   { return b.limit }
 
 // allocated returns the number of bytes that f allocates.
 func allocated(f func()) uint64 {
