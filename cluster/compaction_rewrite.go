@@ -3,12 +3,10 @@ package cluster
 import (
 	"context"
 	"errors"
-	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/system/budget"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/shapes"
@@ -24,25 +22,19 @@ type copier struct {
 	dicts    []*column.DictBuilder
 	chunks   int   // the chunks written so far
 	limit    int64 // bytes in the builders at which a chunk is full
-	reserved int64 // the bytes of memory for the builders
-
-	dictMemory *budget.Share
+	held     int64 // the bytes reserved in the budget
+	reserved int64 // the part of held for the builders
 }
 
 // copyRows is the number of rows that are copied before the copier checks whether a chunk is full.
 const copyRows = 4096
 
-// copierPurpose names the memory of a copier in errors.
-const copierPurpose = "the compaction of a table"
-
 // newCopier returns a copier for rows with the columns of t. The caller must close it.
 func newCopier(w *Writer, t *Table) *copier {
-	memory := int64(math.MaxInt64)
+	c := &copier{w: w, fields: t.Fields(), limit: 1 << 30}
 	if limited, ok := w.node.memory.(storage.LimitedBudget); ok {
-		memory = limited.Limit()
+		c.limit = min(c.limit, limited.Limit()/4/mergeCopies)
 	}
-	c := &copier{w: w, fields: t.Fields(), limit: min(1<<30, memory/4/mergeCopies)}
-	c.dictMemory = budget.NewShare(w.node.memory, memory/2, copierPurpose)
 	s, kinds := t.Schema(), t.Kinds()
 	w.Define(s)
 	if w.fields == nil { // the first chunk may not show that the table needs these leaves
@@ -53,7 +45,7 @@ func newCopier(w *Writer, t *Table) *copier {
 		var strings *column.DictBuilder
 		if f.Type == column.String {
 			strings = column.NewDictBuilder(kinds.At(col).DictLimit(0))
-			strings.Ask(c.dictMemory.Grow)
+			strings.Ask(c.take)
 		}
 		w.declared[col], c.dicts = s.Columns[col].Declared, append(c.dicts, strings)
 		c.builders = append(c.builders, kinds.At(col).NewBuilder(f.Type, strings))
@@ -73,12 +65,19 @@ func (c *copier) widen(segments *Table) {
 	}
 }
 
+func (c *copier) take(bytes int64) error {
+	err := c.w.node.memory.Grow(bytes, "the compaction of a table")
+	if err == nil {
+		c.held += bytes
+	}
+	return err
+}
+
 // close aborts the Writer unless it has committed.
 func (c *copier) close() {
 	_ = c.w.Abort() // else the next Open removes the files
-	c.dictMemory.Release()
-	c.w.node.memory.Shrink(c.reserved)
-	c.reserved = 0
+	c.w.node.memory.Shrink(c.held)
+	c.held = 0
 }
 
 // add copies a range of the chunks of t.
@@ -139,7 +138,7 @@ func (c *copier) added(ctx context.Context) error {
 		bytes += 8*int64(b.Len()) + int64(b.TextLen())
 	}
 	if bytes > c.reserved {
-		if err := c.w.node.memory.Grow(bytes-c.reserved, copierPurpose); err != nil {
+		if err := c.take(bytes - c.reserved); err != nil {
 			return err
 		}
 		c.reserved = bytes

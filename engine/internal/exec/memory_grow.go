@@ -32,6 +32,11 @@ type growth struct {
 // context of For ends meanwhile. Otherwise its error is an *ErrMemory. A nil Memory has no limit.
 func (m *Memory) Grow(n int64, what string) error { return m.grow(growth{bytes: n, what: what}) }
 
+// GrowBeside is Grow, but also fails if the job alone would have less than room bytes left.
+func (m *Memory) GrowBeside(n, room int64, what string) error {
+	return m.grow(growth{bytes: n, room: room, what: what})
+}
+
 func (m *Memory) grow(g growth) error {
 	if m == nil {
 		return nil

@@ -19,6 +19,8 @@ const (
 	moveCost = 8
 	// maxWaiting limits the bytes of new values that wait for the other rows of their chunks.
 	maxWaiting = 256 << 20
+	// maxQueryRoom is what these values and the dictionaries leave for the batches of the query.
+	maxQueryRoom = 4 << 20
 )
 
 // Updater gives rows of a table new values in some columns, and needs no values of the others. It
@@ -93,6 +95,7 @@ func NewUpdater(ctx context.Context, t *cluster.Table, cols []int, moved *Writer
 }
 
 func newUpdater(w *cluster.Writer, t *cluster.Table, cols []int, share float64, moved *Writer) *Updater {
+	moved.queryRoom = min(moved.memory.Limit()/4, maxQueryRoom)
 	return &Updater{
 		table: t, cols: cols, share: share, patch: newPatchWriter(w, t, cols, moved), moved: moved,
 		chunks: make([]chunkUpdate, t.Chunks()),
@@ -113,7 +116,7 @@ func (u *Updater) Add(ctx context.Context, ids *vector.Vec, values []*vector.Vec
 	bytes := 8*int64(ids.Len()) + weightOf(values)
 	last := u.assign(ids, values, bytes)
 	memory := u.moved.memory
-	if memory.Grow(bytes, "the new values of an update") != nil {
+	if memory.GrowBeside(bytes, u.moved.queryRoom, "the new values of an update") != nil {
 		return u.flush(ctx, -1)
 	}
 	u.waiting += bytes

@@ -30,7 +30,7 @@ func newPatchWriter(w *cluster.Writer, t *cluster.Table, cols []int, rows *Write
 	for i, f := range w.Fields() {
 		if f.Type == column.String {
 			p.dicts[i] = column.NewDictBuilder(w.Kinds().At(i).DictLimit(dictLimit))
-			p.dicts[i].Ask(rows.dictMemory.Grow)
+			p.dicts[i].Ask(rows.growDict)
 		}
 	}
 	return p

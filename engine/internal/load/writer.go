@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/optionerr"
-	"github.com/eau2db/eau2/internal/system/budget"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -61,8 +60,9 @@ type Writer struct {
 	loader          *Loader
 	written         int64 // rows of the finished chunks
 	memory          *exec.Memory
-	dictMemory      *budget.Share
-	rows            int64 // the bytes of memory for the rows of the current chunk
+	held            atomic.Int64 // bytes of memory, until the end
+	rows            int64        // the part of held for rows of the current chunk
+	queryRoom       int64        // bytes that the dictionaries leave free
 
 	background *background
 	begun      chan struct{} // closed when the first chunk goes to w
@@ -74,7 +74,6 @@ func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.
 		builders: make([]*columnBuilder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)),
 		chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Runner.Memory),
 	}
-	t.dictMemory = budget.NewShare(t.memory, t.memory.Limit()/2, "a new table")
 	t.begin(task.NewTeam(ctx, t.memory.Caps().LimitThreads(l.Runner.Threads)))
 	return t
 }
@@ -86,7 +85,7 @@ func (t *Writer) begin(team *task.Team) {
 	for i, f := range t.fields {
 		if f.Type == column.String {
 			t.dicts[i] = column.NewDictBuilder(t.kinds.At(i).DictLimit(dictLimit))
-			t.dicts[i].Ask(t.dictMemory.Grow)
+			t.dicts[i].Ask(t.growDict)
 		}
 		t.builders[i] = t.newColumn(i)
 	}
@@ -172,6 +171,24 @@ func (t *Writer) Conform(cols []*vector.Vec) error {
 	return err
 }
 
+// take reserves n bytes of memory.
+func (t *Writer) take(n int64) error {
+	err := t.loader.growTable(t.memory, n)
+	if err == nil {
+		t.held.Add(n)
+	}
+	return err
+}
+
+// growDict is take for a dictionary. After an error, further strings are stored plain.
+func (t *Writer) growDict(n int64) error {
+	err := t.memory.GrowBeside(n, min(t.queryRoom, 16*n), "a new table") // a small one starves nobody
+	if err == nil {
+		t.held.Add(n)
+	}
+	return err
+}
+
 // growTable reserves n bytes of m for a new table. Without a directory, an error names that option.
 func (l *Loader) growTable(m *exec.Memory, n int64) error {
 	err := m.Grow(n, "a new table")
@@ -184,8 +201,7 @@ func (l *Loader) growTable(m *exec.Memory, n int64) error {
 // release ends the work in the background, and releases all memory.
 func (t *Writer) release() {
 	t.background.stop()
-	t.dictMemory.Release()
-	t.memory.Shrink(t.rows)
+	t.memory.Shrink(t.held.Swap(0))
 	t.rows = 0
 }
 
@@ -262,18 +278,20 @@ func (t *Writer) added(ctx context.Context) error {
 
 // reserve takes memory for a chunk that has grown to some bytes, and reports whether it may grow
 // further. The query and the dictionaries may have left none. The chunk then ends early, but not
-// before it has one step. Only rows that far exceed the reserved memory are an error.
+// before it has one step. It is an error only for rows that far exceed the reserved memory, and for
+// a compaction, which must not leave small chunks.
 func (t *Writer) reserve(bytes int64) (hasRoom bool, err error) {
 	if bytes <= t.rows {
 		return true, nil
 	}
 	step := min(1<<20, t.memory.Limit()/16) // bytes to reserve at a time
 	more := max(bytes-t.rows, step)
-	if err = t.loader.growTable(t.memory, more); err == nil {
+	if err = t.take(more); err == nil {
 		t.rows += more
 		return true, nil
 	}
-	if _, isRefusal := errors.AsType[*exec.ErrMemory](err); isRefusal && more <= 2*step {
+	_, isRefusal := errors.AsType[*exec.ErrMemory](err)
+	if isRefusal && !t.verbatim && more <= 2*step {
 		return bytes < step, nil
 	}
 	return false, err

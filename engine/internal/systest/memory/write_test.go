@@ -24,3 +24,11 @@ func TestWritesSucceedAtEveryBudget(t *testing.T) {
 		})
 	}
 }
+
+// As plain strings, these rows would not fit.
+func TestADictionaryMayTakeMostOfTheBudget(t *testing.T) {
+	e := OpenEngine(t, Options{Dir: t.TempDir(), Threads: 1, Memory: 20e6})
+	Expect(t, e, `
+		CREATE TABLE t AS SELECT i, REPEAT('x', 600) || (i // 5) AS s FROM RANGE(60000) r(i)
+		SELECT COUNT_IF(SUBSTR(s, 601) = (i // 5)::TEXT) FROM t => 60000`)
+}
