@@ -62,7 +62,11 @@ func (r *Room) Take(n int) error {
 	if r.left -= n; r.left >= 0 {
 		return nil
 	}
-	more := max(-r.left, stepRoom)
+	step := stepRoom
+	if r.run == nil { // a query may keep many of these
+		step = min(step, max(r.taken, freeRoom))
+	}
+	more := max(-r.left, step)
 	if r.taken+more > r.most {
 		return ErrRoom
 	}
