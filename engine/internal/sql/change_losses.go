@@ -75,10 +75,16 @@ func isWider(x plan.Expr, to column.Type) bool {
 	return to < number && number <= column.Float
 }
 
-var castAdvice = map[column.Type]string{
-	column.Bool:   "CAST(… AS BOOLEAN) does so without a warning",
-	column.Int:    "CAST(… AS BIGINT) does so without a warning",
-	column.String: "CAST(… AS HUGEINT) does so without a warning",
+// castAdvice names the cast that converts a number as a BOOL or integer column does.
+func (b *binder) castAdvice(col int) string {
+	name := "BIGINT"
+	switch t := b.Target.Type(col); {
+	case t.Storage == column.Bool:
+		name = "BOOLEAN"
+	case t.Storage == column.String && b.Target.Declaration != nil:
+		name = t.AsDeclared(b.Target.Declaration(col).Name).NameIn(b.Dialect.Vocabulary())
+	}
+	return "CAST(… AS " + name + ") does so without a warning"
 }
 
 // withNumberCheck returns y, the value of x for a column, with a warning for the rows in which it
@@ -102,7 +108,7 @@ func (b *binder) withNumberCheck(x, y plan.Expr, col int) plan.Expr {
 	if x.Type() == column.String { // a cast to an integer reads more texts, such as 1_000
 		number = plan.MustCall(function.Coalesce, number, &plan.Const{Value: column.FloatValue(0)})
 	}
-	advice := cmp.Or(b.wideningFor(x, col), castAdvice[field.Type])
+	advice := cmp.Or(b.wideningFor(x, col), b.castAdvice(col))
 	y = plan.TypedCall(function.SameNumber, plan.TypeOf(y), number, y, plan.TextConst(field.Name), plan.TextConst(advice))
 	if value != x {
 		return plan.NewLet([]plan.Expr{x}, y)
