@@ -131,5 +131,8 @@ func FuzzJSON(f *testing.F) {
 	} {
 		f.Add([]byte(text), uint64(1))
 	}
-	f.Fuzz(checkJSON)
+	f.Fuzz(func(t *testing.T, text []byte, seed uint64) {
+		skipUTF16(t, text)
+		checkJSON(t, text, seed)
+	})
 }

@@ -438,10 +438,15 @@ func FuzzRead(f *testing.F) {
 		if first := bytes.SplitAfterN(text, []byte{'\n'}, 2)[0]; hasReturnBetweenRows(first) {
 			t.Skip("the model reads in slices, and lines that end with \\r are a stream")
 		}
-		if bytes.HasPrefix(text, []byte("\xfe\xff")) || bytes.HasPrefix(text, []byte("\xff\xfe")) {
-			t.Skip("the model does not decode UTF-16")
-		}
+		skipUTF16(t, text)
 		o, stream := randomOptions(rand.New(rand.NewPCG(seed, 0)), len(text))
 		check(t, text, o, stream)
 	})
+}
+
+// skipUTF16 skips a fuzzed text that begins with the byte order mark of UTF-16.
+func skipUTF16(t *testing.T, text []byte) {
+	if bytes.HasPrefix(text, []byte("\xfe\xff")) || bytes.HasPrefix(text, []byte("\xff\xfe")) {
+		t.Skip("the models do not decode UTF-16")
+	}
 }
