@@ -44,8 +44,12 @@ var ErrProtocol = errors.New("the versions of the nodes do not work together")
 func init() { RegisterError("protocol", ErrProtocol) }
 
 // CheckProtocols returns ErrProtocol, with the versions and what to do, if two nodes cannot work
-// together. The names of the nodes are for people.
+// together. The names of the nodes are for people. The error is ErrGarbled if a Protocol excludes
+// its own version.
 func CheckProtocols(a string, p Protocol, b string, q Protocol) error {
+	if p.Oldest > p.Version || q.Oldest > q.Version {
+		return fmt.Errorf("%w: the versions of %s and %s are %+v and %+v", ErrGarbled, a, b, p, q)
+	}
 	if p.Version > q.Version {
 		a, p, b, q = b, q, a, p
 	}

@@ -104,6 +104,9 @@ func parseNode(n *memberlist.Node, own cluster.Protocol) (m Member, clusterID st
 	if m.standalone = len(r.B) > 0; m.standalone && !r.Flag() {
 		r.Failf("a flag that is not set")
 	}
+	if m.standalone && m.Protocol.Oldest != m.Protocol.Version {
+		r.Failf("a standalone node that works with older versions")
+	}
 	if r.End() != nil || len(n.Meta) > memberlist.MetaMaxSize {
 		return Member{}, "", fmt.Errorf("%w: metadata of member %s", cluster.ErrGarbled, m.ID)
 	}

@@ -160,6 +160,8 @@ func FuzzMessage(f *testing.F) {
 
 func FuzzMeta(f *testing.F) {
 	f.Add("a.1", encodeMeta("c", Member{Name: "n", Data: "d", Protocol: own}))
+	f.Add("a.1", encodeMeta("c", Member{Protocol: own, standalone: true}))
+	f.Add("a.1", append(encodeMeta("c", Member{Protocol: own}), 1)) // standalone, but open to older nodes
 	f.Fuzz(func(t *testing.T, name string, meta []byte) {
 		m, cluster, err := parseNode(&memberlist.Node{Name: name, Meta: meta, Addr: net.IPv4(10, 0, 0, 1), Port: 1}, own)
 		if err != nil {
@@ -173,6 +175,21 @@ func FuzzMeta(f *testing.F) {
 			t.Errorf("%+v comes back as %+v, %v", m, again, err)
 		}
 	})
+}
+
+// Such a member would keep all others from joining, since none has the version that it asks for.
+func TestAProtocolThatExcludesItselfIsGarbled(t *testing.T) {
+	for _, version := range []byte{own.Oldest, own.Version} {
+		impossible := cluster.Protocol{Version: version, Oldest: 238}
+		node := &memberlist.Node{Name: "a.1", Meta: encodeMeta("c", Member{Protocol: impossible})}
+		if _, _, err := parseNode(node, own); !errors.Is(err, cluster.ErrGarbled) {
+			t.Errorf("the metadata with %+v: %v", impossible, err)
+		}
+		m := &message{protocol: impossible, kind: kindDigest}
+		if _, err := decodeMessage(m.encode(), own); !errors.Is(err, cluster.ErrGarbled) {
+			t.Errorf("a message with %+v: %v", impossible, err)
+		}
+	}
 }
 
 func TestMetadataOfANewerVersionIsNotTaken(t *testing.T) {
