@@ -107,7 +107,7 @@ race: ## run the tests under the race detector, at sizes of their own
 	sh $(SCRIPTS)/race.sh $@ $(PACKAGES)
 race-short race-packages: ## the same for the tests that start goroutines, and the SQL suite
 	sh $(SCRIPTS)/race.sh $@ $(PACKAGES)
-fuzz fuzz-packages: ## run every fuzz target for FUZZTIME (20000x) inputs, or FUZZLIMIT (20) seconds
+fuzz fuzz-packages: ## run every fuzz target for FUZZTIME (20000x) inputs, or FUZZLIMIT (20) seconds; SEED=n repeats them
 	@sh $(SCRIPTS)/fuzz.sh $@
 web: build ## lint and type-check the page of --web, and test it in headless Chromium
 	sh $(SYSTEST)/browser/run.sh bin/eau2sh

@@ -17,6 +17,13 @@ trap 'rm -rf "$work"' EXIT
 binaries=${TEST_BINARIES:-$work}
 corpus=$($GO env GOCACHE)/fuzz/$($GO list -m)
 
+# A SEED repeats the mutations, and leaves out the inputs that earlier runs have collected. Only a
+# slow target can still differ, since the fuzzer turns to its next input every 100 ms.
+if [ "${SEED:-0}" != 0 ]; then
+	export GODEBUG="${GODEBUG:+$GODEBUG,}fuzzseed=$SEED"
+	corpus=$work/corpus
+fi
+
 # Each package is linked once for all its targets.
 $GO test -c -vet off -o "$binaries/" $GUIDED $packages
 

@@ -33,7 +33,7 @@ check_compiling() {
 
 check_queue() {
 	stage race-short
-	stage fuzz FUZZTIME=100x GUIDED= # a guided build takes minutes, and 100 inputs teach it nothing
+	stage fuzz SEED=1 FUZZTIME=100x GUIDED= # a guided build takes minutes, and 100 inputs teach it nothing
 	stage arm
 }
 
