@@ -31,14 +31,7 @@ func (b *binder) union(u *ast.Set, outer *scope) (*rel, error) {
 // combine returns the result of l o r. Each column gets a type that fits both.
 func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	if o.ByName {
-		names := plan.NamesOf(l.node)
-		left, right := &scope{cols: l.cols}, &scope{cols: r.cols}
-		for i, c := range r.cols {
-			if left.first(c.name) < 0 && right.first(c.name) == i {
-				names = append(names, c.name)
-			}
-		}
-		l, r = l.named(names), r.named(names)
+		l, r = alignedByName(l, r)
 	}
 	if len(l.cols) != len(r.cols) {
 		return nil, b.CodedErrorf(sqlstate.SyntaxError, start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
@@ -133,23 +126,6 @@ func respelled(r, l *rel, how int) *rel {
 
 func hasName(names []string, name string) bool {
 	return slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) })
-}
-
-// named returns r with columns of these names. Those that r does not have are NULL.
-func (r *rel) named(names []string) *rel {
-	p := &plan.Project{Input: r.node, Names: names}
-	out := &rel{node: p, cols: make([]scopeCol, len(names))}
-	sc := &scope{cols: r.cols}
-	for i, name := range names {
-		at := sc.first(name)
-		if at < 0 {
-			p.Exprs = append(p.Exprs, &plan.Const{Value: column.Null(column.Bool)})
-		} else {
-			p.Exprs = append(p.Exprs, columnOf(r.cols, at))
-		}
-		out.cols[i] = scopeCol{name: name, t: plan.TypeOf(p.Exprs[i]), null: at < 0 || r.cols[at].null}
-	}
-	return out
 }
 
 func unite(left, right plan.Node, all bool) plan.Node {
