@@ -43,7 +43,7 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 	for last := m; p.Dialect.Rules().shorthands && p.kind(p.i+1) == openToken && p.acceptKind(commaToken); last = last.Next {
 		at, o := p.i, &CreateMacro{Name: m.Name, Query: &Query{Tokens: p.Tokens, Hi: p.end}}
 		p.macroOverload(o)
-		if counts[len(o.Params)] || (o.Query.Expr == nil) != (m.Query.Expr == nil) {
+		if counts[len(o.Params)] || (o.Query.Body == nil) != (m.Query.Body == nil) { // Expr may be set later
 			p.fail(at, "", "the overloads of a macro need different numbers of parameters, and all or none are tables")
 		}
 		counts[len(o.Params)], last.Next = true, o
