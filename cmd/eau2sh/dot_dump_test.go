@@ -134,3 +134,27 @@ func TestADumpKeepsTheSpellingOfDates(t *testing.T) {
 		t.Errorf("got %q after\n%s", got, dump)
 	}
 }
+
+func TestADumpKeepsSignsScalesAndInstants(t *testing.T) {
+	t.Parallel()
+	p, file := newProgram(t), filepath.Join(t.TempDir(), "f.csv")
+	write(t, file, "i,n,z\n-1h30m,1.50,2024-01-01 18:00:00\n-2h,100,\n,,\n")
+	load := "CREATE TABLE t (i INTERVAL, n DECFLOAT, z TIMESTAMPTZ); COPY t FROM '" + file + "' (HEADER);\n"
+	const query = "SET dialect = 'duckdb'; SELECT epoch(i), n::TEXT, epoch(z)::BIGINT FROM t;"
+	for _, dialect := range dialects {
+		dump := p.outputOf(t, load+"SET dialect = "+dialect+";\n.dump")
+		got := p.outputOf(t, "SET TimeZone = 'Asia/Tokyo';\n"+dump+query)
+		if want := "-5400.0,1.50,1704132000\n-7200.0,100,\n,,\n"; got != want {
+			t.Errorf("%s: got %q after\n%s", dialect, got, dump)
+		}
+	}
+}
+
+func TestADumpWarnsOfATableThatBecomesStrict(t *testing.T) {
+	t.Parallel()
+	const objects = "CREATE TYPE e AS ENUM ('a'); CREATE TABLE declared (x e); CREATE TABLE copied AS FROM declared"
+	_, stderr, _ := newProgram(t).run("--dialect", "duckdb", "-e", objects, "-e", ".dump")
+	if !strings.Contains(stderr, "makes copied a strict table") || strings.Contains(stderr, "makes declared") {
+		t.Errorf("got %q", stderr)
+	}
+}

@@ -55,6 +55,10 @@ func (d *dump) addTable(t *cluster.Table) error {
 	isForeign := func(c cluster.Check) bool { return modeIn(c.Dialect, true) != mode || versions[c.Name] != "" }
 	inline.Checks, inline.ForeignKeys = slices.DeleteFunc(inline.Checks, isForeign), nil
 	d.add(mode, "CREATE TABLE "+name+" "+definitionText(mode.dialect, columns, inline))
+	if !stored.Strict && slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasEnums) {
+		Warn(d.ctx, "the dump makes "+t.Name()+" a strict table, because it has an enum; "+
+			"it then refuses values that do not fit their types. BACKUP keeps it as it is")
+	}
 	d.addRows(t, columns, rowMode)
 	if t.LoadedFiles().Len() > 0 {
 		Warn(d.ctx, "the dump lacks the record of the files that "+t.Name()+" has loaded once; BACKUP keeps it")
@@ -125,9 +129,13 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 	if schema := t.Schema(); slices.ContainsFunc(schema.Columns, isIdentity) || catalog.IsMaterialized(&schema) {
 		text += " OVERRIDING SYSTEM VALUE"
 	}
+	if mode.dialect.Rules().SessionZones && slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasInstants) {
+		d.add(mode, "SET TimeZone = 'UTC'") // stored instants need not have an offset
+		defer d.add(mode, "RESET TimeZone")
+	}
 	d.add(mode, text+" VALUES")
 	step := d.script[len(d.script)-1]
-	step[1] = "SELECT * FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
+	step[1] = "SELECT " + dumpedColumns(columns) + " FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
 	if mode.strict {
 		return
 	}
@@ -145,6 +153,22 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 	if asWritten != nil {
 		step[2] = strings.Join(asWritten, " ")
 	}
+}
+
+// dumpedColumns returns the select list for the rows of a table. A result lacks the scale of each
+// DECFLOAT, which its JSON has in all dialects.
+func dumpedColumns(columns sqltype.Schema) string {
+	if !slices.ContainsFunc(columns.Kinds, func(k sqltype.Kind) bool { return k.AnyScale }) {
+		return "*"
+	}
+	list := make([]string, len(columns.Columns))
+	for i, c := range columns.Columns {
+		list[i] = sqltext.QuoteName(c.Name)
+		if columns.Kinds.At(i).AnyScale {
+			list[i] = "CASE WHEN " + list[i] + " IS NOT NULL THEN TO_JSON(" + list[i] + ") END"
+		}
+	}
+	return strings.Join(list, ", ")
 }
 
 // showsOrder reports whether the times in a column of t would tell a new table whether their day or
