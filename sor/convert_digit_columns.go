@@ -68,8 +68,7 @@ func (w *worker) asDecimal(j int, text []byte, quoted bool) (column.Value, fit) 
 	k, digits := w.rounded[j], allDigits(text, v.Float)
 	if _, whole, _ := decimal.Parse(digits); whole { // a query that must round the others warns
 		var exact bool
-		warns := k.SeenAs == column.Int || w.o.SQL.Casts.Into.Exists()
-		if digits, exact, _ = k.Fit(digits); !exact && warns {
+		if digits, exact, _ = k.Fit(digits); !exact {
 			w.noteChange(j, readoptions.Rounded, borrow(text))
 		}
 	}

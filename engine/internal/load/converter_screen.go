@@ -37,7 +37,7 @@ func (c *converter) ScreenFloats(rows []int, values []float64) []int {
 	if isShort { // a strict table takes any FLOAT
 		hasRange = c.checks()
 	}
-	rounds := c.Into.Exists() && isShortDecimal(c.to)
+	rounds := isShortDecimal(c.to)
 	if !hasRange && !rounds {
 		return rows
 	}
