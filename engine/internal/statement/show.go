@@ -391,20 +391,24 @@ func (s *statement) showReplicas() (*Result, error) {
 		{Name: "few", Type: column.Int}, {Name: "none", Type: column.Int}, {Name: "surplus", Type: column.Int},
 	}, rows...)
 	if s.core.Node.Clustered() {
-		r.Message = faultTolerance(s.core.Node.LogStatus(), h.FewestReplicas)
+		r.Message = faultTolerance(s.core.Node.LogStatus(), h)
 	}
 	return r, nil
 }
 
 // faultTolerance says how many more nodes may fail at once.
-func faultTolerance(log cluster.LogStatus, replicas int) string {
-	nodes := replicas - 1
-	why := "some chunks have " + plan.Plural(int64(replicas), "live replica")
+func faultTolerance(log cluster.LogStatus, h cluster.Health) string {
+	nodes := h.FewestReplicas - 1
+	why := "some chunks have " + plan.Plural(int64(h.FewestReplicas), "live replica")
 	if log.Voters > 0 {
-		majority := log.Voters/2 + 1
-		nodes = min(nodes, log.LiveVoters-majority)
-		why += fmt.Sprintf(", and changes need %d of %s, with %d up",
-			majority, plan.Plural(int64(log.Voters), "voter"), log.LiveVoters)
+		majority, up := log.Voters/2+1, 0
+		for _, n := range h.Nodes { // gossip takes some seconds to notice that a node is gone
+			if n.Err == nil && (n.Role == cluster.RoleLeader || n.Role == cluster.RoleVoter) {
+				up++
+			}
+		}
+		nodes = min(nodes, up-majority)
+		why += fmt.Sprintf(", and changes need %d of %s, with %d up", majority, plan.Plural(int64(log.Voters), "voter"), up)
 	}
 	if nodes < 0 {
 		return "the cluster has lost more nodes than it survives: " + why
