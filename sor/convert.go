@@ -240,7 +240,7 @@ func (w *worker) strings(j int) {
 	if quoted && w.hasJSONValues(j) {
 		w.keepQuotes(j, starts, ends)
 	}
-	text, casts := v.buf, w.converters[j] != nil && (!w.unused[j] || w.o.OnMismatch != MismatchNull)
+	text, casts := v.buf, w.needsCasts(j)
 	needsText := casts || !w.unused[j]
 	if v.escapes && quoted && needsText {
 		text = w.unescape(starts, ends)

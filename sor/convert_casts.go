@@ -35,6 +35,12 @@ func (rd *reader) newConverter(j int) readoptions.Converter {
 	return create(rd.o.givenName(f.Name), f.Type)
 }
 
+// needsCasts reports whether the casts of column j matter. Those of an unused one can only drop
+// rows, or end the read.
+func (w *worker) needsCasts(j int) bool {
+	return w.converters[j] != nil && (!w.unused[j] || w.o.OnMismatch != MismatchNull)
+}
+
 func borrow(text []byte) string { return unsafe.String(unsafe.SliceData(text), len(text)) }
 
 // castText returns a field that the parser has rejected as the text to cast.
@@ -90,7 +96,10 @@ func (w *worker) castInts(j int, slots []int64) {
 
 // castFloats completes a FLOAT column that has a Converter.
 func (w *worker) castFloats(j int, slots []float64) {
-	w.screened = w.converters[j].ScreenFloats(w.screened[:0], slots)
+	w.screened = w.screened[:0]
+	if w.needsCasts(j) {
+		w.screened = w.converters[j].ScreenFloats(w.screened, slots)
+	}
 	for _, row := range w.screened {
 		w.queue.add(row, column.FloatValue(slots[row]).String())
 	}
