@@ -128,9 +128,11 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o ou
 		return o, true, b.Errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name).Because(errUsesItself)
 	}
 	m, err := ParseMacro(t.Traits().View)
-	switch {
-	case err != nil:
+	if err != nil {
 		return o, true, b.within(e.Lo, "macro", name, err)
+	}
+	m = m.Overload(len(e.Args))
+	switch {
 	case m.Function != nil && table:
 	case m.Function != nil && m.Query.Expr == nil:
 		return o, true, b.Errorf(e.Lo, "", "%s returns rows, so it stands in FROM", name).Because(errMacroCall)
@@ -138,7 +140,6 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body bindBody) (o ou
 		return o, true, b.Errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions",
 			"macro %s cannot stand here", name).Because(errMacroCall)
 	}
-	m = m.Overload(len(e.Args))
 	args, err := b.macroArgs(m, e, sc)
 	if err != nil {
 		return o, true, err

@@ -43,8 +43,8 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 	for last := m; p.Dialect.Rules().shorthands && p.kind(p.i+1) == openToken && p.acceptKind(commaToken); last = last.Next {
 		at, o := p.i, &CreateMacro{Name: m.Name, Query: &Query{Tokens: p.Tokens, Hi: p.end}}
 		p.macroOverload(o)
-		if counts[len(o.Params)] || (o.Query.Body == nil) != (m.Query.Body == nil) { // Expr may be set later
-			p.fail(at, "", "the overloads of a macro need different numbers of parameters, and all or none are tables")
+		if counts[len(o.Params)] {
+			p.fail(at, "", "the overloads of a macro need different numbers of parameters")
 		}
 		counts[len(o.Params)], last.Next = true, o
 	}
