@@ -28,7 +28,8 @@ func (sh *shell) dotDump(ctx context.Context, args string) (err error) {
 	err = sh.readRows(ctx, text, func(rows result) error {
 		for rows.Next() {
 			step := dumpStep{statement: strings.Clone(rows.Value(0).Str), query: strings.Clone(rows.Value(1).Str)}
-			if len(rows.Columns()) > 2 { // a node of release 0.11 has no such column
+			if len(rows.Columns()) > 2 && rows.Value(2).Valid { // a node of release 0.11 has no such column
+				step.asStored = true
 				step.asWritten = strings.Fields(strings.Clone(rows.Value(2).Str))
 			}
 			script = append(script, step)
@@ -49,6 +50,7 @@ func (sh *shell) dotDump(ctx context.Context, args string) (err error) {
 // dumpStep is a statement, or the beginning of an INSERT for the rows of a query.
 type dumpStep struct {
 	statement, query string
+	asStored         bool     // the query needs the default dialect
 	asWritten        []string // see tuples
 }
 
@@ -67,7 +69,7 @@ func (sh *shell) writeDump(p *page, script []dumpStep) error {
 
 // dumpRows writes the INSERTs of a step.
 func (sh *shell) dumpRows(p *page, step dumpStep) (err error) {
-	if own := sh.dialect(); step.asWritten != nil && own != defaultDialect { // others show dates in ISO form
+	if own := sh.dialect(); step.asStored && own != defaultDialect { // others show dates in ISO form
 		if err := sh.readRows(p.ctx, "SET dialect = "+quoteString(defaultDialect), result.Err); err != nil {
 			return err
 		}

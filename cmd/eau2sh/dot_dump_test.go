@@ -138,14 +138,35 @@ func TestADumpKeepsTheSpellingOfDates(t *testing.T) {
 func TestADumpKeepsSignsScalesAndInstants(t *testing.T) {
 	t.Parallel()
 	p, file := newProgram(t), filepath.Join(t.TempDir(), "f.csv")
-	write(t, file, "i,n,z\n-1h30m,1.50,2024-01-01 18:00:00\n-2h,100,\n,,\n")
+	write(t, file, "i,n,z\n-1h30m,1.50,2024-01-01 18:00:00\n-1h30m ago,,\n-2h,100,\n")
 	load := "CREATE TABLE t (i INTERVAL, n DECFLOAT, z TIMESTAMPTZ); COPY t FROM '" + file + "' (HEADER);\n"
 	const query = "SET dialect = 'duckdb'; SELECT epoch(i), n::TEXT, epoch(z)::BIGINT FROM t;"
 	for _, dialect := range dialects {
 		dump := p.outputOf(t, load+"SET dialect = "+dialect+";\n.dump")
 		got := p.outputOf(t, "SET TimeZone = 'Asia/Tokyo';\n"+dump+query)
-		if want := "-5400.0,1.50,1704132000\n-7200.0,100,\n,,\n"; got != want {
+		if want := "-5400.0,1.50,1704132000\n5400.0,,\n-7200.0,100,\n"; got != want {
 			t.Errorf("%s: got %q after\n%s", dialect, got, dump)
+		}
+	}
+}
+
+func TestADumpLeavesTheZoneToItsSession(t *testing.T) {
+	t.Parallel()
+	const (
+		tokyo   = "SET TimeZone = 'Asia/Tokyo';\n"
+		checked = `CREATE TABLE t (d DATE, z TIMESTAMPTZ, CHECK (z::DATE = d));
+			INSERT INTO t VALUES ('2024-01-01', '2024-01-01 03:00:00');`
+		nested = `CREATE TABLE t (s STRUCT(z TIMESTAMPTZ[], n DECIMAL(30, 3), b BLOB));
+			INSERT INTO t VALUES ({z: ['2024-01-01 03:00:00', 'infinity'], n: 1.5, b: unhex('005CFF')}), (NULL);`
+	)
+	p := newProgram(t)
+	for _, dialect := range []string{"duckdb", "postgres"} {
+		for objects, replay := range map[string]string{checked: tokyo, nested: "SET TimeZone = 'America/Denver';\n"} {
+			dump := p.outputOf(t, tokyo+objects+"SET dialect = "+dialect+";\n.dump")
+			const query = "SET dialect = 'duckdb';" + tokyo + "FROM t;"
+			if got, want := p.outputOf(t, replay+dump+query), p.outputOf(t, tokyo+objects+query); got != want {
+				t.Errorf("got %q, want %q after\n%s", got, want, dump)
+			}
 		}
 	}
 }

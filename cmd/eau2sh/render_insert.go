@@ -98,10 +98,11 @@ func unambiguousTime(r result, col int, text, typ string) string {
 // unambiguousInterval returns the text of an interval, in the usual form if dialects differ on how
 // far its sign reaches, as in -1h30m.
 func unambiguousInterval(text string) string {
-	if !strings.HasPrefix(text, "-") || strings.Contains(text, " ") {
+	parts := strings.TrimSuffix(strings.Trim(text, "@ \t\r\n"), " ago")
+	if !strings.HasPrefix(parts, "-") || strings.Contains(parts, " ") {
 		return text
 	}
-	afterFirstNumber := strings.TrimLeft(text[1:], "0123456789.:")
+	afterFirstNumber := strings.TrimLeft(parts[1:], "0123456789.:")
 	if iv, ok := times.ParseInterval(text); ok && strings.ContainsAny(afterFirstNumber, "0123456789") {
 		return iv.String()
 	}

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -129,13 +130,17 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 	if schema := t.Schema(); slices.ContainsFunc(schema.Columns, isIdentity) || catalog.IsMaterialized(&schema) {
 		text += " OVERRIDING SYSTEM VALUE"
 	}
-	if mode.dialect.Rules().SessionZones && slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasInstants) {
-		d.add(mode, "SET TimeZone = 'UTC'") // stored instants need not have an offset
-		defer d.add(mode, "RESET TimeZone")
-	}
 	d.add(mode, text+" VALUES")
 	step := d.script[len(d.script)-1]
-	step[1] = "SELECT " + dumpedColumns(columns) + " FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
+	// Without the offsets that such a dialect shows, the INSERT would apply the zone of its session.
+	needsOffsets := mode.dialect.Rules().SessionZones && slices.ContainsFunc(columns.Kinds, sqltype.Kind.HasInstants)
+	from := " FROM " + names.Quote(names.Absolute(t.Name()), sqltext.QuoteName)
+	if needsOffsets {
+		step[1] = "SELECT " + withScales(columns, "CAST(%s AS TEXT)") + from
+		return
+	}
+	step[1] = "SELECT " + withScales(columns, "TO_JSON(%s)") + from
+	step[2] = ""
 	if mode.strict {
 		return
 	}
@@ -150,14 +155,12 @@ func (d *dump) addRows(t *cluster.Table, columns sqltype.Schema, mode scriptMode
 				" with the year first, since their first rows do not show the order of day and month")
 		}
 	}
-	if asWritten != nil {
-		step[2] = strings.Join(asWritten, " ")
-	}
+	step[2] = strings.Join(asWritten, " ")
 }
 
-// dumpedColumns returns the select list for the rows of a table. A result lacks the scale of each
-// DECFLOAT, which its JSON has in all dialects.
-func dumpedColumns(columns sqltype.Schema) string {
+// withScales returns the select list for the rows of a table. A result lacks the scale of each
+// DECFLOAT, so format must make a text with it, in the dialect of the query.
+func withScales(columns sqltype.Schema, format string) string {
 	if !slices.ContainsFunc(columns.Kinds, func(k sqltype.Kind) bool { return k.AnyScale }) {
 		return "*"
 	}
@@ -165,7 +168,7 @@ func dumpedColumns(columns sqltype.Schema) string {
 	for i, c := range columns.Columns {
 		list[i] = sqltext.QuoteName(c.Name)
 		if columns.Kinds.At(i).AnyScale {
-			list[i] = "CASE WHEN " + list[i] + " IS NOT NULL THEN TO_JSON(" + list[i] + ") END"
+			list[i] = "CASE WHEN " + list[i] + " IS NOT NULL THEN " + fmt.Sprintf(format, list[i]) + " END"
 		}
 	}
 	return strings.Join(list, ", ")
