@@ -2,7 +2,6 @@ package sql
 
 import (
 	"iter"
-	"strings"
 
 	"github.com/eau2db/eau2/internal/tables/names"
 )
@@ -61,14 +60,4 @@ func (sc *scope) candidates(name string) iter.Seq[int] {
 			}
 		}
 	}
-}
-
-// first returns the index of the first column with a name in any case, or -1.
-func (sc *scope) first(name string) int {
-	for i := range sc.candidates(name) {
-		if strings.EqualFold(sc.cols[i].name, name) {
-			return i
-		}
-	}
-	return -1
 }
