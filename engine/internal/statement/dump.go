@@ -37,8 +37,8 @@ type link struct{ statement, what, table string }
 
 // showDump returns a script that makes the objects whose names match, and all that they need. A
 // statement with a query beside it is the beginning of an INSERT for the rows of that query. Unless
-// the third column is NULL, the query should run in the standard dialect, which shows values as they
-// are stored. That column lists those of the query whose times the INSERT should spell so, too.
+// the third column is NULL, the query should run in the standard dialect, which shows stored
+// spellings. It then lists the columns of the query whose times the INSERT should spell so, too.
 func (s *statement) showDump(st *syntax.Dump) (*Result, error) {
 	settings := s.session.Settings()
 	d := &dump{statement: s, own: scriptMode{settings.Dialect, settings.Strict}, visited: map[string]bool{}}
