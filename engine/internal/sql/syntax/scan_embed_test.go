@@ -4,7 +4,7 @@ import "testing"
 
 // FuzzEmbed checks that a piece of SQL stays within the parentheses that are put around it.
 func FuzzEmbed(f *testing.F) {
-	seeds := []string{"? + 1 -- )", `'a\' || ?;`, "$1::INT /* ( */", `"a\"b" = ? # )`, "?) OR (1", "$a$)$a$||$1"}
+	seeds := []string{"? + 1 -- )", `'a\' || ?;`, "$1::INT /* ( */", `"a\"b" = ? # )`, "?) OR (1", "$a$)$a$||$1", ":?", "x[:?]"}
 	for _, seed := range seeds {
 		f.Add(seed)
 	}
