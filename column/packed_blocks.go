@@ -141,7 +141,7 @@ func (b *blockRows) next() kernel.BitPacked {
 		first = b.Varint()
 	}
 	p := kernel.BitPacked{Size: int(head &^ deltaBlock), Base: b.Varint(), Bits: b.Bytes()}
-	if b.Err != nil || p.Size > widestBits && p.Size != 64 || len(p.Bits) != (n*p.Size+7)/8 {
+	if b.Err != nil || p.Size > kernel.MaxPackedBits && p.Size != 64 || len(p.Bits) != (n*p.Size+7)/8 {
 		b.Failf("a block of %d bytes for %d numbers of %d bits", len(p.Bits), n, p.Size)
 		return kernel.BitPacked{Bits: bytesOf(b.wide[0][:])}
 	}

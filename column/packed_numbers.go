@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -23,23 +24,15 @@ const (
 	runsBlock   = 0x7f
 	packedBlock = 1024
 	deltaBlock  = 0x80
-	widestBits  = 56 // the most that one 8-byte load gets at any bit offset; wider values take 64
 )
 
 // numberBlock has the values of a block.
 type numberBlock [packedBlock]int64
 
-func widthOf(lo, hi int64) int {
-	if w := bits.Len64(uint64(hi - lo)); w <= widestBits {
-		return w
-	}
-	return 64
-}
-
 // appendBlock appends the values v, which it overwrites.
 func appendBlock(dst []byte, v []int64) []byte {
 	lo, hi := kernel.MinMax(v)
-	if width := widthOf(lo, hi); width < 3 || !hasRuns(v[:min(len(v), 32)]) || !hasRuns(v) {
+	if width := kernel.PackedSize(lo, hi); width < 3 || !hasRuns(v[:min(len(v), 32)]) || !hasRuns(v) {
 		return appendBits(dst, v, lo, hi)
 	}
 	var begins [packedBlock / 8]byte
@@ -68,7 +61,7 @@ func hasRuns(v []int64) bool {
 
 // appendBits is appendBlock without runs. The values are from lo to hi.
 func appendBits(dst []byte, v []int64, lo, hi int64) []byte {
-	width := widthOf(lo, hi)
+	width := kernel.PackedSize(lo, hi)
 	if n := len(v); n > 16 && deltaWidth(v[:16]) < width-1 && deltaWidth(v) < width {
 		first := v[0]
 		for i := n - 1; i > 0; i-- {
@@ -76,49 +69,12 @@ func appendBits(dst []byte, v []int64, lo, hi int64) []byte {
 		}
 		v[0] = v[1]
 		lo, hi = kernel.MinMax(v)
-		width = widthOf(lo, hi)
+		width = kernel.PackedSize(lo, hi)
 		dst = binary.AppendVarint(append(dst, byte(width)|deltaBlock), first)
 	} else {
 		dst = append(dst, byte(width))
 	}
-	size := (len(v)*width + 7) / 8
-	dst = binary.AppendUvarint(binary.AppendVarint(dst, lo), uint64(size))
-	if width == 0 {
-		return dst
-	}
-	v, lo, width = joinNarrow(v, lo, width)
-	word, used, k := uint64(0), uint(0), 0
-	for _, x := range v {
-		u := uint64(x - lo)
-		word |= u << (used & 63)
-		if used += uint(width); used >= 64 {
-			v[k], k, used = int64(word), k+1, used-64
-			word = u >> 1 >> ((uint(width) - used - 1) & 63)
-		}
-	}
-	if k < len(v) {
-		v[k] = int64(word)
-	}
-	return append(dst, bytesOf(v)[:size]...)
-}
-
-// joinNarrow overwrites v with fewer and wider numbers that have the same bits when packed.
-// It returns them with their lo and width.
-func joinNarrow(v []int64, lo int64, width int) ([]int64, int64, int) {
-	switch by := int64(1) << width; {
-	case width <= 16 && len(v)%4 == 0:
-		for i := range len(v) / 4 {
-			x := (*[4]int64)(v[4*i : 4*i+4])
-			v[i] = x[0] + by*(x[1]+by*(x[2]+by*x[3]))
-		}
-		return joinNarrow(v[:len(v)/4], lo+by*(lo+by*(lo+by*lo)), 4*width)
-	case width <= 32 && len(v)%2 == 0:
-		for i := 1; i < len(v); i += 2 {
-			v[i>>1] = v[i-1] + by*v[i]
-		}
-		return v[:len(v)/2], lo + by*lo, 2 * width
-	}
-	return v, lo, width
+	return codec.AppendText(binary.AppendVarint(dst, lo), kernel.PackInts(v, lo, width))
 }
 
 // deltaWidth returns the width of the differences between neighbours.
@@ -127,7 +83,7 @@ func deltaWidth(v []int64) int {
 	for i, x := range v[1:] {
 		lo, hi = min(lo, x-v[i]), max(hi, x-v[i])
 	}
-	return widthOf(lo, hi)
+	return kernel.PackedSize(lo, hi)
 }
 
 // appendIntegers appends numbers in blocks. The values of NULL rows get lost.
