@@ -63,6 +63,9 @@ func (r *Reader) take(n uint64) []byte {
 	return b
 }
 
+// Next reads n bytes. They share the memory of B, and are nil if there are fewer.
+func (r *Reader) Next(n int) []byte { return r.take(uint64(n)) }
+
 // Text reads a string that AppendText wrote.
 func (r *Reader) Text() string { return string(r.Bytes()) }
 

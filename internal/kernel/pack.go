@@ -43,18 +43,23 @@ func PackInts(v []int64, base int64, size int) []byte {
 // joinNarrow overwrites v with fewer and wider numbers that have the same bits when packed.
 // It returns them with their base and size.
 func joinNarrow(v []int64, base int64, size int) ([]int64, int64, int) {
-	switch by := int64(1) << size; {
-	case size <= 16 && len(v)%4 == 0:
-		for i := range len(v) / 4 {
+	by, last := int64(1)<<size, [4]int64{base, base, base, base} // the base packs to zeros
+	switch n := len(v); {
+	case size <= 16 && n > 1:
+		copy(last[:], v[n&^3:])
+		for i := range n / 4 {
 			x := (*[4]int64)(v[4*i : 4*i+4])
 			v[i] = x[0] + by*(x[1]+by*(x[2]+by*x[3]))
 		}
-		return joinNarrow(v[:len(v)/4], base+by*(base+by*(base+by*base)), 4*size)
-	case size <= 32 && len(v)%2 == 0:
-		for i := 1; i < len(v); i += 2 {
+		v[n/4] = last[0] + by*(last[1]+by*(last[2]+by*last[3]))
+		return joinNarrow(v[:(n+3)/4], base+by*(base+by*(base+by*base)), 4*size)
+	case size <= 32 && n > 1:
+		copy(last[:], v[n&^1:])
+		for i := 1; i < n; i += 2 {
 			v[i>>1] = v[i-1] + by*v[i]
 		}
-		return v[:len(v)/2], base + by*base, 2 * size
+		v[n/2] = last[0] + by*last[1]
+		return v[:(n+1)/2], base + by*base, 2 * size
 	}
 	return v, base, size
 }

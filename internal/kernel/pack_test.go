@@ -9,7 +9,7 @@ import (
 func TestPackedIntsAreUnpackedAgain(t *testing.T) {
 	r := rand.New(rand.NewSource(1))
 	for bits := range 65 {
-		for _, n := range []int{1, 2, 63, 64, 1 + r.Intn(500), 1024} {
+		for _, n := range []int{1, 2, 3, 5, 63, 64, 1 + r.Intn(500), 1024} {
 			want, first := make([]int64, n), r.Int63()-r.Int63()
 			for i := range want {
 				want[i] = first + int64(r.Uint64()>>(64-bits))

@@ -1,11 +1,6 @@
 package group
 
-import (
-	"slices"
-
-	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/kernel"
-)
+import "github.com/eau2db/eau2/column"
 
 // In the dense layout of a child, the values of one group of its parent are a run of slots. So
 // COUNT(DISTINCT x) counts the records of each run, and decodes no value. The parent takes these
@@ -45,18 +40,19 @@ func (a *Aggregation) countsRuns(l *layout) bool {
 	return run >= minCountedRun
 }
 
-// emitCounts pushes a count for each run of recs that has rows. Their first slot is r.first.
-func (r *reader) emitCounts(l *layout, recs []uint64) error {
+// emitCounts pushes a count for each run of p that has groups.
+func (r *reader) emitCounts(p *morsel, groups *rangeBitmap) error {
 	r.makeVecs(len(r.a.keys))
-	run, nullable := l.LastCodes()
+	run, nullable := p.LastCodes()
 	counts := r.vecs[0]
 	counts.Reset(column.Int, 0)
-	for lo := -(r.first % run); lo < len(recs); lo += run {
-		n := countGroups(recs[max(lo, 0):min(lo+run, len(recs))])
+	r.off = r.off[:0]
+	for lo, slots := -(p.lo % run), p.hi-p.lo; lo < slots; lo += run {
+		n := groups.count(max(lo, 0), min(lo+run, slots))
 		if n == 0 {
 			continue
 		}
-		if nullable && lo >= 0 && recs[lo] != 0 {
+		if nullable && lo >= 0 && groups.has(lo) {
 			n--
 		}
 		r.off, counts.Int = append(r.off, uint32(max(lo, 0))), append(counts.Int, int64(n))
@@ -65,18 +61,8 @@ func (r *reader) emitCounts(l *layout, recs []uint64) error {
 		return nil
 	}
 	for i, v := range r.vecs[1:] {
-		r.dec.Decode(l.Layout, i, recs, r.off, 1, r.first, v)
+		r.dec.Decode(p.Layout, i, nil, r.off, 1, p.lo, v) // a dense record does not have its key
 	}
 	r.batch.SetCols(len(r.off), r.vecs)
 	return r.push(&r.batch)
-}
-
-// countGroups returns how many records of one word have rows.
-func countGroups(recs []uint64) (n int) {
-	for page := range slices.Chunk(recs, pageSlots) {
-		var groups pageBitmap
-		groups.find(page, 1)
-		n += kernel.CountBits(groups[:(len(page)+63)/64])
-	}
-	return n
 }

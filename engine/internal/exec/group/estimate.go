@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // Estimate is the cardinality estimate of an aggregation.
@@ -102,7 +103,7 @@ func (p *program) packedBits(f accumulator) int {
 		}
 	case *sumFloat:
 		if p.hotFloat(f) { // it has no correction
-			return maxPackedBits
+			return kernel.MaxPackedBits
 		}
 	}
 	return 64 * f.words()

@@ -22,30 +22,30 @@ const (
 // grouping has the records of one worker, or of a replica of a shard, in one layout.
 type grouping struct {
 	*layout
-	store        *store
-	memory       *key.Account
-	slots        int          // dense: larger than the index of any row so far
-	hasSlots     bool         // dense: not all rows are in parts
-	mergedRanges map[int]bool // dense: the numbers of the ranges that have groups from arrays
-	dense        []uint64
-	hot          []uint64 // compact dense records, by lane
-	tally        tally
-	hotNulls     []uint32 // see nullCounts; nil until there is a NULL
-	hotRows      int      // number of rows in hot
-	table        *table
-	parts        *partitioned
-	outbox       *outbox // nil until rows go to the shards
-	rows         int     // packed: number of rows that did not go to the shards
-	large        bool    // the table may have tableWords
-	reviewed     int     // number of records in parts at the last review
-	seen         int     // number of keys since the table was empty; dense: of all rows
-	direct       int     // number of keys for which pre-aggregation is still skipped
-	directRecs   []uint64
-	sparse       bool // most rows were groups of their own, and a large table would not help
-	turn         int  // partition that took the last records of a Partial
-	off          []uint32
-	run          []uint32 // the run of equal keys that each row belongs to
-	noRuns       int      // number of batches in which runs are not looked for
+	store      *store
+	memory     *key.Account
+	slots      int        // dense: larger than the index of any row so far
+	hasSlots   bool       // dense: not all rows are in parts
+	ranges     [][]uint64 // dense: the records of each denseRange for which arrays have come
+	dense      []uint64
+	hot        []uint64 // compact dense records, by lane
+	tally      tally
+	hotNulls   []uint32 // see nullCounts; nil until there is a NULL
+	hotRows    int      // number of rows in hot
+	table      *table
+	parts      *partitioned
+	outbox     *outbox // nil until rows go to the shards
+	rows       int     // packed: number of rows that did not go to the shards
+	large      bool    // the table may have tableWords
+	reviewed   int     // number of records in parts at the last review
+	seen       int     // number of keys since the table was empty; dense: of all rows
+	direct     int     // number of keys for which pre-aggregation is still skipped
+	directRecs []uint64
+	sparse     bool // most rows were groups of their own, and a large table would not help
+	turn       int  // partition that took the last records of a Partial
+	off        []uint32
+	run        []uint32 // the run of equal keys that each row belongs to
+	noRuns     int      // number of batches in which runs are not looked for
 }
 
 // add adds the rows of the batch of w to records. w must have loaded the keys.
@@ -103,6 +103,9 @@ func (g *grouping) hashTable() *table {
 // release gives the arrays of g to later queries.
 func (g *grouping) release() {
 	wordArrays.put(g.dense)
+	for _, recs := range g.ranges {
+		wordArrays.put(recs)
+	}
 	wordArrays.put(g.hot)
 	wordArrays.put(g.tally.words)
 	wordArrays.put(g.tally.marks)

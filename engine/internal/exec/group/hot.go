@@ -500,16 +500,19 @@ func (g *grouping) drain(lo, hi int, recs []uint64) {
 // drainField adds a field of hot records to full records. It also adds zeros, since a branch for
 // the records without rows would often be mispredicted.
 func (h *hotPlan) drainField(f *hotField, hot, recs []uint64, stride int) {
-	h.addField(recs, f.of.start(), stride, hot, f, 1)
-	if f.bias != 0 {
-		h.addField(recs, f.of.start(), stride, hot, &h.fields[0], uint64(f.bias)) // that counts the rows
+	to := recs[f.of.start():]
+	addField(to, uint(stride), hot[f.word:], uint(h.stride), f, 1)
+	if rows := &h.fields[0]; f.bias != 0 {
+		addField(to, uint(stride), hot[rows.word:], uint(h.stride), rows, uint64(f.bias))
 	}
 }
 
-// addField adds a multiple of a field of hot records to the word at of full records.
-func (h *hotPlan) addField(recs []uint64, at, stride int, hot []uint64, f *hotField, factor uint64) {
-	shift, mask, step := f.shift&63, uint64(math.MaxUint64)>>(64-f.bits), h.stride
-	for o := f.word; o < len(hot); o, at = o+step, at+stride {
-		recs[at] += factor * (hot[o] >> shift & mask)
+// addField adds a multiple of a field in each step-th word of src to each stride-th word of dst.
+//
+//go:noinline // the loop would lose its registers
+func addField(dst []uint64, stride uint, src []uint64, step uint, f *hotField, factor uint64) {
+	shift, mask := f.shift&63, uint64(math.MaxUint64)>>(64-f.bits)
+	for from, to := uint(0), uint(0); from < uint(len(src)); from, to = from+step, to+stride {
+		dst[to] += factor * (src[from] >> shift & mask)
 	}
 }

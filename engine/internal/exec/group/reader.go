@@ -20,6 +20,8 @@ type morsel struct {
 	lo, hi int
 	blocks [][]uint64 // packed records, or those of grouping.addFew
 	merge  bool       // a group may have several records in blocks
+
+	onlyTallies bool // dense: there are no other records
 }
 
 const (
@@ -82,14 +84,16 @@ func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 		slots = max(slots, g.slots)
 	}
 	size := denseRange
-	if !slices.ContainsFunc(groups, func(g *grouping) bool { return g.parts != nil || g.hot != nil }) {
+	if !slices.ContainsFunc(groups, func(g *grouping) bool { return g.parts != nil || g.hot != nil || g.ranges != nil }) {
 		size = a.recordsPerMorsel(slots, denseRange)
 	}
+	onlyTallies := !slices.ContainsFunc(append(l.sharing.groupings(), groups...), func(g *grouping) bool {
+		return g.dense != nil || g.parts != nil
+	})
 	for lo := 0; lo < slots; lo += size {
-		p, empty := morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+size)}, len(a.keys) > 0
+		p, empty := morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+size), onlyTallies: onlyTallies}, len(a.keys) > 0
 		for _, g := range groups {
-			isMerged := g.mergedRanges[lo/denseRange] || g.mergedRanges[(p.hi-1)/denseRange]
-			empty = empty && !g.hasSlots && !isMerged
+			empty = empty && !g.hasSlots && g.fromArrays(lo) == nil && !g.tally.hasMarks(lo)
 			if lo < partitions*denseRange {
 				p.blocks = g.parts.appendBlocks(p.blocks, lo/denseRange)
 			}
@@ -277,28 +281,30 @@ type reader struct {
 	push   func(*vector.Batch) error
 	cutoff Cutoff
 
-	off     []uint32
-	first   int           // index of the first dense record
-	scratch []uint64      // memory for the records of a morsel
-	blocks  [][]uint64    // memory for its blocks
-	arrays  []byte        // memory for its state as arrays
-	table   table         // merges packed records
-	keys    [][]uint64    // the keys of those records, indexed by word
-	hashes  []uint64      // the hashes of keys
-	seen    []uint64      // a filter for the hashes
-	unique  bool          // nearly all records of the last morsel were groups of their own
-	some    []uint32      // the records of off that have rows in the result
-	many    []uint32      // off, with each record repeated for each of its rows
-	manyNth []int         // the number within its record of each row in many
-	nth     []int         // manyth for the rows that are being pushed
-	manyOf  []int32       // the index in some of the record of each row in many
-	groups  []int32       // manyOf for the rows that are being pushed
-	single  []*vector.Vec // the results with one row per group, if others have several
-	turn    int           // counts the sets of records whose results are computed together
-	dec     key.Decoder
-	vecs    []*vector.Vec
-	batch   vector.Batch
-	checks  int
+	off      []uint32
+	first    int           // index of the first dense record
+	scratch  []uint64      // memory for the records of a morsel
+	blocks   [][]uint64    // memory for its blocks
+	arrays   []byte        // memory for its state as arrays
+	existing rangeBitmap   // its groups
+	packed   []uint64      // memory for one word of the groups in a page
+	table    table         // merges packed records
+	keys     [][]uint64    // the keys of those records, indexed by word
+	hashes   []uint64      // the hashes of keys
+	seen     []uint64      // a filter for the hashes
+	unique   bool          // nearly all records of the last morsel were groups of their own
+	some     []uint32      // the records of off that have rows in the result
+	many     []uint32      // off, with each record repeated for each of its rows
+	manyNth  []int         // the number within its record of each row in many
+	nth      []int         // manyth for the rows that are being pushed
+	manyOf   []int32       // the index in some of the record of each row in many
+	groups   []int32       // manyOf for the rows that are being pushed
+	single   []*vector.Vec // the results with one row per group, if others have several
+	turn     int           // counts the sets of records whose results are computed together
+	dec      key.Decoder
+	vecs     []*vector.Vec
+	batch    vector.Batch
+	checks   int
 
 	arrayOf       []*column.Array // by key, its UUIDs or nil
 	computed      []*vector.Vec   // vecs, with nil for these keys
@@ -342,22 +348,28 @@ func (r *reader) cancelled() error {
 }
 
 func (r *reader) readDense(p *morsel) error {
-	recs := r.mergeDense(p)
 	if err := r.ctx.Err(); err != nil {
 		return err
 	}
-	r.off, r.first = r.off[:0], p.lo
+	r.first = p.lo
 	if r.a.countsRuns(p.layout) {
-		return r.emitCounts(p.layout, recs)
+		return r.emitCounts(p, r.mergeSet(p))
 	}
-	sent := 0
-	if r.a.partial && r.a.fixed != nil && p.lo < p.Slots {
-		sent = min(p.hi, p.Slots) - p.lo // further slots have strings that only this node has numbered
-		if err := r.emitArrays(p.layout, recs[:sent*p.stride]); err != nil {
+	sent := 0 // as arrays; further slots have strings that only this node has numbered
+	if r.a.partial && r.a.fixed != nil {
+		sent = max(0, min(p.hi, p.Slots)-p.lo)
+	}
+	if sent == p.hi-p.lo && r.a.isSet() {
+		return r.emitArrays(p.layout, r.mergeSet(p), nil)
+	}
+	recs := r.mergeDense(p)
+	if sent > 0 {
+		r.existing.find(recs[:sent*p.stride], p.stride)
+		if err := r.emitArrays(p.layout, &r.existing, recs); err != nil {
 			return err
 		}
-		r.off = r.off[:0]
 	}
+	r.off = r.off[:0]
 	if len(p.Comps) == 0 && sent < p.hi-p.lo { // the only group exists without rows, too
 		r.off = append(r.off, 0)
 		return r.emit(p.layout, recs)
@@ -384,20 +396,31 @@ func usedRecords(off []uint32, recs []uint64, at, stride int) (used []uint32, ne
 
 // mergeDense returns the records lo to hi, merged from all workers.
 func (r *reader) mergeDense(p *morsel) []uint64 {
-	var recs []uint64
 	from, to := p.lo*p.stride, p.hi*p.stride
-	into := slices.IndexFunc(p.groups, func(g *grouping) bool { return len(g.dense) >= to })
+	r.blocks = r.blocks[:0]
+	for _, g := range p.groups {
+		if len(g.dense) > from {
+			r.blocks = append(r.blocks, g.dense[from:min(to, len(g.dense))])
+		}
+		if merged := g.fromArrays(p.lo); merged != nil {
+			r.blocks = append(r.blocks, merged)
+		}
+	}
+	var recs []uint64
+	into := slices.IndexFunc(r.blocks, func(b []uint64) bool { return len(b) == to-from })
 	if into >= 0 {
-		recs = p.groups[into].dense[from:to]
+		recs = r.blocks[into]
 	} else {
 		recs = r.scratchOf(to - from)
 		clear(recs)
 	}
-	for i, g := range p.groups {
-		g.tally.drain(p.lo, recs)
-		if i != into && len(g.dense) > from {
-			r.mergeRecords(p.stride, recs, g.dense[from:min(to, len(g.dense))])
+	for i, b := range r.blocks {
+		if i != into {
+			r.mergeRecords(p.stride, recs, b)
 		}
+	}
+	for _, g := range p.groups {
+		g.tally.drain(p.lo, recs)
 	}
 	if p.lo < p.Slots {
 		drainAll(p.groups, p.lo, min(p.hi, p.Slots), recs)

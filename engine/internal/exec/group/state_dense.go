@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
-	"math/bits"
 	"slices"
 	"unsafe"
 
@@ -112,13 +111,19 @@ func (a *Aggregation) allWords() (words int) {
 	return words
 }
 
-// emitArrays pushes one row with the state of recs, whose first slot is r.first.
-func (r *reader) emitArrays(l *layout, recs []uint64) error {
+// emitArrays pushes one row with the state of the groups in a range, whose first slot is r.first.
+// A set needs no records.
+func (r *reader) emitArrays(l *layout, groups *rangeBitmap, recs []uint64) error {
 	b := binary.AppendUvarint(r.arrays[:0], uint64(l.Slots))
-	head, number := len(b), r.first/pageSlots
-	for page := range slices.Chunk(recs, pageSlots*l.stride) {
-		b = r.appendPage(b, number, page, l.stride)
-		number++
+	head := len(b)
+	for i := range groups {
+		if groups[i] == (pageBitmap{}) {
+			continue
+		}
+		b = append(binary.AppendUvarint(b, uint64(r.first/pageSlots+i)), bytesOf(groups[i][:])...)
+		if !r.a.isSet() {
+			b = r.appendWords(b, &groups[i], recs[i*pageSlots*l.stride:], l.stride)
+		}
 	}
 	r.arrays = append(b, make([]byte, kernel.Padding)...)
 	if len(b) == head {
@@ -134,120 +139,41 @@ func (r *reader) emitArrays(l *layout, recs []uint64) error {
 	return r.push(&r.batch)
 }
 
-// appendPage appends the groups among the records of a page.
-func (r *reader) appendPage(b []byte, number int, recs []uint64, stride int) []byte {
-	var groups pageBitmap
-	groups.find(recs, stride)
-	if groups == (pageBitmap{}) {
-		return b
-	}
-	b = binary.AppendUvarint(b, uint64(number))
-	for _, word := range groups {
-		b = binary.LittleEndian.AppendUint64(b, word)
-	}
-	if r.a.isSet() {
-		return b
-	}
+// appendWords appends the state of the groups among the records of a page.
+func (r *reader) appendWords(b []byte, groups *pageBitmap, recs []uint64, stride int) []byte {
 	r.off = groups.offsets(r.off, stride)
 	for _, s := range r.a.form.accumulators {
 		words, ok := s.(wordState)
 		for k := 0; ok && k < words.of.words(); k++ {
-			b = appendPacked(b, recs[words.of.start()+k:], r.off)
+			b = r.appendPacked(b, recs[words.of.start()+k:], r.off)
 		}
 	}
 	return b
 }
 
-// isSet reports whether a dense record says no more than that its group exists.
-func (a *Aggregation) isSet() bool { return len(a.accumulators) == 1 && !a.useRows }
-
-// pageBitmap has a bit for each slot of a page.
-type pageBitmap [pageSlots / 64]uint64
-
-// find sets the bits of the records that have rows. m must be empty.
-func (m *pageBitmap) find(recs []uint64, stride int) {
-	n := len(recs) / stride
-	whole := 0
-	if stride == 1 {
-		whole = n / 64
-		for i := range whole {
-			m[i] = math.MaxUint64
-		}
-		kernel.Within(m[:whole], recs, 0, 0, false)
-	}
-	for i := whole; 64*i < n; i++ {
-		word := uint64(0)
-		for o := (min(n, 64*i+64) - 1) * stride; o >= 64*i*stride; o -= stride {
-			word = word<<1 | (recs[o]|-recs[o])>>63
-		}
-		m[i] = word
-	}
-}
-
-// offsets returns the starts of the records whose bits are set, in the memory of off.
-func (m *pageBitmap) offsets(off []uint32, stride int) []uint32 {
-	var slots [pageSlots + kernel.RowsSlack]int32
-	off = key.Resize(off, kernel.Rows(slots[:], m[:]))
-	kernel.Affine32(off, slots[:], uint32(stride), 0)
-	return off
-}
-
-// end returns the slot after the last bit that is set.
-func (m *pageBitmap) end() int {
-	for i, word := range slices.Backward(m[:]) {
-		if word != 0 {
-			return 64*i + bits.Len64(word)
-		}
-	}
-	return 0
-}
-
-// maxPackedBits is the largest size of a kernel.BitPacked below a whole word.
-const maxPackedBits = 56
-
 // appendPacked appends words[o] for the offsets of a page, as a kernel.BitPacked.
-func appendPacked(b []byte, words []uint64, off []uint32) []byte {
-	var memory [pageSlots]int64
+func (r *reader) appendPacked(b []byte, words []uint64, off []uint32) []byte {
+	r.packed = key.Resize(r.packed, len(off))
+	values := intBits(r.packed)
+	kernel.Gather(r.packed, words, signedOffsets(off))
 	// Differences from one value stay small even where the words of extremes cross the sign bit.
-	values, first := memory[:len(off)], words[off[0]]
-	for i, o := range off {
-		values[i] = int64(words[o] - first)
-	}
+	first := r.packed[0]
+	kernel.Shift64(r.packed, values, 0, -first)
 	lo, hi := kernel.MinMax(values)
-	size := bits.Len64(uint64(hi - lo))
-	if size > maxPackedBits {
-		size = 64
-	}
-	length := (len(values)*size + 7) / 8
+	size := kernel.PackedSize(lo, hi)
 	b = binary.LittleEndian.AppendUint64(append(b, byte(size)), first+uint64(lo))
-	b = slices.Grow(binary.AppendUvarint(b, uint64(length)), length+8)
-	if size > 0 {
-		packBits(b[len(b):cap(b)], values, lo, uint(size))
-	}
-	return b[:len(b)+length]
+	return codec.AppendText(b, kernel.PackInts(values, lo, size))
 }
 
-// packBits writes size bits of each value minus base. dst must have eight more bytes than these.
-func packBits(dst []byte, values []int64, base int64, size uint) {
-	word, used := uint64(0), uint(0)
-	for _, v := range values {
-		x := uint64(v - base)
-		word |= x << (used & 63)
-		used += size
-		if used >= 64 {
-			binary.LittleEndian.PutUint64(dst, word)
-			used -= 64
-			dst, word = dst[8:], x>>(size-used)
-		}
-	}
-	binary.LittleEndian.PutUint64(dst, word)
+func signedOffsets(off []uint32) []int32 {
+	return unsafe.Slice((*int32)(unsafe.Pointer(unsafe.SliceData(off))), len(off))
 }
 
 // readPacked reads what appendPacked wrote. The bytes of in must be followed by kernel.Padding.
 func readPacked(in *codec.Reader, dst []int64) {
 	before := in.B
 	p := kernel.BitPacked{Size: in.Count(64), Base: int64(in.Uint64()), Bits: in.Bytes()}
-	if p.Size > maxPackedBits && p.Size < 64 || len(p.Bits) != (len(dst)*p.Size+7)/8 {
+	if p.Size > kernel.MaxPackedBits && p.Size < 64 || len(p.Bits) != (len(dst)*p.Size+7)/8 {
 		in.Failf("%d bytes for %d values of %d bits", len(p.Bits), len(dst), p.Size)
 	}
 	if in.Err == nil {
@@ -286,21 +212,16 @@ func (w *Worker) addArrays(b *vector.Batch) error {
 func (g *grouping) addPage(w *Worker, in *codec.Reader) error {
 	first := pageSlots * in.Count((g.Slots-1)/pageSlots)
 	var groups pageBitmap
-	for i := range groups {
-		groups[i] = in.Uint64()
-	}
+	copy(bytesOf(groups[:]), in.Next(pageSlots/8))
 	if end := groups.end(); end == 0 || first+end > g.Slots {
 		in.Failf("a page without groups, or with more than there are")
 		return nil
 	}
-	if g.mergedRanges == nil {
-		g.mergedRanges = map[int]bool{}
-	}
-	g.mergedRanges[first/denseRange] = true
 	if w.a.isSet() {
 		return g.mark(first, &groups)
 	}
-	if err := g.makeDense(g.slots); err != nil {
+	recs, err := g.rangeOf(first)
+	if err != nil {
 		return err
 	}
 	g.off = groups.offsets(g.off, g.stride)
@@ -316,9 +237,34 @@ func (g *grouping) addPage(w *Worker, in *codec.Reader) error {
 		if in.Err != nil {
 			break
 		}
-		if err := s.read(w, w.pageCols[:words], g.dense[first*g.stride:], g.off); err != nil {
+		if err := s.read(w, w.pageCols[:words], recs[first%denseRange*g.stride:], g.off); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// rangeOf returns the records for the arrays of the range that has a slot. A node that merges only
+// some ranges has no records for the others.
+func (g *grouping) rangeOf(slot int) ([]uint64, error) {
+	if g.ranges == nil {
+		g.ranges = make([][]uint64, (g.Slots+denseRange-1)/denseRange)
+	}
+	i := slot / denseRange
+	if g.ranges[i] == nil {
+		words := min(denseRange, g.Slots-i*denseRange) * g.stride
+		if err := g.memory.Use(8 * int64(words)); err != nil {
+			return nil, err
+		}
+		g.ranges[i] = wordArrays.zeros(words)
+	}
+	return g.ranges[i], nil
+}
+
+// fromArrays returns the records that arrays have brought for the range that begins at lo, or nil.
+func (g *grouping) fromArrays(lo int) []uint64 {
+	if i := lo / denseRange; i < len(g.ranges) {
+		return g.ranges[i]
 	}
 	return nil
 }

@@ -91,13 +91,13 @@ func TestPackedWordsTakeOnlyTheBitsThatDiffer(t *testing.T) {
 			for i := range words {
 				words[i], off[i] = signBit-3+r.Uint64()>>(64-size), uint32(i)
 			}
-			b := appendPacked(nil, words, off)
+			b := new(reader).appendPacked(nil, words, off)
 			in := codec.Reader{B: slices.Grow(b, kernel.Padding)}
 			readPacked(&in, got)
 			if in.End() != nil || !slices.Equal(got, intBits(words)) {
 				t.Fatalf("%d words of %d bits have changed: %v", n, size, in.Err)
 			}
-			if size <= maxPackedBits && len(b) > n*size/8+12 {
+			if size <= kernel.MaxPackedBits && len(b) > n*size/8+12 {
 				t.Errorf("%d words of %d bits take %d bytes", n, size, len(b))
 			}
 		}
@@ -139,4 +139,64 @@ func FuzzPushArrays(f *testing.F) {
 			t.Log(err)
 		}
 	})
+}
+
+// spreadTable returns a table whose keys k lie in several ranges. Some have 256 rows, so that the
+// byte of their tally is 0.
+func spreadTable(ranges int) (*fakeTable, [][]column.Value) {
+	tab := &fakeTable{fields: []column.Field{{Name: "k", Type: column.Int}}}
+	b := column.NewBuilder(column.Int, nil)
+	var data [][]column.Value
+	for k := 0; k < ranges*denseRange; k++ {
+		rows := min(k%3, 1)
+		if k%3000 == 0 {
+			rows = 256
+		}
+		for range rows {
+			v := column.Value{Type: column.Int, Valid: true, Int: int64(k)}
+			b.Append(v)
+			data = append(data, []column.Value{v})
+		}
+	}
+	tab.chunks = [][]*column.Array{{b.Finish()}}
+	return tab, data
+}
+
+func TestArraysOfSeveralRanges(t *testing.T) {
+	tab, data := spreadTable(3)
+	k := tab.col("k")
+	for _, n := range []*plan.Aggregate{
+		aggregateOf(tab, []string{"k"}, nil),
+		aggregateOf(tab, []string{"k"}, one(aggregate.Count, column.Int)),
+		aggregateOf(tab, []string{"k"}, one(aggregate.Sum, column.Int, k)),
+		aggregateOf(tab, nil, []plan.Agg{distinctOf(aggregate.Count, k)}),
+	} {
+		for i, p := range partings[:3] {
+			p.feed, p.domains = feed{workers: 1 + i, window: vector.Size, keep: 1, shared: i == 2}, domainsOf(n, tab, false)
+			checkParted(t, n, tab, data, p)
+		}
+	}
+}
+
+func TestMergingOneRangeTakesNoMemoryForTheOthers(t *testing.T) {
+	tab, data := spreadTable(8)
+	n := aggregateOf(tab, []string{"k"}, one(aggregate.Sum, column.Int, tab.col("k")))
+	p := parted{feed: feed{workers: 1, window: vector.Size, keep: 1}, domains: domainsOf(n, tab, false)}
+	jobs, _ := p.jobs(tab, data)
+	state, err := runPart(t, n, tab, jobs, p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, err := New(n, 1, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer a.Release()
+	a.UseArrays(p.domains)
+	if err := a.Worker(0).PushState(state[5]); err != nil {
+		t.Fatal(err)
+	}
+	if used, oneRange := a.used.Load(), int64(8*denseRange*a.words); used < oneRange || used > 2*oneRange {
+		t.Errorf("the merge takes %d bytes, and one range has %d", used, oneRange)
+	}
 }

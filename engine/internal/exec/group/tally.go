@@ -1,6 +1,8 @@
 package group
 
 import (
+	"math"
+	"slices"
 	"unsafe"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
@@ -93,6 +95,40 @@ func (t *tally) drain(lo int, recs []uint64) {
 	if lo/denseRange < len(t.carries) {
 		for slot, count := range t.carries[lo/denseRange] {
 			recs[int(slot)-lo] += count
+		}
+	}
+}
+
+// marksOf returns the marks of the denseRange that begins at lo.
+func (t *tally) marksOf(lo int) []uint64 {
+	return t.marks[min(lo/64, len(t.marks)):min((lo+denseRange)/64, len(t.marks))]
+}
+
+func (t *tally) hasMarks(lo int) bool {
+	return slices.ContainsFunc(t.marksOf(lo), func(word uint64) bool { return word != 0 })
+}
+
+// addGroups sets the bits of the slots that have a count, in the denseRange that begins at lo.
+func (t *tally) addGroups(lo int, groups []uint64) {
+	for i, word := range t.marksOf(lo) {
+		groups[i] |= word
+	}
+	if counts := bytesOf(t.words); lo < len(counts) {
+		counts = counts[lo:min(lo+denseRange, len(counts))]
+		var memory rangeBitmap
+		counted := memory.words()[:(len(counts)+63)/64]
+		for i := range counted {
+			counted[i] = math.MaxUint64
+		}
+		counted[len(counted)-1] >>= -len(counts) & 63
+		kernel.Within(counted, counts, 0, 0, false)
+		for i, word := range counted {
+			groups[i] |= word
+		}
+	}
+	if lo/denseRange < len(t.carries) {
+		for slot := range t.carries[lo/denseRange] { // its lowest byte may be 0
+			groups[slot%denseRange/64] |= 1 << (slot % 64)
 		}
 	}
 }

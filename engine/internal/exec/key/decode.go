@@ -29,14 +29,16 @@ func (d *Decoder) Decode(l *Layout, i int, recs []uint64, off []uint32, stride, 
 	}
 	c := &l.Comps[i]
 	d.codes = Resize(d.codes, len(off))
-	if l.Dense && len(l.Comps) == 1 {
+	if l.Dense {
+		// The offsets are multiples of stride, so a multiplication divides them exactly.
+		inverse, codes := math.MaxUint32/uint64(stride)+1, d.codes[:len(off)]
 		for r, o := range off {
-			d.codes[r] = uint64(o/uint32(stride) + uint32(first))
+			codes[r] = uint64(o)*inverse>>32 + uint64(first)
 		}
-	} else if l.Dense {
-		n, stride := uint32(c.codes()), uint32(stride)
-		for r, o := range off {
-			d.codes[r] = uint64((o/stride + uint32(first)) / c.mult % n)
+		if n := uint32(c.codes()); len(l.Comps) > 1 {
+			for r, slot := range codes {
+				codes[r] = uint64(uint32(slot) / c.mult % n)
+			}
 		}
 	} else {
 		mask := uint64(math.MaxUint64)
