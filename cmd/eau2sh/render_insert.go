@@ -67,7 +67,7 @@ func (t *tuples) appendTuple(b []byte, r result) []byte {
 		case r.Kind(i).IsTime() && !slices.Contains(t.asWritten, strconv.Itoa(i+1)):
 			b = appendLiteral(b, unambiguousTime(r, i, v.Str, typ))
 		case r.Kind(i) == column.Interval:
-			b = appendLiteral(b, unambiguousInterval(v.Str))
+			b = appendLiteral(b, times.UnambiguousInterval(v.Str))
 		case r.Kind(i) == column.Amount:
 			b = appendLiteral(b, amountWithPoint(r, i, v.Str))
 		default:
@@ -93,20 +93,6 @@ func unambiguousTime(r result, col int, text, typ string) string {
 		return t.Format(time.DateTime + ".999999999-07:00")
 	}
 	return t.UTC().Format(time.DateTime + ".999999999")
-}
-
-// unambiguousInterval returns the text of an interval, in the usual form if dialects differ on how
-// far its sign reaches, as in -1h30m.
-func unambiguousInterval(text string) string {
-	parts := strings.TrimSuffix(strings.Trim(text, "@ \t\r\n"), " ago")
-	if !strings.HasPrefix(parts, "-") || strings.Contains(parts, " ") {
-		return text
-	}
-	afterFirstNumber := strings.TrimLeft(parts[1:], "0123456789.:")
-	if iv, ok := times.ParseInterval(text); ok && strings.ContainsAny(afterFirstNumber, "0123456789") {
-		return iv.String()
-	}
-	return text
 }
 
 // amountWithPoint returns an amount so that it keeps its value in a new column, where the point of

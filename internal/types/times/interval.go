@@ -121,10 +121,7 @@ func ParseInterval(s string) (sum Interval, ok bool) {
 	if micros, ok := ParseTimeOfDay(s); ok {
 		return Interval{Micros: micros}, true
 	}
-	s, negative := strings.CutSuffix(strings.Trim(s, "@ \t\r\n"), " ago")
-	if strings.HasPrefix(s, "-") && !strings.Contains(s, " ") {
-		s, negative = s[1:], !negative
-	}
+	s, minus, ago := cutIntervalSigns(s)
 	p := parser{s: s}
 	iso := p.eat('P')
 	isoDate := iso
@@ -138,10 +135,32 @@ func ParseInterval(s string) (sum Interval, ok bool) {
 		p.eat(',')
 		p.blanks()
 	}
-	if negative {
+	if minus != ago {
 		sum, ok = sum.Times(-1)
 	}
 	return sum, ok && !p.bad
+}
+
+// cutIntervalSigns returns the parts of an interval, without the signs that apply to all of them.
+func cutIntervalSigns(s string) (parts string, minus, ago bool) {
+	parts, ago = strings.CutSuffix(strings.Trim(s, "@ \t\r\n"), " ago")
+	if !strings.Contains(parts, " ") {
+		parts, minus = strings.CutPrefix(parts, "-")
+	}
+	return parts, minus, ago
+}
+
+// UnambiguousInterval returns the text of an interval, in the usual form if dialects differ on how
+// far its sign reaches, as in -1h30m.
+func UnambiguousInterval(s string) string {
+	parts, minus, _ := cutIntervalSigns(s)
+	if afterFirstNumber := strings.TrimLeft(parts, "0123456789.:"); !minus || !strings.ContainsAny(afterFirstNumber, "0123456789") {
+		return s
+	}
+	if iv, ok := ParseInterval(s); ok {
+		return iv.String()
+	}
+	return s
 }
 
 // parsePlainInterval is ParseInterval for the usual texts of Append, without signs.

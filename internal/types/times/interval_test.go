@@ -50,3 +50,13 @@ func FuzzIntervalsAndTimesOfDayAreReadAsWritten(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyAnIntervalWithAnAmbiguousSignIsRespelled(t *testing.T) {
+	for text, want := range map[string]string{
+		"-1h30m": "-01:30:00", "@ -1h30m ago": "01:30:00", "-1h": "-1h", "-01:30": "-01:30", "-1h 30m": "-1h 30m", "-1x2": "-1x2",
+	} {
+		if got := UnambiguousInterval(text); got != want {
+			t.Errorf("%q becomes %q, want %q", text, got, want)
+		}
+	}
+}
