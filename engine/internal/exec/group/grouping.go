@@ -26,7 +26,7 @@ type grouping struct {
 	memory     *key.Account
 	slots      int        // dense: larger than the index of any row so far
 	hasSlots   bool       // dense: not all rows are in parts
-	ranges     [][]uint64 // dense: the records of each denseRange for which arrays have come
+	ranges     [][]uint64 // dense: the records from arrays, by denseRange
 	dense      []uint64
 	hot        []uint64 // compact dense records, by lane
 	tally      tally
