@@ -17,6 +17,9 @@ func TestPackedIntsAreUnpackedAgain(t *testing.T) {
 			lo, hi := MinMax(want)
 			p := BitPacked{Size: PackedSize(lo, hi), Base: lo}
 			packed := PackInts(slices.Clone(want), p.Base, p.Size)
+			if used := n * p.Size % 8; used > 0 && packed[len(packed)-1]>>used != 0 {
+				t.Fatalf("%d numbers of %d bits are not followed by zeros", n, bits)
+			}
 			p.Bits = slices.Concat(packed, make([]byte, Padding))
 			if got := unpacked[int64](p, n)[:n]; !slices.Equal(got, want) || len(packed) != (n*p.Size+7)/8 {
 				t.Fatalf("%d numbers of %d bits take %d bytes, or have changed", n, bits, len(packed))

@@ -78,7 +78,7 @@ func (m *rangeBitmap) count(lo, hi int) int {
 // isSet reports whether a dense record says no more than that its group exists.
 func (a *Aggregation) isSet() bool { return len(a.accumulators) == 1 && !a.useRows }
 
-// mergeSet is mergeDense for a set. It makes no records of tallies, which are far smaller.
+// mergeSet is mergeDense for a set. If it has only tallies, it makes no records.
 func (r *reader) mergeSet(p *morsel) *rangeBitmap {
 	if !p.onlyTallies {
 		r.existing.find(r.mergeDense(p), 1)

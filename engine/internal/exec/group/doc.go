@@ -88,9 +88,9 @@
 //
 // The plan may fix the domains of the keys ([Aggregation.UseArrays]). All nodes then have the same
 // dense layout, and send a bitmap of its groups with their bit-packed words (state_dense.go).
-// The receiver has records only for the ranges of slots that it gets. DISTINCT tuples are only
-// bitmaps, which are merged by OR and counted as they are (bitmap.go). Keys outside of their
-// domains still travel as rows.
+// The receiver merges them into records for only the ranges of slots that it gets. DISTINCT tuples
+// are only bitmaps, which are merged by OR and counted as they are (bitmap.go). Keys outside of
+// their domains still travel as rows, which go to the usual records.
 //
 // If this would merge nearly as much state as there are rows, it is better to shuffle the rows
 // themselves by their keys, with the hashes of a [key.Hasher]. An [Estimate] says when.

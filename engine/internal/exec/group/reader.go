@@ -21,7 +21,7 @@ type morsel struct {
 	blocks [][]uint64 // packed records, or those of grouping.addFew
 	merge  bool       // a group may have several records in blocks
 
-	onlyTallies bool // dense: there are no other records
+	onlyTallies bool // of a dense set: all its groups are in tallies
 }
 
 const (

@@ -190,7 +190,6 @@ func (w *Worker) addArrays(b *vector.Batch) error {
 	w.begin(b.Len(), nil)
 	w.a.once.Do(func() { w.a.arrange(w) })
 	g := w.grouping(0)
-	g.slots = max(g.slots, g.Slots)
 	for _, s := range b.Col(b.Width() - 1).Strings() {
 		in := &codec.Reader{B: unsafe.Slice(unsafe.StringData(s), len(s))[:max(0, len(s)-kernel.Padding)]}
 		if slots := in.Uvarint(); slots != uint64(g.Slots) {
@@ -245,7 +244,7 @@ func (g *grouping) addPage(w *Worker, in *codec.Reader) error {
 }
 
 // rangeOf returns the records for the arrays of the range that has a slot. A node that merges only
-// some ranges has no records for the others.
+// some ranges needs none for the others.
 func (g *grouping) rangeOf(slot int) ([]uint64, error) {
 	if g.ranges == nil {
 		g.ranges = make([][]uint64, (g.Slots+denseRange-1)/denseRange)

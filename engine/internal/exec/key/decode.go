@@ -21,7 +21,7 @@ type Decoder struct {
 
 // Decode sets out to the values of key i in the records that start at off and have stride words. In
 // a packed layout, they begin with their keys. In a dense layout, first is the index of the first
-// record.
+// record, and recs may be nil.
 func (d *Decoder) Decode(l *Layout, i int, recs []uint64, off []uint32, stride, first int, out *vector.Vec) {
 	if a := d.UUIDs(l, i, recs, off); a != nil {
 		vector.Load(out, a, 0, a.N, nil)
