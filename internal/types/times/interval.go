@@ -154,7 +154,8 @@ func cutIntervalSigns(s string) (parts string, minus, ago bool) {
 // far its sign reaches, as in -1h30m.
 func UnambiguousInterval(s string) string {
 	parts, minus, _ := cutIntervalSigns(s)
-	if afterFirstNumber := strings.TrimLeft(parts, "0123456789.:"); !minus || !strings.ContainsAny(afterFirstNumber, "0123456789") {
+	afterFirstNumber := strings.TrimLeft(parts, "0123456789.:")
+	if !minus || !strings.ContainsAny(afterFirstNumber, "0123456789") {
 		return s
 	}
 	if iv, ok := ParseInterval(s); ok {

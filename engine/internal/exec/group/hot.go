@@ -502,7 +502,8 @@ func (g *grouping) drain(lo, hi int, recs []uint64) {
 func (h *hotPlan) drainField(f *hotField, hot, recs []uint64, stride int) {
 	to := recs[f.of.start():]
 	addField(to, uint(stride), hot[f.word:], uint(h.stride), f, 1)
-	if rows := &h.fields[0]; f.bias != 0 {
+	if f.bias != 0 {
+		rows := &h.fields[0]
 		addField(to, uint(stride), hot[rows.word:], uint(h.stride), rows, uint64(f.bias))
 	}
 }

@@ -84,16 +84,19 @@ func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 		slots = max(slots, g.slots)
 	}
 	size := denseRange
-	if !slices.ContainsFunc(groups, func(g *grouping) bool { return g.parts != nil || g.hot != nil || g.ranges != nil }) {
+	needsWholeRanges := func(g *grouping) bool { return g.parts != nil || g.hot != nil || g.ranges != nil }
+	if !slices.ContainsFunc(groups, needsWholeRanges) {
 		size = a.recordsPerMorsel(slots, denseRange)
 	}
 	onlyTallies := !slices.ContainsFunc(append(l.sharing.groupings(), groups...), func(g *grouping) bool {
 		return g.dense != nil || g.parts != nil
 	})
 	for lo := 0; lo < slots; lo += size {
-		p, empty := morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+size), onlyTallies: onlyTallies}, len(a.keys) > 0
+		p := morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+size), onlyTallies: onlyTallies}
+		empty := len(a.keys) > 0
 		for _, g := range groups {
-			empty = empty && !g.hasSlots && g.fromArrays(lo) == nil && !g.tally.hasMarks(lo)
+			isMerged := g.fromArrays(lo) != nil || g.tally.hasMarks(lo)
+			empty = empty && !g.hasSlots && !isMerged
 			if lo < partitions*denseRange {
 				p.blocks = g.parts.appendBlocks(p.blocks, lo/denseRange)
 			}

@@ -35,7 +35,8 @@ func (d *Decoder) Decode(l *Layout, i int, recs []uint64, off []uint32, stride, 
 		for r, o := range off {
 			codes[r] = uint64(o)*inverse>>32 + uint64(first)
 		}
-		if n := uint32(c.codes()); len(l.Comps) > 1 {
+		if len(l.Comps) > 1 {
+			n := uint32(c.codes())
 			for r, slot := range codes {
 				codes[r] = uint64(uint32(slot) / c.mult % n)
 			}

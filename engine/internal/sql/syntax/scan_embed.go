@@ -88,8 +88,8 @@ func (s *Tokens) gapAfter(i int) string {
 		k := s.kind(i)
 		return s.isName(i) || k == numberToken || s.isFile(i)
 	}
-	mayBeginParam := s.kind(i) == colonToken // as in x[:?], which must not become x[:$1]
-	if s.touchesNext(i) && (mayJoin(i) || mayBeginParam) && mayJoin(i+1) {
+	mayGoOn := mayJoin(i) || s.kind(i) == colonToken // x[:?] must not become x[:$1]
+	if s.touchesNext(i) && mayGoOn && mayJoin(i+1) {
 		return " "
 	}
 	return ""
