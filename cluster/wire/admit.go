@@ -109,9 +109,21 @@ func (s *Server) admitName(ctx context.Context, name string) error {
 	return nil
 }
 
+// guarded makes each stream of a service begin with admitStream. An interceptor would leave it to
+// gRPC which calls are checked, and that has changed between its versions.
+func (s *Server) guarded(d *grpc.ServiceDesc) *grpc.ServiceDesc {
+	for i, m := range d.Streams {
+		method := "/" + d.ServiceName + "/" + m.StreamName
+		d.Streams[i].Handler = func(srv any, stream grpc.ServerStream) error {
+			return s.admitStream(srv, stream, method, m.Handler)
+		}
+	}
+	return d
+}
+
 // admitStream runs before any message of a call is read.
-func (s *Server) admitStream(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, next grpc.StreamHandler) (err error) {
-	defer s.recovered(info.FullMethod, &err)
+func (s *Server) admitStream(srv any, stream grpc.ServerStream, method string, next grpc.StreamHandler) (err error) {
+	defer s.recovered(method, &err)
 	if stream, err = s.admitUser(stream); err != nil {
 		return err
 	}
@@ -120,7 +132,7 @@ func (s *Server) admitStream(srv any, stream grpc.ServerStream, info *grpc.Strea
 	}
 	conn := connectionOf(stream.Context())
 	defer conn.begin()()
-	in := &incoming{ServerStream: stream, server: s, conn: conn, whole: info.FullMethod == methodDoExchange, done: func() {}}
+	in := &incoming{ServerStream: stream, server: s, conn: conn, whole: method == methodDoExchange, done: func() {}}
 	defer func() { in.done() }()
 	return next(srv, in)
 }
@@ -131,7 +143,7 @@ func (s *Server) admitStream(srv any, stream grpc.ServerStream, info *grpc.Strea
 func streaming(d grpc.ServiceDesc) *grpc.ServiceDesc {
 	d.Streams = slices.Clone(d.Streams)
 	for _, m := range d.Methods {
-		d.Streams = append(d.Streams, grpc.StreamDesc{StreamName: m.MethodName, Handler: func(srv any, stream grpc.ServerStream) error {
+		d.Streams = append(d.Streams, grpc.StreamDesc{StreamName: m.MethodName, ServerStreams: true, Handler: func(srv any, stream grpc.ServerStream) error {
 			reply, err := m.Handler(srv, stream.Context(), stream.RecvMsg, nil)
 			if err != nil {
 				return err

@@ -136,7 +136,6 @@ func New(o Options) (*Server, error) {
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveTime / 2, PermitWithoutStream: true}),
 		grpc.InTapHandle(s.identify),
 		grpc.WaitForHandlers(true),
-		grpc.ChainStreamInterceptor(s.admitStream),
 	}
 	var err error
 	if s.tokens, err = newTokens(o); err != nil {
@@ -144,7 +143,7 @@ func New(o Options) (*Server, error) {
 		return nil, err
 	}
 	s.grpc = grpc.NewServer(opts...)
-	s.grpc.RegisterService(streaming(gen.FlightService_ServiceDesc), &service{Server: s})
+	s.grpc.RegisterService(s.guarded(streaming(gen.FlightService_ServiceDesc)), &service{Server: s})
 	s.HandleCall(helloName, s.hello)
 	s.HandleStream(linkName, s.serveLink)
 	return s, nil
