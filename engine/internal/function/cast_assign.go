@@ -41,7 +41,7 @@ func sameID(from, to column.Type) Overload {
 			}
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 // SameNumber takes a FLOAT, the BOOL, INT or whole FLOAT that it was converted to for a column, the
@@ -62,7 +62,7 @@ func sameNumber(to column.Type) Overload {
 			}
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 // ExactNumber takes a FLOAT, and the end of an error message. It returns the BOOL or INT that is

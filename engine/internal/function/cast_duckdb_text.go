@@ -22,9 +22,9 @@ var (
 	// FloatText writes a FLOAT with an exponent if it is below 1e-4, or at least 1e16.
 	FloatText = strict("FLOAT TEXT", text1(func(dst []byte, x float64) ([]byte, error) {
 		return appendBareFloat(dst, x), nil
-	}))
+	}).safe())
 	// EscapeBytes writes the bytes that are not plain ASCII as \xFF.
-	EscapeBytes = strict("ESCAPED BYTES", text1(escapeBytes))
+	EscapeBytes = strict("ESCAPED BYTES", text1(escapeBytes).safe())
 	// UnescapeBytes is the inverse of EscapeBytes. It returns NULL for a text that this cannot write.
 	UnescapeBytes = &Func{Name: "STRICT UNESCAPED BYTES", Class: ClassStrict, Usage: "UNESCAPED BYTES(x, …)",
 		Partial: true, strictError: notABlob, Overloads: overloads(text1(unescapeBytes))}

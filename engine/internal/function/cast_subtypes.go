@@ -9,7 +9,7 @@ import (
 var (
 	// ToUUID returns the usual text of a UUID, and NULL for other text.
 	ToUUID = &Func{Name: "CAST AS UUID", Class: "kind", Usage: "CAST AS UUID(s, kind)",
-		strictError: notAUUID, Overloads: overloads(try1(func(s string) (string, error) {
+		strictError: notAUUID, Overloads: allSafe(try1(func(s string) (string, error) {
 			if usual, ok := sqltype.UsualUUID(s); ok {
 				return usual, nil
 			}

@@ -21,14 +21,14 @@ var (
 	// SignedParts is AppendSignedParts.
 	SignedParts = since(9, withKind("SIGNED PARTS", text1(func(dst []byte, s string) ([]byte, error) {
 		return AppendSignedParts(dst, s), nil
-	})))
+	}).safe()))
 )
 
 // EpochText is the time that the word epoch stands for.
 const EpochText = "1970-01-01 00:00:00"
 
 func orNull[T value](read func(string) (T, bool)) Overload {
-	return textReading(read, func(string) error { return nil })
+	return textReading(read, func(string) error { return nil }).safe()
 }
 
 func orNoNumber[T value](read func(string) (T, bool)) Overload {

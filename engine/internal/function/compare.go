@@ -19,7 +19,7 @@ type comparison struct {
 }
 
 func (c comparison) overloads() []Overload {
-	return overloads(
+	return allSafe(
 		Overload{Args: twoInts, Result: column.Bool, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 			c.ints(out.Bool, args[0].Int, args[1].Int)
 			return nil

@@ -64,7 +64,7 @@ func coalesce[T value]() Overload {
 			}
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 func nullIf[T value]() Overload {
@@ -82,7 +82,7 @@ func nullIf[T value]() Overload {
 			out.Null = nil
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 func ifElse[T value]() Overload {
@@ -100,7 +100,7 @@ func ifElse[T value]() Overload {
 			}
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 func isNull(t column.Type) Overload {
@@ -108,7 +108,7 @@ func isNull(t column.Type) Overload {
 		clear(out.Bool)
 		copy(out.Bool, args[0].Null)
 		return nil
-	}}
+	}}.safe()
 }
 
 // extreme returns an overload of GREATEST or LEAST. better sets r to true in the rows in which a
@@ -127,7 +127,7 @@ func extreme[T value](better func(r []bool, a, b []T)) Overload {
 			}
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 // extremeInts is extreme for INTs. pick leaves the winner of each row in r.
@@ -138,7 +138,7 @@ func extremeInts(pick func(r, x []int64)) Overload {
 			pick(out.Int, a.Int[:len(out.Int)])
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 func greatestInts(r, x []int64) {

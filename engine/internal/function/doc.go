@@ -12,6 +12,10 @@
 // that compares elements, or whose type these fields cannot express, also needs a case in byRule,
 // in plan/list_functions.go.
 //
+// An overload that never fails says so with safe, or with safeIf if that depends on its constants.
+// The optimizer may then call it for rows that the query drops. A helper that wraps a kernel and
+// adds an error must withdraw the declaration, as realResults does.
+//
 // A function must not allocate for each row, which a test checks. Append a string to the buffer of
 // text1, keep scratch memory with prepared, and compile formats through a formatCache. Clone any
 // argument that you keep, because its memory is reused.

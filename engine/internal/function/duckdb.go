@@ -26,7 +26,7 @@ var (
 			return n, nil
 		}
 		return 0, errAbsent
-	})))
+	}).safe()))
 	// RegexpStructsWithNulls is RegexpStructs with NULL for a group that takes no part in a match.
 	RegexpStructsWithNulls = withKind("ALL REGEXP GROUPS OR NULL", regexpGroups(true, true))
 	// Refuse fails with its second argument if the first is true, and else returns false.

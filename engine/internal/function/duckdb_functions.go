@@ -28,7 +28,7 @@ var duckdbFunctions = []*Func{
 	{Name: "PATH_JOIN", SentAs: "DUCKDB PATH_JOIN", Class: classString, Partial: true,
 		Usage: "PATH_JOIN(a, b)", Overloads: overloads(try2(joinPaths))},
 	{Name: "DUCKDB REVERSE", Class: classString, Partial: true, Usage: "REVERSE(s)",
-		Overloads: overloads(text1(reverseGraphemes))},
+		Overloads: allSafe(text1(reverseGraphemes))},
 	{Name: "TRY_PARSE_FORMATTED_BYTES", SentAs: "DUCKDB TRY_PARSE_FORMATTED_BYTES", Class: classString, Partial: true,
 		Usage: "TRY_PARSE_FORMATTED_BYTES(s)", Overloads: overloads(try1(parseBytes))},
 	partial(strict("WHOLE MONTHS", try3(wholeMonths))),

@@ -48,8 +48,9 @@ type Func struct {
 	// Partial says that the result is NULL for some values. Functions of dates, JSON and lists need
 	// not say so. A test in package eval tries all functions, and fails for one that lacks this.
 	Partial bool
-	// Harmless says that a call may be evaluated for rows that do not need it.
-	Harmless bool
+	// Hoisted says that a call which is the same for all elements leaves a lambda even from under a
+	// condition, although it might fail. It reads a whole list, so the time would be quadratic.
+	Hoisted bool
 	// Orders says that the function needs the order of its arguments, and not only their equality.
 	Orders bool
 	// Alike says that the arguments have one type, except for the first Conditions of them. A
@@ -200,6 +201,7 @@ type Overload struct {
 	// Lambda is set instead of Prepare if a call has a body: see list_lambda.go.
 	Lambda func(Body) Kernel
 
+	safety safety    // nil if every call can fail: see failure.go
 	native *Overload // nil, or the same for times as numbers: see time_native.go
 	// resolution is nil, or returns the Resolution of a native overload.
 	resolution func(row []column.Value) times.Unit

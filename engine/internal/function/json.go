@@ -23,10 +23,10 @@ var jsonFunctions = []*Func{
 	{Name: "JSON_ARRAY_LENGTH", Aliases: []string{"JSON_LENGTH"}, Class: classJSON,
 		Usage: "JSON_ARRAY_LENGTH(json[, path])", Doc: "the number of members of an array or object",
 		Overloads: overloads(ofJSON(column.Int, 1, func(out *vector.Vec, i int, part string) error { out.Int[i] = jsontext.Len(part); return nil }))},
-	{Name: "JSON", Class: classJSON, Shape: sqltype.AnyJSON, Usage: "JSON(s)", Doc: "s as JSON without white space", Overloads: overloads(text1(compactJSON))},
+	{Name: "JSON", Class: classJSON, Shape: sqltype.AnyJSON, Usage: "JSON(s)", Doc: "s as JSON without white space", Overloads: allSafe(text1(compactJSON))},
 	{Name: "JSON_CONTAINS", Class: classJSON, JSON: JSONTraits{NoPath: true}, Usage: "JSON_CONTAINS(json, part)",
 		Doc:       "whether some value in json equals the JSON part, or has all its members or elements",
-		Overloads: overloads(Overload{Args: []column.Type{column.String, column.String}, AsText: true, Result: column.Bool, Eval: jsonContains})},
+		Overloads: allSafe(Overload{Args: []column.Type{column.String, column.String}, AsText: true, Result: column.Bool, Eval: jsonContains})},
 	{Name: "JSON_EXISTS", Class: classJSON, Usage: "JSON_EXISTS(json, path)", Doc: "whether there is a value at the path, even null",
 		Overloads: overloads(ofJSON(column.Bool, 0, func(out *vector.Vec, i int, _ string) error { out.Bool[i] = true; return nil }))},
 	{Name: "JSON_STRUCTURE", Class: classJSON, Shape: sqltype.AnyJSON, Usage: "JSON_STRUCTURE(json)",
@@ -35,7 +35,7 @@ var jsonFunctions = []*Func{
 		Usage: "JSON_MERGE_PATCH(json, patch, ...)", Doc: "json with the members of each patch, at any depth; a null removes a member (RFC 7396)",
 		Overloads: overloads(mergePatches)},
 	{Name: "JSON_PRETTY", Class: classJSON, Usage: "JSON_PRETTY(json)", Doc: "json with a line for each member and element, indented by four spaces",
-		Overloads: overloads(text1(prettyJSON))},
+		Overloads: allSafe(text1(prettyJSON))},
 	{Name: "JSON_KEYS", Class: classJSON, Shape: listOfStrings, Usage: "JSON_KEYS(json[, path])",
 		Doc: "the names of the members of an object, as a list", Overloads: overloads(ofJSON(column.String, 1, jsonKeys))},
 	{Name: "JSON_TYPE", Class: classJSON, Usage: "JSON_TYPE(json[, path])",
@@ -65,7 +65,7 @@ func ofJSON(result column.Type, optional int, f func(out *vector.Vec, i int, par
 	return Overload{Args: []column.Type{column.String, column.String}, Optional: optional, Result: result, Nested: true, Prepare: func() Kernel {
 		search := pathSearch{paths: formatCache[jsontext.Path]{compile: jsontext.ParsePath}, set: set}
 		return search.eval
-	}}
+	}}.safeIf(pathAt(1))
 }
 
 func jsonString(out *vector.Vec, i int, part string) error {
@@ -134,5 +134,5 @@ func toJSON(t column.Type) Overload {
 			}
 			return v.Append(dst), nil
 		})
-	}}
+	}}.safe()
 }

@@ -18,7 +18,7 @@ var (
 	// AllMatches returns the list of the parts at a path with [*] or .*.
 	AllMatches = withKind("ALL MATCHES", Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Eval: allMatches})
 	// Pointer returns the part at a path such as /a/0 (RFC 6901), unless a member has that name.
-	Pointer = withKind("JSON POINTER", try2(followPointer))
+	Pointer = withKind("JSON POINTER", try2(followPointer).safe())
 )
 
 // CutWildcard returns the parts of a path before and after its first [*] or .*, and the byte that

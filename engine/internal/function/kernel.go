@@ -51,7 +51,8 @@ func of[T value](v *vector.Vec) []T {
 	return *p.(*[]T)
 }
 
-// fn1, fn2 and fn3 return overloads of functions that have a result for all arguments.
+// fn1, fn2 and fn3 return overloads of functions that have a result for all arguments, and so
+// are safe.
 func fn1[A, R value](f func(A) R) Overload {
 	return Overload{Args: []column.Type{typeOf[A]()}, Result: typeOf[R](), Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		r := of[R](out)
@@ -60,7 +61,7 @@ func fn1[A, R value](f func(A) R) Overload {
 			r[i] = f(a[i])
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 func fn2[A, B, R value](f func(A, B) R) Overload {
@@ -71,7 +72,7 @@ func fn2[A, B, R value](f func(A, B) R) Overload {
 			r[i] = f(a[i], b[i])
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 func fn3[A, B, C, R value](f func(A, B, C) R) Overload {
@@ -82,7 +83,7 @@ func fn3[A, B, C, R value](f func(A, B, C) R) Overload {
 			r[i] = f(a[i], b[i], c[i])
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 // try1, try2 and try3 return overloads of functions that may fail, or return errNull for the result
@@ -208,7 +209,7 @@ func loop1[A, R value](f func(r []R, a []A)) Overload {
 		r := of[R](out)
 		f(r, of[A](args[0])[:len(r)])
 		return nil
-	}}
+	}}.safe()
 }
 
 func loop2[A, B, R value](f func(r []R, a []A, b []B)) Overload {
@@ -216,7 +217,7 @@ func loop2[A, B, R value](f func(r []R, a []A, b []B)) Overload {
 		r := of[R](out)
 		f(r, of[A](args[0])[:len(r)], of[B](args[1])[:len(r)])
 		return nil
-	}}
+	}}.safe()
 }
 
 // withFastPath returns o, which first tries to compute a vector with fast. That gets at least one

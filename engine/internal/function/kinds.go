@@ -49,10 +49,10 @@ func ofKind(name string, f func(k sqltype.Kind, texts []string, out *vector.Vec)
 				return nil
 			}
 			return f(sqltype.OfArg(args[1].Value(0)), args[0].Strings(), out)
-		}},
+		}}.safe(),
 		Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t sqltype.Type) Kernel {
 			return func(args []*vector.Vec, out *vector.Vec) error { return f(t.Kind, args[0].Strings(), out) }
-		})})
+		})}.safe())
 }
 
 // withRowKeys gives the overload of Key or Sortable for shapes a kernel that takes nested vectors.
@@ -256,6 +256,20 @@ func (f *Func) ReadsClock() bool { return f.Time.readsClock }
 type Known struct {
 	Kind column.TextKind
 	Text string // the value of a constant
+
+	// Only Overload.CanFail gets these.
+	IsConst   bool    // a constant, but not NULL
+	Number    float64 // its value, if it is an INT or a FLOAT
+	IsFromInt bool    // a FLOAT that is cast from an INT
+}
+
+// KnownConstant returns what is known of a constant, apart from its kind.
+func KnownConstant(v column.Value) Known {
+	k := Known{IsConst: v.Valid, Text: v.Str, Number: v.Float}
+	if v.Type == column.Int {
+		k.Number = float64(v.Int)
+	}
+	return k
 }
 
 // KindOf returns the kind of a STRING that a date function returns. oneForm says that its strings

@@ -10,5 +10,5 @@ var Let = &Func{Name: "LET IN", Class: "let", Overloads: overloads(
 
 func letOf(result column.Type) Overload {
 	args := []column.Type{column.String, column.String, column.String}
-	return Overload{Args: args, Result: result, NullSafe: true, Nested: true}
+	return Overload{Args: args, Result: result, NullSafe: true, Nested: true}.safe()
 }

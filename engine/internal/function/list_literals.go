@@ -15,7 +15,7 @@ import (
 // parts.
 var (
 	// MakeList returns the list of its parts.
-	MakeList = withKind("LIST OF", literal(makeList))
+	MakeList = withKind("LIST OF", literal(makeList).safe())
 	// MakeStruct returns the struct with its parts as the members.
 	MakeStruct = withKind("STRUCT OF", literal(makeStruct))
 )

@@ -288,7 +288,7 @@ func (m *mover) zip(name func(i int) string) error {
 // ofEntries returns an overload that makes a list of what f makes of the keys and values of a map.
 // The second argument says whether the keys are strings.
 func ofEntries(f func(keys func() *column.Array, values *column.Array) *column.Array) []Overload {
-	return overloads(moving(func(m *mover) error {
+	return allSafe(moving(func(m *mover) error {
 		l := &m.lists[0]
 		if err := m.open(0, 1, (*nested.Lists).OpenMaps); err != nil || m.out.Len() == 0 {
 			return err

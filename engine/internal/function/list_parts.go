@@ -18,17 +18,19 @@ const OpenEnd = math.MinInt64
 // The binder writes these for subscripts and literals.
 var (
 	// Element is Path for one computed step: an index from 1, or a key.
-	Element = withKind("ELEMENT OF", elementOverloads()...)
+	Element = withKind("ELEMENT OF", allSafe(elementOverloads()...)...)
 	// ListSlice returns the elements of a list from one index to another, with a step.
-	ListSlice = withKind("SLICE OF", moving(listSlice, column.String, column.Int, column.Int, column.Int))
+	ListSlice = withKind("SLICE OF", moving(listSlice, column.String, column.Int, column.Int, column.Int).safeIf(stepIsNotZero))
 	// TextSlice is ListSlice for the characters of a string.
-	TextSlice = withKind("CHARACTERS OF", textSlice)
+	TextSlice = withKind("CHARACTERS OF", textSlice.safeIf(stepIsNotZero))
 	// JoinedLists returns the elements of two lists as one.
-	JoinedLists = withKind("JOINED LISTS", moving(listConcat, column.String, column.String))
+	JoinedLists = withKind("JOINED LISTS", moving(listConcat, column.String, column.String).safe())
 	// AsPart returns a nested value as a part of another one. Its second argument is its type.
 	AsPart = withKind("AS PART", Overload{Args: []column.Type{column.String, column.String},
 		Result: column.String, NullSafe: true, Nested: true, Prepare: WithType(1, asPart)})
 )
+
+var stepIsNotZero = constantAt(3, isNotZero)
 
 func asPart(t sqltype.Type) Kernel {
 	var texts vector.Vec

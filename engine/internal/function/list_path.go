@@ -19,7 +19,7 @@ var (
 	Cardinality = withKind("CARDINALITY OF", Overload{Args: str1, Result: column.Int, Nested: true, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		nested.Lengths(out, args[0])
 		return nil
-	}})
+	}}.safe())
 )
 
 func pathOf(result column.Type) Overload {
@@ -47,5 +47,5 @@ func pathOf(result column.Type) Overload {
 					return nil
 				})
 			}
-		})}
+		})}.safeIf(pathAt(1))
 }

@@ -19,7 +19,7 @@ const classNumeric = "numeric"
 var zeroFloats [vector.Size]float64
 
 // realResults returns o with NULL for the results that are not numbers, and an error for those that
-// are infinite.
+// are infinite. So it is no longer safe.
 func realResults(o Overload) Overload {
 	compute := o.Eval
 	o.Eval = func(args []*vector.Vec, out *vector.Vec) error {
@@ -44,14 +44,20 @@ func realResults(o Overload) Overload {
 		}
 		return nil
 	}
-	return o
+	return o.safeIf(nil)
 }
 
 // real1 returns the overload of a function of one FLOAT.
 func real1(f func(float64) float64) []Overload { return overloads(realResults(fn1(f))) }
 
+// finite1 is real1 for a function that has no infinite results.
+func finite1(f func(float64) float64) []Overload { return allSafe(real1(f)...) }
+
 // realLoop is real1 for a function of a whole vector.
 func realLoop(f func(r, a []float64)) []Overload { return overloads(realResults(loop1(f))) }
+
+// finiteLoop is finite1 for a function of a whole vector.
+func finiteLoop(f func(r, a []float64)) []Overload { return allSafe(realLoop(f)...) }
 
 func real2(f func(x, y float64) float64) Overload { return realResults(fn2(f)) }
 
@@ -63,11 +69,12 @@ var numericFunctions = []*Func{
 	{Name: "ROUND", Class: classNumeric, Usage: "ROUND(x[, digits])",
 		Doc:          "x rounded half away from zero, to digits after the decimal point (before it if negative)",
 		WidthOfFirst: 1, RoundsUp: true,
-		Strict:    strict("ROUND", loop1(nearestEvens)),
-		Overloads: overloads(loop1(sameInts), loop1(nearestWholes), try2(roundInt), withFastPath(try2(roundFloat), roundFloats))},
+		Strict: strict("ROUND", loop1(nearestEvens)),
+		Overloads: overloads(loop1(sameInts), loop1(nearestWholes), try2(roundInt).safeIf(noNegativeDigits),
+			withFastPath(try2(roundFloat), roundFloats).safeIf(noNegativeDigits))},
 	{Name: "TRUNCATE", Aliases: []string{"TRUNC"}, Class: classNumeric, Usage: "TRUNCATE(x[, digits])",
 		Doc:          "x cut, not rounded, to digits after the decimal point",
-		WidthOfFirst: 1, Overloads: overloads(loop1(sameInts), loop1(wholeParts), fn2(truncateInt), withFastPath(try2(truncateFloat), truncateFloats))},
+		WidthOfFirst: 1, Overloads: allSafe(loop1(sameInts), loop1(wholeParts), fn2(truncateInt), withFastPath(try2(truncateFloat), truncateFloats))},
 	{Name: "FLOOR", Class: classNumeric, Usage: "FLOOR(x)", Doc: "the largest whole number not above x",
 		WidthOfFirst: 1, Overloads: overloads(loop1(sameInts), loop1(floors))},
 	{Name: "CEIL", Aliases: []string{"CEILING"}, Class: classNumeric, Usage: "CEIL(x)", Doc: "the smallest whole number not below x",
@@ -76,31 +83,32 @@ var numericFunctions = []*Func{
 	{Name: "PARSE_NUMBER", Aliases: []string{"TRY_PARSE_NUMBER"}, Class: classNumeric, Partial: true, Usage: "PARSE_NUMBER(s, decimal_mark)",
 		Doc: "the number in an amount such as $1,250.00, (20.25) or 12%, with the mark '.' or ','; NULL if s is none", Overloads: overloads(try2(parseNumber))},
 	{Name: "SQRT", Class: classNumeric, Partial: true, strictError: notReal, Usage: "SQRT(x)",
-		Doc: "square root; NULL if x is negative", Overloads: realLoop(squareRoots)},
-	{Name: "CBRT", Class: classNumeric, Usage: "CBRT(x)", Doc: "cube root", Overloads: real1(math.Cbrt)},
+		Doc: "square root; NULL if x is negative", Overloads: finiteLoop(squareRoots)},
+	{Name: "CBRT", Class: classNumeric, Usage: "CBRT(x)", Doc: "cube root", Overloads: finite1(math.Cbrt)},
 	{Name: "POW", Aliases: []string{"POWER"}, Class: classNumeric, Partial: true, strictError: notReal,
 		Usage: "POW(x, y)", Doc: "x to the power of y", Overloads: overloads(realResults(loop2(powers)))},
 	{Name: "EXP", Class: classNumeric, Usage: "EXP(x)", Doc: "e to the power of x", Overloads: realLoop(kernel.Exp)},
 	{Name: "LN", Class: classNumeric, Partial: true, strictError: noLogarithm, Usage: "LN(x)",
-		Doc: "natural logarithm; NULL unless x is positive", Overloads: realLoop(logarithms)},
+		Doc: "natural logarithm; NULL unless x is positive", Overloads: finiteLoop(logarithms)},
 	{Name: "LOG", Class: classNumeric, Partial: true, strictError: noLogarithm, Usage: "LOG([base, ]x)",
 		Doc:       "logarithm to a base, or to 10; NULL if there is none",
-		Overloads: append(realLoop(decimalLogarithms), realResults(loop2(logarithmsToBase)))},
-	{Name: "LOG2", Class: classNumeric, Partial: true, Usage: "LOG2(x)", Doc: "logarithm to base 2", Overloads: realLoop(binaryLogarithms)},
+		Overloads: append(finiteLoop(decimalLogarithms), realResults(loop2(logarithmsToBase)).safe())},
+	{Name: "LOG2", Class: classNumeric, Partial: true, Usage: "LOG2(x)", Doc: "logarithm to base 2", Overloads: finiteLoop(binaryLogarithms)},
 	{Name: "LOG10", Class: classNumeric, Partial: true, strictError: noLogarithm, Usage: "LOG10(x)",
-		Doc: "logarithm to base 10", Overloads: realLoop(decimalLogarithms)},
-	{Name: "SIN", Class: classNumeric, Usage: "SIN(x)", Doc: "sine of x radians", Overloads: real1(math.Sin)},
-	{Name: "COS", Class: classNumeric, Usage: "COS(x)", Doc: "cosine of x radians", Overloads: real1(math.Cos)},
-	{Name: "TAN", Class: classNumeric, Usage: "TAN(x)", Doc: "tangent of x radians", Overloads: real1(math.Tan)},
+		Doc: "logarithm to base 10", Overloads: finiteLoop(decimalLogarithms)},
+	{Name: "SIN", Class: classNumeric, Usage: "SIN(x)", Doc: "sine of x radians", Overloads: finite1(math.Sin)},
+	{Name: "COS", Class: classNumeric, Usage: "COS(x)", Doc: "cosine of x radians", Overloads: finite1(math.Cos)},
+	{Name: "TAN", Class: classNumeric, Usage: "TAN(x)", Doc: "tangent of x radians", Overloads: finite1(math.Tan)},
 	{Name: "COT", Class: classNumeric, Usage: "COT(x)", Doc: "cotangent of x radians", Overloads: real1(func(x float64) float64 { return 1 / math.Tan(x) })},
 	{Name: "ASIN", Class: classNumeric, Partial: true, strictError: beyondOne, Usage: "ASIN(x)",
-		Doc: "arc sine in radians; NULL unless x is within -1 to 1", Overloads: real1(math.Asin)},
+		Doc: "arc sine in radians; NULL unless x is within -1 to 1", Overloads: finite1(math.Asin)},
 	{Name: "ACOS", Class: classNumeric, Partial: true, strictError: beyondOne, Usage: "ACOS(x)",
-		Doc: "arc cosine in radians; NULL unless x is within -1 to 1", Overloads: real1(math.Acos)},
-	{Name: "ATAN", Class: classNumeric, Usage: "ATAN(x) or ATAN(y, x)", Doc: "arc tangent in radians", Overloads: append(real1(math.Atan), real2(math.Atan2))},
-	{Name: "ATAN2", Class: classNumeric, Usage: "ATAN2(y, x)", Doc: "the angle of the point x, y in radians", Overloads: overloads(real2(math.Atan2))},
+		Doc: "arc cosine in radians; NULL unless x is within -1 to 1", Overloads: finite1(math.Acos)},
+	{Name: "ATAN", Class: classNumeric, Usage: "ATAN(x) or ATAN(y, x)", Doc: "arc tangent in radians",
+		Overloads: append(finite1(math.Atan), real2(math.Atan2).safe())},
+	{Name: "ATAN2", Class: classNumeric, Usage: "ATAN2(y, x)", Doc: "the angle of the point x, y in radians", Overloads: overloads(real2(math.Atan2).safe())},
 	{Name: "DEGREES", Class: classNumeric, Usage: "DEGREES(x)", Doc: "radians as degrees", Overloads: realLoop(degrees)},
-	{Name: "RADIANS", Class: classNumeric, Usage: "RADIANS(x)", Doc: "degrees as radians", Overloads: realLoop(radians)},
+	{Name: "RADIANS", Class: classNumeric, Usage: "RADIANS(x)", Doc: "degrees as radians", Overloads: finiteLoop(radians)},
 	{Name: "PI", Class: classNumeric, Usage: "PI()", Doc: "3.141592653589793", Overloads: overloads(nullary(func() float64 { return math.Pi }))},
 	{Name: "RAND", Aliases: []string{"RANDOM"}, Class: classNumeric, Usage: "RAND()",
 		Doc: "a random FLOAT from 0 up to 1, another one for each row", Varies: PerRow,
@@ -124,11 +132,11 @@ var numericFunctions = []*Func{
 	{Name: "COSH", SentAs: "DUCKDB COSH", Class: classNumeric, Partial: true, Usage: "COSH(x)",
 		Doc: "hyperbolic cosine", Overloads: real1(math.Cosh)},
 	{Name: "TANH", SentAs: "DUCKDB TANH", Class: classNumeric, Partial: true, Usage: "TANH(x)",
-		Doc: "hyperbolic tangent", Overloads: real1(math.Tanh)},
+		Doc: "hyperbolic tangent", Overloads: finite1(math.Tanh)},
 	{Name: "ASINH", SentAs: "DUCKDB ASINH", Class: classNumeric, Partial: true, Usage: "ASINH(x)",
-		Doc: "inverse hyperbolic sine", Overloads: real1(math.Asinh)},
+		Doc: "inverse hyperbolic sine", Overloads: finite1(math.Asinh)},
 	{Name: "ACOSH", SentAs: "DUCKDB ACOSH", Class: classNumeric, Partial: true, Usage: "ACOSH(x)",
-		Doc: "inverse hyperbolic cosine; NULL if x is below 1", Overloads: real1(math.Acosh)},
+		Doc: "inverse hyperbolic cosine; NULL if x is below 1", Overloads: finite1(math.Acosh)},
 	{Name: "ATANH", SentAs: "DUCKDB ATANH", Class: classNumeric, Partial: true, Usage: "ATANH(x)",
 		Doc: "inverse hyperbolic tangent of x between -1 and 1", Overloads: real1(math.Atanh)},
 	{Name: "GAMMA", SentAs: "DUCKDB GAMMA", Class: classNumeric, Partial: true, Usage: "GAMMA(x)",
@@ -155,11 +163,11 @@ var numericFunctions = []*Func{
 		Overloads: overloads(fn1(func(s string) int64 { return int64(crc32.ChecksumIEEE(bytesOf(s))) }))},
 	{Name: "CONV", Class: classNumeric, Partial: true, Usage: "CONV(n, from, to)",
 		Doc: "the number n, written in base from, in base to (2 to 36); signed if to is negative",
-		Overloads: overloads(text3(convText), text3(func(dst []byte, n, from, to int64) ([]byte, error) {
+		Overloads: allSafe(text3(convText), text3(func(dst []byte, n, from, to int64) ([]byte, error) {
 			return convText(dst, stringOf(AppendInt(make([]byte, 0, 32), n)), from, to)
 		}))},
-	{Name: "BIN", Class: classNumeric, Usage: "BIN(n)", Doc: "the binary digits of an INT", Overloads: overloads(text1(binaryDigits))},
-	{Name: "OCT", Class: classNumeric, Usage: "OCT(n)", Doc: "the octal digits of an INT", Overloads: overloads(text1(octalDigits))},
+	{Name: "BIN", Class: classNumeric, Usage: "BIN(n)", Doc: "the binary digits of an INT", Overloads: allSafe(text1(binaryDigits))},
+	{Name: "OCT", Class: classNumeric, Usage: "OCT(n)", Doc: "the octal digits of an INT", Overloads: allSafe(text1(octalDigits))},
 }
 
 // nullary returns the overload of a function without arguments.

@@ -58,7 +58,7 @@ func amountsAs(result column.Type) Overload {
 				return nil
 			})
 		}
-	})}
+	})}.safe()
 }
 
 // parseNumber is PARSE_NUMBER.

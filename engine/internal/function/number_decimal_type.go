@@ -27,14 +27,14 @@ var (
 	// AsDecimal rounds a FLOAT to a scale, as ROUND does. A third argument is the string that the
 	// FLOAT was read from, which may have more digits.
 	AsDecimal = decimalFunc("AS DECIMAL",
-		Overload{Args: []column.Type{column.Float, column.Int, column.String}, Optional: 1, Result: column.Float, Eval: asDecimal})
+		Overload{Args: []column.Type{column.Float, column.Int, column.String}, Optional: 1, Result: column.Float, Eval: asDecimal}.safeIf(noNegativeDigits))
 	// AsWhole is AsDecimal for the scale 0. It returns all digits.
 	AsWhole = decimalFunc("AS WHOLE", try2(func(x float64, s string) (string, error) { return roundText(x, s, 0), nil }))
 	// Units returns a DECIMAL as a whole number of its last digit. It also takes what a few
 	// operations on FLOATs have made of DECIMALs, and drops their rounding errors.
 	Units = decimalFunc("IN UNITS", Overload{Args: []column.Type{column.Float, column.Int}, Result: column.Float, Eval: toUnits})
 	// OfUnits is the inverse of Units. Its constant is 10 to the power of the scale.
-	OfUnits = decimalFunc("OF UNITS", Overload{Args: twoFloats, Result: column.Float, Eval: ofUnits})
+	OfUnits = decimalFunc("OF UNITS", Overload{Args: twoFloats, Result: column.Float, Eval: ofUnits}.safe())
 )
 
 func toUnits(args []*vector.Vec, out *vector.Vec) error {

@@ -13,7 +13,7 @@ import (
 var (
 	// ToFloat32 rounds to 32 bits. It returns NULL beyond their range.
 	ToFloat32 = &Func{Name: "CAST AS FLOAT32", Class: "kind", Usage: "CAST AS FLOAT32(s, kind)",
-		Partial: true, strictError: beyondFloat32, Overloads: overloads(try1(func(x float64) (float64, error) {
+		Partial: true, strictError: beyondFloat32, Overloads: allSafe(try1(func(x float64) (float64, error) {
 			if short, ok := RoundFloat32(x); ok {
 				return short, nil
 			}

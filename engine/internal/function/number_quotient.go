@@ -13,17 +13,17 @@ import (
 // 202 and not 201.99999999999997. Other results, such as a third, stay as they are.
 var (
 	// NearDecimal corrects a product or a quotient.
-	NearDecimal = quotientFunc("NEAR DECIMAL", twoFloats[:1], nearDecimals)
+	NearDecimal = quotientFunc("NEAR DECIMAL", twoFloats[:1], nearDecimals, anyArguments)
 	// NearSum and NearDifference take the operands, because their error is that of the larger one.
-	NearSum        = quotientFunc("NEAR SUM", twoFloats, nearSums(1))
-	NearDifference = quotientFunc("NEAR DIFFERENCE", twoFloats, nearSums(-1))
+	NearSum        = quotientFunc("NEAR SUM", twoFloats, nearSums(1), finiteSum)
+	NearDifference = quotientFunc("NEAR DIFFERENCE", twoFloats, nearSums(-1), finiteSum)
 	// NearRemainder takes x % y, x and y. A remainder that is nearly y becomes 0.
-	NearRemainder = quotientFunc("NEAR REMAINDER", []column.Type{column.Float, column.Float, column.Float}, nearRemainders)
+	NearRemainder = quotientFunc("NEAR REMAINDER", []column.Type{column.Float, column.Float, column.Float}, nearRemainders, anyArguments)
 )
 
-func quotientFunc(name string, args []column.Type, eval Kernel) *Func {
+func quotientFunc(name string, args []column.Type, eval Kernel, s safety) *Func {
 	return &Func{Name: name, Class: "quotient", Since: 9, Usage: name + "(x, …)",
-		Overloads: overloads(Overload{Args: args, Result: column.Float, Eval: eval})}
+		Overloads: allSafeIf(s, Overload{Args: args, Result: column.Float, Eval: eval})}
 }
 
 // digitScales has, for each exponent of a FLOAT, the power of ten that moves 12 or 13 digits before

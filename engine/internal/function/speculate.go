@@ -16,7 +16,7 @@ var Speculate = &Func{
 }
 
 func speculation(t column.Type) Overload {
-	return Overload{Args: []column.Type{t}, Result: t, Nested: true}
+	return Overload{Args: []column.Type{t}, Result: t, Nested: true}.safe()
 }
 
 var transcendental = []string{
@@ -36,22 +36,4 @@ func (f *Func) IsCostly() bool {
 		return slices.Contains(transcendental, f.Name)
 	}
 	return f.ReadsNested()
-}
-
-var plainStringFuncs = []string{
-	"LENGTH", "UPPER", "LOWER", "TRIM", "LTRIM", "RTRIM", "STARTS_WITH", "ENDS_WITH", "CONTAINS", "STRING_SPLIT",
-}
-
-// NeverFails reports whether f is known to return no error for any values. It may lose some: see
-// MayLose.
-func (f *Func) NeverFails() bool {
-	switch {
-	case f.IsUser():
-		return false
-	case f.IsComparison(), f.Class == classConditional:
-		return true
-	case f.Class == classString:
-		return slices.Contains(plainStringFuncs, f.Name)
-	}
-	return slices.Contains([]*Func{Key, Sortable, Original, TimeText, Rescale, Speculate}, f)
 }

@@ -24,27 +24,30 @@ var (
 	// FromText reads a BOOL, an INT or a FLOAT. It has an overload for each result.
 	FromText = strict("CAST", try1(textToBool), try1(textToInt), try1(textToFloat))
 	// ToText writes a FLOAT with a scale, or a timestamp without zeros at its end.
-	ToText = strict("TEXT", text2(floatToText), fn1(withoutFinalZeros))
+	ToText = strict("TEXT", text2(floatToText).safe(), fn1(withoutFinalZeros))
 	// InRange returns its first argument, or an error unless that is from the second to the third.
 	InRange = strict("RANGE", try3(inRange[int64]), try3(inRange[float64]))
 )
 
 // strictError is the error of a strict variant, for the arguments of which the function itself
 // returns NULL.
-type strictError struct{ code, message string }
+type strictError struct {
+	code, message string
+	unless        safety // nil, or the calls in which that does not happen
+}
 
 var (
-	divisionByZero = &strictError{sqlstate.DivisionByZero, "division by zero"}
-	notReal        = &strictError{sqlstate.InvalidPowerArgument, "the result is not a real number"}
-	noLogarithm    = &strictError{sqlstate.InvalidLogarithmArgument, "there is no logarithm of this number"}
-	beyondOne      = &strictError{sqlstate.NumericValueOutOfRange, "the argument is not from -1 to 1"}
-	noSuchDate     = &strictError{sqlstate.DatetimeFieldOverflow, "there is no such date"}
-	notATime       = &strictError{sqlstate.InvalidDatetimeFormat, "is not a date, time or interval"}
-	notANumber     = &strictError{sqlstate.InvalidTextRepresentation, "is not a number"}
-	notAUUID       = &strictError{sqlstate.InvalidTextRepresentation, "is not a UUID"}
-	notABlob       = &strictError{sqlstate.InvalidTextRepresentation,
-		`is not a BLOB, which has ASCII and escapes such as \xFF`}
-	beyondFloat32 = &strictError{sqlstate.NumericValueOutOfRange, "a number is too large for a FLOAT of 32 bits"}
+	divisionByZero = &strictError{code: sqlstate.DivisionByZero, message: "division by zero", unless: divisorIsNotZero}
+	notReal        = &strictError{code: sqlstate.InvalidPowerArgument, message: "the result is not a real number"}
+	noLogarithm    = &strictError{code: sqlstate.InvalidLogarithmArgument, message: "there is no logarithm of this number"}
+	beyondOne      = &strictError{code: sqlstate.NumericValueOutOfRange, message: "the argument is not from -1 to 1"}
+	noSuchDate     = &strictError{code: sqlstate.DatetimeFieldOverflow, message: "there is no such date"}
+	notATime       = &strictError{code: sqlstate.InvalidDatetimeFormat, message: "is not a date, time or interval"}
+	notANumber     = &strictError{code: sqlstate.InvalidTextRepresentation, message: "is not a number"}
+	notAUUID       = &strictError{code: sqlstate.InvalidTextRepresentation, message: "is not a UUID"}
+	notABlob       = &strictError{code: sqlstate.InvalidTextRepresentation,
+		message: `is not a BLOB, which has ASCII and escapes such as \xFF`}
+	beyondFloat32 = &strictError{code: sqlstate.NumericValueOutOfRange, message: "a number is too large for a FLOAT of 32 bits"}
 )
 
 // StrictFails reports whether the strict variant of f differs only by its errors.
@@ -54,7 +57,11 @@ func (f *Func) StrictFails() bool { return f.strictError != nil }
 func failingVariant(f *Func) *Func {
 	var os []Overload
 	for _, o := range f.Overloads {
-		os = append(os, failing(o, f.strictError.code, f.strictError.message))
+		variant := failing(o, f.strictError.code, f.strictError.message)
+		if f.strictError.unless != nil && o.safety != nil {
+			variant.safety = allOf(f.strictError.unless, o.safety)
+		}
+		os = append(os, variant)
 	}
 	if f.Class == ClassWide {
 		return hiddenWide("STRICT "+strings.TrimPrefix(f.Name, "DECIMAL "), os...)
@@ -108,7 +115,7 @@ func best[T value](sign int, compare func(a, b T) int) Overload {
 			}
 		}
 		return nil
-	}}
+	}}.safe()
 }
 
 func strictTail(s string, from int64) string { return skip(s, max(from, 1)-1) }

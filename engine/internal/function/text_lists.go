@@ -102,7 +102,7 @@ func withEmptyMatches(e *match.Expression, pattern, s string, matches []int) []i
 var AllRegexpMatches = strict("ALL REGEXP MATCHES", regexpOverload(column.String, []column.Type{column.Int, column.String}, 2, 3, -1,
 	func(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
 		return regexpExtractAll(out, i, e, s, withEmptyMatches(e, args[1].Text(i), s, matches), args)
-	}))
+	}).safeIf(validGroup))
 
 // noMatch is a match in which all groups are empty.
 var noMatch [64]int
@@ -143,5 +143,5 @@ func regexpGroups(all, nulls bool) Overload {
 			return out.SetText(i, b[:len(b)-1])
 		})
 	o.Variadic = true
-	return o
+	return o.safeIf(nil) // the pattern may have too few groups
 }

@@ -66,7 +66,8 @@ type regexpRow func(out *vector.Vec, i int, e *match.Expression, s string, at []
 
 // regexpOverload returns an overload with the arguments (s, pattern, more...). flags is the index
 // of the argument with flags, or -1. f needs the first n matches, or all if n is -1. If n is 0,
-// the result is whether there is a match, and f is nil.
+// the result is whether there is a match, and f is nil. If f can fail, the caller must replace the
+// safety.
 func regexpOverload(result column.Type, more []column.Type, optional, flags, n int, f regexpRow) Overload {
 	types := append([]column.Type{column.String, column.String}, more...)
 	return Overload{Args: types, Optional: optional, Result: result, Prepare: func() Kernel {
@@ -99,7 +100,7 @@ func regexpOverload(result column.Type, more []column.Type, optional, flags, n i
 				return f(out, i, e, strs[i], e.Find(strs[i], n), args)
 			})
 		}
-	}}
+	}}.safeIf(validRegexp(flags))
 }
 
 func regexpExtract(out *vector.Vec, i int, e *match.Expression, s string, at []int, args []*vector.Vec) error {

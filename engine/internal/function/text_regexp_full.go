@@ -1,6 +1,7 @@
 package function
 
 import (
+	"slices"
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
@@ -17,7 +18,7 @@ var fullMatch = Overload{Args: []column.Type{column.String, column.String, colum
 	cache := regexpCache{}
 	anchored := formatCache[string]{compile: func(pattern string) (string, error) {
 		_, err := cache.compile(pattern, "", true) // a)|(b would pass in parentheses
-		return `\A(?:` + pattern + `)\z`, err
+		return anchor(pattern), err
 	}}
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		strs, patterns := args[0].Strings(), args[1].Strings()
@@ -41,7 +42,15 @@ var fullMatch = Overload{Args: []column.Type{column.String, column.String, colum
 			return nil
 		})
 	}
-}}
+}}.safeIf(validFullMatch)
+
+func validFullMatch(args []Known) bool {
+	anchored := slices.Clone(args)
+	anchored[1].Text = anchor(args[1].Text)
+	return validRegexp(-1)(args) && validRegexp(2)(anchored)
+}
+
+func anchor(pattern string) string { return `\A(?:` + pattern + `)\z` }
 
 // regexpEscape appends s with a backslash before all ASCII but letters, digits and _.
 func regexpEscape(dst []byte, s string) ([]byte, error) {

@@ -55,7 +55,7 @@ var dateFunctions = []*Func{
 	{Name: "ERA", Class: classDate, Usage: "ERA(date)", Doc: "1 from the year 1 on, and 0 before",
 		Overloads: ofYear(func(year int64) int64 { return min(year, 1) })},
 	{Name: "JULIAN", Class: classDate, Usage: "JULIAN(date)", Doc: "the Julian day, with the time since midnight as its fraction",
-		Overloads: overloads(julianDays)},
+		Overloads: allSafe(julianDays)},
 	{Name: "TIMEZONE_HOUR", Class: classDate, Time: TimeTraits{Zone: OfOffset}, Usage: "TIMEZONE_HOUR(time)",
 		Doc:       "the hours of the offset that the session's zone has at an instant",
 		Overloads: zoneOffsets()},
@@ -73,7 +73,7 @@ var dateFunctions = []*Func{
 		Time: TimeTraits{KeepsInfinity: true}, Usage: "DATE(date)", Doc: "the date without its time",
 		Overloads: dateOfDate(func(m dateTime) dateTime { return dateTime{days: m.days} })},
 	{Name: "TIME", Class: classDate, Returns: column.Time, Time: TimeTraits{readsClock: true}, strictError: notATime,
-		StrictInCasts: true, Usage: "TIME(time)", Doc: "the time without its date", Overloads: overloads(text1(clockText))},
+		StrictInCasts: true, Usage: "TIME(time)", Doc: "the time without its date", Overloads: allSafe(text1(clockText))},
 	{Name: "TIMESTAMP", Aliases: []string{"DATETIME"}, Class: classDate, Returns: column.Timestamp, strictError: notATime,
 		StrictInCasts: true, Time: TimeTraits{KeepsInfinity: true}, Usage: "TIMESTAMP(date)", Doc: "the date with its time",
 		Overloads: dateOfDate(func(m dateTime) dateTime { return dateTime{m.days, m.micros, true} })},
@@ -83,7 +83,7 @@ var dateFunctions = []*Func{
 		Time:   TimeTraits{Truncates: ByUnit, Zone: KeepsZone, KeepsInfinity: true, SampleString: "HOUR"},
 		kindOf: kindByUnit, Usage: "DATE_TRUNC(unit, date[, zone])",
 		Doc:       "the start of the unit, such as 'MONTH', in which the date is",
-		Overloads: overloads(withNative(text2(dateTrunc), nativeDateTrunc))},
+		Overloads: allSafeIf(parsesAt(0, singleUnit), withNative(text2(dateTrunc), nativeDateTrunc))},
 
 	{Name: "TIME_BUCKET", Class: classDate, Time: TimeTraits{Truncates: ByWidth, Zone: KeepsZone, KeepsInfinity: true},
 		kindOf: kindByWidth, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin or zone])",
@@ -91,10 +91,10 @@ var dateFunctions = []*Func{
 	{Name: "DATE_BIN", Class: classDate, Time: TimeTraits{Truncates: ByWidth, Zone: KeepsZone, KeepsInfinity: true},
 		kindOf: kindByWidth, Usage: "DATE_BIN(INTERVAL n unit, date[, origin])", Doc: "the same as TIME_BUCKET", Overloads: bucket},
 	{Name: "AGE", Class: classDate, Returns: column.Interval, Usage: "AGE([a, ]b)",
-		Doc: "the interval from b to a, or to today, in years, months, days and time", Overloads: overloads(text2(ageText))},
+		Doc: "the interval from b to a, or to today, in years, months, days and time", Overloads: allSafe(text2(ageText))},
 	{Name: "CONVERT_TZ", Class: classDate, Returns: column.Timestamp,
 		Time: TimeTraits{Zone: OfInstant, KeepsInfinity: true, SampleString: "UTC"}, Usage: "CONVERT_TZ(date, from, to)",
-		Doc: "the local time in zone to, of a local time in zone from", Overloads: overloads(convertZone)},
+		Doc: "the local time in zone to, of a local time in zone from", Overloads: allSafeIf(allOf(zoneAt(1), zoneAt(2)), convertZone)},
 	InZone,
 	{Name: "ISINF", Class: classDate, Time: TimeTraits{Zone: OfInstant}, Usage: "ISINF(x)",
 		Doc: "whether a date or a number is infinity or -infinity", Overloads: isInfinite(true)},
@@ -110,15 +110,15 @@ var dateFunctions = []*Func{
 		Overloads: shifts(-1)},
 	{Name: "TIMESTAMPADD", Aliases: []string{"DATEADD"}, Class: classDate, Time: TimeTraits{LongTime: true, Zone: KeepsZone,
 		KeepsInfinity: true}, kindOf: kindWhenMoved, Usage: "TIMESTAMPADD(unit, n, date)", Doc: "the date n units later",
-		Overloads: overloads(timestampAdd)},
+		Overloads: allSafeIf(parsesAt(0, findUnit), timestampAdd)},
 	{Name: "DATEDIFF", Aliases: []string{"DATE_DIFF"}, Class: classDate, Slopes: slopesOfDateDiff,
 		Time: TimeTraits{SampleString: "HOUR"}, Usage: "DATEDIFF(a, b) or DATEDIFF(unit, a, b)",
 		Doc:       "the days from b to a, or how many units begin after a and not after b",
-		Overloads: overloads(withNative(try2(dateDiff), fn2(daysBetween)), inUnits(boundariesCrossed))},
+		Overloads: overloads(withNative(try2(dateDiff), fn2(daysBetween)).safe(), inUnits(boundariesCrossed))},
 	{Name: "TIMESTAMPDIFF", Class: classDate, Slopes: slopesOfWholeUnits, Time: TimeTraits{SampleString: "HOUR"},
 		Usage: "TIMESTAMPDIFF(unit, a, b)", Doc: "the whole units from a to b", Overloads: overloads(inUnits(unit.between))},
 	{Name: "TIMEDIFF", Class: classDate, Returns: column.Interval, Time: TimeTraits{LongTime: true, Zone: OfInstant},
-		Usage: "TIMEDIFF(a, b)", Doc: "the time from b to a", Overloads: overloads(text2(timeDiff))},
+		Usage: "TIMEDIFF(a, b)", Doc: "the time from b to a", Overloads: allSafe(text2(timeDiff))},
 
 	{Name: "DATE_FORMAT", Class: classDate, Usage: "DATE_FORMAT(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%i:%s and the other codes of MySQL",
 		Overloads: mysqlFormats.writing()},
@@ -144,21 +144,21 @@ var dateFunctions = []*Func{
 		Overloads: overloads(fromUnits(second), fromSeconds, patternFormats.reading())},
 	{Name: "UNIX_TIMESTAMP", Aliases: []string{"EPOCH"}, Class: classDate, Slopes: slopesOfEpoch, Time: TimeTraits{Zone: OfInstant},
 		Usage: "UNIX_TIMESTAMP(date)", Doc: "the seconds since 1970-01-01, of a date in UTC; or those of a time of day",
-		Overloads: overloads(withNative(try1(epoch), loop1(epochsOf)))},
+		Overloads: allSafe(withNative(try1(epoch), loop1(epochsOf)))},
 	{Name: "EPOCH_MS", Class: classDate, Returns: column.Timestamp, Time: TimeTraits{LengthUnit: 1e3, Zone: OfInstant},
 		Slopes: slopesOfEpoch, Usage: "EPOCH_MS(date) or EPOCH_MS(n)",
 		Doc:       "the milliseconds since 1970-01-01, of a date in UTC; or the date after n of them",
 		Overloads: append(ofInstant(func(m dateTime) int64 { return m.sinceEpoch() / 1000 }), fromUnits(1000))},
 	{Name: "FROM_UNIXTIME", Class: classDate, kindOf: kindUnlessFormatted, Usage: "FROM_UNIXTIME(n[, format])",
 		Doc:       "the date n seconds after 1970-01-01, in UTC",
-		Overloads: overloads(fromUnits(second), fromSeconds, prepared(fromUnixFormat))},
+		Overloads: overloads(fromUnits(second), fromSeconds, prepared(fromUnixFormat).safeIf(parsesAt(1, mysqlWriter)))},
 	{Name: "MAKEDATE", Class: classDate, Returns: column.Date, Usage: "MAKEDATE(year, n)",
 		Doc: "the n-th day of a year", Overloads: overloads(dateOfNumbers(twoInts, makeDate))},
 	{Name: "MAKE_DATE", Class: classDate, Returns: column.Date, strictError: noSuchDate,
 		Usage: "MAKE_DATE(year, month, day)", Doc: "the date of these parts; NULL if there is none",
 		Overloads: overloads(dateOfNumbers([]column.Type{column.Int, column.Int, column.Int}, dateFromParts))},
 	{Name: "MAKETIME", Class: classDate, Returns: column.Interval, Time: TimeTraits{LongTime: true},
-		Usage: "MAKETIME(hour, minute, second)", Doc: "the time of these parts", Overloads: overloads(text3(makeTime))},
+		Usage: "MAKETIME(hour, minute, second)", Doc: "the time of these parts", Overloads: allSafe(text3(makeTime))},
 	{Name: "TO_DAYS", Class: classDate, Usage: "TO_DAYS(date)", Doc: "the days since the year 0",
 		Overloads: ofDate(func(m dateTime) int64 { return int64(m.days) - calendar.First })},
 	{Name: "FROM_DAYS", Class: classDate, Returns: column.Date, Usage: "FROM_DAYS(n)",
@@ -166,7 +166,7 @@ var dateFunctions = []*Func{
 	{Name: "TIME_TO_SEC", Class: classDate, Time: TimeTraits{LengthUnit: 1e6}, Usage: "TIME_TO_SEC(time)",
 		Doc: "the seconds of a time", Overloads: ofClock(func(t int64) int64 { return t / second })},
 	{Name: "SEC_TO_TIME", Class: classDate, Returns: column.Interval, Time: TimeTraits{LongTime: true}, Usage: "SEC_TO_TIME(n)", Doc: "the time of n seconds",
-		Overloads: overloads(text1(func(dst []byte, n int64) ([]byte, error) {
+		Overloads: allSafe(text1(func(dst []byte, n int64) ([]byte, error) {
 			return appendClock(dst, min(max(n, -maxTime/second), maxTime/second)*second), nil
 		}))},
 
@@ -292,7 +292,7 @@ func inUnits(count func(u unit, a, b dateTime) int64) Overload {
 		}).Eval
 		return func(args []*vector.Vec, out *vector.Vec) error { return between(args[1:], out) }, err
 	})
-	return withNative(texts, native)
+	return withNative(texts, native).safeIf(parsesAt(0, singleUnit))
 }
 
 // epoch returns the seconds of a date since 1970-01-01, or those of a time of day since midnight.

@@ -83,7 +83,7 @@ func nativeBucket(args ...column.Type) Overload {
 }
 
 // bucket has the overloads of TIME_BUCKET.
-var bucket = overloads(
+var bucket = allSafeIf(parsesAt(0, parseWidth),
 	withNative(prepared(func() Overload {
 		b := newBuckets()
 		return text2(func(dst []byte, width, s string) ([]byte, error) { return b.append(dst, width, s, defaultOrigin) })

@@ -272,14 +272,14 @@ func timeFunctions() []*Func {
 		{Name: "EPOCH_US", Time: TimeTraits{LengthUnit: 1, Zone: OfInstant}, Usage: "EPOCH_US(date)",
 			Doc: "the microseconds since 1970-01-01, of a date in UTC", Overloads: ofInstant(dateTime.sinceEpoch)},
 		{Name: "EPOCH_NS", Time: TimeTraits{Zone: OfInstant}, Usage: "EPOCH_NS(date)",
-			Doc: "the nanoseconds since 1970-01-01, of a date in UTC", Overloads: overloads(try1(func(s string) (int64, error) {
+			Doc: "the nanoseconds since 1970-01-01, of a date in UTC", Overloads: allSafe(try1(func(s string) (int64, error) {
 				if t, ok := times.Parse(s, 0); ok && max(t.Sec, -t.Sec) < math.MaxInt64/int64(times.Second) {
 					return t.UTC().UnixNano(), nil
 				}
 				return 0, errNull
 			}))},
 		{Name: "MAKE_TIME", Returns: column.Time, Usage: "MAKE_TIME(hour, minute, second)",
-			Doc: "the time of day of these parts; NULL if there is none", Overloads: overloads(text3(timeFromParts))},
+			Doc: "the time of day of these parts; NULL if there is none", Overloads: allSafe(text3(timeFromParts))},
 		{Name: "MAKE_TIMESTAMP", Returns: column.Timestamp,
 			Usage: "MAKE_TIMESTAMP(year, month, day, hour, minute, second) or MAKE_TIMESTAMP(n)",
 			Doc:   "the timestamp of these parts, or n microseconds after 1970-01-01",
@@ -290,7 +290,7 @@ func timeFunctions() []*Func {
 		name := "TO_" + strings.ToUpper(units)
 		u, _ := times.IntervalUnit(units)
 		all = append(all, &Func{Name: name, Returns: column.Interval, Time: TimeTraits{Counts: u}, Usage: name + "(n)",
-			Doc: "the interval of n " + units, Overloads: overloads(text1(func(dst []byte, n float64) ([]byte, error) {
+			Doc: "the interval of n " + units, Overloads: allSafe(text1(func(dst []byte, n float64) ([]byte, error) {
 				iv, ok := u.Times(n)
 				return intervalText(dst, iv, ok)
 			}))})

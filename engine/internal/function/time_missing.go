@@ -29,7 +29,7 @@ func newSkip(name string, check Check, drops func(string) bool) *Skip {
 			return "", errNull
 		}
 		return s, nil
-	})), check, drops}
+	}).safe()), check, drops}
 }
 
 // SkipOf returns the Skip that f is, or nil.
@@ -70,7 +70,7 @@ func keepInfinity(f *Func) {
 // isInfinite returns the overloads of ISINF, or of ISFINITE if want is false. No FLOAT is infinite:
 // the greatest stands for that.
 func isInfinite(want bool) []Overload {
-	return overloads(
+	return allSafe(
 		fn1(func(x float64) bool { return (math.Abs(x) == math.MaxFloat64) == want }),
 		try1(func(s string) (bool, error) {
 			infinite := times.Infinity(s) != ""

@@ -39,6 +39,9 @@ func nativeVariant(f *Func) *Func {
 			continue
 		}
 		native := *o.native
+		if native.safety == nil {
+			native.safety = o.safety
+		}
 		if f.Time.SampleString != "" {
 			native = byStrings(native)
 		}
@@ -184,7 +187,7 @@ func ofInstant(f func(m dateTime) int64) []Overload {
 		}
 		return f(m), nil
 	})
-	return overloads(withNative(text, loop1(func(r, micros []int64) {
+	return allSafe(withNative(text, loop1(func(r, micros []int64) {
 		for i, x := range micros {
 			r[i] = f(ofEpoch(x))
 		}
@@ -202,7 +205,7 @@ func ofDateInMode(f func(m dateTime, mode int64) int64) []Overload {
 		return f(m, mode), nil
 	})
 	native := fn2(func(micros, mode int64) int64 { return f(ofEpoch(micros), mode) })
-	return within(times.Day, append(ofDate(func(m dateTime) int64 { return f(m, isoWeeks) }), withNative(text, native)))
+	return within(times.Day, append(ofDate(func(m dateTime) int64 { return f(m, isoWeeks) }), withNative(text, native).safe()))
 }
 
 // ofClock returns the overloads of a function that takes a time, with or without a date, and
@@ -215,7 +218,7 @@ func ofClock(f func(micros int64) int64) []Overload {
 		}
 		return f(t), nil
 	})
-	return overloads(withNative(text, fn1(func(micros int64) int64 { return f(ofEpoch(micros).micros) })))
+	return allSafe(withNative(text, fn1(func(micros int64) int64 { return f(ofEpoch(micros).micros) })))
 }
 
 // partOfClock is ofClock for a part of a time, which has no sign.
@@ -233,7 +236,7 @@ func nameOfDate(f func(m dateTime) string) []Overload {
 		return f(m), nil
 	})
 	native := try1(func(micros int64) (string, error) { return f(ofEpoch(micros)), nil })
-	return within(times.Day, overloads(withNative(text, native)))
+	return within(times.Day, allSafe(withNative(text, native)))
 }
 
 // dateOfDate returns the overloads of a function that takes a date and returns one.
@@ -246,7 +249,7 @@ func dateOfDate(f func(m dateTime) dateTime) []Overload {
 		return f(m).append(dst), nil
 	})
 	native := mapInstants(0, func(micros int64) int64 { return f(ofEpoch(micros)).sinceEpoch() })
-	return overloads(withNative(text, Overload{Args: []column.Type{column.Int}, Result: column.Int, Eval: native}))
+	return allSafe(withNative(text, Overload{Args: []column.Type{column.Int}, Result: column.Int, Eval: native}))
 }
 
 // dateOfNumbers returns the overload of a function that makes a date of numbers. ok is false if
@@ -266,7 +269,7 @@ func dateOfNumbers(types []column.Type, f func(args []*vector.Vec, i int) (m dat
 			return m.sinceEpoch(), ok && m.inRange()
 		})
 	}
-	return withNative(Overload{Args: types, Result: column.String, Eval: text}, Overload{Args: types, Result: column.Int, Eval: native})
+	return withNative(Overload{Args: types, Result: column.String, Eval: text}, Overload{Args: types, Result: column.Int, Eval: native}).safe()
 }
 
 // withLoop returns one overload with another native form, which computes a whole vector.

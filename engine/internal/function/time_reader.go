@@ -208,7 +208,7 @@ func (l *formatLanguage) reading() Overload {
 			return eachInstant(out, func(i int) (int64, bool) { return r.read(strs[i]) })
 		}, err
 	})
-	return withNative(text, native)
+	return withNative(text, native).safeIf(parsesAt(1, l.reader))
 }
 
 // ParsesTimes reports whether an overload of f reads a string in a format.

@@ -15,18 +15,18 @@ import (
 // names have a space, so that no statement can call them.
 var (
 	// TimeText formats a number as a string. It needs the code of a form if the scale has several.
-	TimeText = &Func{Name: "TIME TEXT", Class: classDate, Usage: "TIME TEXT(n, scale[, code])", Overloads: overloads(
+	TimeText = &Func{Name: "TIME TEXT", Class: classDate, Usage: "TIME TEXT(n, scale[, code])", Overloads: allSafe(
 		Overload{Args: twoInts, Result: column.String, Prepare: withScale(timeText)},
 		Overload{Args: []column.Type{column.Int, column.String, column.Int}, Optional: 1, Result: column.String, Prepare: withScale(timeText)},
 	)}
 	// TimeStart returns the start of a unit, such as 'MONTH', in which a time is. The result counts
 	// days, or seconds for shorter units.
-	TimeStart = &Func{Name: "TIME START", Class: classDate, Usage: "TIME START(n, form, unit)", Overloads: overloads(
+	TimeStart = &Func{Name: "TIME START", Class: classDate, Usage: "TIME START(n, form, unit)", Overloads: allSafeIf(parsesAt(2, singleUnit),
 		Overload{Args: []column.Type{column.Int, column.Int, column.String}, Result: column.Int, Prepare: withScale(timeStart)},
 	)}
 	// Rescale returns the number that a value has in another scale, rounded down. An unparsable string
 	// that the other scale lacks becomes NULL. One of the two units must divide the other.
-	Rescale = &Func{Name: "TIME SCALE", Class: classDate, Usage: "TIME SCALE(n, from, to)", Overloads: overloads(
+	Rescale = &Func{Name: "TIME SCALE", Class: classDate, Usage: "TIME SCALE(n, from, to)", Overloads: allSafe(
 		Overload{Args: []column.Type{column.Int, column.String, column.String}, Result: column.Int, Prepare: withScale(rescale)},
 	)}
 )

@@ -27,7 +27,7 @@ var (
 	// there show the same time so much later.
 	MoveInZone = &Func{Name: "MOVED IN ZONE", Class: classDate, Returns: column.Timestamp,
 		Time: TimeTraits{KeepsInfinity: true}, Usage: "MOVED IN ZONE(time, months, days, zone)",
-		Overloads: overloads(moveInZone())}
+		Overloads: allSafeIf(zoneAt(3), moveInZone())}
 
 	// ZoneInCodes and ZoneInPatterns take a format of STRFTIME or TO_CHAR, the microseconds of an
 	// instant, and a zone. They return the format with plain text for the zone and its offset.

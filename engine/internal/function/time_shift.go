@@ -35,7 +35,7 @@ func shifts(sign int64) []Overload {
 			return shiftKernel(0, 1, u, sign), err
 		})
 	}
-	return overloads(withNative(byInt, native(column.Int)), withNative(byFloat, native(column.Float)),
+	return allSafeIf(parsesAt(2, findUnit), withNative(byInt, native(column.Int)), withNative(byFloat, native(column.Float)),
 		withNative(byText, native(column.String)), withNative(byDays, shiftByDays(0, 1, sign)))
 }
 
@@ -56,7 +56,7 @@ var (
 
 // shiftByDays returns a native form that moves the time in one argument by the days in another.
 func shiftByDays(time, amount int, sign int64) Overload {
-	return Overload{Args: twoInts, Result: column.Int, Eval: shiftKernel(time, amount, unit{micros: day}, sign)}
+	return Overload{Args: twoInts, Result: column.Int, Eval: shiftKernel(time, amount, unit{micros: day}, sign)}.safe()
 }
 
 // shiftKernel moves the time in one argument by the units that another one counts.

@@ -162,5 +162,12 @@ func (l *formatLanguage) writing() []Overload {
 		}
 		return times.Day
 	}
-	return overloads(withNative(text, native))
+	valid := parsesAt(1, l.writer)
+	if l.anyOrder { // the format may be the first argument, but then the second is no time
+		valid = allOf(valid, constantAt(1, func(format Known) bool {
+			_, isTime := parseDateTime(format.Text)
+			return !isTime
+		}))
+	}
+	return allSafeIf(valid, withNative(text, native))
 }

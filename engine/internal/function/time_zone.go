@@ -58,7 +58,7 @@ var InZone = &Func{
 	Name: "TIMEZONE", Class: classDate, Returns: column.Timestamp,
 	Time:  TimeTraits{Zone: OfInstant, KeepsInfinity: true, SampleString: "UTC"},
 	Usage: "date AT TIME ZONE zone, TIMEZONE(zone, date)", Doc: "the local time in a zone such as 'Europe/Berlin'",
-	Overloads: overloads(withNative(prepared(func() Overload {
+	Overloads: allSafeIf(zoneAt(0), withNative(prepared(func() Overload {
 		var c converter
 		return text2(func(dst []byte, name, s string) ([]byte, error) { return c.append(dst, s, "UTC", name) })
 	}), withConstants(column.Int, []column.Type{column.String, column.Int}, func(texts []string) (Kernel, error) {

@@ -112,7 +112,7 @@ func harmless(e Expr) bool {
 	case *Subquery:
 		return true
 	case *Call:
-		if e.Func.Class != "kind" && !e.Func.Harmless {
+		if e.Func.Class != "kind" && !e.Func.Hoisted {
 			return false
 		}
 	case *Cast:

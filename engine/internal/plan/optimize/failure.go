@@ -1,7 +1,6 @@
 package optimize
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -12,43 +11,11 @@ import (
 
 // canFail reports whether e may raise an error for some values. A rule must not give such an
 // expression values that it would not see as the query is written.
-func canFail(e plan.Expr) bool {
-	return anyUnguarded(e, func(e plan.Expr) bool {
-		switch e := e.(type) {
-		case *plan.Call:
-			return !e.Func.NeverFails() && !isSafeOperator(e) && !isSafeDateCall(e)
-		case *plan.Cast:
-			return e.X.Type() == column.Float && e.To == column.Int
-		case *plan.Subquery:
-			return true
-		}
-		return false
-	})
-}
+func canFail(e plan.Expr) bool { return anyUnguarded(e, plan.CanFail) }
 
 // canFailOrWarn is canFail, also for warnings. Conditions warn of rows that a join drops in any
 // case, but what is computed from the rows of a result must not.
 func canFailOrWarn(e plan.Expr) bool { return canFail(e) || plan.Reporters(e) > 0 }
-
-// isSafeDateCall reports whether c takes a part of a time, or its start. A bad value gives NULL
-// there.
-func isSafeDateCall(c *plan.Call) bool {
-	onText, _ := c.Func.OnText(c.Overload)
-	f := cmp.Or(onText, c.Func)
-	_, isPart := datePartValues[f.Name]
-	truncates := f.Name == "DATE" || f.Name == "DATE_TRUNC" && plan.IsConst(c.Args[0])
-	return !f.IsUser() && (isPart || truncates)
-}
-
-// isSafeOperator reports whether c divides an INT by a positive constant, or is arithmetic that the
-// optimizer has written for the numbers of times.
-func isSafeOperator(c *plan.Call) bool {
-	if c.Implicit && c.Func.Class == "operator" {
-		return true
-	}
-	divides := c.Func.Name == "%" || c.Func.Name == "DIV"
-	return divides && c.Type() == column.Int && plan.ConstAt(c, 1).Int > 0
-}
 
 // oftenFails reports whether e has a strict cast of a text to a number, or divides by a column.
 // Queries rely on their joins to keep bad values from these, so even a condition must not see other
