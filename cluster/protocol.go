@@ -22,7 +22,7 @@ import (
 // Neither must be raised for a new function, operator, or kind of request: older nodes answer it
 // with an error. TestMessagesBetweenNodes in several packages fails when a message changes.
 const (
-	protocolVersion = 10
+	protocolVersion = 11
 	oldestProtocol  = 9
 
 	// oldestRelease speaks oldestProtocol. Clusters of earlier releases are upgraded through it.

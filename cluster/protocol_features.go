@@ -17,6 +17,7 @@ var firstProtocol = [feature.Count]byte{
 	feature.Tickets:       10,
 	feature.Pushes:        10,
 	feature.ArrayMerge:    10,
+	feature.BuiltIns:      11,
 }
 
 // AnyLacks reports whether one of the members runs a release without a feature. It is for package

@@ -109,7 +109,7 @@ func (f *namedFolding[A, T]) run(
 		if err != nil {
 			return err
 		}
-		if core.Runner.Streams(n) {
+		if f.runsAtData(core, n) {
 			total, err = f.runAtData(ctx, core, n, fold, arg)
 		} else {
 			total, err = fold.rows(ctx, n, core.Runner.Options(ctx))

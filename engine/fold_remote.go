@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
@@ -47,6 +48,12 @@ func cutFold(b []byte) (q foldRequest, err error) {
 		return q, cluster.ErrGarbled
 	}
 	return q, nil
+}
+
+// runsAtData reports whether the nodes that have the chunks of a plan can fold it.
+func (f *namedFolding[A, T]) runsAtData(core *statement.Core, n plan.Node) bool {
+	mayBeRefused := f.name == collectSetName && cluster.AnyLacks(core.Node.Members(), feature.BuiltIns)
+	return !mayBeRefused && core.Runner.Streams(n)
 }
 
 // runAtData folds a streaming plan on the nodes that have its chunks.
@@ -94,8 +101,10 @@ func foldRequested(ctx context.Context, core *statement.Core, request []byte, ou
 	if err != nil {
 		return err
 	}
-	if err := function.SameProgram(q.program); err != nil {
-		return err
+	if q.name != collectSetName {
+		if err := function.SameProgram(q.program); err != nil {
+			return err
+		}
 	}
 	f, ok := folds.Lookup(q.name)
 	if !ok {

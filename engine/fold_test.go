@@ -331,6 +331,18 @@ func TestFoldsAreRefusedByOtherPrograms(t *testing.T) {
 	}
 }
 
+func TestOtherProgramsCollectSets(t *testing.T) {
+	program, err := function.Program()
+	if err != nil {
+		t.Fatal(err)
+	}
+	nodes := randomNodes(t, 3, 800)
+	forge(nodes[1:], "fold", program, strings.Repeat("0", 32))
+	if set, err := nodes[0].Table("t").CollectSet(t.Context(), "row"); err != nil || set.Len() != 800 {
+		t.Errorf("got %v, %v", set, err)
+	}
+}
+
 func TestLongResultsGoInBlocks(t *testing.T) {
 	nodes := randomNodes(t, 3, 800)
 	const size = 2*FoldBlock + 1

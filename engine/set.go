@@ -92,7 +92,11 @@ type collected struct {
 	set        *set.Set
 }
 
-var collectSets = RegisterFold("engine.CollectSet", func(at *bounds) (Fold[*collected], error) {
+// collectSetName is the name of the only built-in fold. Nodes of different builds run it for each
+// other, so its argument and its result belong to the protocol.
+const collectSetName = "engine.CollectSet"
+
+var collectSets = RegisterFold(collectSetName, func(at *bounds) (Fold[*collected], error) {
 	return Fold[*collected]{
 		Start: func() *collected {
 			return &collected{collectors: []*set.Collector{set.NewCollector(at.Lo, at.Hi)}}

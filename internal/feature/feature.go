@@ -13,6 +13,7 @@ const (
 	Tickets                      // a node schedules a fragment as a part of its statement
 	Pushes                       // a node sends small inputs of a stage to their readers, and takes those of others
 	ArrayMerge                   // a worker merges a range of the arrays of a GROUP BY
+	BuiltIns                     // a node runs the built-in flat maps and folds for a coordinator of another build
 
 	Count // the number of features
 )

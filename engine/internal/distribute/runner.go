@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/spool"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/system/task"
 )
@@ -128,8 +129,9 @@ func (r *Runner) partOptions(ctx context.Context, n plan.Node, chunks []int) exe
 
 // places returns what other nodes can do.
 func (r *Runner) places() fragment.Options {
-	o := fragment.Options{Remote: sharedOrFile}
-	for _, m := range r.Node.Members() {
+	members := r.Node.Members()
+	o := fragment.Options{Remote: sharedOrFile, RefusesBuiltIns: cluster.AnyLacks(members, feature.BuiltIns)}
+	for _, m := range members {
 		if m.Protocol != 0 && m.Protocol < cmp.Or(o.Protocol, cluster.OwnProtocol().Version) {
 			o.Protocol = m.Protocol
 		}

@@ -71,15 +71,7 @@ func (d planDecoder) node() plan.Node {
 		p.Names = d.names(len(p.Exprs))
 		n = p
 	case nodeFlatMap:
-		f := &plan.FlatMap{Input: d.node()}
-		d.program()
-		name := d.shared()
-		fn, ok := function.Flats.Lookup(name)
-		if d.Err == nil && !ok {
-			d.Failf("FlatMap %q: %w", name, function.ErrUnknown)
-		}
-		f.Func, f.Name, f.Kinds = fn, d.shared(), sqltype.OfBytes([]byte(d.shared()))
-		n = f
+		n = d.flatMap()
 	case nodeUnnest:
 		n = d.unnest()
 	case nodeAggregate:
@@ -280,6 +272,19 @@ func (d planDecoder) aggregate() plan.Node {
 	return a
 }
 
+// flatMap reads a call of a function.Flat. Older nodes send their program with a built-in one, too.
+func (d planDecoder) flatMap() plan.Node {
+	input, program, name := d.node(), d.shared(), d.shared()
+	f, ok := function.Flats.Lookup(name)
+	if !ok || f.User {
+		d.requireProgram(program)
+	}
+	if d.Err == nil && !ok {
+		d.Failf("FlatMap %q: %w", name, function.ErrUnknown)
+	}
+	return &plan.FlatMap{Input: input, Func: f, Name: d.shared(), Kinds: sqltype.OfBytes([]byte(d.shared()))}
+}
+
 // agg reads an aggregate, or with onlyOver one of aggregate.Windows.
 func (d planDecoder) agg(fields []column.Field, onlyOver bool) plan.Agg {
 	name := d.shared()
@@ -293,7 +298,7 @@ func (d planDecoder) agg(fields []column.Field, onlyOver bool) plan.Agg {
 		return plan.Agg{}
 	}
 	if f.User {
-		d.program()
+		d.requireProgram(d.shared())
 	}
 	a := plan.Agg{Func: f, Label: d.aggLabel()}
 	a.Args, a.Distinct = d.exprs(fields), d.Flag()

@@ -35,7 +35,7 @@ func (d *decoder) expr(fields []column.Field) plan.Expr {
 	case exprCall:
 		e = d.call(fields, false)
 	case exprUser:
-		d.program()
+		d.requireProgram(d.shared())
 		e = d.call(fields, true)
 	case exprCast:
 		to := d.typ()
@@ -88,8 +88,8 @@ func (d *decoder) column(fields []column.Field) plan.Expr {
 	return c
 }
 
-func (d *decoder) program() {
-	if err := function.SameProgram(d.shared()); err != nil && d.Err == nil {
+func (d *decoder) requireProgram(program string) {
+	if err := function.SameProgram(program); err != nil && d.Err == nil {
 		d.Fail(err)
 	}
 }

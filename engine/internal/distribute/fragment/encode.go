@@ -212,7 +212,11 @@ func (e *encoder) node(n plan.Node) {
 		}
 		e.byte(nodeFlatMap)
 		e.node(n.Input)
-		e.program()
+		if n.Func.User {
+			e.program()
+		} else {
+			e.shared("") // any program will do
+		}
 		e.shared(n.Func.Name)
 		e.shared(n.Name)
 		e.shared(string(n.Kinds.Bytes()))

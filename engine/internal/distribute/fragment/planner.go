@@ -34,6 +34,8 @@ type Options struct {
 	// WorkersMerge says that workers can merge such arrays. Self is the number of the coordinator.
 	WorkersMerge bool
 	Self         int
+	// RefusesBuiltIns says that a node runs built-in flat maps only for its own build.
+	RefusesBuiltIns bool
 	// ByChunk says that the rows end with a row id, and one node must consume all those of a chunk.
 	ByChunk bool
 }
@@ -214,7 +216,7 @@ func (p *planner) place(n plan.Node, want need) pending {
 // rowByRow places a filter, a projection or a flat map.
 func (p *planner) rowByRow(n plan.Node, want need) pending {
 	in := p.place(n.Inputs()[0], want)
-	if !portable(n) {
+	if !p.runsAnywhere(n) {
 		in = p.gather(in, want)
 	}
 	f := in.with(n)
@@ -310,7 +312,7 @@ func (p *planner) streams(n plan.Node) bool {
 	case *plan.Scan:
 		return portable(n) && p.readsRemote(n)
 	case *plan.Filter, *plan.Project, *plan.FlatMap:
-		return portable(n) && p.streams(n.Inputs()[0])
+		return p.runsAnywhere(n) && p.streams(n.Inputs()[0])
 	}
 	return false
 }
@@ -328,6 +330,13 @@ func (p *planner) withoutFilter(n *plan.Scan) plan.Node {
 	scan := *n
 	scan.Filter = plan.And(there...)
 	return &plan.Filter{Input: &plan.Remote{Fragment: &scan}, Cond: plan.And(here...)}
+}
+
+// runsAnywhere reports whether all nodes can run a filter, a projection or a flat map.
+func (p *planner) runsAnywhere(n plan.Node) bool {
+	f, ok := n.(*plan.FlatMap)
+	isBuiltIn := ok && f.Func != nil && !f.Func.User
+	return portable(n) && !(isBuiltIn && p.opt.RefusesBuiltIns)
 }
 
 // portable reports whether the expressions of n give the same in another process.

@@ -101,6 +101,10 @@ func (u *upgrade) run() {
 
 func (u *upgrade) upgradeOneByOne() {
 	a, b, c := u.nodes[0], u.nodes[1], u.nodes[2]
+	// These have built-in flat maps, which an old node runs only for its own build.
+	u.expect("SELECT COUNT(*) FROM (SELECT i FROM large EXCEPT ALL SELECT 2 * i FROM large) q", "200000")
+	u.expect("SELECT COUNT(*) FROM large JOIN range(0, 400000, 4) r (n) ON i = n", "100000")
+	u.expect("SELECT COUNT(*) FROM large, range(i % 3) r (n)", "399999")
 	u.replace(a)
 	u.writeManyRows(a, b)
 	u.work()
