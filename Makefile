@@ -4,7 +4,7 @@ export GO ?= go
 VERSION   ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 N         ?= 10000000
 SCALE     ?= 3
-BASELINE  ?= bfda4836
+BASELINE  ?= 7739519a
 MINUTES   ?= 2
 SEED      ?= 0
 NODES     ?= 0
@@ -12,7 +12,7 @@ SEEDS     ?= 12
 REPEATS   ?= 100
 WITHIN    ?= 10s
 SIZES     ?= -short
-RELEASES  ?= 376bff11 7a2b02c6 4e2b92c8 bfda4836
+RELEASES  ?= 376bff11 7a2b02c6 4e2b92c8 bfda4836 7739519a
 
 # All builds share their packages, also those that tests start. Compiling and linking are faster without
 # garbage collection, and without debug information, which stack traces and profiles do not need.

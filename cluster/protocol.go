@@ -26,7 +26,7 @@ const (
 	oldestProtocol  = 9
 
 	// oldestRelease speaks oldestProtocol. Clusters of earlier releases are upgraded through it.
-	oldestRelease = release.Previous
+	oldestRelease = release.Oldest
 )
 
 // Protocol says which versions of the messages between nodes a program understands.

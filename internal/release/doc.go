@@ -4,7 +4,9 @@ package release
 
 const (
 	// Number is that of the release which this source is, or will become.
-	Number = "0.12"
+	Number = "0.13"
 	// Previous is the last release before it, whose nodes work with those of this one.
-	Previous = "0.11"
+	Previous = "0.12"
+	// Oldest is the first release whose nodes still do.
+	Oldest = "0.11"
 )

@@ -4,8 +4,8 @@
 //	make upgrade
 //	go test ./engine/internal/systest/upgrade -from /path/to/old/eau2sh
 //
-// Three nodes of the old release start on loopback, while a client of each inserts rows. Those of
-// the last release also get transactions and a table with a history, and are replaced one by one.
+// Three nodes of the old release start on loopback, while a client of each inserts rows. Those that
+// work with new ones also get transactions and a table with a history, and are replaced one by one.
 // Earlier ones must refuse a new node, and are all stopped for the upgrade. Before and after each
 // step, every node makes and changes tables as the coordinator, and all nodes must give the same
 // known answers to the old and the new shell. An INSERT may fail only while a node restarts. Each

@@ -24,11 +24,16 @@ func init() {
 	})
 }
 
-// lastRelease is the commit of release.Previous, the only one whose nodes work with current ones.
-const lastRelease = "bfda4836"
+// The commits of release.Previous and release.Oldest.
+const lastRelease, oldestRelease = "7739519a", "bfda4836"
 
 // releaseOf returns the commit of an old program.
 func releaseOf(program string) string { return strings.TrimPrefix(filepath.Base(program), "eau2sh-") }
+
+// worksWithCurrent reports whether the nodes of an old program work with current ones.
+func worksWithCurrent(program string) bool {
+	return releaseOf(program) == lastRelease || releaseOf(program) == oldestRelease
+}
 
 func TestUpgradeOfACluster(t *testing.T) {
 	fromEachRelease(t, func(t *testing.T, old, current string) {
@@ -86,7 +91,7 @@ func (u *upgrade) run() {
 	u.hasSchemas = proctest.Command(t, u.old, "-e", "CREATE SEQUENCE s").Run() == nil
 	u.makeLargeTable()
 	u.work()
-	if releaseOf(u.old) == lastRelease {
+	if worksWithCurrent(u.old) {
 		u.upgradeOneByOne()
 	} else {
 		u.upgradeAllStopped()
@@ -145,7 +150,7 @@ func (u *upgrade) upgradeAllStopped() {
 	u.writers.setRestarting(true)
 	c.stop(t)
 	before := c.format(t)
-	c.wantRefusal(t, u.current, "to release "+release.Previous+" first, or stop all nodes")
+	c.wantRefusal(t, u.current, "to release "+release.Oldest+" first, or stop all nodes")
 	if c.format(t) > max(before, taggedFormat-1) {
 		t.Error("with this format, the refused node cannot be upgraded through the releases between")
 	}

@@ -45,7 +45,7 @@ func (w *writers) makeTables(t *testing.T, n *node) {
 	const columns = " (id INT, price DECIMAL(9, 2), day DATE)"
 	n.run(t, "CREATE TABLE events"+columns)
 	w.scripts = []string{"INSERT INTO events VALUES $row"}
-	w.hasLedger = releaseOf(n.Args[0]) == lastRelease
+	w.hasLedger = worksWithCurrent(n.Args[0])
 	if !w.hasLedger {
 		n.run(t, "CREATE VIEW written AS SELECT * FROM events")
 		return
