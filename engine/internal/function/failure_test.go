@@ -48,6 +48,10 @@ func plannedValues(f *Func, at int) []column.Value {
 	for _, t := range []sqltype.Type{ints, texts, {Storage: column.Float}, sqltype.AnyJSON, sqltype.ListOf(ints), sqltype.ListOf(texts)} {
 		types = append(types, column.StringValue(t.EncodeForParts()))
 	}
+	for _, kind := range []column.TextKind{column.Date, column.Timestamp} {
+		t := sqltype.Type{Storage: column.String, Kind: sqltype.Kind{Of: kind}}
+		types = append(types, column.StringValue(t.EncodeForParts()), column.StringValue(sqltype.ListOf(t).EncodeForParts()))
+	}
 	scales := []column.Value{column.IntValue(int64(someForm)), column.StringValue(someForm.Scale().Encode())}
 	switch {
 	case at == 1 && slices.Contains([]*Func{Key, Sortable, ISO}, f):
@@ -55,7 +59,7 @@ func plannedValues(f *Func, at int) []column.Value {
 			types = append(types, sqltype.Kind{Of: kind}.Arg())
 		}
 		return types
-	case at == 2 && (f == Path || f == Element), at == 1 && f == AmountOf:
+	case at == 2 && (f == Path || f == Element), at == 1 && slices.Contains([]*Func{AmountOf, ReadTimes, WriteTimes}, f):
 		return types
 	case at == 0 && f == MakeList:
 		return valuesOf(column.StringValue, sqltype.ListOf(texts).EncodeForParts(), sqltype.ListOf(sqltype.ListOf(ints)).EncodeForParts())

@@ -83,7 +83,7 @@ func ofTimeTexts(name string, convert convertTime) *Func {
 		}
 	}
 	args := []column.Type{column.String, column.String, column.String, column.Int}
-	return withKind(name, Overload{Args: args, Result: column.String, Prepare: WithType(1, prepare)})
+	return withKind(name, Overload{Args: args, Result: column.String, Prepare: WithType(1, prepare)}.safeIf(zoneAt(2)))
 }
 
 // appendParts appends a JSON value of the type t, with its times converted.

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 )
@@ -40,8 +42,24 @@ func knownValues(x Expr) function.Known {
 	switch x := x.(type) {
 	case *Const:
 		return function.KnownConstant(x.Value)
+	case *Call:
+		return function.KnownConstant(valueOfCall(x))
 	case *Cast:
 		return function.Known{IsFromInt: x.X.Type() == column.Int && x.To == column.Float}
 	}
 	return function.Known{}
+}
+
+// valueOfCall returns the result of a safe call on constants, and else NULL. The formulas of the
+// dialects have such calls, as in LPAD(s, GREATEST(5, 0)), and only package eval folds them.
+func valueOfCall(c *Call) column.Value {
+	isOpen := func(x Expr) bool { return !IsConst(x) || !x.(*Const).Value.Valid }
+	if c.Func.Varies != function.Never || c.Overload.Nested || slices.ContainsFunc(c.Args, isOpen) || c.CanFail() {
+		return column.Value{}
+	}
+	row := make([]column.Value, len(c.Args))
+	for i := range row {
+		row[i] = ConstAt(c, i)
+	}
+	return c.Overload.Probe(row)
 }

@@ -40,6 +40,7 @@ func TestConstantsDecideWhetherACallCanFail(t *testing.T) {
 		{"STRICT %", []plan.Expr{n, whole(2)}, []plan.Expr{n, n}},
 		{"ROUND", []plan.Expr{n, whole(2)}, []plan.Expr{n, whole(-1)}},
 		{"LPAD", []plan.Expr{s, whole(5), s}, []plan.Expr{s, n, s}},
+		{"LPAD", []plan.Expr{s, mustApply(t, "GREATEST", whole(5), whole(0))}, []plan.Expr{s, mustApply(t, "GREATEST", n, whole(0))}},
 		{"DATE_TRUNC", []plan.Expr{text("month"), s}, []plan.Expr{text("moon"), s}},
 		{"JSON_EXTRACT", []plan.Expr{s, text("$.a")}, []plan.Expr{s, s}},
 	} {
