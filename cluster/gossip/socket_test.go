@@ -8,12 +8,13 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/http/httptest"
 	"os"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"google.golang.org/grpc"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/gossip"
@@ -245,9 +246,16 @@ func TestCloseIsAtOnceAndTwiceIsOnce(t *testing.T) {
 }
 
 func TestASeedOfAnotherProtocolMayBeThePortForClients(t *testing.T) {
-	server := httptest.NewServer(nil)
-	defer server.Close()
-	_, err := onSockets(t, "b", func(o *gossip.Options) { o.Seeds = []string{server.Listener.Addr().String()} })
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var serving sync.WaitGroup
+	defer serving.Wait()
+	server := grpc.NewServer()
+	defer server.Stop()
+	serving.Go(func() { _ = server.Serve(listener) }) // the join reports a failure
+	_, err = onSockets(t, "b", func(o *gossip.Options) { o.Seeds = []string{listener.Addr().String()} })
 	if !errors.Is(err, gossip.ErrNoSeed) || !strings.Contains(err.Error(), "port for clients") {
 		t.Errorf("got %v", err)
 	}
