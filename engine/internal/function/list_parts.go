@@ -20,7 +20,8 @@ var (
 	// Element is Path for one computed step: an index from 1, or a key.
 	Element = withKind("ELEMENT OF", allSafe(elementOverloads()...)...)
 	// ListSlice returns the elements of a list from one index to another, with a step.
-	ListSlice = withKind("SLICE OF", moving(listSlice, column.String, column.Int, column.Int, column.Int).safeIf(stepIsNotZero))
+	ListSlice = withKind("SLICE OF",
+		moving(listSlice, column.String, column.Int, column.Int, column.Int).safeIf(stepIsNotZero))
 	// TextSlice is ListSlice for the characters of a string.
 	TextSlice = withKind("CHARACTERS OF", textSlice.safeIf(stepIsNotZero))
 	// JoinedLists returns the elements of two lists as one.

@@ -18,7 +18,8 @@ var (
 	NearSum        = quotientFunc("NEAR SUM", twoFloats, nearSums(1), finiteSum)
 	NearDifference = quotientFunc("NEAR DIFFERENCE", twoFloats, nearSums(-1), finiteSum)
 	// NearRemainder takes x % y, x and y. A remainder that is nearly y becomes 0.
-	NearRemainder = quotientFunc("NEAR REMAINDER", []column.Type{column.Float, column.Float, column.Float}, nearRemainders, anyArguments)
+	NearRemainder = quotientFunc("NEAR REMAINDER", []column.Type{column.Float, column.Float, column.Float},
+		nearRemainders, anyArguments)
 )
 
 func quotientFunc(name string, args []column.Type, eval Kernel, s safety) *Func {

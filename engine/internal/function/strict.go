@@ -39,15 +39,17 @@ type strictError struct {
 var (
 	divisionByZero = &strictError{code: sqlstate.DivisionByZero, message: "division by zero", unless: divisorIsNotZero}
 	notReal        = &strictError{code: sqlstate.InvalidPowerArgument, message: "the result is not a real number"}
-	noLogarithm    = &strictError{code: sqlstate.InvalidLogarithmArgument, message: "there is no logarithm of this number"}
-	beyondOne      = &strictError{code: sqlstate.NumericValueOutOfRange, message: "the argument is not from -1 to 1"}
-	noSuchDate     = &strictError{code: sqlstate.DatetimeFieldOverflow, message: "there is no such date"}
-	notATime       = &strictError{code: sqlstate.InvalidDatetimeFormat, message: "is not a date, time or interval"}
-	notANumber     = &strictError{code: sqlstate.InvalidTextRepresentation, message: "is not a number"}
-	notAUUID       = &strictError{code: sqlstate.InvalidTextRepresentation, message: "is not a UUID"}
-	notABlob       = &strictError{code: sqlstate.InvalidTextRepresentation,
+	noLogarithm    = &strictError{code: sqlstate.InvalidLogarithmArgument,
+		message: "there is no logarithm of this number"}
+	beyondOne  = &strictError{code: sqlstate.NumericValueOutOfRange, message: "the argument is not from -1 to 1"}
+	noSuchDate = &strictError{code: sqlstate.DatetimeFieldOverflow, message: "there is no such date"}
+	notATime   = &strictError{code: sqlstate.InvalidDatetimeFormat, message: "is not a date, time or interval"}
+	notANumber = &strictError{code: sqlstate.InvalidTextRepresentation, message: "is not a number"}
+	notAUUID   = &strictError{code: sqlstate.InvalidTextRepresentation, message: "is not a UUID"}
+	notABlob   = &strictError{code: sqlstate.InvalidTextRepresentation,
 		message: `is not a BLOB, which has ASCII and escapes such as \xFF`}
-	beyondFloat32 = &strictError{code: sqlstate.NumericValueOutOfRange, message: "a number is too large for a FLOAT of 32 bits"}
+	beyondFloat32 = &strictError{code: sqlstate.NumericValueOutOfRange,
+		message: "a number is too large for a FLOAT of 32 bits"}
 )
 
 // StrictFails reports whether the strict variant of f differs only by its errors.

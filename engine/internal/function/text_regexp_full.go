@@ -13,7 +13,8 @@ import (
 // SimilarPattern returns the regular expression for a pattern of PostgreSQL's SIMILAR TO and its
 // escape character.
 var SimilarPattern = &Func{Name: "SIMILAR PATTERN", Class: classString, Usage: "s SIMILAR TO pattern [ESCAPE c]",
-	Overloads: allSafeIf(constantAt(1, func(escape Known) bool { return length(escape.Text) <= 1 }), text2(similarPattern))}
+	Overloads: allSafeIf(constantAt(1, func(escape Known) bool { return length(escape.Text) <= 1 }),
+		text2(similarPattern))}
 
 var fullMatch = Overload{Args: []column.Type{column.String, column.String, column.String}, Optional: 1, Result: column.Bool, Prepare: func() Kernel {
 	cache := regexpCache{}

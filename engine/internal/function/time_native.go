@@ -205,7 +205,8 @@ func ofDateInMode(f func(m dateTime, mode int64) int64) []Overload {
 		return f(m, mode), nil
 	})
 	native := fn2(func(micros, mode int64) int64 { return f(ofEpoch(micros), mode) })
-	return within(times.Day, append(ofDate(func(m dateTime) int64 { return f(m, isoWeeks) }), withNative(text, native).safe()))
+	return within(times.Day, append(ofDate(func(m dateTime) int64 { return f(m, isoWeeks) }),
+		withNative(text, native).safe()))
 }
 
 // ofClock returns the overloads of a function that takes a time, with or without a date, and

@@ -35,7 +35,8 @@ func shifts(sign int64) []Overload {
 			return shiftKernel(0, 1, u, sign), err
 		})
 	}
-	return allSafeIf(parsesAt(2, findUnit), withNative(byInt, native(column.Int)), withNative(byFloat, native(column.Float)),
+	return allSafeIf(parsesAt(2, findUnit),
+		withNative(byInt, native(column.Int)), withNative(byFloat, native(column.Float)),
 		withNative(byText, native(column.String)), withNative(byDays, shiftByDays(0, 1, sign)))
 }
 

@@ -54,7 +54,8 @@ func knownValues(x Expr) function.Known {
 // dialects have such calls, as in LPAD(s, GREATEST(5, 0)), and only package eval folds them.
 func valueOfCall(c *Call) column.Value {
 	isOpen := func(x Expr) bool { return !IsConst(x) || !x.(*Const).Value.Valid }
-	if c.Func.Varies != function.Never || c.Overload.Nested || slices.ContainsFunc(c.Args, isOpen) || c.CanFail() {
+	isPlain := c.Func.Varies == function.Never && !c.Overload.Nested
+	if !isPlain || slices.ContainsFunc(c.Args, isOpen) || c.CanFail() {
 		return column.Value{}
 	}
 	row := make([]column.Value, len(c.Args))
