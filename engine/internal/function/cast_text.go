@@ -32,10 +32,7 @@ func orNull[T value](read func(string) (T, bool)) Overload {
 }
 
 func orNoNumber[T value](read func(string) (T, bool)) Overload {
-	return textReading(read, func(s string) error {
-		_, err := textToFloat(s)
-		return err
-	})
+	return textReading(read, notAFloat)
 }
 
 // textReading returns an overload of read. A text that it rejects is NULL, unless it has a failure.
@@ -49,8 +46,10 @@ func textReading[T value](read func(string) (T, bool), failure func(string) erro
 			if results[i], ok = read(s); ok {
 				continue
 			}
-			if err := failure(s); err != nil {
-				return err
+			if !out.Tolerant { // an error takes long to make
+				if err := failure(s); err != nil {
+					return err
+				}
 			}
 			out.SetNull(i)
 		}

@@ -15,12 +15,7 @@ var (
 	RelativeSubstring = strict("RELATIVE SUBSTRING", fn2(relativeTail), fn3(relativeSubstring))
 	// RoundedInt reads an INT that may have a fraction, an exponent, a base or underscores. It fails
 	// for other texts, for which TryRoundedInt returns NULL.
-	RoundedInt = strict("ROUNDED INT", try1(func(s string) (int64, error) {
-		if n, ok := roundedInt(s); ok {
-			return n, nil
-		}
-		return textToInt(s)
-	}))
+	RoundedInt    = strict("ROUNDED INT", textReading(roundedInt, notAnInt))
 	TryRoundedInt = partial(strict("ROUNDED INT OR NULL", try1(func(s string) (int64, error) {
 		if n, ok := roundedInt(s); ok {
 			return n, nil
@@ -82,6 +77,9 @@ func relativeSubstring(s string, from, n int64) string {
 
 func roundedInt(s string) (int64, bool) {
 	s = strings.TrimSpace(s)
+	if !beginsAsNumber(s) {
+		return 0, false
+	}
 	if n, err := strconv.ParseInt(s, 10, 64); err == nil {
 		return n, true
 	}

@@ -3,10 +3,12 @@ package function
 import (
 	"errors"
 	"slices"
+	"strings"
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // errNull is the error of a row whose result is NULL because the function cannot take its value.
@@ -136,7 +138,7 @@ func text3[A, B, C value](f func(dst []byte, a A, b B, c C) ([]byte, error)) Ove
 const stopRows = 8
 
 // eachRow calls f for the rows that are not NULL. If f returns errNull or errAbsent, the row
-// becomes NULL.
+// becomes NULL. If out is Tolerant, so does a number or a BOOL whose arguments f refuses.
 func eachRow(out *vector.Vec, f func(i int) error) error {
 	for i := range out.Len() {
 		if i%stopRows == 0 && out.Stop != nil {
@@ -154,7 +156,10 @@ func eachRow(out *vector.Vec, f func(i int) error) error {
 		case errAbsent:
 			out.SetNull(i)
 		default:
-			return err
+			if !out.Tolerant || out.Type == column.String || !strings.HasPrefix(sqlstate.Of(err), sqlstate.DataException[:2]) {
+				return err
+			}
+			out.SetNull(i)
 		}
 	}
 	return nil

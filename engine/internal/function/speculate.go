@@ -6,14 +6,17 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Speculate returns its argument, or NULL in place of an error or a warning. It may then return
-// NULL for other rows, too. So the planner can apply it to rows that the query may not need.
-// Package eval computes it.
-var Speculate = &Func{
-	Name: "IN ADVANCE", Class: "kind", Usage: "IN ADVANCE(x)", Partial: true,
-	Overloads: overloads(
-		speculation(column.Bool), speculation(column.Int), speculation(column.Float), speculation(column.String)),
-}
+// The planner puts these functions around what it computes for rows that the query may not need.
+// Package eval computes them.
+var (
+	// Try returns its argument, or NULL for the rows in which that fails. The argument has no warnings.
+	Try = &Func{Name: "NULL IF FAILS", Class: "kind", Usage: "NULL IF FAILS(x)", Partial: true, Since: 11, Overloads: ofEachType(speculation)}
+	// Speculate is Try, also for warnings. It limits its work, and then returns NULL for other rows, too.
+	Speculate = &Func{Name: "IN ADVANCE", Class: "kind", Usage: "IN ADVANCE(x)", Partial: true, Overloads: ofEachType(speculation)}
+)
+
+// CatchesErrors reports whether f is Try or Speculate.
+func (f *Func) CatchesErrors() bool { return f == Try || f == Speculate }
 
 func speculation(t column.Type) Overload {
 	return Overload{Args: []column.Type{t}, Result: t, Nested: true}.safe()

@@ -22,7 +22,7 @@ func strict(name string, os ...Overload) *Func {
 
 var (
 	// FromText reads a BOOL, an INT or a FLOAT. It has an overload for each result.
-	FromText = strict("CAST", try1(textToBool), try1(textToInt), try1(textToFloat))
+	FromText = strict("CAST", textReading(readBool, notABool), textReading(readPlainInt, notAnInt), textReading(readFloat, notAFloat))
 	// ToText writes a FLOAT with a scale, or a timestamp without zeros at its end.
 	ToText = strict("TEXT", text2(floatToText).safe(), fn1(withoutFinalZeros))
 	// InRange returns its first argument, or an error unless that is from the second to the third.
@@ -81,7 +81,7 @@ func failing(o Overload, code, msg string) Overload {
 		kernel := o.Kernel()
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			err := kernel(args, out)
-			for i := 0; i < len(out.Null) && err == nil; i++ {
+			for i := 0; i < len(out.Null) && err == nil && !out.Tolerant; i++ {
 				switch {
 				case !out.Null[i] || slices.ContainsFunc(args, func(v *vector.Vec) bool { return v.IsNull(i) }):
 				case args[0].Type == column.String:
@@ -144,32 +144,34 @@ func inRange[T int64 | float64](x, least, greatest T) (T, error) {
 	return x, nil
 }
 
-func textToBool(s string) (bool, error) {
-	if value, ok := readBool(s); ok {
-		return value, nil
-	}
-	return false, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not a BOOL", times.Quote(s))
+func notABool(s string) error {
+	return sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not a BOOL", times.Quote(s))
 }
 
-func textToInt(s string) (int64, error) {
-	n, err := strconv.ParseInt(strings.TrimSpace(s), 10, 64)
-	switch {
-	case err == nil:
-		return n, nil
-	case n != 0:
-		return 0, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s is outside the range of INT", times.Quote(s))
+// beginsAsNumber spares most words the errors of package strconv, which allocate.
+func beginsAsNumber(s string) bool { return s != "" && s[0] <= '9' }
+
+func readPlainInt(s string) (int64, bool) {
+	s = strings.TrimSpace(s)
+	if !beginsAsNumber(s) {
+		return 0, false
 	}
-	return 0, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not an INT", times.Quote(s))
+	n, err := strconv.ParseInt(s, 10, 64)
+	return n, err == nil
 }
 
-func textToFloat(s string) (float64, error) {
-	if x, ok := readFloat(s); ok {
-		return x, nil
+func notAnInt(s string) error {
+	if n, _ := strconv.ParseInt(strings.TrimSpace(s), 10, 64); n != 0 {
+		return sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s is outside the range of INT", times.Quote(s))
 	}
+	return sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not an INT", times.Quote(s))
+}
+
+func notAFloat(s string) error {
 	if x, _ := strconv.ParseFloat(strings.TrimSpace(s), 64); !finite(x) {
-		return 0, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s is outside the range of FLOAT", times.Quote(s))
+		return sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s is outside the range of FLOAT", times.Quote(s))
 	}
-	return 0, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not a number", times.Quote(s))
+	return sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s is not a number", times.Quote(s))
 }
 
 // floatToText appends the digits of a DECIMAL, or of a FLOAT if the scale is negative.

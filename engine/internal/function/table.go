@@ -16,7 +16,7 @@ var classes = [][]*Func{
 // call of a function that no table has cannot be sent to another node.
 var internal = [][]*Func{
 	// Control and order.
-	{Let, Raise, Refuse, Speculate, Key, Sortable, Original, AppendSortKey, StructRest},
+	{Let, Raise, Refuse, Speculate, Try, Key, Sortable, Original, AppendSortKey, StructRest},
 
 	// Casts.
 	{FromText, ToText, InRange, InDomains, CutPadding, ToUUID, StoredUUID, ToBytea, ToFloat32, ShortDigits, TID},

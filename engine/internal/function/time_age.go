@@ -59,7 +59,7 @@ var AgePart = &Func{Name: "PART OF AGE", Class: classDate, Usage: "PART OF AGE(a
 	withConstants(column.Int, []column.Type{column.Int, column.Int, column.String}, func(texts []string) (Kernel, error) {
 		part, err := partOfAge(texts[2])
 		return fn2(func(a, b int64) int64 { return part(ageOf(ofEpoch(a), ofEpoch(b))) }).Eval, err
-	})))}
+	})).safeIf(parsesAt(2, partOfAge)))}
 
 func partOfAge(name string) (func(times.Interval) int64, error) {
 	if part := intervalParts[name]; part != nil {

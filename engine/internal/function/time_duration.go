@@ -54,7 +54,7 @@ var (
 	// IntervalPart returns one of intervalParts: of a text, or of a number of times.Durations.
 	IntervalPart = ofIntervals("PART OF INTERVAL",
 		Overload{Args: []column.Type{column.String, column.String}, Result: column.Int, Eval: intervalPart},
-		Overload{Args: []column.Type{column.Int, column.String}, Result: column.Int, Eval: intervalPart})
+		Overload{Args: []column.Type{column.Int, column.String}, Result: column.Int, Eval: intervalPart}.safeIf(constantAt(1, isIntervalPart)))
 
 	// PartOfLeaves is IntervalPart for an interval that is given as its months, days and microseconds.
 	PartOfLeaves = ofIntervals("PART OF INTERVAL LEAVES",
@@ -62,6 +62,8 @@ var (
 )
 
 const intervalUsage = "a string such as '90 minutes'; INTERVAL (n) MINUTE makes an interval of a number"
+
+func isIntervalPart(k Known) bool { return intervalParts[k.Text] != nil }
 
 func ofIntervals(name string, os ...Overload) *Func {
 	return &Func{Name: name, Class: classInterval, Usage: intervalUsage, Overloads: os}

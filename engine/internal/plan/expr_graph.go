@@ -76,7 +76,7 @@ func (g *exprGraph) intern(e Expr, children []*vertex) *vertex {
 	case *Const, *Cast, *Logic, *Not, *IsNull, *Case, *In:
 	case *Call:
 		g.volatile = g.volatile || e.Func.Varies == function.PerRow || e.Func.IsUser()
-		g.volatile = g.volatile || e.Func == function.Speculate // Speculate catches the errors of its argument
+		g.volatile = g.volatile || e.Func.CatchesErrors()
 		isMemberOfInput := e.Func == function.Path && children[0].input && KindOf(children[0].op).IsStruct()
 		if isMemberOfInput { // a scan may read it without its struct
 			v.op, v.input = WithChildren(e, []Expr{children[0].op, e.Args[1], e.Args[2]}), true

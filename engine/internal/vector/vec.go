@@ -36,6 +36,9 @@ type Vec struct {
 	// Lost has the rows whose values a function could not convert, for a warning.
 	Lost []int32
 
+	// Tolerant says that a function may make a row NULL in place of an error. Reset keeps it.
+	Tolerant bool
+
 	// Borrowed means that the strings may be substrings of the text of a Transient array. A few of
 	// them would keep all of it from being freed, so whoever keeps some must copy them.
 	Borrowed bool

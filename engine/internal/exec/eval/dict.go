@@ -240,7 +240,7 @@ func (p *Program) dict(e plan.Expr, c *plan.Column) *dictNode {
 		p.dicts[e] = v
 	}
 	p.mu.Unlock()
-	n := &dictNode{col: c.Index, inner: compiler{p, true}.op(e), entryCost: entryCost(e), values: v, cols: make([]*vector.Vec, c.Index+1)}
+	n := &dictNode{col: c.Index, inner: compiler{p: p, plain: true}.op(e), entryCost: entryCost(e), values: v, cols: make([]*vector.Vec, c.Index+1)}
 	n.cols[c.Index], n.texts.x = &n.strs, n.inner
 	return n
 }

@@ -16,11 +16,11 @@ type node interface {
 	eval(b *vector.Batch) (*vector.Vec, error)
 }
 
-// compiler makes nodes. plain says that it is inside an expression that is computed for
-// dictionaries.
+// compiler makes nodes.
 type compiler struct {
-	p     *Program
-	plain bool
+	p        *Program
+	plain    bool // it is inside an expression that is computed for dictionaries
+	tolerant bool // a NULL of the node is one of an attempt, so it may stand for an error or a loss
 }
 
 // compile returns the node of an expression.
@@ -60,6 +60,7 @@ func (c compiler) compileNested(e plan.Expr) node {
 
 // op returns the node of an expression's topmost operator.
 func (c compiler) op(e plan.Expr) node {
+	c.tolerant = c.tolerant && passesNull(e)
 	switch e := e.(type) {
 	case *plan.Column:
 		if e.T == column.String {
@@ -70,8 +71,8 @@ func (c compiler) op(e plan.Expr) node {
 		if e.Check != function.NoCheck && len(e.Args) == 1 && function.SkipOf(e.Func) == nil {
 			return &checked{reporter: reporter{e: e}, x: c.compile(e.Args[0]), check: e.Check, scale: e.Scale}
 		}
-		if e.Func == function.Speculate {
-			return &speculation{x: compiler{c.p, true}.compileNested(c.p.withLets(e.Args[0])), typ: e.Type()}
+		if e.Func.CatchesErrors() {
+			return c.attempt(e)
 		}
 		if plan.IsLet(e) {
 			return c.let(e)
@@ -83,6 +84,9 @@ func (c compiler) op(e plan.Expr) node {
 	case *plan.Cast:
 		if e.X.Type() == e.To {
 			return c.compileNested(e.X)
+		}
+		if c.tolerant { // what it loses is NULL
+			return &cast{x: c.compile(e.X), to: e.To}
 		}
 		return &cast{x: c.compile(e.X), to: e.To, lost: reporterOf(e), label: e.Label}
 	case *plan.Logic:
@@ -168,7 +172,7 @@ func (p *Program) findTraits(e plan.Expr) traits {
 			t.one = e
 		}
 	case *plan.Call:
-		if e.Func.Varies == function.PerRow || e.Func == function.Speculate {
+		if e.Func.Varies == function.PerRow || e.Func == function.Speculate && e.Type() != column.Bool {
 			t.constant, mixed, days = false, true, false
 		}
 		days = days && !e.Func.IsUser()
@@ -307,7 +311,7 @@ type call struct {
 // call returns the node that computes e with a kernel, which takes args.
 func (c compiler) call(e *plan.Call, args []plan.Expr, kernel function.Kernel) *call {
 	n := &call{f: e.Func, o: e.Overload, kernel: kernel, lost: reporterOf(e), forgets: forgets(e), args: make([]*vector.Vec, len(args))}
-	n.convertsTimes, n.label = plan.ConvertsTimes(e), e.Label
+	n.convertsTimes, n.label, n.out.Tolerant = plan.ConvertsTimes(e), e.Label, c.tolerant
 	if !e.Overload.Nested {
 		n.nodes = c.compileAll(args)
 		return n
@@ -363,7 +367,11 @@ func (n *call) apply(b *vector.Batch) (*vector.Vec, error) {
 		}
 		return nil, n.label.Wrap(err)
 	}
-	if len(n.out.Lost) > 0 {
+	if n.out.Tolerant && n.lost != nil {
+		for _, row := range n.out.Lost {
+			n.out.SetNull(int(row))
+		}
+	} else if len(n.out.Lost) > 0 {
 		n.lost.report(b, &n.out, n.args...)
 	}
 	if n.convertsTimes && !same {

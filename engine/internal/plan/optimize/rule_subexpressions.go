@@ -84,7 +84,7 @@ func (c *callCounter) count(e plan.Expr, always bool) {
 		conditional = true
 	case *plan.Call:
 		conditional = e.Func.Class == "conditional"
-		always = always && e.Func != function.Speculate
+		always = always && !e.Func.CatchesErrors()
 	}
 	for _, x := range plan.Children(e) {
 		c.count(x, always)
