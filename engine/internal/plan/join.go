@@ -45,6 +45,8 @@ type Join struct {
 	OnlyFilters bool
 	// AsOf says that Right is the result of [AsOf]: rows with the intervals in which they are nearest.
 	AsOf bool
+	// Pinned says that the optimizer must not move the join among the joins of Left.
+	Pinned bool
 	// Ungrouped is the estimate of the rows before eager aggregation has grouped a side, or 0.
 	Ungrouped float64
 	// GuardedKeys is the number of keys of a Single whose other conditions are a guard, or else 0. See

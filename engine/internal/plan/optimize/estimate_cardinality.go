@@ -27,7 +27,7 @@ func Distinct(n plan.Node, e plan.Expr) float64 {
 	case *plan.Cast:
 		return Distinct(n, x.X)
 	case *plan.Call:
-		if x.Func == function.Key || x.Func == function.TimeText {
+		if x.Func == function.Key || x.Func == function.TimeText || x.Func == function.Try || castsNumber(x) {
 			return Distinct(n, x.Args[0])
 		}
 		if b := plan.BoundsOfScaled(n, x); b.Min.Valid {
@@ -59,6 +59,11 @@ func Distinct(n plan.Node, e plan.Expr) float64 {
 		return Distinct(s.Input, s.Expr)
 	}
 	return unknownDistinct
+}
+
+// castsNumber reports whether c is a strict cast to a number.
+func castsNumber(c *plan.Call) bool {
+	return c.Func == function.FromText || c.Func == function.RoundedInt || c.Func == function.TryRoundedInt || c.Func == function.InRange
 }
 
 // datePartValues has the number of values of the parts of times. That of years is a guess.
@@ -180,6 +185,7 @@ func population(distinct, rows float64) float64 {
 type estimator struct {
 	Options
 	acrossStages bool // see Estimator
+	inCheck      bool // the plan is that of a failingKey.check, which gets no checks of its own
 
 	cache   map[plan.Node]float64
 	domains map[nodeColumn]float64
@@ -420,7 +426,8 @@ func (s *estimator) matchesOf(n *plan.Join) matches {
 			selectivity = max(selectivity, skew.selectivity([]int{0, 1}, func(int) float64 { return math.Inf(1) }))
 		}
 	}
-	m.residual = math.Pow(defaultSelectivity, float64(len(plan.Conjuncts(rest))))
+	_, tests := split(plan.Conjuncts(rest), isRecheck)
+	m.residual = math.Pow(defaultSelectivity, float64(len(tests)))
 	m.pairs = left * right * selectivity * m.residual
 	return m
 }
@@ -428,7 +435,7 @@ func (s *estimator) matchesOf(n *plan.Join) matches {
 // joinRows estimates the rows of a join.
 func (s *estimator) joinRows(n *plan.Join) float64 {
 	left := s.rows(n.Left)
-	if n.Kind == plan.Mark {
+	if n.Kind == plan.Mark || isKeyCheck(n) {
 		return left
 	}
 	m := s.matchesOf(n)

@@ -2,6 +2,8 @@ package optimize
 
 import (
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -15,6 +17,14 @@ func neverFails(in plan.Node, g plan.Agg) bool {
 		return sumFits(in, g.Args[0], plan.MaxRows(in))
 	}
 	return !canFailOrWarn(g.Args[0]) || sumFits(in, g.Args[0], 1)
+}
+
+// staysInRange reports whether e is arithmetic that cannot overflow in the rows of n.
+func staysInRange(n plan.Node, e plan.Expr) bool {
+	if x := unwhole(e); x != e {
+		return magnitude(n, x) < 1<<62
+	}
+	return sumFits(n, e, 1)
 }
 
 // sumFits reports whether neither x, an expression over n, nor a sum of some of its values can
@@ -64,17 +74,41 @@ func magnitudeWithin(n plan.Node, e plan.Expr, visits *int) float64 {
 		}
 		return most
 	case *plan.Cast:
+		if x.X.Type() == column.Float && x.To == column.Int {
+			return magnitude(n, x.X) + 1
+		}
 		if x.X.Type() < x.To && x.To != column.String {
 			if m := magnitude(n, x.X); m < 1<<62 { // else the INT may overflow
 				return m
 			}
-			if plan.IsColumn(x.X) {
+			if !canFailOrWarn(x.X) {
 				return 1 << 63
 			}
 		}
 	case *plan.Call:
 		switch name := x.Func.Name; {
-		case e.Type() == column.String, len(x.Args) < 2, x.Args[0].Type() != e.Type():
+		case e.Type() == column.String, len(x.Args) == 0:
+		case name == "LENGTH" && plan.IsColumn(x.Args[0]):
+			return 1 << 31
+		case x.Func.Class == "date" && e.Type() == column.Int && !canFail(x):
+			return magnitudeOfTime(n, x)
+		case x.Args[0].Type() != e.Type(), x.Func.IsUser():
+		case slices.Contains(roundsOrChooses, strings.TrimPrefix(name, "STRICT ")) && !plan.CanFail(x) && !plan.MayLose(x):
+			most := 1.0
+			for _, arg := range x.Args {
+				most += magnitude(n, arg)
+			}
+			return most
+		case name == "ABS", name == "NEG":
+			return magnitude(n, x.Args[0])
+		case len(x.Args) < 2:
+		case x.Func == function.InRange:
+			least, most := plan.ConstAt(x, 1), plan.ConstAt(x, 2)
+			if m := magnitude(n, x.Args[0]); position(least) <= -m && m <= position(most) {
+				return m
+			}
+		case dividesByConstant(x):
+			return magnitude(n, x.Args[0])
 		case name == "+", name == "-", name == "COALESCE" && len(x.Args) == 2:
 			return magnitude(n, x.Args[0]) + magnitude(n, x.Args[1])
 		case name == "*":
@@ -113,6 +147,32 @@ func magnitudeWithin(n plan.Node, e plan.Expr, visits *int) float64 {
 		}
 	}
 	return math.Inf(1)
+}
+
+// roundsOrChooses has the functions whose result is at most 1 beyond one of their arguments.
+var roundsOrChooses = []string{"FLOOR", "CEIL", "ROUND", "GREATEST", "LEAST"}
+
+// magnitudeOfTime is magnitude for the number of a time, or for one of its parts.
+func magnitudeOfTime(n plan.Node, c *plan.Call) float64 {
+	const years, seconds = 1 << 24, 1 << 44
+	if b := plan.BoundsOfScaled(n, c); b.Min.Valid {
+		return max(1, -float64(b.Min.Int), float64(b.Max.Int))
+	}
+	onText, _ := c.Func.OnText(c.Overload)
+	switch {
+	case onText == nil: // it may warn of texts
+	case datePartValues[onText.Name] > 0:
+		return years
+	case onText.Name == "UNIX_TIMESTAMP":
+		return seconds
+	}
+	return math.Inf(1)
+}
+
+// dividesByConstant reports whether c is a quotient or a remainder of a constant from 1 up.
+func dividesByConstant(c *plan.Call) bool {
+	name := strings.TrimPrefix(c.Func.Name, "STRICT ")
+	return (name == "/" || name == "%" || name == "DIV") && position(plan.ConstAt(c, 1)) >= 1
 }
 
 // spanOf estimates how far the INTs of e lie apart at most.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -57,7 +58,7 @@ func termSelectivity(n plan.Node, e plan.Expr) float64 {
 		return 1 - termSelectivity(n, e.X)
 	case *plan.IsNull:
 		part := 0.1
-		if plan.BoundsOf(n, e.X).NonNull {
+		if plan.BoundsOf(n, e.X).NonNull || plan.CallOf(function.Try, e.X) != nil {
 			part = 0
 		}
 		if e.Negate {
@@ -72,6 +73,10 @@ func termSelectivity(n plan.Node, e plan.Expr) float64 {
 		return min(1, values/Distinct(n, e.X))
 	case *plan.Call:
 		switch f := e.Func; {
+		case isRecheck(e):
+			return 1
+		case prefiltered(e) != nil:
+			return Selectivity(n, prefiltered(e))
 		case f.Equality:
 			return 1 / max(Distinct(n, e.Args[0]), Distinct(n, e.Args[1]))
 		case f.Name == "<>":

@@ -2,10 +2,7 @@ package optimize
 
 import (
 	"slices"
-	"strings"
 
-	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -17,29 +14,30 @@ func canFail(e plan.Expr) bool { return anyUnguarded(e, plan.CanFail) }
 // case, but what is computed from the rows of a result must not.
 func canFailOrWarn(e plan.Expr) bool { return canFail(e) || plan.Reporters(e) > 0 }
 
-// oftenFails reports whether e has a strict cast of a text to a number, or divides by a column.
-// Queries rely on their joins to keep bad values from these, so even a condition must not see other
-// rows.
-func oftenFails(e plan.Expr) bool {
+// canFailIn is canFail for the rows of n, whose statistics may exclude an overflow.
+func canFailIn(n plan.Node, e plan.Expr) bool {
+	return anyUnguarded(e, func(e plan.Expr) bool { return plan.CanFail(e) && !staysInRange(n, e) })
+}
+
+// rejectsValuesOf is canFailIn without the errors of Go functions and subqueries, which cannot be
+// computed in advance.
+func rejectsValuesOf(n plan.Node, e plan.Expr) bool {
 	return anyUnguarded(e, func(e plan.Expr) bool {
-		c, ok := e.(*plan.Call)
-		if !ok || c.Type() != column.Int && c.Type() != column.Float {
+		switch e := e.(type) {
+		case *plan.Subquery:
 			return false
+		case *plan.Call:
+			if e.Func.IsUser() {
+				return false
+			}
 		}
-		name := strings.TrimPrefix(c.Func.Name, "STRICT ")
-		divides := slices.Contains([]string{"/", "%", "DIV"}, name) && !plan.IsConst(c.Args[1])
-		return c.Func.Class == function.ClassStrict && (divides || c.Args[0].Type() == column.String)
+		return plan.CanFail(e) && !staysInRange(n, e)
 	})
 }
 
-// lenient returns a copy of a condition that is true instead of failing. It is then also true for
-// the other rows of the batch, so it can only be an additional filter.
-func lenient(cond plan.Expr) plan.Expr { return guard{cond}.passes() }
-
-// anyUnguarded is plan.AnySubexpr without the arguments of function.Speculate, whose errors give
-// NULL.
+// anyUnguarded is plan.AnySubexpr without the arguments of the calls whose errors give NULL.
 func anyUnguarded(e plan.Expr, is func(plan.Expr) bool) bool {
-	if plan.CallOf(function.Speculate, e) != nil {
+	if c, ok := e.(*plan.Call); ok && c.Func.CatchesErrors() {
 		return false
 	}
 	return is(e) || slices.ContainsFunc(plan.Children(e), func(x plan.Expr) bool { return anyUnguarded(x, is) })

@@ -24,6 +24,18 @@ func (q Inequality) Flipped() Inequality {
 	return Inequality{q.Right, q.Left, !q.Greater, q.Strict, q.OpenRight, q.OpenLeft}
 }
 
+// sign returns the operator of q.
+func (q Inequality) sign() string {
+	sign := "<="
+	if q.Greater {
+		sign = ">="
+	}
+	if q.Strict {
+		return sign[:1]
+	}
+	return sign
+}
+
 // Inequalities returns what follows from the conditions of On beside its Keys. The rest, which may
 // be nil, has the conditions that these do not replace.
 func Inequalities(n *plan.Join) (all []Inequality, rest plan.Expr) {
@@ -48,6 +60,10 @@ func inequalitiesOf(cond plan.Expr, width int) (all []Inequality, exact bool) {
 		return []Inequality{{Left: cond, Right: plan.BoolConst(true), Greater: true}}, true
 	case s == plan.RightSide:
 		return []Inequality{{Left: plan.BoolConst(true), Right: plan.Shift(cond, -width)}}, true
+	}
+	if original := prefiltered(cond); original != nil {
+		all, _ = inequalitiesOf(original, width)
+		return all, false
 	}
 	if q, ok := plainInequality(cond, width); ok {
 		return []Inequality{q}, true

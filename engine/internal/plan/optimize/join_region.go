@@ -19,8 +19,8 @@ func (s relations) in(t relations) bool { return s&^t == 0 }
 func (s relations) first() int { return bits.TrailingZeros64(uint64(s)) }
 
 // region is the flattened joins of a query block, with those of the views in it. Its relations are
-// what they join: tables, aggregates, full joins, and the right sides of left, semi, anti and mark
-// joins. Their columns are numbered one relation after the other.
+// what they join: tables, aggregates, full joins, and the right sides of left, semi, anti, mark and
+// single joins. Their columns are numbered one relation after the other.
 type region struct {
 	relations []plan.Node
 	columns   []*plan.Column
@@ -28,46 +28,30 @@ type region struct {
 	conds     []regionCond // conditions of inner joins and filters, without equalities of columns
 	classes   [][]int      // columns that must be equal
 
-	dependent relations              // the right sides of left, semi, anti and mark joins
+	dependent relations              // the right sides of left, semi, anti, mark and single joins
 	joins     map[int]*dependentJoin // the join of each of these
 	adding    relations              // the dependent relations whose joins drop no rows
 
 	lifted   map[relations][]plan.Node // the projections over some relations
 	unlifted []plan.Node               // those that are to be relations instead
+
+	estimator *estimator
 }
 
-// regionCond is a condition over the columns of a region.
-type regionCond struct {
-	plan.Expr
-	uses  relations // those with its columns
-	needs relations // those that must be joined before it is tested
-	// blocks are the parts of needs that must each be on one side, if it is to be a key of the
-	// join.
-	blocks []relations
-	done   bool
-}
-
-// dependentJoin is a left, semi, anti or mark join. It commutes with the other joins of its region,
-// as long as its left side has the relations that it needs.
+// dependentJoin is a left, semi, anti, mark or single join. It commutes with the other joins of its
+// region, as long as its left side has the relations that it needs.
 type dependentJoin struct {
 	written     *plan.Join
-	on, test    plan.Expr // over the columns of the region
-	uses, needs relations // as in regionCond, without the right side
+	on, test    plan.Expr    // over the columns of the region
+	uses, needs relations    // as in regionCond, without the right side
+	keys        []failingKey // those of the left side
 }
 
 // flattened is an operator that has become a part of a region.
 type flattened struct {
 	columns []plan.Expr // over those of the region
-	// blocks divides its relations. The query joins those of a block before any other, and drops
-	// the rows that they exclude. So a condition that can fail must wait for the whole block.
-	blocks []relations
-}
-
-func (f flattened) all() (s relations) {
-	for _, b := range f.blocks {
-		s |= b
-	}
-	return s
+	all     relations
+	left    relations // those of its left side, if it is an inner join
 }
 
 // isInner reports whether n is an inner join whose sides may go to other joins.
@@ -83,10 +67,10 @@ func isFull(n *plan.Join) bool { return n.KeepLeft && n.KeepRight }
 // isMovableJoin reports whether rules may give n other inputs with the same matches.
 func isMovableJoin(n *plan.Join) bool { return !n.AsOf && !n.KeepsNearest() && !isFixed(n) }
 
-// isDependent reports whether n is a left, right, semi, anti or mark join that may move.
+// isDependent reports whether n is a left, right, semi, anti, mark or single join that may move.
 func isDependent(n plan.Node) bool {
 	j, ok := n.(*plan.Join)
-	if !ok || j.Kind == plan.Single || !isMovableJoin(j) {
+	if !ok || j.Pinned || j.KeepsNearest() || isFixed(j) {
 		return false
 	}
 	return !isPlainInner(j) && !isFull(j)
@@ -113,34 +97,49 @@ func hasJoinsWithin(n plan.Node, depth int) bool {
 	return isInner(n) || isDependent(n)
 }
 
-// add flattens n.
-func (r *region) add(n plan.Node) flattened {
+// add flattens n, after which r has at most limit relations. Joins that do not fit become one
+// relation.
+func (r *region) add(n plan.Node, limit int) flattened {
 	p, isProject := n.(*plan.Project)
 	if isProject && !slices.ContainsFunc(p.Exprs, isComputed) {
-		in := r.add(p.Input)
-		return flattened{substituteAll(p.Exprs, in.columns), in.blocks}
+		in := r.add(p.Input, limit)
+		return flattened{columns: substituteAll(p.Exprs, in.columns), all: in.all}
 	}
-	if !hasJoins(n) || isProject && !r.lifts(p) {
+	room := limit - len(r.relations)
+	if room < 2 || !hasJoins(n) || isProject && !r.lifts(p) {
 		return r.addRelation(n)
 	}
 	switch n := n.(type) {
 	case *plan.Project: // its expressions are computed after all joins, for some of the same values
-		in := r.add(n.Input)
-		r.lifted[in.all()] = append(r.lifted[in.all()], n)
-		return flattened{substituteAll(n.Exprs, in.columns), []relations{in.all()}}
+		in := r.add(n.Input, limit)
+		r.lifted[in.all] = append(r.lifted[in.all], n)
+		return flattened{columns: substituteAll(n.Exprs, in.columns), all: in.all}
 	case *plan.Filter:
-		in := r.add(n.Input)
-		r.addConds(n.Cond, in, []relations{in.all()})
-		return flattened{in.columns, []relations{in.all()}}
+		in := r.add(n.Input, limit)
+		r.addConds(n.Cond, n.Input, in)
+		return in
 	}
 	j := n.(*plan.Join)
 	if !isInner(j) {
-		return r.addDependent(j)
+		return r.addDependent(j, limit)
 	}
-	left, right := r.add(j.Left), r.add(j.Right)
-	both := flattened{slices.Concat(left.columns, right.columns), slices.Concat(left.blocks, right.blocks)}
-	r.addConds(j.On, both, []relations{left.all(), right.all()})
+	left := r.add(j.Left, limit-min(countRelations(j.Right), room/2))
+	right := r.add(j.Right, limit)
+	both := flattened{slices.Concat(left.columns, right.columns), left.all | right.all, left.all}
+	r.addConds(j.On, &plan.Join{Left: j.Left, Right: j.Right}, both)
 	return both
+}
+
+// countRelations returns how many relations a region has for n at most.
+func countRelations(n plan.Node) int {
+	if !hasJoins(n) {
+		return 1
+	}
+	count := 0
+	for _, in := range n.Inputs() {
+		count += countRelations(in)
+	}
+	return count
 }
 
 func (r *region) lifts(p *plan.Project) bool {
@@ -198,7 +197,7 @@ func withColumns(e plan.Expr, columns []plan.Expr) plan.Expr {
 }
 
 func (r *region) addRelation(n plan.Node) flattened {
-	f := flattened{blocks: []relations{1 << len(r.relations)}}
+	f := flattened{all: 1 << len(r.relations)}
 	r.relations = append(r.relations, n)
 	for _, c := range plan.ColumnsOf(n) {
 		f.columns = append(f.columns, r.addColumn(c))
@@ -213,65 +212,34 @@ func (r *region) addColumn(c plan.Expr) plan.Expr {
 	return added
 }
 
-// addConds adds a condition over the columns of in. inputs are the relations of each input of its
-// operator.
-func (r *region) addConds(cond plan.Expr, in flattened, inputs []relations) {
-	allUse := r.usedBy(withColumns(cond, in.columns))
-	for _, e := range plan.Conjuncts(cond) {
-		c := regionCond{Expr: withColumns(e, in.columns)}
-		c.uses = r.usedBy(c.Expr)
-		c.needs = c.uses
-		switch {
-		case oftenFails(c.Expr) && !c.linksRelations():
-			c.blocks = slices.Clone(inputs)
-			c.needs |= allUse // the other conjuncts may exclude bad values
-		case canFail(c.Expr):
-			c.blocks = slices.DeleteFunc(slices.Clone(in.blocks), func(b relations) bool { return b&c.uses == 0 })
-		}
-		for i, b := range c.blocks {
-			c.blocks[i] = r.dropping(b) | b&c.uses
-			c.needs |= c.blocks[i]
-		}
-		r.conds = append(r.conds, c)
-	}
-}
-
-// linksRelations reports whether c may be the key of a join, without which that has all pairs.
-func (c regionCond) linksRelations() bool {
-	call, ok := c.Expr.(*plan.Call)
-	return ok && call.Func.Equality && c.uses&(c.uses-1) != 0
-}
-
-func (r *region) addDependent(j *plan.Join) flattened {
+func (r *region) addDependent(j *plan.Join, limit int) flattened {
 	kept, other := j.Left, j.Right
 	if j.KeepRight {
 		kept, other = other, kept
 	}
-	left := r.add(kept)
+	left := r.add(kept, limit-1)
 	at, right := len(r.relations), r.addRelation(other)
 	both := slices.Concat(left.columns, right.columns)
 	if j.KeepRight {
 		both = slices.Concat(right.columns, left.columns)
 	}
 	d := &dependentJoin{written: j, on: withColumns(j.On, both), test: withColumns(j.Test, both)}
-	d.uses = r.usedBy(d.on, d.test) & left.all()
+	d.uses = r.usedBy(d.on, d.test) & left.all
 	if d.uses == 0 {
-		d.uses = 1 << left.all().first()
+		d.uses = 1 << left.all.first()
 	}
-	d.needs = d.uses
-	if canFail(d.on) || canFail(d.test) {
-		d.needs |= r.dropping(left.all())
-	}
-	r.joins[at] = d
-	r.dependent |= right.all()
-	out := flattened{left.columns, []relations{left.all() | right.all()}}
+	out := flattened{columns: left.columns, all: left.all | right.all}
 	switch j.Kind {
-	case plan.Inner:
+	case plan.Inner, plan.Single:
 		out.columns = both
-		r.adding |= right.all()
 	case plan.Mark:
 		out.columns = append(slices.Clip(left.columns), r.addColumn(plan.NewColumn(0, j.Name, plan.BoolType)))
-		r.adding |= right.all()
+	}
+	r.guardDependent(d, left)
+	r.joins[at] = d
+	r.dependent |= right.all
+	if keepsLeft(j) || j.KeepRight {
+		r.adding |= right.all
 	}
 	return out
 }
@@ -293,6 +261,24 @@ func (r *region) usedBy(es ...plan.Expr) (s relations) {
 		plan.EachColumn(e, func(c *plan.Column) { s |= 1 << r.owners[c.Index] })
 	}
 	return s
+}
+
+// overRelations returns e over the cross join of the relations that it uses, whose statistics say
+// what values it sees.
+func (r *region) overRelations(e plan.Expr) (plan.Node, plan.Expr) {
+	var all plan.Node = &plan.Values{}
+	var order []int
+	for s := r.usedBy(e); s != 0; s &= s - 1 {
+		rel, first := r.relations[s.first()], slices.Index(r.owners, s.first())
+		if d := r.joins[s.first()]; d != nil && d.written.Kind == plan.Mark { // the mark follows the columns of rel
+			rel = &plan.Join{Kind: plan.Mark, Left: rel, Right: rel}
+		}
+		all = &plan.Join{Left: all, Right: rel}
+		for col := range plan.WidthOf(rel) {
+			order = append(order, first+col)
+		}
+	}
+	return all, plan.Remap(e, r.positions(order))
 }
 
 // connect makes classes of the columns that conditions say are equal.

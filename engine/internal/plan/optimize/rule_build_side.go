@@ -12,8 +12,8 @@ func (s *estimator) chooseBuildSides(n plan.Node) plan.Node {
 	recursive := plan.Has[*plan.Working](n)
 	return plan.Transform(n, func(n plan.Node) plan.Node {
 		j, ok := n.(*plan.Join)
-		if !ok || j.Kind == plan.Mark || j.Kind == plan.Single || j.KeepsNearest() { // such joins need the rows of Right at hand
-			return n
+		if !ok || j.Kind == plan.Mark || j.Kind == plan.Single || j.KeepsNearest() || isKeyCheck(j) {
+			return n // such joins need the rows of Right at hand
 		}
 		c := *j
 		c.BuildLeft = bytes(j.Left) < bytes(j.Right)

@@ -147,7 +147,7 @@ func filteringRight(n *plan.Join) plan.Node {
 	right, on := split(plan.Conjuncts(n.On), func(e plan.Expr) bool { return plan.SideOf(e, width) == plan.RightSide })
 	for i, c := range right {
 		if canFail(c) && !plan.IsUnrepeatable(c) {
-			right[i], on = lenient(c), append(on, c)
+			right[i], on = prefilter(c), append(on, c)
 		}
 	}
 	if len(right) > 0 {

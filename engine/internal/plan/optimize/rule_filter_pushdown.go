@@ -48,10 +48,10 @@ func (p *pusher) push(n plan.Node, conds []plan.Expr) plan.Node {
 		if len(conds) == 0 {
 			return n
 		}
-		return Narrow(n, conds...)
+		return unmarkRechecks(Narrow(n, conds...))
 	case *plan.Project:
 		varies := varying(n.Exprs, conds)
-		through, stay := splitForInput(conds, func(e plan.Expr) bool {
+		through, stay := p.splitForInput(n, conds, func(e plan.Expr) bool {
 			return !refersTo(e, func(i int) bool { return varies[i] }) && p.charge(e, n.Exprs, 1)
 		})
 		for i, e := range through {
@@ -63,7 +63,7 @@ func (p *pusher) push(n plan.Node, conds []plan.Expr) plan.Node {
 			break
 		}
 		varies := varying(n.Keys, conds)
-		through, stay := splitForInput(conds, func(e plan.Expr) bool {
+		through, stay := p.splitForInput(n, conds, func(e plan.Expr) bool {
 			return !refersTo(e, func(i int) bool { return i >= len(n.Keys) || varies[i] }) && p.charge(e, n.Keys, 1)
 		})
 		through, perGroup := splitPerGroup(n, through)
@@ -80,7 +80,7 @@ func (p *pusher) push(n plan.Node, conds []plan.Expr) plan.Node {
 			return &s
 		}
 	case *plan.Union:
-		through, stay := splitForInput(conds, func(e plan.Expr) bool { return p.charge(e, nil, len(n.Ins)-1) })
+		through, stay := p.splitForInput(n, conds, func(e plan.Expr) bool { return p.charge(e, nil, len(n.Ins)-1) })
 		u := &plan.Union{Ins: make([]plan.Node, len(n.Ins))}
 		for i, in := range n.Ins {
 			u.Ins[i] = p.push(in, through)
@@ -89,7 +89,7 @@ func (p *pusher) push(n plan.Node, conds []plan.Expr) plan.Node {
 	case *plan.FlatMap:
 		if n.Func == nil {
 			width := plan.WidthOf(n.Input)
-			through, stay := splitForInput(conds, func(e plan.Expr) bool { return !refersTo(e, func(i int) bool { return i >= width }) })
+			through, stay := p.splitForInput(n, conds, func(e plan.Expr) bool { return !refersTo(e, func(i int) bool { return i >= width }) })
 			return filter(n.WithInputs([]plan.Node{p.push(n.Input, through)}), stay)
 		}
 	case *plan.Window:
@@ -136,21 +136,33 @@ func split(conds []plan.Expr, pass func(plan.Expr) bool) (through, stay []plan.E
 	return through, stay
 }
 
-// splitForInput is split for the conditions that go below an operator. One that oftenFails does not
-// overtake another, which may exclude its bad values. It stays too, and a lenient copy passes.
-func splitForInput(conds []plan.Expr, pass func(plan.Expr) bool) (through, stay []plan.Expr) {
+// splitForInput is split for the conditions that go below n. One that can fail does not overtake
+// another, which may exclude its bad values.
+func (p *pusher) splitForInput(n plan.Node, conds []plan.Expr, pass func(plan.Expr) bool) (through, stay []plan.Expr) {
 	passing, stay := split(conds, pass)
 	if len(stay) == 0 {
 		return passing, nil
 	}
 	for _, c := range passing {
-		if oftenFails(c) && !plan.IsUnrepeatable(c) {
-			through, stay = append(through, lenient(c)), append(stay, c)
-		} else {
+		if rejectsValuesOf(n, c) {
+			var written plan.Expr
+			written, c = p.postpone(n, c)
+			stay = append(stay, written)
+		}
+		if c != nil {
 			through = append(through, c)
 		}
 	}
 	return through, stay
+}
+
+// postpone returns what stays above n of a condition that can fail, and its prefilter, which may be
+// nil. A condition between the relations of a region stays as it is, for OrderJoins to place.
+func (p *pusher) postpone(n plan.Node, cond plan.Expr) (written, early plan.Expr) {
+	if p.isOrdered || isRecheck(cond) || plan.Volatile(cond) || spansRelations(n, cond) {
+		return cond, nil
+	}
+	return recheck(cond), prefilter(cond)
 }
 
 // varying reports which of exprs have a function such as RAND. It returns nil if there are no

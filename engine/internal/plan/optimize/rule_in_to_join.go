@@ -68,7 +68,7 @@ func InValues(n plan.Node, sample Sampler) (rows, values float64, repeatable boo
 	if !known {
 		return 0, 0, false
 	}
-	n = s.order(n)
+	n = s.orderJoins(n)
 	return s.rows(n), min(s.rows(n), Distinct(n, plan.ColumnsOf(n)[0])), repeatable
 }
 

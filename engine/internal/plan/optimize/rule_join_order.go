@@ -7,9 +7,11 @@ import (
 )
 
 // OrderJoins chooses the order of joins, so that few rows result from each. The order in which a
-// query names its tables does not matter, nor how it divides them into views. Full joins and those
-// of scalar subqueries stay where they are, and so do the columns of the result.
-func OrderJoins(n plan.Node) plan.Node { return newEstimator(Options{}).order(n) }
+// query names its tables does not matter, nor how it divides them into views. Full joins stay
+// where they are, and so do the columns of the result.
+func OrderJoins(n plan.Node) plan.Node { return newEstimator(Options{}).orderJoins(n) }
+
+func (s *estimator) orderJoins(n plan.Node) plan.Node { return s.order(connectLargeJoins(n)) }
 
 func (s *estimator) order(n plan.Node) plan.Node {
 	switch n.(type) {
@@ -41,9 +43,6 @@ func (s *estimator) orderRegion(n plan.Node) *plan.Project {
 	}
 	r := &region{}
 	columns, tree := s.chooseOrder(r, n)
-	if tree == nil {
-		return nil
-	}
 	if views := r.costlyViews(tree, tree.rows); views != nil {
 		r = &region{unlifted: views}
 		columns, tree = s.chooseOrder(r, n)
@@ -56,14 +55,10 @@ func (s *estimator) orderRegion(n plan.Node) *plan.Project {
 	return &plan.Project{Input: top, Exprs: columns, Names: plan.NamesOf(n)}
 }
 
-// chooseOrder flattens n into r. It returns the columns of n and the best joins, which are nil if
-// there are too many.
+// chooseOrder flattens n into r. It returns the columns of n and the best joins.
 func (s *estimator) chooseOrder(r *region, n plan.Node) ([]plan.Expr, *joinTree) {
-	r.joins, r.lifted = map[int]*dependentJoin{}, map[relations][]plan.Node{}
-	columns := r.add(n).columns
-	if len(r.relations) > maxRelations {
-		return nil, nil
-	}
+	r.estimator, r.joins, r.lifted = s, map[int]*dependentJoin{}, map[relations][]plan.Node{}
+	columns := r.add(n, maxRelations).columns
 	for i, rel := range r.relations {
 		if s.ordered[rel] == nil {
 			s.ordered[rel] = s.order(rel)
@@ -108,16 +103,13 @@ func (r *region) build(t *joinTree) (plan.Node, []int) {
 	order := slices.Concat(a, b)
 	at := r.positions(order)
 	j := &plan.Join{Left: left, Right: right}
-	d := r.joinOf(t.right.set)
-	if d == nil {
-		// A join computes its keys for all rows of a side.
-		isOnSides := func(c regionCond) bool {
-			return !slices.ContainsFunc(c.blocks, func(b relations) bool { return !b.in(t.left.set) && !b.in(t.right.set) })
-		}
-		j.On = plan.Remap(plan.And(append(r.equalities(t), r.takeConds(t.set, isOnSides)...)...), at)
+	on, after := r.takeConds(t, j)
+	if d := r.joinOf(t.right.set); d == nil {
+		j.On = plan.Remap(plan.And(append(r.equalities(t), on...)...), at)
 	} else {
-		j.Kind, j.KeepLeft, j.Name = d.written.Kind, d.written.Kind == plan.Inner, d.written.Name
-		j.On, j.Test = plan.Remap(d.on, at), plan.Remap(d.test, at)
+		w := d.written
+		j.Kind, j.KeepLeft, j.Name, j.AsOf, j.GuardedKeys = w.Kind, w.KeepLeft || w.KeepRight, w.Name, w.AsOf, w.GuardedKeys
+		j.On, j.Test = plan.Remap(r.withCheckedKeys(d.on, d.keys, t, j), at), plan.Remap(d.test, at)
 	}
 	switch j.Kind {
 	case plan.Semi, plan.Anti:
@@ -125,7 +117,7 @@ func (r *region) build(t *joinTree) (plan.Node, []int) {
 	case plan.Mark:
 		order = append(a, slices.Index(r.owners, t.right.set.first())+len(b))
 	}
-	if cond := plan.And(r.takeConds(t.set, func(regionCond) bool { return true })...); cond != nil {
+	if cond := plan.And(after...); cond != nil {
 		return &plan.Filter{Input: j, Cond: plan.Remap(cond, r.positions(order))}, order
 	}
 	return j, order
@@ -149,17 +141,6 @@ func (r *region) equalities(t *joinTree) (on []plan.Expr) {
 		}
 	}
 	return on
-}
-
-// takeConds returns some of the conditions that the join of s is the first to be able to test.
-func (r *region) takeConds(s relations, wanted func(regionCond) bool) (conds []plan.Expr) {
-	for i, c := range r.conds {
-		if !c.done && c.needs.in(s) && wanted(c) {
-			conds = append(conds, c.Expr)
-			r.conds[i].done = true
-		}
-	}
-	return conds
 }
 
 // leaf returns a relation and its columns. If several of them belong to one class, it removes the

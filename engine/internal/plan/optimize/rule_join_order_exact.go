@@ -92,7 +92,7 @@ func (e *enumeration) others(s relations) {
 // best returns the cheapest joins of the relations in s. It returns nil if they have too many
 // orders, if they need others, and if greedy is as good because they only add to the rows of one.
 func (e *enumeration) best(s relations) *joinTree {
-	if dropping := e.dropping(s); dropping&(dropping-1) == 0 {
+	if dropping := e.dropping(s); dropping&(dropping-1) == 0 && !e.testsPairs(s) {
 		return nil
 	}
 	e.all(s)
@@ -127,8 +127,8 @@ func (g *joinGraph) single(s relations) *joinTree {
 }
 
 // join returns the join of a and b. The one with fewer rows is on the right, unless one is a
-// dependent relation. Its cost is that of a and b, its candidates, and the rows that it keeps in
-// memory.
+// dependent relation. Its cost is that of a and b, its candidates, the rows that it keeps in
+// memory, and its conditionCost.
 func (g *joinGraph) join(a, b *joinTree, rows float64) *joinTree {
 	if a.rows < b.rows || a.rows == b.rows && a.set > b.set {
 		a, b = b, a
@@ -137,5 +137,6 @@ func (g *joinGraph) join(a, b *joinTree, rows float64) *joinTree {
 	if g.joinOf(a.set) != nil {
 		a, b = b, a
 	}
+	cost += g.conditionCost(a, b)
 	return &joinTree{set: a.set | b.set, rows: rows, cost: cost, left: a, right: b}
 }

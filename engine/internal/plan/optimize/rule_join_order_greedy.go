@@ -19,6 +19,7 @@ type joinGraph struct {
 	selectivities []float64 // selectivity of each condition
 	factors       []float64 // by which each relation multiplies the rows of a join, before conditions
 
+	tested     []float64       // for each dependent relation, the pairs that its join tests for each left row
 	hyperedges []int           // indexes of conditions
 	surplus    map[cut]float64 // caches surplusOf
 }
@@ -40,19 +41,14 @@ type correlation struct {
 
 func newJoinGraph(r *region, s *estimator) *joinGraph {
 	g := &joinGraph{region: r, rows: make([]float64, len(r.relations)), neighbours: make([]relations, len(r.relations))}
-	all := r.relations[0]
+	g.tested = make([]float64, len(r.relations))
 	for i, rel := range r.relations {
 		g.rows[i] = math.Log(s.rows(rel))
 		g.factors = append(g.factors, g.rows[i])
 		if d := r.joins[i]; d != nil {
-			g.factors[i] = math.Log(s.growth(d.written, rel))
+			j, kept := d.over(rel)
+			g.factors[i], g.tested[i] = math.Log(s.joinRows(j)/s.rows(kept)), math.Log(s.testedPairs(j)/s.rows(kept))
 			g.link(d.uses | 1<<i)
-			if d.written.Kind == plan.Mark { // the region numbers the mark after the columns of rel
-				rel = &plan.Join{Kind: plan.Mark, Left: rel, Right: rel}
-			}
-		}
-		if i > 0 {
-			all = &plan.Join{Left: all, Right: rel}
 		}
 	}
 	for _, class := range r.classes {
@@ -84,7 +80,7 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 	}
 	g.surplus = map[cut]float64{}
 	for i, c := range r.conds {
-		g.selectivities = append(g.selectivities, math.Log(max(1e-9, Selectivity(all, c.Expr))))
+		g.selectivities = append(g.selectivities, math.Log(max(1e-9, Selectivity(r.overRelations(c.Expr)))))
 		if c.isHyperedge() {
 			g.hyperedges = append(g.hyperedges, i)
 		}
@@ -96,14 +92,15 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 	return g
 }
 
-// growth estimates the rows that a dependent join returns for each row of the side that it keeps.
-// other replaces its other side.
-func (s *estimator) growth(n *plan.Join, other plan.Node) float64 {
+// over returns the join as it is written, but with other in place of the dependent relation. It
+// also returns the side that it keeps.
+func (d *dependentJoin) over(other plan.Node) (j *plan.Join, kept plan.Node) {
+	n := d.written
 	kept, sides := n.Left, []plan.Node{n.Left, other}
 	if n.KeepRight {
 		kept, sides = n.Right, []plan.Node{other, n.Right}
 	}
-	return s.joinRows(n.WithInputs(sides).(*plan.Join)) / s.rows(kept)
+	return n.WithInputs(sides).(*plan.Join), kept
 }
 
 func (g *joinGraph) link(s relations) {
@@ -145,7 +142,7 @@ func (g *joinGraph) estimate(s relations) float64 {
 		rows += g.values[i].selectivity(s)
 	}
 	for i, c := range g.conds {
-		if c.needs.in(s) {
+		if c.earliest().in(s) {
 			rows += g.selectivities[i]
 		}
 	}

@@ -19,41 +19,53 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 	dropsLeftRows := !keepsLeft(j) || slices.ContainsFunc(conds, func(c plan.Expr) bool {
 		return plan.SideOf(c, width)&plan.RightSide != 0 || plan.VariesPerRow(c) // it stays above
 	})
-	for _, c := range withLenientCopies(conds, width, dropsLeftRows && !j.KeepRight, !j.KeepLeft && j.Kind == plan.Inner) {
-		switch s := plan.SideOf(c, width); {
+	for _, c := range conds {
+		s := plan.SideOf(c, width)
+		goesLeft, goesRight := s&plan.RightSide == 0 && !j.KeepRight, s&plan.LeftSide == 0 && !j.KeepLeft && j.Kind == plan.Inner
+		if (goesLeft || goesRight) && dropsLeftRows && rejectsValuesOf(j, c) {
+			var written plan.Expr
+			written, c = p.postpone(j, c)
+			stay = append(stay, written)
+		}
+		switch {
+		case c == nil:
 		case plan.VariesPerRow(c), p.isOrdered && canFail(c):
 			stay = append(stay, c)
-		case oftenFails(c) && s != plan.BothSides && dropsLeftRows:
-			stay = append(stay, c)
-		case s&plan.RightSide == 0 && !j.KeepRight:
+		case goesLeft:
 			left = append(left, c)
-		case s&plan.LeftSide == 0 && !j.KeepLeft && j.Kind == plan.Inner:
+		case goesRight:
 			right = append(right, plan.Shift(c, -width))
-		case j.Kind == plan.Inner && !j.KeepLeft && !j.KeepRight:
+		case isPlainInner(j) && !isRecheck(c):
 			on = append(on, c)
 		default:
 			stay = append(stay, c)
 		}
 	}
-	on = append(withLenientCopies(plan.Conjuncts(j.On), width, true, true), on...)
-	derived := p.derive(j, left, right, on)
+	on = append(slices.Clone(plan.Conjuncts(j.On)), on...)
+	derived, pairs := p.derive(j, left, right, on), &plan.Join{Left: j.Left, Right: j.Right}
 	var kept []plan.Expr
 	for i, c := range append(on, derived...) {
 		// Rows without a match must stay on a preserved side.
-		switch s := plan.SideOf(c, width); {
-		case j.Kind == plan.Inner && !j.KeepLeft && !j.KeepRight && !j.AsOf && plan.HasSideEffects(c):
-			stay = append(stay, c)
-		case plan.VariesPerRow(c), p.isOrdered && canFail(c) && i < len(on):
-			kept = append(kept, c)
-		case oftenFails(c):
-			if i < len(on) {
-				kept = append(kept, c)
+		s, isDerived := plan.SideOf(c, width), i >= len(on)
+		goesRight, goesLeft := s&plan.LeftSide == 0 && !j.KeepRight, s&plan.RightSide == 0 && !j.KeepLeft && j.Kind != plan.Anti && j.Kind != plan.Mark
+		if (goesLeft || goesRight) && rejectsValuesOf(pairs, c) {
+			var written plan.Expr
+			written, c = p.postpone(j, c)
+			if !isDerived {
+				kept = append(kept, written)
 			}
-		case s&plan.LeftSide == 0 && !j.KeepRight:
+		}
+		switch {
+		case c == nil:
+		case isPlainInner(j) && !j.AsOf && plan.HasSideEffects(c):
+			stay = append(stay, c)
+		case plan.VariesPerRow(c), p.isOrdered && canFail(c) && !isDerived:
+			kept = append(kept, c)
+		case goesRight:
 			right = append(right, plan.Shift(c, -width))
-		case s&plan.RightSide == 0 && !j.KeepLeft && j.Kind != plan.Anti && j.Kind != plan.Mark:
+		case goesLeft:
 			left = append(left, c)
-		case i < len(on):
+		case !isDerived:
 			kept = append(kept, c)
 		}
 	}
@@ -62,18 +74,26 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 	return filter(j, stay)
 }
 
-// withLenientCopies returns the conditions over a join, and a lenient copy of each that oftenFails
-// and uses only a side for which copies are wanted. Only the copy can go to that side.
-func withLenientCopies(conds []plan.Expr, width int, forLeft, forRight bool) []plan.Expr {
-	all := slices.Clip(conds)
-	for _, c := range conds {
-		s := plan.SideOf(c, width)
-		isWanted := forLeft && s&plan.RightSide == 0 || forRight && s&plan.LeftSide == 0
-		if isWanted && oftenFails(c) && !plan.IsUnrepeatable(c) {
-			all = append(all, lenient(c))
-		}
+// spansRelations reports whether e, an expression over n, uses several relations of the region of n.
+func spansRelations(n plan.Node, e plan.Expr) bool {
+	if !hasJoins(n) {
+		return false
 	}
-	return all
+	switch n := n.(type) {
+	case *plan.Project:
+		return plan.ExprSize(e, n.Exprs, maxLiftedSize) <= maxLiftedSize && spansRelations(n.Input, substitute(e, n.Exprs))
+	case *plan.Join:
+		switch width := plan.WidthOf(n.Left); plan.SideOf(e, width) {
+		case plan.LeftSide:
+			return !n.KeepRight && spansRelations(n.Left, e)
+		case plan.RightSide:
+			return (isInner(n) || n.KeepRight) && spansRelations(n.Right, plan.Shift(e, -width))
+		case plan.NoSide:
+			return false
+		}
+		return true
+	}
+	return spansRelations(n.Inputs()[0], e)
 }
 
 // simplifyOuterJoin returns a copy of n that no longer preserves a side if conds, the conditions

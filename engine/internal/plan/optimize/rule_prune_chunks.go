@@ -152,6 +152,12 @@ func (p *pruner) outcomes(e plan.Expr) outcomes {
 			return inOutcomes(e, p.lists[e], r)
 		}
 	case *plan.Call:
+		if isRecheck(e) {
+			return p.outcomes(e.Args[0])
+		}
+		if cond := prefiltered(e); cond != nil { // it need not pass the rows that its condition drops
+			return p.outcomes(cond)
+		}
 		if compares := e.Func.IsComparison() || e.Func.Name == "LIKE"; compares {
 			if k, ok := e.Args[1].(*plan.Const); ok {
 				if r, ok := p.rangeOf(e.Args[0]); ok {

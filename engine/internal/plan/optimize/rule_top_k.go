@@ -92,14 +92,17 @@ func (s *estimator) hasSmallerLeft(n plan.Node) bool {
 	return ok && j.Kind == plan.Inner && s.rows(j.Left) < s.rows(j.Right)
 }
 
-// inLeftOrder returns the first of some lookups with single joins, which keep the order of their
-// rows.
+// inLeftOrder returns the first of some lookups with single and mark joins, which keep the order of
+// their rows. They are pinned, so that the joins below them are the same with any limit or none.
 func inLeftOrder(lookups []plan.Node) plan.Node {
 	rows := lookups[len(lookups)-1].Inputs()[0]
 	for _, n := range slices.Backward(lookups) {
 		rows = n.WithInputs(append([]plan.Node{rows}, n.Inputs()[1:]...))
-		if j, ok := rows.(*plan.Join); ok && j.Kind == plan.Inner {
-			j.Kind = plan.Single
+		if j, ok := rows.(*plan.Join); ok {
+			j.Pinned = true
+			if j.Kind == plan.Inner {
+				j.Kind = plan.Single
+			}
 		}
 	}
 	return rows

@@ -15,7 +15,7 @@ func (p *pusher) pushWindow(n *plan.Window, conds []plan.Expr) plan.Node {
 	if p.numbers == nil && len(conds) > 0 && onlyNumbers(n) {
 		p.numbers = findSortNumbers(p.root)
 	}
-	through, stay := splitForInput(conds, func(e plan.Expr) bool {
+	through, stay := p.splitForInput(n, conds, func(e plan.Expr) bool {
 		// Below a join, a condition might fail for rows that never reach the window.
 		return byPartition(n, e) || p.numbers[n] && (plan.FilterCost(e) < plan.MayFail || plan.Rescannable(n.Input))
 	})

@@ -1,0 +1,200 @@
+package optimize
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// regionCond is a condition over the columns of a region.
+type regionCond struct {
+	plan.Expr
+	uses  relations // those with its columns
+	needs relations // those that must be joined before it is tested; more than uses if it can fail
+
+	fails        bool
+	hasPrefilter bool         // until then, its prefilter may be tested
+	keys         []failingKey // the operands that can fail, if it is an equality between relations
+
+	isPrefiltered, done bool // how far build has come
+}
+
+// earliest returns the relations from whose join on c drops rows.
+func (c *regionCond) earliest() relations {
+	if c.hasPrefilter {
+		return c.uses
+	}
+	return c.needs
+}
+
+// isFirstTestedBy reports whether c drops rows at the join of a and b, and not within one of them.
+func (c *regionCond) isFirstTestedBy(a, b relations) bool {
+	s := c.earliest()
+	return s.in(a|b) && !s.in(a) && !s.in(b)
+}
+
+// addConds adds a condition over n, which in has flattened. n has no condition of its own if it is
+// the join that cond belongs to.
+func (r *region) addConds(cond plan.Expr, n plan.Node, in flattened) {
+	var safe, failing []plan.Expr
+	for _, e := range plan.Conjuncts(cond) {
+		c := withColumns(e, in.columns)
+		if r.canFail(c) {
+			failing = append(failing, e)
+			continue
+		}
+		safe = append(safe, e)
+		r.conds = append(r.conds, regionCond{Expr: c, uses: r.usedBy(c), needs: r.usedBy(c)})
+	}
+	// Keys are computed before the conditions beside them, so none of these is their guard.
+	conds := make([]regionCond, len(failing))
+	for i, e := range failing {
+		c := regionCond{Expr: withColumns(e, in.columns), fails: true}
+		c.uses = r.usedBy(c.Expr)
+		c.keys = r.failingKeys(c.Expr, e, n, safe, in)
+		c.needs = c.uses | waitedFor(c.keys)
+		conds[i] = c
+	}
+	for _, c := range conds {
+		if c.keys != nil {
+			r.conds = append(r.conds, c)
+		}
+	}
+	for _, c := range conds {
+		if c.keys == nil {
+			c.needs = r.guard(c.uses, in.all)
+			c.hasPrefilter = !isRecheck(c.Expr) && !plan.Volatile(c.Expr)
+			r.conds = append(r.conds, c)
+		}
+	}
+}
+
+// canFail reports whether e can fail for the rows of the relations.
+func (r *region) canFail(e plan.Expr) bool { return canFail(e) && canFailIn(r.overRelations(e)) }
+
+// guard returns the relations that must be joined before an expression that uses some of them sees
+// only the rows that it sees as the query is written. There, it follows the joins of within.
+func (r *region) guard(uses, within relations) relations {
+	reached := uses
+	reach := func(s relations) {
+		if s.in(within) && s&reached != 0 {
+			reached |= s
+		}
+	}
+	for before := relations(0); before != reached; {
+		before = reached
+		for _, c := range r.conds {
+			reach(c.uses)
+		}
+		for at, d := range r.joins {
+			reach(d.uses | 1<<at)
+		}
+	}
+	return uses | r.dropping(reached)
+}
+
+// guardDependent sets what d needs of its left side. It waits for its guard if it can fail for a pair
+// of rows, or for a second match.
+func (r *region) guardDependent(d *dependentJoin, left flattened) {
+	j, width := d.written, plan.WidthOf(d.written.Left)
+	guard, fails := r.guard(d.uses, left.all), r.canFail(d.test)
+	for _, e := range plan.Conjuncts(j.On) {
+		k, isKey := plan.JoinKeyOf(e, width)
+		if !isKey {
+			continue
+		}
+		kept, written := j.Left, k.Left
+		if j.KeepRight {
+			kept, written = j.Right, k.Right
+		}
+		if x := withColumns(written, left.columns); r.canFail(x) {
+			d.keys = append(d.keys, r.newFailingKey(x, written, kept, left.all))
+		}
+	}
+	for _, e := range plan.Conjuncts(d.on) {
+		fails = fails || r.canFail(e) && !r.isKeyOf(e, left.all)
+	}
+	d.needs = d.uses | waitedFor(d.keys)
+	if guard != d.uses && (fails || j.Kind == plan.Single && !r.estimator.matchesOnce(j)) {
+		d.needs |= guard
+	}
+}
+
+// isKeyOf reports whether e is an equality between some of the relations in s and others.
+func (r *region) isKeyOf(e plan.Expr, s relations) bool {
+	x, y := r.operandsOf(e)
+	return x != 0 && (x.in(s) && y&s == 0 || y.in(s) && x&s == 0)
+}
+
+// operandsOf returns the relations of the two operands if e is an equality between different
+// relations, and else 0.
+func (r *region) operandsOf(e plan.Expr) (x, y relations) {
+	c, ok := e.(*plan.Call)
+	if !ok || !c.Func.Equality {
+		return 0, 0
+	}
+	x, y = r.usedBy(c.Args[0]), r.usedBy(c.Args[1])
+	if x == 0 || y == 0 || x&y != 0 {
+		return 0, 0
+	}
+	return x, y
+}
+
+// condPlace says how a join tests a condition.
+type condPlace uint8
+
+const (
+	inJoin      condPlace = iota // as a part of its own condition
+	asPrefilter                  // likewise, but only the prefilter
+	afterJoin                    // by a filter above it
+)
+
+// placeOf returns how the join of a and b tests c, whose earliest relations they have.
+func (r *region) placeOf(c *regionCond, a, b relations) condPlace {
+	isUnguarded := func(k failingKey) bool { return !k.isCheckable && k.isEarly(a, b) }
+	switch {
+	case r.joinOf(a) != nil || r.joinOf(b) != nil:
+		return afterJoin
+	case !c.needs.in(a | b):
+		return asPrefilter
+	case slices.ContainsFunc(c.keys, isUnguarded):
+		return afterJoin
+	case c.fails && (c.isPrefiltered || isRecheck(c.Expr) || c.uses.in(a) || c.uses.in(b)):
+		return afterJoin // a join may compute such a condition for all rows of its side
+	}
+	return inJoin
+}
+
+// takeConds returns the conditions that j, the join of t, is the first to test: its own, and those
+// of a filter above it. It adds the checks of keys to the sides of j.
+func (r *region) takeConds(t *joinTree, j *plan.Join) (on, after []plan.Expr) {
+	for i := range r.conds {
+		c := &r.conds[i]
+		if c.done || !c.earliest().in(t.set) {
+			continue
+		}
+		place := r.placeOf(c, t.left.set, t.right.set)
+		isGuarded := c.needs.in(t.set) && (after == nil || place == afterJoin || !c.hasPrefilter)
+		if !isGuarded && !c.isPrefiltered {
+			if place == afterJoin {
+				after = append(after, prefilter(c.Expr))
+			} else {
+				on = append(on, prefilter(c.Expr))
+			}
+			c.isPrefiltered = true
+		}
+		if !c.needs.in(t.set) {
+			continue
+		}
+		c.done = true
+		switch e := r.withCheckedKeys(c.Expr, c.keys, t, j); {
+		case c.isPrefiltered:
+			after = append(after, recheck(e))
+		case place == afterJoin:
+			after = append(after, e)
+		default:
+			on = append(on, e)
+		}
+	}
+	return on, after
+}
