@@ -61,7 +61,7 @@ func (pl *planner) rewrite(ctx context.Context, n plan.Node) (plan.Node, error) 
 func (pl *planner) rewriteWith(ctx context.Context, n plan.Node, o optimize.Options) (plan.Node, error) {
 	n, err := pl.countPercent(ctx, n)
 	if err == nil {
-		n, err = pl.runShared(ctx, optimize.ShareInRounds(n), true)
+		n, err = pl.runShared(ctx, optimize.ShareInRounds(optimize.NarrowDomains(n)), true)
 	}
 	if err == nil {
 		n, err = pl.runSubqueries(ctx, n, false)

@@ -108,26 +108,33 @@ func (c asOf) byIntervals(n *plan.Join) plan.Node {
 	w := &plan.Window{Input: filter(n.Right, eligible), Order: []plan.SortKey{{Expr: c.by.Right, Desc: c.sign[0] == '<'}}}
 	// A Single keeps the order of its left side.
 	j := &plan.Join{Kind: plan.Single, KeepLeft: n.KeepLeft, KeepRight: n.KeepRight, Left: n.Left, Right: w, AsOf: !n.KeepRight}
-	on := []plan.Expr{plan.Operator(c.sign, c.by.Left, plan.Shift(c.by.Right, width))}
-	for _, k := range c.equal {
-		w.Partition = append(w.Partition, k.Right)
-		on = append(on, k.Over(width))
-	}
+	on := c.intervals(w, aggregate.Lead, width)
 	if n.KeepRight {
 		j.Kind, w.Input = plan.Inner, n.Right
 		w.Partition = append(w.Partition, plan.And(eligible...))
 		on = append(on, plan.Shift(plan.And(eligible...), width))
 	}
-	// The key of a string is taken after LEAD, so that times stay numbers.
+	j.On = plan.And(slices.Concat(on, c.onLeft, c.across)...)
+	return firstColumns(j, plan.WidthOf(n))
+}
+
+// intervals lets w, a window that orders the right side, find where each row ceases to be the nearest.
+// neighbour is LEAD or LAG, whichever gives the next nearer row. It returns the conditions under which
+// a left row, which has width columns, lies in the interval of a right row.
+func (c asOf) intervals(w *plan.Window, neighbour *aggregate.Func, width int) []plan.Expr {
+	on := []plan.Expr{plan.Operator(c.sign, c.by.Left, plan.Shift(c.by.Right, width))}
+	for _, k := range c.equal {
+		w.Partition = append(w.Partition, k.Right)
+		on = append(on, k.Over(width))
+	}
+	// The key of a string is taken after the window, so that times stay numbers.
 	value, keyOf := c.by.Right, func(e plan.Expr) plan.Expr { return e }
 	if args := plan.CallOf(function.Key, value); args != nil {
 		value = args[0]
 		keyOf = func(e plan.Expr) plan.Expr { return plan.WithChildren(c.by.Right, append([]plan.Expr{e}, args[1:]...)) }
 	}
-	w.Calls = []plan.WindowCall{{Agg: plan.Agg{Func: aggregate.Lead, Args: []plan.Expr{value, plan.IntConst(1)}, T: value.Type()}, Frame: plan.DefaultFrame}}
+	w.Calls = []plan.WindowCall{{Agg: plan.Agg{Func: neighbour, Args: []plan.Expr{value, plan.IntConst(1)}, T: value.Type()}, Frame: plan.DefaultFrame}}
 	next := plan.Shift(w.Result(0), width)
 	before := map[string]string{"<": ">=", "<=": ">", ">": "<=", ">=": "<"}[c.sign]
-	on = append(on, plan.Or(plan.Operator(before, c.by.Left, keyOf(next)), &plan.IsNull{X: next}))
-	j.On = plan.And(slices.Concat(on, c.onLeft, c.across)...)
-	return firstColumns(j, plan.WidthOf(n))
+	return append(on, plan.Or(plan.Operator(before, c.by.Left, keyOf(next)), &plan.IsNull{X: next}))
 }

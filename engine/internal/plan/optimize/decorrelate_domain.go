@@ -221,8 +221,9 @@ func (d *domain) join(n *plan.Join) plan.Node {
 	return selectColumns(&j, out[:lw], out[lw+added:width+added], cols)
 }
 
-// narrowDomains lets a LATERAL compute only for the left rows that pass the WHERE above it.
-func narrowDomains(n plan.Node) plan.Node {
+// NarrowDomains lets a LATERAL compute only for the left rows that pass the WHERE above it. It must
+// run before [Shared], which may name the domain.
+func NarrowDomains(n plan.Node) plan.Node {
 	return plan.Transform(n, func(n plan.Node) plan.Node {
 		f, ok := n.(*plan.Filter)
 		if !ok {

@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// guard has the conditions of the CASEs around a subquery. A row for which one of them is not true
-// takes another branch, so the subquery must not fail for it.
+// guard has the conditions of the CASEs, ANDs and ORs around a subquery. A row for which one of them
+// is not true takes another branch, so the subquery must not fail for it.
 type guard []plan.Expr
 
 // with returns g with a further condition, unless a second evaluation of that could be noticed.
@@ -34,7 +34,7 @@ func (g guard) passes() plan.Expr {
 	if plan.IsSafeArithmetic(reaches) {
 		return reaches
 	}
-	return plan.Operator("COALESCE", plan.TypedCall(function.Speculate, plan.BoolType, orFalse(reaches)), plan.BoolConst(true))
+	return prefilter(reaches)
 }
 
 // orFalse returns cond with false in place of NULL.
@@ -58,11 +58,29 @@ func (o *outer) replaceInCase(e *plan.Case, g guard) plan.Expr {
 	return &c
 }
 
+// replaceInLogic is replaceUnder for an AND or an OR.
+func (o *outer) replaceInLogic(e *plan.Logic, g guard) plan.Expr {
+	l := &plan.Logic{Or: e.Or, Args: make([]plan.Expr, len(e.Args))}
+	for i, x := range e.Args {
+		l.Args[i] = o.replaceUnder(x, g)
+		decides := l.Args[i]
+		if !e.Or {
+			decides = &plan.Not{X: decides}
+		}
+		if len(g) < maxGuards {
+			g = g.with(&plan.Not{X: orFalse(decides)})
+		}
+	}
+	return l
+}
+
+// maxGuards limits the operands of a long AND or OR that guard a subquery.
+const maxGuards = 16
+
 // withGuardedArgs returns s with NULLs as the arguments of the rows that g excludes, if it may
 // reject their values. Otherwise it returns s.
 func (o *outer) withGuardedArgs(s *plan.Subquery, g guard) *plan.Subquery {
-	rejectsParam := func(c *plan.Call) bool { return rejectsValues(c) && plan.HasParam(c) }
-	if len(g) == 0 || !plan.AnyNode(s.Plan, func(n plan.Node) bool { return plan.AnyCall(n, rejectsParam) }) {
+	if len(g) == 0 || !failsForParams(s.Plan) {
 		return s
 	}
 	if plan.AnyNode(s.Plan, mayRejectNullParams) {
@@ -78,6 +96,42 @@ func (o *outer) withGuardedArgs(s *plan.Subquery, g guard) *plan.Subquery {
 		guarded.Args[i] = plan.OnlyWhere(passes, x)
 	}
 	return &guarded
+}
+
+// failsForParams reports whether n has an expression that can fail, in an operator whose rows depend
+// on the outer query.
+func failsForParams(n plan.Node) bool {
+	return anyCorrelatedFailure(n, func(plan.Expr) bool { return true })
+}
+
+// anyCorrelatedFailure reports whether is returns true for such an expression.
+func anyCorrelatedFailure(n plan.Node, is func(plan.Expr) bool) bool {
+	if !plan.HasParams(n) {
+		return false
+	}
+	var in plan.Node = &plan.Values{}
+	for _, x := range n.Inputs() {
+		if anyCorrelatedFailure(x, is) {
+			return true
+		}
+		in = &plan.Join{Left: in, Right: x}
+	}
+	return slices.ContainsFunc(plan.Exprs(n), func(e plan.Expr) bool {
+		return slices.ContainsFunc(plan.Conjuncts(e), func(c plan.Expr) bool { return rejectsValuesOf(in, c) && is(c) })
+	})
+}
+
+// needsDomain reports whether n, a part of s, might fail for rows that belong to no row of o, if its
+// correlated predicates were pulled up. A join with the domain drops these rows first.
+func (o *outer) needsDomain(n plan.Node, s *plan.Subquery) bool {
+	if !anyCorrelatedFailure(n, func(e plan.Expr) bool { return !plan.HasParam(e) }) {
+		return false
+	}
+	// A subquery that needs no domain for its answer must not be refused for it.
+	const maxTables = 32
+	repeatsRows := func(n plan.Node) bool { f, ok := n.(*plan.FlatMap); return ok && f.Func == function.Repeat }
+	isSmall := o.size < maxCopies/2 && len(plan.Leaves[*plan.Scan](o.rows)) <= maxTables
+	return isSmall && !plan.Varies(o.rows) && !slices.ContainsFunc(s.Args, plan.VariesPerRow) && !plan.AnyNode(n, repeatsRows)
 }
 
 // mayRejectNullParams reports whether n may fail just because its Params are NULL, as

@@ -38,6 +38,9 @@ func (o *outer) replaceUnder(e plan.Expr, g guard) plan.Expr {
 		}
 		return o.replaceInCase(c, g)
 	}
+	if l, ok := e.(*plan.Logic); ok && hasCorrelated(l) {
+		return o.replaceInLogic(l, g)
+	}
 	e, _ = plan.MapChildren(e, func(x plan.Expr) (plan.Expr, error) { return o.replaceUnder(x, g), nil })
 	s, ok := e.(*plan.Subquery)
 	if !ok || !s.Nested() {
@@ -136,7 +139,7 @@ func (o *outer) decorrelate(n plan.Node, s *plan.Subquery) (plan.Node, []plan.Ex
 		return out, bindAll(conds, d.of.Args, len(o.rows.Fields()))
 	}
 	out, conds, ok := pullUp(n)
-	if !ok {
+	if !ok || o.needsDomain(n, s) {
 		d := o.domain(s)
 		o.used = d.rows
 		out, conds = d.decorrelate(n)
@@ -169,13 +172,14 @@ func bind(e plan.Expr, args []plan.Expr, width int) plan.Expr {
 // single returns the value of the scalar subquery s, whose unnested plan is n. It may be NULL for
 // the rows that g excludes.
 func (o *outer) single(n plan.Node, s *plan.Subquery, g guard) plan.Expr {
-	n, value := withoutOuterResult(n, s.Args, g)
+	n, value := withoutOuterResult(n, s.Args)
 	if plan.MaxRows(n) <= 1 { // no second row needs a guard
 		g = nil
 	}
-	n, conds := o.decorrelate(n, s)
+	right, conds := o.decorrelate(n, s)
 	width := len(o.rows.Fields())
-	j := &plan.Join{Kind: plan.Single, KeepLeft: true, Left: o.rows, Right: n, On: plan.And(conds...)}
+	j := &plan.Join{Kind: plan.Single, KeepLeft: true, Left: o.rows, Right: right, On: plan.And(conds...)}
+	markAsOf(j, n, conds)
 	if keys, rest := j.Keys(); rest == nil && len(g) > 0 {
 		j.GuardedKeys = len(keys)
 	}
@@ -186,11 +190,11 @@ func (o *outer) single(n plan.Node, s *plan.Subquery, g guard) plan.Expr {
 
 // withoutOuterResult returns the rows of a scalar subquery, and its value as an expression over
 // them. If the value has Params, it is computed after the join, which then needs no domain. So is
-// a value that may fail under a guard.
-func withoutOuterResult(n plan.Node, args []plan.Expr, g guard) (rows plan.Node, value plan.Expr) {
+// a value that can fail.
+func withoutOuterResult(n plan.Node, args []plan.Expr) (rows plan.Node, value plan.Expr) {
 	p, ok := n.(*plan.Project)
 	varies := plan.Varies(n) || slices.ContainsFunc(args, plan.VariesPerRow)
-	isLate := ok && (plan.HasParam(p.Exprs[0]) || len(g) > 0 && plan.AnySubexpr(p.Exprs[0], rejectsValues))
+	isLate := ok && (plan.HasParam(p.Exprs[0]) || rejectsValuesOf(p.Input, p.Exprs[0]))
 	if !isLate || varies {
 		return n, plan.ColumnsOf(n)[0]
 	}
@@ -241,8 +245,14 @@ func (o *outer) aggregate(a *plan.Aggregate, value plan.Expr, s *plan.Subquery) 
 	if ok {
 		keys, conds, ok = keysOf(conds, len(a.Aggs))
 	}
+	if !ok {
+		if first := extremeAsFirstRow(a); first != nil {
+			extreme := o.single(first, s, nil)
+			return bind(substitute(value, []plan.Expr{extreme}), s.Args, 0)
+		}
+	}
 	d := o.rowDomain(a.Input, s)
-	if d == nil && !ok {
+	if d == nil && (!ok || o.needsDomain(a, s)) {
 		d = o.domain(s)
 	}
 	if d != nil {

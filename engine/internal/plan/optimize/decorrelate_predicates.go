@@ -51,8 +51,10 @@ func pullUp(n plan.Node) (plan.Node, []plan.Expr, bool) {
 		}
 	case *plan.Limit:
 		if in, conds, ok := pullUp(n.Input); ok {
-			keys, conds, ok := keysOf(conds, plan.WidthOf(n))
-			return limitPerKey(n, in, keys), conds, ok
+			if keys, on, ok := keysOf(conds, plan.WidthOf(n)); ok {
+				return limitPerKey(n, in, keys), on, true
+			}
+			return nearestRow(n, in, conds)
 		}
 	case *plan.Aggregate:
 		if len(n.Keys) == 0 || slices.ContainsFunc(plan.Exprs(n), plan.HasParam) {

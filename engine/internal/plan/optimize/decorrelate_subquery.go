@@ -13,7 +13,7 @@ import (
 // replace.
 func Unnest(n plan.Node) (plan.Node, error) {
 	u := &unnester{}
-	return u.plan(narrowDomains(n)), u.err
+	return u.plan(n), u.err
 }
 
 // Lateral returns an inner or left join whose right side has Params for args, which are expressions
@@ -33,11 +33,15 @@ func Lateral(n *plan.Join, args []plan.Expr, at plan.Location) (plan.Node, error
 	}
 	u := &unnester{}
 	o := u.outer(n.Left)
-	right, conds := o.decorrelate(u.plan(n.Right), &plan.Subquery{Args: args, At: at})
+	from := u.plan(n.Right)
+	right, conds := o.decorrelate(from, &plan.Subquery{Args: args, At: at})
 	width := plan.WidthOf(n.Left)
 	added := plan.WidthOf(o.rows) - width // see rowDomain
 	j := *n.Widened(o.rows, right).(*plan.Join)
 	j.On, j.Domain = plan.And(append(conds, j.On)...), o.used
+	if j.Kind == plan.Inner {
+		markAsOf(&j, from, conds)
+	}
 	cols := plan.ColumnsOf(n)
 	for i, c := range cols {
 		cols[i] = plan.MakeRoom(c, width, added)

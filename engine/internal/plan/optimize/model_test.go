@@ -166,8 +166,8 @@ func run(n plan.Node) ([][]column.Value, error) {
 	case *plan.Limit:
 		return limit(in, n.Limit, n.Offset), nil
 	case *plan.Window:
-		if len(n.Calls) == 1 && n.Calls[0].Func == aggregate.RowNumber {
-			return rowNumbers(in, n)
+		if len(n.Calls) == 1 && (n.Calls[0].Func == aggregate.RowNumber || n.Calls[0].Func == aggregate.Lag) {
+			return window(in, n)
 		}
 	case *plan.Join:
 		return join(n)
@@ -185,8 +185,8 @@ func run(n plan.Node) ([][]column.Value, error) {
 	return nil, fmt.Errorf("no model of %T", n)
 }
 
-// rowNumbers returns the rows in their order, each with its ROW_NUMBER.
-func rowNumbers(in [][]column.Value, n *plan.Window) (out [][]column.Value, _ error) {
+// window returns the rows in their order, each with its ROW_NUMBER or its LAG by one row.
+func window(in [][]column.Value, n *plan.Window) (out [][]column.Value, _ error) {
 	for _, row := range in {
 		out = append(out, append(slices.Clone(row), column.Value{}))
 	}
@@ -195,10 +195,20 @@ func rowNumbers(in [][]column.Value, n *plan.Window) (out [][]column.Value, _ er
 		return nil, err
 	}
 	partitions, err := project(sorted, n.Partition)
-	counts := map[string]int64{}
+	earlier := map[string][][]column.Value{}
 	for i, p := range partitions {
-		counts[fmt.Sprint(p)]++
-		sorted[i][len(sorted[i])-1] = column.IntValue(counts[fmt.Sprint(p)])
+		before := earlier[fmt.Sprint(p)]
+		result := column.IntValue(int64(len(before) + 1))
+		if call := n.Calls[0]; call.Func == aggregate.Lag {
+			result = column.Null(call.T)
+			if before != nil {
+				if result, err = value(call.Args[0], before[len(before)-1]); err != nil {
+					return nil, err
+				}
+			}
+		}
+		earlier[fmt.Sprint(p)] = append(before, sorted[i])
+		sorted[i][len(sorted[i])-1] = result
 	}
 	return out, err
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -46,25 +47,21 @@ func pruneIntervals(j *plan.Join, n plan.Node, cols []plan.Expr) plan.Node {
 func nearestCondition(j *plan.Join, w *plan.Window, cols []plan.Expr) (on plan.Expr) {
 	keys, _ := j.Keys()
 	ranges, _ := Inequalities(j)
-	if len(keys) != len(w.Partition) || len(ranges) < 2 || !ranges[1].OpenRight || len(w.Order) != 1 || ranges[0].Greater == w.Order[0].Desc {
+	if len(keys) != len(w.Partition) || len(ranges) < 2 || !ranges[1].OpenRight || len(w.Order) == 0 {
+		return nil
+	}
+	if nearerIsGreater := w.Order[0].Desc == (w.Calls[0].Func == aggregate.Lag); ranges[0].Greater != nearerIsGreater {
 		return nil
 	}
 	width := plan.WidthOf(w.Input)
 	for _, k := range keys {
 		on = plan.And(on, plan.JoinKey{Left: substitute(k.Right, cols), Right: k.Left, NullSafe: k.NullSafe}.Over(width))
 	}
-	sign := ">="
-	if ranges[0].Greater {
-		sign = "<="
-	}
-	if ranges[0].Strict {
-		sign = sign[:1]
-	}
 	value := substitute(ranges[0].Right, cols)
 	if !hasColumn(value) || !hasColumn(ranges[0].Left) {
 		return nil
 	}
-	return plan.And(on, plan.Operator(sign, value, plan.Shift(ranges[0].Left, width)))
+	return plan.And(on, plan.Operator(ranges[0].Flipped().sign(), value, plan.Shift(ranges[0].Left, width)))
 }
 
 // repeatable reports whether n can run several times, with the same rows and no further warnings.

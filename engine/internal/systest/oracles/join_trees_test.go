@@ -20,7 +20,7 @@ import (
 type joinTrees struct {
 	*rand.Rand
 	aliases int
-	parts   []string // the joins and views of the last query
+	parts   []string // the joins, views and keys of the last query
 }
 
 // fromItem is a part of FROM. Its texts are numbers, except in some rows that few joins keep.
@@ -72,12 +72,20 @@ func (g *joinTrees) table() fromItem {
 	}
 }
 
+// key returns x, a key of a join that may be computed for all rows of in.
+func (g *joinTrees) key(in fromItem, x string) string {
+	g.parts = append(g.parts, "(SELECT "+x+" FROM "+in.sql+")")
+	return x
+}
+
+func (g *joinTrees) castKey(in fromItem) string { return g.key(in, "CAST("+g.oneOf(in.texts)+" AS BIGINT)") }
+
 // on returns a condition between two items.
 func (g *joinTrees) on(l, r fromItem) string {
 	x, y := g.oneOf(l.keys), g.oneOf(r.keys)
 	on := Choose(g.Rand, fmt.Sprintf("{%[1]s = %[2]s|%[1]s = %[2]s|%[1]s = %[2]s|%[1]s = %[2]s|%[1]s = %[2]s|"+
 		"{%[1]s IS NOT DISTINCT FROM %[2]s|COALESCE(%[1]s, 1) = %[2]s|%[1]s %% 3 = %[2]s|%[1]s > %[2]s + 3}}", x, y))
-	switch g.IntN(16) {
+	switch g.IntN(20) {
 	case 0:
 		return fmt.Sprintf("list_contains(%s, %s)", g.oneOf(l.lists), y)
 	case 1:
@@ -92,6 +100,12 @@ func (g *joinTrees) on(l, r fromItem) string {
 		return on + " AND " + g.oneOf(l.values) + " <= " + g.oneOf(r.values)
 	case 6:
 		return on + " AND " + g.oneOf(slices.Concat(l.values, r.values)) + " > 0"
+	case 7:
+		return g.castKey(l) + " = " + y
+	case 8:
+		return g.key(l, g.oneOf(slices.Concat(l.failing, l.keys))) + " = " + g.castKey(r)
+	case 9:
+		return fmt.Sprintf("CAST(%s AS BIGINT) %% 3 <> %s", g.oneOf(l.texts), y)
 	}
 	return on
 }
@@ -122,8 +136,13 @@ func (g *joinTrees) item(tables int) fromItem {
 func (g *joinTrees) subquery(in fromItem) (string, fromItem) {
 	t := g.table()
 	on := g.oneOf(in.keys) + " = " + g.oneOf(t.keys)
-	if g.IntN(4) == 0 {
+	switch g.IntN(12) {
+	case 0, 1, 2:
 		on += " AND " + g.oneOf(in.values) + " <> " + t.values[0]
+	case 3:
+		on += " AND CAST(" + t.texts[0] + " AS BIGINT) > 1"
+	case 4:
+		on = g.castKey(in) + " = " + g.oneOf(t.keys)
 	}
 	return "FROM " + t.sql + " WHERE " + on, t
 }
@@ -132,7 +151,8 @@ func (g *joinTrees) where(in fromItem) string {
 	v, k := g.oneOf(slices.Concat(in.values, in.failing)), g.oneOf(in.keys)
 	from, t := g.subquery(in)
 	return Choose(g.Rand, fmt.Sprintf("{||| WHERE {%[1]s > 0|%[1]s IS NULL|COALESCE(%[1]s, 1) = 1|%[1]s > 1 OR %[2]s < 3|"+
-		"EXISTS (%[3]s)|NOT EXISTS (%[3]s)|%[1]s > 1 OR EXISTS (%[3]s)|%[1]s {|NOT} IN (SELECT %[4]s %[3]s)}}", v, k, from, t.values[0]))
+		"EXISTS (%[3]s)|NOT EXISTS (%[3]s)|%[1]s > 1 OR EXISTS (%[3]s)|%[1]s {|NOT} IN (SELECT %[4]s %[3]s)|"+
+		"%[2]s = (SELECT %[4]s %[3]s ORDER BY 1 LIMIT 1)|%[2]s >= (SELECT MAX(%[4]s) %[3]s AND %[4]s <= %[1]s)}}", v, k, from, t.values[0]))
 }
 
 // view returns some columns of in, and computed ones, as a subquery.
@@ -145,7 +165,8 @@ func (g *joinTrees) view(in fromItem) fromItem {
 		return out
 	}
 	from, _ := g.subquery(in)
-	v := Choose(g.Rand, fmt.Sprintf("{%[1]s|%[1]s + 1|COALESCE(%[1]s, 5)|7|EXISTS (%[2]s)::BIGINT}", g.oneOf(in.values), from))
+	v := Choose(g.Rand, fmt.Sprintf("{%[1]s|%[1]s + 1|COALESCE(%[1]s, 5)|7|EXISTS (%[2]s)::BIGINT|(SELECT v FROM t1 WHERE t1.id = %[1]s)}",
+		g.oneOf(in.values), from))
 	out.failing = []string{a + ".n"}
 	out.sql = fmt.Sprintf("(SELECT %s AS id, %s AS k, %s AS v, %s AS s, CAST(%s AS BIGINT) AS n, %s AS l FROM %s%s) %s",
 		g.oneOf(in.keys), Choose(g.Rand, fmt.Sprintf("{%[1]s|%[1]s|COALESCE(%[1]s, 0)}", g.oneOf(in.keys))), v,
@@ -162,7 +183,7 @@ func (g *joinTrees) aggregate(in fromItem) string {
 }
 
 // tiesHere marks where the plan that is not optimized needs the keys of the groups in ORDER BY.
-const tiesHere = "/* ties */"
+const tiesHere, byKeys = "/* ties */", ", 1 NULLS FIRST, 2 NULLS FIRST"
 
 // query returns a query, and whether its rows have one order.
 func (g *joinTrees) query() (sql string, ordered bool) {
@@ -200,7 +221,16 @@ func (g *joinTrees) query() (sql string, ordered bool) {
 // crossJoinWarning depends on the estimates.
 var crossJoinWarning = regexp.MustCompile("warning: a join without a condition.*\n")
 
-// With any estimates, the optimizer keeps the answer of a tree of joins, and adds no error.
+// castOfText finds the casts that fail for 'bad'.
+var castOfText = regexp.MustCompile(`CAST\((x\d+\.s) AS BIGINT\)`)
+
+func withoutHeader(result string) string {
+	_, rows, _ := strings.Cut(result, "\n")
+	return rows
+}
+
+// With any estimates, the optimizer keeps the answer of a tree of joins, and adds no error. It may
+// leave one out only if no value in its place would change the answer.
 func TestOptimizedJoinTreesGiveTheSameAnswers(t *testing.T) {
 	t.Parallel()
 	o := Options{Threads: 2, Dialect: "duckdb"}
@@ -230,11 +260,18 @@ func TestOptimizedJoinTreesGiveTheSameAnswers(t *testing.T) {
 			}
 		}
 		q, ordered := g.query()
-		want := Text(t, plain, strings.Replace(q, tiesHere, ", 1 NULLS FIRST, 2 NULLS FIRST", 1), !ordered)
+		want := Text(t, plain, strings.Replace(q, tiesHere, byKeys, 1), !ordered)
 		if strings.Contains(want, "error") {
 			failed++
 			if !strings.Contains(want, "'bad'") && !strings.Contains(want, "range") && !strings.Contains(want, "overflow") {
 				t.Fatalf("%s\n%s", q, want)
+			}
+			got := crossJoinWarning.ReplaceAllString(Text(t, one, q, !ordered), "")
+			for _, number := range []string{"1", "2"} {
+				mended := castOfText.ReplaceAllString(strings.Replace(q, tiesHere, byKeys, 1), "CAST(REPLACE($1, 'bad', '"+number+"') AS BIGINT)")
+				if want := Text(t, plain, mended, !ordered); withoutHeader(got) != withoutHeader(want) && !strings.Contains(got+want, "error") {
+					t.Fatalf("query %d hides an error: %s\ngot\n%s\nwith %s for it\n%s\nplan\n%s", i, q, got, number, want, latest)
+				}
 			}
 			continue
 		}

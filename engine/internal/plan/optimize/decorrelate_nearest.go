@@ -1,0 +1,162 @@
+package optimize
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// nearestRow is pullUp for the latest row before an outer value, or the first after it:
+//
+//	WHERE currency = s.currency AND day <= s.sold ORDER BY day DESC LIMIT 1
+//
+// As in an ASOF join, each row gets the interval in which it is the nearest. in and conds are what
+// pullUp has returned for the input of n.
+func nearestRow(n *plan.Limit, in plan.Node, conds []plan.Expr) (plan.Node, []plan.Expr, bool) {
+	rows, order := sortedRows(in)
+	if n.Limit != 1 || n.Offset != 0 || order == nil || plan.Varies(in) || slices.ContainsFunc(conds, plan.Volatile) {
+		return nil, nil, false
+	}
+	// The Params become the columns of a left side.
+	var params []plan.Expr
+	for _, c := range conds {
+		plan.Walk(c, func(e plan.Expr) bool {
+			if _, ok := e.(*plan.Param); ok && !contains(params, e) {
+				params = append(params, e)
+			}
+			return true
+		})
+	}
+	width, on := len(params), make([]plan.Expr, len(conds))
+	for i, c := range conds {
+		on[i] = plan.Rewrite(plan.Shift(c, width), func(e plan.Expr) plan.Expr {
+			if _, ok := e.(*plan.Param); ok {
+				return plan.ColumnFor(e, plan.IndexOf(params, e), e.String())
+			}
+			return e
+		})
+	}
+	c, order, ok := nearestByOrder(on, order, width)
+	if !ok {
+		return nil, nil, false
+	}
+	// The sort is stable, so the later ones of equally near rows get empty intervals.
+	w := &plan.Window{Input: filter(rows, []plan.Expr{&plan.IsNull{X: c.by.Right, Negate: true}}), Order: order}
+	on = slices.Concat(c.intervals(w, aggregate.Lag, width), c.onLeft, c.across)
+	columns := append(params, plan.ColumnsOf(w)...)
+	for i, e := range on {
+		on[i] = substitute(e, columns)
+	}
+	return w, on, true
+}
+
+// sortedRows returns n without the sort that orders it, and the keys of that over the result. That
+// has the columns of n and perhaps others. The keys are nil if there is no sort.
+func sortedRows(n plan.Node) (plan.Node, []plan.SortKey) {
+	switch n := n.(type) {
+	case *plan.Sort:
+		if onlyOrders(n) {
+			return n.Input, n.Keys
+		}
+	case *plan.Project:
+		in, keys := sortedRows(n.Input)
+		p := &plan.Project{Input: in, Exprs: slices.Clone(n.Exprs), Names: slices.Clone(n.Names)}
+		keys = slices.Clone(keys)
+		for i, k := range keys {
+			keys[i].Expr = plan.Rewrite(k.Expr, func(e plan.Expr) plan.Expr {
+				if c, ok := e.(*plan.Column); ok {
+					return projectedColumn(p, c)
+				}
+				return e
+			})
+		}
+		return p, keys
+	}
+	return n, nil
+}
+
+// nearestByOrder takes the conditions of a join apart, if the first match of each left row in an order
+// of the right side is the nearest by one of them. The left side has width columns. It also returns
+// the order from the key on that says what is near.
+func nearestByOrder(on []plan.Expr, order []plan.SortKey, width int) (c asOf, rest []plan.SortKey, ok bool) {
+	var others []plan.Expr
+	for _, e := range on {
+		if k, isKey := plan.JoinKeyOf(e, width); isKey {
+			c.equal = append(c.equal, k)
+		} else if plan.SideOf(e, width)&plan.RightSide == 0 {
+			c.onLeft = append(c.onLeft, e)
+		} else {
+			others = append(others, e)
+		}
+	}
+	for _, e := range others {
+		q, compares := plainInequality(e, width)
+		if ok || !compares || !sortsByDistance(c.withoutConstantKeys(order, q), q) {
+			c.across = append(c.across, e)
+			continue
+		}
+		c.by, c.sign, rest, ok = plan.JoinKey{Left: q.Left, Right: q.Right}, q.sign(), c.withoutConstantKeys(order, q), true
+	}
+	return c, rest, ok && !slices.ContainsFunc(c.across, func(e plan.Expr) bool { return !c.limitsDistance(e, width) })
+}
+
+// withoutConstantKeys returns order without the first keys that are the same for all right rows that
+// have equal join keys and can satisfy q.
+func (c asOf) withoutConstantKeys(order []plan.SortKey, q Inequality) []plan.SortKey {
+	for i, k := range order {
+		null, placesNulls := k.Expr.(*plan.IsNull)
+		isJoinKey := slices.ContainsFunc(c.equal, func(equal plan.JoinKey) bool { return plan.Equal(equal.Right, k.Expr) })
+		if !isJoinKey && !(placesNulls && nullWith(q.Right, null.X)) {
+			return order[i:]
+		}
+	}
+	return nil
+}
+
+// sortsByDistance reports whether the right rows that satisfy q come in an order from the nearest to
+// the farthest.
+func sortsByDistance(order []plan.SortKey, q Inequality) bool {
+	if order == nil || order[0].Desc != q.Greater {
+		return false
+	}
+	key := order[0].Expr
+	if key.Type() == column.String && plan.CallOf(function.Key, key) == nil {
+		return plan.Equal(q.Right, key) // a text may be compared as something else
+	}
+	return trend{right: withoutKey(key), nearer: 1}.follows(q.Right, 1)
+}
+
+// extremeAsFirstRow returns the rows of a, an aggregate without keys, as ORDER BY with LIMIT 1 if it
+// is one MIN or MAX that nearestRow can compute. Otherwise it returns nil.
+func extremeAsFirstRow(a *plan.Aggregate) plan.Node {
+	if len(a.Aggs) != 1 || a.Aggs[0].Func.Extreme == 0 {
+		return nil
+	}
+	g := a.Aggs[0]
+	key := g.Args[0]
+	if args := plan.CallOf(function.Sortable, key); args != nil {
+		key = plan.MustCall(function.Key, args...)
+	}
+	rows := filter(a.Input, []plan.Expr{&plan.IsNull{X: key, Negate: true}})
+	sorted := &plan.Sort{Input: rows, Keys: []plan.SortKey{{Expr: key, Desc: g.Func.Extreme > 0}}, Limit: -1}
+	first := &plan.Project{Input: &plan.Limit{Input: sorted, Limit: 1}, Exprs: g.Args, Names: a.Names}
+	if _, _, ok := pullUp(first); !ok {
+		return nil
+	}
+	return first
+}
+
+// markAsOf makes n an ASOF join if it has the conditions of nearestRow. from is its right side with
+// Params, and conds are the conditions that have replaced these.
+func markAsOf(n *plan.Join, from plan.Node, conds []plan.Expr) {
+	endsInterval := func(e plan.Expr) bool { // the others are keys, or use only the left side
+		_, isOr := e.(*plan.Logic)
+		return isOr && plan.SideOf(e, plan.WidthOf(n.Left))&plan.RightSide != 0
+	}
+	if plan.MaxRows(from) <= 1 && slices.ContainsFunc(conds, endsInterval) {
+		n.Kind, n.AsOf = plan.Single, true
+	}
+}
