@@ -11,9 +11,9 @@ import (
 )
 
 var bitwiseAggregates = []*Func{
-	{Name: "BIT_AND", Usage: "BIT_AND(n)", Doc: "the bits that are set in all INTs", KeepsWidth: true,
+	{Name: "BIT_AND", Usage: "BIT_AND(n)", Doc: "the bits that are set in all INTs", KeepsWidth: true, Composes: true,
 		Args: 1, Types: Types{column.Int: column.Int}, Idempotent: true, New: newBitwise(-1, func(a, b int64) int64 { return a & b })},
-	{Name: "BIT_OR", Usage: "BIT_OR(n)", Doc: "the bits that are set in some INT", KeepsWidth: true,
+	{Name: "BIT_OR", Usage: "BIT_OR(n)", Doc: "the bits that are set in some INT", KeepsWidth: true, Composes: true,
 		Args: 1, Types: Types{column.Int: column.Int}, Idempotent: true, New: newBitwise(0, func(a, b int64) int64 { return a | b })},
 	{Name: "BIT_XOR", Usage: "BIT_XOR([DISTINCT] n)", Doc: "the bits that are set in an odd number of INTs", KeepsWidth: true,
 		Args: 1, Types: Types{column.Int: column.Int}, New: newBitwise(0, func(a, b int64) int64 { return a ^ b })},
@@ -55,6 +55,7 @@ var WideBitwise = func() map[string]*Func {
 	for _, f := range bitwiseAggregates {
 		wide := *f
 		wide.Name, wide.Types = "DECIMAL "+f.Name, textual
+		wide.Composes = false // its result has another form than its argument
 		wide.New = func() PortableState { return &wideBitwise{*f.New().(*bitwise), *f.New().(*bitwise)} }
 		variants[f.Name] = &wide
 	}

@@ -17,6 +17,7 @@ type phases struct {
 	results    []plan.Expr  // the columns of the aggregate, over those of second
 	partials   []partialRef // for each column after those of the join
 	impossible bool
+	reorders   bool // the second phase depends on the order of the new join's rows
 }
 
 // groupedSide is an input of the join with its first phase.
@@ -43,18 +44,27 @@ func (s *groupedSide) isNullIfPadded(e plan.Expr) bool {
 	return !s.padded || rejectsNulls(&plan.IsNull{X: e, Negate: true}, s.hasColumn)
 }
 
+// skipsPadding reports whether g ignores the rows that an outer join adds to this side.
+func (s *groupedSide) skipsPadding(g plan.Agg) bool {
+	if g.Func == aggregate.Collect || g.Func == aggregate.CollectJSON { // a list keeps NULLs
+		return s.isNullIfPadded(g.Args[0])
+	}
+	return slices.ContainsFunc(g.Args, s.isNullIfPadded)
+}
+
 // way is how the phases compute an aggregate. Each aggregate gets the first one that is right for
 // it.
 type way uint8
 
 const (
-	// fromOneGroup computes an average, or an aggregate that ignores repeated values, in the first
-	// phase. Each final group must have only one group of that, though perhaps several times.
+	// fromOneGroup computes an aggregate in the first phase, if repeating all its rows equally
+	// often changes nothing. Each final group must have only one group of that phase.
 	fromOneGroup way = iota
 	// byAddingCounts adds the distinct counts of the first phase. Each of its groups must occur
 	// only once in a final group, and have other values than the others there.
 	byAddingCounts
-	// inGeneral uses weights, or else makes the arguments keys of the first phase.
+	// inGeneral uses weights, or picks among the rows picked from the groups, or else makes the
+	// arguments keys of the first phase.
 	inGeneral
 )
 
@@ -71,7 +81,7 @@ func (p *placer) groupSides(e *aggregatedJoin, sides [2]bool, limit float64) pla
 	ways := make([]way, len(e.top.Aggs))
 	for {
 		ph := p.split(e, sides, ways)
-		if ph.impossible {
+		if ph.impossible || ph.reorders && !p.multipliesRows(e.join) {
 			return nil
 		}
 		moved := ph.chooseKeys()
@@ -87,7 +97,12 @@ func (p *placer) groupSides(e *aggregatedJoin, sides [2]bool, limit float64) pla
 		if p.aggregateCost(second)+pairCost*p.rows(second.Input) > limit {
 			return nil
 		}
-		second = ph.assemble(moved, p.place)
+		second = ph.assemble(moved, func(a *plan.Aggregate) plan.Node {
+			if ph.reorders {
+				return inOrderOfKeys(p.place(a), a)
+			}
+			return p.place(a)
+		})
 		joinBelow(second).Ungrouped = max(e.join.Ungrouped, p.rows(e.join))
 		return &plan.Project{Input: second, Exprs: ph.results, Names: e.top.Names}
 	}
@@ -148,14 +163,18 @@ func (p *placer) split(e *aggregatedJoin, sides [2]bool, ways []way) *phases {
 func (p *placer) splitAgg(ph *phases, g plan.Agg, w *way) plan.Expr {
 	s := ph.sideOf(g)
 	countsColumn := g.Func == aggregate.Count && len(g.Args) == 1 && plan.IsColumn(g.Args[0])
-	if s == nil || *w == byAddingCounts && !countsColumn {
+	isConstant := p.isConstantInGroups(ph.aggregatedJoin, g)
+	if s == nil || isConstant || *w == byAddingCounts && !countsColumn {
 		*w = inGeneral
 	}
 	if *w == inGeneral {
 		if result := TwoPhase(g, ph.twoPhase); result != nil {
 			return result
 		}
-		ph.impossible = ph.impossible || !ignoresRepeats(g) && !p.isConstantInGroups(ph.aggregatedJoin, g)
+		ph.impossible = ph.impossible || !ignoresRepeats(g)
+		if dependsOnOrder(g) && !isConstant {
+			return ph.orderedInSecond(g)
+		}
 		return ph.addSecond(g, g.String())
 	}
 	merge := plan.Agg{Func: aggregate.Max, Args: []plan.Expr{ph.addFirst(s, g)}, T: g.T, Label: g.Label}
@@ -169,41 +188,61 @@ func (p *placer) splitAgg(ph *phases, g plan.Agg, w *way) plan.Expr {
 	return result
 }
 
-// ignoresRepeats reports whether g depends only on the set of its rows, not on how often they occur
-// or on their order.
+// ignoresRepeats reports whether the result of g stays the same if a row occurs several times. It
+// may depend on their order.
 func ignoresRepeats(g plan.Agg) bool {
-	if g.Func.User || severalRows(g) {
-		return false
-	}
-	if g.Func.Ordered {
-		sortsValues := len(g.Args) == 1 && len(g.OrderBy) > 0 && plan.Equal(g.OrderBy[0].Expr, g.Args[0])
-		return g.Distinct && sortsValues
-	}
-	return g.Distinct || g.Func.Idempotent
+	return !g.Func.User && !severalRows(g) && (g.Distinct || g.Func.Idempotent)
+}
+
+// ignoresScale reports whether the result of g stays the same if all rows are repeated equally
+// often.
+func ignoresScale(g plan.Agg) bool {
+	isMedian := g.Func == aggregate.Quantile && g.Param == 0.5
+	return ignoresRepeats(g) || isMedian || g.Func == aggregate.Avg || g.Func == aggregate.Mode
 }
 
 // isConstantInGroups reports whether g is an ANY_VALUE whose rows all have the same value.
 func (p *placer) isConstantInGroups(e *aggregatedJoin, g plan.Agg) bool {
-	q := p.about(e.join, e.top.Keys...)
-	return g.Func == aggregate.AnyValue && g.OrderBy == nil && p.proves(q, determining(g.Args...))
+	return g.Func == aggregate.AnyValue && g.OrderBy == nil && p.proves(p.about(e.join, e.top.Keys...), determining(g.Args...))
 }
 
-// sideOf returns the grouped side that can compute g in the way fromOneGroup, or nil.
-func (ph *phases) sideOf(g plan.Agg) *groupedSide {
-	isScalar := g.Func.Counts || g.Func == aggregate.GroupConcat // MAX can pass it on
-	if g.Func != aggregate.Avg && !(isScalar && ignoresRepeats(g)) {
-		return nil
-	}
+// operandsOf returns the arguments of g and the keys of its order.
+func operandsOf(g plan.Agg) []plan.Expr { return plan.Exprs(&plan.Aggregate{Aggs: []plan.Agg{g}}) }
+
+// sideWith returns the grouped side that has all columns of g, and at least one, or else nil.
+func (ph *phases) sideWith(g plan.Agg) *groupedSide {
+	operands := slices.DeleteFunc(operandsOf(g), func(x plan.Expr) bool { return !hasColumn(x) })
 	for _, s := range ph.sides {
-		stays := func(x plan.Expr) bool { return !s.has(x) || canFailOrWarn(x) || !s.isNullIfPadded(x) }
-		if s == nil || slices.ContainsFunc(plan.Exprs(&plan.Aggregate{Aggs: []plan.Agg{g}}), stays) {
-			continue
-		}
-		if g.Func != aggregate.Avg || sumFits(s.first.Input, plan.Convert(plan.Shift(g.Args[0], -s.from), column.Float), 1) {
+		if s != nil && len(operands) > 0 && !slices.ContainsFunc(operands, func(x plan.Expr) bool { return !s.has(x) }) {
 			return s
 		}
 	}
 	return nil
+}
+
+// sideOf returns the grouped side that can compute g in the way fromOneGroup, or nil.
+func (ph *phases) sideOf(g plan.Agg) *groupedSide {
+	if !ignoresScale(g) || g.Func.Composes && !g.Distinct {
+		return nil
+	}
+	s := ph.sideWith(g)
+	if s == nil || slices.ContainsFunc(operandsOf(g), canFailOrWarn) || !s.skipsPadding(g) {
+		return nil
+	}
+	// The first phase also has the groups without a match, which must raise no error.
+	in, x := s.first.Input, plan.Shift(g.Args[0], -s.from)
+	switch f := g.Func; {
+	case f.Counts, f.Joins, f.Picks():
+	case f == aggregate.Sum:
+		if !sumFits(in, x, plan.MaxRows(in)) {
+			return nil
+		}
+	case x.Type() == column.String || !sumFits(in, plan.Convert(x, column.Float), 1):
+		return nil
+	case f != aggregate.Avg && f != aggregate.Quantile && f != aggregate.WideSum:
+		return nil
+	}
+	return s
 }
 
 // checkWays reports whether the ways are right for second, the result of ph.assemble. Otherwise it

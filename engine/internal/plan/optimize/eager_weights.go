@@ -92,15 +92,25 @@ func (ph *phases) inGroups(s *groupedSide, g plan.Agg) plan.Expr {
 		}
 		return v
 	}
-	padding := ofOneRow(g, plan.Rewrite(x, func(e plan.Expr) plan.Expr {
+	padding := ofOneRow(g, overNulls(x))
+	if padding.Type() != v.Type() {
+		padding = wideOfInt(padding)
+	}
+	return ph.orIfPadded(s, v, padding)
+}
+
+// overNulls returns x with NULLs in place of its columns.
+func overNulls(x plan.Expr) plan.Expr {
+	return plan.Rewrite(x, func(e plan.Expr) plan.Expr {
 		if plan.IsColumn(e) {
 			return &plan.Const{Value: column.Null(e.Type())}
 		}
 		return e
-	}))
-	if padding.Type() != v.Type() {
-		padding = wideOfInt(padding)
-	}
+	})
+}
+
+// orIfPadded returns v for the groups of s, and padding for the rows that an outer join adds to it.
+func (ph *phases) orIfPadded(s *groupedSide, v, padding plan.Expr) plan.Expr {
 	return &plan.Case{Whens: []plan.When{{Cond: &plan.IsNull{X: ph.count(s)}, Then: Simplify(padding)}}, Else: v, T: v.Type()}
 }
 

@@ -2,6 +2,7 @@ package optimize
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -13,7 +14,9 @@ const (
 	// For each row of an aggregate:
 	rowCost, aggCost, distinctCost = 1.5, 1.5, 20
 	numberKeyCost, stringKeyCost   = 1.5, 20
-	missCost                       = 10 // if the groups exceed cacheBytes, and thrice that if they exceed largeBytes
+	stateCost                      = 20  // for an aggregate with a state type of its own
+	listCost                       = 300 // for the MAX that passes on a list or a GROUP_CONCAT
+	missCost                       = 10  // if the groups exceed cacheBytes, and thrice that if they exceed largeBytes
 
 	groupCost = 4 // for each column of each group
 
@@ -76,6 +79,12 @@ func (s *estimator) aggregateCost(a *plan.Aggregate) float64 {
 		if g.T != column.Int { // such a sum has two words and a count
 			words += 2
 		}
+		if g.Func.New != nil && g.Func.Idempotent {
+			perRow += stateCost
+		}
+		if g.Func == aggregate.Max && isCollected(a.Input, g.Args[0]) {
+			perRow += listCost
+		}
 		if g.Distinct && !s.hasUniqueValues(a, g) {
 			perRow += distinctCost
 		}
@@ -87,6 +96,20 @@ func (s *estimator) aggregateCost(a *plan.Aggregate) float64 {
 		perRow += missCost
 	}
 	return perRow*rows + groupCost*groups*float64(1+plan.WidthOf(a))
+}
+
+// isCollected reports whether e is a column of n with the results of LIST or GROUP_CONCAT.
+func isCollected(n plan.Node, e plan.Expr) bool {
+	c, ok := e.(*plan.Column)
+	if !ok || c.T != column.String {
+		return false
+	}
+	if a, ok := n.(*plan.Aggregate); ok && c.Index >= len(a.Keys) {
+		g := a.Aggs[c.Index-len(a.Keys)]
+		return g.Func.Joins || g.Func == aggregate.Max && isCollected(a.Input, g.Args[0])
+	}
+	from := plan.Origin(n, c)
+	return from.Input != nil && isCollected(from.Input, from.Expr)
 }
 
 // scannedRows returns the number of rows that the scans of n read.

@@ -13,6 +13,8 @@ const (
 	minEagerGain = 1.2
 	// minGainPerRow is the cost that it must save for each row of the scans, which costs leave out.
 	minGainPerRow = 0.5
+	// maxCostPerRow is about what a plan costs for each row of its scans if no join multiplies rows.
+	maxCostPerRow = 60
 	// maxEagerSteps limits the plans that are tried for one aggregate of the query, and
 	// maxEagerWork the sum of their aggregates times their columns.
 	maxEagerSteps, maxEagerWork = 200, 1 << 17
@@ -72,6 +74,12 @@ func (p *placer) cheapest(a *plan.Aggregate) plan.Node {
 			if n := p.groupSides(e, sides, least); n != nil && p.cost(n) < least {
 				best, least = n, p.cost(n)
 			}
+		}
+	}
+	// Two aggregates read the input twice, which pays only if the best plan still makes many rows.
+	for side := 1; side >= 0 && p.multipliesRows(written.join) && least > maxCostPerRow*scannedRows(a); side-- {
+		if n := p.splitDistinct(a, written, side); n != nil && p.cost(n) < least {
+			return n
 		}
 	}
 	return best

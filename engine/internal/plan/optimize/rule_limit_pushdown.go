@@ -26,6 +26,9 @@ func PushLimits(n plan.Node) plan.Node {
 			if n.AsOf || n.KeepsNearest() { // the last of the nearest rows is the match
 				break
 			}
+			if n.Ungrouped > 0 { // see inOrderOfKeys
+				break
+			}
 			return plan.MapInputs(n, func(in plan.Node) plan.Node {
 				if n.Kind == plan.Single && in == n.Left { // the join keeps the order of these rows
 					return in

@@ -179,6 +179,8 @@ func (g *joinTrees) aggregate(in fromItem) string {
 	return Choose(g.Rand, fmt.Sprintf("{COUNT(*)|COUNT(%[3]s)|COUNT(DISTINCT %[3]s)|COUNT(DISTINCT %[3]s)|SUM(%[1]s)|AVG(%[1]s)|MAX(%[1]s)|"+
 		"{MIN(%[4]s)|SUM(%[1]s * %[2]s)|SUM(COALESCE(%[1]s, 2))|SUM(CASE WHEN %[2]s > 1 THEN 1 ELSE 4 END)|SUM(%[1]s) FILTER (%[3]s > 1)}|"+
 		"{SUM(DISTINCT %[1]s)|SUM(CAST(%[4]s AS BIGINT))|SUM(%[1]s::DECIMAL(18, 2))|SUM(%[1]s * 1000000000000000000)|COUNT(*) FILTER (%[2]s IS NULL)}|"+
+		"{ARG_MAX(%[1]s, %[1]s)|ARG_MIN(%[2]s, %[2]s * 1000 + %[3]s)|FIRST(%[4]s ORDER BY %[4]s DESC)|LAST(%[1]s ORDER BY %[3]s, %[1]s)|BIT_OR(%[3]s)}|"+
+		"{LIST_SORT(LIST(DISTINCT %[4]s))|LIST(DISTINCT %[3]s ORDER BY %[3]s) FILTER (%[2]s > 0)|APPROX_COUNT_DISTINCT(%[3]s)|MODE(%[2]s)}|"+
 		"{STRING_AGG(DISTINCT %[4]s, '' ORDER BY %[4]s)|BOOL_OR(%[1]s > 1)|MEDIAN(%[1]s)|COUNT(COALESCE(%[3]s, 1))}}", v, w, k, g.oneOf(in.texts)))
 }
 
