@@ -71,6 +71,10 @@ type Logic struct {
 	Args []Expr
 }
 
+// ManyTuples is the length from which (a, b) IN ((1, 2), …), an OR of ANDs, is evaluated with an
+// index of its tuples. Rules must leave such an OR in one piece, also below a NOT.
+const ManyTuples = 12
+
 // Not is the three-valued NOT of a BOOL expression.
 type Not struct{ X Expr }
 

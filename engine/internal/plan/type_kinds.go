@@ -25,10 +25,15 @@ func KindOf(e Expr) sqltype.Kind {
 
 // DeclaredKind returns the whole kind of e, of which KindOf has only the collation.
 func DeclaredKind(e Expr) sqltype.Kind {
-	if t := e.Type(); t != column.Bool {
-		return sqltype.NewType(t, ownKind(e)).Kind
+	t := e.Type()
+	if t == column.Bool {
+		return sqltype.Kind{}
 	}
-	return sqltype.Kind{}
+	k := ownKind(e)
+	if k == (sqltype.Kind{}) { // the binder asks dozens of times for each comparison
+		return k
+	}
+	return sqltype.NewType(t, k).Kind
 }
 
 func ownKind(e Expr) sqltype.Kind {

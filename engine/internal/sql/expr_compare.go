@@ -500,7 +500,7 @@ func unique(vs []column.Value) []column.Value {
 	})
 }
 
-// rowIn binds (a, b) IN ((1, 2), …).
+// rowIn binds (a, b) IN ((1, 2), …) as an OR of ANDs: see plan.ManyTuples.
 func (b *binder) rowIn(left []ast.Expr, right ast.Expr, sc *scope) (plan.Expr, error) {
 	list, ok := right.(*ast.Row)
 	if !ok {
@@ -523,6 +523,11 @@ func (b *binder) rowIn(left []ast.Expr, right ast.Expr, sc *scope) (plan.Expr, e
 		c, err := b.writtenRows("=", ls, rs, start(e))
 		if err != nil {
 			return nil, err
+		}
+		// A comparison counts as its larger operand, so that 50,000 tuples are not too many.
+		b.sizes[c] = 0
+		for i := range ls {
+			b.sizes[c] += max(b.size(ls[i]), b.size(rs[i]))
 		}
 		ors = append(ors, c)
 	}

@@ -221,6 +221,9 @@ func (p *Program) condition(e plan.Expr, negate bool) condition {
 	case *plan.Not:
 		return p.condition(e.X, !negate)
 	case *plan.Logic:
+		if p.tuples(e) != nil {
+			break
+		}
 		if e.Or == negate { // AND, or NOT (a OR b), which is NOT a AND NOT b
 			return p.andCondition(e.Args, negate)
 		}
@@ -320,6 +323,9 @@ func (p *Program) logicMask(e *plan.Logic, negate bool) mask {
 	if e.Or == negate {
 		return nil // andCondition keeps the masks of AND separately
 	}
+	if p.tuples(e) != nil {
+		return nil // one lookup is faster than a mask for each tuple
+	}
 	a := &anyOf{}
 	for _, arg := range e.Args {
 		m := p.conjunction(arg, negate)
@@ -341,7 +347,7 @@ func (p *Program) conjunction(e plan.Expr, negate bool) mask {
 		return p.conjunction(n.X, !negate)
 	}
 	l, ok := e.(*plan.Logic)
-	if !ok || l.Or != negate {
+	if !ok || l.Or != negate || p.tuples(l) != nil {
 		return nil
 	}
 	and := p.andCondition(l.Args, negate)

@@ -27,6 +27,7 @@ type Program struct {
 	lets  map[plan.Expr]plan.Expr
 	known map[plan.Expr]traits
 	ranks map[dictPair]*ranks
+	lists map[*plan.Logic]*tupleList
 }
 
 // Prepare returns a Program for e.

@@ -43,7 +43,7 @@ const minLetHeight = 6
 func (p *Program) withLets(e plan.Expr) plan.Expr {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.findTraits(e).height < minLetHeight || hasTimes(e) {
+	if p.findTraits(e).height < minLetHeight || hasTimes(e) || p.hasTuples(e) {
 		return e
 	}
 	if p.lets == nil {

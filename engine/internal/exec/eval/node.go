@@ -90,6 +90,9 @@ func (c compiler) op(e plan.Expr) node {
 		}
 		return &cast{x: c.compile(e.X), to: e.To, lost: reporterOf(e), label: e.Label}
 	case *plan.Logic:
+		if list := c.p.tuples(e); list != nil {
+			return c.tupleOr(e, list)
+		}
 		return &logic{or: e.Or, args: c.compileAll(e.Args), safe: c.p.traits(e).safe}
 	case *plan.Not:
 		return &not{x: c.compile(e.X)}

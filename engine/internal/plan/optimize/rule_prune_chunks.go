@@ -214,6 +214,9 @@ func (p *pruner) logic(l *plan.Logic) outcomes {
 		if l.Or {
 			x.t, x.f = x.f, x.t
 		}
+		if x == (outcomes{f: true}) { // this argument decides
+			return outcomes{t: l.Or, f: !l.Or}
+		}
 		o.t = o.t && x.t
 		o.f = o.f || x.f
 		o.n = o.n || x.n

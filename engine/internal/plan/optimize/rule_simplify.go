@@ -213,6 +213,9 @@ func simplifyNot(n *plan.Not) plan.Expr {
 	case *plan.IsNull:
 		return &plan.IsNull{X: x.X, Negate: !x.Negate}
 	case *plan.Logic:
+		if isTupleList(x) {
+			break
+		}
 		args := make([]plan.Expr, len(x.Args))
 		for i, a := range x.Args {
 			args[i] = simplifyNot(&plan.Not{X: a})
@@ -226,6 +229,23 @@ func simplifyNot(n *plan.Not) plan.Expr {
 		}
 	}
 	return n
+}
+
+// isTupleList reports whether many arguments of l are ANDs that have an equality with a
+// constant: see plan.ManyTuples.
+func isTupleList(l *plan.Logic) bool {
+	tuples := 0
+	for _, a := range l.Args {
+		if and, ok := a.(*plan.Logic); ok && !and.Or && slices.ContainsFunc(and.Args, equalsConstant) {
+			tuples++
+		}
+	}
+	return tuples >= plan.ManyTuples
+}
+
+func equalsConstant(e plan.Expr) bool {
+	c, ok := e.(*plan.Call)
+	return ok && c.Func.Equality && plan.IsConst(c.Args[1])
 }
 
 func simplifyCase(c *plan.Case) plan.Expr {

@@ -249,6 +249,9 @@ func (g *generator) condition(depth int) naive {
 		}
 		return naive{"(" + x.sql + " IS NOT NULL)", Bool, func(row []Value) Value { return BoolValue(x.eval(row).Valid) }}
 	case 4:
+		if g.pick(4) {
+			return g.tupleIn(depth)
+		}
 		return g.in(depth)
 	case 5:
 		t := g.anyType()
@@ -353,6 +356,44 @@ func (g *generator) in(depth int) naive {
 		return naive{"(" + x.sql + " NOT IN (" + strings.Join(texts, ", ") + "))", Bool, func(row []Value) Value { return not(eval(row)) }}
 	}
 	return naive{"(" + x.sql + " IN (" + strings.Join(texts, ", ") + "))", Bool, eval}
+}
+
+// tupleIn is a list of tuples that is long enough for an index.
+func (g *generator) tupleIn(depth int) naive {
+	row := func(xs []naive) string {
+		texts := make([]string, len(xs))
+		for i, x := range xs {
+			texts[i] = x.sql
+		}
+		return "(" + strings.Join(texts, ", ") + ")"
+	}
+	left, list := make([]naive, 2+g.IntN(2)), make([][]naive, 12+g.IntN(20))
+	for i := range left {
+		t := g.anyType()
+		left[i] = g.expr(t, min(depth-1, 1))
+		for k := range list {
+			list[k] = append(list[k], g.literal(t))
+		}
+	}
+	var texts []string
+	for _, tuple := range list {
+		texts = append(texts, row(tuple))
+	}
+	notIn := func(values []Value) Value {
+		none := BoolValue(true)
+		for _, tuple := range list {
+			same := BoolValue(true)
+			for i, x := range left {
+				same = and(same, compare(x.eval(values), tuple[i].eval(values), func(c int) bool { return c == 0 }))
+			}
+			none = and(none, not(same))
+		}
+		return none
+	}
+	if g.pick(2) {
+		return naive{"(" + row(left) + " NOT IN (" + strings.Join(texts, ", ") + "))", Bool, notIn}
+	}
+	return naive{"(" + row(left) + " IN (" + strings.Join(texts, ", ") + "))", Bool, func(values []Value) Value { return not(notIn(values)) }}
 }
 
 func naiveLike(s, p []rune) bool {
