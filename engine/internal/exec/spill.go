@@ -85,7 +85,7 @@ func spills(n plan.Node) bool {
 	}
 	a, groups := n.(*plan.Aggregate)
 	_, sorts := n.(*plan.Sort)
-	return (sorts || groups && optimize.CanSplitAggregate(a) || keysOf(n) != nil) && len(n.Inputs()[0].Fields()) > 0
+	return (sorts || groups && optimize.CanSplitAggregate(a) || keysOf(n) != nil) && plan.WidthOf(n.Inputs()[0]) > 0
 }
 
 // blocking runs a blocking operator: in memory if its input fits, and otherwise by spilling.

@@ -13,7 +13,7 @@ import (
 
 // spillsByBlocks reports whether n is such a join.
 func spillsByBlocks(n *plan.Join) bool {
-	return keysOf(n) == nil && n.On != nil && n.Test == nil && !plan.VariesPerRow(n.On) && len(n.Left.Fields()) > 0 && len(n.Right.Fields()) > 0
+	return keysOf(n) == nil && n.On != nil && n.Test == nil && !plan.VariesPerRow(n.On) && plan.WidthOf(n.Left) > 0 && plan.WidthOf(n.Right) > 0
 }
 
 // partitionJoin writes both sides of n to disk, and returns a plan for its rows.

@@ -9,7 +9,7 @@ import (
 // Size returns the number of columns and of subexpressions in a plan. A worker needs about as many
 // vectors.
 func Size(n Node) int {
-	s := len(n.Fields())
+	s := WidthOf(n)
 	for _, e := range Exprs(n) {
 		s += ExprSize(e, nil, math.MaxInt32)
 	}

@@ -202,7 +202,7 @@ func ScanOf(n Node, e Expr) (_ *Scan, col int) {
 	if scan, ok := n.(*Scan); ok {
 		return scan, c.Index
 	}
-	if s := Origin(n, c); s.Input != nil {
+	if s := OriginBelowJoins(n, c); s.Input != nil {
 		return ScanOf(s.Input, s.Expr)
 	}
 	return nil, 0

@@ -123,23 +123,50 @@ func (n *Union) WithInputs(in []Node) Node { return &Union{Ins: in, Tied: n.Tied
 
 // WidthOf returns len(n.Fields()), but faster for joins of many tables.
 func WidthOf(n Node) int {
+	width := 0
+	for j, ok := n.(*Join); ok; j, ok = n.(*Join) {
+		n, width = j.Left, width+addedWidth(j)
+	}
 	switch n := n.(type) {
 	case *Scan:
-		return len(n.Cols)
+		return width + len(n.Cols)
 	case *Project:
-		return len(n.Exprs)
+		return width + len(n.Exprs)
+	case *Aggregate:
+		return width + len(n.Keys) + len(n.Aggs)
 	case *Filter, *Sort, *Limit:
-		return WidthOf(n.Inputs()[0])
+		return width + WidthOf(n.(PassThrough).Passes())
 	case *Window:
-		return WidthOf(n.Input) + len(n.Calls)
+		return width + WidthOf(n.Input) + len(n.Calls)
+	}
+	return width + len(n.Fields())
+}
+
+// addedWidth returns the number of columns that n has after those of its left input.
+func addedWidth(n *Join) int {
+	switch n.Kind {
+	case Semi, Anti:
+		return 0
+	case Mark:
+		return 1
+	}
+	return WidthOf(n.Right)
+}
+
+// appendFields appends n.Fields() to f. It copies each column once, however deep the joins are.
+func appendFields(f []column.Field, n Node) []column.Field {
+	switch n := n.(type) {
+	case *Filter:
+		return appendFields(f, n.Input)
 	case *Join:
+		f = appendFields(f, n.Left)
 		switch n.Kind {
 		case Semi, Anti:
-			return WidthOf(n.Left)
+			return f
 		case Mark:
-			return WidthOf(n.Left) + 1
+			return append(f, column.Field{Name: n.Name, Type: column.Bool})
 		}
-		return WidthOf(n.Left) + WidthOf(n.Right)
+		return appendFields(f, n.Right)
 	}
-	return len(n.Fields())
+	return append(f, n.Fields()...)
 }

@@ -48,6 +48,28 @@ func Origin(n Node, c *Column) Source {
 	return Source{}
 }
 
+// OriginBelowJoins is Origin, but goes on while the input is a join. That takes time linear in the
+// number of joins, whereas Origin computes the width of the left input anew for each.
+func OriginBelowJoins(n Node, c *Column) Source {
+	j, ok := n.(*Join)
+	if !ok {
+		return Origin(n, c)
+	}
+	index, width, padded := c.Index, WidthOf(j), false
+	for ; ok; j, ok = n.(*Join) {
+		right := addedWidth(j)
+		switch left := width - right; {
+		case index < left:
+			n, width, padded = j.Left, left, padded || j.KeepRight
+		case j.Kind == Mark:
+			return Source{}
+		default:
+			n, width, index, padded = j.Right, right, index-left, padded || j.KeepLeft
+		}
+	}
+	return Source{n, Shift(c, index-c.Index), padded}
+}
+
 // Column returns the index of the column of Input whose values are taken as they are, or -1.
 func (s Source) Column() int {
 	if c, ok := s.Expr.(*Column); ok && s.Input != nil {

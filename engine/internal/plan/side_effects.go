@@ -9,6 +9,8 @@ import (
 // HasSideEffects reports whether e calls a function such as SETVAL, also in a lambda or a subquery.
 func HasSideEffects(e Expr) bool {
 	switch e := e.(type) {
+	case *Column:
+		return false
 	case *Call:
 		if e.Func.HasSideEffects || HasSideEffects(e.Body) {
 			return true
@@ -22,7 +24,12 @@ func HasSideEffects(e Expr) bool {
 }
 
 // OwnSideEffects reports whether an expression of n itself has side effects.
-func OwnSideEffects(n Node) bool { return slices.ContainsFunc(Exprs(n), HasSideEffects) }
+func OwnSideEffects(n Node) bool {
+	if p, ok := n.(*Project); ok { // Exprs would copy them, and those between joins are many
+		return slices.ContainsFunc(p.Exprs, HasSideEffects)
+	}
+	return slices.ContainsFunc(Exprs(n), HasSideEffects)
+}
 
 // AnySideEffects reports whether n or an operator below it has side effects.
 func AnySideEffects(n Node) bool { return AnyNode(n, OwnSideEffects) }

@@ -106,7 +106,7 @@ func BoundsOf(n Node, e Expr) Bounds {
 	case *Scan:
 		return n.Bounds(c.Index)
 	}
-	s := Origin(n, c)
+	s := OriginBelowJoins(n, c)
 	if s.Input == nil {
 		return Bounds{}
 	}

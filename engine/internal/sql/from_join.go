@@ -281,7 +281,7 @@ func byPosition(left, right plan.Node) plan.Node {
 	}
 	j := &plan.Join{KeepLeft: true, KeepRight: true, Left: numbered(left), Right: numbered(right)}
 	cols := plan.ColumnsOf(j)
-	l, r := len(left.Fields()), len(cols)-1
+	l, r := plan.WidthOf(left), len(cols)-1
 	j.On, _ = plan.NewCall("=", cols[l], cols[r])
 	number, _ := plan.NewCall("COALESCE", cols[l], cols[r])
 	sorted := &plan.Sort{Input: j, Keys: []plan.SortKey{{Expr: number}}, Limit: -1}

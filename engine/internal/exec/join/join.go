@@ -101,11 +101,14 @@ func (j *Join) prepareKeys(keys []plan.JoinKey) {
 
 // nulls returns a row of NULLs with the columns of n.
 func nulls(n plan.Node) *vector.Batch {
-	var row []*vector.Vec
-	for _, f := range n.Fields() {
-		v := &vector.Vec{}
-		v.Fill(column.Null(f.Type), 1)
-		row = append(row, v)
+	fields := n.Fields()
+	row, ofType := make([]*vector.Vec, len(fields)), map[column.Type]*vector.Vec{}
+	for i, f := range fields {
+		if ofType[f.Type] == nil {
+			ofType[f.Type] = &vector.Vec{}
+			ofType[f.Type].Fill(column.Null(f.Type), 1)
+		}
+		row[i] = ofType[f.Type]
 	}
 	return vector.NewBatch(1, row)
 }

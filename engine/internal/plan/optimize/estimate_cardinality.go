@@ -55,7 +55,7 @@ func Distinct(n plan.Node, e plan.Expr) float64 {
 		}
 		return most
 	}
-	if s := plan.Origin(n, c); s.Input != nil {
+	if s := plan.OriginBelowJoins(n, c); s.Input != nil {
 		return Distinct(s.Input, s.Expr)
 	}
 	return unknownDistinct

@@ -177,9 +177,19 @@ func (s *estimator) skewOf(ins []plan.Node, keys []plan.Expr) keySkew {
 	if s.Read == nil {
 		return nil
 	}
+	most := 1.0
+	for _, in := range ins {
+		most *= max(1, s.rows(in))
+	}
+	if most < minSkewedPairs {
+		return nil
+	}
 	var repeating []int
 	pairs := 1.0
-	for i, in := range ins {
+	for i, in := range slices.Backward(ins) { // the first may be a deep tree, which is slow to analyze
+		if len(repeating)+i == 0 {
+			break
+		}
 		if !s.likelyClosure(in, columnsAmong(in, keys[i])).unique {
 			repeating, pairs = append(repeating, i), pairs*s.rows(in)
 		}

@@ -187,6 +187,6 @@ func impliedByOr(e plan.Expr, is func(col int) bool) plan.Expr {
 
 // nullable reports whether a column of n can be NULL because of an outer join in n.
 func nullable(n plan.Node, col int) bool {
-	s := plan.Origin(n, &plan.Column{Index: col})
+	s := plan.OriginBelowJoins(n, &plan.Column{Index: col})
 	return s.Padded || s.Column() >= 0 && nullable(s.Input, s.Column())
 }

@@ -21,22 +21,24 @@ func PruneColumns(n plan.Node) plan.Node {
 
 // pruneExactly returns n with only the needed columns, in their order.
 func pruneExactly(n plan.Node, need []bool) plan.Node {
-	fields := n.Fields()
-	p, at := pruneColumns(n, need)
-	var exprs []plan.Expr
-	var names []string
-	same := true
+	pruned, at := pruneColumns(n, need)
+	same, width := true, 0
 	for i, ok := range need {
 		if ok {
-			same = same && at[i] == len(exprs)
-			exprs = append(exprs, &plan.Column{Index: at[i], Name: fields[i].Name, T: fields[i].Type})
-			names = append(names, fields[i].Name)
+			same = same && at[i] == width
+			width++
 		}
 	}
-	if same && plan.WidthOf(p) == len(exprs) {
-		return p
+	if same && plan.WidthOf(pruned) == width {
+		return pruned
 	}
-	return &plan.Project{Input: p, Exprs: exprs, Names: names}
+	p := &plan.Project{Input: pruned}
+	for i, f := range n.Fields() {
+		if need[i] {
+			p.Exprs, p.Names = append(p.Exprs, &plan.Column{Index: at[i], Name: f.Name, T: f.Type}), append(p.Names, f.Name)
+		}
+	}
+	return p
 }
 
 // pruneColumns returns n with at least the needed columns, and the new index of each of them.
