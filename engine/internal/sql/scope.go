@@ -65,8 +65,10 @@ type scopeCol struct {
 }
 
 // belongsTo reports whether c is a column of a table, whose name may have a schema.
-func (c *scopeCol) belongsTo(table string) bool {
-	schema, own := names.Split(table)
+func (c *scopeCol) belongsTo(table string) bool { return c.isOf(names.Split(table)) }
+
+// isOf is belongsTo for a name that has been split.
+func (c *scopeCol) isOf(schema, own string) bool {
 	return strings.EqualFold(c.table, own) && (schema == "" || c.schema == "" || names.SameSchema(c.schema, schema))
 }
 
@@ -281,9 +283,10 @@ func columnOf(cols []scopeCol, i int) *plan.Column {
 func (sc *scope) find(table, name string) (at int, ambiguous bool) {
 	exact, folded := -1, -1
 	exacts, foldeds := 0, 0
+	schema, own := names.Split(table)
 	for i := range sc.candidates(name) {
 		switch c := &sc.cols[i]; {
-		case table == "" && c.hidden, table != "" && !c.belongsTo(table):
+		case table == "" && c.hidden, table != "" && !c.isOf(schema, own):
 		case c.name == name:
 			exact = i
 			exacts++
@@ -337,8 +340,9 @@ func (sc *scope) hasTable(table string) bool {
 	if schema, _ := names.Split(table); schema == "" && sc.indexed() {
 		return sc.index.tables[names.Fold(table)]
 	}
+	schema, own := names.Split(table)
 	for i := range sc.cols {
-		if sc.cols[i].belongsTo(table) {
+		if sc.cols[i].isOf(schema, own) {
 			return true
 		}
 	}
