@@ -7,26 +7,26 @@ import (
 )
 
 // splitDistinct returns a as two aggregates that are joined by their keys, or nil. One of them has
-// the DISTINCT aggregates of one side of the join. Such an aggregate may need all rows of its side,
-// but then lets the other side be grouped. e is a as an aggregatedJoin.
-func (p *placer) splitDistinct(a *plan.Aggregate, e *aggregatedJoin, side int) plan.Node {
-	width := plan.WidthOf(e.join.Left)
-	var indexes [2][]int // of the aggregates that stay, and of those that move
-	needsOtherSide := false
-	for i, g := range e.top.Aggs {
-		var uses plan.Side
-		for _, x := range operandsOf(g) {
-			uses |= plan.SideOf(x, width)
-		}
-		isOwn := uses == [2]plan.Side{plan.LeftSide, plan.RightSide}[side]
-		if isOwn && needsValues(g) && !picksRow(g) { // picked values must come from one row
-			indexes[1] = append(indexes[1], i)
-			continue
-		}
-		indexes[0] = append(indexes[0], i)
-		needsOtherSide = needsOtherSide || !isOwn && uses != plan.NoSide && needsValues(g)
+// the DISTINCT aggregates of one table. These may need all rows of that table, but then let the
+// other tables be grouped.
+func (p *placer) splitDistinct(a *plan.Aggregate) plan.Node {
+	canMove := func(g plan.Agg) bool { return needsValues(g) && !picksRow(g) } // picked values must be of one row
+	first := slices.IndexFunc(a.Aggs, canMove)
+	if first < 0 || !repeatable(a.Input) || slices.ContainsFunc(a.Keys, canFailOrWarn) {
+		return nil
 	}
-	if indexes[1] == nil || !needsOtherSide || !repeatable(a.Input) || slices.ContainsFunc(a.Keys, canFailOrWarn) {
+	var indexes [2][]int // of the aggregates that stay, and of those that move
+	source, needsOthers := sourceOf(a.Input, a.Aggs[first]), false
+	for i, g := range a.Aggs {
+		isOwn := sourceOf(a.Input, g) == source
+		if isOwn && canMove(g) {
+			indexes[1] = append(indexes[1], i)
+		} else {
+			indexes[0] = append(indexes[0], i)
+		}
+		needsOthers = needsOthers || !isOwn && needsValues(g)
+	}
+	if !needsOthers {
 		return nil
 	}
 	keys := len(a.Keys)
@@ -51,3 +51,19 @@ func (p *placer) splitDistinct(a *plan.Aggregate, e *aggregatedJoin, side int) p
 
 // needsValues reports whether g ignores repeats, but does not follow from its results for parts.
 func needsValues(g plan.Agg) bool { return ignoresRepeats(g) && (g.Distinct || !g.Func.Composes) }
+
+// sourceOf returns the operator in n that makes the last column in the arguments of g, or nil.
+func sourceOf(n plan.Node, g plan.Agg) plan.Node {
+	var last *plan.Column
+	for _, x := range g.Args {
+		plan.EachColumn(x, func(c *plan.Column) { last = c })
+	}
+	if last == nil {
+		return nil
+	}
+	from := plan.OriginBelowJoins(n, last)
+	if from.Input == nil {
+		return n
+	}
+	return sourceOf(from.Input, plan.Agg{Args: []plan.Expr{from.Expr}})
+}

@@ -8,8 +8,8 @@ import (
 )
 
 // ARG_MAX, FIRST, a DISTINCT list and the like ignore repeated rows, but depend on the order of the
-// rows. After eager aggregation, all of them see the pairs in one order: by the row of the new join,
-// and then by the rows within its groups. So those that took their values from one row still do.
+// rows. After eager aggregation, all of them see the pairs in one order: by the row of the new
+// join, and then by the rows within its groups. So those that took the values of one row still do.
 
 // minFanOut is the number of rows that a join must make for each input row before the order in
 // which an aggregate sees them may change. That order is not defined, but it is often the order of
@@ -41,13 +41,15 @@ func picksRow(g plan.Agg) bool {
 
 // orderedInSecond returns the result of g, which depends on the order of its rows, in the way
 // inGeneral.
-func (ph *phases) orderedInSecond(g plan.Agg) plan.Expr {
+func (p *placer) orderedInSecond(ph *phases, g plan.Agg) plan.Expr {
 	ph.reorders = true
 	switch s := ph.sideWith(g); {
 	case s == nil:
 	case picksRow(g) && !slices.ContainsFunc(g.Args, canFailOrWarn):
 		g.Args = ph.pickInGroups(s, g)
-	default: // as keys of the first phase, the values of a side would lose their order
+	case p.rows(s.first.Input) <= minFanOut*scannedRows(s.first.Input):
+		// As keys of the first phase, the values would lose the order of their table. That is
+		// accepted only if the side multiplies rows itself.
 		ph.impossible = true
 	}
 	return ph.addSecond(g, g.String())

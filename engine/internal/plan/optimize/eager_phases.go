@@ -173,7 +173,7 @@ func (p *placer) splitAgg(ph *phases, g plan.Agg, w *way) plan.Expr {
 		}
 		ph.impossible = ph.impossible || !ignoresRepeats(g)
 		if dependsOnOrder(g) && !isConstant {
-			return ph.orderedInSecond(g)
+			return p.orderedInSecond(ph, g)
 		}
 		return ph.addSecond(g, g.String())
 	}

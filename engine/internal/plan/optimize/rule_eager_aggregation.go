@@ -13,7 +13,7 @@ const (
 	minEagerGain = 1.2
 	// minGainPerRow is the cost that it must save for each row of the scans, which costs leave out.
 	minGainPerRow = 0.5
-	// maxCostPerRow is about what a plan costs for each row of its scans if no join multiplies rows.
+	// maxCostPerRow is about what a plan costs for each scanned row if no join multiplies rows.
 	maxCostPerRow = 60
 	// maxEagerSteps limits the plans that are tried for one aggregate of the query, and
 	// maxEagerWork the sum of their aggregates times their columns.
@@ -77,8 +77,8 @@ func (p *placer) cheapest(a *plan.Aggregate) plan.Node {
 		}
 	}
 	// Two aggregates read the input twice, which pays only if the best plan still makes many rows.
-	for side := 1; side >= 0 && p.multipliesRows(written.join) && least > maxCostPerRow*scannedRows(a); side-- {
-		if n := p.splitDistinct(a, written, side); n != nil && p.cost(n) < least {
+	if p.multipliesRows(written.join) && least > maxCostPerRow*scannedRows(a) {
+		if n := p.splitDistinct(a); n != nil && p.cost(n) < least {
 			return n
 		}
 	}

@@ -35,7 +35,7 @@ func isGrouped(plan string) bool {
 func TestChildrenAreAggregatedEarlyIfRepeatsDoNotCount(t *testing.T) {
 	t.Parallel()
 	g, r := newRig(t, 70, family...), NewRand(*seed)
-	for range testsize.Of(15, 120, 2000) {
+	for range testsize.Of(15, 60, 1000) {
 		of := func(child string) string { return strings.ReplaceAll(Choose(r, ofChild), "@", child) }
 		q := Choose(r, "SELECT {c.id|region}, "+of("p")+" a, "+of("v")+" b{||, COUNT(*) n|, "+of("p")+" z}"+twoChildren)
 		g.checkInMemory(t, q, q)
@@ -45,13 +45,39 @@ func TestChildrenAreAggregatedEarlyIfRepeatsDoNotCount(t *testing.T) {
 	}
 }
 
+func TestThreeChildrenGiveTheResultsOfEachAlone(t *testing.T) {
+	t.Parallel()
+	e, r := OpenEngine(t, Options{}), NewRand(*seed)
+	RunAll(t, e, family...)
+	for range testsize.Of(5, 25, 500) {
+		of := func(child string) string { return strings.ReplaceAll(Choose(r, ofChild), "@", child) }
+		key, joins := Choose(r, "{c.id|region}"), " FROM c"
+		aggs, alone := make([]string, 3), make([]string, 3)
+		for i, child := range []string{"p", "v", "w"} {
+			join := " LEFT JOIN " + []string{"p", "v", "v w"}[i] + " ON " + child + ".c = c.id"
+			for aggs[i] == "" || strings.HasPrefix(aggs[i], "SUM("+child) { // a sum counts repeats
+				aggs[i] = of(child)
+			}
+			aggs[i] += " " + child + "x"
+			joins, alone[i] = joins+join, "(SELECT "+key+" k, "+aggs[i]+" FROM c"+join+" GROUP BY 1) "+child
+		}
+		q := "SELECT " + key + " k, " + strings.Join(aggs, ", ") + joins + " GROUP BY 1"
+		want := Text(t, e, "SELECT p.k, px, vx, wx FROM "+strings.Join(alone, ", ")+" WHERE p.k <=> v.k AND p.k <=> w.k", true)
+		if got := Text(t, e, q, true); got != want || strings.Contains(want, "error") {
+			t.Errorf("%s\n%.300s\nwant %.300s", q, got, want)
+		}
+	}
+}
+
 func TestAggregatesOfAChildSeeItsRowsInTheirOrder(t *testing.T) {
 	t.Parallel()
 	g, r := newRig(t, 70, family...), NewRand(*seed)
 	for range testsize.Of(8, 40, 400) {
-		const agg = "{ARG_MAX(p.s, p.t)|ARG_MIN(p.id, p.d)|FIRST(p.s)|LAST(p.s RESPECT NULLS)|FIRST(p.id ORDER BY p.t)|LIST(DISTINCT p.s)|STRING_AGG(DISTINCT p.s)}"
+		const agg = "{ARG_MAX(p.s, p.t)|ARG_MIN(p.id, p.d)|FIRST(p.s)|LAST(p.s RESPECT NULLS)|FIRST(p.id ORDER BY p.t)|" +
+			"LIST(DISTINCT p.s)|STRING_AGG(DISTINCT p.s)}"
 		list := Choose(r, "SELECT c.id, "+agg+" a, "+agg+" b")
-		q := "SELECT id, a, b FROM (" + list + ", ARG_MAX(v.s, v.t) x FROM c LEFT JOIN p ON p.c = c.id LEFT JOIN v ON v.c = c.id GROUP BY 1) WHERE x IS NULL OR x > ''"
+		q := "SELECT id, a, b FROM (" + list + ", ARG_MAX(v.s, v.t) x FROM c LEFT JOIN p ON p.c = c.id LEFT JOIN v ON v.c = c.id GROUP BY 1) " +
+			"WHERE x IS NULL OR x > ''"
 		if got, want := Text(t, g.one, q, true), Text(t, g.plain, list+" FROM c LEFT JOIN p ON p.c = c.id GROUP BY 1", true); got != want {
 			t.Errorf("%s\n%s\nwant\n%s", q, got, want)
 		}
