@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -163,16 +162,7 @@ func Shift(e Expr, by int) Expr {
 }
 
 // Fields returns the columns of the sides that the kind of join has.
-func (n *Join) Fields() []column.Field {
-	left := n.Left.Fields()
-	switch n.Kind {
-	case Semi, Anti:
-		return left
-	case Mark:
-		return append(slices.Clone(left), column.Field{Name: n.Name, Type: column.Bool})
-	}
-	return slices.Concat(left, n.Right.Fields())
-}
+func (n *Join) Fields() []column.Field { return appendFields(make([]column.Field, 0, WidthOf(n)), n) }
 
 // Inputs returns Left and Right.
 func (n *Join) Inputs() []Node { return []Node{n.Left, n.Right} }

@@ -22,7 +22,7 @@ type domain struct {
 func (o *outer) domain(s *plan.Subquery) *domain {
 	rows := o.first
 	for _, x := range s.Args {
-		if refersTo(x, func(i int) bool { return i >= len(o.first.Fields()) }) {
+		if refersTo(x, func(i int) bool { return i >= plan.WidthOf(o.first) }) {
 			rows = o.rows // x is the value of another subquery
 		}
 	}
@@ -81,7 +81,7 @@ func superset(n plan.Node) plan.Node {
 func (d *domain) decorrelate(n plan.Node) (plan.Node, []plan.Expr) {
 	keys := d.digestLists(n)
 	all := d.evalPerRow(n)
-	return all, d.same(keys, plan.ColumnsOf(all)[len(n.Fields()):])
+	return all, d.same(keys, plan.ColumnsOf(all)[plan.WidthOf(n):])
 }
 
 // paramsFor returns a Param for each of cols, the columns of a domain.
@@ -118,7 +118,7 @@ func (d *domain) evalPerRow(n plan.Node) plan.Node {
 		}
 	}
 	in := d.evalPerRow(n.Inputs()[0])
-	width := len(n.Inputs()[0].Fields())
+	width := plan.WidthOf(n.Inputs()[0])
 	cols := plan.ColumnsOf(in)[width:]
 	bound := plan.MapExprs(n, func(e plan.Expr) plan.Expr { return d.bind(e, cols) })
 	switch n := bound.(type) {
@@ -186,7 +186,7 @@ func (d *domain) same(a, b []plan.Expr) []plan.Expr {
 func (d *domain) withEmptyGroups(groups plan.Node, aggs []plan.Agg) plan.Node {
 	j := &plan.Join{KeepLeft: true, Left: d.rows, Right: groups}
 	cols := plan.ColumnsOf(j)
-	width := len(d.rows.Fields())
+	width := plan.WidthOf(d.rows)
 	j.On = plan.And(d.same(cols[:width], cols[width+len(aggs):])...)
 	results := d.orEmptyResult(aggs)
 	for i, r := range results {
@@ -197,7 +197,7 @@ func (d *domain) withEmptyGroups(groups plan.Node, aggs []plan.Agg) plan.Node {
 
 // join is evalPerRow for a Join. Its rows match only if they are for the same row of d.
 func (d *domain) join(n *plan.Join) plan.Node {
-	lw, rw, width, added := len(n.Left.Fields()), len(n.Right.Fields()), len(n.Fields()), len(d.rows.Fields())
+	lw, rw, width, added := plan.WidthOf(n.Left), plan.WidthOf(n.Right), plan.WidthOf(n), plan.WidthOf(d.rows)
 	if n.Kind == plan.Inner && !n.KeepLeft && !plan.HasParams(n.Left) && plan.HasParams(n.Right) {
 		right := d.evalPerRow(n.Right)
 		cols := plan.ColumnsOf(&plan.Join{Left: n.Left, Right: right})[width:]

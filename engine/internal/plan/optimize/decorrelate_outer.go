@@ -97,7 +97,7 @@ func (o *outer) matches(s *plan.Subquery) (n plan.Node, on, test plan.Expr) {
 		n = &plan.Limit{Input: n, Limit: 1}
 	}
 	n, conds := o.decorrelate(n, s)
-	width := len(o.rows.Fields())
+	width := plan.WidthOf(o.rows)
 	switch s.Kind {
 	case plan.InRows:
 		test = o.call("=", s.X, plan.Shift(plan.ColumnsOf(n)[0], width))
@@ -136,7 +136,7 @@ func anyOrder(n plan.Node, exists bool) plan.Node {
 func (o *outer) decorrelate(n plan.Node, s *plan.Subquery) (plan.Node, []plan.Expr) {
 	if d := o.rowDomain(n, s); d != nil {
 		out, conds := d.decorrelate(n)
-		return out, bindAll(conds, d.of.Args, len(o.rows.Fields()))
+		return out, bindAll(conds, d.of.Args, plan.WidthOf(o.rows))
 	}
 	out, conds, ok := pullUp(n)
 	if !ok || o.needsDomain(n, s) {
@@ -144,7 +144,7 @@ func (o *outer) decorrelate(n plan.Node, s *plan.Subquery) (plan.Node, []plan.Ex
 		o.used = d.rows
 		out, conds = d.decorrelate(n)
 	}
-	return out, bindAll(conds, s.Args, len(o.rows.Fields()))
+	return out, bindAll(conds, s.Args, plan.WidthOf(o.rows))
 }
 
 func bindAll(es, args []plan.Expr, width int) []plan.Expr {
@@ -177,7 +177,7 @@ func (o *outer) single(n plan.Node, s *plan.Subquery, g guard) plan.Expr {
 		g = nil
 	}
 	right, conds := o.decorrelate(n, s)
-	width := len(o.rows.Fields())
+	width := plan.WidthOf(o.rows)
 	j := &plan.Join{Kind: plan.Single, KeepLeft: true, Left: o.rows, Right: right, On: plan.And(conds...)}
 	markAsOf(j, n, conds)
 	if keys, rest := j.Keys(); rest == nil && len(g) > 0 {
@@ -260,7 +260,7 @@ func (o *outer) aggregate(a *plan.Aggregate, value plan.Expr, s *plan.Subquery) 
 		in, conds = d.decorrelate(a.Input)
 		keys, conds, _ = keysOf(conds, len(a.Aggs))
 	}
-	width := len(o.rows.Fields())
+	width := plan.WidthOf(o.rows)
 	o.rows = &plan.Join{KeepLeft: true, Left: o.rows, Right: regroup(a, in, keys), On: plan.And(bindAll(conds, s.Args, width)...)}
 	return bind(substitute(value, o.orEmptyResult(a.Aggs)), s.Args, width)
 }

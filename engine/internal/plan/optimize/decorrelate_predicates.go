@@ -61,7 +61,7 @@ func pullUp(n plan.Node) (plan.Node, []plan.Expr, bool) {
 			break
 		}
 		if in, conds, ok := pullUp(n.Input); ok {
-			keys, conds, ok := keysOf(conds, len(n.Fields()))
+			keys, conds, ok := keysOf(conds, plan.WidthOf(n))
 			return regroup(n, in, keys), conds, ok
 		}
 	case *plan.Window:
@@ -111,8 +111,8 @@ func pullUpJoin(n *plan.Join) (plan.Node, []plan.Expr, bool) {
 		return nil, nil, false
 	}
 	// The join has the columns that pullUp has added to a side after the others of that side.
-	width, lw, rw := len(n.Fields()), len(n.Left.Fields()), len(n.Right.Fields())
-	added := len(left.Fields()) - lw
+	width, lw, rw := plan.WidthOf(n), plan.WidthOf(n.Left), plan.WidthOf(n.Right)
+	added := plan.WidthOf(left) - lw
 	j := *n
 	j.Left, j.Right, j.On = left, right, plan.And(stay...)
 	out := plan.MapExprs(&j, func(e plan.Expr) plan.Expr { return plan.MakeRoom(e, lw, added) })

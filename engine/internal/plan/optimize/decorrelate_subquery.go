@@ -177,7 +177,7 @@ func (u *unnester) filter(n *plan.Filter) plan.Node {
 			conds = append(conds, o.replace(c))
 		}
 	}
-	return firstColumns(filter(o.rows, conds), len(n.Fields()))
+	return firstColumns(filter(o.rows, conds), plan.WidthOf(n))
 }
 
 // join unnests the subqueries in the condition of n. Unless the join is inner, the side that a
@@ -193,7 +193,7 @@ func (u *unnester) join(n *plan.Join) plan.Node {
 		}
 		return e
 	})
-	j, width, added := *n, len(n.Left.Fields()), 0
+	j, width, added := *n, plan.WidthOf(n.Left), 0
 	var value plan.Expr
 	switch plan.SideOf(s, width) {
 	case plan.BothSides:
@@ -206,7 +206,7 @@ func (u *unnester) join(n *plan.Join) plan.Node {
 		o := u.outer(n.Left)
 		value = o.replace(s)
 		j.Left = o.rows
-		added = len(j.Left.Fields()) - width
+		added = plan.WidthOf(j.Left) - width
 	}
 	j.On = plan.Rewrite(n.On, func(e plan.Expr) plan.Expr {
 		if e == plan.Expr(s) {
@@ -218,7 +218,7 @@ func (u *unnester) join(n *plan.Join) plan.Node {
 		return e
 	})
 	cols := plan.ColumnsOf(&j)
-	return selectColumns(u.node(&j), cols[:width], cols[width+added:][:len(n.Fields())-width])
+	return selectColumns(u.node(&j), cols[:width], cols[width+added:][:plan.WidthOf(n)-width])
 }
 
 // joinBoth is join for a subquery that uses both sides of a join that is not inner. It compares the
@@ -248,7 +248,7 @@ func (u *unnester) joinBoth(n *plan.Join) plan.Node {
 		all.Ins = append(all.Ins, &plan.Project{Input: left, Exprs: slices.Concat(plan.ColumnsOf(left), nulls(n.Right)), Names: plan.NamesOf(n)})
 	}
 	if n.KeepRight {
-		right := rows(plan.Anti, n.Right, len(n.Left.Fields()))
+		right := rows(plan.Anti, n.Right, plan.WidthOf(n.Left))
 		all.Ins = append(all.Ins, &plan.Project{Input: right, Exprs: slices.Concat(nulls(n.Left), plan.ColumnsOf(right)), Names: plan.NamesOf(n)})
 	}
 	return all
