@@ -32,7 +32,7 @@ func (u *upgrade) insertUnderKey(maker, changer *node) {
 		CREATE TABLE keyed# (i BIGINT PRIMARY KEY, v BIGINT, w BIGINT, k TEXT); INSERT INTO keyed# `+manyRows))
 	_, err := changer.try(u.t, changer.Args[0], u.numbered("INSERT INTO keyed# SELECT -i, v, w, k FROM keyed#"))
 	if err == nil || !strings.Contains(err.Error(), "twice") {
-		u.t.Errorf("node %s inserts the key 0 again: %v", changer.name, err)
+		u.t.Errorf("node %s inserts the key 0 again: %v", changer.Name, err)
 	}
 	changer.run(u.t, u.numbered("UPDATE keyed# SET v = v + 1; DELETE FROM keyed# WHERE i % 10 = 0"))
 	maker.run(u.t, u.numbered("VACUUM keyed#"))

@@ -1,7 +1,6 @@
 package upgrade
 
 import (
-	"flag"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -12,17 +11,7 @@ import (
 	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
-var (
-	releases []string
-	built    = flag.String("program", "", "the current eau2sh; the default is to build it")
-)
-
-func init() {
-	flag.Func("from", "the `program` of an earlier release; may be repeated", func(program string) error {
-		releases = append(releases, program)
-		return nil
-	})
-}
+var programs = proctest.ProgramFlags()
 
 // The commits of release.Previous and release.Oldest.
 const lastRelease, oldestRelease = "7739519a", "bfda4836"
@@ -44,17 +33,8 @@ func TestUpgradeOfACluster(t *testing.T) {
 
 // fromEachRelease runs a subtest with each old program and the current one.
 func fromEachRelease(t *testing.T, test func(t *testing.T, old, current string)) {
-	if releases == nil {
-		t.Skip("it needs the programs of earlier releases: run make upgrade")
-	}
-	current := *built
-	if current == "" {
-		var err error
-		if current, err = proctest.Build(t.TempDir(), "github.com/eau2db/eau2/cmd/eau2sh"); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, old := range releases {
+	current := programs.Current(t, "upgrade")
+	for _, old := range programs.Releases {
 		t.Run(filepath.Base(old), func(t *testing.T) { test(t, old, current) })
 	}
 }
@@ -82,8 +62,8 @@ func (u *upgrade) run() {
 	t, seed := u.t, ""
 	for _, name := range []string{"a", "b", "c"} {
 		n := newNode(t, name, seed)
-		n.start(t, u.old)
-		u.nodes, seed = append(u.nodes, n), n.gossip
+		n.Serve(t, u.old)
+		u.nodes, seed = append(u.nodes, n), n.Gossip
 	}
 	u.awaitMembers()
 	u.writers = startWriters(t, u.old, u.nodes)
@@ -130,12 +110,12 @@ func (u *upgrade) renameAlone(lone *node, others ...*node) {
 	lone.run(u.t, u.numbered("CREATE TABLE former# AS FROM range(3) r (i); DELETE FROM former# WHERE i = 1"))
 	u.writers.setRestarting(true)
 	for _, n := range append(others, lone) {
-		n.stop(u.t)
+		n.Stop(u.t)
 	}
-	lone.start(u.t, lone.Args[0])
+	lone.Serve(u.t, lone.Args[0])
 	lone.run(u.t, u.numbered("ALTER TABLE former# RENAME TO renamed#"))
 	for _, n := range others {
-		n.start(u.t, n.Args[0])
+		n.Serve(u.t, n.Args[0])
 	}
 	u.awaitMembers()
 	u.awaitLog()
@@ -148,21 +128,21 @@ func (u *upgrade) renameAlone(lone *node, others ...*node) {
 func (u *upgrade) upgradeAllStopped() {
 	t, a, b, c := u.t, u.nodes[0], u.nodes[1], u.nodes[2]
 	u.writers.setRestarting(true)
-	c.stop(t)
+	c.Stop(t)
 	before := c.format(t)
 	c.wantRefusal(t, u.current, "to release "+release.Oldest+" first, or stop all nodes")
 	if c.format(t) > max(before, taggedFormat-1) {
 		t.Error("with this format, the refused node cannot be upgraded through the releases between")
 	}
-	b.stop(t)
-	a.stop(t)
-	a.start(t, u.current)
+	b.Stop(t)
+	a.Stop(t)
+	a.Serve(t, u.current)
 	a.run(t, "CREATE TABLE meanwhile (n SMALLINT, u UUID); INSERT INTO meanwhile VALUES (7, NULL)")
 	u.expect("SELECT n FROM meanwhile", "7")
 	b.wantRefusal(t, u.old, "or stop all nodes")
 	for _, n := range []*node{b, c} {
 		u.writers.awaitProgress(t)
-		n.start(t, u.current)
+		n.Serve(t, u.current)
 	}
 	u.awaitMembers()
 	u.awaitLog()
@@ -174,14 +154,14 @@ func (u *upgrade) upgradeAllStopped() {
 
 // replace stops a node, and starts the current program in its place.
 func (u *upgrade) replace(n *node) {
-	u.t.Logf("upgrading node %s from format %d", n.name, n.format(u.t))
+	u.t.Logf("upgrading node %s from format %d", n.Name, n.format(u.t))
 	u.writers.setRestarting(true)
-	n.stop(u.t)
+	n.Stop(u.t)
 	u.writers.awaitProgress(u.t)
 	if n == u.nodes[len(u.nodes)-1] {
 		u.returnAsOld(n)
 	}
-	n.start(u.t, u.current)
+	n.Serve(u.t, u.current)
 	u.awaitMembers()
 	u.writers.setRestarting(false)
 }
@@ -194,14 +174,14 @@ func (u *upgrade) returnAsOld(n *node) {
 	u.patch(u.nodes[0])
 	u.nodes[0].run(u.t, "CREATE TABLE sorted (n INT) CLUSTER BY (n); INSERT INTO sorted VALUES (2), (1)")
 	u.expect("SELECT SUM(n) FROM sorted", "3")
-	n.start(u.t, u.old)
+	n.Serve(u.t, u.old)
 	u.awaitMembers()
 	n.run(u.t, "DELETE FROM meanwhile WHERE n = 0") // it catches up with the log
 	u.checkAnswers(n, u.old)
 	if rows := n.run(u.t, "SELECT n FROM meanwhile"); rows != "7" {
 		u.t.Errorf("the old node reads %q", rows)
 	}
-	n.stop(u.t)
+	n.Stop(u.t)
 }
 
 // Only a node that holds a chunk of scattered ids gets the format of Bloom filters.
@@ -211,7 +191,7 @@ const taggedFormat, filterFormat = 12, 13
 func (u *upgrade) checkFormat() {
 	for _, n := range u.nodes {
 		if format := n.format(u.t); format != taggedFormat && format != filterFormat {
-			u.t.Errorf("node %s has format %d", n.name, format)
+			u.t.Errorf("node %s has format %d", n.Name, format)
 		}
 	}
 }
@@ -219,10 +199,10 @@ func (u *upgrade) checkFormat() {
 // restartAll makes the nodes read everything from their directories.
 func (u *upgrade) restartAll() {
 	for _, n := range u.nodes {
-		n.stop(u.t)
+		n.Stop(u.t)
 	}
 	for _, n := range u.nodes {
-		n.start(u.t, u.current)
+		n.Serve(u.t, u.current)
 	}
 	u.awaitMembers()
 }
@@ -235,7 +215,7 @@ func (u *upgrade) awaitLog() { u.awaitShown(",leader,", 1) }
 // awaitShown waits until SHOW NODES matches a pattern so many times, at each node.
 func (u *upgrade) awaitShown(pattern string, times int) {
 	for _, n := range u.nodes {
-		await(u.t, fmt.Sprintf("node %s to show %q %d times", n.name, pattern, times), func() bool {
+		proctest.Await(u.t, fmt.Sprintf("node %s to show %q %d times", n.Name, pattern, times), func() bool {
 			return len(regexp.MustCompile(pattern).FindAllString(n.run(u.t, "SHOW NODES"), -1)) == times
 		})
 	}
@@ -303,7 +283,7 @@ func (u *upgrade) useSchemas(maker, changer *node) {
 	u.expectMatch(u.numbered("DESCRIBE copy#"), `,UUID`)
 	value := changer.run(u.t, "SELECT nextval('ids')")
 	if u.drawn[value] {
-		u.t.Errorf("node %s draws %s again", changer.name, value)
+		u.t.Errorf("node %s draws %s again", changer.Name, value)
 	}
 	u.drawn[value] = true
 }
@@ -342,7 +322,7 @@ func (u *upgrade) checkAnswers(n *node, shell string) {
 	for i, a := range u.answers {
 		_, rows, _ := strings.Cut(strings.TrimSpace(results[i]), "\n")
 		if !a.rows.MatchString(rows) {
-			u.t.Fatalf("%s at node %s: %s\ngot %q\nwant %s", shell, n.name, a.query, rows, a.rows)
+			u.t.Fatalf("%s at node %s: %s\ngot %q\nwant %s", shell, n.Name, a.query, rows, a.rows)
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/eau2db/eau2/internal/tools/proctest"
 )
 
 // writers insert numbered rows into the tables of the view written, one writer at each node.
@@ -91,24 +93,24 @@ func (w *writers) ids() []string {
 
 func (w *writers) awaitProgress(t *testing.T) {
 	before := len(w.ids())
-	await(t, "further INSERTs", func() bool { return len(w.ids()) >= before+10 })
+	proctest.Await(t, "further INSERTs", func() bool { return len(w.ids()) >= before+10 })
 }
 
 // check fails unless a node shows all acknowledged rows, no row twice, and no partial commit.
 func (w *writers) check(t *testing.T, n *node) {
 	if w.hasLedger {
 		if surplus := n.run(t, "SELECT n - (SELECT COUNT(*) FROM ledger) FROM total"); surplus != "0" {
-			t.Errorf("at node %s, the total differs from the ledger by %s", n.name, surplus)
+			t.Errorf("at node %s, the total differs from the ledger by %s", n.Name, surplus)
 		}
 	}
 	want, seen := w.ids(), map[string]bool{}
 	for id := range strings.FieldsSeq(n.run(t, "SELECT id FROM written WHERE price = id + 0.25 AND DAY(day) = 29")) {
 		if seen[id] {
-			t.Errorf("node %s has row %s twice", n.name, id)
+			t.Errorf("node %s has row %s twice", n.Name, id)
 		}
 		seen[id] = true
 	}
 	if lost := slices.DeleteFunc(want, func(id string) bool { return seen[id] }); len(lost) > 0 {
-		t.Errorf("node %s lacks the acknowledged rows %v", n.name, lost)
+		t.Errorf("node %s lacks the acknowledged rows %v", n.Name, lost)
 	}
 }
