@@ -11,6 +11,9 @@ NODES     ?= 0
 SEEDS     ?= 12
 REPEATS   ?= 100
 WITHIN    ?= 10s
+QUERIES   ?= 5000
+QUERY     ?= 0
+AGAINST   ?= bfda4836 7739519a
 SIZES     ?= -short
 RELEASES  ?= 376bff11 7a2b02c6 4e2b92c8 bfda4836 7739519a
 
@@ -60,7 +63,7 @@ STAGES      = MAKE='$(MAKE)' sh $(SCRIPTS)/stages.sh
 
 .PHONY: help build run run-cluster test test-slow check long test-long lint modules vet-modules race race-short race-packages \
 	fuzz fuzz-packages web s3 cover wasm processors arm arm-packages arm-long stress repeat chaos crowd history upgrade \
-	bench bench-threads bench-cluster release clean
+	compare compare-queries compare-builds bench bench-threads bench-cluster release clean
 help: ## show this list
 	@awk -F '[ :].*## ' '/^[a-z0-9 -]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
 build: ## build bin/eau2sh
@@ -148,6 +151,12 @@ history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, th
 		-minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)" -mixes "$(MIXES)"
 upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade nodes under writes, and compare stored SQL, from RELEASES
 	$(GO) test -v -vet off -count 1 -timeout 30m $(SYSTEST)/upgrade $(^:%=-from "$(CURDIR)/%")
+compare: ## run compare-queries and compare-builds
+	@$(MAKE) --no-print-directory --keep-going compare-queries $(if $(filter 0,$(QUERY)),compare-builds)
+compare-queries: $(AGAINST:%=bin/releases/eau2sh-%) ## compare answers and CPU time of QUERIES (5000) with the releases AGAINST; SEED=n
+	$(GO) test -v -vet off -count 1 -timeout 0 $(SYSTEST)/compare -run '^TestQueries$$' $(^:%=-from "$(CURDIR)/%") \
+		$(PROGRAM:%=-program "$(abspath $(PROGRAM))") -seed $(SEED) -queries $(QUERIES) -query $(QUERY)
+compare-builds:
 bin/releases/eau2sh-%:
 	work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && git archive -o "$$work/source.tar" $* && \
 		tar -xf "$$work/source.tar" -C "$$work" && $(GO) build -C "$$work" -buildvcs=false -o "$(CURDIR)/$@" ./cmd/eau2sh

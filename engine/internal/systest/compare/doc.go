@@ -1,0 +1,39 @@
+// Package compare checks that nothing has got worse since earlier releases. It gives the same
+// generated inputs to their programs and to this build. It has only tests, and those that compare
+// skip unless they are given the programs:
+//
+//	make compare
+//	make compare SEED=7 QUERY=123
+//	go test ./engine/internal/systest/compare -from /path/to/old/eau2sh -program /path/to/eau2sh
+//
+// # Verdicts
+//
+// An input is a finding if the program under test
+//
+//   - gives an answer that no release gives. If the releases differ, one of them is wrong: the test
+//     logs that, and accepts either answer;
+//   - fails although a release answers;
+//   - takes more than three times the CPU time of the faster release plus 20 ms, in each of four
+//     measurements.
+//
+// Each program is a server with one thread that gets one input at a time, so the CPU time of its
+// process is that of the input. Only Linux tells this time. An input is cancelled when it has taken
+// too much of it. If no release finishes, the programs are compared on smaller tables. The test
+// fails if a twentieth of the inputs get no answer from any release.
+//
+// # Queries
+//
+// TestQueries runs on the skewed tables of testdata/tables.sql. The generator knows the domain of
+// each column, and some expressions that turn a column into a key. It adds tables and subqueries to
+// a query wherever domains fit, as long as its estimate of the rows stays moderate. A query follows
+// from the seed and its number, so any change of the generator changes the queries of a seed.
+//
+// Each query has one right answer. It has no LIMIT and no aggregate that picks among ties, and it
+// casts no text that its FROM clause has not limited to numbers. The exception is a check within
+// the program under test: with ties, LIMIT n and a bare OFFSET n must give each row once.
+//
+// # Other inputs
+//
+// Another kind of input gets a test of its own, and a line in the Makefile. That test makes a trial
+// for each program, which runs the input under a limit of CPU time, and passes the trials to judge.
+package compare
