@@ -32,6 +32,10 @@
 // casts no text that its FROM clause has not limited to numbers. The exception is a check within
 // the program under test: with ties, LIMIT n and a bare OFFSET n must give each row once.
 //
+// # Two builds
+//
+// make compare also runs TestSuiteOnTwoBuilds of package sqltest, which has the suite's runner.
+//
 // # Other inputs
 //
 // Another kind of input gets a test of its own, and a line in the Makefile. That test makes a trial

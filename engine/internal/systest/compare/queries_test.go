@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -47,7 +48,9 @@ func TestQueries(t *testing.T) {
 	for _, shrink := range shrinks {
 		r := rig{shrink: shrink, tested: startServer(t, current, shrink)}
 		for _, program := range slices.Backward(programs.Releases) { // the latest is mostly the fastest
-			r.releases = append(r.releases, startServer(t, program, shrink))
+			s := startServer(t, program, shrink)
+			t.Cleanup(func() { os.Remove(s.node.Log) }) // so that a panic of a release does not fail the test
+			r.releases = append(r.releases, s)
 		}
 		rigs = append(rigs, r)
 	}
@@ -74,7 +77,7 @@ func TestQueries(t *testing.T) {
 	}
 	workers.Wait()
 	t.Logf("SEED=%d:%s", *seed, &counts)
-	if unjudged := counts.of[releasesFail] + counts.of[allFail] + counts.of[releasesAreSlow]; unjudged > 5+(last-first)/20 {
+	if unjudged := len(slices.Concat(counts.of[releasesFail], counts.of[allFail], counts.of[releasesAreSlow])); unjudged > 5+(last-first)/20 {
 		t.Errorf("no release answers %d of the queries", unjudged)
 	}
 }
@@ -86,12 +89,12 @@ func compareQuery(t *testing.T, rigs []rig, number int, counts *tally) {
 		if v == releasesAreSlow && i+1 < len(rigs) {
 			continue
 		}
-		counts.add(v, i > 0)
+		counts.add(v, number, i > 0)
 		report := fmt.Sprintf("query %d of seed %d: %s\n%s\n%s", number, *seed, v, q, details)
 		if v.isFinding() {
 			t.Errorf("%s\nalone:   make compare SEED=%d QUERY=%d\nby hand: bin/eau2sh --dialect duckdb -e '%s' -f %s -f QUERY.sql\n",
 				report, *seed, number, shrinkMacro(r.shrink), "engine/internal/systest/compare/testdata/tables.sql")
-		} else if *only != 0 || v != same {
+		} else if *only != 0 || v == releasesDiffer {
 			t.Log(report)
 		}
 		return
@@ -113,20 +116,20 @@ func (r rig) compare(q query) (verdict, string) {
 	return v, details
 }
 
-// tally counts the verdicts of several goroutines.
+// tally has the numbers of the queries with each verdict. Several goroutines may add to it.
 type tally struct {
 	mu     sync.Mutex
-	of     map[verdict]int
+	of     map[verdict][]int
 	shrunk int
 }
 
-func (c *tally) add(v verdict, isShrunk bool) {
+func (c *tally) add(v verdict, number int, isShrunk bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.of == nil {
-		c.of = map[verdict]int{}
+		c.of = map[verdict][]int{}
 	}
-	c.of[v]++
+	c.of[v] = append(c.of[v], number)
 	if isShrunk {
 		c.shrunk++
 	}
@@ -135,7 +138,11 @@ func (c *tally) add(v verdict, isShrunk bool) {
 func (c *tally) String() string {
 	var b strings.Builder
 	for _, v := range slices.Sorted(maps.Keys(c.of)) {
-		fmt.Fprintf(&b, "\n%6d %s", c.of[v], v)
+		numbers := slices.Sorted(slices.Values(c.of[v]))
+		fmt.Fprintf(&b, "\n%6d %s", len(numbers), v)
+		if v != same {
+			fmt.Fprintf(&b, ", such as %v", numbers[:min(len(numbers), 12)])
+		}
 	}
 	fmt.Fprintf(&b, "\n%6d of all these on smaller tables", c.shrunk)
 	return b.String()
