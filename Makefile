@@ -151,12 +151,14 @@ history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, th
 		-minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)" -mixes "$(MIXES)"
 upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade nodes under writes, and compare stored SQL, from RELEASES
 	$(GO) test -v -vet off -count 1 -timeout 30m $(SYSTEST)/upgrade $(^:%=-from "$(CURDIR)/%")
-compare: ## run compare-queries and compare-builds
+compare: ## check that nothing has got worse since the last releases: compare-queries and compare-builds
 	@$(MAKE) --no-print-directory --keep-going compare-queries $(if $(filter 0,$(QUERY)),compare-builds)
 compare-queries: $(AGAINST:%=bin/releases/eau2sh-%) ## compare answers and CPU time of QUERIES (5000) with the releases AGAINST; SEED=n
 	$(GO) test -v -vet off -count 1 -timeout 0 $(SYSTEST)/compare -run '^TestQueries$$' $(^:%=-from "$(CURDIR)/%") \
 		$(PROGRAM:%=-program "$(abspath $(PROGRAM))") -seed $(SEED) -queries $(QUERIES) -query $(QUERY)
-compare-builds:
+compare-builds: bin/releases/eau2sh-$(lastword $(AGAINST)) ## run the SQL suite on clusters of two builds; SEED=n
+	$(GO) test -vet off -count 1 -timeout 1h -parallel 6 $(SYSTEST)/sqltest -run '^TestSuiteOnTwoBuilds$$' \
+		-beside "$(CURDIR)/$<" -seed $(SEED)
 bin/releases/eau2sh-%:
 	work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && git archive -o "$$work/source.tar" $* && \
 		tar -xf "$$work/source.tar" -C "$$work" && $(GO) build -C "$$work" -buildvcs=false -o "$(CURDIR)/$@" ./cmd/eau2sh

@@ -7,9 +7,9 @@ import (
 	"io"
 	"net"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
@@ -20,8 +20,9 @@ import (
 // The suite runs on nodes that are processes of their own: this test's program, started anew with
 // these set.
 const (
-	nodeDir  = "EAU2_TEST_NODE"
-	nodeJoin = "EAU2_TEST_JOIN"
+	nodeDir   = "EAU2_TEST_NODE"
+	nodeJoin  = "EAU2_TEST_JOIN"
+	nodeForce = "EAU2_TEST_FORCE" // unless 0, it seeds random plans, and each chunk has one replica
 )
 
 // beNode is the main function of such a process. It ends when its standard input does.
@@ -34,11 +35,18 @@ func beNode() error {
 	if seed := os.Getenv(nodeJoin); seed != "" {
 		c.Join = []string{seed}
 	}
+	force, err := strconv.ParseUint(os.Getenv(nodeForce), 10, 64)
+	if err != nil {
+		return err
+	}
+	if force != 0 {
+		c.Replicas = 1
+	}
 	e, err := Open(context.Background(), Options{Dir: os.Getenv(nodeDir), Threads: 2})
 	if err != nil {
 		return err
 	}
-	Core(e).ChunkRows = 2
+	Core(e).ChunkRows, Core(e).Force = 2, force
 	node, err := Join(context.Background(), e, c)
 	if err != nil {
 		return err
@@ -49,15 +57,20 @@ func beNode() error {
 	return e.Close()
 }
 
-// startNode starts a node and returns a client of it, and where it gossips.
-func startNode(t *testing.T, join string) (c *Client, gossip string) {
-	t.Helper()
+// ownProgram returns the file of this test.
+func ownProgram(t *testing.T) string {
 	self, err := os.Executable() // os.Args[0] may be relative to another working directory
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := proctest.Command(t, self)
-	p.Env = append(os.Environ(), nodeDir+"="+t.TempDir(), nodeJoin+"="+join)
+	return self
+}
+
+// startNode starts a node and returns a client of it, and where it gossips.
+func startNode(t *testing.T, program, join string, force uint64) (c *Client, gossip string) {
+	t.Helper()
+	p := proctest.Command(t, program)
+	p.Env = append(os.Environ(), nodeDir+"="+t.TempDir(), nodeJoin+"="+join, fmt.Sprint(nodeForce, "=", force))
 	p.Stderr = os.Stderr
 	in, err := p.StdinPipe()
 	if err != nil {
@@ -105,16 +118,17 @@ func TestSuiteOnProcesses(t *testing.T) { runScripts(t, suiteShare(t, onProcesse
 
 // startProcesses starts a cluster for one script, since scripts leave settings, schemas and macros.
 func startProcesses(t *testing.T) Querier {
-	a, seed := startNode(t, "")
-	b, _ := startNode(t, seed)
-	c, _ := startNode(t, seed)
-	clients := []*Client{a, b, c}
+	self := ownProgram(t)
+	a, seed := startNode(t, self, "", 0)
+	b, _ := startNode(t, self, seed, 0)
+	c, _ := startNode(t, self, seed, 0)
+	return takeTurns(t, 3, a, b, c)
+}
+
+// takeTurns waits until some clients see all nodes of their cluster.
+func takeTurns(t *testing.T, nodes int, clients ...*Client) Querier {
 	for _, n := range clients {
-		for deadline := time.Now().Add(20 * time.Second); len(RowsOf(t, n, "SHOW NODES")) < len(clients); {
-			if time.Now().After(deadline) {
-				t.Fatal("the nodes have not found each other")
-			}
-		}
+		proctest.Await(t, "the nodes to find each other", func() bool { return len(RowsOf(t, n, "SHOW NODES")) == nodes })
 	}
 	return &processes{clients: clients, here: OpenEngine(t, Options{Threads: 2})}
 }

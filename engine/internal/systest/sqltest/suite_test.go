@@ -39,19 +39,21 @@ func runSuite(t *testing.T, clusters bool) {
 		if strings.Contains(engine.Name, "nodes") != clusters {
 			continue
 		}
-		t.Run(engine.Name, func(t *testing.T) {
-			scripts := suiteShare(t, i)
-			t.Chdir(t.TempDir()) // an empty folder for the scripts that write no files
-			for _, path := range scripts {
-				t.Run(scriptName(path), func(t *testing.T) {
-					if writesFiles(t, path) {
-						t.Chdir(t.TempDir())
-					} else {
-						t.Parallel()
-					}
-					runScript(t, path, engine.Open(t))
-				})
+		t.Run(engine.Name, func(t *testing.T) { runInParallel(t, suiteShare(t, i), engine.Open) })
+	}
+}
+
+// runInParallel runs each script on an engine of its own. Those that write files run alone.
+func runInParallel(t *testing.T, scripts []string, open func(t *testing.T) Querier) {
+	t.Chdir(t.TempDir()) // an empty folder for the scripts that write no files
+	for _, path := range scripts {
+		t.Run(scriptName(path), func(t *testing.T) {
+			if writesFiles(t, path) {
+				t.Chdir(t.TempDir())
+			} else {
+				t.Parallel()
 			}
+			runScript(t, path, open(t))
 		})
 	}
 }
