@@ -10,7 +10,7 @@
 browsers=$(for name in "$CHROMIUM" chromium chromium-browser google-chrome; do command -v "$name"; done)
 : "${BROWSER_TOOLS=$(command -v npm >/dev/null && echo "$browsers")}"
 
-variables='FAULTS|FUZZLIMIT|FUZZTIME|GUIDED|MINUTES|NODES|PACKAGES|RELEASES|REPEATS|SEEDS?|SIZES|WITHIN'
+variables='AGAINST|FAULTS|FUZZLIMIT|FUZZTIME|GUIDED|MINUTES|NODES|PACKAGES|PROGRAM|QUERIES|QUERY|RELEASES|REPEATS|SEEDS?|SIZES|WITHIN'
 settings=$(env | grep -E "^($variables)=" | sort | paste -sd' ' -)
 
 # The stages with time limits often wait. Compilers with a low priority take the time that is left.
@@ -47,6 +47,7 @@ long_timed() {
 	stage crowd
 	stage history
 	stage upgrade
+	stage compare # not beside upgrade, which builds the same releases
 	stage s3
 }
 
