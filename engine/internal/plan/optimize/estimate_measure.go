@@ -63,7 +63,11 @@ func (s *estimator) canProveUnique(scan *plan.Scan, col int, gain float64) bool 
 	if s.Read == nil || scan.Table.Traits().BaseID == "" || !isPlain {
 		return false
 	}
-	return float64(scan.Table.Rows()) <= min(max(proofFactor*gain, cheapProofRows), maxProofRows)
+	return paysToRead(float64(scan.Table.Rows()), gain)
+}
+
+func paysToRead(rows, gain float64) bool {
+	return rows <= min(max(proofFactor*gain, cheapProofRows), maxProofRows)
 }
 
 // isKnownUnique reports whether proveUnique has been true for a column.
@@ -85,6 +89,24 @@ func (s *estimator) proveUnique(scan *plan.Scan, col int) bool {
 		s.areUnique[key], s.lookUnique[key] = unique, unique
 	}
 	return unique
+}
+
+// provesNoError reports whether n has been run without an error. It does not run a plan that reads
+// a file, or many more rows than gain.
+func (o Options) provesNoError(n plan.Node, gain float64) bool {
+	isFile := func(s *plan.Scan) bool { return s.Table.Traits().BaseID == "" }
+	if o.Read == nil || !hasSameRows(n) || hasSubqueries(n) || plan.ReadsWorking(n) || slices.ContainsFunc(plan.Leaves[*plan.Scan](n), isFile) {
+		return false
+	}
+	if !paysToRead(scannedRows(n), gain) {
+		return false
+	}
+	counts := &plan.Aggregate{Input: n, Names: plan.NamesOf(n)}
+	for _, c := range plan.ColumnsOf(n) {
+		counts.Aggs = append(counts.Aggs, plan.Agg{Func: aggregate.Count, Args: []plan.Expr{c}, T: column.Int})
+	}
+	_, ok := o.Read(OptimizeWith(counts, o))
+	return ok
 }
 
 // frequencies has the fractions of the rows that have the most frequent values of a column.
@@ -110,9 +132,9 @@ func (s *estimator) frequentValues(n plan.Node, e plan.Expr) frequencies {
 		all = s.countFrequent(wholeColumn(scan, col))
 		s.frequent[columnOf(scan, col)] = all
 	}
-	passing := frequencies{}
+	passing, p := frequencies{}, newPruner()
 	for v, part := range all {
-		if !excludes(scan.Filter, col, v) {
+		if !p.excludes(scan.Filter, col, v) {
 			passing[v] = part
 		}
 	}
@@ -120,11 +142,10 @@ func (s *estimator) frequentValues(n plan.Node, e plan.Expr) frequencies {
 }
 
 // excludes reports whether cond is true for no row that has a value in a column. cond may be nil.
-func excludes(cond plan.Expr, col int, v column.Value) bool {
+func (p *pruner) excludes(cond plan.Expr, col int, v column.Value) bool {
 	if cond == nil {
 		return false
 	}
-	p := newPruner(cond)
 	p.stats = func(i int) column.Stats {
 		if i == col {
 			return column.Stats{Rows: 1, Min: v, Max: v}

@@ -11,32 +11,51 @@ import (
 // asOfFactor is how many right rows an ASOF join must have for each left one to drop some early.
 const asOfFactor = 4
 
-// pruneAsOf lets an ASOF join with few left rows sort only the right rows that may be nearest to
-// one of them. It reads the left side twice.
+// pruneAsOf lets an ASOF join with few left rows, or few distinct ones, sort only the right rows
+// that may be nearest to one of them. It reads the left side twice.
 func (s *estimator) pruneAsOf(n plan.Node) plan.Node {
 	j, ok := n.(*plan.Join)
-	if !ok || !j.AsOf || asOfFactor*s.rows(j.Left) > s.rows(j.Right) || !repeatable(j.Left) || plan.Reporters(plan.Conjuncts(j.On)...) > 0 {
+	if !ok || !j.AsOf || !repeatable(j.Left) || plan.Reporters(plan.Conjuncts(j.On)...) > 0 {
 		return n
 	}
+	few := j.Left
+	if asOfFactor*s.rows(few) > s.rows(j.Right) {
+		few = distinctLeft(j)
+		if s.rows(j.Left) > asOfFactor*s.rows(j.Right) || asOfFactor*asOfFactor*s.rows(few) > s.rows(j.Right) {
+			return n
+		}
+	}
 	c := *j
-	c.Right = pruneIntervals(j, j.Right, plan.ColumnsOf(j.Right))
+	c.Right = pruneIntervals(j, few, j.Right, plan.ColumnsOf(j.Right))
 	return &c
 }
 
-// pruneIntervals returns n, an operator of the right side of j, with the join below its window.
-// cols are the columns of that side as expressions over n.
-func pruneIntervals(j *plan.Join, n plan.Node, cols []plan.Expr) plan.Node {
+// distinctLeft returns the distinct left rows of n, with NULLs in the columns that it does not use.
+func distinctLeft(n *plan.Join) plan.Node {
+	groups, columns := &plan.Aggregate{Input: n.Left}, nulls(n.Left)
+	for i, c := range plan.ColumnsOf(n.Left) {
+		if refersTo(n.On, func(col int) bool { return col == i }) {
+			columns[i] = plan.Shift(c, len(groups.Keys)-i)
+			groups.Keys, groups.Names = append(groups.Keys, c), append(groups.Names, c.String())
+		}
+	}
+	return &plan.Project{Input: groups, Exprs: columns, Names: plan.NamesOf(n.Left)}
+}
+
+// pruneIntervals returns n, an operator of the right side of j, with a join below its window. left
+// stands for the left side of j, and cols are the columns of the right one as expressions over n.
+func pruneIntervals(j *plan.Join, left, n plan.Node, cols []plan.Expr) plan.Node {
 	switch n := n.(type) {
 	case *plan.Project:
 		for i, c := range cols {
 			cols[i] = substitute(c, n.Exprs)
 		}
-		return n.WithInputs([]plan.Node{pruneIntervals(j, n.Input, cols)})
+		return n.WithInputs([]plan.Node{pruneIntervals(j, left, n.Input, cols)})
 	case *plan.Filter:
-		return n.WithInputs([]plan.Node{pruneIntervals(j, n.Input, cols)})
+		return n.WithInputs([]plan.Node{pruneIntervals(j, left, n.Input, cols)})
 	case *plan.Window:
 		if on := nearestCondition(j, n, cols); on != nil {
-			return n.WithInputs([]plan.Node{&plan.Join{Kind: plan.Semi, Name: plan.NearestRows, Left: n.Input, Right: j.Left, On: on}})
+			return n.WithInputs([]plan.Node{&plan.Join{Kind: plan.Semi, Name: plan.NearestRows, Left: n.Input, Right: left, On: on}})
 		}
 	}
 	return n
@@ -66,6 +85,11 @@ func nearestCondition(j *plan.Join, w *plan.Window, cols []plan.Expr) (on plan.E
 
 // repeatable reports whether n can run several times, with the same rows and no further warnings.
 func repeatable(n plan.Node) bool {
+	return hasSameRows(n) && !plan.AnyNode(n, func(n plan.Node) bool { return plan.Reporters(plan.Exprs(n)...) > 0 })
+}
+
+// hasSameRows reports whether n can run several times, with the same rows.
+func hasSameRows(n plan.Node) bool {
 	return !plan.AnyNode(n, func(n plan.Node) bool {
 		switch n := n.(type) {
 		case *plan.Read, *plan.Recursion:
@@ -75,8 +99,23 @@ func repeatable(n plan.Node) bool {
 				return true
 			}
 		case *plan.Limit:
-			return !plan.Rescannable(n.Input)
+			return !hasOneOrder(n.Input)
+		case *plan.Window:
+			return !hasOneOrder(n.Input) || slices.ContainsFunc(plan.Exprs(n), plan.Volatile)
 		}
-		return nondeterministic(n) || plan.Reporters(plan.Exprs(n)...) > 0 || slices.ContainsFunc(plan.Exprs(n), plan.Volatile)
+		return nondeterministic(n) || slices.ContainsFunc(plan.Exprs(n), plan.Volatile)
 	})
+}
+
+// hasOneOrder reports whether the rows of n come in the same order, whatever rules do with n.
+func hasOneOrder(n plan.Node) bool {
+	switch n := n.(type) {
+	case *plan.Scan, *plan.Values, *plan.Exchange:
+		return true
+	case *plan.Filter, *plan.Project, *plan.Sort, *plan.Limit, *plan.Window:
+		return hasOneOrder(n.Inputs()[0])
+	case *plan.Join:
+		return n.KeepsNearest() && hasOneOrder(n.Left)
+	}
+	return false
 }

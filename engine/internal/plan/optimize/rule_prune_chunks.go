@@ -46,7 +46,7 @@ func Candidates(s *plan.Scan) (kept, open []int) {
 	if s.Filter == nil {
 		return s.ChunkList(), open
 	}
-	p := newPruner(s.Filter)
+	p := newPruner()
 	add := func(o outcomes, chunks []int) {
 		if o.t {
 			kept = append(kept, chunks...)
@@ -102,15 +102,14 @@ type pruner struct {
 	probes map[*plan.Call]func([]column.Value) column.Value // see probe
 }
 
-func newPruner(filter plan.Expr) *pruner {
-	p := &pruner{lists: map[*plan.In][]column.Value{}}
-	plan.Walk(filter, func(e plan.Expr) bool {
-		if in, ok := e.(*plan.In); ok {
-			p.lists[in] = slices.SortedFunc(slices.Values(in.List), column.Value.Compare)
-		}
-		return true
-	})
-	return p
+func newPruner() *pruner { return &pruner{lists: map[*plan.In][]column.Value{}} }
+
+// sorted returns the values of a list in their order.
+func (p *pruner) sorted(in *plan.In) []column.Value {
+	if p.lists[in] == nil {
+		p.lists[in] = slices.SortedFunc(slices.Values(in.List), column.Value.Compare)
+	}
+	return p.lists[in]
 }
 
 // inGroup returns the possible outcomes of the filter of s in some chunks of one group.
@@ -148,8 +147,10 @@ func (p *pruner) outcomes(e plan.Expr) outcomes {
 			return o
 		}
 	case *plan.In:
-		if r, ok := p.rangeOf(e.X); ok {
-			return inOutcomes(e, p.lists[e], r)
+		if r, ok := p.rangeOf(e.X); ok && r.bounded {
+			return inOutcomes(e, p.sorted(e), r)
+		} else if ok {
+			return inOutcomes(e, e.List, r)
 		}
 	case *plan.Call:
 		if isRecheck(e) {
@@ -194,7 +195,7 @@ func (p *pruner) isNull(e plan.Expr) bool {
 // rejectsNulls reports whether cond is never true in rows where all columns for which null returns
 // true are NULL.
 func rejectsNulls(cond plan.Expr, null func(col int) bool) bool {
-	p := newPruner(cond)
+	p := newPruner()
 	p.stats = func(i int) column.Stats {
 		if null(i) {
 			return column.Stats{Rows: 1, Nulls: 1}

@@ -1,8 +1,6 @@
 package optimize
 
 import (
-	"slices"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
@@ -34,9 +32,15 @@ func (s *estimator) dropUnread(n plan.Node, read columnSet, countsRepeats bool) 
 			}
 			return s.dropUnread(in, below, countsRepeats)
 		case *plan.Aggregate:
-			below.addUsed(plan.Exprs(n)...)
-			counts := slices.ContainsFunc(n.Aggs, func(g plan.Agg) bool { return !ignoresRepeats(g) })
-			return s.dropUnread(in, below, counts || isFixed(n))
+			below.addUsed(n.Keys...)
+			counts := isFixed(n)
+			for i, g := range n.Aggs {
+				if read[len(n.Keys)+i] || isFixed(n) || severalRows(g) || g.Func.User {
+					below.addUsed(operandsOf(g)...)
+					counts = counts || !ignoresRepeats(g)
+				}
+			}
+			return s.dropUnread(in, below, counts)
 		case *plan.Filter, *plan.Union, *plan.Sort, *plan.Limit, *plan.Window:
 			copy(below, read)
 			below.addUsed(plan.Exprs(n)...)
