@@ -11,7 +11,8 @@ import (
 var (
 	// Try returns its argument, or NULL for the rows in which that fails. The argument has no warnings.
 	Try = &Func{Name: "NULL IF FAILS", Class: "kind", Usage: "NULL IF FAILS(x)", Partial: true, Since: 11, Overloads: ofEachType(speculation)}
-	// Speculate is Try, also for warnings. It limits its work, and then returns NULL for other rows, too.
+	// Speculate is Try, also for warnings. It limits its work, and then returns NULL for other rows,
+	// too.
 	Speculate = &Func{Name: "IN ADVANCE", Class: "kind", Usage: "IN ADVANCE(x)", Partial: true, Overloads: ofEachType(speculation)}
 )
 

@@ -11,12 +11,15 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// regexpCache compiles regular expressions, and caches up to maxExpressions of them.
+// regexpCache compiles regular expressions, and caches some of them.
 type regexpCache map[[2]string]*match.Expression
 
 const (
 	maxExpressions = 64
-	maxPattern     = 1 << 18 // bytes; a compiled expression takes up to a thousand times as much
+	// A join may test each text against a table of short patterns, so more of these are cached.
+	maxShortExpressions, shortPattern = 512, 32
+
+	maxPattern = 1 << 18 // bytes; a compiled expression takes up to a thousand times as much
 )
 
 // compile returns an expression. few says that it may serve only one string.
@@ -54,7 +57,7 @@ func (c regexpCache) compile(pat, flags string, few bool) (*match.Expression, er
 	if err != nil {
 		return nil, sqlstate.Errorf(sqlstate.InvalidRegularExpression, "bad regular expression '%s': %w", pat, err)
 	}
-	if len(c) >= maxExpressions {
+	if len(c) >= maxShortExpressions || len(c) >= maxExpressions && len(pat) > shortPattern {
 		clear(c)
 	}
 	c[[2]string{pat, strings.Clone(flags)}] = e
