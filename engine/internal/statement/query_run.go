@@ -67,7 +67,7 @@ func (pl *planner) rewriteWith(ctx context.Context, n plan.Node, o optimize.Opti
 		n, err = pl.runSubqueries(ctx, n, false)
 	}
 	if err == nil {
-		n, err = optimize.Unnest(n)
+		n, err = optimize.UnnestWith(n, o)
 	}
 	if err == nil {
 		n, err = pl.runShared(ctx, optimize.ShareInRounds(n), false) // Unnest writes operators twice

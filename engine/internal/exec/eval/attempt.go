@@ -32,8 +32,8 @@ type attempt struct {
 	out    vector.Vec
 }
 
-// A Speculate has limits: the strings that are made from a batch, since a join may keep them all, and
-// the evaluations of its parts.
+// A Speculate has limits: the strings that are made from a batch, since a join may keep them all,
+// and the evaluations of its parts.
 const maxSpeculatedBytes, maxSpeculatedTries = 4 << 20, 64
 
 func (c compiler) attempt(e *plan.Call) node {
@@ -83,7 +83,8 @@ func (n *attempt) eval(b *vector.Batch) (*vector.Vec, error) {
 	return n.evalGood(b)
 }
 
-// try returns the values of all rows of b, or nil if one of them fails. An error is not that of a row.
+// try returns the values of all rows of b, or nil if one of them fails. An error is not that of a
+// row.
 func (n *attempt) try(b *vector.Batch) (*vector.Vec, error) {
 	n.tries--
 	if !n.isExact {

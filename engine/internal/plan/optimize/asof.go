@@ -118,9 +118,9 @@ func (c asOf) byIntervals(n *plan.Join) plan.Node {
 	return firstColumns(j, plan.WidthOf(n))
 }
 
-// intervals lets w, a window that orders the right side, find where each row ceases to be the nearest.
-// neighbour is LEAD or LAG, whichever gives the next nearer row. It returns the conditions under which
-// a left row, which has width columns, lies in the interval of a right row.
+// intervals lets w, a window that orders the right side, find where each row ceases to be the
+// nearest. neighbour is LEAD or LAG, whichever gives the next nearer row. It returns the conditions
+// under which a left row, which has width columns, lies in the interval of a right row.
 func (c asOf) intervals(w *plan.Window, neighbour *aggregate.Func, width int) []plan.Expr {
 	on := []plan.Expr{plan.Operator(c.sign, c.by.Left, plan.Shift(c.by.Right, width))}
 	for _, k := range c.equal {

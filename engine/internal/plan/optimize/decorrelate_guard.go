@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// guard has the conditions of the CASEs, ANDs and ORs around a subquery. A row for which one of them
-// is not true takes another branch, so the subquery must not fail for it.
+// guard has the conditions of the CASEs, ANDs and ORs around a subquery. A row for which one of
+// them is not true takes another branch, so the subquery must not fail for it.
 type guard []plan.Expr
 
 // with returns g with a further condition, unless a second evaluation of that could be noticed.
@@ -98,8 +98,8 @@ func (o *outer) withGuardedArgs(s *plan.Subquery, g guard) *plan.Subquery {
 	return &guarded
 }
 
-// failsForParams reports whether n has an expression that can fail, in an operator whose rows depend
-// on the outer query.
+// failsForParams reports whether n has an expression that can fail, in an operator whose rows
+// depend on the outer query.
 func failsForParams(n plan.Node) bool {
 	return anyCorrelatedFailure(n, func(plan.Expr) bool { return true })
 }
@@ -121,17 +121,76 @@ func anyCorrelatedFailure(n plan.Node, is func(plan.Expr) bool) bool {
 	})
 }
 
-// needsDomain reports whether n, a part of s, might fail for rows that belong to no row of o, if its
-// correlated predicates were pulled up. A join with the domain drops these rows first.
-func (o *outer) needsDomain(n plan.Node, s *plan.Subquery) bool {
+// failsForOthers reports whether n, a part of s, might fail for rows that belong to no row of o if
+// it became pulledUp, and o can run again to drop these.
+func (o *outer) failsForOthers(n, pulledUp plan.Node, s *plan.Subquery) bool {
 	if !anyCorrelatedFailure(n, func(e plan.Expr) bool { return !plan.HasParam(e) }) {
 		return false
 	}
-	// A subquery that needs no domain for its answer must not be refused for it.
+	// A subquery that needs no domain for its answer must not be refused for having one.
 	const maxTables = 32
 	repeatsRows := func(n plan.Node) bool { f, ok := n.(*plan.FlatMap); return ok && f.Func == function.Repeat }
 	isSmall := o.size < maxCopies/2 && len(plan.Leaves[*plan.Scan](o.rows)) <= maxTables
-	return isSmall && !plan.Varies(o.rows) && !slices.ContainsFunc(s.Args, plan.VariesPerRow) && !plan.AnyNode(n, repeatsRows)
+	if !isSmall || plan.Varies(o.rows) || slices.ContainsFunc(s.Args, plan.VariesPerRow) || plan.AnyNode(n, repeatsRows) {
+		return false
+	}
+	return !o.options.provesNoError(pulledUp, scannedRows(o.first))
+}
+
+// pullUpOwnRows is pullUp for the rows of n, a part of s, that belong to some row of o. It leaves n
+// to a domain if its values come from a query further out, whose rows are not known yet.
+func (o *outer) pullUpOwnRows(n plan.Node, s *plan.Subquery) (plan.Node, []plan.Expr, bool) {
+	if slices.ContainsFunc(s.Args, plan.HasParam) {
+		return nil, nil, false
+	}
+	return pullUp(o.withoutOthers(n, s))
+}
+
+// withoutOthers returns n, a part of s, with a semi join below each correlated predicate. These
+// keep the rows that belong to some row of o.
+func (o *outer) withoutOthers(n plan.Node, s *plan.Subquery) plan.Node {
+	rows, _, ok := pullUp(o.domain(s).rows.Inputs()[0]) // its Params would be taken for those of n
+	if !ok {
+		return n
+	}
+	values := distinctArgs(s, rows)
+	if !plan.AnyNode(n, hasUnsearchableParams) { // repeated values then cost less than finding them
+		values = &plan.Project{Input: rows, Exprs: s.Args, Names: plan.NamesOf(values)}
+	}
+	o.used = values
+	return plan.Transform(n, func(n plan.Node) plan.Node {
+		if j, ok := n.(*plan.Join); ok && isInner(j) && j.On != nil && plan.HasParam(j.On) {
+			n = &plan.Filter{Input: &plan.Join{Left: j.Left, Right: j.Right}, Cond: j.On}
+		}
+		f, ok := n.(*plan.Filter)
+		if !ok {
+			return n
+		}
+		safe, _ := split(plan.Conjuncts(f.Cond), func(e plan.Expr) bool { return !plan.Volatile(e) && !rejectsValuesOf(f.Input, e) })
+		correlated, _ := split(safe, plan.HasParam)
+		if correlated == nil || !o.copies(values) {
+			return n
+		}
+		args := plan.ColumnsOf(&plan.Join{Left: f.Input, Right: values})[plan.WidthOf(f.Input):]
+		on := bind(plan.And(correlated...), args, 0)
+		return f.WithInputs([]plan.Node{&plan.Join{Kind: plan.Semi, Left: f.Input, Right: values, On: on}})
+	})
+}
+
+// hasUnsearchableParams reports whether n has a correlated predicate that is no comparison.
+func hasUnsearchableParams(n plan.Node) bool {
+	return slices.ContainsFunc(plan.Conjuncts(plan.And(conditionsOf(n)...)), func(e plan.Expr) bool {
+		c, ok := e.(*plan.Call)
+		return plan.HasParam(e) && !(ok && c.Func.IsComparison())
+	})
+}
+
+func conditionsOf(n plan.Node) []plan.Expr {
+	switch n.(type) {
+	case *plan.Filter, *plan.Join:
+		return plan.Exprs(n)
+	}
+	return nil
 }
 
 // mayRejectNullParams reports whether n may fail just because its Params are NULL, as
@@ -142,7 +201,7 @@ func mayRejectNullParams(n plan.Node) bool {
 		return in != n && !isFilter && slices.ContainsFunc(plan.Exprs(in), plan.HasParam)
 	}
 	return plan.AnyCall(n, func(c *plan.Call) bool {
-		return rejectsValues(c) && !isNullWithParams(c) && (plan.HasParam(c) || plan.AnyNode(n, computesWithParams))
+		return c.CanFail() && !c.Func.IsUser() && !isNullWithParams(c) && (plan.HasParam(c) || plan.AnyNode(n, computesWithParams))
 	})
 }
 
@@ -156,15 +215,4 @@ func isNullWithParams(e plan.Expr) bool {
 		return e
 	})
 	return rejectsNulls(&plan.Not{X: &plan.IsNull{X: e}}, func(col int) bool { return col == unused })
-}
-
-// rejectsValues reports whether e is a call that fails for ordinary values, as a strict cast or a
-// division does.
-func rejectsValues(e plan.Expr) bool {
-	c, ok := e.(*plan.Call)
-	if !ok {
-		return false
-	}
-	divides := c.Func.Name == "DIV" || c.Func.Name == "%"
-	return c.Func.Class == function.ClassStrict || divides && !plan.IsConst(c.Args[1])
 }

@@ -43,6 +43,17 @@ func nearestRow(n *plan.Limit, in plan.Node, conds []plan.Expr) (plan.Node, []pl
 	if !ok {
 		return nil, nil, false
 	}
+	// A join computes these for all left rows, also those that the conditions on them exclude.
+	guarded := func(e plan.Expr) plan.Expr {
+		if c.onLeft == nil || !canFail(e) {
+			return e
+		}
+		return plan.OnlyWhere(plan.And(c.onLeft...), e)
+	}
+	c.by.Left = guarded(c.by.Left)
+	for i, k := range c.equal {
+		c.equal[i].Left = guarded(k.Left)
+	}
 	// The sort is stable, so the later ones of equally near rows get empty intervals.
 	w := &plan.Window{Input: filter(rows, []plan.Expr{&plan.IsNull{X: c.by.Right, Negate: true}}), Order: order}
 	on = slices.Concat(c.intervals(w, aggregate.Lag, width), c.onLeft, c.across)
@@ -78,9 +89,9 @@ func sortedRows(n plan.Node) (plan.Node, []plan.SortKey) {
 	return n, nil
 }
 
-// nearestByOrder takes the conditions of a join apart, if the first match of each left row in an order
-// of the right side is the nearest by one of them. The left side has width columns. It also returns
-// the order from the key on that says what is near.
+// nearestByOrder takes the conditions of a join apart, if the first match of each left row in an
+// order of the right side is the nearest by one of them. The left side has width columns. It also
+// returns the order from the key on that says what is near.
 func nearestByOrder(on []plan.Expr, order []plan.SortKey, width int) (c asOf, rest []plan.SortKey, ok bool) {
 	var others []plan.Expr
 	for _, e := range on {
@@ -103,8 +114,8 @@ func nearestByOrder(on []plan.Expr, order []plan.SortKey, width int) (c asOf, re
 	return c, rest, ok && !slices.ContainsFunc(c.across, func(e plan.Expr) bool { return !c.limitsDistance(e, width) })
 }
 
-// withoutConstantKeys returns order without the first keys that are the same for all right rows that
-// have equal join keys and can satisfy q.
+// withoutConstantKeys returns order without the first keys that are the same for all right rows
+// that have equal join keys and can satisfy q.
 func (c asOf) withoutConstantKeys(order []plan.SortKey, q Inequality) []plan.SortKey {
 	for i, k := range order {
 		null, placesNulls := k.Expr.(*plan.IsNull)
@@ -116,8 +127,8 @@ func (c asOf) withoutConstantKeys(order []plan.SortKey, q Inequality) []plan.Sor
 	return nil
 }
 
-// sortsByDistance reports whether the right rows that satisfy q come in an order from the nearest to
-// the farthest.
+// sortsByDistance reports whether the right rows that satisfy q come in an order from the nearest
+// to the farthest.
 func sortsByDistance(order []plan.SortKey, q Inequality) bool {
 	if order == nil || order[0].Desc != q.Greater {
 		return false
@@ -129,34 +140,62 @@ func sortsByDistance(order []plan.SortKey, q Inequality) bool {
 	return trend{right: withoutKey(key), nearer: 1}.follows(q.Right, 1)
 }
 
-// extremeAsFirstRow returns the rows of a, an aggregate without keys, as ORDER BY with LIMIT 1 if it
-// is one MIN or MAX that nearestRow can compute. Otherwise it returns nil.
-func extremeAsFirstRow(a *plan.Aggregate) plan.Node {
-	if len(a.Aggs) != 1 || a.Aggs[0].Func.Extreme == 0 {
-		return nil
+// extremeAsFirstRow returns the row of a, an aggregate without keys, as ORDER BY with LIMIT 1 if it
+// is one MIN, MAX, ARG_MIN or ARG_MAX, and pullUp can serve that form. Otherwise it returns nil.
+// conds are those of pullUp.
+func extremeAsFirstRow(a *plan.Aggregate) (first plan.Node, conds []plan.Expr) {
+	if len(a.Aggs) != 1 || a.Aggs[0].OrderBy != nil {
+		return nil, nil
 	}
 	g := a.Aggs[0]
-	key := g.Args[0]
-	if args := plan.CallOf(function.Sortable, key); args != nil {
-		key = plan.MustCall(function.Key, args...)
+	if g.Func.Extreme == 0 && g.Func != aggregate.ArgMin && g.Func != aggregate.ArgMax {
+		return nil, nil
 	}
-	rows := filter(a.Input, []plan.Expr{&plan.IsNull{X: key, Negate: true}})
-	sorted := &plan.Sort{Input: rows, Keys: []plan.SortKey{{Expr: key, Desc: g.Func.Extreme > 0}}, Limit: -1}
-	first := &plan.Project{Input: &plan.Limit{Input: sorted, Limit: 1}, Exprs: g.Args, Names: a.Names}
-	if _, _, ok := pullUp(first); !ok {
-		return nil
+	key := plan.SortKey{Expr: g.Args[len(g.Args)-1], Desc: g.Func.Extreme > 0 || g.Func == aggregate.ArgMax}
+	if args := plan.CallOf(function.Sortable, key.Expr); args != nil {
+		key.Expr = plan.MustCall(function.Key, args...)
 	}
-	return first
+	counting := []plan.Expr{&plan.IsNull{X: key.Expr, Negate: true}}
+	if len(g.Args) > 1 {
+		counting = append(counting, &plan.IsNull{X: g.Args[0], Negate: true})
+	}
+	sorted := &plan.Sort{Input: filter(a.Input, counting), Keys: []plan.SortKey{key}, Limit: -1}
+	first = &plan.Project{Input: &plan.Limit{Input: sorted, Limit: 1}, Exprs: g.Args[:1], Names: a.Names}
+	_, conds, ok := pullUp(first)
+	if !ok {
+		return nil, nil
+	}
+	return first, conds
 }
 
-// markAsOf makes n an ASOF join if it has the conditions of nearestRow. from is its right side with
-// Params, and conds are the conditions that have replaced these.
-func markAsOf(n *plan.Join, from plan.Node, conds []plan.Expr) {
-	endsInterval := func(e plan.Expr) bool { // the others are keys, or use only the left side
-		_, isOr := e.(*plan.Logic)
-		return isOr && plan.SideOf(e, plan.WidthOf(n.Left))&plan.RightSide != 0
+// hasFewForTexts reports whether conds, the conditions that pullUp has returned for n, look for the
+// nearest text, and s has so few outer values that comparing all texts is quicker than sorting
+// them.
+func (o *outer) hasFewForTexts(n plan.Node, conds []plan.Expr, s *plan.Subquery) bool {
+	const fewValues = 32
+	ordersTexts := func(e plan.Expr) bool {
+		c := inequality(e)
+		return c != nil && hasColumn(c) && c.Args[1].Type() == column.String && plan.CallOf(function.Key, c.Args[1]) == nil
 	}
-	if plan.MaxRows(from) <= 1 && slices.ContainsFunc(conds, endsInterval) {
+	if plan.MaxRows(n) > 1 || !slices.ContainsFunc(conds, ordersTexts) || plan.HasParams(o.rows) || plan.Varies(o.rows) {
+		return false
+	}
+	return Rows(PushFilters(distinctArgs(s, o.rows))) <= fewValues
+}
+
+// markAsOf makes n an ASOF join if its right side has the intervals of nearestRow. from is that
+// side with its Params, which has at most one row for each left one if it has them.
+func markAsOf(n *plan.Join, from plan.Node) {
+	w, ok := withoutProjects(n.Right).(*plan.Window)
+	isNew := ok && !plan.AnyNode(from, func(in plan.Node) bool { return in == plan.Node(w) })
+	if isNew && w.Calls[0].Func == aggregate.Lag && plan.MaxRows(from) <= 1 {
 		n.Kind, n.AsOf = plan.Single, true
 	}
+}
+
+func withoutProjects(n plan.Node) plan.Node {
+	if p, ok := n.(*plan.Project); ok {
+		return withoutProjects(p.Input)
+	}
+	return n
 }

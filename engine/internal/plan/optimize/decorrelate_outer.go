@@ -139,7 +139,11 @@ func (o *outer) decorrelate(n plan.Node, s *plan.Subquery) (plan.Node, []plan.Ex
 		return out, bindAll(conds, d.of.Args, plan.WidthOf(o.rows))
 	}
 	out, conds, ok := pullUp(n)
-	if !ok || o.needsDomain(n, s) {
+	ok = ok && !o.hasFewForTexts(n, conds, s)
+	if ok && o.failsForOthers(n, out, s) {
+		out, conds, ok = o.pullUpOwnRows(n, s)
+	}
+	if !ok {
 		d := o.domain(s)
 		o.used = d.rows
 		out, conds = d.decorrelate(n)
@@ -172,36 +176,56 @@ func bind(e plan.Expr, args []plan.Expr, width int) plan.Expr {
 // single returns the value of the scalar subquery s, whose unnested plan is n. It may be NULL for
 // the rows that g excludes.
 func (o *outer) single(n plan.Node, s *plan.Subquery, g guard) plan.Expr {
-	n, value := withoutOuterResult(n, s.Args)
+	n, values := withoutOuterResult(n, s.Args, true)
 	if plan.MaxRows(n) <= 1 { // no second row needs a guard
 		g = nil
 	}
 	right, conds := o.decorrelate(n, s)
 	width := plan.WidthOf(o.rows)
 	j := &plan.Join{Kind: plan.Single, KeepLeft: true, Left: o.rows, Right: right, On: plan.And(conds...)}
-	markAsOf(j, n, conds)
+	markAsOf(j, n)
 	if keys, rest := j.Keys(); rest == nil && len(g) > 0 {
 		j.GuardedKeys = len(keys)
 	}
 	j.On = plan.And(j.On, g.passes())
 	o.rows = j
-	return bind(value, s.Args, width)
+	return bind(values[0], s.Args, width)
 }
 
-// withoutOuterResult returns the rows of a scalar subquery, and its value as an expression over
-// them. If the value has Params, it is computed after the join, which then needs no domain. So is
-// a value that can fail.
-func withoutOuterResult(n plan.Node, args []plan.Expr) (rows plan.Node, value plan.Expr) {
-	p, ok := n.(*plan.Project)
-	varies := plan.Varies(n) || slices.ContainsFunc(args, plan.VariesPerRow)
-	isLate := ok && (plan.HasParam(p.Exprs[0]) || rejectsValuesOf(p.Input, p.Exprs[0]))
-	if !isLate || varies {
-		return n, plan.ColumnsOf(n)[0]
+// withoutOuterResult returns the rows of a subquery, and its columns as expressions over them. If
+// these have Params or can fail, they are computed after the join, which then needs no domain.
+// isPadded says that the join adds NULLs where it finds no row.
+func withoutOuterResult(n plan.Node, args []plan.Expr, isPadded bool) (rows plan.Node, values []plan.Expr) {
+	in, values := liftProjects(n)
+	isLate := func(e plan.Expr) bool { return plan.HasParam(e) || rejectsValuesOf(in, e) }
+	if !slices.ContainsFunc(values, isLate) || plan.Varies(n) || slices.ContainsFunc(args, plan.VariesPerRow) {
+		return n, plan.ColumnsOf(n)
 	}
-	in, t := p.Input, p.Exprs[0].Type()
-	rows = &plan.Project{Input: in, Exprs: append(plan.ColumnsOf(in), plan.BoolConst(true)), Names: append(plan.NamesOf(in), "found")}
-	found := plan.ColumnsOf(rows)[plan.WidthOf(in)]
-	return rows, &plan.Case{Whens: []plan.When{{Cond: found, Then: p.Exprs[0]}}, Else: &plan.Const{Value: column.Null(t)}, T: t}
+	marked := extended(identityOf(in), plan.BoolConst(true), "found")
+	rows = in
+	for i, e := range values {
+		if isPadded && !rejectsNulls(&plan.IsNull{X: e, Negate: true}, func(int) bool { return true }) {
+			rows, values[i] = marked, plan.OnlyWhere(lastColumn(marked), e)
+		}
+	}
+	return rows, values
+}
+
+// liftProjects returns the columns of n as expressions over the same sorts and limits without the
+// projections between them.
+func liftProjects(n plan.Node) (rows plan.Node, values []plan.Expr) {
+	switch n := n.(type) {
+	case *plan.Project:
+		rows, values = liftProjects(n.Input)
+		if mergeable(&plan.Project{Input: rows, Exprs: values}, n.Exprs) {
+			return rows, substituteAll(n.Exprs, values)
+		}
+		return n.Input, slices.Clone(n.Exprs)
+	case *plan.Sort, *plan.Limit:
+		rows, values = liftProjects(n.Inputs()[0])
+		return plan.MapExprs(n, func(e plan.Expr) plan.Expr { return withColumns(e, values) }).WithInputs([]plan.Node{rows}), values
+	}
+	return n, plan.ColumnsOf(n)
 }
 
 // aggregateOf returns the aggregate without keys from whose single row n computes its only column,
@@ -246,13 +270,17 @@ func (o *outer) aggregate(a *plan.Aggregate, value plan.Expr, s *plan.Subquery) 
 		keys, conds, ok = keysOf(conds, len(a.Aggs))
 	}
 	if !ok {
-		if first := extremeAsFirstRow(a); first != nil {
-			extreme := o.single(first, s, nil)
-			return bind(substitute(value, []plan.Expr{extreme}), s.Args, 0)
+		if first, conds := extremeAsFirstRow(a); first != nil && !o.hasFewForTexts(first, conds, s) {
+			return bind(substitute(value, []plan.Expr{o.single(first, s, nil)}), s.Args, 0)
+		}
+	}
+	if ok && o.failsForOthers(a, regroup(a, in, keys), s) {
+		if in, conds, ok = o.pullUpOwnRows(a.Input, s); ok {
+			keys, conds, ok = keysOf(conds, len(a.Aggs))
 		}
 	}
 	d := o.rowDomain(a.Input, s)
-	if d == nil && (!ok || o.needsDomain(a, s)) {
+	if d == nil && !ok {
 		d = o.domain(s)
 	}
 	if d != nil {

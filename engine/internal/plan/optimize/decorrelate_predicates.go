@@ -44,7 +44,7 @@ func pullUp(n plan.Node) (plan.Node, []plan.Expr, bool) {
 		}
 		return p, conds, true
 	case *plan.Sort:
-		if n.Limit < 0 && n.Offset == 0 {
+		if n.Limit < 0 && n.Offset == 0 && !slices.ContainsFunc(plan.Exprs(n), plan.HasParam) {
 			if in, conds, ok := pullUp(n.Input); ok {
 				return n.WithInputs([]plan.Node{in}), conds, true
 			}
@@ -70,6 +70,11 @@ func pullUp(n plan.Node) (plan.Node, []plan.Expr, bool) {
 		return pullUpJoin(n)
 	}
 	return nil, nil, false
+}
+
+func isPulledUp(n plan.Node) bool {
+	_, _, ok := pullUp(n)
+	return ok
 }
 
 // pullUpWindow is pullUp for a Window. Conditions can only pass numbers that may have gaps.

@@ -11,8 +11,11 @@ import (
 // Unnest replaces the correlated subqueries, and all of kind AnyRow, by joins. So no subquery runs
 // once for each row, and the result has no Param. It returns an error for a subquery that it cannot
 // replace.
-func Unnest(n plan.Node) (plan.Node, error) {
-	u := &unnester{}
+func Unnest(n plan.Node) (plan.Node, error) { return UnnestWith(n, Options{}) }
+
+// UnnestWith is Unnest with options.
+func UnnestWith(n plan.Node, o Options) (plan.Node, error) {
+	u := &unnester{options: o}
 	return u.plan(n), u.err
 }
 
@@ -34,19 +37,33 @@ func Lateral(n *plan.Join, args []plan.Expr, at plan.Location) (plan.Node, error
 	u := &unnester{}
 	o := u.outer(n.Left)
 	from := u.plan(n.Right)
+	if rows, values := withoutOuterResult(from, args, n.KeepLeft); rows != from && n.Kind == plan.Inner && alwaysTrue(n.On) && isPulledUp(rows) && u.err == nil {
+		return lateralThenValues(n, rows, values, args, at)
+	}
 	right, conds := o.decorrelate(from, &plan.Subquery{Args: args, At: at})
 	width := plan.WidthOf(n.Left)
 	added := plan.WidthOf(o.rows) - width // see rowDomain
 	j := *n.Widened(o.rows, right).(*plan.Join)
 	j.On, j.Domain = plan.And(append(conds, j.On)...), o.used
 	if j.Kind == plan.Inner {
-		markAsOf(&j, from, conds)
+		markAsOf(&j, from)
 	}
 	cols := plan.ColumnsOf(n)
 	for i, c := range cols {
 		cols[i] = plan.MakeRoom(c, width, added)
 	}
 	return &plan.Project{Input: &j, Exprs: cols, Names: plan.NamesOf(n)}, u.err
+}
+
+// lateralThenValues is Lateral for a right side that computes values of some rows. These may use
+// the left row, so they are computed after the join.
+func lateralThenValues(n *plan.Join, rows plan.Node, values, args []plan.Expr, at plan.Location) (plan.Node, error) {
+	columns := append(plan.ColumnsOf(n.Left), bindAll(values, args, plan.WidthOf(n.Left))...)
+	j, err := Lateral(&plan.Join{KeepLeft: n.KeepLeft, Left: n.Left, Right: rows}, args, at)
+	if p, ok := j.(*plan.Project); ok && mergeable(p, columns) { // NarrowDomains looks below one projection
+		j, columns = p.Input, substituteAll(columns, p.Exprs)
+	}
+	return &plan.Project{Input: j, Exprs: columns, Names: plan.NamesOf(n)}, err
 }
 
 // overValues returns the columns of n as expressions over a Values, or nil if n is more than that.
@@ -70,8 +87,9 @@ func overValues(n plan.Node) (*plan.Values, []plan.Expr) {
 func alwaysTrue(cond plan.Expr) bool { return cond == nil || plan.Equal(cond, plan.BoolConst(true)) }
 
 type unnester struct {
-	err  error
-	size int // operators that were duplicated
+	options Options
+	err     error
+	size    int // operators that were duplicated
 }
 
 // maxCopies limits the operators that are duplicated, since their number can double with each level

@@ -29,14 +29,14 @@
 // them, also through monotonic functions. A join passes what is known of one column to those that
 // equal it. An attached table is told its columns, filter and limit (scan_foreign.go).
 //
-// The order of joins does not depend on how the query is written. A region (join_region.go) has the
-// inner, left, semi, anti and mark joins of a query block and of its views, whose computed columns
-// are lifted out. The right side of a join that is not inner waits only for the relations that its
-// condition needs, which is a simple form of the conflict rules of Moerkotte, Fender and Eich
-// (2013). Up to 10,000 pairs of sets of tables are compared; beyond that, the two parts with the
-// smallest result are joined first. A cross product is considered if it lets a comparison of three
-// tables become a join key. What can fail waits for the joins that the query puts before it
-// (failure.go).
+// The order of joins does not depend on how the query is written. A region (join_region.go) has all
+// but the full joins of a query block and of its views, whose computed columns are lifted out. The
+// right side of a join that is not inner waits only for the relations that its condition needs,
+// which is a simple form of the conflict rules of Moerkotte, Fender and Eich (2013). Up to 10,000
+// pairs of sets of tables are compared; beyond that, the two parts with the smallest result are
+// joined first. A join costs the pairs that it tests (rule_join_order_cost.go). A cross product is
+// considered if it lets a comparison of three tables become a join key. More than 64 tables become
+// several regions.
 //
 // Estimates come from statistics, and from trying each filter on up to 16,000 rows, since no
 // statistics know how many rows pass a LIKE. A Parquet or Arrow file is sampled in one chunk. If
@@ -49,12 +49,15 @@
 // and move a top-k below lookups.
 //
 // An aggregate moves below one or both sides of a join, with counts as weights, where that costs
-// less (rule_eager_aggregation.go, estimate_cost.go). The levels of a ROLLUP are computed from each
-// other. Keys that follow from other keys, and several sums of one column plus constants, are
-// computed once for each group if statistics exclude an overflow. A call on strings that an
-// operator has several times is computed once, and a costly function below the join that repeats
-// its arguments. A stored struct is grouped by its leaves. The result of a Go function in a
-// condition becomes a column if it is a join key, or if an equal call follows (rule_go_calls.go).
+// less (rule_eager_aggregation.go, estimate_cost.go). So do ARG_MAX, FIRST and DISTINCT lists,
+// which keep the order of a child's rows unless a group has several parents (eager_ordered.go).
+// DISTINCT aggregates of several tables may become aggregates of their own. The levels of a ROLLUP
+// are computed from each other. Keys that follow from other keys, and several sums of one column
+// plus constants, are computed once for each group if statistics exclude an overflow. A call on
+// strings that an operator has several times is computed once, and a costly function below the join
+// that repeats its arguments. A stored struct is grouped by its leaves. The result of a Go function
+// in a condition becomes a column if it is a join key, or if an equal call follows
+// (rule_go_calls.go).
 //
 // A call with side effects stays even if nothing reads its result. As a condition it comes after
 // all others, and after a sort that has a limit (plan/side_effects.go).
@@ -64,6 +67,24 @@
 // joined by the digest of the list, which would otherwise be hashed again for each element. UNNEST
 // (plan.FlatMap) returns only the parts of the elements that are used, and repeats other columns
 // only where they are read.
+//
+// A subquery for the latest row before an outer value becomes an ASOF join
+// (decorrelate_nearest.go). A long list of tuples stays one OR, which package eval looks up in an
+// index.
+//
+// # Expressions that can fail
+//
+// An expression raises its error only for a row that reaches the place where the query has it.
+// Functions declare which calls cannot fail, and statistics exclude most overflows (failure.go).
+// The others move early only in a form that does not fail:
+//
+//   - A condition stays, and its prefilter moves down (prefilter.go).
+//   - A join key gives NULL for an error. A second plan finds out whether such a row would have
+//     reached the key (join_failing_keys.go). If the input cannot run twice, the join waits.
+//   - A join that is not inner waits if a pair of rows can fail. It then tests each distinct value
+//     once, if that pays (rule_distinct_values.go).
+//   - A correlated subquery is tried on all its rows. If that fails or would take long, it first
+//     drops the rows that belong to no outer row (decorrelate_guard.go).
 //
 // # Where text is parsed
 //
@@ -109,6 +130,6 @@
 //	shared_       operators with several readers
 //	time_         times as numbers
 //	words_        wide numbers as INTs
-//	join_         join regions and inequalities
+//	join_         join regions, their conditions, and inequalities
 //	eager_        aggregates below joins
 package optimize

@@ -4,182 +4,12 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/types/jsontext"
 )
-
-// unknownDistinct is the assumed number of distinct values of an expression without statistics.
-const unknownDistinct = 1000
-
-// Distinct estimates the number of distinct values of e in the rows of n. It does not know which of
-// them a condition removes.
-func Distinct(n plan.Node, e plan.Expr) float64 {
-	if e.Type() == column.Bool {
-		return 2
-	}
-	switch x := e.(type) {
-	case *plan.Const:
-		return 1
-	case *plan.Cast:
-		return Distinct(n, x.X)
-	case *plan.Call:
-		if x.Func == function.Key || x.Func == function.TimeText || x.Func == function.Try || castsNumber(x) {
-			return Distinct(n, x.Args[0])
-		}
-		if b := plan.BoundsOfScaled(n, x); b.Min.Valid {
-			return min(Distinct(n, x.Args[0]), float64(b.Max.Int-b.Min.Int+1))
-		}
-		return distinctOfCall(n, x)
-	}
-	c, ok := e.(*plan.Column)
-	if !ok {
-		return unknownDistinct
-	}
-	switch n := n.(type) {
-	case *plan.Scan:
-		return scanDistinct(n, c.Index)
-	case *plan.Read:
-		return max(1, min(population(scanDistinct(n.Sample, c.Index), float64(n.Sample.Rows())), float64(n.Estimate)))
-	case *plan.FlatMap:
-		if n.Func == function.Series && c.Index == plan.WidthOf(n.Input) && plan.MaxRows(n.Input) == 1 {
-			return Rows(n)
-		}
-	case *plan.Union:
-		most := 1.0
-		for _, in := range n.Ins {
-			most = max(most, Distinct(in, e))
-		}
-		return most
-	}
-	if s := plan.OriginBelowJoins(n, c); s.Input != nil {
-		return Distinct(s.Input, s.Expr)
-	}
-	return unknownDistinct
-}
-
-// castsNumber reports whether c is a strict cast to a number.
-func castsNumber(c *plan.Call) bool {
-	return c.Func == function.FromText || c.Func == function.RoundedInt || c.Func == function.TryRoundedInt || c.Func == function.InRange
-}
-
-// datePartValues has the number of values of the parts of times. That of years is a guess.
-var datePartValues = map[string]float64{
-	"YEAR": 16, "QUARTER": 4, "MONTH": 12, "WEEK": 53, "WEEKOFYEAR": 53, "DAY": 31, "DAYOFYEAR": 366,
-	"DAYOFWEEK": 7, "WEEKDAY": 7, "ISODOW": 7, "HOUR": 24, "MINUTE": 60, "SECOND": 60,
-}
-
-// distinctOfCall is Distinct for a function. It knows some of one argument and constants.
-func distinctOfCall(n plan.Node, c *plan.Call) float64 {
-	at := slices.IndexFunc(c.Args, plan.IsVariable)
-	if at < 0 || slices.ContainsFunc(c.Args[at+1:], plan.IsVariable) {
-		return unknownDistinct
-	}
-	onText, _ := c.Func.OnText(c.Overload)
-	if values, ok := datePartValues[cmp.Or(onText, c.Func).Name]; ok {
-		return values
-	}
-	switch c.Func.Name {
-	case "+", "-", "*", "/", "NEG", "LOWER", "UPPER", "TRIM", "CONCAT", "MD5", "COALESCE":
-		return Distinct(n, c.Args[at])
-	case "%", "DIV":
-		if at == 0 && c.Type() == column.Int {
-			return max(1, min(Distinct(n, c.Args[0]), spanOf(n, c)))
-		}
-	}
-	return unknownDistinct
-}
-
-// scanDistinct estimates the number of distinct values of column i from the numbers in its chunks.
-// A chunk that does not know its number has as many as its rows and its bounds allow, or as a
-// sample suggests if the table offers one.
-func scanDistinct(n *plan.Scan, i int) float64 {
-	return plan.Memoize(n, "distinct", i, func(i int) float64 { return distinctInChunks(n, i) })
-}
-
-// distinctCounts sums up the numbers of distinct values of a column in some chunks.
-type distinctCounts struct {
-	rows, values float64 // of the chunk with the most values
-	largest      float64 // the rows of the largest chunk
-	sum, spans   float64 // the values and the widths of the ranges of all chunks
-}
-
-func (c distinctCounts) merge(o distinctCounts) distinctCounts {
-	if o.values > c.values || o.values == c.values && o.rows > c.rows {
-		c.rows, c.values = o.rows, o.values
-	}
-	c.largest, c.sum, c.spans = max(c.largest, o.largest), c.sum+o.sum, c.spans+o.spans
-	return c
-}
-
-func countDistinct(n *plan.Scan, i int, chunks []int) distinctCounts {
-	var counts distinctCounts
-	sampled := sync.OnceValue(func() float64 {
-		if sample := n.Table.Traits().SampleDistinct; sample != nil {
-			values, rows := sample(n.Cols[i])
-			return population(float64(values), float64(rows))
-		}
-		return math.Inf(1)
-	})
-	for _, chunk := range chunks {
-		s := n.Stats(chunk, i)
-		all, span := float64(n.Table.ChunkRows(chunk)), math.Inf(1)
-		if s.Min.Valid && s.Max.Valid && (s.Min.Type == column.Int || s.Min == s.Max) {
-			span = float64(s.Max.Int) - float64(s.Min.Int) + 1
-			counts.spans += span
-		} else if s.Distinct == 0 {
-			span = sampled()
-		}
-		d := cmp.Or(float64(s.Distinct), min(all-float64(s.Nulls), span))
-		counts = counts.merge(distinctCounts{rows: all, values: d, largest: all, sum: d})
-	}
-	return counts
-}
-
-func distinctInChunks(n *plan.Scan, i int) float64 {
-	count := func(i int, chunks []int) distinctCounts { return countDistinct(n, i, chunks) }
-	c := plan.FoldChunks(n, "distinct", i, count, distinctCounts.merge)
-	d := population(c.values, c.rows)
-	if math.IsInf(d, 1) { // the chunk may be too small for its values to repeat
-		d = population(c.values, c.largest)
-	}
-	if b := n.Bounds(i); b.Min.Valid && b.Min.Type == column.Int {
-		span := float64(b.Max.Int) - float64(b.Min.Int) + 1
-		// Chunks with other ranges have other values.
-		d *= max(1, span*float64(len(n.ChunkList()))/max(c.spans, 1)/2)
-		d = min(d, span)
-	}
-	return max(min(d, c.sum), 1)
-}
-
-// lacksDistinctCount reports whether e is a column of a table that does not know its number of
-// distinct values, as many Parquet files do not. Distinct returns an upper bound then.
-func lacksDistinctCount(n plan.Node, e plan.Expr) bool {
-	scan, col := plan.ScanOf(n, e)
-	counts := func(chunk int) bool { return scan.Stats(chunk, col).Distinct > 0 }
-	return scan != nil && !scan.AnyChunk("counts distinct", col, counts)
-}
-
-// population estimates the number of values from which rows were drawn at random, given the number
-// of distinct values among them.
-func population(distinct, rows float64) float64 {
-	if distinct >= 0.99*rows {
-		return math.Inf(1)
-	}
-	lo, hi := distinct, 1e3*rows
-	for range 60 { // distinct = n (1 - exp(-rows/n)), which grows with n
-		n := (lo + hi) / 2
-		if -n*math.Expm1(-rows/n) < distinct {
-			lo = n
-		} else {
-			hi = n
-		}
-	}
-	return hi
-}
 
 // estimator computes and caches cardinality estimates: how many rows operators return.
 type estimator struct {
@@ -290,6 +120,9 @@ func (s *estimator) estimate(n plan.Node) float64 {
 		if r, ok := n.Input.(*plan.Read); ok && plan.Subqueries(n) == nil {
 			return s.rows(r) * max(0.5, s.scanRows(Narrow(r.Sample, plan.Conjuncts(n.Cond)...))) / float64(max(1, r.Sample.Rows()))
 		}
+		if w, ok := n.Input.(*plan.Window); ok && w.Top > 0 {
+			return s.topRows(w, n.Cond)
+		}
 		return s.rows(n.Input) * Selectivity(n.Input, n.Cond)
 	case *plan.Sort, *plan.Limit:
 		return min(s.rows(n.Inputs()[0]), float64(plan.MaxRows(n)))
@@ -337,6 +170,13 @@ func (s *estimator) estimate(n plan.Node) float64 {
 		return s.rows(in[0])
 	}
 	return float64(plan.MaxRows(n))
+}
+
+// topRows estimates the rows of n that pass cond, from which its Top has come.
+func (s *estimator) topRows(n *plan.Window, cond plan.Expr) float64 {
+	width := plan.WidthOf(n.Input)
+	_, others := split(plan.Conjuncts(cond), func(e plan.Expr) bool { return refersTo(e, func(col int) bool { return col >= width }) })
+	return min(s.rows(n.Input), float64(n.Top)*s.groups(n.Input, n.Partition)) * Selectivity(n, plan.And(others...))
 }
 
 // seriesRows returns how many INTs the function Series returns for the rows of v.
@@ -426,8 +266,14 @@ func (s *estimator) matchesOf(n *plan.Join) matches {
 			selectivity = max(selectivity, skew.selectivity([]int{0, 1}, func(int) float64 { return math.Inf(1) }))
 		}
 	}
-	_, tests := split(plan.Conjuncts(rest), isRecheck)
-	m.residual = math.Pow(defaultSelectivity, float64(len(tests)))
+	m.residual = 1
+	for _, c := range plan.Conjuncts(rest) {
+		if pattern := patternOf(c); pattern != nil {
+			m.residual *= patternSelectivity(&plan.Join{Left: n.Left, Right: n.Right}, pattern)
+		} else if !isRecheck(c) {
+			m.residual *= defaultSelectivity
+		}
+	}
 	m.pairs = left * right * selectivity * m.residual
 	return m
 }
@@ -435,7 +281,7 @@ func (s *estimator) matchesOf(n *plan.Join) matches {
 // joinRows estimates the rows of a join.
 func (s *estimator) joinRows(n *plan.Join) float64 {
 	left := s.rows(n.Left)
-	if n.Kind == plan.Mark || isKeyCheck(n) {
+	if n.Kind == plan.Mark || n.IsCheck {
 		return left
 	}
 	m := s.matchesOf(n)
@@ -467,7 +313,7 @@ func (s *estimator) domain(n plan.Node, e plan.Expr) float64 {
 	}
 	switch n.(type) {
 	case *plan.Project, *plan.Join: // they add no conditions on one column
-		if from := plan.Origin(n, c); from.Input != nil {
+		if from := plan.OriginBelowJoins(n, c); from.Input != nil {
 			return s.domain(from.Input, from.Expr)
 		}
 	}
@@ -536,7 +382,7 @@ func (s *estimator) domainIn(n plan.Node, e plan.Expr, matching float64) float64
 		return max(matching, min(d, Distinct(n, e)*s.rows(n)/float64(max(1, scan.Rows()))))
 	}
 	if c, ok := e.(*plan.Column); ok && d > matching {
-		if from := plan.Origin(n, c); from.Input != nil {
+		if from := plan.OriginBelowJoins(n, c); from.Input != nil {
 			return min(d, s.domainIn(from.Input, from.Expr, matching))
 		}
 	}

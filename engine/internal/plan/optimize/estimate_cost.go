@@ -57,7 +57,7 @@ func (s *estimator) joinCost(n *plan.Join) float64 {
 		passing = 1
 	}
 	probing := max(passing, leastPassing) * (s.cost(probe) + probeCost*s.rows(probe))
-	return s.cost(build) + buildCost*s.rows(build) + probing + pairCost*s.rows(n)
+	return s.cost(build) + buildCost*s.rows(build) + probing + pairCost*(s.rows(n)+s.testedPairs(n, false))
 }
 
 // aggregateCost excludes the input.

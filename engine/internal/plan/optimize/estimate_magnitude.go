@@ -139,7 +139,7 @@ func magnitudeWithin(n plan.Node, e plan.Expr, visits *int) float64 {
 			ends := plan.ColumnsOf(f.Input)
 			return max(magnitude(f.Input, ends[0]), magnitude(f.Input, ends[1]))
 		}
-		if from := plan.Origin(n, x); from.Input != nil {
+		if from := plan.OriginBelowJoins(n, x); from.Input != nil {
 			return magnitude(from.Input, from.Expr)
 		}
 		if b := plan.BoundsOf(n, e); b.Min.Valid {
@@ -213,7 +213,7 @@ func LikelyBounds(n plan.Node, e plan.Expr) (lo, hi float64) {
 			}
 			return lo, hi
 		}
-		if from := plan.Origin(n, x); from.Input != nil {
+		if from := plan.OriginBelowJoins(n, x); from.Input != nil {
 			return LikelyBounds(from.Input, from.Expr)
 		}
 	}

@@ -81,11 +81,34 @@ func termSelectivity(n plan.Node, e plan.Expr) float64 {
 			return 1 / max(Distinct(n, e.Args[0]), Distinct(n, e.Args[1]))
 		case f.Name == "<>":
 			return 1 - 1/max(Distinct(n, e.Args[0]), Distinct(n, e.Args[1]))
+		case patternOf(e) != nil:
+			return patternSelectivity(n, patternOf(e))
 		case f.Name == "LIKE":
 			return 0.1
 		}
 	}
 	return defaultSelectivity
+}
+
+// matchFuncs test a text against a pattern, which is their second argument.
+var matchFuncs = []string{"LIKE", "STARTS_WITH", "ENDS_WITH", "CONTAINS", "REGEXP_LIKE"}
+
+// patternOf returns the pattern that cond tests a text against, if it comes from a column.
+func patternOf(cond plan.Expr) plan.Expr {
+	if original := prefiltered(cond); original != nil {
+		cond = original
+	}
+	c, ok := cond.(*plan.Call)
+	if !ok || c.Func.IsUser() || !slices.Contains(matchFuncs, c.Func.Name) || !hasColumn(c.Args[1]) {
+		return nil
+	}
+	return c.Args[1]
+}
+
+// patternSelectivity takes the patterns of a column for a lookup table, in which a text finds few.
+func patternSelectivity(n plan.Node, pattern plan.Expr) float64 {
+	const matches = 2
+	return min(defaultSelectivity, matches/Distinct(n, pattern))
 }
 
 // rangeFraction is a part of the range of a column's values, whose limits are 0 and 1.

@@ -93,8 +93,8 @@ func (r *region) guard(uses, within relations) relations {
 	return uses | r.dropping(reached)
 }
 
-// guardDependent sets what d needs of its left side. It waits for its guard if it can fail for a pair
-// of rows, or for a second match.
+// guardDependent sets what d needs of its left side. It waits for its guard if it can fail for a
+// pair of rows, or for a second match.
 func (r *region) guardDependent(d *dependentJoin, left flattened) {
 	j, width := d.written, plan.WidthOf(d.written.Left)
 	guard, fails := r.guard(d.uses, left.all), r.canFail(d.test)

@@ -110,13 +110,10 @@ func (r *region) withCheckedKeys(cond plan.Expr, keys []failingKey, t *joinTree,
 		if k.uses.in(t.right.set) {
 			side = &j.Right
 		}
-		*side = &plan.Join{Kind: plan.Anti, Left: *side, Right: k.check(r.estimator), Pinned: true}
+		*side = &plan.Join{Kind: plan.Anti, Left: *side, Right: k.check(r.estimator), Pinned: true, IsCheck: true}
 	}
 	return cond
 }
-
-// isKeyCheck reports whether the right side of n is the check of a key, and so has no rows.
-func isKeyCheck(n *plan.Join) bool { return n.Kind == plan.Anti && n.Pinned }
 
 // tried returns TRY(e) if e is the key, and else e.
 func (k failingKey) tried(e plan.Expr) plan.Expr {

@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -164,7 +165,7 @@ func isLiftable(p *plan.Project) bool {
 			if !ok || !hasJoins(n) {
 				return false
 			}
-			from := plan.Origin(n, c)
+			from := plan.OriginBelowJoins(n, c)
 			return from.Input != nil && !fits(from.Input, from.Expr)
 		})
 	}
@@ -224,6 +225,9 @@ func (r *region) addDependent(j *plan.Join, limit int) flattened {
 		both = slices.Concat(right.columns, left.columns)
 	}
 	d := &dependentJoin{written: j, on: withColumns(j.On, both), test: withColumns(j.Test, both)}
+	if j.Kind == plan.Single && !r.canFail(d.on) {
+		d.on = r.overOneRelation(d.on, left.all)
+	}
 	d.uses = r.usedBy(d.on, d.test) & left.all
 	if d.uses == 0 {
 		d.uses = 1 << left.all.first()
@@ -242,6 +246,39 @@ func (r *region) addDependent(j *plan.Join, limit int) flattened {
 		r.adding |= right.all
 	}
 	return out
+}
+
+// overOneRelation returns cond with the columns of only one of the relations in s, if these are
+// equal to those that it has. A subquery of such columns can then give the key for the others.
+func (r *region) overOneRelation(cond plan.Expr, s relations) plan.Expr {
+	uses := r.usedBy(cond) & s
+	if uses&(uses-1) == 0 {
+		return cond
+	}
+	same := newFacts()
+	for _, c := range r.conds {
+		if x, _, ok := sameColumns(c.Expr); ok && c.uses.in(s&^r.dependent) && x.T != column.Float { // 0 equals -0
+			same.add(c.Expr)
+		}
+	}
+	for rest := uses; rest != 0; rest &= rest - 1 {
+		moved := plan.Rewrite(cond, func(e plan.Expr) plan.Expr {
+			c, ok := e.(*plan.Column)
+			if !ok || r.owners[c.Index] == rest.first() {
+				return e
+			}
+			for _, equal := range same.columns {
+				if r.owners[equal.Index] == rest.first() && same.class(equal.Index) == same.class(c.Index) {
+					return equal
+				}
+			}
+			return e
+		})
+		if r.usedBy(moved)&s == rest&-rest {
+			return moved
+		}
+	}
+	return cond
 }
 
 // dropping returns those of the relations in s that may exclude rows of the others.

@@ -10,8 +10,8 @@ import (
 // A condition that can fail stays where the query has it, and raises its errors there. What moves
 // down is its prefilter, which computes it without failing.
 
-// prefilter returns a condition that is true where cond is true, fails or warns. It drops nearly all
-// other rows.
+// prefilter returns a condition that is true where cond is true, fails or warns. It drops nearly
+// all other rows.
 func prefilter(cond plan.Expr) plan.Expr {
 	return plan.Operator("COALESCE", plan.TypedCall(function.Speculate, plan.BoolType, orFalse(cond)), plan.BoolConst(true))
 }

@@ -1,6 +1,10 @@
 package optimize
 
-import "github.com/eau2db/eau2/engine/internal/plan"
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
 
 // maxInvariantBuild is the number of values up to which a join in a Recursion builds on the side
 // that is the same in all iterations, even if it is the larger one.
@@ -8,11 +12,15 @@ const maxInvariantBuild = 1 << 25
 
 // chooseBuildSides makes the side of each join that probably has fewer bytes its build side.
 func (s *estimator) chooseBuildSides(n plan.Node) plan.Node {
-	bytes := func(n plan.Node) float64 { return s.rows(n) * float64(1+plan.WidthOf(n)) }
+	// What is precomputed depends on a LIMIT. The sides must not, since they decide the order of ties.
+	bytes := func(n plan.Node) float64 {
+		own := slices.DeleteFunc(plan.NamesOf(n), func(name string) bool { return name == precomputedName })
+		return s.rows(n) * float64(1+len(own))
+	}
 	recursive := plan.Has[*plan.Working](n)
 	return plan.Transform(n, func(n plan.Node) plan.Node {
 		j, ok := n.(*plan.Join)
-		if !ok || j.Kind == plan.Mark || j.Kind == plan.Single || j.KeepsNearest() || isKeyCheck(j) {
+		if !ok || j.Kind == plan.Mark || j.Kind == plan.Single || j.KeepsNearest() || j.IsCheck {
 			return n // such joins need the rows of Right at hand
 		}
 		c := *j

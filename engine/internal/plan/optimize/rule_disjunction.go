@@ -12,6 +12,9 @@ const (
 	maxAlternatives, maxSplitSize = 9, 500
 	// splitPairs is the number of pairs of rows for each input row from which a join is split.
 	splitPairs = 8
+	// pairsPerSize is the number of pairs whose tests take as long as planning one unit of plan.Size.
+	// With enough pairs, a plan of up to ten times maxSplitSize is copied.
+	pairsPerSize = 1000
 )
 
 // splitDisjunction replaces a join that would test many pairs of rows with an OR by a join for each
@@ -32,8 +35,7 @@ func (s *estimator) splitDisjunction(n plan.Node) plan.Node {
 		c.On = conds[0]
 		return &c
 	}
-	if !s.testsManyPairs(j) || plan.Size(j) > maxSplitSize || plan.Reporters(plan.Exprs(j)...) > 0 ||
-		!repeatable(j.Right) || j.Kind == plan.Inner && !repeatable(j.Left) {
+	if !s.paysToSplit(j) || plan.Reporters(plan.Exprs(j)...) > 0 || !repeatable(j.Right) || j.Kind == plan.Inner && !repeatable(j.Left) {
 		return n
 	}
 	switch j.Kind {
@@ -48,14 +50,17 @@ func (s *estimator) splitDisjunction(n plan.Node) plan.Node {
 	return splitByPairs(j, conds)
 }
 
-// testsManyPairs reports whether the keys of j leave many pairs for its other conditions.
-func (s *estimator) testsManyPairs(j *plan.Join) bool {
+// paysToSplit reports whether the keys of j leave many pairs for its other conditions.
+func (s *estimator) paysToSplit(j *plan.Join) bool {
 	pairs := &plan.Join{Left: j.Left, Right: j.Right}
 	keys, _ := j.Keys()
 	for _, k := range keys {
 		pairs.On = plan.And(pairs.On, k.Over(plan.WidthOf(j.Left)))
 	}
-	return s.rows(pairs) > splitPairs*(s.rows(j.Left)+s.rows(j.Right))
+	if s.rows(pairs) <= splitPairs*(s.rows(j.Left)+s.rows(j.Right)) {
+		return false
+	}
+	return float64(plan.Size(j)) <= min(max(s.rows(pairs)/pairsPerSize, maxSplitSize), 10*maxSplitSize)
 }
 
 // alternativesOf returns conditions of which one is true exactly where on is.

@@ -1,15 +1,18 @@
 package optimize
 
 import (
+	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
 // A join tests the distinct values of its left side if it tests minTestsPerRow pairs for each left
-// row, and each value is in minRowsPerValue rows.
-const minTestsPerRow, minRowsPerValue = 32, 8
+// row, and each value is in minRowsPerValue rows. From manyTestsPerRow on, finding the values costs
+// so little beside the tests that the estimate of their number does not matter.
+const minTestsPerRow, minRowsPerValue, manyTestsPerRow = 32, 8, 256
 
 // joinDistinctValues serves a join that tests many pairs, but had to wait for other joins that
 // repeat its left rows. It tests each distinct value once, and finds the result of a row by its
@@ -26,41 +29,69 @@ func (s *estimator) distinctValuesBelow(n plan.Node, isLimited bool) plan.Node {
 	}
 	n = plan.MapInputs(n, func(in plan.Node) plan.Node { return s.distinctValuesBelow(in, isLimited) })
 	j, ok := n.(*plan.Join)
-	if !ok || isLimited || isPlainInner(j) || j.KeepRight || !isMovableJoin(j) || !hasJoins(j.Left) {
+	if !ok || isLimited || !hasJoins(j.Left) {
 		return n
 	}
-	if s.testedPairs(j) < minTestsPerRow*s.rows(j.Left) || plan.Reporters(plan.Exprs(j)...) > 0 {
+	pairs := s.testedPairs(j, false)
+	if pairs == 0 || pairs < minTestsPerRow*s.rows(j.Left) {
 		return n
 	}
-	var used []plan.Expr
-	for i, c := range plan.ColumnsOf(j.Left) {
-		if refersTo(plan.And(j.On, j.Test), func(col int) bool { return col == i }) {
-			used = append(used, c)
-		}
-	}
-	hasEqualValues := func(c plan.Expr) bool { return c.Type() == column.Float || !plan.IsScalar(plan.TypeOf(c)) } // such as 0 and -0
-	if slices.ContainsFunc(used, hasEqualValues) || minRowsPerValue*s.groups(j.Left, used) > s.rows(j.Left) {
+	values, isCheap := s.leftValues(j), pairs >= manyTestsPerRow*s.rows(j.Left) && pairs >= s.cost(j.Left)
+	if math.IsInf(values, 1) || minRowsPerValue*values > s.rows(j.Left) && !isCheap {
 		return n
 	}
 	if countRelations(j.Left) > maxCheckedRelations || !repeatable(j.Left) || plan.ReadsWorking(j) {
 		return n
 	}
-	return overDistinctValues(j, used)
+	return overDistinctValues(j, leftOperands(j))
 }
 
-// overDistinctValues returns the rows of n, whose conditions use only some columns of its left side.
+// leftValues estimates the distinct values that n would test. It returns infinity if n must test
+// its rows.
+func (s *estimator) leftValues(n *plan.Join) float64 {
+	if isPlainInner(n) || n.KeepRight || !isMovableJoin(n) || plan.Reporters(plan.Exprs(n)...) > 0 {
+		return math.Inf(1)
+	}
+	used := leftOperands(n)
+	hasEqualValues := func(e plan.Expr) bool { return e.Type() == column.Float || !plan.IsScalar(plan.TypeOf(e)) } // such as 0 and -0
+	if slices.ContainsFunc(used, hasEqualValues) {
+		return math.Inf(1)
+	}
+	return s.groups(n.Left, used)
+}
+
+// leftOperands returns the largest parts of the conditions of n that use only its left side, and
+// may be computed for all its rows.
+func leftOperands(n *plan.Join) (all []plan.Expr) {
+	width := plan.WidthOf(n.Left)
+	for _, cond := range plan.Exprs(n) {
+		plan.Walk(cond, func(e plan.Expr) bool {
+			if plan.SideOf(e, width) != plan.LeftSide || canFail(e) || plan.CallOf(function.Key, e) != nil {
+				return true
+			}
+			if !contains(all, e) {
+				all = append(all, e)
+			}
+			return false
+		})
+	}
+	return all
+}
+
+// overDistinctValues returns the rows of n. used are its leftOperands.
 func overDistinctValues(n *plan.Join, used []plan.Expr) plan.Node {
-	width, rightWidth := plan.WidthOf(n.Left), plan.WidthOf(n.Right)
-	values, at := &plan.Aggregate{Input: n.Left, Keys: used}, make([]int, width+rightWidth)
+	width, all := plan.WidthOf(n.Left), plan.WidthOf(n.Left)+plan.WidthOf(n.Right)
+	values, at := &plan.Aggregate{Input: n.Left, Keys: used}, make([]int, all+len(used))
 	var same plan.Expr
-	for i, c := range used {
-		values.Names, at[c.(*plan.Column).Index] = append(values.Names, c.String()), i
-		same = plan.And(same, plan.Operator("<=>", c, plan.ColumnFor(c, width+i, c.String())))
+	for i, e := range used {
+		values.Names, at[all+i] = append(values.Names, e.String()), i
+		same = plan.And(same, plan.Operator("<=>", e, plan.ColumnFor(e, width+i, e.String())))
 	}
-	for i := range rightWidth {
-		at[width+i] = len(used) + i
+	for i := width; i < all; i++ {
+		at[i] = len(used) + i - width
 	}
-	matches := &plan.Join{Left: values, Right: n.Right, On: plan.Remap(n.On, at), Test: plan.Remap(n.Test, at), Name: n.Name}
+	overValues := func(e plan.Expr) plan.Expr { return plan.Remap(replaceAll(e, used, all), at) }
+	matches := &plan.Join{Left: values, Right: n.Right, On: overValues(n.On), Test: overValues(n.Test), Name: n.Name}
 	j := &plan.Join{Kind: n.Kind, KeepLeft: n.KeepLeft, Left: n.Left, Right: matches, On: same}
 	switch n.Kind {
 	case plan.Semi, plan.Anti:
@@ -69,6 +100,6 @@ func overDistinctValues(n *plan.Join, used []plan.Expr) plan.Node {
 	case plan.Mark:
 		matches.Kind, j.Kind, j.KeepLeft = plan.Mark, plan.Single, true
 	}
-	all := plan.ColumnsOf(j)
-	return &plan.Project{Input: j, Exprs: slices.Concat(all[:width], all[width+len(used):]), Names: plan.NamesOf(n)}
+	columns := plan.ColumnsOf(j)
+	return &plan.Project{Input: j, Exprs: slices.Concat(columns[:width], columns[width+len(used):]), Names: plan.NamesOf(n)}
 }

@@ -26,6 +26,8 @@ type cut struct {
 	cond  int
 	left  relations
 	place condPlace
+	// splits says that both sides can run several times, as they must for the alternatives of an OR.
+	splits bool
 }
 
 // candidates returns how many pairs of rows the join of a and b looks at to find its rows.
@@ -35,7 +37,7 @@ func (g *joinGraph) candidates(a, b relations, rows float64) float64 {
 		if !c.isFirstTestedBy(a, b) {
 			continue
 		}
-		at := cut{i, c.uses & a, g.placeOf(c, a, b)}
+		at := cut{i, c.uses & a, g.placeOf(c, a, b), (a|b)&g.runOnce == 0}
 		if _, ok := g.surplus[at]; !ok {
 			g.surplus[at] = g.surplusOf(at)
 		}
@@ -52,8 +54,8 @@ func (g *joinGraph) candidates(a, b relations, rows float64) float64 {
 // conditions is wrong. So that join is taken to be this many times larger.
 const smallRows = 64
 
-// lacksSmallPart reports whether the hyperedge c is an equality that a and b could have as their key,
-// but for relations with at most smallRows, while they have more.
+// lacksSmallPart reports whether the hyperedge c is an equality that a and b could have as their
+// key, but for relations with at most smallRows, while they have more.
 func (g *joinGraph) lacksSmallPart(c *regionCond, a, b relations) bool {
 	missing := c.uses &^ (a | b)
 	if c.uses&a == 0 || c.uses&b == 0 || missing == 0 || !c.Expr.(*plan.Call).Func.Equality {
@@ -84,15 +86,15 @@ func (g *joinGraph) surplusOf(c cut) float64 {
 	if _, isKey := plan.JoinKeyOf(cond, width); isKey {
 		return 0
 	}
-	if isSearchable(cond, width) {
+	if isSearchable(cond, width, c.splits) {
 		return min(rangeSurplus, all/2)
 	}
 	return all
 }
 
-// isSearchable reports whether a join finds the rows for which cond is true by a key, by sorting, or
-// by a join for each alternative. Its left side has width columns.
-func isSearchable(cond plan.Expr, width int) bool {
+// isSearchable reports whether a join finds the rows for which cond is true by a key, by sorting,
+// or, if it splits, by a join for each alternative. Its left side has width columns.
+func isSearchable(cond plan.Expr, width int, splits bool) bool {
 	if _, isKey := plan.JoinKeyOf(cond, width); isKey {
 		return true
 	}
@@ -101,32 +103,61 @@ func isSearchable(cond plan.Expr, width int) bool {
 	}
 	l, ok := cond.(*plan.Logic)
 	switch {
-	case !ok:
+	case !ok, !splits:
 		return false
 	case !l.Or:
-		return slices.ContainsFunc(l.Args, func(e plan.Expr) bool { return isSearchable(e, width) })
+		return slices.ContainsFunc(l.Args, func(e plan.Expr) bool { return isSearchable(e, width, splits) })
 	case plan.Equal(cond, notFalse(l.Args[0])):
-		return isSearchable(l.Args[0], width)
+		return isSearchable(l.Args[0], width, splits)
 	}
-	isSlow := func(e plan.Expr) bool { return plan.SideOf(e, width) == plan.BothSides && !isSearchable(e, width) }
+	isSlow := func(e plan.Expr) bool {
+		return plan.SideOf(e, width) == plan.BothSides && !isSearchable(e, width, splits)
+	}
 	return len(l.Args) <= maxAlternatives && !slices.ContainsFunc(l.Args, isSlow)
 }
 
-// testedPairs estimates on how many pairs of rows n tests the conditions that are not searchable. It
-// returns 0 if there are none.
-func (s *estimator) testedPairs(n *plan.Join) float64 {
+// testedPairs estimates on how many pairs of rows n tests the conditions that are not searchable.
+// It returns 0 if there are none.
+func (s *estimator) testedPairs(n *plan.Join, splits bool) float64 {
 	width := plan.WidthOf(n.Left)
-	searched, others := split(plan.Conjuncts(plan.And(n.On, n.Test)), func(e plan.Expr) bool { return isSearchable(e, width) })
+	searched, others := split(plan.Conjuncts(plan.And(n.On, n.Test)), func(e plan.Expr) bool { return isSearchable(e, width, splits) })
 	if !slices.ContainsFunc(others, func(e plan.Expr) bool { return plan.SideOf(e, width) == plan.BothSides }) {
 		return 0
 	}
 	return s.rows(&plan.Join{Left: n.Left, Right: n.Right, On: plan.And(searched...)})
 }
 
+// pairTests describes the testedPairs of a dependent join, in logarithms.
+type pairTests struct {
+	split, whole float64 // their number for each left row, if the join is split at its ORs and if not
+	values       float64 // its leftValues
+}
+
+func (s *estimator) pairTests(n *plan.Join, left plan.Node) pairTests {
+	whole := s.testedPairs(n, false)
+	if whole == 0 {
+		return pairTests{math.Inf(-1), math.Inf(-1), math.Inf(1)}
+	}
+	return pairTests{math.Log(s.testedPairs(n, true) / s.rows(left)), math.Log(whole / s.rows(left)), math.Log(s.leftValues(n))}
+}
+
+// cost returns the cost of the tests for a left side. runsOnce says that a side is not repeatable.
+func (t pairTests) cost(left *joinTree, runsOnce bool) float64 {
+	if runsOnce {
+		return math.Exp(left.rows + t.whole)
+	}
+	cost := math.Exp(left.rows + t.split)
+	if left.left == nil || t.whole < math.Log(minTestsPerRow) || t.values+math.Log(minRowsPerValue) > left.rows {
+		return cost
+	}
+	const passes = 4 // to find the values, and to join with them
+	return min(cost, math.Exp(t.values+t.whole)+left.cost+passes*math.Exp(left.rows))
+}
+
 // testsPairs reports whether the join of a dependent relation in s has testedPairs.
 func (g *joinGraph) testsPairs(s relations) bool {
 	for s &= g.dependent; s != 0; s &= s - 1 {
-		if !math.IsInf(g.tested[s.first()], -1) {
+		if !math.IsInf(g.tested[s.first()].whole, -1) {
 			return true
 		}
 	}
@@ -137,7 +168,7 @@ func (g *joinGraph) testsPairs(s relations) bool {
 // pairs that a dependent join tests, and the checks of keys.
 func (g *joinGraph) conditionCost(a, b *joinTree) (cost float64) {
 	if d := g.joinOf(b.set); d != nil {
-		return math.Exp(a.rows+g.tested[b.set.first()]) + checkCost(d.keys, a.set, b.set)
+		return g.tested[b.set.first()].cost(a, (a.set|b.set)&g.runOnce != 0) + checkCost(d.keys, a.set, b.set)
 	}
 	for i := range g.conds {
 		if c := &g.conds[i]; c.keys != nil && c.isFirstTestedBy(a.set, b.set) {

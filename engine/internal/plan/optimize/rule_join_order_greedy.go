@@ -19,7 +19,8 @@ type joinGraph struct {
 	selectivities []float64 // selectivity of each condition
 	factors       []float64 // by which each relation multiplies the rows of a join, before conditions
 
-	tested     []float64       // for each dependent relation, the pairs that its join tests for each left row
+	tested     []pairTests     // for each dependent relation
+	runOnce    relations       // those that are not repeatable
 	hyperedges []int           // indexes of conditions
 	surplus    map[cut]float64 // caches surplusOf
 }
@@ -41,13 +42,16 @@ type correlation struct {
 
 func newJoinGraph(r *region, s *estimator) *joinGraph {
 	g := &joinGraph{region: r, rows: make([]float64, len(r.relations)), neighbours: make([]relations, len(r.relations))}
-	g.tested = make([]float64, len(r.relations))
+	g.tested = make([]pairTests, len(r.relations))
 	for i, rel := range r.relations {
 		g.rows[i] = math.Log(s.rows(rel))
 		g.factors = append(g.factors, g.rows[i])
+		if !repeatable(rel) {
+			g.runOnce |= 1 << i
+		}
 		if d := r.joins[i]; d != nil {
 			j, kept := d.over(rel)
-			g.factors[i], g.tested[i] = math.Log(s.joinRows(j)/s.rows(kept)), math.Log(s.testedPairs(j)/s.rows(kept))
+			g.factors[i], g.tested[i] = math.Log(s.joinRows(j)/s.rows(kept)), s.pairTests(j, kept)
 			g.link(d.uses | 1<<i)
 		}
 	}
@@ -94,7 +98,7 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 
 // over returns the join as it is written, but with other in place of the dependent relation. It
 // also returns the side that it keeps.
-func (d *dependentJoin) over(other plan.Node) (j *plan.Join, kept plan.Node) {
+func (d *dependentJoin) over(other plan.Node) (*plan.Join, plan.Node) {
 	n := d.written
 	kept, sides := n.Left, []plan.Node{n.Left, other}
 	if n.KeepRight {

@@ -78,7 +78,9 @@ func (g *joinTrees) key(in fromItem, x string) string {
 	return x
 }
 
-func (g *joinTrees) castKey(in fromItem) string { return g.key(in, "CAST("+g.oneOf(in.texts)+" AS BIGINT)") }
+func (g *joinTrees) castKey(in fromItem) string {
+	return g.key(in, "CAST("+g.oneOf(in.texts)+" AS BIGINT)")
+}
 
 // on returns a condition between two items.
 func (g *joinTrees) on(l, r fromItem) string {

@@ -9,7 +9,8 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
-// A subquery for the nearest row gives the first of all pairs in its order, also with ties and NULLs.
+// A subquery for the nearest row gives the first of all pairs in its order, also with ties and
+// NULLs.
 func TestSubqueriesForTheNearestRowFollowTheirDefinition(t *testing.T) {
 	t.Parallel()
 	e := WithTies(t, 40, Options{Threads: 2})
@@ -29,7 +30,6 @@ func TestSubqueriesForTheNearestRowFollowTheirDefinition(t *testing.T) {
 		{"y.k <=> NULLIF(x.k, 1) AND y.ts < x.ts", "y.ts DESC", true},
 		{"y.d <= x.ts", "y.d DESC", true},
 		{"y.ts > x.d AND y.ts < x.d + INTERVAL 2 DAY", "y.ts", true},
-		{"y.s < x.s", "y.s DESC", true},
 		{"y.m <= x.t", "y.m DESC", true},
 		{"y.t <= x.t", "y.t", false},
 		{"y.t <= x.t", "y.v DESC", false},
@@ -43,9 +43,12 @@ func TestSubqueriesForTheNearestRowFollowTheirDefinition(t *testing.T) {
 			want := Text(t, e, fmt.Sprintf("SELECT x.id l, y.id r FROM %s x LEFT JOIN p y ON %s "+
 				"QUALIFY ROW_NUMBER() OVER (PARTITION BY x.id ORDER BY %s, y.id) = 1", outer, c.where, c.order), true)
 			first := fmt.Sprintf("(SELECT y.id FROM p y WHERE %s ORDER BY %s LIMIT 1)", c.where, c.order)
+			withOuterValue := strings.Replace(first, "y.id", "COALESCE(y.id + x.id - x.id, -1) r", 1)
 			for _, q := range []string{
 				"SELECT x.id l, " + first + " r FROM " + outer + " x",
 				"SELECT x.id l, n.id r FROM " + outer + " x LEFT JOIN LATERAL " + first + " n ON true",
+				"SELECT x.id l, " + withOuterValue + " r FROM " + outer + " x",
+				"SELECT x.id l, n.r FROM " + outer + " x LEFT JOIN LATERAL " + withOuterValue + " n ON true",
 				"SELECT x.id l, n.id r FROM " + outer + " x LEFT JOIN p n ON n.id = " + first,
 			} {
 				if got := Text(t, e, q, true); got != want || strings.HasPrefix(got, "error") {
@@ -57,8 +60,16 @@ func TestSubqueriesForTheNearestRowFollowTheirDefinition(t *testing.T) {
 			}
 		}
 	}
+	RunAll(t, e, "CREATE TABLE words AS SELECT i AS id, CAST(i * 7 % 90 AS TEXT) AS s FROM RANGE(120) i")
+	const before = "SELECT x.id, (SELECT y.id FROM words y WHERE y.s < x.s ORDER BY y.s DESC LIMIT 1) r FROM words x"
+	want := Text(t, e, "SELECT x.id, y.id r FROM words x LEFT JOIN words y ON y.s < x.s "+
+		"QUALIFY ROW_NUMBER() OVER (PARTITION BY x.id ORDER BY y.s DESC, y.id) = 1", true)
+	if got, plan := Text(t, e, before, true), Text(t, e, "EXPLAIN "+before, false); got != want || !strings.Contains(plan, "LAG(") {
+		t.Errorf("%s\n%s\nwant %s\n%s", before, got, want, plan)
+	}
 	for _, extreme := range []string{
-		"MAX(y.t)|y.k = x.k AND y.t < x.t", "MIN(y.ts)|y.ts > x.d", "MAX(y.d)|y.d <= x.ts", "MAX(y.s)|y.s < x.s", "COALESCE(MIN(y.m), x.k)|y.m > x.m",
+		"MAX(y.t)|y.k = x.k AND y.t < x.t", "MIN(y.ts)|y.ts > x.d", "MAX(y.d)|y.d <= x.ts", "COALESCE(MIN(y.m), x.k)|y.m > x.m",
+		"ARG_MAX(y.v, y.id)|y.k = x.k AND y.id < x.id", "ARG_MIN(NULLIF(y.d, '2024-01-25'), y.ts)|y.ts >= x.ts",
 	} {
 		value, where, _ := strings.Cut(extreme, "|")
 		q := fmt.Sprintf("SELECT x.id, (SELECT %s FROM p y WHERE %s) r FROM p x", value, where)

@@ -1,0 +1,114 @@
+package sqltest
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+)
+
+// testsAllPairs matches the joins of these tests that have neither a key nor a range.
+var testsAllPairs = regexp.MustCompile(`^ *Cross join|(?i:join) on [^=<>]*(LIKE|REGEXP)[^=<>]*$`)
+
+// largestStep runs a query, and returns the most rows that an operator has returned, or pairs that
+// a join has tested.
+func largestStep(t *testing.T, e *Engine, query string) (most int64) {
+	operators := RowsOf(t, e, "EXPLAIN ANALYZE "+query)
+	depth := func(i int) int { return len(operators[i][0].Str) - len(strings.TrimLeft(operators[i][0].Str, " ")) }
+	for i, operator := range operators {
+		most = max(most, operator[1].Int)
+		if !testsAllPairs.MatchString(operator[0].Str) {
+			continue
+		}
+		pairs := int64(1)
+		for k := i + 1; k < len(operators) && depth(k) > depth(i); k++ {
+			if depth(k) == depth(i+1) {
+				pairs *= operators[k][1].Int
+			}
+		}
+		most = max(most, pairs)
+	}
+	return most
+}
+
+// However these queries are worded, no step of theirs is much larger than their largest table.
+func TestWordingsOfJoinsTakeLinearWork(t *testing.T) {
+	t.Parallel()
+	const sales = 20_000
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e,
+		fmt.Sprintf(`CREATE TABLE sale AS SELECT i AS id, i * 7 %% 100 AS store, i %% 97 AS amount, NULLIF(i %% 20, 3) AS promo,
+			DATE '2024-01-01' + (i // 100)::INTEGER AS day FROM range(%d) r(i)`, sales),
+		"CREATE TABLE store AS SELECT i AS id, (1000 + i % 80)::TEXT AS zip, '/' || i % 60 || '/' || i AS path FROM range(100) r(i)",
+		"CREATE TABLE promo AS SELECT i AS id, 'p' || i % 4 AS name FROM range(20) r(i)",
+		"CREATE TABLE town AS SELECT 1000 + i AS zip, 'state ' || i % 8 AS state FROM range(80) r(i)",
+		"CREATE TABLE region AS SELECT '/' || i || '/%' AS pattern, '^/' || i || '/' AS re, 'team ' || i % 9 AS team FROM range(60) r(i)",
+		"CREATE TABLE rate AS SELECT i AS id, DATE '2024-01-01' + i::INTEGER AS day, 100 + i % 37 AS percent FROM range(200) r(i)")
+	const sold, latest = " FROM sale x JOIN store s ON s.id = x.store ", "FROM rate r WHERE r.day <= x.day"
+	for _, query := range []string{
+		"SELECT state, name, median(amount)" + sold + "LEFT JOIN promo p ON p.id = x.promo JOIN town t ON t.zip = s.zip::INTEGER GROUP BY ALL",
+		"SELECT state, median(amount)" + sold + "JOIN town t ON t.zip::TEXT = lower(s.zip) || '' GROUP BY ALL",
+		"WITH v AS (SELECT zip::INTEGER AS zip, amount" + sold + ") SELECT state, median(amount) FROM v JOIN town USING (zip) GROUP BY ALL",
+		"SELECT median(amount) FROM town t, store s, sale x WHERE t.zip = s.zip::INTEGER AND s.id = x.store",
+		"SELECT median(amount)" + sold + "WHERE NOT EXISTS (FROM region WHERE path LIKE pattern AND team <> 'team 1')",
+		"SELECT median(amount)" + sold + "WHERE EXISTS (FROM region WHERE regexp_matches(path, re))",
+		"SELECT team, median(amount) FROM store s LEFT JOIN region ON path LIKE pattern JOIN sale x ON s.id = x.store GROUP BY ALL",
+		"SELECT team, median(amount)" + sold + "LEFT JOIN region ON path LIKE pattern GROUP BY ALL",
+		"SELECT team, median(amount)" + sold + "LEFT JOIN region ON regexp_matches(path, re) GROUP BY ALL",
+		"SELECT team, median(amount)" + sold + "JOIN region ON regexp_matches(path, re) GROUP BY ALL",
+		"SELECT (SELECT team FROM region WHERE path LIKE pattern), median(amount)" + sold + "GROUP BY 1",
+		"SELECT sum(amount) FROM store s JOIN sale x ON x.id = (SELECT id FROM sale WHERE store = s.id ORDER BY day DESC LIMIT 1)",
+		"SELECT sum(amount * (SELECT percent " + latest + " ORDER BY day DESC LIMIT 1)) FROM sale x",
+		"SELECT sum((SELECT amount FROM sale r WHERE r.store = x.store AND r.id < x.id ORDER BY id DESC LIMIT 1)) FROM sale x",
+		"SELECT sum((SELECT x.amount // percent " + latest + " AND 1000 // percent > 1 ORDER BY day DESC LIMIT 1)) FROM sale x",
+		"SELECT sum(v) FROM sale x, LATERAL (SELECT x.amount * percent AS v " + latest + " ORDER BY day DESC LIMIT 1)",
+		"SELECT sum(amount * (SELECT arg_max(percent, day) " + latest + ")) FROM sale x",
+		"SELECT sum(x.amount) FROM sale x JOIN sale y ON y.store = x.store AND y.id = (SELECT max(id) FROM sale WHERE store = y.store AND id < x.id)",
+		"SELECT sum(CASE WHEN amount > 9 THEN (SELECT length(team) FROM region WHERE path LIKE pattern) END)" + sold,
+		"SELECT count(CASE WHEN amount > 9 AND EXISTS (FROM region WHERE regexp_matches(path, re)) THEN 1 END)" + sold,
+		"SELECT sum(amount * percent) FROM sale x JOIN rate ON rate.day = (SELECT max(day) " + latest + ")",
+		"SELECT sum(amount * percent) FROM sale x JOIN rate ON rate.id = (SELECT id " + latest + " ORDER BY day DESC LIMIT 1)",
+	} {
+		if most := largestStep(t, e, query); most > 2*sales {
+			t.Errorf("%s has a step of %d rows:\n%s", query, most, Text(t, e, "EXPLAIN ANALYZE "+query, false))
+		}
+	}
+}
+
+func TestMoreTablesThanARegionHoldsNeedNoCrossJoin(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "CREATE TABLE t AS SELECT i AS id FROM RANGE(20) i")
+	const count = 90
+	var tables, conds []string
+	for _, i := range NewRand(1).Perm(count) {
+		tables, conds = append(tables, fmt.Sprint("t t", i)), append(conds, fmt.Sprintf("t%d.id = t%d.id", i, max(i-1, 0)))
+	}
+	query := "SELECT SUM(t0.id + t89.id) FROM " + strings.Join(tables, ", ") + " WHERE " + strings.Join(conds, " AND ")
+	if plan := Text(t, e, "EXPLAIN "+query, false); strings.Contains(plan, "Cross join") {
+		t.Fatal(plan)
+	}
+	Expect(t, e, query+" => 380")
+}
+
+func TestPagesOfAJoinWithTiesHaveEachRowOnce(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{Dialect: "duckdb"})
+	RunAll(t, e, "CREATE TABLE person AS SELECT i AS id, i % 5 AS city FROM range(900) r(i)",
+		"CREATE TABLE card AS SELECT i AS id, i * i % 701 AS person FROM range(800) r(i)",
+		"CREATE TABLE claim AS SELECT i * 7 % 1000 AS card FROM range(3000) r(i)")
+	for _, column := range []string{
+		"EXISTS (FROM claim WHERE card = c.id)", "(SELECT count(*) FROM claim WHERE card = c.id)",
+		"(SELECT card FROM claim WHERE card <= c.id ORDER BY card DESC LIMIT 1)", "c.id IN (SELECT card FROM claim WHERE card > p.id)",
+	} {
+		query := "SELECT p.id, c.id, " + column + " FROM person p JOIN card c ON c.person = p.id ORDER BY city"
+		pages := slices.Concat(RowsOf(t, e, query+" LIMIT 100"), RowsOf(t, e, query+" LIMIT 50 OFFSET 100"), RowsOf(t, e, query+" OFFSET 150"))
+		if !slices.EqualFunc(pages, RowsOf(t, e, query), slices.Equal) {
+			t.Errorf("the pages of %s are not its rows", query)
+		}
+	}
+}
