@@ -137,3 +137,9 @@ SELECT sum(e.v) FROM t JOIN mid a ON t.k100k = a.id JOIN mid b ON a.k100k = b.id
 SELECT count(*) FROM (SELECT a.url, b.note FROM t a JOIN t b USING (k100k) LIMIT 10);
 -- name: equal_unused
 SELECT sum(f) FROM t LEFT JOIN (SELECT digest, count(*) AS n FROM t GROUP BY digest) USING (digest);
+-- name: computed_key_after_left
+SELECT sum(f), count(tiny.word) FROM t JOIN mid a ON t.k1k = a.id LEFT JOIN tiny ON tiny.id = t.k10
+JOIN mid b ON b.id = CAST(substring(a.name, 6) AS INTEGER);
+-- name: two_children_arg_max
+SELECT sum(a), sum(b) FROM (SELECT p.id, arg_max(t.k10, t.id) AS a, arg_max(c.v, c.id) AS b
+  FROM mid p LEFT JOIN t ON t.k1k = p.id LEFT JOIN mid c ON c.k1k = p.id WHERE p.id < 100 GROUP BY p.id);

@@ -96,3 +96,7 @@ SELECT count(*) FROM (SELECT * FROM t WHERE k10 < 3 EXCEPT SELECT * FROM t WHERE
 SELECT count(*) FROM (SELECT name FROM t EXCEPT ALL SELECT name FROM mid);
 -- name: except_tiny
 SELECT count(*) FROM (SELECT lo FROM tiny EXCEPT SELECT rnd FROM t);
+-- name: latest_row_before
+SELECT sum((SELECT id FROM tiny WHERE tiny.ts <= t.ts ORDER BY tiny.ts DESC LIMIT 1)) FROM t;
+-- name: not_exists_pattern_after_join
+SELECT sum(f) FROM t JOIN mid ON t.k1k = mid.id WHERE NOT EXISTS (FROM tiny WHERE mid.name LIKE '%' || tiny.id || '7');
