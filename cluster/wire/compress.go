@@ -1,3 +1,5 @@
+//lint:file-ignore SA1019 S2 is deprecated, but it is what nodes of earlier releases read.
+
 package wire
 
 import (

@@ -48,7 +48,8 @@ func (c compiler) byDay(e, date plan.Expr) node {
 	if plan.FormatsTimes(e) { // each row costs about what an entry of the dictionary does
 		least /= 32
 	}
-	return &dayNode{perDay: d, scale: scale, least: least, numbers: c.compile(numbers), rows: compiler{p: c.p, plain: true}.op(e), byDay: d.program.compile(d.program.e)}
+	plain := compiler{p: c.p, plain: true}
+	return &dayNode{perDay: d, scale: scale, least: least, numbers: c.compile(numbers), rows: plain.op(e), byDay: d.program.compile(d.program.e)}
 }
 
 func allDays(s *times.Scale) *column.Dict {
