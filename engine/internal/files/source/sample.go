@@ -39,7 +39,7 @@ type sample struct {
 // Traits tells the binder that the files have more rows.
 func (s *sample) Traits() contract.Traits {
 	traits := s.Table.Traits()
-	traits.Sample = true
+	traits.Sample, traits.BaseID = true, "" // what is proven of a stored table must not be asked of a sample
 	traits.Files = s.countFiles
 	return traits
 }

@@ -104,6 +104,25 @@ func TestQueriesOfTextFilesNeedNoTable(t *testing.T) {
 	}
 }
 
+// The ids of the first rows are unique, but those of the file are not.
+func TestTheSampleOfATextFileProvesNothing(t *testing.T) {
+	t.Parallel()
+	file := "'" + orders(t, "csv", map[string]string{"id": "3"}) + "'"
+	whole := OpenEngine(t, Options{})
+	RunAll(t, whole, "CREATE TABLE t AS FROM "+file)
+	for _, q := range []string{
+		"SELECT COUNT(DISTINCT id) FROM $ JOIN RANGE(20000) r(i) ON zip = i",
+		"SELECT COUNT(*) FROM (SELECT id, i FROM $ JOIN RANGE(3) r(i) ON true GROUP BY id, i)",
+		"SELECT COUNT(*) FROM RANGE(20000) r(i) LEFT JOIN $ ON id = i",
+		"SELECT MAX((SELECT zip FROM $ WHERE id = i)) AS z FROM (SELECT i FROM RANGE(20000) r(i) ORDER BY i LIMIT 9000)",
+	} {
+		want := outcome(whole.Query(t.Context(), strings.ReplaceAll(q, "$", "t")))
+		if got := outcome(OpenEngine(t, Options{}).Query(Once(t.Context()), strings.ReplaceAll(q, "$", file))); got != want {
+			t.Errorf("%s returns\n%s\nwant\n%s", q, got, want)
+		}
+	}
+}
+
 func TestQueriesOfFoldersOfTextsGiveWhatTablesGive(t *testing.T) {
 	t.Parallel()
 	whole := OpenEngine(t, Options{})
