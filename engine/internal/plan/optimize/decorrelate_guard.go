@@ -149,7 +149,11 @@ func (o *outer) pullUpOwnRows(n plan.Node, s *plan.Subquery) (plan.Node, []plan.
 // withoutOthers returns n, a part of s, with a semi join below each correlated predicate. These
 // keep the rows that belong to some row of o.
 func (o *outer) withoutOthers(n plan.Node, s *plan.Subquery) plan.Node {
-	rows, _, ok := pullUp(o.domain(s).rows.Inputs()[0]) // its Params would be taken for those of n
+	rows := o.domain(s).rows.Inputs()[0]
+	if plan.WidthOf(rows) == plan.WidthOf(o.first) && hasOneOrder(o.first) {
+		rows = o.first // its limits choose the same rows each time
+	}
+	rows, _, ok := pullUp(rows) // its Params would be taken for those of n
 	if !ok {
 		return n
 	}

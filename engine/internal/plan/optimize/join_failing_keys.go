@@ -93,7 +93,7 @@ func checkCost(keys []failingKey, a, b relations) (cost float64) {
 	return cost
 }
 
-// withCheckedKeys returns cond with TRY around those of its keys that j, the join of t, computes
+// withCheckedKeys returns cond with function.Try around the keys that j, the join of t, computes
 // early. It adds their checks to the sides of j.
 func (r *region) withCheckedKeys(cond plan.Expr, keys []failingKey, t *joinTree, j *plan.Join) plan.Expr {
 	for _, k := range keys {
@@ -115,7 +115,7 @@ func (r *region) withCheckedKeys(cond plan.Expr, keys []failingKey, t *joinTree,
 	return cond
 }
 
-// tried returns TRY(e) if e is the key, and else e.
+// tried returns try(e) if e is the key, and else e.
 func (k failingKey) tried(e plan.Expr) plan.Expr {
 	if plan.Equal(e, k.Expr) {
 		return try(e)

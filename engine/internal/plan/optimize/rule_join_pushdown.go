@@ -74,8 +74,7 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 	return filter(j, stay)
 }
 
-// spansRelations reports whether e, an expression over n, uses several relations of the region of
-// n.
+// spansRelations reports whether e, an expression over n, uses several relations of its region.
 func spansRelations(n plan.Node, e plan.Expr) bool {
 	if !hasJoins(n) {
 		return false
