@@ -30,7 +30,7 @@ func DeclaredKind(e Expr) sqltype.Kind {
 		return sqltype.Kind{}
 	}
 	k := ownKind(e)
-	if k == (sqltype.Kind{}) { // the binder asks dozens of times for each comparison
+	if (sqltype.Type{Kind: k}).IsZero() { // the binder asks dozens of times for each comparison
 		return k
 	}
 	return sqltype.NewType(t, k).Kind

@@ -142,7 +142,8 @@ func newTupleList(or *plan.Logic) *tupleList {
 			indexOf[i].add(values)
 		}
 	}
-	list := &tupleList{indexes: slices.DeleteFunc(indexes, func(x *tupleIndex) bool { return len(x.root.tuples) < minTuples })}
+	isShort := func(x *tupleIndex) bool { return len(x.root.tuples) < minTuples }
+	list := &tupleList{indexes: slices.DeleteFunc(indexes, isShort)}
 	for i, x := range indexOf {
 		if x == nil || len(x.root.tuples) < minTuples {
 			list.others = append(list.others, or.Args[i])

@@ -131,7 +131,8 @@ func (o *outer) failsForOthers(n, pulledUp plan.Node, s *plan.Subquery) bool {
 	const maxTables = 32
 	repeatsRows := func(n plan.Node) bool { f, ok := n.(*plan.FlatMap); return ok && f.Func == function.Repeat }
 	isSmall := o.size < maxCopies/2 && len(plan.Leaves[*plan.Scan](o.rows)) <= maxTables
-	if !isSmall || plan.Varies(o.rows) || slices.ContainsFunc(s.Args, plan.VariesPerRow) || plan.AnyNode(n, repeatsRows) {
+	isRandom := plan.Varies(o.rows) || slices.ContainsFunc(s.Args, plan.VariesPerRow)
+	if !isSmall || isRandom || plan.AnyNode(n, repeatsRows) {
 		return false
 	}
 	return !o.options.provesNoError(pulledUp, scannedRows(o.first))
@@ -163,15 +164,16 @@ func (o *outer) withoutOthers(n plan.Node, s *plan.Subquery) plan.Node {
 	}
 	o.used = values
 	return plan.Transform(n, func(n plan.Node) plan.Node {
-		if j, ok := n.(*plan.Join); ok && isInner(j) && j.On != nil && plan.HasParam(j.On) {
+		if j, ok := n.(*plan.Join); ok && isInner(j) && plan.HasParam(j.On) {
 			n = &plan.Filter{Input: &plan.Join{Left: j.Left, Right: j.Right}, Cond: j.On}
 		}
 		f, ok := n.(*plan.Filter)
 		if !ok {
 			return n
 		}
-		safe, _ := split(plan.Conjuncts(f.Cond), func(e plan.Expr) bool { return !plan.Volatile(e) && !rejectsValuesOf(f.Input, e) })
-		correlated, _ := split(safe, plan.HasParam)
+		correlated, _ := split(plan.Conjuncts(f.Cond), func(e plan.Expr) bool {
+			return plan.HasParam(e) && !plan.Volatile(e) && !rejectsValuesOf(f.Input, e)
+		})
 		if correlated == nil || !o.copies(values) {
 			return n
 		}
@@ -205,7 +207,8 @@ func mayRejectNullParams(n plan.Node) bool {
 		return in != n && !isFilter && slices.ContainsFunc(plan.Exprs(in), plan.HasParam)
 	}
 	return plan.AnyCall(n, func(c *plan.Call) bool {
-		return c.CanFail() && !c.Func.IsUser() && !isNullWithParams(c) && (plan.HasParam(c) || plan.AnyNode(n, computesWithParams))
+		rejectsNull := c.CanFail() && !c.Func.IsUser() && !isNullWithParams(c)
+		return rejectsNull && (plan.HasParam(c) || plan.AnyNode(n, computesWithParams))
 	})
 }
 

@@ -17,7 +17,8 @@ import (
 // pullUp has returned for the input of n.
 func nearestRow(n *plan.Limit, in plan.Node, conds []plan.Expr) (plan.Node, []plan.Expr, bool) {
 	rows, order := sortedRows(in)
-	if n.Limit != 1 || n.Offset != 0 || order == nil || plan.Varies(in) || slices.ContainsFunc(conds, plan.Volatile) {
+	takesFirst := n.Limit == 1 && n.Offset == 0 && order != nil
+	if !takesFirst || plan.Varies(in) || slices.ContainsFunc(conds, plan.Volatile) {
 		return nil, nil, false
 	}
 	// The Params become the columns of a left side.
@@ -175,9 +176,13 @@ func (o *outer) hasFewForTexts(n plan.Node, conds []plan.Expr, s *plan.Subquery)
 	const fewValues = 32
 	ordersTexts := func(e plan.Expr) bool {
 		c := inequality(e)
-		return c != nil && hasColumn(c) && c.Args[1].Type() == column.String && plan.CallOf(function.Key, c.Args[1]) == nil
+		if c == nil || !hasColumn(c) {
+			return false
+		}
+		return c.Args[1].Type() == column.String && plan.CallOf(function.Key, c.Args[1]) == nil
 	}
-	if plan.MaxRows(n) > 1 || !slices.ContainsFunc(conds, ordersTexts) || plan.HasParams(o.rows) || plan.Varies(o.rows) {
+	findsText := plan.MaxRows(n) <= 1 && slices.ContainsFunc(conds, ordersTexts)
+	if !findsText || plan.HasParams(o.rows) || plan.Varies(o.rows) {
 		return false
 	}
 	return Rows(PushFilters(distinctArgs(s, o.rows))) <= fewValues

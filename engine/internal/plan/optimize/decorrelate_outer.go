@@ -223,7 +223,8 @@ func liftProjects(n plan.Node) (rows plan.Node, values []plan.Expr) {
 		return n.Input, slices.Clone(n.Exprs)
 	case *plan.Sort, *plan.Limit:
 		rows, values = liftProjects(n.Inputs()[0])
-		return plan.MapExprs(n, func(e plan.Expr) plan.Expr { return withColumns(e, values) }).WithInputs([]plan.Node{rows}), values
+		over := plan.MapExprs(n, func(e plan.Expr) plan.Expr { return withColumns(e, values) })
+		return over.WithInputs([]plan.Node{rows}), values
 	}
 	return n, plan.ColumnsOf(n)
 }

@@ -37,7 +37,8 @@ func Lateral(n *plan.Join, args []plan.Expr, at plan.Location) (plan.Node, error
 	u := &unnester{}
 	o := u.outer(n.Left)
 	from := u.plan(n.Right)
-	if rows, values := withoutOuterResult(from, args, n.KeepLeft); rows != from && n.Kind == plan.Inner && alwaysTrue(n.On) && isPulledUp(rows) && u.err == nil {
+	takesAllRows := u.err == nil && n.Kind == plan.Inner && alwaysTrue(n.On)
+	if rows, values := withoutOuterResult(from, args, n.KeepLeft); takesAllRows && rows != from && isPulledUp(rows) {
 		return lateralThenValues(n, rows, values, args, at)
 	}
 	right, conds := o.decorrelate(from, &plan.Subquery{Args: args, At: at})

@@ -36,7 +36,8 @@ func dependsOnOrder(g plan.Agg) bool {
 // picksRow reports whether g returns the value of one row: the first, the last, or the first of
 // those with the best key.
 func picksRow(g plan.Agg) bool {
-	return g.Func.Ordered && g.Func.Idempotent && !g.Func.User && g.OrderBy == nil
+	picks := g.Func.Ordered && g.Func.Idempotent && !g.Func.User
+	return picks && g.OrderBy == nil
 }
 
 // orderedInSecond returns the result of g, which depends on the order of its rows, in the way

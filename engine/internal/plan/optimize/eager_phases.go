@@ -164,7 +164,8 @@ func (p *placer) splitAgg(ph *phases, g plan.Agg, w *way) plan.Expr {
 	s := ph.sideOf(g)
 	countsColumn := g.Func == aggregate.Count && len(g.Args) == 1 && plan.IsColumn(g.Args[0])
 	isConstant := p.isConstantInGroups(ph.aggregatedJoin, g)
-	if s == nil || isConstant || *w == byAddingCounts && !countsColumn {
+	cannotAdd := *w == byAddingCounts && !countsColumn
+	if s == nil || isConstant || cannotAdd {
 		*w = inGeneral
 	}
 	if *w == inGeneral {
@@ -191,19 +192,22 @@ func (p *placer) splitAgg(ph *phases, g plan.Agg, w *way) plan.Expr {
 // ignoresRepeats reports whether the result of g stays the same if a row occurs several times. It
 // may depend on their order.
 func ignoresRepeats(g plan.Agg) bool {
-	return !g.Func.User && !severalRows(g) && (g.Distinct || g.Func.Idempotent)
+	countsOnce := g.Distinct || g.Func.Idempotent
+	return countsOnce && !g.Func.User && !severalRows(g)
 }
 
 // ignoresScale reports whether the result of g stays the same if all rows are repeated equally
 // often.
 func ignoresScale(g plan.Agg) bool {
 	isMedian := g.Func == aggregate.Quantile && g.Param == 0.5
-	return ignoresRepeats(g) || isMedian || g.Func == aggregate.Avg || g.Func == aggregate.Mode
+	isCentral := isMedian || g.Func == aggregate.Avg || g.Func == aggregate.Mode
+	return isCentral || ignoresRepeats(g)
 }
 
 // isConstantInGroups reports whether g is an ANY_VALUE whose rows all have the same value.
 func (p *placer) isConstantInGroups(e *aggregatedJoin, g plan.Agg) bool {
-	return g.Func == aggregate.AnyValue && g.OrderBy == nil && p.proves(p.about(e.join, e.top.Keys...), determining(g.Args...))
+	isAnyValue := g.Func == aggregate.AnyValue && g.OrderBy == nil
+	return isAnyValue && p.proves(p.about(e.join, e.top.Keys...), determining(g.Args...))
 }
 
 // operandsOf returns the arguments of g and the keys of its order.

@@ -175,7 +175,8 @@ func (s *estimator) estimate(n plan.Node) float64 {
 // topRows estimates the rows of n that pass cond, from which its Top has come.
 func (s *estimator) topRows(n *plan.Window, cond plan.Expr) float64 {
 	width := plan.WidthOf(n.Input)
-	_, others := split(plan.Conjuncts(cond), func(e plan.Expr) bool { return refersTo(e, func(col int) bool { return col >= width }) })
+	testsNumber := func(e plan.Expr) bool { return refersTo(e, func(col int) bool { return col >= width }) }
+	_, others := split(plan.Conjuncts(cond), testsNumber)
 	return min(s.rows(n.Input), float64(n.Top)*s.groups(n.Input, n.Partition)) * Selectivity(n, plan.And(others...))
 }
 

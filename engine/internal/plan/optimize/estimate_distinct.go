@@ -30,7 +30,7 @@ func Distinct(n plan.Node, e plan.Expr) float64 {
 			return Distinct(n, x.Whens[0].Then)
 		}
 	case *plan.Call:
-		if x.Func == function.Key || x.Func == function.TimeText || x.Func == function.Try || castsNumber(x) {
+		if slices.Contains(keepDistinct, x.Func) {
 			return Distinct(n, x.Args[0])
 		}
 		if b := plan.BoundsOfScaled(n, x); b.Min.Valid {
@@ -64,9 +64,10 @@ func Distinct(n plan.Node, e plan.Expr) float64 {
 	return unknownDistinct
 }
 
-// castsNumber reports whether c is a strict cast to a number.
-func castsNumber(c *plan.Call) bool {
-	return c.Func == function.FromText || c.Func == function.RoundedInt || c.Func == function.TryRoundedInt || c.Func == function.InRange
+// keepDistinct has the conversions that return about as many distinct values as they get.
+var keepDistinct = []*function.Func{
+	function.Key, function.TimeText, function.Try,
+	function.FromText, function.RoundedInt, function.TryRoundedInt, function.InRange,
 }
 
 // datePartValues has the number of values of the parts of times. That of years is a guess.

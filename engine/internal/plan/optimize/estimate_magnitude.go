@@ -172,7 +172,7 @@ func magnitudeOfTime(n plan.Node, c *plan.Call) float64 {
 // dividesByConstant reports whether c is a quotient or a remainder of a constant from 1 up.
 func dividesByConstant(c *plan.Call) bool {
 	name := strings.TrimPrefix(c.Func.Name, "STRICT ")
-	return (name == "/" || name == "%" || name == "DIV") && position(plan.ConstAt(c, 1)) >= 1
+	return slices.Contains([]string{"/", "%", "DIV"}, name) && position(plan.ConstAt(c, 1)) >= 1
 }
 
 // spanOf estimates how far the INTs of e lie apart at most.

@@ -95,10 +95,10 @@ func (s *estimator) proveUnique(scan *plan.Scan, col int) bool {
 // a file, or many more rows than gain.
 func (o Options) provesNoError(n plan.Node, gain float64) bool {
 	isFile := func(s *plan.Scan) bool { return s.Table.Traits().BaseID == "" }
-	if o.Read == nil || !hasSameRows(n) || hasSubqueries(n) || plan.ReadsWorking(n) || slices.ContainsFunc(plan.Leaves[*plan.Scan](n), isFile) {
+	if o.Read == nil || !hasSameRows(n) || !runsAlone(n) {
 		return false
 	}
-	if !paysToRead(scannedRows(n), gain) {
+	if slices.ContainsFunc(plan.Leaves[*plan.Scan](n), isFile) || !paysToRead(scannedRows(n), gain) {
 		return false
 	}
 	counts := &plan.Aggregate{Input: n, Names: plan.NamesOf(n)}
@@ -108,6 +108,9 @@ func (o Options) provesNoError(n plan.Node, gain float64) bool {
 	_, ok := o.Read(OptimizeWith(counts, o))
 	return ok
 }
+
+// runsAlone reports whether n needs neither the result of a subquery nor a round of a recursion.
+func runsAlone(n plan.Node) bool { return !hasSubqueries(n) && !plan.ReadsWorking(n) }
 
 // frequencies has the fractions of the rows that have the most frequent values of a column.
 type frequencies map[column.Value]float64

@@ -99,7 +99,8 @@ func patternOf(cond plan.Expr) plan.Expr {
 		cond = original
 	}
 	c, ok := cond.(*plan.Call)
-	if !ok || c.Func.IsUser() || !slices.Contains(matchFuncs, c.Func.Name) || !hasColumn(c.Args[1]) {
+	matches := ok && !c.Func.IsUser() && slices.Contains(matchFuncs, c.Func.Name)
+	if !matches || !hasColumn(c.Args[1]) {
 		return nil
 	}
 	return c.Args[1]

@@ -115,7 +115,8 @@ func (r *region) guardDependent(d *dependentJoin, left flattened) {
 		fails = fails || r.canFail(e) && !r.isKeyOf(e, left.all)
 	}
 	d.needs = d.uses | waitedFor(d.keys)
-	if guard != d.uses && (fails || j.Kind == plan.Single && !r.estimator.matchesOnce(j)) {
+	mayMatchTwice := func() bool { return j.Kind == plan.Single && !r.estimator.matchesOnce(j) }
+	if guard != d.uses && (fails || mayMatchTwice()) {
 		d.needs |= guard
 	}
 }
@@ -123,7 +124,10 @@ func (r *region) guardDependent(d *dependentJoin, left flattened) {
 // isKeyOf reports whether e is an equality between some of the relations in s and others.
 func (r *region) isKeyOf(e plan.Expr, s relations) bool {
 	x, y := r.operandsOf(e)
-	return x != 0 && (x.in(s) && y&s == 0 || y.in(s) && x&s == 0)
+	if y.in(s) {
+		x, y = y, x
+	}
+	return x != 0 && x.in(s) && y&s == 0
 }
 
 // operandsOf returns the relations of the two operands if e is an equality between different
@@ -159,7 +163,9 @@ func (r *region) placeOf(c *regionCond, a, b relations) condPlace {
 		return asPrefilter
 	case slices.ContainsFunc(c.keys, isUnguarded):
 		return afterJoin
-	case c.fails && (c.isPrefiltered || isRecheck(c.Expr) || c.uses.in(a) || c.uses.in(b)):
+	case c.isPrefiltered, isRecheck(c.Expr):
+		return afterJoin
+	case c.fails && (c.uses.in(a) || c.uses.in(b)):
 		return afterJoin // a join may compute such a condition for all rows of its side
 	}
 	return inJoin
@@ -174,8 +180,9 @@ func (r *region) takeConds(t *joinTree, j *plan.Join) (on, after []plan.Expr) {
 			continue
 		}
 		place := r.placeOf(c, t.left.set, t.right.set)
-		isGuarded := c.needs.in(t.set) && (after == nil || place == afterJoin || !c.hasPrefilter)
-		if !isGuarded && !c.isPrefiltered {
+		// An earlier condition in the filter above the join may be a guard, too.
+		followsFilter := c.hasPrefilter && after != nil && place != afterJoin
+		if !c.isPrefiltered && (followsFilter || !c.needs.in(t.set)) {
 			if place == afterJoin {
 				after = append(after, prefilter(c.Expr))
 			} else {

@@ -30,7 +30,7 @@ func (r *region) newFailingKey(x, written plan.Expr, input plan.Node, within rel
 	if k.guard == k.uses || r.estimator.inCheck || plan.IsUnrepeatable(x) {
 		return k
 	}
-	k.isCheckable = countRelations(input) <= maxCheckedRelations && repeatable(input) && !hasSubqueries(input) && !plan.ReadsWorking(input)
+	k.isCheckable = countRelations(input) <= maxCheckedRelations && repeatable(input) && runsAlone(input)
 	const planning, perRow = 2000, 2
 	k.checkCost = planning
 	for s := k.uses; s != 0; s &= s - 1 {

@@ -71,10 +71,10 @@ func isMovableJoin(n *plan.Join) bool { return !n.AsOf && !n.KeepsNearest() && !
 // isDependent reports whether n is a left, right, semi, anti, mark or single join that may move.
 func isDependent(n plan.Node) bool {
 	j, ok := n.(*plan.Join)
-	if !ok || j.Pinned || j.KeepsNearest() || isFixed(j) {
+	if !ok || isPlainInner(j) || isFull(j) {
 		return false
 	}
-	return !isPlainInner(j) && !isFull(j)
+	return !j.Pinned && !j.KeepsNearest() && !isFixed(j)
 }
 
 // isFixed reports whether the expressions of n must be computed for just the rows that it gets.
@@ -107,7 +107,10 @@ func (r *region) add(n plan.Node, limit int) flattened {
 		return flattened{columns: substituteAll(p.Exprs, in.columns), all: in.all}
 	}
 	room := limit - len(r.relations)
-	if room < 2 || !hasJoins(n) || isProject && !r.lifts(p) {
+	if room < 2 || !hasJoins(n) {
+		return r.addRelation(n)
+	}
+	if isProject && !r.lifts(p) {
 		return r.addRelation(n)
 	}
 	switch n := n.(type) {

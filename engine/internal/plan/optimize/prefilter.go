@@ -13,7 +13,8 @@ import (
 // prefilter returns a condition that is true where cond is true, fails or warns. It drops nearly
 // all other rows.
 func prefilter(cond plan.Expr) plan.Expr {
-	return plan.Operator("COALESCE", plan.TypedCall(function.Speculate, plan.BoolType, orFalse(cond)), plan.BoolConst(true))
+	tried := plan.TypedCall(function.Speculate, plan.BoolType, orFalse(cond))
+	return plan.Operator("COALESCE", tried, plan.BoolConst(true))
 }
 
 // prefiltered returns the condition whose prefilter e is, or nil.
@@ -25,7 +26,8 @@ func prefiltered(e plan.Expr) plan.Expr {
 	if args = plan.CallOf(function.Speculate, args[0]); args == nil {
 		return nil
 	}
-	if inner := plan.CallOf(function.BuiltIn("COALESCE"), args[0]); len(inner) == 2 && plan.Equal(inner[1], plan.BoolConst(false)) {
+	inner := plan.CallOf(function.BuiltIn("COALESCE"), args[0])
+	if len(inner) == 2 && plan.Equal(inner[1], plan.BoolConst(false)) {
 		return inner[0]
 	}
 	return args[0]

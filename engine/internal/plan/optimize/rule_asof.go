@@ -15,7 +15,10 @@ const asOfFactor = 4
 // that may be nearest to one of them. It reads the left side twice.
 func (s *estimator) pruneAsOf(n plan.Node) plan.Node {
 	j, ok := n.(*plan.Join)
-	if !ok || !j.AsOf || !repeatable(j.Left) || plan.Reporters(plan.Conjuncts(j.On)...) > 0 {
+	if !ok || !j.AsOf {
+		return n
+	}
+	if !repeatable(j.Left) || plan.Reporters(plan.Conjuncts(j.On)...) > 0 {
 		return n
 	}
 	few := j.Left
@@ -55,7 +58,8 @@ func pruneIntervals(j *plan.Join, left, n plan.Node, cols []plan.Expr) plan.Node
 		return n.WithInputs([]plan.Node{pruneIntervals(j, left, n.Input, cols)})
 	case *plan.Window:
 		if on := nearestCondition(j, n, cols); on != nil {
-			return n.WithInputs([]plan.Node{&plan.Join{Kind: plan.Semi, Name: plan.NearestRows, Left: n.Input, Right: left, On: on}})
+			nearest := &plan.Join{Kind: plan.Semi, Name: plan.NearestRows, Left: n.Input, Right: left, On: on}
+			return n.WithInputs([]plan.Node{nearest})
 		}
 	}
 	return n
@@ -66,7 +70,8 @@ func pruneIntervals(j *plan.Join, left, n plan.Node, cols []plan.Expr) plan.Node
 func nearestCondition(j *plan.Join, w *plan.Window, cols []plan.Expr) (on plan.Expr) {
 	keys, _ := j.Keys()
 	ranges, _ := Inequalities(j)
-	if len(keys) != len(w.Partition) || len(ranges) < 2 || !ranges[1].OpenRight || len(w.Order) == 0 {
+	hasInterval := len(ranges) >= 2 && ranges[1].OpenRight
+	if !hasInterval || len(keys) != len(w.Partition) || len(w.Order) == 0 {
 		return nil
 	}
 	if nearerIsGreater := w.Order[0].Desc == (w.Calls[0].Func == aggregate.Lag); ranges[0].Greater != nearerIsGreater {

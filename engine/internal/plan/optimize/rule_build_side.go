@@ -20,8 +20,8 @@ func (s *estimator) chooseBuildSides(n plan.Node) plan.Node {
 	recursive := plan.Has[*plan.Working](n)
 	return plan.Transform(n, func(n plan.Node) plan.Node {
 		j, ok := n.(*plan.Join)
-		if !ok || j.Kind == plan.Mark || j.Kind == plan.Single || j.KeepsNearest() || j.IsCheck {
-			return n // such joins need the rows of Right at hand
+		if !ok || buildsRight(j) {
+			return n
 		}
 		c := *j
 		c.BuildLeft = bytes(j.Left) < bytes(j.Right)
@@ -36,6 +36,12 @@ func (s *estimator) chooseBuildSides(n plan.Node) plan.Node {
 		}
 		return &c
 	})
+}
+
+// buildsRight reports whether n needs the rows of Right at hand.
+func buildsRight(n *plan.Join) bool {
+	looksUp := n.Kind == plan.Mark || n.Kind == plan.Single
+	return looksUp || n.KeepsNearest() || n.IsCheck
 }
 
 func buildSide(n *plan.Join) int {

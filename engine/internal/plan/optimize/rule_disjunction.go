@@ -35,7 +35,10 @@ func (s *estimator) splitDisjunction(n plan.Node) plan.Node {
 		c.On = conds[0]
 		return &c
 	}
-	if !s.paysToSplit(j) || plan.Reporters(plan.Exprs(j)...) > 0 || !repeatable(j.Right) || j.Kind == plan.Inner && !repeatable(j.Left) {
+	if !s.paysToSplit(j) || plan.Reporters(plan.Exprs(j)...) > 0 {
+		return n
+	}
+	if !repeatable(j.Right) || j.Kind == plan.Inner && !repeatable(j.Left) {
 		return n
 	}
 	switch j.Kind {

@@ -49,11 +49,13 @@ func (s *estimator) distinctValuesBelow(n plan.Node, isLimited bool) plan.Node {
 // leftValues estimates the distinct values that n would test. It returns infinity if n must test
 // its rows.
 func (s *estimator) leftValues(n *plan.Join) float64 {
-	if isPlainInner(n) || n.KeepRight || !isMovableJoin(n) || plan.Reporters(plan.Exprs(n)...) > 0 {
+	testsLeftRows := !isPlainInner(n) && !n.KeepRight
+	if !testsLeftRows || !isMovableJoin(n) || plan.Reporters(plan.Exprs(n)...) > 0 {
 		return math.Inf(1)
 	}
 	used := leftOperands(n)
-	hasEqualValues := func(e plan.Expr) bool { return e.Type() == column.Float || !plan.IsScalar(plan.TypeOf(e)) } // such as 0 and -0
+	// Such values may be equal and yet differ, as 0 and -0 do.
+	hasEqualValues := func(e plan.Expr) bool { return e.Type() == column.Float || !plan.IsScalar(plan.TypeOf(e)) }
 	if slices.ContainsFunc(used, hasEqualValues) {
 		return math.Inf(1)
 	}
@@ -101,5 +103,6 @@ func overDistinctValues(n *plan.Join, used []plan.Expr) plan.Node {
 		matches.Kind, j.Kind, j.KeepLeft = plan.Mark, plan.Single, true
 	}
 	columns := plan.ColumnsOf(j)
-	return &plan.Project{Input: j, Exprs: slices.Concat(columns[:width], columns[width+len(used):]), Names: plan.NamesOf(n)}
+	own := slices.Concat(columns[:width], columns[width+len(used):])
+	return &plan.Project{Input: j, Exprs: own, Names: plan.NamesOf(n)}
 }

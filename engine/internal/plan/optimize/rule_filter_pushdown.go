@@ -159,7 +159,8 @@ func (p *pusher) splitForInput(n plan.Node, conds []plan.Expr, pass func(plan.Ex
 // postpone returns what stays above n of a condition that can fail, and its prefilter, which may be
 // nil. A condition between the relations of a region stays as it is, for OrderJoins to place.
 func (p *pusher) postpone(n plan.Node, cond plan.Expr) (written, early plan.Expr) {
-	if p.isOrdered || isRecheck(cond) || plan.Volatile(cond) || spansRelations(n, cond) {
+	isPlaced := p.isOrdered || isRecheck(cond)
+	if isPlaced || plan.Volatile(cond) || spansRelations(n, cond) {
 		return cond, nil
 	}
 	return recheck(cond), prefilter(cond)

@@ -58,7 +58,8 @@ const smallRows = 64
 // key, but for relations with at most smallRows, while they have more.
 func (g *joinGraph) lacksSmallPart(c *regionCond, a, b relations) bool {
 	missing := c.uses &^ (a | b)
-	if c.uses&a == 0 || c.uses&b == 0 || missing == 0 || !c.Expr.(*plan.Call).Func.Equality {
+	links := c.uses&a != 0 && c.uses&b != 0
+	if !links || missing == 0 || !c.Expr.(*plan.Call).Func.Equality {
 		return false
 	}
 	return g.estimate(missing) <= math.Log(smallRows) && math.Log(smallRows) < min(g.estimate(a), g.estimate(b))
@@ -120,7 +121,8 @@ func isSearchable(cond plan.Expr, width int, splits bool) bool {
 // It returns 0 if there are none.
 func (s *estimator) testedPairs(n *plan.Join, splits bool) float64 {
 	width := plan.WidthOf(n.Left)
-	searched, others := split(plan.Conjuncts(plan.And(n.On, n.Test)), func(e plan.Expr) bool { return isSearchable(e, width, splits) })
+	conds := plan.Conjuncts(plan.And(n.On, n.Test))
+	searched, others := split(conds, func(e plan.Expr) bool { return isSearchable(e, width, splits) })
 	if !slices.ContainsFunc(others, func(e plan.Expr) bool { return plan.SideOf(e, width) == plan.BothSides }) {
 		return 0
 	}
@@ -138,7 +140,8 @@ func (s *estimator) pairTests(n *plan.Join, left plan.Node) pairTests {
 	if whole == 0 {
 		return pairTests{math.Inf(-1), math.Inf(-1), math.Inf(1)}
 	}
-	return pairTests{math.Log(s.testedPairs(n, true) / s.rows(left)), math.Log(whole / s.rows(left)), math.Log(s.leftValues(n))}
+	rows := s.rows(left)
+	return pairTests{math.Log(s.testedPairs(n, true) / rows), math.Log(whole / rows), math.Log(s.leftValues(n))}
 }
 
 // cost returns the cost of the tests for a left side. runsOnce says that a side is not repeatable.

@@ -21,8 +21,10 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 	})
 	for _, c := range conds {
 		s := plan.SideOf(c, width)
-		goesLeft, goesRight := s&plan.RightSide == 0 && !j.KeepRight, s&plan.LeftSide == 0 && !j.KeepLeft && j.Kind == plan.Inner
-		if (goesLeft || goesRight) && dropsLeftRows && rejectsValuesOf(j, c) {
+		goesLeft := s&plan.RightSide == 0 && !j.KeepRight
+		goesRight := s&plan.LeftSide == 0 && !j.KeepLeft && j.Kind == plan.Inner
+		goesDown := goesLeft || goesRight
+		if goesDown && dropsLeftRows && rejectsValuesOf(j, c) {
 			var written plan.Expr
 			written, c = p.postpone(j, c)
 			stay = append(stay, written)
@@ -43,11 +45,13 @@ func (p *pusher) pushJoin(n *plan.Join, conds []plan.Expr) plan.Node {
 	}
 	on = append(slices.Clone(plan.Conjuncts(j.On)), on...)
 	derived, pairs := p.derive(j, left, right, on), &plan.Join{Left: j.Left, Right: j.Right}
+	returnsUnmatched := j.KeepLeft || j.Kind == plan.Anti || j.Kind == plan.Mark
 	var kept []plan.Expr
 	for i, c := range append(on, derived...) {
 		// Rows without a match must stay on a preserved side.
 		s, isDerived := plan.SideOf(c, width), i >= len(on)
-		goesRight, goesLeft := s&plan.LeftSide == 0 && !j.KeepRight, s&plan.RightSide == 0 && !j.KeepLeft && j.Kind != plan.Anti && j.Kind != plan.Mark
+		goesRight := s&plan.LeftSide == 0 && !j.KeepRight
+		goesLeft := s&plan.RightSide == 0 && !returnsUnmatched
 		if (goesLeft || goesRight) && rejectsValuesOf(pairs, c) {
 			var written plan.Expr
 			written, c = p.postpone(j, c)

@@ -35,7 +35,8 @@ func (s *estimator) dropUnread(n plan.Node, read columnSet, countsRepeats bool) 
 			below.addUsed(n.Keys...)
 			counts := isFixed(n)
 			for i, g := range n.Aggs {
-				if read[len(n.Keys)+i] || isFixed(n) || severalRows(g) || g.Func.User {
+				isNoticed := isFixed(n) || severalRows(g) || g.Func.User
+				if isNoticed || read[len(n.Keys)+i] {
 					below.addUsed(operandsOf(g)...)
 					counts = counts || !ignoresRepeats(g)
 				}
