@@ -135,7 +135,16 @@ func (o *outer) failsForOthers(n, pulledUp plan.Node, s *plan.Subquery) bool {
 	if !isSmall || isRandom || plan.AnyNode(n, repeatsRows) {
 		return false
 	}
-	return !o.options.provesNoError(pulledUp, scannedRows(o.first))
+	return !o.options.provesNoError(pulledUp, o.work)
+}
+
+// work estimates the rows that a second run of the outer query would handle.
+func (o *outer) work() float64 {
+	rows := scannedRows(o.first)
+	if plan.HasParams(o.first) {
+		return rows
+	}
+	return rows + newEstimator(Options{}).cost(PushFilters(o.first))/pairCost
 }
 
 // pullUpOwnRows is pullUp for the rows of n, a part of s, that belong to some row of o. It leaves n

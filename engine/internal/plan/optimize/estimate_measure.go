@@ -93,12 +93,12 @@ func (s *estimator) proveUnique(scan *plan.Scan, col int) bool {
 
 // provesNoError reports whether n has been run without an error. It does not run a plan that reads
 // a file, or many more rows than gain.
-func (o Options) provesNoError(n plan.Node, gain float64) bool {
+func (o Options) provesNoError(n plan.Node, gain func() float64) bool {
 	isFile := func(s *plan.Scan) bool { return s.Table.Traits().BaseID == "" }
 	if o.Read == nil || !hasSameRows(n) || !runsAlone(n) {
 		return false
 	}
-	if slices.ContainsFunc(plan.Leaves[*plan.Scan](n), isFile) || !paysToRead(scannedRows(n), gain) {
+	if slices.ContainsFunc(plan.Leaves[*plan.Scan](n), isFile) || !paysToRead(scannedRows(n), gain()) {
 		return false
 	}
 	counts := &plan.Aggregate{Input: n, Names: plan.NamesOf(n)}
