@@ -188,6 +188,39 @@ func (o *outer) hasFewForTexts(n plan.Node, conds []plan.Expr, s *plan.Subquery)
 	return Rows(PushFilters(distinctArgs(s, o.rows))) <= fewValues
 }
 
+// hasFewPairs reports whether the outer values of s or the values of n, the input of an aggregate,
+// repeat so often that a join of the distinct ones is quicker than an ASOF join of the rows.
+func (o *outer) hasFewPairs(n plan.Node, s *plan.Subquery) bool {
+	const pairsPerRow = 2
+	in, conds, ok := pullUp(n)
+	if !ok || plan.HasParams(o.rows) || plan.Varies(o.rows) {
+		return false
+	}
+	in = PushFilters(in)
+	groups, columns := &plan.Aggregate{Input: in}, plan.ColumnsOf(in)
+	for _, i := range plan.ColumnsIn(conds...) {
+		groups.Keys, groups.Names = append(groups.Keys, columns[i]), append(groups.Names, columns[i].String())
+	}
+	rows := PushFilters(o.rows)
+	values := distinctArgs(s, rows)
+	on := plan.And(bindAll(conds, plan.ColumnsOf(values), len(s.Args))...)
+	pairs := Rows(&plan.Join{Left: values, Right: in, On: on}) * Rows(groups) / max(Rows(in), 1)
+	// The ASOF join may run before the joins that multiply the outer rows.
+	all := min(Rows(rows), largestTable(rows)) + Rows(in)
+	return pairs <= pairsPerRow*all && minRowsPerValue*(Rows(values)+Rows(groups)) <= all
+}
+
+// largestTable estimates the rows of the largest table that n reads.
+func largestTable(n plan.Node) (rows float64) {
+	if len(n.Inputs()) == 0 {
+		return Rows(n)
+	}
+	for _, in := range n.Inputs() {
+		rows = max(rows, largestTable(in))
+	}
+	return rows
+}
+
 // markAsOf makes n an ASOF join if its right side has the intervals of nearestRow. from is that
 // side with its Params, which has at most one row for each left one if it has them.
 func markAsOf(n *plan.Join, from plan.Node) {

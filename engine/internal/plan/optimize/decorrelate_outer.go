@@ -271,7 +271,8 @@ func (o *outer) aggregate(a *plan.Aggregate, value plan.Expr, s *plan.Subquery) 
 		keys, conds, ok = keysOf(conds, len(a.Aggs))
 	}
 	if !ok {
-		if first, conds := extremeAsFirstRow(a); first != nil && !o.hasFewForTexts(first, conds, s) {
+		first, conds := extremeAsFirstRow(a)
+		if first != nil && !o.hasFewForTexts(first, conds, s) && !o.hasFewPairs(a.Input, s) {
 			return bind(substitute(value, []plan.Expr{o.single(first, s, nil)}), s.Args, 0)
 		}
 	}

@@ -79,3 +79,19 @@ func TestSubqueriesForTheNearestRowFollowTheirDefinition(t *testing.T) {
 		}
 	}
 }
+
+// An ASOF join would sort the repeats on one side, and search for those on the other.
+func TestExtremesOfFewDistinctValuesAreGroupedFirst(t *testing.T) {
+	t.Parallel()
+	e := WithTies(t, 1, Options{Threads: 2})
+	RunAll(t, e, "CREATE TABLE r AS SELECT i AS id, i % 2 AS k, i % 21 AS t FROM RANGE(2100) i")
+	for q, want := range map[string]string{
+		"SELECT SUM((SELECT MAX(t) FROM r WHERE t < x.t)) FROM r x":             "19000",
+		"SELECT SUM((SELECT MIN(t) FROM r WHERE k = x.k AND t > x.t)) FROM r x": "21000",
+	} {
+		got, plan := Text(t, e, q, false), Text(t, e, "EXPLAIN "+q, false)
+		if !strings.Contains(got, want) || strings.Contains(plan, "LAG(") {
+			t.Errorf("%s\n%s\nwant %s\n%s", q, got, want, plan)
+		}
+	}
+}
