@@ -83,7 +83,8 @@ func TestSleepersHoldUpNobody(t *testing.T) {
 	defer running.Wait()
 	defer cancel()
 	running.Go(func() { _ = ErrorOf(e.Query(ctx, "SELECT PG_SLEEP(3600 + i) FROM ("+sortedRows+" OFFSET 1)")) })
-	WaitFor(t, func() bool { used, _ := e.MemoryUsed(); return used > sharedMemory/4 })
+	// It keeps a fifth while it sleeps. The sort takes more, but too briefly to wait for that.
+	WaitFor(t, func() bool { used, _ := e.MemoryUsed(); return used > sharedMemory/8 })
 	RunAll(t, e, longList)
 }
 
