@@ -43,9 +43,12 @@ func (o *outer) domainOf(s *plan.Subquery, rows plan.Node) *domain {
 	return d
 }
 
-func distinctArgs(s *plan.Subquery, rows plan.Node) plan.Node {
-	a := &plan.Aggregate{Input: rows, Keys: s.Args}
-	for _, x := range s.Args {
+func distinctArgs(s *plan.Subquery, rows plan.Node) plan.Node { return distinctOf(rows, s.Args) }
+
+// distinctOf returns the distinct combinations of keys, which are expressions over rows.
+func distinctOf(rows plan.Node, keys []plan.Expr) plan.Node {
+	a := &plan.Aggregate{Input: rows, Keys: keys}
+	for _, x := range keys {
 		a.Names = append(a.Names, x.String())
 	}
 	return a

@@ -197,11 +197,12 @@ func (o *outer) hasFewPairs(n plan.Node, s *plan.Subquery) bool {
 		return false
 	}
 	in = PushFilters(in)
-	groups, columns := &plan.Aggregate{Input: in}, plan.ColumnsOf(in)
+	var compared []plan.Expr
+	columns := plan.ColumnsOf(in)
 	for _, i := range plan.ColumnsIn(conds...) {
-		groups.Keys, groups.Names = append(groups.Keys, columns[i]), append(groups.Names, columns[i].String())
+		compared = append(compared, columns[i])
 	}
-	rows := PushFilters(o.rows)
+	groups, rows := distinctOf(in, compared), PushFilters(o.rows)
 	values := distinctArgs(s, rows)
 	on := plan.And(bindAll(conds, plan.ColumnsOf(values), len(s.Args))...)
 	pairs := Rows(&plan.Join{Left: values, Right: in, On: on}) * Rows(groups) / max(Rows(in), 1)

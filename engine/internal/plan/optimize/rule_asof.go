@@ -35,14 +35,15 @@ func (s *estimator) pruneAsOf(n plan.Node) plan.Node {
 
 // distinctLeft returns the distinct left rows of n, with NULLs in the columns that it does not use.
 func distinctLeft(n *plan.Join) plan.Node {
-	groups, columns := &plan.Aggregate{Input: n.Left}, nulls(n.Left)
+	var used []plan.Expr
+	columns := nulls(n.Left)
 	for i, c := range plan.ColumnsOf(n.Left) {
 		if refersTo(n.On, func(col int) bool { return col == i }) {
-			columns[i] = plan.Shift(c, len(groups.Keys)-i)
-			groups.Keys, groups.Names = append(groups.Keys, c), append(groups.Names, c.String())
+			columns[i] = plan.Shift(c, len(used)-i)
+			used = append(used, c)
 		}
 	}
-	return &plan.Project{Input: groups, Exprs: columns, Names: plan.NamesOf(n.Left)}
+	return &plan.Project{Input: distinctOf(n.Left, used), Exprs: columns, Names: plan.NamesOf(n.Left)}
 }
 
 // pruneIntervals returns n, an operator of the right side of j, with a join below its window. left

@@ -83,10 +83,10 @@ func leftOperands(n *plan.Join) (all []plan.Expr) {
 // overDistinctValues returns the rows of n. used are its leftOperands.
 func overDistinctValues(n *plan.Join, used []plan.Expr) plan.Node {
 	width, all := plan.WidthOf(n.Left), plan.WidthOf(n.Left)+plan.WidthOf(n.Right)
-	values, at := &plan.Aggregate{Input: n.Left, Keys: used}, make([]int, all+len(used))
+	values, at := distinctOf(n.Left, used), make([]int, all+len(used))
 	var same plan.Expr
 	for i, e := range used {
-		values.Names, at[all+i] = append(values.Names, e.String()), i
+		at[all+i] = i
 		same = plan.And(same, plan.Operator("<=>", e, plan.ColumnFor(e, width+i, e.String())))
 	}
 	for i := width; i < all; i++ {
