@@ -228,7 +228,7 @@ func TestSlowFunctionsAreInterrupted(t *testing.T) {
 func TestLongJoinsAreInterrupted(t *testing.T) {
 	e := Large(t, testsize.Of(60_000, 300_000, 300_000), Options{Threads: 2})
 	for _, join := range []string{
-		"t a, t b", "t a JOIN t b ON a.row + b.row < 0", "t a LEFT JOIN t b ON a.row % 5 = b.row % 5 AND a.text > b.text",
+		"t a, t b", "t a JOIN t b ON a.row * b.row < 0", "t a LEFT JOIN t b ON a.row % 5 = b.row % 5 AND a.text > b.text",
 		"t a JOIN t b ON CONCAT(a.text, 'x') = CONCAT(b.text, 'x') JOIN t c ON b.row % 7 = c.row % 7", "t a ANTI JOIN t b ON a.row * b.row = -1",
 	} {
 		var took time.Duration
