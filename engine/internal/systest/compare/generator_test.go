@@ -115,7 +115,8 @@ func (g *generator) report(s *scope) string {
 
 // aggregate returns an aggregate of a relation whose value does not depend on the order of rows.
 func (g *generator) aggregate(r relation, s *scope) string {
-	number := g.column(r.columns, isQuantity).sql
+	own := g.column(r.columns, isQuantity).sql // rows that tie in the id of r have the same
+	number := own
 	if g.chance(6) {
 		number = g.scalar(s)
 	}
@@ -123,13 +124,13 @@ func (g *generator) aggregate(r relation, s *scope) string {
 		"count(*)", "count({any})", "sum({number})", "sum({number} * {other})", "avg({number})", "min({any})", "max({any})",
 		"count(DISTINCT {any})", "count(DISTINCT {any})", "sum(DISTINCT {number})", "median({number})", "median({other})",
 		"stddev_pop({number})", "bit_or({number})", "bool_or({condition})", "count(*) FILTER (WHERE {condition})",
-		"sum(CASE WHEN {condition} THEN {other} END)", "arg_max({any}, {id})", "arg_min({number}, {id})",
+		"sum(CASE WHEN {condition} THEN {other} END)", "arg_max({any}, {id})", "arg_min({own}, {id})",
 		"list_sort(array_agg(DISTINCT {label}))")
 	label := g.column(r.columns, isLabel)
 	if !isLabel(label) {
 		label.sql += " % 10"
 	}
-	return strings.NewReplacer("{number}", number, "{label}", label.sql, "{id}", r.columns[0].sql,
+	return strings.NewReplacer("{number}", number, "{own}", own, "{label}", label.sql, "{id}", r.columns[0].sql,
 		"{any}", g.column(r.columns, isAny).sql, "{other}", g.column(s.columns(), isQuantity).sql,
 		"{condition}", g.comparison(g.column(r.columns, isAny))).Replace(form)
 }
