@@ -149,6 +149,27 @@ func (p *Pattern) Prefix() string {
 	return p.lit
 }
 
+// MayMatch is false only if s does not match a valid pattern. It looks for the first literal, which
+// takes far less time than Compile.
+func MayMatch(s, pat, escape string) bool {
+	if len(escape) > 1 {
+		return true
+	}
+	isWildcard := func(c byte) bool { return c == '%' || c == '_' }
+	start := 0
+	for start < len(pat) && isWildcard(pat[start]) {
+		start++
+	}
+	end := start
+	for end < len(pat) && !isWildcard(pat[end]) && pat[end:end+1] != escape {
+		end++
+	}
+	if start == 0 {
+		return HasPrefix(s, pat[:end])
+	}
+	return start == end || Index(s, pat[start:end]) >= 0
+}
+
 // MatchAll sets matches[i] to Match(strs[i]).
 func (p *Pattern) MatchAll(matches []bool, strs []string) {
 	switch lit := p.lit; p.shape {

@@ -54,7 +54,30 @@ func FuzzLike(f *testing.F) {
 		if got, want := p.Match(s), likeModel(chars(s), chars(pat), escape); got != want {
 			t.Errorf("%q LIKE %q ESCAPE %q = %v, want %v", s, pat, escape, got, want)
 		}
+		if p.Match(s) && !MayMatch(s, pat, escape) {
+			t.Errorf("MayMatch rejects %q LIKE %q ESCAPE %q", s, pat, escape)
+		}
 	})
+}
+
+func TestMayMatchKeepsAllMatches(t *testing.T) {
+	subjects, rejected := words([]string{"a", "é", "%", `\`}, 3), 0
+	for _, pat := range words([]string{"a", "é", "_", "%", `\`}, 4) {
+		for _, escape := range []string{"", `\`, "%", "_", "a", "é"} {
+			for _, s := range subjects {
+				if MayMatch(s, pat, escape) {
+					continue
+				}
+				rejected++
+				if likeModel(chars(s), chars(pat), escape) {
+					t.Fatalf("MayMatch rejects %q LIKE %q ESCAPE %q", s, pat, escape)
+				}
+			}
+		}
+	}
+	if rejected == 0 {
+		t.Error("MayMatch rejects nothing")
+	}
 }
 
 // TestLikeOfAllShortStrings compares LIKE with the model for all short strings and patterns of a

@@ -45,15 +45,19 @@ func (m *likeMatcher) eval(args []*vector.Vec, out *vector.Vec) error {
 		if len(args) == 3 {
 			escape = args[2].Text(i)
 		}
+		if m.letters != nil && !steady {
+			m.text, _ = m.letters.append(m.text[:0], s)
+			s = stringOf(m.text)
+		}
+		if !steady && !match.MayMatch(s, patterns[i], escape) {
+			out.Bool[i] = false
+			continue
+		}
 		if err := m.pattern.Set(patterns[i], escape); err != nil {
 			return err
 		}
 		if steady {
 			return m.matchAll(out, strs)
-		}
-		if m.letters != nil {
-			m.text, _ = m.letters.append(m.text[:0], s)
-			s = stringOf(m.text)
 		}
 		out.Bool[i] = m.pattern.Match(s)
 	}
