@@ -9,7 +9,7 @@ import (
 // The planner puts these functions around what it computes for rows that the query may not need.
 // Package eval computes them.
 var (
-	// Try returns its argument, or NULL for the rows in which that fails. The argument has no warnings.
+	// Try returns its argument, or NULL for the rows in which that fails. The other rows may warn.
 	Try = &Func{Name: "NULL IF FAILS", Class: "kind", Usage: "NULL IF FAILS(x)", Partial: true, Since: 11, Overloads: ofEachType(speculation)}
 	// Speculate is Try, also for warnings. It limits its work, and then returns NULL for other rows,
 	// too.

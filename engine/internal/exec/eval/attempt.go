@@ -18,10 +18,11 @@ import (
 type attempt struct {
 	x       node
 	typ     column.Type
-	isExact bool // it is a Try, whose argument has no warnings
+	isExact bool // it is a Try
 
 	tolerant func() node // makes the x that serves from the first error on; nil once it was called
 	losses   loss.Tally
+	lost     []loss.Loss // those of the last evaluation that has succeeded
 
 	tries  int // the evaluations that are left for this batch
 	sub    vector.Batch
@@ -39,6 +40,9 @@ const maxSpeculatedBytes, maxSpeculatedTries = 4 << 20, 64
 func (c compiler) attempt(e *plan.Call) node {
 	x := c.p.withLets(e.Args[0])
 	n := &attempt{x: compiler{p: c.p, plain: true}.compileNested(x), typ: e.Type(), isExact: e.Func == function.Try}
+	if n.isExact && plan.Reporters(x) > 0 {
+		return n // tolerant kernels do not warn
+	}
 	n.tolerant = func() node {
 		// Speculate may return NULL for any row, so it can do without what replaces NULLs.
 		if args := plan.CallOf(function.BuiltIn("COALESCE"), x); len(args) == 2 && !n.isExact {
@@ -63,7 +67,8 @@ func passesNull(e plan.Expr) bool {
 func (n *attempt) eval(b *vector.Batch) (*vector.Vec, error) {
 	outer := b.One()
 	defer b.Like(outer)
-	b.Losses = &n.losses
+	b.Losses, n.lost = &n.losses, nil
+	defer func() { outer.Losses.Add(n, n.lost...) }()
 	n.tries = math.MaxInt
 	if !n.isExact {
 		n.tries = maxSpeculatedTries
@@ -94,6 +99,7 @@ func (n *attempt) try(b *vector.Batch) (*vector.Vec, error) {
 	lost := n.losses.Take()
 	switch {
 	case err == nil && (lost == nil || n.isExact):
+		n.lost = lost
 		return v, nil
 	case errors.Is(err, vector.ErrRoom) && !n.isExact:
 		n.tries = 0

@@ -15,8 +15,8 @@ type failingKey struct {
 	plan.Expr             // over the columns of the region
 	uses, guard relations // see region.guard
 
-	input       plan.Node // the rows for which the query computes the key
-	written     plan.Expr // the key over input
+	input       plan.Node // the rows for which the query computes the key, without warnings
+	written     plan.Expr // the key over input, likewise
 	isCheckable bool      // input can run a second time; if not, the join waits for the guard
 	checkCost   float64   // in rows
 }
@@ -25,12 +25,13 @@ type failingKey struct {
 const maxCheckedRelations = 16
 
 func (r *region) newFailingKey(x, written plan.Expr, input plan.Node, within relations) failingKey {
-	k := failingKey{Expr: x, uses: r.usedBy(x), input: input, written: written}
+	k := failingKey{Expr: x, uses: r.usedBy(x)}
 	k.guard = r.guard(k.uses, within)
-	if k.guard == k.uses || r.estimator.inCheck || plan.IsUnrepeatable(x) {
+	if k.guard == k.uses || r.estimator.inCheck || countRelations(input) > maxCheckedRelations {
 		return k
 	}
-	k.isCheckable = countRelations(input) <= maxCheckedRelations && repeatable(input) && runsAlone(input)
+	k.input, k.written = withoutWarnings(input), plan.Silent(written)
+	k.isCheckable = !plan.IsUnrepeatable(plan.Silent(x)) && repeatable(k.input) && runsAlone(k.input)
 	const planning, perRow = 2000, 2
 	k.checkCost = planning
 	for s := k.uses; s != 0; s &= s - 1 {
@@ -40,6 +41,14 @@ func (r *region) newFailingKey(x, written plan.Expr, input plan.Node, within rel
 		k.checkCost = distort(1)
 	}
 	return k
+}
+
+// withoutWarnings returns a plan with the rows of n that leaves the warnings to n.
+func withoutWarnings(n plan.Node) plan.Node {
+	if repeatable(n) {
+		return n // its estimates are cached
+	}
+	return plan.Transform(n, func(n plan.Node) plan.Node { return plan.MapExprs(n, plan.Silent) })
 }
 
 // failingKeys returns the operands of cond that can fail, if it is an equality between relations.

@@ -79,6 +79,27 @@ func TestWordingsOfJoinsTakeLinearWork(t *testing.T) {
 	}
 }
 
+func TestAKeyThatWarnsAndCanFailIsJoinedEarly(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "CREATE TABLE sale AS SELECT i % 100 AS store, i AS amount FROM range(50000) r(i)",
+		"CREATE TABLE store AS SELECT i AS id, IF(i = 7, 'web', i::TEXT) AS zip FROM range(100) r(i)",
+		"INSERT INTO store VALUES (100, '9223372036854775807')",
+		"CREATE TABLE town AS SELECT 2 * i AS zip, i AS state FROM range(100) r(i)")
+	const query = "SELECT COUNT(DISTINCT amount) FROM sale JOIN store s ON s.id = store " +
+		"JOIN town t ON t.zip = s.zip::INTEGER * 2 WHERE state = 3"
+	if most := largestStep(t, e, query); most > 1000 {
+		t.Errorf("a step has %d rows:\n%s", most, Text(t, e, "EXPLAIN ANALYZE "+query, false))
+	}
+	if got := Text(t, e, query, false); !strings.Contains(got, "\n500\n") || strings.Count(got, "NULL for 1 value, 'web'") != 1 {
+		t.Errorf("want 500, and one warning of 'web':\n%s", got)
+	}
+	RunAll(t, e, "INSERT INTO sale VALUES (100, 1)")
+	if got := Text(t, e, query, false); !strings.Contains(got, "overflow") {
+		t.Errorf("want an overflow:\n%s", got)
+	}
+}
+
 func TestMoreTablesThanARegionHoldsNeedNoCrossJoin(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
