@@ -155,20 +155,28 @@ func MayMatch(s, pat, escape string) bool {
 	if len(escape) > 1 {
 		return true
 	}
-	isWildcard := func(c byte) bool { return c == '%' || c == '_' }
 	start := 0
 	for start < len(pat) && isWildcard(pat[start]) {
 		start++
 	}
-	end := start
-	for end < len(pat) && !isWildcard(pat[end]) && pat[end:end+1] != escape {
-		end++
-	}
+	lit := Literal(pat[start:], escape)
 	if start == 0 {
-		return HasPrefix(s, pat[:end])
+		return HasPrefix(s, lit)
 	}
-	return start == end || Index(s, pat[start:end]) >= 0
+	return lit == "" || Index(s, lit) >= 0
 }
+
+// Literal returns a pattern up to its first wildcard or escape character.
+func Literal(pat, escape string) string {
+	for i := range len(pat) {
+		if isWildcard(pat[i]) || escape != "" && pat[i] == escape[0] {
+			return pat[:i]
+		}
+	}
+	return pat
+}
+
+func isWildcard(c byte) bool { return c == '%' || c == '_' }
 
 // MatchAll sets matches[i] to Match(strs[i]).
 func (p *Pattern) MatchAll(matches []bool, strs []string) {

@@ -14,6 +14,27 @@ var like = Overload{
 	Prepare: func() Kernel { return new(likeMatcher).eval },
 }
 
+// A join searches sorted strings by these functions.
+var (
+	// LikePrefix returns a text with which all strings begin that match a pattern.
+	LikePrefix = &Func{Name: "LIKE PREFIX", Class: "kind", Usage: "LIKE PREFIX(pattern, escape)",
+		Overloads: allSafe(text2(func(dst []byte, pattern, escape string) ([]byte, error) {
+			return append(dst, match.Literal(pattern, escape)...), nil
+		}))}
+	// PrefixEnd returns the first string after all that begin with a prefix, or '' if there is none.
+	PrefixEnd = &Func{Name: "PREFIX END", Class: "kind", Usage: "PREFIX END(prefix)",
+		Overloads: allSafe(text1(appendPrefixEnd))}
+)
+
+func appendPrefixEnd(dst []byte, prefix string) ([]byte, error) {
+	for last := len(prefix) - 1; last >= 0; last-- {
+		if prefix[last] != 0xff {
+			return append(append(dst, prefix[:last]...), prefix[last]+1), nil
+		}
+	}
+	return dst, nil
+}
+
 // LikeInCase returns a kernel that computes f(s) LIKE pattern from s, if f is LOWER or UPPER, and
 // otherwise nil. ILIKE is bound like this.
 func LikeInCase(f *Func) Kernel {

@@ -18,7 +18,8 @@
 //
 // A range join sorts the build rows of each key by one inequality, and finds those that satisfy the
 // others by running minima and segment trees (range_index.go). For a band in a second dimension,
-// strips of these rows are sorted once more (range_strips.go). ASOF JOIN is a range join with the
-// interval from each right row to the next. If its left side is small, a semi join first drops the
-// right rows that are nearest to none of the left ones.
+// strips of these rows are sorted once more (range_strips.go). A LIKE is searched by the range of
+// its pattern's prefix. ASOF JOIN is a range join with the interval from each right row to the
+// next. If its left side is small, a semi join first drops the right rows that are nearest to none
+// of the left ones.
 package join

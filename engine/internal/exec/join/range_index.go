@@ -26,7 +26,8 @@ type rangeIndex struct {
 }
 
 const (
-	minSortedRows = 8 // the rows of smaller slots are tested one by one
+	minSortedRows = 8  // the rows of smaller slots are tested one by one
+	minPrefixRows = 32 // likewise for patterns, which may have no prefix to search by
 	maxBounds     = 8
 )
 
@@ -40,6 +41,9 @@ func (j *Join) sortIndex(ctx context.Context, all []*vector.Batch, n int) error 
 		return nil
 	}
 	conds, rest := optimize.Inequalities(j.node)
+	if x.table.crowding() >= minPrefixRows {
+		conds = append(conds, optimize.PrefixBounds(j.node)...)
+	}
 	skipsMatched := j.node.BuildLeft && j.node.Kind != plan.Inner
 	if len(conds) == 0 && !skipsMatched {
 		return nil

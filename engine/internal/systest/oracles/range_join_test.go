@@ -118,8 +118,27 @@ func TestRangeJoinsHaveTheRowsOfNestedLoops(t *testing.T) {
 func TestRangeJoinsKeepTheOrderOfTheirSides(t *testing.T) {
 	t.Parallel()
 	g := newRig(t, 70, spanTables...)
-	for _, on := range []string{"x.lo < y.hi", "x.f BETWEEN y.lo AND y.hi", "x.far = y.far AND x.s > y.s"} {
+	for _, on := range []string{
+		"x.lo < y.hi", "x.f BETWEEN y.lo AND y.hi", "x.far = y.far AND x.s > y.s", "x.s LIKE CONCAT(y.s, '%')",
+	} {
 		q := "SELECT MD5(STRING_AGG(x.id * 1000 + COALESCE(y.id, 999))) FROM many x LEFT JOIN few y ON "
+		g.check(t, q+on, q+"COALESCE("+on+", x.id + y.id < 0)")
+	}
+}
+
+func TestJoinsOnPatternsHaveTheRowsOfNestedLoops(t *testing.T) {
+	t.Parallel()
+	const part = `['', 'a', 'A', 'é', '%', '_', '\\', 'b', '!'][1 + `
+	const texts = "SELECT i id, i % 2 k, IF(i % 50 = 7, NULL, " + part + "i % 9] || " + part + "i // 9 % 9] || " +
+		part + "i * 5 // 7 % 9]) s FROM range(200) r(i)"
+	g, r := newRig(t, 70, "CREATE TABLE many AS "+texts, "CREATE TABLE few AS FROM many WHERE id % 3 = 1"), NewRand(*seed)
+	for range testsize.Of(20, 100, 2000) {
+		from := strings.ReplaceAll(sides, "@", "{|LEFT|RIGHT|FULL|SEMI|ANTI} JOIN")
+		q := Choose(r, "SELECT COUNT(*), SUM(x.id * x.id % 1009) FROM "+from+" ON ")
+		on := Choose(r, "{|x.k = y.k AND|x.id < y.id AND} {@1 {|NOT} {LIKE|LIKE|ILIKE} {@2|CONCAT(@2, '%')} "+
+			"{|ESCAPE '!'|ESCAPE 'é'|ESCAPE ''|ESCAPE '%'}|STARTS_WITH(@1, @2)}")
+		columns := [][]string{{"@1", "x.s", "@2", "y.s"}, {"@1", "y.s", "@2", "x.s"}}[r.IntN(2)]
+		on = strings.NewReplacer(columns...).Replace(on)
 		g.check(t, q+on, q+"COALESCE("+on+", x.id + y.id < 0)")
 	}
 }
