@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/system/schedule"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
@@ -154,6 +155,7 @@ func (f *foldRunner[T]) rows(ctx context.Context, n plan.Node, o exec.Options) (
 	}
 	workers := make([]worker, o.ThreadCount())
 	fields := n.Fields()
+	schedule.JobOf(ctx).MayWait()
 	err = exec.Each(ctx, n, o, func(w int, b *vector.Batch) error {
 		return callBatch(f.in, sqltype.Schema{Columns: fields, Kinds: f.kinds}, b, func(c Batch) (err error) {
 			s := &workers[w]

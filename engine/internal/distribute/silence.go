@@ -28,7 +28,6 @@ func isRepeatable(n plan.Node) bool { return !slices.ContainsFunc(operators(n), 
 
 // hasEffects reports whether an operator reads a stream, draws random values or runs a user's code.
 func hasEffects(n plan.Node) bool {
-	isUser := false
 	switch n := n.(type) {
 	case *plan.Read:
 		return true
@@ -36,15 +35,8 @@ func hasEffects(n plan.Node) bool {
 		return hasEffects(n.Aggregate)
 	case *plan.Top:
 		return hasEffects(&plan.Sort{Input: n.Input, Keys: n.Keys})
-	case *plan.Aggregate:
-		isUser = slices.ContainsFunc(n.Aggs, func(g plan.Agg) bool { return g.Func.User })
-	case *plan.Window:
-		isUser = slices.ContainsFunc(n.Calls, func(c plan.WindowCall) bool { return c.Func.User })
-	case *plan.FlatMap:
-		isUser = n.Func != nil && n.Func.User
 	}
-	exprs := plan.Exprs(n)
-	return isUser || slices.ContainsFunc(exprs, plan.VariesPerRow) || slices.ContainsFunc(exprs, plan.CallsUser)
+	return plan.RunsUserCode(n) || slices.ContainsFunc(plan.Exprs(n), plan.VariesPerRow)
 }
 
 // outlasts reports whether a silence is long enough to discard the work since some time.

@@ -72,6 +72,9 @@ func (q *query) start(n plan.Node, last func(plan.Node) sink) (err error) {
 			n, q.opt.Inputs = rest.Plan, rest.Inputs
 		}
 	}
+	if plan.AnyNode(n, plan.RunsUserCode) {
+		q.job.MayWait()
+	}
 	const rowBytes = 16 // memory for a value of a vector
 	bytes := int64(plan.Size(n)*q.threads) * rowBytes
 	q.hasBegun = true

@@ -59,6 +59,24 @@ func Stages(filter Expr, hasCodes func(col int) bool) (stages []Expr, complete b
 	return stages, complete || filter == nil
 }
 
+// RunsUserCode reports whether the operator n itself calls a user-defined function of any kind,
+// other than a table function.
+func RunsUserCode(n Node) bool {
+	switch n := n.(type) {
+	case *Partial:
+		return RunsUserCode(n.Aggregate)
+	case *Merge:
+		return RunsUserCode(n.Aggregate)
+	case *Top:
+		return RunsUserCode(&Sort{Input: n.Input, Keys: n.Keys})
+	case *FlatMap:
+		if n.Func != nil {
+			return n.Func.User
+		}
+	}
+	return AnyAggregate(n, func(a Agg) bool { return a.Func.User }) || slices.ContainsFunc(Exprs(n), CallsUser)
+}
+
 // CallsUser reports whether e calls a user-defined function.
 func CallsUser(e Expr) bool {
 	return AnySubexpr(e, func(e Expr) bool {

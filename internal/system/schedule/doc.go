@@ -19,8 +19,14 @@
 // Goroutines without turns, such as those of gossip and Raft, run between two slices.
 //
 // A worker gives up its turn when it asks its context for Done, as each wait for a client, a node
-// or a lock does. Other waits cannot be seen: a page fault, a mutex, a function of the user's
-// program. So a turn that is not renewed in time is revoked.
+// or a lock does. Other waits cannot be seen: a page fault, a mutex. So a turn that is not renewed
+// in time is revoked.
+//
+// That is too slow for a Go function of the user, which may wait briefly in each of many calls. In
+// a job with such a function ([Job.MayWait]), a worker lends its turn as soon as it has got it,
+// unless its thread has computed for most of the last slice. And each new job, which may be a query
+// of that function, revokes one such turn (waiting.go). So workers that compute exceed the number
+// of threads only for a slice at a time.
 //
 // # Memory
 //

@@ -14,6 +14,7 @@ type Job struct {
 	ticket    Ticket
 	used      atomic.Int64 // bytes of memory
 	allowed   atomic.Int64 // used may grow to this without asking
+	mayWait   atomic.Bool  // see MayWait
 
 	parts   int // the calls of Begin that have no End yet
 	cpu     time.Duration

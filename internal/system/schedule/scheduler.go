@@ -16,6 +16,8 @@ type Scheduler struct {
 	procs   int // GOMAXPROCS
 	epoch   time.Time
 
+	threadTime func() time.Duration // tests replace it
+
 	shared    atomic.Bool  // jobs are timed, because two have overlapped of late
 	saturated atomic.Bool  // the workers leave Go no thread for other goroutines
 	polled    atomic.Int64 // when a worker last let Go poll the network
@@ -48,7 +50,7 @@ type user struct {
 
 // New returns a scheduler for a number of threads, and a budget in bytes.
 func New(threads int, memory int64) *Scheduler {
-	s := &Scheduler{threads: threads, epoch: time.Now(), users: map[int64]*user{}}
+	s := &Scheduler{threads: threads, epoch: time.Now(), users: map[int64]*user{}, threadTime: threadTime}
 	s.memory.limit, s.procs = memory, runtime.GOMAXPROCS(0)
 	s.revoker = alarm{mu: &s.mu, delay: gracePeriod, ring: s.revokeTurns}
 	s.monitor = alarm{mu: &s.mu, delay: stallPeriod, ring: s.findStalls}
@@ -112,6 +114,7 @@ func (s *Scheduler) findOrAdd(t Ticket, quota int64) *Job {
 	j := &Job{scheduler: s, user: u, ticket: t, since: now.Sub(s.epoch)}
 	j.allowed.Store(j.freeBytes())
 	s.noteArrival(j.since)
+	s.revokeForArrival(j.since)
 	u.quota.add(j)
 	s.memory.add(j)
 	return j

@@ -112,13 +112,19 @@ func (s *Scheduler) endTurn(w *Worker, stopped time.Duration) {
 	if until == 0 {
 		return
 	}
-	j, cpu := w.job, min(max(stopped-(until-timeSlice), 0), maxCharge)
-	j.cpu += cpu
-	j.user.cpu += cpu
-	s.sinceRotation += cpu
+	j := w.job
+	s.charge(j, stopped-(until-timeSlice))
 	s.running = without(s.running, w)
 	j.turns--
 	j.updateWaits(max(stopped, j.since))
+}
+
+// charge counts the CPU time of a slice.
+func (s *Scheduler) charge(j *Job, cpu time.Duration) {
+	cpu = min(max(cpu, 0), maxCharge)
+	j.cpu += cpu
+	j.user.cpu += cpu
+	s.sinceRotation += cpu
 }
 
 // endTurns passes on the turns of some workers.

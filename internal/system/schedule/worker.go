@@ -16,6 +16,10 @@ type Worker struct {
 	until  atomic.Int64 // the end of the turn, as a time of the scheduler; 0 without a turn
 	ended  atomic.Bool
 	queued chan struct{} // closed when the wait for a turn ends; nil if there is none
+
+	// These are for a job that may wait.
+	lentUntil atomic.Int64 // the end of the last slice whose turn was lent
+	stopwatch stopwatch
 }
 
 // Work calls f with a Worker for the job of ctx.
@@ -41,6 +45,9 @@ func (w *Worker) Begin(ctx context.Context, job *Job) {
 // End gives up the turn for good. w remains valid as a plain context.
 func (w *Worker) End() {
 	w.ended.Store(true)
+	if w.lentUntil.Load() != 0 { // the last slice may not be charged yet
+		w.job.scheduler.endSlice(w, w.job.scheduler.now())
+	}
 	w.Pause()
 }
 
@@ -81,6 +88,7 @@ func (w *Worker) Pause() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.now()
+	w.stopwatch.isRunning = false
 	s.endTurn(w, now)
 	s.dispatch(now)
 }
@@ -97,14 +105,23 @@ func (j *Job) Pause() {
 }
 
 func (j *Job) pause() {
+	for _, w := range j.scheduler.running {
+		if w.job == j {
+			w.stopwatch.isRunning = false
+		}
+	}
 	j.scheduler.endTurns(func(w *Worker) bool { return w.job == j })
 }
 
 func (w *Worker) renew() {
 	s := w.job.scheduler
 	stopped, until := s.now(), time.Duration(w.until.Load())
-	if stopped < until || w.ended.Load() {
+	if stopped < max(until, time.Duration(w.lentUntil.Load())) || w.ended.Load() {
 		return
+	}
+	if w.job.mayWait.Load() {
+		s.endSlice(w, stopped)
+		defer s.beginSlice(w)
 	}
 	if until != 0 && s.saturated.Load() {
 		s.letOthersRun(stopped)
