@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/goapi/gocodec"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -32,11 +33,54 @@ func RegisterFlatMap[R Native](name string, f func(c Batch, emit func(row int, v
 	fn := &function.Flat{Name: name, Result: nativeType[R](), User: true, New: func(s sqltype.Schema) function.FlatRun {
 		return (&flatRun[R]{in: "FlatMap " + name, schema: s, f: f}).run
 	}}
-	if !function.Flats.Add(name, fn) {
-		panic(fmt.Sprintf("engine: a FlatMap called %q is registered already", name))
-	}
+	mustRegisterFlat(fn)
 	return func(d *DataFrame, column string) *DataFrame {
 		return d.then(d.step().FlatMap(fn, column))
+	}
+}
+
+// RegisterFlatMapWith is RegisterFlatMap for a function with an argument, which is given where the
+// function is applied:
+//
+//	var near = engine.RegisterFlatMapWith("near", func(all []point, b engine.Batch, emit func(int, int64)) error { … })
+//
+//	pairs := near(points, "centroid", centroids)
+//
+// The argument is serialized at that time, like that of a fold, and each goroutine that calls f
+// decodes one copy for all its batches. RegisterFlatMapWith panics if an A cannot be serialized.
+func RegisterFlatMapWith[A any, R Native](
+	name string, f func(arg A, c Batch, emit func(row int, v R)) error,
+) func(d *DataFrame, column string, arg A) *DataFrame {
+	checkRegistration(name, gocodec.Check[A]())
+	registered := &function.Flat{Name: name, Result: nativeType[R](), User: true}
+	registered.With = func(encoded []byte) *function.Flat {
+		fn := *registered
+		fn.Arg = encoded
+		fn.New = func(s sqltype.Schema) function.FlatRun {
+			arg, err := decodeValue[A](encoded)
+			call := func(c Batch, emit func(row int, v R)) error {
+				if err != nil {
+					return fmt.Errorf("decode the argument: %w", err)
+				}
+				return f(arg, c, emit)
+			}
+			return (&flatRun[R]{in: "FlatMap " + name, schema: s, f: call}).run
+		}
+		return &fn
+	}
+	mustRegisterFlat(registered)
+	return func(d *DataFrame, column string, arg A) *DataFrame {
+		encoded, err := encodeValue(arg)
+		if err != nil {
+			return d.then(d.step().Fail("FlatMap "+name, fmt.Errorf("encode the argument: %w", err)))
+		}
+		return d.then(d.step().FlatMap(registered.With(encoded), column))
+	}
+}
+
+func mustRegisterFlat(fn *function.Flat) {
+	if !function.Flats.Add(fn.Name, fn) {
+		panic(fmt.Sprintf("engine: a FlatMap called %q is registered already", fn.Name))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -169,4 +170,53 @@ func TestMistakesOfFlatMapsAreErrors(t *testing.T) {
 		}
 	}()
 	RegisterFlatMap("test many", func(Batch, func(int, bool)) error { return nil })
+}
+
+// testDivisors gives those of some numbers that divide column 0.
+var testDivisors = RegisterFlatMapWith("test divisors", func(all []int64, c Batch, emit func(int, int64)) error {
+	slices.Sort(all) // each goroutine has its own
+	for row, n := range c.Ints(0) {
+		for _, divisor := range all {
+			if n%divisor == 0 {
+				emit(row, divisor)
+			}
+		}
+	}
+	return nil
+})
+
+func TestAFlatMapGetsItsArgumentWhereTheRowsAre(t *testing.T) {
+	nodes := randomNodes(t, 3, 800)
+	longest := longestRequest(nodes[1:], "fold")
+	for _, e := range []*Engine{nodes[0], Sample(t, 800, Options{Threads: 2})} {
+		rows, divisors := e.Table("t").Select(Col("row")), []int64{400, 100}
+		first := testDivisors(rows, "d", divisors)
+		divisors[0] = 200 // first has a copy
+		both := first.Union(testDivisors(rows, "d", divisors)).GroupBy("d").Agg(Count()).OrderBy(Asc(Col("d")))
+		if got := rowsOf(t, both); got != "[100 16]\n[200 4]\n[400 2]\n" {
+			t.Errorf("got %s", got)
+		}
+		if n, err := testHooked.Run(t.Context(), first, struct{}{}); err != nil || n.n != 2800+400 {
+			t.Errorf("a fold gives %v, %v", n, err)
+		}
+	}
+	if longest.Load() == 0 {
+		t.Error("the fold did not run on the other nodes")
+	}
+}
+
+type unencodable struct{}
+
+func (unencodable) MarshalBinary() ([]byte, error) { return nil, errors.New("not today") }
+func (*unencodable) UnmarshalBinary([]byte) error  { return nil }
+
+var testUnencodable = RegisterFlatMapWith("test unencodable", func(unencodable, Batch, func(int, bool)) error {
+	return nil
+})
+
+func TestAFlatMapReportsAnArgumentThatCannotBeSent(t *testing.T) {
+	_, err := testUnencodable(Sample(t, 8, Options{}).Table("t"), "b", unencodable{}).Collect(t.Context())
+	if err == nil || !strings.Contains(err.Error(), "encode the argument: ") {
+		t.Errorf("got %v", err)
+	}
 }

@@ -53,6 +53,8 @@ type argumentReader[A any] struct {
 	skipped  vector.Vec // is NULL in the rows for which the function is not called
 	called   []int32    // the other rows, if there are such
 	gathered vector.Vec
+
+	constants *constants // nil if each row gets values of its own
 }
 
 // newReader returns a reader of arguments that have the types of args, and some kinds.
@@ -83,14 +85,25 @@ func (r *argumentReader[A]) read(args []*vector.Vec, n int) ([]A, error) {
 	}
 	r.values = slices.Grow(r.values[:0], calls)[:calls]
 	clear(r.values) // the function may have kept embedded pointers
+	if r.constants != nil {
+		r.constants.begin(len(args))
+	}
 	for i, v := range args {
 		if calls < n {
 			r.gathered.Gather(v, r.called)
 			v = &r.gathered
 		}
-		if err := r.decoders[i].Decode(govalue.SliceOf(r.values), v); err != nil {
+		if err := r.decode(i, v); err != nil {
 			return nil, fmt.Errorf("argument %d: %w", i+1, err)
 		}
 	}
 	return r.values, nil
+}
+
+// decode sets argument i of r.values.
+func (r *argumentReader[A]) decode(i int, v *vector.Vec) error {
+	if r.constants == nil {
+		return r.decoders[i].Decode(govalue.SliceOf(r.values), v)
+	}
+	return decodeArgument(r.constants, i, r.decoders[i], r.values, v)
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -19,6 +20,9 @@ import (
 //
 // A pointer, slice, map or sql.Null takes a NULL, and returns one. For a NULL in any other argument
 // f is not called, and the result is NULL. An error or a panic in f ends the statement.
+//
+// A constant argument is converted once for each goroutine, whose calls share it. f may change it
+// during a call, but is then slower: each call gets a copy.
 //
 // Several goroutines call f, which must be deterministic: it may be called once for equal
 // arguments. In a cluster it runs on the nodes that have the rows, which must run the same program.
@@ -110,22 +114,55 @@ func (k *scalarKernel[A, R]) eval(args []*vector.Vec, out *vector.Vec) (err erro
 			return err
 		}
 		k.reader = k.params.newReader(args, k.kinds)
+		k.reader.constants = new(constants)
 	}
-	in, err := k.reader.read(args, out.Len())
-	if err == nil {
-		k.results = slices.Grow(k.results[:0], len(in))[:len(in)]
-		err = function.InBatches(len(in), out.Stop, func(lo, hi int) error {
-			return k.apply(in[lo:hi], k.results[lo:hi])
-		})
+	err = k.callAll(args, out)
+	if errors.Is(err, errChanged) || k.reader.constants.findChange() { // a change may cause an error, too
+		err = k.callAll(args, out)
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", k.title, err)
+		return err
 	}
 	if err := k.writeResults(out); err != nil {
 		return fmt.Errorf("the result of %s: %w", k.title, err)
 	}
 	k.encoder.Report(out.Losses, k.title)
 	return nil
+}
+
+// callAll sets k.results.
+func (k *scalarKernel[A, R]) callAll(args []*vector.Vec, out *vector.Vec) (err error) {
+	defer function.Recover(&err, k.title, vector.Place{})
+	in, err := k.reader.read(args, out.Len())
+	if err == nil {
+		k.results = slices.Grow(k.results[:0], len(in))[:len(in)]
+		err = function.InBatches(len(in), out.Stop, func(lo, hi int) error {
+			if len(k.reader.constants.active) > 0 {
+				return k.applyWithConstants(in, lo, hi)
+			}
+			return k.apply(in[lo:hi], k.results[lo:hi])
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", k.title, err)
+	}
+	return nil
+}
+
+// applyWithConstants is apply for the rows from lo to hi, which have mutable constants.
+func (k *scalarKernel[A, R]) applyWithConstants(args []A, lo, hi int) (err error) {
+	c, rows := k.reader.constants, govalue.SliceOf(args)
+	for i := lo; i < hi && err == nil; i++ {
+		c.beforeCall(rows, i)
+		arg := args[i]
+		if c.isChanged { // else the copies of all rows would be in memory at once
+			clear(args[i : i+1])
+		}
+		if k.results[i], err = k.call(arg); err == nil {
+			err = c.afterCall(i)
+		}
+	}
+	return err
 }
 
 func (k *scalarKernel[A, R]) apply(args []A, results []R) (err error) {

@@ -170,6 +170,11 @@ type Flat struct {
 	User   bool // it is not built in
 	// New returns a FlatRun for batches with these columns, for one goroutine.
 	New func(input sqltype.Schema) FlatRun
+
+	// With is nil unless the function takes an argument. It returns the Flat for a serialized one,
+	// which that has as its Arg. The registered Flat itself cannot run.
+	With func(arg []byte) *Flat
+	Arg  []byte
 }
 
 // FlatRun calls a Flat for the rows of a batch. It passes the values to push, up to vector.Size at

@@ -282,7 +282,11 @@ func (d planDecoder) flatMap() plan.Node {
 	if d.Err == nil && !ok {
 		d.Failf("FlatMap %q: %w", name, function.ErrUnknown)
 	}
-	return &plan.FlatMap{Input: input, Func: f, Name: d.shared(), Kinds: sqltype.OfBytes([]byte(d.shared()))}
+	n := &plan.FlatMap{Input: input, Func: f, Name: d.shared(), Kinds: sqltype.OfBytes([]byte(d.shared()))}
+	if d.Err == nil && f.With != nil {
+		n.Func = f.With([]byte(d.shared()))
+	}
+	return n
 }
 
 // agg reads an aggregate, or with onlyOver one of aggregate.Windows.

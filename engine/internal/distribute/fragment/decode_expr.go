@@ -32,6 +32,8 @@ func (d *decoder) expr(fields []column.Field) plan.Expr {
 		e = d.column(fields)
 	case exprConst:
 		e = &plan.Const{Value: d.value(d.typ())}
+	case exprText:
+		e = &plan.Const{Value: column.StringValue(d.shared())}
 	case exprCall:
 		e = d.call(fields, false)
 	case exprUser:

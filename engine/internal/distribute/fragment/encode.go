@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -60,6 +61,7 @@ const (
 	exprCase
 	exprIn
 	exprUser // a call of a function that the program has registered
+	exprText // a STRING constant as a shared text; only after the hash of the program
 )
 
 // Encode returns n as bytes. Decode reads them.
@@ -94,6 +96,8 @@ type encoder struct {
 	texts  map[string]int
 	depth  int
 	err    error // the first error
+
+	hasProgram bool // the hash of the program is written, so no other build reads further
 
 	marks  Marks
 	marked int  // Casts and Calls so far
@@ -139,6 +143,18 @@ func (e *encoder) shared(s string) {
 	e.text(s)
 }
 
+// maxName is the number of bytes at which name cuts.
+const maxName = 1024
+
+// name writes the name of a column, which other nodes need only for messages. That of a computed
+// column is its expression, and would repeat a long constant.
+func (e *encoder) name(s string) {
+	if len(s) > maxName {
+		s = strings.ToValidUTF8(s[:maxName], "") + "…"
+	}
+	e.shared(s)
+}
+
 // value writes a value whose type is known.
 func (e *encoder) value(v column.Value) {
 	e.flag(v.Valid)
@@ -163,7 +179,7 @@ func (e *encoder) valid(v column.Value) {
 func (e *encoder) fields(fs []column.Field) {
 	e.count(len(fs))
 	for _, f := range fs {
-		e.shared(f.Name)
+		e.name(f.Name)
 		e.byte(byte(f.Type))
 	}
 }
@@ -174,7 +190,7 @@ func (e *encoder) names(names []string, n int) {
 		e.fail(fmt.Errorf("%d names for %d columns", len(names), n))
 	}
 	for _, s := range names {
-		e.shared(s)
+		e.name(s)
 	}
 }
 
@@ -220,6 +236,9 @@ func (e *encoder) node(n plan.Node) {
 		e.shared(n.Func.Name)
 		e.shared(n.Name)
 		e.shared(string(n.Kinds.Bytes()))
+		if n.Func.With != nil {
+			e.shared(string(n.Func.Arg))
+		}
 	case *plan.Aggregate:
 		e.byte(nodeAggregate)
 		e.aggregate(n)

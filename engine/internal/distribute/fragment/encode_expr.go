@@ -28,11 +28,9 @@ func (e *encoder) expr(x plan.Expr) {
 		e.byte(exprColumn)
 		e.count(x.Index)
 		e.byte(byte(x.T))
-		e.shared(x.Name)
+		e.name(x.Name)
 	case *plan.Const:
-		e.byte(exprConst)
-		e.byte(byte(x.Value.Type))
-		e.value(x.Value)
+		e.constant(x.Value)
 	case *plan.Call:
 		if x.Func.Class == function.User {
 			e.byte(exprUser)
@@ -79,6 +77,18 @@ func (e *encoder) expr(x plan.Expr) {
 	}
 }
 
+// constant writes a constant. A string that is given to several Go functions is written once.
+func (e *encoder) constant(v column.Value) {
+	if e.hasProgram && v.Type == column.String && v.Valid {
+		e.byte(exprText)
+		e.shared(v.Str)
+		return
+	}
+	e.byte(exprConst)
+	e.byte(byte(v.Type))
+	e.value(v)
+}
+
 // program writes the hash that identifies the build. It comes before the name of a function that
 // the program has registered.
 func (e *encoder) program() {
@@ -87,6 +97,7 @@ func (e *encoder) program() {
 		e.fail(err)
 	}
 	e.shared(program)
+	e.hasProgram = true
 }
 
 func (e *encoder) call(x *plan.Call) {

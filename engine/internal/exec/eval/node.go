@@ -33,10 +33,13 @@ func (c compiler) compile(e plan.Expr) node {
 	if cast, ok := e.(*plan.Cast); ok && cast.X.Type() == cast.To && !c.p.traits(e).constant {
 		return c.compile(cast.X)
 	}
-	if MayBeNested(e) {
-		return &formatted{x: c.compileNested(e)}
+	switch {
+	case !MayBeNested(e):
+		return c.compileNested(e)
+	case c.p.traits(e).constant: // it is formatted once, not for each batch
+		return &constant{inner: &formatted{x: c.op(e)}, typ: e.Type()}
 	}
-	return c.compileNested(e)
+	return &formatted{x: c.compileNested(e)}
 }
 
 // compileNested is compile for a node that may return nested vectors.

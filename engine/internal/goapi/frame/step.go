@@ -189,6 +189,11 @@ func (s *Step) FlatMap(f *function.Flat, name string) *Step {
 	})
 }
 
+// Fail is a step of a method that has met an error, which is reported when it runs.
+func (s *Step) Fail(method string, err error) *Step {
+	return s.then(method, func(w *writer, _ *cte) { w.fail(err) })
+}
+
 // Local keeps the rows from the chunks of this node.
 func (s *Step) Local() *Step {
 	return s.then("Local", func(w *writer, in *cte) {

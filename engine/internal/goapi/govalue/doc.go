@@ -17,7 +17,8 @@
 //	enc, err := govalue.NewEncoder(field, "price", priceType, govalue.Options{})
 //	err = enc.Encode(&prices, govalue.SliceOf(sales))
 //
-// A [Batcher] uses Encoders for rows that come one by one.
+// A [Batcher] uses Encoders for rows that come one by one. A [Constant] gives many rows a value that
+// was decoded once.
 //
 // A panic in a method of the program, such as Value or Scan, is an error.
 package govalue
