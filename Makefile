@@ -63,7 +63,7 @@ STAGES      = MAKE='$(MAKE)' sh $(SCRIPTS)/stages.sh
 
 .PHONY: help build run run-cluster test test-slow check long test-long lint modules vet-modules race race-short race-packages \
 	fuzz fuzz-packages web s3 cover wasm processors arm arm-packages arm-long stress repeat chaos crowd history upgrade \
-	compare compare-queries compare-builds bench bench-threads bench-cluster release clean
+	compare compare-queries compare-functions compare-builds bench bench-threads bench-cluster release clean
 help: ## show this list
 	@awk -F '[ :].*## ' '/^[a-z0-9 -]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
 build: ## build bin/eau2sh
@@ -151,17 +151,24 @@ history: ## mix all kinds of writers and faults for MINUTES (2), on NODES (1, th
 		-minutes $(MINUTES) -seed $(SEED) -nodes $(NODES) -faults "$(FAULTS)" -mixes "$(MIXES)"
 upgrade: $(RELEASES:%=bin/releases/eau2sh-%) ## upgrade nodes under writes, and compare stored SQL, from RELEASES
 	$(GO) test -v -vet off -count 1 -timeout 30m $(SYSTEST)/upgrade $(^:%=-from "$(CURDIR)/%")
-compare: ## check that nothing has got worse since the last releases: compare-queries and compare-builds
-	@$(MAKE) --no-print-directory --keep-going compare-queries $(if $(filter 0,$(QUERY)),compare-builds)
+compare: ## check that nothing has got worse since the last releases: compare-queries, -functions and -builds
+	@$(MAKE) --no-print-directory --keep-going compare-queries $(if $(filter 0,$(QUERY)),compare-functions compare-builds)
 compare-queries: $(AGAINST:%=bin/releases/eau2sh-%) ## compare answers and CPU time of QUERIES (5000) with the releases AGAINST; SEED=n
 	$(GO) test -v -vet off -count 1 -timeout 0 $(SYSTEST)/compare -run '^TestQueries$$' $(^:%=-from "$(CURDIR)/%") \
 		$(PROGRAM:%=-program "$(abspath $(PROGRAM))") -seed $(SEED) -queries $(QUERIES) -query $(QUERY)
+compare-functions: $(AGAINST:%=bin/releases/functions-%) ## compare a program with Go functions, built by the releases AGAINST
+	$(GO) test -v -vet off -count 1 -timeout 30m $(SYSTEST)/compare -run '^TestGoFunctions$$' \
+		$(^:%=-functions-from "$(CURDIR)/%")
 compare-builds: bin/releases/eau2sh-$(lastword $(AGAINST)) ## run the SQL suite on clusters of two builds; SEED=n
 	$(GO) test -vet off -count 1 -timeout 1h -parallel 6 $(SYSTEST)/sqltest -run '^TestSuiteOnTwoBuilds$$' \
 		-beside "$(CURDIR)/$<" -seed $(SEED)
 bin/releases/eau2sh-%:
 	work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && git archive -o "$$work/source.tar" $* && \
 		tar -xf "$$work/source.tar" -C "$$work" && $(GO) build -C "$$work" -buildvcs=false -o "$(CURDIR)/$@" ./cmd/eau2sh
+bin/releases/functions-%: $(wildcard $(SYSTEST)/compare/testdata/functions/*.go)
+	work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && git archive -o "$$work/source.tar" $* && \
+		tar -xf "$$work/source.tar" -C "$$work" && mkdir "$$work/cmd/functions" && cp $^ "$$work/cmd/functions" && \
+		$(GO) build -C "$$work" -buildvcs=false -o "$(CURDIR)/$@" ./cmd/functions
 
 bench: build ## the comparison with DuckDB at N rows (10000000); engine/internal/bench/doc.go lists FLAGS
 	cd engine/internal/bench && CGO_ENABLED=1 $(GO) run . -n $(N) $(FLAGS)

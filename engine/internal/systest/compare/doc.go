@@ -32,6 +32,12 @@
 // casts no text that its FROM clause has not limited to numbers. The exception is a check within
 // the program under test: with ties, LIMIT n and a bare OFFSET n must give each row once.
 //
+// # Go functions
+//
+// TestGoFunctions builds the program in testdata/functions, as the Makefile does for each release.
+// Its inputs are callbacks of all kinds that run queries, sleep or compute, and functions that read
+// or change constant arguments. For those that wait, elapsed time takes the place of CPU time.
+//
 // # Two builds
 //
 // make compare also runs TestSuiteOnTwoBuilds of package sqltest, which has the suite's runner.
