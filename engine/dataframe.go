@@ -215,9 +215,27 @@ func (g *Grouped) Pivot(on string, a Agg, values ...any) *DataFrame {
 	return g.rows.then(g.rows.step().Pivot(g.keys, on, a.call, unwrap(named)))
 }
 
-// Local restricts d to the chunks that are assigned to this node, which stores them. Each chunk is
-// assigned to one node, the table's home if there is one. So the Local pipelines of all nodes
-// together return each row of d once, as long as no node joins or leaves in between. In a Join, d
-// is restricted and the other side is whole; in a RightJoin it is the other way round, and a
-// FullJoin cannot be restricted. Local runs on this node alone. Outside a cluster it is all of d.
+// Share returns share index of count, from 0. The shares have each row of d exactly once, whichever
+// node computes which, and whatever steps follow. All must see the same tables, files and slices,
+// and Go functions must depend only on their arguments. A share keeps the order of its rows.
+//
+//	mine := engine.FromFile(node.Engine(), "points.sor").Share(node.Index(), node.Size())
+//
+// If the steps of d treat each row by itself, the calling node reads only a range of each source.
+// Of a join that is the preserved side, or else the left one. Groups and partitions of windows are
+// divided by a hash of their keys, and other rows by a hash of their values. Rows that may differ
+// from run to run, as after a Limit without an order, are all in share 0.
+//
+// A share of a large text file has the types of the first rows; see docs/applications.md.
+func (d *DataFrame) Share(index, count int) *DataFrame { return d.then(d.step().Share(index, count)) }
+
+// Local runs d on this node's chunks of its stored tables. Each chunk is assigned to one node that
+// stores it, the table's home if there is one. In a Join, d is restricted and the other side is
+// whole; in a RightJoin it is the other way round, and a FullJoin cannot be restricted. Outside a
+// cluster, Local is all of d.
+//
+// The results of all nodes have each row of d once only if d reads such tables, its steps treat
+// each row by itself, and no node joins or leaves in between. Files, slices and other sources are
+// not divided: each node gets all that it finds there. Aggregates, Distinct, limits and windows see
+// only this node's rows. In these cases Local warns. [DataFrame.Share] divides any DataFrame.
 func (d *DataFrame) Local() *DataFrame { return d.then(d.step().Local()) }

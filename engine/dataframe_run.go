@@ -102,7 +102,7 @@ func (d *DataFrame) InsertInto(ctx context.Context, name string) (Result, error)
 // SQL returns the query of d in the dialect of its session, with all values as literals, so that
 // it runs as it is. A literal has the SQL type of its Go value, but an engine in this process
 // writes a time.Time as the TIMESTAMPTZ, DATE or TIME that stands beside it. Go rows
-// become VALUES. Func1, Func2, flat maps, Local, FromReader and FromFS have no text, and fail.
+// become VALUES. Func1, Func2, flat maps, Local, Share, FromReader and FromFS have no text.
 func (d *DataFrame) SQL(ctx context.Context) (string, error) {
 	if _, err := d.Schema(ctx); err != nil {
 		return "", err

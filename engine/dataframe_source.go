@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/goapi/frame"
 	"github.com/eau2db/eau2/engine/internal/goapi/govalue"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
@@ -63,8 +64,9 @@ func FromSQL(q Querier, text string, args ...any) *DataFrame {
 func FromStructs[T any](q Querier, rows []T) *DataFrame {
 	return &DataFrame{last: frame.GoRows(q, "FromStructs", func() (*sql.GoRows, error) {
 		fields, schema, err := rowColumns(reflect.TypeFor[T](), "value")
-		scan := structRows[T]{rows, fields, schema}.scan
-		return &sql.GoRows{Name: "structs", Schema: schema, Count: int64(len(rows)), Scan: scan}, err
+		some := func(from, to int64) plan.GoRows { return structRows[T]{rows[from:to], fields, schema}.scan }
+		count := int64(len(rows))
+		return &sql.GoRows{Name: "structs", Schema: schema, Count: count, Scan: some(0, count), Range: some}, err
 	})}
 }
 

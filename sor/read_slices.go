@@ -59,7 +59,7 @@ func (in *Input) infer(ctx context.Context, o Options) (*Schema, error) {
 	return rd.infer(ctx, true)
 }
 
-var errNotSliced = fmt.Errorf("it cannot be read in slices, because it is compressed or a stream")
+var errNotSliced = readoptions.ErrNotSliced
 
 // Concatenate returns the text of all files of in as one Input, and its size. Any number of
 // goroutines may read slices of it, with the Options that it leaves in o. It fails if some file can

@@ -14,7 +14,7 @@ import (
 // another that all nodes agree on. Of a join, the preserved side is restricted to this node's part,
 // or else the left one. The other side stays whole, because the matches may be anywhere.
 func (r *Runner) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
-	if s, ok := n.(*plan.Scan); ok && shared(s) && !s.Table.(*cluster.Table).Uncommitted() {
+	if s, ok := n.(*plan.Scan); ok && hasOwners(s) {
 		return r.local(ctx, s)
 	}
 	in, whole := slices.Clone(n.Inputs()), -1
@@ -25,10 +25,7 @@ func (r *Runner) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
 		if j.KeepLeft && j.KeepRight {
 			return nil, errors.New("Local: a full join has no parts, because its rows without a match need all rows of both sides")
 		}
-		whole = 1
-		if j.KeepRight {
-			whole = 0
-		}
+		whole = wholeSide(j)
 	}
 	for i := range in {
 		if i == whole {
@@ -42,6 +39,58 @@ func (r *Runner) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
 	}
 	return n.WithInputs(in), nil
 }
+
+// hasOwners reports whether Local divides the chunks of a scan.
+func hasOwners(s *plan.Scan) bool { return shared(s) && !s.Table.(*cluster.Table).Uncommitted() }
+
+// Undivided says why the results of Local on all nodes do not together have each row once. It takes
+// this node's result, and returns "" if they do.
+func (r *Runner) Undivided(n plan.Node) string {
+	if len(r.Node.Members()) < 2 {
+		return ""
+	}
+	const allRows, ownRows = "each node gets all rows of ", " sees only the rows of this node"
+	in := n.Inputs()
+	switch n := n.(type) {
+	case *plan.Scan:
+		if _, ok := n.Table.(localTable); !ok {
+			return allRows + "a file or a table that is not spread over the nodes"
+		}
+	case *plan.Read, *plan.Values, *plan.Working:
+		return allRows + "a source that is no stored table"
+	case *plan.Aggregate:
+		return "an aggregate or Distinct" + ownRows
+	case *plan.Window:
+		return "a window" + ownRows
+	case *plan.Limit:
+		return "a limit" + ownRows
+	case *plan.Sort:
+		if n.Limit >= 0 {
+			return "a limit" + ownRows
+		}
+	case *plan.Recursion:
+		return "a recursion" + ownRows
+	case *plan.Join:
+		in = in[1-wholeSide(n):][:1]
+	}
+	for _, input := range in {
+		if why := r.Undivided(input); why != "" {
+			return why
+		}
+	}
+	return ""
+}
+
+// wholeSide returns the input of a join that Local does not restrict.
+func wholeSide(j *plan.Join) int {
+	if j.KeepRight {
+		return 0
+	}
+	return 1
+}
+
+// OnThisNode returns t as a table that this node scans by itself, wherever its chunks are.
+func OnThisNode(t *cluster.Table) plan.Table { return localTable{t} }
 
 // localTable is a table of which this node reads its own part only. Split does not cut plans over
 // it.

@@ -65,7 +65,7 @@ var errNoStep = errors.New("the step of a series must not be 0")
 func intSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) error) error {
 	from, to, step, open := b.Col(0).Int, b.Col(1).Int, b.Col(2).Int, b.Col(3).Bool
 	return forRows(b, push, func(row int, n int64, dst []int64) (int, bool, error) {
-		last, ok, err := lastOfSeries(from[row], to[row], step[row], open[row])
+		last, ok, err := LastOfSeries(from[row], to[row], step[row], open[row])
 		if !ok {
 			return 0, false, err
 		}
@@ -82,9 +82,9 @@ func intSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) erro
 	})
 }
 
-// lastOfSeries returns the number of steps to the last value of a series. ok is false if it has no
+// LastOfSeries returns the number of steps to the last value of a series. ok is false if it has no
 // values.
-func lastOfSeries(from, to, step int64, open bool) (last uint64, ok bool, err error) {
+func LastOfSeries(from, to, step int64, open bool) (last uint64, ok bool, err error) {
 	distance, size := uint64(to)-uint64(from), uint64(step)
 	if step < 0 {
 		distance, size = -distance, -size

@@ -19,6 +19,38 @@ func NewGoTable(name string, schema sqltype.Schema, estimate int64, rows GoRows)
 	return &goTable{Pending{Title: name, Schema: schema.Columns, Estimate: max(estimate, 1)}, schema.Kinds, rows}
 }
 
+// GoSlice is a table of Go code whose rows have a known number, and always the same order.
+type GoSlice interface {
+	Len() int64
+	// Range returns the rows of n, which reads the table, from one position up to another.
+	Range(n *Read, from, to int64) Node
+}
+
+// NewGoSlice is NewGoTable for a GoSlice. some returns a range of the rows. It is nil if the
+// earlier ones must be made too.
+func NewGoSlice(name string, schema sqltype.Schema, count int64, rows GoRows, some func(from, to int64) GoRows) Table {
+	return &goSlice{*NewGoTable(name, schema, count, rows).(*goTable), count, some}
+}
+
+type goSlice struct {
+	goTable
+	count int64
+	some  func(from, to int64) GoRows
+}
+
+func (t *goSlice) Push(*Scan, Expr, int64) Foreign { return t }
+func (t *goSlice) Len() int64                      { return t.count }
+
+func (t *goSlice) Range(n *Read, from, to int64) Node {
+	if t.some == nil {
+		return &Limit{Input: n, Offset: from, Limit: to - from}
+	}
+	part := *t
+	part.count, part.Estimate, part.rows = to-from, max(to-from, 1), t.some(from, to)
+	part.some = func(lo, hi int64) GoRows { return t.some(from+lo, from+hi) }
+	return ReadInstead(n.Sample, t, &part, part.Estimate)
+}
+
 type goTable struct {
 	Pending
 	kinds sqltype.Kinds

@@ -221,6 +221,7 @@ type shared struct {
 	warnings    []string
 	losses      *loss.Tally // counts what a Change loses of the values that it computes while it is bound
 	varies      bool        // see Bound
+	readsClock  bool        // the current step of a DataFrame depends on NOW() or its like
 	showsTypes  bool        // see Bound
 	allMembers  bool        // see Bound
 	infinite    bool        // the statement has an infinite FLOAT; see the rule FiniteResults

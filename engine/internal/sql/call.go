@@ -130,6 +130,7 @@ func (b *binder) withMode(f *function.Func, args []plan.Expr) []plan.Expr {
 // value instead.
 func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Expr, error) {
 	b.varies = b.varies || f.Varies != function.Never || f.IsUser()
+	b.readsClock = b.readsClock || f.Varies == function.PerStatement && f.TakesTimes()
 	if f.Signature != nil {
 		return b.userCall(f, tok, args)
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/share"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
@@ -15,7 +16,7 @@ import (
 const (
 	// GoCall takes a *function.Func and its arguments, or a Condition and one.
 	GoCall = "GO_CALL"
-	// GoTable stands in FROM. It takes a FlatMap or Local, and the name of a CTE.
+	// GoTable stands in FROM. It takes a FlatMap, Local or share.Share, and the name of a CTE.
 	GoTable = "GO_TABLE"
 )
 
@@ -77,6 +78,10 @@ func (b *binder) goTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, err
 	if f, ok := b.goCode(call).(FlatMap); ok {
 		rows := renamed(in.node, f.Columns)
 		return relOf(&plan.FlatMap{Input: rows, Func: f.Func, Name: f.Name, Kinds: plan.SchemaOf(rows).Base().Kinds}), nil
+	}
+	if s, ok := b.goCode(call).(share.Share); ok {
+		n, err := b.cat.(Runner).Share(b.ctx, in.node, s, b.readsClock)
+		return &rel{node: n, cols: in.cols}, err
 	}
 	n, err := b.cat.(Runner).Local(b.ctx, in.node)
 	return &rel{node: n, cols: in.cols}, err

@@ -19,7 +19,8 @@ type boundCTE struct {
 	size  int
 	outer *scope // the scope that its Params belong to, or nil if it has none
 
-	recurring *rel // within a recursion with USING KEY, its result so far
+	recurring  *rel // within a recursion with USING KEY, its result so far
+	readsClock bool // see shared
 }
 
 // enter records the enclosing scope of q for its CTEs, which are bound when they are used.
@@ -39,6 +40,7 @@ func (b *binder) with(w *ast.With, name *ast.Name, outer *scope) (*rel, error) {
 		return nil, nil
 	}
 	known, ok := b.ctes[w]
+	b.readsClock = b.readsClock || known.readsClock
 	var err error
 	switch {
 	case !ok, known.outer != nil && known.outer != b.cteScopes[w]: // a subquery may be bound twice

@@ -17,6 +17,7 @@ type GoRows struct {
 	Schema sqltype.Schema
 	Count  int64
 	Scan   plan.GoRows
+	Range  func(from, to int64) plan.GoRows // see plan.NewGoSlice; may be nil
 }
 
 // ScanAll passes all rows to emit, with all columns.
@@ -39,7 +40,8 @@ func (b *binder) goSource(e *ast.Source, at int) (*rel, error) {
 	b.varies = true
 	switch v := b.params[at].Code.Value.(type) {
 	case *GoRows:
-		return relOf(plan.AllOf(plan.NewGoTable(v.Name, v.Schema, v.Count, v.Scan))).as(aliasOf(e, v.Name)), nil
+		t := plan.NewGoSlice(v.Name, v.Schema, v.Count, v.Scan, v.Range)
+		return relOf(plan.AllOf(t)).as(aliasOf(e, v.Name)), nil
 	case *GoFiles:
 		return b.file(e, v.Pattern, at)
 	}

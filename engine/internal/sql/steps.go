@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/plan/share"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
@@ -29,6 +30,8 @@ type Runner interface {
 	Materialize(ctx context.Context, n plan.Node) (plan.Node, error)
 	// Local restricts a bound plan to the chunks of this node.
 	Local(ctx context.Context, n plan.Node) (plan.Node, error)
+	// Share restricts a bound plan to a share of its rows. readsClock is that of share.Sources.
+	Share(ctx context.Context, n plan.Node, s share.Share, readsClock bool) (plan.Node, error)
 }
 
 // StepParser returns the parser for the query of a DataFrame. Package frame limits its size.
@@ -52,6 +55,7 @@ const maxStepDepth = 50_000
 func (b *binder) bindSteps() (*rel, error) {
 	b.depth = maxDepth - maxStepDepth
 	for i, w := range b.Body.With {
+		b.readsClock = false
 		step, err := b.bindWith(w)
 		if err == nil && b.steps.Materialized[i] {
 			step.rel, err = b.materialized(step.rel)
@@ -59,7 +63,7 @@ func (b *binder) bindSteps() (*rel, error) {
 		if err != nil {
 			return nil, err
 		}
-		b.ctes[w], b.budget = boundCTE{rel: step.rel}, maxSize
+		b.ctes[w], b.budget = boundCTE{rel: step.rel, readsClock: b.readsClock}, maxSize
 	}
 	last := b.ctes[b.Body.With[len(b.Body.With)-1]].rel
 	if b.steps.Renames && slices.Equal(plan.NamesOf(last.node), b.steps.Names) {

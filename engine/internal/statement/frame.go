@@ -172,11 +172,6 @@ func (pl *planner) bindSteps(ctx context.Context, generated *frame.Query, unique
 	return sql.BindSteps(ctx, q.Query, pl, generated.Steps)
 }
 
-// Local implements sql.Runner.
-func (pl *planner) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
-	return pl.core.Runner.Local(ctx, n)
-}
-
 // Materialize implements sql.Runner.
 func (pl *planner) Materialize(ctx context.Context, n plan.Node) (plan.Node, error) {
 	if pl.tables.files.Provisional() {

@@ -22,6 +22,9 @@ type Dealer struct {
 // ErrNotDealt is the error with which Dealer.Deal restarts the read without the Dealer.
 var ErrNotDealt = errors.New("the other nodes could not parse the text")
 
+// ErrNotSliced says that a text can only be read from its beginning.
+var ErrNotSliced = errors.New("it cannot be read in slices, because it is compressed or a stream")
+
 // DealtText is a text to deal. Only one goroutine at a time may call each of its functions.
 type DealtText struct {
 	Setup  []byte                // JSON for each Hand

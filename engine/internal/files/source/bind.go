@@ -43,7 +43,14 @@ const bindingsPerFile, maxCountedFiles = 16, 64
 func (s *Files) Bind(ctx context.Context, bind func() (Binding, error), run Runner) (plan.Node, error) {
 	s.openFor(forQuery)
 	for round := 0; round <= bindingsPerFile*min(len(s.files), maxCountedFiles); round++ {
+		s.rebinds = false
 		b, err := bind()
+		if s.rebinds {
+			continue
+		}
+		if err == nil {
+			s.dropDivided(b.Plan)
+		}
 		if !s.Provisional() {
 			return s.accept(b, err)
 		}

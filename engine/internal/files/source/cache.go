@@ -50,6 +50,7 @@ type entry struct {
 	lost     *sor.Stamp                 // the pipe, if reading it has failed
 	streamed atomic.Pointer[sor.Stamp]  // that of the file when a query last streamed it to its end
 	layout   atomic.Pointer[textLayout] // nil unless it has been shared
+	division atomic.Pointer[division]   // that of the last share, or nil
 
 	// The mu of Cache guards these.
 	cached     *cached  // nil if there is none

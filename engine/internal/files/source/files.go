@@ -29,6 +29,7 @@ type Files struct {
 	purpose purpose
 	stream  *stream // the stream that the last plan reads, or nil
 
+	rebinds  bool                 // Share has returned errRebind
 	readsAll bool                 // see ReadWhole
 	rejects  *readoptions.Rejects // see TakeRejects
 }
@@ -57,6 +58,7 @@ type file struct {
 	shapes       sqltype.Kinds   // the kinds that a stream has found in all rows; they outlast its sample
 	snapshot     *snapshot       // nil for plain files
 	estimate     *sample         // see Files.Columns; may be nil
+	shares       *shares         // nil unless Files.Share has divided its text
 	redactedName string          // the path for warnings after Files.Redact; else ""
 }
 
@@ -222,6 +224,7 @@ func (s *Files) Release() {
 	for _, f := range s.files {
 		f.replace(nil, nil)
 		f.sheet.release()
+		f.shares.release()
 		if f.estimate != nil {
 			_ = f.estimate.Release() // see replace
 		}

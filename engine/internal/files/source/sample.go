@@ -60,14 +60,20 @@ type sampled struct {
 // sample returns a sample of size bytes. It returns nil if the files should be read whole, because
 // they are small or cannot be read twice. That will also report any error.
 func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
+	s, _ := c.readSample(ctx, f, size)
+	return s
+}
+
+// readSample is sample with the error, if one is the reason for nil.
+func (c *Cache) readSample(ctx context.Context, f fileSet, size int) (*sample, error) {
 	stamp, err := sor.StampOf(f.path)
 	needsAllRows := f.unitesColumns() || f.isSlice()
 	if err != nil || !stamp.Regular || needsAllRows {
-		return nil
+		return nil, err
 	}
 	in, err := f.open()
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	defer in.Close()
 	name := in.Files()[0].Name()
@@ -79,14 +85,14 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 		}
 	}
 	if head == nil || err != nil {
-		return nil
+		return nil, err
 	}
 	from.Open = func() (*sor.Input, error) { return head, nil }
 	report, t, err := c.temporary(ctx, nil, c.unique("the first rows of "+f.name()), func(w *cluster.Writer) (*sor.Report, *cluster.Table, error) {
 		return c.loader.Read(ctx, w, from, f.loadOptions())
 	})
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	s := &sampled{fileSet: f, loader: c.loader, fields: t.Fields(), stamp: stamp, first: t.Rows(), size: stamp.Size(), textBytes: stamp.Size()}
 	s.rowBytes = max(1, report.Bytes/max(1, s.first))
@@ -96,7 +102,7 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	if fileformat.Uncompressed(name) != name {
 		s.textBytes *= 4
 	}
-	return &sample{Table: t, sampled: s, lost: &losses{report: report, isSample: true}}
+	return &sample{Table: t, sampled: s, lost: &losses{report: report, isSample: true}}, nil
 }
 
 // sameKind reports whether a reader's kinds are the same. The order of dates is not up to it, and

@@ -52,23 +52,37 @@ func (c *Cache) layoutOf(ctx context.Context, s *sample, version uint64, all boo
 	if err != nil {
 		return nil
 	}
-	l, o := &textLayout{version: version, size: in.size}, in.options
+	l, _ := in.layout(ctx, s, all) // the node that reads all will report an error
+	if l != nil {
+		l.version = version
+	}
+	return l
+}
+
+// layout is layoutOf for the open files, without a version.
+func (in *text) layout(ctx context.Context, s *sample, all bool) (_ *textLayout, err error) {
+	l, o := &textLayout{size: in.size}, in.options
 	o.Use = (&sor.Use{First: int(s.first)})
 	if all {
 		o.Sample = -1
 	}
 	l.schema, err = in.Schema(ctx, o)
 	if err != nil || l.schema.Layout.Absent != nil || l.schema.Layout.OpenRows && l.schema.First {
-		return nil
+		return nil, err
 	}
 	l.schema.Layout.OpenRows = false // a guess does not count; a range fails if its last row does not end
 	o.Schema, o.From = l.schema, l.size
 	if l.report, _, err = in.Read(ctx, o, nil); err != nil {
-		return nil
+		return nil, err
 	}
 	//lint:ignore SA1019 Kind reads it, and without rows every column would seem nested
 	l.report.Nested = nil
-	return l
+	return l, nil
+}
+
+// rangeSize returns the largest size of a range, which must become a single chunk.
+func (c *Cache) rangeSize(l *textLayout) int64 {
+	return min(rangeBytes, c.loader.Runner.Memory.Limit()/8, l.schema.RowBytes*column.ChunkRows)
 }
 
 // shareText returns a table with some columns of the files of a sample, and their losses. It
@@ -82,7 +96,7 @@ func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTabl
 	}
 	for tries := 0; l != nil && tries < 3; tries++ {
 		known.Store(l)
-		d, step := describeText(s.fileSet, cols), min(rangeBytes, c.loader.Runner.Memory.Limit()/8, l.schema.RowBytes*column.ChunkRows)
+		d, step := describeText(s.fileSet, cols), c.rangeSize(l)
 		d.Schema, d.Fields, d.Size, d.Ranges = l.schema, l.report.Fields, l.size, int(l.size/(step*rangeUnit+1)+1)*rangeUnit
 		switch t, err := c.survey(ctx, s.path, description{ID: newID(), Path: s.name(), Version: version, Text: d}); {
 		case err == nil:
@@ -168,25 +182,37 @@ func (c *Cache) serveSurvey(ctx context.Context, request []byte, out func([]byte
 		}
 		return t.sendSuspects(q.Ranges, out)
 	}
-	answers := make([][]byte, len(q.Ranges))
-	g, ctx := task.WithContext(ctx)
-	g.SetLimit(c.loader.Runner.Options(ctx).ThreadCount())
+	stats, err := t.statsOf(ctx, q.Ranges)
+	if errors.Is(err, sor.ErrWider) {
+		return out([]byte(answerWider))
+	} else if err != nil || len(stats) == 0 {
+		return err
+	}
+	var answer []byte
 	for i, r := range q.Ranges {
+		answer = binary.AppendUvarint(answer, uint64(r))
+		for _, s := range stats[i] {
+			answer = appendStats(answer, s)
+		}
+	}
+	return out(answer)
+}
+
+// statsOf parses some ranges, and returns for each the statistics of t.cols.
+func (t *textTable) statsOf(ctx context.Context, ranges []int) ([][]column.Stats, error) {
+	stats := make([][]column.Stats, len(ranges))
+	g, ctx := task.WithContext(ctx)
+	g.SetLimit(t.cache.loader.Runner.Options(ctx).ThreadCount())
+	for i, r := range ranges {
 		g.Go(func() error {
 			columns, err := t.read(ctx, r, false)
-			answers[i] = binary.AppendUvarint(nil, uint64(r))
 			for _, col := range columns {
-				answers[i] = appendStats(answers[i], col.stats)
+				stats[i] = append(stats[i], col.stats)
 			}
 			return err
 		})
 	}
-	if err := g.Wait(); errors.Is(err, sor.ErrWider) {
-		return out([]byte(answerWider))
-	} else if err != nil || len(answers) == 0 {
-		return err
-	}
-	return out(slices.Concat(answers...))
+	return stats, g.Wait()
 }
 
 func appendStats(b []byte, s column.Stats) []byte {
@@ -254,7 +280,8 @@ func (t *textTable) decideKinds(s *sample, report *sor.Report) {
 	}
 }
 
-func (t *textTable) Spreads(*plan.Scan) bool { return true }
+// Spreads is false for the ranges of a share, which only this node reads.
+func (t *textTable) Spreads(*plan.Scan) bool { return t.id != "" }
 
 // Assign gives each range to the node that has surveyed it.
 func (t *textTable) Assign(chunks []int, nodes []cluster.Member) []int {

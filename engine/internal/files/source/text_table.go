@@ -101,8 +101,8 @@ func (c *Cache) newTextTable(ctx context.Context, path string, of description) (
 	return t, nil
 }
 
-// text is the text of some files, and how to read it. It need not be closed: its files are those of
-// objstore.
+// text is the text of some files, and how to read it. That of openText need not be closed: its
+// files are those of objstore.
 type text struct {
 	*sor.Input
 	options sor.Options
@@ -116,6 +116,11 @@ func (c *Cache) openText(ctx context.Context, f fileSet, version uint64) (*text,
 	} else if versionOf(f.path, nil) != version { // another statement has found newer files
 		return nil, fmt.Errorf("read %s: %w", f.name(), objstore.ErrChanged)
 	}
+	return c.textOf(ctx, f, in)
+}
+
+// textOf is openText for the open files of f.
+func (c *Cache) textOf(ctx context.Context, f fileSet, in *sor.Input) (_ *text, err error) {
 	t := &text{options: c.loader.TextOptions(ctx, f.input(), f.loadOptions())}
 	t.options.ChunkRows, t.options.Progress = column.ChunkRows, nil
 	t.options.Memory = c.loader.Runner.Memory // other sessions may use t, too
@@ -123,7 +128,10 @@ func (c *Cache) openText(ctx context.Context, f fileSet, version uint64) (*text,
 	return t, err
 }
 
-var errIrregular = errors.New("its rows need one reader for all")
+var (
+	errIrregular  = errors.New("its rows need one reader for all")
+	errEmptyRange = fmt.Errorf("no row begins in a range: %w", errIrregular)
+)
 
 // parse returns some columns of a range. It fails where a table of all rows would have a warning,
 // or nested values, since these depend on all rows. It only notes suspects, with lines if asked.
@@ -149,8 +157,10 @@ func (t *textTable) parse(ctx context.Context, r int, cols []int, lines bool) (a
 	nested := func(col int) bool { return report.Kind(col) == column.JSON || report.Declaration(col).IsNested() }
 	warns := report.ExtraFields+report.Headers+report.Loose+report.Long+report.Invalid > 0 || report.Altered != nil
 	warns = warns || len(report.SQL.Changes) > 0
-	if arrays == nil || warns || slices.ContainsFunc(cols, nested) {
+	if warns || slices.ContainsFunc(cols, nested) {
 		return nil, errIrregular
+	} else if arrays == nil {
+		return nil, errEmptyRange
 	}
 	t.parsed.putSuspects(r, report.Suspects, lines)
 	for i, a := range arrays {

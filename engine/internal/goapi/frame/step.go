@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan/share"
 	"github.com/eau2db/eau2/engine/internal/sql"
 )
 
@@ -195,6 +196,37 @@ func (s *Step) Local() *Step {
 		w.isLocal, w.order = true, in.order
 		w.goTable(sql.Local{}, ", ", in)
 	})
+}
+
+// Share keeps one of several shares of the rows.
+func (s *Step) Share(index, count int) *Step {
+	return &Step{owner: s.Owner(), method: "Share", write: func(w *writer) {
+		if index < 0 || index >= count {
+			w.fail(fmt.Errorf("there is no share %d of %d: the index must be from 0 to count - 1", index, count))
+		}
+		in := w.observed(w.readApart(s))
+		if w.err != nil {
+			return
+		}
+		w.columns, w.isLocal, w.isOrdered = in.columns, true, in.isOrdered
+		if !in.isOrdered {
+			w.hasOwnOrder()
+		}
+		w.goTable(share.Share{Index: index, Count: count}, ", ", in)
+	}}
+}
+
+// readApart is read for a step whose input must have the same query, whatever the other steps need
+// of its order. All shares must divide the same plan.
+func (w *writer) readApart(s *Step) (in *cte) {
+	done, keepsOrder, isStale := w.done, w.keepsOrder, w.isStale
+	w.keepsOrder = map[*Step]bool{}
+	for in == nil || w.isStale && w.err == nil {
+		w.done, w.isStale = map[*Step]*cte{}, false
+		in = w.read(s)
+	}
+	w.done, w.keepsOrder, w.isStale = done, keepsOrder, isStale
+	return in
 }
 
 // goTable writes a query of GO_TABLE, whose first argument is v.

@@ -101,7 +101,7 @@ type cte struct {
 	method  string // errors name this method
 	body    []piece
 	renames bool // the CTE needs a list of its ids
-	isLocal bool // the CTE is a Local, and so must see the scans of its input
+	isLocal bool // the CTE is a Local or a Share, and so must see the scans of its input
 
 	order
 	isObserved bool // some rows or values of the result depend on the order
