@@ -70,3 +70,32 @@ func TestLocalOfLostChunksSaysWhichAreLost(t *testing.T) {
 		t.Errorf("error is %v", err)
 	}
 }
+
+func TestLocalWarnsUnlessTheNodesHaveEachRowOnce(t *testing.T) {
+	path := WriteFile(t, "a.sor", "<2>\n<3>\n")
+	for _, n := range []int{1, 2} {
+		e := OpenNodes(t, n, 1, Options{})[0]
+		RunAll(t, e, "CREATE TABLE t AS FROM range(100) r(i)")
+		table, file, i := FromTable(e, "t"), FromFile(e, path, "i"), Col("i")
+		for name, d := range map[string]*DataFrame{
+			"a file": file, "a slice": FromStructs(e, []int{1}), "a range": FromSQL(e, "FROM range(5)"),
+			"Distinct": table.Distinct(), "an aggregate": table.GroupBy().Agg(Count()), "a limit": table.Limit(5),
+			"a window": table.Over(Window{}, RowNumber()), "a union": table.Union(file),
+			"a join": file.Join(table, "i"), "a right join": table.RightJoin(file, "i"),
+		} {
+			got := warningsOfFrame(t, d.Local())
+			if warns := strings.Contains(got, "Local: ") && strings.Contains(got, "Share"); warns != (n > 1) {
+				t.Errorf("%s on %d nodes warns of %q", name, n, got)
+			}
+		}
+		for name, d := range map[string]*DataFrame{
+			"a table": table, "a filter": table.Filter(i.Gt(file.GroupBy().Agg(Max(i)))), "a sort": table.OrderBy(Desc(i)),
+			"a union": table.Union(table), "a join": table.Join(file.Distinct(), "i"), "Local": table.Local(),
+			"a right join": file.RightJoin(table, "i"),
+		} {
+			if got := warningsOfFrame(t, d.Local().Distinct()); got != "" {
+				t.Errorf("%s on %d nodes warns of %q", name, n, got)
+			}
+		}
+	}
+}

@@ -249,6 +249,7 @@ func TestNothingRunsOnAClosedEngine(t *testing.T) {
 	ctx := t.Context()
 	for name, f := range map[string]func() error{
 		"Collect":      func() error { _, err := frame.Collect(ctx); return err },
+		"Share":        func() error { _, err := frame.Share(0, 2).Collect(ctx); return err },
 		"Local":        func() error { _, err := frame.Local().Collect(ctx); return err },
 		"Save":         func() error { _, err := frame.Save(ctx, "u"); return err },
 		"CollectSet":   func() error { _, err := frame.CollectSet(ctx, "x"); return err },

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -19,7 +20,8 @@ import (
 
 // The shares of a DataFrame do not ask each other, so each decides by itself how a text file is
 // divided, from the same bytes: its first rows, and probes in the rest. If these are alike, a share
-// is a range of bytes. Otherwise each reads the whole file, and takes a range of its rows.
+// is a range of bytes, or some of several files that cannot be cut. Otherwise each reads all, and
+// takes a range of the rows.
 
 const (
 	spreadProbes       = 32 // besides one before the start of each share
@@ -33,8 +35,9 @@ type division struct {
 	key   string // that of its parsedRanges
 
 	layout *textLayout // nil unless the shares are ranges of bytes
+	starts []int       // the first file of each share, and the end; nil unless they are whole files
 
-	// These describe the first rows, if there is a layout.
+	// These describe the first rows, if there is one of the two.
 	fields   []column.Field
 	kinds    sqltype.Kinds
 	declared []sqltype.Declaration
@@ -65,9 +68,7 @@ func (c *Cache) divisionOf(ctx context.Context, f *file, count int) (*division, 
 		return known, nil
 	}
 	isSettled := stamp.Settled()
-	if err := d.probe(ctx, c, f); errors.Is(err, readoptions.ErrNotSliced) || isIrregular(err) {
-		d.layout = nil
-	} else if err != nil {
+	if err := d.probe(ctx, c, f); err != nil {
 		return nil, err
 	}
 	if isSettled {
@@ -82,24 +83,34 @@ func isIrregular(err error) bool {
 	return isOfRow || errors.Is(err, errIrregular) || errors.Is(err, sor.ErrWider)
 }
 
-// probe sets the layout, and returns an error if the files should not be read by it.
+// probe chooses the division.
 func (d *division) probe(ctx context.Context, c *Cache, f *file) error {
-	in, err := f.shares.open(ctx, c, f.fileSet)
-	if err != nil {
-		return err
-	}
-	length := min(max(in.size>>10, minProbe), maxProbe)
-	if int64(d.count) > in.size/(4*length) {
-		return nil
-	}
 	first, err := c.readSample(ctx, f.fileSet, firstSample)
 	if first == nil {
 		return err
 	}
 	defer first.Release()
 	d.describe(first)
-	if d.layout, err = in.layout(ctx, first, false); d.layout == nil {
+	err = d.probeBytes(ctx, c, f, first)
+	if errors.Is(err, readoptions.ErrNotSliced) || isIrregular(err) {
+		d.layout = nil
+		return d.probeFiles(ctx, c, f.fileSet)
+	}
+	return err
+}
+
+// probeBytes sets the layout, and returns an error if the files should not be read by it.
+func (d *division) probeBytes(ctx context.Context, c *Cache, f *file, first *sample) error {
+	in, err := f.shares.open(ctx, c, f.fileSet)
+	if err != nil {
 		return err
+	}
+	length := min(max(in.size>>10, minProbe), maxProbe)
+	if int64(d.count) > in.size/(4*length) {
+		return errIrregular
+	}
+	if d.layout, err = in.layout(ctx, first, false); d.layout == nil {
+		return cmp.Or(err, errIrregular)
 	}
 	needsAllRows := func(k sqltype.Kind) bool { return k.Unclear() || k.IsNested() }
 	if !slices.Equal(d.layout.report.Fields, d.fields) || slices.ContainsFunc(d.kinds, needsAllRows) {
@@ -178,29 +189,43 @@ func (d *division) differs(t plan.Table) string {
 	return ""
 }
 
-// read returns the table of some columns of a share.
-func (d *division) read(
-	ctx context.Context, c *Cache, f fileSet, in *text, own share.Share, cols []int,
-) (*textTable, error) {
+// read returns the table of a share, with at least some columns. The caller must release it.
+func (d *division) read(ctx context.Context, c *Cache, f *file, own share.Share, cols []int) (Table, *losses, error) {
+	if d.starts != nil {
+		return d.readFiles(ctx, c, f, own)
+	}
+	in, err := f.shares.open(ctx, c, f.fileSet)
+	if err != nil {
+		return nil, nil, err
+	}
 	const least = 1 << 20 // a shorter range is not worth a thread
 	bytes := own.Of(in.size)
 	size, threads := bytes.To-bytes.From, int64(c.loader.Runner.Options(ctx).ThreadCount())
 	n := size/c.rangeSize(d.layout) + 1
 	n = max(n, min((n+threads-1)/threads*threads, size/least))
-	t := d.table(c, f, in, sor.Cut(in.size, sor.Options{From: bytes.From, Len: size}, int(n), 1), cols)
+	t := d.table(c, f.fileSet, in, sor.Cut(in.size, sor.Options{From: bytes.From, Len: size}, int(n), 1), cols)
 	ranges := plan.Identity(t.Chunks())
-	var err error
 	if t.stats, err = t.statsOf(ctx, ranges); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if err := d.checkKinds(t); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return t, t.sendSuspects(ranges, func(b []byte) error { return t.setSuspects(ctx, b) })
+	err = t.sendSuspects(ranges, func(b []byte) error { return t.setSuspects(ctx, b) })
+	report := *d.layout.report
+	report.Suspects = t.suspects
+	return t, &losses{report: &report}, err
 }
 
-// countRows returns which rows of the whole text are in the bytes of a share.
-func (d *division) countRows(ctx context.Context, in *text, own share.Share) (rows share.Range, err error) {
+// countRows returns which rows of the whole text are those of a share.
+func (d *division) countRows(ctx context.Context, c *Cache, f *file, own share.Share) (rows share.Range, _ error) {
+	if d.starts != nil {
+		return d.countFileRows(ctx, c, f, own)
+	}
+	in, err := f.shares.open(ctx, c, f.fileSet)
+	if err != nil {
+		return rows, err
+	}
 	o := in.options
 	if o.Sample == 0 {
 		o.Sample = -1
@@ -211,9 +236,6 @@ func (d *division) countRows(ctx context.Context, in *text, own share.Share) (ro
 	bytes := own.Of(in.size)
 	if rows.From, err = in.rowsBefore(ctx, o, bytes.From); err == nil {
 		rows.To, err = in.rowsBefore(ctx, o, bytes.To)
-	}
-	if err == nil {
-		d.counted.Store(own.Index, rows)
 	}
 	return rows, err
 }

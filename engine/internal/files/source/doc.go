@@ -40,6 +40,11 @@
 // of its ranges, and all get the statistics of all. The query is then bound to the true types, and
 // never restarts. Columns for which the cache has no room are parsed twice.
 //
+// # Shares
+//
+// [Files.Share] gives a DataFrame one of several shares of a file, without asking other nodes. That
+// of a large text file has the same ranges, with the types of the first rows (division.go).
+//
 // # Iceberg and Delta
 //
 // A query is first bound to the schema alone. The filters of that plan choose the files, and it is

@@ -58,7 +58,7 @@ type file struct {
 	shapes       sqltype.Kinds   // the kinds that a stream has found in all rows; they outlast its sample
 	snapshot     *snapshot       // nil for plain files
 	estimate     *sample         // see Files.Columns; may be nil
-	shares       *shares         // nil unless Files.Share has divided its text
+	shares       shares          // see Files.Share
 	redactedName string          // the path for warnings after Files.Redact; else ""
 }
 

@@ -1,7 +1,6 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,9 +17,10 @@ var errRebind = errors.New("a share needs other rows of a file")
 
 // shares is what a statement has read of the shares of a text file.
 type shares struct {
-	files *sor.Input // nil until open is called
-	text  *text
-	lost  *losses // those of the shares that are ranges of bytes; may be nil
+	files  *sor.Input // nil until open is called
+	text   *text
+	tables []Table   // those of division.read
+	lost   []*losses // those of the tables
 }
 
 // open opens the text of f, once for the statement.
@@ -28,9 +28,10 @@ func (s *shares) open(ctx context.Context, c *Cache, f fileSet) (_ *text, err er
 	if s.text != nil {
 		return s.text, nil
 	}
-	s.release()
-	if s.files, err = f.open(); err != nil {
-		return nil, err
+	if s.files == nil {
+		if s.files, err = f.open(); err != nil {
+			return nil, err
+		}
 	}
 	in, err := c.textOf(ctx, f, s.files)
 	if err == nil {
@@ -39,12 +40,15 @@ func (s *shares) open(ctx context.Context, c *Cache, f fileSet) (_ *text, err er
 	return s.text, err
 }
 
-// release closes the files. s may be nil.
+// release releases the files and the tables, which were only read.
 func (s *shares) release() {
-	if s != nil && s.files != nil {
-		_ = s.files.Close() // they were only read
-		s.files, s.text = nil, nil
+	if s.files != nil {
+		_ = s.files.Close()
 	}
+	for _, t := range s.tables {
+		_ = t.Release()
+	}
+	*s = shares{}
 }
 
 // Has reports whether t is the table of one of the files.
@@ -75,7 +79,6 @@ func (s *Files) Share(
 	if columnsOf(f.table) != nil {
 		return t, own.Of(t.Rows()), nil
 	}
-	f.shares = cmp.Or(f.shares, new(shares))
 	part, rows, err := s.shareOfText(ctx, f, own, neededColumns(n, t))
 	s.rebinds = s.rebinds || err == errRebind
 	return part, rows, err
@@ -108,27 +111,21 @@ func (s *Files) shareOfText(
 	if err != nil {
 		return nil, rows, err
 	}
-	if d.layout == nil {
+	if d.layout == nil && d.starts == nil {
 		return f.table, own.Of(f.table.Rows()), f.needAllRows()
-	}
-	in, err := f.shares.open(ctx, s.Cache, f.fileSet)
-	if err != nil {
-		return nil, rows, err
 	}
 	counted, isCounted := d.counted.Load(own.Index)
 	other := d.differs(f.table)
 	if !isCounted && other == "" {
-		t, err := d.read(ctx, s.Cache, f.fileSet, in, own, cols)
+		t, lost, err := d.read(ctx, s.Cache, f, own, cols)
 		if err == nil {
-			report := *d.layout.report
-			report.Suspects = t.suspects
-			f.shares.lost = &losses{report: &report}
+			f.shares.tables, f.shares.lost = append(f.shares.tables, t), append(f.shares.lost, lost)
 			return t, share.Range{To: t.Rows()}, nil
 		} else if !isIrregular(err) {
 			return nil, rows, err
 		}
 	}
-	// The other shares may not know of the irregular rows, so this one must keep to its bytes.
+	// The other shares may not know of the irregular rows, so this one must keep to its bounds.
 	if err := f.needAllRows(); err != nil {
 		return nil, rows, err
 	}
@@ -140,7 +137,9 @@ func (s *Files) shareOfText(
 	if isCounted {
 		return f.table, counted.(share.Range), nil
 	}
-	rows, err = d.countRows(ctx, in, own)
+	if rows, err = d.countRows(ctx, s.Cache, f, own); err == nil {
+		d.counted.Store(own.Index, rows)
+	}
 	return f.table, rows, err
 }
 
@@ -158,7 +157,7 @@ func (f *file) needAllRows() error {
 // place.
 func (s *Files) dropDivided(n plan.Node) {
 	for _, f := range s.files {
-		if n == nil || f.shares == nil || !f.provisional() {
+		if n == nil || f.shares.tables == nil || !f.provisional() {
 			continue
 		}
 		reads := func(n plan.Node) bool {
@@ -166,7 +165,7 @@ func (s *Files) dropDivided(n plan.Node) {
 			return ok && scan.Table == plan.Table(f.table)
 		}
 		if all, _ := plan.CountReaders(n); !slices.ContainsFunc(all, reads) {
-			f.replace(nil, f.shares.lost)
+			f.replace(nil, nil)
 		}
 	}
 }

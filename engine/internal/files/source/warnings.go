@@ -113,10 +113,15 @@ func (s *Files) Warnings(quoteName func(string) string) (all []string) {
 		if !s.readsAll {
 			query.Columns = f.read
 		}
-		all = append(all, f.redacted(slices.Concat(f.found, f.lost.warnings(query)))...)
+		own := slices.Concat(f.found, f.lost.warnings(query))
+		query.Columns = nil // NoteReads does not know the tables of shares
+		for _, lost := range f.shares.lost {
+			own = append(own, lost.warnings(query)...)
+		}
+		all = append(all, f.redacted(own)...)
 		t := f.estimate
-		if own, ok := f.table.(*sample); ok && s.purpose == forSchema {
-			t = own
+		if first, ok := f.table.(*sample); ok && s.purpose == forSchema {
+			t = first
 		}
 		if t != nil {
 			all = append(all, fmt.Sprintf("%s: the columns are estimated from its first %s; SUMMARIZE reads all",

@@ -253,17 +253,24 @@ func (d *divider) byHash(n plan.Node, keys []plan.Expr) plan.Node {
 	}
 	var hashes []plan.Expr
 	for i, key := range keys {
-		if key.Type() == column.Bool {
-			key = plan.Convert(key, column.Int)
-		} else if collated, err := plan.Keys(false, key, key); err == nil { // one value may have several spellings
-			key = collated[0]
-		}
-		hash := plan.MustCall(function.OfPostgres("HASH"), key, plan.IntConst(int64(i+1)))
+		hash := plan.MustCall(function.OfPostgres("HASH"), hashed(key), plan.IntConst(int64(i+1)))
 		hashes = append(hashes, plan.MustCall(function.BuiltIn("COALESCE"), hash, plan.IntConst(0)))
 	}
 	positive := plan.Operator("&", xor(hashes), plan.IntConst(math.MaxInt64))
 	index := plan.Operator("%", positive, plan.IntConst(int64(d.Count)))
 	return &plan.Filter{Input: n, Cond: plan.Operator("=", index, plan.IntConst(int64(d.Index)))}
+}
+
+// hashed returns what stands for x in a hash. It is the same for all spellings of a value, and for
+// all forms in which package lower may compute it.
+func hashed(x plan.Expr) plan.Expr {
+	switch k := plan.TypeOf(x).Kind; {
+	case x.Type() == column.Bool:
+		return plan.Convert(x, column.Int)
+	case x.Type() != column.String && (k.Of == column.Decimal || k.IsHuge()):
+		return plan.MustCall(function.BuiltIn("RTRIM"), plan.Convert(x, column.String), plan.TextConst("0."))
+	}
+	return plan.KeyOf(x)
 }
 
 // xor combines some INTs in a balanced tree, since there may be thousands.
