@@ -55,6 +55,8 @@ type nameIndex struct {
 	segments immutable.Map[[]string] // ids of the segments of each table, in their order
 	// watermarks has the Made.Count of the last segment of each table, by its id.
 	watermarks immutable.Map[uint64]
+	// interleaved has the ids of the tables with segments of several nodes.
+	interleaved immutable.Map[bool]
 	// commits has the greatest commit mark among the segments of each table, by its id.
 	commits   immutable.Map[uint64]
 	logged    immutable.Map[*storage.TableState] // the tables of the log, by id

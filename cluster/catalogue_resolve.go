@@ -97,6 +97,8 @@ type stampedID struct {
 
 // setSegments sets the visible segments of a table, in the order of compareAge.
 func (c *catalogue) setSegments(table string, visible []stampedID) {
+	isOfOtherNode := func(s stampedID) bool { return s.made.Node != visible[0].made.Node }
+	setOrDelete(&c.interleaved, table, slices.ContainsFunc(visible, isOfOtherNode))
 	if len(visible) == 0 {
 		c.segments.Delete(table)
 		c.watermarks.Delete(table)

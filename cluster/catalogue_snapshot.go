@@ -95,6 +95,12 @@ func (m Snapshot) Has(name string) bool {
 	return m.ids.Get(name) != ""
 }
 
+// KeepsOrder reports whether the rows of t, a table of m, keep their order until a statement
+// changes it. Compaction moves those of a table with a sort key, or with appends of several nodes.
+func (m Snapshot) KeepsOrder(t *Table) bool {
+	return len(t.Schema().ClusterBy) == 0 && !m.interleaved.Has(t.BaseID())
+}
+
 // Table is like Node.Table. If the table is gone by now, or some of its rows are elsewhere, the
 // error is ErrStaleSnapshot, or ErrConflict within a transaction.
 func (m Snapshot) Table(ctx context.Context, name string) (*Table, error) {

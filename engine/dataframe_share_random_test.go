@@ -142,7 +142,8 @@ func sortedLines(t *testing.T, d *DataFrame) (lines []string) {
 	for _, row := range all {
 		cells := make([]string, len(row))
 		for i, v := range row {
-			if cells[i] = v.String(); v.Valid && v.Type == Float {
+			cells[i] = v.String()
+			if v.Valid && v.Type == Float {
 				cells[i] = fmt.Sprintf("%.2f", v.Float)
 			}
 		}

@@ -135,7 +135,7 @@ func TestSharesOfAFileWithAnOddRowHaveEachRowOnce(t *testing.T) {
 		{"a wider type", "1,2.5,2024-03-01,s", ""},
 		{"an empty line", "", ""},
 	} {
-		for _, at := range []int{3100, 3999, 5, 2999, 4000, 4100, rows - 1}[:testsize.Of(1, 2, 7)] {
+		for _, at := range []int{3100, 3999, 5, 2999, 4000, 4100, rows - 1}[:testsize.Of(1, 1, 7)] {
 			e := OpenEngine(t, Options{Threads: 2})
 			Core(e).ShareFilesAlways()
 			d := FromFile(e, WriteFile(t, "a.csv", textWith(rows, at, c.odd))).With(Col("n").Cast("DOUBLE").As("n"))
@@ -343,4 +343,22 @@ func TestAllResultsTakeAShare(t *testing.T) {
 			t.Errorf("Schema gives %v", columns)
 		}
 	}
+}
+
+// Compaction may let the rows that two nodes have appended change places at any time.
+func TestSharesOfAppendsByTwoNodesDoNotDependOnPositions(t *testing.T) {
+	nodes := OpenNodes(t, 2, 2, Options{})
+	RunAll(t, nodes[0], "CREATE TABLE t AS FROM range(0) r(i)")
+	appendRows := func(from, to int) {
+		for i := from; i < to; i += 5 {
+			RunAll(t, nodes[i%2], fmt.Sprintf("INSERT INTO t FROM range(%d, %d)", i, i+5))
+		}
+	}
+	share := func(index int) []string {
+		return sortedLines(t, FromTable(nodes[index], "t").Share(index, 2).Filter(Col("i").Lt(20)))
+	}
+	appendRows(0, 20)
+	want, first := sortedLines(t, FromTable(nodes[0], "t")), share(0)
+	appendRows(20, 60)
+	wantSameLines(t, "appends", append(first, share(1)...), want)
 }

@@ -31,7 +31,7 @@ func (pl *planner) Share(ctx context.Context, n plan.Node, s share.Share, readsC
 	part, isUneven, err := share.Plan(n, s, share.Sources{
 		HasOrder: func(t plan.Table) bool {
 			stored, ok := t.(*cluster.Table)
-			return files.Has(t) || ok && len(stored.Schema().ClusterBy) == 0
+			return files.Has(t) || ok && pl.tables.snapshot().KeepsOrder(stored)
 		},
 		Rows: func(t plan.Table) (plan.Table, share.Range, error) {
 			if files.Has(t) {
