@@ -291,7 +291,7 @@
 // there, or from a replica if the home cannot be reached. GetAndWait waits at the home, and ends
 // with an error if the home is no longer a member. Lost replicas are restored by the home, or by
 // another node with a replica if the home is gone (see repairer.values). List asks all members for
-// their keys.
+// their keys. Package engine/app also changes the values of a lost home, through [LocalValues].
 //
 // # The catalogue
 //

@@ -36,6 +36,7 @@ type store struct {
 	mu      sync.Mutex
 	busy    map[Key]chan struct{} // keys that are being put or deleted; closed at the end
 	waiters map[Key]*waiter
+	recent  map[Key]bool // keys of this home that were put since the node was opened
 	closed  chan struct{}
 }
 
@@ -46,7 +47,10 @@ type waiter struct {
 }
 
 func newStore(n *Node) *store {
-	return &store{node: n, busy: map[Key]chan struct{}{}, waiters: map[Key]*waiter{}, closed: make(chan struct{})}
+	return &store{
+		node: n, busy: map[Key]chan struct{}{}, waiters: map[Key]*waiter{}, recent: map[Key]bool{},
+		closed: make(chan struct{}),
+	}
 }
 
 func (s *store) close() { close(s.closed) }
@@ -75,7 +79,7 @@ func (s *store) Put(ctx context.Context, key Key, value []byte) error {
 		if k.Home != s.node.id {
 			return s.putAt(ctx, k.Home, kindPut, k, value)
 		}
-		if err := s.node.backend.Put(k, value); err != nil {
+		if err := s.putHere(k, value); err != nil {
 			return err
 		}
 		s.wake(func(w Key) bool { return w == k }) // the value can be read, even if copying fails
@@ -89,11 +93,34 @@ func (s *store) Delete(ctx context.Context, key Key) error {
 			_, err := s.node.net.Call(ctx, k.Home, kindDelete, storage.AppendKey(nil, k))
 			return err
 		}
-		if err := s.node.backend.Delete(k); err != nil {
+		if err := s.deleteHere(k); err != nil {
 			return err
 		}
 		return s.deleteReplicas(ctx, k)
 	}))
+}
+
+var errEarlierValue = fmt.Errorf("%w, from an earlier run: delete it, or use Key.ForRun", ErrValueExists)
+
+// putHere stores a value whose home is this node.
+func (s *store) putHere(k Key, value []byte) error {
+	err := s.node.backend.Put(k, value)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err == nil {
+		s.recent[k] = true
+	} else if errors.Is(err, ErrValueExists) && !s.recent[k] {
+		return errEarlierValue
+	}
+	return err
+}
+
+// deleteHere removes a value or a replica from this node.
+func (s *store) deleteHere(k Key) error {
+	s.mu.Lock()
+	delete(s.recent, k)
+	s.mu.Unlock()
+	return s.node.backend.Delete(k)
 }
 
 // change calls f to put or delete a value. Meanwhile nobody else can change that key.
@@ -105,29 +132,29 @@ func (s *store) change(ctx context.Context, key Key, f func(Key) error) error {
 	if strings.HasPrefix(k.Name, storage.TablePrefix) {
 		return fmt.Errorf("keys that begin with %s are those of tables", storage.TablePrefix)
 	}
-	done, err := s.enter(ctx, k)
+	leave, err := s.enter(ctx, k)
 	if err != nil {
 		return err
 	}
-	defer func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		delete(s.busy, k)
-		close(done)
-	}()
+	defer leave()
 	return f(k)
 }
 
-// enter waits until nobody changes the key, and reserves it. The caller must close done.
-func (s *store) enter(ctx context.Context, k Key) (done chan struct{}, err error) {
+// enter waits until nobody changes the key, and reserves it until leave is called.
+func (s *store) enter(ctx context.Context, k Key) (leave func(), err error) {
 	for {
 		s.mu.Lock()
 		other := s.busy[k]
 		if other == nil {
-			done = make(chan struct{})
+			done := make(chan struct{})
 			s.busy[k] = done
 			s.mu.Unlock()
-			return done, nil
+			return func() {
+				s.mu.Lock()
+				defer s.mu.Unlock()
+				delete(s.busy, k)
+				close(done)
+			}, nil
 		}
 		s.mu.Unlock()
 		select {

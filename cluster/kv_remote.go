@@ -31,7 +31,8 @@ func (s *store) ranked(k Key, members []Member) []Member {
 }
 
 // replicate copies a value of this node to the other nodes that should have it. If one of them is
-// dead and still among the members, or its disk is full, the next one takes its place.
+// dead and still among the members, or its disk is full, the next one takes its place. If none is
+// left for a dead one, the value has fewer replicas, as it would once the death is noticed.
 func (s *store) replicate(ctx context.Context, k Key, value []byte) error {
 	if s.node.net == nil || s.node.replicas < 2 {
 		return nil
@@ -49,28 +50,40 @@ func (s *store) replicate(ctx context.Context, k Key, value []byte) error {
 						err = s.putAt(ctx, m.ID, kindCopy, k, value)
 					}
 				}
-				if !errors.Is(err, ErrUnavailable) && !IsDiskError(err) {
+				if !isAway(err) && !IsDiskError(err) {
 					return err
 				}
-				next := n + int(spares.Add(1)) - 1
-				if next >= len(to) {
+				if next := n + int(spares.Add(1)) - 1; next < len(to) {
+					m = to[next]
+					continue
+				}
+				if !isAway(err) {
 					return err
 				}
-				m = to[next]
+				s.node.logger().Warn("a value lacks a replica, because a node cannot be reached", "node", m.Name)
+				return nil
 			}
 		})
 	}
 	return g.Wait()
 }
 
-// deleteReplicas removes all replicas of a value.
+// isAway reports whether a request has failed because its node is dead, cut off or closed.
+func isAway(err error) bool { return errors.Is(err, ErrUnavailable) || errors.Is(err, ErrClosed) }
+
+// deleteReplicas removes the replicas of a value from the members that can be reached.
 func (s *store) deleteReplicas(ctx context.Context, k Key) error {
 	if s.node.net == nil {
 		return nil
 	}
 	var g task.Group
 	for _, m := range s.replicaNodes(k) {
-		g.Go(func() error { return s.deleteReplicaAt(ctx, m, k) })
+		g.Go(func() error {
+			if err := s.deleteReplicaAt(ctx, m, k); !isAway(err) {
+				return err
+			}
+			return nil
+		})
 	}
 	return g.Wait()
 }
@@ -235,7 +248,8 @@ func (s *store) waitRemote(ctx context.Context, k Key) ([]byte, error) {
 }
 
 // Each node knows the values that it has, as their home or as a replica. All nodes together know
-// all values.
+// all values. But a replica does not count if its home answers and lacks the value: the replica's
+// node has missed the deletion.
 
 func (s *store) List(ctx context.Context, prefix string) ([]Key, error) {
 	keys, err := s.list(ctx, prefix)
@@ -248,7 +262,7 @@ func (s *store) list(ctx context.Context, prefix string) ([]Key, error) {
 		return nil, err
 	}
 	members := s.node.Members()
-	found := make([][]Key, len(members))
+	found, away := make([][]Key, len(members)), make([]bool, len(members))
 	var g task.Group
 	for i, m := range members {
 		g.Go(func() (err error) {
@@ -258,7 +272,8 @@ func (s *store) list(ctx context.Context, prefix string) ([]Key, error) {
 			}
 			b, err := s.node.net.Call(ctx, m.ID, kindList, []byte(prefix))
 			// Other nodes have replicas of its values, or nobody has.
-			if errors.Is(err, ErrUnavailable) || errors.Is(err, ErrClosed) {
+			if isAway(err) {
+				away[i] = true
 				return nil
 			}
 			if err == nil {
@@ -270,7 +285,18 @@ func (s *store) list(ctx context.Context, prefix string) ([]Key, error) {
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
-	keys := slices.Concat(found...)
+	answered := map[string]bool{}
+	for i, m := range members {
+		answered[m.ID] = !away[i]
+	}
+	var keys []Key
+	for i, m := range members {
+		for _, k := range found[i] {
+			if k.Home == m.ID || !answered[k.Home] {
+				keys = append(keys, k)
+			}
+		}
+	}
 	slices.SortFunc(keys, func(a, b Key) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Home, b.Home)) })
 	return slices.Compact(keys), ctx.Err()
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // A value that does not belong to a table has a file of its own, named after the hash of its key.
@@ -74,7 +75,7 @@ func (d *Directory) Get(k Key) ([]byte, error) {
 	return value, InFile(file, err)
 }
 
-// Keys returns the keys of all values whose names begin with prefix. It reads every file, because
+// Keys returns the keys of all values whose names begin with prefix. It opens every file, because
 // the names of files do not contain the keys. The error is ErrCorrupt if nothing else is wrong.
 func (d *Directory) Keys(prefix string) (keys []Key, err error) {
 	files, err := d.fs.List(d.path)
@@ -84,6 +85,9 @@ func (d *Directory) Keys(prefix string) (keys []Key, err error) {
 	var errs, damage []error
 	for _, name := range files {
 		if kind, _ := Classify(name); kind != valueSuffix || strings.HasSuffix(name, tempSuffix) {
+			continue
+		}
+		if prefix != "" && d.hasOtherPrefix(name, prefix) {
 			continue
 		}
 		file := d.file(name)
@@ -108,6 +112,24 @@ func (d *Directory) Keys(prefix string) (keys []Key, err error) {
 		}
 	}
 	return keys, cmp.Or(errors.Join(errs...), errors.Join(damage...))
+}
+
+// hasOtherPrefix reports whether the name of the value in a file is sure not to begin with prefix.
+// It reads only the key, for which the name of the file is a checksum.
+func (d *Directory) hasOtherPrefix(file, prefix string) (isOther bool) {
+	m, err := d.fs.Map(d.file(file))
+	if err != nil {
+		return false
+	}
+	defer m.Close()
+	_ = task.Run(func() error { // after a fault, the caller reads the file and gets the error
+		b := m.Bytes()
+		r := codec.Reader{B: b[min(column.FrameHeader, len(b)):]}
+		k := Key{Name: r.Text(), Home: r.Text()}
+		isOther = valueName(k) == file && !strings.HasPrefix(k.Name, prefix)
+		return nil
+	})
+	return isOther
 }
 
 func readValueKey(frame []byte) (Key, error) {

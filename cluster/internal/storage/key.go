@@ -23,6 +23,14 @@ func (k Key) String() string {
 	return k.Name + "@" + k.Home
 }
 
+// ForRun returns a key with the same name and home, whose value belongs to the present run of an
+// application. Other runs do not see the value. It is removed when the run ends, or, after a crash,
+// at the next start. Only the Store of package engine/app takes such a key. Its Home has a suffix.
+func (k Key) ForRun() Key {
+	const suffix = "/run"
+	return Key{Name: k.Name, Home: strings.TrimSuffix(k.Home, suffix) + suffix}
+}
+
 // TablePrefix begins the names of the values of tables: table/ID/manifest, table/ID/dict/COLUMN,
 // table/ID/CHUNK/COLUMN, table/ID/filter/CHUNK/COLUMN and table/ID/entry.
 const TablePrefix = "table/"
