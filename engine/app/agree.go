@@ -19,8 +19,10 @@ import (
 // The nodes of a run first agree on who takes part, in two phases. When the node with the lowest
 // id sees as many nodes as the run needs, it proposes them, including itself, to all. Each node
 // acknowledges one proposal at a time, when it also sees all of these nodes: membership changes
-// take a moment to spread. When all have acknowledged, the proposer begins. It follows the events
-// of the other nodes, and this tells them to begin, too. So does every node that begins.
+// take a moment to spread. It answers with its claim to an index (index.go), and the proposer
+// repeats its proposal in the order of the indexes. When all have acknowledged that, the proposer
+// begins. It follows the events of the other nodes, and this tells them to begin, too. So does
+// every node that begins.
 //
 //	         propose              follow, by any that has begun
 //	waiting ────────▶ acknowledged ────────▶ running
@@ -37,6 +39,16 @@ type proposal struct {
 	proposer string // id of the node
 	program  string
 	members  []cluster.Member
+	claims   []claim // of the members
+}
+
+// setNodes sets the members and their claims.
+func (p *proposal) setNodes(nodes []proposedNode) {
+	p.members, p.claims = nil, nil
+	for _, m := range nodes {
+		p.members = append(p.members, cluster.Member{ID: m.ID, Name: m.Name})
+		p.claims = append(p.claims, m.Claim)
+	}
 }
 
 // maxProposeBackoff is the longest pause before an unacknowledged proposal is retried.
@@ -163,15 +175,13 @@ func (r *run) propose(ctx context.Context, members []cluster.Member) error {
 	}
 	r.acknowledged, r.frozen = p, false
 	r.mu.Unlock()
-	q := runRequest{Ask: askPropose, Run: p.run, Program: p.program}
-	for _, m := range members {
-		q.Nodes = append(q.Nodes, proposedNode{ID: m.ID, Name: m.Name})
-	}
 	asking, cancel := context.WithCancelCause(ctx)
 	var watch sync.WaitGroup
 	watch.Go(func() { cancel(r.awaitMembers(asking, members, false)) })
-	err := r.askAll(asking, members, q)
-	final := slices.ContainsFunc([]error{errSurplus, errSizes, errPrograms}, func(final error) bool { return errors.Is(err, final) })
+	nodes, err := r.negotiate(asking, p)
+	final := slices.ContainsFunc([]error{errSurplus, errSizes, errPrograms, errIndexes}, func(final error) bool {
+		return errors.Is(err, final)
+	})
 	// A node has left meanwhile. If it has refused permanently, that is why.
 	if err != nil && !final && ctx.Err() == nil && asking.Err() != nil {
 		err = context.Cause(asking)
@@ -181,8 +191,12 @@ func (r *run) propose(ctx context.Context, members []cluster.Member) error {
 	if err == nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
+		p.setNodes(nodes)
 		r.start(p)
 		return nil
+	}
+	if errors.Is(err, errIndexes) {
+		r.refuseAll(ctx, members, err)
 	}
 	if final {
 		r.refuseStart(err)
@@ -243,15 +257,35 @@ func (r *run) awaitMembers(ctx context.Context, nodes []cluster.Member, all bool
 	}
 }
 
-// askAll sends a request to all members except this one, at the same time.
-func (r *run) askAll(ctx context.Context, members []cluster.Member, q runRequest) error {
+// negotiate has a proposal acknowledged twice: to learn the claims of the nodes, and to tell them
+// their indexes. It returns the nodes in the order of these.
+func (r *run) negotiate(ctx context.Context, p *proposal) (nodes []proposedNode, err error) {
+	for _, m := range p.members {
+		nodes = append(nodes, proposedNode{ID: m.ID, Name: m.Name})
+	}
+	if err := r.proposeTo(ctx, p, nodes); err != nil {
+		return nil, err
+	}
+	if nodes, err = orderByIndex(nodes); err != nil {
+		return nil, err
+	}
+	return nodes, r.proposeTo(ctx, p, nodes)
+}
+
+// proposeTo sends a proposal to all nodes at the same time, and sets their claims.
+func (r *run) proposeTo(ctx context.Context, p *proposal, nodes []proposedNode) error {
+	request := cluster.Encode(runRequest{Ask: askPropose, Run: p.run, From: r.self, Program: p.program, Nodes: nodes})
 	var g task.Group
-	for _, m := range members {
+	for i, m := range nodes {
 		if m.ID == r.self {
+			nodes[i].Claim = r.claim
 			continue
 		}
 		g.Go(func() error {
-			if err := r.ask(ctx, m, q); err != nil {
+			err := r.node.Fetch(ctx, cluster.Member{ID: m.ID}, kindRun, request, func(b []byte) error {
+				return cluster.Decode(b, &nodes[i].Claim)
+			})
+			if err != nil {
 				return fmt.Errorf("node %s: %w", m.Name, err)
 			}
 			return nil
@@ -260,12 +294,22 @@ func (r *run) askAll(ctx context.Context, members []cluster.Member, q runRequest
 	return g.Wait()
 }
 
+// refuseAll tells the other members why there will be no run.
+func (r *run) refuseAll(ctx context.Context, members []cluster.Member, why error) {
+	var told sync.WaitGroup
+	for _, m := range members {
+		if m.ID != r.self {
+			// A node that has heard it may leave before it answers.
+			told.Go(func() { _ = r.ask(ctx, m, runRequest{Ask: askRefuse, Err: cluster.EncodeError(why)}) })
+		}
+	}
+	told.Wait()
+}
+
 // acknowledge answers a proposal.
 func (r *run) acknowledge(ctx context.Context, q runRequest) error {
 	p := &proposal{run: q.Run, proposer: q.From, program: q.Program}
-	for _, m := range q.Nodes {
-		p.members = append(p.members, cluster.Member{ID: m.ID, Name: m.Name})
-	}
+	p.setNodes(q.Nodes)
 	if err := r.promise(ctx, p, false); err != nil {
 		return err
 	}
@@ -387,7 +431,8 @@ func (r *run) start(p *proposal) {
 	r.started, r.id, r.members = true, p.run, p.members
 	r.peers = make([]peer, len(p.members))
 	for i, m := range p.members {
-		r.peers[i] = peer{arrived: map[string]int{}, recovered: map[int]bool{}}
+		r.peers[i] = peer{arrived: map[string]int{}, recovered: map[int]bool{}, lastRun: p.claims[i].Run}
+		r.peers[i].life, r.peers[i].die = context.WithCancel(context.Background())
 		if m.ID == r.self {
 			r.index = i
 		}

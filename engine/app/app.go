@@ -1,20 +1,14 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"runtime/debug"
-	"slices"
-	"sync"
+	"time"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/system/task"
 )
 
 // Application is a program that runs on all nodes of a cluster at the same time. The nodes share
@@ -78,6 +72,10 @@ type RunOptions struct {
 
 	Nodes   int                    // number of processes that take part, the same in all; 0 means 1
 	Cluster *remote.ClusterOptions // how this process joins the others; nil if there are none
+
+	// Index is the index of this node. Set it in all processes or in none. Without it, indexes go by
+	// the names of the nodes. A directory keeps the index that it has had: another one is an error.
+	Index *int
 }
 
 // Run runs an application on a node in this process. It waits until all nodes have joined, and
@@ -88,6 +86,22 @@ func Run(ctx context.Context, o RunOptions, app Application) error {
 	if n > 1 && o.Cluster == nil {
 		return fmt.Errorf("a run of %d nodes needs RunOptions.Cluster", n)
 	}
+	if o.Index == nil || 0 <= *o.Index && *o.Index < n {
+		return runNode(ctx, o, n, app)
+	}
+	// The node joins only so that the others end with the error, too, and do not wait for it.
+	ctx, cancel := context.WithTimeout(ctx, refusalTime)
+	defer cancel()
+	if err := runNode(ctx, o, n, app); errors.Is(err, errIndexes) {
+		return err
+	}
+	return errOutOfRange("this node", *o.Index, n)
+}
+
+// refusalTime is how long a node with an impossible index waits for the others.
+const refusalTime = 5 * time.Second
+
+func runNode(ctx context.Context, o RunOptions, n int, app Application) error {
 	r, err := open(ctx, o.Options, n, app)
 	if err != nil {
 		if o.Cluster != nil {
@@ -95,6 +109,7 @@ func Run(ctx context.Context, o RunOptions, app Application) error {
 		}
 		return err
 	}
+	r.claim.Wish = o.Index
 	if o.Cluster != nil {
 		c := *o.Cluster
 		if c.JoinTimeout == 0 {
@@ -109,106 +124,6 @@ func Run(ctx context.Context, o RunOptions, app Application) error {
 		return errors.Join(err, closing)
 	}
 	return err
-}
-
-// RunLocal runs an application on n nodes in this process, named node0, node1 and so on. If o.Dir
-// is set, each has a directory of its name there. The nodes divide o.Memory. Each chunk is stored
-// on one node.
-func RunLocal(ctx context.Context, n int, app Application, o engine.Options) error {
-	return runLocal(ctx, n, 1, app, o)
-}
-
-// runLocal does what RunLocal does, with a number of replicas of each chunk.
-func runLocal(ctx context.Context, n, replicas int, app Application, o engine.Options) error {
-	errs, err := runMesh(ctx, n, replicas, app, o, cluster.NewMesh())
-	if err != nil {
-		return err
-	}
-	for i, err := range errs { // prefer the error of the node where it happened
-		if ne := (*NodeError)(nil); errors.As(err, &ne) && ne.Index == i {
-			return err
-		}
-	}
-	return cmp.Or(errs...)
-}
-
-// runMesh runs an application on the nodes of a mesh. It returns the result of each node, by index.
-func runMesh(ctx context.Context, n, replicas int, app Application, o engine.Options, mesh *cluster.Mesh) ([]error, error) {
-	if n < 1 {
-		return nil, fmt.Errorf("a run of %d nodes: there must be at least 1", n)
-	}
-	if o.Memory <= 0 {
-		o.Memory = statement.DefaultMemory()
-	}
-	o.Memory /= int64(n)
-	names := &localNames{ids: make([]string, 0, n), mesh: mesh, all: make(chan struct{})}
-	runs, errs := make([]*run, n), make([]error, n)
-	opening, openCtx := task.WithContext(ctx)
-	for i := range n {
-		opening.Go(func() (err error) {
-			own := o
-			if o.Dir != "" {
-				own.Dir = filepath.Join(o.Dir, fmt.Sprint("node", i))
-			}
-			if runs[i], err = open(openCtx, own, n, app); err != nil {
-				return err
-			}
-			runs[i].node.SetReplicas(replicas)
-			return runs[i].node.Join(openCtx, names.join)
-		})
-	}
-	err := opening.Wait()
-	var nodes sync.WaitGroup
-	for i, r := range runs {
-		if r == nil {
-			continue
-		}
-		nodes.Go(func() {
-			at := i // stands in until the node has an index
-			var ran error
-			if err == nil {
-				ran = r.run(ctx)
-				at = names.index(r.self)
-			}
-			if closing := r.engine.Close(); closing != nil {
-				ran = errors.Join(ran, closing)
-			}
-			errs[at] = ran
-		})
-	}
-	nodes.Wait()
-	return errs, err
-}
-
-// localNames names the nodes of this process in the order of their ids, so that the names match
-// their indexes.
-type localNames struct {
-	mesh *cluster.Mesh
-	mu   sync.Mutex
-	ids  []string
-	all  chan struct{} // closed when all ids are known
-}
-
-func (l *localNames) join(ctx context.Context, local cluster.Local) (cluster.Network, error) {
-	l.mu.Lock()
-	l.ids = append(l.ids, local.ID)
-	if len(l.ids) == cap(l.ids) {
-		slices.Sort(l.ids)
-		close(l.all)
-	}
-	l.mu.Unlock()
-	select {
-	case <-l.all:
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-	return l.mesh.Join(fmt.Sprint("node", l.index(local.ID)))(ctx, local)
-}
-
-// index returns the index of a node. All ids must be known.
-func (l *localNames) index(id string) int {
-	i, _ := slices.BinarySearch(l.ids, id)
-	return i
 }
 
 // callUser calls a function of the application. It returns a panic as an error.

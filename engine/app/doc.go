@@ -16,6 +16,8 @@
 // long before gossip is sure. A node reports what it has heard before what follows from that, so a
 // later error is never taken for the first.
 //
+// The first living node prepares the store before Run begins, and tidies it at the end (prepare.go).
+//
 // Nodes also leave in two steps: when all have ended, and when all know that. So the end of a node
 // is never taken for its death.
 package app

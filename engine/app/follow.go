@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,12 +16,15 @@ const kindRun = "run"
 
 // Requests between the nodes of an application.
 const (
-	askPropose = "propose" // acknowledge that Nodes take part in Run
+	askPropose = "propose" // acknowledge that Nodes take part in Run, and send the node's claim
 	askAbort   = "abort"   // forget this proposal
 	askStarted = "started" // has Run begun on the asked node? If not, it must ignore the proposer
 	askFollow  = "follow"  // send the events of Run from At on; the run has begun on node From
-	askRefuse  = "refuse"  // give up: the run goes on without the asked node
+	askRefuse  = "refuse"  // give up, because of Err or else because the run has enough nodes
 	askFrame   = "frame"   // send the value of Key if it is a DataFrame
+	askValue   = "value"   // send the node's own copy of the value of Key
+	askDiscard = "discard" // remove that copy
+	askHints   = "hints"   // send the keys of the node's hints
 )
 
 type runRequest struct {
@@ -31,12 +35,15 @@ type runRequest struct {
 	Nodes []proposedNode `json:"nodes,omitempty"` // sorted by index
 
 	Program string `json:"program,omitempty"` // the proposer's program; see function.Program
-	Key     []byte `json:"key,omitempty"`     // the name of a key whose home is the asked node
+	Key     Key    `json:"key,omitzero"`
+	Err     []byte `json:"err,omitempty"`
 }
 
 type proposedNode struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`
+
+	Claim claim `json:"claim,omitzero"`
 }
 
 // Answers to requests.
@@ -53,7 +60,7 @@ func init() {
 	for name, err := range map[string]error{
 		"run other": errNotRunning, "run unready": errNotReady, "run busy": errBusy, "run surplus": errSurplus,
 		"run sizes": errSizes, "run programs": errPrograms,
-		"run gone": ErrNodeGone,
+		"run gone": ErrNodeGone, "run indexes": errIndexes,
 	} {
 		cluster.RegisterError(name, err)
 	}
@@ -67,17 +74,34 @@ func (r *run) serve(ctx context.Context, request []byte, out func([]byte) error)
 	}
 	switch q.Ask {
 	case askPropose:
-		return r.acknowledge(ctx, q)
+		if err := r.acknowledge(ctx, q); err != nil {
+			return err
+		}
+		return out(cluster.Encode(r.claim))
 	case askAbort:
 		r.forget(q.Run)
 		return nil
 	case askStarted:
 		return r.hasStarted(q.Run)
 	case askRefuse:
-		r.refuseStart(errSurplus)
+		why := errSurplus
+		if q.Err != nil {
+			why = cluster.DecodeError(q.Err)
+		}
+		r.refuseStart(why)
 		return nil
 	case askFrame:
-		return r.sendFrame(ctx, string(q.Key), out)
+		return r.sendFrame(ctx, q.Key, out)
+	case askValue:
+		b, err := r.node.LocalValues().Get(q.Key)
+		if err != nil {
+			return err
+		}
+		return out(b)
+	case askDiscard:
+		return r.node.LocalValues().Delete(ctx, q.Key)
+	case askHints:
+		return out(cluster.Encode(r.localKeys(hintPrefix)))
 	case askFollow:
 		if err := r.begun(q); err != nil {
 			return err
@@ -91,6 +115,54 @@ func (r *run) serve(ctx context.Context, request []byte, out func([]byte) error)
 func (r *run) ask(ctx context.Context, to cluster.Member, q runRequest) error {
 	q.From = r.self
 	return r.node.Fetch(ctx, to, kindRun, cluster.Encode(q), func([]byte) error { return nil })
+}
+
+// fetch sends a request to node i of the run, which may be this one, and returns its answer. The
+// error is errLost if the node is lost.
+func (r *run) fetch(ctx context.Context, i int, q runRequest) (answer []byte, err error) {
+	request := cluster.Encode(q)
+	keep := func(block []byte) error {
+		answer = block
+		return nil
+	}
+	err = r.unlessLost(ctx, i, func(ctx context.Context) error {
+		if i == r.index {
+			return r.serve(ctx, request, keep)
+		}
+		return r.node.Fetch(ctx, r.members[i], kindRun, request, keep)
+	})
+	return answer, err
+}
+
+// errLost is the error of a request to a node that is lost.
+var errLost = errors.New("the node is lost")
+
+// lostTime is how long the run may take to notice that a node is lost.
+const lostTime = 2 * time.Second
+
+// unlessLost calls ask, which needs node i. If the node is lost before it has answered, or if i is
+// negative, the error is errLost.
+func (r *run) unlessLost(ctx context.Context, i int, ask func(context.Context) error) error {
+	if i < 0 || r.peers[i].life.Err() != nil {
+		return cmp.Or(ctx.Err(), errLost)
+	}
+	asking, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(r.peers[i].life, cancel)()
+	err := ask(asking)
+	if isUnreachable(err) {
+		pause(asking, nil, lostTime)
+	} else if !errors.Is(err, context.Canceled) {
+		return err
+	}
+	if r.peers[i].life.Err() != nil {
+		return cmp.Or(ctx.Err(), errLost)
+	}
+	return err
+}
+
+func isUnreachable(err error) bool {
+	return errors.Is(err, cluster.ErrUnavailable) || errors.Is(err, cluster.ErrNoNode) || errors.Is(err, cluster.ErrClosed)
 }
 
 // sendEvents sends the events of this node, beginning with number at, as they happen. It returns
@@ -190,7 +262,7 @@ func decodeEvent(b []byte, n int) (e event, err error) {
 		e.err = cluster.DecodeError(e.Err)
 	}
 	switch e.Kind {
-	case eventArrive, eventEnd, eventBye:
+	case eventPrepared, eventArrive, eventEnd, eventBye:
 	case eventFail, eventLost, eventRecovered:
 		if e.Index < 0 || e.Index >= n {
 			return e, fmt.Errorf("%w: node %d of %d", cluster.ErrGarbled, e.Index, n)

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 
@@ -37,6 +38,7 @@ import (
 //
 // Main also adds each of these flags, unless the program has one of that name:
 //
+//	--index I           index of the node, for all processes or none (default by their names)
 //	--dialect NAME      dialect of SQL and DataFrames: standard, duckdb, postgres or mysql
 //	--advertise HOST    where other nodes reach this one (default that of --listen and --bind)
 //	--gossip-key-file FILE, --tls-cert FILE, --tls-key FILE, --tls-ca FILE, --token-file FILE
@@ -86,6 +88,9 @@ func runMain(ctx context.Context, flags *flag.FlagSet, args []string, stderr io.
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		return exitInterrupted
 	}
+	if errors.Is(err, errIndexes) {
+		return exitUsage
+	}
 	if errors.Is(err, engine.OptionError("Insecure")) && !errors.As(err, new(*NodeError)) {
 		fmt.Fprintln(stderr, nodeflags.SecurityAdvice)
 		return exitUsage
@@ -96,6 +101,7 @@ func runMain(ctx context.Context, flags *flag.FlagSet, args []string, stderr io.
 // mainFlags holds the values of Main's flags.
 type mainFlags struct {
 	nodes, local, replicas int
+	index                  *int
 	join                   string
 	listen, bind, name     string
 	options                engine.Options
@@ -127,6 +133,9 @@ func (m *mainFlags) addOptional(to *flag.FlagSet) {
 	if to.Lookup("dialect") == nil {
 		to.StringVar(&m.options.Dialect, "dialect", "", "`NAME` of the dialect: standard, duckdb, postgres or mysql")
 	}
+	if to.Lookup("index") == nil {
+		to.Func("index", "index `I` of the node, from 0, for all processes or none (default by their names)", m.setIndex)
+	}
 	var f flag.FlagSet
 	m.node.Define(&f)
 	f.VisitAll(func(f *flag.Flag) {
@@ -135,6 +144,15 @@ func (m *mainFlags) addOptional(to *flag.FlagSet) {
 			m.networkFlags = append(m.networkFlags, f.Name)
 		}
 	})
+}
+
+func (m *mainFlags) setIndex(s string) error {
+	i, err := strconv.Atoi(s)
+	if err != nil {
+		return errors.New("not a whole number")
+	}
+	m.index = &i
+	return nil
 }
 
 // check returns an error for values that the types of the flags allow, but that make no sense.
@@ -146,6 +164,8 @@ func (m *mainFlags) check(f *flag.FlagSet) error {
 		return errors.New("--nodes must be 1 or more")
 	case given["local"] && m.local < 1:
 		return errors.New("--local must be 1 or more")
+	case given["local"] && m.index != nil:
+		return errors.New("--index does not go with --local: all its nodes are in this process")
 	case m.replicas < 0:
 		return errors.New("--replicas must not be negative")
 	case m.options.Threads < 0:
@@ -180,16 +200,16 @@ func (m *mainFlags) run(ctx context.Context, stderr io.Writer, app Application) 
 	o := m.options
 	o.Logger = slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	if m.local > 0 {
-		return runLocal(ctx, m.local, m.replicas, app, o)
+		return RunLocalWithReplicas(ctx, m.local, m.replicas, app, o)
 	}
 	if m.nodes == 1 {
-		return Run(ctx, RunOptions{Options: o}, app)
+		return Run(ctx, RunOptions{Options: o, Index: m.index}, app)
 	}
 	c, err := m.clusterOptions()
 	if err != nil {
 		return err
 	}
-	return Run(ctx, RunOptions{Nodes: m.nodes, Options: o, Cluster: c}, app)
+	return Run(ctx, RunOptions{Nodes: m.nodes, Options: o, Cluster: c, Index: m.index}, app)
 }
 
 // clusterOptions reads the files that the flags name, and listens at the node's address.

@@ -14,7 +14,8 @@ type Node struct {
 	store *Store
 }
 
-// Index returns the number of this node, from 0 to Size()-1. It stays the same for the whole run.
+// Index returns the number of this node, from 0 to Size()-1. It stays the same for the whole run,
+// and for later runs on the node's directory. See RunOptions.Index.
 func (n *Node) Index() int { return n.run.index }
 
 // Size returns the number of nodes at the beginning of the run.

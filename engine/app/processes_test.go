@@ -140,7 +140,7 @@ func TestCommandLineOfMain(t *testing.T) {
 		want   string
 	}{
 		{"", 0, ""}, {"--local 3 --replicas 2 --memory 1GB --threads 1 --own x rest", 0, ""}, {"--nodes 1", 0, ""}, {"--help", 0, "-nodes N"},
-		{"--index 1", 2, "not defined: -index"}, {"--nodes 0", 2, "app: --nodes must be 1 or more"}, {"--local 0", 2, "--local must be"}, {"--replicas -1", 2, "--replicas"}, {"--threads -1", 2, "--threads"},
+		{"--rank 1", 2, "not defined: -rank"}, {"--nodes 0", 2, "app: --nodes must be 1 or more"}, {"--local 0", 2, "--local must be"}, {"--replicas -1", 2, "--replicas"}, {"--threads -1", 2, "--threads"},
 		{"--memory x", 2, "not a size"}, {"--local 2 --nodes 2", 2, "--nodes does not go with --local"}, {"--local 2 --join x", 2, "--join does not go"},
 		{"--join 127.0.0.1:1", 2, "--join goes with --nodes"}, {"--nodes 2 --bind 0.0.0.0:1", 2, "loopback"}, {"--nodes 2 --bind x", 2, "IP:PORT"},
 		{"--dialect x", 2, "--dialect must be"}, {"--insecure", 2, "--insecure goes with --nodes"}, {"--nodes 2 --tls-key k", 2, "go together"},

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -36,6 +38,11 @@ type run struct {
 	own     *Node  // the application's view of this node
 
 	member *remote.Member // nil if all nodes are in this process
+	dir    string         // the node's directory; "" if it has none, or may not write there
+	claim  claim
+
+	local    *localNodes // nil unless all nodes are in this process
+	isKilled atomic.Bool // by Node.Kill
 
 	mu      sync.Mutex
 	changed chan struct{} // closed when one of the fields below has changed
@@ -63,10 +70,16 @@ type run struct {
 type peer struct {
 	arrived   map[string]int // how often it has reached each barrier
 	recovered map[int]bool   // nodes whose loss it has recovered from
+	prepared  bool           // the node knows that the store is ready for Run
 	ended     bool           // Run has returned
 	bye       bool           // the node knows that all nodes have ended
 	lost      bool
 	err       error // the result of the node's Run or Recover
+
+	// These fields never change, and need no lock.
+	lastRun string          // id of the last run on the node's directory
+	life    context.Context // ends when the node is lost
+	die     func()
 }
 
 // open opens an engine for an application on n nodes. The engine answers the other nodes of the run
@@ -76,18 +89,27 @@ func open(ctx context.Context, o engine.Options, n int, app Application) (*run, 
 	if err != nil {
 		return nil, err
 	}
+	had := readClaim(o) // before Open makes files
 	e, err := engine.Open(ctx, o)
 	if err != nil {
 		return nil, err
 	}
 	core := statement.Inside.Core(e)
 	r := &run{program: program, app: app, n: n, engine: e, log: core.Logger, node: core.Node, self: core.Node.ID(), changed: make(chan struct{})}
+	if !o.ReadOnly {
+		r.dir = o.Dir
+	}
+	r.claim = had
+	if !had.IsOld && had.Nodes == 0 { // or the directory would pass for an old one
+		r.writeClaim(had)
+	}
 	core.Runner.Handle(kindRun, r.serve)
 	return r, nil
 }
 
 // Kinds of events.
 const (
+	eventPrepared  = "prepared"  // the node knows that the store is ready for Run
 	eventArrive    = "arrive"    // the node has reached the barrier Name
 	eventFail      = "fail"      // Run or Recover has returned Err on the node Index
 	eventEnd       = "end"       // the node's Run has returned
@@ -119,6 +141,8 @@ func (r *run) apply(i int, e event) {
 	defer r.notify()
 	p := &r.peers[i]
 	switch e.Kind {
+	case eventPrepared:
+		p.prepared = true
 	case eventArrive:
 		p.arrived[string(e.Name)]++
 	case eventFail:
@@ -173,7 +197,13 @@ func (r *run) lose(i int, why error) {
 		return
 	}
 	p.lost = true
+	p.die()
 	r.losses++
+	if r.isKilled.Load() { // the others are not gone: this node is
+		r.end(errKilled)
+		r.notify()
+		return
+	}
 	r.log.Warn("a node of the application is gone", "node", r.members[i].Name, "index", i, "error", why)
 	r.emit(event{Kind: eventLost, Index: i})
 	if _, ok := r.app.(Recoverer); ok {
@@ -181,6 +211,26 @@ func (r *run) lose(i int, why error) {
 	} else {
 		r.end(&NodeError{Name: r.members[i].Name, Index: i, Err: ErrNodeGone})
 	}
+}
+
+// indexOf returns the index of the node with an id, or -1 if it is not one of the run.
+func (r *run) indexOf(id string) int {
+	return slices.IndexFunc(r.members, func(m cluster.Member) bool { return m.ID == id })
+}
+
+// isLost reports whether the node with an id is lost, or is not one of the run.
+func (r *run) isLost(id string) bool {
+	i := r.indexOf(id)
+	return i < 0 || r.peers[i].life.Err() != nil
+}
+
+func (r *run) lostIDs() (ids []string) {
+	for _, m := range r.members {
+		if r.isLost(m.ID) {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
 }
 
 // recovered reports whether no recovery of a node is outstanding. A node that has said bye ignores
@@ -208,11 +258,13 @@ func (r *run) run(ctx context.Context) error {
 		}
 	}
 	tasks.Go(func() { r.refuse(follow) })
+	r.prepare(runCtx)
 	tasks.Go(func() { r.recoverLost(follow, runCtx) })
 	r.returned(callUser(func() error { return r.app.Run(runCtx, r.own) }))
 	r.leave(ctx)
 	stop()
 	tasks.Wait()
+	r.discardRunValues("")
 	return r.outcome()
 }
 
@@ -250,6 +302,7 @@ func (r *run) leave(ctx context.Context) {
 		}
 	}
 	r.settled = true
+	r.dropRunTables(wait)
 	r.emit(event{Kind: eventBye})
 	r.closed = true
 	for !r.all(func(p *peer) bool { return p.bye }) && r.wait(wait) == nil {

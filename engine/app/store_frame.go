@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -41,39 +40,35 @@ func decodeFrame(body []byte) (frameValue, error) {
 // frameAt returns the DataFrame of a key. It is zero for another value, and for none.
 func (s *Store) frameAt(ctx context.Context, k Key) (frameValue, error) {
 	b, err := s.get(ctx, k, s.run.getFrame)
-	if body, ok := bytes.CutPrefix(b, head(storedFrame)); ok && err == nil {
-		return decodeFrame(body)
-	} else if errors.Is(err, ErrNoValue) {
-		err = nil
+	if err != nil && !errors.Is(err, ErrNoValue) {
+		return frameValue{}, err
 	}
-	return frameValue{}, err
+	return frameIn(b)
+}
+
+// frameIn returns the DataFrame in a stored value. It is zero for another value.
+func frameIn(b []byte) (frameValue, error) {
+	if body, ok := bytes.CutPrefix(b, head(storedFrame)); ok {
+		return decodeFrame(body)
+	}
+	return frameValue{}, nil
 }
 
 // getFrame is a getter that may return no bytes for a value that is no DataFrame. Such a value may
 // be large, so its home does not send it.
-func (r *run) getFrame(values cluster.Store, ctx context.Context, k Key) (b []byte, err error) {
-	home := slices.IndexFunc(r.members, func(m cluster.Member) bool { return m.ID == k.Home })
-	if home < 0 || home == r.index {
+func (r *run) getFrame(values cluster.Store, ctx context.Context, k Key) ([]byte, error) {
+	b, err := r.fetch(ctx, r.indexOf(k.Home), runRequest{Ask: askFrame, Key: k})
+	if err != nil && !errors.Is(err, ErrNoValue) { // a replica may have the value
 		return values.Get(ctx, k)
 	}
-	request := cluster.Encode(runRequest{Ask: askFrame, Key: []byte(k.Name)})
-	err = r.node.Fetch(ctx, r.members[home], kindRun, request, func(block []byte) error {
-		b = slices.Clone(block)
-		return nil
-	})
-	if err != nil { // a replica may have the value
-		return values.Get(ctx, k)
-	}
-	return b, nil
+	return b, err
 }
 
 // sendFrame answers getFrame.
-func (r *run) sendFrame(ctx context.Context, name string, out func([]byte) error) error {
-	b, err := r.node.Store().Get(ctx, Key{Name: name, Home: r.self})
+func (r *run) sendFrame(ctx context.Context, k Key, out func([]byte) error) error {
+	b, err := r.node.Store().Get(ctx, k)
 	if err == nil && bytes.HasPrefix(b, head(storedFrame)) {
 		return out(b)
-	} else if errors.Is(err, ErrNoValue) {
-		return nil
 	}
 	return err
 }
@@ -83,10 +78,10 @@ func (s *Store) putFrame(ctx context.Context, k Key, d *engine.DataFrame) error 
 	if _, err := s.frameAt(ctx, k); err != nil { // no rows are computed for a key that cannot be used
 		return err
 	}
-	s.dropOrphans(ctx, k.Name)
+	s.dropOrphans(ctx, k)
 	own, err := s.saveFrame(ctx, k, d)
 	if err != nil {
-		return fmt.Errorf("put key %s: %w", k, err)
+		return err
 	}
 	b, _ := encodeStored(own) // only slices can fail
 	if err = s.put(ctx, k, b); err == nil {

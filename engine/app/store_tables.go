@@ -15,12 +15,15 @@ import (
 )
 
 // A node that dies within Put or Delete may leave a table without a key. So the name of a table
-// says for which keys and in which run it was made: app_frame_KEYS_RUN_RANDOM.
+// says for which keys and in which run it was made: app_frame_KEYS_RUN_RANDOM. For a key that
+// ends with its run, KEYS is the word run.
+
+const runFramePrefix = framePrefix + "run_"
 
 // keysTag stands for the keys with a name on the nodes of this run.
 func (s *Store) keysTag(name string) string {
 	b := codec.AppendText(nil, name)
-	for _, k := range s.homes(Key{Name: name}) {
+	for _, k := range s.locations(Key{Name: name}) {
 		b = codec.AppendText(b, k.Home)
 	}
 	return fmt.Sprintf("%.10x", sha256.Sum256(b))
@@ -29,7 +32,11 @@ func (s *Store) keysTag(name string) string {
 func (r *run) tag() string { return fmt.Sprintf("%.4x", sha256.Sum256([]byte(r.id))) }
 
 func (s *Store) newTableName(k Key) string {
-	return framePrefix + s.keysTag(k.Name) + "_" + s.run.tag() + "_" + strings.ToLower(rand.Text()[:16])
+	prefix := runFramePrefix
+	if _, forRun := cutRun(k); !forRun {
+		prefix = framePrefix + s.keysTag(k.Name) + "_"
+	}
+	return prefix + s.run.tag() + "_" + strings.ToLower(rand.Text()[:16])
 }
 
 // tableIndex has the earlierTables, from their first use on.
@@ -50,24 +57,39 @@ func (r *run) earlierTables() map[string][]string {
 	return tables
 }
 
-// dropOrphans drops the tables that earlier runs made for the keys with a name, and that none of
-// these has. If a key cannot be read, all stay for a later run.
-func (s *Store) dropOrphans(ctx context.Context, name string) {
+// dropOrphans drops the tables that earlier runs made for the keys with the name of k, and that
+// none of these has. If a key cannot be read, all stay for a later run.
+func (s *Store) dropOrphans(ctx context.Context, k Key) {
+	if _, forRun := cutRun(k); forRun {
+		return
+	}
 	s.earlier.once.Do(func() { s.earlier.tables = s.run.earlierTables() })
-	orphans := slices.Clone(s.earlier.tables[s.keysTag(name)])
-	for _, k := range s.homes(Key{Name: name}) {
+	orphans := slices.Clone(s.earlier.tables[s.keysTag(k.Name)])
+	for _, k := range s.locations(Key{Name: k.Name}) {
 		if len(orphans) == 0 {
 			return
 		}
 		v, err := s.frameAt(ctx, k)
-		if err != nil {
+		if err != nil || s.run.isLost(k.Home) { // only the lost node may have the key
 			return
 		}
 		orphans = slices.DeleteFunc(orphans, func(table string) bool { return table == v.table })
 	}
-	for _, table := range orphans {
-		if err := s.run.engine.Drop(ctx, table); err != nil && !errors.Is(err, engine.ErrNoTable) {
-			s.run.log.Warn("a table without a key was not dropped", "table", table, "error", err)
+	s.run.dropTables(ctx, orphans)
+}
+
+// dropTables drops tables that no key has. After an error, a later run tries again.
+func (r *run) dropTables(ctx context.Context, tables []string) {
+	for _, table := range tables {
+		if err := r.engine.Drop(ctx, table); err != nil && !errors.Is(err, engine.ErrNoTable) {
+			r.log.Warn("a table without a key was not dropped", "table", table, "error", err)
 		}
 	}
+}
+
+// tablesWith returns the tables whose names begin with prefix.
+func (r *run) tablesWith(prefix string) []string {
+	return slices.DeleteFunc(slices.Clone(r.node.Tables()), func(name string) bool {
+		return !strings.HasPrefix(name, prefix)
+	})
 }

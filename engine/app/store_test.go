@@ -94,7 +94,8 @@ func FuzzDecodeEvent(f *testing.F) {
 	f.Add(cluster.Encode(event{Kind: eventFail, Index: -1, Err: []byte("{}")}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		e, err := decodeEvent(b, 3)
-		if err == nil && (e.Index < 0 || e.Index >= 3) && e.Kind != eventArrive && e.Kind != eventEnd && e.Kind != eventBye {
+		hasIndex := !slices.Contains([]string{eventPrepared, eventArrive, eventEnd, eventBye}, e.Kind)
+		if err == nil && hasIndex && (e.Index < 0 || e.Index >= 3) {
 			t.Fatalf("%+v", e)
 		}
 	})
