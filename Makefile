@@ -135,7 +135,8 @@ arm-long: arm ## also test their callers and the SQL suite, count instructions, 
 	$(ARM_TEST) $(ARM_LONG)
 	$(ARM_TEST) $(SYSTEST)/sqltest -run 'Suite$$|SuiteOnNodes'
 
-stress: ## attack a node, insert for a day, and simulate clusters for hours, with SEEDS (12) seeds
+stress: ## start applications, attack a node, insert for a day, and simulate clusters for hours, with SEEDS (12) seeds
+	$(GO) test -vet off -count 1 -parallel 8 ./engine/app -run StartAtOnce -starts 150
 	$(GO) test -vet off ./cmd/eau2sh -run UnderAttack
 	$(GO) test -vet off -timeout 1h ./cluster -run 'TestSimulation|DuringADay' -minutes 60 -seeds $(SEEDS)
 	$(GO) test -vet off ./cluster/gossip -run TestSimulation -hours 6 -seeds $(SEEDS)

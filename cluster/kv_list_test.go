@@ -178,3 +178,26 @@ func TestPutBeforeADeathIsNoticed(t *testing.T) {
 		}
 	}
 }
+
+func TestChangesBeforeTheDeathOfTheOnlyOtherNodeIsNoticed(t *testing.T) {
+	m := startMesh(t, 1, 2, true)
+	var net slowNetwork
+	n, err := Open(t.Context(), Options{Replicas: 2})
+	must(t, err)
+	defer func() { must(t, n.Close()) }()
+	must(t, n.Join(t.Context(), func(ctx context.Context, l Local) (_ Network, err error) {
+		net.Network, err = m.Join("slow")(ctx, l)
+		return &net, err
+	}))
+	s, old, next := n.Store(), Key{Name: "old", Home: n.ID()}, Key{Name: "next", Home: n.ID()}
+	must(t, s.Put(t.Context(), old, []byte("v")))
+	net.dead.Store(&Member{ID: m.nodes[0].ID()})
+	m.kill(0)
+	must(t, s.Delete(t.Context(), old))
+	must(t, s.Put(t.Context(), next, []byte("v")))
+	net.dead.Store(nil)
+	m.start(0) // with a replica of the deleted value
+	if got, err := s.List(t.Context(), ""); err != nil || !slices.Equal(got, []Key{next}) {
+		t.Errorf("the keys are %v, %v", got, err)
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
-	"time"
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
@@ -90,16 +89,17 @@ func Run(ctx context.Context, o RunOptions, app Application) error {
 		return runNode(ctx, o, n, app)
 	}
 	// The node joins only so that the others end with the error, too, and do not wait for it.
-	ctx, cancel := context.WithTimeout(ctx, refusalTime)
+	outOfRange := errOutOfRange("this node", *o.Index, n)
+	if n > 1 && o.Logger != nil {
+		o.Logger.Warn("this node waits only to tell the others", "error", outOfRange)
+	}
+	ctx, cancel := context.WithTimeout(ctx, overdueTime)
 	defer cancel()
 	if err := runNode(ctx, o, n, app); errors.Is(err, errIndexes) {
 		return err
 	}
-	return errOutOfRange("this node", *o.Index, n)
+	return outOfRange
 }
-
-// refusalTime is how long a node with an impossible index waits for the others.
-const refusalTime = 5 * time.Second
 
 func runNode(ctx context.Context, o RunOptions, n int, app Application) error {
 	r, err := open(ctx, o.Options, n, app)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // recoverer is an Application made of two functions.
@@ -53,7 +54,9 @@ var deaths = map[string]func(ctx context.Context, node *Node, die func()) error{
 	},
 }
 
-func TestDeathOfANodeEndsTheRun(t *testing.T) {
+func TestDeathOfANodeEndsTheRun(t *testing.T) { nodetest.Bubble(t, testDeathOfANodeEndsTheRun) }
+
+func testDeathOfANodeEndsTheRun(t *testing.T) {
 	for _, n := range []int{2, 3, 5} {
 		for when, life := range deaths {
 			mesh := cluster.NewMesh()
@@ -77,7 +80,9 @@ func TestDeathOfANodeEndsTheRun(t *testing.T) {
 	}
 }
 
-func TestRecovererGoesOn(t *testing.T) {
+func TestRecovererGoesOn(t *testing.T) { nodetest.Bubble(t, testRecovererGoesOn) }
+
+func testRecovererGoesOn(t *testing.T) {
 	for _, n := range []int{2, 3, 5} {
 		for when, life := range deaths {
 			mesh := cluster.NewMesh()

@@ -34,6 +34,7 @@ func TestSurvivorsEndAfterAKillAtAnyStep(t *testing.T) {
 	for name, app := range map[string]func(*results) Application{
 		"search":   func(r *results) Application { return walker{file, r} },
 		"exchange": func(r *results) Application { return ApplicationFunc(r.exchange) },
+		"recovering store": func(r *results) Application { return recovering(r.useStore(t)) },
 		"recovering exchange": func(r *results) Application {
 			return recoverer{r.exchange, func(context.Context, *Node, []int) error { return nil }}
 		},
@@ -80,6 +81,29 @@ func (r *results) exchange(ctx context.Context, node *Node) error {
 		r.add(v == own)
 	}
 	return err
+}
+
+// useStore tries all calls of the store on two nodes. None may fail on a survivor.
+func (r *results) useStore(t *testing.T) ApplicationFunc {
+	return func(ctx context.Context, node *Node) error {
+		i := node.Index()
+		if i >= 2 {
+			return nil
+		}
+		k := node.KeyAt((i+1)%node.Size(), "k")
+		if i == 0 {
+			k = Key{Name: "frame"}.ForRun()
+		}
+		err := errors.Join(putAs(ctx, node, k, 3, i == 0), has(ctx, node, k, 3),
+			node.Store().Delete(ctx, k), lacks(ctx, node, k))
+		if ctx.Err() == nil {
+			r.add(err == nil)
+			if err != nil {
+				t.Log(err)
+			}
+		}
+		return nil
+	}
 }
 
 const killNodes = 4

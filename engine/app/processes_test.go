@@ -25,10 +25,16 @@ const runApplication = "EAU2_TEST_APPLICATION"
 
 // beApplication is the main function of such a process.
 func beApplication() int {
+	if victim, ok := strings.CutPrefix(os.Getenv(runApplication), "lose "); ok {
+		return runMain(context.Background(), flag.CommandLine, os.Args[1:], os.Stderr, losing(victim))
+	}
 	return runMain(context.Background(), flag.NewFlagSet("application", flag.ContinueOnError), os.Args[1:], os.Stderr, ApplicationFunc(func(ctx context.Context, node *Node) error {
 		fmt.Println("begun", node.Index(), node.Size())
 		if os.Getenv(runApplication) == "wait" {
 			return node.Barrier(ctx, fmt.Sprint(node.Index()))
+		}
+		if os.Getenv(runApplication) == "end" {
+			return nil
 		}
 		if node.Index() == 0 {
 			if _, err := node.Engine().FromSlices(ctx, "t", Slice("x", []int64{1, 2, 3})); err != nil {
@@ -145,6 +151,8 @@ func TestCommandLineOfMain(t *testing.T) {
 		{"--join 127.0.0.1:1", 2, "--join goes with --nodes"}, {"--nodes 2 --bind 0.0.0.0:1", 2, "loopback"}, {"--nodes 2 --bind x", 2, "IP:PORT"},
 		{"--dialect x", 2, "--dialect must be"}, {"--insecure", 2, "--insecure goes with --nodes"}, {"--nodes 2 --tls-key k", 2, "go together"},
 		{"--nodes 2 --tls-ca c", 2, "--tls-ca goes with"}, {"--nodes 2 --advertise 127.0.0.1:1", 2, "without a port"},
+		{"--index 0", 0, ""}, {"--index 1", 2, "between 0 and 0"}, {"--index x", 2, "not a whole number"},
+		{"--local 2 --index 0", 2, "--index does not go with --local"},
 		{"--nodes 2 --listen x", 1, "--listen"}, {"--dir /dev/null/x", 1, "app: "},
 	} {
 		flags := flag.NewFlagSet("/bin/app", flag.ContinueOnError)

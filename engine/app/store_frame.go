@@ -192,7 +192,7 @@ func (s *Store) dropFrame(ctx context.Context, v frameValue) error {
 	defer cancel()
 	err := s.awaitTable(ctx, v)
 	if err == nil {
-		err = s.run.engine.Drop(ctx, v.table)
+		err = s.run.dropTable(ctx, v.table)
 	}
 	if errors.Is(err, engine.ErrNoTable) {
 		return nil

@@ -4,13 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/internal/tools/nodetest"
+	"github.com/eau2db/eau2/internal/tools/testsize"
 )
 
 func recovering(f ApplicationFunc) Application {
@@ -127,7 +130,66 @@ func TestAllCallsOfTheStoreWorkAfterALoss(t *testing.T) {
 	}
 }
 
-func TestSurvivorsTakeOverTheShareOfALostNode(t *testing.T) {
+// losing returns an application in which the process with an index dies, while the next node uses
+// the store.
+func losing(victim string) Application {
+	return recovering(func(ctx context.Context, node *Node) error {
+		s, last := node.Store(), (node.Index()+node.Size()-1)%node.Size()
+		if victim == fmt.Sprint(node.Index()) {
+			_, _ = GetAndWait[bool](ctx, s, node.Key("die").ForRun())
+			os.Exit(9)
+		} else if victim != fmt.Sprint(last) {
+			return nil
+		}
+		return useStoreAroundALoss(ctx, node, func() error {
+			die := node.KeyAt(last, "die").ForRun()
+			err := Put(ctx, s, die, true)
+			_, gone := GetAndWait[bool](ctx, s, node.KeyAt(last, "never"))
+			if deleted := s.Delete(ctx, die); !errors.Is(deleted, ErrNoValue) { // it may have had no replica yet
+				err = errors.Join(err, deleted)
+			}
+			return errors.Join(err, is(gone, ErrNodeGone))
+		})
+	})
+}
+
+// Unlike a mesh, gossip takes a dead process for a member for some seconds. Node 0 is the founder,
+// and leads the commit log.
+func TestAllCallsOfTheStoreWorkAfterTheLossOfAProcess(t *testing.T) {
+	for victim := range testsize.Of(1, 1, 3) {
+		var all []*process
+		for _, args := range threeNodes(t) {
+			all = append(all, startApplication(t, fmt.Sprint("lose ", victim), append(args, "--dir", t.TempDir())...))
+		}
+		for i, p := range all {
+			if _, status := p.end(); status != 0 && i != victim {
+				t.Errorf("without node %d, node %d ends with status %d: %s", victim, i, status, &p.stderr)
+			}
+		}
+	}
+}
+
+func TestALossWhileAFrameIsPut(t *testing.T) {
+	for victim := range 3 {
+		runThree(t, "", onNode((victim+1)%3, func(ctx context.Context, node *Node) error {
+			Core(node.Engine()).ChunkRows = 100
+			const rows = 20_000
+			kill := engine.Func1(func(i int64) int64 {
+				if i == rows/2 {
+					_ = node.Kill(victim)
+				}
+				return i
+			}, engine.Col("i"))
+			numbers := engine.FromSQL(node.Engine(), fmt.Sprintf("SELECT i FROM RANGE(%d) r(i)", rows))
+			k := node.KeyAt(victim, "rows")
+			return errors.Join(Put(ctx, node.Store(), k, numbers.Select(kill.As("i"))), has(ctx, node, k, rows))
+		}))
+	}
+}
+
+func TestSurvivorsTakeOverTheShareOfALostNode(t *testing.T) { nodetest.Bubble(t, testTakeOver) }
+
+func testTakeOver(t *testing.T) {
 	for victim := range 3 {
 		for _, replicas := range []int{1, 2} {
 			err := RunLocalWithReplicas(t.Context(), 3, replicas, recovering(func(ctx context.Context, node *Node) error {
@@ -169,7 +231,7 @@ func valueFiles(dir string) []string {
 }
 
 func TestLostNodesGetTheChangesThatTheyMissed(t *testing.T) {
-	for _, victims := range [][]int{{0}, {2}, {2, 0}} {
+	for _, victims := range [][]int{{2, 0}, {0}, {2}}[:testsize.Of(1, 1, 3)] {
 		dir := t.TempDir()
 		runThree(t, dir, onNode(1, func(ctx context.Context, node *Node) (err error) {
 			s := node.Store()

@@ -81,10 +81,24 @@ func (s *Store) dropOrphans(ctx context.Context, k Key) {
 // dropTables drops tables that no key has. After an error, a later run tries again.
 func (r *run) dropTables(ctx context.Context, tables []string) {
 	for _, table := range tables {
-		if err := r.engine.Drop(ctx, table); err != nil && !errors.Is(err, engine.ErrNoTable) {
+		if err := r.dropTable(ctx, table); err != nil {
 			r.log.Warn("a table without a key was not dropped", "table", table, "error", err)
 		}
 	}
+}
+
+// dropTable drops a table if it is there. The death of a node may leave open whether a drop has
+// taken effect, so it tries once more for each other node.
+func (r *run) dropTable(ctx context.Context, table string) (err error) {
+	for range r.n {
+		if err = r.engine.Drop(ctx, table); !errors.Is(err, engine.ErrUnknownOutcome) {
+			break
+		}
+	}
+	if errors.Is(err, engine.ErrNoTable) {
+		return nil
+	}
+	return err
 }
 
 // tablesWith returns the tables whose names begin with prefix.
