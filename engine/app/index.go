@@ -92,7 +92,7 @@ func (r *run) recordRun() {
 	r.writeClaim(c)
 }
 
-var errIndexes = errors.New("wrong --index")
+var errIndexes = errors.New("wrong index")
 
 func errOutOfRange(who string, index, n int) error {
 	return fmt.Errorf("%w: %s has %d, which is not between 0 and %d", errIndexes, who, index, n-1)

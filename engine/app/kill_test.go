@@ -32,8 +32,8 @@ func TestSurvivorsEndAfterAKillAtAnyStep(t *testing.T) {
 	}
 	file := WriteFile(t, "edges.sor", text.String())
 	for name, app := range map[string]func(*results) Application{
-		"search":   func(r *results) Application { return walker{file, r} },
-		"exchange": func(r *results) Application { return ApplicationFunc(r.exchange) },
+		"search":           func(r *results) Application { return walker{file, r} },
+		"exchange":         func(r *results) Application { return ApplicationFunc(r.exchange) },
 		"recovering store": func(r *results) Application { return recovering(r.useStore(t)) },
 		"recovering exchange": func(r *results) Application {
 			return recoverer{r.exchange, func(context.Context, *Node, []int) error { return nil }}

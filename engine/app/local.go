@@ -50,7 +50,7 @@ var errKilled = errors.New("this node was killed")
 func (n *Node) Kill(index int) error {
 	l := n.run.local
 	if l == nil {
-		return errors.New("only the nodes of RunLocal and --local can be killed")
+		return errors.New("a node can be killed only if all are in this process, as with RunLocal")
 	}
 	if index < 0 || index >= n.Size() {
 		return fmt.Errorf("kill node %d: the indexes are 0 to %d", index, n.Size()-1)
@@ -59,6 +59,11 @@ func (n *Node) Kill(index int) error {
 	victim.isKilled.Store(true)
 	l.mesh.Kill(victim.self)
 	victim.stop(errKilled)
+	if r := n.run; index != r.index { // the run must not end before it has noticed
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.lose(index, errors.New("it was killed"))
+	}
 	return nil
 }
 

@@ -154,12 +154,13 @@ func losing(victim string) Application {
 }
 
 // Unlike a mesh, gossip takes a dead process for a member for some seconds. Node 0 is the founder,
-// and leads the commit log.
+// and leads the commit log. In the next run, the lost node is back.
 func TestAllCallsOfTheStoreWorkAfterTheLossOfAProcess(t *testing.T) {
+	flags, dirs := threeNodes(t), []string{t.TempDir(), t.TempDir(), t.TempDir()}
 	for victim := range testsize.Of(1, 1, 3) {
 		var all []*process
-		for _, args := range threeNodes(t) {
-			all = append(all, startApplication(t, fmt.Sprint("lose ", victim), append(args, "--dir", t.TempDir())...))
+		for i, args := range flags {
+			all = append(all, startApplication(t, fmt.Sprint("lose ", victim), append(args, "--dir", dirs[i])...))
 		}
 		for i, p := range all {
 			if _, status := p.end(); status != 0 && i != victim {
