@@ -186,6 +186,17 @@ func TestAShareThatEndsWithinALongValueFails(t *testing.T) {
 	wantSameLines(t, "with the option", got, sortedLines(t, d))
 }
 
+func TestAShareWithALateObjectOfSeveralLinesNamesTheOption(t *testing.T) {
+	e := OpenEngine(t, Options{Threads: 2})
+	Core(e).ShareFilesAlways()
+	const row = `{"id": 1, "s": "some words"}` + "\n"
+	text := strings.Repeat(row, 3100) + "{\"id\": 2,\n\"s\": \"a\"}\n" + strings.Repeat(row, 2900)
+	d := FromFile(e, WriteFile(t, "a.jsonl", text))
+	wantFrameError(t, d.Share(1, 3), `with Option("sample", "-1")`)
+	got, _ := linesOfShares(t, d.Option("sample", "-1"), 3)
+	wantSameLines(t, "with the option", got, sortedLines(t, d))
+}
+
 func TestSharesFollowChangesOfAFile(t *testing.T) {
 	e, path := OpenEngine(t, Options{}), filepath.Join(t.TempDir(), "a.csv")
 	Core(e).ShareFilesAlways()

@@ -237,6 +237,9 @@ func (d *division) countRows(ctx context.Context, c *Cache, f *file, own share.S
 	if rows.From, err = in.rowsBefore(ctx, o, bytes.From); err == nil {
 		rows.To, err = in.rowsBefore(ctx, o, bytes.To)
 	}
+	if errors.Is(err, readoptions.ErrNotSliced) { // the probes have not shown this
+		err = fmt.Errorf("%s cannot be divided by bytes, since some rows have several lines; %s", in.Name(), wholeAdvice)
+	}
 	return rows, err
 }
 
