@@ -176,10 +176,11 @@ func (e *encoder) valid(v column.Value) {
 	}
 }
 
+// fields writes whole names, since a Merge compares those of its input.
 func (e *encoder) fields(fs []column.Field) {
 	e.count(len(fs))
 	for _, f := range fs {
-		e.name(f.Name)
+		e.shared(f.Name)
 		e.byte(byte(f.Type))
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/function/aggregate"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -208,6 +209,30 @@ func TestRuntimeFiltersSurvive(t *testing.T) {
 	back, err := Decode(b, resolve)
 	if err != nil || !back.(*plan.Scan).RuntimeFilter.(*plan.In).Set.Equal(set.Of(1, 1<<40)) {
 		t.Errorf("%v came back as %v, %v", s.RuntimeFilter, back, err)
+	}
+}
+
+// The name of a column of state lists all that it holds, and a Merge compares it.
+func TestAMergeOfManyDistinctAggregatesSurvives(t *testing.T) {
+	query := "SELECT COUNT(*)"
+	for i := range 150 {
+		query += fmt.Sprintf(", COUNT(DISTINCT a %% %d)", i+2)
+	}
+	n := optimised(t, query+" FROM t GROUP BY s")
+	for _, isProject := n.(*plan.Project); isProject; _, isProject = n.(*plan.Project) {
+		n = n.Inputs()[0]
+	}
+	partial, err := group.PartialOf(n.(*plan.Aggregate))
+	if err != nil {
+		t.Fatal(err)
+	}
+	states := plan.NewValues(partial.Schema) // its columns are written like those of an Exchange
+	b, err := Encode(&plan.Merge{Aggregate: partial.Aggregate, Input: states})
+	if err == nil {
+		_, err = Decode(b, resolve)
+	}
+	if err != nil {
+		t.Error(err)
 	}
 }
 
