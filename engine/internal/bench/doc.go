@@ -20,6 +20,7 @@
 //	go run . -only ^spill/                    queries with half of the memory that they need
 //	go run . -only ^texts/                    the first query on SoR and CSV, also beside Polars
 //	go run . -only ^go/                       the Go API, beside duckdb-go
+//	go run . -only ^apps/                     word count, Linus and k-means, beside plain Go
 //	go run . -only ^tpch -parameters 7        TPC-H with other parameters than the usual ones
 //	go run . -only ^beyond -beyond 100000000  a hundred million rows with 1 GB of memory
 //	go run . -changes -results FILE           the changes, as the last section of that file
@@ -157,6 +158,8 @@
 // duckdb-go uses its Appender, Rows.Scan, and a function with a ChunkContextExecutor. Both systems
 // run the point query through database/sql, DuckDB with an index that it gets after the other
 // cases. Each answer must be the one that Go computes.
+//
+// The suite apps/cpu is the command internal/tools/appbench, whose doc.go has its method.
 //
 // # PostgreSQL's protocol
 //
