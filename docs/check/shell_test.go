@@ -25,7 +25,7 @@ func TestCommandsInPagesDoWhatTheySay(t *testing.T) {
 	copyShell(t, filepath.Join(tree, "bin"))
 	for _, page := range []string{
 		"../README.md", "getting-started.md", "shell.md", "attach.md", "backup.md", "embedding.md",
-		"examples/wordcount/README.md",
+		"examples/wordcount/README.md", "examples/kmeans/README.md",
 	} {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			_, all := blocks(t, page)
