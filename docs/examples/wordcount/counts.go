@@ -116,8 +116,7 @@ func (c *counts) addShort(k key, n int64) {
 	}
 }
 
-// reserve makes room for n more short words. Call it before you add the words of another table:
-// they come in the order of their hashes, and would crowd a table that is too small.
+// reserve makes room for n more short words.
 func (c *counts) reserve(n int) {
 	size := len(c.slots)
 	for ; 2*(c.taken+n) > size; size *= 2 {
@@ -143,8 +142,12 @@ func (c *counts) addLong(word string, n int64) {
 	c.long[strings.Clone(word)] = &n
 }
 
+// merge adds the words of o, which must not be used afterwards. The larger table takes those of
+// the smaller: they come in the order of their hashes, and would crowd one that is too small.
 func (c *counts) merge(o *counts) {
-	c.reserve(o.taken)
+	if c.taken < o.taken {
+		*c, *o = *o, *c
+	}
 	for _, s := range o.slots {
 		if s.count > 0 {
 			c.addShort(s.key, s.count)
@@ -202,7 +205,7 @@ func (c *counts) top(n int) []word {
 // the number of short words, then these, and then the long words, each after its length. Every word
 // is followed by its count.
 func (c *counts) MarshalBinary() ([]byte, error) {
-	b := binary.AppendUvarint(nil, uint64(c.taken))
+	b := binary.AppendUvarint(make([]byte, 0, 18*c.taken), uint64(c.taken))
 	for _, s := range c.slots {
 		if s.count > 0 {
 			b = binary.AppendUvarint(s.key.bytes(b), uint64(s.count))

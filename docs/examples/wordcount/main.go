@@ -1,4 +1,4 @@
-// Command wordcount counts the words of text files, on one node or several, next to the data.
+// Command wordcount counts the words of text files, on one node or several.
 //
 //	wordcount [-top N] [-sor] [-timing] FILE…
 package main
@@ -42,7 +42,7 @@ func main() {
 	a := &counter{out: os.Stdout, notes: os.Stderr}
 	flag.IntVar(&a.top, "top", 0, "number of words to print, the most frequent first; 0 prints all")
 	flag.BoolVar(&a.sor, "sor", false, "the files are SoR: count the words of their STRING columns")
-	flag.BoolVar(&a.timing, "timing", false, "print on standard error how long loading and counting took")
+	flag.BoolVar(&a.timing, "timing", false, "print on standard error how long counting and merging took")
 	app.Main(a)
 }
 
@@ -54,40 +54,28 @@ type counter struct {
 	files       []string // if nil, the files in the command line
 }
 
-// Run runs on every node. Node 0 reads the files and starts the count. All nodes count the words
-// that they store.
+// Run runs on every node. Each counts the words in its share of the files. Node 0 adds up the
+// counts, and prints.
 func (a *counter) Run(ctx context.Context, node *app.Node) error {
+	start := time.Now()
+	total, err := a.countShare(ctx, node)
+	if err != nil {
+		return err
+	}
 	if node.Index() != 0 {
-		return nil
+		return app.Put(ctx, node.Store(), node.Key("counts").ForRun(), total)
 	}
-	files := a.files
-	if files == nil {
-		files = flag.Args()
-	}
-	if len(files) == 0 {
-		return errors.New("which FILE is to be counted?")
-	}
-	start, counting := time.Now(), time.Duration(0)
-	total := newCounts()
-	load := loadLines
-	if a.sor {
-		load = loadSoR
-	}
-	err := load(ctx, node.Engine(), files, func(texts *engine.DataFrame, columns int) error {
-		begin := time.Now()
-		c, err := words.Run(ctx, texts, columns)
+	counting := time.Since(start)
+	for i := 1; i < node.Size(); i++ {
+		c, err := app.GetAndWait[*counts](ctx, node.Store(), node.KeyAt(i, "counts").ForRun())
 		if err != nil {
 			return err
 		}
 		total.merge(c)
-		counting += time.Since(begin)
-		return nil
-	})
-	if err != nil {
-		return err
 	}
 	if a.timing {
-		fmt.Fprintf(a.notes, "%v, of which %v to count\n", time.Since(start).Round(time.Millisecond), counting.Round(time.Millisecond))
+		fmt.Fprintf(a.notes, "%v, of which %v to count the share of node 0\n",
+			time.Since(start).Round(time.Millisecond), counting.Round(time.Millisecond))
 	}
 	b := bufio.NewWriter(a.out)
 	for _, w := range total.top(a.top) {
@@ -96,36 +84,33 @@ func (a *counter) Run(ctx context.Context, node *app.Node) error {
 	return b.Flush()
 }
 
-// loadLines loads text files into a table, calls count for it, and drops it.
-func loadLines(ctx context.Context, e *engine.Engine, files []string, count func(*engine.DataFrame, int) error) error {
-	name := fmt.Sprintf("wordcount_%d", os.Getpid())
-	lines, err := e.LoadLines(ctx, name, files...)
-	if err != nil {
-		return err
+// countShare counts the words in this node's share of each file.
+func (a *counter) countShare(ctx context.Context, node *app.Node) (*counts, error) {
+	files := a.files
+	if files == nil {
+		files = flag.Args()
 	}
-	return errors.Join(count(lines, 1), e.Drop(ctx, name))
-}
-
-// loadSoR does the same for the STRING columns of SoR files, one file after the other.
-func loadSoR(ctx context.Context, e *engine.Engine, files []string, count func(*engine.DataFrame, int) error) error {
-	for i, file := range files {
-		name := fmt.Sprintf("wordcount_%d_%d", os.Getpid(), i)
-		report, err := e.Load(ctx, name, file, engine.LoadOptions{})
+	if len(files) == 0 {
+		return nil, errors.New("which FILE is to be counted?")
+	}
+	share := textShare
+	if a.sor {
+		share = sorShare
+	}
+	total := newCounts()
+	for _, file := range files {
+		texts, columns, err := share(ctx, node, file)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		var texts []engine.Expr
-		for _, c := range report.Columns {
-			if c.Type == engine.String {
-				texts = append(texts, engine.Col(c.Name))
-			}
+		if columns == 0 {
+			continue
 		}
-		if len(texts) > 0 {
-			err = count(engine.FromTable(e, name).Select(texts...), len(texts))
+		c, err := words.Run(ctx, texts, columns)
+		if err != nil {
+			return nil, err
 		}
-		if err = errors.Join(err, e.Drop(ctx, name)); err != nil {
-			return err
-		}
+		total.merge(c)
 	}
-	return nil
+	return total, nil
 }
