@@ -42,7 +42,8 @@ func (p *producer) Run(ctx context.Context, node *app.Node) error {
 	return parts.Wait()
 }
 
-// produce puts arrays into the store. Each has a thousand numbers more than the one before.
+// produce puts arrays into the store. Each has a thousand numbers more than the one before. Their
+// keys outlive the run, which is no obstacle to the next: it puts equal values.
 func (p *producer) produce(ctx context.Context, node *app.Node) error {
 	for round := range *p.rounds {
 		numbers := make([]float64, 1000*(round+1))
@@ -69,12 +70,12 @@ func (p *producer) count(ctx context.Context, node *app.Node) error {
 			t.sum += x
 		}
 	}
-	return app.Put(ctx, node.Store(), app.Key{Name: "totals"}, t)
+	return app.Put(ctx, node.Store(), app.Key{Name: "totals"}.ForRun(), t)
 }
 
 // check waits for the counts, and returns an error if they are wrong.
 func (p *producer) check(ctx context.Context, node *app.Node) error {
-	t, err := app.GetAndWait[totals](ctx, node.Store(), app.Key{Name: "totals"})
+	t, err := app.GetAndWait[totals](ctx, node.Store(), app.Key{Name: "totals"}.ForRun())
 	if err != nil {
 		return err
 	}

@@ -25,3 +25,12 @@ func TestCountsAreRight(t *testing.T) {
 		}
 	}
 }
+
+func TestASecondRunOnTheSameDirectoriesHasItsOwnCounts(t *testing.T) {
+	o := engine.Options{Dir: t.TempDir()}
+	for _, rounds := range []int{2, 1} {
+		if err := app.RunLocal(t.Context(), 3, &producer{rounds: &rounds, out: &bytes.Buffer{}}, o); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -26,7 +25,7 @@ type trivial struct {
 
 // Run puts a DataFrame of the numbers under a key on node 0, and sums them on all nodes.
 func (t *trivial) Run(ctx context.Context, node *app.Node) error {
-	key := app.Key{Name: "triv"}
+	key := app.Key{Name: "triv"}.ForRun()
 	if node.Index() == 0 {
 		numbers := make([]float64, *t.n)
 		for i := range numbers {
@@ -62,5 +61,5 @@ func (t *trivial) Run(ctx context.Context, node *app.Node) error {
 		return nil
 	}
 	_, err = fmt.Fprintf(t.out, "%v on all %d nodes\n", sum, node.Size())
-	return errors.Join(err, node.Store().Delete(ctx, key))
+	return err
 }
