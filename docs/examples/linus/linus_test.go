@@ -273,3 +273,22 @@ func startProcesses(t *testing.T, args []string) *processes {
 	}
 	return p
 }
+
+// A load that fails leaves no table that the next run would take for complete.
+func TestLaterRunsUseOnlyCompleteTables(t *testing.T) {
+	want, _ := reference(t, small, data.SearchOptions{})
+	commits, projects, users := files(t, small)
+	o := engine.Options{Dir: t.TempDir()}
+	for i, a := range []finder{
+		{users: users, projects: projects, commits: "no/such/file"},
+		{commits: commits},
+		{},
+	} {
+		var out bytes.Buffer
+		a.out, a.notes, a.from, a.degrees = &out, io.Discard, data.Linus, degrees
+		err := app.RunLocal(t.Context(), 3, &a, o)
+		if fails := i == 0; fails != (err != nil) || !fails && out.String() != want {
+			t.Errorf("run %d: %v, found\n%s, want\n%s", i, err, &out, want)
+		}
+	}
+}

@@ -11,14 +11,13 @@
 // with -keep-unknown they count like the others. With -committers, committers count like authors.
 //
 // With -local N the search runs on N nodes in this process. With -nodes N it runs on N processes,
-// which must all be started with the same files. Node 0 reads the files and prints; if it dies, the
-// next node retries. With -dir the tables are kept, and need not be loaded the next time.
+// which must all be started with the same files. Each loads its share of them. Node 0 prints; if it
+// dies, the next node retries. With -dir the tables are kept, and need not be loaded the next time.
 // README.md has the commands.
 package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -51,31 +50,29 @@ type finder struct {
 	committers, keepUnknown  bool
 }
 
-// Run runs on every node. Node 0 starts the search. All nodes hold chunks of the commits, and
-// search them.
+// Run runs on every node. All load their shares of the files. Then node 0 starts the search, and
+// all search the chunks of the commits that they hold.
 func (a *finder) Run(ctx context.Context, node *app.Node) error {
+	for _, t := range []table{
+		{"users", a.users, []string{"uid"}},
+		{"projects", a.projects, []string{"pid"}},
+		{"commits", a.commits, []string{"pid", "author", "committer"}},
+	} {
+		if err := t.load(ctx, node, a.notes); err != nil {
+			return err
+		}
+	}
 	if node.Index() != 0 {
 		return nil
 	}
-	return a.search(ctx, node)
+	return a.search(ctx, node.Engine())
 }
 
-// search makes the tables that do not exist, searches, and prints the result.
-func (a *finder) search(ctx context.Context, node *app.Node) error {
-	s := &search{committers: a.committers, keepUnknown: a.keepUnknown}
-	for _, t := range []struct {
-		table      **engine.DataFrame
-		name, file string
-		columns    []engine.LoadColumn
-	}{
-		{&s.users, "users", a.users, ids("uid")},
-		{&s.projects, "projects", a.projects, ids("pid")},
-		{&s.commits, "commits", a.commits, ids("pid", "author", "committer")},
-	} {
-		var err error
-		if *t.table, err = a.load(ctx, node.Engine(), t.name, t.file, t.columns); err != nil {
-			return err
-		}
+// search searches the tables, and prints the result.
+func (a *finder) search(ctx context.Context, eng *engine.Engine) error {
+	s := &search{
+		commits: engine.FromTable(eng, "commits"), users: engine.FromTable(eng, "users"),
+		projects: engine.FromTable(eng, "projects"), committers: a.committers, keepUnknown: a.keepUnknown,
 	}
 	start := time.Now()
 	err := s.run(ctx, a.from, a.degrees, func(degree int, all tagged) error {
@@ -100,43 +97,13 @@ func (a *finder) search(ctx context.Context, node *app.Node) error {
 	return nil
 }
 
-// ids returns columns of ids with these names.
-func ids(names ...string) (columns []engine.LoadColumn) {
-	for _, n := range names {
-		columns = append(columns, engine.LoadColumn{Name: n, Type: engine.Int, Typed: true})
-	}
-	return columns
-}
-
-// load returns a table. If there is none, it makes the table from a file.
-func (a *finder) load(ctx context.Context, eng *engine.Engine, name, file string, columns []engine.LoadColumn) (*engine.DataFrame, error) {
-	tables, err := eng.Tables(ctx)
-	if err != nil {
-		return nil, err
-	}
-	for _, t := range tables {
-		if t.Name == name {
-			return engine.FromTable(eng, name), nil
-		}
-	}
-	if file == "" {
-		return nil, errors.New("a file of " + name + " is needed: -" + name + " FILE")
-	}
-	start := time.Now()
-	if _, err := eng.Load(ctx, name, file, engine.LoadOptions{Columns: columns}); err != nil {
-		return nil, err
-	}
-	fmt.Fprintf(a.notes, "%s loaded in %v\n", name, time.Since(start).Round(time.Millisecond))
-	return engine.FromTable(eng, name), nil
-}
-
 // Recover continues without the nodes that died, because others have copies of their chunks. If all
 // nodes before this one have died, this one searches from the beginning. That costs less than
 // saving the result after each degree.
 func (a *finder) Recover(ctx context.Context, node *app.Node, lost []int) error {
 	fmt.Fprintf(a.notes, "going on without nodes %v\n", lost)
 	if first := slices.Min(node.Alive()); first == node.Index() && slices.Min(lost) < first {
-		return a.search(ctx, node)
+		return a.search(ctx, node.Engine())
 	}
 	return nil
 }
