@@ -111,6 +111,38 @@ func TestWordsAreCountedAsBySortAndUniq(t *testing.T) {
 	}
 }
 
+func TestEachWordIsInOneRange(t *testing.T) {
+	long := strings.Repeat("x", 300_000)
+	for _, all := range []string{"", " ", "a", "a b\nc", "ab  cd ", long, "a " + long + " b", text(20_000)} {
+		file := write(t, "text", all)
+		for _, count := range []int64{1, 2, 3, 7} {
+			var pieces []string
+			for index := range count {
+				for piece, err := range textPieces(t.Context(), byteRange{file, index, count}) {
+					if err != nil {
+						t.Fatal(err)
+					}
+					pieces = append(pieces, piece)
+				}
+			}
+			if !slices.Equal(strings.Fields(strings.Join(pieces, " ")), strings.Fields(all)) {
+				t.Errorf("%d ranges of %.20q have other words", count, all)
+			}
+		}
+	}
+}
+
+func TestASecondRunOnTheSameDirectoriesHasItsOwnCounts(t *testing.T) {
+	o := engine.Options{Dir: t.TempDir()}
+	for _, w := range []string{"rose", "tulip"} {
+		var out bytes.Buffer
+		a := &counter{out: &out, files: []string{write(t, "text", strings.Repeat(w+" ", 9))}}
+		if err := app.RunLocal(t.Context(), 3, a, o); err != nil || out.String() != "9\t"+w+"\n" {
+			t.Errorf("%v, printed %q", err, &out)
+		}
+	}
+}
+
 func TestWordsOfSoRFiles(t *testing.T) {
 	file := write(t, "t.sor", "<1> <\"to be or\"> <\"not to be\">\n<2> <> <\"is\">\n")
 	for _, nodes := range []int{1, 2} {
