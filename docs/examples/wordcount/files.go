@@ -13,9 +13,10 @@ import (
 	"github.com/eau2db/eau2/engine/app"
 )
 
-// sorShare returns a node's share of the STRING columns of a SoR file.
+// sorShare returns a node's share of the STRING columns of a SoR file. Any row can make a column a
+// STRING, so each node reads all of them for the types.
 func sorShare(ctx context.Context, node *app.Node, file string) (_ *engine.DataFrame, columns int, _ error) {
-	all := engine.FromSQL(node.Engine(), "FROM read_sor(?)", file)
+	all := engine.FromSQL(node.Engine(), "FROM read_sor(?, sample = -1)", file)
 	none, err := all.Filter(engine.Lit(false)).Collect(ctx) // Schema would look only at the first rows
 	if err != nil {
 		return nil, 0, err
