@@ -125,6 +125,9 @@ func (c *counts) reserve(n int) {
 	if size == len(c.slots) {
 		return
 	}
+	if size == 2*len(c.slots) && size < 1<<20 { // a small table skips a size, to move its words less often
+		size, c.shift = 2*size, c.shift-1
+	}
 	old := c.slots
 	c.slots, c.taken = make([]slot, size), 0
 	for _, s := range old {
@@ -220,6 +223,11 @@ func (c *counts) MarshalBinary() ([]byte, error) {
 // UnmarshalBinary sets c to the words in the bytes that MarshalBinary returned.
 func (c *counts) UnmarshalBinary(b []byte) error {
 	*c = *newCounts()
+	return c.addBinary(b)
+}
+
+// addBinary adds the words in such bytes, without a table of their own.
+func (c *counts) addBinary(b []byte) error {
 	failed := false
 	number := func() uint64 {
 		n, w := binary.Uvarint(b)
@@ -228,7 +236,7 @@ func (c *counts) UnmarshalBinary(b []byte) error {
 		return n
 	}
 	short := number()
-	c.reserve(int(min(short, uint64(len(b)/17))))
+	c.reserve(int(min(short, uint64(len(b)/17))) - c.taken) // as in merge, c must not be the smaller
 	for ; short > 0 && !failed; short-- {
 		if failed = len(b) < 16 || b[15] == 0 || b[15] > 15; !failed {
 			k := key{binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])}

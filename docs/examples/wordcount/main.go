@@ -63,15 +63,18 @@ func (a *counter) Run(ctx context.Context, node *app.Node) error {
 		return err
 	}
 	if node.Index() != 0 {
-		return app.Put(ctx, node.Store(), node.Key("counts").ForRun(), total)
+		b, _ := total.MarshalBinary() // it has no errors
+		return app.Put(ctx, node.Store(), node.Key("counts").ForRun(), b)
 	}
 	counting := time.Since(start)
 	for i := 1; i < node.Size(); i++ {
-		c, err := app.GetAndWait[*counts](ctx, node.Store(), node.KeyAt(i, "counts").ForRun())
+		b, err := app.GetAndWait[[]byte](ctx, node.Store(), node.KeyAt(i, "counts").ForRun())
 		if err != nil {
 			return err
 		}
-		total.merge(c)
+		if err := total.addBinary(b); err != nil {
+			return err
+		}
 	}
 	if a.timing {
 		fmt.Fprintf(a.notes, "%v, of which %v to count the share of node 0\n",
