@@ -116,8 +116,7 @@ func (c *counts) addShort(k key, n int64) {
 	}
 }
 
-// reserve makes room for n more short words. Call it before you add the words of another table:
-// they come in the order of their hashes, and would crowd a table that is too small.
+// reserve makes room for n more short words.
 func (c *counts) reserve(n int) {
 	size := len(c.slots)
 	for ; 2*(c.taken+n) > size; size *= 2 {
@@ -125,6 +124,9 @@ func (c *counts) reserve(n int) {
 	}
 	if size == len(c.slots) {
 		return
+	}
+	if size == 2*len(c.slots) && size < 1<<20 { // a small table skips a size, to move its words less often
+		size, c.shift = 2*size, c.shift-1
 	}
 	old := c.slots
 	c.slots, c.taken = make([]slot, size), 0
@@ -143,8 +145,12 @@ func (c *counts) addLong(word string, n int64) {
 	c.long[strings.Clone(word)] = &n
 }
 
+// merge adds the words of o, which must not be used afterwards. The larger table takes those of
+// the smaller: they come in the order of their hashes, and would crowd one that is too small.
 func (c *counts) merge(o *counts) {
-	c.reserve(o.taken)
+	if c.taken < o.taken {
+		*c, *o = *o, *c
+	}
 	for _, s := range o.slots {
 		if s.count > 0 {
 			c.addShort(s.key, s.count)
@@ -202,7 +208,7 @@ func (c *counts) top(n int) []word {
 // the number of short words, then these, and then the long words, each after its length. Every word
 // is followed by its count.
 func (c *counts) MarshalBinary() ([]byte, error) {
-	b := binary.AppendUvarint(nil, uint64(c.taken))
+	b := binary.AppendUvarint(make([]byte, 0, 18*c.taken), uint64(c.taken))
 	for _, s := range c.slots {
 		if s.count > 0 {
 			b = binary.AppendUvarint(s.key.bytes(b), uint64(s.count))
@@ -217,6 +223,11 @@ func (c *counts) MarshalBinary() ([]byte, error) {
 // UnmarshalBinary sets c to the words in the bytes that MarshalBinary returned.
 func (c *counts) UnmarshalBinary(b []byte) error {
 	*c = *newCounts()
+	return c.addBinary(b)
+}
+
+// addBinary adds the words in such bytes, without a table of their own.
+func (c *counts) addBinary(b []byte) error {
 	failed := false
 	number := func() uint64 {
 		n, w := binary.Uvarint(b)
@@ -225,7 +236,7 @@ func (c *counts) UnmarshalBinary(b []byte) error {
 		return n
 	}
 	short := number()
-	c.reserve(int(min(short, uint64(len(b)/17))))
+	c.reserve(int(min(short, uint64(len(b)/17))) - c.taken) // as in merge, c must not be the smaller
 	for ; short > 0 && !failed; short-- {
 		if failed = len(b) < 16 || b[15] == 0 || b[15] > 15; !failed {
 			k := key{binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])}
