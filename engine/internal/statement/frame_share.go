@@ -25,6 +25,9 @@ func (pl *planner) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
 // Share implements sql.Runner.
 func (pl *planner) Share(ctx context.Context, n plan.Node, s share.Share, readsClock bool) (plan.Node, error) {
 	files := &pl.tables.files
+	if s.Count == 1 {
+		return n, nil
+	}
 	if pl.mode == planning && files.Provisional() { // a plan that does not run should read no file
 		return n, nil
 	}

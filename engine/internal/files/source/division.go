@@ -55,7 +55,7 @@ func (c *Cache) divisionOf(ctx context.Context, f *file, count int) (*division, 
 	}
 	d := &division{stamp: stamp, count: count, key: rand.Text()}
 	infersFromAll := f.loadOptions().Sample < 0 || f.loadOptions().SQL.Sniff || f.loadOptions().SQL.Rejects.Store
-	isWorthIt := count > 1 && stamp.Regular && c.isLarge(stamp.Size())
+	isWorthIt := stamp.Regular && c.isLarge(stamp.Size())
 	if !isWorthIt || infersFromAll || f.needsOneReader() {
 		return d, nil
 	}

@@ -248,9 +248,6 @@ func (d *divider) byValues(n plan.Node) plan.Node {
 // byHash keeps the rows of n whose keys have a hash in the share. It is the hash of PostgreSQL,
 // which never changes, and depends only on the values.
 func (d *divider) byHash(n plan.Node, keys []plan.Expr) plan.Node {
-	if d.Count == 1 {
-		return n
-	}
 	var hashes []plan.Expr
 	for i, key := range keys {
 		hash := plan.MustCall(function.OfPostgres("HASH"), hashed(key), plan.IntConst(int64(i+1)))
@@ -287,7 +284,7 @@ const fewRows = 1000
 // inFirst gives all rows of n to share 0. They then come from a single run.
 func (d *divider) inFirst(n plan.Node) plan.Node {
 	isFew := isOneRow(n) || plan.MaxRows(n) <= fewRows
-	d.isUneven = d.isUneven || d.Count > 1 && !isFew
+	d.isUneven = d.isUneven || !isFew
 	if d.Index == 0 {
 		return n
 	}
