@@ -111,7 +111,8 @@
 // memberlist does not heal partitions by itself, because it never contacts dead members again. So
 // every node keeps asking its seeds, whose names it resolves again, and all members that are dead.
 // It asks a few at a time, each after 2 s at first and after at most 5 s later. One success joins
-// both sides.
+// both sides. A node that has started alone begins with much shorter pauses, since the others may
+// be starting, too.
 //
 // # Catalogue replication
 //

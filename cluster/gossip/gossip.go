@@ -56,6 +56,8 @@ type Gossip struct {
 	address    netip.AddrPort      // others reach the gossip of this node here
 	everywhere uint16              // port where the node listens at all addresses of the machine; 0 if it does not
 
+	startedAlone bool // Start has reached no other member
+
 	ctx       context.Context // ends when g stops; its cause is the reason
 	stop      context.CancelCauseFunc
 	events    chan event

@@ -76,6 +76,7 @@ func (g *Gossip) enter(ctx context.Context) error {
 			return g.fetch(ctx, replies)
 		case stepAlone:
 			g.log.Warn("no other member reached: starting alone, and asking again later", "err", err)
+			g.startedAlone = true
 			return nil
 		case stepFound:
 			if g.strangers.news() {

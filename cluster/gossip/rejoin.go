@@ -23,12 +23,23 @@ type attempt struct {
 // resolveEvery is how long the addresses of seeds are used, as a multiple of Timing.Rejoin.
 const resolveEvery = 10
 
+// firstRejoin divides Timing.Rejoin for the first pause of a node that has started alone.
+const firstRejoin = 16
+
 // rejoin asks lost members and seeds until the node stops or leaves.
 func (g *Gossip) rejoin() {
 	attempts := map[netip.AddrPort]attempt{}
 	var seeds []netip.AddrPort
 	var resolved time.Time
-	for g.pause(g.ctx, jitter(g.options.Timing.Rejoin)) == nil && !g.left.Load() {
+	pause := g.options.Timing.Rejoin
+	if g.startedAlone { // the others may be starting, too, and know only an old address of this node
+		pause /= firstRejoin
+		for _, a := range g.resolveSeeds() {
+			attempts[a] = attempt{delay: pause / 4} // less than the pause, so that each round asks
+		}
+	}
+	for g.pause(g.ctx, jitter(pause)) == nil && !g.left.Load() {
+		pause = min(2*pause, g.options.Timing.Rejoin)
 		if g.members.standalone.Load() {
 			continue
 		}

@@ -264,3 +264,18 @@ func TestTheKeyOfARunningClusterCanBeReplaced(t *testing.T) {
 		w.converge(time.Minute)
 	})
 }
+
+// The seed does not know the new address of the other node, which comes a moment before it.
+func TestNodesThatRestartTogetherDoNotWaitForARoundOfRejoining(t *testing.T) {
+	simulated(t, func(t *testing.T, w *world) {
+		a, b := w.node(0), w.node(1)
+		a.start()
+		b.start(a.seed())
+		w.converge(time.Minute)
+		w.close()
+		b.start(a.seed())
+		a.known = nil
+		a.start()
+		w.converge(time.Second)
+	})
+}
