@@ -95,7 +95,7 @@ func Run(ctx context.Context, o RunOptions, app Application) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, overdueTime)
 	defer cancel()
-	if err := runNode(ctx, o, n, app); errors.Is(err, errIndexes) {
+	if err := runNode(ctx, o, n, app); n > 1 && errors.Is(err, errIndexes) {
 		return err
 	}
 	return outOfRange

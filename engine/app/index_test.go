@@ -134,7 +134,8 @@ func TestWrongIndexesEndAllProcesses(t *testing.T) {
 
 func TestANodeAloneHasIndexZero(t *testing.T) {
 	o := engine.Options{Dir: t.TempDir()}
-	if err := Run(t.Context(), RunOptions{Options: o, Index: new(1)}, doNothing); !errors.Is(err, errIndexes) {
+	err := Run(t.Context(), RunOptions{Options: o, Index: new(1)}, doNothing)
+	if !errors.Is(err, errIndexes) || !strings.Contains(err.Error(), "this node has 1") {
 		t.Errorf("got %v", err)
 	}
 	if err := Run(t.Context(), RunOptions{Options: o, Index: new(0)}, doNothing); err != nil {
