@@ -28,7 +28,7 @@ type claim struct {
 
 	Index int    `json:"index"`         // the index that the directory has had
 	Nodes int    `json:"nodes"`         // the size of that run; 0 if none is recorded
-	Run   string `json:"run,omitempty"` // id of the last run on the directory
+	Run   string `json:"run,omitempty"` // id of the last run on the directory; see recordSurvival
 
 	IsOld  bool `json:"old,omitempty"`  // the directory is older than its claimFile
 	IsUsed bool `json:"used,omitempty"` // it had values or peers by then, so it may have had a run
@@ -89,7 +89,20 @@ func (r *run) recordRun() {
 		c.Index, c.Nodes = r.index, r.n
 	}
 	c.Wish, c.Run = nil, r.id
+	r.recorded = c
 	r.writeClaim(c)
+}
+
+// recordSurvival makes the hints for this node void if it has ended the run in a majority. Only
+// nodes that were cut off can have left any, and their changes must not undo those of the others.
+func (r *run) recordSurvival() {
+	r.mu.Lock()
+	hasSurvived := r.settled && r.losses > 0 && r.isMajority()
+	r.mu.Unlock()
+	if c := r.recorded; hasSurvived && c.Run == r.id {
+		c.Run += "/survived"
+		r.writeClaim(c)
+	}
 }
 
 var errIndexes = errors.New("wrong index")

@@ -47,12 +47,16 @@ func (r *run) isFirstAlive() bool {
 	return !slices.ContainsFunc(r.peers[:r.index], func(p peer) bool { return !p.lost })
 }
 
+// isMajority reports whether this node lives, and is with most others. The caller must hold r.mu.
+func (r *run) isMajority() bool {
+	return 2*r.losses < r.n && !errors.Is(r.cause, errConsideredDead) && !r.isKilled.Load()
+}
+
 // dropRunTables drops the tables of Key.ForRun at the end, on the first living node. A minority
 // leaves them to the next start: it may be cut off from nodes that still use them. The caller must
 // hold r.mu, which is unlocked meanwhile.
 func (r *run) dropRunTables(ctx context.Context) {
-	isMajority := 2*r.losses < r.n && !errors.Is(r.cause, errConsideredDead)
-	if !isMajority || !r.isFirstAlive() || r.isKilled.Load() {
+	if !r.isMajority() || !r.isFirstAlive() {
 		return
 	}
 	r.mu.Unlock()

@@ -41,6 +41,8 @@ type run struct {
 	dir    string         // the node's directory; "" if it has none, or may not write there
 	claim  claim
 
+	recorded claim // what recordRun has written
+
 	local    *localNodes // nil unless all nodes are in this process
 	isKilled atomic.Bool // by Node.Kill
 
@@ -264,6 +266,7 @@ func (r *run) run(ctx context.Context) error {
 	r.leave(ctx)
 	stop()
 	tasks.Wait()
+	r.recordSurvival()
 	r.discardRunValues("")
 	return r.outcome()
 }
