@@ -1,6 +1,7 @@
 package app
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -18,18 +19,20 @@ type hint struct {
 	Locations []Key `json:"locations"` // those of the key, up to the one that was changed
 	// Runs are the run of the change, and the node's last one before it. If the node has had another
 	// run since, its copies may be newer than the hint.
-	Runs []string `json:"runs"`
+	Runs     []string `json:"runs"`
+	IsDelete bool     `json:"delete,omitempty"`
 
 	node int // the index of the node, when the hint is applied
 }
 
-// leaveHints stores hints for lost nodes about a change of k at the last of some locations.
-func (s *Store) leaveHints(ctx context.Context, k Key, locations []Key, lost []string) error {
+// leaveHints stores h, which is about a change of k, for each of some lost nodes.
+func (s *Store) leaveHints(ctx context.Context, k Key, h hint, lost []string) error {
 	if _, forRun := cutRun(k); forRun || s.run.dir == "" {
 		return nil
 	}
 	for _, id := range lost {
-		b := cluster.Encode(hint{Locations: locations, Runs: []string{s.run.id, s.run.peers[s.run.indexOf(id)].lastRun}})
+		h.Runs = []string{s.run.id, s.run.peers[s.run.indexOf(id)].lastRun}
+		b := cluster.Encode(h)
 		name := fmt.Sprintf("%s%s/%.16x", hintPrefix, id, sha256.Sum256(b))
 		if err := s.values().Put(ctx, Key{Name: name}, b); err != nil {
 			return err
@@ -41,9 +44,14 @@ func (s *Store) leaveHints(ctx context.Context, k Key, locations []Key, lost []s
 // applyHints applies the hints for the living nodes, and removes them.
 func (s *Store) applyHints(ctx context.Context) {
 	hints, err := s.findHints(ctx)
-	// A value is moved only when no node has a deleted one at its locations.
-	for _, h := range hints {
-		err = errors.Join(err, s.discardMissed(ctx, h))
+	// A value is moved only when no node has a deleted one at its locations. Deletions go first:
+	// what a Put then finds at the home is a second value.
+	for _, isDelete := range []bool{true, false} {
+		for _, h := range hints {
+			if h.IsDelete == isDelete {
+				err = errors.Join(err, s.discardMissed(ctx, h))
+			}
+		}
 	}
 	for at, h := range hints {
 		if err == nil && !s.run.isLost(s.run.members[h.node].ID) {
@@ -94,12 +102,30 @@ func (s *Store) discardMissed(ctx context.Context, h hint) error {
 	if !slices.Contains(h.Runs, s.run.peers[h.node].lastRun) {
 		return nil
 	}
+	if !h.IsDelete && s.hasTwoValues(ctx, h) {
+		s.run.log.Warn("a key got two values while its home was away; that of the home is dropped",
+			"key", s.describe(h.Locations[0]))
+	}
 	for _, at := range h.Locations {
 		if _, err := s.run.fetch(ctx, h.node, runRequest{Ask: askDiscard, Key: at}); err != nil && !isAbsent(err) {
 			return err
 		}
 	}
 	return nil
+}
+
+// hasTwoValues reports whether a hint is for the key's home, which differs from the stand-in.
+func (s *Store) hasTwoValues(ctx context.Context, h hint) bool {
+	home, standIn := h.Locations[0], h.Locations[len(h.Locations)-1]
+	if home.Home != s.run.members[h.node].ID {
+		return false
+	}
+	old, err := s.run.fetch(ctx, h.node, runRequest{Ask: askValue, Key: home})
+	if err != nil {
+		return false
+	}
+	b, err := s.read(ctx, standIn, cluster.Store.Get)
+	return err == nil && !bytes.Equal(old, b)
 }
 
 // handOver moves the value of a hint's key from its stand-in to its home, if the hint is for that.

@@ -3,7 +3,12 @@ package app
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 )
 
 // Both sides of a partition go on, and each leaves hints for the other.
@@ -29,4 +34,26 @@ func TestANodeThatWasCutOffDoesNotUndoTheChangesOfTheMajority(t *testing.T) {
 		}
 		return errors.Join(err, isEmpty(ctx, node))
 	}))
+}
+
+// With one replica, nobody knows the value of a lost home, so a Put of another one succeeds.
+func TestAValueThatIsReplacedWithoutADeleteGivesAWarning(t *testing.T) {
+	var log strings.Builder
+	o := engine.Options{Dir: t.TempDir(), Logger: slog.New(slog.NewTextHandler(&log, nil))}
+	for _, f := range []ApplicationFunc{
+		func(ctx context.Context, node *Node) error {
+			put := func(name string, v int64) error { return putAs(ctx, node, node.KeyAt(0, name), v, false) }
+			return errors.Join(put("other", 1), put("same", 1), node.Kill(0), put("other", 2), put("same", 1), put("new", 1))
+		},
+		func(ctx context.Context, node *Node) error { return has(ctx, node, node.KeyAt(0, "other"), 2) },
+	} {
+		nodetest.Bubble(t, func(t *testing.T) {
+			if err := RunLocal(t.Context(), 3, recovering(onNode(1, f)), o); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+	if strings.Count(log.String(), "two values") != 1 || !strings.Contains(log.String(), "key=other@node0") {
+		t.Errorf("the log is %s", &log)
+	}
 }

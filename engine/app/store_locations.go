@@ -82,7 +82,7 @@ func (s *Store) put(ctx context.Context, k Key, b []byte) error {
 	for i, at := range locations {
 		err := s.write(ctx, at, b)
 		if err == nil {
-			return s.leaveHints(ctx, k, locations[:i+1], skipped)
+			return s.leaveHints(ctx, k, hint{Locations: locations[:i+1]}, skipped)
 		} else if !errors.Is(err, errLost) {
 			return err
 		}
@@ -132,7 +132,7 @@ func (s *Store) delete(ctx context.Context, k Key) error {
 	if err != nil && len(lost) == len(lostBefore) {
 		return err
 	}
-	return s.leaveHints(ctx, k, locations, lost)
+	return s.leaveHints(ctx, k, hint{Locations: locations, IsDelete: true}, lost)
 }
 
 func (s *Store) deleteAtHome(ctx context.Context, at Key) error {
