@@ -99,12 +99,10 @@ func (s *Store) findHints(ctx context.Context) (map[Key]hint, error) {
 
 // discardMissed removes the copies that the node of a hint has of its key.
 func (s *Store) discardMissed(ctx context.Context, h hint) error {
-	if !slices.Contains(h.Runs, s.run.peers[h.node].lastRun) {
+	isVoid := !slices.Contains(h.Runs, s.run.peers[h.node].lastRun)
+	s.warnOfConflict(ctx, h, isVoid)
+	if isVoid {
 		return nil
-	}
-	if !h.IsDelete && s.hasTwoValues(ctx, h) {
-		s.run.log.Warn("a key got two values while its home was away; that of the home is dropped",
-			"key", s.describe(h.Locations[0]))
 	}
 	for _, at := range h.Locations {
 		if _, err := s.run.fetch(ctx, h.node, runRequest{Ask: askDiscard, Key: at}); err != nil && !isAbsent(err) {
@@ -114,18 +112,24 @@ func (s *Store) discardMissed(ctx context.Context, h hint) error {
 	return nil
 }
 
-// hasTwoValues reports whether a hint is for the key's home, which differs from the stand-in.
-func (s *Store) hasTwoValues(ctx context.Context, h hint) bool {
+// warnOfConflict warns if a hint is for the key's home, and that keeps a value that was deleted,
+// or loses one that was not.
+func (s *Store) warnOfConflict(ctx context.Context, h hint, isVoid bool) {
 	home, standIn := h.Locations[0], h.Locations[len(h.Locations)-1]
-	if home.Home != s.run.members[h.node].ID {
-		return false
+	if home.Home != s.run.members[h.node].ID || h.IsDelete != isVoid {
+		return
 	}
 	old, err := s.run.fetch(ctx, h.node, runRequest{Ask: askValue, Key: home})
 	if err != nil {
-		return false
+		return
 	}
-	b, err := s.read(ctx, standIn, cluster.Store.Get)
-	return err == nil && !bytes.Equal(old, b)
+	if h.IsDelete {
+		s.run.log.Warn("a key was deleted while its home was away; the home went on by itself, so its value stays",
+			"key", s.describe(home))
+	} else if b, err := s.read(ctx, standIn, cluster.Store.Get); err == nil && !bytes.Equal(old, b) {
+		s.run.log.Warn("a key got two values while its home was away; that of the home is dropped",
+			"key", s.describe(home))
+	}
 }
 
 // handOver moves the value of a hint's key from its stand-in to its home, if the hint is for that.

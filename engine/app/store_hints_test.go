@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -54,6 +55,25 @@ func TestAValueThatIsReplacedWithoutADeleteGivesAWarning(t *testing.T) {
 		})
 	}
 	if strings.Count(log.String(), "two values") != 1 || !strings.Contains(log.String(), "key=other@node0") {
+		t.Errorf("the log is %s", &log)
+	}
+}
+
+// The value may be one that the home has put in its own run, so it stays.
+func TestADeleteThatALostNodeNeverGetsGivesAWarning(t *testing.T) {
+	var log strings.Builder
+	o := engine.Options{Dir: t.TempDir(), Logger: slog.New(slog.NewTextHandler(&log, nil))}
+	runThree(t, o.Dir, onNode(1, func(ctx context.Context, node *Node) error {
+		k := node.KeyAt(0, "k")
+		return errors.Join(putAs(ctx, node, k, 1, false), node.Kill(0), node.Store().Delete(ctx, k))
+	}))
+	nodetest.Bubble(t, func(t *testing.T) {
+		alone := RunOptions{Options: engine.Options{Dir: filepath.Join(o.Dir, "node0")}}
+		if err := errors.Join(Run(t.Context(), alone, doNothing), RunLocal(t.Context(), 3, doNothing, o)); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if !strings.Contains(log.String(), "key=k@node0") {
 		t.Errorf("the log is %s", &log)
 	}
 }
