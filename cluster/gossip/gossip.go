@@ -375,5 +375,6 @@ func (g *Gossip) Close() error {
 	g.leaving.Unlock()
 	g.loops.Wait()
 	g.outbox.close()
+	g.warnings.close()
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"log"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +17,9 @@ type warnings struct {
 	log   *slog.Logger
 	lines *rate.Limiter
 	all   atomic.Int64
+
+	mu       sync.Mutex // held while a line of memberlist is logged
+	isClosed bool
 }
 
 // The first warningLines warnings are logged at once. Then there is one line every warningEvery.
@@ -35,6 +39,13 @@ func (w *warnings) warn(message string, args ...any) {
 	}
 }
 
+// close drops further lines of memberlist, whose probes may outlive Gossip.Close.
+func (w *warnings) close() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.isClosed = true
+}
+
 // logWriter turns the lines of memberlist into records. They begin with a level in brackets.
 type logWriter struct{ to *warnings }
 
@@ -44,6 +55,11 @@ func newLogger(to *warnings) *log.Logger { return log.New(logWriter{to}, "", 0) 
 // warnings.
 func (w logWriter) Write(line []byte) (int, error) {
 	n := len(line)
+	w.to.mu.Lock()
+	defer w.to.mu.Unlock()
+	if w.to.isClosed {
+		return n, nil
+	}
 	level := slog.LevelDebug
 	if tag, rest, ok := bytes.Cut(line, []byte("] ")); ok {
 		line = rest
