@@ -13,17 +13,13 @@ import (
 // constants has the arguments of a scalar function that are the same in all rows of a vector, for
 // one goroutine. Each is decoded once, and the calls share it.
 //
-// A function may change its argument, so the shared values are checked: after each call if that is
-// cheap, and after each of the first calls; otherwise now and then, and before results are used.
-// Once a change is found, the calls for the vector are repeated, and all get their own copies.
+// A function may change its argument, so the shared values are checked after each call: a later
+// one might undo the change. Once a change is found, the calls for the vector are repeated, and all
+// get their own copies.
 type constants struct {
-	last   []decodedText       // for each argument
-	active []*govalue.Constant // those of the current vector
-	cost   int                 // the sum of their CheckCost
-
-	calls     int  // with shared values that are mutable
-	unchecked int  // the calls since the last check
-	isChanged bool // the function has changed a shared value
+	last      []decodedText       // for each argument
+	active    []*govalue.Constant // those of the current vector that need checks
+	isChanged bool                // the function has changed a shared value
 }
 
 // decodedText is a constant argument.
@@ -33,14 +29,7 @@ type decodedText struct {
 	isOpaque bool              // its Go values cannot be copied, so each row is decoded
 }
 
-// The costs are in the estimated nanoseconds of govalue.Constant.CheckCost.
-const (
-	costPerCall = 128       // what the checks may add to each call
-	firstCost   = 2_000_000 // what is spent on checking each of the first calls
-	firstCalls  = 16        // these are checked whatever it costs
-)
-
-// errChanged says that calls may have seen an argument that an earlier one has changed.
+// errChanged says that a call has changed a shared value, to which earlier results may refer.
 var errChanged = errors.New("a constant argument was changed")
 
 // minRepeats is the number of equal values from which a column is treated as a constant. A join
@@ -70,7 +59,7 @@ func (c *constants) begin(args int) {
 	if c.last == nil {
 		c.last = make([]decodedText, args)
 	}
-	c.active, c.cost = c.active[:0], 0
+	c.active = c.active[:0]
 }
 
 // decodeArgument sets argument i of the rows to the values of v.
@@ -92,8 +81,8 @@ func decodeArgument[A any](c *constants, i int, d *govalue.Decoder, rows []A, v 
 		}
 	}
 	last.value.Share(govalue.SliceOf(rows))
-	if cost := last.value.CheckCost(); cost > 0 {
-		c.active, c.cost = append(c.active, last.value), c.cost+cost
+	if last.value.MayChange() {
+		c.active = append(c.active, last.value)
 	}
 	return nil
 }
@@ -104,27 +93,14 @@ func (c *constants) beforeCall(rows govalue.Slice, row int) {
 		for _, value := range c.active {
 			value.Copy(rows, row)
 		}
-		return
 	}
-	c.calls++
-	c.unchecked++
 }
 
 // afterCall must follow it. It may return errChanged.
-func (c *constants) afterCall(row int) error {
-	isDue := c.unchecked*costPerCall >= c.cost || c.calls <= firstCalls+firstCost/c.cost
-	if isDue && c.findChange() && row > 0 { // the first call of a vector has affected no other
-		return errChanged
+func (c *constants) afterCall() error {
+	if c.isChanged || !slices.ContainsFunc(c.active, (*govalue.Constant).HasChanged) {
+		return nil
 	}
-	return nil
-}
-
-// findChange reports whether a call since the last check has changed a shared value.
-func (c *constants) findChange() bool {
-	if c.unchecked == 0 {
-		return false
-	}
-	c.unchecked = 0
-	c.isChanged = slices.ContainsFunc(c.active, func(value *govalue.Constant) bool { return !value.IsIntact() })
-	return c.isChanged
+	c.isChanged = true
+	return errChanged
 }

@@ -147,7 +147,7 @@ func TestConcurrentCallsMayChangeAConstantArgument(t *testing.T) {
 	Core(e).ChunkRows = 2500
 	converse(t, e, fmt.Sprintf("CREATE TABLE t AS SELECT i FROM range(%d) r(i)", rows))
 	for _, c := range changers {
-		// The large value is changed only after the calls of which each is checked.
+		// The large value is changed only after many calls that leave it alone.
 		for size, from := range map[int]int{10: 0, 2000: rows - 100} {
 			want := 0
 			for row := from; row < rows; row++ {
@@ -168,6 +168,34 @@ var _ = RegisterFunc("go_head", func(a withValue[[]int]) ([]int, error) {
 	}
 	return a.Value[:1], nil
 })
+
+var _ = RegisterFunc("go_toggles", func(a withValue[map[int]int]) (int, error) {
+	if a.Row >= 1000 && a.Row < 1002 {
+		a.Value[0] = -a.Value[0]
+	}
+	return a.Value[0], nil
+})
+
+func TestACallCannotUndoTheChangeOfAnother(t *testing.T) {
+	e, value := OpenEngine(t, Options{}), maps.Collect(slices.All(descending(500)))
+	var got int
+	err := e.QueryRow(t.Context(), "SELECT sum(go_toggles(i, ?)) FROM range(1100) r(i)", value).Scan(&got)
+	if want := 500 * (1098 - 2); err != nil || got != want {
+		t.Errorf("got %d, %v, want %d", got, err, want)
+	}
+}
+
+type readOnlyList struct {
+	Row  int
+	List []int `db:",readonly"`
+}
+
+var _ = RegisterFunc("go_unchecked", func(a readOnlyList) (int, error) { a.List[0]++; return a.List[0], nil })
+
+// The function breaks its promise, so that the test can tell.
+func TestAReadOnlyConstantIsNotChecked(t *testing.T) {
+	converse(t, OpenEngine(t, Options{Threads: 1}), "SELECT max(go_unchecked(i, [0])) FROM range(100) r(i) => /100/")
+}
 
 func TestAChangeOfAConstantReachesNoEarlierResult(t *testing.T) {
 	converse(t, OpenEngine(t, Options{}), "SELECT sum(go_head(i, [1, 2])[1]) FROM range(100) r(i) => /108/")

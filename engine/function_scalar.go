@@ -22,7 +22,8 @@ import (
 // f is not called, and the result is NULL. An error or a panic in f ends the statement.
 //
 // A constant argument is converted once for each goroutine, whose calls share it. f may change it
-// during a call, but is then slower: each call gets a copy.
+// during a call, but is then slower: each call gets a copy. To notice that, each call is followed
+// by a check of the whole constant, unless its field has the tag db:",readonly".
 //
 // Several goroutines call f, which must be deterministic: it may be called once for equal
 // arguments. In a cluster it runs on the nodes that have the rows, which must run the same program.
@@ -117,7 +118,7 @@ func (k *scalarKernel[A, R]) eval(args []*vector.Vec, out *vector.Vec) (err erro
 		k.reader.constants = new(constants)
 	}
 	err = k.callAll(args, out)
-	if errors.Is(err, errChanged) || k.reader.constants.findChange() { // a change may cause an error, too
+	if errors.Is(err, errChanged) {
 		err = k.callAll(args, out)
 	}
 	if err != nil {
@@ -159,7 +160,7 @@ func (k *scalarKernel[A, R]) applyWithConstants(args []A, lo, hi int) (err error
 			clear(args[i : i+1])
 		}
 		if k.results[i], err = k.call(arg); err == nil {
-			err = c.afterCall(i)
+			err = c.afterCall()
 		}
 	}
 	return err

@@ -43,11 +43,11 @@ func (c *Constant) Copy(rows Slice, i int) {
 	cloner{}.deepen(field)
 }
 
-// IsIntact reports whether the shared copy is unchanged.
-func (c *Constant) IsIntact() bool { return c.snapshot.matches() }
+// MayChange is false if the value is immutable, or if its field is declared to be only read.
+func (c *Constant) MayChange() bool { return !c.field.readOnly && !c.snapshot.isEmpty() }
 
-// CheckCost estimates the nanoseconds that IsIntact takes. It is 0 if the value is immutable.
-func (c *Constant) CheckCost() int { return c.snapshot.cost }
+// HasChanged reports whether the shared copy was changed. It reads all of it.
+func (c *Constant) HasChanged() bool { return !c.snapshot.matches() }
 
 func shallowCopy(v reflect.Value) reflect.Value {
 	c := reflect.New(v.Type()).Elem()

@@ -20,6 +20,7 @@ type Field struct {
 	Hidden bool // the field has the tag json:"-", and counts only where a column has its name
 
 	tagged   bool // Name comes from the tag db
+	readOnly bool // that tag has the option readonly
 	goType   func() *goType
 	index    []int
 	offset   uintptr // the position in the struct, unless the field is indirect
@@ -69,6 +70,7 @@ func findFields(t reflect.Type) (fields []Field) {
 		}
 		db, json := tagName(sf, "db"), tagName(sf, "json")
 		f := Field{GoName: sf.Name, Type: sf.Type, tagged: db != "", goType: lazyGoType(sf.Type), index: sf.Index}
+		f.readOnly = slices.Contains(strings.Split(sf.Tag.Get("db"), ",")[1:], "readonly")
 		if json == "-" {
 			json, f.Hidden = "", !f.tagged
 		}

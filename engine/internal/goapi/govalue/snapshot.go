@@ -13,7 +13,6 @@ import (
 type snapshot struct {
 	blocks []savedBlock
 	maps   []savedMap
-	cost   int // the estimated nanoseconds of matches
 }
 
 // savedBlock is the array of a slice, or the target of a pointer.
@@ -33,7 +32,6 @@ func (s *snapshot) addMemory(p unsafe.Pointer, size int) {
 	}
 	live := unsafe.Slice((*byte)(p), size)
 	s.blocks = append(s.blocks, savedBlock{live, bytes.Clone(live)})
-	s.cost += 4 + size/32
 }
 
 // addMap records a map, and takes over variables for a key and a value. s may be nil.
@@ -44,8 +42,9 @@ func (s *snapshot) addMap(live, key, value reflect.Value) {
 	m := savedMap{live: live, key: key, value: value}
 	m.saved = m.hash()
 	s.maps = append(s.maps, m)
-	s.cost += 40 * (1 + live.Len())
 }
+
+func (s *snapshot) isEmpty() bool { return s.blocks == nil && s.maps == nil }
 
 // matches reports whether the memory is as it was recorded.
 func (s *snapshot) matches() bool {
