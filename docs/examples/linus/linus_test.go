@@ -164,6 +164,19 @@ func TestMistakesAreToldOf(t *testing.T) {
 	}
 }
 
+func TestAnEmptyFileHasNoCommits(t *testing.T) {
+	commits, projects, users := files(t, small)
+	if err := os.Truncate(commits, 0); err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	a := &finder{out: &out, notes: io.Discard, commits: commits, projects: projects, users: users}
+	a.from, a.degrees = data.Linus, 1
+	if err := app.RunLocal(t.Context(), 2, a, engine.Options{}); err != nil || out.String() != "1\t0\t1\n" {
+		t.Errorf("got %q, %v", &out, err)
+	}
+}
+
 type writer func(b []byte)
 
 func (w writer) Write(b []byte) (int, error) { w(b); return len(b), nil }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -35,9 +36,10 @@ func (t table) load(ctx context.Context, node *app.Node, notes io.Writer) error 
 	if err := execOnce(ctx, node, create); err != nil {
 		return err
 	}
-	share := t.rows(eng).Share(node.Index(), node.Size())
-	if _, err := share.InsertInto(ctx, partial); err != nil {
-		return err
+	if !isEmpty(t.file) { // else it has no columns
+		if _, err := t.rows(eng).Share(node.Index(), node.Size()).InsertInto(ctx, partial); err != nil {
+			return err
+		}
 	}
 	if err := execOnce(ctx, node, "ALTER TABLE "+partial+" RENAME TO "+t.name); err != nil {
 		return err
@@ -46,6 +48,11 @@ func (t table) load(ctx context.Context, node *app.Node, notes io.Writer) error 
 		fmt.Fprintf(notes, "%s loaded in %v\n", t.name, time.Since(start).Round(time.Millisecond))
 	}
 	return nil
+}
+
+func isEmpty(file string) bool {
+	info, err := os.Stat(file)
+	return err == nil && info.Mode().IsRegular() && info.Size() == 0
 }
 
 // rows returns the ids in the file. Without their type, ids of 0 and 1 would be read as BOOL.
