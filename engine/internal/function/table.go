@@ -17,6 +17,7 @@ var classes = [][]*Func{
 var internal = [][]*Func{
 	// Control and order.
 	{Let, Raise, Refuse, Speculate, Try, Key, Sortable, Original, AppendSortKey, StructRest},
+	{LikePrefix, PrefixEnd},
 
 	// Casts.
 	{FromText, ToText, InRange, InDomains, CutPadding, ToUUID, StoredUUID, ToBytea, ToFloat32, ShortDigits, TID},

@@ -17,12 +17,12 @@ var like = Overload{
 // A join searches sorted strings by these functions.
 var (
 	// LikePrefix returns a text with which all strings begin that match a pattern.
-	LikePrefix = &Func{Name: "LIKE PREFIX", Class: "kind", Usage: "LIKE PREFIX(pattern, escape)",
+	LikePrefix = &Func{Name: "LIKE PREFIX", Class: "kind", Usage: "LIKE PREFIX(pattern, escape)", Since: 11,
 		Overloads: allSafe(text2(func(dst []byte, pattern, escape string) ([]byte, error) {
 			return append(dst, match.Literal(pattern, escape)...), nil
 		}))}
 	// PrefixEnd returns the first string after all that begin with a prefix, or '' if there is none.
-	PrefixEnd = &Func{Name: "PREFIX END", Class: "kind", Usage: "PREFIX END(prefix)",
+	PrefixEnd = &Func{Name: "PREFIX END", Class: "kind", Usage: "PREFIX END(prefix)", Since: 11,
 		Overloads: allSafe(text1(appendPrefixEnd))}
 )
 
