@@ -1,9 +1,9 @@
 package web_test
 
 import (
+	"bytes"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"strings"
@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/tools/icebergtest"
+	"github.com/eau2db/eau2/internal/tools/nodetest"
 	"github.com/eau2db/eau2/internal/tools/proctest"
 	"github.com/eau2db/eau2/internal/tools/testsize"
 )
@@ -30,22 +31,19 @@ func startSeaweed(t *testing.T) {
 	args := []string{"-logtostderr", "server", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false",
 		"-dir=" + t.TempDir(), "-master.volumeSizeLimitMB=64", "-volume.max=50",
 		"-s3", "-s3.ip.bind=127.0.0.1", "-s3.config=" + users, "-s3.port.iceberg=0"}
-	port := 0
+	port := ""
 	for _, name := range []string{"master", "volume", "filer", "s3"} {
 		for _, kind := range []string{".port.grpc", ".port"} {
-			l, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				t.Fatal(err)
-			}
-			port = l.Addr().(*net.TCPAddr).Port
-			args = append(args, fmt.Sprintf("-%s%s=%d", name, kind, port))
-			l.Close()
+			_, port, _ = strings.Cut(nodetest.FreeAddress(t), ":")
+			args = append(args, fmt.Sprintf("-%s%s=%s", name, kind, port))
 			service := name + strings.ReplaceAll(strings.TrimPrefix(kind, ".port"), ".", "-")
-			socket := fmt.Sprintf("/tmp/seaweedfs-%s-%d.sock", service, port)
+			socket := fmt.Sprintf("/tmp/seaweedfs-%s-%s.sock", service, port)
 			t.Cleanup(func() { _ = os.Remove(socket) }) // weed leaves one for most ports
 		}
 	}
 	weed := proctest.Command(t, "weed", args...)
+	var log bytes.Buffer
+	weed.Stderr = &log
 	if err := weed.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +63,8 @@ func startSeaweed(t *testing.T) {
 			return
 		}
 		if time.Since(start) > 2*time.Minute {
-			t.Fatal("the server has not made the bucket: ", err)
+			_, _ = weed.Process.Kill(), weed.Wait() // until then, it writes to the log
+			t.Fatalf("the server has not made the bucket: %v\n%s", err, &log)
 		}
 	}
 }
