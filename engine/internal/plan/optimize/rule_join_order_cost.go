@@ -30,6 +30,11 @@ type cut struct {
 	splits bool
 }
 
+// runsOnce reports whether the joins of s are not repeatable.
+func (g *joinGraph) runsOnce(s relations) bool {
+	return slices.ContainsFunc(g.runOnce, func(t relations) bool { return t.in(s) })
+}
+
 // candidates returns how many pairs of rows the join of a and b looks at to find its rows.
 func (g *joinGraph) candidates(a, b relations, rows float64) float64 {
 	for i := range g.conds {
@@ -37,7 +42,7 @@ func (g *joinGraph) candidates(a, b relations, rows float64) float64 {
 		if !c.isFirstTestedBy(a, b) {
 			continue
 		}
-		at := cut{i, c.uses & a, g.placeOf(c, a, b), (a|b)&g.runOnce == 0}
+		at := cut{i, c.uses & a, g.placeOf(c, a, b), !g.runsOnce(a | b)}
 		if _, ok := g.surplus[at]; !ok {
 			g.surplus[at] = g.surplusOf(at)
 		}
@@ -171,7 +176,7 @@ func (g *joinGraph) testsPairs(s relations) bool {
 // pairs that a dependent join tests, and the checks of keys.
 func (g *joinGraph) conditionCost(a, b *joinTree) (cost float64) {
 	if d := g.joinOf(b.set); d != nil {
-		return g.tested[b.set.first()].cost(a, (a.set|b.set)&g.runOnce != 0) + checkCost(d.keys, a.set, b.set)
+		return g.tested[b.set.first()].cost(a, g.runsOnce(a.set|b.set)) + checkCost(d.keys, a.set, b.set)
 	}
 	for i := range g.conds {
 		if c := &g.conds[i]; c.keys != nil && c.isFirstTestedBy(a.set, b.set) {

@@ -100,6 +100,20 @@ func TestAKeyThatWarnsAndCanFailIsJoinedEarly(t *testing.T) {
 	}
 }
 
+// An OR that warns cannot be split into joins with keys, so the fewest rows should reach it.
+func TestAnOrOfThreeTablesIsTestedBeforeRowsMultiply(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	RunAll(t, e, "CREATE TABLE visit AS SELECT i % 500 AS store, i AS seconds FROM range(20000) r(i)",
+		"CREATE TABLE store AS SELECT i AS id, (i % 100)::TEXT AS zip, (i % 70)::TEXT AS old FROM range(500) r(i)",
+		"CREATE TABLE town AS SELECT i AS zip, i::TEXT AS code FROM range(50) r(i)")
+	plan := Text(t, e, "EXPLAIN SELECT MEDIAN(seconds + t.zip) FROM visit JOIN store s ON s.id = store "+
+		"JOIN store b ON b.id = s.id JOIN town t ON lower(t.code) = lower(b.old) OR s.zip::INTEGER = t.zip", false)
+	if strings.Index(plan, " OR ") < strings.Index(plan, "visit.store") {
+		t.Error(plan)
+	}
+}
+
 func TestMoreTablesThanARegionHoldsNeedNoCrossJoin(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
