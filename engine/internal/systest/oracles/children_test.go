@@ -26,10 +26,10 @@ const ofChild = "{ARG_MAX(@.s, @.id)|MIN_BY(@.d, @.id)|ARG_MAX(@.price, @.id) FI
 	"STRING_AGG(DISTINCT @.s, '' ORDER BY @.s)|BIT_AND(@.id)|BIT_OR(@.t)|BOOL_OR(@.t > 3)|APPROX_COUNT_DISTINCT(@.id)|SUM(DISTINCT @.id)|" +
 	"COUNT(DISTINCT @.id)|SUM(@.t)}"
 
-// isGrouped reports whether a plan has an aggregate below a join.
+// isGrouped reports whether a plan has an aggregate below a join, perhaps one with only keys.
 func isGrouped(plan string) bool {
 	_, below, _ := strings.Cut(strings.ToLower(plan), "join")
-	return strings.Contains(below, "aggregate")
+	return strings.Contains(below, "aggregate") || strings.Contains(below, "distinct by")
 }
 
 func TestChildrenAreAggregatedEarlyIfRepeatsDoNotCount(t *testing.T) {
