@@ -62,7 +62,7 @@ func (r *region) addConds(cond plan.Expr, n plan.Node, in flattened) {
 	}
 	for _, c := range conds {
 		if c.keys == nil {
-			c.needs = r.guard(c.uses, in.all)
+			c.needs = c.uses | r.dropping(in.all)
 			c.hasPrefilter = !isRecheck(c.Expr) && !plan.Volatile(c.Expr)
 			r.conds = append(r.conds, c)
 		}
@@ -72,8 +72,9 @@ func (r *region) addConds(cond plan.Expr, n plan.Node, in flattened) {
 // canFail reports whether e can fail for the rows of the relations.
 func (r *region) canFail(e plan.Expr) bool { return canFail(e) && canFailIn(r.overRelations(e)) }
 
-// guard returns the relations that must be joined before an expression that uses some of them sees
-// only the rows that it sees as the query is written. There, it follows the joins of within.
+// guard returns the relations that must be joined before a key that uses some of them sees only the
+// rows that it sees as the query is written. There, it follows the joins of within. Relations that
+// no condition links to it are left out, since waiting for them would make a cross join.
 func (r *region) guard(uses, within relations) relations {
 	reached := uses
 	reach := func(s relations) {
@@ -97,7 +98,7 @@ func (r *region) guard(uses, within relations) relations {
 // pair of rows, or for a second match.
 func (r *region) guardDependent(d *dependentJoin, left flattened) {
 	j, width := d.written, plan.WidthOf(d.written.Left)
-	guard, fails := r.guard(d.uses, left.all), r.canFail(d.test)
+	guard, fails := d.uses|r.dropping(left.all), r.canFail(d.test)
 	for _, e := range plan.Conjuncts(j.On) {
 		k, isKey := plan.JoinKeyOf(e, width)
 		if !isKey {
