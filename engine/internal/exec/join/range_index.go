@@ -41,10 +41,10 @@ func (j *Join) sortIndex(ctx context.Context, all []*vector.Batch, n int) error 
 		return nil
 	}
 	conds, rest := optimize.Inequalities(j.node)
-	if x.table.crowding() >= minPrefixRows {
+	skipsMatched := j.node.BuildLeft && j.node.Kind != plan.Inner
+	if !skipsMatched && x.table.crowding() >= minPrefixRows { // skipping mostly leaves few rows to test
 		conds = append(conds, optimize.PrefixBounds(j.node)...)
 	}
-	skipsMatched := j.node.BuildLeft && j.node.Kind != plan.Inner
 	if len(conds) == 0 && !skipsMatched {
 		return nil
 	}
