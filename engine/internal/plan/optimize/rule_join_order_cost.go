@@ -159,7 +159,7 @@ func (t pairTests) cost(left *joinTree, runsOnce bool) float64 {
 		return cost
 	}
 	const passes = 4 // to find the values, and to join with them
-	return min(cost, math.Exp(t.values+t.whole)+left.cost+passes*math.Exp(left.rows))
+	return min(cost, math.Exp(t.values+t.whole)+left.cost+float64(passes*math.Exp(left.rows)))
 }
 
 // testsPairs reports whether the join of a dependent relation in s has testedPairs.
