@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -11,15 +10,11 @@ import (
 )
 
 // constants has the arguments of a scalar function that are the same in all rows of a vector, for
-// one goroutine. Each is decoded once, and the calls share it.
-//
-// A function may change its argument, so the shared values are checked after each call: a later
-// one might undo the change. Once a change is found, the calls for the vector are repeated, and all
-// get their own copies.
+// one goroutine. Each is decoded once. A function may change or keep its argument, so each call gets
+// a copy of those that are mutable.
 type constants struct {
-	last      []decodedText       // for each argument
-	active    []*govalue.Constant // those of the current vector that need checks
-	isChanged bool                // the function has changed a shared value
+	last   []decodedText       // for each argument
+	active []*govalue.Constant // those of the current vector that need copies
 }
 
 // decodedText is a constant argument.
@@ -28,9 +23,6 @@ type decodedText struct {
 	value    *govalue.Constant // nil before the first
 	isOpaque bool              // its Go values cannot be copied, so each row is decoded
 }
-
-// errChanged says that a call has changed a shared value, to which earlier results may refer.
-var errChanged = errors.New("a constant argument was changed")
 
 // minRepeats is the number of equal values from which a column is treated as a constant. A join
 // with a table of one row makes such a column.
@@ -87,20 +79,9 @@ func decodeArgument[A any](c *constants, i int, d *govalue.Decoder, rows []A, v 
 	return nil
 }
 
-// beforeCall must precede the call for a row, if any constant is active.
-func (c *constants) beforeCall(rows govalue.Slice, row int) {
-	if c.isChanged {
-		for _, value := range c.active {
-			value.Copy(rows, row)
-		}
+// copyTo gives a row its own copies.
+func (c *constants) copyTo(rows govalue.Slice, row int) {
+	for _, value := range c.active {
+		value.Copy(rows, row)
 	}
-}
-
-// afterCall must follow it. It may return errChanged.
-func (c *constants) afterCall() error {
-	if c.isChanged || !slices.ContainsFunc(c.active, (*govalue.Constant).HasChanged) {
-		return nil
-	}
-	c.isChanged = true
-	return errChanged
 }

@@ -193,7 +193,7 @@ type readOnlyList struct {
 var _ = RegisterFunc("go_unchecked", func(a readOnlyList) (int, error) { a.List[0]++; return a.List[0], nil })
 
 // The function breaks its promise, so that the test can tell.
-func TestAReadOnlyConstantIsNotChecked(t *testing.T) {
+func TestAReadOnlyConstantIsNotCopied(t *testing.T) {
 	converse(t, OpenEngine(t, Options{Threads: 1}), "SELECT max(go_unchecked(i, [0])) FROM range(100) r(i) => /100/")
 }
 

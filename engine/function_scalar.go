@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -21,9 +20,8 @@ import (
 // A pointer, slice, map or sql.Null takes a NULL, and returns one. For a NULL in any other argument
 // f is not called, and the result is NULL. An error or a panic in f ends the statement.
 //
-// A constant argument is converted once for each goroutine, whose calls share it. f may change it
-// during a call, but is then slower: each call gets a copy. To notice that, each call is followed
-// by a check of the whole constant, unless its field has the tag db:",readonly".
+// A constant argument is converted once for each goroutine. Each call gets a copy of it, unless its
+// field has the tag db:",readonly".
 //
 // Several goroutines call f, which must be deterministic: it may be called once for equal
 // arguments. In a cluster it runs on the nodes that have the rows, which must run the same program.
@@ -117,11 +115,7 @@ func (k *scalarKernel[A, R]) eval(args []*vector.Vec, out *vector.Vec) (err erro
 		k.reader = k.params.newReader(args, k.kinds)
 		k.reader.constants = new(constants)
 	}
-	err = k.callAll(args, out)
-	if errors.Is(err, errChanged) {
-		err = k.callAll(args, out)
-	}
-	if err != nil {
+	if err := k.callAll(args, out); err != nil {
 		return err
 	}
 	if err := k.writeResults(out); err != nil {
@@ -154,14 +148,9 @@ func (k *scalarKernel[A, R]) callAll(args []*vector.Vec, out *vector.Vec) (err e
 func (k *scalarKernel[A, R]) applyWithConstants(args []A, lo, hi int) (err error) {
 	c, rows := k.reader.constants, govalue.SliceOf(args)
 	for i := lo; i < hi && err == nil; i++ {
-		c.beforeCall(rows, i)
-		arg := args[i]
-		if c.isChanged { // else the copies of all rows would be in memory at once
-			clear(args[i : i+1])
-		}
-		if k.results[i], err = k.call(arg); err == nil {
-			err = c.afterCall()
-		}
+		c.copyTo(rows, i)
+		k.results[i], err = k.call(args[i])
+		clear(args[i : i+1]) // else the copies of all rows would be in memory at once
 	}
 	return err
 }

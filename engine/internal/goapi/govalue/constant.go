@@ -7,47 +7,41 @@ import (
 	"unsafe"
 )
 
-// Constant is a decoded value of a field that many rows have. The rows either share one copy of it,
-// whose changes can be detected, or get a copy each. It is for one goroutine.
+// Constant is a decoded value of a field that many rows have. The rows either share it, or get a
+// copy each. It is for one goroutine.
 type Constant struct {
-	field    *Field
-	pristine reflect.Value // no row refers to its memory
-	shared   reflect.Value
-	snapshot snapshot // of shared
+	field *Field
+	value reflect.Value
 }
 
 // Constant takes over the field of the first row, which d has decoded from a value other than NULL.
 // It returns nil if the value cannot be copied.
 func (d *Decoder) Constant(rows Slice) *Constant {
-	c := &Constant{field: &d.field, pristine: d.field.get(rows.row(0))}
-	c.shared = shallowCopy(c.pristine)
-	if !(cloner{snapshot: &c.snapshot}).deepen(c.shared) {
+	value := d.field.get(rows.row(0))
+	c := &Constant{field: &d.field, value: shallowCopy(value)}
+	if !(cloner{}).deepen(c.value) {
 		return nil
 	}
 	return c
 }
 
-// Share sets the field of all rows to the shared copy. Its slices have no spare capacity, so append
-// does not change it.
+// Share sets the field of all rows to the value itself.
 func (c *Constant) Share(rows Slice) {
 	values := rows.values()
 	for i := range rows.n {
-		c.field.settable(values.Index(i)).Set(c.shared)
+		c.field.settable(values.Index(i)).Set(c.value)
 	}
 }
 
 // Copy sets the field of row i to a new copy.
 func (c *Constant) Copy(rows Slice, i int) {
 	field := c.field.settable(rows.row(i))
-	field.Set(c.pristine)
+	field.Set(c.value)
 	cloner{}.deepen(field)
 }
 
 // MayChange is false if the value is immutable, or if its field is declared to be only read.
-func (c *Constant) MayChange() bool { return !c.field.readOnly && !c.snapshot.isEmpty() }
-
-// HasChanged reports whether the shared copy was changed. It reads all of it.
-func (c *Constant) HasChanged() bool { return !c.snapshot.matches() }
+func (c *Constant) MayChange() bool { return !c.field.readOnly && !isFlat(c.value.Type()) }
 
 func shallowCopy(v reflect.Value) reflect.Value {
 	c := reflect.New(v.Type()).Elem()
@@ -57,8 +51,6 @@ func shallowCopy(v reflect.Value) reflect.Value {
 
 // cloner makes deep copies of decoded values.
 type cloner struct {
-	snapshot *snapshot // gets the new memory; may be nil
-
 	// isForeign says that a method of the program has made the value. Then all references but slices
 	// may lead to global variables, which have an identity, and which other goroutines may change.
 	isForeign bool
@@ -82,13 +74,11 @@ func (c cloner) deepen(v reflect.Value) bool {
 		elements := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 		reflect.Copy(elements, v)
 		v.Set(elements)
-		defer c.snapshot.addMemory(v.UnsafePointer(), v.Len()*int(v.Type().Elem().Size()))
 		return c.deepenElements(v)
 	case c.isForeign:
 		return false
 	case kind == reflect.Pointer:
 		v.Set(shallowCopy(v.Elem()).Addr())
-		defer c.snapshot.addMemory(v.UnsafePointer(), int(v.Type().Elem().Size()))
 		return c.deepen(v.Elem())
 	case kind == reflect.Interface:
 		content := shallowCopy(v.Elem())
@@ -135,7 +125,6 @@ func (c cloner) deepenMap(v reflect.Value) bool {
 		entries.SetMapIndex(key, value)
 	}
 	v.Set(entries)
-	c.snapshot.addMap(entries, key, value)
 	return true
 }
 
