@@ -22,7 +22,7 @@ import (
 	"github.com/eau2db/eau2/cluster/peers"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/optionerr"
 	"github.com/eau2db/eau2/internal/system/asynclog"
@@ -266,8 +266,8 @@ func (m *Member) Repair() Repair { return m.node.Progress() }
 
 // newServer returns the server for nodes and clients, and the directories from which the node reads
 // files for them. It sets the key of the cluster.
-func (c *ClusterOptions) newServer(log *slog.Logger) (load.Folders, *wire.Server, error) {
-	files, err := load.NewFolders(c.Serve.Files)
+func (c *ClusterOptions) newServer(log *slog.Logger) (input.Folders, *wire.Server, error) {
+	files, err := input.NewFolders(c.Serve.Files)
 	if err != nil {
 		return files, nil, err
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/codec"
@@ -40,7 +40,7 @@ func (c *Client) loadEach(ctx context.Context, st *syntax.Load, q query) (*state
 	text := string(q.Text)
 	finding, forget := context.WithCancel(ctx)
 	defer forget()
-	files, warnings, err := load.List(finding, nil, st.Path.Name)
+	files, warnings, err := input.List(finding, nil, st.Path.Name)
 	if err != nil {
 		return nil, atPlace(ctx, text, st.Path, err)
 	}
@@ -73,7 +73,7 @@ func (c *Client) loadEach(ctx context.Context, st *syntax.Load, q query) (*state
 }
 
 // sendWanted sends a list and the wanted files, until the put ends. Finish then says why.
-func sendWanted(ctx context.Context, put *wire.Put, list []byte, files []load.Listed, wanted <-chan note) {
+func sendWanted(ctx context.Context, put *wire.Put, list []byte, files []input.Listed, wanted <-chan note) {
 	for part := range slices.Chunk(list, maxFrameBytes) {
 		if put.Block(part, nil) != nil {
 			return
@@ -90,7 +90,7 @@ func sendWanted(ctx context.Context, put *wire.Put, list []byte, files []load.Li
 				return
 			}
 			if n.Prefetch != nil {
-				load.Prefetch(&window, files, n.Prefetch)
+				input.Prefetch(&window, files, n.Prefetch)
 			}
 			err := sendListed(ctx, put, files[i])
 			if err != nil && fileset.PathOf(err) == "" {
@@ -105,7 +105,7 @@ func sendWanted(ctx context.Context, put *wire.Put, list []byte, files []load.Li
 }
 
 // sendListed sends the data of a file, and fails if that has changed since it was listed.
-func sendListed(ctx context.Context, put *wire.Put, f load.Listed) error {
+func sendListed(ctx context.Context, put *wire.Put, f input.Listed) error {
 	if f.Err != nil {
 		return f.Err
 	}
@@ -151,7 +151,7 @@ func errorOfText(text []byte) error {
 	return errors.New(string(text[:min(len(text), maxFileErrorBytes)]))
 }
 
-func encodeListing(files []load.Listed) (b []byte) {
+func encodeListing(files []input.Listed) (b []byte) {
 	for _, f := range files {
 		b = f.Version.Append(codec.AppendText(codec.AppendText(b, f.Name), f.ID))
 		b = codec.AppendText(codec.AppendFlag(b, f.IsMember), errorText(f.Err))
@@ -160,12 +160,12 @@ func encodeListing(files []load.Listed) (b []byte) {
 }
 
 // decodeListing reads what encodeListing wrote. It calls reserve with the memory for each file.
-func decodeListing(b []byte, reserve func(bytes int64) error) (files []load.Listed, _ error) {
-	const listedBytes = 256 // a load.Listed, in a slice that doubles
+func decodeListing(b []byte, reserve func(bytes int64) error) (files []input.Listed, _ error) {
+	const listedBytes = 256 // a input.Listed, in a slice that doubles
 	r := &codec.Reader{B: b}
 	for len(r.B) > 0 && r.Err == nil {
 		before := len(r.B)
-		f := load.Listed{Name: r.Text(), ID: r.Text(), Version: loaded.ReadVersion(r), IsMember: r.Flag()}
+		f := input.Listed{Name: r.Text(), ID: r.Text(), Version: loaded.ReadVersion(r), IsMember: r.Flag()}
 		f.Err = errorOfText(r.Bytes())
 		if f.Name == "" || f.ID == "" && f.Err == nil {
 			r.Failf("a file has no name")
@@ -228,8 +228,8 @@ type clientSource struct {
 	mu   sync.Mutex // progress is sent, too
 	back func([]byte) error
 
-	files    []load.Listed // the result of List
-	prefetch []int         // goes with the next Fetch
+	files    []input.Listed // the result of List
+	prefetch []int          // goes with the next Fetch
 }
 
 func (s *clientSource) send(b []byte) error {
@@ -246,7 +246,7 @@ func (s *clientSource) reserve(bytes int64) error {
 	return err
 }
 
-func (s *clientSource) List(ctx context.Context) ([]load.Listed, error) {
+func (s *clientSource) List(ctx context.Context) ([]input.Listed, error) {
 	if s.listBytes < 0 || s.listBytes > math.MaxInt32 {
 		return nil, cluster.ErrGarbled
 	} else if err := s.reserve(s.listBytes + maxFrameBytes); err != nil {

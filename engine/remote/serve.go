@@ -13,7 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/pg/pgwire"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/statement"
@@ -102,7 +102,7 @@ func Serve(ctx context.Context, e *engine.Engine, l net.Listener, o ServeOptions
 	log, flush := asynclog.Start(o.Logger)
 	defer flush()
 	o.Logger = log
-	files, err := load.NewFolders(o.Files)
+	files, err := input.NewFolders(o.Files)
 	if err != nil {
 		l.Close()
 		return err
@@ -144,7 +144,7 @@ func Serve(ctx context.Context, e *engine.Engine, l net.Listener, o ServeOptions
 
 // register makes s answer the requests of clients, once ready is closed if it is not nil. After s
 // has been closed, wait for feeding.
-func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.Folders, ready <-chan struct{}) *service {
+func register(core *statement.Core, s *wire.Server, o ServeOptions, files input.Folders, ready <-chan struct{}) *service {
 	sv := &service{transport: s, encrypted: o.TLS != nil, Server: server.New(core, server.Options{
 		MaxStatements: o.MaxStatements, ClientMemory: o.ClientMemory, Folders: files, Stats: (*server.Stats)(o.Stats), Ready: ready,
 		QueryLog: o.QueryLog, NoTokens: s.RightOf("") != wire.RightNone,

@@ -5,13 +5,14 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
 
 // unpack makes in stand for the files in its archives, and reports whether its files have a format
 // with a Reader. Directories of the form name=value in an archive become the Partitions of from.
-func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *Input, o Options) (columns bool, err error) {
+func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *input.Files, o Options) (columns bool, err error) {
 	if from.Table != nil {
 		return true, nil
 	}

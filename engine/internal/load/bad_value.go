@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
@@ -17,7 +18,7 @@ import (
 //
 // An INSERT converts the rows of its query, which have no lines. So it asks here once it has met a
 // bad value.
-func (l *Loader) FindBadValue(ctx context.Context, from Input, o Options, fields []column.Field) string {
+func (l *Loader) FindBadValue(ctx context.Context, from input.Files, o Options, fields []column.Field) string {
 	if o.Columns != nil || o.Types != nil { // the reader has reported on the types of the statement
 		return ""
 	}

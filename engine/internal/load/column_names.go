@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -16,7 +17,7 @@ import (
 // NameColumns prepares the load of a file by name: it sets o.Columns to the columns of the file.
 // One without names gets the first ones of inOrder, and one without rows may get none. The file
 // must be one that can be opened again.
-func (l *Loader) NameColumns(ctx context.Context, file *Input, o *sor.Options, inOrder []column.Field) error {
+func (l *Loader) NameColumns(ctx context.Context, file *input.Files, o *sor.Options, inOrder []column.Field) error {
 	from := file.With(o)
 	in, err := from.Open()
 	if err != nil {
@@ -28,7 +29,7 @@ func (l *Loader) NameColumns(ctx context.Context, file *Input, o *sor.Options, i
 		return fileset.Wrap("load", from.Name, err)
 	}
 	if hasReader {
-		r, _, err := from.reader(ctx, in, l.Dir, l.Runner.Memory)
+		r, _, err := from.Reader(ctx, in, l.Dir, l.Runner.Memory)
 		if err != nil {
 			return fileset.Wrap("load", from.Name, err)
 		}
@@ -63,7 +64,7 @@ func columnsNamed(fields []column.Field) (columns []sor.Column) {
 
 // namedFields returns the columns of a text, or nil if it has no rows. It settles o.Header.
 func (l *Loader) namedFields(
-	ctx context.Context, from Input, o *sor.Options, inOrder []column.Field,
+	ctx context.Context, from input.Files, o *sor.Options, inOrder []column.Field,
 ) ([]column.Field, error) {
 	fields, format, err := l.inferFields(ctx, from, *o, sor.DefaultSample)
 	switch {
@@ -91,7 +92,7 @@ var errInferred = errors.New("the columns are known")
 
 // inferFields returns the columns in a sample of a text, and its format.
 func (l *Loader) inferFields(
-	ctx context.Context, from Input, o sor.Options, sample int,
+	ctx context.Context, from input.Files, o sor.Options, sample int,
 ) (fields []column.Field, format sor.Format, _ error) {
 	in, err := from.Open()
 	if err != nil {

@@ -1,7 +1,6 @@
 package load
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -11,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/files/fileset"
-	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/tables/contract"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -76,13 +75,13 @@ type fileColumn struct {
 
 // OpenColumns opens a file whose format has a Reader. It caches what it reads in memory. The caller
 // must release the file.
-func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnFile, error) {
+func OpenColumns(ctx context.Context, from input.Files, memory *exec.Memory) (*ColumnFile, error) {
 	in, err := from.Open()
 	if err != nil {
 		return nil, err
 	}
 	f := &ColumnFile{name: from.Name, typed: from.Table != nil, in: in, memory: memory}
-	if f.Reader, _, err = from.reader(ctx, in, "", memory); err != nil {
+	if f.Reader, _, err = from.Reader(ctx, in, "", memory); err != nil {
 		return nil, errors.Join(fileset.Wrap("read", f.name, err), in.Close())
 	}
 	for c := range f.Chunks() {
@@ -94,42 +93,6 @@ func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnF
 	f.refs.Store(1)
 	f.Evict()
 	return f, nil
-}
-
-// reader returns a Reader of the open files of the input, as format.Open does.
-func (from Input) reader(ctx context.Context, in *sor.Input, temp string, memory *exec.Memory) (format.Reader, int64, error) {
-	o := cmp.Or(from.how, &sor.Options{})
-	if err := CheckColumnOptions(o); err != nil {
-		return nil, 0, err
-	}
-	if from.Table == nil {
-		return format.Open(ctx, in,
-			format.OpenOptions{FileColumn: o.FileColumn, Partitions: from.Partitions, LikeFirst: o.SQL.UnionByName == readoptions.No, Temp: temp,
-				Parquet: o.SQL.Parquet})
-	}
-	if o.SQL.Partitions == readoptions.No {
-		return nil, 0, errors.New("the metadata of a table gives its partition columns: leave out hive_partitioning")
-	}
-	if o.SQL.Parquet != (readoptions.Parquet{}) || o.SQL.TypesPartitions() {
-		return nil, 0, errors.New("the metadata of a table gives its columns: leave out the options that change them")
-	}
-	return from.Table.Reader(ctx, in, o.FileColumn, memory)
-}
-
-var errSliceOfColumns = errors.New("only text can be loaded in part, with from and len")
-
-// CheckColumnOptions returns an error for options that Parquet and Arrow files would not follow.
-func CheckColumnOptions(o *sor.Options) error {
-	if o.SQL.Renames() {
-		return errors.New("the options names and normalize_names are for text files; AS t(a, b) renames the columns of any file")
-	}
-	if o.SQL.NeedsCSV() || o.SQL.NeedsJSON() || o.SQL.TypeList != nil {
-		return errors.New("options such as force_not_null and records are for text files")
-	}
-	if o.From != 0 || o.Len != 0 {
-		return errSliceOfColumns
-	}
-	return nil
 }
 
 // Warnings returns what a user should know about the types of the columns.

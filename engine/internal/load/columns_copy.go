@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
@@ -25,16 +26,16 @@ import (
 )
 
 // copyColumns reads a file whose format has a Reader into w, and commits the table.
-func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
+func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Input, from input.Files, o Options) (*sor.Report, *cluster.Table, error) {
 	fail := func(err error) (*sor.Report, *cluster.Table, error) {
 		return nil, nil, fileset.Wrap("load", from.Name, err)
 	}
 	if o.From != 0 || o.Len != 0 {
-		return fail(errSliceOfColumns)
+		return fail(input.ErrSliceOfColumns)
 	}
 	from.Partitions = from.Partitions.As(o.Columns)
 	o.partitions = from.Partitions
-	r, size, err := from.With(&o.Options).reader(ctx, in, l.Dir, l.Runner.Memory)
+	r, size, err := from.With(&o.Options).Reader(ctx, in, l.Dir, l.Runner.Memory)
 	if err != nil {
 		return fail(err)
 	}

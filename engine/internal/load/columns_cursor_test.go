@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
@@ -51,7 +52,7 @@ func TestCursorOfColumnFiles(t *testing.T) {
 			if c.once {
 				ctx = engine.Once(ctx)
 			}
-			f, err := load.OpenColumns(ctx, load.Found(dir, nil), memory)
+			f, err := load.OpenColumns(ctx, input.Found(dir, nil), memory)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -15,7 +16,7 @@ type (
 )
 
 // OpenRange opens the file of a request.
-func OpenRange(ctx context.Context, q *RangeRequest, f Folders) (*sor.Input, error) {
+func OpenRange(ctx context.Context, q *RangeRequest, f input.Folders) (*sor.Input, error) {
 	return q.open(ctx, f)
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
@@ -40,7 +41,7 @@ func directories(t *testing.T, n int) ([]*Engine, *cluster.Mesh) {
 	for i := range n {
 		e := OpenEngine(t, Options{Dir: t.TempDir(), Threads: 2})
 		JoinMesh(t, e, 2, mesh.Join(fmt.Sprint("node", i)))
-		Core(e).Folders = load.Folders{"/"}
+		Core(e).Folders = input.Folders{"/"}
 		Core(e).RangeBytes, Core(e).ChunkRows = 1, 20
 		nodes = append(nodes, e)
 	}
@@ -270,7 +271,7 @@ func FuzzRequestOfARange(f *testing.F) {
 		f.Fatal(err)
 	}
 	e := OpenEngine(f, Options{})
-	Core(e).Folders = load.Folders{filepath.Dir(path)}
+	Core(e).Folders = input.Folders{filepath.Dir(path)}
 	f.Add([]byte(`{"setup":{"Schema":{"Fields":[{"Name":"a","Type":1}],"Typed":[true],"RowBytes":4}}}`))
 	f.Add([]byte(`{"setup":{}}`))
 	f.Fuzz(func(t *testing.T, request []byte) {

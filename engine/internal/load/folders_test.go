@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
 )
@@ -104,7 +104,7 @@ func TestClientsReadBelowTheFoldersOnly(t *testing.T) {
 		}
 	}
 	for _, files := range []string{secret, filepath.Join(allowed, "none")} {
-		if _, err := load.NewFolders([]string{files}); err == nil || !strings.Contains(err.Error(), files) {
+		if _, err := input.NewFolders([]string{files}); err == nil || !strings.Contains(err.Error(), files) {
 			t.Errorf("%s is a folder: %v", files, err)
 		}
 	}
@@ -118,7 +118,7 @@ func TestNodesReadRangesBelowTheirFoldersOnly(t *testing.T) {
 	var paths []string
 	for _, e := range nodes {
 		path := WriteFile(t, "t.sor", text)
-		Core(e).RangeBytes, Core(e).Folders = 1, load.Folders{filepath.Dir(path)}
+		Core(e).RangeBytes, Core(e).Folders = 1, input.Folders{filepath.Dir(path)}
 		paths = append(paths, path)
 	}
 	c := ServeTo(t, nodes[0], ServeOptions{Files: Core(nodes[0]).Folders})

@@ -15,9 +15,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/format"
-	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/files/fileset"
-	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -28,8 +27,9 @@ import (
 // Loader makes tables. It stores them through the node of its Runner.
 type Loader struct {
 	Runner  *distribute.Runner
-	Dir     string  // directory of the engine, also for temporary files; "" if it has none
-	Folders Folders // the folders whose files are read for other nodes
+	Dir     string        // directory of the engine, also for temporary files; "" if it has none
+	Folders input.Folders // the folders whose files are read for other nodes
+	Locator input.Locator
 	// BindCast converts the values of files to declared types. Without it only the parsers do.
 	BindCast BindCast
 	// Screen reports whether rows are sure to pass the types and CHECKs of their table. Only then do
@@ -42,7 +42,6 @@ type Loader struct {
 	RangeBytes int64 // smallest part of a file to ask another node for
 	LineBytes  int64 // text at which a chunk of lines is full
 
-	logs        lakehouse.LogCache
 	queues      queues
 	coordinated sync.Map // the *parts of the tables that several nodes write for this one, by id
 	deals       sync.Map // the *rangeDeal of those that come from a text
@@ -82,64 +81,10 @@ type Options struct {
 	partitions *format.Partitions // those of the Input, for commit
 }
 
-// Input is a file that LOAD reads.
-type Input struct {
-	Name string            // messages show this name
-	Path *objstore.Address // under which other nodes find the file; nil means the absolute path of Name
-	Size int64             // the size in bytes, if Open does not tell; or 0
-	Open func() (*sor.Input, error)
-	// Partitions are the columns that come from the directories of the files, or nil.
-	Partitions *format.Partitions
-	// Table has the files of an Iceberg or Delta table. It is nil for plain files.
-	Table *lakehouse.Selection
-
-	warnings []string     // about the choice of the files
-	path     string       // the path of the files, if they have been looked up
-	how      *sor.Options // see With; may be nil
-}
-
-// With returns the input as options make it that concern files of any format. o may be nil.
-func (in Input) With(o *sor.Options) Input {
-	in.how = o
-	switch {
-	case o == nil || in.Table != nil:
-	case o.SQL.Partitions == readoptions.No:
-		in.Partitions = nil
-	case o.SQL.Partitions == readoptions.Yes && in.Partitions == nil && in.path == "":
-		in.Partitions = format.PartitionsOf([]string{in.Name})
-	case o.SQL.Partitions == readoptions.Yes && in.Partitions == nil:
-		in.Partitions = format.PartitionsOf(sor.Files(in.path))
-	}
-	if o != nil {
-		in.Partitions = in.Partitions.With(&o.SQL)
-	}
-	return in
-}
-
-func (in Input) hasColumns() bool { return format.HasColumns(cmp.Or(in.path, in.Name)) }
-
-// Found returns the Input for a path that Locate has looked up. table is nil for plain files.
-func Found(path string, table *lakehouse.Selection) Input {
-	if table != nil {
-		return Input{Name: objstore.Name(path), Table: table, Open: table.Open}
-	}
-	return Input{Name: objstore.Name(path), Partitions: PartitionsOf(path), path: path, Open: func() (*sor.Input, error) { return sor.Open(path) }}
-}
-
-// PartitionsOf returns the columns that directories give to the files of a pattern or a directory,
-// or nil. A file that is named itself has none.
-func PartitionsOf(path string) *format.Partitions {
-	files := sor.Files(path)
-	if len(files) == 1 && files[0] == path {
-		return nil
-	}
-	return format.PartitionsOf(files)
-}
-
 // Load makes a table from an input, or appends its rows to a table. It returns a report of what was
 // read, and warnings for the user.
 func (l *Loader) Load(
-	ctx context.Context, to Target, in Input, o Options,
+	ctx context.Context, to Target, in input.Files, o Options,
 ) (report *sor.Report, warnings []string, err error) {
 	if to.Name == "" {
 		return nil, nil, fmt.Errorf("load %s: a table needs a name", in.Name)
@@ -161,7 +106,7 @@ func (l *Loader) Load(
 	}
 	switch {
 	case len(l.Runner.Node.Members()) < 2, o.subset != nil, o.FileColumn != "",
-		in.Partitions != nil, in.Table != nil, in.hasColumns():
+		in.Partitions != nil, in.Table != nil, in.HasColumns():
 		report, t, err = l.Read(ctx, w, in, o)
 	default:
 		report, t, warnings, err = l.readDistributed(ctx, w, in, o)
@@ -182,7 +127,7 @@ func (l *Loader) Load(
 	if o.subset == nil {
 		report = seenReport(report, t, w.Kinds())
 	}
-	return report, slices.Concat(in.warnings, warnings), nil
+	return report, slices.Concat(in.Warnings, warnings), nil
 }
 
 // begin starts the table, or a new segment of one. The rows of a segment get the columns of the
@@ -209,7 +154,7 @@ func (l *Loader) begin(ctx context.Context, to Target, o *Options) (*cluster.Wri
 }
 
 // Read reads an input into w and commits the table.
-func (l *Loader) Read(ctx context.Context, w *cluster.Writer, from Input, o Options) (*sor.Report, *cluster.Table, error) {
+func (l *Loader) Read(ctx context.Context, w *cluster.Writer, from input.Files, o Options) (*sor.Report, *cluster.Table, error) {
 	in, err := from.Open()
 	if err != nil {
 		return nil, nil, err
@@ -219,7 +164,7 @@ func (l *Loader) Read(ctx context.Context, w *cluster.Writer, from Input, o Opti
 }
 
 // readOpen is Read for an input that is open.
-func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
+func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input, from input.Files, o Options) (*sor.Report, *cluster.Table, error) {
 	columns, err := l.unpack(ctx, in, &from, o)
 	if err != nil {
 		return nil, nil, fileset.Wrap("load", from.Name, err)
@@ -231,7 +176,7 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 }
 
 // readText reads an open text into w, and commits the table.
-func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
+func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input, from input.Files, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
 	so.LendsNested = true
 	o.conformer.expectText(&so)
@@ -272,7 +217,7 @@ func firstChange(r *sor.Report, effects ...string) (first *readoptions.Change) {
 }
 
 // TextOptions returns the options with which a text file is read on this node alone.
-func (l *Loader) TextOptions(ctx context.Context, from Input, o Options) sor.Options {
+func (l *Loader) TextOptions(ctx context.Context, from input.Files, o Options) sor.Options {
 	progress, start := exec.ProgressOf(ctx), time.Now()
 	if p := from.Partitions; p != nil {
 		if o.Columns, p = p.As(o.Columns).Among(o.Columns); p != nil {

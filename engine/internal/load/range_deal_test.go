@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
@@ -134,7 +135,7 @@ func TestPatternsAndPipesAreDealt(t *testing.T) {
 	for name, size := range map[string]int64{"large": 1000, "small": 1 << 20} {
 		Core(nodes[0]).RangeBytes = size
 		open := func() (*sor.Input, error) { return sor.FromReader("pipe", strings.NewReader(text)), nil }
-		r, _, err := Core(nodes[0]).Loader.Load(t.Context(), load.Target{Name: name}, load.Input{Name: "pipe", Open: open}, load.Options{})
+		r, _, err := Core(nodes[0]).Loader.Load(t.Context(), load.Target{Name: name}, input.Files{Name: "pipe", Open: open}, load.Options{})
 		if err != nil || r.Rows != 9000 || counts.parsed.Swap(0) > 0 != (name == "large") {
 			t.Errorf("a %s pipe gives %+v, %v", name, r, err)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
@@ -98,7 +99,7 @@ func (q *rangeRequest) readDealt(
 }
 
 // open opens the file, and returns an error if it is not the file that the coordinator sees.
-func (q *rangeRequest) open(ctx context.Context, f Folders) (*sor.Input, error) {
+func (q *rangeRequest) open(ctx context.Context, f input.Folders) (*sor.Input, error) {
 	path := objstore.Parse(string(q.Path))
 	in, err := f.Open(ctx, path)
 	if err != nil {

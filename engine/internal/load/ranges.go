@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -34,7 +35,7 @@ const minRangeBytes, minSentBytes = 1 << 20, 8 << 20
 
 // readDistributed is Read on all members of w, if the input is a large text.
 func (l *Loader) readDistributed(
-	ctx context.Context, w *cluster.Writer, from Input, o Options,
+	ctx context.Context, w *cluster.Writer, from input.Files, o Options,
 ) (_ *sor.Report, _ *cluster.Table, warnings []string, _ error) {
 	in, err := from.Open()
 	if err != nil {
@@ -61,7 +62,7 @@ func (l *Loader) readDistributed(
 }
 
 // nameFile lets the nodes open the file themselves, if they can read it at any offset.
-func (l *rangeLoad) nameFile(ctx context.Context, in *sor.Input, from Input) error {
+func (l *rangeLoad) nameFile(ctx context.Context, in *sor.Input, from input.Files) error {
 	print, sliced, err := in.Fingerprint(ctx)
 	if err != nil || !sliced {
 		return err

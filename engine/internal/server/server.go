@@ -11,18 +11,18 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/statement"
 )
 
 // Options are the options of a Server. The zero value works.
 type Options struct {
-	MaxStatements int          // the limit on running statements of all clients; 0 means 256
-	ClientMemory  int64        // bytes for the statements of a connection; 0 means 3/4 of all
-	Folders       load.Folders // clients may load files from these folders of the node
-	Stats         *Stats       // may be nil
-	QueryLog      io.Writer    // may be nil
-	NoTokens      bool         // a client that is no user needs no password, and is a superuser
+	MaxStatements int           // the limit on running statements of all clients; 0 means 256
+	ClientMemory  int64         // bytes for the statements of a connection; 0 means 3/4 of all
+	Folders       input.Folders // clients may load files from these folders of the node
+	Stats         *Stats        // may be nil
+	QueryLog      io.Writer     // may be nil
+	NoTokens      bool          // a client that is no user needs no password, and is a superuser
 
 	// Ready is closed when the node has joined its cluster, and so knows all tables. nil means that
 	// it is ready now.

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/exec/spool"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/source"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/pg/pgcatalog"
@@ -146,7 +147,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 }
 
 // ShareFolders sets the folders whose files c reads for other nodes. Call it before they join.
-func (c *Core) ShareFolders(folders load.Folders) { c.loader.Folders = folders }
+func (c *Core) ShareFolders(folders input.Folders) { c.loader.Folders = folders }
 
 // LoaderForTests returns the Loader, whose sizes and hooks tests set. All others write through
 // statements.

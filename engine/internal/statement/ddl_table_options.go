@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/tables/timetravel"
@@ -77,7 +78,7 @@ func (s *statement) checkOptions(
 
 // checkOptionsOfLoad is checkOptions for the history, and for CLUSTER BY if st lists all columns.
 // Else the last row may bring another column, and it may always bring another type.
-func (s *statement) checkOptionsOfLoad(table string, st *syntax.Load, in load.Input) error {
+func (s *statement) checkOptionsOfLoad(table string, st *syntax.Load, in input.Files) error {
 	var columns sqltype.Schema
 	for _, c := range st.Options.Columns {
 		columns.Add(c.Name, sqltype.Type{Storage: c.Type})

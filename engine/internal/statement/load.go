@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -12,7 +13,7 @@ import (
 )
 
 // loadNewTable runs a LOAD that does not append.
-func (s *statement) loadNewTable(st *syntax.Load, in load.Input) (*Result, error) {
+func (s *statement) loadNewTable(st *syntax.Load, in input.Files) (*Result, error) {
 	return s.withOptions(st.Table, st.Parts, func() (string, *Result, error) {
 		name, _, err := s.newName(names.Table, st.Table, false)
 		if err != nil {
@@ -28,7 +29,7 @@ func (s *statement) loadNewTable(st *syntax.Load, in load.Input) (*Result, error
 }
 
 // loadInput reads the input of a LOAD into the table with an exact name.
-func (s *statement) loadInput(st *syntax.Load, name string, in load.Input, subset *load.Subset) (*Result, error) {
+func (s *statement) loadInput(st *syntax.Load, name string, in input.Files, subset *load.Subset) (*Result, error) {
 	report, warnings, err := s.runLoader(st, name, in, subset)
 	if err != nil {
 		ref := st.Path

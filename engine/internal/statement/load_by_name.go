@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/eval"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/lower"
@@ -18,7 +19,7 @@ import (
 )
 
 // bindColumns is bindSubset for one file. With by_name, it fits st and in to the file's columns.
-func (l *fileLoad) bindColumns(tx *cluster.Tx, name string, st *syntax.Load, in *load.Input) (*load.Subset, error) {
+func (l *fileLoad) bindColumns(tx *cluster.Tx, name string, st *syntax.Load, in *input.Files) (*load.Subset, error) {
 	if st.ByName == nil {
 		return l.bindList(tx, name, st)
 	}

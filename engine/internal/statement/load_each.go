@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/files/fileset"
@@ -22,7 +22,7 @@ import (
 // FileSource has the files of a client for a LOAD that reads them one by one.
 type FileSource interface {
 	// List returns the files. Call it once. Reading from the client fails when ctx ends.
-	List(ctx context.Context) ([]load.Listed, error)
+	List(ctx context.Context) ([]input.Listed, error)
 	// Prefetch announces the files that the next calls of Fetch ask for.
 	Prefetch(indexes []int)
 	// Fetch writes the file with an index. It fails if that has changed since it was listed.
@@ -33,7 +33,7 @@ type FileSource interface {
 type fileLoad struct {
 	*statement
 	st     *syntax.Load
-	files  []load.Listed
+	files  []input.Listed
 	source FileSource // nil if this process opens the files
 
 	former map[fingerprint]string // see formerPaths
@@ -71,7 +71,7 @@ func (s *statement) loadEach(st *syntax.Load) (*Result, error) {
 }
 
 func (l *fileLoad) list() (err error) {
-	var folders *load.Folders
+	var folders *input.Folders
 	switch client := l.session.Client; {
 	case client == nil:
 	case l.st.FromNode:
@@ -84,7 +84,7 @@ func (l *fileLoad) list() (err error) {
 		return err
 	}
 	var warnings []string
-	l.files, warnings, err = load.List(l.ctx, folders, l.st.Path.Name)
+	l.files, warnings, err = input.List(l.ctx, folders, l.st.Path.Name)
 	if slices.ContainsFunc(warnings, fileset.IsAboutSubfolders) && l.hasLoadedFromFolder() {
 		warnings = slices.DeleteFunc(warnings, fileset.IsAboutSubfolders) // loaded files are often moved there
 	}
@@ -106,7 +106,7 @@ func (l *fileLoad) prefetch(indexes []int) {
 	if l.source != nil {
 		l.source.Prefetch(l.prefetched)
 	} else {
-		load.Prefetch(&l.window, l.files, l.prefetched)
+		input.Prefetch(&l.window, l.files, l.prefetched)
 	}
 }
 
@@ -179,14 +179,14 @@ func (l *fileLoad) readFromClient(tx *cluster.Tx, name string, index int) (t loa
 }
 
 // read appends the rows at f.Path, unless the table has had the file under another path.
-func (l *fileLoad) read(tx *cluster.Tx, name string, f load.Listed) (t loadTally, err error) {
+func (l *fileLoad) read(tx *cluster.Tx, name string, f input.Listed) (t loadTally, err error) {
 	if t.checksum, err = f.Checksum(l.ctx); err != nil {
 		return t, err
 	} else if path := l.former[fingerprintOf(f.ID, f.Version, t.checksum)]; path != "" {
 		t.warn(f.Name, f.Name+" was loaded as "+path+", and is not loaded again")
 		return t, nil
 	}
-	st, in := *l.st, f.Input()
+	st, in := *l.st, f.Files()
 	st.Path.Name, st.FromAll = f.Name, false // only this node knows that the file stays the same
 	subset, err := l.bindColumns(tx, name, &st, &in)
 	if err != nil {

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/tables/loaded"
 )
 
@@ -27,7 +27,7 @@ func fingerprintOf(id string, v loaded.Version, checksum uint64) fingerprint {
 
 // formerPaths returns the recorded paths from which some pending files may have moved. A file that
 // is still listed has not.
-func formerPaths(had loaded.Files, listed []load.Listed, pending []int) map[fingerprint]string {
+func formerPaths(had loaded.Files, listed []input.Listed, pending []int) map[fingerprint]string {
 	if len(pending) == 0 {
 		return nil
 	}

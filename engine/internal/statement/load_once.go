@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -102,7 +102,7 @@ func (l *fileLoad) hasLoadedFromFolder() bool {
 		return false // the load reports it
 	}
 	had, err := l.loadedFiles(name)
-	return err == nil && load.HasFileOf(had, l.st.Path.Name)
+	return err == nil && input.HasFileOf(had, l.st.Path.Name)
 }
 
 func (l *fileLoad) batchLength(pending []int) (n int) {
@@ -146,7 +146,7 @@ func (l *fileLoad) loadBatch(tx *cluster.Tx, name string, indexes []int) (t load
 }
 
 // checkRoom returns an error unless a record with some files can take f.
-func checkRoom(f load.Listed, files int) error {
+func checkRoom(f input.Listed, files int) error {
 	switch {
 	case files >= loaded.MaxFiles:
 		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "load %s: a table records at most %d files: "+

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/eval"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/lower"
@@ -22,7 +23,7 @@ import (
 
 // runLoader loads a file with the casts of the session, and stores its rejects.
 func (s *statement) runLoader(
-	st *syntax.Load, name string, in load.Input, subset *load.Subset,
+	st *syntax.Load, name string, in input.Files, subset *load.Subset,
 ) (report *sor.Report, warnings []string, err error) {
 	target := load.Target{Name: name, Mode: load.Append, Subset: subset}
 	if !st.Append {

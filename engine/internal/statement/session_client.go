@@ -7,7 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/files/format"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
@@ -16,13 +16,13 @@ import (
 // it uploads those that it reads, and COPY returns its rows for the client to write.
 type Client struct {
 	Addr      string
-	NodeAddr  string       // the value of inet_server_addr()
-	ProcessID uint32       // the value of pg_backend_pid()
-	TLS       bool         // pg_stat_ssl shows this
-	Folders   load.Folders // the folders of the node, from which a statement may read if it says so
-	Upload    *Upload      // nil if the client has not sent a file
-	Source    FileSource   // the files of a LOAD that reads them one by one; may be nil
-	Files     *SentFiles   // the files that the statement uses as tables; may be nil
+	NodeAddr  string        // the value of inet_server_addr()
+	ProcessID uint32        // the value of pg_backend_pid()
+	TLS       bool          // pg_stat_ssl shows this
+	Folders   input.Folders // the folders of the node, from which a statement may read if it says so
+	Upload    *Upload       // nil if the client has not sent a file
+	Source    FileSource    // the files of a LOAD that reads them one by one; may be nil
+	Files     *SentFiles    // the files that the statement uses as tables; may be nil
 	// Backup is nil, or returns the stream of its RESTORE. Reading fails when ctx ends.
 	Backup func(ctx context.Context) io.Reader
 	// BackupRoles is backup.Index.Roles for that stream.
@@ -53,9 +53,9 @@ var errNoUpload = sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot
 	"as eau2's own shell and remote.Connect do: LOAD a file of the node WITH (from_node=true)")
 
 // input returns the file of the client that LOAD reads.
-func (c *Client) input(ctx context.Context) (load.Input, error) {
+func (c *Client) input(ctx context.Context) (input.Files, error) {
 	if c.Upload == nil {
-		return load.Input{}, errNoUpload
+		return input.Files{}, errNoUpload
 	}
-	return load.Input{Name: c.Upload.Name, Size: c.Upload.Size, Open: func() (*sor.Input, error) { return c.Upload.Open(ctx) }}, nil
+	return input.Files{Name: c.Upload.Name, Size: c.Upload.Size, Open: func() (*sor.Input, error) { return c.Upload.Open(ctx) }}, nil
 }

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/objstore"
@@ -111,16 +111,16 @@ func (p *sentPath) list(a objstore.Address) ([]objstore.Object, error) {
 }
 
 // input returns the files of a LOAD, which has one path. ctx must end.
-func (f *SentFiles) input(ctx context.Context) (load.Input, error) {
+func (f *SentFiles) input(ctx context.Context) (input.Files, error) {
 	sent := slices.Collect(maps.Values(f.paths))
 	if len(sent) != 1 || sent[0].objects == nil {
-		return load.Input{}, errNoUpload
+		return input.Files{}, errNoUpload
 	}
 	path, err := objstore.Find(objstore.Confine(ctx, sent[0].list), sent[0].address)
 	if err != nil {
-		return load.Input{}, err
+		return input.Files{}, err
 	}
-	return load.Found(path, nil), nil
+	return input.Found(path, nil), nil
 }
 
 // sentPath returns what the client has sent for ref, or nil. A view gets none of it: a client could

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/goapi/govalue"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -407,13 +408,13 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 	if st.ReadsEachFile() {
 		return s.loadEach(st)
 	}
-	var in load.Input
+	var in input.Files
 	var err error
 	switch client := s.session.Client; {
 	case client != nil && st.FromNode && st.Path.Name == "-":
 		err = errors.New("- is standard input, and a node has none: name a file")
 	case client != nil && st.FromNode:
-		in, err = s.core.loader.Input(s.ctx, &client.Folders, st.Path.Name)
+		in, err = s.core.loader.Locator.Files(s.ctx, &client.Folders, st.Path.Name)
 	case client != nil && client.Files != nil:
 		in, err = client.Files.input(s.ctx)
 		st = new(*st)
@@ -421,7 +422,7 @@ func (s *statement) loadFile(st *syntax.Load) (*Result, error) {
 	case client != nil:
 		in, err = client.input(s.ctx)
 	default:
-		in, err = s.core.loader.Input(s.ctx, nil, st.Path.Name)
+		in, err = s.core.loader.Locator.Files(s.ctx, nil, st.Path.Name)
 	}
 	if err != nil {
 		return nil, s.at(st.Path, err)

@@ -44,7 +44,7 @@ func (c *Core) programSession() *Session {
 // Result.Loaded says.
 func (c *Core) Load(ctx context.Context, st *syntax.Load) (*Result, error) {
 	run := func(s *statement) (*Result, error) {
-		in, err := c.loader.Input(s.ctx, nil, st.Path.Name)
+		in, err := c.loader.Locator.Files(s.ctx, nil, st.Path.Name)
 		if err != nil {
 			return nil, err
 		}

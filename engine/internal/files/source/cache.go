@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/exec/spool"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/files/objstore"
@@ -242,7 +243,7 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, t
 			return t.(*load.ColumnFile), nil
 		}
 	}
-	if k.columns, err = load.OpenColumns(ctx, load.Found(path, table).With(how), c.budget); err != nil {
+	if k.columns, err = load.OpenColumns(ctx, input.Found(path, table).With(how), c.budget); err != nil {
 		return nil, err
 	} else if !k.settled {
 		return k.columns, nil

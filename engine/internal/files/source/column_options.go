@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
@@ -36,7 +37,7 @@ func (f fileSet) columnOptions() *sor.Options {
 // default.
 func (f fileSet) changesPartitions() bool {
 	o := f.loadOptions().SQL
-	adds := o.Partitions == readoptions.Yes && load.PartitionsOf(f.path) == nil
+	adds := o.Partitions == readoptions.Yes && input.PartitionsOf(f.path) == nil
 	return adds || o.Partitions == readoptions.No || o.TypesPartitions()
 }
 
@@ -68,7 +69,7 @@ func (s *Files) HasPartitionColumn(name string) bool {
 }
 
 func (f fileSet) findPartitions() *format.Partitions {
-	return load.Found(f.path, nil).With(f.how).Partitions
+	return input.Found(f.path, nil).With(f.how).Partitions
 }
 
 // columnsOf returns the Parquet or Arrow files that t stands for, or nil.

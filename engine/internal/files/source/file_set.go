@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/tables/contract"
@@ -111,6 +112,6 @@ func (f fileSet) loadOptions() (o load.Options) {
 	return o
 }
 
-func (f fileSet) input() load.Input {
-	return load.Input{Name: f.name(), Partitions: f.partitions, Open: f.open}
+func (f fileSet) input() input.Files {
+	return input.Files{Name: f.name(), Partitions: f.partitions, Open: f.open}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -23,7 +24,7 @@ type Table interface {
 // Files has the files of one statement, until Release. Only one goroutine may use it at a time.
 type Files struct {
 	Cache   *Cache
-	Folders *load.Folders // below which all files must be; nil if they may be anywhere
+	Folders *input.Folders // below which all files must be; nil if they may be anywhere
 
 	files   []*file
 	purpose purpose
@@ -124,7 +125,7 @@ func (s *Files) table(ctx context.Context, address objstore.Address, o *sor.Opti
 		if folders == nil && shares && s.Cache.inFolders(ctx, address, set.loadOptions().SQL.Table.Format != "") {
 			folders = &s.Cache.loader.Folders
 		}
-		at, err := s.Cache.loader.Locate(ctx, folders, address, set.loadOptions().SQL.Table)
+		at, err := s.Cache.loader.Locator.Locate(ctx, folders, address, set.loadOptions().SQL.Table)
 		if err != nil {
 			return nil, err
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -167,7 +168,7 @@ func (c *Cache) serveOpen(ctx context.Context, request []byte, out func([]byte) 
 	if err := cluster.Decode(request, &d); err != nil {
 		return err
 	}
-	at, err := c.loader.Locate(ctx, &c.loader.Folders, objstore.Parse(d.Path), d.Table)
+	at, err := c.loader.Locator.Locate(ctx, &c.loader.Folders, objstore.Parse(d.Path), d.Table)
 	if err != nil {
 		return err
 	}
@@ -224,7 +225,7 @@ var (
 
 // columnTable is columnFile for a statement, which shares it if f allows that.
 func (c *Cache) columnTable(ctx context.Context, f *file, table *lakehouse.Selection) (Table, error) {
-	if err := load.CheckColumnOptions(cmp.Or(f.how, &sor.Options{})); err != nil {
+	if err := input.CheckColumnOptions(cmp.Or(f.how, &sor.Options{})); err != nil {
 		return nil, fmt.Errorf("read %s: %w", f.name(), err)
 	}
 	version, how := versionOf(f.path, table), f.columnOptions()

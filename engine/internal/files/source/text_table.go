@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/objstore"
@@ -84,7 +85,7 @@ func (c *Cache) newTextTable(ctx context.Context, path string, of description) (
 		slices.ContainsFunc(d.Cols, outside(len(d.Fields))) || slices.ContainsFunc(d.Some, outside(len(files))) {
 		return nil, cluster.ErrGarbled
 	}
-	set := fileSet{path: path, partitions: load.PartitionsOf(path), all: len(files)}
+	set := fileSet{path: path, partitions: input.PartitionsOf(path), all: len(files)}
 	if d.Some != nil {
 		set.some = pick(files, d.Some)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/remote"
@@ -77,7 +78,7 @@ func OpenMesh(t testing.TB, n, replicas int, o engine.Options) ([]*engine.Engine
 		e := OpenEngine(t, o)
 		JoinMesh(t, e, replicas, mesh.Join(fmt.Sprint("node", i)))
 		Core(e).ChunkRows = 2
-		Core(e).Folders = load.Folders{"/"} // tests may write files anywhere
+		Core(e).Folders = input.Folders{"/"} // tests may write files anywhere
 		nodes = append(nodes, e)
 	}
 	return nodes, mesh

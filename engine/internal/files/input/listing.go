@@ -1,4 +1,4 @@
-package load
+package input
 
 import (
 	"context"
@@ -175,9 +175,9 @@ func (f Listed) Checksum(ctx context.Context) (uint64, error) {
 	return h.Sum64(), err
 }
 
-// Input returns the rows at f.Path.
-func (f Listed) Input() Input {
-	in := Input{Name: f.Name, path: f.Path, Open: func() (*sor.Input, error) { return sor.Open(f.Path) }}
+// Files returns the rows at f.Path.
+func (f Listed) Files() Files {
+	in := Files{Name: f.Name, path: f.Path, Open: func() (*sor.Input, error) { return sor.Open(f.Path) }}
 	if f.IsMember {
 		in.Partitions = format.PartitionsOf([]string{f.Name})
 	}

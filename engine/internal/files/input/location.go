@@ -1,4 +1,4 @@
-package load
+package input
 
 import (
 	"context"
@@ -8,6 +8,12 @@ import (
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
+
+// Locator resolves addresses, and caches the logs of tables. Its zero value is ready, and any number
+// of goroutines may use it.
+type Locator struct {
+	logs lakehouse.LogCache
+}
 
 // Location is what an address stands for in one statement: plain files, or a snapshot of a table.
 type Location struct {
@@ -19,7 +25,7 @@ type Location struct {
 
 // Locate resolves an address for FROM, LOAD, a catalogue or another node. All files must be below
 // folders, unless that is nil. ctx must end.
-func (l *Loader) Locate(ctx context.Context, folders *Folders, a objstore.Address,
+func (l *Locator) Locate(ctx context.Context, folders *Folders, a objstore.Address,
 	o readoptions.Table) (Location, error) {
 	if folders != nil {
 		ctx, a = folders.Confine(ctx, a)
@@ -36,23 +42,23 @@ func (at Location) Select(filter lakehouse.Filter) (*lakehouse.Selection, error)
 	return at.Snapshot.Select(at.Context, filter)
 }
 
-// Input returns all rows at a location, for LOAD. folders is as in Locate.
-func (l *Loader) Input(ctx context.Context, folders *Folders, written string) (Input, error) {
+// Files returns all rows at a location, for LOAD. folders is as in Locate.
+func (l *Locator) Files(ctx context.Context, folders *Folders, written string) (Files, error) {
 	address := objstore.Parse(written)
 	if folders != nil && folders.isOneFile(address) { // the file is opened only once, so it may be a pipe
 		open := func() (*sor.Input, error) { return folders.Open(ctx, address) }
-		return Input{Name: address.String(), Path: &address, Open: open}, nil
+		return Files{Name: address.String(), Path: &address, Open: open}, nil
 	}
 	at, err := l.Locate(ctx, folders, address, readoptions.Table{})
 	if err != nil {
-		return Input{}, err
+		return Files{}, err
 	}
 	table, err := at.Select(nil)
 	if err != nil {
-		return Input{}, err
+		return Files{}, err
 	}
 	in := Found(at.Path, table)
-	in.warnings = at.Warnings
+	in.Warnings = at.Warnings
 	if files := objstore.Found(at.Path); len(files) == 1 {
 		if files[0].Address != at.Path { // other nodes need the file, and not its directory
 			address = objstore.Parse(objstore.Name(files[0].Address))
