@@ -202,7 +202,7 @@ func (c *columnCopy) number(ctx context.Context, chunk int, found *castChunk) (s
 func (c *columnCopy) withoutRows(a column.Array, i int, dropped []int, b *column.Builder) *column.Array {
 	addDict(&a, i, c.dicts)
 	texts, lo := a.Texts(), 0
-	if b.Type() != a.Type { // see numberColumn
+	if b.Type() != a.Type { // see columnfile.NumberColumn
 		b = column.NewBuilder(a.Type, nil)
 	}
 	for _, hi := range append(slices.Clip(dropped), a.N) {

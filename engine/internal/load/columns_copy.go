@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
@@ -131,7 +132,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		if o.appends {
 			stored = w.Kinds().At(o.subset.column(i))
 		}
-		c.numbers = append(c.numbers, newNumberColumn(r, col, k, stored))
+		c.numbers = append(c.numbers, columnfile.NewNumberColumn(r, col, k, stored))
 	}
 	for chunk := range r.Chunks() {
 		report.Rows += int64(r.ChunkRows(chunk))
@@ -193,9 +194,9 @@ type columnCopy struct {
 	cols      []int
 	kinds     map[int]column.TextKind
 	shapes    sqltype.Kinds
-	isNested  []bool                // the file has lists, structs or maps there, and the table keeps them
-	numbers   []*numberColumn       // nil for columns without one
-	dicts     []*column.DictBuilder // nil for columns without strings
+	isNested  []bool                     // the file has lists, structs or maps there, and the table keeps them
+	numbers   []*columnfile.NumberColumn // nil for columns without one
+	dicts     []*column.DictBuilder      // nil for columns without strings
 	w         *cluster.Writer
 	progress  func(rows int64)
 	next      atomic.Int64
@@ -271,7 +272,7 @@ func (c *columnCopy) read(ctx context.Context, chunk, i int, storesTimes bool, b
 	decode := func(col int) (*column.Array, error) { return c.r.Decode(ctx, d, chunk, col, nil) }
 	switch {
 	case c.numbers[i] != nil:
-		if a, err = c.numbers[i].read(decode); a != nil && shapes.HasManyDigits(a) {
+		if a, err = c.numbers[i].Read(decode); a != nil && shapes.HasManyDigits(a) {
 			return a, err
 		}
 	case c.isNested[i]:

@@ -3,7 +3,6 @@ package load
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -123,7 +122,7 @@ func (c *conformer) chunk(
 		case c.shapes[col] != nil || t.IsAnyJSON():
 			changed, err = c.openColumn(col, &a, from)
 		case (t.Of == column.Time || t.Of == column.Interval) && allStrings(&a, t.Has):
-		case t.Of == column.Decimal && a.Type == column.Float && areRounded(a.F64, int(t.Scale)):
+		case t.Of == column.Decimal && a.Type == column.Float && function.AreRounded(a.F64, int(t.Scale)):
 		case t.Of == column.Decimal, t.Of == column.Time, t.Of == column.Interval, t.IsNested() && from != t, t.Of.IsNumber() && from.Of == column.Amount:
 			changed, err = c.converted(col, &a, from)
 		}
@@ -187,22 +186,6 @@ func (c *conformer) noteWidths(col int, a column.Array, dicts []*column.DictBuil
 		defer c.mu.Unlock()
 		c.wider[col] = true
 	}
-}
-
-// areRounded reports whether a DECIMAL of this scale has all values as they are.
-func areRounded(values []float64, scale int) bool {
-	p := math.Pow10(scale)
-	for _, x := range values {
-		if !(math.Abs(x*p) < function.MaxUnits/10) || !isMultiple(x, p) {
-			return false
-		}
-	}
-	return scale <= 15
-}
-
-// isMultiple reports whether x is a whole number divided by a power of ten, and not -0.
-func isMultiple(x, power float64) bool {
-	return math.Float64bits(math.RoundToEven(x*power)/power+0) == math.Float64bits(x)
 }
 
 // otherSeparator returns the kind of amounts that have another decimal separator than point, the

@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/jsontext"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -50,7 +51,7 @@ func (c *converter) ScreenFloats(rows []int, values []float64) []int {
 			if hasRange {
 				rows = append(rows, row)
 			}
-		} else if rounds && !isMultiple(x, power) {
+		} else if rounds && !function.IsMultiple(x, power) {
 			rows = append(rows, row)
 		}
 	}

@@ -1,5 +1,4 @@
-// Package load makes tables from files, from the lines of text files, and from rows. It also lets
-// queries read Parquet and Arrow files in place ([ColumnFile]).
+// Package load makes tables from files, from the lines of text files, and from rows.
 //
 // Begin with [Loader.Load]. It reads a file on one node, or deals a large text to all nodes
 // (ranges.go). A [Writer] takes rows, or lets the nodes that compute them write them
@@ -42,11 +41,4 @@
 // nobody hashes or sorts their strings again. The node that scans rows also writes them, unless
 // less than a quarter of each chunk remains: then they first move to equal ranges of the table's
 // order.
-//
-// # Cached columns
-//
-// Decoded columns of Parquet and Arrow files are copied to huge pages while there is room
-// (columns.go). The chunks of a column share up to 131,072 strings, unless those of the first
-// hardly repeat. A column of which a query needs few rows is cached by the next such query, or when
-// the engine is idle. What a query copies to a table or a file is cached only the second time.
 package load

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/system/tempfile"
@@ -39,7 +40,7 @@ func (l *Loader) Rewrite(
 		rows, t.chunkRows = sortedBy(scan, key), l.sortedChunkRows(scan.Rows())
 		o.Memory = o.Memory.Part(o.Memory.Limit() / 2) // the sort spills, and leaves room for queries
 	}
-	if err := t.Query(Copying(ctx), rows, o); err != nil {
+	if err := t.Query(columnfile.Copying(ctx), rows, o); err != nil {
 		return nil, err
 	} else if t.Len() != scan.Rows() {
 		return nil, fmt.Errorf("the copy of %d rows of %s has %d", scan.Rows(), from.Name(), t.Len())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/lower"
@@ -174,7 +175,7 @@ func (c *Core) write(ctx context.Context, w *load.Writer, n plan.Node) error {
 	o := c.Runner.OptionsFor(ctx, w)
 	ctx, stop := c.report(ctx, n, &o)
 	defer stop()
-	return w.Query(load.Copying(ctx), n, o)
+	return w.Query(columnfile.Copying(ctx), n, o)
 }
 
 // replaceTable makes a table of the rows of a query, in the place of the one that has its name. If

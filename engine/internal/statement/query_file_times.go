@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 )
@@ -14,16 +14,16 @@ import (
 // although the files have no statistics for them. That takes a pass over the columns, so it is done
 // only for those of which the optimized plan reads many rows. It returns nil if there are none.
 func (c *Core) withFileTimes(ctx context.Context, n, optimized plan.Node) plan.Node {
-	var wanted map[*load.ColumnFile][]int
+	var wanted map[*columnfile.File][]int
 	eachWholeScan(optimized, false, func(s *plan.Scan) {
-		if f, ok := s.Table.(*load.ColumnFile); ok {
+		if f, ok := s.Table.(*columnfile.File); ok {
 			if wanted == nil {
-				wanted = map[*load.ColumnFile][]int{}
+				wanted = map[*columnfile.File][]int{}
 			}
 			wanted[f] = append(wanted[f], muchReadTimes(f, s)...)
 		}
 	})
-	timed := map[*load.ColumnFile]plan.Table{}
+	timed := map[*columnfile.File]plan.Table{}
 	for f, cols := range wanted {
 		if t := f.WithTimes(ctx, cols, c.Runner.ThreadsFor(ctx)); t != nil {
 			timed[f] = t
@@ -37,7 +37,7 @@ func (c *Core) withFileTimes(ctx context.Context, n, optimized plan.Node) plan.N
 		if !ok {
 			return n
 		}
-		f, _ := s.Table.(*load.ColumnFile)
+		f, _ := s.Table.(*columnfile.File)
 		if timed[f] == nil {
 			return n
 		}
@@ -69,7 +69,7 @@ func eachWholeScan(n plan.Node, limited bool, visit func(*plan.Scan)) {
 
 // muchReadTimes returns the columns of dates and timestamps that a scan of f reads as strings, in
 // many rows.
-func muchReadTimes(f *load.ColumnFile, s *plan.Scan) (cols []int) {
+func muchReadTimes(f *columnfile.File, s *plan.Scan) (cols []int) {
 	for i, field := range s.Fields() {
 		if field.Type == column.String && f.TimeUnit(s.Cols[i]) != 0 && isMuchRead(s, i) {
 			cols = append(cols, s.Cols[i])

@@ -5,7 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
@@ -56,7 +56,7 @@ func (c *Core) withListTimes(ctx context.Context, n, optimized plan.Node) plan.N
 // mayHaveNumbers reports whether a cheap pass may find the numbers of times in a nested column of
 // the kind k. The dates of a file have a dictionary instead.
 func mayHaveNumbers(ctx context.Context, t plan.Table, k sqltype.Kind) bool {
-	if f := load.FileOf(t); f != nil {
+	if f := columnfile.Of(t); f != nil {
 		isTimestamp := func(part sqltype.Type) bool { return part.Of == column.Timestamp }
 		return k.Type().HasScalar(isTimestamp) && f.AllowsPass(ctx)
 	}

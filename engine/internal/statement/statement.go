@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/goapi/govalue"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -457,9 +457,9 @@ func (s *statement) copyRows(st *syntax.Copy, sink FileSink, end func()) (*Resul
 		p = p.forCopy(s.session.CopyOf(st))
 	}
 	if e := s.newSharedExport(s.session.CopyOf(st), p, sink); e != nil {
-		return e.start(load.Copying(s.ctx), s.planner, p, end)
+		return e.start(columnfile.Copying(s.ctx), s.planner, p, end)
 	}
-	return s.planner.start(load.Copying(s.ctx), p, end), nil
+	return s.planner.start(columnfile.Copying(s.ctx), p, end), nil
 }
 
 func (s *statement) copyTo(st *syntax.Copy) (*Result, error) {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/files/objstore"
@@ -203,7 +203,7 @@ func (s *Files) project(ctx context.Context, f *file, t *sample, n plan.Node, to
 	cols := neededColumns(n, t)
 	p := &projection{t.sampled, cols, slices.Clone(t.Kinds())}
 	suffices := f.state.allows(asProjection) && !to.allMembers
-	pays := len(cols) < len(p.fields) && (p.textBytes > largeText || !load.CachePolicyOf(ctx).AllColumns)
+	pays := len(cols) < len(p.fields) && (p.textBytes > largeText || !columnfile.CachePolicyOf(ctx).AllColumns)
 	f.note(sampleUsedUp)
 	if suffices && pays {
 		f.table, f.lost, _ = s.Cache.text(ctx, f.fileSet, p)
@@ -216,7 +216,7 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to consumer) *stream {
 	var st *stream
 	for _, f := range s.files {
 		if t, ok := f.table.(*sample); ok && (st == nil || t.textBytes > st.textBytes) {
-			st = &stream{sample: t, file: f, strings: !f.state.allows(withTimesAsNumbers), policy: load.CachePolicyOf(ctx)}
+			st = &stream{sample: t, file: f, strings: !f.state.allows(withTimesAsNumbers), policy: columnfile.CachePolicyOf(ctx)}
 		}
 	}
 	if st == nil || !st.file.state.allows(asStream) || !streams(n, st.sample, to.restarts) {

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/exec/spool"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
@@ -62,7 +63,7 @@ type entry struct {
 // cached is the table of a text file, or an open Parquet or Arrow file.
 type cached struct {
 	table   *cluster.Table
-	columns *load.ColumnFile // a columnar file, in place of table
+	columns *columnfile.File // a columnar file, in place of table
 	some    *projection      // nil if table has all columns
 	set     fileSet
 
@@ -154,7 +155,7 @@ func namedPipe(path string) bool {
 // the memory budget is too small.
 func (c *Cache) readFile(ctx context.Context, k *cached, name string) error {
 	read := func(w *cluster.Writer) (r *sor.Report, t *cluster.Table, err error) {
-		if !load.CachePolicyOf(ctx).SplitLeaves {
+		if !columnfile.CachePolicyOf(ctx).SplitLeaves {
 			w.SkipLeaves()
 		}
 		if k.some != nil {
@@ -224,7 +225,7 @@ const selections = 8
 
 // columnFile returns a Parquet or Arrow file, which the caller must release. table has the files
 // of a snapshot at the path, or is nil. how is the result of fileSet.columnOptions.
-func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, table *lakehouse.Selection) (*load.ColumnFile, error) {
+func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, table *lakehouse.Selection) (*columnfile.File, error) {
 	set, stamped := fileSet{path: path, how: how}, path
 	key, err := set.key()
 	if err != nil {
@@ -240,10 +241,10 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, t
 		if t, _, err := c.find(ctx, key, set, stamp, false); err != nil {
 			return nil, err
 		} else if t != nil {
-			return t.(*load.ColumnFile), nil
+			return t.(*columnfile.File), nil
 		}
 	}
-	if k.columns, err = load.OpenColumns(ctx, input.Found(path, table).With(how), c.budget); err != nil {
+	if k.columns, err = columnfile.Open(ctx, input.Found(path, table).With(how), c.budget); err != nil {
 		return nil, err
 	} else if !k.settled {
 		return k.columns, nil
@@ -252,7 +253,7 @@ func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, t
 	}
 	k.columns.EvictUnused = func(since time.Time) bool { return c.evictUnused(since, k) }
 	t, _, err := c.add(ctx, c.entry(key), k)
-	columns, _ := t.(*load.ColumnFile)
+	columns, _ := t.(*columnfile.File)
 	return columns, err
 }
 
@@ -329,7 +330,7 @@ func (c *Cache) add(ctx context.Context, f *entry, k *cached) (Table, *losses, e
 	}
 	f.cached, f.pending = k, nil
 	if k.some != nil {
-		c.loadWhenIdle(f, k.some.sampled, load.CachePolicyOf(ctx))
+		c.loadWhenIdle(f, k.some.sampled, columnfile.CachePolicyOf(ctx))
 	}
 	return c.use(ctx, k, k.set)
 }
@@ -392,7 +393,7 @@ func (c *Cache) evict(forCache bool) bool {
 	return c.evictOldest(func(k *cached) bool { return k.columns == nil || !forCache || k.used < c.uses })
 }
 
-// evictUnused is load.ColumnFile.EvictUnused for the file of k.
+// evictUnused is columnfile.File.EvictUnused for the file of k.
 func (c *Cache) evictUnused(since time.Time, k *cached) bool {
 	if c.idle.loading.Load() {
 		return false

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
@@ -73,11 +73,11 @@ func (f fileSet) findPartitions() *format.Partitions {
 }
 
 // columnsOf returns the Parquet or Arrow files that t stands for, or nil.
-func columnsOf(t Table) *load.ColumnFile {
+func columnsOf(t Table) *columnfile.File {
 	if shared, ok := t.(*sharedColumns); ok {
-		return shared.ColumnFile
+		return shared.File
 	}
-	columns, _ := t.(*load.ColumnFile)
+	columns, _ := t.(*columnfile.File)
 	return columns
 }
 

@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/readoptions"
@@ -201,7 +201,7 @@ func (s *Files) open(ctx context.Context, f *file) (Table, *losses, error) {
 				return t, lost, err
 			}
 		}
-		if !load.CachePolicyOf(ctx).AllColumns { // a workbook is too slow to read again for other columns
+		if !columnfile.CachePolicyOf(ctx).AllColumns { // a workbook is too slow to read again for other columns
 			if err := c.holdSheet(ctx, f, stamp); err != nil {
 				return nil, nil, err
 			}

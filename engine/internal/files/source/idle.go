@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/system/tempfile"
@@ -48,7 +48,7 @@ func (c *Cache) Busy() {
 
 // loadWhenIdle asks for a complete table of some files, if they are local and later statements may
 // use it. The caller must hold c.mu.
-func (c *Cache) loadWhenIdle(f *entry, s *sampled, policy load.CachePolicy) {
+func (c *Cache) loadWhenIdle(f *entry, s *sampled, policy columnfile.CachePolicy) {
 	if policy.CompleteWhenIdle && !objstore.Is(s.path) {
 		f.pending, f.pendingUse = s, c.uses
 		c.idle.wanted.Store(true)
@@ -91,7 +91,7 @@ func (c *Cache) loadPending(ctx context.Context) {
 
 // localColumnFiles returns the Parquet and Arrow files that may be completed. The caller must
 // release them.
-func (c *Cache) localColumnFiles() (files []*load.ColumnFile) {
+func (c *Cache) localColumnFiles() (files []*columnfile.File) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, f := range c.files {

@@ -16,10 +16,10 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/lakehouse"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/readoptions"
@@ -86,10 +86,10 @@ const allMarks = releaseMark | valueLeavesMark
 
 // markOf returns what changes the version of an open table.
 func markOf(t Table) uint64 {
-	if f, ok := t.(*load.ColumnFile); ok && slices.ContainsFunc(f.Leaves(), shapes.Leaf.IsValue) {
+	if f, ok := t.(*columnfile.File); ok && slices.ContainsFunc(f.Leaves(), shapes.Leaf.IsValue) {
 		return valueLeavesMark
 	}
-	if f, ok := t.(*load.ColumnFile); ok && (format.HasNanos(f) || slices.ContainsFunc(f.Kinds(), hasListOrBlob)) {
+	if f, ok := t.(*columnfile.File); ok && (format.HasNanos(f) || slices.ContainsFunc(f.Kinds(), hasListOrBlob)) {
 		return releaseMark
 	}
 	return 0
@@ -210,7 +210,7 @@ func (c *Cache) Shared(id string) distribute.OpenFile {
 
 // sharedColumns is a Parquet or Arrow file as a distribute.File.
 type sharedColumns struct {
-	*load.ColumnFile
+	*columnfile.File
 	ctx   context.Context // the context of the statement
 	cache *Cache
 	id    string
@@ -243,7 +243,7 @@ func (c *Cache) columnTable(ctx context.Context, f *file, table *lakehouse.Selec
 }
 
 func (t *sharedColumns) Traits() contract.Traits {
-	traits := t.ColumnFile.Traits()
+	traits := t.File.Traits()
 	traits.ID = t.id
 	traits.SampleDistinct = t.sampleDistinct
 	return traits

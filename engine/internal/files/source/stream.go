@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/tables/contract"
 	"github.com/eau2db/eau2/internal/types/times"
@@ -33,7 +33,7 @@ type stream struct {
 	maxRows int64 // rows to read, about; 0 for all
 	strings bool  // times are not read as numbers
 
-	policy load.CachePolicy // that of the statement
+	policy columnfile.CachePolicy // that of the statement
 	late   lateColumns
 
 	mu      sync.Mutex

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/input"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/readoptions"
@@ -294,7 +294,7 @@ func (p *parsedRanges) get(r, col int) parsedColumn {
 }
 
 func (p *parsedRanges) put(r, col int, a *column.Array) {
-	c, size := parsedColumn{a.Stats, a}, load.CachedSize(a)
+	c, size := parsedColumn{a.Stats, a}, columnfile.CachedSize(a)
 	if p.cache.budget.Grow(size, "the columns of a file") != nil {
 		c.array, size = nil, 0
 	}

@@ -17,7 +17,7 @@ import (
 // concerns it into words. Statements share it, so it never changes.
 type losses struct {
 	texts    []string    // about the file as a whole
-	types    []string    // see load.ColumnFile.Warnings
+	types    []string    // see columnfile.File.Warnings
 	report   *sor.Report // nil for Parquet and Arrow
 	isSample bool        // the report is that of the first rows
 }

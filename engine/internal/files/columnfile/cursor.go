@@ -1,4 +1,4 @@
-package load
+package columnfile
 
 import (
 	"context"
@@ -16,9 +16,9 @@ import (
 	"github.com/eau2db/eau2/internal/system/task"
 )
 
-// fileCursor is the column.Cursor of a ColumnFile.
+// fileCursor is the column.Cursor of a File.
 type fileCursor struct {
-	file     *ColumnFile
+	file     *File
 	policy   CachePolicy
 	query    uint64
 	caches   bool                     // the current read
@@ -48,12 +48,12 @@ func (r *fileCursor) SetQuery(number uint64) {
 func (r *fileCursor) Expect(int64) {}
 
 // Cursor returns a cursor, which caches what it reads if the CachePolicy of ctx says so.
-func (f *ColumnFile) Cursor(ctx context.Context) column.Cursor {
+func (f *File) Cursor(ctx context.Context) column.Cursor {
 	return &fileCursor{file: f, policy: CachePolicyOf(ctx), decoders: map[int]*parquet.Decoder{}}
 }
 
 // Column returns a column of a chunk.
-func (f *ColumnFile) Column(ctx context.Context, chunk, col int) (*column.Array, error) {
+func (f *File) Column(ctx context.Context, chunk, col int) (*column.Array, error) {
 	c := f.columns[col].Load()
 	if a := c.cached(chunk); a != nil {
 		c.repeatLosses(ctx, chunk)
@@ -78,7 +78,7 @@ func (r *fileCursor) Close() {
 func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
 	f, c := r.file, r.file.columns[col].Load()
 	if r.policy.Copying && task.TakesChildren(ctx) && f.numbers()[col] != nil {
-		a, err := f.numbers()[col].read(func(leaf int) (*column.Array, error) { return r.Read(ctx, chunk, leaf, rows) })
+		a, err := f.numbers()[col].Read(func(leaf int) (*column.Array, error) { return r.Read(ctx, chunk, leaf, rows) })
 		if a != nil || err != nil {
 			return a, err
 		}
@@ -200,7 +200,7 @@ func repeats(a *column.Array) bool {
 }
 
 // Complete caches the columns that queries have read without caching them, while there is room.
-func (f *ColumnFile) Complete(ctx context.Context) {
+func (f *File) Complete(ctx context.Context) {
 	cursor := f.Cursor(ctx)
 	defer cursor.Close()
 	for col := range f.columns {

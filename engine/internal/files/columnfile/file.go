@@ -1,4 +1,4 @@
-package load
+package columnfile
 
 import (
 	"context"
@@ -17,10 +17,10 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// ColumnFile is a file that queries read in place: the columns and chunks that they need, when they
-// need them. Some are cached: see columns_admission.go. Any number of goroutines may use a
-// ColumnFile.
-type ColumnFile struct {
+// File is a file that queries read in place: the columns and chunks that they need, when they
+// need them. Some are cached: see admission.go. Any number of goroutines may use a
+// File.
+type File struct {
 	format.Reader
 	// Incomplete, if not nil, is set when there is work for Complete.
 	Incomplete *atomic.Bool
@@ -36,19 +36,19 @@ type ColumnFile struct {
 	memory      *exec.Memory                 // the budget for the cache
 	columns     []atomic.Pointer[fileColumn] // the fields, the leaves, and the fields as numbers of times
 	width       int                          // the number of fields and leaves
-	numbers     func() map[int]*numberColumn // the numbers of the wide decimals, by column
+	numbers     func() map[int]*NumberColumn // the numbers of the wide decimals, by column
 	measured    sync.Map                     // the []column.Stats of the chunks, by column: see WithTimes
 	cachedBytes atomic.Int64                 // bytes reserved from memory
 	refs        atomic.Int64
 }
 
 var (
-	_ contract.LeafTable    = (*ColumnFile)(nil)
-	_ contract.CursorTable  = (*ColumnFile)(nil)
+	_ contract.LeafTable    = (*File)(nil)
+	_ contract.CursorTable  = (*File)(nil)
 	_ contract.HintedCursor = (*fileCursor)(nil)
 )
 
-// fileColumn is a column of a ColumnFile, since it was last evicted. The codes of its strings never
+// fileColumn is a column of a File, since it was last evicted. The codes of its strings never
 // change.
 type fileColumn struct {
 	typ      column.Type
@@ -73,14 +73,14 @@ type fileColumn struct {
 	evicted bool  // nothing more is cached
 }
 
-// OpenColumns opens a file whose format has a Reader. It caches what it reads in memory. The caller
+// Open opens a file whose format has a Reader. It caches what it reads in memory. The caller
 // must release the file.
-func OpenColumns(ctx context.Context, from input.Files, memory *exec.Memory) (*ColumnFile, error) {
+func Open(ctx context.Context, from input.Files, memory *exec.Memory) (*File, error) {
 	in, err := from.Open()
 	if err != nil {
 		return nil, err
 	}
-	f := &ColumnFile{name: from.Name, typed: from.Table != nil, in: in, memory: memory}
+	f := &File{name: from.Name, typed: from.Table != nil, in: in, memory: memory}
 	if f.Reader, _, err = from.Reader(ctx, in, "", memory); err != nil {
 		return nil, errors.Join(fileset.Wrap("read", f.name, err), in.Close())
 	}
@@ -96,7 +96,7 @@ func OpenColumns(ctx context.Context, from input.Files, memory *exec.Memory) (*C
 }
 
 // Warnings returns what a user should know about the types of the columns.
-func (f *ColumnFile) Warnings() (warnings []string) {
+func (f *File) Warnings() (warnings []string) {
 	for _, w := range format.Warnings(f.Reader) {
 		warnings = append(warnings, f.name+": "+w)
 	}
@@ -104,15 +104,15 @@ func (f *ColumnFile) Warnings() (warnings []string) {
 }
 
 // Name returns the path of the file.
-func (f *ColumnFile) Name() string { return f.name }
+func (f *File) Name() string { return f.name }
 
 // Traits says that chunks are decoded when they are read.
-func (f *ColumnFile) Traits() contract.Traits {
+func (f *File) Traits() contract.Traits {
 	return contract.Traits{ReadsFile: true, Typed: f.typed, Files: f.files}
 }
 
 // files returns the number of files that have some of the chunks, and that of all files.
-func (f *ColumnFile) files(chunks []int) (some, all int) {
+func (f *File) files(chunks []int) (some, all int) {
 	if t, ok := f.Reader.(interface{ Files([]int) (int, int) }); ok {
 		return t.Files(chunks)
 	}
@@ -120,11 +120,11 @@ func (f *ColumnFile) files(chunks []int) (some, all int) {
 }
 
 // Rows returns the number of rows.
-func (f *ColumnFile) Rows() int64 { return f.rows }
+func (f *File) Rows() int64 { return f.rows }
 
 // CountDistinct returns the number of distinct values in some rows of a column, and that of the
 // rows. Both are 0 if it cannot be read.
-func (f *ColumnFile) CountDistinct(ctx context.Context, col int) (values, rows int) {
+func (f *File) CountDistinct(ctx context.Context, col int) (values, rows int) {
 	const most = 1 << 13
 	c := f.columns[col].Load()
 	c.sampled.Do(func() {
@@ -140,7 +140,7 @@ func (f *ColumnFile) CountDistinct(ctx context.Context, col int) (values, rows i
 }
 
 // Acquire adds a reference, which Release must drop. It returns false if the file is closed.
-func (f *ColumnFile) Acquire() bool {
+func (f *File) Acquire() bool {
 	for {
 		n := f.refs.Load()
 		if n == 0 {
@@ -153,7 +153,7 @@ func (f *ColumnFile) Acquire() bool {
 }
 
 // Release closes the file when nobody uses it any more.
-func (f *ColumnFile) Release() error {
+func (f *File) Release() error {
 	if f.refs.Add(-1) > 0 {
 		return nil
 	}
@@ -162,10 +162,10 @@ func (f *ColumnFile) Release() error {
 }
 
 // HasCache reports whether columns are cached.
-func (f *ColumnFile) HasCache() bool { return f.cachedBytes.Load() > 0 }
+func (f *File) HasCache() bool { return f.cachedBytes.Load() > 0 }
 
 // Evict evicts all columns. Queries can go on using those that they have.
-func (f *ColumnFile) Evict() {
+func (f *File) Evict() {
 	memory := new(slabs)
 	for i := range f.columns {
 		c := &fileColumn{typ: format.TypeOf(f, i%f.width), slabs: memory, chunks: map[int]*column.Array{}, reads: map[int]chunkReads{}}
@@ -183,7 +183,7 @@ func (f *ColumnFile) Evict() {
 }
 
 // Cached reports whether a column of a chunk is cached.
-func (f *ColumnFile) Cached(chunk, col int) bool { return f.columns[col].Load().cached(chunk) != nil }
+func (f *File) Cached(chunk, col int) bool { return f.columns[col].Load().cached(chunk) != nil }
 
 func (c *fileColumn) cached(chunk int) *column.Array {
 	c.mu.Lock()
@@ -208,7 +208,7 @@ func CachedSize(a *column.Array) int64 {
 }
 
 // cache caches a if there is room, and returns it or its copy.
-func (f *ColumnFile) cache(c *fileColumn, chunk int, a *column.Array) *column.Array {
+func (f *File) cache(c *fileColumn, chunk int, a *column.Array) *column.Array {
 	if f.reserve(c, CachedSize(a)) != nil {
 		return a
 	}
@@ -224,7 +224,7 @@ func (f *ColumnFile) cache(c *fileColumn, chunk int, a *column.Array) *column.Ar
 }
 
 // reserve takes memory for what c caches, or returns an error.
-func (f *ColumnFile) reserve(c *fileColumn, n int64) error {
+func (f *File) reserve(c *fileColumn, n int64) error {
 	if err := f.memory.Grow(n, "the columns of a file"); err != nil {
 		return err
 	}
@@ -238,7 +238,7 @@ func (f *ColumnFile) reserve(c *fileColumn, n int64) error {
 }
 
 // take counts n bytes that c has reserved, or releases -n.
-func (f *ColumnFile) take(c *fileColumn, n int64) {
+func (f *File) take(c *fileColumn, n int64) {
 	c.bytes += n
 	f.cachedBytes.Add(n)
 	if n < 0 {
@@ -272,7 +272,7 @@ func (c *fileColumn) complete(a *column.Array, chunks int) *column.Array {
 
 // Declaration returns the widths of the integers of a column. The files of a table may have
 // narrower ones than the table, so these do not count.
-func (f *ColumnFile) Declaration(col int) sqltype.Declaration {
+func (f *File) Declaration(col int) sqltype.Declaration {
 	if f.typed {
 		return sqltype.Declaration{}
 	}

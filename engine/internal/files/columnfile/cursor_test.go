@@ -1,4 +1,4 @@
-package load_test
+package columnfile_test
 
 import (
 	"fmt"
@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/input"
-	"github.com/eau2db/eau2/engine/internal/load"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 )
 
@@ -52,7 +52,7 @@ func TestCursorOfColumnFiles(t *testing.T) {
 			if c.once {
 				ctx = engine.Once(ctx)
 			}
-			f, err := load.OpenColumns(ctx, input.Found(dir, nil), memory)
+			f, err := columnfile.Open(ctx, input.Found(dir, nil), memory)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -1,4 +1,4 @@
-package load_test
+package columnfile_test
 
 import (
 	"fmt"
@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/input"
-	"github.com/eau2db/eau2/engine/internal/load"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/sor"
 )
@@ -19,7 +19,7 @@ import (
 func TestOnlyStringsThatRepeatShareADictionary(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "f.parquet")
 	RowsOf(t, OpenEngine(t, engine.Options{}), `COPY (SELECT 'a' || i % 20000, 'b' || i FROM RANGE(300000) i) TO '`+file+`'`)
-	f, err := load.OpenColumns(t.Context(), input.Found(file, nil), exec.NewMemory(1<<30))
+	f, err := columnfile.Open(t.Context(), input.Found(file, nil), exec.NewMemory(1<<30))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,13 +56,13 @@ func TestAnIdleEngineCachesColumnsThatWereReadInPart(t *testing.T) {
 func TestCopiedColumnsAreCachedTheSecondTime(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "f.parquet")
 	RowsOf(t, OpenEngine(t, engine.Options{}), `COPY (SELECT i FROM RANGE(100) i) TO '`+file+`'`)
-	f, err := load.OpenColumns(t.Context(), input.Found(file, nil), exec.NewMemory(1<<30))
+	f, err := columnfile.Open(t.Context(), input.Found(file, nil), exec.NewMemory(1<<30))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Release()
 	for _, want := range []bool{false, true} {
-		if _, err := f.Column(load.Copying(t.Context()), 0, 0); err != nil || f.Cached(0, 0) != want {
+		if _, err := f.Column(columnfile.Copying(t.Context()), 0, 0); err != nil || f.Cached(0, 0) != want {
 			t.Errorf("cached is not %v, %v", want, err)
 		}
 	}
@@ -73,7 +73,7 @@ func TestALargeFileIsCachedWhenItIsReadAgainAndFindsRoom(t *testing.T) {
 	RowsOf(t, OpenEngine(t, engine.Options{}), `COPY (SELECT i % 3 FROM RANGE(1100000) i) TO '`+file+`'`)
 	const limit = 1 << 30
 	memory := exec.NewMemory(limit)
-	f, err := load.OpenColumns(t.Context(), input.Found(file, nil), memory)
+	f, err := columnfile.Open(t.Context(), input.Found(file, nil), memory)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package load
+package columnfile
 
 import (
 	"time"
@@ -45,7 +45,7 @@ func (r *fileCursor) admits(c *fileColumn, chunk int) bool {
 }
 
 // wouldAdmit is admits for an idle engine. It counts and evicts nothing.
-func (f *ColumnFile) wouldAdmit(c *fileColumn, chunk int) bool {
+func (f *File) wouldAdmit(c *fileColumn, chunk int) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	reads := c.reads[chunk]
@@ -53,7 +53,7 @@ func (f *ColumnFile) wouldAdmit(c *fileColumn, chunk int) bool {
 	return f.isWorthCaching(reads) && f.hasRoom(reads)
 }
 
-func (f *ColumnFile) isWorthCaching(reads chunkReads) bool {
+func (f *File) isWorthCaching(reads chunkReads) bool {
 	if f.rows <= largeFile || f.Incomplete == nil { // a remote file costs too much to read again
 		return true
 	}
@@ -62,7 +62,7 @@ func (f *ColumnFile) isWorthCaching(reads chunkReads) bool {
 }
 
 // hasRoom leaves a sixteenth of the cache to dictionaries and small files, which may evict others.
-func (f *ColumnFile) hasRoom(reads chunkReads) bool {
+func (f *File) hasRoom(reads chunkReads) bool {
 	return f.rows <= largeFile || f.memory.Used()+reads.size <= f.memory.Limit()/16*15
 }
 

@@ -1,4 +1,4 @@
-package load
+package columnfile
 
 import (
 	"context"
@@ -15,10 +15,10 @@ import (
 	"github.com/eau2db/eau2/internal/tables/contract"
 )
 
-// timedFile is a ColumnFile for one plan. Some columns of dates or timestamps, for which the file
+// timedFile is a File for one plan. Some columns of dates or timestamps, for which the file
 // has no bounds, have the statistics that a first pass has found, and are read as numbers.
 type timedFile struct {
-	*ColumnFile
+	*File
 	stats map[int][]column.Stats // indexed by column and chunk
 }
 
@@ -33,24 +33,24 @@ var (
 const maxPassColumns = 16
 
 // AllowsPass reports whether reading a column once more costs less than parsing its times.
-func (f *ColumnFile) AllowsPass(ctx context.Context) bool {
+func (f *File) AllowsPass(ctx context.Context) bool {
 	fetchesTwice := objstore.Is(f.name) && !CachePolicyOf(ctx).KeepColumns
 	return format.ColumnsPerRead(f.Reader) <= maxPassColumns && !fetchesTwice
 }
 
-// FileOf returns the ColumnFile that t is, also after WithTimes, or else nil.
-func FileOf(t plan.Table) *ColumnFile {
+// Of returns the File that t is, also after WithTimes, or else nil.
+func Of(t plan.Table) *File {
 	if timed, ok := t.(*timedFile); ok {
-		return timed.ColumnFile
+		return timed.File
 	}
-	f, _ := t.(*ColumnFile)
+	f, _ := t.(*File)
 	return f
 }
 
 // WithTimes returns f as a table in which those of cols have a times.Scale that lack one only for
 // want of statistics. It reads the chunks that lack them, on some threads. It returns nil if there
 // are none, or if that would not pay.
-func (f *ColumnFile) WithTimes(ctx context.Context, cols []int, workers int) plan.Table {
+func (f *File) WithTimes(ctx context.Context, cols []int, workers int) plan.Table {
 	t := &timedFile{f, map[int][]column.Stats{}}
 	for _, col := range cols {
 		if col >= len(f.Fields()) || f.TimeUnit(col) == 0 || plan.ScaleOf(f, col) != nil {
@@ -73,7 +73,7 @@ func (f *ColumnFile) WithTimes(ctx context.Context, cols []int, workers int) pla
 var errNoNumbers = errors.New("a column has other times than before")
 
 // decodeTimes is DecodeTimes, with errNoNumbers in place of nil.
-func (f *ColumnFile) decodeTimes(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error) {
+func (f *File) decodeTimes(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error) {
 	a, err := f.DecodeTimes(ctx, d, chunk, col, rows)
 	if a == nil && err == nil {
 		err = errNoNumbers
@@ -83,7 +83,7 @@ func (f *ColumnFile) decodeTimes(ctx context.Context, d *parquet.Decoder, chunk,
 
 // timeStats returns the statistics of each chunk of a column with a TimeUnit. It returns nil if a
 // chunk has no numbers, or cannot be read; the query reports that when it reads the strings.
-func (f *ColumnFile) timeStats(ctx context.Context, col, workers int) []column.Stats {
+func (f *File) timeStats(ctx context.Context, col, workers int) []column.Stats {
 	if known, ok := f.measured.Load(col); ok {
 		return known.([]column.Stats)
 	}
@@ -117,9 +117,9 @@ func (f *ColumnFile) timeStats(ctx context.Context, col, workers int) []column.S
 	return stats
 }
 
-// source returns the column of the ColumnFile that t reads for one of its own.
+// source returns the column of the File that t reads for one of its own.
 func (t *timedFile) source(chunk, col int) int {
-	if t.stats[col] != nil && t.ColumnFile.ChunkStats(chunk, col).Times == nil {
+	if t.stats[col] != nil && t.File.ChunkStats(chunk, col).Times == nil {
 		return t.width + col
 	}
 	return col
@@ -129,19 +129,19 @@ func (t *timedFile) ChunkStats(chunk, col int) column.Stats {
 	if stats := t.stats[col]; stats != nil {
 		return stats[chunk]
 	}
-	return t.ColumnFile.ChunkStats(chunk, col)
+	return t.File.ChunkStats(chunk, col)
 }
 
 func (t *timedFile) Cached(chunk, col int) bool {
-	return t.ColumnFile.Cached(chunk, t.source(chunk, col))
+	return t.File.Cached(chunk, t.source(chunk, col))
 }
 
 func (t *timedFile) Column(ctx context.Context, chunk, col int) (*column.Array, error) {
-	return t.ColumnFile.Column(ctx, chunk, t.source(chunk, col))
+	return t.File.Column(ctx, chunk, t.source(chunk, col))
 }
 
 func (t *timedFile) Cursor(ctx context.Context) column.Cursor {
-	return timedCursor{t.ColumnFile.Cursor(ctx).(*fileCursor), t}
+	return timedCursor{t.File.Cursor(ctx).(*fileCursor), t}
 }
 
 // timedCursor is the column.Cursor of a timedFile.

@@ -1,4 +1,4 @@
-package load
+package function
 
 import (
 	"math"
@@ -15,7 +15,7 @@ func TestRoundedValuesAreThoseThatRoundingKeeps(t *testing.T) {
 		if r.IntN(4) == 0 {
 			x = math.Nextafter(x, 1)
 		}
-		if areRounded([]float64{0, x}, scale) {
+		if AreRounded([]float64{0, x}, scale) {
 			kept++
 			if sqltype.CutDigits(x, int64(scale), true) != x {
 				t.Fatalf("%v has more than %d digits after the point", x, scale)
@@ -26,7 +26,7 @@ func TestRoundedValuesAreThoseThatRoundingKeeps(t *testing.T) {
 		t.Errorf("only %d values are rounded", kept)
 	}
 	for _, x := range []float64{math.Copysign(0, -1), math.Inf(1), math.NaN(), 1e15} {
-		if areRounded([]float64{x}, 2) {
+		if AreRounded([]float64{x}, 2) {
 			t.Errorf("%v counts as rounded", x)
 		}
 	}

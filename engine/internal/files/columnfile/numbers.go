@@ -1,29 +1,30 @@
-package load
+package columnfile
 
 import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/format"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/internal/types/times"
 )
 
-// numberColumn reads wide decimals or times of day from a file without their text, as an array with
+// NumberColumn reads wide decimals or times of day from a file without their text, as an array with
 // the layout column.Decimals.
-type numberColumn struct {
+type NumberColumn struct {
 	children []int // the columns or leaves of the file
 	scale    int
 	padded   bool
 	lengths  *times.Scale
 }
 
-// newNumberColumn returns the numberColumn that gives a column of r, which has the kind from, the
+// NewNumberColumn returns the NumberColumn that gives a column of r, which has the kind from, the
 // texts of the kind to. It returns nil if there is none.
-func newNumberColumn(r format.Reader, col int, from, to sqltype.Kind) *numberColumn {
-	n := &numberColumn{scale: int(to.Scale)}
+func NewNumberColumn(r format.Reader, col int, from, to sqltype.Kind) *NumberColumn {
+	n := &NumberColumn{scale: int(to.Scale)}
 	finds := func(leaves ...shapes.Leaf) bool {
 		n.children = nil
 		for _, l := range slices.Backward(leaves) { // the low word comes first
@@ -50,9 +51,9 @@ func newNumberColumn(r format.Reader, col int, from, to sqltype.Kind) *numberCol
 	return n
 }
 
-// read returns the array with the children that decode returns. It is nil if these have no values,
+// Read returns the array with the children that decode returns. It is nil if these have no values,
 // or some that the array cannot have.
-func (n *numberColumn) read(decode func(col int) (*column.Array, error)) (*column.Array, error) {
+func (n *NumberColumn) Read(decode func(col int) (*column.Array, error)) (*column.Array, error) {
 	var children []*column.Array
 	for i, col := range n.children {
 		a, err := decode(col)
@@ -70,11 +71,11 @@ func (n *numberColumn) read(decode func(col int) (*column.Array, error)) (*colum
 }
 
 // holds reports whether a can be child i.
-func (n *numberColumn) holds(i int, a *column.Array) bool {
+func (n *NumberColumn) holds(i int, a *column.Array) bool {
 	const safeHigh = 5e18 // the units have at most 38 digits
 	switch {
 	case a.Type == column.Float: // an untyped file has doubles, which its metadata calls decimals
-		return areRounded(a.F64, n.scale) || areRounded(a.F64, min(n.scale, 4))
+		return function.AreRounded(a.F64, n.scale) || function.AreRounded(a.F64, min(n.scale, 4))
 	case i > 0 && a.Layout == column.Int64:
 		lo, hi := kernel.MinMax(a.I64)
 		return -safeHigh < lo && hi < safeHigh
@@ -82,12 +83,12 @@ func (n *numberColumn) holds(i int, a *column.Array) bool {
 	return a.Type == column.Int
 }
 
-// wideDecimals returns the numberColumn, or nil, for each column with digits.
-func (f *ColumnFile) wideDecimals() map[int]*numberColumn {
-	all := map[int]*numberColumn{}
+// wideDecimals returns the NumberColumn, or nil, for each column with digits.
+func (f *File) wideDecimals() map[int]*NumberColumn {
+	all := map[int]*NumberColumn{}
 	for col, k := range f.Kinds() {
 		if k.RoundsDigits() && !k.StoresDigits() {
-			all[col] = newNumberColumn(f.Reader, col, k, k)
+			all[col] = NewNumberColumn(f.Reader, col, k, k)
 		}
 	}
 	return all
