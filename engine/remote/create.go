@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -108,7 +109,7 @@ func (c *Client) write(
 type tableSender struct {
 	client   *Client
 	kinds    sqltype.Kinds
-	zone     load.Zone
+	zone     conform.Zone
 	warnings []string
 	rounded  string // a decimal that was sent as a FLOAT, which does not hold it
 	put      *wire.Put
@@ -125,7 +126,7 @@ const (
 func (s *tableSender) Kinds() sqltype.Kinds { return s.kinds }
 
 // Zone implements load.Sink.
-func (s *tableSender) Zone() load.Zone { return s.zone }
+func (s *tableSender) Zone() conform.Zone { return s.zone }
 
 // Row implements load.Sink.
 func (s *tableSender) Row(ctx context.Context, row []column.Value) error {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/input"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
@@ -29,7 +30,7 @@ func (l *Loader) FindBadValue(ctx context.Context, from input.Files, o Options, 
 	for i, c := range o.SQL.Destination[:min(len(fields), len(o.SQL.Destination))] {
 		t, name := c.Type.Type().Seen(), fields[i].Name
 		inTable[name] = c.Name
-		if !isFromPath(&paths, name) && !t.IsNested() {
+		if !conform.IsFromPath(&paths, name) && !t.IsNested() {
 			o.Types = append(o.Types, sor.Column{Name: name, Type: t.Storage, Typed: true})
 			o.Kinds[name], o.SQL.Casts.Types[name] = t.Collation().Of, readoptions.Declare(t)
 		}

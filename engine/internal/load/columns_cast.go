@@ -7,58 +7,12 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
-	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
-
-// columnConverter returns the converter for a column of a Parquet or Arrow file, which has the type
-// from. It returns nil if the conformer does all that is needed, or if there is no such cast.
-func (l *Loader) columnConverter(o *sor.Options, name string, from sqltype.Type, storage column.Type) *converter {
-	c := l.newConverter(o, name, storage)
-	if c == nil {
-		return nil
-	}
-	c.from = from
-	if !c.castsColumn() || c.bind() != nil {
-		return nil
-	}
-	return c
-}
-
-// hasTexts reports whether the values are converted like the fields of a text file.
-func (c *converter) hasTexts() bool { return c.from.IsOnly(column.String) }
-
-// resultType returns the type of the converted values. Texts may still need the conformer.
-func (c *converter) resultType() sqltype.Type {
-	if c.hasTexts() && !c.isParsed() {
-		return textType
-	}
-	return c.to.Base()
-}
-
-func (c *converter) castsColumn() bool {
-	from, to := c.from, c.to
-	_, err := plan.Assign(plan.NewColumn(0, "x", from), to)
-	switch {
-	case c.widens:
-		return c.hasTexts()
-	case err != nil:
-		return true
-	case to.Sub == sqltype.Blob: // a file without types has the bytes as strings
-		return false
-	case c.hasTexts():
-		return c.passes != nil || to.Seen().Of == column.Decimal
-	case to.IsOnly(column.String):
-		return from.IsInstant() || from.Depth() > 0 || c.passes != nil
-	case from.Of.IsTime() && to.Of.IsTime():
-		return !c.Into.Exists() && !c.keepsTexts() && !from.Is(to)
-	}
-	return c.checks() && (!from.Is(to.Seen()) || to.HasDomains())
-}
 
 // castChunk is what the casts of a chunk have found.
 type castChunk struct {
@@ -74,16 +28,16 @@ type castMisfit struct {
 
 // cast reads column i of a chunk, and converts it into the builder to.
 func (c *columnCopy) cast(
-	ctx context.Context, chunk, i int, with *converter, to *column.Builder, found *castChunk,
+	ctx context.Context, chunk, i int, with *conform.Converter, to *column.Builder, found *castChunk,
 ) (*column.Array, error) {
-	b, name := column.NewBuilder(with.from.Storage, nil), c.report.Fields[i].Name
+	b, name := column.NewBuilder(c.r.Fields()[c.cols[i]].Type, nil), c.report.Fields[i].Name
 	if err := c.r.ReadColumn(ctx, chunk, c.cols[i], b); err != nil {
 		return nil, err
 	}
 	var v vector.Vec
 	for a, lo := b.Finish().Texts(), 0; lo < a.N; lo += vector.Size {
 		vector.Load(&v, a, lo, min(a.N-lo, vector.Size), nil)
-		rows, results := with.castVector(&v)
+		rows, results := with.CastVector(&v)
 		if rows == nil && v.Type == to.Type() {
 			v.AppendTo(to, 0, v.Len())
 			continue
@@ -112,25 +66,6 @@ func (c *columnCopy) cast(
 		}
 	}
 	return to.Finish(), ctx.Err()
-}
-
-// castVector returns the rows of v that need a cast, and its results.
-func (c *converter) castVector(v *vector.Vec) (rows []int32, _ []readoptions.Converted) {
-	screens := c.hasTexts() && !c.isParsed() && c.passes != nil
-	for row := range v.Len() {
-		if !v.IsNull(row) && !(screens && c.passes(v.Text(row))) {
-			rows = append(rows, int32(row))
-		}
-	}
-	if rows == nil {
-		return nil, nil
-	}
-	var chosen vector.Vec
-	chosen.Gather(v, rows)
-	if c.hasTexts() {
-		return rows, c.Convert(chosen.Strings())
-	}
-	return rows, c.castAll(&chosen)
 }
 
 // maxProblems is the number of problems that a sor.Report describes.
@@ -200,7 +135,7 @@ func (c *columnCopy) number(ctx context.Context, chunk int, found *castChunk) (s
 
 // withoutRows returns column i of a chunk without some rows. b is its builder.
 func (c *columnCopy) withoutRows(a column.Array, i int, dropped []int, b *column.Builder) *column.Array {
-	addDict(&a, i, c.dicts)
+	conform.AddDict(&a, i, c.dicts)
 	texts, lo := a.Texts(), 0
 	if b.Type() != a.Type { // see columnfile.NumberColumn
 		b = column.NewBuilder(a.Type, nil)

@@ -1,7 +1,6 @@
 package load
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/files/parquet"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/files/fileset"
@@ -50,7 +50,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	c := columnCopy{conformer: o.conformer, r: r, cols: cols, w: w, dicts: make([]*column.DictBuilder, len(cols))}
 	report := &sor.Report{Bytes: size, Mismatches: make([]int64, len(cols)), Kinds: map[int]column.TextKind{}}
 	c.kinds, report.Sheets = report.Kinds, format.Warnings(r)
-	c.o, c.report, c.converters = &o, report, map[int]func() *converter{}
+	c.o, c.report, c.converters = &o, report, map[int]func() *conform.Converter{}
 	declared := r.Kinds()
 	isNewTable := o.conformer != nil && !o.appends
 	var schema sqltype.Schema
@@ -78,10 +78,12 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 				c.kinds[i] = sqltype.OfByte(to.Byte()).Of
 			}
 			ofFile, storage := sqltype.NewType(f.Type, declared.At(col)), to.Storage
-			create := func() *converter { return l.columnConverter(&o.Options, given.Name, ofFile, storage) }
+			create := func() *conform.Converter {
+				return conform.NewColumnConverter(l.BindCast, &o.Options, given.Name, ofFile, storage)
+			}
 			if with := create(); with != nil {
-				c.converters[i], own = create, with.resultType()
-				c.dicts[i], screened[o.subset.column(i)] = nil, with.hasTexts()
+				c.converters[i], own = create, with.ResultType()
+				c.dicts[i], screened[o.subset.column(i)] = nil, with.HasTexts()
 				if storage == column.String {
 					c.dicts[i] = column.NewDictBuilder(0)
 				} else {
@@ -112,18 +114,17 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		schema.Add(f.Name, to)
 		fileKinds.Set(i, own.Kind)
 	}
-	if c.conformer = cmp.Or(c.conformer, &conformer{w: w}); c.conformer.Columns == nil {
-		c.conformer.Schema = schema
-		if o.subset != nil {
-			c.conformer.Schema = sqltype.Schema{Columns: w.Fields()}
-		}
+	if c.conformer == nil {
+		c.conformer = conform.NewForFile(w, &o.Options, conform.Zone{}, o.subset.lacks)
 	}
+	if o.subset != nil {
+		schema = sqltype.Schema{Columns: w.Fields()}
+	}
+	sources := map[int]sqltype.Kind{}
 	for i, k := range fileKinds {
-		if col := o.subset.column(i); c.conformer.from.At(col).Order == 0 {
-			c.conformer.from.Set(col, k)
-		}
+		sources[o.subset.column(i)] = k
 	}
-	c.conformer.casts, c.conformer.screened = true, screened
+	c.conformer.ExpectColumns(schema, sources, screened)
 	for i, col := range cols {
 		c.shapes.Set(i, report.Declaration(i).Kind)
 		k := fileKinds.At(i)
@@ -189,7 +190,7 @@ func chosen(fields []column.Field, named []sor.Column) (cols []int, err error) {
 
 // columnCopy copies the chunks of a file into a table.
 type columnCopy struct {
-	conformer *conformer
+	conformer *conform.Conformer
 	r         format.Reader
 	cols      []int
 	kinds     map[int]column.TextKind
@@ -203,7 +204,7 @@ type columnCopy struct {
 	rows      atomic.Int64
 
 	o          *Options
-	converters map[int]func() *converter // make those of a goroutine, for the columns that are cast
+	converters map[int]func() *conform.Converter // make those of a goroutine, for the columns that are cast
 	// turns is nil if the order of the chunks does not matter. Otherwise each closes its channel
 	// when it has changed the fields below.
 	turns     []chan struct{}
@@ -216,12 +217,12 @@ type columnCopy struct {
 func (c *columnCopy) run(ctx context.Context) error {
 	builders, storesTimes := make([]*column.Builder, len(c.cols)), make([]bool, len(c.cols))
 	shared := map[column.Type]*column.Builder{} // the columns are read one after the other
-	converters := make([]*converter, len(c.cols))
+	converters := make([]*conform.Converter, len(c.cols))
 	for i, col := range c.cols {
 		t := c.r.Fields()[col].Type
 		if create := c.converters[i]; create != nil {
 			converters[i] = create()
-			t = converters[i].to.Storage
+			t = converters[i].Storage()
 		}
 		if t == column.String || shared[t] == nil {
 			k := c.shapes.At(i)
@@ -252,7 +253,7 @@ func (c *columnCopy) run(ctx context.Context) error {
 			for i := 0; i < len(arrays) && dropped != nil; i++ {
 				arrays[i] = c.withoutRows(*arrays[i], i, dropped, builders[i])
 			}
-			err = c.conformer.writeChunk(ctx, c.w, sor.Chunk{Seq: seq, Arrays: arrays, Shapes: c.shapes, Dicts: c.dicts})
+			err = writeChunk(ctx, c.w, c.conformer, c.o.subset, sor.Chunk{Seq: seq, Arrays: arrays, Shapes: c.shapes, Dicts: c.dicts})
 		}
 		if err != nil {
 			return err
@@ -288,7 +289,7 @@ func (c *columnCopy) read(ctx context.Context, chunk, i int, storesTimes bool, b
 			b.AppendArray(a, 0, a.N)
 			return b.Finish(), err
 		}
-	case c.conformer.from.At(c.o.subset.column(i)).Sub == sqltype.UUID:
+	case c.conformer.Sources().At(c.o.subset.column(i)).Sub == sqltype.UUID:
 		d.KeepsUUIDs = true
 		if a, err = decode(col); a != nil && a.Layout == column.UUIDs {
 			b.AppendArray(a, 0, a.N)

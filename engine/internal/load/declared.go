@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -46,16 +46,13 @@ func (o *Options) takeColumns(w *cluster.Writer) {
 		into := DestinationOf(w.Schema(), col)
 		into.Name, into.Type = c.Name, d
 		o.SQL.Destination = append(o.SQL.Destination, into)
-		if takesCasts(t.Kind) {
+		if conform.TakesCasts(t.Kind) {
 			d.Widens = t.IsNested() && !w.Declared(col).Given
 			d.IsInferred = w.Declared(col).MayBeInferred(casts.Into == readoptions.StrictTable)
 			casts.Types[c.Name] = d
 		}
 	}
 }
-
-// takesCasts reports whether a column gets a converter. JSON without a shape takes any text.
-func takesCasts(k sqltype.Kind) bool { return k.Of != column.JSON }
 
 // DestinationOf returns the constraints of a column, without its name and type. s may be nil.
 func DestinationOf(s *cluster.Schema, col int) (c readoptions.Column) {

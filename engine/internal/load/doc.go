@@ -18,15 +18,6 @@
 // wait for one table at the same time form a group commit (group_commit.go): they share one
 // segment, and succeed or fail together.
 //
-// # Declared types
-//
-// The parsers read the usual values of a type, and screens find those that are outside its domain
-// (converter_screen.go). All others go to the binder's cast, a vector at a time (converter.go), as
-// do the columns of Parquet and Arrow that have another type (columns_cast.go). This happens while
-// the line of a value is known, and before the conformer. So do rounding, the loss of parts of
-// times (converter_times.go), and the check of a strict table (converter_table.go), which the
-// commit then skips for most texts. A [Subset] adds the defaults.
-//
 // # Updates
 //
 // An [Updater] takes the ids of rows and their new values in some columns. It merges these with the

@@ -21,7 +21,7 @@ func (l *Loader) fitsIn(dialect string) func(sqltype.Type) func(string) bool {
 		return nil
 	}
 	return func(to sqltype.Type) func(string) bool {
-		x, err := l.BindCast(dialect, "", textType, to, true)
+		x, err := l.BindCast(dialect, "", sqltype.Type{Storage: column.String}, to, true)
 		if err != nil || to.Of == column.JSON || to.IsAnyJSON() {
 			return jsontext.Valid
 		}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/timetravel"
 )
@@ -115,7 +116,7 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 				}
 			})()
 			for col, a := range o.arrays {
-				addDict(a, col, o.dicts)
+				conform.AddDict(a, col, o.dicts)
 				c.builders[col].AppendArray(a, 0, a.N)
 			}
 		}
@@ -124,7 +125,7 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 	if err := c.w.WriteNested(ctx, 0, arrays, nil, c.dicts); err != nil {
 		return err
 	}
-	var conformers []*conformer
+	var conformers []*conform.Conformer
 	for _, o := range others {
 		conformers = append(conformers, o.conformer)
 	}

@@ -41,7 +41,7 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 			fields[col].Name = f.Name // the file may have it in another case
 		}
 	}
-	if declared, err = o.conformer.declare(declared); err != nil {
+	if declared, err = o.conformer.Declare(declared); err != nil {
 		return nil, err
 	}
 	w.Declare(declared)

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/internal/files/fileset"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -31,7 +32,7 @@ type Loader struct {
 	Folders input.Folders // the folders whose files are read for other nodes
 	Locator input.Locator
 	// BindCast converts the values of files to declared types. Without it only the parsers do.
-	BindCast BindCast
+	BindCast conform.BindCast
 	// Screen reports whether rows are sure to pass the types and CHECKs of their table. Only then do
 	// they join a group commit. It may be nil.
 	Screen func(context.Context, *NewRows) bool
@@ -65,8 +66,8 @@ func (l *Loader) handlers() map[string]distribute.Handler {
 // resources.
 type Options struct {
 	sor.Options
-	FromAll bool // all nodes have the file, so its bytes need not be sent
-	Zone    Zone // the session's time zone
+	FromAll bool         // all nodes have the file, so its bytes need not be sent
+	Zone    conform.Zone // the session's time zone
 	// KeepsDomains gives a new table the limits of the given types, such as TINYINT or VARCHAR(5).
 	KeepsDomains bool
 
@@ -77,7 +78,7 @@ type Options struct {
 
 	appends    bool               // the mode of the Target is Append
 	subset     *Subset            // that of the Target
-	conformer  *conformer         // nil except in Load
+	conformer  *conform.Conformer // nil except in Load
 	partitions *format.Partitions // those of the Input, for commit
 }
 
@@ -116,12 +117,12 @@ func (l *Loader) Load(
 	}
 	defer t.Release()
 	warnings = append(warnings, invalidTimes(w, t.Fields(), t.Chunks(), func(chunk, col int) (none column.Stats) {
-		if !o.appends || o.conformer.screened[col] { // a converter has warned, with the line
+		if !o.appends || o.conformer.IsScreened(col) { // a converter has warned, with the line
 			return none
 		}
 		return t.ChunkStats(chunk, col)
 	})...)
-	for _, text := range o.conformer.warnings() {
+	for _, text := range o.conformer.Warnings() {
 		warnings = append(warnings, in.Name+": column "+text)
 	}
 	if o.subset == nil {
@@ -179,12 +180,15 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input, from input.Files, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
 	so.LendsNested = true
-	o.conformer.expectText(&so)
+	o.conformer.ExpectText(&so)
 	so.Restart = func() error {
-		o.conformer.restart()
+		o.conformer.Restart()
+		if o.subset != nil && o.subset.Restart != nil {
+			o.subset.Restart()
+		}
 		return w.Restart(ctx)
 	}
-	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return o.conformer.writeChunk(ctx, w, c) })
+	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return writeChunk(ctx, w, o.conformer, o.subset, c) })
 	if err != nil {
 		return nil, nil, fileset.Wrap("load", from.Name, err)
 	}
@@ -199,6 +203,33 @@ func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input,
 		}
 	}
 	return report, t, err
+}
+
+// writeChunk converts a chunk of a file for its table, and writes it.
+func writeChunk(ctx context.Context, w *cluster.Writer, c *conform.Conformer, s *Subset, chunk sor.Chunk) error {
+	chunk = s.widen(chunk)
+	arrays, err := c.Chunk(chunk.Arrays, chunk.Dicts, chunk.Spellings...)
+	if err != nil {
+		return err
+	}
+	return w.WriteNested(ctx, chunk.Seq, arrays, chunk.Shapes, chunk.Dicts)
+}
+
+// checkedColumns returns the columns of the table whose types need no check at the commit, after a
+// text has been read with the options so.
+func (l *Loader) checkedColumns(so *sor.Options, r *sor.Report, subset *Subset) (cols []int) {
+	for i, f := range r.Fields[:min(len(r.Fields), subset.width(len(r.Fields)))] {
+		c := conform.NewConverter(l.BindCast, so, f.Name, f.Type)
+		if c != nil && c.ChecksAllTexts() && !conform.IsFromPath(so, f.Name) {
+			cols = append(cols, subset.column(i))
+		}
+	}
+	return cols
+}
+
+// newFileConformer returns the Conformer for the chunks of a file. It is never nil.
+func newFileConformer(w *cluster.Writer, o *Options) *conform.Conformer {
+	return conform.NewForFile(w, &o.Options, o.Zone, o.subset.lacks)
 }
 
 func isBefore(a, b readoptions.Place) bool {
@@ -241,5 +272,5 @@ func (l *Loader) readOptions(ctx context.Context, o Options) sor.Options {
 	o.Threads, o.ChunkRows, o.Temp = l.Runner.ThreadsFor(ctx), l.ChunkRows, l.Dir
 	o.Memory = l.Runner.Memory.Capped(exec.MemoryOf(ctx, nil).Caps()).For(ctx)
 	o.ForTable, o.SQL.Hooks.NewFit = true, l.fitsIn(o.SQL.Casts.Dialect)
-	return l.withConverters(o.Options)
+	return conform.WithConverters(l.BindCast, o.Options)
 }

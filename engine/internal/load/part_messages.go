@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/shapes"
@@ -49,7 +50,7 @@ type rangeRequest struct {
 	Types      []sor.Column      `json:"types,omitempty"`
 	Dates      string            `json:"dates,omitempty"`
 	Table      sqltype.Schema    `json:"table,omitzero"` // the target of an append
-	Zone       Zone              `json:"zone,omitzero"`
+	Zone       conform.Zone      `json:"zone,omitzero"`
 	Caps       exec.Caps         `json:"caps,omitzero"`
 
 	// If the node must read the file itself:
@@ -89,10 +90,10 @@ type partResult struct {
 	Dicts  []int         `json:"dicts,omitempty"`  // columns whose dictionaries follow
 
 	// For the rows of a query:
-	Unused    map[int][]byte `json:"unused,omitempty"` // a bit for each code that no row has, by column
-	Seeds     map[int]string `json:"seeds,omitempty"`  // the digest that stands for a dictionary, by column
-	Losses    []loss.Loss    `json:"losses,omitempty"`
-	Conformed *conformed     `json:"conformed,omitempty"`
+	Unused    map[int][]byte  `json:"unused,omitempty"` // a bit for each code that no row has, by column
+	Seeds     map[int]string  `json:"seeds,omitempty"`  // the digest that stands for a dictionary, by column
+	Losses    []loss.Loss     `json:"losses,omitempty"`
+	Conformed *conform.Result `json:"conformed,omitempty"`
 
 	// For ranges of a file:
 	Wider bool `json:"wider,omitempty"` // a row does not fit the schema: sor.ErrWider
@@ -104,7 +105,7 @@ type chunkRun struct {
 	Position uint64 `json:"position"`
 	Chunks   int    `json:"chunks"`
 
-	Conformed *conformed `json:"conformed,omitempty"` // set for a chunk of a file
+	Conformed *conform.Result `json:"conformed,omitempty"` // set for a chunk of a file
 }
 
 func (r *partResult) runs() []chunkRun {

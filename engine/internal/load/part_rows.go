@@ -70,7 +70,7 @@ func (t *Writer) rowsRequest(s *parts, shares []distribute.Share, dicts []distri
 	if !t.verbatim {
 		q.Seeds = s.offer(dicts, shares)
 	}
-	for _, kinds := range []sqltype.Kinds{t.Kinds(), cmp.Or(t.conformer, &conformer{}).from} {
+	for _, kinds := range []sqltype.Kinds{t.Kinds(), t.conformer.Sources()} {
 		for col, f := range t.fields {
 			typ := sqltype.NewType(f.Type, kinds.At(col))
 			q.Types, q.Details = append(q.Types, []byte(typ.Encode())), append(q.Details, typ.Details())
@@ -86,7 +86,7 @@ func (t *Writer) rowsRequest(s *parts, shares []distribute.Share, dicts []distri
 func (t *Writer) addParts(ctx context.Context, s *parts) error {
 	var losses loss.Tally
 	for _, p := range s.all {
-		if err := t.conformer.add(p.result.Conformed); err != nil {
+		if err := t.conformer.Add(p.result.Conformed); err != nil {
 			return err
 		}
 		losses.Sum(p.result.Losses...)
@@ -199,7 +199,7 @@ func (p *rowsPart) respond(ctx context.Context, out func([]byte) error) error {
 	}
 	leaves, leafDicts := t.w.Leaves()
 	result.Rows, result.Leaves = t.written, leaves
-	result.Losses, result.Conformed = p.losses.Take(), t.conformer.result()
+	result.Losses, result.Conformed = p.losses.Take(), t.conformer.Result()
 	dicts := dictionaries(t.dicts)
 	result.Seeds = p.part.unchangedSeeds(dicts, p.request.Seeds)
 	return p.part.finish(ctx, result, t.fields, append(dicts, leafDicts...), out)

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/input"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
@@ -42,7 +43,7 @@ func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte
 		Threads: l.Runner.ThreadsFor(ctx), ChunkRows: q.ChunkRows, Memory: p.memory,
 	}
 	o.SQL.Casts = q.Casts
-	if err = q.readDealt(ctx, in, l.withConverters(o), p, out); errors.Is(err, sor.ErrWider) {
+	if err = q.readDealt(ctx, in, conform.WithConverters(l.BindCast, o), p, out); errors.Is(err, sor.ErrWider) {
 		return out(cluster.Encode(partNote{Read: &partResult{Wider: true}}))
 	}
 	return err
@@ -83,11 +84,11 @@ func (q *rangeRequest) readDealt(
 	o.SQL.Hooks.Hand = &readoptions.Hand{Setup: q.Setup, Next: p.fetchText, Parsed: parsed}
 	report, dicts, err := in.Read(ctx, o, func(chunk sor.Chunk) error {
 		c := newFileConformer(w, &Options{Options: o, Zone: q.Zone})
-		c.expectText(&o)
-		err := c.writeChunk(ctx, w, chunk)
+		c.ExpectText(&o)
+		err := writeChunk(ctx, w, c, nil, chunk)
 		mu.Lock()
 		defer mu.Unlock()
-		runs[chunk.Seq].Conformed = c.result()
+		runs[chunk.Seq].Conformed = c.Result()
 		return err
 	})
 	if err != nil {

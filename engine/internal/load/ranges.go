@@ -168,7 +168,7 @@ func (l *rangeLoad) addConformed(s *parts) error {
 	}
 	slices.SortStableFunc(runs, func(a, b chunkRun) int { return cmp.Compare(a.Position, b.Position) })
 	for _, r := range runs {
-		if err := l.o.conformer.add(r.Conformed); err != nil {
+		if err := l.o.conformer.Add(r.Conformed); err != nil {
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
@@ -37,8 +38,7 @@ func (t *Writer) isValid(ctx context.Context, arrays []*column.Array) bool {
 	if !schema.Strict {
 		return true
 	}
-	mayWiden := t.conformer != nil && len(t.conformer.shapes) > 0 // the commit decides on the types
-	if mayWiden || t.loader.Screen == nil {
+	if t.conformer.MayWiden() || t.loader.Screen == nil { // the commit decides on the types
 		return false
 	}
 	return t.loader.Screen(ctx, &NewRows{
@@ -46,7 +46,7 @@ func (t *Writer) isValid(ctx context.Context, arrays []*column.Array) bool {
 		Stats: func(col int) column.Stats { return arrays[col].Stats },
 		Array: func(col int) *column.Array {
 			a := *arrays[col]
-			if !addDict(&a, col, t.dicts) {
+			if !conform.AddDict(&a, col, t.dicts) {
 				return nil
 			}
 			return &a

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/types/decimal"
 	"github.com/eau2db/eau2/internal/types/shapes"
@@ -173,6 +174,6 @@ func (t *Writer) newScratch(col, n int, repeats bool) *columnBuilder {
 // finishScratch is finish for a result of newScratch. The array has its dictionary.
 func (c *columnBuilder) finishScratch() *column.Array {
 	a := c.finish()
-	addDict(a, 0, []*column.DictBuilder{c.dict})
+	conform.AddDict(a, 0, []*column.DictBuilder{c.dict})
 	return a
 }

@@ -92,7 +92,7 @@ func (p *patchWriter) newValues(c *chunkUpdate) (arrays []*column.Array, err err
 		all[col] = b.finishScratch()
 	}
 	if !p.rows.conformed.Load() {
-		if all, err = p.rows.conformer.chunk(all, nil); err != nil {
+		if all, err = p.rows.conformer.Chunk(all, nil); err != nil {
 			return nil, err
 		}
 	}
@@ -136,9 +136,7 @@ func (p *patchWriter) declare() error {
 	if c == nil {
 		return nil
 	}
-	c.mu.Lock() // moved rows may still be on their way
-	defer c.mu.Unlock()
-	all, err := c.declare(nil)
+	all, err := c.Declare(nil)
 	if err != nil {
 		return err
 	}

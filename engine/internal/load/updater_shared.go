@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
@@ -102,9 +101,7 @@ func (s *SharedUpdate) Consume(ctx context.Context, shares []distribute.Share, d
 		patches.numbered, pieces = true, append(pieces, patches)
 	}
 	q := updateRequest{rowsRequest: t.rowsRequest(rows, shares, dicts), Table: s.Table.ID()}
-	if t.conformer != nil {
-		q.Unchanged = slices.Collect(maps.Keys(t.conformer.unchanged))
-	}
+	q.Unchanged = t.conformer.Unchanged()
 	replies := make([]updateReply, len(shares))
 	g, gctx := task.WithContext(ctx)
 	for i, share := range shares {

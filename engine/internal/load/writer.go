@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/optionerr"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -25,7 +27,7 @@ type Sink interface {
 	// Kinds returns the kinds of the columns, as far as they are known.
 	Kinds() sqltype.Kinds
 	// Zone says how the caller must read texts for columns with times.
-	Zone() Zone
+	Zone() conform.Zone
 	// Row adds a row.
 	Row(ctx context.Context, row []column.Value) error
 	// Rows adds n rows. texts are the strings of the STRING columns, and put appends the rows lo to
@@ -46,7 +48,7 @@ type Writer struct {
 	warnings        []string
 	hasInvalidTimes bool
 	w               *cluster.Writer
-	conformer       *conformer
+	conformer       *conform.Conformer
 	conformed       atomic.Bool // the rows have passed it already: see Conform
 	verbatim        bool        // see copyVerbatim
 	fields          []column.Field
@@ -70,7 +72,7 @@ type Writer struct {
 
 func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.Field) *Writer {
 	t := &Writer{
-		w: w, conformer: newConformer(w, ""), loader: l, fields: fields, kinds: w.Kinds(),
+		w: w, conformer: conform.New(w, ""), loader: l, fields: fields, kinds: w.Kinds(),
 		builders: make([]*columnBuilder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)),
 		chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Runner.Memory),
 	}
@@ -127,26 +129,15 @@ func (t *Writer) Warnings() []string { return t.warnings }
 
 // HasKeptBadValues reports after Commit whether a column has stored a text that its type has not.
 func (t *Writer) HasKeptBadValues() bool {
-	return t.hasInvalidTimes || t.conformer != nil && t.conformer.hasUnreadable.Load()
+	return t.hasInvalidTimes || t.conformer.HasKeptBadValues()
 }
 
 // From says that the values of a column have a kind, and are not plain text.
-func (t *Writer) From(col int, k sqltype.Kind) {
-	if t.conformer != nil {
-		t.conformer.from.Set(col, k.Base())
-	}
-}
+func (t *Writer) From(col int, k sqltype.Kind) { t.conformer.From(col, k) }
 
 // Unchanged says that the values of a column were read from it, or are written as those are. They
 // stay as they are.
-func (t *Writer) Unchanged(col int) {
-	if c := t.conformer; c != nil {
-		c.unchanged[col] = true
-		if c.shapes[col] != nil {
-			c.shapes[col].Widen(c.Type(col))
-		}
-	}
-}
+func (t *Writer) Unchanged(col int) { t.conformer.SetUnchanged(col) }
 
 // Conform replaces the first of cols by what the table will store for them. If it is called for
 // some rows, it must be called for all, before they are added.
@@ -161,7 +152,7 @@ func (t *Writer) Conform(cols []*vector.Vec) error {
 		cols[i].AppendTo(b, 0, cols[i].Len())
 		given[i] = b.Finish()
 	}
-	stored, err := t.conformer.chunk(given, nil)
+	stored, err := t.conformer.Chunk(given, nil)
 	for i, a := range stored {
 		if a != given[i] {
 			cols[i] = &vector.Vec{}
@@ -347,7 +338,7 @@ func (t *Writer) conform(arrays []*column.Array) ([]*column.Array, error) {
 	if t.conformed.Load() {
 		return arrays, nil
 	}
-	return t.conformer.chunk(arrays, t.dicts)
+	return t.conformer.Chunk(arrays, t.dicts)
 }
 
 // dictionaries returns the dictionary of each column so far, or nil.
@@ -389,20 +380,21 @@ func (t *Writer) commitAlone(ctx context.Context) (*cluster.Table, error) {
 
 // warningsOf returns the warnings about the new chunks, which have the given statistics.
 func (t *Writer) warningsOf(chunks int, stats func(chunk, col int) column.Stats) []string {
+	unchanged := t.conformer.Unchanged()
 	invalid := invalidTimes(t.w, t.fields, chunks, func(chunk, col int) (none column.Stats) {
-		if t.conformer != nil && t.conformer.unchanged[col] {
+		if slices.Contains(unchanged, col) {
 			return none
 		}
 		return stats(chunk, col)
 	})
 	t.hasInvalidTimes = invalid != nil
-	return append(t.conformer.warnings(), invalid...)
+	return append(t.conformer.Warnings(), invalid...)
 }
 
 // commit commits the chunks that are written, which may have the rows of others, too.
-func (t *Writer) commit(ctx context.Context, dicts []*column.Dict, others ...*conformer) (*cluster.Table, error) {
+func (t *Writer) commit(ctx context.Context, dicts []*column.Dict, others ...*conform.Conformer) (*cluster.Table, error) {
 	if t.conformer != nil {
-		declared, err := t.conformer.declare(nil, others...)
+		declared, err := t.conformer.Declare(nil, others...)
 		if err != nil {
 			return nil, err
 		}

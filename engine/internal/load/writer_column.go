@@ -2,6 +2,7 @@ package load
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -67,7 +68,7 @@ func (c *columnBuilder) putVector(v *vector.Vec, lo, hi int) {
 	const short = 64 // bytes of a string, on average
 	switch hasStrings := v.Type == column.String && v.Dict == nil && !v.Const; {
 	case v.Type != c.Type() && c.Type() == column.String && v.Times == nil: // a client has seen numbers there
-		appendDigits(c.Builder, v, lo, hi)
+		conform.AppendDigits(c.Builder, v, lo, hi)
 	case hasStrings && hi-lo > 1 && v.TextLen() <= short*vector.Size:
 		c.putStrings(v, lo, hi)
 	default:

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -313,7 +314,7 @@ func (d *definition) addColumn(a syntax.Alteration) error {
 		return d.errorf(a.Name, "add the column without it, UPDATE the rows, and then use ALTER COLUMN … SET DEFAULT",
 			"the default of %s varies, so it cannot be given to the existing rows", c.Name)
 	}
-	fill, warnings, err := load.Conform(c.Name, a.Type, initial.Value)
+	fill, warnings, err := conform.Value(c.Name, a.Type, initial.Value)
 	c.Fill = fill
 	Warn(d.s.ctx, append(initial.Warnings, warnings...)...)
 	return err

@@ -7,13 +7,13 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/format"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
 // zoneOfFiles returns how the session reads and writes the times of text files.
-func (s *statement) zoneOfFiles() load.Zone { return s.session.Settings().ZoneOfTexts() }
+func (s *statement) zoneOfFiles() conform.Zone { return s.session.Settings().ZoneOfTexts() }
 
 // exportPlan returns the bound plan for the rows of a COPY. The keys of its partitions come first.
 func (s *statement) exportPlan(st *syntax.Copy) (plan.Node, error) {

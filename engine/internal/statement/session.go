@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -42,11 +42,11 @@ type Settings struct {
 func (s Settings) Zone() string { return s.Dialect.Rules().Zone(s.TimeZone) }
 
 // ZoneOfTexts returns how texts become times.
-func (s Settings) ZoneOfTexts() load.Zone {
+func (s Settings) ZoneOfTexts() conform.Zone {
 	if rules := s.Dialect.Rules(); rules.SessionZones {
-		return load.Zone{Name: s.Zone(), Style: rules.TimeStyle}
+		return conform.Zone{Name: s.Zone(), Style: rules.TimeStyle}
 	}
-	return load.Zone{}
+	return conform.Zone{}
 }
 
 // Session is the state in which statements run. An engine has one for its own process, a server

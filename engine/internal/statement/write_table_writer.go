@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/tables/access"
 	"github.com/eau2db/eau2/internal/tables/names"
@@ -81,7 +82,7 @@ type LocalSink struct {
 	// Context is that of the statement. The caller must call Abort when it ends.
 	Context context.Context
 
-	zone    load.Zone
+	zone    conform.Zone
 	cancel  context.CancelCauseFunc
 	filled  chan error // takes nil to commit, or else the error of the statement
 	running sync.WaitGroup
@@ -131,7 +132,7 @@ func (s *LocalSink) finish(outcome error) {
 }
 
 // Zone implements load.Sink.
-func (s *LocalSink) Zone() load.Zone { return s.zone }
+func (s *LocalSink) Zone() conform.Zone { return s.zone }
 
 // Commit implements load.Sink.
 func (s *LocalSink) Commit(ctx context.Context) error {

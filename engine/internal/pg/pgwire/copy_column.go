@@ -8,7 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/pg/pgtype"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -26,7 +26,7 @@ type copyColumn struct {
 
 	decoder *pgtype.Decoder         // that of parameters
 	narrow  map[int]*pgtype.Decoder // decoders by size: ADBC sends the types of its CREATE TABLE
-	cast    *load.TextCast          // nil for the binary format
+	cast    *conform.TextCast       // nil for the binary format
 
 	fields vector.Vec // the texts of a batch
 	values vector.Vec
@@ -44,7 +44,7 @@ func (r *copyReader) newColumn(name string, t sqltype.Type, losses *loss.Tally) 
 	c := &copyColumn{name: name, stored: t, losses: losses, decoder: decoder(oid).InZone(r.zone)}
 	switch {
 	case !r.Binary:
-		c.cast = load.NewTextCast(sql.BindCast, r.dialect.String(), r.zone, t)
+		c.cast = conform.NewTextCast(sql.BindCast, r.dialect.String(), r.zone, t)
 	case oid == pgtype.Int8:
 		c.narrow = map[int]*pgtype.Decoder{2: decoder(pgtype.Int2), 4: decoder(pgtype.Int4)}
 	case oid == pgtype.Float8:

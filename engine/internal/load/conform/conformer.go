@@ -1,13 +1,13 @@
-package load
+package conform
 
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -20,13 +20,24 @@ import (
 	"github.com/eau2db/eau2/internal/types/times"
 )
 
-// conformer gives the values of a new segment the meaning of their columns, whatever their way in:
+// Table is the table that gets the rows. A cluster.Writer is one.
+type Table interface {
+	// Fields returns the columns, or nil if the table is new.
+	Fields() []column.Field
+	Kinds() sqltype.Kinds
+	// Declared returns what the maker of the table has said about a column.
+	Declared(col int) sqltype.Declaration
+	// First reports whether the table has no rows yet.
+	First() bool
+}
+
+// Conformer gives the values of a new segment the meaning of their columns, whatever their way in:
 // a DATE drops the time of day, dates in another order are rewritten, a DECIMAL rounds, and a
 // nested value gets the declared shape, or widens one that came from values. A spelling that has
 // this meaning already stays. A nil conformer changes nothing. Several goroutines may call chunk.
-type conformer struct {
+type Conformer struct {
 	sqltype.Schema
-	w      *cluster.Writer
+	w      Table
 	from   sqltype.Kinds // the new rows' kinds, as far as a file or the user has said
 	casts  bool          // numbers may have another storage type
 	losses loss.Tally
@@ -34,7 +45,7 @@ type conformer struct {
 	hasUnreadable atomic.Bool // see noteUnreadable
 
 	readsFile bool
-	subset    *Subset // the columns that come from a file
+	lacks     func(col int) bool // the column does not come from the file
 	zone      Zone
 	screened  map[int]bool // a converter has checked the texts, by column
 
@@ -48,13 +59,13 @@ type conformer struct {
 	guessed map[int]bool         // some chunk has shown none, and was read in that of the table
 }
 
-// newConformer returns nil unless w appends to a table with kinds. dates is the option of this
+// New returns nil unless w appends to a table with kinds. dates is the option of this
 // name.
-func newConformer(w *cluster.Writer, dates string) *conformer {
+func New(w Table, dates string) *Conformer {
 	if w.Fields() == nil || len(w.Kinds()) == 0 {
 		return nil
 	}
-	c := &conformer{Schema: sqltype.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w,
+	c := &Conformer{Schema: sqltype.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w,
 		unchanged: map[int]bool{}, foreign: map[int]bool{}, guessed: map[int]bool{}, shapes: map[int]*shapes.Tree{}}
 	c.wider, c.widths = map[int]bool{}, map[int]*sqltype.Tree{}
 	order, _ := times.ParseOrder(dates) // commit reports the error
@@ -71,9 +82,50 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 	return c
 }
 
-// chunk returns the columns of a chunk as the table takes them. dicts has the dictionaries of those
+// From says that the values of a column have a kind, and are not plain text.
+func (c *Conformer) From(col int, k sqltype.Kind) {
+	if c != nil {
+		c.from.Set(col, k.Base())
+	}
+}
+
+// Sources returns the kinds of the new rows, as far as they are known.
+func (c *Conformer) Sources() sqltype.Kinds {
+	if c == nil {
+		return nil
+	}
+	return c.from
+}
+
+// SetUnchanged says that the values of a column were read from it, or are written as those are.
+// They stay as they are.
+func (c *Conformer) SetUnchanged(col int) {
+	if c == nil {
+		return
+	}
+	c.unchanged[col] = true
+	if c.shapes[col] != nil {
+		c.shapes[col].Widen(c.Type(col))
+	}
+}
+
+// Unchanged returns the columns of SetUnchanged.
+func (c *Conformer) Unchanged() []int {
+	if c == nil {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(c.unchanged))
+}
+
+// MayWiden reports whether the new rows may change the type of a column.
+func (c *Conformer) MayWiden() bool { return c != nil && len(c.shapes) > 0 }
+
+// HasKeptBadValues reports whether a column has stored a text that its type has not.
+func (c *Conformer) HasKeptBadValues() bool { return c != nil && c.hasUnreadable.Load() }
+
+// Chunk returns the columns of a chunk as the table takes them. dicts has the dictionaries of those
 // with codes. spellings are those of a text file; without them the chunk's own values decide.
-func (c *conformer) chunk(
+func (c *Conformer) Chunk(
 	arrays []*column.Array, dicts []*column.DictBuilder, spellings ...readoptions.Spelling,
 ) (_ []*column.Array, err error) {
 	if c == nil || len(arrays) != len(c.Columns) {
@@ -87,7 +139,7 @@ func (c *conformer) chunk(
 			c.unchanged[col]) || a.Type != t.Storage && !c.casts {
 			continue
 		}
-		if !addDict(&a, col, dicts) {
+		if !AddDict(&a, col, dicts) {
 			continue
 		}
 		var spelling readoptions.Spelling
@@ -141,9 +193,9 @@ func (c *conformer) chunk(
 	return arrays, err
 }
 
-// addDict gives a column with codes its dictionary so far. It reports false if there is none, as
+// AddDict gives a column with codes its dictionary so far. It reports false if there is none, as
 // for values from the name of a file.
-func addDict(a *column.Array, col int, dicts []*column.DictBuilder) bool {
+func AddDict(a *column.Array, col int, dicts []*column.DictBuilder) bool {
 	if a.Layout >= column.Code8 && a.Layout <= column.Code32 && a.Dict == nil {
 		if col >= len(dicts) || dicts[col] == nil {
 			return false
@@ -155,7 +207,7 @@ func addDict(a *column.Array, col int, dicts []*column.DictBuilder) bool {
 
 // openColumn notes the shape of nested values for a column that declares none. It returns nil if
 // they can stay. Quoted numbers in the place of DECIMALs cannot, since these parts do not widen.
-func (c *conformer) openColumn(col int, a *column.Array, from sqltype.Type) (*column.Array, error) {
+func (c *Conformer) openColumn(col int, a *column.Array, from sqltype.Type) (*column.Array, error) {
 	own := shapeOf(a, from, c.Type(col), func(v column.Value) { c.noteUnreadable(col, v) })
 	if c.shapes[col] == nil {
 		return nil, nil
@@ -177,11 +229,11 @@ func (c *conformer) openColumn(col int, a *column.Array, from sqltype.Type) (*co
 }
 
 // noteWidths notes if nested values exceed the widths that a query has given their column.
-func (c *conformer) noteWidths(col int, a column.Array, dicts []*column.DictBuilder) {
+func (c *Conformer) noteWidths(col int, a column.Array, dicts []*column.DictBuilder) {
 	c.mu.Lock()
 	known := c.wider[col]
 	c.mu.Unlock()
-	if !known && addDict(&a, col, dicts) && c.widths[col].ExceedsWidths(&a) {
+	if !known && AddDict(&a, col, dicts) && c.widths[col].ExceedsWidths(&a) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.wider[col] = true
@@ -237,14 +289,14 @@ func rebuild(a *column.Array, t sqltype.Type, f func(v *vector.Vec, to *column.B
 }
 
 // note counts a value that a column has changed or does not understand.
-func (c *conformer) note(col int, effect, advice string, v column.Value) {
+func (c *Conformer) note(col int, effect, advice string, v column.Value) {
 	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + typeName(c.Type(col)) + " " + effect,
 		Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
 }
 
 // noteUnreadable counts a text that is no value of its column's type. For a text file, the
 // converter has done so, with its line.
-func (c *conformer) noteUnreadable(col int, v column.Value) {
+func (c *Conformer) noteUnreadable(col int, v column.Value) {
 	if !c.screened[col] {
 		c.hasUnreadable.Store(true)
 		c.note(col, "cannot read", "they stay as they are", v)
@@ -252,7 +304,7 @@ func (c *conformer) noteUnreadable(col int, v column.Value) {
 }
 
 // noteBeyondRange counts a value that a cast refuses, but that tables have always taken.
-func (c *conformer) noteBeyondRange(col int, v column.Value) {
+func (c *Conformer) noteBeyondRange(col int, v column.Value) {
 	c.losses.Sum(loss.Loss{
 		Column: c.Columns[col].Name, Effect: "its type is not meant for", Example: (&plan.Const{Value: v}).String(),
 		Advice: "they stay as they are; a CAST to that type refuses them", Rows: 1,
@@ -260,7 +312,7 @@ func (c *conformer) noteBeyondRange(col int, v column.Value) {
 }
 
 // declaredType returns the type of a column with its domain.
-func (c *conformer) declaredType(col int) sqltype.Type {
+func (c *Conformer) declaredType(col int) sqltype.Type {
 	return c.Type(col).AsDeclared(c.w.Declared(col).Name)
 }
 
@@ -276,7 +328,7 @@ func typeName(t sqltype.Type) string {
 }
 
 // converted returns a column of the type from in that of the table.
-func (c *conformer) converted(col int, a *column.Array, from sqltype.Type) (_ *column.Array, err error) {
+func (c *Conformer) converted(col int, a *column.Array, from sqltype.Type) (_ *column.Array, err error) {
 	t, x := c.Type(col), plan.Expr(plan.NewColumn(0, c.Columns[col].Name, from))
 	switch {
 	case t.Of == column.Decimal:
@@ -301,7 +353,7 @@ func (c *conformer) converted(col int, a *column.Array, from sqltype.Type) (_ *c
 }
 
 // computed returns a column of the table with the values of x, an expression over a.
-func (c *conformer) computed(col int, a *column.Array, x plan.Expr) (*column.Array, error) {
+func (c *Conformer) computed(col int, a *column.Array, x plan.Expr) (*column.Array, error) {
 	t, ev, greatest := c.Type(col), eval.New(x), c.unsignedLimit(col)
 	return rebuild(a, t, func(v *vector.Vec, to *column.Builder) error {
 		b := vector.NewBatch(v.Len(), []*vector.Vec{v})
@@ -330,7 +382,7 @@ func (c *conformer) computed(col int, a *column.Array, x plan.Expr) (*column.Arr
 }
 
 // unreadable returns what a column of times of day or intervals stores for another text.
-func (c *conformer) unreadable(col int, v column.Value) column.Value {
+func (c *Conformer) unreadable(col int, v column.Value) column.Value {
 	if t, ok := times.Parse(v.Str, 0); ok && t.Clock && c.Kinds[col].Of == column.Time {
 		c.note(col, "has dropped the day of", "CAST(… AS TIME) does so without a warning", v)
 		day, _ := times.Day.Number(t)
@@ -342,7 +394,7 @@ func (c *conformer) unreadable(col int, v column.Value) column.Value {
 }
 
 // dateColumn returns a column of dates or timestamps, or nil if its notes show that it can stay.
-func (c *conformer) dateColumn(col int, a *column.Array, s readoptions.Spelling) (*column.Array, error) {
+func (c *Conformer) dateColumn(col int, a *column.Array, s readoptions.Spelling) (*column.Array, error) {
 	to, given, n := c.Kinds[col], c.from.At(col).Order, sqltype.NotesOf(a.Stats)
 	if n == nil {
 		return nil, nil
@@ -403,12 +455,14 @@ func (c *conformer) dateColumn(col int, a *column.Array, s readoptions.Spelling)
 	})
 }
 
-// declare gives the segment the shapes of its rows, and of those of others that commit with it. It
+// Declare gives the segment the shapes of its rows, and of those of others that commit with it. It
 // returns an error if its chunks may have been read in different orders.
-func (c *conformer) declare(declared []sqltype.Declaration, others ...*conformer) ([]sqltype.Declaration, error) {
+func (c *Conformer) Declare(declared []sqltype.Declaration, others ...*Conformer) ([]sqltype.Declaration, error) {
 	if c == nil {
 		return declared, nil
 	}
+	c.mu.Lock() // rows that an UPDATE moves may still be on their way
+	defer c.mu.Unlock()
 	declared = append(declared, make([]sqltype.Declaration, max(0, len(c.Columns)-len(declared)))...)
 	for col, f := range c.Columns {
 		if c.foreign[col] && c.guessed[col] {
@@ -431,20 +485,20 @@ func (c *conformer) declare(declared []sqltype.Declaration, others ...*conformer
 	return declared, nil
 }
 
-// conformed is what the conformer of a part has found. See conformer for the fields.
-type conformed struct {
+// Result is what the conformer of a part has found. See conformer for the fields.
+type Result struct {
 	Losses           []loss.Loss
 	Shapes           map[int][]byte
 	Foreign, Guessed map[int]bool
 	Wider            map[int]bool `json:",omitempty"`
 }
 
-// result returns what c has found, for add.
-func (c *conformer) result() *conformed {
+// Result returns what c has found, for add.
+func (c *Conformer) Result() *Result {
 	if c == nil {
 		return nil
 	}
-	r := &conformed{Losses: c.losses.Take(), Shapes: map[int][]byte{}, Foreign: c.foreign, Guessed: c.guessed}
+	r := &Result{Losses: c.losses.Take(), Shapes: map[int][]byte{}, Foreign: c.foreign, Guessed: c.guessed}
 	r.Wider = c.wider
 	for col, shape := range c.shapes {
 		r.Shapes[col] = []byte(shape.Type().Encode())
@@ -452,8 +506,8 @@ func (c *conformer) result() *conformed {
 	return r
 }
 
-// add adds the result of a part.
-func (c *conformer) add(r *conformed) error {
+// Add adds the result of a part.
+func (c *Conformer) Add(r *Result) error {
 	if c == nil || r == nil {
 		return nil
 	}
@@ -472,8 +526,8 @@ func (c *conformer) add(r *conformed) error {
 	return nil
 }
 
-// warnings returns a warning for each column that has changed a value.
-func (c *conformer) warnings() []string {
+// Warnings returns a warning for each column that has changed a value.
+func (c *Conformer) Warnings() []string {
 	if c == nil {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package load
+package conform
 
 import (
 	"github.com/eau2db/eau2/column"
@@ -8,7 +8,7 @@ import (
 )
 
 // respelled returns a column of UUIDs with their usual texts, or nil if it can stay.
-func (c *conformer) respelled(col int, a *column.Array) (*column.Array, error) {
+func (c *Conformer) respelled(col int, a *column.Array) (*column.Array, error) {
 	if a.Layout == column.UUIDs || allStrings(a, sqltype.IsUsualUUID) {
 		return nil, nil
 	}
@@ -48,12 +48,12 @@ func allStrings(a *column.Array, ok func(string) bool) bool {
 
 // isFloat32 reports whether a column was declared with 32 bits. One that has them only from a file
 // takes any FLOAT.
-func (c *conformer) isFloat32(col int) bool {
+func (c *Conformer) isFloat32(col int) bool {
 	return c.Kinds.At(col).Sub == sqltype.Float32 && c.declaredType(col).Domain == sqltype.Real
 }
 
 // float32Column returns FLOATs rounded to 32 bits. Those beyond their range stay.
-func (c *conformer) float32Column(col int, a *column.Array) (*column.Array, error) {
+func (c *Conformer) float32Column(col int, a *column.Array) (*column.Array, error) {
 	return rebuild(a, c.Type(col), func(v *vector.Vec, to *column.Builder) error {
 		for i := range v.Len() {
 			x := v.Value(i)

@@ -1,4 +1,4 @@
-package load
+package conform
 
 import (
 	"slices"
@@ -56,7 +56,7 @@ func (t *tableCheck) failing(results []readoptions.Converted, among []int) []int
 
 // outsideOfType returns the results that a strict table refuses, and those that are no JSON for a
 // column that widens.
-func (c *converter) outsideOfType(results []readoptions.Converted) []int {
+func (c *Converter) outsideOfType(results []readoptions.Converted) []int {
 	var open []int
 	for i := range results {
 		if c.mayBeOutside(results[i].Value) {
@@ -72,7 +72,7 @@ func (c *converter) outsideOfType(results []readoptions.Converted) []int {
 	return c.check.failing(results, open)
 }
 
-func (c *converter) mayBeOutside(v column.Value) bool {
+func (c *Converter) mayBeOutside(v column.Value) bool {
 	switch {
 	case !v.Valid || v.Type == column.Bool:
 		return false
@@ -84,7 +84,7 @@ func (c *converter) mayBeOutside(v column.Value) bool {
 
 // dropRefused makes misfits of the results that the session's cast has let pass, but that a strict
 // table refuses. An option says what becomes of these.
-func (c *converter) dropRefused(results []readoptions.Converted) {
+func (c *Converter) dropRefused(results []readoptions.Converted) {
 	if c.Into != readoptions.StrictTable || !c.HasPolicy {
 		return
 	}
@@ -94,7 +94,7 @@ func (c *converter) dropRefused(results []readoptions.Converted) {
 }
 
 // askTable marks the results that the table refuses, or keeps as text.
-func (c *converter) askTable(texts []string, results []readoptions.Converted) {
+func (c *Converter) askTable(texts []string, results []readoptions.Converted) {
 	isStrict := c.Into == readoptions.StrictTable
 	isLeftToConformer := c.hasParts() && !c.widens
 	if isLeftToConformer || c.isParsed() && !isStrict {
@@ -115,34 +115,22 @@ func (c *converter) askTable(texts []string, results []readoptions.Converted) {
 	}
 }
 
-// checksAllTexts reports whether a strict table is sure to take what c lets pass. Dates and digits
+// ChecksAllTexts reports whether a strict table is sure to take what c lets pass. Dates and digits
 // may still change in the conformer.
-func (c *converter) checksAllTexts() bool {
+func (c *Converter) ChecksAllTexts() bool {
 	isNested, mayChange := c.widens || c.hasParts(), c.to.Of.IsTime() || c.isParsed()
 	isScreened := c.Into == readoptions.StrictTable && c.passes != nil
 	return isScreened && !isNested && !mayChange
 }
 
-// checkedColumns returns the columns of the table whose types need no check at the commit, after a
-// text has been read with the options so.
-func (l *Loader) checkedColumns(so *sor.Options, r *sor.Report, subset *Subset) (cols []int) {
-	for i, f := range r.Fields[:min(len(r.Fields), subset.width(len(r.Fields)))] {
-		c := l.newConverter(so, f.Name, f.Type)
-		if c != nil && c.checksAllTexts() && !isFromPath(so, f.Name) {
-			cols = append(cols, subset.column(i))
-		}
-	}
-	return cols
-}
-
-// isFromPath reports whether the path of a file gives the values of a column.
-func isFromPath(so *sor.Options, name string) bool {
+// IsFromPath reports whether the path of a file gives the values of a column.
+func IsFromPath(so *sor.Options, name string) bool {
 	isIt := func(f column.Field) bool { return strings.EqualFold(f.Name, name) }
 	return strings.EqualFold(name, so.FileColumn) || slices.ContainsFunc(so.FileFields, isIt)
 }
 
 // unreadable returns the effect for a text that is kept.
-func (c *converter) unreadable() string {
+func (c *Converter) unreadable() string {
 	return "cannot be read as " + c.TypeName() + ", so the text stays as it is"
 }
 

@@ -1,4 +1,4 @@
-package load
+package conform
 
 import (
 	"slices"
@@ -16,7 +16,7 @@ import (
 // TextCast casts the fields of one column of a stream, a vector at a time, as those of a file are
 // cast. It is for one goroutine, and a result is valid until the next call of its method.
 type TextCast struct {
-	all        *converter
+	all        *Converter
 	plain      *eval.Evaluator // the strict cast of numbers and booleans; nil for other types
 	separators separators
 	rest       []int
@@ -26,7 +26,7 @@ type TextCast struct {
 // UTC.
 func NewTextCast(bind BindCast, dialect, zone string, to sqltype.Type) *TextCast {
 	casts := readoptions.Casts{Dialect: dialect, Zone: zone, Into: readoptions.NewTable, HasPolicy: true}
-	c := &TextCast{all: &converter{Casts: casts, bindCast: bind, from: textType, to: to}}
+	c := &TextCast{all: &Converter{Casts: casts, bindCast: bind, from: textType, to: to}}
 	if to.Storage != column.String {
 		x := plan.NewColumn(0, "x", textType)
 		c.plain = eval.New(plan.TypedCall(function.TryFromText, sqltype.Type{Storage: to.Storage}, x))

@@ -1,4 +1,4 @@
-package load
+package conform
 
 import (
 	"cmp"
@@ -21,15 +21,15 @@ type Zone struct {
 }
 
 // hasZone reports whether a column comes from a file, in a dialect with time zones.
-func (c *conformer) hasZone(col int) bool { return c.zone.Name != "" && c.isFromFile(col) }
+func (c *Conformer) hasZone(col int) bool { return c.zone.Name != "" && c.isFromFile(col) }
 
 // readsPartsInZone reports whether the Zone applies within the nested values of a column.
-func (c *conformer) readsPartsInZone(col int, from sqltype.Type) bool {
+func (c *Conformer) readsPartsInZone(col int, from sqltype.Type) bool {
 	return c.hasZone(col) && from.IsPlain() && c.Type(col).HasTimes()
 }
 
 // readsInZone reports whether the Zone applies to a column.
-func (c *conformer) readsInZone(col int) bool {
+func (c *Conformer) readsInZone(col int) bool {
 	if !c.hasZone(col) || !c.Kinds.At(col).Of.IsTime() {
 		return false
 	}
@@ -37,10 +37,10 @@ func (c *conformer) readsInZone(col int) bool {
 }
 
 // hasTypedTimes reports whether the schema of a file says that a column has times.
-func (c *conformer) hasTypedTimes(col int) bool { return c.casts && c.from.At(col).Of.IsTime() }
+func (c *Conformer) hasTypedTimes(col int) bool { return c.casts && c.from.At(col).Of.IsTime() }
 
 // acrossZone is inZone for these: local times become instants, or the reverse.
-func (c *conformer) acrossZone(col int, a *column.Array) (*column.Array, error) {
+func (c *Conformer) acrossZone(col int, a *column.Array) (*column.Array, error) {
 	convert, x := plan.LocalTime, plan.NewColumn(0, c.Columns[col].Name, c.from[col].Type())
 	if c.Kinds[col].IsInstant() {
 		convert = plan.InstantOf
@@ -56,7 +56,7 @@ func (c *conformer) acrossZone(col int, a *column.Array) (*column.Array, error) 
 }
 
 // inZone returns a column for which readsInZone holds. It is a itself if no value changes.
-func (c *conformer) inZone(col int, a *column.Array) (*column.Array, error) {
+func (c *Conformer) inZone(col int, a *column.Array) (*column.Array, error) {
 	if c.hasTypedTimes(col) {
 		return c.acrossZone(col, a)
 	}

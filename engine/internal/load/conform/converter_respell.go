@@ -1,4 +1,4 @@
-package load
+package conform
 
 import (
 	"unsafe"
@@ -11,7 +11,7 @@ import (
 
 // respellAll is a fast path for what a cast may have to do to a whole column: UUIDs in upper case,
 // and offsets for a TIMESTAMP. It reports whether it has set the results of all texts.
-func (c *converter) respellAll(texts []string) bool {
+func (c *Converter) respellAll(texts []string) bool {
 	c.results, c.text = c.results[:0], c.text[:0]
 	for _, s := range texts {
 		start := len(c.text)
@@ -25,7 +25,7 @@ func (c *converter) respellAll(texts []string) bool {
 	return true
 }
 
-func (c *converter) appendRespelled(s string) (effect string, ok bool) {
+func (c *Converter) appendRespelled(s string) (effect string, ok bool) {
 	switch {
 	case c.to.Sub == sqltype.UUID:
 		id, ok := sqltype.ParseUUID(s)

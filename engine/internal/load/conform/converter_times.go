@@ -1,4 +1,4 @@
-package load
+package conform
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ import (
 
 // PassesAllLike implements readoptions.Converter. A DATE takes a time as it is only at midnight,
 // and digits beyond microseconds only if they are zeros.
-func (c *converter) PassesAllLike(text []byte) bool {
+func (c *Converter) PassesAllLike(text []byte) bool {
 	if !c.to.Of.IsTime() || !c.Into.Exists() {
 		return c.to.Of.IsTime()
 	}
@@ -25,12 +25,12 @@ func (c *converter) PassesAllLike(text []byte) bool {
 }
 
 // dropsNanos reports whether the table takes only microseconds: see newFileConformer.
-func (c *converter) dropsNanos() bool {
+func (c *Converter) dropsNanos() bool {
 	return c.Zone != "" && (c.Into == readoptions.StrictTable || c.Dialect != "duckdb")
 }
 
 // knownOrder returns the order of day and month of the file, or else that of the table, or 0.
-func (c *converter) knownOrder() times.Order {
+func (c *Converter) knownOrder() times.Order {
 	if c.Into.Exists() && c.to.Order.Known() {
 		return cmp.Or(c.shown, c.to.Order)
 	}
@@ -39,7 +39,7 @@ func (c *converter) knownOrder() times.Order {
 
 // lossOfTime returns the effect that an existing table has on a time, or "" if it keeps all of it.
 // ok is false if s is no time in the knownOrder.
-func (c *converter) lossOfTime(s string) (effect string, ok bool) {
+func (c *Converter) lossOfTime(s string) (effect string, ok bool) {
 	t, ok := c.reader.Read(unsafe.Slice(unsafe.StringData(s), len(s)))
 	ahead := int64(c.reader.Form.Ahead)
 	if !ok {
@@ -59,7 +59,7 @@ func (c *converter) lossOfTime(s string) (effect string, ok bool) {
 }
 
 // lossOf is lossOfTime for an instant whose text is some seconds ahead of UTC.
-func (c *converter) lossOf(t times.Time, ahead int64) (effect string) {
+func (c *Converter) lossOf(t times.Time, ahead int64) (effect string) {
 	switch {
 	case c.to.Of == column.Date:
 		const daySeconds = times.DayMicros / 1_000_000
@@ -80,7 +80,7 @@ func (c *converter) lossOf(t times.Time, ahead int64) (effect string) {
 
 // convertFormatted is Convert for times in the format of an append. As in a query, a text in
 // another form is a mismatch.
-func (c *converter) convertFormatted(texts []string) []readoptions.Converted {
+func (c *Converter) convertFormatted(texts []string) []readoptions.Converted {
 	parsed := c.parser.castAll(&vector.Vec{Type: column.String, Str: texts})
 	utc := ""
 	if format := c.parser.format; strings.Contains(format, "%z") || strings.Contains(format, "%Z") {
@@ -103,10 +103,10 @@ func (c *converter) convertFormatted(texts []string) []readoptions.Converted {
 }
 
 // shiftsInstants reports whether the cast moves local times by the offset of the session's zone.
-func (c *converter) shiftsInstants() bool { return c.ShiftsNewTimes() && c.to.IsInstant() }
+func (c *Converter) shiftsInstants() bool { return c.ShiftsNewTimes() && c.to.IsInstant() }
 
 // withYearsFirst returns local times in a form that the cast reads without an order.
-func (c *converter) withYearsFirst(texts []string) []string {
+func (c *Converter) withYearsFirst(texts []string) []string {
 	texts = slices.Clone(texts)
 	for i, s := range texts {
 		if t, zoned, ok := times.ParseLocal(s, c.knownOrder()); ok && !zoned && !function.IsTime(s) {
@@ -117,7 +117,7 @@ func (c *converter) withYearsFirst(texts []string) []string {
 }
 
 // settleTime is settle for a time that the cast has taken.
-func (c *converter) settleTime(text string, cast readoptions.Converted) readoptions.Converted {
+func (c *Converter) settleTime(text string, cast readoptions.Converted) readoptions.Converted {
 	if c.Into.Exists() && c.to.Of.IsTime() {
 		if cast.Effect, _ = c.lossOfTime(text); cast.Effect != "" {
 			return cast

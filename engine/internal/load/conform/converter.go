@@ -1,4 +1,4 @@
-package load
+package conform
 
 import (
 	"cmp"
@@ -25,9 +25,9 @@ type BindCast func(dialect, zone string, from, to sqltype.Type, try bool) (plan.
 
 var textType = sqltype.Type{Storage: column.String}
 
-// converter casts the values of a file to the declared type of their column. It implements
+// Converter casts the values of a file to the declared type of their column. It implements
 // readoptions.Converter.
-type converter struct {
+type Converter struct {
 	readoptions.Casts
 	bindCast BindCast
 	from, to sqltype.Type
@@ -44,20 +44,20 @@ type converter struct {
 
 	cast    *eval.Evaluator // nil until a value needs it
 	number  *eval.Evaluator // the FLOAT of an amount; nil for other types
-	parser  *converter      // makes ISO times of those in the format of an append; nil without one
+	parser  *Converter      // makes ISO times of those in the format of an append; nil without one
 	check   *tableCheck     // nil until a value needs it
 	losses  loss.Tally
 	results []readoptions.Converted
 	text    []byte // the strings of respellAll
 }
 
-// withConverters returns o with the hook that casts fields to their declared types.
-func (l *Loader) withConverters(o sor.Options) sor.Options {
-	if l.BindCast == nil || len(o.SQL.Casts.Types) == 0 {
+// WithConverters returns o with the hook that casts fields to their declared types.
+func WithConverters(bind BindCast, o sor.Options) sor.Options {
+	if bind == nil || len(o.SQL.Casts.Types) == 0 {
 		return o
 	}
 	o.SQL.Hooks.NewConverter = func(name string, storage column.Type) readoptions.Converter {
-		if c := l.newConverter(&o, name, storage); c != nil && c.castsFields() {
+		if c := NewConverter(bind, &o, name, storage); c != nil && c.castsFields() {
 			return c
 		}
 		return nil
@@ -65,18 +65,18 @@ func (l *Loader) withConverters(o sor.Options) sor.Options {
 	return o
 }
 
-// newConverter returns the converter of texts for a column, or nil if it has no declared type that
+// NewConverter returns the converter of texts for a column, or nil if it has no declared type that
 // is stored in this way.
-func (l *Loader) newConverter(o *sor.Options, name string, storage column.Type) *converter {
+func NewConverter(bind BindCast, o *sor.Options, name string, storage column.Type) *Converter {
 	declared, ok := o.SQL.Casts.Types[name]
 	to := declared.Type()
 	if to.Storage != storage {
 		to = to.Stored()
 	}
-	if !ok || to.Storage != storage || l.BindCast == nil {
+	if !ok || to.Storage != storage || bind == nil {
 		return nil
 	}
-	c := &converter{Casts: o.SQL.Casts, bindCast: l.BindCast, from: textType, to: to, domains: sqltype.NewTree(to)}
+	c := &Converter{Casts: o.SQL.Casts, bindCast: bind, from: textType, to: to, domains: sqltype.NewTree(to)}
 	c.widens = declared.Widens
 	c.HasPolicy = c.HasPolicy || o.OnMismatch != sor.MismatchNull
 	if c.Into == readoptions.NewTable && !c.HasPolicy && c.hasParts() {
@@ -90,7 +90,7 @@ func (l *Loader) newConverter(o *sor.Options, name string, storage column.Type) 
 		c.format = o.SQL.TimestampFormat
 	}
 	if format := c.FormatOf(to.Of); format != "" {
-		c.parser = &converter{bindCast: l.BindCast, from: textType, to: textType, format: format}
+		c.parser = &Converter{bindCast: bind, from: textType, to: textType, format: format}
 	}
 	c.passes = c.newScreen()
 	return c
@@ -98,7 +98,7 @@ func (l *Loader) newConverter(o *sor.Options, name string, storage column.Type) 
 
 // castsFields reports whether the cast can add to what the parsers know. Casts to text, codes and
 // amounts take any text as it is.
-func (c *converter) castsFields() bool {
+func (c *Converter) castsFields() bool {
 	if c.to.Of.IsNumber() {
 		return c.to.RoundsDigits()
 	}
@@ -107,7 +107,7 @@ func (c *converter) castsFields() bool {
 
 // checks reports whether a value that the column could store, but its type has not, is a mismatch.
 // Otherwise the table decides, as for an INSERT.
-func (c *converter) checks() bool {
+func (c *Converter) checks() bool {
 	if c.Into.Exists() || c.Into == readoptions.NewTable && c.isParsed() { // a new table has no widths
 		return c.HasPolicy
 	}
@@ -116,22 +116,22 @@ func (c *converter) checks() bool {
 
 // keepsTexts reports whether a query or a new table keeps a text that its type has not, as the
 // tables of the standard dialect do.
-func (c *converter) keepsTexts() bool {
+func (c *Converter) keepsTexts() bool {
 	isLenient := c.Dialect != "duckdb" && c.Dialect != "postgres"
 	return isLenient && !c.HasPolicy && !c.Into.Exists()
 }
 
 // hasParts reports whether the type is a list, a struct or a map.
-func (c *converter) hasParts() bool { return c.to.IsNested() && !c.to.IsAnyJSON() }
+func (c *Converter) hasParts() bool { return c.to.IsNested() && !c.to.IsAnyJSON() }
 
 // isParsed reports whether the parsers read the values, and do not only pass their texts on.
-func (c *converter) isParsed() bool { return c.to.Storage != column.String || c.to.Of.IsNumber() }
+func (c *Converter) isParsed() bool { return c.to.Storage != column.String || c.to.Of.IsNumber() }
 
-func (c *converter) SetOrder(o times.Order) { c.shown = cmp.Or(c.order, o) }
+func (c *Converter) SetOrder(o times.Order) { c.shown = cmp.Or(c.order, o) }
 
-func (c *converter) IsJSON() bool { return c.to.IsAnyJSON() }
+func (c *Converter) IsJSON() bool { return c.to.IsAnyJSON() }
 
-func (c *converter) TypeName() string {
+func (c *Converter) TypeName() string {
 	switch t := c.to; {
 	case t.HasDomains():
 		return t.DeclaredText(func(name string) string { return name })
@@ -144,7 +144,7 @@ func (c *converter) TypeName() string {
 }
 
 // bind prepares the cast. That of nested values is no TRY_CAST, which would not tell of lost parts.
-func (c *converter) bind() (err error) {
+func (c *Converter) bind() (err error) {
 	var x plan.Expr
 	if c.format != "" {
 		x, err = plan.ApplyNamed("STRPTIME", plan.NewColumn(0, "x", textType), plan.TextConst(c.format))
@@ -158,7 +158,7 @@ func (c *converter) bind() (err error) {
 	if err == nil && (x.Type() != c.to.Storage || c.to.Of == column.Amount) {
 		x, err = plan.Assign(x, c.to)
 	}
-	isReadAgain := c.Zone != "" && c.hasTexts() && c.Into != readoptions.NewTable
+	isReadAgain := c.Zone != "" && c.HasTexts() && c.Into != readoptions.NewTable
 	if err == nil && isReadAgain && c.to.HasInstants() { // offsets keep the zone from applying twice
 		x = plan.WriteTimes(x, c.Zone, 0)
 	}
@@ -171,14 +171,14 @@ func (c *converter) bind() (err error) {
 	return err
 }
 
-func (c *converter) Convert(texts []string) []readoptions.Converted {
+func (c *Converter) Convert(texts []string) []readoptions.Converted {
 	if c.parser != nil {
 		return c.convertFormatted(texts)
 	}
 	return c.convert(texts)
 }
 
-func (c *converter) convert(texts []string) []readoptions.Converted {
+func (c *Converter) convert(texts []string) []readoptions.Converted {
 	if c.respellAll(texts) {
 		return c.results
 	}
@@ -199,7 +199,7 @@ func (c *converter) convert(texts []string) []readoptions.Converted {
 }
 
 // castAll casts values that are not NULL.
-func (c *converter) castAll(v *vector.Vec) []readoptions.Converted {
+func (c *Converter) castAll(v *vector.Vec) []readoptions.Converted {
 	c.results = slices.Grow(c.results[:0], v.Len())[:v.Len()]
 	for i := range c.results {
 		c.results[i] = c.misfit()
@@ -211,13 +211,13 @@ func (c *converter) castAll(v *vector.Vec) []readoptions.Converted {
 	return c.results
 }
 
-func (c *converter) misfit() readoptions.Converted {
+func (c *Converter) misfit() readoptions.Converted {
 	return readoptions.Converted{Value: column.Null(c.to.Storage), Misfit: true}
 }
 
 // castRows sets the results of the rows lo to hi that fit. A cast that fails, or loses parts, does
 // not say where, so the rows are then halved.
-func (c *converter) castRows(v *vector.Vec, lo, hi int) {
+func (c *Converter) castRows(v *vector.Vec, lo, hi int) {
 	var in vector.Vec
 	in.Slice(v, lo, hi)
 	b := vector.NewBatch(hi-lo, []*vector.Vec{&in})
@@ -242,7 +242,7 @@ func (c *converter) castRows(v *vector.Vec, lo, hi int) {
 		if !y.Valid {
 			continue
 		}
-		if y.Type == column.Bool && c.hasTexts() && isRounded(in.Value(i), y) { // in SoR, 2 is no BOOL
+		if y.Type == column.Bool && c.HasTexts() && isRounded(in.Value(i), y) { // in SoR, 2 is no BOOL
 			continue
 		}
 		y.Str = strings.Clone(c.withoutPadding(y.Str))
@@ -256,7 +256,7 @@ func (c *converter) castRows(v *vector.Vec, lo, hi int) {
 }
 
 // withoutPadding cuts off blanks beyond the length of a text, as an INSERT does.
-func (c *converter) withoutPadding(s string) string {
+func (c *Converter) withoutPadding(s string) string {
 	if c.to.Length == 0 {
 		return s
 	}
@@ -286,7 +286,7 @@ func floatOf(v column.Value) (x float64, ok bool) {
 }
 
 // settle returns what a column of strings gets for a text, given the result of its cast.
-func (c *converter) settle(text string, cast readoptions.Converted) readoptions.Converted {
+func (c *Converter) settle(text string, cast readoptions.Converted) readoptions.Converted {
 	kept := readoptions.Converted{Value: column.StringValue(text)}
 	// A query or the conformer converts these later, and warns of what they lose.
 	convertedLater := c.format != "" || c.hasParts() && c.Into != readoptions.NewTable
@@ -322,7 +322,7 @@ func (c *converter) settle(text string, cast readoptions.Converted) readoptions.
 }
 
 // isPlaceholder reports whether a text such as n/a stands for NULL, as it does among numbers.
-func (c *converter) isPlaceholder(text string) bool {
+func (c *Converter) isPlaceholder(text string) bool {
 	if c.to.IsPlain() || c.Into == readoptions.LenientTable && !c.HasPolicy {
 		return false
 	}
@@ -346,3 +346,9 @@ func settleBlob(text string, cast readoptions.Converted) readoptions.Converted {
 	}
 	return hex
 }
+
+// TakesCasts reports whether a column gets a converter. JSON without a shape takes any text.
+func TakesCasts(k sqltype.Kind) bool { return k.Of != column.JSON }
+
+// Storage returns the storage type of the results.
+func (c *Converter) Storage() column.Type { return c.to.Storage }

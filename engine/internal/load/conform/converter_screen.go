@@ -1,4 +1,4 @@
-package load
+package conform
 
 import (
 	"math"
@@ -17,9 +17,9 @@ import (
 // nothing itself: the cast decides on the others.
 
 // checksRanges reports whether a value outside of the domain is a mismatch, or is refused.
-func (c *converter) checksRanges() bool { return c.checks() || c.Into == readoptions.StrictTable }
+func (c *Converter) checksRanges() bool { return c.checks() || c.Into == readoptions.StrictTable }
 
-func (c *converter) ScreenInts(rows []int, values []int64) []int {
+func (c *Converter) ScreenInts(rows []int, values []int64) []int {
 	if !c.checksRanges() || c.to.Domain == sqltype.NoDomain {
 		return rows
 	}
@@ -32,7 +32,7 @@ func (c *converter) ScreenInts(rows []int, values []int64) []int {
 	return rows
 }
 
-func (c *converter) ScreenFloats(rows []int, values []float64) []int {
+func (c *Converter) ScreenFloats(rows []int, values []float64) []int {
 	isShort, limit := c.to.Sub == sqltype.Float32, math.MaxFloat32
 	hasRange := c.checksRanges() && c.to.WholeDigits() >= 0
 	if isShort { // a strict table takes any FLOAT
@@ -68,7 +68,7 @@ func greatestOf(t sqltype.Type) float64 {
 	return math.Pow10(t.WholeDigits()) - math.Pow10(-int(t.Scale))
 }
 
-func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int {
+func (c *Converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int {
 	if c.passes == nil {
 		return rows
 	}
@@ -98,7 +98,7 @@ func (c *converter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) 
 }
 
 // newScreen returns the screen for texts, or nil if all pass.
-func (c *converter) newScreen() func(string) bool {
+func (c *Converter) newScreen() func(string) bool {
 	switch t := c.to; {
 	case t.Storage != column.String, c.format != "" && !c.HasPolicy:
 		return nil
@@ -136,21 +136,21 @@ func (c *converter) newScreen() func(string) bool {
 	return nil
 }
 
-func (c *converter) isInDomain(s string) bool {
+func (c *Converter) isInDomain(s string) bool {
 	_, _, outside := c.domains.Outside(s)
 	return !outside
 }
 
 // staysAsItIs reports whether a time is no word, and is kept even if it is invalid.
-func (c *converter) staysAsItIs(s string) bool { return c.keepsTexts() && s != "" && s[0]-'0' <= 9 }
+func (c *Converter) staysAsItIs(s string) bool { return c.keepsTexts() && s != "" && s[0]-'0' <= 9 }
 
 // trustsDigits reports whether a date that staysAsItIs needs no look. A query warns where it uses
 // an invalid one.
-func (c *converter) trustsDigits() bool { return c.keepsTexts() && c.Into == readoptions.Query }
+func (c *Converter) trustsDigits() bool { return c.keepsTexts() && c.Into == readoptions.Query }
 
 // isUsualTime is the screen of dates and timestamps. They keep their spelling, because the order of
 // day and month may depend on other rows.
-func (c *converter) isUsualTime(s string) bool {
+func (c *Converter) isUsualTime(s string) bool {
 	if c.Into.Exists() { // the conformer applies the zone
 		effect, ok := c.lossOfTime(s)
 		if !ok {
@@ -183,7 +183,7 @@ func (c *converter) isUsualTime(s string) bool {
 }
 
 // isOrderedTime reports whether s is a time in the given order of day and month, or else in any.
-func (c *converter) isOrderedTime(s string) bool {
+func (c *Converter) isOrderedTime(s string) bool {
 	for _, order := range [...]times.Order{times.MonthFirst, times.DayFirst, times.YearFirst} {
 		if c.order != 0 && c.order&order == 0 {
 			continue
@@ -195,7 +195,7 @@ func (c *converter) isOrderedTime(s string) bool {
 	return false
 }
 
-func (c *converter) isUsualTimeOfDay(s string) bool {
+func (c *Converter) isUsualTimeOfDay(s string) bool {
 	if times.IsPlainTimeOfDay(s) {
 		return true
 	}

@@ -1,4 +1,4 @@
-package load
+package conform
 
 import (
 	"strings"
@@ -9,7 +9,7 @@ import (
 )
 
 // unsignedLimit returns the greatest value of a UBIGINT or UHUGEINT column, and "" for others.
-func (c *conformer) unsignedLimit(col int) (greatest string) {
+func (c *Conformer) unsignedLimit(col int) (greatest string) {
 	if !c.Kinds.At(col).RoundsDigits() {
 		return ""
 	}
@@ -21,7 +21,7 @@ func (c *conformer) unsignedLimit(col int) (greatest string) {
 
 // unsignedDigits returns the digits that a cast of s gives for such a column. Other columns of
 // LONG_DIGITS keep their spellings.
-func (c *conformer) unsignedDigits(col int, s, greatest string) string {
+func (c *Conformer) unsignedDigits(col int, s, greatest string) string {
 	if isDigitsUpTo(s, greatest) {
 		return s
 	}

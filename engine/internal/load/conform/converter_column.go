@@ -1,0 +1,74 @@
+package conform
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/sor"
+)
+
+// NewColumnConverter returns the converter for a column of a Parquet or Arrow file, which has the type
+// from. It returns nil if the conformer does all that is needed, or if there is no such cast.
+func NewColumnConverter(bind BindCast, o *sor.Options, name string, from sqltype.Type, storage column.Type) *Converter {
+	c := NewConverter(bind, o, name, storage)
+	if c == nil {
+		return nil
+	}
+	c.from = from
+	if !c.castsColumn() || c.bind() != nil {
+		return nil
+	}
+	return c
+}
+
+// HasTexts reports whether the values are converted like the fields of a text file.
+func (c *Converter) HasTexts() bool { return c.from.IsOnly(column.String) }
+
+// ResultType returns the type of the converted values. Texts may still need the conformer.
+func (c *Converter) ResultType() sqltype.Type {
+	if c.HasTexts() && !c.isParsed() {
+		return textType
+	}
+	return c.to.Base()
+}
+
+func (c *Converter) castsColumn() bool {
+	from, to := c.from, c.to
+	_, err := plan.Assign(plan.NewColumn(0, "x", from), to)
+	switch {
+	case c.widens:
+		return c.HasTexts()
+	case err != nil:
+		return true
+	case to.Sub == sqltype.Blob: // a file without types has the bytes as strings
+		return false
+	case c.HasTexts():
+		return c.passes != nil || to.Seen().Of == column.Decimal
+	case to.IsOnly(column.String):
+		return from.IsInstant() || from.Depth() > 0 || c.passes != nil
+	case from.Of.IsTime() && to.Of.IsTime():
+		return !c.Into.Exists() && !c.keepsTexts() && !from.Is(to)
+	}
+	return c.checks() && (!from.Is(to.Seen()) || to.HasDomains())
+}
+
+// CastVector returns the rows of v that need a cast, and its results.
+func (c *Converter) CastVector(v *vector.Vec) (rows []int32, _ []readoptions.Converted) {
+	screens := c.HasTexts() && !c.isParsed() && c.passes != nil
+	for row := range v.Len() {
+		if !v.IsNull(row) && !(screens && c.passes(v.Text(row))) {
+			rows = append(rows, int32(row))
+		}
+	}
+	if rows == nil {
+		return nil, nil
+	}
+	var chosen vector.Vec
+	chosen.Gather(v, rows)
+	if c.HasTexts() {
+		return rows, c.Convert(chosen.Strings())
+	}
+	return rows, c.castAll(&chosen)
+}
