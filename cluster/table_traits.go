@@ -13,9 +13,10 @@ var (
 
 // Traits describes t to the engine. Programs have ID, BaseID and View.
 func (t *Table) Traits() contract.Traits {
+	schema := t.definition()
 	return contract.Traits{
 		ID: t.ID(), BaseID: t.BaseID(), View: t.View(), Owner: t.rights().Owner, Summaries: t.summaries(),
-		History: earlierVersions{t},
+		History: earlierVersions{t}, Strict: schema != nil && schema.Strict,
 	}
 }
 

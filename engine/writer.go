@@ -12,6 +12,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/goapi/govalue"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
+	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/sqlstate"
@@ -33,8 +35,9 @@ type TableWriter struct {
 
 	mu      sync.Mutex
 	w       load.Sink
-	row     []column.Value    // the next
-	targets []*govalue.Target // one for each column, from the first rows on
+	row     []column.Value      // the next
+	targets []*govalue.Target   // one for each column, from the first rows on
+	casts   []*conform.TextCast // by column; nil until a string needs one
 	losses  loss.Tally
 	lost    []string // a client's warnings of losses, after Commit
 	err     error    // the first, which is that of Commit, too
@@ -126,12 +129,35 @@ func (w *TableWriter) Row(values ...any) error {
 		}
 		for i, v := range values {
 			var err error
-			if w.row[i], err = w.targets[i].Convert(inner(v)); err != nil {
+			w.row[i], err = w.targets[i].Convert(inner(v))
+			if text, isText := v.(string); isText && err != nil {
+				w.row[i], err = w.cast(i, text, err)
+			}
+			if err != nil {
 				return fmt.Errorf("column %s: %w", w.columns[i].Name, err)
 			}
 		}
 		return w.w.Row(w.ctx, w.row)
 	})
+}
+
+// cast converts a string for a column of another type, if the dialect does so in an INSERT. If not,
+// it returns the given error.
+func (w *TableWriter) cast(col int, text string, refusal error) (column.Value, error) {
+	if w.w.Dialect() == "" || w.silent {
+		return column.Value{}, refusal
+	}
+	if w.casts == nil {
+		w.casts = make([]*conform.TextCast, len(w.columns))
+	}
+	if w.casts[col] == nil {
+		to := conform.Column{Name: w.columns[col].Name, Type: w.storedType(col), Zone: w.w.Zone()}
+		w.casts[col] = conform.NewTextCast(sql.BindCast, w.w.Dialect(), to, &w.losses)
+	}
+	if cast := w.casts[col].All([]string{text})[0]; !cast.Misfit {
+		return cast.Value, nil
+	}
+	return column.Value{}, refusal
 }
 
 // makeTargets fills w.targets, if that has not been done.
@@ -141,7 +167,7 @@ func (w *TableWriter) makeTargets() error {
 		if !w.silent {
 			t.AcceptNonFinite()
 		}
-		if err := t.SetZone(w.w.Zone().Name); err != nil {
+		if err := t.SetZone(w.w.Zone().Name, w.w.Zone().Style); err != nil {
 			return err
 		}
 		w.targets = append(w.targets, t)

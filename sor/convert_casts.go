@@ -2,6 +2,7 @@ package sor
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"unsafe"
 
@@ -33,6 +34,17 @@ func (rd *reader) newConverter(j int) readoptions.Converter {
 		return nil
 	}
 	return create(rd.o.givenName(f.Name), f.Type)
+}
+
+// admitted returns Chunk.Admitted.
+func (w *worker) admitted() (marks []bool) {
+	for j, c := range w.converters {
+		if c != nil && c.Admits() {
+			marks = append(marks, make([]bool, j-len(marks))...)
+			marks = append(marks, true)
+		}
+	}
+	return marks
 }
 
 // needsCasts reports whether the casts of column j matter. Those of an unused one can only drop
@@ -79,7 +91,7 @@ func (w *worker) castQueued(j int, set func(row int, v column.Value)) {
 		} else if c.Misfit {
 			w.nullMismatch(j, q.rows[i])
 		} else if c.Effect != "" {
-			w.noteChange(j, c.Effect, q.texts[i])
+			w.noteChange(j, c.Effect, cmp.Or(c.Example, q.texts[i]))
 		}
 		set(q.rows[i], c.Value)
 	}
@@ -187,7 +199,7 @@ func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) 
 		return c.Value, misfits
 	}
 	if c.Effect != "" {
-		w.noteChange(j, c.Effect, q.texts[0])
+		w.noteChange(j, c.Effect, cmp.Or(c.Example, q.texts[0]))
 	}
 	return c.Value, fits
 }
@@ -218,6 +230,7 @@ func (w *worker) needsCast(j int, v *column.Value) bool {
 	case column.Float:
 		one.floats[0] = v.Float
 		w.screened = c.ScreenFloats(w.screened, one.floats[:])
+		v.Float = one.floats[0]
 	case column.String:
 		w.queue.text = append(w.queue.text[:0], v.Str...)
 		w.starts[0], w.ends[0] = 0, uint32(len(v.Str))

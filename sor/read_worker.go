@@ -280,7 +280,7 @@ func (w *worker) cut(last bool) {
 		return
 	}
 	rows := w.builders[0].Len()
-	c := Chunk{Arrays: make([]*column.Array, len(w.builders)), Spellings: w.spellings}
+	c := Chunk{Arrays: make([]*column.Array, len(w.builders)), Spellings: w.spellings, Admitted: w.admitted()}
 	for i, b := range w.builders {
 		if w.unused[i] {
 			c.Arrays[i] = &column.Array{N: rows}

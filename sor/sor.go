@@ -168,6 +168,8 @@ type Chunk struct {
 	Dicts  []*column.DictBuilder // the dictionaries of the Arrays with codes
 
 	Spellings []readoptions.Spelling // see Schema.Spellings
+	// Admitted marks the columns whose values are those that an existing table stores.
+	Admitted []bool
 }
 
 // Budget limits the memory for data. A Read reserves memory before it allocates it, and releases

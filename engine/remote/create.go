@@ -87,7 +87,8 @@ func (c *Client) write(
 				columns[i].Type = column.String
 			}
 		}
-		s := &tableSender{client: c, kinds: kinds, zone: c.session.Settings().ZoneOfTexts()}
+		settings := c.session.Settings()
+		s := &tableSender{client: c, kinds: kinds, zone: settings.ZoneOfTexts(), dialect: settings.DialectOfTexts()}
 		if s.zone.Name != "" && zone != "" { // the role may have a default
 			s.zone.Name = zone
 		}
@@ -110,6 +111,7 @@ type tableSender struct {
 	client   *Client
 	kinds    sqltype.Kinds
 	zone     conform.Zone
+	dialect  string
 	warnings []string
 	rounded  string // a decimal that was sent as a FLOAT, which does not hold it
 	put      *wire.Put
@@ -127,6 +129,9 @@ func (s *tableSender) Kinds() sqltype.Kinds { return s.kinds }
 
 // Zone implements load.Sink.
 func (s *tableSender) Zone() conform.Zone { return s.zone }
+
+// Dialect implements load.Sink.
+func (s *tableSender) Dialect() string { return s.dialect }
 
 // Row implements load.Sink.
 func (s *tableSender) Row(ctx context.Context, row []column.Value) error {

@@ -65,6 +65,21 @@ func sameNumber(to column.Type) Overload {
 	}}.safe()
 }
 
+// SameFloat is SameNumber for a text and the FLOAT that it was converted to. It notes the rows in
+// which that is 0 only because the number is too small.
+var SameFloat = since(11, withKind("SAME FLOAT", Overload{
+	Args: []column.Type{column.String, column.Float, column.String, column.String}, Result: column.Float,
+	Eval: func(args []*vector.Vec, out *vector.Vec) error {
+		copy(out.Float, args[1].Float)
+		for i, x := range out.Float {
+			if x == 0 && !out.IsNull(i) && Underflows(args[0].Text(i)) {
+				out.Lost = append(out.Lost, int32(i))
+			}
+		}
+		return nil
+	},
+}.safe()))
+
 // ExactNumber takes a FLOAT, and the end of an error message. It returns the BOOL or INT that is
 // the same number, and fails if there is none.
 var ExactNumber = since(10, withKind("EXACT NUMBER", try2(exactBool), try2(exactInt)))

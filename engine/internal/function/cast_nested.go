@@ -32,19 +32,16 @@ func nestedCastWith(rules PartRules) Overload {
 }
 
 func newCaster(rules PartRules) *caster {
+	notes := rules.has(NotedParts)
+	rules &^= NotedParts
 	return &caster{
-		rules: rules, bare: bareReader{readsJSON: rules != 0},
+		rules: rules, notes: notes, bare: bareReader{readsJSON: rules != 0},
 		scalars: map[*sqltype.Tree]*childBuilder{}, ranges: map[*sqltype.Type][]decimal.Number{},
 	}
 }
 
 func (c *caster) kernel(from, to *sqltype.Tree) Kernel {
-	ofTexts := c.textKernel(from, to, func(dst []byte, s string) []byte {
-		if from.IsNested() && jsontext.IsValue(s) {
-			return c.value(dst, strings.TrimSpace(s), from, to)
-		}
-		return c.text(dst, s, to)
-	})
+	ofTexts := c.textKernel(from, to, func(dst []byte, s string) []byte { return c.whole(dst, s, from, to) })
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		if args[0].IsNested() && from.IsNested() && args[0].IsLight() {
 			if done, err := c.children(args[0], out, from, to); done || err != nil {
@@ -67,11 +64,9 @@ func (c *caster) textKernel(from, to *sqltype.Tree, convert func(dst []byte, s s
 	}
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		return eachString(out, func(dst []byte, i int) ([]byte, error) {
-			c.lost = false
+			c.lost, c.rounded = false, false
 			dst = convert(dst, args[0].Text(i))
-			if c.lost {
-				out.Lost = append(out.Lost, int32(i))
-			}
+			c.report(out, i)
 			if string(dst) == "null" && (c.lost || !to.IsAnyJSON()) {
 				out.SetNull(i)
 			}
@@ -93,7 +88,11 @@ func validJSON(args []*vector.Vec, out *vector.Vec) error {
 
 // caster converts JSON texts from one type to another.
 type caster struct {
-	lost  bool     // a part has become NULL
+	lost    bool   // a part has become NULL
+	notes   bool   // see NotedParts
+	rounded bool   // with notes, a part has been rounded or cut
+	leftOut string // a member that its struct lacks, or ""
+
 	stack []string // the values of the members of the structs that are being converted
 
 	scalars map[*sqltype.Tree]*childBuilder // memory for ofStrings
@@ -104,6 +103,23 @@ type caster struct {
 	ranges  map[*sqltype.Type][]decimal.Number // the least and the greatest value, or nil
 	scratch []byte                             // memory for usualText
 	bare    bareReader
+}
+
+// report notes in out what a row has lost.
+func (c *caster) report(out *vector.Vec, row int) {
+	if c.lost {
+		out.Lost = append(out.Lost, int32(row))
+	} else if c.rounded {
+		out.Rounded = append(out.Rounded, int32(row))
+	}
+}
+
+// whole appends a nested value or a text, in the nested type to.
+func (c *caster) whole(dst []byte, s string, from, to *sqltype.Tree) []byte {
+	if from.IsNested() && jsontext.IsValue(s) {
+		return c.value(dst, strings.TrimSpace(s), from, to)
+	}
+	return c.text(dst, s, to)
 }
 
 func (c *caster) lose(dst []byte) []byte {
@@ -227,7 +243,9 @@ func (c *caster) pushMembers(next func() (key, value string), from, to *sqltype.
 	for key, part := next(); part != ""; key, part = next() {
 		name := jsontext.Text(key)
 		i := memberIndex(name, from, to, byPosition)
-		if at := base + 2*i; i >= 0 && i < len(to.Names) && (c.stack[at+1] == "" || name == to.Names[i] && name != c.stack[at]) {
+		if i < 0 || i >= len(to.Names) {
+			c.leftOut = cmp.Or(c.leftOut, name)
+		} else if at := base + 2*i; c.stack[at+1] == "" || name == to.Names[i] && name != c.stack[at] {
 			c.stack[at], c.stack[at+1] = name, part
 		}
 	}

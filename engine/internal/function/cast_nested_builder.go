@@ -63,6 +63,8 @@ func (b *childBuilder) addCast(c *caster, s string, from *sqltype.Tree) {
 	if !b.plain || !isOrdinary || !b.add(s) {
 		b.scratch = c.leaf(b.scratch[:0], s, &from.Type, &b.t.Type)
 		b.addJSON(stringOf(b.scratch))
+	} else if c.notes && b.t.Storage == column.Int {
+		c.rounded = c.rounded || hasFractionDigits(s)
 	}
 }
 

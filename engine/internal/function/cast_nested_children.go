@@ -7,15 +7,15 @@ import (
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
-// children converts a nested vector child by child. It leaves out as it is if a part would be lost,
-// since only the texts tell in which row.
+// children converts a nested vector child by child. It leaves out as it is if a part would be lost
+// or must be noted, since only the texts tell in which row.
 func (c *caster) children(v, out *vector.Vec, from, to *sqltype.Tree) (done bool, err error) {
 	if err := out.TakeElements(v.Weight()); err != nil {
 		return false, err
 	}
-	c.lost = false
+	c.lost, c.rounded = false, false
 	a, err := c.child(v.Compact(), out, from, to)
-	if err != nil || c.lost || !a.Layout.IsNested() {
+	if isExact := !c.lost && !c.rounded; err != nil || !isExact || !a.Layout.IsNested() {
 		return false, err
 	}
 	out.ReplaceByNested(a, nil)

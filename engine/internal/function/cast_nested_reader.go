@@ -43,18 +43,16 @@ func (r *textReader) readAll(texts []string, out *vector.Vec, convert func(dst [
 	r.root.truncate(0)
 	err := eachRow(out, func(row int) error {
 		r.root.padTo(row)
-		r.lost, r.converted = false, false
+		r.lost, r.rounded, r.converted = false, false, false
 		if !r.read(texts[row]) {
 			r.root.truncate(row)
-			r.lost, r.converted = false, true
+			r.lost, r.rounded, r.converted = false, false, true
 			r.text = convert(r.text[:0], texts[row])
 			if len(r.text) > vector.MaxString || !r.read(stringOf(r.text)) {
 				return vector.ErrTooLong
 			}
 		}
-		if r.lost {
-			out.Lost = append(out.Lost, int32(row))
-		}
+		r.report(out, row)
 		return out.TakeElements(int64(len(texts[row]) + 8*r.parts))
 	})
 	if err == nil {

@@ -26,6 +26,8 @@ const (
 	CheckedParts
 	// QuotientParts rounds the halves of FLOATs away from zero, as they stand for decimals.
 	QuotientParts
+	// NotedParts reports the rows in which a part is rounded or cut. It changes no value.
+	NotedParts
 )
 
 // CastParts has the overloads of NestedCast and BareCast, with PartRules as a last argument. Its
@@ -55,6 +57,15 @@ func (r PartRules) has(rule PartRules) bool { return r&rule != 0 }
 
 // leaf appends the text of a scalar as a CAST converts it.
 func (c *caster) leaf(dst []byte, s string, from, to *sqltype.Type) []byte {
+	start := len(dst)
+	dst = c.leafByRules(dst, s, from, to)
+	if c.notes && !c.rounded {
+		c.rounded = isRoundedPart(s, stringOf(dst[start:]), from, to)
+	}
+	return dst
+}
+
+func (c *caster) leafByRules(dst []byte, s string, from, to *sqltype.Type) []byte {
 	if c.rules == 0 {
 		return c.usualLeaf(dst, s, from, to)
 	}

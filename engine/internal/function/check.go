@@ -19,7 +19,8 @@ func (f *Func) MayLose(o *Overload) bool {
 	case classDecimal:
 		return f != AsWhole
 	case "kind":
-		return slices.Contains([]*Func{AmountOf, ToUUID, SameID, SameNumber, OneUnit, ReadTimes}, f) || f.ReadsNested()
+		checks := []*Func{AmountOf, ToUUID, SameID, SameNumber, SameFloat, OneUnit, ReadTimes}
+		return slices.Contains(checks, f) || f.ReadsNested()
 	case ClassList, classInterval:
 		return true
 	case ClassWide:

@@ -24,6 +24,7 @@ var internal = [][]*Func{
 	{RespellAmount, SameID, NestedCast, DecimalParts, RoundedInt, TryRoundedInt, ByteaText, ServerParts},
 	{BareText, ReadBareText, BareCast, FloatText, EscapeBytes, UnescapeBytes, PartsAsText, CanonicalJSON},
 	{TryFromText, TryBytea, GroupedNumber, TryGroupedNumber, SignedParts, CastParts, SameNumber, ExactNumber},
+	{SameFloat},
 
 	// Numbers.
 	{AmountOf, UnitOf, OneUnit, EqualBins, AsDecimal, AsWhole, Units, OfUnits},

@@ -225,6 +225,13 @@ func (c *TimeTexts) Read(s string, k sqltype.Kind) (_ string, dropped bool) {
 	return s, false
 }
 
+// AppendRead is Read that appends the new text. If s stays as it is, it appends nothing.
+func (c *TimeTexts) AppendRead(dst []byte, s string, k *sqltype.Kind) (_ []byte, dropped bool) {
+	c.dropped = false
+	dst, _ = c.read(dst, s, k)
+	return dst, c.dropped
+}
+
 // ReadParts is Read for the JSON text of a nested value.
 func (c *TimeTexts) ReadParts(s string, t *sqltype.Tree) (_ string, dropped bool) {
 	if !jsontext.Valid(s) {
@@ -235,11 +242,15 @@ func (c *TimeTexts) ReadParts(s string, t *sqltype.Tree) (_ string, dropped bool
 	return string(text), c.dropped
 }
 
+func (c *TimeTexts) cutsNanos() bool { return c.style&(CutNanos|RoundNanos) != 0 }
+
 func (c *TimeTexts) read(dst []byte, s string, k *sqltype.Kind) (_ []byte, changed bool) {
 	if k.Of == column.Time {
-		if micros, zoned, ok := times.ParseLocalTimeOfDay(s); ok && zoned {
+		micros, zoned, ok := times.ParseLocalTimeOfDay(s)
+		cuts := ok && c.cutsNanos() && times.HasNanos(s)
+		if cuts || ok && zoned {
 			inUTC, _ := times.ParseTimeOfDay(s)
-			c.dropped = c.dropped || inUTC != micros
+			c.dropped = c.dropped || inUTC != micros || cuts
 			return times.AppendTimeOfDay(dst, micros), true
 		}
 	} else if !k.Of.IsTime() {
@@ -254,7 +265,12 @@ func (c *TimeTexts) read(dst []byte, s string, k *sqltype.Kind) (_ []byte, chang
 			instant, _ = times.Parse(s, k.Order)
 		}
 	}
-	cuts := t.Nano%1e3 != 0 && c.style&(CutNanos|RoundNanos) != 0 && k.Of == column.Timestamp
+	cuts := t.Nano%1e3 != 0 && c.cutsNanos() && k.Of == column.Timestamp
+	if !ok && k.Of.IsTime() && strings.EqualFold(s, "epoch") {
+		form := c.localForm(k.Of)
+		form.T = false
+		return c.writer.Append(dst, &form, times.Time{}), true
+	}
 	if !ok || !cuts && !c.changesZone(zoned, k) {
 		return dst, false
 	}

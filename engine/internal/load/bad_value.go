@@ -5,10 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/input"
-	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
@@ -30,7 +31,7 @@ func (l *Loader) FindBadValue(ctx context.Context, from input.Files, o Options, 
 	for i, c := range o.SQL.Destination[:min(len(fields), len(o.SQL.Destination))] {
 		t, name := c.Type.Type().Seen(), fields[i].Name
 		inTable[name] = c.Name
-		if !conform.IsFromPath(&paths, name) && !t.IsNested() {
+		if !isFromPath(&paths, name) && !t.IsNested() {
 			o.Types = append(o.Types, sor.Column{Name: name, Type: t.Storage, Typed: true})
 			o.Kinds[name], o.SQL.Casts.Types[name] = t.Collation().Of, readoptions.Declare(t)
 		}
@@ -54,4 +55,10 @@ func (l *Loader) FindBadValue(ctx context.Context, from input.Files, o Options, 
 		return fmt.Sprintf(form, cmp.Or(c.First.File, from.Name), c.First.Line, inTable[c.Column], c.Example)
 	}
 	return ""
+}
+
+// isFromPath reports whether the path of a file gives the values of a column.
+func isFromPath(so *sor.Options, name string) bool {
+	isIt := func(f column.Field) bool { return strings.EqualFold(f.Name, name) }
+	return strings.EqualFold(name, so.FileColumn) || slices.ContainsFunc(so.FileFields, isIt)
 }

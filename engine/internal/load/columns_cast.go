@@ -57,7 +57,7 @@ func (c *columnCopy) cast(
 					found.misfits = append(found.misfits, castMisfit{lo + row, i, show(), r.Refusal})
 				} else if r.Effect != "" {
 					if change, isNew := found.Count(name, r.Effect, 1); isNew {
-						change.Example, change.First = show(), at
+						change.Example, change.First = fmt.Sprintf("%.40q", cmp.Or(r.Example, v.Value(row).String())), at
 					}
 				}
 				to.Append(results[0].Value)

@@ -55,7 +55,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	isNewTable := o.conformer != nil && !o.appends
 	var schema sqltype.Schema
 	var fileKinds sqltype.Kinds
-	screened := map[int]bool{}
+	c.admitted = make([]bool, len(cols))
 	for i, col := range cols {
 		f := r.Fields()[col]
 		if o.subset != nil {
@@ -83,7 +83,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 			}
 			if with := create(); with != nil {
 				c.converters[i], own = create, with.ResultType()
-				c.dicts[i], screened[o.subset.column(i)] = nil, with.HasTexts()
+				c.dicts[i], c.admitted[i] = nil, with.Admits()
 				if storage == column.String {
 					c.dicts[i] = column.NewDictBuilder(0)
 				} else {
@@ -115,7 +115,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		fileKinds.Set(i, own.Kind)
 	}
 	if c.conformer == nil {
-		c.conformer = conform.NewForFile(w, &o.Options, conform.Zone{}, o.subset.lacks)
+		c.conformer = conform.NewForFile(w, &sor.Options{}, o.subset.lacks)
 	}
 	if o.subset != nil {
 		schema = sqltype.Schema{Columns: w.Fields()}
@@ -124,7 +124,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	for i, k := range fileKinds {
 		sources[o.subset.column(i)] = k
 	}
-	c.conformer.ExpectColumns(schema, sources, screened)
+	c.conformer.ExpectColumns(schema, sources)
 	for i, col := range cols {
 		c.shapes.Set(i, report.Declaration(i).Kind)
 		k := fileKinds.At(i)
@@ -196,6 +196,7 @@ type columnCopy struct {
 	kinds     map[int]column.TextKind
 	shapes    sqltype.Kinds
 	isNested  []bool                     // the file has lists, structs or maps there, and the table keeps them
+	admitted  []bool                     // see sor.Chunk
 	numbers   []*columnfile.NumberColumn // nil for columns without one
 	dicts     []*column.DictBuilder      // nil for columns without strings
 	w         *cluster.Writer
@@ -253,7 +254,8 @@ func (c *columnCopy) run(ctx context.Context) error {
 			for i := 0; i < len(arrays) && dropped != nil; i++ {
 				arrays[i] = c.withoutRows(*arrays[i], i, dropped, builders[i])
 			}
-			err = writeChunk(ctx, c.w, c.conformer, c.o.subset, sor.Chunk{Seq: seq, Arrays: arrays, Shapes: c.shapes, Dicts: c.dicts})
+			read := sor.Chunk{Seq: seq, Arrays: arrays, Shapes: c.shapes, Dicts: c.dicts, Admitted: c.admitted}
+			err = writeChunk(ctx, c.w, c.conformer, c.o.subset, read)
 		}
 		if err != nil {
 			return err

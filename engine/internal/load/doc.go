@@ -14,7 +14,7 @@
 //
 // # Appends
 //
-// Each chunk that is added to a table is converted to its types (conform.go). Small INSERTs that
+// Each chunk that is added to a table passes package conform. Small INSERTs that
 // wait for one table at the same time form a group commit (group_commit.go): they share one
 // segment, and succeed or fail together.
 //

@@ -66,8 +66,7 @@ func (l *Loader) handlers() map[string]distribute.Handler {
 // resources.
 type Options struct {
 	sor.Options
-	FromAll bool         // all nodes have the file, so its bytes need not be sent
-	Zone    conform.Zone // the session's time zone
+	FromAll bool // all nodes have the file, so its bytes need not be sent
 	// KeepsDomains gives a new table the limits of the given types, such as TINYINT or VARCHAR(5).
 	KeepsDomains bool
 
@@ -100,7 +99,7 @@ func (l *Loader) Load(
 	o.awaitNames()
 	in = in.With(&o.Options)
 	var t *cluster.Table
-	o.conformer = newFileConformer(w, &o)
+	o.conformer = conform.NewForFile(w, &o.Options, o.subset.lacks)
 	if o.subset != nil {
 		o.subset.begin(w)
 		o.SQL.Hooks.Numbered = o.subset.fill
@@ -117,7 +116,7 @@ func (l *Loader) Load(
 	}
 	defer t.Release()
 	warnings = append(warnings, invalidTimes(w, t.Fields(), t.Chunks(), func(chunk, col int) (none column.Stats) {
-		if !o.appends || o.conformer.IsScreened(col) { // a converter has warned, with the line
+		if !o.appends || o.conformer.IsAdmitted(col) { // a converter has warned, with the line
 			return none
 		}
 		return t.ChunkStats(chunk, col)
@@ -180,7 +179,6 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input, from input.Files, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
 	so.LendsNested = true
-	o.conformer.ExpectText(&so)
 	so.Restart = func() error {
 		o.conformer.Restart()
 		if o.subset != nil && o.subset.Restart != nil {
@@ -194,7 +192,7 @@ func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input,
 	}
 	o.partitions = from.Partitions
 	if o.Checked != nil && o.SQL.Casts.Into == readoptions.StrictTable {
-		ctx = o.Checked(ctx, l.checkedColumns(&so, report, o.subset))
+		ctx = o.Checked(ctx, checkedColumns(w, o.conformer))
 	}
 	t, err := commit(ctx, w, report, dicts, o)
 	if sqlstate.Of(err) == sqlstate.InvalidDatetimeFormat { // only now is it sure that no row has the order
@@ -208,28 +206,25 @@ func (l *Loader) readText(ctx context.Context, w *cluster.Writer, in *sor.Input,
 // writeChunk converts a chunk of a file for its table, and writes it.
 func writeChunk(ctx context.Context, w *cluster.Writer, c *conform.Conformer, s *Subset, chunk sor.Chunk) error {
 	chunk = s.widen(chunk)
-	arrays, err := c.Chunk(chunk.Arrays, chunk.Dicts, chunk.Spellings...)
+	arrays, err := c.FileChunk(chunk)
 	if err != nil {
 		return err
 	}
 	return w.WriteNested(ctx, chunk.Seq, arrays, chunk.Shapes, chunk.Dicts)
 }
 
-// checkedColumns returns the columns of the table whose types need no check at the commit, after a
-// text has been read with the options so.
-func (l *Loader) checkedColumns(so *sor.Options, r *sor.Report, subset *Subset) (cols []int) {
-	for i, f := range r.Fields[:min(len(r.Fields), subset.width(len(r.Fields)))] {
-		c := conform.NewConverter(l.BindCast, so, f.Name, f.Type)
-		if c != nil && c.ChecksAllTexts() && !conform.IsFromPath(so, f.Name) {
-			cols = append(cols, subset.column(i))
+// checkedColumns returns the columns of a strict table whose types need no check at the commit.
+// Dates and shapes may still have changed after their Rule, and numbers are checked by statistics.
+func checkedColumns(w *cluster.Writer, c *conform.Conformer) (cols []int) {
+	for col, f := range w.Fields() {
+		k := w.Kinds().At(col)
+		mayHaveChanged := k.Of.IsTime() || k.IsNested() && !w.Declared(col).Given
+		isText := f.Type == column.String && !k.Of.IsNumber()
+		if c.IsAdmitted(col) && isText && !mayHaveChanged {
+			cols = append(cols, col)
 		}
 	}
 	return cols
-}
-
-// newFileConformer returns the Conformer for the chunks of a file. It is never nil.
-func newFileConformer(w *cluster.Writer, o *Options) *conform.Conformer {
-	return conform.NewForFile(w, &o.Options, o.Zone, o.subset.lacks)
 }
 
 func isBefore(a, b readoptions.Place) bool {

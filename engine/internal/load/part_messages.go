@@ -50,7 +50,7 @@ type rangeRequest struct {
 	Types      []sor.Column      `json:"types,omitempty"`
 	Dates      string            `json:"dates,omitempty"`
 	Table      sqltype.Schema    `json:"table,omitzero"` // the target of an append
-	Zone       conform.Zone      `json:"zone,omitzero"`
+	Zone       conform.Zone      `json:"zone,omitzero"`  // only release 0.12 reads it
 	Caps       exec.Caps         `json:"caps,omitzero"`
 
 	// If the node must read the file itself:

@@ -83,8 +83,7 @@ func (q *rangeRequest) readDealt(
 	o.ForTable, o.LendsNested = true, true
 	o.SQL.Hooks.Hand = &readoptions.Hand{Setup: q.Setup, Next: p.fetchText, Parsed: parsed}
 	report, dicts, err := in.Read(ctx, o, func(chunk sor.Chunk) error {
-		c := newFileConformer(w, &Options{Options: o, Zone: q.Zone})
-		c.ExpectText(&o)
+		c := conform.NewForFile(w, &o, (*Subset)(nil).lacks)
 		err := writeChunk(ctx, w, c, nil, chunk)
 		mu.Lock()
 		defer mu.Unlock()

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/files/input"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/internal/feature"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/system/task"
@@ -125,7 +126,7 @@ func (l *rangeLoad) requestFor(ctx context.Context, text readoptions.DealtText) 
 	}
 	q.OnError, q.OnMismatch = l.o.OnError, l.o.OnMismatch
 	q.Casts, q.Types, q.Dates = l.o.SQL.Casts, l.o.Types, l.o.Dates
-	q.Setup, q.Zone, q.Caps = text.Setup, l.o.Zone, exec.MemoryOf(ctx, nil).Caps()
+	q.Setup, q.Zone, q.Caps = text.Setup, conform.ZoneOf(l.o.SQL.Casts), exec.MemoryOf(ctx, nil).Caps()
 	q.Table = sqltype.Schema{Columns: l.w.Fields(), Kinds: l.w.Kinds()}
 	return q, HasValidStrings(q)
 }

@@ -103,6 +103,7 @@ func (s *Subset) widen(c sor.Chunk) sor.Chunk {
 	c.Arrays = spread(s, defaults.([]*column.Array), c.Arrays)
 	c.Shapes = spread(s, make(sqltype.Kinds, len(s.dicts)), c.Shapes)
 	c.Spellings = spread(s, make([]readoptions.Spelling, len(s.dicts)), c.Spellings)
+	c.Admitted = spread(s, make([]bool, len(s.dicts)), c.Admitted)
 	c.Dicts = spread(s, slices.Clone(s.dicts), c.Dicts)
 	return c
 }

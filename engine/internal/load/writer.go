@@ -28,6 +28,8 @@ type Sink interface {
 	Kinds() sqltype.Kinds
 	// Zone says how the caller must read texts for columns with times.
 	Zone() conform.Zone
+	// Dialect names the dialect whose casts read texts for other types, or is "" if none does.
+	Dialect() string
 	// Row adds a row.
 	Row(ctx context.Context, row []column.Value) error
 	// Rows adds n rows. texts are the strings of the STRING columns, and put appends the rows lo to
@@ -71,8 +73,9 @@ type Writer struct {
 }
 
 func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.Field) *Writer {
+	isStrict := w.Schema() != nil && w.Schema().Strict
 	t := &Writer{
-		w: w, conformer: conform.New(w, ""), loader: l, fields: fields, kinds: w.Kinds(),
+		w: w, conformer: conform.New(w, isStrict, ""), loader: l, fields: fields, kinds: w.Kinds(),
 		builders: make([]*columnBuilder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)),
 		chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Runner.Memory),
 	}
@@ -129,7 +132,7 @@ func (t *Writer) Warnings() []string { return t.warnings }
 
 // HasKeptBadValues reports after Commit whether a column has stored a text that its type has not.
 func (t *Writer) HasKeptBadValues() bool {
-	return t.hasInvalidTimes || t.conformer.HasKeptBadValues()
+	return t.hasInvalidTimes
 }
 
 // From says that the values of a column have a kind, and are not plain text.

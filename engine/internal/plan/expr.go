@@ -22,6 +22,8 @@ type Column struct {
 	T     column.Type
 	Null  bool         // the column is always NULL, and fits any type; only for the binder
 	Kind  sqltype.Kind // see KindOf
+	// IsDeclared says that a strict table has checked the values. It is only for the binder.
+	IsDeclared bool
 }
 
 // Const is a literal, the value of a parameter, or the value of a constant expression.

@@ -262,6 +262,7 @@ type binder struct {
 	cteOuter    *scope               // the enclosing scope of the CTE that is being bound, or nil
 	column      chosenColumn         // what COLUMNS(…) stands for; zero outside its expression
 	longNumbers bool                 // see allowLongNumbers
+	notesParts  bool                 // casts have function.NotedParts
 	counted     []string             // the countedTables of the SELECT whose FROM is being bound
 	described   *ast.Source          // see describedRows; may be nil
 	inserted    insertedSources      // see withDestination

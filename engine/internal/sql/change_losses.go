@@ -29,6 +29,8 @@ func (b *binder) convertFor(x plan.Expr, col int) (plan.Expr, error) {
 		b.warnOfDroppedTime(x, y, col)
 	case b.mayChangeNumber(x, col):
 		y = b.withNumberCheck(x, y, col)
+	case t.IsOnly(column.Float) && isText(x):
+		y = b.withFloatCheck(x, y, col)
 	}
 	return y, err
 }
@@ -116,6 +118,29 @@ func (b *binder) withNumberCheck(x, y plan.Expr, col int) plan.Expr {
 	return y
 }
 
+// withFloatCheck returns y, the FLOAT of the text x for a column, with a warning where the number is
+// too small, or is infinite.
+func (b *binder) withFloatCheck(x, y plan.Expr, col int) plan.Expr {
+	name := b.Target.Columns[col].Name
+	c, isConst := x.(*plan.Const)
+	if isConst && times.Infinity(c.Value.Str) != "" {
+		b.losses.Sum(loss.Loss{
+			Column: name, Effect: "the greatest or least FLOAT was taken for", Example: times.Quote(c.Value.Str),
+			Advice: "numbers are never infinite", Rows: 1,
+		})
+	}
+	if isConst && !function.Underflows(c.Value.Str) || plan.Volatile(x) {
+		return y
+	}
+	return plan.TypedCall(function.SameFloat, plan.TypeOf(y), x, y, plan.TextConst(name),
+		plan.TextConst("TEXT keeps such a number"))
+}
+
+// isNumberCheck reports whether x is a result of withNumberCheck or withFloatCheck.
+func isNumberCheck(x plan.Expr) bool {
+	return plan.CallOf(function.SameNumber, x) != nil || plan.CallOf(function.SameFloat, x) != nil
+}
+
 // wideningFor returns the ALTER that lets a column hold the values of x, or "" if it needs none or
 // a user has chosen its type.
 func (b *binder) wideningFor(x plan.Expr, col int) string {
@@ -142,9 +167,7 @@ func (b *binder) warnOfDroppedTime(x, y plan.Expr, col int) {
 		return
 	}
 	t, _, ok := times.ParseLocal(written, 0)
-	day, _ := times.Day.Number(t)
-	isMidnight := t.Sec == times.Day.Time(day).Sec && t.Nano == 0
-	if _, isCut := y.(*plan.Const); ok && isCut && !isMidnight {
+	if _, isCut := y.(*plan.Const); ok && isCut && !t.IsMidnight() {
 		b.losses.Sum(loss.OfTimeOfDay(b.Target.Columns[col].Name, times.Quote(written)))
 	}
 }

@@ -93,8 +93,14 @@ func readBareText(x plan.Expr, to sqltype.Type) plan.Expr {
 func (b *binder) castParts(x plan.Expr, to sqltype.Type, how castContext) (plan.Expr, error) {
 	y, err := plan.ConvertNested(x, to.Base())
 	rules, from := b.Dialect.Rules().Parts, plan.TypeOf(x)
-	if hasParts := to.Depth() > 0 && !plan.IsAlwaysNull(x); err != nil || rules == 0 || !hasParts {
+	if hasParts := to.Depth() > 0 && !plan.IsAlwaysNull(x); err != nil || !hasParts {
 		return y, err
+	}
+	if rules == 0 {
+		return b.withNotedParts(y), nil
+	}
+	if how == assignmentCast || b.notesParts {
+		rules |= function.NotedParts
 	}
 	switch {
 	case b.isFormerTry(how):
@@ -115,6 +121,16 @@ func (b *binder) castParts(x plan.Expr, to sqltype.Type, how castContext) (plan.
 	}
 	return plan.TypedCall(function.CastParts, to.Base(), x, b.partsArg(from, how), b.partsArg(to, how),
 		plan.IntConst(int64(rules))), nil
+}
+
+// withNotedParts returns a result of plan.ConvertNested with function.NotedParts, if b asks for it.
+func (b *binder) withNotedParts(y plan.Expr) plan.Expr {
+	args := plan.CallOf(function.NestedCast, y)
+	if args == nil || !b.notesParts {
+		return y
+	}
+	noted := plan.IntConst(int64(function.NotedParts))
+	return plan.TypedCall(function.CastParts, plan.TypeOf(y), append(slices.Clip(args), noted)...)
 }
 
 // hasQuotientParts reports whether the nested value x is made of quotients, and of no doubles.

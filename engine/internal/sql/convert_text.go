@@ -45,6 +45,8 @@ func (b *binder) spell(x plan.Expr, how castContext) plan.Expr {
 		return x
 	case plan.KindOf(x).Of == column.Timestamp, b.hasHexText(x) && !b.isArg(x): // programs pass texts as bytes
 		return b.asText(x)
+	case b.zone.exists() && isTimeOrLength(x) && !b.isArg(x):
+		return b.asText(x)
 	case b.isServerJSONB(x):
 		return normalJSONB(x)
 	}
@@ -62,7 +64,10 @@ func (b *binder) asText(x plan.Expr) plan.Expr {
 		return plan.TypedCall(function.ToText, stringType, x, plan.IntConst(int64(t.Scale)))
 	case t.Storage == column.Float:
 		return plan.TypedCall(function.ToText, stringType, x, plan.IntConst(-1))
-	case b.zone.exists() && (t.Shown() == column.Timestamp || t.HasInstants()):
+	case b.zone.exists() && t.Of == column.Interval && t.Storage == column.String:
+		usual := plan.Try(plan.TypedCall(function.ToInterval, t, x), x)
+		return plan.MustCall(function.Coalesce, plainText(usual), plainText(x))
+	case b.zone.exists() && (t.Shown().IsTime() || t.Of == column.Time || t.HasInstants()):
 		return plan.WithKind(b.zone.written(x), sqltype.Kind{})
 	case t.Of == column.Timestamp && !t.Unclear():
 		if y, err := plan.ApplyNamed("TIMESTAMP", x); err == nil {
@@ -84,7 +89,7 @@ func (b *binder) canonicalText(x plan.Expr) plan.Expr {
 	case t.IsList() || t.IsStruct() || t.IsMap():
 		return plan.TypedCall(function.BareText, stringType, b.zone.written(x), plan.TypeArg(t))
 	case timeCasts[t.Shown()] != "":
-		return plan.WithKind(b.canonicalTime(x), sqltype.Kind{})
+		return plan.WithKind(b.timeAsText(x), sqltype.Kind{})
 	case t.Storage == column.Float && t.Domain != sqltype.Literal:
 		return plan.TypedCall(function.FloatText, stringType, withShortDigits(x))
 	}

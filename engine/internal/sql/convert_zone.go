@@ -162,16 +162,21 @@ func isGoTime(a syntax.Arg) bool {
 	return !a.Typed && a.Kind.Of == column.Timestamp && !a.Kind.IsInstant()
 }
 
-// paramInZone is inZone for the value of the parameter at token at, which keeps all its digits.
-func (b *binder) paramInZone(at int, to sqltype.Type) column.Value {
-	a := b.params[at]
-	if isGoTime(a) {
-		return a.Value
+// paramInZone is inZone for v, the value of the parameter at token at, which enters a column.
+func (b *binder) paramInZone(v column.Value, at, col int) column.Value {
+	a, to := b.params[at], b.Target.Type(col)
+	isString := a.List == nil && a.Kind.IsPlain()
+	if isGoTime(a) || !to.Of.IsTime() && !isString {
+		return v
 	}
-	if c, ok := b.inZoneWith(&plan.Const{Value: a.Value, Kind: a.Kind}, to, 0).(*plan.Const); ok {
+	x := b.inZone(&plan.Const{Value: v, Kind: a.Kind}, to)
+	if c, ok := x.(*plan.Const); ok {
 		return c.Value
 	}
-	return a.Value
+	if read, err := eval.Cell(x, b.Target.Columns[col].Name, b.losses); err == nil {
+		return read
+	}
+	return v
 }
 
 // constantIf returns the value of x if constant says that it needs no row, and else x.
@@ -204,7 +209,8 @@ func (b *binder) besideTimes(x plan.Expr, common sqltype.Type) plan.Expr {
 		return x
 	}
 	var style function.TimeStyle
-	if constant && b.isQuoted(x) && hasNanos(c.Value.Str) && !b.mayReadNanos() {
+	hasNanos := constant && isText(x) && times.HasNanos(c.Value.Str)
+	if hasNanos && !b.mayReadNanos() {
 		style = b.zone.rules.TimeStyle
 	}
 	y := b.inZoneWith(x, common, style)
@@ -217,11 +223,6 @@ func (b *binder) besideTimes(x plan.Expr, common sqltype.Type) plan.Expr {
 		return plan.WithKind(y, sqltype.Instant)
 	}
 	return y
-}
-
-func hasNanos(s string) bool {
-	t, ok := times.Parse(s, 0)
-	return ok && t.Nano%1e3 != 0
 }
 
 // mayReadNanos reports whether a table of the statement may have timestamps that are finer than

@@ -85,7 +85,46 @@ func (b *binder) asArgument(x plan.Expr) plan.Expr {
 	if !b.Dialect.Rules().CanonicalText {
 		return x
 	}
+	return b.timeAsText(x)
+}
+
+// timeAsText is canonicalTime for a value that is used as text. DuckDB reads some formats in files
+// as text, so they stay, but a declared time has the usual form however it was written.
+func (b *binder) timeAsText(x plan.Expr) plan.Expr {
+	if b.zone.exists() && isDeclaredTime(x) {
+		return plan.WriteTimes(x, b.zone.name, b.zone.rules.TimeStyle&^function.KeepUnusual)
+	}
 	return b.canonicalTime(x)
+}
+
+// isDeclaredTime reports whether x is a date or a time of day or both, and takes these only from
+// strict tables.
+func isDeclaredTime(x plan.Expr) bool {
+	if of := plan.KindOf(x).Of; !of.IsTime() && of != column.Time {
+		return false
+	}
+	var inputs []plan.Expr
+	switch x := x.(type) {
+	case *plan.Column:
+		return x.IsDeclared
+	case *aggRef:
+		inputs = x.agg.Args
+	case *windowRef:
+		inputs = x.agg.Args
+	case *plan.Subquery: // its children are not its values
+	default:
+		inputs = plan.Children(x)
+	}
+	found := false
+	for _, in := range inputs {
+		if plan.IsConst(in) || plan.KindOf(in).Of != plan.KindOf(x).Of {
+			continue
+		}
+		if found = isDeclaredTime(in); !found {
+			break
+		}
+	}
+	return found
 }
 
 // unitCount returns the n of INTERVAL n unit. Under the rule WholeIntervals, only seconds and

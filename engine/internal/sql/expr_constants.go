@@ -7,7 +7,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/eval"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
@@ -174,10 +173,11 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err err
 		if a := b.params[at]; a.List == nil {
 			given = a.Kind
 		}
-		if converted, k, ok := b.params[at].Argument().AsStored(t, b.zone.name, b.warnOfArg); ok {
+		style := b.Dialect.Rules().TimeStyle
+		if converted, k, ok := b.params[at].Argument().AsStored(t, b.zone.name, style, b.warnOfArg); ok {
 			*v, given = converted, k
-		} else if b.zone.exists() && t.Of.IsTime() {
-			*v = b.paramInZone(at, t)
+		} else if b.zone.exists() && t.HasTimes() && !b.isRespelled(l, &t) {
+			*v = b.paramInZone(*v, at, col)
 		}
 	}
 	needsCast := v.Type != t.Seen().Storage || t.Storage == column.String && b.isRespelled(l, &t)
@@ -192,7 +192,7 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err err
 			c.Kind = given
 		}
 		x, err := b.convertFor(c, col)
-		if _, isCall := x.(*plan.Call); isCall && (t.IsNested() || plan.CallOf(function.SameNumber, x) != nil) {
+		if _, isCall := x.(*plan.Call); isCall && (t.IsNested() || isNumberCheck(x)) {
 			*v, err = eval.Cell(x, name, b.losses)
 		} else if err == nil {
 			*v, err = eval.Constant(x)

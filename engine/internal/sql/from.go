@@ -344,10 +344,11 @@ func (b *binder) declaredScan(t plan.Table) (*rel, error) {
 
 // ofTable returns r, the columns of t, with their origin and their schema.
 func (r *rel) ofTable(t plan.Table) *rel {
+	traits := t.Traits()
 	for i := range r.cols {
 		r.cols[i].schema = names.SchemaOf(t.Name())
-		if t.Traits().View == "" && !r.cols[i].system {
-			r.cols[i].origin = origin{&t, i}
+		if traits.View == "" && !r.cols[i].system {
+			r.cols[i].origin, r.cols[i].isDeclared = origin{&t, i}, traits.Strict
 		}
 	}
 	return r

@@ -23,6 +23,7 @@ func BindCast(dialect, zone string, from, to sqltype.Type, try bool) (plan.Expr,
 	if err != nil {
 		return nil, err
 	}
+	b.notesParts = true
 	how := explicitCast
 	if try {
 		how = tryCast

@@ -54,6 +54,7 @@ type scopeCol struct {
 	schema      string // the schema of a stored table, or ""
 	t           sqltype.Type
 	null        bool // the column is the constant NULL, which fits any type
+	isDeclared  bool // see plan.Column
 	system      bool // table.* leaves it out
 	hidden      bool // USING or NATURAL merged it: its name alone means the other column
 
@@ -275,7 +276,8 @@ func columnOf(cols []scopeCol, i int) *plan.Column {
 	if table := cols[i].table; table != "" && cols[0].table != cols[len(cols)-1].table {
 		name = table + "." + name
 	}
-	return &plan.Column{Index: i, Name: name, T: cols[i].t.Storage, Null: cols[i].null, Kind: cols[i].t.Kind}
+	c := &cols[i]
+	return &plan.Column{Index: i, Name: name, T: c.t.Storage, Null: c.null, Kind: c.t.Kind, IsDeclared: c.isDeclared}
 }
 
 // find returns the index of a column, or -1 if there is none. It ignores case, but prefers an exact

@@ -388,7 +388,7 @@ func (s *selectBinder) dropHidden() {
 func (s *selectBinder) result() *rel {
 	r := relOf(s.node)
 	for i, it := range s.items {
-		r.cols[i].null = plan.IsAlwaysNull(it.expr)
+		r.cols[i].null, r.cols[i].isDeclared = plan.IsAlwaysNull(it.expr), isDeclaredTime(it.expr)
 		if it.hasQuotients {
 			r.cols[i].t = asQuotients(r.cols[i].t)
 		}

@@ -81,6 +81,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 			t = asQuotients(t)
 		}
 		out.cols[i] = scopeCol{name: l.cols[i].name, t: t, null: l.cols[i].null && r.cols[i].null}
+		out.cols[i].isDeclared = l.cols[i].isDeclared && r.cols[i].isDeclared
 	}
 	return out, nil
 }

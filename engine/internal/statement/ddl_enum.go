@@ -92,6 +92,9 @@ func (d *definition) withUserType(a syntax.Alteration) (syntax.Alteration, error
 	if a.Type.Domain == sqltype.Inet || a.Type.Domain == sqltype.Cidr {
 		Warn(d.s.ctx, "column "+a.Name.Name+" is text: there is no type "+a.Type.DeclaredName())
 	}
+	if a.HasLength {
+		Warn(d.s.ctx, "column "+a.Name.Name+" takes lists of any length; a CHECK on their LEN enforces one")
+	}
 	stored := map[string]string{}
 	for _, written := range a.Enums {
 		name, err := d.s.nameOf(names.Type.Of(written.Name))

@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 )
 
-// zoneOfFiles returns how the session reads and writes the times of text files.
+// zoneOfFiles returns how the session writes the times of text files.
 func (s *statement) zoneOfFiles() conform.Zone { return s.session.Settings().ZoneOfTexts() }
 
 // exportPlan returns the bound plan for the rows of a COPY. The keys of its partitions come first.

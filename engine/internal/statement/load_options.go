@@ -30,7 +30,7 @@ func (s *statement) runLoader(
 		target = s.newTable(name, st.Parts)
 		target.Home = st.Home
 	}
-	o := load.Options{Options: st.Options, FromAll: st.FromAll, Zone: s.zoneOfFiles()}
+	o := load.Options{Options: st.Options, FromAll: st.FromAll}
 	o.KeepsDomains = slices.ContainsFunc(st.Parts, makesStrict)
 	o.Checked = func(ctx context.Context, cols []int) context.Context { return withCheckedColumns(ctx, name, cols) }
 	o.Enum = func(name string) sqltype.Type {

@@ -49,6 +49,15 @@ func (s Settings) ZoneOfTexts() conform.Zone {
 	return conform.Zone{}
 }
 
+// DialectOfTexts returns the name of the dialect if its casts read texts for columns of other types,
+// and else "".
+func (s Settings) DialectOfTexts() string {
+	if s.Dialect.Rules().StrictCasts {
+		return s.Dialect.String()
+	}
+	return ""
+}
+
 // Session is the state in which statements run. An engine has one for its own process, a server
 // one for each connection, and a remote client one for its settings.
 //

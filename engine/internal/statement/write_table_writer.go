@@ -82,10 +82,10 @@ type LocalSink struct {
 	// Context is that of the statement. The caller must call Abort when it ends.
 	Context context.Context
 
-	zone    conform.Zone
-	cancel  context.CancelCauseFunc
-	filled  chan error // takes nil to commit, or else the error of the statement
-	running sync.WaitGroup
+	settings Settings
+	cancel   context.CancelCauseFunc
+	filled   chan error // takes nil to commit, or else the error of the statement
+	running  sync.WaitGroup
 
 	ended    chan struct{}
 	warnings []string // set before ended is closed
@@ -95,7 +95,7 @@ type LocalSink struct {
 // OpenSink starts the statement of an engine.TableWriter, and returns when that can take rows.
 func (c *Core) OpenSink(ctx context.Context, t WriterTable) (*LocalSink, error) {
 	session, opened := c.programSession(), make(chan struct{})
-	s := &LocalSink{zone: session.Settings().ZoneOfTexts(), filled: make(chan error), ended: make(chan struct{})}
+	s := &LocalSink{settings: session.Settings(), filled: make(chan error), ended: make(chan struct{})}
 	ctx, s.cancel = context.WithCancelCause(ctx)
 	lend := func(ctx context.Context, w *load.Writer) error {
 		s.Context, s.Writer = ctx, w
@@ -132,7 +132,10 @@ func (s *LocalSink) finish(outcome error) {
 }
 
 // Zone implements load.Sink.
-func (s *LocalSink) Zone() conform.Zone { return s.zone }
+func (s *LocalSink) Zone() conform.Zone { return s.settings.ZoneOfTexts() }
+
+// Dialect implements load.Sink.
+func (s *LocalSink) Dialect() string { return s.settings.DialectOfTexts() }
 
 // Commit implements load.Sink.
 func (s *LocalSink) Commit(ctx context.Context) error {

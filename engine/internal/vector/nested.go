@@ -43,10 +43,10 @@ func (v *Vec) SetNested(a *column.Array, lo, n int, sel []int32) {
 // ReplaceByNested gives v, which a kernel computes, some rows of a nested array, or all if rows is
 // nil. Its NULLs and losses stay.
 func (v *Vec) ReplaceByNested(a *column.Array, rows []int32) {
-	null, lost, made := slices.Clone(v.Null), v.Lost, v.made
+	null, lost, rounded, made := slices.Clone(v.Null), v.Lost, v.Rounded, v.made
 	v.SetNested(a, 0, a.N, rows)
 	v.AddNulls(null)
-	v.Lost, v.made = lost, made
+	v.Lost, v.Rounded, v.made = lost, rounded, made
 }
 
 // FormatFor is Format after it has charged the memory of the texts to payer.

@@ -35,6 +35,8 @@ type Vec struct {
 
 	// Lost has the rows whose values a function could not convert, for a warning.
 	Lost []int32
+	// Rounded has the rows in which a cast for a column has rounded or cut a part of a nested value.
+	Rounded []int32
 
 	// Tolerant says that a function may make a row NULL in place of an error. Reset keeps it.
 	Tolerant bool
@@ -72,7 +74,7 @@ func Make(t column.Type, n int) *Vec {
 func (v *Vec) Reset(t column.Type, n int) {
 	v.Type, v.Const, v.Dict, v.Null, v.made, v.Borrowed = t, false, nil, nil, 0, false
 	v.Code, v.Lost, v.Times, v.Digits, v.Scales = v.Code[:0], v.Lost[:0], nil, nil, nil
-	v.Nested.Array, v.Nested.Formatted, v.owned = nil, nil, false
+	v.Nested.Array, v.Nested.Formatted, v.owned, v.Rounded = nil, nil, false, nil
 	if len(v.pooled) > 0 { // strings in these blocks may still be in use
 		v.recycles, v.pooled = false, nil
 	}

@@ -103,6 +103,7 @@ type Converter interface {
 	// SetOrder gives the order of day and month that the file has shown, or 0.
 	SetOrder(times.Order)
 	ScreenInts(rows []int, values []int64) []int
+	// ScreenFloats may round values to 32 bits where that needs no warning.
 	ScreenFloats(rows []int, values []float64) []int
 	// ScreenTexts looks at text[starts[i]:ends[i]]. A NULL ends before it starts.
 	ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int
@@ -110,6 +111,8 @@ type Converter interface {
 	Convert(texts []string) []Converted
 	// TypeName returns the type for messages, or "" if its storage type says as much.
 	TypeName() string
+	// Admits reports whether the results are those that an existing table stores.
+	Admits() bool
 	// IsJSON reports whether the type is JSON.
 	IsJSON() bool
 	// PassesAllLike reports whether all valid times in the ISO form of a text pass the screen, if
@@ -122,6 +125,8 @@ type Converted struct {
 	Value  column.Value
 	Misfit bool   // the type has no such value, so Value is NULL
 	Effect string // see Change; "" if nothing is lost
+	// Example stands for the text in the warning, unless it is "".
+	Example string
 	// Refusal is the SQLSTATE with which a strict table refuses the value, or "". It ends the read.
 	Refusal string
 }
@@ -129,6 +134,7 @@ type Converted struct {
 // The effects of a Change.
 const (
 	Rounded     = "rounded"
+	RoundedPart = "with a part that is rounded or cut to fit its type"
 	Shortened   = "shortened to fit its type"
 	NonFinite   = "read as NULL, because there is no NaN and no infinity"
 	Placeholder = "read as NULL"

@@ -52,6 +52,8 @@ type Traits struct {
 	// Database is the name of the attached directory that has the table, or "".
 	Database string
 
+	// Strict means that the table is stored, and enforces its types.
+	Strict bool
 	// Sample means that the table has only the first rows of its files.
 	Sample bool
 	// Typed means that a schema gives files their types, also in columns without values.

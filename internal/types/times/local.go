@@ -103,3 +103,26 @@ func (z *Zone) SetOffset(f *Form, t Time) {
 		f.Ahead, f.Tail = int32(ahead), Offset(int(ahead), f.T)
 	}
 }
+
+// HasNanos reports whether the text of a time has a fraction with digits beyond microseconds, other
+// than zeros.
+func HasNanos(s string) bool {
+	const microDigits = 6
+	digits := -1 // since the last point or comma; -1 after anything else
+	for i := range len(s) {
+		switch c := s[i]; {
+		case c == '.' || c == ',':
+			digits = 0
+		case c-'0' > 9 || digits < 0:
+			digits = -1
+		case digits >= microDigits && c != '0':
+			return true
+		default:
+			digits++
+		}
+	}
+	return false
+}
+
+// IsMidnight reports whether t is the start of a day.
+func (t Time) IsMidnight() bool { return t.Sec%daySeconds == 0 && t.Nano == 0 }

@@ -81,7 +81,7 @@ func (r *reporter) report(b *vector.Batch, out *vector.Vec, args ...*vector.Vec)
 		check = c.Check
 		if c.Func == function.OfUnits { // the argument would mean nothing to users
 			args = []*vector.Vec{out}
-		} else if c.Func == function.SameNumber {
+		} else if c.Func == function.SameNumber || c.Func == function.SameFloat {
 			r.reportNarrowed(b, out, args)
 			return
 		} else if c.Func.Class == function.ClassWide && c.Func != function.WideOfText {
@@ -134,7 +134,7 @@ func (r *reporter) reportWide(b *vector.Batch, c *plan.Call, out *vector.Vec, ar
 	b.Lose(r, l)
 }
 
-// reportNarrowed is report for function.SameNumber.
+// reportNarrowed is report for function.SameNumber and SameFloat.
 func (r *reporter) reportNarrowed(b *vector.Batch, out *vector.Vec, args []*vector.Vec) {
 	var lost lostRows
 	for _, row := range out.Lost {
@@ -143,9 +143,26 @@ func (r *reporter) reportNarrowed(b *vector.Batch, out *vector.Vec, args []*vect
 	l := loss.Loss{Column: args[2].Text(0), Effect: "the type INT has rounded", Advice: args[3].Text(0), Rows: lost.rows}
 	if out.Type == column.Bool {
 		l.Effect = "the type BOOL stores true for"
+	} else if args[0].Type == column.String {
+		l.Effect = "the type FLOAT stores 0 for"
 	}
-	l.Example = strings.TrimSuffix(lost.example.String(), ".0")
+	l.Example = strings.Clone(strings.TrimSuffix(lost.example.String(), ".0"))
 	b.Lose(r, l)
+}
+
+// reportRounded reports the rows that a cast of given has noted in out.Rounded. r may be nil.
+func (r *reporter) reportRounded(b *vector.Batch, out, given *vector.Vec) {
+	if r == nil || b.Losses == nil {
+		return
+	}
+	var lost lostRows
+	for _, row := range out.Rounded {
+		lost.add(given.Value(int(row)))
+	}
+	b.Lose(r, loss.Loss{
+		Column: columnName(plan.Children(r.e)[0]), Effect: loss.PartRounded, Advice: loss.PartRoundedAdvice,
+		Example: function.Quote(lost.example.Str), Rows: lost.rows,
+	})
 }
 
 // culprit returns the argument that is most likely the cause of a loss in a row.

@@ -380,6 +380,9 @@ func (n *call) apply(b *vector.Batch) (*vector.Vec, error) {
 	} else if len(n.out.Lost) > 0 {
 		n.lost.report(b, &n.out, n.args...)
 	}
+	if len(n.out.Rounded) > 0 {
+		n.lost.reportRounded(b, &n.out, n.args[0])
+	}
 	if n.convertsTimes && !same {
 		b.Losses.CountTimeTexts(int64(b.Len()))
 	}

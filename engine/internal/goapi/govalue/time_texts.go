@@ -1,6 +1,7 @@
 package govalue
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -17,21 +18,21 @@ type timeTexts struct {
 }
 
 // readPartsInZone makes w read the strings within values of a nested type as times in w.zone, which
-// has the given name.
-func (w *writer) readPartsInZone(to sqltype.Type, zone string) {
-	if w.zone != nil && to.IsNested() && to.HasTimes() {
-		texts, _ := function.NewTimeTexts(zone, 0) // the zone exists
+// has the given name, and in the style of a dialect.
+func (w *writer) readPartsInZone(to sqltype.Type, zone string, style function.TimeStyle) {
+	if mayChange := w.zone != nil || style != 0; mayChange && to.IsNested() && to.HasTimes() {
+		texts, _ := function.NewTimeTexts(cmp.Or(zone, "UTC"), style) // the zone exists
 		w.texts = &timeTexts{TimeTexts: texts}
 	}
 }
 
 // SetZone makes t read strings for times, at any depth, in the zone of a session. A time.Time has
 // its day there. It does nothing for the zone "".
-func (t *Target) SetZone(zone string) error {
+func (t *Target) SetZone(zone string, style function.TimeStyle) error {
 	if zone == "" || !t.tree.HasTimes() {
 		return nil
 	}
-	texts, err := function.NewTimeTexts(zone, 0) // nanoseconds stay, as those of a time.Time do
+	texts, err := function.NewTimeTexts(zone, style)
 	t.writer.texts, t.writer.zone = &timeTexts{TimeTexts: texts}, times.SessionZone(zone)
 	return err
 }

@@ -17,18 +17,18 @@ func NewColumnConverter(bind BindCast, o *sor.Options, name string, from sqltype
 		return nil
 	}
 	c.from = from
+	if c.rule != nil && !c.hasTexts() { // the cast applies the zone
+		c.rule.texts = nil
+	}
 	if !c.castsColumn() || c.bind() != nil {
 		return nil
 	}
 	return c
 }
 
-// HasTexts reports whether the values are converted like the fields of a text file.
-func (c *Converter) HasTexts() bool { return c.from.IsOnly(column.String) }
-
 // ResultType returns the type of the converted values. Texts may still need the conformer.
 func (c *Converter) ResultType() sqltype.Type {
-	if c.HasTexts() && !c.isParsed() {
+	if c.hasTexts() && !c.isParsed() {
 		return textType
 	}
 	return c.to.Base()
@@ -38,13 +38,13 @@ func (c *Converter) castsColumn() bool {
 	from, to := c.from, c.to
 	_, err := plan.Assign(plan.NewColumn(0, "x", from), to)
 	switch {
-	case c.widens:
-		return c.HasTexts()
+	case c.rule != nil && c.rule.Widens:
+		return c.hasTexts()
 	case err != nil:
 		return true
 	case to.Sub == sqltype.Blob: // a file without types has the bytes as strings
 		return false
-	case c.HasTexts():
+	case c.hasTexts():
 		return c.passes != nil || to.Seen().Of == column.Decimal
 	case to.IsOnly(column.String):
 		return from.IsInstant() || from.Depth() > 0 || c.passes != nil
@@ -56,7 +56,7 @@ func (c *Converter) castsColumn() bool {
 
 // CastVector returns the rows of v that need a cast, and its results.
 func (c *Converter) CastVector(v *vector.Vec) (rows []int32, _ []readoptions.Converted) {
-	screens := c.HasTexts() && !c.isParsed() && c.passes != nil
+	screens := c.hasTexts() && !c.isParsed() && c.passes != nil
 	for row := range v.Len() {
 		if !v.IsNull(row) && !(screens && c.passes(v.Text(row))) {
 			rows = append(rows, int32(row))
@@ -67,8 +67,12 @@ func (c *Converter) CastVector(v *vector.Vec) (rows []int32, _ []readoptions.Con
 	}
 	var chosen vector.Vec
 	chosen.Gather(v, rows)
-	if c.HasTexts() {
+	if c.hasTexts() {
 		return rows, c.Convert(chosen.Strings())
 	}
-	return rows, c.castAll(&chosen)
+	results := c.castAll(&chosen)
+	if c.rule != nil {
+		results = c.admit(results, c.to.Base())
+	}
+	return rows, results
 }

@@ -6,132 +6,61 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec/eval"
-	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/plan/lower"
-	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/types/decimal"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 	"github.com/eau2db/eau2/internal/types/sqltype"
-	"github.com/eau2db/eau2/sor"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
-// Without an option, an existing table decides on a value that its column could store, but its type
-// has not: a strict one refuses it, and another keeps it. The converter asks for the table's own
-// condition while the line of the value is known.
-
-// tableCheck computes plan.Misfit for a column.
-type tableCheck struct {
-	misfit *eval.Evaluator // nil if the table takes all values
-	code   string
-}
-
-func newTableCheck(t sqltype.Type) *tableCheck {
-	misfit, code := plan.Misfit(plan.NewColumn(0, "x", t), t)
-	if misfit == nil {
-		return &tableCheck{}
-	}
-	return &tableCheck{eval.New(lower.Expr(misfit)), code}
-}
-
-// failing returns those of some results whose values the type has not. An error is left to the
-// commit.
-func (t *tableCheck) failing(results []readoptions.Converted, among []int) []int {
-	if t.misfit == nil {
-		return nil
-	}
-	in := vector.Make(results[among[0]].Value.Type, len(among))
-	for row, i := range among {
-		in.Set(row, results[i].Value)
-	}
-	out, err := t.misfit.Eval(vector.NewBatch(len(among), []*vector.Vec{in}))
-	failing := among[:0]
-	for row := 0; err == nil && row < len(among); row++ {
-		if out.Value(row).Bool() {
-			failing = append(failing, among[row])
-		}
-	}
-	return failing
-}
-
-// outsideOfType returns the results that a strict table refuses, and those that are no JSON for a
-// column that widens.
-func (c *Converter) outsideOfType(results []readoptions.Converted) []int {
-	var open []int
-	for i := range results {
-		if c.mayBeOutside(results[i].Value) {
-			open = append(open, i)
-		}
-	}
-	if open == nil || c.widens && !c.HasPolicy {
-		return open
-	}
-	if c.check == nil {
-		c.check = newTableCheck(c.to)
-	}
-	return c.check.failing(results, open)
-}
-
-func (c *Converter) mayBeOutside(v column.Value) bool {
-	switch {
-	case !v.Valid || v.Type == column.Bool:
-		return false
-	case c.isParsed():
-		return c.to.Overflows(v)
-	}
-	return c.passes != nil && !c.passes(v.Str)
-}
-
-// dropRefused makes misfits of the results that the session's cast has let pass, but that a strict
-// table refuses. An option says what becomes of these.
-func (c *Converter) dropRefused(results []readoptions.Converted) {
-	if c.Into != readoptions.StrictTable || !c.HasPolicy {
-		return
-	}
-	for _, i := range c.outsideOfType(results) {
-		results[i] = c.misfit()
-	}
-}
-
-// askTable marks the results that the table refuses, or keeps as text.
-func (c *Converter) askTable(texts []string, results []readoptions.Converted) {
-	isStrict := c.Into == readoptions.StrictTable
-	isLeftToConformer := c.hasParts() && !c.widens
-	if isLeftToConformer || c.isParsed() && !isStrict {
-		return
-	}
+// read returns the values that some texts spell, for the rule. Most texts are plain numbers, or
+// stand for themselves. The session's cast reads the others, and with an option such as on_mismatch
+// also says which values the type has in its dialect.
+func (c *Converter) read(texts []string) []readoptions.Converted {
+	isListed := c.to.IsEnum() || c.hasParts() && !c.rule.Widens
+	castsAll := c.HasPolicy && (c.isParsed() || isListed)
+	c.results = slices.Grow(c.results[:0], len(texts))[:len(texts)]
+	var rows []int
+	var others []string
 	for i, text := range texts {
-		if r := &results[i]; r.Misfit {
-			r.Value = storedNumber(text, c.to.Storage)
-			r.Misfit = !r.Value.Valid
+		c.results[i] = readoptions.Converted{Value: c.plainValue(text)}
+		if castsAll || !c.results[i].Value.Valid {
+			rows, others = append(rows, i), append(others, text)
 		}
 	}
-	for _, i := range c.outsideOfType(results) {
-		if isStrict && !c.widens {
-			results[i].Refusal = c.check.code
-		} else {
-			results[i].Effect = c.unreadable()
+	for k, cast := range c.castTexts(others) {
+		if r := &c.results[rows[k]]; !r.Value.Valid || cast.Misfit {
+			*r = c.readByCast(others[k], cast)
 		}
 	}
+	return c.results
 }
 
-// ChecksAllTexts reports whether a strict table is sure to take what c lets pass. Dates and digits
-// may still change in the conformer.
-func (c *Converter) ChecksAllTexts() bool {
-	isNested, mayChange := c.widens || c.hasParts(), c.to.Of.IsTime() || c.isParsed()
-	isScreened := c.Into == readoptions.StrictTable && c.passes != nil
-	return isScreened && !isNested && !mayChange
-}
-
-// IsFromPath reports whether the path of a file gives the values of a column.
-func IsFromPath(so *sor.Options, name string) bool {
-	isIt := func(f column.Field) bool { return strings.EqualFold(f.Name, name) }
-	return strings.EqualFold(name, so.FileColumn) || slices.ContainsFunc(so.FileFields, isIt)
-}
-
-// unreadable returns the effect for a text that is kept.
-func (c *Converter) unreadable() string {
-	return "cannot be read as " + c.TypeName() + ", so the text stays as it is"
+// plainValue returns the value of a text that needs no cast, and else NULL.
+func (c *Converter) plainValue(text string) column.Value {
+	isRead := true
+	switch t := &c.to; {
+	case c.isParsed():
+		return storedNumber(text, t.Storage)
+	case t.Sub == sqltype.Blob:
+		isRead = false
+	case t.Sub == sqltype.UUID:
+		_, isRead = sqltype.ParseUUID(text)
+	case t.Of.IsTime():
+		_, isRead = c.rule.timeOf(text, c.knownOrder())
+		isRead = isRead || c.rule.isTimeInSomeOrder(text) || c.Zone != "" && strings.EqualFold(text, "epoch")
+	case t.Of == column.Time, t.Of == column.Interval:
+		_, why := c.rule.appendTimeOfDay(nil, text)
+		isRead = why != Unreadable
+	case t.IsNested():
+		isRead = t.IsAnyJSON() && !c.HasPolicy || jsontext.Valid(text)
+	}
+	if !isRead {
+		return column.Null(column.String)
+	}
+	return column.StringValue(text)
 }
 
 // storedNumber returns a plain number as a column stores it, whatever its range, or else NULL.
@@ -143,11 +72,85 @@ func storedNumber(text string, storage column.Type) column.Value {
 			return column.IntValue(n)
 		}
 	case storage == column.Float:
-		if x, err := strconv.ParseFloat(text, 64); err == nil {
+		if x, err := strconv.ParseFloat(text, 64); err == nil && !function.Underflows(text) {
 			return column.FloatValue(x)
 		}
 	case storage == column.String:
 		return column.StringValue(text)
 	}
 	return column.Null(storage)
+}
+
+// readByCast returns what the rule gets for a text, given its cast.
+func (c *Converter) readByCast(text string, cast readoptions.Converted) readoptions.Converted {
+	switch {
+	case c.to.Sub == sqltype.Blob:
+		return settleBlob(text, cast)
+	case c.isParsed(), !cast.Misfit && cast.Effect != readoptions.Shortened:
+		return cast
+	}
+	if null, ok := c.placeholder(text); ok && cast.Misfit {
+		return null
+	} else if cast.Misfit && c.HasPolicy {
+		return cast
+	}
+	return readoptions.Converted{Value: column.StringValue(text)} // the rule says what is wrong
+}
+
+// admit applies the rule to the values of some results, which have the type from.
+func (c *Converter) admit(results []readoptions.Converted, from sqltype.Type) []readoptions.Converted {
+	from.Storage = c.to.Storage
+	c.values.Reset(c.to.Storage, len(results))
+	for i := range results {
+		c.values.Set(i, results[i].Value)
+	}
+	stored, verdicts, err := c.rule.Admit(&c.values, from)
+	if err != nil { // a value is too long
+		for i := range results {
+			results[i].Refusal = sqlstate.Of(err)
+		}
+		return results
+	}
+	for i := range results {
+		results[i].Value = stored.Value(i)
+	}
+	for _, v := range verdicts {
+		switch r := &results[v.Row]; {
+		case v.IsMismatch:
+			*r = c.misfit()
+		case v.Refusal != "":
+			r.Refusal = v.Refusal
+		case v.Reason == DroppedMember:
+			r.Effect, r.Example = c.rule.effectOf(v.Reason), v.Value.Str
+		default:
+			r.Effect = c.rule.effectOf(v.Reason)
+		}
+	}
+	return results
+}
+
+// newRuleScreen is newScreen for a Converter with a rule.
+func (c *Converter) newRuleScreen() func(string) bool {
+	switch t := c.to; {
+	case c.rule.Widens, t.IsAnyJSON():
+		return jsontext.Valid
+	case t.IsNested():
+		return passesNone
+	case t.Of.IsTime():
+		return func(s string) bool { return c.rule.keepsTime(s, c.knownOrder()) }
+	case t.Of == column.Time, t.Of == column.Interval:
+		return func(s string) bool {
+			if times.IsPlainTimeOfDay(s) {
+				return true
+			}
+			changed, why := c.rule.appendTimeOfDay(nil, s)
+			return changed == nil && why == Kept
+		}
+	case t.IsPlain() && t.Length > 0 && c.rule.IsStrict:
+		return func(s string) bool { return len(s) <= int(t.Length) || c.isInDomain(s) }
+	case t.RoundsDigits():
+		isInRange := c.newRangeScreen()
+		return func(s string) bool { return c.rule.keepsDigits(s) && (isInRange == nil || isInRange(s)) }
+	}
+	return c.newRangeScreen()
 }

@@ -1,6 +1,7 @@
 package conform
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -9,27 +10,35 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/files/readoptions"
+	"github.com/eau2db/eau2/internal/types/jsontext"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
-// TextCast casts the fields of one column of a stream, a vector at a time, as those of a file are
-// cast. It is for one goroutine, and a result is valid until the next call of its method.
+// TextCast reads the texts of a program or a stream for one column, a vector at a time, by the
+// session's cast. It is for one goroutine, and a result is valid until the next call of its method.
 type TextCast struct {
-	all        *Converter
+	caster
+	rule       *Rule
+	tally      *loss.Tally
 	plain      *eval.Evaluator // the strict cast of numbers and booleans; nil for other types
 	separators separators
 	rest       []int
 }
 
-// NewTextCast returns the cast to the type of a column in a dialect and a zone. Its instants are in
-// UTC.
-func NewTextCast(bind BindCast, dialect, zone string, to sqltype.Type) *TextCast {
-	casts := readoptions.Casts{Dialect: dialect, Zone: zone, Into: readoptions.NewTable, HasPolicy: true}
-	c := &TextCast{all: &Converter{Casts: casts, bindCast: bind, from: textType, to: to}}
-	if to.Storage != column.String {
+// NewTextCast returns the cast to the type of a column, in a dialect. Its instants are in UTC. It
+// counts what it loses in a Tally.
+func NewTextCast(bind BindCast, dialect string, to Column, losses *loss.Tally) *TextCast {
+	c := &TextCast{rule: NewRule(to), tally: losses}
+	c.bindCast, c.dialect, c.zone, c.from, c.to = bind, dialect, to.Zone.Name, textType, to.Type
+	c.needsAllParts = true
+	if to.Type.Sub == sqltype.Float32 { // the table rounds, and warns
+		c.to = sqltype.Type{Storage: column.Float}
+	}
+	if storage := to.Type.Storage; storage != column.String {
 		x := plan.NewColumn(0, "x", textType)
-		c.plain = eval.New(plan.TypedCall(function.TryFromText, sqltype.Type{Storage: to.Storage}, x))
+		c.plain = eval.New(plan.TypedCall(function.TryFromText, sqltype.Type{Storage: storage}, x))
 	}
 	return c
 }
@@ -39,7 +48,7 @@ func NewTextCast(bind BindCast, dialect, zone string, to sqltype.Type) *TextCast
 // such as 2.500 if the column has shown that points separate thousands.
 func (c *TextCast) Plain(fields, values *vector.Vec) (rest []int) {
 	c.castPlain(fields, values)
-	to := &c.all.to
+	to := &c.to
 	mayShowSeparator := len(c.rest) > 0 || to.Storage == column.Float && !c.separators.HasPoint
 	isNumber := to.Storage == column.Int || to.Storage == column.Float || to.RoundsDigits()
 	if isNumber && mayShowSeparator && c.rewrite(fields.Str) {
@@ -56,7 +65,7 @@ func (c *TextCast) castPlain(fields, values *vector.Vec) {
 		copy(values.Float, cast.Float)
 		copy(values.Bool, cast.Bool)
 	}
-	isDecimal := c.all.to.Of == column.Decimal
+	isDecimal := c.to.Of == column.Decimal
 	c.rest = c.rest[:0]
 	for row, s := range fields.Str {
 		isTooLong := isDecimal && len(s) > floatDigits
@@ -64,16 +73,34 @@ func (c *TextCast) castPlain(fields, values *vector.Vec) {
 			values.Set(row, column.Null(values.Type))
 		} else if cast == nil || cast.IsNull(row) || isTooLong {
 			c.rest = append(c.rest, row)
+		} else if values.Type == column.Float && cast.Float[row] == 0 && function.Underflows(s) {
+			c.rest = append(c.rest, row)
 		}
 	}
 }
 
 // All casts texts as the session does. They are misfits if that would only pass them on.
 func (c *TextCast) All(texts []string) []readoptions.Converted {
-	if len(texts) == 0 || !c.all.castsFields() {
+	if len(texts) == 0 || !hasOwnTexts(c.to) {
 		return slices.Repeat([]readoptions.Converted{{Misfit: true}}, len(texts))
 	}
-	return c.all.castAll(&vector.Vec{Type: column.String, Str: texts})
+	results := c.castTexts(texts)
+	for i, text := range texts {
+		r, given := &results[i], column.StringValue(text)
+		switch isJSON := c.hasParts() && jsontext.Valid(text); {
+		case r.Misfit:
+		case isJSON, c.to.Of == column.Time && !c.to.Has(text) && c.to.Has(r.Value.Str):
+			r.Value, _ = c.rule.AdmitValue(given, textType, c.tally) // the cast does not say what it drops
+		case r.Effect == readoptions.RoundedPart:
+			c.rule.count(c.tally, []Verdict{{Reason: RoundedPart, Value: given}})
+		case r.Effect == readoptions.Rounded:
+			c.tally.Add(c, loss.Loss{
+				Column: c.rule.Name, Effect: "its type has rounded", Example: fmt.Sprintf("'%.40s'", text),
+				Advice: "a CAST to that type does so without a warning", Rows: 1,
+			})
+		}
+	}
+	return results
 }
 
 // TakeGuess returns a field that can be read with both decimal separators, if others have shown the
@@ -97,7 +124,7 @@ func (c *TextCast) rewrite(fields []string) (changed bool) {
 		a, _ := sqltype.ParseAmount(fields[row], ',')
 		pairs = append(pairs, fields[row], string(a.Append(nil)))
 	}
-	results := c.All(pairs)
+	results := c.castTexts(pairs)
 	for i, row := range unclear {
 		if !results[2*i].Misfit && !results[2*i+1].Misfit {
 			fields[row], changed = pairs[2*i+1], true

@@ -7,7 +7,7 @@ import (
 
 // Value returns v as a new column of type t stores it, and the warnings.
 func Value(name string, t sqltype.Type, v column.Value) (column.Value, []string, error) {
-	c := &Conformer{w: newTable{}, foreign: map[int]bool{}, guessed: map[int]bool{}}
+	c := newConformer(newTable{})
 	c.Schema.Add(name, t)
 	b := column.NewBuilder(t.Storage, nil).FindTimes(t.Of)
 	b.Append(v)

@@ -40,6 +40,10 @@ type Decoder struct {
 	own    *times.Zone // see checkOffset; nil for UTC
 	clock  times.Writer
 	buf    []byte
+
+	// KeepsExcess makes a time keep what its text has beyond its type: the time of day of a date,
+	// or digits beyond microseconds. HasExcess says that the last value has.
+	KeepsExcess, HasExcess bool
 }
 
 // NewDecoder returns a Decoder. Values that are rounded or become NULL are counted in losses, which
@@ -57,7 +61,7 @@ func NewDecoder(oid OID, binary bool, name string, losses *loss.Tally) *Decoder 
 func (d *Decoder) InZone(name string) *Decoder {
 	if d.typ.OID == Timestamptz {
 		d.zone = times.SessionZone(name)
-	} else if d.typ.OID == Timestamp {
+	} else if d.typ.OID == Timestamp || d.typ.OID == Time {
 		d.own = times.SessionZone(name)
 	} else if d.elem != nil {
 		d.elem.InZone(name)
@@ -68,6 +72,7 @@ func (d *Decoder) InZone(name string) *Decoder {
 // Value returns the value of data, of the type that Engine gives. nil is NULL. A string is valid
 // until the next call, and while data does not change.
 func (d *Decoder) Value(data []byte) (column.Value, error) {
+	d.HasExcess = false
 	if data == nil {
 		return column.Null(d.engine.Storage), nil
 	}
@@ -88,14 +93,7 @@ func (d *Decoder) ofText(s string) (column.Value, error) {
 	case Date, Timestamp, Timestamptz:
 		return d.instant(trim(s))
 	case Time:
-		micros, _, ok := times.ParseLocalTimeOfDay(trim(s))
-		if !ok { // 24:00
-			micros, ok = times.ParseTimeOfDay(trim(s))
-		}
-		if ok {
-			return d.made(times.AppendTimeOfDay(d.buf[:0], micros))
-		}
-		return d.invalid(s)
+		return d.timeOfDay(s)
 	case Interval:
 		if iv, ok := times.ParseInterval(trim(s)); ok {
 			return d.made(iv.Append(d.buf[:0]))

@@ -14,7 +14,9 @@ var errDimensions = sqlstate.New(sqlstate.FeatureNotSupported,
 
 // addElement adds an element to the list in d.buf.
 func (d *Decoder) addElement(data []byte) error {
+	d.elem.KeepsExcess = d.KeepsExcess
 	v, err := d.elem.Value(data)
+	d.HasExcess = d.HasExcess || d.elem.HasExcess
 	if len(d.buf) > 1 {
 		d.buf = append(d.buf, ',')
 	}

@@ -11,6 +11,7 @@ import (
 // long as that of Value.
 func (d *Decoder) Set(v *vector.Vec, row int, data []byte) error {
 	ok, s, err := false, view(data), error(nil)
+	d.HasExcess = false
 	switch oid := d.typ.OID; {
 	case data == nil:
 	case oid == Text:

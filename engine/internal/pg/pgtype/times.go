@@ -4,6 +4,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -197,7 +198,28 @@ func (d *Decoder) instant(s string) (column.Value, error) {
 	return d.time(t)
 }
 
-// checkOffset reports the offset of a timestamp, unless it is 0 or that of the session's zone,
+// timeOfDay reads the text of a time, and ignores an offset.
+func (d *Decoder) timeOfDay(text string) (column.Value, error) {
+	s := trim(text)
+	micros, zoned, ok := times.ParseLocalTimeOfDay(s)
+	if !ok { // 24:00
+		micros, ok = times.ParseTimeOfDay(s)
+	} else if zoned {
+		inUTC, _ := times.ParseTimeOfDay(s)
+		const halfDay = times.DayMicros / 2
+		ahead := (micros-inUTC+3*halfDay)%times.DayMicros - halfDay
+		d.checkOffset(s, times.Time{Sec: time.Now().Unix()}, ahead/1e6)
+	}
+	if !ok {
+		return d.invalid(text)
+	}
+	if d.HasExcess = d.KeepsExcess && !zoned && times.HasNanos(s); d.HasExcess {
+		return column.StringValue(s), nil
+	}
+	return d.made(times.AppendTimeOfDay(d.buf[:0], micros))
+}
+
+// checkOffset reports the offset of a local time, unless it is 0 or that of the session's zone,
 // which JDBC adds to each local time.
 func (d *Decoder) checkOffset(s string, instant times.Time, ahead int64) {
 	isOwn := d.own != nil && d.own.Ahead(instant.Sec*1e6) == ahead*1e6
@@ -207,7 +229,8 @@ func (d *Decoder) checkOffset(s string, instant times.Time, ahead int64) {
 }
 
 func (d *Decoder) time(t times.Time) (column.Value, error) {
-	if d.typ.OID == Date {
+	d.HasExcess = d.KeepsExcess && (t.Nano%1e3 != 0 || d.typ.OID == Date && !t.IsMidnight())
+	if d.typ.OID == Date && !d.HasExcess {
 		return d.made(d.clock.Append(d.buf[:0], &times.Date, t))
 	}
 	return d.made(d.clock.Append(d.buf[:0], &times.Full, t))

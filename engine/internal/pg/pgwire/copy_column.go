@@ -13,7 +13,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
-	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
 
@@ -27,6 +26,7 @@ type copyColumn struct {
 	decoder *pgtype.Decoder         // that of parameters
 	narrow  map[int]*pgtype.Decoder // decoders by size: ADBC sends the types of its CREATE TABLE
 	cast    *conform.TextCast       // nil for the binary format
+	excess  *conform.Rule           // likewise
 
 	fields vector.Vec // the texts of a batch
 	values vector.Vec
@@ -44,7 +44,9 @@ func (r *copyReader) newColumn(name string, t sqltype.Type, losses *loss.Tally) 
 	c := &copyColumn{name: name, stored: t, losses: losses, decoder: decoder(oid).InZone(r.zone)}
 	switch {
 	case !r.Binary:
-		c.cast = conform.NewTextCast(sql.BindCast, r.dialect.String(), r.zone, t)
+		zone := conform.Zone{Name: r.zone, Style: r.dialect.Rules().TimeStyle}
+		c.cast = conform.NewTextCast(sql.BindCast, r.dialect.String(), conform.Column{Name: name, Type: t, Zone: zone}, losses)
+		c.decoder.KeepsExcess, c.excess = true, excessRule(name, t)
 	case oid == pgtype.Int8:
 		c.narrow = map[int]*pgtype.Decoder{2: decoder(pgtype.Int2), 4: decoder(pgtype.Int4)}
 	case oid == pgtype.Float8:
@@ -109,9 +111,6 @@ func (c *copyColumn) convert(n int) (bad int, _ error) {
 		if result.Misfit || !utf8.ValidString(s) || strings.IndexByte(s, 0) >= 0 {
 			return row, c.decode(row, s) // clients know PostgreSQL's errors
 		}
-		if result.Effect == readoptions.Rounded {
-			c.warn(s, loss.Loss{Column: c.name, Effect: "its type has rounded", Advice: "a DOUBLE keeps the fraction"})
-		}
 		c.values.Set(row, result.Value)
 	}
 	return n, nil
@@ -124,6 +123,11 @@ func (c *copyColumn) decode(row int, s string) error {
 		data = unsafe.Slice(unsafe.StringData(s), len(s))
 	}
 	err := c.decoder.Store(&c.values, row, data, &c.stored)
+	if err == nil && c.decoder.HasExcess {
+		v, err := c.excess.AdmitValue(c.values.Value(row), textType, c.losses)
+		c.values.Set(row, v)
+		return err
+	}
 	if err == nil && c.values.Type == column.String && unsafe.StringData(c.values.Str[row]) != unsafe.StringData(s) {
 		c.keep(row)
 	}

@@ -150,8 +150,7 @@ func (c *conn) bind(m *pgproto3.Bind) error {
 	p, losses := &portal{prepared: st, formats: m.ResultFormatCodes}, new(loss.Tally)
 	zone := c.Settings().Zone()
 	for i := range st.Params {
-		d := pgtype.NewDecoder(pgtype.OID(st.oids[i]), binary[i], "$"+strconv.Itoa(i+1), losses)
-		v, _, err := d.InZone(zone).Decode(m.Parameters[i])
+		v, err := decodeParameter(pgtype.OID(st.oids[i]), binary[i], m.Parameters[i], "$"+strconv.Itoa(i+1), zone, losses)
 		if err != nil {
 			return errorf("", "parameter $%d: %w", i+1, err)
 		}

@@ -103,10 +103,14 @@ var documentedDifferences = []struct{ pattern, page, quote string }{
 
 func TestManualHasTheDifferencesBetweenWays(t *testing.T) {
 	for _, d := range documentedDifferences {
-		page, err := os.ReadFile("../../../../docs/" + d.page)
-		must(t, err)
-		if !strings.Contains(string(page), d.quote) {
-			t.Errorf("%s does not say %q", d.page, d.quote)
-		}
+		checkQuote(t, d.page, d.quote)
+	}
+}
+
+func checkQuote(t *testing.T, name, quote string) {
+	page, err := os.ReadFile("../../../../docs/" + name)
+	must(t, err)
+	if !strings.Contains(string(page), quote) {
+		t.Errorf("%s does not say %q", name, quote)
 	}
 }

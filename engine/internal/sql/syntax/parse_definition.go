@@ -19,12 +19,14 @@ type Alteration struct {
 	Text     string
 	Type     sqltype.Type
 	Enums    []Ref // the enum types in Type, which has their names as they are written
-	Columns  []Ref
-	Primary  bool
-	Always   bool
-	Start    int64
-	Query    *Query
-	Parts    []Alteration
+	// HasLength says that a list in Type was written with a length that a cast would check.
+	HasLength bool
+	Columns   []Ref
+	Primary   bool
+	Always    bool
+	Start     int64
+	Query     *Query
+	Parts     []Alteration
 
 	Check      Check
 	Index      *Index
@@ -80,6 +82,7 @@ func (p *parser) columnType(a *Alteration) error {
 			return err
 		}
 		a.Type, p.i = p.ofColumn(t), t.Hi+1
+		a.HasLength = p.Dialect.Rules().SizedCasts && slices.ContainsFunc(t.Lengths, func(n int) bool { return n >= 0 })
 		for _, n := range t.Enums {
 			a.Enums = append(a.Enums, Ref{Name: n.Name, Pos: p.Pos(n.Hi)})
 		}

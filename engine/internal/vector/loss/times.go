@@ -1,20 +1,21 @@
 package loss
 
-import "github.com/eau2db/eau2/internal/match"
+import "github.com/eau2db/eau2/internal/types/times"
 
-// The Effect and the Advice for an offset in the text of a local time.
+// The Effects and the Advice for an offset in the text of a local time, and for digits beyond
+// microseconds.
 const (
 	OffsetIgnored = "the offset was ignored in"
 	OffsetAdvice  = "a TIMESTAMPTZ keeps the instant"
+	NanosCut      = "only microseconds were kept of"
+	NanosAdvice   = "TEXT keeps all digits"
 )
-
-var beyondMicros = match.Regexp(`[.,]\d{6}0*[1-9]`)
 
 // OfTimeInput returns the Effect and the Advice for the text of a time whose type has no place for
 // its offset, or for its last digits.
 func OfTimeInput(text string) (effect, advice string) {
-	if beyondMicros().MatchString(text) {
-		return "only microseconds were kept of", "TEXT keeps all digits"
+	if times.HasNanos(text) {
+		return NanosCut, NanosAdvice
 	}
 	return OffsetIgnored, OffsetAdvice
 }

@@ -1,0 +1,69 @@
+package sqltest
+
+import (
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
+)
+
+func TestTheTextOfADeclaredTimeHasTheUsualForm(t *testing.T) {
+	days := WriteFile(t, "days.csv", "day,at\n20240105,9:30 PM\n5 Jan 2024,21:30:00\n")
+	for _, dialect := range []string{"duckdb", "postgres"} {
+		Expect(t, OpenEngine(t, Options{Dialect: dialect}), `
+			CREATE TABLE t (day DATE, at TIME)
+			COPY t FROM '`+days+`'
+			SELECT DISTINCT day::TEXT, at::TEXT FROM t => 2024-01-05 21:30:00
+			SELECT left(day::TEXT, 7) || COUNT(*) FROM t GROUP BY day::TEXT => 2024-012
+			SELECT MIN(day)::TEXT FROM t => 2024-01-05
+			WITH u AS (SELECT day AS d FROM t UNION ALL SELECT day FROM t) SELECT DISTINCT d::TEXT FROM u => 2024-01-05
+			SELECT DISTINCT COALESCE(day, DATE '2000-01-01')::TEXT FROM t => 2024-01-05`)
+	}
+	Expect(t, OpenEngine(t, Options{Dialect: "duckdb"}),
+		"SELECT day::TEXT FROM '"+WriteFile(t, "named.csv", "day\n5 Jan 2024\n")+"' => 5 Jan 2024")
+}
+
+func TestAColumnWarnsOfWhatItRoundsWithinANestedValue(t *testing.T) {
+	marks := WriteFile(t, "marks.jsonl", "{\"marks\": [1, 2]}\n{\"marks\": [1.6, 2.4]}\n")
+	for _, dialect := range []string{"standard", "duckdb", "postgres"} {
+		Expect(t, OpenEngine(t, Options{Dialect: dialect}), `
+			CREATE TABLE t (marks INTEGER[], prices DECIMAL(4, 1)[], days DATE[])
+			COPY t (marks) FROM '`+marks+`' => warning: marks.jsonl:2: column marks: 1 value such as "[1.6, 2.4]"
+			LOAD '`+marks+`' INTO u (marks INTEGER[]) => warning: marks.jsonl:2: column marks: 1 value
+			INSERT INTO t (marks) VALUES (ARRAY[1.6, 2.4]) => warning: has rounded or cut a part of 1 value
+			INSERT INTO t (marks) SELECT ARRAY[range / 2.0] FROM range(10) => warning: a part of 5 values
+			INSERT INTO t (prices) SELECT ARRAY[range + 0.25] FROM range(3) => warning: a part of 3 values
+			UPDATE t SET days = ARRAY[TIMESTAMP '2024-01-05 10:00:00'] => warning: has rounded or cut a part`)
+	}
+	Expect(t, OpenEngine(t, Options{Dialect: "duckdb"}), `
+		CREATE TABLE pairs (xy INT[2]) => warning: column xy takes lists of any length`)
+}
+
+func TestTheFirstDatesOfATableWarnIfNothingShowsTheirOrder(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	Expect(t, e, `
+		CREATE TABLE t (day DATE)
+		INSERT INTO t VALUES ('01/02/2024') => warning: does not know the order of day and month
+		CREATE TABLE u (day DATE)`)
+	if got := warningsOfLoad(t, e, "INSERT INTO u VALUES ('01/02/2024'), ('31/12/2023')"); got != "" {
+		t.Errorf("dates that show their order: %s", got)
+	}
+}
+
+// An argument loses the same digits when it is stored and when it is compared, also in a cached plan.
+func TestATextWithNanosecondsFindsItsRow(t *testing.T) {
+	const find = "SELECT id FROM t WHERE at = $1"
+	for _, dialect := range []string{"standard", "duckdb", "postgres"} {
+		e := OpenEngine(t, Options{Dialect: dialect})
+		RunAll(t, e, "CREATE TABLE t (id INT, at TIMESTAMP)")
+		texts := []string{"2024-01-05 10:00:00.5", "2024-01-05 11:00:00.123456789", "2024-01-05 12:00:00.987654321"}
+		for id, text := range texts {
+			RowsOf(t, e, "INSERT INTO t VALUES ($1, $2)", id, text)
+		}
+		for id, text := range texts {
+			if rows := RowsOf(t, e, find, text); len(rows) != 1 || rows[0][0].Int() != int64(id) {
+				t.Errorf("%s: %s finds %v", dialect, text, rows)
+			}
+		}
+	}
+}
