@@ -46,7 +46,7 @@ func (b *Builder) Lend() *Array {
 
 // validity returns the validity bitmap of the rows, or nil if no row is NULL.
 func (b *Builder) validity() []byte {
-	if b.firstNull() < 0 {
+	if b.FirstNull() < 0 {
 		return nil
 	}
 	valid := make([]byte, (b.n+7)/8)
@@ -62,7 +62,8 @@ func (b *Builder) validity() []byte {
 	return valid
 }
 
-func (b *Builder) firstNull() int {
+// FirstNull returns the first row that is NULL, or -1.
+func (b *Builder) FirstNull() int {
 	for i, w := range b.null {
 		if w != 0 {
 			return i*64 + bits.TrailingZeros64(w)

@@ -84,6 +84,7 @@ func (w *worker) convert(v *vector) bool {
 	}
 	w.addShapes(v)
 	w.addFiles(v.n, v.at)
+	w.noteNulls(v.n, v.at)
 	w.tally.rows += int64(v.n)
 	w.settle()
 	return true
@@ -385,6 +386,9 @@ func (w *worker) typedAs(j int, t column.Type, text []byte, quoted bool) (column
 	}
 	if fit == misfits && t == column.Bool && w.digitsAreBools(j) {
 		return convert(text, quoted, column.Bool)
+	}
+	if v.Valid && v.Type == column.Float {
+		w.noteUnderflow(j, text, v.Float)
 	}
 	return v, fit
 }

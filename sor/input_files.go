@@ -21,7 +21,7 @@ type joined struct {
 	latin          bool              // see Layout.Latin
 	headerWarnings []Problem         // about the header of a file
 	totals         []func() []Totals // the totals of each file of a CSV, when it has been read
-	readers        []*reader         // have the dialect of each file of a CSV
+	readers        []*reader         // have the dialect of each file of a CSV, or the origins of a JSON
 
 	// doubts has the warnings about the layouts of single files. moreDoubts counts further ones.
 	doubts     []string
@@ -69,7 +69,7 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 	case CSV:
 		err = j.addCSV(ctx, first, files)
 	case JSON:
-		j.files, err = objectLines(ctx, files, o)
+		err = j.addJSON(ctx, files, o)
 		o.Rows, o.SQL.InArray = "", readoptions.Default
 		o.SQL.JSON.Whole, o.SQL.JSON.Raw = false, false
 	default:
@@ -282,14 +282,6 @@ func (s *joinedStream) Close() error {
 		return nil
 	}
 	return text.Close()
-}
-
-// locate changes the position of a problem to that in its file.
-func (j *joined) locate(ctx context.Context, p *Problem) error {
-	one := []Problem{*p}
-	err := j.locateAll(ctx, one)
-	*p = one[0]
-	return err
 }
 
 // fileAt returns the name of the file at an offset of the text, and the offset where it begins.

@@ -11,6 +11,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 
@@ -31,6 +32,8 @@ type jsonText struct {
 	found  []bool         // columns for which split has found a value or null
 	grow   bool           // a new key becomes a column
 	only   bool           // a new key is ignored; otherwise, it is a field beyond the columns
+
+	skippedEmpty bool // split has ignored the key ""
 
 	expected []jsonKey // the keys that scan expects
 	gap      uint32    // 1 if scan expects a blank after a comma
@@ -162,6 +165,27 @@ func (f *jsonText) add(name string) {
 	f.names, f.found = append(f.names, name), append(f.found, false)
 }
 
+// placeEmptyKey gives the key "" to a chosen column, and reports whether it has. A query names that
+// key by its position, so the column is the only one called like c0 that no row so far has.
+func (f *jsonText) placeEmptyKey() bool {
+	if !f.skippedEmpty || f.place(nil) >= 0 {
+		return false
+	}
+	var candidates []int
+	for j, name := range f.names {
+		if !f.found[j] && len(name) > 1 && strings.TrimRight(name, "0123456789") == "c" {
+			candidates = append(candidates, j)
+		}
+	}
+	if len(candidates) != 1 {
+		return false
+	}
+	j := candidates[0]
+	delete(f.places, f.names[j])
+	f.names[j], f.places[""] = "", j
+	return true
+}
+
 // place returns the column of a key, or -1 if it has none.
 func (f *jsonText) place(key []byte) int {
 	if bytes.IndexByte(key, '\\') >= 0 {
@@ -191,6 +215,7 @@ func (f *jsonText) split(line []byte, fields []field) ([]field, error) {
 			fields[first+j], f.found[j] = m.value, true
 			return nil
 		case f.only:
+			f.skippedEmpty = f.skippedEmpty || len(key) == 0
 			return nil
 		case len(fields)-first == maxFields:
 			return errTooMany

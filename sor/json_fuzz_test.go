@@ -38,7 +38,8 @@ func checkJSON(t *testing.T, text []byte, seed uint64) {
 // of malformed rows. err is that of objects.
 func jsonModel(t *testing.T, text []byte) (table string, malformed int64, err error) {
 	if isMultiline(text[:min(len(text), headBytes)]) {
-		if text, err = io.ReadAll(newObjectReader(bytes.NewReader(text), "")); err != nil {
+		rd := newReader(FromSource("f", bytes.NewReader(text)), Options{})
+		if text, err = io.ReadAll(rd.newObjectReader(bytes.NewReader(text))); err != nil {
 			return "", 0, err
 		}
 	}

@@ -8,8 +8,9 @@ import (
 	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
-// arrayReader returns the arrays that the objects of a JSON text have under one key, and nothing
-// else. It needs no memory for them, so a document may have any size. See Options.Rows.
+// arrayReader returns the arrays that the objects of a JSON text have under one key, and blanks in
+// place of all else, so that lines and offsets stay the same. It needs no memory for the arrays, so
+// a document may have any size. See Options.Rows.
 type arrayReader struct {
 	r   io.Reader
 	key string
@@ -20,25 +21,24 @@ type arrayReader struct {
 	inArray, found   bool
 }
 
-func (a *arrayReader) Read(p []byte) (kept int, err error) {
-	for kept == 0 && err == nil && len(p) > 0 {
-		var n int
-		n, err = a.r.Read(p)
-		for _, c := range p[:n] {
-			if a.next(c) {
-				p[kept] = c
-				kept++
-			}
+func (a *arrayReader) Read(p []byte) (int, error) {
+	n, err := a.r.Read(p)
+	for i, c := range p[:n] {
+		wasInArray := a.inArray
+		a.next(c)
+		isKept := wasInArray || a.inArray
+		if !isKept && c != '\n' && c != '\r' {
+			p[i] = ' '
 		}
 	}
 	if errors.Is(err, io.EOF) && !a.found {
 		err = fmt.Errorf("its outermost object has no array with the key %s, from which to take the rows", a.key)
 	}
-	return kept, err
+	return n, err
 }
 
-// next takes the next byte, and reports whether it belongs to an array with the key.
-func (a *arrayReader) next(c byte) bool {
+// next takes the next byte.
+func (a *arrayReader) next(c byte) {
 	const mostEscaped = len(`\u0000`)
 	switch {
 	case a.inString:
@@ -56,5 +56,4 @@ func (a *arrayReader) next(c byte) bool {
 		a.depth--
 		a.inArray = a.inArray && a.depth > 1
 	}
-	return a.inArray
 }

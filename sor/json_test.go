@@ -330,7 +330,7 @@ func TestJSONWithOptions(t *testing.T) {
 		{"a sample", "f.jsonl", text, Options{Sample: 1}, "a INT, b STRING, c BOOL; 1|2.5|true; NULL|x|NULL", "line 2 (byte 27): not a JSON value: \"1x}\""},
 		{"by its text", "f.txt", " \n{\"a\":1}", Options{}, "a INT; 1", ""},
 		{"an array by its text", "f", "[\n{\"a\":1},{\"a\":\n2}]", Options{}, "a INT; 1; 2", ""},
-		{"other things in an array", "f.json", "[{\"a\":1}, 5, \"x\",\n{\"a\":2}, {\"a\" 3}]", Options{}, "a INT; 1; 2", "line 2 (byte 8): not a JSON object: \"5, \\\"x\\\", \""},
+		{"other things in an array", "f.json", "[{\"a\":1}, 5, \"x\",\n{\"a\":2}, {\"a\" 3}]", Options{}, "a INT; 1; 2", "line 1 (byte 10): not a JSON object: \"5, \\\"x\\\", \""},
 		{"an empty array", "f.json", "[]\n", Options{Columns: []Column{{Name: "a"}}}, "a STRING", ""},
 		{"gzip", "f.json.gz", string(gzipped(t, "[{\"a\":1},{\"a\":2}]")), Options{}, "a INT; 1; 2", ""},
 	} {

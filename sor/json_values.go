@@ -16,17 +16,22 @@ import (
 // and Raw of readoptions.JSON. An invalid value becomes a malformed line.
 type valueReader struct {
 	readoptions.JSON
+	jsonPass
 	r       *bufio.Reader
 	key     string // the name of the column for a whole value
 	inArray bool   // the values are the elements of the outermost arrays
 	byLine  bool   // each line has one value
-	partial bool   // the text may end within a value
 	most    int    // the bytes of the longest value
 
 	opened bool // an outermost array has begun
 	value  []byte
 	out    bytes.Buffer
 	err    error
+
+	read, written int64             // bytes taken from r, and added to out
+	breaks        int64             // line breaks among the former
+	last          byte              // the last of the former
+	start         readoptions.Place // the line and the offset of value
 }
 
 // useValues makes open read a JSON that begins with text through a valueReader.
@@ -36,7 +41,7 @@ func (rd *reader) useValues(text []byte) error {
 	first, rest, _ := bytes.Cut(text, []byte{'\n'})
 	isLines := json.Valid(first) && len(trimStart(rest)) > 0
 	isArray := bytes.HasPrefix(text, []byte{'['})
-	v := valueReader{JSON: o.SQL.JSON, key: "json", partial: o.partial, most: o.MaxRow}
+	v := valueReader{JSON: o.SQL.JSON, key: "json", most: o.MaxRow}
 	v.inArray = o.SQL.InArray == readoptions.Default && isArray && !isLines
 	v.inArray = v.inArray || o.SQL.InArray == readoptions.Yes || o.Rows != ""
 	v.byLine = !v.inArray && isLines && !hasOpenObjects(text, true, len(text) < headBytes)
@@ -46,11 +51,9 @@ func (rd *reader) useValues(text []byte) error {
 		v.key = rd.layout.Names[0]
 	}
 	rd.rewrite = func(r io.Reader) io.Reader {
-		if o.Rows != "" {
-			r = &arrayReader{r: r, key: o.Rows}
-		}
 		own := v
-		own.r = bufio.NewReaderSize(r, objectReadBytes)
+		own.jsonPass = rd.newJSONPass(r)
+		own.r = bufio.NewReaderSize(own.text, objectReadBytes)
 		return &own
 	}
 	rd.layout.Stream = true
@@ -66,7 +69,13 @@ func (v *valueReader) Read(p []byte) (int, error) {
 		v.err = v.next()
 		isWhole := v.err == nil || errors.Is(v.err, io.EOF) && !v.partial
 		if value := bytes.TrimSpace(v.value); isWhole && len(value) > 0 {
-			v.out.Write(append(v.appendObject(v.out.AvailableBuffer(), value), '\n'))
+			v.beginRow(v.start.Line, v.start.Offset, v.written)
+			row := append(v.appendObject(v.out.AvailableBuffer(), value), '\n')
+			v.out.Write(row)
+			v.written += int64(len(row))
+		}
+		if v.err == io.EOF {
+			v.endText(v.opened)
 		}
 	}
 	if v.out.Len() == 0 {
@@ -78,12 +87,17 @@ func (v *valueReader) Read(p []byte) (int, error) {
 // next reads the text of the next value, which is empty between two separators.
 func (v *valueReader) next() error {
 	v.value = v.value[:0]
+	v.start.Line, v.start.Offset = v.breaks+1, v.read
 	depth, inString, escaped := 0, false, false
 	for len(v.value) <= v.most {
 		c, err := v.r.ReadByte()
 		if err != nil {
 			return err
 		}
+		if c <= '\r' {
+			v.breaks += int64(oneIf(c == '\r' || c == '\n' && v.last != '\r'))
+		}
+		v.read, v.last = v.read+1, c
 		switch {
 		case v.byLine && c == '\n':
 			return nil

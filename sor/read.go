@@ -70,7 +70,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	}
 	err = rd.readWithRestarts(ctx)
 	if row := (*RowError)(nil); errors.As(err, &row) {
-		err = errors.Join(err, in.joined.locate(ctx, &row.Problem))
+		err = errors.Join(err, rd.locate(ctx, &row.Problem))
 		sheets.locate(&row.Problem)
 	}
 	if err != nil {
@@ -84,6 +84,9 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 		rd.report.Totals = rd.totals.found("")
 	}
 	if err := rd.locateProblems(ctx); err != nil {
+		return nil, nil, err
+	}
+	if err := rd.reportCutArrays(); err != nil {
 		return nil, nil, err
 	}
 	if err := rd.completeRejects(ctx, sheets); err != nil {
@@ -160,19 +163,19 @@ func (rd *reader) restart(ctx context.Context) error {
 	return rd.read(ctx)
 }
 
-// locateProblems gives the problems in joined files their files and lines.
+// locateProblems gives the problems in joined or rewritten files their files and lines.
 func (rd *reader) locateProblems(ctx context.Context) error {
 	for i := range rd.report.Suspects {
 		if rd.o.SQL.Lines == readoptions.No {
 			rd.report.Suspects[i].First.Line = 0
-		} else if err := rd.in.joined.locate(ctx, &rd.report.Suspects[i].First); err != nil {
+		} else if err := rd.locate(ctx, &rd.report.Suspects[i].First); err != nil {
 			return err
 		}
 	}
 	if err := rd.locateFindings(ctx); err != nil {
 		return err
 	}
-	return rd.in.joined.locateAll(ctx, rd.report.Problems)
+	return rd.locateAll(ctx, rd.report.Problems)
 }
 
 // stopped calls Use.Stopped.
@@ -203,7 +206,7 @@ type reader struct {
 	returns    bool // lines of SoR end with \r alone
 	getsRanges bool // the parts of the Hand are ranges of the input
 
-	causes map[int64]error // the errors of the report's malformed lines of JSON, by offset
+	causes map[int64]error // the errors of the report's malformed lines of JSON or SoR, by offset
 
 	spellings *spellings // nil unless this reader decides them
 
@@ -225,6 +228,7 @@ type reader struct {
 	decode  encoding                  // nil if the text is UTF-8
 	rewrite func(io.Reader) io.Reader // set if the format cannot read the text; see rewriter
 	written *Input                    // the text before a rewriter, or nil if there is none
+	origins origins                   // empty unless a JSON is rewritten
 
 	text  io.Closer // the open stream, if any
 	spool *spool    // the same, if the input can be opened only once
@@ -258,11 +262,10 @@ func (rd *reader) open(ctx context.Context, last bool) (io.Reader, error) {
 	if err != nil || !rd.layout.Spread {
 		return text, err
 	}
-	objects := newObjectReader(text, rd.o.Rows)
+	objects := rd.newObjectReader(text)
 	if !rd.o.partial {
 		return objects, nil
 	}
-	objects.part = true
 	lines, err := io.ReadAll(objects)
 	return bytes.NewReader(lines[:bytes.LastIndexByte(lines, '\n')+1]), err
 }
@@ -404,7 +407,9 @@ func (rd *reader) rows(ctx context.Context) error {
 // checkSoR returns an error if the whole input has only malformed rows.
 func (rd *reader) checkSoR() error {
 	if r := rd.report; r.Rows == 0 && r.Malformed > 0 && rd.o.From == 0 && rd.o.Len == 0 {
-		return rd.in.explain(rd.layout.noGoodRow(r.Malformed, rd.causedProblems()[0]))
+		first := rd.causedProblems()[0]
+		rd.origins.locate(&first.Problem)
+		return rd.in.explain(rd.layout.noGoodRow(r.Malformed, first))
 	}
 	return nil
 }

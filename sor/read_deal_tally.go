@@ -17,7 +17,7 @@ type sentTally struct {
 }
 
 // knownCauses are the causes of malformed rows that a reader tells apart.
-var knownCauses = []error{errNotClosed, errBracketNotClosed, errLongRow}
+var knownCauses = []error{errNotClosed, errBracketNotClosed, errLongRow, errFieldCount}
 
 // fields returns pointers to what JSON can hold of t.
 func (t *tally) fields() []any {

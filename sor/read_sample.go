@@ -33,8 +33,12 @@ func (rd *reader) look(ctx context.Context, limit int64) (fields []column.Field,
 			if again {
 				return rd.look(ctx, limit)
 			}
+			rd.origins.locate(&first.Problem)
 		}
 		if f, ok := rd.format.(*jsonText); ok {
+			if f.placeEmptyKey() {
+				return rd.look(ctx, limit)
+			}
 			rd.layout.Names = slices.Clone(f.names)
 		}
 		if fields, typed, err = rd.sample.schema(&rd.o, rd.layout); err != nil {

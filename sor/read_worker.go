@@ -70,6 +70,7 @@ type worker struct {
 	kinds    []column.TextKind
 	rounded  sqltype.Kinds // see Schema.roundedKinds
 	unused   []bool        // see Use
+	notNull  []int         // see notNullColumns
 	builders []*column.Builder
 	files    []*column.Builder // build the columns whose values depend on the file
 	lines    *lineReader
@@ -114,7 +115,7 @@ type worker struct {
 
 func newWorker(rd *reader) *worker {
 	w := &worker{rd: rd, o: &rd.o, lines: newLineReader(rd.o.MaxRow, rd.o.block)}
-	w.rounded = rd.schema.roundedKinds()
+	w.rounded, w.notNull = rd.schema.roundedKinds(), rd.notNullColumns()
 	w.lines.blind = !rd.layout.OpenRows || rd.guessesCuts()
 	for i, f := range rd.report.Fields {
 		w.types, w.converters = append(w.types, f.Type), append(w.converters, rd.newConverter(i))
@@ -388,7 +389,7 @@ func (w *worker) row(at int, line []byte) {
 		w.tally.headers++
 		return
 	}
-	if err := w.rd.fieldCount.check(fields); err != nil {
+	if err := w.fieldCount().check(fields); err != nil {
 		w.malformed(at, err)
 		return
 	}
@@ -449,6 +450,7 @@ func (w *worker) row(at int, line []byte) {
 		}
 	}
 	w.addFiles(1, func(int) int { return at })
+	w.noteNulls(1, func(int) int { return at })
 	w.tally.rows++
 }
 
@@ -521,7 +523,7 @@ func (w *worker) malformed(at int, err error) bool {
 	}
 	w.tally.dropped++
 	w.tally.malformed++
-	if w.rd.layout.Format == JSON && w.describes(-1) {
+	if w.rd.layout.Format != CSV && w.describes(-1) {
 		w.tally.causes = append(w.tally.causes, causedProblem{w.describe(at, -1, err.Error()), err})
 	}
 	w.reject(at, -1, w.kindOfMalformed(at, err), err.Error())

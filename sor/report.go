@@ -188,7 +188,7 @@ type tally struct {
 	shapes                                        map[int]*shapes.Tree
 	suspects                                      []Suspect
 
-	causes  []causedProblem // the causes of the malformed lines of JSON among problems
+	causes  []causedProblem // the causes of the malformed lines of JSON and SoR among problems
 	altered map[int]string  // see Report.Altered
 
 	findings readoptions.Findings

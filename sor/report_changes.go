@@ -1,7 +1,9 @@
 package sor
 
 import (
+	"cmp"
 	"context"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,6 +25,32 @@ func (w *worker) noteNull(j int, text []byte) {
 	if w.rd.schema.Kinds != nil && w.hasNumbers(j) && isNonFinite(text) {
 		w.noteChange(j, readoptions.NonFinite, borrow(text))
 	}
+}
+
+// noteUnderflow counts a number of column j that is too small for its type, and so becomes 0. x is
+// the FLOAT nearest to its text.
+func (w *worker) noteUnderflow(j int, text []byte, x float64) {
+	const leastShort = math.SmallestNonzeroFloat32 / 2 // it is rounded to the even neighbour
+	if math.Abs(x) > leastShort || w.rd.schema.Kinds == nil {
+		return
+	}
+	var digits [40]byte
+	if len(significantDigits(digits[:0], text)) == 0 {
+		return
+	}
+	if x == 0 && !w.reportsAltered[j] || x != 0 && w.queriesShortFloats(j) {
+		w.noteChange(j, readoptions.Underflow, borrow(text))
+	}
+}
+
+// queriesShortFloats reports whether a query gives column j floats of 32 bits. A table tells of all
+// that it rounds to these.
+func (w *worker) queriesShortFloats(j int) bool {
+	casts := &w.o.SQL.Casts
+	if casts.Into != readoptions.Query || !w.rd.schema.Typed[j] {
+		return false
+	}
+	return casts.Types[w.o.givenName(w.rd.schema.Fields[j].Name)].Type().Sub == sqltype.Float32
 }
 
 // noteBareNaNs counts the NaNs among the numbers of a JSON vector. Python writes them for missing
@@ -104,27 +132,31 @@ func classOfNumber(field string) readoptions.Class {
 	return readoptions.IntegerClass
 }
 
-// locateFindings gives the findings in joined files their files and lines.
+// locateFindings gives the findings in joined or rewritten files their files and lines.
 func (rd *reader) locateFindings(ctx context.Context) error {
+	invalid := Problem{Line: rd.report.InvalidLine}
+	rd.origins.locate(&invalid)
+	rd.report.InvalidLine = invalid.Line
 	found := &rd.report.SQL
-	if rd.in.joined == nil || rd.o.SQL.Lines == readoptions.No || !found.HasPlaces() {
+	if rd.o.SQL.Lines == readoptions.No || !found.HasPlaces() {
 		return nil
 	}
-	var offsets []int64
+	var before []readoptions.Place
 	found.MapPlaces(func(p readoptions.Place) readoptions.Place {
-		offsets = append(offsets, p.Offset)
+		before = append(before, p)
 		return p
 	})
-	slices.Sort(offsets)
-	rows := make([]Problem, len(offsets))
-	for i, offset := range offsets {
-		rows[i].Offset = offset
+	byOffset := func(a, b readoptions.Place) int { return cmp.Compare(a.Offset, b.Offset) }
+	slices.SortFunc(before, byOffset)
+	rows := make([]Problem, len(before))
+	for i, p := range before {
+		rows[i] = Problem{Line: p.Line, Offset: p.Offset}
 	}
-	if err := rd.in.joined.locateAll(ctx, rows); err != nil {
+	if err := rd.locateAll(ctx, rows); err != nil {
 		return err
 	}
 	found.MapPlaces(func(p readoptions.Place) readoptions.Place {
-		i, _ := slices.BinarySearch(offsets, p.Offset)
+		i, _ := slices.BinarySearchFunc(before, p, byOffset)
 		return rows[i].place()
 	})
 	return nil

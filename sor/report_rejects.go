@@ -52,7 +52,7 @@ func (w *worker) kindOfMalformed(at int, cause error) string {
 	if errors.Is(cause, errLongRow) {
 		return readoptions.LongLine
 	}
-	if rule := w.rd.fieldCount; w.keepsRejects() && rule.refusesSome() {
+	if rule := w.fieldCount(); w.keepsRejects() && rule.refusesSome() {
 		switch fields, err := w.scanner.format.split(w.rowAt(at), nil); {
 		case err != nil:
 		case len(fields) < rule.want:
@@ -96,7 +96,7 @@ func (rd *reader) completeRejects(ctx context.Context, sheets sheets) error {
 	for i, r := range all.Rows {
 		places[i] = Problem{Line: r.Line, Offset: r.Offset}
 	}
-	if err := rd.in.joined.locateAll(ctx, places); err != nil {
+	if err := rd.locateAll(ctx, places); err != nil {
 		return err
 	}
 	if err := rd.restoreTexts(ctx, places, all.Rows); err != nil {
@@ -130,11 +130,42 @@ func (rd *reader) describeLayout() (l readoptions.Layout) {
 	return l
 }
 
+// locate changes the position of a problem from that in the text which the workers see to that in
+// its file.
+func (rd *reader) locate(ctx context.Context, p *Problem) error {
+	one := []Problem{*p}
+	err := rd.locateAll(ctx, one)
+	*p = one[0]
+	return err
+}
+
 // locateAll is locate for problems in the order of the text. It reads each file only once.
+func (rd *reader) locateAll(ctx context.Context, problems []Problem) error {
+	for i := range problems {
+		rd.origins.locate(&problems[i])
+	}
+	j := rd.in.joined
+	if j == nil || len(problems) == 0 {
+		return nil
+	}
+	if err := j.locateAll(ctx, problems); err != nil {
+		return err
+	}
+	byFile := map[string]*origins{}
+	for _, own := range j.readers {
+		byFile[own.in.name] = &own.origins
+	}
+	for i, p := range problems {
+		if o := byFile[p.File]; o != nil {
+			o.locate(&problems[i])
+		}
+	}
+	return nil
+}
+
+// locateAll gives problems their files, and their positions in the texts that these have added.
 func (j *joined) locateAll(ctx context.Context, problems []Problem) error {
 	switch {
-	case j == nil:
-		return nil
 	case j.shifts != nil:
 		return j.locateInUnion(ctx, problems)
 	case j.size == 0:

@@ -1,21 +1,27 @@
 package sor
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 
 	"github.com/eau2db/eau2/internal/files/readoptions"
 )
 
-// fieldCount is the rule for the number of fields in a row of a CSV. The zero value allows any.
+// fieldCount is the rule for the number of fields in a row of CSV or SoR. The zero value allows any.
 type fieldCount struct {
-	want        int
+	want        int  // 0 if the first row of SoR decides; see orWidth
 	short, long bool // such rows are malformed
 	tail        bool // see Layout.Tail
 }
 
 // fieldCountOf returns the rule that options give for a text.
 func fieldCountOf(o *Options, l *Layout) fieldCount {
-	if l.Format != CSV || l.Width == 0 || !o.SQL.ChecksFields() || o.notes != nil { // the rows of a sheet have cells, not fields
+	isChecked := l.Format == CSV && l.Width > 0 && o.SQL.ChecksFields()
+	if l.Format == SoR { // its rows may have any length, so ignore_errors alone finds no error there
+		isChecked = o.SQL.Padding == readoptions.No || o.SQL.Strict == readoptions.Yes
+	}
+	if !isChecked || o.notes != nil { // the rows of a sheet have cells, not fields
 		return fieldCount{}
 	}
 	c := fieldCount{want: l.Width, short: o.SQL.Padding != readoptions.Yes, tail: l.Tail}
@@ -39,6 +45,18 @@ func (o *Options) widens() bool { return o.SQL.Padding == readoptions.Yes && len
 
 func (c fieldCount) refusesSome() bool { return c.short || c.long }
 
+// orWidth returns c for rows of n fields, unless it has a number already.
+func (c fieldCount) orWidth(n int) fieldCount {
+	c.want = cmp.Or(c.want, n)
+	return c
+}
+
+// fieldCount returns the rule of the read. Its sample has had only rows as wide as the first.
+func (w *worker) fieldCount() fieldCount { return w.rd.fieldCount.orWidth(len(w.types)) }
+
+// errFieldCount is the cause of a row with the wrong number of fields, and a part of its message.
+var errFieldCount = errors.New("instead of")
+
 // check returns an error if a row with these fields is malformed. A blank line has none.
 func (c fieldCount) check(fields []field) error {
 	n := len(fields)
@@ -46,14 +64,14 @@ func (c fieldCount) check(fields []field) error {
 		return nil
 	}
 	if c.short && n > 0 && n < c.want || c.long && n > c.want {
-		return fmt.Errorf("%s instead of %d", count(int64(n), "field"), c.want)
+		return fmt.Errorf("%s %w %d", count(int64(n), "field"), errFieldCount, c.want)
 	}
 	return nil
 }
 
 // hasRefusedRow reports whether the number of fields may make a row of the vector malformed.
 func (w *worker) hasRefusedRow(v *vector) bool {
-	c := w.rd.fieldCount
+	c := w.fieldCount()
 	if c.long && (len(v.wide) > 0 || len(w.types) > c.want) {
 		return true
 	}

@@ -86,6 +86,7 @@ func (s *sample) row(line []byte, offset int64, err error) (ok bool) {
 	}
 	s.rows++
 	if err == nil {
+		s.fieldCount = s.fieldCount.orWidth(len(s.fields))
 		err = s.fieldCount.check(s.fields)
 	}
 	if err == nil && s.visit != nil {
@@ -340,7 +341,7 @@ func (l *Layout) noGoodRow(rows int64, first causedProblem) error {
 		return fmt.Errorf("%s; if it is a document with a large array, such as the features of GeoJSON, the option "+
 			"rows='features' makes a row of each element", first)
 	}
-	if l.Format == CSV {
+	if l.Format == CSV || errors.Is(first.cause, errFieldCount) {
 		return fmt.Errorf("none of its first %s fits the columns; %s", count(rows, "line"), first)
 	}
 	if l.Format == JSON {

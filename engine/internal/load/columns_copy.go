@@ -146,6 +146,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		done := float64(rows) / float64(report.Rows)
 		progress(exec.Progress{Statement: "LOAD", Bytes: int64(done * float64(report.Bytes)), Total: report.Bytes, Rows: rows, Elapsed: time.Since(start)})
 	}
+	c.nulls = make([]nullCell, r.Chunks())
 	var lost loss.Tally
 	g, gctx := task.WithContext(loss.With(ctx, &lost))
 	for range min(max(r.Chunks(), 1), l.Runner.ThreadsFor(ctx)) {
@@ -154,6 +155,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	if err := g.Wait(); err != nil {
 		return fail(err)
 	}
+	c.reportNull()
 	report.Rows -= report.Dropped
 	report.Sheets = slices.Concat(report.Sheets, lost.Warnings())
 	t, err := commit(ctx, w, report, dictionaries(c.dicts), o)
@@ -198,6 +200,7 @@ type columnCopy struct {
 	isNested  []bool                     // the file has lists, structs or maps there, and the table keeps them
 	numbers   []*columnfile.NumberColumn // nil for columns without one
 	dicts     []*column.DictBuilder      // nil for columns without strings
+	nulls     []nullCell                 // one for each chunk
 	w         *cluster.Writer
 	progress  func(rows int64)
 	next      atomic.Int64
@@ -250,6 +253,7 @@ func (c *columnCopy) run(ctx context.Context) error {
 		}
 		seq, dropped, err := c.number(ctx, chunk, &found)
 		if err == nil && seq >= 0 {
+			c.nulls[chunk] = c.findNull(arrays, dropped)
 			for i := 0; i < len(arrays) && dropped != nil; i++ {
 				arrays[i] = c.withoutRows(*arrays[i], i, dropped, builders[i])
 			}

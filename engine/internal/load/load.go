@@ -113,7 +113,7 @@ func (l *Loader) Load(
 		report, t, warnings, err = l.readDistributed(ctx, w, in, o)
 	}
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, withPlaceOfNull(err, report, in.Name, to.Name)
 	}
 	defer t.Release()
 	warnings = append(warnings, invalidTimes(w, t.Fields(), t.Chunks(), func(chunk, col int) (none column.Stats) {

@@ -131,6 +131,7 @@ const (
 	Rounded     = "rounded"
 	Shortened   = "shortened to fit its type"
 	NonFinite   = "read as NULL, because there is no NaN and no infinity"
+	Underflow   = "read as 0, because its type has no number that small"
 	Placeholder = "read as NULL"
 	Hexadecimal = "read as two digits for each byte; if DuckDB wrote the file, read it as VARCHAR and cast to BLOB"
 

@@ -44,6 +44,9 @@ type Findings struct {
 	// The keys of these are the positions of columns.
 	Mismatches map[int]Mismatch `json:",omitempty"`
 	Altered    map[int]Place    `json:",omitempty"` // the places of sor.Report.Altered
+
+	// Nulls has the first NULL of each column that is NOT NULL in the Destination, by its name.
+	Nulls map[string]Place `json:",omitempty"`
 }
 
 // Count counts values of a Change, and returns it. If it is new, the caller must give it an Example
@@ -89,6 +92,16 @@ func (f *Findings) AddAltered(col int, at Place) {
 	}
 }
 
+// AddNull notes the place of a NULL, unless the column has one.
+func (f *Findings) AddNull(column string, at Place) {
+	if f.Nulls == nil {
+		f.Nulls = map[string]Place{}
+	}
+	if _, known := f.Nulls[column]; !known {
+		f.Nulls[column] = at
+	}
+}
+
 // After returns the place that p has if some more lines come before it.
 func (p Place) After(lines int64) Place {
 	if p.Line > 0 {
@@ -113,10 +126,15 @@ func (f *Findings) Add(later Findings, lines int64) {
 	for col, at := range later.Altered {
 		f.AddAltered(col, at.After(lines))
 	}
+	for column, at := range later.Nulls {
+		f.AddNull(column, at.After(lines))
+	}
 }
 
 // HasPlaces reports whether f refers to any row.
-func (f *Findings) HasPlaces() bool { return len(f.Changes)+len(f.Mismatches)+len(f.Altered) > 0 }
+func (f *Findings) HasPlaces() bool {
+	return len(f.Changes)+len(f.Mismatches)+len(f.Altered)+len(f.Nulls) > 0
+}
 
 // MapPlaces replaces each known place by what move makes of it.
 func (f *Findings) MapPlaces(move func(Place) Place) {
@@ -130,6 +148,9 @@ func (f *Findings) MapPlaces(move func(Place) Place) {
 	}
 	for col, at := range f.Altered {
 		f.Altered[col] = move(at)
+	}
+	for column, at := range f.Nulls {
+		f.Nulls[column] = move(at)
 	}
 }
 

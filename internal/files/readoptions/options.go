@@ -63,11 +63,11 @@ type Options struct {
 	JSON    JSON    `json:",omitzero"`
 	Parquet Parquet `json:",omitzero"`
 
-	// Padding says whether a row of a CSV may have fewer or more fields than there are columns. With
+	// Padding says whether a row of CSV or SoR may have fewer or more fields than there are columns. With
 	// Yes, further fields make further columns. With No such a row is malformed. By default it is
 	// padded with NULLs, or cut with a warning.
 	Padding Choice
-	// IgnoreErrors is the option of this name. If it is given, the default of Padding is No.
+	// IgnoreErrors is the option of this name. If it is given, a CSV has no Padding by default.
 	IgnoreErrors Choice
 
 	// InArray says whether the objects of a JSON must be in an array, or must not be.

@@ -115,6 +115,19 @@ func (t *multiFile) Files(chunks []int) (some, all int) {
 	return len(files), len(t.readers) + t.pruned
 }
 
+// PlaceOf returns the file of a chunk of a Reader from Open or OpenTable, and the number of rows
+// before the chunk in that file. The name is "" for a Reader of a single file.
+func PlaceOf(r Reader, chunk int) (file string, before int64) {
+	if t, ok := r.(*multiFile); ok {
+		at := t.chunks[chunk]
+		file, r, chunk = t.names[at.file], t.readers[at.file], at.chunk
+	}
+	for earlier := range chunk {
+		before += int64(r.ChunkRows(earlier))
+	}
+	return file, before
+}
+
 // hasCaseVariants reports whether names of columns differ only in case.
 func hasCaseVariants(r Reader) bool {
 	names := map[string]bool{}
