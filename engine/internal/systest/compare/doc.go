@@ -4,6 +4,7 @@
 //
 //	make compare
 //	make compare SEED=7 QUERY=123
+//	make compare SEED=7 LOAD=123
 //	go test ./engine/internal/systest/compare -from /path/to/old/eau2sh -program /path/to/eau2sh
 //
 // # Verdicts
@@ -31,6 +32,18 @@
 // Each query has one right answer. It has no LIMIT and no aggregate that picks among ties, and it
 // casts no text that its FROM clause has not limited to numbers. The exception is a check within
 // the program under test: with ties, LIMIT n and a bare OFFSET n must give each row once.
+//
+// # Loads
+//
+// TestLoads loads generated files into generated tables, with the last release alone. Most loads
+// have five rows, of which one has an awkward text (load_values_test.go), or they have usual values
+// in an awkward layout (load_files_test.go). So a finding is minimal as it is. A few loads are
+// large, for their CPU time. The answer of a load consists of its stored values and its warnings.
+// Up to a third of the loads may fail in the release, since many texts are invalid.
+//
+// The table in load_intended_test.go has the differences that are meant, each with words of its
+// line in docs/compatibility.md. All others are findings, and are grouped by the awkward text or
+// layout.
 //
 // # Go functions
 //

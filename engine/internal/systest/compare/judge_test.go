@@ -14,6 +14,7 @@ import (
 type outcome struct {
 	program   string
 	rows      [][]engine.Value // sorted, unless their order is defined
+	warnings  []string
 	err       error
 	cpu       time.Duration
 	isStopped bool // it has passed its limit of CPU time, and has neither rows nor an error
@@ -40,6 +41,7 @@ type verdict string
 const (
 	same            verdict = "the same"
 	releasesDiffer  verdict = "like one of the releases, which differ"
+	asIntended      verdict = "changed as intended"
 	releasesFail    verdict = "an error only in the releases"
 	allFail         verdict = "an error in all programs"
 	releasesAreSlow verdict = "too slow in the releases"

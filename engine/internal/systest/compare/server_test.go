@@ -42,19 +42,24 @@ func prepare(ctx context.Context, db engine.Querier, q query) error {
 	return nil
 }
 
-func fetch(ctx context.Context, db engine.Querier, sql string) (all [][]engine.Value, _ error) {
+func fetch(ctx context.Context, db engine.Querier, sql string) ([][]engine.Value, error) {
+	all, _, err := fetchWithWarnings(ctx, db, sql)
+	return all, err
+}
+
+func fetchWithWarnings(ctx context.Context, db engine.Querier, sql string) (all [][]engine.Value, _ []string, _ error) {
 	rows, err := db.Query(ctx, sql)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer rows.Close()
 	for row := range rows.All() {
 		all = append(all, slices.Clone(row))
 	}
-	return all, rows.Err()
+	return all, rows.Warnings(), rows.Err()
 }
 
-// server is a program with the tables. It runs one query at a time, so the CPU time of its process
+// server is a running program. It runs one query at a time, so the CPU time of its process
 // is that of the query.
 type server struct {
 	t       *testing.T
@@ -66,15 +71,21 @@ type server struct {
 	runs   int
 }
 
+// startServer returns a server with the tables.
 func startServer(t *testing.T, program string, shrink int) *server {
+	s := newServer(t, program)
+	makeTables(t, s.client, shrink)
+	return s
+}
+
+func newServer(t *testing.T, program string, flags ...string) *server {
 	s := &server{t: t, program: program}
-	s.node = proctest.NewNode(t, filepath.Base(program), "--threads", "1", "--memory", "1GB")
+	s.node = proctest.NewNode(t, filepath.Base(program), append(flags, "--threads", "1", "--memory", "1GB")...)
 	s.start()
 	t.Cleanup(func() { s.client.Close() })
 	if _, err := s.node.CPUTime(); errors.Is(err, errors.ErrUnsupported) {
 		t.Skip(err)
 	}
-	makeTables(t, s.client, shrink)
 	return s
 }
 
@@ -139,7 +150,7 @@ func (s *server) measure(sql string, limit time.Duration) outcome {
 		}
 	})
 	o := outcome{program: s.node.Name}
-	o.rows, o.err = fetch(ctx, s.client, sql)
+	o.rows, o.warnings, o.err = fetchWithWarnings(ctx, s.client, sql)
 	o.cpu = s.cpuTime() - begin
 	stop(nil)
 	watcher.Wait()
