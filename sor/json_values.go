@@ -28,10 +28,10 @@ type valueReader struct {
 	out    bytes.Buffer
 	err    error
 
-	read, written int64             // bytes taken from r, and added to out
-	breaks        int64             // line breaks among the former
-	last          byte              // the last of the former
-	start         readoptions.Place // the line and the offset of value
+	read, written int64             // bytes of the text before value, and bytes that were added to out
+	breaks        int64             // line breaks so far
+	afterReturn   int64             // the offset after the last carriage return, or 0
+	start         readoptions.Place // that of value
 }
 
 // useValues makes open read a JSON that begins with text through a valueReader.
@@ -86,7 +86,7 @@ func (v *valueReader) Read(p []byte) (int, error) {
 
 // next reads the text of the next value, which is empty between two separators.
 func (v *valueReader) next() error {
-	v.value = v.value[:0]
+	v.read, v.value = v.read+int64(len(v.value)), v.value[:0]
 	v.start.Line, v.start.Offset = v.breaks+1, v.read
 	depth, inString, escaped := 0, false, false
 	for len(v.value) <= v.most {
@@ -95,11 +95,11 @@ func (v *valueReader) next() error {
 			return err
 		}
 		if c <= '\r' {
-			v.breaks += int64(oneIf(c == '\r' || c == '\n' && v.last != '\r'))
+			v.countBreak(c)
 		}
-		v.read, v.last = v.read+1, c
 		switch {
 		case v.byLine && c == '\n':
+			v.read++
 			return nil
 		case v.byLine:
 		case inString:
@@ -108,6 +108,7 @@ func (v *valueReader) next() error {
 			inString = true
 		case c == '[' && v.inArray && !v.opened, c == ']' && depth == 0 && v.opened:
 			v.opened = !v.opened
+			v.read++
 			return nil
 		case c == '[' || c == '{':
 			depth++
@@ -118,11 +119,22 @@ func (v *valueReader) next() error {
 				return nil
 			}
 		case depth == 0 && (c <= ' ' || c == ','):
+			v.read++
 			return nil
 		}
 		v.value = append(v.value, c)
 	}
 	return errTooLong(v.most)
+}
+
+// countBreak counts the byte after value if it begins a line break.
+func (v *valueReader) countBreak(c byte) {
+	switch at := v.read + int64(len(v.value)); {
+	case c == '\r':
+		v.breaks, v.afterReturn = v.breaks+1, at+1
+	case c == '\n' && (at == 0 || at != v.afterReturn):
+		v.breaks++
+	}
 }
 
 // appendObject appends the object for a value, which it may change.
