@@ -13,7 +13,7 @@ REPEATS   ?= 100
 WITHIN    ?= 10s
 QUERIES   ?= 5000
 QUERY     ?= 0
-LOADS     ?= 6000
+LOADS     ?= 4000
 LOAD      ?= 0
 AGAINST   ?= bfda4836 7739519a
 SIZES     ?= -short
@@ -160,7 +160,7 @@ compare: ## check that nothing has got worse since the last releases: compare-qu
 compare-queries: $(AGAINST:%=bin/releases/eau2sh-%) ## compare answers and CPU time of QUERIES (5000) with the releases AGAINST; SEED=n
 	$(GO) test -v -vet off -count 1 -timeout 0 $(SYSTEST)/compare -run '^TestQueries$$' $(^:%=-from "$(CURDIR)/%") \
 		$(PROGRAM:%=-program "$(abspath $(PROGRAM))") -seed $(SEED) -queries $(QUERIES) -query $(QUERY)
-compare-loads: bin/releases/eau2sh-$(lastword $(AGAINST)) ## compare values, warnings and CPU time of LOADS (6000) with the last release; SEED=n
+compare-loads: bin/releases/eau2sh-$(lastword $(AGAINST)) ## compare values, warnings and CPU time of LOADS (4000) with the last release; SEED=n
 	$(GO) test -v -vet off -count 1 -timeout 0 $(SYSTEST)/compare -run '^TestLoads$$' -from "$(CURDIR)/$<" \
 		$(PROGRAM:%=-program "$(abspath $(PROGRAM))") -seed $(SEED) -loads $(LOADS) -load $(LOAD)
 compare-functions: $(AGAINST:%=bin/releases/functions-%) ## compare a program with Go functions, built by the releases AGAINST

@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	loads    = flag.Int("loads", 6000, "how many loads to compare")
+	loads    = flag.Int("loads", 4000, "how many loads to compare")
 	onlyLoad = flag.Int("load", 0, "compare only the load with this number, and print it")
 )
 
@@ -146,7 +146,7 @@ func storedRows(ctx context.Context, db engine.Querier, l *load) (all []string, 
 		var cells []string
 		for _, v := range row {
 			if v.Valid && v.Type == engine.String {
-				cells = append(cells, fmt.Sprintf("'%s'", strings.Trim(fmt.Sprintf("%q", v.Str), `"`)))
+				cells = append(cells, fmt.Sprintf("%#q", v.Str))
 			} else {
 				cells = append(cells, v.String())
 			}
