@@ -58,8 +58,7 @@ func NewAppender[T any](ctx context.Context, q Querier, table string) (*Appender
 	fields, columns, err := appendedColumns(reflect.TypeFor[T](), target)
 	into, sent := describeAppended(fields, columns, target.Casts)
 	if err == nil {
-		session := govalue.Options{Zone: target.Zone, TimeStyle: target.TimeStyle}
-		a.batcher, err = govalue.NewBatcher[T](fields, sent, statement.FeedDepth+1, session)
+		a.batcher, err = govalue.NewBatcher[T](fields, sent, statement.FeedDepth+1, target.Zone)
 	}
 	if err != nil {
 		return nil, refine(ctx, fmt.Errorf("append to %s: %w", table, err))

@@ -99,7 +99,7 @@ func (s structRows[T]) scan(ctx context.Context, needed []int, emit func(*vector
 
 // convert passes the rows to emit, a batch at a time.
 func (s structRows[T]) convert(ctx context.Context, emit func(*vector.Batch) error) error {
-	batcher, err := govalue.NewBatcher[T](s.fields, s.schema, 1, govalue.Options{})
+	batcher, err := govalue.NewBatcher[T](s.fields, s.schema, 1, "")
 	if err != nil {
 		return err
 	}

@@ -85,7 +85,7 @@ func (t *tableFunc[A, T]) rows(
 }
 
 func (t *tableFunc[A, T]) stream(ctx context.Context, arg A, emit func(*vector.Batch) error) error {
-	batcher, err := govalue.NewBatcher[T](t.fields, t.columns, 1, govalue.Options{})
+	batcher, err := govalue.NewBatcher[T](t.fields, t.columns, 1, "")
 	if err != nil {
 		return err
 	}

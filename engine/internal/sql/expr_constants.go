@@ -173,8 +173,7 @@ func (b *binder) storeLiteral(v *column.Value, l *ast.Literal, col int) (err err
 		if a := b.params[at]; a.List == nil {
 			given = a.Kind
 		}
-		style := b.Dialect.Rules().TimeStyle
-		if converted, k, ok := b.params[at].Argument().AsStored(t, b.zone.name, style, b.warnOfArg); ok {
+		if converted, k, ok := b.params[at].Argument().AsStored(t, b.zone.name, b.warnOfArg); ok {
 			*v, given = converted, k
 		} else if b.zone.exists() && t.HasTimes() && !b.isRespelled(l, &t) {
 			*v = b.paramInZone(*v, at, col)

@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/catalog"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
@@ -50,12 +49,11 @@ type NextRows func(ctx context.Context) (*vector.Batch, error)
 
 // AppendTarget is a table as an appender needs to know it.
 type AppendTarget struct {
-	sqltype.Schema                    // the columns as they are stored
-	Absolute       string             // the table's name in any search path
-	Generated      int                // the column that is GENERATED ALWAYS, or -1
-	Locks          bool               // the table enforces constraints, or other writers wait for an append
-	Zone           string             // the time zone of the session
-	TimeStyle      function.TimeStyle `json:",omitempty"` // that of its dialect
+	sqltype.Schema        // the columns as they are stored
+	Absolute       string // the table's name in any search path
+	Generated      int    // the column that is GENERATED ALWAYS, or -1
+	Locks          bool   // the table enforces constraints, or other writers wait for an append
+	Zone           string // the time zone of the session
 	// Casts says that AppendColumns.Cast may have any column, and not only texts for a TIMESTAMPTZ.
 	Casts bool
 }
@@ -114,7 +112,6 @@ func (s *statement) appendTarget(table string) (AppendTarget, error) {
 		Generated: slices.IndexFunc(schema.Columns, isGenerated),
 		Locks:     schema.Enforced || t.AppendsNeedTx(),
 		Zone:      settings.Zone(),
-		TimeStyle: settings.ZoneOfTexts().Style,
 		Casts:     settings.Dialect.Rules().StrictCasts,
 	}, nil
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/internal/types/times"
@@ -160,21 +159,16 @@ func (a Argument) IsDuration() bool {
 // then compare, cast or store it. ok is false if Value or List is that form, or if there is none.
 // zone is Options.Zone. warn is called if the form loses something.
 func (a Argument) As(t sqltype.Type, zone string, warn func(string)) (_ column.Value, _ sqltype.Kind, ok bool) {
-	return a.as(t, zone, nil, warn)
+	return a.as(t, zone, false, warn)
 }
 
 // AsStored is As for a value that enters a column without a cast. So it reads the strings within a
-// nested value as times in the zone, and in a style.
-func (a Argument) AsStored(
-	t sqltype.Type, zone string, style function.TimeStyle, warn func(string),
-) (column.Value, sqltype.Kind, bool) {
-	return a.as(t, zone, &style, warn)
+// nested value as times in the zone.
+func (a Argument) AsStored(t sqltype.Type, zone string, warn func(string)) (column.Value, sqltype.Kind, bool) {
+	return a.as(t, zone, true, warn)
 }
 
-// as is As if stored is nil, and else AsStored.
-func (a Argument) as(
-	t sqltype.Type, zone string, stored *function.TimeStyle, warn func(string),
-) (column.Value, sqltype.Kind, bool) {
+func (a Argument) as(t sqltype.Type, zone string, stored bool, warn func(string)) (column.Value, sqltype.Kind, bool) {
 	adapts := a.Datum != nil || a.IsDuration()
 	if a.List != nil {
 		isSimple := a.Kind.IsPlain() || a.Kind.Of == column.Interval // else an older client sent no Datum
@@ -184,8 +178,8 @@ func (a Argument) as(
 		return column.Value{}, sqltype.Kind{}, false
 	}
 	to, w := treeOf(t), writer{typed: true, zone: times.SessionZone(zone)}
-	if stored != nil {
-		w.readPartsInZone(t, zone, *stored)
+	if stored {
+		w.readPartsInZone(t, zone)
 	}
 	v, k, err := w.value(a.datum(), to)
 	var losses loss.Tally

@@ -40,13 +40,13 @@ type batchColumn struct {
 }
 
 // NewBatcher returns a Batcher that converts each field to the column with its index. It reuses
-// the memory of a batch after that number of batches. session has the Zone and the TimeStyle.
-func NewBatcher[T any](fields []Field, columns sqltype.Schema, batches int, session Options) (*Batcher[T], error) {
+// the memory of a batch after that number of batches. zone is Options.Zone.
+func NewBatcher[T any](fields []Field, columns sqltype.Schema, batches int, zone string) (*Batcher[T], error) {
 	b := &Batcher[T]{ring: make([][]*vector.Vec, batches), limit: firstRows}
 	isPointer := reflect.TypeFor[T]().Kind() == reflect.Pointer
 	for i, f := range fields {
 		waits := !isPointer && !f.indirect && b.canWait(f)
-		o := Options{NilAsNull: true, TimeNumbers: waits, Zone: session.Zone, TimeStyle: session.TimeStyle}
+		o := Options{NilAsNull: true, TimeNumbers: waits, Zone: zone}
 		e, err := NewEncoder(f, columns.Columns[i].Name, columns.Type(i), o)
 		if err != nil {
 			return nil, err

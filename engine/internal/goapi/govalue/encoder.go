@@ -5,7 +5,6 @@ import (
 	"reflect"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -19,8 +18,6 @@ type Options struct {
 	TimeNumbers bool
 	// Zone is that of the session, in which a time.Time has its day. "" is UTC.
 	Zone string
-	// TimeStyle is that in which its dialect reads the strings within nested values as times.
-	TimeStyle function.TimeStyle
 }
 
 // Encoder converts a field of Go values to a column, as a Target does. But a part of a nested value
@@ -41,7 +38,7 @@ func NewEncoder(f Field, name string, to sqltype.Type, o Options) (*Encoder, err
 	target := NewTarget(to)
 	target.reader = reader{nilAsNull: o.NilAsNull, borrows: true}
 	target.writer.strict, target.writer.zone = true, times.SessionZone(o.Zone)
-	target.writer.readPartsInZone(to, o.Zone, o.TimeStyle)
+	target.writer.readPartsInZone(to, o.Zone)
 	return &Encoder{f, name, target, target.writer.encodeLoopFor(f.goType(), to, o)}, nil
 }
 

@@ -1,7 +1,6 @@
 package govalue
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -14,14 +13,18 @@ import (
 // timeTexts reads strings as the times of a session, as a cast does.
 type timeTexts struct {
 	*function.TimeTexts
-	lost loss.Loss // counts the strings that have lost an offset or digits
+	// column reads a string that is a whole value of the type root. It may cut nanoseconds. The parts
+	// of a Go value keep them, since database/sql gives times in nested values as strings.
+	column *function.TimeTexts
+	root   *sqltype.Type
+	lost   loss.Loss // counts the strings that have lost an offset or digits
 }
 
 // readPartsInZone makes w read the strings within values of a nested type as times in w.zone, which
-// has the given name, and in the style of a dialect.
-func (w *writer) readPartsInZone(to sqltype.Type, zone string, style function.TimeStyle) {
-	if mayChange := w.zone != nil || style != 0; mayChange && to.IsNested() && to.HasTimes() {
-		texts, _ := function.NewTimeTexts(cmp.Or(zone, "UTC"), style) // the zone exists
+// has the given name.
+func (w *writer) readPartsInZone(to sqltype.Type, zone string) {
+	if w.zone != nil && to.IsNested() && to.HasTimes() {
+		texts, _ := function.NewTimeTexts(zone, 0) // the zone exists
 		w.texts = &timeTexts{TimeTexts: texts}
 	}
 }
@@ -32,8 +35,10 @@ func (t *Target) SetZone(zone string, style function.TimeStyle) error {
 	if zone == "" || !t.tree.HasTimes() {
 		return nil
 	}
-	texts, err := function.NewTimeTexts(zone, style)
-	t.writer.texts, t.writer.zone = &timeTexts{TimeTexts: texts}, times.SessionZone(zone)
+	parts, err := function.NewTimeTexts(zone, 0)
+	whole, _ := function.NewTimeTexts(zone, style)
+	t.writer.texts = &timeTexts{TimeTexts: parts, column: whole, root: &t.tree.Type}
+	t.writer.zone = times.SessionZone(zone)
 	return err
 }
 
@@ -59,15 +64,18 @@ func (t *Target) ReadTimes(texts []string, nulls []bool) (changed []string) {
 
 // read returns s as a value of the type to.
 func (c *timeTexts) read(s string, to *sqltype.Type) (read string) {
-	var dropped bool
+	texts, dropped := c.TimeTexts, false
+	if to == c.root {
+		texts = c.column
+	}
 	if to.IsNested() {
-		read, dropped = c.ReadParts(s, sqltype.NewTree(*to))
+		read, dropped = texts.ReadParts(s, sqltype.NewTree(*to))
 	} else {
 		k, startsWithYear := to.Kind, strings.IndexByte(s, '-') == len("2006")
 		if k.Of.IsTime() && k.Order == 0 && !startsWithYear {
 			k.Order = times.OrdersOf(s)
 		}
-		read, dropped = c.Read(s, k)
+		read, dropped = texts.Read(s, k)
 	}
 	if dropped {
 		if c.lost.Rows == 0 {

@@ -83,7 +83,8 @@ func (c *Conformer) orderOf(col int, n *times.Notes, s readoptions.Spelling) (or
 func (c *Conformer) noteUnclear(col int, a *column.Array, n *times.Notes, order times.Order) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, isNoted := c.unclear[col]; order.Known() {
+	_, isNoted := c.unclear[col]
+	if order.Known() {
 		c.unclear[col] = ""
 	} else if !isNoted && n.NeedOrder > 0 {
 		allStrings(a, func(s string) bool {

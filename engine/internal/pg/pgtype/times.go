@@ -213,7 +213,8 @@ func (d *Decoder) timeOfDay(text string) (column.Value, error) {
 	if !ok {
 		return d.invalid(text)
 	}
-	if d.HasExcess = d.KeepsExcess && !zoned && times.HasNanos(s); d.HasExcess {
+	d.HasExcess = d.KeepsExcess && !zoned && times.HasNanos(s)
+	if d.HasExcess {
 		return column.StringValue(s), nil
 	}
 	return d.made(times.AppendTimeOfDay(d.buf[:0], micros))
