@@ -14,6 +14,8 @@ type timeRows struct {
 	anyForm  bool // see Builder.FindTimes
 	expected bool // the column has times, so a chunk of non-time strings has numbers, too
 	on       bool // the rows so far are in the Collector
+
+	first times.Sample // see Builder.FirstClasses
 }
 
 func (t *timeRows) reset(dict *DictBuilder) {
@@ -40,6 +42,10 @@ func (b *Builder) FindTimes(kind TextKind) *Builder {
 	b.times.anyForm, b.times.expected = true, kind.IsTime()
 	return b.AllowTimes()
 }
+
+// FirstClasses returns the classes of the first values in the Array that b has finished last, after
+// FindTimes. They are valid until the next call of Finish. FirstClasses is for package sor.
+func (b *Builder) FirstClasses() times.Sample { return b.times.first }
 
 // ExtendLikeTimes is ExtendStrings for valid times in the ISO form of the last one that b has
 // collected; their fractions may differ. If there is any other string, or the first time with
@@ -115,7 +121,7 @@ func (b *Builder) finishTimes(a *Array) bool {
 	}
 	a.Stats.Time = form
 	if t.anyForm {
-		a.Stats.Times, t.expected = n, true
+		a.Stats.Times, t.expected, t.first = n, true, t.FirstClasses(t.first, isNull)
 	}
 	if least, greatest, ok := n.Bounds(); ok {
 		a.Stats.Min, a.Stats.Max = StringValue(least), StringValue(greatest)
@@ -137,7 +143,14 @@ func (b *Builder) noteTimes(row func(i int) string, distinct func(yield func(str
 		return nil
 	}
 	var n times.Notes
-	for i := 0; i < b.n && (b.isNull(i) || n.Sample(row(i))); i++ {
+	for i := 0; i < b.n && n.Seen < times.SampleSize; i++ {
+		if b.isNull(i) {
+			continue
+		}
+		if class := times.ClassOf(row(i)); class != times.NoValue {
+			n.Count(class)
+			b.times.first = b.times.first.Append(times.Run{Class: class, Values: 1})
+		}
 	}
 	if n.Clear+n.NeedOrder+n.Short == 0 && n.Seen > 0 && !b.times.expected {
 		if n.OfDay <= 0 {

@@ -22,6 +22,7 @@ const (
 
 func (b *Builder) finishStrings(a *Array) {
 	first := b.firstValid()
+	b.times.first = b.times.first[:0]
 	switch {
 	case first < 0:
 		a.Layout, a.Off, a.Data = Plain, make([]int32, b.n+1), []byte{}

@@ -67,7 +67,7 @@ func (c csvFiles) sameDialect(ctx context.Context, f *Input) (own *reader, blank
 	own = newReader(f, c.first.o)
 	l := *c.first.layout
 	own.layout, own.dialect, l.Latin = &l, c.first.dialect, false
-	if text, err = own.decoded(text, nil); err != nil {
+	if text, err = own.decoded(text); err != nil {
 		return nil, false, err
 	}
 	if c.first.rewrite != nil {

@@ -68,6 +68,11 @@ func (w *worker) refusesStrayQuote(row, quote int) bool {
 // checkStrayQuote is refusesStrayQuote for a rewriter. rest is the text after the quote.
 func (rd *reader) checkStrayQuote(file string, line int64, rest []byte) error {
 	d, o := &rd.dialect, &rd.o
+	if at := bytes.IndexByte(rest, '"'); at > 0 && rest[at-1] == '\\' {
+		if err := rd.checkEscape(); err != nil {
+			return err
+		}
+	}
 	switch {
 	case staysOpen(rest, cmp.Or(d.Quote, `"`)[0], d.Escape, o.MaxRow) && !rowsFollow(rest, d.Separator, d.width):
 		return fmt.Errorf("line %d: %s", line, longValue(o.MaxRow))

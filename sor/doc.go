@@ -29,6 +29,11 @@
 // The decimal separator and the order of day and month are decided once for each column of an
 // input, also if the caller gives its type (spelling.go).
 //
+// What a text means does not depend on its parts, or on whether it is a file or a stream. A read
+// guesses from the first rows, and restarts if a later one contradicts them, so it keeps a copy of
+// a pipe. That holds for types, for spellings, and for a backslash before a quote (csv_escapes.go).
+// The types of times are decided at the end (schema_times.go).
+//
 // # The header of a CSV
 //
 // All columns vote on whether the first row is a header (header_votes.go). A word above numbers or

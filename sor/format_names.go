@@ -61,6 +61,8 @@ type Layout struct {
 	Comma    bool // the numbers of a CSV have a decimal comma
 	Encoded  bool `json:",omitempty"` // the caller has named the encoding of a CSV
 	Fenced   bool `json:",omitempty"` // a CSV begins as a code block of Markdown does
+	// SeeksEscape says that later rows of a CSV may show that a backslash escapes a quote.
+	SeeksEscape bool `json:",omitempty"`
 
 	Doubts []string `json:",omitempty"` // warnings about the header of a CSV
 }
@@ -161,20 +163,19 @@ func (rd *reader) detect(ctx context.Context) error {
 	if l.Format == Any && (hasSoR(text) || len(bytes.TrimSpace(text)) == 0 || bytes.IndexByte(text, 0) >= 0) {
 		return rd.detectSoR(ctx)
 	}
-	below := rd.below()
-	if text, err = rd.decoded(text, below); err != nil {
+	if text, err = rd.decoded(text); err != nil {
 		return err
 	}
 	if len(text) > 4 && text[0] != 0 && text[1] == 0 && text[2] != 0 && text[3] == 0 {
 		return errors.New("it is UTF-16 without a byte order mark: WITH (encoding='utf-16') reads it")
 	}
-	return rd.detectCSV(withoutOpenValue(text), below)
+	return rd.detectCSV(withoutOpenValue(text))
 }
 
-// detectCSV detects the layout of a CSV, given its head and lines from all parts of it.
-func (rd *reader) detectCSV(written, below []byte) error {
+// detectCSV detects the layout of a CSV, given its head.
+func (rd *reader) detectCSV(written []byte) error {
 	l, d := rd.layout, &rd.dialect
-	text, doubts := rd.plain(written, below)
+	text, doubts := rd.plain(written)
 	before := *l
 	rd.findHeader(text)
 	d.width = l.Width
@@ -226,9 +227,9 @@ func (rd *reader) findHeader(text []byte) {
 	l.Lines = int64(bytes.Count(text[:l.Start], []byte{'\n'}))
 }
 
-// plain finds the delimiter of a CSV, given its head and lines from all parts of it. If the text is
-// not written as csvText reads it, plain returns one that is, and makes open do the same.
-func (rd *reader) plain(text, below []byte) (_ []byte, doubts []string) {
+// plain finds the delimiter of a CSV, given its head. If the text is not written as csvText reads
+// it, plain returns one that is, and makes open do the same.
+func (rd *reader) plain(text []byte) (_ []byte, doubts []string) {
 	rd.dialect = dialect{CSVOptions: rd.o.CSV, Fields: rd.o.SQL.Fields}
 	l, o := rd.layout, &rd.dialect
 	if o.Separator != "" {
@@ -249,9 +250,7 @@ func (rd *reader) plain(text, below []byte) (_ []byte, doubts []string) {
 	}
 	h := head{}
 	if !o.CSVOptions.rewrites() {
-		if o.Escape == "" && (escapes(rest, l.Delimiter) || escapes(below, l.Delimiter)) {
-			o.Escape = `\`
-		}
+		rd.findEscape(rest)
 		h = newHead(rest, l.Delimiter)
 	}
 	if !o.rewrites() && !h.returns {

@@ -207,18 +207,18 @@ func (h *head) regular(good func(headField) bool) (n int) {
 	return n
 }
 
-// escapes reports whether a backslash before a quote makes it a part of its value: whether more
-// rows then have regular fields.
-func escapes(text []byte, delimiter byte) bool {
-	at := bytes.Index(text, []byte(`\"`))
+// escapeGain returns how many more rows of a head have regular fields if a backslash before a quote
+// makes it a part of its value.
+func escapeGain(text []byte, delimiter byte) int {
+	at := bytes.Index(text, escapedQuote)
 	if at < 0 {
-		return false
+		return 0
 	}
 	text = text[bytes.LastIndexByte(text[:at], '\n')+1:]
 	backslashes := dialect{CSVOptions: CSVOptions{Separator: string([]byte{delimiter}), Escape: `\`}}
 	plain, escaped := newHead(text, delimiter), newHead(rewritten(text, backslashes), delimiter)
 	closed := func(f headField) bool { return !f.loose }
-	return escaped.regular(closed) > plain.regular(closed)
+	return escaped.regular(closed) - plain.regular(closed)
 }
 
 // numbers returns the number of fields that are numbers. It returns 0 if others have bars between

@@ -97,10 +97,6 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 	if l.Format != CSV {
 		return all, nil
 	}
-	if o.CSV.Escape == "" && escapes(linesBelow(all.source), l.Delimiter) {
-		o.CSV.Escape = `\`
-		return in.concatenate(ctx, o)
-	}
 	if l.Width > 1 || first.rewrite != nil || first.overruled {
 		o.Delimiter, o.comments = l.Delimiter, l.Comments
 	}

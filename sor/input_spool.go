@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/system/tempfile"
 )
@@ -28,6 +29,8 @@ type spool struct {
 	size   int64          // bytes kept, in memory and in the file
 	pos    int64          // place of the next Read in what is kept
 	lost   error          // why some text was not kept
+
+	hasFailed atomic.Bool // the file has lost text; any goroutine may ask
 }
 
 func (s *spool) Read(p []byte) (n int, err error) {
@@ -43,7 +46,9 @@ func (s *spool) Read(p []byte) (n int, err error) {
 	}
 	n, err = s.rest.Read(p)
 	if !s.last && s.lost == nil {
-		if s.lost = s.keep(p[:n]); s.lost != nil && s.file != nil {
+		s.lost = s.keep(p[:n])
+		s.hasFailed.Store(s.lost != nil && !s.noFile)
+		if s.lost != nil && s.file != nil {
 			_ = s.file.Close() // others need the space
 		}
 	}

@@ -440,9 +440,15 @@ func TestProgressEndsAtTotal(t *testing.T) {
 // The first byte beyond ASCII may come late in a file.
 func TestLateLatin(t *testing.T) {
 	text := "a,b\n" + strings.Repeat("1,nobody\n", 20_000) + strings.Repeat("2,Zo\xeb\n", 20_000)
-	got, err := collect(FromSource("f.csv", strings.NewReader(text)), Options{})
-	if err != nil || !got.report.Latin || !strings.HasSuffix(got.text(), "; 2|Zoë") {
-		t.Error(err, got.report.Latin, got.text()[:50])
+	file, pipe := FromSource("f.csv", strings.NewReader(text)), FromReader("f.csv", strings.NewReader(text))
+	for _, in := range []*Input{file, pipe} {
+		got, err := collect(in, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := got.report; !r.Repaired || r.Invalid != 20_000 || !strings.HasSuffix(got.text(), "; 2|Zoë") {
+			t.Error(r.Repaired, r.Invalid, got.text()[:50])
+		}
 	}
 }
 

@@ -34,11 +34,11 @@ func isLatin(text []byte) bool {
 }
 
 // decoded returns the head of a CSV in UTF-8, and makes open do the same with the text, if it is in
-// another encoding: one that the caller gave, or Windows-1252. below has other lines of the text.
-func (rd *reader) decoded(text, below []byte) ([]byte, error) {
+// another encoding: one that the caller gave, or Windows-1252.
+func (rd *reader) decoded(text []byte) ([]byte, error) {
 	name := rd.o.CSV.Encoding
 	rd.layout.Encoded = name != ""
-	if name == "" && rd.in.joined == nil && (isLatin(text) || !utf8.Valid(below) && isLatin(append(text[:len(text):len(text)], below...))) {
+	if name == "" && rd.in.joined == nil && isLatin(text) {
 		name, rd.layout.Latin = "windows-1252", true
 	}
 	decode, err := encodingOf(name)
@@ -51,7 +51,7 @@ func (rd *reader) decoded(text, below []byte) ([]byte, error) {
 	return text, nil
 }
 
-// repairs reports whether values that are not UTF-8 are read as Windows-1252. Sampling cannot rule
+// repairs reports whether values that are not UTF-8 are read as Windows-1252. The head cannot rule
 // them out: the only accent may be in its last row.
 func (l *Layout) repairs() bool { return l.Format == CSV && !l.Encoded && !l.Latin }
 
@@ -102,30 +102,6 @@ func repaired(value string) string {
 		text, value = utf8.AppendRune(text, c), value[n:]
 	}
 	return string(text)
-}
-
-// below returns lines from all parts of a file. Several files have been normalized before.
-func (rd *reader) below() []byte {
-	if rd.in.joined != nil {
-		return nil
-	}
-	return linesBelow(rd.in.source)
-}
-
-// linesBelow returns lines from all parts of a text, if it is longer than its head. Reading them
-// takes less than a millisecond.
-func linesBelow(s Source) (lines []byte) {
-	const parts = 16
-	if s == nil || s.Size() <= headBytes {
-		return nil
-	}
-	part := make([]byte, min(headBytes, s.Size()/(parts+1))) // none overlap
-	for i := range int64(parts) {
-		n, _ := s.ReadAt(part, s.Size()*(i+1)/(parts+1)) // reading the text will give the same error
-		first, last := bytes.IndexByte(part[:n], '\n')+1, bytes.LastIndexByte(part[:n], '\n')+1
-		lines = append(lines, part[first:last]...)
-	}
-	return lines
 }
 
 // as returns an Input with another form of the text.

@@ -48,6 +48,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if err != nil {
 		return nil, nil, err
 	}
+	whole, given := in, o
 	if in.files != nil {
 		one, err := in.concatenate(ctx, &o)
 		if err != nil {
@@ -56,7 +57,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 		in = one
 	}
 	o.partial = in.part
-	rd := &reader{in: in, o: o, emit: emit}
+	rd := &reader{in: in, o: o, emit: emit, whole: whole, given: given}
 	rd.meter = newMeter(in, &o)
 	defer rd.release()
 	if o.Memory != nil {
@@ -69,8 +70,9 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 		}
 	}
 	err = rd.readWithRestarts(ctx)
+	joined := rd.in.joined
 	if row := (*RowError)(nil); errors.As(err, &row) {
-		err = errors.Join(err, in.joined.locate(ctx, &row.Problem))
+		err = errors.Join(err, joined.locate(ctx, &row.Problem))
 		sheets.locate(&row.Problem)
 	}
 	if err != nil {
@@ -89,8 +91,8 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if err := rd.completeRejects(ctx, sheets); err != nil {
 		return nil, nil, err
 	}
-	if in.joined != nil {
-		in.joined.complete(rd.report)
+	if joined != nil {
+		joined.complete(rd.report)
 	}
 	sheets.report(rd.report, &o)
 	rd.report.Doubts, rd.report.Dialect = slices.Concat(rd.report.Doubts, o.remarks.warnings()), rd.sniffed
@@ -145,9 +147,18 @@ func (rd *reader) readWithRestarts(ctx context.Context) error {
 	}
 	if errors.Is(err, ErrWider) {
 		rd.o.Sample = -1
+		err = rd.restart(ctx)
+	}
+	if err == nil && rd.canRestart() && rd.missedTimes() {
 		return rd.restart(ctx)
 	}
 	return err
+}
+
+// canRestart reports whether the caller can discard the chunks, and the text be read again. Any
+// goroutine may call it.
+func (rd *reader) canRestart() bool {
+	return rd.o.Restart != nil && (rd.spool == nil || !rd.spool.hasFailed.Load())
 }
 
 // restart discards all chunks, and reads the input again.
@@ -206,6 +217,12 @@ type reader struct {
 	causes map[int64]error // the errors of the report's malformed lines of JSON, by offset
 
 	spellings *spellings // nil unless this reader decides them
+
+	whole  *Input             // the input of Read, before it is joined or cut; nil for other readers
+	given  Options            // likewise
+	escape readoptions.Choice // whether decideEscape has found backslashes before quotes
+
+	timeColumns []int // see Schema.Times
 
 	totals footer // a stream's totals are known only at its end
 	end    int64  // see Schema.End
@@ -288,10 +305,15 @@ func (rd *reader) openText(ctx context.Context, last bool) (io.Reader, error) {
 
 // read reads the schema, and then the rows.
 func (rd *reader) read(ctx context.Context) error {
-	if err := rd.head(ctx); err != nil {
-		return err
+	err := rd.head(ctx)
+	if err == nil {
+		err = rd.rows(ctx)
 	}
-	err := rd.rows(ctx)
+	if errors.Is(err, errEscape) {
+		if err := rd.decideEscape(ctx); err != nil {
+			return err
+		}
+	}
 	if errors.Is(err, readoptions.ErrNotDealt) {
 		rd.o.SQL.Hooks.Dealer = nil
 		return rd.restart(ctx)
@@ -321,7 +343,7 @@ func (rd *reader) head(ctx context.Context) error {
 	rd.schema = s
 	rd.use(&s.Layout)
 	rd.report = s.report()
-	rd.report.Latin = rd.layout.Latin
+	rd.report.Latin, rd.report.SQL.Times = rd.layout.Latin, rd.o.noTimes(s)
 	if rd.o.Schema == nil {
 		rd.report.Problems = s.absent()
 	}
@@ -377,6 +399,7 @@ func (rd *reader) rows(ctx context.Context) error {
 	rd.resetRejects()
 	rd.causes = map[int64]error{}
 	state := &runningTotal{report: rd.report, causes: rd.causes, spellings: rd.spellings, limit: rd.o.newProblemLimit()}
+	state.checkEscape = rd.checkEscape
 	if rd.o.From == 0 {
 		state.lines = rd.layout.Lines
 	}

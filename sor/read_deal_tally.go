@@ -24,7 +24,7 @@ func (t *tally) fields() []any {
 	return []any{
 		&t.rows, &t.bytes, &t.lines, &t.dropped, &t.malformed, &t.extra, &t.mismatches, &t.problems, &t.failure,
 		&t.headers, &t.loose, &t.looseLine, &t.long, &t.invalid, &t.invalidLine, &t.invalidAt, &t.plain, &t.suspects,
-		&t.altered, &t.findings, &t.rejects, &t.evidence, &t.refusal,
+		&t.altered, &t.findings, &t.rejects, &t.evidence, &t.refusal, &t.times, &t.mayEscape,
 	}
 }
 

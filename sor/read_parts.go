@@ -29,9 +29,8 @@ func (rd *reader) runWorkers(ctx context.Context, state *runningTotal, chunk int
 		workers = min(workers, most)
 		st := newStream(state, workers+1)
 		source = st
-		mayRestart := rd.schema.First || rd.spellings != nil && rd.spellings.mayRevise
 		g.Go(func() (err error) {
-			before, err = rd.runStream(gctx, st, int(min(chunk, maxStreamPart)), !mayRestart)
+			before, err = rd.runStream(gctx, st, int(min(chunk, maxStreamPart)), rd.o.Restart == nil)
 			return err
 		})
 	}

@@ -23,6 +23,9 @@ type Use struct {
 	// Stopped, if not nil, gets the Report of the rows so far when a read ends because its context
 	// has. They include those of all chunks that were emitted.
 	Stopped func(*Report)
+	// Check, if not nil, gets the Report of the rows so far before their chunks are emitted. It must
+	// not keep it. An error ends the read.
+	Check func(*Report) error
 }
 
 // streams reports whether the caller consumes each chunk at once.
@@ -37,9 +40,10 @@ func (o *Options) unused(j int) bool { return o.Use != nil && !slices.Contains(o
 func (o *Options) shapeless(j int) bool { return o.Use != nil && slices.Contains(o.Use.Shapeless, j) }
 
 // ignores reports whether any value fits column j, because its type would only become wider, and
-// the caller does not use it. A JSON may have words that fit no type.
+// the caller does not use it. A JSON may have words that fit no type, and a number may show
+// the decimal separator of another column.
 func (w *worker) ignores(j int) bool {
-	return w.unused[j] && w.open(j) && w.rd.layout.Format != JSON
+	return w.unused[j] && w.open(j) && w.rd.layout.Format != JSON && !w.awaitsSeparator
 }
 
 // hasTooLarge reports whether a field of column j in the vector is a number of SoR that is beyond

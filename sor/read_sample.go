@@ -41,6 +41,7 @@ func (rd *reader) look(ctx context.Context, limit int64) (fields []column.Field,
 			return nil, nil, rd.in.explain(err)
 		}
 		text, more = rd.sample.texts(fields)
+		rd.sample.hasAllRows = limit < 0
 	}
 	return fields, typed, nil
 }

@@ -34,6 +34,8 @@ type Schema struct {
 	Totals []Totals `json:",omitempty"` // see Report.Totals
 	// Spellings says how to read numbers and dates in columns with given types. It may be nil.
 	Spellings []readoptions.Spelling `json:",omitempty"`
+	// Times has the columns in which an earlier pass has found times.
+	Times []int `json:",omitempty"`
 }
 
 // Schema infers the columns of the whole input, as Read does. If o has no Sample and is not for a
@@ -96,9 +98,15 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	}
 	fields, typed, err := rd.look(ctx, limit)
 	open := o.Sample == 0 && !given
+	canRestart := first
 	first = first && open && rd.in.whole(o)
 	if err == nil && open && !first {
 		fields, typed, err = rd.look(ctx, -1)
+	}
+	if err == nil && rd.decidesEscapeFirst(canRestart) {
+		if err = rd.decideEscape(ctx); err == nil && rd.escape == readoptions.Yes {
+			return rd.infer(ctx, canRestart)
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -135,6 +143,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 		Fields: fields, Typed: typed, All: o.Sample <= 0, First: first, Empty: empty,
 		Named:    len(o.Columns) > 0 || rd.layout.Format == CSV && rd.layout.Names != nil && !o.widens(),
 		RowBytes: rd.sample.rowBytes(), Layout: *rd.layout, End: rd.end, Totals: rd.totals.found(""),
+		Times: rd.timeColumns,
 	})
 	return s, rd.decideSpellings(ctx, s)
 }
@@ -231,7 +240,7 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 		return nil, err
 	}
 	state := &runningTotal{report: o.Schema.report(), limit: o.newProblemLimit()}
-	state.report.Problems = o.Schema.absent()
+	state.report.Problems, state.report.SQL.Times = o.Schema.absent(), o.noTimes(o.Schema)
 	for _, s := range slices {
 		if len(s.Mismatches) != len(o.Schema.Fields) {
 			return nil, fmt.Errorf("a report of %d columns instead of %d", len(s.Mismatches), len(o.Schema.Fields))
@@ -240,7 +249,7 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 			rows: s.Rows, bytes: s.Bytes, lines: s.Lines, dropped: s.Dropped, malformed: s.Malformed, extra: s.ExtraFields,
 			mismatches: s.Mismatches, problems: s.Problems, headers: s.Headers, loose: s.Loose, looseLine: s.LooseLine,
 			long: s.Long, invalid: s.Invalid, invalidLine: s.InvalidLine, altered: s.Altered, suspects: s.Suspects,
-			findings: s.SQL,
+			findings: s.SQL, times: s.SQL.Times.Profiles,
 		}
 		for i := range s.Mismatches {
 			t.plain = append(t.plain, s.Kind(i) != column.JSON)

@@ -92,6 +92,7 @@ type worker struct {
 	spellings        []readoptions.Spelling  // those of the rows in the builders
 	givenNumbers     []bool                  // see Schema.hasGivenNumbers
 	reportsAltered   []bool                  // see reader.reportsAltered
+	awaitsSeparator  bool                    // see reader.awaitsSeparator
 	numbers          []byte                  // the results of plainNumber
 	queue            castQueue
 	screened         []int
@@ -114,7 +115,7 @@ type worker struct {
 
 func newWorker(rd *reader) *worker {
 	w := &worker{rd: rd, o: &rd.o, lines: newLineReader(rd.o.MaxRow, rd.o.block)}
-	w.rounded = rd.schema.roundedKinds()
+	w.rounded, w.awaitsSeparator = rd.schema.roundedKinds(), rd.awaitsSeparator()
 	w.lines.blind = !rd.layout.OpenRows || rd.guessesCuts()
 	for i, f := range rd.report.Fields {
 		w.types, w.converters = append(w.types, f.Type), append(w.converters, rd.newConverter(i))
@@ -128,7 +129,7 @@ func newWorker(rd *reader) *worker {
 		switch {
 		case w.rounded.At(i).RoundsDigits(): // long numbers would be parsed as times
 		case rd.schema.Kinds != nil:
-			b.FindTimes(rd.schema.Kinds[i])
+			b.FindTimes(rd.schema.expectedKind(i))
 		default:
 			b.AllowTimes()
 		}
@@ -212,6 +213,7 @@ func (w *worker) read(ctx context.Context, blocks blocks) error {
 		if w.err != nil {
 			return w.err
 		}
+		w.tally.mayEscape = w.tally.mayEscape || w.mayEscape(&b)
 		w.tally.bytes += b.size
 		w.base += b.lines(&w.scanner)
 		w.tally.lines = w.base
@@ -240,6 +242,11 @@ func (w *worker) finish(ctx context.Context, p part) error {
 	w.rd.passRejects(&w.tally, s.lines)
 	if err := s.add(&w.tally); err != nil {
 		return err
+	}
+	if u := w.o.Use; u != nil && u.Check != nil {
+		if err := u.Check(s.report); err != nil {
+			return err
+		}
 	}
 	for i := range w.chunks {
 		w.chunks[i].Seq, w.chunks[i].Shapes, w.chunks[i].Dicts = s.chunks, slices.Clone(s.shapes), w.rd.dicts
@@ -299,6 +306,7 @@ func (w *worker) cut(last bool) {
 			}
 		}
 		w.findOrder(i, c.Arrays[i])
+		w.addProfile(i, c.Arrays[i])
 		w.made += c.Arrays[i].Size()
 	}
 	c.Arrays = put(&w.rd.files, c.Arrays, func(i int) *column.Array { return w.files[i].Finish() })
@@ -334,6 +342,10 @@ func (w *worker) rows() bool {
 	w.noteSuspects(v)
 	isOneFile := w.followFile(v, 0)
 	w.findSeparators(v)
+	if w.findsFirstPoint(v) {
+		w.err = ErrWider
+		return false
+	}
 	w.numbers = w.numbers[:0]
 	if w.repair = w.checkBytes(v); w.repair || !isOneFile || !w.convert(v) {
 		w.noteBareNaNs(v)

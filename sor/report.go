@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
+	"github.com/eau2db/eau2/internal/types/times"
 )
 
 // Errors that concern an input as a whole.
@@ -97,6 +98,9 @@ func (r *Report) Declaration(col int) sqltype.Declaration {
 		if t, err := sqltype.DecodeType(s); err == nil {
 			return sqltype.Declaration{Kind: t.Kind, Given: given}
 		}
+	}
+	if k, ok := r.SQL.Times.Kind(col); ok && r.Kind(col) == column.NoKind {
+		return sqltype.Declaration{Kind: k, Given: true}
 	}
 	if r.Kind(col) == column.Nested { // no value has shown a shape
 		return sqltype.Declaration{Kind: sqltype.JSON, Given: given}
@@ -195,11 +199,14 @@ type tally struct {
 	rejects  readoptions.Rejects
 	evidence []evidence
 	refusal  string // the SQLSTATE of a failure that the table's type has caused
+
+	times     []times.Profile
+	mayEscape bool // see worker.mayEscape
 }
 
 func (t *tally) reset(width int) {
 	*t = tally{mismatches: t.mismatches[:0], problems: t.problems[:0], plain: t.plain[:0]}
-	t.evidence = make([]evidence, width)
+	t.evidence, t.times = make([]evidence, width), make([]times.Profile, width)
 	for range width {
 		t.mismatches, t.plain = append(t.mismatches, 0), append(t.plain, false)
 	}
@@ -216,10 +223,17 @@ type runningTotal struct {
 
 	causes    map[int64]error // the reader's causes, or nil
 	spellings *spellings      // likewise
+
+	checkEscape func() error // that of the reader; needed for a tally with mayEscape
 }
 
 // add adds the next part. If a problem ends the read, add returns it as an error.
 func (s *runningTotal) add(t *tally) error {
+	if t.mayEscape {
+		if err := s.checkEscape(); err != nil {
+			return err
+		}
+	}
 	if err := s.spellings.add(t); err != nil {
 		return err
 	}
@@ -268,6 +282,7 @@ func (s *runningTotal) add(t *tally) error {
 		r.Nested[i] = r.Nested[i] && !t.plain[i]
 	}
 	s.addShapes(t)
+	s.addTimes(t)
 	s.lines += t.lines
 	return nil
 }

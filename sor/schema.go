@@ -38,6 +38,9 @@ type sample struct {
 
 	fieldCount fieldCount
 
+	hasAllRows      bool
+	hasEscapedQuote bool // some quote follows a backslash
+
 	collectsEvidence bool
 	evidence         []evidence
 	// visit, if not nil, gets the rows in place of inference.
@@ -51,6 +54,7 @@ func (s *sample) block(b *block, source blocks, o *Options, limit int64) (more b
 		s.row(nil, b.offset, errTooLong(o.MaxRow))
 		s.lines++
 	}
+	s.noteEscapedQuote(b)
 	last := b.last // see scanner
 	for text := b.text(); len(text) > 0 && s.rows != limit; {
 		n := s.format.end(text, last)
@@ -196,7 +200,7 @@ func (s *sample) merge(t *sample) {
 	for i, n := range t.notes {
 		s.note(i, n)
 	}
-	s.openRows = s.openRows || t.openRows
+	s.openRows, s.hasEscapedQuote = s.openRows || t.openRows, s.hasEscapedQuote || t.hasEscapedQuote
 	if t.first != nil && (s.first == nil || t.first.Offset < s.first.Offset) {
 		s.first = t.first
 	}

@@ -38,6 +38,7 @@ func (s *survey) add(b *block, source blocks) error {
 		s.malformed(b.lo, errTooLong(s.scanner.maxRow))
 		return nil
 	}
+	s.sample.noteEscapedQuote(b)
 	_, err := s.scanner.block(b, source)
 	s.sample.bytes += b.size
 	return err

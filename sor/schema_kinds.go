@@ -74,7 +74,41 @@ func (o *Options) givenName(name string) string {
 
 // watches reports whether a value may still show that column j needs another kind.
 func (w *worker) watches(j int) bool {
-	return w.open(j) && !w.unused[j] && w.rd.schema.Kinds != nil && w.scanner.format != sorFormat
+	isNeeded := !w.unused[j] || w.awaitsSeparator
+	return w.open(j) && isNeeded && w.rd.schema.Kinds != nil && w.scanner.format != sorFormat
+}
+
+// awaitsSeparator reports whether a column in use has only numbers such as 1.250, so that later
+// rows of any column may show what they mean.
+func (rd *reader) awaitsSeparator() bool {
+	s := rd.schema
+	for j, f := range s.Fields {
+		n := s.notes(j)
+		isUnclearAmount := s.Kinds[j] == column.Amount && n&(hasUnclear|hasPoint|hasComma) == hasUnclear
+		isUnclear := isUnclearAmount || f.Type == column.Float && n.mayHaveThousands()
+		if isUnclear && !s.Typed[j] && !rd.o.unused(j) {
+			return s.First
+		}
+	}
+	return false
+}
+
+// findsFirstPoint reports whether the vector has the first number of the file that needs a decimal
+// point, while some column waits for one. The kernels read such numbers, and changesKind all others.
+func (w *worker) findsFirstPoint(v *vector) bool {
+	if !w.awaitsSeparator || w.rd.schema.notes(0)&filePoint != 0 {
+		return false
+	}
+	for j, t := range w.types {
+		if t != column.Float || !w.open(j) || w.rd.layout.Comma {
+			continue
+		}
+		w.findSeparator(v, j)
+		if w.tally.evidence[j].HasPoint {
+			return true
+		}
+	}
+	return false
 }
 
 // changesKind reports whether a field, parsed as v, shows that column j needs another kind.

@@ -44,7 +44,7 @@ type spellings struct {
 	columns   []evidence
 	stored    sqltype.Kinds // those of the table's amounts and times
 	inferred  notes         // filePoint and fileComma of the columns without a given type
-	mayRevise bool          // the read can restart
+	mayRevise func() bool   // reports whether the read can restart; nil once all rows have decided
 	revisions int
 	files     *joined // nil for a single file
 
@@ -76,9 +76,7 @@ func (rd *reader) decideSpellings(ctx context.Context, s *Schema) error {
 	if all.needsAllRows {
 		return rd.decideByAllRows(ctx)
 	}
-	// A pipe is copied only if a restart is likely.
-	isRepeatable := rd.spool == nil || s.First || all.areOpen()
-	all.mayRevise = isRepeatable && rd.o.Restart != nil
+	all.mayRevise = rd.canRestart
 	return nil
 }
 
@@ -178,30 +176,13 @@ func (s *spellings) pointOfFile() byte {
 // point returns the decimal separator of the options, or 0.
 func (o *Options) point() byte { return (o.CSV.Decimal + "\x00")[0] }
 
-// areOpen reports whether later rows may well change a decision.
-func (s *spellings) areOpen() bool {
-	l := &s.schema.Layout
-	for j, e := range s.columns {
-		if s.o.needsOrder(s.schema, j) && e.HasUnclearDate && e.Orders == 0 {
-			return true
-		}
-		mayHaveCommas := l.Format == CSV && (l.Delimiter == ';' || s.schema.Fields[j].Type != column.Int)
-		first := s.schema.Spellings[j]
-		isOpen := first.Point == 0 || !first.IsFinal && e.HasUnclearNumber
-		if mayHaveCommas && s.schema.hasGivenNumbers(j) && isOpen {
-			return true
-		}
-	}
-	return false
-}
-
 // add adds the evidence of the next part, and fails if the read must restart. s may be nil.
 func (s *spellings) add(part *tally) error {
 	if s == nil || len(part.evidence) != len(s.columns) {
 		return nil
 	}
 	s.merge(part.evidence)
-	if !s.mayRevise {
+	if s.mayRevise == nil || !s.mayRevise() {
 		return nil
 	}
 	// A value may have failed only because it was misread.

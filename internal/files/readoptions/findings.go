@@ -44,6 +44,8 @@ type Findings struct {
 	// The keys of these are the positions of columns.
 	Mismatches map[int]Mismatch `json:",omitempty"`
 	Altered    map[int]Place    `json:",omitempty"` // the places of sor.Report.Altered
+
+	Times InferredTimes `json:",omitzero"` // Add leaves it as it is
 }
 
 // Count counts values of a Change, and returns it. If it is new, the caller must give it an Example

@@ -345,6 +345,30 @@ func (c *Collector) Notes(isNull func(row int) bool) (n *Notes, iso int) {
 		c.Codes[row] = renamed[uint8(code)]
 	}
 	c.forms = n.Forms
-	n.OfDay = 0 // Append keeps it only for strings
+	n.OfDay, n.Zone = 0, false // Append keeps them only for strings
 	return n, iso
+}
+
+// FirstClasses appends those of the first values to an empty Sample. Call it after Notes. isNull
+// may be nil.
+func (c *Collector) FirstClasses(s Sample, isNull func(row int) bool) Sample {
+	if len(c.forms) == 1 && !c.forms[0].Verbatim() && isNull == nil {
+		return s.With(Run{ClearTime, len(c.Codes)})
+	}
+	var classes [maxForms]Class
+	for code, f := range c.forms {
+		classes[code] = ClearTime
+		if f.Verbatim() {
+			classes[code] = ClassOf(f.Tail)
+		}
+	}
+	for row, values := 0, 0; row < len(c.Codes) && values < SampleSize; row++ {
+		if isNull != nil && isNull(row) {
+			continue
+		}
+		if class := classes[c.Codes[row]]; class != NoValue {
+			s, values = s.Append(Run{class, 1}), values+1
+		}
+	}
+	return s
 }

@@ -10,5 +10,5 @@
 // Chunks store ISO times as numbers. A [Collector] splits each string into a number and a [Form],
 // from which the same string can be written again. [Notes] summarize a chunk, so that the planner
 // needs no rows. It joins the Notes of a column into a [Scale]: one numbering of all its values,
-// in the order of their keys.
+// in the order of their keys. A [Profile] has what decides the type of a column of a text file.
 package times

@@ -22,6 +22,7 @@ type Notes struct {
 	OfDay int
 
 	Clock  bool   // a value has a time of day
+	Zone   bool   // a value has an offset or a zone, in a chunk with strings; older releases omit it
 	Orders Order  // the orders that some value needs: DayFirst for 31/12/2023, ShortYears for 1/2/24
 	Odd    string // a value that is not a time in any order, in quotes; "" if there is none
 
@@ -33,39 +34,30 @@ type Notes struct {
 
 // Sample counts the next value of the chunk, and reports whether more are wanted.
 func (n *Notes) Sample(s string) (more bool) {
-	isBlank := s == "" || s[0] <= ' ' && strings.TrimLeft(s, " \t") == ""
-	if isBlank || n.Seen == SampleSize || IsMissing(s) || Infinity(s) != "" || strings.HasPrefix(s, "0000-00-00") {
-		return n.Seen < SampleSize
+	if n.Seen < SampleSize {
+		n.Count(ClassOf(s))
 	}
-	n.Seen++
-	if s[0]-'0' <= 9 && n.sampleClock(s) {
-		return true
-	}
-	if _, ok := inAnyOrder(s); !ok {
-		return true
-	}
-	if _, ok := Parse(s, 0); ok {
-		n.Clear++
-	} else if _, o, _ := orders(s); o != 0 && o&ShortYears == 0 {
-		n.NeedOrder++
-	} else {
-		n.Short++
-	}
-	return true
+	return n.Seen < SampleSize
 }
 
-// sampleClock counts s if it begins as a time of day does, and reports whether it does.
-func (n *Notes) sampleClock(s string) bool {
-	minutes, ok := strings.CutPrefix(strings.TrimLeft(s, "0123456789"), ":")
-	if !ok || len(minutes) < 2 || minutes[1]-'0' > 9 {
-		return false
-	}
-	if _, ok := ParseTimeOfDay(s); ok {
+// Count counts one of the first values of the chunk by its class.
+func (n *Notes) Count(c Class) {
+	switch c {
+	case NoValue:
+		return
+	case ClearTime:
+		n.Clear++
+	case NeedsOrder:
+		n.NeedOrder++
+	case ShortYear:
+		n.Short++
+	case TimeOfDay:
 		n.OfDay++
-	} else if _, ok := ParseInterval(s); ok {
+	case Elapsed:
 		n.OfDay = -2 * SampleSize
+	case NoTime:
 	}
-	return true
+	n.Seen++
 }
 
 // inAnyOrder is Parse with the first Order that makes s a time. Digits alone are rather a code.
@@ -97,15 +89,16 @@ func mayBegin(s string) bool {
 
 // Look notes what a value shows. It must see each different value of the chunk.
 func (n *Notes) Look(s string) {
-	t, ok := Parse(s, n.Orders) // once there is an order, most values need nothing more
+	p := parser{s: s}
+	t, ok := p.time(n.Orders) // once there is an order, most values need nothing more
 	if !ok {
 		var o Order
-		if t, o, ok = orders(s); !o.Known() {
+		if t, o, p.zoned, ok = orders(s); !o.Known() {
 			o &= ShortYears
 		}
 		n.Orders |= o
 	}
-	n.Clock = n.Clock || ok && t.Clock
+	n.Clock, n.Zone = n.Clock || ok && t.Clock, n.Zone || ok && p.zoned
 	if !ok && n.Odd == "" && Infinity(s) == "" {
 		n.Odd = Quote(s)
 	}
@@ -144,11 +137,14 @@ func (n *Notes) Append(b []byte) []byte {
 		b = binary.AppendUvarint(b, uint64(count))
 	}
 	b = codec.AppendText(append(codec.AppendFlag(b, n.Clock), byte(n.Orders)), n.Odd)
-	lo := n.Lo
-	if n.Unit == 0 { // older releases do not look at it then
-		lo = int64(n.OfDay)
+	lo, hi := n.Lo, n.Hi
+	if n.Unit == 0 { // older releases do not look at them then
+		lo, hi = int64(n.OfDay), 0
+		if n.Zone {
+			hi = 1
+		}
 	}
-	b = binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, int64(n.Unit)), lo), n.Hi)
+	b = binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, int64(n.Unit)), lo), hi)
 	return appendForms(b, n.Forms)
 }
 
@@ -163,7 +159,7 @@ func ReadNotes(r *codec.Reader) *Notes {
 		Unit: Unit(r.Varint()), Lo: r.Varint(), Hi: r.Varint(), Forms: readForms(r),
 	}
 	if n.Unit == 0 {
-		n.OfDay, n.Lo = int(n.Lo), 0
+		n.OfDay, n.Zone, n.Lo, n.Hi = int(n.Lo), n.Hi == 1, 0, 0
 	} else if !n.Unit.Valid() || len(n.Forms) == 0 {
 		r.Failf("times in %d forms and units of %d ns", len(n.Forms), n.Unit)
 	}

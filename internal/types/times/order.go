@@ -49,31 +49,32 @@ func OrdersOf(s string) Order {
 	if _, ok := Parse(s, 0); ok {
 		return 0
 	}
-	_, o, _ := orders(s)
+	_, o, _, _ := orders(s)
 	return o
 }
 
-// orders is OrdersOf for a string that is no time without an Order. ok says that one makes it t.
-func orders(s string) (t Time, o Order, ok bool) {
+// orders is OrdersOf for a string that is no time without an Order. ok says that one makes it t,
+// and zoned that it then has an offset or a zone.
+func orders(s string) (t Time, o Order, zoned, ok bool) {
 	for _, try := range [...]Order{DayFirst, MonthFirst, YearFirst} {
 		p := parser{s: s}
 		if at, isTime := p.time(try | ShortYears); isTime {
-			t, o, ok = at, o|try, true
+			t, o, zoned, ok = at, o|try, p.zoned, true
 			if p.short {
 				o |= ShortYears
 			}
 		}
 	}
 	if o&ShortYears == 0 {
-		return t, o, ok
+		return t, o, zoned, ok
 	}
 	s = strings.TrimLeft(s, " ")
 	padded := len(s) >= len("15.01.24") && s[2] == s[5] && s[2]-'0' > 9
 	switch {
 	case t.Clock && !strings.Contains(s[:3], "."), strings.Contains(s[:3], "/"), padded && s[2] == '-':
-		return t, o, true
+		return t, o, zoned, true
 	case o&DayFirst != 0 && (t.Clock || padded && (s[0] == '0' || s[3] == '0' || s[:2] > "12")):
-		return t, DayFirst | ShortYears, true
+		return t, DayFirst | ShortYears, zoned, true
 	}
-	return t, 0, true
+	return t, 0, zoned, true
 }

@@ -41,6 +41,7 @@ type division struct {
 	fields   []column.Field
 	kinds    sqltype.Kinds
 	declared []sqltype.Declaration
+	times    readoptions.InferredTimes
 	stats    [][]column.Stats // by column and chunk
 
 	counted sync.Map // the share.Range of the rows of each share that needs the whole file, by index
@@ -126,22 +127,20 @@ func (d *division) probeBytes(ctx context.Context, c *Cache, f *file, first *sam
 	t := d.table(c, f.fileSet, in, probes, plan.Identity(len(d.fields)))
 	for r := range probes {
 		arrays, err := t.parse(ctx, r, t.cols, false)
-		if errors.Is(err, errEmptyRange) {
-			continue
-		} else if err != nil {
+		if err != nil && !errors.Is(err, errEmptyRange) {
 			return err
 		}
-		var stats []column.Stats
-		for _, a := range arrays {
-			stats = append(stats, a.Stats)
+		stats := make([]column.Stats, len(t.cols))
+		for i, a := range arrays {
+			stats[i] = a.Stats
 		}
 		t.stats = append(t.stats, stats)
 	}
-	return d.checkKinds(t)
+	return d.checkKinds(ctx, t)
 }
 
 func (d *division) describe(first *sample) {
-	d.fields, d.kinds, d.declared = first.fields, first.Kinds(), first.declared
+	d.fields, d.kinds, d.declared, d.times = first.fields, first.Kinds(), first.declared, first.times
 	d.stats = make([][]column.Stats, len(d.fields))
 	for col := range d.fields {
 		for chunk := range first.Chunks() {
@@ -159,16 +158,21 @@ func (d *division) table(c *Cache, f fileSet, in *text, cuts []sor.Slice, cols [
 }
 
 // checkKinds returns an error unless the first rows and those of t have the kinds of the first.
-func (d *division) checkKinds(t *textTable) error {
+func (d *division) checkKinds(ctx context.Context, t *textTable) error {
 	for i, col := range t.cols {
 		if d.fields[col].Type != column.String {
 			continue
 		}
-		all := slices.Clone(d.stats[col])
-		for _, stats := range t.stats {
-			all = append(all, stats[i])
+		declared := d.declared[col]
+		if _, isInferred := d.times.Kind(col); isInferred && declared.Given {
+			declared = sqltype.Declaration{Kind: sqltype.Kind{Order: d.times.Order}}
 		}
-		if d.declared[col].Decide(slices.Values(all), slices.Values(all)) != d.kinds.At(col) {
+		declared, err := t.declaration(ctx, i, declared, d.times.Profile(col))
+		if err != nil {
+			return err
+		}
+		all := slices.Values(slices.Concat(d.stats[col], t.statsOfColumn(i)))
+		if declared.Decide(all, all) != d.kinds.At(col) {
 			return errIrregular
 		}
 	}
@@ -208,7 +212,7 @@ func (d *division) read(ctx context.Context, c *Cache, f *file, own share.Share,
 	if t.stats, err = t.statsOf(ctx, ranges); err != nil {
 		return nil, nil, err
 	}
-	if err := d.checkKinds(t); err != nil {
+	if err := d.checkKinds(ctx, t); err != nil {
 		return nil, nil, err
 	}
 	err = t.sendSuspects(ranges, func(b []byte) error { return t.setSuspects(ctx, b) })
@@ -229,6 +233,9 @@ func (d *division) countRows(ctx context.Context, c *Cache, f *file, own share.S
 	o := in.options
 	if o.Sample == 0 {
 		o.Sample = -1
+	}
+	if d.layout.schema.Layout.Format == sor.CSV { // the other shares know of no escape either
+		o.CSV.Escape = cmp.Or(o.CSV.Escape, `"`)
 	}
 	if o.Schema, err = in.Schema(ctx, o); err != nil {
 		return rows, err

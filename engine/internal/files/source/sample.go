@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/tables/contract"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -50,6 +51,7 @@ type sampled struct {
 	loader    *load.Loader
 	fields    []column.Field
 	declared  []sqltype.Declaration
+	times     readoptions.InferredTimes
 	stamp     sor.Stamp
 	first     int64 // rows of the sample
 	rowBytes  int64 // the mean length of a row
@@ -95,7 +97,7 @@ func (c *Cache) readSample(ctx context.Context, f fileSet, size int) (*sample, e
 		return nil, err
 	}
 	s := &sampled{fileSet: f, loader: c.loader, fields: t.Fields(), stamp: stamp, first: t.Rows(), size: stamp.Size(), textBytes: stamp.Size()}
-	s.rowBytes = max(1, report.Bytes/max(1, s.first))
+	s.rowBytes, s.times = max(1, report.Bytes/max(1, s.first)), report.SQL.Times
 	for col := range s.fields {
 		s.declared = append(s.declared, t.Declaration(col))
 	}
@@ -116,7 +118,20 @@ func sameKind(a, b sqltype.Kind) bool {
 func (s *sampled) readOptions(ctx context.Context, cols []int) sor.Options {
 	o := s.loader.TextOptions(ctx, s.input(), s.loadOptions())
 	o.Use, o.Restart = &sor.Use{Columns: cols, First: int(s.first)}, func() error { return errSchemaChanged }
+	o.Use.Check = func(r *sor.Report) error { return s.checkTimes(r, cols) }
 	return o
+}
+
+// checkTimes returns errSchemaChanged if the rows so far, once they include those of the sample,
+// give some columns other kinds of times.
+func (s *sampled) checkTimes(r *sor.Report, cols []int) error {
+	for _, col := range cols {
+		first, _ := s.times.Kind(col)
+		if all, _ := r.SQL.Times.Kind(col); all != first && r.Rows >= s.first {
+			return errSchemaChanged
+		}
+	}
+	return nil
 }
 
 // read reads the files, and passes the columns of o.Use to emit. It fails with errSchemaChanged as
@@ -171,7 +186,7 @@ func (p *projection) load(ctx context.Context, w *cluster.Writer) (*sor.Report, 
 	}
 	declared := pick(p.declared, p.cols)
 	for i, col := range p.cols {
-		if declared[i].IsNested() {
+		if _, isDecided := report.SQL.Times.Kind(col); isDecided || declared[i].IsNested() {
 			declared[i] = report.Declaration(col)
 		}
 	}

@@ -1,7 +1,6 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -14,7 +13,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/system/task"
-	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/internal/types/times"
 	"github.com/eau2db/eau2/sor"
 )
@@ -100,7 +98,9 @@ func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTabl
 		d.Schema, d.Fields, d.Size, d.Ranges = l.schema, l.report.Fields, l.size, int(l.size/(step*rangeUnit+1)+1)*rangeUnit
 		switch t, err := c.survey(ctx, s.path, description{ID: newID(), Path: s.name(), Version: version, Text: d}); {
 		case err == nil:
-			t.decideKinds(s, l.report)
+			if t.decideKinds(ctx, s, l.report) != nil {
+				return nil, nil
+			}
 			report := *l.report
 			report.Suspects = t.suspects
 			return t, &losses{report: &report}
@@ -255,29 +255,6 @@ func (t *textTable) setStats(b []byte) error {
 	}
 	t.stats = all
 	return nil
-}
-
-// decideKinds sets the kinds of t as a table of all rows would. report declares its columns.
-func (t *textTable) decideKinds(s *sample, report *sor.Report) {
-	order, _ := times.ParseOrder(s.loadOptions().Dates) // the sample has had it
-	for col, k := range s.Kinds() {
-		if col < len(t.fields) && t.fields[col] == s.fields[col] {
-			t.kinds.Set(col, k)
-		}
-	}
-	for i, col := range t.cols {
-		all := func(yield func(column.Stats) bool) {
-			for r := 0; r < len(t.stats) && yield(t.stats[r][i]); r++ {
-			}
-		}
-		d := report.Declaration(col)
-		d.Order = cmp.Or(order, d.Order)
-		if t.fields[col].Type == column.String {
-			t.kinds.Set(col, d.Decide(all, all))
-		} else {
-			t.kinds.Set(col, sqltype.NewType(t.fields[col].Type, d.Kind).Kind)
-		}
-	}
 }
 
 // Spreads is false for the ranges of a share, which only this node reads.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/eau2db/eau2/column"
@@ -34,14 +35,13 @@ type stream struct {
 	strings bool  // times are not read as numbers
 
 	policy columnfile.CachePolicy // that of the statement
-	late   lateColumns
+	late   map[int]*atomic.Bool   // has the columns that may become late, and whether they are
 
-	mu      sync.Mutex
-	counted int                    // the chunks whose values late has
-	stats   map[int][]column.Stats // the statistics of the read columns, by the numbers of the chunks so far
-	rows    int64                  // the rows in those chunks
-	report  *sor.Report            // the report of the last read, or of its rows so far if the query ended it
-	err     error                  // the error of the last read
+	mu     sync.Mutex
+	stats  map[int][]column.Stats // the statistics of the read columns, by the numbers of the chunks so far
+	rows   int64                  // the rows in those chunks
+	report *sor.Report            // the report of the last read, or of its rows so far if the query ended it
+	err    error                  // the error of the last read
 }
 
 var (
@@ -94,8 +94,12 @@ func (s *stream) StreamWith(
 	if s.maxRows > 0 {
 		o.Threads = 1 // one thread shows the query all rows before the limit is reached
 	}
+	o.Use.Check = func(r *sor.Report) error {
+		s.noteFirstValues(r)
+		return s.checkTimes(r, leaves.read)
+	}
 	o.Use.Stopped = func(r *sor.Report) { s.report = r }
-	s.stats, s.rows, s.counted = map[int][]column.Stats{}, 0, 0
+	s.stats, s.rows = map[int][]column.Stats{}, 0
 	report, _, err := s.read(ctx, o, func(seq, rows int, arrays []*column.Array) (err error) {
 		if err := leaves.split(rows, arrays); err != nil {
 			return err
@@ -159,9 +163,6 @@ func (s *stream) add(seq, rows int, cols []int, arrays []*column.Array) error {
 		return errScanLimit
 	}
 	s.stats[seq] = stats
-	for ; s.stats[s.counted] != nil; s.counted++ {
-		s.late.count(s.stats[s.counted])
-	}
 	if seq&(seq-1) == 0 && !s.sameKinds(cols) { // each check scans all chunks
 		return errSchemaChanged
 	}
@@ -170,6 +171,7 @@ func (s *stream) add(seq, rows int, cols []int, arrays []*column.Array) error {
 }
 
 // sameKinds reports whether the chunks before the first missing one have the kinds of the sample.
+// The reader checks all but the order of day and month.
 func (s *stream) sameKinds(cols []int) bool {
 	kinds := s.Kinds()
 	for i, col := range cols {

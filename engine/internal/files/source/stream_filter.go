@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/sqltype"
-	"github.com/eau2db/eau2/internal/types/times"
+	"github.com/eau2db/eau2/sor"
 )
 
 // rowFilter passes the values of a reader to the plan.Prefilter of a stream. It implements
@@ -22,9 +22,9 @@ type rowFilter struct {
 }
 
 // newRowFilters returns the hook for a reader of some columns, or nil if none of them can be late.
-// It resets the counts of the late columns.
+// It resets the late columns.
 func (s *stream) newRowFilters(scan *plan.Scan, leaves *leafReader, f plan.Prefilter) func() readoptions.RowFilter {
-	s.late = nil
+	s.late = map[int]*atomic.Bool{}
 	if f == nil {
 		return nil
 	}
@@ -32,13 +32,13 @@ func (s *stream) newRowFilters(scan *plan.Scan, leaves *leafReader, f plan.Prefi
 	if slices.ContainsFunc(cols, func(col int) bool { return col >= len(s.fields) || kinds.At(col).IsNested() }) {
 		return nil
 	}
-	for i, col := range leaves.read {
+	for _, col := range leaves.read {
 		isPlainText := sqltype.NewType(s.fields[col].Type, kinds.At(col)).IsOnly(column.String)
 		if isPlainText && !slices.Contains(cols, col) && !leaves.hasLeavesOf(col) {
-			s.late = s.late.with(col, i, len(s.fields))
+			s.late[col] = new(atomic.Bool)
 		}
 	}
-	if s.late == nil {
+	if len(s.late) == 0 {
 		return nil
 	}
 	return func() readoptions.RowFilter { return &rowFilter{s, scan, f.Columns(), cols, f.New()} }
@@ -49,10 +49,7 @@ func (f *rowFilter) Columns() []int { return f.cols }
 func (f *rowFilter) HasTimes(col int) bool { return f.Kinds().At(col).Of.IsTime() }
 
 // IsLate waits for the first values of a column, which decide whether it has times.
-func (f *rowFilter) IsLate(col int) bool {
-	mayBe := col < len(f.late) && f.late[col] != nil // the file may have changed since its sample
-	return mayBe && f.late[col].values.Load() >= times.SampleSize
-}
+func (f *rowFilter) IsLate(col int) bool { return f.late[col] != nil && f.late[col].Load() }
 
 func (f *rowFilter) Keep(rows int, arrays []*column.Array) (kept []int32, ok bool) {
 	for i, at := range f.positions {
@@ -64,27 +61,10 @@ func (f *rowFilter) Keep(rows int, arrays []*column.Array) (kept []int32, ok boo
 	return f.keep(rows, arrays)
 }
 
-// lateColumns has an entry for each column of a file, which is nil unless it may become late.
-type lateColumns []*lateColumn
-
-type lateColumn struct {
-	position int          // among the statistics of a chunk
-	values   atomic.Int64 // those that count for its type, in the chunks before the first missing one
-}
-
-func (all lateColumns) with(col, position, width int) lateColumns {
-	if all == nil {
-		all = make(lateColumns, width)
-	}
-	all[col] = &lateColumn{position: position}
-	return all
-}
-
-// count adds the values of the next chunk.
-func (all lateColumns) count(stats []column.Stats) {
-	for _, c := range all {
-		if c != nil {
-			c.values.Add(int64(sqltype.SampleOf(stats[c.position]).Seen))
-		}
+// noteFirstValues makes columns late once the rows so far have shown that they have no times.
+func (s *stream) noteFirstValues(r *sor.Report) {
+	for col, isLate := range s.late {
+		_, isGiven := r.Kinds[col]
+		isLate.Store(isGiven || r.SQL.Times.Profile(col).First.IsSettled())
 	}
 }

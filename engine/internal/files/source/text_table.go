@@ -164,6 +164,7 @@ func (t *textTable) parse(ctx context.Context, r int, cols []int, lines bool) (a
 		return nil, errEmptyRange
 	}
 	t.parsed.putSuspects(r, report.Suspects, lines)
+	t.parsed.putFirstValues(r, cols, report.SQL.Times)
 	for i, a := range arrays {
 		a.Transient = true
 		if a.Layout >= column.Code8 && a.Layout <= column.Code32 {
@@ -262,7 +263,8 @@ type parsedRanges struct {
 	bytes   int64
 	used    int // see cached.used
 
-	suspects map[int][]sor.Suspect // the key is a range
+	suspects    map[int][]sor.Suspect // the key is a range
+	firstValues sync.Map              // the times.Sample of each key of columns
 }
 
 type parsedColumn struct {
