@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	. "github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/statement"
 	. "github.com/eau2db/eau2/engine/internal/systest/enginetest"
 	"github.com/eau2db/eau2/internal/system/task"
 )
@@ -101,8 +102,8 @@ var filePath = regexp.MustCompile(`/\S*/f\.\w+(\.gz)?`)
 var advice = regexp.MustCompile(`read_\w+\(…, |LOAD … WITH \(`)
 
 // run adds the result of a statement.
-func (o *outcome) run(ctx context.Context, e *Engine, statement string) {
-	rows, err := e.Query(ctx, statement)
+func (o *outcome) run(ctx context.Context, e *Engine, sql string) {
+	rows, err := e.Query(ctx, sql)
 	if err == nil {
 		defer rows.Close()
 		var all strings.Builder
@@ -111,7 +112,7 @@ func (o *outcome) run(ctx context.Context, e *Engine, statement string) {
 		}
 		o.rows, o.types, err = all.String(), "", rows.Err()
 		for i := range rows.Columns() {
-			o.types += fmt.Sprintln(rows.LogicalType(i))
+			o.types += fmt.Sprintln(statement.Inside.Result(rows).Type(i).FullName())
 		}
 		for _, w := range rows.Warnings() {
 			o.warnings = append(o.warnings, advice.ReplaceAllString(filePath.ReplaceAllString(w, "f"), "("))
