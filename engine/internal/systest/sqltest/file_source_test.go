@@ -57,7 +57,10 @@ func TestStreamsAndProjectionsGiveWhatTablesGive(t *testing.T) {
 		{"COPY (SELECT id + 1, at FROM $v) TO '" + out + "'", true},
 		{"CREATE TABLE made AS FROM $v", true},
 	}
-	for round, late := range []map[int]string{nil, {1: "2024-01-05T10:00:00.5Z", 2: "9999-12-31"}, {0: "0.5", 2: "2024-01-05 10:00", 5: "7"}} {
+	for round, late := range []map[int]string{
+		nil, {1: "2024-01-05T10:00:00.5", 2: "9999-12-31"},
+		{0: "0.5", 1: "2024-01-05T10:00:00.5Z", 2: "2024-01-05 10:00", 5: "7"}, // these change types
+	} {
 		file, whole := visits(t, late), OpenEngine(t, Options{})
 		settle(t, file)
 		names := strings.NewReplacer("$v", "'"+file+"'", "$g", "'"+guests+"'")
