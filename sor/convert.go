@@ -245,6 +245,9 @@ func (w *worker) strings(j int) {
 	if v.escapes && quoted && needsText {
 		text = w.unescape(starts, ends)
 	}
+	if w.repair && needsText {
+		text = w.repairStrings(text, starts, ends)
+	}
 	if casts {
 		if w.extendTimes(j, text, starts, ends) {
 			return

@@ -114,7 +114,7 @@ func (rd *reader) decideEscape(ctx context.Context) error {
 // rowsGainedByEscapes returns how many more rows of a text are regular if a backslash escapes a
 // quote. It looks at the first blocks that have such a quote.
 func rowsGainedByEscapes(r io.Reader, l *Layout) (gain int, err error) {
-	const blockSize, mostBlocks = 256 << 10, 32
+	const blockSize, mostBlocks = 256 << 10, 8
 	buf, held := make([]byte, blockSize), 0
 	for blocks := 0; blocks < mostBlocks && err == nil; {
 		var n int

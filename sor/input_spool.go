@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/system/tempfile"
@@ -58,6 +59,9 @@ func (s *spool) Read(p []byte) (n int, err error) {
 func (s *spool) keep(p []byte) (err error) {
 	limit := cmp.Or(s.limit, spoolMemory)
 	if s.file == nil && len(s.memory)+len(p) <= limit {
+		if len(s.memory) > limit/64 { // growing step by step would take longer than the read
+			s.memory = slices.Grow(s.memory, limit-len(s.memory))
+		}
 		s.memory = append(s.memory, p...)
 	} else if s.noFile {
 		return ErrNotKept

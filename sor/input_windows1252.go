@@ -84,6 +84,22 @@ func (w *worker) checkBytes(v *vector) (repair bool) {
 	return w.rd.layout.repairs()
 }
 
+// repairStrings returns a text with the values at some positions of another, in UTF-8. It sets the
+// positions to those in the new text.
+func (w *worker) repairStrings(text []byte, starts, ends []uint32) []byte {
+	w.decoded = w.decoded[:0]
+	for i, s := range starts {
+		if int32(ends[i]-s) < 0 { // NULL
+			starts[i], ends[i] = 1, 0
+			continue
+		}
+		starts[i] = uint32(len(w.decoded))
+		w.decoded = append(w.decoded, repaired(borrow(text[s:ends[i]]))...)
+		ends[i] = uint32(len(w.decoded))
+	}
+	return w.decoded
+}
+
 // repaired returns a value in UTF-8. If it is in UTF-8 for the most part, only the other bytes
 // change.
 func repaired(value string) string {

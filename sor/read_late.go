@@ -68,6 +68,9 @@ func (w *worker) isConvertedOnce(j int) bool {
 func (w *worker) chooseLate() {
 	l := &w.late
 	l.cols = l.cols[:0]
+	if w.repair {
+		return
+	}
 	if l.wait > 0 {
 		l.wait--
 		return

@@ -87,6 +87,7 @@ type worker struct {
 	repair  bool                  // some of the vector's are not
 	values  []column.Value        // the values of the last row read alone
 	text    []byte                // values without escapes
+	decoded []byte                // values after repairStrings
 
 	converters       []readoptions.Converter // nil for the columns without one
 	spellings        []readoptions.Spelling  // those of the rows in the builders
@@ -347,7 +348,8 @@ func (w *worker) rows() bool {
 		return false
 	}
 	w.numbers = w.numbers[:0]
-	if w.repair = w.checkBytes(v); w.repair || !isOneFile || !w.convert(v) {
+	w.repair = w.checkBytes(v)
+	if !isOneFile || !w.convert(v) {
 		w.noteBareNaNs(v)
 		for row := range v.n {
 			w.followFile(v, row)
