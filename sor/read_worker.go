@@ -88,11 +88,13 @@ type worker struct {
 	repair  bool                  // some of the vector's are not
 	values  []column.Value        // the values of the last row read alone
 	text    []byte                // values without escapes
+	decoded []byte                // values after repairStrings
 
 	converters       []readoptions.Converter // nil for the columns without one
 	spellings        []readoptions.Spelling  // those of the rows in the builders
 	givenNumbers     []bool                  // see Schema.hasGivenNumbers
 	reportsAltered   []bool                  // see reader.reportsAltered
+	awaitsSeparator  bool                    // see reader.awaitsSeparator
 	numbers          []byte                  // the results of plainNumber
 	queue            castQueue
 	screened         []int
@@ -116,6 +118,7 @@ type worker struct {
 func newWorker(rd *reader) *worker {
 	w := &worker{rd: rd, o: &rd.o, lines: newLineReader(rd.o.MaxRow, rd.o.block)}
 	w.rounded, w.notNull = rd.schema.roundedKinds(), rd.notNullColumns()
+	w.awaitsSeparator = rd.awaitsSeparator()
 	w.lines.blind = !rd.layout.OpenRows || rd.guessesCuts()
 	for i, f := range rd.report.Fields {
 		w.types, w.converters = append(w.types, f.Type), append(w.converters, rd.newConverter(i))
@@ -129,7 +132,7 @@ func newWorker(rd *reader) *worker {
 		switch {
 		case w.rounded.At(i).RoundsDigits(): // long numbers would be parsed as times
 		case rd.schema.Kinds != nil:
-			b.FindTimes(rd.schema.Kinds[i])
+			b.FindTimes(rd.schema.expectedKind(i))
 		default:
 			b.AllowTimes()
 		}
@@ -213,6 +216,7 @@ func (w *worker) read(ctx context.Context, blocks blocks) error {
 		if w.err != nil {
 			return w.err
 		}
+		w.tally.mayEscape = w.tally.mayEscape || w.mayEscape(&b)
 		w.tally.bytes += b.size
 		w.base += b.lines(&w.scanner)
 		w.tally.lines = w.base
@@ -241,6 +245,11 @@ func (w *worker) finish(ctx context.Context, p part) error {
 	w.rd.passRejects(&w.tally, s.lines)
 	if err := s.add(&w.tally); err != nil {
 		return err
+	}
+	if u := w.o.Use; u != nil && u.Check != nil {
+		if err := u.Check(s.report); err != nil {
+			return err
+		}
 	}
 	for i := range w.chunks {
 		w.chunks[i].Seq, w.chunks[i].Shapes, w.chunks[i].Dicts = s.chunks, slices.Clone(s.shapes), w.rd.dicts
@@ -300,6 +309,7 @@ func (w *worker) cut(last bool) {
 			}
 		}
 		w.findOrder(i, c.Arrays[i])
+		w.addProfile(i, c.Arrays[i])
 		w.made += c.Arrays[i].Size()
 	}
 	c.Arrays = put(&w.rd.files, c.Arrays, func(i int) *column.Array { return w.files[i].Finish() })
@@ -335,8 +345,13 @@ func (w *worker) rows() bool {
 	w.noteSuspects(v)
 	isOneFile := w.followFile(v, 0)
 	w.findSeparators(v)
+	if w.findsFirstPoint(v) {
+		w.err = ErrWider
+		return false
+	}
 	w.numbers = w.numbers[:0]
-	if w.repair = w.checkBytes(v); w.repair || !isOneFile || !w.convert(v) {
+	w.repair = w.checkBytes(v)
+	if !isOneFile || !w.convert(v) {
 		w.noteBareNaNs(v)
 		for row := range v.n {
 			w.followFile(v, row)
