@@ -41,6 +41,8 @@ func (d *distributor) SaveMemory() bool {
 	return d.used && !d.consumed && helps
 }
 
+func (d *distributor) Another() exec.Distributor { return &distributor{runner: d.runner} }
+
 func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Options) (rest *exec.Distributed, err error) {
 	if len(d.runner.Node.Members()) < 2 && !plan.HasDeferred(n) {
 		return nil, nil

@@ -48,6 +48,9 @@ func (q *query) pipeline(src source, s sink) (err error) {
 				lost = nil
 			}
 			for m := next.Add(1) - 1; m < morsels; m = next.Add(1) - 1 {
+				if err := q.checks.runEarly(); err != nil {
+					return err
+				}
 				if err := readMorsel(own, src, sw, w, int(m), q.rows, lost); err == errNoMorsel {
 					break
 				} else if err != nil {

@@ -38,6 +38,9 @@ type query struct {
 	result plan.Node   // the operator whose rows go to a Stream, or nil
 	losses *loss.Tally // counts for the pipelines that end next; may be nil
 
+	given  Options     // opt before the query has changed it
+	checks *joinChecks // nil unless the plan has some
+
 	loop *loop // nil unless a recursion runs
 }
 
@@ -45,7 +48,7 @@ var queryCount atomic.Uint64
 
 // newQuery returns a query. The caller must end it.
 func newQuery(ctx context.Context, cancel context.CancelCauseFunc, o Options) *query {
-	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), background: &sync.WaitGroup{}}
+	q := &query{ctx: ctx, cancel: cancel, opt: o, given: o, threads: o.ThreadCount(), background: &sync.WaitGroup{}}
 	q.number, q.job, q.losses = queryCount.Add(1), schedule.JobOf(ctx), loss.From(ctx)
 	if q.opt.Memory = o.Memory.For(ctx); q.opt.Memory != nil {
 		q.opt.Memory.query, q.disk = true, &spillState{}
@@ -62,6 +65,11 @@ func (q *query) start(n plan.Node, last func(plan.Node) sink) (err error) {
 			err = context.Cause(q.ctx)
 		}
 	}()
+	return q.withJoinChecks(n, func() error { return q.runPlan(n, last) })
+}
+
+// runPlan is start without the checks of joins.
+func (q *query) runPlan(n plan.Node, last func(plan.Node) sink) (err error) {
 	if q.opt.Remote != nil && q.opt.Inputs == nil {
 		rest, err := q.opt.Remote.Distribute(q.ctx, n, q.opt)
 		if err != nil {

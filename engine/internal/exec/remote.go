@@ -21,6 +21,8 @@ type Distributor interface {
 	// SaveMemory lets the next call of Distribute choose a slower plan, of which more can spill. It
 	// returns false if there is none.
 	SaveMemory() bool
+	// Another returns the Distributor of another plan, whose rows all come to this node.
+	Another() Distributor
 	// Units cuts a fragment into parts that can run separately. It is that of n, but its Scan may
 	// have a condition in RuntimeFilter. If the rows of the fragment stream, each part has
 	// consecutive rows of the table, and the parts are in the order of the rows. Such a part may fetch

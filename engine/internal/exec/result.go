@@ -157,6 +157,9 @@ func (c *chanSink) finish(context.Context) error   { return nil }
 func (c *chanSink) morselDone(uint64) error        { return nil }
 
 func (c *chanSink) push(b *vector.Batch) error {
+	if err := c.q.checks.runEarly(); err != nil {
+		return err
+	}
 	c.q.withGlobalSeq(b)
 	if !c.overflow.hasRows() {
 		if err := c.send(c.q.ctx, b, true); err != errWanted {

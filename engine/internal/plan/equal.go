@@ -21,7 +21,7 @@ func Equal(a, b Expr) bool {
 		return ok && a.Value == b.Value && a.Kind.Of == b.Kind.Of
 	case *Call:
 		b, ok := b.(*Call)
-		sameKernel := ok && a.Func == b.Func && a.Overload == b.Overload
+		sameKernel := ok && a.Func == b.Func && a.Overload == b.Overload && a.JoinCheck == b.JoinCheck
 		return sameKernel && a.IsExact() == b.IsExact() && EqualAll(a.Args, b.Args) && Equal(a.Body, b.Body)
 	case *Cast:
 		b, ok := b.(*Cast)

@@ -49,6 +49,8 @@ type Call struct {
 	// the one that its first time had before it became microseconds.
 	Scale *times.Scale
 
+	JoinCheck *JoinCheck // a function.Try tells it of its errors; may be nil
+
 	Label *Label // may be nil
 }
 

@@ -46,8 +46,6 @@ type Join struct {
 	AsOf bool
 	// Pinned says that the optimizer must not move the join among the joins of Left.
 	Pinned bool
-	// IsCheck says that Right, the build side of an Anti, has no rows. It runs only for its errors.
-	IsCheck bool
 	// Ungrouped is the estimate of the rows before eager aggregation has grouped a side, or 0.
 	Ungrouped float64
 	// GuardedKeys is the number of keys of a Single whose other conditions are a guard, or else 0. See

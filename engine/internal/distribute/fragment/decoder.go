@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/codec"
 )
 
@@ -22,7 +23,8 @@ type decoder struct {
 	chunks     int
 	marks      Marks
 	markedAggs int
-	marked     int // Casts and Calls so far
+	marked     int            // Casts and Calls so far
+	joinCheck  plan.JoinCheck // stands for all those of the coordinator
 }
 
 func newDecoder(b []byte) *decoder {

@@ -24,6 +24,8 @@ type Mark struct {
 	Scale    []byte         `json:",omitempty"`
 	Implicit bool           `json:",omitempty"`
 	Label    int            `json:",omitempty"`
+	// IsChecked says that it has a plan.JoinCheck, whose failure goes back among the losses.
+	IsChecked bool `json:",omitempty"`
 }
 
 // mark notes the mark of x if it is a Cast or a Call. Those within it must have been written.
@@ -33,17 +35,19 @@ func (e *encoder) mark(x plan.Expr) {
 	case *plan.Cast:
 		m.Try = x.Try
 	case *plan.Call:
-		m.Try, m.Check, m.Implicit = x.Try, x.Check, x.Implicit
+		m.Try, m.Check, m.Implicit, m.IsChecked = x.Try, x.Check, x.Implicit, x.JoinCheck != nil
 		if x.Scale != nil {
 			m.Scale = []byte(x.Scale.Encode())
 		}
 	default:
 		return
 	}
-	e.lossy = e.lossy || plan.MayLose(x)
+	e.lossy = e.lossy || plan.MayLose(x) || m.IsChecked
 	e.marked++
 	m.Label = e.label(plan.LabelOf(x))
-	if m.Try || m.Implicit || m.Check != function.NoCheck || m.Scale != nil || m.Label != 0 {
+	isFlagged := m.Try || m.Implicit || m.IsChecked
+	isAnnotated := m.Check != function.NoCheck || m.Scale != nil || m.Label != 0
+	if isFlagged || isAnnotated {
 		if e.marks.ByExpr == nil {
 			e.marks.ByExpr = map[int]Mark{}
 		}
@@ -92,6 +96,9 @@ func (d *decoder) mark(x plan.Expr) {
 		m := d.marks.ByExpr[d.marked]
 		x.Try, x.Check, x.Implicit = m.Try, m.Check, m.Implicit && len(x.Args) > 0
 		x.Label = d.marks.Labels[m.Label]
+		if m.IsChecked {
+			x.JoinCheck = &d.joinCheck
+		}
 		if m.Check != function.NoCheck && x.Func != function.Key && x.Func != function.Sortable &&
 			function.SkipOf(x.Func) == nil && (x.Func.Name != "COALESCE" || len(x.Args) != 1) {
 			d.Failf("a check on %s", x.Func.Name)

@@ -18,7 +18,8 @@ import (
 type attempt struct {
 	x       node
 	typ     column.Type
-	isExact bool // it is a Try
+	isExact bool            // it is a Try
+	check   *plan.JoinCheck // may be nil
 
 	tolerant func() node // makes the x that serves from the first error on; nil once it was called
 	losses   loss.Tally
@@ -39,7 +40,8 @@ const maxSpeculatedBytes, maxSpeculatedTries = 4 << 20, 64
 
 func (c compiler) attempt(e *plan.Call) node {
 	x := c.p.withLets(e.Args[0])
-	n := &attempt{x: compiler{p: c.p, plain: true}.compileNested(x), typ: e.Type(), isExact: e.Func == function.Try}
+	n := &attempt{typ: e.Type(), isExact: e.Func == function.Try, check: e.JoinCheck}
+	n.x = compiler{p: c.p, plain: c.plain || n.check == nil}.compileNested(x)
 	if n.isExact && plan.Reporters(x) > 0 {
 		return n // tolerant kernels do not warn
 	}
@@ -74,6 +76,9 @@ func (n *attempt) eval(b *vector.Batch) (*vector.Vec, error) {
 		n.tries = maxSpeculatedTries
 	}
 	v, err := n.try(b)
+	if v == nil && err == nil && n.check != nil {
+		n.check.HasFailed.Store(true)
+	}
 	if v == nil && err == nil && n.tolerant != nil {
 		n.x, n.tolerant = n.tolerant(), nil
 		v, err = n.try(b)

@@ -178,7 +178,8 @@ func (p *Program) findTraits(e plan.Expr) traits {
 			t.one = e
 		}
 	case *plan.Call:
-		if e.Func.Varies == function.PerRow || e.Func == function.Speculate && e.Type() != column.Bool {
+		needsRows := e.Func.Varies == function.PerRow || e.JoinCheck != nil // a dictionary has other strings, too
+		if needsRows || e.Func == function.Speculate && e.Type() != column.Bool {
 			t.constant, mixed, days = false, true, false
 		}
 		days = days && !e.Func.IsUser()

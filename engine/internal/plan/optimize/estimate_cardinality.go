@@ -15,7 +15,6 @@ import (
 type estimator struct {
 	Options
 	acrossStages bool // see Estimator
-	inCheck      bool // the plan is that of a failingKey.check, which gets no checks of its own
 
 	cache   map[plan.Node]float64
 	domains map[nodeColumn]float64
@@ -282,7 +281,7 @@ func (s *estimator) matchesOf(n *plan.Join) matches {
 // joinRows estimates the rows of a join.
 func (s *estimator) joinRows(n *plan.Join) float64 {
 	left := s.rows(n.Left)
-	if n.Kind == plan.Mark || n.IsCheck {
+	if n.Kind == plan.Mark {
 		return left
 	}
 	m := s.matchesOf(n)

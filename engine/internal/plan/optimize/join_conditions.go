@@ -15,6 +15,7 @@ type regionCond struct {
 	fails        bool
 	hasPrefilter bool         // until then, its prefilter may be tested
 	keys         []failingKey // the operands that can fail, if it is an equality between relations
+	checked      []plan.Expr  // its failingParts whose errors CheckJoins raises
 
 	isPrefiltered, done bool // how far build has come
 }
@@ -36,14 +37,13 @@ func (c *regionCond) isFirstTestedBy(a, b relations) bool {
 // addConds adds a condition over n, which in has flattened. n has no condition of its own if it is
 // the join that cond belongs to.
 func (r *region) addConds(cond plan.Expr, n plan.Node, in flattened) {
-	var safe, failing []plan.Expr
+	var failing []plan.Expr
 	for _, e := range plan.Conjuncts(cond) {
 		c := withColumns(e, in.columns)
 		if r.canFail(c) {
 			failing = append(failing, e)
 			continue
 		}
-		safe = append(safe, e)
 		r.conds = append(r.conds, regionCond{Expr: c, uses: r.usedBy(c), needs: r.usedBy(c)})
 	}
 	// Keys are computed before the conditions beside them, so none of these is their guard.
@@ -51,8 +51,11 @@ func (r *region) addConds(cond plan.Expr, n plan.Node, in flattened) {
 	for i, e := range failing {
 		c := regionCond{Expr: withColumns(e, in.columns), fails: true}
 		c.uses = r.usedBy(c.Expr)
-		c.keys = r.failingKeys(c.Expr, e, n, safe, in)
-		c.needs = c.uses | waitedFor(c.keys)
+		c.keys = r.failingKeys(c.Expr, e, n, in, canComputeAgain(cond))
+		c.needs, c.checked = c.uses|guardsOf(c.keys), checkedKeys(c.keys)
+		if c.keys == nil && canComputeAgain(cond) && canRunAgain(n) {
+			c.checked = r.failingParts(c.Expr)
+		}
 		conds[i] = c
 	}
 	for _, c := range conds {
@@ -76,6 +79,11 @@ func (r *region) canFail(e plan.Expr) bool { return canFail(e) && canFailIn(r.ov
 // rows that it sees as the query is written. There, it follows the joins of within. Relations that
 // no condition links to it are left out, since waiting for them would make a cross join.
 func (r *region) guard(uses, within relations) relations {
+	return uses | r.dropping(r.linked(uses, within))
+}
+
+// linked returns the relations that the conditions among those of within link to uses.
+func (r *region) linked(uses, within relations) relations {
 	reached := uses
 	reach := func(s relations) {
 		if s.in(within) && s&reached != 0 {
@@ -91,14 +99,15 @@ func (r *region) guard(uses, within relations) relations {
 			reach(d.uses | 1<<at)
 		}
 	}
-	return uses | r.dropping(reached)
+	return reached
 }
 
-// guardDependent sets what d needs of its left side. It waits for its guard if it can fail for a
-// pair of rows, or for a second match.
+// guardDependent sets what d needs of its left side, and what is checked. It waits for its guard if
+// it can fail for a pair of rows, or for a second match.
 func (r *region) guardDependent(d *dependentJoin, left flattened) {
 	j, width := d.written, plan.WidthOf(d.written.Left)
 	guard, fails := d.uses|r.dropping(left.all), r.canFail(d.test)
+	var keys []failingKey
 	for _, e := range plan.Conjuncts(j.On) {
 		k, isKey := plan.JoinKeyOf(e, width)
 		if !isKey {
@@ -109,13 +118,16 @@ func (r *region) guardDependent(d *dependentJoin, left flattened) {
 			kept, written = j.Right, k.Right
 		}
 		if x := withColumns(written, left.columns); r.canFail(x) {
-			d.keys = append(d.keys, r.newFailingKey(x, written, kept, left.all))
+			keys = append(keys, r.newFailingKey(x, kept, left.all, canComputeAgain(j.On)))
 		}
 	}
 	for _, e := range plan.Conjuncts(d.on) {
 		fails = fails || r.canFail(e) && !r.isKeyOf(e, left.all)
 	}
-	d.needs = d.uses | waitedFor(d.keys)
+	d.needs, d.checked = d.uses|guardsOf(keys), checkedKeys(keys)
+	if parts := r.failingParts(plan.And(d.on, d.test)); parts != nil && canRunAgain(j) {
+		d.checked = parts
+	}
 	mayMatchTwice := func() bool { return j.Kind == plan.Single && !r.estimator.matchesOnce(j) }
 	if guard != d.uses && (fails || mayMatchTwice()) {
 		d.needs |= guard
@@ -156,7 +168,7 @@ const (
 
 // placeOf returns how the join of a and b tests c, whose earliest relations they have.
 func (r *region) placeOf(c *regionCond, a, b relations) condPlace {
-	isUnguarded := func(k failingKey) bool { return !k.isCheckable && k.isEarly(a, b) }
+	isUnguarded := func(k failingKey) bool { return k.isEarly(a, b) }
 	switch {
 	case r.joinOf(a) != nil || r.joinOf(b) != nil:
 		return afterJoin
@@ -172,9 +184,10 @@ func (r *region) placeOf(c *regionCond, a, b relations) condPlace {
 	return inJoin
 }
 
-// takeConds returns the conditions that j, the join of t, is the first to test: its own, and those
-// of a filter above it. It adds the checks of keys to the sides of j.
-func (r *region) takeConds(t *joinTree, j *plan.Join) (on, after []plan.Expr) {
+// takeConds returns the conditions that the join of t is the first to test: its own, and those of
+// a filter above it.
+func (r *region) takeConds(t *joinTree) (on, after []plan.Expr) {
+	var last plan.Expr // the last one of after, without its checks
 	for i := range r.conds {
 		c := &r.conds[i]
 		if c.done || !c.earliest().in(t.set) {
@@ -185,7 +198,7 @@ func (r *region) takeConds(t *joinTree, j *plan.Join) (on, after []plan.Expr) {
 		followsFilter := c.hasPrefilter && after != nil && place != afterJoin
 		if !c.isPrefiltered && (followsFilter || !c.needs.in(t.set)) {
 			if place == afterJoin {
-				after = append(after, prefilter(c.Expr))
+				after, last = append(after, prefilter(c.Expr)), nil
 			} else {
 				on = append(on, prefilter(c.Expr))
 			}
@@ -195,14 +208,17 @@ func (r *region) takeConds(t *joinTree, j *plan.Join) (on, after []plan.Expr) {
 			continue
 		}
 		c.done = true
-		switch e := r.withCheckedKeys(c.Expr, c.keys, t, j); {
+		switch e := r.withChecks(c.Expr, c.checked); {
 		case c.isPrefiltered:
-			after = append(after, recheck(e))
+			after, last = append(after, recheck(e)), recheck(c.Expr)
 		case place == afterJoin:
-			after = append(after, e)
+			after, last = append(after, e), c.Expr
 		default:
 			on = append(on, e)
 		}
+	}
+	if last != nil && !r.isPart && r.dropping(r.all()).in(t.set) { // nothing else can drop its rows
+		after[len(after)-1] = last
 	}
 	return on, after
 }

@@ -145,6 +145,9 @@ func solve(e, limit plan.Expr, greater bool, width int) []Inequality {
 	if q, ok := (Inequality{Left: e, Right: limit, Greater: greater}).bySides(width); ok {
 		return []Inequality{q}
 	}
+	if args := plan.CallOf(function.Try, e); args != nil {
+		return solve(args[0], limit, greater, width)
+	}
 	if c, ok := e.(*plan.Cast); ok && c.X.Type() == column.Int && c.To == column.Float {
 		return solve(c.X, &plan.Cast{X: withMargin(limit, greater, limit), To: column.Int}, greater, width)
 	}
@@ -195,7 +198,7 @@ func isDistance(e plan.Expr) bool {
 		return plan.ConstAt(c, 1).Float == 2
 	case "*":
 		return plan.Equal(c.Args[0], c.Args[1])
-	case "+", "GREATEST":
+	case "+", "GREATEST", function.Try.Name:
 		return !slices.ContainsFunc(c.Args, func(x plan.Expr) bool { return !isDistance(x) })
 	}
 	return false

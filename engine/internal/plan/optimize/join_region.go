@@ -36,16 +36,25 @@ type region struct {
 	lifted   map[relations][]plan.Node // the projections over some relations
 	unlifted []plan.Node               // those that are to be relations instead
 
+	check  *plan.JoinCheck // for the conditions that can fail
+	isPart bool            // r is an unlifted view of another region, and has the check of that
+
 	estimator *estimator
 }
+
+func newRegion(s *estimator) *region {
+	return &region{estimator: s, joins: map[int]*dependentJoin{}, lifted: map[relations][]plan.Node{}}
+}
+
+func (r *region) all() relations { return 1<<len(r.relations) - 1 }
 
 // dependentJoin is a left, semi, anti, mark or single join. It commutes with the other joins of its
 // region, as long as its left side has the relations that it needs.
 type dependentJoin struct {
 	written     *plan.Join
-	on, test    plan.Expr    // over the columns of the region
-	uses, needs relations    // as in regionCond, without the right side
-	keys        []failingKey // those of the left side
+	on, test    plan.Expr   // over the columns of the region
+	uses, needs relations   // as in regionCond, without the right side
+	checked     []plan.Expr // as in regionCond
 }
 
 // flattened is an operator that has become a part of a region.

@@ -47,17 +47,19 @@ func recheck(cond plan.Expr) plan.Expr {
 
 func isRecheck(e plan.Expr) bool { return plan.CallOf(rechecking, e) != nil }
 
+func withoutRecheck(e plan.Expr) plan.Expr {
+	if args := plan.CallOf(rechecking, e); args != nil {
+		return args[0]
+	}
+	return e
+}
+
 func unmarkRechecks(n plan.Node) plan.Node {
 	return plan.MapExprs(n, func(e plan.Expr) plan.Expr {
 		if !plan.AnySubexpr(e, isRecheck) {
 			return e
 		}
-		return Simplify(plan.Rewrite(e, func(e plan.Expr) plan.Expr {
-			if args := plan.CallOf(rechecking, e); args != nil {
-				return args[0]
-			}
-			return e
-		}))
+		return Simplify(plan.Rewrite(e, withoutRecheck))
 	})
 }
 

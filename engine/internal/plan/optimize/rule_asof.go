@@ -95,22 +95,23 @@ func repeatable(n plan.Node) bool {
 }
 
 // hasSameRows reports whether n can run several times, with the same rows.
-func hasSameRows(n plan.Node) bool {
-	return !plan.AnyNode(n, func(n plan.Node) bool {
-		switch n := n.(type) {
-		case *plan.Read, *plan.Recursion:
+func hasSameRows(n plan.Node) bool { return !plan.AnyNode(n, mayChangeRows) }
+
+// mayChangeRows reports whether n itself may return other rows in a second run, or cannot have one.
+func mayChangeRows(n plan.Node) bool {
+	switch n := n.(type) {
+	case *plan.Read, *plan.Recursion:
+		return true
+	case *plan.FlatMap:
+		if n.Func != nil && n.Func != function.Series && n.Func != function.Dates {
 			return true
-		case *plan.FlatMap:
-			if n.Func != nil && n.Func != function.Series && n.Func != function.Dates {
-				return true
-			}
-		case *plan.Limit:
-			return !hasOneOrder(n.Input)
-		case *plan.Window:
-			return !hasOneOrder(n.Input) || slices.ContainsFunc(plan.Exprs(n), plan.Volatile)
 		}
-		return nondeterministic(n) || slices.ContainsFunc(plan.Exprs(n), plan.Volatile)
-	})
+	case *plan.Limit:
+		return !hasOneOrder(n.Input)
+	case *plan.Window:
+		return !hasOneOrder(n.Input) || slices.ContainsFunc(plan.Exprs(n), plan.Volatile)
+	}
+	return nondeterministic(n) || slices.ContainsFunc(plan.Exprs(n), plan.Volatile)
 }
 
 // hasOneOrder reports whether the rows of n come in the same order, whatever rules do with n.

@@ -41,7 +41,7 @@ func (s *estimator) chooseBuildSides(n plan.Node) plan.Node {
 // buildsRight reports whether n needs the rows of Right at hand.
 func buildsRight(n *plan.Join) bool {
 	looksUp := n.Kind == plan.Mark || n.Kind == plan.Single
-	return looksUp || n.KeepsNearest() || n.IsCheck
+	return looksUp || n.KeepsNearest()
 }
 
 func buildSide(n *plan.Join) int {

@@ -14,6 +14,9 @@ import (
 // so little beside the tests that the estimate of their number does not matter.
 const minTestsPerRow, minRowsPerValue, manyTestsPerRow = 32, 8, 256
 
+// maxRepeatedRelations limits the left side that such a join reads twice.
+const maxRepeatedRelations = 16
+
 // joinDistinctValues serves a join that tests many pairs, but had to wait for other joins that
 // repeat its left rows. It tests each distinct value once, and finds the result of a row by its
 // value. So its conditions see the same values as before, but it reads the left side twice.
@@ -40,7 +43,7 @@ func (s *estimator) distinctValuesBelow(n plan.Node, isLimited bool) plan.Node {
 	if math.IsInf(values, 1) || minRowsPerValue*values > s.rows(j.Left) && !isCheap {
 		return n
 	}
-	if countRelations(j.Left) > maxCheckedRelations || !repeatable(j.Left) || plan.ReadsWorking(j) {
+	if countRelations(j.Left) > maxRepeatedRelations || !repeatable(j.Left) || plan.ReadsWorking(j) {
 		return n
 	}
 	return overDistinctValues(j, leftOperands(j))

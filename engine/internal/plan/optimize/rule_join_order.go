@@ -1,6 +1,7 @@
 package optimize
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -13,10 +14,13 @@ func OrderJoins(n plan.Node) plan.Node { return newEstimator(Options{}).orderJoi
 
 func (s *estimator) orderJoins(n plan.Node) plan.Node { return s.order(connectLargeJoins(n)) }
 
-func (s *estimator) order(n plan.Node) plan.Node {
+func (s *estimator) order(n plan.Node) plan.Node { return s.orderPart(n, nil) }
+
+// orderPart is order. whole is the check of the region of which n is an unlifted view, or nil.
+func (s *estimator) orderPart(n plan.Node, whole *plan.JoinCheck) plan.Node {
 	switch n.(type) {
 	case *plan.Project, *plan.Aggregate:
-		p := s.orderRegion(n.Inputs()[0])
+		p := s.orderRegion(n.Inputs()[0], whole)
 		switch {
 		case p == nil:
 		case slices.ContainsFunc(p.Exprs, isComputed):
@@ -25,7 +29,7 @@ func (s *estimator) order(n plan.Node) plan.Node {
 			return plan.MapExprs(n, func(e plan.Expr) plan.Expr { return withColumns(e, p.Exprs) }).WithInputs(p.Inputs())
 		}
 	}
-	switch p := s.orderRegion(n); {
+	switch p := s.orderRegion(n, whole); {
 	case p == nil:
 		return plan.MapInputs(n, s.order)
 	case trivial(p, true):
@@ -37,16 +41,19 @@ func (s *estimator) order(n plan.Node) plan.Node {
 
 // orderRegion returns the columns of n over its joins in the best order. It returns nil if n is not
 // the top of a region.
-func (s *estimator) orderRegion(n plan.Node) *plan.Project {
+func (s *estimator) orderRegion(n plan.Node, whole *plan.JoinCheck) *plan.Project {
 	if _, isProject := n.(*plan.Project); isProject || !hasJoins(n) {
 		return nil
 	}
-	r := &region{}
-	columns, tree := s.chooseOrder(r, n)
+	check := cmp.Or(whole, &plan.JoinCheck{Joins: n})
+	r := newRegion(s)
+	columns, tree := s.chooseOrder(r, n, check)
 	if views := r.costlyViews(tree, tree.rows); views != nil {
-		r = &region{unlifted: views}
-		columns, tree = s.chooseOrder(r, n)
+		r = newRegion(s)
+		r.unlifted = views
+		columns, tree = s.chooseOrder(r, n, check)
 	}
+	r.check, r.isPart = check, whole != nil
 	top, order := r.build(tree)
 	at := r.positions(order)
 	for i, e := range columns {
@@ -56,10 +63,13 @@ func (s *estimator) orderRegion(n plan.Node) *plan.Project {
 }
 
 // chooseOrder flattens n into r. It returns the columns of n and the best joins.
-func (s *estimator) chooseOrder(r *region, n plan.Node) ([]plan.Expr, *joinTree) {
-	r.estimator, r.joins, r.lifted = s, map[int]*dependentJoin{}, map[relations][]plan.Node{}
+func (s *estimator) chooseOrder(r *region, n plan.Node, check *plan.JoinCheck) ([]plan.Expr, *joinTree) {
 	columns := r.add(n, maxRelations).columns
 	for i, rel := range r.relations {
+		if slices.Contains(r.unlifted, rel) {
+			r.relations[i] = s.orderPart(rel, check)
+			continue
+		}
 		if s.ordered[rel] == nil {
 			s.ordered[rel] = s.order(rel)
 		}
@@ -103,13 +113,17 @@ func (r *region) build(t *joinTree) (plan.Node, []int) {
 	order := slices.Concat(a, b)
 	at := r.positions(order)
 	j := &plan.Join{Left: left, Right: right}
-	on, after := r.takeConds(t, j)
+	on, after := r.takeConds(t)
 	if d := r.joinOf(t.right.set); d == nil {
 		j.On = plan.Remap(plan.And(append(r.equalities(t), on...)...), at)
 	} else {
 		w := d.written
 		j.Kind, j.KeepLeft, j.Name, j.AsOf, j.GuardedKeys = w.Kind, w.KeepLeft || w.KeepRight, w.Name, w.AsOf, w.GuardedKeys
-		j.On, j.Test = plan.Remap(r.withCheckedKeys(d.on, d.keys, t, j), at), plan.Remap(d.test, at)
+		checked := d.checked
+		if len(r.relations) == 2 && !r.isPart { // no other join can drop its rows
+			checked = nil
+		}
+		j.On, j.Test = plan.Remap(r.withChecks(d.on, checked), at), plan.Remap(r.withChecks(d.test, checked), at)
 	}
 	switch j.Kind {
 	case plan.Semi, plan.Anti:

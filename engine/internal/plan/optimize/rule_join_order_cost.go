@@ -173,15 +173,10 @@ func (g *joinGraph) testsPairs(s relations) bool {
 }
 
 // conditionCost returns what the conditions of the join of a and b cost beyond its candidates: the
-// pairs that a dependent join tests, and the checks of keys.
-func (g *joinGraph) conditionCost(a, b *joinTree) (cost float64) {
-	if d := g.joinOf(b.set); d != nil {
-		return g.tested[b.set.first()].cost(a, g.runsOnce(a.set|b.set)) + checkCost(d.keys, a.set, b.set)
+// pairs that a dependent join tests.
+func (g *joinGraph) conditionCost(a, b *joinTree) float64 {
+	if g.joinOf(b.set) == nil {
+		return 0
 	}
-	for i := range g.conds {
-		if c := &g.conds[i]; c.keys != nil && c.isFirstTestedBy(a.set, b.set) {
-			cost += checkCost(c.keys, a.set, b.set)
-		}
-	}
-	return cost
+	return g.tested[b.set.first()].cost(a, g.runsOnce(a.set|b.set))
 }

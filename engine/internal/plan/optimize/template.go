@@ -102,6 +102,7 @@ func PossibleParams(n plan.Node, constants map[*plan.Const]int) map[*plan.Const]
 
 // Template returns an optimized plan as a template. index returns the number of a table.
 func Template(n plan.Node, index func(plan.Table) int) plan.Node {
+	n = plan.MapJoinChecks(n, func(joins plan.Node) plan.Node { return Template(joins, index) })
 	return plan.Transform(n, func(n plan.Node) plan.Node {
 		s, ok := n.(*plan.Scan)
 		if !ok {
@@ -119,6 +120,7 @@ func Template(n plan.Node, index func(plan.Table) int) plan.Node {
 // Fill returns a plan that can run. The tables must have the rows of those that the template was
 // made for. values are those of its Params.
 func Fill(template plan.Node, tables []plan.Table, values []column.Value) plan.Node {
+	template = plan.MapJoinChecks(template, func(joins plan.Node) plan.Node { return Fill(joins, tables, values) })
 	n := plan.Transform(template, func(n plan.Node) plan.Node {
 		if s, ok := n.(*plan.Scan); ok {
 			c := *s

@@ -127,6 +127,21 @@ func (t *Tally) SetPartial() {
 // Empty reports whether nothing is lost.
 func (t *Tally) Empty() bool { return t == nil || !t.some.Load() }
 
+// Has reports whether t has a loss of a column.
+func (t *Tally) Has(column string) bool {
+	if t.Empty() {
+		return false
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for at := range t.counts {
+		if at.column == column {
+			return true
+		}
+	}
+	return false
+}
+
 // Take returns one Loss for each column, ordered by its name, and empties t.
 func (t *Tally) Take() (losses []Loss) {
 	if t.Empty() {

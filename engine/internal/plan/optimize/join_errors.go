@@ -1,0 +1,159 @@
+package optimize
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// A condition of a region, such as t.zip = s.zip::INTEGER, may see rows that later joins drop. So
+// it gives NULL in place of an error, and CheckJoins decides whether that counts. A part of it is
+// checked like this if the rows for which the query computes it can be computed again. The others
+// wait for the joins that are written before them, and fail at once.
+
+// failingParts returns the conditions in cond that can fail, and of comparisons the operands.
+func (r *region) failingParts(cond plan.Expr) (parts []plan.Expr) {
+	for _, e := range plan.Conjuncts(cond) {
+		for _, x := range partsOf(e) {
+			if r.usedBy(x) != 0 && r.canFail(x) {
+				parts = append(parts, x)
+			}
+		}
+	}
+	return parts
+}
+
+// partsOf returns the operands of cond if it is a comparison, and else cond itself.
+func partsOf(cond plan.Expr) []plan.Expr {
+	cond = withoutRecheck(cond)
+	if c, ok := cond.(*plan.Call); ok && c.Func.IsComparison() && !c.CanFail() {
+		return c.Args
+	}
+	return []plan.Expr{cond}
+}
+
+func containsExpr(es []plan.Expr, x plan.Expr) bool {
+	return slices.ContainsFunc(es, func(e plan.Expr) bool { return plan.Equal(e, x) })
+}
+
+// failingKey is an operand of an equality between relations that can fail. A join computes it for
+// all rows of a side.
+type failingKey struct {
+	plan.Expr           // over the columns of the region
+	guard     relations // those that its side must have; see region.guard
+	isChecked bool
+}
+
+// newFailingKey returns the key x, which the query computes for the rows of input. These are the
+// joins of within. mayCheck says that the conditions beside it can be computed again.
+func (r *region) newFailingKey(x plan.Expr, input plan.Node, within relations, mayCheck bool) failingKey {
+	k := failingKey{Expr: x, isChecked: mayCheck && canRunAgain(input)}
+	if !k.isChecked || plan.Has[*plan.Read](input) { // its check would read the whole file again
+		k.guard = r.guard(r.usedBy(x), within)
+	}
+	return k
+}
+
+// failingKeys returns the operands of cond that can fail, if it is an equality between relations.
+// written is cond over n, which in has flattened.
+func (r *region) failingKeys(cond, written plan.Expr, n plan.Node, in flattened, mayCheck bool) (keys []failingKey) {
+	equal, ok := written.(*plan.Call)
+	if x, _ := r.operandsOf(cond); x == 0 || !ok {
+		return nil
+	}
+	for _, operand := range equal.Args {
+		x := withColumns(operand, in.columns)
+		if !r.canFail(x) {
+			continue
+		}
+		input, within := n, in.all
+		if j, ok := n.(*plan.Join); ok && isPlainInner(j) && j.On == nil {
+			width := plan.WidthOf(j.Left)
+			if _, isKey := plan.JoinKeyOf(written, width); isKey {
+				input, within = j.Left, in.left
+				if plan.SideOf(operand, width) == plan.RightSide {
+					input, within = j.Right, in.all&^in.left
+				}
+			}
+		}
+		keys = append(keys, r.newFailingKey(x, input, within, mayCheck))
+	}
+	return keys
+}
+
+// isEarly reports whether the join of a and b would compute k for rows that its guard drops.
+func (k failingKey) isEarly(a, b relations) bool { return !k.guard.in(a) && !k.guard.in(b) }
+
+// guardsOf returns the relations for which some keys wait.
+func guardsOf(keys []failingKey) (s relations) {
+	for _, k := range keys {
+		s |= k.guard
+	}
+	return s
+}
+
+// checkedKeys returns the expressions of those keys that are checked.
+func checkedKeys(keys []failingKey) (checked []plan.Expr) {
+	for _, k := range keys {
+		if k.isChecked {
+			checked = append(checked, k.Expr)
+		}
+	}
+	return checked
+}
+
+// canRunAgain reports whether a plan of its own can compute the rows of n once more.
+func canRunAgain(n plan.Node) bool {
+	return !plan.ReadsWorking(n) && !plan.AnyNode(n, func(n plan.Node) bool {
+		if !canComputeAgain(plan.Exprs(n)...) {
+			return true
+		}
+		switch n := n.(type) {
+		case *plan.Read:
+			return false
+		case *plan.Aggregate: // the last digits of a sum do not matter
+			return ordered(n)
+		}
+		return mayChangeRows(n)
+	})
+}
+
+// canComputeAgain reports whether a plan of its own can compute es once more. Some may be nil.
+func canComputeAgain(es ...plan.Expr) bool {
+	return !slices.ContainsFunc(es, func(e plan.Expr) bool {
+		return e != nil && (plan.Volatile(e) || plan.HasSideEffects(e) || plan.NeedsOtherQuery(e))
+	})
+}
+
+// withChecks returns cond with NULL in place of the errors of its checked parts.
+func (r *region) withChecks(cond plan.Expr, parts []plan.Expr) plan.Expr {
+	if cond == nil || parts == nil {
+		return cond
+	}
+	if containsExpr(parts, cond) {
+		return r.tried(cond)
+	}
+	return mapChildren(cond, func(e plan.Expr) plan.Expr { return r.withChecks(e, parts) })
+}
+
+// tried returns e with function.Try around the outermost calls that can fail. The comparisons and
+// ORs above these can still become keys and ranges.
+func (r *region) tried(e plan.Expr) plan.Expr {
+	switch {
+	case e == nil || !r.canFail(e):
+		return e
+	case isRecheck(e) || !plan.CanFail(e):
+		return mapChildren(e, r.tried)
+	}
+	c := try(e)
+	c.JoinCheck = r.check
+	return c
+}
+
+func try(e plan.Expr) *plan.Call { return plan.TypedCall(function.Try, plan.TypeOf(e), e) }
+
+func mapChildren(e plan.Expr, f func(plan.Expr) plan.Expr) plan.Expr {
+	e, _ = plan.MapChildren(e, func(e plan.Expr) (plan.Expr, error) { return f(e), nil })
+	return e
+}
