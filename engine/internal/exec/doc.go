@@ -18,6 +18,9 @@
 // strings. A recursion runs one plan in each round. It keeps the workers of streaming operators,
 // and the build sides and rows that do not change (loop.go).
 //
+// A join whose key has failed goes on without that row. The query then runs a check, which raises
+// the error unless other joins drop the row (join_check.go).
+//
 // # Scans
 //
 // A chunk that is not cached is read through a cursor, into buffers that are reused. That of a

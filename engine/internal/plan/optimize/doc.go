@@ -79,8 +79,9 @@
 // The others move early only in a form that does not fail:
 //
 //   - A condition stays, and its prefilter moves down (prefilter.go).
-//   - A join key gives NULL for an error. A second plan finds out whether such a row would have
-//     reached the key (join_failing_keys.go). If the input cannot run twice, the join waits.
+//   - A key or condition of a region gives NULL for an error, and notes that in a plan.JoinCheck
+//     (join_errors.go). Only then package exec calls [CheckJoins], which raises the error unless
+//     the rest of the region drops the row. If the input cannot run twice, the join waits.
 //   - A join that is not inner waits if a pair of rows can fail. It then tests each distinct value
 //     once, if that pays (rule_distinct_values.go).
 //   - A correlated subquery is tried on all its rows. If that fails or would take long, it first

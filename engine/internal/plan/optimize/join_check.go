@@ -88,18 +88,43 @@ func (c *checker) checkPart(x plan.Expr, at int) error {
 	others, all := c.others(x, at)
 	// Relations that only x links are not joined: it is enough that each group of them has a row.
 	own := others.linked(c.usedBy(x), all)
-	rows, order := others.joined(own)
+	joined := func(s relations) (plan.Node, []int) {
+		rows, order := others.joined(s)
+		if d := c.joins[at]; d != nil && d.uses.in(s) && c.mayStopBefore(x, at) {
+			rows = c.unmatched(rows, order, at)
+		}
+		return rows, order
+	}
+	rows, order := joined(own)
 	rows = filter(rows, []plan.Expr{plan.Remap(c.mayFail(x), c.positions(order))})
 	failure := c.compute(x, rows, order)
 	for rest := all &^ own; rest != 0 && failure != nil; {
 		s := others.linked(rest&-rest, all)
-		rows, _ := others.joined(s)
+		rows, _ := joined(s)
 		if some, err := c.hasRows(&plan.Limit{Input: rows, Limit: 1}); !some {
 			return err
 		}
 		rest &^= s
 	}
 	return failure
+}
+
+// mayStopBefore reports whether the join of the dependent relation at needs only one match, which
+// may come before the row for which x fails. It computes its keys for all rows.
+func (c *checker) mayStopBefore(x plan.Expr, at int) bool {
+	d := c.joins[at]
+	isKey := func(e plan.Expr) bool { return c.isKeyOf(e, 1<<at) && containsExpr(partsOf(e), x) }
+	needsAll := d.written.Kind == plan.Inner || d.written.Kind == plan.Single
+	return !needsAll && c.usedBy(x)&(1<<at) != 0 && !slices.ContainsFunc(plan.Conjuncts(d.on), isKey)
+}
+
+// unmatched returns the rows of n that have no match in the dependent relation at. n has the
+// columns in order.
+func (c *checker) unmatched(n plan.Node, order []int, at int) plan.Node {
+	right, columns := c.leaf(at)
+	matches := c.tried(plan.And(c.joins[at].on, c.joins[at].test))
+	on := plan.Remap(matches, c.positions(slices.Concat(order, columns)))
+	return &plan.Join{Kind: plan.Anti, Left: n, Right: right, On: on}
 }
 
 // others returns a region with what may drop the rows for which x fails, and its relations. Its
