@@ -52,7 +52,7 @@ func (r *region) addConds(cond plan.Expr, n plan.Node, in flattened) {
 		c := regionCond{Expr: withColumns(e, in.columns), fails: true}
 		c.uses = r.usedBy(c.Expr)
 		c.keys = r.failingKeys(c.Expr, e, n, in, canComputeAgain(cond))
-		c.needs, c.checked = c.uses|guardsOf(c.keys), checkedKeys(c.keys)
+		c.needs, c.checked = c.uses|waitedFor(c.keys), checkedKeys(c.keys)
 		if c.keys == nil && canComputeAgain(cond) && canRunAgain(n) {
 			c.checked = r.failingParts(c.Expr)
 		}
@@ -107,7 +107,6 @@ func (r *region) linked(uses, within relations) relations {
 func (r *region) guardDependent(d *dependentJoin, left flattened) {
 	j, width := d.written, plan.WidthOf(d.written.Left)
 	guard, fails := d.uses|r.dropping(left.all), r.canFail(d.test)
-	var keys []failingKey
 	for _, e := range plan.Conjuncts(j.On) {
 		k, isKey := plan.JoinKeyOf(e, width)
 		if !isKey {
@@ -118,13 +117,13 @@ func (r *region) guardDependent(d *dependentJoin, left flattened) {
 			kept, written = j.Right, k.Right
 		}
 		if x := withColumns(written, left.columns); r.canFail(x) {
-			keys = append(keys, r.newFailingKey(x, kept, left.all, canComputeAgain(j.On)))
+			d.keys = append(d.keys, r.newFailingKey(x, kept, left.all, canComputeAgain(j.On)))
 		}
 	}
 	for _, e := range plan.Conjuncts(d.on) {
 		fails = fails || r.canFail(e) && !r.isKeyOf(e, left.all)
 	}
-	d.needs, d.checked = d.uses|guardsOf(keys), checkedKeys(keys)
+	d.needs, d.checked = d.uses|waitedFor(d.keys), checkedKeys(d.keys)
 	if parts := r.failingParts(plan.And(d.on, d.test)); parts != nil && canRunAgain(j) {
 		d.checked = parts
 	}
@@ -168,7 +167,7 @@ const (
 
 // placeOf returns how the join of a and b tests c, whose earliest relations they have.
 func (r *region) placeOf(c *regionCond, a, b relations) condPlace {
-	isUnguarded := func(k failingKey) bool { return k.isEarly(a, b) }
+	isUnguarded := func(k failingKey) bool { return k.waits && k.isEarly(a, b) }
 	switch {
 	case r.joinOf(a) != nil || r.joinOf(b) != nil:
 		return afterJoin

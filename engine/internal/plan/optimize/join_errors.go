@@ -41,16 +41,30 @@ func containsExpr(es []plan.Expr, x plan.Expr) bool {
 // all rows of a side.
 type failingKey struct {
 	plan.Expr           // over the columns of the region
-	guard     relations // those that its side must have; see region.guard
+	guard     relations // see region.guard
 	isChecked bool
+	waits     bool // its side must have the guard
+	// earlyCost is what a join pays without the guard, in rows. The query may rely on that to drop bad
+	// values, which then take a check.
+	earlyCost float64
 }
 
 // newFailingKey returns the key x, which the query computes for the rows of input. These are the
 // joins of within. mayCheck says that the conditions beside it can be computed again.
 func (r *region) newFailingKey(x plan.Expr, input plan.Node, within relations, mayCheck bool) failingKey {
-	k := failingKey{Expr: x, isChecked: mayCheck && canRunAgain(input)}
-	if !k.isChecked || plan.Has[*plan.Read](input) { // its check would read the whole file again
-		k.guard = r.guard(r.usedBy(x), within)
+	uses := r.usedBy(x)
+	k := failingKey{Expr: x, guard: r.guard(uses, within), isChecked: mayCheck && canRunAgain(input)}
+	k.waits = !k.isChecked || plan.Has[*plan.Read](input) // a check would read the whole file again
+	if k.waits || k.guard == uses {
+		return k
+	}
+	const planning, perRow = 2000, 2
+	k.earlyCost = planning
+	for s := uses; s != 0; s &= s - 1 {
+		k.earlyCost += perRow * scannedRows(r.relations[s.first()])
+	}
+	if distort := r.estimator.Distort; distort != nil {
+		k.earlyCost = distort(1)
 	}
 	return k
 }
@@ -85,12 +99,24 @@ func (r *region) failingKeys(cond, written plan.Expr, n plan.Node, in flattened,
 // isEarly reports whether the join of a and b would compute k for rows that its guard drops.
 func (k failingKey) isEarly(a, b relations) bool { return !k.guard.in(a) && !k.guard.in(b) }
 
-// guardsOf returns the relations for which some keys wait.
-func guardsOf(keys []failingKey) (s relations) {
+// waitedFor returns the guards of those keys that wait.
+func waitedFor(keys []failingKey) (s relations) {
 	for _, k := range keys {
-		s |= k.guard
+		if k.waits {
+			s |= k.guard
+		}
 	}
 	return s
+}
+
+// earlyCost adds up that of the keys which are early for the join of a and b.
+func earlyCost(keys []failingKey, a, b relations) (cost float64) {
+	for _, k := range keys {
+		if k.isEarly(a, b) {
+			cost += k.earlyCost
+		}
+	}
+	return cost
 }
 
 // checkedKeys returns the expressions of those keys that are checked.

@@ -52,9 +52,10 @@ func (r *region) all() relations { return 1<<len(r.relations) - 1 }
 // region, as long as its left side has the relations that it needs.
 type dependentJoin struct {
 	written     *plan.Join
-	on, test    plan.Expr   // over the columns of the region
-	uses, needs relations   // as in regionCond, without the right side
-	checked     []plan.Expr // as in regionCond
+	on, test    plan.Expr    // over the columns of the region
+	uses, needs relations    // as in regionCond, without the right side
+	keys        []failingKey // those of the left side
+	checked     []plan.Expr  // as in regionCond
 }
 
 // flattened is an operator that has become a part of a region.

@@ -173,10 +173,15 @@ func (g *joinGraph) testsPairs(s relations) bool {
 }
 
 // conditionCost returns what the conditions of the join of a and b cost beyond its candidates: the
-// pairs that a dependent join tests.
-func (g *joinGraph) conditionCost(a, b *joinTree) float64 {
-	if g.joinOf(b.set) == nil {
-		return 0
+// pairs that a dependent join tests, and the checks of keys.
+func (g *joinGraph) conditionCost(a, b *joinTree) (cost float64) {
+	if d := g.joinOf(b.set); d != nil {
+		return g.tested[b.set.first()].cost(a, g.runsOnce(a.set|b.set)) + earlyCost(d.keys, a.set, b.set)
 	}
-	return g.tested[b.set.first()].cost(a, g.runsOnce(a.set|b.set))
+	for i := range g.conds {
+		if c := &g.conds[i]; c.keys != nil && c.isFirstTestedBy(a.set, b.set) {
+			cost += earlyCost(c.keys, a.set, b.set)
+		}
+	}
+	return cost
 }

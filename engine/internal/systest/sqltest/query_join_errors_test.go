@@ -13,8 +13,8 @@ import (
 
 // The last row of c has a bad value, and no match in b.
 var tablesWithABadKey = []string{
-	"CREATE TABLE c AS SELECT i AS id, IF(i = 9999, 'bad', (i % 10)::TEXT) AS s FROM range(10000) r(i)",
-	"CREATE TABLE b AS SELECT i AS id, i::TEXT AS s FROM range(9999) r(i)",
+	"CREATE TABLE c AS SELECT i AS id, IF(i = 999, 'bad', (i % 10)::TEXT) AS s FROM range(1000) r(i)",
+	"CREATE TABLE b AS SELECT i AS id, i::TEXT AS s FROM range(999) r(i)",
 	"CREATE TABLE d AS SELECT i AS id FROM range(10) r(i)",
 }
 
@@ -27,15 +27,15 @@ func TestALaterJoinKeepsABadValueFromAKey(t *testing.T) {
 		RunAll(t, e, tablesWithABadKey...)
 		Expect(t, e, `
 			CREATE TABLE copy AS SELECT c.id FROM d JOIN c ON d.id = c.s::INT JOIN b ON c.id = b.s::INT
-			SELECT count(*) FROM c LEFT JOIN d ON d.id = c.s::INT JOIN b ON c.id = b.id => 9999
-			SELECT count(*) FROM d JOIN c ON d.id > c.s::INT + 8 JOIN b ON c.id = b.id => 1000
-			SELECT count(*) FROM d JOIN c ON d.id = c.s::INT JOIN (SELECT id, sum(id / 3) x FROM b GROUP BY id) b ON c.id = b.id AND x >= 0 => 9999
+			SELECT count(*) FROM c LEFT JOIN d ON d.id = c.s::INT JOIN b ON c.id = b.id => 999
+			SELECT count(*) FROM d JOIN c ON d.id > c.s::INT + 8 JOIN b ON c.id = b.id => 100
+			SELECT count(*) FROM d JOIN c ON d.id = c.s::INT JOIN (SELECT id, sum(id / 3) x FROM b GROUP BY id) b ON c.id = b.id AND x >= 0 => 999
 			SELECT count(*) FROM d JOIN d e USING (id) WHERE EXISTS (FROM c WHERE c.s::INT <= e.id) => 10
-			INSERT INTO b VALUES (9999, '9999')
+			INSERT INTO b VALUES (999, '999')
 			INSERT INTO copy SELECT c.id FROM d JOIN c ON d.id = c.s::INT JOIN b ON c.id = b.s::INT => error: 'bad' is not an INT
 			UPDATE copy SET id = -1 FROM c, d WHERE d.id = c.s::INT AND copy.id + 1 = c.id => error: 'bad' is not an INT
 			DELETE FROM copy USING c, d WHERE d.id = c.s::INT AND copy.id + 1 = c.id => error: 'bad' is not an INT
-			SELECT count(*), min(id) FROM copy => 9999 0
+			SELECT count(*), min(id) FROM copy => 999 0
 			SELECT count(*) FROM d JOIN d e USING (id) WHERE NOT EXISTS (FROM c WHERE c.s::INT < e.id) => error: 'bad' is not an INT
 			SUMMARIZE SELECT c.id FROM d JOIN c ON d.id = c.s::INT JOIN b ON c.id = b.id => error: 'bad' is not an INT`)
 	}
@@ -48,7 +48,7 @@ func TestNoWrongRowComesBeforeTheErrorOfAKey(t *testing.T) {
 	RunAll(t, e, tablesWithABadKey...)
 	for _, query := range []string{
 		"SELECT count(*) FROM d JOIN c ON d.id = c.s::INT",
-		"SELECT d.id FROM c LEFT JOIN d ON d.id = c.s::INT JOIN b ON b.id + 1 = c.id WHERE c.id > 9998",
+		"SELECT d.id FROM c LEFT JOIN d ON d.id = c.s::INT JOIN b ON b.id + 1 = c.id WHERE c.id > 998",
 	} {
 		rows, err := e.Query(t.Context(), query)
 		if err == nil {
@@ -67,12 +67,12 @@ func TestABadKeyInAStreamedFile(t *testing.T) {
 	t.Parallel()
 	var text strings.Builder
 	text.WriteString("id,s,padding\n")
-	for i := range 9999 {
-		fmt.Fprintf(&text, "%d,n%d,%040d\n", i, i%10, i)
+	for i := range 999 {
+		fmt.Fprintf(&text, "%d,n%d,%0500d\n", i, i%10, i)
 	}
-	file := WriteFile(t, "c.csv", text.String()+"9999,nbad,0\n")
+	file := WriteFile(t, "c.csv", text.String()+"999,nbad,0\n")
 	query := "SELECT count(*) FROM d JOIN '" + file + "' c ON d.id = c.s[2:]::INT JOIN b ON b.id "
-	for on, want := range map[string]string{"= c.id": "9999", "+ 1 = c.id": "'bad' is not an INT"} {
+	for on, want := range map[string]string{"= c.id": "999", "+ 1 = c.id": "'bad' is not an INT"} {
 		e := OpenEngine(t, Options{Dialect: "duckdb"})
 		RunAll(t, e, tablesWithABadKey[1:]...)
 		once := onceQuerier{e}
@@ -92,7 +92,7 @@ func (q onceQuerier) Query(ctx context.Context, text string, args ...any) (*Rows
 	return q.Engine.Query(task.Once(ctx), text, args...)
 }
 
-func TestAKeyWithoutBadValuesIsComputedOnce(t *testing.T) {
+func TestAnEarlyKeyIsComputedOnce(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{Dialect: "duckdb"})
 	RunAll(t, e, tablesWithABadKey...)
