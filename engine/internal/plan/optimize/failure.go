@@ -11,8 +11,12 @@ import (
 func canFail(e plan.Expr) bool { return anyUnguarded(e, plan.CanFail) }
 
 // canFailOrWarn is canFail, also for warnings. Conditions warn of rows that a join drops in any
-// case, but what is computed from the rows of a result must not.
-func canFailOrWarn(e plan.Expr) bool { return canFail(e) || plan.Reporters(e) > 0 }
+// case, but what is computed from the rows of a result must not. It also counts the errors that
+// start a plan.JoinCheck, which takes time.
+func canFailOrWarn(e plan.Expr) bool {
+	isChecked := func(e plan.Expr) bool { c, ok := e.(*plan.Call); return ok && c.JoinCheck != nil }
+	return canFail(e) || plan.Reporters(e) > 0 || plan.AnySubexpr(e, isChecked)
+}
 
 // canFailIn is canFail for the rows of n, whose statistics may exclude an overflow.
 func canFailIn(n plan.Node, e plan.Expr) bool {

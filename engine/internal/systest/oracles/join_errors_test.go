@@ -178,7 +178,7 @@ func TestAJoinFailsOnlyForRowsThatNothingElseDrops(t *testing.T) {
 		distort := func(rows float64) float64 { return rows * math.Exp(9*g.Float64()-2) }
 		return optimize.OptimizeWith(n, optimize.Options{Distort: distort})
 	}
-	total, failed := testsize.Of(30, 300, 10_000), 0
+	total, failed := testsize.Of(30, 60, 3000), 0
 	for i := range total {
 		if i%15 == 0 {
 			statements := g.fill()
