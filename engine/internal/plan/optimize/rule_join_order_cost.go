@@ -176,11 +176,11 @@ func (g *joinGraph) testsPairs(s relations) bool {
 // pairs that a dependent join tests, and the checks of keys.
 func (g *joinGraph) conditionCost(a, b *joinTree) (cost float64) {
 	if d := g.joinOf(b.set); d != nil {
-		return g.tested[b.set.first()].cost(a, g.runsOnce(a.set|b.set)) + checkCost(d.keys, a.set, b.set)
+		return g.tested[b.set.first()].cost(a, g.runsOnce(a.set|b.set)) + earlyCost(d.keys, a.set, b.set)
 	}
 	for i := range g.conds {
 		if c := &g.conds[i]; c.keys != nil && c.isFirstTestedBy(a.set, b.set) {
-			cost += checkCost(c.keys, a.set, b.set)
+			cost += earlyCost(c.keys, a.set, b.set)
 		}
 	}
 	return cost
