@@ -130,6 +130,15 @@ func at(offset int, marks ...string) func([]byte) bool {
 	}
 }
 
+// withControl is binary for formats that may have only other control characters in their first
+// bytes.
+func withControl(begins func([]byte) bool) func([]byte) bool {
+	isControl := func(c byte) bool { return c < ' ' && !strings.ContainsRune("\t\n\r", rune(c)) }
+	return func(start []byte) bool {
+		return begins(start) && slices.ContainsFunc(start[:min(len(start), 8)], isControl)
+	}
+}
+
 // binary limits a test to files with a zero byte, because a text file may have the same letters.
 func binary(begins func([]byte) bool) func([]byte) bool {
 	return func(start []byte) bool { return begins(start) && bytes.IndexByte(start, 0) >= 0 }
