@@ -19,13 +19,16 @@ func (h *head) endOfHeader(names int, given Header) (last int, doubts []string) 
 			last = i
 			continue
 		}
-		what, sure := h.annotation(i)
+		what, sure := h.annotation(i, names)
 		if what == "" || !sure && given != AnyHeader || slices.Equal(h.rows[i], h.rows[names]) {
 			break
 		}
 		if h.isRowOfTarget(i) {
 			h.overruled = true
-			break
+			if !sure {
+				break
+			}
+			sure = false
 		}
 		if !sure || given != AnyHeader {
 			advice := fmt.Sprintf(", and skip=%d, header=false, names=[…] leaves it out", h.linesBefore(i)+1)
@@ -38,15 +41,36 @@ func (h *head) endOfHeader(names int, given Header) (last int, doubts []string) 
 	return last, doubts
 }
 
-// annotation returns what row i may have in place of values, or "".
-func (h *head) annotation(i int) (what string, sure bool) {
+// annotation returns what row i may have in place of values, or "". names is the header's row.
+func (h *head) annotation(i, names int) (what string, sure bool) {
 	if isDashes(h.rows[i]) && !slices.ContainsFunc(h.rows[i+1:], isDashes) { // else they are NULLs
 		return "dashes", true
 	}
-	if maybe, sure := hasUnits(h.rows[i:]); maybe {
-		return "units", sure
+	rows := withoutRepeats(h.rows[names], h.rows[i:])
+	if maybe, sure := hasUnits(rows); maybe {
+		return "units", sure && !hasRow(h.rows[i+1:], h.rows[i]) // only the first would be left out
 	}
 	return "", false
+}
+
+// withoutRepeats returns the rows below a header without those that repeat the header or the first
+// of them, as files do that were concatenated.
+func withoutRepeats(header []headField, rows [][]headField) [][]headField {
+	isRepeat := func(r []headField) bool { return slices.Equal(r, header) || slices.Equal(r, rows[0]) }
+	return slices.Concat(rows[:1], slices.DeleteFunc(slices.Clone(rows[1:]), isRepeat))
+}
+
+func hasRow(rows [][]headField, row []headField) bool {
+	return slices.ContainsFunc(rows, func(r []headField) bool { return slices.Equal(r, row) })
+}
+
+// recursAboveUnits reports whether the first row comes again, and the second may have its units.
+func recursAboveUnits(rows [][]headField) bool {
+	if len(rows) < 3 || !hasRow(rows[2:], rows[0]) {
+		return false
+	}
+	maybe, _ := hasUnits(withoutRepeats(rows[0], rows[1:]))
+	return maybe
 }
 
 // strokes are the characters with which lines are drawn.

@@ -20,6 +20,9 @@ func TestDashesAndUnitsBelowTheHeader(t *testing.T) {
 		{"7,9 / ---,--- / 5,6 / 8,8", "7, 9", 2, "header=false"},
 
 		{names + "text,kg" + rows, "who, mass", 3, kept},
+		{"len,mass / m,kg / 1,61 / len,mass / m,kg / 2,80", "len, mass", 4, kept},
+		{"len,mass / m,kg / 1,61 / len,mass / 2,80", "len, mass", 3, kept},
+		{"len,mass / [m],[kg] / 1,61 / len,mass / [m],[kg] / 2,80", "len, mass", 4, kept},
 		{names + ",stone" + rows, "who, mass", 3, kept},
 		{names + "(given),(stone)" + rows, "who, mass", 3, kept},
 

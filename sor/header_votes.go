@@ -42,6 +42,9 @@ func judge(rows [][]headField) verdict {
 	if filled(rows[0]) == 0 {
 		return verdict{}
 	}
+	if recursAboveUnits(rows) {
+		rows = slices.Concat(rows[:1], withoutRepeats(rows[0], rows[1:])[1:])
+	}
 	b := ballot{rows: rows, series: seriesIn(rows)}
 	b.labelled = slices.ContainsFunc(rows[0], func(f headField) bool { return f.shape() != aNumber })
 	for i := range rows[0] {
