@@ -22,6 +22,9 @@ type dialect struct {
 	notNull     []bool // NotNull by position
 }
 
+// readsLines reports whether the options ask for no delimiter, so that each line is a value.
+func (o *Options) readsLines() bool { return o.allLines || o.CSV.Separator == readoptions.NoSeparator }
+
 // rewrites reports whether only a rewriter can read the text.
 func (d *dialect) rewrites() bool { return d.CSVOptions.rewrites() || d.changesValues() }
 
@@ -106,6 +109,9 @@ func (rd *reader) findNotNull() error {
 	for _, name := range d.NotNull {
 		isIt := func(other string) bool { return strings.EqualFold(name, other) }
 		at := slices.IndexFunc(given, isIt)
+		if order := rd.o.SQL.Order; at >= 0 && at < len(order) {
+			at = slices.Index(header, order[at])
+		}
 		if at < 0 {
 			at = slices.IndexFunc(rd.layout.Names, isIt)
 		}

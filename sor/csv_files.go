@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/internal/files/matching"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 )
 
@@ -129,12 +130,13 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 		if names == nil {
 			names = l.Names
 		}
-		order = positions(want.Names, l.Names)
+		order = o.orderOf(want.Names, l.Names)
 		if i == 0 && order == nil && c.decidesAlone(own) {
 			return c.alone(ctx, f, own)
 		}
+		hasHeader := l.Header != nil && l.Doubts == nil || matching.Permutation(c.top, l.Names) != nil
 		switch {
-		case want.Names == nil && o.Header == AnyHeader && (l.Header != nil && l.Doubts == nil || positions(c.top, l.Names) != nil):
+		case want.Names == nil && o.Header == AnyHeader && hasHeader:
 			return nil, nil, errHasHeader
 		case order != nil, want.Names == nil && l.Names == nil && (l.Width == want.Width || i == len(tries)-1):
 			if order == nil && names != nil && o.Header == AnyHeader && c.wordy && c.headerWarnings == nil {
@@ -171,9 +173,9 @@ func (c csvFiles) decidesAlone(own *reader) bool {
 	case !own.target.hasTypes() || own.o.Header != AnyHeader:
 		return false
 	case l.Names == nil:
-		return positions(want.Names, textsOf(own.top)) == nil
+		return matching.Permutation(want.Names, textsOf(own.top)) == nil
 	case want.Names == nil:
-		return positions(c.top, l.Names) == nil
+		return matching.Permutation(c.top, l.Names) == nil
 	}
 	hasOneHeader := c.first.guessed && c.first.topFits() || own.guessed && own.topFits()
 	return hasOneHeader && l.Width == want.Width
@@ -205,37 +207,15 @@ func (c csvFiles) alone(ctx context.Context, f *Input, own *reader) (_ *reader, 
 		return own, nil, err
 	}
 	c.addDoubts(f.name, l.Doubts)
-	order = positions(own.target.columnNames(), l.Names)
-	if order == nil && own.o.InOrder {
-		if err := l.checkOrder(own.o.Columns); err != nil {
-			return nil, nil, fmt.Errorf("%s: %w", f.name, err)
-		}
+	if order = matching.Permutation(own.target.columnNames(), l.Names); order != nil {
+		return own, order, nil
 	}
-	return own, order, nil
-}
-
-// positions returns the position of each of the names among others, or nil if these are not the
-// same names. Upper and lower case matter only if they tell names apart.
-func positions(names, others []string) []int {
-	if len(names) != len(others) || len(names) == 0 {
-		return nil
+	doubts, err := own.o.checkOrder(l)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", f.name, err)
 	}
-	for _, key := range []func(string) string{strings.Clone, strings.ToLower} {
-		at, order := map[string]int{}, []int{}
-		for i, name := range others {
-			at[key(name)] = i
-		}
-		for _, name := range names {
-			if i, ok := at[key(name)]; ok {
-				order = append(order, i)
-				delete(at, key(name))
-			}
-		}
-		if len(order) == len(names) {
-			return order
-		}
-	}
-	return nil
+	c.addDoubts(f.name, doubts)
+	return own, nil, nil
 }
 
 // add adds the rows of f, whose layout own has.
@@ -260,6 +240,7 @@ func (c csvFiles) add(ctx context.Context, f *Input, own *reader, order []int) (
 		f = f.as(own.withoutTotals)
 	}
 	c.overruled = c.overruled || own.overruled
+	c.addDoubts(name, own.delimiterDoubts)
 	skip, isDelimited := l.Start, l.Width > 1 || l.Delimiter == noDelimiter
 	if own == c.first {
 		skip = 0

@@ -24,10 +24,10 @@ type csvUnion struct {
 }
 
 // concatenateUnion is concatenate for the files of in, each of which gets the columns of all. It
-// returns nil if they have the same columns anyway.
+// returns nil if they have the same columns anyway, unless the options give them an Order.
 func (in *Input) concatenateUnion(ctx context.Context, files []*Input, o *Options) (*Input, error) {
 	u, err := newCSVUnion(ctx, files, *o)
-	if err != nil || !u.differs() {
+	if err != nil || !u.differs() && o.SQL.Order == nil {
 		return nil, err
 	}
 	to := &Layout{Delimiter: ','}
@@ -46,7 +46,7 @@ func (in *Input) concatenateUnion(ctx context.Context, files []*Input, o *Option
 	if given.Encoding != "" {
 		o.CSV.Encoding = "utf-8"
 	}
-	o.SQL.UnionByName = readoptions.Default
+	o.SQL.UnionByName, o.SQL.Order = readoptions.Default, nil
 	o.Sample = cmp.Or(o.Sample, -1) // the first rows have no values in some columns
 	all, err := united.concatenate(ctx, o)
 	if err != nil {
@@ -56,6 +56,7 @@ func (in *Input) concatenateUnion(ctx context.Context, files []*Input, o *Option
 	all.joined.latin = slices.ContainsFunc(u.files, func(f *reader) bool { return f.layout.Latin })
 	for _, f := range u.files {
 		all.joined.shifts = append(all.joined.shifts, f.layout.Lines-1)
+		all.joined.addDoubts(f.in.name, f.delimiterDoubts)
 	}
 	return all, nil
 }
@@ -114,19 +115,25 @@ func newCSVUnion(ctx context.Context, files []*Input, o Options) (*csvUnion, err
 	if err := u.findHeaders(ctx, o); err != nil {
 		return nil, err
 	}
+	u.add(o.SQL.Order)
 	for _, f := range u.files {
-		for _, name := range f.layout.columnNames() {
-			if _, ok := u.at[u.key(name)]; !ok {
-				u.at[u.key(name)] = len(u.names)
-				u.names = append(u.names, name)
-			}
-		}
+		u.add(f.layout.columnNames())
 	}
 	if len(u.names) > maxFields {
 		return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded,
 			"the files have %d columns together, and a row has at most %d fields", len(u.names), maxFields)
 	}
 	return u, nil
+}
+
+// add adds those of some names that are new.
+func (u *csvUnion) add(names []string) {
+	for _, name := range names {
+		if _, ok := u.at[u.key(name)]; !ok {
+			u.at[u.key(name)] = len(u.names)
+			u.names = append(u.names, name)
+		}
+	}
 }
 
 // detected returns a reader with the layout of f. Its input is f.

@@ -39,7 +39,8 @@
 //
 // If the columns are declared, a first row with their names is the header, and so is one with a
 // common name that does not fit its column. A row that has none of the names and fits the types is
-// data. The vote decides the rest: bad values, columns that are all text, and titles.
+// data. The vote decides the rest: bad values, columns that are all text, and titles. A warning
+// says where the columns overrule the vote or the delimiter. Package matching compares the names.
 //
 // # Totals and notes
 //

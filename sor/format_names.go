@@ -62,6 +62,10 @@ type Layout struct {
 	Encoded  bool `json:",omitempty"` // the caller has named the encoding of a CSV
 	Fenced   bool `json:",omitempty"` // a CSV begins as a code block of Markdown does
 
+	// MatchesKeys says that the chosen keys of JSON may be spelled in other ways, except as OtherKeys.
+	MatchesKeys bool     `json:",omitempty"`
+	OtherKeys   []string `json:",omitempty"`
+
 	Doubts []string `json:",omitempty"` // warnings about the header of a CSV
 }
 
@@ -156,6 +160,7 @@ func (rd *reader) detect(ctx context.Context) error {
 		if l.Spread = rd.spread || rd.o.Rows != "" || isMultiline(text); l.Spread {
 			rd.toStream()
 		}
+		rd.matchKeys(text)
 		return checkJSONForm(text, rd.o.SQL.InArray)
 	}
 	if l.Format == Any && (hasSoR(text) || len(bytes.TrimSpace(text)) == 0 || bytes.IndexByte(text, 0) >= 0) {
@@ -201,11 +206,11 @@ func (rd *reader) detectCSV(written, below []byte) error {
 func (rd *reader) findHeader(text []byte) {
 	l := rd.layout
 	from := linesEnd(text, rd.o.CSV.Skip)
-	if n := fenceLine(text[from:]); n > 0 {
-		from, l.Fenced = from+n, true
+	if !rd.o.readsLines() {
+		fence := fenceLine(text[from:])
+		_, n := separatorLine(text[from+fence:])
+		from, l.Fenced = from+fence+n, fence > 0
 	}
-	_, n := separatorLine(text[from:])
-	from += n
 	h := newHead(text[from:], l.Delimiter)
 	h.target = rd.target
 	h.skipped = bytes.Count(text[:from], []byte{'\n'})
@@ -240,9 +245,7 @@ func (rd *reader) plain(text, below []byte) (_ []byte, doubts []string) {
 		l.Delimiter, rest = cmp.Or(l.Delimiter, d), rest[n:]
 	}
 	if l.Delimiter == 0 {
-		guess := delimiterOf(rest, *o)
-		l.Delimiter, doubts = rd.delimiterFor(rest, guess)
-		rd.overruled = l.Delimiter != guess
+		l.Delimiter = rd.findDelimiter(rest)
 	}
 	if o.Separator == "" {
 		o.Separator = string([]byte{l.Delimiter})

@@ -29,6 +29,7 @@ type head struct {
 	overruled bool        // the target has changed where the rows begin
 	top       []headField // the header, or else the first row; nil if the options tell which it is
 	guessed   bool        // see verdict.guessed
+	doubts    []string    // about a header further down, which the target has made a row
 }
 
 // headField is a value of the first rows.
@@ -348,6 +349,7 @@ func (h *head) names(l *Layout, given Header) (start int) {
 		if l.Doubts == nil && !isSure && h.target.hasTypes() {
 			l.Doubts = h.doubtsOnTitles(top)
 		}
+		l.Doubts = append(l.Doubts, h.doubts...)
 	}
 	switch {
 	case rival > 0:

@@ -40,14 +40,14 @@ type joined struct {
 // concatenate returns an Input for the text of all files of in, and removes the options from o
 // that have changed the text.
 func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
-	for _, f := range in.files {
+	for _, f := range in.Files() {
 		if f.source == nil && !f.again { // each is read more than once
 			if _, err := f.Content(ctx, o.Temp); err != nil {
 				return nil, fmt.Errorf("%s: %w", f.name, err)
 			}
 		}
 	}
-	files, err := shortened(ctx, in.files)
+	files, err := shortened(ctx, in.Files())
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +60,8 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 		return nil, err
 	}
 	j, l := &joined{}, first.layout
-	if l.Format == CSV && o.SQL.UnionByName == readoptions.Yes && o.notes == nil {
+	isUnion := o.SQL.UnionByName == readoptions.Yes && o.notes == nil
+	if l.Format == CSV && (isUnion || o.SQL.Order != nil) {
 		if all, err := in.concatenateUnion(ctx, files, o); all != nil || err != nil {
 			return all, err
 		}
@@ -70,6 +71,7 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 		err = j.addCSV(ctx, first, files)
 	case JSON:
 		j.files, err = objectLines(ctx, files, o)
+		j.checkKeys(ctx, o)
 		o.Rows, o.SQL.InArray = "", readoptions.Default
 		o.SQL.JSON.Whole, o.SQL.JSON.Raw = false, false
 	default:
@@ -107,6 +109,7 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 	if l.Width < 2 && l.Names == nil && l.Start == 0 {
 		o.Header = NoHeader
 	}
+	o.allLines = o.readsLines()
 	o.CSV = CSVOptions{Decimal: o.CSV.Decimal, Skip: o.CSV.Skip, Escape: `"`, Totals: keepTotals}
 	o.SQL.Fields = readoptions.Fields{}
 	if l.Encoded {

@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/files/matching"
 	"github.com/eau2db/eau2/internal/types/jsontext"
 )
 
@@ -27,10 +28,11 @@ type jsonText struct {
 	brackets brackets
 
 	names  []string       // the names of the columns
-	places map[string]int // the position of each name
+	places map[string]int // the position of each name, and -1 for some other keys
 	found  []bool         // columns for which split has found a value or null
 	grow   bool           // a new key becomes a column
 	only   bool           // a new key is ignored; otherwise, it is a field beyond the columns
+	alike  *alikeKeys     // nil if a key must be spelled like its column
 
 	expected []jsonKey // the keys that scan expects
 	gap      uint32    // 1 if scan expects a blank after a comma
@@ -38,6 +40,9 @@ type jsonText struct {
 
 func newJSONText(l *Layout) *jsonText {
 	f := &jsonText{grow: l.Names == nil, only: l.Chosen}
+	if l.MatchesKeys {
+		f.alike = &alikeKeys{matching.NewIndex(l.Names), l.OtherKeys}
+	}
 	return f.with(l.Names)
 }
 
@@ -150,7 +155,7 @@ func (rd *reader) spansLines(ctx context.Context, malformed ...causedProblem) (b
 
 // with returns a copy of f that has columns with these names.
 func (f *jsonText) with(names []string) *jsonText {
-	g := &jsonText{grow: f.grow, only: f.only, places: map[string]int{}}
+	g := &jsonText{grow: f.grow, only: f.only, alike: f.alike, places: map[string]int{}}
 	for _, name := range names {
 		g.add(name)
 	}
@@ -163,14 +168,19 @@ func (f *jsonText) add(name string) {
 }
 
 // place returns the column of a key, or -1 if it has none.
-func (f *jsonText) place(key []byte) int {
+func (f *jsonText) place(key []byte) (j int, isExact bool) {
 	if bytes.IndexByte(key, '\\') >= 0 {
 		key = f.unescape(nil, key)
 	}
 	if j, ok := f.places[string(key)]; ok {
-		return j
+		return j, true
 	}
-	return -1
+	const mostUnknown = 1024
+	j = f.alike.column(borrow(key))
+	if j < 0 && f.alike != nil && len(f.places) < len(f.names)+mostUnknown {
+		f.places[string(key)] = -1
+	}
+	return j, false
 }
 
 func (*jsonText) end(text []byte, _ bool) int { return bytes.IndexByte(text, '\n') }
@@ -185,8 +195,10 @@ func (f *jsonText) split(line []byte, fields []field) ([]field, error) {
 	fields = append(fields, make([]field, known)...)
 	err := members(line, i, func(m member) error {
 		key := line[m.key.start:m.key.end]
-		j := f.place(key)
+		j, isExact := f.place(key)
 		switch {
+		case j >= 0 && !isExact && fields[first+j] != field{}: // another key has filled the column
+			return nil
 		case j >= 0:
 			fields[first+j], f.found[j] = m.value, true
 			return nil

@@ -72,7 +72,7 @@ func (f *jsonText) expect(text []byte, width int) {
 		if isBlank(line[m.key.start-2]) {
 			f.gap = 1
 		}
-		j := f.place(line[m.key.start:m.key.end])
+		j, _ := f.place(line[m.key.start:m.key.end])
 		if j < 0 && f.only || j >= 0 && j < width && !found[j] {
 			f.expected = append(f.expected, newJSONKey(line[m.key.start-1:m.at], j))
 		}

@@ -48,7 +48,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if err != nil {
 		return nil, nil, err
 	}
-	if in.files != nil {
+	if in.files != nil || o.SQL.Order != nil {
 		one, err := in.concatenate(ctx, &o)
 		if err != nil {
 			return nil, nil, err
@@ -217,6 +217,8 @@ type reader struct {
 	guessed   bool        // see verdict.guessed
 	top       []headField // see head.top
 	endsEarly bool        // a SoR file ends within its skipped lines, or before its header
+
+	delimiterDoubts []string // apart from Layout.Doubts, since joining files settles the delimiter
 
 	dialect       dialect              // set for a CSV
 	sniffed       *readoptions.Dialect // see Report.Dialect

@@ -34,7 +34,7 @@ func (rd *reader) deals(ctx context.Context) (bool, error) {
 	isOnlyText := o.notes == nil && len(rd.files.fields) == 0
 	isRepeatable := in.again || in.first || rd.schema.First
 	switch {
-	case d == nil || !isOnlyText || rd.spellings.differByFile():
+	case d == nil || !isOnlyText || rd.spellings.differByFile(), rd.hasAlikeKeys():
 		return false, nil
 	case in.source != nil:
 		size := o.total(in.source.Size())

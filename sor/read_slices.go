@@ -100,6 +100,9 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	if err == nil && open && !first {
 		fields, typed, err = rd.look(ctx, -1)
 	}
+	if err == nil {
+		err = rd.checkHeader()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +126,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 				"it has no column %s; INSERT INTO … (column, …) SELECT … FROM the file fills the others with their defaults", c.Name)
 		}
 	}
-	rd.layout.Doubts = append(rd.layout.Doubts, rd.doubtOnWidth()...)
+	rd.layout.Doubts = slices.Concat(rd.layout.Doubts, rd.delimiterDoubts, rd.doubtOnWidth())
 	// Rows beyond the sample may span lines, which a later Read would discover too late.
 	rd.layout.OpenRows = rd.layout.Spread || rd.layout.Stream || rd.layout.Format == CSV && (rd.layout.OpenRows || rd.sample.openRows || !first && !open)
 	rd.sample.chooseTypes(o, rd.layout, fields, typed)

@@ -213,11 +213,6 @@ func (s *sample) rowBytes() int64 {
 
 // schema returns the fields of the table, and whether the caller gave the type of each.
 func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []bool, err error) {
-	if o.InOrder && l.Format != JSON {
-		if err := l.checkOrder(o.Columns); err != nil {
-			return nil, nil, err
-		}
-	}
 	if s.rows == 0 && len(l.Names)+len(o.Columns) == 0 {
 		l.Names = o.namesOfEmpty()
 	}
@@ -320,18 +315,6 @@ func namesOf(fields []column.Field) string {
 // is BOOL.
 func (s *sample) empty(i int) bool {
 	return s.format != sorFormat && (i >= len(s.types) || s.types[i] == column.Bool && (i >= len(s.words) || !s.words[i]))
-}
-
-// checkOrder returns an error if the header has a column at another position than columns.
-func (l *Layout) checkOrder(columns []Column) error {
-	for i, c := range columns {
-		if at := slices.Index(l.Names, c.Name); at >= 0 && at != i {
-			return fmt.Errorf("column %s is number %d in the file and number %d in the table. The file has %s; INSERT INTO … "+
-				"(column, …) SELECT … FROM the file puts each in its place",
-				c.Name, at+1, i+1, strings.Join(l.Names, ", "))
-		}
-	}
-	return nil
 }
 
 // noGoodRow returns the error for a text whose first rows, or all, are malformed.

@@ -28,6 +28,7 @@ type sheet struct {
 	heldBytes int
 
 	names    []string // nil until the table is found
+	order    []int    // the position among names of each column of the read
 	columns  []sheetColumn
 	places   []int          // 1 + the index in columns, or 0, by column of the sheet
 	table    workbook.Range // up to the last row written

@@ -20,7 +20,7 @@ import (
 func (all sheets) blanksAmongTimes() [][]bool {
 	lead := make([]int64, len(all[0].names)) // the lead of times over text
 	for _, s := range all {
-		for i, at := range positions(all[0].names, s.names) {
+		for i, at := range s.order {
 			c := &s.columns[at]
 			lead[i] += c.ofType[workbook.Time].n + c.ofType[workbook.Duration].n - (c.ofType[workbook.Text].n - c.markers.n)
 		}
@@ -28,7 +28,7 @@ func (all sheets) blanksAmongTimes() [][]bool {
 	clears := make([][]bool, len(all))
 	for k, s := range all {
 		clears[k] = make([]bool, len(s.columns))
-		for i, at := range positions(all[0].names, s.names) {
+		for i, at := range s.order {
 			clears[k][at] = lead[i] > 0 && s.columns[at].blanks
 		}
 	}

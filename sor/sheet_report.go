@@ -131,7 +131,7 @@ func (all sheets) report(r *Report, o *Options) {
 				t.describe("row"), sheetOptions)})
 		}
 		var ofColumns []columnWarning
-		for i, at := range positions(all[0].names, s.names) {
+		for i, at := range s.order {
 			if i < len(r.Fields) && !o.unused(i) {
 				ofColumns = append(ofColumns, s.columns[at].warnings(r, i, o)...)
 			}

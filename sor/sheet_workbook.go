@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/files/fileformat"
+	"github.com/eau2db/eau2/internal/files/matching"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/files/workbook"
 	"github.com/eau2db/eau2/internal/system/tempfile"
@@ -111,7 +112,11 @@ func (in *Input) sheets(ctx context.Context, o *Options) (all sheets, err error)
 	o.SQL.Fields = readoptions.Fields{}
 	o.notes = make([]notes, len(all[0].names))
 	for _, s := range all {
-		for i, at := range positions(all[0].names, s.names) {
+		s.order = o.orderOf(all[0].names, s.names)
+		if o.SQL.Order != nil {
+			s.order = matching.Permutation(o.SQL.Order, s.names)
+		}
+		for i, at := range s.order {
 			o.notes[i] |= s.columns[at].allNotes()
 		}
 	}

@@ -121,6 +121,7 @@ type Options struct {
 
 	partial  bool    // the text may end within a row, which does not count
 	comments bool    // see Layout.Comments
+	allLines bool    // the files that were joined have no delimiter
 	headOnly bool    // Unpack is called for Head
 	notes    []notes // describe the columns of a workbook, from the types of their cells
 

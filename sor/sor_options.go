@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/internal/files/matching"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 )
 
@@ -222,8 +223,8 @@ func (j *joined) addSoR(ctx context.Context, files []*Input, o Options) error {
 			} else {
 				j.addDoubts(f.name, l.Doubts)
 			}
-			if names != nil && l.Names != nil && !slices.EqualFunc(names, l.Names, strings.EqualFold) {
-				return otherNamesError(f, j.files[0], l.Names, names, unionAdvice)
+			if err := j.checkHeaderOfSoR(f, l, names, &o); err != nil {
+				return err
 			}
 		}
 		if f.source != nil && o.SQL.Casts.Into.Exists() {
@@ -237,13 +238,32 @@ func (j *joined) addSoR(ctx context.Context, files []*Input, o Options) error {
 	return nil
 }
 
+// checkHeaderOfSoR checks the header of a file, given that of the first. The fields of SoR are not
+// rearranged.
+func (j *joined) checkHeaderOfSoR(f *Input, l *Layout, first []string, o *Options) error {
+	switch {
+	case o.SQL.Order != nil:
+		j.addDoubts(f.name, []string{"it has its columns in another order than the first file, and was read by " +
+			"position; the option by_name matches its names with those of the table"})
+	case j.files == nil || l.Names == nil:
+	case first == nil:
+		doubts, err := o.checkOrder(l)
+		if err != nil {
+			return fmt.Errorf("%s: %w", f.name, err)
+		}
+		j.addDoubts(f.name, doubts)
+	case !o.keepsOrder(first, l.Names):
+		return otherNamesError(f, j.files[0], l.Names, first, unionAdvice)
+	}
+	return nil
+}
+
 // detectedBelow is detected for a file of SoR that follows one with some names, or none. A first
 // row that has none of them is no header.
 func detectedBelow(ctx context.Context, f *Input, o Options, names []string) (*reader, error) {
 	own, err := detected(ctx, f, o)
-	isKnown := func(name string) bool {
-		return slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) })
-	}
+	index := matching.NewIndex(names)
+	isKnown := func(name string) bool { return index.Column(name) >= 0 }
 	if err != nil || names == nil || own.layout.Names == nil || slices.ContainsFunc(own.layout.Names, isKnown) {
 		return own, err
 	}

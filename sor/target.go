@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/files/matching"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -19,7 +19,7 @@ type target struct {
 	isWhole   bool            // the file should have no others
 	isTable   bool            // they are those of an existing table
 	isChecked bool            // see readoptions.Column
-	names     map[string]bool // the nameKey of each
+	names     *matching.Index // has their names, and those of the option names
 	needed    []string        // names that the option types expects of the header
 	newFit    func(sqltype.Type) func(text string) bool
 }
@@ -37,7 +37,7 @@ func newTarget(o *Options) *target {
 	if o.SQL.Hooks.NewFit == nil || o.notes != nil || o.SQL.UnionByName == readoptions.Yes {
 		return nil
 	}
-	t := &target{newFit: o.SQL.Hooks.NewFit, isTable: o.SQL.Destination != nil, names: map[string]bool{}}
+	t := &target{newFit: o.SQL.Hooks.NewFit, isTable: o.SQL.Destination != nil}
 	t.addColumns(o)
 	t.addConstraints(o.SQL.Destination)
 	for i, c := range o.Types {
@@ -59,13 +59,7 @@ func newTarget(o *Options) *target {
 	if t.columns == nil {
 		return nil
 	}
-	for _, c := range t.columns {
-		t.names[nameKey(c.name)] = true
-	}
-	for _, name := range o.SQL.Names {
-		t.names[nameKey(name)] = true
-	}
-	delete(t.names, "")
+	t.names = matching.NewIndex(slices.Concat(t.columnNames(), o.SQL.Names))
 	return t
 }
 
@@ -142,16 +136,6 @@ func (o *Options) positionOf(name string) (at int) {
 	return at
 }
 
-// nameKey returns the same text for Order No. and order_no.
-func nameKey(name string) string {
-	return strings.Map(func(c rune) rune {
-		if unicode.IsLetter(c) || unicode.IsDigit(c) {
-			return unicode.ToLower(c)
-		}
-		return -1
-	}, name)
-}
-
 func (t *target) columnNames() (names []string) {
 	for _, c := range t.columns {
 		names = append(names, c.name)
@@ -210,7 +194,7 @@ func (t *target) hasName(i int, f *headField) bool {
 	if f.shape() == aNumber { // -1.0 is not the name 10
 		return i < len(t.columns) && t.columns[i].name == f.text
 	}
-	return t.names[nameKey(f.text)]
+	return f.text != "" && t.names.Has(f.text)
 }
 
 // rowMatch counts the fields of a row by how they compare with a target.
@@ -230,7 +214,7 @@ func (t *target) match(row []headField) rowMatch {
 		m.names += oneIf(t.hasName(i, &row[i]))
 		m.needed += oneIf(slices.ContainsFunc(t.needed, func(n string) bool { return strings.EqualFold(n, row[i].text) }))
 	}
-	if m.names == m.fields { // the usual header needs no cast
+	if m.hasOnlyNames() { // the usual header needs no cast
 		return m
 	}
 	for i := range row {
@@ -255,6 +239,9 @@ func (m rowMatch) isHeader() bool {
 	hasSome := m.names > 0 && m.labels > 0
 	return hasMost || hasSome || m.needed > 0
 }
+
+// hasOnlyNames reports whether each field is the name of a column.
+func (m rowMatch) hasOnlyNames() bool { return m.names == m.fields }
 
 // fitsAll reports whether the row could be loaded as it is, and is not the header.
 func (m rowMatch) fitsAll() bool { return m.misfits == 0 && !m.isHeader() }

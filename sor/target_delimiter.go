@@ -2,6 +2,7 @@ package sor
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -15,36 +16,94 @@ const noDelimiter = ctrlA
 // delimiterRows is the number of rows that are compared with a target to find the delimiter.
 const delimiterRows = 20
 
-// delimiterFor returns the delimiter with which most rows of a text fit the target, given the one
-// that the text alone suggests.
-func (rd *reader) delimiterFor(text []byte, guess byte) (best byte, doubts []string) {
+// findDelimiter returns the delimiter of a text, and warns if another is plausible.
+func (rd *reader) findDelimiter(text []byte) byte {
+	guess := delimiterOf(text, rd.dialect)
+	best := rd.delimiterFor(text, guess)
+	rd.overruled, rd.delimiterDoubts = best != guess, nil
+	if rd.overruled {
+		rd.delimiterDoubts = rd.doubtOnOverruling(text, best, guess)
+	} else if rival := rivalDelimiter(text, rd.dialect, best); rival != 0 && !rd.rulesOut(text, best, rival) {
+		rd.delimiterDoubts = []string{fmt.Sprintf("split its lines at %s, although %s fits as well; "+
+			"delimiter=%[2]s %s splits them there, and delimiter=%[1]s confirms it",
+			showDelimiter(best), showDelimiter(rival), csvOptions)}
+	}
+	return best
+}
+
+// doubtOnOverruling returns a warning if the target has chosen another delimiter than a query on
+// the file would split its lines at. A header with just the target's names leaves no doubt.
+func (rd *reader) doubtOnOverruling(text []byte, best, guess byte) []string {
+	rows := rd.firstRows(text, best)
+	if len(rows) == 0 || rd.target.match(rows[0]).hasOnlyNames() {
+		return nil
+	}
+	if newHead(rd.dialect.with(guess, text), guess).width < 2 {
+		return nil
+	}
+	what := "split its lines at " + showDelimiter(best)
+	if best == noDelimiter {
+		what = "read each line as one value"
+	}
+	return []string{fmt.Sprintf("%s to fit the columns, although the file alone suggests the delimiter %s; "+
+		"delimiter=%[2]s %s splits them there, and delimiter=%s confirms it",
+		what, showDelimiter(guess), csvOptions, showDelimiter(best))}
+}
+
+// rulesOut reports whether there is a target, and fewer rows fit it with the rival than with best.
+func (rd *reader) rulesOut(text []byte, best, rival byte) bool {
 	t := rd.target
 	if !t.hasTypes() || !t.isWhole {
-		return guess, nil
+		return false
 	}
-	split := func(d byte) [][]headField { return splitRows(rd.dialect.with(d, text), d, delimiterRows).rows }
+	return t.countFitting(rd.firstRows(text, rival)) < t.countFitting(rd.firstRows(text, best))
+}
+
+// showDelimiter returns a delimiter as the value of an option.
+func showDelimiter(d byte) string {
+	switch d {
+	case noDelimiter:
+		return "''"
+	case '\t':
+		return `'\t'`
+	}
+	return "'" + string(d) + "'"
+}
+
+// firstRows returns the rows that are compared with a target, as a delimiter splits them.
+func (rd *reader) firstRows(text []byte, d byte) [][]headField {
+	return splitRows(rd.dialect.with(d, text), d, delimiterRows).rows
+}
+
+// delimiterFor returns the delimiter with which most rows of a text fit the target, given the one
+// that the text alone suggests.
+func (rd *reader) delimiterFor(text []byte, guess byte) byte {
+	t := rd.target
+	if !t.hasTypes() || !t.isWhole {
+		return guess
+	}
 	if len(t.columns) == 1 {
 		if rd.o.SQL.ChecksFields() || rd.o.SQL.Sniff { // the options say what becomes of long rows
-			return guess, nil
+			return guess
 		}
-		return t.delimiterOfOne(guess, split(guess), split(noDelimiter))
+		return t.delimiterOfOne(guess, rd.firstRows(text, guess), rd.firstRows(text, noDelimiter))
 	}
 	others := otherDelimiters(text, guess)
 	if others == nil {
-		return guess, nil
+		return guess
 	}
-	guessed := split(guess)
+	guessed := rd.firstRows(text, guess)
 	if t.hasWideHeader(guessed) {
-		return guess, nil
+		return guess
 	}
 	best, most := guess, t.countFitting(guessed)
 	for i := 0; i < len(others) && most < len(guessed); i++ {
-		rows := split(others[i])
+		rows := rd.firstRows(text, others[i])
 		if n := t.countFitting(rows); n > most && 2*n >= len(rows) {
 			best, most = others[i], n
 		}
 	}
-	return best, nil
+	return best
 }
 
 // otherDelimiters returns the delimiters that a text has besides one.
@@ -85,12 +144,11 @@ func isLoose(f headField) bool { return f.loose }
 
 // delimiterOfOne is delimiterFor for a single column. It gets the first rows as the guess splits
 // them, and as whole lines.
-func (t *target) delimiterOfOne(guess byte, rows, lines [][]headField) (_ byte, doubts []string) {
+func (t *target) delimiterOfOne(guess byte, rows, lines [][]headField) byte {
 	if len(rows) == 0 || t.hasWideHeader(rows) || slices.ContainsFunc(slices.Concat(lines...), isLoose) {
-		return guess, nil
+		return guess
 	}
 	width := len(rows[0])
-	isTable := width > 1 && !slices.ContainsFunc(rows, func(r []headField) bool { return len(r) != width })
 	c := &t.columns[0]
 	if c.takesAnyText() {
 		isProse := func(r []headField) bool { return r[1].indented }
@@ -99,23 +157,19 @@ func (t *target) delimiterOfOne(guess byte, rows, lines [][]headField) (_ byte, 
 		hasTails := len(split) == 0 && slices.ContainsFunc(rows, isSplit)
 		isRefused := func(r []headField) bool { return strings.IndexByte(r[0].text, guess) >= 0 && c.isTooLong(r[0].text) }
 		if hasFields || hasTails || slices.ContainsFunc(lines, isRefused) {
-			return guess, nil
+			return guess
 		}
-		return noDelimiter, nil
+		return noDelimiter
 	}
 	if c.typ.Storage == column.Int && !slices.ContainsFunc(rows, isSplit) {
-		return guess, nil
+		return guess
 	}
 	for _, line := range lines {
 		if f := &line[0]; strings.IndexByte(f.text, guess) >= 0 && !t.fitsExactly(f) {
-			return guess, nil
+			return guess
 		}
 	}
-	if isTable && c.typ.Storage == column.Int {
-		doubts = []string{"read " + excerpt([]byte(lines[0][0].text)) + " as one number; " +
-			"delimiter=',' " + csvOptions + " takes only its first field"}
-	}
-	return noDelimiter, doubts
+	return noDelimiter
 }
 
 // fitsExactly reports whether a field with a delimiter fits the first column without rounding.

@@ -6,7 +6,7 @@ import (
 )
 
 // The votes of header_votes.go know only the file. A target overrules them where it knows better,
-// and makes a warning of every other guess that would drop a row.
+// with a warning unless the row has just its names. It also warns of each guess that drops a row.
 
 // judge returns the verdict on the first of some rows, given that of the votes.
 func (t *target) judge(rows [][]headField, votes verdict) verdict {
@@ -14,7 +14,7 @@ func (t *target) judge(rows [][]headField, votes verdict) verdict {
 	m := t.match(row)
 	switch {
 	case m.isHeader():
-		return verdict{names: true, clear: votes.clear}
+		return verdict{names: true, clear: votes.clear, close: !votes.names && !m.hasOnlyNames()}
 	case !t.hasTypes():
 		return votes
 	case !votes.names:
@@ -23,7 +23,7 @@ func (t *target) judge(rows [][]headField, votes verdict) verdict {
 		return votes
 	case filled(row) == len(row) && m.unknown == 0 && t.hasOnlyCommonNames(row):
 	case m.names == 0 && t.provesValues(rows, m):
-		return verdict{close: m.misfits > 0 || m.values > 0 && hasSeries(rows) || mayBeTitle(rows)}
+		return verdict{close: true}
 	case m.unknown > 0 && votes.clear:
 		return votes
 	}
@@ -138,6 +138,9 @@ func (h *head) findNames() (row, rival int, v verdict) {
 		return row, rival, v
 	}
 	if first := h.target.firstRow(h, row); first != row {
+		if first < row && v.names && !h.target.match(h.rows[first]).isHeader() {
+			h.doubts = []string{h.doubtOnRow(row, verdict{})}
+		}
 		row, rival, v = first, 0, votesOn(h.rows[first:])
 		h.overruled = true
 	}

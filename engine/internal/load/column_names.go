@@ -8,9 +8,12 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/input"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/fileset"
+	"github.com/eau2db/eau2/internal/files/matching"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -53,6 +56,60 @@ func (l *Loader) NameColumns(ctx context.Context, file *input.Files, o *sor.Opti
 		_, file.Partitions = from.Partitions.Among(further)
 	}
 	return nil
+}
+
+// Header returns the names in the header of a file, or those of a Parquet or Arrow file. It returns
+// nil if there are none, or if the file cannot be read.
+func (l *Loader) Header(ctx context.Context, file input.Files, o sor.Options) (names []string) {
+	o.Columns, o.Types, o.FileColumn = nil, nil, ""
+	o.SQL.TypeList, o.SQL.Fields.NotNull, o.SQL.Partitions = nil, nil, readoptions.No
+	o.SQL.Hooks.Header = func(header, _ []string) error {
+		names = header
+		return errInferred
+	}
+	from := file.With(&o)
+	in, err := from.Open()
+	if err != nil {
+		return nil
+	}
+	defer in.Close()
+	if hasReader, _ := l.unpack(ctx, in, &from, Options{Options: o}); !hasReader {
+		_, _, _ = l.inferFields(ctx, from, o, 1)
+	} else if r, _, err := from.Reader(ctx, in, l.Dir, l.Runner.Memory); err == nil {
+		names = sqltype.FieldNames(r.Fields())
+	}
+	return names
+}
+
+// chooseColumns returns the positions of the Columns among the names of a Parquet or Arrow file,
+// or all positions if there are no Columns.
+func (o *Options) chooseColumns(file []string) (positions []int, warnings []string, _ error) {
+	if len(o.Columns) == 0 {
+		return plan.Identity(len(file)), nil, nil
+	}
+	columns := input.ColumnNames(o.Columns)
+	positions = matching.Positions(columns, file)
+	lacking := slices.Index(positions, -1)
+	switch {
+	case lacking < 0:
+		return positions, nil, nil
+	case o.subset == nil || len(columns) != len(file):
+		return nil, nil, sqlstate.Errorf(sqlstate.UndefinedColumn,
+			"it has no column %s, but %s", columns[lacking], strings.Join(file, ", "))
+	}
+	// A list with other names takes the columns by position.
+	positions = plan.Identity(len(file))
+	if o.SQL.Order != nil {
+		positions, file = matching.Positions(o.SQL.Order, file), o.SQL.Order
+	} else if see := o.SQL.Hooks.Header; see != nil {
+		if err := see(file, columns); err != nil {
+			return nil, nil, err
+		}
+	}
+	if c := matching.FindConflict(columns, file); c != nil {
+		warnings = []string{c.Warning()}
+	}
+	return positions, warnings, nil
 }
 
 func columnsNamed(fields []column.Field) (columns []sor.Column) {

@@ -19,7 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
 	"github.com/eau2db/eau2/internal/files/fileset"
-	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/system/task"
 	"github.com/eau2db/eau2/internal/types/shapes"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -40,16 +40,16 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	if err != nil {
 		return fail(err)
 	}
-	cols, err := chosen(r.Fields(), o.Columns)
-	if err != nil && o.subset != nil && len(o.Columns) == len(r.Fields()) { // the list names them in their order
-		cols, err = plan.Identity(len(o.Columns)), nil
-	}
+	cols, doubts, err := o.chooseColumns(sqltype.FieldNames(r.Fields()))
 	if err != nil {
 		return fail(err)
 	}
+	if o.Columns != nil && from.Table == nil && o.SQL.UnionByName != readoptions.Yes {
+		doubts = append(doubts, format.Gaps(r, cols)...)
+	}
 	c := columnCopy{conformer: o.conformer, r: r, cols: cols, w: w, dicts: make([]*column.DictBuilder, len(cols))}
 	report := &sor.Report{Bytes: size, Mismatches: make([]int64, len(cols)), Kinds: map[int]column.TextKind{}}
-	c.kinds, report.Sheets = report.Kinds, format.Warnings(r)
+	c.kinds, report.Sheets = report.Kinds, slices.Concat(doubts, format.Warnings(r))
 	c.o, c.report, c.converters = &o, report, map[int]func() *conform.Converter{}
 	declared := r.Kinds()
 	isNewTable := o.conformer != nil && !o.appends
@@ -58,7 +58,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	screened := map[int]bool{}
 	for i, col := range cols {
 		f := r.Fields()[col]
-		if o.subset != nil {
+		if o.appends {
 			f.Name = o.Columns[i].Name
 		}
 		report.Fields = append(report.Fields, f)
@@ -166,26 +166,6 @@ func givenType(c sor.Column, o Options) sqltype.Type {
 		return t
 	}
 	return sqltype.NewType(c.Type, sqltype.Kind{Of: o.Kinds[c.Name]}).OrEncoded(o.Logical[c.Name])
-}
-
-// chosen returns the numbers of the columns that a LOAD names, or of all if it names none.
-func chosen(fields []column.Field, named []sor.Column) (cols []int, err error) {
-	if len(named) == 0 {
-		for i := range fields {
-			cols = append(cols, i)
-		}
-		return cols, nil
-	}
-	for _, n := range named {
-		i := slices.IndexFunc(fields, func(f column.Field) bool { return strings.EqualFold(f.Name, n.Name) })
-		switch {
-		case i < 0:
-			names := sqltype.FieldNames(fields)
-			return nil, sqlstate.Errorf(sqlstate.UndefinedColumn, "it has no column %s, but %s", n.Name, strings.Join(names, ", "))
-		}
-		cols = append(cols, i)
-	}
-	return cols, nil
 }
 
 // columnCopy copies the chunks of a file into a table.

@@ -116,6 +116,7 @@ func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
 		return nil, b.CodedErrorf(sqlstate.SyntaxError, b.Change.At, "", "the query returns %s, for %s of %s",
 			syntax.Count(len(r.cols), "column"), syntax.Count(len(of), "column"), b.Change.Table.Name)
 	}
+	b.warnOfFileNames(r)
 	values := make([]plan.Expr, len(b.Target.Columns))
 	for i, x := range plan.ColumnsOf(r.node) {
 		if r.cols[i].null {

@@ -18,6 +18,7 @@ type insertedSources struct {
 	spans   []ast.Span // they stand for the sources, of which the binder makes copies
 	columns []int      // the column of the table for each of theirs
 	hasFile bool       // one of them is a file
+	file    string     // the name of the first, for messages
 
 	unitesByName bool
 	needsTypes   bool // the query compares rows, or unites them with those of any other source

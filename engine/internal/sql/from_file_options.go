@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/files/fileset"
+	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/types/sqltype"
@@ -20,6 +21,9 @@ import (
 // file binds the file with a name, which is at token at. It follows the options that no reader can.
 func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	e = b.withDestination(e, false)
+	if b.inserted.hasFile && b.inserted.file == "" {
+		b.inserted.file = objstore.Name(name)
+	}
 	if e.Options == nil {
 		return b.scanFile(e, name, at)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan/lower"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/files/matching"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -30,17 +31,19 @@ func (l *fileLoad) bindColumns(tx *cluster.Tx, name string, st *syntax.Load, in 
 	defer t.Release()
 	o, fileColumn := &st.Options, st.Options.FileColumn
 	o.FileColumn, o.SQL.ByName = "", true
+	into := o.Columns
 	if o.Columns == nil {
 		isFileColumn := func(f column.Field) bool { return strings.EqualFold(f.Name, fileColumn) }
 		err := l.core.loader.NameColumns(l.ctx, in, o, slices.DeleteFunc(slices.Clone(t.Fields()), isFileColumn))
 		if o.Columns == nil || err != nil {
 			return nil, err
 		}
+		into = spelledAs(sqltype.FieldNames(t.Fields()), o.Columns)
 	}
 	if fileColumn == "" {
-		return l.bindSubset(st.IntoColumns(o.Columns), tx, name)
+		return l.bindSubset(st.IntoColumns(into), tx, name)
 	}
-	subset, err := l.bindSubset(st.IntoColumns(slices.Concat([]sor.Column{{Name: fileColumn}}, o.Columns)), tx, name)
+	subset, err := l.bindSubset(st.IntoColumns(slices.Concat([]sor.Column{{Name: fileColumn}}, into)), tx, name)
 	if err != nil {
 		return nil, err
 	}
@@ -49,6 +52,17 @@ func (l *fileLoad) bindColumns(tx *cluster.Tx, name string, st *syntax.Load, in 
 		return nil, sqlstate.Errorf(sqlstate.DatatypeMismatch, "column %s must be TEXT to hold a file name", fileColumn)
 	}
 	return withFirstConstant(subset, in.Name), nil
+}
+
+// spelledAs returns the columns of a file under the names that they have in a table.
+func spelledAs(table []string, file []sor.Column) []sor.Column {
+	file = slices.Clone(file)
+	for col, at := range matching.Positions(table, input.ColumnNames(file)) {
+		if at >= 0 {
+			file[at].Name = table[col]
+		}
+	}
+	return file
 }
 
 // withFirstConstant returns s for a file that lacks its first column, which gets a text instead.

@@ -37,6 +37,7 @@ type fileLoad struct {
 	source FileSource // nil if this process opens the files
 
 	former map[fingerprint]string // see formerPaths
+	first  firstFile
 
 	window     objstore.Window
 	prefetched []int // the indexes of the files in the window, or in that of the client
@@ -48,6 +49,7 @@ func (s *statement) loadEach(st *syntax.Load) (*Result, error) {
 	if err := l.list(); err != nil {
 		return nil, s.at(st.Path, err)
 	} else if st.Once {
+		l.first = l.findFirst()
 		return l.loadNew()
 	} else if len(l.files) == 0 {
 		return nil, s.at(st.Path, fileset.OpenError(objstore.Name(st.Path.Name), fs.ErrNotExist))
@@ -136,11 +138,11 @@ func (l *fileLoad) appendFile(tx *cluster.Tx, name string, index int) (t loadTal
 	defer tx.Release(before)
 	if f.Err != nil {
 		return t, f.Err
-	} else if l.source != nil {
-		t, err = l.readFromClient(tx, name, index)
-	} else if t, err = l.read(tx, name, f); err == nil {
-		err = f.CheckUnchanged()
 	}
+	err = l.withFile(index, func(f input.Listed) (err error) {
+		t, err = l.read(tx, name, f)
+		return err
+	})
 	if err == nil {
 		return t, nil
 	}
@@ -153,17 +155,24 @@ func (l *fileLoad) appendFile(tx *cluster.Tx, name string, index int) (t loadTal
 	return loadTally{}, err
 }
 
-// readFromClient is read for a file that the client has yet to send.
-func (l *fileLoad) readFromClient(tx *cluster.Tx, name string, index int) (t loadTally, _ error) {
+// withFile calls use with the file that has an index, after the client has sent it if it must. It
+// fails if the file has changed since it was listed.
+func (l *fileLoad) withFile(index int, use func(input.Listed) error) error {
+	f := l.files[index]
+	if l.source == nil {
+		if err := use(f); err != nil {
+			return err
+		}
+		return f.CheckUnchanged()
+	}
 	sent, err := l.core.NewSentFiles()
 	if err != nil {
-		return t, err
+		return err
 	}
 	defer sent.Close()
 	if err := l.source.Fetch(index, sent); err != nil {
-		return t, err
+		return err
 	}
-	f := l.files[index]
 	local := f.Name
 	if objstore.Is(local) { // the path of a URL would end with a digest, and not with its extension
 		_, local, _ = strings.Cut(local, "://")
@@ -173,9 +182,9 @@ func (l *fileLoad) readFromClient(tx *cluster.Tx, name string, index int) (t loa
 	defer forget()
 	p := sent.paths[local]
 	if f.Path, err = objstore.Find(objstore.Confine(finding, p.list), p.address); err != nil {
-		return t, err
+		return err
 	}
-	return l.read(tx, name, f)
+	return use(f)
 }
 
 // read appends the rows at f.Path, unless the table has had the file under another path.
@@ -186,13 +195,15 @@ func (l *fileLoad) read(tx *cluster.Tx, name string, f input.Listed) (t loadTall
 		t.warn(f.Name, f.Name+" was loaded as "+path+", and is not loaded again")
 		return t, nil
 	}
-	st, in := *l.st, f.Files()
-	st.Path.Name, st.FromAll = f.Name, false // only this node knows that the file stays the same
-	subset, err := l.bindColumns(tx, name, &st, &in)
-	if err != nil {
-		return t, err
+	var order fileOrder
+	st := *l.st
+	st.Options.SQL.Hooks.Header = l.compareWithFirst(f, &order)
+	report, warnings, err := l.readAs(tx, name, f, &st)
+	if errors.Is(err, errOtherOrder) {
+		st = *l.st
+		st.Options.SQL.Order = order.names
+		report, warnings, err = l.readAs(tx, name, f, &st)
 	}
-	report, warnings, err := l.runLoader(&st, name, in, subset)
 	if err != nil {
 		return t, err
 	} else if st.Once && report.Rows == 0 && report.Dropped > 0 {
@@ -202,8 +213,19 @@ func (l *fileLoad) read(tx *cluster.Tx, name string, f input.Listed) (t loadTall
 	for _, n := range report.Mismatches {
 		t.mismatches += n
 	}
-	t.warn(f.Name, append(warnings, l.loadWarnings(&st, name, f.Name, report)...)...)
+	t.warn(f.Name, slices.Concat(order.warnings, warnings, l.loadWarnings(&st, name, f.Name, report))...)
 	return t, nil
+}
+
+// readAs appends the rows at f.Path with a copy of the statement, which it fits to the file.
+func (l *fileLoad) readAs(tx *cluster.Tx, name string, f input.Listed, st *syntax.Load) (*sor.Report, []string, error) {
+	in := f.Files()
+	st.Path.Name, st.FromAll = f.Name, false // only this node knows that the file stays the same
+	subset, err := l.bindColumns(tx, name, st, &in)
+	if err != nil {
+		return nil, nil, err
+	}
+	return l.runLoader(st, name, in, subset)
 }
 
 // errAllDropped keeps a file without any good row out of the record, so that it can be corrected.

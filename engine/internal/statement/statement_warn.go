@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
@@ -148,12 +147,7 @@ func (s *statement) isConstrained(t *cluster.Table, column string) bool {
 	return d.RetainBy == column || slices.ContainsFunc(d.Keys, hasIt) || d.strictUses(column) != nil
 }
 
-// spellingIn returns the name that a table has for a column of a file, which may differ in case.
+// spellingIn returns the name that a table has for a column of a file.
 func spellingIn(t *cluster.Table, column string) string {
-	all := sqltype.FieldNames(t.Fields())
-	i := slices.IndexFunc(all, func(name string) bool { return strings.EqualFold(name, column) })
-	if i < 0 || slices.Contains(all, column) {
-		return column
-	}
-	return all[i]
+	return spelledAs(sqltype.FieldNames(t.Fields()), []sor.Column{{Name: column}})[0].Name
 }

@@ -90,6 +90,9 @@ type Hooks struct {
 	Numbered func(seq, rows int) error
 	// Inferred gets the inferred columns and the sor.Format. It must end the read with an error.
 	Inferred func(fields []column.Field, format int) error
+	// Header gets the names of a file that fills columns by position, unless they are those of the
+	// columns. An error ends the read before its first row.
+	Header func(names, columns []string) error
 	// Rejects gets the rejected rows.
 	Rejects *Rejects
 	// Dealer and Hand are the two sides of a read by several processes.

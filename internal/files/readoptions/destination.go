@@ -4,6 +4,14 @@ package readoptions
 // of the file. It is evidence of how the file is written, and converts no value.
 type Destination []Column
 
+// Names returns the names of the columns.
+func (d Destination) Names() (names []string) {
+	for _, c := range d {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
 // Column is a column of a Destination.
 type Column struct {
 	Name    string

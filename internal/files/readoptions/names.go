@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // Rename returns the names that columns get from Names and NormalizeNames.
@@ -29,6 +31,14 @@ func (o *Options) Rename(names []string) ([]string, error) {
 		renamed = append(renamed, unique)
 	}
 	return renamed, nil
+}
+
+// QuoteName returns a name as all dialects of SQL read it.
+func QuoteName(name string) string {
+	if normalized(name) == name {
+		return name
+	}
+	return sqltext.DoubleQuote(name)
 }
 
 // normalized returns a name in lower case, with only letters without accents, digits, and an

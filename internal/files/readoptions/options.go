@@ -2,6 +2,9 @@ package readoptions
 
 import "fmt"
 
+// NoSeparator is a separator of characters that Unicode bars from text, so a line is one field.
+const NoSeparator = "\uffff\ufffe"
+
 // Choice is the value of an option that is true or false, and that does something else by default.
 type Choice uint8
 
@@ -82,6 +85,9 @@ type Options struct {
 	Destination Destination `json:",omitzero"`
 	// ByName says that the file has chosen these columns.
 	ByName bool `json:",omitzero"`
+	// Order, if not nil, has the names in the header of the file, in the order in which its columns
+	// fill those of the table.
+	Order []string `json:"-"`
 
 	Casts   Casts         `json:",omitzero"`
 	Rejects RejectOptions `json:",omitzero"`

@@ -57,6 +57,7 @@ type OpenOptions struct {
 	LikeFirst bool
 	Temp      string // the directory to which the bytes of a stream are copied
 	Parquet   readoptions.Parquet
+	Columns   []string // those of the table or list that the files fill, or nil
 }
 
 // Open returns a Reader of all files of an input, which must stay open, and their size in bytes.
@@ -69,7 +70,7 @@ func Open(ctx context.Context, in *sor.Input, o OpenOptions) (r Reader, size int
 		return nil, 0, err
 	}
 	for i, r := range readers {
-		if readers[i], err = withOptions(r.(named), o.Parquet); err != nil {
+		if readers[i], err = withOptions(r.(named).spelledAs(o.Columns), o.Parquet); err != nil {
 			return nil, 0, err
 		}
 	}

@@ -69,6 +69,14 @@ func PartitionsOf(path string) *format.Partitions {
 	return format.PartitionsOf(files)
 }
 
+// ColumnNames returns the names in a list of columns.
+func ColumnNames(columns []sor.Column) (names []string) {
+	for _, c := range columns {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
 // Reader returns a Reader of the open files of the input, as format.Open does.
 func (in Files) Reader(
 	ctx context.Context, open *sor.Input, temp string, memory *exec.Memory,
@@ -80,7 +88,7 @@ func (in Files) Reader(
 	if in.Table == nil {
 		return format.Open(ctx, open,
 			format.OpenOptions{FileColumn: o.FileColumn, Partitions: in.Partitions, LikeFirst: o.SQL.UnionByName == readoptions.No, Temp: temp,
-				Parquet: o.SQL.Parquet})
+				Parquet: o.SQL.Parquet, Columns: ColumnNames(o.Columns)})
 	}
 	if o.SQL.Partitions == readoptions.No {
 		return nil, 0, errors.New("the metadata of a table gives its partition columns: leave out hive_partitioning")

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/columnfile"
 	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/files/input"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
@@ -31,6 +32,19 @@ func (f fileSet) columnOptions() *sor.Options {
 		return nil
 	}
 	return o
+}
+
+// gaps returns warnings if an INSERT takes all columns of Parquet or Arrow files, and some of these
+// lack one.
+func (f *file) gaps() (warnings []string) {
+	if o := f.loadOptions().SQL; o.Destination == nil || o.UnionByName == readoptions.Yes {
+		return nil
+	}
+	r := columnsOf(f.table).Reader
+	for _, w := range format.Gaps(r, plan.Identity(len(r.Fields()))) {
+		warnings = append(warnings, f.name()+": "+w)
+	}
+	return warnings
 }
 
 // changesPartitions reports whether the options give f other partition columns than it has by

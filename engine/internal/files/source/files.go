@@ -145,7 +145,7 @@ func (s *Files) table(ctx context.Context, address objstore.Address, o *sor.Opti
 			if f.table, err = s.Cache.columnTable(ctx, f, nil); err != nil {
 				return nil, err
 			}
-			f.lost = &losses{types: columnsOf(f.table).Warnings()}
+			f.lost = &losses{types: slices.Concat(columnsOf(f.table).Warnings(), f.gaps())}
 		}
 		i, s.files = len(s.files), append(s.files, f)
 	}

@@ -83,7 +83,11 @@ func (c *conn) copyIn(ctx context.Context, p *portal, st *syntax.CopyStream, las
 			}
 			return data, ended
 		}
-		return r.next, r.open(s, loss.From(ctx))
+		err := r.open(s, loss.From(ctx))
+		if r.conflict != nil {
+			statement.Warn(ctx, "STDIN: "+r.conflict.Warning())
+		}
+		return r.next, err
 	}
 	if _, err := c.join(ingest, last); err != nil {
 		return 0, err

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/engine/internal/vector/loss"
+	"github.com/eau2db/eau2/internal/files/matching"
 	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 )
@@ -47,6 +48,8 @@ type copyReader struct {
 	dialect       syntax.Dialect // the session's dialect
 	line          int64
 	column        string // the column whose value is wrong
+
+	conflict *matching.Conflict // nil unless the header has the columns in another order
 }
 
 // open prepares r for some columns, and reads the header.
@@ -107,7 +110,10 @@ func (r *copyReader) header() error {
 	if r.CSV && r.quotedAfter(line, false) && bytes.ContainsAny(bytes.TrimSpace(line), "\r\n") {
 		return errorf(sqlstate.BadCopyFileFormat, "a quote of the header is not closed") // the header would include all rows
 	}
-	if err == io.EOF || err == nil && !r.Match {
+	if err == io.EOF {
+		return nil
+	} else if err == nil && !r.Match {
+		r.checkOrder(line)
 		return nil
 	} else if err == nil {
 		err = r.split(line, false)
@@ -118,6 +124,20 @@ func (r *copyReader) header() error {
 		}
 	}
 	return err
+}
+
+// checkOrder sets r.conflict for a header line. PostgreSQL skips that, so it may be malformed.
+func (r *copyReader) checkOrder(line []byte) {
+	_ = r.split(line, false)
+	r.column = ""
+	var columns, names []string
+	for _, c := range r.columns {
+		columns = append(columns, c.name)
+	}
+	for _, f := range r.fields {
+		names = append(names, string(f))
+	}
+	r.conflict = matching.FindConflict(columns, names)
 }
 
 // next returns the next rows, which are valid until the next call, or io.EOF.

@@ -124,6 +124,17 @@ func TestCopyInBothProtocols(t *testing.T) {
 	c.want("42P10 I", extendedCopy("COPY u FROM STDIN CSV FORCE NULL missing")...)
 }
 
+func TestCopyWarnsOfAHeaderInAnotherOrder(t *testing.T) {
+	c := copyClients(t, enginetest.Sample(t, 1, engine.Options{}))().login()
+	c.want("CREATE TABLE I", "CREATE TABLE u (unit_price int, qty int)")
+	for header, notice := range map[string]string{
+		"Unit Price,QTY": "", "a,b,c": "", "a": "", "Qty,unitPrice": "notice ", "qty,x": "notice ",
+	} {
+		c.want("in[0 0]", "COPY u FROM STDIN CSV HEADER")
+		c.want(notice+"COPY 1 I", []byte(header+"\n1,2\n"), copyDone)
+	}
+}
+
 func TestACopyThatFailsLeavesNoRows(t *testing.T) {
 	e := enginetest.Sample(t, 1, engine.Options{})
 	connect := copyClients(t, e)

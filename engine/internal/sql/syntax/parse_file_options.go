@@ -34,9 +34,6 @@ const sorOptionsHint = "the options for SoR are names=['a', …], types={'a': 'T
 
 const readOptionsHint = "the options are " + fileOptionsHint
 
-// noSeparator is a separator of characters that Unicode bars from text, so a line is one field.
-const noSeparator = "\uffff\ufffe"
-
 // parquetOptions has the options that READ_PARQUET knows.
 var parquetOptions = WordSet("filename", "union_by_name", "hive_partitioning", "hive_types", "hive_types_autocast",
 	"allow_empty", "binary_as_string", "file_row_number", "can_have_nan", "compression", "debug_use_openssl",
@@ -67,7 +64,7 @@ func (p *parser) fileOption(all fileOptions, given option) (known bool, err erro
 		}
 	case "delimiter", "delim", "sep", "separator":
 		if given.value == "" || given.value == "\n" {
-			o.CSV.Separator = noSeparator
+			o.CSV.Separator = readoptions.NoSeparator
 			return true, nil
 		}
 		if strings.ContainsAny(given.value, "\"\n\r") {

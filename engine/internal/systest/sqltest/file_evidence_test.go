@@ -39,15 +39,15 @@ func packedText(text string) string {
 func TestTheTableDecidesHeaderAndDelimiter(t *testing.T) {
 	const visits, paid, codes = "who TEXT, n INT", "who TEXT, ok BOOLEAN", "iso TEXT, land TEXT"
 	for _, c := range []struct{ name, columns, text, rows, warning string }{
-		{"empty field", visits, "Eva,\nIda,5\n", "Eva NULL; Ida 5", ""},
-		{"only empty fields", visits, "Eva,\nIda,\n", "Eva NULL; Ida NULL", ""},
-		{"a common word", visits, "State,\nIda,5\n", "State NULL; Ida 5", ""},
+		{"empty field", visits, "Eva,\nIda,5\n", "Eva NULL; Ida 5", "header=true"},
+		{"only empty fields", visits, "Eva,\nIda,\n", "Eva NULL; Ida NULL", "header=true"},
+		{"a common word", visits, "State,\nIda,5\n", "State NULL; Ida 5", "header=true"},
 		{"index", "n INT, who TEXT", ",name\n0,Ida\n", "0 Ida", "header=false"},
 		{"title above a guess", codes + ", s TEXT", "SE,,\nNO,Norway,x\nFI,Finland,y\n", "FI Finland y", "as a title"},
-		{"one row", paid, "Eva,no", "Eva false", ""},
-		{"placeholder", visits, "Eva,n/a\nIda,5\n", "Eva NULL; Ida 5", ""},
-		{"enum", "who TEXT, m mood", "Eva,glad\nIda,sad\n", "Eva glad; Ida sad", ""},
-		{"word above codes", "k TEXT, ok BOOLEAN", "x,t\n12,f\n", "x true; 12 false", ""},
+		{"one row", paid, "Eva,no", "Eva false", "header=true"},
+		{"placeholder", visits, "Eva,n/a\nIda,5\n", "Eva NULL; Ida 5", "header=true"},
+		{"enum", "who TEXT, m mood", "Eva,glad\nIda,sad\n", "Eva glad; Ida sad", "header=true"},
+		{"word above codes", "k TEXT, ok BOOLEAN", "x,t\n12,f\n", "x true; 12 false", "header=true"},
 		{"row of NULLs", visits, ",\nIda,5\n", "NULL NULL; Ida 5", ""},
 		{"like a title", paid + ", s TEXT", "Eva Lund,,\nIda,yes,a\nUte,no,b\n",
 			"Eva Lund NULL NULL; Ida true a; Ute false b", "header=true"},
@@ -63,10 +63,10 @@ func TestTheTableDecidesHeaderAndDelimiter(t *testing.T) {
 		{"bad value", visits, "Eva,many\nIda,5\n", "Ida 5", "header=false"},
 		{"only text", codes, "SE,Sweden\nNO,Norway\n", "NO Norway", "header=false"},
 		{"decimal comma", "k TEXT, x DECIMAL(5, 1)", "a;1,5\n", "a 1.5", ""},
-		{"semicolon in text", visits, "a;b,5\nc;d,6\n", "a;b 5; c;d 6", ""},
+		{"semicolon in text", visits, "a;b,5\nc;d,6\n", "a;b 5; c;d 6", "delimiter=';'"},
 		{"bar in text", visits + ", m INT", "a|b,5,6\n", "a|b 5 6", ""},
 		{"one text", "who TEXT", "who\nLund, Eva\nBerg,Ida\n", "Lund, Eva; Berg,Ida", ""},
-		{"one amount", "x DOUBLE", "$1,250.50\n$2.25\n", "1250.5; 2.25", ""},
+		{"one amount", "x DOUBLE", "$1,250.50\n$2.25\n", "1250.5; 2.25", "delimiter=','"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			e := amongFiles(t, map[string]string{"f.csv": c.text})

@@ -18,7 +18,7 @@ func TestATitleAboveRowsIsNoRowOfTheTable(t *testing.T) {
 		{"length", "who VARCHAR(4), m INT, n INT", "Umsatz,,\n", "2", "header=false"},
 		{"CHECK", plain + ", CHECK (length(who) = 3)", "Umsatz im Mai,,\n", "2", "header=false"},
 		{"in doubt", plain, "Umsatz im Mai,,\n", "3", "header=true"},
-		{"one word", plain + ", PRIMARY KEY (who)", "Ute,,\n", "3", ""},
+		{"one word", plain + ", PRIMARY KEY (who)", "Ute,,\n", "3", "header=true"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			e := amongFiles(t, map[string]string{"f.csv": c.first + rows})
