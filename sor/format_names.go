@@ -62,7 +62,7 @@ type Layout struct {
 	Encoded  bool `json:",omitempty"` // the caller has named the encoding of a CSV
 	Fenced   bool `json:",omitempty"` // a CSV begins as a code block of Markdown does
 
-	// MatchesKeys says that the chosen keys of JSON may be spelled in other ways, except as OtherKeys.
+	// MatchesKeys says that chosen keys of JSON may have other spellings, except the OtherKeys.
 	MatchesKeys bool     `json:",omitempty"`
 	OtherKeys   []string `json:",omitempty"`
 

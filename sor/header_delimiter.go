@@ -31,9 +31,8 @@ func rivalDelimiter(text []byte, o dialect, best byte) byte {
 		values, cut := chosen.countValues(d)
 		own, _ := h.countValues(best)
 		rows, most := h.regular(isWhole), chosen.regular(isWhole)
-		switch {
-		case cut > 0:
-		case own > values && 2*rows > most, own == values && 10*rows >= 9*most && !h.isProse():
+		isBetter, isAlike := own > values && 2*rows > most, own == values && 10*rows >= 9*most && !h.isProse()
+		if cut == 0 && (isBetter || isAlike) {
 			return d
 		}
 	}
@@ -48,7 +47,8 @@ func (h *head) countValues(other byte) (values, cut int) {
 			continue
 		}
 		amount, isAmount := sqltype.ParseAmount(f.text, 0)
-		if isAmount && !amount.Irregular || f.value.Type != column.String || f.isTime() {
+		isAmount = isAmount && !amount.Irregular
+		if isAmount || f.value.Type != column.String || f.isTime() {
 			values++
 			cut += oneIf(strings.IndexByte(f.text, other) >= 0)
 		}

@@ -81,7 +81,8 @@ func (rd *reader) matchKeys(text []byte) {
 // hasAlikeKeys reports whether the read needs keys that a node of an older release would ignore.
 func (rd *reader) hasAlikeKeys() bool {
 	j := rd.in.joined
-	return rd.layout.MatchesKeys && (rd.overruled || j != nil && j.overruled)
+	inLaterFile := j != nil && j.overruled
+	return rd.layout.MatchesKeys && (rd.overruled || inLaterFile)
 }
 
 // alikeKeys finds the columns of keys that are not spelled like them.

@@ -23,8 +23,10 @@ var (
 	JSON  = &Format{Name: "json", Class: Text, Endings: []string{".json"}}
 	JSONL = &Format{Name: "jsonl", Class: Text, Endings: []string{".jsonl", ".ndjson"}}
 
-	Parquet = &Format{Name: "parquet", Class: Columnar, Endings: []string{".parquet", ".pq"}, begins: withControl(magic("PAR1"))}
-	Arrow   = &Format{Name: "arrow", Class: Columnar, Endings: []string{".arrow", ".feather", ".arrows"}, begins: withControl(magic("ARROW1"))}
+	Parquet = &Format{Name: "parquet", Class: Columnar, Endings: []string{".parquet", ".pq"},
+		begins: withControl(magic("PAR1"))}
+	Arrow = &Format{Name: "arrow", Class: Columnar, Endings: []string{".arrow", ".feather", ".arrows"},
+		begins: withControl(magic("ARROW1"))}
 
 	HTML = &Format{Name: "html", Class: Report, Endings: []string{".html"}, begins: isHTML,
 		What: "an HTML page", Advice: "if it was downloaded, look on it for a link to the file itself"}

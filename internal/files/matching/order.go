@@ -103,7 +103,8 @@ func (c *Conflict) list() []string {
 	list := make([]string, len(c.file))
 	var unnamed []string
 	for col, at := range c.positions {
-		if name := readoptions.QuoteName(c.columns[col]); at >= 0 {
+		name := readoptions.QuoteName(c.columns[col])
+		if at >= 0 {
 			list[at] = name
 		} else {
 			unnamed = append(unnamed, name)

@@ -13,11 +13,13 @@ func TestAnOverruledFileNamesBothOptions(t *testing.T) {
 		{"x DOUBLE", "101,4\n102,12\n", "101.4; 102.12", "101.0; 102.0"},
 		{"s TEXT", "12, High St\n7, Elm Rd\n", "12, High St; 7, Elm Rd", "12; 7"},
 		{"s TEXT, n INT", "1;b,5\n2;d,6\n", "1;b 5; 2;d 6", "1 NULL; 2 NULL"},
-		{"s TEXT, n INT, u TEXT", "Product,,Remark\nbolt,14,zinc\n", "Product NULL Remark; bolt 14 zinc", "bolt 14 zinc"},
+		{"s TEXT, n INT, u TEXT", "Product,,Remark\nbolt,14,zinc\n",
+			"Product NULL Remark; bolt 14 zinc", "bolt 14 zinc"},
 	} {
 		e := amongFiles(t, map[string]string{"1.csv": c.text, "2.csv": ""})
 		create := "CREATE OR REPLACE TABLE t (" + c.columns + ")"
-		for _, load := range []string{"INSERT INTO t FROM '1.csv'", "COPY t FROM '?.csv' (once)", "COPY t FROM '?.csv'"} {
+		loads := []string{"INSERT INTO t FROM '1.csv'", "COPY t FROM '?.csv' (once)", "COPY t FROM '?.csv'"}
+		for _, load := range loads {
 			RunAll(t, e, create)
 			var r fileResult
 			if err := r.add(e.Query(t.Context(), load)); err != nil {
@@ -61,7 +63,8 @@ func TestTwoDelimitersThatFitAlikeGiveAWarning(t *testing.T) {
 
 func TestWithoutADelimiterEachLineIsARow(t *testing.T) {
 	Expect(t, amongFiles(t, map[string]string{
-		"1.log": "sep=;\na;b\n", "2.log": "```\nc\n", "3.log": "PAR1\nd\n", "4.log": "ARROW1 e\n", "names": "PAR1,PAR2\n1,2\n",
+		"1.log": "sep=;\na;b\n", "2.log": "```\nc\n", "3.log": "PAR1\nd\n", "4.log": "ARROW1 e\n",
+		"names": "PAR1,PAR2\n1,2\n",
 	}), `
 		CREATE MACRO lines(path) AS TABLE FROM read_csv(path, delimiter = '', quote = '', header = false)
 		FROM lines('1.log') => sep=;; a;b

@@ -24,7 +24,8 @@ var (
 	namedFormats      = slices.Concat(positionalFormats, []string{"jsonl", "json", "parquet", "arrow"})
 	// Each has the names of id, unit_price and qty.
 	orderSpellings = [][]string{
-		{"id", "unit_price", "qty"}, {"ID", "Unit_Price", "QTY"}, {"Id", "Unit Price", "Qty."}, {"_id", "unitPrice", "q-t-y"},
+		{"id", "unit_price", "qty"}, {"ID", "Unit_Price", "QTY"},
+		{"Id", "Unit Price", "Qty."}, {"_id", "unitPrice", "q-t-y"},
 	}
 )
 
@@ -132,8 +133,8 @@ func TestNamesInAnotherOrderAreMatchedOrReported(t *testing.T) {
 				var advised []namedLoad
 				if list := advisedList.FindStringSubmatch(messages); list != nil {
 					withList := strings.Replace(string(l), " "+ordersList, "", 1)
-					withList = strings.NewReplacer("COPY t", "COPY t "+list[1], "INTO t", "INTO t "+list[1]).Replace(withList)
-					advised = append(advised, namedLoad(withList))
+					addList := strings.NewReplacer("COPY t", "COPY t "+list[1], "INTO t", "INTO t "+list[1])
+					advised = append(advised, namedLoad(addList.Replace(withList)))
 				} else if strings.HasPrefix(file, "all") {
 					t.Errorf("%s: no advice in %q", l, messages)
 				}
@@ -177,7 +178,8 @@ func TestAFolderGivesTheSameRowsByCopyAndWithOnce(t *testing.T) {
 			for copyLoad, onceLoad := range map[namedLoad]namedLoad{copyAll: onceAll, copyList: onceList} {
 				want, refusal := copyLoad.run(t, e, path)
 				got, messages := onceLoad.run(t, e, path)
-				if want == "" && messages == "" || want != "" && got != want {
+				isSilent := want == "" && messages == ""
+				if isSilent || want != "" && got != want {
 					t.Errorf("%s: %s gives %s %s, and COPY %s %s", onceLoad, path, got, messages, want, refusal)
 				}
 				if path[0] == 'a' && format != "sor" && want != "[[1 100 3] [2 100 3]]" {
@@ -206,9 +208,10 @@ func TestAColumnTakesTheKeyThatFitsItBest(t *testing.T) {
 	const plain = `{"id": 1}` + "\n"
 	e := amongFiles(t, map[string]string{
 		"beside.jsonl": `{"_id": 7}` + "\n" + `{"id": 1, "_id": 8}` + "\n" + `{"_id": 9, "id": 2}`,
-		"late.jsonl":   strings.Repeat(plain, 9000) + `{"ID": 2}` + "\n" + `{"id": 3, "ID": 9}` + "\n" + `{"ID": 9, "id": 4}`,
-		"two.jsonl":    `{"id $": 1, "id %": 2}`,
-		"upper.jsonl":  strings.Repeat(`{"ID": 1}`+"\n", 9000),
+		"late.jsonl": strings.Repeat(plain, 9000) + `{"ID": 2}` + "\n" +
+			`{"id": 3, "ID": 9}` + "\n" + `{"ID": 9, "id": 4}`,
+		"two.jsonl":   `{"id $": 1, "id %": 2}`,
+		"upper.jsonl": strings.Repeat(`{"ID": 1}`+"\n", 9000),
 	})
 	Expect(t, e, `
 		LOAD 'beside.jsonl' INTO beside (id INT)
@@ -221,7 +224,8 @@ func TestAColumnTakesTheKeyThatFitsItBest(t *testing.T) {
 
 func TestAdviceThatEndsAWarningAboutNames(t *testing.T) {
 	e := amongFiles(t, map[string]string{
-		"1.jsonl": `{"a": 1, "b": 2}`, "2.jsonl": `{"a": 3}`, "3.jsonl": "\n", "swapped.csv": "b,a\n1,2\n", "bare.csv": "1,2\n",
+		"1.jsonl": `{"a": 1, "b": 2}`, "2.jsonl": `{"a": 3}`, "3.jsonl": "\n",
+		"swapped.csv": "b,a\n1,2\n", "bare.csv": "1,2\n",
 		"wide.csv": "x,A,B\n0,1,2\n", "narrow.csv": "a\n1\n",
 	})
 	RunAll(t, e, "CREATE TABLE t (a INT, b INT)", "CREATE TABLE c (c1 INT, c2 INT)",
