@@ -72,7 +72,7 @@ func (rd *reader) matchKeys(text []byte) {
 	}
 	var lines io.Reader = bytes.NewReader(text)
 	if l.Spread {
-		lines = newObjectReader(lines, rd.o.Rows)
+		lines = newReader(rd.in, rd.o).newObjectReader(lines) // rd would note that the head is cut
 	}
 	found := findKeys(lines, l.Names, rd.o.MaxRow)
 	l.MatchesKeys, l.OtherKeys, rd.overruled = true, found.others, found.areAlike
