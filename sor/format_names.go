@@ -64,6 +64,10 @@ type Layout struct {
 	// SeeksEscape says that later rows of a CSV may show that a backslash escapes a quote.
 	SeeksEscape bool `json:",omitempty"`
 
+	// MatchesKeys says that chosen keys of JSON may have other spellings, except the OtherKeys.
+	MatchesKeys bool     `json:",omitempty"`
+	OtherKeys   []string `json:",omitempty"`
+
 	Doubts []string `json:",omitempty"` // warnings about the header of a CSV
 }
 
@@ -158,6 +162,7 @@ func (rd *reader) detect(ctx context.Context) error {
 		if l.Spread = rd.spread || rd.o.Rows != "" || isMultiline(text); l.Spread {
 			rd.toStream()
 		}
+		rd.matchKeys(text)
 		return checkJSONForm(text, rd.o.SQL.InArray)
 	}
 	if l.Format == Any && (hasSoR(text) || len(bytes.TrimSpace(text)) == 0 || bytes.IndexByte(text, 0) >= 0) {
@@ -202,11 +207,11 @@ func (rd *reader) detectCSV(written []byte) error {
 func (rd *reader) findHeader(text []byte) {
 	l := rd.layout
 	from := linesEnd(text, rd.o.CSV.Skip)
-	if n := fenceLine(text[from:]); n > 0 {
-		from, l.Fenced = from+n, true
+	if !rd.o.readsLines() {
+		fence := fenceLine(text[from:])
+		_, n := separatorLine(text[from+fence:])
+		from, l.Fenced = from+fence+n, fence > 0
 	}
-	_, n := separatorLine(text[from:])
-	from += n
 	h := newHead(text[from:], l.Delimiter)
 	h.target = rd.target
 	h.skipped = bytes.Count(text[:from], []byte{'\n'})
@@ -241,9 +246,7 @@ func (rd *reader) plain(text []byte) (_ []byte, doubts []string) {
 		l.Delimiter, rest = cmp.Or(l.Delimiter, d), rest[n:]
 	}
 	if l.Delimiter == 0 {
-		guess := delimiterOf(rest, *o)
-		l.Delimiter, doubts = rd.delimiterFor(rest, guess)
-		rd.overruled = l.Delimiter != guess
+		l.Delimiter = rd.findDelimiter(rest)
 	}
 	if o.Separator == "" {
 		o.Separator = string([]byte{l.Delimiter})
