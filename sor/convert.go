@@ -79,6 +79,7 @@ func (w *worker) convert(v *vector) bool {
 		mayHaveNaN = mayHaveNaN || len(w.nulls) > 0 || w.kinds[j].IsNumber()
 	}
 	w.addLate(before)
+	w.watchVector()
 	if mayHaveNaN {
 		w.noteBareNaNs(v)
 	}

@@ -28,6 +28,9 @@ func (q *castQueue) clear() { q.rows, q.texts = q.rows[:0], q.texts[:0] }
 
 // newConverter returns the Converter of column j, or nil.
 func (rd *reader) newConverter(j int) readoptions.Converter {
+	if rd.hasTypeOfTable(j) {
+		return rd.newInsertConverter(j)
+	}
 	create, f := rd.o.SQL.Hooks.NewConverter, rd.schema.Fields[j]
 	if create == nil || !rd.schema.Typed[j] {
 		return nil

@@ -68,7 +68,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 			return nil, nil, err
 		}
 	}
-	err = rd.readWithRestarts(ctx)
+	err = rd.readInserted(ctx)
 	if row := (*RowError)(nil); errors.As(err, &row) {
 		err = errors.Join(err, in.joined.locate(ctx, &row.Problem))
 		sheets.locate(&row.Problem)
@@ -205,6 +205,7 @@ type reader struct {
 
 	causes map[int64]error // the errors of the report's malformed lines of JSON, by offset
 
+	insertion insertion
 	spellings *spellings // nil unless this reader decides them
 
 	totals footer // a stream's totals are known only at its end
@@ -321,6 +322,7 @@ func (rd *reader) head(ctx context.Context) error {
 	rd.schema = s
 	rd.use(&s.Layout)
 	rd.report = s.report()
+	rd.matchInserted()
 	rd.report.Latin = rd.layout.Latin
 	if rd.o.Schema == nil {
 		rd.report.Problems = s.absent()

@@ -127,6 +127,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	// Rows beyond the sample may span lines, which a later Read would discover too late.
 	rd.layout.OpenRows = rd.layout.Spread || rd.layout.Stream || rd.layout.Format == CSV && (rd.layout.OpenRows || rd.sample.openRows || !first && !open)
 	rd.sample.chooseTypes(o, rd.layout, fields, typed)
+	rd.typeInserted(fields, typed)
 	empty := make([]bool, len(fields))
 	for i := range empty {
 		empty[i] = first && !typed[i] && rd.sample.empty(i)

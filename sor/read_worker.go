@@ -110,11 +110,14 @@ type worker struct {
 	converted    converted // the values of the column
 	late         lateStrings
 	found        int // mismatches of the column
+
+	insertWatches []watch
 }
 
 func newWorker(rd *reader) *worker {
 	w := &worker{rd: rd, o: &rd.o, lines: newLineReader(rd.o.MaxRow, rd.o.block)}
 	w.rounded = rd.schema.roundedKinds()
+	w.insertWatches = rd.newWatches()
 	w.lines.blind = !rd.layout.OpenRows || rd.guessesCuts()
 	for i, f := range rd.report.Fields {
 		w.types, w.converters = append(w.types, f.Type), append(w.converters, rd.newConverter(i))
@@ -444,6 +447,9 @@ func (w *worker) row(at int, line []byte) {
 			w.values[i] = column.Null(b.Type())
 		}
 		b.Append(w.values[i])
+		if i < len(fields) && w.insertWatches != nil {
+			w.watch(i, line[fields[i].start:fields[i].end])
+		}
 		if w.values[i].Valid && w.findsShape(i) && !fields[i].quoted {
 			w.addShape(i, line[fields[i].start:fields[i].end])
 		}

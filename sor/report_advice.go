@@ -14,9 +14,9 @@ func (w *warningList) option(text string) string {
 	switch {
 	case w.statement.File == "":
 		return "the option " + text
-	case w.statement.Appends:
+	case w.statement.Appends && !w.statement.Inserts:
 		return "WITH (" + text + ")"
-	case w.statement.Table != "":
+	case w.statement.Table != "" && !w.statement.Inserts:
 		return "LOAD … WITH (" + text + ")"
 	case w.workbooks != nil:
 		return "read_xlsx(…, " + text + ")"
@@ -32,7 +32,7 @@ func (w *warningList) quotedName(col int) string {
 	if w.statement.QuoteName == nil {
 		return w.Fields[col].Name
 	}
-	return w.statement.QuoteName(w.Fields[col].Name)
+	return w.statement.QuoteName(w.nameInTable(w.Fields[col].Name))
 }
 
 // adviceForTypes says how the statement gives other types to some columns.

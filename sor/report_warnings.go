@@ -174,16 +174,17 @@ func (w *warningList) addChanges() {
 	})
 	byEffect := map[string][]readoptions.Change{}
 	for _, c := range changes {
-		if w.statement.Reads(c.Column) {
+		if w.statement.Reads(c.Column) && c.Effect != readoptions.Unfit {
 			byEffect[c.Effect] = append(byEffect[c.Effect], c)
 		}
 	}
 	for _, effect := range slices.Sorted(maps.Keys(byEffect)) {
 		var others otherColumns
 		for _, c := range byEffect[effect][1:] {
-			others.add(c.Column, c.Values)
+			others.add(w.nameInTable(c.Column), c.Values)
 		}
 		c := byEffect[effect][0]
+		c.Column = w.nameInTable(c.Column)
 		if effect == readoptions.UnclearOrder {
 			w.addUnclearDates(c, others.fields)
 			continue

@@ -260,9 +260,8 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 		if s.rows == 0 && l.Names != nil { // a query may use it as any type, also in SoR
 			fields[i].Type = column.String
 		}
-		isText := o.AllText || o.insertsAsText(i, l.Names)
-		if isText || o.notesOf(i)&(hasText|hasTextNumber) != 0 {
-			fields[i].Type, typed[i] = column.String, isText
+		if o.AllText || o.notesOf(i)&(hasText|hasTextNumber) != 0 {
+			fields[i].Type, typed[i] = column.String, o.AllText
 		}
 		if i >= len(o.Columns) {
 			continue

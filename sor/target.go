@@ -110,24 +110,6 @@ func (o *Options) insertedColumns() readoptions.Destination {
 	return o.SQL.Destination[:max(n, 0)]
 }
 
-// insertsAsText reports whether an INSERT wants column i as text. names are those of the file, if
-// it has any.
-func (o *Options) insertsAsText(i int, names []string) bool {
-	into := o.insertedColumns()
-	if o.Columns != nil {
-		return false
-	}
-	if i < len(into) && into[i].AsText == readoptions.ByPosition {
-		return true
-	}
-	if i >= len(names) {
-		return i < len(into) && into[i].AsText == readoptions.ByName
-	}
-	return slices.ContainsFunc(into, func(c readoptions.Column) bool {
-		return c.AsText == readoptions.ByName && strings.EqualFold(c.Name, names[i])
-	})
-}
-
 // positionOf returns the position of a column whose name needs no header, or -1.
 func (o *Options) positionOf(name string) (at int) {
 	if o.Columns != nil {

@@ -73,3 +73,20 @@ func (o *Options) declareGiven() {
 		}
 	}
 }
+
+// insertConverters returns the hook with which an INSERT gets the converters that takeColumns gives
+// to a COPY.
+func (l *Loader) insertConverters(o sor.Options) func(readoptions.Inserted) readoptions.Converter {
+	o.SQL.Casts.Into = o.SQL.Insert.Into
+	return func(c readoptions.Inserted) readoptions.Converter {
+		one, t := o, c.Type.Type()
+		if !conform.TakesCasts(t.Kind) {
+			return nil
+		}
+		one.SQL.Casts.Types = map[string]readoptions.Declared{c.Name: c.Type}
+		if create := conform.WithConverters(l.BindCast, one).SQL.Hooks.NewConverter; create != nil {
+			return create(c.Name, t.Storage)
+		}
+		return nil
+	}
+}

@@ -272,5 +272,6 @@ func (l *Loader) readOptions(ctx context.Context, o Options) sor.Options {
 	o.Threads, o.ChunkRows, o.Temp = l.Runner.ThreadsFor(ctx), l.ChunkRows, l.Dir
 	o.Memory = l.Runner.Memory.Capped(exec.MemoryOf(ctx, nil).Caps()).For(ctx)
 	o.ForTable, o.SQL.Hooks.NewFit = true, l.fitsIn(o.SQL.Casts.Dialect)
+	o.SQL.Hooks.NewInsertConverter = l.insertConverters(o.Options)
 	return conform.WithConverters(l.BindCast, o.Options)
 }

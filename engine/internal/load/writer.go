@@ -44,27 +44,26 @@ type Sink interface {
 // Writer makes a new table from rows, or appends them to one. Only one goroutine may use it. Full
 // chunks are stored in the background, so that a later call may return their errors.
 type Writer struct {
-	table           string // the name of the target of an append
-	warnings        []string
-	hasInvalidTimes bool
-	w               *cluster.Writer
-	conformer       *conform.Conformer
-	conformed       atomic.Bool // the rows have passed it already: see Conform
-	verbatim        bool        // see copyVerbatim
-	fields          []column.Field
-	kinds           sqltype.Kinds
-	builders        []*columnBuilder // the columns of the current chunk
-	dicts           []*column.DictBuilder
-	packed          map[int]packedSeed // keyed by column; Consume sets it
-	chunk           int
-	chunkRows       int // most rows of a chunk, or 0
-	chunkText       int // bytes of plain strings in a column at which a chunk is full, or 0
-	loader          *Loader
-	written         int64 // rows of the finished chunks
-	memory          *exec.Memory
-	held            atomic.Int64 // bytes of memory, until the end
-	rows            int64        // the part of held for rows of the current chunk
-	queryRoom       int64        // bytes that the dictionaries leave free
+	table     string // the name of the target of an append
+	warnings  []string
+	w         *cluster.Writer
+	conformer *conform.Conformer
+	conformed atomic.Bool // the rows have passed it already: see Conform
+	verbatim  bool        // see copyVerbatim
+	fields    []column.Field
+	kinds     sqltype.Kinds
+	builders  []*columnBuilder // the columns of the current chunk
+	dicts     []*column.DictBuilder
+	packed    map[int]packedSeed // keyed by column; Consume sets it
+	chunk     int
+	chunkRows int // most rows of a chunk, or 0
+	chunkText int // bytes of plain strings in a column at which a chunk is full, or 0
+	loader    *Loader
+	written   int64 // rows of the finished chunks
+	memory    *exec.Memory
+	held      atomic.Int64 // bytes of memory, until the end
+	rows      int64        // the part of held for rows of the current chunk
+	queryRoom int64        // bytes that the dictionaries leave free
 
 	background *background
 	begun      chan struct{} // closed when the first chunk goes to w
@@ -126,11 +125,6 @@ func (t *Writer) Declared(col int) sqltype.Declaration { return t.w.Declared(col
 
 // Warnings says after Commit which values their columns have changed, or cannot read.
 func (t *Writer) Warnings() []string { return t.warnings }
-
-// HasKeptBadValues reports after Commit whether a column has stored a text that its type has not.
-func (t *Writer) HasKeptBadValues() bool {
-	return t.hasInvalidTimes || t.conformer.HasKeptBadValues()
-}
 
 // From says that the values of a column have a kind, and are not plain text.
 func (t *Writer) From(col int, k sqltype.Kind) { t.conformer.From(col, k) }
@@ -387,7 +381,6 @@ func (t *Writer) warningsOf(chunks int, stats func(chunk, col int) column.Stats)
 		}
 		return stats(chunk, col)
 	})
-	t.hasInvalidTimes = invalid != nil
 	return append(t.conformer.Warnings(), invalid...)
 }
 

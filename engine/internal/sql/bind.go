@@ -264,7 +264,7 @@ type binder struct {
 	longNumbers bool                 // see allowLongNumbers
 	counted     []string             // the countedTables of the SELECT whose FROM is being bound
 	described   *ast.Source          // see describedRows; may be nil
-	inserted    insertedSources      // see withDestination
+	inserted    insertedFiles        // see withDestination
 	inExpr      bool                 // the expression to bind is part of another one
 	changes     *Changes             // see Bound
 	targetKinds sqltype.Kinds        // the declaredKinds of the table of a Change that reads it

@@ -57,6 +57,8 @@ type Catalogue interface {
 	ParquetMetadata(ctx context.Context, reader access.Reader, patterns []string, schema bool) (*plan.Values, error)
 	// HasPartitionColumn reports whether directories give a file of the statement such a column.
 	HasPartitionColumn(name string) bool
+	// NamesInTable returns readoptions.Findings.InTable for the table of a file.
+	NamesInTable(file plan.Table) map[string]string
 
 	// Values runs n, and returns the first column of its result. PIVOT needs it for its columns.
 	Values(ctx context.Context, n plan.Node) ([]column.Value, error)
@@ -131,6 +133,7 @@ var (
 func (EmptyCatalogue) Table(context.Context, TableRef) (plan.Table, error) { return nil, ErrNoTable }
 func (EmptyCatalogue) Names() []string                                     { return nil }
 func (EmptyCatalogue) AttachedNames(context.Context, string) []string      { return nil }
+func (EmptyCatalogue) NamesInTable(plan.Table) map[string]string           { return nil }
 func (EmptyCatalogue) HasPartitionColumn(string) bool                      { return false }
 func (EmptyCatalogue) Session() Session                                    { return nil }
 

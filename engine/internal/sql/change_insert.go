@@ -16,6 +16,7 @@ import (
 func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 	if in.ByName {
 		b.wantByName(in.Query)
+		b.findInsertedFiles(in.Query, nil)
 		if r, err = b.query(in.Query, nil); err != nil {
 			return nil, nil, err
 		}
@@ -45,8 +46,7 @@ func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 			cols = append(cols, scopeCol{t: b.Target.Type(col).Seen()})
 		}
 		b.wantColumns(in.Query, cols)
-		b.inserted = insertedSources{columns: of}
-		b.inserted.add(in.Query)
+		b.findInsertedFiles(in.Query, of)
 		if r, err = b.query(in.Query, nil); err == nil && mayBeFewer {
 			of = of[:min(len(of), len(r.cols))]
 		}
@@ -122,18 +122,27 @@ func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
 			x = &plan.Const{Value: column.Null(x.Type())}
 		}
 		values[of[i]] = x
-		if in.Query != nil {
-			x = b.selectedArgAs(x, r.node, i, b.Target.Type(of[i]))
-			values[of[i]], err = b.assignable(x, of[i], b.Change.At)
-			if err != nil && b.inserted.hasFile {
-				values[of[i]], err = b.assignable(b.fileValueFor(x, of[i]), of[i], b.Change.At)
-			}
-			if err != nil {
-				return nil, err
-			}
+		if in.Query == nil {
+			continue
+		}
+		if values[of[i]], err = b.selectedValue(x, r.node, i, of[i]); err != nil {
+			return nil, err
 		}
 	}
 	return &changedRows{from: r, values: values, given: of}, b.addDefaults(values)
+}
+
+// selectedValue converts x, column i of the query n, for a column of the table.
+func (b *binder) selectedValue(x plan.Expr, n plan.Node, i, col int) (plan.Expr, error) {
+	if b.inserted.converted[col] {
+		return b.convertedValue(x, col)
+	}
+	x = b.selectedArgAs(x, n, i, b.Target.Type(col))
+	y, err := b.assignable(x, col, b.Change.At)
+	if err != nil && b.inserted.hasWholeFile {
+		return b.assignable(b.fileValueFor(x, col), col, b.Change.At)
+	}
+	return y, err
 }
 
 // generatedAlways returns the error for a value that the identity column refuses.

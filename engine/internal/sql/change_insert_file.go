@@ -13,84 +13,142 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// insertedSources has the sources whose columns an INSERT takes as they are.
-type insertedSources struct {
-	spans   []ast.Span // they stand for the sources, of which the binder makes copies
-	columns []int      // the column of the table for each of theirs
-	hasFile bool       // one of them is a file
-
-	unitesByName bool
-	needsTypes   bool // the query compares rows, or unites them with those of any other source
-}
-
-// add adds the sources of a query such as SELECT * FROM 'file', except those on whose column names
-// it may depend.
-func (s *insertedSources) add(n ast.Node) {
-	switch n := n.(type) {
-	case *ast.Source:
-		s.spans = append(s.spans, n.Span)
-		s.add(n.Of)
-	case *ast.Set:
-		s.add(n.First)
-		for _, operand := range n.Rest {
-			s.add(operand.Body)
-		}
-		s.unitesByName, s.needsTypes = true, s.needsTypes || !n.IsFileList
-	case *ast.Query:
-		if n.Order == nil {
-			s.add(n.Body)
-		}
-	case *ast.Select:
-		usesNames := cmp.Or(n.Where, n.Having, n.Qualify) != nil || len(n.On)+len(n.Group) > 0
-		if usesNames || len(n.Items) != 1 {
-			return
-		}
-		if star, ok := n.Items[0].X.(*ast.Star); ok && star.Of == nil && star.Changes == nil {
-			s.needsTypes = s.needsTypes || n.Distinct
-			s.add(n.From)
-		}
-	}
-}
-
-// withDestination returns e, which is a file or a list of them, with options that name the columns
-// that an INSERT fills with it.
-func (b *binder) withDestination(e *ast.Source, isList bool) *ast.Source {
-	if !slices.Contains(b.inserted.spans, e.Span) {
+// withDestination returns e, which is a file, with options that describe the columns that an INSERT
+// fills with it.
+func (b *binder) withDestination(e *ast.Source) *ast.Source {
+	f := b.inserted.find(e)
+	if f == nil || e.Options != nil && e.Options.SQL.Sniff {
 		return e
+	}
+	if !f.hasAllColumns && !slices.ContainsFunc(f.columns, b.mayDifferFromCopy) {
+		return e // the statement can use what other queries have cached
 	}
 	own, o := *e, *cmp.Or(e.Options, &sor.Options{})
-	if o.SQL.Sniff {
-		return e
+	own.Options = &o
+	o.SQL.Casts.Dialect, o.SQL.Casts.Zone = b.Dialect.String(), b.zone.name
+	in := readoptions.Insert{Into: readoptions.LenientTable, IsWhole: f.isWhole, Compares: f.compares}
+	if b.Target.Strict {
+		in.Into = readoptions.StrictTable
 	}
-	own.Options, b.inserted.hasFile = &o, true
-	o.SQL.Casts.Dialect = b.Dialect.String()
-	match := readoptions.ByPosition
-	if isList || b.inserted.unitesByName {
-		match = readoptions.ByName
+	for _, c := range f.columns {
+		inserted := b.insertedColumn(c)
+		in.Columns = append(in.Columns, inserted)
+		if !f.isWhole && inserted.Type.Type().RoundsDigits() {
+			in.Uses = b.inserted.usedNames()
+		}
 	}
-	for _, col := range b.inserted.columns {
-		t := b.Target.DeclaredType(col)
-		t.Kind = t.MapEnums(b.enumOrText)
+	o.SQL.Insert = in
+	if !f.hasAllColumns {
+		return &own
+	}
+	b.inserted.hasWholeFile = true
+	for _, col := range b.inserted.inOrder {
 		var c readoptions.Column
 		if b.Target.Constraints != nil {
 			c = b.Target.Constraints(col)
 		}
-		c.Name, c.Type = b.Target.Columns[col].Name, readoptions.Declare(t)
-		if !b.inserted.needsTypes && b.takesAnySpelling(col, t) {
-			c.AsText = match
-		}
+		c.Name, c.Type = b.Target.Columns[col].Name, readoptions.Declare(b.typeWithLabels(col))
 		o.SQL.Destination = append(o.SQL.Destination, c)
 	}
 	return &own
 }
 
-// takesAnySpelling reports whether a column has text, and takes 1.500 if it takes 1.5. Others have
-// always got the text of a cast, and might refuse that of the file.
-func (b *binder) takesAnySpelling(col int, t sqltype.Type) bool {
+// mayDifferFromCopy reports whether the type that a file has of itself can change a value of c.
+func (b *binder) mayDifferFromCopy(c passedColumn) bool {
+	if c.col < 0 {
+		return false
+	}
+	t := b.Target.Type(c.col)
+	return t.IsOnly(column.String) || t.Of.IsTime() || t.RoundsDigits()
+}
+
+func (b *binder) typeWithLabels(col int) sqltype.Type {
+	t := b.Target.Type(col).AsDeclared(b.Target.Declaration(col).Name)
+	t.Kind = t.MapEnums(b.enumOrText)
+	return t
+}
+
+// insertedColumn describes a column of the table to the reader of a file.
+func (b *binder) insertedColumn(c passedColumn) readoptions.Inserted {
+	if c.col < 0 {
+		return readoptions.Inserted{From: c.name}
+	}
+	t := b.typeWithLabels(c.col)
+	in := readoptions.Inserted{From: c.name, Name: b.Target.Columns[c.col].Name, Type: readoptions.Declare(t)}
+	declared := b.Target.Declaration(c.col)
+	in.Type.Widens, in.Type.IsInferred = t.IsNested() && !declared.Given, declared.MayBeInferred(b.Target.Strict)
 	const longestNumber = 20
 	isShort := b.Target.Strict && t.Length > 0 && t.Length < longestNumber
-	isText := t.IsOnly(column.String) && !t.IsEnum() && !isShort
-	return isText && (b.Target.IsRestricted == nil || !b.Target.IsRestricted(col))
+	if t.IsOnly(column.String) || t.Of.IsTime() {
+		in.IsRestricted = isShort || t.IsEnum() || b.Target.IsRestricted != nil && b.Target.IsRestricted(c.col)
+		in.IsRestricted = in.IsRestricted && !t.IsInstant()
+	}
+	if t.Storage == column.Int {
+		_, err := b.assignable(plan.NewColumn(0, c.name, floatType), c.col, b.Change.At)
+		in.RefusesFractions = err != nil
+	}
+	return in
+}
+
+// inTypesOfTable completes the columns of a file that its reader has given the types of the table
+// of an INSERT. r has the rows of that file, e names it, and t is its table.
+func (b *binder) inTypesOfTable(r *rel, e *ast.Source, t plan.Table) *rel {
+	f := b.inserted.find(e)
+	if f == nil || e.Options == nil {
+		return r
+	}
+	inTable, fields := b.cat.NamesInTable(t), sqltype.FieldNames(t.Fields())
+	p := &plan.Project{Input: r.node, Exprs: plan.ColumnsOf(r.node), Names: plan.NamesOf(r.node)}
+	cols := slices.Clone(r.cols)
+	for j, i := range e.Options.SQL.Insert.Match(fields) {
+		if i < 0 || f.columns[i].col < 0 {
+			continue
+		}
+		col := f.columns[i].col
+		if f.list != nil { // the other files have it by this name
+			f.list.columns[i].name = fields[j]
+		}
+		_, isTyped := inTable[fields[j]]
+		b.inserted.noteColumn(col, isTyped)
+		if isTyped && !cols[j].null {
+			p.Exprs[j] = b.asCopied(p.Exprs[j], b.Target.Type(col))
+			cols[j].t = plan.TypeOf(p.Exprs[j])
+		}
+	}
+	if inTable == nil {
+		return r
+	}
+	return &rel{node: p, cols: cols}
+}
+
+// asCopied returns x, which a reader has converted to a type, with its times in the session's zone.
+func (b *binder) asCopied(x plan.Expr, to sqltype.Type) plan.Expr {
+	own := plan.KindOf(x)
+	if to.IsNested() || to.Sub == sqltype.Blob || to.Of.IsTime() {
+		x = plan.WithKind(x, sqltype.Kind{}) // the values may have shown another kind
+	}
+	if to.Of.IsTime() {
+		to.Order = own.Order
+	}
+	if style := b.zone.rules.TimeStyle; b.zone.exists() && to.HasTimes() {
+		if !b.Target.Strict { // the file that has made the table has kept them, too
+			style &^= function.CutNanos
+		}
+		x = plan.ReadTimes(x, to, b.zone.name, style)
+	}
+	if to.Of.IsTime() {
+		return plan.WithKind(x, to.Kind)
+	}
+	return x
+}
+
+// convertedValue is assignable for a value that the readers of files have converted. The writer of
+// the table does the rest, as it does for COPY.
+func (b *binder) convertedValue(x plan.Expr, col int) (plan.Expr, error) {
+	if k := plan.KindOf(x); k.Of.IsTime() || k.Of == column.Amount || x.Type() != b.Target.Columns[col].Type {
+		return b.assignable(x, col, b.Change.At)
+	}
+	return x, nil
 }
 
 // fileValueFor converts x, a column of an inserted file for which the dialect asks for a CAST. The

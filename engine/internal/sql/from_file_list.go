@@ -40,7 +40,9 @@ func (b *binder) computedFiles(e *ast.Source, call *ast.Call) (*rel, error) {
 	for i, path := range paths {
 		files[i] = &ast.Name{Span: ast.Span{Lo: at.Lo, Hi: at.Lo}, Name: path, Spelling: ast.AsString}
 	}
-	r, err := b.query(syntax.UnionOfFiles(b.withDestination(e, true), at, files), nil)
+	union := syntax.UnionOfFiles(e, at, files)
+	b.inserted.addList(e, union)
+	r, err := b.query(union, nil)
 	if errors.Is(err, errTooLarge) {
 		return nil, b.tooManyFiles(at.Lo, len(paths)).Because(errTooLarge)
 	}

@@ -19,7 +19,7 @@ import (
 
 // file binds the file with a name, which is at token at. It follows the options that no reader can.
 func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
-	e = b.withDestination(e, false)
+	e = b.withDestination(e)
 	if e.Options == nil {
 		return b.scanFile(e, name, at)
 	}

@@ -104,7 +104,7 @@ func (s *statement) warnOfFewReplicas(table string) {
 
 // warnOfFiles warns of what was lost in the files that the queries of s have read.
 func (s *statement) warnOfFiles() {
-	Warn(s.ctx, s.planner.tables.files.Warnings(s.session.Settings().Dialect.NameInAdvice)...)
+	Warn(s.ctx, s.planner.tables.files.Warnings(s.session.Settings().Dialect.NameInAdvice, "")...)
 }
 
 // loadWarnings returns the warnings about a file that a LOAD has read into a stored table.

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/files/objstore"
 	"github.com/eau2db/eau2/internal/sqlstate"
+	"github.com/eau2db/eau2/internal/tables/names"
 )
 
 const firstBadValue = "the first bad value is in "
@@ -19,7 +21,7 @@ func (s *statement) withPlaceInFile(err error) error {
 	if !strings.HasPrefix(code, dataException) && code != sqlstate.DatatypeMismatch {
 		return err
 	}
-	place := objstore.Redact(s.planner.tables.files.FindBadValue(s.ctx))
+	place := objstore.Redact(s.planner.tables.files.FirstUnfit())
 	if place == "" {
 		return err
 	}
@@ -30,9 +32,13 @@ func (s *statement) withPlaceInFile(err error) error {
 	return fmt.Errorf("%w; %s%s", err, firstBadValue, place)
 }
 
-// warnOfPlaceInFile is withPlaceInFile for an INSERT whose table has kept a bad value.
-func (s *statement) warnOfPlaceInFile() {
-	if place := s.planner.tables.files.FindBadValue(s.ctx); place != "" {
-		Warn(s.ctx, firstBadValue+objstore.Redact(place))
-	}
+// warnOfFilesFor is warnOfFiles for a statement that changes a table.
+func (s *statement) warnOfFilesFor(table string) {
+	quote := s.session.Settings().Dialect.NameInAdvice
+	Warn(s.ctx, s.planner.tables.files.Warnings(quote, names.Quote(table, quote))...)
+}
+
+// NamesInTable implements sql.Catalogue.
+func (pl *planner) NamesInTable(file plan.Table) map[string]string {
+	return pl.tables.files.NamesInTable(file)
 }

@@ -159,8 +159,13 @@ func (s *statement) newTarget(
 	t.Constraints = func(col int) readoptions.Column { return load.DestinationOf(schema, col) }
 	t.IsRestricted = func(col int) bool {
 		d := &definition{Schema: *schema, s: s, table: name}
+		name := schema.Columns[col].Name
+		hasIt := func(k cluster.UniqueKey) bool { return slices.Contains(k.Columns, name) }
+		if t.Kinds.At(col).Of.IsTime() { // times that differ may not do so without their offsets
+			return slices.ContainsFunc(d.Keys, hasIt) || d.strictUses(name) != nil
+		}
 		d.Indexes = nil
-		return d.strictUses(schema.Columns[col].Name) != nil
+		return d.strictUses(name) != nil
 	}
 	for i, c := range schema.Columns {
 		t.Defaults, t.Declared = append(t.Defaults, c.Default), append(t.Declared, c.Declared.Name)
@@ -243,9 +248,6 @@ func (m *modifier) commit() (err error) {
 		warnings = m.updater.Warnings()
 	}
 	Warn(m.ctx, warnings...)
-	if err == nil && m.w != nil && m.w.HasKeptBadValues() {
-		m.warnOfPlaceInFile()
-	}
 	if err == nil && m.matched.Len() > 0 {
 		err = m.keepReferences(m.action, m.table)
 	}
@@ -286,7 +288,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		return nil, err
 	}
 	Warn(m.ctx, b.Warnings...)
-	m.warnOfFiles()
+	m.warnOfFilesFor(m.st.Table.Name)
 	m.Changes = b.Changes
 	if m.w == nil && m.Width > 0 {
 		if err := m.openWriter(); err != nil {

@@ -79,6 +79,8 @@ func (d Declared) Type() sqltype.Type {
 type Hooks struct {
 	// NewConverter returns the Converter of a column with a given type, or nil if it needs none.
 	NewConverter func(name string, storage column.Type) Converter
+	// NewInsertConverter is NewConverter for a column of an Insert.
+	NewInsertConverter func(Inserted) Converter
 	// NewFit returns a test of whether a text can be cast to a type, for one goroutine.
 	NewFit func(sqltype.Type) func(text string) bool
 	// Named gets the columns of a text, and gives their names to the types of a TypeList, also
@@ -139,6 +141,13 @@ const (
 	DroppedNanos  = "shortened to microseconds"
 	// UnclearOrder has no count: a read finds only the first such date.
 	UnclearOrder = "nothing shows the order of day and month"
+
+	// These are about the columns of an Insert that have their own types. Unfit is no warning: it
+	// gives a place to the error that the INSERT may end with.
+	Respelled  = "read as a number, boolean or time, and stored in another spelling; COPY and all_varchar keep the text"
+	LostDigits = "read as a DOUBLE, which has fewer digits; COPY and the option types keep them"
+	Shifted    = "moved to the session's time zone; COPY and the option types drop the offset instead"
+	Unfit      = "does not fit the type"
 
 	PointAssumed   = "read with the point as the decimal separator, which no other value shows"
 	CommaAssumed   = "read as thousands, because other numbers have a decimal comma"

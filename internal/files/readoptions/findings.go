@@ -41,6 +41,9 @@ type Findings struct {
 	Changes   []Change
 	TypeNames map[string]string // see Converter.TypeName; keyed by the columns with mismatches
 
+	// InTable has the names in the table for those columns of an Insert that have its types.
+	InTable map[string]string `json:",omitempty"`
+
 	// The keys of these are the positions of columns.
 	Mismatches map[int]Mismatch `json:",omitempty"`
 	Altered    map[int]Place    `json:",omitempty"` // the places of sor.Report.Altered

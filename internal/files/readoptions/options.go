@@ -80,6 +80,7 @@ type Options struct {
 
 	// Destination is set by LOAD and COPY into an existing table, and by INSERT … FROM a file.
 	Destination Destination `json:",omitzero"`
+	Insert      Insert      `json:",omitzero"`
 	// ByName says that the file has chosen these columns.
 	ByName bool `json:",omitzero"`
 
@@ -121,7 +122,7 @@ func (o *Options) NeedsJSON() bool { return o.JSON != JSON{} }
 func (o *Options) NeedsOneReader() bool {
 	changesRows := o.ChecksFields() || o.MaxRow != 0
 	changesValues := o.NeedsCSV() || o.NeedsJSON() || o.Thousands
-	return changesRows || changesValues
+	return changesRows || changesValues || o.Insert.needsOneReader()
 }
 
 // String returns a text that differs for different options. The keys of caches need that, and the

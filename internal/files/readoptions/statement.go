@@ -8,6 +8,8 @@ type Statement struct {
 	// that it has existed before.
 	Table   string
 	Appends bool
+	// Inserts means that the statement appends, but has the options of a query.
+	Inserts bool
 	// HasList means that a list of all columns gives the types, and not the option types.
 	HasList bool
 	// Columns has the names of the columns that a query reads. nil stands for all.

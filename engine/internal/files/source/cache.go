@@ -50,6 +50,7 @@ type entry struct {
 	reads    int
 	how      string                     // the options of the last read
 	lost     *sor.Stamp                 // the pipe, if reading it has failed
+	pipe     *pipeCopy                  // its text, if an INSERT has read it; see readPipe
 	streamed atomic.Pointer[sor.Stamp]  // that of the file when a query last streamed it to its end
 	layout   atomic.Pointer[textLayout] // nil unless it has been shared
 	division atomic.Pointer[division]   // that of the last share, or nil
@@ -116,6 +117,10 @@ func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table,
 		defer func() { <-f.lock }()
 	case <-ctx.Done():
 		return nil, nil, context.Cause(ctx)
+	}
+	isUnread := f.reads == 0 || !once
+	if f.hasCopyOf(stamp) || set.insertsPipe(stamp) && isUnread {
+		return c.readPipe(ctx, f, k, once)
 	}
 	if once && f.reads > 0 && f.how != set.writtenOptions() {
 		return nil, nil, fmt.Errorf("read %s: it can be read only once, and it has been read with other options", path)
@@ -451,6 +456,9 @@ func (c *Cache) Close() error {
 	for _, f := range c.files {
 		if f.cached != nil {
 			errs = append(errs, f.release())
+		}
+		if f.pipe != nil {
+			errs = append(errs, f.pipe.Close())
 		}
 	}
 	if c.node != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/files/input"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/files/objstore"
+	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/tables/contract"
 	"github.com/eau2db/eau2/sor"
 )
@@ -23,6 +24,7 @@ type fileSet struct {
 	all        int          // the number of files, if it is known
 	how        *sor.Options // the options for reading the files; may be nil
 	sheet      *sheetText   // nil unless a statement has unpacked the file
+	pipe       *sor.Input   // see Cache.readPipe; may be nil
 	selection  uint64       // the digest of the files of a snapshot, in the cache
 }
 
@@ -82,9 +84,9 @@ func (f fileSet) options() string {
 // writtenOptions is options without what an INSERT adds about its table.
 func (f fileSet) writtenOptions() string {
 	o := f.loadOptions().Options
-	o.SQL.Destination = nil
+	o.SQL.Destination, o.SQL.Insert = nil, readoptions.Insert{}
 	if o.SQL.Casts.Types == nil {
-		o.SQL.Casts.Dialect = ""
+		o.SQL.Casts.Dialect, o.SQL.Casts.Zone = "", ""
 	}
 	return fmt.Sprintf("%+v", o)
 }
@@ -93,6 +95,9 @@ func (f fileSet) writtenOptions() string {
 func (f fileSet) name() string { return objstore.Name(f.path) }
 
 func (f fileSet) open() (*sor.Input, error) {
+	if f.pipe != nil {
+		return f.pipe.Borrow(), nil
+	}
 	if in := f.sheet.borrow(f.path); in != nil {
 		return in, nil
 	}

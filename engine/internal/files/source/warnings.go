@@ -1,12 +1,10 @@
 package source
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/files/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/plan/optimize"
 	"github.com/eau2db/eau2/internal/files/readoptions"
@@ -85,31 +83,15 @@ func hasOnlyNulls(t Table, col int) bool {
 	return true
 }
 
-// FindBadValue describes the first value of a text file that does not fit the table into which an
-// INSERT takes it whole. It returns "" if there is none, or if the file cannot be read again.
-func (s *Files) FindBadValue(ctx context.Context) string {
-	for _, f := range s.files {
-		isText := f.snapshot == nil && !format.HasColumns(f.path)
-		isInserted := f.table != nil && f.loadOptions().SQL.Destination != nil
-		if !isInserted || !isText || f.redactedName != "" {
-			continue
-		}
-		if stamp, err := sor.StampOf(f.path); err != nil || !stamp.Regular {
-			continue
-		}
-		if found := s.Cache.loader.FindBadValue(ctx, f.input(), f.loadOptions(), f.table.Fields()); found != "" {
-			return found
-		}
-	}
-	return ""
-}
-
 // Warnings returns what was lost when the files were read, and which schemas are estimates.
-// quoteName writes the name of a column in advice.
-func (s *Files) Warnings(quoteName func(string) string) (all []string) {
+// quoteName writes the name of a column in advice, and table is that of an INSERT in SQL, or "".
+func (s *Files) Warnings(quoteName func(string) string, table string) (all []string) {
 	for _, f := range s.files {
 		o := f.loadOptions()
 		query := readoptions.Statement{File: f.name(), HasList: o.Columns != nil && o.Types == nil, QuoteName: quoteName}
+		if f.hasOnlyTypesOfTable() {
+			query.Table, query.Appends, query.Inserts = table, true, true
+		}
 		if !s.readsAll {
 			query.Columns = f.read
 		}

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/eval"
@@ -41,8 +40,6 @@ type Conformer struct {
 	from   sqltype.Kinds // the new rows' kinds, as far as a file or the user has said
 	casts  bool          // numbers may have another storage type
 	losses loss.Tally
-
-	hasUnreadable atomic.Bool // see noteUnreadable
 
 	readsFile bool
 	lacks     func(col int) bool // the column does not come from the file
@@ -119,9 +116,6 @@ func (c *Conformer) Unchanged() []int {
 
 // MayWiden reports whether the new rows may change the type of a column.
 func (c *Conformer) MayWiden() bool { return c != nil && len(c.shapes) > 0 }
-
-// HasKeptBadValues reports whether a column has stored a text that its type has not.
-func (c *Conformer) HasKeptBadValues() bool { return c != nil && c.hasUnreadable.Load() }
 
 // Chunk returns the columns of a chunk as the table takes them. dicts has the dictionaries of those
 // with codes. spellings are those of a text file; without them the chunk's own values decide.
@@ -298,7 +292,6 @@ func (c *Conformer) note(col int, effect, advice string, v column.Value) {
 // converter has done so, with its line.
 func (c *Conformer) noteUnreadable(col int, v column.Value) {
 	if !c.screened[col] {
-		c.hasUnreadable.Store(true)
 		c.note(col, "cannot read", "they stay as they are", v)
 	}
 }
@@ -429,7 +422,6 @@ func (c *Conformer) dateColumn(col int, a *column.Array, s readoptions.Spelling)
 			t, ok := from.Time(x.Str)
 			if !ok {
 				if t, ok = times.Parse(x.Str, times.OrdersOf(x.Str)); !ok && warnsOfOrder && times.OrdersOf(x.Str) != 0 {
-					c.hasUnreadable.Store(true)
 					c.note(col, "does not know the order of day and month in", "they stay as they are, so write the year first; "+plan.OrderHint, x)
 				}
 			}

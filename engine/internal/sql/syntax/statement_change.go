@@ -57,7 +57,8 @@ type Target struct {
 	Declaration func(col int) sqltype.Declaration
 	// Constraints returns those of a column for the reader of a file. It may be nil.
 	Constraints func(col int) readoptions.Column
-	// IsRestricted reports whether a CHECK or a foreign key uses a column. It may be nil.
+	// IsRestricted reports whether a CHECK or a foreign key uses a column, or any key one of times.
+	// It may be nil.
 	IsRestricted func(col int) bool
 	// Patches reports whether an update of some columns in about this many rows can do without the
 	// values of the other columns. It may be nil.

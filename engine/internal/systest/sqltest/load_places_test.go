@@ -77,7 +77,7 @@ func TestABadValueOfAnInsertedFileHasItsLine(t *testing.T) {
 			{"VARCHAR(3)", "abc", "abcd"},
 			{"DATE", "2024-01-05", "soon"},
 			{"DATE", "2024-01-05", "01/02/2024"},
-			{"UUID", strings.Repeat("a", 32), "n/a"},
+			{"UUID", strings.Repeat("a", 32), "a1"},
 		} {
 			Expect(t, e, `
 				CREATE OR REPLACE TABLE t (id INT, w `+c.typ+`)
