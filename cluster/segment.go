@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -67,6 +68,12 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (_ *Writer, er
 	if state := t.state(); state != nil {
 		for _, c := range state.Schema.Columns {
 			w.tableDeclared = append(w.tableDeclared, c.Declared)
+		}
+	}
+	w.tableDeclared = slices.Clone(w.tableDeclared)
+	for col, d := range w.tableDeclared {
+		if d.Name != "" && (!d.Given || d.MayBeInferred(true)) { // earlier rows may have widened it
+			w.tableDeclared[col].Name = t.Declaration(col).Name
 		}
 	}
 	if tx != nil {

@@ -62,7 +62,8 @@ func (rd *reader) typeInserted(fields []column.Field, typed []bool) {
 	if in.Columns == nil {
 		return
 	}
-	o.Kinds, o.SQL.Casts.Types = maps.Collect(maps.All(o.Kinds)), maps.Collect(maps.All(o.SQL.Casts.Types))
+	o.Kinds, o.Logical = maps.Collect(maps.All(o.Kinds)), maps.Collect(maps.All(o.Logical))
+	o.SQL.Casts.Types = maps.Collect(maps.All(o.SQL.Casts.Types))
 	for j, c := range o.inserted(fields) {
 		if c == nil || typed[j] {
 			continue
@@ -72,6 +73,9 @@ func (rd *reader) typeInserted(fields []column.Field, typed []bool) {
 		switch isRestrictedText := c.IsRestricted && isFreeText(t); {
 		case in.IsWhole && !isUnfit && !isRestrictedText:
 			f.Type, typed[j], o.Kinds[f.Name] = t.Storage, true, t.Collation().Of
+			if t.StoresDigits() { // see addKinds
+				f.Type, o.Logical[f.Name] = column.Float, t.Base().EncodeFull()
+			}
 			o.SQL.Casts.Types[f.Name], o.SQL.Casts.Into = c.Type, in.Into
 		case t.RoundsDigits() && !in.Compares && !slices.Contains(in.Uses, strings.ToLower(f.Name)):
 			rd.sample.note(j, hasWide|when(f.Type == column.Float, hasFraction)) // fractions then keep their digits

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/files/typetext"
+	"github.com/eau2db/eau2/engine/internal/load/conform"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/internal/types/times"
@@ -71,6 +72,21 @@ func invalidTimes(w *cluster.Writer, fields []column.Field, chunks int, stats fu
 	for i, s := range odd {
 		if names := others[s]; names != nil {
 			warnings[i] += "; likewise in " + strings.Join(names, ", ")
+		}
+	}
+	return warnings
+}
+
+// widenedColumns returns a warning for each column whose width has come from a query, and is too
+// small for the new chunks of w.
+func widenedColumns(w *cluster.Writer, chunks int, stats func(chunk, col int) column.Stats) (warnings []string) {
+	for col, f := range w.Fields() {
+		all := func(yield func(column.Stats) bool) {
+			for c := 0; c < chunks && yield(stats(c, col)); c++ {
+			}
+		}
+		if d := w.Declared(col); d.Widened(all) != d {
+			warnings = append(warnings, conform.WarnOfWidening(f.Name, sqltype.Type{Storage: f.Type}.AsDeclared(d.Name)))
 		}
 	}
 	return warnings

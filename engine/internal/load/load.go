@@ -122,6 +122,7 @@ func (l *Loader) Load(
 		}
 		return t.ChunkStats(chunk, col)
 	})...)
+	warnings = append(warnings, widenedColumns(w, t.Chunks(), t.ChunkStats)...)
 	for _, text := range o.conformer.Warnings() {
 		warnings = append(warnings, in.Name+": column "+text)
 	}

@@ -242,7 +242,7 @@ func (u *Updater) Commit(ctx context.Context) (patched []int, err error) {
 // Warnings is Sink.Warnings for all rows. Call it after the Writer has committed, if it has rows.
 func (u *Updater) Warnings() []string {
 	all := u.moved.Warnings()
-	for _, w := range append(u.moved.conformer.Warnings(), u.patch.invalidTimes()...) {
+	for _, w := range slices.Concat(u.moved.conformer.Warnings(), u.patch.invalidTimes(), u.patch.widened) {
 		if !slices.Contains(all, w) {
 			all = append(all, w)
 		}

@@ -22,6 +22,7 @@ type patchWriter struct {
 	dicts []*column.DictBuilder
 	// oddTimes has a new value that is no time, or "", by patched chunk and column.
 	oddTimes [][]string
+	widened  []string // the warnings of widenedColumns, after commit
 }
 
 func newPatchWriter(w *cluster.Writer, t *cluster.Table, cols []int, rows *Writer) *patchWriter {
@@ -127,6 +128,7 @@ func (p *patchWriter) commit(ctx context.Context, written []int) error {
 	if err != nil {
 		return err
 	}
+	p.widened = widenedColumns(p.w, t.Chunks(), t.ChunkStats)
 	return t.Release()
 }
 

@@ -126,6 +126,9 @@ func (t *Writer) Declared(col int) sqltype.Declaration { return t.w.Declared(col
 // Warnings says after Commit which values their columns have changed, or cannot read.
 func (t *Writer) Warnings() []string { return t.warnings }
 
+// Screened says that the reader of a file has converted the values of a column, as it does for COPY.
+func (t *Writer) Screened(col int) { t.conformer.SetScreened(col) }
+
 // From says that the values of a column have a kind, and are not plain text.
 func (t *Writer) From(col int, k sqltype.Kind) { t.conformer.From(col, k) }
 
@@ -376,12 +379,12 @@ func (t *Writer) commitAlone(ctx context.Context) (*cluster.Table, error) {
 func (t *Writer) warningsOf(chunks int, stats func(chunk, col int) column.Stats) []string {
 	unchanged := t.conformer.Unchanged()
 	invalid := invalidTimes(t.w, t.fields, chunks, func(chunk, col int) (none column.Stats) {
-		if slices.Contains(unchanged, col) {
+		if slices.Contains(unchanged, col) || t.conformer.IsScreened(col) {
 			return none
 		}
 		return stats(chunk, col)
 	})
-	return append(t.conformer.Warnings(), invalid...)
+	return slices.Concat(t.conformer.Warnings(), invalid, widenedColumns(t.w, chunks, stats))
 }
 
 // commit commits the chunks that are written, which may have the rows of others, too.

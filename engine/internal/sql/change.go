@@ -29,6 +29,8 @@ type Changes struct {
 	Repeats   bool          // an id may come twice, and counts once; otherwise that is an error
 	Unchanged []bool        // marks the columns in which all new rows have stored values; may be nil
 	Kinds     sqltype.Kinds // the kinds of the new rows, by column of the table
+	// Screened has the columns of the table whose values the readers of files have all converted.
+	Screened map[int]bool
 	// Patched is nil, or has the columns of the table for which Target.Patches has returned true. Rows
 	// with an id then need no values in the others. If no row does, Width counts only these columns.
 	Patched []int
@@ -111,6 +113,9 @@ func (b *binder) bindChange() (*rel, error) {
 		return len(p.Exprs) - 1
 	}
 	c := &Changes{Repeats: rows.repeats, Unchanged: rows.unchanged, Reads: rows.reads}
+	if rows.id == nil { // an upsert may compute other values
+		c.Screened = b.inserted.converted
+	}
 	if c.Patched, err = b.patchedColumns(rows); err != nil {
 		return nil, err
 	}
@@ -329,7 +334,7 @@ func (b *binder) convertToColumn(x plan.Expr, col int) (plan.Expr, error) {
 	switch t := b.Target.Type(col); {
 	case b.Target.Declaration == nil:
 	case t.IsNested() && !t.IsAnyJSON() && !b.Target.Declaration(col).Given: // its type widens instead
-		return b.fitShape(x, t)
+		return b.fitOpenShape(x, t)
 	case x.Type() != column.Int && (t.Storage == column.Int || t.RoundsDigits()), plan.KindOf(x).IsAnyJSON():
 		// Only here the domain matters: it says how a number is rounded, or that a text is a label.
 		return b.convert(x, t.AsDeclared(b.Target.Declaration(col).Name), assignmentCast)

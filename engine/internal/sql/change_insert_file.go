@@ -92,7 +92,7 @@ func (b *binder) insertedColumn(c passedColumn) readoptions.Inserted {
 
 // inTypesOfTable completes the columns of a file that its reader has given the types of the table
 // of an INSERT. r has the rows of that file, e names it, and t is its table.
-func (b *binder) inTypesOfTable(r *rel, e *ast.Source, t plan.Table) *rel {
+func (b *binder) inTypesOfTable(r *rel, e *ast.Source, t plan.Table, isColumnar bool) *rel {
 	f := b.inserted.find(e)
 	if f == nil || e.Options == nil {
 		return r
@@ -109,7 +109,8 @@ func (b *binder) inTypesOfTable(r *rel, e *ast.Source, t plan.Table) *rel {
 			f.list.columns[i].name = fields[j]
 		}
 		_, isTyped := inTable[fields[j]]
-		b.inserted.noteColumn(col, isTyped)
+		hasBytes := f.isWhole && isColumnar && b.Target.Type(col).Sub == sqltype.Blob // and no escapes
+		b.inserted.noteColumn(col, isTyped || hasBytes)
 		if isTyped && !cols[j].null {
 			p.Exprs[j] = b.asCopied(p.Exprs[j], b.Target.Type(col))
 			cols[j].t = plan.TypeOf(p.Exprs[j])
@@ -130,7 +131,8 @@ func (b *binder) asCopied(x plan.Expr, to sqltype.Type) plan.Expr {
 	if to.Of.IsTime() {
 		to.Order = own.Order
 	}
-	if style := b.zone.rules.TimeStyle; b.zone.exists() && to.HasTimes() {
+	if b.zone.exists() && to.HasTimes() {
+		style := b.zone.rules.TimeStyle
 		if !b.Target.Strict { // the file that has made the table has kept them, too
 			style &^= function.CutNanos
 		}

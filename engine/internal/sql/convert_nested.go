@@ -230,6 +230,31 @@ func (b *binder) assignBareText(x plan.Expr, to sqltype.Type) (plan.Expr, error)
 	return &plan.Case{Whens: []plan.When{isJSON}, Else: plainText(y), T: column.String}, nil
 }
 
+// fitOpenShape is fitShape for a column whose type widens. It reads the dialect's own text of a
+// nested value as a declared column does. JSON, and a text that it cannot read, stay as they are.
+func (b *binder) fitOpenShape(x plan.Expr, to sqltype.Type) (plan.Expr, error) {
+	kept, err := b.fitShape(x, to)
+	c, isConst := x.(*plan.Const)
+	readsText := isText(x) && b.Dialect.Rules().AssignsAsCasts && !b.isArg(x)
+	if err != nil || !readsText || isConst && jsontext.Valid(c.Value.Str) {
+		return kept, err
+	}
+	if plan.VariesPerRow(x) { // it must be computed once
+		y, err := b.fitOpenShape(plan.ColumnFor(x, function.LambdaParams, plan.ShortName(x)), to)
+		return plan.NewLet([]plan.Expr{x}, y), err
+	}
+	read, err := b.assignBareText(x, to)
+	if err != nil {
+		return nil, err
+	}
+	isJSON := func(text plan.Expr) plan.Expr { return plan.MustCall(function.BuiltIn("JSON_VALID"), text) }
+	whens := []plan.When{
+		{Cond: isJSON(x), Then: plainText(kept)},
+		{Cond: isJSON(readBareText(x, to)), Then: plainText(read)},
+	}
+	return &plan.Case{Whens: whens, Else: x, T: column.String}, nil
+}
+
 // fitShape returns x for a nested column, with the types that its parts have.
 func (b *binder) fitShape(x plan.Expr, to sqltype.Type) (_ plan.Expr, err error) {
 	switch named := b.Dialect.Rules().NestedLiterals; {

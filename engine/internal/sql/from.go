@@ -232,7 +232,7 @@ func (b *binder) scanFile(e *ast.Source, name string, at int) (*rel, error) {
 			return nil, err
 		}
 	}
-	r = b.inTypesOfTable(r, e, t)
+	r = b.inTypesOfTable(r, e, t, format.HasColumns(name))
 	return r.as(aliasOf(e, syntax.BaseName(name))), b.charge(at, len(t.Fields()))
 }
 

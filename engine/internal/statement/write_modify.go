@@ -336,6 +336,9 @@ func (m *modifier) describeRows() {
 		} else if k := m.Kinds.At(col); k.IsNested() {
 			m.w.From(col, k)
 		}
+		if m.Screened[col] {
+			m.w.Screened(col)
+		}
 	}
 	if m.Unchanged == nil && m.Guaranteed == nil || m.w == nil || m.w.Schema() == nil {
 		return

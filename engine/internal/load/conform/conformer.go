@@ -523,5 +523,17 @@ func (c *Conformer) Warnings() []string {
 	if c == nil {
 		return nil
 	}
-	return c.losses.Warnings()
+	warnings := c.losses.Warnings()
+	for col, f := range c.Columns {
+		if c.wider[col] {
+			warnings = append(warnings, WarnOfWidening(f.Name, c.declaredType(col)))
+		}
+	}
+	return warnings
+}
+
+// WarnOfWidening returns the warning about a column that had the type t from a query.
+func WarnOfWidening(name string, t sqltype.Type) string {
+	return fmt.Sprintf("%s: a value does not fit the type %s, so its integers are now BIGINT; "+
+		"after ALTER COLUMN … TYPE, a strict table refuses such values", name, t.NameIn(sqltype.AllDialects))
 }

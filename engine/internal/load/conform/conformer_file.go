@@ -23,8 +23,19 @@ func NewForFile(t Table, o *sor.Options, zone Zone, lacks func(col int) bool) *C
 	return c
 }
 
+// SetScreened says that a Converter has checked the texts of a column, and has warned. c may be nil.
+func (c *Conformer) SetScreened(col int) {
+	if c == nil || !TakesCasts(c.Kinds.At(col)) {
+		return
+	}
+	if c.screened == nil {
+		c.screened = map[int]bool{}
+	}
+	c.screened[col] = true
+}
+
 // IsScreened reports whether a converter has checked the texts of a column.
-func (c *Conformer) IsScreened(col int) bool { return c.screened[col] }
+func (c *Conformer) IsScreened(col int) bool { return c != nil && c.screened[col] }
 
 // ExpectColumns prepares c for a columnar file. A new table gets the columns to. from has the kinds
 // of the file, and screened the columns whose texts get a converter, both by their places in the
