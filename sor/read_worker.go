@@ -448,7 +448,7 @@ func (w *worker) row(at int, line []byte) {
 		}
 		b.Append(w.values[i])
 		if i < len(fields) && w.insertWatches != nil {
-			w.watch(i, line[fields[i].start:fields[i].end])
+			w.watch(i, &w.insertWatches[i], line[fields[i].start:fields[i].end])
 		}
 		if w.values[i].Valid && w.findsShape(i) && !fields[i].quoted {
 			w.addShape(i, line[fields[i].start:fields[i].end])

@@ -19,10 +19,15 @@ import (
 // starts again, and its column has the type that any query sees. Where such a type changes a value,
 // the read says so (target_insert_watch.go).
 
+// beyondFloat is the reason of the RowError with which triesFloat fails.
+const beyondFloat = "a FLOAT may not hold the value"
+
 // insertion is what a reader knows of a readoptions.Insert.
 type insertion struct {
 	columns []*readoptions.Inserted       // see Options.inserted; nil without an Insert
 	unfit   map[string]readoptions.Change // the first value that did not fit, by name in the file
+	// needsDigits has the names of the columns for which triesFloat has failed.
+	needsDigits map[string]bool
 }
 
 // hasTypeOfTable reports whether the Insert has given column j its type.
@@ -70,17 +75,30 @@ func (rd *reader) typeInserted(fields []column.Field, typed []bool) {
 		}
 		f, t := &fields[j], c.Type.Type()
 		_, isUnfit := rd.insertion.unfit[f.Name]
-		switch isRestrictedText := c.IsRestricted && isFreeText(t); {
-		case in.IsWhole && !isUnfit && !isRestrictedText:
+		takesType := in.IsWhole && !isUnfit && !(c.IsRestricted && isFreeText(t))
+		switch {
+		case rd.triesFloat(*f, t):
+		case takesType:
 			f.Type, typed[j], o.Kinds[f.Name] = t.Storage, true, t.Collation().Of
 			if t.StoresDigits() { // see addKinds
 				f.Type, o.Logical[f.Name] = column.Float, t.Base().EncodeFull()
 			}
 			o.SQL.Casts.Types[f.Name], o.SQL.Casts.Into = c.Type, in.Into
-		case t.RoundsDigits() && !in.Compares && !slices.Contains(in.Uses, strings.ToLower(f.Name)):
+		case t.RoundsDigits() && in.MayKeepDigits(f.Name):
 			rd.sample.note(j, hasWide|when(f.Type == column.Float, hasFraction)) // fractions then keep their digits
 		}
 	}
+}
+
+// triesFloat reports whether inferred numbers for a wide DECIMAL keep their type, which is faster,
+// until a field needs more. Beside other delimiters than the comma, a point may separate thousands.
+func (rd *reader) triesFloat(f column.Field, to sqltype.Type) bool {
+	isWide := to.StoresDigits() && to.Scale > 0 && !to.AnyScale
+	hasNumbers := f.Type == column.Int || f.Type == column.Float
+	hasPoints := rd.o.point() != ',' && (rd.layout.Format != CSV || rd.layout.Delimiter == ',')
+	mayRestart := rd.o.SQL.Insert.MayKeepDigits(f.Name) && !rd.insertion.needsDigits[f.Name]
+	isPlain := hasNumbers && hasPoints
+	return isWide && isPlain && mayRestart
 }
 
 // matchInserted prepares the workers for the Insert, once the schema is known.
@@ -132,13 +150,18 @@ func (rd *reader) reportOrder(j int, order times.Order) {
 	}
 }
 
-// noteUnfit reports whether a read has ended at a value that does not fit the table of the Insert.
+// noteUnfit reports whether a read has ended at a value for which the Insert needs another type.
 func (rd *reader) noteUnfit(err error) bool {
 	row, ok := errors.AsType[*RowError](err)
 	if !ok || rd.report == nil {
 		return false
 	}
 	p, in := row.Problem, &rd.insertion
+	if p.Reason == beyondFloat {
+		in.needsDigits = maps.Collect(maps.All(in.needsDigits))
+		in.needsDigits[p.Column] = true
+		return true
+	}
 	name, isTyped := rd.report.SQL.InTable[p.Column]
 	if !isTyped {
 		return false

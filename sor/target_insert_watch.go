@@ -20,6 +20,8 @@ type watch struct {
 	differs func(field string) bool
 	// ofTimes says that only times differ, and only in a column that mostly has times.
 	ofTimes bool
+	// restarts says that such a field ends the read: see reader.triesFloat.
+	restarts bool
 	// limits is the type of a strict table that does not take every text, or nil.
 	limits *targetColumn
 }
@@ -44,7 +46,11 @@ func (rd *reader) newWatch(j int, c *readoptions.Inserted) (w watch) {
 	own, to := rd.schema.Fields[j].Type, c.Type.Type()
 	mayBeTimes := own == column.String && rd.schema.Kinds[j] == column.NoKind && casts.Zone != ""
 	isLocalTime := to.Of.IsTime() && !to.IsInstant()
-	switch {
+	switch triesFloat := rd.triesFloat(rd.schema.Fields[j], to); {
+	case triesFloat && in.IsWhole:
+		w = watch{differs: isNotPlainFor(to), restarts: true}
+	case triesFloat && own == column.Float:
+		w = watch{differs: losesDigits(to), restarts: true}
 	case isFreeText(to) && own != column.String:
 		w = watch{effect: readoptions.Respelled, differs: respelledAs(own, casts.Dialect == "duckdb")}
 	case isFreeText(to) && mayBeTimes:
@@ -67,22 +73,21 @@ func (w *worker) watchVector() {
 			c.differs = nil
 		}
 		for row := 0; row < w.scanner.vector.n && (c.differs != nil || c.limits != nil); row++ {
-			if text, _ := w.field(j, row); c.differs != nil && len(text) > 0 && c.differs(borrow(text)) {
-				w.atRow(row)
-				w.noteChange(j, c.effect, borrow(text))
-			} else if c.limits != nil && c.limits.refuses(text) {
-				w.atRow(row)
-				w.noteRefused(j, text)
-			}
+			text, _ := w.field(j, row)
+			w.atRow(row)
+			w.watch(j, &c, text)
 		}
 	}
 }
 
-// watch is watchVector for a field of a row that is read alone.
-func (w *worker) watch(j int, text []byte) {
-	if c := w.insertWatches[j]; c.differs != nil && len(text) > 0 && c.differs(borrow(text)) {
+// watch applies c to the field of column j in the current row.
+func (w *worker) watch(j int, c *watch, text []byte) {
+	switch differs := c.differs != nil && len(text) > 0 && c.differs(borrow(text)); {
+	case differs && !c.restarts:
 		w.noteChange(j, c.effect, borrow(text))
-	} else if c.limits != nil && c.limits.refuses(text) {
+	case differs && w.tally.failure == nil:
+		w.fail(w.current, j, beyondFloat)
+	case c.limits != nil && c.limits.refuses(text):
 		w.noteRefused(j, text)
 	}
 }
@@ -138,6 +143,9 @@ func respelledAs(t column.Type, addsPoint bool) func(string) bool {
 		if t == column.Bool {
 			return s != "true" && s != "false"
 		}
+		if t == column.Int && s[0] != '0' && isDigits(s) {
+			return false
+		}
 		whole, fraction, hasPoint := strings.Cut(strings.TrimPrefix(s, "-"), ".")
 		isPlain := isDigits(whole) && (whole[0] != '0' || len(whole) == 1)
 		switch {
@@ -148,7 +156,8 @@ func respelledAs(t column.Type, addsPoint bool) func(string) bool {
 		case !hasPoint:
 			return addsPoint
 		}
-		return !isDigits(fraction) || strings.HasSuffix(fraction, "0") && (fraction != "0" || !addsPoint)
+		isWhole := fraction == "0" && addsPoint
+		return !isWhole && !isUsualFraction(fraction)
 	}
 }
 
@@ -181,7 +190,8 @@ func respelledAsTime(casts *readoptions.Casts) func(string) bool {
 	isOtherOffset := hasOtherOffset(casts.Zone, sqltype.Type{})
 	isUsualClock := func(s string) bool {
 		whole, fraction, hasPoint := strings.Cut(s, ".")
-		return len(whole) == len(time.TimeOnly) && whole[2] == ':' && (!hasPoint || isUsualFraction(fraction))
+		hasSeconds := len(whole) == len(time.TimeOnly) && whole[2] == ':'
+		return hasSeconds && (!hasPoint || isUsualFraction(fraction))
 	}
 	return func(s string) bool {
 		isISO := len(s) >= date && s[4] == '-' && s[7] == '-'
@@ -195,7 +205,8 @@ func respelledAsTime(casts *readoptions.Casts) func(string) bool {
 			}
 			return !isUsualClock(clock[:sign-1]) || strings.HasSuffix(s, ":00") || isOtherOffset(s)
 		}
-		return isDate(s) || casts.Dialect == "duckdb" && !isUsualClock(s) && isTimeOfDay(s)
+		mayBeClock := casts.Dialect == "duckdb" && !isUsualClock(s)
+		return isDate(s) || mayBeClock && isTimeOfDay(s)
 	}
 }
 
@@ -208,7 +219,8 @@ func hasOtherOffset(zone string, to sqltype.Type) func(string) bool {
 	local := times.SessionZone(zone)
 	isUTC := local == nil
 	return func(s string) bool {
-		if isUTC && (strings.HasSuffix(s, "Z") || strings.HasSuffix(s, "+00:00")) || !times.HasZone(s) {
+		saysUTC := strings.HasSuffix(s, "Z") || strings.HasSuffix(s, "+00:00")
+		if isUTC && saysUTC || !hasZone(s) {
 			return false
 		}
 		written, _, isTime := times.ParseLocal(s, 0)
@@ -221,6 +233,37 @@ func hasOtherOffset(zone string, to sqltype.Type) func(string) bool {
 			return isTime && math.Floor(float64(moved)/daySeconds) != math.Floor(float64(written.Sec)/daySeconds)
 		}
 		return isTime && moved != written.Sec
+	}
+}
+
+// hasZone is times.HasZone, with a fast path for the usual local times.
+func hasZone(s string) bool {
+	const seconds = len(time.DateTime)
+	switch {
+	case len(s) <= len(time.DateOnly):
+		return false
+	case len(s) >= seconds && s[13] == ':' && s[16] == ':':
+		if isDigits(s[17:]) || isDigits(s[min(seconds+1, len(s)):]) && s[seconds] == '.' {
+			return false
+		}
+	}
+	return times.HasZone(s)
+}
+
+// isNotPlainFor returns a test of whether a field is more than a short number that a DECIMAL takes
+// as it is.
+func isNotPlainFor(to sqltype.Type) func(string) bool {
+	mostWhole := to.Seen().WholeDigits()
+	return func(s string) bool {
+		point := len(s)
+		for i := oneIf(s[0] == '-'); i < len(s); i++ {
+			if s[i] == '.' && point == len(s) {
+				point = i
+			} else if !isDigit(s[i]) {
+				return true
+			}
+		}
+		return len(s) > floatDigits || point > mostWhole || len(s)-point-1 > int(to.Scale)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/sql/syntax"
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
@@ -80,8 +81,8 @@ func (b *binder) insertedColumn(c passedColumn) readoptions.Inserted {
 	const longestNumber = 20
 	isShort := b.Target.Strict && t.Length > 0 && t.Length < longestNumber
 	if t.IsOnly(column.String) || t.Of.IsTime() {
-		in.IsRestricted = isShort || t.IsEnum() || b.Target.IsRestricted != nil && b.Target.IsRestricted(c.col)
-		in.IsRestricted = in.IsRestricted && !t.IsInstant()
+		isConstrained := !t.IsInstant() && b.Target.IsRestricted != nil && b.Target.IsRestricted(c.col)
+		in.IsRestricted = isShort || t.IsEnum() || isConstrained
 	}
 	if t.Storage == column.Int {
 		_, err := b.assignable(plan.NewColumn(0, c.name, floatType), c.col, b.Change.At)
@@ -125,6 +126,11 @@ func (b *binder) inTypesOfTable(r *rel, e *ast.Source, t plan.Table, isColumnar 
 // asCopied returns x, which a reader has converted to a type, with its times in the session's zone.
 func (b *binder) asCopied(x plan.Expr, to sqltype.Type) plan.Expr {
 	own := plan.KindOf(x)
+	// The reader has left no offset but that of UTC, and only the dialect postgres would show it.
+	isInUTC := !b.zone.shifts() && b.Dialect != syntax.Postgres
+	if to.Of.IsTime() && own.Order == 0 && isInUTC {
+		return x
+	}
 	if to.IsNested() || to.Sub == sqltype.Blob || to.Of.IsTime() {
 		x = plan.WithKind(x, sqltype.Kind{}) // the values may have shown another kind
 	}

@@ -99,7 +99,8 @@ func (s *insertedFiles) addSelect(n *ast.Select, to insertedSource) {
 	groups := n.Distinct || n.GroupAll || len(n.On)+len(n.Group) > 0
 	usesNames := cmp.Or(n.Where, n.Having, n.Qualify) != nil || len(n.On)+len(n.Group) > 0
 	star, startsWithStar := n.Items[0].X.(*ast.Star)
-	isOnlyStar := startsWithStar && len(n.Items) == 1 && star.Of == nil && star.Changes == nil
+	isPlainStar := startsWithStar && star.Of == nil && star.Changes == nil
+	isOnlyStar := isPlainStar && len(n.Items) == 1
 	if !isOnlyStar {
 		to.columns, to.list = s.passedBy(n.Items, to.columns), nil
 	}
@@ -146,7 +147,8 @@ func passedByStar(star *ast.Star, wanted []passedColumn, isFirst bool) (passed [
 		passed = append(passed, passedColumn{name: name.Name, col: -1})
 	}
 	for _, c := range wanted {
-		if c.table = star.Table; c.name != "" || isFirst {
+		c.table = star.Table
+		if c.name != "" || isFirst {
 			passed = append(passed, c)
 		}
 	}
@@ -156,7 +158,8 @@ func passedByStar(star *ast.Star, wanted []passedColumn, isFirst bool) (passed [
 func (s *insertedFiles) addSource(n *ast.Source, to insertedSource) {
 	isOfOther := func(c passedColumn) bool {
 		isRenamed := c.name != "" && n.Columns != nil
-		return isRenamed || c.table != "" && n.Alias != nil && !strings.EqualFold(c.table, n.Alias.Name)
+		hasOtherAlias := n.Alias != nil && !strings.EqualFold(c.table, n.Alias.Name)
+		return isRenamed || c.table != "" && hasOtherAlias
 	}
 	if slices.ContainsFunc(to.columns, isOfOther) {
 		to.columns, to.list = slices.DeleteFunc(slices.Clone(to.columns), isOfOther), nil

@@ -236,7 +236,8 @@ func (b *binder) fitOpenShape(x plan.Expr, to sqltype.Type) (plan.Expr, error) {
 	kept, err := b.fitShape(x, to)
 	c, isConst := x.(*plan.Const)
 	readsText := isText(x) && b.Dialect.Rules().AssignsAsCasts && !b.isArg(x)
-	if err != nil || !readsText || isConst && jsontext.Valid(c.Value.Str) {
+	isKnownJSON := isConst && jsontext.Valid(c.Value.Str)
+	if err != nil || !readsText || isKnownJSON {
 		return kept, err
 	}
 	if plan.VariesPerRow(x) { // it must be computed once

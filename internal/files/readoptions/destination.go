@@ -72,6 +72,11 @@ func (in *Insert) Match(names []string) []int {
 	return matched
 }
 
+// MayKeepDigits reports whether the query does not depend on the type of a column of numbers.
+func (in *Insert) MayKeepDigits(name string) bool {
+	return !in.Compares && !slices.Contains(in.Uses, strings.ToLower(name))
+}
+
 // needsOneReader reports whether a column has values that only a Converter can read.
 func (in *Insert) needsOneReader() bool {
 	return in.IsWhole && slices.ContainsFunc(in.Columns, func(c Inserted) bool {

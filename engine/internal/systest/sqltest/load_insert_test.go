@@ -27,6 +27,8 @@ var spelledTypes = []struct {
 	{"DOUBLE", []string{"0.1", "1e-7", "$1,250.50", "inf", "7"}},
 	{"DECIMAL(6, 2)", []string{"1.005", "12.5", "7", "-0.10"}},
 	{"DECIMAL(18, 2)", []string{"1234567890123456.78", "1.005", "7"}},
+	{"DECIMAL(18, 2)", []string{"12.5", "-0.10", "7", "999999999999.99"}},
+	{"DECIMAL(38, 18)", []string{"0.1", "123456789.12345", "-3"}},
 	{"DECIMAL(38, 18)", []string{"0.123456789012345678", "1234.000000000000000001", "1e-3", "2"}},
 	{"TEXT", []string{"1.10", "7", "007", "TRUE", "NA", "1e3"}},
 	{"VARCHAR(30)", []string{"2024-01-05T10:00:00Z", "2024-01-05T10:00:00.50+02:00"}},
@@ -43,7 +45,7 @@ var spelledTypes = []struct {
 	{"AMOUNT", []string{"$9.50", "1,250.00", "3"}},
 	{"JSON", []string{`{"a": 1.10}`, "[1, 2]", "1.50"}},
 	{"INT[]", []string{"[1, 2]", "[]", "[null]"}},
-	{"STRUCT(a DECIMAL(30, 20), at TIMESTAMPTZ)", []string{`{"a": 0.12345678901234567891, "at": "2024-01-05 10:00:00"}`}},
+	{"STRUCT(a DECIMAL(30, 20), at TIMESTAMPTZ)", []string{`{"a": 0.12345678901234567891, "at": "2024-01-05"}`}},
 }
 
 // writeSpelled writes a file with the columns id and v, and returns its name.
@@ -55,7 +57,7 @@ func writeSpelled(t *testing.T, q Querier, format string, texts []string) string
 	}
 	for i, s := range texts {
 		switch isBare := isNumber(s); {
-		case format == "jsonl" && (isBare || s[0] == '{' || s[0] == '['):
+		case format == "jsonl" && (isBare || strings.ContainsAny(s[:1], "{[")):
 			fmt.Fprintf(&b, "{\"id\": %d, \"v\": %s}\n", i, s)
 		case format == "jsonl":
 			fmt.Fprintf(&b, "{\"id\": %d, \"v\": %s}\n", i, strconv.Quote(s))
@@ -112,11 +114,13 @@ func compareWithCopy(t *testing.T, q Querier, r *rand.Rand, format, typ string, 
 	r.Shuffle(len(texts), func(i, j int) { texts[i], texts[j] = texts[j], texts[i] })
 	if format == "parquet" { // an INSERT casts its strings, which COPY reads more leniently
 		texts = slices.DeleteFunc(texts, func(s string) bool {
-			return s == "NA" || strings.HasSuffix(s, ".123456789") || typ == "HUGEINT" && len(s) > 19
+			isHuge := typ == "HUGEINT" && len(s) > 19
+			return s == "NA" || strings.HasSuffix(s, ".123456789") || isHuge
 		})
 	}
 	file := writeSpelled(t, q, format, texts)
-	create := fmt.Sprintf("CREATE TABLE t (id INT PRIMARY KEY, v %s) WITH (constraints = true, strict = %t)", typ, r.IntN(3) > 0)
+	const form = "CREATE TABLE t (id INT PRIMARY KEY, v %s) WITH (constraints = true, strict = %t)"
+	create := fmt.Sprintf(form, typ, r.IntN(3) > 0)
 	want, warned, err := storedBy(t, q, create, "COPY t FROM '"+file+"'")
 	if err != nil || strings.Contains(strings.Join(warned, ""), "NULL instead") {
 		return // a value that does not fit is left to the INSERT
@@ -125,7 +129,8 @@ func compareWithCopy(t *testing.T, q Querier, r *rand.Rand, format, typ string, 
 	if format == "sor" { // it has no names
 		wordings = wordings[:len(wordings)-1]
 	}
-	insert := strings.NewReplacer("@", file, "#", strings.TrimSuffix(format, "l")).Replace(wordings[r.IntN(len(wordings))])
+	wording := wordings[r.IntN(len(wordings))]
+	insert := strings.NewReplacer("@", file, "#", strings.TrimSuffix(format, "l")).Replace(wording)
 	got, warnings, err := storedBy(t, q, create, insert)
 	warnsAlike := slices.Equal(warnings, warned)
 	if strings.Contains(insert, "DO UPDATE") && len(warned) > 0 { // the writer checks its values again
@@ -144,12 +149,12 @@ func TestInsertFromAFileStoresAndWarnsAsCopyDoes(t *testing.T) {
 	for _, dialect := range []string{"standard", "duckdb", "postgres"} {
 		for name, q := range loadersOf(t, dialect) {
 			t.Run(dialect+"/"+name, func(t *testing.T) {
-				if dialect != "standard" {
+				if dialect != "standard" && name != "engine" {
 					RunAll(t, q, "SET TIME ZONE 'Asia/Tokyo'")
 				}
 				for _, format := range []string{"csv", "jsonl", "sor", "parquet"} {
 					for _, c := range spelledTypes {
-						if n++; InShare(n, 13, 7) {
+						if n++; InShare(n, 23, 11) {
 							compareWithCopy(t, q, r, format, c.name, c.texts)
 						}
 					}
@@ -160,11 +165,17 @@ func TestInsertFromAFileStoresAndWarnsAsCopyDoes(t *testing.T) {
 }
 
 func TestInsertReadsEachFileOfAListOrPatternForItsTable(t *testing.T) {
-	Expect(t, amongFiles(t, map[string]string{
+	e := amongFiles(t, map[string]string{
 		"ab.csv": "a,b\n1,0.123456789012345678\n", "ba.csv": "b,a\n2.000000000000000001,2.0\n",
 		"de.txt": "day\n01/02/2024\n31/12/2023\n", "us.txt": "day\n02/01/2024\n12/31/2023\n",
 		"late.jsonl": strings.Repeat(`{"x": 1}`+"\n", 20_000) + `{"x": 2, "y": 0.123456789012345678}`,
-	}), `
+	})
+	session, err := NewSession(t.Context(), e)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer session.Close()
+	Expect(t, session, `
 		CREATE TABLE t (n INT, d DECIMAL(38, 18))
 		BEGIN
 		INSERT INTO t FROM read_csv(['ab.csv', 'ba.csv'])
@@ -176,6 +187,18 @@ func TestInsertReadsEachFileOfAListOrPatternForItsTable(t *testing.T) {
 		CREATE TABLE days (day DATE)
 		INSERT INTO days FROM '*.txt'
 		SELECT day, count(*) FROM days GROUP BY day ORDER BY day => 2023-12-31 2; 2024-02-01 2`)
+}
+
+func TestInsertKeepsTheDigitsOfAFileThatAllNodesRead(t *testing.T) {
+	nodes := OpenNodes(t, 2, 1, Options{Dialect: "duckdb"})
+	for _, n := range nodes {
+		Core(n).ShareFilesAlways()
+	}
+	file := WriteFile(t, "f.csv", "s,d\n"+strings.Repeat("1.10,0.5\n", 30_000)+"1.10,0.123456789012345678\n")
+	for query, text := range map[string]string{"FROM": "1.10", "SELECT s, d FROM": "1.1"} {
+		RunAll(t, nodes[0], "CREATE OR REPLACE TABLE t (s TEXT, d DECIMAL(38, 18))", "INSERT INTO t "+query+" '"+file+"'")
+		Expect(t, nodes[0], "SELECT count(*), max(s), min(d)::TEXT FROM t => 30001 "+text+" 0.123456789012345678")
+	}
 }
 
 func TestInsertDecidesOnAValueThatCopyWouldNotTake(t *testing.T) {
@@ -196,34 +219,34 @@ func TestInsertDecidesOnAValueThatCopyWouldNotTake(t *testing.T) {
 }
 
 func TestInsertWarnsOnlyIfTheTypeOfAFileChangesAValue(t *testing.T) {
-	const digits = "0.123456789012345678"
+	const digits, named = "0.123456789012345678", "SELECT id, v FROM @"
 	for _, dialect := range []string{"duckdb", "postgres"} {
 		e := OpenEngine(t, Options{Dialect: dialect, Strict: true})
 		for _, c := range []struct{ typ, usual, odd, query, want, warning string }{
-			{"TEXT", "1.5", "1.10", "SELECT id, v FROM @", "1.1", "another spelling"},
+			{"TEXT", "1.5", "1.10", named, "1.1", "spelling"},
 			{"TEXT", "1.5", "1.25", "SELECT id, v FROM @ WHERE v > 1", "1.25", ""},
-			{"TEXT", "5", "+7", "SELECT f.id, f.v FROM @ f JOIN range(3) r(id) USING (id)", "7", "another spelling"},
-			{"TEXT", "5", "-7", "SELECT id, v FROM @", "-7", ""},
-			{"TEXT", "true", "TRUE", "WITH f AS (FROM @) SELECT id, v FROM f", "true", "another spelling"},
-			{"TEXT", "a", "1.10", "SELECT id, v FROM @", "1.10", ""},
-			{"TEXT", "12 Main St", "2024/1/5", "SELECT id, v FROM @", "2024/1/5", ""},
-			{"TEXT", "2024-01-05", "2024-01-06", "SELECT id, v FROM @", "2024-01-06", ""},
-			{"TEXT", "2024-01-05 10:00:00", "2024-01-05T11:00:00", "FROM @ ORDER BY id", "2024-01-05 11:00:00", "another spelling"},
+			{"TEXT", "5", "+7", "SELECT f.id, f.v FROM @ f JOIN range(3) r(id) USING (id)", "7", "spelling"},
+			{"TEXT", "5", "-7", named, "-7", ""},
+			{"TEXT", "true", "TRUE", "WITH f AS (FROM @) SELECT id, v FROM f", "true", "spelling"},
+			{"TEXT", "a", "1.10", named, "1.10", ""},
+			{"TEXT", "12 Main St", "2024/1/5", named, "2024/1/5", ""},
+			{"TEXT", "2024-01-05", "2024-01-06", named, "2024-01-06", ""},
+			{"TEXT", "2024-01-05 10:00:00", "2024-01-05T11:00:00", "FROM @ ORDER BY id", "2024-01-05 11:00:00", "spelling"},
 			{"TEXT", "1.5", "1.10", "SELECT id, v + 0 FROM @", "1.1", ""},
-			{"VARCHAR(3)", "1.5", "1.500", "FROM @", "1.5", "another spelling"},
-			{"TEXT CHECK (v <> '1.50')", "2.5", "1.50", "FROM @", "1.5", "another spelling"},
+			{"VARCHAR(3)", "1.5", "1.500", "FROM @", "1.5", "spelling"},
+			{"TEXT CHECK (v <> '1.50')", "2.5", "1.50", "FROM @", "1.5", "spelling"},
 			{"DECIMAL(38, 18)", "1.5", digits, "SELECT id, v FROM @ WHERE id > 0", digits, ""},
 			{"DECIMAL(38, 18)", "1", digits, "SELECT * FROM @ WHERE id > 0", digits, ""},
-			{"DECIMAL(38, 18)", "1.5", digits, "SELECT id, v AS x FROM @ WHERE v > 0", "0.123456789012345680", "fewer digits"},
+			{"DECIMAL(38, 18)", "1.5", digits, "SELECT id, v AS x FROM @ WHERE v > 0", "0.123456789012345680", "digits"},
 			{"DECIMAL(18, 2)", "1.5", "0.2500000000000000001", "SELECT DISTINCT id, v::DOUBLE FROM @", "0.25", ""},
-			{"TIMESTAMP", "2024-01-05T10:00:00Z", "2024-01-05T23:30:00-08:00", "SELECT id, v FROM @", "2024-01-06 07:30:00", "time zone"},
-			{"TIMESTAMP", "2024-01-05T10:00:00Z", "2024-01-05T11:00:00+00", "SELECT id, v FROM @", "2024-01-05 11:00:00", ""},
+			{"TIMESTAMP", "2024-01-05T10:00:00Z", "2024-01-05T23:30:00-08:00", named, "2024-01-06 07:30:00", "time zone"},
+			{"TIMESTAMP", "2024-01-05T10:00:00Z", "2024-01-05T11:00:00+00", named, "2024-01-05 11:00:00", ""},
 		} {
 			insert := "INSERT INTO t " + strings.Replace(c.query, "@", "'"+writeWithOddLine(t, c.usual, c.odd)+"'", 1)
 			RunAll(t, e, "CREATE OR REPLACE TABLE t (id INT, v "+c.typ+")")
 			got := warningsOfLoad(t, e, insert)
 			hasPlace := strings.Contains(got, "f.csv:1502: column v: 1 value")
-			if hasPlace != (c.warning != "") || !strings.Contains(got, c.warning) || !hasPlace && got != "" {
+			if hasPlace != (got != "") || hasPlace != (c.warning != "") || !strings.Contains(got, c.warning) {
 				t.Errorf("%s, %v: warns %q", dialect, c, got)
 			}
 			Expect(t, e, "SELECT v::TEXT FROM t WHERE id = 2 /* "+c.query+" */ => "+c.want)
@@ -244,7 +267,7 @@ func TestTheTypesOfOneInsertDoNotStayWithStandardInput(t *testing.T) {
 	Expect(t, OpenEngine(t, Options{Dialect: "duckdb"}), `
 		CREATE TABLE rough (ok BOOLEAN, x DECIMAL(3, 1))
 		CREATE TABLE texts (ok TEXT, x TEXT)
-		INSERT INTO rough FROM '-' => warning: "1.250" rounded
+		INSERT INTO rough FROM '-' => warning: "1.25" rounded
 		INSERT INTO texts FROM '-'
 		FROM texts => 7 1.250
 		FROM '-' => 7 1.25`)

@@ -23,7 +23,8 @@ func TestAColumnOfAQueryWarnsWhenItWidens(t *testing.T) {
 				expectWarning(t, e, write, "now BIGINT")
 				expectWarning(t, e, write, "")
 				shown := Text(t, e, "SHOW CREATE TABLE u", false)
-				if showsWidths := dialect != "standard" || options != ""; showsWidths && strings.Count(shown, "TINYINT") != 1 {
+				showsWidths := dialect != "standard" || options != ""
+				if showsWidths && strings.Count(shown, "TINYINT") != 1 {
 					t.Errorf("%s, %s: the table shows %s", dialect, write, shown)
 				}
 			}
