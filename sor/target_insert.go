@@ -237,6 +237,7 @@ func (noCasts) SetOrder(times.Order)                                  {}
 func (noCasts) ScreenInts(rows []int, _ []int64) []int                { return rows }
 func (noCasts) ScreenFloats(rows []int, _ []float64) []int            { return rows }
 func (noCasts) ScreenTexts(rows []int, _ []byte, _, _ []uint32) []int { return rows }
+func (noCasts) Admits() bool                                          { return false }
 func (noCasts) IsJSON() bool                                          { return false }
 func (noCasts) PassesAllLike([]byte) bool                             { return false }
 func (c noCasts) TypeName() string                                    { return c.kind.String() }

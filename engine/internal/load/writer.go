@@ -28,6 +28,8 @@ type Sink interface {
 	Kinds() sqltype.Kinds
 	// Zone says how the caller must read texts for columns with times.
 	Zone() conform.Zone
+	// Dialect names the dialect whose casts read texts for other types, or is "" if none does.
+	Dialect() string
 	// Row adds a row.
 	Row(ctx context.Context, row []column.Value) error
 	// Rows adds n rows. texts are the strings of the STRING columns, and put appends the rows lo to
@@ -70,8 +72,9 @@ type Writer struct {
 }
 
 func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.Field) *Writer {
+	isStrict := w.Schema() != nil && w.Schema().Strict
 	t := &Writer{
-		w: w, conformer: conform.New(w, ""), loader: l, fields: fields, kinds: w.Kinds(),
+		w: w, conformer: conform.New(w, isStrict, ""), loader: l, fields: fields, kinds: w.Kinds(),
 		builders: make([]*columnBuilder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)),
 		chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Runner.Memory),
 	}
@@ -126,8 +129,8 @@ func (t *Writer) Declared(col int) sqltype.Declaration { return t.w.Declared(col
 // Warnings says after Commit which values their columns have changed, or cannot read.
 func (t *Writer) Warnings() []string { return t.warnings }
 
-// Screened says that the reader of a file has converted the values of a column, as it does for COPY.
-func (t *Writer) Screened(col int) { t.conformer.SetScreened(col) }
+// Converted says that the reader of a file has converted the values of a column, as it does for COPY.
+func (t *Writer) Converted(col int) { t.conformer.SetConverted(col) }
 
 // From says that the values of a column have a kind, and are not plain text.
 func (t *Writer) From(col int, k sqltype.Kind) { t.conformer.From(col, k) }
@@ -379,7 +382,7 @@ func (t *Writer) commitAlone(ctx context.Context) (*cluster.Table, error) {
 func (t *Writer) warningsOf(chunks int, stats func(chunk, col int) column.Stats) []string {
 	unchanged := t.conformer.Unchanged()
 	invalid := invalidTimes(t.w, t.fields, chunks, func(chunk, col int) (none column.Stats) {
-		if slices.Contains(unchanged, col) || t.conformer.IsScreened(col) {
+		if slices.Contains(unchanged, col) || t.conformer.IsConverted(col) {
 			return none
 		}
 		return stats(chunk, col)

@@ -29,8 +29,8 @@ type Changes struct {
 	Repeats   bool          // an id may come twice, and counts once; otherwise that is an error
 	Unchanged []bool        // marks the columns in which all new rows have stored values; may be nil
 	Kinds     sqltype.Kinds // the kinds of the new rows, by column of the table
-	// Screened has the columns of the table whose values the readers of files have all converted.
-	Screened map[int]bool
+	// Converted has the columns of the table whose values the readers of files have all converted.
+	Converted map[int]bool
 	// Patched is nil, or has the columns of the table for which Target.Patches has returned true. Rows
 	// with an id then need no values in the others. If no row does, Width counts only these columns.
 	Patched []int
@@ -114,7 +114,7 @@ func (b *binder) bindChange() (*rel, error) {
 	}
 	c := &Changes{Repeats: rows.repeats, Unchanged: rows.unchanged, Reads: rows.reads}
 	if rows.id == nil { // an upsert may compute other values
-		c.Screened = b.inserted.converted
+		c.Converted = b.inserted.converted
 	}
 	if c.Patched, err = b.patchedColumns(rows); err != nil {
 		return nil, err

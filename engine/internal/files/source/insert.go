@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/files/fileformat"
@@ -35,6 +36,11 @@ func (s *Files) NamesInTable(t plan.Table) map[string]string {
 		}
 	}
 	return nil
+}
+
+// HasChangedValues reports whether the reader of a text file has warned of a value.
+func (s *Files) HasChangedValues() bool {
+	return slices.ContainsFunc(s.files, func(f *file) bool { return len(f.findings().Changes) > 0 })
 }
 
 // FirstUnfit describes the first value of a text file that does not fit the table of an INSERT, or
