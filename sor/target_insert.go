@@ -204,6 +204,27 @@ type insertConverter struct {
 	refusesFractions bool
 	keepsTimes       bool // a time must not lose its offset
 	writesOrder      bool // each file has its own order of day and month, so dates begin with the year
+	order            times.Order
+}
+
+func (c *insertConverter) SetOrder(o times.Order) {
+	c.order = o
+	c.Converter.SetOrder(o)
+}
+
+// withYearsFirst returns local times in a form that needs no order.
+func (c *insertConverter) withYearsFirst(texts []string) []string {
+	texts = slices.Clone(texts)
+	for i, s := range texts {
+		switch t, zoned, ok := times.ParseLocal(s, c.order); {
+		case !ok || zoned:
+		case t.Clock:
+			texts[i] = string(times.Full.Append(nil, t))
+		default:
+			texts[i] = string(times.Date.Append(nil, t))
+		}
+	}
+	return texts
 }
 
 func (c *insertConverter) ScreenTexts(rows []int, text []byte, starts, ends []uint32) []int {
@@ -219,6 +240,9 @@ func (c *insertConverter) ScreenTexts(rows []int, text []byte, starts, ends []ui
 }
 
 func (c *insertConverter) Convert(texts []string) []readoptions.Converted {
+	if c.writesOrder {
+		texts = c.withYearsFirst(texts)
+	}
 	results := c.Converter.Convert(texts)
 	for i, r := range results {
 		isFraction := c.refusesFractions && r.Effect == readoptions.Rounded

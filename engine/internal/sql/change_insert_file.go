@@ -128,26 +128,21 @@ func (b *binder) asCopied(x plan.Expr, to sqltype.Type) plan.Expr {
 	own := plan.KindOf(x)
 	// The reader has left no offset but that of UTC, and only the dialect postgres would show it.
 	isInUTC := !b.zone.shifts() && b.Dialect != syntax.Postgres
-	if to.Of.IsTime() && own.Order == 0 && isInUTC {
+	switch {
+	case to.IsNested() || to.Sub == sqltype.Blob:
+		return plan.WithKind(x, sqltype.Kind{}) // the values may have shown another kind
+	case !to.Of.IsTime(), own.Order == 0 && isInUTC:
 		return x
 	}
-	if to.IsNested() || to.Sub == sqltype.Blob || to.Of.IsTime() {
-		x = plan.WithKind(x, sqltype.Kind{}) // the values may have shown another kind
-	}
-	if to.Of.IsTime() {
-		to.Order = own.Order
-	}
-	if b.zone.exists() && to.HasTimes() {
+	x, to.Order = plan.WithKind(x, sqltype.Kind{}), own.Order
+	if b.zone.exists() {
 		style := b.zone.rules.TimeStyle
-		if !b.Target.Strict { // the file that has made the table has kept them, too
+		if !b.Target.Strict { // see conform.ZoneOf
 			style &^= function.CutNanos
 		}
 		x = plan.ReadTimes(x, to, b.zone.name, style)
 	}
-	if to.Of.IsTime() {
-		return plan.WithKind(x, to.Kind)
-	}
-	return x
+	return plan.WithKind(x, to.Kind)
 }
 
 // convertedValue is assignable for a value that the readers of files have converted. The writer of

@@ -61,7 +61,7 @@ func TestATextWithNanosecondsFindsItsRow(t *testing.T) {
 			RowsOf(t, e, "INSERT INTO t VALUES ($1, $2)", id, text)
 		}
 		for id, text := range texts {
-			if rows := RowsOf(t, e, find, text); len(rows) != 1 || rows[0][0].Int() != int64(id) {
+			if rows := RowsOf(t, e, find, text); len(rows) != 1 || rows[0][0].Int != int64(id) {
 				t.Errorf("%s: %s finds %v", dialect, text, rows)
 			}
 		}
