@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/system/tempfile"
 )
@@ -28,6 +30,8 @@ type spool struct {
 	size   int64          // bytes kept, in memory and in the file
 	pos    int64          // place of the next Read in what is kept
 	lost   error          // why some text was not kept
+
+	hasFailed atomic.Bool // the file has lost text; any goroutine may ask
 }
 
 func (s *spool) Read(p []byte) (n int, err error) {
@@ -43,7 +47,9 @@ func (s *spool) Read(p []byte) (n int, err error) {
 	}
 	n, err = s.rest.Read(p)
 	if !s.last && s.lost == nil {
-		if s.lost = s.keep(p[:n]); s.lost != nil && s.file != nil {
+		s.lost = s.keep(p[:n])
+		s.hasFailed.Store(s.lost != nil && !s.noFile)
+		if s.lost != nil && s.file != nil {
 			_ = s.file.Close() // others need the space
 		}
 	}
@@ -53,6 +59,9 @@ func (s *spool) Read(p []byte) (n int, err error) {
 func (s *spool) keep(p []byte) (err error) {
 	limit := cmp.Or(s.limit, spoolMemory)
 	if s.file == nil && len(s.memory)+len(p) <= limit {
+		if len(s.memory) > limit/64 { // growing step by step would take longer than the read
+			s.memory = slices.Grow(s.memory, limit-len(s.memory))
+		}
 		s.memory = append(s.memory, p...)
 	} else if s.noFile {
 		return ErrNotKept

@@ -121,7 +121,7 @@ func (rd *reader) matchInserted() {
 // readInserted is readWithRestarts, and starts again if a value does not fit the table of the Insert.
 func (rd *reader) readInserted(ctx context.Context) error {
 	err := rd.readWithRestarts(ctx)
-	for rd.o.Restart != nil && rd.o.Schema == nil && rd.noteUnfit(err) {
+	for rd.canRestart() && rd.o.Schema == nil && rd.noteUnfit(err) {
 		rd.meter.restart()
 		rd.dictMemory.Release()
 		if err = rd.o.Restart(); err == nil {

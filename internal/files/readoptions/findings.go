@@ -50,6 +50,8 @@ type Findings struct {
 
 	// Nulls has the first NULL of each column that is NOT NULL in the Destination, by its name.
 	Nulls map[string]Place `json:",omitempty"`
+
+	Times InferredTimes `json:",omitzero"` // Add leaves it as it is
 }
 
 // Count counts values of a Change, and returns it. If it is new, the caller must give it an Example
