@@ -97,7 +97,7 @@ func (rd *reader) decideEscape(ctx context.Context) error {
 	}
 	clear(rd.o.remarks.first) // they are about the text as it was misread
 	rd.in, rd.end = rd.whole, 0
-	if rd.in.files == nil {
+	if rd.in.files == nil && rd.given.SQL.Order == nil {
 		return nil
 	}
 	// Each file is rewritten by itself, so that rows keep their files and lines.

@@ -69,7 +69,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 			return nil, nil, err
 		}
 	}
-	err = rd.readWithRestarts(ctx)
+	err = rd.readInserted(ctx)
 	if row := (*RowError)(nil); errors.As(err, &row) {
 		err = errors.Join(err, rd.locate(ctx, &row.Problem))
 		sheets.locate(&row.Problem)
@@ -218,6 +218,7 @@ type reader struct {
 
 	causes map[int64]error // the errors of the report's malformed lines of JSON or SoR, by offset
 
+	insertion insertion
 	spellings *spellings // nil unless this reader decides them
 
 	whole  *Input             // the input of Read, before it is joined or cut; nil for other readers
@@ -347,6 +348,7 @@ func (rd *reader) head(ctx context.Context) error {
 	rd.schema = s
 	rd.use(&s.Layout)
 	rd.report = s.report()
+	rd.matchInserted()
 	rd.report.Latin, rd.report.SQL.Times = rd.layout.Latin, rd.o.noTimes(s)
 	if rd.o.Schema == nil {
 		rd.report.Problems = s.absent()

@@ -9,11 +9,11 @@ import (
 // warnOfFileNames warns if an INSERT takes the columns of a file as they are, and these have the
 // names of the table's columns in other places, or are too few.
 func (b *binder) warnOfFileNames(r *rel) {
-	if !b.inserted.hasFile {
+	if !b.inserted.hasWholeFile || b.inserted.inOrder == nil {
 		return
 	}
 	var columns, names []string
-	for _, col := range b.inserted.columns {
+	for _, col := range b.inserted.inOrder {
 		columns = append(columns, b.Target.Columns[col].Name)
 	}
 	for _, c := range r.cols {

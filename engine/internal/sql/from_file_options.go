@@ -20,8 +20,8 @@ import (
 
 // file binds the file with a name, which is at token at. It follows the options that no reader can.
 func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
-	e = b.withDestination(e, false)
-	if b.inserted.hasFile && b.inserted.file == "" {
+	e = b.withDestination(e)
+	if b.inserted.hasWholeFile && b.inserted.file == "" {
 		b.inserted.file = objstore.Name(name)
 	}
 	if e.Options == nil {

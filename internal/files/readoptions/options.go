@@ -83,6 +83,7 @@ type Options struct {
 
 	// Destination is set by LOAD and COPY into an existing table, and by INSERT … FROM a file.
 	Destination Destination `json:",omitzero"`
+	Insert      Insert      `json:",omitzero"`
 	// ByName says that the file has chosen these columns.
 	ByName bool `json:",omitzero"`
 	// Order, if not nil, has the names in the header of the file, in the order in which its columns
@@ -127,7 +128,7 @@ func (o *Options) NeedsJSON() bool { return o.JSON != JSON{} }
 func (o *Options) NeedsOneReader() bool {
 	changesRows := o.ChecksFields() || o.MaxRow != 0
 	changesValues := o.NeedsCSV() || o.NeedsJSON() || o.Thousands
-	return changesRows || changesValues
+	return changesRows || changesValues || o.Insert.needsOneReader()
 }
 
 // String returns a text that differs for different options. The keys of caches need that, and the

@@ -46,6 +46,7 @@ type Conformer struct {
 	lacks func(col int) bool // the column does not come from that file
 
 	unchanged map[int]bool          // see SetUnchanged
+	converted []int                 // see SetConverted
 	widths    map[int]*sqltype.Tree // the full types of the nested columns that a query has made
 
 	mu       sync.Mutex
@@ -143,7 +144,7 @@ func (c *Conformer) chunk(given sor.Chunk) ([]*column.Array, error) {
 		if !c.mayChange(col, &a) || !AddDict(&a, col, given.Dicts) {
 			continue
 		}
-		stored, err := c.column(col, &a, at(given.Spellings, col), at(given.Admitted, col))
+		stored, err := c.column(col, &a, at(given.Spellings, col), at(given.Admitted, col) || c.IsConverted(col))
 		if err != nil {
 			return nil, err
 		} else if stored != &a {
@@ -383,5 +384,17 @@ func (c *Conformer) Warnings() []string {
 		return nil
 	}
 	c.countUnclear()
-	return c.losses.Warnings()
+	warnings := c.losses.Warnings()
+	for col, f := range c.Columns {
+		if c.wider[col] {
+			warnings = append(warnings, WarnOfWidening(f.Name, c.Type(col).AsDeclared(c.w.Declared(col).Name)))
+		}
+	}
+	return warnings
+}
+
+// WarnOfWidening returns the warning about a column that had the type t from a query.
+func WarnOfWidening(name string, t sqltype.Type) string {
+	return fmt.Sprintf("%s: a value does not fit the type %s, so its integers are now BIGINT; "+
+		"after ALTER COLUMN … TYPE, a strict table refuses such values", name, t.NameIn(sqltype.AllDialects))
 }

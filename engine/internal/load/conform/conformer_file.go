@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/internal/files/readoptions"
 	"github.com/eau2db/eau2/internal/types/sqltype"
 	"github.com/eau2db/eau2/sor"
+	"slices"
 )
 
 // NewForFile returns the Conformer for the chunks of a file that is read with the options o. It is
@@ -82,3 +83,18 @@ func (c *Conformer) Restart() {
 	clear(c.guessed)
 	clear(c.unclear)
 }
+
+// SetConverted says that the values of a column come from a query, but that a Converter has read
+// them from a file, and has warned. Times and UUIDs then count as admitted. c may be nil.
+func (c *Conformer) SetConverted(col int) {
+	if c == nil {
+		return
+	}
+	k := c.Kinds.At(col)
+	if isClock := k.Of == column.Time || k.Of == column.Interval; isClock || k.Of.IsTime() || k.Sub == sqltype.UUID {
+		c.converted = append(c.converted, col)
+	}
+}
+
+// IsConverted reports whether SetConverted has admitted a column. c may be nil.
+func (c *Conformer) IsConverted(col int) bool { return c != nil && slices.Contains(c.converted, col) }
