@@ -193,6 +193,7 @@ func TestInsertKeepsTheDigitsOfAFileThatAllNodesRead(t *testing.T) {
 	nodes := OpenNodes(t, 2, 1, Options{Dialect: "duckdb"})
 	for _, n := range nodes {
 		Core(n).ShareFilesAlways()
+		Core(n).Loader.ChunkRows = 8192
 	}
 	file := WriteFile(t, "f.csv", "s,d\n"+strings.Repeat("1.10,0.5\n", 30_000)+"1.10,0.123456789012345678\n")
 	for query, text := range map[string]string{"FROM": "1.10", "SELECT s, d FROM": "1.1"} {
