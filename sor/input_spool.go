@@ -1,6 +1,7 @@
 package sor
 
 import (
+	"bufio"
 	"cmp"
 	"errors"
 	"fmt"
@@ -13,6 +14,9 @@ import (
 
 // spoolMemory is the number of bytes of a stream that a spool keeps in memory.
 const spoolMemory = 16 << 20
+
+// spoolBlock is the size of the writes to a spool's file. Aligned ones take half as long as others.
+const spoolBlock = 256 << 10
 
 // ErrNotKept is the error of a Read that needs a second pass over text of [FromFirstReading].
 var ErrNotKept = errors.New("the text must be sent again")
@@ -27,6 +31,7 @@ type spool struct {
 	limit  int             // the most bytes in memory, for tests; 0 is spoolMemory
 	memory []byte
 	file   *tempfile.File // the text after that in memory
+	writer *bufio.Writer  // writes to the file
 	size   int64          // bytes kept, in memory and in the file
 	pos    int64          // place of the next Read in what is kept
 	lost   error          // why some text was not kept
@@ -70,8 +75,9 @@ func (s *spool) keep(p []byte) (err error) {
 			if s.file, err = s.space.CreateTemp(); err != nil {
 				return err
 			}
+			s.writer = bufio.NewWriterSize(s.file, spoolBlock)
 		}
-		if _, err := s.file.Write(p); err != nil {
+		if _, err := s.writer.Write(p); err != nil {
 			return err
 		}
 	}
@@ -83,6 +89,9 @@ func (s *spool) keep(p []byte) (err error) {
 // rewind makes the next Read begin with the first byte of the stream. last says that rewind will
 // not be called again.
 func (s *spool) rewind(last bool) error {
+	if s.lost == nil && s.writer != nil {
+		s.lost = s.writer.Flush()
+	}
 	if s.lost != nil {
 		return fmt.Errorf("the types of all rows need a second look at the text, which could not be kept "+
 			"(given types, or those of a sample, need none): %w", s.lost)
