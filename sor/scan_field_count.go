@@ -1,26 +1,22 @@
 package sor
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 
 	"github.com/eau2db/eau2/internal/files/readoptions"
 )
 
-// fieldCount is the rule for the number of fields in a row of CSV or SoR. The zero value allows any.
+// fieldCount is the rule for the number of fields in a row. The zero value allows any.
 type fieldCount struct {
-	want        int  // 0 if the first row of SoR decides; see orWidth
+	want        int
 	short, long bool // such rows are malformed
 	tail        bool // see Layout.Tail
 }
 
-// fieldCountOf returns the rule that options give for a text.
+// fieldCountOf returns the rule that options give for a CSV.
 func fieldCountOf(o *Options, l *Layout) fieldCount {
 	isChecked := l.Format == CSV && l.Width > 0 && o.SQL.ChecksFields()
-	if l.Format == SoR { // its rows may have any length, so ignore_errors alone finds no error there
-		isChecked = o.SQL.Padding == readoptions.No || o.SQL.Strict == readoptions.Yes
-	}
 	if !isChecked || o.notes != nil { // the rows of a sheet have cells, not fields
 		return fieldCount{}
 	}
@@ -45,14 +41,15 @@ func (o *Options) widens() bool { return o.SQL.Padding == readoptions.Yes && len
 
 func (c fieldCount) refusesSome() bool { return c.short || c.long }
 
-// orWidth returns c for rows of n fields, unless it has a number already.
-func (c fieldCount) orWidth(n int) fieldCount {
-	c.want = cmp.Or(c.want, n)
-	return c
+// fieldCount returns the rule of the read. Rows of SoR may have any length, so strict_mode refuses
+// only those with a field that would be dropped.
+func (w *worker) fieldCount() fieldCount {
+	if w.rd.layout.Format != SoR {
+		return w.rd.fieldCount
+	}
+	mayWiden := w.rd.schema.First && !w.rd.schema.Named
+	return fieldCount{want: len(w.types), long: w.o.SQL.Strict == readoptions.Yes && !mayWiden}
 }
-
-// fieldCount returns the rule of the read. Its sample has had only rows as wide as the first.
-func (w *worker) fieldCount() fieldCount { return w.rd.fieldCount.orWidth(len(w.types)) }
 
 // errFieldCount is the cause of a row with the wrong number of fields, and a part of its message.
 var errFieldCount = errors.New("instead of")

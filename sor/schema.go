@@ -90,7 +90,6 @@ func (s *sample) row(line []byte, offset int64, err error) (ok bool) {
 	}
 	s.rows++
 	if err == nil {
-		s.fieldCount = s.fieldCount.orWidth(len(s.fields))
 		err = s.fieldCount.check(s.fields)
 	}
 	if err == nil && s.visit != nil {

@@ -66,7 +66,7 @@ type Options struct {
 	JSON    JSON    `json:",omitzero"`
 	Parquet Parquet `json:",omitzero"`
 
-	// Padding says whether a row of CSV or SoR may have fewer or more fields than there are columns. With
+	// Padding says whether a row of a CSV may have fewer or more fields than there are columns. With
 	// Yes, further fields make further columns. With No such a row is malformed. By default it is
 	// padded with NULLs, or cut with a warning.
 	Padding Choice

@@ -26,7 +26,7 @@ var intentions = []intention{
 		return l.layout == "an array without its end" &&
 			(c.addsWarning("closing bracket") || fails && c.addsError("closing bracket"))
 	}},
-	{"refuse long and short rows of SoR", func(l *load, c change) bool {
+	{"refuses a row of SoR whose further fields would be dropped", func(l *load, c change) bool {
 		isOdd := l.layout != "" && l.layout != "usual files"
 		return isOdd && l.format == "sor" && l.option == "strict_mode = true" && c.addsError(" instead of ")
 	}},

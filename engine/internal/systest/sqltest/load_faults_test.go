@@ -84,7 +84,7 @@ func TestTheEmptyKeyOfJSONFillsItsColumn(t *testing.T) {
 		SELECT c1 + 1 FROM u => 3`)
 }
 
-func TestStrictModeCountsTheFieldsOfSoR(t *testing.T) {
+func TestStrictModeDropsNoFieldOfSoR(t *testing.T) {
 	long := WriteFile(t, "f.sor", aroundOdd("", "<1><>\n", "<2><5><7>\n", ""))
 	short := WriteFile(t, "f.sor", aroundOdd("", "<1><>\n", "<2>\n", ""))
 	for _, q := range loadersOf(t, "duckdb") {
@@ -92,17 +92,19 @@ func TestStrictModeCountsTheFieldsOfSoR(t *testing.T) {
 			CREATE TABLE t (a INT, b INT)
 			COPY t FROM LONG (strict_mode) => error: line 1501 (byte 9000): 3 fields instead of 2
 			COPY t FROM LONG (strict_mode, null_padding) => error: 3 fields instead of 2
-			COPY t FROM SHORT (strict_mode) => error: line 1501 (byte 9000): 1 field instead of 2
-			COPY t FROM SHORT (null_padding false) => error: 1 field instead of 2
-			LOAD LONG INTO u WITH (strict_mode) => error: line 1501 (byte 9000): 3 fields instead of 2
+			FROM read_sor(LONG, strict_mode = true, sample = 500) => error: line 1501 (byte 9000): 3 fields
+			LOAD LONG INTO u WITH (strict_mode, sample 500) => error: line 1501 (byte 9000): 3 fields instead of 2
+			LOAD LONG INTO u WITH (strict_mode)
+			SELECT sum(c2) FROM u => 14
 			COPY t FROM LONG (strict_mode, ignore_errors) => warning: f.sor:1501: 3 fields instead of 2
 			SELECT count(*) FROM t => 3000
 			COPY t FROM LONG (ignore_errors) => warning: f.sor:1501: 3 fields, but the table has 2
-			COPY t FROM SHORT (strict_mode, null_padding)
+			COPY t FROM LONG (null_padding false) => warning: f.sor:1501: 3 fields, but the table has 2
+			COPY t FROM SHORT (strict_mode, null_padding false)
 			COPY t FROM SHORT (store_rejects)
-			SELECT count(*) FROM t WHERE a = 2 => 6
-			CREATE TABLE wide (a INT, b INT, c INT)
-			COPY wide FROM SHORT (strict_mode, ignore_errors) => error: fits the columns`))
+			SELECT count(*) FROM t WHERE a = 2 => 8
+			CREATE TABLE narrow (a INT)
+			COPY narrow FROM LONG (strict_mode, ignore_errors) => error: fits the columns`))
 	}
 }
 
