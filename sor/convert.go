@@ -410,6 +410,9 @@ func (w *worker) unusual(j, row int, s, e uint32) column.Value {
 	if quoted {
 		text = text[1 : len(text)-1]
 	}
+	if w.repair {
+		text = repaired(text)
+	}
 	text, quoted = w.plainNumber(j, text, quoted)
 	castsFloats := w.converters[j] != nil && w.types[j] == column.Int
 	// A whole column may have 5.0. In other formats such a number can make its row malformed.

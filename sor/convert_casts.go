@@ -171,13 +171,13 @@ func (w *worker) castStrings(j int, text []byte, starts, ends []uint32) []byte {
 
 // castValue is value for a row that is read alone, with the cast.
 func (w *worker) castValue(j int, text []byte, quoted bool) (column.Value, fit) {
+	if w.repair {
+		text = repaired(text)
+	}
 	text, quoted = w.plainNumber(j, text, quoted)
 	v, fit := w.value(j, text, quoted)
 	if quoted && w.hasJSONValues(j) && !w.holdsNested(text) {
 		v.Str = `"` + string(text) + `"`
-	}
-	if w.repair {
-		v.Str = repaired(v.Str)
 	}
 	if v.Valid && w.seeksUnclearDate[j] {
 		w.noteUnclearDate(j, text)

@@ -22,6 +22,7 @@ type csvText struct {
 	single    bool // rows have one field, so a blank line is a row with a missing value
 	most      int  // longest quoted value; an unclosed quote is data
 	comma     bool // numbers have a decimal comma
+	repairs   bool // see Layout.repairs
 }
 
 func (f csvText) end(text []byte, last bool) int {

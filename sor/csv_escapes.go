@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/files/readoptions"
 )
@@ -45,7 +46,8 @@ func (w *worker) mayEscape(b *block) bool {
 	}
 	isIrregular := t.loose+t.extra+t.dropped > 0 || len(t.suspects) > 0 || t.failure != nil
 	hidesLongRows := len(w.types) > l.Width
-	return (isIrregular || hidesLongRows) && bytes.Contains(b.text(), escapedQuote)
+	mayBeRearranged := w.rd.in.joined != nil && w.rd.in.source == nil // that makes each row regular
+	return (isIrregular || hidesLongRows || mayBeRearranged) && bytes.Contains(b.text(), escapedQuote)
 }
 
 func (s *sample) noteEscapedQuote(b *block) {
@@ -79,18 +81,7 @@ func (rd *reader) decidesEscapeFirst(canRestart bool) bool {
 
 // decideEscape makes that pass. If it finds escapes, the layout must be detected again.
 func (rd *reader) decideEscape(ctx context.Context) error {
-	var text io.Reader = &sourceReader{source: rd.in.source}
-	if rd.in.source == nil {
-		var err error
-		if text, err = rd.openText(ctx, false); err != nil {
-			return err
-		}
-		defer rd.meter.bytes.Store(rd.meter.bytes.Load())
-	}
-	if rd.decode != nil {
-		text = rd.decode(text)
-	}
-	gain, err := rowsGainedByEscapes(&interrupted{ctx, text}, rd.layout)
+	gain, err := rd.gainOfEscapes(ctx)
 	rd.escape, rd.layout.SeeksEscape = readoptions.Choose(gain > 0), false
 	if err != nil || gain <= 0 || rd.whole == nil {
 		return err
@@ -108,7 +99,46 @@ func (rd *reader) decideEscape(ctx context.Context) error {
 		return err
 	}
 	rd.o, rd.meter = o, newMeter(rd.in, &rd.o)
+	rd.spool = nil // it has the text as it was misread, and the next open closes it
 	return nil
+}
+
+// gainOfEscapes is rowsGainedByEscapes for the input of rd.
+func (rd *reader) gainOfEscapes(ctx context.Context) (gain int, err error) {
+	if j := rd.in.joined; j != nil {
+		return j.gainOfEscapes(ctx)
+	}
+	var text io.Reader = &sourceReader{source: rd.in.source}
+	if rd.in.source == nil {
+		if text, err = rd.openText(ctx, false); err != nil {
+			return 0, err
+		}
+		defer rd.meter.bytes.Store(rd.meter.bytes.Load())
+	}
+	if rd.decode != nil {
+		text = rd.decode(text)
+	}
+	return rowsGainedByEscapes(&interrupted{ctx, text}, rd.layout)
+}
+
+// gainOfEscapes is rowsGainedByEscapes for the first file in which it makes a difference. It looks
+// at the files before they are rearranged.
+func (j *joined) gainOfEscapes(ctx context.Context) (int, error) {
+	for _, own := range j.readers {
+		if own.dialect.Escape != "" {
+			continue
+		}
+		text, err := own.in.reopen(ctx, new(atomic.Int64))
+		if err != nil {
+			return 0, err
+		}
+		gain, err := rowsGainedByEscapes(text, own.layout)
+		text.Close()
+		if gain != 0 || err != nil {
+			return gain, err
+		}
+	}
+	return 0, nil
 }
 
 // rowsGainedByEscapes returns how many more rows of a text are regular if a backslash escapes a

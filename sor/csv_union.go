@@ -35,7 +35,7 @@ func (in *Input) concatenateUnion(ctx context.Context, files []*Input, o *Option
 		to.Delimiter = u.files[i].layout.Delimiter
 	}
 	to.Header = headerLine(u.names, to.Delimiter)
-	united := &Input{name: in.name, again: in.again, close: in.close}
+	united := &Input{name: in.name, again: in.again || in.source != nil, close: in.close}
 	for _, f := range u.files {
 		united.files = append(united.files, u.text(ctx, f, to))
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/eau2db/eau2/internal/files/fileformat"
 	"github.com/eau2db/eau2/internal/files/readoptions"
@@ -75,7 +76,10 @@ type Layout struct {
 func (l *Layout) format(maxRow int) format {
 	switch l.Format {
 	case CSV:
-		return csvText{delimiter: l.Delimiter, single: l.Width == 1 && !l.Comments, most: maxRow, comma: l.Comma}
+		return csvText{
+			delimiter: l.Delimiter, single: l.Width == 1 && !l.Comments, most: maxRow, comma: l.Comma,
+			repairs: l.repairs(),
+		}
 	case JSON:
 		return newJSONText(l)
 	}
@@ -237,6 +241,9 @@ func (rd *reader) findHeader(text []byte) {
 func (rd *reader) plain(text []byte) (_ []byte, doubts []string) {
 	rd.dialect = dialect{CSVOptions: rd.o.CSV, Fields: rd.o.SQL.Fields}
 	l, o := rd.layout, &rd.dialect
+	if !l.Encoded { // see Layout.repairs
+		o.Nulls = append(slices.Clip(o.Nulls), inWindows1252(append([]string{o.Null}, o.Nulls...))...)
+	}
 	if o.Separator != "" {
 		l.Delimiter = delimiterAfter(o.Separator)
 	}
@@ -336,8 +343,9 @@ func (rd *reader) headText(ctx context.Context) ([]byte, error) {
 	case err != nil:
 		return nil, fmt.Errorf("at byte %d: %w", n, err)
 	default:
-		if last := bytes.LastIndexByte(text, '\n'); last >= 0 {
-			text = text[:last+1]
+		// The first object of a JSON may be on the line that is cut.
+		if lines := text[:bytes.LastIndexByte(text, '\n')+1]; len(lines) > 0 && isJSON(lines) == isJSON(text) {
+			text = lines
 		}
 	}
 	return text, nil

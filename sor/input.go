@@ -141,10 +141,15 @@ func withoutBOM(s Source) Source {
 
 // streamed returns an Input that reads the text of a Source as a stream.
 func (in *Input) streamed() *Input {
-	return &Input{name: in.name, size: in.source.Size(), again: true, joined: in.joined,
-		stream: func(ctx context.Context, read *atomic.Int64) (io.ReadCloser, error) {
-			return io.NopCloser(&counter{r: &interrupted{ctx, &sourceReader{source: in.source}}, n: read}), nil
-		}}
+	return &Input{name: in.name, size: in.source.Size(), again: true, joined: in.joined, stream: in.reopen}
+}
+
+// reopen returns the text of an Input that can be read again. It adds the bytes of its file to read.
+func (in *Input) reopen(ctx context.Context, read *atomic.Int64) (io.ReadCloser, error) {
+	if in.source == nil {
+		return in.stream(ctx, read)
+	}
+	return io.NopCloser(&counter{r: &interrupted{ctx, &sourceReader{source: in.source}}, n: read}), nil
 }
 
 // FromSource returns an Input that reads s, for text in memory or in a mapped file. The name is for
@@ -187,17 +192,13 @@ func (in *Input) Head(ctx context.Context, size int) (*Input, error) {
 	if in.source == nil && !in.again {
 		return nil, nil
 	}
-	var r io.Reader = &sourceReader{source: in.source}
-	if in.source == nil {
-		text, err := in.stream(ctx, new(atomic.Int64))
-		if err != nil {
-			return nil, err
-		}
-		defer text.Close()
-		r = text
+	r, err := in.reopen(ctx, new(atomic.Int64))
+	if err != nil {
+		return nil, err
 	}
+	defer r.Close()
 	text := make([]byte, size)
-	_, err := io.ReadFull(r, text)
+	_, err = io.ReadFull(r, text)
 	if err == nil && bytes.Count(text, []byte{'\n'}) < DefaultSample {
 		text = append(text, make([]byte, 3*size)...)
 		_, err = io.ReadFull(r, text[size:])

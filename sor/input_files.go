@@ -260,9 +260,7 @@ func (s *joinedStream) Read(p []byte) (int, error) {
 // next opens the next file.
 func (s *joinedStream) next() (err error) {
 	f := s.files[s.at]
-	if f.source != nil {
-		s.text = io.NopCloser(&counter{r: &interrupted{s.ctx, &sourceReader{source: f.source}}, n: s.read})
-	} else if s.text, err = f.stream(s.ctx, s.read); err != nil {
+	if s.text, err = f.reopen(s.ctx, s.read); err != nil {
 		return fmt.Errorf("%s: %w", f.name, err)
 	}
 	if _, err := io.CopyN(io.Discard, s.text, s.skips[s.at]); err != nil && !errors.Is(err, io.EOF) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"unicode/utf8"
@@ -94,7 +95,7 @@ func (w *worker) repairStrings(text []byte, starts, ends []uint32) []byte {
 			continue
 		}
 		starts[i] = uint32(len(w.decoded))
-		w.decoded = append(w.decoded, repaired(borrow(text[s:ends[i]]))...)
+		w.decoded = append(w.decoded, repaired(text[s:ends[i]])...)
 		ends[i] = uint32(len(w.decoded))
 	}
 	return w.decoded
@@ -102,13 +103,14 @@ func (w *worker) repairStrings(text []byte, starts, ends []uint32) []byte {
 
 // repaired returns a value in UTF-8. If it is in UTF-8 for the most part, only the other bytes
 // change.
-func repaired(value string) string {
-	if utf8.ValidString(value) {
+func repaired(value []byte) []byte {
+	if utf8.Valid(value) {
 		return value
 	}
-	all, text := isLatin([]byte(value+"    ")), make([]byte, 0, 2*len(value)) // the value is not cut within a character
+	all := isLatin(slices.Concat(value, []byte("    "))) // the value is not cut within a character
+	text := make([]byte, 0, 2*len(value))
 	for len(value) > 0 {
-		c, n := utf8.DecodeRuneInString(value)
+		c, n := utf8.DecodeRune(value)
 		if all || n == 1 {
 			c, n = charmap.Windows1252.DecodeByte(value[0]), 1
 			if c == utf8.RuneError {
@@ -117,7 +119,17 @@ func repaired(value string) string {
 		}
 		text, value = utf8.AppendRune(text, c), value[n:]
 	}
-	return string(text)
+	return text
+}
+
+// inWindows1252 returns those of some texts that have other bytes in that encoding.
+func inWindows1252(texts []string) (encoded []string) {
+	for _, text := range texts {
+		if other, err := charmap.Windows1252.NewEncoder().String(text); err == nil && other != text {
+			encoded = append(encoded, other)
+		}
+	}
+	return encoded
 }
 
 // as returns an Input with another form of the text.

@@ -151,7 +151,9 @@ func newWorker(rd *reader) *worker {
 				b.Truncate(0)
 			}
 		}
-		w.checks = w.checks || f.Type == column.String && !w.unused[i] && rd.layout.Format != SoR
+		hasText := f.Type == column.String && !w.unused[i] && rd.layout.Format != SoR
+		mayHaveAmounts := rd.schema.hasGivenNumbers(i) && rd.layout.repairs()
+		w.checks = w.checks || hasText || mayHaveAmounts
 		w.builders, w.kinds = append(w.builders, b), append(w.kinds, rd.schema.Kinds[i])
 	}
 	w.screenedCodes, w.seeksUnclearDate = make([]screenedCodes, len(w.types)), make([]bool, len(w.types))

@@ -145,6 +145,9 @@ func (s *sample) widen(line []byte) error {
 
 // wider returns the type of column i, which is t so far, with a further value.
 func (s *sample) wider(i int, t column.Type, text []byte, v column.Value) column.Type {
+	if csv, _ := s.format.(csvText); csv.repairs && v.Type == column.String { // it may be an amount
+		text = repaired(text)
+	}
 	if s.format != sorFormat {
 		s.note(i, s.notesOf(i).with(text, v))
 	}
