@@ -105,11 +105,15 @@ func (k *alikeKeys) column(key string) int {
 
 // checkKeys warns of the files of JSON that lack a column which others have.
 func (j *joined) checkKeys(ctx context.Context, o *Options) {
-	columns := o.insertedColumns().Names()
-	if o.SQL.Casts.Into != readoptions.Query {
+	var columns []string
+	switch {
+	case len(j.files) < 2:
+	case o.SQL.Casts.Into != readoptions.Query:
 		columns = o.filledColumns()
+	case o.SQL.InsertsAllColumns():
+		columns = j.keysOfFirstObjects(ctx, o.MaxRow)
 	}
-	if columns == nil || len(j.files) < 2 {
+	if columns == nil {
 		return
 	}
 	var files []string
@@ -126,12 +130,28 @@ func (j *joined) checkKeys(ctx context.Context, o *Options) {
 	}
 }
 
+// keysOfFirstObjects returns the keys that the first object of any file has.
+func (j *joined) keysOfFirstObjects(ctx context.Context, maxRow int) (all []string) {
+	isKnown := map[string]bool{}
+	for _, f := range j.files {
+		text, err := f.reopen(ctx, new(atomic.Int64))
+		if err != nil {
+			continue // it recurs when the rows are read
+		}
+		line, _ := appendLine(nil, bufio.NewReader(text), maxRow)
+		text.Close()
+		for _, key := range keysOf(withoutBreak(line)) {
+			if !isKnown[key] {
+				isKnown[key], all = true, append(all, key)
+			}
+		}
+	}
+	return all
+}
+
 // firstKeys is findKeys for a file that can be read again.
 func (in *Input) firstKeys(ctx context.Context, columns []string, maxRow int) firstKeys {
-	if in.source != nil {
-		return findKeys(&interrupted{ctx, &sourceReader{source: in.source}}, columns, maxRow)
-	}
-	text, err := in.stream(ctx, new(atomic.Int64))
+	text, err := in.reopen(ctx, new(atomic.Int64))
 	if err != nil {
 		return firstKeys{}
 	}

@@ -51,7 +51,7 @@ func (o *Options) checkOrder(l *Layout) (doubts []string, _ error) {
 	if appends && c.HasOnlyColumns() && l.Lines == int64(o.CSV.Skip)+1 { // by_name knows no titles
 		byName = ", and so does the option by_name without a list"
 	}
-	isRefused := c.IsExact() || appends && c.HasAllColumns()
+	isRefused := c.IsExact() || appends && c.HasSameNames()
 	switch {
 	case o.InOrder && isRefused:
 		return nil, fmt.Errorf("%w%s", c, byName)

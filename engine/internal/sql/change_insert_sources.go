@@ -20,6 +20,7 @@ type insertedFiles struct {
 	hasWholeFile bool         // all columns of some file are inserted
 	file         string       // the name of the first such file, for messages
 	converted    map[int]bool // all files have given their values the type, by column of the table
+	listed       []listedFile // see noteListed
 }
 
 // insertedSource is a source, or a part of a query, with the columns that the table takes from it.

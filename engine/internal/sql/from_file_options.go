@@ -28,6 +28,9 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 		return b.scanFile(e, name, at)
 	}
 	r, err := b.fileWithOptions(e, name, at)
+	if err == nil {
+		b.inserted.noteListed(e, name, r)
+	}
 	if errors.Is(err, fs.ErrNotExist) && e.Options.SQL.AllowsNoFiles && strings.ContainsAny(name, fileset.Wildcards) {
 		return noFiles().as(aliasOf(e, syntax.BaseName(name))), nil
 	}

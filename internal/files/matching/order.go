@@ -63,8 +63,15 @@ func isUnnamed(file []string) bool {
 	return true
 }
 
-// HasAllColumns reports whether the file has a name for each column.
-func (c *Conflict) HasAllColumns() bool { return !slices.Contains(c.positions, -1) }
+// HasSameNames reports whether the file has the name of each column, apart from case.
+func (c *Conflict) HasSameNames() bool {
+	for col, at := range c.positions {
+		if at < 0 || !strings.EqualFold(c.file[at], c.columns[col]) {
+			return false
+		}
+	}
+	return true
+}
 
 // HasOnlyColumns reports whether each name of the file belongs to a column.
 func (c *Conflict) HasOnlyColumns() bool {

@@ -11,13 +11,8 @@ import (
 // of the file. It is evidence of how the file is written, and converts no value.
 type Destination []Column
 
-// Names returns the names of the columns.
-func (d Destination) Names() (names []string) {
-	for _, c := range d {
-		names = append(names, c.Name)
-	}
-	return names
-}
+// InsertsAllColumns reports whether all columns that a query finds in a file go into a table.
+func (o *Options) InsertsAllColumns() bool { return o.Destination != nil || o.Insert.IsWhole }
 
 // Column is a column of a Destination.
 type Column struct {

@@ -37,7 +37,7 @@ func (f fileSet) columnOptions() *sor.Options {
 // gaps returns warnings if an INSERT takes all columns of Parquet or Arrow files, and some of these
 // lack one.
 func (f *file) gaps() (warnings []string) {
-	if o := f.loadOptions().SQL; o.Destination == nil || o.UnionByName == readoptions.Yes {
+	if o := f.loadOptions().SQL; !o.InsertsAllColumns() || o.UnionByName == readoptions.Yes {
 		return nil
 	}
 	r := columnsOf(f.table).Reader

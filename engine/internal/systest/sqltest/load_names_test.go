@@ -246,3 +246,38 @@ func TestAdviceThatEndsAWarningAboutNames(t *testing.T) {
 	RunAll(t, e, "SET dialect = postgres")
 	expectWarning(t, e, "INSERT INTO t SELECT * FROM read_csv('narrow.csv')", "narrow.csv: too few columns")
 }
+
+func TestOnlyTheSameNamesInAnotherOrderAreAnError(t *testing.T) {
+	e := amongFiles(t, map[string]string{
+		"case.csv": "ID,QTY,Unit_Price\n1,3,100\n", "other.csv": "Id,Qty.,Unit Price\n1,3,100\n",
+	})
+	Expect(t, e, ordersTable+`
+		COPY t FROM 'case.csv' => error: column unit_price is number 3 in the file
+		COPY t FROM 'other.csv' => warning: column unit_price is number 3 in the file`)
+}
+
+func TestAnInsertReportsTheFileThatLacksAColumn(t *testing.T) {
+	for _, format := range []string{"csv", "jsonl", "parquet"} {
+		e := amongFiles(t, nil)
+		saveOrder(t, e, "1."+format, 1, orderSpellings[0], 0, 1, 2)
+		saveOrder(t, e, "2."+format, 2, orderSpellings[0], 0, 1)
+		saveOrder(t, e, "3."+format, 3, orderSpellings[0], 0, 1, 2)
+		RunAll(t, e, ordersTable, "CREATE TABLE other (a INT, b INT, c INT)")
+		read := "read_" + strings.TrimSuffix(format, "l")
+		sources := []string{"['1.@', '2.@', '3.@']", "['2.@', '3.@']", "'?.@'"}
+		if format == "csv" { // its pattern needs the same names
+			sources = sources[:2]
+		}
+		for _, into := range []string{"t", "t BY NAME", "other"} {
+			insert := func(source string) string {
+				return fmt.Sprintf("INSERT INTO %s FROM %s(%s)", into, read, strings.ReplaceAll(source, "@", format))
+			}
+			for _, source := range sources {
+				expectWarning(t, e, insert(source), "2."+format+": it has no column qty")
+				expectWarning(t, e, insert(source+", union_by_name = true"), "")
+			}
+			expectWarning(t, e, insert("['1.@', '3.@']"), "")
+			expectWarning(t, e, insert("'[13].@'"), "")
+		}
+	}
+}
